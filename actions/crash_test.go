@@ -154,16 +154,20 @@ func crashItemAt(t *testing.T, kind ruleKind, n int) bool {
 	defer w.closeFiles()
 	attr, idle, read := kind.values()
 	d := &driver{world: w, kind: kind}
+	intervals := 6
+	if takesEffectLater(Target{Queue: w.item}) { // the restarted daemon first waits for the effect of a command that it may have sent
+		intervals += int(effectTimeout / w.interval)
+	}
 	w.run()
 	w.crasher.crashAt(n)
 	w.send(w.intent("S", open, d.lowering()))
-	lowering := w.runWithRestarts(6)
+	lowering := w.runWithRestarts(intervals)
 	w.want(attr, idle)
 	if s := w.engine.Lowered(); len(s) != 1 || s[0].Before != read || !s[0].Claimed || s[0].Target.Queue != w.item {
 		t.Errorf("lowered %+v", s)
 	}
 	w.send(w.intent("S", closed, revert))
-	raising := w.runWithRestarts(6)
+	raising := w.runWithRestarts(intervals)
 	w.want(attr, read)
 	if left := len(w.engine.Lowered()) + len(w.engine.Claims()); left > 0 || len(w.sets) != 2 {
 		t.Errorf("%d left, %d changes", left, len(w.sets))

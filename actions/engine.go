@@ -126,6 +126,7 @@ func newEngine(opt *Options, stored *Stored) *Engine {
 		if opt.Observe {
 			tg.simulateValue(stored.Claims[i].Attr, stored.Claims[i].Set)
 		}
+		tg.awaitAfterRestart(&stored.Claims[i], time.Now())
 	}
 	e.outbox.abandonManualRuns()
 	e.outbox.restoreSuperseded()

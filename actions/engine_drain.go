@@ -12,13 +12,13 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// DrainName is the reason of a drain's hold, and the owner of its suspensions.
+// DrainName is the reason of a drain's hold, and the owner of its changes.
 const DrainName = decide.DrainName
 
 // Drain describes a queue manager that a person has taken out of its clusters, in order to stop it.
 //
 // A drain has no stored form of its own. It consists of a hold on the queue manager, which keeps rules from
-// resuming it, and of claims on the suspensions that the drain made. Both survive a restart and a failover, and
+// resuming it, and of claims on the suspensions and lowerings that the drain made. Both survive a restart and a failover, and
 // earlier releases obey the hold.
 type Drain struct {
 	By    string // "" if the hold was released or lost
@@ -27,6 +27,8 @@ type Drain struct {
 	Clusters []string
 	// Active lists the clusters in which the newest sample shows no suspension.
 	Active []string
+	// Queues lists the queues that the drain has lowered, sorted.
+	Queues []string
 }
 
 // InEffect reports whether there is a drain, and the clusters avoid the queue manager. d may be nil.
@@ -43,7 +45,14 @@ func (dr Drains) Current() *Drain {
 	e := dr.engine
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.currentDrain()
+	d := e.currentDrain()
+	for _, s := range e.drainValues() {
+		if d == nil { // a person has released the hold, and resumed the queue manager
+			d = &Drain{Since: s.At, Active: e.activeClusters()}
+		}
+		d.Queues = slices.Compact(append(d.Queues, s.Target.Queue))
+	}
+	return d
 }
 
 func (st *state) qmgrTarget() Target {
@@ -60,7 +69,7 @@ func (st *state) drainHold() *PersonHold {
 	return nil
 }
 
-// currentDrain implements Current. The lock is held.
+// currentDrain is Current without the queues. The lock is held.
 func (st *state) currentDrain() *Drain {
 	var d Drain
 	t, hold := st.qmgrTarget(), st.drainHold()
@@ -77,14 +86,21 @@ func (st *state) currentDrain() *Drain {
 	} else if len(d.Clusters) == 0 {
 		return nil
 	}
-	if good := st.guards.view.lastGood; good != nil {
-		row, ok := decide.RowOf(good, t.Queue)
-		if tg := st.outbox.targets[t]; ok && tg != nil && !good.At.After(tg.changedAt) {
-			decide.OverlayValues(&row, tg.readBack)
-		}
-		d.Active = ActiveClusters(&row)
-	}
+	d.Active = st.activeClusters()
 	return &d
+}
+
+// activeClusters returns the clusters in which the queue manager is not known to be suspended. The lock is held.
+func (st *state) activeClusters() []string {
+	good, t := st.guards.view.lastGood, st.qmgrTarget()
+	if good == nil {
+		return nil
+	}
+	row, ok := decide.RowOf(good, t.Queue)
+	if tg := st.outbox.targets[t]; ok && tg != nil && !good.At.After(tg.changedAt) {
+		decide.OverlayValues(&row, tg.readBack)
+	}
+	return ActiveClusters(&row)
 }
 
 // ActiveClusters returns the clusters in which the queue manager of a row is not suspended.
@@ -140,14 +156,25 @@ func (dr Drains) Suspend(ctx context.Context, by, reason string, clusters []stri
 	return dr.run(ctx, by, reason, situations.Action{Verb: situations.VerbSuspend, Clusters: clusters, Claim: true, AllowLast: true})
 }
 
-// End resumes the queue manager where the drain suspended it, and then releases the drain's hold.
+// End is EndFor without rules.
 func (dr Drains) End(ctx context.Context, by, reason string) error {
+	return dr.EndFor(ctx, by, reason, func(string) string { return "" })
+}
+
+// EndFor resumes the queue manager where the drain suspended it, leaves each lowered queue to its rule, and then releases
+// the drain's hold. ruleOf returns the name of a queue's rule, or "".
+func (dr Drains) EndFor(ctx context.Context, by, reason string, ruleOf func(queue string) string) error {
 	e := dr.engine
+	d := dr.Current()
 	e.mu.Lock()
 	t := e.qmgrTarget()
-	err, d, claimed := e.mayChangeMembership(), e.currentDrain(), len(e.own.claims.ClaimedBy(t, DrainName)) > 0
+	err := e.mayChangeMembership()
+	claimed := len(e.own.claims.ClaimedBy(t, DrainName)) > 0
 	e.mu.Unlock()
 	if err != nil || d == nil {
+		return err
+	}
+	if err := dr.stopLowering(ctx, by); err != nil {
 		return err
 	}
 	if claimed || len(d.Clusters) > 0 {
@@ -155,15 +182,46 @@ func (dr Drains) End(ctx context.Context, by, reason string) error {
 			return err
 		}
 	}
+	e.mu.Lock()
+	e.handOver(ruleOf)
+	e.mu.Unlock()
+	if err := e.trySave(); err != nil {
+		return err
+	}
 	if _, err := e.ReleaseOnly(by, t.Queue, DrainName); !errors.Is(err, ErrNothingHeld) {
 		return err
 	}
 	return nil
 }
 
+// stopLowering ends the drain's intents on queues, and waits until none of them can make a change any more.
+func (dr Drains) stopLowering(ctx context.Context, by string) error {
+	e := dr.engine
+	for {
+		e.mu.Lock()
+		entries := e.drainLowerings()
+		for _, en := range entries {
+			if en.live() {
+				e.outbox.supersede(en, by+" has ended the drain")
+			}
+			e.workers.startWorker(e.outbox.targetOf(en.target), time.Now())
+		}
+		e.mu.Unlock()
+		if len(entries) == 0 {
+			return nil
+		}
+		select {
+		case <-e.done:
+			return ErrEnding
+		case <-ctx.Done():
+			return fmt.Errorf("%w: the lowering of %s has no result yet", ErrUnavailable, entries[0].target.Queue)
+		case <-time.After(drainPoll):
+		}
+	}
+}
+
 const (
-	// drainTries limits the attempts of a drain's change. IBM MQ carries out SUSPEND after it has answered, so the
-	// first read-back may fail.
+	// drainTries limits the attempts of a drain's change.
 	drainTries = 2
 	// drainPoll is how often a drain's change is checked for failure.
 	drainPoll = 50 * time.Millisecond
@@ -173,16 +231,9 @@ const (
 // outlasts ctx, is withdrawn: it must not happen after the person was told of a failure.
 func (dr Drains) run(ctx context.Context, by, reason string, a situations.Action) error {
 	e := dr.engine
-	now, t := time.Now(), e.qmgrTarget()
-	en := &entry{removed: make(chan struct{}), intent: situations.Intent{
-		ID:  fmt.Sprintf("%s:%s:drain:%d.1", t.QMgr, t.Queue, now.UnixNano()),
-		Key: situations.Key{Situation: DrainName, QMgr: t.QMgr, Queue: t.Queue}, Edge: situations.EdgeManual, At: now.UTC(), By: by, Reason: reason,
-		Actions: []situations.Action{a}, Row: situations.Row{Queue: t.Queue},
-	}}
+	t := e.qmgrTarget()
 	e.mu.Lock()
-	en.afterSample = e.guards.view.sampleCount
-	e.outbox.unsavedIntents = append(e.outbox.unsavedIntents, en.intent)
-	e.outbox.admit(en)
+	en := e.admitForDrain(t, by, reason, a)
 	e.mu.Unlock()
 	err := e.trySave()
 	if err == nil {
@@ -196,6 +247,19 @@ func (dr Drains) run(ctx context.Context, by, reason string, a situations.Action
 		e.wakeLoop()
 	}
 	return err
+}
+
+// admitForDrain adds an action of the drain, which waits for the next sample. The lock is held.
+func (st *state) admitForDrain(t Target, by, reason string, a situations.Action) *entry {
+	now := time.Now()
+	en := &entry{removed: make(chan struct{}), afterSample: st.guards.view.sampleCount, intent: situations.Intent{
+		ID:  fmt.Sprintf("%s:%s:drain:%d.%d", t.QMgr, t.Queue, now.UnixNano(), st.outbox.seq),
+		Key: situations.Key{Situation: DrainName, QMgr: t.QMgr, Queue: t.Queue}, Edge: situations.EdgeManual, At: now.UTC(), By: by, Reason: reason,
+		Actions: []situations.Action{a}, Row: situations.Row{Queue: t.Queue},
+	}}
+	st.outbox.unsavedIntents = append(st.outbox.unsavedIntents, en.intent)
+	st.outbox.admit(en)
+	return en
 }
 
 // awaitEntry waits until an entry has finished, or has failed drainTries times.

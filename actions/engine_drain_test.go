@@ -1,6 +1,10 @@
 package actions
 
 import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -38,4 +42,153 @@ func TestDrain_PreventsTrialsWhileSuspended(t *testing.T) {
 		sample()
 		w.want(attrPut, enabled)
 	})
+}
+
+// drainWorld is a world whose samples have both the queue and the queue manager.
+type drainWorld struct{ *world }
+
+func (w drainWorld) sample(intents ...situations.Intent) {
+	w.sleep(w.interval)
+	obs := w.observation()
+	row := situations.Row{Queue: situations.QMgrItem("QM2").String(), Clusters: []string{"C1"}, Env: situations.QMgrAttributes{QMGR: "QM2", SUSPEND: w.get(suspendIn("C1"))}}
+	if w.get(suspendIn("C1")) == situations.Yes {
+		row.Suspended = []string{"C1"}
+	}
+	obs.Others = []situations.Row{row}
+	w.engine.Dispatch(context.Background(), intents)
+	w.engine.Observe(obs)
+	w.sleep(0)
+}
+
+func (w drainWorld) samples(n int) {
+	for range n {
+		w.sample()
+	}
+}
+
+// request runs a request of the drain beside the samples, for at most the time d.
+func (w drainWorld) request(d time.Duration, do func(context.Context, Drains) error) error {
+	ctx, cancel := context.WithTimeout(context.Background(), d)
+	defer cancel()
+	result := make(chan error, 1)
+	drains := DrainsOf(w.engine)
+	go func() { result <- do(ctx, drains) }()
+	for len(result) == 0 {
+		w.sample()
+	}
+	return <-result
+}
+
+func suspendForDrain(ctx context.Context, d Drains) error {
+	return errors.Join(d.Announce("alice"), d.Suspend(ctx, "alice", "", []string{"C1"}))
+}
+
+func endDrain(ctx context.Context, d Drains) error {
+	return d.EndFor(ctx, "alice", "", func(string) string { return "R" })
+}
+
+func TestDrain_LateSuspension_IsResumedByTheUndo(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name            string
+		takes, patience time.Duration
+		isKilled        bool
+	}{
+		{"a moment later", 200 * time.Millisecond, time.Minute, false},
+		{"five seconds later", 5 * time.Second, time.Minute, false},
+		{"after the attempt", 25 * time.Second, time.Minute, false},
+		{"after the request", 25 * time.Second, 3 * time.Second, false},
+		{"after a kill", 5 * time.Second, 2 * time.Second, true},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			withEngine(t, func(w *world) { w.suspendTakes, w.dieAfterSet = c.takes, c.isKilled }, func(t *testing.T, plain *world) {
+				w := drainWorld{plain}
+				if err := w.request(c.patience, suspendForDrain); (err == nil) != (c.patience > c.takes) {
+					t.Errorf("suspend: %v", err)
+				}
+				if c.isKilled {
+					w.crash()
+					w.run()
+				}
+				must(t, w.request(2*time.Minute, endDrain))
+				for range 60 {
+					w.want(suspendIn("C1"), situations.No)
+					w.sample()
+				}
+				if d := DrainsOf(w.engine).Current(); d != nil || len(w.sets) != 2 {
+					t.Errorf("the drain is %+v after the commands %v", d, w.sets)
+				}
+			})
+		})
+	}
+}
+
+// ruleCauses answers for the availability rule R, whose reader is there or not.
+type ruleCauses struct {
+	*fakeItems
+	isServed *atomic.Bool
+}
+
+func (c ruleCauses) Cause(rule, _, _, _ string) situations.Cause {
+	return situations.Cause{Rule: rule, Claim: rule, Gone: c.isServed.Load()}
+}
+
+func TestDrain_Lowering_StaysUntilTheRuleGetsIt(t *testing.T) {
+	t.Parallel()
+	lower := priority("0")
+	lower.UseQ = "any"
+	edge := func(w drainWorld, e situations.Edge, a situations.Action) {
+		in := w.intent("R", e, availability("R", a))
+		in.MaxWait = time.Minute
+		w.sample(in)
+		w.samples(2)
+	}
+	for _, ruleIsFirst := range []bool{false, true} {
+		t.Run(fmt.Sprint("the rule is first: ", ruleIsFirst), func(t *testing.T) {
+			withEngine(t, func(w *world) { w.values[attrPriority] = "5" }, func(t *testing.T, plain *world) {
+				w := drainWorld{plain}
+				causes := ruleCauses{w.items, new(atomic.Bool)}
+				w.engine.mu.Lock()
+				w.engine.opt.Items = causes
+				w.engine.mu.Unlock()
+				wantLowered := func() {
+					t.Helper()
+					w.want(attrPriority, "0")
+					w.want(attrUseQ, "ANY")
+				}
+				if ruleIsFirst {
+					edge(w, open, lower)
+				}
+				must(t, w.request(time.Minute, suspendForDrain))
+				if !ruleIsFirst {
+					must(t, DrainsOf(w.engine).Lower("alice", "", []string{queueName}))
+					w.samples(2)
+					wantLowered()
+					edge(w, open, lower)
+				}
+
+				w.mu.Lock()
+				w.others[0].Put = false // the last-instance guard would restore a rule's lowering
+				w.mu.Unlock()
+				w.samples(5)
+				wantLowered()
+
+				edge(w, closed, revert)
+				wantLowered()
+
+				must(t, w.request(time.Minute, endDrain))
+				w.samples(3)
+				if !ruleIsFirst {
+					wantLowered() // the reader is not back
+				}
+				causes.isServed.Store(true)
+				w.samples(3)
+				w.want(attrPriority, "5")
+				w.want(attrUseQ, "QMGR")
+				if d, left := DrainsOf(w.engine).Current(), w.engine.Lowered(); d != nil || len(left) > 0 {
+					t.Errorf("the drain is %+v, and lowered are %+v", d, left)
+				}
+			})
+		})
+	}
 }

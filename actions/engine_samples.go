@@ -98,6 +98,10 @@ func (e *Engine) detectForeignChanges(tg *target, obs *situations.Observation) {
 	if e.opt.Observe || !obs.At.After(tg.changedAt) || !obs.At.After(tg.programEndedAt) || tg.isBeingChanged() {
 		return
 	}
+	if tg.awaited.isPending(&row, obs.At) {
+		return
+	}
+	tg.awaited = awaitedChange{}
 	programRan := !tg.programEndedAt.IsZero() && !tg.programEndedAt.Before(tg.comparedAt)
 	if !programRan {
 		e.reconciler.redoAfterDeployment(tg, &row, func(cl *Claim) bool { return e.reconciler.isAutomated(tg, cl, obs) })
@@ -121,6 +125,11 @@ func (tg *target) isBeingChanged() bool {
 	return slices.ContainsFunc(tg.entries, func(en *entry) bool { return en.running() && en.progress.Flight != nil && !en.progress.Flight.Moving })
 }
 
+// isNewerThan reports whether the daemon may have changed the target since a sample.
+func (tg *target) isNewerThan(obs *situations.Observation) bool {
+	return tg.isBeingChanged() || !obs.At.After(tg.changedAt) || obs.At.Before(tg.awaited.until)
+}
+
 // dropDeletedTarget ends the intents, claims and lowerings of a target that was deleted.
 func (e *Engine) dropDeletedTarget(tg *target) {
 	for _, en := range tg.entries {
@@ -141,7 +150,7 @@ func (e *Engine) dropDeletedTarget(tg *target) {
 
 // dropIdleTarget removes the state of a target that has no actions or changed values.
 func (e *Engine) dropIdleTarget(tg *target) {
-	if tg.hasWorker || len(tg.simulated) > 0 || e.own.owns(tg.Target) {
+	if tg.hasWorker || len(tg.simulated) > 0 || time.Now().Before(tg.awaited.until) || e.own.owns(tg.Target) {
 		return
 	}
 	// The times of the last change and program are needed until a later sample has arrived.

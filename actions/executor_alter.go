@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/situationd/situationd/actions/internal/decide"
@@ -116,6 +115,9 @@ func (e *executor) alter(s *step) error {
 		if s.entry.progress.Tries > 0 && !s.startsUnstoppedChannel() && e.readBack(ctx, queue, typ, attrs, values) == nil && e.checkStarted(ctx, s) == nil {
 			continue // the previous attempt worked, although it reported an error
 		}
+		if takesEffectLater(s.target.Target) {
+			return e.setAndAwait(ctx, s, attrs, values)
+		}
 		if err := e.opt.Manager.Set(ctx, queue, typ, slices.Concat(values, s.stopMode())); err != nil {
 			return err
 		}
@@ -164,7 +166,7 @@ func (e *executor) readBack(ctx context.Context, queue, typ string, attrs []stri
 	if err != nil {
 		return fmt.Errorf("read back: %w", err)
 	}
-	var wrong []string
+	var wrong otherValuesError
 	for _, v := range want {
 		if i := slices.IndexFunc(got, func(g Value) bool { return g.Attr == v.Attr }); i < 0 {
 			wrong = append(wrong, v.Attr+" has no value")
@@ -173,7 +175,7 @@ func (e *executor) readBack(ctx context.Context, queue, typ string, attrs []stri
 		}
 	}
 	if len(wrong) > 0 {
-		return fmt.Errorf("the change was accepted, but read back is %s", strings.Join(wrong, " "))
+		return wrong
 	}
 	return nil
 }

@@ -58,6 +58,10 @@ func (m *fakeManager) Set(ctx context.Context, queue, typ string, values []Value
 		defer m.g.kill()
 	}
 	for _, v := range values {
+		if w.suspendTakes > 0 && v.Attr == suspendIn("C1") {
+			time.AfterFunc(w.suspendTakes, func() { w.setByPerson(v.Attr, v.Value) })
+			continue
+		}
 		w.values[v.Attr] = v.Value
 	}
 	if w.lostSets > 0 {

@@ -107,6 +107,10 @@ func (en *entry) pruneLowered(row *situations.Row, at time.Time) (changed bool) 
 
 // shortageOf finds the first reason to undo a lowering of the intent.
 func (e *Engine) shortageOf(en *entry, row *situations.Row, obs *situations.Observation) decide.Shortage {
+	isByPriority := func(l Lowered) bool { return leverChange(l.Changes).Attr == situations.AttrPriority }
+	if slices.ContainsFunc(en.progress.Lowered, isByPriority) && e.staysLowered(en.target) {
+		return decide.Shortage{}
+	}
 	if reason := e.spared(&en.intent); reason != "" && len(en.progress.Lowered) > 0 {
 		return decide.Shortage{Reason: reason, Urgent: true}
 	}

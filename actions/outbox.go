@@ -171,8 +171,9 @@ type target struct {
 	alarm     alarm
 	// changedAt is when the daemon's last change ended. programEndedAt is when its last program ended.
 	changedAt, programEndedAt time.Time
-	comparedAt                time.Time         // time of the last sample that the claims were compared with
-	readBack                  []Value           // the values read back after the last change
+	comparedAt                time.Time // time of the last sample that the claims were compared with
+	readBack                  []Value   // the values read back after the last change
+	awaited                   awaitedChange
 	lastExternal              *Out              // the last program or command; a newly lowered value is attributed to it
 	sampledValues             map[string]string // attribute values in the sample at comparedAt
 	missingSamples            int               // consecutive complete samples that lack the queue

@@ -118,7 +118,7 @@ func (e *reconciler) reconcile(t Target, obs *situations.Observation, takeover b
 		}
 		return nil
 	}
-	if tg := e.outbox.targets[t]; tg != nil && (tg.isBeingChanged() || !obs.At.After(tg.changedAt)) || k.stale[t] && !takeover {
+	if tg := e.outbox.targets[t]; tg != nil && tg.isNewerThan(obs) || k.stale[t] && !takeover {
 		return nil // the state is newer than the record
 	}
 	row, ok := decide.RowOf(obs, t.Queue)

@@ -30,7 +30,7 @@ func (st *state) causeOf(out *Out, rule string) situations.Cause {
 // the rules, so this check runs on every sample.
 //
 // A daemon that keeps no records in the queue manager restores only the values of rules that were switched
-// to `observe: true`. The lock is held.
+// to `observe: true`, and those of an ended drain. The lock is held.
 func (e *reconciler) restoreIfCauseGone(tg *target, obs *situations.Observation) {
 	k := &e.own.cache
 	if !e.ownsRecords() || e.opt.Observe || e.opt.Manual || !tg.comparedAt.Equal(obs.At) || !e.own.owns(tg.Target) {
@@ -39,7 +39,8 @@ func (e *reconciler) restoreIfCauseGone(tg *target, obs *situations.Observation)
 	var due []Out
 	claims, lowered := e.own.copyOf(tg.Target)
 	for _, s := range decide.MergeChangedValues(claims, lowered) {
-		applies := k.role.Acting && !s.Program || e.causeOf(&s.Out, s.Situation).Observes
+		isOrphaned := s.Action == actionHandedOver || e.causeOf(&s.Out, s.Situation).Observes
+		applies := k.role.Acting && !s.Program || isOrphaned
 		if applies && s.Record != RecordMissing && e.causeIsGone(&s) {
 			due = append(due, s.Out)
 		}

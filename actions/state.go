@@ -122,6 +122,7 @@ func (st *state) factsFor(tg *target, en *entry, a *situations.Action, now time.
 		Cancelled: en.progress.Cancelled,
 	}
 	f.Inactive, f.Spared = st.inactiveReason(), st.spared(&en.intent)
+	f.Drained = st.staysLowered(tg.Target)
 	if st.opt.Items != nil {
 		f.Flapping, f.Maintained = st.opt.Items.Flapping(en.intent.Key), st.opt.Items.Maintained(en.intent.Key)
 	}
@@ -150,6 +151,9 @@ func (st *state) factsFor(tg *target, en *entry, a *situations.Action, now time.
 	if f.Present && !good.At.After(tg.changedAt) {
 		decide.OverlayValues(&f.Row, tg.readBack)
 	}
+	if f.Present && tg.awaited.isPending(&f.Row, good.At) {
+		f.Sampled = false
+	}
 	if f.Present && st.opt.Observe {
 		decide.OverlayValues(&f.Row, tg.simulated)
 	}
@@ -170,7 +174,8 @@ func (st *state) stillWanted(s *step) bool {
 // targetsToSample yields the targets that have an unfinished action or a changed value. A target may
 // appear more than once. The lock is held.
 func (st *state) targetsToSample(yield func(Target) bool) {
-	if st.drainHold() != nil && !yield(st.qmgrTarget()) { // to notice a RESUME QMGR
+	isDrained := st.drainHold() != nil || len(st.drainValues()) > 0
+	if isDrained && !yield(st.qmgrTarget()) { // to notice a RESUME QMGR
 		return
 	}
 	for _, en := range st.outbox.entries {

@@ -46,13 +46,14 @@ type world struct {
 	// The daemon crashes just before, or just after, its next change.
 	dieBeforeSet, dieAfterSet bool
 
-	setErrs     int // number of ALTERs that will fail
-	lostSets    int // number of ALTERs that will work, but report an error
-	setTakes    time.Duration
-	lastFailure time.Time // when a change last failed
-	busy        int
-	sets        []setCall
-	onSet       func(setCall)
+	setErrs      int // number of ALTERs that will fail
+	lostSets     int // number of ALTERs that will work, but report an error
+	setTakes     time.Duration
+	suspendTakes time.Duration // from the answer to SUSPEND or RESUME until its effect
+	lastFailure  time.Time     // when a change last failed
+	busy         int
+	sets         []setCall
+	onSet        func(setCall)
 
 	journal     *memJournal
 	store       *memStore

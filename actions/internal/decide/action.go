@@ -78,14 +78,14 @@ func Action(in *situations.Intent, index int, f *Facts) Decision {
 	}
 	switch a.Verb {
 	case situations.VerbPut, situations.VerbRank, situations.VerbPriority:
-		return setOnQueue(in, a, f)
+		return unlessDrained(in, f, setOnQueue(in, a, f))
 	case situations.VerbWeight, situations.VerbStartChannel, situations.VerbStopChannel, situations.VerbSuspend, situations.VerbResume:
 		return setOnChannelOrQMgr(in, a, f)
 	case situations.VerbRevert:
 		if a.All {
 			return revertAll(in, f)
 		}
-		return revertClaims(in, a, f)
+		return unlessDrained(in, f, revertClaims(in, a, f))
 	case situations.VerbRedistribute:
 		switch {
 		case a.Never || f.NeverMove:

@@ -1,12 +1,26 @@
 package decide
 
-import "github.com/situationd/situationd/situations"
+import (
+	"slices"
 
-// DrainName marks the data of a drain: it is the reason of its hold, and the owner of its suspensions. A rule's
+	"github.com/situationd/situationd/situations"
+)
+
+// DrainName marks the data of a drain: it is the reason of its hold, and the owner of its changes. A rule's
 // name has no blanks, so no rule can have this one.
 const DrainName = "situationd drain"
 
 // IsDrainHold reports whether a hold is the one that marks its queue manager as drained.
 func IsDrainHold(h *PersonHold) bool {
 	return h.Reason == DrainName && situations.ParseItem(h.Queue).Group == situations.GroupQMgr
+}
+
+// unlessDrained makes a rule wait with raising the priority of a drained instance, which would attract local senders.
+func unlessDrained(in *situations.Intent, f *Facts, d Decision) Decision {
+	steers := func(c Change) bool { return c.Attr == attrPriority || c.Attr == AttrUseQ }
+	raises := d.Result == Act && d.Kind == KindRaising && slices.ContainsFunc(d.Changes, steers)
+	if raises && f.Drained && in.By == "" {
+		return holdDecision(Hold{Code: HoldPerson, Text: f.Target.QMgr + " is drained"})
+	}
+	return d
 }

@@ -92,6 +92,7 @@ type Facts struct {
 	Raised     time.Time
 	Flapping   bool
 	Spared     string   // why the instance must stay in the balancing, or ""; see actions.SparingItems
+	Drained    bool     // a drain keeps the queue at its low priority
 	Clusters   []string // the clusters that the changes affect; only for SUSPEND
 	NeverMove  bool     // a rule sets redistribute: never for this queue
 	JournalOK  bool
@@ -180,6 +181,8 @@ func guardHolds(f *Facts, k Kind, a *situations.Action, lever Lever, in *situati
 // the missing reader is a fault.
 func leavesTriggerAlone(in *situations.Intent, row *situations.Row) bool {
 	switch {
+	case in.Key.Situation == DrainName:
+		return false // the queue manager is about to stop
 	case in.By != "":
 		return row.CanTrigger()
 	case in.MaxWait > 0:

@@ -1,0 +1,104 @@
+package actions
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/situations"
+)
+
+const (
+	// actionHandedOver is the Action of a lowering that a drain has left to a rule.
+	actionHandedOver = "lowered by a drain"
+	// endedDrain holds such a lowering if its rule no longer exists.
+	endedDrain = DrainName + " --undo"
+)
+
+// Lower has the drain lower some queues by priority, and returns at once. A suspension may not steer local senders. The
+// queues stay lowered until End. A queue on hold is left alone.
+func (dr Drains) Lower(by, reason string, queues []string) error {
+	e := dr.engine
+	lower := situations.Action{Verb: situations.VerbPriority, Value: "0", UseQ: "any", Claim: true, AllowLast: true}
+	e.mu.Lock()
+	for _, queue := range queues {
+		t := Target{QMgr: e.opt.QMgr, Queue: queue}
+		if e.drainHold() != nil && e.guards.holdOn(queue, time.Now()) == nil {
+			e.admitForDrain(t, by, reason, lower)
+		}
+	}
+	e.mu.Unlock()
+	return e.trySave()
+}
+
+// Lowering lists the queues whose lowering by the drain has neither succeeded nor failed yet, sorted.
+func (dr Drains) Lowering() (queues []string) {
+	e := dr.engine
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for _, en := range e.drainLowerings() {
+		if en.live() && en.action() != nil && en.progress.Tries == 0 {
+			queues = append(queues, en.target.Queue)
+		}
+	}
+	slices.Sort(queues)
+	return queues
+}
+
+// drainLowerings lists the drain's intents on queues. The lock is held.
+func (st *state) drainLowerings() (list []*entry) {
+	for _, en := range st.outbox.entries {
+		isOnQueue := en.target.Item().Group == situations.GroupQueue
+		if isOnQueue && en.intent.Key.Situation == DrainName && en.intent.Edge == situations.EdgeManual {
+			list = append(list, en)
+		}
+	}
+	return list
+}
+
+// drainValues lists the values of queues that belong to the drain. The lock is held.
+func (st *state) drainValues() (list []Standing) {
+	seen := map[Target]bool{}
+	for t := range st.own.targets {
+		if !seen[t] && t.Item().Group == situations.GroupQueue && st.own.isDrains(t) {
+			seen[t] = true
+			list = append(list, decide.MergeChangedValues(st.own.copyOf(t))...)
+		}
+	}
+	return decide.SortChangedValues(slices.DeleteFunc(list, func(s Standing) bool { return !slices.Contains(s.Rules, DrainName) }))
+}
+
+// isDrains reports whether the drain has changed a value of a queue. After a loss of the state it has no claim.
+func (o *ownership) isDrains(t Target) bool {
+	out := o.lowerings.Get(t, situations.AttrPriority)
+	return out != nil && out.Situation == DrainName || len(o.claims.ClaimedBy(t, DrainName)) > 0
+}
+
+// staysLowered reports whether a drain forbids rules to raise the priority of a target. The lock is held.
+func (st *state) staysLowered(t Target) bool {
+	return t.Item().Group == situations.GroupQueue && (st.currentDrain().InEffect() || st.own.isDrains(t))
+}
+
+// handOver makes the drain's lowerings those of their rules, which restore them once the queues are served. ruleOf
+// returns the rule of a queue, or "". The lock is held.
+func (st *state) handOver(ruleOf func(queue string) string) {
+	for _, s := range st.drainValues() {
+		out := s.Out
+		cause := st.causeOf(&out, cmp.Or(ruleOf(out.Target.Queue), endedDrain))
+		out.Situation = cmp.Or(cause.Rule, endedDrain)
+		out.Action = actionHandedOver
+		out.Restored = false
+		st.own.lowerings.Put(&out)
+		st.own.claimExisting(&out, cmp.Or(cause.Claim, out.Situation))
+		st.outbox.targetOf(out.Target)
+	}
+	for _, t := range slices.Collect(st.own.targets) {
+		if t.Item().Group != situations.GroupQueue {
+			continue
+		}
+		for _, cl := range st.own.claims.ClaimedBy(t, DrainName) { // also those that a person has overruled
+			st.own.claims.Release(t, cl.Attr, DrainName)
+		}
+	}
+}

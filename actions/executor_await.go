@@ -1,0 +1,90 @@
+package actions
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/situations"
+)
+
+// IBM MQ accepts SUSPEND and RESUME at once, and its repository manager carries them out later.
+const (
+	// effectTimeout is how long an attempt waits for the effect.
+	effectTimeout = 10 * time.Second
+	// effectMemory is how long after the command its effect still counts as the daemon's own.
+	effectMemory = time.Minute
+	// The pause between two read-backs doubles within these limits.
+	firstEffectPause = 20 * time.Millisecond
+	lastEffectPause  = 500 * time.Millisecond
+)
+
+// awaitedChange is a command that the queue manager has accepted, and whose effect was not seen yet. Meanwhile a sample
+// with the old values proves nothing, so the target is neither compared nor changed. The zero value awaits nothing.
+type awaitedChange struct {
+	values []Value
+	until  time.Time
+}
+
+// isPending reports whether a row, sampled at a time, may still lack the change.
+func (c *awaitedChange) isPending(row *situations.Row, at time.Time) bool {
+	lacks := func(v Value) bool { return !decide.ShowsChange(row, decide.Change{Attr: v.Attr, After: v.Value}) }
+	return at.Before(c.until) && slices.ContainsFunc(c.values, lacks)
+}
+
+// takesEffectLater reports whether the changes of a target may follow the answer to their command.
+func takesEffectLater(t Target) bool { return t.Item().Group == situations.GroupQMgr }
+
+// awaitAfterRestart awaits an unconfirmed change, because the daemon may have ended just after its command.
+func (tg *target) awaitAfterRestart(cl *Claim, now time.Time) {
+	if cl.Doubt && takesEffectLater(tg.Target) {
+		tg.awaited.values = append(tg.awaited.values, Value{Attr: cl.Attr, Value: cl.Set})
+		tg.awaited.until = now.Add(effectTimeout)
+	}
+}
+
+// setAndAwait sends changes that take effect later, and reads back until they show.
+func (e *executor) setAndAwait(ctx context.Context, s *step, attrs []string, want []Value) error {
+	for i := range want { // one at a time, to know which were accepted
+		err := e.opt.Manager.Set(ctx, s.target.Queue, s.row.Type, want[i:i+1])
+		if isUnavailable(err) { // only the answer may be lost
+			e.setAwaited(s.target, awaitedChange{want[:i+1], time.Now().Add(effectTimeout)})
+		}
+		if err != nil {
+			return err
+		}
+		e.setAwaited(s.target, awaitedChange{want[:i+1], time.Now().Add(effectMemory)})
+	}
+	began := time.Now()
+	for pause := firstEffectPause; ; pause = min(2*pause, lastEffectPause) {
+		err := e.readBack(ctx, s.target.Queue, s.row.Type, attrs, want)
+		if err == nil {
+			e.setAwaited(s.target, awaitedChange{})
+		}
+		if !errors.As(err, new(otherValuesError)) || time.Since(began) >= effectTimeout {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return err
+		case <-time.After(pause):
+		}
+	}
+}
+
+func (e *executor) setAwaited(tg *target, c awaitedChange) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	tg.awaited = c
+}
+
+// otherValuesError lists the values that a read-back has found instead of the wanted ones.
+type otherValuesError []string
+
+func (o otherValuesError) Error() string {
+	return fmt.Sprintf("the change was accepted, but read back is %s", strings.Join(o, " "))
+}
