@@ -18,15 +18,23 @@ import (
 type clusterView struct {
 	queues  map[string][]map[string]string // DISPLAY QCLUSTER without local instances, by the name of the queue
 	members []map[string]string            // DISPLAY CLUSQMGR
+	own     map[string]workloadValues      // the repository's records of the local instances
 
 	listed         map[string]bool // queues with a record in an answer that failed in part
 	refusedQueues  refusals
 	refusedMembers *Refusal
 }
 
+// workloadValues are the attributes by which the cluster chooses an instance.
+type workloadValues struct {
+	put            bool
+	rank, priority int
+}
+
 // addQueueInquiries adds the commands for the instances of some queues. qmid identifies the daemon's queue manager.
 func (v *clusterView) addQueueInquiries(b *batch, names []string, qmid string) {
 	v.queues, v.listed = map[string][]map[string]string{}, map[string]bool{}
+	v.own = map[string]workloadValues{}
 	for _, name := range names {
 		b.add(displayCommand("QCLUSTER", name, clusterAttributes...), func(result mqsc.Result, refusal *Refusal) {
 			v.refusedQueues.add(refusal)
@@ -35,9 +43,11 @@ func (v *clusterView) addQueueInquiries(b *batch, names []string, qmid string) {
 				if refusal != nil {
 					v.listed[name] = true
 				}
-				if row["QMID"] != qmid { // local instances come from their definitions
-					v.queues[name] = append(v.queues[name], maps.Clone(row))
+				if row["QMID"] == qmid { // local instances come from their definitions
+					v.own[name] = workloadValues{row["PUT"] != "DISABLED", intOrZero(row["CLWLRANK"]), intOrZero(row["CLWLPRTY"])}
+					continue
 				}
+				v.queues[name] = append(v.queues[name], maps.Clone(row))
 			}
 		})
 	}
@@ -72,6 +82,12 @@ func (v *clusterView) refusalFor(queue string) *Refusal {
 		return v.refusedMembers // an instance may be suspended, or its channel down
 	}
 	return v.refusedQueues.thatHides(queue, v.listed[queue])
+}
+
+// lagsBehind reports whether the repository's record of a local cluster queue differs from the definition.
+func (v *clusterView) lagsBehind(q *Queue) bool {
+	record, ok := v.own[q.Name]
+	return ok && record != workloadValues{q.Attributes.Put, q.Attributes.ClwlRank, q.Attributes.ClwlPrty}
 }
 
 // findMember finds a queue manager in a cluster, nil if the view doesn't have it.
@@ -133,6 +149,9 @@ func (sb *sampleBuilder) addInstances(out *Sample) {
 		if q := &out.Queues[i]; q.Attributes != nil && len(q.Attributes.Clusters) > 0 {
 			out.Known[q.Name] = sb.addRemoteInstances(out, q) && q.Unknown == ""
 			out.Instances = sb.appendLocalInstances(out.Instances, q)
+			if sb.cluster.lagsBehind(q) {
+				out.Unpublished = append(out.Unpublished, q.Name)
+			}
 		} else {
 			sb.addRemoteInstances(out, q)
 		}

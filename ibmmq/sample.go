@@ -27,6 +27,9 @@ type Sample struct {
 	Instances []api.Instance
 	// Known has the cluster queues whose instances are all in Instances.
 	Known map[string]bool
+	// Unpublished lists the local cluster queues whose PUT, CLWLRANK or CLWLPRTY has not yet reached the queue
+	// manager's own repository. Instances has the values of their definitions.
+	Unpublished []string
 	// Repository is set if a full repository is reachable, or if this queue manager is one.
 	Repository bool
 	// Displayed has the answers to Need.Displays, except those that were refused entirely. Use Rows to

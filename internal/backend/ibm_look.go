@@ -30,6 +30,10 @@ const (
 	// A run waits up to channelStartTries times channelStartPause for a channel that is starting.
 	channelStartPause = 100 * time.Millisecond
 	channelStartTries = 20
+	// A run waits up to publicationTimeout for a lowering to take effect. The pause between two surveys doubles.
+	publicationTimeout    = 10 * time.Second
+	firstPublicationPause = 100 * time.Millisecond
+	lastPublicationPause  = time.Second
 )
 
 // queueSurvey is the result of a full inquiry: the queue's definition, instances and routes.
@@ -39,6 +43,8 @@ type queueSurvey struct {
 	routes   redistribute.Routes
 	targets  []string // queue managers that a unit could send to
 	starting bool     // a channel to another instance is starting
+	// unpublished is set while the cluster may still choose the local instance by its earlier values.
+	unpublished bool
 }
 
 // Look reads the queue, and the paths to the queue managers that get its messages.
@@ -84,6 +90,11 @@ func (q *ibmSource) readQueue(ctx context.Context) error {
 		if err := q.surveyWhenRunning(ctx); err != nil {
 			return err
 		}
+		if first {
+			if err := q.awaitPublication(ctx); err != nil {
+				return err
+			}
+		}
 		if s := &q.survey.state; first && s.Depth > 0 && s.Readers == 0 {
 			return nil // the run can begin without the status
 		}
@@ -111,6 +122,30 @@ func (q *ibmSource) surveyWhenRunning(ctx context.Context) error {
 			return ctx.Err()
 		}
 	}
+}
+
+// awaitPublication repeats the survey until the lowering has reached the queue manager's own repository. Before that,
+// a moved message could be routed back here, and its unit of work would be backed out.
+func (q *ibmSource) awaitPublication(ctx context.Context) error {
+	deadline := time.Now().Add(publicationTimeout)
+	for pause := firstPublicationPause; q.onlyPublicationIsMissing() && time.Now().Before(deadline); pause = min(2*pause, lastPublicationPause) {
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+		if err := q.surveyWhenRunning(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// onlyPublicationIsMissing reports whether messages could move once the repository has the queue's definition.
+func (q *ibmSource) onlyPublicationIsMissing() bool {
+	s := &q.survey.state
+	mayMove := s.Depth > 0 && s.Ready > 0 && s.Refuse == ""
+	return q.survey.unpublished && mayMove && !q.routesToSelf()
 }
 
 func (q *ibmSource) routesToSelf() bool { return q.survey.routes.Share[q.survey.routes.Here] > 0 }
@@ -205,6 +240,7 @@ func (q *ibmSource) computeRoutes(ctx context.Context, sample *ibmmq.Sample, s *
 	s.routes.Share, s.routes.Reason = routing.Shares(choices, s.state.UseQ == "ANY", q.order.Lever.V6)
 	s.targets = slices.DeleteFunc(slices.Sorted(maps.Keys(s.routes.Share)), func(name string) bool { return name == here })
 	s.starting = routing.ChannelStarting(choices)
+	s.unpublished = slices.Contains(sample.Unpublished, q.order.Base)
 	return nil
 }
 

@@ -41,8 +41,13 @@ func overLibrary(t testing.TB, attributes string) *pair {
 // overLibraryWith is overLibrary with more environment variables for the stand-in.
 func overLibraryWith(t testing.TB, attributes string, environ ...string) *pair {
 	t.Helper()
+	return newPair(t, attributes).useLibrary(t, environ...)
+}
+
+// useLibrary connects the daemon of a pair through the stand-in for IBM's library.
+func (p *pair) useLibrary(t testing.TB, environ ...string) *pair {
+	t.Helper()
 	o := library.Options{QMgr: "QM2", Library: standIn.Library(t), Helper: standIn.Helper(t), Appl: api.Appl{Tag: "situationd-" + token[:4], Owner: token}}
-	p := newPair(t, attributes)
 	o.Environ = mqitest.Environ(p.data, environ...)
 	p.link = NewLink(LinkOptions{
 		Dial: func(ctx context.Context) (Conn, error) {

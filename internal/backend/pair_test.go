@@ -33,8 +33,14 @@ type pair struct {
 
 func newPair(t testing.TB, attributes string) *pair {
 	t.Helper()
+	return newDelayedPair(t, attributes, 0)
+}
+
+// newDelayedPair is newPair with a QM2 that completes its cluster changes after a delay.
+func newDelayedPair(t testing.TB, attributes string, delay time.Duration) *pair {
+	t.Helper()
 	p := &pair{data: t.TempDir(), ledger: redistribute.NewLedger(0, nil)}
-	p.qm2, p.qm3 = startListeningQMgr(t, p.data, "QM2"), startListeningQMgr(t, t.TempDir(), "QM3")
+	p.qm2, p.qm3 = startListeningQMgr(t, p.data, "QM2", delay), startListeningQMgr(t, t.TempDir(), "QM3", 0)
 	p.c2, p.c3 = connectApp(t, p.qm2, token), connectApp(t, p.qm3, token)
 	address := func(q *mqengine.QueueManager) string {
 		host, port, _ := strings.Cut(q.Addr(), ":")
@@ -58,7 +64,7 @@ func newPair(t testing.TB, attributes string) *pair {
 }
 
 // startListeningQMgr creates and starts a queue manager that listens on loopback.
-func startListeningQMgr(t testing.TB, data, name string) *mqengine.QueueManager {
+func startListeningQMgr(t testing.TB, data, name string, clusterDelay time.Duration) *mqengine.QueueManager {
 	t.Helper()
 	ctx := context.Background()
 	if err := mqengine.Create(ctx, mqengine.CreateOptions{Data: data, Name: name}); err != nil {
@@ -68,7 +74,7 @@ func startListeningQMgr(t testing.TB, data, name string) *mqengine.QueueManager 
 	if err != nil {
 		t.Fatal(err)
 	}
-	q, err := mqengine.Start(ctx, mqengine.Options{Name: name, Folder: folder, Listen: "127.0.0.1:0", Reserve: -1})
+	q, err := mqengine.Start(ctx, mqengine.Options{Name: name, Folder: folder, Listen: "127.0.0.1:0", Reserve: -1, ClusterDelay: clusterDelay})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -147,7 +147,7 @@ func TestLookAtChannels_ADeepBacklogHidesNoOtherChannel(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, "")
 	p.lower(t)
-	qm4 := startListeningQMgr(t, t.TempDir(), "QM4")
+	qm4 := startListeningQMgr(t, t.TempDir(), "QM4", 0)
 	c4 := connectApp(t, qm4, "")
 	for kind, qm := range map[string]*mqengine.QueueManager{"CLUSRCVR": qm4, "CLUSSDR": p.qm2} {
 		name := map[string]string{"CLUSRCVR": "TO.QM4", "CLUSSDR": "TO.QM2"}[kind]

@@ -291,6 +291,7 @@ func (rs *resolver) localCandidate(now time.Time, q *queue) workload.Candidate {
 		// The algorithm reads the repository, which still has the earlier values.
 		if rec := rs.member.repo.Instance(c.Cluster, q.name, c.QMID); rec != nil {
 			c.QRank, c.QPrty = rec.Workload.Rank, rec.Workload.Priority
+			c.Put = c.Put && rec.Workload.Put
 		}
 	}
 	rs.counters.Fill(&c)
