@@ -8,7 +8,7 @@ SEEDS ?= 200
 ROUNDS ?= 50
 MESSAGES ?= 100000
 
-.PHONY: help build test gameday scripts race integration openmq browser screenshots lint api long fuzz sim daemons faults kill moves bench microbench demo packages images
+.PHONY: help build test slow gameday scripts race integration openmq browser screenshots lint api long fuzz sim daemons faults kill moves bench microbench demo packages images
 
 help: ## list the targets
 	@grep -E '^[a-z]+:.*##' Makefile | sed 's/:.*## /\t/'
@@ -17,17 +17,20 @@ build: ## the static binary and its helper for IBM MQ in bin/
 	CGO_ENABLED=0 $(GO) build -trimpath -o $(BIN)/situationd ./cmd/situationd
 	CGO_ENABLED=0 $(GO) build -trimpath -o $(BIN)/situationd-mqi ./cmd/situationd-mqi
 
-test: ## the tests that need nothing but Go
+test: ## the quick tests, which need nothing but Go
 	$(GO) test ./...
 
-scripts: ## all scripts of commands, also the slow ones that `go test ./...` leaves out
+slow: ## the tests and scripts that `go test ./...` skips as slow
+	$(GO) test -count=1 -run "$$(.ci/slow)" ./...
+
+scripts: ## all tests of the program, also the slow ones, with every way to connect
 	$(GO) test ./cmd/situationd -count=1 -script.slow
 
 race: ## all tests under the race detector (needs a C compiler)
-	CGO_ENABLED=1 $(GO) test -race -cpu=1 -gcflags=golang.org/x/crypto/blowfish=-race=false -timeout 60m ./...
+	CGO_ENABLED=1 $(GO) test -race -cpu=1 -gcflags=golang.org/x/crypto/blowfish=-race=false -timeout 60m -run . ./...
 
 integration: ## the tests that need Debian's prometheus and prometheus-alertmanager, Maven and a JDK
-	$(GO) test -tags integration ./...
+	$(GO) test -tags integration -run . ./...
 
 openmq: ## examples/openmq on three real brokers in a network namespace (needs Maven, a JDK, unshare and ip)
 	$(GO) test -tags integration ./cmd/situationd -count=1 -v -run TestOpenMQCluster -openmq.cluster -timeout 20m
@@ -82,7 +85,7 @@ faults: ## plant every fault of testdata/faults: the tests must go red
 	.ci/faults
 
 kill: ## ROUNDS kills per test of real processes under load
-	$(GO) test ./internal/e2e/killtest -count=1 -v -kill.rounds=$(ROUNDS) -timeout 30m
+	$(GO) test ./internal/e2e/killtest -count=1 -v -run . -kill.rounds=$(ROUNDS) -timeout 30m
 	$(GO) test ./ibmmq/mqi -count=1 -v -run HelperKilled -mqi.kills=$(ROUNDS) -timeout 30m
 
 moves: ## MESSAGES messages of every kind are moved over a real channel

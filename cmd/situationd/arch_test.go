@@ -29,6 +29,7 @@ var mayImport = map[string][]string{
 	"internal/util/textfile":     {},
 	"internal/e2e/testseed":      {},
 	"internal/e2e/testzone":      {},
+	"internal/e2e/slowtest":      {},
 	"internal/config/httpconfig": {"internal/util/textfile"},
 	"internal/util/lastgood":     {"internal/util/atomicfile", "situations/yamlfile"},
 	"internal/config/webconfig":  {"internal/util/lastgood", "internal/util/textfile", "situations/yamlfile"},
@@ -163,7 +164,7 @@ var mayImport = map[string][]string{
 var anyMayImport = []string{"internal/util/alertlabel", "internal/util/cmdline", "internal/util/wording", "internal/util/redact", "internal/config/ruleversion"}
 
 // testOnly are packages that no shipped code may import.
-var testOnly = []string{"internal/e2e/testseed", "internal/e2e/testzone", "mqengine/enginetest", "mqengine/local/conntest", "ibmmq/mqi/mqitest", "mqengine/store/storetest", "mqengine/transport/tlstest", "internal/e2e/proctest", "internal/e2e/readback", "internal/e2e/ibmtest", "internal/e2e/killtest", "internal/e2e/simtest"}
+var testOnly = []string{"internal/e2e/slowtest", "internal/e2e/testseed", "internal/e2e/testzone", "mqengine/enginetest", "mqengine/local/conntest", "ibmmq/mqi/mqitest", "mqengine/store/storetest", "mqengine/transport/tlstest", "internal/e2e/proctest", "internal/e2e/readback", "internal/e2e/ibmtest", "internal/e2e/killtest", "internal/e2e/simtest"}
 
 // pure lists the packages that use no I/O, clock, randomness or goroutines. Files whose names start with one of
 // the listed prefixes are exempt: they are the package's shell.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
@@ -15,10 +16,8 @@ import (
 // lower an instance. The variants differ in whether the daemon hosts its queue manager, whose reader dies, and
 // whether the names are random.
 func TestArticle(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
-	if !slowScripts() {
-		t.Skip("needs -script.slow")
-	}
 	for i, v := range []struct {
 		name                 string
 		hosted, swap, random bool

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -173,6 +174,7 @@ func namesGrant(text, command string) bool {
 // The example's commands are sufficient for each way to connect. If any one of them is omitted, doctor reports
 // it, and the commands that doctor suggests fix the problem.
 func TestAuthorities_DoctorNamesEachLineOfTheExample(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	all, err := exampleGrants()
 	if err != nil {
@@ -193,7 +195,7 @@ func TestAuthorities_DoctorNamesEachLineOfTheExample(t *testing.T) {
 				t.Fatalf("with the whole example:\n%s", s.findings())
 			}
 			for _, g := range all {
-				tried := !slowScripts() && slices.ContainsFunc(ways[:n], func(w string) bool { return slices.Contains(g.ways, w) })
+				tried := !*withSlow && slices.ContainsFunc(ways[:n], func(w string) bool { return slices.Contains(g.ways, w) })
 				// The engine has no Advanced Message Security; package doctor tests that line.
 				if !slices.Contains(g.ways, way) || tried || strings.Contains(g.command, "PROTECTION.POLICY") {
 					continue
@@ -204,7 +206,7 @@ func TestAuthorities_DoctorNamesEachLineOfTheExample(t *testing.T) {
 					t.Errorf("without %s:\n%s", g.command, text)
 					continue
 				}
-				if n > 0 && !slowScripts() {
+				if n > 0 && !*withSlow {
 					continue // these ways are slow, because they start processes
 				}
 				for _, fix := range fixCommand.FindAllString(text, -1) {

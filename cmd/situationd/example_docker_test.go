@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"gopkg.in/yaml.v3"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // composeService has the keys of a Compose service that fakeCompose uses. The module examples/docker/test loads
@@ -188,10 +190,8 @@ arrives() { local last=$(messages sender | tail -1); until [ "0$(messages $1 | t
 // The commands of the README of examples/docker work on embedded queue managers, behind the stand-in for
 // IBM's library. The move and accept take minutes at the example's own intervals, and need -script.long.
 func TestExample_Docker(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
-	if !slowScripts() {
-		t.Skip("needs -script.slow")
-	}
 	if _, err := exec.LookPath("setsid"); err != nil {
 		t.Skip(err)
 	}

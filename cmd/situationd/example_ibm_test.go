@@ -15,6 +15,8 @@ import (
 	"testing"
 
 	"golang.org/x/crypto/bcrypt"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // htpasswd stands in for htpasswd -niBC COST USER, which few hosts have.
@@ -85,10 +87,8 @@ func readmeSteps(t *testing.T) map[string]string {
 // A user who follows examples/ibm-mq gets messages moved. The test runs on the stand-in for IBM's library, and
 // changes only hosts, ports and paths.
 func TestExample_IBMMQ(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
-	if !slowScripts() {
-		t.Skip("needs -script.slow")
-	}
 	for _, program := range []string{"cc", "openssl"} {
 		if _, err := exec.LookPath(program); err != nil {
 			t.Skip(err)

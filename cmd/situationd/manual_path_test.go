@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // fenced returns the code blocks of a page that are marked with the language.
@@ -36,10 +38,8 @@ var timesAndPorts = regexp.MustCompile(` *\d+\.\ds|:\d+/`)
 
 // The commands of docs/get-started.md print the lines that it shows, in that order, and its rule is the demo's.
 func TestManual_PathGetStarted(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
-	if !slowScripts() {
-		t.Skip("needs -script.slow")
-	}
 	const page = "../../docs/get-started.md"
 	if rule := fenced(t, page, "yaml")[0]; !strings.Contains(readText(t, "../../examples/rules.yaml"), rule) {
 		t.Errorf("examples/rules.yaml lacks the rule that the page shows:\n%s", rule)
@@ -114,10 +114,8 @@ situationd() { printf 'y\ny\n' | script -qe -E never -c "situationd $* >&3 2>&3"
 // The rule of docs/protect.md protects a queue, and the page's commands show that. Only max_wait is shorter.
 // protect and unprotect print the lines that the page shows.
 func TestManual_PathProtect(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
-	if !slowScripts() {
-		t.Skip("needs -script.slow")
-	}
 	const page, look = "../../docs/protect.md", "situationd lowered\n"
 	m := newManual(t)
 	etc := filepath.Join(m.root, "host/etc/situationd")
@@ -152,6 +150,7 @@ func TestManual_PathProtect(t *testing.T) {
 }
 
 func TestManual_First(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	m := newManual(t)
 	m.run(m.script("../../examples/first/README.md"))

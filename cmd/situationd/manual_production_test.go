@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // productionHosts is a script that runs after ibmExampleCluster. It installs the packaged files, and defines
@@ -110,11 +112,9 @@ func productionUse(blocks []string) string {
 // A user who follows docs/production.md with the packaged files gets a message moved and can freeze all daemons.
 // The test runs on the stand-in for IBM's library, and changes only hosts, ports, paths and max_wait.
 func TestManual_Production(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	blocks := productionBlocks(t)
-	if !slowScripts() {
-		t.Skip("needs -script.slow")
-	}
 	m := newManual(t)
 	m.choosePorts("@1414", "@1415", "@1416", "@mq1", "@mq2", "@mq3")
 	m.run(m.ports.Replace(productionSetup(t, blocks) + productionUse(blocks)))

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/cli"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // manual runs the commands of a document verbatim and in order, as a reader would.
@@ -199,6 +200,7 @@ func TestManual_README(t *testing.T) {
 }
 
 func TestManual_Cluster(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	m := newManual(t)
 	m.run("ln -s \"$(readlink -f \"$(command -v situationd)\")\" situationd\n" + m.script("../../examples/cluster/README.md"))
@@ -285,10 +287,8 @@ echo '#60' | situationd q -oDCQ1 -mQM2
 // The commands of the operator's manual work, from observing to uninstalling. The commands of the pages on
 // alerts, clusters and metrics run before the daemon is stopped.
 func TestManual_Operations(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
-	if !slowScripts() {
-		t.Skip("needs -script.slow")
-	}
 	m := newManual(t)
 	m.install()
 	script := m.script("../../docs/operations.md")

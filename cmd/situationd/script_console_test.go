@@ -10,6 +10,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // operatorHeader carries the user's name. The incident's daemon files expect a proxy to set it.
@@ -47,13 +48,14 @@ func (u asUser) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // With every way to connect, no link of the console is dead and no sentence is broken.
 func TestScript_Console(t *testing.T) {
-	if !slowScripts() {
-		t.Skip("needs -script.slow")
-	}
+	slowtest.Mark(t)
 	t.Parallel()
 	for _, way := range []string{"mqi", "runmqsc", "mqweb"} {
 		t.Run(way, func(t *testing.T) {
 			t.Parallel()
+			if way != "mqi" && !*withSlow {
+				t.Skip("needs -script.slow")
+			}
 			if way == "runmqsc" && scriptPace > 1 {
 				t.Skip("under the race detector, a sample's processes take longer than the rules' interval")
 			}

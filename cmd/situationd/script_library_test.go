@@ -1,6 +1,8 @@
 package main
 
 import (
+	"fmt"
+	"os"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -16,6 +18,10 @@ type cleanupRunner struct{ m *testing.M }
 
 func (r cleanupRunner) Run() int {
 	defer standIn.Remove()
+	if err := selectSlowTests(); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		return 1
+	}
 	return r.m.Run()
 }
 

@@ -23,23 +23,31 @@ import (
 	"github.com/situationd/situationd/internal/cli"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // longScripts runs the scripts at full size. Without it they do the same steps with fewer messages and rounds.
 var longScripts = flag.Bool("script.long", false, "run scripts in their long form")
 
-var withSlow = flag.Bool("script.slow", proctest.RaceEnabled, "also run the scripts that take longest")
+var withSlow = flag.Bool("script.slow", proctest.RaceEnabled, "run the slow tests too, with every way to connect")
 
 var previousRelease = flag.String("script.previous", "", "absolute path of the last release's program, for the scripts upgrade*")
 
-// slowScripts reports whether to run the scripts that a plain go test skips.
-func slowScripts() bool { return *withSlow || *longScripts || *scriptWays != "" }
+// selectSlowTests turns the flags that ask for slow tests into "-run .", unless -run is given.
+func selectSlowTests() error {
+	flag.Parse()
+	asked := *withSlow || *longScripts || *scriptWays != ""
+	if !asked || slowtest.Wanted() {
+		return nil
+	}
+	return flag.Set("test.run", ".")
+}
 
 // lightRuntimeEnv returns Go runtime settings for the programs that a plain go test starts. They are many and
 // short-lived, and would spend a third of their time waking threads and collecting garbage. With the slow
 // scripts enabled, programs run with the defaults, as they do for users.
 func lightRuntimeEnv() []string {
-	if slowScripts() {
+	if slowtest.Wanted() {
 		return nil
 	}
 	return []string{"GOMAXPROCS=1", "GOGC=400"}
@@ -114,7 +122,7 @@ func scriptParams(dir string) testscript.Params {
 			case "previous":
 				return *previousRelease != "", nil
 			case "slow":
-				return slowScripts(), nil
+				return slowtest.Wanted(), nil
 			}
 			return false, fmt.Errorf("no condition %q", name)
 		},

@@ -3,18 +3,21 @@ package enginetest
 import (
 	"testing"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // With this seed, three moved messages are refused and return to a queue that has filled up again.
 func TestSimulation_ReturnedMessagesMayExceedMaxDepth(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	report(t, Run(773544653, nil))
 }
 
 // With this seed, a group is moved to a queue manager that refuses it, and has removed the source from the cluster.
 func TestSimulation_MovedGroupWithoutAWayBack(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	report(t, Run(527819571, nil))
 }

@@ -3,10 +3,13 @@ package enginetest
 import (
 	"strings"
 	"testing"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // The checkers must detect each injected bug.
 func TestSimulation_BrokenShell_IsFound(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	for name, test := range map[string]struct {
 		broken sabotage
@@ -37,6 +40,7 @@ func TestSimulation_BrokenShell_IsFound(t *testing.T) {
 
 // A run that depends on more than its seed produces different hashes.
 func TestSimulation_HiddenRandomness_ChangesTheHash(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	for seed := range uint64(20) {
 		once, again := run(seed, nil, sabotage{unseededDelays: true}), run(seed, nil, sabotage{unseededDelays: true})
@@ -48,6 +52,7 @@ func TestSimulation_HiddenRandomness_ChangesTheHash(t *testing.T) {
 }
 
 func TestSimulation_OtherSeed_OtherRun(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	if a, b := Run(1, nil), Run(2, nil); a.Hash == b.Hash {
 		t.Errorf("seeds 1 and 2 have the same hash %016x", a.Hash)

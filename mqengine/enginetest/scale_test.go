@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/workload"
 )
@@ -202,6 +203,7 @@ func (c *largeCluster) memory(n *node) (heap uint64, start time.Duration) {
 // on the number of subscribers: the owner sends two, and each member receives at most two. With the -scale
 // flags, this test produces the figures in bench/README.md.
 func TestScale_OneChange_ReachesEverySubscriber(t *testing.T) {
+	slowtest.Mark(t)
 	members, queues := *scaleMembers, *scaleQueues
 	c := newLargeCluster(t, members, queues)
 	for _, change := range [][2]string{{"PUT", "DISABLED"}, {"PUT", "ENABLED"}, {"CLWLPRTY", "5"}} {

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
@@ -21,6 +22,7 @@ const fullRun = 100
 
 // TestSimulation runs each seed twice and logs the event counts.
 func TestSimulation(t *testing.T) {
+	slowtest.Mark(t)
 	if simSeeds.One != 0 {
 		runOne(t, simSeeds.One)
 		return

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/config/rulecheck"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/internal/protect/setup"
 )
@@ -184,6 +185,7 @@ var deployments = []*outage{
 }
 
 func TestDeployments(t *testing.T) {
+	slowtest.Mark(t)
 	seed := testseed.Seed(t)
 	var games []*game
 	for _, o := range deployments {
@@ -205,6 +207,7 @@ func TestDeployments(t *testing.T) {
 
 // Without the rule, nothing moves and the console knows no outage, so this play has no targets.
 func TestDeployments_LostFolder(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	unjudged := *withBacklog
 	unjudged.targets = noTargets
@@ -230,6 +233,7 @@ func TestDeployments_LostFolder(t *testing.T) {
 
 // The daemon starts beside old messages, so its rule has only one edge, and the startup grace holds that.
 func TestDeployments_AdoptedPriorityIsPutBack(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	o := &outage{site: site{protected: true}, script: func(p *play) {
 		in := p.instances[0]

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
@@ -114,6 +115,9 @@ func usualContenders(o *outage) []*contender {
 	return []*contender{clmDefault, clmFast, clmFastest, article, byPriority, withBacklog, asProtect, byPut, ideal}
 }
 
+// mainOutages are those that a plain `go test` plays: a reader dies, all readers die, and a reader hangs.
+var mainOutages = []string{"1a", "4a", "6a"}
+
 // chooseGames returns the games that the flags select.
 func chooseGames(seed uint64) ([]*game, error) {
 	for _, kind := range mixtureKinds {
@@ -131,6 +135,9 @@ func chooseGames(seed uint64) ([]*game, error) {
 		most = cheap
 	}
 	list, err := chooseOutages(most)
+	if *only == "" && *format == "" && !slowtest.Wanted() {
+		list = slices.DeleteFunc(list, func(o *outage) bool { return !slices.Contains(mainOutages, o.id) })
+	}
 	var games []*game
 	for _, o := range list {
 		for n := range uint64(max(o.seeds, 1)) {
@@ -168,6 +175,7 @@ func TestGameDay(t *testing.T) {
 // TestMixtures plays random mixtures of outages, and fails if too many of them miss a target. Without
 // -mixtures it plays the first three, whatever the seed: a few random ones may miss by chance.
 func TestMixtures(t *testing.T) {
+	slowtest.Mark(t)
 	first, n := uint64(1), 3
 	if *mixtures > 0 {
 		first, n = testseed.Seed(t), *mixtures
@@ -207,12 +215,14 @@ func TestMixtures(t *testing.T) {
 
 // In this mixture a reader returns, empties its queue and fails again, all between two audits.
 func TestAudit_CountsEachOutageSeparately(t *testing.T) {
+	slowtest.Mark(t)
 	const seed = 162722645
 	playAlone(t, mixture(seed), byPriority, phases[0], seed)
 }
 
 // In this mixture a daemon pages, fails over, and is restarted on standby with that page in its state.
 func TestPages_EndWithAFailover(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	const seed = 362919993
 	if r := playAlone(t, productionMixture(seed), withBacklog, phases[0], seed); r.FalsePages > 0 {
@@ -223,6 +233,7 @@ func TestPages_EndWithAFailover(t *testing.T) {
 // In these plays, one instance is restored with its backlog while another still moves messages. A request that
 // lands behind that backlog waits about 40 s longer than any does without a watchdog.
 func TestMove_AvoidsAnInstanceThatWasJustRestored(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	o := outages[slices.IndexFunc(outages, func(o *outage) bool { return o.id == "4a" })]
 	for seed, phase := range map[uint64]float64{657312632: phases[1], 36704: phases[2]} {

@@ -46,7 +46,7 @@ type cost int
 
 const (
 	cheap cost = iota
-	large      // a plain `go test` leaves it out
+	large      // `go test -run GameDay` leaves it out
 	huge       // `make gameday` leaves it out too
 )
 

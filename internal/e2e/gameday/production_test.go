@@ -20,7 +20,7 @@ var (
 	withOnce     = []*contender{backedOutOnce}
 )
 
-// playedBy sets the entrants of some outages, and keeps them out of a plain `go test`.
+// playedBy sets the entrants of some outages, and keeps them out of `go test -run GameDay`.
 func playedBy(entrants []*contender, list []*outage) []*outage {
 	for _, o := range list {
 		o.entrants = entrants

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
@@ -53,6 +54,7 @@ func shareResult(a, b []result) bool {
 // Commands take no time here. Otherwise the survey's inquiry would delay each sample a little, and under load any
 // delay can tip a decision.
 func TestSurveyChangesNothing(t *testing.T) {
+	slowtest.Mark(t)
 	seed := testseed.Seed(t)
 	list, entrants := surveyPlays(t)
 	for _, o := range list {
@@ -80,6 +82,7 @@ func TestSurveyChangesNothing(t *testing.T) {
 
 // TestSurveyMissesNoTarget shows that the delay by the survey's inquiry does no harm.
 func TestSurveyMissesNoTarget(t *testing.T) {
+	slowtest.Mark(t)
 	seed := testseed.Seed(t)
 	list, entrants := surveyPlays(t)
 	for i, c := range entrants {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine"
@@ -27,6 +28,7 @@ situations:
 
 // A slow reader and the mover get from the same queue, while the helper and the daemon are killed in turn.
 func TestKill_MovesBesideAReader_NothingLostOrReadTwice(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	w, r := newBacklogCluster(t), testseed.Rand(t)
 	conn, err := w.qm[1].Dial(t.Context(), "sender")

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -219,6 +220,7 @@ func checkEmpty(ctx context.Context, m *proctest.QMgr, name string) (err error) 
 }
 
 func TestKill_ChannelDeliversExactlyOnce(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	r := testseed.Rand(t)
 	if *rounds == 0 {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // checkRefused checks that a command exited with the code and printed one error line that contains all words.
@@ -25,6 +26,7 @@ func checkRefused(t *testing.T, out proctest.Outcome, code int, words ...string)
 }
 
 func TestCommands_PortInUse_OneLineAndTheNextStartWorks(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -44,6 +46,7 @@ func TestCommands_PortInUse_OneLineAndTheNextStartWorks(t *testing.T) {
 // A suspended process still owns its queue manager. No other process may take it over, and the error names the
 // owner.
 func TestCommands_SuspendedProcessKeepsItsQueueManager(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	data := dataFolder(t)
 	qm := proctest.NewQMgr(t, &program, data, "QM1", "DEFINE QLOCAL(Q) DEFPSIST(YES)\n", nil)
@@ -65,6 +68,7 @@ func TestCommands_SuspendedProcessKeepsItsQueueManager(t *testing.T) {
 }
 
 func TestCommands_FolderThatCannotBeWritten_OneLine(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	data := filepath.Join(dataFolder(t), "d")
 	if err := os.Mkdir(data, 0o500); err != nil {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -21,6 +22,7 @@ var crossLayout = layout{name: "crossing", full: []int{0, 1}, channels: " BATCHS
 // Messages flow between three queue managers in all six directions while members are killed and connections are
 // cut. Every message that was put must be read exactly once. The long form sends 200 messages per fault.
 func TestKill_MessagesCross(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	r := testseed.Rand(t)
 	faults, messages := 4, int64(400)

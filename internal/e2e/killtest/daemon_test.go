@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/internal/util/filelock"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -222,6 +223,7 @@ func (w *watchedCluster) waitEmpty(t *testing.T) {
 // QM2 is killed repeatedly while the daemon moves stranded messages. Every persistent message must be read
 // exactly once.
 func TestKill_DaemonsRedistributionMovesEachMessageOnce(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	for _, v := range []struct {
 		name   string

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -70,6 +71,7 @@ func putUntilRefused(t *testing.T, conn mqengine.Conn, h mqengine.Handle, name s
 // Puts are refused before the disk is full, while gets keep working. If another program takes the remaining
 // space, the queue manager cannot start and reports why. All acknowledged messages are there once space is freed.
 func TestDisk_FullAndFreedAgain_AnsweredMessagesSurvive(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	disk := smallDisk(t, "128m")
 	qm := proctest.NewQMgr(t, &program, filepath.Join(disk, "d"), "DSK1", "DEFINE QLOCAL(Q) MAXDEPTH(999999)\n", nil)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -156,6 +157,7 @@ func (s *singleQMgr) reset(t *testing.T) {
 // A queue manager under load is killed repeatedly with SIGKILL. After every restart its queues must match the
 // ledger.
 func TestKill_AnsweredWorkSurvivesLocally(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	r := testseed.Rand(t)
 	s := &singleQMgr{ledger: newLedger(), got: newLedger()}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -140,6 +141,7 @@ func checkReadOnce(t *testing.T, put, read []string) {
 }
 
 func TestKill_RedistributionByHandMovesEachMessageOnce(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	r := testseed.Rand(t)
 	c := newCluster(t, dcq1)
@@ -176,6 +178,7 @@ const volatileQ = "DEFINE QLOCAL(DCQ1) CLUSTER(C1) DEFBIND(NOTFIXED) DEFPSIST(NO
 // As in IBM MQ, a restart of the queue manager loses nonpersistent messages, also during a redistribution.
 // Persistent messages on the same queue survive.
 func TestKill_RestartLosesNonpersistentMessages(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	r := testseed.Rand(t)
 	c := newClusterOf(t, volatileQ, layouts[1])

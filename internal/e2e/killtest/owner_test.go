@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // daemonUID is the user id of the daemon. The user need not exist.
@@ -40,6 +41,7 @@ func filesOwnedByRoot(t *testing.T, dir string) (list []string) {
 // Root reverts the changes of a dead daemon that ran as another user. This starts the queue manager and writes a
 // journal and an owner token. The daemon's user must still be able to use all these files.
 func TestOwner_RootRevertsForADeadDaemon_FilesStayTheDaemons(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	if os.Geteuid() != 0 {
 		t.Skip("only root can run a daemon as another user")

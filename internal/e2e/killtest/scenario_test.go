@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/enginetest"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -28,6 +29,7 @@ var _ enginetest.Driver = (*processDriver)(nil)
 
 // The simulator's scenarios also pass on real processes.
 func TestScenarios_OnProcesses(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	for _, file := range enginetest.Scenarios(t, filepath.Join("..", "..", "..", "mqengine", "enginetest", "testdata", "scenario")) {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txtar"), func(t *testing.T) {

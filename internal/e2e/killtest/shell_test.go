@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // Typical lines from operators' scripts: MQSC through a pipe, with the stray blanks that shell quoting leaves,
@@ -58,6 +59,7 @@ func inBrackets(text, open string) string {
 }
 
 func TestShell_CommandsInPipesDoWhatTheyDoInMQ(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	c := newCluster(t, dcq1)
 	both := map[string]string{"QM2": "ENABLED", "QM3": "ENABLED"}
@@ -112,6 +114,7 @@ func (c *cluster) runExamples(t *testing.T, one, both map[string]string, same fu
 
 // Commands copied from web pages often have an en dash in place of a hyphen.
 func TestShell_EnDashIsRejectedWithAHint(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	out := proctest.Do(t, program.Command(t, dataFolder(t), "q", "-IQ", "-mQM2", "-oQ", "\u2013p1"), "")
 	if out.Exit != 2 || !strings.Contains(out.Stderr, "plain minus sign") || strings.Count(out.Stderr, "\n") != 1 {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
@@ -142,6 +143,7 @@ func (a *cycle) checkHooksAndPrograms(t *testing.T, starts map[string]int) {
 // must exist once, and the journal must record how the interrupted attempt ended.
 // The short form tests one point for each rule variant.
 func TestKill_DaemonAtEveryStep(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	r := testseed.Rand(t)
 	counts := make(chan map[string]int, len(ruleVariants))

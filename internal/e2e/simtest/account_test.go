@@ -11,6 +11,7 @@ import (
 
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/enginetest"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/qmgr"
@@ -34,6 +35,7 @@ type account struct {
 // unreachable in one direction. After every journal line, the journal's counts must agree with the depths of all
 // queues. In the end every message must be on an instance of the queue.
 func TestJournalAddsUp(t *testing.T) {
+	slowtest.Mark(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	for i := range max(4*seeds.Count, 12) {
 		seed := seeds.First + uint64(i)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/tools/replay"
 	"github.com/situationd/situationd/situations"
 )
@@ -23,6 +24,7 @@ var (
 // TestReplay records the samples of a simulated cluster. The same rules must replay to the live
 // decisions, and changed rules must differ in exactly what was changed.
 func TestReplay(t *testing.T) {
+	slowtest.Mark(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	w := record(t)
 	rules := w.rulesText(variant{})

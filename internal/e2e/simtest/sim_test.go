@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/enginetest"
 )
 
@@ -22,6 +23,7 @@ const fullRun = 40
 
 // TestDaemons runs seeds and prints what happened in them.
 func TestDaemons(t *testing.T) {
+	slowtest.Mark(t)
 	// With one processor, the daemons' goroutines are scheduled the same way in every run of a seed.
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	if seeds.One != 0 {
