@@ -203,7 +203,7 @@ var pure = map[string][]string{
 	"internal/tools/clusterlint":  {"gather"},
 	"internal/tools/clusterfile":  {"gather"},
 	"internal/tools/doctor":       {"gather"},
-	"internal/tools/siteinit":     {"gather", "apply", "secrets"},
+	"internal/tools/siteinit":     {"gather", "gather_ibm", "apply", "secrets"},
 	"internal/util/wording":       nil,
 	"internal/util/redact":        nil,
 	"internal/util/alertlabel":    nil,

@@ -20,10 +20,10 @@ import (
 )
 
 type initFlags struct {
-	request                  siteinit.Request
-	from, root, data, format string
-	members, labels          []string
-	yes, dryRun              bool
+	request                           siteinit.Request
+	from, restore, root, data, format string
+	members, labels                   []string
+	yes, dryRun                       bool
 }
 
 func newInitCommand(env *cmdutil.Env) *cobra.Command {
@@ -38,9 +38,12 @@ func newInitCommand(env *cmdutil.Env) *cobra.Command {
 			"holds keys. init writes it again when you need it.\n\n" +
 			"To add a member, renew the certificates or change a password, run init with that flag on the first host,\n" +
 			"and init --from on the others. No daemon restarts for that. A repeated init changes nothing, and an\n" +
-			"interrupted one continues.",
+			"interrupted one continues. Each run finds the host's facts anew, and keeps your edits.\n\n" +
+			"Back up the first host's /etc/situationd/init.json. If that host is lost, run init --restore with the\n" +
+			"backup on any member.",
 		Example: "  situationd init --alertmanager http://alerts:9093\n  situationd init --from site.tar\n" +
-			"  situationd init --member QM4=mq4\n  situationd init --renew\n  situationd init --new-password admin",
+			"  situationd init --member QM4=mq4\n  situationd init --renew\n  situationd init --new-password admin\n" +
+			"  situationd init --restore /backup/init.json",
 		Args: cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := f.check(cmd); err != nil {
@@ -51,6 +54,7 @@ func newInitCommand(env *cmdutil.Env) *cobra.Command {
 	}
 	r, flags := &f.request, cmd.Flags()
 	flags.StringVar(&f.from, "from", "", "join the site of this `bundle`, or install its changes")
+	flags.StringVar(&f.restore, "restore", "", "make this host the first host, with this `backup` of the first host's init.json")
 	flags.StringArrayVar(&f.members, "member", nil, "add a member or set its daemon's address: `QMGR[=HOST[:PORT]]`; HOST,HOST with a standby; can be repeated")
 	flags.StringSliceVar(&r.Without, "without", nil, "leave out or remove the members with these `names`")
 	flags.StringArrayVar(&r.Alertmanagers, "alertmanager", nil, "send alerts to this `URL`, and a test alert now; can be repeated")
@@ -61,7 +65,7 @@ func newInitCommand(env *cmdutil.Env) *cobra.Command {
 	flags.StringVar(&r.Bundle, "bundle", "", "write the bundle to this `file` (default site.tar, here or in --root)")
 	flags.StringVar(&f.root, "root", "", "write below this `directory`, and only print the steps that need root or systemd")
 	flags.StringVar(&f.data, "data", "", "data `directory` (default SITUATIOND_DATA, else the system's directory)")
-	flags.BoolVar(&r.Force, "force", false, "replace edited files, and keep a copy of each as .bak")
+	flags.BoolVar(&r.Force, "force", false, "replace the edits that a refusal has named, and keep a copy of each file as .bak")
 	flags.BoolVar(&f.yes, "yes", false, "do not ask")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show what would change, and change nothing")
 	flags.StringVarP(&f.format, "output", "o", "text", "text or json")
@@ -71,7 +75,7 @@ func newInitCommand(env *cmdutil.Env) *cobra.Command {
 // check validates the flags, and completes the request.
 func (f *initFlags) check(cmd *cobra.Command) error {
 	r := &f.request
-	for _, name := range []string{"from", "root", "bundle", "data"} { // an empty shell variable must not set up the real host
+	for _, name := range []string{"from", "restore", "root", "bundle", "data"} { // an empty shell variable must not set up the real host
 		if flag := cmd.Flags().Lookup(name); flag.Changed && flag.Value.String() == "" {
 			return cmdutil.Usagef("init: --%s needs a path", name)
 		}
@@ -103,14 +107,24 @@ func (f *initFlags) check(cmd *cobra.Command) error {
 		return cmdutil.Usagef("init: --yes makes the change and --dry-run does not; use one of them")
 	case slices.ContainsFunc(r.Passwords, func(user string) bool { return !slices.Contains(siteinit.Users(), user) }):
 		return cmdutil.Usagef("init: --new-password takes a user, not a password: admin, peer or prometheus")
-	case f.from == "":
-		return nil
-	case r.ChangesSite() || r.Bundle != "":
+	case f.from != "" && (r.ChangesSite() || r.Bundle+f.restore != ""):
 		return cmdutil.Usagef("init: --from installs the bundle as it is; change members, certificates, passwords, Alertmanagers and labels on the first host")
 	}
-	var err error
-	if r.From, err = siteinit.ReadBundle(f.from); err != nil {
-		return cmdutil.Usagef("init: --from: %w; nothing was changed; copy the bundle from the first host again", err)
+	return f.readFiles()
+}
+
+// readFiles adds the files that the flags name to the request.
+func (f *initFlags) readFiles() (err error) {
+	r := &f.request
+	if f.from != "" {
+		if r.From, err = siteinit.ReadBundle(f.from); err != nil {
+			return cmdutil.Usagef("init: --from: %w; nothing was changed; copy the bundle from the first host again", err)
+		}
+	}
+	if f.restore != "" {
+		if r.Restore, err = siteinit.ReadBackup(f.restore); err != nil {
+			return cmdutil.Usagef("init: --restore: %w; nothing was changed; use a backup of the first host's init.json", err)
+		}
 	}
 	return nil
 }
@@ -160,15 +174,15 @@ func (f *initFlags) run(ctx context.Context, env *cmdutil.Env) error {
 		out.text = env.Stderr
 	}
 	out.printPlan()
-	change := !f.dryRun && !plan.Empty()
-	if change {
+	changed := !plan.Empty()
+	if changed && !f.dryRun {
 		if err := f.apply(ctx, env, plan); err != nil {
 			return err
 		}
 	}
 	if !f.dryRun {
 		err = out.finish(ctx, f.request.Alertmanagers)
-		if f.from != "" {
+		if f.from != "" || f.restore != "" && plan.First() {
 			out.printf("If the site has protected queues, this host needs their rules. Once its daemon runs, %s.", cmdline.RunSync())
 		}
 	}
@@ -176,7 +190,7 @@ func (f *initFlags) run(ctx context.Context, env *cmdutil.Env) error {
 		err = cmp.Or(writeJSON(env.Stdout, struct {
 			*siteinit.Plan
 			Changed bool `json:"changed"`
-		}{plan, change}), err)
+		}{plan, changed}), err)
 	}
 	return err
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/situationd/situationd/internal/tools/siteinit"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/redact"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // initReadyWait is how long init waits for a daemon that it has started, before it runs doctor.
@@ -40,6 +41,7 @@ func (o *initOutput) printPlan() {
 	}
 	if p.Empty() {
 		o.printf("%s is up to date; nothing to change.", o.host.Dir)
+		o.printSteps(true, "These steps are left to you, as root:\n", "  ")
 		return
 	}
 	var names, others []string
@@ -47,6 +49,8 @@ func (o *initOutput) printPlan() {
 		switch {
 		case w.Remove:
 			others = append(others, "remove "+w.Path)
+		case w.Merged && w.Backup == "":
+			others = append(others, "update "+w.Path+", and keep your edits")
 		case w.Backup != "":
 			others = append(others, "replace "+w.Path+", and keep the old one as "+filepath.Base(w.Backup))
 		case filepath.Dir(w.Path) == o.host.Dir:
@@ -55,7 +59,7 @@ func (o *initOutput) printPlan() {
 			others = append(others, "write "+w.Path)
 		}
 	}
-	o.printf("init will:\n  write in %s: %s", o.host.Dir, strings.Join(append(names, "init.json"), " "))
+	o.printf("init will:\n  write in %s: %s", o.host.Dir, strings.Join(append(names, siteinit.StateFiles()...), " "))
 	for _, line := range others {
 		o.printf("  %s", line)
 	}
@@ -88,6 +92,9 @@ func (o *initOutput) finish(ctx context.Context, alertmanagers []string) (err er
 	}
 	if p.Bundle != "" && p.First() {
 		o.printf("Log in as %s, with the password in %s.", siteinit.Admin, filepath.Join(dir, siteinit.Admin+".password"))
+	}
+	if backup := p.Backup(); backup != "" {
+		o.printf("Back up %s. With it, init --restore makes any member the first host.", backup)
 	}
 	if p.SiteChanged() && len(p.Members) > len(p.Daemons) {
 		o.printf("Copy %s to each other host, and run there: %s\nIt holds keys; delete it afterwards.",
@@ -123,20 +130,32 @@ func (o *initOutput) examine(ctx context.Context, d *siteinit.Daemon) error {
 	if o.host.Systemd {
 		_, _ = waitReady(ctx, o.env, &daemonFlags{qmgr: d.QMgr, data: data}, initReadyWait) // doctor reports a daemon that is not ready
 	}
-	report, passed := examineWithDaemon(ctx, o.env, cfg, data), 0
+	report := examineWithDaemon(ctx, o.env, cfg, data)
+	counts := map[doctor.State]int{}
 	for _, f := range report.Findings {
-		if f.State == doctor.OK {
-			passed++
-		} else {
+		counts[f.State]++
+		if f.State == doctor.Missing || f.State == doctor.Warning {
 			o.printf("%s", f)
 		}
 	}
 	if slices.ContainsFunc(report.Findings, func(f doctor.Finding) bool { return strings.Contains(f.String(), "ALTER QLOCAL") }) {
 		o.printf("situationd protect QUEUE sets CLWLPRTY, MONQ and DEFBIND on all members for you.")
 	}
-	o.printf("doctor: %d of %d findings for %s are ok.", passed, len(report.Findings), d.QMgr)
+	o.printf("%s", doctorVerdict(d.QMgr, file, counts))
 	if o.host.Systemd && !report.Complete() {
 		return cmdutil.Failedf("init: the host is set up, but doctor misses something; mend it, and run %s", cmdline.Own("doctor", "--config", file))
 	}
 	return nil
+}
+
+// doctorVerdict sums up the findings. Notes and checks that were not possible are no faults, so they are only counted.
+func doctorVerdict(qmgr, file string, counts map[doctor.State]int) string {
+	text := "doctor: nothing is missing for " + qmgr + "."
+	if n := counts[doctor.Missing]; n > 0 {
+		text = fmt.Sprintf("doctor: %s missing for %s.", wording.CountAs(n, "thing is", "things are"), qmgr)
+	}
+	if n := counts[doctor.Note] + counts[doctor.Unknown]; n > 0 {
+		text += fmt.Sprintf(" For %s, run: %s", wording.Count(n, "hint"), cmdline.Own("doctor", "--config", file))
+	}
+	return text
 }

@@ -11,7 +11,7 @@ if [ "$1" = purge ]; then
 	# init.json lists the files that situationd init has written.
 	etc=/etc/situationd
 	if [ -f "$etc/init.json" ]; then
-		sed -n '/^  "written": {$/,$ s/^    "\(.*\)": \[$/\1/p' "$etc/init.json" | while read -r name; do
+		{ sed -sn '/^  "written": {$/,$ s/^    "\(.*\)": \[$/\1/p' "$etc"/init*.json && echo init-host.json; } | while read -r name; do
 			rm -f "$etc/$name" "$etc/$name.bak" "$etc/$name.new"
 		done
 		rm -f "$etc/init.json" "$etc/init.json.bak" "$etc/init.json.new" /etc/systemd/system/multi-user.target.wants/situationd@*.service

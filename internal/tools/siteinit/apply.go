@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -35,21 +37,15 @@ func (p *Plan) Apply(ctx context.Context, run func(context.Context, Step) error)
 		return err
 	}
 	defer filelock.Release(dir)
-	path := filepath.Join(h.Dir, stateFile)
 	locked := unix.Flock(int(dir.Fd()), unix.LOCK_EX|unix.LOCK_NB)
-	if text, _ := readIfExists(path); errors.Is(locked, unix.EWOULDBLOCK) || !bytes.Equal(text, h.stateText) {
+	if errors.Is(locked, unix.EWOULDBLOCK) || h.stateHasChanged() {
 		return errors.New("another init has run meanwhile, or still runs")
 	}
-	state := Write{Path: path, old: h.stateText, access: rootOnly}
-	if h.State != nil && h.State.Authority != nil && p.next.Authority == nil {
-		state.Backup = path + ".bak"
-	}
-	during := *p.next
-	during.Written = p.during
-	if state.data, err = encode(&during); err != nil {
+	first, last, err := p.stateWrites()
+	if err != nil {
 		return err
 	}
-	for _, w := range append([]Write{state}, p.Writes...) {
+	for _, w := range append(first, p.Writes...) {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
@@ -65,11 +61,14 @@ func (p *Plan) Apply(ctx context.Context, run func(context.Context, Step) error)
 			return fmt.Errorf("%s: %w", s, err)
 		}
 	}
-	if state.data, err = encode(p.next); err != nil {
-		return err
-	}
-	state.Backup = ""
-	return h.write(&state)
+	return h.write(&last)
+}
+
+func (h *Host) stateHasChanged() bool {
+	return slices.ContainsFunc(StateFiles(), func(name string) bool {
+		text, err := readIfExists(filepath.Join(h.Dir, name))
+		return err != nil || !bytes.Equal(text, h.stored[name])
+	})
 }
 
 func (h *Host) write(w *Write) error {
@@ -84,6 +83,9 @@ func (h *Host) write(w *Write) error {
 			return err
 		}
 	}
+	if w.Merged {
+		return rewrite(w.Path, w.data)
+	}
 	uid, gid := -1, -1
 	switch w.access {
 	case serviceOnly:
@@ -93,6 +95,19 @@ func (h *Host) write(w *Write) error {
 	case everyone, rootOnly:
 	}
 	return atomicfile.Install(w.Path, w.data, w.access.mode(), uid, gid)
+}
+
+// rewrite replaces the content of a file, and keeps its owner, its mode and a link to it.
+func rewrite(path string, data []byte) error {
+	path, err := filepath.EvalSymlinks(path)
+	if err != nil {
+		return err
+	}
+	var info unix.Stat_t
+	if err := unix.Stat(path, &info); err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	return atomicfile.Install(path, data, fs.FileMode(info.Mode).Perm(), int(info.Uid), int(info.Gid))
 }
 
 // makeDir makes a folder and its parents so that the daemon can enter them, whatever the umask is.

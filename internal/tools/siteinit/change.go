@@ -2,21 +2,19 @@ package siteinit
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"reflect"
 	"slices"
-	"strings"
 	"time"
-
-	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // Request is what a person asks of one run.
 type Request struct {
 	// From is the site of a bundle, or nil.
 	From *Site
+	// Restore is the backup of a first host, whose place this host takes, or nil.
+	Restore *State
 	// QMgrs limits the queue managers of this host that get a new daemon.
 	QMgrs []string
 	// Members, Without, Alertmanagers, AlertLabels, Renew and Passwords change the site, which only the first host can do.
@@ -40,34 +38,32 @@ func (r *Request) ChangesSite() bool {
 // maxNamed limits the names in one message.
 const maxNamed = 20
 
-// nextState returns the state that the host has after the request.
-func nextState(h *Host, r *Request) (next *State, err error) {
+// nextState returns the state that the host has after the request. current is nil for a new site.
+func nextState(h *Host, r *Request, current *State) (next *State, err error) {
 	for _, name := range r.QMgrs {
 		if h.qmgr(name) == nil {
 			return nil, fmt.Errorf("this host has no queue manager %s; dspmq lists its queue managers", name)
 		}
 	}
-	if h.State == nil && len(h.QMgrs) == 0 {
+	if h.History == nil && len(h.QMgrs) == 0 {
 		return nil, fmt.Errorf("this host has no queue manager: %s; run init on the host of a queue manager, or set MQ_INSTALLATION_PATH", h.Searched)
 	}
-	switch old := h.State; {
-	case r.From != nil:
-		next, err = join(old, r)
-	case old != nil && old.Authority == nil && r.ChangesSite():
-		return nil, fmt.Errorf("only the first host, %s, can change the site; run this command there, and then init --from here", old.Site.FirstHost)
-	case old != nil && old.Authority == nil:
-		next = &State{Site: old.Site.clone()}
+	switch joined := current != nil && current.Authority == nil; {
+	case joined && r.ChangesSite():
+		return nil, fmt.Errorf("only the first host, %s, can change the site; run this command there, and then init --from here; if that host is lost, add --restore with the backup of its %s",
+			current.Site.FirstHost, stateFile)
+	case joined || r.From != nil:
+		next = current.shared()
 	default:
-		next, err = change(h, r)
-	}
-	if err != nil {
-		return nil, err
+		if next, err = change(h, r, current); err != nil {
+			return nil, err
+		}
 	}
 	if err := next.chooseDaemons(h, r); err != nil {
 		return nil, err
 	}
 	if next.Authority == nil {
-		maps.DeleteFunc(next.Site.Keys, func(qmgr, _ string) bool { return next.daemon(qmgr) == nil })
+		next.Site = next.history().Site
 	}
 	for _, d := range next.Daemons {
 		if err := next.Site.checkKey(next.Site.Member(d.QMgr), r.Now); err != nil {
@@ -78,30 +74,12 @@ func nextState(h *Host, r *Request) (next *State, err error) {
 	return next, nil
 }
 
-// join returns the state with the site of a bundle.
-func join(old *State, r *Request) (*State, error) {
-	next := &State{Site: r.From.clone()}
-	switch {
-	case old == nil:
-	case old.Site.ID != r.From.ID && !r.Force:
-		return nil, fmt.Errorf("this host belongs to the site of %s, and the bundle to another one; use that site's bundle, or add --force to leave it", old.Site.FirstHost)
-	case old.Site.ID != r.From.ID:
-	case old.Authority != nil && old.Site.Serial != r.From.Serial:
-		return nil, errors.New("this is the first host, and the bundle is not its latest; init without --from writes the latest")
-	case old.Site.Serial > r.From.Serial && !r.Force:
-		return nil, fmt.Errorf("the bundle is older than the one that this host has installed; run init on %s for the latest, or add --force", old.Site.FirstHost)
-	default:
-		next.Authority = old.Authority
-	}
-	return next, nil
-}
-
 // change makes or changes the site on the first host.
-func change(h *Host, r *Request) (next *State, err error) {
+func change(h *Host, r *Request, current *State) (next *State, err error) {
 	var before Site
-	if old := h.State; old != nil {
-		before = old.Site
-		next = &State{Site: before.clone(), Authority: &Authority{old.Authority.Key, maps.Clone(old.Authority.Passwords)}}
+	if current != nil {
+		before = current.Site
+		next = current.shared()
 	} else if next, err = newSite(h.Name, r.Now); err != nil {
 		return nil, err
 	}
@@ -112,7 +90,7 @@ func change(h *Host, r *Request) (next *State, err error) {
 	maps.DeleteFunc(s.Keys, func(qmgr, _ string) bool { return s.Member(qmgr) == nil })
 	for i := range s.Members {
 		m := &s.Members[i]
-		if was := before.Member(m.QMgr); r.Renew || was == nil || !slices.Equal(was.Hosts, m.Hosts) {
+		if was := before.Member(m.QMgr); r.Renew || s.Keys[m.QMgr] == "" || !slices.Equal(was.Hosts, m.Hosts) {
 			err = cmp.Or(err, next.issue(m, r.Now))
 		}
 	}
@@ -126,74 +104,10 @@ func change(h *Host, r *Request) (next *State, err error) {
 	}
 	s.AlertLabels = changedLabels(s.AlertLabels, r.AlertLabels)
 	err = cmp.Or(err, checkAlertLabels(s.AlertLabels))
-	if !reflect.DeepEqual(*s, before) {
+	takesOver := s.FirstHost != h.Name && (r.Restore != nil || !h.wasFirstHost())
+	if takesOver || !reflect.DeepEqual(*s, before) {
+		s.FirstHost = h.Name
 		s.Serial++
 	}
 	return next, err
-}
-
-// chooseMembers takes the members from the cluster in the first run. Later only the request changes them, so that a
-// new password never brings a new member along.
-func (s *Site) chooseMembers(h *Host, r *Request) error {
-	known := h.known(r.QMgrs)
-	if h.State == nil {
-		if len(known) == 0 && len(r.Members) == 0 {
-			return h.whyNoCluster(r.QMgrs)
-		}
-		for qmgr, hosts := range known {
-			s.Members = append(s.Members, Member{QMgr: qmgr, Hosts: hosts})
-		}
-	}
-	for _, stated := range r.Members {
-		if s.Member(stated.QMgr) == nil {
-			s.Members = append(s.Members, Member{QMgr: stated.QMgr, Hosts: known[stated.QMgr]})
-		}
-		if m := s.Member(stated.QMgr); len(stated.Hosts) > 0 {
-			m.Hosts, m.Port = stated.Hosts, cmp.Or(stated.Port, m.Port)
-		}
-	}
-	s.Members = slices.DeleteFunc(s.Members, func(m Member) bool { return slices.Contains(r.Without, m.QMgr) })
-	slices.SortFunc(s.Members, func(a, b Member) int { return cmp.Compare(a.QMgr, b.QMgr) })
-	s.assignPorts()
-	return s.checkMembers()
-}
-
-func (s *State) daemon(qmgr string) *Daemon {
-	if s == nil {
-		return nil
-	}
-	if i := slices.IndexFunc(s.Daemons, func(d Daemon) bool { return d.QMgr == qmgr }); i >= 0 {
-		return &s.Daemons[i]
-	}
-	return nil
-}
-
-// chooseDaemons keeps the host's daemons, and adds one for each further member on the host. A choice by --qmgr is
-// kept too: a later run adds only queue managers that have become members since.
-func (s *State) chooseDaemons(h *Host, r *Request) error {
-	if h.State != nil {
-		s.Daemons = slices.DeleteFunc(slices.Clone(h.State.Daemons), func(d Daemon) bool { return s.Site.Member(d.QMgr) == nil })
-	}
-	kept := len(s.Daemons)
-	var names []string
-	for _, q := range h.QMgrs {
-		names = append(names, q.Name)
-		wanted := slices.Contains(r.QMgrs, q.Name) || len(r.QMgrs) == 0 && (kept == 0 || h.State.Site.Member(q.Name) == nil)
-		switch member := s.Site.Member(q.Name) != nil; {
-		case !wanted || s.daemon(q.Name) != nil:
-		case member:
-			s.Daemons = append(s.Daemons, q.Daemon)
-		case len(r.QMgrs) > 0:
-			return fmt.Errorf("%s is not a member; on %s run: situationd init --member %[1]s=%[3]s", q.Name, s.Site.FirstHost, h.Name)
-		}
-	}
-	if len(s.Daemons) == 0 {
-		return fmt.Errorf("no queue manager of this host (%s) is a member; on %s run: situationd init --member QMGR=%s",
-			wording.List(names, maxNamed), s.Site.FirstHost, h.Name)
-	}
-	for i := kept; i < len(s.Daemons) && len(s.Daemons) > 1; i++ {
-		// MQ names have neither - nor :, and the names of files and units cannot have / and %.
-		s.Daemons[i].Instance = strings.NewReplacer("/", "-", "%", ":").Replace(s.Daemons[i].QMgr)
-	}
-	return nil
 }

@@ -3,7 +3,9 @@ package siteinit
 import (
 	"fmt"
 	"io/fs"
+	"maps"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -31,12 +33,18 @@ type file struct {
 	seed bool
 }
 
-// ownUsers ends init's part of a web configuration. What follows it is kept.
-const ownUsers = "  # init keeps the users that you add below this line.\n"
+const (
+	// ownUsers ends a web configuration.
+	ownUsers   = "  # init keeps the users that you add below this line.\n"
+	adminLogin = "admin.yaml"
+	// libraryDropIn is the package's drop-in for IBM MQ, and foldersDropIn the one that init derives from mqs.ini.
+	libraryDropIn = "ibm-mq.conf"
+	foldersDropIn = "ibm-mq-data.conf"
+)
 
 // authorityFiles are the files that only the first host has.
 func authorityFiles() []string {
-	return []string{"admin.yaml", Admin + ".password", Prometheus + ".password"}
+	return []string{adminLogin, Admin + ".password", Prometheus + ".password"}
 }
 
 // packaged returns the text of a file of the package, and whether there is one.
@@ -62,9 +70,8 @@ func (s *State) files(p *Place) []file {
 		out = append(out,
 			file{name: Admin + ".password", text: a.Passwords[Admin] + "\n", access: rootOnly},
 			file{name: Prometheus + ".password", text: a.Passwords[Prometheus] + "\n", access: rootOnly},
-			file{name: "admin.yaml", text: clientFile(Admin, "The operator's login, for protect and --site."), access: rootOnly})
+			file{name: adminLogin, text: clientFile(Admin, "The operator's login, for protect and --site."), access: rootOnly})
 	}
-	dropIns := map[string]bool{}
 	for i := range s.Daemons {
 		d := &s.Daemons[i]
 		key, web := d.named("member.pem", "member-%s.pem"), d.named("web.yaml", "web-%s.yaml")
@@ -72,20 +79,51 @@ func (s *State) files(p *Place) []file {
 			file{name: key, text: site.Keys[d.QMgr], access: serviceOnly},
 			file{name: web, text: site.webFile(key), access: serviceGroup},
 			file{name: d.File(), text: site.daemonFile(d, web)})
-		if name := d.dropIn(); d.ibm() && !dropIns[name] && p.Dir == filepath.Join(p.Root, SystemDir) {
-			text, _ := packaged("systemd/ibm-mq.conf")
-			out, dropIns[name] = append(out, file{name: name, text: text, seed: true}), true
+	}
+	if p.Dir == filepath.Join(p.Root, SystemDir) {
+		out = append(out, s.dropIns()...)
+	}
+	return out
+}
+
+// dropIns returns the drop-ins of the units that use IBM MQ. The instances of situationd@ share theirs.
+func (s *State) dropIns() (out []file) {
+	folders := map[string][]string{}
+	for i := range s.Daemons {
+		if d := &s.Daemons[i]; d.ibm() {
+			folders[d.dropIn("")] = append(folders[d.dropIn("")], d.Folders...)
+		}
+	}
+	text, _ := packaged("systemd/" + libraryDropIn)
+	for _, dir := range slices.Sorted(maps.Keys(folders)) {
+		out = append(out, file{name: dir + libraryDropIn, text: text, seed: true})
+		if len(folders[dir]) > 0 {
+			out = append(out, file{name: dir + foldersDropIn, text: foldersFile(outermost(folders[dir]))})
 		}
 	}
 	return out
 }
 
-func (d *Daemon) dropIn() string {
+func foldersFile(folders []string) string {
+	var b strings.Builder
+	b.WriteString("# Written by situationd init. IBM's library writes in the queue manager's folders, which are outside /var/mqm.\n[Service]\n")
+	escape := strings.NewReplacer(`\`, `\\`, `"`, `\"`, "%", "%%")
+	for _, folder := range folders {
+		value := "-" + folder // the unit starts even if a shared disk is not mounted
+		if strings.ContainsAny(folder, " \t\\\"'%") {
+			value = `"` + escape.Replace(value) + `"`
+		}
+		fmt.Fprintf(&b, "ReadWritePaths=%s\n", value)
+	}
+	return b.String()
+}
+
+func (d *Daemon) dropIn(name string) string {
 	unit := "situationd"
 	if d.Instance != "" {
 		unit += "@"
 	}
-	return "../systemd/system/" + unit + ".service.d/ibm-mq.conf"
+	return "../systemd/system/" + unit + ".service.d/" + name
 }
 
 // quoted returns texts as the items of a YAML list.

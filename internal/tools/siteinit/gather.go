@@ -3,13 +3,11 @@ package siteinit
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
-	"os/exec"
 	"os/user"
 	"path/filepath"
 	"slices"
@@ -17,10 +15,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/ibmmq/mqi"
-	"github.com/situationd/situationd/ibmmq/runmqsc"
+	"golang.org/x/sys/unix"
+
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/tools/clusterlint"
+	"github.com/situationd/situationd/internal/util/textfile"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -36,9 +35,25 @@ func ReadBundle(path string) (*Site, error) {
 	}
 	site, err := parseBundle(data)
 	if err != nil {
+		if _, backupErr := parseBackup(data); backupErr == nil {
+			err = errors.New("it is not a bundle but the site's backup, which --restore reads")
+		}
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return site, nil
+}
+
+// ReadBackup reads the backup of a first host's init.json.
+func ReadBackup(path string) (*State, error) {
+	data, err := readFile(path)
+	if err != nil {
+		return nil, err
+	}
+	backup, err := parseBackup(data)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return backup, nil
 }
 
 func readFile(path string) ([]byte, error) {
@@ -90,102 +105,65 @@ func Gather(ctx context.Context, place Place, installation string) (*Host, error
 	if err := h.loadState(); err != nil {
 		return nil, err
 	}
+	if h.IsSystem() {
+		if err := h.readSystem(ctx); err != nil {
+			return nil, err
+		}
+	} else if h.Root != "" {
+		h.Group = membership(h.readOptional(filepath.Join(h.Root, "etc/group")))
+	}
 	if err := h.findIBM(ctx, installation); err != nil {
 		return nil, err
 	}
 	if err := h.findEmbedded(ctx); err != nil {
 		return nil, err
 	}
-	if h.IsSystem() {
-		return h, h.readSystem(ctx)
-	}
 	return h, nil
 }
 
 func (h *Host) loadState() (err error) {
-	path := filepath.Join(h.Dir, stateFile)
-	if h.stateText, err = readIfExists(path); h.stateText == nil || err != nil {
+	h.stored = map[string][]byte{}
+	read := func(name, remedy string) (*State, error) {
+		path := filepath.Join(h.Dir, name)
+		text, err := readIfExists(path)
+		if text == nil || err != nil {
+			return nil, err
+		}
+		h.stored[name] = text
+		s, err := parseState(text)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w; %s", path, err, remedy)
+		}
+		return s, nil
+	}
+	if h.History, err = read(historyFile, "move it away, and run init again"); err != nil {
 		return err
 	}
-	h.State = &State{}
-	if json.Unmarshal(h.stateText, h.State) != nil || h.State.Authority != nil && h.State.Authority.Passwords == nil {
-		err = errors.New("it is damaged")
-	} else {
-		err = h.State.Site.check()
+	stored, err := read(stateFile, "move it away, and run init --restore with its backup, or init --from with a bundle")
+	if stored == nil {
+		return err
 	}
-	if err != nil {
-		return fmt.Errorf("%s: %w; restore it from a backup, or delete it and run init with --force, which on the first host makes a new site", path, err)
+	h.State = stored.shared()
+	if h.History == nil && len(stored.Daemons) > 0 { // written by release 0.4.0
+		h.History = stored.history()
 	}
 	return nil
+}
+
+// readOptional returns the text of a file that a host need not have. An error becomes a warning.
+func (h *Host) readOptional(path string) string {
+	data, err := readIfExists(path)
+	if err != nil {
+		if warning := fmt.Sprintf("init goes on without a file: %v.", err); !slices.Contains(h.Warnings, warning) {
+			h.Warnings = append(h.Warnings, warning)
+		}
+	}
+	return string(textfile.Unicode(data))
 }
 
 func exists(path string) bool {
 	_, err := os.Stat(path)
 	return err == nil
-}
-
-// findIBM adds the queue managers that IBM's dspmq lists.
-func (h *Host) findIBM(ctx context.Context, installation string) error {
-	library := func(dir string) string { return filepath.Join(dir, "lib64", filepath.Base(mqi.DefaultLibrary)) }
-	usual := filepath.Dir(filepath.Dir(mqi.DefaultLibrary))
-	candidates := []string{installation}
-	if installation == "" {
-		candidates = []string{filepath.Join(h.Root, usual), usual}
-		// The primary installation has links in /usr/bin. A dspmq without the library is a link to this program.
-		if link, err := exec.LookPath("dspmq"); err == nil {
-			if path, err := filepath.EvalSymlinks(link); err == nil && exists(library(filepath.Dir(filepath.Dir(path)))) {
-				candidates = append(candidates, filepath.Dir(filepath.Dir(path)))
-			}
-		}
-	}
-	i := slices.IndexFunc(candidates, func(dir string) bool { return exists(filepath.Join(dir, "bin", "dspmq")) })
-	if i < 0 {
-		h.Searched = "IBM MQ is not in " + cmp.Or(installation, usual)
-		return nil
-	}
-	dspmq := filepath.Join(candidates[i], "bin", "dspmq")
-	h.Searched = dspmq + " lists none"
-	list, err := runmqsc.List(ctx, administer(dspmq))
-	if err != nil {
-		return fmt.Errorf("list the queue managers with %s: %w", dspmq, err)
-	}
-	for _, l := range list {
-		dir := cmp.Or(l.Installation, candidates[i])
-		program := filepath.Join(dir, "bin", "runmqsc")
-		q := QMgr{Name: l.QMgr, Daemon: h.ibmDaemon(l.QMgr, library(dir), program), RunMQSC: asMQM(program), Standby: l.State.Standby()}
-		if l.State.Running() {
-			q.ask(ctx, runmqsc.New(runmqsc.Options{Command: append(administer(program), "-e"), QMgr: l.QMgr}).Run)
-		} else {
-			q.Silent = "does not run here (" + strings.ToLower(string(l.State)) + ")"
-		}
-		h.QMgrs = append(h.QMgrs, q)
-	}
-	return nil
-}
-
-// administer returns the command line with which this process runs one of IBM's programs.
-func administer(program string) []string {
-	if _, err := user.Lookup("mqm"); err == nil && os.Getuid() == 0 {
-		return asMQM(program)
-	}
-	return []string{program}
-}
-
-// ibmDaemon chooses the library if this host has it and the helper, because only the library can move messages.
-func (h *Host) ibmDaemon(qmgr, library, program string) Daemon {
-	d := h.newDaemon(qmgr, "mqi")
-	helper := filepath.Join(h.Root, mqi.PackagedHelper)
-	if h.Root != "" && exists(helper) {
-		d.Helper = h.reference(helper)
-	}
-	if library != mqi.DefaultLibrary {
-		d.Library = h.reference(library)
-	}
-	if !exists(library) || d.Helper == "" && !mqi.HasHelper() {
-		d = h.newDaemon(qmgr, "runmqsc")
-		d.RunMQSC = program
-	}
-	return d
 }
 
 func (h *Host) newDaemon(qmgr, connect string) Daemon {
@@ -239,7 +217,7 @@ func runMQSC(ctx context.Context, run runner, texts ...string) ([]mqsc.Result, e
 // ask reads the queue manager's clusters and queues.
 func (q *QMgr) ask(ctx context.Context, run runner) {
 	// The first command fails if there is no cluster. The second one shows whether this user may ask at all.
-	results, err := runMQSC(ctx, run, "DISPLAY CLUSQMGR(*) CONNAME QMTYPE", "DISPLAY QLOCAL(*) CLUSTER CLUSNL")
+	results, err := runMQSC(ctx, run, "DISPLAY CLUSQMGR(*) CONNAME QMTYPE QMID", "DISPLAY QLOCAL(*) CLUSTER CLUSNL", "DISPLAY QMGR QMID")
 	if err == nil && results[1].Failed && !slices.ContainsFunc(results[1].Responses, func(r mqsc.Response) bool { return len(r.Fields) > 0 }) {
 		err = results[1].Err()
 	}
@@ -247,18 +225,21 @@ func (q *QMgr) ask(ctx context.Context, run runner) {
 		q.Silent = "does not answer (" + err.Error() + ")"
 		return
 	}
-	q.Silent, q.Known = "", map[string][]string{}
+	q.Silent = ""
+	for _, r := range results[2].Responses {
+		q.QMID = cmp.Or(q.QMID, strings.TrimSpace(r.Value("QMID")))
+	}
 	for _, r := range results[0].Responses {
 		value := func(keyword string) string { return strings.TrimSpace(r.Value(keyword)) }
 		name := value("CLUSQMGR")
 		if name == "" || strings.HasPrefix(name, "SYSTEM.TEMP") { // a full repository that has not answered yet
 			continue
 		}
-		if len(q.Known[name]) == 0 {
-			q.Known[name] = slices.Compact(clusterlint.Hosts(value("CONNAME")))
-		}
-		if cluster := value("CLUSTER"); name == q.Name && !slices.Contains(q.Clusters, cluster) {
-			if q.Clusters = append(q.Clusters, cluster); value("QMTYPE") != "REPOS" {
+		cluster := value("CLUSTER")
+		q.Records = append(q.Records, Record{QMgr: name, QMID: value("QMID"), Cluster: cluster, Hosts: slices.Compact(clusterlint.Hosts(value("CONNAME")))})
+		if name == q.Name && !slices.Contains(q.Clusters, cluster) {
+			q.Clusters = append(q.Clusters, cluster)
+			if value("QMTYPE") != "REPOS" {
 				q.Partial = append(q.Partial, cluster)
 			}
 		}
@@ -284,13 +265,30 @@ func (h *Host) readSystem(ctx context.Context) error {
 	}
 	h.UID, h.GID = uid, gid
 	groups, _ := command(ctx, "id", "-nG", serviceUser) // unlike os/user, id also knows the groups of a directory server
-	h.InMQM = slices.Contains(strings.Fields(groups), "mqm")
-	if h.Systemd, h.Running = exists("/run/systemd/system"), map[string]bool{}; h.Systemd && h.State != nil {
-		for _, d := range h.State.Daemons {
+	h.Group = NotInGroup
+	if slices.Contains(strings.Fields(groups), "mqm") {
+		h.Group = InGroup
+	}
+	h.Unreadable = func(path string) bool { return isUnreadable(path, uid, gid) }
+	h.Systemd = exists("/run/systemd/system")
+	h.Running = map[string]bool{}
+	if h.Systemd && h.History != nil {
+		for _, d := range h.History.Daemons {
 			_, enabled := command(ctx, "systemctl", "is-enabled", d.Unit())
 			_, active := command(ctx, "systemctl", "is-active", d.Unit())
 			h.Running[d.Unit()] = enabled == nil && active == nil
 		}
 	}
 	return nil
+}
+
+// isUnreadable reports whether a file's mode shuts a user out.
+func isUnreadable(path string, uid, gid int) bool {
+	var info unix.Stat_t
+	if unix.Stat(path, &info) != nil {
+		return false
+	}
+	asOwner := int(info.Uid) == uid && info.Mode&unix.S_IRUSR != 0
+	asGroup := int(info.Gid) == gid && info.Mode&unix.S_IRGRP != 0
+	return !asOwner && !asGroup && info.Mode&unix.S_IROTH == 0
 }

@@ -14,7 +14,6 @@ const (
 	SystemDir   = "/etc/situationd"
 	systemData  = "/var/lib/situationd"
 	serviceUser = "situationd"
-	stateFile   = "init.json"
 	lockQueue   = "SITD.DAEMON"
 )
 
@@ -39,23 +38,71 @@ func (p *Place) reference(path string) string {
 	return path
 }
 
+// resolve is the reverse of reference.
+func (p *Place) resolve(reference string) string {
+	if filepath.IsAbs(reference) {
+		return reference
+	}
+	return filepath.Join(p.Dir, reference)
+}
+
 // Host is what init has found on this host.
 type Host struct {
 	Place
-	Name  string
-	State *State // nil before the first run
-	QMgrs []QMgr
+	Name string
+	// State is the content of stateFile, and History that of historyFile. Each is nil if the host has none.
+	State, History *State
+	QMgrs          []QMgr
 	// Searched says where init has looked for queue managers.
 	Searched string
 	// Read returns the content of a file, or nil if there is none.
 	Read func(path string) ([]byte, error)
+	// Warnings has the facts that init could not read.
+	Warnings []string
+	// Group says whether the service's user is in the group mqm.
+	Group Membership
 	// The rest is known only in the system's place.
 	Systemd  bool
-	InMQM    bool            // the service's user is in the group mqm
 	Running  map[string]bool // the units that are enabled and active
 	UID, GID int             // of the service's user
+	// Unreadable reports whether the service's user cannot read an existing file.
+	Unreadable func(path string) bool
 
-	stateText []byte
+	// stored has the bytes of stateFile and historyFile, to detect another run.
+	stored map[string][]byte
+}
+
+// Membership says whether a user is in a group.
+type Membership int
+
+// The values of Membership.
+const (
+	GroupUnknown Membership = iota
+	InGroup
+	NotInGroup
+)
+
+// membership finds the service's user in the text of /etc/group.
+func membership(groups string) Membership {
+	for line := range strings.Lines(groups) {
+		if !strings.HasPrefix(line, "mqm:") {
+			continue
+		}
+		users := strings.TrimSpace(line[strings.LastIndex(line, ":")+1:])
+		if slices.Contains(strings.Split(users, ","), serviceUser) {
+			return InGroup
+		}
+		return NotInGroup
+	}
+	return GroupUnknown
+}
+
+// Record is a queue manager as a cluster's repository has it.
+type Record struct {
+	QMgr, QMID, Cluster string
+	Hosts               []string
+	// Former has the records of deleted queue managers with this name.
+	Former []Record
 }
 
 // QMgr is a queue manager of this host.
@@ -65,15 +112,21 @@ type QMgr struct {
 	// RunMQSC is the command line of IBM's runmqsc as an administrator, without the queue manager.
 	RunMQSC []string
 	Standby bool
+	// Instances has the hosts on which a multi-instance queue manager runs, as active or standby instance.
+	Instances   []string
+	MayFailOver bool
 	// Silent says why the queue manager could not be asked. If it is "", the other fields are known.
 	Silent   string
 	Clusters []string
 	// Partial lists the clusters for which it is not a full repository.
 	Partial []string
-	// Known has the hosts of each queue manager in its clusters.
-	Known   map[string][]string
+	QMID    string
+	// Records has the queue managers in its clusters.
+	Records []Record
 	Queues  int // its cluster queues
 	HasLock bool
+	// Granted reports whether the service's user may connect without the group mqm.
+	Granted bool
 }
 
 func (h *Host) qmgr(name string) *QMgr {
@@ -88,20 +141,46 @@ func (h *Host) chosen(names []string) []QMgr {
 	return slices.DeleteFunc(slices.Clone(h.QMgrs), func(q QMgr) bool { return len(names) > 0 && !slices.Contains(names, q.Name) })
 }
 
-// known returns the hosts of each member of the chosen queue managers' clusters.
-func (h *Host) known(names []string) map[string][]string {
-	all := map[string][]string{}
+func (h *Host) isLocal(qmgr string) bool { return h.qmgr(qmgr) != nil }
+
+// wasFirstHost reports whether an earlier run on this host had the site's authority.
+func (h *Host) wasFirstHost() bool { return h.History != nil && h.History.Written[adminLogin] != nil }
+
+// known returns each member of the chosen queue managers' clusters.
+func (h *Host) known(names []string) map[string]Record {
+	records := map[string][]Record{}
 	for _, q := range h.chosen(names) {
-		for name, hosts := range q.Known {
-			if len(hosts) == 0 && h.qmgr(name) != nil { // a blank CONNAME stands for the queue manager's own host
-				hosts = []string{strings.ToLower(h.Name)}
-			}
-			if len(all[name]) == 0 {
-				all[name] = hosts
-			}
+		for _, r := range q.Records {
+			records[r.QMgr] = append(records[r.QMgr], r)
 		}
 	}
+	all := map[string]Record{}
+	for name, list := range records {
+		all[name] = h.currentRecord(list)
+	}
 	return all
+}
+
+// currentRecord chooses among the records of one name. A cluster lists a deleted queue manager for 90 days. A QMID
+// ends with the time of creation, so the greatest one is the latest.
+func (h *Host) currentRecord(list []Record) Record {
+	current := slices.MaxFunc(list, func(a, b Record) int { return strings.Compare(a.QMID, b.QMID) })
+	local := h.qmgr(current.QMgr)
+	if i := slices.IndexFunc(list, func(r Record) bool { return local != nil && r.QMID == local.QMID }); i >= 0 {
+		current = list[i]
+	}
+	for _, r := range list {
+		switch {
+		case r.QMID != current.QMID:
+			current.Former = append(current.Former, r)
+		case len(current.Hosts) == 0:
+			current.Hosts = r.Hosts
+		}
+	}
+	if len(current.Hosts) == 0 && local != nil { // a blank CONNAME stands for the queue manager's own host
+		current.Hosts = []string{strings.ToLower(h.Name)}
+	}
+	return current
 }
 
 func (h *Host) whyNoCluster(names []string) error {

@@ -1,15 +1,15 @@
 package siteinit
 
 import (
-	"bytes"
+	"errors"
 	"fmt"
 	"maps"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/situationd/situationd/internal/tools/clusterlint"
-	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -27,161 +27,92 @@ type Plan struct {
 
 	host *Host
 	next *State
+	// restored is the backup of the request, or nil.
+	restored *State
 	// during is the value of Written until all is done.
 	during map[string][]string
-}
-
-// Write is the change of one file.
-type Write struct {
-	Path string `json:"path"`
-	// Backup is the path that gets the content of an edited file.
-	Backup string `json:"backup,omitempty"`
-	Remove bool   `json:"remove,omitempty"`
-
-	data, old []byte
-	access    access
-}
-
-// RefusedError means that a run would replace what a person has written.
-type RefusedError struct {
-	Paths []string
-	// Foreign is the path of another site's bundle, if a host without a site would replace one.
-	Foreign string
-}
-
-func (e *RefusedError) Error() string {
-	if e.Foreign != "" {
-		return fmt.Sprintf("%s is the bundle of an existing site, and nothing was changed; to join that site, run %s; --force starts a new site instead",
-			e.Foreign, cmdline.Own("init", "--from", e.Foreign))
-	}
-	n := len(e.Paths)
-	return fmt.Sprintf("%s %s edited, or not written by init, and nothing was changed; --force replaces %s and keeps a copy as .bak",
-		wording.List(e.Paths, maxNamed), wording.Agree(n, "was", "were"), wording.Agree(n, "it", "them"))
+	// contents has each file as it will be.
+	contents map[string][]byte
+	// damaged has the files that stay although init cannot read them.
+	damaged []string
 }
 
 // NewPlan returns what the request changes on the host. It changes nothing.
 func NewPlan(h *Host, r *Request) (*Plan, error) {
-	next, err := nextState(h, r)
+	start, err := chooseStart(h, r)
 	if err != nil {
 		return nil, err
 	}
-	next.Written = map[string][]string{}
-	p := &Plan{
-		Members: next.Site.Members, Daemons: next.Daemons, Changes: []string{}, Notes: []string{}, Writes: []Write{}, Steps: []Step{},
-		host: h, next: next, during: map[string][]string{},
-	}
-	if h.State != nil {
-		maps.Copy(p.during, h.State.Written)
-	}
-	var refused RefusedError
-	for _, f := range next.files(&h.Place) {
-		if err := p.addFile(f, r.Force, &refused); err != nil {
-			return nil, err
-		}
-	}
-	if err := p.addFirstHost(r, &refused); err != nil {
+	p, foreignBundle, err := planFiles(h, r, start.state)
+	switch {
+	case err != nil && start.objection != "" && !r.Force: // the objection is the cause
+		return nil, errors.New(start.objection)
+	case err != nil:
 		return nil, err
 	}
-	if len(refused.Paths) > 0 {
-		return nil, &refused
+	if err := p.refusal(start.objection, foreignBundle); err != nil && !r.Force {
+		return nil, err
 	}
 	p.addSteps()
 	p.describe(r)
 	return p, nil
 }
 
-// addFile decides what happens to one file. An edited file stays if init has nothing new to write into it.
-func (p *Plan) addFile(f file, force bool, refused *RefusedError) error {
-	path, sum := filepath.Join(p.host.Dir, f.name), checksum([]byte(f.text))
-	if f.seed { // its text may change with the release, which is no reason for a restart
-		sum = "seed"
-	}
-	if p.next.Written[f.name] != nil {
-		return fmt.Errorf("a queue manager's name makes its daemon file %s, which has another use; leave it out with --qmgr, and set it up by hand", path)
-	}
-	old, err := p.host.Read(path)
+// planFiles returns a plan with its writes, and the path of another site's bundle if a new site would replace one.
+func planFiles(h *Host, r *Request, current *State) (p *Plan, foreignBundle string, err error) {
+	next, err := nextState(h, r, current)
 	if err != nil {
-		return err
+		return nil, "", err
 	}
-	written := p.during[f.name]
-	if p.next.Written[f.name] = []string{sum}; !slices.Contains(written, sum) {
-		p.during[f.name] = append(slices.Clone(written), sum, unfinished)
+	next.Written = map[string][]string{}
+	p = &Plan{
+		Members: next.Site.Members, Daemons: next.Daemons, Changes: []string{}, Notes: []string{}, Writes: []Write{}, Steps: []Step{},
+		host: h, next: next, restored: r.Restore, during: map[string][]string{}, contents: map[string][]byte{},
 	}
-	ours, theirs := old, []byte(nil)
-	if before, after, found := bytes.Cut(old, []byte(ownUsers)); found {
-		ours, theirs = old[:len(before)+len(ownUsers)], after
+	if h.History != nil {
+		maps.Copy(p.during, h.History.Written)
 	}
-	w := Write{Path: path, data: append([]byte(f.text), theirs...), old: old, access: f.access}
-	original, isPackaged := packaged("etc/" + f.name)
-	switch {
-	case old == nil:
-	case f.seed || string(ours) == f.text:
-		return nil
-	case slices.Contains(written, checksum(ours)), isPackaged && string(old) == original:
-	case force:
-		w.Backup = path + ".bak"
-	case slices.Contains(written, sum) && !slices.Contains(written, unfinished):
-		p.notef("%s was edited, and stays as it is.", path)
-		return nil
-	default:
-		refused.Paths = append(refused.Paths, path)
+	if err := p.addFiles(r.Force); err != nil {
+		return nil, "", err
 	}
-	p.Writes = append(p.Writes, w)
-	return nil
+	if next.Authority != nil && r.From == nil {
+		foreign, err := p.addBundle(r.Bundle)
+		if err != nil {
+			return nil, "", err
+		}
+		if foreign && current == nil {
+			foreignBundle = r.Bundle
+		}
+	}
+	return p, foreignBundle, p.checkPorts()
 }
 
-// unfinished marks an entry of Written whose run has not ended. A daemon with such a file still needs its restart.
-const unfinished = "unfinished"
-
-// addFirstHost adds the bundle on the first host, and removes the logins of a host that was the first of another site.
-func (p *Plan) addFirstHost(r *Request, refused *RefusedError) error {
-	h := p.host
-	if p.next.Authority == nil {
-		if h.State != nil && h.State.Authority != nil {
-			p.notef("This host's certificate authority is given up; %s.bak keeps it.", filepath.Join(h.Dir, stateFile))
-		}
-		for _, name := range authorityFiles() {
-			path := filepath.Join(h.Dir, name)
-			if old, err := h.Read(path); err != nil {
-				return err
-			} else if old != nil && slices.Contains(p.during[name], checksum(old)) {
-				p.Writes = append(p.Writes, Write{Path: path, Remove: true})
-			}
-		}
-		return nil
-	}
-	if r.From != nil {
-		return nil
-	}
-	p.Bundle = r.Bundle
-	if filepath.Dir(r.Bundle) == h.Dir && (p.next.Written[filepath.Base(r.Bundle)] != nil || filepath.Base(r.Bundle) == stateFile) {
-		return fmt.Errorf("%s is a file of the configuration; name another one with --bundle", r.Bundle)
-	}
-	data, err := p.next.Site.bundle()
-	if err != nil {
-		return err
-	}
-	old, err := h.Read(r.Bundle)
-	if err != nil || bytes.Equal(old, data) {
-		return err
-	}
-	w := Write{Path: r.Bundle, data: data, old: old, access: rootOnly}
-	if site, err := parseBundle(old); old != nil && (err != nil || site.ID != p.next.Site.ID) {
-		if w.Backup = r.Bundle + ".bak"; !r.Force {
-			refused.Paths = append(refused.Paths, r.Bundle)
-			if err == nil && h.State == nil {
-				refused.Foreign = r.Bundle
-			}
-		}
-	}
-	p.Writes = append(p.Writes, w)
-	return nil
-}
-
-// Empty reports whether the host already is as the plan wants it.
+// Empty reports whether the host already is as the plan wants it. The form in which the state is stored does not count.
 func (p *Plan) Empty() bool {
-	text, err := encode(p.next)
-	return err == nil && bytes.Equal(text, p.host.stateText) && len(p.Writes) == 0 && !slices.ContainsFunc(p.Steps, func(s Step) bool { return !s.Manual })
+	h := p.host
+	hasWork := len(p.Writes) > 0 || slices.ContainsFunc(p.Steps, func(s Step) bool { return !s.Manual })
+	if hasWork || h.State == nil || h.History == nil {
+		return false
+	}
+	for _, sums := range h.History.Written {
+		if slices.Contains(sums, unfinished) {
+			return false
+		}
+	}
+	history := p.next.history()
+	history.Written = h.History.Written
+	return reflect.DeepEqual(p.next.shared(), h.State) && reflect.DeepEqual(history, h.History)
+}
+
+// StateFiles returns the names of the files in which a plan that is not empty stores the state.
+func StateFiles() []string { return []string{stateFile, historyFile} }
+
+// Backup returns the path of the file to back up, if this run changes it on the first host, or "".
+func (p *Plan) Backup() string {
+	if p.next.Authority == nil || reflect.DeepEqual(p.next.shared(), p.host.State) {
+		return ""
+	}
+	return filepath.Join(p.host.Dir, stateFile)
 }
 
 // Console returns the address of a daemon's console.
@@ -219,8 +150,12 @@ func (p *Plan) notef(format string, args ...any) {
 // describe fills in the changes and the notes.
 func (p *Plan) describe(r *Request) {
 	h, site := p.host, &p.next.Site
-	if h.State == nil && p.hasOwnRules() {
+	if h.History == nil && p.hasOwnRules() {
 		p.notef("rules.yaml was edited. Its rules will act, unless they have observe: true.")
+	}
+	p.Notes = append(p.Notes, h.Warnings...)
+	if p.losesAuthority() {
+		p.notef("This host's certificate authority is given up; %s.bak keeps it.", filepath.Join(h.Dir, stateFile))
 	}
 	var names []string
 	for _, d := range p.Daemons {
@@ -233,14 +168,16 @@ func (p *Plan) describe(r *Request) {
 			}
 		}
 	}
-	missing := slices.DeleteFunc(slices.Sorted(maps.Keys(h.known(names))), func(name string) bool {
+	known := h.known(names)
+	p.noteAddresses(known)
+	missing := slices.DeleteFunc(slices.Sorted(maps.Keys(known)), func(name string) bool {
 		return site.Member(name) != nil || slices.Contains(r.Without, name)
 	})
 	if len(missing) > 0 {
 		p.notef("The cluster also has %s. To add one, run init --member QMGR on %s.", wording.List(missing, maxNamed), site.FirstHost)
 	}
 	for _, name := range r.Without {
-		if _, known := h.known(names)[name]; !known && (h.State == nil || h.State.Site.Member(name) == nil) {
+		if _, found := known[name]; !found && (h.State == nil || h.State.Site.Member(name) == nil) {
 			p.notef("--without %s: there is no such member.", name)
 		}
 	}
@@ -251,10 +188,36 @@ func (p *Plan) describe(r *Request) {
 	if len(site.Alertmanagers) == 0 && h.State == nil && r.From == nil {
 		p.notef("Without --alertmanager URL nobody receives the alerts.")
 	}
-	if h.State == nil || p.First() || h.State.Site.ID != site.ID {
+	if h.History == nil || p.First() || h.History.Site.ID != site.ID {
 		p.Changes = append(p.Changes, "Members:"+memberLines(site.Members))
 	} else {
-		p.describeChanges(&h.State.Site)
+		p.describeChanges(p.installedSite())
+	}
+	if p.next.Authority != nil && r.Restore != nil && p.Backup() != "" {
+		p.Changes = append(p.Changes, "This host becomes the site's first host.")
+	}
+	p.describeDaemons()
+}
+
+// installedSite returns the site of the host's files, with the keys of all members that the host has.
+func (p *Plan) installedSite() *Site {
+	h := p.host
+	if h.State != nil && h.State.Site.ID == h.History.Site.ID && h.State.Site.Serial == h.History.Site.Serial {
+		return &h.State.Site
+	}
+	return &h.History.Site
+}
+
+// describeDaemons says which facts of the queue managers have changed since the last run.
+func (p *Plan) describeDaemons() {
+	for _, d := range p.Daemons {
+		was := p.host.History.daemon(d.QMgr)
+		if was != nil && was.connection() != d.connection() {
+			p.Changes = append(p.Changes, fmt.Sprintf("The daemon of %s now connects with %s.", d.QMgr, d.connection()))
+		}
+		if len(d.Folders) > 0 && (was == nil || !slices.Equal(was.Folders, d.Folders)) {
+			p.Changes = append(p.Changes, fmt.Sprintf("The daemon of %s may write in %s.", d.QMgr, strings.Join(d.Folders, ", ")))
+		}
 	}
 }
 
@@ -277,7 +240,7 @@ func (p *Plan) describeChanges(was *Site) {
 			changef("New member: %s at %s.", m.QMgr, strings.Join(m.Targets(), " "))
 		case !slices.Equal(old.Targets(), m.Targets()):
 			changef("New address of %s: %s.", m.QMgr, strings.Join(m.Targets(), " "))
-		case was.Keys[m.QMgr] != site.Keys[m.QMgr]:
+		case was.Keys[m.QMgr] != "" && was.Keys[m.QMgr] != site.Keys[m.QMgr]:
 			renewed = append(renewed, m.QMgr)
 		}
 	}

@@ -22,11 +22,13 @@ var today = time.Date(2030, 1, 2, 0, 0, 0, 0, time.UTC)
 type testHost struct {
 	*testing.T
 	root, qmgr string
+	// facts changes what init finds on the host.
+	facts func(*Host)
 }
 
 func newTestHost(t *testing.T, qmgr string) testHost {
 	t.Helper()
-	return testHost{t, t.TempDir(), qmgr}
+	return testHost{T: t, root: t.TempDir(), qmgr: qmgr}
 }
 
 func (h testHost) path(name string) string { return filepath.Join(h.root, SystemDir, name) }
@@ -45,8 +47,15 @@ func (h testHost) write(name, text string) {
 func (h testHost) host() *Host {
 	host := &Host{Place: Place{Root: h.root, Dir: h.path("")}, Name: "mq1", Read: readIfExists, UID: -1, GID: -1, QMgrs: []QMgr{{
 		Name: h.qmgr, Daemon: Daemon{QMgr: h.qmgr, Connect: "mqi"}, RunMQSC: asMQM("runmqsc"), Clusters: []string{"C1"},
-		Known: map[string][]string{"QM1": {"mq1"}, "QM2": {"mq2a", "mq2b"}, "QM3": {"mq2b"}},
+		HasLock: h.read(stateFile) != "", Records: []Record{
+			{QMgr: "QM1", Hosts: []string{"mq1"}},
+			{QMgr: "QM2", Hosts: []string{"mq2a", "mq2b"}},
+			{QMgr: "QM3", Hosts: []string{"mq2b"}, QMID: "QM3_2020-01-01_00.00.00", Cluster: "C1"},
+		},
 	}}}
+	if h.facts != nil {
+		h.facts(host)
+	}
 	if err := host.loadState(); err != nil {
 		h.Fatal(err)
 	}
@@ -63,7 +72,7 @@ func (h testHost) plan(r Request) (*Plan, error) {
 func (h testHost) init(r Request) *Plan {
 	h.Helper()
 	p, err := h.plan(r)
-	if err == nil {
+	if err == nil && !p.Empty() {
 		err = p.Apply(h.Context(), nil)
 	}
 	if err != nil {
@@ -79,6 +88,42 @@ func (h testHost) refuses(r Request, want string) {
 	}
 }
 
+func (h testHost) edit(name, old, replacement string) {
+	h.Helper()
+	h.has(name, old)
+	h.write(name, strings.ReplaceAll(h.read(name), old, replacement))
+}
+
+func (h testHost) has(name string, texts ...string) {
+	h.Helper()
+	for _, text := range texts {
+		if !strings.Contains(h.read(name), text) {
+			h.Errorf("%s lacks %q:\n%s", name, text, h.read(name))
+		}
+	}
+}
+
+// prints checks the changes, notes and steps of a plan.
+func (h testHost) prints(p *Plan, texts ...string) {
+	h.Helper()
+	lines := slices.Concat(p.Changes, p.Notes)
+	for _, s := range p.Steps {
+		lines = append(lines, s.String())
+	}
+	for _, text := range texts {
+		if all := strings.Join(lines, "\n"); !strings.Contains(all, text) {
+			h.Errorf("the plan lacks %q:\n%s", text, all)
+		}
+	}
+}
+
+func (h testHost) isUpToDate(r Request) {
+	h.Helper()
+	if p := h.init(r); !p.Empty() || len(p.Steps) > 0 {
+		h.Errorf("a repeated run writes %d files, and has the steps %v", len(p.Writes), p.Steps)
+	}
+}
+
 func (h testHost) bundle() *Site {
 	site, err := ReadBundle(filepath.Join(h.root, "site.tar"))
 	if err != nil {
@@ -89,7 +134,7 @@ func (h testHost) bundle() *Site {
 
 // someSite is made once, because bcrypt is slow.
 var someSite = sync.OnceValue(func() *Site {
-	s, err := change(&Host{}, &Request{Now: today, Members: []Member{{QMgr: "QM1", Hosts: []string{"mq1"}}, {QMgr: "QM2", Hosts: []string{"mq2"}}}})
+	s, err := change(&Host{Name: "mq1"}, &Request{Now: today, Members: []Member{{QMgr: "QM1", Hosts: []string{"mq1"}}, {QMgr: "QM2", Hosts: []string{"mq2"}}}}, nil)
 	if err != nil {
 		panic(err)
 	}
@@ -103,7 +148,7 @@ func TestPlan_SecretsStayWhereTheyBelong(t *testing.T) {
 	p := first.init(Request{})
 	second.init(Request{From: first.bundle()})
 	for name, want := range map[string]fs.FileMode{
-		"../../site.tar": 0o600, stateFile: 0o600, "member.pem": 0o600, "admin.password": 0o600, "admin.yaml": 0o600,
+		"../../site.tar": 0o600, stateFile: 0o600, historyFile: 0o600, "member.pem": 0o600, "admin.password": 0o600, "admin.yaml": 0o600,
 		"prometheus.password": 0o600, "peer.password": 0o640, "web.yaml": 0o640, "situationd.yaml": 0o644,
 	} {
 		if info, err := os.Stat(first.path(name)); err != nil || info.Mode() != want {
@@ -181,6 +226,50 @@ func TestPlan_ReplacesOnlyUneditedFiles(t *testing.T) {
 	h.refuses(Request{From: &site}, "situationd.yaml was edited")
 }
 
+func TestPlan_ChangesOnlyWhatItMust(t *testing.T) {
+	t.Parallel()
+	h := newTestHost(t, "QM1")
+	h.init(Request{})
+	h.edit("members.yaml", "labels: {", "labels: {site: zurich, ")
+	h.edit("situationd.yaml", "observe: false", "observe: true")
+	h.write("client.yaml", h.read("client.yaml")+"# mine\n")
+	if err := os.Chmod(h.path("members.yaml"), 0o640); err != nil {
+		t.Fatal(err)
+	}
+
+	// The first attempt ends after the state, so the second one has to find the change by itself.
+	p, err := h.plan(Request{Members: []Member{{QMgr: "QM4", Hosts: []string{"mq4"}}}, Alertmanagers: []string{"http://alerts:9093"}})
+	if err != nil || p.Apply(endsAfter{t.Context(), new(2)}, nil) == nil {
+		t.Fatalf("no interrupt: %v", err)
+	}
+	h.init(Request{})
+	h.has("members.yaml", `{site: zurich, __qmgr: "QM3"}`, `["mq4:9420"]`)
+	h.has("situationd.yaml", "observe: true", "http://alerts:9093")
+	if info, err := os.Stat(h.path("members.yaml")); err != nil || info.Mode() != 0o640 {
+		t.Errorf("members.yaml has lost its mode: %v, %v", info, err)
+	}
+	h.isUpToDate(Request{Force: true})
+
+	h.edit("members.yaml", "mq4:9420", "mine:9420")
+	h.write("web.yaml", "[")
+	move := Request{Members: []Member{{QMgr: "QM4", Hosts: []string{"mq5"}}}}
+	_, err = h.plan(move)
+	var refused *RefusedError
+	if !errors.As(err, &refused) || !slices.Equal(refused.Paths, []string{h.path("members.yaml"), h.path("web.yaml")}) {
+		t.Fatalf("got %v", err)
+	}
+	move.Force = true
+	for _, w := range h.init(move).Writes {
+		if !strings.Contains(refused.Error(), w.Path) {
+			t.Errorf("--force replaces %s, but the refusal was: %v", w.Path, refused)
+		}
+	}
+	h.has("members.yaml", `{site: zurich, __qmgr: "QM3"}`, "mq5:9420")
+	h.has("members.yaml.bak", "mine:9420")
+	h.has("client.yaml", "# mine")
+	h.refuses(Request{From: someSite()}, "--force replaces "+h.path("ca.pem"))
+}
+
 // A context that ends after some calls of Err stands for an interrupt before each file.
 type endsAfter struct {
 	context.Context //nolint:containedctx // it is one
@@ -199,7 +288,7 @@ func TestPlan_ContinuesAfterAnInterruptAtEachStep(t *testing.T) {
 	request := Request{From: someSite()}
 	whole := newTestHost(t, "QM2")
 	want := whole.init(request)
-	for n := range len(want.Writes) + 2 {
+	for n := range len(want.Writes) + 3 {
 		h := newTestHost(t, "QM2")
 		p, err := h.plan(request)
 		if err != nil {
@@ -216,7 +305,7 @@ func TestPlan_ContinuesAfterAnInterruptAtEachStep(t *testing.T) {
 			}
 		}
 		for name := range maps.Keys(want.next.Written) {
-			if h.read(name) != whole.read(name) || h.read(stateFile) != whole.read(stateFile) {
+			if h.read(name) != whole.read(name) || h.read(stateFile)+h.read(historyFile) != whole.read(stateFile)+whole.read(historyFile) {
 				t.Errorf("after %d files, the next run leaves a wrong %s or state", n, name)
 			}
 		}
@@ -259,7 +348,7 @@ func TestPlan_RunsOnlyTheStepsThatTheSystemLacks(t *testing.T) {
 		for _, w := range p.Writes {
 			files[w.Path] = w.data
 		}
-		h.State = p.next
+		h.State, h.History, h.Group = p.next.shared(), p.next.history(), InGroup
 	}
 	start := []string{"systemctl daemon-reload", "systemctl enable situationd", "systemctl restart situationd"}
 	check(append([]string{
@@ -273,6 +362,9 @@ func TestPlan_RunsOnlyTheStepsThatTheSystemLacks(t *testing.T) {
 	h.Running = map[string]bool{"situationd": true}
 	site.PeerPassword = "another"
 	check()
+	h.Unreadable = func(path string) bool { return filepath.Base(path) == "member.pem" }
+	check(append([]string{"chown situationd: /etc/situationd/member.pem", "chmod 600 /etc/situationd/member.pem"}, start...)...)
+	h.Unreadable = nil
 	site.Alertmanagers = []string{"http://alerts:9093"}
 	check(start...)
 }

@@ -7,16 +7,31 @@ import (
 	"time"
 )
 
-// init continues the site that release 179eb48c set up. The day is fixed, because the recorded certificates expire.
-func TestReleased_SiteCanBeJoinedAndRenewed(t *testing.T) {
-	t.Parallel()
+// releasedDay is fixed, because the recorded certificates expire.
+var releasedDay = time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// releasedHosts returns the two hosts that release 179eb48c set up, with the facts that it found.
+func releasedHosts(t *testing.T) (first, second testHost) {
+	t.Helper()
 	dir := t.TempDir()
 	if out, err := exec.Command("tar", "-xzf", "../../../testdata/compat/179eb48c/data.tgz", "-C", dir, "mq6", "mq7").CombinedOutput(); err != nil {
 		t.Fatalf("tar: %v: %s", err, out)
 	}
-	now := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
-	first := testHost{t, filepath.Join(dir, "mq6"), "QM6"}
-	second := testHost{t, filepath.Join(dir, "mq7"), "QM7"}
+	facts := func(h *Host) {
+		d := &h.QMgrs[0].Daemon
+		d.Data = "../../var/lib/situationd"
+		d.Library = "../../opt/mqm/lib64/libmqm_r.so"
+		d.Helper = "../../usr/libexec/situationd/situationd-mqi"
+	}
+	return testHost{t, filepath.Join(dir, "mq6"), "QM6", facts}, testHost{t, filepath.Join(dir, "mq7"), "QM7", facts}
+}
+
+func TestReleased_SiteCanBeJoinedAndRenewed(t *testing.T) {
+	t.Parallel()
+	now := releasedDay
+	first, second := releasedHosts(t)
+	first.isUpToDate(Request{Now: now, Members: []Member{{QMgr: "QM6", Hosts: []string{"127.0.0.1"}}}})
+	second.isUpToDate(Request{Now: now, From: first.bundle()})
 
 	rebuilt := newTestHost(t, "QM7")
 	rebuilt.init(Request{From: first.bundle(), Now: now})
@@ -35,5 +50,26 @@ func TestReleased_SiteCanBeJoinedAndRenewed(t *testing.T) {
 	}
 	if second.read("ca.pem") != rebuilt.read("ca.pem") || first.read("admin.password") != password {
 		t.Error("the renewal changed the certificate authority or the password")
+	}
+}
+
+func TestReleased_BackupWorksOnAnotherMember(t *testing.T) {
+	t.Parallel()
+	for _, copied := range []bool{false, true} {
+		first, second := releasedHosts(t)
+		second.edit("members.yaml", "labels: {", "labels: {site: zurich, ")
+		second.edit("situationd.yaml", "observe: false", "observe: true")
+		request := Request{Now: releasedDay, Renew: true, Members: []Member{{QMgr: "QM8", Hosts: []string{"mq8"}}}}
+		if copied {
+			second.write(stateFile, first.read(stateFile))
+		} else {
+			request.Restore = first.backup()
+		}
+		second.init(request)
+		second.has("members.yaml", `{site: zurich, __qmgr: "QM6"}`, "mq8:9420")
+		second.has("situationd.yaml", `"QM7"`, "127.0.0.1:11427", "observe: true")
+		second.has("admin.password", first.read("admin.password"))
+		second.has("ca.pem", first.read("ca.pem"))
+		second.isUpToDate(Request{Now: releasedDay})
 	}
 }

@@ -38,9 +38,9 @@ func newSite(firstHost string, now time.Time) (*State, error) {
 
 // issue gives a member a new key and certificate. They share one file, so that a renewal is one rename.
 func (s *State) issue(m *Member, now time.Time) error {
-	ca, err := tls.X509KeyPair([]byte(s.Site.CA), []byte(s.Authority.Key))
+	ca, err := s.signer()
 	if err != nil {
-		return fmt.Errorf("read the certificate authority in %s: %w; restore that file", stateFile, err)
+		return fmt.Errorf("%w; restore %s from its backup", err, stateFile)
 	}
 	template := &x509.Certificate{
 		Subject: pkix.Name{CommonName: m.QMgr}, NotBefore: now.Add(-clockSlack), NotAfter: now.AddDate(memberYears, 0, 0),
@@ -53,7 +53,7 @@ func (s *State) issue(m *Member, now time.Time) error {
 			template.DNSNames = append(template.DNSNames, host)
 		}
 	}
-	cert, key, err := certify(template, &ca)
+	cert, key, err := certify(template, ca)
 	s.Site.Keys[m.QMgr] = cert + key
 	return err
 }

@@ -1,6 +1,7 @@
 package siteinit
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -12,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/situationd/situationd/ibmmq/mqi"
 	"github.com/situationd/situationd/internal/tools/clusterlint"
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/mqengine/object"
@@ -55,21 +57,10 @@ type Member struct {
 	QMgr  string   `json:"qmgr"`
 	Hosts []string `json:"hosts"`
 	Port  int      `json:"port"`
-}
-
-// Authority is what only the first host knows.
-type Authority struct {
-	Key       string            `json:"key"`
-	Passwords map[string]string `json:"passwords"`
-}
-
-// State is what a host remembers between runs.
-type State struct {
-	Site      Site       `json:"site"`
-	Authority *Authority `json:"authority,omitempty"`
-	Daemons   []Daemon   `json:"daemons"`
-	// Written has the checksum of each file as init wrote it. During a run it has both the old and the new one.
-	Written map[string][]string `json:"written"`
+	// QMID is that of the queue manager when its address was set, if init knew it.
+	QMID string `json:"qmid,omitempty"`
+	// OmitsStandby marks an address that a person has stated without the standby's host.
+	OmitsStandby bool `json:"omits_standby,omitempty"`
 }
 
 // Daemon is a daemon of this host.
@@ -83,9 +74,19 @@ type Daemon struct {
 	Library string `json:"library,omitempty"`
 	Helper  string `json:"helper,omitempty"`
 	RunMQSC string `json:"runmqsc,omitempty"`
+	// Folders has the queue manager's data outside /var/mqm, which the service must be able to write.
+	Folders []string `json:"folders,omitempty"`
 }
 
 func (d *Daemon) ibm() bool { return d.Connect != "local" }
+
+// connection returns the library or program through which the daemon reaches its queue manager.
+func (d *Daemon) connection() string {
+	if d.Connect == "mqi" {
+		return cmp.Or(d.Library, mqi.DefaultLibrary)
+	}
+	return cmp.Or(d.RunMQSC, "the embedded queue manager")
+}
 
 // File returns the name of the daemon file.
 func (d *Daemon) File() string { return d.named("situationd.yaml", "%s.yaml") }
@@ -202,23 +203,4 @@ func (s *Site) checkMembers() error {
 		}
 	}
 	return nil
-}
-
-// assignPorts gives each member without a port the first one that is free on all its hosts.
-func (s *Site) assignPorts() {
-	for i := range s.Members {
-		m := &s.Members[i]
-		for port := firstPort; m.Port == 0; port++ {
-			taken := slices.ContainsFunc(s.Members, func(o Member) bool {
-				return o.Port == port && slices.ContainsFunc(o.Hosts, func(h string) bool {
-					return slices.ContainsFunc(m.Hosts, func(own string) bool {
-						return own == h || clusterlint.IsLoopback(own) && clusterlint.IsLoopback(h)
-					})
-				})
-			})
-			if !taken {
-				m.Port = port
-			}
-		}
-	}
 }

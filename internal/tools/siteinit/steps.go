@@ -1,6 +1,7 @@
 package siteinit
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
 
@@ -36,46 +37,105 @@ func (p *Plan) isNew(name string) bool {
 }
 
 // addSteps adds the steps that the host lacks. Outside the system's place init cannot see what a person has done, so
-// it lists the steps only for a new daemon file.
+// it lists most steps only for new files.
 func (p *Plan) addSteps() {
-	h, system := p.host, p.host.IsSystem()
-	add := func(s Step) {
-		if s.Manual = s.Manual || !system; !slices.ContainsFunc(p.Steps, func(o Step) bool { return o.String() == s.String() }) {
-			p.Steps = append(p.Steps, s)
-		}
-	}
-	owners := map[access]string{serviceGroup: ":" + serviceUser, serviceOnly: serviceUser + ":"}
-	for _, f := range p.next.files(&h.Place) {
-		if owner := owners[f.access]; owner != "" && !system && p.isNew(f.name) {
-			add(Step{Command: []string{"chown", owner, filepath.Join(h.Dir, f.name)}})
-		}
-	}
+	h := p.host
+	ownersChange := p.addOwnerSteps()
+	joinsGroup := p.addGroupStep()
 	var units []string
 	for i := range p.Daemons {
 		d := &p.Daemons[i]
-		if d.ibm() && !h.InMQM && p.isFirst(d.File()) { // later, a site may have replaced the group by fewer authorities
-			add(Step{Command: []string{"usermod", "-aG", "mqm", serviceUser}})
+		hasNewSetup := p.isNew(d.File())
+		if d.ibm() {
+			p.addMQSCStep(d, joinsGroup)
+			hasNewSetup = hasNewSetup || joinsGroup || p.isNew(d.dropIn(libraryDropIn)) || p.isNew(d.dropIn(foldersDropIn))
 		}
-		switch q := h.qmgr(d.QMgr); {
-		case !d.ibm() || q == nil || q.Standby:
-		case q.Silent != "":
-			if p.isFirst(d.File()) {
-				p.notef("%s %s. Run init again when it answers, to define %s.", q.Name, q.Silent, lockQueue)
-			}
-		case p.isFirst(d.File()) || system && !q.HasLock:
-			step := Step{Command: append(slices.Clone(q.RunMQSC), q.Name), MQSC: []string{"REFRESH SECURITY TYPE(AUTHSERV)"}}
-			if !q.HasLock {
-				step.MQSC = append(step.MQSC, "DEFINE QLOCAL("+lockQueue+")")
-			}
-			add(step)
-		}
-		if p.isNew(d.File()) || d.ibm() && p.isNew(d.dropIn()) || h.Systemd && !h.Running[d.Unit()] {
+		if hasNewSetup || ownersChange || h.Systemd && !h.Running[d.Unit()] {
 			units = append(units, d.Unit())
 		}
 	}
 	if len(units) > 0 {
 		for _, words := range [][]string{{"daemon-reload"}, append([]string{"enable"}, units...), append([]string{"restart"}, units...)} {
-			add(Step{Command: append([]string{"systemctl"}, words...), Manual: !h.Systemd})
+			p.addStep(Step{Command: append([]string{"systemctl"}, words...), Manual: !h.Systemd})
 		}
+	}
+}
+
+func (p *Plan) addStep(s Step) {
+	s.Manual = s.Manual || !p.host.IsSystem()
+	p.Steps = append(p.Steps, s)
+}
+
+// addOwnerSteps gives the service its secret files. It reports whether it mends files that init does not write now,
+// such as those that root has copied back from a backup.
+func (p *Plan) addOwnerSteps() (mends bool) {
+	h := p.host
+	owners := map[access]string{serviceGroup: ":" + serviceUser, serviceOnly: serviceUser + ":"}
+	for _, f := range p.next.files(&h.Place) {
+		owner, path := owners[f.access], filepath.Join(h.Dir, f.name)
+		replaced := slices.ContainsFunc(p.Writes, func(w Write) bool { return w.Path == path && !w.Merged })
+		switch {
+		case owner == "":
+		case !h.IsSystem() && p.isNew(f.name):
+			p.addStep(Step{Command: []string{"chown", owner, path}})
+		case h.Unreadable != nil && !replaced && h.Unreadable(path):
+			p.addStep(Step{Command: []string{"chown", owner, path}})
+			p.addStep(Step{Command: []string{"chmod", fmt.Sprintf("%o", f.access.mode()), path}})
+			mends = true
+		}
+	}
+	return mends
+}
+
+// addGroupStep adds the service's user to the group mqm if a daemon needs that, and reports whether it does.
+func (p *Plan) addGroupStep() bool {
+	step := Step{Command: []string{"usermod", "-aG", "mqm", serviceUser}}
+	h, inDoubt := p.host, false
+	for i := range p.Daemons {
+		d := &p.Daemons[i]
+		q := h.qmgr(d.QMgr)
+		answers := q != nil && q.Silent == ""
+		switch {
+		case h.Group == InGroup || !p.connectsLocally(d):
+		case answers && q.Granted: // the site has replaced the group by fewer authorities
+		case p.isNewHost(d), answers && h.Group == NotInGroup:
+			p.addStep(step)
+			return true
+		case h.Group == NotInGroup:
+			inDoubt = true
+		}
+	}
+	if inDoubt {
+		p.notef("The user %s is not in the group mqm. Unless it has authorities of its own, run: %s", serviceUser, step)
+	}
+	return false
+}
+
+// connectsLocally reports whether a daemon reaches IBM MQ as the service's user, and not with a login.
+func (p *Plan) connectsLocally(d *Daemon) bool {
+	settings := valueOf(p.daemonSettings(d), "queue_manager")
+	hasLogin := textOf(settings, "connect") == "mqweb" || textOf(settings, "mqi", "channel") != ""
+	return d.ibm() && !hasLogin
+}
+
+// isNewHost reports whether the host has never run this daemon. A backup of /etc/situationd lacks the drop-in.
+func (p *Plan) isNewHost(d *Daemon) bool {
+	return p.isFirst(d.File()) || p.isFirst(d.dropIn(libraryDropIn))
+}
+
+// addMQSCStep prepares a queue manager of IBM MQ. One that was rebuilt lacks the lock queue.
+func (p *Plan) addMQSCStep(d *Daemon, joinsGroup bool) {
+	switch q := p.host.qmgr(d.QMgr); {
+	case q == nil || q.Standby:
+	case q.Silent != "":
+		if p.isNewHost(d) {
+			p.notef("%s %s. Run init again when it answers, to define %s.", q.Name, q.Silent, lockQueue)
+		}
+	case joinsGroup || p.isNewHost(d) || !q.HasLock:
+		step := Step{Command: append(slices.Clone(q.RunMQSC), q.Name), MQSC: []string{"REFRESH SECURITY TYPE(AUTHSERV)"}}
+		if !q.HasLock {
+			step.MQSC = append(step.MQSC, "DEFINE QLOCAL("+lockQueue+")")
+		}
+		p.addStep(step)
 	}
 }

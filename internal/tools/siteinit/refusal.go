@@ -1,0 +1,64 @@
+package siteinit
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/internal/util/cmdline"
+	"github.com/situationd/situationd/internal/util/wording"
+)
+
+// RefusedError means that a run would replace what a person has written. It names every file, however many there are.
+type RefusedError struct {
+	// Paths are the files that only --force replaces, and Others the existing files that the run changes anyway.
+	Paths, Others []string
+	// Conflicts names the values that both init and a person have changed.
+	Conflicts []string
+	// Foreign is the path of another site's bundle, if a host without a site would replace one.
+	Foreign string
+}
+
+func (e *RefusedError) Error() string {
+	if e.Foreign != "" {
+		return fmt.Sprintf("%s is the bundle of an existing site, and nothing was changed; to join that site, run %s; --force starts a new site instead, and replaces %s",
+			e.Foreign, cmdline.Own("init", "--from", e.Foreign), e.all())
+	}
+	n := len(e.Paths)
+	text := fmt.Sprintf("%s %s edited, or not written by init, and nothing was changed; --force replaces %s and keeps a copy as .bak",
+		strings.Join(e.Paths, ", "), wording.Agree(n, "was", "were"), wording.Agree(n, "it", "them"))
+	if len(e.Conflicts) > 0 {
+		text += "; your other edits stay, but not that of " + strings.Join(e.Conflicts, ", ")
+	}
+	if len(e.Others) > 0 {
+		text += "; the run also updates " + strings.Join(e.Others, ", ")
+	}
+	return text
+}
+
+func (e *RefusedError) all() string { return strings.Join(slices.Concat(e.Paths, e.Others), ", ") }
+
+// refusal returns why the plan needs --force, or nil.
+func (p *Plan) refusal(objection, foreignBundle string) error {
+	refused := &RefusedError{Foreign: foreignBundle}
+	for _, w := range p.Writes {
+		switch {
+		case w.needsForce:
+			refused.Paths = append(refused.Paths, w.Path)
+			refused.Conflicts = append(refused.Conflicts, w.conflicts...)
+		case w.old != nil:
+			refused.Others = append(refused.Others, w.Path)
+		}
+	}
+	if objection == "" && len(refused.Paths) == 0 {
+		return nil
+	}
+	refused.Paths = append(refused.Paths, p.damaged...)
+	switch {
+	case objection == "":
+		return refused
+	case refused.all() == "":
+		return fmt.Errorf("%s; nothing was changed", objection)
+	}
+	return fmt.Errorf("%s; nothing was changed; --force replaces %s", objection, refused.all())
+}
