@@ -155,7 +155,7 @@ func crashItemAt(t *testing.T, kind ruleKind, n int) bool {
 	attr, idle, read := kind.values()
 	d := &driver{world: w, kind: kind}
 	intervals := 6
-	if takesEffectLater(Target{Queue: w.item}) { // the restarted daemon first waits for the effect of a command that it may have sent
+	if takesEffectLater(attr) { // the restarted daemon first waits for the effect of a command that it may have sent
 		intervals += int(effectTimeout / w.interval)
 	}
 	w.run()

@@ -115,10 +115,13 @@ func (e *executor) alter(s *step) error {
 		if s.entry.progress.Tries > 0 && !s.startsUnstoppedChannel() && e.readBack(ctx, queue, typ, attrs, values) == nil && e.checkStarted(ctx, s) == nil {
 			continue // the previous attempt worked, although it reported an error
 		}
-		if takesEffectLater(s.target.Target) {
-			return e.setAndAwait(ctx, s, attrs, values)
+		if slices.ContainsFunc(attrs, takesEffectLater) {
+			if err := e.setAndAwait(ctx, s, attrs, values); err != nil {
+				return err
+			}
+			continue
 		}
-		if err := e.opt.Manager.Set(ctx, queue, typ, slices.Concat(values, s.stopMode())); err != nil {
+		if err := e.opt.Manager.Set(ctx, queue, typ, values); err != nil {
 			return err
 		}
 		if err := e.readBack(ctx, queue, typ, attrs, values); err != nil {

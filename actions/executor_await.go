@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// IBM MQ accepts SUSPEND and RESUME at once, and its repository manager carries them out later.
+// IBM MQ accepts SUSPEND, RESUME, START CHANNEL and STOP CHANNEL at once, and carries them out later.
 const (
 	// effectTimeout is how long an attempt waits for the effect.
 	effectTimeout = 10 * time.Second
@@ -36,12 +36,14 @@ func (c *awaitedChange) isPending(row *situations.Row, at time.Time) bool {
 	return at.Before(c.until) && slices.ContainsFunc(c.values, lacks)
 }
 
-// takesEffectLater reports whether the changes of a target may follow the answer to their command.
-func takesEffectLater(t Target) bool { return t.Item().Group == situations.GroupQMgr }
+// takesEffectLater reports whether the change of an attribute may follow the answer to its command.
+func takesEffectLater(attr string) bool {
+	return attr == situations.AttrStatus || decide.ClusterIn(attr) != ""
+}
 
 // awaitAfterRestart awaits an unconfirmed change, because the daemon may have ended just after its command.
 func (tg *target) awaitAfterRestart(cl *Claim, now time.Time) {
-	if cl.Doubt && takesEffectLater(tg.Target) {
+	if cl.Doubt && takesEffectLater(cl.Attr) {
 		tg.awaited.values = append(tg.awaited.values, Value{Attr: cl.Attr, Value: cl.Set})
 		tg.awaited.until = now.Add(effectTimeout)
 	}
@@ -50,7 +52,7 @@ func (tg *target) awaitAfterRestart(cl *Claim, now time.Time) {
 // setAndAwait sends changes that take effect later, and reads back until they show.
 func (e *executor) setAndAwait(ctx context.Context, s *step, attrs []string, want []Value) error {
 	for i := range want { // one at a time, to know which were accepted
-		err := e.opt.Manager.Set(ctx, s.target.Queue, s.row.Type, want[i:i+1])
+		err := e.opt.Manager.Set(ctx, s.target.Queue, s.row.Type, slices.Concat(want[i:i+1], s.stopMode()))
 		if isUnavailable(err) { // only the answer may be lost
 			e.setAwaited(s.target, awaitedChange{want[:i+1], time.Now().Add(effectTimeout)})
 		}

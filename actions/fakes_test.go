@@ -58,7 +58,7 @@ func (m *fakeManager) Set(ctx context.Context, queue, typ string, values []Value
 		defer m.g.kill()
 	}
 	for _, v := range values {
-		if w.suspendTakes > 0 && v.Attr == suspendIn("C1") {
+		if w.suspendTakes > 0 && (v.Attr == suspendIn("C1") || v.Attr == attrStatus) {
 			time.AfterFunc(w.suspendTakes, func() { w.setByPerson(v.Attr, v.Value) })
 			continue
 		}

@@ -49,7 +49,7 @@ type world struct {
 	setErrs      int // number of ALTERs that will fail
 	lostSets     int // number of ALTERs that will work, but report an error
 	setTakes     time.Duration
-	suspendTakes time.Duration // from the answer to SUSPEND or RESUME until its effect
+	suspendTakes time.Duration // from the answer to SUSPEND, RESUME, START or STOP until its effect
 	lastFailure  time.Time     // when a change last failed
 	busy         int
 	sets         []setCall

@@ -23,6 +23,7 @@ type fakeIBM struct {
 	err     error
 	refusal string // the answer to failing commands if err is nil
 
+	beforeRun    func() // may change objects
 	protected    string // the queue with a security policy
 	units        []api.TransferReq
 	disconnected int
@@ -65,6 +66,9 @@ func (f *fakeIBM) fails(what string) bool {
 }
 
 func (f *fakeIBM) Run(_ context.Context, cmds []*mqsc.Command) ([]mqsc.Result, error) {
+	if f.beforeRun != nil {
+		f.beforeRun()
+	}
 	results := make([]mqsc.Result, len(cmds))
 	for i, cmd := range cmds {
 		text := strings.ReplaceAll(cmd.Text, "'", "")

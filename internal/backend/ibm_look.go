@@ -129,9 +129,7 @@ func (q *ibmSource) surveyWhenRunning(ctx context.Context) error {
 func (q *ibmSource) awaitPublication(ctx context.Context) error {
 	deadline := time.Now().Add(publicationTimeout)
 	for pause := firstPublicationPause; q.onlyPublicationIsMissing() && time.Now().Before(deadline); pause = min(2*pause, lastPublicationPause) {
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if !sleep(ctx, pause) {
 			return ctx.Err()
 		}
 		if err := q.surveyWhenRunning(ctx); err != nil {

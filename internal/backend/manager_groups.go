@@ -50,11 +50,7 @@ func (m *Manager) setChannel(ctx context.Context, name, typ string, values []act
 	return err
 }
 
-// channelStopTimeout is how long readChannel waits for a stopping channel to finish its last batch.
-const channelStopTimeout = 5 * time.Second
-
-// readChannel reads a channel's definition, and whether it is stopped. It waits for a stopping channel
-// to finish its last batch.
+// readChannel reads a channel's definition, and whether it is stopped.
 func (m *Manager) readChannel(ctx context.Context, name string, attrs []string) ([]actions.Value, error) {
 	defined := slices.DeleteFunc(slices.Clone(attrs), func(a string) bool { return a == situations.AttrStatus })
 	var values []actions.Value
@@ -68,22 +64,11 @@ func (m *Manager) readChannel(ctx context.Context, name string, attrs []string) 
 	if len(defined) == len(attrs) {
 		return values, nil
 	}
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for deadline := time.Now().Add(channelStopTimeout); ; {
-		status, err := m.channelStatus(ctx, name)
-		if err != nil {
-			return nil, err
-		}
-		if status != "STOPPING" || time.Now().After(deadline) {
-			return append(values, actions.Value{Attr: situations.AttrStatus, Value: status}), nil
-		}
-		select {
-		case <-ctx.Done():
-			return nil, fmt.Errorf("%w: %w", actions.ErrUnavailable, ctx.Err())
-		case <-tick.C:
-		}
+	status, err := m.channelStatus(ctx, name)
+	if err != nil {
+		return nil, err
 	}
+	return append(values, actions.Value{Attr: situations.AttrStatus, Value: status}), nil
 }
 
 // channelStatus returns STOPPING if any instance is stopping, STOPPED if all are stopped, and STARTED
@@ -116,10 +101,11 @@ func (m *Manager) channelStatus(ctx context.Context, name string) (string, error
 
 // Time limits for a channel that was started.
 const (
-	channelStartTimeout = 5 * time.Second
-	// channelIdleTimeout is how long a started channel may stay idle before the start counts as failed. The queue
-	// manager carries out START only after it has answered the command.
-	channelIdleTimeout = 300 * time.Millisecond
+	// channelStartTimeout is longer than the five seconds that the queue manager may take to carry out START.
+	channelStartTimeout = 6 * time.Second
+	// The pause between two looks at the channel doubles within these limits.
+	firstStatusPause = 20 * time.Millisecond
+	lastStatusPause  = 500 * time.Millisecond
 )
 
 // Started waits until a started channel runs. It returns at once for a receiving channel, where START
@@ -128,11 +114,8 @@ func (m *Manager) Started(ctx context.Context, name, typ string) error {
 	if typ == "RCVR" || typ == "CLUSRCVR" || typ == "SVRCONN" || typ == "RQSTR" {
 		return nil
 	}
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	begin := time.Now()
-	var idleSince time.Time // since when the channel has been idle
-	for {
+	deadline := time.Now().Add(channelStartTimeout)
+	for pause := firstStatusPause; ; pause = min(2*pause, lastStatusPause) {
 		rows, err := Display(ctx, m.link, "CHSTATUS", name)
 		if err != nil {
 			return err
@@ -141,24 +124,14 @@ func (m *Manager) Started(ctx context.Context, name, typ string) error {
 		if len(rows) > 0 {
 			status = rows[0]["STATUS"]
 		}
-		now := time.Now()
-		switch status {
-		case "RUNNING":
+		if status == "RUNNING" {
 			return nil
-		case "INACTIVE", "RETRYING", "STOPPED":
-			if idleSince.IsZero() {
-				idleSince = now
-			}
-		default:
-			idleSince = time.Time{}
 		}
-		if !idleSince.IsZero() && now.Sub(idleSince) >= channelIdleTimeout || now.Sub(begin) >= channelStartTimeout {
+		if time.Now().After(deadline) {
 			return fmt.Errorf("channel %s was started and does not run: its status is %s; the error log of the queue manager has the reason", name, status)
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep(ctx, pause) {
 			return fmt.Errorf("%w: %w", actions.ErrUnavailable, ctx.Err())
-		case <-tick.C:
 		}
 	}
 }
