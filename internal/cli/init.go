@@ -22,7 +22,8 @@ import (
 type initFlags struct {
 	request                           siteinit.Request
 	from, restore, root, data, format string
-	members, labels                   []string
+	cert, key, ca                     string
+	members, labels, certNames        []string
 	yes, dryRun                       bool
 }
 
@@ -39,11 +40,13 @@ func newInitCommand(env *cmdutil.Env) *cobra.Command {
 			"To add a member, renew the certificates or change a password, run init with that flag on the first host,\n" +
 			"and init --from on the others. No daemon restarts for that. A repeated init changes nothing, and an\n" +
 			"interrupted one continues. Each run finds the host's facts anew, and keeps your edits.\n\n" +
+			"To use the company's certificates, add --cert, --key and --ca on the first host, and --cert and --key on\n" +
+			"the others. init copies them, and never renews them.\n\n" +
 			"Back up the first host's /etc/situationd/init.json. If that host is lost, run init --restore with the\n" +
 			"backup on any member.",
 		Example: "  situationd init --alertmanager http://alerts:9093\n  situationd init --from site.tar\n" +
 			"  situationd init --member QM4=mq4\n  situationd init --renew\n  situationd init --new-password admin\n" +
-			"  situationd init --restore /backup/init.json",
+			"  situationd init --cert mq1.pem --key mq1.key --ca company.pem\n  situationd init --restore /backup/init.json",
 		Args: cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := f.check(cmd); err != nil {
@@ -59,7 +62,12 @@ func newInitCommand(env *cmdutil.Env) *cobra.Command {
 	flags.StringSliceVar(&r.Without, "without", nil, "leave out or remove the members with these `names`")
 	flags.StringArrayVar(&r.Alertmanagers, "alertmanager", nil, "send alerts to this `URL`, and a test alert now; can be repeated")
 	flags.StringArrayVar(&f.labels, "alert-label", nil, "add the label `NAME=VALUE` to every alert; NAME= removes it; can be repeated")
-	flags.BoolVar(&r.Renew, "renew", false, "give all members new certificates, for two years")
+	flags.BoolVar(&r.Renew, "renew", false, "renew the certificates that init has made, for two years")
+	flags.StringArrayVar(&f.certNames, "cert-name", nil, "add a name or address to the certificate that init makes: `[QMGR=]NAME`; QMGR= removes them; can be repeated")
+	flags.StringVar(&f.cert, "cert", "", "use the company's certificate in this PEM `file` on this host, with its intermediate ones")
+	flags.StringVar(&f.key, "key", "", "the `file` with the key of --cert (default the same file)")
+	flags.StringVar(&f.ca, "ca", "", "trust the company's CAs in this PEM `file`")
+	flags.BoolVar(&r.CAOnly, "ca-only", false, "trust only the company's CAs, and delete the one that init has made")
 	flags.StringSliceVar(&r.Passwords, "new-password", nil, "give this `user` a new random password: admin, peer or prometheus")
 	flags.StringSliceVar(&r.QMgrs, "qmgr", nil, "set up only the queue managers of this host with these `names`")
 	flags.StringVar(&r.Bundle, "bundle", "", "write the bundle to this `file` (default site.tar, here or in --root)")
@@ -75,7 +83,7 @@ func newInitCommand(env *cmdutil.Env) *cobra.Command {
 // check validates the flags, and completes the request.
 func (f *initFlags) check(cmd *cobra.Command) error {
 	r := &f.request
-	for _, name := range []string{"from", "restore", "root", "bundle", "data"} { // an empty shell variable must not set up the real host
+	for _, name := range []string{"from", "restore", "cert", "key", "ca", "root", "bundle", "data"} { // an empty shell variable must not set up the real host
 		if flag := cmd.Flags().Lookup(name); flag.Changed && flag.Value.String() == "" {
 			return cmdutil.Usagef("init: --%s needs a path", name)
 		}
@@ -86,6 +94,13 @@ func (f *initFlags) check(cmd *cobra.Command) error {
 			return cmdutil.Usagef("init: --member: %w; write QMGR=HOST or QMGR=HOST:PORT", err)
 		}
 		r.Members = append(r.Members, m)
+	}
+	for _, text := range f.certNames {
+		names, err := siteinit.ParseCertNames(text)
+		if err != nil {
+			return cmdutil.Usagef("init: --cert-name: %w; write NAME or QMGR=NAME", err)
+		}
+		r.CertNames = append(r.CertNames, names)
 	}
 	r.AlertLabels = map[string]string{}
 	for _, text := range f.labels {
@@ -107,6 +122,8 @@ func (f *initFlags) check(cmd *cobra.Command) error {
 		return cmdutil.Usagef("init: --yes makes the change and --dry-run does not; use one of them")
 	case slices.ContainsFunc(r.Passwords, func(user string) bool { return !slices.Contains(siteinit.Users(), user) }):
 		return cmdutil.Usagef("init: --new-password takes a user, not a password: admin, peer or prometheus")
+	case f.key != "" && f.cert == "":
+		return cmdutil.Usagef("init: --key needs --cert")
 	case f.from != "" && (r.ChangesSite() || r.Bundle+f.restore != ""):
 		return cmdutil.Usagef("init: --from installs the bundle as it is; change members, certificates, passwords, Alertmanagers and labels on the first host")
 	}
@@ -124,6 +141,16 @@ func (f *initFlags) readFiles() (err error) {
 	if f.restore != "" {
 		if r.Restore, err = siteinit.ReadBackup(f.restore); err != nil {
 			return cmdutil.Usagef("init: --restore: %w; nothing was changed; use a backup of the first host's init.json", err)
+		}
+	}
+	if f.cert != "" {
+		if r.Certificate, err = siteinit.ReadCertificate(f.cert, cmp.Or(f.key, f.cert)); err != nil {
+			return cmdutil.Usagef("init: %w; nothing was changed", err)
+		}
+	}
+	if f.ca != "" {
+		if r.CAs, err = siteinit.ReadAuthorities(f.ca); err != nil {
+			return cmdutil.Usagef("init: --ca: %w; nothing was changed", err)
 		}
 	}
 	return nil

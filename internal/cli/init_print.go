@@ -97,8 +97,11 @@ func (o *initOutput) finish(ctx context.Context, alertmanagers []string) (err er
 		o.printf("Back up %s. With it, init --restore makes any member the first host.", backup)
 	}
 	if p.SiteChanged() && len(p.Members) > len(p.Daemons) {
-		o.printf("Copy %s to each other host, and run there: %s\nIt holds keys; delete it afterwards.",
-			p.Bundle, cmdline.Own("init", "--from", filepath.Base(p.Bundle)))
+		o.printf("Copy %s to each other host, and run there: %s", p.Bundle, cmdline.Own("init", "--from", filepath.Base(p.Bundle)))
+		if p.UsesOnlyCompanyCA() {
+			o.printf("On a host without the company's certificate, add --cert and --key.")
+		}
+		o.printf("The bundle holds secrets; delete it afterwards.")
 	}
 	return err
 }

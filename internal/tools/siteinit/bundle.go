@@ -89,6 +89,9 @@ func (s *Site) check() error {
 	if s.Format != format || s.ID == "" || len(s.Members) == 0 || s.Keys == nil || strings.TrimSpace(s.PeerPassword) == "" {
 		return errors.New("it is incomplete")
 	}
+	if !strings.HasSuffix(s.CA, s.CompanyCA) {
+		return errors.New("its certificate authorities are damaged")
+	}
 	for _, user := range Users() {
 		if _, err := bcrypt.Cost([]byte(s.Hashes[user])); err != nil {
 			return fmt.Errorf("it has no login for %s", user)

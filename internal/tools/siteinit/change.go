@@ -2,6 +2,7 @@ package siteinit
 
 import (
 	"cmp"
+	"crypto/x509"
 	"fmt"
 	"maps"
 	"reflect"
@@ -24,6 +25,13 @@ type Request struct {
 	AlertLabels   map[string]string // an empty value removes the label
 	Renew         bool
 	Passwords     []string
+	// CertNames and CAOnly change the site too. CAOnly removes its own certificate authority.
+	CertNames []CertNames
+	CAOnly    bool
+	// Certificate is the company's certificate for this host, or nil.
+	Certificate *Certificate
+	// CAs has the company's authorities. The first host makes the site trust them. Elsewhere they only complete a chain.
+	CAs []*x509.Certificate
 	// Bundle is the path to which the first host writes the bundle.
 	Bundle string
 	Force  bool
@@ -32,8 +40,11 @@ type Request struct {
 
 // ChangesSite reports whether the request needs the certificate authority.
 func (r *Request) ChangesSite() bool {
-	return r.Renew || len(r.Members)+len(r.Without)+len(r.Alertmanagers)+len(r.AlertLabels)+len(r.Passwords) > 0
+	return r.Renew || r.CAOnly || len(r.CertNames)+len(r.Members)+len(r.Without)+len(r.Alertmanagers)+len(r.AlertLabels)+len(r.Passwords) > 0
 }
+
+// bringsOnlyCAs reports whether --ca can only be meant for the site.
+func (r *Request) bringsOnlyCAs() bool { return r.CAs != nil && r.Certificate == nil && r.From == nil }
 
 // maxNamed limits the names in one message.
 const maxNamed = 20
@@ -49,7 +60,7 @@ func nextState(h *Host, r *Request, current *State) (next *State, err error) {
 		return nil, fmt.Errorf("this host has no queue manager: %s; run init on the host of a queue manager, or set MQ_INSTALLATION_PATH", h.Searched)
 	}
 	switch joined := current != nil && current.Authority == nil; {
-	case joined && r.ChangesSite():
+	case joined && (r.ChangesSite() || r.bringsOnlyCAs()):
 		return nil, fmt.Errorf("only the first host, %s, can change the site; run this command there, and then init --from here; if that host is lost, add --restore with the backup of its %s",
 			current.Site.FirstHost, stateFile)
 	case joined || r.From != nil:
@@ -65,10 +76,10 @@ func nextState(h *Host, r *Request, current *State) (next *State, err error) {
 	if next.Authority == nil {
 		next.Site = next.history().Site
 	}
-	for _, d := range next.Daemons {
-		if err := next.Site.checkKey(next.Site.Member(d.QMgr), r.Now); err != nil {
-			return nil, fmt.Errorf("no usable certificate for %s: %w; check this host's clock, or run init --renew on %s and init --from on the other hosts",
-				d.QMgr, err, next.Site.FirstHost)
+	next.company = map[string]companyFile{}
+	for i := range next.Daemons {
+		if err := next.chooseCertificate(h, r, &next.Daemons[i]); err != nil {
+			return nil, err
 		}
 	}
 	return next, nil
@@ -80,20 +91,17 @@ func change(h *Host, r *Request, current *State) (next *State, err error) {
 	if current != nil {
 		before = current.Site
 		next = current.shared()
-	} else if next, err = newSite(h.Name, r.Now); err != nil {
+	} else if next, err = newSite(h.Name, r); err != nil {
 		return nil, err
 	}
 	s := &next.Site
 	if err := s.chooseMembers(h, r); err != nil {
 		return nil, err
 	}
-	maps.DeleteFunc(s.Keys, func(qmgr, _ string) bool { return s.Member(qmgr) == nil })
-	for i := range s.Members {
-		m := &s.Members[i]
-		if was := before.Member(m.QMgr); r.Renew || s.Keys[m.QMgr] == "" || !slices.Equal(was.Hosts, m.Hosts) {
-			err = cmp.Or(err, next.issue(m, r.Now))
-		}
+	if err := cmp.Or(next.changeTrust(r), s.changeNames(h, r.CertNames)); err != nil {
+		return nil, err
 	}
+	err = next.issueAll(h, r, &before)
 	for _, user := range Users() {
 		if s.Hashes[user] == "" || slices.Contains(r.Passwords, user) {
 			err = cmp.Or(err, next.newPassword(user))
@@ -110,4 +118,25 @@ func change(h *Host, r *Request, current *State) (next *State, err error) {
 		s.Serial++
 	}
 	return next, err
+}
+
+// issueAll makes the certificates that are missing or outdated, if the site has its own authority.
+func (s *State) issueAll(h *Host, r *Request, before *Site) error {
+	site := &s.Site
+	if site.ownCA() == "" {
+		return nil
+	}
+	maps.DeleteFunc(site.Keys, func(qmgr, _ string) bool { return site.Member(qmgr) == nil })
+	for i := range site.Members {
+		m := &site.Members[i]
+		was := before.Member(m.QMgr)
+		sameNames := was != nil && slices.Equal(was.Hosts, m.Hosts) && slices.Equal(was.Names, m.Names)
+		if sameNames && site.Keys[m.QMgr] != "" && !r.Renew {
+			continue
+		}
+		if err := s.issue(m.QMgr, h.certificateNames(m, before), r.Now); err != nil {
+			return err
+		}
+	}
+	return nil
 }

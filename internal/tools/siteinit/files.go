@@ -31,6 +31,8 @@ type file struct {
 	access access
 	// seed marks a file that belongs to the administrator once it exists.
 	seed bool
+	// given marks a file whose content the request has brought. It replaces any other.
+	given bool
 }
 
 const (
@@ -74,16 +76,27 @@ func (s *State) files(p *Place) []file {
 	}
 	for i := range s.Daemons {
 		d := &s.Daemons[i]
-		key, web := d.named("member.pem", "member-%s.pem"), d.named("web.yaml", "web-%s.yaml")
+		web := d.named("web.yaml", "web-%s.yaml")
 		out = append(out,
-			file{name: key, text: site.Keys[d.QMgr], access: serviceOnly},
-			file{name: web, text: site.webFile(key), access: serviceGroup},
+			s.keyFile(d),
+			file{name: web, text: site.webFile(d.keyFile()), access: serviceGroup},
 			file{name: d.File(), text: site.daemonFile(d, web)})
 	}
 	if p.Dir == filepath.Join(p.Root, SystemDir) {
 		out = append(out, s.dropIns()...)
 	}
 	return out
+}
+
+// keyFile returns the file with a daemon's certificate and key.
+func (s *State) keyFile(d *Daemon) file {
+	f := file{name: d.keyFile(), text: s.Site.Keys[d.QMgr], access: serviceOnly}
+	if company, found := s.company[d.QMgr]; found {
+		f.text = company.text
+		f.seed = true
+		f.given = company.text != ""
+	}
+	return f
 }
 
 // dropIns returns the drop-ins of the units that use IBM MQ. The instances of situationd@ share theirs.

@@ -3,6 +3,7 @@ package siteinit
 import (
 	"cmp"
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -24,36 +25,53 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// askTimeout limits the questions to one queue manager.
-const askTimeout = 30 * time.Second
+const (
+	// askTimeout limits the questions to one queue manager.
+	askTimeout = 30 * time.Second
+	// nameTimeout limits the search for this host's domain.
+	nameTimeout = 5 * time.Second
+)
 
 // ReadBundle reads the bundle in a file.
 func ReadBundle(path string) (*Site, error) {
-	data, err := readFile(path)
-	if err != nil {
-		return nil, err
-	}
-	site, err := parseBundle(data)
-	if err != nil {
-		if _, backupErr := parseBackup(data); backupErr == nil {
-			err = errors.New("it is not a bundle but the site's backup, which --restore reads")
+	return readWith(path, func(data []byte) (*Site, error) {
+		if _, err := parseBackup(data); err == nil {
+			return nil, errors.New("it is not a bundle but the site's backup, which --restore reads")
 		}
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	return site, nil
+		return parseBundle(data)
+	})
 }
 
 // ReadBackup reads the backup of a first host's init.json.
-func ReadBackup(path string) (*State, error) {
-	data, err := readFile(path)
+func ReadBackup(path string) (*State, error) { return readWith(path, parseBackup) }
+
+// ReadCertificate reads a certificate and its key. Both may be in one file, which may be a pipe.
+func ReadCertificate(certPath, keyPath string) (*Certificate, error) {
+	certData, err := readFile(certPath)
+	keyData := certData
+	if err == nil && keyPath != certPath {
+		keyData, err = readFile(keyPath)
+	}
 	if err != nil {
 		return nil, err
 	}
-	backup, err := parseBackup(data)
+	return parsePair(certPath, certData, keyPath, keyData)
+}
+
+// ReadAuthorities reads the certificates of a company's CA.
+func ReadAuthorities(path string) ([]*x509.Certificate, error) {
+	return readWith(path, parseAuthorities)
+}
+
+func readWith[T any](path string, parse func([]byte) (T, error)) (value T, err error) {
+	data, err := readFile(path)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
+		return value, err
 	}
-	return backup, nil
+	if value, err = parse(data); err != nil {
+		err = fmt.Errorf("%s: %w", path, err)
+	}
+	return value, err
 }
 
 func readFile(path string) ([]byte, error) {
@@ -102,6 +120,7 @@ func Gather(ctx context.Context, place Place, installation string) (*Host, error
 	if h.Name, err = os.Hostname(); err != nil {
 		return nil, fmt.Errorf("read the host's name: %w", err)
 	}
+	h.findNames(ctx)
 	if err := h.loadState(); err != nil {
 		return nil, err
 	}
@@ -119,6 +138,21 @@ func Gather(ctx context.Context, place Place, installation string) (*Host, error
 		return nil, err
 	}
 	return h, nil
+}
+
+// findNames finds the names that belong in this host's certificate.
+func (h *Host) findNames(ctx context.Context) {
+	name := strings.ToLower(h.Name)
+	h.HostsFile = h.readOptional(filepath.Join(h.Root, "/etc/hosts"))
+	names := append(aliases(h.HostsFile, name), name, shortName(name))
+	if h.IsSystem() {
+		ctx, cancel := context.WithTimeout(ctx, nameTimeout)
+		defer cancel()
+		if full, err := command(ctx, "hostname", "--fqdn"); err == nil { // many hosts have no domain
+			names = append(names, strings.ToLower(strings.TrimSpace(full)))
+		}
+	}
+	h.Names = usableNames(names)
 }
 
 func (h *Host) loadState() (err error) {

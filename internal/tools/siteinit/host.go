@@ -50,6 +50,9 @@ func (p *Place) resolve(reference string) string {
 type Host struct {
 	Place
 	Name string
+	// Names has the host's names with and without its domain, and HostsFile the text of /etc/hosts.
+	Names     []string
+	HostsFile string
 	// State is the content of stateFile, and History that of historyFile. Each is nil if the host has none.
 	State, History *State
 	QMgrs          []QMgr

@@ -23,30 +23,34 @@ const (
 	clockSlack = 24 * time.Hour
 )
 
-// newSite returns a site without members and logins.
-func newSite(firstHost string, now time.Time) (*State, error) {
-	id := rand.Text()
-	cert, key, err := certify(&x509.Certificate{
-		Subject: pkix.Name{CommonName: "situationd site " + id[:8]}, NotBefore: now.Add(-clockSlack), NotAfter: now.AddDate(authorityYears, 0, 0),
+// newSite returns a site without members and logins. A site that starts with the company's certificate gets no
+// certificate authority of its own.
+func newSite(firstHost string, r *Request) (s *State, err error) {
+	s = &State{
+		Site:      Site{Format: format, ID: rand.Text(), FirstHost: firstHost, Hashes: map[string]string{}, Keys: map[string]string{}},
+		Authority: &Authority{Passwords: map[string]string{}},
+	}
+	if r.Certificate != nil {
+		return s, nil
+	}
+	s.Site.CA, s.Authority.Key, err = certify(&x509.Certificate{
+		Subject: pkix.Name{CommonName: authorityName + s.Site.ID[:8]}, NotBefore: r.Now.Add(-clockSlack), NotAfter: r.Now.AddDate(authorityYears, 0, 0),
 		IsCA: true, BasicConstraintsValid: true, MaxPathLenZero: true, KeyUsage: x509.KeyUsageCertSign,
 	}, nil)
-	return &State{
-		Site:      Site{Format: format, ID: id, FirstHost: firstHost, CA: cert, Hashes: map[string]string{}, Keys: map[string]string{}},
-		Authority: &Authority{Key: key, Passwords: map[string]string{}},
-	}, err
+	return s, err
 }
 
 // issue gives a member a new key and certificate. They share one file, so that a renewal is one rename.
-func (s *State) issue(m *Member, now time.Time) error {
+func (s *State) issue(qmgr string, names []string, now time.Time) error {
 	ca, err := s.signer()
 	if err != nil {
 		return fmt.Errorf("%w; restore %s from its backup", err, stateFile)
 	}
 	template := &x509.Certificate{
-		Subject: pkix.Name{CommonName: m.QMgr}, NotBefore: now.Add(-clockSlack), NotAfter: now.AddDate(memberYears, 0, 0),
+		Subject: pkix.Name{CommonName: qmgr}, NotBefore: now.Add(-clockSlack), NotAfter: now.AddDate(memberYears, 0, 0),
 		BasicConstraintsValid: true, KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 	}
-	for _, host := range m.Hosts {
+	for _, host := range names {
 		if ip := net.ParseIP(host); ip != nil {
 			template.IPAddresses = append(template.IPAddresses, ip)
 		} else {
@@ -54,7 +58,7 @@ func (s *State) issue(m *Member, now time.Time) error {
 		}
 	}
 	cert, key, err := certify(template, ca)
-	s.Site.Keys[m.QMgr] = cert + key
+	s.Site.Keys[qmgr] = cert + key
 	return err
 }
 
@@ -72,7 +76,7 @@ func certify(template *x509.Certificate, signer *tls.Certificate) (cert, key str
 		return "", "", fmt.Errorf("make the certificate of %s: %w", template.Subject.CommonName, err)
 	}
 	encoded, err := x509.MarshalPKCS8PrivateKey(private)
-	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: signed})),
+	return string(pem.EncodeToMemory(&pem.Block{Type: certificateBlock, Bytes: signed})),
 		string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: encoded})), err
 }
 

@@ -40,15 +40,17 @@ type Site struct {
 	Format int    `json:"format"`
 	ID     string `json:"id"`
 	// Serial grows with each change, so that an old bundle cannot bring back an old password.
-	Serial        int               `json:"serial"`
-	FirstHost     string            `json:"first_host"`
+	Serial    int    `json:"serial"`
+	FirstHost string `json:"first_host"`
+	// CA has the authorities that the site trusts, in PEM: its own one if it has one, followed by CompanyCA.
 	CA            string            `json:"ca"`
+	CompanyCA     string            `json:"company_ca,omitempty"`
 	Members       []Member          `json:"members"`
 	Hashes        map[string]string `json:"hashes"`
 	PeerPassword  string            `json:"peer_password"`
 	Alertmanagers []string          `json:"alertmanagers,omitempty"`
 	AlertLabels   map[string]string `json:"alert_labels,omitempty"`
-	// Keys has the certificate and key of each member, in PEM. A host that has joined keeps only its own.
+	// Keys has the certificate and key that init has made for each member, in PEM. A host that has joined keeps only its own.
 	Keys map[string]string `json:"keys"`
 }
 
@@ -57,6 +59,8 @@ type Member struct {
 	QMgr  string   `json:"qmgr"`
 	Hosts []string `json:"hosts"`
 	Port  int      `json:"port"`
+	// Names has the further names that a person wants in its certificate.
+	Names []string `json:"names,omitempty"`
 	// QMID is that of the queue manager when its address was set, if init knew it.
 	QMID string `json:"qmid,omitempty"`
 	// OmitsStandby marks an address that a person has stated without the standby's host.
@@ -90,6 +94,8 @@ func (d *Daemon) connection() string {
 
 // File returns the name of the daemon file.
 func (d *Daemon) File() string { return d.named("situationd.yaml", "%s.yaml") }
+
+func (d *Daemon) keyFile() string { return d.named("member.pem", "member-%s.pem") }
 
 // Unit returns the name of the systemd unit.
 func (d *Daemon) Unit() string { return d.named("situationd", "situationd@%s") }

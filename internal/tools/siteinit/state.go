@@ -22,6 +22,7 @@ const (
 
 // Authority is what only the first host knows.
 type Authority struct {
+	// Key is that of the site's own certificate authority, or "" if it uses only the company's.
 	Key       string            `json:"key"`
 	Passwords map[string]string `json:"passwords"`
 }
@@ -33,6 +34,9 @@ type State struct {
 	Daemons   []Daemon   `json:"daemons,omitempty"`
 	// Written has the checksum of each file as init wrote it. During a run it has both the old and the new one.
 	Written map[string][]string `json:"written,omitempty"`
+
+	// company has the daemons with a certificate of the company. It is not stored, since each run finds them.
+	company map[string]companyFile
 }
 
 // shared returns a copy of the part that does not depend on the host.
@@ -87,7 +91,7 @@ func parseBackup(data []byte) (*State, error) {
 	if s.Authority == nil {
 		return nil, errors.New("it lacks the site's authority, which only " + s.Site.FirstHost + " has")
 	}
-	if _, err := s.signer(); err != nil {
+	if _, err := s.signer(); err != nil && s.Site.ownCA() != "" {
 		return nil, err
 	}
 	return s.shared(), nil

@@ -97,13 +97,18 @@ func (p *Plan) addFile(f file, earlier []string, force bool) error {
 	written := p.during[f.name]
 	original, isPackaged := packaged("etc/" + f.name)
 	absent := old == nil || !f.seed && isPackaged && string(old) == original
+	isText := func(text string) bool {
+		return string(old) == text || filepath.Ext(f.name) == ".pem" && samePEM(old, []byte(text))
+	}
 	w := &Write{Path: path, data: []byte(f.text), old: old, access: f.access}
 	switch {
 	case absent:
 		written = nil // the history may be that of a host which was rebuilt since
-	case f.seed || string(old) == f.text:
+	case isText(f.text), f.seed && !f.given:
 		w = nil
-	case slices.Contains(written, checksum(old)), slices.Contains(earlier, string(old)):
+	case slices.Contains(written, checksum(old)), slices.ContainsFunc(earlier, isText):
+	case f.given:
+		w.Backup = path + ".bak"
 	case len(written) == 0 && (len(earlier) == 0 || !hasHeading(old, f.text)):
 		w.needsForce = true
 	default:
