@@ -17,6 +17,11 @@ func replyModel(q *config.QueueManager) string {
 	return cmp.Or(q.MQI.ModelQueue, library.DefaultModelQueue)
 }
 
+// usesSystemUser reports whether the queue manager sees the user of this process, and not a login.
+func usesSystemUser(q *config.QueueManager) bool {
+	return connect.OnThisHost(q) && q.MQI.User == ""
+}
+
 // remedy returns the line of the daemon file, or the command, that corrects a failed connection. It returns
 // "" if the error already names the remedy, or if its reason code is unknown.
 func remedy(q *config.QueueManager, user string, err error) string {
@@ -68,8 +73,8 @@ func authorityRemedy(q *config.QueueManager, user string, err error) string {
 			login = "check queue_manager.mqi.user, its password_file, and the channel authentication records; the user needs "
 		}
 	}
-	if connect.OnThisHost(q) && q.MQI.User == "" && user != "" { // IBM MQ reads a user's groups from the system, not from the process
-		login = "usermod -aG mqm " + user + ", then REFRESH SECURITY TYPE(AUTHSERV); or grant only "
+	if usesSystemUser(q) && user != "" { // IBM MQ reads a user's groups from the system, not from the process
+		login = "usermod -aG mqm " + user + ", then REFRESH SECURITY TYPE(AUTHSERV); or, as LDAP authorization requires, grant only "
 	}
 	grants := []string{command("QMGR", "", user, own)}
 	for _, needed := range queues {

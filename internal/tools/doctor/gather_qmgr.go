@@ -45,7 +45,11 @@ func (x *examination) queueManager(ctx context.Context) {
 			x.report.Add(Unknown, "connection", "run doctor there", "%s is active on another host; the daemon here is on standby", q.Name)
 			return
 		}
-		x.report.Add(Missing, "connection", remedy(q, connect.User(q), err), "%v", err)
+		user := connect.User(q)
+		x.report.Add(Missing, "connection", remedy(q, user, err), "%v", err)
+		if mqi.ReasonOf(err) == mqi.MQRC_NOT_AUTHORIZED && reliesOnMQM(ctx, q, user) {
+			x.report.addUselessMQM(user)
+		}
 		return
 	}
 	connected, disconnect := context.WithCancel(ctx)
@@ -107,6 +111,7 @@ func (x *examination) inspect(ctx context.Context, link *backend.Link, ask conne
 	x.connection(f)
 	if q.Features().Careful {
 		f.User = cmp.Or(connectedUser(ctx, link, q, x.tag), connect.User(q))
+		f.InMQM = reliesOnMQM(ctx, q, f.User)
 		askRights(ctx, ask, f)
 	}
 	Judge(x.report, f)

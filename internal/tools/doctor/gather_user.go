@@ -1,17 +1,20 @@
 package doctor
 
 import (
+	"context"
 	"os"
+	"os/exec"
 	"os/user"
+	"slices"
 	"strconv"
+	"strings"
 
-	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/config"
 )
 
 // AddOwnUser notes that the queue manager saw the user of this process, which need not be the daemon's.
 func (r *Report) AddOwnUser(q *config.QueueManager) {
-	if connect.OnThisHost(q) && q.MQI.User == "" {
+	if usesSystemUser(q) {
 		r.Add(Note, "user", "run doctor again while the daemon runs with this file", "these checks ran as %s; a daemon of another user has other authorities", ProcessUser())
 	}
 }
@@ -22,4 +25,16 @@ func ProcessUser() string {
 		return u.Username
 	}
 	return "uid " + strconv.Itoa(os.Getuid())
+}
+
+// reliesOnMQM reports whether the connection has the authorities of a user of this host who is in the group mqm.
+func reliesOnMQM(ctx context.Context, q *config.QueueManager, name string) bool {
+	if !usesSystemUser(q) || name == "" {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	// Unlike os/user, id also knows the groups of a directory server. After an error, the findings name both cases.
+	groups, _ := exec.CommandContext(ctx, "id", "-nG", "--", name).Output()
+	return slices.Contains(strings.Fields(string(groups)), "mqm")
 }

@@ -44,6 +44,8 @@ type Facts struct {
 	OwnTransmissionQueues []string
 	// User is the user id under which the queue manager runs the daemon's commands, or "" if unknown.
 	User string
+	// InMQM is set if User is a user of this host, and in its group mqm.
+	InMQM bool
 	// Rights holds the authorities of User. An object has no entry if its authorities could not be queried.
 	Rights map[Object][]string
 }
@@ -57,6 +59,7 @@ func Judge(r *Report, f *Facts) {
 	j.watched()
 	j.patterns()
 	j.authorities()
+	j.ldap()
 	j.monitoring()
 	j.pollingReaders()
 	j.protection()

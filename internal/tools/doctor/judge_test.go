@@ -86,6 +86,12 @@ func TestJudge_Findings(t *testing.T) {
 			f.OwnTransmissionQueues, f.Rights[Object{"QUEUE", "TO.QM3"}] = []string{"TO.QM3"}, []string{"DSP"}
 		}, want: "missing: authority: sitd lacks INQ on QUEUE TO.QM3"},
 		{name: "an administrator", rule: moveAway, facts: func(f *Facts) { f.Rights = map[Object][]string{self: {"ALL"}} }},
+		{name: "mqm grants nothing", rule: moveAway, facts: func(f *Facts) { f.InMQM = true },
+			want: "note: group mqm: sitd is in the group mqm, yet is no administrator. Under LDAP authorization that group grants nothing"},
+		{name: "LDAP", rule: moveAway, facts: func(f *Facts) { f.Status["LDAPCONN"] = "CONNECTED" }, want: "note: group mqm: QM2 uses an LDAP server"},
+		{name: "LDAP only for passwords", rule: moveAway, facts: func(f *Facts) {
+			f.InMQM, f.Status["LDAPCONN"], f.Rights[self] = true, "CONNECTED", []string{"ALL"}
+		}},
 		{name: "another user", rule: moveAway, facts: func(f *Facts) { f.Rights[self] = []string{"NONE"} }, want: "unknown: authority: sitd may not connect"},
 		{name: "a new queue", rule: lowerByPut, row: func(r *situations.Row, _ *situations.Attributes) { r.InstancesKnown = false }, want: "unknown: other instances: Q: "},
 		{name: "no witness", rule: lowerByPut, row: func(r *situations.Row, _ *situations.Attributes) { r.Instances[1].ReadersKnown = false }, want: "missing: peers: Q: put needs"},

@@ -1,0 +1,24 @@
+package doctor
+
+// ldapFix applies under LDAP authorization, where IBM MQ ignores the groups of the operating system.
+const ldapFix = "if the AUTHINFO object that CONNAUTH names has an AUTHORMD other than OS, give the daemon a user of the directory, " +
+	"and grant examples/ibm-mq-authorities.mqsc to its LDAP group"
+
+// addUselessMQM explains why a member of the group mqm is no administrator.
+func (r *Report) addUselessMQM(user string) {
+	r.Add(Note, "group mqm", ldapFix+"; otherwise run REFRESH SECURITY TYPE(AUTHSERV)",
+		"%s is in the group mqm, yet is no administrator. Under LDAP authorization that group grants nothing", user)
+}
+
+// ldap names LDAP authorization as a cause, unless the user is known to be an administrator.
+func (j *judge) ldap() {
+	own, answered := j.Rights[self]
+	usesLDAP := j.Status["LDAPCONN"] == "CONNECTED" || j.Status["LDAPCONN"] == "ERROR"
+	switch {
+	case administrator(own):
+	case j.InMQM && answered:
+		j.addUselessMQM(j.User)
+	case usesLDAP:
+		j.Add(Note, "group mqm", ldapFix, "%s uses an LDAP server. Under LDAP authorization the group mqm grants nothing", j.Sample.QMgr)
+	}
+}
