@@ -5,7 +5,7 @@ ARG MQ_IMAGE=icr.io/ibm-messaging/mq:9.4.5.0-r2
 # Not Alpine: the helper would then ask for musl's loader, and IBM's image has glibc.
 FROM docker.io/library/golang:1.26 AS build
 WORKDIR /src
-COPY go.mod go.sum ./
+COPY go.mod go.sum doc.go CHANGELOG.md ./
 COPY actions/ actions/
 COPY cmd/ cmd/
 COPY examples/*.go examples/rules.yaml examples/

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/situationd/situationd"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 )
 
@@ -24,10 +25,7 @@ func readBuildInfo(env *cmdutil.Env) BuildInfo {
 	out := BuildInfo{Version: env.Version, Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
-		return out
-	}
-	if out.Version == "" {
-		out.Version = info.Main.Version
+		info = &debug.BuildInfo{}
 	}
 	for _, setting := range info.Settings {
 		switch setting.Key {
@@ -36,6 +34,10 @@ func readBuildInfo(env *cmdutil.Env) BuildInfo {
 		case "vcs.time":
 			out.Date = setting.Value
 		}
+	}
+	out.addModuleCommit(info.Main.Version)
+	if out.Version == "" {
+		out.Version = out.versionIn(situationd.Changelog)
 	}
 	return out
 }

@@ -7,6 +7,7 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -36,7 +37,7 @@ func main() {
 	out := flag.String("out", "dist", "folder for the packages, relative to the checkout")
 	archs := flag.String("arch", targets, "architectures, separated by commas")
 	formats := flag.String("format", "deb,rpm,tar.gz", "formats, separated by commas; image is the folder that the Containerfiles build from")
-	version := flag.String("version", "", "version (default: the tag of the commit, or one made of its time)")
+	version := flag.String("version", "", "version (default: the number in CHANGELOG.md, as situationd version prints it)")
 	flag.Parse()
 	if err := build(*root, *out, *version, strings.Split(*archs, ","), strings.Split(*formats, ",")); err != nil {
 		fmt.Fprintln(os.Stderr, "packages:", err)
@@ -45,7 +46,7 @@ func main() {
 }
 
 func build(root, out, version string, archs, formats []string) (err error) {
-	r := release{version: version}
+	r := release{version: strings.TrimPrefix(version, "v")}
 	if r.root, err = filepath.Abs(root); err != nil {
 		return err
 	}
@@ -69,6 +70,9 @@ func build(root, out, version string, archs, formats []string) (err error) {
 	if err = r.compile("", r.native, "./cmd/situationd"); err != nil {
 		return err
 	}
+	if err = r.number(); err != nil {
+		return err
+	}
 	for _, arch := range archs {
 		if err := r.pack(arch, formats); err != nil {
 			return fmt.Errorf("%s: %w", arch, err)
@@ -77,13 +81,12 @@ func build(root, out, version string, archs, formats []string) (err error) {
 	return r.sums()
 }
 
-// date sets the time of the release from the last commit, and the version too unless one was given.
+// date sets the time of the release from the last commit.
 func (r *release) date() error {
-	text, err := output("git", "log", "-1", "--format=%ct %h")
+	seconds, err := output("git", "log", "-1", "--format=%ct")
 	if err != nil {
 		return fmt.Errorf("the checkout has no commit: %w", err)
 	}
-	seconds, commit, _ := strings.Cut(text, " ")
 	if epoch := os.Getenv("SOURCE_DATE_EPOCH"); epoch != "" {
 		seconds = epoch
 	}
@@ -92,15 +95,28 @@ func (r *release) date() error {
 		return fmt.Errorf("time of the sources: %w", err)
 	}
 	r.time = time.Unix(unix, 0).UTC()
-	if r.version == "" {
-		if tag, err := output("git", "describe", "--tags", "--exact-match", "--match", "v[0-9]*"); err == nil {
-			r.version = tag
+	return nil
+}
+
+// number sets the version to the one that the program prints, as deb and rpm write it. There, a tilde sorts before
+// the release.
+func (r *release) number() error {
+	text, err := output(r.native, "version", "-o", "json")
+	if err != nil {
+		return fmt.Errorf("situationd version: %w", err)
+	}
+	var printed struct{ Version string }
+	if err := json.Unmarshal([]byte(text), &printed); err != nil {
+		return fmt.Errorf("situationd version: %w", err)
+	}
+	if strings.HasSuffix(printed.Version, "-dev") { // in a linked worktree, Go does not record the commit
+		commit, err := output("git", "rev-parse", "--short=8", "HEAD")
+		if err != nil {
+			return fmt.Errorf("read the commit: %w", err)
 		}
+		printed.Version += "." + r.time.Format("20060102150405") + ".g" + commit
 	}
-	if r.version == "" { // this version sorts before every release, and after those of earlier commits
-		r.version = "0.0.0~git" + r.time.Format("20060102150405") + "." + commit
-	}
-	r.version = strings.Replace(strings.TrimPrefix(r.version, "v"), "-", "~", 1)
+	r.version = strings.Replace(printed.Version, "-", "~", 1)
 	if r.version[0] < '0' || r.version[0] > '9' || strings.ContainsAny(r.version, "- /") {
 		return fmt.Errorf("%s is not a version; write for example 1.2.0 or 1.2.0-rc1", r.version)
 	}

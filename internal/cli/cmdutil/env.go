@@ -14,7 +14,7 @@ type Env struct {
 	Stderr  io.Writer // messages and progress
 	Environ []string  // NAME=value, as os.Environ returns it
 	UID     int
-	// Version is the version that the linker set. If it is empty, the module's version is used.
+	// Version is the version that the linker set. If it is empty, the changelog's number is used.
 	Version string
 	// Link is the name of the link through which the program was called, such as runmqsc or q. It is
 	// "" for situationd itself.
