@@ -24,7 +24,6 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/peers/estate"
-	"github.com/situationd/situationd/mqengine"
 )
 
 // clientTimeout limits the time of one request to a daemon, and maxAnswer the size of its response.
@@ -90,22 +89,20 @@ func (f *daemonFlags) find(env *cmdutil.Env) (*daemonClient, error) {
 		client.Timeout = clientTimeout
 		return &daemonClient{http: client, base: base, name: address.Redacted(), unverified: true}, nil
 	}
-	data, err := mqengine.DataDir(f.data, env.Getenv, env.UID)
+	data, err := env.DaemonData(f.data)
 	if err != nil {
-		return nil, cmdutil.Usagef("%w", err)
+		return nil, err
 	}
 	qmgr := f.qmgr
 	if qmgr == "" {
-		running, err := datadir.FindDaemons(data)
+		running, err := runningDaemons(data)
 		switch {
-		case errors.Is(err, fs.ErrPermission):
-			return nil, cmdutil.Refusedf("look for daemons: %w%s", err, groupHint(data))
 		case err != nil:
-			return nil, cmdutil.Unreachablef("look for daemons: %w", err)
+			return nil, err
 		case len(running) == 0:
 			return nil, cmdutil.Unreachablef("no daemon runs under %s", data)
 		case len(running) > 1:
-			return nil, cmdutil.Usagef("several daemons run (%s); name one with --qmgr", strings.Join(running, ", "))
+			return nil, severalRun(running)
 		}
 		qmgr = running[0]
 	}

@@ -114,7 +114,7 @@ func flagText(cmd *cobra.Command, name string) string {
 
 // qmgrNames lists the queue managers and daemons under the data folder.
 func qmgrNames(cmd *cobra.Command, env *cmdutil.Env) []string {
-	data, err := mqengine.DataDir(flagText(cmd, "data"), env.Getenv, env.UID)
+	data, err := env.DaemonData(flagText(cmd, "data"))
 	if err != nil {
 		return nil
 	}

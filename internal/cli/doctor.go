@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -14,7 +15,6 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/tools/doctor"
 	"github.com/situationd/situationd/internal/tools/siteinit"
-	"github.com/situationd/situationd/mqengine"
 )
 
 func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
@@ -44,9 +44,9 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			dir, err := mqengine.DataDir(firstOf(data, cfg.Data), env.Getenv, env.UID)
+			dir, err := doctorData(env, cfg, data)
 			if err != nil {
-				return cmdutil.Usagef("%w", err)
+				return err
 			}
 			report := examineWithDaemon(cmd.Context(), env, cfg, dir)
 			if format == "json" {
@@ -71,6 +71,14 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 	cmd.Flags().StringVar(&data, "data", "", "data directory (default: data in the file, SITUATIOND_DATA, the system's directory)")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or json")
 	return cmd
+}
+
+// doctorData returns the data folder of the daemon that runs with cfg. Only an installed file is the system service's.
+func doctorData(env *cmdutil.Env, cfg *config.Config, asked string) (string, error) {
+	if isSameFolder(filepath.Dir(cfg.Path), configDir(env)) {
+		return env.DaemonData(firstOf(asked, cfg.Data))
+	}
+	return env.DataDir(firstOf(asked, cfg.Data))
 }
 
 // examineWithDaemon runs the checks, and adds the findings of the running daemon if there is one.

@@ -25,7 +25,7 @@ func (q *routingQuestion) ask(ctx context.Context, env *cmdutil.Env) (*qmgr.Expl
 	if q.daemon.url != "" {
 		return q.askDaemon(ctx, env)
 	}
-	dir, err := env.DataDir(q.daemon.data)
+	dir, err := env.DaemonData(q.daemon.data)
 	if err != nil {
 		return nil, err
 	}

@@ -1,22 +1,17 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"slices"
-	"strings"
 
-	"github.com/hashicorp/go-hclog"
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/daemon"
-	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/mqengine"
 )
 
 func newLoweredCommand(env *cmdutil.Env) *cobra.Command {
@@ -28,8 +23,8 @@ func newLoweredCommand(env *cmdutil.Env) *cobra.Command {
 		Use:   "lowered [--members FILE] [-o table|json|jsonl]",
 		Short: "List lowered queues: since when, by whom, and how to restore them",
 		Long: "lowered lists every attribute that the daemon lowered and has not restored, with its saved value,\n" +
-			"and the watched queues that others have disabled. Without a running daemon it reads the daemon's\n" +
-			"stored state.",
+			"and the watched queues that others have disabled. It covers all daemons of this host, unless --qmgr\n" +
+			"or --url names one. For a daemon that is not running, it reads the stored state.",
 		Example: "  situationd lowered\n" +
 			"  situationd lowered --members members.yaml",
 		Args: cmdutil.Exactly(0),
@@ -40,21 +35,11 @@ func newLoweredCommand(env *cmdutil.Env) *cobra.Command {
 			if which.many() {
 				return loweredOfMembers(cmd.Context(), env, &which, format)
 			}
-			client, offline, err := which.findOrOpen(env)
-			if err != nil {
+			list, err := which.lowered(cmd.Context(), env)
+			if err != nil && len(list) == 0 { // an empty list would claim that nothing is lowered
 				return err
 			}
-			var answer httpapi.Lowered
-			if offline != nil {
-				answer, err = offline.Lowered()
-				err = errors.Join(err, offline.Close())
-			} else {
-				err = client.get(cmd.Context(), "/api/v1/lowered", &answer)
-			}
-			if err != nil {
-				return err
-			}
-			return printLowered(env.Stdout, env, format, answer.Lowered)
+			return errors.Join(printLowered(env.Stdout, env, format, list), err)
 		},
 	}
 	which.register(cmd)
@@ -63,55 +48,35 @@ func newLoweredCommand(env *cmdutil.Env) *cobra.Command {
 	return cmd
 }
 
-// findOrOpen returns a client for the running daemon, or else the daemon's stored state.
-func (f *daemonFlags) findOrOpen(env *cmdutil.Env) (*daemonClient, *daemon.Offline, error) {
-	if f.url != "" {
-		client, err := f.find(env)
-		return client, nil, err
-	}
-	data, err := mqengine.DataDir(f.data, env.Getenv, env.UID)
-	if err != nil {
-		return nil, nil, cmdutil.Usagef("%w", err)
-	}
-	running, err := datadir.FindDaemons(data)
-	if err != nil {
-		return nil, nil, cmdutil.Unreachablef("look for daemons: %w", err)
-	}
-	if slices.Contains(running, f.qmgr) || f.qmgr == "" && len(running) > 0 {
-		client, err := f.find(env)
-		return client, nil, err
-	}
-	name := f.qmgr
-	if name == "" {
-		states, err := datadir.FindStates(data)
-		switch {
-		case err != nil:
-			return nil, nil, cmdutil.Unreachablef("look for daemons: %w", err)
-		case len(states) == 0:
-			return nil, nil, cmdutil.Unreachablef("no daemon runs under %s, and there is no state of an earlier one", data)
-		case len(states) > 1:
-			return nil, nil, cmdutil.Usagef("no daemon runs, and there are states of several (%s); name one with --qmgr", strings.Join(states, ", "))
+// lowered returns the lowered values of the daemon that the flags name, or else of all daemons on this host. After an
+// error, the list has the values of the daemons that could be read.
+func (f *daemonFlags) lowered(ctx context.Context, env *cmdutil.Env) ([]httpapi.LoweredItem, error) {
+	if f.url != "" || f.qmgr != "" {
+		client, offline, err := f.findOrOpen(env)
+		if err != nil {
+			return nil, err
 		}
-		name = states[0]
+		return readLowered(ctx, client, offline)
 	}
-	dir, err := datadir.DaemonDir(data, name)
-	if err != nil {
-		return nil, nil, cmdutil.Usagef("%w", err)
+	var all []httpapi.LoweredItem
+	folders, err := f.allFolders(env)
+	for _, folder := range folders {
+		list, failure := folder.lowered(ctx, env)
+		all = append(all, list...)
+		err = errors.Join(err, failure)
 	}
-	if err := datadir.ActAsOwner(dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, nil, cmdutil.Failedf("%w", err)
+	return all, err
+}
+
+// readLowered asks the client, or else reads the stored state and closes it.
+func readLowered(ctx context.Context, client *daemonClient, offline *daemon.Offline) ([]httpapi.LoweredItem, error) {
+	if offline != nil {
+		answer, err := offline.Lowered()
+		return answer.Lowered, errors.Join(err, offline.Close())
 	}
-	offline, err := daemon.OpenOffline(data, name, hclog.NewNullLogger())
-	switch {
-	case errors.Is(err, datadir.ErrInUse):
-		return nil, nil, cmdutil.Refusedf("%w", err)
-	case errors.Is(err, daemon.ErrNoState):
-		return nil, nil, cmdutil.Unreachablef("%w", err)
-	case err != nil:
-		return nil, nil, cmdutil.Failedf("%w", err)
-	}
-	fmt.Fprintf(env.Stderr, "the daemon of %s is not running; this is its stored state\n", name)
-	return nil, offline, nil
+	var answer httpapi.Lowered
+	err := client.get(ctx, "/api/v1/lowered", &answer)
+	return answer.Lowered, err
 }
 
 func printLowered(w io.Writer, env *cmdutil.Env, format string, list []httpapi.LoweredItem) error {

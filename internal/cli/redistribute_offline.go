@@ -39,13 +39,13 @@ func (f *redistributeFlags) daemonOrState(ctx context.Context, env *cmdutil.Env)
 		client, err := f.which.find(env)
 		return client, nil, err
 	}
-	data, err := env.DataDir(f.which.data)
+	data, err := env.DaemonData(f.which.data)
 	if err != nil {
 		return nil, nil, err
 	}
-	running, err := datadir.FindDaemons(data)
+	running, err := runningDaemons(data)
 	if err != nil {
-		return nil, nil, cmdutil.Unreachablef("look for daemons: %w", err)
+		return nil, nil, err
 	}
 	name := f.which.qmgr
 	if name == "" && len(running) == 1 {

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/rulecheck"
 	"github.com/situationd/situationd/internal/httpapi"
 )
@@ -27,9 +28,10 @@ func newReloadCommand(env *cmdutil.Env) *cobra.Command {
 	var (
 		which  daemonFlags
 		dryRun bool
+		file   string
 	)
 	cmd := &cobra.Command{
-		Use:   "reload [--qmgr QM | --url URL] [--dry-run [FILE...]]",
+		Use:   "reload [--qmgr QM | --config FILE | --url URL] [--dry-run [FILE...]]",
 		Short: "Reload the daemon's rule files, and print the changes",
 		Long: "reload makes the daemon read its rule files again, and prints the changes. If a file has errors, the\n" +
 			"old rules stay in force, and the exit code is 1. The daemon also reloads changed files by itself.\n\n" +
@@ -46,6 +48,9 @@ func newReloadCommand(env *cmdutil.Env) *cobra.Command {
 		RunE: func(cmd *cobra.Command, files []string) error {
 			path, body, err := reloadRequest(dryRun, files)
 			if err != nil {
+				return err
+			}
+			if err := which.useDaemonFile(env, file); err != nil {
 				return err
 			}
 			client, err := which.find(env)
@@ -76,8 +81,26 @@ func newReloadCommand(env *cmdutil.Env) *cobra.Command {
 		},
 	}
 	which.register(cmd)
+	cmd.Flags().StringVar(&file, "config", "", "configuration `file` of the daemon, instead of --qmgr")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "print the changes and the resulting actions, but load nothing")
 	return cmd
+}
+
+// useDaemonFile selects the daemon that runs with a daemon file. It does nothing if file is "".
+func (f *daemonFlags) useDaemonFile(env *cmdutil.Env, file string) error {
+	if file == "" {
+		return nil
+	}
+	if f.qmgr != "" || f.url != "" {
+		return cmdutil.Usagef("reload: --config names the daemon; leave out --qmgr and --url")
+	}
+	cfg, err := readDaemonFile(env, file, config.LoadWithoutRules)
+	if err != nil {
+		return err
+	}
+	f.qmgr = cfg.QueueManager.Name
+	f.data = firstOf(f.data, cfg.Data)
+	return nil
 }
 
 // reloadRequest returns the route and the body of a reload, or of a dry run with drafts of rule files.

@@ -19,7 +19,6 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/tools/replay"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -141,7 +140,7 @@ func (o *replayOptions) prepare(env *cmdutil.Env, files []string) (rules *situat
 		}
 		o.qmgr, o.data = cfg.QueueManager.Name, firstOf(o.data, cfg.Data)
 		if len(files) == 0 {
-			data, _ := mqengine.DataDir(o.data, env.Getenv, env.UID) // find reports the error
+			data, _ := env.DaemonData(o.data) // find reports the error
 			if files, err = rulecheck.FilesUnder(cfg, data); err != nil {
 				return nil, cmdutil.Usagef("replay: %w", err)
 			}
@@ -198,7 +197,7 @@ func loadRules(files []string, std situations.Standards) (*situations.RuleSet, [
 }
 
 func (o *replayOptions) find(env *cmdutil.Env) error {
-	data, err := mqengine.DataDir(o.data, env.Getenv, env.UID)
+	data, err := env.DaemonData(o.data)
 	if err != nil {
 		return cmdutil.Usagef("replay: %w", err)
 	}

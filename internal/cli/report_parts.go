@@ -21,7 +21,6 @@ import (
 	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/tools/report"
-	"github.com/situationd/situationd/mqengine"
 )
 
 const (
@@ -147,7 +146,7 @@ func (f *reportFlags) storedSources(env *cmdutil.Env) (_ *report.Sources, err er
 		}
 		qmgr, data = cfg.QueueManager.Name, cmp.Or(data, cfg.Data)
 	}
-	if data, err = mqengine.DataDir(data, env.Getenv, env.UID); err != nil {
+	if data, err = env.DaemonData(data); err != nil {
 		return nil, cmdutil.Usagef("report: %w", err)
 	}
 	if cfg == nil {

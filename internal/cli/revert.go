@@ -11,6 +11,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/daemon"
+	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -32,7 +33,8 @@ func newRevertCommand(env *cmdutil.Env) *cobra.Command {
 			"someone else has changed since. The rules act again at their next state change. QUEUE can be a\n" +
 			"pattern in quotes.\n\n" +
 			"Without a running daemon, revert uses the daemon's stored state, and briefly starts a hosted queue\n" +
-			"manager.",
+			"manager. On a host with several daemons it acts on one, and prints the command for each other daemon\n" +
+			"that has such values.",
 		Example: "  situationd revert ORDERS\n" +
 			"  situationd revert 'ORDERS.*'\n" +
 			"  situationd revert --all --members members.yaml --yes",
@@ -56,27 +58,8 @@ func newRevertCommand(env *cmdutil.Env) *cobra.Command {
 			if which.many() {
 				return revertMembers(cmd.Context(), env, &which, format, ask)
 			}
-			client, offline, err := which.findOrOpen(env)
-			if wait > 0 && offline != nil {
-				return errors.Join(cmdutil.Usagef("revert: --wait-propagated needs a running daemon"), offline.Close())
-			}
-			if err != nil {
-				return err
-			}
-			var answer httpapi.Reverted
-			if offline != nil {
-				answer, err = revertOffline(cmd.Context(), offline, ask)
-			} else {
-				err = client.post(cmd.Context(), "/api/v1/revert", ask, &answer)
-			}
-			if err != nil {
-				return err
-			}
-			err = printReverted(env, format, &answer)
-			if wait > 0 {
-				err = errors.Join(err, waitPropagated(cmd.Context(), env, client, &answer, wait))
-			}
-			return err
+			r := &reversion{env: env, which: &which, ask: ask, wait: wait}
+			return r.run(cmd.Context(), format)
 		},
 	}
 	which.register(cmd)
@@ -86,6 +69,69 @@ func newRevertCommand(env *cmdutil.Env) *cobra.Command {
 	cmd.Flags().DurationVar(&wait, "wait-propagated", 0, "wait until every member of the cluster knows the restored values, and name them")
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	return cmd
+}
+
+// reversion is a revert on one daemon.
+type reversion struct {
+	env   *cmdutil.Env
+	which *daemonFlags
+	ask   httpapi.RevertRequest
+	wait  time.Duration
+
+	folder daemonFolder  // unset with --url
+	client *daemonClient // nil if the daemon is not running
+	answer httpapi.Reverted
+}
+
+func (r *reversion) run(ctx context.Context, format string) error {
+	err := datadir.KeepingUser(func() error { return r.restore(ctx) })
+	var others []string
+	if r.which.url == "" {
+		others = leftOnOthers(ctx, r.env, r.which, r.folder, r.ask)
+	}
+	if err == nil {
+		nothing := "nothing is lowered"
+		if len(others) > 0 {
+			nothing = "nothing to restore on " + r.folder.qmgr
+		}
+		err = printReverted(r.env, format, &r.answer, nothing)
+		if r.wait > 0 {
+			err = errors.Join(err, waitPropagated(ctx, r.env, r.client, &r.answer, r.wait))
+		}
+	}
+	for _, line := range others {
+		fmt.Fprintln(r.env.Stderr, line)
+	}
+	return err
+}
+
+// restore sends the request to the daemon, or carries it out on the stored state.
+func (r *reversion) restore(ctx context.Context) error {
+	offline, err := r.open()
+	switch {
+	case err != nil:
+		return err
+	case offline == nil:
+		return r.client.post(ctx, "/api/v1/revert", r.ask, &r.answer)
+	case r.wait > 0:
+		return errors.Join(cmdutil.Usagef("revert: --wait-propagated needs a running daemon"), offline.Close())
+	}
+	r.answer, err = revertOffline(ctx, offline, r.ask)
+	return err
+}
+
+// open sets the client if the daemon runs, and otherwise returns its stored state.
+func (r *reversion) open() (offline *daemon.Offline, err error) {
+	if r.which.url != "" {
+		r.client, err = r.which.find(r.env)
+		return nil, err
+	}
+	r.folder, err = r.which.chooseFolder(r.env)
+	if err != nil {
+		return nil, err
+	}
+	r.client, offline, err = r.folder.open(r.env)
+	return offline, err
 }
 
 func revertOffline(ctx context.Context, offline *daemon.Offline, ask httpapi.RevertRequest) (httpapi.Reverted, error) {
@@ -122,7 +168,8 @@ func person() string {
 	return u.Username
 }
 
-func printReverted(env *cmdutil.Env, format string, answer *httpapi.Reverted) error {
+// printReverted prints the restored values, or the line nothing if there are none.
+func printReverted(env *cmdutil.Env, format string, answer *httpapi.Reverted, nothing string) error {
 	switch format {
 	case "json", "jsonl":
 		write := writeJSON
@@ -134,7 +181,7 @@ func printReverted(env *cmdutil.Env, format string, answer *httpapi.Reverted) er
 		}
 	default:
 		if len(answer.Reverted) == 0 {
-			fmt.Fprintln(env.Stdout, "nothing is lowered")
+			fmt.Fprintln(env.Stdout, nothing)
 		}
 		for i := range answer.Reverted {
 			l := &answer.Reverted[i]

@@ -54,3 +54,20 @@ func ActAsOwner(dir string) error {
 	}
 	return nil
 }
+
+// KeepingUser runs work, and then undoes an ActAsOwner that work has called.
+func KeepingUser(work func() error) error {
+	uid, gid := os.Geteuid(), os.Getegid()
+	groups, err := os.Getgroups()
+	if err != nil {
+		return fmt.Errorf("read the groups of this process: %w", err)
+	}
+	err = work()
+	if os.Geteuid() == uid {
+		return err
+	}
+	if back := errors.Join(syscall.Seteuid(uid), syscall.Setegid(gid), syscall.Setgroups(groups)); back != nil {
+		return errors.Join(err, fmt.Errorf("continue as root: %w", back))
+	}
+	return err
+}

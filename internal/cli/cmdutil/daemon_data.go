@@ -1,0 +1,36 @@
+package cmdutil
+
+import (
+	"os"
+
+	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/mqengine"
+)
+
+// DaemonData is like DataDir, for commands that call a daemon or read its files. A user who has neither a daemon nor
+// a queue manager in the default folder gets the folder of the system's service, if that exists.
+func (e *Env) DaemonData(asked string) (string, error) {
+	const root = 0
+	system, err := mqengine.DataDir(asked, e.Getenv, root)
+	if err != nil {
+		return "", Usagef("%w", err)
+	}
+	own, err := e.DataDir(asked)
+	if prefersSystem(own, system) {
+		return system, nil
+	}
+	return own, err
+}
+
+// prefersSystem reports whether system exists while own is unused. own is "" for a user without a home folder.
+func prefersSystem(own, system string) bool {
+	if _, err := os.Stat(system); err != nil || own == system {
+		return false
+	}
+	if own == "" {
+		return true
+	}
+	states, _ := datadir.FindStates(own) // an unreadable folder is of no use either
+	qmgrs, _ := mqengine.List(own)
+	return len(states) == 0 && len(qmgrs) == 0
+}
