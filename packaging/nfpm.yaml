@@ -20,13 +20,15 @@ description: |-
 
 contents:
   - {src: "${STAGE}/root/usr", dst: /usr, type: tree, expand: true}
-  - {src: packaging/etc/situationd.yaml, dst: /etc/situationd/situationd.yaml, type: config|noreplace, file_info: {mode: 0644}}
-  - {src: packaging/etc/rules.yaml, dst: /etc/situationd/rules.yaml, type: config|noreplace, file_info: {mode: 0644}}
-  - {src: packaging/etc/survey.yaml, dst: /etc/situationd/survey.yaml, type: config|noreplace, file_info: {mode: 0644}}
-  - {src: packaging/etc/members.yaml, dst: /etc/situationd/members.yaml, type: config|noreplace, file_info: {mode: 0644}}
-  # These get passwords and their hashes. The scripts give them to the group of the daemon.
-  - {src: packaging/etc/peer.password, dst: /etc/situationd/peer.password, type: config|noreplace, file_info: {mode: 0640}}
-  - {src: packaging/etc/web.yaml, dst: /etc/situationd/web.yaml, type: config|noreplace, file_info: {mode: 0640}}
+  # The files in /etc/situationd belong to the site. postinstall.sh creates them from the defaults in /usr/share.
+  - {dst: /etc/situationd, type: dir, packager: deb, file_info: {mode: 0755}}
+  # The packages up to 0.4.0 contained these files. Without the entries, an rpm upgrade would delete or rename them.
+  - {dst: /etc/situationd/situationd.yaml, type: ghost, file_info: {mode: 0644}}
+  - {dst: /etc/situationd/rules.yaml, type: ghost, file_info: {mode: 0644}}
+  - {dst: /etc/situationd/survey.yaml, type: ghost, file_info: {mode: 0644}}
+  - {dst: /etc/situationd/members.yaml, type: ghost, file_info: {mode: 0644}}
+  - {dst: /etc/situationd/peer.password, type: ghost, file_info: {mode: 0640}}
+  - {dst: /etc/situationd/web.yaml, type: ghost, file_info: {mode: 0640}}
   # Where Red Hat's zsh looks.
   - {src: /usr/share/zsh/vendor-completions/_situationd, dst: /usr/share/zsh/site-functions/_situationd, type: symlink, packager: rpm}
   - {src: "${STAGE}/changelog.Debian.gz", dst: /usr/share/doc/situationd/changelog.Debian.gz, packager: deb, expand: true, file_info: {mode: 0644}}

@@ -95,6 +95,7 @@ var places = []struct{ from, to string }{
 	{"usr/share/zsh/vendor-completions/", "completions/"},
 	{"usr/share/fish/vendor_completions.d/", "completions/"},
 	{schemas + "/", "schema/"},
+	{defaults + "/", "-"}, // tarball adds them as etc/
 	{"usr/share/situationd/", ""},
 	{"usr/lib/systemd/system/", "systemd/"},
 	{examples + "/", "examples/"},

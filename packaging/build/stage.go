@@ -25,6 +25,7 @@ const (
 	docs     = "usr/share/doc/situationd"
 	examples = docs + "/examples"
 	schemas  = "usr/share/situationd/schema"
+	defaults = "usr/share/situationd/defaults"
 	libexec  = "usr/libexec/situationd"
 )
 
@@ -130,6 +131,7 @@ func (s *stage) completions() error {
 // copies lists the files that are copied from the checkout: the source folder, a pattern within it, and the
 // destination folder.
 var copies = []struct{ from, pattern, to string }{
+	{"packaging/etc", "*", defaults},
 	{"packaging/schema", "*.json", schemas},
 	{"packaging/systemd", "*.service", "usr/lib/systemd/system"},
 	{"packaging/systemd", "*.conf", examples + "/systemd"},
@@ -192,8 +194,8 @@ func (s *stage) template() error {
 	text := string(unit)
 	for _, change := range [][2]string{
 		{"queues\nDocumentation", "queues, beside %i\nDocumentation"},
-		{"/etc/situationd/situationd.yaml", "/etc/situationd/%i.yaml"},
-		{"situationd reload", "situationd reload --qmgr %i"},
+		{"run --config /etc/situationd/situationd.yaml", "run --config /etc/situationd/%i.yaml"},
+		{"reload --config /etc/situationd/situationd.yaml", "reload --config /etc/situationd/%i.yaml"},
 	} {
 		if strings.Count(text, change[0]) != 1 {
 			return fmt.Errorf("situationd.service has %q not once", change[0])

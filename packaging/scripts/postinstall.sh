@@ -13,10 +13,18 @@ getent passwd situationd >/dev/null ||
 	useradd --system --gid situationd --home-dir /var/lib/situationd --no-create-home \
 		--shell /usr/sbin/nologin --comment "situationd" situationd
 
-# An upgrade can unpack these files too. A group that the administrator chose stays.
-for file in /etc/situationd/web.yaml /etc/situationd/peer.password; do
-	[ "$(stat -c %g "$file" 2>/dev/null)" != 0 ] || chgrp situationd "$file"
-done
+# The site owns its configuration: an installation creates the missing files, and an upgrade changes none.
+if [ "$first" = yes ]; then
+	[ -d /etc/situationd ] || install -d -m 0755 /etc/situationd
+	for default in /usr/share/situationd/defaults/*; do
+		file=/etc/situationd/${default##*/}
+		if [ -e "$file" ] || [ -L "$file" ]; then continue; fi
+		case $file in
+		*/web.yaml | *.password) install -m 0640 -g situationd "$default" "$file" ;;
+		*) install -m 0644 "$default" "$file" ;;
+		esac
+	done
+fi
 [ -d /var/lib/situationd ] || install -d -m 0750 -o situationd -g situationd /var/lib/situationd
 
 [ "$first" = no ] || [ -e /etc/situationd/init.json ] || echo "situationd: to set up this host, run: situationd init"

@@ -8,15 +8,19 @@ fi
 
 # Only dpkg --purge removes data, and never queue managers, which may hold messages.
 if [ "$1" = purge ]; then
-	# init.json lists the files that situationd init has written.
 	etc=/etc/situationd
+	for name in situationd.yaml rules.yaml survey.yaml members.yaml peer.password web.yaml; do
+		rm -f "$etc/$name"
+	done
+	# init.json lists the files that situationd init has written.
 	if [ -f "$etc/init.json" ]; then
 		{ sed -sn '/^  "written": {$/,$ s/^    "\(.*\)": \[$/\1/p' "$etc"/init*.json && echo init-host.json; } | while read -r name; do
 			rm -f "$etc/$name" "$etc/$name.bak" "$etc/$name.new"
 		done
-		rm -f "$etc/init.json" "$etc/init.json.bak" "$etc/init.json.new" /etc/systemd/system/multi-user.target.wants/situationd@*.service
-		rmdir "$etc" /etc/systemd/system/situationd.service.d /etc/systemd/system/situationd@.service.d 2>/dev/null || true
+		rm -f "$etc/init.json" "$etc/init.json.bak" "$etc/init.json.new"
 	fi
+	rm -f /etc/systemd/system/multi-user.target.wants/situationd@*.service
+	rmdir "$etc" /etc/systemd/system/situationd.service.d /etc/systemd/system/situationd@*.service.d 2>/dev/null || true
 	data=/var/lib/situationd
 	rm -rf "$data/daemon"
 	rmdir "$data/qmgrs" "$data" 2>/dev/null || true

@@ -11,3 +11,24 @@ if [ -d /run/systemd/system ]; then
 	systemctl --no-reload disable --now situationd.service || true
 	systemctl stop 'situationd@*.service' 'situationd-qmgr@*.service' || true
 fi
+
+# The daemons have stopped, so this list is final. Only a value with a saved one ("before") needs restoring.
+export SITUATIOND_DATA=/var/lib/situationd
+if situationd lowered -o jsonl 2>/dev/null | grep -v '"back":"would"' | grep -q '"before":"'; then
+	{
+		echo "situationd: WARNING: these values stay lowered, and no daemon will restore them:"
+		situationd lowered 2>/dev/null || true
+		echo "situationd: restore the values of the column BEFORE with runmqsc"
+	} >&2
+fi
+
+# rpm deletes the files that the package names. Save the edited ones, as it does for configuration files.
+if [ "$1" = 0 ]; then
+	for default in /usr/share/situationd/defaults/*; do
+		file=/etc/situationd/${default##*/}
+		if [ -f "$file" ] && [ "$(cksum <"$file")" != "$(cksum <"$default")" ]; then
+			cp -p "$file" "$file.rpmsave"
+			echo "situationd: $file saved as $file.rpmsave" >&2
+		fi
+	done
+fi

@@ -7,14 +7,10 @@
 # debootstrap or mmdebstrap, lintian and rpm.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
-
-deb=$(ls -t dist/situationd_*_amd64.deb | head -1)
-rpm=$(ls -t dist/situationd-*.x86_64.rpm | head -1)
-
-step() { printf '\n== %s\n' "$*"; }
-fail() { echo "FAILED: $*" >&2; exit 1; }
+. packaging/test/lib.sh
+deb=$(newest 'situationd_*_amd64.deb')
+rpm=$(newest 'situationd-*.x86_64.rpm')
+releases=(c6d1481 43831b95 179eb48c) # 0.1.0 had no packages
 
 step "lintian"
 lintian --allow-root --fail-on error "$deb"
@@ -23,7 +19,7 @@ root=${1:-$scratch/debian}
 if [ ! -e "$root/etc/debian_version" ]; then
 	maker=debootstrap
 	if command -v mmdebstrap >/dev/null; then maker=mmdebstrap; fi # it does the same in half the time
-	"$maker" --variant=minbase bookworm "$root" http://deb.debian.org/debian >"$scratch/log" 2>&1 || { tail "$scratch/log"; exit 1; }
+	"$maker" --variant=minbase bookworm "$root" $mirror >"$scratch/log" 2>&1 || { tail "$scratch/log"; exit 1; }
 fi
 
 # inside runs a command in that Debian, which has processes of its own.
@@ -33,6 +29,62 @@ as_user() { inside su -s /bin/sh situationd -c "$*"; }
 # edited says whether the administrator's change is still there.
 edit() { sed -i 's/name: QM1/name: EDITED/' "$root/etc/situationd/situationd.yaml"; }
 edited() { grep -q 'name: EDITED' "$root/etc/situationd/situationd.yaml" || fail "the edited configuration is gone"; }
+
+site_files() { (cd "$root" && find etc/situationd -type f -printf '%p %m %U %G ' -exec md5sum {} \; | sort); }
+
+# initialized runs init beside IBM MQ, for which an embedded queue manager stands in.
+initialized() {
+	mkdir -p "$root/opt/mqm/bin" "$root/opt/mqm/lib64"
+	touch "$root/opt/mqm/lib64/libmqm_r.so"
+	printf '#!/bin/sh\necho "QMNAME(QM1) STATUS(RUNNING) INSTPATH(/opt/mqm)"\n' >"$root/opt/mqm/bin/dspmq"
+	printf '#!/bin/sh\n[ "$(id -un)" = mqm ] || exit 20\nSITUATIOND_DATA=/var/mqm exec situationd mqsc "$@"\n' >"$root/opt/mqm/bin/runmqsc"
+	chmod -R a+rx "$root/opt/mqm"
+	inside sh -ec '
+		useradd --system --user-group mqm
+		install -d -o mqm /var/mqm
+		ln -s /usr/bin/situationd /opt/mqm/bin/strmqm # through this link it runs in the background
+		runuser -u mqm -- /opt/mqm/bin/strmqm QM1 --create --listen none --data /var/mqm
+		echo "DEFINE CHANNEL(TO.QM1) CHLTYPE(CLUSRCVR) CONNAME(LOCALHOST) CLUSTER(C1)" | runuser -u mqm -- /opt/mqm/bin/runmqsc QM1
+		cd /root
+		umask 077
+		situationd init --yes
+		situationd init | grep "nothing to change"
+		echo "DISPLAY QLOCAL(SITD.DAEMON)" | runuser -u mqm -- /opt/mqm/bin/runmqsc QM1
+		runuser -u mqm -- situationd endmqm -w QM1 --data /var/mqm
+	' || fail "init"
+}
+
+# clean removes what a purge or rpm leaves on purpose, and the stand-in for IBM MQ.
+clean() {
+	inside sh -c 'userdel mqm; groupdel mqm; true' 2>/dev/null # userdel keeps a group that has other members
+	rm -rf "$root"/{opt/mqm,var/mqm,root/site.tar,etc/situationd,var/lib/situationd,etc/systemd/system/situationd*}
+}
+
+purged() {
+	inside dpkg -P situationd
+	[ -z "$(find "$root/etc" "$root/var/lib" -name 'situationd*')" ] || fail "a purge leaves files"
+}
+
+# Nobody answers a question of these commands.
+install_deb() { cp "$1" "$root/root/next.deb" && inside dpkg -i /root/next.deb </dev/null; }
+install_rpm() { rpm --root "$root" -U --nodeps "$1" </dev/null; }
+
+# upgrade FORMAT RELEASE STATE: an upgrade leaves the site's files as they are: untouched, edited or initialized.
+upgrade() {
+	step "$1: upgrade from $2, $3"
+	"install_$1" "$cache/$2"/*."$1"
+	case $3 in
+	edited) for file in "$root"/etc/situationd/*; do echo '# ours' >>"$file"; done ;;
+	initialized) initialized ;;
+	esac
+	site_files >"$scratch/before"
+	"install_$1" "${!1}"
+	site_files | diff "$scratch/before" - || fail "the upgrade has changed the site's files"
+	as_user situationd check /etc/situationd/situationd.yaml
+	[ "$3" != untouched ] || initialized # init replaces the defaults of an earlier release without --force
+	if [ "$1" = deb ]; then purged; else rpm --root "$root" -e --nodeps situationd; fi
+	clean
+}
 
 # working tries what a user does first.
 working() {
@@ -66,44 +118,33 @@ cp "$deb" "$root/root/new.deb"
 inside dpkg -i /root/new.deb
 working
 
-step "deb: upgrade over an edited configuration, whose example changed too"
+step "deb: upgrade over an edited configuration, whose default changed too"
 edit
 dpkg-deb -R "$deb" "$scratch/next"
 sed -i 's/^Version: .*/Version: 99.0-1/' "$scratch/next/DEBIAN/control"
-echo '# changed' >>"$scratch/next/etc/situationd/situationd.yaml"
-dpkg-deb -Zgzip -z1 -b "$scratch/next" "$root/root/next.deb" >/dev/null
-inside dpkg --force-confdef --force-confold -i /root/next.deb
+echo '# changed' >>"$scratch/next/usr/share/situationd/defaults/situationd.yaml"
+dpkg-deb -Zgzip -z1 -b "$scratch/next" "$scratch/next.deb" >/dev/null
+install_deb "$scratch/next.deb"
 edited
-[ -e "$root/etc/situationd/situationd.yaml.dpkg-dist" ] || fail "the new example is not beside the edited file"
 
 step "deb: remove, then purge"
 mkdir -p "$root/var/lib/situationd/daemon/QM1"
 inside dpkg -r situationd
 edited
 [ -d "$root/var/lib/situationd/daemon/QM1" ] || fail "the journal was removed without a purge"
-inside dpkg -P situationd
-[ ! -e "$root/etc/situationd" ] && [ ! -e "$root/var/lib/situationd" ] || fail "a purge leaves files"
+purged
 
-step "deb: init beside IBM MQ, for which an embedded queue manager stands in; then purge"
+step "deb: an installation keeps a file that was there before"
+install -D -m 0644 packaging/etc/situationd.yaml "$root/etc/situationd/situationd.yaml"
+edit
+install_deb "$deb"
+edited
+working
+purged
+
+step "deb: init, then purge"
 inside dpkg -i /root/new.deb
-mkdir -p "$root/opt/mqm/bin" "$root/opt/mqm/lib64"
-touch "$root/opt/mqm/lib64/libmqm_r.so"
-printf '#!/bin/sh\necho "QMNAME(QM1) STATUS(RUNNING) INSTPATH(/opt/mqm)"\n' >"$root/opt/mqm/bin/dspmq"
-printf '#!/bin/sh\n[ "$(id -un)" = mqm ] || exit 20\nSITUATIOND_DATA=/var/mqm exec situationd mqsc "$@"\n' >"$root/opt/mqm/bin/runmqsc"
-chmod -R a+rx "$root/opt/mqm"
-inside sh -ec '
-	useradd --system --user-group mqm
-	install -d -o mqm /var/mqm
-	ln -s /usr/bin/situationd /opt/mqm/bin/strmqm # through this link it runs in the background
-	runuser -u mqm -- /opt/mqm/bin/strmqm QM1 --create --listen none --data /var/mqm
-	echo "DEFINE CHANNEL(TO.QM1) CHLTYPE(CLUSRCVR) CONNAME(LOCALHOST) CLUSTER(C1)" | runuser -u mqm -- /opt/mqm/bin/runmqsc QM1
-	cd /root
-	umask 077
-	situationd init --yes
-	situationd init | grep "nothing to change"
-	echo "DISPLAY QLOCAL(SITD.DAEMON)" | runuser -u mqm -- /opt/mqm/bin/runmqsc QM1
-	runuser -u mqm -- situationd endmqm -w QM1 --data /var/mqm
-' || fail "init"
+initialized
 inside id -nG situationd | grep -w mqm || fail "the daemon's user is not in mqm"
 [ "$(inside stat -c '%a %U' /etc/situationd/member.pem /etc/situationd/init.json /etc/situationd/admin.password /root/site.tar | xargs)" = \
 	"600 situationd 600 root 600 root 600 root" ] || fail "the keys"
@@ -111,11 +152,8 @@ inside id -nG situationd | grep -w mqm || fail "the daemon's user is not in mqm"
 [ -e "$root/etc/systemd/system/situationd.service.d/ibm-mq.conf" ] || fail "the drop-in"
 as_user situationd check /etc/situationd/situationd.yaml
 as_user situationd check /etc/situationd/client.yaml
-inside dpkg -P situationd
-[ ! -e "$root/etc/situationd" ] && [ ! -e "$root/etc/systemd/system/situationd.service.d" ] || fail "a purge leaves files of init"
-inside userdel mqm
-inside groupdel mqm || true # userdel keeps a group that has other members
-rm -rf "$root/opt/mqm" "$root/var/mqm" "$root/root/site.tar"
+purged
+clean
 
 step "deb: a purge keeps queue managers"
 inside dpkg -i /root/new.deb
@@ -132,15 +170,21 @@ edit
 rpm --root "$root" -U --nodeps "$scratch"/next-rpm/*.rpm
 inside situationd version | grep -q ' 99.0$' || fail "the upgrade"
 edited
-rpm --root "$root" -V --nodeps situationd | grep -v ' c /etc/situationd/' && fail "files differ from the package"
+rpm --root "$root" -V --nodeps situationd | grep -v ' g /etc/situationd/' && fail "files differ from the package"
 rpm --root "$root" -e --nodeps situationd
 [ ! -e "$root/usr/bin/situationd" ] || fail "the program is still there"
-[ -e "$root/etc/situationd/situationd.yaml.rpmsave" ] || fail "the edited configuration was removed"
-rm -rf "$root/etc/situationd" "$root/var/lib/situationd" "$root/var/lib/rpm"
+[ "$(ls "$root/etc/situationd")" = situationd.yaml.rpmsave ] || fail "not exactly the edited file was saved"
+clean
 
-step "tar.gz: unpacked anywhere, the demo runs"
-mkdir "$scratch/tar"
-tar -xzf "$(ls -t dist/situationd-*-linux-amd64.tar.gz | head -1)" -C "$scratch/tar"
-(cd "$scratch/tar"/situationd-* && ./situationd check examples/situationd.yaml && ./situationd demo) | tee "$scratch/demo" | tail -3
-[ "$(tail -1 "$scratch/demo")" = "demo: ok" ] || fail "the demo"
+for release in "${releases[@]}"; do
+	build_release "$release"
+	for format in deb rpm; do
+		upgrade $format "$release" untouched
+		upgrade $format "$release" edited
+	done
+done
+for format in deb rpm; do
+	upgrade $format 179eb48c initialized # the first release with init
+done
+rm -rf "$root/var/lib/rpm"
 step "ok"

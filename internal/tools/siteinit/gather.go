@@ -23,6 +23,7 @@ import (
 	"github.com/situationd/situationd/internal/util/textfile"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqsc"
+	"github.com/situationd/situationd/packaging"
 )
 
 const (
@@ -107,7 +108,7 @@ func DaemonFile(dir string) string {
 	}
 	path := filepath.Join(dir, name)
 	text, err := readIfExists(path) // the caller reports a file that it cannot read
-	if original, _ := packaged("etc/" + name); err == nil && (text == nil || string(text) == original) {
+	if err == nil && (text == nil || packaging.IsDefault(name, text)) {
 		return ""
 	}
 	return path

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/packaging"
 )
 
 // Plan is what one run does. Its exported fields hold no secret.
@@ -139,6 +140,5 @@ func (p *Plan) isFirst(name string) bool { return slices.Index(p.during[name], u
 
 func (p *Plan) hasOwnRules() bool {
 	text, _ := p.host.Read(filepath.Join(p.host.Dir, "rules.yaml")) // addFile has reported an error
-	original, _ := packaged("etc/rules.yaml")
-	return text != nil && string(text) != original
+	return text != nil && !packaging.IsDefault("rules.yaml", text)
 }

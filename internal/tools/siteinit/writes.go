@@ -12,6 +12,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/internal/util/textfile"
+	"github.com/situationd/situationd/packaging"
 )
 
 // Write is the change of one file.
@@ -95,8 +96,7 @@ func (p *Plan) addFile(f file, earlier []string, force bool) error {
 	p.next.Written[f.name] = []string{sum}
 	p.contents[f.name] = old
 	written := p.during[f.name]
-	original, isPackaged := packaged("etc/" + f.name)
-	absent := old == nil || !f.seed && isPackaged && string(old) == original
+	absent := old == nil || !f.seed && packaging.IsDefault(f.name, old)
 	isText := func(text string) bool {
 		return string(old) == text || filepath.Ext(f.name) == ".pem" && samePEM(old, []byte(text))
 	}
