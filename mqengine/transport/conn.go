@@ -75,9 +75,8 @@ func newConn(nc net.Conn, opt Options, name string, server bool) *conn {
 	return c
 }
 
-// checkPreface reads and checks the other side's preface.
-func (c *conn) checkPreface(deadline time.Time) error {
-	c.deadline(deadline)
+// checkPreface reads and checks the other side's preface, and then clears the read deadline that the caller has set.
+func (c *conn) checkPreface() error {
 	if err := readPreface(c.r, c.opt.Protocol); err != nil {
 		return err
 	}
@@ -97,7 +96,8 @@ func (c *conn) serverHandshake() error {
 	if err := c.acceptTLS(deadline); err != nil {
 		return err
 	}
-	if err := c.checkPreface(deadline); err != nil {
+	c.deadline(deadline)
+	if err := c.checkPreface(); err != nil {
 		return err
 	}
 	c.mu.Lock()

@@ -90,3 +90,30 @@ func TestPreface_PeerClosed_ErrForeign(t *testing.T) {
 		t.Errorf("dial: %v, want ErrForeign", err)
 	}
 }
+
+// lateDeadlines is a connection on which setting a future read deadline takes a moment, as on a busy host.
+type lateDeadlines struct{ net.Conn }
+
+func (c lateDeadlines) SetReadDeadline(at time.Time) error {
+	if at.After(time.Now()) {
+		time.Sleep(time.Millisecond)
+	}
+	return c.Conn.SetReadDeadline(at)
+}
+
+// A dial that is cancelled just before it waits for the preface must not wait for DialTimeout.
+func TestPreface_CancelledBeforeTheWait_EndsAtOnce(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		near, far := net.Pipe()
+		defer far.Close()
+		go func() { _, _ = io.Copy(io.Discard, far) }()
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel()
+		began := time.Now()
+		_, err := Over(ctx, lateDeadlines{near}, "there", Options{Protocol: ProtocolLocal, DialTimeout: time.Minute})
+		if took := time.Since(began); !errors.Is(err, context.Canceled) || took > time.Second {
+			t.Errorf("after %v: %v, want context.Canceled at once", took, err)
+		}
+	})
+}

@@ -56,9 +56,10 @@ func dial(ctx context.Context, opt Options, name string, connect func(context.Co
 // awaitPreface wraps a connection in a link and waits for the other side's preface.
 func awaitPreface(ctx context.Context, opt Options, name string, nc net.Conn, deadline time.Time) (Link, error) {
 	c := newConn(nc, opt, name, false)
-	// A cancelled context ends the wait for the preface as well.
+	// A cancelled context ends the wait with a deadline in the past. Set ours first, so that it cannot replace that one.
+	c.deadline(deadline)
 	stop := context.AfterFunc(ctx, func() { _ = nc.SetReadDeadline(time.Unix(1, 0)) })
-	err := c.checkPreface(deadline)
+	err := c.checkPreface()
 	if errors.Is(err, io.EOF) {
 		err = fmt.Errorf("%w: it closed the connection at once", ErrForeign)
 	}
