@@ -138,7 +138,6 @@ func scriptRunner(t *testing.T, script string) (x *program.Runner, path string) 
 	must(t, err)
 	return program.New(program.Options{
 		Allow: []string{dir}, BinDir: "/the/bin", Dir: dir, Data: "/the/data", Home: "/the/home", Lang: "C", Owner: "token",
-		Grace: 200 * time.Millisecond,
 	}), path
 }
 

@@ -1,6 +1,7 @@
 package mqengine
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"io"
@@ -19,20 +20,23 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-// startWithShortSendWait starts a queue manager that has a queue Q and disconnects stalled clients after 200
-// ms.
+// startWithShortSendWait starts a queue manager that has a queue Q and disconnects stalled clients after two
+// seconds. The returned connection is in this process, so that limit does not apply to it.
 func startWithShortSendWait(t *testing.T) (c Conn, folder string) {
 	t.Helper()
 	_, folder = startFolder(t, dataFolder(t))
 	if err := End(testContext(t), folder, "QM1", EndMode{}); err != nil {
 		t.Fatal(err)
 	}
-	q, err := Start(testContext(t), Options{Name: "QM1", Folder: folder, sendWait: 200 * time.Millisecond})
+	q, err := Start(testContext(t), Options{Name: "QM1", Folder: folder, sendWait: 2 * time.Second})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = q.Stop(testContext(t)) })
-	c = dialTo(t, folder)
+	if c, err = q.Connect(testContext(t), qmgr.Appl{Tag: "test"}); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = c.Disconnect(context.Background()) })
 	run(t, c, "DEFINE QLOCAL(Q)")
 	return c, folder
 }
@@ -79,7 +83,9 @@ func logged(t *testing.T, folder, text string) func() bool {
 // work is backed out and its handles are closed.
 func TestClient_EndsInAFrame_BackedOut(t *testing.T) {
 	t.Parallel()
-	c, folder := startWithShortSendWait(t)
+	_, folder := startFolder(t, dataFolder(t))
+	c := dialTo(t, folder)
+	run(t, c, "DEFINE QLOCAL(Q)")
 	nc := rawSocket(t, folder)
 	sendFrame(t, nc, 1, qmgr.OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: outputAndInput}, nil)
 	sendFrame(t, nc, 2, &qmgr.PutReq{Handle: 1, MD: mqi.NewMD(), PMO: mqi.PMO{Options: mqi.MQPMO_SYNCPOINT}}, []byte("mine"))

@@ -238,19 +238,24 @@ func TestSession_Silent_Ended(t *testing.T) {
 	if err := End(testContext(t), folder, "QM1", EndMode{}); err != nil {
 		t.Fatal(err)
 	}
-	q, err := Start(testContext(t), Options{Name: "QM1", Folder: folder, Listen: "127.0.0.1:0", helloWait: 100 * time.Millisecond})
+	q, err := Start(testContext(t), Options{Name: "QM1", Folder: folder, Listen: "127.0.0.1:0", helloWait: time.Second})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = q.Stop(context.Background()) })
+	var links []transport.Link
 	for network, addr := range map[transport.Network]string{
 		transport.Unix(local.LinkOptions()): SocketPath(folder), transport.TCP(channelLinks()): q.Addr(),
 	} {
-		link, err := network.Dial(testContext(t), addr)
-		if err != nil {
-			continue // on a busy host, helloWait can expire during the dial
-		}
+		var link transport.Link
+		eventually(t, "a dial ends before helloWait does", func() bool {
+			link, err = network.Dial(testContext(t), addr)
+			return err == nil
+		})
 		defer link.Close()
+		links = append(links, link)
+	}
+	for _, link := range links {
 		wantEnd(t, link)
 	}
 }

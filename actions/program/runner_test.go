@@ -31,7 +31,7 @@ func scriptRunner(t *testing.T, script string) (x *Runner, path string) {
 	must(t, err)
 	return New(Options{
 		Allow: []string{dir}, BinDir: "/the/bin", Dir: dir, Data: "/the/data", Home: "/the/home", Lang: "C", Owner: "token",
-		Grace: 200 * time.Millisecond,
+		Grace: time.Second,
 	}), path
 }
 

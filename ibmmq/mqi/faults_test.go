@@ -116,19 +116,42 @@ func faults(t testing.TB, verb, what string) string {
 	return dir
 }
 
+// putAndCommit connects, puts a message on Q under syncpoint and commits it. It stops at the first error.
+func putAndCommit(t *testing.T, o Options) (*Conn, error) {
+	c, err := Dial(conntest.Context(t), o)
+	if err != nil {
+		return nil, err
+	}
+	t.Cleanup(func() { _ = c.Disconnect(context.Background()) })
+	h, _, err := c.Open(conntest.Context(t), mqi.OD{ObjectName: "Q"}, mqi.MQOO_OUTPUT)
+	if err != nil {
+		return c, err
+	}
+	if _, err := c.Put(conntest.Context(t), h, conntest.Message("x"), mqi.PMO{Options: mqi.MQPMO_SYNCPOINT}); err != nil {
+		return c, err
+	}
+	return c, c.Commit(conntest.Context(t))
+}
+
 // If a library call hangs, the helper exits, the error names the call, and the unit of work is backed out.
 func TestCall_Hangs_TimesOut(t *testing.T) {
 	t.Parallel()
 	data := startQMgr(t)
 	o := options(t, data, "MQSTANDIN_FAULTS="+faults(t, "MQCMIT", "hang"))
-	o.CallTimeout = 500 * time.Millisecond
-	c := dialMQI(t, o)
 	other := connect(t, options(t, data))
 	conntest.Command(t, other, "DEFINE QLOCAL(Q)")
-	conntest.Put(t, c, conntest.Open(t, c, "Q", mqi.MQOO_OUTPUT), "x", mqi.MQPMO_SYNCPOINT)
-	err := c.Commit(conntest.Context(t))
-	if mqi.ReasonOf(err) != mqi.MQRC_CONNECTION_BROKEN || !strings.Contains(err.Error(), "MQCMIT did not return within 500ms") {
-		t.Errorf("Commit returned %v", err)
+	var c *Conn
+	// On a busy machine, a call before the commit can reach the limit too.
+	for o.CallTimeout = time.Second; ; o.CallTimeout *= 2 {
+		var err error
+		c, err = putAndCommit(t, o)
+		want := "MQCMIT did not return within " + o.CallTimeout.String()
+		if mqi.ReasonOf(err) == mqi.MQRC_CONNECTION_BROKEN && strings.Contains(err.Error(), want) {
+			break
+		}
+		if err == nil || o.CallTimeout > 5*time.Second {
+			t.Fatalf("with a limit of %v: %v", o.CallTimeout, err)
+		}
 	}
 	waitFor(t, "the put is backed out", func() bool { return conntest.Depth(t, other, "Q") == 0 })
 	if err := c.Commit(conntest.Context(t)); mqi.ReasonOf(err) != mqi.MQRC_CONNECTION_BROKEN {

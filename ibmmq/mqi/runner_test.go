@@ -103,16 +103,14 @@ func TestRunner_ManyQueues(t *testing.T) {
 func TestRunner_Request_LeavesNoDeadLetters(t *testing.T) {
 	t.Parallel()
 	data := startQMgr(t)
-	o := options(t, data)
-	o.ReplyTimeout = 100 * time.Millisecond
-	r, c := openRunner(t, o), dialEmbedded(t, data)
+	r, c := openRunner(t, options(t, data)), dialEmbedded(t, data)
 	conntest.Command(t, c, "DEFINE QLOCAL(Q)")
 	h, _, err := r.conn.Open(conntest.Context(t), mqi.OD{ObjectName: "Q"}, mqi.MQOO_OUTPUT)
 	if err != nil {
 		t.Fatal(err)
 	}
 	r.commandHandle = h
-	if _, err := r.Run(conntest.Context(t), commands(t, "DISPLAY QMGR")); mqi.ReasonOf(err) != mqi.MQRC_NO_MSG_AVAILABLE {
+	if _, err := r.send(conntest.Context(t), &pcf.Message{Type: pcf.TypeCommand}); err != nil {
 		t.Fatal(err)
 	}
 	for _, m := range browse(t, c) {
@@ -128,23 +126,20 @@ func TestRunner_Request_LeavesNoDeadLetters(t *testing.T) {
 func TestRunner_CommandServerStopped(t *testing.T) {
 	t.Parallel()
 	data := startQMgr(t)
-	o := options(t, data)
-	o.ReplyTimeout = 300 * time.Millisecond
-	r := openRunner(t, o)
+	r := openRunner(t, options(t, data))
+	r.opt.ReplyTimeout = time.Second
 	c := dialEmbedded(t, data)
 	conntest.Command(t, c, "ALTER QLOCAL(SYSTEM.ADMIN.COMMAND.QUEUE) GET(DISABLED)")
 	_, err := r.Run(conntest.Context(t), commands(t, "DISPLAY QMGR"))
-	if mqi.ReasonOf(err) != mqi.MQRC_NO_MSG_AVAILABLE || !strings.Contains(err.Error(), "no reply within 300ms; see whether it runs") {
+	if mqi.ReasonOf(err) != mqi.MQRC_NO_MSG_AVAILABLE || !strings.Contains(err.Error(), "no reply within 1s; see whether it runs") {
 		t.Errorf("Run returned %v", err)
 	}
 	conntest.Command(t, c, "ALTER QLOCAL(SYSTEM.ADMIN.COMMAND.QUEUE) GET(ENABLED)")
-	waitFor(t, "the command server answers again", func() bool {
-		results, err := r.Run(conntest.Context(t), commands(t, "DISPLAY QLOCAL(SYSTEM.ADMIN.COMMAND.QUEUE) GET"))
-		if err != nil && mqi.ReasonOf(err) != mqi.MQRC_NO_MSG_AVAILABLE {
-			t.Fatal(err)
-		}
-		return err == nil && results[0].Responses[0].Fields[0].Values[0] == "SYSTEM.ADMIN.COMMAND.QUEUE"
-	})
+	r.opt.ReplyTimeout = replyTimeout
+	results, err := r.Run(conntest.Context(t), commands(t, "DISPLAY QLOCAL(SYSTEM.ADMIN.COMMAND.QUEUE) GET"))
+	if err != nil || results[0].Responses[0].Fields[0].Values[0] != "SYSTEM.ADMIN.COMMAND.QUEUE" {
+		t.Errorf("the next command returned %+v, %v", results, err)
+	}
 }
 
 func dialEmbedded(t testing.TB, data string) mqengine.Conn {

@@ -18,6 +18,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -114,20 +115,31 @@ func TestRunner_UnreachableAddresses(t *testing.T) {
 			t.Errorf("%s: %v, want %q", url, err, want)
 		}
 	}
-	slow := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		_, _ = io.Copy(io.Discard, r.Body) // the server detects a disconnect only after it has read the request
-		<-r.Context().Done()
-	}))
-	t.Cleanup(slow.Close)
-	r := newRunner(t, Options{URL: slow.URL, Timeout: 50 * time.Millisecond})
-	if _, err := r.Run(t.Context(), []*mqsc.Command{command(t, "DISPLAY QMGR ALL")}); !errors.Is(err, mqi.MQRC_NO_MSG_AVAILABLE) || !strings.Contains(err.Error(), "did not answer within 50ms") {
-		t.Error(err)
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	if _, err := r.Run(ctx, []*mqsc.Command{command(t, "DISPLAY QMGR ALL")}); !errors.Is(err, mqi.MQRC_CALL_INTERRUPTED) {
-		t.Error(err)
-	}
+}
+
+// silentServer never answers a request.
+type silentServer struct{}
+
+func (silentServer) RoundTrip(r *http.Request) (*http.Response, error) {
+	<-r.Context().Done()
+	return nil, r.Context().Err()
+}
+
+func TestRun_SilentServer_TimesOutOrIsInterrupted(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		r := newRunner(t, Options{URL: "http://127.0.0.1", Timeout: time.Minute})
+		r.client.Transport = silentServer{}
+		display := []*mqsc.Command{command(t, "DISPLAY QMGR ALL")}
+		if _, err := r.Run(t.Context(), display); !errors.Is(err, mqi.MQRC_NO_MSG_AVAILABLE) || !strings.Contains(err.Error(), "did not answer within 1m0s") {
+			t.Error(err)
+		}
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel()
+		if _, err := r.Run(ctx, display); !errors.Is(err, mqi.MQRC_CALL_INTERRUPTED) {
+			t.Error(err)
+		}
+	})
 }
 
 func TestNew_Addresses(t *testing.T) {

@@ -98,7 +98,7 @@ func TestRun_HangingCommand_EndsWithItsGroup(t *testing.T) {
 	script := "sleep 600 & echo $! > " + file + "; wait"
 	var pid []byte
 	// On a busy machine, the timeout can expire before the script's first line runs.
-	for timeout := 300 * time.Millisecond; len(pid) == 0; timeout *= 2 {
+	for timeout := time.Second; len(pid) == 0; timeout *= 2 {
 		r := New(Options{Command: program(t, script), QMgr: "QM2", Timeout: timeout})
 		_, err := r.Run(context.Background(), displayCommands("A"))
 		if !errors.Is(err, mqi.MQRC_NO_MSG_AVAILABLE) || !strings.Contains(err.Error(), "no answer within "+timeout.String()) || timeout > time.Minute {

@@ -3,10 +3,11 @@ package console
 import (
 	"context"
 	"io"
+	"net"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -85,20 +86,42 @@ func (s slowReport) Report(ctx context.Context, r report.Request) (*report.Part,
 	return s.fakeDaemon.Report(ctx, r)
 }
 
+// pipeListener connects a client to a server in memory, so that their deadlines run on virtual time.
+type pipeListener chan net.Conn
+
+func (l pipeListener) dial(context.Context, string, string) (net.Conn, error) {
+	near, far := net.Pipe()
+	l <- far
+	return near, nil
+}
+
+func (l pipeListener) Accept() (net.Conn, error) {
+	if conn, open := <-l; open {
+		return conn, nil
+	}
+	return nil, net.ErrClosed
+}
+
+func (l pipeListener) Close() error   { close(l); return nil }
+func (l pipeListener) Addr() net.Addr { return &net.UnixAddr{} }
+
 func TestReport_ExtendsTheServersWriteTimeout(t *testing.T) {
 	t.Parallel()
-	w := lowered(t)
-	c := New(slowReport{w, 400 * time.Millisecond}, w, "", hclog.NewNullLogger())
-	server := httptest.NewUnstartedServer(c.Layer(http.NewServeMux(), func(*http.Request) (string, bool) { return "", false }))
-	server.Config.WriteTimeout = 200 * time.Millisecond
-	server.Start()
-	defer server.Close()
-	answer, err := server.Client().Get(server.URL + "/api/v1/report")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer answer.Body.Close()
-	if body, err := io.ReadAll(answer.Body); err != nil || !strings.Contains(string(body), "DCQ1") {
-		t.Errorf("%s, %v", body, err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		w := lowered(t)
+		c := New(slowReport{w, 4 * time.Second}, w, "", hclog.NewNullLogger())
+		handler := c.Layer(http.NewServeMux(), func(*http.Request) (string, bool) { return "", false })
+		server, listener := &http.Server{Handler: handler, WriteTimeout: 2 * time.Second}, make(pipeListener)
+		go func() { _ = server.Serve(listener) }()
+		defer server.Close()
+		client := &http.Client{Transport: &http.Transport{DialContext: listener.dial}}
+		answer, err := client.Get("http://127.0.0.1/api/v1/report")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer answer.Body.Close()
+		if body, err := io.ReadAll(answer.Body); err != nil || !strings.Contains(string(body), "DCQ1") {
+			t.Errorf("%s, %v", body, err)
+		}
+	})
 }

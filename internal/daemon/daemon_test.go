@@ -269,13 +269,12 @@ func TestApp_Restart_DoesNotActTwice(t *testing.T) {
 	}
 	before := len(w.results(d.Daemon))
 	d = w.start(Options{})
-	first := time.Time{}
-	w.eventually("three samples", func() bool {
-		at := d.SampledAt()
-		if first.IsZero() {
-			first = at
+	samples := map[time.Time]bool{}
+	w.eventually("four samples", func() bool {
+		if at := d.SampledAt(); !at.IsZero() {
+			samples[at] = true
 		}
-		return !first.IsZero() && at.Sub(first) >= 300*time.Millisecond
+		return len(samples) == 4
 	})
 	if after := w.results(d.Daemon); len(after) != before {
 		t.Errorf("actions after the restart: %v, want none", after[before:])

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -43,11 +44,20 @@ func TestOffline_Interrupted_FinishesRunningChange(t *testing.T) {
 	if err := d.stop(); err != nil {
 		t.Fatal(err)
 	}
-	o, err := OpenOffline(w.dir, "QM2", hclog.NewNullLogger())
+	synctest.Test(t, func(t *testing.T) { interruptRevert(t, w.dir) })
+}
+
+func interruptRevert(t *testing.T, dir string) {
+	o, err := OpenOffline(dir, "QM2", hclog.NewNullLogger())
 	if err != nil {
 		t.Fatal(err)
 	}
-	dial, stop, err := o.connect(t.Context())
+	// The hosted queue manager has sockets, so one in memory takes its place on virtual time.
+	qm, err := mqengine.NewMemory(t.Context(), "QM2", "DEFINE QLOCAL(Q) PUT(DISABLED)")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dialer, err := o.dialer(qm)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +71,7 @@ func TestOffline_Interrupted_FinishesRunningChange(t *testing.T) {
 	ended := make(chan error)
 	go func() {
 		_, err := o.runRevert(ctx, func(ctx context.Context) (backend.Conn, error) {
-			conn, err := dial(ctx)
+			conn, err := dialer.Dial(ctx)
 			if err != nil {
 				return nil, err
 			}
@@ -75,7 +85,7 @@ func TestOffline_Interrupted_FinishesRunningChange(t *testing.T) {
 	select {
 	case <-slow.gone:
 		t.Error("the connection was closed while the ALTER was still running")
-	case <-time.After(200 * time.Millisecond): // a premature disconnect would have happened by now
+	case <-time.After(time.Second): // on virtual time, so everything else has run by now
 	}
 	close(slow.release)
 	if err := <-ended; !errors.Is(err, context.Canceled) {
@@ -85,7 +95,7 @@ func TestOffline_Interrupted_FinishesRunningChange(t *testing.T) {
 	if left, err := o.Lowered(); err != nil || len(left.Lowered) != 0 {
 		t.Errorf("still lowered: %+v, %v", left, err)
 	}
-	if err := errors.Join(journal.Close(), stop(), o.Close()); err != nil {
+	if err := errors.Join(journal.Close(), qm.Close(), o.Close()); err != nil {
 		t.Error(err)
 	}
 }

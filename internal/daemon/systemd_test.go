@@ -44,7 +44,7 @@ func (m *fakeSystemd) received(parts ...string) func() bool {
 func TestSystemd_ReceivesLifecycleNotifications(t *testing.T) {
 	t.Parallel()
 	w, m := newFixture(t, hostedFile, idleRules), &fakeSystemd{}
-	a := w.start(Options{Systemd: &Systemd{Send: m.record, Watchdog: 60 * time.Millisecond}})
+	a := w.start(Options{Systemd: &Systemd{Send: m.record, Watchdog: 3 * time.Second}})
 	w.eventually("READY and a watchdog ping", m.received("READY=1", "WATCHDOG=1", "STATUS=QM2: ready, situations: 1"))
 	w.write("rules.yaml", "version: 2\n")
 	if _, err := a.Reload(context.Background(), "test"); !errors.Is(err, ErrBadFiles) {

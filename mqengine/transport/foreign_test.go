@@ -8,9 +8,10 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
-	"time"
+	"testing/synctest"
 
 	"github.com/situationd/situationd/mqengine/transport"
 )
@@ -56,24 +57,18 @@ func TestAccept_ForeignBytes_RefusedWithoutAnAnswer(t *testing.T) {
 		end  bool
 		want error
 	}{
-		"HTTP":             {"GET / HTTP/1.1\r\nHost: x\r\n\r\n", false, transport.ErrForeign},
-		"TLS":              {"\x16\x03\x01\x02\x00\x01\x00", false, transport.ErrForeign},
-		"one wrong byte":   {"S1", false, transport.ErrForeign},
-		"other protocol":   {"SITDL\x00\x00\x01", false, transport.ErrForeign},
-		"newer version":    {"SITDC\x00\x00\x02", false, transport.ErrVersion},
-		"reserved byte":    {"SITDC\x01\x00\x01", false, transport.ErrVersion},
-		"nothing":          {"", true, io.EOF},
-		"silence":          {"", false, os.ErrDeadlineExceeded},
-		"half and silence": {"SITD", false, os.ErrDeadlineExceeded},
-		"half a preface":   {"SITDC", true, io.ErrUnexpectedEOF},
+		"HTTP":           {"GET / HTTP/1.1\r\nHost: x\r\n\r\n", false, transport.ErrForeign},
+		"TLS":            {"\x16\x03\x01\x02\x00\x01\x00", false, transport.ErrForeign},
+		"one wrong byte": {"S1", false, transport.ErrForeign},
+		"other protocol": {"SITDL\x00\x00\x01", false, transport.ErrForeign},
+		"newer version":  {"SITDC\x00\x00\x02", false, transport.ErrVersion},
+		"reserved byte":  {"SITDC\x01\x00\x01", false, transport.ErrVersion},
+		"nothing":        {"", true, io.EOF},
+		"half a preface": {"SITDC", true, io.ErrUnexpectedEOF},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			opt := options
-			if errors.Is(test.want, os.ErrDeadlineExceeded) {
-				opt.DialTimeout = 100 * time.Millisecond
-			}
-			answer, err := sendRaw(t, opt, test.send, test.end)
+			answer, err := sendRaw(t, options, test.send, test.end)
 			if !errors.Is(err, test.want) || strings.Contains(err.Error(), "\n") {
 				t.Errorf("receive: %v, want one line with %v", err, test.want)
 			}
@@ -81,6 +76,34 @@ func TestAccept_ForeignBytes_RefusedWithoutAnAnswer(t *testing.T) {
 				t.Errorf("the refused client got %q", answer)
 			}
 		})
+	}
+}
+
+// sendAndStall sends bytes to an accepted link on virtual time, and then nothing more. It returns the link's answer
+// and the error of its first Receive.
+func sendAndStall(t *testing.T, send string) (answer []byte, err error) {
+	t.Helper()
+	synctest.Test(t, func(*testing.T) {
+		near, far := net.Pipe()
+		defer near.Close()
+		link := transport.Accepted(far, "client", options)
+		var client sync.WaitGroup
+		client.Go(func() { _, _ = io.WriteString(near, send) })
+		client.Go(func() { answer, _ = io.ReadAll(near) })
+		_, err = link.Receive()
+		_ = link.Close()
+		client.Wait()
+	})
+	return answer, err
+}
+
+func TestAccept_Silence_RefusedWithoutAnAnswer(t *testing.T) {
+	t.Parallel()
+	for _, send := range []string{"", "SITD"} {
+		answer, err := sendAndStall(t, send)
+		if !errors.Is(err, os.ErrDeadlineExceeded) || strings.Contains(err.Error(), "\n") || len(answer) > 0 {
+			t.Errorf("after %q: the answer %q and %v, want no answer and one line with a timeout", send, answer, err)
+		}
 	}
 }
 

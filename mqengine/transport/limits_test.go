@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/situationd/situationd/mqengine/transport"
@@ -60,11 +61,8 @@ func TestReceive_FirstFrameTooLong_Refused(t *testing.T) {
 
 func TestReceive_FrameNotFinished_Ended(t *testing.T) {
 	t.Parallel()
-	opt := options
-	opt.SendTimeout = 20 * time.Millisecond
-	nc, link := rawClient(t, opt)
-	writePartial(t, nc, 500_000, 300)
-	if _, err := link.Receive(); !errors.Is(err, transport.ErrStalled) {
+	length := binary.BigEndian.AppendUint32(nil, 500_000)
+	if _, err := sendAndStall(t, preface+string(length)+"the beginning"); !errors.Is(err, transport.ErrStalled) {
 		t.Errorf("receive: %v, want ErrStalled", err)
 	}
 }
@@ -73,11 +71,15 @@ func TestReceive_FrameNotFinished_Ended(t *testing.T) {
 // its own link is closed.
 func TestReceive_LongFrames_ShareTheBudget(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testSharedBudget)
+}
+
+func testSharedBudget(t *testing.T) {
 	const long = 1 << 20
 	opt := options
 	opt.Budget = transport.NewBudget(long)
-	net := transport.TCP(opt)
-	l := listen(t, net, "127.0.0.1:0")
+	net := transport.NewMemory(opt)
+	l := listen(t, net, "QM1")
 	var far []transport.Link
 	for range 3 {
 		near, link := connect(t, net, l)
@@ -102,7 +104,7 @@ func TestReceive_LongFrames_ShareTheBudget(t *testing.T) {
 		t.Fatalf("the second frame arrived while the first held the budget: %v", err)
 	case err := <-third:
 		t.Fatalf("the third frame arrived while the first held the budget: %v", err)
-	case <-time.After(50 * time.Millisecond):
+	case <-time.After(time.Second):
 	}
 	if err := far[1].Close(); err != nil {
 		t.Error(err)

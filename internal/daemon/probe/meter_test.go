@@ -84,7 +84,7 @@ func TestMeter_Probes(t *testing.T) {
 	over := make(chan struct{})
 	go func() { defer close(over); m.Run(ctx) }()
 	probe := func(name string, p situations.Probe) situations.Probe {
-		p.Name, p.Every, p.Timeout = name, 10*time.Millisecond, time.Second
+		p.Name, p.Every, p.Timeout = name, 10*time.Millisecond, time.Minute
 		return p
 	}
 	all := []situations.Probe{

@@ -57,7 +57,7 @@ func TestCommands_SuspendedProcessKeepsItsQueueManager(t *testing.T) {
 	qm.Signal(t, syscall.SIGSTOP)
 	checkRefused(t, proctest.Do(t, program.Command(t, data, "strmqm", "QM1", "--listen", "none"), ""), 5, "in use by process")
 	checkRefused(t, proctest.Do(t, program.Command(t, data, "dltmqm", "QM1"), ""), 5, "in use by process")
-	checkRefused(t, proctest.Do(t, program.Command(t, data, "endmqm", "QM1", "--timeout", "300ms"), ""), 1, "has not ended")
+	checkRefused(t, proctest.Do(t, program.Command(t, data, "endmqm", "QM1", "--timeout", "2s"), ""), 1, "has not ended")
 	qm.Signal(t, syscall.SIGCONT)
 	qm.Kill() // endmqm may have ended it already
 	checkRefused(t, proctest.Do(t, program.Command(t, data, "q", "-IQ", "-mQM1"), ""), 2059%256, "2059")

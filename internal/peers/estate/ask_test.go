@@ -110,16 +110,22 @@ func TestAsk_OnlyTheRightDaemonGetsTheRequest(t *testing.T) {
 	}
 }
 
+// stallingDaemon sends the beginning of an answer, and then nothing until the request ends.
+type stallingDaemon struct{}
+
+func (stallingDaemon) RoundTrip(r *http.Request) (*http.Response, error) {
+	rest, end := io.Pipe()
+	context.AfterFunc(r.Context(), func() { end.CloseWithError(r.Context().Err()) })
+	body := io.MultiReader(strings.NewReader(`{"qmgr":`), rest)
+	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(body)}, nil
+}
+
 func TestAsk_AnAnswerThatStallsTimesOut(t *testing.T) {
 	t.Parallel()
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if _, err := io.WriteString(w, `{"qmgr":`); err == nil && http.NewResponseController(w).Flush() == nil {
-			hang(w, r)
+	synctest.Test(t, func(t *testing.T) {
+		members := []Member{{QMgr: "QM1", Endpoints: []Endpoint{{URL: "http://mq1:9420", HTTP: &http.Client{Transport: stallingDaemon{}}}}}}
+		if got := Ask(t.Context(), members, Options{Timeout: 5 * time.Second}, ReadFacts)[0].Silence(); !strings.HasSuffix(got, "no answer within 5s") {
+			t.Error(got)
 		}
-	}))
-	defer server.Close()
-	members := []Member{{QMgr: "QM1", Endpoints: []Endpoint{{URL: server.URL, HTTP: server.Client()}}}}
-	if got := Ask(t.Context(), members, Options{Timeout: 50 * time.Millisecond}, ReadFacts)[0].Silence(); !strings.HasSuffix(got, "no answer within 50ms") {
-		t.Error(got)
-	}
+	})
 }
