@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
@@ -17,6 +18,7 @@ var kills = flag.Int("mqi.kills", 8, "how often the helper is killed while it mo
 
 // However often the helper is killed during a transfer, each message ends up exactly once on one of the queues.
 func TestTransfer_HelperKilled_NothingLostOrDoubled(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	r := testseed.Rand(t)
 	x := newCluster(t, "")

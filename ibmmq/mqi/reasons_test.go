@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/local/conntest"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -76,6 +77,7 @@ func (s *sampler) mustSample(t *testing.T, after string) {
 
 // After any call fails once with any reason code, sampling recovers within two samples.
 func TestSample_AnyReasonInAnyCall_LaterSampleIsGood(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	data := startQMgr(t)
 	app := dialEmbedded(t, data)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config/rulecheck"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protect/setup"
 )
@@ -156,6 +157,7 @@ func TestProtect_OddQueuesAndBadInput(t *testing.T) {
 
 // With two instances, protect has six steps: begin, alter and confirm on each.
 func TestProtect_KilledBetweenSteps(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	var cases sync.WaitGroup // they mostly wait, so all run at once
 	defer cases.Wait()
@@ -344,6 +346,7 @@ func (e *mockEstate) wantState(priority, rules int) {
 
 // The silent member never answers, so the command ends only through its timeout.
 func TestProtect_FortyMembers(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	const protect = "protect ORDERS --move --yes --timeout 2s"
 	var cases sync.WaitGroup

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -40,6 +41,7 @@ func largeDaemon(t testing.TB, open int) *fakeDaemon {
 
 // Pages stay small, however many items there are and however many need an operator.
 func TestPages_StaySmall(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	most := 0
 	for _, open := range []int{0, 5, 1000} {

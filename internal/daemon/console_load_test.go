@@ -13,6 +13,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // With larger values for these flags, the test measures the cost of open pages.
@@ -127,6 +129,7 @@ func lateness(seen []time.Time, due, every time.Duration) (late []time.Duration)
 
 // Open console pages do not delay samples, and the pages stay fast and small.
 func TestConsole_OpenPagesDelayNoSample(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	const every = 200 * time.Millisecond
 	var rules, queues strings.Builder

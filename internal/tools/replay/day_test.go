@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -113,6 +114,7 @@ func count(list []Event) map[Found]int {
 // Replaying two recorded days, with a restart between them, gives the decisions that the daemon made. If one rule
 // is changed, only that rule's decisions differ.
 func TestReplay_RecordedDays(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	version2 := strings.NewReplacer("version: 1", "version: 2", "name: Reader", "name: Reader, max_wait: 4m, redistribute: true")
 	for name, rules := range map[string]string{"version 1": dayRules, "version 2": version2.Replace(dayRules)} {

@@ -17,6 +17,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/tools/replay"
 	"github.com/situationd/situationd/situations"
 )
@@ -233,6 +234,7 @@ func weekQueues() map[string]*testQueue {
 
 // In this week daylight saving time ends, one daemon is down for six hours, and the other's clock is set back.
 func TestReport_Week(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	zurich, err := time.LoadLocation("Europe/Zurich")
 	if err != nil {
