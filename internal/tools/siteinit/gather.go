@@ -304,7 +304,13 @@ func (h *Host) readSystem(ctx context.Context) error {
 	if slices.Contains(strings.Fields(groups), "mqm") {
 		h.Group = InGroup
 	}
-	h.Unreadable = func(path string) bool { return isUnreadable(path, uid, gid) }
+	h.Unreadable = func(path string) bool {
+		if !modeShutsOut(path, uid, gid) {
+			return false
+		}
+		_, err := command(ctx, "runuser", "-u", serviceUser, "--", "test", "-r", path) // a further group or an ACL may allow it
+		return err != nil
+	}
 	h.Systemd = exists("/run/systemd/system")
 	h.Running = map[string]bool{}
 	if h.Systemd && h.History != nil {
@@ -317,8 +323,8 @@ func (h *Host) readSystem(ctx context.Context) error {
 	return nil
 }
 
-// isUnreadable reports whether a file's mode shuts a user out.
-func isUnreadable(path string, uid, gid int) bool {
+// modeShutsOut reports whether the mode of an existing file forbids a user with this group to read it.
+func modeShutsOut(path string, uid, gid int) bool {
 	var info unix.Stat_t
 	if unix.Stat(path, &info) != nil {
 		return false

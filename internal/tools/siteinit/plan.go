@@ -44,7 +44,7 @@ func NewPlan(h *Host, r *Request) (*Plan, error) {
 	p, foreignBundle, err := planFiles(h, r, start.state)
 	switch {
 	case err != nil && start.objection != "" && !r.Force: // the objection is the cause
-		return nil, errors.New(start.objection)
+		return nil, errors.New(start.objection + "; nothing was changed")
 	case err != nil:
 		return nil, err
 	}
