@@ -148,7 +148,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the daemon at {{ $labels.peer }} does not answer {{ $value }} of its peers"
-          description: "It cannot confirm their actions, and its instances count as served."
+          description: "It cannot confirm their actions, and nobody knows whether its readers work."
           next_step: "Start that daemon. If it runs, situationd doctor on a peer shows the cause."
           runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdpeerdown"
 

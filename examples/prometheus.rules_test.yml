@@ -370,7 +370,7 @@ tests:
           - exp_labels: {severity: warning, job: situationd, peer: "http://c:9420", peer_qmgr: QM3}
             exp_annotations:
               summary: the daemon at http://c:9420 does not answer 2 of its peers
-              description: "It cannot confirm their actions, and its instances count as served."
+              description: "It cannot confirm their actions, and nobody knows whether its readers work."
               next_step: "Start that daemon. If it runs, situationd doctor on a peer shows the cause."
               runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdpeerdown"
 
