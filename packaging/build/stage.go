@@ -45,7 +45,7 @@ func (r *release) stage(arch string) (*stage, error) {
 			}
 			return r.compile(arch, s.path(libexec+"/situationd-mqi"), "./cmd/situationd-mqi")
 		},
-		s.manuals, s.completions, s.copies, s.template, func() error { return s.notices(arch) }, s.news,
+		s.manuals, s.completions, s.copies, s.formerPages, s.template, func() error { return s.notices(arch) }, s.news,
 	}
 	for _, step := range steps {
 		if err := step(); err != nil {
@@ -179,6 +179,23 @@ func (s *stage) copies() error {
 			if err := s.write(c.to+"/"+filepath.ToSlash(name), mode, text); err != nil {
 				return err
 			}
+		}
+	}
+	return nil
+}
+
+// movedPages were once in the manual's top folder. The configuration files of earlier releases name some of them
+// there, and an upgrade keeps those files.
+var movedPages = []string{
+	"reference/daemon-file.md", "reference/http-api.md", "reference/metrics.md", "engine/from-sun-mq.md", "engine/library.md",
+}
+
+// formerPages writes a link to each moved page at its former path.
+func (s *stage) formerPages() error {
+	for _, page := range movedPages {
+		link := fmt.Sprintf("See [%s](%s).\n", page, page)
+		if err := s.write(docs+"/"+filepath.Base(page), 0o644, []byte(link)); err != nil {
+			return err
 		}
 	}
 	return nil
