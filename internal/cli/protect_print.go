@@ -100,6 +100,9 @@ func (w *protectPrinter) result(plans, changed []*setup.Plan, dryRun bool, verdi
 		if fix := verdicts[p.Rule.Queue].Fix; fix != "" && !p.Rule.Observe {
 			w.line("What helps: " + fix)
 		}
+		for _, text := range verdicts[p.Rule.Queue].Unmeasured {
+			w.line("Also: " + text)
+		}
 	}
 	if w.json {
 		return writeJSON(w.env.Stdout, out)

@@ -62,6 +62,7 @@ type Site struct {
 	byQueue       map[string][]setup.Instance
 	stored        map[*inspected]map[string]*setup.Rule // by queue
 	silent        []string                              // the members whose instances are unknown
+	appliedAt     time.Time                             // when Apply last changed the members
 }
 
 // Inspect asks all members about some queues or patterns.

@@ -18,8 +18,14 @@ import (
 // A change takes a moment to reach the repositories and the peers. Verdicts asks again for settleTime, with growing pauses.
 const (
 	settleTime = 4 * time.Second
+	// effectTime replaces settleTime for the gaps that last until an ALTER has taken effect, which can take five seconds.
+	effectTime = 7 * time.Second
 	firstPause = 100 * time.Millisecond
+	lastPause  = time.Second
 )
+
+// effectGaps are those that last until the ALTERs of protect have taken effect on all members.
+var effectGaps = []protection.Code{protection.LeverAtZero, protection.ReserveTooLow, protection.Starved, protection.NoMonQ}
 
 // passingGaps are those that a change itself can cause for a moment.
 var passingGaps = []protection.Code{
@@ -34,6 +40,8 @@ type Verdict struct {
 	Reason protection.Code `json:"reason,omitempty"`
 	Text   string          `json:"text,omitempty"`
 	Fix    string          `json:"fix,omitempty"`
+	// Unmeasured describes the instances without MSGAGE, each with its fix, unless Text does.
+	Unmeasured []string `json:"unmeasured,omitempty"`
 }
 
 // Listed is one protected queue of the site.
@@ -125,14 +133,18 @@ func (s *Site) listed(queue string, verdict Verdict, states map[string]protectio
 // status shows the same.
 func (s *Site) Verdicts(ctx context.Context, plans []*setup.Plan) map[string]Verdict {
 	end := time.Now().Add(settleTime)
-	for pause := firstPause; ; pause *= 2 {
-		found, verdicts, isSettled := s.askVerdicts(ctx, plans), map[string]Verdict{}, true
+	for pause := firstPause; ; pause = min(2*pause, lastPause) {
+		asked := time.Now()
+		found, verdicts := s.askVerdicts(ctx, plans), map[string]Verdict{}
+		isSettled, lacksEffect := true, false
 		for _, p := range plans {
 			verdicts[p.Rule.Queue] = found.verdict(p.Rule.Queue)
 			isSettled = isSettled && !found.mayPass(p.Rule.Queue)
+			lacksEffect = lacksEffect || found.has(p.Rule.Queue, effectGaps)
 		}
 		isLate := pause > firstPause && time.Now().Add(pause).After(end) // only the second round has the peers' new samples
-		if isSettled || isLate {
+		awaitsEffect := lacksEffect && asked.Sub(s.appliedAt) < effectTime
+		if (isSettled || isLate) && !awaitsEffect {
 			return verdicts
 		}
 		select {
@@ -189,10 +201,22 @@ func (found gapsByQueue) verdict(queue string) Verdict {
 	if i := slices.IndexFunc(gaps, func(g protection.Gap) bool { return g.Code == protection.NoMove && g.Level == gap.Level }); i >= 0 {
 		gap = &gaps[i] // its remedy, --move, also mends DEFBIND
 	}
-	return Verdict{State: q.State(), Reason: gap.Code, Text: gap.Text, Fix: gap.Fix}
+	v := Verdict{State: q.State(), Reason: gap.Code, Text: gap.Text, Fix: gap.Fix}
+	for _, g := range gaps {
+		if g.Code == protection.NoMonQ && g.Text != v.Text {
+			v.Unmeasured = append(v.Unmeasured, g.Text+"; "+g.Fix)
+		}
+	}
+	slices.Sort(v.Unmeasured)
+	v.Unmeasured = slices.Compact(v.Unmeasured)
+	return v
 }
 
 func (found gapsByQueue) mayPass(queue string) bool {
-	gaps, reported := found[queue]
-	return !reported || slices.ContainsFunc(gaps, func(g protection.Gap) bool { return slices.Contains(passingGaps, g.Code) })
+	_, reported := found[queue]
+	return !reported || found.has(queue, passingGaps)
+}
+
+func (found gapsByQueue) has(queue string, codes []protection.Code) bool {
+	return slices.ContainsFunc(found[queue], func(g protection.Gap) bool { return slices.Contains(codes, g.Code) })
 }

@@ -78,6 +78,7 @@ func (s *Site) Apply(ctx context.Context, plans []*setup.Plan) error {
 		if err := s.apply(ctx, batch); err != nil {
 			return err
 		}
+		s.appliedAt = time.Now()
 		done += len(batch)
 		if len(plans) > maxBatch {
 			s.cmd.Reporter.Progress(done, len(plans))

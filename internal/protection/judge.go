@@ -284,7 +284,7 @@ func (c *checker) checkRemainingDelays(r *rule, moves bool) {
 	}
 	c.checkPolling(r)
 	if r.traits().JudgesService && slices.Contains(c.row.Missing, "MSGAGE") && !slices.Contains(c.row.Missing, "UNCOM") { // if UNCOM is missing too, DISPLAY QSTATUS was refused
-		c.addGap(NoMonQ, Limit, MonitoringFix(c.row, c.QMgr), "without MONQ the daemon cannot recognize readers that hang, poll or fall behind")
+		c.addGap(NoMonQ, Limit, MonitoringFix(c.row, c.QMgr), "%s the daemon cannot recognize readers that hang, poll or fall behind", c.whyUnmeasured())
 	}
 	if bind := c.defBind(); bind != "" && bind != "NOTFIXED" && !c.hasGap(DefBind) {
 		c.addGap(DefBind, Limit, notFixedFix, "with DEFBIND(%s) a program that has the queue open goes on sending to a lowered instance; "+notFixedCaveat, bind)
@@ -304,7 +304,17 @@ func (c *checker) checkRemainingDelays(r *rule, moves bool) {
 	}
 }
 
-// MonitoringFix returns the command that turns MONQ on for a queue. qmgr holds the attributes of
+const reopenFix = "restart the applications that have the queue open, since MONQ may take effect only at the next open"
+
+// whyUnmeasured begins the sentence about a queue without MSGAGE.
+func (c *checker) whyUnmeasured() string {
+	if setup.IsMonitored(c.env.MONQ) {
+		return c.Sample.QMgr + " shows no MSGAGE although the queue has MONQ(" + c.env.MONQ + "), so"
+	}
+	return "without MONQ"
+}
+
+// MonitoringFix returns the remedy for a queue without MSGAGE. qmgr holds the attributes of
 // the queue manager, if they are known.
 func MonitoringFix(row *situations.Row, qmgr map[string]string) string {
 	env, _ := row.Env.(situations.Attributes)
@@ -315,6 +325,10 @@ func MonitoringFix(row *situations.Row, qmgr map[string]string) string {
 		return forAll + " and " + forQueue
 	case qmgr["MONQ"] == "NONE", qmgr["MONQ"] == "OFF" && env.MONQ == "QMGR":
 		return forAll
+	case setup.IsMonitored(env.MONQ) && qmgr == nil:
+		return "if the queue manager has MONQ(NONE), " + forAll + "; otherwise " + reopenFix
+	case setup.IsMonitored(env.MONQ):
+		return reopenFix
 	}
 	return forQueue
 }
