@@ -25,6 +25,11 @@ type Cluster struct {
 // Other members learn of a queue with CLUSTER(name) shortly after it is defined. Use [Cluster.Settle] to wait
 // for that.
 func NewCluster(ctx context.Context, name string, qmgrs ...string) (*Cluster, error) {
+	return NewDelayedCluster(ctx, 0, name, qmgrs...)
+}
+
+// NewDelayedCluster is [NewCluster] with the same Options.ClusterDelay for all queue managers.
+func NewDelayedCluster(ctx context.Context, delay time.Duration, name string, qmgrs ...string) (*Cluster, error) {
 	c := &Cluster{name: name}
 	network := transport.NewMemory(channelLinks())
 	full := qmgrs[:min(2, len(qmgrs))]
@@ -39,7 +44,7 @@ func NewCluster(ctx context.Context, name string, qmgrs ...string) (*Cluster, er
 				break
 			}
 		}
-		q, err := newMemory(ctx, Options{Name: qm, Network: network, Listen: qm + ":1414"}, commands)
+		q, err := newMemory(ctx, Options{Name: qm, Network: network, Listen: qm + ":1414", ClusterDelay: delay}, commands)
 		if err != nil {
 			return nil, errors.Join(err, c.Close())
 		}

@@ -24,8 +24,8 @@ const (
 	// pulseLookTime is the time within a pulse until which another look at handles may begin. The pause then
 	// rarely grows.
 	pulseLookTime = pulseInterval / pauseFactor / 2
-	// slowPulse is the duration from which the pause is too long to show that a reader has left.
-	slowPulse = presence.MaxGap / (pauseFactor + 1)
+	// SlowPulse is the duration from which the pause is too long to show that a reader has left.
+	SlowPulse = presence.MaxGap / (pauseFactor + 1)
 	// slowPulses is the number of slow pulses in a row that make a finding.
 	slowPulses = 3
 	// failurePause is the time after a pulse that has failed or was refused.
@@ -88,7 +88,7 @@ func (s *Source) isActing() bool { return s.acts != nil && s.acts() }
 
 // judgeDuration returns an obstacle if the pulses have been too slow for a while.
 func (p *pulseState) judgeDuration(took time.Duration) *PulseObstacle {
-	if took <= slowPulse {
+	if took <= SlowPulse {
 		p.slowCount = 0
 		return nil
 	}
@@ -162,6 +162,16 @@ func readUnread(ctx context.Context, conn Conn, names []string) (map[string]pres
 		}
 	}
 	return unread, nil
+}
+
+// CountUnread sends the inquiry of a pulse, and returns the number of queues without a reader.
+func CountUnread(ctx context.Context, link *Link, generic string) (int, error) {
+	conn, _, err := link.Conn()
+	if err != nil {
+		return 0, err
+	}
+	unread, err := readUnread(ctx, conn, []string{generic})
+	return len(unread), err
 }
 
 // wake asks for a sample of a local queue.

@@ -56,7 +56,7 @@ func obstacleOf(err error) *PulseObstacle { return &PulseObstacle{Reason: err.Er
 
 func slowObstacle() *PulseObstacle {
 	return &PulseObstacle{
-		Reason: fmt.Sprintf("a pulse takes over %s, so its pauses are too long", slowPulse.Round(10*time.Millisecond)),
+		Reason: fmt.Sprintf("a pulse takes over %s, so its pauses are too long", SlowPulse.Round(10*time.Millisecond)),
 		Fix:    "run the daemon nearer to the queue manager, or protect fewer queues that have no reader",
 	}
 }

@@ -1,8 +1,11 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"os/signal"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,13 +21,16 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 	var file, other, restart, data, format string
 	var o daemon.Acceptance
 	cmd := &cobra.Command{
-		Use:   "accept --config FILE [--other FILE] [--restart COMMAND] [--queues N]",
+		Use:   "accept --config FILE [--other FILE] [--restart COMMAND] [--suspend] [--queues N]",
 		Short: "Run an acceptance test of the daemon on your own queue managers",
 		Long: "accept creates queues SITD.TEST.* on the queue manager of the configuration file, and runs a daemon\n" +
 			"with its own rules and state. It checks that this daemon samples, lowers and restores, also after a\n" +
 			"failover to another host. With --other it also checks that senders avoid a lowered instance, moves\n" +
 			"messages of every kind, and checks that none is lost when the helper program is killed. No other\n" +
 			"daemon may act for the queue manager during the test.\n\n" +
+			"With --suspend it also suspends the queue manager in one cluster for a moment, twice, which steers the\n" +
+			"messages of other applications too. It resumes the queue manager even after Ctrl-C or a failed step,\n" +
+			"and skips these steps if it was suspended before.\n\n" +
 			"Afterwards it deletes the queues. A queue that a channel keeps open leaves the cluster instead, and\n" +
 			"the next run reuses it. The report goes to the data directory, and doctor and status refer to it. It\n" +
 			"names the type of connection, and contains no host names or secrets.\n\n" +
@@ -53,11 +59,9 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 			if o.Data, err = mqengine.DataDir(firstOf(data, o.Config.Data), env.Getenv, env.UID); err != nil {
 				return cmdutil.Usagef("%w", err)
 			}
-			if format == "text" {
-				o.Progress = func(s accept.Step) { fmt.Fprintln(env.Stdout, s) }
-			}
-			ctx, stop := cmdutil.UntilSignal(cmd.Context())
+			ctx, stop := untilSignalOrHangup(cmd.Context())
 			defer stop()
+			o.Progress = acceptProgress(ctx, env, format)
 			report, path, err := daemon.Accept(ctx, &o)
 			if exit := cmdutil.SignalExit(ctx); report == nil && exit != nil {
 				return exit
@@ -82,9 +86,37 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 	cmd.Flags().StringVar(&file, "config", "", "configuration file")
 	cmd.Flags().StringVar(&other, "other", "", "configuration file of another queue manager in the cluster, to test moving")
 	cmd.Flags().StringVar(&restart, "restart", "", "shell command that ends the queue manager and starts it again")
+	cmd.Flags().BoolVar(&o.Suspend, "suspend", false, "also test SUSPEND and RESUME QMGR, which affect other traffic")
 	cmd.Flags().IntVar(&o.Queues, "queues", 0, "also measure a sample of this many queues, such as 5000")
 	cmd.Flags().DurationVar(&o.Sample, "sample", 2*time.Second, "sampling interval of the tested daemon")
 	cmd.Flags().StringVar(&data, "data", "", "data directory (default: data in the file, SITUATIOND_DATA, the system's directory)")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or json")
 	return cmd
+}
+
+// untilSignalOrHangup is cmdutil.UntilSignal, but also ends at SIGHUP, unless that is ignored. A lost terminal must not
+// leave the queue manager suspended.
+func untilSignalOrHangup(parent context.Context) (context.Context, func()) {
+	if signal.Ignored(syscall.SIGHUP) {
+		return cmdutil.UntilSignal(parent)
+	}
+	hangup, stopHangup := signal.NotifyContext(parent, syscall.SIGHUP)
+	ctx, stop := cmdutil.UntilSignal(hangup)
+	return ctx, func() {
+		stop()
+		stopHangup()
+	}
+}
+
+// acceptProgress returns the function that prints a step. An interrupted test has no JSON report, so its failures,
+// such as a failed cleanup, go to stderr.
+func acceptProgress(ctx context.Context, env *cmdutil.Env, format string) func(accept.Step) {
+	return func(s accept.Step) {
+		switch {
+		case format == "text":
+			fmt.Fprintln(env.Stdout, s)
+		case ctx.Err() != nil && s.Result == accept.Failed:
+			fmt.Fprintln(env.Stderr, s)
+		}
+	}
 }

@@ -31,6 +31,7 @@ type Acceptance struct {
 	Restart  string
 	Sample   time.Duration // the sample interval of the daemon under test; 0 for the default
 	Queues   int           // for the step that measures a large sample; 0 skips it
+	Suspend  bool          // allows the steps that suspend the queue manager
 	Progress func(accept.Step)
 	// RestartOutput gets the output of Restart, which stays out of the report.
 	RestartOutput io.Writer
@@ -63,6 +64,7 @@ func Accept(ctx context.Context, o *Acceptance) (*accept.Report, string, error) 
 	options := accept.Options{
 		Site: localSite.site(), Daemon: daemon, Second: second, Progress: o.Progress, Sample: o.Sample, Queues: o.Queues,
 		Moves: features.Messages, Strict: features.Careful, Records: features.Lease, Helper: features.Helper,
+		Pulses: features.Pulse, Suspend: o.Suspend,
 	}
 	secrets := accept.Private(q)
 	if o.Other != nil {

@@ -175,6 +175,12 @@ func (d *testDaemon) SampleTime() time.Duration {
 	return took
 }
 
+func (d *testDaemon) Pulse(ctx context.Context, generic string) (accept.Pulse, error) {
+	began := time.Now()
+	unread, err := backend.CountUnread(ctx, d.daemon.link, generic)
+	return accept.Pulse{Unread: unread, Took: time.Since(began), Limit: backend.SlowPulse}, err
+}
+
 func (d *testDaemon) Authorities(ctx context.Context) accept.Authorities {
 	result := accept.Authorities{Untested: "this queue manager does not check the daemon's authorities"}
 	for _, f := range doctor.Examine(ctx, d.daemon.config, d.data).Findings {

@@ -61,6 +61,9 @@ func (w *fakeSystem) command(site, text string) ([]map[string]string, error) {
 	}
 	found := attribute.FindAllStringSubmatch(text, -1)
 	object, name := found[0][1], found[0][2]
+	if object == "QCLUSTER" {
+		return []map[string]string{{"CLUSQMGR": site, "PUT": w.queues[site][name]["PUT"]}}, nil
+	}
 	if object == "CLUSQMGR" {
 		return []map[string]string{{"CLUSTER": "C1"}}, nil
 	}

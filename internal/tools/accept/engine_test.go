@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
@@ -18,6 +19,8 @@ import (
 var engineSteps = []string{
 	"uncommitted puts", "a browse", "an expired message", "a reader that waits", "a second daemon is locked out",
 	"senders avoid priority 0", "an open handle follows the lowering", "bound opens take turns", "moving beside a reader",
+	"a message in hand", "the weight of QTIME", "MONQ under an open reader", "a published priority", "suspending and resuming",
+	"local puts while suspended", "the cost of the pulse",
 }
 
 // testCluster is a cluster of two embedded queue managers, with a fake daemon for QM2. quirk names the one
@@ -28,12 +31,22 @@ type testCluster struct {
 	cluster *mqengine.Cluster
 	quirk   string
 	reads   int // browses and backouts so far
+
+	alteredWhileOpen bool     // MONQ of the status queue was last altered while the queue had a reader
+	membership       []string // the commands SUSPEND and RESUME so far
+	// onCommand, if set, runs before each command. Its error replaces the command.
+	onCommand func(text string) error
 }
 
 func withTestCluster(t *testing.T, quirk string, test func(*testing.T, *testCluster)) {
 	t.Helper()
+	withDelayedCluster(t, 0, quirk, test)
+}
+
+func withDelayedCluster(t *testing.T, delay time.Duration, quirk string, test func(*testing.T, *testCluster)) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		cluster, err := mqengine.NewCluster(t.Context(), "C1", "QM2", "QM3")
+		cluster, err := mqengine.NewDelayedCluster(t.Context(), delay, "C1", "QM2", "QM3")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -48,7 +61,7 @@ func withTestCluster(t *testing.T, quirk string, test func(*testing.T, *testClus
 }
 
 func (s *testCluster) run(ctx context.Context, names ...string) []Step {
-	o := Options{Site: s.site("QM2"), Other: s.site("QM3"), Daemon: s, Second: secondDaemon{s}, Moves: true, Records: true}
+	o := Options{Site: s.site("QM2"), Other: s.site("QM3"), Daemon: s, Second: secondDaemon{s}, Moves: true, Records: true, Pulses: true, Suspend: true}
 	return runChecks(ctx, o, slices.DeleteFunc(slices.Clone(checks), func(c check) bool { return !slices.Contains(names, c.name) }))
 }
 
@@ -85,6 +98,12 @@ func (s *testCluster) site(name string) *Site {
 }
 
 func (s *testCluster) command(qmgr, text string) (rows []map[string]string, err error) {
+	if s.onCommand != nil {
+		if err := s.onCommand(text); err != nil {
+			return nil, err
+		}
+	}
+	s.note(text)
 	route := "ALTER QLOCAL('" + routeQueue + "') "
 	switch { // the first two cases simulate the daemon
 	case text == route+openRules:
@@ -108,6 +127,7 @@ func (s *testCluster) command(qmgr, text string) (rows []map[string]string, err 
 		}
 		if strings.HasPrefix(text, "DISPLAY QSTATUS") {
 			s.distort(row)
+			s.distortMonitoring(row)
 		}
 		rows = append(rows, row)
 	}
@@ -169,6 +189,9 @@ func (c *quirkyConn) Open(ctx context.Context, od mqi.OD, options int32) (mqengi
 		c.s.quirk == "CLWLUSEQ is read at the open" && c.s.must("QM2", "DISPLAY QLOCAL("+routeQueue+") CLWLUSEQ")[0]["CLWLUSEQ"] == "LOCAL" {
 		od.ObjectQMgrName = "QM2"
 	}
+	if target := c.s.forcedTarget(c.Conn, od.ObjectName); target != "" {
+		od.ObjectQMgrName = target
+	}
 	if options == mqi.MQOO_BROWSE {
 		c.s.reads++
 	}
@@ -197,6 +220,15 @@ func TestRun_QueueManagerBreaksAnAssumption_StepFails(t *testing.T) {
 		{"a second daemon is locked out", "both act", "the second daemon acts"},
 		{"senders avoid priority 0", "priority ignored", "not avoided"},
 		{"an open handle follows the lowering", "CLWLUSEQ is read at the open", "although a new one follows: 0 of 10"},
+		{"a message in hand", "MSGAGE skips a message in hand", "2s before an uncommitted get, and 0s after it"},
+		{"the weight of QTIME", "QTIME is a long average", "weighs less than 1/8"},
+		{"the weight of QTIME", "QTIME=,", "QTIME has no value"},
+		{"MONQ under an open reader", "MSGAGE needs a new open", "MSGAGE does not appear"},
+		{"MONQ under an open reader", "LGETTIME needs a new open", "LGETTIME ignores the gets"},
+		{"suspending and resuming", "senders ignore a suspension", "not avoided: 0 of 10"},
+		{"local puts while suspended", "a suspension steers local puts", "not local with CLWLUSEQ(ANY): 0 of 10"},
+		{"local puts while suspended", "a suspension pins local puts", "not steered by CLWLPRTY(0): 0 of 10"},
+		{"the cost of the pulse", "slow pulse", "takes 300ms; above 250ms"},
 		{"bound opens take turns", "same binding", "200 bound opens"},
 		{"moving beside a reader", "no second reader", "0 of 3 messages arrived MQRC_OBJECT_IN_USE"},
 	} {
@@ -208,6 +240,7 @@ func TestRun_QueueManagerBreaksAnAssumption_StepFails(t *testing.T) {
 					!strings.Contains(steps[1].Text, c.text) || !strings.Contains(steps[1].Text, ". This affects ") {
 					t.Error(steps)
 				}
+				s.wantSuspended("NO")
 			})
 		})
 	}

@@ -218,10 +218,13 @@ func put(ctx context.Context, conn mqengine.Conn, queue string, msg *mqengine.Me
 	return err
 }
 
-// setPut sets PUT of the local instance. While it is enabled, moved messages would come back.
+// setPut sets PUT of the local instance, and waits until the cluster's record has it. While it is enabled, moved
+// messages would come back; while the record shows it disabled, local puts go to the other instance.
 func (r *run) setPut(ctx context.Context, value string) error {
-	_, err := r.Site.Command(ctx, "ALTER QLOCAL('"+moveQueue+"') PUT("+value+")")
-	return err
+	if _, err := r.Site.Command(ctx, "ALTER QLOCAL('"+moveQueue+"') PUT("+value+")"); err != nil {
+		return err
+	}
+	return r.until(ctx, "published", queueRecord(r.Site, moveQueue, "PUT").shows(ctx, r.Site, value))
 }
 
 // empty repeats the move until at most stay messages are left. The first attempts may not know the other

@@ -167,10 +167,11 @@ func deleteRecords(ctx context.Context, site *Site) error {
 	return errors.Join(errs...)
 }
 
-// remove stops the daemon and deletes all test objects. Each deletion has its own time limit, since there may
+// remove tries again to undo a suspension, stops the daemon and deletes all test objects. Each deletion has its own time limit, since there may
 // be thousands. Once a queue manager fails to answer, its remaining objects are skipped.
 func (r *run) remove(ctx context.Context) (string, error) {
-	errs, silent := []error{r.Daemon.Stop()}, map[*Site]bool{}
+	_, resumeErr := suspender{r}.resume(ctx)
+	errs, silent := []error{resumeErr, r.Daemon.Stop()}, map[*Site]bool{}
 	var open []string
 	for _, o := range slices.Backward(r.made) {
 		if silent[o.site] {

@@ -10,6 +10,11 @@ type check struct {
 	affects string
 }
 
+// of adapts a method of a group of steps to check.perform.
+func of[T ~struct{ *run }](step func(T, context.Context) (string, error)) func(*run, context.Context) (string, error) {
+	return func(r *run, ctx context.Context) (string, error) { return step(T{r}, ctx) }
+}
+
 // movingStep is the name of the step that moves messages of every kind.
 const movingStep = "moving"
 
@@ -26,6 +31,9 @@ var checks = []check{
 	{"a browse", (*run).browsing, "finding a dead or hanging reader on a queue that a monitor or the daemon browses"},
 	{"an expired message", (*run).expiry, "finding a dead or hanging reader on a queue whose messages expire, and restoring its instance"},
 	{"a reader that waits", (*run).waitingReader, "the alert MessagesLate, which tells leftovers on a quiet queue from a hanging reader by HSTATE"},
+	{"a message in hand", of(monitoring.messageInHand), "finding a reader that backs out the same message again and again, while the queue looks empty"},
+	{"the weight of QTIME", of(monitoring.queueTimeWeight), "telling leftovers from a backlog: the daemon could take a reader that is behind for one that skips messages"},
+	{"MONQ under an open reader", of(monitoring.underReader), "protect, which turns MONQ on: restart the readers afterwards, or a reader that hangs goes unnoticed"},
 	{"failing commands", (*run).failingCommands, "every action: the daemon must tell a refused command from a success and from a lost connection"},
 	{"a long list", (*run).longList, "the records of lowered values and holds, and so restoring after a failover"},
 	{"unusual text", (*run).text, "samples of queues that have brackets or quotes in a text attribute"},
@@ -35,9 +43,12 @@ var checks = []check{
 	{"a second daemon is locked out", (*run).secondDaemon, "a daemon on each host of one queue manager, of which only one may act"},
 	{"a daemon elsewhere restores", (*run).takeover, "restoring after a failover, or after the loss of the data folder"},
 	{"a restarted queue manager", (*run).restarted, "reconnecting, and restoring after a restart or failover of the queue manager"},
+	{"a published priority", of(publishing.publishedPriority), "every lowering: senders follow it late, and a move can begin too early"},
 	{"senders avoid priority 0", (*run).remoteSender, "by: priority, for senders on other queue managers; by: put is the alternative"},
 	{"an open handle follows the lowering", (*run).localSender, "by: priority, for senders that stay connected to the lowered queue manager; " +
 		"their messages stay there until they move, or the sender opens the queue again"},
+	{"suspending and resuming", of(suspender.suspending), "drain, and rules that suspend the queue manager"},
+	{"local puts while suspended", of(suspender.localPutsWhileSuspended), "drain, which lowers the queues to empty them, and explain routing for a suspended queue manager"},
 	{"bound opens take turns", (*run).boundOpens, "a move that must skip an unsuitable target; it can end as blocked"},
 	{movingStep, (*run).moving, "redistribute, in rules and as a command"},
 	{"moving beside a reader", (*run).movingBeside, "redistribute: {backlog: true}"},
@@ -45,4 +56,5 @@ var checks = []check{
 	{"moving behind an alias", (*run).movingAlias, "redistribute: {address: true}"},
 	{"a killed helper", (*run).killed, "the promise that a move loses and doubles no message"},
 	{"many queues", (*run).manyQueues, "rules that watch this many queues"},
+	{"the cost of the pulse", of(monitoring.pulseCost), "finding a dead reader within seconds; the samples still find it"},
 }

@@ -16,6 +16,8 @@ const (
 	routePuts = 10
 	// balancedTries covers two rounds of the balancing with CLWLWGHT 1 against 99.
 	balancedTries = 200
+	// routePriority is the CLWLPRTY in routeUp.
+	routePriority = 5
 )
 
 var (

@@ -43,6 +43,8 @@ type Daemon interface {
 	Inactive() string
 	// SampleTime is the duration of the last sample.
 	SampleTime() time.Duration
+	// Pulse sends one pulse for the queues of a generic name.
+	Pulse(ctx context.Context, generic string) (Pulse, error)
 	// Authorities checks the rights of the daemon's user, as doctor does.
 	Authorities(ctx context.Context) Authorities
 	// KillHelpers kills the daemon's helper processes, and returns their number.
@@ -56,6 +58,13 @@ type Queue struct {
 	// SinceGet is LGETAGE, if GetKnown is set.
 	SinceGet time.Duration
 	GetKnown bool
+}
+
+// Pulse is the result of one pulse.
+type Pulse struct {
+	Unread int // the queues without a reader
+	Took   time.Duration
+	Limit  time.Duration // slower pulses find no dead reader
 }
 
 // Authorities is the result of the check of a user's rights.
@@ -87,6 +96,10 @@ type Options struct {
 	Strict bool
 	// Records is set if the queue manager stores the lowered values.
 	Records bool
+	// Pulses is set if the connect mode has a pulse.
+	Pulses bool
+	// Suspend allows the steps that suspend the queue manager.
+	Suspend bool
 	// Restart stops and starts the queue manager. If it is nil, that step is skipped.
 	Restart func(ctx context.Context) error
 	// Queues is the number of queues for the step that measures a large sample; 0 skips it.
@@ -114,10 +127,11 @@ type run struct {
 	reused      []string // objects of an earlier test that were still open
 	rules       string
 	cluster     string // a cluster of both queue managers; blank without Other
+	suspension  *suspension
 	interrupted bool
 }
 
-// Run runs the steps. It removes its objects afterwards, even if ctx is cancelled.
+// Run runs the steps. It resumes the queue manager and removes its objects afterwards, even if ctx is cancelled.
 func Run(ctx context.Context, o Options) []Step { return runChecks(ctx, o, checks) }
 
 func runChecks(ctx context.Context, o Options, list []check) []Step {

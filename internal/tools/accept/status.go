@@ -23,10 +23,11 @@ const visibleAge = 2 * time.Second
 type queueStatus struct {
 	depth, uncommitted, lastGet string
 	age                         time.Duration
+	queueTime                   time.Duration // the short-term average of QTIME; negative if it is blank
 }
 
 func (r *run) status(ctx context.Context) (queueStatus, error) {
-	rows, err := r.Site.Command(ctx, "DISPLAY QSTATUS('"+statusQueue+"') CURDEPTH UNCOM MSGAGE LGETDATE LGETTIME")
+	rows, err := r.Site.Command(ctx, "DISPLAY QSTATUS('"+statusQueue+"') CURDEPTH UNCOM MSGAGE LGETDATE LGETTIME QTIME")
 	if err != nil {
 		return queueStatus{}, err
 	}
@@ -35,8 +36,14 @@ func (r *run) status(ctx context.Context) (queueStatus, error) {
 	}
 	value := func(name string) string { return strings.TrimSpace(rows[0][name]) }
 	seconds, _ := strconv.Atoi(value("MSGAGE")) // blank before the first message
+	short, _, _ := strings.Cut(value("QTIME"), ",")
+	micros, err := strconv.Atoi(strings.TrimSpace(short))
+	if err != nil {
+		micros = -1
+	}
 	return queueStatus{
 		depth: value("CURDEPTH"), uncommitted: value("UNCOM"), lastGet: value("LGETDATE") + value("LGETTIME"), age: time.Duration(seconds) * time.Second,
+		queueTime: time.Duration(micros) * time.Microsecond,
 	}, nil
 }
 
@@ -47,10 +54,7 @@ type statusChange struct{ before, aged, after queueStatus }
 // observeStatus puts messages to the status queue, waits for visibleAge, and runs action. It leaves the queue
 // empty.
 func (r *run) observeStatus(ctx context.Context, messages []*mqengine.Message, options int32, action func(mqengine.Conn) error) (c statusChange, err error) {
-	if r.Site.Connect == nil {
-		return c, errNoMessages
-	}
-	if err := r.monitored(ctx, r.Site); err != nil {
+	if err := r.canMonitor(ctx); err != nil {
 		return c, err
 	}
 	err = withConn(ctx, r.Site, func(conn mqengine.Conn) (err error) {

@@ -30,10 +30,7 @@ func (r *run) monitored(ctx context.Context, sites ...*Site) error {
 // timeOfGet checks that the daemon knows the age of the last get, which the queue manager reports
 // in its local time.
 func (r *run) timeOfGet(ctx context.Context) (string, error) {
-	if r.Site.Connect == nil {
-		return "", errNoMessages
-	}
-	if err := r.monitored(ctx, r.Site); err != nil {
+	if err := r.canMonitor(ctx); err != nil {
 		return "", err
 	}
 	begin := time.Now()

@@ -117,7 +117,7 @@ func (r *Reading) estimateCommitted() int {
 }
 
 // leastWeight bounds the smoothing of QTIME: the latest message is assumed to weigh at least 1/leastWeight in
-// that average.
+// that average. situationd accept checks this.
 const leastWeight = 8
 
 // showsOvertaking reports whether the last get skipped the oldest message. A reader that takes messages in order
