@@ -16,6 +16,7 @@ const (
 	AlertFailed   = "ActionFailed"  // an action failed three times in a row
 	AlertRecord   = "BadRecord"     // a record in the queue manager was edited or deleted
 
+	AlertOldDrain   = "StillDrained"   // a running queue manager has been drained for hours
 	AlertLate       = "MessagesLate"   // a message has waited longer than max_wait
 	AlertCannotAct  = "CannotAct"      // the state or the journal cannot be written
 	AlertPeerSilent = "PeerSilent"     // the daemon of another instance does not answer
@@ -37,7 +38,7 @@ const (
 // OwnAlertNames lists the names of all alerts about the daemon itself.
 func OwnAlertNames() []string {
 	return []string{
-		AlertBlocked, AlertFailed, AlertBlind, AlertConflict, AlertFlapping, AlertRecord, AlertLate, AlertCannotAct, AlertPeerSilent, AlertStarved, AlertNoRule,
+		AlertBlocked, AlertFailed, AlertBlind, AlertConflict, AlertFlapping, AlertRecord, AlertLate, AlertCannotAct, AlertPeerSilent, AlertStarved, AlertNoRule, AlertOldDrain,
 		AlertUneven, AlertFailing, AlertHeld, AlertStalled,
 	}
 }

@@ -157,9 +157,13 @@ var mayImport = map[string][]string{
 	"internal/util/redact":        {},
 	"internal/util/alertlabel":    {},
 	"internal/config/ruleversion": {},
-	"internal/peers/estate":       {"internal/httpapi", "internal/judgement"},
-	"internal/tools/consumers":    {"ibmmq", "mqengine/mqsc"},
-	"internal/tools/clusterfile":  {"ibmmq", "situations/yamlfile", "mqengine", "mqengine/mqi", "mqengine/mqsc", "mqengine/object", "mqengine/transport", "internal/util/atomicfile", "internal/util/filelock", "internal/backend/connect"},
+	"internal/drain": {
+		"situations", "situations/yamlfile", "actions", "ibmmq", "mqengine/api", "mqengine/mqsc", "internal/backend", "internal/backend/routing", "internal/config", "internal/httpapi",
+		"internal/judgement", "internal/peers", "internal/protect/setup", "internal/protection", "internal/xmitq",
+	},
+	"internal/peers/estate":      {"internal/httpapi", "internal/judgement"},
+	"internal/tools/consumers":   {"ibmmq", "mqengine/mqsc"},
+	"internal/tools/clusterfile": {"ibmmq", "situations/yamlfile", "mqengine", "mqengine/mqi", "mqengine/mqsc", "mqengine/object", "mqengine/transport", "internal/util/atomicfile", "internal/util/filelock", "internal/backend/connect"},
 }
 
 var anyMayImport = []string{"internal/util/alertlabel", "internal/util/cmdline", "internal/util/wording", "internal/util/redact", "internal/config/ruleversion"}
@@ -188,6 +192,7 @@ var pure = map[string][]string{
 	"actions/internal/decide": nil,
 	"internal/presence":       nil,
 	"internal/xmitq":          nil,
+	"internal/drain":          {"command", "drainer", "look", "scrapers"},
 
 	"situations":                   {"runner"},
 	"situations/internal/formula":  nil,

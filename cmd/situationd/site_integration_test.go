@@ -15,6 +15,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 )
 
 // siteAlertmanager starts Alertmanager with the shipped routes. Only the receivers and the times differ.
@@ -143,4 +144,34 @@ func receivers(t *testing.T, dir string) string {
 	server := httptest.NewServer(mux)
 	t.Cleanup(server.Close)
 	return server.URL
+}
+
+// patchingPrometheus starts Prometheus with the shipped rules, whose alerts fire after five seconds here. It scrapes less
+// often than a drain takes, so only drain's wait lets it see the drain. Each host stays down until an alert could fire.
+const patchingPrometheus = `
+sed 's/^\( *for:\) .*/\1 5s/' examples/prometheus.rules.yml >rules.later
+echo 'groups: []' >shipped.yml
+cat >prometheus.yml <<END
+global: {scrape_interval: 20s, evaluation_interval: 1s}
+rule_files: [shipped.yml]
+alerting: {alertmanagers: [{static_configs: [{targets: ["127.0.0.1:@alertmanager"]}]}]}
+scrape_configs: [{job_name: situationd, file_sd_configs: [{files: [members.yaml]}]}]
+END
+background prometheus prometheus --config.file=prometheus.yml --storage.tsdb.path=tsdb --web.listen-address=127.0.0.1:@prometheus
+holds() { await '"value"' curl -s --noproxy '*' 127.0.0.1:@prometheus/api/v1/query --data-urlencode "query=$1"; }
+holds 'count(ibmmq_qmgr_status == 2) == 5'
+mv rules.later shipped.yml
+kill -HUP $(cat host/run/prometheus.pid)
+while_down() { holds "count_over_time((up{instance=\"127.0.0.1:${http[n]}\"} == 0)[1m:1s]) > 10"; }
+`
+
+// With the shipped rules and routes, the script of docs/patching.md pages nobody.
+func TestIntegration_Patching_PagesNobody(t *testing.T) {
+	t.Parallel()
+	m := newManual(t)
+	m.limit = 8 * time.Minute
+	patchCluster(t, m, "ALERTMANAGER=http://127.0.0.1:@alertmanager HOOK="+receivers(t, m.root)+siteAlertmanager, patchingPrometheus)
+	if pages, err := os.ReadFile(filepath.Join(m.root, "pager")); err != nil || len(pages) > 0 {
+		t.Errorf("the pager has got %s (%v)", pages, err)
+	}
 }

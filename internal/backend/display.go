@@ -12,7 +12,11 @@ import (
 // found" is not an error. If the command fails for another reason, Display returns an *ibmmq.Refusal
 // together with the objects that it could read. params select records, such as TYPE(HANDLE).
 func Display(ctx context.Context, link *Link, noun, name string, params ...mqsc.Param) ([]map[string]string, error) {
-	cmd := &mqsc.Command{Verb: "DISPLAY", Noun: noun, Name: name, Params: params, All: true, Text: "DISPLAY " + noun + "('" + name + "') ALL"}
+	return Inquire(ctx, link, &mqsc.Command{Verb: "DISPLAY", Noun: noun, Name: name, Params: params, All: true, Text: "DISPLAY " + noun + "('" + name + "') ALL"})
+}
+
+// Inquire is Display for a command that selects its attributes or objects.
+func Inquire(ctx context.Context, link *Link, cmd *mqsc.Command) ([]map[string]string, error) {
 	conn, _, err := link.Conn()
 	if err != nil {
 		return nil, err

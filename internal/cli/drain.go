@@ -1,23 +1,23 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/drain"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 
-// drainPause is the shortest time between two readings of a drain. The queues must be empty in two readings in a
-// row, because senders learn of a suspension with a delay.
-const drainPause = time.Second
+// undoTimeout is how long --undo waits for the connection, unless --timeout is given.
+const undoTimeout = "2m"
 
 // drainFlags are the flags of the command drain.
 type drainFlags struct {
@@ -30,11 +30,15 @@ type drainFlags struct {
 func newDrainCommand(env *cmdutil.Env) *cobra.Command {
 	f := &drainFlags{}
 	cmd := &cobra.Command{
-		Use:   "drain [--undo] [--yes | --dry-run] [--force] [--timeout D] [-o table|json]",
+		Use:   "drain [--undo] [--yes | --dry-run] [--except PATTERN]... [--force] [--timeout D] [-o table|json]",
 		Short: "Make a queue manager safe to stop, or bring it back with --undo",
-		Long: "drain suspends the queue manager in its clusters, and waits until its cluster queues and transmission\n" +
-			"queues are empty. It moves messages where a rule allows that, and lists what remains and why. It refuses\n" +
-			"if a cluster queue has no served instance elsewhere. Readers may stay connected.\n" +
+		Long: "drain suspends the queue manager in its clusters, and lowers the queues that are protected by priority. It\n" +
+			"waits until its cluster queues and transmission queues are empty, no message has arrived on a protected\n" +
+			"queue for ten seconds, and the peers and Prometheus know of the drain. It moves messages where a rule\n" +
+			"allows that. Readers may stay connected.\n" +
+			"\n" +
+			"It refuses if a queue that is read here is read nowhere else, if a member has no channel to such an\n" +
+			"instance, or if no other full repository stays up.\n" +
 			"\n" +
 			"The queue manager stays drained until --undo, also after a restart or a timeout. Meanwhile missing\n" +
 			"readers raise no alert, but late messages do. --undo resumes only what drain has suspended.\n" +
@@ -43,15 +47,21 @@ func newDrainCommand(env *cmdutil.Env) *cobra.Command {
 			"4 the daemon or the queue manager does not answer, 5 refused.",
 		Example: "  situationd drain --dry-run\n  situationd drain --yes --timeout 15m && endmqm -w QM1\n  situationd drain --undo --yes",
 		Args:    cmdutil.Exactly(0),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return f.run(cmd.Context(), env) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if f.undo && !cmd.Flags().Changed("timeout") {
+				f.timeout = undoTimeout
+			}
+			return f.run(cmd.Context(), env)
+		},
 	}
 	f.which.register(cmd)
 	flags := cmd.Flags()
 	flags.BoolVar(&f.undo, "undo", false, "end the drain, and resume what it has suspended")
 	flags.BoolVar(&f.yes, "yes", false, "make the change without asking")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show what would be done, and change nothing")
-	flags.BoolVar(&f.ask.Force, "force", false, "drain even if a cluster queue has no served instance elsewhere")
-	flags.StringVar(&f.timeout, "timeout", "10m", "stop waiting for empty queues after this time")
+	flags.StringSliceVar(&f.ask.Except, "except", nil, "leave out the queues that match this `pattern`, such as 'REPLY.*'; may be repeated")
+	flags.BoolVar(&f.ask.Force, "force", false, "drain despite risks and arriving messages, and list them")
+	flags.StringVar(&f.timeout, "timeout", "10m", "stop waiting after this time; with --undo the default is "+undoTimeout)
 	flags.StringVar(&f.ask.Reason, "reason", "", "reason, for the journal")
 	flags.StringVarP(&f.format, "output", "o", "table", "table or json")
 	return cmd
@@ -68,16 +78,24 @@ func (f *drainFlags) run(ctx context.Context, env *cmdutil.Env) error {
 		return cmdutil.Usagef("drain: use either --yes or --dry-run")
 	case f.undo && f.ask.Force:
 		return cmdutil.Usagef("drain: --force has no effect with --undo; leave it out")
+	case f.undo && len(f.ask.Except) > 0:
+		return cmdutil.Usagef("drain: --except has no effect with --undo; leave it out")
+	case f.ask.Check() != nil:
+		return cmdutil.Usagef("drain: --%s", httpapi.Text(f.ask.Check()))
 	}
 	client, err := f.which.find(env)
 	if err != nil {
 		return err
 	}
-	client = client.within(httpapi.DrainTimeout + clientTimeout)
+	requests := &drainRequests{daemonClient: client.within(httpapi.DrainTimeout + clientTimeout), hasAnswered: !f.undo}
+	command := &drain.Command{Daemon: requests, Request: f.ask, Timeout: timeout}
+	command.Progress = func(text string) {
+		fmt.Fprintf(env.Stderr, "%s: waiting: %s\n", cmp.Or(command.State.QMgr, "drain"), cmdutil.OneLine(text))
+	}
 	if f.undo {
-		err = f.runUndo(ctx, env, client)
+		err = f.runUndo(ctx, env, requests.daemonClient, command)
 	} else {
-		err = f.runDrain(ctx, env, client, timeout)
+		err = f.runDrain(ctx, env, command)
 	}
 	if isStatus(err, http.StatusNotFound) {
 		return cmdutil.Failedf("drain: the release of the daemon %s cannot drain; upgrade it, and restart it", client.name)
@@ -85,14 +103,17 @@ func (f *drainFlags) run(ctx context.Context, env *cmdutil.Env) error {
 	return err
 }
 
-func (f *drainFlags) runDrain(ctx context.Context, env *cmdutil.Env, client *daemonClient, timeout time.Duration) error {
-	var report drainReport
-	if err := client.get(ctx, "/api/v1/drain", &report.DrainState); err != nil {
+func (f *drainFlags) runDrain(ctx context.Context, env *cmdutil.Env, c *drain.Command) error {
+	start := c.AwaitStart
+	if f.dryRun {
+		start = c.Look
+	}
+	if err := untilSignal(ctx, start); err != nil {
 		return err
 	}
-	obstacle := report.Obstacle(f.ask.Force)
+	report := drainReport{DrainState: &c.State, DryRun: f.dryRun}
+	obstacle := c.State.Obstacle(f.ask.Force)
 	if f.dryRun || obstacle != "" {
-		report.DryRun = f.dryRun
 		if err := report.print(env.Stdout, f.format, obstacle == ""); err != nil || obstacle == "" {
 			return err
 		}
@@ -103,63 +124,30 @@ func (f *drainFlags) runDrain(ctx context.Context, env *cmdutil.Env, client *dae
 			return err
 		}
 	}
-	active := report.Active
-	if err := client.post(ctx, "/api/v1/drain", f.ask, &report.DrainState); err != nil {
+	active := c.State.Active
+	if err := c.Begin(ctx); err != nil {
 		return err
 	}
-	if len(active) > 0 && len(report.Active) == 0 {
-		fmt.Fprintf(env.Stderr, "%s: suspended in %s\n", report.QMgr, wording.Series(active))
+	if len(active) > 0 && len(c.State.Active) == 0 {
+		fmt.Fprintf(env.Stderr, "%s: suspended in %s\n", c.State.QMgr, wording.Series(active))
 	}
-	failure := f.wait(ctx, env, client, &report.DrainState, timeout)
-	report.Safe = failure == nil
+	failure := untilSignal(ctx, c.AwaitSafe)
+	c.State.Safe = failure == nil
 	return errors.Join(report.print(env.Stdout, f.format, false), failure)
 }
 
-// wait reads the state until the queue manager is safe to stop, and otherwise returns the reason. It outlasts a
-// restart of the daemon.
-func (f *drainFlags) wait(ctx context.Context, env *cmdutil.Env, client *daemonClient, state *httpapi.DrainState, timeout time.Duration) error {
+// untilSignal runs a step of the command that Ctrl-C may end.
+func untilSignal(ctx context.Context, step func(context.Context) error) error {
 	ctx, stop := cmdutil.UntilSignal(ctx)
 	defer stop()
-	deadline, wasEmpty, shown := time.Now().Add(timeout), len(state.Remaining) == 0, ""
-	for pause := drainPause; ; {
-		select {
-		case <-ctx.Done():
-			return cmdutil.Failedf("drain: interrupted; %s stays drained; repeat the command, or end the drain with --undo", state.QMgr)
-		case <-time.After(pause):
-		}
-		var next httpapi.DrainState
-		asked := time.Now()
-		err := client.post(ctx, "/api/v1/drain/move", f.ask, &next)
-		pause = max(drainPause, time.Since(asked)) // spares a queue manager with many queues
-		progress := ""
-		switch code, _ := cmdutil.ExitCode(err); {
-		case ctx.Err() != nil:
-			continue
-		case err != nil && (code != cmdutil.ExitUnreachable || time.Now().After(deadline)):
-			return err
-		case err != nil:
-			wasEmpty, progress = false, err.Error()
-		case next.Drained == nil || len(next.Active) > 0:
-			*state = next
-			return cmdutil.Failedf("drain: %s was resumed meanwhile, and is not safe to stop; situationd actions shows a rule's or a person's request", state.QMgr)
-		default:
-			*state = next
-			pending := drainPending(state, f.ask.Force)
-			if pending == "" && wasEmpty {
-				return nil
-			}
-			if wasEmpty, progress = pending == "", pending; !wasEmpty && time.Now().After(deadline) {
-				return cmdutil.Failedf("drain: %s is not safe to stop after %s: %s; it stays drained; repeat the command, or end the drain with --undo", state.QMgr, f.timeout, pending)
-			}
-		}
-		if progress != "" && progress != shown {
-			fmt.Fprintf(env.Stderr, "%s: waiting: %s\n", state.QMgr, cmdutil.OneLine(progress))
-			shown = progress
-		}
+	err := step(ctx)
+	if err != nil && !errors.As(err, new(*cmdutil.ExitError)) {
+		return cmdutil.Failedf("drain: %w", err)
 	}
+	return err
 }
 
-func (f *drainFlags) runUndo(ctx context.Context, env *cmdutil.Env, client *daemonClient) error {
+func (f *drainFlags) runUndo(ctx context.Context, env *cmdutil.Env, client *daemonClient, c *drain.Command) error {
 	if !f.yes {
 		var status httpapi.Status
 		if err := client.get(ctx, "/api/v1/status?queue=+", &status); err != nil { // matches no queue, so the response is short
@@ -176,9 +164,48 @@ func (f *drainFlags) runUndo(ctx context.Context, env *cmdutil.Env, client *daem
 			return err
 		}
 	}
-	var undone httpapi.DrainUndone
-	if err := client.post(ctx, "/api/v1/drain/undo", f.ask, &undone); err != nil {
-		return err
-	}
-	return printUndone(env.Stdout, f.format, &undone)
+	return untilSignal(ctx, func(ctx context.Context) error {
+		undone, err := c.Undo(ctx)
+		if err != nil {
+			return err
+		}
+		return printUndone(env.Stdout, f.format, &undone)
+	})
+}
+
+// drainRequests implements drain.Requests.
+type drainRequests struct {
+	*daemonClient
+	hasAnswered bool // the daemon is known to exist
+}
+
+// State implements drain.Requests.
+func (c *drainRequests) State(ctx context.Context, r httpapi.DrainRequest) (state httpapi.DrainState, err error) {
+	err = c.get(ctx, "/api/v1/drain?"+r.Query(), &state)
+	return state, err
+}
+
+// Begin implements drain.Requests.
+func (c *drainRequests) Begin(ctx context.Context, r httpapi.DrainRequest) (state httpapi.DrainState, err error) {
+	err = c.post(ctx, "/api/v1/drain", r, &state)
+	return state, err
+}
+
+// Continue implements drain.Requests.
+func (c *drainRequests) Continue(ctx context.Context, r httpapi.DrainRequest) (state httpapi.DrainState, err error) {
+	err = c.post(ctx, "/api/v1/drain/move", r, &state)
+	return state, err
+}
+
+// Undo implements drain.Requests.
+func (c *drainRequests) Undo(ctx context.Context, r httpapi.DrainRequest) (undone httpapi.DrainUndone, err error) {
+	err = c.post(ctx, "/api/v1/drain/undo", r, &undone)
+	c.hasAnswered = c.hasAnswered || isStatus(err, http.StatusServiceUnavailable)
+	return undone, err
+}
+
+// IsUnreachable implements drain.Requests. A daemon that has never answered may be a typing error, and is not awaited.
+func (c *drainRequests) IsUnreachable(err error) bool {
+	code, _ := cmdutil.ExitCode(err)
+	return c.hasAnswered && code == cmdutil.ExitUnreachable
 }

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
@@ -16,13 +18,14 @@ const maxDrainNotes = 20
 
 // drainReport is the output of drain.
 type drainReport struct {
-	httpapi.DrainState
+	*httpapi.DrainState
 	DryRun bool `json:"dry_run"`
-	Safe   bool `json:"safe"` // the queue manager is safe to stop
+	Safe   bool `json:"safe"` // that of the state, at the place where release 0.4.0 prints it
 }
 
 // print prints the state. With plan, it adds what a drain would do.
 func (r *drainReport) print(w io.Writer, format string, plan bool) error {
+	r.Safe = r.DrainState.Safe
 	if format == "json" {
 		return writeJSON(w, r)
 	}
@@ -35,8 +38,13 @@ func (r *drainReport) print(w io.Writer, format string, plan bool) error {
 		width, _ := cmdutil.TerminalSize(w)
 		_ = t.Write(&b, width) // writing to a buffer cannot fail
 	}
-	writeDrainNotes(&b, "at risk", r.Risks)
-	writeDrainNotes(&b, "note", r.Senders)
+	if len(r.Overridden) == 0 {
+		writeDrainNotes(&b, "at risk", r.Risks)
+	}
+	writeDrainNotes(&b, "overridden by --force", r.Overridden)
+	writeDrainNotes(&b, "waiting", r.Waiting)
+	writeDrainNotes(&b, "note", slices.Concat(r.Notes, r.Senders))
+	writeDrainNotes(&b, "unchecked", groupUnchecked(r.Unchecked))
 	switch {
 	case r.Safe:
 		fmt.Fprintf(&b, "%s is drained, and safe to stop. Afterwards: %s\n", r.QMgr, cmdline.For(r.QMgr, "drain", "--undo"))
@@ -58,26 +66,20 @@ func writeDrainNotes(b *bytes.Buffer, label string, notes []httpapi.DrainNote) {
 	}
 }
 
-// drainPending returns the reason why a suspended queue manager is not safe to stop, or "".
-func drainPending(s *httpapi.DrainState, force bool) string {
-	if len(s.Remaining) == 0 && (force || len(s.Risks) == 0) {
-		return ""
+// groupUnchecked returns one note for each reason.
+func groupUnchecked(members []httpapi.DrainUnchecked) (notes []httpapi.DrainNote) {
+	byReason := map[string][]string{}
+	for _, m := range members {
+		byReason[m.Why] = append(byReason[m.Why], m.QMgr)
 	}
-	if len(s.Remaining) == 0 {
-		return s.Risks[0].String()
-	}
-	queues := make([]string, len(s.Remaining))
-	for i, q := range s.Remaining {
-		switch {
-		case q.Depth == nil:
-			queues[i] = q.Queue + " cannot be read"
-		case *q.Depth == 0:
-			queues[i] = q.Queue + " has uncommitted messages"
-		default:
-			queues[i] = q.Queue + " has " + wording.Count(*q.Depth, "message")
+	for _, why := range slices.Sorted(maps.Keys(byReason)) {
+		names := wording.List(byReason[why], maxDrainNotes)
+		if len(byReason[why]) > 1 {
+			names = "each of " + names
 		}
+		notes = append(notes, httpapi.DrainNote{Text: names + " " + why})
 	}
-	return wording.List(queues, 3)
+	return notes
 }
 
 // undoPlan is the output of drain --undo --dry-run.
@@ -111,6 +113,9 @@ func printUndone(w io.Writer, format string, u *httpapi.DrainUndone) error {
 			"Until their next sample, the other members may still report its queues as unprotected.\n"
 	} else if u.WasDrained {
 		text = "the drain of " + u.QMgr + " has ended\n"
+	}
+	if n := len(u.Lowered); n > 0 {
+		text += wording.List(u.Lowered, maxDrainNotes) + wording.Agree(n, " stays lowered until its rule finds it served\n", " stay lowered until their rules find them served\n")
 	}
 	if len(u.Suspended) > 0 {
 		text += fmt.Sprintf("%s stays suspended in %s, where a person or a rule has suspended it\n", u.QMgr, wording.Series(u.Suspended))

@@ -114,6 +114,8 @@ var endpoints = []endpoint{
 			{name: "hops_since", kind: "integer", doc: "add the one queue's moved backed-out messages that were put since this Unix time"}}},
 	{method: "GET", path: "/api/v1/peer/instance", section: sectionRead, summary: "How this queue manager sees an instance on another one", answer: httpapi.PeerView{}, codes: readCodes,
 		params: []parameter{{name: "queue", kind: "string", doc: "the queue", required: true}, {name: "qmgr", kind: "string", doc: "the queue manager that has the instance", required: true}}},
+	{method: "GET", path: "/api/v1/peer/drain", section: sectionRead, summary: "A fresh look at readers and channels, for the daemon of a member that is being drained", answer: httpapi.PeerDrainView{}, codes: map[int]string{400: badRequest, 503: unreachable},
+		params: []parameter{{name: "qmgr", kind: "string", doc: "that member", required: true}, {name: "queue", kind: "string", doc: "one of its queues, or * for all", repeatable: true}}},
 	{method: "GET", path: "/api/v1/propagation", section: sectionRead, summary: "Which queue managers know the present values of the instance here", answer: httpapi.Propagation{}, codes: readCodes,
 		params: []parameter{
 			{name: "queue", kind: "string", doc: "the queue", required: true}, {name: "PUT", kind: "string", doc: "its value now"},
@@ -128,9 +130,13 @@ var endpoints = []endpoint{
 	{method: "GET", path: "/api/v1/protect/outcome", section: sectionRead, summary: "Whether a protect was confirmed, for the other daemons", answer: httpapi.ProtectOutcome{},
 		params: []parameter{{name: "id", kind: "string", doc: "the id of the change", required: true}}},
 	{method: "POST", path: "/api/v1/unprotect", section: sectionChange, summary: "Remove rules that protect stored", operator: true, body: httpapi.UnprotectRequest{}, answer: httpapi.Unprotected{}, codes: changeCodes},
-	{method: "GET", path: "/api/v1/drain", section: sectionChange, summary: "What stands between the queue manager and a safe stop", operator: true, answer: httpapi.DrainState{}, codes: drainCodes},
+	{method: "GET", path: "/api/v1/drain", section: sectionChange, summary: "Whether the queue manager is safe to stop, and what stands in the way", operator: true, answer: httpapi.DrainState{}, codes: drainCodes,
+		params: []parameter{
+			{name: "except", kind: "string", doc: "as `--except`", repeatable: true}, {name: "force", kind: "boolean", doc: "as `--force`"},
+			{name: "timeout_s", kind: "number", doc: "as `--timeout`"},
+		}},
 	{method: "POST", path: "/api/v1/drain", section: sectionChange, summary: "Begin a drain: suspend the queue manager in its clusters", operator: true, body: httpapi.DrainRequest{}, answer: httpapi.DrainState{}, codes: drainCodes},
-	{method: "POST", path: "/api/v1/drain/move", section: sectionChange, summary: "Start the moves that rules allow on a drained queue manager", operator: true, body: httpapi.DrainRequest{}, answer: httpapi.DrainState{}, codes: drainCodes},
+	{method: "POST", path: "/api/v1/drain/move", section: sectionChange, summary: "Continue a drain: start the moves that rules allow, and answer whether it is `safe`", operator: true, body: httpapi.DrainRequest{}, answer: httpapi.DrainState{}, codes: drainCodes},
 	{method: "POST", path: "/api/v1/drain/undo", section: sectionChange, summary: "End a drain: resume what it suspended", operator: true, body: httpapi.DrainRequest{}, answer: httpapi.DrainUndone{}, codes: drainCodes},
 	{method: "POST", path: "/api/v1/revert", section: sectionChange, summary: "Restore the lowered values of one queue or of all", operator: true, body: httpapi.RevertRequest{}, answer: httpapi.Reverted{}, codes: changeCodes},
 

@@ -24,7 +24,7 @@ type API struct {
 	*peerReporter
 	*dryRunner
 	*doctorChecks
-	*drainer
+	httpapi.Drainer
 	httpapi.Inspector
 	httpapi.Preparer
 }
@@ -58,12 +58,10 @@ func (d *Daemon) wireAPI(v6 bool) {
 			},
 		},
 	}
-	d.server.api.drainer = &drainer{
-		qmgr: d.qmgr, v6: v6, link: d.link, source: d.source, engine: d.engine, drains: actions.DrainsOf(d.engine), peers: d.peers,
-		moves: d.server.api.manualMoves, keepSampling: d.server.api.operator.keepSampling, turn: make(chan struct{}, 1),
-	}
+	d.server.drainer = newDrainer(d, v6)
+	d.server.api.Drainer = d.server.drainer
 	d.server.exporter = &exporter{qmgr: d.qmgr, config: d.config, link: d.link, source: d.source, runner: d.runner}
-	d.server.metrics = httpapi.NewMetrics(d.metricFamilies)
+	d.server.metrics = d.server.drainer.Scrapers.Watch(httpapi.NewMetrics(d.metricFamilies), func() bool { return isDrainedAndEmpty(d) })
 	d.server.consoleURL = consoleAddress(d.config, d.Addr(), d.server.web.port.UsesTLS())
 	d.server.console = console.New(consoleSource{daemon: d, v6: v6}, d.server.api, filepath.Join(d.dir, "console.json"), d.logger.Named("console"))
 }

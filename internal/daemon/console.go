@@ -63,6 +63,7 @@ func (s consoleSource) factsWith(runner situations.Status, engine actions.Snapsh
 	}
 	f.Warnings, f.Checks, f.LastReader = d.checks.warnings.current(), d.checks.doctor.current(), d.sampling.lastReaders.of
 	f.Drain = actions.DrainsOf(d.engine).Current()
+	f.DrainCounts = d.server.drainer.Counts(f.Drain)
 	f.Way = d.checks.way.report.Load()
 	f.OnIBM = d.features.Careful
 	f.DaemonFile = absolutePath(d.config.Path)

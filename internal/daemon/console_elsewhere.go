@@ -16,9 +16,17 @@ import (
 func addOtherInstances(f *judgement.Facts, client *peers.Client) {
 	f.HasPeers = client != nil
 	unreported, waiting, observing := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	states, drained := client.States(), map[string]bool{}
+	for _, s := range states {
+		drained[s.QMgr] = drained[s.QMgr] || s.Drained
+	}
+	f.DrainedPeers = map[string][]string{}
 	for i := range f.Sample.Rows {
 		row := &f.Sample.Rows[i]
 		for in := range row.OtherInstances() {
+			if drained[in.QMgr] {
+				f.DrainedPeers[row.Queue] = append(f.DrainedPeers[row.Queue], in.QMgr)
+			}
 			report, ok := client.Latest(row.Queue, in.QMgr, in.QMID, f.At)
 			if !ok || report.Silent {
 				unreported[in.QMgr] = true
@@ -42,7 +50,7 @@ func addOtherInstances(f *judgement.Facts, client *peers.Client) {
 	}
 	f.Unreported, f.WaitingOn = slices.Sorted(maps.Keys(unreported)), slices.Sorted(maps.Keys(waiting))
 	if len(unreported) > 0 {
-		f.Peers = absentPeers(f.Unreported, client.States())
+		f.Peers = absentPeers(f.Unreported, states)
 	}
 	for _, qmgr := range slices.Sorted(maps.Keys(observing)) {
 		f.Peers = append(f.Peers, judgement.Peer{QMgr: qmgr, State: judgement.PeerObserves})

@@ -13,6 +13,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/drain"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/qmgr"
@@ -56,27 +58,32 @@ func startServingPair(t *testing.T) (w *fixture, pair [2]*daemon) {
 	return w, pair
 }
 
+func mayDrain(t *testing.T, d *drain.Drainer) bool {
+	state, err := d.DrainState(t.Context(), httpapi.DrainRequest{})
+	return err == nil && state.Obstacle(false) == ""
+}
+
 func TestDrain_TwoAtOnce_LeaveAServedInstance(t *testing.T) {
 	t.Parallel()
 	w, pair := startServingPair(t)
 	ctx, request := t.Context(), httpapi.DrainRequest{}
-	a, b := pair[0].server.api.drainer, pair[1].server.api.drainer
+	a, b := pair[0].server.drainer, pair[1].server.drainer
 	reset := func() {
 		t.Helper()
-		for _, d := range []*drainer{a, b} {
-			w.eventually("the undo on "+d.qmgr, func() bool { _, err := d.UndoDrain(ctx, "anna", request); return err == nil })
+		for _, d := range []*drain.Drainer{a, b} {
+			w.eventually("the undo on "+d.QMgr, func() bool { _, err := d.UndoDrain(ctx, "anna", request); return err == nil })
 		}
-		for _, d := range []*drainer{a, b} {
-			w.eventually(d.qmgr+" may be drained", func() bool { _, err := d.readAllowed(ctx, false); return err == nil })
+		for _, d := range []*drain.Drainer{a, b} {
+			w.eventually(d.QMgr+" may be drained", func() bool { return mayDrain(t, d) })
 		}
 	}
 
-	// Both have passed their first check, and QM1 has announced its drain, but is not suspended yet.
+	// QM1 has announced its drain, but is not suspended yet.
 	reset()
-	if err := a.drains.Announce("anna"); err != nil {
+	if err := actions.DrainsOf(a.Engine).Announce("anna"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := b.suspend(ctx, "bert", request); !errors.Is(err, httpapi.ErrRefused) || !strings.Contains(err.Error(), "QM1 is suspended or drained") {
+	if _, err := b.BeginDrain(ctx, "bert", request); !errors.Is(err, httpapi.ErrRefused) || !strings.Contains(err.Error(), "QM1 is suspended or drained") {
 		t.Errorf("the drain of QM2 beside that of QM1: %v", err)
 	}
 
@@ -84,17 +91,17 @@ func TestDrain_TwoAtOnce_LeaveAServedInstance(t *testing.T) {
 	reset()
 	var errs [2]error
 	var wg sync.WaitGroup
-	for i, d := range []*drainer{a, b} {
+	for i, d := range []*drain.Drainer{a, b} {
 		wg.Go(func() { _, errs[i] = d.BeginDrain(ctx, "anna", request) })
 	}
 	wg.Wait()
 	if errs[0] == nil && errs[1] == nil {
 		t.Error("both queue managers were drained")
 	}
-	for i, d := range []*drainer{a, b} {
-		state, err := d.DrainState(ctx)
+	for i, d := range []*drain.Drainer{a, b} {
+		state, err := d.DrainState(ctx, request)
 		if refused := errors.Is(errs[i], httpapi.ErrRefused); err != nil || refused != (state.Drained == nil) || refused != (len(state.Active) == 1) {
-			t.Errorf("%s after the result %v: %+v, %v", d.qmgr, errs[i], state, err)
+			t.Errorf("%s after the result %v: %+v, %v", d.QMgr, errs[i], state, err)
 		}
 	}
 
@@ -118,9 +125,9 @@ func TestDrain_QueuesWithoutADepth_DoNotRemain(t *testing.T) {
 		"DEFINE QALIAS(TO.LOCAL) TARGET(Q) CLUSTER(C1)\nDEFINE QALIAS(TO.OTHER) TARGET(ELSEWHERE) CLUSTER(C1)\nDEFINE QREMOTE(REMOTE) RNAME(R) RQMNAME(QM9) CLUSTER(C1)\n")
 	d := w.start(Options{})
 	w.eventually("a sample", func() bool { return d.Ready() == nil })
-	state, err := d.server.api.DrainState(t.Context())
+	state, err := d.server.api.DrainState(t.Context(), httpapi.DrainRequest{})
 	const sole = ": QM2 is its gateway, and knows no other instance that is put-enabled and not suspended"
-	if err != nil || len(state.Remaining) > 0 || fmt.Sprint(state.Risks) != "[TO.LOCAL: it has no other instance REMOTE"+sole+" TO.OTHER"+sole+"]" {
+	if err != nil || len(state.Remaining) > 0 || fmt.Sprint(state.Risks) != "[REMOTE"+sole+" TO.OTHER"+sole+"]" || state.Notes[0].Queue != "TO.LOCAL" {
 		t.Errorf("%+v, %v", state, err)
 	}
 }
@@ -129,14 +136,14 @@ func TestDrain_WaitsForTheClusterTransmissionQueue(t *testing.T) {
 	t.Parallel()
 	w, pair := startServingPair(t)
 	d := pair[0]
-	w.eventually("QM1 knows QM2", func() bool { _, err := d.server.api.readAllowed(t.Context(), false); return err == nil })
+	w.eventually("QM1 knows QM2", func() bool { return mayDrain(t, d.server.drainer) })
 	if _, err := d.hosted.Command(t.Context(), "STOP CHANNEL(TO.QM2) MODE(FORCE)", "DEFINE QREMOTE(R) RNAME(Q) RQMNAME(QM2)"); err != nil {
 		t.Fatal(err)
 	}
 	if err := d.hosted.Put(t.Context(), "R", nil); err != nil {
 		t.Fatal(err)
 	}
-	state, err := d.server.api.DrainState(t.Context())
+	state, err := d.server.api.DrainState(t.Context(), httpapi.DrainRequest{})
 	if err != nil || len(state.Remaining) != 1 || state.Remaining[0].Queue != "SYSTEM.CLUSTER.TRANSMIT.QUEUE" {
 		t.Errorf("%+v, %v", state, err)
 	}
@@ -160,7 +167,7 @@ func TestDrain_SoleGateway_IsARisk(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.eventually("the risks ["+step.want+"]", func() bool {
-			state, err := pair[0].server.api.DrainState(t.Context())
+			state, err := pair[0].server.api.DrainState(t.Context(), httpapi.DrainRequest{})
 			var queues []string
 			for _, risk := range state.Risks {
 				queues = append(queues, cmp.Or(risk.Queue, risk.Text))

@@ -11,6 +11,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/hops"
+	"github.com/situationd/situationd/internal/drain"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers"
@@ -47,7 +48,7 @@ func (p *peerReporter) Peer(ctx context.Context, queues []string, live bool) htt
 	}
 	out := p.reporter.Status(queues)
 	out.Stored = stored
-	out.Drain = peerDrain(p.drained())
+	out.Drain = drain.Stage(p.drained())
 	if _, _, err := p.link.Conn(); err != nil && len(queues) == 0 && out.QMID != "" {
 		out.Stale = true // a standby daemon must learn at once that the queue manager is down, not at the next sample
 	}

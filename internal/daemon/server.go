@@ -13,6 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/console"
 	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/internal/drain"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/tools/report"
 )
@@ -23,6 +24,7 @@ type server struct {
 	port       net.Listener // nil if the daemon file has no key http
 	web        webFiles
 	api        *API
+	drainer    *drain.Drainer
 	followers  *followers
 	exporter   *exporter
 	metrics    http.Handler

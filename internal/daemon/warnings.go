@@ -184,6 +184,7 @@ func (w *warnings) update(ctx context.Context, now time.Time) {
 	for _, found := range w.protect.Warnings(now) {
 		add(found.Code, "", "%s", found.Text)
 	}
+	warnOfOldDrain(actions.DrainsOf(w.engine).Current(), w.source.Latest(), now, add)
 	memberWarnings(w.peers, add)
 	for _, text := range w.peers.Marooned(now) {
 		add(warnMarooned, "", "%s", text)

@@ -2,7 +2,13 @@ package httpapi
 
 import (
 	"context"
+	"fmt"
+	"math"
 	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
 	"time"
 
 	"github.com/situationd/situationd/actions"
@@ -15,19 +21,72 @@ const DrainTimeout = 90 * time.Second
 // Drainer is a Daemon that can take its queue manager out of the clusters before a stop.
 type Drainer interface {
 	// DrainState reads the queue manager, asks the peers, and changes nothing.
-	DrainState(ctx context.Context) (DrainState, error)
+	DrainState(ctx context.Context, r DrainRequest) (DrainState, error)
 	// BeginDrain suspends the queue manager. Repeating it changes nothing.
 	BeginDrain(ctx context.Context, by string, r DrainRequest) (DrainState, error)
 	// ContinueDrain starts the moves that rules allow.
 	ContinueDrain(ctx context.Context, by string, r DrainRequest) (DrainState, error)
 	// UndoDrain resumes the queue manager where the drain suspended it.
 	UndoDrain(ctx context.Context, by string, r DrainRequest) (DrainUndone, error)
+	// PeerDrain takes a fresh look at some queues, for the daemon of a member that is being drained.
+	PeerDrain(ctx context.Context, qmgr string, queues []string) (PeerDrainView, error)
 }
 
 // DrainRequest is the body of the requests that change a drain.
 type DrainRequest struct {
-	Force  bool   `json:"force"`  // begin despite DrainState.Risks
+	// Force overrides DrainState.Risks, and the waits that a sender can prolong.
+	Force  bool   `json:"force"`
 	Reason string `json:"reason"` // for the journal
+	// Except has the names and patterns of the queues that do not count.
+	Except []string `json:"except,omitempty"`
+	// TimeoutS is how long the caller waits in all. The verdict's own waits take at most half of it. 0 sets no limit.
+	TimeoutS float64 `json:"timeout_s,omitempty"`
+}
+
+// Limits of a DrainRequest.
+const (
+	maxDrainExcepts = 1000
+	maxDrainTimeout = 24 * time.Hour // a longer one has the same effect
+)
+
+// queuePattern matches the name of a queue, with wildcards.
+var queuePattern = regexp.MustCompile(`^[A-Za-z0-9._/%*?]{1,48}$`)
+
+// Timeout returns TimeoutS.
+func (r *DrainRequest) Timeout() time.Duration {
+	return time.Duration(min(r.TimeoutS, maxDrainTimeout.Seconds()) * float64(time.Second))
+}
+
+// Check returns an error for a value that makes no sense.
+func (r *DrainRequest) Check() error {
+	if r.TimeoutS < 0 || math.IsNaN(r.TimeoutS) {
+		return fmt.Errorf("%w: timeout_s is a number of seconds, not %v", ErrBadRequest, r.TimeoutS)
+	}
+	if len(r.Except) > maxDrainExcepts {
+		return fmt.Errorf("%w: except has more than %d names; use a pattern such as 'REPLY.*'", ErrBadRequest, maxDrainExcepts)
+	}
+	for _, name := range r.Except {
+		if !queuePattern.MatchString(name) {
+			return fmt.Errorf("%w: except takes the name of a queue, or a pattern such as 'REPLY.*', not %.60q", ErrBadRequest, name)
+		}
+	}
+	return nil
+}
+
+// Query returns the request as the parameters of GET /api/v1/drain.
+func (r *DrainRequest) Query() string {
+	return url.Values{"force": {strconv.FormatBool(r.Force)}, "except": r.Except, "timeout_s": {fmt.Sprint(r.TimeoutS)}}.Encode()
+}
+
+func drainRequestOf(query url.Values) (r DrainRequest, err error) {
+	r.Except = query["except"]
+	if text := query.Get("timeout_s"); text != "" {
+		if r.TimeoutS, err = strconv.ParseFloat(text, 64); err != nil {
+			return r, fmt.Errorf("%w: timeout_s is a number of seconds, not %.60q", ErrBadRequest, text)
+		}
+	}
+	r.Force, err = boolean(query, "force")
+	return r, err
 }
 
 // Drained describes the drain of a queue manager.
@@ -38,6 +97,8 @@ type Drained struct {
 	Clusters []string `json:"clusters"`
 	// Active lists the clusters in which the queue manager is not suspended, for example after a RESUME QMGR.
 	Active []string `json:"active"`
+	// Lowered lists the queues that the drain has lowered.
+	Lowered []string `json:"lowered,omitempty"`
 }
 
 // Summary describes the drain in a few words.
@@ -57,7 +118,7 @@ func DrainedOf(d *actions.Drain) *Drained {
 	if d == nil {
 		return nil
 	}
-	return &Drained{By: d.By, Since: d.Since.UTC(), Clusters: append([]string{}, d.Clusters...), Active: append([]string{}, d.Active...)}
+	return &Drained{By: d.By, Since: d.Since.UTC(), Clusters: append([]string{}, d.Clusters...), Active: append([]string{}, d.Active...), Lowered: d.Queues}
 }
 
 // DrainState shows how far a queue manager is from a safe stop.
@@ -69,18 +130,65 @@ type DrainState struct {
 	Active   []string `json:"active"`
 	// Refusal is the reason why this daemon cannot drain, even with force, or "".
 	Refusal string `json:"refusal"`
-	// Risks lists the cluster queues that may have no served instance after the stop.
+	// Safe is the verdict: the queue manager may stop now.
+	Safe bool `json:"safe"`
+	// Risks lists the reasons not to begin: after the stop, a queue or a cluster might not work.
 	Risks []DrainNote `json:"risks"`
-	// Remaining lists the cluster queues and transmission queues that are not empty.
+	// Remaining lists the cluster queues and transmission queues that have messages of applications.
 	Remaining []DrainRemainder `json:"remaining"`
+	// Waiting lists the other reasons not to stop yet. Releases up to 0.4.0 leave it out, and have no verdict.
+	Waiting []DrainNote `json:"waiting"`
+	// Overridden lists the findings that do not count because of DrainRequest.Force.
+	Overridden []DrainNote `json:"overridden"`
+	// Notes lists the findings that do not affect the verdict.
+	Notes []DrainNote `json:"notes"`
 	// Senders lists the empty queues on which messages may still arrive despite the suspension.
 	Senders []DrainNote `json:"senders"`
+	// Unchecked lists the members whose readers and channels are unknown.
+	Unchecked []DrainUnchecked `json:"unchecked"`
 }
 
-// DrainNote is a remark on one queue, or on all if Queue is "".
+// NewDrainState returns a state whose lists are empty, not null.
+func NewDrainState(qmgr string) DrainState {
+	return DrainState{
+		QMgr: qmgr, Clusters: []string{}, Active: []string{}, Risks: []DrainNote{}, Remaining: []DrainRemainder{}, Waiting: []DrainNote{},
+		Overridden: []DrainNote{}, Notes: []DrainNote{}, Senders: []DrainNote{}, Unchecked: []DrainUnchecked{},
+	}
+}
+
+// DrainNote is a finding on one queue, or on the queue manager if Queue is "".
 type DrainNote struct {
-	Queue string `json:"queue"`
-	Text  string `json:"text"`
+	Queue string    `json:"queue"`
+	Text  string    `json:"text"`
+	Code  DrainCode `json:"code,omitempty"`
+	// Passing is set for a risk that should end by itself, such as a channel that retries.
+	Passing bool `json:"passing,omitempty"`
+}
+
+// DrainCode is the kind of a DrainNote.
+type DrainCode string
+
+// The kinds of findings.
+const (
+	DrainUnserved   DrainCode = "unserved"   // no other instance can take over
+	DrainNoChannel  DrainCode = "no_channel" // a sender's channel to the served instances is not usable
+	DrainNoRoute    DrainCode = "no_route"   // a sender would choose another instance
+	DrainRepository DrainCode = "repository"
+	DrainUnreadable DrainCode = "unreadable"
+	DrainWatching   DrainCode = "watching" // the suspension is too recent
+	DrainArriving   DrainCode = "arriving"
+	DrainAtSender   DrainCode = "at_sender" // messages wait on a sender's transmission queue
+	DrainLowering   DrainCode = "lowering"
+	DrainUninformed DrainCode = "uninformed" // a stop might raise an alert
+	DrainIdle       DrainCode = "idle"
+	DrainInDoubt    DrainCode = "in_doubt"
+	DrainExcepted   DrainCode = "excepted"
+)
+
+// DrainUnchecked is a member that has given no fresh answer.
+type DrainUnchecked struct {
+	QMgr string `json:"qmgr"`
+	Why  string `json:"why"`
 }
 
 // DrainRemainder is a queue that is not empty.
@@ -98,6 +206,36 @@ type DrainUndone struct {
 	Resumed    []string `json:"resumed"` // clusters
 	// Suspended lists the clusters in which a person or a rule has suspended the queue manager.
 	Suspended []string `json:"suspended"`
+	// Lowered lists the queues that stay lowered until their rules find them served.
+	Lowered []string `json:"lowered,omitempty"`
+}
+
+// PeerDrainView is the answer of /api/v1/peer/drain: a fresh look for the daemon of a member that is being drained.
+type PeerDrainView struct {
+	// Status describes the local instances of the requested queues.
+	Status PeerStatus `json:"status"`
+	// Returning is set for a short time after the undo of a drain here.
+	Returning bool `json:"returning"`
+	// Successors has a key for each queue of which this queue manager knows the member's instance. The value lists the
+	// queue managers that would get its messages once the member has stopped.
+	Successors map[string][]string `json:"successors"`
+	// Down lists the cluster channels that are neither running nor inactive.
+	Down []PeerChannel `json:"down,omitempty"`
+	// Waiting lists the queues for which messages wait to be sent to the member. Unreadable is set if the channel is
+	// down, and further messages may wait.
+	Waiting    []string `json:"waiting,omitempty"`
+	Unreadable bool     `json:"unreadable"`
+	// SeesActive lists the clusters in which the member does not appear as suspended here.
+	SeesActive []string `json:"sees_active,omitempty"`
+	// AwaitsDrain is set if this daemon would take the member's silence for a failure.
+	AwaitsDrain bool `json:"awaits_drain"`
+}
+
+// PeerChannel is a cluster channel to a queue manager.
+type PeerChannel struct {
+	QMgr    string `json:"qmgr"`
+	Channel string `json:"channel"`
+	State   string `json:"state"`
 }
 
 // PeerDrain is the stage of a drain that a daemon reports to its peers.
@@ -128,8 +266,17 @@ func (a *api) drain(mux *http.ServeMux) {
 			a.fail(w, http.StatusForbidden, Refusal(by))
 			return
 		}
-		state, err := drainer.DrainState(r.Context())
+		request, err := drainRequestOf(r.URL.Query())
+		if err != nil {
+			a.answer(w, nil, err)
+			return
+		}
+		state, err := drainer.DrainState(r.Context(), request)
 		a.answer(w, state, err)
+	}))
+	mux.HandleFunc("GET /api/v1/peer/drain", patient(func(w http.ResponseWriter, r *http.Request) {
+		view, err := drainer.PeerDrain(r.Context(), r.URL.Query().Get("qmgr"), r.URL.Query()["queue"])
+		a.answer(w, view, err)
 	}))
 	mux.HandleFunc("POST /api/v1/drain", patient(drainChange(a, drainer.BeginDrain)))
 	mux.HandleFunc("POST /api/v1/drain/move", patient(drainChange(a, drainer.ContinueDrain)))
@@ -157,7 +304,16 @@ func (s *DrainState) Obstacle(force bool) string {
 	}
 	more := ""
 	if n := len(s.Risks) - 1; n > 0 {
-		more = " (and " + wording.Count(n, "more queue") + ")"
+		more = " (and " + wording.Count(n, "more risk") + ")"
 	}
-	return "not every cluster queue of " + s.QMgr + " is known to be served elsewhere: " + s.Risks[0].String() + more + "; mend that, or add --force"
+	first := s.Risks[max(slices.IndexFunc(s.Risks, func(n DrainNote) bool { return !n.Passing }), 0)]
+	if first.Queue == "" {
+		return s.QMgr + " must not stop: " + first.Text + more + "; mend that, or add --force"
+	}
+	return "not every cluster queue of " + s.QMgr + " is known to be served elsewhere: " + first.String() + more + "; mend that, or add --except " + first.Queue + " or --force"
+}
+
+// IsObstaclePassing reports whether everything that forbids the drain should end by itself.
+func (s *DrainState) IsObstaclePassing() bool {
+	return s.Refusal == "" && !slices.ContainsFunc(s.Risks, func(n DrainNote) bool { return !n.Passing })
 }

@@ -80,7 +80,11 @@ func (j *Judgement) OwnAlerts(f *AlertFacts, link func(situations.Key) string) [
 		linkManual(&out[i], out[i].Name())
 	}
 	out = j.withoutExcused(out, func(i int) situations.Key { return itemOfAlert(&out[i]) })
-	return append(out, stallAlerts(j, link)...)
+	out = append(out, stallAlerts(j, link)...)
+	for i := range out {
+		withDrainAdvice(&j.Facts, &out[i])
+	}
+	return out
 }
 
 // linkManual points an alert to a section of the manual, unless its rule has a runbook.

@@ -1,13 +1,32 @@
 package judgement
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
+	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/notify"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
+
+// IsClusterQueue reports whether a row is a cluster queue of applications.
+func IsClusterQueue(row *situations.Row) bool {
+	return len(row.Clusters) > 0 && !row.System && !row.Transmission
+}
+
+// MustDrain reports whether a queue must be empty before its queue manager stops.
+func MustDrain(row *situations.Row) bool { return IsClusterQueue(row) || row.Transmission }
+
+// WhyRunLeft returns the reason why a finished run left messages on its queue.
+func WhyRunLeft(job *actions.Job) string {
+	if obstacle := runObstacle(job); obstacle != nil {
+		return obstacle.why
+	}
+	return cmp.Or(job.Reason, "the last run moved none of them")
+}
 
 // drainExcuses reports whether an item only shows that readers are missing on a drained queue manager. Late or
 // stranded messages, and actions that fail, still need a person.
@@ -28,13 +47,16 @@ func (j *Judgement) stoppedAfterDrain() bool {
 }
 
 // IsDrainedAndEmpty reports whether the queue manager is drained, and the last sample shows no messages on its cluster
-// queues and transmission queues.
+// queues and transmission queues. Once drain has found that it could stop, only the protected queues count.
 func (j *Judgement) IsDrainedAndEmpty() bool {
 	if !j.Drain.InEffect() {
 		return false
 	}
 	return j.Sample == nil || !slices.ContainsFunc(j.Sample.Rows, func(row situations.Row) bool {
 		n, _ := WaitingMessages(&row)
+		if j.DrainCounts != nil {
+			return n > 0 && j.DrainCounts(row.Queue)
+		}
 		return n > 0 && MustDrain(&row)
 	})
 }
@@ -81,4 +103,21 @@ func (j *Judgement) drainNotices() (out []Notice) {
 		}})
 	}
 	return out
+}
+
+// withDrainAdvice names the drained members in the next step of a page about a queue. One of them may be back already.
+func withDrainAdvice(f *Facts, alert *notify.Alert) {
+	if alert.Name() != notify.AlertLate {
+		return
+	}
+	drained := f.DrainedPeers[alert.Labels["queue"]]
+	if f.Drain != nil {
+		drained = append([]string{f.QMgr}, drained...)
+	}
+	if len(drained) == 0 {
+		return
+	}
+	advice := wording.Series(drained) + wording.Agree(len(drained), " is", " are") + " drained. If the work there is done, run " +
+		cmdline.For(drained[0], "drain", "--undo") + " on its host."
+	alert.Annotations[notify.AnnotationNextStep] = strings.TrimSpace(alert.Annotations[notify.AnnotationNextStep] + " " + advice)
 }

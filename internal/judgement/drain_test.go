@@ -67,3 +67,32 @@ func TestDrain_Notices(t *testing.T) {
 		}
 	}
 }
+
+func TestDrain_LatePage_NamesTheDrainedMember(t *testing.T) {
+	t.Parallel()
+	for queue, want := range map[string]bool{"PAY": true, "OTHER": false} {
+		s := newFixture(t, "redistribute: true")
+		s.DrainedPeers = map[string][]string{queue: {"QM3"}}
+		page := s.alerts()[0]
+		next := page.Annotations["next_step"]
+		if page.Name() != "MessagesLate" || strings.HasSuffix(next, "QM3 is drained. If the work there is done, run situationd drain --undo --qmgr QM3 on its host.") != want {
+			t.Errorf("with a drained instance of %s: %s: %s", queue, page.Name(), next)
+		}
+	}
+}
+
+// After the verdict, messages on an excepted or unprotected queue must not turn the stop into a page.
+func TestDrain_AfterTheVerdict_OnlyProtectedQueuesCount(t *testing.T) {
+	t.Parallel()
+	for _, counts := range []bool{false, true} {
+		s := newFixture(t, "")
+		s.Drain = &actions.Drain{By: "alice"}
+		if Judge(&s.Facts, nil).IsDrainedAndEmpty() {
+			t.Fatal("the fixture's queue is empty")
+		}
+		s.DrainCounts = func(string) bool { return counts }
+		if Judge(&s.Facts, nil).IsDrainedAndEmpty() == counts {
+			t.Errorf("wrong for a queue that counts: %v", counts)
+		}
+	}
+}

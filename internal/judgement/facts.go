@@ -66,6 +66,11 @@ type Facts struct {
 	ReadersAskedAt map[string]time.Time
 	// Way describes the messages on the cluster transmission queues. It is nil unless the daemon watches them.
 	Way *xmitq.Report
+	// DrainCounts reports whether messages on a queue contradict a planned stop. It is nil until a look of the drain
+	// has found that the queue manager could stop.
+	DrainCounts func(queue string) bool
+	// DrainedPeers lists, by queue, the other queue managers with an instance that were drained when they last answered.
+	DrainedPeers map[string][]string
 	// HasPeers is set if the daemon's file names other daemons.
 	HasPeers bool
 	// Peers lists the other queue managers with an instance whose daemons do not answer or do not act.

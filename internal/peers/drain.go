@@ -1,47 +1,139 @@
 package peers
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"net/url"
 	"slices"
+	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 )
 
-// DescribeNow asks the peers about all their queues, and replaces the reports on the other instances in rows. Unlike
-// Describe, it also covers queues that no rule watches here. An instance counts as withdrawn as soon as its daemon
-// has announced a drain, so that two queue managers cannot each rely on the other.
-func (c *Client) DescribeNow(ctx context.Context, rows []situations.Row) {
+// drainViewTimeout limits a peer's fresh look at its queue manager.
+const drainViewTimeout = 20 * time.Second
+
+// DrainAnswer is what a peer knows that matters for the drain of this queue manager.
+type DrainAnswer struct {
+	// QMgr is the peer's address if its name was never known.
+	QMgr  string
+	State DrainAnswerState
+	// IsDraining is set if the peer's own drain has begun, or had when it last answered.
+	IsDraining bool
+	View       httpapi.PeerDrainView // only in the state DrainViewed
+
+	reports map[string]Report
+}
+
+// DrainAnswerState is how much a peer has answered.
+type DrainAnswerState int
+
+// The states, from the least to the most.
+const (
+	DrainSilent DrainAnswerState = iota
+	DrainBlind                   // the daemon could not read its queue manager
+	DrainOld                     // its release has no view
+	DrainViewed
+)
+
+// AskAboutDrain has every peer take a fresh look at some queues, and returns one answer for each queue manager. Any
+// member may send, so it also asks those that share no queue.
+func (c *Client) AskAboutDrain(ctx context.Context, queues []string) (answers []DrainAnswer) {
 	if c == nil {
-		return
+		return nil
 	}
-	var qmgrs []string
-	for i := range rows {
-		for in := range rows[i].OtherInstances() {
-			qmgrs = append(qmgrs, in.QMgr)
+	query := url.Values{"qmgr": {c.opt.QMgr}, "queue": queues}.Encode()
+	if len(query) > maxQueryBytes {
+		query = url.Values{"qmgr": {c.opt.QMgr}, "queue": {httpapi.AllQueues}}.Encode()
+	}
+	for _, a := range askEach(c.all(), func(p *peer) DrainAnswer { return p.askAboutDrain(ctx, query) }) {
+		i := slices.IndexFunc(answers, func(other DrainAnswer) bool { return other.QMgr == a.QMgr })
+		switch {
+		case a.QMgr == c.opt.QMgr:
+		case i < 0:
+			answers = append(answers, a)
+		default:
+			answers[i] = mergeAnswers(answers[i], a)
 		}
 	}
-	type instance struct{ qmgr, queue string }
-	best := map[instance]Report{}
-	for _, reply := range askEach(c.sharing("", qmgrs...), func(p *peer) reply { return p.look(ctx, httpapi.AllQueues) }) {
-		for _, r := range c.freshReports(&reply.status, "") {
-			r.Withdrawn = r.Withdrawn || reply.status.Drain != ""
-			if other, ok := best[instance{r.QMgr, r.Queue}]; !ok || r.isBetterThan(&other) {
-				best[instance{r.QMgr, r.Queue}] = r
+	return answers
+}
+
+// mergeAnswers combines the answers of two daemons of one queue manager. The last word of a silent one is out of date.
+func mergeAnswers(a, b DrainAnswer) DrainAnswer {
+	actsOnlyB := b.View.Status.Role == httpapi.PeerActs && a.View.Status.Role != httpapi.PeerActs
+	if b.State > a.State || b.State == a.State && actsOnlyB {
+		a, b = b, a
+	}
+	if a.State == b.State {
+		a.IsDraining = a.IsDraining || b.IsDraining
+		a.View.AwaitsDrain = a.View.AwaitsDrain || b.View.AwaitsDrain
+	}
+	return a
+}
+
+// askAboutDrain first sends a short request, so that a host that is down does not cost the time of a look.
+func (p *peer) askAboutDrain(ctx context.Context, query string) DrainAnswer {
+	last := p.lastPoll()
+	status, err := p.requestReports(ctx, nil, fromSample)
+	if err != nil {
+		return DrainAnswer{QMgr: cmp.Or(p.qmgr, last.qmgr, p.address), IsDraining: last.drained}
+	}
+	a := DrainAnswer{QMgr: status.QMgr, State: DrainBlind, IsDraining: status.Drain != ""}
+	view, err := fetchWithin[httpapi.PeerDrainView](ctx, p, "/api/v1/peer/drain?"+query, drainViewTimeout)
+	switch {
+	case errors.Is(err, errNotFound) && !status.Stale:
+		a.State = DrainOld
+	case err == nil && view.Status.QMgr == status.QMgr:
+		a.State, a.View = DrainViewed, view
+		a.IsDraining = view.Status.Drain != ""
+		a.reports = Reports(&view.Status)
+	}
+	return a
+}
+
+// Reports returns the reports of a status by queue.
+func Reports(s *httpapi.PeerStatus) map[string]Report {
+	reports := make(map[string]Report, len(s.Queues))
+	for _, q := range s.Queues {
+		reports[q.Queue] = newReport(s.QMgr, s.QMID, s.Role, q)
+	}
+	return reports
+}
+
+// DescribeFrom replaces the reports on the other instances of a row with those of the answers.
+func DescribeFrom(answers []DrainAnswer, row *situations.Row) {
+	row.Instances = slices.Clone(row.Instances)
+	for i := range row.Instances {
+		in := &row.Instances[i]
+		var report Report
+		isKnown := false
+		for n := range answers {
+			if r, ok := answers[n].reports[row.Queue]; ok && SameQMgr(r.QMgr, r.QMID, in.QMgr, in.QMID) {
+				report, isKnown = r, true
+				in.Put = r.Put != situations.Disabled
 			}
 		}
-	}
-	for i := range rows {
-		row := &rows[i]
-		row.Instances = slices.Clone(row.Instances)
-		for j := range row.Instances {
-			if in := &row.Instances[j]; !in.Local {
-				r, ok := best[instance{in.QMgr, row.Queue}]
-				if !ok || !SameQMgr(r.QMgr, r.QMID, in.QMgr, in.QMID) {
-					r, ok = Report{}, false
-				}
-				r.describe(in, ok)
-			}
+		if !in.Local {
+			report.describe(in, isKnown)
 		}
 	}
+}
+
+// LearnDrain polls the daemons of a member that is being drained, unless they are known to be drained or are not polled
+// at all. It reports whether this daemon would still take their silence for a failure.
+func (c *Client) LearnDrain(ctx context.Context, qmgr string) (awaits bool) {
+	if c == nil {
+		return false
+	}
+	polled := slices.DeleteFunc(slices.Clone(c.sharing("")), func(p *peer) bool { return cmp.Or(p.qmgr, p.lastPoll().qmgr) != qmgr })
+	isKnown := func() bool { return slices.ContainsFunc(polled, func(p *peer) bool { return p.lastPoll().drained }) }
+	if len(polled) == 0 || isKnown() {
+		return false
+	}
+	answering := slices.DeleteFunc(slices.Clone(polled), func(p *peer) bool { return p.lastPoll().err != "" })
+	askEach(answering, func(p *peer) time.Duration { return c.poll(ctx, p) })
+	return !isKnown()
 }

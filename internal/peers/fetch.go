@@ -110,8 +110,12 @@ func (p *peer) reportsFromStatus(ctx context.Context, queues []string) (httpapi.
 }
 
 // fetch reads a JSON document from a peer.
-func fetch[T any](ctx context.Context, p *peer, path string) (value T, err error) {
-	err = p.get(ctx, path, func(body io.Reader) error {
+func fetch[T any](ctx context.Context, p *peer, path string) (T, error) {
+	return fetchWithin[T](ctx, p, path, requestTimeout)
+}
+
+func fetchWithin[T any](ctx context.Context, p *peer, path string, timeout time.Duration) (value T, err error) {
+	err = p.get(ctx, path, timeout, func(body io.Reader) error {
 		buffered := bufio.NewReader(io.LimitReader(body, maxResponseBytes))
 		start, _ := buffered.Peek(16) // the decoder reports any read error
 		start = bytes.Clone(start)
@@ -124,8 +128,8 @@ func fetch[T any](ctx context.Context, p *peer, path string) (value T, err error
 }
 
 // get requests a path, and passes the body of a 200 response to read. Errors include the address and the cause.
-func (p *peer) get(ctx context.Context, path string, read func(io.Reader) error) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+func (p *peer) get(ctx context.Context, path string, timeout time.Duration, read func(io.Reader) error) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	defer func() {
 		if err != nil {

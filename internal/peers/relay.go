@@ -28,7 +28,7 @@ func (c *Client) Pages(ctx context.Context, path string) []Page {
 			page.Err = errors.New(last.err)
 			return page
 		}
-		page.Err = p.get(ctx, path, func(body io.Reader) (err error) {
+		page.Err = p.get(ctx, path, requestTimeout, func(body io.Reader) (err error) {
 			page.Body, err = io.ReadAll(io.LimitReader(body, maxPage))
 			return err
 		})

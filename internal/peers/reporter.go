@@ -65,6 +65,36 @@ func (r *Reporter) Status(queues []string) httpapi.PeerStatus {
 	return out
 }
 
+// StatusOf describes the cluster queues of a look that is newer than the last sample. Its readers overrule the verdicts
+// of the rules.
+func (r *Reporter) StatusOf(look *situations.Observation) httpapi.PeerStatus {
+	out := httpapi.PeerStatus{QMgr: r.QMgr, QMID: look.QMID, Role: r.Role(), Intents: []httpapi.PlannedLowering{}, Queues: []httpapi.PeerQueue{}}
+	membership := membershipOf(look.Others)
+	for i := range look.Rows {
+		row := &look.Rows[i]
+		q, ok := toPeerQueue(look.Rows, row, r.Service(row.Queue))
+		if !ok || len(row.Clusters) == 0 || row.System {
+			continue
+		}
+		env, _ := row.Env.(situations.Attributes)
+		isGetDisabled := env.GET == situations.Disabled && !slices.Contains(row.Missing, "GET") || row.BaseGetDisabled
+		switch {
+		case isGetDisabled, q.IPProcs == 0 && !readerMayReturn(&q, row):
+			MarkUnserved(&q)
+		case q.Service == string(situations.ServiceUnknown) && q.CurDepth == 0: // no rule has assessed its trigger
+			q.Service = string(situations.ServiceServed)
+		}
+		q.Withdrawn, q.Receiver = membership.instanceState(row)
+		out.Queues = append(out.Queues, q)
+	}
+	return out
+}
+
+// readerMayReturn reports whether a queue is served although it has no reader at times. row may be nil.
+func readerMayReturn(q *httpapi.PeerQueue, row *situations.Row) bool {
+	return q.Polls || row != nil && row.CanTrigger()
+}
+
 // toPeerQueue describes a queue, or returns false if the sample lacks its attributes. An alias reports the
 // depth and limits of its base queue.
 func toPeerQueue(rows []situations.Row, row *situations.Row, report situations.ServiceReport) (httpapi.PeerQueue, bool) {
@@ -112,8 +142,7 @@ func ApplyReading(q *httpapi.PeerQueue, row *situations.Row, readers int, getDis
 	// The verdict can be one sample older than IPProcs, while the rule still evaluates that sample.
 	hadReader := q.IPProcs > 0 || q.State == string(situations.StateKeepsUp)
 	readerLeft := hadReader && readers == 0
-	readerReturns := q.Polls || row != nil && row.CanTrigger()
-	if getDisabled || readerLeft && !readerReturns {
+	if getDisabled || readerLeft && !readerMayReturn(q, row) {
 		MarkUnserved(q)
 	}
 	q.IPProcs = readers

@@ -153,20 +153,13 @@ func (q QueueManager) readInstances(ctx context.Context, v *view, queue string) 
 	sampled, known := q.Sampled(queue)
 	for i := range sampled {
 		if in := &sampled[i]; !in.Local {
-			v.instances = append(v.instances, api.Instance{
-				QMgr: in.QMgr, QMID: in.QMID, Cluster: in.Cluster, Put: in.Put, Rank: in.ClwlRank, Prty: in.ClwlPrty,
-				ChlRank: in.ChannelRank, ChlPrty: in.ChannelPrty, DefBind: in.DefBind, Suspended: in.Suspended,
-			})
+			v.instances = append(v.instances, SampledInstance(in))
 		}
 	}
 	v.incomplete = !known && v.manager["REPOS"]+v.manager["REPOSNL"] == ""
 	return nil
 }
 
-// addInstance adds a queue's definition or cluster record. Candidates adds the values of its channels.
 func (v *view) addInstance(row map[string]string) {
-	v.instances = append(v.instances, api.Instance{
-		QMgr: row["CLUSQMGR"], QMID: row["QMID"], Cluster: row["CLUSTER"], Local: row["QMID"] == v.manager["QMID"],
-		Put: row["PUT"] != situations.Disabled, Rank: numberOrZero(row["CLWLRANK"]), Prty: numberOrZero(row["CLWLPRTY"]), DefBind: row["DEFBIND"],
-	})
+	v.instances = append(v.instances, RecordedInstance(row, v.manager["QMID"]))
 }

@@ -23,6 +23,7 @@ const alertmanagerHost = "alerts.example"
 type pager struct {
 	mu     sync.Mutex
 	endsAt map[alertKey]time.Time
+	began  []alertKey // every alert that has begun to fire
 }
 
 type alertKey struct{ name, queue string }
@@ -52,6 +53,9 @@ func (p *pager) receive(req *http.Request, l *ledger) error {
 		key := alertKey{a.Labels["alertname"], a.Labels["queue"]}
 		begins := a.EndsAt.After(time.Now()) && !p.endsAt[key].After(time.Now())
 		p.endsAt[key] = a.EndsAt
+		if begins {
+			p.began = append(p.began, key)
+		}
 		if begins && key.queue != "" {
 			l.alerted(key.name, a.Labels["qmgr"])
 		}

@@ -57,6 +57,7 @@ type host struct {
 	pager   pager
 	daemon  process
 	handler atomic.Pointer[http.Handler] // nil while no daemon runs
+	api     atomic.Pointer[daemon.API]   // likewise
 }
 
 func (h *host) name() string { return fmt.Sprintf("%s%c", strings.ToLower(h.at.name), 'a'+h.number) }
@@ -103,8 +104,10 @@ func (h *host) runDaemon(ctx context.Context, dir string, logger hclog.Logger) e
 	}
 	handler := httpapi.NewHandler(d.API(), http.NotFoundHandler(), func(*http.Request) (string, bool) { return "", false }, logger, d.ConsoleLayer())
 	h.handler.Store(&handler)
+	h.api.Store(d.API())
 	err = d.Run(ctx)
 	h.handler.Store(nil)
+	h.api.Store(nil)
 	if first := unreadable.Load(); first != nil {
 		err = errors.Join(err, *first)
 	}

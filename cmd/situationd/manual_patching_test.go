@@ -1,0 +1,171 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
+)
+
+// patchingCluster starts QM1 to QM4 with a reader of ORDERS and a reply queue each, and the gateway QM5. QM1 and QM2 are the
+// full repositories. QM6 has used ORDERS, and was then switched off. All cluster changes take two seconds.
+const patchingCluster = `
+top=$MANUAL_ROOT
+export MQSTANDIN_QMGRS=$top/mq/qmgrs
+ports=(0 @q1 @q2 @q3 @q4 @q5 @q6) http=(0 @h1 @h2 @h3 @h4 @h5)
+await() { local want=$1; shift; until "$@" 2>&1 | grep -E "$want" >/dev/null; do sleep 0.2; done; }
+mq() { SITUATIOND_DATA=$top/mq situationd "$@"; }
+mqsc() { echo "$2" | mq mqsc $1; }
+background() { local name=$1; shift; "$@" </dev/null >>$top/$name.log 2>&1 & echo $! >$top/host/run/$name.pid; }
+finish() { local pid=$(cat $top/host/run/$1.pid); kill $pid; while kill -0 $pid 2>/dev/null; do sleep 0.1; done; rm $top/host/run/$1.pid; }
+stamp() { while read -r line; do echo "$line $EPOCHREALTIME"; done; }
+start_qmgr() {
+	local n=$1; shift
+	background QM$n env SITUATIOND_DATA=$top/mq situationd strmqm QM$n --listen 127.0.0.1:${ports[n]} --cluster-delay 2s "$@"
+	await QMNAME mqsc QM$n 'DISPLAY QMGR QMNAME'
+}
+start_readers() {
+	{ mq q -IORDERS -mQM$1 -w600000 </dev/null 2>/dev/null || true; } | stamp >>$top/read &
+	{ mq q -IREPLY.QM$1 -mQM$1 -w600000 </dev/null >/dev/null 2>&1 || true; } &
+}
+start_daemon() { background daemon$1 situationd run --config $top/d$1.yaml --data $top/mq$1; await '^QM' situationd status --data $top/mq$1; }
+
+cat >rules.yaml <<END
+version: 2
+situations:
+  - availability: {queue: ORDERS, cluster: C1, by: priority, max_wait: 1m, redistribute: {backlog: true, early: true}}
+END
+for n in 1 2 3 4 5 6; do
+	to=$((n == 1 ? 2 : 1))
+	{
+		echo "DEFINE CHANNEL(C1.QM$n) CHLTYPE(CLUSRCVR) CONNAME('127.0.0.1(${ports[n]})') CLUSTER(C1) SHORTTMR(3) SHORTRTY(999)"
+		echo "DEFINE CHANNEL(C1.QM$to) CHLTYPE(CLUSSDR) CONNAME('127.0.0.1(${ports[to]})') CLUSTER(C1) SHORTTMR(1) SHORTRTY(999)"
+		echo "DEFINE QLOCAL(SITD.DAEMON)"
+		[ $n -gt 2 ] || echo "ALTER QMGR REPOS(C1)"
+		[ $n -gt 4 ] || echo "DEFINE QLOCAL(ORDERS) CLUSTER(C1) DEFBIND(NOTFIXED) DEFPSIST(YES) CLWLPRTY(5) MONQ(MEDIUM)"
+		[ $n -gt 4 ] || echo "DEFINE QLOCAL(REPLY.QM$n) CLUSTER(C1)"
+		[ $n -gt 4 ] || echo "DEFINE QLOCAL(IDLE.QM$n) CLUSTER(C1)"
+	} >qm$n.mqsc
+	start_qmgr $n --create --mqsc qm$n.mqsc
+	[ $n -gt 4 ] || start_readers $n
+	[ $n -gt 5 ] || printf -- '- targets: ["127.0.0.1:%s"]\n  labels: {__qmgr: QM%s}\n' ${http[n]} $n >>members.yaml
+done
+await 'CLUSQMGR\(QM4\)' mqsc QM1 'DISPLAY QCLUSTER(ORDERS) CLUSQMGR'
+for n in 5 6; do
+	until echo "warm$n $EPOCHREALTIME" | mq q -oORDERS -mQM$n >/dev/null 2>&1; do sleep 0.2; done
+	await warm$n cat read
+done
+finish QM6
+for n in 1 2 3 4 5; do
+	cat >d$n.yaml <<END
+queue_manager: {name: QM$n, connect: mqi, mqi: {library: "$LIBRARY", helper: "$HELPER"}}
+observe: false
+rules: [rules.yaml]
+http: {listen: "127.0.0.1:${http[n]}"}
+peers: [{file: members.yaml}]
+alertmanagers: [{url: "$ALERTMANAGER"}]
+END
+	start_daemon $n
+done
+for n in 1 2 3 4 5; do situationd status --data mq$n --wait 1m >/dev/null; done
+touch sending
+{ for ((i = 0; ; i++)); do [ -e sending ] || break; echo "r$i $EPOCHREALTIME" | tee -a sent; sleep 0.1; done | mq q -oORDERS -mQM5 -ap -p1 >sender.log 2>&1; } &
+sender=$!
+
+# The commands of the manual's script. A patch includes a reboot.
+ssh() { n=${1#mq}; SITUATIOND_DATA=$top/mq$n eval "$2"; }
+endmqm() { finish $2; }
+install-patches() { finish daemon$n; while_down; start_daemon $n; }
+strmqm() { start_qmgr $n; start_readers $n; }
+while_down() { :; }
+`
+
+// patchingChecks stops the traffic. Nothing may stay suspended or lowered.
+const patchingChecks = `
+rm sending
+wait $sender
+await "^$(tail -1 sent) " cat read
+for n in 1 2 3 4; do
+	await 'SUSPEND\(NO\)' mqsc QM5 "DISPLAY CLUSQMGR(QM$n) SUSPEND"
+	await 'nothing is lowered' situationd lowered --data mq$n
+	mqsc QM$n 'DISPLAY QLOCAL(ORDERS) CLWLPRTY CLWLUSEQ' | tr -d ' \n' | grep -F 'CLWLPRTY(5)CLWLUSEQ(QMGR)'
+	mqsc QM$n 'DISPLAY QLOCAL(ORDERS) CURDEPTH' | grep -F 'CURDEPTH(0)'
+done
+if mqsc QM1 'DISPLAY QLOCAL(SYSTEM.CLUSTER.TRANSMIT.QUEUE) CURDEPTH' | grep -F 'CURDEPTH(0)'; then
+	echo 'nothing waits for the retired member, so the test has missed that case'
+	exit 1
+fi
+`
+
+// patchCluster runs the script of docs/patching.md. before runs first and sets ALERTMANAGER, and monitor runs once the
+// cluster is up.
+func patchCluster(t *testing.T, m *manual, before, monitor string) {
+	t.Helper()
+	if _, err := exec.LookPath("cc"); err != nil {
+		t.Skip(err)
+	}
+	library, helper, err := standIn.Make()
+	if err != nil {
+		t.Fatal(err)
+	}
+	page, err := os.ReadFile("../../docs/patching.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	script := regexp.MustCompile(`(?m)(^    .*\n)+`).Find(page)
+	m.choosePorts("@q1", "@q2", "@q3", "@q4", "@q5", "@q6", "@h1", "@h2", "@h3", "@h4", "@h5", "@prometheus", "@alertmanager")
+	m.run(m.ports.Replace(fmt.Sprintf("LIBRARY=%q HELPER=%q\n", library, helper) + before + patchingCluster + monitor + string(script) + patchingChecks))
+
+	lines := func(name string) []string {
+		text, err := os.ReadFile(filepath.Join(m.root, name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return strings.Split(strings.TrimSpace(string(text)), "\n")
+	}
+	if n := strings.Count(strings.Join(lines("out"), "\n"), "is drained, and safe to stop"); n != 4 {
+		t.Errorf("%d members were drained, want 4", n)
+	}
+	reads := map[string]int{}
+	longest := 0.0
+	for _, line := range lines("read") {
+		var id string
+		var put, got float64
+		if _, err := fmt.Sscan(line, &id, &put, &got); err == nil && strings.HasPrefix(id, "r") {
+			reads[id]++
+			longest = max(longest, got-put)
+		}
+	}
+	sent := lines("sent")
+	if wrong := slices.DeleteFunc(slices.Clone(sent), func(line string) bool { return reads[strings.Fields(line)[0]] == 1 }); len(wrong) > 0 {
+		t.Errorf("%d of %d requests were not read exactly once, such as %s", len(wrong), len(sent), wrong[0])
+	}
+	t.Logf("%d requests; the longest wait was %.2f s", len(sent), longest)
+	if longest > 60 {
+		t.Error("a request has waited longer than max_wait")
+	}
+}
+
+// The script of docs/patching.md patches four members under traffic, and no daemon sends an alert.
+func TestManual_Patching(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	alertmanager := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		var alerts []struct{ Labels, Annotations map[string]string }
+		_ = json.NewDecoder(r.Body).Decode(&alerts) // other requests have no alerts
+		for _, a := range alerts {
+			t.Errorf("an alert: %v: %s", a.Labels, a.Annotations["summary"])
+		}
+	}))
+	defer alertmanager.Close()
+	patchCluster(t, newManual(t), "ALERTMANAGER="+alertmanager.URL+"\n", "")
+}

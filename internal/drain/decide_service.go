@@ -1,0 +1,190 @@
+package drain
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+// namesInText limits a list of names within a sentence.
+const namesInText = 3
+
+// checkService finds the queues whose messages would not be read after the stop.
+func (d *decision) checkService() {
+	for _, q := range d.clusterQueues() {
+		d.checkServiceOf(q)
+	}
+	for _, name := range d.SoleGateways {
+		if !d.except(name) {
+			d.risk(note(httpapi.DrainUnserved, name, "%s is its gateway, and knows no other instance that is put-enabled and not suspended", d.QMgr), false)
+		}
+	}
+	for _, gap := range d.Gaps {
+		d.risk(note(httpapi.DrainUnreadable, "", "%s", gap), false)
+	}
+}
+
+func (d *decision) checkServiceOf(q *Queue) {
+	var served []string
+	for in := range q.OtherInstances() {
+		if whyUnfit(in, d.peer(in.QMgr)) == "" {
+			served = append(served, in.QMgr)
+		}
+	}
+	isReturning := slices.ContainsFunc(q.Instances, func(in situations.Instance) bool { return d.peer(in.QMgr).isReturning() })
+	depth, isKnown := judgement.WaitingMessages(&q.Row)
+	isIdle := !q.IsServed && isKnown && depth == 0
+	switch {
+	case len(served) > 0:
+		d.checkRoutes(q, served, isReturning)
+	case isIdle:
+		d.remark(httpapi.DrainIdle, q.Queue, "it is empty, and no application reads it here")
+	default:
+		d.risk(note(httpapi.DrainUnserved, q.Queue, "%s", d.whyUnserved(q)), isReturning)
+	}
+}
+
+// whyUnfit completes the sentence "The instance on QM3 ...". It returns "" for an instance that can take over. Only its
+// own daemon knows that, because the cluster may not have published its last change yet.
+func whyUnfit(in *situations.Instance, p *Peer) string {
+	switch {
+	case p == nil:
+		return "is unchecked: it " + noDaemon
+	case p.IsDraining, in.Peer.Withdrawn:
+		return "is suspended or drained"
+	case !p.hasView():
+		return "is unchecked: " + p.QMgr + " " + p.Unchecked
+	case !in.Put:
+		return "is put-disabled"
+	case in.Fails():
+		return "has a reader that rejects its messages"
+	case in.ServiceState() == situations.StateBehind:
+		return "is behind"
+	case !in.IsServed():
+		return "is not served"
+	}
+	return ""
+}
+
+func (d *decision) whyUnserved(q *Queue) string {
+	if !q.InstancesKnown {
+		return "its other instances are not known"
+	}
+	var reasons []string
+	for in := range q.OtherInstances() {
+		reasons = append(reasons, "the instance on "+in.QMgr+" "+whyUnfit(in, d.peer(in.QMgr)))
+	}
+	if len(reasons) == 0 {
+		return "it has no other instance"
+	}
+	return wording.List(reasons, namesInText)
+}
+
+// sender is a member that may send messages to a queue.
+type sender struct {
+	qmgr       string
+	successors []string
+	down       []httpapi.PeerChannel
+}
+
+// checkRoutes finds the members from which no message would reach a served instance. Any member that knows the local
+// instance may send. So may this queue manager, whose channels also stand in for those of the unchecked members.
+func (d *decision) checkRoutes(q *Queue, served []string, isReturning bool) {
+	senders := []sender{{d.QMgr, q.Successors, downChannels(d.Members, d.QMgr)}}
+	for i := range d.Peers {
+		p := &d.Peers[i]
+		if successors, knows := p.View.Successors[q.Queue]; knows {
+			senders = append(senders, sender{p.QMgr, successors, p.View.Down})
+		}
+	}
+	isServed := func(qmgr string) bool { return slices.Contains(served, qmgr) }
+	for _, s := range senders {
+		if slices.ContainsFunc(s.successors, isServed) {
+			continue
+		}
+		if c := bestChannel(s.down, isServed); c != nil {
+			d.risk(note(httpapi.DrainNoChannel, q.Queue, "%s", describeDown(s.qmgr, c)), isReturning || isRetrying(c.State))
+			continue
+		}
+		text := s.qmgr + " would not choose the served instance on " + wording.List(served, namesInText)
+		if len(s.successors) > 0 {
+			text += ", but the one on " + wording.List(s.successors, namesInText)
+		}
+		awaitsPublication := slices.ContainsFunc(s.successors, func(qmgr string) bool { p := d.peer(qmgr); return p != nil && p.IsDraining })
+		d.risk(note(httpapi.DrainNoRoute, q.Queue, "%s; compare CLWLRANK, CLWLPRTY and SUSPEND there", text), isReturning || awaitsPublication)
+	}
+}
+
+// downChannels lists the channels of a queue manager that are not usable.
+func downChannels(members []Member, own string) (down []httpapi.PeerChannel) {
+	for _, m := range members {
+		c := httpapi.PeerChannel{QMgr: m.QMgr, Channel: m.Channel, State: m.State}
+		if m.QMgr != own && !isUsable(m.State) && !slices.Contains(down, c) {
+			down = append(down, c)
+		}
+	}
+	return down
+}
+
+// bestChannel returns a channel to one of the wanted members, if possible one that may recover by itself, or nil.
+func bestChannel(down []httpapi.PeerChannel, isWanted func(qmgr string) bool) (best *httpapi.PeerChannel) {
+	for i := range down {
+		if c := &down[i]; isWanted(c.QMgr) && (best == nil || !isRetrying(best.State)) {
+			best = c
+		}
+	}
+	return best
+}
+
+// isRetrying reports whether a channel that is not usable may become so without a person.
+func isRetrying(state string) bool { return state != "STOPPED" && state != "STOPPING" }
+
+func describeDown(from string, c *httpapi.PeerChannel) string {
+	return fmt.Sprintf("the channel from %s to %s is %s; run START CHANNEL('%s') on %[1]s", from, c.QMgr, c.State, c.Channel)
+}
+
+// checkRepositories finds the clusters that would lose their last running full repository. No sender would then learn
+// of a lowered instance.
+func (d *decision) checkRepositories() {
+	for _, cluster := range d.Clusters {
+		others, isLocal := d.repositories(cluster)
+		if !isLocal {
+			continue
+		}
+		if len(others) == 0 {
+			d.remark(httpapi.DrainRepository, "", "%s is the only full repository of %s; while it is down, no sender learns of a lowered instance", d.QMgr, cluster)
+			continue
+		}
+		var reasons []string
+		isPassing := false
+		for i := range others {
+			reason, passes := d.whyRepositoryIsDown(&others[i])
+			reasons = append(reasons, reason)
+			isPassing = isPassing || passes
+		}
+		if !slices.Contains(reasons, "") {
+			d.risk(note(httpapi.DrainRepository, "", "no other full repository of %s is known to stay up: %s", cluster, wording.List(reasons, namesInText)), isPassing)
+		}
+	}
+}
+
+// whyRepositoryIsDown returns "" for a full repository that stays up. Without its daemon, a suspension is the only sign
+// of planned work.
+func (d *decision) whyRepositoryIsDown(m *Member) (reason string, isPassing bool) {
+	p := d.peer(m.QMgr)
+	switch {
+	case p != nil && p.IsDraining:
+		return m.QMgr + " is drained", false
+	case p != nil && p.Unchecked == blindDaemon:
+		return m.QMgr + " " + blindDaemon, false
+	case !p.hasView() && m.IsSuspended:
+		return m.QMgr + " is suspended", false
+	case !isUsable(m.State):
+		return describeDown(d.QMgr, &httpapi.PeerChannel{QMgr: m.QMgr, Channel: m.Channel, State: m.State}), isRetrying(m.State)
+	}
+	return "", false
+}
