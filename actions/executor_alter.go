@@ -112,7 +112,7 @@ func (e *executor) alter(s *step) error {
 		if onBase {
 			queue, typ = s.row.Base, "QLOCAL"
 		}
-		if s.entry.progress.Tries > 0 && !s.startsUnstoppedChannel() && e.readBack(ctx, queue, typ, attrs, values) == nil && e.checkStarted(ctx, s) == nil {
+		if s.entry.progress.Tries > 0 && !s.startsUnstoppedChannel() && readBack(ctx, e.opt.Manager, queue, typ, attrs, values) == nil && e.checkStarted(ctx, s) == nil {
 			continue // the previous attempt worked, although it reported an error
 		}
 		if slices.ContainsFunc(attrs, takesEffectLater) {
@@ -124,7 +124,7 @@ func (e *executor) alter(s *step) error {
 		if err := e.opt.Manager.Set(ctx, queue, typ, values); err != nil {
 			return err
 		}
-		if err := e.readBack(ctx, queue, typ, attrs, values); err != nil {
+		if err := readBack(ctx, e.opt.Manager, queue, typ, attrs, values); err != nil {
 			return err
 		}
 	}
@@ -164,8 +164,8 @@ func (s *step) startsUnstoppedChannel() bool {
 	})
 }
 
-func (e *executor) readBack(ctx context.Context, queue, typ string, attrs []string, want []Value) error {
-	got, err := e.opt.Manager.ReadBack(ctx, queue, typ, attrs)
+func readBack(ctx context.Context, m QueueManager, queue, typ string, attrs []string, want []Value) error {
+	got, err := m.ReadBack(ctx, queue, typ, attrs)
 	if err != nil {
 		return fmt.Errorf("read back: %w", err)
 	}

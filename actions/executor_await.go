@@ -63,7 +63,7 @@ func (e *executor) setAndAwait(ctx context.Context, s *step, attrs []string, wan
 	}
 	began := time.Now()
 	for pause := firstEffectPause; ; pause = min(2*pause, lastEffectPause) {
-		err := e.readBack(ctx, s.target.Queue, s.row.Type, attrs, want)
+		err := readBack(ctx, e.opt.Manager, s.target.Queue, s.row.Type, attrs, want)
 		if err == nil {
 			e.setAwaited(s.target, awaitedChange{})
 		}
@@ -78,9 +78,9 @@ func (e *executor) setAndAwait(ctx context.Context, s *step, attrs []string, wan
 	}
 }
 
-func (e *executor) setAwaited(tg *target, c awaitedChange) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
+func (st *state) setAwaited(tg *target, c awaitedChange) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
 	tg.awaited = c
 }
 
