@@ -24,7 +24,10 @@ const (
 	tarEnding = 2 * tarBlock
 )
 
-var errCut = errors.New("it is cut off, damaged, or not a bundle")
+var (
+	errCut   = errors.New("it is cut off, damaged, or not a bundle")
+	errEmpty = errors.New("it is empty")
+)
 
 func checksum(data []byte) string { return fmt.Sprintf("%x", sha256.Sum256(data)) }
 

@@ -90,7 +90,8 @@ func TestParsePair(t *testing.T) {
 		"a passphrase":      {cert, strings.ReplaceAll(key, "PRIVATE", "ENCRYPTED PRIVATE"), "passphrase"},
 		"an old passphrase": {cert, strings.Replace(key, "-----\n", "-----\nProc-Type: 4,ENCRYPTED\n\n", 1), "passphrase"},
 		"cut off":           {cert + ca.intermediate[:200], key, "c: one of its PEM blocks is cut off"},
-		"empty":             {"", key, "c: it has no certificate in PEM"},
+		"empty":             {"", key, "c: it is empty"},
+		"binary":            {"\x30\x82\x00", key, "c: it has no certificate in PEM"},
 	} {
 		got, err := parsePair("c", []byte(c.cert), "k", []byte(c.key))
 		if c.problem == "" && (err != nil || encodeCertificates(got.leaf)+got.key != cert+key) {

@@ -1,6 +1,7 @@
 package siteinit
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"slices"
@@ -88,12 +89,14 @@ func TestPlan_AddsTheGroupOnlyIfTheDaemonNeedsIt(t *testing.T) {
 		"unknown":             {group: GroupUnknown},
 		"removed from it":     {group: NotInGroup, step: true},
 		"own authorities":     {group: NotInGroup, granted: true},
-		"a client connection": {group: NotInGroup, edit: "\n  mqi: {channel: SITD}"},
+		"a client connection": {group: NotInGroup, edit: "mqi\n  mqi: {channel: SITD}"},
+		"runmqsc":             {group: NotInGroup, edit: "runmqsc", step: true},
+		"runmqsc with sudo":   {group: NotInGroup, edit: "runmqsc\n  runmqsc: {command: [sudo, -u, mqm, runmqsc]}"},
 		"no answer":           {group: NotInGroup, silent: true, note: true},
 	} {
 		h := newTestHost(t, "QM2")
 		h.init(Request{From: someSite()})
-		h.edit("situationd.yaml", "connect: mqi", "connect: mqi"+c.edit)
+		h.edit("situationd.yaml", "connect: mqi", "connect: "+cmp.Or(c.edit, "mqi"))
 		h.facts = func(host *Host) {
 			host.Group = c.group
 			host.QMgrs[0].Granted = c.granted

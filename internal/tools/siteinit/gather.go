@@ -193,7 +193,7 @@ func (h *Host) readOptional(path string) string {
 			h.Warnings = append(h.Warnings, warning)
 		}
 	}
-	return string(textfile.Unicode(data))
+	return strings.ReplaceAll(string(textfile.Unicode(data)), "\r", "\n")
 }
 
 func exists(path string) bool {

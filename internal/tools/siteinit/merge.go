@@ -8,6 +8,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/internal/peers/members"
+	"github.com/situationd/situationd/situations/yamlfile"
 )
 
 // merger applies init's change of a YAML file to the copy that a person has edited. It compares three versions of
@@ -96,16 +97,8 @@ func (m *merger) mergeLists(path []string, base, next, edited *yaml.Node) *yaml.
 	return out
 }
 
-// follow returns the node that an alias stands for.
-func follow(n *yaml.Node) *yaml.Node {
-	if n != nil && n.Kind == yaml.AliasNode {
-		return n.Alias
-	}
-	return n
-}
-
 func emptyCopy(n *yaml.Node) *yaml.Node {
-	out := *follow(n)
+	out := *yamlfile.Follow(n)
 	out.Content = nil
 	out.Anchor = n.Anchor
 	return &out
@@ -120,14 +113,14 @@ func sameValue(a, b *yaml.Node) bool {
 }
 
 func allOfKind(kind yaml.Kind, nodes ...*yaml.Node) bool {
-	return !slices.ContainsFunc(nodes, func(n *yaml.Node) bool { return n != nil && follow(n).Kind != kind })
+	return !slices.ContainsFunc(nodes, func(n *yaml.Node) bool { return n != nil && yamlfile.Follow(n).Kind != kind })
 }
 
 func itemsOf(n *yaml.Node) []*yaml.Node {
 	if n == nil {
 		return nil
 	}
-	return follow(n).Content
+	return yamlfile.Follow(n).Content
 }
 
 func keysOf(n *yaml.Node) (keys []*yaml.Node) {
@@ -142,7 +135,7 @@ func valueOf(n *yaml.Node, path ...string) *yaml.Node {
 	if len(path) == 0 || n == nil {
 		return n
 	}
-	if follow(n).Kind != yaml.MappingNode {
+	if yamlfile.Follow(n).Kind != yaml.MappingNode {
 		return nil
 	}
 	for pair := range slices.Chunk(itemsOf(n), 2) {
@@ -156,7 +149,7 @@ func valueOf(n *yaml.Node, path ...string) *yaml.Node {
 // textOf returns the scalar below a path of keys, or "".
 func textOf(n *yaml.Node, path ...string) string {
 	if value := valueOf(n, path...); value != nil {
-		return follow(value).Value
+		return yamlfile.Follow(value).Value
 	}
 	return ""
 }

@@ -8,28 +8,26 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/internal/util/textfile"
+	"github.com/situationd/situationd/situations/yamlfile"
 )
 
 var errNotMerged = errors.New("init cannot edit this YAML")
 
 // parseYAML returns the map or list at the top of a file, or nil if it has none.
 func parseYAML(text string) *yaml.Node {
-	var document yaml.Node
-	if yaml.Unmarshal([]byte(text), &document) != nil || len(document.Content) == 0 {
+	root := yamlfile.Read(yamlfile.File{Data: []byte(text)}, &yamlfile.Kind{OfPrometheus: true}).Root
+	var value any
+	if root == nil || root.Kind == yaml.ScalarNode || root.Decode(&value) != nil {
 		return nil
 	}
-	var value any
-	if root := document.Content[0]; root.Kind != yaml.ScalarNode && root.Decode(&value) == nil {
-		return root
-	}
-	return nil
+	return root
 }
 
 // mergeText returns the edited file with init's change from base to next, and the values that both have changed. It
 // returns nil if the file needs no change.
 func mergeText(base, next string, edited []byte) (merged []byte, conflicts []string, err error) {
 	decoded, _ := textfile.Decode(edited)
-	text := strings.ReplaceAll(decoded, "\r\n", "\n")
+	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(decoded)
 	root, nextRoot := parseYAML(text), parseYAML(next)
 	if root == nil || root.Kind != nextRoot.Kind {
 		return nil, nil, errNotMerged
@@ -64,7 +62,7 @@ func entries(root *yaml.Node) [][]*yaml.Node {
 // splice rewrites only the entries of text that differ in want, so that all other lines keep their bytes.
 func splice(text string, root, want *yaml.Node) (string, error) {
 	old, wanted := entries(root), entries(want)
-	if root.Style&yaml.FlowStyle != 0 || len(old) == 0 {
+	if len(old) == 0 || root.Style&yaml.FlowStyle != 0 {
 		return "", errNotMerged
 	}
 	lines := slices.Collect(strings.Lines(strings.TrimSuffix(text, "\n") + "\n"))
@@ -73,9 +71,6 @@ func splice(text string, root, want *yaml.Node) (string, error) {
 		starts = append(starts, entry[0].Line-1)
 	}
 	starts = append(starts, len(lines))
-	if !slices.IsSorted(starts) || starts[len(old)-1] == len(lines) { // YAML knows more kinds of line end
-		return "", errNotMerged
-	}
 	first := lines[starts[0]]
 	indent := first[:len(first)-len(strings.TrimLeft(first, " "))]
 	out := slices.Clone(lines[:starts[0]])

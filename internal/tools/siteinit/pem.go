@@ -26,6 +26,9 @@ type Certificate struct {
 // pemBlocks returns the blocks of a file, whatever its encoding, its line ends and the text around them.
 func pemBlocks(data []byte) (blocks []*pem.Block, err error) {
 	text := textfile.PEM(data)
+	if len(bytes.TrimSpace(text)) == 0 {
+		return nil, errEmpty
+	}
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
 		blocks = append(blocks, block)
 	}

@@ -224,6 +224,7 @@ func TestPlan_ReplacesOnlyUneditedFiles(t *testing.T) {
 	}
 	site.Alertmanagers = []string{"http://alerts:9093"}
 	h.refuses(Request{From: &site}, "situationd.yaml was edited")
+	h.refuses(Request{From: &site}, "cannot edit the YAML in "+h.path("situationd.yaml"))
 }
 
 func TestPlan_ChangesOnlyWhatItMust(t *testing.T) {

@@ -15,6 +15,8 @@ type RefusedError struct {
 	Paths, Others []string
 	// Conflicts names the values that both init and a person have changed.
 	Conflicts []string
+	// Invalid has the Paths that init cannot edit.
+	Invalid []string
 	// Foreign is the path of another site's bundle, if a host without a site would replace one.
 	Foreign string
 }
@@ -27,6 +29,9 @@ func (e *RefusedError) Error() string {
 	n := len(e.Paths)
 	text := fmt.Sprintf("%s %s edited, or not written by init, and nothing was changed; --force replaces %s and keeps a copy as .bak",
 		strings.Join(e.Paths, ", "), wording.Agree(n, "was", "were"), wording.Agree(n, "it", "them"))
+	if len(e.Invalid) > 0 {
+		text += "; init cannot edit the YAML in " + strings.Join(e.Invalid, ", ")
+	}
 	if len(e.Conflicts) > 0 {
 		text += "; your other edits stay, but not that of " + strings.Join(e.Conflicts, ", ")
 	}
@@ -46,6 +51,9 @@ func (p *Plan) refusal(objection, foreignBundle string) error {
 		case w.needsForce:
 			refused.Paths = append(refused.Paths, w.Path)
 			refused.Conflicts = append(refused.Conflicts, w.conflicts...)
+			if w.invalid {
+				refused.Invalid = append(refused.Invalid, w.Path)
+			}
 		case w.old != nil:
 			refused.Others = append(refused.Others, w.Path)
 		}
@@ -54,6 +62,7 @@ func (p *Plan) refusal(objection, foreignBundle string) error {
 		return nil
 	}
 	refused.Paths = append(refused.Paths, p.damaged...)
+	refused.Invalid = append(refused.Invalid, p.damaged...)
 	switch {
 	case objection == "":
 		return refused

@@ -67,6 +67,9 @@ func (s *State) daemon(qmgr string) *Daemon {
 
 // parseState reads either of the two files.
 func parseState(data []byte) (*State, error) {
+	if len(data) == 0 {
+		return nil, errEmpty
+	}
 	var s State
 	if json.Unmarshal(textfile.Unicode(data), &s) != nil || s.Authority != nil && s.Authority.Passwords == nil {
 		return nil, errors.New("it is damaged, or not a file of init")

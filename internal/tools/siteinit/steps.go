@@ -47,8 +47,11 @@ func (p *Plan) addSteps() {
 		d := &p.Daemons[i]
 		hasNewSetup := p.isNew(d.File())
 		if d.ibm() {
-			p.addMQSCStep(d, joinsGroup)
-			hasNewSetup = hasNewSetup || joinsGroup || p.isNew(d.dropIn(libraryDropIn)) || p.isNew(d.dropIn(foldersDropIn))
+			if joinsGroup { // the steps of a new host follow, also in the run after an interrupt
+				p.during[d.dropIn(libraryDropIn)] = []string{seedSum, unfinished}
+			}
+			p.addMQSCStep(d)
+			hasNewSetup = hasNewSetup || p.isNew(d.dropIn(libraryDropIn)) || p.isNew(d.dropIn(foldersDropIn))
 		}
 		if hasNewSetup || ownersChange || h.Systemd && !h.Running[d.Unit()] {
 			units = append(units, d.Unit())
@@ -111,11 +114,18 @@ func (p *Plan) addGroupStep() bool {
 	return false
 }
 
-// connectsLocally reports whether a daemon reaches IBM MQ as the service's user, and not with a login.
+// connectsLocally reports whether a daemon reaches IBM MQ as the service's user. A person may have given it a login,
+// or a command that changes the user.
 func (p *Plan) connectsLocally(d *Daemon) bool {
 	settings := valueOf(p.daemonSettings(d), "queue_manager")
-	hasLogin := textOf(settings, "connect") == "mqweb" || textOf(settings, "mqi", "channel") != ""
-	return d.ibm() && !hasLogin
+	switch textOf(settings, "connect") {
+	case "mqweb":
+		return false
+	case "runmqsc":
+		command := itemsOf(valueOf(settings, "runmqsc", "command"))
+		return len(command) == 0 || filepath.Base(command[0].Value) == "runmqsc"
+	}
+	return d.ibm() && textOf(settings, "mqi", "channel")+textOf(settings, "mqi", "user") == ""
 }
 
 // isNewHost reports whether the host has never run this daemon. A backup of /etc/situationd lacks the drop-in.
@@ -124,14 +134,14 @@ func (p *Plan) isNewHost(d *Daemon) bool {
 }
 
 // addMQSCStep prepares a queue manager of IBM MQ. One that was rebuilt lacks the lock queue.
-func (p *Plan) addMQSCStep(d *Daemon, joinsGroup bool) {
+func (p *Plan) addMQSCStep(d *Daemon) {
 	switch q := p.host.qmgr(d.QMgr); {
 	case q == nil || q.Standby:
 	case q.Silent != "":
 		if p.isNewHost(d) {
 			p.notef("%s %s. Run init again when it answers, to define %s.", q.Name, q.Silent, lockQueue)
 		}
-	case joinsGroup || p.isNewHost(d) || !q.HasLock:
+	case p.isNewHost(d) || !q.HasLock:
 		step := Step{Command: append(slices.Clone(q.RunMQSC), q.Name), MQSC: []string{"REFRESH SECURITY TYPE(AUTHSERV)"}}
 		if !q.HasLock {
 			step.MQSC = append(step.MQSC, "DEFINE QLOCAL("+lockQueue+")")

@@ -29,6 +29,8 @@ type Write struct {
 	// needsForce marks a write that loses an edit. conflicts names the values, unless it is the whole file.
 	needsForce bool
 	conflicts  []string
+	// invalid marks a file that init cannot edit.
+	invalid bool
 }
 
 const (
@@ -160,11 +162,12 @@ func (p *Plan) changeEdited(w *Write, f file, earlier []string, force bool) *Wri
 	merged, conflicts, err := mergeText(base, f.text, w.old)
 	switch {
 	case err != nil && !hasNews && !force:
-		p.notef("%s is not valid YAML, and stays as it is. --force replaces it.", w.Path)
+		p.notef("%s is empty or not valid YAML, and stays as it is. --force replaces it.", w.Path)
 		p.damaged = append(p.damaged, w.Path)
 		return nil
 	case err != nil:
 		w.needsForce = true
+		w.invalid = true
 	case merged == nil:
 		p.notef("%s was edited, and stays as it is.", w.Path)
 		return nil
