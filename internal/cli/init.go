@@ -124,7 +124,9 @@ func (f *initFlags) check(cmd *cobra.Command) error {
 		return cmdutil.Usagef("init: --new-password takes a user, not a password: admin, peer or prometheus")
 	case f.key != "" && f.cert == "":
 		return cmdutil.Usagef("init: --key needs --cert")
-	case f.from != "" && (r.ChangesSite() || r.Bundle+f.restore != ""):
+	case f.from != "" && f.restore != "":
+		return cmdutil.Usagef("init: --from joins the first host and --restore replaces it; use one of them")
+	case f.from != "" && (r.ChangesSite() || r.Bundle != ""):
 		return cmdutil.Usagef("init: --from installs the bundle as it is; change members, certificates, passwords, Alertmanagers and labels on the first host")
 	}
 	return f.readFiles()

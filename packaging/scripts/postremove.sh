@@ -12,7 +12,7 @@ if [ "$1" = purge ]; then
 	for name in situationd.yaml rules.yaml survey.yaml members.yaml peer.password web.yaml; do
 		rm -f "$etc/$name"
 	done
-	# init.json lists the files that situationd init has written.
+	# init-host.json, or the init.json of release 0.4.0, lists the files that situationd init has written.
 	if [ -f "$etc/init.json" ]; then
 		{ sed -sn '/^  "written": {$/,$ s/^    "\(.*\)": \[$/\1/p' "$etc"/init*.json && echo init-host.json; } | while read -r name; do
 			rm -f "$etc/$name" "$etc/$name.bak" "$etc/$name.new"
