@@ -72,6 +72,10 @@ var production = playedBy(productionEntrants, []*outage{
 		site: site{publishDelay: longestPublishDelay}.busy(10), script: oneReaderDies(2 * time.Minute),
 	},
 	{
+		id: "30c", name: "one of three readers hangs, with a publication delay of 5 s", noneLate: true,
+		site: site{instances: 3, publishDelay: longestPublishDelay}.busy(10), script: firstReader(stalled, 2*time.Minute),
+	},
+	{
 		id: "31a", name: "a reader dies at 2,000 a second", cost: huge, noneLate: true, simpleDeath: true, within: 8 * time.Second,
 		site: site{bystander: true, lead: 5 * time.Second}.busy(2000), script: oneReaderDies(75 * time.Second),
 	},
