@@ -125,6 +125,27 @@ func (dr Drains) MayBegin() error {
 	return nil
 }
 
+// Known returns an error while Current may lack a part of the drain: after a failover or a loss of the state, the
+// daemon adopts the records in the queue manager only once it acts.
+func (dr Drains) Known() error {
+	e := dr.engine
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.opt.Observe || e.otherDaemonActs() {
+		return nil // End refuses
+	}
+	if !e.ownsRecords() {
+		return fmt.Errorf("%w: %s", ErrUnavailable, cmp.Or(e.inactiveReason(), "the daemon does not act yet"))
+	}
+	for t, rec := range e.own.cache.records {
+		isNew := func(out Out) bool { return out.Situation == DrainName && !e.own.owns(t) }
+		if !e.own.cache.stale[t] && slices.ContainsFunc(rec.lowered, isNew) {
+			return fmt.Errorf("%w: the daemon has not adopted the record of %s yet", ErrUnavailable, t.Queue)
+		}
+	}
+	return nil
+}
+
 // mayChangeMembership returns an error if this daemon can neither suspend nor resume. The lock is held.
 func (st *state) mayChangeMembership() error {
 	switch {

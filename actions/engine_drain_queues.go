@@ -17,19 +17,34 @@ const (
 )
 
 // Lower has the drain lower some queues by priority, and returns at once. A suspension may not steer local senders. The
-// queues stay lowered until End. A queue on hold is left alone.
-func (dr Drains) Lower(by, reason string, queues []string) error {
+// queues stay lowered until End. obstacles has the reason for each queue that is on hold, or whose lowering has failed.
+func (dr Drains) Lower(by, reason string, queues []string) (obstacles map[string]string, err error) {
+	if len(queues) == 0 {
+		return nil, nil
+	}
 	e := dr.engine
 	lower := situations.Action{Verb: situations.VerbPriority, Value: "0", UseQ: "any", Claim: true, AllowLast: true}
+	obstacles = map[string]string{}
 	e.mu.Lock()
+	pending := map[string]*entry{}
+	for _, en := range e.drainLowerings() {
+		if en.live() && en.action() != nil {
+			pending[en.target.Queue] = en
+		}
+	}
 	for _, queue := range queues {
-		t := Target{QMgr: e.opt.QMgr, Queue: queue}
-		if e.drainHold() != nil && e.guards.holdOn(queue, time.Now()) == nil {
-			e.admitForDrain(t, by, reason, lower)
+		hold := e.guards.holdOn(queue, time.Now())
+		switch en := pending[queue]; {
+		case hold != nil:
+			obstacles[queue] = hold.SentenceFor(queue)
+		case en != nil:
+			obstacles[queue] = en.failure
+		case e.drainHold() != nil:
+			e.admitForDrain(Target{QMgr: e.opt.QMgr, Queue: queue}, by, reason, lower)
 		}
 	}
 	e.mu.Unlock()
-	return e.trySave()
+	return obstacles, e.trySave()
 }
 
 // Lowering lists the queues whose lowering by the drain has neither succeeded nor failed yet, sorted.

@@ -161,7 +161,8 @@ func TestDrain_Lowering_StaysUntilTheRuleGetsIt(t *testing.T) {
 				}
 				must(t, w.request(time.Minute, suspendForDrain))
 				if !ruleIsFirst {
-					must(t, DrainsOf(w.engine).Lower("alice", "", []string{queueName}))
+					_, err := DrainsOf(w.engine).Lower("alice", "", []string{queueName})
+					must(t, err)
 					w.samples(2)
 					wantLowered()
 					edge(w, open, lower)

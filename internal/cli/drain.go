@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
 
 	"github.com/spf13/cobra"
 
@@ -87,7 +88,7 @@ func (f *drainFlags) run(ctx context.Context, env *cmdutil.Env) error {
 	if err != nil {
 		return err
 	}
-	requests := &drainRequests{daemonClient: client.within(httpapi.DrainTimeout + clientTimeout), hasAnswered: !f.undo}
+	requests := &drainRequests{daemonClient: client.within(httpapi.DrainTimeout + clientTimeout), exists: !f.undo || hasFolder(client)}
 	command := &drain.Command{Daemon: requests, Request: f.ask, Timeout: timeout}
 	command.Progress = func(text string) {
 		fmt.Fprintf(env.Stderr, "%s: waiting: %s\n", cmp.Or(command.State.QMgr, "drain"), cmdutil.OneLine(text))
@@ -173,10 +174,16 @@ func (f *drainFlags) runUndo(ctx context.Context, env *cmdutil.Env, client *daem
 	})
 }
 
+// hasFolder reports whether a daemon has run on this host. It may start with its queue manager.
+func hasFolder(c *daemonClient) bool {
+	_, err := os.Stat(c.dir)
+	return err == nil
+}
+
 // drainRequests implements drain.Requests.
 type drainRequests struct {
 	*daemonClient
-	hasAnswered bool // the daemon is known to exist
+	exists bool // the daemon has answered, or has a folder on this host
 }
 
 // State implements drain.Requests.
@@ -200,12 +207,12 @@ func (c *drainRequests) Continue(ctx context.Context, r httpapi.DrainRequest) (s
 // Undo implements drain.Requests.
 func (c *drainRequests) Undo(ctx context.Context, r httpapi.DrainRequest) (undone httpapi.DrainUndone, err error) {
 	err = c.post(ctx, "/api/v1/drain/undo", r, &undone)
-	c.hasAnswered = c.hasAnswered || isStatus(err, http.StatusServiceUnavailable)
+	c.exists = c.exists || isStatus(err, http.StatusServiceUnavailable)
 	return undone, err
 }
 
-// IsUnreachable implements drain.Requests. A daemon that has never answered may be a typing error, and is not awaited.
+// IsUnreachable implements drain.Requests. The name of an unknown daemon may be a typing error, and is not awaited.
 func (c *drainRequests) IsUnreachable(err error) bool {
 	code, _ := cmdutil.ExitCode(err)
-	return c.hasAnswered && code == cmdutil.ExitUnreachable
+	return c.exists && code == cmdutil.ExitUnreachable
 }

@@ -153,15 +153,16 @@ func TestDrain_SoleGateway_IsARisk(t *testing.T) {
 	t.Parallel()
 	w, pair := startServingPair(t)
 	const remote, alias = "DEFINE QREMOTE(OUT) RNAME(X) RQMNAME(FAR) CLUSTER(C1)", "DEFINE QALIAS(FRONT) TARGET(OUT) CLUSTER(C1)"
+	const qmgrAlias = "DEFINE QREMOTE(ANY.QM) RQMNAME(FAR) CLUSTER(C1)"
 	for _, step := range []struct {
 		on       int
 		commands []string
 		want     string
 	}{
-		{0, []string{remote, alias, "DEFINE QREMOTE(PRIVATE) RNAME(X) RQMNAME(FAR)"}, "FRONT OUT"},
-		{1, []string{remote, alias}, ""},
+		{0, []string{remote, alias, qmgrAlias, "DEFINE QREMOTE(PRIVATE) RNAME(X) RQMNAME(FAR)"}, "ANY.QM FRONT OUT"},
+		{1, []string{remote, alias, qmgrAlias}, ""},
 		{1, []string{"ALTER QREMOTE(OUT) PUT(DISABLED)"}, "OUT"},
-		{1, []string{"SUSPEND QMGR CLUSTER(C1)"}, "Q FRONT OUT"},
+		{1, []string{"SUSPEND QMGR CLUSTER(C1)"}, "Q ANY.QM FRONT OUT"},
 	} {
 		if _, err := pair[step.on].hosted.Command(t.Context(), step.commands...); err != nil {
 			t.Fatal(err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
@@ -55,18 +56,19 @@ func (c *Command) Look(ctx context.Context) (err error) {
 	return err
 }
 
-// AwaitStart looks until the drain may begin, or an obstacle is not one that passes. After the undo on another member, its
+// AwaitStart looks until the drain may begin, if its obstacles are of a kind that passes. After the undo on another member, its
 // channels and readers need a moment.
 func (c *Command) AwaitStart(ctx context.Context) error {
 	began := time.Now()
 	defer func() { c.waited = time.Since(began) }()
-	for {
+	for wasPassing := false; ; {
 		asked := time.Now()
 		if err := c.Look(ctx); err != nil {
 			return err
 		}
-		isBlocked := c.State.Obstacle(c.Request.Force) != ""
-		if !isBlocked || !c.State.IsObstaclePassing() || time.Since(began) >= c.Timeout {
+		wasPassing = wasPassing || c.State.IsObstaclePassing() // a reader may take longer to start than its daemon expects
+		isWorthWaiting := c.State.Obstacle(c.Request.Force) != "" && c.State.Refusal == "" && wasPassing
+		if !isWorthWaiting || time.Since(began) >= c.Timeout {
 			return nil
 		}
 		c.show(c.State.Risks[0].String())
@@ -115,12 +117,21 @@ func (c *Command) AwaitSafe(ctx context.Context) error {
 			return fmt.Errorf("%s was resumed meanwhile, and is not safe to stop; situationd actions shows a rule's or a person's request", next.QMgr)
 		case next.Safe:
 			return nil
+		case awaitsOnlyNotices(&next, c.Request.Force) && asked.Before(deadline.Add(c.Timeout/2+2*maxPause)):
+			// The daemon ends this wait itself, and then the verdict is safe.
 		case isLate && c.pending() != "":
 			return fmt.Errorf("%s is not safe to stop after %s: %s; it stays drained; repeat the command, or end the drain with --undo",
 				next.QMgr, yamlfile.FormatDuration(c.Timeout), c.pending())
 		}
 		c.show(c.pending())
 	}
+}
+
+// awaitsOnlyNotices reports whether the queue manager could stop, apart from the alerts that this might raise.
+func awaitsOnlyNotices(s *httpapi.DrainState, force bool) bool {
+	isOther := func(n httpapi.DrainNote) bool { return n.Code != httpapi.DrainUninformed }
+	isBlocked := len(s.Remaining) > 0 || len(s.Risks) > 0 && !force
+	return !isBlocked && len(s.Waiting) > 0 && !slices.ContainsFunc(s.Waiting, isOther)
 }
 
 // judgeOld gives the verdict for a daemon of release 0.4.0, as that release's command does: two empty readings in a row.

@@ -9,11 +9,11 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Both times count from the suspension, and take at most half of the command's timeout.
+// Each of these times takes at most half of the command's timeout.
 const (
 	// quietTime is how long no message may have arrived on a protected queue.
 	quietTime = 10 * time.Second
-	// noticeTime limits the wait for peers and scrapers. It exceeds Prometheus' default interval of a minute.
+	// noticeTime limits the wait for peers and scrapers, once nothing else is awaited. It exceeds Prometheus' default interval of a minute.
 	noticeTime = 90 * time.Second
 )
 
@@ -73,7 +73,7 @@ func (d *decision) conclude() (httpapi.DrainState, bool) {
 	isEmpty := len(out.Remaining)+len(out.Waiting) == 0
 	isCovered := d.force || len(out.Risks) == 0
 	isClear := isWatched && isEmpty && isCovered
-	if d.hasWaited(d.notice) {
+	if isClear && !d.ClearSince.IsZero() && d.At.Sub(d.ClearSince) >= d.notice {
 		out.Notes = append(out.Notes, d.notices...)
 	} else {
 		out.Waiting = append(out.Waiting, d.notices...)

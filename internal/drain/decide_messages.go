@@ -71,10 +71,13 @@ func (d *decision) checkTransmission(q *xmitq.Queue) {
 		}
 	}
 	for _, b := range q.Batches {
-		if b.IsBlocked() {
-			d.remark(httpapi.DrainInDoubt, q.Name, "a batch stays in doubt until the channel %s runs again", b.Channel)
-		} else {
+		switch {
+		case !b.IsBlocked():
 			reasons = append(reasons, "the channel "+b.Channel+" is sending")
+		case d.peer(b.Member).hasView():
+			reasons = append(reasons, "a batch is in doubt; run START CHANNEL('"+b.Channel+"')")
+		default:
+			d.remark(httpapi.DrainInDoubt, q.Name, "a batch stays in doubt until the channel %s runs again", b.Channel)
 		}
 	}
 	if q.Uncommitted && len(q.Batches) == 0 {
@@ -138,9 +141,19 @@ func (d *decision) checkArrivals() {
 			report(httpapi.DrainArriving, q.Queue, "%s", describeArrival(a))
 		}
 		for i := range d.Peers {
-			if p := &d.Peers[i]; p.View.Unreadable || slices.Contains(p.View.Waiting, q.Queue) {
-				report(httpapi.DrainAtSender, q.Queue, "%s", d.describeAtSender(p))
+			if p := &d.Peers[i]; slices.Contains(p.View.Waiting, q.Queue) {
+				report(httpapi.DrainAtSender, q.Queue, "messages for this instance wait on %s", d.describeAtSender(p))
 			}
+		}
+		if why := d.Unlowered[q.Queue]; why != "" {
+			d.remark(httpapi.DrainLowering, q.Queue, "it is not lowered: %s", why)
+		}
+	}
+	hasProtected := slices.ContainsFunc(d.clusterQueues(), func(q *Queue) bool { return q.IsProtected })
+	for i := range d.Peers {
+		p := &d.Peers[i]
+		if unreadable := slices.DeleteFunc(slices.Clone(p.View.Unreadable), d.except); hasProtected && len(unreadable) > 0 {
+			d.wait(httpapi.DrainAtSender, "", "messages for %s may wait on %s of %s", d.QMgr, unreadable[0], d.describeAtSender(p))
 		}
 	}
 	if len(d.Lowering) > 0 {
@@ -166,11 +179,9 @@ func describeArrival(a *Arrival) string {
 	return "messages still arrive from " + from
 }
 
+// describeAtSender names a member, and the state of its channel to this one if that is down.
 func (d *decision) describeAtSender(p *Peer) string {
-	text := "messages for this instance wait on " + p.QMgr
-	if p.View.Unreadable {
-		text = "messages for this instance may wait on " + p.QMgr
-	}
+	text := p.QMgr
 	if c := bestChannel(p.View.Down, func(qmgr string) bool { return qmgr == d.QMgr }); c != nil {
 		text += ": " + describeDown(p.QMgr, c)
 	}

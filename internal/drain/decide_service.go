@@ -10,8 +10,12 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// namesInText limits a list of names within a sentence.
-const namesInText = 3
+const (
+	// namesInText limits a list of names within a sentence.
+	namesInText = 3
+	// maxSendersNamed limits the lasting risks of one queue, and its passing ones.
+	maxSendersNamed = 5
+)
 
 // checkService finds the queues whose messages would not be read after the stop.
 func (d *decision) checkService() {
@@ -101,22 +105,46 @@ func (d *decision) checkRoutes(q *Queue, served []string, isReturning bool) {
 			senders = append(senders, sender{p.QMgr, successors, p.View.Down})
 		}
 	}
-	isServed := func(qmgr string) bool { return slices.Contains(served, qmgr) }
-	for _, s := range senders {
-		if slices.ContainsFunc(s.successors, isServed) {
-			continue
+	var risks []httpapi.DrainNote
+	for i := range senders {
+		if risk, isFound := d.routeRisk(q, &senders[i], served); isFound {
+			risk.Passing = risk.Passing || isReturning
+			risks = append(risks, risk)
 		}
-		if c := bestChannel(s.down, isServed); c != nil {
-			d.risk(note(httpapi.DrainNoChannel, q.Queue, "%s", describeDown(s.qmgr, c)), isReturning || isRetrying(c.State))
-			continue
-		}
-		text := s.qmgr + " would not choose the served instance on " + wording.List(served, namesInText)
-		if len(s.successors) > 0 {
-			text += ", but the one on " + wording.List(s.successors, namesInText)
-		}
-		awaitsPublication := slices.ContainsFunc(s.successors, func(qmgr string) bool { p := d.peer(qmgr); return p != nil && p.IsDraining })
-		d.risk(note(httpapi.DrainNoRoute, q.Queue, "%s; compare CLWLRANK, CLWLPRTY and SUSPEND there", text), isReturning || awaitsPublication)
 	}
+	for _, isPassing := range []bool{false, true} { // a short list must keep a lasting risk
+		alike := slices.DeleteFunc(slices.Clone(risks), func(n httpapi.DrainNote) bool { return n.Passing != isPassing })
+		d.out.Risks = append(d.out.Risks, alike[:min(len(alike), maxSendersNamed)]...)
+	}
+}
+
+// routeRisk returns the reason why messages of one sender would not be read.
+func (d *decision) routeRisk(q *Queue, s *sender, served []string) (risk httpapi.DrainNote, isFound bool) {
+	isServed := func(qmgr string) bool { return slices.Contains(served, qmgr) }
+	isDraining := func(qmgr string) bool { p := d.peer(qmgr); return p != nil && p.IsDraining }
+	if slices.ContainsFunc(s.successors, isServed) {
+		for in := range q.OtherInstances() {
+			isUnread := in.HasReport() && in.ServiceState() == situations.StateUnserved && !isDraining(in.QMgr)
+			if q.IsProtected && isUnread && slices.Contains(s.successors, in.QMgr) {
+				risk = note(httpapi.DrainNoRoute, q.Queue, "%s would also choose the instance on %s, which is not served and not lowered", s.qmgr, in.QMgr)
+				risk.Passing = !in.Peer.NoWitness // its daemon acts, and should lower it
+				return risk, true
+			}
+		}
+		return risk, false
+	}
+	if c := bestChannel(s.down, isServed); c != nil {
+		risk = note(httpapi.DrainNoChannel, q.Queue, "%s", describeDown(s.qmgr, c))
+		risk.Passing = isRetrying(c.State)
+		return risk, true
+	}
+	text := s.qmgr + " would not choose the served instance on " + wording.List(served, namesInText)
+	if len(s.successors) > 0 {
+		text += ", but the one on " + wording.List(s.successors, namesInText)
+	}
+	risk = note(httpapi.DrainNoRoute, q.Queue, "%s; compare CLWLRANK, CLWLPRTY and SUSPEND there", text)
+	risk.Passing = slices.ContainsFunc(s.successors, isDraining) // its suspension is on the way
+	return risk, true
 }
 
 // downChannels lists the channels of a queue manager that are not usable.

@@ -50,6 +50,12 @@ func (s *scene) cutOffQM4(state string) {
 	}
 }
 
+func (s *scene) addUnservedBackup() {
+	unserved := situations.PeerReport{Known: true, ServiceReport: situations.ServiceReport{State: situations.StateUnserved}}
+	s.pay().Instances = append(s.pay().Instances, situations.Instance{QMgr: "QM1", Put: true, ReadersKnown: true, Peer: unserved})
+	s.peer("QM4").View.Successors["PAY"] = []string{"QM1", "QM3"}
+}
+
 // addReply adds a queue that is not protected and has no other instance.
 func (s *scene) addReply(readers, depth int) *Queue {
 	row := situations.Row{Queue: "REPLY.1", Clusters: []string{"C1"}, InstancesKnown: true, Env: situations.Attributes{IPPROCS: readers, CURDEPTH: depth}}
@@ -121,6 +127,7 @@ func TestDecide(t *testing.T) {
 		{"a sender's channel retries", func(s *scene) { s.cutOffQM4("RETRYING") }, "risk:no_channel~", ""},
 		{"a member that does not know the queue is cut off", func(s *scene) { s.cutOffQM4("STOPPED"); s.peer("QM4").View.Successors = nil }, "safe", ""},
 		{"a sender prefers an unserved instance", func(s *scene) { s.peer("QM4").View.Successors["PAY"] = []string{"QM5"} }, "risk:no_route", "but the one on QM5"},
+		{"a sender also chooses an unserved instance", (*scene).addUnservedBackup, "risk:no_route~", "also choose the instance on QM1"},
 		{"the own channel retries", func(s *scene) { s.pay().Successors, s.Members[2].State = nil, "RETRYING" }, "risk:no_channel~", "from QM2 to QM3"},
 		{"a sole gateway", func(s *scene) { s.SoleGateways = []string{"OUT"} }, "risk:unserved", "gateway"},
 		{"queues cannot be read", func(s *scene) { s.Gaps = []string{"no authority"} }, "risk:unreadable", ""},
@@ -145,20 +152,26 @@ func TestDecide(t *testing.T) {
 		{"excepted replies", func(s *scene) { s.transmit(replies); s.request.Except = []string{"REPLY.*"} }, "safe", ""},
 		{"unknown messages", func(s *scene) { s.transmit(xmitq.Backlog{Gap: xmitq.CannotBrowse}) }, "remains:XMITQ", "cannot read"},
 		{"a batch in doubt", func(s *scene) { s.transmit().Batches = []xmitq.Batch{{Sender: retired}} }, "safe note:in_doubt", ""},
+		{"in doubt with a member that runs", func(s *scene) {
+			s.transmit().Batches = []xmitq.Batch{{Sender: xmitq.Sender{Member: "QM3", State: "STOPPED"}}}
+		}, "remains:XMITQ", "in doubt"},
 		{"a batch under way", func(s *scene) { s.transmit().Batches = []xmitq.Batch{{Sender: xmitq.Sender{State: "RUNNING"}}} }, "remains:XMITQ", ""},
 
 		{"messages arrive", func(s *scene) { s.pay().Arrival = justNow }, "wait:arriving", "on QM4, which may be bound to this instance, or from the local sender batch"},
 		{"the last came ten seconds ago", func(s *scene) { s.pay().Arrival.At = start.Add(50 * time.Second) }, "safe", ""},
 		{"they arrive on another queue", func(s *scene) { s.addReply(0, 0).Arrival = justNow }, "safe note:idle note:arriving", ""},
 		{"messages wait at a sender", func(s *scene) { s.peer("QM4").View.Waiting = []string{"PAY"} }, "wait:at_sender", "on QM4"},
-		{"they may wait there", func(s *scene) { s.peer("QM4").View.Unreadable = true }, "wait:at_sender", "may wait"},
+		{"they may wait there", func(s *scene) { s.peer("QM4").View.Unreadable = []string{"XMITQ"} }, "wait:at_sender", "may wait on XMITQ of QM4"},
+		{"that queue is excepted", func(s *scene) { s.peer("QM4").View.Unreadable, s.request.Except = []string{"XMITQ"}, []string{"XMITQ"} }, "safe", ""},
+		{"a queue is on hold", func(s *scene) { s.Unlowered = map[string]string{"PAY": "held by anna"} }, "safe note:lowering", "held by anna"},
 		{"a lowering is under way", func(s *scene) { s.Lowering = []string{"PAY"} }, "wait:lowering", ""},
 
 		{"a peer does not know", func(s *scene) { s.peer("QM3").View.AwaitsDrain = true }, "wait:uninformed", "QM3"},
 		{"a sender does not know", func(s *scene) { s.peer("QM4").View.SeesActive = s.Clusters }, "wait:uninformed", "QM4"},
 		{"the own sample is old", func(s *scene) { s.IsSampleOld = true }, "wait:uninformed", "sample"},
 		{"Prometheus does not know", func(s *scene) { s.Scrapers = []string{"10.0.0.1"} }, "wait:uninformed", "10.0.0.1"},
-		{"it has had its time", func(s *scene) { s.Scrapers, s.request.TimeoutS = []string{"10.0.0.1"}, 120 }, "safe note:uninformed", ""},
+		{"it has had its time", func(s *scene) { s.Scrapers, s.ClearSince = []string{"10.0.0.1"}, s.At.Add(-noticeTime) }, "safe note:uninformed", ""},
+		{"the backlog has taken that time", func(s *scene) { s.Scrapers, s.At = []string{"10.0.0.1"}, start.Add(time.Hour) }, "wait:uninformed", ""},
 
 		{"force", func(s *scene) { s.readerOfQM3Left(); s.pay().Arrival, s.request.Force = justNow, true }, "safe risk:unserved overridden:unserved overridden:arriving", ""},
 		{"force waits for the senders to learn", func(s *scene) { s.At, s.request.Force = start.Add(time.Second), true }, "wait:watching", ""},

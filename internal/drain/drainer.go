@@ -1,6 +1,7 @@
 package drain
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,7 +26,7 @@ const (
 	membershipTimeout = 25 * time.Second
 	// restoreTimeout limits the wait of an undo for the rules to restore the served queues.
 	restoreTimeout = 2 * time.Second
-	restorePoll    = 100 * time.Millisecond
+	pollInterval   = 100 * time.Millisecond
 	// suspendTries allows for a person's RESUME QMGR, after which the first try only drops the earlier claim.
 	suspendTries = 2
 )
@@ -144,26 +145,23 @@ func (d *Drainer) judge(ctx context.Context, by string, r *httpapi.DrainRequest)
 
 	state, isClear := Decide(f, r)
 	if isClear {
+		d.history.clearSince = cmp.Or(d.history.clearSince, f.At)
 		d.verdict.Store(&clearance{drainedAt: f.Drain.Since, counted: counted})
 	}
 	return state, nil
 }
 
-// lower lowers the queues that are protected by priority, each once.
-func (d *Drainer) lower(by, reason string, f *Facts, except func(string) bool) error {
+// lower lowers the queues that are protected by priority, also after a deployment has reset them.
+func (d *Drainer) lower(by, reason string, f *Facts, except func(string) bool) (err error) {
 	var queues []string
 	for i := range f.Queues {
 		q := &f.Queues[i]
-		isDue := !d.history.lowered[q.Queue] && !q.AnyName(except) && !isLowered(&q.Row)
-		if isDue && d.priorityRule(&q.Row) != nil {
+		if !q.AnyName(except) && !isLowered(&q.Row) && d.priorityRule(&q.Row) != nil {
 			queues = append(queues, q.Queue)
-			d.history.lowered[q.Queue] = true
 		}
 	}
-	if len(queues) == 0 {
-		return nil
-	}
-	return d.drains.Lower(by, reason, queues)
+	f.Unlowered, err = d.drains.Lower(by, reason, queues)
+	return err
 }
 
 // addListeners adds the facts about those who must learn of the drain, and asks for a sample if one would help.
@@ -174,6 +172,7 @@ func (d *Drainer) addListeners(f *Facts, counted map[string]bool) {
 	}
 	hasMessages := func(q Queue) bool { return counted[q.Queue] && q.Move != "" }
 	f.IsSampleOld = d.history.isSampleOld(!slices.ContainsFunc(f.Queues, hasMessages), f.At, sampledAt)
+	f.ClearSince = d.history.clearSince
 	f.Scrapers = d.Scrapers.uninformed(time.Now())
 	if f.IsSampleOld || len(f.Lowering) > 0 || !f.Drain.InEffect() {
 		d.SampleSoon()
@@ -239,6 +238,7 @@ func (d *Drainer) judgeAllowed(ctx context.Context, by string, r *httpapi.DrainR
 // UndoDrain implements httpapi.Drainer.
 func (d *Drainer) UndoDrain(ctx context.Context, by string, r httpapi.DrainRequest) (httpapi.DrainUndone, error) {
 	out := httpapi.DrainUndone{QMgr: d.QMgr, Resumed: []string{}, Suspended: []string{}}
+	d.awaitReconnect(ctx)
 	end, err := d.begin(ctx, &r)
 	if err != nil {
 		return out, err
@@ -251,6 +251,10 @@ func (d *Drainer) UndoDrain(ctx context.Context, by string, r httpapi.DrainReque
 	if latest := d.Source.Latest(); latest == nil || latest.Stale { // the records of a drain come with a sample
 		d.SampleSoon()
 		return out, fmt.Errorf("%w: no sample of %s yet", httpapi.ErrUnavailable, d.QMgr)
+	}
+	if err := d.drains.Known(); err != nil {
+		d.SampleSoon()
+		return out, d.explain(err)
 	}
 	drain := d.drains.Current()
 	if drain == nil {
@@ -274,7 +278,31 @@ func (d *Drainer) UndoDrain(ctx context.Context, by string, r httpapi.DrainReque
 			out.Resumed = append(out.Resumed, cluster)
 		}
 	}
-	return out, nil
+	return out, d.checkResumed(drain, after)
+}
+
+// awaitReconnect lets a daemon on standby try to connect once more. The queue manager may have just become active here.
+func (d *Drainer) awaitReconnect(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, backend.MaxReconnect+time.Second)
+	defer cancel()
+	for d.Link.Standby() {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(pollInterval):
+		}
+	}
+}
+
+// checkResumed returns an error for a suspension of the drain that is still there, unless a rule wants it too.
+func (d *Drainer) checkResumed(drain *actions.Drain, manager *situations.Row) error {
+	for _, cluster := range drain.Clusters {
+		isRules := func(s actions.Standing) bool { return s.Attr == situations.AttrSuspend+"("+cluster+")" }
+		if slices.Contains(manager.Suspended, cluster) && !slices.ContainsFunc(d.Engine.Lowered(), isRules) {
+			return fmt.Errorf("the drain has ended, but %s is suspended in %s again; unless a person did that, run RESUME QMGR CLUSTER('%[2]s')", d.QMgr, cluster)
+		}
+	}
+	return nil
 }
 
 func (d *Drainer) endDrain(ctx context.Context, by, reason string) error {
@@ -303,7 +331,7 @@ func (d *Drainer) awaitRestore(ctx context.Context, queues []string) (lowered []
 			select {
 			case <-ctx.Done():
 				return ctx.Err()
-			case <-time.After(restorePoll):
+			case <-time.After(pollInterval):
 			}
 		}
 	})

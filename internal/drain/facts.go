@@ -33,8 +33,11 @@ type Facts struct {
 
 	// SuspendedAt is the end of the first look that found the drain in effect, or zero.
 	SuspendedAt time.Time
-	// Lowering lists the queues that the drain is still lowering.
-	Lowering []string
+	// ClearSince is the first look that found the queue manager clear, since its protected queues are empty. It may be zero.
+	ClearSince time.Time
+	// Lowering lists the queues that the drain is still lowering. Unlowered has the reason for each one that it cannot lower.
+	Lowering  []string
+	Unlowered map[string]string
 	// IsSampleOld is set if the daemon's own sample may still show messages that are gone.
 	IsSampleOld bool
 	// Scrapers lists the addresses of the recent scrapers that have not seen the drain.

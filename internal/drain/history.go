@@ -12,6 +12,8 @@ type counters struct {
 	puts map[string]string
 	// received has the number of messages that have come from each member.
 	received map[string]int
+	// written marks the queues without MONQ to which a local application may be putting.
+	written map[string]bool
 }
 
 // history compares the looks since a suspension. The zero value has seen none.
@@ -23,7 +25,7 @@ type history struct {
 	arrivals    map[string]Arrival
 	// emptySince is the first look of the current series in which the protected queues were empty, or zero.
 	emptySince time.Time
-	lowered    map[string]bool // the queues whose lowering was requested
+	clearSince time.Time // see Facts
 }
 
 // follow begins a new history unless the look continues this one.
@@ -33,7 +35,7 @@ func (h *history) follow(f *Facts, connectedAt time.Time) {
 		return
 	}
 	if !h.drainedAt.Equal(f.Drain.Since) || !h.connectedAt.Equal(connectedAt) || h.arrivals == nil {
-		*h = history{drainedAt: f.Drain.Since, connectedAt: connectedAt, arrivals: map[string]Arrival{}, lowered: map[string]bool{}}
+		*h = history{drainedAt: f.Drain.Since, connectedAt: connectedAt, arrivals: map[string]Arrival{}}
 	}
 }
 
@@ -59,7 +61,7 @@ func (h *history) add(f *Facts, now counters, endedAt time.Time) {
 		switch {
 		case hasPuts && put != h.last.puts[q.Queue]:
 			h.arrivals[q.Queue] = Arrival{At: endedAt, Members: members}
-		case !hasPuts && q.IsProtected && len(members) > 0:
+		case !hasPuts && q.IsProtected && (len(members) > 0 || now.written[q.Queue]):
 			h.arrivals[q.Queue] = Arrival{At: endedAt, Members: members, IsGuess: true}
 		}
 		q.Arrival = h.arrivals[q.Queue]
@@ -73,6 +75,7 @@ func (h *history) isSampleOld(isEmpty bool, lookedAt, sampledAt time.Time) bool 
 	switch {
 	case !isEmpty:
 		h.emptySince = time.Time{}
+		h.clearSince = time.Time{}
 		return false
 	case h.emptySince.IsZero():
 		h.emptySince = lookedAt

@@ -112,13 +112,13 @@ func (lk *looker) readInstances(ctx context.Context, queues []string) (map[strin
 	byQueue := map[string][]map[string]string{}
 	for _, name := range queues {
 		rows, err := backend.Inquire(ctx, lk.Link, &mqsc.Command{
-			Verb: "DISPLAY", Noun: "QCLUSTER", Name: name, Show: []string{"CLUSQMGR", "CLUSQT", "CLUSTER", "QMID", "PUT", "CLWLRANK", "CLWLPRTY"},
+			Verb: "DISPLAY", Noun: "QCLUSTER", Name: name, Show: []string{"CLUSQMGR", "CLUSTER", "QMID", "PUT", "CLWLRANK", "CLWLPRTY"},
 		})
 		if err != nil {
 			return nil, err
 		}
 		for _, row := range rows {
-			if wanted(row["QUEUE"]) && row["CLUSQT"] != "QMGR" {
+			if wanted(row["QUEUE"]) {
 				byQueue[row["QUEUE"]] = append(byQueue[row["QUEUE"]], row)
 			}
 		}
@@ -135,16 +135,17 @@ func (lk *looker) addWaiting(ctx context.Context, view *httpapi.PeerDrainView, q
 	isDown := func(s *xmitq.Sender) bool { return s.Member == qmgr && !isUsable(s.State) }
 	for i := range look.Queues {
 		q := &look.Queues[i]
+		isUnreadable := slices.ContainsFunc(q.Batches, func(b xmitq.Batch) bool { return isDown(&b.Sender) })
 		for _, b := range q.Backlogs {
-			view.Unreadable = view.Unreadable || b.Gap != xmitq.NoGap && isDown(&b.Sender)
+			isUnreadable = isUnreadable || b.Gap != xmitq.NoGap && isDown(&b.Sender)
 			for _, w := range b.Waiting {
 				if b.Member == qmgr {
 					view.Waiting = append(view.Waiting, w.Queue)
 				}
 			}
 		}
-		for _, b := range q.Batches {
-			view.Unreadable = view.Unreadable || isDown(&b.Sender)
+		if isUnreadable {
+			view.Unreadable = append(view.Unreadable, q.Name)
 		}
 	}
 	return nil

@@ -221,10 +221,10 @@ type PeerDrainView struct {
 	Successors map[string][]string `json:"successors"`
 	// Down lists the cluster channels that are neither running nor inactive.
 	Down []PeerChannel `json:"down,omitempty"`
-	// Waiting lists the queues for which messages wait to be sent to the member. Unreadable is set if the channel is
-	// down, and further messages may wait.
-	Waiting    []string `json:"waiting,omitempty"`
-	Unreadable bool     `json:"unreadable"`
+	// Waiting lists the queues for which messages wait to be sent to the member.
+	Waiting []string `json:"waiting,omitempty"`
+	// Unreadable lists the transmission queues on which further messages may wait for a channel to the member that is down.
+	Unreadable []string `json:"unreadable,omitempty"`
 	// SeesActive lists the clusters in which the member does not appear as suspended here.
 	SeesActive []string `json:"sees_active,omitempty"`
 	// AwaitsDrain is set if this daemon would take the member's silence for a failure.

@@ -99,12 +99,18 @@ func (v *view) isHeld(queue string, holds []actions.PersonHold) bool {
 	return len(actions.HoldsOn(holds, queue, v.row(queue), time.Now())) > 0
 }
 
+func (v *view) isDrained() bool {
+	return slices.ContainsFunc(v.Holds, func(h actions.PersonHold) bool { return h.Reason == actions.DrainName })
+}
+
 func (v *view) place(queue string) setup.Place {
 	switch status := v.host.Runner.ServiceStatus(queue); {
 	case status.State == "":
 		return setup.Undecided
 	case v.open[queue] && status.Spared == "":
 		return setup.Outside
+	case v.isDrained(): // a raise would attract local senders
+		return setup.Undecided
 	case status.State != situations.StateUnserved, status.OnTrial:
 		return setup.Inside
 	}

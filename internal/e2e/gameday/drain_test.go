@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/drain"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
@@ -279,23 +280,28 @@ func TestDrain_SafeToStopIsTrue(t *testing.T) {
 	}
 }
 
+// leversOf returns SUSPEND of an instance, and CLWLPRTY and CLWLUSEQ of its first queue.
+func (p *play) leversOf(in *instance) (values string) {
+	p.check(in.session(p.ctx, "runmqsc", func(conn mqengine.Conn) error {
+		member, err := command(p.ctx, conn, "DISPLAY CLUSQMGR(%s) SUSPEND", in.name)
+		if err != nil {
+			return err
+		}
+		queue, err := command(p.ctx, conn, "DISPLAY QLOCAL(%s) CLWLPRTY CLWLUSEQ", p.site.queue(0))
+		if err == nil {
+			values = member[0].Value("SUSPEND") + " " + queue[0].Value("CLWLPRTY") + " " + queue[0].Value("CLWLUSEQ")
+		}
+		return err
+	}))
+	return values
+}
+
 // wantRestored fails the test if an instance is suspended or lowered.
 func (p *play) wantRestored() {
 	for _, in := range p.instances {
-		p.check(in.session(p.ctx, "runmqsc", func(conn mqengine.Conn) error {
-			member, err := command(p.ctx, conn, "DISPLAY CLUSQMGR(%s) SUSPEND", in.name)
-			if err != nil {
-				return err
-			}
-			queue, err := command(p.ctx, conn, "DISPLAY QLOCAL(%s) CLWLPRTY CLWLUSEQ", p.site.queue(0))
-			if err != nil {
-				return err
-			}
-			if got := member[0].Value("SUSPEND") + " " + queue[0].Value("CLWLPRTY") + " " + queue[0].Value("CLWLUSEQ"); got != "NO 5 QMGR" {
-				return fmt.Errorf("%s has SUSPEND, CLWLPRTY and CLWLUSEQ %s", in.name, got)
-			}
-			return nil
-		}))
+		if got := p.leversOf(in); got != "NO 5 QMGR" {
+			p.t.Errorf("%s has SUSPEND, CLWLPRTY and CLWLUSEQ %s", in.name, got)
+		}
 	}
 }
 
@@ -408,5 +414,69 @@ func TestDrain_Forgotten_WarnsAfterFourHours(t *testing.T) {
 			}
 			pager.mu.Unlock()
 		}
+	})
+}
+
+// The daemon of the standby host knows the drain only from the records in the queue manager.
+func TestDrain_Undo_RightAfterAFailover(t *testing.T) {
+	t.Parallel()
+	withDrainSite(t, site{standby: true, publishDelay: 2 * time.Second}, 1, func(p *play) {
+		in := p.instances[0]
+		p.check(p.drain(p.ctx, in, time.Minute))
+		p.failOver(in)
+		undo := &drain.Command{Daemon: drainRequests{in.hosts[1]}, Timeout: 2 * time.Minute}
+		undone, err := undo.Undo(p.ctx)
+		if err != nil || strings.Join(undone.Resumed, " ") != "C1" {
+			p.t.Errorf("%+v, %v", undone, err)
+		}
+		p.wait(2 * maxWait)
+		p.wantRestored()
+	})
+}
+
+func TestDrain_SeesLocalSendersWithoutMONQ_AndLowersAfterADeployment(t *testing.T) {
+	t.Parallel()
+	withDrainSite(t, site{noMonQ: true, load: 0.001}, 1, func(p *play) {
+		in := p.instances[0]
+		var local process
+		defer local.stop()
+		local.start(p.ctx, func(ctx context.Context) { p.sendLocally(ctx, in, mqi.MQOO_BIND_NOT_FIXED) })
+		api := in.hosts[0].api.Load()
+		_, err := api.Hold("anna", httpapi.HoldRequest{Queue: p.site.queue(0)})
+		p.check(err)
+		if err := p.drain(p.ctx, in, time.Minute); err == nil || !strings.Contains(err.Error(), "from the local sender local") {
+			p.t.Errorf("while a hold forbids the lowering: %v", err)
+		}
+		_, err = api.Release("anna", httpapi.ReleaseRequest{Queue: p.site.queue(0)})
+		p.check(err)
+		for range 2 {
+			p.check(p.drain(p.ctx, in, time.Minute))
+			p.redeploy(in)
+			p.wait(sampleInterval)
+		}
+		_, err = p.drainCommand(in, time.Minute).Undo(p.ctx)
+		p.check(err)
+		p.wait(maxWait)
+		p.wantRestored()
+	})
+}
+
+// A deployment resets the instance to IBM's defaults, so the daemon wants to prepare it again.
+func TestDrain_StoredRule_RaisesNothingBeforeTheUndo(t *testing.T) {
+	t.Parallel()
+	withDrainSite(t, site{protected: true}, 1, func(p *play) {
+		in := p.instances[0]
+		p.check(actions.DrainsOf(in.hosts[0].api.Load().Drainer.(*drain.Drainer).Engine).Announce("anna"))
+		p.check(in.run(p.ctx, "SUSPEND QMGR CLUSTER(C1)", "DEFINE QLOCAL("+p.site.queue(0)+") CLUSTER(C1) REPLACE"))
+		p.check(p.drain(p.ctx, in, time.Minute))
+		p.wait(5 * maxWait)
+		if got := p.leversOf(in); got != "YES 0 ANY" {
+			p.t.Errorf("during the drain, SUSPEND, CLWLPRTY and CLWLUSEQ are %s", got)
+		}
+		p.check(in.run(p.ctx, "RESUME QMGR CLUSTER(C1)"))
+		_, err := p.drainCommand(in, time.Minute).Undo(p.ctx)
+		p.check(err)
+		p.wait(5 * maxWait)
+		p.wantRestored()
 	})
 }
