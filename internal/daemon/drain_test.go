@@ -12,12 +12,15 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/drain"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/situations"
 )
 
 // startServingPair starts two peers that host QM1 and QM2. Each has a reader on the cluster queue Q.
@@ -175,5 +178,21 @@ func TestDrain_SoleGateway_IsARisk(t *testing.T) {
 			}
 			return err == nil && strings.Join(queues, " ") == step.want
 		})
+	}
+}
+
+func TestDrain_Old_WarnsOnlyWhileTheQueueManagerRuns(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	for _, c := range []struct {
+		age            time.Duration
+		isStale, warns bool
+	}{{3 * time.Hour, false, false}, {5 * time.Hour, false, true}, {5 * time.Hour, true, false}} {
+		var list []httpapi.Warning
+		latest := &backend.Latest{Observation: &situations.Observation{QMgr: "QM2"}, Stale: c.isStale}
+		warnOfOldDrain(&actions.Drain{Since: now.Add(-c.age)}, latest, now, appendingTo(&list, nil, now))
+		if got := len(list) == 1 && strings.HasSuffix(list[0].Text, "run situationd drain --undo --qmgr QM2"); got != c.warns {
+			t.Errorf("%+v: %+v", c, list)
+		}
 	}
 }

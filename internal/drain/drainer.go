@@ -27,6 +27,8 @@ const (
 	// restoreTimeout limits the wait of an undo for the rules to restore the served queues.
 	restoreTimeout = 2 * time.Second
 	pollInterval   = 100 * time.Millisecond
+	// takeoverTime is how long a daemon may need to act after it has connected.
+	takeoverTime = time.Minute
 	// suspendTries allows for a person's RESUME QMGR, after which the first try only drops the earlier claim.
 	suspendTries = 2
 )
@@ -263,7 +265,7 @@ func (d *Drainer) UndoDrain(ctx context.Context, by string, r httpapi.DrainReque
 	}
 	out.WasDrained = true
 	if err := d.endDrain(ctx, by, r.Reason); err != nil {
-		return out, d.explainChange(err, "RESUME", drain.Clusters)
+		return out, d.explainChange(d.awaitingTakeover(err), "RESUME", drain.Clusters)
 	}
 	d.undoneAt.Store(new(time.Now()))
 	out.Lowered = d.awaitRestore(ctx, drain.Queues)
@@ -292,6 +294,16 @@ func (d *Drainer) awaitReconnect(ctx context.Context) {
 		case <-time.After(pollInterval):
 		}
 	}
+}
+
+// awaitingTakeover makes a refusal a reason to try again while the connection is new. The daemon that seems to act may be
+// the one of the host that has failed.
+func (d *Drainer) awaitingTakeover(err error) error {
+	_, since, _ := d.Link.Conn() // without a connection, the time is zero
+	if errors.Is(err, actions.ErrInactive) && time.Since(since) < takeoverTime {
+		return fmt.Errorf("%w: %w", actions.ErrUnavailable, err)
+	}
+	return err
 }
 
 // checkResumed returns an error for a suspension of the drain that is still there, unless a rule wants it too.

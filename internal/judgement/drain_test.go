@@ -1,10 +1,13 @@
 package judgement
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -94,5 +97,15 @@ func TestDrain_AfterTheVerdict_OnlyProtectedQueuesCount(t *testing.T) {
 		if Judge(&s.Facts, nil).IsDrainedAndEmpty() == counts {
 			t.Errorf("wrong for a queue that counts: %v", counts)
 		}
+	}
+}
+
+func TestDrain_Old_RaisesAWarning(t *testing.T) {
+	t.Parallel()
+	s := newFixture(t, "")
+	s.Warnings = []httpapi.Warning{{Code: httpapi.OldDrain, Text: "QM2 runs, but is drained"}}
+	isWarning := func(a notify.Alert) bool { return a.Name() == "StillDrained" && !a.Critical() }
+	if alerts := s.alerts(); !slices.ContainsFunc(alerts, isWarning) {
+		t.Errorf("the alerts are %+v", alerts)
 	}
 }

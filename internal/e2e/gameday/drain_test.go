@@ -399,24 +399,6 @@ func TestDrain_Undo_LeavesAQueueWithoutAReaderToItsRule(t *testing.T) {
 	})
 }
 
-func TestDrain_Forgotten_WarnsAfterFourHours(t *testing.T) {
-	slowtest.Mark(t)
-	t.Parallel()
-	withDrainSite(t, site{maxWait: 30 * time.Minute, every: time.Hour, load: 0.001}, 1, func(p *play) {
-		in := p.instances[0]
-		p.check(p.drain(p.ctx, in, time.Minute))
-		for _, want := range []string{"[]", "[{StillDrained }]"} {
-			p.wait(3 * time.Hour)
-			pager := &in.hosts[0].pager
-			pager.mu.Lock()
-			if got := fmt.Sprint(pager.began); got != want {
-				p.t.Errorf("the alerts are %s, want %s", got, want)
-			}
-			pager.mu.Unlock()
-		}
-	})
-}
-
 // The daemon of the standby host knows the drain only from the records in the queue manager.
 func TestDrain_Undo_RightAfterAFailover(t *testing.T) {
 	t.Parallel()
