@@ -27,7 +27,7 @@ func documents(t *testing.T) map[string]string {
 		}
 		texts[filepath.ToSlash(rel)] = string(text)
 	}
-	for _, name := range []string{"README.md", "CONTRIBUTING.md", "CHANGELOG.md", "bench/README.md"} {
+	for _, name := range []string{"README.md", "CONTRIBUTING.md", "CHANGELOG.md", "SECURITY.md", "bench/README.md"} {
 		add(filepath.Join(root, name))
 	}
 	err := filepath.WalkDir(filepath.Join(root, "docs"), func(name string, entry fs.DirEntry, err error) error {
