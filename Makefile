@@ -3,12 +3,13 @@ GO ?= go
 BIN := bin
 LINT_VERSION := v2.15.0
 APIDIFF_VERSION := v0.0.0-20261211212107-2c960c75c82f
+ACTIONLINT_VERSION := v1.7.7
 FUZZTIME ?= 20s
 SEEDS ?= 200
 ROUNDS ?= 50
 MESSAGES ?= 100000
 
-.PHONY: help build test slow gameday scripts race integration openmq browser screenshots lint api long fuzz sim daemons faults kill moves bench microbench demo packages images
+.PHONY: help build test slow gameday scripts race integration openmq browser screenshots lint workflows api long fuzz sim daemons faults kill moves bench microbench demo packages images
 
 help: ## list the targets
 	@grep -E '^[a-z]+:.*##' Makefile | sed 's/:.*## /\t/'
@@ -63,6 +64,12 @@ lint: $(BIN)/golangci-lint ## gofmt, go vet and the other linters on all modules
 $(BIN)/golangci-lint:
 	GOBIN=$(CURDIR)/$(BIN) $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(LINT_VERSION)
 
+workflows: $(BIN)/actionlint ## check the GitHub workflows
+	$(BIN)/actionlint .github/workflows/*.yml
+
+$(BIN)/actionlint:
+	GOBIN=$(CURDIR)/$(BIN) $(GO) install github.com/rhysd/actionlint/cmd/actionlint@$(ACTIONLINT_VERSION)
+
 api: $(BIN)/apidiff ## the exported Go names of the released versions still compile
 	.ci/api
 
@@ -102,7 +109,7 @@ demo: build ## the main job, start to end
 
 ARCHS ?= amd64,arm64,ppc64le,s390x
 
-packages: ## deb, rpm and tar.gz in dist/ for ARCHS (VERSION=1.2.0 for a release)
+packages: ## deb, rpm and tar.gz in dist/ for ARCHS, with the changelog's number or VERSION
 	cd packaging/build && $(GO) run . -arch $(ARCHS) -version "$(VERSION)"
 
 ENGINE ?= podman

@@ -227,3 +227,26 @@ func TestExample_Docker(t *testing.T) {
 		}
 	}
 }
+
+// The script that the workflow for IBM MQ calls works on the same stand-ins, and keeps the report.
+func TestExample_DockerTrial(t *testing.T) {
+	t.Parallel()
+	if !*longScripts {
+		t.Skip("needs -script.long")
+	}
+	if _, err := exec.LookPath("setsid"); err != nil {
+		t.Skip(err)
+	}
+	r := newFakeCompose(t)
+	r.limit = 8 * time.Minute
+	example, err := filepath.Abs("../../examples/docker")
+	r.check(err)
+	r.run(fmt.Sprintf("EXAMPLE=%q", example) + dockerPrelude + `
+cp -p $EXAMPLE/trial.sh .
+if LICENSE=view ./trial.sh || [ -e report ]; then exit 1; fi
+LICENSE=accept ./trial.sh
+grep 'passed: moving' report/accept.txt
+grep -r moving report/accept
+test -s report/d2.log
+`)
+}

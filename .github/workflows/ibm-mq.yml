@@ -1,0 +1,27 @@
+name: IBM MQ
+on:
+  workflow_dispatch:
+    inputs:
+      licence:
+        description: Type accept if you accept the licence of IBM's developer image, and it allows this run. See examples/docker/README.md.
+        type: string
+        required: true
+permissions:
+  contents: read
+jobs:
+  trial:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: examples/docker/trial.sh
+        timeout-minutes: 50
+        env:
+          LICENSE: ${{ inputs.licence }}
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: ibm-mq-report
+          path: examples/docker/report/

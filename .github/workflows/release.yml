@@ -1,0 +1,23 @@
+name: Release
+on:
+  push:
+    tags: ["v[0-9]*"]
+permissions:
+  contents: read
+jobs:
+  packages:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: go.mod
+      - run: .ci/release "$GITHUB_REF_NAME"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: situationd-${{ github.ref_name }}
+          path: dist/${{ github.ref_name }}/
+          if-no-files-found: error
