@@ -22,7 +22,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-var drainSeeds = flag.Int("drains", 12, "play so many random drains, from the seed upwards")
+var drainSeeds = flag.Int("drains", 20, "play so many random drains, from the seed upwards")
 
 // drainRequests sends the requests of situationd drain to the daemon of a host.
 type drainRequests struct{ host *host }
@@ -166,15 +166,17 @@ func drawDrainPlan(seed uint64) drainPlan {
 	if chance(35) {
 		return plan
 	}
-	plan.bound = chance(40)
+	plan.bound = chance(35)
 	plan.localBound = chance(20)
+	cutOffPercent := []int{0, 50, 100}[r.IntN(3)]
 	for i := range n {
 		switch {
-		case chance(15):
+		case chance(12):
 			plan.deadReaders = append(plan.deadReaders, i)
-		case chance(15):
+		case chance(12):
 			plan.dyingReader = i
-		case chance(30):
+		case slices.Contains(plan.drained, i) && chance(80): // the gateway mostly still reaches a drained member
+		case chance(cutOffPercent):
 			plan.cutOff = append(plan.cutOff, i)
 		}
 	}
@@ -190,6 +192,9 @@ func (d *drainPlan) isHealthy() bool {
 // play drains the members, and stops each one for good as soon as its command has ended with 0. It returns the
 // commands' errors, and the requests that the stops have stranded.
 func (d *drainPlan) play(p *play) (errs []error, stranded []request) {
+	if d.bound && len(d.drained) == 1 && d.stagger == 0 { // more often than by chance
+		d.drained[0] = p.boundInstance().index
+	}
 	var local process
 	defer local.stop()
 	if d.localSender >= 0 {
@@ -450,11 +455,11 @@ func TestDrain_StoredRule_RaisesNothingBeforeTheUndo(t *testing.T) {
 		in := p.instances[0]
 		p.check(actions.DrainsOf(in.hosts[0].api.Load().Drainer.(*drain.Drainer).Engine).Announce("anna"))
 		p.check(in.run(p.ctx, "SUSPEND QMGR CLUSTER(C1)", "DEFINE QLOCAL("+p.site.queue(0)+") CLUSTER(C1) REPLACE"))
-		p.check(p.drain(p.ctx, in, time.Minute))
 		p.wait(5 * maxWait)
-		if got := p.leversOf(in); got != "YES 0 ANY" {
+		if got := p.leversOf(in); got != "YES 0 QMGR" {
 			p.t.Errorf("during the drain, SUSPEND, CLWLPRTY and CLWLUSEQ are %s", got)
 		}
+		p.check(p.drain(p.ctx, in, time.Minute))
 		p.check(in.run(p.ctx, "RESUME QMGR CLUSTER(C1)"))
 		_, err := p.drainCommand(in, time.Minute).Undo(p.ctx)
 		p.check(err)
