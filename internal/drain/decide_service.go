@@ -20,7 +20,11 @@ const (
 // checkService finds the queues whose messages would not be read after the stop.
 func (d *decision) checkService() {
 	for _, q := range d.clusterQueues() {
+		first := len(d.out.Risks)
 		d.checkServiceOf(q)
+		for i := first; i < len(d.out.Risks); i++ {
+			d.out.Risks[i].Protected = q.IsProtected
+		}
 	}
 	for _, name := range d.SoleGateways {
 		if !d.except(name) {

@@ -161,6 +161,8 @@ type DrainNote struct {
 	Queue string    `json:"queue"`
 	Text  string    `json:"text"`
 	Code  DrainCode `json:"code,omitempty"`
+	// Protected is set for a risk of a queue that a rule protects.
+	Protected bool `json:"protected,omitempty"`
 	// Passing is set for a risk that should end by itself, such as a channel that retries.
 	Passing bool `json:"passing,omitempty"`
 }
@@ -310,7 +312,11 @@ func (s *DrainState) Obstacle(force bool) string {
 	if first.Queue == "" {
 		return s.QMgr + " must not stop: " + first.Text + more + "; mend that, or add --force"
 	}
-	return "not every cluster queue of " + s.QMgr + " is known to be served elsewhere: " + first.String() + more + "; mend that, or add --except " + first.Queue + " or --force"
+	flag := "--except " + first.Queue
+	if first.Protected {
+		flag = "--force"
+	}
+	return "not every cluster queue of " + s.QMgr + " is known to be served elsewhere: " + first.String() + more + "; mend that, or add " + flag
 }
 
 // IsObstaclePassing reports whether everything that forbids the drain should end by itself.
