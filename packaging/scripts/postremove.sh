@@ -15,9 +15,9 @@ if [ "$1" = purge ]; then
 	# init-host.json, or the init.json of release 0.4.0, lists the files that situationd init has written.
 	if [ -f "$etc/init.json" ]; then
 		{ sed -sn '/^  "written": {$/,$ s/^    "\(.*\)": \[$/\1/p' "$etc"/init*.json && echo init-host.json; } | while read -r name; do
-			rm -f "$etc/$name" "$etc/$name.bak" "$etc/$name.new"
+			rm -f "$etc/$name" "$etc/$name.bak" "$etc/$name".bak.[0-9]* "$etc/$name.new"
 		done
-		rm -f "$etc/init.json" "$etc/init.json.bak" "$etc/init.json.new"
+		rm -f "$etc/init.json" "$etc/init.json.bak" "$etc"/init.json.bak.[0-9]* "$etc/init.json.new"
 	fi
 	rm -f /etc/systemd/system/multi-user.target.wants/situationd@*.service
 	rmdir "$etc" /etc/systemd/system/situationd.service.d /etc/systemd/system/situationd@*.service.d 2>/dev/null || true

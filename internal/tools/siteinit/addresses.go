@@ -17,8 +17,8 @@ import (
 func (s *Site) chooseMembers(h *Host, r *Request) error {
 	known := h.known(r.QMgrs)
 	add := func(qmgr string) {
-		hosts, _ := h.qmgr(qmgr).withInstances(known[qmgr].Hosts)
-		s.Members = append(s.Members, Member{QMgr: qmgr, Hosts: hosts, QMID: known[qmgr].QMID})
+		hosts, _ := h.withStandby(qmgr, known[qmgr].Hosts)
+		s.Members = append(s.Members, Member{QMgr: qmgr, Hosts: hosts, QMID: known[qmgr].QMID, FromCluster: true})
 	}
 	if len(s.Members) == 0 {
 		if len(known) == 0 && len(r.Members) == 0 {
@@ -33,13 +33,13 @@ func (s *Site) chooseMembers(h *Host, r *Request) error {
 			add(stated.QMgr)
 		}
 		if len(stated.Hosts) > 0 {
-			s.Member(stated.QMgr).setAddress(&stated, h.qmgr(stated.QMgr), known[stated.QMgr].QMID)
+			s.Member(stated.QMgr).setAddress(&stated, known[stated.QMgr].QMID)
 		}
 	}
 	s.Members = slices.DeleteFunc(s.Members, func(m Member) bool { return slices.Contains(r.Without, m.QMgr) })
 	for i := range s.Members {
 		m := &s.Members[i]
-		if hosts, certain := h.qmgr(m.QMgr).withInstances(m.Hosts); certain && !m.OmitsStandby {
+		if hosts, certain := h.withStandby(m.QMgr, m.Hosts); certain && m.FromCluster {
 			m.Hosts = hosts
 		}
 	}
@@ -52,15 +52,14 @@ func (s *Site) chooseMembers(h *Host, r *Request) error {
 	return s.checkMembers()
 }
 
-// setAddress gives a member the address that a person has stated. q is nil for a member on another host.
-func (m *Member) setAddress(stated *Member, q *QMgr, qmid string) {
+// setAddress gives a member the address that a person has stated.
+func (m *Member) setAddress(stated *Member, qmid string) {
 	if m.QMID != "" || !slices.Equal(m.Hosts, stated.Hosts) { // repeating an address of release 0.4.0 changes nothing
 		m.QMID = cmp.Or(qmid, m.QMID)
 	}
 	m.Hosts = stated.Hosts
 	m.Port = cmp.Or(stated.Port, m.Port)
-	complete, _ := q.withInstances(m.Hosts)
-	m.OmitsStandby = !slices.Equal(complete, m.Hosts)
+	m.FromCluster = false
 }
 
 // freePort returns the first port that no member has on one of m's hosts. Queue managers of this host share it
@@ -99,6 +98,22 @@ func shortName(host string) string {
 	return short
 }
 
+// withStandby is withInstances for any member. It also knows that an IP address of this host stands for the
+// instance on this host.
+func (h *Host) withStandby(qmgr string, hosts []string) (complete []string, certain bool) {
+	q := h.qmgr(qmgr)
+	complete, certain = q.withInstances(hosts)
+	if certain || len(hosts) != 1 {
+		return complete, certain
+	}
+	others := slices.DeleteFunc(slices.Clone(q.Instances), func(host string) bool { return hasHost(h.Names, host) })
+	isOwnAddress := h.hasAddress(hosts[0]) && !clusterlint.IsLoopback(hosts[0])
+	if isOwnAddress && len(others) < len(q.Instances) {
+		return slices.Concat(hosts, others), true
+	}
+	return complete, false
+}
+
 // withInstances returns a member's hosts, completed by those of the queue manager's instances. An address that is
 // no instance's name may stand for any of them, so it is replaced, and the result is not certain. q may be nil.
 func (q *QMgr) withInstances(hosts []string) (complete []string, certain bool) {
@@ -108,7 +123,9 @@ func (q *QMgr) withInstances(hosts []string) (complete []string, certain bool) {
 	matched := slices.DeleteFunc(slices.Clone(hosts), func(host string) bool { return !hasHost(q.Instances, host) })
 	missing := slices.DeleteFunc(slices.Clone(q.Instances), func(host string) bool { return hasHost(hosts, host) })
 	hasOtherNames := len(matched) == 0 && len(hosts) >= len(q.Instances)
-	if len(missing) == 0 || hasOtherNames {
+	addresses := slices.DeleteFunc(slices.Clone(hosts), func(host string) bool { return net.ParseIP(host) == nil })
+	hasAddressForEach := len(addresses) >= len(missing) // an IP address may be that of any missing instance
+	if hasAddressForEach || hasOtherNames {
 		return hosts, true
 	}
 	return append(matched, missing...), len(matched) == len(hosts)
@@ -119,7 +136,7 @@ func (p *Plan) noteAddresses(known map[string]Record) {
 	site := &p.next.Site
 	for i := range p.Daemons {
 		q, m := p.host.qmgr(p.Daemons[i].QMgr), *site.Member(p.Daemons[i].QMgr)
-		complete, _ := q.withInstances(m.Hosts)
+		complete, _ := p.host.withStandby(m.QMgr, m.Hosts)
 		switch {
 		case q == nil:
 			p.notef("This host has no queue manager %s now, so its daemon stays as it is. If it is gone, run init --without %[1]s on %s.", m.QMgr, site.FirstHost)

@@ -78,7 +78,7 @@ func (h *Host) write(w *Write) error {
 	if err := makeDir(filepath.Dir(w.Path)); err != nil {
 		return err
 	}
-	if w.Backup != "" {
+	if w.Backup != "" && !h.hasContent(w.Backup, w.old) {
 		if err := atomicfile.Install(w.Backup, w.old, rootOnly.mode(), -1, -1); err != nil {
 			return err
 		}

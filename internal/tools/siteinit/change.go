@@ -30,7 +30,8 @@ type Request struct {
 	CAOnly    bool
 	// Certificate is the company's certificate for this host, or nil.
 	Certificate *Certificate
-	// CAs has the company's authorities. The first host makes the site trust them. Elsewhere they only complete a chain.
+	// CAs has the company's authorities. The first host makes the site trust them. Elsewhere, or if they lie below
+	// the CAs that the site has, they only complete a chain.
 	CAs []*x509.Certificate
 	// Bundle is the path to which the first host writes the bundle.
 	Bundle string
@@ -91,7 +92,7 @@ func change(h *Host, r *Request, current *State) (next *State, err error) {
 	if current != nil {
 		before = current.Site
 		next = current.shared()
-	} else if next, err = newSite(h.Name, r); err != nil {
+	} else if next, err = newSite(h, r); err != nil {
 		return nil, err
 	}
 	s := &next.Site
@@ -115,6 +116,7 @@ func change(h *Host, r *Request, current *State) (next *State, err error) {
 	takesOver := s.FirstHost != h.Name && (r.Restore != nil || !h.wasFirstHost())
 	if takesOver || !reflect.DeepEqual(*s, before) {
 		s.FirstHost = h.Name
+		s.follows(&before)
 		s.Serial++
 	}
 	return next, err

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -28,7 +29,7 @@ func (s *Site) ownCA() string { return strings.TrimSuffix(s.CA, s.CompanyCA) }
 // changeTrust applies --ca and --ca-only on the first host.
 func (s *State) changeTrust(r *Request) error {
 	site, own := &s.Site, s.Site.ownCA()
-	if r.CAs != nil {
+	if r.CAs != nil && !site.isAbove(r.CAs, r.Now) {
 		company := slices.DeleteFunc(slices.Clone(r.CAs), issuedByInit)
 		if !slices.ContainsFunc(company, func(ca *x509.Certificate) bool { return r.Now.Before(ca.NotAfter) }) {
 			return errors.New("the file of --ca has only expired certificates, or that of init; nothing was changed")
@@ -51,23 +52,54 @@ func (s *State) changeTrust(r *Request) error {
 	return nil
 }
 
+// isAbove reports whether all valid ones of these CAs are intermediate ones below another CA of the site. Trusting
+// them instead would shut out the members below the other intermediate ones.
+func (s *Site) isAbove(cas []*x509.Certificate, now time.Time) bool {
+	valid := slices.DeleteFunc(slices.Clone(cas), func(ca *x509.Certificate) bool { return now.After(ca.NotAfter) })
+	if len(valid) == 0 || slices.ContainsFunc(valid, isSelfSigned) {
+		return false
+	}
+	options := x509.VerifyOptions{Roots: x509.NewCertPool(), Intermediates: x509.NewCertPool(), CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}}
+	trusted, _ := parseCertificates([]byte(s.CompanyCA)) // the site may have none
+	for _, ca := range trusted {
+		if !slices.ContainsFunc(valid, ca.Equal) {
+			options.Roots.AddCert(ca)
+		}
+	}
+	for _, ca := range valid {
+		options.Intermediates.AddCert(ca)
+	}
+	for _, ca := range valid {
+		if _, err := ca.Verify(options); err != nil {
+			return false
+		}
+	}
+	return true
+}
+
 // chooseCertificate finds the certificate of a daemon, and checks that its peers will accept it. A certificate of the
 // company is recognized in its file, so it stays however it got there.
 func (s *State) chooseCertificate(h *Host, r *Request, d *Daemon) error {
 	site, m := &s.Site, s.Site.Member(d.QMgr)
 	if r.Certificate != nil && (len(r.QMgrs) == 0 || slices.Contains(r.QMgrs, d.QMgr)) {
-		text, err := site.accept(r.Certificate, m, h, r)
+		given := *r.Certificate
+		given.others = slices.Concat(given.others, r.CAs)
+		hosts := h.ownHosts(m.Hosts)
+		text, err := site.accept(&given, m.QMgr, hosts, r.Now)
 		if err != nil {
 			return fmt.Errorf("%w; nothing was changed", err)
 		}
-		s.company[d.QMgr] = companyFile{text: text}
+		s.company[d.QMgr] = companyFile{text: text, uncovered: given.lacks(hosts)}
 		return nil
 	}
 	installed, err := h.companyCertificate(site, d)
 	if err == nil && installed != nil && r.Now.Before(installed.leaf.NotAfter) { // an expired one must not block other changes
-		_, err = site.accept(installed, m, h, r)
+		_, err = site.accept(installed, m.QMgr, h.ownHosts(m.Hosts), r.Now)
 	}
 	switch {
+	case installed != nil && site.CompanyCA == "":
+		return fmt.Errorf("the site does not trust the company's certificate of %s, and nothing was changed; run init --ca on %s, or move %s away",
+			d.QMgr, site.FirstHost, installed.path)
 	case err != nil:
 		return fmt.Errorf("%w; nothing was changed; --cert and --key install another certificate", err)
 	case installed != nil:
@@ -87,11 +119,19 @@ func (s *State) chooseCertificate(h *Host, r *Request, d *Daemon) error {
 type companyFile struct {
 	text    string
 	expires time.Time
+	// uncovered has the member's hosts that may be this one, and that a new certificate lacks.
+	uncovered []string
+}
+
+// lacks returns the hosts for which the certificate is not valid.
+func (c *Certificate) lacks(hosts []string) []string {
+	return slices.DeleteFunc(slices.Clone(hosts), func(host string) bool { return c.leaf.VerifyHostname(host) == nil })
 }
 
 // companyCertificate returns the certificate in a daemon's file, or nil if init has made it or there is none.
 func (h *Host) companyCertificate(site *Site, d *Daemon) (*Certificate, error) {
-	if site.CompanyCA == "" {
+	hadCompanyCA := h.History != nil && h.History.Site.CompanyCA != ""
+	if site.CompanyCA == "" && !hadCompanyCA {
 		return nil, nil
 	}
 	path := filepath.Join(h.Dir, d.keyFile())
@@ -103,29 +143,29 @@ func (h *Host) companyCertificate(site *Site, d *Daemon) (*Certificate, error) {
 	if err != nil || issuedByInit(c.leaf) {
 		return nil, err
 	}
+	if !c.leaf.Equal(servedCertificate(data)) {
+		return nil, fmt.Errorf("a daemon uses the first certificate in %s, which is not its own current one; to sort the file, run %s",
+			path, cmdline.Own("init", "--cert", path, "--qmgr", d.QMgr))
+	}
 	return c, nil
 }
 
 // accept checks a company's certificate as a peer would, and returns the daemon's file: the certificate, the
-// intermediate ones that lead to a root, and the key.
-func (s *Site) accept(c *Certificate, m *Member, h *Host, r *Request) (string, error) {
+// intermediate ones that lead to a root, and the key. It needs one of the hosts, since each host of a highly available
+// member may have its own certificate.
+func (s *Site) accept(c *Certificate, qmgr string, hosts []string, now time.Time) (string, error) {
 	subject := "the certificate in " + c.path
 	switch {
-	case r.Now.After(c.leaf.NotAfter):
+	case now.After(c.leaf.NotAfter):
 		return "", fmt.Errorf("%s expired on %s", subject, c.leaf.NotAfter.UTC().Format(dayLayout))
-	case r.Now.Before(c.leaf.NotBefore):
+	case now.Before(c.leaf.NotBefore):
 		return "", fmt.Errorf("%s is not valid before %s, so check this host's clock", subject, c.leaf.NotBefore.UTC().Format(dayLayout))
 	}
-	// Each host of a highly available member may have its own certificate.
-	needed := slices.DeleteFunc(slices.Clone(m.Hosts), func(host string) bool { return !hasHost(h.Names, host) })
-	if len(needed) == 0 {
-		needed = m.Hosts
-	}
-	if !slices.ContainsFunc(needed, func(host string) bool { return c.leaf.VerifyHostname(host) == nil }) {
+	if len(c.lacks(hosts)) == len(hosts) {
 		return "", fmt.Errorf("%s lacks the name %s, by which the peers reach %s; it has %s; request one with that name, or change the address with --member",
-			subject, strings.Join(needed, " or "), m.QMgr, cmp.Or(wording.List(namesOf(c.leaf), maxNamed), "no subject alternative name"))
+			subject, strings.Join(hosts, " or "), qmgr, cmp.Or(wording.List(namesOf(c.leaf), maxNamed), "no subject alternative name"))
 	}
-	chain, err := s.chainOf(c, r)
+	chain, err := s.chainOf(c, now)
 	if unknown := (x509.UnknownAuthorityError{}); errors.As(err, &unknown) {
 		return "", fmt.Errorf("%s comes from %q, which does not lead to the site's CA; append the intermediate certificates to that file, or run init --ca with the right CA on %s",
 			subject, c.leaf.Issuer, s.FirstHost)
@@ -136,11 +176,11 @@ func (s *Site) accept(c *Certificate, m *Member, h *Host, r *Request) (string, e
 }
 
 // chainOf returns the certificates that a daemon presents. A browser knows only the root, so the chain is the longest one.
-func (s *Site) chainOf(c *Certificate, r *Request) ([]*x509.Certificate, error) {
-	options := x509.VerifyOptions{Roots: x509.NewCertPool(), Intermediates: x509.NewCertPool(), CurrentTime: r.Now}
+func (s *Site) chainOf(c *Certificate, now time.Time) ([]*x509.Certificate, error) {
+	options := x509.VerifyOptions{Roots: x509.NewCertPool(), Intermediates: x509.NewCertPool(), CurrentTime: now}
 	options.Roots.AppendCertsFromPEM([]byte(s.CompanyCA))
 	options.Intermediates.AppendCertsFromPEM([]byte(s.CompanyCA))
-	for _, cert := range slices.Concat(c.others, r.CAs) {
+	for _, cert := range c.others {
 		options.Intermediates.AddCert(cert)
 	}
 	chains, err := c.leaf.Verify(options)
@@ -153,6 +193,9 @@ func (s *Site) chainOf(c *Certificate, r *Request) ([]*x509.Certificate, error) 
 
 // describeCertificates adds the changes and notes on this host's certificates.
 func (p *Plan) describeCertificates(r *Request) {
+	if p.Bundle != "" && p.next.Site.isAbove(r.CAs, r.Now) {
+		p.notef("The file of --ca lies below a CA that the site trusts, so it only completes the chain of --cert.")
+	}
 	for i := range p.Daemons {
 		d := &p.Daemons[i]
 		company, isCompany := p.next.company[d.QMgr]
@@ -163,6 +206,9 @@ func (p *Plan) describeCertificates(r *Request) {
 		case company.text != "":
 			if p.isNew(d.keyFile()) {
 				p.changef("%s gets the company's certificate, which expires on %s.", d.QMgr, r.Certificate.leaf.NotAfter.UTC().Format(dayLayout))
+			}
+			if len(company.uncovered) > 0 {
+				p.notef("init cannot tell which host of %s this is. If it is %s, the peers will reject this certificate.", d.QMgr, strings.Join(company.uncovered, " or "))
 			}
 		case r.Now.After(company.expires):
 			p.notef("The company's certificate in %s has expired. Install a new one with --cert and --key.", path)

@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
+	"net"
 	"os"
 	"slices"
 	"strings"
@@ -242,4 +243,83 @@ func TestPlan_PutsTheHostsNamesIntoItsCertificates(t *testing.T) {
 	second.init(Request{Restore: first.backup(), Renew: true})
 	check(second, "QM1", "mq1 one one.example")
 	check(second, "QM3", "192.0.2.3 third three three.example")
+}
+
+func TestPlan_ChecksTheCertificateThatTheDaemonWouldServe(t *testing.T) {
+	t.Parallel()
+	ca, h := newTestCA(t), newTestHost(t, "QM1")
+	h.init(Request{Certificate: ca.pair("mq1"), CAs: ca.roots()})
+	cert, key := ca.issue("mq1")
+	path := h.path("member.pem")
+	h.write("member.pem", ca.intermediate+cert+key)
+	h.refuses(Request{}, "init --cert "+path)
+	given, err := ReadCertificate(path, path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.init(Request{Certificate: given})
+	if _, err := tls.LoadX509KeyPair(path, path); err != nil {
+		t.Error(err)
+	}
+
+	// The daemon does not get the file of --ca.
+	h.write("member.pem", cert+key)
+	h.refuses(Request{From: h.bundle(), CAs: given.others}, "append the intermediate")
+}
+
+func TestPlan_FindsThisHostAmongThoseOfAMember(t *testing.T) {
+	t.Parallel()
+	ca, first := newTestCA(t), newTestHost(t, "QM1")
+	first.init(Request{Certificate: ca.pair("mq1"), CAs: ca.roots()})
+	pair := func(host string) *Certificate {
+		if ip := net.ParseIP(host); ip != nil {
+			return ca.pair("", func(c *x509.Certificate) { c.IPAddresses = []net.IP{ip} })
+		}
+		return ca.pair(host)
+	}
+	for _, hosts := range [][]string{{"192.0.2.1", "192.0.2.2"}, {"2001:db8:0::1", "2001:db8::2"}, {"listed", "other"}, {"alias", "other"}, {"mq.east", "mq.west"}} {
+		first.init(Request{Members: []Member{{QMgr: "QM2", Hosts: hosts}}})
+		h := newTestHost(t, "QM2")
+		standby := Request{From: first.bundle(), Certificate: pair(hosts[1])}
+		p, err := h.plan(standby)
+		if err != nil {
+			t.Fatal(err)
+		}
+		h.prints(p, "cannot tell which")
+
+		h.facts = func(host *Host) {
+			host.Names = []string{"mq", "mq.east"}
+			host.Addresses = []string{"192.0.2.1", "2001:db8::1"}
+			host.HostsFile = "192.0.2.1 listed\n"
+			host.Lookup = func(name string) []string {
+				return map[string][]string{"alias": {"192.0.2.1"}, "other": {"192.0.2.2"}}[name]
+			}
+		}
+		h.refuses(standby, "lacks the name "+hosts[0]+",")
+		if p := h.init(Request{From: first.bundle(), Certificate: pair(hosts[0])}); strings.Contains(strings.Join(p.Notes, ""), "cannot tell") {
+			t.Errorf("%s: %q", hosts, p.Notes)
+		}
+	}
+}
+
+func TestPlan_UsesAnIntermediateCAOnlyForTheChain(t *testing.T) {
+	t.Parallel()
+	ca, other, h := newTestCA(t), newTestCA(t), newTestHost(t, "QM1")
+	h.init(Request{Certificate: ca.pair("mq1"), CAs: ca.roots()})
+	renewed := ca.pair("mq1")
+	issuing := renewed.others
+	renewed.others = nil
+	h.prints(h.init(Request{Certificate: renewed, CAs: issuing}), "only completes")
+	h.has("member.pem", ca.intermediate)
+	if h.read("ca.pem") != ca.root {
+		t.Error("the intermediate CA has replaced the root")
+	}
+
+	// A site may trust intermediate CAs without their roots, and change over from one to another.
+	next := other.pair("mq1")
+	h.init(Request{CAs: slices.Concat(issuing, next.others)})
+	h.init(Request{Certificate: next, CAs: next.others})
+	if h.read("ca.pem") != other.intermediate {
+		t.Error("the former CA stays")
+	}
 }

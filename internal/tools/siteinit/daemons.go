@@ -3,11 +3,14 @@ package siteinit
 import (
 	"fmt"
 	"net"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/situationd/situationd/internal/util/cmdline"
+	"github.com/situationd/situationd/internal/util/textfile"
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/packaging"
 )
 
 // chooseDaemons keeps the host's daemons, and adds one for each further member on the host. A choice by --qmgr is
@@ -32,11 +35,35 @@ func (s *State) chooseDaemons(h *Host, r *Request) error {
 		return fmt.Errorf("no queue manager of this host (%s) is a member; on %s run: situationd init --member QMGR=%s",
 			wording.List(names, maxNamed), s.Site.FirstHost, h.Name)
 	}
-	for i := kept; i < len(s.Daemons) && len(s.Daemons) > 1; i++ {
-		// MQ names have neither - nor :, and the names of files and units cannot have / and %.
-		s.Daemons[i].Instance = strings.NewReplacer("/", "-", "%", ":").Replace(s.Daemons[i].QMgr)
+	for i := kept; i < len(s.Daemons); i++ {
+		s.Daemons[i].Instance = h.instanceOf(s.Daemons[i].QMgr, len(s.Daemons) == 1)
 	}
 	return nil
+}
+
+// instanceOf returns the instance of a daemon that the history lacks. A daemon file for its queue manager decides,
+// because that unit may be running, and a second one would need the same port.
+func (h *Host) instanceOf(qmgr string, isAlone bool) string {
+	plain := Daemon{QMgr: qmgr}
+	// MQ names have neither - nor :, and the names of files and units cannot have / and %.
+	named := Daemon{QMgr: qmgr, Instance: strings.NewReplacer("/", "-", "%", ":").Replace(qmgr)}
+	switch {
+	case h.hasFileOf(&named) && named.File() != plain.File():
+		return named.Instance
+	case h.hasFileOf(&plain) || isAlone:
+		return ""
+	}
+	return named.Instance
+}
+
+// hasFileOf reports whether a daemon's file exists and names its queue manager. The package's example does not count.
+func (h *Host) hasFileOf(d *Daemon) bool {
+	data, _ := h.Read(filepath.Join(h.Dir, d.File())) // addFile reports the error for a file that the host needs
+	if data == nil || packaging.IsDefault(d.File(), data) {
+		return false
+	}
+	text, _ := textfile.Decode(data)
+	return textOf(parseYAML(text), "queue_manager", "name") == d.QMgr
 }
 
 // keptDaemons returns the daemons of earlier runs, with the installation and folders that their queue managers have now.

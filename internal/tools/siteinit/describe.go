@@ -1,6 +1,7 @@
 package siteinit
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"path/filepath"
@@ -27,7 +28,7 @@ func (p *Plan) describe(r *Request) {
 	}
 	p.Notes = append(p.Notes, h.Warnings...)
 	if p.losesAuthority() {
-		p.notef("This host's certificate authority is given up; %s.bak keeps it.", filepath.Join(h.Dir, stateFile))
+		p.notef("This host's certificate authority is given up; %s keeps it.", p.stateCopy)
 	}
 	var names []string
 	for _, d := range p.Daemons {
@@ -60,9 +61,11 @@ func (p *Plan) describe(r *Request) {
 	if len(site.Alertmanagers) == 0 && h.State == nil && r.From == nil {
 		p.notef("Without --alertmanager URL nobody receives the alerts.")
 	}
-	if h.History == nil || p.First() || h.History.Site.ID != site.ID {
+	isInstalled := h.History != nil && !p.First()
+	if !isInstalled || h.History.Site.ID != site.ID {
 		p.Changes = append(p.Changes, "Members:"+memberLines(site.Members))
-	} else {
+	}
+	if isInstalled {
 		p.describeChanges(p.installedSite())
 	}
 	if p.next.Authority != nil && r.Restore != nil && p.Backup() != "" {
@@ -139,7 +142,7 @@ func (p *Plan) describeChanges(was *Site) {
 		}
 	}
 	if !slices.Equal(was.Alertmanagers, site.Alertmanagers) {
-		p.changef("Alerts go to %s.", wording.List(site.Alertmanagers, maxNamed))
+		p.changef("Alerts go to %s.", cmp.Or(wording.List(site.Alertmanagers, maxNamed), "no Alertmanager"))
 	}
 	if !maps.Equal(was.AlertLabels, site.AlertLabels) {
 		p.changef("Alerts get the labels {%s}.", site.labelList())

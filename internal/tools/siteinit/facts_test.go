@@ -127,6 +127,7 @@ func TestWithInstances(t *testing.T) {
 		{"192.0.2.1 192.0.2.2", "192.0.2.1 192.0.2.2", true},
 		{"192.0.2.1", "a b", false},
 		{"a c", "a b", false},
+		{"192.0.2.1 b", "192.0.2.1 b", true},
 	} {
 		if got, certain := q.withInstances(strings.Fields(c.hosts)); strings.Join(got, " ") != c.want || certain != c.certain {
 			t.Errorf("%s: %q, %v", c.hosts, got, certain)
@@ -188,4 +189,55 @@ func TestPlan_GivesLocalDaemonsDifferentPorts(t *testing.T) {
 	joined.refuses(both, "would both listen on port 9420 of this host, and nothing was changed; on mq1 run: situationd init --member QM2=mq2:9421")
 	joined.edit("situationd.yaml", `":9420"`, `":9500"`)
 	joined.init(both)
+}
+
+func TestPlan_ExtendsOnlyAnAddressFromTheCluster(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		conname, stated, want string
+	}{
+		"stated":                    {"mq1", "mq1", "situationd init --member QM1=mq1:9420,mq1b:9420"},
+		"an address of this host":   {"192.0.2.1", "", "New address of QM1: 192.0.2.1:9420 mq1b:9420."},
+		"an address of no instance": {"192.0.2.9", "", "situationd init --member QM1=mq1:9420,mq1b:9420"},
+	} {
+		h := newTestHost(t, "QM1")
+		var instances []string
+		h.facts = func(host *Host) {
+			host.Names = []string{"mq1"}
+			host.Addresses = []string{"192.0.2.1"}
+			host.QMgrs[0].Records[0].Hosts = []string{c.conname}
+			host.QMgrs[0].Instances = instances
+		}
+		h.init(Request{Members: []Member{{QMgr: "QM1", Hosts: strings.Fields(c.stated)}}})
+		instances = []string{"mq1", "mq1b"}
+		p := h.init(Request{})
+		h.prints(p, c.want)
+		if onlyAdvises := strings.Contains(c.want, "--member"); p.Empty() != onlyAdvises || (len(p.Notes) > 0 && strings.Contains(p.Notes[0], "has a standby")) != onlyAdvises {
+			t.Errorf("%s: changes %q, notes %q", name, p.Changes, p.Notes)
+		}
+	}
+}
+
+func TestPlan_FindsItsUnitsWithoutTheHistory(t *testing.T) {
+	t.Parallel()
+	h := newTestHost(t, "QM1")
+	h.init(Request{})
+	h.facts = func(host *Host) {
+		host.QMgrs = append(host.QMgrs, QMgr{Name: "QM3", Daemon: Daemon{QMgr: "QM3", Connect: "mqi"}, Silent: "does not run"})
+	}
+	h.init(Request{QMgrs: []string{"QM3"}})
+	check := func(want ...string) {
+		t.Helper()
+		h.remove(historyFile)
+		var units []string
+		for _, d := range h.init(Request{}).Daemons {
+			units = append(units, d.Unit())
+		}
+		if !slices.Equal(units, want) {
+			t.Errorf("the units are %q, want %q", units, want)
+		}
+	}
+	check("situationd", "situationd@QM3")
+	h.init(Request{Without: []string{"QM1"}})
+	check("situationd@QM3")
 }

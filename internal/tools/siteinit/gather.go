@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"net"
 	"os"
 	"os/user"
 	"path/filepath"
@@ -29,7 +30,7 @@ import (
 const (
 	// askTimeout limits the questions to one queue manager.
 	askTimeout = 30 * time.Second
-	// nameTimeout limits the search for this host's domain.
+	// nameTimeout limits the search for this host's domain, or for the addresses of a name.
 	nameTimeout = 5 * time.Second
 )
 
@@ -122,6 +123,7 @@ func Gather(ctx context.Context, place Place, installation string) (*Host, error
 		return nil, fmt.Errorf("read the host's name: %w", err)
 	}
 	h.findNames(ctx)
+	h.findAddresses(ctx)
 	if err := h.loadState(); err != nil {
 		return nil, err
 	}
@@ -154,6 +156,28 @@ func (h *Host) findNames(ctx context.Context) {
 		}
 	}
 	h.Names = usableNames(names)
+}
+
+// findAddresses finds the means to recognize this host among the hosts of a member.
+func (h *Host) findAddresses(ctx context.Context) {
+	list, err := net.InterfaceAddrs()
+	if err != nil {
+		h.Warnings = append(h.Warnings, fmt.Sprintf("init does not know this host's addresses: %v.", err))
+	}
+	for _, address := range list {
+		if network, ok := address.(*net.IPNet); ok {
+			h.Addresses = append(h.Addresses, network.IP.String())
+		}
+	}
+	if !h.IsSystem() {
+		return
+	}
+	h.Lookup = func(name string) []string {
+		ctx, cancel := context.WithTimeout(ctx, nameTimeout)
+		defer cancel()
+		addresses, _ := net.DefaultResolver.LookupHost(ctx, name) // an unknown name does not identify this host
+		return addresses
+	}
 }
 
 func (h *Host) loadState() (err error) {

@@ -53,6 +53,10 @@ type Host struct {
 	// Names has the host's names with and without its domain, and HostsFile the text of /etc/hosts.
 	Names     []string
 	HostsFile string
+	// Addresses has the IP addresses of the host's interfaces.
+	Addresses []string
+	// Lookup returns the IP addresses of a name. It is nil outside the system's place.
+	Lookup func(name string) []string
 	// State is the content of stateFile, and History that of historyFile. Each is nil if the host has none.
 	State, History *State
 	QMgrs          []QMgr

@@ -153,12 +153,22 @@ func parseAuthorities(data []byte) ([]*x509.Certificate, error) {
 
 func isSelfSigned(cert *x509.Certificate) bool { return bytes.Equal(cert.RawIssuer, cert.RawSubject) }
 
+// servedCertificate returns the certificate that a daemon presents with this file, or nil if it cannot load the file.
+func servedCertificate(data []byte) *x509.Certificate {
+	text := textfile.PEM(data)
+	pair, err := tls.X509KeyPair(text, text)
+	if err != nil {
+		return nil
+	}
+	return pair.Leaf
+}
+
 // samePEM reports whether two files have the same blocks, in any order and layout.
 func samePEM(a, b []byte) bool {
 	contents := func(data []byte) (all []string) {
 		blocks, _ := pemBlocks(data) // a damaged file has none
 		for _, block := range blocks {
-			all = append(all, string(block.Bytes))
+			all = append(all, block.Type+string(block.Bytes))
 		}
 		slices.Sort(all)
 		return all

@@ -33,6 +33,10 @@ type Plan struct {
 	contents map[string][]byte
 	// damaged has the files that stay although init cannot read them.
 	damaged []string
+	// stateCopy is the path that keeps the authority which the host gives up, or "".
+	stateCopy string
+	// replacedBundle is the site in the bundle that the run replaces, or nil.
+	replacedBundle *Site
 }
 
 // NewPlan returns what the request changes on the host. It changes nothing.
@@ -41,14 +45,14 @@ func NewPlan(h *Host, r *Request) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, foreignBundle, err := planFiles(h, r, start.state)
+	p, err := planFiles(h, r, start.state)
 	switch {
 	case err != nil && start.objection != "" && !r.Force: // the objection is the cause
 		return nil, errors.New(start.objection + "; nothing was changed")
 	case err != nil:
 		return nil, err
 	}
-	if err := p.refusal(start.objection, foreignBundle); err != nil && !r.Force {
+	if err := p.refusal(start.objection); err != nil && !r.Force {
 		return nil, err
 	}
 	p.addSteps()
@@ -56,14 +60,14 @@ func NewPlan(h *Host, r *Request) (*Plan, error) {
 	return p, nil
 }
 
-// planFiles returns a plan with its writes, and the path of another site's bundle if a new site would replace one.
-func planFiles(h *Host, r *Request, current *State) (p *Plan, foreignBundle string, err error) {
+// planFiles returns a plan with its writes.
+func planFiles(h *Host, r *Request, current *State) (*Plan, error) {
 	next, err := nextState(h, r, current)
 	if err != nil {
-		return nil, "", err
+		return nil, err
 	}
 	next.Written = map[string][]string{}
-	p = &Plan{
+	p := &Plan{
 		Members: next.Site.Members, Daemons: next.Daemons, Changes: []string{}, Notes: []string{}, Writes: []Write{}, Steps: []Step{},
 		host: h, next: next, restored: r.Restore, during: map[string][]string{}, contents: map[string][]byte{},
 	}
@@ -71,18 +75,17 @@ func planFiles(h *Host, r *Request, current *State) (p *Plan, foreignBundle stri
 		maps.Copy(p.during, h.History.Written)
 	}
 	if err := p.addFiles(r.Force); err != nil {
-		return nil, "", err
+		return nil, err
 	}
 	if next.Authority != nil && r.From == nil {
-		foreign, err := p.addBundle(r.Bundle)
-		if err != nil {
-			return nil, "", err
-		}
-		if foreign && current == nil {
-			foreignBundle = r.Bundle
+		if err := p.addBundle(r.Bundle); err != nil {
+			return nil, err
 		}
 	}
-	return p, foreignBundle, p.checkPorts()
+	if err := p.nameCopies(); err != nil {
+		return nil, err
+	}
+	return p, p.checkPorts()
 }
 
 // Empty reports whether the host already is as the plan wants it. The form in which the state is stored does not count.

@@ -217,11 +217,13 @@ func TestPlan_ReplacesOnlyUneditedFiles(t *testing.T) {
 	if p := h.init(Request{From: &site}); !p.Empty() {
 		t.Errorf("a second run writes %v", p.Writes)
 	}
+	site.Serial++
 	site.Hashes[Admin] = site.Hashes[Peer]
 	h.init(Request{From: &site})
 	if web := h.read("web.yaml"); !strings.HasSuffix(web, alice) || strings.Count(web, site.Hashes[Peer]) != 2 || h.read("situationd.yaml") != "mine" {
 		t.Errorf("a new password is missing, or has undone an edit:\n%s", web)
 	}
+	site.Serial++
 	site.Alertmanagers = []string{"http://alerts:9093"}
 	h.refuses(Request{From: &site}, "situationd.yaml was edited")
 	h.refuses(Request{From: &site}, "cannot edit the YAML in "+h.path("situationd.yaml"))
@@ -366,6 +368,7 @@ func TestPlan_RunsOnlyTheStepsThatTheSystemLacks(t *testing.T) {
 	h.Unreadable = func(path string) bool { return filepath.Base(path) == "member.pem" }
 	check(append([]string{"chown situationd: /etc/situationd/member.pem", "chmod 600 /etc/situationd/member.pem"}, start...)...)
 	h.Unreadable = nil
+	site.Serial++
 	site.Alertmanagers = []string{"http://alerts:9093"}
 	check(start...)
 }

@@ -2,6 +2,7 @@ package siteinit
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -19,12 +20,18 @@ type RefusedError struct {
 	Invalid []string
 	// Foreign is the path of another site's bundle, if a host without a site would replace one.
 	Foreign string
+	// Later is the path of a bundle with changes of the site that this host lacks.
+	Later string
 }
 
 func (e *RefusedError) Error() string {
 	if e.Foreign != "" {
 		return fmt.Sprintf("%s is the bundle of an existing site, and nothing was changed; to join that site, run %s; --force starts a new site instead, and replaces %s",
 			e.Foreign, cmdline.Own("init", "--from", e.Foreign), e.all())
+	}
+	if e.Later != "" {
+		return fmt.Sprintf("%s has changes of the site that this host lacks, and nothing was changed; to get them, first run %s; --force drops them, and replaces %s",
+			e.Later, cmdline.Own("init", "--from", e.Later), e.all())
 	}
 	n := len(e.Paths)
 	text := fmt.Sprintf("%s %s edited, or not written by init, and nothing was changed; --force replaces %s and keeps a copy as .bak",
@@ -44,8 +51,15 @@ func (e *RefusedError) Error() string {
 func (e *RefusedError) all() string { return strings.Join(slices.Concat(e.Paths, e.Others), ", ") }
 
 // refusal returns why the plan needs --force, or nil.
-func (p *Plan) refusal(objection, foreignBundle string) error {
-	refused := &RefusedError{Foreign: foreignBundle}
+func (p *Plan) refusal(objection string) error {
+	refused := &RefusedError{}
+	startsSite := p.host.State == nil && p.restored == nil
+	if startsSite && p.replacesForeignBundle() {
+		refused.Foreign = p.Bundle
+	}
+	if p.replacesLaterBundle() {
+		refused.Later = p.Bundle
+	}
 	for _, w := range p.Writes {
 		switch {
 		case w.needsForce:
@@ -63,6 +77,14 @@ func (p *Plan) refusal(objection, foreignBundle string) error {
 	}
 	refused.Paths = append(refused.Paths, p.damaged...)
 	refused.Invalid = append(refused.Invalid, p.damaged...)
+	for _, name := range StateFiles() {
+		if p.host.stored[name] != nil { // a run that changes anything writes both
+			refused.Others = append(refused.Others, filepath.Join(p.host.Dir, name))
+		}
+	}
+	if p.losesAuthority() && objection != "" {
+		objection += "; this host would give up its site's authority, and keep a copy in " + p.stateCopy
+	}
 	switch {
 	case objection == "":
 		return refused

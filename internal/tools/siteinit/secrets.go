@@ -10,6 +10,7 @@ import (
 	"encoding/pem"
 	"fmt"
 	"net"
+	"slices"
 	"time"
 
 	"golang.org/x/crypto/bcrypt"
@@ -23,21 +24,40 @@ const (
 	clockSlack = 24 * time.Hour
 )
 
-// newSite returns a site without members and logins. A site that starts with the company's certificate gets no
-// certificate authority of its own.
-func newSite(firstHost string, r *Request) (s *State, err error) {
+// newSite returns a site without logins. A site that starts with the company's certificate gets no certificate
+// authority of its own. A host that starts over keeps its former site's settings, and none of its secrets.
+func newSite(h *Host, r *Request) (s *State, err error) {
 	s = &State{
-		Site:      Site{Format: format, ID: rand.Text(), FirstHost: firstHost, Hashes: map[string]string{}, Keys: map[string]string{}},
+		Site:      Site{Format: format, ID: rand.Text(), FirstHost: h.Name, Hashes: map[string]string{}, Keys: map[string]string{}},
 		Authority: &Authority{Passwords: map[string]string{}},
 	}
-	if r.Certificate != nil {
+	needsOwnCA := r.Certificate == nil
+	if former := h.formerSite(); former != nil {
+		s.Site.Members = slices.Clone(former.Members)
+		s.Site.Alertmanagers = former.Alertmanagers
+		s.Site.AlertLabels = former.AlertLabels
+		s.Site.CompanyCA = former.CompanyCA
+		s.Site.CA = former.CompanyCA
+		needsOwnCA = former.ownCA() != ""
+	}
+	if !needsOwnCA {
 		return s, nil
 	}
-	s.Site.CA, s.Authority.Key, err = certify(&x509.Certificate{
+	own, key, err := certify(&x509.Certificate{
 		Subject: pkix.Name{CommonName: authorityName + s.Site.ID[:8]}, NotBefore: r.Now.Add(-clockSlack), NotAfter: r.Now.AddDate(authorityYears, 0, 0),
 		IsCA: true, BasicConstraintsValid: true, MaxPathLenZero: true, KeyUsage: x509.KeyUsageCertSign,
 	}, nil)
+	s.Site.CA = own + s.Site.CompanyCA
+	s.Authority.Key = key
 	return s, err
+}
+
+// formerSite returns the site in the host's history, or nil if none of the host's queue managers is its member.
+func (h *Host) formerSite() *Site {
+	if h.History == nil || !slices.ContainsFunc(h.History.Site.Members, func(m Member) bool { return h.isLocal(m.QMgr) }) {
+		return nil
+	}
+	return &h.History.Site
 }
 
 // issue gives a member a new key and certificate. They share one file, so that a renewal is one rename.

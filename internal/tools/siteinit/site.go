@@ -40,8 +40,10 @@ type Site struct {
 	Format int    `json:"format"`
 	ID     string `json:"id"`
 	// Serial grows with each change, so that an old bundle cannot bring back an old password.
-	Serial    int    `json:"serial"`
-	FirstHost string `json:"first_host"`
+	Serial int `json:"serial"`
+	// Earlier has the digests of the last versions, by their serials.
+	Earlier   map[int]string `json:"earlier,omitempty"`
+	FirstHost string         `json:"first_host"`
 	// CA has the authorities that the site trusts, in PEM: its own one if it has one, followed by CompanyCA.
 	CA            string            `json:"ca"`
 	CompanyCA     string            `json:"company_ca,omitempty"`
@@ -63,8 +65,8 @@ type Member struct {
 	Names []string `json:"names,omitempty"`
 	// QMID is that of the queue manager when its address was set, if init knew it.
 	QMID string `json:"qmid,omitempty"`
-	// OmitsStandby marks an address that a person has stated without the standby's host.
-	OmitsStandby bool `json:"omits_standby,omitempty"`
+	// FromCluster marks an address that no person has stated. Release 0.4.0 did not record that.
+	FromCluster bool `json:"from_cluster,omitempty"`
 }
 
 // Daemon is a daemon of this host.
@@ -135,6 +137,7 @@ func (s *Site) Member(qmgr string) *Member {
 func (s *Site) clone() Site {
 	c := *s
 	c.Members, c.Hashes, c.Keys = slices.Clone(s.Members), maps.Clone(s.Hashes), maps.Clone(s.Keys)
+	c.Earlier = maps.Clone(s.Earlier)
 	return c
 }
 

@@ -28,7 +28,7 @@ func chooseStart(h *Host, r *Request) (start, error) {
 	case h.State != nil: // a person may have copied a backup over it
 		return restore(h.History, h.State, filepath.Join(h.Dir, stateFile)), nil
 	case h.History != nil:
-		return start{objection: fmt.Sprintf("%s is missing; run init --restore with its backup, or init --from with a bundle, or add --force to start a new site",
+		return start{objection: fmt.Sprintf("%s is missing; run init --restore with its backup, or init --from with a bundle, or add --force to start a new site with the same settings",
 			filepath.Join(h.Dir, stateFile))}, nil
 	}
 	return start{}, nil
@@ -37,19 +37,37 @@ func chooseStart(h *Host, r *Request) (start, error) {
 // join starts with the site of a bundle. own is nil if the host has no site.
 func join(own *State, bundle *Site) (start, error) {
 	s := start{state: &State{Site: bundle.clone()}}
-	switch {
-	case own == nil:
-	case own.Site.ID != bundle.ID:
+	if own == nil {
+		return s, nil
+	}
+	if own.Site.ID != bundle.ID {
 		s.objection = fmt.Sprintf("this host belongs to the site of %s, and the bundle to another one; use that site's bundle, or add --force to leave it", own.Site.FirstHost)
-	case own.Site.Serial > bundle.Serial && own.Authority != nil:
+		return s, nil
+	}
+	isFirstHost := own.Authority != nil
+	isOlder := bundle.Serial < own.Site.Serial
+	// If this host does not know its earlier versions, another first host in an older bundle may be a restored one.
+	mayBeRestored := own.Site.versionAt(bundle.Serial) == "" && own.Site.FirstHost != bundle.FirstHost
+	forked := haveForked(&own.Site, bundle) || isOlder && mayBeRestored
+	switch {
+	case forked && isFirstHost:
+		s.objection = fmt.Sprintf("this host and the bundle of %s have different changes of the site; install this host's bundle there, or add --force to drop this host's changes",
+			bundle.FirstHost)
+	case forked:
+		s.objection = fmt.Sprintf("the bundle of %s lacks changes that this host has from %s; %s, or add --force to drop them", bundle.FirstHost, own.Site.FirstHost, restoreHere)
+	case isOlder && isFirstHost:
 		return s, errors.New("this is the first host, and the bundle is not its latest; init without --from writes the latest")
-	case own.Site.Serial > bundle.Serial:
-		s.objection = fmt.Sprintf("the bundle is older than the one that this host has installed; run init on %s for the latest, or add --force", own.Site.FirstHost)
-	case own.Authority != nil && !isSuperseded(own, bundle):
+	case isOlder:
+		s.objection = fmt.Sprintf("the bundle is older than the one that this host has installed; run init on %s for the latest; %s, or add --force", own.Site.FirstHost, restoreHere)
+	}
+	if isFirstHost && !isSuperseded(own, bundle) {
 		s.state.Authority = own.shared().Authority
 	}
 	return s, nil
 }
+
+// restoreHere is the remedy for a member that knows more than its first host.
+const restoreHere = "if the first host was lost or restored, run init --restore with its backup on this host"
 
 // isSuperseded reports whether another host has become the first host since own was stored.
 func isSuperseded(own *State, bundle *Site) bool {
@@ -66,11 +84,15 @@ func restore(own, backup *State, name string) start {
 		s.objection = fmt.Sprintf("%s belongs to another site than this host, whose first host is %s; use that host's %s, or add --force to leave its site",
 			name, own.Site.FirstHost, stateFile)
 	case own.Site.Serial <= backup.Site.Serial:
+		if haveForked(&own.Site, &backup.Site) {
+			s.objection = name + " and this host have different changes of the site; restore an earlier backup, or add --force to drop this host's changes"
+		}
 	case own.Authority != nil || backup.Authority == nil:
 		s.state = own.shared()
 	default:
 		s.state.Site = own.Site.clone()
 		for _, user := range outdatedPasswords(backup, &own.Site) {
+			s.state.Site.follows(&own.Site)
 			delete(s.state.Site.Hashes, user) // the run makes a new password
 		}
 	}

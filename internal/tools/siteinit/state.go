@@ -119,9 +119,7 @@ func (p *Plan) stateWrites() (first []Write, last Write, err error) {
 		return Write{Path: filepath.Join(h.Dir, name), data: data, old: h.stored[name], access: rootOnly}
 	}
 	site := write(stateFile, p.next.shared())
-	if p.losesAuthority() {
-		site.Backup = site.Path + ".bak"
-	}
+	site.Backup = p.stateCopy
 	during := p.next.history()
 	during.Written = p.during
 	last = write(historyFile, p.next.history())

@@ -29,6 +29,8 @@ type Write struct {
 	// needsForce marks a write that loses an edit. conflicts names the values, unless it is the whole file.
 	needsForce bool
 	conflicts  []string
+	// needsCopy marks a write that keeps the old content although it needs no --force.
+	needsCopy bool
 	// invalid marks a file that init cannot edit.
 	invalid bool
 }
@@ -100,7 +102,10 @@ func (p *Plan) addFile(f file, earlier []string, force bool) error {
 	written := p.during[f.name]
 	absent := old == nil || !f.seed && packaging.IsDefault(f.name, old)
 	isText := func(text string) bool {
-		return string(old) == text || filepath.Ext(f.name) == ".pem" && samePEM(old, []byte(text))
+		if filepath.Ext(f.name) == ".pem" && samePEM(old, []byte(text)) {
+			return servedCertificate(old).Equal(servedCertificate([]byte(text)))
+		}
+		return string(old) == text
 	}
 	w := &Write{Path: path, data: []byte(f.text), old: old, access: f.access}
 	switch {
@@ -110,16 +115,13 @@ func (p *Plan) addFile(f file, earlier []string, force bool) error {
 		w = nil
 	case slices.Contains(written, checksum(old)), slices.ContainsFunc(earlier, isText):
 	case f.given:
-		w.Backup = path + ".bak"
+		w.needsCopy = true
 	case len(written) == 0 && (len(earlier) == 0 || !hasHeading(old, f.text)):
 		w.needsForce = true
 	default:
 		w = p.changeEdited(w, f, earlier, force)
 	}
 	if w != nil {
-		if w.needsForce {
-			w.Backup = path + ".bak"
-		}
 		p.Writes = append(p.Writes, *w)
 		p.contents[f.name] = w.data
 	}
@@ -209,33 +211,45 @@ func (p *Plan) givesUpAuthority() bool {
 	return h.History != nil && (h.History.Site.ID != site.ID || h.History.Site.FirstHost != site.FirstHost)
 }
 
-// addBundle adds the bundle on the first host. It returns whether the path has the bundle of another site.
-func (p *Plan) addBundle(path string) (foreign bool, err error) {
+// addBundle adds the bundle on the first host.
+func (p *Plan) addBundle(path string) error {
 	h, name := p.host, filepath.Base(path)
 	p.Bundle = path
 	inUse := p.next.Written[name] != nil || name == stateFile || name == historyFile
 	if filepath.Dir(path) == h.Dir && inUse {
-		return false, fmt.Errorf("%s is a file of the configuration; name another one with --bundle", path)
+		return fmt.Errorf("%s is a file of the configuration; name another one with --bundle", path)
 	}
 	data, err := p.next.Site.bundle()
 	if err != nil {
-		return false, err
+		return err
 	}
 	old, err := h.Read(path)
 	if err != nil || bytes.Equal(old, data) {
-		return false, err
+		return err
 	}
 	w := Write{Path: path, data: data, old: old, access: rootOnly}
 	if old != nil {
 		site, err := parseBundle(old)
-		foreign = err == nil && site.ID != p.next.Site.ID
-		if err != nil || foreign {
-			w.needsForce = true
-			w.Backup = path + ".bak"
+		if err == nil {
+			p.replacedBundle = site
 		}
+		w.needsForce = err != nil || p.replacesForeignBundle() || p.replacesLaterBundle()
 	}
 	p.Writes = append(p.Writes, w)
-	return foreign, nil
+	return nil
+}
+
+func (p *Plan) replacesForeignBundle() bool {
+	return p.replacedBundle != nil && p.replacedBundle.ID != p.next.Site.ID
+}
+
+// replacesLaterBundle reports whether the old bundle has changes of this site that the new one lacks.
+func (p *Plan) replacesLaterBundle() bool {
+	old, site := p.replacedBundle, &p.next.Site
+	if old == nil || old.ID != site.ID {
+		return false
+	}
+	return old.Serial > site.Serial || haveForked(old, site)
 }
 
 // daemonSettings returns a daemon's file as it will be, or nil if it is not valid YAML.
