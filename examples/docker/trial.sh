@@ -41,4 +41,4 @@ docker compose stop reader2
 await actions.jsonl '"moved":[1-9]' actions --result done -o jsonl
 docker compose start reader2
 await lowered.txt '^nothing is lowered' lowered
-./accept.sh 2>&1 | tee report/accept.txt
+./accept.sh --suspend 2>&1 | tee report/accept.txt

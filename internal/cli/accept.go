@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"os/signal"
 	"syscall"
 	"time"
@@ -59,6 +60,7 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 			if o.Data, err = mqengine.DataDir(firstOf(data, o.Config.Data), env.Getenv, env.UID); err != nil {
 				return cmdutil.Usagef("%w", err)
 			}
+			defer outliveBrokenPipe()()
 			ctx, stop := untilSignalOrHangup(cmd.Context())
 			defer stop()
 			o.Progress = acceptProgress(ctx, env, format)
@@ -106,6 +108,13 @@ func untilSignalOrHangup(parent context.Context) (context.Context, func()) {
 		stop()
 		stopHangup()
 	}
+}
+
+// outliveBrokenPipe keeps a closed stdout from ending the program before its cleanup. Ctrl-C also ends a tee behind it.
+func outliveBrokenPipe() (stop func()) {
+	broken := make(chan os.Signal, 1)
+	signal.Notify(broken, syscall.SIGPIPE)
+	return func() { signal.Stop(broken) }
 }
 
 // acceptProgress returns the function that prints a step. An interrupted test has no JSON report, so its failures,

@@ -96,6 +96,9 @@ func (f *daemonFlags) find(env *cmdutil.Env) (*daemonClient, error) {
 	qmgr := f.qmgr
 	if qmgr == "" {
 		running, err := runningDaemons(data)
+		if errors.Is(err, fs.ErrPermission) { // the commands that also work without a daemon end with 4 here
+			return nil, cmdutil.Refusedf("%s", err)
+		}
 		switch {
 		case err != nil:
 			return nil, err

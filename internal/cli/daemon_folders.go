@@ -79,7 +79,7 @@ func runningDaemons(data string) ([]string, error) {
 	running, err := datadir.FindDaemons(data)
 	switch {
 	case errors.Is(err, fs.ErrPermission):
-		return nil, cmdutil.Refusedf("look for daemons: %w%s", err, groupHint(data))
+		return nil, cmdutil.Unreachablef("look for daemons: %w%s", err, groupHint(data))
 	case err != nil:
 		return nil, cmdutil.Unreachablef("look for daemons: %w", err)
 	}
@@ -95,7 +95,7 @@ func (f *daemonFlags) allFolders(env *cmdutil.Env) ([]daemonFolder, error) {
 	}
 	places := []string{usual}
 	if f.data == "" {
-		places = addConfiguredData(places, configDir(env))
+		places = addConfiguredData(addSystemData(places, env), configDir(env))
 	}
 	var (
 		folders  []daemonFolder
@@ -116,17 +116,37 @@ func (f *daemonFlags) allFolders(env *cmdutil.Env) ([]daemonFolder, error) {
 	return folders, err
 }
 
+// addSystemData appends the folder of the system's service, for a user who has a folder of their own too.
+func addSystemData(places []string, env *cmdutil.Env) []string {
+	system, err := env.SystemData("")
+	if err != nil || system == places[0] {
+		return places
+	}
+	_, err = os.ReadDir(system)
+	if errors.Is(err, fs.ErrPermission) {
+		fmt.Fprintf(env.Stderr, "the daemons under %s are left out: permission denied%s\n", system, groupHint(system))
+	}
+	if err != nil {
+		return places
+	}
+	return addPlace(places, system)
+}
+
 // addConfiguredData appends the further data folders that the daemon files in dir name.
 func addConfiguredData(places []string, dir string) []string {
 	files, _ := filepath.Glob(filepath.Join(dir, "*.yaml")) // a host need not have this folder
 	for _, file := range files {
-		cfg, _, _ := config.LoadWithoutRules(file) // most files there are no daemon files
-		if cfg == nil || cfg.Data == "" {
-			continue
+		_, data, _ := config.Identify(file) // most files there are no daemon files
+		if data != "" {
+			places = addPlace(places, data)
 		}
-		if !slices.ContainsFunc(places, func(known string) bool { return isSameFolder(known, cfg.Data) }) {
-			places = append(places, cfg.Data)
-		}
+	}
+	return places
+}
+
+func addPlace(places []string, data string) []string {
+	if !slices.ContainsFunc(places, func(known string) bool { return isSameFolder(known, data) }) {
+		places = append(places, data)
 	}
 	return places
 }

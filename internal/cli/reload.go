@@ -94,13 +94,25 @@ func (f *daemonFlags) useDaemonFile(env *cmdutil.Env, file string) error {
 	if f.qmgr != "" || f.url != "" {
 		return cmdutil.Usagef("reload: --config names the daemon; leave out --qmgr and --url")
 	}
-	cfg, err := readDaemonFile(env, file, config.LoadWithoutRules)
-	if err != nil {
-		return err
+	qmgr, data, err := config.Identify(file) // a reload does not load this file, so its errors do not matter
+	f.qmgr = qmgr
+	f.data = firstOf(f.data, data)
+	isService := env.Getenv("MAINPID") != "" // systemd sets it; a drop-in may have started the daemon with another file
+	switch {
+	case isService && !f.isRunning(env):
+		f.qmgr = ""
+	case err != nil:
+		return cmdutil.Usagef("reload: %w", err)
+	case qmgr == "":
+		return cmdutil.Usagef("reload: %s names no queue manager; situationd check --config shows its errors", file)
 	}
-	f.qmgr = cfg.QueueManager.Name
-	f.data = firstOf(f.data, cfg.Data)
 	return nil
+}
+
+// isRunning reports whether the daemon of --qmgr runs.
+func (f *daemonFlags) isRunning(env *cmdutil.Env) bool {
+	folder, err := f.chooseFolder(env)
+	return err == nil && folder.running && f.qmgr != ""
 }
 
 // reloadRequest returns the route and the body of a reload, or of a dry run with drafts of rule files.

@@ -56,7 +56,32 @@ func readFile(name string) ([]byte, error) {
 // is nil if any problem is an error.
 func Parse(name string, text []byte) (*Config, []yamlfile.Problem) { return parse(name, text, false) }
 
+// Identify returns the queue manager and the data folder that a daemon file names, even if the file has errors. Each
+// is "" if the file does not show it.
+func Identify(name string) (qmgr, data string, err error) {
+	text, err := readFile(name)
+	if err != nil {
+		return "", "", err
+	}
+	cfg, _ := parseAsFarAsPossible(name, text, true)
+	if cfg.Data == "" { // after a syntax error, no key has been read
+		alone, _ := parseAsFarAsPossible(name, dataLine.Find(text), true)
+		cfg.Data = alone.Data
+	}
+	return cfg.QueueManager.Name, cfg.Data, nil
+}
+
+var dataLine = regexp.MustCompile(`(?m)^data:.*$`)
+
 func parse(name string, text []byte, withoutRules bool) (*Config, []yamlfile.Problem) {
+	cfg, problems := parseAsFarAsPossible(name, text, withoutRules)
+	if yamlfile.HasErrors(problems) {
+		return nil, problems
+	}
+	return cfg, problems
+}
+
+func parseAsFarAsPossible(name string, text []byte, withoutRules bool) (*Config, []yamlfile.Problem) {
 	abs, err := filepath.Abs(name)
 	if err != nil {
 		abs = name
@@ -67,11 +92,7 @@ func parse(name string, text []byte, withoutRules bool) (*Config, []yamlfile.Pro
 	if doc.Root != nil {
 		l.top(doc.Root)
 	}
-	problems := doc.Problems()
-	if yamlfile.HasErrors(problems) {
-		return nil, problems
-	}
-	return &l.cfg, problems
+	return &l.cfg, doc.Problems()
 }
 
 // loader fills a Config from the nodes of a file.

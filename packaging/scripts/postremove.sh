@@ -13,7 +13,7 @@ if [ "$1" = purge ]; then
 		rm -f "$etc/$name"
 	done
 	# init-host.json, or the init.json of release 0.4.0, lists the files that situationd init has written.
-	if [ -f "$etc/init.json" ]; then
+	if [ -f "$etc/init.json" ] || [ -f "$etc/init-host.json" ]; then
 		{ sed -sn '/^  "written": {$/,$ s/^    "\(.*\)": \[$/\1/p' "$etc"/init*.json && echo init-host.json; } | while read -r name; do
 			rm -f "$etc/$name" "$etc/$name.bak" "$etc/$name".bak.[0-9]* "$etc/$name.new"
 		done

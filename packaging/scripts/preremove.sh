@@ -14,7 +14,13 @@ fi
 
 # The daemons have stopped, so this list is final. Only a value with a saved one ("before") needs restoring.
 export SITUATIOND_DATA=/var/lib/situationd
-if situationd lowered -o jsonl 2>/dev/null | grep -v '"back":"would"' | grep -q '"before":"'; then
+status=0
+lowered=$(situationd lowered -o jsonl 2>/dev/null) || status=$?
+if [ $status != 0 ] && [ $status != 4 ]; then # 4: no daemon has run here
+	echo "situationd: WARNING: cannot check whether values stay lowered:" >&2
+	situationd lowered >/dev/null || true
+fi
+if printf '%s\n' "$lowered" | grep -v '"back":"would"' | grep -q '"before":"'; then
 	{
 		echo "situationd: WARNING: these values stay lowered, and no daemon will restore them:"
 		situationd lowered 2>/dev/null || true

@@ -10,8 +10,7 @@ import (
 // DaemonData is like DataDir, for commands that call a daemon or read its files. A user who has neither a daemon nor
 // a queue manager in the default folder gets the folder of the system's service, if that exists.
 func (e *Env) DaemonData(asked string) (string, error) {
-	const root = 0
-	system, err := mqengine.DataDir(asked, e.Getenv, root)
+	system, err := e.SystemData(asked)
 	if err != nil {
 		return "", Usagef("%w", err)
 	}
@@ -20,6 +19,12 @@ func (e *Env) DaemonData(asked string) (string, error) {
 		return system, nil
 	}
 	return own, err
+}
+
+// SystemData returns the data folder that root would get.
+func (e *Env) SystemData(asked string) (string, error) {
+	const root = 0
+	return mqengine.DataDir(asked, e.Getenv, root)
 }
 
 // prefersSystem reports whether system exists while own is unused. own is "" for a user without a home folder.

@@ -39,6 +39,8 @@ func (x *examination) host() {
 	}
 	room := int64(disk.Bavail) * int64(disk.Bsize) //nolint:unconvert // the types differ by platform
 	switch {
+	case err != nil && isServiceFolder(x.data):
+		x.report.Add(Note, "data folder", "", "%s belongs to the service's user; run doctor as that user to check it", dir)
 	case err != nil:
 		x.report.Add(Missing, "data folder", "", "%s can't be written: %v", dir, err)
 	case room < minFree:
@@ -53,6 +55,16 @@ func (x *examination) host() {
 	} else {
 		x.report.Add(OK, "clock", "", "synchronized")
 	}
+}
+
+// isServiceFolder reports whether data is the system's folder, and belongs to neither root nor the caller.
+func isServiceFolder(data string) bool {
+	const system = "/var/lib/situationd"
+	var info unix.Stat_t
+	if data != system || unix.Stat(data, &info) != nil {
+		return false
+	}
+	return info.Uid != 0 && int(info.Uid) != os.Geteuid()
 }
 
 // others queries the Alertmanagers and the peers concurrently.

@@ -96,6 +96,10 @@ drain_as_mqm() {
 	usermod -aG situationd mqm
 	expect '^QM1: ready' runuser -u mqm -- situationd status
 	expect 'the daemon made these checks as situationd' runuser -u mqm -- situationd doctor
+	systemctl stop situationd
+	expect "^note: data folder: .* belongs to the service's user" refused runuser -u mqm -- situationd doctor
+	systemctl start situationd
+	eventually '^QM1: ready' situationd status
 	runuser -u mqm -- situationd drain --yes --timeout 3m
 	eventually 'SUSPEND\(YES\)' suspension
 }
