@@ -29,7 +29,7 @@ public class Requests implements CMQC, CMQCFC {
         "LSSTATUS", new Inquiry(MQCMD_INQUIRE_LISTENER_STATUS, MQCACH_LISTENER_NAME, MQIACF_LISTENER_STATUS_ATTRS, "listenerStatusAttrs"));
     static final Map<String, Integer> QUEUE_TYPES = Map.of("QLOCAL", MQQT_LOCAL, "QALIAS", MQQT_ALIAS, "QCLUSTER", MQQT_CLUSTER);
     static final Map<String, Integer> OPERATORS = Map.of("EQ", MQCFOP_EQUAL, "NE", MQCFOP_NOT_EQUAL, "GT", MQCFOP_GREATER, "LK", MQCFOP_LIKE);
-    static final Map<String, Integer> VALUES = Map.of("UOWSTATE NONE", MQUOWST_NONE, "CHLTYPE CLUSSDR", MQConstants.MQCHT_CLUSSDR);
+    static final Map<String, Integer> VALUES = Map.of("UOWSTATE NONE", MQUOWST_NONE, "CHLTYPE CLUSSDR", MQConstants.MQCHT_CLUSSDR, "CHLTYPE CLUSRCVR", MQConstants.MQCHT_CLUSRCVR);
     static final Pattern WORD = Pattern.compile("(\\w+)(?:\\(([^)]*)\\))?");
     static final Map<String, String> NAMES = new HashMap<>();
 
