@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"regexp"
@@ -34,16 +35,30 @@ func remedy(ts *testscript.TestScript, neg bool, args []string) {
 	line := string(want.FindSubmatch(out)[1])
 	ts.Logf("the remedy is: %s", line)
 
+	// A rule's run may be looking at the same queue for a moment. The daemon then refuses, and a person tries again.
+	const busyTries = 5
+	for try := 1; ; try++ {
+		stderr, err := runRemedy(ts, qmgr, line)
+		if err == nil {
+			return
+		}
+		if try == busyTries || !strings.Contains(stderr, "are being moved already") {
+			ts.Fatalf("the remedy %q fails: %v", line, err)
+		}
+	}
+}
+
+func runRemedy(ts *testscript.TestScript, qmgr, line string) (stderr string, err error) {
+	var text strings.Builder
 	cmd := remedyCommand(ts, qmgr, line)
 	cmd.Stdout = ts.Stdout()
-	cmd.Stderr = ts.Stderr()
+	cmd.Stderr = io.MultiWriter(ts.Stderr(), &text)
 	cmd.WaitDelay = time.Second
 	ts.Check(cmd.Start())
 	hang := time.AfterFunc(waitLimit, func() { _ = cmd.Process.Kill() }) // Wait reports the kill
 	defer hang.Stop()
-	if err := cmd.Wait(); err != nil {
-		ts.Fatalf("the remedy %q fails: %v", line, err)
-	}
+	err = cmd.Wait()
+	return text.String(), err
 }
 
 func remedyCommand(ts *testscript.TestScript, qmgr, line string) *exec.Cmd {
