@@ -72,12 +72,13 @@ func TestMeter_Probes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	closed, err := net.Listen("tcp", "127.0.0.1:0")
+	defer port.Close()
+	// The port of a client has no listener, and no other test can get it meanwhile.
+	client, err := net.Dial("tcp", port.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
-	_ = closed.Close() // leaves a port without a listener
-	defer port.Close()
+	defer client.Close()
 
 	m := New(Options{Folder: t.TempDir(), Programs: programs{}, Logger: hclog.NewNullLogger()})
 	ctx, stop := context.WithCancel(t.Context())
@@ -89,7 +90,7 @@ func TestMeter_Probes(t *testing.T) {
 	}
 	all := []situations.Probe{
 		probe("http", situations.Probe{HTTP: server.URL + "/health"}),
-		probe("open", situations.Probe{TCP: port.Addr().String()}), probe("closed", situations.Probe{TCP: closed.Addr().String()}),
+		probe("open", situations.Probe{TCP: port.Addr().String()}), probe("closed", situations.Probe{TCP: client.LocalAddr().String()}),
 		probe("good", situations.Probe{Command: []string{"check", "works"}}), probe("bad", situations.Probe{Command: []string{"check", "fails"}}),
 		probe("forbidden", situations.Probe{Command: []string{"forbidden", ""}}),
 	}
