@@ -188,7 +188,7 @@ func TestWay_OnlyAProtectedQueuesMessagePages(t *testing.T) {
 		// A look at the very instant of the channel's retry could see OTHER's message and no longer PAY's, and warn.
 		time.Sleep(time.Second / 2)
 		s.startDaemon()
-		log.expect(t, 2*time.Minute)
+		log.expect(t, 2*time.Minute+time.Second/4) // nor may FR start at the instant of a look
 
 		s.startQMgr("FR")
 		log.expect(t, 20*time.Second, "-"+notify.AlertLate)
