@@ -9,7 +9,7 @@ SEEDS ?= 200
 ROUNDS ?= 50
 MESSAGES ?= 100000
 
-.PHONY: help build test slow gameday scripts race integration openmq browser screenshots lint workflows api long fuzz sim daemons faults kill moves bench microbench demo packages images
+.PHONY: help build test slow gameday results scripts race integration openmq browser screenshots lint workflows api long fuzz sim daemons faults kill moves bench microbench demo packages images
 
 help: ## list the targets
 	@grep -E '^[a-z]+:.*##' Makefile | sed 's/:.*## /\t/'
@@ -36,9 +36,12 @@ integration: ## the tests that need Debian's prometheus and prometheus-alertmana
 openmq: ## examples/openmq on three real brokers in a network namespace (needs Maven, a JDK, unshare and ip)
 	$(GO) test -tags integration ./cmd/situationd -count=1 -v -run TestOpenMQCluster -openmq.cluster -timeout 20m
 
-gameday: ## the named outages, beside other watchdogs; ARGS='-o markdown' or '-outages 6a -contenders backlog -trace', SEED=n; draws bin/gameday.svg
+gameday: ## the named outages, beside other watchdogs; ARGS='-o markdown' or '-outages 6a -contenders backlog -trace', SEED=n
 	@$(GO) test -c -o $(BIN)/gameday ./internal/e2e/gameday
-	@cd internal/e2e/gameday && SITUATIOND_SEED=$(or $(SEED),$(SITUATIOND_SEED)) $(CURDIR)/$(BIN)/gameday -test.run GameDay -o table -picture $(CURDIR)/$(BIN)/gameday.svg $(ARGS)
+	@cd internal/e2e/gameday && SITUATIOND_SEED=$(or $(SEED),$(SITUATIOND_SEED)) $(CURDIR)/$(BIN)/gameday -test.run GameDay -o table $(ARGS)
+
+results: ## play the published outages, and rewrite the tables and pictures of README.md and docs/performance.md
+	cd internal/e2e/gameday && $(GO) test -count=1 -run TestPublish$$ -publish
 
 CONSOLE := internal/console
 BROWSER := $(CONSOLE)/testdata/browser

@@ -192,11 +192,16 @@ trap 'trap - ERR; for p in $(jobs -p) $(cat ` + m.root + `/host/run/*.pid 2>/dev
 	}
 }
 
-// Every command of the README works as printed, one after the other.
+// Every command of the README works as printed, one after the other, and its rule is valid.
 func TestManual_README(t *testing.T) {
 	t.Parallel()
 	m := newManual(t)
-	m.run(m.script("../../README.md"))
+	const page = "../../README.md"
+	rules := "version: 2\nsituations:\n  - " + strings.ReplaceAll(fenced(t, page, "yaml")[0], "\n", "\n    ")
+	if err := os.WriteFile(filepath.Join(m.root, "readme.yaml"), []byte(rules), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	m.run(m.script(page) + "situationd check readme.yaml\n")
 }
 
 func TestManual_Cluster(t *testing.T) {

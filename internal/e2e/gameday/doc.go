@@ -1,6 +1,6 @@
 // Package gameday plays outages of an MQ cluster and measures how long requests wait: without a
 // watchdog, with a model of IBM's sample AMQSCLM, with situationd, with an ideal watchdog, and with one
-// shared queue. `make gameday` runs it; docs/performance.md has the table, the method and the limits.
+// shared queue. `make gameday` runs it; docs/contributing/gameday.md has the method, the targets and the limits.
 //
 // A play is one run of one outage with one of these contenders; a game is all plays of one outage.
 // Each play runs in a testing/synctest bubble, so time is virtual and all code is in test files. The
@@ -10,6 +10,6 @@
 // At every sample, console_test.go compares the headline and the destinations of each console with the cluster.
 //
 // Start with outages_test.go, workloads_test.go, production_test.go, hazards_test.go, way_test.go and
-// reader_faults_test.go, which
-// list the outages. play_test.go plays one of them, and targets_test.go compares the plays.
+// reader_faults_test.go, which list the outages. play_test.go plays one of them, and targets_test.go compares
+// the plays. report_test.go prints the results, and publish_test.go writes those of the README and the manual.
 package gameday

@@ -24,7 +24,6 @@ var (
 	phaseCount   = flag.Int("phases", 1, "play each contender at so many phases of its clock, 1 to 3")
 	mixtures     = flag.Int("mixtures", 0, "play so many random mixtures, from the seed upwards")
 	kindName     = flag.String("kind", "plain", "the `kind` of the mixtures: plain or production")
-	picture      = flag.String("picture", "", "with -o, draw the first outage into this SVG `file`")
 	verbose      = flag.Bool("log", false, "print the logs of the daemons")
 	tracing      = flag.Bool("trace", false, "print the state of each instance at each sample time")
 )
@@ -140,11 +139,17 @@ func chooseGames(seed uint64) ([]*game, error) {
 	}
 	var games []*game
 	for _, o := range list {
-		for n := range uint64(max(o.seeds, 1)) {
-			games = append(games, newGame(o, seed+n, chooseContenders(usualContenders(o)...)...))
-		}
+		games = append(games, gamesOf(o, seed, chooseContenders(usualContenders(o)...)...)...)
 	}
 	return games, err
+}
+
+// gamesOf returns a game for each seed of an outage.
+func gamesOf(o *outage, firstSeed uint64, entrants ...*contender) (games []*game) {
+	for n := range uint64(max(o.seeds, 1)) {
+		games = append(games, newGame(o, firstSeed+n, entrants...))
+	}
+	return games
 }
 
 // TestGameDay plays the named outages. Without -o it plays only the recommended rule.
@@ -165,9 +170,9 @@ func TestGameDay(t *testing.T) {
 	if err := writeRows(output, *format, seed, games); err != nil {
 		t.Error(err)
 	}
-	if *picture != "" {
-		if err := os.WriteFile(*picture, draw(games[0].rows), 0o644); err != nil {
-			t.Error(err)
+	if seed == publishedSeed && *phaseCount == 1 {
+		for _, finding := range readRecord(t).outdated(recordOf(games)) {
+			t.Error(finding)
 		}
 	}
 }

@@ -118,7 +118,7 @@ var failures = []*outage{
 	{id: "4b", name: "the same with queues that fill", cost: large, site: site{instances: 3, maxDepth: 35}, script: allReadersDie},
 	{id: "5a", name: "a reader crashes in a loop", noneLate: true, script: firstReader(crashLoop, 6*time.Minute)},
 	{id: "5b", name: "the same, backing out what it got", noneLate: true, script: firstReader(backoutLoop, 6*time.Minute)},
-	{id: "6a", name: "a reader hangs with the queue open", script: func(p *play) { p.hang(p.instances[0], 6*time.Minute) }},
+	{id: "6a", name: "a reader hangs with the queue open", script: func(p *play) { p.hang(p.instances[0], hangTime) }},
 	{id: "6b", name: "a reader is too slow", script: firstReader(slow(10), 6*time.Minute)},
 	{id: "7", name: "a rolling restart of all readers", noneLate: true, site: site{instances: 3}, nothingMoves: true, script: restartInTurn(dead, 1, maxWait/4, 5*time.Second)},
 	{id: "8a", name: "readers poll, also in a quiet minute; one dies", noneLate: true, readers: quickPolls, script: func(p *play) {

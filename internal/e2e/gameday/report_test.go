@@ -4,15 +4,51 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"math"
 	"slices"
+	"strconv"
 	"strings"
+	"testing"
 	"text/tabwriter"
 )
 
+// column is one figure of the report.
+type column struct {
+	head, meaning string
+	cell          func(*result) string
+	shown         func(*result) bool // an outage has the column if this holds for one of its results
+}
+
+func always(*result) bool          { return true }
+func hasBackedOut(r *result) bool  { return r.NotBackedOut != nil }
+func inSeconds(s float64) string   { return fmt.Sprintf("%.1fs", s) }
+func lateCell(r *result) string    { return strconv.Itoa(r.Late) }
+func longestCell(r *result) string { return inSeconds(r.LongestWait) }
+
+// counter returns a column that is left out where it has only zeros.
+func counter(head, meaning string, count func(*result) int) column {
+	return column{head, meaning, func(r *result) string { return strconv.Itoa(count(r)) }, func(r *result) bool { return count(r) > 0 }}
+}
+
+var columns = []column{
+	{"LATE", "requests that waited longer than max_wait (usually one minute), expired, or became dead letters", lateCell, always},
+	{"LONGEST", "the longest wait, from the put to the get that is committed", longestCell, always},
+	{"MEAN", "the mean wait", func(r *result) string { return inSeconds(r.MeanWait) }, always},
+	{"LATE*", "LATE without the requests that a reader backed out", func(r *result) string { return lateCell(r.withoutBackedOut()) }, hasBackedOut},
+	{"LONGEST*", "LONGEST without those requests", func(r *result) string { return longestCell(r.withoutBackedOut()) }, hasBackedOut},
+	counter("EXCUSED", "requests that a hanging reader or a lost host holds; no other column counts them", func(r *result) int { return r.Excused }),
+	counter("FAILED PUTS", "puts of the sender that failed", func(r *result) int { return r.FailedPuts }),
+	counter("DEAD LETTERS", "messages on a dead-letter queue", func(r *result) int { return r.DeadLetters }),
+	counter("DEAD READERS", "readers that a message killed", func(r *result) int { return r.DeadReaders }),
+	counter("MOVED", "messages that the watchdog moved", func(r *result) int { return r.Moved }),
+	counter("ALTERS", "its changes of queue attributes", func(r *result) int { return r.Alters }),
+	counter("LEFT LOWERED", "instances with a reader that a person has to restore", func(r *result) int { return r.NeedPerson }),
+	counter("PAGES", "alerts that wake a person", func(r *result) int { return r.Pages }),
+	counter("FALSE PAGES", "pages without a late message", func(r *result) int { return r.FalsePages }),
+	counter("WARNINGS", "other alerts", func(r *result) int { return r.Warnings }),
+}
+
 func writeRows(w io.Writer, format string, seed uint64, games []*game) error {
-	switch format {
-	case "json":
+	if format == "json" {
 		var rows []*row
 		for _, g := range games {
 			rows = append(rows, g.rows...)
@@ -20,164 +56,135 @@ func writeRows(w io.Writer, format string, seed uint64, games []*game) error {
 		out := json.NewEncoder(w)
 		out.SetIndent("", "  ")
 		return out.Encode(map[string]any{"seed": seed, "max_wait_s": maxWait.Seconds(), "rows": rows})
-	case "markdown":
-		_, err := io.WriteString(w, markdown(games)+headline(games))
-		return err
 	}
-	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	layout := textTable
+	if format == "markdown" {
+		layout = markdownTable
+	}
+	var b strings.Builder
 	for _, g := range games {
-		fmt.Fprintf(table, "\n%s: %s (%d requests, seed %d)\n", g.id, g.name, g.rows[0].Requests, g.seed)
-		fmt.Fprintln(table, "  CONTENDER\tLATE\tLONGEST\tMEAN\tNOT BACKED OUT\tEXCUSED\tFAILED PUTS\tDEAD LETTERS\tDEAD READERS\tMOVED\tALTERS\tPERSON\tPAGES\tFALSE\tWARNINGS")
-		for _, r := range g.rows {
-			rest := r.withoutBackedOut()
-			fmt.Fprintf(table, "  %s\t%d\t%.1fs\t%.1fs\t%d, %.1fs", r.Contender, r.Late, r.LongestWait, r.MeanWait, rest.Late, rest.LongestWait)
-			for _, n := range []int{r.Excused, r.FailedPuts, r.DeadLetters, r.DeadReaders, r.Moved, r.Alters, r.NeedPerson, r.Pages, r.FalsePages, r.Warnings} {
-				fmt.Fprintf(table, "\t%d", n)
-			}
-			for _, name := range targetsOf(r.Misses) {
-				fmt.Fprintf(table, "  MISSED %s", name)
-			}
-			fmt.Fprintln(table)
-		}
+		fmt.Fprintf(&b, "\n%s: %s (%d requests, seed %d)\n\n%s", g.id, g.name, g.rows[0].Requests, g.seed, layout(g.cells()))
 	}
-	fmt.Fprintln(table, "\nLATE: waited longer than max_wait, expired, or became a dead letter. EXCUSED: held by a hanging reader, or on a lost host.")
-	fmt.Fprintln(table, "NOT BACKED OUT: late requests and the longest wait, without the requests that a reader backed out. FALSE: false pages.")
-	fmt.Fprintf(table, "Phases played: %d; each figure is the worst.\n", *phaseCount)
-	return table.Flush()
+	for _, legend := range [][][]string{columnLegend(), contenderLegend(games)} {
+		b.WriteString("\n" + layout(legend))
+	}
+	b.WriteString("\nA column with only zeros is left out. A percentage is the load, as a share of the readers' capacity.\n")
+	b.WriteString("† marks a rate and a MAXDEPTH(5000) that are scaled to a twentieth.\n")
+	fmt.Fprintf(&b, "Phases played: %d; each figure is the worst. docs/contributing/gameday.md has the method and the targets.\n", *phaseCount)
+	_, err := io.WriteString(w, b.String())
+	return err
 }
 
-// tableHead returns the first two lines of a Markdown table.
-func tableHead(columns ...string) string {
-	return "| " + strings.Join(columns, " | ") + " |\n|" + strings.Repeat("---|", len(columns))
-}
-
-// markdown returns the tables of docs/performance.md: one line for each outage, with the worst of its seeds. A new
-// table begins where the contenders change.
-func markdown(games []*game) string {
-	var b strings.Builder
-	var head string
-	for i, g := range games {
-		if i > 0 && games[i-1].outage == g.outage {
-			continue
-		}
-		columns := []string{"", "outage"}
-		line := fmt.Sprintf("| %s | %s |", g.id, g.name)
-		for _, r := range g.rows {
-			columns = append(columns, r.Contender)
-			line += " " + worstOf(games, g.outage, r.contender).cell() + " |"
-		}
-		if next := tableHead(columns...); next != head {
-			head = next
-			b.WriteString("\n" + head + "\n")
-		}
-		b.WriteString(line + "\n")
-	}
-	return strings.TrimPrefix(b.String(), "\n")
-}
-
-// worstOf merges the results of a contender in all games of one outage.
-func worstOf(games []*game, o *outage, c *contender) *result {
-	worst := new(result)
-	for _, g := range games {
-		if r := g.resultOf(c); r != nil && g.outage == o {
-			worst.mergeWorst(r)
-		}
-	}
-	return worst
-}
-
-func (r *result) cell() string {
-	text := fmt.Sprintf("%d, %.0f s, %.0f s%s", r.Late, r.LongestWait, r.MeanWait, r.backedOutNote())
-	for n, count := range []int{r.Excused, r.FailedPuts, r.DeadLetters, r.DeadReaders, r.NeedPerson, r.Pages, r.FalsePages} {
-		if count > 0 {
-			text += fmt.Sprintf(", %d %c", count, "EFDRPAX"[n])
-		}
-	}
-	return text
-}
-
-// backedOutNote returns the late requests and the longest wait without the backed-out requests, if those waited longest.
-func (r *result) backedOutNote() string {
-	rest := r.withoutBackedOut()
-	if math.Round(rest.LongestWait) == math.Round(r.LongestWait) {
-		return ""
-	}
-	return fmt.Sprintf(" (%d, %.0f s)", rest.Late, rest.LongestWait)
-}
-
-// headline returns the small table of the README, or nothing if one of its plays is missing.
-func headline(games []*game) string {
-	entrants := []*contender{noWatchdog, clmFast, clmFastest, asProtect}
-	var b strings.Builder
-	b.WriteString("\n" + tableHead("late requests, longest wait", "no watchdog", clmFast.name, clmFastest.name, "situationd"))
-	for _, line := range []struct{ id, name string }{
-		{"1a", "a reader dies"}, {"6a", "a reader hangs"}, {"22", "a reader is five times slower"},
-		{"15a", "all is well, with peaks"}, {"16", "a message kills its reader"},
-	} {
-		i := slices.IndexFunc(games, func(g *game) bool { return g.id == line.id })
-		fmt.Fprintf(&b, "\n| %s |", line.name)
-		for _, c := range entrants {
-			if i < 0 || games[i].resultOf(c) == nil {
-				return ""
-			}
-			r := games[i].resultOf(c)
-			fmt.Fprintf(&b, " %d, %.0f s%s", r.Late, r.LongestWait, r.backedOutNote())
-			if r.DeadReaders > 0 {
-				fmt.Fprintf(&b, "; %d of %d readers dead", r.DeadReaders, games[i].site.instances)
-			}
-			b.WriteString(" |")
-		}
-	}
-	return b.String() + "\n"
-}
-
-// The picture's plot area in pixels, and its scales in minutes.
-const (
-	plotLeft, plotTop, plotWidth, plotHeight = 56.0, 48.0, 660.0, 240.0
-	plotMinutes, plotWait                    = 11, 10
-)
-
-// draw returns an SVG picture of the longest wait over the minutes of one outage.
-func draw(rows []*row) []byte {
-	x := func(seconds float64) float64 { return plotLeft + seconds/60/plotMinutes*plotWidth }
-	y := func(seconds float64) float64 { return plotTop + plotHeight - seconds/60/plotWait*plotHeight }
-	var b strings.Builder
-	text := func(x, y float64, anchor, color, words string) {
-		fmt.Fprintf(&b, `<text x="%.0f" y="%.0f" text-anchor="%s" fill="%s">%s</text>`+"\n", x, y, anchor, color, words)
-	}
-	line := func(seconds float64, style string) {
-		fmt.Fprintf(&b, `<path d="M%.0f %.1fh%.0f" %s/>`+"\n", plotLeft, y(seconds), plotWidth, style)
-	}
-	const ink = "#424a53"
-	b.WriteString(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 740 336" font-family="sans-serif" font-size="13">` + "\n")
-	b.WriteString(`<rect width="740" height="336" fill="#fff"/>` + "\n")
-	text(12, 24, "start", ink, "Wait of the oldest request: "+rows[0].Name)
-	for m := 0.0; m <= plotWait; m += 2 {
-		line(m*60, `stroke="#e4e8ec"`)
-		text(plotLeft-8, y(m*60)+4, "end", ink, fmt.Sprintf("%.0f min", m))
-		text(x(m*60), y(0)+18, "middle", ink, fmt.Sprintf("%.0f", m))
-	}
-	text(plotLeft+plotWidth/2, y(0)+38, "middle", ink, "minutes since the reader died")
-	line(maxWait.Seconds(), `stroke="#6e7781" stroke-dasharray="4 4"`)
-	text(x(9.8*60), y(maxWait.Seconds())-5, "end", ink, "max_wait")
-	colors := map[string]string{noWatchdog.name: "#c2410c", clmDefault.name: "#8250df", asProtect.name: "#0969da"}
-	legend := plotTop + 20
+// cells returns the table of one game: its heads, and a line for each contender that has played.
+func (g *game) cells() [][]string {
+	rows := slices.DeleteFunc(slices.Clone(g.rows), func(r *row) bool { return !r.played })
+	table := [][]string{{"CONTENDER"}}
 	for _, r := range rows {
-		color, shown := colors[r.Contender]
-		if !shown {
-			continue
-		}
-		fmt.Fprintf(&b, `<polyline fill="none" stroke="%s" stroke-width="2" points="`, color)
-		for s, wait := range r.waits {
-			// A point on a straight stretch adds nothing.
-			if s == 0 || s == len(r.waits)-1 || fmt.Sprintf("%.0f", r.waits[s-1]+r.waits[s+1]-2*wait+100) != "100" {
-				fmt.Fprintf(&b, "%.0f,%.0f ", x(float64(s)), y(wait))
-			}
-		}
-		b.WriteString(`"/>` + "\n")
-		text(plotLeft+12, legend, "start", color, fmt.Sprintf("%s: at most %.0f s", r.Contender, r.LongestWait))
-		legend += 19
+		table = append(table, []string{r.Contender})
 	}
-	b.WriteString("</svg>\n")
-	return []byte(b.String())
+	add := func(head string, cell func(*row) string) {
+		table[0] = append(table[0], head)
+		for i, r := range rows {
+			table[i+1] = append(table[i+1], cell(r))
+		}
+	}
+	for _, c := range columns {
+		if slices.ContainsFunc(rows, func(r *row) bool { return c.shown(&r.result) }) {
+			add(c.head, func(r *row) string { return c.cell(&r.result) })
+		}
+	}
+	if slices.ContainsFunc(rows, func(r *row) bool { return r.missedTargets() != "" }) {
+		add("MISSED", (*row).missedTargets)
+	}
+	return table
+}
+
+func (r *row) missedTargets() string {
+	var names []string
+	for _, t := range targetsOf(r.Misses) {
+		names = append(names, string(t))
+	}
+	return strings.Join(names, ", ")
+}
+
+func columnLegend() [][]string {
+	legend := [][]string{{"COLUMN", "MEANING"}}
+	for _, c := range columns {
+		legend = append(legend, []string{c.head, c.meaning})
+	}
+	return append(legend, []string{"MISSED", "targets that the contender has missed"})
+}
+
+// contenderLegend describes the contenders that have played.
+func contenderLegend(games []*game) [][]string {
+	legend := [][]string{{"CONTENDER", "ID", "MEANING"}}
+	for _, c := range contenders {
+		if slices.ContainsFunc(games, func(g *game) bool { return g.resultOf(c) != nil }) {
+			legend = append(legend, []string{c.name, c.id, contenderMeanings[c]})
+		}
+	}
+	return legend
+}
+
+var contenderMeanings = map[*contender]string{
+	noWatchdog:    "the cluster alone",
+	clmDefault:    "our model of IBM's sample watchdog AMQSCLM, at its default interval",
+	clmFast:       "our model of AMQSCLM, at situationd's sample interval",
+	clmFastest:    "our model of AMQSCLM, at its shortest interval",
+	article:       "the real daemon with examples/article.yaml",
+	byPriority:    "the real daemon with `by: priority` and `redistribute: true`",
+	withBacklog:   "the real daemon with `redistribute: {backlog: true}`",
+	asProtect:     "the real daemon with `redistribute: {backlog: true, early: true}`",
+	backedOutOnce: "the rule of protect, plus `backed_out: once`",
+	byPut:         "the real daemon with `by: put` and `redistribute: true`",
+	ideal:         "a model that knows every reader's health, and acts within a second",
+	sharedQueue:   "all readers read one queue, so no request waits while a reader is free",
+}
+
+// textTable aligns the cells in columns.
+func textTable(lines [][]string) string {
+	var b strings.Builder
+	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	for _, cells := range lines {
+		fmt.Fprintln(table, "  "+strings.Join(cells, "\t"))
+	}
+	_ = table.Flush() // a strings.Builder cannot fail
+	return b.String()
+}
+
+// markdownTable takes the first line as the heads.
+func markdownTable(lines [][]string) string {
+	var b strings.Builder
+	for i, cells := range lines {
+		b.WriteString("| " + strings.Join(cells, " | ") + " |\n")
+		if i == 0 {
+			b.WriteString("|" + strings.Repeat("---|", len(cells)) + "\n")
+		}
+	}
+	return b.String()
+}
+
+func TestReport_ShowsTheColumnsThatHaveFigures(t *testing.T) {
+	g := newGame(outages[0], 1, withBacklog)
+	without, own := g.rows[0], g.rows[1]
+	without.played, own.played = true, true
+	without.result = result{Late: 7, LongestWait: 90, MeanWait: 20}
+	own.result = result{Late: 1, LongestWait: 70, MeanWait: 2, Moved: 5, NotBackedOut: &waitFigures{LongestWait: 3}}
+	own.Misses = []miss{{Target: promise}, {Target: aim, Tolerated: true}}
+	const want = `| CONTENDER | LATE | LONGEST | MEAN | LATE* | LONGEST* | MOVED | MISSED |
+|---|---|---|---|---|---|---|---|
+| no watchdog | 7 | 90.0s | 20.0s | 7 | 90.0s | 0 |  |
+| situationd with backlog | 1 | 70.0s | 2.0s | 0 | 3.0s | 5 | promise |
+`
+	if got := markdownTable(g.cells()); got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
+}
+
+func TestReport_ExplainsEveryContender(t *testing.T) {
+	for _, c := range contenders {
+		if contenderMeanings[c] == "" {
+			t.Errorf("the legend does not explain %q", c.name)
+		}
+	}
 }

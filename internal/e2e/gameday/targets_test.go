@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// target is a requirement that a contender must meet. docs/performance.md lists the targets.
+// target is a requirement that a contender must meet. docs/contributing/gameday.md lists the targets.
 type target string
 
 const (
@@ -111,7 +111,7 @@ func (o *outage) misses(who *contender, c comparison) []miss {
 	return append(out, r.truthMisses()...)
 }
 
-// toleratesWaits reports whether the targets on waits are only printed. docs/performance.md gives the reasons.
+// toleratesWaits reports whether the targets on waits are only printed. docs/contributing/gameday.md gives the reasons.
 func (o *outage) toleratesWaits(who *contender, r *result) bool {
 	switch {
 	case o.aim > 0, o.warns:
