@@ -45,8 +45,8 @@ tests:
     expect:
       - {at: 1s, item: QM2/DCQ1, state: keeps_up}
       - {at: 2s, item: QM2/DCQ1, state: busy, actions: []}
-      - {at: 3s, item: QM2/DCQ1, state: behind, actions: [priority 0]}
-      - {at: 5s, item: QM2/DCQ1, state: busy, active: [DCQ1.idle], actions: []}
+      - {at: 3s, item: QM2/DCQ1, state: behind, actions: [priority 0, redistribute 30]}
+      - {at: 5s, item: QM2/DCQ1, state: busy, active: [DCQ1.idle], actions: [redistribute 10]}
       - {at: 7s, item: QM2/DCQ1, state: keeps_up, actions: [priority 5]}
 
   - name: a peak on both instances changes nothing
@@ -71,7 +71,7 @@ tests:
       QM2/DCQ1: {IPPROCS: 1, CURDEPTH: 0 10x10 0, MSGAGE: 0 1 2 3 4 5 6 7 8 9 10 0, LGETAGE: 0 1 2 3 4 5 6 7 8 9 10 0, CLWLPRTY: 5}
       QM3/DCQ1: {IPPROCS: 1, CURDEPTH: 0, CLWLPRTY: 5}
     expect:
-      - {at: 3s, item: QM2/DCQ1, state: unserved, on_trial: false, actions: [priority 0]}
+      - {at: 3s, item: QM2/DCQ1, state: unserved, on_trial: false, actions: [priority 0, redistribute 10]}
       - {at: 10s, item: QM2/DCQ1, state: unserved, on_trial: true, actions: [priority 5], alerts: [{severity: warning}]}
       - {at: 11s, item: QM2/DCQ1, state: keeps_up, on_trial: false, active: [], alerts: []}
 

@@ -33,8 +33,8 @@ func readText(t *testing.T, name string) string {
 	return string(text)
 }
 
-// timesAndPorts matches the parts of an output that differ from run to run.
-var timesAndPorts = regexp.MustCompile(` *\d+\.\ds|:\d+/`)
+// measured matches the parts of the demo's output that differ from run to run: numbers, their padding, and a plural.
+var measured = regexp.MustCompile(` *\b\d[\d.]*(s\b| waiting requests?)? *|  +`)
 
 // The commands of docs/get-started.md print the lines that it shows, in that order, and its rule is the demo's.
 func TestManual_PathGetStarted(t *testing.T) {
@@ -52,11 +52,11 @@ func TestManual_PathGetStarted(t *testing.T) {
 	m := newManual(t)
 	m.run(m.script(page))
 	out := readText(t, filepath.Join(m.root, "out"))
-	lines, next := strings.Split(timesAndPorts.ReplaceAllString(out, "#"), "\n"), 0
+	lines, next := strings.Split(measured.ReplaceAllString(out, "#"), "\n"), 0
 	for line := range strings.Lines(strings.Join(fenced(t, page, "text"), "")) {
-		shown := timesAndPorts.ReplaceAllString(strings.TrimSuffix(line, "\n"), "#")
+		shown := measured.ReplaceAllString(strings.TrimSuffix(line, "\n"), "#")
 		// The demo prints the journal beside its own steps, so a journal line has no fixed place.
-		if strings.Contains(shown, "DCQ1.idle:") && slices.Contains(lines, shown) {
+		if strings.Contains(shown, "has moved") && slices.Contains(lines, shown) {
 			continue
 		}
 		i := slices.Index(lines[next:], shown)

@@ -20,10 +20,10 @@ func newDemoCommand(env *cmdutil.Env) *cobra.Command {
 		Use:   "demo [--rules FILE] [--speed N] [--keep [--data DIR]] [-o text|jsonl]",
 		Short: "Show what situationd does, on three embedded queue managers",
 		Long: "demo starts a cluster of three queue managers on loopback TCP, in a temporary directory. It needs no\n" +
-			"IBM MQ. It puts and reads messages, stops a reader, and checks that new messages avoid that\n" +
-			"instance, that its waiting messages are read elsewhere, and that everything is restored when the\n" +
-			"reader returns. It prints the address of the web console, which shows all this live. On a terminal\n" +
-			"it waits ten seconds for you to open it.",
+			"IBM MQ, and takes about 30 seconds. A reader dies twice under the same traffic: first without the\n" +
+			"daemon, then with it. The demo compares the waits, and fails if a request is lost, read twice or not\n" +
+			"rescued. Before the second part it prints the address of the web console. On a terminal it waits up\n" +
+			"to ten seconds for you to open it. --rules and --keep also print the daemons' journals.",
 		Example: "  situationd demo\n" +
 			"  situationd demo --keep",
 		Args: cmdutil.Exactly(0),

@@ -97,7 +97,7 @@ func startOnFreePorts(ctx context.Context, o *Options) (_ *cluster, err error) {
 	if err != nil {
 		return nil, err
 	}
-	instance := fmt.Sprintf("DEFINE QLOCAL(%s) CLUSTER(%s) DEFBIND(NOTFIXED) DEFPSIST(YES) CLWLPRTY(%d)\n", queueName, clusterName, priority)
+	instance := fmt.Sprintf("DEFINE QLOCAL(%s) CLUSTER(%s) DEFBIND(NOTFIXED) DEFPSIST(YES) CLWLPRTY(%d) MONQ(MEDIUM)\n", queueName, clusterName, priority)
 	scripts := map[string]string{
 		putterQM: fullRepository + channels(putterQM, ports[0], deadQM, ports[1]),
 		deadQM:   fullRepository + channels(deadQM, ports[1], putterQM, ports[0]) + instance,

@@ -1,6 +1,7 @@
-// Package demo runs the demo: three embedded queue managers on loopback TCP in a temporary folder, two of
-// them hosted by daemons, and applications that put and read messages over real sockets. It checks the result
-// at the end. The daemons are the real ones; only the applications and their operators are simulated.
+// Package demo runs the demo: three embedded queue managers on loopback TCP in a temporary folder, and
+// applications that put and read requests over real sockets. A reader dies twice under the same traffic: first
+// while no daemon runs, and then beside the real daemons. The demo compares the waits, and checks that every
+// request is read exactly once. Only the applications and their operators are simulated.
 //
-// Run owns one goroutine for each daemon and reader and one for the timeline, and waits for all of them.
+// Run owns one goroutine for each daemon, journal and reader and one for the sender, and waits for all of them.
 package demo

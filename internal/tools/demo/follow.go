@@ -6,35 +6,40 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // follower prints the journal of a daemon as it grows.
 type follower struct {
-	qmgr string
-	read func(ctx context.Context, after string, limit int) ([]json.RawMessage, string, error)
-	seen int
+	qmgr    string
+	actions func(context.Context, httpapi.ActionsQuery) (httpapi.ActionsPage, error)
+	seen    int
 }
 
-// follow polls until ctx ends. The journal of a demo is short, so it is read
+// follow polls until ctx ends, and once more then. The journal of a demo is short, so it is read
 // from its beginning each time.
 func (f *follower) follow(ctx context.Context, t *timeline) {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
-	for {
-		f.look(ctx, t)
+	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
-			return
 		case <-tick.C:
 		}
+		f.look(context.WithoutCancel(ctx), t)
 	}
 }
 
 const journalPage = 1000
 
+func (f *follower) read(ctx context.Context) ([]json.RawMessage, error) {
+	page, err := f.actions(ctx, httpapi.ActionsQuery{Limit: journalPage})
+	return page.Actions, err
+}
+
 func (f *follower) look(ctx context.Context, t *timeline) {
-	lines, _, err := f.read(ctx, "", journalPage)
+	lines, err := f.read(ctx)
 	if err != nil || len(lines) <= f.seen {
 		return // the file is not there yet, or nothing is new
 	}
@@ -49,7 +54,7 @@ func (f *follower) look(ctx context.Context, t *timeline) {
 
 // moved returns the number of moved messages according to the journal.
 func (f *follower) moved(ctx context.Context) (int, error) {
-	lines, _, err := f.read(ctx, "", journalPage)
+	lines, err := f.read(ctx)
 	if err != nil {
 		return 0, err
 	}
@@ -71,6 +76,9 @@ func (f *follower) printEntry(t *timeline, e *journal.Entry) {
 	case e.Result == journal.Started, e.Result == journal.NoChange, e.Result == journal.Superseded && e.Moved == 0:
 		return // a later line reports the result of a started action; the other two had nothing to do
 	case e.Result == journal.Loaded: // not an action
+	case e.Moved > 0 && !t.detailed:
+		t.printEvent("action", f.qmgr, "situationd has moved %s to the other reader", wording.Count(e.Moved, "waiting request"))
+	case e.Result != journal.Failed && !t.detailed:
 	case e.Moved > 0:
 		t.printEvent("action", f.qmgr, "%s: %s %s, %s moved", e.Situation, e.Action, e.Result, wording.Count(e.Moved, "message"))
 	case e.Reason != "":

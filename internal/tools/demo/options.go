@@ -13,15 +13,14 @@ type Options struct {
 	Rules string
 	// Speed divides every duration; 0 is 1.
 	Speed float64
-	// Hurry allows the demo to raise the speed for rules with a long sample interval.
+	// Hurry allows the demo to speed up rules with a long sample interval.
 	Hurry bool
 	// Keep leaves the cluster running until ctx ends.
 	Keep bool
 	// Data is the folder for the cluster, which must not exist; "" for a temporary
 	// one. It is removed at the end.
 	Data string
-	// Audience makes the demo wait for someone to open the console, and pause between stages so that they can
-	// read it.
+	// Audience makes the demo wait for someone to open the console, and pause so that they can read it.
 	Audience bool
 	// JSONL prints the timeline as JSON lines.
 	JSONL   bool
@@ -29,6 +28,8 @@ type Options struct {
 	Version daemon.Version
 	// Program is the program name used in the suggested commands.
 	Program string
+
+	readLimit time.Duration // tests shorten the wait for a missing request; 0 for the default
 }
 
 // The queue managers and the queue of the demo.
@@ -38,7 +39,6 @@ const (
 	putterQM    = "QM1"
 	deadQM      = "QM2" // whose reader stops
 	servedQM    = "QM3"
-	batch       = 100 // messages of each of the two batches
 )
 
 // MaxSpeed is the highest Speed.

@@ -3,41 +3,11 @@ package demo
 import (
 	"context"
 	"errors"
-	"sync"
+	"time"
 
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
-
-// ledger records the body of every message that a reader got, and the queue manager on which it was read.
-type ledger struct {
-	mu   sync.Mutex
-	read map[string][]string // body -> the queue managers on which it was read
-}
-
-func newLedger() *ledger { return &ledger{read: map[string][]string{}} }
-
-func (l *ledger) note(body, qmgr string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.read[body] = append(l.read[body], qmgr)
-}
-
-// count returns the number of distinct bodies, of all reads, and of the reads on the given queue manager.
-func (l *ledger) count(qmgr string) (distinct, reads, there int) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, where := range l.read {
-		distinct++
-		reads += len(where)
-		for _, w := range where {
-			if w == qmgr {
-				there++
-			}
-		}
-	}
-	return distinct, reads, there
-}
 
 // reader is an application that reads the queue on one queue manager.
 type reader struct {
@@ -48,7 +18,7 @@ type reader struct {
 }
 
 // startReader connects, opens the queue for input and reads until it is stopped.
-func startReader(ctx context.Context, c *cluster, qmgr string, notes *ledger) (*reader, error) {
+func startReader(ctx context.Context, c *cluster, qmgr string, record func(body string, at time.Time)) (*reader, error) {
 	conn, err := c.connect(ctx, qmgr, "reader")
 	if err != nil {
 		return nil, err
@@ -61,7 +31,7 @@ func startReader(ctx context.Context, c *cluster, qmgr string, notes *ledger) (*
 	r := &reader{conn: conn, cancel: cancel, done: make(chan struct{})}
 	go func() {
 		defer close(r.done)
-		if err := read(reading, conn, handle, qmgr, notes); reading.Err() == nil {
+		if err := read(reading, conn, handle, record); reading.Err() == nil {
 			r.err = err
 		}
 	}()
@@ -69,7 +39,7 @@ func startReader(ctx context.Context, c *cluster, qmgr string, notes *ledger) (*
 }
 
 // read gets messages one at a time, each in its own unit of work. It records a body only after the commit.
-func read(ctx context.Context, conn mqengine.Conn, handle mqengine.Handle, qmgr string, notes *ledger) error {
+func read(ctx context.Context, conn mqengine.Conn, handle mqengine.Handle, record func(body string, at time.Time)) error {
 	gmo := mqi.GMO{
 		Options:      mqi.MQGMO_WAIT | mqi.MQGMO_SYNCPOINT | mqi.MQGMO_FAIL_IF_QUIESCING,
 		WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1,
@@ -79,10 +49,11 @@ func read(ctx context.Context, conn mqengine.Conn, handle mqengine.Handle, qmgr 
 		if err != nil {
 			return err
 		}
+		gotAt := time.Now()
 		if err := conn.Commit(context.WithoutCancel(ctx)); err != nil {
 			return err
 		}
-		notes.note(string(msg.Body), qmgr)
+		record(string(msg.Body), gotAt)
 	}
 }
 

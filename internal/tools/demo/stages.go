@@ -2,49 +2,103 @@ package demo
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/mqengine"
-	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-func (s *scenario) openReaders(ctx context.Context) (bool, error) {
-	for _, name := range []string{deadQM, servedQM} {
-		r, err := startReader(ctx, s.cluster, name, s.notes)
-		if err != nil {
-			return false, err
+// stage is one step of an outage. It returns a failedCheck if the cluster does not behave as expected.
+type stage func(context.Context, *outage) error
+
+// runOutages plays both outages. It stops at the first stage that fails, since later stages depend on it.
+func (s *scenario) runOutages(ctx context.Context) error {
+	err := s.play(ctx, "Without situationd", s.without,
+		s.startApplications, s.startTraffic, s.killReader, s.showBacklog, s.awaitOutageEnd, s.restartReader, s.awaitReads)
+	if err != nil {
+		return err
+	}
+	return s.play(ctx, "With situationd", s.with,
+		s.startDaemons, s.awaitViewer, s.warmUp, s.startTraffic, s.killReader, s.awaitLowered, s.awaitOutageEnd,
+		s.awaitReads, s.restartReader, s.awaitRestored, s.checkCounts, s.pauseForViewer)
+}
+
+func (s *scenario) play(ctx context.Context, title string, o *outage, stages ...stage) error {
+	s.printText("part", "\n"+title)
+	for _, stage := range stages {
+		if err := stage(ctx, o); err != nil {
+			return err
 		}
-		s.readers[name] = r
-		s.printEvent("reader", name, "a reader opens %s", queueName)
 	}
-	return true, nil
+	return nil
 }
 
-// runDaemons must run after openReaders. A daemon that had sampled a queue without its reader could lower the
-// instance while the first messages are put.
-func (s *scenario) runDaemons(ctx context.Context) (bool, error) {
-	close(s.cluster.begin)
-	ok, err := s.cluster.until(ctx, patience, func() (bool, error) { return s.cluster.daemons[deadQM].Ready() == nil, nil })
-	if err == nil && !ok {
-		s.failCheck("the daemon of %s takes its first sample", deadQM)
+// startApplications starts both readers, and the sender once the cluster can reach both instances. The balancing
+// avoids a channel that is still starting.
+func (s *scenario) startApplications(ctx context.Context, _ *outage) (err error) {
+	for _, name := range []string{deadQM, servedQM} {
+		if err := s.openReader(ctx, name); err != nil {
+			return err
+		}
+		s.printDetail("reader", name, "a reader opens %s", queueName)
 	}
-	s.graceEnd = time.Now().Add(s.interval * 5 / 2) // grace lasts two intervals at most
-	return ok, err
-}
-
-// waitChannels comes before the puts, because the balancing avoids a channel that is still starting.
-func (s *scenario) waitChannels(ctx context.Context) (bool, error) {
-	ok, err := s.cluster.until(ctx, patience, func() (bool, error) {
-		status, err := byMember(ctx, s.putter, "DISPLAY CLUSQMGR(*)", "STATUS")
+	if s.admin, err = s.cluster.connect(ctx, putterQM, "demo"); err != nil {
+		return err
+	}
+	running, err := s.cluster.until(ctx, patience, func() (bool, error) {
+		status, err := byMember(ctx, s.admin, "DISPLAY CLUSQMGR(*)", "STATUS")
 		return status[deadQM] == "RUNNING" && status[servedQM] == "RUNNING", err
 	})
-	if err == nil && !ok {
-		s.failCheck("the channels from %s to %s and %s run", putterQM, deadQM, servedQM)
+	if err != nil {
+		return err
 	}
-	return ok, err
+	if !running {
+		return failedCheckf("the channels from %s to %s and %s run", putterQM, deadQM, servedQM)
+	}
+	if err := s.awaitNormal(ctx); err != nil {
+		return err
+	}
+	s.sender, err = openSender(ctx, s.cluster, s.requestGap)
+	return err
+}
+
+// startDaemons starts the daemons, which have only hosted their queue managers so far.
+func (s *scenario) startDaemons(ctx context.Context, _ *outage) error {
+	close(s.cluster.begin)
+	for _, name := range []string{deadQM, servedQM} {
+		daemon := s.cluster.daemons[name]
+		ready, err := s.cluster.until(ctx, patience, func() (bool, error) { return daemon.Ready() == nil, nil })
+		if err != nil {
+			return err
+		}
+		if !ready {
+			return failedCheckf("the daemon of %s takes its first sample", name)
+		}
+		f := &follower{qmgr: name, actions: daemon.Actions}
+		s.journals[name] = f
+		s.background.Go(func() { f.follow(ctx, s.timeline) })
+		s.printDetail("daemon", name, "hosted on %s, API at http://%s/api/v1/status", daemon.HostedAddr(), daemon.Addr())
+	}
+	s.daemonsStarted = time.Now()
+	s.printEvent("console", deadQM, "situationd starts, with its console at %s", s.cluster.daemons[deadQM].ConsoleURL())
+	return nil
+}
+
+// warmUp waits until the daemon acts as it would after a longer run. It lowers nothing during its grace period, and
+// its pulse finds a reader's death only if it has seen that reader for half of max_wait.
+func (s *scenario) warmUp(ctx context.Context, _ *outage) error {
+	grace := s.interval * 5 / 2 // it lasts two intervals at most
+	steady := s.maxWait * 2 / 3
+	warmAt := s.daemonsStarted.Add(max(grace, steady))
+	daemon := s.cluster.daemons[deadQM]
+	if err := sleepUntil(ctx, warmAt); err != nil {
+		return err
+	}
+	sampled, err := s.cluster.until(ctx, s.limit(), func() (bool, error) { return daemon.SampledAt().After(s.daemonsStarted.Add(grace)), nil })
+	if err == nil && !sampled {
+		return failedCheckf("the daemon of %s samples it", deadQM)
+	}
+	return err
 }
 
 // awaitLever waits until QM1 sees the wanted values of the lever on both instances, or until giveUp returns
@@ -52,110 +106,24 @@ func (s *scenario) waitChannels(ctx context.Context) (bool, error) {
 func (s *scenario) awaitLever(ctx context.Context, dead, served string, giveUp func() bool) (states map[string]string, ok bool, err error) {
 	_, err = s.cluster.until(ctx, s.limit(), func() (bool, error) {
 		var err error
-		states, err = byMember(ctx, s.putter, "DISPLAY QCLUSTER("+queueName+") CLUSQMGR", s.lever.attribute)
+		states, err = byMember(ctx, s.admin, "DISPLAY QCLUSTER("+queueName+") CLUSQMGR", s.lever.attribute)
 		ok = err == nil && states[deadQM] == dead && states[servedQM] == served
 		return ok || giveUp(), err
 	})
 	return states, ok, err
 }
 
-func (s *scenario) waitNormal(ctx context.Context) (bool, error) {
+func (s *scenario) awaitNormal(ctx context.Context) error {
 	normal := s.lever.format(s.lever.normal)
 	states, ok, err := s.awaitLever(ctx, s.lever.normal, s.lever.normal, func() bool { return false })
 	if err != nil {
-		return false, err
-	}
-	if !ok {
-		s.failCheck("%s sees %s on both instances; it sees %s", putterQM, normal, s.lever.describe(states))
-		return false, nil
-	}
-	s.printEvent("seen", putterQM, "sees %s %s on %s and %s", queueName, normal, deadQM, servedQM)
-	return true, s.pauseForViewer(ctx)
-}
-
-// put puts the messages from+1 to from+batch. The handle is not bound, so the cluster routes each message
-// separately.
-func (s *scenario) put(ctx context.Context, from int) error {
-	handle, _, err := s.putter.Open(ctx, mqi.OD{ObjectName: queueName}, mqi.MQOO_OUTPUT|mqi.MQOO_BIND_NOT_FIXED)
-	if err != nil {
 		return err
 	}
-	for i := from + 1; i <= from+batch; i++ {
-		msg := &mqengine.Message{MD: mqi.NewMD(), Body: fmt.Appendf(nil, "message %d", i)}
-		if _, err := s.putter.Put(ctx, handle, msg, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT}); err != nil {
-			return err
-		}
-	}
-	return s.putter.Close(ctx, handle, 0)
-}
-
-func (s *scenario) firstBatch(ctx context.Context) (bool, error) {
-	if err := s.put(ctx, 0); err != nil {
-		return false, err
-	}
-	s.printEvent("put", putterQM, "puts %d messages", batch)
-	ok, err := s.cluster.until(ctx, patience, func() (bool, error) {
-		distinct, _, _ := s.notes.count(deadQM)
-		return distinct == batch, nil
-	})
-	if err != nil {
-		return false, err
-	}
-	distinct, _, dead := s.notes.count(deadQM)
-	_, _, served := s.notes.count(servedQM)
 	if !ok {
-		s.failCheck("the first %d messages are read; %d are", batch, distinct)
-		return false, nil
+		return failedCheckf("%s sees %s on both instances; it sees %s", putterQM, normal, s.lever.describe(states))
 	}
-	s.printEvent("read", "", "read: %d on %s, %d on %s", dead, deadQM, served, servedQM)
-	if dead == 0 || served == 0 {
-		s.failCheck("the first %d messages go to both instances; %s got %d, %s %d", batch, deadQM, dead, servedQM, served)
-	}
-	return true, nil
-}
-
-// secondBatch strands messages behind a reader that hangs. If the reader were gone
-// already, the puts would race with the daemon's next sample.
-func (s *scenario) secondBatch(ctx context.Context) (bool, error) {
-	s.readers[deadQM].hang()
-	s.printEvent("reader", deadQM, "the reader hangs")
-	if err := s.put(ctx, batch); err != nil {
-		return false, err
-	}
-	s.printEvent("put", putterQM, "puts %d more messages", batch)
-	var waiting int
-	ok, err := s.cluster.until(ctx, patience, func() (_ bool, err error) {
-		distinct, _, _ := s.notes.count(deadQM)
-		waiting, err = s.cluster.depth(ctx, deadQM)
-		return distinct+waiting == 2*batch, err
-	})
-	if ok {
-		s.printEvent("depth", deadQM, "%d messages wait on %s", waiting, queueName)
-	} else if err == nil {
-		s.failCheck("the second %d messages arrive", batch)
-	}
-	return ok, err
-}
-
-// stopReader stops the reader on deadQM. It first waits for a sample after the daemon's grace period, which
-// would block the lowering.
-func (s *scenario) stopReader(ctx context.Context) (bool, error) {
-	daemon := s.cluster.daemons[deadQM]
-	ok, err := s.cluster.until(ctx, s.limit(), func() (bool, error) { return daemon.SampledAt().After(s.graceEnd), nil })
-	if err != nil {
-		return false, err
-	}
-	if !ok {
-		s.failCheck("the daemon of %s samples it", deadQM)
-		return false, nil
-	}
-	r := s.readers[deadQM]
-	delete(s.readers, deadQM)
-	if err := r.end(ctx); err != nil {
-		return false, fmt.Errorf("the reader on %s: %w", deadQM, err)
-	}
-	s.printEvent("reader", deadQM, "the reader stops")
-	return true, nil
+	s.printDetail("seen", putterQM, "sees %s %s on %s and %s", queueName, normal, deadQM, servedQM)
+	return nil
 }
 
 // rulesIdle returns a function that reports whether more than idleSamples samples have passed without the
@@ -182,77 +150,24 @@ func acting(status httpapi.Status) bool {
 	})
 }
 
-func (s *scenario) waitLowered(ctx context.Context) (bool, error) {
-	begin := time.Now()
+func (s *scenario) awaitLowered(ctx context.Context, o *outage) error {
 	lowered, normal := s.lever.format(s.lever.lowered), s.lever.format(s.lever.normal)
 	states, ok, err := s.awaitLever(ctx, s.lever.lowered, s.lever.normal, s.rulesIdle())
 	if err != nil {
-		return false, err
+		return err
 	}
 	if !ok {
-		s.failCheck("%s sees %s on %s and %s on %s; it sees %s", putterQM, lowered, deadQM, normal, servedQM, s.lever.describe(states))
-		return false, nil
+		return failedCheckf("%s sees %s on %s and %s on %s; it sees %s", putterQM, lowered, deadQM, normal, servedQM, s.lever.describe(states))
 	}
-	s.printEvent("seen", putterQM, "sees %s %s on %s, %s on %s, %.1fs after the reader stopped", queueName, lowered, deadQM, normal, servedQM, time.Since(begin).Seconds())
-	return true, nil
+	s.printEvent("lowered", deadQM, "situationd steers new requests to %s", servedQM)
+	s.printDetail("seen", putterQM, "sees %s %s on %s, %s on %s, %.1fs after the reader died", queueName, lowered, deadQM, normal, servedQM, time.Since(o.diedAt).Seconds())
+	return nil
 }
 
-func (s *scenario) waitRead(ctx context.Context) (bool, error) {
-	ok, err := s.cluster.until(ctx, s.limit(), func() (bool, error) {
-		distinct, _, _ := s.notes.count(deadQM)
-		return distinct == 2*batch, nil
-	})
-	if err != nil {
-		return false, err
+func (s *scenario) awaitRestored(ctx context.Context, _ *outage) error {
+	if err := s.awaitNormal(ctx); err != nil {
+		return err
 	}
-	distinct, _, dead := s.notes.count(deadQM)
-	_, _, served := s.notes.count(servedQM)
-	if !ok {
-		s.failCheck("all %d messages are read; %d are", 2*batch, distinct)
-		return false, nil
-	}
-	s.printEvent("read", "", "read: %d on %s, %d on %s", dead, deadQM, served, servedQM)
-	return true, s.pauseForViewer(ctx)
-}
-
-func (s *scenario) returnReader(ctx context.Context) (bool, error) {
-	r, err := startReader(ctx, s.cluster, deadQM, s.notes)
-	if err != nil {
-		return false, err
-	}
-	s.readers[deadQM] = r
-	s.printEvent("reader", deadQM, "the reader returns")
-	return true, nil
-}
-
-// finalChecks checks that messages were moved, that each was read exactly once, and that the queues are
-// empty.
-func (s *scenario) finalChecks(ctx context.Context) (bool, error) {
-	var moved int
-	_, err := s.cluster.until(ctx, patience, func() (_ bool, err error) { // moved messages count only once their arrival is confirmed
-		moved, err = s.journals[deadQM].moved(ctx)
-		return moved > 0, err
-	})
-	if err != nil {
-		return false, err
-	}
-	if moved == 0 {
-		s.failCheck("at least one stranded message is moved from %s", deadQM)
-	}
-	if distinct, reads, _ := s.notes.count(deadQM); distinct != 2*batch || reads != 2*batch {
-		s.failCheck("each of %d messages is read exactly once; %d distinct ones were read %d times", 2*batch, distinct, reads)
-	}
-	for _, name := range []string{deadQM, servedQM} {
-		left, err := s.cluster.depth(ctx, name)
-		if err != nil {
-			return false, err
-		}
-		if left != 0 {
-			s.failCheck("%s on %s is empty; its depth is %d", queueName, name, left)
-		}
-	}
-	if len(s.failed) == 0 {
-		s.printEvent("checked", "", "%d messages, each read exactly once; %d of them moved from %s", 2*batch, moved, deadQM)
-	}
-	return true, nil
+	s.printEvent("restored", deadQM, "situationd steers requests to both readers again")
+	return nil
 }
