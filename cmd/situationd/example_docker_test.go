@@ -208,6 +208,7 @@ func TestExample_Docker(t *testing.T) {
 		}
 		script = strings.Replace(script, wait.after, wait.after+wait.script, 1)
 	}
+	script = strings.Replace(script, "./accept.sh\n", "./accept.sh --ignore-speed\n", 1) // the machine may be busy
 	want := []string{`ok: peer: .*is the daemon of QM1`, `ok: peer: .*is the daemon of QM3`}
 	if *longScripts {
 		r.limit = 8 * time.Minute

@@ -93,6 +93,8 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 	cmd.Flags().DurationVar(&o.Sample, "sample", 2*time.Second, "sampling interval of the tested daemon")
 	cmd.Flags().StringVar(&data, "data", "", "data directory (default: data in the file, SITUATIOND_DATA, the system's directory)")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or json")
+	cmd.Flags().BoolVar(&o.IgnoreSpeed, "ignore-speed", false, "for tests on a busy machine: a duration above its limit fails no step")
+	cmd.Flags().Lookup("ignore-speed").Hidden = true
 	return cmd
 }
 

@@ -33,6 +33,8 @@ type Acceptance struct {
 	Queues   int           // for the step that measures a large sample; 0 skips it
 	Suspend  bool          // allows the steps that suspend the queue manager
 	Progress func(accept.Step)
+	// IgnoreSpeed is accept.Options.IgnoreSpeed.
+	IgnoreSpeed bool
 	// RestartOutput gets the output of Restart, which stays out of the report.
 	RestartOutput io.Writer
 }
@@ -64,7 +66,7 @@ func Accept(ctx context.Context, o *Acceptance) (*accept.Report, string, error) 
 	options := accept.Options{
 		Site: localSite.site(), Daemon: daemon, Second: second, Progress: o.Progress, Sample: o.Sample, Queues: o.Queues,
 		Moves: features.Messages, Strict: features.Careful, Records: features.Lease, Helper: features.Helper,
-		Pulses: features.Pulse, Suspend: o.Suspend,
+		Pulses: features.Pulse, Suspend: o.Suspend, IgnoreSpeed: o.IgnoreSpeed,
 	}
 	secrets := accept.Private(q)
 	if o.Other != nil {

@@ -63,11 +63,11 @@ func (r *run) awaitValue(ctx context.Context, sites []*Site, v publishedValue, w
 	return d, nil
 }
 
-// judge returns the description of a change, as an error if it took too long.
-func (d delays) judge(change string) (string, error) {
+// judgeDelay returns the description of a change, as an error if it took too long.
+func (o *Options) judgeDelay(change string, d delays) (string, error) {
 	text := change + " showed " + d.text
 	if d.longest > slowestChange {
-		return "", fmt.Errorf("%s, but the daemon waits only %s", text, slowestChange)
+		return o.tooSlow(fmt.Sprintf("%s, but the daemon waits only %s", text, slowestChange))
 	}
 	return text, nil
 }
@@ -95,7 +95,7 @@ func (r publishing) publishedPriority(ctx context.Context) (string, error) {
 	if _, resetErr := r.publishPriority(ctx, routePriority); err != nil || resetErr != nil {
 		return "", errors.Join(err, resetErr)
 	}
-	return took.judge("a new CLWLPRTY")
+	return r.judgeDelay("a new CLWLPRTY", took)
 }
 
 // publishPriority sets the priority of the route queue, and waits until both queue managers know it.

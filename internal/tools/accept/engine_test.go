@@ -32,6 +32,7 @@ type testCluster struct {
 	quirk   string
 	reads   int // browses and backouts so far
 
+	ignoreSpeed      bool
 	alteredWhileOpen bool     // MONQ of the status queue was last altered while the queue had a reader
 	membership       []string // the commands SUSPEND and RESUME so far
 	// onCommand, if set, runs before each command. Its error replaces the command.
@@ -62,6 +63,7 @@ func withDelayedCluster(t *testing.T, delay time.Duration, quirk string, test fu
 
 func (s *testCluster) run(ctx context.Context, names ...string) []Step {
 	o := Options{Site: s.site("QM2"), Other: s.site("QM3"), Daemon: s, Second: secondDaemon{s}, Moves: true, Records: true, Pulses: true, Suspend: true}
+	o.IgnoreSpeed = s.ignoreSpeed
 	return runChecks(ctx, o, slices.DeleteFunc(slices.Clone(checks), func(c check) bool { return !slices.Contains(names, c.name) }))
 }
 
@@ -244,6 +246,25 @@ func TestRun_QueueManagerBreaksAnAssumption_StepFails(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestRun_IgnoreSpeed_PassesSlowStepsWithTheirFindings(t *testing.T) {
+	t.Parallel()
+	withDelayedCluster(t, slowestChange+time.Second, "slow pulse", func(t *testing.T, s *testCluster) {
+		s.ignoreSpeed = true
+		steps := s.run(t.Context(), "a published priority", "suspending and resuming", "the cost of the pulse")
+		wantStep(t, steps[1], Passed, "but the daemon waits only 10s (--ignore-speed)")
+		wantStep(t, steps[2], Passed, "but the daemon waits only 10s (--ignore-speed); a sender on QM3 avoided QM2")
+		wantStep(t, steps[3], Passed, "takes 300ms; above 250ms its pauses are too long (--ignore-speed)")
+	})
+}
+
+func TestRun_IgnoreSpeed_OtherFaultsStillFail(t *testing.T) {
+	t.Parallel()
+	withTestCluster(t, "senders ignore a suspension", func(t *testing.T, s *testCluster) {
+		s.ignoreSpeed = true
+		wantStep(t, s.run(t.Context(), "suspending and resuming")[1], Failed, "after 1m0s not avoided")
+	})
 }
 
 func allPassed(t *testing.T, steps []Step) {

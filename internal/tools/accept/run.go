@@ -108,6 +108,9 @@ type Options struct {
 	Sample time.Duration
 	// Patience limits each wait of a step. 0 means one minute.
 	Patience time.Duration
+	// IgnoreSpeed passes a step whose only fault is a duration above its limit. The project's own tests set it,
+	// because their machine may be busy.
+	IgnoreSpeed bool
 	// Progress is called after each step.
 	Progress func(Step)
 }
@@ -183,7 +186,18 @@ func (r *run) until(ctx context.Context, what string, met func() (bool, string))
 
 // soon is until with a shorter timeout, for a condition that depends on neither a sample nor a channel.
 func (r *run) soon(ctx context.Context, what string, met func() (bool, string)) error {
+	if r.IgnoreSpeed {
+		return r.until(ctx, what, met)
+	}
 	return r.within(ctx, r.Patience/6, what, met)
+}
+
+// tooSlow returns the result of a step that has measured a duration above its limit.
+func (o *Options) tooSlow(finding string) (string, error) {
+	if o.IgnoreSpeed {
+		return finding + " (--ignore-speed)", nil
+	}
+	return "", errors.New(finding)
 }
 
 func (r *run) within(ctx context.Context, patience time.Duration, what string, met func() (bool, string)) error {

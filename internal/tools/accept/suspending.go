@@ -148,8 +148,8 @@ func (r suspender) suspending(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	outText, outErr := out.judge("SUSPEND")
-	backText, backErr := back.judge("RESUME")
+	outText, outErr := r.judgeDelay("SUSPEND", out)
+	backText, backErr := r.judgeDelay("RESUME", back)
 	return outText + ", " + backText + senders, errors.Join(outErr, backErr)
 }
 
