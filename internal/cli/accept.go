@@ -14,8 +14,8 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/daemon"
+	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/tools/accept"
-	"github.com/situationd/situationd/mqengine"
 )
 
 func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
@@ -57,8 +57,11 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 					return err
 				}
 			}
-			if o.Data, err = mqengine.DataDir(firstOf(data, o.Config.Data), env.Getenv, env.UID); err != nil {
-				return cmdutil.Usagef("%w", err)
+			if o.Data, err = dataOfFile(env, o.Config, data); err != nil {
+				return err
+			}
+			if o.Reports, err = reportFolder(env, o.Config, o.Data, data); err != nil {
+				return err
 			}
 			defer outliveBrokenPipe()()
 			ctx, stop := untilSignalOrHangup(cmd.Context())
@@ -71,18 +74,7 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 			if report == nil {
 				return cmdutil.Unreachablef("accept: %w", err)
 			}
-			if format == "json" {
-				err = errors.Join(writeJSON(env.Stdout, report), err)
-			} else {
-				fmt.Fprintf(env.Stdout, "%s\nthe report is %s\n", report.Summary(), path)
-			}
-			if err != nil {
-				return cmdutil.Failedf("accept: %w", err)
-			}
-			if !report.Passed() {
-				return cmdutil.ExitSilently(cmdutil.ExitFailed)
-			}
-			return nil
+			return printAcceptReport(env, report, path, format, err)
 		},
 	}
 	cmd.Flags().StringVar(&file, "config", "", "configuration file")
@@ -96,6 +88,40 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 	cmd.Flags().BoolVar(&o.IgnoreSpeed, "ignore-speed", false, "for tests on a busy machine: a duration above its limit fails no step")
 	cmd.Flags().Lookup("ignore-speed").Hidden = true
 	return cmd
+}
+
+// printAcceptReport prints the result, and returns the command's error. err is the error of storing the report.
+func printAcceptReport(env *cmdutil.Env, report *accept.Report, path, format string, err error) error {
+	if format == "json" {
+		err = errors.Join(writeJSON(env.Stdout, report), err)
+	} else {
+		fmt.Fprintf(env.Stdout, "%s\nthe report is %s\n", report.Summary(), path)
+	}
+	if err != nil {
+		return cmdutil.Failedf("accept: %w", err)
+	}
+	if !report.Passed() {
+		return cmdutil.ExitSilently(cmdutil.ExitFailed)
+	}
+	return nil
+}
+
+// reportFolder returns the folder for the report, below data. A user such as mqm may not write to the folder of the
+// system's service. The report then goes to the user's own data folder, with a warning before the long test begins.
+func reportFolder(env *cmdutil.Env, cfg *config.Config, data, asked string) (string, error) {
+	folder, err := datadir.AcceptDir(data, cfg.QueueManager.Name)
+	if err != nil {
+		return "", cmdutil.Usagef("%w", err)
+	}
+	denied := datadir.CheckWritable(folder)
+	own, _ := env.DataDir(firstOf(asked, cfg.Data)) // "" for a user without a home folder
+	hasOwn := own != "" && own != data
+	if denied == nil || !hasOwn {
+		return folder, nil
+	}
+	fmt.Fprintf(env.Stderr, "the report goes to %s, where the daemon and doctor do not find it (%v); "+
+		"to store it for them, run accept as the daemon's user: sudo -u situationd\n", own, denied)
+	return datadir.AcceptDir(own, cfg.QueueManager.Name)
 }
 
 // untilSignalOrHangup is cmdutil.UntilSignal, but also ends at SIGHUP, unless that is ignored. A lost terminal must not

@@ -16,7 +16,6 @@ import (
 	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -210,8 +209,11 @@ func checkDaemonFile(env *cmdutil.Env, name string) (checked, error) {
 	if err != nil || cfg == nil {
 		return out, err
 	}
-	folder, _ := mqengine.DataDir(cfg.Data, env.Getenv, env.UID) // without one there are no stored rules
-	files, err := rulecheck.FilesUnder(cfg, folder)
+	dir := "" // check also runs on hosts without a data folder
+	if data, err := dataOfFile(env, cfg, ""); err == nil {
+		dir, _ = datadir.DaemonDir(data, cfg.QueueManager.Name) // package config has checked the name
+	}
+	files, err := rulecheck.Files(cfg, dir)
 	if err != nil {
 		return out, err
 	}
@@ -221,10 +223,6 @@ func checkDaemonFile(env *cmdutil.Env, name string) (checked, error) {
 		return out, err
 	}
 	out.problems = slices.Concat(problems, rulecheck.Daemon(cfg, rules), found)
-	dir := "" // check also runs on hosts without a data folder
-	if data, err := mqengine.DataDir(cfg.Data, env.Getenv, env.UID); err == nil {
-		dir, _ = datadir.DaemonDir(data, cfg.QueueManager.Name) // package config has checked the name
-	}
 	out.addSiteFiles(cfg, dir)
 	var effective bytes.Buffer
 	err = cfg.Print(&effective)

@@ -11,7 +11,6 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/tools/clusterlint"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/mqengine"
 )
 
 func newClusterLintCommand(env *cmdutil.Env) *cobra.Command {
@@ -66,9 +65,9 @@ func lintViews(ctx context.Context, env *cmdutil.Env, data string, files, names 
 		if err != nil {
 			return nil, err
 		}
-		dir, err := mqengine.DataDir(firstOf(data, cfg.Data), env.Getenv, env.UID)
+		dir, err := dataOfFile(env, cfg, data)
 		if err != nil {
-			return nil, cmdutil.Usagef("%w", err)
+			return nil, err
 		}
 		found, err := clusterlint.Gather(ctx, cfg, dir)
 		if err != nil {

@@ -111,9 +111,9 @@ func askByFiles(env *cmdutil.Env, data string, files []string, wait time.Duratio
 		if err != nil {
 			return nil, nil, err
 		}
-		dir, err := mqengine.DataDir(firstOf(data, cfg.Data), env.Getenv, env.UID)
+		dir, err := dataOfFile(env, cfg, data)
 		if err != nil {
-			return nil, nil, cmdutil.Usagef("%w", err)
+			return nil, nil, err
 		}
 		name := cfg.QueueManager.Name
 		askers[name], names = connect.NewDialer(&cfg.QueueManager, connect.Options{Data: dir}).Members(wait), append(names, name)

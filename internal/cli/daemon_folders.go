@@ -25,6 +25,15 @@ type daemonFolder struct {
 	running    bool
 }
 
+// dataOfFile returns the data folder of the daemon that runs with cfg. Only an installed file is the system service's.
+// asked is the value of --data. The command run does not use this rule: it starts a daemon of the calling user.
+func dataOfFile(env *cmdutil.Env, cfg *config.Config, asked string) (string, error) {
+	if isSameFolder(filepath.Dir(cfg.Path), configDir(env)) {
+		return env.DaemonData(firstOf(asked, cfg.Data))
+	}
+	return env.DataDir(firstOf(asked, cfg.Data))
+}
+
 // findOrOpen returns a client for the running daemon, or else the daemon's stored state.
 func (f *daemonFlags) findOrOpen(env *cmdutil.Env) (*daemonClient, *daemon.Offline, error) {
 	if f.url != "" {

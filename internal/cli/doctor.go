@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -44,7 +43,7 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			dir, err := doctorData(env, cfg, data)
+			dir, err := dataOfFile(env, cfg, data)
 			if err != nil {
 				return err
 			}
@@ -71,14 +70,6 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 	cmd.Flags().StringVar(&data, "data", "", "data directory (default: data in the file, SITUATIOND_DATA, the system's directory)")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or json")
 	return cmd
-}
-
-// doctorData returns the data folder of the daemon that runs with cfg. Only an installed file is the system service's.
-func doctorData(env *cmdutil.Env, cfg *config.Config, asked string) (string, error) {
-	if isSameFolder(filepath.Dir(cfg.Path), configDir(env)) {
-		return env.DaemonData(firstOf(asked, cfg.Data))
-	}
-	return env.DataDir(firstOf(asked, cfg.Data))
 }
 
 // examineWithDaemon runs the checks, and adds the findings of the running daemon if there is one.

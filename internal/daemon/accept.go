@@ -24,6 +24,7 @@ import (
 type Acceptance struct {
 	Config  *config.Config
 	Data    string // the data folder
+	Reports string // the folder for the report
 	Version Version
 	// Other is the daemon file of another queue manager in the cluster. It may be nil.
 	Other *config.Config
@@ -42,10 +43,6 @@ type Acceptance struct {
 // Accept runs the test, stores its report, and returns the report with its path. After an error there
 // is no report.
 func Accept(ctx context.Context, o *Acceptance) (*accept.Report, string, error) {
-	folder, err := datadir.AcceptDir(o.Data, o.Config.QueueManager.Name)
-	if err != nil {
-		return nil, "", err
-	}
 	q, features := &o.Config.QueueManager, o.Config.QueueManager.Features()
 	localSite := newTestSite(o.Config, o.Data)
 	defer localSite.close()
@@ -93,8 +90,20 @@ func Accept(ctx context.Context, o *Acceptance) (*accept.Report, string, error) 
 		return nil, "", err
 	}
 	report.Redact(secrets)
-	path, err := report.Write(folder)
+	path, err := storeReport(report, o.Reports)
 	return report, path, err
+}
+
+// storeReport writes a report. Root writes it as the folder's owner, because the daemon could not read root's files.
+func storeReport(report *accept.Report, folder string) (path string, err error) {
+	err = datadir.KeepingUser(func() (err error) {
+		if err := datadir.ActAsOwner(datadir.NearestExisting(folder)); err != nil {
+			return err
+		}
+		path, err = report.Write(folder)
+		return err
+	})
+	return path, err
 }
 
 // testSite is a queue manager under test. It keeps one connection for commands, and reconnects if that

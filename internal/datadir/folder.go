@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/situationd/situationd/mqengine"
 )
 
@@ -23,6 +25,26 @@ func DaemonDir(data, qmgr string) (string, error) {
 func AcceptDir(data, qmgr string) (string, error) {
 	dir, err := DaemonDir(data, qmgr)
 	return filepath.Join(dir, "accept"), err
+}
+
+// NearestExisting returns dir, or else its closest parent that exists. A missing dir would be created there.
+func NearestExisting(dir string) string {
+	for dir != filepath.Dir(dir) {
+		if _, err := os.Stat(dir); err == nil {
+			break
+		}
+		dir = filepath.Dir(dir)
+	}
+	return dir
+}
+
+// CheckWritable returns the reason why this process can neither create dir nor write to it, or nil.
+func CheckWritable(dir string) error {
+	existing := NearestExisting(dir)
+	if err := unix.Access(existing+"/", unix.W_OK|unix.X_OK); err != nil { // the slash rejects a file
+		return &fs.PathError{Op: "write to", Path: existing, Err: err}
+	}
+	return nil
 }
 
 // StatePath returns the state file in a daemon's folder.

@@ -1,6 +1,7 @@
 package cmdutil
 
 import (
+	"cmp"
 	"os"
 
 	"github.com/situationd/situationd/internal/datadir"
@@ -24,7 +25,7 @@ func (e *Env) DaemonData(asked string) (string, error) {
 // SystemData returns the data folder that root would get.
 func (e *Env) SystemData(asked string) (string, error) {
 	const root = 0
-	return mqengine.DataDir(asked, e.Getenv, root)
+	return mqengine.DataDir(cmp.Or(asked, e.Getenv("SITUATIOND_DATA"), e.ServiceData), e.Getenv, root)
 }
 
 // prefersSystem reports whether system exists while own is unused. own is "" for a user without a home folder.

@@ -14,6 +14,8 @@ type Env struct {
 	Stderr  io.Writer // messages and progress
 	Environ []string  // NAME=value, as os.Environ returns it
 	UID     int
+	// ServiceData replaces the default data folder of root. Only tests set it.
+	ServiceData string
 	// Version is the version that the linker set. If it is empty, the changelog's number is used.
 	Version string
 	// Link is the name of the link through which the program was called, such as runmqsc or q. It is

@@ -7,7 +7,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"path/filepath"
 	"sync"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/httpconfig"
 	"github.com/situationd/situationd/internal/config/rulecheck"
+	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/util/redact"
 )
 
@@ -25,13 +25,7 @@ const minFree = 100 << 20
 
 // host checks the data folder and the clock.
 func (x *examination) host() {
-	dir := x.data
-	for { // the daemon creates missing folders
-		if _, err := os.Stat(dir); err == nil || dir == filepath.Dir(dir) {
-			break
-		}
-		dir = filepath.Dir(dir)
-	}
+	dir := datadir.NearestExisting(x.data) // the daemon creates missing folders
 	var disk unix.Statfs_t
 	err := unix.Access(dir, unix.W_OK|unix.X_OK)
 	if err == nil {
