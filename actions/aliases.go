@@ -8,24 +8,35 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// This file exports the public names of the packages decide and statedb. Their fields and methods are
-// documented there.
+// This file exports the public names of the packages decide and statedb.
 
 // Holder is a rule that wants a claimed value.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.Holder]
 type Holder = decide.Holder
 
 // Claim records that the daemon has set an attribute, and the value that it found. Only rules that
 // restore values (on_clear: revert, availability) make claims. The option `useq` also makes a claim,
 // for CLWLUSEQ.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.Claim]
 type Claim = decide.Claim
 
 // Claims contains all claims of a daemon. The zero value is not usable; use NewClaims.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.Claims]
 type Claims = decide.Claims
 
 // NewClaims returns a Claims with the stored claims.
 func NewClaims(stored []Claim) *Claims { return decide.NewClaims(stored) }
 
 // Code is the kind of a hold, as the status shows it.
+//
+// For its definition and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.Code]
 type Code = decide.Code
 
 // The codes, in the order in which they are shown.
@@ -52,12 +63,18 @@ const (
 )
 
 // Hold is one reason why an action waits. The action is decided again on every fresh sample.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.Hold]
 type Hold = decide.Hold
 
 // Codes lists the codes of holds.
 func Codes(holds []Hold) []string { return decide.Codes(holds) }
 
 // Facts are the complete input of one decision.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.Facts]
 type Facts = decide.Facts
 
 // Grace returns the length of the start-up grace for a situation: the configured time, or two samples
@@ -78,6 +95,9 @@ func HasHold(holds []Hold, code Code) bool { return decide.HasHold(holds, code) 
 
 // Lever is the attribute that a rule lowers to take an instance out of the workload balancing,
 // together with the version of the workload algorithm.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.Lever]
 type Lever = decide.Lever
 
 // LeverOf returns the lever of the first action that has one. Without a lever, all other instances
@@ -91,9 +111,15 @@ func ReadyElsewhere(row situations.Row, lever Lever) int { return decide.ReadyEl
 
 // Out describes a lowering in force: an attribute that the daemon changed to take an instance out of
 // the balancing. It includes the previous value and the rule that made the change.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.Out]
 type Out = decide.Out
 
 // RecordState is the relation between a lowering and its record in the queue manager.
+//
+// For its definition and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.RecordState]
 type RecordState = decide.RecordState
 
 // The states. The zero value means that the record is not known to have existed.
@@ -107,9 +133,15 @@ const (
 
 // Standing describes a value that the daemon changed and has not restored yet. The revert command
 // would restore it.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.Standing]
 type Standing = decide.Standing
 
 // Confirmation selects the instances that may get moved messages.
+//
+// For its definition and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.Confirmation]
 type Confirmation = decide.Confirmation
 
 // The confirmations.
@@ -131,6 +163,9 @@ const PatternNeedsNames = decide.PatternNeedsNames
 
 // PersonHold is a person's order to leave some queues alone. The actions of all situations on these
 // queues wait, and the status shows the hold. Holds add up: a hold never changes another.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.PersonHold]
 type PersonHold = decide.PersonHold
 
 // HoldsOn returns the holds in force on an item, the strictest first. A hold protects the local queue, so it
@@ -153,29 +188,50 @@ func HoldOf(list []PersonHold, queue string, now time.Time) *PersonHold {
 // Prospect predicts what the guards would decide if the readers of an instance failed now. Its methods are pure,
 // and call the functions that decide real actions. They skip the guards that expire with time, and those that
 // depend on the daemon's state instead of the cluster.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.Prospect]
 type Prospect = decide.Prospect
 
 // Value is an attribute and its value in MQSC's spelling, such as PUT DISABLED or CLWLRANK 0. A
 // channel's STATUS is STARTED or STOPPED, and a MODE may accompany STOPPED. A queue manager's
 // SUSPEND(C1) is YES or NO.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.Value]
 type Value = decide.Value
 
 // Target is the object of an action: a queue, a channel or the queue manager itself. Queue is the
 // item's name (see situations.Group). A target has one worker, so its actions never overlap.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.Target]
 type Target = decide.Target
 
 // PeerIntent is a planned lowering that another daemon has published.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.PeerIntent]
 type PeerIntent = decide.PeerIntent
 
 // PeerInstance is an instance of a queue as its own daemon sees it.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.PeerInstance]
 type PeerInstance = decide.PeerInstance
 
 // PeerLook contains the answers of the other daemons about one queue, or about all.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.PeerLook]
 type PeerLook = decide.PeerLook
 
 // DB is the file state.db, which stores the data that must survive a restart: the items of situations,
 // the outbox with its progress, claims, dwell times, the ledger and alerts. It implements
 // situations.StateStore and Store. Each tick is one transaction.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/statedb.DB]
 type DB = statedb.DB
 
 // ErrInUse is wrapped when another process has the state open.
@@ -193,28 +249,52 @@ func ReadNotes(path string, names ...string) (map[string]string, error) {
 }
 
 // Stored is the state that the engine loads at startup.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/statedb.Stored]
 type Stored = statedb.Stored
 
 // StoredIntent is an intent of the outbox with its progress.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/statedb.StoredIntent]
 type StoredIntent = statedb.StoredIntent
 
 // Update is one transaction of the engine.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/statedb.Update]
 type Update = statedb.Update
 
 // Progress records how far an intent has been carried out. It is stored with the intent.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/statedb.Progress]
 type Progress = statedb.Progress
 
 // Flight is an attempt in progress: it has started, and its result is not stored yet. Such an attempt is in
 // doubt if it is found at startup, because the daemon ended in the middle of it.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/statedb.Flight]
 type Flight = statedb.Flight
 
 // Lowered is a lowering of an intent that is still in force. The last-instance guard undoes the
 // lowering if the other instances cannot take the messages.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/statedb.Lowered]
 type Lowered = statedb.Lowered
 
 // Landing describes a run that ended with messages in transit. A later journal line reports whether
 // they arrived.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/statedb.Landing]
 type Landing = statedb.Landing
 
 // Trip describes a tripped breaker: implausibly many items of a situation opened within one interval.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/statedb.Trip]
 type Trip = statedb.Trip

@@ -14,30 +14,48 @@ import (
 
 // Entry is journal.Entry.
 //
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/journal.Entry]
+//
 // Deprecated: use journal.Entry.
 type Entry = journal.Entry
 
 // Filter is journal.Filter.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/journal.Filter]
 //
 // Deprecated: use journal.Filter.
 type Filter = journal.Filter
 
 // Journal is journal.Journal.
 //
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/journal.Journal]
+//
 // Deprecated: use journal.Journal.
 type Journal = journal.Journal
 
 // Left is journal.Left.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/journal.Left]
 //
 // Deprecated: use journal.Left.
 type Left = journal.Left
 
 // Page is journal.Page.
 //
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/journal.Page]
+//
 // Deprecated: use journal.Page.
 type Page = journal.Page
 
 // Result is journal.Result.
+//
+// For its definition and methods, run go doc on
+// [github.com/situationd/situationd/actions/journal.Result]
 //
 // Deprecated: use journal.Result.
 type Result = journal.Result
@@ -89,50 +107,80 @@ func TailJournal(path string, n int) ([]json.RawMessage, error) { return journal
 
 // Alert is notify.Alert.
 //
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/notify.Alert]
+//
 // Deprecated: use notify.Alert.
 type Alert = notify.Alert
 
 // AlertSource is notify.Source.
+//
+// For its definition and methods, run go doc on
+// [github.com/situationd/situationd/actions/notify.Source]
 //
 // Deprecated: use notify.Source.
 type AlertSource = notify.Source
 
 // AlertStore is notify.Store.
 //
+// For its definition and methods, run go doc on
+// [github.com/situationd/situationd/actions/notify.Store]
+//
 // Deprecated: use notify.Store.
 type AlertStore = notify.Store
 
 // Alertmanager is notify.Alertmanager.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/notify.Alertmanager]
 //
 // Deprecated: use notify.Alertmanager.
 type Alertmanager = notify.Alertmanager
 
 // ManagerStats is notify.ManagerStats.
 //
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/notify.ManagerStats]
+//
 // Deprecated: use notify.ManagerStats.
 type ManagerStats = notify.ManagerStats
 
 // Notifier is notify.Notifier.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/notify.Notifier]
 //
 // Deprecated: use notify.Notifier.
 type Notifier = notify.Notifier
 
 // NotifierOptions is notify.Options.
 //
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/notify.Options]
+//
 // Deprecated: use notify.Options.
 type NotifierOptions = notify.Options
 
 // SentAlert is notify.SentAlert.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/notify.SentAlert]
 //
 // Deprecated: use notify.SentAlert.
 type SentAlert = notify.SentAlert
 
 // WebhookServer is notify.WebhookServer.
 //
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/notify.WebhookServer]
+//
 // Deprecated: use notify.WebhookServer.
 type WebhookServer = notify.WebhookServer
 
 // Webhooks is notify.Webhooks.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/notify.Webhooks]
 //
 // Deprecated: use notify.Webhooks.
 type Webhooks = notify.Webhooks
@@ -202,25 +250,40 @@ func SituationAlerts(open []situations.OpenAlert, link func(situations.Key) stri
 
 // Ended is program.Ended.
 //
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/program.Ended]
+//
 // Deprecated: use program.Ended.
 type Ended = program.Ended
 
 // Exec is program.Runner.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/program.Runner]
 //
 // Deprecated: use program.Runner.
 type Exec = program.Runner
 
 // ExecOptions is program.Options.
 //
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/program.Options]
+//
 // Deprecated: use program.Options.
 type ExecOptions = program.Options
 
 // Process is program.Process.
 //
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/program.Process]
+//
 // Deprecated: use program.Process.
 type Process = program.Process
 
 // Program is program.Program.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/program.Program]
 //
 // Deprecated: use program.Program.
 type Program = program.Program

@@ -1,6 +1,20 @@
 // Package actions carries out intents. It sets attributes, moves messages, runs programs and MQSC
 // commands, calls webhooks, and writes each attempt to the journal.
 //
+// # Where to start
+//
+//  1. Implement [QueueManager], which sets and reads attributes.
+//  2. [OpenDB] opens the state file, and [journal.Open] the journal.
+//  3. [New] returns an [Engine] with these three. The other [Options] add moves, programs, webhooks and guards.
+//  4. Make the engine the sink of a [situations.Runner], and call Run on both.
+//
+// The function Example in example_test.go takes a queue without a reader out of the balancing in this way.
+//
+// Many types here are aliases, for which go doc shows no fields or methods. The comment of each alias has the
+// full name of the real type; run go doc on that name.
+//
+// # Design
+//
 // Deciding is the job of the pure package internal/decide. From an action, the newest sample and the time,
 // it returns one of three results: act, nothing to change, or held by a guard. Acting is the job of the
 // Engine, which has one worker for each busy queue. Package internal/statedb stores the state in state.db.

@@ -67,6 +67,9 @@ type Order struct {
 }
 
 // Outcome is the reason why a run that moves messages ended.
+//
+// For its definition and methods, run go doc on
+// [github.com/situationd/situationd/redistribute.Outcome]
 type Outcome = redistribute.Outcome
 
 // The outcomes of a run.
@@ -81,6 +84,9 @@ const (
 )
 
 // MovedMessage is redistribute.LedgerEntry.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/redistribute.LedgerEntry]
 //
 // Deprecated: use redistribute.LedgerEntry.
 type MovedMessage = redistribute.LedgerEntry

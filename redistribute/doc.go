@@ -1,6 +1,16 @@
 // Package redistribute moves the waiting messages of a queue that is not served in time to other
 // instances of the same cluster queue.
 //
+// # Where to start
+//
+//  1. Implement [Queue], which reads the queue's state and moves one unit of work.
+//  2. Fill in a [Job] with that queue, a [Ledger] from [NewLedger], and the limits in [Rules].
+//  3. [Job.Run] moves the messages. Its [Report] has their numbers, and the reason why the run ended.
+//
+// The function Example in example_test.go empties a queue in this way.
+//
+// # Design
+//
 // Plan is pure: it decides when a run starts, continues and ends. Job performs the run in units of
 // work of Rules.UnitSize messages, several at a time if the Queue allows. After each unit it reads the
 // queue's State with Queue.Look. Ledger records moved messages, so that a message that came back

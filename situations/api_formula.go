@@ -2,13 +2,19 @@ package situations
 
 import "github.com/situationd/situationd/situations/internal/formula"
 
-// This file has the public names of internal/formula. The fields and methods of the types are documented there.
+// This file has the public names of internal/formula.
 
 // Formula is a compiled, checked condition in the language of expr-lang/expr.
 // Immutable, and safe for use by several goroutines.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Formula]
 type Formula = formula.Formula
 
 // Part is one comparison of a formula with its result.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Part]
 type Part = formula.Part
 
 // ValuesOf returns the named attributes of a row. A missing value is nil.
@@ -23,6 +29,9 @@ func NewFormulaOf(g Group, source string, lever Lever) (*Formula, error) {
 }
 
 // Verdict is the result of one sample for one item of one situation.
+//
+// For its definition and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Verdict]
 type Verdict = formula.Verdict
 
 // The verdicts. Unknown is the zero value, so an unset verdict is unknown.
@@ -36,19 +45,34 @@ const (
 
 // Surroundings are measurements from outside the queue manager: the daemon's host and the probes.
 // Immutable once it is passed on.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Surroundings]
 type Surroundings = formula.Surroundings
 
 // Host has the host's resource usage, in percent.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Host]
 type Host = formula.Host
 
 // Process is one process of the host.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Process]
 type Process = formula.Process
 
 // ProbeResult is the latest outcome of a probe.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.ProbeResult]
 type ProbeResult = formula.ProbeResult
 
 // Attribute is one name that a formula may use. The table of attributes drives
 // check, evaluation, `situationd attributes` and docs/reference/rule-file.md.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Attribute]
 type Attribute = formula.Attribute
 
 // AttributeTable lists every name that a formula over a group may use, in the
@@ -65,6 +89,9 @@ func FunctionTable(g Group) []Attribute { return formula.FunctionTable(g) }
 
 // Values is the Env of a row for a listener, a process, an item of a probe or a host. The
 // attributes are in the order of their table.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Values]
 type Values = formula.Values
 
 // NewRow builds the row of a listener, a process or a host. values maps attribute names to texts
@@ -73,30 +100,54 @@ func NewRow(g Group, name string, values map[string]any) Row { return formula.Ne
 
 // Observation is one sample of one queue manager: the same snapshot feeds every situation of a tick. It must
 // not be modified after it is passed on.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Observation]
 type Observation = formula.Observation
 
 // Row is one item in an Observation: a local queue (or clustered alias over
 // one), a channel, or the queue manager.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Row]
 type Row = formula.Row
 
 // Reader is one handle open for input, not the daemon's own.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Reader]
 type Reader = formula.Reader
 
 // Instance is one instance of a cluster queue, seen from the observed queue manager.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Instance]
 type Instance = formula.Instance
 
 // Attributes are the names a formula may use, in MQSC's spelling. It is passed
 // by value, so that evaluating a formula allocates nothing. Times are whole
 // seconds. A name listed in Row.Missing must not be read.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Attributes]
 type Attributes = formula.Attributes
 
 // ChannelAttributes are the names a formula over channels may use.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.ChannelAttributes]
 type ChannelAttributes = formula.ChannelAttributes
 
 // QMgrAttributes are the names a formula over the queue manager may use.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.QMgrAttributes]
 type QMgrAttributes = formula.QMgrAttributes
 
 // OtherName is another name of the local queue behind a row: an alias, or the base queue of an alias.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.OtherName]
 type OtherName = formula.OtherName
 
 // ReadyElsewhere counts the instances on other queue managers that the workload algorithm could choose once
@@ -114,21 +165,39 @@ func ReadyAmong(row *Row, lever Lever, include func(*Instance) bool) int {
 }
 
 // PulseMarks are the findings of the pulses, which look for queues without a reader between samples.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.PulseMarks]
 type PulseMarks = formula.PulseMarks
 
 // Evidence is the result of a closer look at a queue whose status can be read in several ways.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Evidence]
 type Evidence = formula.Evidence
 
 // Units describes the open units of work of a queue's readers.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Units]
 type Units = formula.Units
 
 // Backout describes the queue that BOQNAME names.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Backout]
 type Backout = formula.Backout
 
 // RejectRate is the number of messages that a backout queue has gained in the last samples with traffic.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.RejectRate]
 type RejectRate = formula.RejectRate
 
 // Service states whether applications take the messages of a queue instance.
+//
+// For its definition and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Service]
 type Service = formula.Service
 
 // The values of Service. The zero value means that the samples are inconclusive.
@@ -141,13 +210,22 @@ const (
 )
 
 // ServiceReport is a daemon's view of its own instance of a queue.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.ServiceReport]
 type ServiceReport = formula.ServiceReport
 
 // PeerReport is the latest report of the daemon that acts for another instance. It is the zero
 // value if that daemon is not a peer or has not answered recently.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.PeerReport]
 type PeerReport = formula.PeerReport
 
 // ServiceState grades how well the readers of a queue instance take its messages. T is the rule's max_wait.
+//
+// For its definition and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.ServiceState]
 type ServiceState = formula.ServiceState
 
 // The states, from worst to best. The zero value means that the samples are inconclusive.
@@ -164,9 +242,15 @@ const (
 )
 
 // Health is the verdict on another instance: its state, and the evidence for it.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Health]
 type Health = formula.Health
 
 // Basis is the evidence for the state of another instance.
+//
+// For its definition and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Basis]
 type Basis = formula.Basis
 
 // The kinds of evidence, from the weakest to the strongest.
@@ -181,6 +265,9 @@ const (
 
 // Group is the kind of item that a situation watches, as in Tivoli; each has its own
 // attributes.
+//
+// For its definition and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Group]
 type Group = formula.Group
 
 // The groups. Listeners, processes, probes and hosts carry no messages, so no action takes them out of the
@@ -205,6 +292,9 @@ func AllGroups() []Group { return formula.AllGroups() }
 func Sample(g Group, name string) Row { return formula.Sample(g, name) }
 
 // Item is the name of a watched queue, channel or queue manager.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Item]
 type Item = formula.Item
 
 // QueueItem returns the item for a queue.
@@ -221,9 +311,15 @@ func ParseItem(s string) Item { return formula.ParseItem(s) }
 
 // Lever is the attribute that a rule lowers when it opens. READY_ELSEWHERE counts the
 // instances above the lowered value.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Lever]
 type Lever = formula.Lever
 
 // Verb is the kind of an action.
+//
+// For its definition and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/formula.Verb]
 type Verb = formula.Verb
 
 // The verbs of a rule file.

@@ -11,6 +11,9 @@ import (
 
 // Standards are the default values for version 1 rule files. They depend on the kind of queue manager.
 // Version 2 rule files have the same defaults everywhere, and ignore Standards.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/internal/rulefile.Standards]
 type Standards = rulefile.Standards
 
 // DefaultStandards returns the defaults for the embedded engine.
@@ -37,18 +40,30 @@ const MaxRate = rulefile.MaxRate
 const MaxLimit = rulefile.MaxLimit
 
 // File is the name and content of one rule file.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/yamlfile.File]
 type File = yamlfile.File
 
 // KeyDoc is one key of a rule file or of a rule-test file.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/yamlfile.Key]
 type KeyDoc = yamlfile.Key
 
 // Keys lists every key, in the order of the documentation.
 func Keys() []KeyDoc { return append(rulefile.Keys(), testKeys...) }
 
 // Problem is one finding about a file, with its place and its fix.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/situations/yamlfile.Problem]
 type Problem = yamlfile.Problem
 
 // Severity of a Problem.
+//
+// For its definition and methods, run go doc on
+// [github.com/situationd/situationd/situations/yamlfile.Severity]
 type Severity = yamlfile.Severity
 
 // An error prevents a rule file from being loaded; a warning does not.

@@ -3,6 +3,21 @@
 // intent, the list of actions to carry out. The terms are those of IBM Tivoli Monitoring's situation editor;
 // the names in formulas are those of MQSC.
 //
+// # Where to start
+//
+//  1. [Load] compiles rule files to a [RuleSet].
+//  2. [New] returns a [Runner] for one queue manager. Its [Options] take the rules, a [Source] of samples, a
+//     [StateStore] and a [Sink].
+//  3. [Runner.Run] takes an [Observation] at each interval, and passes each [Intent] to the sink.
+//
+// The function Example in example_test.go does all three. Package [github.com/situationd/situationd/actions]
+// has the daemon's sink and store. docs/reference/rule-file.md describes the rules.
+//
+// Many types here are aliases, for which go doc shows no fields or methods. The comment of each alias has the
+// full name of the real type; run go doc on that name.
+//
+// # Design
+//
 // Formulas over one row, sampling interval, persistence, distribution, display item, Until and
 // actions come from Tivoli. Unlike in Tivoli, an unknown value is a verdict of its own, clearing can
 // need several samples too, edges survive restarts and reloads, and changes can be restored.

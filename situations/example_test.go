@@ -1,0 +1,75 @@
+package situations_test
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"time"
+
+	"github.com/situationd/situationd/situations"
+)
+
+const exampleRules = `
+version: 2
+situations:
+  - name: NoReader
+    watch: {queue: "APP.*"}
+    formula: IPPROCS == 0 and CURDEPTH > 0
+    sample: 1s
+    for: 1 sample
+    actions:
+      - put: DISABLED
+`
+
+// A runner samples two queues, and asks to disable the one whose messages have no reader.
+func Example() {
+	rules, problems := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(exampleRules)})
+	if situations.HasErrors(problems) {
+		log.Fatal(problems)
+	}
+	ctx, stop := context.WithCancel(context.Background())
+	runner, err := situations.New(situations.Options{
+		QMgr: "QM2", Rules: rules, Source: twoQueues{}, Store: noStore{}, Sink: printer{done: stop},
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	if err := runner.Run(ctx); err != nil {
+		log.Fatal(err)
+	}
+	// Output:
+	// open NoReader for APP.ORDERS on QM2: put DISABLED
+}
+
+// twoQueues is a Source. A real one asks the queue manager.
+type twoQueues struct{}
+
+func (twoQueues) Sample(context.Context) (*situations.Observation, error) {
+	return &situations.Observation{QMgr: "QM2", At: time.Now(), Complete: true, Rows: []situations.Row{
+		{Queue: "APP.INVOICES", Type: "QLOCAL", Env: situations.Attributes{IPPROCS: 1, CURDEPTH: 3}},
+		{Queue: "APP.ORDERS", Type: "QLOCAL", Env: situations.Attributes{IPPROCS: 0, CURDEPTH: 50}},
+	}}, nil
+}
+
+// printer is a Sink that prints the first intents. actions.Engine would carry them out.
+type printer struct{ done func() }
+
+func (p printer) Dispatch(_ context.Context, intents []situations.Intent) {
+	for _, in := range intents {
+		fmt.Printf("%s %s for %s on %s: %s\n", in.Edge, in.Key.Situation, in.Key.Queue, in.Key.QMgr, &in.Actions[0])
+		p.done()
+	}
+}
+
+func (printer) Rename(_, _ situations.Key)      {}
+func (printer) Suppress([]situations.Intent)    {}
+func (printer) Observe(*situations.Observation) {}
+
+// noStore is a StateStore that stores nothing. actions.OpenDB returns one that survives a restart.
+type noStore struct{}
+
+func (noStore) Load() ([]situations.ItemRecord, error) { return nil, nil }
+
+func (noStore) Commit(context.Context, []situations.ItemChange, []situations.Intent) error {
+	return nil
+}
