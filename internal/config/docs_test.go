@@ -29,8 +29,10 @@ are read again when they change. A proxy is used only if a key names it, or with
 	placePeer: `All keys of an item of alertmanagers. These differ:
 
 `,
-	placeWebhook: `Access to the addresses in webhook actions, with all keys of an item of alertmanagers. The daemon uses no password and no proxy for an
-address that matches no item. If the file has no key ` + "`webhooks`" + `, a webhook that cannot connect directly uses the proxy of the environment. These keys differ:
+	placeWebhook: `Add an item if the address of a webhook action needs a login, a certificate or a proxy. For an address that matches no item, the daemon uses no password and no proxy.
+Without the key ` + "`webhooks`" + `, it tries the proxy of the environment if it cannot connect directly.
+
+An item has all keys of an item of alertmanagers. These differ:
 
 `,
 }
@@ -40,7 +42,7 @@ func keysDocument() []byte {
 	var b bytes.Buffer
 	b.WriteString(`# The configuration file
 
-This file, which messages call the daemon file, names the queue manager that a daemon watches, and the rule files. Only ` + "`queue_manager: {name}`" + `
+This file names the queue manager that a daemon watches, and the rule files. Some error messages call it the daemon file. Only ` + "`queue_manager: {name}`" + `
 and ` + "`rules`" + ` are required. Relative paths are relative to the file. Start with ` + "`examples/situationd.yaml`" + `;
 ` + "`situationd check --print FILE`" + ` prints a file with all defaults.
 `)
@@ -58,7 +60,7 @@ and ` + "`rules`" + ` are required. Relative paths are relative to the file. Sta
 			if title == "" {
 				title = "`" + place + "`"
 			}
-			fmt.Fprintf(&b, "\n## %s\n\n%s| key | value | meaning (default) |\n|---|---|---|\n", title, introductions[place])
+			fmt.Fprintf(&b, "\n## %s\n\n%s| key | value | default | meaning |\n|---|---|---|---|\n", title, introductions[place])
 		}
 		if alike := k; k.Place != placeAlertmanager && introductions[k.Place] != "" {
 			alike.Place = placeAlertmanager
@@ -66,11 +68,8 @@ and ` + "`rules`" + ` are required. Relative paths are relative to the file. Sta
 				continue // the introduction covers the shared keys
 			}
 		}
-		meaning := k.Doc
-		if k.Default != "" {
-			meaning += " (" + strings.ReplaceAll(k.Default, "|", `\|`) + ")"
-		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", k.Name, strings.ReplaceAll(k.Type, "true or false", "boolean"), meaning)
+		value := strings.ReplaceAll(k.Type, "true or false", "boolean")
+		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", k.Name, value, strings.ReplaceAll(k.Default, "|", `\|`), k.Doc)
 	}
 	return b.Bytes()
 }

@@ -45,7 +45,7 @@ var kind = &yamlfile.Kind{
 		entry(placeTop, "rules", "list", "", "rule files or patterns"),
 		entry(placeTop, "data", "folder", "SITUATIOND_DATA", "the data folder"),
 		entry(placeTop, "observe", "true or false", "true on IBM MQ, else false", "write actions to the journal, but change nothing"),
-		entry(placeTop, "automation", "list", "", "users of automation on IBM MQ; the daemon repeats a change that they undo"),
+		entry(placeTop, "automation", "list", "", "on IBM MQ: the user ids of your deployment tools. If one of them undoes a lowering, the daemon lowers the queue again"),
 		entry(placeTop, "http", "map", "no port", "the port for the console, metrics, the API and peers"),
 		entry(placeTop, "alertmanagers", "list", "", "every alert goes to each of them"),
 		entry(placeTop, "alert_labels", "map", "", "labels for every alert, such as {team: mq}; a label of a rule wins"),
@@ -62,7 +62,7 @@ var kind = &yamlfile.Kind{
 		entry(placeTop, "log", "map", "", "the log on stderr"),
 
 		entry(placeQueueManager, "name", "name", "", "name of the queue manager"),
-		entry(placeQueueManager, "connect", "hosted, local, mqi, runmqsc or mqweb", "local", "an embedded queue manager in this process (hosted) or in another one (local), or IBM MQ through its library, command or REST API"),
+		entry(placeQueueManager, "connect", "hosted, local, mqi, runmqsc or mqweb", "local", "for IBM MQ: mqi (its library), runmqsc (that command) or mqweb (its REST API). For an embedded queue manager: hosted (in the daemon's process) or local (in another one)"),
 		entry(placeQueueManager, "hosted", "map", "", "options of connect: hosted"),
 		entry(placeQueueManager, "mqi", "map", "", "options of connect: mqi"),
 		entry(placeQueueManager, "runmqsc", "map", "", "options of connect: runmqsc"),
@@ -77,7 +77,7 @@ var kind = &yamlfile.Kind{
 		entry(placeHosted, "web_config", "file", "", "Prometheus web configuration with users and certificates of the REST API"),
 
 		entry(placeMQI, "library", "file", "/opt/mqm/lib64/libmqm_r.so", "IBM's library"),
-		entry(placeMQI, "binding", "local or client", "local", "channel, host or ccdt make it a client connection"),
+		entry(placeMQI, "binding", "local or client", "local", "how to connect; with channel, host or ccdt, the daemon connects as a client"),
 		entry(placeMQI, "channel", "name", "", "server-connection channel of a client"),
 		entry(placeMQI, "host", "host(port)", "", "address of the queue manager for a client"),
 		entry(placeMQI, "ccdt", "file or URL", "", "client channel definition table; TLS needs one"),
@@ -112,22 +112,22 @@ var kind = &yamlfile.Kind{
 		entry(placeProxy, "user_header", "header", "X-Forwarded-User", "its header with the user's name"),
 		entry(placeProxy, "groups_header", "header", "", "its header with the user's groups, separated by commas"),
 
-		entry(placeJournal, "path", "file", "actions.jsonl", "relative to daemon/NAME"),
-		entry(placeJournal, "on_failure", "refuse or warn", "refuse", "whether to act when the journal cannot be written"),
+		entry(placeJournal, "path", "file", "actions.jsonl", "the journal's file; a relative path begins at daemon/NAME in the data folder"),
+		entry(placeJournal, "on_failure", "refuse or warn", "refuse", "if the journal cannot be written, refuse stops all actions, and warn lets them go on"),
 		entry(placeJournal, "log", "true or false", "false", "repeat each line in the daemon's log"),
 
 		entry(placeSamples, "keep", "duration", "7d", "how long samples are kept"),
 		entry(placeSamples, "size", "size or off", "1GB", "disk space for all of them, in MB or GB; the oldest are deleted first. off records none"),
 
 		entry(placeExec, "allow", "list", "", "programs, or folders of programs"),
-		entry(placeMQSC, "allow", "list", "", "verbs such as ALTER; on IBM MQ verb, type and pattern, such as ALTER QLOCAL APP.*"),
+		entry(placeMQSC, "allow", "list", "", "the allowed commands. On IBM MQ, write verb, type and pattern, such as ALTER QLOCAL APP.*; for the embedded engine, a verb such as ALTER"),
 
 		entry(placeConnections, "stop", "true or false", "false", "allow stop_connection in rules; not on IBM MQ"),
 
 		entry(placeProtect, "allow", "true or false", "false", "operators may prepare queues and store rules; needs TLS and http.operators"),
 
-		entry(placeLimits, "budget", "number", "1000", "lowerings a minute"),
-		entry(placeLimits, "breaker", "off or percent", "off", "block the actions of a situation that lowers, if a larger share of its items, and at least two, open within one interval"),
+		entry(placeLimits, "budget", "number", "1000", "the most lowerings in a minute; further ones wait"),
+		entry(placeLimits, "breaker", "off or percent", "off", "with 50%, a rule that lowers stops acting if over half of its queues, and at least two, fail within one sample interval"),
 		entry(placeLimits, "ledger_ttl", "duration", "10m", "time during which a moved message is not moved again"),
 
 		entry(placeLog, "level", "trace, debug, info, warn or error", "info", "the lowest level that is logged"),

@@ -190,8 +190,8 @@ A daemon serves this API on the port of ` + "`http`" + ` in its file, and on ` +
     curl -s -u alice:SECRET -H 'Content-Type: application/json' -d '{"queue":"DCQ1","for":"2h"}' http://127.0.0.1:9420/api/v1/hold
 
 **Rights.** Everybody who reaches the port can read, unless its web configuration requires a login. Requests marked
-"operators" change something. The daemon accepts them on ` + "`daemon.sock`" + `, and on the port from users and client certificates of the
-web configuration, or only from the users in ` + "`http: {operators: []}`" + `. It refuses requests from pages of other sites.
+"operators" change something. Everybody who can open ` + "`daemon.sock`" + ` may send them. On the port they need a user or a client certificate of the
+web configuration. To allow only some users, list them: ` + "`http: {operators: [alice]}`" + `. The daemon refuses requests from pages of other sites.
 
 **Answers** are JSON. Times are RFC 3339 in UTC. ` + "`null`" + ` means unknown, never 0. An error is ` + "`{\"error\": \"one sentence\"}`" + ` with a
 status code of 400 or more. Later releases may add keys, but never rename or remove one. The console's routes refuse unknown
