@@ -3,6 +3,7 @@ package backend
 import (
 	"context"
 	"os"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -27,6 +28,7 @@ import (
 var standIn mqitest.Build
 
 func TestMain(m *testing.M) {
+	debug.SetGCPercent(400) // the heap is small, so at the default setting GC takes much of the run time
 	code := m.Run()
 	standIn.Remove()
 	os.Exit(code)

@@ -3,6 +3,7 @@ package backend
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -25,6 +26,14 @@ func plainRow(q mqengine.QueueStatus, at time.Time) situations.Row {
 		age = int(at.UnixMilli() - q.Oldest)
 	}
 	return situations.Row{Queue: q.Name, Clusters: q.Attributes.Clusters, Env: situations.Attributes{CURDEPTH: q.CurDepth, MSGAGE: age}}
+}
+
+// diffRows is gocmp.Diff, but much quicker for equal rows.
+func diffRows(want, got []situations.Row, options ...gocmp.Option) string {
+	if reflect.DeepEqual(want, got) {
+		return ""
+	}
+	return gocmp.Diff(want, got, options...)
 }
 
 // After any sequence of changes, the table equals one built from a full sample. Slices that it returned earlier
@@ -80,11 +89,11 @@ func TestTable_AnyChanges_EqualAFullSample(t *testing.T) {
 				want = append(want, row)
 			}
 			slices.SortFunc(want, func(a, b situations.Row) int { return cmp.Compare(a.Queue, b.Queue) })
-			if diff := gocmp.Diff(want, tab.rows, cmpopts.EquateEmpty()); diff != "" {
+			if diff := diffRows(want, tab.rows, cmpopts.EquateEmpty()); diff != "" {
 				t.Fatalf("-want +got:\n%s", diff)
 			}
 			for _, h := range before {
-				if diff := gocmp.Diff(h.copied, h.given); diff != "" {
+				if diff := diffRows(h.copied, h.given); diff != "" {
 					t.Fatalf("rows that were returned earlier have changed:\n%s", diff)
 				}
 			}

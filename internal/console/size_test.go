@@ -80,7 +80,7 @@ func TestPages_ConcurrentRendersAreLimited(t *testing.T) {
 	c := New(w, w, "", hclog.NewNullLogger())
 	handler := c.Layer(http.NewServeMux(), func(*http.Request) (string, bool) { return "", false })
 	var pages sync.WaitGroup
-	for range 50 {
+	for range 5 * maxRenders {
 		pages.Go(func() {
 			r := httptest.NewRequest(http.MethodGet, "/", http.NoBody)
 			r.Header.Set("Accept", "text/html")

@@ -15,11 +15,14 @@ import (
 // visits each page only once per parameter value.
 const maxCrawled = 2000
 
+// lead is the number of bytes that a fault quotes before a broken wording. In the pattern, they would make it slow.
+const lead = 40
+
 var (
 	linkPattern   = regexp.MustCompile(`<(?:a|link|script)\b[^>]*? (?:href|src)="([^"]*)"`)
 	inlineMarkup  = regexp.MustCompile(`</?(?:a|b|bdi|code|span|time|wbr)\b[^>]*>`)
 	otherMarkup   = regexp.MustCompile(`<[^>]*>`)
-	brokenWording = regexp.MustCompile(`[^|]{0,40}(?:\. +\.|[a-z0-9]\.\.(?: |$)|, *[,.]|: +[.,](?: |$)|\(\)|<nil>|<no value>|%!|\b0 of 0\b|\b1 (?:messages|readers|queues|instances|actions)\b|\b1 message wait\b)[^|]{0,40}`)
+	brokenWording = regexp.MustCompile(`(?:\. +\.|[a-z0-9]\.\.(?: |$)|, *[,.]|: +[.,](?: |$)|\(\)|<nil>|<no value>|%!|\b0 of 0\b|\b1 (?:messages|readers|queues|instances|actions)\b|\b1 message wait\b)[^|]{0,40}`)
 )
 
 // Crawl follows every link of the console that can be reached from root, as a browser would. It returns the addresses
@@ -47,7 +50,8 @@ func Crawl(ctx context.Context, client *http.Client, root string) (visited, faul
 			faults = append(faults, fmt.Sprintf("%s links to %s, which has no part #%s", l.from.RequestURI(), l.to.RequestURI(), l.to.Fragment))
 		}
 		text := html.UnescapeString(otherMarkup.ReplaceAllString(inlineMarkup.ReplaceAllString(page, ""), "|"))
-		for _, sentence := range brokenWording.FindAllString(text, 3) {
+		for _, at := range brokenWording.FindAllStringIndex(text, 3) {
+			sentence := text[max(0, at[0]-lead):at[1]]
 			faults = append(faults, fmt.Sprintf("%s has a broken sentence: %q", l.to.RequestURI(), sentence))
 		}
 		for _, m := range linkPattern.FindAllStringSubmatch(page, -1) {

@@ -37,6 +37,8 @@ type Request struct {
 	Bundle string
 	Force  bool
 	Now    time.Time
+
+	passwordCost int // of bcrypt; 0 for its default. Tests lower it, because hashing would take most of their time.
 }
 
 // ChangesSite reports whether the request needs the certificate authority.
@@ -105,7 +107,7 @@ func change(h *Host, r *Request, current *State) (next *State, err error) {
 	err = next.issueAll(h, r, &before)
 	for _, user := range Users() {
 		if s.Hashes[user] == "" || slices.Contains(r.Passwords, user) {
-			err = cmp.Or(err, next.newPassword(user))
+			err = cmp.Or(err, next.newPassword(user, r.passwordCost))
 		}
 	}
 	if len(r.Alertmanagers) > 0 {

@@ -14,6 +14,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"golang.org/x/crypto/bcrypt"
 )
 
 var today = time.Date(2030, 1, 2, 0, 0, 0, 0, time.UTC)
@@ -66,7 +68,19 @@ func (h testHost) plan(r Request) (*Plan, error) {
 	if r.Bundle = filepath.Join(h.root, "site.tar"); r.Now.IsZero() {
 		r.Now = today
 	}
+	r.passwordCost = bcrypt.MinCost
 	return NewPlan(h.host(), &r)
+}
+
+func TestPlan_HashesPasswordsWithTheDefaultCost(t *testing.T) {
+	t.Parallel()
+	state, err := nextState(newTestHost(t, "QM1").host(), &Request{Now: today}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if cost, err := bcrypt.Cost([]byte(state.Site.Hashes[Admin])); cost != bcrypt.DefaultCost {
+		t.Errorf("the cost is %d: %v", cost, err)
+	}
 }
 
 func (h testHost) init(r Request) *Plan {

@@ -1,6 +1,7 @@
 package siteinit
 
 import (
+	"cmp"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -117,10 +118,10 @@ func (s *Site) checkKey(m *Member, now time.Time) error {
 	return nil
 }
 
-// newPassword gives a user a random password.
-func (s *State) newPassword(user string) error {
+// newPassword gives a user a random password, and hashes it with bcrypt's cost.
+func (s *State) newPassword(user string, cost int) error {
 	password := rand.Text()
-	hash, err := bcrypt.GenerateFromPassword([]byte(password), bcrypt.DefaultCost)
+	hash, err := bcrypt.GenerateFromPassword([]byte(password), cmp.Or(cost, bcrypt.DefaultCost))
 	if s.Site.Hashes[user] = string(hash); user == Peer {
 		s.Site.PeerPassword = password
 	} else {
