@@ -15,6 +15,7 @@ import (
 
 	"github.com/situationd/situationd/ibmmq/mqi/bridge"
 	"github.com/situationd/situationd/ibmmq/mqi/mqitest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/local"
 )
@@ -74,6 +75,7 @@ func clearSignalStack() error {
 // The library may install signal handlers without SA_ONSTACK. The program must still be able to recover from
 // a nil dereference.
 func TestConnect_SignalHandlers_OnStack(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	library, data := built.Library(t), t.TempDir()
 	if err := mqengine.Create(t.Context(), mqengine.CreateOptions{Data: data, Name: "QM1"}); err != nil {

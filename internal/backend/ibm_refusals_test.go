@@ -24,6 +24,7 @@ import (
 	"github.com/situationd/situationd/ibmmq/mqi/mqitest"
 	"github.com/situationd/situationd/ibmmq/mqweb"
 	"github.com/situationd/situationd/ibmmq/runmqsc"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -218,6 +219,7 @@ func (w *refusalWatcher) sample(t *testing.T) (decisions []situations.Decision) 
 // No single refused inquiry opens or clears a situation, and the warning names the command that grants the
 // missing authority. This also holds for the first sample after a restart.
 func TestSample_EachInquiryRefused_ChangesNoSituation(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	p, rules := populatedPair(t), trueAndFalseRules(t)
 	for way, dial := range refusingDialers {

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
@@ -17,6 +18,7 @@ import (
 // min_available instances available. After the faults, one instance loses its reader, and only the connections
 // from its daemon to enough witnesses are repaired. The daemon must then lower the instance within three samples.
 func TestWitnesses(t *testing.T) {
+	slowtest.Mark(t)
 	if proctest.RaceEnabled {
 		t.Skip("with this many timers in one bubble, the race detector of Go 1.26 can crash in its own runtime")
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/situations"
 )
@@ -20,6 +21,7 @@ import (
 // If Judge calls a queue protected, a real runner and engine must lower the instance and move its messages after
 // its reader dies.
 func TestProtected_TheGuardsAllowTheLoweringAndTheMove(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	random, protected := testseed.Rand(t), 0
 	for range 1500 {

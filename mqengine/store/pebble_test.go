@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/store"
 	"github.com/situationd/situationd/mqengine/store/storetest"
 )
@@ -181,6 +182,7 @@ func TestPebble_CreationInterrupted_StartsOver(t *testing.T) {
 
 // The space of deleted messages is reclaimed, even if an older message stays on the queue.
 func TestPebble_MessagesPassThrough_SpaceIsReclaimed(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	dir := t.TempDir()
 	s := openDir(t, dir, store.Options{}.WithMemTable(256<<10))

@@ -13,6 +13,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/store"
 	"github.com/situationd/situationd/mqengine/store/storetest"
 )
@@ -221,6 +222,7 @@ func isSubset(a, b storetest.Model) bool {
 // After any damage to a store's files, the next start either finds all data or reports the damage. Salvage
 // must copy only data that the store really held.
 func TestSalvage_AnyFileDamaged_ReportedAndTheRestIsKept(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	for _, orderly := range []bool{true, false} {
 		t.Run(fmt.Sprint("orderly=", orderly), func(t *testing.T) {

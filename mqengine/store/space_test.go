@@ -7,6 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/store"
 	"github.com/situationd/situationd/mqengine/store/storetest"
 )
@@ -73,6 +74,7 @@ func deleteBodies(t *testing.T, s store.Store, first store.BodyID, n int) {
 // Space reports ErrLowSpace while there is still room to flush the log. After the messages are deleted,
 // their space is reclaimed even though nothing else is written.
 func TestPebble_DiskFillsUp_SpaceIsLowInTimeAndRecovers(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	const reserve = 16 << 20
 	disk := &smallDisk{FS: vfs.NewMem(), size: 64 << 20}

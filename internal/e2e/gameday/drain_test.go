@@ -379,6 +379,7 @@ func TestDrain_Killed_CanBeContinuedOrUndone(t *testing.T) {
 }
 
 func TestDrain_Undo_LeavesAQueueWithoutAReaderToItsRule(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	withDrainSite(t, site{}, 1, func(p *play) {
 		in := p.instances[0]
@@ -406,6 +407,7 @@ func TestDrain_Undo_LeavesAQueueWithoutAReaderToItsRule(t *testing.T) {
 
 // The daemon of the standby host knows the drain only from the records in the queue manager.
 func TestDrain_Undo_RightAfterAFailover(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	withDrainSite(t, site{standby: true, publishDelay: 2 * time.Second}, 1, func(p *play) {
 		in := p.instances[0]
@@ -422,6 +424,7 @@ func TestDrain_Undo_RightAfterAFailover(t *testing.T) {
 }
 
 func TestDrain_SeesLocalSendersWithoutMONQ_AndLowersAfterADeployment(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	withDrainSite(t, site{noMonQ: true, load: 0.001}, 1, func(p *play) {
 		in := p.instances[0]
@@ -450,6 +453,7 @@ func TestDrain_SeesLocalSendersWithoutMONQ_AndLowersAfterADeployment(t *testing.
 
 // A deployment resets the instance to IBM's defaults, so the daemon wants to prepare it again.
 func TestDrain_StoredRule_RaisesNothingBeforeTheUndo(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	withDrainSite(t, site{protected: true}, 1, func(p *play) {
 		in := p.instances[0]
