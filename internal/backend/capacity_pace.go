@@ -76,11 +76,14 @@ func (c *capacity) applyPace(t *target, report *Room) {
 // holds c.mu.
 func (c *capacity) whyNoMessage(qmgr string, pace *redistribute.Pace, polls bool) string {
 	makesLate := pace.MakesLate(c.source) || c.readerWorks && pace.MayMakeLate(c.source)
+	readerIsInTime := c.besideReader && c.readerWorks && c.source.Oldest < c.maxWait
 	switch {
 	case !pace.Helps(c.source):
 		return "the messages on " + qmgr + " have waited too long, compared with those here"
 	case c.besideReader && makesLate:
 		return "the next message would be late on " + qmgr + ", and the reader here may still get it in time"
+	case polls && readerIsInTime: // its age does not show how long the next poll will take to come
+		return "the reader on " + qmgr + " polls, and the reader here may still get the messages in time"
 	case polls: // its depth rises until the next poll
 		return ""
 	case c.besideReader && pace.IsFilling(c.source):

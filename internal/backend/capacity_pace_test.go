@@ -92,7 +92,9 @@ func TestCapacity_BesideAReader(t *testing.T) {
 		"a rising target, no reader here":    {0, false, false, 10, 30, 73},
 		"a rising target":                    {1, false, false, 10, 30, 0},
 		"a rising target, and late messages": {1, false, false, 10, 60, 73},
-		"a polling target always rises":      {1, true, true, 10, 30, 490},
+		"a polling target always rises":      {1, false, true, 10, 30, 490},
+		"its poll may come too late":         {1, true, true, 10, 30, 0},
+		"the messages are late anyway":       {1, true, true, 10, 60, 490},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			room := Room{QMgr: "QM2", Free: 1000, MaxDepth: 1000, Polls: tt.polls}

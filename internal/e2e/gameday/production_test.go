@@ -110,7 +110,7 @@ var production = playedBy(productionEntrants, []*outage{
 		site: site{instances: 8, threads: []int{4}, load: 0.4}.busy(20), script: othersStall,
 	},
 	{
-		id: "37", name: "all is well; readers poll every 45 s, at 75 %", noneLate: true,
+		id: "37", name: "all is well; readers poll every 45 s, at 75 %", noneLate: true, nothingMoves: true,
 		site: site{instances: 3, load: 0.75}, readers: polling(45 * time.Second), script: allIsWell(7 * time.Minute),
 	},
 	{

@@ -107,7 +107,7 @@ func (a *Assessment) isBusy(l *Limits) bool {
 	case !a.Latest.Monitored, !l.AgesCount:
 		return a.Backlog.Count > 0
 	}
-	return a.Backlog.Wait >= l.Busy || a.Habit.PollsNow()
+	return a.Backlog.Wait >= l.Busy || a.Habit.PollsNow() || a.Habit.mayBeInPoll(l)
 }
 
 func (a *Assessment) findCrashLoop(c change) bool {

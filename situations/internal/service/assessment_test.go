@@ -132,9 +132,13 @@ func TestAssess(t *testing.T) {
 		{"a reader's restart is not a poll", "1/0/0g 0/1/5 1/1/0gx7 0/0/0", "ok NONE busyx2 okx5 NONE"},
 		{"a connection without gets is not a poll", "1/0/0 0/0/0x2 1/0/0 0/0/0", "ok NONEx2 busy NONE"},
 		{"one poll takes a long time", "0/0/0 0/0/0g 1/1/0gx8 0/0/0", "NONE busyx7 okx2 busy"},
-		{"a long poll that ends with the backlog", "1/0/0g 0/1/5 0/2/15 1/3/14gx7 1/0/0gx2 0/1/1gD 0/2/11D", "ok NONEx2 busyx2 okx7 busyx2"},
-		{"a long stay that ends with a backlog", "1/0/0g 0/1/5 0/2/15 1/3/14gx9 0/3/14gD", "ok NONEx2 busyx2 okx7 LEFT"},
-		{"a long stay without a backlog", "1/0/0g 0/1/5 0/2/15 1/3/14gx6 1/1/0gx3 0/1/1gD", "ok NONEx2 busyx2 okx7 LEFT"},
+		{"a long poll that ends with the backlog", "1/0/0g 0/1/5 0/2/15 1/3/14gx7 1/0/0gx2 0/1/1gD 0/2/11D", "ok NONEx2 busyx11"},
+		{"a long stay that ends with a backlog", "1/0/0g 0/1/5 0/2/15 1/3/14gx9 0/3/14gD", "ok NONEx2 busyx9 LEFT"},
+		{"a long stay without a backlog", "1/0/0g 0/1/5 0/2/15 1/3/14gx6 1/1/0gx3 0/1/1gD", "ok NONEx2 busyx8 ok LEFT"},
+		{"a long poll ends with an empty queue and work in hand", "1/0/0g 0/1/5 0/2/15 1/3/14gx6 1/0/3/4gux3 0/1/1gD", "ok NONEx2 busyx10"},
+		{"a reader that gets each message at once does not poll", "1/0/0g 0/1/5 0/2/15 1/3/14gx6 1/0/3/0gux3 0/1/1gD", "ok NONEx2 busyx8 ok LEFT"},
+		{"nor does one with an idle thread", "1/0/0g 0/1/5 0/2/15 2/3/14gx6 2/0/3/4gux3 0/1/1gD", "ok NONEx2 busyx8 ok LEFT"},
+		{"the first poll after MONQ was turned on", "0/1/5n 0/2/15n 1/3/14g 1/1/4g 0/0/0g 0/1/9 0/2/19", "NONEx2 busyx5"},
 		{"a polling reader stays on the empty queue", "0/0/0 0/0/0g 1/0/0x3 0/0/0", "NONE busyx3 ok NONE"},
 		{"two samples catch a reader polling the empty queue", "0/0/0 0/0/0g 1/0/0x2 0/0/0", "NONE busyx4"},
 		{"a dead polling reader's messages expire", "0/0/0 0/0/0g 0/2/15 0/4/25 0/6/35 0/0/0", "NONE busyx3 MISSEDx2"},
@@ -169,6 +173,16 @@ func TestAssess_LongLivedReaderLeavesNothingToStore(t *testing.T) {
 	all := assessAll("1/3/5g 0/0/0 1/1/0gx8")
 	if first, last := all[2].Findings(), all[len(all)-1].Findings(); !first.Brief || last != (Findings{}) {
 		t.Errorf("the findings are %+v, and in the end %+v", first, last)
+	}
+}
+
+// A daemon that starts during a long poll must give the instance a trial later, or it would stay lowered forever.
+func TestAssess_AReaderThatWasNeverIdleMayPoll(t *testing.T) {
+	t.Parallel()
+	for samples, want := range map[string]bool{"1/0/3/4gux9 0/0/0g": true, "1/0/0/4g 1/0/3/4gux8 0/0/0g": false} {
+		if all := assessAll(samples); all[len(all)-1].Habit.Brief != want {
+			t.Errorf("%s: want %v", samples, want)
+		}
 	}
 }
 

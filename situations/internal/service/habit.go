@@ -34,14 +34,19 @@ type visit struct {
 	sawArrival bool
 	// promptSamples counts the samples in a row at which no message had to wait. It stops at steadySamples.
 	promptSamples int
+	// wasIdle is set once a sample has shown the reader without work.
+	wasIdle bool
 }
 
 // keptPace reports whether the reader has stayed although it had no backlog. A poll would have ended then.
-func (v *visit) keptPace() bool { return v.promptSamples >= steadySamples }
+func (v *visit) keptPace() bool { return v.promptSamples >= steadySamples && v.wasIdle }
 
-func (v *visit) countPrompt(backlog *Backlog) {
+func (v *visit) countPrompt(now *Reading, backlog *Backlog) {
+	if backlog.Wait == 0 && !now.worksWithoutPause() {
+		v.wasIdle = true
+	}
 	switch {
-	case v.keptPace():
+	case v.promptSamples >= steadySamples:
 	case backlog.Wait == 0:
 		v.promptSamples++
 	default:
@@ -55,6 +60,11 @@ func (v *visit) length() time.Duration { return v.seenAt.Sub(v.cameAt) }
 
 // PollsNow reports whether the reader is known to poll, and has not stayed too long for a poll.
 func (h *Habit) PollsNow() bool { return h.KnownToPoll && !h.overstays }
+
+// mayBeInPoll reports whether the reader has come after a short absence, and has had work ever since.
+func (h *Habit) mayBeInPoll(l *Limits) bool { return h.followedShortAbsence(l) && !h.visit.keptPace() }
+
+func (h *Habit) followedShortAbsence(l *Limits) bool { return h.Period > 0 && h.Period <= l.MaxWait }
 
 // IsUnsettled reports whether one of the last samples found no reader. Such a reader may poll, or crash in a loop.
 func (h *Habit) IsUnsettled() bool { return h.samplesToSettle > 0 }
@@ -90,7 +100,10 @@ func (h *Habit) update(c change, backlog *Backlog, away absence, l *Limits) {
 		h.forgetPolling()
 	case c.isFirst():
 		h.visit.cameAt = now.At
-		h.visit.countPrompt(backlog)
+		h.visit.countPrompt(now, backlog)
+		if h.visit.seenAt.IsZero() { // MONQ may be too new to show a get, but no reader has taken these messages
+			h.visit.seenAt = now.At.Add(-backlog.Wait)
+		}
 	case c.before.hasReader() && now.hasReader():
 		h.continueVisit(c, backlog, l)
 	case c.before.hasReader():
@@ -126,7 +139,8 @@ func (h *Habit) beginVisit(now *Reading, since time.Time, backlog *Backlog, away
 	h.visit.cameAt = now.At
 	h.visit.sawArrival = true
 	h.visit.promptSamples = 0
-	h.visit.countPrompt(backlog)
+	h.visit.wasIdle = false
+	h.visit.countPrompt(now, backlog)
 	if !now.hasReader() { // it came and went between two samples
 		h.KnownToPoll = true
 	}
@@ -134,7 +148,7 @@ func (h *Habit) beginVisit(now *Reading, since time.Time, backlog *Backlog, away
 
 // continueVisit follows a reader that is still connected.
 func (h *Habit) continueVisit(c change, backlog *Backlog, l *Limits) {
-	h.visit.countPrompt(backlog)
+	h.visit.countPrompt(c.now, backlog)
 	if !h.visit.keptPace() {
 		return
 	}
@@ -159,8 +173,7 @@ func (h *Habit) endVisit(now *Reading, backlog *Backlog, l *Limits) {
 // considerPolling takes the last visit for a poll if it got messages, and followed a short absence.
 func (h *Habit) considerPolling(now *Reading, l *Limits) {
 	worked := now.lastGetAt().After(h.visit.cameAt.Add(-l.UnseenStay))
-	followedShortAbsence := h.Period > 0 && h.Period <= l.MaxWait
-	if worked && followedShortAbsence {
+	if worked && h.followedShortAbsence(l) {
 		h.KnownToPoll = true
 	}
 	h.Brief = worked || h.visit.sawArrival

@@ -82,6 +82,12 @@ func (r *Reading) hasReader() bool { return r.Readers > 0 }
 
 func (r *Reading) knowsLastGet() bool { return r.SinceGet >= 0 }
 
+// worksWithoutPause reports whether each reader has a message in hand, and the last messages had to wait for a reader.
+// The end of a long poll looks like this, although the queue is empty.
+func (r *Reading) worksWithoutPause() bool {
+	return r.Uncommitted >= r.Readers && r.QueueTime >= ageRounding
+}
+
 // availableAge returns the age of the oldest message that a reader could get. MSGAGE may be that of a message in a
 // reader's hand, which only a browse leaves out.
 func (r *Reading) availableAge() time.Duration {
