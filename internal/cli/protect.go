@@ -204,7 +204,7 @@ func (f *protectFlags) confirm(env *cmdutil.Env, site *protect.Site, queues []st
 	isOpenChoice := f.options.BackedOut == nil && f.options.BackedOutOnce == nil
 	offersOnce := isOpenChoice && slices.ContainsFunc(plans, (*setup.Plan).OffersOnce)
 	if offersOnce {
-		fmt.Fprintln(env.Stderr, "Should backed-out messages move one hop? Then answer once.")
+		fmt.Fprintln(env.Stderr, `To move backed-out messages to one other instance as well, type "once" instead of "y".`)
 	}
 	switch reply := cmdutil.Reply(env, "Apply?"); {
 	case cmdutil.IsYes(reply):

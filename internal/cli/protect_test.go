@@ -110,7 +110,7 @@ func TestProtect_OffersBackedOutOnce(t *testing.T) {
 	t.Parallel()
 	s := newRealSite(t, orders, orders)
 	args := strings.Fields("situationd protect ORDERS --move" + s.login() + " --members " + s.file)
-	if code, output := s.run(terminal(t, "once\nn\n"), args...); code != 1 || !strings.Contains(output, "Then answer once.\nApply?") {
+	if code, output := s.run(terminal(t, "once\nn\n"), args...); code != 1 || !strings.Contains(output, "type \"once\" instead of \"y\".\nApply?") {
 		t.Errorf("once, and then no: exit code %d\n%s", code, output)
 	}
 	s.wantPriorities("ORDERS", "0 0")

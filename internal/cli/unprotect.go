@@ -75,7 +75,7 @@ func unprotectOn(ctx context.Context, d *estate.Daemon, request httpapi.Unprotec
 		o.note("CLWLPRTY, MONQ and DEFBIND stay as protect set them")
 	}
 	if len(levelling) > 0 {
-		o.note("a later deployment can starve an instance by resetting its priority; to prevent that, level all at the same time:")
+		o.note("a later deployment can starve an instance by resetting its priority; to prevent that, set all to 0 now, at the same time:")
 	}
 	for _, command := range levelling {
 		o.note(command)
