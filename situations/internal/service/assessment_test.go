@@ -138,6 +138,8 @@ func TestAssess(t *testing.T) {
 		{"a long poll ends with an empty queue and work in hand", "1/0/0g 0/1/5 0/2/15 1/3/14gx6 1/0/3/4gux3 0/1/1gD", "ok NONEx2 busyx10"},
 		{"a reader that gets each message at once does not poll", "1/0/0g 0/1/5 0/2/15 1/3/14gx6 1/0/3/0gux3 0/1/1gD", "ok NONEx2 busyx8 ok LEFT"},
 		{"nor does one with an idle thread", "1/0/0g 0/1/5 0/2/15 2/3/14gx6 2/0/3/4gux3 0/1/1gD", "ok NONEx2 busyx8 ok LEFT"},
+		{"no poll lasts ten minutes", "1/0/0g 0/1/5 0/2/15 1/3/2gx61", "ok NONEx2 busyx60 ok"},
+		{"the time until the first poll is not the period", "0/0/0n 0/0/0g 0/1/9 0/2/19 0/3/29 0/4/39 0/5/49 0/6/59", "NONE busyx6 MISSED"},
 		{"the first poll after MONQ was turned on", "0/1/5n 0/2/15n 1/3/14g 1/1/4g 0/0/0g 0/1/9 0/2/19", "NONEx2 busyx5"},
 		{"a polling reader stays on the empty queue", "0/0/0 0/0/0g 1/0/0x3 0/0/0", "NONE busyx3 ok NONE"},
 		{"two samples catch a reader polling the empty queue", "0/0/0 0/0/0g 1/0/0x2 0/0/0", "NONE busyx4"},

@@ -30,6 +30,8 @@ type Habit struct {
 type visit struct {
 	cameAt time.Time // the first sample that showed it
 	seenAt time.Time // the last time at which the reader was connected or got a message
+	// isUnseen is set if the daemon has seen no reader yet. The last one may then have left long before seenAt.
+	isUnseen bool
 	// sawArrival is false if cameAt is merely the daemon's first sample.
 	sawArrival bool
 	// promptSamples counts the samples in a row at which no message had to wait. It stops at steadySamples.
@@ -62,7 +64,10 @@ func (v *visit) length() time.Duration { return v.seenAt.Sub(v.cameAt) }
 func (h *Habit) PollsNow() bool { return h.KnownToPoll && !h.overstays }
 
 // mayBeInPoll reports whether the reader has come after a short absence, and has had work ever since.
-func (h *Habit) mayBeInPoll(l *Limits) bool { return h.followedShortAbsence(l) && !h.visit.keptPace() }
+func (h *Habit) mayBeInPoll(l *Limits) bool {
+	hasStayed := h.visit.keptPace() || h.visit.length() >= l.LongestPoll
+	return h.followedShortAbsence(l) && !hasStayed
+}
 
 func (h *Habit) followedShortAbsence(l *Limits) bool { return h.Period > 0 && h.Period <= l.MaxWait }
 
@@ -103,6 +108,7 @@ func (h *Habit) update(c change, backlog *Backlog, away absence, l *Limits) {
 		h.visit.countPrompt(now, backlog)
 		if h.visit.seenAt.IsZero() { // MONQ may be too new to show a get, but no reader has taken these messages
 			h.visit.seenAt = now.At.Add(-backlog.Wait)
+			h.visit.isUnseen = !now.hasReader() && !got
 		}
 	case c.before.hasReader() && now.hasReader():
 		h.continueVisit(c, backlog, l)
@@ -134,7 +140,12 @@ func timedGet(c change) (time.Time, bool) {
 
 // beginVisit records a reader that was not there at the last sample, and has been there since the given time.
 func (h *Habit) beginVisit(now *Reading, since time.Time, backlog *Backlog, away absence, l *Limits) {
-	h.learnPeriod(since.Sub(h.visit.seenAt), away, l)
+	length := since.Sub(h.visit.seenAt)
+	if h.visit.isUnseen { // with too short a period, the next poll would seem to be missed
+		length = max(length, l.LatePoll)
+	}
+	h.learnPeriod(length, away, l)
+	h.visit.isUnseen = false
 	h.previousStay = h.visit.length()
 	h.visit.cameAt = now.At
 	h.visit.sawArrival = true

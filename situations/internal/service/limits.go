@@ -36,8 +36,10 @@ type Limits struct {
 	// MisleadingAge is how much MSGAGE must exceed the wait before the peers are asked to ignore it.
 	MisleadingAge time.Duration
 
-	// LongStay is the length of a connection that is too long for one poll.
+	// LongStay is the length of a connection that is too long for one poll, unless the reader has a backlog.
 	LongStay time.Duration
+	// LongestPoll is the length of a connection after which even a reader with a constant backlog counts as staying.
+	LongestPoll time.Duration
 	// UnseenStay is how long a reader can be connected before a sample shows it.
 	UnseenStay time.Duration
 	// PeriodStep is the unit of a polling period. Rounding up gives the reader some slack, and keeps the stored state
@@ -85,6 +87,7 @@ func LimitsOf(maxWait time.Duration, ignoreAges bool) Limits {
 		MisleadingAge: t / 4,
 
 		LongStay:      t,
+		LongestPoll:   10 * t,
 		UnseenStay:    t / rule.SamplesPerWait,
 		PeriodStep:    t / 12,
 		LatePoll:      t - t/4,
