@@ -33,8 +33,9 @@ func readText(t *testing.T, name string) string {
 	return string(text)
 }
 
-// measured matches the parts of the demo's output that differ from run to run: numbers, their padding, and a plural.
-var measured = regexp.MustCompile(` *\b\d[\d.]*(s\b| waiting requests?)? *|  +`)
+// measured matches the parts of the demo's output that differ from run to run: times, the port, the counts of
+// waiting requests, and the cells of the comparison.
+var measured = regexp.MustCompile(`(?m) *\d+\.\ds|:\d+/|\d+ (waiting requests?|requests are stuck)|  +\d+  +\d+$|  +\d+\.\d s(, until the restart)?`)
 
 // The commands of docs/get-started.md print the lines that it shows, in that order, and its rule is the demo's.
 func TestManual_PathGetStarted(t *testing.T) {

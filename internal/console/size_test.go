@@ -6,7 +6,9 @@ import (
 	"net/http/httptest"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/hashicorp/go-hclog"
 
@@ -76,23 +78,31 @@ func BenchmarkOverview_6000Items(b *testing.B) {
 // At most maxRenders pages are rendered at a time.
 func TestPages_ConcurrentRendersAreLimited(t *testing.T) {
 	t.Parallel()
-	w := largeDaemon(t, 5)
-	c := New(w, w, "", hclog.NewNullLogger())
-	handler := c.Layer(http.NewServeMux(), func(*http.Request) (string, bool) { return "", false })
-	var pages sync.WaitGroup
-	for range 5 * maxRenders {
-		pages.Go(func() {
+	w := largeDaemon(t, 1)
+	synctest.Test(t, func(t *testing.T) {
+		c := New(w, w, "", hclog.NewNullLogger())
+		handler := c.Layer(http.NewServeMux(), func(*http.Request) (string, bool) { return "", false })
+		for range maxRenders - 1 {
+			c.acquireRenderSlot()
+		}
+		releaseLast := c.acquireRenderSlot()
+		var code atomic.Int64
+		var page sync.WaitGroup
+		page.Go(func() {
 			r := httptest.NewRequest(http.MethodGet, "/", http.NoBody)
 			r.Header.Set("Accept", "text/html")
 			rec := httptest.NewRecorder()
 			handler.ServeHTTP(rec, r)
-			if rec.Code != http.StatusOK || len(c.renderSlots) > maxRenders {
-				t.Errorf("%d, with %d renders running", rec.Code, len(c.renderSlots))
-			}
+			code.Store(int64(rec.Code))
 		})
-	}
-	pages.Wait()
-	if len(c.renderSlots) != 0 {
-		t.Errorf("%d render slots are still taken", len(c.renderSlots))
-	}
+		synctest.Wait()
+		if code.Load() != 0 {
+			t.Error("a page was rendered although all slots are taken")
+		}
+		releaseLast()
+		page.Wait()
+		if code.Load() != http.StatusOK || len(c.renderSlots) != maxRenders-1 {
+			t.Errorf("status %d, and %d slots are taken", code.Load(), len(c.renderSlots))
+		}
+	})
 }

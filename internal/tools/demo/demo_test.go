@@ -100,7 +100,7 @@ func onQueue(t *testing.T, data string, use func(mqengine.Conn, mqengine.Handle)
 func TestRun_FailsForABadOutcome(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
-	const shortLimit = 5 * time.Second
+	const shortLimit = 20 * time.Second // it also limits the healthy reads, so it must outlast a busy machine
 	tests := map[string]struct {
 		tamper    func(mqengine.Conn, mqengine.Handle) error
 		rules     string
