@@ -18,6 +18,7 @@ func TestAvailability_Trials(t *testing.T) {
 		{"a trial ends at the first new message without a get", "", hangs + "1/6/99x7 1/8/99 1/8/99x12", lowered + "!x6 t! !x12 t!"},
 		{"a trial ends at half full", ownTimes, hangs + "1/6/99x7 1/49/99f 1/50/99f", lowered + "!x6 t!x2 !"},
 		{"a hung reader gets trials at growing intervals", ownTimes, hangs + "1/6/99x7 1/8/99x3 1/8/99x12", lowered + "!x6 t!x3 !x12 t!"},
+		{"no trial while the queue is full", "", hangs + "1/100/99fx12 1/99/99fx2", lowered + "!x13 t!"},
 		{"no trial while the backlog is being moved", "", hangs + "1/6/99x6 1/4/99m 1/2/99m 1/0/0m", lowered + "!x8 t!"},
 		{"the reader ends its unit of work during a move", "", "1/0/0g 1/2/10u 1/4/20u 1/6/30u 1/0/0m", lowered + "t!"},
 		{"the reader keeps its unit of work open", "", "1/0/0g 1/2/10u 1/4/20u 1/6/30u 1/0/40um 1/0/50u 1/0/60u 1/0/70u", lowered + "!x4"},

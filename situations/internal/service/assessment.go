@@ -89,6 +89,8 @@ func (a *Assessment) expectsReader() bool {
 	return a.Latest.hasReader() || a.Habit.KnownToPoll || a.Latest.Triggered
 }
 
+func (a *Assessment) isFull() bool { return a.Backlog.Fills && a.Latest.Depth >= a.Latest.MaxDepth }
+
 func (a *Assessment) fillsBehindReader() bool { return a.Backlog.Fills && a.expectsReader() }
 
 func (a *Assessment) findState(l *Limits) formula.ServiceState {

@@ -130,6 +130,8 @@ func TestAssess(t *testing.T) {
 		{"samples catch the reader during each poll", "0/0/0g 0/2/10 1/2/9g 1/1/2g 0/0/0g 0/1/9 0/2/19", "NONEx2 busyx5"},
 		{"a reader that stays away long and crashes does not poll", "0/0/0x9 1/0/0g 0/0/0 0/0/0", "NONEx9 busy NONEx2"},
 		{"a reader's restart is not a poll", "1/0/0g 0/1/5 1/1/0gx7 0/0/0", "ok NONE busyx2 okx5 NONE"},
+		{"a steady reader restarts, and soon dies", "1/0/0gx7 0/1/5 1/0/0g 0/2/3g 0/4/13", "okx7 NONE busyx2 NONE"},
+		{"a steady reader restarts into a small backlog", "1/0/0gx7 0/1/5 1/3/2gx3", "okx7 NONE busyx2 ok"},
 		{"a connection without gets is not a poll", "1/0/0 0/0/0x2 1/0/0 0/0/0", "ok NONEx2 busy NONE"},
 		{"one poll takes a long time", "0/0/0 0/0/0g 1/1/0gx8 0/0/0", "NONE busyx7 okx2 busy"},
 		{"a long poll that ends with the backlog", "1/0/0g 0/1/5 0/2/15 1/3/14gx7 1/0/0gx2 0/1/1gD 0/2/11D", "ok NONEx2 busyx11"},

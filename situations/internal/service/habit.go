@@ -63,10 +63,15 @@ func (v *visit) length() time.Duration { return v.seenAt.Sub(v.cameAt) }
 // PollsNow reports whether the reader is known to poll, and has not stayed too long for a poll.
 func (h *Habit) PollsNow() bool { return h.KnownToPoll && !h.overstays }
 
+// hasStayed reports whether the latest visit is that of a reader that does not poll.
+func (h *Habit) hasStayed(l *Limits) bool {
+	return h.visit.keptPace() && h.visit.length() >= l.LongStay && !h.KnownToPoll
+}
+
 // mayBeInPoll reports whether the reader has come after a short absence, and has had work ever since.
 func (h *Habit) mayBeInPoll(l *Limits) bool {
-	hasStayed := h.visit.keptPace() || h.visit.length() >= l.LongestPoll
-	return h.followedShortAbsence(l) && !hasStayed
+	looksSteady := h.visit.keptPace() || h.visit.length() >= l.LongestPoll
+	return h.followedShortAbsence(l) && !looksSteady
 }
 
 func (h *Habit) followedShortAbsence(l *Limits) bool { return h.Period > 0 && h.Period <= l.MaxWait }
@@ -144,7 +149,10 @@ func (h *Habit) beginVisit(now *Reading, since time.Time, backlog *Backlog, away
 	if h.visit.isUnseen { // with too short a period, the next poll would seem to be missed
 		length = max(length, l.LatePoll)
 	}
-	h.learnPeriod(length, away, l)
+	isRestart := h.hasStayed(l) && now.hasReader() // if that reader dies soon, it must not be taken for a polling one
+	if !isRestart {
+		h.learnPeriod(length, away, l)
+	}
 	h.visit.isUnseen = false
 	h.previousStay = h.visit.length()
 	h.visit.cameAt = now.At

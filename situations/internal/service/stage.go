@@ -54,13 +54,12 @@ func (t *Tracker) NextStage(stage Stage, s *Sample, r *Rule) Stage {
 // movesEarly reports whether the messages of an instance without a reader move before the outage is overdue. A move
 // changes their order, although the reader may only be restarting.
 func (a *Assessment) movesEarly(r *Rule) bool {
-	isFull := a.Backlog.Fills && a.Latest.Depth >= a.Latest.MaxDepth
 	switch {
 	case !r.Quick, a.expectsReader():
 		return false
 	case a.Latest.Exclusive: // such a reader relies on the order, and the mover's handle would lock it out
 		return false
-	case isFull: // its channel pauses, and the messages on their way would become dead letters
+	case a.isFull(): // its channel pauses, and the messages on their way would become dead letters
 		return true
 	}
 	return r.MovesEarly && (a.strandsMessages() || a.Backlog.Fills)

@@ -49,7 +49,8 @@ func (t *Tracker) awaitTrial(s *Sample, r *Rule) {
 	trial.Since = cmp.Or(trial.Since, s.At.UnixNano())
 	isDue := trial.age(s.At) >= doubled(delay, trial.Failures)-s.slack()
 	isMoving := waiting > 0 && waiting < t.scheduled.Backlog.Count // a trial would stop the move
-	if isDue && !isMoving {
+	hasRoom := !t.Newest.isFull()                                  // on a full queue, the depth cannot show that a trial fails
+	if isDue && !isMoving && hasRoom {
 		*trial = Trial{Since: s.At.UnixNano(), On: true, Failures: trial.Failures, Waiting: waiting, Connected: s.hasReader()}
 		trial.AwaitsPoll = t.likelyPolls(s, r)
 		t.onlyOldAt = s.At
