@@ -123,14 +123,19 @@ func TestAvailability_UnknownReader_IsTriedBesideAnOverloadedInstance(t *testing
 	t.Parallel()
 	for _, tc := range []struct {
 		other         ServiceState
+		growing       bool
 		samples, want string
 	}{
-		{StateBehind, "0/0/0x8", ". L . LM! !x3 t!"},
-		{StateBusy, "0/0/0x8", ". L . LM! !x4"},
-		{StateBehind, "1/0/0gx7 0/0/0x9", ".x8 L LM! !x6"},
+		{StateBehind, false, "0/0/0x8", ". Lt t LMt! t!x4"},
+		{StateBusy, true, "0/0/0x8", ". Lt t LMt! t!x4"},
+		{StateBusy, false, "0/0/0x8", ". L . LM! !x4"},
+		// The trial finds a reader, and the end of its poll is no outage.
+		{StateBusy, true, "0/0/0x12 0/1/5 1/2/9gx4 0/1/1gD 0/2/11D", ". Lt t LMt! t!x9 R .x5"},
+		{StateBehind, false, "1/0/0gx7 0/0/0x9", ".x8 L LM! !x6"},
 	} {
 		b := newOutageBench(t, 2, "redistribute: true")
 		b.other.Peer = reporting(tc.other)
+		b.other.Peer.Growing = tc.growing
 		b.want(tc.samples, tc.want)
 	}
 }

@@ -121,7 +121,7 @@ func (p *play) prepare(readers *behavior, phase float64, random *rand.Rand) {
 		sinceTick := clmStartDelay + time.Duration(phase*float64(interval))
 		ahead = sinceTick + (ahead-sinceTick+interval-1)/interval*interval
 	}
-	p.wait(time.Until(p.begin.Add(-ahead - p.site.formingTime() - 10*time.Second)))
+	p.wait(time.Until(p.begin.Add(-max(ahead, p.site.lead) - p.site.formingTime() - 10*time.Second)))
 	p.build()
 	for _, in := range p.instances {
 		if p.site.reserve && in.index == p.site.instances-1 {

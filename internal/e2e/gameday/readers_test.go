@@ -53,6 +53,13 @@ type behavior struct {
 	period  time.Duration // between two polls
 	rejects float64       // the share of the requests that it passes to the backout queue
 	left    int           // the number of threads that are alive; 0 means all
+	// commitsFirst is set if the reader has no unit of work open during a job, like one that gets outside syncpoint.
+	commitsFirst bool
+}
+
+func (b behavior) outsideSyncpoint() *behavior {
+	b.commitsFirst = true
+	return &b
 }
 
 // of returns the behavior of one thread of a reader that has the behavior b.
@@ -229,7 +236,13 @@ func (t *thread) work(ctx context.Context, in input, msg *mqengine.Message) erro
 	}
 	ledger := &t.play.ledger
 	got := time.Now()
-	pause(ctx, t.workTime(ledger.take(msg, t.healthy())))
+	job := t.workTime(ledger.take(msg, t.healthy()))
+	if t.behavior.Load().commitsFirst {
+		err := t.commit(ctx, in, msg, got)
+		pause(ctx, job)
+		return err
+	}
+	pause(ctx, job)
 	for t.behavior.Load() == stalled && pause(ctx, time.Second) {
 		ledger.hold(msg)
 	}

@@ -38,7 +38,7 @@ type site struct {
 	every          time.Duration // between two requests to one queue
 	randomArrivals bool          // every is the mean of an exponential distribution
 	expiry         time.Duration // of each request; 0 means none
-	lead           time.Duration // the traffic before and after the outage, if it is shorter than usual
+	lead           time.Duration // the traffic before and after the outage, if not the usual; a long one begins before the watchdogs
 	urgent         float64       // the share of the requests that have a higher priority
 
 	threads []int   // of each reader, by instance; the last figure repeats, and none means one thread

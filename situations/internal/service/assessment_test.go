@@ -183,9 +183,43 @@ func TestAssess_LongLivedReaderLeavesNothingToStore(t *testing.T) {
 // A daemon that starts during a long poll must give the instance a trial later, or it would stay lowered forever.
 func TestAssess_AReaderThatWasNeverIdleMayPoll(t *testing.T) {
 	t.Parallel()
-	for samples, want := range map[string]bool{"1/0/3/4gux9 0/0/0g": true, "1/0/0/4g 1/0/3/4gux8 0/0/0g": false} {
+	for samples, want := range map[string]bool{
+		"1/0/3/4gux9 0/0/0g":                    true,
+		"1/0/3/4gu 1/0/0/4g 1/0/3/4gux7 0/0/0g": false,
+		// These get outside syncpoint, so UNCOM does not show their work.
+		"1/0/0/4gx9 0/0/0g":                    true,
+		"1/1/0/4gu 1/0/0/4gx8 0/0/0g":          true, // an uncommitted put
+		"1/0/0/0gx9 0/0/0g":                    false,
+		"1/0/0/4g 1/0/0/4x3 1/0/0/4gx5 0/0/0g": false,
+	} {
 		if all := assessAll(samples); all[len(all)-1].Habit.Brief != want {
 			t.Errorf("%s: want %v", samples, want)
+		}
+	}
+}
+
+func TestAssess_AnEarlyMoveDoesNotHideAPoll(t *testing.T) {
+	t.Parallel()
+	const poll = "1/3/9gx4 "
+	var s Series
+	for _, a := range assessAll(poll) {
+		s.Add(&a.Latest, true, &minute)
+	}
+	s.Add(&assessAll(poll + "0/1/1gD")[4].Latest, false, &minute)
+	s.Add(&assessAll(poll + "0/0/0mD")[4].Latest, true, &minute)
+	if !s.Newest.Habit.Brief {
+		t.Error("the reader no longer seems to poll, so its instance would get no trial")
+	}
+}
+
+func TestAssess_APollMayComeLateAfterARestart(t *testing.T) {
+	t.Parallel()
+	var s Series
+	s.scheduled.adopt(Findings{Polling: true, Period: 20 * time.Second})
+	for _, a := range assessAll("0/0/0g 0/1/9 0/2/19 0/3/29 0/4/39 0/5/49") {
+		s.Add(&a.Latest, true, &minute)
+		if want := a.Latest.OldestAge < 45*time.Second; s.Newest.IsServed() != want {
+			t.Errorf("after %v: %s", a.Latest.OldestAge, s.Newest.State)
 		}
 	}
 }

@@ -89,10 +89,13 @@ func noOtherKeepsUp(row *formula.Row, lever formula.Lever) bool {
 	return formula.ReadyAmong(row, lever, (*formula.Instance).MayKeepUp) == 0
 }
 
-// othersAreOverloaded reports whether another instance is behind, and none keeps up.
+// othersAreOverloaded reports whether no other instance keeps up, and one is behind or has a growing backlog.
 func othersAreOverloaded(row *formula.Row, lever formula.Lever) bool {
-	isBehind := func(x *formula.Instance) bool { return x.ServiceState() == behind }
-	return noOtherKeepsUp(row, lever) && formula.ReadyAmong(row, lever, isBehind) > 0
+	fallsBehind := func(x *formula.Instance) bool {
+		state := x.ServiceState()
+		return state == behind || state == busy && x.Peer.Growing
+	}
+	return noOtherKeepsUp(row, lever) && formula.ReadyAmong(row, lever, fallsBehind) > 0
 }
 
 // othersPoll reports whether the reader of another instance polls, and none stays connected and keeps up. The local

@@ -24,6 +24,8 @@ type Habit struct {
 	overstays bool
 	// samplesToSettle is the number of further samples that must show a reader.
 	samplesToSettle int
+	// usesSyncpoint is set once a reader was seen with an uncommitted get. Only then does UNCOM show whether it works.
+	usesSyncpoint bool
 }
 
 // visit is the current or last connection of a reader.
@@ -43,8 +45,9 @@ type visit struct {
 // keptPace reports whether the reader has stayed although it had no backlog. A poll would have ended then.
 func (v *visit) keptPace() bool { return v.promptSamples >= steadySamples && v.wasIdle }
 
-func (v *visit) countPrompt(now *Reading, backlog *Backlog) {
-	if backlog.Wait == 0 && !now.worksWithoutPause() {
+func (h *Habit) countPrompt(now *Reading, backlog *Backlog, l *Limits) {
+	v := &h.visit
+	if backlog.Wait == 0 && !h.mayWorkWithoutPause(now, l) {
 		v.wasIdle = true
 	}
 	switch {
@@ -54,6 +57,18 @@ func (v *visit) countPrompt(now *Reading, backlog *Backlog) {
 	default:
 		v.promptSamples = 0
 	}
+}
+
+// mayWorkWithoutPause reports whether the last messages had to wait for a reader, and each reader may have one in hand.
+// The end of a long poll looks like this, although the queue is empty.
+func (h *Habit) mayWorkWithoutPause(now *Reading, l *Limits) bool {
+	switch {
+	case now.QueueTime < ageRounding:
+		return false
+	case h.usesSyncpoint:
+		return now.Uncommitted >= now.Readers
+	}
+	return now.SinceGet < l.UnseenJob
 }
 
 func (v *visit) isLong(now *Reading, l *Limits) bool { return now.At.Sub(v.cameAt) >= l.LongStay }
@@ -104,17 +119,15 @@ func (h *Habit) update(c change, backlog *Backlog, away absence, l *Limits) {
 	} else {
 		h.samplesToSettle = steadySamples
 	}
+	if now.showsUncommittedGet() {
+		h.usesSyncpoint = true
+	}
 	gotAt, got := timedGet(c)
 	switch {
 	case !now.Monitored, now.Triggered:
 		h.forgetPolling()
 	case c.isFirst():
-		h.visit.cameAt = now.At
-		h.visit.countPrompt(now, backlog)
-		if h.visit.seenAt.IsZero() { // MONQ may be too new to show a get, but no reader has taken these messages
-			h.visit.seenAt = now.At.Add(-backlog.Wait)
-			h.visit.isUnseen = !now.hasReader() && !got
-		}
+		h.beginWatching(now, got, backlog, l)
 	case c.before.hasReader() && now.hasReader():
 		h.continueVisit(c, backlog, l)
 	case c.before.hasReader():
@@ -143,6 +156,17 @@ func timedGet(c change) (time.Time, bool) {
 	return c.gotAt(), c.got()
 }
 
+// beginWatching handles the first sample after a start or a gap.
+func (h *Habit) beginWatching(now *Reading, got bool, backlog *Backlog, l *Limits) {
+	h.visit.cameAt = now.At
+	h.countPrompt(now, backlog, l)
+	if h.visit.seenAt.IsZero() { // MONQ may be too new to show a get, but no reader has taken these messages
+		h.visit.seenAt = now.At.Add(-backlog.Wait)
+		h.visit.isUnseen = !now.hasReader() && !got
+	}
+	h.previousStay = l.LatePoll // the last poll may have been long
+}
+
 // beginVisit records a reader that was not there at the last sample, and has been there since the given time.
 func (h *Habit) beginVisit(now *Reading, since time.Time, backlog *Backlog, away absence, l *Limits) {
 	length := since.Sub(h.visit.seenAt)
@@ -159,7 +183,7 @@ func (h *Habit) beginVisit(now *Reading, since time.Time, backlog *Backlog, away
 	h.visit.sawArrival = true
 	h.visit.promptSamples = 0
 	h.visit.wasIdle = false
-	h.visit.countPrompt(now, backlog)
+	h.countPrompt(now, backlog, l)
 	if !now.hasReader() { // it came and went between two samples
 		h.KnownToPoll = true
 	}
@@ -167,7 +191,7 @@ func (h *Habit) beginVisit(now *Reading, since time.Time, backlog *Backlog, away
 
 // continueVisit follows a reader that is still connected.
 func (h *Habit) continueVisit(c change, backlog *Backlog, l *Limits) {
-	h.visit.countPrompt(c.now, backlog)
+	h.countPrompt(c.now, backlog, l)
 	if !h.visit.keptPace() {
 		return
 	}
@@ -195,13 +219,22 @@ func (h *Habit) considerPolling(now *Reading, l *Limits) {
 	if worked && h.followedShortAbsence(l) {
 		h.KnownToPoll = true
 	}
-	h.Brief = worked || h.visit.sawArrival
+	// An extra sample may have set Brief already, before an early move hid the reader's last get.
+	if worked || h.visit.sawArrival {
+		h.Brief = true
+	}
 }
 
 func (h *Habit) forgetPolling() {
 	h.KnownToPoll = false
 	h.Brief = false
 	h.Period = 0
+}
+
+// assumePeriod handles a reader that has come during a trial. Its polls of the empty queue left no trace, so its
+// absence seems too long for a period. Without one, the end of this poll would look like another death.
+func (h *Habit) assumePeriod(l *Limits) {
+	h.Period = cmp.Or(h.Period, l.LongestPeriod)
 }
 
 // learnPeriod updates Period with the length of an absence.

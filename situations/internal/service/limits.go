@@ -42,6 +42,8 @@ type Limits struct {
 	LongestPoll time.Duration
 	// UnseenStay is how long a reader can be connected before a sample shows it.
 	UnseenStay time.Duration
+	// UnseenJob is how long a reader that gets outside syncpoint may be working after its last get.
+	UnseenJob time.Duration
 	// PeriodStep is the unit of a polling period. Rounding up gives the reader some slack, and keeps the stored state
 	// from changing at each poll.
 	PeriodStep time.Duration
@@ -89,6 +91,7 @@ func LimitsOf(maxWait time.Duration, ignoreAges bool) Limits {
 		LongStay:      t,
 		LongestPoll:   10 * t,
 		UnseenStay:    t / rule.SamplesPerWait,
+		UnseenJob:     t / 2,
 		PeriodStep:    t / 12,
 		LatePoll:      t - t/4,
 		LongestPeriod: t - t/rule.SamplesPerWait,

@@ -82,11 +82,10 @@ func (r *Reading) hasReader() bool { return r.Readers > 0 }
 
 func (r *Reading) knowsLastGet() bool { return r.SinceGet >= 0 }
 
-// worksWithoutPause reports whether each reader has a message in hand, and the last messages had to wait for a reader.
-// The end of a long poll looks like this, although the queue is empty.
-func (r *Reading) worksWithoutPause() bool {
-	return r.Uncommitted >= r.Readers && r.QueueTime >= ageRounding
-}
+func (r *Reading) isMoving() bool { return r.At.Sub(r.MovedAt) < 2*ageRounding }
+
+// showsUncommittedGet reports whether a reader has got a message under syncpoint. Uncommitted puts are part of the depth.
+func (r *Reading) showsUncommittedGet() bool { return r.Uncommitted > r.Depth && !r.isMoving() }
 
 // availableAge returns the age of the oldest message that a reader could get. MSGAGE may be that of a message in a
 // reader's hand, which only a browse leaves out.
@@ -110,8 +109,7 @@ func (r *Reading) lastGetAt() time.Time {
 // estimateCommitted returns the depth without uncommitted puts. It is an estimate, because UNCOM also counts
 // uncommitted gets, which are not part of the depth.
 func (r *Reading) estimateCommitted() int {
-	isMoving := r.At.Sub(r.MovedAt) < 2*ageRounding
-	isBatchOfGets := r.Uncommitted > r.Depth || isMoving
+	isBatchOfGets := r.Uncommitted > r.Depth || r.isMoving()
 	if isBatchOfGets {
 		return r.Depth
 	}

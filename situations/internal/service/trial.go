@@ -72,11 +72,14 @@ func (t *Tracker) trialDelay(s *Sample, r *Rule) (delay time.Duration, isNeeded 
 	}
 	isReaderUnknown := t.isReaderUnknown()
 	isBesidePollers := t.mayPollUnseen(r) && othersPoll(s.Row)
+	isFirstChance := isReaderUnknown && isFirst
 	switch {
-	case isBesidePollers && isReaderUnknown && isFirst:
+	case isBesidePollers && isFirstChance:
 		return 0, true
 	case !isEmpty: // a polling reader would show up by getting these messages
 		return 0, false
+	case t.likelyPolls(s, r) && isFirstChance: // the others' backlog grows with each sample
+		return 0, true
 	case a.Reason == MissedPoll, t.likelyPolls(s, r): // under load, one poll can look like a long-lived reader
 		return r.TrialDelay, true
 	case t.mayPollUnseen(r) && isReaderUnknown:
@@ -123,6 +126,9 @@ func (t *Tracker) judgeTrial(s *Sample, r *Rule) {
 	hasNewMessages := a.Backlog.Count > trial.Waiting
 	if !hasNewMessages || t.onlyOldAt.IsZero() {
 		t.onlyOldAt = s.At
+	}
+	if trial.AwaitsPoll && s.hasReader() {
+		a.Habit.assumePeriod(&r.Limits)
 	}
 	readerLeft := trial.Connected && !s.hasReader()
 	oldMessagesLeft := a.Backlog.Count < trial.Waiting
