@@ -67,7 +67,7 @@ func (w *protectPrinter) changes(plans []*setup.Plan) {
 	}
 	leavesZero := func(p *setup.Plan) bool { return p.Rule.ByPriority() && p.Rule.Keeps() && !p.Rule.Prepared.RaiseZero }
 	if slices.ContainsFunc(plans, leavesZero) {
-		w.line("If a script resets CLWLPRTY but not MONQ or DEFBIND, the daemons warn and leave the 0. --raise-zero raises it; you then need hold or drain to keep an instance at 0.")
+		w.line("If a script resets only CLWLPRTY to 0, the daemons warn and leave it. --raise-zero raises it; you then need hold or drain to keep an instance at 0.")
 	}
 }
 
