@@ -21,7 +21,7 @@ type fixture struct {
 
 func newFixture(t *testing.T, keys string) *fixture {
 	t.Helper()
-	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte("version: 2\nsituations:\n  - availability: {queue: PAY, by: priority, " + keys + "}\n")})
+	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte("version: 2\ntimezone: UTC\nsituations:\n  - availability: {queue: PAY, by: priority, " + keys + "}\n")})
 	if rules == nil {
 		t.Fatal(problems)
 	}
