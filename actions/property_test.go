@@ -316,6 +316,11 @@ func (d *driver) restart() {
 		d.everBad, d.everPerson = true, true
 		d.lostPutBack = d.lostPutBack || d.storesUndoneLowering()
 	}
+	hasJustFailed := !d.lastFailure.IsZero() && !d.settled()
+	mayStoreDoubt := hasJustFailed || d.crasher.isDead() || d.store.isBehind()
+	if d.awaitsEffects() && mayStoreDoubt { // the new daemon begins its wait anew
+		d.lastFailure = time.Now()
+	}
 	d.checkStored()
 	d.run()
 	d.seen = nil
@@ -384,7 +389,7 @@ func (d *driver) disturb(rt *rapid.T) {
 	case 11:
 		w.depth += 7
 	case 12:
-		if clean && d.seen != nil && w.sampleOK && d.kind != availabilityRank && d.settled() {
+		if clean && w.sampleOK && d.kind != availabilityRank && d.settled() {
 			attr, idle, read := d.kind.values()
 			flip := map[string]string{idle: read, read: idle}
 			w.setByPerson(attr, flip[w.get(attr)])
@@ -404,7 +409,16 @@ func (d *driver) disturb(rt *rapid.T) {
 // settled reports whether no change has failed recently. After a failure, the daemon cannot distinguish a
 // person's change from its own.
 func (d *driver) settled() bool {
-	return d.seen.At.After(d.lastFailure.Add(2 * d.interval))
+	doubt := 2 * d.interval
+	if d.awaitsEffects() { // the failed command may still be carried out
+		doubt += effectTimeout
+	}
+	return d.seen != nil && d.seen.At.After(d.lastFailure.Add(doubt))
+}
+
+func (d *driver) awaitsEffects() bool {
+	attr, _, _ := d.kind.values()
+	return takesEffectLater(attr)
 }
 
 // heal ends all faults, and runs until the daemon has caught up.

@@ -45,7 +45,10 @@ func (d *simDaemon) dial(ctx context.Context, appl qmgr.Appl) (mqengine.Conn, er
 	l := &simConn{d: d, broken: make(chan struct{}), ending: make(chan struct{}), change: make(chan mqengine.Change, 1)}
 	done := make(chan error, 1)
 	d.onDriver("connect", func() {
-		l.sess = d.h.m.Connect(appl, func() { l.breakOff() })
+		l.sess = d.h.m.Connect(appl, func() {
+			d.ownPendingValues()
+			l.breakOff()
+		})
 		if l.sess == nil {
 			done <- mqi.Errorf("MQCONN", d.h.name, mqi.MQRC_Q_MGR_NOT_AVAILABLE, "it does not run")
 		} else {

@@ -140,8 +140,9 @@ func (d *simDaemon) afterDeath(how string) {
 	w := d.h.w
 	w.note("daemon %s %s in life %d", d.h.name, how, d.life)
 	close(d.dead)
-	for q, in := range d.h.queues {
-		in.onDaemonDeath(time.Now(), d.disk.pendingValues(q))
+	d.ownPendingValues()
+	for _, in := range d.h.queues {
+		in.onDaemonDeath(time.Now())
 	}
 	for _, l := range d.conns {
 		l.sess.Close(true)

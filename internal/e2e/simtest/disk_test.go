@@ -295,8 +295,7 @@ func (k *disk) SaveActions(u actions.Update) error {
 	})
 }
 
-// pendingValues returns the values that the daemon was about to set on a queue when it died. Its next life cannot
-// know whether it set them or an operator did.
+// pendingValues returns the values that the daemon is about to set on a queue.
 func (k *disk) pendingValues(queue string) map[string]string {
 	k.mu.Lock()
 	defer k.mu.Unlock()

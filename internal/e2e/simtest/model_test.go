@@ -234,13 +234,20 @@ func (in *instance) knownPersonsValue(attr, before string) bool {
 	return was.by == byPerson && was.value == before && was.seen && was.other
 }
 
-// onDaemonDeath adjusts the model for a dead daemon. The daemon may not have stored what it saw in its last two
-// seconds. A value that it had begun to set counts as its own.
-func (in *instance) onDaemonDeath(now time.Time, begun map[string]string) {
-	for attr, value := range begun {
-		in.ours[attr] = value
-		delete(in.other, attr)
+// ownPendingValues counts the values that the daemon had begun to set as its own. It has died or lost its connection,
+// so it cannot know whether they were set.
+func (d *simDaemon) ownPendingValues() {
+	for queue, in := range d.h.queues {
+		for attr, value := range d.disk.pendingValues(queue) {
+			in.ours[attr] = value
+			delete(in.other, attr)
+		}
 	}
+}
+
+// onDaemonDeath adjusts the model for a dead daemon. The daemon may not have stored what it saw in its last two
+// seconds.
+func (in *instance) onDaemonDeath(now time.Time) {
 	for attr, since := range in.other {
 		if now.Sub(since) < 2*time.Second {
 			delete(in.other, attr)
