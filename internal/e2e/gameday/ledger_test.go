@@ -20,7 +20,8 @@ type request struct {
 	readAt    string // the queue manager of that get
 	to        string // the queue manager that the sender's put chose; empty if the put failed
 	reads     int
-	moves     int // by a daemon
+	moves     int       // by a daemon
+	moved     time.Time // time of the last of these moves
 	backedOut bool
 	held      bool // a reader hung while processing it
 	gone      bool // it was on a host that was lost

@@ -41,6 +41,8 @@ type result struct {
 	readerCounts
 
 	waits []float64 // for each second of the outage, the wait of the oldest request in seconds
+	// slowestMove is the longest time from the put of a request to its move by a daemon. Backed-out requests do not count.
+	slowestMove time.Duration
 }
 
 // waitFigures summarizes the waits of some requests.
@@ -80,6 +82,7 @@ func (r *result) mergeWorst(o *result) {
 		r.NotBackedOut = &worst
 	}
 	r.setFigures(worstFigures(r, o))
+	r.slowestMove = max(r.slowestMove, o.slowestMove)
 	r.Requests = o.Requests
 	r.faults = o.faults
 	r.Untruth = cmp.Or(r.Untruth, o.Untruth)
@@ -151,6 +154,9 @@ func (l *ledger) summarize(begin, from, end time.Time, queued int) result {
 			}
 			if !r.backedOut {
 				notBackedOut.add(l, r)
+			}
+			if !r.backedOut && r.moves > 0 {
+				res.slowestMove = max(res.slowestMove, r.moved.Sub(r.put))
 			}
 			res.plot(r.put.Sub(begin), l.waitOf(r))
 		}

@@ -3,6 +3,7 @@ package gameday
 import (
 	"fmt"
 	"slices"
+	"time"
 )
 
 // target is a requirement that a contender must meet. docs/contributing/gameday.md lists the targets.
@@ -156,14 +157,24 @@ func (c comparison) promiseApplies(d targetSet, limit float64) bool {
 func (o *outage) speedMisses(c comparison) (out missList) {
 	c = c.withoutBackedOut()
 	longest := c.own.LongestWait
-	if o.within > 0 {
-		allowed := (o.within + o.site.publishDelay).Seconds()
-		out.addIf(longest > allowed, quick, "%.1f s, allowed %.1f s", longest, allowed)
+	allowed := o.within + o.site.publishDelay
+	if o.within > 0 && longest > allowed.Seconds() {
+		figures := fmt.Sprintf("%.1f s, allowed %.1f s; the slowest move came after %.1f s", longest, allowed.Seconds(), c.own.slowestMove.Seconds())
+		out = append(out, miss{Target: quick, Figures: figures, Tolerated: o.waitedForOneJob(c.own, allowed)})
 	}
 	if o.simpleDeath && c.model != nil {
 		out.addIf(longest > c.model.LongestWait, quick, "%.1f s, and %.1f s with the %s", longest, c.model.LongestWait, clmFast.name)
 	}
 	return out
+}
+
+// waitedForOneJob reports whether the daemon moved all requests in time, and the rest of the longest wait can be the
+// job that the other reader had in hand. A reader with several threads needs no such allowance.
+func (o *outage) waitedForOneJob(r *result, allowed time.Duration) bool {
+	s := o.site.withDefaults()
+	singleThreaded := s.allThreads() == s.instances
+	movedInTime := r.slowestMove > 0 && r.slowestMove <= allowed
+	return singleThreaded && movedInTime && r.LongestWait <= tenths((r.slowestMove+s.workTime()).Seconds())
 }
 
 // truthMisses checks the pages and the consoles.
