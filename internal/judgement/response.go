@@ -105,7 +105,7 @@ func MoveRemarks(s *situations.Situation) []string {
 	var out []string
 	for i := range s.Actions {
 		if s.Actions[i].Early && s.Quick {
-			out = append(out, "with early, messages move as soon as a steady reader has left, not after half of max_wait")
+			out = append(out, "with early, messages move as soon as a steady reader has left, not after a third to a half of max_wait")
 		}
 		if s.Actions[i].BackedOutOnce {
 			out = append(out, "with backed_out: once, a backed-out message moves to another instance after half of max_wait, but not a second time; "+

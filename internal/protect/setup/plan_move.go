@@ -8,7 +8,7 @@ import (
 
 const (
 	earlyNote = "With early: true, messages move as soon as a steady reader has left, so a short restart can change their order too; " +
-		"--early=false waits for half of max_wait."
+		"--early=false waits for a third to a half of max_wait."
 	backedOutNote = "Messages that a reader has backed out stay, so the death of a busy reader pages."
 )
 

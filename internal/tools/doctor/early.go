@@ -31,7 +31,7 @@ func (j *judge) earlyMoves() {
 	waiting.addTo(j.Report)
 }
 
-const lateMoveText = queuesMark + ": a dead reader's messages wait for half of max_wait; with early: true they move within seconds, " +
+const lateMoveText = queuesMark + ": a dead reader's messages wait for a third to a half of max_wait; with early: true they move within seconds, " +
 	"but a short restart can then change their order"
 
 func movesLate(a situations.Action) bool {

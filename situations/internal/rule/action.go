@@ -49,7 +49,7 @@ type Action struct {
 	BackedOut bool `json:",omitempty"`
 	// BackedOutOnce moves such a message one hop, ever. An intent has it only once the outage has lasted half of max_wait.
 	BackedOutOnce bool `json:",omitempty"`
-	// Early moves messages as soon as a steady reader has left, instead of after half of max_wait.
+	// Early moves messages as soon as a steady reader has left, instead of after a third to a half of max_wait.
 	Early bool `json:",omitempty"`
 	// Clusters are the clusters for suspend and resume; empty means all clusters of the queue manager.
 	Clusters []string
