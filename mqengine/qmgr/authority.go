@@ -34,29 +34,33 @@ var (
 type authority struct {
 	principal string
 	catalog   *catalog
-	records   []authorityRecord
+	records   []authorityRecord // nil until a check needs them; most calls need no check
 }
 
 type authorityRecord struct {
 	objType, profile string
 	group            bool
-	rights           []string
+	rights           []string // as defined, so ALL is not expanded
 }
 
 func (k *catalog) authorityOf(principal string) *authority {
-	a := &authority{principal: principal, catalog: k}
+	return &authority{principal: principal, catalog: k}
+}
+
+func (k *catalog) authorityRecords(principal string) []authorityRecord {
+	records := make([]authorityRecord, 0, len(k.inert.byKey))
 	for _, d := range k.inert.byKey {
 		group := d.Value("GROUP") == principal
 		if d.Noun != "AUTHREC" || !group && d.Value("PRINCIPAL") != principal {
 			continue
 		}
-		r := authorityRecord{objType: d.Value("OBJTYPE"), profile: d.Value("PROFILE"), group: group, rights: expandRights(authList(d))}
+		r := authorityRecord{objType: d.Value("OBJTYPE"), profile: d.Value("PROFILE"), group: group, rights: authList(d)}
 		if strings.EqualFold(r.profile, selfProfile) {
 			r.profile = selfProfile // dmpmqcfg writes it in lower case
 		}
-		a.records = append(a.records, r)
+		records = append(records, r)
 	}
-	return a
+	return records
 }
 
 func authList(d *object.Inert) []string {
@@ -95,6 +99,9 @@ func (a *authority) rights(objType, name string) []string {
 	if q := a.catalog.queues[name]; objType == authQueue && q != nil && q.creator == a.principal {
 		return slices.Sorted(slices.Values(expandRights([]string{"ALL"})))
 	}
+	if a.records == nil {
+		a.records = a.catalog.authorityRecords(a.principal)
+	}
 	var out []string
 	best := map[bool]*authorityRecord{}
 	for i := range a.records {
@@ -110,7 +117,7 @@ func (a *authority) rights(objType, name string) []string {
 		}
 	}
 	for _, r := range best {
-		out = append(out, r.rights...)
+		out = append(out, expandRights(r.rights)...)
 	}
 	slices.Sort(out)
 	return slices.Compact(out)
