@@ -256,6 +256,7 @@ type mockEstate struct {
 	silent, refusing string
 	priority         map[string]int
 	stored           map[string][]setup.Rule
+	gaps             [][]httpapi.Gap // of QM1's next verdicts; all others have none
 }
 
 func newMockEstate(t *testing.T) *mockEstate {
@@ -289,7 +290,7 @@ func (e *mockEstate) answer(qmgr string, r *http.Request) any {
 	case qmgr == e.silent:
 		return nil
 	case r.URL.Path == "/api/v1/protect/stored":
-		return httpapi.Inspection{Protection: []httpapi.Protection{{Queue: "ORDERS", State: "protected"}}}
+		return httpapi.Inspection{Protection: []httpapi.Protection{{Queue: "ORDERS", State: "protected", Gaps: e.nextGaps(qmgr)}}}
 	case r.URL.Path != "/api/v1/protect":
 		return map[string]any{"qmgr": qmgr, "ready": true, "attention": struct{}{}, "rules": httpapi.Rules{Revision: fmt.Sprint("revision", len(e.stored[qmgr]))}}
 	case json.NewDecoder(r.Body).Decode(&step) != nil:
@@ -305,6 +306,13 @@ func (e *mockEstate) answer(qmgr string, r *http.Request) any {
 		return httpapi.ProtectOutcome{Outcome: httpapi.Confirmed}
 	}
 	return httpapi.ProtectOutcome{Outcome: httpapi.Pending}
+}
+
+func (e *mockEstate) nextGaps(qmgr string) (gaps []httpapi.Gap) {
+	if qmgr == "QM1" && len(e.gaps) > 0 {
+		gaps, e.gaps = e.gaps[0], e.gaps[1:]
+	}
+	return gaps
 }
 
 func (e *mockEstate) inspection(qmgr string) httpapi.Inspection {
@@ -341,6 +349,22 @@ func (e *mockEstate) wantState(priority, rules int) {
 	}
 	if len(e.stored) != rules {
 		e.t.Errorf("%d members have the rule, want %d", len(e.stored), rules)
+	}
+}
+
+// A daemon's first verdict can rest on a peer's sample from before a reader came or left.
+func TestProtect_VerdictHasThePeersNewSamples(t *testing.T) {
+	t.Parallel()
+	unserved := []httpapi.Gap{{Reason: "none_served", Level: "missing", Text: "the instance on QM2 is not served"}}
+	for want, gaps := range map[string][][]httpapi.Gap{
+		`^ORDERS is protected`:   {unserved, nil},
+		`^ORDERS is unprotected`: {nil, unserved},
+	} {
+		e := newMockEstate(t)
+		e.mu.Lock()
+		e.gaps = gaps
+		e.mu.Unlock()
+		e.want("protect ORDERS --yes --timeout 30s", 0, want)
 	}
 }
 

@@ -24,7 +24,7 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// These tests run Debian's prometheus and prometheus-alertmanager on loopback. .ci/run installs them. The
+// These tests run Debian's prometheus and prometheus-alertmanager on loopback. .ci/soak installs them. The
 // tests fail rather than skip if the programs are missing, because the build tag requests them explicitly.
 
 const alertRules = `version: 1

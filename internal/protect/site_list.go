@@ -133,6 +133,7 @@ func (s *Site) listed(queue string, verdict Verdict, states map[string]protectio
 // status shows the same.
 func (s *Site) Verdicts(ctx context.Context, plans []*setup.Plan) map[string]Verdict {
 	end := time.Now().Add(settleTime)
+	s.askVerdicts(ctx, plans) // only the second round has the peers' new samples
 	for pause := firstPause; ; pause = min(2*pause, lastPause) {
 		asked := time.Now()
 		found, verdicts := s.askVerdicts(ctx, plans), map[string]Verdict{}
@@ -142,7 +143,7 @@ func (s *Site) Verdicts(ctx context.Context, plans []*setup.Plan) map[string]Ver
 			isSettled = isSettled && !found.mayPass(p.Rule.Queue)
 			lacksEffect = lacksEffect || found.has(p.Rule.Queue, effectGaps)
 		}
-		isLate := pause > firstPause && time.Now().Add(pause).After(end) // only the second round has the peers' new samples
+		isLate := time.Now().Add(pause).After(end)
 		awaitsEffect := lacksEffect && asked.Sub(s.appliedAt) < effectTime
 		if (isSettled || isLate) && !awaitsEffect {
 			return verdicts
