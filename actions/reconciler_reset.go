@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
@@ -41,8 +42,7 @@ func (e *reconciler) adoptReset(r *Reset) (priority string, ok bool) {
 	}
 	for _, cl := range e.own.claims.On(tg.Target) {
 		if cl.Foreign || cl.Undone { // the deployment has replaced this value
-			e.own.claims.Drop(tg.Target, cl.Attr)
-			e.own.lowerings.Drop(tg.Target, cl.Attr)
+			e.acceptReplaced(tg, cl)
 		}
 	}
 	if r.Priority == 0 {
@@ -60,6 +60,17 @@ func (e *reconciler) adoptReset(r *Reset) (priority string, ok bool) {
 	return out.Before, true
 }
 
+// acceptReplaced forgets a value that a deployment has replaced. Its claim stays as undone, so that a restarted daemon
+// asks the rule again. A reset priority is no value to restore, so that claim ends.
+func (e *reconciler) acceptReplaced(tg *target, cl *Claim) {
+	e.own.lowerings.Drop(tg.Target, cl.Attr)
+	if value, known := tg.sampledValues[cl.Attr]; known && cl.Attr != situations.AttrPriority {
+		e.own.claims.Restart(cl, value)
+		return
+	}
+	e.own.claims.Drop(tg.Target, cl.Attr)
+}
+
 // watchAdoptedReset registers an adopted priority with the last-instance guard. The rule's own step does not, because
 // it changes only CLWLUSEQ, and may be held. The lock is held.
 func (e *reconciler) watchAdoptedReset(en *entry, at time.Time) {
@@ -68,11 +79,12 @@ func (e *reconciler) watchAdoptedReset(en *entry, at time.Time) {
 		return
 	}
 	claims := e.own.claims.ClaimedBy(en.target, en.intent.Actions[0].ClaimKey(en.intent.Key).Situation)
+	claims = slices.DeleteFunc(claims, func(cl *Claim) bool { return cl.Undone })
 	if len(claims) != 1 || claims[0].Attr != situations.AttrPriority {
 		return
 	}
 	cl := claims[0]
-	if cl.Foreign || cl.Doubt || cl.Undone {
+	if cl.Foreign || cl.Doubt {
 		return
 	}
 	en.progress.Lowered = []Lowered{{Changes: []decide.Change{{Attr: cl.Attr, Before: cl.Baseline, After: cl.Set}}, At: at.UTC()}}

@@ -47,7 +47,7 @@ func newView(host *Host, obs *situations.Observation) *view {
 		if claim.Doubt {
 			v.changing[claim.Target.Queue] = true
 		}
-		if claim.Attr == "CLWLUSEQ" {
+		if claim.Attr == "CLWLUSEQ" && !claim.Undone {
 			v.claimsUseQ[claim.Target.Queue] = true
 		}
 	}

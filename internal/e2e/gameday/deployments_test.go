@@ -1,6 +1,7 @@
 package gameday
 
 import (
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -14,10 +15,17 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/internal/protect/setup"
+	"github.com/situationd/situationd/mqengine/api"
 )
 
 func storedRule(by string, backlog bool) *setup.Rule {
 	return &setup.Rule{By: by, Move: &setup.Move{Backlog: backlog}}
+}
+
+func storedByPut() *contender {
+	c := *byPut
+	c.stored = storedRule("put", false)
+	return &c
 }
 
 // usesProtect reports whether the daemons run a stored rule, for attributes that the site's script lacks.
@@ -111,10 +119,12 @@ func (p *play) expectNoRaise(in *instance, d time.Duration) {
 	}
 }
 
-func (p *play) priorityOf(in *instance) int {
+func (p *play) priorityOf(in *instance) int { return p.attributesOf(in).ClwlPrty }
+
+func (p *play) attributesOf(in *instance) *api.QueueAttributes {
 	queues, err := in.queues(p.ctx)
 	p.check(err)
-	return queues[p.site.queue(0)].Attributes.ClwlPrty
+	return queues[p.site.queue(0)].Attributes
 }
 
 const twoSamples = 2 * sampleInterval
@@ -196,9 +206,7 @@ func TestDeployments(t *testing.T) {
 	lowered := &outage{id: "by put", site: site{protected: true}, noneLate: true, script: func(p *play) {
 		midway(func(p *play, in *instance) { p.deploy(in) })(p, p.instances[0], outageTime)
 	}}
-	storedPut := *byPut
-	storedPut.stored = storedRule("put", false)
-	games = append(games, newGame(lowered, seed, &storedPut))
+	games = append(games, newGame(lowered, seed, storedByPut()))
 	playAll(t, games...)
 	for _, g := range games {
 		g.reportMisses(t.Errorf)
@@ -250,4 +258,44 @@ func TestDeployments_AdoptedPriorityIsPutBack(t *testing.T) {
 		p.setReaders(steady, p.instances...)
 	}}
 	playAlone(t, o, withBacklog, phases[0], testseed.Seed(t))
+}
+
+// awaitDue waits until the daemon of an instance has stored that a reset needs work, or needs no more.
+func (p *play) awaitDue(in *instance, want bool) {
+	file := filepath.Join(p.dir, in.hosts[0].name(), "daemon", in.name, "prepared.json")
+	for end := time.Now().Add(twoSamples); time.Now().Before(end); p.wait(5 * time.Millisecond) {
+		data, err := os.ReadFile(file)
+		p.check(err)
+		var memory map[string]setup.Memory
+		p.check(json.Unmarshal(data, &memory))
+		if due := memory[p.site.queue(0)].Due; (due.Priority || due.Put) == want {
+			return
+		}
+	}
+	p.t.Errorf("%s: work is due: %v, want %v", file, !want, want)
+}
+
+// The daemon ends after it has seen the deployment, and before its rule has lowered the instance again.
+func TestDeployments_LowersAgainAfterARestart(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	for name, restart := range map[string]func(*play, *instance){"upgrade": (*play).upgrade, "failover": (*play).failOver} {
+		o := &outage{site: site{protected: true, standby: true}, script: func(p *play) {
+			in := p.instances[0]
+			p.setReaders(dead, in)
+			p.wait(maxWait)
+			p.deploy(in)
+			p.awaitDue(in, true)
+			p.awaitDue(in, false)
+			restart(p, in)
+			p.wait(2 * twoSamples)
+			if a := p.attributesOf(in); a.Put && (a.ClwlPrty > 0 || a.ClwlUseQ != "ANY") {
+				p.t.Errorf("the instance is not lowered: PUT(ENABLED) CLWLPRTY(%d) CLWLUSEQ(%s)", a.ClwlPrty, a.ClwlUseQ)
+			}
+			p.setReaders(steady, in)
+		}}
+		for _, c := range []*contender{withBacklog, storedByPut()} {
+			t.Run(name+"/"+c.id, func(t *testing.T) { playAlone(t, o, c, phases[0], testseed.Seed(t)) })
+		}
+	}
 }
