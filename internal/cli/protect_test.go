@@ -257,6 +257,7 @@ type mockEstate struct {
 	priority         map[string]int
 	stored           map[string][]setup.Rule
 	gaps             [][]httpapi.Gap // of QM1's next verdicts; all others have none
+	dying            string          // its daemon ends after the change, before the verdict
 }
 
 func newMockEstate(t *testing.T) *mockEstate {
@@ -289,6 +290,8 @@ func (e *mockEstate) answer(qmgr string, r *http.Request) any {
 	switch {
 	case qmgr == e.silent:
 		return nil
+	case qmgr == e.dying && r.URL.Query().Has("fresh"):
+		panic(http.ErrAbortHandler)
 	case r.URL.Path == "/api/v1/protect/stored":
 		return httpapi.Inspection{Protection: []httpapi.Protection{{Queue: "ORDERS", State: "protected", Gaps: e.nextGaps(qmgr)}}}
 	case r.URL.Path != "/api/v1/protect":
@@ -366,6 +369,17 @@ func TestProtect_VerdictHasThePeersNewSamples(t *testing.T) {
 		e.mu.Unlock()
 		e.want("protect ORDERS --yes --timeout 30s", 0, want)
 	}
+}
+
+// The other daemons still trust the last report of the one that has ended.
+func TestProtect_VerdictNamesADaemonThatHasEnded(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	e := newMockEstate(t)
+	e.mu.Lock()
+	e.dying = "QM7"
+	e.mu.Unlock()
+	e.want("protect ORDERS --move --yes --timeout 30s", 0, `^ORDERS is partly protected.*QM7`)
 }
 
 // The silent member never answers, so the command ends only through its timeout.

@@ -163,8 +163,7 @@ func (s *Site) askVerdicts(ctx context.Context, plans []*setup.Plan) gapsByQueue
 	var mu sync.Mutex
 	fresh, old := gapsByQueue{}, gapsByQueue{}
 	limit := estate.Options{Timeout: s.cmd.Timeout + inspectTimeout}
-	// A daemon that fails here shows as a gap in the verdicts of its peers.
-	estate.Again(ctx, daemonsOf(hosts), limit, func(ctx context.Context, d *estate.Daemon) error {
+	errs := estate.Again(ctx, daemonsOf(hosts), limit, func(ctx context.Context, d *estate.Daemon) error {
 		v, err := getStored(ctx, d, "?fresh=true")
 		mu.Lock()
 		defer mu.Unlock()
@@ -176,6 +175,11 @@ func (s *Site) askVerdicts(ctx context.Context, plans []*setup.Plan) gapsByQueue
 		return err
 	})
 	maps.Copy(old, fresh)
+	for i, err := range errs {
+		if err != nil {
+			old.addSilent(&hosts[i].Daemon, plans)
+		}
+	}
 	return old
 }
 
@@ -189,6 +193,20 @@ func (found gapsByQueue) add(list []httpapi.Protection) {
 			gaps = append(gaps, protection.Gap{Code: protection.Code(g.Reason), Level: protection.Level(g.Level), Text: g.Text, Fix: g.Fix})
 		}
 		found[p.Queue] = gaps
+	}
+}
+
+// addSilent adds a gap for a daemon that gave no verdict, because its peers may still trust its last report.
+// A queue without any verdict stays unknown.
+func (found gapsByQueue) addSilent(d *estate.Daemon, plans []*setup.Plan) {
+	gap := protection.Gap{
+		Code: protection.NoDaemon, Level: protection.Limit,
+		Text: "the daemon of " + d.Status.QMgr + " has stopped answering", Fix: "run situationd status on its host",
+	}
+	for _, p := range plans {
+		if gaps, reported := found[p.Rule.Queue]; reported && instanceOn(p.Instances, d) != nil {
+			found[p.Rule.Queue] = append(gaps, gap)
+		}
 	}
 }
 
