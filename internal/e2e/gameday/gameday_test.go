@@ -235,6 +235,14 @@ func TestPages_EndWithAFailover(t *testing.T) {
 	}
 }
 
+// In this mixture, two samples in a row find the only late message in the hands of a reader that crashes in a loop.
+func TestPages_OutlastTheGetsOfACrashLoop(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	const seed = 205813469
+	playAlone(t, mixture(seed), asProtect, phases[0], seed)
+}
+
 // In these plays, one instance is restored with its backlog while another still moves messages. A request that
 // lands behind that backlog waits about 40 s longer than any does without a watchdog.
 func TestMove_AvoidsAnInstanceThatWasJustRestored(t *testing.T) {

@@ -281,9 +281,9 @@ func TestWaitClock_StartsWithTheServedHours(t *testing.T) {
 	t.Parallel()
 	var c waitClock
 	a := Assessment{Backlog: Backlog{Count: 9, Wait: 8 * time.Hour}, Latest: Reading{At: servicetest.Start, Monitored: true}}
-	c.advance(&a, true, false)
+	c.advance(&a, &Limits{AgesCount: true}, false)
 	a.Latest.At = servicetest.Start.Add(servicetest.Interval)
-	c.advance(&a, true, true)
+	c.advance(&a, &Limits{AgesCount: true}, true)
 	if c.wait != servicetest.Interval {
 		t.Errorf("messages from before the served hours have waited %s", c.wait)
 	}

@@ -5,7 +5,8 @@ import "time"
 // waitClock measures how long the oldest message of an instance has waited for a reader, for alerts. Unlike
 // Backlog.Wait it works without MONQ, and leaves out the hours in which no reader is expected.
 type waitClock struct {
-	wait time.Duration
+	wait       time.Duration
+	measuredAt time.Time
 	// emptyAt is the last sample without a waiting message, and closedAt the last one outside the served hours.
 	emptyAt, closedAt time.Time
 	// strandedAt is the start of the current run of samples with waiting messages and no working reader.
@@ -13,7 +14,7 @@ type waitClock struct {
 }
 
 // advance adds the newest assessment.
-func (c *waitClock) advance(a *Assessment, agesCount, readersExpected bool) {
+func (c *waitClock) advance(a *Assessment, l *Limits, readersExpected bool) {
 	at := a.Latest.At
 	if a.Backlog.Count == 0 {
 		c.emptyAt = at
@@ -27,15 +28,18 @@ func (c *waitClock) advance(a *Assessment, agesCount, readersExpected bool) {
 	} else if c.strandedAt.IsZero() {
 		c.strandedAt = at
 	}
-	wait := min(c.measure(a, agesCount), at.Sub(c.closedAt))
+	wait := min(c.measure(a, l), at.Sub(c.closedAt))
 	c.wait = max(wait, 0)
+	c.measuredAt = at
 }
 
-func (c *waitClock) measure(a *Assessment, agesCount bool) time.Duration {
+func (c *waitClock) measure(a *Assessment, l *Limits) time.Duration {
 	now := &a.Latest
-	hasAges := now.Monitored && agesCount
+	hasAges := now.Monitored && l.AgesCount
 	mayBeInHand := now.hasReader() && now.Uncommitted > 0
 	switch {
+	case hasAges && mayBeInHand && c.lateMessageMayReturn(a, l):
+		return c.waitAt(now.At)
 	case hasAges && mayBeInHand: // MSGAGE may be the age of an uncommitted get
 		return min(a.Backlog.Wait, now.At.Sub(c.emptyAt))
 	case hasAges:
@@ -46,6 +50,17 @@ func (c *waitClock) measure(a *Assessment, agesCount bool) time.Duration {
 		return min(now.At.Sub(c.strandedAt), now.OldestAge)
 	}
 	return now.At.Sub(c.strandedAt)
+}
+
+// waitAt continues the last measured wait.
+func (c *waitClock) waitAt(at time.Time) time.Duration { return c.wait + at.Sub(c.measuredAt) }
+
+// lateMessageMayReturn reports whether a late message is still not committed, and its reader may crash in a loop.
+// Each get of such a reader would otherwise end the page, and each crash would send a new one.
+func (c *waitClock) lateMessageMayReturn(a *Assessment, l *Limits) bool {
+	comesAndGoes := a.Habit.Brief && a.Habit.IsUnsettled()
+	isSameMessage := (a.Latest.OldestAge - c.waitAt(a.Latest.At)).Abs() <= ageRounding
+	return c.wait > l.MaxWait && comesAndGoes && isSameMessage
 }
 
 // Stranding records whether messages wait in an outage, because without MONQ a restarted daemon cannot see since when.

@@ -52,7 +52,7 @@ func (t *Tracker) Observe(s *Sample, r *Rule) bool {
 	t.followRejects(s, r)
 	t.followJobs(s, r)
 	t.advanceTrial(s, r)
-	t.clock.advance(&t.Newest, r.AgesCount, s.ReadersExpected)
+	t.clock.advance(&t.Newest, &r.Limits, s.ReadersExpected)
 	t.followUnevenBacklog(s, r)
 	t.keep(s.Scheduled)
 	isOutage := t.Newest.State == unserved && s.ReadersExpected
