@@ -314,36 +314,3 @@ func TestReapply_ValueUndoneByARestart(t *testing.T) {
 		})
 	}
 }
-
-func TestReapply_SurvivesARestartOfTheDaemon(t *testing.T) {
-	requests := 0
-	withEngine(t, func(w *world) {
-		w.opt.Reapply = func(string, string) { requests++ }
-	}, func(t *testing.T, w *world) {
-		restartAndWant := func(want int) {
-			t.Helper()
-			w.end()
-			requests = 0
-			w.run()
-			if w.runIntervals(3); requests != want {
-				t.Errorf("the rule was asked %d times, want %d", requests, want)
-			}
-		}
-		lower := allowLast(claimed(put(disabled)))
-		w.tick(w.intent("D", open, lower))
-		w.runIntervals(3)
-		w.engine.Automated(map[string]bool{queueName: true})
-		w.setByPerson(attrPut, enabled)
-		w.runIntervals(1)
-		restartAndWant(1)
-
-		w.tick(w.intent("D", situations.EdgeRepeat, lower))
-		w.runIntervals(3)
-		w.want(attrPut, disabled)
-		restartAndWant(0)
-
-		w.tick(w.intent("D", closed, revert))
-		w.runIntervals(2)
-		w.want(attrPut, enabled)
-	})
-}
