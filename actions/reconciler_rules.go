@@ -120,8 +120,7 @@ func (e *reconciler) redoAfterDeployment(tg *target, row *situations.Row, byAuto
 	recreated := slices.ContainsFunc(claims, func(cl *Claim) bool { return cl.Created != "" && row.Created != "" && cl.Created != row.Created })
 	automated := slices.ContainsFunc(claims, func(cl *Claim) bool { return changed(cl) && !cl.Foreign && byAutomation(cl) })
 	undone := slices.ContainsFunc(claims, changed) && (recreated || automated || e.bothAreBack(tg.Target, values))
-	// The request to the rule is not stored, so a daemon that has restarted repeats it.
-	pending := tg.comparedAt.IsZero() && slices.ContainsFunc(claims, func(cl *Claim) bool { return cl.Undone })
+	pending := slices.ContainsFunc(claims, tg.lostRequestFor)
 	if (undone || pending) && e.askToRedo(tg, claims) && undone {
 		e.log.Info("a deployment has undone a lowering; the rule lowers the queue again", "queue", tg.Queue)
 		for _, cl := range claims {
@@ -169,14 +168,24 @@ func (e *reconciler) isAutomated(tg *target, cl *Claim, obs *situations.Observat
 // rules, and keeps the original value as the one to restore.
 func (e *Engine) reapply(tg *target, attr, value string, obs *situations.Observation) {
 	cl := e.own.claims.Get(tg.Target, attr)
-	if e.opt.Reapply == nil || cl == nil || cl.Foreign || cl.Doubt || value == cl.Set || !e.reconciler.isAutomated(tg, cl, obs) {
+	if e.opt.Reapply == nil || cl == nil || cl.Foreign || cl.Doubt {
+		return
+	}
+	undone := value != cl.Set && e.reconciler.isAutomated(tg, cl, obs)
+	if !undone && !tg.lostRequestFor(cl) {
 		return
 	}
 	for _, h := range cl.Holders {
 		e.opt.Reapply(h.Owner, tg.Queue)
 	}
-	e.own.claims.CompareWithSample(tg.Target, attr, value, true)
+	if undone {
+		e.own.claims.MarkUndone(cl, value)
+	}
 }
+
+// lostRequestFor reports whether the rules of a claim were asked to act again before the daemon restarted. That
+// request is not stored, so the first sample repeats it.
+func (tg *target) lostRequestFor(cl *Claim) bool { return cl.Undone && tg.comparedAt.IsZero() }
 
 // Automated records, for each recently changed queue, whether automation made the last change. Call
 // it before passing the sample that shows these changes to Observe.

@@ -314,3 +314,77 @@ func TestReapply_ValueUndoneByARestart(t *testing.T) {
 		})
 	}
 }
+
+func TestReapply_SurvivesARestartOfTheDaemon(t *testing.T) {
+	requests := 0
+	withEngine(t, func(w *world) {
+		w.opt.Reapply = func(string, string) { requests++ }
+	}, func(t *testing.T, w *world) {
+		restartAndWant := func(want int) {
+			t.Helper()
+			w.end()
+			requests = 0
+			w.run()
+			if w.runIntervals(3); requests != want {
+				t.Errorf("the rule was asked %d times, want %d", requests, want)
+			}
+		}
+		lower := allowLast(claimed(put(disabled)))
+		w.tick(w.intent("D", open, lower))
+		w.runIntervals(3)
+		w.engine.Automated(map[string]bool{queueName: true})
+		w.setByPerson(attrPut, enabled)
+		w.runIntervals(1)
+		restartAndWant(1)
+
+		w.tick(w.intent("D", situations.EdgeRepeat, lower))
+		w.runIntervals(3)
+		w.want(attrPut, disabled)
+		restartAndWant(0)
+
+		w.tick(w.intent("D", closed, revert))
+		w.runIntervals(2)
+		w.want(attrPut, enabled)
+	})
+}
+
+func TestReapply_LeavesALaterChangeByAPerson(t *testing.T) {
+	for name, undo := range map[string]func(*testing.T, *world){
+		"automation": func(_ *testing.T, w *world) {
+			w.engine.Automated(map[string]bool{queueName: true})
+			w.setByPerson(attrPut, enabled)
+			w.runIntervals(1)
+		},
+		"deployment": func(t *testing.T, w *world) {
+			w.setByPerson(attrPut, enabled)
+			w.runIntervals(1)
+			if _, ok := AdoptReset(w.engine, Reset{Key: w.intent("D", open).Key, Claim: "D", SampledAt: time.Now()}); !ok {
+				t.Fatal("the reset was not adopted")
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withEngine(t, func(w *world) {
+				w.opt.Reapply = func(string, string) {}
+				w.opt.Redo = func(string, string) bool { return name == "deployment" }
+			}, func(t *testing.T, w *world) {
+				lower := allowLast(claimed(put(disabled)))
+				w.tick(w.intent("D", open, lower))
+				w.runIntervals(3)
+				undo(t, w)
+				if claims := w.engine.Claims(); len(claims) != 1 || !claims[0].Undone {
+					t.Fatalf("claims %+v, want one that is undone", claims)
+				}
+				w.end()
+				w.setByPerson(attrPut, disabled)
+				w.run()
+				w.runIntervals(3)
+				w.tick(w.intent("D", situations.EdgeRepeat, lower))
+				w.runIntervals(3)
+				w.tick(w.intent("D", closed, revert))
+				w.runIntervals(2)
+				w.want(attrPut, disabled)
+			})
+		})
+	}
+}

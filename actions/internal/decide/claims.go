@@ -208,6 +208,12 @@ func (c *ClaimTable) Restart(cl *Claim, value string) {
 	c.markDirty(cl)
 }
 
+// MarkUndone is like Restart, but keeps the baseline.
+func (c *ClaimTable) MarkUndone(cl *Claim, value string) {
+	cl.Set, cl.Undone = value, true
+	c.markDirty(cl)
+}
+
 // SetCreated stores the creation time of the claim's queue, if that is known.
 func (c *ClaimTable) SetCreated(t Target, attr, created string) {
 	if cl := c.get(t, attr); created != "" && cl.Created != created {
