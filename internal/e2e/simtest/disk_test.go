@@ -295,20 +295,17 @@ func (k *disk) SaveActions(u actions.Update) error {
 	})
 }
 
-// pendingValues returns the values that the daemon is about to set on a queue.
-func (k *disk) pendingValues(queue string) map[string]string {
+// pendingFlights returns the attempts on a queue whose result the daemon has not stored.
+func (k *disk) pendingFlights(queue string) (flights []*actions.Flight) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	values := map[string]string{}
 	for id, f := range k.flights {
 		if f == nil || !strings.HasPrefix(id, k.d.h.name+":"+queue+":") {
 			continue
 		}
-		for _, c := range f.Changes {
-			values[c.Attr] = c.After
-		}
+		flights = append(flights, f)
 	}
-	return values
+	return flights
 }
 
 // keyOf returns a key that identifies a transaction of the action engine.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/situationd/situationd/mqengine"
@@ -45,6 +46,10 @@ type instance struct {
 	past    map[string][]attrState // earlier values, to recognize one that a crash restores
 	base    map[string]string      // the value before the daemon's first lowering
 	deleted []time.Time            // when the queue was deleted
+
+	// raisedFrom is the value before a raising whose result was lost. If an operator sets it again before the next
+	// sample, the daemon must conclude that the raising was not made.
+	raisedFrom map[string]string
 
 	// MQSC has no conditional ALTER: a daemon cannot see a change between its sample and its
 	// lowering, and later restores the value of the sample.
@@ -119,6 +124,7 @@ func (h *host) recordChanges(queue string, by actor, d *simDaemon) {
 		if how == byDaemon || how == byProgram {
 			in.ours[attr] = after
 			delete(in.other, attr)
+			delete(in.raisedFrom, attr)
 		}
 		switch how {
 		case byDaemon:
@@ -238,10 +244,20 @@ func (in *instance) knownPersonsValue(attr, before string) bool {
 // so it cannot know whether they were set.
 func (d *simDaemon) ownPendingValues() {
 	for queue, in := range d.h.queues {
-		for attr, value := range d.disk.pendingValues(queue) {
-			in.ours[attr] = value
-			delete(in.other, attr)
+		for _, f := range d.disk.pendingFlights(queue) {
+			for _, c := range f.Changes {
+				in.ownPending(c.Attr, c.Before, c.After)
+			}
 		}
+	}
+}
+
+func (in *instance) ownPending(attr, before, after string) {
+	in.ours[attr] = after
+	delete(in.other, attr)
+	wasMade := in.values[attr] == after && in.by[attr] == byDaemon
+	if wasMade && !isLowering(attr, before, after) {
+		in.raisedFrom[attr] = before
 	}
 }
 
@@ -410,13 +426,43 @@ func (h *host) onSample(s *mqengine.Sample) {
 			shown["PUT"] = "ENABLED"
 		}
 		for attr, value := range shown {
-			if in.values[attr] != value {
-				continue
+			if in.values[attr] == value {
+				in.onShown(attr, value)
 			}
-			in.seen[attr] = true
-			if in.ours[attr] != value && in.other[attr].IsZero() {
-				in.other[attr] = time.Now()
-			}
+		}
+	}
+}
+
+// onShown records that a sample has shown the current value of an attribute.
+func (in *instance) onShown(attr, value string) {
+	in.seen[attr] = true
+	if in.raisedFrom[attr] == value {
+		return
+	}
+	delete(in.raisedFrom, attr)
+	if in.ours[attr] != value && in.other[attr].IsZero() {
+		in.other[attr] = time.Now()
+	}
+}
+
+func TestModel_OperatorAfterALostRaising(t *testing.T) {
+	const attr = "CLWLRANK"
+	for name, c := range map[string]struct {
+		samples []string
+		knows   bool
+	}{
+		"sets the lowered value": {[]string{"0", "0"}, false},
+		"sets another value":     {[]string{"3"}, true},
+		"sets it after a sample": {[]string{"9", "0"}, true},
+	} {
+		in := newInstance()
+		in.values[attr], in.by[attr] = "9", byDaemon
+		in.ownPending(attr, "0", "9")
+		for _, value := range c.samples {
+			in.onShown(attr, value)
+		}
+		if knows := !in.other[attr].IsZero(); knows != c.knows {
+			t.Errorf("the operator %s: the daemon knows it: %v, want %v", name, knows, c.knows)
 		}
 	}
 }
