@@ -131,12 +131,12 @@ func (k *keeper) decide(r *setup.Rule, v *view) (keptStep, *setup.Local) {
 		k.memory[r.Queue] = memory
 		return keptStep{}, nil
 	}
-	if wasChanged && last.Set.Priority > 0 {
+	isFirstDecision := last.Report == ""
+	if memory.Raised && (wasChanged || isFirstDecision) {
 		// A rule that opened during the ALTER has seen the 0, and found nothing to lower.
 		k.host.Runner.Redo(r.Queue, r.Queue)
 	}
 	memory.Observe(r, in)
-	k.memory[r.Queue] = memory
 	var others []setup.Other
 	if memory.Due.Priority {
 		others = v.others(r.Queue)
@@ -145,6 +145,9 @@ func (k *keeper) decide(r *setup.Rule, v *view) (keptStep, *setup.Local) {
 	if memory.Due != (setup.Due{}) {
 		step.failure = last.failure
 	}
+	awaitsLowering := memory.Raised && v.open[r.Queue] && in.Priority > 0
+	memory.Raised = step.Set.Priority > 0 || awaitsLowering
+	k.memory[r.Queue] = memory
 	return step, in
 }
 

@@ -53,6 +53,8 @@ type host struct {
 	lan    *lan
 
 	instantCommands bool // see contender
+	// onInfo gets the daemon's general log messages. It can block the goroutine that logs, as a full pipe does.
+	onInfo atomic.Pointer[func(msg string)]
 
 	pager   pager
 	daemon  process
@@ -85,7 +87,7 @@ func (h *host) runDaemon(ctx context.Context, dir string, logger hclog.Logger) e
 		return fmt.Errorf("daemon file: %v: %w", problems, err)
 	}
 	var unreadable atomic.Pointer[error] // the first one
-	d, err := daemon.New(ctx, daemon.Options{Config: cfg, Data: dir, Logger: logger.Named(h.name()), Outside: &daemon.Outside{
+	d, err := daemon.New(ctx, daemon.Options{Config: cfg, Data: dir, Logger: hostLog{logger.Named(h.name()), h}, Outside: &daemon.Outside{
 		HTTP: hostTransport{h.lan, h},
 		Disk: func(s daemon.State, r daemon.Recorder) (daemon.State, daemon.Recorder) {
 			return readback.Wrap(s, func(err error) { unreadable.CompareAndSwap(nil, &err) }), r
@@ -112,6 +114,19 @@ func (h *host) runDaemon(ctx context.Context, dir string, logger hclog.Logger) e
 		err = errors.Join(err, *first)
 	}
 	return errors.Join(err, d.Close())
+}
+
+// hostLog is a logger that calls host.onInfo.
+type hostLog struct {
+	hclog.Logger
+	host *host
+}
+
+func (l hostLog) Info(msg string, args ...any) {
+	l.Logger.Info(msg, args...)
+	if hook := l.host.onInfo.Load(); hook != nil {
+		(*hook)(msg)
+	}
 }
 
 // lan is the network between the daemons.

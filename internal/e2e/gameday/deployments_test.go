@@ -38,12 +38,20 @@ func (p *play) protect(h *host) {
 	for _, in := range p.instances {
 		prepared.Instances[in.name] = values
 	}
-	move := *p.contender.stored.Move
-	move.Address = p.site.alias
-	rule := setup.Rule{Queue: p.site.queue(0), Clusters: []string{"C1"}, By: p.contender.stored.By, MaxWait: "1m", Move: &move, Prepared: prepared}
+	rule := setup.Rule{Clusters: []string{"C1"}, By: p.contender.stored.By, MaxWait: "1m", Prepared: prepared}
+	if p.contender.stored.Move != nil {
+		move := *p.contender.stored.Move
+		move.Address = p.site.alias
+		rule.Move = &move
+	}
+	var rules []setup.Rule
+	for i := range p.site.mainQueues() {
+		rule.Queue = p.site.queue(i)
+		rules = append(rules, rule)
+	}
 	folder := filepath.Join(p.dir, h.name(), "daemon", h.at.name)
 	p.check(os.MkdirAll(folder, 0o700))
-	p.check(rulecheck.WriteStored(folder, []setup.Rule{rule}))
+	p.check(rulecheck.WriteStored(folder, rules))
 	p.check(os.WriteFile(filepath.Join(p.dir, h.name(), "rules.yaml"), []byte("version: 2\nsituations: []\n"), 0o600))
 }
 
@@ -258,6 +266,46 @@ func TestDeployments_AdoptedPriorityIsPutBack(t *testing.T) {
 		p.setReaders(steady, p.instances...)
 	}}
 	playAlone(t, o, withBacklog, phases[0], testseed.Seed(t))
+}
+
+// A rule that opens while the daemon raises the reset priorities sees a 0, and finds nothing to lower.
+func TestDeployments_ReadersDieDuringTheRaise(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	const timeToOpen = 4 * time.Second
+	withoutMove := *withBacklog // the start of a move would repeat the lowering
+	withoutMove.stored = &setup.Rule{By: "priority"}
+	for name, afterRaise := range map[string]func(*play, *instance){"no restart": func(*play, *instance) {}, "upgrade": (*play).upgrade} {
+		o := &outage{site: site{protected: true, queues: 2}.busy(10), script: func(p *play) {
+			in := p.instances[0]
+			for _, each := range p.instances { // the second queue stays at 0 everywhere, and so gets requests
+				afterFirstRaise := func(msg string) {
+					if msg == "prepared the instance again" && p.priorityOf(each) > 0 {
+						each.hosts[0].onInfo.Store(nil)
+						pause(p.ctx, timeToOpen)
+					}
+				}
+				each.hosts[0].onInfo.Store(&afterFirstRaise)
+			}
+			p.deploy(p.instances...)
+			for end := time.Now().Add(twoSamples); p.priorityOf(in) == 0 && time.Now().Before(end); {
+				p.wait(20 * time.Millisecond)
+			}
+			p.setReaders(dead, in)
+			p.awaitDue(in, false)
+			afterRaise(p, in)
+			p.wait(2 * twoSamples)
+			queues, err := in.queues(p.ctx)
+			p.check(err)
+			for i := range p.site.queues {
+				if priority := queues[p.site.queue(i)].Attributes.ClwlPrty; priority != 0 {
+					p.t.Errorf("%s has CLWLPRTY(%d), want 0", p.site.queue(i), priority)
+				}
+			}
+			p.setReaders(steady, in)
+		}}
+		t.Run(name, func(t *testing.T) { playAlone(t, o, &withoutMove, phases[0], testseed.Seed(t)) })
+	}
 }
 
 // awaitDue waits until the daemon of an instance has stored that a reset needs work, or needs no more.

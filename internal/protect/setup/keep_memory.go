@@ -35,6 +35,8 @@ type Memory struct {
 	// Absent is set if the queue did not exist at the last sample.
 	Absent bool `json:"absent,omitempty"`
 	Due    Due  `json:"due,omitzero"`
+	// Raised is set before the daemon raises the priority. It stays set while an open rule has not lowered it again.
+	Raised bool `json:"raised,omitempty"`
 	// CalmAt is the Unix time from which a whole Burst is allowed again.
 	CalmAt int64 `json:"calm_at,omitempty"`
 }
