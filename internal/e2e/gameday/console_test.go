@@ -78,6 +78,7 @@ func (a *auditor) compareAll(ctx context.Context) {
 		states[in], allHealthy = r, allHealthy && (in.lost.Load() || r.up && r.healthy && !r.looksHung)
 	}
 	a.allHealthy = allHealthy
+	a.recordAges(ctx, states)
 	routes := map[string][]string{}
 	for _, in := range a.instances {
 		for _, h := range in.hosts {

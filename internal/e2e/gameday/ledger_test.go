@@ -44,6 +44,9 @@ type ledger struct {
 	alerts    alertCounts
 	untruth   string // the first statement of a console or pager that the auditor found wrong
 
+	// The greatest ages that the auditor has seen on an instance, and on a gateway without a daemon.
+	oldestOnInstance, oldestOnGateway time.Duration
+
 	readerCounts readerCounts
 	failedAt     time.Time // when a failing reader last rejected a request
 

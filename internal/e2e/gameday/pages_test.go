@@ -1,6 +1,7 @@
 package gameday
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -16,6 +17,7 @@ const (
 	unexplained   silence = "unexplained"
 	brieflyLate   silence = "late for less than a sample"
 	movedInTime   silence = "moved"
+	onGateway     silence = "on a gateway without a daemon"
 	expiredUnread silence = "expired"
 	deadLetter    silence = "dead letter"
 	noDaemon      silence = "daemon down"
@@ -41,15 +43,41 @@ func (l *ledger) silenceOf(r *request) silence {
 		return brieflyLate
 	case wait <= time.Duration(1+r.moves)*l.longestUnseenWait(): // a move resets MSGAGE
 		return movedInTime
+	case l.isDueToGateway(wait):
+		return onGateway
 	case l.faults.DaemonDisturbed:
 		return noDaemon
 	}
 	return unexplained
 }
 
+// isDueToGateway reports whether the time on the gateway explains a wait, and no message was late on an instance.
+func (l *ledger) isDueToGateway(wait time.Duration) bool {
+	return l.oldestOnInstance <= l.maxWait && wait-l.oldestOnGateway <= l.longestUnseenWait()
+}
+
+// recordAges records where the messages wait, once a request is about to be late.
+func (a *auditor) recordAges(ctx context.Context, states map[*instance]trueState) {
+	if a.site.watchedGateway { // its daemon must page
+		return
+	}
+	l := &a.ledger
+	if wait, _ := l.oldestWait(); wait < l.maxWait/2 {
+		return
+	}
+	queues, _ := a.gateway.queues(ctx) // a gateway that is down has no queues
+	transmission := queues["SYSTEM.CLUSTER.TRANSMIT.QUEUE"]
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.oldestOnGateway = max(l.oldestOnGateway, oldestAge(&transmission))
+	for _, s := range states {
+		l.oldestOnInstance = max(l.oldestOnInstance, s.held)
+	}
+}
+
 // worse returns the reason that excuses less.
 func (s silence) worse(other silence) silence {
-	order := []silence{"", brieflyLate, movedInTime, expiredUnread, deadLetter, noDaemon, unexplained}
+	order := []silence{"", brieflyLate, movedInTime, onGateway, expiredUnread, deadLetter, noDaemon, unexplained}
 	return order[max(slices.Index(order, s), slices.Index(order, other))]
 }
 
@@ -92,6 +120,9 @@ func TestLedger_ExplainsALateRequestWithoutAPage(t *testing.T) {
 	read := func(after time.Duration, moves int) request {
 		return request{put: put, to: "QM2", read: put.Add(after), moves: moves, reads: 1}
 	}
+	ages := func(gateway, instance time.Duration) func(*ledger) {
+		return func(l *ledger) { l.oldestOnGateway, l.oldestOnInstance = gateway, instance }
+	}
 	for name, c := range map[string]struct {
 		request request
 		ledger  func(*ledger)
@@ -105,6 +136,10 @@ func TestLedger_ExplainsALateRequestWithoutAPage(t *testing.T) {
 		"still waiting":       {request: request{put: put, to: "QM2"}, want: unexplained},
 		"a dead letter":       {request: request{put: put, to: "QM2", dead: true}, want: deadLetter},
 		"expired":             {request{put: put, to: "QM2"}, func(l *ledger) { l.expiry = time.Second }, expiredUnread},
+		"partly on the way":   {read(90*time.Second, 0), ages(45*time.Second, 45*time.Second), onGateway},
+		"briefly on the way":  {read(90*time.Second, 0), ages(time.Second, 45*time.Second), unexplained},
+		"late on the way":     {read(90*time.Second, 0), ages(80*time.Second, 10*time.Second), onGateway},
+		"late after the way":  {read(90*time.Second, 0), ages(25*time.Second, 65*time.Second), unexplained},
 		"no daemon":           {read(time.Hour, 0), (*ledger).daemonDisturbed, noDaemon},
 	} {
 		l := &ledger{maxWait: time.Minute}

@@ -53,6 +53,8 @@ func (p *play) equipGateway(grants []string) {
 		p.check(p.gateway.run(p.ctx, "ALTER QMGR DEFCLXQ(CHANNEL)"))
 	}
 	if !p.site.watchedGateway {
+		// The auditor needs the ages. A gateway with a daemon keeps IBM's default.
+		p.check(p.gateway.run(p.ctx, "ALTER QLOCAL(SYSTEM.CLUSTER.TRANSMIT.QUEUE) MONQ(HIGH)"))
 		return
 	}
 	p.check(p.gateway.run(p.ctx, grants...))
