@@ -166,7 +166,7 @@ func inspectLock(folder string) (running bool, h holder, err error) {
 		return false, holder{}, err
 	}
 	defer filelock.Release(f)
-	deadline := time.Now().Add(lockTimeout)
+	began := time.Now()
 	for {
 		err := unix.Flock(int(f.Fd()), unix.LOCK_SH|unix.LOCK_NB)
 		if err == nil {
@@ -175,8 +175,12 @@ func inspectLock(folder string) (running bool, h holder, err error) {
 		if !errors.Is(err, unix.EWOULDBLOCK) && !errors.Is(err, unix.EINTR) {
 			return false, holder{}, fmt.Errorf("look at %s: %w", lockPath(folder), err)
 		}
-		// The deadline covers a holder in another container, whose process is not visible here.
-		if h = readHolder(f); h.alive() || time.Now().After(deadline) {
+		h = readHolder(f)
+		limit := unknownHolderTimeout
+		if h.pid > 0 { // it may run in another container, where its process is not visible
+			limit = lockTimeout
+		}
+		if h.alive() || time.Since(began) > limit {
 			return true, h, nil
 		}
 		<-time.After(lockTimeout / 100)

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 // A queue manager starts and ends repeatedly, and every second end simulates a kill. inspectLock must always
@@ -64,4 +66,26 @@ func TestInspectLock_StartsAndEnds_AlwaysConsistent(t *testing.T) {
 		default:
 		}
 	}
+}
+
+func TestInspectLock_WaitsForASlowEnd(t *testing.T) {
+	t.Parallel()
+	folder := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		l, err := lockFolder(folder, "QM1")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := l.writeState("ended"); err != nil {
+			t.Fatal(err)
+		}
+		released := make(chan error, 1)
+		time.AfterFunc(2*lockTimeout, func() { released <- l.release(false) })
+		if running, h, err := inspectLock(folder); running || !h.ended || err != nil {
+			t.Errorf("got running %v, holder %+v, error %v; want a normal end", running, h, err)
+		}
+		if err := <-released; err != nil {
+			t.Error(err)
+		}
+	})
 }
