@@ -29,6 +29,7 @@ import (
 	"github.com/situationd/situationd/internal/cli/q"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/protect"
 	"github.com/situationd/situationd/internal/protect/setup"
 	"github.com/situationd/situationd/internal/tools/accept"
 	"github.com/situationd/situationd/internal/tools/clusterfile"
@@ -220,6 +221,9 @@ var releasedDocuments = map[string]any{
 	"drain-undone":         httpapi.DrainUndone{},
 	"init":                 siteinit.Plan{},
 	"protect-queue":        setup.Plan{},
+	"protect-listed":       protect.Listed{},
+	"protect-verdict":      protect.Verdict{},
+	"protect-delivery":     protect.Delivery{},
 }
 
 func jsonKeys() []string {

@@ -171,7 +171,7 @@ func TestPlan_LeavesTheCompanysCertificatesAlone(t *testing.T) {
 func TestReleased_SiteMovesToTheCompanysCertificates(t *testing.T) {
 	t.Parallel()
 	ca := newTestCA(t)
-	first, second := releasedHosts(t)
+	first, second := releasedHosts(t, "179eb48c")
 	own := first.read("ca.pem")
 	first.init(Request{Renew: true, Members: []Member{{QMgr: "QM6", Hosts: []string{"mq6"}}, {QMgr: "QM7", Hosts: []string{"mq7"}}}})
 	second.init(Request{From: first.bundle()})

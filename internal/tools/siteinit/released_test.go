@@ -7,14 +7,24 @@ import (
 	"time"
 )
 
-// releasedDay is fixed, because the recorded certificates expire.
-var releasedDay = time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
+// releasedDays has a fixed day for each record, because the recorded certificates expire.
+var releasedDays = map[string]time.Time{
+	"179eb48c": time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC),
+	"ca580154": time.Date(2027, 1, 2, 0, 0, 0, 0, time.UTC),
+}
 
-// releasedHosts returns the two hosts that release 179eb48c set up, with the facts that it found.
-func releasedHosts(t *testing.T) (first, second testHost) {
+func eachRelease(t *testing.T, test func(t *testing.T, release string, now time.Time)) {
+	t.Helper()
+	for release, day := range releasedDays {
+		t.Run(release, func(t *testing.T) { test(t, release, day) })
+	}
+}
+
+// releasedHosts returns the two hosts that a release set up, with the facts that it found.
+func releasedHosts(t *testing.T, release string) (first, second testHost) {
 	t.Helper()
 	dir := t.TempDir()
-	if out, err := exec.Command("tar", "-xzf", "../../../testdata/compat/179eb48c/data.tgz", "-C", dir, "mq6", "mq7").CombinedOutput(); err != nil {
+	if out, err := exec.Command("tar", "-xzf", "../../../testdata/compat/"+release+"/data.tgz", "-C", dir, "mq6", "mq7").CombinedOutput(); err != nil {
 		t.Fatalf("tar: %v: %s", err, out)
 	}
 	facts := func(h *Host) {
@@ -28,8 +38,11 @@ func releasedHosts(t *testing.T) (first, second testHost) {
 
 func TestReleased_SiteCanBeJoinedAndRenewed(t *testing.T) {
 	t.Parallel()
-	now := releasedDay
-	first, second := releasedHosts(t)
+	eachRelease(t, joinAndRenewReleasedSite)
+}
+
+func joinAndRenewReleasedSite(t *testing.T, release string, now time.Time) {
+	first, second := releasedHosts(t, release)
 	first.isUpToDate(Request{Now: now, Members: []Member{{QMgr: "QM6", Hosts: []string{"127.0.0.1"}}}})
 	second.isUpToDate(Request{Now: now, From: first.bundle()})
 
@@ -55,21 +68,26 @@ func TestReleased_SiteCanBeJoinedAndRenewed(t *testing.T) {
 
 func TestReleased_BackupWorksOnAnotherMember(t *testing.T) {
 	t.Parallel()
+	eachRelease(t, restoreReleasedBackup)
+}
+
+func restoreReleasedBackup(t *testing.T, release string, now time.Time) {
 	for _, copied := range []bool{false, true} {
-		first, second := releasedHosts(t)
+		first, second := releasedHosts(t, release)
 		second.edit("members.yaml", "labels: {", "labels: {site: zurich, ")
 		second.edit("situationd.yaml", "observe: false", "observe: true")
-		request := Request{Now: releasedDay, Renew: true, Members: []Member{{QMgr: "QM8", Hosts: []string{"mq8"}}}}
+		request := Request{Now: now, Renew: true, Members: []Member{{QMgr: "QM8", Hosts: []string{"mq8"}}}}
 		if copied {
 			second.write(stateFile, first.read(stateFile))
 		} else {
 			request.Restore = first.backup()
 		}
 		second.init(request)
-		second.has("members.yaml", `{site: zurich, __qmgr: "QM6"}`, "mq8:9420")
+		alertLabels := map[string]string{"ca580154": `, "team": "mq"`}[release]
+		second.has("members.yaml", `{site: zurich, __qmgr: "QM6"`+alertLabels+"}", "mq8:9420")
 		second.has("situationd.yaml", `"QM7"`, "127.0.0.1:11427", "observe: true")
 		second.has("admin.password", first.read("admin.password"))
 		second.has("ca.pem", first.read("ca.pem"))
-		second.isUpToDate(Request{Now: releasedDay})
+		second.isUpToDate(Request{Now: now})
 	}
 }
