@@ -27,8 +27,11 @@ func LoadWith(std Standards, files ...File) (*RuleSet, []Problem) {
 	return rulefile.LoadWith(std, files...)
 }
 
-// Version2Keys lists the keys of a section that only version 2 rule files allow.
-func Version2Keys(place string) []string { return rulefile.Version2Keys(place) }
+// Version2Keys lists the keys of a section that version 1 rule files do not allow.
+func Version2Keys(place string) []string { return rulefile.KeysAddedIn(2, place) }
+
+// Version3Keys lists the keys of a section that rule files of versions 1 and 2 do not allow.
+func Version3Keys(place string) []string { return rulefile.KeysAddedIn(3, place) }
 
 // ActionVerbs lists the keys that name a kind of action. Each action has exactly one.
 func ActionVerbs() []string { return rulefile.ActionVerbs() }

@@ -33,6 +33,20 @@ type Traits struct {
 	SkipsEmptyQueue bool
 	// TestRowsFollowMoves is set if the rows of a rule test must omit the messages that have moved.
 	TestRowsFollowMoves bool
+
+	// KnownSideDecides is set if `true or unknown` is true, and `false and unknown` is false.
+	KnownSideDecides bool
+	// CountsBlankAges is set if a time that MQ leaves blank after its start counts from the first sample that showed it.
+	CountsBlankAges bool
+	// TriesOnce is set if a program or a channel start has one attempt for each edge, unless the rule asks for more.
+	TriesOnce bool
+	// CronNeedsOneSample is set if a rule with a cron line opens and clears at one sample by default.
+	CronNeedsOneSample bool
+	// RunsWhileDown is set if rules on processes, probes, the host and the queue manager's status are evaluated
+	// while the queue manager is down.
+	RunsWhileDown bool
+	// WatchesAllQueueTypes is set if a rule can watch remote queues and unclustered aliases.
+	WatchesAllQueueTypes bool
 }
 
 // Of returns the traits of a version. Version 0, which manual requests also use, is treated as version 1.
@@ -40,10 +54,13 @@ func Of(version int) Traits {
 	if version < 2 {
 		return Traits{}
 	}
+	since3 := version >= 3
 	return Traits{
 		JudgesService: true, NeedsServedInstance: true, ActsOnTriggered: true, AlertsByDefault: true,
 		ReportsOverruling: true, ShortGrace: true, LargeBudget: true,
 		MovesPromptly: true, ChecksTargets: true, WaitsForRoom: true, MovesOffPatterns: true,
 		AliasNeedsAddress: true, SkipsEmptyQueue: true, TestRowsFollowMoves: true,
+		KnownSideDecides: since3, CountsBlankAges: since3, TriesOnce: since3, CronNeedsOneSample: since3,
+		RunsWhileDown: since3, WatchesAllQueueTypes: since3,
 	}
 }

@@ -163,7 +163,7 @@ var proxyURL = matching(`^([Hh][Tt][Tt][Pp][Ss]?|[Ss][Oo][Cc][Kk][Ss]5[Hh]?)://[
 
 // ownValues holds the fragments of individual keys, by "place.name". They take precedence over values.
 var ownValues = map[string]node{
-	"a rule file.version":    {"enum": []any{2, 1, "2", "1"}},
+	"a rule file.version":    {"enum": []any{3, 2, 1, "3", "2", "1"}},
 	"a rule file.timezone":   matching("^[A-Za-z]"),
 	"a rule file.situations": listOf(refTo("a situation")),
 
@@ -173,6 +173,7 @@ var ownValues = map[string]node{
 	"a probe.name":       {"allOf": []any{refTo("situation-name"), node{"pattern": "^[^/()]+$"}}},
 	"a probe.attributes": oneOrMore(matching("^[A-Z][A-Z0-9_]{0,47}(:text)?$")),
 	"watch.probe":        refTo("text"),
+	"watch.type":         oneOrMore(words("local", "alias", "remote", "transmission")),
 	"watch.item":         refTo("outside-names"),
 	"watch.host":         refTo("outside-names"),
 	"watch.process":      oneOrMore(node{"allOf": []any{refTo("outside-name"), node{"pattern": "^[^!]"}}}),
@@ -189,6 +190,7 @@ var ownValues = map[string]node{
 	"availability.name":        refTo("situation-name"),
 
 	"an action.exec":     nonEmptyList(refTo("text")),
+	"an action.attempts": integer(1, 1000),
 	"an action.webhook":  matching(`^[Hh][Tt][Tt][Pp][Ss]?://[^/@$&]+(/.*)?$`),
 	"redistribute.rate":  integer(1, situations.MaxRate),
 	"redistribute.limit": integer(1, situations.MaxLimit),

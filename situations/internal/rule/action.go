@@ -28,6 +28,10 @@ type Action struct {
 	OnlyIf    *formula.Formula
 	Retry     time.Duration // 0: the verb's default
 	Timeout   time.Duration // 0: the verb's default
+	// Attempts is the most attempts for one edge, as the rule states it; 0 for the default.
+	Attempts int `json:",omitempty"`
+	// WhileDown allows a program to run while the queue manager is down.
+	WhileDown bool `json:",omitempty"`
 	// Fields for redistribute only.
 	Never       bool
 	EvenIfBound bool

@@ -127,6 +127,9 @@ func (p *printer) printSituation() {
 	if !s.Watch.Cluster.Empty() {
 		watch += ", cluster: " + s.Watch.Cluster.toYAML("*")
 	}
+	if len(s.Watch.Types) > 0 {
+		watch += ", type: [" + strings.Join(s.Watch.Types, ", ") + "]"
+	}
 	p.printLine("watch: {%s}", watch)
 	zone := ""
 	if name := s.Schedule.zone(); name != "" && name != p.zone && name != time.Local.String() {
@@ -293,6 +296,12 @@ func (p *printer) printAction(a *Action) {
 	}
 	if a.Retry > 0 {
 		p.printLine("    retry: %s", yamlfile.FormatDuration(a.Retry))
+	}
+	if a.Attempts > 0 {
+		p.printLine("    attempts: %d", a.Attempts)
+	}
+	if a.WhileDown {
+		p.printLine("    while_down: true")
 	}
 	if a.Timeout > 0 {
 		p.printLine("    timeout: %s", yamlfile.FormatDuration(a.Timeout))

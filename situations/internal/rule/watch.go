@@ -15,6 +15,8 @@ type Watch struct {
 	QMgr    Names
 	Other   Names // listeners, processes, hosts, or PROBE/ITEM for probes
 	Cluster Names // empty matches any item, clustered or not
+	// Types are the values of the key type; empty if the rule states none.
+	Types []string
 }
 
 // Names is a list of names and patterns. An entry with a leading ! excludes. In a pattern, *

@@ -31,6 +31,9 @@ func (l availabilityLoader) readAvailability(n *yaml.Node, entries yamlfile.Entr
 	if keys == nil {
 		return
 	}
+	fileVersion := l.version
+	defer func() { l.version = fileVersion }()
+	l.version = min(fileVersion, newestAvailability)
 	l.group, l.table = formula.GroupQueue, formula.QueueTable
 	problemsBefore := l.Count()
 	by := l.readLever(value, keys)
@@ -77,7 +80,7 @@ func (l availabilityLoader) readAvailability(n *yaml.Node, entries yamlfile.Entr
 	idle.Description = "no application is ready to take messages from this queue"
 	idle.Formula = l.builtinFormula("IPPROCS == 0", lever)
 	if n := keys.Get("alert"); n != nil && yamlfile.Follow(n).Value == "never" {
-		l.reportNeedsVersion2(n, "alert: never")
+		l.reportNeedsVersion(2, n, "alert: never")
 		return
 	}
 	idle.Alert = l.readAlert(idle, keys)

@@ -36,7 +36,7 @@ func NewKey(section, name, kind, defaultValue, doc string) yamlfile.Key {
 }
 
 var ruleKeys = []yamlfile.Key{
-	NewKey(placeTop, "version", "1 or 2", "", "version of the format"),
+	NewKey(placeTop, "version", "1, 2 or 3", "", "version of the format"),
 	NewKey(placeTop, "timezone", "name", "the host's", "time zone of the cron lines of this file"),
 	NewKey(placeTop, "defaults", "map", "", "default values for the situations of this file"),
 	NewKey(placeTop, "situations", "list", "", "the situations"),
@@ -77,6 +77,7 @@ var ruleKeys = []yamlfile.Key{
 	NewKey(placeSituation, "for", "samples or duration", "2 samples; in version 1 one, or 2m on IBM MQ", "time for which the condition must be true before it opens"),
 	NewKey(placeSituation, "clear_for", "samples or duration", "1 sample", "time for which it must be over before it clears"),
 	NewKey(placeSituation, "served", "times of the week", "always", "when readers are expected; outside these times it does not open"),
+	NewKey(placeSituation, "during", "times of the week", "always", "it is true only at these times, and clears when they end; version 3"),
 	NewKey(placeSituation, "actions", "list", "", "actions when it opens"),
 	NewKey(placeSituation, "on_clear", "list or revert", "", "actions when it clears"),
 	NewKey(placeSituation, "alert", "map", "", "alert that is sent while it is open"),
@@ -100,6 +101,7 @@ var ruleKeys = []yamlfile.Key{
 	NewKey(placeGuard, "dwell", "samples or duration", "2 samples", "minimum time between opposite changes"),
 
 	NewKey(placeWatch, "queue", "name, pattern or list", "", "the queues"),
+	NewKey(placeWatch, "type", "type of queue or list", "", "with queue: only local, alias, remote or transmission queues; version 3"),
 	NewKey(placeWatch, "channel", "name, pattern or list", "", "instead of queues: the channels"),
 	NewKey(placeWatch, "qmgr", "name, pattern or list", "", "instead of queues: the daemon's own queue manager, if its name is among these"),
 	NewKey(placeWatch, "cluster", "name, pattern or list", "", "only items of these clusters"),
@@ -131,6 +133,8 @@ var ruleKeys = []yamlfile.Key{
 	NewKey(placeAction, "allow_last", "true or false", "false", "lower even the last instance that could take messages"),
 	NewKey(placeAction, "only_if", "formula", "", "act only if this is true too"),
 	NewKey(placeAction, "retry", "duration", "1s, doubled up to 1m", "wait after a failed attempt"),
+	NewKey(placeAction, "attempts", "number", "no limit; without retry, 1 for exec and start_channel", "most attempts for one edge; version 3"),
+	NewKey(placeAction, "while_down", "true or false", "false", "with exec: also run the program while the queue manager is down; version 3"),
 	NewKey(placeAction, "timeout", "duration", "the verb's own", "time limit of one attempt"),
 	NewKey(placeAction, "useq", "any", "", "with priority or rank: also sets CLWLUSEQ(ANY), and restores it"),
 

@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"gopkg.in/yaml.v3"
@@ -189,64 +188,6 @@ func (l *loader) readTimeZone(n *yaml.Node) {
 		return
 	}
 	l.loc = loc
-}
-
-// Defaults of version 2 rule files. They are the same on every kind of queue manager.
-const (
-	defaultSample     = 10 * time.Second
-	defaultForSamples = 2 // default of the key for, and of an availability's clear_for
-)
-
-// version2Keys lists, for each section, the keys that version 1 rule files do not allow.
-var version2Keys = map[string][]string{
-	placeDefaults:     {"for", "clear_for", "max_wait"},
-	placeAvailability: {"max_wait", "clear_for", "behind", "guard"},
-	placeRedistribute: {"confirm", "backlog", "backed_out", "early"},
-}
-
-// Version2Keys lists the keys of a section that only version 2 rule files allow.
-func Version2Keys(place string) []string { return slices.Clone(version2Keys[place]) }
-
-// readVersion reads the version of the file and sets its defaults.
-func (l *loader) readVersion(top yamlfile.Entries) {
-	const help = "write: version: 2"
-	l.version = 2 // an invalid version should cause no further errors about keys
-	if n := top.Get("version"); n == nil {
-		l.Fail(yamlfile.StartOf(l.Root), "missing", help, "the file has no version")
-	} else if s, ok := l.Scalar(n, "version", help); s == "1" {
-		l.version = 1
-	} else if ok && s != "2" {
-		l.Fail(l.At(n), "version", help, "this release reads versions 1 and 2, not %s", s)
-	}
-	oneSample := rule.Persistence{Samples: 1}
-	l.defaults = sharedSettings{distribution: rule.NewNames(), openAfter: oneSample, clearAfter: oneSample}
-	l.defaults.openAfter.Duration = l.standards.For
-	if l.version == 2 {
-		l.standards = Standards{Sample: defaultSample, Short: rule.ShortestSample, Restore: true}
-		l.defaults.openAfter = rule.Persistence{Samples: defaultForSamples}
-	}
-	l.defaults.schedule.Every = l.standards.Sample
-}
-
-// mappingForVersion reads a map like Mapping. In a version 1 rule file it also rejects the keys that need
-// version 2.
-func (l *loader) mappingForVersion(n *yaml.Node, place, help string) yamlfile.Entries {
-	entries := l.Mapping(n, place, help)
-	if l.version >= 2 {
-		return entries
-	}
-	return slices.DeleteFunc(entries, func(e yamlfile.Entry) bool {
-		needsVersion2 := slices.Contains(version2Keys[place], e.Name)
-		if needsVersion2 {
-			l.reportNeedsVersion2(e.Key, e.Name+" in "+place)
-		}
-		return needsVersion2
-	})
-}
-
-func (l *loader) reportNeedsVersion2(n *yaml.Node, feature string) {
-	l.Fail(l.At(n), "version", "begin the file with version: 2; its defaults differ, and situationd check --print shows them",
-		"%s needs version 2, and this file has version 1", feature)
 }
 
 // shortSampleWarning is the interval below which `situationd check` warns on the embedded engine.

@@ -38,7 +38,7 @@ func TestLoad_Mistakes(t *testing.T) {
 		{"only a comment", "# nothing\n", "1:1: error: the file is empty [missing]"},
 		{"a list", "- a\n", "1:1: error: a rule file is a map of keys and values; this is a list [type]"},
 		{"no version", "situations: []\n", "1:1: error: the file has no version [missing]"},
-		{"another version", "version: 3\nsituations: []\n", "1:10: error: this release reads versions 1 and 2, not 3 [version]"},
+		{"another version", "version: 4\nsituations: []\n", "1:10: error: this release reads versions 1 to 3, not 4 [version]"},
 		{"no situations", "version: 1\n", "1:1: error: the file has no situations [missing]"},
 		{"situations is a map", "version: 1\nsituations: {a: b}\n", "2:13: error: situations is a list; this is a map [type]"},
 		{"unknown zone", "version: 1\ntimezone: Europe/Zürich\nsituations: []\n", "2:11: error: Europe/Zürich is not a time zone [timezone]"},

@@ -74,7 +74,7 @@ func TestVersion2_OneFindingWithPositionAndFix(t *testing.T) {
 		{"version: 2", "redistribute: {never: true, backlog: true}", "backlog", "never forbids every move", "write either"},
 		{"version: 2", "redistribute: never, backlog: true", "backlog", "never forbids every move", "write either"},
 		{"version: 1\ndefaults: {for: 1m}", "", "for", "for in defaults needs version 2", "version: 2"},
-		{"version: 3", "max_wait: 1m", "3", "reads versions 1 and 2, not 3", "write: version: 2"},
+		{"version: 4", "max_wait: 1m", "4", "reads versions 1 to 3, not 4", "write: version: 3"},
 	} {
 		_, ps := Load(availabilityFile(tc.head, tc.keys))
 		if len(ps) != 1 {
