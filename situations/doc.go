@@ -38,7 +38,9 @@
 //	api_*.go                       the public names of those packages
 //	runner*.go status.go           the runner and its reports
 //	evaluator.go slot.go item.go   the situations and items of one queue manager
-//	tick.go batch.go               the evaluation of one sample, and its changes and intents
+//	tick*.go batch.go              the evaluation of one sample, and its changes and intents
+//	verdict.go blank_ages.go       the verdict of one item; ages that MQ leaves blank
+//	cron_rules.go                  rules with a cron line, between their times
 //	references.go                  situations that depend on other situations
 //	machine.go state.go            the state machine of one item, and its stored form
 //	reload.go observing.go         stored states under new rules; rules that only observe

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations/internal/formula"
 	"github.com/situationd/situationd/situations/internal/rule"
 	"github.com/situationd/situationd/situations/internal/service"
@@ -49,6 +50,7 @@ type evaluator struct {
 type sampleTracker struct {
 	rows         []Row     // queues of the last good sample, sorted by name
 	others       []Row     // its rows of all other groups
+	whileDown    []Row     // the rows of a later sample that failed
 	at           time.Time // time of that sample
 	failures     int       // consecutive scheduled samples that failed
 	unknownSince time.Time // time of the first of those failures
@@ -57,6 +59,9 @@ type sampleTracker struct {
 // liveSituation is a situation that runs on this queue manager.
 type liveSituation struct {
 	*Situation
+	traits           ruleversion.Traits
+	countsBlankAges  bool // it uses an age that may be blank, and its version counts that
+	runsWhileDown    bool // failed samples are evaluated for it
 	index            int
 	evalOrder        int // position in the evaluation order
 	fingerprint      uint64
@@ -65,6 +70,7 @@ type liveSituation struct {
 	historyCallCount int       // number of history functions in the formula and the recovery
 	nextDue          time.Time // when the next sample is due
 	due, extra       bool      // this tick is a scheduled or an extra sample for the situation
+	onChange         bool      // the extra sample is one that on_change asks for
 	dueAt            time.Time // scheduled time of this sample; zero if the following one has passed too
 	// tickInterval is the interval at this tick. It is cached, because a cron line's interval is costly to compute.
 	tickInterval time.Duration
@@ -72,6 +78,7 @@ type liveSituation struct {
 	// of a window that suppresses alerts.
 	inMaintenance   bool
 	readersExpected bool // this tick is within the hours of Situation.Served
+	outsideHours    bool // this tick is outside the hours of Situation.During
 	mutedSince      time.Time
 	endedBy         *liveSituation   // the situation that ends this one
 	serviceRule     service.Rule     // for NAME.idle
@@ -156,13 +163,14 @@ func (ev *evaluator) deriveFields() {
 	ev.minInterval = ev.shortestInterval()
 	for _, s := range ev.live {
 		ev.index.Add(&s.Watch, s)
-		uses := &ev.usedAttrs[formula.GroupIndex(rule.WatchedGroup(&s.Watch))]
-		*uses |= formula.InfoOf(s.Formula).UsedAttrs
+		ev.usedAttrs[formula.GroupIndex(rule.WatchedGroup(&s.Watch))] |= rule.UsedAttrs(s.Situation)
 		s.historyCallCount, s.usedHostRefs, s.hostValues = len(formula.InfoOf(s.Formula).HistoryCalls), rule.HostRefs(s.Situation), nil
 		if s.Recovery != nil {
-			*uses |= formula.InfoOf(s.Recovery).UsedAttrs
 			s.historyCallCount += len(formula.InfoOf(s.Recovery).HistoryCalls)
 		}
+		s.traits = ruleversion.Of(s.Version)
+		s.countsBlankAges = s.traits.CountsBlankAges && rule.UsedAttrs(s.Situation)&formula.BlankableAttrs(rule.WatchedGroup(&s.Watch)) != 0
+		s.runsWhileDown = s.traits.RunsWhileDown && rule.NeedsNoAnswer(s.Situation)
 		s.rowOnly = s.dependsOnlyOnRow()
 	}
 }
@@ -227,9 +235,14 @@ func (ev *evaluator) addExpectedItems() {
 	}
 }
 
-func (ev *evaluator) markDue(now time.Time) bool {
+// markDue marks the situations that are due, and reports whether there are any. A cron line's time is skipped if it
+// is more than maxDelay ago, as after a jump of the clock.
+func (ev *evaluator) markDue(now time.Time, maxDelay time.Duration) bool {
 	anyDue := false
 	for _, s := range ev.live {
+		if s.Schedule.Cron != "" && now.Sub(s.nextDue) > maxDelay {
+			s.nextDue = s.Schedule.Next(now.Add(-maxDelay), ev.anchor)
+		}
 		s.due = !s.nextDue.IsZero() && !s.nextDue.After(now)
 		if s.due {
 			s.dueAt, s.nextDue = s.nextDue, s.Schedule.Next(now, ev.anchor)
@@ -248,9 +261,10 @@ func (ev *evaluator) markActive(kind SampleKind) {
 		if kind != DueSample {
 			s.due = false
 		}
+		s.onChange = kind == ChangeSample
 		switch kind {
 		case DueSample:
-			s.extra = false
+			s.extra = s.watchedBetweenTimes()
 		case ExtraSample:
 			s.extra = true
 		case ChangeSample:

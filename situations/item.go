@@ -33,6 +33,7 @@ type itemHistory struct {
 	suppressed    Edge             // the edge that a maintenance window suppresses, reported once
 	flappingSince time.Time        // when the flapping began; zero if that was before a restart
 	series        []formula.Series // earlier samples, nil unless a formula uses them
+	blank         *blankAges       // nil unless an age of the item is counted from a blank time
 	tracker       *serviceTracker  // nil except for NAME.idle of an availability
 }
 
@@ -82,41 +83,4 @@ func (it *item) historySeries() (formulaSeries, recoverySeries []formula.Series)
 // the series stay valid.
 func sameHistoryCalls(a, b *Situation) bool {
 	return formula.SameHistoryCalls(a.Formula, b.Formula) && formula.SameHistoryCalls(a.Recovery, b.Recovery)
-}
-
-// evaluate combines the formula and the recovery into one verdict.
-func (it *item) evaluate(e *formula.Evaluation, refs []Verdict) Verdict {
-	s := it.situation
-	formulaSeries, recoverySeries := it.historySeries()
-	if s.Recovery != nil && e.Lacks(formula.InfoOf(s.Recovery).RequiredAttrs) {
-		return Unknown // do not open an item that might never be able to clear
-	}
-	e.Inputs = formula.Inputs{History: formulaSeries, Situations: refs, HostValues: s.hostValues}
-	v := e.Eval(s.Formula)
-	if v == True && !s.readersExpected {
-		return Hold // an open item stays open, and a closed one does not open
-	}
-	if v != False || s.Recovery == nil {
-		return v
-	}
-	e.Inputs = s.recoveryInputs(recoverySeries, refs)
-	switch e.Eval(s.Recovery) {
-	case True:
-		return False
-	case False:
-		return Hold
-	case Unknown, Hold, Gone:
-	}
-	return Unknown
-}
-
-// recoveryInputs returns the inputs of the recovery formula. In refs and s.hostValues, its entries follow those of
-// the formula.
-func (s *liveSituation) recoveryInputs(history []formula.Series, refs []Verdict) formula.Inputs {
-	first := formula.InfoOf(s.Formula)
-	return formula.Inputs{
-		History:    history,
-		Situations: refs[min(len(first.Situations), len(refs)):],
-		HostValues: s.hostValues[min(len(first.HostRefs), len(s.hostValues)):],
-	}
 }

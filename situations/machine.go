@@ -48,6 +48,9 @@ type machineSettings struct {
 	actAgain    ActAgain
 	maxOpenTime time.Duration // the item ends after being open this long; 0 for no limit
 	interval    time.Duration
+	neverFlaps  bool
+	// rearmsOffSchedule is set if an item that until ends between the times of a cron line may open at the next one.
+	rearmsOffSchedule bool
 }
 
 // machineInput is one sample of one item. If the queue manager was not queried, there is no input, and the state
@@ -58,6 +61,8 @@ type machineInput struct {
 	// scheduled is set if the sample was due. Extra samples (at start, at the end of grace, on a
 	// change) can cause an edge, but do not count toward a required number of samples.
 	scheduled bool
+	// offSchedule is set for an extra sample of a rule with a cron line.
+	offSchedule bool
 	// samplesDue is the number of samples that were due since the last good one, including this one. It must
 	// be exact only up to formula.MaxGapIntervals+1.
 	samplesDue int
@@ -94,12 +99,33 @@ func nextState(settings *machineSettings, s State, in machineInput) (State, step
 	case True, False, Hold:
 	}
 	s.Gone = 0
+	if in.offSchedule {
+		return nextStateOffSchedule(settings, s, in)
+	}
 	s.addElapsedTime(settings, in)
 	changed := s.advancePhase(settings, in)
 	ended := s.applyUntil(settings, in)
-	s.trackFlapping(changed || ended)
+	s.trackFlapping((changed || ended) && !settings.neverFlaps)
 	s.recordSampleTime(in)
 	out := s.nextEdge(settings, in)
+	out.endedByUntil, out.endedByOther = ended, ended && in.endedByOther
+	return s, out
+}
+
+// nextStateOffSchedule is nextState between the times of a cron line, where the formula neither opens nor clears
+// an item. The item may still end by until, and repeat a change that was undone.
+func nextStateOffSchedule(settings *machineSettings, s State, in machineInput) (State, stepResult) {
+	ended := s.applyUntil(settings, in)
+	if ended && settings.rearmsOffSchedule {
+		s.Disarmed = false
+	}
+	var out stepResult
+	switch {
+	case s.Acted && (!s.isOpen() || in.reapply):
+		out = s.nextEdge(settings, in)
+	case !s.Acted && s.isOpen() && in.inMaintenance:
+		out.suppressed = EdgeOpen
+	}
 	out.endedByUntil, out.endedByOther = ended, ended && in.endedByOther
 	return s, out
 }

@@ -123,9 +123,8 @@ func (t *tickRun) evaluateDeferred() {
 				continue
 			}
 			t.eval.Load(d.row, t.usedAttrs[formula.GroupIndex(d.slot.name.Group)])
-			t.updateHistory(d.item)
 			t.refs = d.item.appendRefs(t.refs[:0], t.openThisTick)
-			t.applyVerdict(d.slot, d.item, d.item.evaluate(&t.eval, t.refs), d.row)
+			t.evaluateItem(d.item, d.row, t.refs)
 		}
 	}
 	for i := range t.deferred {

@@ -121,6 +121,9 @@ func (ev *evaluator) moveItems(sl *slot, successors []*liveSituation, renamed ma
 			if it.history != nil && !sameHistoryCalls(old.Situation, n.Situation) {
 				it.history.series = nil
 			}
+			if it.history != nil && !n.countsBlankAges {
+				it.history.blank = nil
+			}
 			it.situation, it.settled = n, false
 			sl.put(it)
 			if it.state != nil && ev.unstored.endIfModeChanged(k, it.state, n, now) {

@@ -119,7 +119,7 @@ func (r *Replay) Step(s *Sampled) ([]Decision, error) {
 	}
 	ev := r.evaluator
 	if kind == DueSample {
-		ev.markDue(s.Due)
+		ev.markDue(s.Due, maxCronDelay+s.Every) // the recording may have no sample at a new rule's time
 	}
 	ev.markActive(kind)
 	ev.rowChanged = nil
@@ -172,6 +172,9 @@ func (r *Replay) initEvaluator(s *Sampled) error {
 // dependsOnlyOnRow reports whether the verdict and state of an item depend only on its row: not on the
 // time, earlier samples, other items, the host or probes.
 func (s *liveSituation) dependsOnlyOnRow() bool {
+	if s.Schedule.Cron != "" || s.countsBlankAges || rule.DependsOnClock(s.Situation) {
+		return false
+	}
 	return !s.checksService() && s.historyCallCount == 0 && len(s.usedHostRefs) == 0 && len(s.refs) == 0 && !s.isReferenced && !s.endsAnother && s.endedBy == nil && s.Until.After == 0 &&
 		s.ActAgain == (ActAgain{}) && len(s.Maintenance) == 0 && rule.AlwaysServed(&s.Served) && !s.FirstItem && len(s.Expect) == 0
 }

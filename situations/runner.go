@@ -108,6 +108,7 @@ type Runner struct {
 	evaluator    *evaluator
 	loadedAt     time.Time
 	last         *Observation
+	sampledAt    time.Time // when the last sample of all items was evaluated
 	sampleErr    string
 	commitErr    string
 	ageWarnedAt  time.Time
@@ -251,7 +252,7 @@ func (r *Runner) startSchedules(now time.Time) {
 func (r *Runner) timeUntilDue(now time.Time) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	wait := longestSleep
+	wait := r.timeUntilGapEnds(now)
 	for _, s := range r.evaluator.live {
 		if !s.nextDue.IsZero() {
 			wait = min(wait, max(s.nextDue.Sub(now), 0))
@@ -273,12 +274,20 @@ func (r *Runner) wantsChanges() bool {
 	return slices.ContainsFunc(r.evaluator.live, func(s *liveSituation) bool { return s.Schedule.OnChange })
 }
 
-// markDue marks the situations that are due, and reports whether there are any. Missed samples are skipped.
+// markDue marks the situations that are due, and reports whether a sample is needed. Missed samples are skipped.
 func (r *Runner) markDue(now time.Time) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.dueCheckedAt = now
-	return r.evaluator.markDue(now)
+	return r.evaluator.markDue(now, maxCronDelay) || r.timeUntilGapEnds(now) == 0
+}
+
+// timeUntilGapEnds returns the time until a sample is needed between the times of a cron line. The lock is held.
+func (r *Runner) timeUntilGapEnds(now time.Time) time.Duration {
+	if !slices.ContainsFunc(r.evaluator.live, func(s *liveSituation) bool { return s.Schedule.Cron != "" }) {
+		return longestSleep
+	}
+	return max(longestSampleGap-now.Sub(r.sampledAt), 0)
 }
 
 // sample takes one sample and processes it.
@@ -335,6 +344,7 @@ func (r *Runner) process(ctx context.Context, obs *Observation, kind SampleKind,
 		record.Memory = r.evaluator.availabilityStates()
 	}
 	if !obs.Woken {
+		r.sampledAt = now
 		r.recordSampleResult(obs)
 	}
 	r.warnIfSampleLate(now, now.Sub(obs.At))

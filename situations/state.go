@@ -44,6 +44,8 @@ type State struct {
 
 	// observer is Intent.Observer of the rule that built up this state.
 	observer string
+	// lacking names the attributes that have had no value since the formula became true, separated by blanks.
+	lacking string
 
 	// Only the situation NAME.idle of an availability rule uses these fields.
 	relapses service.Relapses
@@ -107,6 +109,7 @@ type storedState struct {
 	Lever        Verb             `json:"lever,omitempty"`
 	Move         string           `json:"move,omitempty"`
 	Observer     string           `json:"observer,omitempty"`
+	Lacking      string           `json:"lacking,omitempty"`
 }
 
 // encode returns the stored form.
@@ -120,7 +123,7 @@ func (s *State) encode() ([]byte, error) {
 		Restarts: s.restarts.Count, Restarted: toUnixNanos(s.restarts.LastAt), Early: s.outage.Early, HalfFull: s.outage.HalfFull,
 		Marks: s.outage.Findings, Trial: s.outage.Trial, Served: toUnixNanos(s.outage.LastServedAt), Reader: s.outage.LastReader, Overdue: s.outage.Overdue,
 		Stranded: toUnixNanos(s.outage.Stranding.Since), NoneStranded: s.outage.Stranding.None,
-		Lever: s.outage.lever, Move: s.outage.move, Observer: s.observer,
+		Lever: s.outage.lever, Move: s.outage.move, Observer: s.observer, Lacking: s.lacking,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("encode the state of an item: %w", err)
@@ -151,6 +154,7 @@ func decodeState(b []byte) (State, error) {
 		Opened: fromUnixNanos(s.Opened), Acted: s.Acted, LastActed: fromUnixNanos(s.LastActed), Epoch: s.Epoch, Sequence: s.Sequence,
 		Gone: s.Gone, History: s.History & (1<<flapWindow - 1), Flapping: s.Flapping, Disarmed: s.Disarmed, Claim: s.Claim,
 		Fingerprint: s.Fingerprint, Cluster: s.Cluster, Summary: s.Summary, Description: s.Description, observer: s.Observer,
+		lacking:  s.Lacking,
 		relapses: service.Relapses{Count: s.Relapses, RestoredAt: fromUnixNanos(s.Restored)},
 		restarts: service.Restarts{Count: s.Restarts, LastAt: fromUnixNanos(s.Restarted)},
 		outage: outage{

@@ -34,9 +34,7 @@ func (ev *evaluator) tick(obs *Observation, now time.Time) batch {
 	}
 	ev.trackSample(obs, rows, others, at)
 	if obs.Err != nil {
-		for _, sl := range ev.slots {
-			t.applyVerdictToAll(sl, Unknown)
-		}
+		t.evaluateFailed(obs, others)
 		return out
 	}
 	if ev.slotsAligned {
@@ -56,22 +54,23 @@ func (ev *evaluator) beginTick(obs *Observation, out *batch, now time.Time) tick
 		s.pendingOpenItem = s.openItem
 		s.inMaintenance, s.mutedSince = rule.MaintenanceAt(s.Situation, now)
 		s.readersExpected = s.Served.Expects(now)
+		s.outsideHours = !s.During.Expects(now)
 		if s.evaluatedNow() {
 			s.tickInterval = s.interval(out.at)
 			s.readHostValues(obs.Around)
 		}
 	}
-	return tickRun{evaluator: ev, out: out, at: out.at, now: now, age: now.Sub(out.at), surroundings: obs.Around}
+	return tickRun{evaluator: ev, out: out, at: out.at, now: now, age: now.Sub(out.at), surroundings: obs.Around, qmgrStarted: obs.Started}
 }
 
 // verdictsForAbsent returns, for each group, the verdict for an item without a row. A group without any rows
-// is unknown, except for probes. The queue manager is never gone.
+// is unknown, except for queues and probes. The queue manager is never gone.
 func (ev *evaluator) verdictsForAbsent(obs *Observation, rows, others []Row) [formula.GroupCount]Verdict {
 	out := [formula.GroupCount]Verdict{}
 	for i := range out {
 		out[i] = Unknown
 	}
-	if len(rows) > 0 && obs.Complete && ev.trustAbsences(GroupQueue, rows) {
+	if obs.Err == nil && obs.Complete && ev.trustAbsences(GroupQueue, rows) {
 		out[formula.GroupIndex(GroupQueue)] = Gone
 	}
 	isProbeRow := func(r Row) bool { return r.Item().Group == GroupProbe }
@@ -93,7 +92,8 @@ func (ev *evaluator) verdictsForAbsent(obs *Observation, rows, others []Row) [fo
 func (ev *evaluator) trackSample(obs *Observation, rows, others []Row, at time.Time) {
 	if obs.Err == nil {
 		ev.samples.failures, ev.samples.unknownSince = 0, time.Time{}
-		if len(rows) > 0 {
+		ev.samples.whileDown = nil
+		if len(rows) > 0 || obs.Complete {
 			ev.samples.rows = rows
 		}
 		if len(others) > 0 {
@@ -104,6 +104,7 @@ func (ev *evaluator) trackSample(obs *Observation, rows, others []Row, at time.T
 		}
 		return
 	}
+	ev.samples.whileDown = others
 	due := slices.ContainsFunc(ev.live, func(s *liveSituation) bool { return s.due })
 	if !due {
 		return
@@ -146,6 +147,8 @@ type tickRun struct {
 	age           time.Duration               // of the sample
 	absentVerdict [formula.GroupCount]Verdict // verdict for an item without a row, by group
 	surroundings  *Surroundings
+	qmgrStarted   time.Time
+	failed        bool // the queue manager did not answer
 	// openThisTick records whether an item that others depend on is open after this tick.
 	openThisTick map[*item]bool
 }
@@ -227,6 +230,8 @@ func (t *tickRun) applyVerdictToAll(sl *slot, v Verdict) {
 	for _, it := range sl.items {
 		switch {
 		case !it.situation.evaluatedNow():
+		case t.failed && !it.situation.runsWhileDown:
+			t.applyVerdict(sl, it, Unknown, nil)
 		case v == Gone && it.situation.expects(sl.name):
 			t.reportAbsent(sl, it)
 		default:
@@ -238,7 +243,11 @@ func (t *tickRun) applyVerdictToAll(sl *slot, v Verdict) {
 
 // evaluateRow evaluates the formulas of one queue. Duplicate rows make the verdict unknown.
 func (t *tickRun) evaluateRow(sl *slot, row *Row, duplicate bool) {
-	t.matchSituations(sl, row, t.now)
+	if t.failed && sl.name.Group == GroupQMgr {
+		t.matchByName(sl)
+	} else {
+		t.matchSituations(sl, row, t.now)
+	}
 	loaded := false
 	defer sl.removeEnded()
 	for _, it := range sl.items {
@@ -250,7 +259,8 @@ func (t *tickRun) evaluateRow(sl *slot, row *Row, duplicate bool) {
 			t.reportAbsent(sl, it)
 			continue
 		}
-		if duplicate || s.tooOld(t.age) {
+		needsAnswer := t.failed && !s.runsWhileDown
+		if duplicate || needsAnswer || s.tooOld(t.age) {
 			t.applyVerdict(sl, it, Unknown, row)
 			continue
 		}
@@ -266,8 +276,7 @@ func (t *tickRun) evaluateRow(sl *slot, row *Row, duplicate bool) {
 			t.deferred = append(t.deferred, deferredItem{sl, it, row})
 			continue
 		}
-		t.updateHistory(it)
-		t.applyVerdict(sl, it, it.evaluate(&t.eval, nil), row)
+		t.evaluateItem(it, row, nil)
 	}
 }
 
@@ -354,6 +363,9 @@ func (t *tickRun) runStateMachine(sl *slot, it *item, v Verdict, row *Row) {
 	}
 	settings := machineSettings{openAfter: s.For, clearAfter: s.ClearFor, actAgain: s.ActAgain, maxOpenTime: s.Until.After, interval: s.tickInterval}
 	in := machineInput{verdict: v, at: s.effectiveTime(t.at), scheduled: s.due, epoch: t.nextEpoch(), inMaintenance: s.inMaintenance, endedByOther: t.isEndedByOther(sl, s), reapply: it.reapply}
+	in.offSchedule = s.isOffSchedule(&before)
+	settings.rearmsOffSchedule = s.watchedBetweenTimes()
+	settings.neverFlaps = s.watchedBetweenTimes() && s.tickInterval > longestFlappingInterval
 	if before.Phase == Pending || before.Phase == Recovering {
 		in.samplesDue = rule.CountDue(&s.Schedule, before.LastGood, t.at, t.anchor, formula.MaxGapIntervals+1)
 	}
@@ -363,6 +375,10 @@ func (t *tickRun) runStateMachine(sl *slot, it *item, v Verdict, row *Row) {
 		after, result = t.nextIdleState(it, &settings, &before, in, row)
 	} else {
 		after, result = nextState(&settings, before, in)
+	}
+	formulaWasEvaluated := v != Unknown && row != nil && !row.Absent
+	if s.traits.KnownSideDecides && formulaWasEvaluated {
+		after.lacking = t.stillLacking(s, &before, v)
 	}
 	if after.Epoch != before.Epoch {
 		t.lastEpoch = max(t.lastEpoch, after.Epoch)
@@ -432,5 +448,5 @@ func (s *liveSituation) clusterOf(row *Row) string {
 // reportAbsent gives the verdict True to an expected queue that does not exist, or is not in the watched cluster.
 func (t *tickRun) reportAbsent(sl *slot, it *item) {
 	row := absentRow(t.qmgr, sl.name)
-	t.applyVerdict(sl, it, True, &row)
+	t.applyVerdict(sl, it, it.situation.applyHours(True), &row)
 }

@@ -30,41 +30,52 @@ func (g *graceSampler) notifyConnected() {
 }
 
 func (g *graceSampler) run(ctx context.Context) {
-	var ends []time.Time // the ends of the grace periods since the last connection, earliest first
-	timer := time.NewTimer(time.Hour)
-	defer timer.Stop()
+	// The margin is needed because the engine may have recorded the start or the connection slightly later.
+	const margin = 50 * time.Millisecond
+	var (
+		began  time.Time     // of the grace periods; zero before the first connection
+		passed time.Duration // the periods up to this length have ended
+	)
 	for {
-		wait := time.Hour
-		if len(ends) > 0 {
-			wait = time.Until(ends[0])
+		var ended <-chan time.Time
+		length, found := g.nextLength(passed)
+		if found && !began.IsZero() {
+			ended = time.After(time.Until(began.Add(length)))
 		}
-		timer.Reset(wait)
 		select {
 		case <-ctx.Done():
 			return
 		case <-g.newConnection:
-			ends = g.endTimes(time.Now())
-		case <-timer.C:
-			if len(ends) == 0 || time.Now().Before(ends[0]) {
-				continue
+			began, passed = time.Now().Add(margin), 0
+			g.sampleSoon()
+		case <-ended:
+			passed = length
+			if slices.Contains(g.lengths(), length) {
+				g.sampleSoon()
 			}
-			ends = ends[1:]
 		}
-		g.sampleSoon()
 	}
 }
 
-// endTimes returns the end of each situation's grace period, if the periods begin now. It adds a margin,
-// because the engine may have recorded the start or the connection slightly later.
-func (g *graceSampler) endTimes(now time.Time) []time.Time {
-	const margin = 50 * time.Millisecond
-	var ends []time.Time
+// nextLength returns the shortest grace period that is longer than passed. It includes the periods of rules that
+// sample rarely, because a reload may still add one.
+func (g *graceSampler) nextLength(passed time.Duration) (length time.Duration, found bool) {
+	const version, rarely = 2, 24 * time.Hour
+	lengths := append(g.lengths(), g.length, actions.GraceFor(version, g.length, g.explicit, rarely))
+	lengths = slices.DeleteFunc(lengths, func(length time.Duration) bool { return length <= passed })
+	if len(lengths) == 0 {
+		return 0, false
+	}
+	return slices.Min(lengths), true
+}
+
+// lengths returns the grace periods of the rules in force.
+func (g *graceSampler) lengths() []time.Duration {
+	var lengths []time.Duration
 	for _, s := range timingRules(g.rules(), g.qmgr) {
-		length := actions.GraceFor(s.Version, g.length, g.explicit, s.Schedule.Interval(now))
-		if end := now.Add(length + margin); s.Runs(g.qmgr) && length > 0 && !slices.Contains(ends, end) {
-			ends = append(ends, end)
+		if s.Runs(g.qmgr) {
+			lengths = append(lengths, actions.GraceFor(s.Version, g.length, g.explicit, s.Schedule.Interval(time.Now())))
 		}
 	}
-	slices.SortFunc(ends, time.Time.Compare)
-	return ends
+	return lengths
 }

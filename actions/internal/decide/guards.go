@@ -122,7 +122,7 @@ func Grace(configured, interval time.Duration) time.Duration {
 }
 
 // GraceFor returns the length of the start-up grace for a rule of the given file version. Version 1
-// rules use the function Grace. Version 2 rules wait for two sample intervals, unless the configured
+// rules use the function Grace. Later rules wait for two sample intervals, up to longestDefaultGrace, unless the configured
 // time was set explicitly.
 func GraceFor(version int, configured time.Duration, explicit bool, interval time.Duration) time.Duration {
 	switch {
@@ -131,8 +131,11 @@ func GraceFor(version int, configured time.Duration, explicit bool, interval tim
 	case explicit:
 		return configured
 	}
-	return 2 * interval
+	return min(2*interval, longestDefaultGrace)
 }
+
+// longestDefaultGrace limits the default grace of a rule that samples rarely.
+const longestDefaultGrace = 2 * time.Minute
 
 // guardHolds returns all holds that apply to an action of this kind now.
 func guardHolds(f *Facts, k Kind, a *situations.Action, lever Lever, in *situations.Intent) []Hold {

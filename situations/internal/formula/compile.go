@@ -53,7 +53,7 @@ func compileWithoutSuggestions(t *Table, source string, lever Lever) (*Formula, 
 		Table: c.table, Lever: lever,
 		UsedAttrs: c.usedAttrs, RequiredAttrs: c.usedAttrs &^ c.testedWithKnown, UsesReadersOrKnown: c.usesReadersOrKnown,
 		HistoryCalls: c.historyCalls, Situations: c.refs, HostRefs: c.hostRefs,
-		Calculates: c.calculates, PatternSize: c.patternSize,
+		Calculates: c.calculates, Joins: c.joins, PatternSize: c.patternSize,
 	}}
 	return f, nil
 }

@@ -114,7 +114,8 @@ func (v *nameVisitor) Visit(n *ast.Node) {
 
 // compileAndOr compiles the operators "and" and "or". Both operands must be conditions.
 func (c *compiler) compileAndOr(n *ast.BinaryNode) term {
-	left, right := c.compile(n.Left), c.compile(n.Right)
+	left, leftAttrs := c.compileOperand(n.Left)
+	right, rightAttrs := c.compileOperand(n.Right)
 	for i, side := range []term{left, right} {
 		if side.kind != kindInvalid && side.kind != kindBool {
 			c.fail(side.node, "type", "", "%s joins conditions; %s is %s", n.Operator, c.source(side.node), side.kind)
@@ -127,11 +128,22 @@ func (c *compiler) compileAndOr(n *ast.BinaryNode) term {
 	if left.kind == kindInvalid || right.kind == kindInvalid {
 		return term{}
 	}
-	l, r := left.boolean, right.boolean
-	if n.Operator == "and" || n.Operator == "&&" {
-		return term{kind: kindBool, boolean: func(e *Evaluation) bool { return l(e) && r(e) }}
+	c.joins = true
+	j := &junction{
+		operands: [2]operand{{left.boolean, leftAttrs}, {right.boolean, rightAttrs}},
+		decisive: n.Operator == "or" || n.Operator == "||",
 	}
-	return term{kind: kindBool, boolean: func(e *Evaluation) bool { return l(e) || r(e) }}
+	return term{kind: kindBool, boolean: j.eval}
+}
+
+// compileOperand compiles a node, and returns the attributes that it uses.
+func (c *compiler) compileOperand(n ast.Node) (t term, attrs uint64) {
+	before := c.usedAttrs
+	c.usedAttrs = 0
+	t = c.compile(n)
+	attrs = c.usedAttrs
+	c.usedAttrs |= before
+	return t, attrs
 }
 
 // reportUnquotedValue reports PUT == ENABLED and QUEUE == DCQ1, where the quotes are missing.

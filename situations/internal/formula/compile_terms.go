@@ -57,6 +57,7 @@ type compiler struct {
 	testedWithKnown    uint64 // attributes tested with known(); the formula itself handles their absence
 	usesReadersOrKnown bool
 	calculates         bool
+	joins              bool
 	patternSize        int
 	comparisons        []formulaComparison
 	historyCalls       []HistoryCall

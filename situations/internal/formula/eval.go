@@ -13,9 +13,12 @@ type Evaluation struct {
 	Row     *Row
 	lever   Lever
 	missing uint64 // bits of attributes without a value
-	// failed is set if a term had no value or no finite result. The verdict is then unknown, whatever
-	// the operators returned.
+	// failed is set if a term had no value or no finite result. Only "and" and "or" can recover from that.
 	failed bool
+	// undecided is set if they must not. The verdict is then unknown, whatever the operators returned.
+	undecided bool
+	logic     logic
+	leftOut   uint64 // see EvalWithout
 	Inputs
 
 	// The pointers above point into these fields, so that loading a row allocates nothing.
@@ -70,6 +73,9 @@ func (e *Evaluation) Load(row *Row, uses uint64) {
 
 // Lacks reports whether one of the given attributes has no value in the loaded row.
 func (e *Evaluation) Lacks(attrs uint64) bool { return e.missing&attrs != 0 }
+
+// Lacking returns those of the given attributes that have no value in the loaded row.
+func (e *Evaluation) Lacking(attrs uint64) uint64 { return e.missing & attrs }
 
 // markMissingInstanceCounts determines whether READY_ELSEWHERE and READERS_ELSEWHERE have values. They are
 // counted from the row's instances, not sampled.
@@ -130,23 +136,24 @@ func (e *Evaluation) Eval(f *Formula) Verdict {
 	if !f.info.Table.compatibleWith(e.table) {
 		return Unknown // the row is of another group, whose attribute bits differ
 	}
-	if f.info.RequiredAttrs&e.missing != 0 {
+	if f.logic == unknownSpreads && f.info.RequiredAttrs&e.missing != 0 {
 		return Unknown
 	}
-	return e.evalCondition(f.eval, f.info.Lever)
+	return e.evalCondition(f.eval, f.info.Lever, f.logic)
 }
 
 // evalCondition runs one condition and turns any failure into Unknown.
-func (e *Evaluation) evalCondition(eval func(*Evaluation) bool, lever Lever) (v Verdict) {
+func (e *Evaluation) evalCondition(eval func(*Evaluation) bool, lever Lever, l logic) (v Verdict) {
 	defer func() {
 		if recover() != nil { // a bug in this package; Unknown triggers no action
 			v = Unknown
 		}
 	}()
-	e.failed, e.lever = false, lever
+	e.failed, e.undecided = false, false
+	e.lever, e.logic = lever, l
 	isTrue := eval(e)
 	switch {
-	case e.failed:
+	case e.failed, e.undecided:
 		return Unknown
 	case isTrue:
 		return True

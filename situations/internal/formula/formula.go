@@ -19,6 +19,7 @@ type Formula struct {
 	info        Info
 	eval        func(*Evaluation) bool
 	comparisons []formulaComparison
+	logic       logic
 }
 
 // Info describes the inputs and the cost of a formula, as the compiler found them.
@@ -27,7 +28,7 @@ type Info struct {
 	Lever Lever  // the lowering that READY_ELSEWHERE assumes
 
 	UsedAttrs          uint64 // bits of all attributes in the formula
-	RequiredAttrs      uint64 // bits of the attributes that must have a value
+	RequiredAttrs      uint64 // bits of the attributes that known() does not test
 	UsesReadersOrKnown bool   // the formula calls READERS or known
 
 	// These three lists are in source order.
@@ -36,6 +37,7 @@ type Info struct {
 	HostRefs     []HostRef     // host and probe values
 
 	Calculates  bool // the formula does more than compare attributes, so TestValues cannot prove it constant
+	Joins       bool // the formula has "and" or "or"
 	PatternSize int  // estimated size of all its regular expressions
 }
 
@@ -91,7 +93,7 @@ func ExplainWith(f *Formula, row *Row, inputs Inputs) []Part {
 	for _, p := range f.comparisons {
 		part := Part{Text: p.text, Result: Unknown}
 		if f.info.Table.compatibleWith(e.table) && p.usedAttrs&e.missing&f.info.RequiredAttrs == 0 {
-			part.Result = e.evalCondition(p.eval, f.info.Lever)
+			part.Result = e.evalCondition(p.eval, f.info.Lever, f.logic)
 		}
 		e.lever = f.info.Lever
 		part.Values = e.insertValues(f, p.text)
@@ -187,12 +189,13 @@ type storedFormula struct {
 	Value  int    `json:"value,omitempty"`
 	Group  Group  `json:"group,omitempty"` // the group of its attributes; empty for queues
 	// Attributes are the declared attributes of a probe's items. A text attribute has the suffix :text.
-	Attributes []string `json:"attributes,omitempty"`
+	Attributes       []string `json:"attributes,omitempty"`
+	KnownSideDecides bool     `json:"known_side_decides,omitempty"`
 }
 
 // MarshalJSON stores the formula's text.
 func (f *Formula) MarshalJSON() ([]byte, error) {
-	s := storedFormula{Source: f.source, Verb: f.info.Lever.Verb, Value: f.info.Lever.Value}
+	s := storedFormula{Source: f.source, Verb: f.info.Lever.Verb, Value: f.info.Lever.Value, KnownSideDecides: f.logic == knownSideDecides}
 	if f.info.Table.Group != GroupQueue {
 		s.Group = f.info.Table.Group
 	}
@@ -215,6 +218,9 @@ func (f *Formula) UnmarshalJSON(b []byte) error {
 	got, mistakes := Compile(table, s.Source, Lever{Verb: s.Verb, Value: s.Value})
 	if len(mistakes) > 0 {
 		return fmt.Errorf("stored formula %q: %s", s.Source, mistakes[0].Message)
+	}
+	if s.KnownSideDecides {
+		got = WithKnownSideDeciding(got)
 	}
 	*f = *got
 	return nil

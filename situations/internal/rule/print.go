@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/situations/internal/formula"
 	"github.com/situationd/situationd/situations/yamlfile"
@@ -33,6 +34,9 @@ func Print(rs *Set) []byte {
 	printProbes(&b, rs.Probes)
 	b.WriteString("situations:\n")
 	for _, s := range rs.Situations {
+		if s.Availability == "" && ruleversion.Of(s.Version).KnownSideDecides != ruleversion.Of(version).KnownSideDecides {
+			fmt.Fprintf(&b, "  # this rule has the meanings of version %d\n", s.Version)
+		}
 		p := printer{b: &b, s: s, zone: zone}
 		p.printSituation()
 	}
@@ -68,12 +72,14 @@ func printProbes(b *bytes.Buffer, probes []Probe) {
 	}
 }
 
-// commonZone returns the time zone of all cron lines. It returns "" if that is the host's zone, or if
+// commonZone returns the time zone of all cron lines and hours. It returns "" if that is the host's zone, or if
 // the files use several zones.
 func commonZone(rs *Set) string {
 	zones := map[string]bool{}
 	for _, s := range rs.Situations {
 		zones[s.Schedule.zone()] = true
+		zones[s.Served.zone()] = true
+		zones[s.During.zone()] = true
 		for i := range s.Maintenance {
 			zones[s.Maintenance[i].Start.zone()] = true
 		}
@@ -207,6 +213,9 @@ func (p *printer) printConditions() {
 	p.printLine("clear_for: %s", FormatPersistence(&s.ClearFor))
 	if len(s.Served.ranges) > 0 {
 		p.printLine("served: %s", s.Served.toYAML())
+	}
+	if len(s.During.ranges) > 0 {
+		p.printLine("during: %s", s.During.toYAML())
 	}
 	if !s.Until.isEmpty() {
 		p.printLine("until: %s", s.Until.toYAML())

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations/internal/formula"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -40,6 +41,7 @@ type Situation struct {
 	For          Persistence
 	ClearFor     Persistence
 	Served       Served // when readers are expected
+	During       Served // outside these hours the situation is false
 	Actions      []Action
 	OnClear      []Action
 	Alert        *Alert
@@ -237,6 +239,34 @@ func ReferencedSituations(s *Situation) []string {
 		list = append(list[:len(list):len(list)], formula.InfoOf(s.Recovery).Situations...)
 	}
 	return list
+}
+
+// UsedAttrs returns the attributes that the formula and the recovery use.
+func UsedAttrs(s *Situation) uint64 {
+	used := formula.InfoOf(s.Formula).UsedAttrs
+	if s.Recovery != nil {
+		used |= formula.InfoOf(s.Recovery).UsedAttrs
+	}
+	return used
+}
+
+// DependsOnClock reports whether the situation is meant for certain times.
+func DependsOnClock(s *Situation) bool {
+	return !AlwaysServed(&s.During) || s.Schedule.Cron != "" && ruleversion.Of(s.Version).CronNeedsOneSample
+}
+
+// NeedsNoAnswer reports whether a failed sample can have the values that decide the situation.
+func NeedsNoAnswer(s *Situation) bool {
+	switch WatchedGroup(&s.Watch) {
+	case formula.GroupProcess, formula.GroupProbe, formula.GroupHost:
+		return true
+	case formula.GroupQMgr:
+		used := formula.InfoOf(s.Formula).UsedAttrs &^ formula.QMgrTable.Bits("QMGR")
+		isAboutHost := used == 0 && len(HostRefs(s)) > 0
+		return isAboutHost || used&formula.QMgrTable.Bits("STATUS") != 0
+	default:
+		return false
+	}
 }
 
 // TimeToOpen returns the longest time from the start of a condition until the situation opens.

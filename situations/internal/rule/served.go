@@ -107,6 +107,14 @@ func (s *Served) Expects(t time.Time) bool {
 	})
 }
 
+// zone returns the name of the time zone, or "" if no hours are stated.
+func (s *Served) zone() string {
+	if len(s.ranges) == 0 {
+		return ""
+	}
+	return s.loc.String()
+}
+
 // String returns the hours as written.
 func (s *Served) String() string {
 	texts := make([]string, len(s.ranges))

@@ -62,7 +62,7 @@ func (l availabilityLoader) readAvailability(n *yaml.Node, entries yamlfile.Entr
 		idle.Actions = append(idle.Actions, l.readAvailabilityMove(r, lever))
 	}
 	if n := keys.Get("served"); n != nil {
-		idle.Served = l.readServed(n)
+		idle.Served = l.readHours(n, "served")
 	}
 	idle.usesStandards = l.version == 1 && (settings.sampleNode == nil || settings.forNode == nil || by != formula.VerbPut)
 	l.add(idle)

@@ -27,7 +27,11 @@ func (l *loader) readConditions(s *parsedSituation, entries yamlfile.Entries) {
 		s.recoveryNode = yamlfile.Follow(n)
 	}
 	if n := entries.Get("served"); n != nil {
-		s.Served = l.readServed(n)
+		s.Served = l.readHours(n, "served")
+	}
+	if i := slices.IndexFunc(entries, func(e yamlfile.Entry) bool { return e.Name == "during" }); i >= 0 {
+		l.reportIfTooNew(entries[i], placeSituation)
+		s.During = l.readHours(entries[i].Value, "during")
 	}
 	if n := entries.Get("until"); n != nil {
 		l.readUntil(s, n)
@@ -195,22 +199,22 @@ func (l *loader) readExpect(s *parsedSituation, n *yaml.Node) {
 // maxTimeRanges limits the time ranges of one situation.
 const maxTimeRanges = 32
 
-// readServed reads the key served: one time range, or a list of them.
-func (l *loader) readServed(n *yaml.Node) rule.Served {
+// readHours reads the key served or during: one time range, or a list of them.
+func (l *loader) readHours(n *yaml.Node, key string) rule.Served {
 	var ranges []rule.TimeRange
-	nodes := l.List(n, "served")
+	nodes := l.List(n, key)
 	if len(nodes) > maxTimeRanges {
-		l.Fail(l.At(n), "too-long", "", "served has more than %d times", maxTimeRanges)
+		l.Fail(l.At(n), "too-long", "", "%s has more than %d times", key, maxTimeRanges)
 		return rule.Served{}
 	}
 	for _, item := range nodes {
-		text, ok := l.Scalar(item, "served", `write: served: "Mon-Fri 06:00-20:00"`)
+		text, ok := l.Scalar(item, key, "write: "+key+`: "Mon-Fri 06:00-20:00"`)
 		if !ok {
 			continue
 		}
 		s, mistake := rule.ParseTimeRange(text)
 		if mistake != nil {
-			l.Fail(l.At(item), "served", mistake.Help, "%s", mistake.Message)
+			l.Fail(l.At(item), key, mistake.Help, "%s", mistake.Message)
 			continue
 		}
 		ranges = append(ranges, s)

@@ -5,6 +5,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations/internal/formula"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -24,6 +25,9 @@ func (l *loader) readFormula(n *yaml.Node, name string, lever formula.Lever) *fo
 		return nil
 	}
 	f, mistakes := formula.Compile(l.table, s, lever)
+	if f != nil && ruleversion.Of(l.version).KnownSideDecides {
+		f = formula.WithKnownSideDeciding(f)
+	}
 	l.used.addFormula(l.Document, n, s, f)
 	report := l.Fail
 	if f != nil {

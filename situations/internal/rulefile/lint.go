@@ -69,6 +69,7 @@ func (l *loader) lintConstant(s *parsedSituation) {
 	at := l.At(s.formulaNode)
 	switch {
 	case len(seen) != 1:
+	case seen[formula.True] && rule.DependsOnClock(s.Situation): // the time is its condition
 	case seen[formula.True]:
 		l.Warn(at, "constant", "", "this formula is always true")
 	case seen[formula.False]:

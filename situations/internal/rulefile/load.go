@@ -129,7 +129,7 @@ type sharedSettings struct {
 }
 
 func (l *loader) readFile() {
-	top := l.Mapping(l.Root, placeTop, "a rule file begins with: version: 2")
+	top := l.Mapping(l.Root, placeTop, "a rule file begins with: version: 3")
 	if top == nil {
 		return
 	}

@@ -50,6 +50,7 @@ func (l *loader) readSituation(n *yaml.Node) {
 		subject = "situation " + s.Name
 	}
 	settings := l.readSharedSettings(entries, l.defaults)
+	l.openAtOnceByClock(entries, &settings)
 	s.Schedule, s.Distribution, s.FirstItem, s.ActAgain = settings.schedule, settings.distribution, settings.firstItem, settings.actAgain
 	l.group, l.table = formula.GroupQueue, formula.QueueTable
 	if w := entries.Get("watch"); w != nil {
@@ -73,6 +74,8 @@ func (l *loader) readSituation(n *yaml.Node) {
 		s.formulaNode = yamlfile.Follow(f)
 	} else if entries.Key("expect") != nil && entries.Key("formula") == nil {
 		s.Formula = l.builtinFormula("false", s.lever) // the situation only checks that queues exist
+	} else if entries.Key("during") != nil && entries.Key("formula") == nil {
+		s.Formula = l.builtinFormula("true", s.lever)
 	} else {
 		l.Fail(yamlfile.StartOf(n), "missing", "", "%s has no formula, so it could never become true", subject)
 	}

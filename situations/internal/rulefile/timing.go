@@ -9,6 +9,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations/internal/rule"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -42,6 +43,23 @@ func (l *loader) readSharedSettings(entries yamlfile.Entries, c sharedSettings) 
 		c.actAgain = l.readActAgain(n)
 	}
 	return c
+}
+
+// openAtOnceByClock makes one sample enough for a rule that the clock drives, unless the rule states more.
+// A second sample of a daily cron line would come a day late, so the file's defaults apply only with their own sample.
+func (l *loader) openAtOnceByClock(entries yamlfile.Entries, c *sharedSettings) {
+	isCronRule := c.schedule.Cron != "" && ruleversion.Of(l.version).CronNeedsOneSample
+	isWindow := entries.Key("during") != nil && entries.Key("formula") == nil
+	if !isCronRule && !isWindow {
+		return
+	}
+	ignoresDefaults := isWindow || entries.Key("sample") != nil
+	if c.forNode == nil || ignoresDefaults && entries.Key("for") == nil {
+		c.openAfter = rule.Persistence{Samples: 1}
+	}
+	if ignoresDefaults && entries.Key("clear_for") == nil {
+		c.clearAfter = rule.Persistence{Samples: 1}
+	}
 }
 
 func (l *loader) readSample(n *yaml.Node) (rule.Schedule, bool) {

@@ -1,0 +1,37 @@
+package situations
+
+import "time"
+
+const (
+	// longestSampleGap is the longest time without a sample while a rule has a cron line. Its delayed actions need
+	// samples long before its next time.
+	longestSampleGap = time.Minute
+	// maxCronDelay is how late a sample may be for a cron line. It allows for one slow sample before it.
+	maxCronDelay = 2 * maxTimeout
+	// longestFlappingInterval is the longest interval of a cron line whose changes can count as flapping.
+	longestFlappingInterval = 10 * time.Minute
+)
+
+// watchedBetweenTimes reports whether a cron rule is also evaluated between its times. It does not open then, but
+// until can end it, and its blank times are noticed.
+func (s *liveSituation) watchedBetweenTimes() bool {
+	return s.Schedule.Cron != "" && s.traits.CronNeedsOneSample
+}
+
+// isOffSchedule reports whether this sample lies between the times of a cron line, and must not change the phase.
+// An availability rule follows its outage, and restores the instance, at any sample.
+func (s *liveSituation) isOffSchedule(st *State) bool {
+	if s.Schedule.Cron == "" || s.due || s.onChange {
+		return false
+	}
+	return s.Availability == "" || s.isIdleSituation() && !st.isOpen()
+}
+
+// actionInterval returns the unit of the actions' waits, such as dwell and the pause between moves.
+func (s *liveSituation) actionInterval() time.Duration {
+	countsOwnSamples := s.Guard.DwellSet && s.Guard.Dwell.Samples > 0
+	if s.watchedBetweenTimes() && !countsOwnSamples {
+		return longestSampleGap
+	}
+	return s.tickInterval
+}

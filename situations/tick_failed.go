@@ -1,0 +1,45 @@
+package situations
+
+import (
+	"slices"
+	"strings"
+)
+
+// evaluateFailed evaluates a sample to which the queue manager did not answer. others has the rows that need no
+// answer: processes, probes, the host and the queue manager's status. Only rules with runsWhileDown use them.
+func (t *tickRun) evaluateFailed(obs *Observation, others []Row) {
+	t.failed = true
+	if !slices.ContainsFunc(t.live, func(s *liveSituation) bool { return s.runsWhileDown }) {
+		t.evaluateRows()
+		return
+	}
+	t.absentVerdict = t.verdictsForAbsent(obs, nil, others)
+	t.evaluateRows(nil, others)
+	t.evaluateDeferred()
+}
+
+// matchByName adds the items of a queue manager that does not answer. Its clusters are unknown then, so the
+// match of an earlier sample stays.
+func (t *tickRun) matchByName(sl *slot) {
+	if sl.matchedOn.known {
+		return
+	}
+	for _, s := range t.live {
+		watchesIt := s.Watch.Group == GroupQMgr && s.Watch.QMgr.Match(sl.name.Name)
+		if watchesIt && s.runsWhileDown && sl.itemFor(s) == nil {
+			sl.put(&item{situation: s, slot: sl})
+		}
+	}
+}
+
+// rowOf returns the newest row of an item as its formulas see it, or nil.
+func (ev *evaluator) rowOf(it *item) *Row {
+	if it.situation.runsWhileDown {
+		if i, found := slices.BinarySearchFunc(ev.samples.whileDown, it.slot.queue, compareRowName); found {
+			return &ev.samples.whileDown[i]
+		}
+	}
+	return it.withBlankAges(ev.lastRow(it.slot))
+}
+
+func compareRowName(r Row, name string) int { return strings.Compare(r.Queue, name) }

@@ -1,0 +1,107 @@
+package situations
+
+import (
+	"strings"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/rule"
+)
+
+// evaluateItem evaluates the formulas of an item on the loaded row, and applies the verdict.
+func (t *tickRun) evaluateItem(it *item, row *Row, refs []Verdict) {
+	if it.trackBlankAges(row, t.at, t.qmgrStarted) {
+		t.evaluateWithBlankAges(it, row, refs)
+		return
+	}
+	t.updateHistory(it)
+	t.applyVerdict(it.slot, it, it.evaluate(&t.eval, refs), row)
+}
+
+// evaluate combines the formula, the recovery and the hours into one verdict.
+func (it *item) evaluate(e *formula.Evaluation, refs []Verdict) Verdict {
+	return it.situation.applyHours(it.evaluateFormulas(e, refs))
+}
+
+// applyHours applies the keys during and served to a verdict.
+func (s *liveSituation) applyHours(v Verdict) Verdict {
+	switch {
+	case s.outsideHours:
+		return False
+	case v == True && !s.readersExpected:
+		return Hold // an open item stays open, and a closed one does not open
+	}
+	return v
+}
+
+// evaluateFormulas combines the formula and the recovery. An item must not open if a missing value would keep it
+// from clearing. So an item that may open without a value also clears without it.
+func (it *item) evaluateFormulas(e *formula.Evaluation, refs []Verdict) Verdict {
+	s := it.situation
+	recoveryLacksValue := s.Recovery != nil && e.Lacks(formula.InfoOf(s.Recovery).RequiredAttrs)
+	if recoveryLacksValue && !s.traits.KnownSideDecides {
+		return Unknown
+	}
+	lacking := s.lackingAttrs(it.state)
+	formulaSeries, recoverySeries := it.historySeries()
+	e.Inputs = formula.Inputs{History: formulaSeries, Situations: refs, HostValues: s.hostValues}
+	v := e.Eval(s.Formula)
+	if v == Unknown && lacking != 0 && e.EvalWithout(s.Formula, lacking, Unknown) == False {
+		v = False
+	}
+	if v != False || s.Recovery == nil {
+		return v
+	}
+	e.Inputs = s.recoveryInputs(recoverySeries, refs)
+	recovered := e.Eval(s.Recovery)
+	if recovered == Unknown && lacking != 0 {
+		recovered = e.EvalWithout(s.Recovery, lacking, True)
+	}
+	switch {
+	case recovered == True:
+		return False
+	case recovered == False:
+		return Hold
+	case s.traits.KnownSideDecides && !it.isOpenNow(nil):
+		return False // a closed item needs no recovery
+	}
+	return Unknown
+}
+
+// lackingAttrs returns the bits of State.lacking. st may be nil.
+func (s *liveSituation) lackingAttrs(st *State) uint64 {
+	if st == nil || st.lacking == "" {
+		return 0
+	}
+	var bits uint64
+	table := formula.InfoOf(s.Formula).Table
+	for name := range strings.FieldsSeq(st.lacking) {
+		if table.Lookup(name) != nil { // an edit may have removed a probe's attribute
+			bits |= table.Bits(name)
+		}
+	}
+	return bits
+}
+
+// stillLacking returns the next value of State.lacking, after the loaded row got the verdict v.
+func (t *tickRun) stillLacking(s *liveSituation, before *State, v Verdict) string {
+	candidates := s.lackingAttrs(before)
+	if v == True && !before.isOpen() {
+		candidates = rule.UsedAttrs(s.Situation)
+	}
+	var names []string
+	for _, a := range formula.InfoOf(s.Formula).Table.Select(t.eval.Lacking(candidates)) {
+		names = append(names, a.Name)
+	}
+	return strings.Join(names, " ")
+}
+
+// recoveryInputs returns the inputs of the recovery formula. In refs and s.hostValues, its entries follow those of
+// the formula.
+func (s *liveSituation) recoveryInputs(history []formula.Series, refs []Verdict) formula.Inputs {
+	first := formula.InfoOf(s.Formula)
+	return formula.Inputs{
+		History:    history,
+		Situations: refs[min(len(first.Situations), len(refs)):],
+		HostValues: s.hostValues[min(len(first.HostRefs), len(s.hostValues)):],
+	}
+}
