@@ -40,7 +40,9 @@ func (e *Engine) acceptSample(obs *situations.Observation) {
 		for _, en := range tg.entries {
 			if restarted && en.failure != "" && !en.running() {
 				en.retryAt, en.move.due, en.progress.Tries = time.Time{}, time.Time{}, 0 // retry at once after a restart of the queue manager
+				en.resumeRetry()
 			}
+			e.endFailuresIfClosed(en, now)
 			if sampled && en.isMoving() && e.movesForbidden(tg, obs) {
 				en.haltMove("a rule sets redistribute: never for this queue")
 			}
@@ -139,6 +141,7 @@ func (e *Engine) dropDeletedTarget(tg *target) {
 		if en.live() {
 			e.outbox.supersede(en, "the "+itemKind(tg.Queue)+" is gone")
 		}
+		en.progress.Failures = nil
 		if !en.running() {
 			en.progress.Flight = nil // drop the attempt in progress: no sample can show its result any more
 		}

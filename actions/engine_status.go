@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -86,6 +87,7 @@ type ItemState struct {
 	Failure string // error of the last attempt; "" after a success
 	Running bool
 	Attempt int
+	GaveUp  bool // Intent has failed, and has no attempt left
 }
 
 // Snapshot is the engine's part of the status.
@@ -118,23 +120,15 @@ func (st *state) snapshot() Snapshot {
 	st.mu.Lock()
 	defer st.mu.Unlock()
 	snap := Snapshot{Items: make(map[situations.Key]ItemState, len(st.outbox.entries)), Changed: map[string]Change{}}
+	now := time.Now()
 	for _, tg := range st.outbox.targets {
 		if len(tg.readBack) > 0 {
 			snap.Changed[tg.Queue] = Change{At: tg.changedAt, Values: slices.Clone(tg.readBack)}
 		}
 		for _, en := range tg.entries { // the last intent of an item wins
-			a := en.action()
-			if a == nil || !en.live() && !en.running() {
-				continue
+			if item, ok := en.itemState(now); ok {
+				snap.Items[en.intent.Key] = item
 			}
-			st := ItemState{
-				Intent: decide.DescribeAction(a, &en.intent.Row), Held: decide.Codes(en.holds), Holds: slices.Clone(en.holds),
-				Failure: en.failure, Reason: decide.DescribeHolds(en.holds), Running: en.running(), Attempt: en.progress.Attempt,
-			}
-			if st.Reason == "" {
-				st.Reason = en.failure
-			}
-			snap.Items[en.intent.Key] = st
 		}
 	}
 	for _, j := range st.runs.jobs {
@@ -145,6 +139,25 @@ func (st *state) snapshot() Snapshot {
 	})
 	snap.Publish = st.publishedIntents()
 	return snap
+}
+
+// itemState describes the entry's failed or current action. It returns false if there is none.
+func (en *entry) itemState(now time.Time) (ItemState, bool) {
+	a, stored := en.action(), en.reportedFailure(now)
+	if stored != nil && stored.Final {
+		return ItemState{Intent: stored.Action, Failure: stored.Reason, Reason: stored.Reason, Attempt: stored.Attempts, GaveUp: true}, true
+	}
+	if a == nil || !en.live() && !en.running() {
+		return ItemState{}, false
+	}
+	failure := en.failure
+	if stored != nil && stored.Index == en.progress.Next {
+		failure = stored.Reason
+	}
+	return ItemState{
+		Intent: decide.DescribeAction(a, &en.intent.Row), Held: decide.Codes(en.holds), Holds: slices.Clone(en.holds),
+		Failure: failure, Reason: cmp.Or(decide.DescribeHolds(en.holds), failure), Running: en.running(), Attempt: en.progress.Attempt,
+	}, true
 }
 
 // Claims lists the values that this daemon has changed and will restore.
@@ -161,6 +174,10 @@ type Failure struct {
 	Reason string
 	Tries  int // consecutive failures
 	Since  time.Time
+	// Severity is that of the alert, or "" for its default.
+	Severity string
+	// AlertsAtOnce is set for a program or a channel start of version 3, and for an action with limited attempts.
+	AlertsAtOnce bool
 }
 
 // Failing lists the actions whose last attempt failed, for alerts.
@@ -168,10 +185,19 @@ func (e *Engine) Failing() []Failure {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	var out []Failure
+	now := time.Now()
 	for _, en := range e.outbox.entries {
-		if a := en.action(); a != nil && en.failure != "" && en.live() {
-			out = append(out, Failure{Key: en.intent.Key, Action: decide.DescribeAction(a, &en.intent.Row), Reason: en.failure, Tries: en.progress.Tries, Since: en.intent.At})
+		f := Failure{Key: en.intent.Key, Since: en.intent.At, Severity: en.intent.Severity}
+		switch stored := en.reportedFailure(now); {
+		case stored != nil:
+			f.Action, f.Reason, f.Tries = stored.Action, stored.Reason, max(stored.Attempts, 1)
+			f.AlertsAtOnce = true
+		case en.action() != nil && en.failure != "" && en.live():
+			f.Action, f.Reason, f.Tries = decide.DescribeAction(en.action(), &en.intent.Row), en.failure, en.progress.Tries
+		default:
+			continue
 		}
+		out = append(out, f)
 	}
 	slices.SortFunc(out, func(a, b Failure) int {
 		return strings.Compare(a.Key.QMgr+"\x00"+a.Key.Queue+"\x00"+a.Key.Situation, b.Key.QMgr+"\x00"+b.Key.Queue+"\x00"+b.Key.Situation)
@@ -204,15 +230,22 @@ func (e *Engine) Touched(queue string) time.Time {
 // alertAfterFailures is the number of consecutive failures that raises an alert.
 const alertAfterFailures = 3
 
-// ActionAlerts returns an alert for each action that has failed several times in a row.
+// ActionAlerts returns an alert for each action that has failed several times in a row, or that alerts at once.
 func ActionAlerts(failing []Failure) []notify.Alert {
 	var out []notify.Alert
 	for _, f := range failing {
-		if f.Tries < alertAfterFailures {
+		if f.Tries < alertAfterFailures && !f.AlertsAtOnce {
 			continue
 		}
-		out = append(out, notify.OwnAlert(notify.AlertFailed, f.Key, f.Since,
-			fmt.Sprintf("%s of %s failed %d times in a row", f.Action, notify.Place(f.Key), f.Tries), f.Reason))
+		summary := fmt.Sprintf("%s of %s failed", f.Action, notify.Place(f.Key))
+		if f.Tries > 1 {
+			summary += fmt.Sprintf(" %d times in a row", f.Tries)
+		}
+		alert := notify.OwnAlert(notify.AlertFailed, f.Key, f.Since, summary, f.Reason)
+		if f.Severity != "" {
+			alert.Labels["severity"] = f.Severity
+		}
+		out = append(out, alert)
 	}
 	return out
 }

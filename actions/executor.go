@@ -202,11 +202,12 @@ func (e *executor) finishAttempt(s *step, out attemptResult) {
 	e.save(s.entry)
 }
 
-// recordFailure records a failed attempt. It is retried after a wait, until the edge reverses.
+// recordFailure records a failed attempt. It is retried after a wait, until the edge reverses or no attempt is left.
 func (e *executor) recordFailure(s *step, err error) {
 	e.journalStep(s, journal.Failed, err.Error())
 	e.mu.Lock()
 	s.scheduleRetry(err)
+	e.countFailure(s, err, false)
 	e.mu.Unlock()
 	e.save(s.entry)
 }

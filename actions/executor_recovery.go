@@ -2,6 +2,7 @@ package actions
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"time"
 
@@ -75,6 +76,8 @@ func (e *executor) applyJournaledResult(s *step) bool {
 		s.entry.rewindTo(s.index)
 	case result == journal.Done && !s.isRepeatRun:
 		s.entry.advance()
+	case !guard && (result == journal.Failed || result == journal.InDoubt):
+		e.countFailure(s, errors.New("the attempt did not succeed; situationd actions shows the reason"), result == journal.InDoubt)
 	}
 	e.mu.Unlock()
 	e.save(s.entry)
@@ -91,11 +94,12 @@ func (e *executor) stepOfFlight(en *entry) *step {
 	return s
 }
 
-// recordInDoubt ends an attempt whose result is unknown. The action is then decided again.
+// recordInDoubt ends an attempt whose result is unknown. The action is then decided again, if it has an attempt left.
 func (e *executor) recordInDoubt(s *step, reason string) {
 	e.journalStep(s, journal.InDoubt, reason)
 	e.mu.Lock()
 	s.entry.progress.Flight = nil
+	e.countFailure(s, errors.New(reason), true)
 	if s.entry.isManualRun() {
 		s.entry.markEndJournaled()
 	}

@@ -154,6 +154,7 @@ func (en *entry) rewindTo(index int) {
 	en.progress.Lowered = slices.DeleteFunc(en.progress.Lowered, func(l Lowered) bool { return l.Action == index })
 	en.mustPutBack = len(en.progress.Lowered) > 0
 	en.shortage = decide.ShortageTimer{}
+	en.progress.Reached = max(en.progress.Reached, en.progress.Next)
 	en.progress.Next = min(en.progress.Next, index)
 	en.progress.Attempt, en.progress.Tries, en.progress.Flight, en.reportedHolds, en.failure = 0, 0, nil, "", ""
 	en.retryAt, en.move = time.Time{}, moveHistory{}

@@ -30,6 +30,7 @@ func (b *outbox) add(en *entry) {
 	en.seq = b.seq
 	en.target = decide.TargetOf(&en.intent)
 	en.intent.Row.Instances, en.intent.Row.Readers = nil, nil // decisions use the newest sample instead
+	en.resumeRetry()
 	b.entries[en.intent.ID] = en
 	tg := b.targetOf(en.target)
 	tg.entries = append(tg.entries, en)
@@ -72,6 +73,9 @@ func (b *outbox) admit(en *entry) {
 	in := &en.intent
 	tg := b.targetOf(decide.TargetOf(in))
 	for _, old := range tg.entries {
+		if old.intent.Key == in.Key && in.Edge == situations.EdgeOpen {
+			old.progress.Failures = nil
+		}
 		if !old.live() {
 			continue
 		}
@@ -90,6 +94,7 @@ func (b *outbox) admit(en *entry) {
 				return
 			}
 			en.inherit(old)
+			b.inheritFailures(en, old)
 			b.supersede(old, "repeated")
 		case old.intent.Key == in.Key && old.continuesAfterClear(in):
 			old.progress.Parting, b.unsavedProgress[old] = true, true

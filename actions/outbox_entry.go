@@ -50,6 +50,7 @@ func (en *entry) notStarted() bool { return en.progress.Next == 0 && en.progress
 func cloneProgress(p Progress) Progress {
 	p.Lowered = append([]Lowered(nil), p.Lowered...)
 	p.Begun, p.Landings = slices.Clone(p.Begun), slices.Clone(p.Landings)
+	p.Failures = slices.Clone(p.Failures)
 	if p.Flight != nil {
 		f := *p.Flight
 		p.Flight = &f
@@ -145,7 +146,7 @@ func (en *entry) watchingMoveIndex() int {
 		return -1
 	}
 	for i := range min(en.progress.Next, len(en.intent.Actions)) {
-		if a := &en.intent.Actions[i]; a.Verb == situations.VerbRedistribute && !a.Never {
+		if a := &en.intent.Actions[i]; a.Verb == situations.VerbRedistribute && !a.Never && !en.gaveUpBefore(i) {
 			return i
 		}
 	}
@@ -237,4 +238,6 @@ func (en *entry) advance() {
 	en.setHolds(nil, time.Time{})
 	en.reportedHolds, en.failure, en.unconfirmed = "", "", nil
 	en.retryAt = time.Time{}
+	en.forgetMendedFailures()
+	en.resumeRetry()
 }

@@ -181,6 +181,12 @@ type SparingItems interface {
 	Spared(situations.Key) string
 }
 
+// OpenItems are Items that report whether a situation is open. The alert about a failed action ends with the situation.
+type OpenItems interface {
+	// IsOpen reports whether the item exists and is open.
+	IsOpen(situations.Key) bool
+}
+
 // ServiceItems are Items that grade the local instance, as availability rules of version 2 do.
 type ServiceItems interface {
 	// ServiceState returns the state of the item's instance at the last sample, or "" if it is unknown.

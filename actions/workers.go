@@ -177,6 +177,9 @@ func (e *workers) nextStepOf(tg *target, en *entry, now time.Time) *step {
 		}
 		return e.nextFlightCheck(tg, en, now)
 	case !en.live() || en.finished() || e.doneAfterClear(tg, en):
+		if en.reportedFailure(now) != nil {
+			return nil
+		}
 		return &step{kind: stepRemove, index: en.progress.Next, endReason: en.unjournaledEndReason()}
 	case e.stopping || now.Before(en.retryAt) || en.peersRefusedSample > 0 && !e.guards.view.sampledAfter(tg.Queue, en.peersRefusedSample):
 		return nil
@@ -212,6 +215,9 @@ func (e *workers) nextAction(tg *target, en *entry, index int, now time.Time) *s
 		return nil
 	}
 	d := decide.Action(&en.intent, index, f)
+	if reason := en.reasonToSkip(index, &d); reason != "" {
+		d = decide.Decision{Result: decide.NoChange, Reason: reason}
+	}
 	s := &step{index: index, isRepeatRun: isRepeatRun, decision: d, row: f.Row}
 	if en.holds = nil; d.Result != decide.Act { // decide.Act is not final yet, because the peers must agree
 		en.setHolds(d.Holds, now)

@@ -159,6 +159,14 @@ func (r *Runner) Flapping(k Key) bool {
 	return r.evaluator.isFlapping(k)
 }
 
+// IsOpen reports whether an item exists and is open.
+func (r *Runner) IsOpen(k Key) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	it := r.evaluator.findItem(k)
+	return it != nil && it.state != nil && it.state.isOpen()
+}
+
 // Maintained reports whether a maintenance window suppresses the item's actions.
 func (r *Runner) Maintained(k Key) bool {
 	r.mu.Lock()

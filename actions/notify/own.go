@@ -13,7 +13,7 @@ const (
 	AlertFlapping = "Flapping"      // an item changes too often
 	AlertBlocked  = "ActionBlocked" // a guard holds an action for more than an interval
 	AlertConflict = "Conflict"      // two rules claim different values for one attribute
-	AlertFailed   = "ActionFailed"  // an action failed three times in a row
+	AlertFailed   = "ActionFailed"  // an action keeps failing, or has no attempt left
 	AlertRecord   = "BadRecord"     // a record in the queue manager was edited or deleted
 
 	AlertOldDrain   = "StillDrained"   // a running queue manager has been drained for hours

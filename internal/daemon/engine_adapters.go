@@ -47,6 +47,9 @@ type itemLookup struct{ daemon *Daemon }
 // Flapping reports whether an item changed too often recently.
 func (i itemLookup) Flapping(key situations.Key) bool { return i.daemon.runner.Flapping(key) }
 
+// IsOpen reports whether an item exists and is open.
+func (i itemLookup) IsOpen(key situations.Key) bool { return i.daemon.runner.IsOpen(key) }
+
 // Spared returns the reason why an availability rule does not lower its instance despite a problem, or "".
 func (i itemLookup) Spared(key situations.Key) string { return i.daemon.runner.Spared(key) }
 

@@ -475,6 +475,9 @@ func toExplanation(x *situations.Explained, engine actions.ItemState, lowered []
 		Progress: x.Progress, Intent: engine.Intent, Held: []httpapi.ExplainHold{}, Failure: engine.Failure,
 		Remarks: itemRemarks(x), Observe: x.Observe, Lowered: toLoweredItems(lowered), ServiceStatus: httpapi.ServiceStatusOf(&x.Service),
 	}
+	if engine.GaveUp {
+		out.Remarks = append(out.Remarks, "the action has no attempt left; it runs again only when the rule acts again")
+	}
 	if x.Recovery != nil {
 		recovery := toExplainedFormula(x.Recovery, x.RecoveryResult, x.RecoveryParts)
 		out.Recovery = &recovery

@@ -212,5 +212,8 @@ func itemOfAlert(alert *notify.Alert) situations.Key {
 			k.Queue = situations.Item{Group: group, Name: name}.String()
 		}
 	}
+	if k.Queue == "" && k.Situation != "" {
+		k.Queue = situations.QMgrItem(k.QMgr).String()
+	}
 	return k
 }

@@ -265,7 +265,7 @@ func (it *Item) waitsForPerson() bool {
 // hasRemedy reports whether the rule acts on the cause. Events and webhooks only notify.
 func hasRemedy(s *situations.Situation) bool {
 	return s != nil && slices.ContainsFunc(s.Actions, func(a situations.Action) bool {
-		return a.Verb != situations.VerbEvent && a.Verb != situations.VerbWebhook && !a.Never
+		return !a.Notifies() && !a.Never
 	})
 }
 

@@ -49,6 +49,9 @@ func (j *Judgement) Remedy(it *Item) Text {
 			return t
 		}
 	}
+	if it.State == StateFailed && it.Action.GaveUp {
+		return Text{Plain("Check "), Link("the attempts", ItemPath(it.Key)), Plain(", and finish the work by hand. situationd tries again only when the rule acts again.")}
+	}
 	if it.State == StateFailed && !it.isUnserved() {
 		return Text{Plain("Remove the cause of the failure; see "), Link("the attempts", ItemPath(it.Key)), Plain(". situationd tries again.")}
 	}

@@ -68,6 +68,21 @@ type Progress struct {
 	// Superseded is why the intent was superseded during an attempt, or "". An attempt in doubt waits for a
 	// sample, and the intent that superseded it may be gone by the next start.
 	Superseded string `json:"superseded,omitempty"`
+	// Reached is the highest value of Next from which the last-instance guard has rewound the intent.
+	Reached  int       `json:"reached,omitempty"`
+	Failures []Failure `json:"failures,omitempty"`
+}
+
+// Failure counts the failed attempts of an action that must not be repeated at will.
+type Failure struct {
+	Index    int       `json:"index"`
+	Action   string    `json:"action"`
+	Reason   string    `json:"reason"`
+	At       time.Time `json:"at"`
+	Attempts int       `json:"attempts"`        // 0 if the failure is that of the previous repeat
+	Final    bool      `json:"final,omitempty"` // no attempt follows
+	// Until is the end of the alert. If it is zero, the alert ends with the intent.
+	Until time.Time `json:"until,omitzero"`
 }
 
 // Flight is an attempt in progress: it has started, and its result is not stored yet. Such an attempt is in

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/situations/internal/formula"
 	"github.com/situationd/situationd/situations/yamlfile"
@@ -129,3 +130,19 @@ func (a *Action) Lowest() bool {
 		return false
 	}
 }
+
+// OncePerEdge reports whether the action is repeated only if its rule asks for that. version is that of the rule's file.
+func (a *Action) OncePerEdge(version int) bool {
+	return ruleversion.Of(version).TriesOnce && (a.Verb == formula.VerbExec || a.Verb == formula.VerbStartChannel)
+}
+
+// AttemptLimit returns the most attempts for one edge, or 0 if there is no limit.
+func (a *Action) AttemptLimit(version int) int {
+	if a.Attempts == 0 && a.Retry == 0 && a.OncePerEdge(version) {
+		return 1
+	}
+	return a.Attempts
+}
+
+// Notifies reports whether the action only reports the situation, and changes nothing.
+func (a *Action) Notifies() bool { return a.Verb == formula.VerbEvent || a.Verb == formula.VerbWebhook }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations/internal/formula"
 )
 
@@ -59,6 +60,10 @@ type Intent struct {
 	Observer string `json:",omitempty"`
 	// Forget is set if an observing rule has stopped observing the item. Its simulated values end.
 	Forget bool `json:",omitempty"`
+	// Severity is the severity of the alert about a failed action. It is empty before version 3.
+	Severity string `json:",omitempty"`
+	// Reapplies is set if the intent repeats only because a restart or a deployment has undone a value.
+	Reapplies bool `json:",omitempty"`
 }
 
 // IntentFor returns the part of an item's intent that the rule alone determines, with all its opening actions.
@@ -69,6 +74,12 @@ func (s *Situation) IntentFor(k Key) Intent {
 	}
 	if ChecksService(s) {
 		intent.MaxWait = s.MaxWait
+	}
+	if ruleversion.Of(s.Version).TriesOnce {
+		intent.Severity = "warning"
+		if s.Alert != nil {
+			intent.Severity = s.Alert.Severity
+		}
 	}
 	return intent
 }

@@ -42,7 +42,7 @@ func (l actionLoader) readAction(n *yaml.Node, lever formula.Lever) (rule.Action
 		return rule.Action{}, false
 	}
 	problemsBefore := l.Count()
-	entries := l.Mapping(n, placeAction, "write: - put: DISABLED")
+	entries := l.mappingForVersion(n, placeAction, "write: - put: DISABLED")
 	if entries == nil {
 		return rule.Action{}, false
 	}
@@ -169,6 +169,8 @@ func (l actionLoader) readRedistribute(a *rule.Action, n *yaml.Node, lever formu
 	}
 }
 
+const maxAttempts = 1000
+
 // MaxRate is the highest allowed rate, in messages a second.
 const MaxRate = 1_000_000
 
@@ -177,7 +179,11 @@ const MaxLimit = 999_999_999
 
 // readPositiveInt reads a whole number between 1 and the given maximum.
 func (l *loader) readPositiveInt(n *yaml.Node, name, unit string, maxValue int) int {
-	help := "write: " + name + ": 100; without it there is no limit"
+	return l.readCount(n, name, unit, maxValue, "write: "+name+": 100; without it there is no limit")
+}
+
+// readCount is readPositiveInt with a hint of the caller's choice.
+func (l *loader) readCount(n *yaml.Node, name, unit string, maxValue int, help string) int {
 	text, ok := l.Scalar(n, name, help)
 	if !ok {
 		return 0
@@ -196,8 +202,13 @@ func (l actionLoader) readModifiers(a *rule.Action, entries yamlfile.Entries, le
 	for _, e := range entries {
 		if a.Verb == formula.VerbRedistribute && e.Name != "redistribute" {
 			help := "write: redistribute: {" + e.Name + ": ...}"
-			if e.Name == "allow_last" || e.Name == "useq" {
+			switch e.Name {
+			case "allow_last", "useq":
 				help = e.Name + " belongs to put, rank and priority"
+			case "attempts":
+				help = "leave it out: messages are moved for as long as the situation is open"
+			case "while_down":
+				help = "it belongs to exec"
 			}
 			l.Fail(l.At(e.Key), "unknown-key", help, "%s cannot be used beside redistribute", e.Name)
 			continue
@@ -211,6 +222,8 @@ func (l actionLoader) readModifiers(a *rule.Action, entries yamlfile.Entries, le
 			a.OnlyIf = l.readOnlyIf(e.Value, lever)
 		case "retry":
 			a.Retry = l.Duration(e.Value, "retry")
+		case "attempts":
+			a.Attempts = l.readCount(e.Value, "attempts", "tries", maxAttempts, "write: attempts: 3")
 		case "timeout":
 			a.Timeout = l.Duration(e.Value, "timeout")
 		case "useq":
