@@ -78,7 +78,7 @@ func provesAbsence(obs *situations.Observation, item string) bool {
 	case situations.GroupQMgr, situations.GroupListener, situations.GroupProcess, situations.GroupProbe, situations.GroupHost:
 		return false
 	default:
-		return obs.Complete && len(obs.Rows) > 0
+		return obs.Complete
 	}
 }
 
