@@ -191,7 +191,7 @@ func leavesTriggerAlone(in *situations.Intent, row *situations.Row) bool {
 	case in.MaxWait > 0:
 		return row.BelowTriggerDepth
 	}
-	return row.Triggered()
+	return row.Triggered() && !in.IgnoresTrigger
 }
 
 func loweringHolds(f *Facts, a *situations.Action, lever Lever, in *situations.Intent) []Hold {

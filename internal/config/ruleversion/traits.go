@@ -40,6 +40,8 @@ type Traits struct {
 	CountsBlankAges bool
 	// TriesOnce is set if a program or a channel start has one attempt for each edge, unless the rule asks for more.
 	TriesOnce bool
+	// CustomActsOnTriggered is set if a custom rule that does not look at readers may change a triggered queue.
+	CustomActsOnTriggered bool
 	// CronNeedsOneSample is set if a rule with a cron line opens and clears at one sample by default.
 	CronNeedsOneSample bool
 	// RunsWhileDown is set if rules on processes, probes, the host and the queue manager's status are evaluated
@@ -61,6 +63,6 @@ func Of(version int) Traits {
 		MovesPromptly: true, ChecksTargets: true, WaitsForRoom: true, MovesOffPatterns: true,
 		AliasNeedsAddress: true, SkipsEmptyQueue: true, TestRowsFollowMoves: true,
 		KnownSideDecides: since3, CountsBlankAges: since3, TriesOnce: since3, CronNeedsOneSample: since3,
-		RunsWhileDown: since3, WatchesAllQueueTypes: since3,
+		RunsWhileDown: since3, WatchesAllQueueTypes: since3, CustomActsOnTriggered: since3,
 	}
 }

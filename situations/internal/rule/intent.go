@@ -62,6 +62,8 @@ type Intent struct {
 	Forget bool `json:",omitempty"`
 	// Severity is the severity of the alert about a failed action. It is empty before version 3.
 	Severity string `json:",omitempty"`
+	// IgnoresTrigger is set if the rule does not look at readers, so that an idle triggered queue cannot mislead it.
+	IgnoresTrigger bool `json:",omitempty"`
 	// Reapplies is set if the intent repeats only because a restart or a deployment has undone a value.
 	Reapplies bool `json:",omitempty"`
 }
@@ -81,7 +83,13 @@ func (s *Situation) IntentFor(k Key) Intent {
 			intent.Severity = s.Alert.Severity
 		}
 	}
+	intent.IgnoresTrigger = ruleversion.Of(s.Version).CustomActsOnTriggered && !looksAtReaders(s)
 	return intent
+}
+
+// looksAtReaders reports whether a situation's condition may depend on the readers of a queue.
+func looksAtReaders(s *Situation) bool {
+	return UsedAttrs(s)&formula.QueueTable.Bits("IPPROCS") != 0
 }
 
 // Item returns the item of the key.
