@@ -58,6 +58,7 @@ const (
 	HoldLastInstance = decide.HoldLastInstance // no other instance could be chosen
 	HoldSpared       = decide.HoldSpared       // no other instance is better, or this one is on trial
 	HoldPeers        = decide.HoldPeers        // too few witnesses, or another daemon goes first
+	HoldDown         = decide.HoldDown         // the queue manager does not answer
 	HoldInactive     = decide.HoldInactive     // this daemon does not act for the queue manager
 	HoldReader       = decide.HoldReader       // no reader has been idle for long enough to end its connection
 )

@@ -64,6 +64,9 @@ type Options struct {
 	// Confirm repeats the check of Inactive right before a change. It is called without the lock, so
 	// it may query the queue manager. If it is nil, only Inactive is checked.
 	Confirm func(context.Context) string
+	// StoodBy reports whether another daemon or host was active when the queue manager last ran. No program
+	// runs then while it is down. It is called with the engine's lock held, and may be nil.
+	StoodBy func() bool
 	// Reapply is called when a restart of the queue manager has undone a claimed value. Its arguments
 	// are the holder of the claim and the item. It is called with the engine's lock held. If it is
 	// nil, the engine treats the change as a person's.

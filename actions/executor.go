@@ -215,7 +215,13 @@ func (e *executor) recordFailure(s *step, err error) {
 // withdrawIfOverruled ends an attempt that was overruled while its start was being recorded, and
 // reports whether it did. On a slow disk, the recording can last for several samples.
 func (e *executor) withdrawIfOverruled(s *step) bool {
-	inactive := e.recheckInactive(e.workCtx)
+	e.mu.Lock()
+	canReadLease := !e.usesFailedSample(s.entry)
+	e.mu.Unlock()
+	inactive := ""
+	if canReadLease {
+		inactive = e.recheckInactive(e.workCtx)
+	}
 	e.mu.Lock()
 	reason, superseded := cmp.Or(e.overruleReason(s), inactive), !s.entry.live()
 	e.mu.Unlock()
@@ -255,6 +261,8 @@ func (e *executor) overruleReason(s *step) string {
 		return s.entry.endReason
 	case s.entry.progress.Parting && s.action().Verb == situations.VerbStopConnection:
 		return situationCleared
+	case f.Down != "":
+		return f.Down
 	case f.Inactive != "":
 		return f.Inactive
 	case s.entry.intent.By == "":

@@ -113,6 +113,13 @@ func (v *sampleView) sampledAfter(item string, count uint64) bool {
 	return max(v.latestCount, v.woken[item].count) > count
 }
 
+// isFresh reports whether a sample is recent enough for an entry's next decision.
+func (v *sampleView) isFresh(obs *situations.Observation, en *entry, now time.Time) bool {
+	// A sample is stale after two intervals. With a limit below 10 s, a busy host could never act.
+	maxAge := max(2*en.intent.Interval, 10*time.Second)
+	return now.Sub(obs.At) <= maxAge && obs.At.After(en.freshAfter) && v.sampledAfter(en.target.Queue, en.afterSample)
+}
+
 // addWoken stores a sample that has only a few queues.
 func (v *sampleView) addWoken(obs *situations.Observation) {
 	v.sampleCount++

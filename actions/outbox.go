@@ -71,6 +71,10 @@ const edgeReversed = "the situation opened or cleared in the meantime"
 // admitted again in their original order.
 func (b *outbox) admit(en *entry) {
 	in := &en.intent
+	if in.SplitOff {
+		b.add(en)
+		return
+	}
 	tg := b.targetOf(decide.TargetOf(in))
 	for _, old := range tg.entries {
 		if old.intent.Key == in.Key && in.Edge == situations.EdgeOpen {

@@ -126,6 +126,8 @@ func (en *entry) reasonToSkip(index int, d *decide.Decision) string {
 	switch {
 	case isSecondPass && a.OncePerEdge(en.intent.Version), failure != nil && failure.Final:
 		return "this action is not repeated for the same edge"
+	case en.progress.Notified && a.Notifies():
+		return "handled while the queue manager was down"
 	case en.gaveUpBefore(index) && !a.Notifies() && !mayRaise:
 		return "skipped, because an earlier action has failed"
 	}

@@ -126,13 +126,15 @@ func (st *state) factsFor(tg *target, en *entry, a *situations.Action, now time.
 	if st.opt.Items != nil {
 		f.Flapping, f.Maintained = st.opt.Items.Flapping(en.intent.Key), st.opt.Items.Maintained(en.intent.Key)
 	}
+	if st.usesFailedSample(en) {
+		st.addFactsWhileDown(f, en, a)
+		return f
+	}
 	good := st.guards.view.sampleOf(tg.Queue)
 	if good == nil || st.guards.view.latest.Err != nil || good.QMgr != tg.QMgr {
 		return f
 	}
-	// A sample is stale after two intervals. With a limit below 10 s, a busy host could never act.
-	maxAge := max(2*en.intent.Interval, 10*time.Second)
-	f.Sampled = now.Sub(good.At) <= maxAge && good.At.After(en.freshAfter) && st.guards.view.sampledAfter(tg.Queue, en.afterSample)
+	f.Sampled = st.guards.view.isFresh(good, en, now)
 	if decide.AltersAttributes(a) && !good.At.After(tg.programEndedAt) {
 		f.Sampled = false // a program may have changed the queue after this sample
 	}

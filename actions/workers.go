@@ -228,6 +228,9 @@ func (e *workers) nextAction(tg *target, en *entry, index int, now time.Time) *s
 	switch d.Result {
 	case decide.Wait:
 		e.guards.unpublish(tg.Target)
+		if f.Down != "" {
+			e.outbox.splitOffNotifications(en)
+		}
 		key := decide.ReportKey(d.Holds)
 		if key == "" || key == en.reportedHolds || strings.ReplaceAll(key, "?", "") == en.reportedHolds || isRepeatRun {
 			return nil

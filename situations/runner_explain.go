@@ -2,6 +2,7 @@ package situations
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -44,7 +45,12 @@ func (r *Runner) Explain(name, queue string) []Explained {
 		}
 		for _, it := range sl.items {
 			if it != nil && (it.situation.Name == name || it.situation.Availability == name) {
-				out = append(out, ev.explain(it, now))
+				x := ev.explain(it, now)
+				_, inFailedSample := slices.BinarySearchFunc(ev.samples.whileDown, sl.queue, compareRowName)
+				if inFailedSample && it.situation.runsWhileDown {
+					x.Sampled = r.last.At
+				}
+				out = append(out, x)
 			}
 		}
 	}
@@ -52,7 +58,7 @@ func (r *Runner) Explain(name, queue string) []Explained {
 }
 
 func (ev *evaluator) explain(it *item, now time.Time) Explained {
-	s, row := it.situation, ev.lastRow(it.slot)
+	s, row := it.situation, ev.rowOf(it)
 	out := Explained{
 		ItemStatus: ev.status(it, row), Formula: s.Formula, Recovery: s.Recovery, Until: s.Until, Expected: s.expects(it.slot.name),
 		Progress: s.describeProgress(it), Next: s.nextDue,
@@ -84,7 +90,7 @@ func (ev *evaluator) explain(it *item, now time.Time) Explained {
 func (s *liveSituation) describeProgress(it *item) string {
 	st := it.state
 	if st == nil {
-		return ""
+		return s.describeClosed(it)
 	}
 	p, nextEvent := s.For, "opens"
 	switch st.Phase {
@@ -100,7 +106,7 @@ func (s *liveSituation) describeProgress(it *item) string {
 		}
 		return s.describeNextStage(st)
 	case Inactive:
-		return ""
+		return s.describeClosed(it)
 	}
 	var counts []string
 	if p.Samples > 1 {
@@ -110,4 +116,17 @@ func (s *liveSituation) describeProgress(it *item) string {
 		counts = append(counts, fmt.Sprintf("%s of %s", st.Held.Round(time.Millisecond), yamlfile.FormatDuration(p.Duration)))
 	}
 	return nextEvent + " after " + strings.Join(counts, " and ")
+}
+
+// describeClosed returns the reason why the clock keeps an item closed, or "".
+func (s *liveSituation) describeClosed(it *item) string {
+	switch {
+	case s.outsideHours:
+		return "it stays closed outside the hours of during"
+	case !s.readersExpected && !it.verdictSince.IsZero():
+		return "it stays closed outside the hours of served"
+	case s.Schedule.Cron != "" && it.verdict == True:
+		return "it opens only at the times of its cron line"
+	}
+	return ""
 }

@@ -75,7 +75,7 @@ func (r *Runner) snapshot(keep func(Key, Phase, *item) bool, withValues bool) St
 			if keep(ev.key(it.situation, it.slot.queue), phase, it) {
 				item := ev.statusWithoutValues(it)
 				if withValues {
-					item = ev.status(it, ev.lastRow(sl))
+					item = ev.status(it, ev.rowOf(it))
 				}
 				st.Items = append(st.Items, item)
 			}
@@ -269,7 +269,7 @@ func (ev *evaluator) alert(it *item) OpenAlert {
 		}
 	}
 	summary, description := st.Summary, st.Description
-	if row := ev.lastRow(it.slot); row != nil && it.verdict != Gone {
+	if row := ev.rowOf(it); row != nil && it.verdict != Gone {
 		summary, description = Expand(s.Alert.Summary, row), Expand(s.Alert.Description, row)
 	}
 	for _, a := range [][2]string{{"summary", summary}, {"description", description}, {"runbook_url", Expand(s.Alert.Runbook, &identity)}} {
@@ -405,7 +405,7 @@ func (r *Runner) activeItems(changedAfter, valuesFrom time.Time, wanted func(*Si
 			if it.verdictSince.Before(valuesFrom) {
 				out = append(out, ev.statusWithoutValues(it))
 			} else {
-				out = append(out, ev.status(it, ev.lastRow(it.slot)))
+				out = append(out, ev.status(it, ev.rowOf(it)))
 			}
 		}
 	}

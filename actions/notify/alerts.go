@@ -86,7 +86,10 @@ func SituationAlerts(open []situations.OpenAlert, link func(situations.Key) stri
 }
 
 // alertTable tracks the sent alerts, and decides which to send next. It is pure.
-type alertTable struct{ m map[string]*SentAlert }
+type alertTable struct {
+	m           map[string]*SentAlert
+	alwaysKnown func(labels map[string]string) bool // see Options.AlwaysKnown
+}
 
 func newAlertTable(stored []SentAlert) *alertTable {
 	t := &alertTable{m: make(map[string]*SentAlert, len(stored))}
@@ -171,7 +174,8 @@ func (t *alertTable) update(now time.Time, open []Alert, known bool) (send []api
 	}
 	for _, id := range slices.Sorted(maps.Keys(t.m)) {
 		s := t.m[id]
-		if known && !seen[id] && s.ResolvedAt.IsZero() {
+		mayResolve := known || t.alwaysKnown != nil && t.alwaysKnown(s.Labels)
+		if mayResolve && !seen[id] && s.ResolvedAt.IsZero() {
 			s.ResolvedAt, s.sentAt = now, time.Time{}
 			changed = true
 		}

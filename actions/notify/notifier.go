@@ -33,6 +33,8 @@ type Options struct {
 	// sent then, not even resolutions. It may be nil.
 	Paused   func() bool
 	Managers []Alertmanager
+	// AlwaysKnown selects the alerts that are resolved even while the Source's list is incomplete. It may be nil.
+	AlwaysKnown func(labels map[string]string) bool
 	// Labels are added to every alert that has no value of its own for them.
 	Labels map[string]string
 	Source Source
@@ -65,6 +67,7 @@ func New(opt Options) (*Notifier, error) {
 		}
 	}
 	n.table = newAlertTable(stored)
+	n.table.alwaysKnown = opt.AlwaysKnown
 	for i, m := range opt.Managers {
 		s, err := newSender(m, opt.Logger)
 		if err != nil {

@@ -294,6 +294,7 @@ var guardWaitTexts = map[actions.Code]string{
 	actions.HoldLastInstance: "another instance that could be chosen",
 	actions.HoldPeers:        "confirmation from other daemons of the cluster",
 	actions.HoldReader:       "a reader that is idle for long enough",
+	actions.HoldDown:         "the connection: the queue manager does not answer",
 	actions.HoldInactive:     "the lease: this daemon does not act for the queue manager",
 }
 

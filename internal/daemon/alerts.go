@@ -3,6 +3,7 @@ package daemon
 import (
 	"context"
 	"net/http"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -41,7 +42,8 @@ func (d *Daemon) wireAlerts(state State) error {
 	var err error
 	d.checks.notifier, err = notify.New(notify.Options{
 		Paused: d.checks.alerts.isPaused, Managers: managers, Labels: d.config.AlertLabels,
-		Source: d.checks.alerts, Store: state, Logger: d.logger.Named("alerts"),
+		AlwaysKnown: func(labels map[string]string) bool { return needsNoSample(d.rules.Load(), labels) },
+		Source:      d.checks.alerts, Store: state, Logger: d.logger.Named("alerts"),
 	})
 	d.checks.alerts.kick = d.checks.notifier.Kick
 	return err
@@ -100,6 +102,16 @@ func (a *alerts) OpenAlerts(time.Time) (open []notify.Alert, known bool) {
 	known = known && a.way.ready()
 	f, j := a.facts(), a.judge()
 	return append(j.RuleAlerts(f, a.itemLink), j.OwnAlerts(f, a.itemLink)...), known
+}
+
+// needsNoSample reports whether an alert belongs to a rule that goes on while the queue manager is down. Such an
+// alert can end before the first successful sample.
+func needsNoSample(rules *situations.RuleSet, labels map[string]string) bool {
+	name := labels["alertname"]
+	if name == notify.AlertFailed {
+		name = labels["situation"]
+	}
+	return slices.ContainsFunc(rules.Situations, func(s *situations.Situation) bool { return s.Name == name && s.RunsWhileDown() })
 }
 
 // itemLink returns the URL of an item's page in the console, or "" without a port.

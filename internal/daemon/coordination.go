@@ -86,6 +86,14 @@ func (c coordination) inactiveReason() string {
 	return c.daemon.lease.Inactive()
 }
 
+// role reports whether the daemon acts or stands by. It does neither while it checks the lease.
+func (c coordination) role() (acts, standsBy bool) {
+	if c.inactiveReason() == "" {
+		return true, false
+	}
+	return false, c.daemon.lease.StandsBy()
+}
+
 // confirmLease checks the lease again immediately before a change. It returns why the daemon may not act,
 // or "".
 func (c coordination) confirmLease(ctx context.Context) string {

@@ -16,6 +16,7 @@ import (
 // sampling holds the parts that add to a sample, count samples, or ask for one.
 type sampling struct {
 	counter     *sampleCounter
+	down        *downSource
 	meter       *probe.Meter
 	lastReaders *lastReaders
 	grace       *graceSampler
@@ -25,6 +26,7 @@ type sampling struct {
 func (s *sampling) start(start startFunc) {
 	start("grace", func(ctx context.Context) error { s.grace.run(ctx); return nil })
 	start("probes", func(ctx context.Context) error { s.meter.Run(ctx); return nil })
+	start("hung samples", s.down.run)
 	start("last readers", s.lastReaders.run)
 	if s.pulse != nil {
 		start("pulse", func(ctx context.Context) error { s.pulse(ctx); return nil })

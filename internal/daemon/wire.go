@@ -56,7 +56,10 @@ func (d *Daemon) wire(data, binDir string, rules *situations.RuleSet) error {
 	keeper := d.wireLease(owner)
 	d.source = d.newSource(owner)
 	d.sampling.lastReaders = newLastReaders(d.dir, d.logger)
-	d.sampling.counter = &sampleCounter{Source: d.source, Waker: d.source, changes: d.source.Changes, onSample: d.sampling.lastReaders.Observe}
+	if d.sampling.down, err = newDownSource(d); err != nil {
+		return err
+	}
+	d.sampling.counter = &sampleCounter{Source: d.sampling.down, Waker: d.source, changes: d.source.Changes, onSample: d.sampling.lastReaders.Observe}
 	if d.features.Pulse {
 		d.sampling.pulse = d.source.RunPulse
 	}
@@ -124,6 +127,7 @@ func (d *Daemon) wireEngine(owner string, v6 bool, keeper actions.Keeper, state 
 		Keeper:         keeper,
 		Inactive:       coordination{d}.inactiveReason,
 		Confirm:        coordination{d}.confirmLease,
+		StoodBy:        d.sampling.down.stoodBy.get,
 		Reapply:        d.reapplyFunc(),
 		Redo:           protectHost{d}.redo,
 	})

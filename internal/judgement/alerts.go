@@ -31,12 +31,13 @@ func (f *AlertFacts) outdates(sample *situations.Observation) bool {
 
 // RuleAlerts returns the alerts that rules define. link returns the URL of an item's page.
 func (j *Judgement) RuleAlerts(f *AlertFacts, link func(situations.Key) string) []notify.Alert {
+	current := f.Open
 	if f.outdates(j.Sample) {
-		return nil
+		current = slices.DeleteFunc(slices.Clone(current), func(a situations.OpenAlert) bool { return !goesOnWhileDown(j, a.Key) })
 	}
-	out, items := notify.SituationAlerts(f.Open, link), j.itemsByKey()
+	out, items := notify.SituationAlerts(current, link), j.itemsByKey()
 	for i := range out {
-		open := &f.Open[i]
+		open := &current[i]
 		if job := j.Jobs[open.Key.Queue]; job != nil && job.At.After(open.StartsAt) {
 			if note := job.Left.BackedOutAdvice(open.Key.Queue, j.MoveCommand(open.Key.Queue)); note != "" {
 				out[i].Annotations["backed_out"] = note
@@ -47,7 +48,7 @@ func (j *Judgement) RuleAlerts(f *AlertFacts, link func(situations.Key) string) 
 			linkManual(&out[i], UnservedHeading)
 		}
 	}
-	return j.withoutExcused(out, func(i int) situations.Key { return f.Open[i].Key })
+	return j.withoutExcused(out, func(i int) situations.Key { return current[i].Key })
 }
 
 // OwnAlerts returns the alerts that the daemon adds to those of the rules. On standby there are none.
@@ -69,7 +70,10 @@ func (j *Judgement) OwnAlerts(f *AlertFacts, link func(situations.Key) string) [
 		out = append(out, withSteps(alert, "Custom rules stop lowering it; availability rules still act.", "Find out why the state keeps changing."))
 	}
 	if f.outdates(j.Sample) {
-		out = slices.DeleteFunc(out, func(a notify.Alert) bool { return itemOfAlert(&a).Queue != "" })
+		out = slices.DeleteFunc(out, func(a notify.Alert) bool {
+			key := itemOfAlert(&a)
+			return key.Queue != "" && !goesOnWhileDown(j, key)
+		})
 	}
 	items := j.itemsByKey()
 	for i := range out {
@@ -168,7 +172,7 @@ func (j *Judgement) blindAlert(b situations.BlindItem) notify.Alert {
 	if b.Key.Situation != "" {
 		return notify.OwnAlert(notify.AlertBlind, b.Key, b.Since, b.Key.Situation+" of "+notify.Place(b.Key)+" cannot be evaluated", "")
 	}
-	alert := notify.OwnAlert(notify.AlertBlind, b.Key, b.Since, j.QMgr+" cannot be sampled; nothing is decided", j.Runner.SampleErr)
+	alert := notify.OwnAlert(notify.AlertBlind, b.Key, b.Since, j.QMgr+" cannot be sampled; "+effectOfNoAnswer(j), j.Runner.SampleErr)
 	return withSteps(alert, "It keeps trying to connect.", j.connectionRemedy())
 }
 

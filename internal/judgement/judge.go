@@ -257,9 +257,11 @@ func (j *Judgement) classify(it *Item) (State, Group) {
 	return StateHandled, GroupHandled
 }
 
-// waitsForPerson reports whether a guard blocks the item's action until a person releases it.
+// waitsForPerson reports whether a guard blocks the item's action until a person releases it, or starts the queue manager.
 func (it *Item) waitsForPerson() bool {
-	return slices.ContainsFunc(it.Action.Holds, func(h actions.Hold) bool { return h.Code == actions.HoldPerson || h.Code == actions.HoldBreaker })
+	return slices.ContainsFunc(it.Action.Holds, func(h actions.Hold) bool {
+		return h.Code == actions.HoldPerson || h.Code == actions.HoldBreaker || h.Code == actions.HoldDown
+	})
 }
 
 // hasRemedy reports whether the rule acts on the cause. Events and webhooks only notify.

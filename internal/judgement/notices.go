@@ -27,7 +27,7 @@ func (j *Judgement) Notices() []Notice {
 	stale := !j.Standby && j.Sample != nil && !j.Sample.Repository && hasClusterQueue(j.Sample.Rows)
 	add(j.Standby, "warn", "Standby", Plain(j.QMgr+" is active on another host. This daemon acts once "+j.QMgr+" runs here."))
 	add(j.SampleIsLate(), "bad", "Sample overdue", Plain(j.QMgr+" has not answered since "+j.Runner.SampledAt.Local().Format("15:04:05")+", so nothing is decided."))
-	add(j.Runner.SampleErr != "" && !j.Standby && !j.stoppedAfterDrain(), "bad", "No answer", Plain(j.QMgr+" cannot be sampled, so nothing is decided: "), Name(j.Runner.SampleErr))
+	add(j.Runner.SampleErr != "" && !j.Standby && !j.stoppedAfterDrain(), "bad", "No answer", Plain(j.QMgr+" cannot be sampled, so "+effectOfNoAnswer(j)+": "), Name(j.Runner.SampleErr))
 	add(j.Storage.Text != "", "bad", "Cannot act", Name(Sentence(j.Storage.Text)), Plain(" "+storageRemedy))
 	add(j.Runner.CommitErr != "" && j.Storage.Text == "", "bad", "State not written", Plain("The daemon cannot write its state, so nothing is decided: "), Name(j.Runner.CommitErr))
 	add(!j.Journal && j.Storage.Text == "", "bad", "Journal not written", Plain("The journal cannot be written. Make room on its disk."))

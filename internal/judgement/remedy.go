@@ -186,6 +186,8 @@ func (j *Judgement) guardAdvice(it *Item, guard actions.Code) Text {
 		return sparingAdvice(it)
 	case actions.HoldPeers:
 		return Text{Plain("Check that the other daemons of the "), Link("cluster", "cluster"), Plain(" answer.")}
+	case actions.HoldDown:
+		return Text{Plain(j.connectionRemedy())}
 	case actions.HoldInactive:
 		return Text{Plain("Nothing to do here: this daemon does not act for " + it.Key.QMgr + ".")}
 	case actions.HoldJournal:

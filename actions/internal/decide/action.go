@@ -53,6 +53,9 @@ func unknownDecision(format string, args ...any) Decision {
 // Action returns the decision on the action of an intent with the given index.
 func Action(in *situations.Intent, index int, f *Facts) Decision {
 	a := &in.Actions[index]
+	if f.Down != "" {
+		return holdDecision(Hold{Code: HoldDown, Text: f.Down})
+	}
 	if d, ok := restoreOnHold(in, index, f); ok {
 		return d
 	}

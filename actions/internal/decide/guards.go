@@ -34,6 +34,7 @@ const (
 	HoldSpared       Code = "spared"           // no other instance is better, or this one is on trial
 	HoldPeers        Code = "peers"            // too few witnesses, or another daemon goes first
 	HoldInactive     Code = "inactive"         // this daemon does not act for the queue manager
+	HoldDown         Code = "down"             // the queue manager does not answer
 	HoldReader       Code = "reader"           // no reader has been idle for long enough to end its connection
 )
 
@@ -107,6 +108,7 @@ type Facts struct {
 	Careful    bool   // see actions.Options
 	Peers      bool   // the daemon has peers
 	Inactive   string // why this daemon does not act at all, blank if it does
+	Down       string // why the action waits until the queue manager answers, or ""
 	Claims     *Claims
 	Outs       *Lowerings // the lowered values
 }

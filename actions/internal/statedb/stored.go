@@ -68,6 +68,8 @@ type Progress struct {
 	// Superseded is why the intent was superseded during an attempt, or "". An attempt in doubt waits for a
 	// sample, and the intent that superseded it may be gone by the next start.
 	Superseded string `json:"superseded,omitempty"`
+	// Notified is set once an intent of their own has the remaining webhooks and events.
+	Notified bool `json:"notified,omitempty"`
 	// Reached is the highest value of Next from which the last-instance guard has rewound the intent.
 	Reached  int       `json:"reached,omitempty"`
 	Failures []Failure `json:"failures,omitempty"`

@@ -113,6 +113,13 @@ func (l *Lease) Inactive() string {
 	return reason
 }
 
+// StandsBy reports whether this daemon is inactive for a lasting reason, and not just checking the lease.
+func (l *Lease) StandsBy() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.state.role == waiting && (l.state.entryIsForeign() || l.untestedPlatform() != "")
+}
+
 // untestedPlatform returns the platform's name if situationd accept has yet to pass there, or else "". The
 // caller holds l.mu.
 func (l *Lease) untestedPlatform() string {

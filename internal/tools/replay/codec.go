@@ -97,6 +97,8 @@ type meta struct {
 	Memory    []situations.ItemRecord `json:"memory,omitempty"`
 	// Woken has the few rows of a woken sample. They are no part of the delta encoding.
 	Woken []situations.Row `json:"woken,omitempty"`
+	// Down has the rows of a failed sample. They are no part of the delta encoding either.
+	Down []situations.Row `json:"down,omitempty"`
 }
 
 // process holds the fields of a process that formulas use.
@@ -162,6 +164,7 @@ func (e *Encoder) Append(dst []byte, r *Record) ([]byte, error) {
 	}
 	if obs.Err != nil {
 		m.Err = cmp.Or(obs.Err.Error(), "unknown")
+		m.Down = obs.Others
 	}
 	if r.Memory != nil {
 		m.Memory = r.Memory()
@@ -176,7 +179,7 @@ func (e *Encoder) Append(dst []byte, r *Record) ([]byte, error) {
 	}
 	dst = append(binary.AppendUvarint(dst, uint64(len(text))), text...)
 	if obs.Err != nil {
-		return dst, nil // a failed sample has no rows; the next one is compared with the last good one
+		return dst, nil // the next sample is compared with the last good one
 	}
 	if obs.Woken {
 		return append(dst, noChanges...), nil
@@ -261,6 +264,7 @@ func (d *Decoder) Decode(data []byte) (*Record, error) {
 	switch {
 	case m.Err != "":
 		obs.Err = errors.New(m.Err)
+		obs.Others = m.Down
 	case m.Kind == situations.WokenSample:
 		obs.Woken, obs.Rows = true, d.wokenRows(m.Woken)
 		r.data = bytes.TrimPrefix(r.data, []byte(noChanges))

@@ -29,6 +29,10 @@ func drawRecord(t *rapid.T, at time.Time) *Record {
 	obs := &situations.Observation{QMgr: "QM1", QMID: "QM1_1", At: at, Complete: true, Started: time.Unix(5, 0)}
 	if rapid.IntRange(0, 9).Draw(t, "fails") == 0 {
 		obs.Err = errors.New("no answer")
+		obs.Others = []situations.Row{
+			situations.NewRow(situations.GroupProcess, "app", map[string]any{"PROCESS": "app", "COUNT": 2}),
+			{Queue: "QMGR(QM1)", Env: situations.QMgrAttributes{QMGR: "QM1", STATUS: "DOWN"}, Missing: []string{"CONNS"}},
+		}
 	}
 	for i := range 6 {
 		if obs.Err != nil || rapid.IntRange(0, 4).Draw(t, "gone") == 0 {

@@ -64,6 +64,10 @@ type Intent struct {
 	Severity string `json:",omitempty"`
 	// IgnoresTrigger is set if the rule does not look at readers, so that an idle triggered queue cannot mislead it.
 	IgnoresTrigger bool `json:",omitempty"`
+	// RunsWhileDown is set if the actions are also decided on failed samples.
+	RunsWhileDown bool `json:",omitempty"`
+	// SplitOff is set if the intent has only the notifications of an intent that waits for the queue manager.
+	SplitOff bool `json:",omitempty"`
 	// Reapplies is set if the intent repeats only because a restart or a deployment has undone a value.
 	Reapplies bool `json:",omitempty"`
 }
@@ -84,7 +88,13 @@ func (s *Situation) IntentFor(k Key) Intent {
 		}
 	}
 	intent.IgnoresTrigger = ruleversion.Of(s.Version).CustomActsOnTriggered && !looksAtReaders(s)
+	intent.RunsWhileDown = s.RunsWhileDown()
 	return intent
+}
+
+// RunsWhileDown reports whether the situation is also evaluated while its queue manager does not answer.
+func (s *Situation) RunsWhileDown() bool {
+	return ruleversion.Of(s.Version).RunsWhileDown && NeedsNoAnswer(s)
 }
 
 // looksAtReaders reports whether a situation's condition may depend on the readers of a queue.

@@ -224,12 +224,25 @@ func (l actionLoader) readModifiers(a *rule.Action, entries yamlfile.Entries, le
 			a.Retry = l.Duration(e.Value, "retry")
 		case "attempts":
 			a.Attempts = l.readCount(e.Value, "attempts", "tries", maxAttempts, "write: attempts: 3")
+		case "while_down":
+			l.readWhileDown(a, e)
 		case "timeout":
 			a.Timeout = l.Duration(e.Value, "timeout")
 		case "useq":
 			a.UseQ = l.OneOf(e.Value, "useq", []string{"any"})
 			l.checkModifierAllowed(a, e, l.group == formula.GroupQueue && (a.Verb == formula.VerbRank || a.Verb == formula.VerbPriority), "rank or priority of a queue")
 		}
+	}
+}
+
+func (l actionLoader) readWhileDown(a *rule.Action, e yamlfile.Entry) {
+	a.WhileDown = l.Boolean(e.Value, "while_down")
+	isProgram := a.Verb == formula.VerbExec
+	l.checkModifierAllowed(a, e, isProgram, "exec")
+	needsAnswer := l.group == formula.GroupQueue || l.group == formula.GroupChannel || l.group == formula.GroupListener
+	if a.WhileDown && isProgram && needsAnswer {
+		l.Warn(l.At(e.Key), "while-down", "leave it out, or watch a process, a probe, the host or the queue manager's STATUS",
+			"while_down has no effect: a rule that watches %s waits while the queue manager is down", formula.Noun(l.group))
 	}
 }
 
