@@ -26,6 +26,7 @@ const (
 	AlertHeld       = "MessagesHeld"   // readers have held messages for max_wait, perhaps for long jobs
 	AlertStalled    = "ChannelStalled" // messages wait for a cluster channel, and none is known to be late
 	AlertNoRule     = "RuleMissing"    // a daemon lacks a rule that situationd protect has stored
+	AlertBadRules   = "RulesNotLoaded" // the rule files have errors, and their last good version is in force
 )
 
 // The annotations that tell a person what situationd has done, and what to do.
@@ -39,7 +40,7 @@ const (
 func OwnAlertNames() []string {
 	return []string{
 		AlertBlocked, AlertFailed, AlertBlind, AlertConflict, AlertFlapping, AlertRecord, AlertLate, AlertCannotAct, AlertPeerSilent, AlertStarved, AlertNoRule, AlertOldDrain,
-		AlertUneven, AlertFailing, AlertHeld, AlertStalled,
+		AlertUneven, AlertFailing, AlertHeld, AlertStalled, AlertBadRules,
 	}
 }
 
