@@ -149,7 +149,8 @@ var QMgrTable = newTable(GroupQMgr, []Attribute{
 	qmgrText("CLUSTER", fromClusQMgr, "name of its cluster, empty if it is in none; the first of several", func(a *QMgrAttributes) string { return a.CLUSTER }),
 	qmgrText("DESCR", fromQMgr, "its description", func(a *QMgrAttributes) string { return a.DESCR }),
 
-	qmgrText("STATUS", fromQMStatus, "status of the queue manager", func(a *QMgrAttributes) string { return a.STATUS }, "STARTING", "RUNNING", "QUIESCING", "STANDBY"),
+	qmgrText("STATUS", fromQMStatus, "status; in version 3 also ENDED after an orderly end, and DOWN if it otherwise does not run or cannot be reached",
+		func(a *QMgrAttributes) string { return a.STATUS }, "STARTING", "RUNNING", "QUIESCING", "STANDBY", "DOWN", "ENDED"),
 	qmgrText("CHINIT", fromQMStatus, "channel initiator", func(a *QMgrAttributes) string { return a.CHINIT }, "STOPPED", "STARTING", "RUNNING", "STOPPING"),
 	qmgrText("CMDSERV", fromQMStatus, "command server", func(a *QMgrAttributes) string { return a.CMDSERV }, "STOPPED", "STARTING", "RUNNING", "STOPPING"),
 	qmgrNumber("CONNS", "connections", fromQMStatus, "connections, including those of the daemon", func(a *QMgrAttributes) int { return a.CONNS }),

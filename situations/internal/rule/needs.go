@@ -141,6 +141,9 @@ func (rs *Set) collectNeeds(qmgr string) Needs {
 	n.Watched = slices.Compact(n.Watched)
 	slices.Sort(n.Queues)
 	n.Queues = slices.Compact(n.Queues)
+	if uses&formula.QueueTable.Bits("LGETAGE", "LPUTAGE") != 0 {
+		uses |= formula.QueueTable.Bits("MSGAGE") // it shows whether monitoring is on while these times are blank
+	}
 	for _, a := range formula.QueueTable.Select(uses) {
 		if formula.AvailableOnIBMMQ(a) {
 			n.Attributes = append(n.Attributes, a.Name)
