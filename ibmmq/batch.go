@@ -44,6 +44,21 @@ func (b *batch) run(ctx context.Context, runner Runner) error {
 	return nil
 }
 
+// Inquire sends DISPLAY commands in one call. It returns the rows of all answers, and the commands that failed.
+func (c *Conn) Inquire(ctx context.Context, cmds []*mqsc.Command) (rows []map[string]string, refused []Refusal, _ error) {
+	b := batch{qmgr: c.about.Name, user: c.opt.User}
+	for _, cmd := range cmds {
+		b.add(cmd, func(result mqsc.Result, refusal *Refusal) {
+			rows = append(rows, Rows(result)...)
+			if refusal != nil {
+				refused = append(refused, *refusal)
+			}
+		})
+	}
+	err := b.run(ctx, c.runner)
+	return rows, refused, err
+}
+
 // refusals are the failed inquiries of one kind.
 type refusals []*Refusal
 

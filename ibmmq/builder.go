@@ -113,6 +113,8 @@ func (sb *sampleBuilder) runFirstRound(ctx context.Context) error {
 	sb.addAliasInquiries(b)
 	if sb.need.Cluster {
 		sb.addClusterInquiries(b)
+	} else if sb.need.Repository && !slices.Contains(sb.need.Displays, allMembers) {
+		sb.cluster.addMemberInquiry(b)
 	}
 	sb.addNamelistInquiries(b, sb.conn.last.namelists)
 	if sb.need.Triggers {

@@ -25,6 +25,9 @@ type clusterView struct {
 	refusedMembers *Refusal
 }
 
+// allMembers is the inquiry for all queue managers of the clusters.
+var allMembers = Display{Noun: "CLUSQMGR", Name: "*"}
+
 // workloadValues are the attributes by which the cluster chooses an instance.
 type workloadValues struct {
 	put            bool

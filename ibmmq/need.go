@@ -36,6 +36,8 @@ type Need struct {
 	Backout bool
 	// Cluster asks for the instances of the queues on other queue managers.
 	Cluster bool
+	// Repository asks for Sample.Repository, which Cluster includes.
+	Repository bool
 	// NoSubscription keeps Cluster from opening queues, so that only the instances that the repository knows
 	// already are reported.
 	NoSubscription bool

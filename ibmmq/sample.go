@@ -191,6 +191,9 @@ func (c *Conn) collect(ctx context.Context, need Need) (*sampleBuilder, *Sample,
 		if !need.NoSubscription {
 			c.subscribe(ctx, out)
 		}
+	} else if need.Repository {
+		view := clusterView{members: slices.Concat(sb.cluster.members, out.Displayed[allMembers])}
+		_, out.Repository = view.repositoryState(c.about.QMID)
 	}
 	slices.Sort(out.Problems)
 	return sb, out, nil

@@ -83,6 +83,9 @@ func (sb *sampleBuilder) convertTimes(out *Sample) {
 			continue
 		}
 		q.LPut, q.LGet, needed = c.unixMillis(q.lastPut), c.unixMillis(q.lastGet), needed || needsAges
+		if !c.hasZone() {
+			q.Missing = append(q.Missing, "LGETTIME", "LPUTTIME") // they are unreadable, not blank
+		}
 	}
 	for d, result := range sb.displayed {
 		c.localize(&result)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -14,15 +15,6 @@ import (
 type displayResults struct {
 	channels, status, cluster []map[string]string
 	qmgr, qmgrStatus          map[string]string
-}
-
-// depthOf returns the last sampled depth of a local queue.
-func (s *Source) depthOf(queue string) (int, bool) {
-	i := s.table.find(queue)
-	if i < 0 || slices.Contains(s.table.rows[i].Missing, "CURDEPTH") {
-		return 0, false
-	}
-	return s.table.queues[i].CurDepth, true
 }
 
 // channelRows returns a row for every defined or auto-defined channel, sorted by name.
@@ -116,6 +108,9 @@ func (r *channelRow) addClusterRecord(attrs map[string]string) {
 		r.readAttributes(r.cluster)
 		env.CHLTYPE = "CLUSSDR"
 	}
+	if !r.defined {
+		env.DESCR = r.cluster["DESCR"]
+	}
 	if attrs["DEFTYPE"] == "CLUSRCVR" {
 		env.CHLTYPE = "CLUSRCVR"
 	}
@@ -133,13 +128,13 @@ func (r *channelRow) addClusterRecord(attrs map[string]string) {
 func (r *channelRow) build(depth func(string) (int, bool), at time.Time) situations.Row {
 	env := &r.env
 	env.INSTANCES = len(r.status)
-	r.setWaitingMessages(depth)
 	if len(r.status) == 0 {
 		env.STATUS, env.INDOUBT = "INACTIVE", "NO"
 		r.missing = append(r.missing, "LSTMSGAGE", "CHSTAAGE", "SHORTRTS", "LONGRTS", "RETRIES", "XQTIME", "NETTIME")
 	} else {
 		r.mergeStatuses(at)
 	}
+	r.setWaitingMessages(depth)
 	for _, text := range []struct{ name, from, value string }{
 		{"CONNAME", "CONNAME", env.CONNAME}, {"XMITQ", "XMITQ", env.XMITQ}, {"RQMNAME", "CLUSQMGR", env.RQMNAME},
 	} {
@@ -147,6 +142,7 @@ func (r *channelRow) build(depth func(string) (int, bool), at time.Time) situati
 			r.missing = append(r.missing, text.name)
 		}
 	}
+	slices.Sort(r.missing) // the sample log compares the lists
 	return situations.Row{
 		Queue: situations.ChannelItem(env.CHANNEL).String(), Type: env.CHLTYPE, Clusters: r.clusters, Env: *env, Missing: r.missing,
 		System: strings.HasPrefix(env.CHANNEL, "SYSTEM."),
@@ -164,10 +160,11 @@ func (r *channelRow) setWaitingMessages(depth func(string) (int, bool)) {
 		}
 	}
 	n, ok := depth(env.XMITQ)
+	mayShare := env.CHLTYPE == "CLUSSDR" && env.XMITQ != xmitq.Prefix+env.CHANNEL
 	switch {
-	case env.XMITQ == "" && (env.CHLTYPE == "RCVR" || env.CHLTYPE == "CLUSRCVR" || env.CHLTYPE == "SVRCONN"):
+	case env.CHLTYPE == "RCVR" || env.CHLTYPE == "CLUSRCVR" || env.CHLTYPE == "SVRCONN":
 		r.missing = append(r.missing, "XQMSGSA") // a receiver has no waiting messages
-	case ok && (n == 0 || env.CHLTYPE != "CLUSSDR"):
+	case ok && (n == 0 || !mayShare):
 		env.XQMSGSA = n
 	default:
 		r.missing = append(r.missing, "XQMSGSA")

@@ -6,6 +6,7 @@ import (
 
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/mqengine/mqsc"
+	"github.com/situationd/situationd/mqengine/object"
 )
 
 // Display runs a DISPLAY command with ALL and returns one map of attributes for each object. "Nothing
@@ -41,4 +42,11 @@ func Inquire(ctx context.Context, link *Link, cmd *mqsc.Command) ([]map[string]s
 		return rows, refusal
 	}
 	return rows, nil
+}
+
+// inquiryOf builds a DISPLAY command for some attributes. where may be nil.
+func inquiryOf(noun, name string, where *mqsc.Where, show ...string) *mqsc.Command {
+	cmd := &mqsc.Command{Verb: "DISPLAY", Noun: noun, Kind: object.ParseKind(noun), Name: name, Where: where, Show: show}
+	cmd.Text = cmd.String()
+	return cmd
 }

@@ -113,7 +113,16 @@ func (s *Source) warnOmitted(channel string) {
 		QMgr: s.qmgr, Noun: "CHSTATUS", Name: "*", Reason: mqi.MQRC_NOT_AUTHORIZED, Partial: true,
 		Answer: "no status for the running channel " + channel,
 	}
-	s.problems, s.refused = append(s.problems, refusal.Error()), append(s.refused, refusal)
+	s.addRefusal(&refusal)
+}
+
+// addRefusal adds a failed inquiry to the problems of the sample, once.
+func (s *Source) addRefusal(r *ibmmq.Refusal) {
+	if slices.Contains(s.problems, r.Error()) {
+		return
+	}
+	s.problems = append(s.problems, r.Error())
+	s.refused = append(s.refused, *r)
 }
 
 func (s *Source) sampledListenerRows(sample *ibmmq.Sample) []situations.Row {

@@ -117,6 +117,8 @@ type Source struct {
 
 	aliases []ibmmq.Alias // those that match Needs.Aliases
 
+	unwatchedDepths map[string]int // see readUnwatchedDepths
+
 	observedQueues observedQueues       // only for IBM MQ
 	readAt         map[string]time.Time // see Latest.ReadAt
 

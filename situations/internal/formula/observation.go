@@ -48,7 +48,7 @@ type Row struct {
 	// allocations. Its type is Attributes, ChannelAttributes or QMgrAttributes, by value.
 	Env any
 	// Missing lists the attributes that have no value in this row: MONQ is off, the value is blank, or
-	// the inquiry failed.
+	// the inquiry failed. It also has LGETTIME and LPUTTIME if MQ shows one of these times in an unknown zone.
 	Missing []string
 	// Instances are all instances of the cluster queue that this queue manager knows, including its
 	// own. Until the repository has answered, it is nil and InstancesKnown is false. An instance has an

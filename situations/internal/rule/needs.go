@@ -30,7 +30,9 @@ type Needs struct {
 	Backout bool
 	// Channels and QMgr are set if situations watch channels or the queue manager.
 	Channels, QMgr bool
-	// Times is set if a formula over these groups uses an age, which needs the queue manager's time zone.
+	// DeadQDepth and XmitQDepths are set if rules use DEADQDEPTH or XQMSGSA, which need queues that no rule may name.
+	DeadQDepth, XmitQDepths bool
+	// Times is set if a rule over these groups uses an age, which needs the queue manager's time zone.
 	Times bool
 	// Programs is set if a rule runs programs, which may open queues themselves.
 	Programs bool
@@ -103,6 +105,7 @@ func (rs *Set) collectNeeds(qmgr string) Needs {
 		for _, m := range HostRefs(s) {
 			n.Host, n.Processes = n.Host || m.Kind == "HOST", n.Processes || m.Kind == "PROCESSES"
 		}
+		used := attributesInConditions(s) | attributesInActions(s) | attributesInAlert(s)
 		switch WatchedGroup(&s.Watch) {
 		case formula.GroupQueue:
 			n.Queues = append(n.Queues, s.Watch.Queue.Included()...)
@@ -110,17 +113,20 @@ func (rs *Set) collectNeeds(qmgr string) Needs {
 			if s.forbidsMoves() {
 				n.Aliases = append(n.Aliases, s.Watch.Queue.Included()...)
 			}
-			uses |= n.addFormulas(s) | attributesInTexts(s)
+			uses |= used
+			n.Readers = n.Readers || slices.ContainsFunc(conditionsOf(s), usesReadersOrKnown)
 			n.Triggers, n.Created = n.Triggers || ChecksService(s), n.Created || ChecksService(s) && !s.Observe
 			n.Backout = n.Backout || ChecksService(s) && !s.Observe
 			n.ReaderNames = n.ReaderNames || ChecksService(s) ||
 				s.Formula != nil && formula.InfoOf(s.Formula).UsedAttrs&formula.QueueTable.Bits("IPPROCS") != 0
 		case formula.GroupChannel:
 			n.Channels = true
-			n.Times = n.Times || formula.InfoOf(s.Formula).UsedAttrs&formula.ChannelTable.Bits("LSTMSGAGE", "CHSTAAGE") != 0
+			n.Times = n.Times || used&formula.ChannelTable.Bits("LSTMSGAGE", "CHSTAAGE") != 0
+			n.XmitQDepths = n.XmitQDepths || used&formula.ChannelTable.Bits("XQMSGSA") != 0
 		case formula.GroupQMgr:
 			n.QMgr = true
-			n.Times = n.Times || formula.InfoOf(s.Formula).UsedAttrs&formula.QMgrTable.Bits("UPTIME") != 0
+			n.Times = n.Times || used&formula.QMgrTable.Bits("UPTIME") != 0
+			n.DeadQDepth = n.DeadQDepth || used&formula.QMgrTable.Bits("DEADQDEPTH") != 0
 		case formula.GroupListener:
 			n.Listeners = true
 		case formula.GroupProcess:
@@ -161,23 +167,8 @@ func (n *Names) Included() []string {
 	return slices.Concat(n.exact, n.patterns)
 }
 
-// addFormulas returns the attributes that the conditions of a situation use.
-func (n *Needs) addFormulas(s *Situation) (uses uint64) {
-	for _, f := range []*formula.Formula{s.Formula, s.Recovery} {
-		if f != nil {
-			uses |= formula.InfoOf(f).UsedAttrs
-			n.Readers = n.Readers || formula.InfoOf(f).UsesReadersOrKnown
-		}
-	}
-	return uses
-}
-
 // addAction records the needs of one action, and returns the attributes that it uses.
 func (n *Needs) addAction(s *Situation, a *Action) (uses uint64) {
-	if a.OnlyIf != nil && formula.InfoOf(a.OnlyIf).Table == formula.QueueTable {
-		uses |= formula.InfoOf(a.OnlyIf).UsedAttrs
-		n.Readers = n.Readers || formula.InfoOf(a.OnlyIf).UsesReadersOrKnown
-	}
 	switch a.Verb {
 	case formula.VerbExec, formula.VerbMQSC:
 		n.Programs = n.Programs || a.Verb == formula.VerbExec
@@ -196,22 +187,48 @@ func (n *Needs) addAction(s *Situation, a *Action) (uses uint64) {
 	return uses
 }
 
-// attributesInTexts returns the attributes that are substituted into a situation's texts.
-func attributesInTexts(s *Situation) (uses uint64) {
-	texts := []string{}
-	for _, list := range [2][]Action{s.Actions, s.OnClear} {
-		for i := range list {
-			texts = append(append(texts, list[i].Value), list[i].Args...)
-		}
+// conditionsOf returns the formula, the recovery and each only_if of a situation.
+func conditionsOf(s *Situation) []*formula.Formula {
+	list := []*formula.Formula{s.Formula, s.Recovery}
+	for _, a := range slices.Concat(s.Actions, s.OnClear) {
+		list = append(list, a.OnlyIf)
 	}
-	if a := s.Alert; a != nil {
-		texts = append(texts, a.Summary, a.Description, a.Runbook)
-		for _, l := range a.Labels {
-			texts = append(texts, l.Value)
-		}
+	return slices.DeleteFunc(list, func(f *formula.Formula) bool { return f == nil })
+}
+
+func usesReadersOrKnown(f *formula.Formula) bool { return formula.InfoOf(f).UsesReadersOrKnown }
+
+// attributesInConditions returns the attributes that the conditions of a situation use.
+func attributesInConditions(s *Situation) (uses uint64) {
+	for _, f := range conditionsOf(s) {
+		uses |= formula.InfoOf(f).UsedAttrs
 	}
+	return uses
+}
+
+// attributesInActions returns the attributes that are substituted into a situation's actions.
+func attributesInActions(s *Situation) (uses uint64) {
+	for _, a := range slices.Concat(s.Actions, s.OnClear) {
+		uses |= attributesInTexts(s, a.Value) | attributesInTexts(s, a.Args...)
+	}
+	return uses
+}
+
+// attributesInAlert returns the attributes that are substituted into a situation's alert.
+func attributesInAlert(s *Situation) (uses uint64) {
+	if s.Alert == nil {
+		return 0
+	}
+	for _, l := range s.Alert.Labels {
+		uses |= attributesInTexts(s, l.Value)
+	}
+	return uses | attributesInTexts(s, s.Alert.Summary, s.Alert.Description, s.Alert.Runbook)
+}
+
+func attributesInTexts(s *Situation, texts ...string) (uses uint64) {
+	table := formula.TableOf(WatchedGroup(&s.Watch))
 	for _, text := range texts {
-		uses |= formula.QueueTable.BitsInText(text)
+		uses |= table.BitsInText(text)
 	}
 	return uses
 }
