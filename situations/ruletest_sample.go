@@ -196,7 +196,7 @@ func (w *testCluster) nonQueueRow(q *testQueue) Row {
 func (w *testCluster) channelDefaults(q *testQueue) ChannelAttributes {
 	a := ChannelAttributes{
 		CHANNEL: q.item.Name, QMGR: q.qmgr, CLUSTER: q.cluster, CHLTYPE: "SDR", INDOUBT: No, INSTANCES: 1,
-		BATCHSZ: 50, SHORTRTY: 10, LONGRTY: 999999999, DISCINT: 6000, SHORTRTS: 10, LONGRTS: 999999999, MONCHL: "QMGR",
+		BATCHSZ: 50, SHORTRTY: 10, LONGRTY: 999999999, DISCINT: 6000, SHORTRTS: 10, LONGRTS: 999999999, MONCHL: "QMGR", MAXINST: 999999999,
 	}
 	if q.cluster == "" {
 		return a

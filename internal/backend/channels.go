@@ -76,7 +76,7 @@ func (r *channelRow) readAttributes(attrs map[string]string) {
 	r.missing = nil
 	for name, dst := range map[string]*int{
 		"CLWLRANK": &env.CLWLRANK, "CLWLPRTY": &env.CLWLPRTY, "CLWLWGHT": &env.CLWLWGHT, "BATCHSZ": &env.BATCHSZ,
-		"SHORTRTY": &env.SHORTRTY, "LONGRTY": &env.LONGRTY, "DISCINT": &env.DISCINT,
+		"SHORTRTY": &env.SHORTRTY, "LONGRTY": &env.LONGRTY, "DISCINT": &env.DISCINT, "MAXINST": &env.MAXINST,
 	} {
 		r.readNumber(attrs, name, dst)
 	}

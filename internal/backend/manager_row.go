@@ -2,8 +2,6 @@ package backend
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/situationd/situationd/situations"
@@ -23,14 +21,17 @@ func (d *displayResults) managerRow(qmgr string, reposReachable bool, depth func
 	d.addMembership(&row, &env)
 	d.countChannels(&env)
 	readNumber := func(m map[string]string, name string, dst *int) {
-		n, err := strconv.Atoi(strings.TrimSpace(m[name]))
-		if err != nil {
+		n, ok := parseCount(m[name])
+		if !ok {
 			row.Missing = append(row.Missing, name)
 			return
 		}
 		*dst = n
 	}
 	readNumber(d.qmgrStatus, "CONNS", &env.CONNS)
+	readNumber(d.qmgrStatus, "LOGINUSE", &env.LOGINUSE)
+	readNumber(d.qmgrStatus, "QMFSUSE", &env.QMFSUSE)
+	readNumber(d.qmgrStatus, "LOGFSUSE", &env.LOGFSUSE)
 	readNumber(d.qmgr, "CLWLMRUC", &env.CLWLMRUC)
 	readNumber(d.qmgr, "MAXMSGL", &env.MAXMSGL)
 	if started, ok := parseTimestamp(d.qmgrStatus["STARTDA"], d.qmgrStatus["STARTTI"]); ok {

@@ -170,8 +170,11 @@ func Ways() []string { return []string{"hosted", "local", "mqi", "runmqsc", "mqw
 // embeddedConnections lists the values of connect for the embedded engine.
 var embeddedConnections = Ways()[:2]
 
+// ibmConnections lists the values of connect for IBM MQ.
+var ibmConnections = Ways()[2:]
+
 // AvailableOnIBMMQ reports whether IBM MQ provides an attribute, and not only the embedded engine.
-func AvailableOnIBMMQ(a *Attribute) bool { return len(a.Connect) > len(embeddedConnections) }
+func AvailableOnIBMMQ(a *Attribute) bool { return slices.Contains(a.Connect, ibmConnections[0]) }
 
 const fromSamples = "earlier samples"
 

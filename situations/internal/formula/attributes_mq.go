@@ -12,6 +12,12 @@ func embeddedOnly(a Attribute) Attribute {
 	return a
 }
 
+// ibmOnly marks an attribute that the embedded engine lacks.
+func ibmOnly(a Attribute) Attribute {
+	a.Connect = ibmConnections
+	return a
+}
+
 func needsMonitoring(a Attribute) Attribute {
 	a.Monitoring = true
 	return a
@@ -129,6 +135,7 @@ var ChannelTable = newTable(GroupChannel, []Attribute{
 	channelNumber("SHORTRTY", "attempts", fromChannel, "short retries before the long ones", func(a *ChannelAttributes) int { return a.SHORTRTY }),
 	channelNumber("LONGRTY", "attempts", fromChannel, "long retries before it stops", func(a *ChannelAttributes) int { return a.LONGRTY }),
 	channelNumber("DISCINT", "seconds", fromChannel, "idle time before it ends by itself", func(a *ChannelAttributes) int { return a.DISCINT }),
+	channelNumber("MAXINST", "instances", fromChannel, "most instances of a server-connection channel; no value for other channels", func(a *ChannelAttributes) int { return a.MAXINST }),
 	channelText("MONCHL", fromChannel, "monitoring of the channel", func(a *ChannelAttributes) string { return a.MONCHL }, "QMGR", "OFF", "LOW", "MEDIUM", "HIGH"),
 })
 
@@ -155,6 +162,9 @@ var QMgrTable = newTable(GroupQMgr, []Attribute{
 	qmgrText("CMDSERV", fromQMStatus, "command server", func(a *QMgrAttributes) string { return a.CMDSERV }, "STOPPED", "STARTING", "RUNNING", "STOPPING"),
 	qmgrNumber("CONNS", "connections", fromQMStatus, "connections, including those of the daemon", func(a *QMgrAttributes) int { return a.CONNS }),
 	qmgrNumber("UPTIME", "seconds", fromQMStatus, "time since it started (STARTDA, STARTTI)", func(a *QMgrAttributes) int { return a.UPTIME }),
+	ibmOnly(qmgrNumber("LOGINUSE", "percent", fromQMStatus, "primary log space that a restart needs now; since MQ 9.1", func(a *QMgrAttributes) int { return a.LOGINUSE })),
+	ibmOnly(qmgrNumber("QMFSUSE", "percent", fromQMStatus, "use of its file system; since MQ 9.3.2", func(a *QMgrAttributes) int { return a.QMFSUSE })),
+	ibmOnly(qmgrNumber("LOGFSUSE", "percent", fromQMStatus, "use of the log's file system; since MQ 9.3.2; no value if that is shared", func(a *QMgrAttributes) int { return a.LOGFSUSE })),
 
 	qmgrText("SUSPEND", fromClusQMgr, "whether it is suspended from a cluster; YES if from one of several", func(a *QMgrAttributes) string { return a.SUSPEND }, "YES", "NO"),
 	qmgrText("QMTYPE", fromClusQMgr, "whether it is a full repository (REPOS)", func(a *QMgrAttributes) string { return a.QMTYPE }, "REPOS", "NORMAL"),

@@ -185,6 +185,8 @@ type ChannelAttributes struct {
 	XQMSGSA, XQTIME, NETTIME                              int
 	CLWLRANK, CLWLPRTY, CLWLWGHT                          int
 	BATCHSZ, SHORTRTY, LONGRTY, DISCINT                   int
+
+	MAXINST int `json:",omitempty"`
 }
 
 // QMgrAttributes are the names a formula over the queue manager may use.
@@ -195,6 +197,8 @@ type QMgrAttributes struct {
 
 	CONNS, UPTIME, CHANNELS, RETRYING, STOPPED, INDOUBT int
 	DEADQDEPTH, CLWLMRUC, MAXMSGL                       int
+
+	LOGINUSE, QMFSUSE, LOGFSUSE int `json:",omitempty"`
 }
 
 // OtherName is another name of the local queue behind a row: an alias, or the base queue of an alias.

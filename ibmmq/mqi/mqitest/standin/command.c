@@ -2,6 +2,7 @@
 
    MQSTANDIN_CCSID   the queue manager's CCSID, 819 by default
    MQSTANDIN_REFUSE  a command that contains this text is not authorized
+   MQSTANDIN_USAGE   a file with the values of LOGINUSE, QMFSUSE and LOGFSUSE
    MQSTANDIN_ZOS     if set, only extended commands work, and their replies come in two sets */
 #include "mqi.h"
 #include <stdio.h>
@@ -110,6 +111,29 @@ int takereply(connection *c, MQLONG hobj, MQMD *m, MQLONG size, void *body, MQLO
 	memcpy(body, r->body, (size_t)(*length = r->length));
 	memmove(c->replies, c->replies + 1, (size_t)--c->pending * sizeof *r);
 	return 1;
+}
+
+/* addusage completes the queue manager's status with the use of log and disks, which the embedded engine lacks. */
+void addusage(const MQMD *m, MQLONG size, void *body, MQLONG *length) {
+	static const MQLONG ids[] = {1420 /* LOGINUSE */, 1464 /* QMFSUSE */, 1452 /* LOGFSUSE */};
+	int values[] = {10, 20, 30}, count = 3;
+	MQCFH h;
+	if (memcmp(m->format, "MQADMIN ", 8) || *length < (MQLONG)sizeof h || *length > size) return;
+	memcpy(&h, body, sizeof h);
+	if (h.type != RESPONSE || h.command != 161 /* QMSTATUS */ || h.reason) return;
+	const char *name = getenv("MQSTANDIN_USAGE");
+	FILE *f = name ? fopen(name, "r") : NULL;
+	if (f) {
+		count = fscanf(f, "%d %d %d", values, values + 1, values + 2);
+		fclose(f);
+	}
+	for (int i = 0; i < count && *length + 16 <= size; i++) {
+		const MQLONG parameter[] = {INTEGER, 16, ids[i], values[i]};
+		memcpy((char *)body + *length, parameter, sizeof parameter);
+		*length += 16;
+		h.count++;
+	}
+	memcpy(body, &h, sizeof h);
 }
 
 void extendreply(const MQMD *m, MQLONG size, void *body, MQLONG *length) {

@@ -302,6 +302,7 @@ void MQGET(MQLONG h, MQLONG hobj, MQMD *m, MQGMO *g, MQLONG size, void *body, MQ
 		if (warning) codes(cc, rc, WARNING, warning);
 		if (b.bad) codes(cc, rc, FAILED, 2195);
 	}
+	if (*cc == OK) addusage(m, size, body, length);
 	if (*cc == OK) extendreply(m, size, body, length);
 	free(b.p);
 	leave(c);

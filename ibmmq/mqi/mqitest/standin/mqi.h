@@ -206,6 +206,7 @@ void hidefailure(connection *c, const MQMD *m, const MQPMO *p, MQLONG *cc, MQLON
 int refusecommand(connection *c, MQMD *m, const void *body, MQLONG n);
 void acceptcommand(connection *c, const MQMD *m, const void *body, MQLONG n);
 int takereply(connection *c, MQLONG hobj, MQMD *m, MQLONG size, void *body, MQLONG *length);
+void addusage(const MQMD *m, MQLONG size, void *body, MQLONG *length);
 void extendreply(const MQMD *m, MQLONG size, void *body, MQLONG *length);
 
 /* the properties of a message handle in wire format: a count and that many properties */
