@@ -164,6 +164,7 @@ func (o *replayOptions) prepare(env *cmdutil.Env, files []string) (rules *situat
 	if err != nil {
 		return nil, cmdutil.Usagef("replay: %w", err)
 	}
+	problems = yamlfile.WithoutVersionNotes(problems)
 	if len(problems) > 0 {
 		if _, err := env.Stderr.Write(yamlfile.FormatText(problems)); err != nil {
 			return nil, cmdutil.Failedf("replay: %w", err)

@@ -78,6 +78,7 @@ func runTests(env *cmdutil.Env, names []string, std standards) ([]*situations.Te
 		if err != nil {
 			return nil, cmdutil.Failedf("test: %w", err)
 		}
+		problems = yamlfile.WithoutVersionNotes(problems)
 		if len(problems) > 0 {
 			if _, err := env.Stderr.Write(yamlfile.FormatText(problems)); err != nil {
 				return nil, cmdutil.Failedf("test: %w", err)

@@ -11,6 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/config/rulecheck"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/yamlfile"
 )
 
 // loadInitialRules reads the rules. It runs before anything is opened, so invalid files have no side effects.
@@ -27,7 +28,7 @@ func (d *Daemon) loadInitialRules() (*situations.RuleSet, error) {
 	if rules == nil {
 		return nil, &RulesError{Problems: problems}
 	}
-	for _, p := range problems {
+	for _, p := range yamlfile.WithoutVersionNotes(problems) {
 		d.logger.Warn(p.String())
 	}
 	if err := peers.CheckFiles(d.config.MemberFiles(), d.dir); err != nil {

@@ -50,7 +50,7 @@ func (r *dryRunner) DryRun(ctx context.Context, drafts []httpapi.Draft) (string,
 		return "", err
 	}
 	rules, problems := rulecheck.LoadFiles(r.config, files)
-	text := string(yamlfile.FormatText(problems))
+	text := string(yamlfile.FormatText(yamlfile.WithoutVersionNotes(problems)))
 	if rules == nil {
 		return text, fmt.Errorf("%w: %s", ErrBadFiles, rulecheck.FirstError(problems))
 	}

@@ -108,7 +108,7 @@ func (d *Daemon) reload(ctx context.Context, by string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	text := string(yamlfile.FormatText(problems))
+	text := string(yamlfile.FormatText(yamlfile.WithoutVersionNotes(problems)))
 	if rules == nil {
 		return text, fmt.Errorf("%w: %s", ErrBadFiles, rulecheck.FirstError(problems))
 	}

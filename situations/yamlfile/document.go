@@ -72,6 +72,7 @@ type Document struct {
 	isWindows1252 bool // the text appears to be Windows-1252
 	isJSON        bool // the JSON parser has read the text
 	problems      []Problem
+	notes         []Problem
 	secretLines   []int // see MarkSecret
 
 	errors, warnings int // found so far, stored or not
@@ -137,6 +138,10 @@ func (d *Document) report(sev Severity, at Place, code, message string, help ...
 	if *count++; *count > maxStored {
 		return
 	}
+	d.problems = append(d.problems, d.newProblem(sev, at, code, message, help))
+}
+
+func (d *Document) newProblem(sev Severity, at Place, code, message string, help []string) Problem {
 	if at.Line < 1 {
 		at.Line = 1
 	}
@@ -150,10 +155,10 @@ func (d *Document) report(sev Severity, at Place, code, message string, help ...
 	for i := range help {
 		help[i] = redact.Text(help[i])
 	}
-	d.problems = append(d.problems, Problem{
+	return Problem{
 		File: d.Name, Line: at.Line, Column: max(at.Column, 1), Length: max(at.Length, 1),
 		Code: code, Severity: sev, Message: message, Help: help, Source: d.line(at.Line),
-	})
+	}
 }
 
 // Fail reports an error. Each line of help is a separate suggestion.
@@ -191,8 +196,8 @@ func (d *Document) Count() int { return d.errors + d.warnings }
 // FailedSince reports whether an error was found after the first n problems.
 func (d *Document) FailedSince(n int) bool { return d.countAtLastError > n }
 
-// Problems sorts the problems by position and returns the first maxProblems of them. No problem may
-// be reported afterwards.
+// Problems sorts the problems by position and returns the first maxProblems of them, followed by the notes.
+// No problem may be reported afterwards.
 func (d *Document) Problems() []Problem {
 	slices.SortStableFunc(d.problems, func(a, b Problem) int {
 		switch {
@@ -204,23 +209,30 @@ func (d *Document) Problems() []Problem {
 		return severityOrder(a.Severity) - severityOrder(b.Severity)
 	})
 	d.problems = dropWarningsAtErrors(d.problems)
-	d.problems = slices.CompactFunc(d.problems, func(a, b Problem) bool {
-		return a.Line == b.Line && a.Column == b.Column && a.Code == b.Code && a.Message == b.Message
-	})
+	d.problems = slices.CompactFunc(d.problems, isSameProblem)
 	if excess := len(d.problems) - maxProblems; excess > 0 {
 		// Put errors first: if only warnings remained, the file would look usable.
 		slices.SortStableFunc(d.problems, func(a, b Problem) int {
 			return severityOrder(a.Severity) - severityOrder(b.Severity)
 		})
 		last := d.problems[maxProblems]
-		last.Code, last.Message, last.Help = "too-many", wording.CountAs(excess, "more like these is", "more like these are")+" not shown", nil
+		last.Code, last.Message, last.Help = "too-many", notShown(excess), nil
 		if d.GaveUp() {
 			last.Message = "at least " + last.Message
 		}
 		d.problems = append(d.problems[:maxProblems:maxProblems], last)
 	}
-	d.hideSecrets(d.problems)
-	return d.problems
+	all := slices.Concat(d.problems, d.shownNotes())
+	d.hideSecrets(all)
+	return all
+}
+
+func isSameProblem(a, b Problem) bool {
+	return a.Line == b.Line && a.Column == b.Column && a.Code == b.Code && a.Message == b.Message
+}
+
+func notShown(count int) string {
+	return wording.CountAs(count, "more like these is", "more like these are") + " not shown"
 }
 
 // dropWarningsAtErrors drops a warning at the same position as an error, because the error must be fixed first.

@@ -31,6 +31,8 @@ type Problem struct {
 	Help     []string `json:"help"`
 	// Source is the line the problem is on, for the text form. It is empty if the line may hold a secret.
 	Source string `json:"-"`
+	// IsNote marks a warning from Document.Note.
+	IsNote bool `json:"-"`
 }
 
 // String returns the first line of the text form, in the file:line:column format that editors understand.
