@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations/internal/formula"
 )
 
@@ -71,7 +72,26 @@ func (w *testCluster) queueRow(q *testQueue) Row {
 	row.Env = a
 	w.addReaderFacts(q, &row)
 	w.addInstances(q, &row)
+	if slices.ContainsFunc(w.rules.Situations, watchesAllQueueTypes) { // earlier versions treat each queue of a test as local
+		setQueueType(&row, &a)
+	}
 	return row
+}
+
+func watchesAllQueueTypes(s *Situation) bool { return ruleversion.Of(s.Version).WatchesAllQueueTypes }
+
+// setQueueType makes the row that of an alias, a remote queue or a transmission queue, according to TYPE and USAGE.
+func setQueueType(row *Row, a *Attributes) {
+	row.Type = a.TYPE
+	row.Transmission = a.TYPE == "QLOCAL" && a.USAGE == "XMITQ"
+	row.Indirect = a.TYPE == "QREMOTE" || a.TYPE == "QALIAS" && len(row.Clusters) == 0
+	if row.Indirect {
+		row.IndirectClusters, row.Clusters = row.Clusters, nil
+		row.Instances, row.InstancesKnown = nil, false
+	}
+	if a.TYPE == "QREMOTE" {
+		row.Missing = append(row.Missing, formula.QueueTable.NamesOutside(formula.RemoteAttrs)...)
+	}
 }
 
 // fillRow copies the values of the current column into the row. It skips attributes that are

@@ -89,31 +89,29 @@ func (ev *evaluator) dropUnwatched(sl *slot, it *item, now time.Time) {
 	}
 }
 
+// judgeUnwatched decides on an expected item that exists, although its situation does not watch it. It counts as
+// missing only outside of the watched cluster.
+func (t *tickRun) judgeUnwatched(sl *slot, it *item, row *Row) {
+	if rule.InWatchedCluster(&it.situation.Watch, row) {
+		t.applyVerdict(sl, it, False, row)
+		return
+	}
+	t.reportAbsent(sl, it)
+}
+
 // matchFacts are the properties of a row that decide which situations watch it.
 type matchFacts struct {
-	known    bool
-	clusters string
-	flags    uint8
+	known                                      bool
+	clusters, queueType                        string
+	system, dynamic, indirect, clustersUnknown bool
 }
 
 func matchFactsOf(row *Row) matchFacts {
-	f := matchFacts{known: true, clusters: strings.Join(row.Clusters, " ")}
-	for i, b := range []bool{row.System, row.Dynamic, row.Transmission, rule.ClustersUnknown(row)} {
-		if b {
-			f.flags |= 1 << i
-		}
+	return matchFacts{
+		known: true, clusters: strings.Join(rule.ClustersOf(row), " "), queueType: rule.TypeOf(row),
+		system: row.System, dynamic: row.Dynamic, indirect: row.Indirect, clustersUnknown: rule.ClustersUnknown(row),
 	}
-	return f
 }
 
 // equalsRow reports whether a row has these facts. For a row in one cluster it allocates nothing.
-func (f *matchFacts) equalsRow(row *Row) bool {
-	if !f.known || (f.flags&1 != 0) != row.System || (f.flags&2 != 0) != row.Dynamic || (f.flags&4 != 0) != row.Transmission ||
-		(f.flags&8 != 0) != rule.ClustersUnknown(row) {
-		return false
-	}
-	if len(row.Clusters) == 1 {
-		return f.clusters == row.Clusters[0]
-	}
-	return f.clusters == strings.Join(row.Clusters, " ")
-}
+func (f *matchFacts) equalsRow(row *Row) bool { return *f == matchFactsOf(row) }

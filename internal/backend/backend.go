@@ -38,6 +38,10 @@ type backend interface {
 	queues(ctx context.Context) ([]mqengine.QueueStatus, error)
 	// aliases returns the aliases that match some names or patterns.
 	aliases(ctx context.Context, names []string) ([]ibmmq.Alias, error)
+	// inquire sends DISPLAY commands. It returns the rows of all answers, and the commands that failed.
+	inquire(ctx context.Context, cmds []*mqsc.Command) ([]map[string]string, []ibmmq.Refusal, error)
+	// unsampledRows reads the rows of local queues that the sample lacks. They are sorted, and may include others.
+	unsampledRows(ctx context.Context, s *Source, names []string, at time.Time) ([]situations.Row, error)
 	// watch returns a channel of changes. The channel is nil if only samples show changes.
 	watch(ctx context.Context) (<-chan mqengine.Change, error)
 

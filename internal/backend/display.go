@@ -2,6 +2,7 @@ package backend
 
 import (
 	"context"
+	"errors"
 	"strings"
 
 	"github.com/situationd/situationd/ibmmq"
@@ -49,4 +50,22 @@ func inquiryOf(noun, name string, where *mqsc.Where, show ...string) *mqsc.Comma
 	cmd := &mqsc.Command{Verb: "DISPLAY", Noun: noun, Kind: object.ParseKind(noun), Name: name, Where: where, Show: show}
 	cmd.Text = cmd.String()
 	return cmd
+}
+
+func (b *ibm) inquire(ctx context.Context, cmds []*mqsc.Command) ([]map[string]string, []ibmmq.Refusal, error) {
+	return b.conn.Inquire(ctx, cmds)
+}
+
+func (e *embedded) inquire(ctx context.Context, cmds []*mqsc.Command) (all []map[string]string, refused []ibmmq.Refusal, _ error) {
+	for _, cmd := range cmds {
+		rows, err := queryCommand(ctx, e.conn, cmd)
+		var refusal *ibmmq.Refusal
+		if errors.As(err, &refusal) {
+			refused = append(refused, *refusal)
+		} else if err != nil {
+			return nil, nil, err
+		}
+		all = append(all, rows...)
+	}
+	return all, refused, nil
 }

@@ -22,6 +22,7 @@ func (e *embedded) prepareSample(context.Context, *Source) {}
 // sample reads the queues that changed since the last sample, the instances of the watched
 // cluster queues, and the other groups that rules watch.
 func (e *embedded) sample(ctx context.Context, s *Source, at time.Time) (err error) {
+	s.problems, s.refused = nil, nil
 	if err := e.sampleQueues(ctx, s, at); err != nil {
 		return err
 	}
@@ -37,6 +38,11 @@ func (e *embedded) sampleSome(ctx context.Context, s *Source, _ []string, at tim
 		return someQueues{}, err
 	}
 	return someQueues{rows: withOtherNames(s.rows, s.aliases), queues: s.table.queues, repository: s.reposReachable}, nil
+}
+
+// unsampledRows returns nothing, because the engine's samples have all local queues.
+func (e *embedded) unsampledRows(context.Context, *Source, []string, time.Time) ([]situations.Row, error) {
+	return nil, nil
 }
 
 // sampleQueues updates the rows of the queues, with their instances, triggers and aliases.

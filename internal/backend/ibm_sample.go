@@ -152,6 +152,19 @@ func (b *ibm) sampleSome(ctx context.Context, s *Source, names []string, at time
 	return someQueues{rows: withOtherNames(t.rows, slices.Concat(s.aliases, sample.Aliases)), queues: t.queues, repository: sample.Repository}, nil
 }
 
+func (b *ibm) unsampledRows(ctx context.Context, s *Source, names []string, at time.Time) ([]situations.Row, error) {
+	needs := s.wants.Load().needs()
+	all := toSampleNeed(&needs)
+	sample, err := b.conn.Look(ctx, ibmmq.Need{Queues: names, Attributes: all.Attributes, Status: all.Status, Handles: all.Handles, Brief: true})
+	if err != nil {
+		return nil, err
+	}
+	for i := range sample.Refused {
+		s.addRefusal(&sample.Refused[i])
+	}
+	return s.ibmTable(sample, nil, at).rows, nil
+}
+
 // ibmTable converts a sample to rows. readAt has the times of the queues that were read before it.
 func (s *Source) ibmTable(sample *ibmmq.Sample, readAt map[string]time.Time, at time.Time) table {
 	n := len(sample.Queues)

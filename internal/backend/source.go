@@ -117,6 +117,7 @@ type Source struct {
 
 	aliases []ibmmq.Alias // those that match Needs.Aliases
 
+	indirect        indirectQueues
 	unwatchedDepths map[string]int // see readUnwatchedDepths
 
 	observedQueues observedQueues       // only for IBM MQ
@@ -232,7 +233,11 @@ func (s *Source) Sample(ctx context.Context) (*situations.Observation, error) {
 	}
 	c.prepareSample(ctx, s)
 	at := time.Now()
-	if err := c.sample(ctx, s, at); err != nil {
+	err = c.sample(ctx, s, at)
+	if err == nil {
+		err = s.readIndirect(ctx, c, at)
+	}
+	if err != nil {
 		s.markStale()
 		s.link.DropIfBroken(conn, err)
 		s.resetCache(nil) // the next sample must not build on a partial one
@@ -243,10 +248,11 @@ func (s *Source) Sample(ctx context.Context) (*situations.Observation, error) {
 	_, qmid := conn.QMgr()
 	obs := &situations.Observation{
 		QMgr: s.qmgr, QMID: qmid, At: at, Connected: c.since,
-		Complete: s.table.full, Repository: s.reposReachable, Rows: s.completeRows(s.rows, at), Others: slices.Clone(s.others),
+		Complete: s.table.full && !s.indirect.mayLackRows, Repository: s.reposReachable, Rows: s.completeRows(s.rows, at), Others: slices.Clone(s.others),
 	}
 	obs.Rows = s.withBackouts(ctx, conn, obs.Rows)
 	obs.Rows = s.withEvidence(ctx, c, obs.Rows, true)
+	obs.Rows = s.indirect.addTo(obs.Rows)
 	if s.measureHost != nil {
 		var rows []situations.Row
 		if obs.Around, rows = s.measureHost(at); len(rows) > 0 {
@@ -295,7 +301,7 @@ func (s *Source) markStale() {
 
 func (s *Source) resetCache(conn Conn) {
 	s.conn, s.table, s.problems, s.refused, s.records = conn, table{}, nil, nil, nil
-	s.observed = nil
+	s.observed, s.indirect = nil, indirectQueues{}
 	s.ruled, s.pulse, s.doubts = ruledQueues{}, pulseState{}, nil
 	s.subscribed, s.instancesRev, s.instancesByQueue, s.reposReachable, s.subscribedWants = nil, 0, nil, false, nil
 }

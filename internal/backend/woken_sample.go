@@ -39,7 +39,7 @@ func (s *Source) SampleWoken(ctx context.Context) (*situations.Observation, erro
 	last := s.Latest().Observation
 	var names []string
 	for i := range last.Rows {
-		if woken[last.Rows[i].Base] {
+		if woken[last.Rows[i].Base] && !last.Rows[i].Indirect {
 			names = append(names, last.Rows[i].Queue)
 		}
 	}

@@ -88,7 +88,7 @@ func aliasesByBase(sample *situations.Observation) map[string][]string {
 	}
 	names := map[string][]string{}
 	for i := range sample.Rows {
-		if row := &sample.Rows[i]; row.Base != row.Queue {
+		if row := &sample.Rows[i]; row.Base != row.Queue && !row.Indirect {
 			names[row.Base] = append(names[row.Base], row.Queue)
 		}
 	}

@@ -34,8 +34,7 @@ type Observation struct {
 	Around *Surroundings
 }
 
-// Row is one item in an Observation: a local queue (or clustered alias over
-// one), a channel, or the queue manager.
+// Row is one item in an Observation: a queue, a channel, or the queue manager.
 type Row struct {
 	Queue    string // the item's text form: see Item.String
 	Clusters []string
@@ -63,6 +62,10 @@ type Row struct {
 	// System, Dynamic and Transmission queues, and system channels, are only
 	// watched when named exactly.
 	System, Dynamic, Transmission bool
+	// Indirect is set for a remote queue, and for any alias other than a clustered alias of a local queue. Such a queue is
+	// no instance that the daemon protects or counts, so its clusters are in IndirectClusters and not in Clusters.
+	Indirect         bool     `json:",omitempty"`
+	IndirectClusters []string `json:",omitempty"`
 	// Suspended lists the clusters that the queue manager is suspended from. Only its own row has this.
 	Suspended []string
 	// OnDemand is set for triggering that TRIGGER does not show: a triggered base queue of an alias, or

@@ -15,6 +15,9 @@ type Needs struct {
 	// Aliases are names and patterns under which a queue is protected. If they match an alias, the source must add it
 	// to Row.OtherNames, even if no rule watches that alias.
 	Aliases []string
+	// Indirect are the names and patterns in Queues under which rules watch or expect Row.Indirect queues. Under those in
+	// AliasBases they also use the attributes of an alias's base queue.
+	Indirect, AliasBases []string
 	// Attributes are the queue attributes that formulas, texts, programs and levers
 	// use, by their names in formulas, in the order of the documentation.
 	Attributes []string
@@ -113,6 +116,7 @@ func (rs *Set) collectNeeds(qmgr string) Needs {
 			if s.forbidsMoves() {
 				n.Aliases = append(n.Aliases, s.Watch.Queue.Included()...)
 			}
+			n.addIndirect(s, used)
 			uses |= used
 			n.Readers = n.Readers || slices.ContainsFunc(conditionsOf(s), usesReadersOrKnown)
 			n.Triggers, n.Created = n.Triggers || ChecksService(s), n.Created || ChecksService(s) && !s.Observe
@@ -165,6 +169,16 @@ func (n *Names) Included() []string {
 		return []string{"*"}
 	}
 	return slices.Concat(n.exact, n.patterns)
+}
+
+// addIndirect records the needs of a situation for remote queues and aliases. used has the situation's attributes.
+func (n *Needs) addIndirect(s *Situation, used uint64) {
+	names := indirectNames(s)
+	n.Indirect = append(n.Indirect, names...)
+	usesBase := used&^formula.AliasAttrs != 0 || slices.ContainsFunc(conditionsOf(s), usesReadersOrKnown)
+	if usesBase && s.Watch.allTypes {
+		n.AliasBases = append(n.AliasBases, names...)
+	}
 }
 
 // addAction records the needs of one action, and returns the attributes that it uses.

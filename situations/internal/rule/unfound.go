@@ -28,19 +28,22 @@ type Unfound struct {
 // WatchesElsewhere reports whether the situation watches a queue on another queue manager, while that queue does
 // not exist here. cluster is blank if it is unknown.
 func (u *Unfound) WatchesElsewhere(qmgr, queue, cluster string) bool {
-	if u.absent == nil || !u.absent.Match(queue) || u.finder.findRow(queue) != nil {
+	if u.absent == nil || !u.absent.Match(queue) || isInstance(u.finder.findRow(queue)) {
 		return false
 	}
 	s := u.finder.s
 	return s.Runs(qmgr) && (cluster == "" || s.Watch.Cluster.Empty() || s.Watch.Cluster.Match(cluster))
 }
 
+// isInstance reports whether a row exists and is more than a pointer to a queue, such as a gateway has.
+func isInstance(row *formula.Row) bool { return row != nil && !row.Indirect }
+
 // AbsentQueues returns the sorted names and patterns of watched queues that do not exist on this queue manager.
 func AbsentQueues(unfound []Unfound) []string {
 	var names []string
 	for i := range unfound {
 		if absent := unfound[i].absent; absent != nil {
-			names = append(names, absent.Included()...)
+			names = append(names, slices.DeleteFunc(absent.Included(), unfound[i].finder.hasIndirect)...)
 		}
 	}
 	slices.Sort(names)
@@ -134,15 +137,28 @@ func (f *itemFinder) findRow(item string) *formula.Row {
 	return &f.rows[i]
 }
 
+// hasIndirect reports whether a name or pattern matches a Row.Indirect queue.
+func (f *itemFinder) hasIndirect(name string) bool {
+	for i := range f.rows {
+		if f.rows[i].Indirect && formula.Glob(name, f.rows[i].Queue) {
+			return true
+		}
+	}
+	return false
+}
+
 func (f *itemFinder) findUnmatched() (Unfound, bool) {
 	names, group := WatchedNames(&f.s.Watch), WatchedGroup(&f.s.Watch)
 	out := Unfound{Situation: cmp.Or(f.s.Availability, f.s.Name), Names: names.toYAML("*")}
 	found, firstAbsent := false, ""
+	var ofOtherType *formula.Row
 	for _, name := range names.exact {
 		if row := f.findRow(formula.Item{Group: group, Name: name}.String()); row != nil && f.s.Watch.Match(row) {
 			found = true
 		} else if row == nil && firstAbsent == "" {
 			firstAbsent = name
+		} else if row != nil && names.Match(name) && !f.s.Watch.admitsType(row) {
+			ofOtherType = cmp.Or(ofOtherType, row)
 		}
 	}
 	if len(names.patterns) > 0 || names.all {
@@ -151,6 +167,10 @@ func (f *itemFinder) findUnmatched() (Unfound, bool) {
 	switch {
 	case !found:
 		out.Reason = f.whyNoMatch()
+		return out, true
+	case ofOtherType != nil:
+		out.Partly, out.Names = true, ofOtherType.Queue
+		out.Reason = f.whyNotWatched(ofOtherType)
 		return out, true
 	case firstAbsent == "" || !f.suggestSimilar:
 		return out, false
@@ -170,12 +190,12 @@ func (f *itemFinder) absentQueues(u *Unfound) *Names {
 	if WatchedGroup(&f.s.Watch) != formula.GroupQueue {
 		return nil
 	}
-	if u.Partly {
+	if u.Partly && !isInstance(f.findRow(u.Names)) {
 		one := NewNames(u.Names)
 		return &one
 	}
 	// A pattern for cluster queues may well match other local queues too.
-	if slices.ContainsFunc(f.rows, func(r formula.Row) bool { return names.Exactly(r.Queue) }) {
+	if slices.ContainsFunc(f.rows, func(r formula.Row) bool { return !r.Indirect && names.Exactly(r.Queue) }) {
 		return nil
 	}
 	return names
@@ -186,6 +206,9 @@ func (f *itemFinder) whyNoMatch() string {
 	names, group := WatchedNames(&f.s.Watch), WatchedGroup(&f.s.Watch)
 	if group == formula.GroupQMgr {
 		return "the daemon's queue manager is " + f.qmgr
+	}
+	if types := f.s.Watch.Types; len(types) > 0 && len(names.exact) == 0 {
+		return fmt.Sprintf("%s has no such queue of the type %s", f.qmgr, yamlfile.OrList(types))
 	}
 	for i := range f.rows {
 		row := &f.rows[i]
@@ -207,16 +230,27 @@ func (f *itemFinder) whyNoMatch() string {
 // whyNotWatched explains why an item with a matching name is not watched.
 func (f *itemFinder) whyNotWatched(row *formula.Row) string {
 	name := row.Item().Name
-	cluster := &f.s.Watch.Cluster
+	w := &f.s.Watch
+	cluster := &w.Cluster
+	isSkipped := w.needsExactName(row, name) && !WatchedNames(w).Exactly(name)
+	hasType := name + " has the type " + TypeOf(row)
 	switch {
-	case (row.System || row.Dynamic || row.Transmission || strings.HasPrefix(name, "SYSTEM.")) && !WatchedNames(&f.s.Watch).Exactly(name):
+	case !w.admitsType(row) && len(w.Types) > 0:
+		return hasType + ", but the rule watches the type " + yamlfile.OrList(w.Types)
+	case row.Indirect && f.s.Availability != "":
+		return hasType + "; an availability rule watches only local queues and their clustered aliases"
+	case !w.admitsType(row):
+		return hasType + "; a rule needs version: 3 to watch more than local queues and their clustered aliases"
+	case isSkipped && w.allTypes && (row.Transmission || row.Indirect && !row.System):
+		return hasType + "; name it exactly, or write in watch: type: " + TypeOf(row)
+	case isSkipped:
 		return "patterns do not cover SYSTEM, dynamic and transmission queues; name " + name + " exactly"
 	case cluster.Empty():
 		return ""
-	case len(row.Clusters) == 0:
+	case len(ClustersOf(row)) == 0:
 		return fmt.Sprintf("%s is in no cluster, but the rule watches cluster %s", name, cluster.toYAML("*"))
 	}
-	return fmt.Sprintf("%s is in the cluster %s, but the rule watches cluster %s", name, strings.Join(row.Clusters, " "), cluster.toYAML("*"))
+	return fmt.Sprintf("%s is in the cluster %s, but the rule watches cluster %s", name, strings.Join(ClustersOf(row), " "), cluster.toYAML("*"))
 }
 
 // absentMessage returns the message that no item has this name, with a similar name if there is one.

@@ -17,6 +17,9 @@ type Watch struct {
 	Cluster Names // empty matches any item, clustered or not
 	// Types are the values of the key type; empty if the rule states none.
 	Types []string
+
+	allTypes     bool     // exact names also select Row.Indirect queues
+	impliedTypes []string // see ImpliedTypes
 }
 
 // Names is a list of names and patterns. An entry with a leading ! excludes. In a pattern, *
@@ -132,8 +135,8 @@ func WatchedNames(w *Watch) *Names {
 	}
 }
 
-// Match reports whether the watch selects an item. Patterns never match SYSTEM.* objects, dynamic
-// queues or transmission queues; these must be named exactly.
+// Match reports whether the watch selects an item. Patterns skip SYSTEM.* objects and dynamic queues, and match
+// transmission queues only with the key type.
 func (w *Watch) Match(row *formula.Row) bool {
 	item := row.Item()
 	name := item.Name
@@ -141,17 +144,22 @@ func (w *Watch) Match(row *formula.Row) bool {
 		return false
 	}
 	names := WatchedNames(w)
-	if row.System || row.Dynamic || row.Transmission || strings.HasPrefix(name, "SYSTEM.") {
+	if w.needsExactName(row, name) {
 		if !names.Exactly(name) {
 			return false
 		}
 	} else if !names.Match(name) {
 		return false
 	}
+	return w.admitsType(row) && InWatchedCluster(w, row)
+}
+
+// InWatchedCluster reports whether an item meets the key cluster of a watch.
+func InWatchedCluster(w *Watch, row *formula.Row) bool {
 	if w.Cluster.Empty() || ClustersUnknown(row) {
 		return true
 	}
-	for _, c := range row.Clusters {
+	for _, c := range ClustersOf(row) {
 		if w.Cluster.Match(c) {
 			return true
 		}
@@ -174,7 +182,11 @@ func (w *Watch) matchesAnyName(row *formula.Row) bool {
 	if Excludes(&w.Queue, row.Queue) {
 		return false
 	}
-	matches := func(o formula.OtherName) bool { return w.Match(&formula.Row{Queue: o.Name, Clusters: o.Clusters}) }
+	untyped := *w // the types of the other names are unknown
+	untyped.Types = nil
+	matches := func(o formula.OtherName) bool {
+		return untyped.Match(&formula.Row{Queue: o.Name, Clusters: o.Clusters})
+	}
 	return slices.ContainsFunc(row.OtherNames, matches) || row.Base != "" && row.Base != row.Queue && matches(formula.OtherName{Name: row.Base})
 }
 

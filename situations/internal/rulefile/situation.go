@@ -84,6 +84,8 @@ func (l *loader) readSituation(n *yaml.Node) {
 	if n := entries.Get("sample"); n != nil && s.Schedule.OnChange && l.group == formula.GroupChannel {
 		l.Warn(l.At(n), "on-change", "", "queue managers do not report changes of channels, so they are only sampled %s", rule.DescribeInterval(&s.Schedule))
 	}
+	rule.SelectTypes(s.Situation)
+	l.noteTypes(s)
 	l.add(s)
 	l.lintSituation(s, entries)
 }

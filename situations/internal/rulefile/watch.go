@@ -14,7 +14,7 @@ import (
 
 // readWatch reads the key watch, which selects items of one group.
 func (l *loader) readWatch(n *yaml.Node) rule.Watch {
-	entries := l.Mapping(n, placeWatch, "write: watch: {queue: DCQ1}")
+	entries := l.mappingForVersion(n, placeWatch, "write: watch: {queue: DCQ1}")
 	w := rule.Watch{Group: formula.GroupQueue, Queue: rule.NewNames(), Channel: rule.NewNames(), QMgr: rule.NewNames(), Cluster: rule.NewNames()}
 	if entries == nil {
 		return w
@@ -34,7 +34,10 @@ func (l *loader) readWatch(n *yaml.Node) rule.Watch {
 		switch g {
 		case formula.GroupQueue, formula.GroupChannel, formula.GroupListener:
 			*rule.WatchedNames(&w) = l.readNames(v, string(g), false)
-			l.lintSystemPattern(g, v)
+			w.Types = l.readTypes(g, entries)
+			if !slices.Contains(w.Types, rule.TypeTransmission) {
+				l.lintSystemPattern(g, v)
+			}
 		case formula.GroupQMgr:
 			*rule.WatchedNames(&w) = l.readNames(v, string(g), false)
 		default:
@@ -46,6 +49,9 @@ func (l *loader) readWatch(n *yaml.Node) rule.Watch {
 	}
 	if entries.Key("item") != nil && w.Group != formula.GroupProbe {
 		l.Fail(l.At(entries.Key("item")), "unknown-key", "it belongs to probe", "item has no effect beside %s", w.Group)
+	}
+	if entries.Key("type") != nil && w.Group != formula.GroupQueue {
+		l.Fail(l.At(entries.Key("type")), "unknown-key", "it belongs to queue", "type has no effect beside %s", w.Group)
 	}
 	if c := entries.Get("cluster"); c != nil {
 		if w.Group != formula.GroupQueue && w.Group != formula.GroupChannel && w.Group != formula.GroupQMgr {
