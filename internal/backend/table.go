@@ -120,6 +120,11 @@ func (t *table) inheritFromBase(row *situations.Row) {
 	base := t.queues[i].Attributes
 	row.OnDemand = base.Triggered()
 	row.BaseGetDisabled = !base.Get && !slices.Contains(t.rows[i].Missing, "GET")
+	if env, ok := row.Env.(situations.Attributes); ok {
+		env.MAXDEPTH, env.MAXMSGL = base.MaxDepth, base.MaxMsgL
+		env.QDEPTHHI, env.QDEPTHLO = base.QDepthHi, base.QDepthLo
+		row.Env = env
+	}
 }
 
 func (t *table) findAgingRows() {

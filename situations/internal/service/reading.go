@@ -60,7 +60,7 @@ func Read(e *formula.Evaluation, at time.Time) (Reading, bool) {
 		Evidence:          row.Evidence,
 	}
 	if !e.Lacks(maxDepthBit) {
-		r.MaxDepth = a.MAXDEPTH
+		r.MaxDepth = ownMaxDepth(row, a)
 	}
 	if row.Type == "QALIAS" { // an alias for senders may forbid gets while readers open the base queue
 		r.GetDisabled = row.BaseGetDisabled
@@ -196,4 +196,12 @@ func (c change) keptOldest() bool {
 		return false
 	}
 	return c.now.OldestAge+ageRounding >= c.before.OldestAge+c.elapsed()
+}
+
+// ownMaxDepth returns 0 for an alias. Its MAXDEPTH is that of the base queue, and only formulas use it.
+func ownMaxDepth(row *formula.Row, a *formula.Attributes) int {
+	if row.Type == "QALIAS" {
+		return 0
+	}
+	return a.MAXDEPTH
 }
