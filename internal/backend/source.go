@@ -253,16 +253,7 @@ func (s *Source) Sample(ctx context.Context) (*situations.Observation, error) {
 	obs.Rows = s.withBackouts(ctx, conn, obs.Rows)
 	obs.Rows = s.withEvidence(ctx, c, obs.Rows, true)
 	obs.Rows = s.indirect.addTo(obs.Rows)
-	if s.measureHost != nil {
-		var rows []situations.Row
-		if obs.Around, rows = s.measureHost(at); len(rows) > 0 {
-			obs.Others = slices.Concat(obs.Others, rows)
-		}
-		slices.SortFunc(obs.Others, func(a, b situations.Row) int { return strings.Compare(a.Queue, b.Queue) })
-	}
-	for i := range obs.Others {
-		obs.Others[i].Host = s.host
-	}
+	s.addHostRows(obs)
 	if s.table.started != 0 {
 		obs.Started = time.UnixMilli(s.table.started)
 	}
