@@ -100,6 +100,8 @@ func readerRemedy(it *Item) string {
 	switch env, _ := EnvOf(it.Row); {
 	case env.GET == situations.Disabled && !slices.Contains(it.Row.Missing, "GET") && it.Row.Type != "QALIAS", it.Row != nil && it.Row.BaseGetDisabled:
 		return "Enable get on " + it.Key.QMgr
+	case it.Row != nil && it.Row.Transmission:
+		return "Check the channel that serves " + it.Key.Queue
 	case it.Service.PollsTooSeldom && it.IsBehind():
 		return "Have the reader on " + it.Key.QMgr + " poll more often"
 	case it.IsBehind():

@@ -79,7 +79,7 @@ func Judge(f *Facts) []Queue {
 	var out []Queue
 	for i := range f.Sample.Rows {
 		c, ok := newChecker(f, &f.Sample.Rows[i])
-		if !ok || f.Include != nil && !f.Include(c.Name) {
+		if !ok || c.row.Indirect || f.Include != nil && !f.Include(c.Name) {
 			continue
 		}
 		if rules, watched := c.actingRules(); len(rules) > 0 || watched && len(c.row.Clusters) > 0 {
