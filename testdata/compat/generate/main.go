@@ -56,17 +56,25 @@ func writeUses(folder, module string, pkgs []*types.Package) error {
 	}
 	aliases := publicAliases(pkgs)
 	for _, pkg := range pkgs {
-		name := strings.TrimPrefix(pkg.Path(), module+"/")
+		name := identifier(pkg, module)
 		text, err := file(pkg, module, aliases)
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
-		target := filepath.Join(folder, "api_"+strings.ReplaceAll(name, "/", "_")+"_test.go")
+		target := filepath.Join(folder, "api_"+name+"_test.go")
 		if err := os.WriteFile(target, text, 0o644); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// identifier names a package in the names of files and functions.
+func identifier(pkg *types.Package, module string) string {
+	if pkg.Path() == module {
+		return pkg.Name()
+	}
+	return strings.ReplaceAll(strings.TrimPrefix(pkg.Path(), module+"/"), "/", "_")
 }
 
 // write stores export data as apidiff does, but without the paths of source files.
@@ -159,7 +167,7 @@ func file(pkg *types.Package, module string, aliases map[string]types.Object) ([
 	}
 	fmt.Fprintf(&out, ")\n\n")
 	out.Write(w.body.Bytes())
-	fmt.Fprintf(&out, "func TestConstants_%s(t *testing.T) {\n", strings.ReplaceAll(strings.TrimPrefix(pkg.Path(), module+"/"), "/", "_"))
+	fmt.Fprintf(&out, "func TestConstants_%s(t *testing.T) {\n", identifier(pkg, module))
 	out.Write(w.consts.Bytes())
 	fmt.Fprintf(&out, "}\n")
 	return format.Source(out.Bytes())
