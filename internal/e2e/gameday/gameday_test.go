@@ -21,6 +21,7 @@ var (
 	format       = flag.String("o", "", "compare the contenders, and print the results as `table`, json or markdown")
 	only         = flag.String("outages", "", "play only the outages whose id or number matches this `regexp`; m7 and p7 are the mixtures of seed 7")
 	contenderIDs = flag.String("contenders", "", "play only the contenders with these `ids`, separated by commas, and those that they are compared with")
+	asGate       = flag.Bool("gate", false, "play only the contenders that .ci/run needs")
 	phaseCount   = flag.Int("phases", 1, "play each contender at so many phases of its clock, 1 to 3")
 	mixtures     = flag.Int("mixtures", 0, "play so many random mixtures, from the seed upwards")
 	kindName     = flag.String("kind", "plain", "the `kind` of the mixtures: plain or production")
@@ -98,20 +99,27 @@ func chooseOutages(most cost) ([]*outage, error) {
 // usualContenders returns the contenders that play an outage if -contenders is not given.
 func usualContenders(o *outage) []*contender {
 	switch {
+	case *asGate:
+		return o.gateContenders()
 	case *format == "" && o.entrants != nil: // only those with targets
 		return slices.DeleteFunc(slices.Clone(o.entrants), func(c *contender) bool { return c.targets == noTargets })
 	case *format == "table" && *only == "" && o.entrants != nil:
-		return append([]*contender{asProtect}, o.alsoInGate...)
+		return o.gateContenders()
 	case o.entrants != nil:
 		return o.entrants
 	case *format == "" && *only == "":
 		return []*contender{byPriority}
 	case *format == "":
 		return []*contender{byPriority, withBacklog, asProtect, byPut}
-	case *format == "table": // as run by CI: article.yaml and the fastest model have no targets, and take long
+	case *format == "table": // article.yaml and the fastest model have no targets, and take long
 		return []*contender{clmDefault, clmFast, byPriority, withBacklog, asProtect, byPut, ideal}
 	}
 	return []*contender{clmDefault, clmFast, clmFastest, article, byPriority, withBacklog, asProtect, byPut, ideal}
+}
+
+// gateContenders returns the contenders that play an outage in the gate. newGame adds their baselines.
+func (o *outage) gateContenders() []*contender {
+	return append([]*contender{asProtect}, o.alsoInGate...)
 }
 
 // mainOutages are those that a plain `go test` plays: a reader dies, all readers die, and a reader hangs.

@@ -16,12 +16,13 @@ type outage struct {
 	// startsQuiet keeps the sender silent until the script's first silence ends.
 	startsQuiet bool
 
-	// entrants are the contenders that play it unless the flags name others; nil means the usual ones. Of these,
-	// a plain `make gameday` plays only asProtect and alsoInGate.
-	entrants, alsoInGate []*contender
-	seeds                int // it is played with so many seeds; 0 means one
-	cost                 cost
-	mixed                bool // it is a random mixture
+	// entrants are the contenders that play it unless the flags name others; nil means the usual ones.
+	entrants []*contender
+	// alsoInGate play it beside asProtect in the gate. If it has entrants, a plain `make gameday` plays no others either.
+	alsoInGate []*contender
+	seeds      int // it is played with so many seeds; 0 means one
+	cost       cost
+	mixed      bool // it is a random mixture
 
 	// The other fields add targets, or limit them.
 	noneLate     bool // no request may be late, whatever the other plays show
@@ -54,6 +55,9 @@ const (
 	outageTime = 4 * time.Minute
 	quickWait  = 3 * time.Second // the cost of a dead reader under a rule that moves early
 )
+
+// otherRules are the rules without `early`, which the gate plays only in a few outages.
+var otherRules = []*contender{byPriority, withBacklog, byPut}
 
 func oneReaderDies(d time.Duration) func(*play) {
 	return func(p *play) { p.fail(p.instances[0], dead, d) }
@@ -102,7 +106,7 @@ var outages = slices.Concat(failures, workloads, production, hazards, onTheWay, 
 
 // failures are outages of readers, hosts and daemons at the usual load.
 var failures = []*outage{
-	{id: "1a", name: "one reader dies for ten minutes", noneLate: true, simpleDeath: true, within: quickWait, script: oneReaderDies(10 * time.Minute)},
+	{id: "1a", name: "one reader dies for ten minutes", alsoInGate: otherRules, noneLate: true, simpleDeath: true, within: quickWait, script: oneReaderDies(10 * time.Minute)},
 	{id: "1b", name: "the same without MONQ", noneLate: true, simpleDeath: true, site: site{noMonQ: true}, script: oneReaderDies(10 * time.Minute)},
 	{id: "2a", name: "a server with 3 of 6 queues dies", noneLate: true, simpleDeath: true, site: site{queues: 6, every: 4 * time.Second}, script: serverDies(outageTime)},
 	{
@@ -114,13 +118,13 @@ var failures = []*outage{
 		p.wait(2 * time.Minute)
 		p.fail(p.instances[0], dead, outageTime)
 	}},
-	{id: "4a", name: "all readers die; one returns first", site: site{instances: 3}, script: allReadersDie},
+	{id: "4a", name: "all readers die; one returns first", alsoInGate: otherRules, site: site{instances: 3}, script: allReadersDie},
 	{id: "4b", name: "the same with queues that fill", cost: large, site: site{instances: 3, maxDepth: 35}, script: allReadersDie},
 	{id: "5a", name: "a reader crashes in a loop", noneLate: true, script: firstReader(crashLoop, 6*time.Minute)},
 	{id: "5b", name: "the same, backing out what it got", noneLate: true, script: firstReader(backoutLoop, 6*time.Minute)},
-	{id: "6a", name: "a reader hangs with the queue open", script: func(p *play) { p.hang(p.instances[0], hangTime) }},
+	{id: "6a", name: "a reader hangs with the queue open", alsoInGate: otherRules, script: func(p *play) { p.hang(p.instances[0], hangTime) }},
 	{id: "6b", name: "a reader is too slow", script: firstReader(slow(10), 6*time.Minute)},
-	{id: "7", name: "a rolling restart of all readers", noneLate: true, site: site{instances: 3}, nothingMoves: true, script: restartInTurn(dead, 1, maxWait/4, 5*time.Second)},
+	{id: "7", name: "a rolling restart of all readers", alsoInGate: otherRules, noneLate: true, site: site{instances: 3}, nothingMoves: true, script: restartInTurn(dead, 1, maxWait/4, 5*time.Second)},
 	{id: "8a", name: "readers poll, also in a quiet minute; one dies", noneLate: true, readers: quickPolls, script: func(p *play) {
 		p.silence(time.Minute)
 		p.wait(time.Minute)
@@ -162,7 +166,7 @@ var failures = []*outage{
 		p.upgrade(p.instances[0])
 		p.fail(p.instances[0], dead, outageTime)
 	}},
-	{id: "10b", name: "the other daemon is stopped for patching", noneLate: true, noWitness: true, script: func(p *play) {
+	{id: "10b", name: "the other daemon is stopped for patching", alsoInGate: otherRules, noneLate: true, noWitness: true, script: func(p *play) {
 		p.stopDaemons(p.instances[1])
 		p.fail(p.instances[0], dead, outageTime)
 		p.startDaemons(p.instances[1])
@@ -182,7 +186,7 @@ var failures = []*outage{
 		p.restart(p.instances[0].member, 10*time.Second)
 		p.fail(p.instances[0], dead, 3*time.Minute)
 	}},
-	{id: "13a", name: "one reader dies behind a clustered alias", noneLate: true, within: quickWait, site: site{alias: true}, script: oneReaderDies(10 * time.Minute)},
+	{id: "13a", name: "one reader dies behind a clustered alias", alsoInGate: otherRules, noneLate: true, within: quickWait, site: site{alias: true}, script: oneReaderDies(10 * time.Minute)},
 	{id: "13b", name: "all readers die behind a clustered alias", cost: large, site: site{alias: true, instances: 3}, script: allReadersDie},
 	{id: "14a", name: "a reader dies while a full repository is down", noneLate: true, simpleDeath: true, script: func(p *play) {
 		p.check(p.repositories[0].stop())
