@@ -9,22 +9,42 @@ race_flags=(-race -cpu=1 -vet=off -tags pebblegozstd -gcflags=golang.org/x/crypt
 # By default the detector delays the exit of each process by a second.
 export GORACE=${GORACE:-atexit_sleep_ms=0}
 
-# section NAME COMMAND...: runs the command, and notes its verdict and time for the table.
+# The gate leaves these to the soak: the race runs of the engine and its clients, and the engine's tests in killtest.
+engine_packages='^\./(mqengine|examples/orders|internal/cli/q)(/|$)'
+engine_process_tests='^Test(Kill_(ChannelDeliversExactlyOnce|MessagesCross|RestartLosesNonpersistentMessages)|Disk_.*|Scenarios_OnProcesses)$'
+
+# section NAME COMMAND...: runs the command, and notes its verdict and times for the table.
 section() {
 	local name=$1 began=$SECONDS verdict=ok
 	shift
 	printf '\n=== %s\n' "$name"
 	# Not in front of ||, where a function would go on after a failed command.
 	set +e
-	(set -e; "$@")
+	(
+		# In a subshell, times counts only this section's processes.
+		trap 'LC_ALL=C times >"$logs/times"' EXIT
+		set -e
+		"$@"
+	)
 	[ $? = 0 ] || verdict=FAILED
 	set -e
-	printf '%6ds  %-6s  %s\n' "$((SECONDS - began))" "$verdict" "$name" >>"$logs/table"
+	add_row "$((SECONDS - began))" "$(processor_seconds)" "$verdict" "$name"
+}
+
+# processor_seconds adds up the user and system times of the last section, which look like 1m2.345s.
+processor_seconds() {
+	LC_ALL=C awk -F '[ms] *' '{ sum += ($1 + $3) * 60 + $2 + $4 } END { printf "%.0f", sum }' "$logs/times"
+}
+
+# add_row ELAPSED PROCESSOR VERDICT NAME
+add_row() {
+	printf '%6ds  %8ds  %-6s  %s\n' "$@" >>"$logs/table"
 }
 
 # table prints all sections, and fails if one did.
 table() {
-	printf '\n=== %dm%02ds\n' "$((SECONDS / 60))" "$((SECONDS % 60))"
+	printf '\n=== %dm%02ds, with %ds of processor time\n' "$((SECONDS / 60))" "$((SECONDS % 60))" "$(awk '{ sum += $2 } END { print sum }' "$logs/table")"
+	echo 'elapsed  processor'
 	cat "$logs/table"
 	! grep -q ' FAILED ' "$logs/table"
 }
@@ -44,4 +64,12 @@ packages_with() {
 	go list -tags integration,browser -f '{{.Dir}}' ./... | while read -r dir; do
 		if grep -qE "$1" "$dir"/*.go; then echo ".${dir#"$PWD"}"; fi
 	done
+}
+
+slow_packages() {
+	packages_with '^\sslowtest\.Mark\(t\)'
+}
+
+concurrent_packages() {
+	packages_with '^\s*go [A-Za-z_.]+\(|\.Go\('
 }
