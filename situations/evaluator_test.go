@@ -490,9 +490,15 @@ func TestEvaluator_ManyMissing_AreUnknownUntilConfirmed(t *testing.T) {
 		t.Errorf("gone for two samples: %s, want none", got)
 	}
 	for range 3 {
-		feed(&Observation{Complete: true})
+		feed(&Observation{})
 		if got := verdict("Q3"); got != "unknown" {
-			t.Errorf("an empty reply: %s, want unknown", got)
+			t.Errorf("an incomplete, empty reply: %s, want unknown", got)
+		}
+	}
+	for _, want := range []string{"unknown", "gone", "none"} {
+		feed(&Observation{Complete: true})
+		if got := verdict("Q3"); got != want {
+			t.Errorf("the last queue is deleted: %s, want %s", got, want)
 		}
 	}
 	feed(all())

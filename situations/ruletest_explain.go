@@ -102,10 +102,10 @@ func (e testExplainer) explainAbsent() []string {
 func (e testExplainer) explainItem(ev *evaluator, it *item) []string {
 	s, x := it.situation, ev.explain(it, e.now)
 	out := e.explainState(it, &x)
-	if !s.evaluatedNow() && !x.Next.IsZero() {
+	if !s.due && (!s.extra || s.Schedule.Cron != "") && !x.Next.IsZero() {
 		out = append(out, fmt.Sprintf("not evaluated at this time; it samples %s, next at %s", rule.DescribeInterval(&s.Schedule), e.elapsed(x.Next)))
 	}
-	if row := ev.lastRow(it.slot); row != nil && x.Result == Unknown && !s.checksService() {
+	if row := ev.rowOf(it); row != nil && x.Result == Unknown && !s.checksService() {
 		out = append(out, "the formula is unknown"+describeUnknown(it.values(row)))
 	}
 	for _, p := range x.Parts {
@@ -155,8 +155,19 @@ func (e testExplainer) explainState(it *item, x *Explained) []string {
 	}
 	if x.Verdict == Hold && s.isIdleSituation() && !s.readersExpected {
 		out = append(out, "no reader is expected at this time, which is outside the hours of served")
+	} else if x.Verdict == Hold && !s.readersExpected {
+		out = append(out, e.describeHours("served", &s.Served))
+	}
+	if s.outsideHours {
+		out = append(out, e.describeHours("during", &s.During))
 	}
 	return out
+}
+
+// describeHours explains that the test's time is outside the hours of a key.
+func (e testExplainer) describeHours(key string, hours *Served) string {
+	now := rule.InZoneOf(hours, e.now).Format("Mon 15:04 MST")
+	return fmt.Sprintf("it is %s, outside the hours of %s (%s); the test's key start sets the time", now, key, hours)
 }
 
 // describeWait returns the progress toward the value of the key for or clear_for.

@@ -42,7 +42,7 @@ func (t *testTotals) addWork(d *yamlfile.Document, at *yaml.Node, work int) {
 
 // work estimates the time that a test takes, in units of about 0.1 µs.
 func (t *ruleTest) work(situations int) int {
-	samples := t.columns
+	samples := t.columns + len(t.cronTimes)
 	for _, every := range t.intervals {
 		if every < t.columnInterval {
 			samples += t.columns * int(min(t.columnInterval/every, maxTestSamples))

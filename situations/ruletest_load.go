@@ -33,8 +33,10 @@ type ruleTest struct {
 	start          time.Time
 	columnInterval time.Duration   // between columns
 	intervals      []time.Duration // see ruleIntervals
-	pulse          bool            // the daemons send pulses
-	items          []testItem      // by queue manager, then queue
+	cronTimes      []time.Duration // since start, sorted; see addCronTimes
+	statesStart    bool
+	pulse          bool       // the daemons send pulses
+	items          []testItem // by queue manager, then queue
 	columns        int
 	expectations   []expectation
 }
@@ -69,6 +71,7 @@ type testLoader struct {
 	rules        *RuleSet
 	ruleProblems []Problem
 	start        time.Time
+	statesStart  bool
 	sample       time.Duration // 0 if the file states none
 	grace        time.Duration
 	pulse        bool
@@ -93,7 +96,7 @@ func (l *testLoader) readFile() {
 	l.readRuleFiles(top)
 	l.start = testStart
 	if n := top.Get("start"); n != nil {
-		l.start = l.readStartTime(n)
+		l.start, l.statesStart = l.readStartTime(n), true
 	}
 	n := top.Get("tests")
 	if n == nil {
@@ -146,7 +149,7 @@ func (l *testLoader) readTest(n *yaml.Node) {
 	if entries == nil {
 		return
 	}
-	t := ruleTest{line: n.Line, start: l.start, columnInterval: l.sample, pulse: l.pulse}
+	t := ruleTest{line: n.Line, start: l.start, statesStart: l.statesStart, columnInterval: l.sample, pulse: l.pulse}
 	if x := entries.Get("name"); x != nil {
 		t.name, _ = l.Scalar(x, "name", "")
 	}
@@ -154,7 +157,7 @@ func (l *testLoader) readTest(n *yaml.Node) {
 		t.columnInterval = max(l.Duration(x, "sample"), MinSample)
 	}
 	if x := entries.Get("start"); x != nil {
-		t.start = l.readStartTime(x)
+		t.start, t.statesStart = l.readStartTime(x), true
 	}
 	if t.intervals = l.ruleIntervals(t.start); t.columnInterval == 0 && len(t.intervals) > 0 {
 		t.columnInterval = t.intervals[0]
@@ -167,6 +170,7 @@ func (l *testLoader) readTest(n *yaml.Node) {
 	if x := entries.Get("items"); x != nil {
 		l.readItems(&t, x)
 		l.checkLength(&t, n)
+		l.addCronTimes(&t)
 	} else {
 		l.Fail(yamlfile.StartOf(n), "missing", "write: items: {QM2/DCQ1: {IPPROCS: 1 0 1}}", "the test has no items")
 	}
@@ -570,20 +574,4 @@ func (l *testLoader) readStartTime(n *yaml.Node) time.Time {
 	}
 	l.Fail(l.At(n), "time", help, "start is a date and a time between the years 1971 and 2199, not %s", text)
 	return testStart
-}
-
-// ruleIntervals returns the sample intervals of the situations from version 2 rule files, shortest first. A
-// test samples at these intervals, as the daemon does.
-func (l *testLoader) ruleIntervals(start time.Time) []time.Duration {
-	if l.rules == nil {
-		return nil
-	}
-	var intervals []time.Duration
-	for _, s := range l.rules.Situations {
-		if s.Enabled && s.Version >= 2 {
-			intervals = append(intervals, s.Schedule.Interval(start))
-		}
-	}
-	slices.Sort(intervals)
-	return slices.Compact(intervals)
 }

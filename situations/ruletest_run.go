@@ -126,11 +126,11 @@ func newTestCluster(l *testLoader, t *ruleTest) *testCluster {
 
 func (w *testCluster) newEvaluator(qmgr string) *evaluator {
 	ev := newEvaluator(qmgr, w.rules, w.test.start)
-	if w.test.pulse {
-		return ev
-	}
 	for _, s := range ev.live {
-		s.serviceRule = s.serviceRule.BySamplesOnly()
+		s.nextDue = w.test.firstSample(s)
+		if !w.test.pulse {
+			s.serviceRule = s.serviceRule.BySamplesOnly()
+		}
 	}
 	return ev
 }
@@ -169,8 +169,12 @@ func (w *testCluster) applyManualChanges() {
 // ones see its changes.
 func (w *testCluster) runDaemon(d *testDaemon) {
 	obs := w.observe(d.qmgr)
+	if obs.Err != nil {
+		w.addRowsWhileDown(obs)
+	}
 	for _, s := range d.evaluator.live {
-		s.due = w.now.Equal(w.test.start) || !s.nextDue.IsZero() && !s.nextDue.After(w.now)
+		s.extra = w.now.Equal(w.test.start) || s.watchedBetweenTimes()
+		s.due = !s.nextDue.IsZero() && !s.nextDue.After(w.now)
 		if s.due {
 			s.nextDue = s.Schedule.Next(w.now, w.test.start)
 		}
@@ -234,43 +238,4 @@ func (w *testCluster) findQueue(qmgr, queue string) *testQueue {
 		}
 	}
 	return nil
-}
-
-// testStart is the default start of a test, a Saturday at midnight.
-var testStart = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
-
-const (
-	// defaultTestSample is the default time between two columns (two values of a series) when all rule files
-	// have version 1.
-	defaultTestSample = time.Minute
-	// maxTestSamples bounds the samples that one situation takes in one test.
-	maxTestSamples = 100_000
-)
-
-// hasSampleAt reports whether the test takes a sample at this time since its start.
-func (t *ruleTest) hasSampleAt(elapsed time.Duration) bool {
-	return elapsed%t.columnInterval == 0 || slices.ContainsFunc(t.intervals, func(every time.Duration) bool { return every < t.columnInterval && elapsed%every == 0 })
-}
-
-// advanceClock goes to the next sample: the next column, or an earlier time at which one of ruleTest.intervals is
-// due. It returns false at the end of the test.
-func (w *testCluster) advanceClock() bool {
-	t := w.test
-	next := t.start.Add(time.Duration(w.column+1) * t.columnInterval)
-	for _, every := range t.intervals {
-		if due := t.start.Add((w.now.Sub(t.start)/every + 1) * every); every < t.columnInterval && due.Before(next) {
-			next = due
-		}
-	}
-	w.now, w.column = next, int(next.Sub(t.start)/t.columnInterval)
-	return w.column < t.columns
-}
-
-// withActorTime returns a copy of a sample, with its times shifted as if the test had started at testStart. A
-// test may start at any date, but the Actor must only get times in the past. It treats a time in the future
-// as one that came from the real clock.
-func (w *testCluster) withActorTime(obs *Observation) *Observation {
-	shifted := *obs
-	shifted.At, shifted.Started, shifted.Connected = testStart.Add(w.now.Sub(w.test.start)), testStart, testStart
-	return &shifted
 }

@@ -26,7 +26,7 @@ func (t *tickRun) matchByName(sl *slot) {
 	}
 	for _, s := range t.live {
 		watchesIt := s.Watch.Group == GroupQMgr && s.Watch.QMgr.Match(sl.name.Name)
-		if watchesIt && s.runsWhileDown && sl.itemFor(s) == nil {
+		if watchesIt && sl.itemFor(s) == nil {
 			sl.put(&item{situation: s, slot: sl})
 		}
 	}

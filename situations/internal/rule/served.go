@@ -134,3 +134,6 @@ func (s *Served) toYAML() string {
 	}
 	return "[" + strings.Join(texts, ", ") + "]"
 }
+
+// InZoneOf returns t in the time zone of stated hours.
+func InZoneOf(s *Served, t time.Time) time.Time { return t.In(s.loc) }
