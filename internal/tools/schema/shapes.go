@@ -32,7 +32,16 @@ func noVersion2Keys(place string) node {
 	return node{"not": anyRequired(situations.Version2Keys(place)...)}
 }
 
+func noVersion3Keys(place string) node {
+	return node{"not": node{"type": "object", "anyOf": anyRequired(situations.Version3Keys(place)...)["anyOf"]}}
+}
+
 var (
+	versionIsBefore3    = with("version", node{"enum": []any{1, 2, "1", "2"}})
+	withoutVersion3Keys = with("situations", node{"items": allOf(
+		noVersion3Keys("a situation"), with("watch", noVersion3Keys("watch")),
+		with("actions", node{"items": noVersion3Keys("an action")}), with("on_clear", node{"items": noVersion3Keys("an action")}),
+	)})
 	versionIs1          = with("version", node{"enum": []any{1, "1"}})
 	withoutVersion2Keys = allOf(
 		with("defaults", noVersion2Keys("defaults")),
@@ -45,14 +54,14 @@ var (
 // shapes holds the constraints between the keys of each place: which keys are required, and which exclude
 // each other.
 var shapes = map[string]node{
-	"a rule file": allOf(required("version", "situations"), when(versionIs1, withoutVersion2Keys)),
+	"a rule file": allOf(required("version", "situations"), when(versionIs1, withoutVersion2Keys), when(versionIsBefore3, withoutVersion3Keys)),
 	"a situation": {
 		"if":   required("availability"),
 		"then": node{"maxProperties": 1},
-		"else": allOf(required("name", "watch"), anyRequired("formula", "expect")),
+		"else": allOf(required("name", "watch"), anyRequired("formula", "expect", "during")),
 	},
 	"watch": allOf(exactlyOne("queue", "channel", "qmgr", "listener", "process", "probe", "host"), when(required("item"), required("probe")),
-		when(required("cluster"), anyRequired("queue", "channel", "qmgr"))),
+		when(required("type"), required("queue")), when(required("cluster"), anyRequired("queue", "channel", "qmgr"))),
 	"sample":      required("every"),
 	"act_again":   required("after"),
 	"until":       {"minProperties": 1},
@@ -66,6 +75,7 @@ var shapes = map[string]node{
 		when(required("redistribute"), node{"maxProperties": 1}),
 		with("redistribute", node{"not": node{"type": "object", "anyOf": anyRequired("backlog", "backed_out", "early")["anyOf"]}}), // only in an availability rule
 		when(required("allow_last"), anyRequired("put", "rank", "priority", "weight", "stop_channel", "suspend")),
+		when(required("while_down"), required("exec")),
 		when(required("useq"), anyRequired("rank", "priority")),
 	),
 
