@@ -65,7 +65,7 @@ func TestDocs_NameEveryAttribute(t *testing.T) {
 	}
 }
 
-var warningCode = regexp.MustCompile(`\.Warn\(.*?, "([a-z-]+)",`)
+var warningCode = regexp.MustCompile(`\.(?:Warn|Note)\(.*?, "([a-z-]+)",`)
 
 func TestDocs_NameEveryWarning(t *testing.T) {
 	t.Parallel()
@@ -103,6 +103,9 @@ func TestDocs_ExamplesLoadAndPass(t *testing.T) {
 		if name == testFile {
 			continue
 		}
+		if isRecipe := name == ""; isRecipe {
+			data = append([]byte("version: 3\nsituations:\n"), data...)
+		}
 		if rs, ps := Load(File{Name: name, Data: data}); rs == nil || len(ps) > 0 {
 			t.Errorf("the example %s has findings:\n%s", name, FormatText(ps))
 		}
@@ -117,6 +120,20 @@ func TestDocs_ExamplesLoadAndPass(t *testing.T) {
 		for _, f := range r.Failures {
 			t.Error(f.String())
 		}
+	}
+}
+
+func TestExamples_AlertsAreTheRecipesThatNameNoObject(t *testing.T) {
+	t.Parallel()
+	var recipes []string
+	for _, m := range yamlBlock.FindAllStringSubmatch(readDoc(t, rulesGuide), -1) {
+		if m[2] == "" && strings.Contains(m[1], `"*"`) {
+			recipes = append(recipes, m[1])
+		}
+	}
+	_, shipped, _ := strings.Cut(readDoc(t, "examples/alerts.yaml"), "situations:\n")
+	if want := strings.Join(recipes, "\n"); shipped != want {
+		t.Errorf("examples/alerts.yaml must have these situations:\n%s", want)
 	}
 }
 

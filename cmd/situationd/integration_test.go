@@ -29,6 +29,19 @@ func TestIntegration_Scripts(t *testing.T) {
 	testscript.Run(t, p)
 }
 
+func TestIntegration_Recipes(t *testing.T) {
+	t.Parallel()
+	p := scriptParams(writeRecipeScripts(t, `hook alerts
+ports AM
+expand am.yml
+spawn am prometheus-alertmanager --config.file=am.yml --storage.path=am --web.listen-address=127.0.0.1:$AM --cluster.listen-address=
+env ALERTS=http://127.0.0.1:$AM
+waitpage OK $ALERTS/-/ready
+`))
+	p.Cmds["hook"] = hook
+	testscript.Run(t, p)
+}
+
 // hook starts a webhook receiver for Alertmanager: hook FILE. It sets HOOK to the receiver's URL, and writes one
 // line to FILE for each alert.
 func hook(ts *testscript.TestScript, neg bool, args []string) {
