@@ -47,6 +47,9 @@ func writeMembersTable(w io.Writer, table *estate.Table) error {
 	width, _ := cmdutil.TerminalSize(w)
 	writeSite(&b, table.Site, width)
 	b.WriteString(cmdutil.Folded(table.Summary+"\n", width))
+	for _, line := range table.RevisionLines() {
+		b.WriteString(cmdutil.Folded(cmdutil.OneLine(line)+"\n", width))
+	}
 	t := cmdutil.NewTable(cmdutil.Column{Head: "QMGR"}, cmdutil.Column{Head: "DAEMON", Least: 12}, cmdutil.Column{Head: "RULES", Spare: true},
 		cmdutil.Column{Head: "NEED YOU"}, cmdutil.Column{Head: "LOWERED"}, cmdutil.Column{Head: "NOTE", Wrap: true})
 	normal := 0

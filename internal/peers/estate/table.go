@@ -50,11 +50,19 @@ func NewTable(answers []Answer[Facts]) *Table {
 		r := &t.Members[i]
 		if r.Answers {
 			r.noteRemote(troubled)
-			r.noteRevision(revisions)
 		}
-		r.Note, r.Normal = strings.Join(r.notes, "; "), len(r.notes) == 0 && r.ownProblems() == 0
+		r.Normal = len(r.notes) == 0 && r.ownProblems() == 0
 	}
-	slices.SortStableFunc(t.Members, worstFirst)
+	slices.SortStableFunc(t.Members, worstFirst) // before the notes on revisions, which every row gets
+	for i := range t.Members {
+		r := &t.Members[i]
+		// Nothing shows which revision is wanted: a rollout begins with a minority, and a restart loads old files anew.
+		if others := t.Answering - revisions[r.Rules]; r.Answers && others > 0 {
+			r.note("the rules differ from those of %s", wording.Count(others, "other"))
+			r.Normal = false
+		}
+		r.Note = strings.Join(r.notes, "; ")
+	}
 	t.Revisions = len(revisions)
 	t.Summary = t.summary(partial)
 	return t
@@ -70,17 +78,22 @@ func (r *Row) noteRemote(troubled map[string]bool) {
 	}
 }
 
-// noteRevision adds a note unless the row's revision of the rules is more common than every other.
-func (r *Row) noteRevision(revisions map[string]int) {
-	most := 0
-	for revision, n := range revisions {
-		if revision != r.Rules {
-			most = max(most, n)
+// RevisionLines returns a line for each revision of the rules, with the answering queue managers that use it.
+func (t *Table) RevisionLines() []string {
+	const maxNames = 10
+	users := map[string][]string{}
+	for i := range t.Members {
+		if r := &t.Members[i]; r.Answers {
+			users[r.Revision()] = append(users[r.Revision()], r.QMgr)
 		}
 	}
-	if most >= revisions[r.Rules] {
-		r.note("the rules differ from those of %s", wording.Count(most, "other"))
+	var lines []string
+	for revision, names := range users {
+		slices.Sort(names)
+		lines = append(lines, "Rules "+cmp.Or(revision, "unknown")+": "+wording.List(names, maxNames))
 	}
+	slices.Sort(lines)
+	return lines
 }
 
 func worstFirst(x, y Row) int {

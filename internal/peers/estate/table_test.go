@@ -73,16 +73,20 @@ func TestTable_CountsEachProblemAndInstanceOnce(t *testing.T) {
 		members = append(members, net.member(name, name))
 	}
 	table := NewTable(Ask(t.Context(), members, Options{}, ReadFacts))
+	if diff := cmp.Diff([]string{"Rules aaaaaaaaaaaa: QM1, QM2, QM4, QM5, QM6, QM7", "Rules b: QM3"}, table.RevisionLines()); diff != "" {
+		t.Error(diff)
+	}
+	const differ = "the rules differ from those of 1 other" // the majority may have the old rules
 	want := []string{
 		"7 of 8 queue managers answer. 3 need you, 2 instances are lowered, 1 only observes, rules in 2 revisions. 1 has a hold. The numbers of 1 are incomplete.",
 		"QM8|no answer|-|-|QM8:9420: the server is not a daemon: 404 Not Found",
-		"QM2|acts|2|2|PAY.IN: no witness (and 1 more)",
-		"QM5|acts|1|0|Q: S is blocked",
+		"QM2|acts|2|2|PAY.IN: no witness (and 1 more); " + differ,
+		"QM5|acts|1|0|Q: S is blocked; " + differ,
+		"QM4|acts|1|0|PAY.IN on QM9: no witness; " + differ,
+		"QM6|acts|-|-|the daemon's release does not report all numbers; " + differ,
+		"QM7|acts|0|0|on hold: * (restoring is allowed); " + differ,
+		"QM1|acts|1|0|" + differ,
 		"QM3|observes|0|0|the rules differ from those of 6 others",
-		"QM4|acts|1|0|PAY.IN on QM9: no witness",
-		"QM6|acts|-|-|the daemon's release does not report all numbers",
-		"QM7|acts|0|0|on hold: * (restoring is allowed)",
-		"QM1|acts|1|0|",
 	}
 	if diff := cmp.Diff(want, append([]string{table.Summary}, rowsOf(table)...)); diff != "" {
 		t.Error(diff)
