@@ -43,3 +43,13 @@ func TestPackages_HaveNoConfigurationFile(t *testing.T) {
 		t.Error("nfpm.yaml has a configuration file; put its default into the folder etc instead")
 	}
 }
+
+// A site copies these files between hosts of different releases, and they stay after a downgrade.
+func TestDefaults_RulesHaveVersion2(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"etc/rules.yaml", "etc/survey.yaml"} {
+		if !strings.Contains(read(t, name), "\nversion: 2\n") {
+			t.Errorf("%s lacks version: 2", name)
+		}
+	}
+}

@@ -41,3 +41,13 @@ func TestEncode_AddsOnlyComments(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+// Members of release 0.5.0 read the file, and must compute the same revision.
+func TestStoredRulesHaveVersion2(t *testing.T) {
+	rules := []Rule{*protected(t, 5, 1)}
+	for _, text := range [][]byte{Encode(rules), Render(rules)} {
+		if !bytes.Contains(text, []byte("\nversion: 2\n")) {
+			t.Errorf("the stored rules lack version: 2:\n%s", text)
+		}
+	}
+}
