@@ -5,10 +5,13 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/situationd/situationd/internal/util/cmdline"
 )
 
 // Options configure a Runner.
@@ -39,6 +42,19 @@ const (
 
 // ErrNotAllowed is wrapped when a program may not be run.
 var ErrNotAllowed = errors.New("not allowed")
+
+// ErrNotExecutable is wrapped when an allowed program lacks the permission to execute.
+var ErrNotExecutable = fmt.Errorf("%w: the file is not executable", fs.ErrPermission)
+
+// UnlistedError reports a program that the allow list lacks. File is the entry that would allow it.
+type UnlistedError struct{ File string }
+
+func (e *UnlistedError) Error() string {
+	return fmt.Sprintf("%v: add %s to exec.allow in the daemon's file, and restart the daemon", ErrNotAllowed, e.File)
+}
+
+// Unwrap returns ErrNotAllowed.
+func (e *UnlistedError) Unwrap() error { return ErrNotAllowed }
 
 // Runner runs programs from an allow list. It implements actions.Programs.
 type Runner struct{ opt Options }
@@ -90,28 +106,46 @@ func (x *Runner) Allowed(program string) (file string, err error) {
 	if err != nil {
 		return "", fmt.Errorf("exec %s: %w", program, err)
 	}
-	if !x.isAllowListed(resolved) {
-		return "", fmt.Errorf("exec %s: %w: add it or its folder to exec.allow in the daemon's file", program, ErrNotAllowed)
+	err = checkFile(resolved)
+	switch {
+	case x.isAllowListed(resolved), errors.Is(err, errNoFile):
+	case err != nil: // report both, so that one correction is enough
+		err = fmt.Errorf("%w; also %s", &UnlistedError{File: resolved}, err.Error())
+	default:
+		err = &UnlistedError{File: resolved}
 	}
-	info, err := os.Stat(resolved)
 	if err != nil {
 		return "", fmt.Errorf("exec %s: %w", program, err)
+	}
+	return resolved, nil
+}
+
+var errNoFile = fmt.Errorf("%w: it is not a file", ErrNotAllowed)
+
+// checkFile checks that a file is safe to run, and executable.
+func checkFile(file string) error {
+	info, err := os.Stat(file)
+	if err != nil {
+		return err
 	}
 	if !info.Mode().IsRegular() {
-		return "", fmt.Errorf("exec %s: %w: it is not a file", program, ErrNotAllowed)
+		return errNoFile
 	}
-	folder, err := os.Stat(filepath.Dir(resolved))
+	folder, err := os.Stat(filepath.Dir(file))
 	if err != nil {
-		return "", fmt.Errorf("exec %s: %w", program, err)
+		return err
 	}
 	const worldWritable = 0o002
 	if info.Mode().Perm()&worldWritable != 0 {
-		return "", fmt.Errorf("exec %s: %w: everybody may write the file; chmod o-w %s", program, ErrNotAllowed, resolved)
+		return fmt.Errorf("%w: everybody may write the file; chmod o-w %s", ErrNotAllowed, cmdline.Shell(file))
 	}
 	if folder.Mode().Perm()&worldWritable != 0 {
-		return "", fmt.Errorf("exec %s: %w: everybody may write its folder; chmod o-w %s", program, ErrNotAllowed, filepath.Dir(resolved))
+		return fmt.Errorf("%w: everybody may write its folder; move the program, or chmod o-w %s", ErrNotAllowed, cmdline.Shell(filepath.Dir(file)))
 	}
-	return resolved, nil
+	if _, err := exec.LookPath(file); err != nil {
+		return fmt.Errorf("%w; chmod +x %s", ErrNotExecutable, cmdline.Shell(file))
+	}
+	return nil
 }
 
 // lookUp finds a bare program name in the PATH that the program would get.

@@ -142,13 +142,13 @@ var mayImport = map[string][]string{
 	"situations":                              {"situations/yamlfile", "situations/internal/formula", "situations/internal/rule", "situations/internal/rulefile", "situations/internal/service", "internal/presence"},
 
 	"internal/tools/importer/ruletext": {"situations/yamlfile"},
-	"internal/tools/importer/tivoli":   {"internal/util/textfile", "situations", "mqengine/mqsc", "internal/tools/importer/ruletext"},
+	"internal/tools/importer/tivoli":   {"internal/util/textfile", "situations", "situations/yamlfile", "mqengine/mqsc", "internal/tools/importer/ruletext"},
 	"internal/tools/importer/amqsclm":  {"internal/tools/importer/ruletext"},
 
 	"internal/tools/clusterlint":  {"situations", "ibmmq", "mqengine/mqi", "mqengine/mqsc", "internal/backend", "internal/config", "internal/backend/connect", "internal/config/rulecheck"},
 	"internal/protect":            {"internal/protect/setup", "internal/protection", "situations", "actions", "actions/journal", "internal/backend", "internal/config", "internal/config/rulecheck", "internal/httpapi", "internal/peers", "internal/peers/estate", "internal/tools/importer/ruletext", "internal/util/atomicfile"},
 	"internal/protection":         {"internal/protect/setup", "situations", "actions", "internal/config"},
-	"internal/config/rulecheck":   {"internal/util/atomicfile", "internal/util/lastgood", "internal/protect/setup", "situations", "situations/yamlfile", "actions/program", "mqengine/mqsc", "internal/backend", "internal/config", "internal/datadir"},
+	"internal/config/rulecheck":   {"internal/util/atomicfile", "internal/util/lastgood", "internal/protect/setup", "situations", "situations/yamlfile", "actions/program", "mqengine/mqsc", "internal/backend", "internal/backend/connect", "internal/config", "internal/datadir", "internal/tools/importer/ruletext"},
 	"internal/protect/setup":      {"internal/tools/importer/ruletext", "situations", "situations/yamlfile"},
 	"internal/tools/siteinit":     {"packaging", "situations/yamlfile", "internal/util/filelock", "ibmmq/mqi", "ibmmq/runmqsc", "mqengine", "mqengine/mqsc", "mqengine/object", "internal/backend/connect", "internal/peers/members", "internal/tools/clusterlint", "internal/util/atomicfile", "internal/util/textfile"},
 	".":                           {},

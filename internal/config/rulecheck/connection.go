@@ -69,10 +69,8 @@ func checkConnection(rules *situations.RuleSet, cfg *config.Config) []situations
 		}
 		for verb, command := range map[situations.Verb]string{situations.VerbSuspend: "SUSPEND", situations.VerbResume: "RESUME"} {
 			if verbs[verb] && !backend.Allows(cfg.MQSCAllow, &mqsc.Command{Verb: command, Noun: "QMGR"}, true) {
-				p := warning(s, "mqsc", "write in the daemon's file: mqsc: {allow: [SUSPEND, RESUME]}",
-					"situation "+s.Name+" uses "+string(verb)+", which the daemon's file has to allow on IBM MQ")
-				p.Severity = situations.SeverityError
-				out = append(out, p)
+				message := "situation " + s.Name + " uses " + string(verb) + ", which the daemon's file has to allow on IBM MQ"
+				out = append(out, ruleProblem(s, situations.SeverityError, "mqsc", message, allowHelp("mqsc", cfg.MQSCAllow, []string{"SUSPEND", "RESUME"})...))
 			}
 		}
 		if verbs[situations.VerbRedistribute] && q.Connect == config.MQI && !ruleversion.Of(s.Version).MovesOffPatterns && s.Watch.Queue.Patterns() {
@@ -95,20 +93,15 @@ func checkStops(rules *situations.RuleSet, cfg *config.Config) []situations.Prob
 		if cfg.StopConnections || !s.Runs(cfg.QueueManager.Name) || !slices.ContainsFunc(slices.Concat(s.Actions, s.OnClear), stops) {
 			continue
 		}
-		help, why := "write in the daemon's file: connections: {stop: true}", "which the daemon's file has to allow"
+		help, why := []string{"write in the daemon's file: connections: {stop: true}", restartHelp}, "which the daemon's file has to allow"
 		if !cfg.QueueManager.Features().RulesStopConnections {
-			help, why = "a person can end one: situationd stop-connection QUEUE", "which no rule may on IBM MQ: the application may have committed elsewhere"
+			help, why = []string{"a person can end one: situationd stop-connection QUEUE"}, "which no rule may on IBM MQ: the application may have committed elsewhere"
 		}
-		p := warning(s, "connection", help, "situation "+s.Name+" uses stop_connection, "+why)
-		p.Severity = situations.SeverityError
-		out = append(out, p)
+		out = append(out, ruleProblem(s, situations.SeverityError, "connection", "situation "+s.Name+" uses stop_connection, "+why, help...))
 	}
 	return out
 }
 
 func warning(s *situations.Situation, code, help, message string) situations.Problem {
-	return situations.Problem{
-		File: s.File, Line: s.Line, Column: s.Column, Length: 1, Code: code, Severity: situations.SeverityWarning,
-		Message: message, Help: []string{help},
-	}
+	return ruleProblem(s, situations.SeverityWarning, code, message, help)
 }

@@ -4,10 +4,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/protect/setup"
 	"github.com/situationd/situationd/situations"
 )
@@ -66,41 +64,6 @@ func compileRules(list []situations.File, allow []string, ibm bool) (*situations
 	return rules, problems
 }
 
-// Commands checks the MQSC commands of rules: their syntax, and their verbs against allow unless
-// that is nil.
-func Commands(rules *situations.RuleSet, allow *[]string) []situations.Problem {
-	return checkCommands(rules, allow, false)
-}
-
-func checkCommands(rules *situations.RuleSet, allow *[]string, ibm bool) []situations.Problem {
-	var out []situations.Problem
-	for _, s := range rules.Situations {
-		for _, a := range slices.Concat(s.Actions, s.OnClear) {
-			if a.Verb != situations.VerbMQSC {
-				continue
-			}
-			p := situations.Problem{
-				File: s.File, Line: s.Line, Column: s.Column, Length: 1, Code: "mqsc", Severity: situations.SeverityError,
-			}
-			cmd, err := backend.CheckCommand(s.Watch.Group, a.Value, ibm)
-			switch {
-			case err != nil:
-				p.Message = fmt.Sprintf("mqsc %s: %v", a.Value, err)
-			case allow != nil && !backend.Allows(*allow, cmd, strings.Contains(a.Value, "{")):
-				p.Message = fmt.Sprintf("situation %s uses the MQSC verb %s, which the daemon's file does not allow", s.Name, cmd.Verb)
-				if ibm {
-					p.Message = fmt.Sprintf("situation %s runs %s, which the daemon's file does not allow", s.Name, a.Value)
-				}
-				p.Help = []string{"write in the daemon's file: mqsc: {allow: [" + backend.Permission(cmd, ibm) + "]}"}
-			default:
-				continue
-			}
-			out = append(out, p)
-		}
-	}
-	return out
-}
-
 // DisplayName returns a file's name relative to the working folder, if the file lies below it.
 func DisplayName(name string) string {
 	here, err := os.Getwd()
@@ -114,7 +77,9 @@ func DisplayName(name string) string {
 }
 
 // ReadFile reads a rule file, which must be a regular file of bounded size.
-func ReadFile(name string) ([]byte, error) {
+func ReadFile(name string) ([]byte, error) { return readUpTo(name, maxRuleFile) }
+
+func readUpTo(name string, limit int64) ([]byte, error) {
 	info, err := os.Stat(name)
 	if err != nil {
 		return nil, err
@@ -122,8 +87,8 @@ func ReadFile(name string) ([]byte, error) {
 	if !info.Mode().IsRegular() {
 		return nil, fmt.Errorf("%s is not a file", name)
 	}
-	if info.Size() > maxRuleFile {
-		return nil, fmt.Errorf("%s is larger than %d bytes", name, maxRuleFile)
+	if info.Size() > limit {
+		return nil, fmt.Errorf("%s is larger than %d bytes", name, limit)
 	}
 	return os.ReadFile(name)
 }
