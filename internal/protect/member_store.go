@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/rulecheck"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protect/setup"
@@ -62,18 +63,26 @@ func (m *Member) merged(added []setup.Rule) ([]setup.Rule, error) {
 	if _, err := rulecheck.EncodeStored(rules); err != nil {
 		return nil, badRequest("%v", err)
 	}
-	names, err := m.host.Config.RuleFiles()
+	return rules, checkWithRuleFiles(m.host.Config, rules)
+}
+
+// checkWithRuleFiles returns an error unless stored rules would load together with the rules written by hand.
+func checkWithRuleFiles(cfg *config.Config, rules []setup.Rule) error {
+	names, err := cfg.RuleFiles()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	files, err := rulecheck.ReadFiles(names)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if set, problems := rulecheck.LoadFiles(m.host.Config, append(files, situations.File{Name: rulecheck.StoredFile, Data: setup.Render(rules)})); set == nil {
-		return nil, badRequest("%s", rulecheck.FirstError(problems))
+	if len(rules) > 0 {
+		files = append(files, situations.File{Name: rulecheck.StoredFile, Data: setup.Render(rules)})
 	}
-	return rules, nil
+	if set, problems := rulecheck.LoadFiles(cfg, files); set == nil {
+		return badRequest("%s", rulecheck.FirstError(problems))
+	}
+	return nil
 }
 
 func (m *Member) store(ctx context.Context, by string, added []setup.Rule) error {
@@ -120,7 +129,11 @@ func (m *Member) Unprotect(ctx context.Context, by string, r httpapi.UnprotectRe
 			out.Removed = append(out.Removed, queue)
 		}
 	}
-	if err != nil || r.DryRun || len(out.Removed) == 0 {
+	if err != nil || len(out.Removed) == 0 {
+		return out, err
+	}
+	// After a failed reload, the removal would take effect only at the next start.
+	if err := checkWithRuleFiles(m.host.Config, rules); err != nil || r.DryRun {
 		return out, err
 	}
 	if err := m.replace(ctx, by, rules); err != nil {
