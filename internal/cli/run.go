@@ -39,7 +39,7 @@ func newRunCommand(env *cmdutil.Env) *cobra.Command {
 			if file == "" {
 				return cmdutil.Usagef("run needs --config FILE")
 			}
-			cfg, err := loadDaemonFile(env, file)
+			cfg, err := readDaemonFile(env, file, config.LoadForDaemon)
 			if err != nil {
 				return err
 			}

@@ -23,19 +23,33 @@ import (
 // maxFileSize limits the size of a daemon file.
 const maxFileSize = 1 << 20
 
+// rulesDemand is the requirement on the key rules.
+type rulesDemand int
+
+const (
+	ruleFilesExist rulesDemand = iota
+	rulesListed
+	rulesOptional
+)
+
 // Load reads a daemon file from disk. It returns an error only if the file cannot be read. Mistakes in
 // the content are returned as problems.
-func Load(name string) (*Config, []yamlfile.Problem, error) { return load(name, false) }
+func Load(name string) (*Config, []yamlfile.Problem, error) { return load(name, ruleFilesExist) }
 
-// LoadWithoutRules is like Load, but allows an empty list of rules, for commands that only connect.
-func LoadWithoutRules(name string) (*Config, []yamlfile.Problem, error) { return load(name, true) }
+// LoadForDaemon is like Load, but a missing rule file is a warning, because a daemon may have its last good version.
+func LoadForDaemon(name string) (*Config, []yamlfile.Problem, error) { return load(name, rulesListed) }
 
-func load(name string, withoutRules bool) (*Config, []yamlfile.Problem, error) {
+// LoadWithoutRules is like LoadForDaemon, but allows an empty list of rules, for commands that only connect.
+func LoadWithoutRules(name string) (*Config, []yamlfile.Problem, error) {
+	return load(name, rulesOptional)
+}
+
+func load(name string, demand rulesDemand) (*Config, []yamlfile.Problem, error) {
 	text, err := readFile(name)
 	if err != nil {
 		return nil, nil, err
 	}
-	cfg, problems := parse(name, text, withoutRules)
+	cfg, problems := parse(name, text, demand)
 	return cfg, problems, nil
 }
 
@@ -54,7 +68,14 @@ func readFile(name string) ([]byte, error) {
 
 // Parse validates the text of a daemon file. Its paths are relative to the folder of name. The Config
 // is nil if any problem is an error.
-func Parse(name string, text []byte) (*Config, []yamlfile.Problem) { return parse(name, text, false) }
+func Parse(name string, text []byte) (*Config, []yamlfile.Problem) {
+	return parse(name, text, ruleFilesExist)
+}
+
+// ParseForDaemon is LoadForDaemon for a text.
+func ParseForDaemon(name string, text []byte) (*Config, []yamlfile.Problem) {
+	return parse(name, text, rulesListed)
+}
 
 // Identify returns the queue manager and the data folder that a daemon file names, even if the file has errors. Each
 // is "" if the file does not show it.
@@ -63,9 +84,9 @@ func Identify(name string) (qmgr, data string, err error) {
 	if err != nil {
 		return "", "", err
 	}
-	cfg, _ := parseAsFarAsPossible(name, text, true)
+	cfg, _ := parseAsFarAsPossible(name, text, rulesOptional)
 	if cfg.Data == "" { // after a syntax error, no key has been read
-		alone, _ := parseAsFarAsPossible(name, dataLine.Find(text), true)
+		alone, _ := parseAsFarAsPossible(name, dataLine.Find(text), rulesOptional)
 		cfg.Data = alone.Data
 	}
 	return cfg.QueueManager.Name, cfg.Data, nil
@@ -73,21 +94,21 @@ func Identify(name string) (qmgr, data string, err error) {
 
 var dataLine = regexp.MustCompile(`(?m)^data:.*$`)
 
-func parse(name string, text []byte, withoutRules bool) (*Config, []yamlfile.Problem) {
-	cfg, problems := parseAsFarAsPossible(name, text, withoutRules)
+func parse(name string, text []byte, demand rulesDemand) (*Config, []yamlfile.Problem) {
+	cfg, problems := parseAsFarAsPossible(name, text, demand)
 	if yamlfile.HasErrors(problems) {
 		return nil, problems
 	}
 	return cfg, problems
 }
 
-func parseAsFarAsPossible(name string, text []byte, withoutRules bool) (*Config, []yamlfile.Problem) {
+func parseAsFarAsPossible(name string, text []byte, demand rulesDemand) (*Config, []yamlfile.Problem) {
 	abs, err := filepath.Abs(name)
 	if err != nil {
 		abs = name
 	}
 	doc := yamlfile.Read(yamlfile.File{Name: name, Data: text}, kind)
-	l := &loader{reader: reader{doc}, cfg: Default(), dir: filepath.Dir(abs), withoutRules: withoutRules}
+	l := &loader{reader: reader{doc}, cfg: Default(), dir: filepath.Dir(abs), demand: demand}
 	l.cfg.Path = name
 	if doc.Root != nil {
 		l.top(doc.Root)
@@ -98,10 +119,9 @@ func parseAsFarAsPossible(name string, text []byte, withoutRules bool) (*Config,
 // loader fills a Config from the nodes of a file.
 type loader struct {
 	reader
-	cfg Config
-	dir string
-	// withoutRules allows an empty list of rules.
-	withoutRules bool
+	cfg    Config
+	dir    string
+	demand rulesDemand
 	// peersNode is the position of the key peers, for later checks.
 	peersNode *yaml.Node
 	// stopNode is the position of the key connections, for later checks.
@@ -236,7 +256,7 @@ func (l *loader) hosted(n *yaml.Node) {
 	}
 }
 
-// rules reads the list of rule files. A plain file must exist, but a pattern may match nothing yet.
+// rules reads the list of rule files. A pattern may match nothing yet.
 func (l *loader) rules(n *yaml.Node) {
 	l.list(n, "rules", func(item *yaml.Node) {
 		text, ok := l.text(item, "a rule file")
@@ -249,14 +269,17 @@ func (l *loader) rules(n *yaml.Node) {
 		switch {
 		case err != nil:
 			l.errorf(item, "pattern", "", "%s is not a pattern: %v", text, err)
-		case len(files) == 0 && !isPattern(pattern):
-			l.errorf(item, "file", "", "there is no file %s", pattern)
-		case len(files) == 0:
+		case len(files) > 0:
+		case isPattern(pattern):
 			l.warnf(item, "file", "", "no file matches %s", pattern)
+		case l.demand == ruleFilesExist:
+			l.errorf(item, "file", "", "there is no file %s", pattern)
+		default:
+			l.warnf(item, "file", "", "there is no file %s", pattern)
 		}
 		l.cfg.Rules = append(l.cfg.Rules, files...)
 	})
-	if len(n.Content) == 0 && n.Kind == yaml.SequenceNode && !l.withoutRules {
+	if len(n.Content) == 0 && n.Kind == yaml.SequenceNode && l.demand != rulesOptional {
 		l.errorf(n, "missing", "write rules: [rules.yaml]", "rules is empty")
 	}
 }
@@ -295,6 +318,14 @@ func (c *Config) RuleFiles() ([]string, error) {
 		}
 	}
 	return files, nil
+}
+
+// NamesRuleFile reports whether the key rules covers an absolute path, which need not exist.
+func (c *Config) NamesRuleFile(path string) bool {
+	return slices.ContainsFunc(c.RulePatterns, func(pattern string) bool {
+		matches, err := filepath.Match(pattern, path)
+		return err == nil && matches
+	})
 }
 
 func (l *loader) abs(path string) string {

@@ -52,11 +52,12 @@ func StoredSources(dir, qmgr string, cfg *config.Config) (*report.Sources, error
 		}
 	}
 	s.Observe, s.Keep, s.Size = cfg.Observe || notes[settingObserve] == "true", cfg.Samples.Keep, cfg.Samples.Size
-	files, err := rulecheck.Files(cfg, dir)
-	if err != nil {
-		return s, err
+	current, err := rulecheck.Current(cfg, dir)
+	s.Rules = current.Rules
+	if s.Rules == nil {
+		s.Rules = rulecheck.LastGood(cfg, dir)
 	}
-	if s.Rules, _, err = rulecheck.Load(cfg, files); s.Rules == nil {
+	if s.Rules == nil {
 		return s, cmp.Or(err, errors.New("the rule files have errors"))
 	}
 	return s, nil

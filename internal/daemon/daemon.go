@@ -35,6 +35,7 @@ type Daemon struct {
 	lease  *lease.Lease           // nil if no other daemon can act for the queue manager
 
 	rules      atomic.Pointer[situations.RuleSet]
+	initial    initialRules
 	intervals  *intervals
 	reloads    reloads
 	runnerDone chan struct{} // closed when the runner has ended; no reload can succeed after that
@@ -124,6 +125,7 @@ func New(ctx context.Context, o Options) (_ *Daemon, err error) {
 	if err := d.wire(o.Data, binDir, rules); err != nil {
 		return nil, err
 	}
+	d.reloads.recordResult(d.initial.fault)
 	return d, nil
 }
 
@@ -148,7 +150,7 @@ func (d *Daemon) Close() error {
 func (d *Daemon) Run(ctx context.Context) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	d.folder.rulesJournal.record(d.rules.Load(), "start")
+	d.recordInitialRules()
 	d.checks.warnings.files.check(time.Now()) // stores the files before the port answers
 	var parts sync.WaitGroup
 	startPart := func(name string, fn func(context.Context) error) {

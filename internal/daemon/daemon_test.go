@@ -74,7 +74,7 @@ func (w *fixture) write(name, text string) {
 
 func (w *fixture) config() *config.Config {
 	w.t.Helper()
-	cfg, problems, err := config.Load(filepath.Join(w.dir, "situationd.yaml"))
+	cfg, problems, err := config.LoadForDaemon(filepath.Join(w.dir, "situationd.yaml"))
 	if err != nil || cfg == nil {
 		w.t.Fatal(err, problems)
 	}
@@ -380,6 +380,9 @@ func TestNew_Failure_ReturnsErrorAndReleasesResources(t *testing.T) {
 	}
 	w.write("situationd.yaml", hostedFile)
 	w.write("rules.yaml", "version: 1\nsituations: 5\n")
+	if err := os.RemoveAll(filepath.Join(d.dir, "last-good")); err != nil {
+		t.Fatal(err)
+	}
 	var rules *RulesError
 	if err := open(); !errors.As(err, &rules) || len(rules.Problems) == 0 {
 		t.Errorf("invalid rules: %v", err)

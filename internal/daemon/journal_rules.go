@@ -71,8 +71,8 @@ func readLoadedRules(path string) (loadedRules, error) {
 }
 
 // record writes the line for a load, and returns the changes as text. If the journal cannot be written, the rules
-// still take effect; journal.on_failure decides about their actions.
-func (j *rulesJournal) record(rules *situations.RuleSet, by string) string {
+// still take effect; journal.on_failure decides about their actions. The warnings go into the line and the log.
+func (j *rulesJournal) record(rules *situations.RuleSet, by string, warnings []string) string {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	old, next := j.last, loadedRules{Version: loadedRulesVersion, Revision: rules.Revision, Digests: rules.Digests()}
@@ -87,6 +87,10 @@ func (j *rulesJournal) record(rules *situations.RuleSet, by string) string {
 	}
 	if text == nothingChanged {
 		line.Reason = "revision " + next.Revision + ": " + line.Reason
+	}
+	for _, warning := range warnings {
+		line.Reason += "; " + warning
+		j.logger.Warn(warning, "by", by)
 	}
 	if err := j.journal.Append(line, true); err != nil {
 		j.logger.Error("cannot write the load of rules to the journal", "revision", next.Revision, "error", err)

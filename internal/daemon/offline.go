@@ -339,7 +339,7 @@ func (o *Offline) queueManager() (*config.QueueManager, error) {
 	if err != nil {
 		return nil, err
 	}
-	cfg, problems, err := config.Load(path)
+	cfg, problems, err := config.LoadWithoutRules(path)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)

@@ -11,24 +11,62 @@ import (
 	"github.com/situationd/situationd/internal/config/rulecheck"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// loadInitialRules reads the rules. It runs before anything is opened, so invalid files have no side effects.
+// readRules reads the rule files. It returns an error if they cannot be loaded.
+func (s *settings) readRules() (rulecheck.Version, error) {
+	current, err := rulecheck.Current(s.config, s.dir)
+	switch {
+	case err != nil:
+		return current, fmt.Errorf("%w: %w", ErrBadFiles, err)
+	case current.Rules == nil:
+		return current, &RulesError{Problems: current.Problems}
+	}
+	return current, nil
+}
+
+// saveRules stores the last good version. The rules take effect even if that fails.
+func (s *settings) saveRules(v rulecheck.Version) {
+	if err := v.Save(s.config, s.dir); err != nil {
+		s.logger.Warn("cannot copy the rule files; an error in them would prevent the next start", "error", err)
+	}
+}
+
+// initialRules is the result of reading the rule files at the start.
+type initialRules struct {
+	files rulecheck.Version
+	fault error // set if the daemon starts with the last good version instead
+}
+
+// recordInitialRules journals the rules of the start, and stores their files. It must run before the runner.
+func (d *Daemon) recordInitialRules() {
+	rules, previous := d.rules.Load(), d.initial.files.Predecessor(d.config, d.dir)
+	notes := describeSkippedClears(d.runner, previous, rules)
+	if d.initial.fault != nil {
+		notes = append(notes, "the last good version is in force, because "+d.initial.fault.Error())
+	}
+	d.folder.rulesJournal.record(rules, "start", notes)
+	if current := d.initial.files.Rules; current != nil && current.Revision == rules.Revision { // SIGHUP can load other rules before Run
+		d.saveRules(d.initial.files)
+	}
+	d.initial = initialRules{} // frees the texts
+	d.checks.warnings.obstacles.check(time.Now())
+}
+
+// loadInitialRules reads the rules, or else their last good version. It runs before anything is opened, so invalid
+// files have no side effects.
 func (d *Daemon) loadInitialRules() (*situations.RuleSet, error) {
 	d.reloads.begin(rulesDigest(d.config, d.dir))
-	files, err := rulecheck.Files(d.config, d.dir)
-	if err != nil {
-		return nil, err
-	}
-	rules, problems, err := rulecheck.Load(d.config, files)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrBadFiles, err)
+	current, err := d.readRules()
+	d.initial = initialRules{files: current, fault: err}
+	rules := current.Rules
+	if rules == nil {
+		rules = rulecheck.LastGood(d.config, d.dir)
 	}
 	if rules == nil {
-		return nil, &RulesError{Problems: problems}
+		return nil, err
 	}
-	for _, p := range yamlfile.WithoutVersionNotes(problems) {
+	for _, p := range current.Problems {
 		d.logger.Warn(p.String())
 	}
 	if err := peers.CheckFiles(d.config.MemberFiles(), d.dir); err != nil {

@@ -15,7 +15,6 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/yamlfile"
 )
 
 // dryRunTimeout limits the sample of a dry run, so that the answer comes before the client gives up.
@@ -49,17 +48,18 @@ func (r *dryRunner) DryRun(ctx context.Context, drafts []httpapi.Draft) (string,
 	if err != nil {
 		return "", err
 	}
-	rules, problems := rulecheck.LoadFiles(r.config, files)
-	text := string(yamlfile.FormatText(yamlfile.WithoutVersionNotes(problems)))
-	if rules == nil {
-		return text, fmt.Errorf("%w: %s", ErrBadFiles, rulecheck.FirstError(problems))
+	draft := rulecheck.NewVersion(r.config, files)
+	text := draft.Findings(r.config)
+	if draft.Rules == nil {
+		return text, &RulesError{Problems: draft.Problems}
 	}
-	rules = speedUpRules(rules, r.speed)
+	rules := speedUpRules(draft.Rules, r.speed)
 	change, err := r.peers.PreviewReload()
 	if err = errors.Join(append(r.web.errors(), err)...); err != nil {
 		return text, fmt.Errorf("%w: %w", ErrBadFiles, err)
 	}
 	text = addMembersChange(text+describeEdits(r.rules(), rules), change)
+	text += warningLines(describeSkippedClears(r.runner, r.rules(), rules))
 	ctx, cancel := context.WithTimeout(ctx, dryRunTimeout)
 	defer cancel()
 	obs, err := r.source.Peek(ctx, r.wants(rules))

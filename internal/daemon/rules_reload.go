@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -13,8 +14,6 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/rulecheck"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/yamlfile"
 )
 
 // filePollInterval is how often the rule files are checked for changes.
@@ -34,6 +33,7 @@ type reloads struct {
 	err      string
 	ok       bool
 	loadedAt time.Time         // when the active rules were read
+	failedAt time.Time         // when the files began to have errors; zero while they have none
 	digest   [sha256.Size]byte // the checksum of the files that were read last, valid or not
 }
 
@@ -57,9 +57,16 @@ func (r *reloads) recordResult(err error) {
 	r.ok, r.err = err == nil, ""
 	if err != nil {
 		r.err = err.Error()
+		r.failedAt = cmp.Or(r.failedAt, time.Now())
 		return
 	}
-	r.loadedAt = time.Now()
+	r.loadedAt, r.failedAt = time.Now(), time.Time{}
+}
+
+func (r *reloads) failingSince() time.Time {
+	r.resultMu.Lock()
+	defer r.resultMu.Unlock()
+	return r.failedAt
 }
 
 func (r *reloads) lastError() string {
@@ -100,19 +107,12 @@ func (d *Daemon) reloadRules(ctx context.Context, by string) (string, error) {
 }
 
 func (d *Daemon) reload(ctx context.Context, by string) (string, error) {
-	files, err := rulecheck.Files(d.config, d.dir)
+	current, err := d.readRules()
+	text := current.Findings(d.config)
 	if err != nil {
-		return "", err
+		return text, err
 	}
-	rules, problems, err := rulecheck.Load(d.config, files)
-	if err != nil {
-		return "", err
-	}
-	text := string(yamlfile.FormatText(yamlfile.WithoutVersionNotes(problems)))
-	if rules == nil {
-		return text, fmt.Errorf("%w: %s", ErrBadFiles, rulecheck.FirstError(problems))
-	}
-	changes, err := d.activateRules(ctx, rules, by)
+	changes, err := d.activateRules(ctx, current, by)
 	return text + changes, err
 }
 
@@ -184,16 +184,19 @@ func addMembersChange(text, change string) string {
 }
 
 // activateRules activates new rules, and waits until the runner uses them.
-func (d *Daemon) activateRules(ctx context.Context, rules *situations.RuleSet, by string) (string, error) {
+func (d *Daemon) activateRules(ctx context.Context, files rulecheck.Version, by string) (string, error) {
 	select {
 	case <-d.runnerDone:
 		return "", errNoReload
 	default:
 	}
-	rules = speedUpRules(rules, d.speed)
-	changes := d.folder.rulesJournal.record(rules, by) // ahead of the actions that the rules cause
+	rules := speedUpRules(files.Rules, d.speed)
+	skipped := describeSkippedClears(d.runner, d.rules.Load(), rules)
+	changes := d.folder.rulesJournal.record(rules, by, skipped) // ahead of the actions that the rules cause
+	d.saveRules(files)
 	d.applyRules(rules)
 	d.runner.Reload(rules)
+	d.checks.warnings.obstacles.check(time.Now())
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
 	for d.runner.Revision() != rules.Revision {
@@ -205,5 +208,5 @@ func (d *Daemon) activateRules(ctx context.Context, rules *situations.RuleSet, b
 		case <-tick.C:
 		}
 	}
-	return changes + "\n", nil
+	return changes + "\n" + warningLines(skipped), nil
 }

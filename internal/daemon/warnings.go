@@ -68,8 +68,10 @@ type warnings struct {
 	log  hclog.Logger
 	wake chan struct{} // signals a new sample or new rules
 
+	obstacles *ruleObstacles
+
 	mu   sync.Mutex
-	list []httpapi.Warning // the active warnings, except those of w.files
+	list []httpapi.Warning // the active warnings, except those of w.files and w.obstacles
 
 	// Only the goroutine of run uses these:
 	logged        []httpapi.Warning
@@ -90,7 +92,8 @@ type warnings struct {
 func newWarnings(sources warningSources, logger hclog.Logger) *warnings {
 	return &warnings{
 		warningSources: sources, log: logger, wake: make(chan struct{}, 1), file: newDaemonFile(sources.config),
-		absent: absentQueues{census: peers.Census{Client: sources.peers}},
+		obstacles: &ruleObstacles{config: sources.config, rules: sources.rules},
+		absent:    absentQueues{census: peers.Census{Client: sources.peers}},
 	}
 }
 
@@ -106,7 +109,7 @@ func (w *warnings) requestUpdate() {
 func (w *warnings) current() []httpapi.Warning {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return append(w.files.current(), w.list...)
+	return slices.Concat(w.files.current(), w.obstacles.current(), w.list)
 }
 
 func (w *warnings) run(ctx context.Context) {
@@ -193,7 +196,8 @@ func (w *warnings) update(ctx context.Context, now time.Time) {
 	w.mu.Lock()
 	w.list = list
 	w.mu.Unlock()
-	all := append(w.files.check(now), list...)
+	w.obstacles.check(now)
+	all := slices.Concat(w.files.check(now), w.obstacles.current(), list)
 	w.logChanges(w.logged, all)
 	w.logged = all
 }
@@ -365,7 +369,7 @@ func (f *daemonFile) describeChange() string {
 		return f.lastChange
 	}
 	f.digest, f.lastChange = sum, ""
-	edited, problems := config.Parse(f.inUse.Path, text)
+	edited, problems := config.ParseForDaemon(f.inUse.Path, text)
 	if edited == nil {
 		f.lastChange = "the daemon file has an error, so the daemon could not start again: " + rulecheck.FirstError(problems)
 	} else if keys := f.inUse.Changed(edited); len(keys) > 0 {

@@ -25,6 +25,7 @@ const UnseenChange = "unseen-change"
 const (
 	BadRecord             = "bad-record"              // a record in the queue manager cannot be used
 	LoweredWhileObserving = "lowered-while-observing" // no daemon will restore a lowered value
+	RuleCannotAct         = "rule-cannot-act"         // a program or command of a rule cannot run
 	OldDrain              = "old-drain"               // the queue manager runs, and has been drained for hours
 	Marooned              = "marooned"                // messages wait on a queue manager that cannot be reached
 )

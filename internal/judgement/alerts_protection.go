@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// protectionAlerts returns at most one Starved, RuleMissing and StillDrained, however many queues are affected.
+// protectionAlerts returns at most one Starved, RuleMissing, RulesNotLoaded and StillDrained, however many queues are affected.
 func (j *Judgement) protectionAlerts() (out []notify.Alert) {
 	own := situations.Key{QMgr: j.QMgr}
 	if w := firstWarning(j.Warnings, httpapi.Starved); w != nil {
@@ -22,6 +22,10 @@ func (j *Judgement) protectionAlerts() (out []notify.Alert) {
 			alert.Labels["severity"] = "critical"
 		}
 		out = append(out, withSteps(alert, "Nothing. Only an operator may install a rule.", Sentence(cmdline.RunSync())))
+	}
+	if j.Reload != "" {
+		alert := notify.OwnAlert("RulesNotLoaded", own, j.ReloadSince, "The rule files of "+j.QMgr+" have errors", j.Reload)
+		out = append(out, withSteps(alert, "It goes on with their last good version.", "Correct the files; "+cmdline.For(j.QMgr, "reload")+" on its host lists the errors."))
 	}
 	if w := firstWarning(j.Warnings, httpapi.OldDrain); w != nil {
 		alert := notify.OwnAlert(notify.AlertOldDrain, own, w.Since, j.QMgr+" runs, and is still drained", w.Text)

@@ -31,6 +31,8 @@ type Facts struct {
 	Next         time.Time // when the next sample is due; zero if none is scheduled
 	Rules        *situations.RuleSet
 	Reload       string // the error of the last reload, or ""
+	// ReloadSince is when the rule files began to have errors.
+	ReloadSince time.Time
 
 	Actions actions.Snapshot
 	Blocked []actions.Blocked

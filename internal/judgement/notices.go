@@ -82,7 +82,10 @@ func (j *Judgement) silenceRemedy(qmgrs []string) string {
 // warningNotices returns one notice for each kind of warning that needs a person.
 func warningNotices(warnings []httpapi.Warning) []Notice {
 	var out []Notice
-	for _, kind := range [][2]string{{httpapi.Marooned, "Messages may be out of reach"}, {httpapi.BadRecord, "Namelist changed"}, {httpapi.LoweredWhileObserving, "Still lowered"}, {httpapi.Unwatched, "Rule missing"}} {
+	for _, kind := range [][2]string{
+		{httpapi.Marooned, "Messages may be out of reach"}, {httpapi.BadRecord, "Namelist changed"}, {httpapi.LoweredWhileObserving, "Still lowered"},
+		{httpapi.Unwatched, "Rule missing"}, {httpapi.RuleCannotAct, "Rule cannot act"},
+	} {
 		found := slices.DeleteFunc(slices.Clone(warnings), func(w httpapi.Warning) bool { return w.Code != kind[0] })
 		if len(found) == 0 {
 			continue

@@ -9,6 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/rulecheck"
+	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/tools/accept"
@@ -59,21 +60,26 @@ func newReport(cfg *config.Config) *Report {
 }
 
 func (x *examination) readRules() {
-	files, err := rulecheck.FilesUnder(x.cfg, x.data)
-	if err != nil {
-		x.report.Add(Missing, "rules", "", "%v", err)
-		return
+	dir := ""
+	if x.data != "" {
+		dir, _ = datadir.DaemonDir(x.data, x.cfg.QueueManager.Name) // package config has checked the name
 	}
-	rules, problems, err := rulecheck.Load(x.cfg, files)
+	current, err := rulecheck.Current(x.cfg, dir)
 	switch {
 	case err != nil:
 		x.report.Add(Missing, "rules", "", "%v", err)
-	case rules == nil:
-		x.report.Add(Missing, "rules", cmdline.Own("check", x.cfg.Path), "%s", rulecheck.FirstError(problems))
+	case current.Rules == nil:
+		x.report.Add(Missing, "rules", cmdline.Own("check", x.cfg.Path), "%s", rulecheck.FirstError(current.Problems))
 	default:
-		x.rules = rules
-		x.report.Add(OK, "rules", "", "%s in %s", wording.Count(len(rules.Situations), "situation"), wording.Count(len(files), "file"))
-		x.ruleEffects(problems)
+		x.rules = current.Rules
+		x.report.Add(OK, "rules", "", "%s in %s", wording.Count(len(x.rules.Situations), "situation"), wording.Count(len(x.rules.Files), "file"))
+		x.ruleEffects(current.Problems)
+		return
+	}
+	if good := rulecheck.LastGood(x.cfg, dir); good != nil {
+		x.rules = good
+		x.report.Add(Warning, "rules", "", "the daemon and these checks use the last good version, revision %s", good.Revision)
+		x.ruleEffects(nil)
 	}
 }
 
