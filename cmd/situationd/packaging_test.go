@@ -189,7 +189,7 @@ func TestManifests_ASidecarNeverStopsItsQueueManager(t *testing.T) {
 		for _, step := range []struct {
 			command []string
 			want    string
-		}{{daemon.Liveness.Exec.Command, "healthcheck\ncheck\n"}, {daemon.Command, "check\ncheck\nrun\n"}} {
+		}{{daemon.Liveness.Exec.Command, "healthcheck\ncheck\n"}, {daemon.Command, "run\nrun\n"}} {
 			cmd := exec.Command(step.command[0], step.command[1:]...)
 			cmd.Dir, cmd.Env = dir, []string{"PATH=" + dir}
 			if out, err := cmd.CombinedOutput(); err != nil || string(out) != step.want {

@@ -27,13 +27,13 @@ spec:
             - {name: mq-library, mountPath: /library}
       containers:
         # An ordinary container: a native sidecar that cannot start would keep the queue manager from starting.
-        # With wrong files it waits and logs the errors, since a container that ends makes the pod unready.
+        # If the daemon cannot start, the shell tries again, since a container that ends makes the pod unready.
         - name: situationd
           image: situationd-ibm-mq:latest
           command:
             - /bin/sh
             - -c
-            - trap exit TERM; until situationd check $0; do sleep 10; done; exec situationd run --config $0
+            - trap 'kill $!; wait; exit' TERM; until situationd run --config $0 & wait $!; do sleep 10; done
             - /etc/situationd/situationd.yaml
           securityContext:
             runAsNonRoot: true
