@@ -24,7 +24,7 @@ func (j *Judgement) protectionAlerts() (out []notify.Alert) {
 		out = append(out, withSteps(alert, "Nothing. Only an operator may install a rule.", Sentence(cmdline.RunSync())))
 	}
 	if j.Reload != "" {
-		alert := notify.OwnAlert("RulesNotLoaded", own, j.ReloadSince, "The rule files of "+j.QMgr+" have errors", j.Reload)
+		alert := notify.OwnAlert(notify.AlertBadRules, own, j.ReloadSince, "The rule files of "+j.QMgr+" have errors", j.Reload)
 		out = append(out, withSteps(alert, "It goes on with their last good version.", "Correct the files; "+cmdline.For(j.QMgr, "reload")+" on its host lists the errors."))
 	}
 	if w := firstWarning(j.Warnings, httpapi.OldDrain); w != nil {
