@@ -2,7 +2,7 @@
 # Two situations that disable a queue without readers and enable it again, with their
 # times and options written out. The interval should be well under the longest wait that your users accept.
 # `situationd demo --rules examples/article.yaml` plays them; the tests are in article_test.yaml.
-version: 2
+version: 3
 defaults:
   sample: 5m                  # a duration, a cron line "*/5 * * * *", or {every: 5m, on_change: true}
   for: 1 sample               # act at the first sample that finds the condition

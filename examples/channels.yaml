@@ -5,7 +5,7 @@
 #   situationd test examples/channels_test.yaml
 #
 # Put your cluster for C1 and your own CLUSRCVR for TO.QM2.
-version: 2
+version: 3
 defaults:
   sample: 30s
   for: 1 sample
@@ -37,7 +37,7 @@ situations:
     for: 5m
     alert: {severity: major, summary: "${CURMSGS} messages of ${CHANNEL} on ${QMGR} are in doubt"}
 
-  # Transmission queues are watched only when they are named.
+  # For all transmission queues, write: watch: {queue: "*", type: transmission}
   - name: MessagesWaiting
     description: Messages for other queue managers stay on a transmission queue
     watch: {queue: [SYSTEM.CLUSTER.TRANSMIT.QUEUE, TO.PARTNER]}

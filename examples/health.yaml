@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../packaging/schema/rules.schema.json
 # Rules that look further than "no reader": a reader that hangs or is too slow, a wrong one, a dead program, a failing
-# health check, a saturated host. The tests are in health_test.yaml.
-version: 2
+# health check, a saturated host. The tests are in health_test.yaml. LGETAGE needs ALTER QMGR MONQ(LOW).
+version: 3
 defaults: {sample: 1m, for: 1 sample}
 lists:
   payments: [PAY.IN, PAY.RETRY]
@@ -21,7 +21,7 @@ situations:
     # The messages move once a person has ended the reader. On the embedded engine, the rule can end it: put
     # {stop_connection: {idle: 60s}} before redistribute, and allow that with connections: {stop: true}.
     actions: [{put: DISABLED}, {redistribute: true}]
-    on_clear: [{put: ENABLED}]
+    on_clear: revert
     alert: {severity: critical, summary: "${QUEUE} is open for input, but nobody reads it"}
 
   - name: ReaderTooSlow
@@ -49,7 +49,7 @@ situations:
     formula: not PROBE("shop")
     for: 3 samples
     actions: [{put: DISABLED}]
-    on_clear: [{put: ENABLED}]
+    on_clear: revert
 
   - name: HostSaturated
     watch: {host: "*"}

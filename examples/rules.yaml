@@ -4,7 +4,7 @@
 # served, and everything is put back when a reader returns.
 # `situationd protect --move` writes the same rule. Leave out backlog if readers use selectors or get by id.
 # The tests are in rules_test.yaml.
-version: 2
+version: 3
 situations:
   - availability:
       queue: DCQ1

@@ -3,7 +3,7 @@
 # /opt/MQScripts and allow that folder in the daemon's file:
 #   exec: {allow: [/opt/MQScripts]}
 # runmqsc and q are found on the scripts' PATH: links to situationd.
-version: 2
+version: 3
 defaults:
   sample: 5m
   for: 1 sample

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../packaging/schema/rules.schema.json
 # Writes a line into the journal when more than two orders wait.
-version: 2
+version: 3
 situations:
   - name: OrdersPileUp
     watch: {queue: ORDERS.IN}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../packaging/schema/rules.schema.json
 # Rules for one OpenMQ broker; README.md explains them. The tests are in rules_test.yaml.
-version: 2
+version: 3
 defaults: {sample: 10s, for: 1 sample}
 lists:
   system: ["mq.sys.*"]
