@@ -167,3 +167,9 @@ func weekdayNumber(s string) int {
 	}
 	return slices.Index(weekdays, strings.ToUpper(s))
 }
+
+// HasBothDayFields reports whether a cron line restricts both the day of the month and the weekday.
+func HasBothDayFields(s *Schedule) bool {
+	const star = 1 << 63 // the parser's mark of an unrestricted field
+	return s.cronTimes != nil && (s.cronTimes.spec.Dom|s.cronTimes.spec.Dow)&star == 0
+}

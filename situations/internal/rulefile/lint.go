@@ -10,6 +10,10 @@ import (
 func (l *loader) lintSituation(s *parsedSituation, entries yamlfile.Entries) {
 	if s.Formula != nil && s.formulaNode != nil {
 		l.lintConstant(s)
+		l.noteNeverTrue(s)
+	}
+	if s.Formula != nil && l.version == 2 {
+		l.noteVersion3(s)
 	}
 	if s.Formula != nil && s.Recovery != nil {
 		l.lintRecovery(s)
