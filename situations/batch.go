@@ -106,6 +106,7 @@ func (t *tickRun) addToBatch(it *item, before, after State, result stepResult, r
 		t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, EdgeClear, nil, false))
 	}
 	if ok {
+		intent.Reapplies = result.edge == EdgeRepeat && it.reapply
 		if intent.Reason = it.outageReason(); result.endedByUntil {
 			intent.Reason = untilReason(&it.situation.Until, result.endedByOther)
 		}

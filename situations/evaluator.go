@@ -170,7 +170,7 @@ func (ev *evaluator) deriveFields() {
 		}
 		s.traits = ruleversion.Of(s.Version)
 		s.countsBlankAges = s.traits.CountsBlankAges && rule.UsedAttrs(s.Situation)&formula.BlankableAttrs(rule.WatchedGroup(&s.Watch)) != 0
-		s.runsWhileDown = s.traits.RunsWhileDown && rule.NeedsNoAnswer(s.Situation)
+		s.runsWhileDown = s.RunsWhileDown()
 		s.rowOnly = s.dependsOnlyOnRow()
 	}
 }

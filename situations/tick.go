@@ -256,7 +256,7 @@ func (t *tickRun) evaluateRow(sl *slot, row *Row, duplicate bool) {
 			continue
 		}
 		if len(s.Expect) > 0 && !s.Watch.Match(row) {
-			t.reportAbsent(sl, it)
+			t.judgeUnwatched(sl, it, row)
 			continue
 		}
 		needsAnswer := t.failed && !s.runsWhileDown
@@ -376,8 +376,8 @@ func (t *tickRun) runStateMachine(sl *slot, it *item, v Verdict, row *Row) {
 	} else {
 		after, result = nextState(&settings, before, in)
 	}
-	formulaWasEvaluated := v != Unknown && row != nil && !row.Absent
-	if s.traits.KnownSideDecides && formulaWasEvaluated {
+	hasValues := v != Unknown && row != nil && !row.Absent
+	if s.traits.KnownSideDecides && hasValues {
 		after.lacking = t.stillLacking(s, &before, v)
 	}
 	if after.Epoch != before.Epoch {

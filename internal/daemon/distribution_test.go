@@ -40,7 +40,7 @@ func TestDistribution_DecidesEveryEffect(t *testing.T) {
 		"lease renewal":            {idle + ", sample: 1m", func(rs *situations.RuleSet) bool { return intervalsOf(rs).leaseRenewal() != minLeaseRenewal }},
 		"end of the startup grace": {idle, func(rs *situations.RuleSet) bool {
 			g := &graceSampler{qmgr: "QM1", length: cfg.StartupGrace, rules: func() *situations.RuleSet { return rs }}
-			return len(g.endTimes(time.Now())) > 0
+			return len(g.lengths()) > 0
 		}},
 	} {
 		for where, want := range map[string]bool{"distribution: [QM1]": true, "distribution: [QM2]": false, "enabled: false": false} {

@@ -32,14 +32,12 @@ func (g *graceSampler) notifyConnected() {
 func (g *graceSampler) run(ctx context.Context) {
 	// The margin is needed because the engine may have recorded the start or the connection slightly later.
 	const margin = 50 * time.Millisecond
-	var (
-		began  time.Time     // of the grace periods; zero before the first connection
-		passed time.Duration // the periods up to this length have ended
-	)
+	began := time.Now().Add(margin) // of the grace periods
+	var passed time.Duration        // the periods up to this length have ended
 	for {
 		var ended <-chan time.Time
 		length, found := g.nextLength(passed)
-		if found && !began.IsZero() {
+		if found {
 			ended = time.After(time.Until(began.Add(length)))
 		}
 		select {

@@ -2,6 +2,7 @@ package formula
 
 import (
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -22,8 +23,10 @@ func BlankAges(row *Row) []string {
 	has := func(name string) bool { return !slices.Contains(row.Missing, name) }
 	switch a := row.Env.(type) {
 	case Attributes, *Attributes:
+		// A missing LGETTIME or LPUTTIME is not blank: its time zone is unknown.
+		isSet := func(age string) bool { return has(age) || !has(strings.TrimSuffix(age, "AGE")+"TIME") }
 		if has("MSGAGE") {
-			return slices.DeleteFunc([]string{"LGETAGE", "LPUTAGE"}, has)
+			return slices.DeleteFunc([]string{"LGETAGE", "LPUTAGE"}, isSet)
 		}
 	case ChannelAttributes:
 		if a.STATUS == "RUNNING" && has("CHSTAAGE") && !has("LSTMSGAGE") {
