@@ -65,7 +65,7 @@ func (j *Judgement) Headline() Headline {
 		h.Text, h.More = "Not sampled yet", "situationd has not reached "+j.QMgr+" since it started."
 		return h
 	case j.Runner.SampleErr != "" || j.SampleIsLate():
-		h.Text, h.More = j.QMgr+" does not answer", "The data below is from the last successful sample."
+		h.Text, h.More = j.QMgr+" does not answer", describeStaleData(j)
 		return h
 	case h.NeedYou > 0:
 		h.Text = describeNeed(h.NeedYou)
