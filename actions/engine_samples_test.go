@@ -46,3 +46,19 @@ func TestGrace_OnlyTheDefaultEndsForAReaderThatWasSeenLeaving(t *testing.T) {
 		}
 	}
 }
+
+func TestDeletedLastQueue_IsForgotten(t *testing.T) {
+	withEngine(t, failingPrograms, func(t *testing.T, w *world) {
+		w.tick(w.intentV3(open, claimed(put(disabled)), script))
+		w.wantRunsAndAlerts(1, 1)
+		for range samplesToProveDeletion {
+			obs := w.observation()
+			obs.Rows = nil
+			w.engine.Observe(obs)
+			w.sleep(w.interval)
+		}
+		if kept := w.engine.Kept(); len(kept) > 0 {
+			t.Errorf("the engine still tracks %v", kept)
+		}
+	})
+}

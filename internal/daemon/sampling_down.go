@@ -18,10 +18,16 @@ import (
 // below the shortest time limit of a sample.
 const hangThreshold = 900 * time.Millisecond
 
+// fallibleSource is the part of backend.Source that downSource needs.
+type fallibleSource interface {
+	situations.Source
+	FailedSample(err error, status string) *situations.Observation
+}
+
 // downSource is the source of samples for rules that go on while the queue manager is down. Without such rules it
 // passes all samples on unchanged.
 type downSource struct {
-	source     *backend.Source
+	source     fallibleSource
 	wanted     func() bool // a rule goes on while the queue manager is down
 	role       func() (acts, standsBy bool)
 	sampleSoon func()
@@ -112,16 +118,22 @@ func (s *downSource) awaitAnswer(ctx context.Context, limit time.Duration) {
 	}
 }
 
+// noteStore is the part of state.db that holds named texts.
+type noteStore interface {
+	Note(name, value string) error
+	Noted(name string) (string, error)
+}
+
 // storedFlag is a boolean in state.db. One goroutine sets it, and any may read it.
 type storedFlag struct {
-	db     *stateFiles
+	db     noteStore
 	name   string
 	logger hclog.Logger
 	value  atomic.Bool
 	stored bool
 }
 
-func (f *storedFlag) load(db *stateFiles, name string, logger hclog.Logger) error {
+func (f *storedFlag) load(db noteStore, name string, logger hclog.Logger) error {
 	f.db, f.name, f.logger = db, name, logger
 	text, err := db.Noted(name)
 	f.stored = text == "true"
