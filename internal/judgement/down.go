@@ -3,6 +3,7 @@ package judgement
 import (
 	"slices"
 
+	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -31,4 +32,9 @@ func describeStaleData(j *Judgement) string {
 		return "The data on its objects is from the last successful sample."
 	}
 	return "The data below is from the last successful sample."
+}
+
+// waitsForUnplannedStop reports whether an item's action waits for a queue manager that is down without a drain.
+func waitsForUnplannedStop(j *Judgement, it *Item) bool {
+	return j.Drain == nil && slices.Contains(it.Action.Held, string(actions.HoldDown))
 }

@@ -229,7 +229,7 @@ func (j *Judgement) classify(it *Item) (State, Group) {
 	case it.observes():
 	case it.Action.Failure != "" && !it.Action.Running: // in every phase, because restoring can fail too
 		return StateFailed, GroupNeedsYou
-	case j.blocked[it.Key] != nil && !it.Service.OnTrial, it.waitsForPerson(), it.hasNoBetterInstance():
+	case j.blocked[it.Key] != nil && !it.Service.OnTrial, it.waitsForPerson(), it.hasNoBetterInstance(), waitsForUnplannedStop(j, it):
 		return StateHeld, GroupNeedsYou
 	}
 	switch {
@@ -257,11 +257,9 @@ func (j *Judgement) classify(it *Item) (State, Group) {
 	return StateHandled, GroupHandled
 }
 
-// waitsForPerson reports whether a guard blocks the item's action until a person releases it, or starts the queue manager.
+// waitsForPerson reports whether a guard blocks the item's action until a person releases it.
 func (it *Item) waitsForPerson() bool {
-	return slices.ContainsFunc(it.Action.Holds, func(h actions.Hold) bool {
-		return h.Code == actions.HoldPerson || h.Code == actions.HoldBreaker || h.Code == actions.HoldDown
-	})
+	return slices.ContainsFunc(it.Action.Holds, func(h actions.Hold) bool { return h.Code == actions.HoldPerson || h.Code == actions.HoldBreaker })
 }
 
 // hasRemedy reports whether the rule acts on the cause. Events and webhooks only notify.
