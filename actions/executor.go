@@ -207,7 +207,7 @@ func (e *executor) recordFailure(s *step, err error) {
 	e.journalStep(s, journal.Failed, err.Error())
 	e.mu.Lock()
 	s.scheduleRetry(err)
-	e.countFailure(s, err, false)
+	s.countFailure(e, err, false)
 	e.mu.Unlock()
 	e.save(s.entry)
 }

@@ -77,7 +77,7 @@ func (e *executor) applyJournaledResult(s *step) bool {
 	case result == journal.Done && !s.isRepeatRun:
 		s.entry.advance()
 	case !guard && (result == journal.Failed || result == journal.InDoubt):
-		e.countFailure(s, errors.New("the attempt did not succeed; situationd actions shows the reason"), result == journal.InDoubt)
+		s.countFailure(e, errors.New("the attempt did not succeed; situationd actions shows the reason"), result == journal.InDoubt)
 	}
 	e.mu.Unlock()
 	e.save(s.entry)
@@ -99,7 +99,7 @@ func (e *executor) recordInDoubt(s *step, reason string) {
 	e.journalStep(s, journal.InDoubt, reason)
 	e.mu.Lock()
 	s.entry.progress.Flight = nil
-	e.countFailure(s, errors.New(reason), true)
+	s.countFailure(e, errors.New(reason), true)
 	if s.entry.isManualRun() {
 		s.entry.markEndJournaled()
 	}

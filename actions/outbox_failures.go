@@ -25,7 +25,7 @@ func (en *entry) failureOf(index int) *statedb.Failure {
 
 // countFailure stores a failed or interrupted attempt, and moves on to the next action if it was the last one. It
 // ignores the actions that may be repeated at will. The lock is held.
-func (e *executor) countFailure(s *step, err error, interrupted bool) {
+func (s *step) countFailure(e *executor, err error, interrupted bool) {
 	en, a := s.entry, s.action()
 	limit, once := a.AttemptLimit(en.intent.Version), a.OncePerEdge(en.intent.Version)
 	wasAttempted := s.kind != stepPutBack && !errors.As(err, new(notAttemptedError))

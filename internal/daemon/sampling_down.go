@@ -18,17 +18,12 @@ import (
 // below the shortest time limit of a sample.
 const hangThreshold = 900 * time.Millisecond
 
-// fallibleSource is the part of backend.Source that downSource needs.
-type fallibleSource interface {
-	situations.Source
-	FailedSample(err error, status string) *situations.Observation
-}
-
 // downSource is the source of samples for rules that go on while the queue manager is down. Without such rules it
 // passes all samples on unchanged.
 type downSource struct {
-	source     fallibleSource
-	wanted     func() bool // a rule goes on while the queue manager is down
+	source     situations.Source
+	measure    func(err error, status string) *situations.Observation // builds a failed sample
+	wanted     func() bool                                            // a rule goes on while the queue manager is down
 	role       func() (acts, standsBy bool)
 	sampleSoon func()
 
@@ -45,7 +40,10 @@ type downSource struct {
 func newDownSource(d *Daemon) (*downSource, error) {
 	runsWhileDown := func(s *situations.Situation) bool { return s.RunsWhileDown() && s.Runs(d.qmgr) }
 	s := &downSource{
-		source:     d.source,
+		source: d.source,
+		measure: func(err error, status string) *situations.Observation {
+			return backend.FailedSample(d.source, err, status)
+		},
 		wanted:     func() bool { return slices.ContainsFunc(d.rules.Load().Situations, runsWhileDown) },
 		role:       coordination{d}.role,
 		sampleSoon: func() { d.runner.SampleSoon() },
@@ -88,7 +86,7 @@ func (s *downSource) failed(err error) (*situations.Observation, error) {
 	if !s.wanted() {
 		return nil, err
 	}
-	return s.source.FailedSample(err, status), nil
+	return s.measure(err, status), nil
 }
 
 // run samples a hung queue manager until it answers or fails promptly.

@@ -30,7 +30,7 @@ func (f sampleFunc) Sample(ctx context.Context) (*situations.Observation, error)
 	return &situations.Observation{}, f(ctx)
 }
 
-func (sampleFunc) FailedSample(err error, _ string) *situations.Observation {
+func measureNothing(err error, _ string) *situations.Observation {
 	return &situations.Observation{Err: err}
 }
 
@@ -38,7 +38,7 @@ func testDownSource(t *testing.T, notes memoryNotes, sample sampleFunc) *downSou
 	t.Helper()
 	s := &downSource{
 		source: sample, wanted: func() bool { return true }, role: func() (bool, bool) { return true, false },
-		sampleSoon: func() {}, hangs: make(chan time.Duration, 1),
+		measure: measureNothing, sampleSoon: func() {}, hangs: make(chan time.Duration, 1),
 	}
 	if err := errors.Join(s.stoodBy.load(notes, "a", hclog.NewNullLogger()), s.ended.load(notes, "b", hclog.NewNullLogger())); err != nil {
 		t.Fatal(err)

@@ -179,11 +179,11 @@ const MaxLimit = 999_999_999
 
 // readPositiveInt reads a whole number between 1 and the given maximum.
 func (l *loader) readPositiveInt(n *yaml.Node, name, unit string, maxValue int) int {
-	return l.readCount(n, name, unit, maxValue, "write: "+name+": 100; without it there is no limit")
+	return readCount(l, n, name, unit, maxValue, "write: "+name+": 100; without it there is no limit")
 }
 
 // readCount is readPositiveInt with a hint of the caller's choice.
-func (l *loader) readCount(n *yaml.Node, name, unit string, maxValue int, help string) int {
+func readCount(l *loader, n *yaml.Node, name, unit string, maxValue int, help string) int {
 	text, ok := l.Scalar(n, name, help)
 	if !ok {
 		return 0
@@ -223,7 +223,7 @@ func (l actionLoader) readModifiers(a *rule.Action, entries yamlfile.Entries, le
 		case "retry":
 			a.Retry = l.Duration(e.Value, "retry")
 		case "attempts":
-			a.Attempts = l.readCount(e.Value, "attempts", "tries", maxAttempts, "write: attempts: 3")
+			a.Attempts = readCount(l.loader, e.Value, "attempts", "tries", maxAttempts, "write: attempts: 3")
 		case "while_down":
 			l.readWhileDown(a, e)
 		case "timeout":
