@@ -282,6 +282,8 @@ func holdIfTooFew(row *situations.Row, need int, lever Lever) *Hold {
 	}
 	ready := ReadyElsewhere(*row, lever)
 	switch {
+	case row.Indirect:
+		return newHold("%s is an alias or remote queue and counts as the only instance; the action needs allow_last", row.Queue)
 	case len(row.Clusters) == 0:
 		return newHold("%s is in no cluster, so it is the only instance", row.Queue)
 	case !row.InstancesKnown:

@@ -127,6 +127,7 @@ func alike(a, b *situations.Row) bool {
 	return a.Base == b.Base && a.Type == b.Type && a.InstancesKnown == b.InstancesKnown && a.V6 == b.V6 && a.Absent == b.Absent &&
 		a.System == b.System && a.Dynamic == b.Dynamic && a.Transmission == b.Transmission &&
 		a.OnDemand == b.OnDemand && a.BaseGetDisabled == b.BaseGetDisabled && a.Moved == b.Moved &&
+		a.Indirect == b.Indirect && slices.Equal(a.IndirectClusters, b.IndirectClusters) &&
 		a.Pulse == b.Pulse && a.Evidence == b.Evidence && a.Backout == b.Backout &&
 		a.TriggerFault == b.TriggerFault && a.BelowTriggerDepth == b.BelowTriggerDepth &&
 		slices.Equal(a.Clusters, b.Clusters) && slices.Equal(a.Missing, b.Missing) &&
