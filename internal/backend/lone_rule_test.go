@@ -16,6 +16,7 @@ import (
 	"github.com/situationd/situationd/ibmmq"
 	library "github.com/situationd/situationd/ibmmq/mqi"
 	"github.com/situationd/situationd/ibmmq/mqi/mqitest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -250,6 +251,7 @@ func (s *loneSite) compareAlone(t *testing.T, c *loneCase, a *situations.Attribu
 }
 
 func TestSource_EachAttributeAlone_MatchesMQSC(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	for _, way := range situations.Ways() {
 		t.Run(way, func(t *testing.T) {
