@@ -12,49 +12,46 @@ import (
 )
 
 // depthOf returns the last sampled depth of a local queue.
-func (s *Source) depthOf(queue string) (int, bool) {
-	i := s.table.find(queue)
-	if i < 0 || slices.Contains(s.table.rows[i].Missing, "CURDEPTH") {
-		depth, ok := s.unwatchedDepths[queue]
+func (t *table) depthOf(queue string) (int, bool) {
+	i := t.find(queue)
+	if i < 0 || slices.Contains(t.rows[i].Missing, "CURDEPTH") {
+		depth, ok := t.unwatchedDepths[queue]
 		return depth, ok
 	}
-	return s.table.queues[i].CurDepth, true
+	return t.queues[i].CurDepth, true
 }
 
 // readUnwatchedDepths reads the depths behind DEADQDEPTH and XQMSGSA that the sample lacks, with at most two commands.
 // These queues get no rows, so that other rules and the metrics stay the same.
-func (s *Source) readUnwatchedDepths(ctx context.Context, conn *ibmmq.Conn, n *situations.Needs, sample *ibmmq.Sample) error {
+func (t *table) readUnwatchedDepths(ctx context.Context, conn *ibmmq.Conn, n *situations.Needs, sample *ibmmq.Sample) ([]ibmmq.Refusal, error) {
 	var cmds []*mqsc.Command
 	if n.DeadQDepth {
-		for _, name := range s.unsampledQueues(sample, "DEADQ", managerDefinition) {
+		for _, name := range t.unsampledQueues(sample, "DEADQ", managerDefinition) {
 			cmds = append(cmds, inquiryOf("QLOCAL", name, nil, "CURDEPTH"))
 		}
 	}
 	if n.XmitQDepths {
-		names := s.unsampledQueues(sample, "XMITQ", allChannels, allMembers, allChannelStatus)
+		names := t.unsampledQueues(sample, "XMITQ", allChannels, allMembers, allChannelStatus)
 		isTransmission := &mqsc.Where{Keyword: "USAGE", Op: "EQ", Value: "XMITQ"}
 		for _, name := range ibmmq.Generic(names, 1) {
 			cmds = append(cmds, inquiryOf("QLOCAL", name, isTransmission, "CURDEPTH"))
 		}
 	}
 	rows, refused, err := conn.Inquire(ctx, cmds)
-	for i := range refused {
-		s.addRefusal(&refused[i])
-	}
-	s.unwatchedDepths = make(map[string]int, len(rows))
+	t.unwatchedDepths = make(map[string]int, len(rows))
 	for _, row := range rows {
 		if depth, ok := parseCount(row["CURDEPTH"]); ok {
-			s.unwatchedDepths[row["QUEUE"]] = depth
+			t.unwatchedDepths[row["QUEUE"]] = depth
 		}
 	}
-	return err
+	return refused, err
 }
 
 // unsampledQueues returns the queues that an attribute names in some answers, and that have no row.
-func (s *Source) unsampledQueues(sample *ibmmq.Sample, attribute string, answers ...ibmmq.Display) (names []string) {
+func (t *table) unsampledQueues(sample *ibmmq.Sample, attribute string, answers ...ibmmq.Display) (names []string) {
 	for _, d := range answers {
 		for _, row := range sample.Displayed[d] {
-			if name := strings.TrimSpace(row[attribute]); name != "" && s.table.find(name) < 0 {
+			if name := strings.TrimSpace(row[attribute]); name != "" && t.find(name) < 0 {
 				names = append(names, name)
 			}
 		}

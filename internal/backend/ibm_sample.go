@@ -91,7 +91,7 @@ func (s *Source) sampleIBM(ctx context.Context, conn *ibmmq.Conn, at time.Time) 
 		need.Displays, need.Automation = append(need.Displays, ibmmq.Records), s.automation
 		need.Handles = need.Handles || s.othersMayMove()
 	}
-	need.Repository = needs.QMgr || len(needs.Queues) > 0 && s.mayHaveClusterQueues()
+	need.Repository = needs.QMgr || len(needs.Queues) > 0 && s.table.mayHaveClusterQueues()
 	take := conn.Sample
 	if s.peeking {
 		take, need.Handles, need.NoSubscription = conn.Look, true, true
@@ -115,9 +115,11 @@ func (s *Source) sampleIBM(ctx context.Context, conn *ibmmq.Conn, at time.Time) 
 		s.rows = t.ibmTriggers(sample)
 	}
 	s.problems, s.refused, s.measured, s.displayed = sample.Problems, sample.Refused, nil, nil
-	if err := s.readUnwatchedDepths(ctx, conn, &needs, sample); err != nil {
+	refused, err := s.table.readUnwatchedDepths(ctx, conn, &needs, sample)
+	if err != nil {
 		return fmt.Errorf("sample: %w", err)
 	}
+	s.addRefusals(refused...)
 	s.others = s.otherGroupRows(&needs, sample, at)
 	if metrics {
 		s.displayed, s.measured = sample.Displayed, map[string]map[string]int64{}
@@ -132,8 +134,8 @@ func (s *Source) sampleIBM(ctx context.Context, conn *ibmmq.Conn, at time.Time) 
 
 // mayHaveClusterQueues reports whether the last sample had a cluster queue, or no queue at all. The status then shows
 // whether a repository is reachable.
-func (s *Source) mayHaveClusterQueues() bool {
-	return len(s.table.rows) == 0 || slices.ContainsFunc(s.table.rows, func(r situations.Row) bool { return len(r.Clusters) > 0 })
+func (t *table) mayHaveClusterQueues() bool {
+	return len(t.rows) == 0 || slices.ContainsFunc(t.rows, func(r situations.Row) bool { return len(r.Clusters) > 0 })
 }
 
 // sampleSome reads a few queues as a sample does. They have no trigger, or they would have no pulse.
@@ -159,9 +161,7 @@ func (b *ibm) unsampledRows(ctx context.Context, s *Source, names []string, at t
 	if err != nil {
 		return nil, err
 	}
-	for i := range sample.Refused {
-		s.addRefusal(&sample.Refused[i])
-	}
+	s.addRefusals(sample.Refused...)
 	return s.ibmTable(sample, nil, at).rows, nil
 }
 

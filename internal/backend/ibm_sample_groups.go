@@ -70,7 +70,7 @@ func (s *Source) sampledChannelRows(sample *ibmmq.Sample, at time.Time) []situat
 		return s.addUnreadItems(nil, situations.GroupChannel)
 	}
 	d := displayResults{channels: defined.rows, status: status.rows, cluster: members.rows}
-	rows := d.channelRows(s.qmgr, s.depthOf, at)
+	rows := d.channelRows(s.qmgr, s.table.depthOf, at)
 	omitted := omittedSenders(members.rows, status.rows)
 	if len(omitted) > 0 && !status.refused {
 		s.warnOmitted(omitted[0])
@@ -113,16 +113,17 @@ func (s *Source) warnOmitted(channel string) {
 		QMgr: s.qmgr, Noun: "CHSTATUS", Name: "*", Reason: mqi.MQRC_NOT_AUTHORIZED, Partial: true,
 		Answer: "no status for the running channel " + channel,
 	}
-	s.addRefusal(&refusal)
+	s.addRefusals(refusal)
 }
 
-// addRefusal adds a failed inquiry to the problems of the sample, once.
-func (s *Source) addRefusal(r *ibmmq.Refusal) {
-	if slices.Contains(s.problems, r.Error()) {
-		return
+// addRefusals adds failed inquiries to the problems of the sample, each once.
+func (s *Source) addRefusals(list ...ibmmq.Refusal) {
+	for i := range list {
+		if problem := list[i].Error(); !slices.Contains(s.problems, problem) {
+			s.problems = append(s.problems, problem)
+			s.refused = append(s.refused, list[i])
+		}
 	}
-	s.problems = append(s.problems, r.Error())
-	s.refused = append(s.refused, *r)
 }
 
 func (s *Source) sampledListenerRows(sample *ibmmq.Sample) []situations.Row {
@@ -149,7 +150,7 @@ func (s *Source) sampledManagerRows(sample *ibmmq.Sample, at time.Time) []situat
 	if len(running.rows) > 0 {
 		d.qmgrStatus = running.rows[0]
 	}
-	row := d.managerRow(s.qmgr, s.reposReachable, s.depthOf, at)
+	row := d.managerRow(s.qmgr, s.reposReachable, s.table.depthOf, at)
 	if d.qmgrStatus == nil {
 		row.Missing = append(row.Missing, fromManagerStatus...)
 	}

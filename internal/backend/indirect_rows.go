@@ -13,12 +13,12 @@ import (
 )
 
 // indirectRows returns the sorted rows for those definitions of remote queues and aliases that have no row yet.
-func (s *Source) indirectRows(ctx context.Context, c backend, definitions []map[string]string) (rows []situations.Row, _ error) {
+func (s indirectReader) indirectRows(ctx context.Context, definitions []map[string]string) (rows []situations.Row, _ error) {
 	definitions = slices.DeleteFunc(definitions, func(d map[string]string) bool { return d["QUEUE"] == "" || s.table.find(d["QUEUE"]) >= 0 })
 	if len(definitions) == 0 {
 		return nil, nil
 	}
-	namelists, err := s.readClusterNamelists(ctx, c, definitions)
+	namelists, err := s.readClusterNamelists(ctx, definitions)
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +38,7 @@ func (s *Source) indirectRows(ctx context.Context, c backend, definitions []map[
 }
 
 // readClusterNamelists returns the clusters in each namelist that the definitions have as CLUSNL.
-func (s *Source) readClusterNamelists(ctx context.Context, c backend, definitions []map[string]string) (map[string][]string, error) {
+func (s indirectReader) readClusterNamelists(ctx context.Context, definitions []map[string]string) (map[string][]string, error) {
 	var names []string
 	for _, d := range definitions {
 		names = append(names, strings.Fields(d["CLUSNL"])...)
@@ -47,10 +47,8 @@ func (s *Source) readClusterNamelists(ctx context.Context, c backend, definition
 	for _, name := range ibmmq.Generic(names, ibmmq.MaxNames) {
 		cmds = append(cmds, inquiryOf("NAMELIST", name, nil, "NAMES"))
 	}
-	rows, refused, err := c.inquire(ctx, cmds)
-	for i := range refused {
-		s.addRefusal(&refused[i])
-	}
+	rows, refused, err := s.backend.inquire(ctx, cmds)
+	s.addRefusals(refused...)
 	clusters := map[string][]string{}
 	for _, row := range rows {
 		clusters[row["NAMELIST"]] = strings.Fields(strings.ReplaceAll(row["NAMES"], ",", " "))
@@ -59,7 +57,7 @@ func (s *Source) readClusterNamelists(ctx context.Context, c backend, definition
 }
 
 // indirectRow converts a definition. Each of the attributes that it lacks is missing.
-func (s *Source) indirectRow(d map[string]string, clusters, attributes []string) situations.Row {
+func (s indirectReader) indirectRow(d map[string]string, clusters, attributes []string) situations.Row {
 	name := d["QUEUE"]
 	row := situations.Row{Queue: name, Base: name, Type: d["TYPE"], Host: s.host, System: strings.HasPrefix(name, "SYSTEM."), Indirect: true}
 	if d["TARGTYPE"] != "TOPIC" {
@@ -86,7 +84,7 @@ func (s *Source) indirectRow(d map[string]string, clusters, attributes []string)
 }
 
 // addBaseValues completes the aliases that match some names or patterns with the values of their local base queues.
-func (s *Source) addBaseValues(ctx context.Context, c backend, names []string, at time.Time) error {
+func (s indirectReader) addBaseValues(ctx context.Context, names []string, at time.Time) error {
 	if len(names) == 0 {
 		return nil
 	}
@@ -106,7 +104,7 @@ func (s *Source) addBaseValues(ctx context.Context, c backend, names []string, a
 	var bases []situations.Row
 	if len(unsampled) > 0 {
 		var err error
-		if bases, err = c.unsampledRows(ctx, s, unsampled, at); err != nil {
+		if bases, err = s.backend.unsampledRows(ctx, s.Source, unsampled, at); err != nil {
 			return err
 		}
 	}

@@ -117,8 +117,7 @@ type Source struct {
 
 	aliases []ibmmq.Alias // those that match Needs.Aliases
 
-	indirect        indirectQueues
-	unwatchedDepths map[string]int // see readUnwatchedDepths
+	indirect indirectQueues
 
 	observedQueues observedQueues       // only for IBM MQ
 	readAt         map[string]time.Time // see Latest.ReadAt
@@ -235,7 +234,7 @@ func (s *Source) Sample(ctx context.Context) (*situations.Observation, error) {
 	at := time.Now()
 	err = c.sample(ctx, s, at)
 	if err == nil {
-		err = s.readIndirect(ctx, c, at)
+		err = indirectReader{s, c}.read(ctx, at)
 	}
 	if err != nil {
 		s.markStale()

@@ -21,6 +21,7 @@ type table struct {
 	rows              []situations.Row       // one for each queue, in the same order
 	aging             []int                  // indexes of the rows whose ages grow between samples
 	instancesByQueue  map[string]instances
+	unwatchedDepths   map[string]int // see readUnwatchedDepths
 }
 
 // apply merges a sample into the table. row builds the row of a queue.

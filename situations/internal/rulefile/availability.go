@@ -129,7 +129,7 @@ func (l availabilityLoader) readAvailabilityWatch(keys yamlfile.Entries) rule.Wa
 	w := rule.Watch{Queue: rule.NewNames(), Cluster: rule.NewNames()}
 	if q := keys.Get("queue"); q != nil {
 		w.Queue = l.readNames(q, "queue", false)
-		l.lintSystemPattern(formula.GroupQueue, q)
+		typeLoader(l).lintSystemPattern(formula.GroupQueue, q)
 	} else {
 		l.Fail(l.At(keys.Key("by")), "missing", "write: availability: {queue: DCQ1, by: put}", "availability has no queue")
 	}

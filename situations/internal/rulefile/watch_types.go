@@ -9,8 +9,11 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
+// typeLoader reads the key type, and checks patterns and formulas against it.
+type typeLoader struct{ *loader }
+
 // readTypes reads the key type of a watch for queues.
-func (l *loader) readTypes(g formula.Group, entries yamlfile.Entries) (types []string) {
+func (l typeLoader) readTypes(g formula.Group, entries yamlfile.Entries) (types []string) {
 	n := entries.Get("type")
 	if n == nil || g != formula.GroupQueue {
 		return nil
@@ -29,14 +32,15 @@ func (l *loader) readTypes(g formula.Group, entries yamlfile.Entries) (types []s
 
 // noteTypes reports a formula that does not fit the types of the watched queues.
 func (l *loader) noteTypes(s *parsedSituation) {
-	if message, help := l.neverTrueForTypes(s.Situation); message != "" {
+	message, help := typeLoader{l}.neverTrueForTypes(s.Situation)
+	if message != "" {
 		l.Note(l.At(s.formulaNode), "never-true", help, "%s", message)
 	}
 }
 
 // neverTrueForTypes returns a message and its fix if the formula cannot be true for a queue that the situation watches,
 // although it can for others. Otherwise both are blank.
-func (l *loader) neverTrueForTypes(s *rule.Situation) (message, help string) {
+func (l typeLoader) neverTrueForTypes(s *rule.Situation) (message, help string) {
 	if s.Formula == nil || rule.WatchedGroup(&s.Watch) != formula.GroupQueue {
 		return "", ""
 	}
@@ -71,7 +75,7 @@ func mayWatch(s *rule.Situation, queueType string) bool {
 }
 
 // typesThatSatisfy returns the types whose TYPE and USAGE allow a formula to be true, or nil if that cannot be decided.
-func (l *loader) typesThatSatisfy(f *formula.Formula) []string {
+func (l typeLoader) typesThatSatisfy(f *formula.Formula) []string {
 	info := formula.InfoOf(f)
 	if info.Calculates || info.UsedAttrs&formula.QueueTable.Bits("TYPE", "USAGE") == 0 {
 		return nil
