@@ -47,6 +47,8 @@ type Traits struct {
 	// RunsWhileDown is set if rules on processes, probes, the host and the queue manager's status are evaluated
 	// while the queue manager is down.
 	RunsWhileDown bool
+	// AllMayBeNone is set if a rule for all objects of a kind causes no warning where there is none.
+	AllMayBeNone bool
 	// WatchesAllQueueTypes is set if a rule can watch remote queues and unclustered aliases.
 	WatchesAllQueueTypes bool
 }
@@ -63,6 +65,6 @@ func Of(version int) Traits {
 		MovesPromptly: true, ChecksTargets: true, WaitsForRoom: true, MovesOffPatterns: true,
 		AliasNeedsAddress: true, SkipsEmptyQueue: true, TestRowsFollowMoves: true,
 		KnownSideDecides: since3, CountsBlankAges: since3, TriesOnce: since3, CronNeedsOneSample: since3,
-		RunsWhileDown: since3, WatchesAllQueueTypes: since3, CustomActsOnTriggered: since3,
+		RunsWhileDown: since3, AllMayBeNone: since3, WatchesAllQueueTypes: since3, CustomActsOnTriggered: since3,
 	}
 }

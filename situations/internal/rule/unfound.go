@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations/internal/formula"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -65,7 +66,7 @@ func (rs *Set) Unfound(obs *formula.Observation) []Unfound {
 	rows, others := SortedRows(obs.Rows), SortedRows(obs.Others)
 	var out []Unfound
 	for _, s := range rs.Situations {
-		if !s.Runs(obs.QMgr) || len(s.Expect) > 0 || s.isSurvey() || len(out) >= maxUnmatched {
+		if !s.Runs(obs.QMgr) || len(s.Expect) > 0 || s.mayFindNothing() || len(out) >= maxUnmatched {
 			continue
 		}
 		f := itemFinder{s: s, qmgr: obs.QMgr, rows: rows, suggestSimilar: len(out) < maxExplained}
@@ -288,11 +289,15 @@ func (f *itemFinder) similarName(name string) string {
 	return yamlfile.Nearest(name, candidates)
 }
 
-// isSurvey reports whether the situation observes every item of its group. It is normal for such a rule to find
-// none.
-func (s *Situation) isSurvey() bool {
+// mayFindNothing reports whether the situation watches whatever exists, such as the survey or a rule for all listeners.
+// Its watch can have no typo.
+func (s *Situation) mayFindNothing() bool {
 	names := WatchedNames(&s.Watch)
-	return s.Observe && (names.all || slices.Contains(names.patterns, "*"))
+	if !names.all && !slices.Contains(names.patterns, "*") {
+		return false
+	}
+	namesNothing := len(names.exact) == 0 && s.Watch.Cluster.Empty() && s.Watch.Group != formula.GroupProbe
+	return s.Observe || namesNothing && ruleversion.Of(s.Version).AllMayBeNone
 }
 
 // SortedRows returns the rows sorted by name. It copies them only if the source did not sort them.
