@@ -39,7 +39,7 @@ func Load(name string) (*Config, []yamlfile.Problem, error) { return load(name, 
 // LoadForDaemon is like Load, but a missing rule file is a warning, because a daemon may have its last good version.
 func LoadForDaemon(name string) (*Config, []yamlfile.Problem, error) { return load(name, rulesListed) }
 
-// LoadWithoutRules is like LoadForDaemon, but allows an empty list of rules, for commands that only connect.
+// LoadWithoutRules is like Load, but allows an empty list of rules, for commands that only connect.
 func LoadWithoutRules(name string) (*Config, []yamlfile.Problem, error) {
 	return load(name, rulesOptional)
 }
@@ -272,7 +272,7 @@ func (l *loader) rules(n *yaml.Node) {
 		case len(files) > 0:
 		case isPattern(pattern):
 			l.warnf(item, "file", "", "no file matches %s", pattern)
-		case l.demand == ruleFilesExist:
+		case l.demand != rulesListed:
 			l.errorf(item, "file", "", "there is no file %s", pattern)
 		default:
 			l.warnf(item, "file", "", "there is no file %s", pattern)
