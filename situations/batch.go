@@ -148,7 +148,7 @@ func (t *tickRun) buildIntent(k Key, s *liveSituation, st *State, edge Edge, row
 	}
 	intent := s.IntentFor(k)
 	intent.ID, intent.Edge, intent.At = intentID(k, st.Epoch, st.Sequence), edge, t.at
-	intent.Actions, intent.Interval, intent.Observer = actions, s.actionInterval(), s.observerName
+	intent.Actions, intent.Interval, intent.Observer = actions, s.ActionInterval(s.tickInterval), s.observerName
 	if row != nil {
 		intent.Row = *row
 		intent.Actions = t.applyNeverRedistribute(actions, row)

@@ -3,9 +3,6 @@ package situations
 import "time"
 
 const (
-	// longestSampleGap is the longest time without a sample while a rule has a cron line. Its delayed actions need
-	// samples long before its next time.
-	longestSampleGap = time.Minute
 	// maxCronDelay is how late a sample may be for a cron line. It allows for one slow sample before it.
 	maxCronDelay = 2 * maxTimeout
 	// longestFlappingInterval is the longest interval of a cron line whose changes can count as flapping.
@@ -25,13 +22,4 @@ func (s *liveSituation) isOffSchedule(st *State) bool {
 		return false
 	}
 	return s.Availability == "" || s.isIdleSituation() && !st.isOpen()
-}
-
-// actionInterval returns the unit of the actions' waits, such as dwell and the pause between moves.
-func (s *liveSituation) actionInterval() time.Duration {
-	countsOwnSamples := s.Guard.DwellSet && s.Guard.Dwell.Samples > 0
-	if s.watchedBetweenTimes() && !countsOwnSamples {
-		return longestSampleGap
-	}
-	return s.tickInterval
 }

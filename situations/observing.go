@@ -33,7 +33,7 @@ func (b *batch) endIfModeChanged(k Key, st *State, s *liveSituation, now time.Ti
 	ownList := !slices.ContainsFunc(s.OnClear, func(a Action) bool { return a.Verb == VerbRevert })
 	if st.observer == "" && st.Acted && ownList && len(b.intents) > intents {
 		in := &b.intents[intents]
-		in.Actions, in.Interval, in.Guard = slices.Concat(in.Actions, s.OnClear), s.Schedule.Interval(now), s.Guard
+		in.Actions, in.Interval, in.Guard = slices.Concat(in.Actions, s.OnClear), s.ActionInterval(s.Schedule.Interval(now)), s.Guard
 		if s.Version >= 2 {
 			in.Version = s.Version
 		}

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/situations/internal/rule"
 )
 
 // ErrStandby is the error of a Source whose queue manager is active elsewhere. That is
@@ -287,7 +289,7 @@ func (r *Runner) timeUntilGapEnds(now time.Time) time.Duration {
 	if !slices.ContainsFunc(r.evaluator.live, func(s *liveSituation) bool { return s.Schedule.Cron != "" }) {
 		return longestSleep
 	}
-	return max(longestSampleGap-now.Sub(r.sampledAt), 0)
+	return max(rule.LongestSampleGap-now.Sub(r.sampledAt), 0)
 }
 
 // sample takes one sample and processes it.

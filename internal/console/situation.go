@@ -199,7 +199,7 @@ func (snap *snapshot) describeWait(it *judgement.Item) judgement.Text {
 		return judgement.Text{judgement.Plain("a value")}
 	case it.Phase == situations.Pending, it.Phase == situations.Recovering:
 		return judgement.Text{judgement.Plain("confirmation by the next samples")}
-	case it.State == judgement.StateFailed:
+	case it.State == judgement.StateFailed && !it.Action.GaveUp:
 		return judgement.Text{judgement.Plain("the next attempt")}
 	case it.HasNoReader():
 		return judgement.Text{judgement.Plain("a reader")}
@@ -251,6 +251,9 @@ func describeWatch(w *situations.Watch) string {
 	if !names.Empty() {
 		text = noun + " " + names.String()
 	}
+	if len(w.Types) > 0 {
+		text += " of the type " + strings.Join(w.Types, " or ")
+	}
 	if !w.Cluster.Empty() {
 		text += " in cluster " + w.Cluster.String()
 	}
@@ -260,13 +263,16 @@ func describeWatch(w *situations.Watch) string {
 // limits describes the guards that the rule sets, and when it moves messages.
 func (snap *snapshot) limits(s *situations.Situation) []string {
 	out := []string{}
+	if hours := s.During.String(); hours != "" {
+		out = append(out, "Open only during "+hours+".")
+	}
 	if len(s.Actions) == 0 {
 		return out
 	}
 	if n := s.Guard.Need(2); n > 0 {
 		out = append(out, "At least "+wording.NumberOf(n, "other instance")+" must stay available.")
 	}
-	if d := s.Guard.DwellTime(s.Schedule.Interval(snap.At)); d > 0 {
+	if d := s.Guard.DwellTime(s.ActionInterval(s.Schedule.Interval(snap.At))); d > 0 {
 		out = append(out, "At least "+wording.Duration(d)+" between opposite changes.")
 	}
 	for _, remark := range judgement.MoveRemarks(s) {

@@ -255,6 +255,19 @@ func DependsOnClock(s *Situation) bool {
 	return !AlwaysServed(&s.During) || s.Schedule.Cron != "" && ruleversion.Of(s.Version).CronNeedsOneSample
 }
 
+// LongestSampleGap is the longest time without a sample while a rule has a cron line. Its delayed actions need
+// samples long before its next time.
+const LongestSampleGap = time.Minute
+
+// ActionInterval returns the unit of the actions' waits, such as dwell and the pause between moves.
+func (s *Situation) ActionInterval(sampleInterval time.Duration) time.Duration {
+	countsOwnSamples := s.Guard.DwellSet && s.Guard.Dwell.Samples > 0
+	if s.Schedule.Cron != "" && ruleversion.Of(s.Version).CronNeedsOneSample && !countsOwnSamples {
+		return LongestSampleGap
+	}
+	return sampleInterval
+}
+
 // NeedsNoAnswer reports whether a failed sample can have the values that decide the situation.
 func NeedsNoAnswer(s *Situation) bool {
 	switch WatchedGroup(&s.Watch) {
