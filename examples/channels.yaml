@@ -5,6 +5,7 @@
 #   situationd test examples/channels_test.yaml
 #
 # Put your cluster for C1 and your own CLUSRCVR for TO.QM2.
+# On IBM MQ, DeadLetters needs this in the configuration file: mqsc: {allow: [SUSPEND, RESUME]}
 version: 3
 defaults:
   sample: 30s
@@ -24,7 +25,7 @@ situations:
 
   - name: ChannelDown
     watch: {channel: "*"}
-    formula: STATUS in ["RETRYING", "STOPPED", "PAUSED"]
+    formula: known(STATUS) and STATUS in ["RETRYING", "STOPPED", "PAUSED"]
     for: 2 samples
     alert:
       severity: warning
@@ -47,10 +48,11 @@ situations:
     alert: {severity: warning, summary: "${CURDEPTH} messages wait on ${QUEUE} of ${QMGR}"}
 
   # PAUSED: a message cannot be put here, and the channel waits before it tries
-  # again (MRRTY, MRTMR). Others should get more of what comes next.
+  # again (MRRTY, MRTMR). Others should get more of what comes next. A receiver has an
+  # instance for each sender, and a STATUS only while they agree: all must be paused.
   - name: LessToUs
     watch: {channel: TO.QM2, cluster: C1}
-    formula: STATUS == "PAUSED"
+    formula: known(STATUS) and STATUS == "PAUSED"
     actions:
       - weight: 1
     on_clear: revert

@@ -6,11 +6,13 @@ defaults: {sample: 1m, for: 1 sample}
 lists:
   payments: [PAY.IN, PAY.RETRY]
 macros:
-  waiting: CURDEPTH > 0
+  waiting: CURDEPTH > UNCOM   # the depth includes uncommitted puts, which no reader can get
 probes:
   - {name: shop, http: "http://127.0.0.1:8080/health", every: 10s, timeout: 3s}
 
 situations:
+  # Only for readers that take every message. With selectors, one message that no reader wants would keep the
+  # queue disabled. The availability rule tells these cases apart, so prefer it.
   - name: ReaderHangs
     description: The queue is open for input, messages wait, and for two minutes nobody has read one.
     watch: {queue: "ORDERS*"}
@@ -18,7 +20,7 @@ situations:
     # Without this line the instance would be enabled again as soon as the hanging reader is gone.
     recovery: IPPROCS > 0 and not ($waiting and LGETAGE > 120)
     for: 2 samples
-    # The messages move once a person has ended the reader. On the embedded engine, the rule can end it: put
+    # With DEFBIND(NOTFIXED), the messages move once a person has ended the reader. On the embedded engine, the rule can end it: put
     # {stop_connection: {idle: 60s}} before redistribute, and allow that with connections: {stop: true}.
     actions: [{put: DISABLED}, {redistribute: true}]
     on_clear: revert

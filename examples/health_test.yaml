@@ -13,6 +13,20 @@ tests:
       - {at: 4m, item: QM2/ORDERS, active: [ReaderHangs], actions: [redistribute 5]}
       - {at: 5m, item: QM2/ORDERS, active: [], actions: [put ENABLED]}
 
+  - name: a sender has not committed yet
+    items:
+      QM2/ORDERS: {IPPROCS: 1, CURDEPTH: 1, UNCOM: 1, LGETAGE: 200 260 320}
+    expect:
+      - {at: 2m, item: QM2/ORDERS, active: []}
+
+  - name: the queue manager restarts, and a healthy reader finds an empty queue
+    items:
+      QM2/ORDERS: {CLUSTER: C1, IPPROCS: 1, CURDEPTH: 5 5 _ 0, MSGAGE: 200 260 _ 0, LGETAGE: "200 260 _ ?"}
+      QM3/ORDERS: {CLUSTER: C1, IPPROCS: 1}
+    expect:
+      - {at: 1m, item: QM2/ORDERS, actions: [put DISABLED]}
+      - {at: 3m, item: QM2/ORDERS, active: [], actions: [put ENABLED]}
+
   - name: messages arrive faster than they are read
     items:
       QM2/ORDERS: {IPPROCS: 1, CURDEPTH: 900 1100 1300 1500 1200, LGETAGE: 0}
