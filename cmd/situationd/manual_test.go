@@ -220,7 +220,8 @@ func TestManual_Rules(t *testing.T) {
 		t.Fatal(err)
 	}
 	files := regexp.MustCompile("(?s)```yaml\n# (\\S+)\n(.*?)```").FindAllStringSubmatch(string(page), -1)
-	if blocks := strings.Count(string(page), "```yaml"); len(files) != blocks {
+	recipes := len(recipeBlock.FindAll(page, -1)) // TestRecipes runs these
+	if blocks := strings.Count(string(page), "```yaml") - recipes; len(files) != blocks {
 		t.Fatalf("only %d of the %d examples in docs/rules.md begin with a file name", len(files), blocks)
 	}
 	for _, file := range files {

@@ -58,7 +58,7 @@ var kind = &yamlfile.Kind{
 		entry(placeTop, "connections", "map", "", "what rules may do to the connections of applications"),
 		entry(placeTop, "protect", "map", "", "what situationd protect may do"),
 		entry(placeTop, "limits", "map", "", "limits of what the daemon does"),
-		entry(placeTop, "startup_grace", "duration", "two samples", "time after a start during which nothing is lowered"),
+		entry(placeTop, "startup_grace", "duration", "two samples, at most 2m", "time after a start during which nothing is lowered"),
 		entry(placeTop, "log", "map", "", "the log on stderr"),
 
 		entry(placeQueueManager, "name", "name", "", "name of the queue manager"),
