@@ -84,3 +84,16 @@ func (it *item) historySeries() (formulaSeries, recoverySeries []formula.Series)
 func sameHistoryCalls(a, b *Situation) bool {
 	return formula.SameHistoryCalls(a.Formula, b.Formula) && formula.SameHistoryCalls(a.Recovery, b.Recovery)
 }
+
+// isCollectingSamples reports whether one of the item's history functions waits for its window to pass.
+func (it *item) isCollectingSamples() bool {
+	if it.history == nil {
+		return false
+	}
+	for i := range it.history.series {
+		if it.history.series[i].IsFilling() {
+			return true
+		}
+	}
+	return false
+}

@@ -88,6 +88,9 @@ func (ev *evaluator) explain(it *item, now time.Time) Explained {
 
 // describeProgress describes the progress toward the next phase.
 func (s *liveSituation) describeProgress(it *item) string {
+	if it.verdict == Unknown && it.isCollectingSamples() {
+		return "AVG, MIN and MAX have a value once the samples span their period"
+	}
 	st := it.state
 	if st == nil {
 		return s.describeClosed(it)
@@ -103,6 +106,9 @@ func (s *liveSituation) describeProgress(it *item) string {
 	case Open:
 		if it.serviceStatus().CatchingUp {
 			return "the instance is catching up, and returns when it keeps up or no other instance does"
+		}
+		if it.verdict == Hold && it.history != nil && it.history.blank != nil {
+			return "MQ shows a blank time since its start, and a counted age does not clear the situation"
 		}
 		return s.describeNextStage(st)
 	case Inactive:

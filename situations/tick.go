@@ -288,7 +288,9 @@ func (t *tickRun) applyVerdict(sl *slot, it *item, v Verdict, row *Row) {
 	if v != it.verdict || it.verdictSince.IsZero() {
 		it.verdict, it.verdictSince = v, t.at
 	}
-	it.countUnknown(v, it.situation.due, t.at)
+	hasFreshRow := row != nil && !it.situation.tooOld(t.age)
+	isWarmingUp := v == Unknown && hasFreshRow && it.isCollectingSamples()
+	it.countUnknown(v == Unknown && !isWarmingUp, it.situation.due, t.at)
 	if len(t.assumedOpen) > 0 && (v == True || v == False) {
 		t.recoverLostState(it, sl.queue, v)
 	}
@@ -342,9 +344,9 @@ func (t *tickRun) isEndedByOther(sl *slot, s *liveSituation) bool {
 }
 
 // countUnknown tracks how long an item has been unknown.
-func (it *item) countUnknown(v Verdict, due bool, at time.Time) {
+func (it *item) countUnknown(isUnknown, due bool, at time.Time) {
 	switch {
-	case v != Unknown:
+	case !isUnknown:
 		it.unknownSamples = 0
 	case due && it.unknownSamples < unknownSamplesToBlind:
 		if it.unknownSamples == 0 {

@@ -51,6 +51,7 @@ func TestVersions_Meanings(t *testing.T) {
 		{"a cron line", queue + `sample: "2,4 0 * * *", formula: CURDEPTH > 0`, "M/Q: {CURDEPTH: 1 1 1 0 0 1}", "..xx..", "..xx.."},
 		{"a cron line with until", queue + `sample: "1,4 0 * * *", formula: CURDEPTH > 0, until: {after: 2m}`, "M/Q: {CURDEPTH: 1x7}", ".xxx...", ".xx.xx."},
 		{"expected only in service hours", queue + `expect: [Q], served: "00:03-01:00"`, `M/Q: {CURDEPTH: "- - - -"}`, "...x", "...x"},
+		{"the daemon's own queue", `watch: {queue: "*"}, formula: IPPROCS > 0`, "M/SITD.DAEMON: {IPPROCS: 1 1}", "xx", ".."},
 		{"a window", queue + `during: "00:01-00:03"`, "M/Q: {CURDEPTH: 0x4}", "", ".xx."},
 		{"a window ends without values", queue + `during: "00:01-00:03", formula: MSGAGE > 0`, `M/Q: {MSGAGE: "1 0 1 ?"}`, "", "..x."},
 	} {
@@ -94,5 +95,22 @@ situations:
 	}
 	if got := b.edges(); got != "R open, R clear" {
 		t.Errorf("the edges are %q", got)
+	}
+}
+
+func TestEvaluator_FillingWindow_IsNotBlind(t *testing.T) {
+	t.Parallel()
+	b := newEvaluatorBench(t, `version: 2
+situations:
+  - {name: R, watch: {queue: DCQ1}, sample: 5m, formula: 'AVG(CURDEPTH, "1d") > 99', severity: minor}
+`)
+	for _, letter := range "FUF" {
+		for range unknownSamplesToBlind {
+			b.tick(letter)
+		}
+		status := b.evaluator.statusWithoutValues(b.evaluator.findItem(Key{Situation: "R", QMgr: "QM2", Queue: "DCQ1"}))
+		if status.Verdict != Unknown || status.Blind != (letter == 'U') {
+			t.Errorf("after samples %c: verdict %s, blind %t", letter, status.Verdict, status.Blind)
+		}
 	}
 }

@@ -63,6 +63,8 @@ func (j *Judgement) describeActions(it *Item) Text {
 		return Text{Plain("Nothing: it only observes. It would " + strings.Join(ActionPhrases(it.Rule), ", ") + ".")}
 	case it.Action.Intent != "" && !it.Action.Running && !j.hasLowered(it, it.Action.Intent):
 		return append(done, Plain("About to "+intended+"."))
+	case !hasRemedy(it.Rule) && it.Rule != nil && slices.ContainsFunc(it.Rule.Actions, func(a situations.Action) bool { return a.Notifies() }):
+		return Text{Plain("The rule only reports this.")}
 	case !hasRemedy(it.Rule) && it.Rule != nil && it.Rule.Alert != nil && j.Alertmanagers > 0:
 		return Text{Plain("Sent an alert. The rule has no action.")}
 	case !hasRemedy(it.Rule):

@@ -182,7 +182,11 @@ type Series struct {
 	buckets []bucket  // oldest first; for AVG, MIN and MAX
 	result  float64   // at the newest sample
 	unknown bool
+	filling bool // the result is unknown only because the samples do not span the window yet
 }
+
+// IsFilling reports whether the series will have a result once its window has passed.
+func (s *Series) IsFilling() bool { return s.filling }
 
 // bucket summarizes one or more consecutive samples.
 type bucket struct {
@@ -250,7 +254,8 @@ func (s *Series) aggregate(r *HistoryCall, v int, at time.Time, interval time.Du
 	if !s.since.IsZero() {
 		covered += at.Sub(s.since)
 	}
-	s.unknown = covered < r.window
+	s.filling = covered < r.window
+	s.unknown = s.filling
 	switch r.Name {
 	case "MIN":
 		s.result = float64(total.min)
@@ -292,7 +297,7 @@ func (e *Evaluation) UpdateHistory(f *Formula, list []Series, at time.Time, inte
 	for i := range f.info.HistoryCalls {
 		r := &f.info.HistoryCalls[i]
 		if e.Lacks(r.attr.bit) {
-			list[i].unknown = true
+			list[i].unknown, list[i].filling = true, false
 			continue
 		}
 		list[i].update(r, r.attr.number(e), at, interval, scheduled)

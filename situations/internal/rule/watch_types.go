@@ -80,12 +80,15 @@ func (w *Watch) admitsType(row *formula.Row) bool {
 	return isNamedButUnread || slices.Contains(w.Types, TypeOf(row))
 }
 
+// lockQueue is the queue that the acting daemon keeps open for input.
+const lockQueue = "SITD.DAEMON"
+
 // needsExactName reports whether the patterns of the watch skip an item.
 func (w *Watch) needsExactName(row *formula.Row, name string) bool {
 	switch {
 	case row.Transmission: // the cluster creates its transmission queues as dynamic SYSTEM queues
 		return !w.patternsCover(TypeTransmission)
-	case row.System, row.Dynamic, strings.HasPrefix(name, "SYSTEM."):
+	case row.System, row.Dynamic, strings.HasPrefix(name, "SYSTEM."), w.allTypes && name == lockQueue:
 		return true
 	}
 	return row.Indirect && !w.patternsCover(TypeOf(row))
