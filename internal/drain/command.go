@@ -146,7 +146,7 @@ func (c *Command) pending() string {
 	s := &c.State
 	var reasons []string
 	for _, q := range s.Remaining {
-		reasons = append(reasons, describeRemainder(&q))
+		reasons = append(reasons, describeRemainder(&q)+describeInflow(s, q.Queue))
 	}
 	switch {
 	case len(reasons) > 0:
@@ -159,6 +159,17 @@ func (c *Command) pending() string {
 		return "the daemon gives no reason"
 	}
 	return "" // an old daemon needs a second empty reading
+}
+
+// describeInflow names the source of a queue's new messages, if there is one. Without it, a steady sender would show
+// only if the last look happened to fall between two of its messages.
+func describeInflow(s *httpapi.DrainState, queue string) string {
+	for _, note := range s.Waiting {
+		if note.Code == httpapi.DrainArriving && note.Queue == queue {
+			return " (" + note.Text + ")"
+		}
+	}
+	return ""
 }
 
 func describeRemainder(q *httpapi.DrainRemainder) string {
