@@ -171,7 +171,7 @@ type ObservedNeeds = rule.ObservedNeeds
 // [github.com/situationd/situationd/situations/internal/rule.Unfound]
 type Unfound = rule.Unfound
 
-// AbsentQueues returns the sorted names and patterns of watched queues that do not exist on this queue manager.
+// AbsentQueues returns the sorted names and patterns of watched queues that have no instance on this queue manager.
 func AbsentQueues(unfound []Unfound) []string { return rule.AbsentQueues(unfound) }
 
 // Unmeasured is an attribute in a formula that is never measured, so that the situation cannot

@@ -193,6 +193,9 @@ func (lk *looker) addQueues(l *look, obs *situations.Observation, answers []peer
 	coverage := &protection.Facts{Config: lk.Config, Rules: lk.Rules(), Sample: obs}
 	isUnread := !obs.Complete
 	for _, row := range obs.Rows {
+		if row.Indirect {
+			continue
+		}
 		isUnread = isUnread || !row.System && slices.Contains(row.Missing, "CURDEPTH")
 		if !judgement.MustDrain(&row) {
 			continue

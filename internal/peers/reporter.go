@@ -192,10 +192,11 @@ func (e *clusterMembership) instanceState(queue *situations.Row) (withdrawn bool
 	return stopped && best == nil || slices.ContainsFunc(e.suspended, inQueueCluster), best
 }
 
-// RowNamed finds a queue in the sorted rows of a sample, or returns nil.
+// RowNamed finds a queue in the sorted rows of a sample, or returns nil. It skips a remote queue or
+// unclustered alias, which is no instance although a gateway may give it the same name.
 func RowNamed(rows []situations.Row, queue string) *situations.Row {
 	i, ok := slices.BinarySearchFunc(rows, queue, func(r situations.Row, name string) int { return strings.Compare(r.Queue, name) })
-	if !ok {
+	if !ok || rows[i].Indirect {
 		return nil
 	}
 	return &rows[i]

@@ -79,7 +79,7 @@ func Judge(f *Facts) []Queue {
 	var out []Queue
 	for i := range f.Sample.Rows {
 		c, ok := newChecker(f, &f.Sample.Rows[i])
-		if !ok || c.row.Indirect || f.Include != nil && !f.Include(c.Name) {
+		if !ok || f.Include != nil && !f.Include(c.Name) {
 			continue
 		}
 		if rules, watched := c.actingRules(); len(rules) > 0 || watched && len(c.row.Clusters) > 0 {
@@ -121,10 +121,10 @@ type checker struct {
 	env *situations.Attributes
 }
 
-// newChecker returns a checker for a row, and false if the row is not a queue.
+// newChecker returns a checker for a row, and false if the row is not a queue that can be protected.
 func newChecker(f *Facts, row *situations.Row) (*checker, bool) {
 	env, ok := row.Env.(situations.Attributes)
-	return &checker{Facts: f, row: row, env: &env, Queue: Queue{Name: row.Queue}}, ok
+	return &checker{Facts: f, row: row, env: &env, Queue: Queue{Name: row.Queue}}, ok && !row.Indirect
 }
 
 // rule is a situation that lowers a queue, moves its messages, or both.

@@ -39,12 +39,12 @@ func (u *Unfound) WatchesElsewhere(qmgr, queue, cluster string) bool {
 // isInstance reports whether a row exists and is more than a pointer to a queue, such as a gateway has.
 func isInstance(row *formula.Row) bool { return row != nil && !row.Indirect }
 
-// AbsentQueues returns the sorted names and patterns of watched queues that do not exist on this queue manager.
+// AbsentQueues returns the sorted names and patterns of watched queues that have no instance on this queue manager.
 func AbsentQueues(unfound []Unfound) []string {
 	var names []string
 	for i := range unfound {
 		if absent := unfound[i].absent; absent != nil {
-			names = append(names, slices.DeleteFunc(absent.Included(), unfound[i].finder.hasIndirect)...)
+			names = append(names, absent.Included()...)
 		}
 	}
 	slices.Sort(names)
@@ -136,16 +136,6 @@ func (f *itemFinder) findRow(item string) *formula.Row {
 		return nil
 	}
 	return &f.rows[i]
-}
-
-// hasIndirect reports whether a name or pattern matches a Row.Indirect queue.
-func (f *itemFinder) hasIndirect(name string) bool {
-	for i := range f.rows {
-		if f.rows[i].Indirect && formula.Glob(name, f.rows[i].Queue) {
-			return true
-		}
-	}
-	return false
 }
 
 func (f *itemFinder) findUnmatched() (Unfound, bool) {

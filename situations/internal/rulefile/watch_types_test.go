@@ -64,9 +64,20 @@ func TestWatch_QueueTypes_Match(t *testing.T) {
 		}
 		unfound := rules.Unfound(&formula.Observation{QMgr: "QM1", Complete: true, Rows: queuesOfEachType})
 		isExplained := (len(unfound) == 0) == (c.unfound == "") && strings.Contains(fmt.Sprint(unfound), c.unfound)
-		if absent := rule.AbsentQueues(unfound); !isExplained || len(absent) > 0 {
-			t.Errorf("%+v: unfound %v, absent %v", c, unfound, absent)
+		if !isExplained {
+			t.Errorf("%+v: unfound %v", c, unfound)
 		}
+	}
+}
+
+// The daemon asks its peers for the absent queues, and warns only if none has them.
+func TestUnfound_GatewayWithARemoteQueue_LooksForInstancesElsewhere(t *testing.T) {
+	t.Parallel()
+	rules, _ := Load(yamlfile.File{Data: []byte("version: 2\nsituations: [{availability: {queue: ORDERS, by: priority}}]")})
+	rows := []formula.Row{{Queue: "ORDERS", Type: "QREMOTE", Indirect: true}}
+	unfound := rules.Unfound(&formula.Observation{QMgr: "QM1", Complete: true, Rows: rows})
+	if absent := rule.AbsentQueues(unfound); len(absent) != 1 || !unfound[0].WatchesElsewhere("QM2", "ORDERS", "C1") {
+		t.Errorf("unfound %v, absent %v", unfound, absent)
 	}
 }
 
