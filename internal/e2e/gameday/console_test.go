@@ -101,6 +101,9 @@ func (a *auditor) compareAll(ctx context.Context) {
 					routes[row.Queue] = a.realRoute(ctx, row.Queue)
 				}
 				for _, statement := range wrongDestinations(&row.Flow, routes[row.Queue], states[in].up && in.runsOn(h.number)) {
+					if !states[in].up { // its stop and its return are two changes of the routes
+						statement += ", without a queue manager"
+					}
 					if n := a.deployed.Load(); n > 0 { // each deployment changes the routes anew
 						statement += fmt.Sprintf(", after deployment %d", n)
 					}
