@@ -45,7 +45,7 @@ type Instance struct {
 type Options struct {
 	By, MaxWait                         string
 	Move, BackedOut, Observe, RaiseZero *bool
-	BackedOutOnce, Early                *bool
+	BackedOutOnce, Early, ToIdle        *bool
 	// Level gives all instances the highest priority among them.
 	Level bool
 	// Named lists the arguments of the command. Any other queue was found by a pattern.
@@ -57,6 +57,8 @@ type Options struct {
 	OnceIfLeft bool
 	// Silent lists the members that have not answered, and OldRelease those with a daemon of release 0.4.0.
 	Silent, OldRelease []string
+	// UpToRelease5 lists those with a daemon of release 0.5.0 or earlier.
+	UpToRelease5 []string
 }
 
 // Plan is the rule of one queue, and the commands that prepare its instances.

@@ -20,20 +20,26 @@ func (p *Plan) chooseMove(stored *Move, o *Options) *Move {
 	}
 	early := *cmp.Or(o.Early, new(m.Early || stored == nil))
 	once := *cmp.Or(o.BackedOutOnce, new(m.BackedOutOnce || o.OnceIfLeft && !m.BackedOut))
-	m.Early = p.chooseNewKey("early: true", "--early", m.Early, early, o)
-	m.BackedOutOnce = p.chooseNewKey("backed_out: once", "--backed-out-once", m.BackedOutOnce, once, o)
+	m.Early = p.chooseNewKey("early: true", "--early", m.Early, early, o.OldRelease)
+	m.BackedOutOnce = p.chooseNewKey("backed_out: once", "--backed-out-once", m.BackedOutOnce, once, o.OldRelease)
 	m.BackedOut = m.BackedOut && !m.BackedOutOnce
+	toIdle := *cmp.Or(o.ToIdle, new(m.ToIdle && m.Early))
+	m.ToIdle = p.chooseNewKey("to_idle: true", "--to-idle", m.ToIdle, toIdle, o.UpToRelease5)
+	if m.ToIdle {
+		m.Backlog = true
+		m.Early = true
+	}
 	return &m
 }
 
-// chooseNewKey reports whether the rule gets a key that release 0.4.0 rejects. A key that it has already may stay.
-func (p *Plan) chooseNewKey(key, flag string, isStored, isWanted bool, o *Options) bool {
+// chooseNewKey reports whether the rule gets a key that the older members reject. A key that it has already may stay.
+func (p *Plan) chooseNewKey(key, flag string, isStored, isWanted bool, older []string) bool {
 	isAdded := isWanted && !isStored
-	if !isAdded || len(o.OldRelease) == 0 {
+	if !isAdded || len(older) == 0 {
 		return isWanted
 	}
-	p.Notes = append(p.Notes, "The rule does not get "+key+", because release 0.4.0 rejects that key. After upgrading "+
-		wording.List(o.OldRelease, maxNamed)+", run protect with --move "+flag+".")
+	p.Notes = append(p.Notes, "The rule does not get "+key+", because older releases reject that key. After upgrading "+
+		wording.List(older, maxNamed)+", run protect with --move "+flag+".")
 	return false
 }
 

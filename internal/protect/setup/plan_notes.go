@@ -36,6 +36,7 @@ func (p *Plan) noteMove(m *Move) {
 		advice = risk
 	}
 	p.noteIf(m.Early, "With early: true, even a short restart of a reader can change the order; --early=false waits.")
+	p.noteIf(m.ToIdle, "With to_idle: true, messages that wait behind a busy reader change their order in a healthy cluster too.")
 	p.noteIf(p.Rule.LeavesBackedOut(), "Messages that a reader has backed out stay, so the death of a busy reader pages.")
 	p.noteIf(p.OffersOnce(), "--backed-out-once moves them one hop. "+advice)
 	p.noteIf(m.BackedOutOnce, "A backed-out message moves one hop. "+risk)

@@ -59,6 +59,7 @@ func TestMake_KeepsTheStoredOptions(t *testing.T) {
 
 func TestMake_EarlyAndOnce(t *testing.T) {
 	yes, no, old := new(true), new(false), []string{"QM9"}
+	toIdle := Move{Backlog: true, Early: true, ToIdle: true}
 	for name, tt := range map[string]struct {
 		stored    *Move
 		options   Options
@@ -78,6 +79,11 @@ func TestMake_EarlyAndOnce(t *testing.T) {
 		"new beside 0.4.0":        {nil, Options{OldRelease: old}, 3, Move{Backlog: true}, "upgrading QM9"},
 		"flags beside 0.4.0":      {&Move{BackedOut: true}, Options{BackedOutOnce: yes, OldRelease: old}, 3, Move{BackedOut: true}, "does not get backed_out: once"},
 		"stored beside 0.4.0":     {&Move{Early: true}, Options{OldRelease: old}, 3, Move{Early: true}, ""},
+		"to_idle adds its keys":   {&Move{}, Options{ToIdle: yes}, 2, toIdle, "healthy cluster"},
+		"to_idle stays":           {&toIdle, Options{UpToRelease5: old}, 2, toIdle, ""},
+		"to_idle off":             {&toIdle, Options{ToIdle: no}, 2, Move{Backlog: true, Early: true}, ""},
+		"to_idle ends with early": {&toIdle, Options{Early: no}, 2, Move{Backlog: true}, ""},
+		"to_idle beside 0.5.0":    {&Move{}, Options{ToIdle: yes, UpToRelease5: old}, 2, Move{}, "upgrading QM9, run protect with --move --to-idle"},
 	} {
 		var stored *Rule
 		if tt.stored != nil {
@@ -93,6 +99,9 @@ func TestMake_EarlyAndOnce(t *testing.T) {
 		}
 		if read, err := Parse(Encode([]Rule{p.Rule})); err != nil || *read[0].Move != tt.want {
 			t.Errorf("%s: stored as %v, %v", name, read, err)
+		}
+		if part := p.Rule.ForRelease5(); part.MovesToIdle() || tt.want.ToIdle && !p.Rule.IsNewerThan(&part) {
+			t.Errorf("%s: release 0.5.0 gets %v, which must not replace %v", name, part, p.Rule)
 		}
 		if text := p.Rule.ForOldRelease().String(); strings.Contains(text, "early") || strings.Contains(text, "once") || *p.Rule.Move != tt.want {
 			t.Errorf("%s: release 0.4.0 gets %s, and the others %v", name, text, p.Rule)

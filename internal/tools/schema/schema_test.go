@@ -378,7 +378,7 @@ func TestSchema_AgreesWithTheLoaders(t *testing.T) {
 		try(s, key.Place+" without "+key.Name, func(m map[string]any) { delete(m, key.Name) })
 		try(s, key.Place+" with "+key.Name+"s", func(m map[string]any) { m[key.Name+"s"] = "x" })
 	}
-	for _, key := range []string{"backlog", "backed_out", "early"} { // actions and availability rules share the keys of redistribute, but only one of them accepts these
+	for _, key := range []string{"backlog", "backed_out", "early", "to_idle"} { // actions and availability rules share the keys of redistribute, but only one of them accepts these
 		for _, place := range []string{"an action", "availability"} {
 			try(scaffoldOf(yamlfile.Key{Place: place, Name: "redistribute"}), place+": redistribute: "+key, func(m map[string]any) {
 				delete(m, "priority")
