@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/situationd/situationd/internal/presence"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/situations"
@@ -173,10 +174,28 @@ func TestPulse_5000QueuesWithoutAReader_TakeATwentieth(t *testing.T) {
 		s.wantObstacle("a pulse takes over 240ms")
 		stop()
 		s.put("A.0", 0)
-		if obs := s.woken(time.Minute); obs != nil {
-			s.t.Errorf("pulses 20 s apart have shown one absence: %s", pulseMarks(obs))
+		if obs := s.woken(time.Minute); obs == nil {
+			s.t.Error("no early pulse has confirmed the absence")
 		}
 	})
+}
+
+func TestPulse_EarlyPulses_AreRepaid(t *testing.T) {
+	const took, pulses = time.Second, 1000
+	q := new(pulsedQueue) // it stands for a new miss at every pulse
+	q.reader.Add(presence.Pulse{}, 0)
+	q.reader.Add(presence.Pulse{Unread: true}, 0)
+	p := pulseState{queues: map[string]*pulsedQueue{"Q": q}}
+	paused := p.pauseAfter(took)
+	if paused != pulseInterval {
+		t.Errorf("the confirming pulse comes after %v", paused)
+	}
+	for range pulses - 1 {
+		paused += p.pauseAfter(took)
+	}
+	if least := (pulses - maxOwedPauses - 1) * pauseFactor * took; paused < least {
+		t.Errorf("the pauses last %v, want %v", paused, least)
+	}
 }
 
 func TestPulse_Obstacle_StopsItUntilMended(t *testing.T) {
