@@ -2,6 +2,7 @@ package situations
 
 import (
 	"testing"
+	"time"
 )
 
 // A lowered instance gets no messages, so samples cannot always show that its reader works again. The rule then
@@ -28,24 +29,16 @@ func TestAvailability_Trials(t *testing.T) {
 		{"the old messages expire one by one", "", hangs + "1/6/99x7 1/5/99", lowered + "!x6 t! !"},
 		{"the reader ends during the trial", "", hangs + "1/6/99x7 0/6/99", lowered + "!x6 t! !"},
 		{"no message comes after a move", "", hangs + "1/0/0m 1/0/0x13", lowered + "!x6 t!x7 R"},
-		{"a dead polling reader", moves, "0/0/0 0/0/0g 0/0/0x9 0/3/35 0/0/0m 0/0/0x6 0/3/30", ".x11 LM! !x6 t! !"},
-		{"no reader was ever seen", moves, "0/0/0x33 0/3/35 0/0/0m 0/0/0x59", ". L . LM! !x27 t!x2 !x60 t!"},
-		{"the trial finds a polling reader", moves, "0/0/0x33 0/0/0g 0/0/0x70", ". L . LM! !x27 t!x2 R .x70"},
-		{"the only reader was connected briefly", moves, "1/3/5g 0/0/0g 0/0/0x32", ". . . L LM! !x28 t!"},
-		{"one sample caught a reader polling the empty queue", moves, "0/0/0 1/0/0 0/0/0x32", ". . . L LM! !x28 t!"},
+		{"a dead polling reader", moves, "0/0/0 0/0/0g 0/0/0x9 0/3/35 0/0/0m 0/0/0x6 0/3/35 0/3/45", ".x11 LM! !x6 t!x2 !"},
+		{"no reader was ever seen, and nothing suggests a polling one", moves, "0/0/0x70", ". L . LM! !x66"},
+		{"the only reader was connected briefly", moves, "1/3/5g 0/0/0g 0/0/0x32", ". . . L LM! !x29"},
 		{"a long-lived reader has died", moves, "1/0/0gx7 0/0/0x70", ".x8 L LM! !x67"},
 		{"an idle reader has died", moves, "1/0/0 0/0/0x70", ". . L LM! !x67"},
 		{"GET is disabled during the trial", "", hangs + "1/6/99x7 1/6/99d", lowered + "!x6 t! !"},
 		{"a message comes late in the trial", ownTimes, hangs + "1/0/0m 1/0/0x10 1/1/5 1/1/15 1/1/25 1/1/35", lowered + "!x6 t!x8 !"},
-		{"MONQ is turned off during the trial", moves, "0/0/0x33 0/0", ". L . LM! !x27 t!x2 !"},
 		{"the trial of a polling reader lasts until it gets a message", "", "0/0/0 0/0/0g 0/0/0x3 0/3/35 0/0/0x20", ".x5 L! !x6 t!x14"},
 		{"the trial waits for the reader's polling period", "", "0/0/0g 0/0/0x3 0/0/0g 0/0/0x4 0/3/45 0/0/0x7 0/1/9 0/1/19 0/1/29 0/1/39 0/1/49", ". L . ! ! R .x3 L! !x6 t!x5 !"},
 		{"no trial while a polling reader's messages wait", "", "0/0/0 0/0/0g 0/0/0x3 0/3/35x20", ".x5 L! !x19"},
-		{"no trial while unmovable messages wait", moves, "0/1/99x40", "LM! !x39"},
-		{"no trial while GET is disabled", moves, "0/0/0dx40", ". L . LM! !x36"},
-		{"no trial without redistribute", "", "0/0/0x70", ". L . !x67"},
-		{"no trial with behind: ignore", moves + ", behind: ignore", "0/0/0x70", ". L . LM! !x66"},
-		{"no trial without MONQ", moves, "0/0x70", ". L . LM! !x66"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
@@ -70,21 +63,21 @@ func TestAvailability_TrialSurvivesARestart(t *testing.T) {
 	}
 }
 
-// If another instance has a polling reader, an instance with no known reader gets a trial of max_wait, because
+// If another instance has a polling reader, an instance with no known reader gets a trial, because
 // its reader may poll too.
 func TestAvailability_BesideAPollingReader(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, 2, "redistribute: true")
 	b.other.Peer = reporting(StateBusy)
 	b.other.Peer.Polls = true
-	b.want("0/1/5 0/2/15 0/3/25 0/4/35 0/5/45 0/6/55 0/7/65", ". Lt t LMt! t! t! !")
+	b.want("0/1/5 0/2/15 0/3/25 0/4/35 0/5/45", ". Lt t LMt! !")
 	b.want("0/0/0m 0/0/0x11", "!x11 t!")
 	b.want("0/1/65x40", "!x40") // no trial while messages wait
 
 	visited := newOutageBench(t, 2, "redistribute: true")
 	visited.other = b.other
 	visited.play("0/1/30x9 1/1/9g 0/0/0g")
-	visited.want("0/1/9 0/2/19 0/3/29 0/4/39 0/5/49", ". Lt LMt! t! t!") // the long absence before the first get is not a polling period
+	visited.want("0/1/9 0/2/19 0/3/29 0/4/39 0/5/49", ". Lt LMt! t! !") // the long absence before the first get is not a polling period
 
 	mixed := newOutageBench(t, 2, "redistribute: true")
 	mixed.other = b.other
@@ -116,7 +109,7 @@ func TestAvailability_TrialForAPoll_OutlastsTheOthersReport(t *testing.T) {
 	b.other.Peer.Unsteady = true
 	b.want("0/1/5 0/2/15", ". Lt")
 	b.other.Peer.Unsteady = false
-	b.want("0/3/25 0/4/35 0/5/45 0/6/55 0/7/65", "t LMt! t! t! !")
+	b.want("0/3/25 0/4/35 0/5/45", "t LMt! !")
 }
 
 func TestAvailability_UnknownReader_IsTriedBesideAnOverloadedInstance(t *testing.T) {
@@ -137,5 +130,68 @@ func TestAvailability_UnknownReader_IsTriedBesideAnOverloadedInstance(t *testing
 		b.other.Peer = reporting(tc.other)
 		b.other.Peer.Growing = tc.growing
 		b.want(tc.samples, tc.want)
+	}
+}
+
+func TestAvailability_TrialsWithoutAReader(t *testing.T) {
+	t.Parallel()
+	const moves = "redistribute: true"
+	for _, tc := range []struct{ name, keys, samples, want string }{
+		{"the trial finds a polling reader", moves, "0/0/0x4 0/0/0g 0/0/0x9", ". Lt t LMt! R .x9"},
+		{"one sample caught a reader polling the empty queue", moves, "0/0/0 1/0/0 0/0/0x3", ". . . Lt LMt!"},
+		{"MONQ is turned off during the trial", moves, "0/0/0x4 0/0", ". Lt t LMt! !"},
+		{"no trial while unmovable messages wait", moves, "0/1/99x40", "LM! !x39"},
+		{"no trial while GET is disabled", moves, "0/0/0dx40", ". L . LM! !x36"},
+		{"no trial without redistribute", "", "0/0/0x40", ". L . !x37"},
+		{"no trial with behind: ignore", moves + ", behind: ignore", "0/0/0x40", ". L . LM! !x36"},
+		{"no trial without MONQ", moves, "0/0x40", ". L . LM! !x36"},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			b := newOutageBench(t, 2, tc.keys)
+			b.other.Peer = reporting(StateBehind)
+			b.want(tc.samples, tc.want)
+		})
+	}
+}
+
+func TestAvailability_BesideASteadyReader(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "redistribute: true")
+	report := func(state ServiceState, wait time.Duration) {
+		b.other.Peer = reporting(state)
+		b.other.Peer.Stays = true
+		b.other.Peer.Wait = wait
+	}
+	report(StateKeepsUp, 0)
+	b.want("0/0/0x40", ". L . LM! !x36")
+	report(StateBusy, 0)
+	b.other.Peer.Unsteady = true // it has restarted
+	b.want("0/0/0x3", "!x3")
+	report(StateBehind, 50*time.Second)
+	b.want("0/0/0x3", "!x3")
+	report(StateBehind, time.Minute)
+	b.want("0/0/0 0/1/5", "t!x2")
+	report(StateKeepsUp, 0)
+	b.want("0/2/15", "!")
+
+	missedPoll := newOutageBench(t, 2, "redistribute: true")
+	missedPoll.other.Peer = reporting(StateKeepsUp)
+	missedPoll.want("0/0/0 0/0/0g 0/0/0x9 0/3/35 0/0/0m 0/0/0x20", ".x11 LM! !x21")
+}
+
+func TestAvailability_ReportsAReaderThatStays(t *testing.T) {
+	t.Parallel()
+	for samples, want := range map[string]bool{
+		"1/0/0gx3":              false,
+		"1/0/0gx7":              true,
+		"1/0/0gx7 1/40/35gx3":   true,  // a burst
+		"1/0/0gx7 0/0/0 1/0/0g": true,  // a restart
+		"0/9/20 1/9/20gx9":      false, // this may be one long poll
+	} {
+		b := newOutageBench(t, 2, "")
+		b.play(samples)
+		if got := b.evaluator.service("Q").Stays; got != want {
+			t.Errorf("%s: Stays is %v", samples, got)
+		}
 	}
 }

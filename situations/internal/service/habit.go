@@ -36,6 +36,8 @@ type visit struct {
 	isUnseen bool
 	// sawArrival is false if cameAt is merely the daemon's first sample.
 	sawArrival bool
+	// isRestart is set if the reader of the visit before had stayed.
+	isRestart bool
 	// promptSamples counts the samples in a row at which no message had to wait. It stops at steadySamples.
 	promptSamples int
 	// wasIdle is set once a sample has shown the reader without work.
@@ -82,6 +84,9 @@ func (h *Habit) PollsNow() bool { return h.KnownToPoll && !h.overstays }
 func (h *Habit) hasStayed(l *Limits) bool {
 	return h.visit.keptPace() && h.visit.length() >= l.LongStay && !h.KnownToPoll
 }
+
+// stays reports whether the reader is of a kind that stays connected, even if it has just restarted.
+func (h *Habit) stays(l *Limits) bool { return h.hasStayed(l) || h.visit.isRestart && !h.KnownToPoll }
 
 // mayBeInPoll reports whether the reader has come after a short absence, and has had work ever since.
 func (h *Habit) mayBeInPoll(l *Limits) bool {
@@ -178,6 +183,7 @@ func (h *Habit) beginVisit(now *Reading, since time.Time, backlog *Backlog, away
 		h.learnPeriod(length, away, l)
 	}
 	h.visit.isUnseen = false
+	h.visit.isRestart = isRestart
 	h.previousStay = h.visit.length()
 	h.visit.cameAt = now.At
 	h.visit.sawArrival = true
