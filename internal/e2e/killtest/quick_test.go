@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/mqi"
 )
 
 const (
@@ -34,10 +35,24 @@ type quickKills struct {
 
 func (k quickKills) total() int { return k.daemon + k.helper }
 
-// The daemon and its helper are killed while the daemon moves the messages of a steady reader that has just died. A kill
-// makes the daemon forget which readers are steady, and an outage makes the next one a relapse. So each outage has
-// its own cluster.
+// quickFault is what happens to the reader on QM2, with the keys of `redistribute` that answer it before the alert.
+type quickFault struct {
+	keys  string
+	hangs bool // otherwise it dies
+}
+
 func TestKill_QuickMoves_NothingLostOrReadTwice(t *testing.T) {
+	killDuringQuickMoves(t, quickFault{keys: "backlog: true, early: true"})
+}
+
+func TestKill_MovesToIdle_NothingLostOrReadTwice(t *testing.T) {
+	killDuringQuickMoves(t, quickFault{keys: "backlog: true, early: true, to_idle: true", hangs: true})
+}
+
+// killDuringQuickMoves kills the daemon and its helper while they move the messages of a reader that has just failed.
+// A kill makes the daemon forget which readers are steady, and an outage makes the next one a relapse. So each outage
+// has its own cluster.
+func killDuringQuickMoves(t *testing.T, fault quickFault) {
 	t.Parallel()
 	if *rounds == 0 {
 		t.Skip("needs -kill.rounds")
@@ -62,7 +77,7 @@ func TestKill_QuickMoves_NothingLostOrReadTwice(t *testing.T) {
 		clusters.Go(func() {
 			for name, r, isDue := nextOutage(); isDue; name, r, isDue = nextOutage() {
 				var kills quickKills
-				t.Run(name, func(t *testing.T) { kills = killDuringQuickMove(t, r) })
+				t.Run(name, func(t *testing.T) { kills = killDuringQuickMove(t, r, fault) })
 				mu.Lock()
 				sum = quickKills{daemon: sum.daemon + kills.daemon, helper: sum.helper + kills.helper, inUnit: sum.inUnit + kills.inUnit}
 				mu.Unlock()
@@ -77,7 +92,7 @@ func TestKill_QuickMoves_NothingLostOrReadTwice(t *testing.T) {
 		outages, sum.daemon, sum.helper, sum.inUnit)
 }
 
-// quickOutage is a service whose reader on QM2 has died.
+// quickOutage is a service whose reader on QM2 has failed.
 type quickOutage struct {
 	*service
 	sender mqengine.Conn
@@ -85,8 +100,8 @@ type quickOutage struct {
 }
 
 // killDuringQuickMove plays one outage. It kills until the samples would have begun the move too.
-func killDuringQuickMove(t *testing.T, r *rand.Rand) (kills quickKills) {
-	daemon := daemonSetup{maxWait: quickMaxWait, redistribute: "{backlog: true, early: true, retry: 200ms}", settings: "startup_grace: 200ms\n"}
+func killDuringQuickMove(t *testing.T, r *rand.Rand, fault quickFault) (kills quickKills) {
+	daemon := daemonSetup{maxWait: quickMaxWait, redistribute: "{" + fault.keys + ", retry: 200ms}", settings: "startup_grace: 200ms\n"}
 	o := &quickOutage{service: newService(t, protectedQueue, daemon, daemon)}
 	o.sender = o.dial(t, onQM2)
 	work := func(string) bool { pause(quickWork); return true }
@@ -94,14 +109,19 @@ func killDuringQuickMove(t *testing.T, r *rand.Rand) (kills quickKills) {
 	o.read(t, onQM3, work)
 	o.waitHealthy(t)
 	stayUntilSteady(quickMaxWait)
+	if fault.hangs { // this handle stays open, and gets nothing
+		if _, _, err := o.dial(t, onQM2).Open(t.Context(), mqi.OD{ObjectName: "DCQ1"}, mqi.MQOO_INPUT_SHARED); err != nil {
+			t.Fatal(err)
+		}
+	}
 	killReader()
-	diedAt := time.Now()
+	failedAt := time.Now()
 	o.waitMoving(t)
-	if began := time.Since(diedAt); began >= quickStart {
-		t.Fatalf("the move began %v after the reader's death, so the pulse may not have begun it", began)
+	if began := time.Since(failedAt); began >= quickStart {
+		t.Fatalf("the move began %v after the reader's failure, so the pulse may not have begun it", began)
 	}
 	misses := 0
-	for ; time.Since(diedAt) < quickMaxWait/2; o.waitMoving(t) {
+	for ; time.Since(failedAt) < quickMaxWait/2; o.waitMoving(t) {
 		pause(between(r, 0, 600*time.Millisecond))
 		// The mover mostly waits for its window, so a moment that is only random would rarely hit a unit of work.
 		inUnit := r.IntN(3) > 0 && o.catchUnit(t)
