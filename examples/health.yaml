@@ -6,7 +6,9 @@ defaults: {sample: 1m, for: 1 sample}
 lists:
   payments: [PAY.IN, PAY.RETRY]
 macros:
-  waiting: CURDEPTH > UNCOM   # the depth includes uncommitted puts, which no reader can get
+  # The depth includes uncommitted puts, which no reader can get. UNCOM also counts uncommitted gets, so a reader that
+  # hangs with two messages in hand is found once three more wait.
+  waiting: CURDEPTH > UNCOM
 probes:
   - {name: shop, http: "http://127.0.0.1:8080/health", every: 10s, timeout: 3s}
 
