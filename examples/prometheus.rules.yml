@@ -299,7 +299,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} messages of {{ $labels.queue }} on {{ $labels.qmgr }} do not move"
+          summary: "{{ $value }} message{{ if ne $value 1.0 }}s{{ end }} of {{ $labels.queue }} on {{ $labels.qmgr }} do{{ if eq $value 1.0 }}es{{ end }} not move"
           description: "A move needs a served instance with room, and a running channel to it."
           next_step: "Run situationd status on that host. It shows what the move waits for."
           runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdmovestuck"

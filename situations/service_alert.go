@@ -40,8 +40,12 @@ func (it *item) annotateOutage(annotations map[string]string) {
 	}
 }
 
-// correctAlertTexts adapts the default texts of an alert, which describe an unserved instance, to the other states.
+// correctAlertTexts adapts the default texts of an alert, which describe an unserved instance, to the other states
+// and to a single message.
 func (it *item) correctAlertTexts(annotations map[string]string) {
+	if it.situation.Alert.Summary == rule.OutageSummary {
+		annotations["summary"] = strings.Replace(annotations["summary"], "; 1 messages are", "; 1 message is", 1)
+	}
 	var summary, description string
 	switch status := it.serviceStatus(); {
 	case status.State == StateBehind:

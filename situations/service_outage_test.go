@@ -178,6 +178,10 @@ func TestAvailability_RestartKeepsTheOutage(t *testing.T) {
 	if a := b.evaluator.alerts()[0]; a.Annotations["summary"] != want || a.Labels["severity"] != "warning" {
 		t.Errorf("alert: %+v", a)
 	}
+	b.want("0/1", "!")
+	if got := b.evaluator.alerts()[0].Annotations["summary"]; !strings.Contains(got, "; 1 message is waiting;") {
+		t.Errorf("the summary is %q", got)
+	}
 
 	polling := newOutageBench(t, 2, "")
 	polling.want("0/0/0 0/0/0g", ". .")

@@ -84,7 +84,7 @@ func (a *Assessment) describeReason() string {
 	case SeldomPoll:
 		return fmt.Sprintf("the reader polls only about every %s: the oldest message has waited %s", yamlfile.FormatDuration(a.Habit.Period), age)
 	case HalfFull:
-		return fmt.Sprintf("the reader does not keep up: %d messages wait, and MAXDEPTH is %d", a.Backlog.Count, a.Latest.MaxDepth)
+		return fmt.Sprintf("the reader does not keep up: %s, and MAXDEPTH is %d", wording.CountAs(a.Backlog.Count, "message waits", "messages wait"), a.Latest.MaxDepth)
 	case Deserted:
 		return "the reader has left: no application has the queue open for input"
 	case NoReader:
