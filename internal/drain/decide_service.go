@@ -154,7 +154,7 @@ func (d *decision) routeRisk(q *Queue, s *sender, served []string) (risk httpapi
 // downChannels lists the channels of a queue manager that are not usable.
 func downChannels(members []Member, own string) (down []httpapi.PeerChannel) {
 	for _, m := range members {
-		c := httpapi.PeerChannel{QMgr: m.QMgr, Channel: m.Channel, State: m.State}
+		c := *m.channel()
 		if m.QMgr != own && !isUsable(m.State) && !slices.Contains(down, c) {
 			down = append(down, c)
 		}
@@ -176,6 +176,9 @@ func bestChannel(down []httpapi.PeerChannel, isWanted func(qmgr string) bool) (b
 func isRetrying(state string) bool { return state != "STOPPED" && state != "STOPPING" }
 
 func describeDown(from string, c *httpapi.PeerChannel) string {
+	if c.Fault != "" {
+		return fmt.Sprintf("the channel from %s to %s failed its last ping (%s); once the way is open, run START CHANNEL('%s') on %[1]s", from, c.QMgr, c.Fault, c.Channel)
+	}
 	return fmt.Sprintf("the channel from %s to %s is %s; run START CHANNEL('%s') on %[1]s", from, c.QMgr, c.State, c.Channel)
 }
 
@@ -216,7 +219,7 @@ func (d *decision) whyRepositoryIsDown(m *Member) (reason string, isPassing bool
 	case !p.hasView() && m.IsSuspended:
 		return m.QMgr + " is suspended", false
 	case !isUsable(m.State):
-		return describeDown(d.QMgr, &httpapi.PeerChannel{QMgr: m.QMgr, Channel: m.Channel, State: m.State}), isRetrying(m.State)
+		return describeDown(d.QMgr, m.channel()), isRetrying(m.State)
 	}
 	return "", false
 }

@@ -95,6 +95,11 @@ type Member struct {
 	IsSuspended   bool
 	// Channel leads to it, and State is that channel's STATUS.
 	Channel, State string
+	Fault          string // see httpapi.PeerChannel
+}
+
+func (m *Member) channel() *httpapi.PeerChannel {
+	return &httpapi.PeerChannel{QMgr: m.QMgr, Channel: m.Channel, State: m.State, Fault: m.Fault}
 }
 
 // Peer is another member's daemon.

@@ -245,6 +245,8 @@ type PeerChannel struct {
 	QMgr    string `json:"qmgr"`
 	Channel string `json:"channel"`
 	State   string `json:"state"`
+	// Fault is set for an inactive channel that has failed its last ping. Its State is then STOPPED.
+	Fault string `json:"fault,omitempty"`
 }
 
 // PeerDrain is the stage of a drain that a daemon reports to its peers.
