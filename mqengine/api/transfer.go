@@ -105,4 +105,6 @@ type TransferResult struct {
 	Undone []MoveKey
 	// Kept lists the first MaxKept of the messages that KeptBackedOut counts.
 	Kept []MoveKey
+	// Oversize describes the longest of the messages that TooLong counts.
+	Oversize Oversize
 }

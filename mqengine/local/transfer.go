@@ -160,7 +160,7 @@ func readMoved(r *wire.Reader) []api.Moved {
 	return list
 }
 
-func appendTransferResult(b []byte, res *api.TransferResult) []byte {
+func appendTransferResult(b []byte, res *api.TransferResult, moreFollows bool) []byte {
 	b = appendMoved(b, res.Moved)
 	for _, n := range transferCounts(res) {
 		b = wire.AppendInt(b, int64(*n))
@@ -172,7 +172,7 @@ func appendTransferResult(b []byte, res *api.TransferResult) []byte {
 	b = appendOptionalKey(b, res.Last)
 	b = wire.AppendBool(b, res.BackedOut)
 	// The remaining fields are set only for a client that requested them, and so can decode them.
-	hasKept := len(res.Kept) > 0
+	hasKept := len(res.Kept) > 0 || moreFollows
 	if res.KeptBackedOut != 0 || len(res.Undone) > 0 || hasKept {
 		b = appendMoveKeys(wire.AppendInt(b, int64(res.KeptBackedOut)), res.Undone)
 	}

@@ -81,6 +81,9 @@ func (q *inquiry) params(fields []mqsc.Field) []Param {
 				keyword = keyword[2:]
 			}
 		}
+		if q.noun == "CHSTATUS" && keyword == "MAXMSGL" { // only z/OS reports it
+			continue
+		}
 		if q.noun == "CONN" && f.Key == "CONN" {
 			conn = f.Values[0]
 			continue

@@ -3,6 +3,7 @@ package qmgr
 import (
 	"slices"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -88,9 +89,9 @@ func leastLimit(a, b int) int {
 
 // moveRoom tracks the remaining capacity of the target instances during one unit of a redistribution.
 type moveRoom struct {
-	left    map[string]*MoveRoom // remaining capacity by QMID
-	full    bool                 // an instance was skipped because it is full
-	tooLong bool                 // an instance was skipped because the message is too long for it
+	left     map[string]*MoveRoom // remaining capacity by QMID
+	full     bool                 // an instance was skipped because it is full
+	oversize api.Oversize         // has the highest limit for which an instance was skipped
 }
 
 func newMoveRoom(rooms []MoveRoom) *moveRoom {
@@ -102,12 +103,14 @@ func newMoveRoom(rooms []MoveRoom) *moveRoom {
 }
 
 // takes reports whether an instance has room for a group of messages. length is the size of the longest
-// one, and maxMsgL is the limit of the channel to the instance.
-func (r *moveRoom) takes(qmid string, messages, length, maxMsgL int) bool {
+// one, and limit is that of the way to the instance.
+func (r *moveRoom) takes(qmid string, messages, length int, limit api.LengthLimit) bool {
 	x := r.left[qmid]
 	switch {
-	case maxMsgL > 0 && length > maxMsgL, x != nil && x.MaxMsgL > 0 && length > x.MaxMsgL:
-		r.tooLong = true
+	case !limit.Fits(length):
+		if limit.MaxMsgL > r.oversize.Limit.MaxMsgL {
+			r.oversize = api.Oversize{Length: length, Limit: limit}
+		}
 	case x != nil && x.Messages < messages:
 		r.full = true
 	default:

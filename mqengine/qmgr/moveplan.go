@@ -3,6 +3,7 @@ package qmgr
 import (
 	"slices"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/repository"
 )
 
@@ -17,11 +18,11 @@ func (ss *sessions) chooseTarget(fx *Effects, v *move, group []*message) routeRe
 		longest = max(longest, msg.length())
 	}
 	route := func(only string) routeResult {
-		v.room.full, v.room.tooLong = false, false
+		v.room.full, v.room.oversize = false, api.Oversize{}
 		return ss.resolver.route(fx, routeRequest{
 			Name: v.name(), Bind: bindNotFixed, Peek: v.req.DryRun || len(v.req.Only) > 0, Deadline: true, Moving: true,
 			Takes: func(host *repository.Record) bool {
-				return (only == "" || host.QMgr == only) && v.room.takes(host.QMID, len(group), longest, leastLimit(ss.catalog.longestTo(host), v.maxReturnLength))
+				return (only == "" || host.QMgr == only) && v.room.takes(host.QMID, len(group), longest, ss.exceededLimit(v, host, longest))
 			},
 		})
 	}
@@ -33,12 +34,25 @@ func (ss *sessions) chooseTarget(fx *Effects, v *move, group []*message) routeRe
 	return route("")
 }
 
-// longestTo returns the longest message that fits a cluster channel and its transmission queue, or 0 for no limit.
-func (k *catalog) longestTo(host *repository.Record) int {
-	if q := k.clusterXmitQ(host.Name); q != nil {
-		return leastLimit(host.Workload.MaxMsgL, q.attr.maxMsgL)
+// exceededLimit returns the lowest MAXMSGL on the way to an instance, if a message is too long for it.
+func (ss *sessions) exceededLimit(v *move, host *repository.Record, length int) (limit api.LengthLimit) {
+	check := func(kind, name string, maxMsgL int, isFormer bool) {
+		if maxMsgL > 0 && length > maxMsgL {
+			limit = limit.Lower(api.LengthLimit{Of: kind + name, MaxMsgL: maxMsgL, Former: isFormer})
+		}
 	}
-	return host.Workload.MaxMsgL
+	check("the channel ", host.Name, host.Workload.MaxMsgL, false)
+	check("a cluster receiver of ", ss.catalog.name, v.maxReturnLength, false)
+	if q := ss.catalog.clusterXmitQ(host.Name); q != nil {
+		check("the transmission queue ", q.name, q.attr.maxMsgL, false)
+	}
+	if room := v.room.left[host.QMID]; room != nil {
+		check("the instance on ", host.QMgr, room.MaxMsgL, false)
+	}
+	if s := ss.channels.senders[host.Name]; s != nil {
+		check("the channel ", host.Name, s.machine.AgreedMaxMsgL(), host.Workload.MaxMsgL > 0)
+	}
+	return limit
 }
 
 // findListed returns the index of a group in the unused part of MoveReq.Only, or -1.

@@ -255,6 +255,9 @@ func (t *transfer) browse() (bool, error) {
 // skipMessage leaves the message under the cursor on its queue and counts it.
 func (t *transfer) skipMessage(key api.MoveKey, count *int) {
 	*count++
+	if count == &t.res.TooLong {
+		t.res.Oversize.Length = max(t.res.Oversize.Length, t.desc.Length)
+	}
 	isKept := count == &t.res.KeptBackedOut
 	if isKept && t.req.ListKept && len(t.res.Kept) < api.MaxKept {
 		t.res.Kept = append(t.res.Kept, key)

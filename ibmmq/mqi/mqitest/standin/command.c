@@ -59,7 +59,8 @@ static int listed(MQLONG parameter, MQLONG id) {
 	case 1026: return contains(queuestatusattrs, id);
 	case 1107: return contains(connectionattrs, id);
 	case 1002: case 1003: case 1004: return ofobject;             /* queue, process, namelist */
-	case 1015: case 1222: case 1524: return ofobject || ofchannel; /* channel, listener, channel status */
+	case 1015: case 1222: return ofobject || ofchannel;           /* channel, listener */
+	case 1524: return (ofobject || ofchannel) && id != 1510;      /* channel status; MAXMSGL is for z/OS */
 	case 1223: return ofchannel || id == 1024;                    /* listener status, with the process id */
 	case 1001: case 1229: return id > 0 && id <= 3500 && !ofchannel; /* queue manager, and its status */
 	}
