@@ -123,10 +123,13 @@ func (l *transitTracker) describeNotArrived() string {
 			parts = append(parts, fmt.Sprintf("%d messages %s", n, many))
 		}
 	}
-	add(l.fate.Refused, "was refused by the other instance and is back", "were refused by the other instances and are back")
+	unsent := min(l.fate.Why[Unsent], l.fate.Refused)
+	add(unsent, "could not be sent and is back", "could not be sent and are back")
+	add(l.fate.Refused-unsent, "was refused by the other instance and is back", "were refused by the other instances and are back")
 	add(l.fate.Dead, "became a dead letter", "became dead letters")
-	if len(l.fate.Why) > 0 && len(parts) > 0 {
-		parts[len(parts)-1] += " (" + strings.Join(slices.Sorted(maps.Keys(l.fate.Why)), ", ") + ")"
+	reasons := slices.DeleteFunc(slices.Sorted(maps.Keys(l.fate.Why)), func(why string) bool { return why == Unsent && unsent > 0 })
+	if len(reasons) > 0 && len(parts) > 0 {
+		parts[len(parts)-1] += " (" + strings.Join(reasons, ", ") + ")"
 	}
 	add(l.inTransit(), "is still on its way", "are still on their way")
 	return strings.Join(parts, ", ")

@@ -95,6 +95,8 @@ type Result struct {
 	Next    Cursor
 	Horizon uint64
 	More    bool // there are messages after Next and up to Until
+	// Rewound is set if Next is the head of the queue again, for another try at the messages that were too long.
+	Rewound bool
 }
 
 // State is the queue's state at one moment, as Queue.Look reads it.
@@ -152,6 +154,9 @@ type Fate struct {
 	Why     map[string]int // Refused and Dead, broken down by reason
 	Back    []Key          // keys of the most recently refused messages
 }
+
+// Unsent is the reason in Fate.Why for messages that came back because their channel failed.
+const Unsent = "MQRC_NO_DESTINATIONS_AVAILABLE"
 
 // settled counts the messages that are no longer in transit.
 func (f *Fate) settled() int { return f.Arrived + f.Refused + f.Dead + f.Expired + f.Unknown }

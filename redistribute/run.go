@@ -67,15 +67,13 @@ func (j *Job) Run(ctx context.Context) Report {
 	}
 	r.runUnits(ctx)
 	r.awaitLastArrivals(ctx)
-	err = j.Ledger.Flush(j.Name)
-	if r.err == nil {
-		r.err = err
-	}
+	r.flush()
 	last, err := r.refreshState(context.WithoutCancel(ctx))
 	if err != nil && r.err == nil {
 		r.err = err
 	}
 	j.Ledger.Forget(j.Name, plan.tracker.fate.Back)
+	r.flush()
 	return r.finish(plan.Finish(last, err), r.err)
 }
 

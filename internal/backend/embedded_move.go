@@ -5,11 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/redistribute"
@@ -35,6 +37,9 @@ type embeddedSource struct {
 	trail    runTrail
 	times    *moveTimes
 	lastFate atomic.Pointer[qmgr.MoveFate] // of the latest Look
+
+	mu      sync.Mutex
+	longest api.Oversize
 
 	// definitionLock is a semaphore that guards definition. It is held across calls to the queue manager,
 	// so it is not a mutex: a waiting caller must be able to give up when its context ends, and a mutex
@@ -198,13 +203,14 @@ func (q *embeddedSource) MoveUnit(ctx context.Context, u redistribute.Unit) (red
 		defer release()
 		endUnit = q.times.beginUnit(q.order.Base)
 	}
-	moved, err := q.move(ctx, req)
+	moved, err := q.moveOverOpenWays(ctx, req)
 	endUnit(err != nil || len(moved.Moved) > 0)
 	if err != nil {
 		return redistribute.Result{}, fmt.Errorf("move from %s: %w", q.order.Base, wrapUnavailable(q.link, q.conn, err))
 	}
 	if !u.DryRun {
 		q.capacity.recordSent(moved.Moved)
+		q.recordOversize(moved.Oversize)
 	}
 	return redistribute.Result{
 		Moved: sentMessages(moved.Moved), NoRoom: moved.NoRoom > 0, Fate: toFate(moved.Fate),
@@ -216,6 +222,34 @@ func (q *embeddedSource) MoveUnit(ctx context.Context, u redistribute.Unit) (red
 			Poison: moved.Poison, Returned: moved.Returned, TooLong: moved.TooLong, BackedOut: moved.KeptBackedOut,
 		},
 	}, nil
+}
+
+func (q *embeddedSource) recordOversize(o api.Oversize) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if o.Length > q.longest.Length {
+		q.longest = o
+	}
+}
+
+func (q *embeddedSource) oversize() api.Oversize {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.longest
+}
+
+// moveOverOpenWays tries a closed way only if no other takes the next message. The way may have opened since its ping.
+func (q *embeddedSource) moveOverOpenWays(ctx context.Context, req qmgr.MoveReq) (*qmgr.MoveResult, error) {
+	avoiding := req
+	if avoiding.Room = q.capacity.withoutClosed(req.Room); avoiding.Room == nil || req.DryRun {
+		return q.move(ctx, req)
+	}
+	res, err := q.move(ctx, avoiding)
+	if err != nil || res.NoRoom == 0 || len(res.Moved) > 0 {
+		return res, err
+	}
+	req.Max = 1
+	return q.move(ctx, req)
 }
 
 // move runs one MOVE. Under `backed_out: once`, a dry run first finds the backed-out messages on its way.
@@ -288,7 +322,7 @@ func (e *embedded) updateArrivals(ctx context.Context, m *Mover, queue string, l
 	if f.Transit == l.Left.InTransit {
 		return updated, true
 	}
-	m.ledger.Forget(queue, f.Back)
+	m.forget(queue, f.Back)
 	updated.Moved, updated.Remaining = f.Arrived+f.Unknown, counts.Depth
 	updated.Left.Refused += f.Refused - l.Back
 	updated.Left.InTransit, updated.Left.DeadLetter, updated.Back = f.Transit, f.Dead, f.Refused

@@ -285,9 +285,10 @@ func (q *ibmSource) readPaths(ctx context.Context) error {
 			return err
 		}
 		q.paths[name], q.minPathRead = p, max(q.minPathRead, p.readNumber)
-		q.transit.observe(name, p)
+		q.runs.follow(ctx, q.lib, q.transit, name, p)
 		if q.earlierTransit != nil {
-			q.earlierTransit.observe(name, p)
+			q.runs.follow(ctx, q.lib, q.earlierTransit, name, p)
+			q.forget(q.earlierTransit.queue, q.earlierTransit.takeUnsent())
 		}
 	}
 	return nil

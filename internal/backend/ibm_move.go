@@ -38,6 +38,7 @@ type ibmSource struct {
 	hops        *firstHops
 	trail       runTrail
 	times       *moveTimes
+	forget      func(queue string, keys []redistribute.Key)
 	holdsSerial bool
 
 	survey            queueSurvey
@@ -54,6 +55,7 @@ type ibmSource struct {
 
 	lastSkipped *api.MoveKey // the last message that a unit of work skipped
 	examined    uint64       // the number of messages moved or skipped so far
+	pass        lengthPass
 }
 
 var _ moveSource = (*ibmSource)(nil)
@@ -67,7 +69,8 @@ func (b *ibm) openMoveSource(m *Mover, o actions.Order) (moveSource, error) {
 	c := m.newCapacity(&o)
 	return &ibmSource{
 		link: b.link, conn: b.conn, lib: lib, order: o, runID: newRunID(), runs: m.ibm, capacity: c, hops: m.firstHopsOf(&o, c), trail: m.trailOf(&o), times: &m.times,
-		transit: new(transit), earlierTransit: m.ibm.history(o.Base).transit, paths: map[string]*pathState{}, minPathRead: m.ibm.paths.reads.Load(),
+		transit: &transit{queue: o.Queue, base: o.Base, trail: m.trailOf(&o)}, forget: m.forget,
+		earlierTransit: m.ibm.history(o.Base).transit, paths: map[string]*pathState{}, minPathRead: m.ibm.paths.reads.Load(),
 	}, nil
 }
 
@@ -107,6 +110,7 @@ func (q *ibmSource) waitToStart(ctx context.Context) bool {
 
 func (q *ibmSource) completeReport(m *actions.Moved) {
 	m.Run, m.To = q.runID, q.transit.confirmed()
+	q.forget(q.order.Queue, q.transit.takeUnsent())
 	if m.Outcome == actions.MoveEmpty {
 		q.runs.backouts.set(q.order.Base, nil)
 	}
@@ -154,18 +158,23 @@ func (q *ibmSource) Routes(ctx context.Context) (redistribute.Routes, error) {
 // messages. Usually the cluster chooses among them. If it could choose an unsuitable instance, mustBind is
 // set, and the unit must be bound to one of the returned instances. An addressed unit has a single target.
 func (q *ibmSource) targets(ctx context.Context, count int) (targets []target, mustBind bool) {
-	all := q.capacity.targets(ctx, q.survey.targets, count)
-	for i := range all {
-		all[i].excluded = cmp.Or(all[i].excluded, q.pathObstacle(&all[i]))
+	all := q.allTargets(ctx, count)
+	checksTargets := ruleversion.Of(q.order.Version).ChecksTargets
+	if wider := q.widerThan(q.pass.above, all); len(wider) > 0 {
+		all, checksTargets = wider, true
 	}
-	if len(all) == 0 || !q.isAddressed() && (!ruleversion.Of(q.order.Version).ChecksTargets || len(usableTargets(all)) == len(all)) {
+	if checksTargets && q.mayAvoidClosed(all) {
+		all = slices.DeleteFunc(all, func(t target) bool { return t.closed })
+	}
+	anyWillDo := !checksTargets || len(usableTargets(all)) == len(q.survey.targets)
+	if len(all) == 0 || !q.isAddressed() && anyWillDo {
 		return all, false
 	}
 	best := slices.Clone(all)
 	if slices.ContainsFunc(all, func(t target) bool { return t.reported && t.excluded == "" && t.room > 0 }) {
 		// A host whose daemon does not answer may be down, and a bound message cannot be rerouted away
 		// from it.
-		best = slices.DeleteFunc(best, func(t target) bool { return !t.reported && (q.paths[t.qmgr] == nil || !q.paths[t.qmgr].running) })
+		best = slices.DeleteFunc(best, func(t target) bool { return !q.isKnownUp(&t) })
 	}
 	usable := usableTargets(best)
 	if len(usable) > 0 && !q.isAddressed() {
@@ -175,6 +184,32 @@ func (q *ibmSource) targets(ctx context.Context, count int) (targets []target, m
 		usable = best // the chosen target then carries the reason for waiting
 	}
 	return []target{slices.MinFunc(usable, q.compareTargets)}, false
+}
+
+// allTargets assesses the instances that the cluster may choose, with the paths to them.
+func (q *ibmSource) allTargets(ctx context.Context, count int) []target {
+	all := q.capacity.targets(ctx, q.survey.targets, count)
+	for i := range all {
+		all[i].excluded = cmp.Or(all[i].excluded, q.pathObstacle(&all[i]))
+	}
+	return all
+}
+
+func (q *ibmSource) isKnownUp(t *target) bool {
+	p := q.paths[t.qmgr]
+	return t.reported || p != nil && p.running
+}
+
+// mayAvoidClosed reports whether another target can take all that the targets behind closed ways could. If not, the run
+// tries those ways, which may have opened since their ping.
+func (q *ibmSource) mayAvoidClosed(all []target) bool {
+	longest := 0
+	for i := range all {
+		if all[i].closed {
+			longest = max(longest, q.limitOf(&all[i]).Longest())
+		}
+	}
+	return slices.ContainsFunc(all, func(t target) bool { return t.isOpen() && q.isKnownUp(&t) && q.limitOf(&t).Fits(longest) })
 }
 
 // compareTargets sorts allowed before excluded targets, those with a peer's report before those without,
@@ -236,7 +271,10 @@ func (q *ibmSource) pathObstacle(t *target) string {
 
 // MoveUnit moves one unit of work, with no more messages than its targets have room for.
 func (q *ibmSource) MoveUnit(ctx context.Context, u redistribute.Unit) (redistribute.Result, error) {
-	req := q.buildRequest(ctx, &u)
+	if !u.After.Valid {
+		q.pass.toGo = q.survey.state.Depth
+	}
+	req, limit := q.buildRequest(ctx, &u)
 	if req.Max == 0 {
 		return redistribute.Result{NoRoom: true, Next: u.After, More: true, Fate: q.transit.fate()}, nil
 	}
@@ -246,12 +284,15 @@ func (q *ibmSource) MoveUnit(ctx context.Context, u redistribute.Unit) (redistri
 		q.survey.at = time.Time{}
 		return redistribute.Result{}, err
 	}
+	out := q.toResult(res)
 	if !u.DryRun {
 		q.recordUnit(res)
+		q.advancePass(ctx, &out, api.Oversize{Length: res.Oversize.Length, Limit: limit})
 		q.estimateDepth(res)
 		q.unitFollows = q.order.MaxWait > 0 && res.More && len(res.Moved) > 0
 	}
-	return q.toResult(res), nil
+	out.Fate = q.transit.fate()
+	return out, nil
 }
 
 // planAndTransfer runs a unit. A paced run first browses up to the first message that may move. If there is none, it
@@ -309,7 +350,7 @@ func (q *ibmSource) transfer(ctx context.Context, req api.TransferReq) (*api.Tra
 	}
 }
 
-func (q *ibmSource) buildRequest(ctx context.Context, u *redistribute.Unit) api.TransferReq {
+func (q *ibmSource) buildRequest(ctx context.Context, u *redistribute.Unit) (api.TransferReq, api.LengthLimit) {
 	history := q.runs.history(q.order.Base)
 	req := api.TransferReq{
 		From: q.order.Base, To: q.order.Queue, Max: u.Max, Start: true, Nonpersistent: q.order.Nonpersistent, DryRun: u.DryRun,
@@ -328,11 +369,12 @@ func (q *ibmSource) buildRequest(ctx context.Context, u *redistribute.Unit) api.
 	if isRisky && !u.DryRun {
 		req.Max = min(req.Max, redistribute.UnitSize)
 	}
+	limit := q.commonLimit(targets)
+	if u.DryRun {
+		limit = q.lastLimit(ctx, limit)
+	}
+	req.MaxLength = limit.Longest()
 	for _, t := range targets {
-		req.MaxLength = lowerLimit(req.MaxLength, t.maxMsgL) // a longer message would become a dead letter
-		if p := q.paths[t.qmgr]; p != nil {
-			req.MaxLength = lowerLimit(req.MaxLength, p.longest(t.maxMsgL))
-		}
 		if !u.DryRun {
 			req.Max = min(req.Max, t.room, q.unitFor(&t, mustBind))
 		}
@@ -346,7 +388,7 @@ func (q *ibmSource) buildRequest(ctx context.Context, u *redistribute.Unit) api.
 			req.ToQMgr = t.qmgr
 		}
 	}
-	return req
+	return req, limit
 }
 
 // unitFor returns the size of a unit of work that gives a target as many messages as it may take. The cluster
@@ -378,6 +420,6 @@ func (q *ibmSource) toResult(res *api.TransferResult) redistribute.Result {
 	q.examined += uint64(len(res.Moved) + skipped.Total())
 	return redistribute.Result{
 		Moved: sentMessages(res.Moved), Skipped: skipped, Stopped: res.Stopped, Reader: res.Stopped == api.StoppedByReader,
-		More: res.More, Next: redistribute.Cursor{Seq: q.examined, Valid: true}, Fate: q.transit.fate(),
+		More: res.More, Next: redistribute.Cursor{Seq: q.examined, Valid: true},
 	}
 }

@@ -220,7 +220,7 @@ func TestQueueHistory_Backout_PausesGrow(t *testing.T) {
 // The mover's own handle does not count as a reader. Otherwise the move would clear the situation that started it.
 func TestMover_OwnHandle_IsNotAReader(t *testing.T) {
 	t.Parallel()
-	m := NewMover(nil, nil)
+	m := NewMover(new(Link), nil)
 	begin := time.Now()
 	markClosed := m.ibm.markOpen("Q")
 	if !m.OpenedSince("Q", time.Now()) || m.OpenedSince("OTHER", begin) {
@@ -284,7 +284,7 @@ func TestIBMQueue_Targets_AvoidUnsuitableInstances(t *testing.T) {
 			}
 			return out
 		}
-		q := &ibmSource{order: actions.Order{Version: 2, MaxWait: time.Minute, Confirm: tt.confirm}, runs: newIBMRuns()}
+		q := &ibmSource{order: actions.Order{Version: 2, MaxWait: time.Minute, Confirm: tt.confirm}, runs: newIBMRuns(nil)}
 		q.capacity = (&Mover{roomsWithLooks: rooms}).newCapacity(&q.order)
 		q.capacity.lookAtSource = func(context.Context) redistribute.Look {
 			return redistribute.Look{Oldest: 30 * time.Second, AgeKnown: true}
@@ -293,7 +293,7 @@ func TestIBMQueue_Targets_AvoidUnsuitableInstances(t *testing.T) {
 		q.survey.targets = q.capacity.setInstances(&situations.Row{Instances: []situations.Instance{
 			{QMgr: "QM2", Put: true, Reachable: true}, {QMgr: "QM3", Put: true, Reachable: true},
 		}}, actions.Lever{})
-		if req := q.buildRequest(t.Context(), &redistribute.Unit{Max: 80}); !slices.Equal(req.BindTo, tt.bindTo) || req.Max != tt.most {
+		if req, _ := q.buildRequest(t.Context(), &redistribute.Unit{Max: 80}); !slices.Equal(req.BindTo, tt.bindTo) || req.Max != tt.most {
 			t.Errorf("%s: up to %d messages, bound to %v", name, req.Max, req.BindTo)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/xmitq"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -32,15 +33,16 @@ type pathState struct {
 	waiting    int    // messages on the transmission queues, for any channel, committed or not
 	halfFull   string // a transmission queue that is half full
 
-	maxLength int // the longest message that fits this queue manager, the transmission queues and the channels; 0 if unknown
-	// usesTargetLimit is set if a channel has MAXMSGL(0), which stands for the limit of its queue manager.
-	usesTargetLimit bool
+	limit api.LengthLimit // the lowest of this queue manager, the transmission queues and the channels
+	// withoutLimit is a channel with MAXMSGL(0), which stands for the limit of its queue manager, or "".
+	withoutLimit string
 
 	channelKnown bool // false for an inactive channel, too
 	msgCount     int  // MSGS
 	unconfirmed  int  // CURMSGS
 	running      bool
 	failed       []string // the channels that neither run nor are inactive
+	down         bool     // all channels with a status are among them
 	idle         bool     // no batch is open, and the channel waits for messages
 	// rerouting is set if the channel has failed, so that its messages may have changed to
 	// another transmission queue.
@@ -55,6 +57,8 @@ type pathReader struct {
 	sem   chan struct{} // guards the fields below; not a mutex, because it is held across commands
 	reads atomic.Uint64 // counts the reads that have begun
 
+	channelLimits *channelLimits
+
 	ownLimit   string // MAXMSGL of this queue manager
 	ownLimitAt time.Time
 
@@ -66,7 +70,9 @@ type pathReader struct {
 	latest     map[string]*pathState        // by queue manager
 }
 
-func newPaths() *pathReader { return &pathReader{sem: make(chan struct{}, 1)} }
+func newPaths(limits *channelLimits) *pathReader {
+	return &pathReader{sem: make(chan struct{}, 1), channelLimits: limits}
+}
 
 // lock acquires the semaphore, and renews the cache if it has expired.
 func (r *pathReader) lock(ctx context.Context, conn Conn) (unlock func(), err error) {
@@ -79,12 +85,14 @@ func (r *pathReader) lock(ctx context.Context, conn Conn) (unlock func(), err er
 	if time.Since(r.cachedAt) < membersTTL {
 		return unlock, nil
 	}
-	members, err := query(ctx, conn, "CLUSQMGR", "*", "QMID", "XMITQ", "STATUS", "CLWLWGHT", "NETPRTY", "MAXMSGL")
+	show := append([]string{"QMID", "XMITQ", "STATUS", "CLWLWGHT", "NETPRTY"}, limitAttributes...)
+	members, err := query(ctx, conn, "CLUSQMGR", "*", show...)
 	if err != nil && !isRefusal(err) {
 		unlock()
 		return nil, err
 	}
 	r.cachedAt, r.members, r.membersErr = time.Now(), members, err
+	r.channelLimits.observe(members, r.cachedAt)
 	r.limits, r.xmitqs, r.latest = map[string]map[string]string{}, map[string]string{}, map[string]*pathState{}
 	return unlock, nil
 }
@@ -163,6 +171,9 @@ func (r *pathReader) readOnce(ctx context.Context, conn Conn, qmgr string) (*pat
 		}
 		for _, row := range rows {
 			r.xmitqs[name] = row["XMITQ"]
+			former := wayLimit("the channel "+name, r.channelLimits.former(row))
+			former.Former = true
+			p.limit = p.limit.Lower(former)
 		}
 		statuses = append(statuses, rows...)
 	}
@@ -191,7 +202,7 @@ func (r *pathReader) readQueue(ctx context.Context, conn Conn, name string, p *p
 	if maxDepth := numberOrZero(r.limits[name]["MAXDEPTH"]); maxDepth > 0 && depth >= (maxDepth+1)/2 {
 		p.halfFull = name
 	}
-	p.limitTo(r.limits[name]["MAXMSGL"])
+	p.limitTo("the transmission queue "+name, r.limits[name]["MAXMSGL"])
 	return nil
 }
 
@@ -204,35 +215,38 @@ func (r *pathReader) readLimits(ctx context.Context, conn Conn, qmgr string, p *
 		}
 		r.ownLimit, r.ownLimitAt = own["MAXMSGL"], time.Now()
 	}
-	p.limitTo(r.ownLimit)
+	here, _ := conn.QMgr()
+	p.limitTo("the queue manager "+here, r.ownLimit)
 	for _, m := range r.members {
 		if m["CLUSQMGR"] == qmgr {
-			p.addChannelLimit(m["MAXMSGL"])
+			p.addChannelLimit(m["CHANNEL"], m["MAXMSGL"])
 		}
 	}
 	return nil
 }
 
-func (p *pathState) addChannelLimit(maxMsgL string) {
-	p.usesTargetLimit = p.usesTargetLimit || maxMsgL == "0"
-	p.limitTo(maxMsgL)
+func (p *pathState) addChannelLimit(channel, maxMsgL string) {
+	if maxMsgL == "0" {
+		p.withoutLimit = channel
+	}
+	p.limitTo("the channel "+channel, maxMsgL)
 }
 
-// limitTo adds a MAXMSGL that must also hold the transmission header.
-func (p *pathState) limitTo(maxMsgL string) {
-	if n := numberOrZero(maxMsgL); n > 0 {
-		p.maxLength = lowerLimit(p.maxLength, withoutHeader(n))
-	}
+func (p *pathState) limitTo(object, maxMsgL string) {
+	p.limit = p.limit.Lower(wayLimit(object, numberOrZero(maxMsgL)))
 }
 
-func withoutHeader(maxMsgL int) int { return max(maxMsgL-xmitq.HeaderLength, 1) }
+// wayLimit returns a MAXMSGL that must also hold the transmission header.
+func wayLimit(object string, maxMsgL int) api.LengthLimit {
+	return api.LengthLimit{Of: object, MaxMsgL: maxMsgL, Header: xmitq.HeaderLength}
+}
 
-// longest returns the longest message that the path takes, or 0. reported is the MAXMSGL from the target's daemon, or 0.
-func (p *pathState) longest(reported int) int {
-	if p.usesTargetLimit {
-		return lowerLimit(p.maxLength, withoutHeader(cmp.Or(reported, defaultMaxMsgL)))
+// lowestLimit returns the limit of the path. reported is the MAXMSGL from the target's daemon, or 0.
+func (p *pathState) lowestLimit(reported int) api.LengthLimit {
+	if p.withoutLimit != "" {
+		return p.limit.Lower(wayLimit("the queue behind the channel "+p.withoutLimit, cmp.Or(reported, defaultMaxMsgL)))
 	}
-	return p.maxLength
+	return p.limit
 }
 
 // addChannels adds the rows of DISPLAY CHSTATUS to a path.
@@ -240,11 +254,8 @@ func (p *pathState) addChannels(statuses []map[string]string) {
 	p.channelKnown = len(statuses) > 0 && p.channelProblem == nil
 	p.running, p.idle = p.channelKnown, p.channelKnown
 	for _, row := range statuses {
-		switch row["STATUS"] {
-		case "RUNNING": // it keeps the limit with which it has started
-			p.limitTo(row["MAXMSGL"])
-		case "INACTIVE":
-		default:
+		hasFailed := row["STATUS"] != "RUNNING" && row["STATUS"] != "INACTIVE"
+		if hasFailed {
 			p.failed = append(p.failed, row["CHANNEL"])
 		}
 		inBatch := unconfirmedIn(row)
@@ -252,8 +263,9 @@ func (p *pathState) addChannels(statuses []map[string]string) {
 		p.unconfirmed += inBatch
 		p.running = p.running && row["STATUS"] == "RUNNING"
 		p.idle = p.idle && p.running && inBatch == 0 && row["SUBSTATE"] == "MQGET"
-		p.rerouting = p.rerouting || row["STATUS"] != "RUNNING" && row["STATUS"] != "INACTIVE" && row["XMITQ"] != xmitq.Shared
+		p.rerouting = p.rerouting || hasFailed && row["XMITQ"] != xmitq.Shared
 	}
+	p.down = p.channelKnown && len(p.failed) == len(statuses)
 }
 
 // parseDepth reads a row of DISPLAY QSTATUS. UNCOM is NO, YES or a number; YES counts as one.

@@ -11,6 +11,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/redistribute"
 )
 
 const (
@@ -61,9 +62,9 @@ type queueHistory struct {
 	transit    *transit  // the counts of the last run that ended before all its messages had arrived
 }
 
-func newIBMRuns() *ibmRuns {
+func newIBMRuns(limits *channelLimits) *ibmRuns {
 	return &ibmRuns{
-		serial: make(chan struct{}, 1), slots: make(chan struct{}, maxCarriers), paths: newPaths(),
+		serial: make(chan struct{}, 1), slots: make(chan struct{}, maxCarriers), paths: newPaths(limits),
 		tracked: map[uint64]*transit{}, queues: map[string]*queueHistory{},
 		backouts: ownBackouts{queues: map[string][]api.MoveKey{}},
 	}
@@ -235,7 +236,7 @@ func (s *ibmRuns) trackRun(run uint64, queue string, t *transit) {
 // updateArrivals checks the channels for a run that ended with messages in transit. It returns a copy of l with
 // the current numbers of arrived and in-transit messages. known is false if the run is not tracked, for example
 // because an earlier daemon process started it.
-func (s *ibmRuns) updateArrivals(ctx context.Context, conn Conn, l *actions.Landing) (updated actions.Landing, known bool) {
+func (s *ibmRuns) updateArrivals(ctx context.Context, conn *ibmmq.Conn, l *actions.Landing, forget func(string, []redistribute.Key)) (updated actions.Landing, known bool) {
 	s.mu.Lock()
 	t := s.tracked[l.Run]
 	s.mu.Unlock()
@@ -245,12 +246,16 @@ func (s *ibmRuns) updateArrivals(ctx context.Context, conn Conn, l *actions.Land
 	after := s.paths.reads.Load()
 	for _, qmgr := range t.pending() {
 		if p, err := s.paths.read(ctx, conn, qmgr, after); err == nil { // after an error, the next sample tries again
-			t.observe(qmgr, p)
+			s.follow(ctx, conn.Library(), t, qmgr, p)
 		}
 	}
+	forget(t.queue, t.takeUnsent())
 	// Unknown counts the messages that have reached the other queue manager. They may be on the target queue
 	// or on its dead-letter queue.
 	fate := t.fate()
 	updated.Moved, updated.Left.InTransit = fate.Unknown, fate.Transit
+	updated.Left.Refused += fate.Refused - l.Back
+	updated.Remaining += fate.Refused - l.Back
+	updated.Back = fate.Refused
 	return updated, true
 }

@@ -19,10 +19,14 @@ import (
 //   - the channel has confirmed as many messages as were on the transmission queue with it.
 //
 // The message is then on the target queue, or on the dead-letter queue there. A value that
-// could not be read proves nothing.
+// could not be read proves nothing. Neither does an empty transmission queue while the channel is down; see ibm_unsent.go.
 type transit struct {
-	mu    sync.Mutex
-	flows map[string]*flow // by queue manager
+	queue, base string // as in actions.Order
+	trail       runTrail
+
+	mu     sync.Mutex
+	flows  map[string]*flow   // by queue manager
+	unsent []redistribute.Key // see takeUnsent
 }
 
 // flow counts the messages of a run to one queue manager.
@@ -32,6 +36,10 @@ type flow struct {
 	msgCount        int // MSGS of the channel at the latest observation
 	expectedCount   int // the lowest value of MSGS that covers all sent messages
 	checkpoints     []checkpoint
+
+	keys      []api.MoveKey // of the messages that are not confirmed, oldest first
+	back      int           // messages that the cluster has put back; sent does not count them
+	searchDue time.Time
 }
 
 // checkpoint links a run's progress to the channel's counter: once the channel has confirmed msgCount
@@ -64,6 +72,7 @@ func (t *transit) recordSent(moved []api.Moved, now time.Time) {
 		f := t.flowTo(moved[i].QMgr)
 		f.expectedCount = max(f.expectedCount, f.msgCount) + 1
 		f.sent, f.lastUnit = f.sent+1, now
+		f.keys, f.searchDue = append(f.keys, moved[i].Key), now.Add(channelWakeTime)
 	}
 }
 
@@ -79,14 +88,17 @@ func (t *transit) observe(qmgr string, p *pathState) {
 		}
 		f.msgCount = p.msgCount
 	}
-	drained := p.queueKnown && p.waiting == 0 && p.unconfirmed == 0 && !p.rerouting
+	drained := p.isEmpty() && !p.rerouting
 	idle := p.idle && (p.msgCount >= f.expectedCount || p.at.Sub(f.lastUnit) >= channelWakeTime)
 	if drained || idle {
 		f.confirmed, f.expectedCount, f.checkpoints = f.sent, 0, nil
 	} else if p.channelKnown {
 		f.advance(p)
 	}
+	f.keys = f.keys[len(f.keys)-(f.sent-f.confirmed):]
 }
+
+func (p *pathState) isEmpty() bool { return p.queueKnown && p.waiting == 0 && p.unconfirmed == 0 }
 
 // advance confirms the checkpoints that the channel has passed, and adds one for the latest unit of work.
 func (f *flow) advance(p *pathState) {
@@ -112,12 +124,17 @@ func (t *transit) pending() []string {
 func (t *transit) fate() *redistribute.Fate {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	var fate redistribute.Fate
-	for _, f := range t.flows {
+	fate := redistribute.Fate{To: map[string]int{}}
+	for name, f := range t.flows {
+		fate.To[name] = f.confirmed
+		fate.Refused += f.back
 		fate.Unknown += f.confirmed
 		fate.Transit += f.sent - f.confirmed
 	}
-	if fate.Unknown+fate.Transit == 0 {
+	if fate.Refused > 0 {
+		fate.Why = map[string]int{redistribute.Unsent: fate.Refused}
+	}
+	if fate.Unknown+fate.Transit+fate.Refused == 0 {
 		return nil
 	}
 	return &fate

@@ -10,6 +10,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend/trail"
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/qmgr"
@@ -32,7 +33,8 @@ type Mover struct {
 	ibm            *ibmRuns
 	times          moveTimes
 	hops           hopSources
-	trail          *trail.Writer // nil if moved messages are not recorded
+	closedWays     func() map[string]string // may be nil
+	trail          *trail.Writer            // nil if moved messages are not recorded
 }
 
 // moveSource is the queue from which one run or forecast takes its messages.
@@ -46,6 +48,8 @@ type moveSource interface {
 	waitToStart(ctx context.Context) bool
 	// completeReport adds the run's id and other backend-specific results to the final report.
 	completeReport(m *actions.Moved)
+	// oversize describes the longest message that the run has left for its length.
+	oversize() api.Oversize
 	// targetCapacity returns the run's view of its targets.
 	targetCapacity() *capacity
 	close()
@@ -58,7 +62,7 @@ var (
 
 // NewMover makes a Mover.
 func NewMover(link *Link, ledger *redistribute.Ledger) *Mover {
-	return &Mover{link: link, ledger: ledger, ibm: newIBMRuns(), looker: NewLooker(link), paces: paceMemory{queues: map[string]keptPaces{}}}
+	return &Mover{link: link, ledger: ledger, ibm: newIBMRuns(&link.limits), looker: NewLooker(link), paces: paceMemory{queues: map[string]keptPaces{}}}
 }
 
 // SetRooms sets the source of reports on other instances. Call it before the first run.
@@ -66,6 +70,18 @@ func (m *Mover) SetRooms(ask Rooms) { m.rooms = ask }
 
 // SetLooks sets the source of reports with a Room.Look, which availability rules use. Call it before the first run.
 func (m *Mover) SetLooks(ask Rooms) { m.roomsWithLooks = ask }
+
+// SetClosedWays sets the source of the channels that have failed their last ping. Call it before the first run.
+func (m *Mover) SetClosedWays(closed func() map[string]string) { m.closedWays = closed }
+
+// forget allows messages that did not reach their target to move again.
+func (m *Mover) forget(queue string, keys []redistribute.Key) {
+	if len(keys) == 0 {
+		return
+	}
+	m.ledger.Forget(queue, keys)
+	_ = m.ledger.Flush(queue) // the next run repeats a failed write, and reports it
+}
 
 // Looker returns the Looker of the local queues, so that the runs of other daemons share its inquiries.
 func (m *Mover) Looker() *Looker { return m.looker }
@@ -98,6 +114,7 @@ func (m *Mover) Move(ctx context.Context, o actions.Order, started func() error,
 	job.Started, job.Progress = started, func(r redistribute.Report) { progress(toMoved(&r)) }
 	report := job.Run(ctx)
 	out := toMoved(&report)
+	explainTooLong(&out, report.Skipped.TooLong, source.oversize())
 	source.completeReport(&out)
 	return out
 }

@@ -30,7 +30,7 @@ func LookAtChannels(ctx context.Context, link *Link, o ChannelLookOptions) (*xmi
 	if err != nil {
 		return nil, err
 	}
-	l := &channelLook{conn: c, Look: xmitq.Look{Senders: o.Senders}}
+	l := &channelLook{conn: c, limits: &link.limits, Look: xmitq.Look{Senders: o.Senders}}
 	if err := l.take(ctx, o); err != nil {
 		return nil, wrapUnavailable(link, c.conn, err)
 	}
@@ -41,6 +41,7 @@ func LookAtChannels(ctx context.Context, link *Link, o ChannelLookOptions) (*xmi
 type channelLook struct {
 	xmitq.Look
 	conn            connection
+	limits          *channelLimits
 	hasFreshSenders bool
 }
 
@@ -82,12 +83,13 @@ func (l *channelLook) display(ctx context.Context, cmd *mqsc.Command) ([]map[str
 func (l *channelLook) readSenders(ctx context.Context) error {
 	rows, err := l.display(ctx, sendersCommand())
 	l.Senders = sendersIn(rows)
+	l.limits.observe(rows, time.Now())
 	l.hasFreshSenders = true
 	return err
 }
 
 func sendersCommand() *mqsc.Command {
-	return &mqsc.Command{Verb: "DISPLAY", Noun: "CLUSQMGR", Name: "*", Show: []string{"DEFTYPE", "STATUS", "XMITQ"}}
+	return &mqsc.Command{Verb: "DISPLAY", Noun: "CLUSQMGR", Name: "*", Show: append([]string{"DEFTYPE", "STATUS", "XMITQ"}, limitAttributes...)}
 }
 
 // ClusterSenders returns the cluster sender channels, including the inactive ones.
