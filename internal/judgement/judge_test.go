@@ -156,3 +156,33 @@ func TestJudge_WhyMessagesStay(t *testing.T) {
 		}
 	}
 }
+
+func TestJudge_ObstacleOnTheWay_IsInResponseAndRemedy(t *testing.T) {
+	t.Parallel()
+	closed := func(s *fixture) {
+		s.Sample.Rows[0].Clusters = []string{"C1"}
+		s.Lowered = []actions.Standing{{Out: actions.Out{Target: actions.Target{Queue: "PAY"}, Action: "priority 0"}}}
+		s.Sample.Rows[0].InstancesKnown = true
+		s.Sample.Rows[0].Instances = []situations.Instance{
+			{QMgr: "QM2", Put: true, Reachable: true, Local: true},
+			{QMgr: "QM3", Put: true, ClwlPrty: 5, Channel: "TO.QM3", Peer: situations.PeerReport{Known: true}},
+		}
+	}
+	tooLong := func(s *fixture) {
+		afterRun(actions.MoveLeft, journal.Left{Refused: 5})(s)
+		s.Actions.Jobs[0].TooLong = actions.TooLong{Count: 5, Why: "the limit", Remedy: "raise it"}
+	}
+	for _, c := range []struct {
+		change           func(*fixture)
+		response, remedy string
+	}{
+		{closed, "new messages can go to QM3 if their sender has a working channel", "then run START CHANNEL(TO.QM3) on QM2."},
+		{tooLong, "5 are too long; the limit", "Start the reader on QM2, or raise it."},
+	} {
+		j := Judge(&newOutage(t, moves, c.change).Facts, nil)
+		response, remedy := j.Response(j.Items[0]).String(), j.Remedy(j.Items[0]).String()
+		if !strings.Contains(response, c.response) || !strings.HasSuffix(remedy, c.remedy) {
+			t.Errorf("the response is %q, and the remedy %q", response, remedy)
+		}
+	}
+}
