@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Measures one situationd protect of N queues on three members, over the stand-in for IBM's library (needs cc).
-# Every instance has a reader. The processor time is that of the command, the daemons and their helpers.
+# Measures situationd protect and unprotect of N queues on three members, over the stand-in for IBM's library (needs cc).
+# READERS lists the members whose instances have a reader. Beside one of them, the others are lowered.
+# The processor time is that of the command, the daemons and their helpers.
 #
-#   [PORT=21450] bench/protect.sh [N]
+#   [PORT=21450] [READERS='1 2 3'] bench/protect.sh [N]
 set -euo pipefail
 cd "$(dirname "$0")/.."
 n=${1:-1000} port=${PORT:-21450}
@@ -44,8 +45,10 @@ for i in 1 2 3; do
 	} >qm$i.mqsc
 	situationd strmqm QM$i --create --listen 127.0.0.1:$((port + i)) --mqsc qm$i.mqsc >qm$i.out 2>&1 &
 	await ^ready qm$i.out
-	readers "$SITUATIOND_DATA" QM$i "$n" >readers$i.out &
-	await ^ready readers$i.out
+	if [[ ${READERS-1 2 3} = *$i* ]]; then
+		readers "$SITUATIOND_DATA" QM$i "$n" >readers$i.out &
+		await ^ready readers$i.out
+	fi
 	members+=(--member QM$i=127.0.0.1:$((port + 3 + i)))
 done
 situationd init --root root --yes "${members[@]}" >init.out
@@ -55,7 +58,15 @@ for i in 1 2 3; do
 	await 'this daemon acts' d$i.out
 done
 
-before=$(ticks) begin=$(date +%s%3N)
-situationd protect 'APP.*' --move --yes >protect.out
-took=$(($(date +%s%3N) - begin)) used=$((($(ticks) - before) * 1000 / $(getconf CLK_TCK)))
-echo "$(grep -c ' is protected' protect.out) of $n queues protected in $took ms, with $used ms of processor time"
+# measure VERB [FLAG...]
+measure() {
+	before=$(ticks) begin=$(date +%s%3N)
+	situationd "$@" 'APP.*' --yes >"$1.out"
+	took=$(($(date +%s%3N) - begin)) used=$((($(ticks) - before) * 1000 / $(getconf CLK_TCK)))
+	echo "$1 of $n queues took $took ms, with $used ms of processor time"
+}
+
+measure protect --move
+echo "$(grep -c ' is protected' protect.out) queues are protected"
+sleep 40 # by then the rules have found the instances without a reader
+measure unprotect
