@@ -74,20 +74,25 @@ func unprotectOn(ctx context.Context, d *estate.Daemon, request httpapi.Unprotec
 	for _, queue := range answer.Removed {
 		describeRemoval(queue, &before, o)
 	}
-	if len(before.Levelling) > 0 {
-		o.note("a later deployment can starve an instance by resetting its priority; to prevent that, set all to 0 now, at the same time:")
-	}
-	for _, command := range before.Levelling {
-		o.note(command)
-	}
+	noteCommands(o, "a later deployment can starve an instance by resetting its priority; to prevent that, set all to 0 now, at the same time:", before.Levelling)
+	noteCommands(o, "a later deployment of the priorities from before protect can send messages to a reserve; if your scripts have them, set them now, in this order:", before.Unshifting)
 	if levelErr != nil {
-		o.note("cannot read the priorities; set them to 0 on all instances, or a later deployment can starve one: " + levelErr.Error())
+		o.note("cannot read the priorities; give all instances those of your scripts, or a later deployment can starve one: " + levelErr.Error())
 	}
 	if len(answer.Removed) == 0 {
 		o.note("no stored rule matches")
 	}
 	if len(answer.Lowered) > 0 {
 		o.fail(d, cmdutil.ExitFailed, "%s is not restored yet; situationd actions shows the reason", strings.Join(answer.Lowered, ", "))
+	}
+}
+
+func noteCommands(o *outcome, heading string, commands []string) {
+	if len(commands) > 0 {
+		o.note(heading)
+	}
+	for _, command := range commands {
+		o.note(command)
 	}
 }
 

@@ -38,6 +38,7 @@ type dayResult struct {
 type look struct {
 	reads        map[string]int // by queue manager
 	channelStops bool           // a channel is stopped, or pauses for a message
+	feedsReserve bool           // the reserve gets messages although a primary reads
 	warned       bool           // Starved fires
 	needsPerson  bool           // see day.needsPerson
 }
@@ -142,6 +143,8 @@ func (d *day) play(t *testing.T, c *contender) *dayResult {
 
 func (d *day) look(p *play) look {
 	l := look{reads: p.ledger.readsWithin(sampleInterval), channelStops: slices.ContainsFunc(p.members(), p.hasStoppedChannel)}
+	reserve := p.instances[len(p.instances)-1]
+	l.feedsReserve = d.primary > 0 && l.reads[reserve.name] > 0 && len(l.reads) > 1
 	for _, h := range p.lan.hosts {
 		l.warned = l.warned || h.pager.firesAs(notify.AlertStarved)
 	}
@@ -193,7 +196,27 @@ func (r *dayResult) harmsBeside(without *dayResult) (harms []string) {
 			harms = append(harms, harm)
 		}
 	}
+	if r.feedsReserve(without) {
+		harms = append(harms, "the reserve has long shared the messages of a working primary")
+	}
 	return harms
+}
+
+// feedsReserve reports whether the reserve has long had traffic that it lacks without situationd. See starvation for warnings.
+func (r *dayResult) feedsReserve(without *dayResult) bool {
+	sharing := 0
+	for i, l := range r.looks {
+		switch {
+		case !l.feedsReserve, l.warned && l.needsPerson:
+			sharing = 0
+		case !without.looks[i].feedsReserve:
+			sharing++
+		}
+		if sharing > starvedLooks {
+			return true
+		}
+	}
+	return false
 }
 
 // starvation describes the first time at which a reader has long lacked the traffic that it has without situationd.

@@ -26,6 +26,8 @@ type Local struct {
 	// Started and Altered are the queue manager's start and the queue's last change, in seconds on the queue manager's
 	// clock, or 0 if unknown. Altered is needed only if Memory.SuspectsStart.
 	Started, Altered int64
+	// Connected is when the daemon connected to the queue manager.
+	Connected time.Time
 	// Lowered is set if the daemon has a priority to restore, and ClaimsUseQ if it has set CLWLUSEQ(ANY).
 	Lowered, ClaimsUseQ bool
 	// PutUndone is set if the daemon has set PUT(DISABLED), and puts are enabled again.
@@ -124,7 +126,7 @@ func (s *Step) decidePriority(r *Rule, m *Memory, in *Local, others []Other) {
 		return
 	}
 	if in.Lowered { // only the rule raises it, but the lowering must be completed again
-		restoresReplaced := r.Prepared.Replaced[in.QMgr] > 0 // then the priority stays due until the restore
+		restoresReplaced := r.Prepared.replaced()[in.QMgr] > 0 // then the priority stays due until the restore
 		if in.Place == Outside && !restoresReplaced {
 			s.Restore = priority
 		}

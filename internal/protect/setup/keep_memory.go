@@ -17,6 +17,10 @@ const ReboundWarning = 24 * time.Hour
 // startScriptSeconds is the time in which a start script has run. It counts for a daemon that has seen no earlier start.
 const startScriptSeconds = 300
 
+// lateScriptSeconds is that time for a script that runs after the first sample. It is shorter, because the queue manager
+// is in use by then, and a person's 0 looks the same.
+const lateScriptSeconds = 90
+
 // Cause is the reason why an instance is prepared again.
 type Cause string
 
@@ -42,6 +46,8 @@ type Memory struct {
 	// Started is Local.Started at the last sample. Lowered is set if a 0 in Seen may be the rule's.
 	Started int64 `json:"started,omitempty"`
 	Lowered bool  `json:"lowered,omitempty"`
+	// AwaitsScript is set from a start of the queue manager until the first reset after it.
+	AwaitsScript bool `json:"awaits_script,omitempty"`
 	// ReboundAt is the Unix time at which the daemon replaced a deployed DEFBIND, while it warns of that.
 	ReboundAt int64 `json:"rebound_at,omitempty"`
 	// Absent is set if the queue did not exist at the last sample.
@@ -75,8 +81,12 @@ func Remember(old Memory, p *Prepared, qmgr string) Memory {
 // Observe compares a sample with the record, and notes the work that it calls for.
 func (m *Memory) Observe(r *Rule, in *Local) {
 	in = in.withoutReplaced(r)
+	if m.isNewStart(in) { // the script of a start from before protect has run
+		m.AwaitsScript = m.Started != 0 || in.Connected.After(r.Prepared.At)
+	}
 	if cause := m.findCause(r, in); cause != "" {
 		m.Due = m.workFor(cause, r, in)
+		m.AwaitsScript = false
 		if cause != LoneZero && in.DefBind == preparedDefBind { // the script was corrected
 			m.ReboundAt = 0
 		}
@@ -105,8 +115,8 @@ func (m *Memory) Observe(r *Rule, in *Local) {
 }
 
 func (m *Memory) workFor(cause Cause, r *Rule, in *Local) Due {
-	isNewStart := m.Started != 0 && in.Started != m.Started
-	zeroStays := cause == Deployment && isNewStart && m.hadForeignZero()
+	followsStart := m.Started != 0 && (m.isNewStart(in) || m.wasAlteredByStart(in))
+	zeroStays := cause == Deployment && followsStart && m.hadForeignZero()
 	onlyPriority := cause == LoneZero || cause == Restart
 	return Due{Cause: cause, Priority: r.ByPriority() && !zeroStays, Others: !onlyPriority || m.Due.Others, Put: true}
 }
@@ -114,13 +124,18 @@ func (m *Memory) workFor(cause Cause, r *Rule, in *Local) Due {
 // hadForeignZero reports whether the last sample showed a 0 that the daemon leaves alone.
 func (m *Memory) hadForeignZero() bool { return m.Seen.Priority == 0 && !m.Lowered && !m.Due.Priority }
 
-// SuspectsStart reports whether the first sample since a start of the queue manager shows a 0 without another cause.
+func (m *Memory) isNewStart(in *Local) bool { return in.Started != 0 && in.Started != m.Started }
+
+// SuspectsStart reports whether a start script may have reset the instance, and the decision depends on that.
 func (m *Memory) SuspectsStart(r *Rule, in *Local) bool {
-	if in.Started == 0 || in.Started == m.Started {
-		return false
-	}
 	in = in.withoutReplaced(r)
-	return m.isLoneZero(r, in) && !m.hadForeignZero() && !m.showsDeployment(r, in)
+	switch {
+	case !m.isNewStart(in) && !m.AwaitsScript, !m.isLoneZero(r, in):
+		return false
+	case m.showsDeployment(r, in): // a start leaves an earlier 0, and another deployment does not
+		return m.hadForeignZero()
+	}
+	return !m.hadForeignZero()
 }
 
 func (m *Memory) isLoneZero(r *Rule, in *Local) bool {
@@ -128,10 +143,13 @@ func (m *Memory) isLoneZero(r *Rule, in *Local) bool {
 	return r.ByPriority() && in.Priority == 0 && !isExplained
 }
 
-// wasAlteredByStart rules out a 0 that a person has set before the start, unseen by this daemon.
+// wasAlteredByStart rules out a 0 that a person has set long after the start, or before it and unseen by this daemon.
 func (m *Memory) wasAlteredByStart(in *Local) bool {
 	delay := in.Altered - in.Started
-	if m.Started == 0 { // as on a standby host; the start may be long ago
+	switch {
+	case !m.isNewStart(in):
+		return m.AwaitsScript && 0 <= delay && delay <= lateScriptSeconds
+	case m.Started == 0: // as on a standby host; the start may be long ago
 		return 0 <= delay && delay <= startScriptSeconds
 	}
 	return in.Altered == 0 || delay >= 0

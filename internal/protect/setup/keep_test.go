@@ -33,7 +33,11 @@ func newKept(t *testing.T) *kept {
 func (k *kept) sample() Step {
 	k.now = k.now.Add(10 * time.Second)
 	k.memory = Remember(k.memory, k.rule.Prepared, k.in.QMgr)
-	k.memory.Observe(k.rule, &k.in)
+	in := k.in
+	if !k.memory.SuspectsStart(k.rule, &in) {
+		in.Altered = 0 // the keeper does not read it
+	}
+	k.memory.Observe(k.rule, &in)
 	s := Decide(k.rule, &k.memory, &k.in, k.others, k.now)
 	if !s.IsEmpty() {
 		k.memory.Attempted(&s, true, k.now)
@@ -63,9 +67,13 @@ func byPut(k *kept)                { k.rule.By = "put" }
 func restart(altered int64) event {
 	return func(k *kept) {
 		k.in.Started += 1000
+		k.in.Connected = k.now
 		k.in.Altered = k.in.Started + altered
 	}
 }
+
+// alterAt dates the queue's last change, in seconds after the start.
+func alterAt(seconds int64) event { return func(k *kept) { k.in.Altered = k.in.Started + seconds } }
 
 func restore(k *kept) {
 	k.in = Local{QMgr: "QM1", Values: Values{5, k.in.MonQ, k.in.DefBind}, UseQ: "QMGR", Started: k.in.Started, Place: Inside}
@@ -115,7 +123,13 @@ func TestDecide(t *testing.T) {
 		"a 0 before the start":               {[]event{set(atZero), sample, restart(1)}, atZero, 0},
 		"a 0 before a start that resets all": {[]event{set(atZero), sample, restart(1), deploy}, atZero, 0},
 		"an unseen 0 before the start":       {[]event{set(atZero), restart(-1)}, atZero, 0},
-		"a 0 after the start":                {[]event{restart(1), sample, set(atZero)}, atZero, 0},
+		"a late start script":                {[]event{restart(-9), sample, sample, alterAt(25), set(atZero)}, ready, 0},
+		"a late script on the standby":       {[]event{forget, restart(-9), sample, alterAt(25), set(atZero)}, ready, 0},
+		"a 0 before a late script":           {[]event{set(atZero), sample, restart(-9), sample, alterAt(25), deploy}, atZero, 0},
+		"a 0, a start, then a deployment":    {[]event{set(atZero), sample, restart(-9), sample, alterAt(900), deploy}, ready, 0},
+		"a 0 after the start script":         {[]event{restart(1), set(atZero), sample, alterAt(25), set(atZero)}, atZero, 0},
+		"a 0 long after the start":           {[]event{restart(1), sample, alterAt(91), set(atZero)}, atZero, 0},
+		"a start, protect, and a 0":          {[]event{alterAt(25), set(atZero)}, atZero, 0},
 		"a later 0 and a new folder":         {[]event{forget, restart(900), set(atZero)}, atZero, 0},
 
 		"unserved":                            {[]event{place(Outside), deploy}, atZero, 5},

@@ -29,9 +29,12 @@ func (p *Plan) prepare(stored *Rule, o *Options) error {
 			return err
 		}
 		prepared.Instances[in.QMgr] = v
-		if own := cmp.Or(earlier.Replaced[in.QMgr], in.Priority); 0 < own && own < v.Priority {
+		if own := cmp.Or(earlier.replaced()[in.QMgr], in.Priority); 0 < own && own < v.Priority {
 			prepared.Replaced[in.QMgr] = own
 		}
+	}
+	if len(prepared.Replaced) == 0 && !prepared.HasReserve() {
+		prepared.Replaced = nil
 	}
 	return nil
 }
@@ -72,6 +75,9 @@ func (p *Plan) choosePriorities(stored *Rule, level bool) map[string]int {
 	for i := range p.Instances {
 		present[p.Instances[i].QMgr] = p.Instances[i].Priority
 	}
+	if stored.SetsPriorities() && stored.Prepared != nil && !level {
+		present = stored.Prepared.withoutSetBacks(present)
+	}
 	meant := p.withoutResets(present, stored)
 	top := highest(meant)
 	taken := slices.Collect(maps.Values(meant))
@@ -86,13 +92,26 @@ func (p *Plan) choosePriorities(stored *Rule, level bool) map[string]int {
 	return chosen
 }
 
+// withoutSetBacks replaces each priority of the site's script with 0, unless a person has chosen a new order. A priority
+// above the prepared one shows that.
+func (p *Prepared) withoutSetBacks(present map[string]int) map[string]int {
+	reset := map[string]int{}
+	for qmgr, priority := range present {
+		if priority > p.PriorityOn(qmgr) {
+			return present
+		}
+		reset[qmgr] = p.unlessReplaced(qmgr, priority)
+	}
+	return reset
+}
+
 // withoutResets replaces each 0 that belongs to a new or reset instance, and not to a reserve. Once protect has set
 // the priorities that is every 0, because it leaves none.
 func (p *Plan) withoutResets(present map[string]int, stored *Rule) map[string]int {
 	meant := maps.Clone(present)
 	for _, in := range p.Instances {
 		switch {
-		case in.Priority > 0:
+		case present[in.QMgr] > 0:
 		case stored.SetsPriorities():
 			meant[in.QMgr] = cmp.Or(stored.Prepared, &Prepared{}).priorityFor(in.QMgr, 0, present)
 		case p.has(in.looksResetBeside):

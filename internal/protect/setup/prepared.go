@@ -32,8 +32,8 @@ type Prepared struct {
 	Instances map[string]Values `json:"instances"` // by queue manager
 	New       Values            `json:"new"`       // for an instance that is defined later
 	// Replaced has the priorities above 0 that protect has raised, by queue manager. The site's script sets them
-	// again. Release 0.5.0 rejects the key.
-	Replaced map[string]int `json:"replaced,omitempty"`
+	// again. Release 0.5.0 rejects the key. Beside a reserve, only a rule of that release has nil; see replaced.
+	Replaced map[string]int `json:"replaced,omitzero"`
 	// RaiseZero makes the daemons raise a priority of 0 even without a sign of a deployment.
 	RaiseZero bool      `json:"raise_zero,omitempty"`
 	At        time.Time `json:"at"` // when protect planned the rule
@@ -73,13 +73,32 @@ func (p *Prepared) equal(other *Prepared) bool {
 	if p == nil || other == nil {
 		return p == other
 	}
-	sameInstances := maps.Equal(p.Instances, other.Instances) && maps.Equal(p.Replaced, other.Replaced)
+	sameInstances := maps.Equal(p.Instances, other.Instances) && maps.Equal(p.replaced(), other.replaced())
 	return p.New == other.New && p.RaiseZero == other.RaiseZero && sameInstances
+}
+
+// replaced returns Replaced, or infers it for a rule of release 0.5.0. That release made room above a reserve at 0 by
+// adding 1 to each priority up to the first unused one.
+func (p *Prepared) replaced() map[string]int {
+	if p.Replaced != nil || !p.HasReserve() {
+		return p.Replaced
+	}
+	var before []int
+	for _, v := range p.Instances {
+		before = append(before, v.Priority-1)
+	}
+	inferred := map[string]int{}
+	for qmgr, v := range p.Instances {
+		if own := v.Priority - 1; own > 0 && aboveZero(own, before) == v.Priority {
+			inferred[qmgr] = own
+		}
+	}
+	return inferred
 }
 
 // unlessReplaced returns a priority, or 0 for the one that protect has replaced. A deployment leaves either.
 func (p *Prepared) unlessReplaced(qmgr string, priority int) int {
-	if priority == p.Replaced[qmgr] {
+	if p.IsSetBack(qmgr, priority) {
 		return 0
 	}
 	return priority
@@ -93,12 +112,28 @@ func (p *Prepared) HasReserve() bool {
 
 // IsSetBack reports whether an instance has the priority from before protect again. p may be nil.
 func (p *Prepared) IsSetBack(qmgr string, priority int) bool {
-	if p == nil || priority == 0 {
-		return false
+	return p != nil && priority > 0 && priority == p.replaced()[qmgr]
+}
+
+// Prefers reports whether protect has left the instance on one queue manager above that on another.
+func (p *Prepared) Prefers(qmgr, other string) bool { return p.PriorityOn(qmgr) > p.PriorityOn(other) }
+
+// PriorityOn returns the prepared priority of the instance on a queue manager.
+func (p *Prepared) PriorityOn(qmgr string) int { return p.valuesOn(qmgr).Priority }
+
+// BeforeShift returns the earlier priorities, by queue manager, if protect has raised a reserve and its primaries.
+// Otherwise it returns nil.
+func (p *Prepared) BeforeShift() map[string]int {
+	before := maps.Clone(p.replaced())
+	if len(before) == 0 {
+		return nil
 	}
-	// Release 0.5.0 has no record, but made room for a reserve by adding 1.
-	mayHaveRisen := p.HasReserve() && priority == p.Instances[qmgr].Priority-1
-	return priority == p.Replaced[qmgr] || mayHaveRisen
+	for qmgr, v := range p.Instances {
+		if v.Priority == 1 {
+			before[qmgr] = 0
+		}
+	}
+	return before
 }
 
 // valuesOn returns the values for the instance on a queue manager.

@@ -146,6 +146,10 @@ func TestMake_ProposesThePriorityOfTheOthers(t *testing.T) {
 		"a new instance":             {protected(t, 7, 2), []int{7, 2, 0}, false, "map[QM3:7]", 1},
 		"a person changed the level": {protected(t, 0, 0), []int{8, 0}, false, "map[QM2:8]", 0},
 		"the script has 1 and 0":     {protected(t, 1, 0), []int{1, 0}, false, "map[QM1:2 QM2:1]", 1},
+		"the primary is set back":    {protected(t, 1, 0), []int{1, 1}, false, "map[QM1:2]", 1},
+		"the same under 0.5.0":       {new(protected(t, 1, 0).ForRelease5()), []int{1, 1}, false, "map[QM1:2]", 1},
+		"the same with --level":      {protected(t, 1, 0), []int{1, 1}, true, "map[]", 0},
+		"a person swapped them":      {protected(t, 1, 0), []int{1, 2}, false, "map[]", 1},
 		"a rule of 0.4.0":            {old, []int{5, 0}, false, "map[QM2:5]", 0},
 		"a 1 of 0.4.0":               {old, []int{5, 1}, false, "map[]", 1},
 		"levelled":                   {old, []int{5, 1, 0}, true, "map[QM2:5 QM3:5]", 0},
@@ -235,5 +239,20 @@ func TestMake_NotesRedeliveryOnlyIfBackedOutMessagesMove(t *testing.T) {
 		if got := fmt.Sprint(Make(instances(5, 5), &Rule{Move: &move}, &Options{})); strings.Contains(got, "JMSRedelivered") != want {
 			t.Errorf("%+v: %s", move, got)
 		}
+	}
+}
+
+func TestPrepared_BeforeShift(t *testing.T) {
+	for want, own := range map[string][]int{"map[QM1:1 QM2:0]": {1, 0, 7}, "map[QM1:2 QM2:1 QM3:0]": {2, 1, 0}, "map[]": {7, 6, 0}} {
+		r := protected(t, own...)
+		for release, p := range map[string]*Prepared{"this release": r.Prepared, "0.5.0": r.ForRelease5().Prepared} {
+			if got := fmt.Sprint(p.BeforeShift()); got != want || !p.equal(r.Prepared) {
+				t.Errorf("%v under %s: got %s, want %s", own, release, got, want)
+			}
+		}
+	}
+	read, err := Parse(Encode([]Rule{*protected(t, 2, 1)}))
+	if err != nil || read[0].Prepared.BeforeShift() != nil {
+		t.Errorf("the site's own 2 and 1 count as shifted: %v", err)
 	}
 }
