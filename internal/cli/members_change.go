@@ -123,6 +123,8 @@ type memberChange struct {
 	nothing string
 	// notesMatter is set if the notes follow that text.
 	notesMatter bool
+	// timeout, if set, replaces changeTimeout.
+	timeout time.Duration
 	// apply changes one queue manager. Without --yes, it only records what it would do.
 	apply func(ctx context.Context, m *estate.Daemons, o *outcome)
 }
@@ -148,7 +150,7 @@ func (c *memberChange) run(ctx context.Context, env *cmdutil.Env, which *daemonF
 	if err != nil {
 		return nil, err
 	}
-	ctx, options, end := which.beginAsking(ctx, env, chosen, estate.Options{Work: changeTimeout})
+	ctx, options, end := which.beginAsking(ctx, env, chosen, estate.Options{Work: max(c.timeout, changeTimeout)})
 	report := &changeReport{DryRun: !which.members.yes, Total: len(chosen)}
 	report.Members = estate.Each(ctx, chosen, options, func(ctx context.Context, m *estate.Daemons) outcome {
 		o := outcome{QMgr: m.QMgr, Changes: []string{}}

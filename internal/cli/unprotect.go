@@ -2,7 +2,7 @@ package cli
 
 import (
 	"context"
-	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -45,9 +45,10 @@ func unprotect(ctx context.Context, env *cmdutil.Env, which *daemonFlags, queues
 	c := memberChange{verb: "unprotect", done: "unprotected", asks: ask, apply: func(ctx context.Context, m *estate.Daemons, o *outcome) {
 		o.failSilent(m) // each host has its own stored rules
 		for _, d := range m.Answering() {
-			unprotectOn(ctx, d, httpapi.UnprotectRequest{Queues: queues, DryRun: !which.members.yes}, o)
+			unprotectOn(ctx, d, httpapi.UnprotectRequest{Queues: queues, DryRun: !which.members.yes}, max(which.members.timeout, changeTimeout), o)
 		}
 	}}
+	c.timeout = httpapi.SlowAnswerTimeout
 	c.nothing = "no stored rule matches " + wording.List(queues, maxNamed) + " on any member that was asked; nothing changes"
 	if ask {
 		terminal := *env
@@ -64,10 +65,10 @@ func unprotect(ctx context.Context, env *cmdutil.Env, which *daemonFlags, queues
 	return err
 }
 
-func unprotectOn(ctx context.Context, d *estate.Daemon, request httpapi.UnprotectRequest, o *outcome) {
+func unprotectOn(ctx context.Context, d *estate.Daemon, request httpapi.UnprotectRequest, timeout time.Duration, o *outcome) {
 	before, levelErr := protect.InspectRemoval(ctx, d, request.Queues) // first, because it needs the rules
-	var answer httpapi.Unprotected
-	if err := d.Post(ctx, "/api/v1/unprotect", request, &answer); err != nil {
+	answer, err := protect.Unprotect(ctx, d, request, timeout)
+	if err != nil {
 		o.failRequest(d, err)
 		return
 	}
@@ -83,7 +84,7 @@ func unprotectOn(ctx context.Context, d *estate.Daemon, request httpapi.Unprotec
 		o.note("no stored rule matches")
 	}
 	if len(answer.Lowered) > 0 {
-		o.fail(d, cmdutil.ExitFailed, "%s is not restored yet; situationd actions shows the reason", strings.Join(answer.Lowered, ", "))
+		o.fail(d, cmdutil.ExitFailed, "%s is not restored yet; situationd actions shows the reason", wording.List(answer.Lowered, maxNamed))
 	}
 }
 

@@ -19,7 +19,7 @@ func (m *Member) settle(ctx context.Context) bool {
 	m.work.Lock()
 	defer m.work.Unlock()
 	open := m.state.Open
-	if open == nil || time.Now().Before(m.deadline) {
+	if open == nil || time.Now().Before(m.deadline) || m.isAwaited() {
 		return open != nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
@@ -35,6 +35,11 @@ func (m *Member) settle(ctx context.Context) bool {
 		m.deadline = time.Now().Add(2 * time.Second)
 	}
 	return m.state.Open != nil
+}
+
+func (m *Member) isAwaited() bool {
+	until := m.awaitedUntil.Load()
+	return until != nil && time.Now().Before(*until)
 }
 
 // learnOutcome asks the decider, and if that is silent, the other members. While nobody knows the outcome, it
