@@ -1,6 +1,8 @@
 package decide
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -74,13 +76,13 @@ func (c *Claims) claimedBy(t Target, owner string) []*Claim {
 
 // All lists every claim, sorted.
 func (c *Claims) All() []Claim {
-	out := make([]Claim, 0, len(c.byKey))
-	for _, cl := range c.byKey {
-		out = append(out, cl.clone())
-	}
-	slices.SortFunc(out, func(a, b Claim) int {
-		return strings.Compare(a.Target.QMgr+"\x00"+a.Target.Queue+"\x00"+a.Attr, b.Target.QMgr+"\x00"+b.Target.Queue+"\x00"+b.Attr)
+	sorted := slices.SortedFunc(maps.Values(c.byKey), func(a, b *Claim) int {
+		return cmp.Or(strings.Compare(a.Target.QMgr, b.Target.QMgr), strings.Compare(a.Target.Queue, b.Target.Queue), strings.Compare(a.Attr, b.Attr))
 	})
+	out := make([]Claim, len(sorted))
+	for i, cl := range sorted {
+		out[i] = cl.clone()
+	}
 	return out
 }
 
