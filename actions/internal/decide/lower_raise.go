@@ -46,6 +46,9 @@ func setOnQueue(in *situations.Intent, a *situations.Action, f *Facts) Decision 
 		if a.Claim && cl != nil && !cl.Foreign {
 			d.Join = []string{attr}
 		}
+		if in.Observer != "" && d.Join != nil { // the value is simulated
+			d.Reason = fmt.Sprintf("it would have changed %s from %s to %s, and would leave it there", attr, cl.Baseline, cur)
+		}
 		return d
 	}
 	d.Kind = KindRaising
