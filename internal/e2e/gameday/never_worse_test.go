@@ -144,7 +144,9 @@ func (d *day) play(t *testing.T, c *contender) *dayResult {
 func (d *day) look(p *play) look {
 	l := look{reads: p.ledger.readsWithin(sampleInterval), channelStops: slices.ContainsFunc(p.members(), p.hasStoppedChannel)}
 	reserve := p.instances[len(p.instances)-1]
-	l.feedsReserve = d.primary > 0 && l.reads[reserve.name] > 0 && len(l.reads) > 1
+	mayStayBound := d.site.bound || d.openSender && !d.notFixed // to the reserve, after a restart of its primary
+	hasIdleReserve := d.primary > 0 && !mayStayBound
+	l.feedsReserve = hasIdleReserve && l.reads[reserve.name] > 0 && len(l.reads) > 1
 	for _, h := range p.lan.hosts {
 		l.warned = l.warned || h.pager.firesAs(notify.AlertStarved)
 	}
