@@ -20,6 +20,8 @@ type Instance struct {
 	Base     string   `json:"base"`
 	Clusters []string `json:"clusters"`
 	Readers  int      `json:"readers"`
+	// Polled is set if the instance is served by a reader that is away between two polls.
+	Polled bool `json:"polled,omitempty"`
 	// Priority is the CLWLPRTY before any lowering, and ChannelPriority that of the cluster receiver.
 	Priority        int `json:"priority"`
 	ChannelPriority int `json:"channel_priority"`
@@ -40,6 +42,9 @@ type Instance struct {
 	// Immovable is the reason why no message would move, or "".
 	Immovable string `json:"immovable,omitempty"`
 }
+
+// IsRead reports whether the instance is known to have a reader.
+func (in Instance) IsRead() bool { return in.Readers > 0 || in.Polled }
 
 // Options are the person's choices. An option that is nil or "" keeps the value of the stored rule.
 type Options struct {
@@ -195,6 +200,9 @@ func shareACluster(list []Instance) bool {
 func (p *Plan) Rebinds() bool {
 	return p.Rule.SetsBinding() && p.has(func(in Instance) bool { return in.Bound })
 }
+
+// IsUnread reports whether no instance is known to have a reader.
+func (p *Plan) IsUnread() bool { return !p.has(Instance.IsRead) }
 
 // LeavesGaps reports whether the plan itself shows that some outages will still delay messages.
 func (p *Plan) LeavesGaps() bool {

@@ -45,3 +45,6 @@ func (p *Plan) chooseNewKey(key, flag string, isStored, isWanted bool, older []s
 
 // OffersOnce reports whether the rule lacks `backed_out`, and could get `backed_out: once`.
 func (p *Plan) OffersOnce() bool { return p.Rule.LeavesBackedOut() && p.canUseOnce }
+
+// Moves reports whether the rule acts, and moves messages.
+func (p *Plan) Moves() bool { return p.Rule.Move != nil && !p.Rule.Observe }

@@ -22,7 +22,7 @@ func (p *Plan) addNotes(o *Options) {
 		p.noteMove(r.Move)
 	}
 	p.noteIf(true, "max_wait should be below the callers' timeout and the messages' expiry; --max-wait sets it.")
-	p.noteIf(!p.has(func(in Instance) bool { return in.Readers > 0 }), "No instance has a reader now, so messages have nowhere to go.")
+	p.noteIf(p.IsUnread(), "No instance has a reader now. Unless one polls, messages have nowhere to go.")
 	for i := range p.Instances {
 		p.noteInstance(&p.Instances[i])
 	}
