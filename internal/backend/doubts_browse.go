@@ -27,48 +27,70 @@ var errProtected = errors.New("a security policy may protect the queue")
 // browseQueues finds the oldest available message of the queues in doubt, until the deadline.
 func (s *Source) browseQueues(ctx context.Context, c connection, doubts []*doubt, deadline time.Time) {
 	maps.DeleteFunc(s.noBrowseUntil, func(_ string, until time.Time) bool { return time.Now().After(until) })
-	needsLook := func(d *doubt) bool { return d.Browse && s.noBrowseUntil[d.queue].IsZero() }
+	needsLook := func(d *doubt) bool { return d.Browse }
 	for _, d := range inTurn(doubts, needsLook, func(d *doubt) time.Time { return d.browsedAt }) {
 		if !time.Now().Before(deadline) || ctx.Err() != nil {
 			return
 		}
 		d.browsedAt = time.Now()
-		err := c.withBrowseConn(ctx, d.queue, func(conn mqengine.Conn) error { return d.browse(ctx, conn, deadline) })
-		if errors.Is(err, mqi.MQRC_NOT_AUTHORIZED) || errors.Is(err, errProtected) {
-			s.link.logger.Info("cannot browse the queue, so a message in a reader's hand may count as waiting", "queue", d.queue, "reason", err)
-			s.noBrowseUntil[d.queue] = time.Now().Add(forbiddenPause)
-		}
+		s.browseQueue(ctx, c, d.queue, func(conn mqengine.Conn) error { return d.browse(ctx, conn, deadline) })
+	}
+}
+
+// browseQueue runs a browse, unless a recent one was not allowed.
+func (s *Source) browseQueue(ctx context.Context, c connection, queue string, browse func(mqengine.Conn) error) {
+	if !s.noBrowseUntil[queue].IsZero() {
+		return
+	}
+	err := c.withBrowseConn(ctx, queue, browse)
+	if errors.Is(err, mqi.MQRC_NOT_AUTHORIZED) || errors.Is(err, errProtected) {
+		s.link.logger.Info("cannot browse the queue, so a message in a reader's hand may count as waiting", "queue", queue, "reason", err)
+		s.noBrowseUntil[queue] = time.Now().Add(forbiddenPause)
 	}
 }
 
 // browse reads descriptors until one is about as old as MSGAGE. The queue delivers by priority, so that need not
-// be the first. A handle for browsing is no reader, and its gets change neither LGETTIME nor a trigger.
-func (d *doubt) browse(ctx context.Context, conn mqengine.Conn, deadline time.Time) (err error) {
+// be the first.
+func (d *doubt) browse(ctx context.Context, conn mqengine.Conn, deadline time.Time) error {
 	attributes, _ := d.row.Env.(situations.Attributes)
 	msgAge := time.Duration(attributes.MSGAGE) * time.Second
-	h, _, err := conn.Open(ctx, mqi.OD{ObjectName: d.queue}, mqi.MQOO_BROWSE|mqi.MQOO_FAIL_IF_QUIESCING)
+	d.ages.begin()
+	sawAll, err := browseDescriptors(ctx, conn, d.queue, deadline, func(md *mqi.MD) bool {
+		d.ages.add(md, time.Now())
+		isOldest := md.PutDateTime == 0 || d.ages.oldest() >= msgAge-ageTolerance
+		if isOldest {
+			d.setOldest(msgAge)
+		}
+		return !isOldest
+	})
+	if sawAll {
+		d.setOldest(d.ages.oldest().Truncate(time.Second))
+	}
+	return err
+}
+
+// browseDescriptors passes descriptors to visit until it returns false. A handle for browsing is no reader, and its
+// gets change neither LGETTIME nor a trigger.
+func browseDescriptors(ctx context.Context, conn mqengine.Conn, queue string, deadline time.Time, visit func(*mqi.MD) bool) (sawAll bool, err error) {
+	h, _, err := conn.Open(ctx, mqi.OD{ObjectName: queue}, mqi.MQOO_BROWSE|mqi.MQOO_FAIL_IF_QUIESCING)
 	if err != nil {
-		return err
+		return false, err
 	}
 	defer func() { err = errors.Join(err, conn.Close(ctx, h, 0)) }()
 	const options = mqi.MQGMO_BROWSE_NEXT | mqi.MQGMO_ACCEPT_TRUNCATED_MSG | mqi.MQGMO_NO_SYNCPOINT | mqi.MQGMO_FAIL_IF_QUIESCING
-	d.ages.begin()
 	for n := 0; n < maxBrowsed && time.Now().Before(deadline); n++ {
 		msg, err := conn.Get(ctx, h, mqi.NewMD(), mqi.GMO{Options: options, MaxLength: 0})
 		if errors.Is(err, mqi.MQRC_NO_MSG_AVAILABLE) {
-			d.setOldest(d.ages.oldest().Truncate(time.Second))
-			return nil
+			return true, nil
 		}
 		if msg == nil { // a truncated message comes with a warning
-			return err
+			return false, err
 		}
-		d.ages.add(&msg.MD, time.Now())
-		if msg.MD.PutDateTime == 0 || d.ages.oldest() >= msgAge-ageTolerance {
-			d.setOldest(msgAge)
-			return nil
+		if !visit(&msg.MD) {
+			break
 		}
 	}
-	return nil
+	return false, nil
 }
 
 func (d *doubt) setOldest(age time.Duration) {

@@ -64,6 +64,7 @@ func inputHandles(ctx context.Context, link *Link, queues []*situations.Row) (ma
 type inputHandle struct {
 	exclusive   bool
 	inCall      bool // HSTATE(ACTIVE)
+	lacksState  bool // HSTATE has no value
 	hasCallback bool // ASTATE(ACTIVE): an asynchronous consumer is started
 	isDaemon    bool
 }
@@ -89,7 +90,8 @@ func readInputHandles(ctx context.Context, conn Conn, names []string) (_ map[str
 			if h["INPUT"] == "SHARED" || h["INPUT"] == "EXCL" {
 				byQueue[h["QUEUE"]] = append(byQueue[h["QUEUE"]], inputHandle{
 					exclusive: h["INPUT"] == "EXCL", inCall: h["HSTATE"] == "ACTIVE", hasCallback: h["ASTATE"] == "ACTIVE",
-					isDaemon: isIBM && ibmConn.IsDaemon(h["APPLTAG"]),
+					lacksState: h["HSTATE"] != "ACTIVE" && h["HSTATE"] != "INACTIVE",
+					isDaemon:   isIBM && ibmConn.IsDaemon(h["APPLTAG"]),
 				})
 			}
 		}

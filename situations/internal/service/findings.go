@@ -11,6 +11,7 @@ type Findings struct {
 	Stalled   bool          `json:"stalled,omitempty"`
 	Held      bool          `json:"held,omitempty"`
 	Leftovers int           `json:"leftovers,omitempty"`
+	Outpacing Outpacing     `json:"outpacing,omitzero"`
 }
 
 // Findings returns the parts of the assessment that must be stored.
@@ -22,6 +23,7 @@ func (a *Assessment) Findings() Findings {
 		Stalled:   a.Stall.On,
 		Held:      a.Stall.InUnit,
 		Leftovers: a.Backlog.Leftovers,
+		Outpacing: a.Outpacing,
 	}
 }
 
@@ -32,4 +34,5 @@ func (a *Assessment) adopt(f Findings) {
 	a.Stall.On = f.Stalled
 	a.Stall.InUnit = f.Held
 	a.Backlog.Leftovers = f.Leftovers
+	a.Outpacing = f.Outpacing
 }

@@ -24,6 +24,7 @@ const (
 	SlowReader
 	SeldomPoll
 	HalfFull
+	Outpaced
 
 	NoReader
 	Deserted
@@ -39,7 +40,7 @@ func (r Reason) bestState() formula.ServiceState {
 	switch r {
 	case ReaderOpen, RecentGet, PollingReader, Triggered:
 		return keepsUp
-	case SlowReader, SeldomPoll, HalfFull:
+	case SlowReader, SeldomPoll, HalfFull, Outpaced:
 		return behind
 	case NoReader, Deserted, GetDisabled, Abandoned, HungReader, MissedPoll, TriggerIdle:
 		return unserved
@@ -85,6 +86,8 @@ func (a *Assessment) describeReason() string {
 		return fmt.Sprintf("the reader polls only about every %s: the oldest message has waited %s", yamlfile.FormatDuration(a.Habit.Period), age)
 	case HalfFull:
 		return fmt.Sprintf("the reader does not keep up: %s, and MAXDEPTH is %d", wording.CountAs(a.Backlog.Count, "message waits", "messages wait"), a.Latest.MaxDepth)
+	case Outpaced:
+		return a.describeOutpacing()
 	case Deserted:
 		return "the reader has left: no application has the queue open for input"
 	case NoReader:
