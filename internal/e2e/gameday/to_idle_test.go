@@ -1,0 +1,114 @@
+package gameday
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// idleWait is the cost of a hanging or slow reader under `to_idle`.
+const idleWait = 8 * time.Second
+
+// idleTarget has the further targets of a rule with `to_idle` in one outage.
+type idleTarget struct {
+	inGate     bool
+	within     time.Duration // limits the waits, apart from the requests in hand
+	noneLate   bool
+	warns      bool
+	noAlert    bool
+	noChange   bool
+	maxAlters  int
+	maxRejects int // beyond those without a watchdog
+}
+
+// idleTargets are by outage.
+var idleTargets = map[string]idleTarget{
+	"6a":  {within: idleWait, warns: true, maxAlters: 2, inGate: true},
+	"6b":  {within: idleWait, inGate: true},
+	"34":  {within: idleWait},
+	"36a": {within: 50 * time.Second},
+	"39":  {noneLate: true},
+	"80":  {noneLate: true},
+	"81a": {maxRejects: 5},
+	"81b": {maxRejects: 25, inGate: true},
+	"82":  {within: idleWait, maxAlters: 2, inGate: true},
+	"83a": {noChange: true},
+	"83b": {noChange: true},
+	"84a": {noAlert: true, noChange: true},
+	"84b": {noAlert: true, noChange: true},
+	"84c": {noAlert: true},
+	"85a": {noAlert: true, noChange: true},
+	"85b": {noAlert: true, noChange: true},
+	"85c": {noAlert: true},
+}
+
+func (t idleTarget) misses(c comparison) (out missList) {
+	r := c.own
+	out.addIf(t.within > 0 && r.LongestWait > t.within.Seconds(), quick, "%.1f s, allowed %.0f s", r.LongestWait, t.within.Seconds())
+	out.addIf(t.noneLate && r.Late > 0, noneLate, "%d late", r.Late)
+	out.addIf(t.warns && r.Warnings == 0, warned, "no warning")
+	out.addIf(t.noAlert && r.Warnings+r.Pages > 0, leftAlone, "%d warnings, %d pages", r.Warnings, r.Pages)
+	out.addIf(t.noChange && r.Alters+r.Moved > 0, leftAlone, "%d ALTERs, %d messages moved", r.Alters, r.Moved)
+	out.addIf(t.maxAlters > 0 && r.Alters > t.maxAlters, leftAlone, "%d ALTERs, allowed %d", r.Alters, t.maxAlters)
+	if t.maxRejects > 0 && c.without != nil {
+		more := r.Rejected - c.without.Rejected
+		out.addIf(more > t.maxRejects, noDamage, "%d more requests failed than without a watchdog, allowed %d", more, t.maxRejects)
+	}
+	return out
+}
+
+var besideFailing = site{backout: ownBackout, threads: []int{2}, load: 0.1, lead: 20 * time.Second}.busy(2)
+
+// idleOutages show the gains and the hazards of `to_idle`.
+var idleOutages = playedBy([]*contender{asProtect, toIdle}, slices.Concat([]*outage{
+	{
+		id: "80", name: "two readers stall in turn for 40 s", cost: huge, aim: maxWait,
+		site: site{threads: []int{4}, load: 0.4}.busy(4), script: restartInTurn(stalled, 3, 40*time.Second, 0),
+	},
+	{
+		id: "81a", name: "a batch of 250 beside a reader that fails everything", cost: huge, noneLate: true,
+		site: besideFailing, readerTargets: readerTargets{isNamed: true}, script: largeBatchBesideFailing(time.Minute),
+	},
+	{
+		id: "81b", name: "the same at night, before that reader has failed a request", noneLate: true, startsQuiet: true,
+		site: besideFailing, script: largeBatchBesideFailing(0),
+	},
+	{id: "82", name: "a reader hangs, and its daemon restarts", noneLate: true, script: func(p *play) {
+		p.setReaders(stalled, p.instances[0])
+		p.wait(15 * time.Second)
+		p.stopDaemons(p.instances[0])
+		p.startDaemons(p.instances[0])
+		p.hang(p.instances[0], 2*time.Minute)
+	}},
+	{id: "83a", name: "20 messages await a selector, at 70 %", cost: huge, noneLate: true, site: site{load: 0.7}, script: func(p *play) {
+		p.preload(p.instances[0], 20, unselected, "old")
+		p.wait(outageTime)
+	}},
+	{id: "83b", name: "a batch beside a silent peer", cost: huge, noneLate: true, site: site{instances: 3}, script: func(p *play) {
+		p.stopDaemons(p.instances[2])
+		p.batch(p.instances[0], 10)
+		p.wait(time.Minute)
+		p.startDaemons(p.instances[2])
+	}},
+}, healthyAtLoads("84", 1, 3, 10*time.Minute), healthyAtLoads("85", 10, 15, 3*time.Minute)))
+
+func largeBatchBesideFailing(after time.Duration) func(*play) {
+	return func(p *play) {
+		p.setReaders(failing, p.instances[0])
+		p.wait(after)
+		p.batch(p.instances[1], 250)
+		p.wait(time.Minute)
+		p.setReaders(steady, p.instances[0])
+	}
+}
+
+// healthyAtLoads returns clusters without a fault, whose work times vary widely. capacity is in requests a second.
+func healthyAtLoads(number string, threads int, capacity float64, d time.Duration) (list []*outage) {
+	for i, load := range []float64{0.3, 0.7, 0.9} {
+		list = append(list, &outage{
+			id: fmt.Sprintf("%s%c", number, 'a'+i), name: fmt.Sprintf("all is well at %.0f %%; threads of each reader: %d", 100*load, threads), cost: huge, noneLate: true,
+			site: site{instances: 3, load: load, threads: []int{threads}, spread: 0.95}.busy(capacity * load), script: allIsWell(d),
+		})
+	}
+	return list
+}
