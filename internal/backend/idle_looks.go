@@ -3,6 +3,7 @@ package backend
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -97,15 +98,18 @@ func basesOf(queues []*idleQueue) []string {
 	return bases
 }
 
-// readStatus asks for the queues with a message that is a second old. A healthy queue costs no reply.
+// waitingInquiry asks for the queues with a message that is a second old. A healthy queue costs no reply.
+func waitingInquiry(name string) *mqsc.Command {
+	return inquiryOf("QSTATUS", name, &mqsc.Where{Keyword: "MSGAGE", Op: "GT", Value: "0"}, "CURDEPTH", "IPPROCS", "MSGAGE")
+}
+
 func (l *idleLook) readStatus(ctx context.Context) error {
-	isOld := &mqsc.Where{Keyword: "MSGAGE", Op: "GT", Value: "0"}
 	status := map[string]presence.Status{}
 	for _, name := range l.pulse.names {
 		if !slices.ContainsFunc(l.queues, func(q *idleQueue) bool { return ibmmq.Covers(name, q.base) }) {
 			continue
 		}
-		rows, err := queryCommand(ctx, l.c.conn, inquiryOf("QSTATUS", name, isOld, "CURDEPTH", "IPPROCS", "MSGAGE"))
+		rows, err := queryCommand(ctx, l.c.conn, waitingInquiry(name))
 		if err != nil {
 			return err
 		}
@@ -202,13 +206,15 @@ func (l *idleLook) askPeers(ctx context.Context) {
 	if len(wanted) == 0 {
 		return
 	}
-	var names []string
+	var names, qmgrs []string
 	for _, q := range wanted {
 		names = append(names, q.name)
+		qmgrs = append(qmgrs, q.others...)
 	}
+	slices.Sort(qmgrs)
 	ctx, cancel := context.WithTimeout(ctx, lookTime)
 	defer cancel()
-	reports := l.askForIdle(ctx, names)
+	reports := l.askForIdle(ctx, names, slices.Compact(qmgrs))
 	l.idle.each(wanted, func(q *idleQueue) {
 		peers := map[string]presence.Capacity{}
 		for qmgr, byQueue := range reports {
@@ -256,4 +262,39 @@ func (q *idleSetup) isMovable(md *mqi.MD, isIBM bool) bool {
 		return false
 	}
 	return md.Persistence == mqi.MQPER_PERSISTENT || q.move.Nonpersistent
+}
+
+// TryIdleLook sends the inquiries of a look, for a Source that does not act. Call it after Sample. It returns the obstacle
+// of each queue with `to_idle`, which may be "".
+func (s *Source) TryIdleLook(ctx context.Context) map[string]string {
+	if s.takeTurn(ctx) != nil {
+		return nil
+	}
+	defer s.endTurn()
+	c, isSampled := s.sampledConnection()
+	if !isSampled || len(s.idle.byName) == 0 {
+		return nil
+	}
+	names := ibmmq.Generic(basesOf(slices.Collect(maps.Values(s.idle.byName))), ibmmq.MaxNames)
+	handles, err := readInputHandles(ctx, c.conn, names)
+	if err == nil {
+		_, err = queryCommand(ctx, c.conn, waitingInquiry(names[0]))
+	}
+	depths := s.backouts.readDepths(ctx, c.conn, &s.table, slices.Compact(slices.Sorted(maps.Values(s.ruled.backouts))))
+	obstacles := map[string]string{}
+	for name, q := range s.idle.byName {
+		obstacle := q.obstacle
+		if _, isRead := depths[s.ruled.backouts[name]]; isRead && obstacle == IdleLacksBackout { // its samples leave them out
+			obstacle = ""
+		}
+		switch {
+		case obstacle != "":
+		case err != nil:
+			obstacle = "its inquiry fails: " + err.Error()
+		case !sumUpHandles(handles[q.base], false).Known:
+			obstacle = IdleLacksStates
+		}
+		obstacles[name] = obstacle
+	}
+	return obstacles
 }

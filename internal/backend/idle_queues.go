@@ -47,6 +47,7 @@ type idleSetup struct {
 	name, base string
 	backout    string // the local queue behind BOQNAME, or ""
 	move       *situations.Action
+	others     []string // the queue managers with another instance
 	isBound    bool
 	obstacle   string
 }
@@ -82,6 +83,9 @@ func (s *Source) selectIdleQueues(rows []situations.Row, at time.Time) {
 		q.idleSetup = idleSetup{
 			name: row.Queue, base: row.Base, backout: s.backouts.localName(row.Backout.Queue), move: move,
 			isBound: env.DEFBIND == "OPEN" || env.DEFBIND == "GROUP", obstacle: s.idleObstacle(row),
+		}
+		for in := range row.OtherInstances() {
+			q.others = append(q.others, in.QMgr)
 		}
 		q.load.MaxWait = rule.MaxWait
 		if q.backout != "" {

@@ -58,6 +58,9 @@ func (a *Assessment) String() string {
 	if a.Backlog.Leftovers > 0 {
 		text += "; no reader asks for " + wording.Count(a.Backlog.Leftovers, "old message")
 	}
+	if a.Outpacing.Short >= MaxShortOutpacings {
+		text += "; to_idle pauses, because it has lowered this instance too often"
+	}
 	if a.Failure.IsOn() {
 		text += fmt.Sprintf("; the backout queue %s has gained %s, unlike that of another instance", a.Failure.Queue, wording.Count(a.Failure.Rejects, "message"))
 	}
