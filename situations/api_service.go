@@ -51,6 +51,9 @@ func LookOf(row *Row) (Look, bool) { return service.LookOf(row) }
 // AfterLook corrects the report on a local instance by a newer look.
 func AfterLook(report ServiceReport, look Look) ServiceReport { return service.AfterLook(report, look) }
 
+// MayMissReader is MayHideReader for a look.
+func MayMissReader(report ServiceReport, look Look) bool { return service.MayMissReader(report, look) }
+
 // MayHideReader reports whether a fresh row finds an instance unread that had a reader a moment ago, so that further
 // looks must decide.
 func MayHideReader(report ServiceReport, row *Row) bool { return service.MayHideReader(report, row) }

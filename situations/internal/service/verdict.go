@@ -90,10 +90,17 @@ func assessLook(look Look) formula.ServiceReport {
 // reopen the queue for each message, so further looks must decide.
 func MayHideReader(report formula.ServiceReport, row *formula.Row) bool {
 	look, ok := LookOf(row)
-	if !ok || look.GetDisabled || !AfterLook(report, look).Unread {
-		return false
-	}
 	reading, _ := readRow(row)
 	gotRecently := reading.knowsLastGet() && reading.SinceGet < ClosedJob
-	return formula.IsServed(report.State) || report.State == "" && gotRecently
+	isUngradedButRead := report.State == "" && gotRecently && lacksOnlyReader(report, look)
+	return ok && (MayMissReader(report, look) || isUngradedButRead)
+}
+
+// MayMissReader is MayHideReader for a look. A first look has no earlier one with which to compare the last get.
+func MayMissReader(report formula.ServiceReport, look Look) bool {
+	return formula.IsServed(report.State) && lacksOnlyReader(report, look)
+}
+
+func lacksOnlyReader(report formula.ServiceReport, look Look) bool {
+	return !look.GetDisabled && AfterLook(report, look).Unread
 }
