@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -20,6 +21,9 @@ var daySeeds = flag.Int("days", 0, "play so many random days with and without pr
 
 // quickDays are the seeds of a plain test. They have holds, a backup with a bound sender, and --observe.
 var quickDays = []uint64{9, 13, 37}
+
+// slowDays have late start scripts, and a primary that is set back to the priority of its reserve.
+var slowDays = []uint64{312, 421}
 
 const (
 	// starvedLooks is the number of looks for which a working reader may lack its traffic: 90 s.
@@ -46,7 +50,7 @@ type look struct {
 // The same day is played without situationd, and with the daemons after situationd protect.
 func TestNeverWorse(t *testing.T) {
 	t.Parallel()
-	seeds := quickDays
+	seeds := slices.Concat(quickDays, slowDays)
 	if *daySeeds > 0 {
 		seeds = nil
 		for seed := testseed.Seed(t); len(seeds) < *daySeeds; seed++ {
@@ -55,6 +59,9 @@ func TestNeverWorse(t *testing.T) {
 	}
 	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			if slices.Contains(slowDays, seed) {
+				slowtest.Mark(t)
+			}
 			t.Parallel()
 			d := drawDay(seed)
 			t.Logf("%v\nSITUATIOND_SEED=%d go test ./internal/e2e/gameday -run TestNeverWorse -days=1 -log", d, seed)
