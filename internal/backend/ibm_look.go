@@ -98,7 +98,7 @@ func (q *ibmSource) pathFault() string {
 
 // readQueue refreshes the parts of q.survey that have expired.
 func (q *ibmSource) readQueue(ctx context.Context) error {
-	if time.Since(q.survey.at) >= surveyTTL {
+	if time.Since(q.survey.at) >= q.runs.cacheTime(surveyTTL) {
 		first := !q.definitionChecked
 		if err := q.surveyWhenRunning(ctx); err != nil {
 			return err
@@ -177,7 +177,7 @@ func (q *ibmSource) readDepth(ctx context.Context) (upToDate bool, err error) {
 	}
 	s := &q.survey.state
 	s.Depth, s.Uncommitted, s.Readers, q.depthReadAt = depth, uncommitted, numberOrZero(status["IPPROCS"]), time.Now()
-	q.depthDue = q.depthReadAt.Add(depthTTL)
+	q.depthDue = q.depthReadAt.Add(q.runs.cacheTime(depthTTL))
 	return true, nil
 }
 
@@ -185,14 +185,14 @@ func (q *ibmSource) readDepth(ctx context.Context) (upToDate bool, err error) {
 // each unit of work but the last.
 func (q *ibmSource) estimateDepth(res *api.TransferResult) {
 	if s := &q.survey.state; q.order.MaxWait > 0 && res.More && len(res.Moved) < s.Depth {
-		s.Depth, q.depthDue = s.Depth-len(res.Moved), q.depthReadAt.Add(estimateTTL)
+		s.Depth, q.depthDue = s.Depth-len(res.Moved), q.depthReadAt.Add(q.runs.cacheTime(estimateTTL))
 	}
 }
 
 // surveyQueue reads the definition and the instances of the queue, and on request its status
 // and handles.
 func (q *ibmSource) surveyQueue(ctx context.Context, withStatus bool) error {
-	sample, err := q.conn.Look(ctx, ibmmq.Need{
+	sample, err := q.conn.SharedLook(ctx, ibmmq.Need{
 		Queues: []string{q.order.Base, q.order.Queue}, Attributes: []string{"GET", "DEFBIND"},
 		Status: withStatus, Handles: withStatus, Cluster: true, Brief: true,
 	})
@@ -230,7 +230,7 @@ func (q *ibmSource) surveyQueue(ctx context.Context, withStatus bool) error {
 		return err
 	}
 	s.at = time.Now()
-	q.survey, q.depthReadAt, q.depthDue = s, s.at, s.at.Add(depthTTL)
+	q.survey, q.depthReadAt, q.depthDue = s, s.at, s.at.Add(q.runs.cacheTime(depthTTL))
 	return nil
 }
 

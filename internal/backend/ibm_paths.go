@@ -74,15 +74,17 @@ func newPaths(limits *channelLimits) *pathReader {
 	return &pathReader{sem: make(chan struct{}, 1), channelLimits: limits}
 }
 
-// lock acquires the semaphore, and renews the cache if it has expired.
+// lock acquires the semaphore, and renews the cache if it had expired before the call. The wait does not count, or on a
+// busy command server each run in the line would discard the read of the one before it.
 func (r *pathReader) lock(ctx context.Context, conn Conn) (unlock func(), err error) {
+	asked := time.Now()
 	select {
 	case r.sem <- struct{}{}:
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
 	unlock = func() { <-r.sem }
-	if time.Since(r.cachedAt) < membersTTL {
+	if asked.Sub(r.cachedAt) < membersTTL {
 		return unlock, nil
 	}
 	show := append([]string{"QMID", "XMITQ", "STATUS", "CLWLWGHT", "NETPRTY"}, limitAttributes...)

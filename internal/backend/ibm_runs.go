@@ -17,6 +17,9 @@ import (
 const (
 	// maxCarriers limits the carriers: the extra connections that move messages. Each is a helper process.
 	maxCarriers = 4
+	// renewalTurn makes all runs together renew a kind of reading at most ten times a second. Hundreds of runs would
+	// otherwise keep the command server so busy that their readings expire before the next unit of work.
+	renewalTurn = 100 * time.Millisecond
 	// firstBackoff and maxBackoff bound how long moves off a queue pause after a backout. They
 	// pause because every backout raises the messages' backout count.
 	firstBackoff = time.Minute
@@ -82,6 +85,13 @@ func (s *ibmRuns) hasOneRun() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.active == 1
+}
+
+// cacheTime returns how long a run may use a reading that a single run would renew after ttl.
+func (s *ibmRuns) cacheTime(ttl time.Duration) time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return max(ttl, time.Duration(s.active)*renewalTurn)
 }
 
 func (s *ibmRuns) leave() {
