@@ -77,6 +77,7 @@ func TestReader(t *testing.T) {
 		"the second miss wakes":             {steady + "1 s 1 s", ". - wake D"},
 		"an idle restart wakes nothing":     {steady + "0 0 0 R sR", ". . . R"},
 		"the first message wakes":           {steady + "0 0 +600 0 1", ". . . wake"},
+		"rare pulses wake nothing":          {steady + "1 1 s +5 2 +5 R sR", ". wake D . R"},
 		"further messages wake":             {steady + "1 1 1 2 2p", ". wake . wake wake"},
 		"but only for half of max_wait":     {steady + "1 1 2 3 4 5 0m 1", ". wake wake wake wake . . wake"},
 		"the return wakes after a sample":   {steady + "0 0 s R R sR", ". . D wake R"},
