@@ -19,7 +19,8 @@ type executor struct {
 	slots            *slots        // for programs, commands and webhooks
 	changeSlots      chan struct{} // semaphore for changes of queues
 	moveSlots        chan struct{} // semaphore for runs that move messages
-	moveLine         moveLine
+	changeLine       slotLine
+	moveLine         slotLine
 	peerSlots        chan struct{}             // semaphore for asking the peers; only the observer has one
 	journaledResults map[string]journal.Result // results of finished attempts, read from the journal at startup
 }
@@ -259,7 +260,7 @@ func (e *executor) overruleReason(s *step) string {
 		f.Person = nil
 	}
 	switch {
-	case !s.entry.live():
+	case !s.entry.live() && s.repeatOfLowering() == nil:
 		return s.entry.endReason
 	case s.entry.progress.Parting && s.action().Verb == situations.VerbStopConnection:
 		return situationCleared
@@ -271,4 +272,18 @@ func (e *executor) overruleReason(s *step) string {
 		return decide.DescribeHolds(decide.OperatorHolds(f))
 	}
 	return ""
+}
+
+// repeatOfLowering returns the live repeat that has replaced the step's intent and wants the same lowering, or nil.
+// The step then goes on, because the repeat would have to wait behind all other queues again. The lock is held.
+func (s *step) repeatOfLowering() *entry {
+	if s.entry.endReason != edgeRepeated || s.decision.Kind != decide.KindLowering {
+		return nil
+	}
+	for _, en := range s.target.entries {
+		if en.live() && en.intent.Key == s.entry.intent.Key && en.sharesAction(s.entry, s.index) {
+			return en
+		}
+	}
+	return nil
 }

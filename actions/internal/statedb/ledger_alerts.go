@@ -15,8 +15,16 @@ import (
 
 // LoadLedger returns the entries of a queue that are not older than since, and deletes the others.
 func (db *DB) LoadLedger(queue string, since time.Time) ([]redistribute.LedgerEntry, error) {
+	exists := false
+	err := db.view("read the ledger", func(tx *bolt.Tx) error {
+		exists = tx.Bucket(bucketLedger).Bucket([]byte(queue)) != nil
+		return nil
+	})
+	if err != nil || !exists { // an update costs two syncs, even if it changes nothing
+		return nil, err
+	}
 	var out []redistribute.LedgerEntry
-	err := db.update("read the ledger", func(tx *bolt.Tx) error {
+	err = db.update("read the ledger", func(tx *bolt.Tx) error {
 		b := tx.Bucket(bucketLedger).Bucket([]byte(queue))
 		if b == nil {
 			return nil
