@@ -29,7 +29,7 @@ func TestAvailability_Trials(t *testing.T) {
 		{"the old messages expire one by one", "", hangs + "1/6/99x7 1/5/99", lowered + "!x6 t! !"},
 		{"the reader ends during the trial", "", hangs + "1/6/99x7 0/6/99", lowered + "!x6 t! !"},
 		{"no message comes after a move", "", hangs + "1/0/0m 1/0/0x13", lowered + "!x6 t!x7 R"},
-		{"a dead polling reader", moves, "0/0/0 0/0/0g 0/0/0x9 0/3/35 0/0/0m 0/0/0x6 0/3/35 0/3/45", ".x11 LM! !x6 t!x2 !"},
+		{"a dead polling reader", moves, "0/0/0 0/0/0g 0/0/0x9 0/3/35 0/0/0m 0/0/0x6 0/3/30", ".x11 LM! !x6 t! !"},
 		{"no reader was ever seen, and nothing suggests a polling one", moves, "0/0/0x70", ". L . LM! !x66"},
 		{"the only reader was connected briefly", moves, "1/3/5g 0/0/0g 0/0/0x32", ". . . L LM! !x29"},
 		{"a long-lived reader has died", moves, "1/0/0gx7 0/0/0x70", ".x8 L LM! !x67"},
