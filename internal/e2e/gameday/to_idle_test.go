@@ -2,8 +2,14 @@ package gameday
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
+	"testing"
 	"time"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/tools/replay"
+	"github.com/situationd/situationd/situations"
 )
 
 // idleWait is the cost of a hanging or slow reader under `to_idle`.
@@ -30,7 +36,7 @@ var idleTargets = map[string]idleTarget{
 	"39":  {noneLate: true},
 	"80":  {noneLate: true},
 	"81a": {maxRejects: 5},
-	"81b": {maxRejects: 25, inGate: true},
+	"81b": {maxRejects: 5, inGate: true},
 	"82":  {within: idleWait, maxAlters: 2, inGate: true},
 	"83a": {noChange: true},
 	"83b": {noChange: true},
@@ -111,4 +117,63 @@ func healthyAtLoads(number string, threads int, capacity float64, d time.Duratio
 		})
 	}
 	return list
+}
+
+func TestToIdle_ReplayDecidesTheSame(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	dir := t.TempDir()
+	playAlone(t, &outage{script: func(p *play) {
+		in := p.instances[0]
+		p.stopDaemons(in)
+		in.inBackground(func() { in.hosts[0].samples = dir })
+		p.startDaemons(in)
+		p.wait(time.Minute)
+		p.fail(in, slow(10), 2*time.Minute)
+	}}, toIdle, phases[0], 1)
+	text, _ := toIdle.rules(site{}.withDefaults())
+	rules, _ := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(text)})
+	replayer, woken := situations.NewReplay("QM2", rules), 0
+	err := replay.Read(dir, "QM2", time.Unix(0, 0), time.Now(), func(r *replay.Record) error {
+		decisions, err := replayer.Step(&r.Sampled)
+		if len(decisions)+len(r.Decisions) > 0 && !reflect.DeepEqual(decisions, r.Decisions) {
+			t.Errorf("at %v: replayed %+v, live %+v", r.Now, decisions, r.Decisions)
+		}
+		if r.Kind == situations.WokenSample {
+			woken += len(r.Decisions)
+		}
+		return err
+	})
+	if err != nil || woken < 4 {
+		t.Errorf("%d decisions between the samples: %v", woken, err)
+	}
+}
+
+// TestToIdle_MixturesAreNoWorse compares the late requests of 52 fixed mixtures, with and without the key.
+func TestToIdle_MixturesAreNoWorse(t *testing.T) {
+	if *contenderIDs != toIdle.id {
+		t.Skip("it takes minutes; run it with -contenders idle")
+	}
+	var games []*game
+	for kind, count := range map[string]uint64{"plain": 36, "production": 16} {
+		for seed := uint64(1); seed <= count; seed++ {
+			games = append(games, newGame(mixtureKinds[kind].draw(seed), seed, asProtect, toIdle))
+		}
+	}
+	playAll(t, games...)
+	late := map[*contender]int{}
+	for _, g := range games {
+		for _, r := range g.rows {
+			late[r.contender] += r.Late
+			for _, target := range []target{nothingLost, restored, noFalsePage, paged} {
+				if missed(r.Misses, target) {
+					t.Errorf("missed %s: %s", target, g.command(r.contender))
+				}
+			}
+		}
+	}
+	printLine("%d late requests with to_idle, %d without", late[toIdle], late[asProtect])
+	if late[toIdle] > late[asProtect] {
+		t.Error("to_idle makes more requests late")
+	}
 }
