@@ -14,7 +14,7 @@ import (
 
 const (
 	toIdleRule = `queue: "A.*", redistribute: {backlog: true, early: true, to_idle: true}`
-	movable    = "DEFBIND(NOTFIXED) DEFPSIST(YES)"
+	canMove    = "DEFBIND(NOTFIXED) DEFPSIST(YES)"
 )
 
 var besideIdlePeer = SourceOptions{
@@ -31,7 +31,7 @@ var besideIdlePeer = SourceOptions{
 func TestIdleLook_WakesOnlyForAMovableMessage(t *testing.T) {
 	onBothSites(t, func(s *pulseSite) {
 		queues := map[string]string{
-			"A.HANGS": movable, "A.BLIND": movable + " MONQ(OFF)", "A.ALONE": movable + " NOSHARE",
+			"A.HANGS": canMove, "A.BLIND": canMove + " MONQ(OFF)", "A.ALONE": canMove + " NOSHARE",
 			"A.BOUND": "DEFBIND(OPEN) DEFPSIST(YES)", "A.VOLATILE": "DEFBIND(NOTFIXED)",
 		}
 		for name, definition := range queues {
@@ -61,7 +61,7 @@ func TestIdleLook_WakesOnlyForAMovableMessage(t *testing.T) {
 
 func TestIdleLook_WithoutTheKey_SendsNoCommand(t *testing.T) {
 	onIBM(t, func(s *pulseSite) {
-		s.mqsc("DEFINE QLOCAL(A.1) %s", movable)
+		s.mqsc("DEFINE QLOCAL(A.1) %s", canMove)
 		s.read("A.1", mqi.MQOO_INPUT_SHARED)
 		s.start(besideIdlePeer, `queue: "A.*", redistribute: {backlog: true, early: true}`)
 		s.during(steadyAfter)
@@ -120,7 +120,7 @@ func TestIdleLook_500Of1000QueuesHang_TakesATwentieth(t *testing.T) {
 		var names []string
 		for i := range 1000 {
 			names = append(names, fmt.Sprintf("A.%d", i))
-			s.mqsc("DEFINE QLOCAL(%s) %s", names[i], movable)
+			s.mqsc("DEFINE QLOCAL(%s) %s", names[i], canMove)
 			s.read(names[i], mqi.MQOO_INPUT_SHARED)
 		}
 		s.start(besideIdlePeer, toIdleRule)

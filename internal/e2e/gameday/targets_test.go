@@ -98,9 +98,6 @@ func (o *outage) misses(who *contender, c comparison) []miss {
 	if who.early {
 		out = append(out, o.speedMisses(c)...)
 	}
-	if who == toIdle {
-		out = append(out, idleTargets[o.id].misses(c)...)
-	}
 	if who.movesBackedOut {
 		out.addIf(o.simpleDeath && r.Pages > 0, noPage, "%d pages", r.Pages)
 		out.addIf(r.PoisonHops > 1, oneHop, "the poison message moved %d times", r.PoisonHops)

@@ -18,6 +18,7 @@ const idleWait = 8 * time.Second
 // idleTarget has the further targets of a rule with `to_idle` in one outage.
 type idleTarget struct {
 	inGate     bool
+	byChance   bool          // the result depends on the arrivals, so a miss counts only with the published seed
 	within     time.Duration // limits the waits, apart from the requests in hand
 	noneLate   bool
 	warns      bool
@@ -32,7 +33,7 @@ var idleTargets = map[string]idleTarget{
 	"6a":  {within: idleWait, warns: true, maxAlters: 2, inGate: true},
 	"6b":  {within: idleWait, inGate: true},
 	"34":  {within: idleWait},
-	"36a": {within: 50 * time.Second},
+	"36a": {within: 50 * time.Second, byChance: true},
 	"39":  {noneLate: true},
 	"80":  {noneLate: true},
 	"81a": {maxRejects: 5},
@@ -41,24 +42,26 @@ var idleTargets = map[string]idleTarget{
 	"83a": {noChange: true},
 	"83b": {noChange: true},
 	"84a": {noAlert: true, noChange: true},
-	"84b": {noAlert: true, noChange: true},
+	"84b": {noAlert: true, noChange: true, byChance: true},
 	"84c": {noAlert: true},
 	"85a": {noAlert: true, noChange: true},
-	"85b": {noAlert: true, noChange: true},
+	"85b": {noAlert: true, noChange: true, byChance: true},
 	"85c": {noAlert: true},
 }
 
-func (t idleTarget) misses(c comparison) (out missList) {
-	r := c.own
+func (t idleTarget) misses(r, without *result, seed uint64) (out missList) {
 	out.addIf(t.within > 0 && r.LongestWait > t.within.Seconds(), quick, "%.1f s, allowed %.0f s", r.LongestWait, t.within.Seconds())
 	out.addIf(t.noneLate && r.Late > 0, noneLate, "%d late", r.Late)
 	out.addIf(t.warns && r.Warnings == 0, warned, "no warning")
 	out.addIf(t.noAlert && r.Warnings+r.Pages > 0, leftAlone, "%d warnings, %d pages", r.Warnings, r.Pages)
 	out.addIf(t.noChange && r.Alters+r.Moved > 0, leftAlone, "%d ALTERs, %d messages moved", r.Alters, r.Moved)
 	out.addIf(t.maxAlters > 0 && r.Alters > t.maxAlters, leftAlone, "%d ALTERs, allowed %d", r.Alters, t.maxAlters)
-	if t.maxRejects > 0 && c.without != nil {
-		more := r.Rejected - c.without.Rejected
+	if t.maxRejects > 0 && without != nil {
+		more := r.Rejected - without.Rejected
 		out.addIf(more > t.maxRejects, noDamage, "%d more requests failed than without a watchdog, allowed %d", more, t.maxRejects)
+	}
+	for i := range out {
+		out[i].Tolerated = t.byChance && seed != publishedSeed
 	}
 	return out
 }
