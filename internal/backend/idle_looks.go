@@ -32,7 +32,7 @@ func (s *Source) lookForIdle(ctx context.Context, c connection, pulseBegan time.
 	if len(l.queues) == 0 || s.askForIdle == nil || p.obstacle != nil {
 		return pause
 	}
-	p.budget.Spend(pulseBegan, l.at)
+	p.budget.AddPulse(pulseBegan, l.at)
 	took := l.at.Sub(pulseBegan)
 	switch {
 	case took > SlowPulse, l.at.Before(p.noIdleLookUntil):
@@ -63,14 +63,14 @@ func (w *idleQueues) withoutObstacle() (queues []*idleQueue) {
 
 func (l *idleLook) run(ctx context.Context) error {
 	err := l.inquire(ctx)
-	l.pulse.budget.Spend(l.at, time.Now())
+	l.pulse.budget.AddLook(l.at, time.Now())
 	if err != nil {
 		return err
 	}
 	l.askPeers(ctx)
 	began := time.Now()
 	l.browse(ctx, began.Add(lookTime))
-	l.pulse.budget.Spend(began, time.Now())
+	l.pulse.budget.AddLook(began, time.Now())
 	for _, q := range l.idle.where(l.queues, (*presence.Workload).EndLook) {
 		l.wake(q.base)
 	}

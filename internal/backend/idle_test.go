@@ -31,12 +31,12 @@ var besideIdlePeer = SourceOptions{
 func TestIdleLook_WakesOnlyForAMovableMessage(t *testing.T) {
 	onBothSites(t, func(s *pulseSite) {
 		queues := map[string]string{
-			"A.HANGS": canMove, "A.BLIND": canMove + " MONQ(OFF)", "A.ALONE": canMove + " NOSHARE",
+			"A.HANGS": canMove, "A.BLIND": canMove + " MONQ(OFF)", "A.ALONE": canMove + " DEFSOPT(EXCL)",
 			"A.BOUND": "DEFBIND(OPEN) DEFPSIST(YES)", "A.VOLATILE": "DEFBIND(NOTFIXED)",
 		}
 		for name, definition := range queues {
 			s.mqsc("DEFINE QLOCAL(%s) %s", name, definition)
-			s.read(name, mqi.MQOO_INPUT_SHARED)
+			s.read(name, mqi.MQOO_INPUT_AS_Q_DEF)
 			s.put(name, 0)
 		}
 		s.start(besideIdlePeer, toIdleRule)
@@ -138,9 +138,9 @@ func TestIdleLook_500Of1000QueuesHang_TakesATwentieth(t *testing.T) {
 				pulses += strings.Count(strings.Join(s.during(time.Second), " "), "IPPROCS EQ 0")
 				s.with(func() { busy += s.busy })
 			}
-			const share, savingsOrLastLook = seconds * time.Second / 20, 2 * time.Second
+			const share = seconds * time.Second / 20
 			s.t.Logf("%v a reply: busy for %v of %d s, with %d pulses", reply, busy, seconds, pulses)
-			if busy > share+savingsOrLastLook || busy < share/2 || pulses < seconds*9/10 {
+			if busy > share || busy < share/2 || pulses < seconds*9/10 {
 				s.t.Error("want a twentieth, and a pulse about every second")
 			}
 		}
