@@ -1,6 +1,7 @@
 package killtest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -8,6 +9,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -15,11 +17,12 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-var releaseFolder = flag.String("release", "", "absolute path of a folder with situationd and situationd-mqi of release 0.4.0")
+var releaseFolder = flag.String("release", "", "absolute path of a folder with situationd and situationd-mqi of an earlier release")
 
 // The members of a service's cluster.
 const (
@@ -33,7 +36,8 @@ const protectedQueue = dcq1 + "ALTER QLOCAL(DCQ1) CLWLPRTY(5) MONQ(MEDIUM)\n"
 
 // daemonSetup describes one daemon of a service.
 type daemonSetup struct {
-	released     bool // it is the daemon of -release
+	released     bool   // it is the daemon of -release
+	queue        string // the rule's name or pattern; "" means DCQ1
 	maxWait      time.Duration
 	redistribute string // the value of the rule's key
 	settings     string // further lines of the daemon's file
@@ -47,6 +51,7 @@ type service struct {
 	watchers [3]mqengine.Conn
 	watched  [3]*watchedCluster
 
+	queues      []string // those of the sender and the readers
 	killReaders []func()
 
 	mu     sync.Mutex
@@ -57,7 +62,7 @@ type service struct {
 // newService starts a service. instance is the MQSC of QM2 and QM3.
 func newService(t *testing.T, instance string, qm2, qm3 daemonSetup) *service {
 	t.Helper()
-	s := &service{cluster: newCluster(t, instance), readAt: map[string]time.Time{}}
+	s := &service{cluster: newCluster(t, instance), queues: []string{"DCQ1"}, readAt: map[string]time.Time{}}
 	address2, address3 := freeAddress(t), freeAddress(t)
 	s.addDaemon(t, onQM2, qm2, address2, address3)
 	s.addDaemon(t, onQM3, qm3, address3, address2)
@@ -72,8 +77,8 @@ func (s *service) addDaemon(t *testing.T, member int, setup daemonSetup, address
 		w.executable = filepath.Join(*releaseFolder, "situationd")
 		helper = filepath.Join(*releaseFolder, "situationd-mqi")
 	}
-	rules := fmt.Sprintf("version: 2\nsituations:\n  - availability: {queue: DCQ1, cluster: C1, by: priority, max_wait: %v, redistribute: %s}\n",
-		setup.maxWait, setup.redistribute)
+	rules := fmt.Sprintf("version: 2\nsituations:\n  - availability: {queue: %q, cluster: C1, by: priority, max_wait: %v, redistribute: %s}\n",
+		cmp.Or(setup.queue, "DCQ1"), setup.maxWait, setup.redistribute)
 	config := fmt.Sprintf("queue_manager: {name: %s, connect: mqi, mqi: {library: %q, helper: %q}}\n"+
 		"observe: false\nrules: [rules.yaml]\nhttp: {listen: %q}\npeers: [{url: %q}]\n%s",
 		s.qm[member].Name, standIn.Library(t), helper, address, "http://"+peer, setup.settings)
@@ -91,10 +96,15 @@ func (s *service) sendRequests(t *testing.T, perSecond int) (stop func() map[str
 	t.Helper()
 	const largestUnit = 100
 	conn, calls := s.dial(t, onQM1), context.WithoutCancel(t.Context())
-	h, _, err := conn.Open(calls, mqi.OD{ObjectName: "DCQ1"}, mqi.MQOO_OUTPUT)
-	if err != nil {
-		t.Fatal(err)
+	var handles []mqengine.Handle
+	for _, queue := range s.queues {
+		h, _, err := conn.Open(calls, mqi.OD{ObjectName: queue}, mqi.MQOO_OUTPUT)
+		if err != nil {
+			t.Fatal(err)
+		}
+		handles = append(handles, h)
 	}
+	random := testseed.Rand(t)
 	sentAt, begin := map[string]time.Time{}, time.Now()
 	untilNext := func() time.Duration {
 		return time.Until(begin.Add(time.Duration(len(sentAt)) * time.Second / time.Duration(perSecond)))
@@ -103,7 +113,7 @@ func (s *service) sendRequests(t *testing.T, perSecond int) (stop func() map[str
 		for n := 0; n < largestUnit && untilNext() <= 0; n++ {
 			id := strconv.Itoa(len(sentAt))
 			sentAt[id] = time.Now()
-			if err := put(conn, h, id, mqi.MQPMO_SYNCPOINT, bareID); err != nil {
+			if err := put(conn, handles[random.IntN(len(handles))], id, mqi.MQPMO_SYNCPOINT, bareID); err != nil {
 				return err
 			}
 		}
@@ -130,7 +140,7 @@ func (s *service) read(t *testing.T, member int, work func(id string) bool) (kil
 	return s.readWithThreads(t, member, 1, work)
 }
 
-// readWithThreads starts a reader on a member. Each thread calls work between a get and its commit. The reader dies
+// readWithThreads starts a reader of all queues on a member. Each thread calls work between a get and its commit. The reader dies
 // if the result is false, or kill is called: its messages are backed out and its connections end.
 func (s *service) readWithThreads(t *testing.T, member, threads int, work func(id string) bool) (kill func()) {
 	t.Helper()
@@ -140,9 +150,9 @@ func (s *service) readWithThreads(t *testing.T, member, threads int, work func(i
 	kill = func() { die(); reader.Wait() }
 	t.Cleanup(kill)
 	s.killReaders = append(s.killReaders, kill)
-	for range threads {
+	for _, queue := range slices.Repeat(s.queues, threads) {
 		conn := s.dial(t, member)
-		h, _, err := conn.Open(calls, mqi.OD{ObjectName: "DCQ1"}, mqi.MQOO_INPUT_SHARED)
+		h, _, err := conn.Open(calls, mqi.OD{ObjectName: queue}, mqi.MQOO_INPUT_SHARED)
 		if err != nil {
 			t.Fatal(err)
 		}
