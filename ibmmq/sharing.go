@@ -1,6 +1,7 @@
 package ibmmq
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -15,8 +16,11 @@ import (
 // one at a time. Callers that wait with the same question therefore share one inquiry with a generic name. No answer
 // is cached: the inquiry begins after each of its callers has asked.
 
-// repliesPerCommand is the number of replies that cost about as much as a command with one reply.
-const repliesPerCommand = 4
+// costMeter is a Runner that measures how many replies take as long as an inquiry about one object.
+type costMeter interface{ RepliesPerCommand() int }
+
+// usualRepliesPerCommand applies until a costMeter has a figure.
+const usualRepliesPerCommand = 4
 
 // catalog lists the queues of the last sample, to estimate the length of an answer.
 type catalog struct {
@@ -24,11 +28,16 @@ type catalog struct {
 	requested []string
 	queues    []string // sorted
 	aliases   []string // those of queues whose base costs a Look another command
+
+	repliesPerCommand int
 }
 
 func newCatalog(sb *sampleBuilder, out *Sample) *catalog {
 	refused := slices.Concat(sb.refusedQueues, sb.refusedStatus, sb.refusedHandles, sb.cluster.refusedQueues)
-	c := &catalog{queues: make([]string, len(out.Queues))}
+	c := &catalog{queues: make([]string, len(out.Queues)), repliesPerCommand: usualRepliesPerCommand}
+	if meter, ok := sb.conn.runner.(costMeter); ok {
+		c.repliesPerCommand = cmp.Or(meter.RepliesPerCommand(), usualRepliesPerCommand)
+	}
 	for i := range out.Queues {
 		c.queues[i] = out.Queues[i].Name
 		if out.Queues[i].Type == "QALIAS" {
@@ -48,7 +57,7 @@ func (c *catalog) widen(queue string, wanted []string) string {
 	best, bestSaving := queue, 0
 	for n := min(len(queue), maxNameLength-1); n >= 0 && anyCovers(c.requested, queue[:n]); n-- {
 		savedCommands := countPrefixed(wanted, queue[:n]) - 1 - countPrefixed(c.aliases, queue[:n])
-		if saving := savedCommands*repliesPerCommand - countPrefixed(c.queues, queue[:n]); saving > bestSaving {
+		if saving := savedCommands*c.repliesPerCommand - countPrefixed(c.queues, queue[:n]); saving > bestSaving {
 			best, bestSaving = queue[:n]+"*", saving
 		}
 	}

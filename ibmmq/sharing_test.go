@@ -14,6 +14,8 @@ var someQueues = &catalog{
 	requested: []string{"A.*", "B.*"},
 	queues:    strings.Fields("A.1 A.2 A.3 A.X1 A.X2 A.X3 B.1 B.2 B.3 C.1 C.2 C.3"),
 	aliases:   strings.Fields("B.1 B.2 B.3"),
+
+	repliesPerCommand: 4,
 }
 
 func TestPlanInquiry(t *testing.T) {
