@@ -26,9 +26,9 @@ type idleLook struct {
 }
 
 // lookForIdle takes the look that follows a pulse, if the pulses have left time for it. It returns the rest of the pause.
-func (s *Source) lookForIdle(ctx context.Context, c connection, pulseBegan time.Time, pause time.Duration) time.Duration {
+func (s IdleWatch) lookForIdle(ctx context.Context, c connection, pulseBegan time.Time, pause time.Duration) time.Duration {
 	p := &s.pulse
-	l := idleLook{Source: s, c: c, queues: s.idle.withoutObstacle(), at: time.Now()}
+	l := idleLook{Source: s.Source, c: c, queues: s.idle.withoutObstacle(), at: time.Now()}
 	if len(l.queues) == 0 || s.askForIdle == nil || p.obstacle != nil {
 		return pause
 	}
@@ -266,7 +266,7 @@ func (q *idleSetup) isMovable(md *mqi.MD, isIBM bool) bool {
 
 // TryIdleLook sends the inquiries of a look, for a Source that does not act. Call it after Sample. It returns the obstacle
 // of each queue with `to_idle`, which may be "".
-func (s *Source) TryIdleLook(ctx context.Context) map[string]string {
+func (s IdleWatch) TryIdleLook(ctx context.Context) map[string]string {
 	if s.takeTurn(ctx) != nil {
 		return nil
 	}

@@ -28,6 +28,9 @@ type IdleReport struct {
 // IdleReports are the answers of the peers, by queue manager and queue.
 type IdleReports map[string]map[string]IdleReport
 
+// IdleWatch is the part of a Source that looks for idle readers, for rules with `to_idle`.
+type IdleWatch struct{ *Source }
+
 // idleQueues has the queues whose rule has `to_idle`. Peers ask for them at any time, so they have their own lock,
 // which is never held across a command. A writer of byName or of an idleSetup also has Source.turn.
 type idleQueues struct {
@@ -64,7 +67,7 @@ func MoveToIdle(rule *situations.Situation) *situations.Action {
 
 // selectIdleQueues finds the queues with `to_idle` among the rows of a complete sample. at is the time at which the
 // backout queues were read at the earliest.
-func (s *Source) selectIdleQueues(rows []situations.Row, at time.Time) {
+func (s IdleWatch) selectIdleQueues(rows []situations.Row, at time.Time) {
 	s.idle.mu.Lock()
 	defer s.idle.mu.Unlock()
 	byName := make(map[string]*idleQueue, len(s.idle.byName))
@@ -97,7 +100,7 @@ func (s *Source) selectIdleQueues(rows []situations.Row, at time.Time) {
 }
 
 // idleObstacle returns the reason against looks that a sampled row shows, or "".
-func (s *Source) idleObstacle(row *situations.Row) string {
+func (s IdleWatch) idleObstacle(row *situations.Row) string {
 	switch {
 	case row.Triggered():
 		return IdleIsTriggered
@@ -139,7 +142,7 @@ func (w *idleQueues) withMarks(rows []situations.Row, at time.Time) []situations
 
 // ReportIdle answers a peer with the last looks, and makes the next pulses look at these queues. It sends no command,
 // so the peers cannot exceed the budget of the pulse.
-func (s *Source) ReportIdle(queues []string) map[string]IdleReport {
+func (s IdleWatch) ReportIdle(queues []string) map[string]IdleReport {
 	pulse := s.PulseStatus()
 	s.idle.mu.Lock()
 	defer s.idle.mu.Unlock()
@@ -168,7 +171,7 @@ func (q *idleQueue) report(pulse *PulseStatus) IdleReport {
 
 // IsRejecting reads the backout queue of an instance to which a peer moves messages under `to_idle`, and reports whether
 // it has grown. The window of a move would double several times before the next pulse.
-func (s *Source) IsRejecting(queue string, look func(backout string) (Look, bool)) bool {
+func (s IdleWatch) IsRejecting(queue string, look func(backout string) (Look, bool)) bool {
 	q, backout := s.idle.askedBackout(queue)
 	if backout == "" {
 		return false
