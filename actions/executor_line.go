@@ -25,7 +25,7 @@ func (s *step) placeInLine() time.Time {
 }
 
 // longLine is the number of waiting changes from which shared inquiries save the runs more time than yielding costs.
-const longLine = 6 * maxChanges
+const longLine = 12 * maxChanges
 
 // yieldToLowerings delays a run while the lowerings of many queues wait, for a quarter of max_wait at most. Each of
 // them keeps further messages from being stranded. The runs then begin together, and share their inquiries.
