@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
@@ -18,6 +19,7 @@ func (s *pulseSite) askAtOnce(queues int, ask func(conn *ibmmq.Conn, queue strin
 	var callers sync.WaitGroup
 	for i := range queues {
 		callers.Go(func() { ask(conn.(*ibmmq.Conn), fmt.Sprint("A.", i)) })
+		synctest.Wait()
 	}
 	callers.Wait()
 	return s.commands
@@ -45,9 +47,6 @@ func TestIBM_InquiriesAboutManyQueues_AreShared(t *testing.T) {
 				s.start(SourceOptions{Acts: func() bool { return false }}, `queue: "A.*"`)
 				s.with(func() { s.refuses = tt.refusedLater })
 				commands := s.askAtOnce(tt.callers, func(conn *ibmmq.Conn, queue string) {
-					if queue != "A.0" {
-						time.Sleep(time.Millisecond)
-					}
 					s.mqsc("ALTER QLOCAL(%s) DESCR('%[1]s')", queue) // an inquiry that began earlier would lack it
 					rows, err := query(s.t.Context(), conn, "QLOCAL", queue, "DESCR")
 					if err != nil || len(rows) != 1 || rows[0]["DESCR"] != queue {
