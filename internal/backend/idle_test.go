@@ -82,7 +82,7 @@ func TestIdleLook_ReportsToAPeer(t *testing.T) {
 		}
 		reader := s.connect()
 		h := open(s.t, reader, "A.1", mqi.MQOO_INPUT_SHARED)
-		go reader.Get(s.t.Context(), h, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_WAIT, WaitInterval: -1}) //nolint:errcheck // it waits until the test ends
+		go reader.Get(s.t.Context(), h, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_WAIT, WaitInterval: -1}) // it waits until the test ends
 		s.start(besideIdlePeer, toIdleRule)
 		report := func(queue string) IdleReport {
 			s.during(1500 * time.Millisecond)

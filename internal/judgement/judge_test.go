@@ -113,6 +113,17 @@ func TestJudge_States(t *testing.T) {
 	}
 }
 
+// The first alert of a hanging reader is sent while its instance is being lowered.
+func TestResponse_WhileLowering(t *testing.T) {
+	t.Parallel()
+	s := newOutage(t, moves, withAction(actions.ItemState{Intent: "priority 0", Running: true}))
+	s.Lowered = nil
+	j := Judge(&s.Facts, nil)
+	if got := j.Response(j.Items[0]).String(); !strings.HasPrefix(got, "Has begun to lower") {
+		t.Error(got)
+	}
+}
+
 func TestJudge_WhyMessagesStay(t *testing.T) {
 	t.Parallel()
 	type changes = []func(*fixture)

@@ -24,6 +24,11 @@ func (p *Plan) chooseMove(stored *Move, o *Options) *Move {
 	m.BackedOutOnce = p.chooseNewKey("backed_out: once", "--backed-out-once", m.BackedOutOnce, once, o.OldRelease)
 	m.BackedOut = m.BackedOut && !m.BackedOutOnce
 	toIdle := *cmp.Or(o.ToIdle, new(m.ToIdle && m.Early))
+	if toIdle && !m.ToIdle && len(o.Silent) > 0 {
+		p.Notes = append(p.Notes, "The rule does not get to_idle: true, because the release on "+wording.List(o.Silent, maxNamed)+
+			" is unknown. Once all members answer, run protect with --to-idle.")
+		toIdle = false
+	}
 	m.ToIdle = p.chooseNewKey("to_idle: true", "--to-idle", m.ToIdle, toIdle, o.UpToRelease5)
 	if m.ToIdle {
 		m.Backlog = true

@@ -81,6 +81,7 @@ func TestMake_EarlyAndOnce(t *testing.T) {
 		"stored beside 0.4.0":     {&Move{Early: true}, Options{OldRelease: old}, 3, Move{Early: true}, ""},
 		"to_idle adds its keys":   {&Move{}, Options{ToIdle: yes}, 2, toIdle, "healthy cluster"},
 		"to_idle stays":           {&toIdle, Options{UpToRelease5: old}, 2, toIdle, ""},
+		"to_idle, one is silent":  {&Move{}, Options{ToIdle: yes, Silent: old}, 2, Move{}, "release on QM9 is unknown"},
 		"to_idle off":             {&toIdle, Options{ToIdle: no}, 2, Move{Backlog: true, Early: true}, ""},
 		"to_idle ends with early": {&toIdle, Options{Early: no}, 2, Move{Backlog: true}, ""},
 		"to_idle beside 0.5.0":    {&Move{}, Options{ToIdle: yes, UpToRelease5: old}, 2, Move{}, "upgrading QM9, run protect with --move --to-idle"},
