@@ -29,15 +29,15 @@ const longLine = 12 * maxChanges
 
 // yieldToLowerings delays a run while the lowerings of many queues wait, for a quarter of max_wait at most. Each of
 // them keeps further messages from being stranded. The runs then begin together, and share their inquiries.
-func (e *executor) yieldToLowerings(ctx context.Context, s *step) {
-	if e.changeLine.length() < longLine {
+func (l *slotLine) yieldToLowerings(ctx context.Context, slots chan struct{}, s *step) {
+	if l.length() < longLine {
 		return
 	}
 	end := s.at.Add(s.entry.intent.MaxWait / 4)
 	ctx, cancel := context.WithDeadline(ctx, end)
 	defer cancel()
-	if e.changeLine.acquire(ctx, e.changeSlots, end) {
-		<-e.changeSlots
+	if l.acquire(ctx, slots, end) {
+		<-slots
 	}
 }
 

@@ -50,18 +50,25 @@ type look struct {
 // The same day is played without situationd, and with the daemons after situationd protect.
 func TestNeverWorse(t *testing.T) {
 	t.Parallel()
-	seeds := slices.Concat(quickDays, slowDays)
+	seeds := quickDays
 	if *daySeeds > 0 {
 		seeds = nil
 		for seed := testseed.Seed(t); len(seeds) < *daySeeds; seed++ {
 			seeds = append(seeds, seed)
 		}
 	}
+	playDays(t, seeds)
+}
+
+func TestNeverWorse_SlowDays(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	playDays(t, slowDays)
+}
+
+func playDays(t *testing.T, seeds []uint64) {
 	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			if slices.Contains(slowDays, seed) {
-				slowtest.Mark(t)
-			}
 			t.Parallel()
 			d := drawDay(seed)
 			t.Logf("%v\nSITUATIOND_SEED=%d go test ./internal/e2e/gameday -run TestNeverWorse -days=1 -log", d, seed)

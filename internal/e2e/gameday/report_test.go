@@ -135,6 +135,7 @@ var contenderMeanings = map[*contender]string{
 	byPriority:    "the real daemon with `by: priority` and `redistribute: true`",
 	withBacklog:   "the real daemon with `redistribute: {backlog: true}`",
 	asProtect:     "the real daemon with `redistribute: {backlog: true, early: true}`",
+	toIdle:        "the rule of protect with `to_idle: true`",
 	backedOutOnce: "the rule of protect, plus `backed_out: once`",
 	byPut:         "the real daemon with `by: put` and `redistribute: true`",
 	ideal:         "a model that knows every reader's health, and acts within a second",

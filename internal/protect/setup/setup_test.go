@@ -91,7 +91,9 @@ func TestMake_EarlyAndOnce(t *testing.T) {
 			stored = &Rule{Queue: "Q", By: "priority", MaxWait: "1m", Move: tt.stored}
 		}
 		tt.options.Move = yes
-		p, err := Make(instances(5, 5, 5)[:tt.instances], stored, &tt.options)
+		list := instances(5, 5, 5)[:tt.instances]
+		list[0].Others = []string{list[1].QMgr} // so a silent member has no instance
+		p, err := Make(list, stored, &tt.options)
 		if err != nil {
 			t.Fatal(err)
 		}
