@@ -180,6 +180,22 @@ func TestAssess(t *testing.T) {
 	}
 }
 
+func TestAssess_AMoveDoesNotMakeHeldMessagesWait(t *testing.T) {
+	t.Parallel()
+	for samples, want := range map[string]int{
+		"1/0/1gu 1/2/11u 1/4/21u 1/6/31u 1/0/41mu":         0,
+		"1/0/1gu 1/2/11u 1/4/21u 1/6/31u 1/0/41mu 1/0/51u": 0,
+		"2/0/1guu 2/2/11uu 2/4/21uu 2/6/31uu 2/0/41/30muu": 0,
+		"1/6/31gu 1/0/41mu":                                1, // these readers back out
+		"2/6/31/30guu 2/0/41/30muu":                        1,
+	} {
+		all := assessAll(samples)
+		if got := all[len(all)-1].Backlog.Count; got != want {
+			t.Errorf("%s: %d messages wait, want %d", samples, got, want)
+		}
+	}
+}
+
 func TestAssess_LongLivedReaderLeavesNothingToStore(t *testing.T) {
 	t.Parallel()
 	all := assessAll("1/3/5g 0/0/0 1/1/0gx8")
