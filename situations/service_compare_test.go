@@ -89,6 +89,21 @@ func TestAvailability_StallIsLoweredIfTheOtherIsEmpty(t *testing.T) {
 	b.other.Peer = reporting(StateBusy)
 	b.other.Peer.CurDepth = 0
 	b.want("1/0/0g 1/2/10 1/4/20 1/6/30", ". . . L!")
+	b.other.Peer.CurDepth = 6 // the moved messages
+	b.want("1/0/0m", "!")
+	b.play("1/0/0gx9")
+	b.want("1/2/10 1/4/20 1/6/30", ". . Ls!") // the next stall may be shared
+}
+
+func TestAvailability_StallBesideAPollingReader(t *testing.T) {
+	t.Parallel()
+	for readers, want := range []string{". . . L!", ". . . Ls!"} { // a connected reader may hang in its poll
+		b := newOutageBench(t, 2, "")
+		b.other.Peer = reporting(StateBusy)
+		b.other.Peer.Polls = true
+		b.other.Readers = readers
+		b.want("1/0/0g 1/2/10 1/4/20 1/6/30", want)
+	}
 }
 
 func TestAvailability_LoweredInstanceIsNotBetter(t *testing.T) {
