@@ -1,6 +1,7 @@
 package situations
 
 import (
+	"strings"
 	"testing"
 	"time"
 )
@@ -83,10 +84,33 @@ func TestAvailability_BesideAPollingReader(t *testing.T) {
 	mixed.other = b.other
 	mixed.edit = func(row *Row) { row.Instances = append(row.Instances, Instance{Peer: reporting(StateKeepsUp)}) }
 	mixed.want("0/1/5x2", ". L")
+}
 
-	died := newOutageBench(t, 2, "redistribute: true")
-	died.other = b.other
-	died.want("1/0/0gx7 0/0/0x9", ".x8 L LM! !x4 t!x2")
+func TestAvailability_SteadyReaderDiesBesideAPollingOne(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct {
+		name, samples string
+		wantsTrial    bool
+	}{
+		{"it stayed for a minute", "1/0/0gx7 0/0/0x3", false},
+		{"the pulses found it steady", "1/0/0gx4 0/1/1gD 0/0/0mD", false},
+		{"they confirm its death after a sample", "1/0/0gx4 0/0/0g 0/0/0Dx2", false},
+		{"only a few samples saw it", "1/0/0gx4 0/0/0g 0/0/0x2", true},
+		{"one long poll ended", "1/3/9gx9 0/1/1gD 0/0/0mD", true},
+		{"it died in a long poll", "1/3/9gx9 0/3/9gD 0/0/0mD", true},
+		{"a pulse has seen a reader since", "1/0/0gx7 0/0/0Dx3 0/0/0", true},
+		{"a sample has seen a reader since", "1/0/0gx7 0/0/0x3 1/0/0 0/0/0x2", true},
+	} {
+		b := newOutageBench(t, 2, "redistribute: true")
+		b.other.Peer = reporting(StateBusy)
+		b.other.Peer.Polls = true
+		got := b.play(tc.samples)
+		b.restart()
+		got += " " + b.play("0/0/0x12")
+		if strings.Contains(got, "t") != tc.wantsTrial {
+			t.Errorf("%s: %s", tc.name, got)
+		}
+	}
 }
 
 // Daemons that have just started know no reader's habits. A move to a reader in its first poll could wait there

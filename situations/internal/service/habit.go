@@ -16,6 +16,9 @@ type Habit struct {
 	Period time.Duration
 	// Brief is set if a reader left soon after it was first seen, which suggests that it polls.
 	Brief bool
+	// SteadyLeft is set from the departure of a reader that stayed on an empty queue until the next sign of a reader.
+	// Its return is visible without messages.
+	SteadyLeft bool
 
 	// A visit is one connection of the reader. previousStay is the length of the visit before the latest one.
 	visit        visit
@@ -142,11 +145,23 @@ func (h *Habit) update(c change, backlog *Backlog, away absence, l *Limits) {
 	case now.hasReader():
 		h.beginVisit(now, now.At, backlog, away, l)
 	}
+	h.followDeparture(c, l)
 	h.overstays = now.hasReader() && h.visit.isLong(now, l)
 	if now.hasReader() {
 		h.visit.seenAt = now.At
 	} else if got {
 		h.visit.seenAt = gotAt
+	}
+}
+
+// followDeparture updates SteadyLeft. The pulses alone cannot set it, because they also find one long poll steady.
+func (h *Habit) followDeparture(c change, l *Limits) {
+	pulseSawReader := c.before.Deserted && !c.now.Deserted
+	switch {
+	case c.now.hasReader(), h.KnownToPoll, pulseSawReader:
+		h.SteadyLeft = false
+	case c.now.Deserted && h.visit.keptPace(), c.before.hasReader() && h.hasStayed(l):
+		h.SteadyLeft = true
 	}
 }
 
