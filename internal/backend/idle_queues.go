@@ -169,21 +169,21 @@ func (q *idleQueue) report(pulse *PulseStatus) IdleReport {
 	return IdleReport{Capacity: capacity}
 }
 
-// IsRejecting reads the backout queue of an instance to which a peer moves messages under `to_idle`, and reports whether
-// it has grown. The window of a move would double several times before the next pulse.
-func (s IdleWatch) IsRejecting(queue string, look func(backout string) (Look, bool)) bool {
+// LookAtBackout reads the backout queue of an instance to which a peer with `to_idle` moves messages. The window of a
+// move would double several times before the next pulse. The depth is nil if it is unknown.
+func (s IdleWatch) LookAtBackout(queue string, look func(backout string) (Look, bool)) (depth *int, isRejecting bool) {
 	q, backout := s.idle.askedBackout(queue)
 	if backout == "" {
-		return false
+		return nil, false
 	}
 	l, ok := look(backout)
 	if !ok {
-		return true
+		return nil, true
 	}
 	s.idle.mu.Lock()
 	defer s.idle.mu.Unlock()
 	q.load.AddBackout(l.At, l.Depth)
-	return q.load.IsRejecting(time.Now())
+	return &l.Depth, q.load.IsRejecting(time.Now())
 }
 
 // askedBackout returns the backout queue of an instance for which a peer has asked, or "".
