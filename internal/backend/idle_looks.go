@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/backend/transfer"
 	"github.com/situationd/situationd/internal/presence"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -100,7 +101,7 @@ func basesOf(queues []*idleQueue) []string {
 
 // waitingInquiry asks for the queues with a message that is a second old. A healthy queue costs no reply.
 func waitingInquiry(name string) *mqsc.Command {
-	return inquiryOf("QSTATUS", name, &mqsc.Where{Keyword: "MSGAGE", Op: "GT", Value: "0"}, "CURDEPTH", "IPPROCS", "MSGAGE")
+	return inquiryOf("QSTATUS", name, &mqsc.Where{Keyword: "MSGAGE", Op: "GT", Value: "0"}, "CURDEPTH", "IPPROCS", "MSGAGE", "UNCOM")
 }
 
 func (l *idleLook) readStatus(ctx context.Context) error {
@@ -115,7 +116,8 @@ func (l *idleLook) readStatus(ctx context.Context) error {
 		}
 		for _, row := range rows {
 			oldest := time.Duration(numberOrZero(row["MSGAGE"])) * time.Second
-			status[row["QUEUE"]] = presence.Status{Depth: numberOrZero(row["CURDEPTH"]), Readers: numberOrZero(row["IPPROCS"]), Oldest: oldest}
+			depth, uncommitted, _ := parseDepth(row)
+			status[row["QUEUE"]] = presence.Status{Depth: depth, Readers: numberOrZero(row["IPPROCS"]), Uncommitted: uncommitted, Oldest: oldest}
 		}
 	}
 	interests := make(map[string]presence.Interest, len(l.queues))
@@ -184,12 +186,17 @@ func (l *idleLook) readHandles(ctx context.Context) error {
 }
 
 func sumUpHandles(handles []inputHandle, isMoving bool) (sum presence.Handles) {
+	hasWorkers := slices.ContainsFunc(handles, func(h inputHandle) bool { return !h.isDaemon && !h.browses })
 	for _, h := range handles {
 		if h.isDaemon {
 			continue
 		}
 		if h.lacksState {
 			return presence.Handles{}
+		}
+		if h.browses && hasWorkers {
+			sum.Dispatches = sum.Dispatches || h.inCall
+			continue
 		}
 		sum.Open++
 		sum.Exclusive = h.exclusive
@@ -250,18 +257,16 @@ func (l *idleLook) browse(ctx context.Context, deadline time.Time) {
 // isMovable reports whether a message is of the ordinary kind. The mover decides on the others, which are no reason to
 // lower an instance early.
 func (q *idleSetup) isMovable(md *mqi.MD, isIBM bool) bool {
-	const grouped = mqi.MQMF_SEGMENT | mqi.MQMF_LAST_SEGMENT | mqi.MQMF_MSG_IN_GROUP | mqi.MQMF_LAST_MSG_IN_GROUP
-	switch {
-	case md.BackoutCount > 0, md.MsgFlags&grouped != 0, md.MsgType == mqi.MQMT_REPLY, md.MsgType == mqi.MQMT_REPORT:
-		return false
-	case q.isBound && !q.move.EvenIfBound && !q.move.AsPrepared:
-		return false
-	case !isIBM:
-		return true
-	case md.Report&mqi.MQRO_COD_WITH_FULL_DATA != 0:
+	mayBeBound := q.isBound && !q.move.EvenIfBound && !q.move.AsPrepared
+	if mayBeBound || md.BackoutCount > 0 {
 		return false
 	}
-	return md.Persistence == mqi.MQPER_PERSISTENT || q.move.Nonpersistent
+	d := transfer.Descriptor{MsgType: md.MsgType, MsgFlags: md.MsgFlags, Persistence: mqi.MQPER_PERSISTENT}
+	if isIBM { // the engine's own move loses neither receipts nor nonpersistent messages
+		d.Report = md.Report
+		d.Persistence = md.Persistence
+	}
+	return d.IsOfMovableKind(q.move.Nonpersistent)
 }
 
 // TryIdleLook sends the inquiries of a look, for a Source that does not act. Call it after Sample. It returns the obstacle

@@ -114,6 +114,17 @@ func TestIdleLook_NeedsTheStatesOfTheHandles(t *testing.T) {
 	}
 }
 
+func TestIdleLook_ABrowsingHandleWorksOnlyIfItIsAlone(t *testing.T) {
+	t.Parallel()
+	browser := inputHandle{browses: true, inCall: true}
+	if got := sumUpHandles([]inputHandle{browser}, false); got != (presence.Handles{Known: true, Open: 1, InCall: 1}) {
+		t.Errorf("alone: %+v", got)
+	}
+	if got := sumUpHandles([]inputHandle{browser, {}}, false); got != (presence.Handles{Known: true, Open: 1, Dispatches: true}) {
+		t.Errorf("beside a worker: %+v", got)
+	}
+}
+
 // A peer asks for the other 500 queues meanwhile.
 func TestIdleLook_500Of1000QueuesHang_TakesATwentieth(t *testing.T) {
 	onIBM(t, func(s *pulseSite) {

@@ -66,6 +66,7 @@ type inputHandle struct {
 	inCall      bool // HSTATE(ACTIVE)
 	lacksState  bool // HSTATE has no value
 	hasCallback bool // ASTATE(ACTIVE): an asynchronous consumer is started
+	browses     bool
 	isDaemon    bool
 }
 
@@ -77,7 +78,7 @@ func readInputHandles(ctx context.Context, conn Conn, names []string) (_ map[str
 	byQueue := map[string][]inputHandle{}
 	for _, name := range names {
 		cmd := &mqsc.Command{
-			Verb: "DISPLAY", Noun: "QSTATUS", Name: name, Show: []string{"INPUT", "HSTATE", "ASTATE", "APPLTAG"},
+			Verb: "DISPLAY", Noun: "QSTATUS", Name: name, Show: []string{"INPUT", "BROWSE", "HSTATE", "ASTATE", "APPLTAG"},
 			Params: []mqsc.Param{{Keyword: "TYPE", Values: []string{"HANDLE"}}},
 		}
 		result, err := conn.Command(ctx, cmd)
@@ -91,6 +92,7 @@ func readInputHandles(ctx context.Context, conn Conn, names []string) (_ map[str
 				byQueue[h["QUEUE"]] = append(byQueue[h["QUEUE"]], inputHandle{
 					exclusive: h["INPUT"] == "EXCL", inCall: h["HSTATE"] == "ACTIVE", hasCallback: h["ASTATE"] == "ACTIVE",
 					lacksState: h["HSTATE"] != "ACTIVE" && h["HSTATE"] != "INACTIVE",
+					browses:    h["BROWSE"] == "YES",
 					isDaemon:   isIBM && ibmConn.IsDaemon(h["APPLTAG"]),
 				})
 			}

@@ -11,6 +11,7 @@ import (
 //	w a message waits, the reader works   s a message waits beside an idle reader
 //	x like w, with an exclusive reader    n like w, without a reader
 //	u like w, without HSTATE              k like w, but the message cannot move
+//	b like w, beside a browsing handle    f like b, but the worker has no message
 //	- no look
 //
 // It returns the time of the last look, and the numbers of the looks that woke the sampler.
@@ -34,6 +35,10 @@ func lookAt(w *Workload, states string) (at time.Time, wakes []int) {
 			handles.InCall = 1
 		case 'n':
 			status.Readers, handles.Open = 0, 0
+		case 'b':
+			handles.Dispatches, status.Uncommitted = true, 1
+		case 'f':
+			handles.Dispatches = true
 		case 'k':
 			movable = 0
 		}
@@ -69,6 +74,8 @@ func TestWorkload_WakesOnceWhenAMessageIsDue(t *testing.T) {
 		"nnnnnnwwwww":    11,
 		"xxxxxxxx":       0,
 		"uuuuuuuu":       0,
+		"bbbbbbbb":       5,
+		"ffffffff":       0,
 		"kkkkkkkk":       0,
 	} {
 		_, wakes := lookAt(&Workload{MaxWait: time.Minute, Interest: MayBeOutpaced}, states)

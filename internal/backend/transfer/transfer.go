@@ -268,6 +268,12 @@ func (t *transfer) skipMessage(key api.MoveKey, count *int) {
 // continueAfter makes the next unit begin behind a message that stays on the queue.
 func (t *transfer) continueAfter(key api.MoveKey) { t.resume.key, t.resume.set = key, true }
 
+// IsOfMovableKind reports whether a move takes such a message, apart from its length and its backouts.
+func (d *Descriptor) IsOfMovableKind(movesNonpersistent bool) bool {
+	t := transfer{desc: *d, req: &api.TransferReq{Nonpersistent: movesNonpersistent}, res: &api.TransferResult{}}
+	return t.skipCounterFor(d.Key) == nil
+}
+
 // skipCounterFor returns nil if the message under the cursor may move. Otherwise it returns the result's
 // counter for the reason why the message is skipped.
 func (t *transfer) skipCounterFor(key api.MoveKey) *int {
