@@ -28,7 +28,7 @@ func (s *State) dropSenselessValues() (dropped []string) {
 		}
 	}
 	checkCount("leftovers", &findings.Leftovers, math.MaxInt)
-	checkCount("short lowerings of to_idle", &findings.Outpacing.Short, service.MaxShortOutpacings)
+	checkCount("lowerings of to_idle", &findings.Outpacing.Count, service.MaxOutpacings)
 	checkCount("relapses", &s.relapses.Count, service.MaxDoublings)
 	checkCount("restarts", &s.restarts.Count, service.MaxRestarts)
 	checkCount("failed trials", &s.outage.Trial.Failures, service.MaxDoublings)

@@ -15,6 +15,7 @@ import (
 
 const (
 	beanSessions = 10
+	browsedAhead = 5000
 	largestBatch = 250
 )
 
@@ -27,6 +28,8 @@ var (
 	bean      = &behavior{name: "browses", healthy: true, run: browseForSessions}
 	// batching is the MQ source of Kafka Connect.
 	batching = &behavior{name: "takes batches", healthy: true, run: takeBatches}
+	// sleeping keeps the queue open, and sleeps between gets that do not wait.
+	sleeping = &behavior{name: "sleeps between gets", healthy: true, run: getWithoutWait}
 	// exclusive is an active/passive pair if the reader has two threads.
 	exclusive = &behavior{name: "is exclusive", healthy: true, run: readExclusively}
 )
@@ -80,11 +83,11 @@ func receiving(wait, rest time.Duration) *behavior {
 }
 
 // browseForSessions is a message-driven bean. One handle, which is also open for input, only browses. The sessions
-// get the browsed messages by id, so they never wait in MQGET.
+// get the browsed messages by id, so they never wait in MQGET. The browsing handle does, even while all sessions hang.
 func browseForSessions(ctx context.Context, t *thread) error {
 	var sessions sync.WaitGroup
 	defer sessions.Wait()
-	browsed := make(chan mqi.MsgId)
+	browsed := make(chan mqi.MsgId, browsedAhead)
 	defer close(browsed)
 	for range beanSessions {
 		sessions.Go(func() { t.getBrowsed(ctx, browsed) })
@@ -166,6 +169,17 @@ func (t *thread) takeBatch(ctx context.Context, in input) error {
 		ledger.read(msg, got, t.at.name)
 	}
 	return nil
+}
+
+func getWithoutWait(ctx context.Context, t *thread) error {
+	return t.open(ctx, t.queue, repeatedly(func(ctx context.Context, in input) error {
+		msg, err := in.receive(ctx, 0)
+		if msg == nil {
+			pause(ctx, t.about(200*time.Millisecond))
+			return err
+		}
+		return t.work(ctx, in, msg)
+	}))
 }
 
 func readExclusively(ctx context.Context, t *thread) error {

@@ -35,6 +35,7 @@ var idleTargets = map[string]idleTarget{
 	"34":  {within: idleWait},
 	"36a": {within: 50 * time.Second, byChance: true},
 	"39":  {noneLate: true},
+	"74c": {within: idleWait, warns: true},
 	"80":  {noneLate: true},
 	"81a": {maxRejects: 5},
 	"81b": {maxRejects: 5, inGate: true},
@@ -47,6 +48,10 @@ var idleTargets = map[string]idleTarget{
 	"85a": {noAlert: true, noChange: true},
 	"85b": {noAlert: true, noChange: true, byChance: true},
 	"85c": {noAlert: true},
+	"86a": {noAlert: true, maxAlters: 2, inGate: true},
+	"86b": {noAlert: true, maxAlters: 12},
+	"87a": {within: 25 * time.Second, warns: true},
+	"87b": {within: 25 * time.Second, warns: true},
 }
 
 func (t idleTarget) misses(r, without *result, seed uint64) (out missList) {
@@ -99,7 +104,40 @@ var idleOutages = playedBy([]*contender{asProtect, toIdle}, slices.Concat([]*out
 		p.wait(time.Minute)
 		p.startDaemons(p.instances[2])
 	}},
+	{id: "86a", name: "a reader that never waits in MQGET pauses for 12 s", noneLate: true, site: oneThread, script: func(p *play) {
+		p.setReaders(sleeping, p.instances[0])
+		p.wait(time.Minute)
+		p.pauseReader(p.instances[0], 12*time.Second)
+		p.wait(time.Minute)
+	}},
+	{id: "86b", name: "a reader of batches pauses for 12 s, again and again", cost: huge, noneLate: true, site: oneThread, readers: batching, script: func(p *play) {
+		for range 40 {
+			p.pauseReader(p.instances[0], 12*time.Second)
+			p.wait(3 * time.Second)
+		}
+	}},
+	{id: "87a", name: "a reader hangs, and then the other daemon stops", cost: huge, aim: maxWait, site: oneThread, script: func(p *play) {
+		p.setReaders(stalled, p.instances[0])
+		p.wait(12 * time.Second)
+		p.stopDaemons(p.instances[1])
+		p.hang(p.instances[0], 75*time.Second)
+		p.startDaemons(p.instances[1])
+	}},
+	{id: "87b", name: "a reader hangs, and then the other fails a few requests", cost: huge, noneLate: true, site: site{backout: ownBackout, threads: []int{1}}.busy(1), script: func(p *play) {
+		p.setReaders(stalled, p.instances[0])
+		p.wait(16 * time.Second)
+		p.fail(p.instances[1], failing, 3*time.Second)
+		p.hang(p.instances[0], time.Minute)
+	}},
 }, healthyAtLoads("84", 1, 3, 10*time.Minute), healthyAtLoads("85", 10, 15, 3*time.Minute)))
+
+// pauseReader makes a reader keep its next message for a while. It keeps its handles and its way of reading.
+func (p *play) pauseReader(in *instance, d time.Duration) {
+	r := in.readers[0]
+	was := r.behavior.Swap(stalled)
+	p.wait(d)
+	r.behavior.Store(was)
+}
 
 func largeBatchBesideFailing(after time.Duration) func(*play) {
 	return func(p *play) {
