@@ -39,6 +39,7 @@ var idleTargets = map[string]idleTarget{
 	"80":  {noneLate: true},
 	"81a": {maxRejects: 5},
 	"81b": {maxRejects: 5, inGate: true},
+	"81c": {maxRejects: 25},
 	"82":  {within: idleWait, maxAlters: 2, inGate: true},
 	"83a": {noChange: true},
 	"83b": {noChange: true},
@@ -81,11 +82,15 @@ var idleOutages = playedBy([]*contender{asProtect, toIdle}, slices.Concat([]*out
 	},
 	{
 		id: "81a", name: "a batch of 250 beside a reader that fails everything", cost: huge, noneLate: true,
-		site: besideFailing, readerTargets: readerTargets{isNamed: true}, script: largeBatchBesideFailing(time.Minute),
+		site: besideFailing, readerTargets: readerTargets{isNamed: true}, script: largeBatchBesideFailing(250, time.Minute),
 	},
 	{
 		id: "81b", name: "the same at night, before that reader has failed a request", noneLate: true, startsQuiet: true,
-		site: besideFailing, script: largeBatchBesideFailing(0),
+		site: besideFailing, script: largeBatchBesideFailing(250, 0),
+	},
+	{
+		id: "81c", name: "the same with a batch of 550, which becomes old", cost: huge, noneLate: true, startsQuiet: true,
+		site: besideFailing, readerTargets: readerTargets{isNamed: true}, script: largeBatchBesideFailing(550, 0),
 	},
 	{id: "82", name: "a reader hangs, and its daemon restarts", noneLate: true, script: func(p *play) {
 		p.setReaders(stalled, p.instances[0])
@@ -139,11 +144,11 @@ func (p *play) pauseReader(in *instance, d time.Duration) {
 	r.behavior.Store(was)
 }
 
-func largeBatchBesideFailing(after time.Duration) func(*play) {
+func largeBatchBesideFailing(size int, after time.Duration) func(*play) {
 	return func(p *play) {
 		p.setReaders(failing, p.instances[0])
 		p.wait(after)
-		p.batch(p.instances[1], 250)
+		p.batch(p.instances[1], size)
 		p.wait(time.Minute)
 		p.setReaders(steady, p.instances[0])
 	}
