@@ -183,10 +183,8 @@ func (r *Runner) execute(ctx context.Context, args []string, script string) (pro
 	cmd.Env = r.env
 	cmd.Stdin = strings.NewReader(script)
 	stdout, stderr := &boundedBuffer{limit: maxOutput, onOverflow: cancel}, &boundedBuffer{limit: maxStderr}
-	cmd.Stdout, cmd.Stderr = stdout, stderr
 	setProcessGroup(cmd)
-	cmd.WaitDelay = pipeWait
-	err := cmd.Run()
+	err := runCapturing(cmd, stdout, stderr)
 	if err != nil && cmd.Process == nil {
 		if ctx.Err() != nil {
 			return processOutput{}, ctx.Err()
