@@ -51,6 +51,7 @@ var idleTargets = map[string]idleTarget{
 	"85c": {noAlert: true},
 	"86a": {noAlert: true, maxAlters: 2, inGate: true},
 	"86b": {noAlert: true, maxAlters: 12},
+	"86c": {within: idleWait, warns: true},
 	"87a": {within: 25 * time.Second, warns: true},
 	"87b": {within: 25 * time.Second, warns: true},
 }
@@ -120,6 +121,11 @@ var idleOutages = playedBy([]*contender{asProtect, toIdle}, slices.Concat([]*out
 			p.pauseReader(p.instances[0], 12*time.Second)
 			p.wait(3 * time.Second)
 		}
+	}},
+	{id: "86c", name: "a reader that never waits in MQGET is slow", cost: huge, noneLate: true, site: site{threads: []int{1}}.busy(2), script: func(p *play) {
+		slowly := slow(8)
+		slowly.run = getWithoutWait
+		p.fail(p.instances[0], slowly, 6*time.Minute)
 	}},
 	{id: "87a", name: "a reader hangs, and then the other daemon stops", cost: huge, aim: maxWait, site: oneThread, script: func(p *play) {
 		p.setReaders(stalled, p.instances[0])
