@@ -66,9 +66,14 @@ func (q *ibmSource) routesInDoubt() bool {
 }
 
 func (q *ibmSource) readState(ctx context.Context) (redistribute.State, error) {
+	returned := q.transit.returned()
 	err := q.readQueue(ctx)
 	if err == nil && !q.mayPostponePaths() {
 		err = q.readPaths(ctx)
+	}
+	if err == nil && q.transit.returned() > returned { // the depth may be from before their return
+		q.depthDue = time.Time{}
+		err = q.readQueue(ctx)
 	}
 	q.unitFollows = false
 	if err != nil {

@@ -63,6 +63,14 @@ func (t *transit) settle(qmgr string, back int) {
 	f.confirmed, f.expectedCount, f.checkpoints, f.keys = f.sent, 0, nil, nil
 }
 
+// returned counts the messages that are back on their queue.
+func (t *transit) returned() int {
+	if fate := t.fate(); fate != nil {
+		return fate.Refused
+	}
+	return 0
+}
+
 // takeUnsent returns the messages whose channel was found down since the last call. They are back, or may come back
 // at any time.
 func (t *transit) takeUnsent() []redistribute.Key {
