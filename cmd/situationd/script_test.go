@@ -116,7 +116,7 @@ func scriptParams(dir string) testscript.Params {
 			if name := filepath.Base(e.WorkDir); strings.HasPrefix(name, "script-ibm_") && name != "script-ibm_options" {
 				return enforceAuthorities(e)
 			}
-			return nil
+			return setRecordVariables(e)
 		},
 		Condition: func(name string) (bool, error) {
 			switch name {
