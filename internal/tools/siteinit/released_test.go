@@ -1,6 +1,7 @@
 package siteinit
 
 import (
+	"os"
 	"os/exec"
 	"path/filepath"
 	"testing"
@@ -11,6 +12,7 @@ import (
 var releasedDays = map[string]time.Time{
 	"179eb48c": time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC),
 	"ca580154": time.Date(2027, 1, 2, 0, 0, 0, 0, time.UTC),
+	"6bc51de5": time.Date(2027, 1, 2, 0, 0, 0, 0, time.UTC),
 }
 
 func eachRelease(t *testing.T, test func(t *testing.T, release string, now time.Time)) {
@@ -83,11 +85,72 @@ func restoreReleasedBackup(t *testing.T, release string, now time.Time) {
 			request.Restore = first.backup()
 		}
 		second.init(request)
-		alertLabels := map[string]string{"ca580154": `, "team": "mq"`}[release]
+		alertLabels := map[string]string{"ca580154": `, "team": "mq"`, "6bc51de5": `, "team": "mq"`}[release]
 		second.has("members.yaml", `{site: zurich, __qmgr: "QM6"`+alertLabels+"}", "mq8:9420")
 		second.has("situationd.yaml", `"QM7"`, "127.0.0.1:11427", "observe: true")
 		second.has("admin.password", first.read("admin.password"))
 		second.has("ca.pem", first.read("ca.pem"))
 		second.isUpToDate(Request{Now: now})
+	}
+}
+
+// The sites that init --clients wrote from the clients files of a record need no change, and can be renewed and restored.
+func TestReleased_ClientsSitesContinue(t *testing.T) {
+	t.Parallel()
+	eachRelease(t, func(t *testing.T, release string, now time.Time) {
+		if release == "179eb48c" || release == "ca580154" { // they had no init --clients
+			return
+		}
+		for _, name := range []string{"hosts", "kubernetes"} {
+			t.Run(name, func(t *testing.T) { continueReleasedClients(t, release, name, now) })
+		}
+	})
+}
+
+// releasedClients returns a recorded clients file with its site.
+func releasedClients(t *testing.T, release, name string) clientsSite {
+	t.Helper()
+	s := newClientsSite(t, "")
+	archive := "../../../testdata/compat/" + release + "/data.tgz"
+	if out, err := exec.Command("tar", "-xpzf", archive, "-C", s.path(""), "--strip-components=1", "--exclude=clients/site", "clients").CombinedOutput(); err != nil {
+		t.Fatalf("tar: %v: %s", err, out)
+	}
+	if err := os.Rename(s.path(name), s.path("site")); err != nil {
+		t.Fatal(err)
+	}
+	s.write("clients.yaml", s.read(name+".yaml"))
+	return s
+}
+
+func continueReleasedClients(t *testing.T, release, name string, now time.Time) {
+	const member = "site/members/QM2/"
+	s := releasedClients(t, release, name)
+	ca, certificate, password := s.read(member+"ca.pem"), s.read(member+"member.pem"), s.read("site/operator/admin.password")
+	p := s.init(Request{Now: now})
+	if !p.Empty() {
+		t.Errorf("init writes %d files of the unchanged site: %v", len(p.Writes), p.Changes)
+	}
+
+	restored := releasedClients(t, release, name)
+	if err := os.RemoveAll(restored.path("site")); err != nil {
+		t.Fatal(err)
+	}
+	restored.init(Request{Now: now, Restore: p.host.State})
+	restored.has(member+"member.pem", certificate)
+	restored.has(member+"situationd.yaml", "alerts.example.com:9093")
+
+	// Without Force, init replaces only the files that it knows as its own, and keeps the operator's edit.
+	s.edit("clients.yaml", "{qmgr: QM2, ", "{qmgr: QM2, certificate_label: renewed, ")
+	s.init(Request{Now: now, Renew: true})
+	if s.read(member+"member.pem") == certificate {
+		t.Error("the certificate was not renewed")
+	}
+	s.has(member+"situationd.yaml", "observe: true", `certificate_label: "renewed"`)
+	s.has(member+"ca.pem", ca)
+	s.has("site/operator/admin.password", password)
+	if name == "kubernetes" {
+		s.edit("clients.yaml", "situationd-client:1", "situationd-client:2")
+		s.init(Request{Now: now})
+		s.has("site/kubernetes/situationd-qm2.deployment.yaml", "situationd-client:2")
 	}
 }

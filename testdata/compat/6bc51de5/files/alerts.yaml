@@ -1,0 +1,58 @@
+# yaml-language-server: $schema=../packaging/schema/rules.schema.json
+# Alerts for any queue manager. They change nothing, and name no object: add this file to `rules` as it is.
+# OldMessage needs ALTER QMGR MONQ(LOW). The manual's rules.md explains each rule.
+version: 3
+situations:
+  - name: QueueFull
+    watch: {queue: "*", type: local}
+    formula: CURDEPTH > 0 and percent(CURDEPTH, MAXDEPTH) > 80
+    recovery: percent(CURDEPTH, MAXDEPTH) < 50
+    alert: {severity: critical, summary: "${QUEUE} on ${QMGR} has ${CURDEPTH} of ${MAXDEPTH} messages"}
+
+  - name: OldMessage
+    watch: {queue: "*", type: local}
+    formula: known(MSGAGE) and MSGAGE > 600
+    alert: {summary: "A message has waited ${MSGAGE} s on ${QUEUE} of ${QMGR}"}
+
+  - name: DeadLettersArrive
+    watch: {qmgr: "*"}
+    formula: CHANGE(DEADQDEPTH) > 0
+    for: 1 sample
+    clear_for: 15m
+    alert: {summary: "Dead letters arrive on ${QMGR}; ${DEADQ} has ${DEADQDEPTH}"}
+
+  - name: NoGet
+    watch: {queue: "*", type: local}
+    formula: CURDEPTH > 0 and (IPPROCS == 0 or known(LGETAGE) and LGETAGE > 60)
+    for: 10m
+    alert: {summary: "${CURDEPTH} messages on ${QUEUE} of ${QMGR} are not being read"}
+
+  - name: ChannelNotRunning
+    watch: {channel: "*"}
+    formula: CHLTYPE in ["SDR", "SVR", "CLUSSDR"] and STATUS not in ["RUNNING", "INACTIVE"]
+    for: 2m
+    alert: {summary: "${CHANNEL} of ${QMGR} is ${STATUS}"}
+
+  - name: TransmissionBacklog
+    watch: {queue: "*", type: transmission}
+    formula: CURDEPTH > 100
+    for: 5m
+    alert: {summary: "${CURDEPTH} messages wait on ${QUEUE} of ${QMGR}"}
+
+  - name: ListenerDown
+    watch: {listener: "*"}
+    formula: CONTROL != "MANUAL" and STATUS != "RUNNING"
+    for: 1m
+    alert: {severity: critical, summary: "Listener ${LISTENER} of ${QMGR} is ${STATUS}"}
+
+  - name: QueueManagerNotRunning
+    watch: {qmgr: "*"}
+    formula: STATUS in ["DOWN", "ENDED"]
+    for: 2m
+    alert: {severity: critical, summary: "${QMGR} is ${STATUS}"}
+
+  - name: LogOrDiskFull
+    watch: {qmgr: "*"}
+    formula: known(LOGINUSE) and LOGINUSE > 80 or known(LOGFSUSE) and LOGFSUSE > 90 or known(QMFSUSE) and QMFSUSE > 90
+    for: 1m
+    alert: {severity: critical, summary: "${QMGR} uses ${LOGINUSE} % of its log, ${LOGFSUSE} % of the log disk, ${QMFSUSE} % of the data disk"}
