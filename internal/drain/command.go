@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/sleep"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -207,10 +208,5 @@ func (c *Command) show(text string) {
 // pause waits before the next request, at least as long as the last one took. It returns false if ctx ends first.
 func pause(ctx context.Context, began, asked time.Time) bool {
 	usual := min(max(time.Since(began)/pauseShare, minPause), maxPause)
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(max(usual, time.Since(asked))):
-		return true
-	}
+	return sleep.For(ctx, max(usual, time.Since(asked)))
 }

@@ -1,0 +1,4 @@
+package backend
+
+// CloseLink disconnects a Link, as the end of Run does.
+var CloseLink = (*Link).close
