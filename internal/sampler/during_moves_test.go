@@ -1,62 +1,20 @@
 package sampler
 
 import (
-	"context"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/backendtest"
 	"github.com/situationd/situationd/mqengine"
-	"github.com/situationd/situationd/mqengine/api"
-	"github.com/situationd/situationd/mqengine/mqi"
+	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/situations"
 )
-
-func TestSource_Embedded_RowsHaveTriggerAndReaderDetails(t *testing.T) {
-	t.Parallel()
-	qm := startQMgr(t, `DEFINE QLOCAL(PLAIN) TRIGTYPE(DEPTH)
-DEFINE QLOCAL(FIRED) NOTRIGGER TRIGTYPE(DEPTH) INITQ(INITQ)
-DEFINE QLOCAL(BASE)
-DEFINE QALIAS(PAY) TARGET(BASE) CLUSTER(C1)
-`)
-	reader, err := qm.Connect(t.Context(), api.Appl{Tag: "billing", UserID: "app1", Conn: "10.0.0.7"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = reader.Disconnect(context.Background()) }) // the queue manager may have ended it
-	backendtest.Open(t, reader, "BASE", mqi.MQOO_INPUT_SHARED)
-	source := NewSource(connectedLink(t, qm), SourceOptions{QMgr: "QM1"})
-	obs := sample(t, source)
-	for queue, want := range map[string]bool{"PLAIN": false, "FIRED": true, "PAY": false} {
-		if r, _ := row(t, obs, queue); r.Triggered() != want {
-			t.Errorf("%s: triggered is %v", queue, !want)
-		}
-	}
-	if r, _ := row(t, obs, "PAY"); r.BaseGetDisabled || r.Readers[0] != (situations.Reader{ApplTag: "billing", User: "app1", Host: "10.0.0.7"}) {
-		t.Errorf("the alias: %+v", r)
-	}
-	backendtest.MQSC(t, reader, "ALTER QLOCAL(BASE) TRIGGER GET(DISABLED)")
-	if r, _ := row(t, sample(t, source), "PAY"); !r.Triggered() || !r.BaseGetDisabled {
-		t.Errorf("the alias after a change of its base: %+v", r)
-	}
-}
-
-func TestSource_IBM_RowsHaveTriggerAndReaderDetails(t *testing.T) {
-	t.Parallel()
-	f, link := backendtest.NewFakeIBM(t)
-	f.Objects["DISPLAY QLOCAL(BASE)"] += " NOTRIGGER TRIGTYPE(DEPTH) INITQ(INITQ)"
-	f.Objects["DISPLAY QSTATUS(BASE) TYPE(HANDLE)"] = "QUEUE(BASE) APPLTAG(billing) INPUT(SHARED) USERID(app1) CONNAME(10.0.0.7)"
-	needs := situations.Needs{Queues: []string{"PAY"}, Attributes: []string{"GET"}, Readers: true}
-	source := NewSource(link, SourceOptions{QMgr: "QM2", Wants: Wants{Needs: func() situations.Needs { return needs }}})
-	r, _ := row(t, sample(t, source), "PAY")
-	if !r.Triggered() || !r.BaseGetDisabled || r.Readers[0] != (situations.Reader{ApplTag: "billing", User: "app1", Host: "10.0.0.7"}) {
-		t.Errorf("the alias: %+v", r)
-	}
-}
 
 func TestSource_RowsHaveTheTimeOfTheLastMove(t *testing.T) {
 	t.Parallel()
@@ -108,6 +66,41 @@ func TestSource_WaitingDaemon_IgnoresAHandleThatHasClosed(t *testing.T) {
 		observed, _ := row(t, obs, "SEEN")
 		if len(base.Readers) != step.readers || len(observed.Readers) != 1 {
 			t.Errorf("%s: %d readers, want %d; the observed queue has %d", step.what, len(base.Readers), step.readers, len(observed.Readers))
+		}
+	}
+}
+
+func TestSource_MoverHandle_IsNotAReader(t *testing.T) {
+	t.Parallel()
+	unknown, app, ours := qmgr.Reader{}, qmgr.Reader{Tag: "app"}, qmgr.Reader{Tag: "situationd", Owner: "owner"}
+	for _, c := range [][2][]qmgr.Reader{
+		{{unknown}, {}},
+		{{unknown, unknown}, {unknown}},
+		{{app}, {app}},
+		{{ours, unknown}, {ours, unknown}},
+	} {
+		if diff := cmp.Diff(c[1], withoutMoverHandle(c[0])); diff != "" {
+			t.Error(diff)
+		}
+	}
+}
+
+// A move opens the base queue for input. That handle does not count as a reader of the alias either.
+func TestSource_Alias_MoverHandleIsNotAReader(t *testing.T) {
+	t.Parallel()
+	for reading, readers := range map[string]int{"BASE": 0, "PAY": 1} {
+		_, link := backendtest.NewFakeIBM(t)
+		s := NewSource(link, SourceOptions{
+			QMgr:        "QM2",
+			Wants:       Wants{Needs: func() situations.Needs { return situations.Needs{Queues: []string{"PAY"}} }},
+			OpenedSince: func(queue string, _ time.Time) bool { return queue == reading },
+		})
+		obs, err := s.Sample(t.Context())
+		if err != nil || len(obs.Rows) != 2 {
+			t.Fatalf("%+v, %v", obs, err)
+		}
+		if row := obs.Rows[1]; row.Queue != "PAY" || row.Base != "BASE" || row.Type != "QALIAS" || len(row.Readers) != readers {
+			t.Errorf("while a move reads %s: %+v", reading, row)
 		}
 	}
 }

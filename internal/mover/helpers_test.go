@@ -46,3 +46,16 @@ func browseAll(t *testing.T, conn mqengine.Conn, queue string) []*mqengine.Messa
 		out = append(out, m)
 	}
 }
+
+// onEngineAndLibrary runs a test twice: with the embedded engine's MOVE, and through IBM's MQI library.
+func onEngineAndLibrary(t *testing.T, attributes string, test func(*testing.T, *backendtest.Pair)) {
+	t.Helper()
+	for name, newPair := range map[string]func(testing.TB, string) *backendtest.Pair{"engine": backendtest.NewPair, "library": overLibrary} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := newPair(t, attributes)
+			<-p.Link.Tried()
+			test(t, p)
+		})
+	}
+}

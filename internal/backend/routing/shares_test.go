@@ -1,11 +1,10 @@
-package backend
+package routing
 
 import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/situationd/situationd/internal/backend/routing"
 	"github.com/situationd/situationd/mqengine/api"
 )
 
@@ -17,7 +16,7 @@ func TestWorkloadShares_FollowWeightsAndNetworkPriority(t *testing.T) {
 		{"QMID": "2", "CHANNEL": "FAST", "CLWLWGHT": "90", "NETPRTY": "1"},
 		{"QMID": "3", "CHANNEL": "TO.QM3", "CLWLWGHT": "10"},
 	}
-	got, _ := routing.Shares(routing.Candidates(instances, members), false, false)
+	got, _ := Shares(Candidates(instances, members), false, false)
 	if diff := cmp.Diff(map[string]float64{"QM2": 0.9, "QM3": 0.1}, got); diff != "" {
 		t.Error(diff)
 	}
