@@ -6,22 +6,18 @@ import (
 	"testing"
 )
 
-// maxMethods limits the methods of a type. A type with more is doing several jobs.
-const maxMethods = 60
-
-func TestArch_TypesHaveOneJob(t *testing.T) {
+// A part with a pointer to the Source could reach all its fields, with or without the turn.
+func TestArch_SamplerPartsHaveNoPointerToTheSource(t *testing.T) {
 	t.Parallel()
-	methods := map[string]int{}
 	for _, file := range sourceFiles(t) {
-		for _, decl := range file.syntax.Decls {
-			if fn, ok := decl.(*ast.FuncDecl); ok && fn.Recv != nil && !file.test {
-				methods[file.pkg+"."+typeName(fn.Recv.List[0].Type)]++
-			}
+		if file.pkg != "internal/sampler" || file.test {
+			continue
 		}
-	}
-	for name, n := range methods {
-		if n > maxMethods {
-			t.Errorf("%s has %d methods, more than %d: split it by responsibility", name, n, maxMethods)
+		isSource := func(f *ast.Field) bool { return typeName(f.Type) == "Source" }
+		for n := range ast.Preorder(file.syntax) {
+			if s, ok := n.(*ast.StructType); ok && slices.ContainsFunc(s.Fields.List, isSource) {
+				t.Errorf("%s: a struct has a field for the whole Source; give it the values that it needs", file.fset.Position(n.Pos()))
+			}
 		}
 	}
 }

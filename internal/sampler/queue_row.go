@@ -1,0 +1,109 @@
+package sampler
+
+import (
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/situations"
+)
+
+// queueRow converts a queue to the form that formulas use.
+func (s *Source) queueRow(q mqengine.QueueStatus, at time.Time) situations.Row {
+	row := situations.Row{
+		Queue: q.Name, Base: q.Base, Type: q.Type, Host: s.host,
+		System: strings.HasPrefix(q.Name, "SYSTEM."),
+	}
+	if row.Base == "" {
+		row.Base = q.Name
+	}
+	env := situations.Attributes{
+		QUEUE: q.Name, QMGR: s.qmgr, TYPE: q.Type,
+		CURDEPTH: q.CurDepth, UNCOM: q.Uncom, OPPROCS: q.OpProcs,
+	}
+	for _, r := range q.Readers {
+		if s.isOwnToken(r.Owner) {
+			continue
+		}
+		env.IPPROCS++
+		row.Readers = append(row.Readers, situations.Reader{ApplTag: r.Tag, User: r.User, Host: r.Host})
+	}
+	for _, w := range q.OwnOut {
+		if s.isOwnToken(w.Owner) {
+			env.OPPROCS--
+		}
+	}
+	if a := q.Attributes; a != nil {
+		copyDefinition(&env, a)
+		row.Clusters = a.Clusters
+		row.Dynamic = a.DefType != "" && a.DefType != "PREDEFINED"
+		row.Transmission, row.OnDemand, row.Created = a.Usage == "XMITQ", a.DepthTrigger, a.Created
+	}
+	row.Missing = fillAges(&env, &q, at)
+	if env.GETS, env.PUTS = int(q.Gets), int(q.Puts); !q.Counted {
+		row.Missing = append(row.Missing, "GETS", "PUTS")
+	}
+	row.Env = env // converted to an interface once, not once per formula
+	return row
+}
+
+func (s *Source) isOwnToken(owner string) bool { return owner != "" && owner == s.owner }
+
+// copyDefinition copies the attributes of a queue's definition.
+func copyDefinition(env *situations.Attributes, a *qmgr.QueueAttributes) {
+	env.CLUSTER, env.DESCR = a.Cluster, a.Descr
+	if env.CLUSTER == "" && len(a.Clusters) > 0 {
+		env.CLUSTER = a.Clusters[0]
+	}
+	env.MAXDEPTH, env.MAXMSGL, env.BOTHRESH = a.MaxDepth, a.MaxMsgL, a.BoThresh
+	env.CLWLRANK, env.CLWLPRTY, env.DEFPRTY = a.ClwlRank, a.ClwlPrty, a.DefPrty
+	env.QDEPTHHI, env.QDEPTHLO = a.QDepthHi, a.QDepthLo
+	env.PUT, env.GET = enabledOrDisabled(a.Put), enabledOrDisabled(a.Get)
+	env.TRIGGER, env.SHARE = yesOrNo(a.Trigger), yesOrNo(a.Share)
+	env.CLWLUSEQ, env.DEFBIND, env.DEFPSIST = a.ClwlUseQ, a.DefBind, a.DefPsist
+	env.USAGE, env.DEFTYPE, env.MONQ = a.Usage, a.DefType, a.MonQ
+}
+
+// queueTimeStep is the precision of QTIME, in microseconds. The exact value would change in every record of the
+// sample log.
+const queueTimeStep = 100_000
+
+// fillAges fills in the attributes that need MONQ, and returns the names of those without a value.
+func fillAges(env *situations.Attributes, q *mqengine.QueueStatus, at time.Time) []string {
+	if !q.MonQ {
+		return []string{"MSGAGE", "LGETAGE", "LPUTAGE", "QTIME"}
+	}
+	var missing []string
+	age := func(name string, unixMilli int64, dst *int) {
+		if unixMilli == 0 {
+			missing = append(missing, name)
+			return
+		}
+		*dst = max(0, int(at.Sub(time.UnixMilli(unixMilli))/time.Second))
+	}
+	if q.Oldest != 0 { // an empty queue has an age of 0
+		age("MSGAGE", q.Oldest, &env.MSGAGE)
+	}
+	age("LGETAGE", q.LGet, &env.LGETAGE)
+	env.LastGet = int(q.LGet)
+	age("LPUTAGE", q.LPut, &env.LPUTAGE)
+	if env.QTIME = int((q.QTime + queueTimeStep - 1) / queueTimeStep * queueTimeStep); !q.QTimeKnown {
+		missing = append(missing, "QTIME")
+	}
+	return missing
+}
+
+func enabledOrDisabled(on bool) string {
+	if on {
+		return "ENABLED"
+	}
+	return "DISABLED"
+}
+
+func yesOrNo(on bool) string {
+	if on {
+		return "YES"
+	}
+	return "NO"
+}

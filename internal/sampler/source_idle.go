@@ -1,0 +1,99 @@
+package sampler
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/situations"
+)
+
+// idleSetups describes the queues with `to_idle` among the rows of a complete sample.
+func (s *Source) idleSetups(rows []situations.Row) (setups []idleSetup) {
+	for i := range rows {
+		row := &rows[i]
+		rule := s.ruled.byName[row.Queue]
+		move := MoveToIdle(rule)
+		if move == nil {
+			continue
+		}
+		env, _ := row.Env.(situations.Attributes)
+		setup := idleSetup{
+			name: row.Queue, base: row.Base, maxWait: rule.MaxWait, move: move,
+			backout: s.backouts.localName(row.Backout.Queue), backoutDepth: row.Backout.Depth,
+			isBound: env.DEFBIND == "OPEN" || env.DEFBIND == "GROUP", obstacle: s.idleObstacle(row),
+		}
+		for in := range row.OtherInstances() {
+			setup.others = append(setup.others, in.QMgr)
+		}
+		setups = append(setups, setup)
+	}
+	return setups
+}
+
+// idleObstacle returns the reason against looks that a sampled row shows, or "".
+func (s *Source) idleObstacle(row *situations.Row) string {
+	switch {
+	case row.Triggered():
+		return IdleIsTriggered
+	case s.pulse.queues[row.Base] == nil:
+		return IdleLacksPulse
+	case slices.Contains(row.Missing, "MSGAGE"):
+		return IdleLacksMonQ
+	case s.ruled.backouts[row.Queue] != row.Backout.Queue:
+		return IdleLacksBackout
+	}
+	return ""
+}
+
+// lookForIdle follows a pulse with a look, which may wake the sampler. It returns the rest of the pause.
+func (s *Source) lookForIdle(ctx context.Context, c connection, pulseBegan time.Time, pause time.Duration) time.Duration {
+	p := &s.pulse
+	if p.obstacle != nil {
+		return pause
+	}
+	sent := sentPulse{began: pulseBegan, names: p.names, pause: pause, awaitsConfirmation: p.awaitsConfirmation()}
+	due, pause := s.idle.lookAfter(ctx, c, &s.inspector, sent)
+	for _, queue := range due {
+		s.wake(queue)
+	}
+	return pause
+}
+
+// ReportIdle answers a peer with the last looks, and makes the next pulses look at these queues. It sends no command,
+// so the peers cannot exceed the budget of the pulse.
+func (s *Source) ReportIdle(queues []string) map[string]IdleReport {
+	return s.idle.reports(queues, s.PulseStatus())
+}
+
+// LookAtBackout reads the backout queue of an instance to which a peer with `to_idle` moves messages. The window of a
+// move would double several times before the next pulse. The depth is nil if it is unknown.
+func (s *Source) LookAtBackout(queue string, look func(backout string) (backend.Look, bool)) (depth *int, isRejecting bool) {
+	return s.idle.lookAtBackout(queue, look)
+}
+
+// TryIdleLook sends the inquiries of a look, for a Source that does not act. Call it after Sample. It returns the obstacle
+// of each queue with `to_idle`, which may be "".
+func (s *Source) TryIdleLook(ctx context.Context) map[string]string {
+	if s.takeTurn(ctx) != nil {
+		return nil
+	}
+	defer s.endTurn()
+	c, isSampled := s.sampledConnection()
+	if !isSampled {
+		return nil
+	}
+	return s.idle.tryLook(ctx, c, func() map[string]bool { return s.tryBackouts(ctx, c.conn) })
+}
+
+// tryBackouts reports for each queue with a backout queue whether that can be read.
+func (s *Source) tryBackouts(ctx context.Context, conn backend.Conn) map[string]bool {
+	depths := s.backouts.readDepths(ctx, conn, &s.table, slices.Compact(slices.Sorted(maps.Values(s.ruled.backouts))))
+	isReadable := map[string]bool{}
+	for queue, backout := range s.ruled.backouts {
+		_, isReadable[queue] = depths[backout]
+	}
+	return isReadable
+}
