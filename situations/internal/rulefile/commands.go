@@ -92,7 +92,7 @@ func quoteArgs(args []string) []string {
 var mqscStart = regexp.MustCompile(`^[A-Za-z]+ +[A-Za-z]+`)
 
 // readMQSC reads a single MQSC command on one line. The daemon file decides whether its verb is allowed.
-func (l actionLoader) readMQSC(n *yaml.Node) string {
+func (l *loader) readMQSC(n *yaml.Node) string {
 	s := strings.TrimSpace(l.readText(n, "mqsc"))
 	switch {
 	case s == "":

@@ -110,12 +110,6 @@ func newLoader(d *yamlfile.Document, rs *rule.Set, used *loadTotals, std Standar
 	}
 }
 
-// actionLoader reads lists of actions.
-type actionLoader struct{ *loader }
-
-// probeLoader reads probes.
-type probeLoader struct{ *loader }
-
 // sharedSettings has the settings that may appear both under defaults and in a situation.
 type sharedSettings struct {
 	schedule              rule.Schedule
@@ -152,7 +146,7 @@ func (l *loader) readFile() {
 	}
 	if n := top.Get("probes"); n != nil {
 		l.group, l.table = formula.GroupQueue, formula.QueueTable
-		probeLoader{l}.readProbes(n)
+		l.readProbes(n)
 	}
 	n := top.Get("situations")
 	if n == nil {

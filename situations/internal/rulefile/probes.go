@@ -25,7 +25,7 @@ const (
 )
 
 // readProbes reads the list of probes.
-func (l probeLoader) readProbes(n *yaml.Node) {
+func (l *loader) readProbes(n *yaml.Node) {
 	list := yamlfile.Follow(n)
 	if list.Kind != yaml.SequenceNode {
 		l.Fail(l.At(n), "type", `write: - {name: health, http: "http://127.0.0.1:8080/health"}`, "probes is a list; this is %s", l.KindOf(list))
@@ -42,7 +42,7 @@ func (l probeLoader) readProbes(n *yaml.Node) {
 	}
 }
 
-func (l probeLoader) readProbe(n *yaml.Node) {
+func (l *loader) readProbe(n *yaml.Node) {
 	entries := l.Mapping(n, placeProbe, `write: - {name: health, http: "http://127.0.0.1:8080/health"}`)
 	if entries == nil {
 		return
@@ -77,7 +77,7 @@ const maxAttributes = 50
 var attributeName = regexp.MustCompile(`^[A-Z][A-Z0-9_]{0,47}$`)
 
 // readProbeItems reads the keys that describe the output of a probe's program.
-func (l probeLoader) readProbeItems(entries yamlfile.Entries, p *rule.Probe) {
+func (l *loader) readProbeItems(entries yamlfile.Entries, p *rule.Probe) {
 	if v := entries.Get("items"); v != nil {
 		if p.Items = l.OneOf(v, "items", []string{"once", "stream"}); len(p.Command) == 0 {
 			l.Fail(l.At(entries.Key("items")), "unknown-key", "it belongs to command", "only a program prints items")
@@ -112,7 +112,7 @@ func (l probeLoader) readProbeItems(entries yamlfile.Entries, p *rule.Probe) {
 }
 
 // readProbeTarget reads the probe's target: http, tcp or command.
-func (l probeLoader) readProbeTarget(n *yaml.Node, entries yamlfile.Entries, p *rule.Probe) {
+func (l *loader) readProbeTarget(n *yaml.Node, entries yamlfile.Entries, p *rule.Probe) {
 	targets := 0
 	if v := entries.Get("http"); v != nil {
 		targets++

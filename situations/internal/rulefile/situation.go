@@ -40,7 +40,7 @@ func (l *loader) readSituation(n *yaml.Node) {
 		return
 	}
 	if entries.Key("availability") != nil {
-		availabilityLoader{l}.readAvailability(n, entries)
+		l.readAvailability(n, entries)
 		return
 	}
 	s := &parsedSituation{Situation: &rule.Situation{Enabled: true, Version: l.version, File: l.Name, Line: n.Line, Column: n.Column}, doc: l.Document}
@@ -117,11 +117,11 @@ func (l *loader) readActionsAndAlert(s *parsedSituation, entries yamlfile.Entrie
 				s.OnClear = []rule.Action{{Verb: formula.VerbRevert}}
 			}
 		} else {
-			s.OnClear, s.clearNodes = actionLoader{l}.readActions(n, "on_clear", s.lever)
+			s.OnClear, s.clearNodes = l.readActions(n, "on_clear", s.lever)
 		}
 	}
 	if n := entries.Get("actions"); n != nil {
-		s.Actions, s.actionNodes = actionLoader{l}.readActions(n, "actions", s.lever)
+		s.Actions, s.actionNodes = l.readActions(n, "actions", s.lever)
 	}
 	if revert {
 		claimed := false

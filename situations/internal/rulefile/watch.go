@@ -34,9 +34,9 @@ func (l *loader) readWatch(n *yaml.Node) rule.Watch {
 		switch g {
 		case formula.GroupQueue, formula.GroupChannel, formula.GroupListener:
 			*rule.WatchedNames(&w) = l.readNames(v, string(g), false)
-			w.Types = typeLoader{l}.readTypes(g, entries)
+			w.Types = l.readTypes(g, entries)
 			if !slices.Contains(w.Types, rule.TypeTransmission) {
-				typeLoader{l}.lintSystemPattern(g, v)
+				l.lintSystemPattern(g, v)
 			}
 		case formula.GroupQMgr:
 			*rule.WatchedNames(&w) = l.readNames(v, string(g), false)
@@ -62,7 +62,7 @@ func (l *loader) readWatch(n *yaml.Node) rule.Watch {
 	return w
 }
 
-func (l typeLoader) lintSystemPattern(g formula.Group, q *yaml.Node) {
+func (l *loader) lintSystemPattern(g formula.Group, q *yaml.Node) {
 	m := yamlfile.Follow(q)
 	nodes := m.Content
 	if m.Kind == yaml.ScalarNode {

@@ -9,11 +9,8 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// typeLoader reads the key type, and checks patterns and formulas against it.
-type typeLoader struct{ *loader }
-
 // readTypes reads the key type of a watch for queues.
-func (l typeLoader) readTypes(g formula.Group, entries yamlfile.Entries) (types []string) {
+func (l *loader) readTypes(g formula.Group, entries yamlfile.Entries) (types []string) {
 	n := entries.Get("type")
 	if n == nil || g != formula.GroupQueue {
 		return nil
@@ -32,7 +29,7 @@ func (l typeLoader) readTypes(g formula.Group, entries yamlfile.Entries) (types 
 
 // noteTypes reports a formula that does not fit the types of the watched queues.
 func (l *loader) noteTypes(s *parsedSituation) {
-	message, help := typeLoader{l}.neverTrueForTypes(s.Situation)
+	message, help := l.neverTrueForTypes(s.Situation)
 	if message != "" {
 		l.Note(l.At(s.formulaNode), "never-true", help, "%s", message)
 	}
@@ -40,7 +37,7 @@ func (l *loader) noteTypes(s *parsedSituation) {
 
 // neverTrueForTypes returns a message and its fix if the formula cannot be true for a queue that the situation watches,
 // although it can for others. Otherwise both are blank.
-func (l typeLoader) neverTrueForTypes(s *rule.Situation) (message, help string) {
+func (l *loader) neverTrueForTypes(s *rule.Situation) (message, help string) {
 	if s.Formula == nil || rule.WatchedGroup(&s.Watch) != formula.GroupQueue {
 		return "", ""
 	}
@@ -75,7 +72,7 @@ func mayWatch(s *rule.Situation, queueType string) bool {
 }
 
 // typesThatSatisfy returns the types whose TYPE and USAGE allow a formula to be true, or nil if that cannot be decided.
-func (l typeLoader) typesThatSatisfy(f *formula.Formula) []string {
+func (l *loader) typesThatSatisfy(f *formula.Formula) []string {
 	info := formula.InfoOf(f)
 	if info.Calculates || info.UsedAttrs&formula.QueueTable.Bits("TYPE", "USAGE") == 0 {
 		return nil
