@@ -90,10 +90,10 @@ func TestOpenAPI_ManualIsUpToDate(t *testing.T) {
 func comments(t *testing.T) map[string]string {
 	t.Helper()
 	docs := map[string]string{}
-	for _, dir := range []string{"../trail", "../backend/hops", "../../actions", "../../actions/journal", "../httpapi", "../judgement", "../peers/estate", "../protect/setup", "../tools/report", "."} {
+	for _, dir := range []string{"../mover/trail", "../mover/hops", "../../actions", "../../actions/journal", "../httpapi", "../judgement", "../peers/estate", "../protection/setup", "../tools/report", "."} {
 		files, err := filepath.Glob(filepath.Join(dir, "*.go"))
-		if err != nil {
-			t.Fatal(err)
+		if err != nil || len(files) == 0 {
+			t.Fatalf("%s has no Go files; has the package moved? %v", dir, err)
 		}
 		for _, name := range files {
 			file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ParseComments)
