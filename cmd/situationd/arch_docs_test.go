@@ -45,7 +45,7 @@ func documents(t *testing.T) map[string]string {
 // Patterns for references in a document: a path in backquotes that starts with a top-level folder, the target
 // of a relative link, and the name of a test in backquotes.
 var (
-	namedPath = regexp.MustCompile("`((?:cmd|situations|actions|redistribute|mqengine|examples|docs|\\.ci)/[A-Za-z0-9_./-]*)`")
+	namedPath = regexp.MustCompile("`((?:cmd|internal|ibmmq|situations|actions|redistribute|mqengine|examples|docs|\\.ci)/[A-Za-z0-9_./-]*)`")
 	linkPath  = regexp.MustCompile(`\]\(([^)#:]+)(?:#[^)]*)?\)`)
 	namedTest = regexp.MustCompile("`((?:Test|Fuzz|Benchmark)[A-Z][A-Za-z0-9_]*)`")
 )
