@@ -70,6 +70,7 @@ slow_packages() {
 	packages_with '^\sslowtest\.Mark\(t\)'
 }
 
+# concurrent_packages prints the packages that start a goroutine, or whose fixtures do.
 concurrent_packages() {
-	packages_with '^\s*go [A-Za-z_.]+\(|\.Go\('
+	packages_with '^\s*go [A-Za-z_.]+\(|\.Go\(|backendtest\.New'
 }
