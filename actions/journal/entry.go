@@ -6,7 +6,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Entry is one line of the journal. The keys channel, item, attribute, left, unseen_by, observe and rules are
+// Entry is one line of the journal. The keys channel, item, attribute, left, unseen_by, observe, rules and incident are
 // omitted when empty. All other keys are always present, and null means unknown. For a channel, queue is
 // empty. For the queue manager itself, both channel and queue are empty.
 type Entry struct {
@@ -43,6 +43,8 @@ type Entry struct {
 	Observe bool `json:"observe,omitempty"`
 	// Rules is set in the line that records a load of rules.
 	Rules *RulesLoad `json:"rules,omitempty"`
+	// Incident is set in a line with the result Noted.
+	Incident *Incident `json:"incident,omitempty"`
 }
 
 // Result is the state of an attempt, as the journal spells it.
@@ -60,4 +62,5 @@ const (
 	InDoubt    Result = "in_doubt"
 	InTransit  Result = "in_transit" // moved messages have not reached another queue yet
 	Loaded     Result = "loaded"     // rules were loaded; see RulesLoad
+	Noted      Result = "noted"      // an incident began, changed or ended; see Incident
 )

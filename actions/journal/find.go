@@ -23,18 +23,36 @@ const (
 	maxTimeSkew = time.Second
 )
 
-// Filter selects lines of the journal. An empty field matches all lines.
+// Filter selects lines of the journal. An empty field matches all lines, but only the Result Noted selects the lines
+// about incidents.
 type Filter struct {
 	Queue     string // or CHANNEL(NAME), or QMGR(NAME)
 	Situation string
 	Result    string
 	Since     time.Time
+	Until     time.Time
 }
 
 // entryHead contains the fields that a Filter tests.
 type entryHead struct {
 	Time                                          time.Time
 	Queue, Channel, Item, QMgr, Situation, Result string
+	Incident                                      *Incident
+}
+
+func (h *entryHead) isAbout(item string) bool {
+	if h.Incident != nil {
+		return slices.Contains(h.Incident.Items, item) || item == situations.QMgrItem(h.Incident.QMgr).String()
+	}
+	return item == h.item()
+}
+
+// happened returns the time of the line's event.
+func (h *entryHead) happened() time.Time {
+	if h.Incident != nil {
+		return h.Incident.At
+	}
+	return h.Time
 }
 
 func (h *entryHead) item() string {
@@ -52,6 +70,9 @@ func (f *Filter) Match(line []byte) bool {
 
 // evaluate reports whether a line matches, and whether it is so old that no earlier line can match.
 func (f *Filter) evaluate(line []byte) (matches, tooOld bool) {
+	if f.Result == "" && bytes.Contains(line, []byte(`"result":"`+Noted+`"`)) {
+		return false, false
+	}
 	if *f == (Filter{}) {
 		return json.Valid(line), false
 	}
@@ -65,9 +86,9 @@ func (f *Filter) evaluate(line []byte) (matches, tooOld bool) {
 		return false, false
 	}
 	switch {
-	case h.Time.Before(f.Since):
+	case h.happened().Before(f.Since), !f.Until.IsZero() && h.happened().After(f.Until):
 		return false, h.Time.Before(f.Since.Add(-maxTimeSkew))
-	case f.Queue != "" && f.Queue != h.item(), f.Situation != "" && f.Situation != h.Situation, f.Result != "" && f.Result != h.Result:
+	case f.Queue != "" && !h.isAbout(f.Queue), f.Situation != "" && f.Situation != h.Situation, f.Result != "" && f.Result != h.Result:
 		return false, false
 	}
 	return true, false
@@ -142,13 +163,10 @@ func Find(path, after string, limit int, filter Filter) (Page, error) {
 			return Page{}, err
 		}
 	}
-	if filter == (Filter{}) {
-		return Read(path, after, limit)
-	}
 	out, scanned := Page{Lines: []json.RawMessage{}}, 0
 	limit = min(max(limit, 1), MaxPage)
 	for {
-		page, err := Read(path, after, limit)
+		page, err := Read(path, after, limit-len(out.Lines))
 		if err != nil {
 			return Page{}, err
 		}
@@ -161,7 +179,8 @@ func Find(path, after string, limit int, filter Filter) (Page, error) {
 		after = page.Next
 		// Return only at the end of a page, because Read provides no cursor for a position inside a
 		// page.
-		if after == "" || len(out.Lines) > 0 || scanned >= maxScanBytes {
+		isFull := len(out.Lines) == limit || len(out.Lines) > 0 && filter != Filter{}
+		if after == "" || isFull || scanned >= maxScanBytes {
 			out.Next = after
 			return out, nil
 		}

@@ -11,7 +11,7 @@ import (
 var layers = []string{
 	"e2e", "cli", "daemon", "console", "tools", "drain", "protect", "peers", "ways", "judgement",
 	"sampler", "httpapi", "mover", "rulecheck", "backend", "protection",
-	"config", "datadir", "health", "presence", "xmitq", "util",
+	"config", "datadir", "incident", "health", "presence", "xmitq", "util",
 }
 
 // publicLayer is the highest layer that a public package may import.

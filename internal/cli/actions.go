@@ -27,24 +27,26 @@ const actionsBatch = 10 * actionsPageSize
 
 // actionsFlags are the flags of the command actions.
 type actionsFlags struct {
-	which   daemonFlags
-	format  string
-	last    int
-	since   string
-	filter  journal.Filter
-	message string
+	which     daemonFlags
+	format    string
+	last      int
+	since     string
+	until     string
+	incidents bool
+	filter    journal.Filter
+	message   string
 }
 
 func newActionsCommand(env *cmdutil.Env) *cobra.Command {
 	f := &actionsFlags{}
 	cmd := &cobra.Command{
-		Use:   "actions [--last N] [--since TIME] [--message ID] [-o table|json|jsonl]",
+		Use:   "actions [--incidents] [--last N] [--since TIME] [--until TIME] [--message ID] [-o table|json|jsonl]",
 		Short: "Print the journal: what the daemon did, or would have done",
 		Long: "actions prints the daemon's journal: each change to a queue, each move of messages and each\n" +
 			"operator's command, with its reason and result. The result would marks an action that an observing\n" +
 			"rule proposes, and blocked an action that waits for a safety check or a hold. --message finds out\n" +
-			"where a message was moved.",
-		Example: "  situationd actions --last 20\n  situationd actions --since 2h --queue DCQ1\n" +
+			"where a message was moved. --incidents prints a few lines for each incident instead, in local time.",
+		Example: "  situationd actions --incidents --site --since 12h\n  situationd actions --last 20\n  situationd actions --since 2h --queue DCQ1\n" +
 			"  situationd actions --since 2026-01-31T08:00:00Z --result failed -o jsonl\n" +
 			"  situationd actions --message 414D5120514D3220202020202020202065F1C2A31F0B4021 --members members.yaml",
 		Args: cmdutil.Exactly(0),
@@ -71,6 +73,8 @@ func newActionsCommand(env *cmdutil.Env) *cobra.Command {
 	flags.StringVarP(&f.format, "output", "o", "table", "table, json or jsonl")
 	flags.IntVar(&f.last, "last", 0, "only the newest N lines")
 	flags.StringVar(&f.since, "since", "", "only lines since this time, such as 2h or 2026-01-31T08:00:00Z")
+	flags.StringVar(&f.until, "until", "", "only lines up to this time")
+	flags.BoolVar(&f.incidents, "incidents", false, "print when each incident began, made messages late, and ended")
 	flags.StringVar(&f.filter.Queue, "queue", "", "only lines of this queue, CHANNEL(NAME) or QMGR(NAME)")
 	flags.StringVar(&f.filter.Situation, "situation", "", "only lines of this situation")
 	flags.StringVar(&f.filter.Result, "result", "", "only lines with this result: done, failed, blocked ...")
@@ -85,14 +89,40 @@ func (f *actionsFlags) check(now time.Time) error {
 	if f.last < 0 {
 		return cmdutil.Usagef("actions: --last is a number of lines, not %d", f.last)
 	}
-	if f.since != "" {
-		at, err := httpapi.Moment(f.since, now)
-		if err != nil {
-			return cmdutil.Usagef("actions: --since: %w", err)
+	if f.incidents {
+		if f.filter.Result != "" || f.message != "" {
+			return cmdutil.Usagef("actions: --incidents does not go with --result or --message")
 		}
-		f.filter.Since = at
+		f.filter.Result = string(journal.Noted)
+	}
+	if f.incidents && f.format == "table" {
+		f.format = timelineFormat
+	}
+	var err error
+	if f.filter.Since, err = parseMoment("--since", f.since, now); err != nil {
+		return err
+	}
+	if f.filter.Until, err = parseMoment("--until", f.until, now); err != nil {
+		return err
+	}
+	if f.until != "" && f.filter.Until.Before(f.filter.Since) {
+		return cmdutil.Usagef("actions: --until %s is before --since %s; a duration counts back from now", f.until, f.since)
 	}
 	return nil
+}
+
+// timelineFormat replaces the table under --incidents.
+const timelineFormat = "timeline"
+
+func parseMoment(flag, text string, now time.Time) (time.Time, error) {
+	if text == "" {
+		return time.Time{}, nil
+	}
+	at, err := httpapi.Moment(text, now)
+	if err != nil {
+		return at, cmdutil.Usagef("actions: %s: %w", flag, err)
+	}
+	return at, nil
 }
 
 // query returns the filter parameters for every request.
@@ -103,8 +133,10 @@ func (f *actionsFlags) query() url.Values {
 			q.Set(name, value)
 		}
 	}
-	if !f.filter.Since.IsZero() {
-		q.Set("since", f.filter.Since.UTC().Format(time.RFC3339Nano))
+	for name, at := range map[string]time.Time{"since": f.filter.Since, "until": f.filter.Until} {
+		if !at.IsZero() {
+			q.Set(name, at.UTC().Format(time.RFC3339Nano))
+		}
 	}
 	return q
 }
@@ -148,6 +180,9 @@ func (f *actionsFlags) readLast(ctx context.Context, client journalSource) ([]js
 		}
 		if err != nil {
 			return nil, err
+		}
+		if f.until != "" { // releases up to 0.6.0 ignore that parameter
+			page.Actions = slices.DeleteFunc(page.Actions, func(line json.RawMessage) bool { return !f.filter.Match(line) })
 		}
 		pages = append(pages, page.Actions)
 		left -= len(page.Actions)
@@ -225,6 +260,8 @@ type actionRow struct {
 
 func printActions(env *cmdutil.Env, format string, lines []json.RawMessage) error {
 	switch format {
+	case timelineFormat:
+		return printTimeline(env, lines)
 	case "json":
 		return writeJSON(env.Stdout, lines)
 	case "jsonl":

@@ -174,7 +174,7 @@ func printReleased(env *cmdutil.Env, format string, r *httpapi.Released) error {
 		return printHolds(env, format, stillOnHold, r.Remaining)
 	}
 	for i := range r.Remaining {
-		fmt.Fprintln(env.Stderr, "note:", stillOnHold, cmdutil.OneLine(holdText(&r.Remaining[i])))
+		fmt.Fprintln(env.Stderr, "note:", stillOnHold, cmdutil.OneLine(r.Remaining[i].Describe()))
 	}
 	return nil
 }
@@ -189,25 +189,11 @@ func printHolds(env *cmdutil.Env, format, what string, holds []httpapi.Held) err
 		return writeLines(env, holds)
 	}
 	for i := range holds {
-		if _, err := fmt.Fprintln(env.Stdout, what, cmdutil.OneLine(holdText(&holds[i]))); err != nil {
+		if _, err := fmt.Fprintln(env.Stdout, what, cmdutil.OneLine(holds[i].Describe())); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-func holdText(h *httpapi.Held) string {
-	text := fmt.Sprintf("%s by %s since %s", h.Queue, h.By, moment(&h.Since))
-	if h.Until != nil {
-		text += " until " + moment(h.Until)
-	}
-	if h.AllowRestore {
-		text += ", restoring is allowed"
-	}
-	if h.Reason != "" {
-		text += ": " + h.Reason
-	}
-	return text
 }
 
 // writeLines writes a list with one JSON value per line.

@@ -75,7 +75,7 @@ func (h memberHold) forecast(ctx context.Context, m *estate.Daemons, o *outcome)
 func (h memberHold) failIfItReplaces(d *estate.Daemon, o *outcome) bool {
 	i := slices.IndexFunc(d.Status.Holds, func(old httpapi.Held) bool { return old.Queue == h.Queue && !old.AddsUp && !h.prolongs(&old) })
 	if i >= 0 {
-		o.fail(d, cmdutil.ExitFailed, "its release would replace the hold of %s; upgrade the daemon, or release that hold first", holdText(&d.Status.Holds[i]))
+		o.fail(d, cmdutil.ExitFailed, "its release would replace the hold of %s; upgrade the daemon, or release that hold first", d.Status.Holds[i].Describe())
 	}
 	return i >= 0
 }
@@ -94,9 +94,9 @@ func (h memberHold) describe(d *estate.Daemon, o *outcome) {
 		switch old := &d.Status.Holds[i]; {
 		case old.Queue != h.Queue:
 		case old.AddsUp:
-			o.note("also on hold: " + holdText(old))
+			o.note("also on hold: " + old.Describe())
 		default:
-			text += "; replaces the hold of " + holdText(old)
+			text += "; replaces the hold of " + old.Describe()
 		}
 	}
 	o.add(text)
@@ -186,7 +186,7 @@ func (r memberRelease) apply(ctx context.Context, m *estate.Daemons, o *outcome)
 			holds, breaker = released.Holds, err == nil && r.Situation != ""
 		}
 		for j := range holds {
-			o.add("release " + holdText(&holds[j]))
+			o.add("release " + holds[j].Describe())
 			allShared = allShared && holds[j].Shared
 		}
 		if breaker {
@@ -209,7 +209,7 @@ func (r memberRelease) apply(ctx context.Context, m *estate.Daemons, o *outcome)
 		case h.Queue != r.Queue && r.Queue != "*" && names.Match(r.Queue):
 			o.note(r.Queue + " stays on hold as " + h.Queue)
 		default:
-			o.note(stillOnHold + " " + holdText(&h))
+			o.note(stillOnHold + " " + h.Describe())
 		}
 	}
 }

@@ -11,13 +11,14 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // statusOfMembers prints the protected queues of the chosen queue managers, and one row for each of these.
-func statusOfMembers(cmd *cobra.Command, env *cmdutil.Env, which *daemonFlags, format string) error {
+func statusOfMembers(cmd *cobra.Command, env *cmdutil.Env, which *daemonFlags, form statusForm) error {
 	if err := which.notWithMembers(cmd, "queue", "situation", "state", "watch", "wait"); err != nil {
 		return err
 	}
@@ -27,10 +28,13 @@ func statusOfMembers(cmd *cobra.Command, env *cmdutil.Env, which *daemonFlags, f
 	}
 	table := estate.NewTable(answers)
 	table.Site = judgement.JudgeSite(estate.SiteMembers(answers))
-	switch format {
-	case "json":
+	switch {
+	case form.isShort():
+		width, rows := cmdutil.TerminalSize(env.Stdout)
+		err = shortSiteStatus(table).write(env.Stdout, width, rows)
+	case form.format == "json":
 		err = writeJSON(env.Stdout, table)
-	case "jsonl":
+	case form.format == "jsonl":
 		err = writeLines(env, table.Members)
 	default:
 		err = writeMembersTable(env.Stdout, table)
@@ -39,6 +43,21 @@ func statusOfMembers(cmd *cobra.Command, env *cmdutil.Env, which *daemonFlags, f
 		return err
 	}
 	return silentError(table.Silent(), table.Total)
+}
+
+func shortSiteStatus(table *estate.Table) *shortStatus {
+	site := table.Site
+	out := &shortStatus{headline: site.Headline, incidents: site.Incidents, coverage: site.Coverage, footer: table.RevisionLines()}
+	if len(out.footer) > 1 {
+		out.footer = []string{"The rules differ: " + wording.Count(table.Revisions, "revision") + "; --all lists them."}
+	}
+	for i := range table.Members {
+		for _, note := range table.Members[i].DaemonNotes {
+			out.standing = append(out.standing, incident.Line{Text: "On " + table.Members[i].QMgr + ": " + note})
+		}
+	}
+	out.standing = append(out.standing, site.Standing...)
+	return out
 }
 
 // writeMembersTable prints the queue managers that are not normal, and counts the others.

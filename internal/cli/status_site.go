@@ -3,8 +3,6 @@ package cli
 import (
 	"bytes"
 	"cmp"
-	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
@@ -12,7 +10,7 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
-// writeSite prints the headline and the table of the console's overview, with the stalled channels and the problems.
+// writeSite prints the headline and the tables of the site, and then its incidents.
 // Silent and drained members stand in the table of members, which follows.
 func writeSite(b *bytes.Buffer, site *judgement.Site, width int) {
 	line := func(text string) { b.WriteString(cmdutil.Folded(cmdutil.OneLine(strings.TrimSpace(text))+"\n", width)) }
@@ -20,22 +18,10 @@ func writeSite(b *bytes.Buffer, site *judgement.Site, width int) {
 	writeSiteQueues(b, site.Queues, width)
 	writeSiteGaps(b, site.Queues, width)
 	writeStalledChannels(b, site.Stalled, width)
-	problems := slices.DeleteFunc(slices.Clone(site.Problems), func(p judgement.SiteProblem) bool { return p.OfChannel })
-	shown := problems[:min(len(problems), maxPrintedConcerns)]
-	if len(shown)+len(site.Open) > 0 {
+	if len(site.Incidents)+len(site.Standing) > 0 {
 		b.WriteByte('\n')
 	}
-	for _, p := range shown {
-		subject := strings.TrimPrefix(p.Item+" on "+p.QMgr, " on ")
-		line("needs you: " + subject + ": " + joinConcern(p.Problem, p.Did, p.Helps))
-	}
-	ofChannels := len(site.Problems) - len(problems)
-	if n := site.Headline.NeedYou - ofChannels - len(shown); n > 0 && len(shown) > 0 {
-		line(fmt.Sprintf("needs you: %d more; the consoles list them", n))
-	}
-	for _, p := range site.Open[:min(len(site.Open), maxPrintedConcerns)] {
-		line("note: " + p.Item + " on " + p.QMgr + ": " + joinConcern(p.Problem, p.Did, p.Helps))
-	}
+	writeIncidents(b, site.Incidents, site.Standing, width)
 	b.WriteByte('\n')
 }
 

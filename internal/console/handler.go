@@ -69,6 +69,7 @@ func (c *Console) Layer(next *http.ServeMux, caller httpapi.Caller) http.Handler
 	mux.HandleFunc("GET /api/v1/overview", s.asJSON(overviewView))
 	mux.HandleFunc("GET /api/v1/attention", s.siteAttention)
 	mux.HandleFunc("GET /api/v1/instances", s.instances)
+	mux.HandleFunc("GET /api/v1/symptoms", s.symptoms)
 	mux.HandleFunc("GET /queue/{queue}", s.page(queueView))
 	mux.HandleFunc("GET /api/v1/queues/{queue}", s.asJSON(queueView))
 	mux.HandleFunc("GET /routing", s.page(routingView))

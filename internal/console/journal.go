@@ -59,7 +59,7 @@ func (j *journalReader) search(f *actionFilter, limit int) (found []Action, next
 	lines := 0
 	err = j.source.ReadJournalBackwards(f.endTime(), func(line []byte) bool {
 		var e journal.Entry
-		if json.Unmarshal(line, &e) != nil || e.ID == "" {
+		if json.Unmarshal(line, &e) != nil || e.ID == "" || e.Result == journal.Noted {
 			return true
 		}
 		lines++

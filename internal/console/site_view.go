@@ -71,6 +71,10 @@ func (s *site) instances(w http.ResponseWriter, _ *http.Request) {
 	s.json(w, http.StatusOK, httpapi.Instances{Instances: s.Instances()})
 }
 
+func (s *site) symptoms(w http.ResponseWriter, _ *http.Request) {
+	s.json(w, http.StatusOK, httpapi.Symptoms{Symptoms: s.snapshots.current().ownMember().Symptoms})
+}
+
 // siteAttention serves the headline and the problems of the whole site, for the command status.
 func (s *site) siteAttention(w http.ResponseWriter, _ *http.Request) {
 	snap := s.snapshots.rebuild() // the command shows it beside a status that is not cached

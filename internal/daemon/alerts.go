@@ -103,7 +103,9 @@ func (a *alerts) OpenAlerts(time.Time) (open []notify.Alert, known bool) {
 	_, known = a.hung.current()
 	known = known && a.way.ready()
 	f, j := a.facts(), a.judge()
-	return append(j.RuleAlerts(f, a.itemLink), j.OwnAlerts(f, a.itemLink)...), known
+	open = append(j.RuleAlerts(f, a.itemLink), j.OwnAlerts(f, a.itemLink)...)
+	judgement.AddIncidents(j, open)
+	return open, known
 }
 
 // needsNoSample reports whether an alert belongs to a rule that goes on while the queue manager is down. Such an

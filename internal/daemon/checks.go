@@ -18,6 +18,7 @@ type checks struct {
 	way         *wayWatch
 	judge       *judge
 	alerts      *alerts
+	incidents   *incidentJournal
 	notifier    *notify.Notifier // nil without Alertmanagers
 }
 
@@ -27,6 +28,7 @@ func (c *checks) start(start startFunc, simulated bool) {
 	if !simulated { // simulated connections cannot browse, and count their calls
 		start("dead letters", func(ctx context.Context) error { c.deadLetters.run(ctx); return nil })
 		start("protection", func(ctx context.Context) error { c.protector.run(ctx); return nil })
+		start("incidents", func(ctx context.Context) error { c.incidents.run(ctx); return nil })
 	}
 	start("transmission queues", func(ctx context.Context) error { c.way.run(ctx); return nil })
 	start("destinations", func(ctx context.Context) error { c.way.destinations.run(ctx); return nil })
@@ -46,5 +48,6 @@ func (c *checks) notifySample() {
 	c.protector.notifySample()
 	c.alerts.hung.notifySample()
 	c.way.notifySample()
+	c.incidents.notifySample()
 	c.alerts.kick()
 }

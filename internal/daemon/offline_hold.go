@@ -20,7 +20,7 @@ func (o *Offline) Hold(by string, r httpapi.HoldRequest) (held httpapi.Held, err
 		h, err = e.SetHold(h)
 		return err
 	})
-	held = toHeld(&h)
+	held = httpapi.HeldOf(&h)
 	held.Note = "the hold counts from the next start of this daemon; if another daemon acts, repeat the command there"
 	return held, err
 }

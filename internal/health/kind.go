@@ -39,7 +39,12 @@ type Kind struct {
 	Check string
 	// IsWarning is set if the problem comes from the daemon's list of warnings.
 	IsWarning bool
+	// HidesMember is set if the problem hides the state of a whole member. The headline cannot count what is unknown.
+	HidesMember bool
 }
+
+// IsUrgent reports whether an incident of this kind needs a person.
+func (k *Kind) IsUrgent() bool { return k.Level >= NeedsYou || k.HidesMember }
 
 // kinds is complete once the package is initialized.
 var kinds []Kind

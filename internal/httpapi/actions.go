@@ -86,12 +86,13 @@ func actionsQuery(values url.Values, now time.Time) (ActionsQuery, error) {
 	if q.Before != "" && !q.Last || q.Last && q.After != "" {
 		return q, errors.New("use before with last, and after with limit")
 	}
-	if text := values.Get("since"); text != "" {
-		since, err := Moment(text, now)
-		if err != nil {
-			return q, fmt.Errorf("since: %w", err)
+	for name, at := range map[string]*time.Time{"since": &q.Filter.Since, "until": &q.Filter.Until} {
+		if text := values.Get(name); text != "" {
+			var err error
+			if *at, err = Moment(text, now); err != nil {
+				return q, fmt.Errorf("%s: %w", name, err)
+			}
 		}
-		q.Filter.Since = since
 	}
 	return q, nil
 }

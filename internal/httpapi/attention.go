@@ -1,5 +1,7 @@
 package httpapi
 
+import "github.com/situationd/situationd/internal/incident"
+
 // Attention summarizes whether a person needs to intervene. The console's headline shows the same summary.
 type Attention struct {
 	// Good is set only if no problem needs a person, no message waits on an unserved instance, every acting rule can
@@ -22,6 +24,14 @@ type Attention struct {
 	Problems []Concern `json:"problems"`
 	// Open lists up to 50 open items of this daemon's custom rules that need no person, such as a planned window.
 	Open []Concern `json:"open,omitempty"`
+	// OwnIncidents has the titles of the worst incidents that this daemon sees.
+	OwnIncidents []string `json:"own_incidents,omitempty"`
+	// Incidents lists the incidents of the whole site, worst first. Only /api/v1/attention has this key and the next two.
+	Incidents []incident.Incident `json:"incidents,omitzero"`
+	// Standing lists the conditions that are no incidents, such as drains, holds and warnings.
+	Standing []incident.Line `json:"standing,omitzero"`
+	// Coverage counts the members, and the queues by their protection.
+	Coverage string `json:"coverage,omitempty"`
 }
 
 // Concern is one problem that needs a person.

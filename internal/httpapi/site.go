@@ -1,10 +1,19 @@
 package httpapi
 
+import "github.com/situationd/situationd/internal/incident"
+
 // The routes that the views of the site use.
 const (
 	InstancesPath = "/api/v1/instances"
 	AttentionPath = "/api/v1/attention"
+	SymptomsPath  = "/api/v1/symptoms"
 )
+
+// Symptoms is the answer of /api/v1/symptoms: all faults that one daemon sees, also the handled ones. They are no part
+// of the status, which must stay small when thousands of queues fail.
+type Symptoms struct {
+	Symptoms []incident.Symptom `json:"symptoms"`
+}
 
 // Instances is the answer of /api/v1/instances: one daemon's share of the table of the site.
 type Instances struct {

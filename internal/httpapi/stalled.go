@@ -28,6 +28,8 @@ type StalledChannel struct {
 	// Problem and Helps are whole sentences.
 	Problem string `json:"problem"`
 	Helps   string `json:"helps"`
+	// Commands repeats the commands in Helps.
+	Commands []string `json:"-"`
 }
 
 // WaitingQueue describes the messages for one protected queue that wait for a channel.

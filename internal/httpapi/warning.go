@@ -8,6 +8,8 @@ type Warning struct {
 	Situation string    `json:"situation"` // empty if the warning is not about a situation
 	Text      string    `json:"text"`
 	Since     time.Time `json:"since"`
+	// Partner is the unreachable queue manager that the warning is about, or "".
+	Partner string `json:"-"`
 }
 
 // Same reports whether two warnings are equal, apart from Since.

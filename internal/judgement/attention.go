@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -13,10 +14,13 @@ const MaxConcerns = 50
 
 // Attention returns the headline and the problems that need a person, as plain text.
 func (j *Judgement) Attention() *httpapi.Attention {
-	h := j.Headline()
+	incidents := ownIncidents(j)
+	h := headlineOf(j, incidents)
+	isElsewhere := func(in incident.Incident) bool { return !slices.Contains(in.QMgrs, j.QMgr) }
 	out := &httpapi.Attention{
 		Good: h.Good, Idle: h.Idle, Headline: h.Text, More: h.More, NeedYou: h.NeedYou - len(j.Elsewhere), Elsewhere: len(j.Elsewhere),
 		Problems: []httpapi.Concern{}, DrainedPeers: j.peersIn(PeerDrained), Reminders: reminders(j),
+		OwnIncidents: incident.Summary(slices.DeleteFunc(incidents, isElsewhere)),
 	}
 	for _, found := range j.findings {
 		if found.needsYou() {

@@ -2,15 +2,14 @@ package judgement
 
 import (
 	"cmp"
-	"net/url"
 	"slices"
 	"strings"
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/notify"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -149,17 +148,12 @@ func (it *Item) Runbook() string {
 	return situations.RunbookOf(it.Rule, key, it.Row)
 }
 
-// RunbookURL returns the address of the item's runbook if it may be a link, or "". A clipped address leads nowhere.
+// RunbookURL returns the address of the item's runbook if it may be a link, or "".
 func RunbookURL(it *Item) string {
-	text := it.Runbook()
-	address, err := url.Parse(strings.ReplaceAll(text, "%", "%25")) // a queue's name may contain a %
-	if err != nil || address.Host == "" || strings.HasSuffix(text, "…") {
-		return ""
+	if text := it.Runbook(); incident.IsLink(text) {
+		return text
 	}
-	if address.Scheme != "http" && address.Scheme != "https" {
-		return ""
-	}
-	return text
+	return ""
 }
 
 const followRunbook = "Follow the runbook"
@@ -209,16 +203,4 @@ func ruleReminders(j *Judgement) (names []string) {
 		}
 	}
 	return names
-}
-
-// describeBrokenRules is the headline about queues whose acting rules cannot work. Only a rule about readers protects.
-func describeBrokenRules(queues []*httpapi.Protection) string {
-	var all, guarded []string
-	for _, p := range queues {
-		all = append(all, p.Queue)
-		if isGuarded(p) {
-			guarded = append(guarded, p.Queue)
-		}
-	}
-	return cmp.Or(describeUnprotected(guarded), "A rule of "+wording.Series(all)+" cannot work")
 }

@@ -8,6 +8,8 @@
 // Alertmanagers. problem.go, response.go and remedy.go build the three sentences about an item. stalls.go judges
 // the messages that wait for cluster channels.
 //
+// symptoms.go reports each fault to package incident, which groups them for people.
+//
 // JudgeSite combines the reports of all members into the table of the site: instances.go has one daemon's report,
 // site_queues.go the rows, and site_headline.go the conclusion. queue_brief.go has the top of a queue's page.
 //

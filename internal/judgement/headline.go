@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
@@ -50,7 +51,20 @@ func (j *Judgement) NeedYou() int {
 }
 
 // Headline returns the conclusion about the whole daemon.
-func (j *Judgement) Headline() Headline {
+func (j *Judgement) Headline() Headline { return headlineOf(j, ownIncidents(j)) }
+
+// ownIncidents returns the incidents that the daemon knows without asking another member.
+func ownIncidents(j *Judgement) []incident.Incident {
+	list, _ := incident.Group(append(j.Symptoms(), hearsaySymptoms(j.Elsewhere)...))
+	return list
+}
+
+// headlineOf returns the daemon's headline, followed by the titles of some incidents.
+func headlineOf(j *Judgement, incidents []incident.Incident) Headline {
+	titles := joinSentences(incident.Summary(incidents))
+	more := func(others ...string) string {
+		return strings.TrimSpace(strings.Join(slices.Concat([]string{titles}, others, describeUnknowns(j)), " "))
+	}
 	h := Headline{NeedYou: j.NeedYou()}
 	waiting, doubt := waitingUnserved(j.Items), j.doubt()
 	switch {
@@ -95,37 +109,30 @@ func (j *Judgement) Headline() Headline {
 	case doubt != "":
 		h.Text = doubt
 	case len(unprotectedQueues(&j.Facts)) > 0:
-		return unprotectedHeadline(j)
+		text, reason := describeBrokenRules(unprotectedQueues(&j.Facts))
+		return Headline{Text: text, More: more(reason), Unprotected: true}
 	case len(missingChecks(j.Checks)) > 0:
 		h.Text = "situationd lacks a requirement"
 	case len(reminders(j)) > 0:
-		more := append(otherCounts(j, 0), describeReminders(j.QMgr, reminders(j))+".")
-		return Headline{Good: true, Text: nothingUrgent, More: strings.Join(more, " ")}
+		return Headline{Good: true, Text: nothingUrgent, More: more(describeReminders(j.QMgr, reminders(j)) + ".")}
 	default:
-		h.Good, h.Text = true, "Nothing needs you"
+		h.Good, h.Text = true, AllIsWell
 	}
-	h.More = strings.Join(otherCounts(j, h.NeedYou), " ")
+	h.More = more()
 	if h.More == "" && h.Good {
 		h.More = "situationd has watched " + j.QMgr + " for " + wording.Duration(j.At.Sub(j.Started)) + "."
 	}
 	return h
 }
 
-// nothingUrgent replaces "Nothing needs you" while an alert asks for a step that can wait.
+// AllIsWell is the best headline.
+const AllIsWell = "Nothing needs you"
+
+// nothingUrgent replaces AllIsWell while an alert asks for a step that can wait.
 const nothingUrgent = "Nothing is urgent"
 
 func describeReminders(qmgr string, titles []string) string {
 	return qmgr + " has " + wording.Agree(len(titles), "a warning: ", "warnings: ") + wording.List(titles, maxNamedQueues)
-}
-
-// unprotectedHeadline names the queues whose acting rules cannot work, with the reason of the first.
-func unprotectedHeadline(j *Judgement) Headline {
-	queues := unprotectedQueues(&j.Facts)
-	more := otherCounts(j, 0)
-	if gap := mainGap(queues[0]); gap != nil {
-		more = slices.Insert(more, 0, "The rule of "+queues[0].Queue+" cannot work: "+gap.Text+".")
-	}
-	return Headline{Text: describeBrokenRules(queues), More: strings.Join(more, " "), Unprotected: true}
 }
 
 // missingChecks returns the requirements without which the daemon cannot work.
@@ -173,34 +180,39 @@ func waitingUnserved(items []*Item) (messages int) {
 	return messages
 }
 
-// otherCounts returns the sentences below the headline: the problems that need no person, and the gaps in the
-// daemon's knowledge.
-func otherCounts(j *Judgement, needYou int) []string {
-	var out []string
-	if n := len(j.Elsewhere); n > 0 {
-		var names []string
-		for i := range j.Elsewhere {
-			names = append(names, j.Elsewhere[i].QMgr)
+// describeBrokenRules names the queues whose acting rules cannot work, with the reason of the first. Only a rule about
+// readers protects.
+func describeBrokenRules(queues []*httpapi.Protection) (text, reason string) {
+	var all, broken, guarded []string
+	for _, p := range queues {
+		all = append(all, p.Queue)
+		gap := mainGap(p)
+		if followsOutage(gap) {
+			continue
 		}
-		slices.Sort(names)
-		subject := wording.Agree(n, "One is", wording.Number(n)+" are")
-		if n == needYou {
-			subject = wording.Agree(n, "It is", "They are")
+		broken = append(broken, p.Queue)
+		if isGuarded(p) {
+			guarded = append(guarded, p.Queue)
 		}
-		out = append(out, subject+" on "+wording.Series(slices.Compact(names))+".")
+		if gap != nil && reason == "" {
+			reason = "The rule of " + p.Queue + " cannot work: " + gap.Text + "."
+		}
 	}
-	switch n := j.Counts[GroupHandled]; {
-	case n > 0 && needYou > 0:
-		out = append(out, wording.Agree(n, "One more is", wording.Number(n)+" more are")+" handled.")
-	case n > 0:
-		out = append(out, wording.Agree(n, "One problem is handled. Its cause is", wording.Number(n)+" problems are handled. Their causes are")+" still there.")
+	if len(broken) == 0 {
+		return describeNoSpare(all), Sentence(mainGap(queues[0]).Text)
 	}
-	if n := j.Counts[GroupPending]; n > 0 {
-		out = append(out, wording.Agree(n, "One change is", wording.Number(n)+" changes are")+" pending.")
+	return cmp.Or(describeUnprotected(guarded), "A rule of "+wording.Series(broken)+" cannot work"), reason
+}
+
+func joinSentences(sentences []string) string {
+	if len(sentences) == 0 {
+		return ""
 	}
-	if n := j.Counts[GroupObserved]; n > 0 {
-		out = append(out, wording.Agree(n, "One problem is", wording.Number(n)+" problems are")+" only observed.")
-	}
+	return strings.Join(sentences, ". ") + "."
+}
+
+// describeUnknowns returns the sentences about the gaps in the daemon's knowledge.
+func describeUnknowns(j *Judgement) (out []string) {
 	if n := j.Counts[GroupUnknown]; n > 0 {
 		out = append(out, "The state of "+wording.NumberOf(n, "object")+" is unknown.")
 	}

@@ -1,9 +1,11 @@
 package judgement
 
 import (
+	"slices"
 	"time"
 
 	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/yamlfile"
@@ -15,14 +17,7 @@ func (it *Item) hasHeldGets() bool { return it.Service.Held.IsOn() && !it.observ
 func describeHeldGets(it *Item) diagnosis {
 	held := it.Service.Held
 	holders := wording.NumberOf(held.Connections, "connection") + wording.Agree(held.Connections, " holds", " hold")
-	cause := "A long job looks the same as a dead client host."
-	if held.AreLate() {
-		cause = "No reader has committed since, and this queue's jobs are far shorter, so the client's host may be dead."
-	}
-	remedy := Text{Plain("Check the client's host first")}
-	if held.Host != "" {
-		remedy = append(remedy, Plain(": "), Name(held.Host))
-	}
+	cause, remedy := explainHeldGets(it)
 	return diagnosis{
 		note:    "readers hold messages",
 		summary: "Readers of " + notify.Place(it.Key) + " hold messages without a commit",
@@ -30,9 +25,24 @@ func describeHeldGets(it *Item) diagnosis {
 			holders + " messages without a commit, the oldest for " + yamlfile.FormatDuration(held.For.Round(time.Second)) + ". " + cause,
 		)},
 		response: Text{Plain("Nothing. It cannot move a message that a reader holds.")},
-		remedy: append(remedy,
-			Plain(". If it is dead, "), Code(cmdline.For(it.Key.QMgr, "stop-connection", it.Key.Queue)),
-			Plain(" lists its connections and can end them, which frees the messages. A lower HBINT on the client's channel ends them sooner next time."),
-		),
+		remedy:   remedy,
 	}
+}
+
+// explainHeldGets suspects a client's host only if the reader has one, and the other instances have not stalled too.
+func explainHeldGets(it *Item) (cause string, remedy Text) {
+	held := it.Service.Held
+	stop := Text{Code(cmdline.For(it.Key.QMgr, "stop-connection", it.Key.Queue)), Plain(" lists its connections and can end them, which frees the messages.")}
+	switch {
+	case surveyOthers(it.Row).areAllStalled():
+		return "The readers of the other instances have stalled too.", Text{Plain(incident.SharedCauseStep)}
+	case held.Host == "":
+		return "The reader is connected locally.", append(Text{Plain("Find out what the reader on " + it.Key.QMgr + " waits for. ")}, stop...)
+	}
+	cause = "A long job looks the same as a dead client host."
+	if held.AreLate() {
+		cause = "No reader has committed since, and this queue's jobs are far shorter, so the client's host may be dead."
+	}
+	check := Text{Plain("Check the client's host first: "), Name(held.Host), Plain(". If it is dead, ")}
+	return cause, slices.Concat(check, stop, Text{Plain(" A lower HBINT on the client's channel ends them sooner next time.")})
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/situations"
@@ -105,7 +106,7 @@ func GuardedInstances(j *Judgement) []httpapi.GuardedInstance {
 
 func guardedInstance(j *Judgement, p *httpapi.Protection, row *situations.Row, items []*Item) httpapi.GuardedInstance {
 	in := httpapi.GuardedInstance{Queue: p.Queue, Protection: p.State, Gap: mainGap(p), Others: otherQMgrs(row)}
-	in.Lowered = len(j.LoweredOn[p.Queue]) > 0 && !j.Observe
+	in.Lowered = j.IsLowered(p.Queue)
 	if depth, known := WaitingMessages(row); known {
 		in.Depth = &depth
 	}
@@ -116,17 +117,18 @@ func guardedInstance(j *Judgement, p *httpapi.Protection, row *situations.Row, i
 		}
 	}
 	in.Condition = string(condition)
-	it := measuringItem(items)
-	if it != nil {
+	in.WaitS = oldestAge(row)
+	if it := measuringItem(items); it != nil {
 		in.Service = string(it.Service.State)
 		in.MaxWaitS = seconds(it.Rule.MaxWait)
-	}
-	if in.Service != "" || condition == ConditionLate && it != nil {
-		in.WaitS = seconds(j.LongestWait(it.ItemStatus))
-	} else {
-		in.WaitS = oldestAge(row)
+		in.WaitS = knownWait(j, it)
 	}
 	return in
+}
+
+// IsLowered reports whether the daemon has changed a lever of an item.
+func (j *Judgement) IsLowered(item string) bool {
+	return !j.Observe && slices.ContainsFunc(j.LoweredOn[item], func(s *actions.Standing) bool { return protection.IsLever(s.Attr) })
 }
 
 // measuringItem returns the item whose rule has the strictest max_wait, or nil. An acting rule takes precedence over an

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/protection"
 )
 
 // earlierLateProblem begins the problem of late messages in release 0.4.0, which has no code for it.
@@ -27,7 +28,7 @@ func (a *EarlierAnswers) Instances() []httpapi.GuardedInstance {
 	}
 	lowered := map[string]bool{}
 	for i := range a.Lowered {
-		if l := &a.Lowered[i]; l.Back != httpapi.BackWould {
+		if l := &a.Lowered[i]; l.Back != httpapi.BackWould && protection.IsLever(l.Attribute) {
 			lowered[l.Queue] = true
 		}
 	}

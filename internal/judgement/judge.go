@@ -65,6 +65,7 @@ type Item struct {
 	readerTakes  bool
 	stray        int  // see strayMessages
 	excused      bool // see drainExcuses
+	keepsLeaving bool // see isInCrashLoop
 	aboutReaders bool // see RuleSet.IsAboutReaders
 }
 

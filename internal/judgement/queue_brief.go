@@ -92,7 +92,7 @@ func summaryOf(j *Judgement, it *Item) string {
 		text += "; its rule only observes"
 	case j.Observe:
 		text += "; situationd only observes"
-	case it.Group == GroupHandled && it.aboutReaders && len(loweredBy(j, it)) > 0:
+	case it.Group == GroupHandled && it.aboutReaders && len(loweredBy(j, it)) > 0 && j.IsLowered(it.Key.Queue):
 		text += ", and situationd has lowered it"
 	}
 	return text + "."
@@ -113,6 +113,8 @@ func summarizeCondition(it *Item) string {
 		return "On " + it.Key.QMgr + ", " + it.diagnosis().note
 	case it.isUneven():
 		return instance + " keeps a backlog"
+	case it.keepsLeaving:
+		return "The reader on " + it.Key.QMgr + " keeps disconnecting"
 	case it.Service.CatchingUp:
 		return instance + " is catching up"
 	case it.IsBehind():
@@ -150,6 +152,9 @@ func briefOfNormalQueue(j *Judgement, items []*Item, row *SiteQueue) QueueBrief 
 	case row.Condition != ConditionNormal:
 		b.Condition = row.Condition
 		b.Summary = "Messages wait for a channel."
+	case isUnprotected(row) && followsOutage(row.Gap):
+		b.Summary = "The queue has no spare reader."
+		b.Problem = Text{Name(Sentence(row.Gap.Text))}
 	case isUnprotected(row) && row.Gap != nil:
 		b.Summary = "The queue is not protected."
 		b.Problem = Text{Plain("On "), Name(row.GapOn), Plain(", a rule cannot work: "), Name(row.Gap.Text), Plain(".")}

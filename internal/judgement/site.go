@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -27,6 +28,13 @@ type SiteMember struct {
 	Attention *httpapi.Attention // nil if unknown
 	Instances []httpapi.GuardedInstance
 	Stalled   []httpapi.StalledChannel
+	Symptoms  []incident.Symptom // nil if unknown
+	// SampleError is set if the daemon answers, but has no current sample.
+	SampleError string
+	Standby     bool
+	Holds       []httpapi.Held
+	Warnings    []httpapi.Warning
+	Checks      []httpapi.Check
 
 	wasDrained bool // another member knows that this silent one was drained
 }
@@ -39,6 +47,12 @@ func (m *SiteMember) answers() bool { return m.Silence == "" && !m.Awaited }
 type Site struct {
 	Headline Headline `json:"headline"`
 	Members  int      `json:"members"`
+	// Incidents is sorted worst first.
+	Incidents []incident.Incident `json:"incidents"`
+	// Standing lists the conditions that are no incidents, such as drains, holds and warnings.
+	Standing []incident.Line `json:"standing"`
+	// Coverage counts the members, and the queues by their protection.
+	Coverage string `json:"coverage"`
 	// Queues is sorted worst first.
 	Queues []SiteQueue `json:"queues"`
 	// Problems lists the problems that need a person, each as the daemon that sees its cause describes it.
@@ -52,7 +66,8 @@ type Site struct {
 	Earlier []MemberNote  `json:"earlier_release"`
 	Stalled []SiteChannel `json:"stalled_channels"`
 
-	awaited []string // the silent members that may still answer
+	awaited []string          // the silent members that may still answer
+	hearsay []httpapi.Concern // the problems that only the notes of peers show
 }
 
 // Place is a queue manager with the address of its console.
@@ -116,6 +131,8 @@ func JudgeSite(members []SiteMember) *Site {
 	slices.SortStableFunc(s.Stalled, func(x, y SiteChannel) int { return cmp.Compare(x.Condition().rank(), y.Condition().rank()) })
 	s.Queues = siteQueues(members, s.Stalled)
 	needYou := s.addProblems(members)
+	s.Incidents, s.Standing = incident.Group(siteSymptoms(s, members))
+	s.Coverage = s.describeCoverage()
 	s.Headline = siteHeadline(s, members, needYou)
 	return s
 }
@@ -202,16 +219,21 @@ func (s *Site) addProblems(members []SiteMember) (needYou int) {
 		}
 		seen[key] = true
 		needYou++
+		s.hearsay = append(s.hearsay, *c)
 		s.addProblem(cmp.Or(named[c.QMgr], &SiteMember{QMgr: c.QMgr}).place(), c, nil)
 	}
 	return needYou
 }
 
 func (s *Site) addProblem(at Place, c *httpapi.Concern, stalled []httpapi.StalledChannel) {
-	repeats := func(s httpapi.StalledChannel) bool { return s.Problem != "" && strings.HasPrefix(c.Problem, s.Problem) }
 	p := siteProblem(at, c)
-	p.OfChannel = c.Item == "" && slices.ContainsFunc(stalled, repeats)
+	p.OfChannel = repeatsStall(c, stalled)
 	s.Problems = append(s.Problems, p)
+}
+
+func repeatsStall(c *httpapi.Concern, stalled []httpapi.StalledChannel) bool {
+	repeats := func(s httpapi.StalledChannel) bool { return s.Problem != "" && strings.HasPrefix(c.Problem, s.Problem) }
+	return c.Item == "" && slices.ContainsFunc(stalled, repeats)
 }
 
 func siteProblem(at Place, c *httpapi.Concern) SiteProblem {
@@ -245,12 +267,17 @@ func OwnMember(j *Judgement) SiteMember {
 	m := SiteMember{
 		QMgr: j.QMgr, Local: true, Observes: j.Observe, Drained: httpapi.DrainedOf(j.Drain),
 		Attention: j.Attention(), Instances: GuardedInstances(j), Stalled: StalledChannels(&j.Facts),
+		Symptoms: j.Symptoms(), Standby: j.Standby, Warnings: j.Warnings, Checks: j.Checks,
+	}
+	for i := range j.Holds {
+		m.Holds = append(m.Holds, httpapi.HeldOf(&j.Holds[i]))
 	}
 	switch {
 	case j.Standby:
 		m.Silence = "the daemon stands by, and no daemon answers for the active host"
 	case !seesQueueManager(j):
 		m.Silence = "the queue manager does not answer its daemon"
+		m.SampleError = cmp.Or(j.Runner.SampleErr, "No sample has succeeded yet.")
 	}
 	return m
 }

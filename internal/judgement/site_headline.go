@@ -2,10 +2,10 @@ package judgement
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
@@ -14,15 +14,20 @@ import (
 // siteHeadline returns the conclusion about the site. The most serious finding is its text, and the others follow.
 func siteHeadline(s *Site, members []SiteMember, needYou int) Headline {
 	h := Headline{NeedYou: needYou}
-	findings := slices.DeleteFunc([]string{
-		describeNeed(needYou), s.describeLate(), s.describeSilent(), s.describeAwaited(), s.describeStalled(), s.describeDrained(),
-		describeObserving(members), describeUnprotected(s.queuesWith(isUnprotected)),
-	}, func(finding string) bool { return finding == "" })
-	if len(findings) == 0 {
-		findings = s.otherDoubts(members)
+	titles := incident.Summary(s.Incidents)
+	conditions := withoutEmpty(
+		s.describeAwaited(), s.describeDrained(), describeObserving(members), describeUnprotected(s.queuesWith(hasBrokenRule)),
+		describeNoSpare(s.queuesWith(lacksSpare)),
+	)
+	isTroubled := needYou+len(s.Silent)+len(s.Stalled)+len(conditions) > 0
+	if !isTroubled {
+		conditions = s.otherDoubts(members)
 	}
+	findings := slices.Concat(withoutEmpty(describeNeed(needYou)), titles, conditions)
 	switch {
-	case len(findings) > 0:
+	case isTroubled && len(findings) == 0:
+		h.Text = "The state of " + wording.Series(namesOf(s.Silent)) + " is unknown"
+	case isTroubled, len(conditions) > 0:
 		h.Text = findings[0]
 		findings = findings[1:]
 	case !slices.ContainsFunc(members, func(m SiteMember) bool { return !m.isIdle() }):
@@ -30,31 +35,24 @@ func siteHeadline(s *Site, members []SiteMember, needYou int) Headline {
 		h.Idle = true
 	case slices.ContainsFunc(members, hasReminders):
 		m := members[slices.IndexFunc(members, hasReminders)]
-		findings = []string{clipSentence(describeReminders(m.QMgr, m.Attention.Reminders))}
+		findings = append(findings, clipSentence(describeReminders(m.QMgr, m.Attention.Reminders)))
 		h.Text = nothingUrgent
 		h.Good = true
 	default:
-		h.Text = "Nothing needs you"
+		h.Text = AllIsWell
 		h.Good = true
 	}
-	if handled := s.queuesWith(isHandled); len(handled) > 0 {
-		findings = append(findings, "situationd has handled "+wording.Agree(len(handled), "an outage of ", "outages of ")+wording.Series(handled)+
-			wording.Agree(len(handled), "; its cause is", "; their causes are")+" still there")
-	}
-	if h.Good && len(findings) == 0 {
-		findings = []string{describeAnswering(len(members))}
-	}
-	if len(findings) > 0 {
-		h.More = strings.Join(findings, ". ") + "."
+	if h.More = joinSentences(findings); h.More == "" && h.Good {
+		h.More = s.Coverage
 	}
 	return h
 }
 
-func hasReminders(m SiteMember) bool { return m.Attention != nil && len(m.Attention.Reminders) > 0 }
-
-func describeAnswering(members int) string {
-	return wording.NumberOf(members, "member") + wording.Agree(members, " answers", " answer") + ", and no message is late"
+func withoutEmpty(texts ...string) []string {
+	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
 }
+
+func hasReminders(m SiteMember) bool { return m.Attention != nil && len(m.Attention.Reminders) > 0 }
 
 func describeNeed(problems int) string {
 	if problems == 0 {
@@ -70,9 +68,16 @@ func describeUnprotected(queues []string) string {
 	return wording.Series(queues) + wording.Agree(len(queues), " is", " are") + " not protected"
 }
 
+func describeNoSpare(queues []string) string {
+	if len(queues) == 0 {
+		return ""
+	}
+	return "No spare reader is left for " + wording.Series(queues)
+}
+
+func hasBrokenRule(q *SiteQueue) bool { return isUnprotected(q) && !followsOutage(q.Gap) }
+func lacksSpare(q *SiteQueue) bool    { return isUnprotected(q) && followsOutage(q.Gap) }
 func isUnprotected(q *SiteQueue) bool { return q.Protection == protection.Unprotected }
-func isHandled(q *SiteQueue) bool     { return q.Condition == ConditionHandled }
-func isLate(q *SiteQueue) bool        { return q.Condition == ConditionLate }
 
 func (s *Site) queuesWith(match func(*SiteQueue) bool) (names []string) {
 	for i := range s.Queues {
@@ -83,34 +88,11 @@ func (s *Site) queuesWith(match func(*SiteQueue) bool) (names []string) {
 	return names
 }
 
-func (s *Site) describeLate() string {
-	late := s.queuesWith(isLate)
-	if len(late) == 0 {
-		return ""
-	}
-	return "Messages are late for " + wording.Series(late)
-}
-
-func (s *Site) describeSilent() string {
-	silent := slices.DeleteFunc(namesOf(s.Silent), func(qmgr string) bool { return slices.Contains(s.awaited, qmgr) })
-	if len(silent) == 0 {
-		return ""
-	}
-	return wording.Series(silent) + wording.Agree(len(silent), " does", " do") + " not answer"
-}
-
 func (s *Site) describeAwaited() string {
 	if len(s.awaited) == 0 {
 		return ""
 	}
 	return wording.Series(s.awaited) + wording.Agree(len(s.awaited), " has", " have") + " not answered yet"
-}
-
-func (s *Site) describeStalled() string {
-	if len(s.Stalled) == 0 {
-		return ""
-	}
-	return wording.NumberOf(len(s.Stalled), "channel") + wording.Agree(len(s.Stalled), " is", " are") + " stalled"
 }
 
 func (s *Site) describeDrained() string {
@@ -178,7 +160,7 @@ func namesOf(notes []MemberNote) []string {
 // HeadlineOn returns the headline that one member shows. It is good only if both the member and the site are well. The
 // member's own words are more exact, so they stay unless the site has worse news.
 func (s *Site) HeadlineOn(j *Judgement) Headline {
-	own, site := j.Headline(), s.Headline
+	own, site := headlineOf(j, s.Incidents), s.Headline
 	switch {
 	case s.Members <= 1, own.Idle && site.Idle:
 		return own
@@ -187,9 +169,8 @@ func (s *Site) HeadlineOn(j *Judgement) Headline {
 		own.NeedYou += site.NeedYou
 	case site.NeedYou > own.NeedYou, own.Good, own.Idle:
 		return site
-	}
-	if late := s.describeLate(); late != "" {
-		own.More = strings.TrimSpace(own.More + " " + late + ".")
+	case own.Unprotected && len(s.Incidents) > 0 && !site.Good: // a rescue reads as a rescue
+		own.Text, own.More = site.Text, site.More
 	}
 	return own
 }
@@ -197,7 +178,8 @@ func (s *Site) HeadlineOn(j *Judgement) Headline {
 // AttentionOn returns a member's summary with the site's headline, and with the problems of all other members.
 func (s *Site) AttentionOn(j *Judgement) *httpapi.Attention {
 	out, h := j.Attention(), s.HeadlineOn(j)
-	if out.Idle && h.NeedYou == 0 && s.describeSilent() == "" { // the status has no table that would explain the site's headline
+	out.Incidents, out.Standing, out.Coverage = s.Incidents, s.Standing, s.Coverage
+	if out.Idle && h.NeedYou == 0 && len(s.Silent) == len(s.awaited) { // the status has no table that would explain the site's headline
 		if !h.Good && !h.Idle {
 			out.More += " " + h.Text + "."
 			out.Idle = false
@@ -206,9 +188,6 @@ func (s *Site) AttentionOn(j *Judgement) *httpapi.Attention {
 	}
 	out.Good, out.Headline, out.More, out.Idle = h.Good, h.Text, h.More, h.Idle
 	out.Elsewhere = h.NeedYou - out.NeedYou
-	if unprotected := s.queuesWith(isUnprotected); len(unprotectedQueues(&j.Facts)) == 0 && h.Text == describeUnprotected(unprotected) {
-		s.locateGap(out)
-	}
 	out.Problems = slices.DeleteFunc(out.Problems, s.hasOwnWords)
 	listed := map[[2]string]bool{}
 	for _, c := range out.Problems {
@@ -223,17 +202,6 @@ func (s *Site) AttentionOn(j *Judgement) *httpapi.Attention {
 		})
 	}
 	return out
-}
-
-// locateGap adds the member on which a queue is not protected, because the table of the status has only local instances.
-func (s *Site) locateGap(a *httpapi.Attention) {
-	a.Headline += " on every member"
-	for i := range s.Queues {
-		if q := &s.Queues[i]; isUnprotected(q) && q.Gap != nil {
-			a.More = strings.TrimSpace("On " + q.GapOn + ", the rule of " + q.Queue + " cannot work: " + q.Gap.Text + ". " + a.More)
-			return
-		}
-	}
 }
 
 // hasOwnWords reports whether another member describes a custom rule on the instance that a peer's short note is about.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
@@ -34,6 +35,7 @@ type SiteQueue struct {
 	Instances []SiteInstance `json:"instances"`
 
 	hasActingRule bool // on some member, even a silent one
+	gaps          []incident.Symptom
 }
 
 // SiteInstance is one instance in the table of the site.
@@ -115,6 +117,8 @@ func (t *queueTable) addInstance(m *SiteMember, in *httpapi.GuardedInstance) {
 	gap := in.Gap
 	if m.Observes {
 		gap = &httpapi.Gap{Reason: string(protection.Observe), Level: string(protection.Off), Text: "the daemon only observes"}
+	} else {
+		row.gaps = append(row.gaps, instanceGaps(m.QMgr, in)...)
 	}
 	row.addProtection(protectionOf(m, in), gap, m.QMgr)
 }
@@ -290,7 +294,7 @@ func (q *SiteQueue) Reason() string {
 	switch {
 	case q.Gap == nil, q.OnlyObserved():
 		return ""
-	case q.lacksFallback():
+	case followsOutage(q.Gap):
 		return q.GapOn + " has no fallback: " + q.Gap.Text
 	}
 	return "on " + q.GapOn + ": " + q.Gap.Text
@@ -298,16 +302,10 @@ func (q *SiteQueue) Reason() string {
 
 // Fix returns the step that closes the gap, or "". The outage of another instance has its own advice.
 func (q *SiteQueue) Fix() string {
-	if q.Gap == nil || q.lacksFallback() {
+	if q.Gap == nil || followsOutage(q.Gap) {
 		return ""
 	}
 	return q.Gap.Fix
-}
-
-// lacksFallback reports whether the gap only follows from an outage of the other instances.
-func (q *SiteQueue) lacksFallback() bool {
-	code := protection.Code(q.Gap.Reason)
-	return code == protection.NoneServed || code == protection.Lowered
 }
 
 // MaxWait formats max_wait as a rule states it.
@@ -316,10 +314,13 @@ func (q *SiteQueue) MaxWait() string { return formatSeconds(q.MaxWaitS, time.Mil
 // LongestWait formats the longest wait like max_wait. A plus sign means "at least".
 func (q *SiteQueue) LongestWait() string {
 	text := formatSeconds(q.WaitS, time.Second)
-	if q.WaitS != nil && q.WaitIsPartial {
-		text += "+"
+	switch {
+	case q.WaitS == nil, !q.WaitIsPartial:
+		return text
+	case *q.WaitS < 1: // "at least nothing" would read as no wait
+		return ""
 	}
-	return text
+	return text + "+"
 }
 
 func formatSeconds(s *float64, unit time.Duration) string {

@@ -211,9 +211,10 @@ func (s *Stall) otherMessages() (n int) {
 // StalledChannels returns the stalls as the status lists them.
 func StalledChannels(f *Facts) (list []httpapi.StalledChannel) {
 	for _, s := range Stalls(f) {
+		remedy := s.remedy(f)
 		c := httpapi.StalledChannel{
 			Channel: s.Channel, State: s.State, Member: s.Member, XmitQ: s.XmitQ, Level: s.Level, Queues: []httpapi.WaitingQueue{},
-			Others: s.otherMessages(), Problem: s.problem(), Helps: s.remedy(f).String(),
+			Others: s.otherMessages(), Problem: s.problem(), Helps: remedy.String(), Commands: remedy.commands(),
 		}
 		for _, q := range s.Queues {
 			c.Queues = append(c.Queues, httpapi.WaitingQueue{

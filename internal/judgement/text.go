@@ -65,3 +65,13 @@ func (t *Text) UnmarshalJSON(b []byte) error {
 	}
 	return nil
 }
+
+// commands returns the texts of the code spans.
+func (t Text) commands() (out []string) {
+	for _, s := range t {
+		if s.Kind == CodeSpan {
+			out = append(out, s.Text)
+		}
+	}
+	return out
+}

@@ -35,3 +35,17 @@ func LooksHung(it *situations.ItemStatus, row *situations.Row) bool {
 	env, _ := EnvOf(row)
 	return !it.Observe && it.Wait > 0 && it.Service.State == situations.StateUnserved && env.IPPROCS > 0
 }
+
+// knownWait returns the wait of an item's oldest message in seconds, or nil. Without MONQ, a rule measures it only
+// while the instance is not served.
+func knownWait(j *Judgement, it *Item) *float64 {
+	if it.Row == nil {
+		return nil
+	}
+	wait, age := j.LongestWait(it.ItemStatus), oldestAge(it.Row)
+	isMeasured := it.Service.State != "" && age != nil
+	if wait > 0 || isMeasured {
+		return seconds(wait)
+	}
+	return age
+}

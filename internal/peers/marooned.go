@@ -15,11 +15,11 @@ const minOutage = 10 * time.Second
 // Marooned returns a warning for each queue manager that had messages waiting when it stopped answering.
 // No other instance can deliver those messages. The text stays the same during an outage, so that it
 // counts as one warning.
-func (c *Client) Marooned(now time.Time) []string {
+func (c *Client) Marooned(now time.Time) map[string]string {
 	if c == nil {
 		return nil
 	}
-	var out []string
+	out := map[string]string{}
 	for _, p := range c.all() {
 		last := p.lastPoll()
 		if last.err == "" && !last.stale || last.aliveAt.IsZero() || now.Sub(last.aliveAt) < max(minOutage, c.opt.MaxSampleAge()+last.pause) {
@@ -43,10 +43,9 @@ func (c *Client) Marooned(now time.Time) []string {
 		if last.err == "" {
 			format = "%s of %s %s on %s, which has not answered its daemon since %s; %s until it is back"
 		}
-		out = append(out, fmt.Sprintf(format, wording.Count(messages, "message"), wording.List(queues, 3), wording.Agree(messages, "was", "were"),
-			last.qmgr, last.aliveAt.UTC().Format(time.RFC3339), wording.Agree(messages, "the message waits", "they wait")))
+		out[last.qmgr] = fmt.Sprintf(format, wording.Count(messages, "message"), wording.List(queues, 3), wording.Agree(messages, "was", "were"),
+			last.qmgr, last.aliveAt.UTC().Format(time.RFC3339), wording.Agree(messages, "the message waits", "they wait"))
 	}
-	slices.Sort(out)
 	return out
 }
 

@@ -26,22 +26,22 @@ func TestMarooned_WarnsOfMessagesOnUnreachablePeer(t *testing.T) {
 		p.recordPoll(p.peers[0], status, nil, 0)
 		gone := errors.New("connection refused")
 		p.recordPoll(p.peers[0], &httpapi.PeerStatus{}, gone, 0)
-		if got := p.Marooned(time.Now()); got != nil {
+		if got := p.Marooned(time.Now()); len(got) > 0 {
 			t.Errorf("warning right after the first failed poll: %q", got)
 		}
 		time.Sleep(minOutage)
 		got := p.Marooned(time.Now())
-		if len(got) != 1 || !strings.HasPrefix(got[0], "12 messages of ORDERS, PAY were on QM3 when its daemon last answered, at 2000-01-01T00:00:00Z") {
+		if len(got) != 1 || !strings.HasPrefix(got["QM3"], "12 messages of ORDERS, PAY were on QM3 when its daemon last answered, at 2000-01-01T00:00:00Z") {
 			t.Errorf("%q", got)
 		}
 		p.recordPoll(p.peers[0], status, nil, 0)
-		if got := p.Marooned(time.Now()); got != nil {
+		if got := p.Marooned(time.Now()); len(got) > 0 {
 			t.Errorf("warning after the peer answered again: %q", got)
 		}
 		status.Stale = true
 		time.Sleep(minOutage)
 		p.recordPoll(p.peers[0], status, nil, 0)
-		if got := p.Marooned(time.Now()); len(got) != 1 || !strings.Contains(got[0], "QM3, which has not answered its daemon since 2000-01-01T00:00:10Z") {
+		if got := p.Marooned(time.Now()); len(got) != 1 || !strings.Contains(got["QM3"], "QM3, which has not answered its daemon since 2000-01-01T00:00:10Z") {
 			t.Errorf("only the queue manager is down: %q", got)
 		}
 	})

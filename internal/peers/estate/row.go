@@ -8,6 +8,7 @@ import (
 
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -38,6 +39,8 @@ type Row struct {
 	Holds   []httpapi.Held `json:"holds"`
 	Note    string         `json:"note"`
 	Hosts   []Host         `json:"hosts"`
+	// DaemonNotes repeats the parts of Note that could cause trouble at the next failover.
+	DaemonNotes []string `json:"-"`
 
 	notes  []string
 	remote []httpapi.Concern // problems of other queue managers
@@ -100,7 +103,9 @@ func newRow(a *Answer[Facts]) Row {
 	if queues := judgement.UnprotectedOn(new(siteMember(a))); len(queues) > 0 {
 		r.note("unprotected: %s", wording.List(queues, 3))
 	}
+	before := len(r.notes)
 	r.noteDaemons(a, best)
+	r.DaemonNotes = slices.Clone(r.notes[before:])
 	r.noteHolds()
 	return r
 }
@@ -117,7 +122,7 @@ func (r *Row) addFacts(f *Facts) {
 	if f.Lowered != nil {
 		var names []string
 		for i := range f.Lowered {
-			if l := &f.Lowered[i]; l.Back != httpapi.BackWould { // skip lowerings that an observing daemon only recorded
+			if l := &f.Lowered[i]; l.Back != httpapi.BackWould && protection.IsLever(l.Attribute) { // skip lowerings that an observing daemon only recorded
 				names = append(names, l.Name())
 			}
 		}

@@ -1,6 +1,7 @@
 package estate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -83,6 +84,11 @@ func siteMember(a *Answer[Facts]) judgement.SiteMember {
 	m.Earlier = best.Value.Earlier
 	m.Attention = best.Value.Attention
 	m.Instances = best.Value.Instances
+	m.Symptoms = best.Value.Symptoms
+	m.Holds, m.Warnings, m.Checks = best.Status.Holds, best.Status.Warnings, best.Status.Checks
+	if m.Standby = best.Role() == StandsBy; !m.Standby {
+		m.SampleError = cmp.Or(best.Status.SampleError, best.Status.NotReady)
+	}
 	return m
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 )
 
 // Facts holds the data that the table needs from a daemon in addition to its status. A nil field is unknown.
@@ -17,6 +18,7 @@ type Facts struct {
 	// share is derived from other answers.
 	Instances []httpapi.GuardedInstance
 	Earlier   bool
+	Symptoms  []incident.Symptom
 }
 
 // ReadFacts is a Request that fetches a daemon's Facts, for NewTable.
@@ -33,8 +35,20 @@ func ReadFacts(ctx context.Context, d *Daemon) (f Facts, err error) {
 			return f, err
 		}
 	}
-	err = readInstances(ctx, d, &f)
+	if err = readInstances(ctx, d, &f); err == nil && !f.Earlier {
+		f.Symptoms = readSymptoms(ctx, d)
+	}
 	return f, err
+}
+
+// readSymptoms returns nil for a release up to 0.6.0, and for a list that is too long. The site then quotes the
+// daemon's problems.
+func readSymptoms(ctx context.Context, d *Daemon) []incident.Symptom {
+	var answer httpapi.Symptoms
+	if err := d.Get(ctx, httpapi.SymptomsPath, &answer); err != nil {
+		return nil
+	}
+	return answer.Symptoms
 }
 
 var errNoList = errors.New("the answer is not that of a daemon: it has no list of lowered instances")

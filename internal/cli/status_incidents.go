@@ -1,0 +1,108 @@
+package cli
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
+	"github.com/situationd/situationd/internal/judgement"
+)
+
+// The size of a terminal that reports none, and the least number of rows that the short status uses.
+const (
+	usualWidth = 80
+	usualRows  = 24
+)
+
+// shortStatus is the status without its tables.
+type shortStatus struct {
+	headline  judgement.Headline
+	incidents []incident.Incident
+	standing  []incident.Line
+	coverage  string
+	footer    []string
+}
+
+// write prints the status on one screen of a terminal, whose size may be unknown.
+func (s *shortStatus) write(w io.Writer, width, rows int) error {
+	screen := incident.Screen{Now: time.Now(), Width: cmp.Or(width, usualWidth)}
+	fold := func(texts ...string) []string {
+		var lines []incident.Line
+		for _, text := range texts {
+			lines = append(lines, incident.Line{Text: text})
+		}
+		return screen.Lines(nil, lines)
+	}
+	var head, foot []string
+	switch h := s.headline; {
+	case h.Good && h.Text == judgement.AllIsWell && len(s.incidents) == 0:
+		head, foot = fold(h.Text+". "+s.coverage), fold(s.footer...)
+	case len(s.incidents) == 0:
+		head, foot = fold(h.Text+". "+h.More), fold(append([]string{s.coverage}, s.footer...)...)
+	default:
+		foot = fold(append([]string{s.coverage}, s.footer...)...)
+	}
+	const forPromptAndError = 2
+	screen.Rows = max(max(rows, usualRows)-len(head)-len(foot)-forPromptAndError, 1)
+	_, err := io.WriteString(w, strings.Join(slices.Concat(head, screen.Lines(s.incidents, s.standing), foot), "\n")+"\n")
+	return err
+}
+
+func shortStatusOf(s *httpapi.Status) *shortStatus {
+	a := s.Attention
+	out := &shortStatus{
+		headline:  judgement.Headline{Good: a.Good, Text: a.Headline, More: a.More},
+		incidents: a.Incidents, standing: slices.Clone(a.Standing), coverage: a.Coverage, footer: []string{memberLine(s)},
+	}
+	if s.Waits != "" && !s.Observe && !s.Standby && s.SampleError == "" {
+		out.standing = slices.Insert(out.standing, 0, incident.Line{Text: "This daemon does not act: " + s.Waits + "."})
+	}
+	for i := range s.DeadLetters {
+		out.standing = append(out.standing, incident.Line{Text: judgement.Sentence(describeDeadLetters(&s.DeadLetters[i]))})
+	}
+	return out
+}
+
+// reportsIncidents is false for a daemon of a release up to 0.6.0.
+func reportsIncidents(s *httpapi.Status) bool {
+	return s.Attention != nil && s.Attention.Incidents != nil
+}
+
+// incidentsOf returns the incidents of a status. It quotes the problems of an earlier release.
+func incidentsOf(s *httpapi.Status) []incident.Incident {
+	if reportsIncidents(s) {
+		return s.Attention.Incidents
+	}
+	return judgement.JudgeSite([]judgement.SiteMember{{QMgr: s.QMgr, Attention: s.Attention, Stalled: s.StalledChannels}}).Incidents
+}
+
+// writeIncidents prints incidents and standing conditions in full.
+func writeIncidents(b *bytes.Buffer, incidents []incident.Incident, standing []incident.Line, width int) {
+	for _, line := range (incident.Screen{Now: time.Now(), Width: width}).Lines(incidents, standing) {
+		if line != "" { // scripts count the empty lines before a table
+			b.WriteString(line + "\n")
+		}
+	}
+}
+
+// printTimeline prints the events among some lines of journals.
+func printTimeline(env *cmdutil.Env, lines []json.RawMessage) error {
+	events := incident.Timeline(lines)
+	if len(events) == 0 {
+		fmt.Fprintln(env.Stderr, "note: no incident is recorded; releases up to 0.6.0 record none")
+	}
+	var b bytes.Buffer
+	for i := range events {
+		b.WriteString(events[i].Line(time.Now()) + "\n")
+	}
+	_, err := b.WriteTo(env.Stdout)
+	return err
+}

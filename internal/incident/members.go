@@ -1,0 +1,92 @@
+package incident
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+
+	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/util/wording"
+)
+
+// titleOf returns the title of an incident that only quotes its symptoms.
+func titleOf(list symptoms) string {
+	first, items := list[0], list.items()
+	switch {
+	case first.Kind == KindChannel && first.SeenFrom == "":
+		return "Messages wait on transmission queues of " + first.QMgr
+	case first.Kind == KindChannel:
+		return "Messages for " + first.QMgr + " wait on " + wording.Series(list.reporters())
+	case first.Kind == health.Elsewhere:
+		return first.QMgr + " reports a problem with " + named(items)
+	}
+	subject := cmp.Or(health.KindOf(first.Kind).Title, first.Rule, "A problem")
+	if len(items) == 0 || items[0] == "QMGR("+first.QMgr+")" {
+		return subject + " on " + first.QMgr
+	}
+	return subject + ": " + named(items) + " on " + first.QMgr
+}
+
+// unavailable matches the reason codes of a queue manager that does not run, or cannot be reached.
+var unavailable = regexp.MustCompile(`MQRC_(Q_MGR_(NOT_AVAILABLE|QUIESCING|STOPPING)|CONNECTION_(BROKEN|QUIESCING|STOPPING)|HOST_NOT_AVAILABLE)( \(\d+\))?`)
+
+// IsUnavailable reports whether the error of a sample points at the queue manager, and not at the daemon's set-up.
+func IsUnavailable(sampleError string) bool { return unavailable.MatchString(sampleError) }
+
+func describeConnection(list symptoms) (title string, p Part) {
+	first := list[0]
+	p = quote(list)
+	title = "Cannot sample queue manager " + first.QMgr
+	if reason := unavailable.FindString(first.Problem); reason != "" {
+		title = "Cannot connect to queue manager " + first.QMgr
+		p.Now[0].Text = reason + "."
+	}
+	p.state("It is unknown whether messages are late on " + first.QMgr + ".")
+	return title, p
+}
+
+func describeSilence(list symptoms) (title string, p Part) {
+	qmgrs := list.qmgrs()
+	title = "No answer from situationd on " + wording.Series(qmgrs)
+	if list[0].Disputed {
+		p = quote(list)
+		p.state("That daemon runs, but " + wording.Series(list.reporters()) + " cannot reach it.")
+		return title, p
+	}
+	var causes symptoms // one for each daemon, however many peers report it
+	for _, reports := range list.groupBy(func(s *Symptom) string { return s.QMgr }) {
+		causes = append(causes, &Symptom{QMgr: reports[0].QMgr, Problem: reports[0].Problem})
+	}
+	const refused = "connection refused"
+	if causes.has(func(s *Symptom) bool { return !strings.Contains(s.Problem, refused) }) {
+		p.Now = quoteState(causes)
+	} else {
+		title += " (" + refused + ")"
+	}
+	p.state("The state of " + wording.Series(qmgrs) + wording.Agree(len(qmgrs), " and its", " and their") + " queues is unknown.")
+	p.Next = []Line{{Text: "Check that the " + wording.Agree(len(qmgrs), "host is", "hosts are") + " up and situationd is running."}}
+	return title, p
+}
+
+// addEffects adds the faults that follow from an unreachable queue manager. Their advice is left out, unless it would
+// still be needed after the return of that queue manager.
+func addEffects(p *Part, effects symptoms) {
+	for _, same := range effects.groupBy(describeChannelState) {
+		p.state(describeChannelState(same[0]) + " on " + wording.Series(same.reporters()) + ".")
+	}
+	others := effects.where(func(s *Symptom) bool { return s.Kind != KindRule || s.State == "" })
+	p.Now = append(p.Now, quotes(others, func(s *Symptom) string { return s.Problem })...)
+	p.Now = append(p.Now, quotes(effects, func(s *Symptom) string { return s.Did })...)
+	p.state(describeLateness(effects.where(isLate)))
+	stopped := effects.where(func(s *Symptom) bool { return s.State == "STOPPED" })
+	p.Next = append(p.Next, quotes(stopped, func(s *Symptom) string { return s.Helps })...)
+	p.Next = append(p.Next, quotes(effects, func(s *Symptom) string { return s.Also })...)
+	p.Next = append(p.Next, quotes(effects, describeRunbook)...)
+}
+
+func describeChannelState(s *Symptom) string {
+	if s.State == "" {
+		return ""
+	}
+	return strings.TrimSuffix(strings.TrimPrefix(s.Item, "CHANNEL("), ")") + " is " + s.State
+}

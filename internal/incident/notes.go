@@ -1,0 +1,55 @@
+package incident
+
+import "strings"
+
+// Note holds the texts that an alert takes from its incident.
+type Note struct {
+	Title string
+	// Brief has the state and the next step of readers. It names no queue and no number, so that a template can list
+	// together all alerts with the same text. It is empty if the alert's own advice is more exact.
+	Brief string
+	// Command moves the backed-out messages of the alert's queue. Brief then ends by introducing it.
+	Command string
+}
+
+// Subject identifies the symptom behind an alert.
+type Subject struct{ Kind, QMgr, Item, Rule string }
+
+// Notes returns the texts for the alerts of one daemon.
+func Notes(all []Symptom) map[Subject]Note {
+	notes := map[Subject]Note{}
+	for _, group := range prepare(all).where(isAcute).groupBy((*Symptom).key) {
+		title := describe(group).Title
+		for _, s := range group {
+			note := Note{Title: title}
+			if s.Kind == KindReaders && s.Helps == "" && s.Also == "" {
+				note.Brief, note.Command = briefOf(s)
+			}
+			notes[Subject{s.Kind, s.QMgr, s.Item, s.Rule}] = note
+		}
+	}
+	return notes
+}
+
+var withoutQueues = strings.NewReplacer(" for $Q", "", " of $Q", "", " with $Q", "")
+
+func briefOf(s *Symptom) (brief, command string) {
+	one := symptoms{s}
+	lateness := "These queues have no late message."
+	switch {
+	case s.Late && s.BackedOut > 0:
+		lateness = "Backed-out messages remain and are late."
+	case s.Late:
+		lateness = "Messages are late."
+	case s.WaitS == nil:
+		lateness = "It is unknown whether messages are late."
+	case s.BackedOut > 0:
+		lateness = "Backed-out messages remain, and are not late yet."
+	}
+	fault := withoutQueues.Replace(wordsFor[s.Reader].one) + placeOf(one) + "."
+	brief = sentences(fault, describeFlow(s), lateness, describeDeadEnd(one)) + "\nNext: " + usualStep(one)
+	if isMovable(s) {
+		return brief + " " + moveStep(s.QMgr), moveCommand(one)
+	}
+	return brief, ""
+}

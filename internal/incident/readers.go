@@ -1,0 +1,231 @@
+package incident
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/internal/util/cmdline"
+	"github.com/situationd/situationd/internal/util/wording"
+)
+
+// readerWords describes a state of readers. $Q stands for the queues, and $M for the queue managers.
+type readerWords struct {
+	one, many string // the title, without its place
+	short     string // beside other states; empty if the title is short enough
+	next      string
+}
+
+var wordsFor = map[Reader]readerWords{
+	ReaderNone: {one: "No reader for $Q", many: "No readers for $Q", next: "Start the application on $M."},
+	ReaderCrashing: {
+		one: "The reader of $Q keeps disconnecting", many: "Readers of $Q keep disconnecting",
+		next: "Read the application's log on $M. It may be in a crash loop, perhaps over a poison message.",
+	},
+	ReaderStalled: {
+		one: "The reader of $Q has stalled", many: "Readers of $Q have stalled", short: "$Q stalled",
+		next: "Find out what the application on $M waits for, or restart it.",
+	},
+	ReaderGetDisabled: {one: "Get is disabled for $Q", many: "Get is disabled for $Q", next: "Enable get on $M."},
+	ReaderFailing: {
+		one: "The backout queue of $Q grows", many: "The backout queues of $Q grow", next: "Read the application's log on $M.",
+	},
+	ReaderSlow: {
+		one: "The reader of $Q is too slow", many: "Readers of $Q are too slow", short: "$Q too slow",
+		next: "Find out why the application on $M is slow, or add readers.",
+	},
+	ReaderUnknown:     {one: "Trouble with $Q", many: "Trouble with $Q", next: "Check the application on $M."},
+	ReaderUnconfirmed: {one: "Messages wait for a reader of $Q", many: "Messages wait for readers of $Q", next: "Check that the application on $M runs."},
+	ReaderBack: {
+		one: "The reader of $Q is recovering", many: "Readers of $Q are recovering", short: "$Q recovering",
+		next: "Wait. situationd restores each instance once its reader keeps up.",
+	},
+}
+
+// describeFault describes symptoms with the same state of readers, without their place.
+func describeFault(list symptoms) string {
+	words, items := wordsFor[list[0].Reader], list.items()
+	return strings.Replace(wording.Agree(len(items), words.one, words.many), "$Q", named(items), 1)
+}
+
+func placeOf(list symptoms) string { return " on " + wording.Series(list.qmgrs()) }
+
+func byState(list symptoms) []symptoms {
+	faults := list.groupBy(func(s *Symptom) string { return "." + string(s.Reader) })
+	slices.SortFunc(faults, func(x, y symptoms) int {
+		return cmp.Compare(slices.Index(readerStates, x[0].Reader), slices.Index(readerStates, y[0].Reader))
+	})
+	return faults
+}
+
+// byPlace splits a fault, so that a sentence about some queues and members holds for each pair.
+func byPlace(fault symptoms) []symptoms {
+	places := map[string]string{}
+	for _, instances := range fault.groupBy(func(s *Symptom) string { return s.Item }) {
+		places[instances[0].Item] = strings.Join(instances.qmgrs(), " ")
+	}
+	parts := fault.groupBy(func(s *Symptom) string { return cmp.Or(places[s.Item], ".") })
+	if isScattered := len(parts) > 2; isScattered {
+		return []symptoms{fault}
+	}
+	return parts
+}
+
+func describeReaders(list symptoms) (title string, parts []Part) {
+	var faults []symptoms
+	for _, fault := range byState(list) {
+		faults = append(faults, byPlace(fault)...)
+	}
+	title = readersTitle(faults, list.qmgrs())
+	slices.SortStableFunc(faults, func(x, y symptoms) int {
+		return cmp.Or(trueFirst(x.has(isLate), y.has(isLate)), cmp.Compare(x.level().rank(), y.level().rank()))
+	})
+	for _, fault := range faults {
+		p := Part{Now: []Line{}, Next: append(usualSteps(fault), quoteSteps(fault)...)}
+		if len(faults) > 1 {
+			p.Heading = describeFault(fault) + placeOf(fault)
+		}
+		addRescue(&p, fault)
+		p.state(describeWaiting(fault), describeDeadEnd(fault))
+		p.Now = slices.Concat(p.Now, quoteState(fault), laterOnsets(fault, list.since()))
+		parts = append(parts, p)
+	}
+	return title, parts
+}
+
+func readersTitle(faults []symptoms, qmgrs []string) string {
+	isOneMember := len(faults) > 1 && len(qmgrs) == 1
+	var phrases []string
+	for i, fault := range faults {
+		phrase := describeFault(fault)
+		if i > 0 || isOneMember {
+			short := strings.Replace(wordsFor[fault[0].Reader].short, "$Q", named(fault.items()), 1)
+			phrase = cmp.Or(short, strings.ToLower(phrase[:1])+phrase[1:])
+		}
+		if !isOneMember {
+			phrase += placeOf(fault)
+		}
+		phrases = append(phrases, phrase)
+	}
+	if isOneMember {
+		return qmgrs[0] + ": " + strings.Join(phrases, "; ")
+	}
+	return strings.Join(phrases, "; ")
+}
+
+// addRescue adds where new messages go, and how many have moved.
+func addRescue(p *Part, fault symptoms) {
+	flows := quotes(fault, describeFlow)
+	moved := ""
+	if n := fault.sum(func(s *Symptom) int { return s.Moved }); n > 0 {
+		moved = "Moved " + wording.NumberOf(n, "message") + "."
+	}
+	if len(flows) == 1 && flows[0].Text == describeFlow(fault[0]) { // it holds for all queues
+		p.state(flows[0].Text, moved)
+		return
+	}
+	p.Now = append(p.Now, flows...)
+	p.state(moved)
+}
+
+func (s *Symptom) isDiverted() bool {
+	return len(s.To) > 0 && !slices.Contains(s.To, s.QMgr) && !s.Nowhere
+}
+
+func describeFlow(s *Symptom) string {
+	switch {
+	case len(s.To) == 0, s.Nowhere:
+		return ""
+	case !s.isDiverted():
+		return "New messages still go to " + wording.Series(s.To) + "."
+	}
+	text := "New messages go to " + wording.Series(s.To)
+	if s.NoSpare && len(s.To) == 1 && s.Reader != ReaderBack {
+		text += ", the only instance left"
+	}
+	if s.Bound {
+		text += ", unless their sender is bound to " + s.QMgr
+	}
+	return text + "."
+}
+
+// describeWaiting always states whether messages are late.
+func describeWaiting(fault symptoms) string {
+	backedOut := fault.sum(func(s *Symptom) int { return s.BackedOut })
+	others := fault.sum(func(s *Symptom) int { return s.Waiting }) - backedOut
+	remain := wording.NumberOf(backedOut, "backed-out message") + wording.Agree(backedOut, " remains", " remain")
+	onlyBackedOutAreLate := others <= 0 && !fault.has(func(s *Symptom) bool { return s.Late != (s.BackedOut > 0) })
+	if backedOut > 0 && onlyBackedOutAreLate {
+		return remain + wording.Agree(backedOut, " and is late", " and are late") + describeOldest(fault) + "."
+	}
+	var texts []string
+	if others > 0 {
+		texts = append(texts, wording.NumberOf(others, "message")+wording.Agree(others, " waits.", " wait."))
+	}
+	if backedOut > 0 {
+		texts = append(texts, remain+".")
+	}
+	switch {
+	case fault.has(isLate):
+		texts = append(texts, describeLateness(fault))
+	case fault.has(hasUnknownWait):
+		texts = append(texts, "It is unknown whether messages are late.")
+	case len(texts) > 0:
+		texts = append(texts, "None is late yet"+describeOldest(fault)+".")
+	default:
+		texts = append(texts, "No message is late there.")
+	}
+	return sentences(texts...)
+}
+
+const movingCannotHelp = "No instance keeps up, so moving messages cannot help."
+
+func describeDeadEnd(fault symptoms) string {
+	stuck := fault.where(func(s *Symptom) bool { return s.Nowhere && s.Reader != ReaderBack })
+	if len(stuck) == 0 {
+		return ""
+	}
+	return scope{items: len(fault.items())}.label(stuck, movingCannotHelp)
+}
+
+// SharedCauseStep is the next step when the readers of all instances are connected, and take no messages.
+const SharedCauseStep = "Check what these readers have in common, such as a database."
+
+// usualStep returns the next step for a state of readers.
+func usualStep(fault symptoms) string {
+	if fault[0].Reader == ReaderStalled && fault.has(func(s *Symptom) bool { return s.Shared }) {
+		return SharedCauseStep
+	}
+	return strings.Replace(wordsFor[fault[0].Reader].next, "$M", wording.Series(fault.qmgrs()), 1)
+}
+
+// usualSteps returns the steps for the symptoms that bring no advice of their own.
+func usualSteps(fault symptoms) []Line {
+	plain := fault.where(func(s *Symptom) bool { return s.Helps == "" })
+	if len(plain) == 0 {
+		return nil
+	}
+	steps := []Line{{Text: usualStep(plain)}}
+	for _, same := range plain.where(isMovable).groupBy(func(s *Symptom) string { return s.QMgr }) {
+		step := Line{Text: moveStep(same[0].QMgr)}
+		for _, sameFlags := range same.groupBy(func(s *Symptom) string { return "." + strings.Join(s.MoveFlags, " ") }) {
+			for batch := range slices.Chunk(sameFlags, maxQueuesPerCommand) {
+				step.Commands = append(step.Commands, moveCommand(batch))
+			}
+		}
+		steps = append(steps, step)
+	}
+	return steps
+}
+
+const maxQueuesPerCommand = 30
+
+func isMovable(s *Symptom) bool { return s.Movable && s.BackedOut > 0 }
+
+func moveStep(qmgr string) string {
+	return "Or, if its log shows no poison message, run on " + qmgr + "'s host:"
+}
+
+func moveCommand(list symptoms) string {
+	return cmdline.For(list[0].QMgr, slices.Concat([]string{"redistribute"}, list.items(), list[0].MoveFlags)...)
+}

@@ -1,0 +1,179 @@
+package incident
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/situationd/situationd/internal/util/wording"
+)
+
+// Screen lays incidents out as plain text.
+type Screen struct {
+	// Now has the reader's time zone.
+	Now time.Time
+	// Width is 0 if lines are not folded. Rows is 0 if nothing may be left out.
+	Width, Rows int
+}
+
+// detail limits the lines of one incident.
+type detail struct{ parts, lines, commands int }
+
+var (
+	everything = detail{math.MaxInt, math.MaxInt, math.MaxInt}
+	// shorter lists the forms that a screen tries in turn. The last one is the title.
+	shorter = []detail{{4, 6, 3}, {3, 3, 1}, {1, 3, 1}, {1, 1, 1}, {}}
+)
+
+const (
+	// minStandingRows stay free for standing conditions, so that no incident hides them.
+	minStandingRows = 4
+	// maxReservedTitles limits the rows that an incident leaves to the titles of those after it.
+	maxReservedTitles = 6
+)
+
+// Lines returns a block for each incident, and then the standing conditions. If they do not fit, later incidents
+// shrink to their titles, and then to a count.
+func (sc Screen) Lines(incidents []Incident, standing []Line) (out []string) {
+	if sc.Rows == 0 {
+		for i := range incidents {
+			out = append(out, sc.block(&incidents[i], everything)...)
+		}
+		return append(out, sc.list("", "", standing, everything)...)
+	}
+	room := sc.Rows - len(sc.standing(standing, minStandingRows))
+	for i := range incidents {
+		reserved := min(len(incidents)-i-1, maxReservedTitles)
+		block := sc.fit(&incidents[i], room-len(out)-reserved)
+		if i > 0 && len(out)+len(block)+min(reserved, 1) > room {
+			out = append(out, more(len(incidents)-i))
+			break
+		}
+		out = append(out, block...)
+	}
+	return append(out, sc.standing(standing, sc.Rows-len(out))...)
+}
+
+// fit returns the longest form of an incident that fits some rows, or else its title.
+func (sc Screen) fit(in *Incident, rows int) (block []string) {
+	for _, d := range shorter {
+		if block = sc.block(in, d); len(block) <= rows {
+			break
+		}
+	}
+	return block
+}
+
+// standing returns the first condition, and as many others as fit.
+func (sc Screen) standing(lines []Line, rows int) (out []string) {
+	for n := max(min(len(lines), rows), 1); n > 0; n-- {
+		if out = sc.list("", "", lines, detail{lines: n, commands: 1}); len(out) <= rows {
+			break
+		}
+	}
+	return out
+}
+
+func (sc Screen) block(in *Incident, d detail) []string {
+	title := in.Title
+	if !in.Since.IsZero() {
+		title += " (since " + Clock(in.Since, sc.Now) + ")"
+	}
+	out := sc.fold(wording.Plain(strings.ToUpper(in.Level.Word()), maxName)+"  ", "  ", title, nil)
+	if d.parts == 0 {
+		return out
+	}
+	for _, p := range in.Parts[:min(len(in.Parts), d.parts)] {
+		indent := "  "
+		if p.Heading != "" {
+			out = append(out, sc.fold(indent, indent, p.Heading+":", nil)...)
+			indent += "  "
+		}
+		out = append(out, sc.list(indent, "", p.Now, d)...)
+		out = append(out, sc.list(indent, "Next: ", p.Next, d)...)
+	}
+	if len(in.Parts) > d.parts {
+		out = append(out, "  "+more(len(in.Parts)-d.parts))
+	}
+	return append(out, "")
+}
+
+// list lays out lines. The first one gets a label.
+func (sc Screen) list(indent, label string, lines []Line, d detail) (out []string) {
+	hanging := cmp.Or(indent, "  ")
+	for _, line := range lines[:min(len(lines), d.lines)] {
+		texts := []string{line.Text}
+		if d == everything {
+			texts = append(texts, line.Alike...)
+		} else if len(line.Alike) > 0 {
+			texts[0] += " (" + wording.Number(len(line.Alike)) + " more)"
+		}
+		for _, text := range texts {
+			out = append(out, sc.fold(indent+label, hanging, text, line.Commands)...)
+			label = ""
+		}
+		commands := line.Below()
+		for _, command := range commands[:min(len(commands), d.commands)] {
+			out = append(out, sc.command(indent+"  ", command)...)
+		}
+		if len(commands) > d.commands {
+			out = append(out, indent+"  "+more(len(commands)-d.commands))
+		}
+	}
+	if len(lines) > d.lines {
+		out = append(out, indent+more(len(lines)-d.lines))
+	}
+	return out
+}
+
+// Below returns the commands that follow the text of a line.
+func (l Line) Below() []string {
+	return slices.DeleteFunc(slices.Clone(l.Commands), func(command string) bool { return strings.Contains(l.Text, command) })
+}
+
+func more(n int) string { return "(" + wording.Number(n) + " more: status --all)" }
+
+// command folds a command so that a shell still reads it as one.
+func (sc Screen) command(indent, command string) []string {
+	const continued = ` \`
+	sc.Width = max(sc.Width-len(continued), 0)
+	lines := sc.fold(indent, indent+"  ", command, nil)
+	for i := range len(lines) - 1 {
+		lines[i] += continued
+	}
+	return lines
+}
+
+// maxLine limits a text that a daemon has sent, in characters.
+const maxLine = 5000
+
+// fold breaks a text between words, but never inside one of its commands.
+func (sc Screen) fold(first, hanging, text string, commands []string) (out []string) {
+	const glue = "\x00"
+	text = wording.Plain(text, maxLine)
+	for _, command := range commands {
+		text = strings.ReplaceAll(text, command, strings.ReplaceAll(command, " ", glue))
+	}
+	line := first
+	for i, word := range strings.Fields(text) {
+		word = strings.ReplaceAll(word, glue, " ")
+		switch {
+		case i == 0:
+			line += word
+		case sc.Width > 0 && utf8.RuneCountInString(line+word) >= sc.Width:
+			out = append(out, line)
+			line = hanging + word
+		default:
+			line += " " + word
+		}
+	}
+	return append(out, line)
+}
+
+// Clock formats a time in the zone of now, with its date unless that is today.
+func Clock(at, now time.Time) string {
+	return strings.TrimPrefix(at.In(now.Location()).Format(time.DateTime), now.Format(time.DateOnly)+" ")
+}

@@ -1,0 +1,257 @@
+package judgement
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
+	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/util/cmdline"
+	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+// siteSymptoms returns the symptoms of all members, and the standing conditions of the site.
+func siteSymptoms(s *Site, members []SiteMember) (out []incident.Symptom) {
+	answers := map[string]bool{}
+	for i := range members {
+		m := &members[i]
+		answers[m.QMgr] = m.answers() || m.SampleError != ""
+		out = append(append(out, m.faults()...), m.conditions()...)
+	}
+	for i := range out {
+		out[i].Disputed = out[i].Kind == incident.KindDaemon && answers[out[i].QMgr]
+	}
+	return slices.Concat(out, hearsaySymptoms(s.hearsay), s.conditions())
+}
+
+// faults returns the member's own symptoms, or else what its silence or its older report shows.
+func (m *SiteMember) faults() []incident.Symptom {
+	own := slices.Clone(m.Symptoms)
+	for i := range own {
+		if s := &own[i]; s.QMgr != m.QMgr { // a daemon reports only its own readers and rules
+			s.SeenFrom = m.QMgr
+			if s.Kind != incident.KindDaemon && s.Kind != incident.KindChannel {
+				s.QMgr, s.SeenFrom = m.QMgr, ""
+			}
+		}
+	}
+	isConnection := func(s incident.Symptom) bool { return s.Kind == incident.KindConnection }
+	silence := incident.Symptom{Kind: incident.KindDaemon, Level: urgencyOf(health.KindOf(health.PeerSilent)), QMgr: m.QMgr, Problem: m.Silence}
+	switch {
+	case m.answers() && m.Symptoms == nil:
+		return m.quotedFaults()
+	case m.answers(), m.Awaited, m.isDrained(), m.Local && m.Standby, slices.ContainsFunc(own, isConnection):
+		return own
+	case m.SampleError != "":
+		silence.Kind, silence.Problem = incident.KindConnection, m.SampleError
+		silence.Helps = "Check that " + m.QMgr + " runs."
+	}
+	return append(own, silence)
+}
+
+// quotedFaults returns the faults of a daemon that reports no symptoms, as releases up to 0.6.0, in its own words.
+func (m *SiteMember) quotedFaults() []incident.Symptom {
+	out := channelSymptoms(m.QMgr, m.Stalled)
+	a := cmp.Or(m.Attention, &httpapi.Attention{})
+	instances := map[string]incident.Symptom{}
+	for _, in := range m.Instances {
+		if c := Condition(in.Condition); c == ConditionLate || c == ConditionHandled || c == ConditionNeedsYou {
+			instances[in.Queue] = instanceSymptom(m.QMgr, &in)
+		}
+	}
+	own := slices.DeleteFunc(slices.Clone(a.Problems), func(c httpapi.Concern) bool { return c.QMgr != m.QMgr })
+	for i, c := range slices.Concat(own, a.Open) {
+		if repeatsStall(&c, m.Stalled) {
+			continue
+		}
+		s := quoteConcern(instances[c.Item], &c)
+		if s.QMgr = m.QMgr; i >= len(own) {
+			s.Level = incident.Standing
+		}
+		out = append(out, s)
+		delete(instances, c.Item)
+	}
+	unlisted := a.NeedYou - len(own)
+	for _, queue := range slices.Sorted(maps.Keys(instances)) {
+		if out = append(out, instances[queue]); instances[queue].Level == incident.NeedsYou {
+			unlisted--
+		}
+	}
+	if unlisted > 0 {
+		out = append(out, incident.Symptom{
+			Kind: incident.KindRule, Level: incident.NeedsYou, QMgr: m.QMgr, Rule: "More problems",
+			Problem: "Its daemon counts " + wording.Number(unlisted) + " more.", Helps: "Open the console of " + m.QMgr + ".",
+		})
+	}
+	return out
+}
+
+func instanceSymptom(qmgr string, in *httpapi.GuardedInstance) incident.Symptom {
+	s := incident.Symptom{
+		Kind: incident.KindReaders, Level: incident.NeedsYou, QMgr: qmgr, Item: in.Queue, Late: Condition(in.Condition) == ConditionLate,
+		WaitS: in.WaitS, Waiting: *cmp.Or(in.Depth, new(0)),
+	}
+	if Condition(in.Condition) == ConditionHandled {
+		s.Level = incident.Handled
+	}
+	if service := situations.ServiceState(in.Service); service == situations.StateUnserved || service == situations.StateBehind {
+		s.Problem = "Its daemon reports: " + describeInstance(&SiteMember{}, in, Condition(in.Condition)) + "."
+	}
+	return s
+}
+
+// quoteConcern adds a problem to the symptom of its instance, which may be zero.
+func quoteConcern(s incident.Symptom, c *httpapi.Concern) incident.Symptom {
+	s.Level, s.Item = incident.NeedsYou, c.Item
+	s.Problem, s.Did, s.Helps = cmp.Or(c.Problem, Sentence(c.Note)), withSubject(c.Did), memberAdvice(c.Helps, c.QMgr)
+	s.Late = s.Late || c.Code == health.Late
+	switch {
+	case c.Code == health.NoAnswer:
+		s.Kind = incident.KindConnection
+	case c.Item == "":
+		s.Kind, s.Rule = cmp.Or(c.Code, incident.KindRule), c.Note
+	case c.Custom:
+		s.Kind, s.Rule = incident.KindRule, c.Situation
+	default:
+		s.Kind = incident.KindReaders
+	}
+	return s
+}
+
+// hearsaySymptoms returns the problems that only the notes of peers show.
+func hearsaySymptoms(concerns []httpapi.Concern) (out []incident.Symptom) {
+	for _, c := range concerns {
+		out = append(out, incident.Symptom{
+			Kind: health.Elsewhere, Level: incident.NeedsYou, QMgr: c.QMgr, Partner: c.QMgr, Item: c.Item, Problem: c.Problem, Helps: c.Helps,
+		})
+	}
+	return out
+}
+
+// conditions returns the member's standing conditions.
+func (m *SiteMember) conditions() (out []incident.Symptom) {
+	add := func(kind, text string, advice ...Span) {
+		s := incident.Symptom{Kind: kind, Level: incident.Standing, QMgr: m.QMgr, Problem: text}
+		setAdvice(&s, advice)
+		out = append(out, s)
+	}
+	undo := Text{Code(cmdline.For(m.QMgr, "drain", "--undo")), Plain(" ends the drain.")}
+	switch {
+	case m.Drained != nil && m.answers():
+		add(health.Drained, Sentence(m.QMgr+": "+m.Drained.Summary()), undo...)
+	case m.isDrained():
+		add(health.Drained, m.QMgr+" is drained, and does not answer. After its start,", undo...)
+	case m.Awaited:
+		add(incident.KindUnknown, m.QMgr+" has not answered yet.")
+	}
+	if m.Standby {
+		add(health.Standby, "A daemon of "+m.QMgr+" stands by; the queue manager is active on another host.")
+	}
+	if m.Observes {
+		add(health.Observing, "situationd only observes, and changes nothing.")
+	}
+	for i := range m.Holds {
+		add(incident.KindHold, Sentence("On hold: "+m.Holds[i].Describe()))
+	}
+	for _, c := range missingChecks(m.Checks) {
+		if m.answers() { // otherwise the incident has the cause
+			add(incident.KindGap, Sentence("Missing: "+c.Check+": "+c.Text), fixOf(c.Fix)...)
+		}
+	}
+	for _, w := range m.Warnings {
+		if !health.KindOf(w.Code).IsUrgent() {
+			add(w.Code, Sentence("Warning: "+strings.TrimPrefix(w.Situation+": "+w.Text, ": ")))
+		}
+	}
+	return out
+}
+
+func fixOf(fix string) Text {
+	if fix == "" {
+		return nil
+	}
+	return Text{Plain("Fix: " + fix)}
+}
+
+// conditions returns the gaps in the protection of queues, and in the knowledge about them.
+func (s *Site) conditions() (out []incident.Symptom) {
+	for i := range s.Queues {
+		q := &s.Queues[i]
+		out = append(out, q.gaps...)
+		for _, in := range q.Instances {
+			if !in.isAsked && !q.OnlyObserved() {
+				out = append(out, incident.Symptom{
+					Kind: incident.KindUnknown, Level: incident.Standing, QMgr: in.QMgr, Problem: "The instances are unknown here: no daemon was asked.",
+				})
+			}
+		}
+	}
+	return out
+}
+
+// instanceGaps returns the standing conditions of one instance.
+func instanceGaps(qmgr string, in *httpapi.GuardedInstance) (out []incident.Symptom) {
+	s := incident.Symptom{Level: incident.Standing, QMgr: qmgr, Item: in.Queue}
+	if isObserveGap(in.Gap) {
+		return nil
+	}
+	if hasMessages := in.Depth != nil && *in.Depth > 0; hasMessages && in.WaitS == nil {
+		s.Kind, s.Problem = incident.KindUnknown, "It is unknown how long messages have waited."
+		out = append(out, s)
+	}
+	if in.Gap == nil || followsOutage(in.Gap) || in.Gap.Reason == string(protection.Held) { // these have other lines
+		return out
+	}
+	lead := "Not protected: "
+	s.Kind = incident.KindGap
+	switch protection.State(in.Protection) {
+	case protection.Partly:
+		s.Kind, lead = incident.KindLimit, "Partly protected: "
+	case protection.Unknown:
+		lead = "Protection unknown: "
+	default:
+	}
+	s.Problem, s.Helps = Sentence(lead+in.Gap.Text), fixOf(in.Gap.Fix).String()
+	return append(out, s)
+}
+
+// followsOutage reports whether a gap only follows from an outage of the other instances.
+func followsOutage(g *httpapi.Gap) bool {
+	return g != nil && slices.Contains([]protection.Code{protection.NoneServed, protection.Lowered}, protection.Code(g.Reason))
+}
+
+// describeCoverage counts the queues by what would happen if another reader failed.
+func (s *Site) describeCoverage() string {
+	words := map[protection.State]string{
+		protection.Protected: "protected", protection.Partly: "partly protected", protection.TurnedOff: "with protection off",
+		protection.Unknown: "with unknown protection", protection.Unprotected: "not protected",
+	}
+	counts := map[string]int{}
+	for i := range s.Queues {
+		switch q := &s.Queues[i]; {
+		case q.OnlyObserved():
+			counts["only observed"]++
+		case followsOutage(q.Gap):
+			counts["without a spare reader"]++
+		default:
+			counts[words[q.Protection]]++
+		}
+	}
+	parts := []string{wording.NumberOf(s.Members, "queue manager")}
+	protectedFirst := func(x, y string) int {
+		return cmp.Or(falseFirst(x != "protected", y != "protected"), cmp.Compare(x, y))
+	}
+	for i, word := range slices.SortedFunc(maps.Keys(counts), protectedFirst) {
+		number := wording.Number(counts[word])
+		if i == 0 {
+			number = wording.NumberOf(counts[word], "queue")
+		}
+		parts = append(parts, number+" "+word)
+	}
+	return strings.Join(parts, ", ") + "."
+}

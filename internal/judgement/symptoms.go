@@ -1,0 +1,277 @@
+package judgement
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
+	"github.com/situationd/situationd/internal/util/cmdline"
+	"github.com/situationd/situationd/situations"
+)
+
+// Symptoms lists all faults that the daemon sees, whether or not they need a person.
+func (j *Judgement) Symptoms() []incident.Symptom {
+	out := findingSymptoms(j)
+	if j.Standby {
+		return out
+	}
+	out = append(out, channelSymptoms(j.QMgr, StalledChannels(&j.Facts))...)
+	counted := map[string]bool{}
+	for _, it := range j.Items {
+		isOutdated := !seesQueueManager(j) && !goesOnWhileDown(j, it.Key)
+		level := levelOf(j, it)
+		if level == "" || isOutdated {
+			continue
+		}
+		s := symptomOf(j, it, level)
+		if s.Kind == incident.KindReaders && level != incident.Standing {
+			if counted[s.Item] { // a rule of version 1 has several situations
+				s.Waiting, s.Moved, s.BackedOut = 0, 0, 0
+			}
+			counted[s.Item] = true
+		}
+		out = append(out, s)
+	}
+	return out
+}
+
+// levelOf returns "" for an item without a fault.
+func levelOf(j *Judgement, it *Item) incident.Level {
+	hasOpened := it.Phase == situations.Open || it.Phase == situations.Recovering
+	switch {
+	case it.Group == GroupNeedsYou:
+		return incident.NeedsYou
+	case it.Group == GroupUnknown, it.Group == GroupNoted, it.Group == GroupObserved:
+		return incident.Standing
+	case it.Group == GroupNormal, it.observes(), it.onlyInforms(), j.isUnusedReserve(it):
+		return ""
+	case it.Group == GroupHandled:
+		return incident.Handled
+	case hasOpened, it.Waiting > 0:
+		return incident.Pending
+	}
+	return ""
+}
+
+// subjectOf returns the subject under which an item's symptom is grouped.
+func subjectOf(it *Item) incident.Subject {
+	if it.IsCustom() {
+		return incident.Subject{Kind: incident.KindRule, QMgr: it.Key.QMgr, Item: it.Key.Queue, Rule: it.Key.Situation}
+	}
+	return incident.Subject{Kind: incident.KindReaders, QMgr: it.Key.QMgr, Item: it.Key.Queue}
+}
+
+func symptomOf(j *Judgement, it *Item, level incident.Level) incident.Symptom {
+	subject := subjectOf(it)
+	s := incident.Symptom{
+		Kind: subject.Kind, QMgr: subject.QMgr, Item: subject.Item, Rule: subject.Rule, Level: level, Since: onsetOf(it), Late: it.Late, Runbook: it.Runbook(),
+	}
+	switch {
+	case it.Group == GroupUnknown:
+		s.Kind = incident.KindUnknown
+		s.Problem = "The state is unknown. " + j.describeUnknown(it).String()
+	case level == incident.Standing && it.IsCustom():
+		s.Problem = j.Problem(it).String()
+		s.Did = describeWork(j, it)
+	case level == incident.Standing:
+		s.Problem = "Not served; the rule only observes."
+	case it.IsCustom():
+		describeCustom(j, it, &s)
+	default:
+		describeInstanceFault(j, it, &s)
+	}
+	return s
+}
+
+// onsetOf returns when an item's condition became true, or zero if the fault is not that of its condition.
+func onsetOf(it *Item) time.Time {
+	switch {
+	case it.Phase == situations.Inactive:
+		return cmp.Or(it.Service.Failure.Since, it.Service.UnevenSince)
+	case it.Opened.IsZero(), !it.Since.IsZero() && it.Since.Before(it.Opened):
+		return it.Since
+	}
+	return it.Opened
+}
+
+func describeCustom(j *Judgement, it *Item, s *incident.Symptom) {
+	s.Problem = strings.TrimPrefix(j.Problem(it).String(), s.Rule+" is open: ")
+	s.Did = describeWork(j, it)
+	if remedy := j.Remedy(it); remedy.String() != followRunbook+"." {
+		setAdvice(s, remedy)
+	}
+	if it.Phase == situations.Pending && s.Level == incident.Pending {
+		s.Reader = incident.ReaderUnconfirmed
+	}
+	if it.aboutReaders {
+		s.WaitS = knownWait(j, it)
+	}
+	if job := j.lastRun(it); job != nil && movesMessages(it.Rule) {
+		s.Moved = job.Moved
+	}
+	if channel := it.stoppedChannel(); channel != nil {
+		s.Partner, s.State = channel.RQMNAME, channel.STATUS
+	}
+	if it.Key.Item().Group == situations.GroupQMgr {
+		s.Partner = j.QMgr
+	}
+}
+
+// describeWork returns the response of a custom rule, or "" if there is nothing to report.
+func describeWork(j *Judgement, it *Item) string {
+	if it.actionPhrases() == "" && it.stranded == nil {
+		return ""
+	}
+	return withSubject(j.Response(it).String())
+}
+
+// withSubject names situationd in a response, which the console shows under a heading with that name.
+func withSubject(did string) string {
+	did = strings.TrimSpace(did)
+	if rest, ok := strings.CutPrefix(did, "Nothing"); ok {
+		return "situationd did nothing" + rest
+	}
+	return namingSituationd(did)
+}
+
+// setAdvice replaces the usual next step of a symptom.
+func setAdvice(s *incident.Symptom, advice Text) {
+	s.Helps = advice.String()
+	s.Commands = advice.commands()
+}
+
+// findingSymptoms returns the problems that no item has. The status has the standing ones in lists of its own.
+func findingSymptoms(j *Judgement) []incident.Symptom {
+	out := []incident.Symptom{}
+	for _, f := range j.findings {
+		s := incident.Symptom{Kind: f.kind.Code, Level: urgencyOf(f.kind), QMgr: j.QMgr, Problem: f.text.String()}
+		setAdvice(&s, withHost(slices.Clip(f.next), j.QMgr))
+		if len(f.alerts) > 0 {
+			s.Since = f.alerts[0].StartsAt
+		}
+		switch code := f.kind.Code; {
+		case code == health.Stalled, code == health.LateOnTheWay: // channelSymptoms has all of them
+		case code == health.PeerSilent:
+			out = append(out, silentPeerSymptoms(j, s)...)
+		case code == health.NoAnswer, code == health.SampleOverdue:
+			out = append(out, connectionSymptom(j, s))
+		case f.kind.IsWarning && f.needsYou():
+			out = append(out, warningSymptoms(j, s)...)
+		case f.needsYou():
+			out = append(out, s)
+		case code == health.Flapping:
+			s.Level = incident.Standing
+			out = append(out, s)
+		}
+	}
+	return out
+}
+
+func urgencyOf(kind *health.Kind) incident.Level {
+	if kind.IsUrgent() {
+		return incident.NeedsYou
+	}
+	return incident.Warning
+}
+
+func silentPeerSymptoms(j *Judgement, s incident.Symptom) (out []incident.Symptom) {
+	s.Kind, s.SeenFrom = incident.KindDaemon, j.QMgr
+	setAdvice(&s, Text{Code(j.DoctorCommand()), Plain(cmdline.OnHostOf(j.QMgr) + " shows the cause.")})
+	for _, p := range j.Peers {
+		if p.State == PeerSilent {
+			s.QMgr, s.Since, s.Problem = p.QMgr, p.Since, p.Text
+			out = append(out, s)
+		}
+	}
+	return out
+}
+
+func connectionSymptom(j *Judgement, s incident.Symptom) incident.Symptom {
+	s.Kind = incident.KindConnection
+	s.Since = cmp.Or(j.Runner.SampledAt, j.Started)
+	s.Problem = cmp.Or(j.Runner.SampleErr, s.Problem)
+	if !incident.IsUnavailable(s.Problem) {
+		return s
+	}
+	command := cmdline.Own("dspmq", "-m", j.QMgr)
+	if j.OnIBM {
+		command = cmdline.Shell("dspmq", "-m", j.QMgr)
+	}
+	setAdvice(&s, Text{Plain("On " + j.QMgr + "'s host, run "), Code(command), Plain(". Start " + j.QMgr + " if it has ended.")})
+	return s
+}
+
+// warningSymptoms returns a symptom for each warning behind a finding. Warnings with the same alert are one problem.
+func warningSymptoms(j *Judgement, s incident.Symptom) (out []incident.Symptom) {
+	alert := health.KindOf(s.Kind).Alert
+	for _, w := range j.Warnings {
+		if w.Code == s.Kind || alert != "" && health.KindOf(w.Code).Alert == alert {
+			s.Problem, s.Since, s.Partner = Sentence(w.Text), w.Since, w.Partner
+			out = append(out, s)
+		}
+	}
+	return out
+}
+
+func channelSymptoms(sender string, stalled []httpapi.StalledChannel) (out []incident.Symptom) {
+	for _, c := range stalled {
+		s := incident.Symptom{
+			Kind: incident.KindChannel, Level: urgencyOf(health.KindOf(health.Stalled)), QMgr: sender, Item: c.XmitQ, State: c.State,
+			Late: c.Level == httpapi.StallLate, Problem: c.Problem, Helps: c.Helps, Commands: c.Commands,
+		}
+		if c.Channel != "" {
+			s.Item = situations.ChannelItem(c.Channel).String()
+		}
+		if c.Member != "" {
+			s.QMgr, s.Partner, s.SeenFrom = c.Member, c.Member, sender
+		}
+		if len(c.Queues) > 0 {
+			s.WaitS = &c.Queues[0].WaitS
+		}
+		out = append(out, s)
+	}
+	return out
+}
+
+// IncidentView returns the judgement for an incident.Tracker.
+func IncidentView(j *Judgement) *incident.View {
+	items := map[incident.Subject]*Item{}
+	for _, it := range slices.Backward(j.Items) { // the worst item of a queue comes last
+		items[subjectOf(it)] = it
+	}
+	return &incident.View{
+		At: j.At, Symptoms: j.Symptoms(), IsCurrent: seesQueueManager(j),
+		IsOver: func(s incident.Subject) bool { return isOver(j, s, items[s]) },
+		RaisesAlert: func(s incident.Subject) bool {
+			return j.Alertmanagers > 0 && items[s] != nil && items[s].mayAlert(j.Observe)
+		},
+	}
+}
+
+// isOver reports whether a subject without a symptom is seen to be well. Its item is nil if that is normal or gone.
+func isOver(j *Judgement, s incident.Subject, it *Item) bool {
+	if it != nil && it.Phase == situations.Open {
+		return false
+	}
+	switch s.Kind {
+	case incident.KindRule:
+		return j.RuleNamed[s.Rule] != nil
+	case incident.KindDaemon:
+		return !slices.Contains(j.peersIn(PeerDrained), s.QMgr)
+	case incident.KindReaders:
+		row := j.Rows[s.Item]
+		env, isSampled := EnvOf(row)
+		hasPolled := isSampled && !slices.Contains(row.Missing, "LGETAGE") && time.Duration(env.LGETAGE)*time.Second < time.Minute
+		return env.IPPROCS > 0 || hasPolled && isWatchedForReaders(j, row)
+	}
+	return true
+}
+
+func isWatchedForReaders(j *Judgement, row *situations.Row) bool {
+	rule := situations.AvailabilityOf(j.Rules, j.QMgr)(row)
+	return rule != nil && rule.Served.Expects(j.At)
+}

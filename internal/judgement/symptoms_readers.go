@@ -1,0 +1,127 @@
+package judgement
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/situationd/situationd/internal/incident"
+	"github.com/situationd/situationd/situations"
+)
+
+// describeInstanceFault completes the symptom of an availability rule's item.
+func describeInstanceFault(j *Judgement, it *Item, s *incident.Symptom) {
+	others := surveyOthers(it.Row)
+	s.Reader = readerState(j, it)
+	s.Waiting = max(it.Waiting, it.Messages)
+	s.WaitS = knownWait(j, it)
+	s.Nowhere, s.Shared, s.NoSpare = others.areAllUnserved(), others.areAllStalled(), others.total-others.unserved == 1
+	if j.IsLowered(s.Item) {
+		flow := j.FlowOf(it.Row)
+		s.To, s.Bound = flow.To, flow.Bound
+	}
+	if job := j.lastRun(it); job != nil && !it.Opened.IsZero() {
+		s.Moved = job.Moved
+		s.BackedOut = min(job.Left.BackedOut, it.Waiting)
+	}
+	if s.Movable = s.BackedOut > 0 && j.allowsManualMove(it.Row); s.Movable {
+		request := j.MoveRequest(s.Item)
+		s.MoveFlags = request.Flags()
+	}
+	if isExplained(j, it, s) {
+		also := adviceOnOthers(j, it)
+		s.Also, s.Commands = also.String(), also.commands()
+		return
+	}
+	s.Did = describeObstacle(j, it, len(s.To) > 0)
+	if it.Group != GroupNeedsYou {
+		return
+	}
+	if s.Reader == incident.ReaderUnknown || it.diagnosis() != nil || it.isUneven() {
+		s.Problem = j.describeCondition(it).String()
+	}
+	setAdvice(s, j.Remedy(it))
+}
+
+// isExplained reports whether the typed fields of a symptom have all that a person needs.
+func isExplained(j *Judgement, it *Item, s *incident.Symptom) bool {
+	isHindered := it.State == StateFailed || it.State == StateUnknown || it.stray > 0 || j.Storage.Text != ""
+	isBlocked := it.State == StateHeld && !it.hasNoBetterInstance()
+	switch {
+	case isHindered, it.waitsForPerson(), j.Observe, it.observes():
+		return false
+	case s.Nowhere:
+		return it.diagnosis() == nil || s.Shared
+	case isBlocked, it.diagnosis() != nil:
+		return false
+	}
+	onlyBackedOutStay := s.BackedOut > 0 && s.BackedOut == it.Waiting
+	return onlyBackedOutStay || s.Reader == incident.ReaderBack
+}
+
+// describeObstacle returns the response to an item, without the part that the typed fields describe.
+func describeObstacle(j *Judgement, it *Item, isFlowKnown bool) string {
+	response := j.Response(it).String()
+	if isFlowKnown {
+		response = strings.TrimPrefix(response, strings.TrimSpace(j.describeLowerings(it).String()))
+	}
+	return withSubject(response)
+}
+
+func readerState(j *Judgement, it *Item) incident.Reader {
+	env, isSampled := EnvOf(it.Row)
+	isConfirmed := it.Phase == situations.Open || it.Group == GroupNeedsYou
+	switch {
+	case !isSampled, it.State == StateUnknown, it.Verdict == situations.Unknown:
+		return incident.ReaderUnknown
+	case it.Row.GetDisabled():
+		return incident.ReaderGetDisabled
+	case it.hasHeldGets():
+		return incident.ReaderStalled
+	case it.diagnosis() != nil:
+		return incident.ReaderFailing
+	case it.keepsLeaving:
+		return incident.ReaderCrashing
+	case it.isRecovering():
+		return incident.ReaderBack
+	case !isConfirmed:
+		return incident.ReaderUnconfirmed
+	case it.IsBehind(), it.isUneven():
+		return incident.ReaderSlow
+	case env.IPPROCS == 0:
+		return incident.ReaderNone
+	case it.isUnserved():
+		return incident.ReaderStalled
+	}
+	return incident.ReaderUnknown
+}
+
+// isRecovering reports whether the readers work again, although their instance is not restored yet.
+func (it *Item) isRecovering() bool {
+	return it.Phase == situations.Recovering || it.Service.CatchingUp
+}
+
+// otherInstances counts the instances on other queue managers, by the reports of their daemons.
+type otherInstances struct {
+	total    int
+	unserved int
+	stalled  int // unserved, although readers are connected
+}
+
+func surveyOthers(row *situations.Row) (o otherInstances) {
+	for in := range cmp.Or(row, &situations.Row{}).OtherInstances() {
+		o.total++
+		if state := in.ServiceState(); state != situations.StateUnserved && state != situations.StateBehind {
+			continue
+		}
+		o.unserved++
+		if in.Readers > 0 {
+			o.stalled++
+		}
+	}
+	return o
+}
+
+func (o otherInstances) areAllUnserved() bool { return o.total > 0 && o.unserved == o.total }
+
+// areAllStalled ignores the instances without a reader, such as a cold reserve.
+func (o otherInstances) areAllStalled() bool { return o.areAllUnserved() && o.stalled > 0 }
