@@ -193,8 +193,5 @@ func Summary(list []Incident) (sentences []string) {
 	if len(list) > most {
 		sentences = append(sentences, wording.CountAs(len(list)-most, "more incident is", "more incidents are")+" open")
 	}
-	if len(list) > 0 && list[0].Late {
-		sentences = append(sentences, "Messages are late")
-	}
 	return sentences
 }

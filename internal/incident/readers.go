@@ -31,9 +31,10 @@ var wordsFor = map[Reader]readerWords{
 		one: "The backout queue of $Q grows", many: "The backout queues of $Q grow", next: "Read the application's log on $M.",
 	},
 	ReaderSlow: {
-		one: "The reader of $Q is too slow", many: "Readers of $Q are too slow", short: "$Q too slow",
-		next: "Find out why the application on $M is slow, or add readers.",
+		one: "The reader of $Q is behind", many: "Readers of $Q are behind", short: "$Q behind",
+		next: "Unless the backlog is shrinking, find out why the application on $M is slow.", // a recovering reader looks the same
 	},
+	ReaderUnserved:    {one: "No working reader for $Q", many: "No working readers for $Q", next: "Check the application on $M."},
 	ReaderUnknown:     {one: "Trouble with $Q", many: "Trouble with $Q", next: "Check the application on $M."},
 	ReaderUnconfirmed: {one: "Messages wait for a reader of $Q", many: "Messages wait for readers of $Q", next: "Check that the application on $M runs."},
 	ReaderBack: {

@@ -102,6 +102,7 @@ const (
 	ReaderGetDisabled Reader = "get_disabled"
 	ReaderFailing     Reader = "failing"
 	ReaderSlow        Reader = "slow"
+	ReaderUnserved    Reader = "unserved" // an earlier release does not report why
 	ReaderUnknown     Reader = ""
 	ReaderUnconfirmed Reader = "unconfirmed" // a reader that polls looks like one that has just ended
 	ReaderBack        Reader = "back"
@@ -109,7 +110,8 @@ const (
 
 // readerStates is sorted worst first.
 var readerStates = []Reader{
-	ReaderNone, ReaderCrashing, ReaderStalled, ReaderGetDisabled, ReaderFailing, ReaderSlow, ReaderUnknown, ReaderUnconfirmed, ReaderBack,
+	ReaderNone, ReaderCrashing, ReaderStalled, ReaderUnserved, ReaderGetDisabled, ReaderFailing, ReaderSlow,
+	ReaderUnknown, ReaderUnconfirmed, ReaderBack,
 }
 
 // key names the incident of a symptom. The state of readers and the urgency change during an incident, so they are no

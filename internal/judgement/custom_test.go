@@ -90,8 +90,8 @@ func TestAttentionOn_ReportsOtherMembers(t *testing.T) {
 		return JudgeSite([]SiteMember{OwnMember(j), other}).AttentionOn(j)
 	}
 	unprotectedMember(&other)
-	if a := attention(); a.Headline != "PAY is not protected on every member" || !strings.HasPrefix(a.More, "On QM3, ") {
-		t.Errorf("the headline lacks the member: %+v", a)
+	if a := attention(); a.Headline != "PAY is not protected" || !strings.HasPrefix(a.Standing[0].Text, "PAY on QM3: ") {
+		t.Errorf("the status lacks the member: %+v", a)
 	}
 	s.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Note: "R is open"}}
 	other.Attention = &httpapi.Attention{NeedYou: 1, Problems: []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Custom: true, Problem: "R is open: its summary."}}}

@@ -145,6 +145,7 @@ func (j *Judgement) judgeItems() {
 		if !ignoresMessages && !covered && !j.Standby {
 			j.judgeMessages(it, active[it.Key.Queue])
 		}
+		it.keepsLeaving = isInCrashLoop(j, it)
 		it.State, it.Group = j.classify(it)
 		if it.excused = j.drainExcuses(it); it.excused && it.Group != GroupUnknown {
 			it.State, it.Group = StateNormal, GroupNormal

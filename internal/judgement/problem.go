@@ -58,6 +58,8 @@ func (j *Judgement) describeCondition(it *Item) Text {
 		return Text{Plain("The problem is over, but an action has not finished.")}
 	case it.Phase == situations.Recovering:
 		return Text{Plain("The condition is no longer true.")}
+	case it.keepsLeaving:
+		return slices.Concat(Text{Plain("The reader keeps disconnecting, and leaves a message unfinished.")}, j.describeBacklog(it), reader)
 	case it.Service.CatchingUp:
 		return slices.Concat(Text{Plain("The instance on " + it.Key.QMgr + " is catching up.")}, j.describeBacklog(it))
 	case it.HasNoReader():

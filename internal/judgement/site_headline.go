@@ -2,6 +2,7 @@ package judgement
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
@@ -23,7 +24,7 @@ func siteHeadline(s *Site, members []SiteMember, needYou int) Headline {
 	if !isTroubled {
 		conditions = s.otherDoubts(members)
 	}
-	findings := slices.Concat(withoutEmpty(describeNeed(needYou)), titles, conditions)
+	findings := slices.Concat(withoutEmpty(describeNeed(needYou), s.describeLate()), titles, conditions)
 	switch {
 	case isTroubled && len(findings) == 0:
 		h.Text = "The state of " + wording.Series(namesOf(s.Silent)) + " is unknown"
@@ -86,6 +87,14 @@ func (s *Site) queuesWith(match func(*SiteQueue) bool) (names []string) {
 		}
 	}
 	return names
+}
+
+func (s *Site) describeLate() string {
+	late := s.queuesWith(func(q *SiteQueue) bool { return q.Condition == ConditionLate })
+	if len(late) == 0 {
+		return ""
+	}
+	return "Messages are late for " + wording.Series(late)
 }
 
 func (s *Site) describeAwaited() string {
@@ -171,6 +180,9 @@ func (s *Site) HeadlineOn(j *Judgement) Headline {
 		return site
 	case own.Unprotected && len(s.Incidents) > 0 && !site.Good: // a rescue reads as a rescue
 		own.Text, own.More = site.Text, site.More
+	}
+	if late := s.describeLate(); late != "" {
+		own.More = strings.TrimSpace(late + ". " + own.More)
 	}
 	return own
 }

@@ -35,6 +35,7 @@ type SiteQueue struct {
 	Instances []SiteInstance `json:"instances"`
 
 	hasActingRule bool // on some member, even a silent one
+	lacksRule     bool // on a member that answers
 	gaps          []incident.Symptom
 }
 
@@ -172,6 +173,8 @@ func (t *queueTable) addChannel(c *SiteChannel) {
 	}
 }
 
+const stateNoRule = "no rule"
+
 // addUnreported adds the instances that only other members know.
 func (t *queueTable) addUnreported(row *SiteQueue, named map[string]bool) {
 	if len(row.Instances) == 0 {
@@ -190,7 +193,8 @@ func (t *queueTable) addUnreported(row *SiteQueue, named map[string]bool) {
 		in := SiteInstance{Place: m.place(), Condition: ConditionUnknown, State: "silent"}
 		switch {
 		case m.answers():
-			in.State = "no rule"
+			in.State = stateNoRule
+			row.lacksRule = true
 		case m.isDrained():
 			in.State = "drained"
 		case m.Awaited:

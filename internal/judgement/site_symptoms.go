@@ -99,8 +99,10 @@ func instanceSymptom(qmgr string, in *httpapi.GuardedInstance) incident.Symptom 
 	if Condition(in.Condition) == ConditionHandled {
 		s.Level = incident.Handled
 	}
-	if service := situations.ServiceState(in.Service); service == situations.StateUnserved || service == situations.StateBehind {
-		s.Problem = "Its daemon reports: " + describeInstance(&SiteMember{}, in, Condition(in.Condition)) + "."
+	states := map[situations.ServiceState]incident.Reader{situations.StateUnserved: incident.ReaderUnserved, situations.StateBehind: incident.ReaderSlow}
+	s.Reader = states[situations.ServiceState(in.Service)]
+	if in.Lowered {
+		s.Did = "situationd has lowered the instance."
 	}
 	return s
 }
@@ -184,10 +186,16 @@ func (s *Site) conditions() (out []incident.Symptom) {
 		q := &s.Queues[i]
 		out = append(out, q.gaps...)
 		for _, in := range q.Instances {
-			if !in.isAsked && !q.OnlyObserved() {
-				out = append(out, incident.Symptom{
-					Kind: incident.KindUnknown, Level: incident.Standing, QMgr: in.QMgr, Problem: "The instances are unknown here: no daemon was asked.",
-				})
+			gap := incident.Symptom{Level: incident.Standing, QMgr: in.QMgr}
+			switch {
+			case q.OnlyObserved():
+			case !in.isAsked:
+				gap.Kind, gap.Problem = incident.KindUnknown, "The instances are unknown here: no daemon was asked."
+			case in.State == stateNoRule:
+				gap.Kind, gap.Item, gap.Problem = incident.KindGap, q.Queue, "Not protected: no rule covers this instance."
+			}
+			if gap.Kind != "" {
+				out = append(out, gap)
 			}
 		}
 	}
@@ -236,6 +244,8 @@ func (s *Site) describeCoverage() string {
 		switch q := &s.Queues[i]; {
 		case q.OnlyObserved():
 			counts["only observed"]++
+		case q.lacksRule && q.Protection == protection.Protected:
+			counts[words[protection.Partly]]++
 		case followsOutage(q.Gap):
 			counts["without a spare reader"]++
 		default:

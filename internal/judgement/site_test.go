@@ -56,17 +56,17 @@ func TestJudgeSite(t *testing.T) {
 		class, headline, row string
 		isCalm               bool
 	}{
-		{"all is well", func(*SiteMember) {}, "good", "Nothing needs you. 3 members answer, and no message is late.", well, true},
-		{"late", lateMember, "open", "1 problem needs you. Messages are late for PAY.", "PAY late protected 1m 2m50s|QM3 late, unserved|QM2 keeps up", false},
+		{"all is well", func(*SiteMember) {}, "good", "Nothing needs you. 3 queue managers, 1 queue protected.", well, true},
+		{"late", lateMember, "open", "1 problem needs you. Messages are late for PAY. No working reader for PAY on QM3.", "PAY late protected 1m 2m50s|QM3 late, unserved|QM2 keeps up", false},
 		{"late, and the member's headline is green", func(m *SiteMember) { m.Instances[0].Condition = "late" },
-			"open", "1 problem needs you. Messages are late for PAY.", "PAY late protected 1m 1s|QM3 late|QM2 keeps up", false},
+			"open", "1 problem needs you. Messages are late for PAY. Trouble with PAY on QM3.", "PAY late protected 1m 1s|QM3 late|QM2 keeps up", false},
 		{"handled", func(m *SiteMember) {
 			m.Instances[0].Condition, m.Instances[0].Service, m.Instances[0].Lowered = "handled", "unserved", true
-		}, "good", "Nothing needs you. situationd has handled an outage of PAY; its cause is still there.", "PAY handled protected 1m 1s|QM3 unserved, lowered|QM2 keeps up", false},
+		}, "good", "Nothing needs you. Handled: No working reader for PAY on QM3.", "PAY handled protected 1m 1s|QM3 unserved, lowered|QM2 keeps up", false},
 		{"a reader that keeps up, and fails", func(m *SiteMember) {
 			m.Instances[0].Condition, m.Attention = "need-you", &httpapi.Attention{NeedYou: 1}
 		},
-			"open", "1 problem needs you.", "PAY need-you protected 1m 1s|QM3 needs you|QM2 keeps up", false},
+			"open", "1 problem needs you. Trouble with PAY on QM3.", "PAY need-you protected 1m 1s|QM3 needs you|QM2 keeps up", false},
 		{"messages wait", func(m *SiteMember) {
 			m.Instances[0].Condition, m.Attention = "pending", &httpapi.Attention{Headline: "5 messages wait for a reader"}
 		}, "warn", "QM3: 5 messages wait for a reader.", "PAY pending protected 1m 1s|QM3 keeps up|QM2 keeps up", false},
@@ -74,28 +74,28 @@ func TestJudgeSite(t *testing.T) {
 		{"the daemon observes", func(m *SiteMember) { unprotectedMember(m); m.Observes = true },
 			"warn", "The daemon of QM3 only observes.", "PAY normal only observed 1m 1s|QM2 keeps up|QM3 keeps up", true},
 		{"the strictest max_wait", func(m *SiteMember) { m.Instances[0].MaxWaitS = new(12.0) },
-			"good", "Nothing needs you. 3 members answer, and no message is late.", "PAY normal protected 12s 1s|QM2 keeps up|QM3 keeps up", true},
+			"good", "Nothing needs you. 3 queue managers, 1 queue protected.", "PAY normal protected 12s 1s|QM2 keeps up|QM3 keeps up", true},
 		{"silent", func(m *SiteMember) { *m = SiteMember{QMgr: "QM3", Silence: "refused"} },
-			"warn", "QM3 does not answer.", "PAY unknown unknown 1m 1s+|QM3 silent|QM2 keeps up", false},
-		{"old values of a lost queue manager", func(m *SiteMember) { lateMember(m); m.Silence = "2059" },
-			"warn", "QM3 does not answer.", "PAY unknown unknown 1m 1s+|QM3 silent|QM2 keeps up", false},
+			"warn", "No answer from situationd on QM3.", "PAY unknown unknown 1m 1s+|QM3 silent|QM2 keeps up", false},
+		{"old values of a lost queue manager", func(m *SiteMember) { lateMember(m); m.SampleError = "timeout"; m.Silence = "2059" },
+			"warn", "Cannot sample queue manager QM3.", "PAY unknown unknown 1m 1s+|QM3 silent|QM2 keeps up", false},
 		{"still being asked", func(m *SiteMember) { *m = SiteMember{QMgr: "QM3", Awaited: true} },
 			"warn", "QM3 has not answered yet.", "PAY unknown unknown 1m 1s+|QM3 no answer yet|QM2 keeps up", false},
 		{"drained", func(m *SiteMember) { m.Drained = drained }, "warn", "QM3 is drained.", well + ", drained", false},
 		{"drained and stopped", func(m *SiteMember) { m.Drained, m.Silence = drained, "2059" },
 			"warn", "QM3 is drained.", "PAY unknown unknown 1m 1s+|QM3 drained|QM2 keeps up", false},
 		{"late on the way", stalledMember(httpapi.StallLate, 170),
-			"open", "1 problem needs you. Messages are late for PAY. 1 channel is stalled.", "PAY late protected 1m 2m50s|QM2 keeps up|QM3 keeps up", false},
-		{"a channel of unknown state", stalledMember(httpapi.StallUnknown, 40), "warn", "1 channel is stalled.", "PAY pending protected 1m 40s|QM2 keeps up|QM3 keeps up", false},
+			"open", "1 problem needs you. Messages are late for PAY. Messages wait on transmission queues of QM3.", "PAY late protected 1m 2m50s|QM2 keeps up|QM3 keeps up", false},
+		{"a channel of unknown state", stalledMember(httpapi.StallUnknown, 40), "warn", "Messages wait on transmission queues of QM3.", "PAY pending protected 1m 40s|QM2 keeps up|QM3 keeps up", false},
 		{"a problem that only a peer reports", func(m *SiteMember) {
 			m.Attention.Problems = slices.Repeat([]httpapi.Concern{{QMgr: "QM9", Item: "PAY"}}, 2)
-		}, "open", "1 problem needs you.", well, false},
+		}, "open", "1 problem needs you. QM9 reports a problem with PAY.", well, false},
 		{"an instance without a rule", func(m *SiteMember) { m.Instances = nil },
-			"good", "Nothing needs you. 3 members answer, and no message is late.", "PAY unknown protected 1m 1s+|QM3 no rule|QM2 keeps up", false},
+			"good", "Nothing needs you. 3 queue managers, 1 queue partly protected.", "PAY unknown protected 1m 1s+|QM3 no rule|QM2 keeps up", false},
 		{"a release without a headline", func(m *SiteMember) { m.Attention = nil }, "warn", "The daemon of QM3 does not report whether all is well.", well, true},
 		{"values that no release sends", func(m *SiteMember) {
 			m.Instances[0] = httpapi.GuardedInstance{Queue: "PAY", Condition: "x", Service: "x", Protection: "x", WaitS: new(-1.0), MaxWaitS: new(-1.0)}
-		}, "good", "Nothing needs you. 3 members answer, and no message is late.", "PAY unknown unknown 1m 1s+|QM3 unknown|QM2 keeps up", false},
+		}, "good", "Nothing needs you. 3 queue managers, 1 queue with unknown protection.", "PAY unknown unknown 1m 1s+|QM3 unknown|QM2 keeps up", false},
 	} {
 		members := []SiteMember{servedOn("QM3", "QM2"), servedOn("QM2", "QM3"), {QMgr: "FR1", Attention: &httpapi.Attention{Idle: true}}}
 		c.change(&members[0])
@@ -177,7 +177,7 @@ func TestSite_HeadlineAndBriefOnAMember(t *testing.T) {
 		class, headline, brief string
 		step                   StepKind
 	}{
-		{"both are well", here, there, "good", "Nothing needs you. 2 members answer", "The queue is served and protected.", StepNone},
+		{"both are well", here, there, "good", "Nothing needs you. 2 queue managers", "The queue is served and protected.", StepNone},
 		{"late there", here, lateMember, "open", "1 problem needs you. Messages are late for PAY.", "Messages are late on QM3.", StepElsewhere},
 		{"late on the way", here, stalledMember(httpapi.StallLate, 170), "open", "1 problem needs you.", "Messages are late on their way from QM3.", StepElsewhere},
 		{"late on both", lateHere, lateMember, "open", "2 problems need you. Messages are late for PAY.", "Messages are late on QM2.", StepReaders},
@@ -185,14 +185,14 @@ func TestSite_HeadlineAndBriefOnAMember(t *testing.T) {
 		{"unprotected here", boundFixture, there, "warn", "PAY is not protected. The rule of PAY cannot work: DEFBIND(OPEN).", "The queue is not protected.", StepNone},
 		{"a requirement is missing", func(s *fixture) { s.Checks = []httpapi.Check{{State: "missing"}} }, there,
 			"warn", "situationd lacks a requirement.", "The queue is served and protected.", StepNone},
-		{"silent there", here, func(m *SiteMember) { m.Silence = "refused" }, "warn", "QM3 does not answer.", "The state on QM3 is unknown.", StepElsewhere},
+		{"silent there", here, func(m *SiteMember) { m.Silence = "refused" }, "warn", "No answer from situationd on QM3.", "The state on QM3 is unknown.", StepElsewhere},
 		{"no queue here", idle, there, "good", "Nothing needs you.", "No rule watches this queue on QM2.", StepNone},
 		{"no queue here, late there", idle, lateMember, "open", "1 problem needs you.", "Messages are late on QM3.", StepElsewhere},
 		{"no queue anywhere", idle, func(m *SiteMember) { m.Instances, m.Attention = nil, &httpapi.Attention{Idle: true} },
 			"warn", "Nothing is watched.", "No rule watches this queue on QM2.", StepNone},
 		{"no sample here", lost, there, "open", "QM2 does not answer.", "The state on QM2 is unknown.", StepNone},
 		{"no sample here, late there", lost, lateMember, "open",
-			"QM2 does not answer. The data below is from the last successful sample. Elsewhere, 1 problem needs you. Messages are late for PAY.", "Messages are late on QM3.", StepElsewhere},
+			"QM2 does not answer. Messages are late for PAY. The data below is from the last successful sample. Elsewhere, 1 problem needs you.", "Messages are late on QM3.", StepElsewhere},
 	} {
 		f, other := newFixture(t, "max_wait: 1m"), servedOn("QM3", "QM2")
 		servedFixture(f)

@@ -23,9 +23,12 @@ func describeInstanceFault(j *Judgement, it *Item, s *incident.Symptom) {
 		s.Moved = job.Moved
 		s.BackedOut = min(job.Left.BackedOut, it.Waiting)
 	}
-	if s.Movable = s.BackedOut > 0 && j.allowsManualMove(it.Row); s.Movable {
+	if s.Movable = s.BackedOut > 0 && mayMoveBackedOut(j, it); s.Movable {
 		request := j.MoveRequest(s.Item)
 		s.MoveFlags = request.Flags()
+	}
+	if s.Reader == incident.ReaderSlow {
+		s.Problem = crashLoopHint(it, s.BackedOut)
 	}
 	if isExplained(j, it, s) {
 		also := adviceOnOthers(j, it)
@@ -55,7 +58,8 @@ func isExplained(j *Judgement, it *Item, s *incident.Symptom) bool {
 		return false
 	}
 	onlyBackedOutStay := s.BackedOut > 0 && s.BackedOut == it.Waiting
-	return onlyBackedOutStay || s.Reader == incident.ReaderBack
+	onlyItsOwnStays := it.keepsLeaving && it.Waiting <= 1
+	return onlyBackedOutStay || onlyItsOwnStays || s.Reader == incident.ReaderBack
 }
 
 // describeObstacle returns the response to an item, without the part that the typed fields describe.
