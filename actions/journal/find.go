@@ -86,7 +86,7 @@ func (f *Filter) evaluate(line []byte) (matches, tooOld bool) {
 		return false, false
 	}
 	switch {
-	case h.happened().Before(f.Since), !f.Until.IsZero() && h.happened().After(f.Until):
+	case h.Time.Before(f.Since), !f.Until.IsZero() && h.happened().After(f.Until):
 		return false, h.Time.Before(f.Since.Add(-maxTimeSkew))
 	case f.Queue != "" && !h.isAbout(f.Queue), f.Situation != "" && f.Situation != h.Situation, f.Result != "" && f.Result != h.Result:
 		return false, false

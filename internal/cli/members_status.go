@@ -53,7 +53,7 @@ func shortSiteStatus(table *estate.Table) *shortStatus {
 	}
 	for i := range table.Members {
 		for _, note := range table.Members[i].DaemonNotes {
-			out.standing = append(out.standing, incident.Line{Text: "On " + table.Members[i].QMgr + ": " + note})
+			out.standing = append(out.standing, incident.Line{Text: table.Members[i].QMgr + ": " + note})
 		}
 	}
 	out.standing = append(out.standing, site.Standing...)

@@ -42,10 +42,11 @@ func (s *shortStatus) write(w io.Writer, width, rows int) error {
 		return screen.Lines(nil, lines)
 	}
 	var head, foot []string
+	repeatsCondition := len(s.standing) > 0 && s.standing[0].Text == s.headline.Text+"."
 	switch h := s.headline; {
 	case h.Good && h.Text == judgement.AllIsWell && len(s.incidents) == 0:
 		head, foot = fold(h.Text+". "+s.coverage), fold(s.footer...)
-	case len(s.incidents) == 0:
+	case len(s.incidents) == 0 && !repeatsCondition:
 		head, foot = fold(h.Text+". "+h.More), fold(append([]string{s.coverage}, s.footer...)...)
 	default:
 		foot = fold(append([]string{s.coverage}, s.footer...)...)

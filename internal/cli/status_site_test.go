@@ -29,7 +29,7 @@ func TestWriteSite(t *testing.T) {
 	t.Parallel()
 	var b bytes.Buffer
 	writeSite(&b, siteWith("X"), 0)
-	const want = `1 problem needs you. Messages are late for X. 1 channel is stalled. X is not protected.
+	const want = `1 problem needs you. Messages are late for X. No working reader for X on QM2. Messages wait on transmission queues of QM2. X is not protected.
 
 QUEUE  STATE  PROTECTION   MAX_WAIT  WAIT    INSTANCES (DEPTH)
 X      late   unprotected  1m        2m50s+  QM2 late, unserved (337); X not asked (-)
@@ -40,7 +40,15 @@ unprotected  X      on QM2: X: X
 STALLED CHANNEL  ON   STATE  PROBLEM, AND WHAT HELPS
 X                QM2  X      X X
 
-needs you: X on QM2: X X
+NEEDS YOU  No working reader for X on QM2
+  337 messages wait. Messages are late (oldest 2m50s).
+  X
+  Next: X
+WARNING  Messages wait on transmission queues of QM2
+  X
+  Next: X
+QM2: Not protected: X. Fix: X
+X: The instances are unknown here: no daemon was asked.
 
 `
 	if diff := cmp.Diff(want, b.String()); diff != "" {

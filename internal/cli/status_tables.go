@@ -81,7 +81,11 @@ func writeQueues(b *bytes.Buffer, queues []httpapi.Queue, width int) {
 
 // writeStatusHead prints the daemon's state, and everything that needs attention.
 func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
-	fmt.Fprintln(b, memberLine(s))
+	b.WriteString(memberLine(s))
+	if !s.Rules.LoadedAt.IsZero() {
+		b.WriteString(" of " + moment(&s.Rules.LoadedAt))
+	}
+	b.WriteByte('\n')
 	line := func(format string, args ...any) {
 		text := cmdutil.OneLine(fmt.Sprintf(format, args...))
 		if width > 0 {
@@ -145,11 +149,7 @@ func isRepeated(l *incident.Line, qmgr string) bool {
 // memberLine describes the daemon and its rules.
 func memberLine(s *httpapi.Status) string {
 	rules := wording.Count(s.Rules.Situations, "situation") + observingRules(&s.Rules)
-	line := fmt.Sprintf("%s: %s%s, %s, rules %s", s.QMgr, readiness(s), observing(s.Observe), rules, orDash(short(s.Rules.Revision)))
-	if !s.Rules.LoadedAt.IsZero() {
-		line += " of " + moment(&s.Rules.LoadedAt)
-	}
-	return line
+	return fmt.Sprintf("%s: %s%s, %s, rules %s", s.QMgr, readiness(s), observing(s.Observe), rules, orDash(short(s.Rules.Revision)))
 }
 
 func describeDeadLetters(d *httpapi.DeadLetters) string {

@@ -21,6 +21,9 @@ func titleOf(list symptoms) string {
 		return first.QMgr + " reports a problem with " + named(items)
 	}
 	subject := cmp.Or(health.KindOf(first.Kind).Title, first.Rule, "A problem")
+	if len(items) == 0 && first.Partner != "" {
+		return subject + " on " + wording.Series(list.distinct(func(s *Symptom) string { return s.Partner }))
+	}
 	if len(items) == 0 || items[0] == "QMGR("+first.QMgr+")" {
 		return subject + " on " + first.QMgr
 	}

@@ -96,7 +96,7 @@ func scopeOf(list symptoms) scope { return scope{len(list.items()), len(list.rep
 // label names the objects of a text that holds for only some of the paragraph's.
 func (all scope) label(some symptoms, text string) string {
 	lacks := func(names []string, total int) bool {
-		isNamed := len(names) == 1 && strings.Contains(text, names[0])
+		isNamed := len(names) == 1 && mentions(text, names[0])
 		return len(names) > 0 && len(names) < total && !isNamed
 	}
 	items, reporters := some.items(), some.reporters()
@@ -106,7 +106,7 @@ func (all scope) label(some symptoms, text string) string {
 	case lacks(items, all.items):
 		return wording.Series(items) + ": " + text
 	case lacks(reporters, all.reporters):
-		return "On " + wording.Series(reporters) + ": " + text
+		return wording.Series(reporters) + ": " + text
 	}
 	return text
 }
@@ -200,4 +200,15 @@ func laterOnsets(list symptoms, began time.Time) []Line {
 	slices.SortStableFunc(later, func(x, y *Symptom) int { return y.Since.Compare(x.Since) })
 	lead := wording.Agree(len(later), "Began ", "Began up to ")
 	return []Line{{Text: lead + duration(later[0].Since.Sub(began)) + " later: " + wording.Series(later.items()) + "."}}
+}
+
+// mentions reports whether a text has a name as a whole word. APP.Q1 is no part of APP.Q10.
+func mentions(text, name string) bool {
+	isSeparator := func(r rune) bool { return strings.ContainsRune(" ,;:'()", r) }
+	for word := range strings.FieldsFuncSeq(text, isSeparator) {
+		if word == name || word == name+"." || strings.HasSuffix(name, "("+word+")") {
+			return true
+		}
+	}
+	return false
 }

@@ -174,7 +174,7 @@ func describeWaiting(fault symptoms) string {
 	case len(texts) > 0:
 		texts = append(texts, "None is late yet"+describeOldest(fault)+".")
 	default:
-		texts = append(texts, "No message is late there.")
+		texts = append(texts, wording.Agree(len(fault.items()), "This queue has", "These queues have")+" no late message"+placeOf(fault)+".")
 	}
 	return sentences(texts...)
 }

@@ -78,11 +78,11 @@ func (sc Screen) standing(lines []Line, rows int) (out []string) {
 }
 
 func (sc Screen) block(in *Incident, d detail) []string {
-	title := in.Title
+	since := ""
 	if !in.Since.IsZero() {
-		title += " (since " + Clock(in.Since, sc.Now) + ")"
+		since = "(since " + Clock(in.Since, sc.Now) + ")"
 	}
-	out := sc.fold(wording.Plain(strings.ToUpper(in.Level.Word()), maxName)+"  ", "  ", title, nil)
+	out := sc.fold(wording.Plain(strings.ToUpper(in.Level.Word()), maxName)+"  ", "  ", in.Title+" "+since, []string{since})
 	if d.parts == 0 {
 		return out
 	}
@@ -140,7 +140,7 @@ func more(n int) string { return "(" + wording.Number(n) + " more: status --all)
 func (sc Screen) command(indent, command string) []string {
 	const continued = ` \`
 	sc.Width = max(sc.Width-len(continued), 0)
-	lines := sc.fold(indent, indent+"  ", command, nil)
+	lines := sc.fold(indent, indent+"  ", command, []string{command[max(strings.LastIndex(command, "--qmgr"), 0):]})
 	for i := range len(lines) - 1 {
 		lines[i] += continued
 	}
@@ -150,12 +150,12 @@ func (sc Screen) command(indent, command string) []string {
 // maxLine limits a text that a daemon has sent, in characters.
 const maxLine = 5000
 
-// fold breaks a text between words, but never inside one of its commands.
-func (sc Screen) fold(first, hanging, text string, commands []string) (out []string) {
+// fold breaks a text between words, but never inside one of the phrases, such as commands.
+func (sc Screen) fold(first, hanging, text string, phrases []string) (out []string) {
 	const glue = "\x00"
 	text = wording.Plain(text, maxLine)
-	for _, command := range commands {
-		text = strings.ReplaceAll(text, command, strings.ReplaceAll(command, " ", glue))
+	for _, phrase := range phrases {
+		text = strings.ReplaceAll(text, phrase, strings.ReplaceAll(phrase, " ", glue))
 	}
 	line := first
 	for i, word := range strings.Fields(text) {

@@ -88,6 +88,8 @@ func (c *course) describeOutcome() string {
 		facts = append(facts, "moved "+atLeast+wording.NumberOf(c.totals.Moved, "message"))
 	}
 	switch {
+	case len(c.late) > max(c.toldLate, 1):
+		facts = append(facts, "late on "+atLeast+named(namesIn(c.late)))
 	case c.totals.Late, c.subject.Kind != KindReaders:
 	case c.hasUnknownWait, c.isResumed:
 		facts = append(facts, "some waits unknown")

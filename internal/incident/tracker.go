@@ -21,6 +21,8 @@ const (
 const (
 	// collectFor is how long news is collected for one line, and how long an incident must be gone to end.
 	collectFor = 10 * time.Second
+	// maxPostponement limits how much longer a line waits while further items keep failing.
+	maxPostponement = 20 * time.Second
 	// maxEventItems keeps a line of the journal below the length that its readers accept.
 	maxEventItems = 5000
 )
@@ -62,6 +64,8 @@ type course struct {
 	// The times are zero unless their line is waiting.
 	newsAt, lateAt, goneAt time.Time
 	backAt                 time.Time // since when all readers have been back and in time
+	grewAt                 time.Time // when the newest item joined
+	toldLate               int       // the number of items in the line about lateness
 	isAlerted              bool
 	hasUnknownWait         bool
 	isResumed              bool // the daemon has restarted, so the totals may be too low
@@ -136,7 +140,8 @@ func (t *Tracker) due(v *View, limit time.Time) (events []Event) {
 	isDue := func(at time.Time) bool { return !at.IsZero() && !at.After(limit) }
 	for _, key := range slices.Sorted(maps.Keys(t.open)) {
 		c := t.open[key]
-		if isDue(c.newsAt) {
+		isSettled := isDue(c.grewAt) || isDue(c.newsAt.Add(maxPostponement)) || isDue(c.lateAt)
+		if isDue(c.newsAt) && isSettled {
 			events = append(events, c.takeNews()...)
 		}
 		if isDue(c.lateAt) {
@@ -155,6 +160,9 @@ func (c *course) update(list symptoms, v *View) {
 		s := same[0]
 		if c.worst[s.Item] == nil && c.told[s.Item] { // after a restart
 			c.toldStates[s.Reader] = true
+		}
+		if c.worst[s.Item] == nil {
+			c.grewAt = v.At
 		}
 		if s.Reader != ReaderBack || c.worst[s.Item] == nil {
 			c.worst[s.Item] = s
@@ -223,6 +231,7 @@ func (c *course) takeLateness() Event {
 	at, items := c.lateAt, namesIn(c.late)
 	c.lateAt = time.Time{}
 	c.totals.Late = true
+	c.toldLate = len(items)
 	text := "Messages late on " + named(items) + "."
 	if c.isAlerted {
 		text += " Critical alert raised."

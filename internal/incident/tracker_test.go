@@ -48,6 +48,9 @@ func TestTracker(t *testing.T) {
 		"news is collected": {func(s *story) { s.play(4, a); s.play(20, a, b) }, []string{
 			"12:00:00 QM2 No readers for A and B. Diverted to QM9.", "12:00:24 QM2 Readers back after 24s. No message late.",
 		}},
+		"queues fail one after the other": {func(s *story) { s.play(8, a); s.play(8, a, b); s.play(20, a, b, deadReader("QM2", "C")) }, []string{
+			"12:00:00 QM2 No readers for 3 queues. Diverted to QM9.", "12:00:36 QM2 Readers back after 36s. No message late.",
+		}},
 		"it spreads": {func(s *story) { s.play(20, a); s.play(20, a, b) }, []string{
 			began, "12:00:20 QM2 Also: No reader for B. Diverted to QM9.", "12:00:40 QM2 Readers back after 40s. No message late.",
 		}},

@@ -109,7 +109,7 @@ func headlineOf(j *Judgement, incidents []incident.Incident) Headline {
 	case doubt != "":
 		h.Text = doubt
 	case len(unprotectedQueues(&j.Facts)) > 0:
-		text, reason := describeBrokenRules(unprotectedQueues(&j.Facts))
+		text, reason := describeBrokenRules(j)
 		return Headline{Text: text, More: more(reason), Unprotected: true}
 	case len(missingChecks(j.Checks)) > 0:
 		h.Text = "situationd lacks a requirement"
@@ -182,12 +182,13 @@ func waitingUnserved(items []*Item) (messages int) {
 
 // describeBrokenRules names the queues whose acting rules cannot work, with the reason of the first. Only a rule about
 // readers protects.
-func describeBrokenRules(queues []*httpapi.Protection) (text, reason string) {
+func describeBrokenRules(j *Judgement) (text, reason string) {
+	queues := unprotectedQueues(&j.Facts)
 	var all, broken, guarded []string
 	for _, p := range queues {
 		all = append(all, p.Queue)
 		gap := mainGap(p)
-		if followsOutage(gap) {
+		if followsOutage(gap, surveyOthers(j.Rows[p.Queue]).out > 0) {
 			continue
 		}
 		broken = append(broken, p.Queue)

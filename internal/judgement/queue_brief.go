@@ -152,7 +152,7 @@ func briefOfNormalQueue(j *Judgement, items []*Item, row *SiteQueue) QueueBrief 
 	case row.Condition != ConditionNormal:
 		b.Condition = row.Condition
 		b.Summary = "Messages wait for a channel."
-	case isUnprotected(row) && followsOutage(row.Gap):
+	case isUnprotected(row) && row.lacksFallback():
 		b.Summary = "The queue has no spare reader."
 		b.Problem = Text{Name(Sentence(row.Gap.Text))}
 	case isUnprotected(row) && row.Gap != nil:

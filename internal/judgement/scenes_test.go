@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -138,8 +139,16 @@ func firstPage(s *stage) (text string) {
 
 func TestRescue_KeepsItsJSON(t *testing.T) {
 	t.Parallel()
-	s := newStage(t)
-	scenes["reader-dead"](s)
+	for _, gap := range []string{"none_served", "none_available"} { // the second follows the levers put and rank
+		s := newStage(t)
+		scenes["reader-dead"](s)
+		s.facts["QM3"].Protection[0].Gaps[0].Reason = gap
+		checkRescue(t, s)
+	}
+}
+
+func checkRescue(t *testing.T, s *stage) {
+	t.Helper()
 	site := s.site()
 	if h := site.Headline; h.Good || h.NeedYou != 0 || site.Queues[0].Protection != "unprotected" {
 		t.Errorf("got %+v and %s", h, site.Queues[0].Protection)
@@ -242,5 +251,21 @@ func TestIncidents_QuoteAnEarlierRelease(t *testing.T) {
 	}
 	if text := fmt.Sprint(list[0].Parts); !strings.Contains(text, m.Attention.Problems[0].Helps) {
 		t.Errorf("the daemon's advice is missing in %s", text)
+	}
+}
+
+func TestManual_ShowsTheScenes(t *testing.T) {
+	t.Parallel()
+	for page, name := range map[string]string{"docs/operations.md": "server-dead", "README.md": "reader-dead"} {
+		scene := readText(t, filepath.Join("testdata", "scenes", name+".txt"))
+		blocks := regexp.MustCompile("```(?:text|console)\n((?:NEEDS YOU|HANDLED|16:4)[^`]*)```").FindAllStringSubmatch(readText(t, "../../"+page), -1)
+		if len(blocks) == 0 {
+			t.Errorf("%s shows no incident", page)
+		}
+		for _, block := range blocks {
+			if !strings.Contains(scene, block[1]) {
+				t.Errorf("%s shows\n%s\nbut the scene is\n%s", page, block[1], scene)
+			}
+		}
 	}
 }

@@ -18,8 +18,10 @@ func siteHeadline(s *Site, members []SiteMember, needYou int) Headline {
 	titles := incident.Summary(s.Incidents)
 	conditions := withoutEmpty(
 		s.describeAwaited(), s.describeDrained(), describeObserving(members), describeUnprotected(s.queuesWith(hasBrokenRule)),
-		describeNoSpare(s.queuesWith(lacksSpare)),
 	)
+	if needYou == 0 {
+		conditions = append(conditions, withoutEmpty(describeNoSpare(s.queuesWith(lacksSpare)))...)
+	}
 	isTroubled := needYou+len(s.Silent)+len(s.Stalled)+len(conditions) > 0
 	if !isTroubled {
 		conditions = s.otherDoubts(members)
@@ -76,8 +78,8 @@ func describeNoSpare(queues []string) string {
 	return "No spare reader is left for " + wording.Series(queues)
 }
 
-func hasBrokenRule(q *SiteQueue) bool { return isUnprotected(q) && !followsOutage(q.Gap) }
-func lacksSpare(q *SiteQueue) bool    { return isUnprotected(q) && followsOutage(q.Gap) }
+func hasBrokenRule(q *SiteQueue) bool { return isUnprotected(q) && !q.lacksFallback() }
+func lacksSpare(q *SiteQueue) bool    { return isUnprotected(q) && q.lacksFallback() }
 func isUnprotected(q *SiteQueue) bool { return q.Protection == protection.Unprotected }
 
 func (s *Site) queuesWith(match func(*SiteQueue) bool) (names []string) {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
@@ -34,9 +33,15 @@ type SiteQueue struct {
 	// Instances is sorted worst first.
 	Instances []SiteInstance `json:"instances"`
 
-	hasActingRule bool // on some member, even a silent one
-	lacksRule     bool // on a member that answers
-	gaps          []incident.Symptom
+	hasActingRule bool             // on some member, even a silent one
+	lacksRule     bool             // on a member that answers
+	isOneOut      bool             // see followsOutage
+	reports       []instanceReport // of the acting daemons that answer
+}
+
+type instanceReport struct {
+	qmgr     string
+	instance *httpapi.GuardedInstance
 }
 
 // SiteInstance is one instance in the table of the site.
@@ -114,12 +119,13 @@ func (t *queueTable) addInstance(m *SiteMember, in *httpapi.GuardedInstance) {
 		condition = ConditionUnknown
 	}
 	row.add(SiteInstance{Place: m.place(), Condition: condition, State: describeInstance(m, in, condition), Depth: in.Depth})
+	row.isOneOut = row.isOneOut || in.Lowered || m.isDrained()
 	row.addWait(in.WaitS, "on "+clipName(m.QMgr))
 	gap := in.Gap
 	if m.Observes {
 		gap = &httpapi.Gap{Reason: string(protection.Observe), Level: string(protection.Off), Text: "the daemon only observes"}
 	} else {
-		row.gaps = append(row.gaps, instanceGaps(m.QMgr, in)...)
+		row.reports = append(row.reports, instanceReport{m.QMgr, in})
 	}
 	row.addProtection(protectionOf(m, in), gap, m.QMgr)
 }
@@ -203,6 +209,7 @@ func (t *queueTable) addUnreported(row *SiteQueue, named map[string]bool) {
 		row.add(in)
 		row.WaitIsPartial = true
 		if !m.answers() {
+			row.isOneOut = true
 			row.addProtection(protection.Unknown, nil, "")
 		}
 	}
@@ -298,7 +305,7 @@ func (q *SiteQueue) Reason() string {
 	switch {
 	case q.Gap == nil, q.OnlyObserved():
 		return ""
-	case followsOutage(q.Gap):
+	case q.lacksFallback():
 		return q.GapOn + " has no fallback: " + q.Gap.Text
 	}
 	return "on " + q.GapOn + ": " + q.Gap.Text
@@ -306,11 +313,13 @@ func (q *SiteQueue) Reason() string {
 
 // Fix returns the step that closes the gap, or "". The outage of another instance has its own advice.
 func (q *SiteQueue) Fix() string {
-	if q.Gap == nil || followsOutage(q.Gap) {
+	if q.Gap == nil || q.lacksFallback() {
 		return ""
 	}
 	return q.Gap.Fix
 }
+
+func (q *SiteQueue) lacksFallback() bool { return followsOutage(q.Gap, q.isOneOut) }
 
 // MaxWait formats max_wait as a rule states it.
 func (q *SiteQueue) MaxWait() string { return formatSeconds(q.MaxWaitS, time.Millisecond) }

@@ -17,16 +17,23 @@ import (
 
 // siteSymptoms returns the symptoms of all members, and the standing conditions of the site.
 func siteSymptoms(s *Site, members []SiteMember) (out []incident.Symptom) {
-	answers := map[string]bool{}
+	answers, reports := map[string]bool{}, map[string]bool{}
 	for i := range members {
 		m := &members[i]
 		answers[m.QMgr] = m.answers() || m.SampleError != ""
+		reports[m.QMgr] = m.answers() && m.Symptoms != nil
 		out = append(append(out, m.faults()...), m.conditions()...)
 	}
 	for i := range out {
 		out[i].Disputed = out[i].Kind == incident.KindDaemon && answers[out[i].QMgr]
 	}
-	return slices.Concat(out, hearsaySymptoms(s.hearsay), s.conditions())
+	for _, note := range hearsaySymptoms(s.hearsay) {
+		if reports[note.QMgr] { // one of the two reports is a few seconds old
+			note.Level, note.Problem, note.Helps = incident.Standing, "A peer has reported a problem that the member itself does not show.", ""
+		}
+		out = append(out, note)
+	}
+	return append(out, s.conditions()...)
 }
 
 // faults returns the member's own symptoms, or else what its silence or its older report shows.
@@ -184,7 +191,9 @@ func fixOf(fix string) Text {
 func (s *Site) conditions() (out []incident.Symptom) {
 	for i := range s.Queues {
 		q := &s.Queues[i]
-		out = append(out, q.gaps...)
+		for _, r := range q.reports {
+			out = append(out, instanceGaps(r.qmgr, r.instance, q.isOneOut)...)
+		}
 		for _, in := range q.Instances {
 			gap := incident.Symptom{Level: incident.Standing, QMgr: in.QMgr}
 			switch {
@@ -203,7 +212,7 @@ func (s *Site) conditions() (out []incident.Symptom) {
 }
 
 // instanceGaps returns the standing conditions of one instance.
-func instanceGaps(qmgr string, in *httpapi.GuardedInstance) (out []incident.Symptom) {
+func instanceGaps(qmgr string, in *httpapi.GuardedInstance, isOneOut bool) (out []incident.Symptom) {
 	s := incident.Symptom{Level: incident.Standing, QMgr: qmgr, Item: in.Queue}
 	if isObserveGap(in.Gap) {
 		return nil
@@ -212,7 +221,7 @@ func instanceGaps(qmgr string, in *httpapi.GuardedInstance) (out []incident.Symp
 		s.Kind, s.Problem = incident.KindUnknown, "It is unknown how long messages have waited."
 		out = append(out, s)
 	}
-	if in.Gap == nil || followsOutage(in.Gap) || in.Gap.Reason == string(protection.Held) { // these have other lines
+	if in.Gap == nil || followsOutage(in.Gap, isOneOut) || in.Gap.Reason == string(protection.Held) { // these have other lines
 		return out
 	}
 	lead := "Not protected: "
@@ -228,11 +237,6 @@ func instanceGaps(qmgr string, in *httpapi.GuardedInstance) (out []incident.Symp
 	return append(out, s)
 }
 
-// followsOutage reports whether a gap only follows from an outage of the other instances.
-func followsOutage(g *httpapi.Gap) bool {
-	return g != nil && slices.Contains([]protection.Code{protection.NoneServed, protection.Lowered}, protection.Code(g.Reason))
-}
-
 // describeCoverage counts the queues by what would happen if another reader failed.
 func (s *Site) describeCoverage() string {
 	words := map[protection.State]string{
@@ -246,7 +250,7 @@ func (s *Site) describeCoverage() string {
 			counts["only observed"]++
 		case q.lacksRule && q.Protection == protection.Protected:
 			counts[words[protection.Partly]]++
-		case followsOutage(q.Gap):
+		case q.lacksFallback():
 			counts["without a spare reader"]++
 		default:
 			counts[words[q.Protection]]++
@@ -264,4 +268,14 @@ func (s *Site) describeCoverage() string {
 		parts = append(parts, number+" "+word)
 	}
 	return strings.Join(parts, ", ") + "."
+}
+
+// followsOutage reports whether a gap only follows from an outage of the other instances. isOneOut is set if one of them
+// is lowered, drained or silent.
+func followsOutage(g *httpapi.Gap, isOneOut bool) bool {
+	if g == nil {
+		return false
+	}
+	code := protection.Code(g.Reason)
+	return code == protection.NoneServed || code == protection.Lowered || code == protection.NoneAvailable && isOneOut
 }

@@ -51,7 +51,7 @@ func levelOf(j *Judgement, it *Item) incident.Level {
 		return ""
 	case it.Group == GroupHandled:
 		return incident.Handled
-	case hasOpened, it.Waiting > 0:
+	case hasOpened, it.Waiting > 0 && hasRemedy(it.Rule):
 		return incident.Pending
 	}
 	return ""
@@ -99,7 +99,13 @@ func onsetOf(it *Item) time.Time {
 }
 
 func describeCustom(j *Judgement, it *Item, s *incident.Symptom) {
-	s.Problem = strings.TrimPrefix(j.Problem(it).String(), s.Rule+" is open: ")
+	s.Problem = j.Problem(it).String()
+	if it.Phase == situations.Open && it.Verdict != situations.Unknown { // the title has the rule and its state
+		s.Problem = strings.TrimRight(cmp.Or(it.Summary, FormulaOf(it.Rule)), ".!") + "."
+		if it.HasNoReader() && hasRemedy(it.Rule) {
+			s.Problem += j.describeBacklog(it).String()
+		}
+	}
 	s.Did = describeWork(j, it)
 	if remedy := j.Remedy(it); remedy.String() != followRunbook+"." {
 		setAdvice(s, remedy)

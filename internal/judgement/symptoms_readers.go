@@ -13,7 +13,9 @@ func describeInstanceFault(j *Judgement, it *Item, s *incident.Symptom) {
 	others := surveyOthers(it.Row)
 	s.Reader = readerState(j, it)
 	s.Waiting = max(it.Waiting, it.Messages)
-	s.WaitS = knownWait(j, it)
+	if mayBeLongJob := it.hasHeldGets() && !it.Late; !mayBeLongJob {
+		s.WaitS = knownWait(j, it)
+	}
 	s.Nowhere, s.Shared, s.NoSpare = others.areAllUnserved(), others.areAllStalled(), others.total-others.unserved == 1
 	if j.IsLowered(s.Item) {
 		flow := j.FlowOf(it.Row)
@@ -42,6 +44,7 @@ func describeInstanceFault(j *Judgement, it *Item, s *incident.Symptom) {
 	if s.Reader == incident.ReaderUnknown || it.diagnosis() != nil || it.isUneven() {
 		s.Problem = j.describeCondition(it).String()
 	}
+	s.Problem = cmp.Or(s.Problem, DescribeLastReader(j.LastReaderOf(s.Item), j.At).String())
 	setAdvice(s, j.Remedy(it))
 }
 
@@ -109,11 +112,15 @@ type otherInstances struct {
 	total    int
 	unserved int
 	stalled  int // unserved, although readers are connected
+	out      int // lowered or withdrawn
 }
 
 func surveyOthers(row *situations.Row) (o otherInstances) {
 	for in := range cmp.Or(row, &situations.Row{}).OtherInstances() {
 		o.total++
+		if in.Peer.Lowered || in.Peer.Withdrawn {
+			o.out++
+		}
 		if state := in.ServiceState(); state != situations.StateUnserved && state != situations.StateBehind {
 			continue
 		}

@@ -1,0 +1,36 @@
+package cli
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/peers/estate"
+)
+
+func TestShortStatus_OfAHealthySiteHasTwoLines(t *testing.T) {
+	t.Parallel()
+	member := judgement.SiteMember{QMgr: "QM2", Attention: &httpapi.Attention{Good: true}}
+	for i := range 1000 {
+		member.Instances = append(member.Instances, httpapi.GuardedInstance{Queue: fmt.Sprint("Q", i), Condition: "normal", Protection: "protected"})
+	}
+	table := &estate.Table{Site: judgement.JudgeSite([]judgement.SiteMember{member}), Members: []estate.Row{{QMgr: "QM2", Answers: true, Rules: "abc"}}}
+	var b strings.Builder
+	const want = "Nothing needs you. 1 queue manager, 1,000 queues protected.\nRules abc: QM2\n"
+	if err := shortSiteStatus(table).write(&b, 80, 24); err != nil || b.String() != want {
+		t.Errorf("got %q, %v", b.String(), err)
+	}
+}
+
+func TestStatus_QuotesTheProblemsOfAnEarlierRelease(t *testing.T) {
+	t.Parallel()
+	concern := httpapi.Concern{QMgr: "QM2", Item: "Q", Problem: "2 messages wait.", Did: "Nothing: the rule only observes.", Helps: "Start the reader."}
+	status := &httpapi.Status{QMgr: "QM2", Attention: &httpapi.Attention{NeedYou: 1, Problems: []httpapi.Concern{concern}}}
+	var b strings.Builder
+	const want = "  2 messages wait.\n  situationd did nothing: the rule only observes.\n  Next: Start the reader.\n"
+	if err := (statusForm{format: "table"}).write(&b, status, &b); err != nil || !strings.Contains(b.String(), want) {
+		t.Errorf("got %q, %v", b.String(), err)
+	}
+}
