@@ -3,6 +3,39 @@
 # One column is one sample, here a second. 1x6 is six times 1, and _ is no answer from the queue manager.
 rule_files: [rules.yaml]
 tests:
+  - name: TogglePut acts once, and restores only when the reader is back
+    items:
+      QM2/EXAMPLE.PUT: {IPPROCS: 1 1 0 0 0 0 1, CURDEPTH: 0 0 10 20 0 0 0}
+      QM3/EXAMPLE.PUT: {IPPROCS: 1, CURDEPTH: 0}
+    expect:
+      - {at: 2s, item: QM2/EXAMPLE.PUT, active: [], actions: []}
+      - {at: 3s, item: QM2/EXAMPLE.PUT, actions: [put DISABLED, redistribute 20], alerts: [{severity: warning}]}
+      - {at: 4s, item: QM2/EXAMPLE.PUT, active: [TogglePut], actions: []}
+      - {at: 5s, item: QM2/EXAMPLE.PUT, active: [TogglePut], actions: []}
+      - {at: 6s, item: QM2/EXAMPLE.PUT, active: [], actions: [put ENABLED], alerts: []}
+
+  - name: ToggleRank acts once, and restores only when the reader is back
+    items:
+      QM2/EXAMPLE.RANK: {IPPROCS: 1 1 0 0 0 0 1, CURDEPTH: 0 0 10 20 0 0 0, CLWLRANK: 5}
+      QM3/EXAMPLE.RANK: {IPPROCS: 1, CURDEPTH: 0, CLWLRANK: 5}
+    expect:
+      - {at: 2s, item: QM2/EXAMPLE.RANK, active: [], actions: []}
+      - {at: 3s, item: QM2/EXAMPLE.RANK, actions: [rank 0, redistribute 20], alerts: [{severity: warning}]}
+      - {at: 4s, item: QM2/EXAMPLE.RANK, active: [ToggleRank], actions: []}
+      - {at: 5s, item: QM2/EXAMPLE.RANK, active: [ToggleRank], actions: []}
+      - {at: 6s, item: QM2/EXAMPLE.RANK, active: [], actions: [rank 5], alerts: []}
+
+  - name: the formulas ignore an empty queue without a reader, and miss a reader that hangs
+    items:
+      QM2/EXAMPLE.PUT: {IPPROCS: 0x3 1x3, CURDEPTH: 0x3 10 20 30}
+      QM2/EXAMPLE.RANK: {IPPROCS: 0x3 1x3, CURDEPTH: 0x3 10 20 30, CLWLRANK: 5}
+    expect:
+      - {at: 2s, item: QM2/EXAMPLE.PUT, active: []}
+      - {at: 2s, item: QM2/EXAMPLE.RANK, active: []}
+      - {at: 5s, item: QM2/EXAMPLE.PUT, active: []}
+      - {at: 5s, item: QM2/EXAMPLE.RANK, active: []}
+
+  # The other tests are for the built-in rule.
   - name: the reader on QM2 stops and comes back
     items:
       QM2/DCQ1: {IPPROCS: 1 1 0 0 0 0 1 1, CURDEPTH: 0 0 50 100 100 0 0 0, CLWLPRTY: 5}
