@@ -12,11 +12,18 @@ import (
 // maxAlertBatch limits the body of one request of a daemon.
 const maxAlertBatch = 4 << 20
 
-// alertPrinter takes the place of Alertmanager in the playground. It prints each alert when it begins and ends.
+// alertPrinter takes the place of Alertmanager. It prints each alert when it begins, and in the playground also
+// when it ends.
 type alertPrinter struct {
-	timeline *timeline
+	narrator *narrator
 	mu       sync.Mutex
-	firing   map[string]bool // by labels; the daemons repeat their alerts
+	firing   map[string]bool       // by labels; the daemons repeat their alerts
+	received map[*playedQueue]bool // the queues whose rule has alerted on deadQM
+	muted    bool
+}
+
+func newAlertPrinter(n *narrator) *alertPrinter {
+	return &alertPrinter{narrator: n, firing: map[string]bool{}, received: map[*playedQueue]bool{}}
 }
 
 // alert has the fields of Alertmanager's API that the demo prints.
@@ -26,13 +33,13 @@ type alert struct {
 	EndsAt      time.Time         `json:"endsAt"`
 }
 
-// serveAlerts runs an alertPrinter on a loopback port until stop is called.
-func serveAlerts(t *timeline) (url string, stop func(), err error) {
+// serve receives alerts on a loopback port until stop is called.
+func (p *alertPrinter) serve() (url string, stop func(), err error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return "", nil, fmt.Errorf("listen for alerts: %w", err)
 	}
-	server := &http.Server{Handler: &alertPrinter{timeline: t, firing: map[string]bool{}}, ReadTimeout: patience}
+	server := &http.Server{Handler: p, ReadTimeout: patience}
 	var serving sync.WaitGroup
 	serving.Go(func() { _ = server.Serve(listener) }) // the daemons warn if it fails
 	stop = func() {
@@ -51,9 +58,6 @@ func (p *alertPrinter) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	if !p.timeline.inPlayground(time.Now()) {
-		return
-	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, a := range alerts {
@@ -65,12 +69,31 @@ func (p *alertPrinter) print(a alert) {
 	key, name, qmgr := fmt.Sprint(a.Labels), a.Labels["alertname"], a.Labels["qmgr"]
 	fires := a.EndsAt.After(time.Now())
 	switch {
-	case fires == p.firing[key]:
+	case p.muted, fires == p.firing[key]:
 	case fires:
 		p.firing[key] = true
-		p.timeline.printEvent("alert", qmgr, "alert %s (%s): %s", name, a.Labels["severity"], a.Annotations["summary"])
+		q := p.narrator.queueOf(name, a.Labels["queue"])
+		if q != nil && qmgr == deadQM {
+			p.received[q] = true
+		}
+		p.narrator.printAlert(q, a)
 	default:
 		delete(p.firing, key)
-		p.timeline.printEvent("resolved", qmgr, "alert %s has ended", name)
+		if p.narrator.inPlayground(time.Now()) {
+			p.narrator.printEvent("resolved", qmgr, "alert %s has ended", name)
+		}
 	}
+}
+
+func (p *alertPrinter) hasReceived(q *playedQueue) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.received[q]
+}
+
+// mute drops all further alerts.
+func (p *alertPrinter) mute() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.muted = true
 }

@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -18,7 +19,6 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/mqengine"
-	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
@@ -26,7 +26,7 @@ import (
 // cluster holds the demo's queue managers: one that only puts, and two that are each hosted by a daemon.
 type cluster struct {
 	dir      string // the data folder
-	ruleFile string // protects the queue
+	ruleFile string // protects the queues
 	qm1      *mqengine.QueueManager
 	daemons  map[string]*daemon.Daemon
 	begin    chan struct{} // the daemons sample once it is closed
@@ -67,10 +67,10 @@ const fullRepository = "ALTER QMGR REPOS(" + clusterName + ")\n"
 
 // startCluster starts the cluster. It retries with other ports if a port was taken before its listener could
 // bind it.
-func startCluster(ctx context.Context, o *Options) (*cluster, error) {
+func startCluster(ctx context.Context, o *Options, queues []*playedQueue) (*cluster, error) {
 	const attempts = 5
 	for attempt := 1; ; attempt++ {
-		c, err := startOnFreePorts(ctx, o)
+		c, err := startOnFreePorts(ctx, o, queues)
 		if !errors.Is(err, syscall.EADDRINUSE) || attempt == attempts {
 			return c, err
 		}
@@ -78,7 +78,7 @@ func startCluster(ctx context.Context, o *Options) (*cluster, error) {
 }
 
 // startOnFreePorts writes the files and starts everything. It leaves nothing running if it fails.
-func startOnFreePorts(ctx context.Context, o *Options) (_ *cluster, err error) {
+func startOnFreePorts(ctx context.Context, o *Options, queues []*playedQueue) (_ *cluster, err error) {
 	dir, err := makeFolder(o.Data)
 	if err != nil {
 		return nil, err
@@ -97,7 +97,7 @@ func startOnFreePorts(ctx context.Context, o *Options) (_ *cluster, err error) {
 	if c.ruleFile, err = c.rules(o); err != nil {
 		return nil, err
 	}
-	if err := c.writeFiles(0o600, startFiles(ports, o.Keep)); err != nil {
+	if err := c.writeFiles(0o600, startFiles(ports, queues, o.Keep)); err != nil {
 		return nil, err
 	}
 	if err := c.startQM1(ctx, ports[0]); err != nil {
@@ -115,12 +115,15 @@ func startOnFreePorts(ctx context.Context, o *Options) (_ *cluster, err error) {
 }
 
 // startFiles returns the files that the cluster needs at its start, by name. The first ports are those of the channels.
-func startFiles(ports []int, withPlayground bool) map[string]string {
-	instance := fmt.Sprintf("DEFINE QLOCAL(%s) CLUSTER(%s) DEFBIND(NOTFIXED) DEFPSIST(YES) CLWLPRTY(%d) MONQ(MEDIUM)\n", queueName, clusterName, priority)
+func startFiles(ports []int, queues []*playedQueue, withPlayground bool) map[string]string {
 	files := map[string]string{
 		putterQM + ".mqsc": fullRepository + channels(putterQM, ports[0], deadQM, ports[1]),
-		deadQM + ".mqsc":   fullRepository + channels(deadQM, ports[1], putterQM, ports[0]) + instance,
-		servedQM + ".mqsc": channels(servedQM, ports[2], putterQM, ports[0]) + instance,
+		deadQM + ".mqsc":   fullRepository + channels(deadQM, ports[1], putterQM, ports[0]),
+		servedQM + ".mqsc": channels(servedQM, ports[2], putterQM, ports[0]),
+	}
+	for _, q := range queues {
+		files[deadQM+".mqsc"] += q.definition()
+		files[servedQM+".mqsc"] += q.definition()
 	}
 	if withPlayground {
 		for qmgr, queue := range map[string]string{putterQM: orderQueue, deadQM: spareQueue, servedQM: spareQueue} {
@@ -200,9 +203,10 @@ http: {listen: "127.0.0.1:%d"}
 peers: [{url: "http://127.0.0.1:%d"}]
 exec: {allow: [%q]}
 samples: {size: 100MB}
-`, name, ports.channels, name, ports.http, ports.peer, filepath.Dir(rules))
+alertmanagers: [{url: %q}]
+`, name, ports.channels, name, ports.http, ports.peer, filepath.Dir(rules), o.alertURL)
 	if o.Keep {
-		return text + fmt.Sprintf("rules: [%q, %s]\nalertmanagers: [{url: %q}]\n", rules, ownRules, o.alertURL)
+		return text + fmt.Sprintf("rules: [%q, %s]\n", rules, ownRules)
 	}
 	return text + fmt.Sprintf("rules: [%q]\n", rules)
 }
@@ -293,8 +297,8 @@ func byMember(ctx context.Context, conn mqengine.Conn, display, attribute string
 	return states, nil
 }
 
-// depth returns CURDEPTH of a queue.
-func (c *cluster) depth(ctx context.Context, name, queue string) (_ int, err error) {
+// depth returns the sum of CURDEPTH of some queues. A deleted queue counts as empty.
+func (c *cluster) depth(ctx context.Context, name string, queues ...string) (total int, err error) {
 	conn, err := c.connect(ctx, name, "demo")
 	if err != nil {
 		return 0, err
@@ -305,11 +309,11 @@ func (c *cluster) depth(ctx context.Context, name, queue string) (_ int, err err
 		return 0, err
 	}
 	for i := range sample.Queues {
-		if sample.Queues[i].Name == queue {
-			return sample.Queues[i].CurDepth, nil
+		if slices.Contains(queues, sample.Queues[i].Name) {
+			total += sample.Queues[i].CurDepth
 		}
 	}
-	return 0, mqi.Errorf("sample", queue, mqi.MQRC_UNKNOWN_OBJECT_NAME, "the queue has gone")
+	return total, nil
 }
 
 // close ends everything that runs and removes the folder.

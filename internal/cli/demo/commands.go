@@ -58,7 +58,7 @@ Write a rule of your own, and put five messages to make it fire:
       alert: {summary: "${CURDEPTH} invoices wait on ${QMGR}"}
   ' > my-rules.yaml
   echo '#5' | ./situationd q -m QM2 -o INVOICES
-Edit the rule, like this or in your editor. The protection of DCQ1 is in %s.
+Edit the rule, like this or in your editor. The demo's rules are in %s.
   sed -i.bak 's/> 3/> 100/' my-rules.yaml
 
 `

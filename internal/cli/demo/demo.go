@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine"
 )
 
@@ -22,14 +23,17 @@ type scenario struct {
 	requestGap   time.Duration
 	outageLength time.Duration
 	readLimit    time.Duration // an unread request counts as missing after this time
+	spedUp       bool          // the daemons run faster than the clock
 	audience     bool          // wait for someone to open the console
 	keep         bool          // the playground follows
 	watched      bool          // someone has opened it
 
+	narrator       *narrator
+	alerts         *alertPrinter
 	cluster        *cluster
 	admin          mqengine.Conn // displays putterQM's view of the cluster
 	sender         *sender
-	readers        map[string]*reader
+	readers        map[string]application
 	journals       map[string]*follower
 	background     sync.WaitGroup // the sender and the followers
 	daemonsStarted time.Time
@@ -45,7 +49,7 @@ func Run(ctx context.Context, o Options) error {
 	s := &scenario{
 		timeline:   newTimeline(o.Out, o.JSONL, o.Rules != ""),
 		requestGap: spedUp(requestGap, o.Speed), outageLength: spedUp(outageLength, o.Speed), audience: o.Audience, keep: o.Keep,
-		readers: map[string]*reader{}, journals: map[string]*follower{}, without: newOutage(), with: newOutage(),
+		readers: map[string]application{}, journals: map[string]*follower{}, without: newOutage(), with: newOutage(),
 	}
 	err := s.run(ctx, &o)
 	if errors.As(err, new(failedCheck)) {
@@ -62,19 +66,19 @@ func (s *scenario) run(ctx context.Context, o *Options) (err error) {
 	if s.ruleFacts, err = readRules(o.Rules); err != nil {
 		return err
 	}
-	s.printText("start", putterQM+" sends requests to a cluster queue with two readers, on "+deadQM+" and "+servedQM+".\n"+
+	s.printText("start", putterQM+" sends requests to "+wording.Series(s.queueNames())+", read on "+deadQM+" and "+servedQM+".\n"+
 		"The reader on "+deadQM+" dies twice under the same traffic.")
 	s.chooseSpeed(o)
 	s.readLimit = cmp.Or(o.readLimit, s.limit())
-	if o.Keep {
-		url, stopAlerts, err := serveAlerts(s.timeline)
-		if err != nil {
-			return err
-		}
-		defer stopAlerts()
-		o.alertURL = url
+	s.narrator = newNarrator(s.timeline, s.queues)
+	s.alerts = newAlertPrinter(s.narrator)
+	url, stopAlerts, err := s.alerts.serve()
+	if err != nil {
+		return err
 	}
-	if s.cluster, err = startCluster(ctx, o); err != nil {
+	defer stopAlerts()
+	o.alertURL = url
+	if s.cluster, err = startCluster(ctx, o, s.queues); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, s.endApplications(ctx), s.cluster.close()) }()
@@ -84,7 +88,8 @@ func (s *scenario) run(ctx context.Context, o *Options) (err error) {
 	if err := s.runOutages(running); err != nil {
 		return err
 	}
-	if !o.Keep { // no journal line may follow the comparison
+	if !o.Keep { // no journal line or alert may follow the comparison
+		s.alerts.mute()
 		stop()
 		s.background.Wait()
 	}
@@ -102,6 +107,7 @@ func (s *scenario) chooseSpeed(o *Options) {
 		o.Speed = min(s.interval.Seconds(), MaxSpeed)
 		s.printText("speed", fmt.Sprintf("The rules sample every %v. Here they run %.0f times as fast, so real waits are longer (--speed 1 shows them).", s.interval, o.Speed))
 	}
+	s.spedUp = o.Speed > 1
 	s.interval = spedUp(s.interval, o.Speed)
 	s.maxWait = spedUp(s.maxWait, o.Speed)
 }

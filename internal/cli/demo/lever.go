@@ -6,11 +6,19 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 )
 
-// priority is the CLWLPRTY with which the demo defines both instances.
-const priority = 5
+// normalLevel is the CLWLPRTY or CLWLRANK with which the demo defines both instances.
+const normalLevel = 5
+
+// The attributes that rules lower.
+const (
+	putAttribute      = "PUT"
+	rankAttribute     = "CLWLRANK"
+	priorityAttribute = "CLWLPRTY"
+)
 
 // lever is the queue attribute that the rules lower. The demo waits until QM1 sees it change.
 type lever struct {
@@ -19,21 +27,34 @@ type lever struct {
 	lowered   string
 }
 
-func putLever() lever { return lever{"PUT", "ENABLED", "DISABLED"} }
+func putLever() lever { return lever{putAttribute, "ENABLED", "DISABLED"} }
 
-func priorityLever(lowered string) lever { return lever{"CLWLPRTY", strconv.Itoa(priority), lowered} }
-
-// leverOf returns the first lever that one of the actions lowers, or PUT if none does.
-func leverOf(actions []situations.Action) lever {
-	for i := range actions {
-		switch a := &actions[i]; {
-		case a.Verb == situations.VerbPut && a.Value == "DISABLED":
-			return putLever()
-		case a.Verb == situations.VerbPriority && a.Value < strconv.Itoa(priority): // a single digit
-			return priorityLever(a.Value)
-		}
+// leverOf returns the lever that an action lowers, if any.
+func leverOf(a *situations.Action) (lever, bool) {
+	normal := strconv.Itoa(normalLevel)
+	switch attribute := attributeOf(a.String()); attribute {
+	case putAttribute:
+		return putLever(), a.Value == putLever().lowered
+	case rankAttribute, priorityAttribute:
+		return lever{attribute, normal, a.Value}, a.Value < normal // a single digit
 	}
-	return putLever()
+	return lever{}, false
+}
+
+// attributeOf returns the attribute that an action such as "rank 0" sets, or "".
+func attributeOf(action string) string {
+	verb, _, _ := strings.Cut(action, " ")
+	return map[string]string{"put": putAttribute, "rank": rankAttribute, "priority": priorityAttribute}[verb]
+}
+
+func (l lever) isLowered(instance *httpapi.Queue) bool {
+	switch l.attribute {
+	case rankAttribute:
+		return instance.ClwlRank != nil && *instance.ClwlRank < normalLevel
+	case priorityAttribute:
+		return instance.ClwlPrty != nil && *instance.ClwlPrty < normalLevel
+	}
+	return instance.Put != nil && *instance.Put == l.lowered
 }
 
 // format writes a value as MQSC does.

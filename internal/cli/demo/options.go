@@ -27,13 +27,15 @@ type Options struct {
 	Out     io.Writer
 	Version daemon.Version
 
-	alertURL  string        // receives the alerts of the playground
+	alertURL  string        // receives the daemons' alerts
 	readLimit time.Duration // tests shorten the wait for a missing request; 0 for the default
 }
 
-// The queue managers and the queue of the demo.
+// The queue managers and the queues of the demo.
 const (
-	queueName     = "DCQ1"
+	mainQueue     = "DCQ1"
+	putQueue      = "EXAMPLE.PUT"
+	rankQueue     = "EXAMPLE.RANK"
 	transmitQueue = "SYSTEM.CLUSTER.TRANSMIT.QUEUE"
 	clusterName   = "C1"
 	putterQM      = "QM1"

@@ -53,7 +53,7 @@ func (s *scenario) killReader(ctx context.Context, o *outage) error {
 	o.diedAt = time.Now()
 	s.sender.due = o.diedAt
 	s.printEvent("reader", deadQM, "the reader dies")
-	sent, err := s.strandRequest(ctx, o)
+	sent, err := s.strandRequests(ctx, o)
 	if err != nil {
 		return err
 	}
@@ -64,16 +64,27 @@ func (s *scenario) killReader(ctx context.Context, o *outage) error {
 	return nil
 }
 
-// strandRequest sends requests until one waits on deadQM, usually one or two, and returns their number. The dying
-// reader has its queue open until then. Otherwise a lucky sample could lower the instance with nothing to rescue.
-func (s *scenario) strandRequest(ctx context.Context, o *outage) (sent int, err error) {
-	for waiting := 0; waiting == 0 && sent < requestsAfter; sent++ {
-		if err := s.sender.send(ctx, 1, o.ledger); err != nil {
+// strandRequests sends requests until one has waited in each queue on deadQM, and returns their number. The dying
+// reader has its queues open until then. Otherwise a lucky sample could lower an instance with nothing to rescue.
+func (s *scenario) strandRequests(ctx context.Context, o *outage) (sent int, err error) {
+	stranded := map[string]bool{}
+	for ; len(stranded) < len(s.queues) && sent < requestsAfter; sent++ {
+		if err := s.sender.sendNow(ctx, o.ledger); err != nil {
 			return 0, err
 		}
-		arrived, err := s.cluster.until(ctx, patience, func() (_ bool, err error) {
-			waiting, err = s.cluster.depth(ctx, deadQM, queueName)
-			return waiting > 0 || o.unread() == 0, err
+		arrived, err := s.cluster.until(ctx, patience, func() (bool, error) {
+			waiting := 0
+			for _, q := range s.queues {
+				depth, err := s.cluster.depth(ctx, deadQM, q.name)
+				if err != nil {
+					return false, err
+				}
+				if depth > 0 {
+					stranded[q.name] = true
+				}
+				waiting += depth
+			}
+			return waiting >= o.unread(), nil
 		})
 		if err != nil {
 			return 0, err
@@ -93,12 +104,12 @@ func (s *scenario) awaitOutageEnd(ctx context.Context, o *outage) error {
 	return sleepUntil(ctx, o.diedAt.Add(s.outageLength))
 }
 
-// showBacklog prints the depth of the dead reader's queue in the middle of the outage.
+// showBacklog prints the depth of the dead reader's queues in the middle of the outage.
 func (s *scenario) showBacklog(ctx context.Context, o *outage) error {
 	if err := sleepUntil(ctx, o.diedAt.Add(s.outageLength/2)); err != nil {
 		return err
 	}
-	depth, err := s.cluster.depth(ctx, deadQM, queueName)
+	depth, err := s.cluster.depth(ctx, deadQM, s.queueNames()...)
 	if err != nil {
 		return err
 	}
@@ -115,7 +126,7 @@ func (s *scenario) restartReader(ctx context.Context, _ *outage) error {
 }
 
 func (s *scenario) openReader(ctx context.Context, qmgr string) error {
-	r, err := startReader(ctx, s.cluster, qmgr, queueName, func(body string, at time.Time) {
+	r, err := startApplication(ctx, s.cluster, qmgr, s.queueNames(), func(body string, at time.Time) {
 		s.without.recordRead(body, qmgr, at)
 		s.with.recordRead(body, qmgr, at)
 	})

@@ -1,16 +1,18 @@
 package demo
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/mqengine/mqi"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // maxBacklog is the number of waiting requests at which the playground's sender pauses. It is far below MAXDEPTH.
@@ -26,6 +28,7 @@ const usualRestore = 9 * time.Second
 type playground struct {
 	*scenario
 	backlog   int                  // the waiting requests at the last look
+	refusals  []error              // the result of the last put on each queue
 	printed   map[string]string    // the last text of each event that describes a state
 	restarted map[string]time.Time // the readers whose restore the visitor is waiting for
 }
@@ -48,14 +51,17 @@ func (s *scenario) runPlayground(ctx context.Context) error {
 		return err
 	}
 	// The last journal line of the outage belongs above the commands.
-	_, _ = s.cluster.until(ctx, time.Second, func() (bool, error) { return !acting(s.cluster.daemons[deadQM].Status()), nil })
+	_, _ = s.cluster.until(ctx, time.Second, func() (bool, error) {
+		status := s.cluster.daemons[deadQM].Status()
+		return !slices.ContainsFunc(s.queues, func(q *playedQueue) bool { return acting(status, q) }), nil
+	})
 	s.playsSince.Store(new(time.Now()))
 	s.result(nil) // only now, so that a script can use the commands after this line
 	s.plain("%s", instructions(s.cluster))
 	if s.jsonl {
 		s.write(line{Event: "kept", Text: s.cluster.dir})
 	}
-	p := &playground{scenario: s, printed: map[string]string{}, restarted: map[string]time.Time{}}
+	p := &playground{scenario: s, refusals: make([]error, len(s.queues)), printed: map[string]string{}, restarted: map[string]time.Time{}}
 	err = p.loop(ctx, orders)
 	if ctx.Err() != nil {
 		err = nil // an interrupt is the normal end
@@ -94,8 +100,8 @@ func (p *playground) carryOut(ctx context.Context, order string) {
 		outcome = fmt.Sprintf("cannot %s the reader: %v", verb, err)
 	case verb == "restart":
 		p.restarted[qmgr] = time.Now()
-	case p.isLowered(qmgr):
-		outcome += "; new requests avoid " + qmgr + " already"
+	case len(p.loweredQueues(qmgr)) > 0:
+		outcome += "; new requests for " + wording.Series(p.loweredQueues(qmgr)) + " avoid " + qmgr + " already"
 	}
 	p.printEvent("reader", qmgr, "%s", outcome)
 }
@@ -127,8 +133,10 @@ func (p *playground) sendRequest(ctx context.Context) {
 		p.printChange("put", putterQM, fmt.Sprintf("pauses while %d requests are waiting", maxBacklog))
 		return
 	}
+	body := p.sender.nextBody()
+	p.refusals[p.sender.turn()] = p.sender.put(ctx, body)
 	state := p.sender.describe()
-	if err := p.sender.put(ctx, p.sender.nextBody()); err != nil {
+	if err := cmp.Or(p.refusals...); err != nil {
 		state = "cannot send: " + err.Error()
 	}
 	p.backlog++ // until the next look counts them
@@ -153,9 +161,9 @@ func (p *playground) look(ctx context.Context) error {
 	p.printChange("rules", "", p.rulesFault())
 	p.printChange("warning", "", p.rulesWarning())
 	p.backlog = 0
-	for qmgr, queue := range map[string]string{putterQM: transmitQueue, deadQM: queueName, servedQM: queueName} {
-		depth, err := p.cluster.depth(ctx, qmgr, queue)
-		if err != nil && mqi.ReasonOf(err) != mqi.MQRC_UNKNOWN_OBJECT_NAME {
+	for qmgr, queues := range map[string][]string{putterQM: {transmitQueue}, deadQM: p.queueNames(), servedQM: p.queueNames()} {
+		depth, err := p.cluster.depth(ctx, qmgr, queues...)
+		if err != nil {
 			return fmt.Errorf("count the requests on %s: %w", qmgr, err)
 		}
 		p.backlog += depth
@@ -171,19 +179,19 @@ func (p *playground) explainSlowRestores() {
 			continue
 		}
 		delete(p.restarted, qmgr)
-		if p.isLowered(qmgr) {
-			p.printEvent("hint", qmgr, "situationd waits longer after each failure; to end the wait: ./%s", cmdline.For(qmgr, "revert", queueName))
+		for _, queue := range p.loweredQueues(qmgr) {
+			p.printEvent("hint", qmgr, "situationd waits longer after each failure; to end the wait: ./%s", cmdline.For(qmgr, "revert", queue))
 		}
 	}
 }
 
-func (p *playground) isLowered(qmgr string) bool {
-	for _, lowered := range p.cluster.daemons[qmgr].API().Lowered().Lowered {
-		if lowered.Queue == queueName {
-			return true
-		}
+// loweredQueues returns the played queues that the daemon of a queue manager has lowered.
+func (p *playground) loweredQueues(qmgr string) []string {
+	lowered := map[string]bool{}
+	for _, l := range p.cluster.daemons[qmgr].API().Lowered().Lowered {
+		lowered[l.Queue] = true
 	}
-	return false
+	return slices.DeleteFunc(p.queueNames(), func(queue string) bool { return !lowered[queue] })
 }
 
 // rulesFault returns the first error in the rule files, or "". Both daemons read the same files.

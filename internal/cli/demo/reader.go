@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// reader is an application that reads a queue on one queue manager.
+// reader reads one queue on one queue manager.
 type reader struct {
 	conn   mqengine.Conn
 	cancel context.CancelFunc
@@ -79,4 +79,43 @@ func (r *reader) end(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
 	defer cancel()
 	return errors.Join(r.err, r.conn.Disconnect(ctx))
+}
+
+// application reads all played queues on one queue manager. The visitor knows it as "the reader".
+type application []*reader
+
+// startApplication starts a reader for each queue, or none if one fails.
+func startApplication(ctx context.Context, c *cluster, qmgr string, queues []string, record func(body string, at time.Time)) (application, error) {
+	var a application
+	for _, queue := range queues {
+		r, err := startReader(ctx, c, qmgr, queue, record)
+		if err != nil {
+			return nil, errors.Join(err, a.end(ctx))
+		}
+		a = append(a, r)
+	}
+	return a, nil
+}
+
+func (a application) failure() error {
+	for _, r := range a {
+		if err := r.failure(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (a application) hang() {
+	for _, r := range a {
+		r.hang()
+	}
+}
+
+func (a application) end(ctx context.Context) error {
+	var errs []error
+	for _, r := range a {
+		errs = append(errs, r.end(ctx))
+	}
+	return errors.Join(errs...)
 }

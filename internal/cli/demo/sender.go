@@ -10,26 +10,34 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
+// requestsInARow go to one queue before the next queue has its turn. The cluster alternates between its two channels,
+// whatever the queue, so a pair reaches both instances.
+const requestsInARow = 2
+
 // sender is the application that puts requests on putterQM at a steady rate.
 type sender struct {
-	conn   mqengine.Conn
-	handle mqengine.Handle
-	gap    time.Duration // between two requests
-	due    time.Time     // of the next request
-	sent   int           // in both outages
+	conn    mqengine.Conn
+	handles []mqengine.Handle // of the played queues
+	gap     time.Duration     // between two requests
+	due     time.Time         // of the next request
+	sent    int               // in both outages
 }
 
-// openSender opens the queue without a binding, so the cluster routes each request separately.
-func openSender(ctx context.Context, c *cluster, gap time.Duration) (*sender, error) {
+// openSender opens the queues without a binding, so the cluster routes each request separately.
+func openSender(ctx context.Context, c *cluster, queues []string, gap time.Duration) (*sender, error) {
 	conn, err := c.connect(ctx, putterQM, "sender")
 	if err != nil {
 		return nil, err
 	}
-	handle, _, err := conn.Open(ctx, mqi.OD{ObjectName: queueName}, mqi.MQOO_OUTPUT|mqi.MQOO_BIND_NOT_FIXED)
-	if err != nil {
-		return nil, errors.Join(err, conn.Disconnect(ctx))
+	s := &sender{conn: conn, gap: gap}
+	for _, queue := range queues {
+		handle, _, err := conn.Open(ctx, mqi.OD{ObjectName: queue}, mqi.MQOO_OUTPUT|mqi.MQOO_BIND_NOT_FIXED)
+		if err != nil {
+			return nil, errors.Join(err, conn.Disconnect(ctx))
+		}
+		s.handles = append(s.handles, handle)
 	}
-	return &sender{conn: conn, handle: handle, gap: gap}, nil
+	return s, nil
 }
 
 // send puts n requests, each when it is due. After a slow put it catches up, so the average rate stays the same.
@@ -38,12 +46,20 @@ func (s *sender) send(ctx context.Context, n int, l *ledger) error {
 		if err := sleepUntil(ctx, s.due); err != nil {
 			return err
 		}
-		s.due = s.due.Add(s.gap)
-		body := s.nextBody()
-		l.recordPut(body, time.Now()) // before the put, because a reader may get the request before Put returns
-		if err := s.put(ctx, body); err != nil {
-			return fmt.Errorf("put %s: %w", body, err)
+		if err := s.sendNow(ctx, l); err != nil {
+			return err
 		}
+	}
+	return nil
+}
+
+// sendNow puts the next request, even if it is not due yet. The later requests keep their times.
+func (s *sender) sendNow(ctx context.Context, l *ledger) error {
+	s.due = s.due.Add(s.gap)
+	body := s.nextBody()
+	l.recordPut(body, time.Now()) // before the put, because a reader may get the request before Put returns
+	if err := s.put(ctx, body); err != nil {
+		return fmt.Errorf("put %s: %w", body, err)
 	}
 	return nil
 }
@@ -53,9 +69,12 @@ func (s *sender) nextBody() string {
 	return fmt.Sprintf("request %d", s.sent)
 }
 
+// turn returns the index of the queue for the newest request.
+func (s *sender) turn() int { return (s.sent - 1) / requestsInARow % len(s.handles) }
+
 func (s *sender) put(ctx context.Context, body string) error {
 	msg := &mqengine.Message{MD: mqi.NewMD(), Body: []byte(body)}
-	_, err := s.conn.Put(ctx, s.handle, msg, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT})
+	_, err := s.conn.Put(ctx, s.handles[s.turn()], msg, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT})
 	return err
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // stage is one step of an outage. It returns a failedCheck if the cluster does not behave as expected.
@@ -20,7 +21,7 @@ func (s *scenario) runOutages(ctx context.Context) error {
 	}
 	return s.play(ctx, "With situationd", s.with,
 		s.startDaemons, s.awaitViewer, s.warmUp, s.startTraffic, s.killReader, s.awaitLowered, s.awaitOutageEnd,
-		s.awaitReads, s.restartReader, s.awaitRestored, s.checkCounts, s.pauseForViewer)
+		s.awaitReads, s.awaitAlerts, s.restartReader, s.awaitRestored, s.checkActions, s.checkCounts, s.pauseForViewer)
 }
 
 func (s *scenario) play(ctx context.Context, title string, o *outage, stages ...stage) error {
@@ -40,7 +41,7 @@ func (s *scenario) startApplications(ctx context.Context, _ *outage) (err error)
 		if err := s.openReader(ctx, name); err != nil {
 			return err
 		}
-		s.printDetail("reader", name, "a reader opens %s", queueName)
+		s.printDetail("reader", name, "a reader opens %s", wording.Series(s.queueNames()))
 	}
 	if s.admin, err = s.cluster.connect(ctx, putterQM, "demo"); err != nil {
 		return err
@@ -58,7 +59,7 @@ func (s *scenario) startApplications(ctx context.Context, _ *outage) (err error)
 	if err := s.awaitNormal(ctx); err != nil {
 		return err
 	}
-	s.sender, err = openSender(ctx, s.cluster, s.requestGap)
+	s.sender, err = openSender(ctx, s.cluster, s.queueNames(), s.requestGap)
 	return err
 }
 
@@ -76,7 +77,7 @@ func (s *scenario) startDaemons(ctx context.Context, _ *outage) error {
 		}
 		f := &follower{qmgr: name, actions: daemon.Actions}
 		s.journals[name] = f
-		s.background.Go(func() { f.follow(ctx, s.timeline) })
+		s.background.Go(func() { f.follow(ctx, s.narrator) })
 		if s.detailed || s.keep {
 			s.printEvent("daemon", name, "hosted on %s, API at http://%s/api/v1/status", daemon.HostedAddr(), daemon.Addr())
 		}
@@ -103,39 +104,41 @@ func (s *scenario) warmUp(ctx context.Context, _ *outage) error {
 	return err
 }
 
-// awaitLever waits until QM1 sees the wanted values of the lever on both instances, or until giveUp returns
-// true.
-func (s *scenario) awaitLever(ctx context.Context, dead, served string, giveUp func() bool) (states map[string]string, ok bool, err error) {
+// awaitLever waits until QM1 sees the wanted value of the lever on deadQM and the normal one on servedQM, or until
+// giveUp returns true.
+func (s *scenario) awaitLever(ctx context.Context, q *playedQueue, dead string, giveUp func() bool) (states map[string]string, ok bool, err error) {
 	_, err = s.cluster.until(ctx, s.limit(), func() (bool, error) {
 		var err error
-		states, err = byMember(ctx, s.admin, "DISPLAY QCLUSTER("+queueName+") CLUSQMGR", s.lever.attribute)
-		ok = err == nil && states[deadQM] == dead && states[servedQM] == served
+		states, err = byMember(ctx, s.admin, "DISPLAY QCLUSTER("+q.name+") CLUSQMGR", q.lever.attribute)
+		ok = err == nil && states[deadQM] == dead && states[servedQM] == q.lever.normal
 		return ok || giveUp(), err
 	})
 	return states, ok, err
 }
 
 func (s *scenario) awaitNormal(ctx context.Context) error {
-	normal := s.lever.format(s.lever.normal)
-	states, ok, err := s.awaitLever(ctx, s.lever.normal, s.lever.normal, func() bool { return false })
-	if err != nil {
-		return err
+	for _, q := range s.queues {
+		normal := q.lever.format(q.lever.normal)
+		states, ok, err := s.awaitLever(ctx, q, q.lever.normal, func() bool { return false })
+		if err != nil {
+			return err
+		}
+		if !ok {
+			return failedCheckf("%s sees %s on both instances of %s; it sees %s", putterQM, normal, q.name, q.lever.describe(states))
+		}
+		s.printDetail("seen", putterQM, "sees %s %s on %s and %s", q.name, normal, deadQM, servedQM)
 	}
-	if !ok {
-		return failedCheckf("%s sees %s on both instances; it sees %s", putterQM, normal, s.lever.describe(states))
-	}
-	s.printDetail("seen", putterQM, "sees %s %s on %s and %s", queueName, normal, deadQM, servedQM)
 	return nil
 }
 
 // rulesIdle returns a function that reports whether more than idleSamples samples have passed without the
-// rules acting. It counts samples rather than time, so that a slow machine does not fail the demo.
-func (s *scenario) rulesIdle() func() bool {
+// rules acting on a queue. It counts samples rather than time, so that a slow machine does not fail the demo.
+func (s *scenario) rulesIdle(q *playedQueue) func() bool {
 	daemon, idle, next := s.cluster.daemons[deadQM], 0, time.Now()
 	return func() bool {
 		if at := daemon.SampledAt(); at.After(next) {
 			idle, next = idle+1, at.Add(s.interval*9/10)
-			if acting(daemon.Status()) {
+			if acting(daemon.Status(), q) {
 				idle = 0
 			}
 		}
@@ -143,26 +146,32 @@ func (s *scenario) rulesIdle() func() bool {
 	}
 }
 
-// acting reports whether a daemon has a pending verdict or action, or has lowered its instance.
-func acting(status httpapi.Status) bool {
+// acting reports whether a daemon has a pending verdict or action for a queue, or has lowered its instance.
+func acting(status httpapi.Status, q *playedQueue) bool {
 	return slices.ContainsFunc(status.Items, func(i httpapi.Item) bool {
-		return i.Intent != "" || i.State == "pending" || i.Queue == queueName && i.Verdict == "unknown"
-	}) || slices.ContainsFunc(status.Queues, func(q httpapi.Queue) bool {
-		return q.Source == "own" && q.Queue == queueName && (q.Put != nil && *q.Put == "DISABLED" || q.ClwlPrty != nil && *q.ClwlPrty < priority)
+		busy := i.Intent != "" || i.State == "pending"
+		if i.Queue == "" { // a rule on a process, for example, may lead to an action on the queue
+			return busy
+		}
+		return i.Queue == q.name && (busy || i.Verdict == "unknown")
+	}) || slices.ContainsFunc(status.Queues, func(instance httpapi.Queue) bool {
+		return instance.Source == "own" && instance.Queue == q.name && q.lever.isLowered(&instance)
 	})
 }
 
 func (s *scenario) awaitLowered(ctx context.Context, o *outage) error {
-	lowered, normal := s.lever.format(s.lever.lowered), s.lever.format(s.lever.normal)
-	states, ok, err := s.awaitLever(ctx, s.lever.lowered, s.lever.normal, s.rulesIdle())
-	if err != nil {
-		return err
+	for _, q := range s.queues {
+		lowered, normal := q.lever.format(q.lever.lowered), q.lever.format(q.lever.normal)
+		states, ok, err := s.awaitLever(ctx, q, q.lever.lowered, s.rulesIdle(q))
+		if err != nil {
+			return err
+		}
+		if !ok {
+			return failedCheckf("%s sees %s on %s and %s on %s for %s; it sees %s", putterQM, lowered, deadQM, normal, servedQM, q.name, q.lever.describe(states))
+		}
+		s.printDetail("seen", putterQM, "sees %s %s on %s, %s on %s, %.1fs after the reader died", q.name, lowered, deadQM, normal, servedQM, time.Since(o.diedAt).Seconds())
 	}
-	if !ok {
-		return failedCheckf("%s sees %s on %s and %s on %s; it sees %s", putterQM, lowered, deadQM, normal, servedQM, s.lever.describe(states))
-	}
-	s.printEvent("lowered", deadQM, "situationd steers new requests to %s", servedQM)
-	s.printDetail("seen", putterQM, "sees %s %s on %s, %s on %s, %.1fs after the reader died", queueName, lowered, deadQM, normal, servedQM, time.Since(o.diedAt).Seconds())
+	s.printDetail("lowered", deadQM, "situationd steers new requests to %s", servedQM)
 	return nil
 }
 
@@ -170,6 +179,6 @@ func (s *scenario) awaitRestored(ctx context.Context, _ *outage) error {
 	if err := s.awaitNormal(ctx); err != nil {
 		return err
 	}
-	s.printEvent("restored", deadQM, "situationd steers requests to both readers again")
+	s.printDetail("restored", deadQM, "situationd steers requests to both readers again")
 	return nil
 }
