@@ -133,18 +133,20 @@ func TestManual_PathGetStarted(t *testing.T) {
 	v.leaves(syscall.SIGINT)
 }
 
-// The README shows only rules and output that TestManual_PathGetStarted runs.
+// The README's situation and demo output are those that TestManual_PathGetStarted runs.
 func TestManual_READMEQuotesGetStarted(t *testing.T) {
 	t.Parallel()
 	const readme = "../../README.md"
 	page := oneLine(readText(t, getStarted))
-	for _, block := range append(fenced(t, readme, "text"), fenced(t, readme, "yaml")[1]) {
+	for _, block := range fenced(t, readme, "text") {
 		if !strings.Contains(page, oneLine(block)) {
 			t.Errorf("Get started lacks this block of the README:\n%s", block)
 		}
 	}
-	if rule := fenced(t, getStarted, "yaml")[0]; !strings.Contains(readText(t, "../../examples/rules.yaml"), rule) {
-		t.Errorf("examples/rules.yaml lacks the rule that Get started shows:\n%s", rule)
+	for _, name := range []string{readme, getStarted} {
+		if rule := fenced(t, name, "yaml")[0]; !strings.Contains(readText(t, "../../examples/rules.yaml"), rule) {
+			t.Errorf("examples/rules.yaml lacks the rule that %s shows:\n%s", name, rule)
+		}
 	}
 }
 

@@ -192,12 +192,12 @@ trap 'trap - ERR; for p in $(jobs -p) $(cat ` + m.root + `/host/run/*.pid 2>/dev
 	}
 }
 
-// Every command of the README works as printed, one after the other, and its rule is valid.
+// Every command of the README works as printed, one after the other, and its rules are valid.
 func TestManual_README(t *testing.T) {
 	t.Parallel()
 	m := newManual(t)
 	const page = "../../README.md"
-	rules := "version: 2\nsituations:\n  - " + strings.ReplaceAll(fenced(t, page, "yaml")[0], "\n", "\n    ")
+	rules := "version: 3\nsituations:\n" + strings.Join(fenced(t, page, "yaml"), "")
 	if err := os.WriteFile(filepath.Join(m.root, "readme.yaml"), []byte(rules), 0o644); err != nil {
 		t.Fatal(err)
 	}

@@ -52,7 +52,7 @@ func (c *canvas) line(x1, y1, x2, y2 float64, class string) {
 
 func (c *canvas) finish() []byte { return []byte(c.String() + "</svg>\n") }
 
-// The README's picture shows this outage, whose reader hangs for hangTime.
+// The picture of docs/performance.md shows this outage, whose reader hangs for hangTime.
 const (
 	hangOutage = "6a"
 	hangTime   = 6 * time.Minute
