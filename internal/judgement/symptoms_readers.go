@@ -32,6 +32,9 @@ func describeInstanceFault(j *Judgement, it *Item, s *incident.Symptom) {
 	if s.Reader == incident.ReaderSlow {
 		s.Problem = crashLoopHint(it, s.BackedOut)
 	}
+	if isIdle := s.Waiting == 0 && !it.hasHeldGets() && len(s.To) > 0; isIdle && s.Reader == incident.ReaderStalled {
+		s.Problem = "No message is left to show whether the reader works again."
+	}
 	if isExplained(j, it, s) {
 		also := adviceOnOthers(j, it)
 		s.Also, s.Commands = also.String(), also.commands()
