@@ -24,8 +24,10 @@ type protectReporter struct {
 func (r *protectReporter) Note(text string) { fmt.Fprintln(r.env.Stderr, cmdutil.OneLine(text)) }
 
 // Progress prints the number of finished queues.
-func (r *protectReporter) Progress(done, total int) {
-	r.Note(wording.Number(done) + " of " + wording.NumberOf(total, "queue") + " done")
+func (r *protectReporter) Progress(done, total int) { r.Note(queuesDone(done, total)) }
+
+func queuesDone(done, total int) string {
+	return wording.Number(done) + " of " + wording.NumberOf(total, "queue") + " done"
 }
 
 // Silent records a member that does not answer.

@@ -1,11 +1,13 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -25,25 +27,28 @@ type redistributeFlags struct {
 	format string
 	dryRun bool
 	cancel bool
-	ask    httpapi.RedistributeRequest
+	queues []string
+	ask    httpapi.RedistributeRequest // without its queue
 }
 
 func newRedistributeCommand(env *cmdutil.Env) *cobra.Command {
 	f := &redistributeFlags{}
 	cmd := &cobra.Command{
-		Use:   "redistribute QUEUE [--dry-run | --cancel] [--rate N] [--limit N] [--timeout D] [-o table|json|jsonl]",
-		Short: "Move waiting messages of a queue to its other instances",
+		Use:   "redistribute QUEUE... [--dry-run | --cancel] [--rate N] [--limit N] [--timeout D] [-o table|json|jsonl]",
+		Short: "Move waiting messages of queues to their other instances",
 		Long: "redistribute moves the waiting messages of this instance to other instances of the cluster queue, in\n" +
 			"units of work, and reports which messages stayed and why. It moves only the messages that are there\n" +
 			"at the start. It refuses if an application reads the queue, no other instance can take messages,\n" +
 			"moved messages would return here, the queue is on hold, or a rule sets redistribute: never.\n\n" +
 			"The daemon does the work, one move per queue at a time. Without a running daemon, the command does\n" +
 			"it with the daemon's state and journal. Ctrl-C ends the move after the current unit of work. If the\n" +
-			"command is killed, the daemon continues until you use --cancel.",
-		Example: "  situationd redistribute DCQ1 --dry-run\n  situationd redistribute DCQ1 --rate 500 --timeout 10m\n  situationd redistribute DCQ1 --cancel",
-		Args:    cmdutil.Exactly(1),
+			"command is killed, the daemon continues with the current queue until you use --cancel.\n\n" +
+			"Several queues move one after the other, each with its own --limit and --timeout. A failure does not\n" +
+			"stop the others; Ctrl-C and --cancel do. The exit code is the worst of all queues.",
+		Example: "  situationd redistribute DCQ1 --dry-run\n  situationd redistribute DCQ1 DCQ2 --rate 500 --timeout 10m\n  situationd redistribute DCQ1 --cancel",
+		Args:    cmdutil.AtLeast(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			f.ask.Queue = args[0]
+			f.queues = args
 			if err := f.check(); err != nil {
 				return err
 			}
@@ -53,7 +58,7 @@ func newRedistributeCommand(env *cmdutil.Env) *cobra.Command {
 	f.which.register(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&f.config, "config", "", "configuration file that names the queue manager and data directory, and without a running daemon the rules")
-	flags.BoolVar(&f.dryRun, "dry-run", false, "show which messages would move and where, and which would stay and why")
+	flags.BoolVar(&f.dryRun, "dry-run", false, "show which messages would move and where, which would stay and why, and which were backed out")
 	flags.BoolVar(&f.cancel, "cancel", false, "end this queue's move; a rule starts it again at its next state change")
 	flags.IntVar(&f.ask.Rate, "rate", 0, "maximum messages per second, 0 for no limit")
 	flags.IntVar(&f.ask.Limit, "limit", 0, "maximum number of messages to move, 0 for all; a group moves whole or stays")
@@ -71,7 +76,7 @@ func (f *redistributeFlags) check() error {
 		return err
 	}
 	switch {
-	case f.ask.Queue == "":
+	case slices.Contains(f.queues, ""):
 		return cmdutil.Usagef("redistribute: the queue's name is empty")
 	case f.dryRun && f.cancel:
 		return cmdutil.Usagef("redistribute: use either --dry-run or --cancel")
@@ -100,50 +105,43 @@ func (f *redistributeFlags) run(ctx context.Context, env *cmdutil.Env) error {
 		return err
 	}
 	if offline != nil {
-		err := f.runOffline(ctx, env, offline)
+		err := f.runAll(ctx, env, func(ctx context.Context, ask httpapi.RedistributeRequest) queueMove {
+			return f.runOffline(ctx, env, offline, ask)
+		})
 		return errors.Join(err, offline.Close())
 	}
-	switch {
-	case f.cancel:
-		return f.cancelRun(ctx, env, client)
-	case f.dryRun:
-		return f.forecastByDaemon(ctx, env, client)
-	}
-	return f.runByDaemon(ctx, env, client)
+	return f.runAll(ctx, env, func(asking context.Context, ask httpapi.RedistributeRequest) queueMove {
+		switch {
+		case f.cancel:
+			return cancelRun(asking, client, ask.Queue)
+		case f.dryRun:
+			return forecastByDaemon(asking, client, ask)
+		}
+		return runByDaemon(ctx, asking, env, client, ask)
+	})
 }
 
-func (f *redistributeFlags) forecastByDaemon(ctx context.Context, env *cmdutil.Env, client *daemonClient) error {
+func forecastByDaemon(ctx context.Context, client *daemonClient, ask httpapi.RedistributeRequest) queueMove {
 	var forecast httpapi.Forecast
-	if err := client.within(forecastTimeout).get(ctx, "/api/v1/redistribute?"+f.ask.Query().Encode(), &forecast); err != nil {
-		return err
+	if err := client.within(forecastTimeout).get(ctx, "/api/v1/redistribute?"+ask.Query().Encode(), &forecast); err != nil {
+		return queueMove{err: cmp.Or(cmdutil.SignalExit(ctx), err)}
 	}
 	// An older daemon ignores unknown parameters, and forecasts another run.
 	switch {
-	case f.ask.Nonpersistent && !forecast.Nonpersistent:
-		return cmdutil.Failedf("the daemon %s has no forecast: %s", client.name, tooOldFor("nonpersistent"))
-	case f.ask.Address && !forecast.Address:
-		return cmdutil.Failedf("the daemon %s has no forecast: %s", client.name, tooOldFor("address"))
+	case ask.Nonpersistent && !forecast.Nonpersistent:
+		return queueMove{err: cmdutil.Failedf("the daemon %s has no forecast: %s", client.name, tooOldFor("nonpersistent"))}
+	case ask.Address && !forecast.Address:
+		return queueMove{err: cmdutil.Failedf("the daemon %s has no forecast: %s", client.name, tooOldFor("address"))}
 	}
-	return printForecast(env.Stdout, f.format, &forecast)
+	return queueMove{Forecast: &forecast}
 }
 
-func (f *redistributeFlags) cancelRun(ctx context.Context, env *cmdutil.Env, client *daemonClient) error {
+func cancelRun(ctx context.Context, client *daemonClient, queue string) queueMove {
 	var answer httpapi.Cancelled
-	if err := client.post(ctx, "/api/v1/redistribute/cancel", httpapi.CancelRequest{Queue: f.ask.Queue}, &answer); err != nil {
-		return err
+	if err := client.post(ctx, "/api/v1/redistribute/cancel", httpapi.CancelRequest{Queue: queue}, &answer); err != nil {
+		return queueMove{err: cmp.Or(cmdutil.SignalExit(ctx), err)}
 	}
-	switch f.format {
-	case "json":
-		return writeJSON(env.Stdout, answer)
-	case "jsonl":
-		return writeJSONLine(env.Stdout, answer)
-	}
-	for _, owner := range answer.Moved {
-		if _, err := fmt.Fprintf(env.Stdout, "%s: the run of %s ends after its unit of work\n", answer.Queue, owner); err != nil {
-			return err
-		}
-	}
-	return nil
+	return queueMove{Cancelled: &answer}
 }
 
 const (
@@ -153,23 +151,21 @@ const (
 	runWait = 250 * time.Millisecond
 )
 
-// runByDaemon starts the run in the daemon, and follows it until it ends.
-func (f *redistributeFlags) runByDaemon(ctx context.Context, env *cmdutil.Env, client *daemonClient) error {
+// runByDaemon starts the run in the daemon, and follows it until it ends. The end of asking cancels the run.
+func runByDaemon(ctx, asking context.Context, env *cmdutil.Env, client *daemonClient, ask httpapi.RedistributeRequest) queueMove {
 	var run httpapi.Redistribution
-	if err := client.post(ctx, "/api/v1/redistribute", f.ask, &run); err != nil {
-		return err
+	if err := client.post(ctx, "/api/v1/redistribute", ask, &run); err != nil {
+		return queueMove{err: err}
 	}
-	asking, stop := cmdutil.UntilSignal(ctx)
-	defer stop()
 	progress := newMoveProgress(env.Stderr, cmdutil.IsTerminalWriter(env.Stderr), time.Now())
 	query := url.Values{"id": {run.ID}, "wait": {runWait.String()}}.Encode()
 	for cancelled := false; !run.Over; {
 		if !cancelled && asking.Err() != nil {
 			cancelled = true
 			progress.note("%v: the run ends after its unit of work", context.Cause(asking))
-			err := client.post(ctx, "/api/v1/redistribute/cancel", httpapi.CancelRequest{Queue: f.ask.Queue}, &httpapi.Cancelled{})
+			err := cancelRun(ctx, client, ask.Queue).err
 			if err != nil && !isStatus(err, http.StatusNotFound) { // not found means that the run has ended already
-				return err
+				return queueMove{err: err}
 			}
 		}
 		if err := client.get(pollContext(asking, ctx, cancelled), "/api/v1/redistribute/run?"+query, &run); err != nil {
@@ -177,12 +173,12 @@ func (f *redistributeFlags) runByDaemon(ctx context.Context, env *cmdutil.Env, c
 				continue
 			}
 			progress.end()
-			return fmt.Errorf("%w; at least %s moved; situationd actions shows the full record", err, wording.Count(run.Moved, "message"))
+			return queueMove{err: fmt.Errorf("%w; at least %s moved; situationd actions shows the full record", err, wording.Count(run.Moved, "message"))}
 		}
 		progress.step(&run, time.Now())
 	}
 	progress.end()
-	return f.report(env, &run)
+	return queueMove{Run: &run, err: errorOfRun(&run)}
 }
 
 // pollContext returns the context of a request for progress. The first interrupt cancels the running
@@ -194,11 +190,8 @@ func pollContext(asking, ctx context.Context, cancelled bool) context.Context {
 	return asking
 }
 
-// report prints the result of a run, and returns the error for its exit code.
-func (f *redistributeFlags) report(env *cmdutil.Env, run *httpapi.Redistribution) error {
-	if err := printRun(env.Stdout, f.format, run); err != nil {
-		return err
-	}
+// errorOfRun returns the error for the exit code of a run.
+func errorOfRun(run *httpapi.Redistribution) error {
 	switch {
 	case run.Unreached:
 		return cmdutil.Unreachablef("redistribute %s: %s", run.Queue, run.Reason)

@@ -141,25 +141,23 @@ func offlineExit(err error) error {
 }
 
 // runOffline forecasts or moves the messages in this process.
-func (f *redistributeFlags) runOffline(ctx context.Context, env *cmdutil.Env, offline *daemon.Offline) error {
-	ctx, stop := cmdutil.UntilSignal(ctx)
-	defer stop()
+func (f *redistributeFlags) runOffline(ctx context.Context, env *cmdutil.Env, offline *daemon.Offline, ask httpapi.RedistributeRequest) queueMove {
 	if f.dryRun {
-		forecast, err := offline.Forecast(ctx, f.file, f.ask)
+		forecast, err := offline.Forecast(ctx, f.file, ask)
 		if err != nil {
-			return offlineExit(cmdutil.Signalled(ctx, err))
+			return queueMove{err: offlineExit(cmdutil.Signalled(ctx, err))}
 		}
-		return printForecast(env.Stdout, f.format, &forecast)
+		return queueMove{Forecast: &forecast}
 	}
-	request, err := daemon.MoveRequest(person(), f.ask)
+	request, err := daemon.MoveRequest(person(), ask)
 	if err != nil {
-		return offlineExit(err)
+		return queueMove{err: offlineExit(err)}
 	}
 	progress := newMoveProgress(env.Stderr, cmdutil.IsTerminalWriter(env.Stderr), time.Now())
 	run, err := offline.Redistribute(ctx, f.file, request, func(r *httpapi.Redistribution) { progress.step(r, time.Now()) })
 	progress.end()
 	if err != nil {
-		return offlineExit(cmdutil.Signalled(ctx, err))
+		return queueMove{err: offlineExit(cmdutil.Signalled(ctx, err))}
 	}
-	return f.report(env, &run)
+	return queueMove{Run: &run, err: errorOfRun(&run)}
 }

@@ -15,6 +15,36 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
+// printMove prints the result of a command for one queue.
+func printMove(w io.Writer, format string, m *queueMove) error {
+	switch {
+	case m.Forecast != nil:
+		return printForecast(w, format, m.Forecast)
+	case m.Run != nil:
+		return printRun(w, format, m.Run)
+	case m.Cancelled != nil:
+		return printCancelled(w, format, m.Cancelled)
+	}
+	return nil
+}
+
+func printCancelled(w io.Writer, format string, c *httpapi.Cancelled) error {
+	switch format {
+	case "json":
+		return writeJSON(w, c)
+	case "jsonl":
+		return writeJSONLine(w, c)
+	}
+	for _, owner := range c.Moved {
+		if _, err := fmt.Fprintf(w, "%s: %s\n", c.Queue, runEnds(owner)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func runEnds(owner string) string { return "the run of " + owner + " ends after its unit of work" }
+
 // printForecast prints the forecast of a run.
 func printForecast(w io.Writer, format string, f *httpapi.Forecast) error {
 	switch format {
@@ -37,14 +67,8 @@ func printForecast(w io.Writer, format string, f *httpapi.Forecast) error {
 	} else if f.Move > 0 {
 		fmt.Fprintf(&b, "%9d  could move otherwise\n", f.Move)
 	}
-	writeLeft(&b, f.Staying())
-	count := func(n int, what string) {
-		if n > 0 {
-			fmt.Fprintf(&b, "%9d  %s\n", n, what)
-		}
-	}
-	count(f.Uncommit, "uncommitted: they stay until their units of work end")
-	count(f.Expired, "expired: a run or a reader removes them")
+	writeCounts(&b, leftByForecast(f)...)
+	writeBackedOut(&b, f)
 	_, err := b.WriteTo(w)
 	return err
 }
@@ -56,8 +80,31 @@ func byShare(share map[string]float64) []string {
 	})
 }
 
-// writeLeft writes a line for each reason why messages did not arrive.
-func writeLeft(w io.Writer, reasons []journal.LeftReason) {
+// countedText describes a number of messages.
+type countedText struct {
+	count int
+	text  string
+}
+
+func writeCounts(w io.Writer, lines ...countedText) {
+	for _, l := range lines {
+		fmt.Fprintf(w, "%9d  %s\n", l.count, cmdutil.OneLine(l.text))
+	}
+}
+
+func leftByForecast(f *httpapi.Forecast) []countedText {
+	return describeLeft(f.Staying(),
+		countedText{f.Uncommit, "uncommitted: they stay until their units of work end"},
+		countedText{f.Expired, "expired: a run or a reader removes them"})
+}
+
+func leftByRun(r *httpapi.Redistribution) []countedText {
+	left := r.Skipped.Complete(r.Left)
+	return describeLeft(left.Reasons(r.QMgr), countedText{r.Uncommit, "uncommitted"})
+}
+
+// describeLeft returns a line for each reason why messages did not arrive.
+func describeLeft(reasons []journal.LeftReason, others ...countedText) (lines []countedText) {
 	for _, r := range reasons {
 		text := r.Text
 		if !r.Gone {
@@ -66,9 +113,12 @@ func writeLeft(w io.Writer, reasons []journal.LeftReason) {
 		if r.Advice != "" {
 			text += "; " + r.Advice
 		}
-		fmt.Fprintf(w, "%9d  %s\n", r.Count, text)
+		lines = append(lines, countedText{r.Count, text})
 	}
+	return slices.DeleteFunc(append(lines, others...), func(l countedText) bool { return l.count <= 0 })
 }
+
+const unitInDoubt = "it is unknown whether one unit of work moved; nothing is lost, and the queue depths show it"
 
 // printRun prints the final report of a run.
 func printRun(w io.Writer, format string, r *httpapi.Redistribution) error {
@@ -92,13 +142,9 @@ func printRun(w io.Writer, format string, r *httpapi.Redistribution) error {
 	}) {
 		fmt.Fprintf(&b, "%9d  moved to %s\n", r.To[name], name)
 	}
-	left := r.Skipped.Complete(r.Left)
-	writeLeft(&b, left.Reasons(r.QMgr))
-	if r.Uncommit > 0 {
-		fmt.Fprintf(&b, "%9d  uncommitted\n", r.Uncommit)
-	}
+	writeCounts(&b, leftByRun(r)...)
 	if r.InDoubt {
-		b.WriteString("it is unknown whether one unit of work moved; nothing is lost, and the queue depths show it\n")
+		fmt.Fprintln(&b, unitInDoubt)
 	}
 	if r.Reason != "" && (r.State == "reader" || r.State == "waiting" || r.Left.Astray() > 0) {
 		fmt.Fprintf(&b, "ended: %s\n", cmdutil.OneLine(r.Reason))
