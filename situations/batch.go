@@ -110,6 +110,9 @@ func (t *tickRun) addToBatch(it *item, before, after State, result stepResult, r
 		if intent.Reason = it.outageReason(); result.endedByUntil {
 			intent.Reason = untilReason(&it.situation.Until, result.endedByOther)
 		}
+		if it.onlyMeasures {
+			intent.Actions, intent.Forget = nil, true
+		}
 		t.out.intents = append(t.out.intents, intent)
 	}
 }
@@ -128,7 +131,7 @@ func (t *tickRun) recordSuppressed(it *item, st *State, edge Edge, row *Row) {
 	k := t.key(it.situation, it.slot.queue)
 	intent, ok := t.buildIntent(k, it.situation, &next, edge, row)
 	t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, edge, intent.Actions, true))
-	if ok && len(intent.Actions) > 0 {
+	if ok && len(intent.Actions) > 0 && !it.onlyMeasures {
 		t.out.suppressed = append(t.out.suppressed, intent)
 	}
 }

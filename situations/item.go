@@ -25,6 +25,8 @@ type item struct {
 	muted bool
 	// reapply is set if the effect of the item's actions was undone, so they must run again while it is open.
 	reapply bool
+	// onlyMeasures is set for a survey's item beside an acting rule. It simulates no actions.
+	onlyMeasures bool
 }
 
 // itemHistory has the fields that few items need.

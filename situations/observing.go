@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/situationd/situationd/situations/internal/rule"
 )
 
 // sharedObserver is the Observer of all observing situations that do not restore their own changes. One of them
@@ -21,6 +23,36 @@ func observerOf(s *Situation) string {
 
 // isSilent reports whether the daemon must not alert about the situation's items.
 func (s *liveSituation) isSilent() bool { return s.Observe && s.Alert == nil }
+
+// withdrawSurveys leaves a queue to its acting rule, so that no survey reports that it would do what that rule does.
+// The survey's item stays, without actions, if no acting rule measures the wait or another situation depends on it.
+func (ev *evaluator) withdrawSurveys(sl *slot, row *Row, now time.Time) {
+	for _, it := range sl.items {
+		s := it.situation
+		it.onlyMeasures = false
+		if !rule.Surveys(s.Situation, sl.queue) {
+			continue
+		}
+		isMeasured := false
+		for _, other := range sl.items {
+			if o := other.situation; rule.ActsOnReaders(ev.rules, o.Situation) && o.Watch.Match(row) {
+				it.onlyMeasures = true
+				isMeasured = isMeasured || o.checksService()
+			}
+		}
+		if isMeasured && !s.isReferenced && !s.endsAnother {
+			ev.dropUnwatched(sl, it, now)
+		}
+	}
+	sl.removeEnded()
+}
+
+// isSuperseded reports whether an acting rule handles the outage that a survey's item measures.
+func (ev *evaluator) isSuperseded(it *item) bool {
+	return it.onlyMeasures && slices.ContainsFunc(it.slot.items, func(other *item) bool {
+		return other.isOpen() && rule.ActsOnReaders(ev.rules, other.situation.Situation)
+	})
+}
 
 // endIfModeChanged drops the state of an item whose rule has changed from acting to observing or back, and
 // reports whether it did. The item then starts again. If the rule was acting, its item ends as if it had cleared.

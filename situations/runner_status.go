@@ -19,7 +19,7 @@ func (r *Runner) Snapshot() Status {
 // SnapshotOf is Snapshot for the items that keep selects; the others cost almost nothing. keep is
 // called with the runner's lock held.
 func (r *Runner) SnapshotOf(keep func(Key, Phase) bool) Status {
-	return r.snapshot(func(k Key, phase Phase, _ *item) bool { return keep(k, phase) }, true)
+	return r.snapshot(func(k Key, phase Phase, it *item) bool { return !r.evaluator.isSuperseded(it) && keep(k, phase) }, true)
 }
 
 // Unsettled is Snapshot for the items that need attention: those that are not inactive, have no verdict, flap, are
@@ -27,12 +27,16 @@ func (r *Runner) SnapshotOf(keep func(Key, Phase) bool) Status {
 // item, with the runner's lock held.
 func (r *Runner) Unsettled(also func(Key) bool) Status {
 	return r.snapshot(func(k Key, phase Phase, it *item) bool {
+		if r.evaluator.isSuperseded(it) {
+			return false
+		}
 		isUnsteady := it.verdict == Unknown || it.state != nil && it.state.Flapping
 		return phase != Inactive || isUnsteady || it.hasWorryingBacklog() || also(k)
 	}, true)
 }
 
-// Outline is Snapshot without the attribute values, which take most of its time and memory.
+// Outline is Snapshot without the attribute values, which take most of its time and memory. It also has the
+// items of a survey that only measure an outage, which the metrics need.
 func (r *Runner) Outline() Status {
 	return r.snapshot(func(Key, Phase, *item) bool { return true }, false)
 }

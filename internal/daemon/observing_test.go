@@ -176,7 +176,47 @@ func TestObserving_DaemonFileOverrules(t *testing.T) {
 		d := s.start("a", strings.Replace(observeQRules, "observe: true", "observe: false", 1)+observeAllRule, true)
 		s.wantAfter(4, restored, 0)
 		s.wantLines(d, "Q.idle", "priority 0 would")
+		s.wantLines(d, "survey.idle", "")
+	})
+}
+
+func TestSurvey_LeavesAQueueToItsActingRule(t *testing.T) {
+	severalDaemons(t, func(s *sharedQMgr) {
+		const surveyAlone = "version: 2\nsituations:\n" + observeAllRule
+		d := s.start("a", surveyAlone, false)
+		s.wantAfter(4, restored, 0)
+		s.edit(d, byPriority+observeAllRule+"  - availability: {name: trial, queue: Q, by: rank, observe: true}\n")
+		s.wantAfter(4, lowered, 1)
+		if _, err := d.Explain("survey", "Q"); err == nil || !strings.Contains(err.Error(), "an acting rule protects") {
+			s.t.Errorf("explain survey: %v", err)
+		}
+		_, err := d.Explain("trial", "Q")
+		s.must(err)
+		stop := s.read("app")
+		s.wantAfter(4, restored, 0)
 		s.wantLines(d, "survey.idle", "priority 0 would")
+
+		s.edit(d, surveyAlone)
+		stop()
+		s.wantAfter(6, restored, 0)
+		s.wantLines(d, "survey.idle", "priority 0 would, priority 0 would")
+	})
+}
+
+func TestSurvey_OnlyMeasuresBesideACustomRule(t *testing.T) {
+	severalDaemons(t, func(s *sharedQMgr) {
+		custom := strings.Replace(plainRules("name: S, on_clear: revert, "+disables), "version: 1", "version: 2", 1)
+		d := s.start("a", custom+observeAllRule, false)
+		s.wantAfter(6, "PUT(DISABLED)", 1)
+		if d.Daemon.runner.ServiceStatus("Q").State == "" {
+			s.t.Error("no rule measures the queue")
+		}
+		if items := d.Status().Items; len(items) != 1 {
+			s.t.Errorf("the status shows the survey beside the acting rule: %+v", items)
+		}
+		s.read("app")
+		s.wantAfter(6, "PUT(ENABLED)", 0)
+		s.wantLines(d, "survey.idle", "")
 	})
 }
 
