@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"slices"
 
 	"github.com/hashicorp/go-hclog"
@@ -56,11 +57,7 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 			if format == "json" {
 				err = writeJSON(env.Stdout, report)
 			} else {
-				var b bytes.Buffer
-				for _, f := range report.Findings {
-					fmt.Fprintln(&b, f)
-				}
-				_, err = b.WriteTo(env.Stdout)
+				err = printFindings(env.Stdout, report, wantsSummary(cmd, env.Stdout))
 			}
 			if err != nil {
 				return cmdutil.Failedf("doctor: %w", err)
@@ -74,7 +71,24 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 	cmd.Flags().StringVar(&file, "config", "", "configuration file (default: the situationd.yaml that init has written)")
 	cmd.Flags().StringVar(&data, "data", "", "data directory (default: data in the file, SITUATIOND_DATA, the system's directory)")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or json")
+	registerEach(cmd)
 	return cmd
+}
+
+func printFindings(w io.Writer, report *doctor.Report, summarizes bool) error {
+	findings, isShorter := report.Findings, false
+	if summarizes {
+		findings, isShorter = report.Summary()
+	}
+	var b bytes.Buffer
+	for _, f := range findings {
+		fmt.Fprintln(&b, f)
+	}
+	if isShorter {
+		fmt.Fprintln(&b, doctor.Finding{State: doctor.Note, Check: "queues", Text: eachHint})
+	}
+	_, err := b.WriteTo(w)
+	return err
 }
 
 // examineWithDaemon runs the checks, and adds the findings of the running daemon if there is one.

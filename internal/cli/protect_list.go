@@ -19,23 +19,26 @@ type protectList struct {
 	Queues []protect.Listed `json:"queues"`
 }
 
-func listProtected(ctx context.Context, env *cmdutil.Env, c *protect.Command, format string) error {
+func (f *protectFlags) list(ctx context.Context, env *cmdutil.Env, c *protect.Command) error {
 	c.ReadOnly = true
 	list, err := c.List(ctx)
 	switch {
 	case err != nil:
 		return err
-	case format == "json":
+	case f.format == "json":
 		return writeJSON(env.Stdout, protectList{list})
 	case len(list) == 0:
 		_, err = fmt.Fprintln(env.Stdout, "No member reports a protected queue.")
 		return err
 	}
 	table := cmdutil.NewTable(cmdutil.Column{Head: "QUEUE"}, cmdutil.Column{Head: "PROTECTION"}, cmdutil.Column{Head: "INSTANCES (CLWLPRTY)", Wrap: true}, cmdutil.Column{Head: "OPTIONS", Wrap: true})
+	rows := listRows(list, f.summarizes)
+	for _, row := range rows {
+		table.Add(row...)
+	}
 	var gaps []httpapi.Protection
 	var lacking []string
 	for _, q := range list {
-		table.Add(q.Queue, string(q.State), orDash(describeInstances(&q)), describeOptions(q.Rule))
 		if q.Text != "" {
 			gaps = append(gaps, httpapi.Protection{Queue: q.Queue, State: string(q.State), Gaps: []httpapi.Gap{{Text: q.Text, Fix: q.Fix}}})
 		}
@@ -44,6 +47,9 @@ func listProtected(ctx context.Context, env *cmdutil.Env, c *protect.Command, fo
 	var b bytes.Buffer
 	width, _ := cmdutil.TerminalSize(env.Stdout)
 	_ = table.Write(&b, width) // writing to a buffer cannot fail
+	if len(rows) < len(list) {
+		fmt.Fprintln(&b, eachHint)
+	}
 	writeProtection(&b, gaps, width)
 	if len(lacking) > 0 {
 		slices.Sort(lacking)
@@ -51,6 +57,23 @@ func listProtected(ctx context.Context, env *cmdutil.Env, c *protect.Command, fo
 	}
 	_, err = b.WriteTo(env.Stdout)
 	return err
+}
+
+// listRows returns a row for each queue. A summary of a long list has one row for the queues that are alike.
+func listRows(list []protect.Listed, summarizes bool) (rows [][]string) {
+	const maxUnmerged = 15 // the names are the purpose of the list, so they stay while they fit a screen
+	var alike wording.Alike
+	for _, q := range list {
+		row := []string{q.Queue, string(q.State), orDash(describeInstances(&q)), describeOptions(q.Rule)}
+		isRepeat := summarizes && len(list) > maxUnmerged && alike.Add(q.Queue, fmt.Sprint(row)) < len(rows)
+		if !isRepeat {
+			rows = append(rows, row)
+		}
+	}
+	for i, g := range alike.Groups {
+		rows[i][0] = wording.List(g.Queues, 2)
+	}
+	return rows
 }
 
 func describeInstances(q *protect.Listed) string {

@@ -18,13 +18,21 @@ type protectReporter struct {
 	hinted bool // the hint on the login was printed
 	failed []string
 	code   int
+	// summarizes is set if notes that hold for many queues are printed once.
+	summarizes bool
 }
 
 // Note prints a line.
 func (r *protectReporter) Note(text string) { fmt.Fprintln(r.env.Stderr, cmdutil.OneLine(text)) }
 
-// Progress prints the number of finished queues.
-func (r *protectReporter) Progress(done, total int) { r.Note(queuesDone(done, total)) }
+// Progress prints the number of finished queues. On a terminal, the next line replaces it.
+func (r *protectReporter) Progress(done, total int) {
+	if done < total && cmdutil.IsTerminalWriter(r.env.Stderr) {
+		fmt.Fprint(r.env.Stderr, queuesDone(done, total)+"\r")
+		return
+	}
+	r.Note(queuesDone(done, total))
+}
 
 func queuesDone(done, total int) string {
 	return wording.Number(done) + " of " + wording.NumberOf(total, "queue") + " done"
@@ -81,4 +89,19 @@ func (r *protectReporter) endList(err error) error {
 		err = fmt.Errorf("protect: the list lacks the answers of %s", wording.List(r.failed, maxNamed))
 	}
 	return r.end(err)
+}
+
+// LeftOut prints why some queues get no rule.
+func (r *protectReporter) LeftOut(reasons []protect.QueueText) {
+	var alike wording.Alike
+	for _, reason := range reasons {
+		if r.summarizes && len(reasons) >= minSummarized {
+			alike.Add(reason.Queue, reason.Text)
+		} else {
+			r.Note("left out: " + reason.Text)
+		}
+	}
+	for _, g := range alike.Groups {
+		r.Note("left out: " + wording.List(g.Queues, fewNamed) + ": " + g.Text())
+	}
 }

@@ -12,12 +12,8 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
-const (
-	// fewNamed is the number of queues that a line of a summary names.
-	fewNamed = 5
-	// maxBackedOutRows keeps a forecast on one screen.
-	maxBackedOutRows = 10
-)
+// maxBackedOutRows keeps a forecast on one screen.
+const maxBackedOutRows = 10
 
 // moveTotals adds up the runs or the forecasts of several queues.
 type moveTotals struct {

@@ -2,6 +2,8 @@ package cli
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -32,20 +34,22 @@ func newUnprotectCommand(env *cmdutil.Env) *cobra.Command {
 			if err := checkProtectArgs(env, "unprotect", queues, which.members.yes, dryRun); err != nil {
 				return err
 			}
-			return unprotect(cmd.Context(), env, &which, queues, format, !dryRun && !which.members.yes)
+			summarizes := format == "table" && wantsSummary(cmd, env.Stdout)
+			return unprotect(cmd.Context(), env, &which, queues, format, !dryRun && !which.members.yes, summarizes)
 		},
 	}
 	which.register(cmd)
 	which.registerAsking(cmd, &dryRun)
+	registerEach(cmd)
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	return cmd
 }
 
-func unprotect(ctx context.Context, env *cmdutil.Env, which *daemonFlags, queues []string, format string, ask bool) error {
+func unprotect(ctx context.Context, env *cmdutil.Env, which *daemonFlags, queues []string, format string, ask, summarizes bool) error {
 	c := memberChange{verb: "unprotect", done: "unprotected", asks: ask, apply: func(ctx context.Context, m *estate.Daemons, o *outcome) {
 		o.failSilent(m) // each host has its own stored rules
 		for _, d := range m.Answering() {
-			unprotectOn(ctx, d, httpapi.UnprotectRequest{Queues: queues, DryRun: !which.members.yes}, max(which.members.timeout, changeTimeout), o)
+			unprotectOn(ctx, d, httpapi.UnprotectRequest{Queues: queues, DryRun: !which.members.yes}, max(which.members.timeout, changeTimeout), summarizes, o)
 		}
 	}}
 	c.timeout = httpapi.SlowAnswerTimeout
@@ -65,18 +69,20 @@ func unprotect(ctx context.Context, env *cmdutil.Env, which *daemonFlags, queues
 	return err
 }
 
-func unprotectOn(ctx context.Context, d *estate.Daemon, request httpapi.UnprotectRequest, timeout time.Duration, o *outcome) {
+func unprotectOn(ctx context.Context, d *estate.Daemon, request httpapi.UnprotectRequest, timeout time.Duration, summarizes bool, o *outcome) {
 	before, levelErr := protect.InspectRemoval(ctx, d, request.Queues) // first, because it needs the rules
 	answer, err := protect.Unprotect(ctx, d, request, timeout)
 	if err != nil {
 		o.failRequest(d, err)
 		return
 	}
-	for _, queue := range answer.Removed {
-		describeRemoval(queue, &before, o)
+	w := removalWriter{o: o, queues: answer.Removed, summarizes: summarizes && len(answer.Removed) >= minSummarized, isDone: !request.DryRun}
+	w.describe(&before)
+	w.commands("a later deployment can starve an instance by resetting its priority; to prevent that, set all to 0 now, at the same time:", before.Levelling)
+	w.commands("a later deployment of the priorities from before protect can send messages to a reserve; if your scripts have them, set them now, in this order:", before.Unshifting)
+	if w.summarizes && request.DryRun {
+		o.note(eachHint)
 	}
-	noteCommands(o, "a later deployment can starve an instance by resetting its priority; to prevent that, set all to 0 now, at the same time:", before.Levelling)
-	noteCommands(o, "a later deployment of the priorities from before protect can send messages to a reserve; if your scripts have them, set them now, in this order:", before.Unshifting)
 	if levelErr != nil {
 		o.note("cannot read the priorities; give all instances those of your scripts, or a later deployment can starve one: " + levelErr.Error())
 	}
@@ -88,28 +94,81 @@ func unprotectOn(ctx context.Context, d *estate.Daemon, request httpapi.Unprotec
 	}
 }
 
-func noteCommands(o *outcome, heading string, commands []string) {
-	if len(commands) > 0 {
-		o.note(heading)
+// removalWriter describes the removal of rules from one daemon.
+type removalWriter struct {
+	o                  *outcome
+	queues             []string
+	summarizes, isDone bool
+}
+
+// group merges the texts that are alike, but only for a summary.
+func (w *removalWriter) group(texts []protect.QueueText) (groups []wording.Group) {
+	var alike wording.Alike
+	for _, t := range texts {
+		if w.summarizes {
+			alike.Add(t.Queue, t.Text)
+		} else {
+			groups = append(groups, wording.Group{Template: t.Text, Queues: []string{t.Queue}})
+		}
 	}
-	for _, command := range commands {
-		o.note(command)
+	return append(groups, alike.Groups...)
+}
+
+// write passes the lines of a group to add, each with its queues.
+func (w *removalWriter) write(g wording.Group, most int, add func(string)) {
+	hasName := strings.Contains(g.Text(), wording.AnyQueue)
+	for line := range strings.SplitSeq(g.Text(), "\n") {
+		if hasName {
+			line = "for " + wording.SomeQueues(g.Queues, w.queues, most) + ": " + line
+		}
+		add(line)
 	}
 }
 
-func describeRemoval(queue string, before *protect.Removal, o *outcome) {
-	o.add("remove the rule of " + queue)
-	switch {
-	case before.Lowered[queue] && before.Unread[queue]:
-		o.add("restore " + queue + ": it has no reader, and will get messages again")
-	case before.Lowered[queue]:
-		o.add("restore " + queue + ": it will get messages again, even if no reader takes them")
-	case before.Unread[queue]:
-		o.note(queue + " has no reader, so the messages that it gets will wait")
+func (w *removalWriter) commands(heading string, commands []protect.QueueText) {
+	for _, g := range w.group(commands) {
+		w.o.note(heading)
+		isNearlyAll := len(w.queues)-len(g.Queues) <= wording.MaxExceptions
+		if isNearlyAll || !w.isDone {
+			w.write(g, fewNamed, w.o.note)
+			continue
+		}
+		// The rules are gone, so no later command could name these queues.
+		for some := range slices.Chunk(g.Queues, maxNamed) {
+			w.write(wording.Group{Template: g.Template, Queues: some}, maxNamed, w.o.note)
+		}
 	}
-	if before.OnlyMonitored[queue] {
-		o.note("MONQ stays as protect set it")
-	} else {
-		o.note("CLWLPRTY, MONQ and DEFBIND stay as protect set them")
+}
+
+func (w *removalWriter) describe(before *protect.Removal) {
+	var changes, notes []protect.QueueText
+	for _, queue := range w.queues {
+		change := func(text string) { changes = append(changes, protect.QueueText{Queue: queue, Text: text}) }
+		note := func(text string) { notes = append(notes, protect.QueueText{Queue: queue, Text: text}) }
+		if !w.summarizes {
+			change("remove the rule of " + queue)
+		}
+		switch {
+		case before.Lowered[queue] && before.Unread[queue]:
+			change("restore " + queue + ": it has no reader, and will get messages again")
+		case before.Lowered[queue]:
+			change("restore " + queue + ": it will get messages again, even if no reader takes them")
+		case before.Unread[queue]:
+			note(queue + " has no reader, so the messages that it gets will wait")
+		}
+		if before.OnlyMonitored[queue] {
+			note("MONQ stays as protect set it")
+		} else {
+			note("CLWLPRTY, MONQ and DEFBIND stay as protect set them")
+		}
+	}
+	if w.summarizes {
+		w.o.add("remove the rules of " + wording.NumberOf(len(w.queues), "queue") + ": " + wording.List(w.queues, fewNamed))
+	}
+	for _, g := range w.group(changes) {
+		w.write(g, fewNamed, w.o.add)
+	}
+	for _, g := range w.group(notes) {
+		w.write(g, fewNamed, w.o.note)
 	}
 }

@@ -92,7 +92,7 @@ func (p *play) runProtect(options setup.Options) error {
 	if err != nil {
 		return err
 	}
-	plans, err := found.Plans(queues, &options, c.Reporter.Note)
+	plans, err := found.Plans(queues, &options, c.Reporter.LeftOut)
 	if err != nil {
 		return err
 	}
@@ -101,6 +101,12 @@ func (p *play) runProtect(options setup.Options) error {
 
 // protectEvents fails the test if a member does not take part in protect.
 type protectEvents struct{ *play }
+
+func (e protectEvents) LeftOut(reasons []protect.QueueText) {
+	for _, r := range reasons {
+		e.Note("left out: " + r.Text)
+	}
+}
 
 func (e protectEvents) Note(text string)           { e.logger.Info(text) }
 func (protectEvents) Progress(int, int)            {}

@@ -309,6 +309,9 @@ func (j *judge) compare(grants []grant, held []string) {
 	}
 	j.Add(state, "authority", command(first.object.Type, first.profile, j.User, distinct(wanted)...), "%s lacks %s on %s %s, to %s",
 		j.User, strings.Join(distinct(lacking), ","), first.object.Type, cmp.Or(first.profile, j.Sample.QMgr), strings.Join(distinct(purposes), " and to "))
+	if first.object.Type == "QUEUE" && !strings.Contains(first.profile, "*") {
+		j.Findings[len(j.Findings)-1].Queues = []string{first.profile}
+	}
 }
 
 func distinct(words []string) []string { return slices.Compact(slices.Sorted(slices.Values(words))) }

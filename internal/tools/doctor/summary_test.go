@@ -1,0 +1,26 @@
+package doctor
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestSummary_MergesAlikeFindingsAndShowsExceptions(t *testing.T) {
+	t.Parallel()
+	var r Report
+	var names []string
+	for i := range 1000 {
+		queue := fmt.Sprint("Q", i)
+		names = append(names, queue)
+		r.Findings = append(r.Findings, Finding{State: Missing, Check: "lever", Text: queue + ": is 0", Fix: "ALTER " + queue, Queues: []string{queue}})
+	}
+	r.Findings[500].Fix = "another fix"
+	r.Findings = append(r.Findings, Finding{State: OK, Check: "pattern", Text: strings.Join(names, ", "), Queues: names})
+	r.Add(OK, "daemon", "", "runs")
+	const want = "[missing: lever: Q0, Q1, Q2, Q3, Q4 and 994 more: is 0: ALTER <queue> missing: lever: Q500: is 0: another fix " +
+		"ok: pattern: Q0, Q1, Q2, Q3, Q4 and 995 more ok: daemon: runs]"
+	if got, isShorter := r.Summary(); fmt.Sprint(got) != want || !isShorter {
+		t.Errorf("%t, %.500s", isShorter, fmt.Sprint(got))
+	}
+}
