@@ -117,7 +117,7 @@ func (f *redistributeFlags) run(ctx context.Context, env *cmdutil.Env) error {
 		case f.dryRun:
 			return forecastByDaemon(asking, client, ask)
 		}
-		return runByDaemon(ctx, asking, env, client, ask)
+		return f.runByDaemon(ctx, asking, env, client, ask)
 	})
 }
 
@@ -152,12 +152,12 @@ const (
 )
 
 // runByDaemon starts the run in the daemon, and follows it until it ends. The end of asking cancels the run.
-func runByDaemon(ctx, asking context.Context, env *cmdutil.Env, client *daemonClient, ask httpapi.RedistributeRequest) queueMove {
+func (f *redistributeFlags) runByDaemon(ctx, asking context.Context, env *cmdutil.Env, client *daemonClient, ask httpapi.RedistributeRequest) queueMove {
 	var run httpapi.Redistribution
 	if err := client.post(ctx, "/api/v1/redistribute", ask, &run); err != nil {
 		return queueMove{err: err}
 	}
-	progress := newMoveProgress(env.Stderr, cmdutil.IsTerminalWriter(env.Stderr), time.Now())
+	progress := f.newProgress(env)
 	query := url.Values{"id": {run.ID}, "wait": {runWait.String()}}.Encode()
 	for cancelled := false; !run.Over; {
 		if !cancelled && asking.Err() != nil {

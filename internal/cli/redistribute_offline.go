@@ -153,7 +153,7 @@ func (f *redistributeFlags) runOffline(ctx context.Context, env *cmdutil.Env, of
 	if err != nil {
 		return queueMove{err: offlineExit(err)}
 	}
-	progress := newMoveProgress(env.Stderr, cmdutil.IsTerminalWriter(env.Stderr), time.Now())
+	progress := f.newProgress(env)
 	run, err := offline.Redistribute(ctx, f.file, request, func(r *httpapi.Redistribution) { progress.step(r, time.Now()) })
 	progress.end()
 	if err != nil {

@@ -57,14 +57,25 @@ func (f *redistributeFlags) runAll(ctx context.Context, env *cmdutil.Env, move m
 	return errors.Join(reportFailures(env, results), err)
 }
 
+// severalProgressEvery is how often a command for several queues reports how many are done.
+const severalProgressEvery = 10 * time.Second
+
+// newProgress returns the progress of one run. Among several queues, a short run prints no line.
+func (f *redistributeFlags) newProgress(env *cmdutil.Env) *moveProgress {
+	quietUntil := time.Now()
+	if len(f.queues) > 1 {
+		quietUntil = quietUntil.Add(severalProgressEvery)
+	}
+	return newMoveProgress(env.Stderr, cmdutil.IsTerminalWriter(env.Stderr), quietUntil)
+}
+
 // moveInTurn takes one queue at a time, so that --rate holds for the whole command. Only a person stops it.
 func (f *redistributeFlags) moveInTurn(ctx context.Context, env *cmdutil.Env, move moveFunc) (results []queueMove) {
-	const progressEvery = 10 * time.Second
 	queues := withoutRepeats(f.queues)
 	lastProgress := time.Now()
 	var stopped error
 	for done, queue := range queues {
-		if stopped == nil && time.Since(lastProgress) >= progressEvery {
+		if stopped == nil && time.Since(lastProgress) >= severalProgressEvery {
 			lastProgress = time.Now()
 			fmt.Fprintln(env.Stderr, queuesDone(done, len(queues)))
 		}

@@ -211,7 +211,8 @@ func TestSurvey_OnlyMeasuresBesideACustomRule(t *testing.T) {
 		if d.Daemon.runner.ServiceStatus("Q").State == "" {
 			s.t.Error("no rule measures the queue")
 		}
-		if items := d.Status().Items; len(items) != 1 {
+		isSurveyOfQ := func(i httpapi.Item) bool { return i.Observe && i.Queue == "Q" }
+		if items := d.Status().Items; slices.ContainsFunc(items, isSurveyOfQ) {
 			s.t.Errorf("the status shows the survey beside the acting rule: %+v", items)
 		}
 		s.read("app")

@@ -3,6 +3,7 @@ package doctor
 import (
 	"strings"
 
+	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -17,6 +18,9 @@ func (r *Report) Summary() (findings []Finding, isShorter bool) {
 	for i, f := range r.Findings {
 		if len(f.Queues) == 1 {
 			groupOf[i] = alike.Add(f.Queues[0], f.String())
+		} else if item, problem, hasItem := strings.Cut(f.Text, ": "); hasItem && f.Check == health.CheckStatus {
+			cause, _, _ := strings.Cut(problem, ". ") // the other sentences count messages and seconds
+			groupOf[i] = alike.Add(item, cause+"\n"+f.Fix)
 		}
 	}
 	isMerged := map[int]bool{}
@@ -38,9 +42,12 @@ func (r *Report) Summary() (findings []Finding, isShorter bool) {
 
 // extendedTo turns the finding of one queue into that of several.
 func (f Finding) extendedTo(queues []string) Finding {
-	own := f.Queues[0]
+	if f.Check == health.CheckStatus {
+		f.Text = wording.List(queues, maxNamed) + ": for example " + f.Text
+		return f
+	}
+	own := queues[0]
 	f.Text = wording.List(queues, maxNamed) + ": " + wording.Template(strings.TrimPrefix(f.Text, own+": "), own)
 	f.Fix = wording.Template(f.Fix, own)
-	f.Queues = queues
 	return f
 }
