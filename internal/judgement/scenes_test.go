@@ -55,6 +55,7 @@ var scenes = map[string]func(*stage){
 	},
 	"daemon-killed": func(s *stage) {
 		s.killed["QM3"] = true
+		s.facts["QM2"].Protection[0].Gaps = []httpapi.Gap{{Reason: "backlog", Level: "limit", Text: "no peer reports"}}
 		s.facts["QM2"].Peers = []Peer{{QMgr: "QM3", Fault: Fault{Text: "connection refused", Since: s.now}}}
 	},
 	"qmgr-killed": func(s *stage) {

@@ -33,9 +33,10 @@ type SiteQueue struct {
 	// Instances is sorted worst first.
 	Instances []SiteInstance `json:"instances"`
 
-	hasActingRule bool             // on some member, even a silent one
-	lacksRule     bool             // on a member that answers
-	isOneOut      bool             // see followsOutage
+	hasActingRule bool // on some member, even a silent one
+	lacksRule     bool // on a member that answers
+	isOneOut      bool // see followsOutage
+	isOneSilent   bool
 	reports       []instanceReport // of the acting daemons that answer
 }
 
@@ -209,7 +210,7 @@ func (t *queueTable) addUnreported(row *SiteQueue, named map[string]bool) {
 		row.add(in)
 		row.WaitIsPartial = true
 		if !m.answers() {
-			row.isOneOut = true
+			row.isOneOut, row.isOneSilent = true, true
 			row.addProtection(protection.Unknown, nil, "")
 		}
 	}

@@ -192,7 +192,7 @@ func (s *Site) conditions() (out []incident.Symptom) {
 	for i := range s.Queues {
 		q := &s.Queues[i]
 		for _, r := range q.reports {
-			out = append(out, instanceGaps(r.qmgr, r.instance, q.isOneOut)...)
+			out = append(out, q.instanceGaps(r.qmgr, r.instance)...)
 		}
 		for _, in := range q.Instances {
 			gap := incident.Symptom{Level: incident.Standing, QMgr: in.QMgr}
@@ -212,7 +212,7 @@ func (s *Site) conditions() (out []incident.Symptom) {
 }
 
 // instanceGaps returns the standing conditions of one instance.
-func instanceGaps(qmgr string, in *httpapi.GuardedInstance, isOneOut bool) (out []incident.Symptom) {
+func (q *SiteQueue) instanceGaps(qmgr string, in *httpapi.GuardedInstance) (out []incident.Symptom) {
 	s := incident.Symptom{Level: incident.Standing, QMgr: qmgr, Item: in.Queue}
 	if isObserveGap(in.Gap) {
 		return nil
@@ -221,7 +221,7 @@ func instanceGaps(qmgr string, in *httpapi.GuardedInstance, isOneOut bool) (out 
 		s.Kind, s.Problem = incident.KindUnknown, "It is unknown how long messages have waited."
 		out = append(out, s)
 	}
-	if in.Gap == nil || followsOutage(in.Gap, isOneOut) || in.Gap.Reason == string(protection.Held) { // these have other lines
+	if in.Gap == nil || q.hasOtherLine(in.Gap) {
 		return out
 	}
 	lead := "Not protected: "
@@ -235,6 +235,16 @@ func instanceGaps(qmgr string, in *httpapi.GuardedInstance, isOneOut bool) (out 
 	}
 	s.Problem, s.Helps = Sentence(lead+in.Gap.Text), fixOf(in.Gap.Fix).String()
 	return append(out, s)
+}
+
+// gapsOfSilence lists the gaps that a silent daemon causes on the other instances.
+var gapsOfSilence = []protection.Code{protection.NoWitness, protection.NoDaemon, protection.Backlog}
+
+// hasOtherLine reports whether a gap only repeats an incident or a hold. Its advice would mislead.
+func (q *SiteQueue) hasOtherLine(g *httpapi.Gap) bool {
+	code := protection.Code(g.Reason)
+	followsSilence := q.isOneSilent && slices.Contains(gapsOfSilence, code)
+	return code == protection.Held || followsSilence || followsOutage(g, q.isOneOut)
 }
 
 // describeCoverage counts the queues by what would happen if another reader failed.

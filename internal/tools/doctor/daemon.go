@@ -43,6 +43,9 @@ func (r *Report) AddDaemon(status *httpapi.Status) {
 	if !slices.ContainsFunc(r.Findings[before:], func(f Finding) bool { return f.Check != health.CheckStatus }) {
 		r.Add(OK, "daemon", "", "runs")
 	}
+	if a := status.Attention; a != nil && len(a.OwnIncidents) > 0 {
+		r.Add(Note, "incident", cmdline.For(r.QMgr, "status")+" has the next step", "%s", strings.Join(a.OwnIncidents, "; "))
+	}
 }
 
 // repeatProblems adds the problems that need a person, and are not among the warnings.

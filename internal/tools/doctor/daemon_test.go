@@ -46,3 +46,13 @@ func TestAddDaemon_RepeatsEachProblemOnce(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestAddDaemon_MentionsAHandledIncident(t *testing.T) {
+	t.Parallel()
+	r := Report{QMgr: "QM2"}
+	r.AddDaemon(&httpapi.Status{Ready: true, Attention: &httpapi.Attention{OwnIncidents: []string{"Handled: No reader for Q on QM2"}}})
+	const want = "[ok: daemon: runs note: incident: Handled: No reader for Q on QM2: situationd status --qmgr QM2 has the next step]"
+	if got := fmt.Sprint(r.Findings); got != want || !r.Complete() {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
