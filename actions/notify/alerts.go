@@ -36,7 +36,8 @@ type Source interface {
 	OpenAlerts(now time.Time) (open []Alert, known bool)
 }
 
-// SentAlert is an alert as it was sent. It is kept for 15 minutes after it is resolved.
+// SentAlert is an alert as it was sent. Once resolved, it is kept until each Alertmanager has that news, but
+// at most for 15 minutes.
 type SentAlert struct {
 	Labels       map[string]string `json:"labels"`
 	Annotations  map[string]string `json:"annotations,omitempty"`
@@ -54,8 +55,11 @@ type Store interface {
 	SaveAlerts([]SentAlert) error
 }
 
-// Alerts are sent again every minute, whatever the sample interval is. An Alertmanager that has lost
+// Open alerts are sent again every minute, whatever the sample interval is. An Alertmanager that has lost
 // its state therefore has them back within a minute.
+//
+// A resolved alert is queued once, and each sender retries until it is delivered. A repeat would recreate the
+// alert's group in Alertmanager, and the next page could then wait for group_interval instead of group_wait.
 const (
 	resendEvery        = time.Minute
 	keepResolvedFor    = 15 * time.Minute
@@ -98,6 +102,7 @@ func newAlertTable(stored []SentAlert) *alertTable {
 	t := &alertTable{m: make(map[string]*SentAlert, len(stored))}
 	for i := range stored {
 		s := stored[i]
+		s.sentAt = time.Time{} // a Store in memory keeps this field, but the senders' queues are new
 		t.m[fingerprint(s.Labels)] = &s
 	}
 	return t
@@ -169,7 +174,7 @@ func (t *alertTable) update(now time.Time, open []Alert, known bool) (send []api
 			t.m[id] = s
 			changed = true
 		}
-		if next, before := open[i].Annotations, s.Annotations; next[AnnotationDone] != before[AnnotationDone] || next[AnnotationNextStep] != before[AnnotationNextStep] {
+		if adviceDiffers(s.Annotations, open[i].Annotations) {
 			s.sentAt = time.Time{} // send at once, so that nobody follows outdated advice
 		}
 		s.Annotations, s.StartsAt = open[i].Annotations, open[i].StartsAt
@@ -187,12 +192,30 @@ func (t *alertTable) update(now time.Time, open []Alert, known bool) (send []api
 			changed = true
 			continue
 		}
-		if s.sentAt.IsZero() || now.Sub(s.sentAt) >= resendEvery || now.Before(s.sentAt) {
+		isStale := now.Sub(s.sentAt) >= resendEvery || now.Before(s.sentAt)
+		if s.sentAt.IsZero() || isStale && s.ResolvedAt.IsZero() {
 			s.sentAt = now
 			send = append(send, s.toAPI(id, now))
 		}
 	}
 	return send, changed
+}
+
+// adviceAnnotations are sent as soon as they change, so they should contain no age.
+var adviceAnnotations = []string{AnnotationDone, AnnotationNextStep, "incident", "brief", "command"}
+
+func adviceDiffers(before, after map[string]string) bool {
+	return slices.ContainsFunc(adviceAnnotations, func(name string) bool { return before[name] != after[name] })
+}
+
+// forgetResolved removes the resolved alerts that have been queued and are no longer pending, so that a restart
+// does not repeat them. It reports whether there were any.
+func (t *alertTable) forgetResolved(isPending func(id string) bool) (changed bool) {
+	before := len(t.m)
+	maps.DeleteFunc(t.m, func(id string, s *SentAlert) bool {
+		return !s.ResolvedAt.IsZero() && !s.sentAt.IsZero() && !isPending(id)
+	})
+	return len(t.m) < before
 }
 
 // resolveAll resolves the open alerts, and reports whether there were any.
@@ -226,7 +249,9 @@ func (s *SentAlert) toAPI(id string, now time.Time) apiAlert {
 func (t *alertTable) untilNextSend(now time.Time) time.Duration {
 	wait := resendEvery
 	for _, s := range t.m {
-		wait = min(wait, max(s.sentAt.Add(resendEvery).Sub(now), 0))
+		if s.ResolvedAt.IsZero() {
+			wait = min(wait, max(s.sentAt.Add(resendEvery).Sub(now), 0))
+		}
 	}
 	return wait
 }

@@ -172,11 +172,8 @@ func TestAlertLifecycle(t *testing.T) {
 		}
 		before := ms[0].count()
 		time.Sleep(time.Hour)
-		if c := ms[0].count() - before; c != 15 {
-			t.Errorf("resolved repeated %d times, want 15", c)
-		}
-		if got := ms[0].last("MQQueueDisable"); !got.EndsAt.Equal(closed) {
-			t.Errorf("the repeated end is %s, want %s", got.EndsAt, closed)
+		if c := ms[0].count() - before; c != 0 {
+			t.Errorf("resolved repeated %d times, want 0", c)
 		}
 	})
 }
@@ -249,6 +246,7 @@ func TestAlertsSurviveARestart(t *testing.T) {
 		if a, b := m.last("A"), m.last("B"); a.EndsAt.After(time.Now()) || b.EndsAt.Before(time.Now()) {
 			t.Errorf("A until %s, B until %s", a.EndsAt, b.EndsAt)
 		}
+		time.Sleep(resendEvery + time.Second) // A is delivered, and leaves the store
 		saves := store.saves
 		time.Sleep(5 * time.Minute)
 		if store.saves != saves {

@@ -165,8 +165,9 @@ const pausePollInterval = 5 * time.Second
 
 func (n *Notifier) tick(now time.Time) {
 	open, known := n.opt.Source.OpenAlerts(now)
+	forgot := n.table.forgetResolved(n.isPending)
 	send, changed := n.table.update(now, withLabels(open, n.opt.Labels), known)
-	if changed {
+	if changed || forgot {
 		n.save()
 	}
 	for _, a := range open {
@@ -177,6 +178,10 @@ func (n *Notifier) tick(now time.Time) {
 	for _, s := range n.senders {
 		s.add(send)
 	}
+}
+
+func (n *Notifier) isPending(id string) bool {
+	return slices.ContainsFunc(n.senders, func(s *sender) bool { return s.isPending(id) })
 }
 
 // handOver marks the open alerts as resolved, and sends nothing. They are the other daemon's now, and must not

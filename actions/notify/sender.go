@@ -37,6 +37,7 @@ type sender struct {
 	mu      sync.Mutex
 	order   []string            // ids, oldest first
 	waiting map[string]apiAlert // by id
+	posting map[string]bool     // the ids of the batch that was taken last
 	stats   ManagerStats
 }
 
@@ -79,12 +80,22 @@ func (s *sender) takeBatch() []apiAlert {
 	defer s.mu.Unlock()
 	n := min(len(s.order), maxBatchSize)
 	batch := make([]apiAlert, n)
+	s.posting = make(map[string]bool, n)
 	for i, id := range s.order[:n] {
+		s.posting[id] = true
 		batch[i] = s.waiting[id]
 		delete(s.waiting, id)
 	}
 	s.order = s.order[n:]
 	return batch
+}
+
+// isPending reports whether an alert is queued, or its post has no answer yet.
+func (s *sender) isPending(id string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	_, isQueued := s.waiting[id]
+	return isQueued || s.posting[id]
 }
 
 // requeue puts unsent alerts back at the head of the queue, unless a newer version has arrived.
