@@ -304,10 +304,11 @@ groups:
           next_step: "Run situationd status on that host. It shows what the move waits for."
           runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdmovestuck"
 
+      # An Alertmanager without failed posts has all alerts, even if the last one was sent long ago.
       - alert: SituationdAlertsNotSent
         expr: |
           increase(situationd_alert_posts_failed_total[10m]) > 0
-            unless on (job, instance) increase(situationd_alerts_sent_total[10m]) > 0
+            unless on (job, instance) (increase(situationd_alerts_sent_total[10m]) > 0 or increase(situationd_alert_posts_failed_total[10m]) == 0)
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -319,7 +320,7 @@ groups:
       - alert: SituationdAlertmanagerDown
         expr: |
           (increase(situationd_alert_posts_failed_total[10m]) > 0 unless increase(situationd_alerts_sent_total[10m]) > 0)
-            and on (job, instance) increase(situationd_alerts_sent_total[10m]) > 0
+            and on (job, instance) (increase(situationd_alerts_sent_total[10m]) > 0 or increase(situationd_alert_posts_failed_total[10m]) == 0)
         for: 2m
         labels: {severity: warning}
         annotations:

@@ -302,6 +302,18 @@ tests:
               next_step: "Run situationd status on that host. It shows what the move waits for."
               runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdmovestuck"
 
+  - name: a dead Alertmanager pages nobody after the other has got the last alert
+    interval: 1m
+    input_series:
+      - {series: 'situationd_alert_posts_failed_total{job="situationd", instance="a", alertmanager="dead"}', values: '0+2x60'}
+      - {series: 'situationd_alerts_sent_total{job="situationd", instance="a", alertmanager="dead"}', values: '0x60'}
+      - {series: 'situationd_alert_posts_failed_total{job="situationd", instance="a", alertmanager="m"}', values: '0x60'}
+      - {series: 'situationd_alerts_sent_total{job="situationd", instance="a", alertmanager="m"}', values: '0 1 2x58'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertmanager="dead"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="SituationdAlertmanagerDown"}', value: 1}]
+
   - name: of two Alertmanagers one takes nothing, the other loses something
     interval: 1m
     input_series:
