@@ -1,0 +1,108 @@
+//go:build integration
+
+package mailtest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+const team, pager = "mq-team@example.com", "mq-on-call@example.com"
+
+func TestPaging_EachSceneIsOneMail(t *testing.T) {
+	t.Parallel()
+	for _, s := range scenes(t) {
+		t.Run(s.name, func(t *testing.T) {
+			t.Parallel()
+			am, open := startAlertmanager(t), slices.Clone(s.alerts)
+			for i := range open {
+				open[i].EndsAt = time.Time{}
+			}
+			am.post(open...)
+			if ended := alertList(s.alerts).Resolved(); len(ended) > 0 {
+				am.next()
+				for i := range ended {
+					ended[i] = resolved(ended[i])
+				}
+				am.post(ended...)
+			}
+			am.expect(texts{"warning": team, "critical": pager}[open[0].Labels["severity"]], s.mail)
+		})
+	}
+}
+
+// Alertmanager abandons a mail after group_interval, so a slow template would lose the page.
+func TestPaging_ThousandAlertsAreOneMail(t *testing.T) {
+	t.Parallel()
+	const count, limit = 1000, 30 * time.Second
+	for name, vary := range map[string]func(annotations texts, queue string){
+		"alike":        func(texts, string) {},
+		"own runbooks": func(a texts, queue string) { a["runbook_url"] = "https://wiki.example.com/" + queue },
+		"own advice":   func(a texts, queue string) { a["brief"], a["summary"], a["next_step"] = "", queue, "Read "+queue },
+	} {
+		t.Run(name, func(t *testing.T) {
+			am, brief := startAlertmanager(t, "group_interval: 1m", "group_interval: 60s"), manualScene(t).alerts[0].Annotations["brief"]
+			alerts := make([]alert, count)
+			for i := range alerts {
+				queue := fmt.Sprintf("APP.%044d", i)
+				alerts[i] = late(queue, queue+" --qmgr QM3")
+				alerts[i].Annotations["brief"] = brief
+				vary(alerts[i].Annotations, queue)
+			}
+			am.post(alerts...)
+			start := time.Now()
+			_, text := am.next()
+			took := time.Since(start)
+			t.Logf("%d bytes after %s, including group_wait", len(text), took)
+			missing := slices.DeleteFunc(alerts, func(a alert) bool { return strings.Count(text, a.Labels["queue"]) >= 2 })
+			if took > limit || len(missing) > 0 {
+				t.Errorf("the mail took %s, and lacks %d queues or their steps", took, len(missing))
+			}
+		})
+	}
+}
+
+func TestPaging_DeadQueueManager_HasOneName(t *testing.T) {
+	t.Parallel()
+	const title = "Cannot connect to queue manager QM3\n\n"
+	rule := critical("QueueManagerNotRunning", "", texts{"summary": "from the daemon"})
+	blind := critical("SituationdBlind", "", texts{"summary": "from Prometheus"})
+	t.Run("both fire", func(t *testing.T) {
+		t.Parallel()
+		am := startAlertmanager(t)
+		am.post(blind, rule, warning("Blind", "", nil))
+		am.expect(pager, "Subject: "+title+"from the daemon")
+		am.post(resolved(blind), resolved(rule))
+		am.expect(pager, "Subject: Resolved: "+title+"Resolved: QM3 (QueueManagerNotRunning) QM3 (SituationdBlind)")
+	})
+	t.Run("Prometheus is first", func(t *testing.T) {
+		t.Parallel()
+		am := startAlertmanager(t)
+		am.post(blind)
+		am.expect(pager, "Subject: "+title+"from Prometheus")
+		am.post(rule)
+		am.expect(pager, "Subject: "+title+"from the daemon")
+	})
+	t.Run("a warning suppresses no page", func(t *testing.T) {
+		t.Parallel()
+		am := startAlertmanager(t)
+		am.post(warning("QueueManagerNotRunning", "", rule.Annotations))
+		am.expect(team, "Subject: "+title+"from the daemon")
+		am.post(blind)
+		am.expect(pager, "Subject: "+title+"from Prometheus")
+	})
+}
+
+// A mail about the restart on QM2 would precede the one about the outage on QM3.
+func TestPaging_LongerWait_SkipsARestart(t *testing.T) {
+	t.Parallel()
+	am, restart := startAlertmanager(t, "group_wait: 30s", "group_wait: 15s"), idle("A", noReader)
+	restart.Labels["qmgr"] = "QM2"
+	am.post(restart, critical("MessagesLate", "B", texts{"summary": "B is late"}))
+	am.expect(pager, "Subject: B is late\n\nB is late")
+	am.post(resolved(restart), idle("C", noReader))
+	am.expect(team, "Subject: No readers on QM3\n\nC\n"+noReader)
+}

@@ -1,0 +1,74 @@
+package mailtest
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"text/template"
+
+	"github.com/google/go-cmp/cmp"
+	"gopkg.in/yaml.v3"
+
+	"github.com/situationd/situationd/examples"
+)
+
+type alertList []alert
+
+func (l alertList) Firing() []alert {
+	return slices.DeleteFunc(slices.Clone(l), func(a alert) bool { return !a.EndsAt.IsZero() })
+}
+
+func (l alertList) Resolved() []alert {
+	return slices.DeleteFunc(slices.Clone(l), func(a alert) bool { return a.EndsAt.IsZero() })
+}
+
+// render runs a template with the data and functions that it needs from Alertmanager.
+func render(t *testing.T, source string, alerts alertList) string {
+	t.Helper()
+	parsed, err := template.New("").Option("missingkey=zero").Funcs(template.FuncMap{
+		"match": regexp.MatchString,
+		"reReplaceAll": func(pattern, with, text string) string {
+			return regexp.MustCompile(pattern).ReplaceAllString(text, with)
+		},
+	}).Parse(source)
+	must(t, err)
+	common := maps.Clone(alerts[0].Labels)
+	for _, a := range alerts {
+		maps.DeleteFunc(common, func(name, value string) bool { return a.Labels[name] != value })
+	}
+	var out strings.Builder
+	must(t, parsed.Execute(&out, map[string]any{"Alerts": alerts, "CommonLabels": common, "GroupLabels": common}))
+	return strings.TrimRight(out.String(), "\n")
+}
+
+func TestTemplates_RenderEachScene(t *testing.T) {
+	t.Parallel()
+	var file struct {
+		Receivers [2]struct {
+			Mail [1]struct {
+				Headers texts
+				Text    string
+			} `yaml:"email_configs"`
+		}
+	}
+	must(t, yaml.Unmarshal([]byte(examples.AlertmanagerRoutes), &file))
+	for _, receiver := range file.Receivers {
+		mail := receiver.Mail[0]
+		for _, s := range scenes(t) {
+			got := "Subject: " + render(t, mail.Headers["Subject"], s.alerts) + "\n\n" + render(t, mail.Text, s.alerts)
+			if diff := cmp.Diff(s.mail, got); diff != "" {
+				t.Errorf("%s:\n%s", s.name, diff)
+			}
+		}
+	}
+}
+
+func TestManual_ChangesOnlyTheWaitOfAShippedRoute(t *testing.T) {
+	t.Parallel()
+	route := strings.Replace(manualBlock(t, "yaml"), "group_wait: 10m", "group_wait: 30s", 1)
+	if !strings.Contains(examples.AlertmanagerRoutes, route) {
+		t.Errorf("alertmanager.yml lacks the route %s", route)
+	}
+}
