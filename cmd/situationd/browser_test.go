@@ -47,7 +47,7 @@ func TestBrowser_BesideIBMMQ(t *testing.T) {
 		inBrowser(t.Context(), ts, "check.mjs", map[string]any{
 			"base": consoles[0],
 			"views": []string{
-				"/", "/queue/PAY.IN", "/queue/ORDERS.IN?range=24h", "/item/QM2/PAY.IN", "/situation/Payments.idle", "/actions",
+				"/", "/queues", "/situations", "/queue/PAY.IN", "/queue/ORDERS.IN?range=24h", "/item/QM2/PAY.IN", "/situation/Payments.idle", "/actions",
 				"/routing?queue=PAY.IN", "/cluster", "/report", "/change/revert?queue=PAY.IN",
 			},
 			"sorted": []string{"/?all=queues"},
@@ -71,7 +71,7 @@ func TestScreenshots_Manual(t *testing.T) {
 	rulesOfProtect := incidentRules{maxWait: "1m", move: "{backlog: true, early: true}"}
 	playIncident(t, "mqi", rulesOfProtect, func(ts *testscript.TestScript, consoles []string) {
 		inBrowser(t.Context(), ts, "shots.mjs", map[string]any{"base": consoles[0], "dir": dir, "shots": []any{
-			shot("console-overview", "/", "light", 1200, "#recent"),
+			shot("console-overview", "/", "light", 1200, "#timeline"),
 			shot("console-queue", "/queue/PAY.IN", "light", 1200, "#history"),
 			shot("console-timeline", "/item/QM2/PAY.IN", "dark", 1200, "#history"),
 			shot("console-routing", "/routing?queue=PAY.IN", "light", 1200, "main > :last-child"),

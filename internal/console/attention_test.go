@@ -1,6 +1,8 @@
 package console
 
 import (
+	"cmp"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -104,6 +106,16 @@ func TestQueue_ShowsTheStatesOfItsInstances(t *testing.T) {
 	}
 }
 
+// inIncidentWords has the obstacles that an incident words differently from the list of problems, by case.
+var inIncidentWords = map[string]string{
+	"no move in the rule":        "New messages go to QM3, the only instance left. 5 messages wait. None is late yet. The messages stay: no rule moves them.",
+	"a silent peer":              "The state of QM3 and its queues is unknown.",
+	"no verdict":                 "PAY on QM2: The state is unknown.",
+	"late without an open item":  "Messages are late (oldest 1m10s).",
+	"the disk is full":           "No space left. Next Make room",
+	"an instance without a peer": "QM3: The instances are unknown here",
+}
+
 func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 	t.Parallel()
 	const (
@@ -127,9 +139,9 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		depth      int
 		change     func(*judgement.Facts)
 		headline   string
-		text       string // must appear in both the overview and the status
+		text       string // must appear in the JSON, on the page and in the status
 	}{
-		{"lowered and empty", moves, 0, nil, good, "One problem is handled"},
+		{"lowered and empty", moves, 0, nil, good, "No reader for PAY on QM2"},
 		{"before the move", moves, 5, nil, waiting, ""},
 		{"not confirmed", "", 5, func(f *judgement.Facts) { f.Runner.Items[0].Phase = situations.Pending }, waiting, ""},
 		{"a reader may poll", moves, 5, func(f *judgement.Facts) {
@@ -151,9 +163,9 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"on hold", moves, 5, func(f *judgement.Facts) { f.Holds = []actions.PersonHold{{Queue: "P*"}} }, needsYou, "the queue is on hold"},
 		{"the daemon observes", moves, 5, func(f *judgement.Facts) { f.Observe = true }, needsYou, "it only observes"},
 		{"the rule observes", ", observe: true", 5, nil, needsYou, "the rule only observes"},
-		{"the rule observes an empty queue", ", observe: true", 0, nil, good, "One problem is only observed"},
+		{"the rule observes an empty queue", ", observe: true", 0, nil, good, "the rule only observes"},
 		{"an action is on hold", moves, 0, act(guard(actions.HoldPerson)), needsYou, "Release the hold"},
-		{"an action waits for the grace period", moves, 0, act(guard(actions.HoldGrace)), good, "One change is pending"},
+		{"an action waits for the grace period", moves, 0, act(guard(actions.HoldGrace)), good, "the guard's reason"},
 		{"restoring fails", moves, 0, func(f *judgement.Facts) {
 			f.Runner.Items[0].Phase, f.Runner.Items[0].Verdict = situations.Inactive, situations.False
 			act(actions.ItemState{Intent: "revert", Failure: "not authorized"})(f)
@@ -165,11 +177,11 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		}, needsYou, "7 are on QM4."},
 		{"another instance", moves, 0, func(f *judgement.Facts) {
 			f.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Problem: "Its messages are stranded."}}
-		}, needsYou, "It is on QM3."},
+		}, needsYou, "Its messages are stranded."},
 		{"no other instance is served", moves, 0, withService(noneServed), needsYou, "Start the reader on QM2, or repair the reader of another instance."},
 		{"no other instance is served, and messages wait", moves, 5, withService(noneServed), needsYou, "no other instance would take them sooner"},
 		{"no other instance keeps up", backlog, 5, late(withReader(noneKeepsUp)), needsYou, "is slow, or add readers"},
-		{"on trial", moves, 0, withService(onTrial), good, "One change is pending"},
+		{"on trial", moves, 0, withService(onTrial), good, "trial"},
 		{"messages wait in a trial", backlog, 5, withReader(onTrial), waiting, ""},
 		{"a reader hangs", moves, 5, withReader(hangs), needsYou, "redistribute: {backlog: true}"},
 		{"a reader hangs, with backlog", backlog, 5, withReader(hangs), waiting, ""},
@@ -185,7 +197,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"behind", moves, 5, withReader(situations.ServiceStatus{State: situations.StateBehind}), waiting, ""},
 		{"behind and late", moves, 5, late(withReader(situations.ServiceStatus{State: situations.StateBehind})), needsYou, "is slow"},
 		{"the reader has got the late message", moves, 0, late(withReader(situations.ServiceStatus{State: situations.StateBehind})), needsYou, "is slow"},
-		{"catching up", moves, 5, withReader(catchingUp), good, "One problem is handled"},
+		{"catching up", moves, 5, withReader(catchingUp), good, "is recovering"},
 		{"a silent peer", moves, 0, peer(judgement.PeerSilent), "The daemon of QM3 does not answer", "on QM3 is unknown here"},
 		{"a peer cannot reach its queue manager", moves, 0, peer(judgement.PeerBlind), "QM3 does not answer its daemon", ""},
 		{"a peer observes", moves, 0, peer(judgement.PeerObserves), "The daemon of QM3 only observes", ""},
@@ -194,7 +206,9 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"no verdict", moves, 0, func(f *judgement.Facts) { inactive(f); f.Runner.Items[0].Verdict = situations.Unknown }, "Not everything is known", "1 object is unknown"},
 		{"late without an open item", moves, 5, late(inactive), needsYou, "Messages are late. The oldest has waited 1m10s, and max_wait is 1m."},
 		{"the disk is full", moves, 0, func(f *judgement.Facts) { f.Storage.Text = "no space left" }, needsYou, "No space left. Make room"},
-		{"an instance without a peer", moves, 0, func(f *judgement.Facts) { f.Unreported = []string{"QM3"} }, good, "on QM3 is unknown here"},
+		{"an instance without a peer", moves, 0, func(f *judgement.Facts) {
+			f.Unreported, f.Protection = []string{"QM3"}, []httpapi.Protection{{Queue: "PAY", State: "protected"}}
+		}, good, "on QM3 is unknown here"},
 		{"a sample hangs", moves, 0, func(f *judgement.Facts) { f.Next = f.At.Add(-time.Minute) }, "QM2 does not answer", "has not answered since"},
 		{"standby", "", 5, func(f *judgement.Facts) { f.Standby, f.Runner.SampleErr = true, "standby" }, "QM2 is active on another host", "stands by"},
 		{"no items", moves, 0, func(f *judgement.Facts) { f.Runner.Items = nil }, "Nothing is watched", ""},
@@ -209,8 +223,15 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		if h := o.Headline; h.Text != c.headline || h.Good != (c.headline == good) || !strings.Contains(text, c.text) {
 			t.Errorf("%s: want %q with %q, got %s", c.name, c.headline, c.text, text)
 		}
+		shown := cmp.Or(inIncidentWords[c.name], c.text)
+		if _, page := w.get(t, "/"); !strings.Contains(visibleText(page), shown) || strings.Contains(page, `<h1><span class="st good"`) != o.Headline.Good {
+			t.Errorf("%s: want %q on the page: %s", c.name, shown, visibleText(page))
+		}
 		a := w.Judgement().Attention()
 		statusText := a.More
+		if c.headline == good { // the list of problems is empty
+			statusText += fmt.Sprint(o.Site.Incidents, o.Site.Standing)
+		}
 		for _, p := range a.Problems {
 			statusText += p.Problem + " " + p.Did + p.Helps
 		}
@@ -232,7 +253,7 @@ func TestHeadline_CountsQueueOnceWithObservingAndActingRule(t *testing.T) {
 		t.Errorf("%+v", h)
 	}
 	w.facts.CannotMove = "mqweb"
-	if h := w.overview(t, "/api/v1/overview").Headline; h.Text != "1 problem needs you" || h.More != "" {
+	if h := w.overview(t, "/api/v1/overview").Headline; h.Text != "1 problem needs you" || h.More != "No reader for PAY on QM2." {
 		t.Errorf("%+v", h)
 	}
 }
@@ -269,7 +290,8 @@ func TestOverview_WarnsOfBoundSenders(t *testing.T) {
 	w := outage(t, "", 0)
 	w.facts.Sample.Rows[0].Instances[1].DefBind = "OPEN"
 	_, page := w.get(t, "/")
-	for _, want := range []string{"new messages go to QM3, unless their sender is bound to QM2", "keep their instance"} {
+	_, tab := w.get(t, "/queues")
+	for want, page := range map[string]string{"unless their sender is bound to QM2": page, "keep their instance": tab} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)
 		}

@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -21,6 +22,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
@@ -31,9 +33,9 @@ var browserTime = flag.Duration("browser.time", 8*time.Minute, "how long the bro
 
 var shotsFolder = flag.String("shots", "", "an absolute path of a folder for pictures of the site and of the queue page")
 
-// incident returns a daemon during a large incident. One item has a unique problem, many share another, one is
+// largeIncident returns a daemon during a large incident. One item has a unique problem, many share another, one is
 // being handled, and a channel is retrying. Some names are long or contain markup or right-to-left text.
-func incident(t testing.TB) *fakeDaemon {
+func largeIncident(t testing.TB) *fakeDaemon {
 	t.Helper()
 	w := newFakeDaemon(t, testRules)
 	idle := func(depth int) func(*situations.Attributes) {
@@ -153,9 +155,9 @@ func runInBrowser(t *testing.T, script string, spec map[string]any) {
 // A real browser checks every view in light and dark mode, wide and narrow, and without JavaScript. It also checks
 // keyboard use, every sort order and live updates.
 func TestBrowser_EveryView(t *testing.T) {
-	inBrowser(t, &changingDaemon{fakeDaemon: incident(t)}, "check.mjs", map[string]any{
+	inBrowser(t, &changingDaemon{fakeDaemon: largeIncident(t)}, "check.mjs", map[string]any{
 		"views": []string{
-			"/", "/?state=normal", "/?all=queues", "/queue/DCQ1", "/item/QM2/DCQ1", "/item/QM2/CHANNEL(TO.QM4)", "/situation/NoReader", "/actions",
+			"/", "/situations", "/queues", "/queue/DCQ1", "/item/QM2/DCQ1", "/item/QM2/CHANNEL(TO.QM4)", "/situation/NoReader", "/actions",
 			"/routing?queue=DCQ1", "/cluster", "/change/revert?queue=DCQ1", "/change/hold?queue=DCQ1",
 		},
 		"sorted": []string{"/?all=queues", "/situation/NoReader"},
@@ -172,7 +174,30 @@ func TestBrowser_SiteAndQueue(t *testing.T) {
 		}
 	}
 	add("site", "/", siteCases(t))
-	add("site", "/", []pageCase{{name: "large", daemon: repository(t, largeSite(10)...), has: []string{"and 2 more"}}})
+	add("site", "/", []pageCase{{name: "large", daemon: repository(t, largeSite(10)...), has: []string{"others"}}})
+	add("site", "/", []pageCase{{name: "long", daemon: longNames(t), has: []string{"situationd redistribute"}, lacks: []string{experiment}}})
+	for _, c := range siteCases(t)[2:4] {
+		add("queues", "/queues", []pageCase{{name: c.name, daemon: c.daemon, has: c.table}})
+	}
 	add("queue", "/queue/PAY", queueCases(t))
 	runInBrowser(t, "site.mjs", map[string]any{"dir": *shotsFolder, "pages": pages})
+}
+
+// longNames returns a site with the longest names and numbers that MQ allows.
+func longNames(t testing.TB) *fakeDaemon {
+	t.Helper()
+	var members []*mockMember
+	for i := range maxGridColumns {
+		m := memberOf(shop(t, fmt.Sprint(strings.Repeat("M", 47), i), ""))
+		m.instances[0].Queue, m.instances[0].Depth, m.instances[1].Depth = strings.Repeat("Q", 48), new(999_999_999), new(9999)
+		members = append(members, m)
+	}
+	first := members[0]
+	for _, in := range first.instances {
+		first.symptoms.Symptoms = append(first.symptoms.Symptoms, incident.Symptom{
+			Kind: incident.KindReaders, Reader: incident.ReaderNone, Item: in.Queue, Late: true, BackedOut: 1, Movable: true,
+		})
+	}
+	first.symptoms.Timeline = []incident.Event{eventOf(first.status.QMgr, 1, "No readers for 3 queues.")}
+	return repository(t, members...)
 }

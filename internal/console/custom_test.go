@@ -10,11 +10,11 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-func TestOverview_LeavesTheDetailsOfCustomRulesToTheirPage(t *testing.T) {
+func TestOverview_QuotesCustomRulesAndLinksOnlyWebRunbooks(t *testing.T) {
 	t.Parallel()
 	w := newFakeDaemon(t, `version: 3
 situations:
-  - {name: A, watch: {queue: DLQ}, formula: CURDEPTH > 0, alert: {runbook: "https://wiki/${QUEUE}"}}
+  - {name: A, watch: {queue: DLQ}, formula: CURDEPTH > 0, actions: [priority: 0], on_clear: revert, alert: {runbook: "https://wiki/${QUEUE}"}}
   - {name: B, watch: {queue: DLQ}, formula: CURDEPTH > 0, alert: {runbook: "javascript://x/"}}
   - {name: C, watch: {queue: DLQ}, formula: CURDEPTH > 0, alert: {runbook: "https://long/`+strings.Repeat("x", 2000)+`"}}
 `)
@@ -26,7 +26,7 @@ situations:
 	_, overview := w.get(t, "/")
 	_, page := w.get(t, "/item/QM2/DLQ")
 	for text, want := range map[string][2]bool{
-		"s output": {false, true}, "its end": {false, true}, "javascript:": {false, true},
+		"s output": {true, true}, "its end": {true, true}, "javascript:": {true, true},
 		"&lt;img&gt;": {true, true}, `href="https://wiki/DLQ"`: {true, true},
 		"<img>": {}, `href="javascript`: {}, `href="https://long`: {},
 	} {
@@ -44,7 +44,7 @@ func TestSiteView_CountsObservedQueuesApart(t *testing.T) {
 	}
 	for _, silence := range []string{"", "no answer"} {
 		site := judgement.JudgeSite([]judgement.SiteMember{{QMgr: "QM2", Instances: instances}, {QMgr: "QM3", Instances: instances, Silence: silence}})
-		if v := newSiteView(site, nil, &query{}); v.Protected != 1 || v.Observed != 1 {
+		if v := newSiteView(&siteState{Site: site}, &query{}); v.Protected != 1 || v.Observed != 1 {
 			t.Errorf("silence %q: %d protected and %d observed, want one of each", silence, v.Protected, v.Observed)
 		}
 	}

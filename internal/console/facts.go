@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/tools/report"
 	"github.com/situationd/situationd/situations"
@@ -21,6 +22,8 @@ type Source interface {
 	// ReadJournalBackwards yields the lines of the journal backwards from until, or from the end if until is zero. It
 	// stops when yield returns false.
 	ReadJournalBackwards(until time.Time, yield func(line []byte) bool) error
+	// Timeline returns the latest events of this daemon's incidents. It reads no file.
+	Timeline() []incident.Event
 	// Pulse returns a value that changes whenever the result of Judgement changes.
 	Pulse() Pulse
 	// Sample returns the last successful sample, or nil.

@@ -17,6 +17,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/situations"
@@ -25,8 +26,9 @@ import (
 // fakeDaemon is a daemon in a known state. Its rules are real, and its verdicts come from evaluating their formulas
 // on its rows.
 type fakeDaemon struct {
-	facts judgement.Facts
-	lines []json.RawMessage
+	facts  judgement.Facts
+	lines  []json.RawMessage
+	events []incident.Event
 	// displays holds the queue manager's answers by noun. The noun is followed by " HANDLE" for open handles.
 	displays map[string][]map[string]string
 	peer     func(path string) json.RawMessage // returns another daemon's answer
@@ -117,6 +119,8 @@ func (w *fakeDaemon) Peers(_ context.Context, path string) []PeerAnswer {
 	}
 	return []PeerAnswer{{Address: "http://peer", Body: w.peer(path)}}
 }
+
+func (w *fakeDaemon) Timeline() []incident.Event { return incident.Latest(w.events) }
 
 func (w *fakeDaemon) Pulse() Pulse { return Pulse{Sampled: w.facts.Sample.At} }
 

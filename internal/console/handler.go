@@ -70,6 +70,8 @@ func (c *Console) Layer(next *http.ServeMux, caller httpapi.Caller) http.Handler
 	mux.HandleFunc("GET /api/v1/attention", s.siteAttention)
 	mux.HandleFunc("GET /api/v1/instances", s.instances)
 	mux.HandleFunc("GET /api/v1/symptoms", s.symptoms)
+	mux.HandleFunc("GET /queues", s.page(queuesView))
+	mux.HandleFunc("GET /situations", s.page(situationsView))
 	mux.HandleFunc("GET /queue/{queue}", s.page(queueView))
 	mux.HandleFunc("GET /api/v1/queues/{queue}", s.asJSON(queueView))
 	mux.HandleFunc("GET /routing", s.page(routingView))
@@ -105,23 +107,31 @@ type view struct {
 	document     func(s *site, r *http.Request, snap *snapshot, q *query) (doc any, title string, err error)
 }
 
-var overviewView = &view{
-	name: "overview", nav: "overview", params: overviewParams, defaults: query{sort: "-messages", page: 1}, queriesLive: true,
-	document: func(s *site, _ *http.Request, snap *snapshot, q *query) (any, string, error) {
-		whole, askedAt := s.judgeSite(snap, q.localOnly)
-		defer s.acquireRenderSlot()()
-		recent, err := s.latestActions(snap, "", recentActionRows)
-		if err != nil {
-			return nil, "", err
-		}
-		o := snap.overview(q, recent, whole)
-		o.Site = newSiteView(whole, askedAt, q)
-		title := "situationd " + snap.QMgr
-		if n := o.Headline.NeedYou; n > 0 {
-			title = "(" + wording.Number(n) + ") " + title
-		}
-		return o, title, nil
-	},
+// The overview and its two tabs show parts of one document.
+var (
+	overviewView   = overviewPart("overview", "", nil)
+	queuesView     = overviewPart("queues", "Queues, ", map[string]string{"all": "queues"})
+	situationsView = overviewPart("situations", "Situations, ", map[string]string{"all": "situations"})
+)
+
+func overviewPart(name, titlePrefix string, pageDefaults map[string]string) *view {
+	return &view{
+		name: name, nav: name, params: overviewParams, defaults: query{sort: "-messages", page: 1}, pageDefaults: pageDefaults, queriesLive: true,
+		document: func(s *site, _ *http.Request, snap *snapshot, q *query) (any, string, error) {
+			whole := s.judgeSite(snap, q.localOnly)
+			defer s.acquireRenderSlot()()
+			recent, err := s.latestActions(snap, "", recentActionRows)
+			if err != nil {
+				return nil, "", err
+			}
+			o := snap.overview(q, recent, whole)
+			title := titlePrefix + "situationd " + snap.QMgr
+			if n := o.Verdict().NeedYou; n > 0 {
+				title = "(" + wording.Number(n) + ") " + title
+			}
+			return o, title, nil
+		},
+	}
 }
 
 // serveRoot serves the overview to a browser, and the list of routes to other clients.
@@ -130,7 +140,14 @@ func (s *site) serveRoot(w http.ResponseWriter, r *http.Request) {
 		s.next.ServeHTTP(w, r)
 		return
 	}
-	s.page(overviewView)(w, r)
+	switch values := r.URL.Query(); { // releases up to 0.6.0 have the tables at these addresses
+	case values.Get("all") == "situations":
+		s.page(situationsView)(w, r)
+	case values.Get("all") == "queues", values.Get("watched") != "", values.Get("sort") != "":
+		s.page(queuesView)(w, r)
+	default:
+		s.page(overviewView)(w, r)
+	}
 }
 
 // wantsPage reports whether the client is a browser.
@@ -207,7 +224,7 @@ func (h Head) header() Head { return h }
 func jsonPath(r *http.Request) string {
 	to := "api/v1" + r.URL.EscapedPath()
 	switch view, rest, _ := strings.Cut(r.URL.EscapedPath()[1:], "/"); view {
-	case "":
+	case "", "queues", "situations":
 		to = "api/v1/overview"
 	case "report":
 		return "report?format=json&" + r.URL.RawQuery

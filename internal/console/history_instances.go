@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -123,7 +124,7 @@ func (h *History) recordLowerings(standing []actions.Standing, now time.Time) {
 		item, list := s.Target.Queue, h.Lowerings[s.Target.Queue]
 		inForce[key{item, s.Attr, s.After}] = true
 		known := slices.ContainsFunc(list, func(l Lowering) bool { return l.To.IsZero() && l.Attribute == s.Attr && l.Value == s.After })
-		if known || s.Attr == attrUseQ || list == nil && len(h.Lowerings) >= maxHistoryItems {
+		if known || !protection.IsLever(s.Attr) || list == nil && len(h.Lowerings) >= maxHistoryItems {
 			continue
 		}
 		list = append(list, Lowering{s.Attr, s.Before, s.After, Period{From: cmp.Or(s.At, now).UTC()}})
@@ -137,10 +138,6 @@ func (h *History) recordLowerings(standing []actions.Standing, now time.Time) {
 		}
 	}
 }
-
-// attrUseQ is the attribute that the daemon sets together with a lowered priority or rank. It does not count as
-// a separate lowering.
-const attrUseQ = "CLWLUSEQ"
 
 // expireInstances drops the levels, gaps and lowerings that ended before oldest, and counts the series.
 func (h *History) expireInstances(oldest time.Time) {

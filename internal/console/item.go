@@ -36,6 +36,8 @@ type ItemView struct {
 	Then    *time.Time `json:"opened"`
 	Past    *Past      `json:"history"`
 	Buttons []Button   `json:"-"`
+	// IsLowered is false if Lowered has no lever, or only a proposal.
+	IsLowered bool `json:"-"`
 }
 
 // Reason explains the state of one situation for the item.
@@ -181,6 +183,7 @@ func (snap *snapshot) buildItemView(q *query, source Source, qmgr, item string) 
 	v.Buttons = snap.buttons(item, q.user)
 	v.Values = snap.valuesOf(group, row, worst)
 	v.Descr, _ = valueOf(row, "DESCR").(string)
+	v.IsLowered = snap.IsLowered(item)
 	for _, s := range snap.LoweredOn[item] {
 		v.Lowered = append(v.Lowered, LoweredRow{s.Attr, s.Before, s.After, strings.Join(s.Rules, " "), optionalTime(s.At)})
 	}

@@ -66,6 +66,3 @@ func Address(root string, k situations.Key) string {
 	}
 	return root + judgement.ItemPath(k)
 }
-
-// Runbook formats the link to a runbook.
-func (p *page) Runbook(address string) template.HTML { return p.anchor(address, "Runbook") }

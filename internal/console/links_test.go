@@ -69,7 +69,7 @@ func TestPages_LeaveOutIdleAttempts(t *testing.T) {
 		w.journal(t, &journal.Entry{ID: reason, QMgr: "QM2", Queue: "DCQ1", Action: "revert", By: "rule", Result: journal.NoChange, Reason: reason})
 	}
 	for path, shown := range map[string]bool{
-		"/": false, "/actions": false, "/item/QM2/DCQ1": false,
+		"/api/v1/overview": false, "/actions": false, "/item/QM2/DCQ1": false,
 		"/actions?idle=yes": true, "/actions?result=not-needed": true, "/actions?format=csv": true, "/api/v1/actions?order=newest": true,
 	} {
 		if _, page := w.get(t, path); strings.Contains(page, idle) != shown || !strings.Contains(page, foreign) {

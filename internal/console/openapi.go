@@ -208,10 +208,24 @@ func orNull(schema object) object {
 	return object{"oneOf": []object{schema, {"type": "null"}}}
 }
 
+// incidentPackage has types such as Part and Event, whose names belong to released schemas of other packages.
+const incidentPackage = "incident"
+
+// docKey returns the key of a type in apidoc.json.
+func docKey(packagePath, name string) string {
+	if filepath.Base(packagePath) == incidentPackage {
+		return incidentPackage + "/" + name
+	}
+	return name
+}
+
 // structRef adds a struct to the components and returns a reference to it. If two packages use the same
 // name, the type that comes second gets its package as a prefix.
 func (s *schemas) structRef(t reflect.Type) object {
 	name := strings.ToUpper(t.Name()[:1]) + t.Name()[1:]
+	if filepath.Base(t.PkgPath()) == incidentPackage {
+		name = "Incident" + strings.TrimPrefix(name, "Incident")
+	}
 	if old, ok := s.types[name]; ok && old != t {
 		name = strings.ToUpper(filepath.Base(t.PkgPath())[:1]) + filepath.Base(t.PkgPath())[1:] + name
 	}
@@ -220,7 +234,7 @@ func (s *schemas) structRef(t reflect.Type) object {
 		properties, required := object{}, []string{}
 		s.addFields(t, properties, &required)
 		schema := object{"type": "object", "properties": properties, "required": required}
-		if doc := s.docs[t.Name()]; doc != "" {
+		if doc := s.docs[docKey(t.PkgPath(), t.Name())]; doc != "" {
 			schema["description"] = toDescription(doc, t.Name(), "This")
 		}
 		s.out[name] = schema
@@ -232,7 +246,8 @@ func (s *schemas) structRef(t reflect.Type) object {
 var mayBeNull = map[string]bool{"Entry.SeenBy": true}
 
 func (s *schemas) addFields(t reflect.Type, properties object, required *[]string) {
-	s.names[t.Name()] = true
+	key := docKey(t.PkgPath(), t.Name())
+	s.names[key] = true
 	for f := range t.Fields() {
 		tag, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 		switch {
@@ -248,7 +263,7 @@ func (s *schemas) addFields(t reflect.Type, properties object, required *[]strin
 		if f.Type.Kind() == reflect.Slice && mayBeNull[t.Name()+"."+f.Name] {
 			schema = orNull(schema)
 		}
-		if doc := s.docs[t.Name()+"."+f.Name]; doc != "" {
+		if doc := s.docs[key+"."+f.Name]; doc != "" {
 			if _, ref := schema["$ref"]; ref {
 				schema = object{"allOf": []object{schema}}
 			}

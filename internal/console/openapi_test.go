@@ -90,7 +90,7 @@ func TestOpenAPI_ManualIsUpToDate(t *testing.T) {
 func comments(t *testing.T) map[string]string {
 	t.Helper()
 	docs := map[string]string{}
-	for _, dir := range []string{"../mover/trail", "../mover/hops", "../../actions", "../../actions/journal", "../httpapi", "../judgement", "../peers/estate", "../protection/setup", "../tools/report", "."} {
+	for _, dir := range []string{"../mover/trail", "../mover/hops", "../../actions", "../../actions/journal", "../httpapi", "../incident", "../judgement", "../peers/estate", "../protection/setup", "../tools/report", "."} {
 		files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(files) == 0 {
 			t.Fatalf("%s has no Go files; has the package moved? %v", dir, err)
@@ -104,7 +104,7 @@ func comments(t *testing.T) map[string]string {
 				if group, ok := decl.(*ast.GenDecl); ok {
 					for _, spec := range group.Specs {
 						if typ, ok := spec.(*ast.TypeSpec); ok {
-							describe(docs, group.Doc, typ)
+							describe(docs, docKey(dir, typ.Name.Name), group.Doc, typ)
 						}
 					}
 				}
@@ -126,15 +126,15 @@ func comments(t *testing.T) map[string]string {
 	return docs
 }
 
-func describe(docs map[string]string, doc *ast.CommentGroup, typ *ast.TypeSpec) {
+func describe(docs map[string]string, key string, doc *ast.CommentGroup, typ *ast.TypeSpec) {
 	fields, ok := typ.Type.(*ast.StructType)
 	if !ok {
 		return
 	}
-	docs[typ.Name.Name] = oneLine(doc.Text())
+	docs[key] = oneLine(doc.Text())
 	for _, f := range fields.Fields.List {
 		for _, name := range f.Names {
-			docs[typ.Name.Name+"."+name.Name] = oneLine(f.Doc.Text() + " " + f.Comment.Text())
+			docs[key+"."+name.Name] = oneLine(f.Doc.Text() + " " + f.Comment.Text())
 		}
 	}
 }

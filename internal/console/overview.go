@@ -9,8 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
-// Overview is the first page. It shows the site's protected queues, the problems that need a person, and the daemon's
-// latest actions.
+// Overview is the data of the first page, and of the tabs Queues and Situations.
 type Overview struct {
 	Head
 	Headline judgement.Headline `json:"headline"`
@@ -36,6 +35,8 @@ type Overview struct {
 	// Missing lists the unmet requirements, with their fixes, while the daemon cannot work.
 	Missing       []httpapi.Check `json:"missing"`
 	DoctorCommand string          `json:"-"`
+	// IsBlind is set without a current sample. Otherwise the standing conditions list the unmet requirements.
+	IsBlind bool `json:"-"`
 }
 
 // GroupCount is the size of a group.
@@ -64,16 +65,7 @@ type Problem struct {
 	Similar    []AlikeItem         `json:"alike,omitempty"`
 	// Runbook is the address of the rule's runbook. It is left out unless it begins with http or https.
 	Runbook string `json:"runbook,omitempty"`
-	// BriefAction and BriefAdvice are ActionTaken and Advice as the row shows them.
-	BriefAction, BriefAdvice judgement.Text `json:"-"`
-	noun                     string
 }
-
-// Noun returns the label of a row with several items, such as "38 queues".
-func (p *Problem) Noun() string { return p.noun }
-
-// Anchor returns the HTML id of the list of such a row's items.
-func (p *Problem) Anchor() string { return "all-" + p.Situation + "-" + string(p.State) }
 
 // AlikeItem is one of several items with the same problem.
 type AlikeItem struct {
@@ -88,12 +80,12 @@ const (
 	maxRows          = 250 // rows of a table
 	maxProblemRows   = 150 // rows of problems, which are longer
 	minMerged        = 6   // this many items with the same problem and guard share one row
-	defaultQueueRows = 6   // the number of queues that the overview shows by default
+	defaultQueueRows = 6   // the number of queues that the JSON has by default
 	defaultRuleRows  = 12
-	recentActionRows = 3 // the number of recent actions that the overview shows
+	recentActionRows = 3 // the number of recent actions in the JSON
 )
 
-func (snap *snapshot) overview(q *query, recent []Action, whole *judgement.Site) *Overview {
+func (snap *snapshot) overview(q *query, recent []Action, whole *siteState) *Overview {
 	o := &Overview{Head: snap.head(q.user), Show: judgement.GroupNeedsYou, Start: []Step{}, Problems: []Problem{}, Handled: []Problem{}, Actions: recent}
 	if q.state != "" {
 		o.Show = q.state
@@ -120,8 +112,11 @@ func (snap *snapshot) overview(q *query, recent []Action, whole *judgement.Site)
 	o.Elsewhere = append([]httpapi.Concern{}, snap.Elsewhere[:min(len(snap.Elsewhere), judgement.MaxConcerns)]...)
 	o.Queues = snap.queues(q)
 	o.Rules = snap.situations(q)
-	o.NothingHappened = len(recent) == 0 && snap.isQuiet() && whole.IsCalm() // the page then suggests stopping a reader as a test
+	o.Site = newSiteView(whole, q)
+	isUneventful := len(recent)+len(whole.Incidents)+len(whole.timeline) == 0
+	o.NothingHappened = isUneventful && snap.isQuiet() && whole.IsCalm() // the page then suggests stopping a reader as a test
 	o.DoctorCommand = snap.DoctorCommand()
+	o.IsBlind = snap.ownMember().Silence != ""
 	o.Unwatched = snap.unwatched()
 	o.Warnings = append([]httpapi.Warning{}, snap.Warnings...)
 	o.Missing = slices.DeleteFunc(append([]httpapi.Check{}, snap.Checks...), func(c httpapi.Check) bool { return c.State != "missing" })
@@ -168,6 +163,8 @@ func (snap *snapshot) problems(g judgement.Group) (out []Problem, omitted int) {
 			}
 			out = append(out, snap.problemOf(it))
 			rows++
+		case !merged[c] && len(out) >= maxProblemRows:
+			omitted++
 		case !merged[c]:
 			merged[c] = true
 			out = append(out, snap.mergeProblems(similar, max(0, maxProblemRows-rows)))
@@ -182,7 +179,6 @@ func (snap *snapshot) problemOf(it *judgement.Item) Problem {
 		State: it.State, Situation: it.Key.Situation, QMgr: it.Key.QMgr, Item: it.Key.Queue,
 		Problem: snap.Problem(it), Since: optionalTime(it.Since), ActionTaken: snap.Response(it), Advice: snap.Advice(it),
 		LastReader: snap.LastReaderOf(it.Key.Queue), Runbook: judgement.RunbookURL(it),
-		BriefAction: judgement.BriefResponse(snap.Judgement, it), BriefAdvice: snap.Remedy(it).FirstSentence(),
 	}
 	if !it.Opened.IsZero() {
 		p.Since = optionalTime(it.Opened)
@@ -191,7 +187,7 @@ func (snap *snapshot) problemOf(it *judgement.Item) Problem {
 		p.Messages = &it.Messages
 	}
 	if it.State == judgement.StateNormal {
-		p.Problem, p.ActionTaken, p.BriefAction, p.Advice = nil, nil, nil, nil
+		p.Problem, p.ActionTaken, p.Advice = nil, nil, nil
 	}
 	return p
 }
@@ -213,18 +209,17 @@ func (snap *snapshot) mergeProblems(similar []*judgement.Item, maxListed int) Pr
 		}
 	}
 	group := similar[0].Key.Item().Group
-	first.Item, first.noun, first.Messages, first.LastReader = "", wording.NumberOf(len(similar), string(group)), nil, nil
+	first.Item, first.Messages, first.LastReader = "", nil, nil
 	if similar[0].Runbook() != similar[1].Runbook() { // each item has its own runbook
 		first.Advice, first.Runbook = snap.Remedy(similar[0]), ""
 	}
 	if snap.Remedy(similar[0]).String() != snap.Remedy(similar[1]).String() { // a command names only the first item
 		seePages := judgement.Plain(" The page of each " + string(group) + " has its own advice.")
 		first.Advice = append(first.Advice, seePages)
-		first.BriefAdvice = judgement.Text{seePages}
 	}
 	if similar[0].IsCustom() {
 		example := judgement.Text{judgement.Plain("On "), judgement.Name(nameOf(similar[0].Key.Queue)), judgement.Plain(", for example, ")}
-		first.Problem = append(example, first.Problem.FirstSentence()...)
+		first.Problem = append(example, first.Problem...)
 	} else if similar[0].HasNoReader() {
 		first.Problem = judgement.Text{judgement.Plain("No application reads these queues on " + snap.QMgr + ".")}
 	} else if similar[0].IsBehind() {

@@ -83,7 +83,7 @@ func TestOverview_SuggestsNextSteps(t *testing.T) {
 		t.Errorf("the suggested first steps: %+v", doc.Start)
 	}
 	code, html := w.get(t, "/")
-	for _, want := range []string{"8 problems need you", "The 7 queues of NoReader", "Start here", `<th scope="row">`} {
+	for _, want := range []string{"1 incident needs you", "<summary>8 queues", "no full repository can be reached", "no other instance of ALONE"} {
 		if code != http.StatusOK || !strings.Contains(html, want) {
 			t.Errorf("the page answers %d and lacks %q", code, want)
 		}

@@ -7,27 +7,16 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
-// groupLabels holds two labels for each group: one for the counts and one for the heading.
-var groupLabels = map[judgement.Group][2]string{
-	judgement.GroupNeedsYou: {"need you", "Needs you"},
-	judgement.GroupHandled:  {"handled", "Handled"},
-	judgement.GroupPending:  {"pending", "Pending"},
-	judgement.GroupObserved: {"only observed", "Only observed"},
-	judgement.GroupNoted:    {"for information", "For information"},
-	judgement.GroupUnknown:  {"unknown", "Unknown"},
-	judgement.GroupNormal:   {"normal", "Normal"},
+// groupLabels has the label of each group in a filter.
+var groupLabels = map[judgement.Group]string{
+	judgement.GroupNeedsYou: "need you",
+	judgement.GroupHandled:  "handled",
+	judgement.GroupPending:  "pending",
+	judgement.GroupObserved: "only observed",
+	judgement.GroupNoted:    "for information",
+	judgement.GroupUnknown:  "unknown",
+	judgement.GroupNormal:   "normal",
 }
-
-// Word returns the group's label in the row of counts.
-func (c GroupCount) Word() string {
-	if c.Group == judgement.GroupNeedsYou { // the first counter names the unit
-		return wording.Agree(c.Queues, "queue needs you", "queues need you")
-	}
-	return groupLabels[c.Group][0]
-}
-
-// ShowTitle returns the heading of the list of problems.
-func (o *Overview) ShowTitle() string { return groupLabels[o.Show][1] }
 
 // column is the header of a sortable column.
 type column struct {

@@ -25,7 +25,7 @@ var pageFiles embed.FS
 // sets are parsed at first use, so that other commands start faster.
 var templates = sync.OnceValue(func() map[string]*template.Template {
 	sets := map[string]*template.Template{}
-	frame := template.Must(template.ParseFS(pageFiles, "pages/frame.html", "pages/parts.html", "pages/site.html"))
+	frame := template.Must(template.ParseFS(pageFiles, "pages/frame.html", "pages/parts.html"))
 	views, err := pageFiles.ReadDir("pages/views")
 	if err != nil {
 		panic(err)
@@ -91,14 +91,6 @@ func (p *page) Text(t judgement.Text) template.HTML {
 		}
 	}
 	return template.HTML(b.String())
-}
-
-// Cell shortens a text to one sentence on the overview. The other pages show all of it.
-func (p *page) Cell(text string) string {
-	if p.View != "overview" {
-		return text
-	}
-	return judgement.Text{judgement.Plain(text)}.FirstSentence().String()
 }
 
 // Item formats an item with a link to its page, such as "DCQ1 on QM2".
@@ -292,7 +284,7 @@ func (p *page) Ordinal(i int) int { return i + 1 }
 
 // Groups and GroupWord fill the state filter.
 func (p *page) Groups() []judgement.Group          { return judgement.Groups }
-func (p *page) GroupWord(g judgement.Group) string { return groupLabels[g][0] }
+func (p *page) GroupWord(g judgement.Group) string { return groupLabels[g] }
 
 // Values formats the values of a formula, such as "CURDEPTH 12, IPPROCS 0".
 func (p *page) Values(values map[string]any) string {

@@ -22,6 +22,7 @@ type mockMember struct {
 	status    httpapi.Status
 	instances []httpapi.GuardedInstance
 	lowered   []httpapi.LoweredItem
+	symptoms  *httpapi.Symptoms // nil for a release up to 0.6.0
 	// metrics is set for a daemon of release 0.4.0, which has no route for its instances.
 	metrics  string
 	hangs    bool
@@ -45,6 +46,8 @@ func (m *mockMember) RoundTrip(r *http.Request) (*http.Response, error) {
 		answer = httpapi.Lowered{Lowered: append([]httpapi.LoweredItem{}, m.lowered...)}
 	case path == httpapi.InstancesPath && m.metrics == "":
 		answer = httpapi.Instances{Instances: append([]httpapi.GuardedInstance{}, m.instances...)}
+	case path == httpapi.SymptomsPath && m.symptoms != nil:
+		answer = m.symptoms
 	case path == "/metrics":
 		fmt.Fprint(w, m.metrics)
 		return w.Result(), nil
@@ -58,7 +61,10 @@ func (m *mockMember) RoundTrip(r *http.Request) (*http.Response, error) {
 // memberOf returns a mock that answers as a fake daemon does.
 func memberOf(w *fakeDaemon) *mockMember {
 	own := judgement.OwnMember(judgement.Judge(&w.facts, nil))
-	return &mockMember{status: httpapi.Status{QMgr: own.QMgr, Ready: true, Attention: own.Attention, Drained: own.Drained}, instances: own.Instances}
+	return &mockMember{
+		status: httpapi.Status{QMgr: own.QMgr, Ready: true, Attention: own.Attention, Drained: own.Drained}, instances: own.Instances,
+		symptoms: &httpapi.Symptoms{Symptoms: own.Symptoms, Timeline: w.Timeline()},
+	}
 }
 
 // repository returns the daemon of FR1, a member without queues, in a site with the given members.
@@ -162,6 +168,8 @@ type pageCase struct {
 	daemon     *fakeDaemon
 	class      string // of the headline, or of a queue's summary
 	has, lacks []string
+	// table has texts of the tab Queues.
+	table []string
 	// button is the first button of a queue's page, for an operator.
 	button string
 }
@@ -186,23 +194,31 @@ func siteCases(t testing.TB) []pageCase {
 	alone.facts.Protection[2] = httpapi.Protection{Queue: "STOCK", State: "partly", Gaps: []httpapi.Gap{{Level: "limit", Text: "nonpersistent messages do not move"}}}
 	return []pageCase{
 		{name: "healthy", daemon: repository(t, well("QM2", "QM3"), well("QM3", "QM2")), class: "good",
-			has: []string{"Nothing needs you", "0 queues need you", "3 normal", "PAY normal protected 1m 1s QM2 keeps up 3 QM3 keeps up 3", experiment}},
+			has:   []string{"Nothing needs you", "3 queues protected", "3 normal", "PAY 3 keeps up 3 keeps up", experiment},
+			table: []string{"PAY normal protected 1m 1s QM2 keeps up 3 QM3 keeps up 3"}},
 		{name: "handled", daemon: repository(t, well("QM2", "QM3", "QM4"), memberOf(shop(t, "QM3", moves, "QM2", "QM4").loseReader(0, 0)), well("QM4", "QM2", "QM3")), class: "good",
-			has: []string{"has handled an outage of PAY", "1 handled", "2 normal", "QM3 unserved, lowered 0"}, lacks: []string{experiment}},
+			has:   []string{"No reader for PAY on QM3", "New messages go to QM2 and QM4.", "1 handled", "2 normal", "PAY 3 keeps up 0 unserved, lowered 3 keeps up"},
+			lacks: []string{experiment}, table: []string{"QM3 unserved, lowered 0"}},
 		{name: "handled-of-two", daemon: repository(t, memberOf(alone), memberOf(shop(t, "QM3", moves, "QM2").loseReader(0, 0))), class: "warn",
-			has: []string{"PAY is not protected", "has handled an outage of PAY", "QM2 has no fallback", "STOCK normal partly"}, lacks: []string{experiment, "start a reader there"}},
+			has:   []string{"1 incident is handled", "No reader for PAY on QM3", "the only instance left", "nonpersistent messages do not move"},
+			lacks: []string{experiment, "start a reader there", "not protected", "unprotected"}, table: []string{"PAY handled no spare reader", "STOCK normal partly"}},
 		{name: "late", daemon: repository(t, well("QM2", "QM3"), memberOf(shop(t, "QM3", "", "QM2").loseReader(337, 170*time.Second))), class: "open",
-			has:   []string{"1 problem needs you", "Messages are late for PAY", "1 queue needs you", "PAY late protected 1m 2m50s on QM3 QM3 late, unserved, lowered 337", "Start the reader on QM3"},
+			has:   []string{"1 incident needs you", "Messages are late", "PAY late, oldest 2m50s on QM3 3 keeps up 337 late", "Start the reader on QM3", "Console of QM3"},
+			table: []string{"PAY late protected 1m 2m50s on QM3 QM3 late, unserved, lowered 337"},
 			lacks: []string{experiment}},
-		{name: "silent", daemon: repository(t, well("QM2", "QM3", "QM4"), silent, drained), class: "warn",
-			has: []string{"QM3 does not answer", "QM3 silent –", "1s+", "connection refused", "QM4 : drained by bruno"}, lacks: []string{experiment}},
+		{name: "silent", daemon: repository(t, well("QM2", "QM3", "QM4"), silent, drained), class: "open",
+			has:   []string{"No answer from situationd on QM3", "– silent", "connection refused", "QM4: drained by bruno"},
+			table: []string{"QM3 silent –", "1s+", "ORDERS unknown unknown 30s –"}, lacks: []string{experiment}},
 		{name: "earlier", daemon: repository(t, well("QM2", "QM3"), earlierMember(t, "QM3")), class: "open",
-			has:   []string{"PAY late protected 1m 1m35s on QM3 QM3 late, unserved, lowered 12", "QM3 busy 2", "earlier release QM3"},
+			has:   []string{"Start the reader on QM3.", "12 late, unserved, lowered", "Earlier release on QM3"},
+			table: []string{"PAY late protected 1m 1m35s on QM3 QM3 late, unserved, lowered 12", "QM3 busy 2"},
 			lacks: []string{experiment}},
 		{name: "stalled", daemon: repository(t, well("QM2", "QM3"), well("QM3", "QM2"), stalledGateway()), class: "open",
-			has: []string{"ORDERS late protected 30s 2m50s on GW1, for C1.QM3", "stalled channel C1.QM3 on GW1", "START CHANNEL"}, lacks: []string{experiment, "on other members"}},
+			has:   []string{"Messages for QM3 wait on GW1", "ORDERS late, oldest 2m50s on GW1, for C1.QM3", "START CHANNEL", "Console of GW1"},
+			table: []string{"ORDERS late protected 30s 2m50s on GW1, for C1.QM3"}, lacks: []string{experiment}},
 		{name: "unprotected", daemon: repository(t, well("QM2", "QM3"), memberOf(bound)), class: "warn",
-			has: []string{"STOCK is not protected", "unprotected on QM3: DEFBIND(OPEN)", "What helps: use DEFBIND(NOTFIXED)"}, lacks: []string{experiment}},
+			has:   []string{"STOCK is not protected", "DEFBIND(OPEN)", "use DEFBIND(NOTFIXED)", "STOCK not protected"},
+			table: []string{"unprotected on QM3: DEFBIND(OPEN)", "What helps: use DEFBIND(NOTFIXED)"}, lacks: []string{experiment}},
 	}
 }
 

@@ -19,13 +19,24 @@ func addressAt(at judgement.Place, path string) string {
 
 // linkAt links a name to a page on a member's console.
 func (p *page) linkAt(at judgement.Place, path, name string) template.HTML {
-	switch {
-	case at.Local && path != "":
-		return p.anchor(path, p.Name(name))
-	case at.Console == "":
+	address := p.addressOn(at, path)
+	if address == "" {
 		return p.Name(name)
 	}
-	return template.HTML(`<a href="`+html.EscapeString(addressAt(at, path))+`">`) + p.Name(name) + "</a>"
+	return template.HTML(`<a href="`+html.EscapeString(address)+`">`) + p.Name(name) + "</a>"
+}
+
+// addressOn is addressAt for any member, also the local one.
+func (p *page) addressOn(at judgement.Place, path string) string {
+	if at.Local && path != "" && hasPage(p.snap, p.User, path) {
+		return p.Link(path)
+	}
+	return addressAt(at, path)
+}
+
+// InstanceAddress returns the address of an item's page on its member's console, or "".
+func (p *page) InstanceAddress(at judgement.Place, item string) string {
+	return p.addressOn(at, judgement.ItemPath(situations.Key{QMgr: at.QMgr, Queue: item}))
 }
 
 // MemberLink formats a queue manager's name, with a link to the page of a queue on its console. For any other item

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/situations"
 )
@@ -36,7 +37,7 @@ func load(t testing.TB, handler http.Handler, path string) string {
 	return rec.Body.String()
 }
 
-func (c *pageCase) check(t *testing.T, page string) {
+func (c *pageCase) checkText(t *testing.T, page string) {
 	t.Helper()
 	text := visibleText(page)
 	for _, want := range c.has {
@@ -49,6 +50,11 @@ func (c *pageCase) check(t *testing.T, page string) {
 			t.Errorf("%s: the page has %q", c.name, unwanted)
 		}
 	}
+}
+
+func (c *pageCase) check(t *testing.T, page string) {
+	t.Helper()
+	c.checkText(t, page)
 	if class := regexp.MustCompile(`(?:<h1>|"lead">)<span class="st (\w+)"`).FindStringSubmatch(page); class == nil || class[1] != c.class {
 		t.Errorf("%s: the headline has the class %q, want %s", c.name, class, c.class)
 	}
@@ -60,7 +66,8 @@ func TestSite_OnAMemberWithoutQueues(t *testing.T) {
 			handler := c.daemon.handler("")
 			page := load(t, handler, "/")
 			c.check(t, page)
-			if !strings.Contains(page, `<a href="https://qm2.example.com:9420/queue/PAY"><bdi>QM2</bdi></a>`) {
+			(&pageCase{name: c.name, has: c.table, lacks: c.lacks}).checkText(t, load(t, handler, "/queues"))
+			if !strings.Contains(page, `<a href="https://qm2.example.com:9420/item/QM2/PAY"`) {
 				t.Errorf("%s: the instance on QM2 has no link to its console", c.name)
 			}
 			if status := load(t, handler, httpapi.AttentionPath); strings.Contains(status, `"idle":true`) != (c.class == "good") || strings.Contains(status, `"good":true`) {
@@ -89,8 +96,10 @@ func TestQueuePage_OpensWithOneSentenceAndTheHelpfulButton(t *testing.T) {
 func TestCounters_CountQueuesNotRules(t *testing.T) {
 	t.Parallel()
 	w := largeDaemon(t, 2) // six rules watch each of 1,000 queues
-	if _, page := w.get(t, "/"); !strings.Contains(visibleText(page), "2 queues need you 0 handled 0 pending 0 unknown 998 normal") {
-		t.Errorf("the page begins with %.400s", visibleText(page))
+	var o Overview
+	w.view(t, "/api/v1/overview", &o)
+	if got := fmt.Sprint(o.Counts); got != "[{need-you 12 2} {handled 0 0} {pending 0 0} {unknown 0 0} {normal 5988 998}]" {
+		t.Errorf("the counts are %s", got)
 	}
 }
 
@@ -106,14 +115,25 @@ func TestSite_TextFromAPeerStaysText(t *testing.T) {
 			Gap: &httpapi.Gap{Text: strings.Repeat(markup, 50_000)},
 		}}
 		w := shop(t, "QM2", "", "GW1")
-		w.join(m)
-		for _, path := range []string{"/", "/queue/PAY", "/cluster"} {
+		current := &mockMember{status: httpapi.Status{QMgr: "GW2", Ready: true, Attention: &httpapi.Attention{}}, symptoms: &httpapi.Symptoms{
+			Timeline: []incident.Event{eventOf(markup, 1, markup)},
+		}}
+		for _, level := range []incident.Level{markup, incident.Standing} {
+			for _, kind := range []string{markup, incident.KindReaders, incident.KindRule, incident.KindChannel} {
+				current.symptoms.Symptoms = append(current.symptoms.Symptoms, incident.Symptom{
+					Kind: kind, Level: level, QMgr: markup, Item: markup, Rule: markup, Problem: markup, Helps: markup, Commands: []string{markup},
+					Runbook: "javascript://x/", To: []string{markup},
+				})
+			}
+		}
+		w.join(m, current)
+		for _, path := range []string{"/", "/queues", "/queue/PAY", "/cluster"} {
 			page := load(t, w.handler("alice"), path)
 			if strings.Contains(page, "<script>x") || len(page) > maxPageBytes {
 				t.Errorf("%s has a peer's markup, or %d bytes", path, len(page))
 			}
 			for _, link := range regexp.MustCompile(`href="([a-z]*:|//)[^"]*`).FindAllString(page, -1) {
-				if !strings.HasPrefix(link, `href="https://gw1.example.com:9420/`) {
+				if !regexp.MustCompile(`^href="https://gw[12]\.example\.com:9420/`).MatchString(link) {
 					t.Errorf("%s has the link %s", path, link)
 				}
 			}
@@ -152,7 +172,7 @@ func TestSite_MembersThatHangDelayNoPage(t *testing.T) {
 			t.Errorf("after %v: %.600s", waited, first)
 		}
 		time.Sleep(estate.RoundInterval) // during the next round, the previous answers count
-		if page := load(t, handler, "/?all=site&page=2"); !strings.Contains(page, "and 17 more do not answer") || len(page) > maxPageBytes {
+		if page := load(t, handler, "/?all=site&page=2"); !strings.Contains(page, "No answer from situationd on QM009, QM019, QM029 and 17 more") || len(page) > maxPageBytes {
 			t.Errorf("%d bytes: %.600s", len(page), visibleText(page))
 		}
 		time.Sleep(estate.RoundInterval) // the round ends
@@ -183,7 +203,7 @@ func TestSite_TenBrowsersCostTheMembersNoMoreThanOne(t *testing.T) {
 		})
 		return n
 	}
-	const perRound = 3
+	const perRound = 4
 	if one, ten := requests(1), requests(10); one != loads*perRound || ten != one {
 		t.Errorf("one browser causes %d requests and ten cause %d, want %d", one, ten, loads*perRound)
 	}

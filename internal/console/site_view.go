@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers/estate"
 )
@@ -31,17 +32,35 @@ type SiteView struct {
 	Observed  int `json:"observed"`
 	Page      int `json:"page"`
 	Pages     int `json:"pages"`
-	// Omitted counts the entries that do not fit their lists, by the key of the list.
+	// Omitted counts the entries that do not fit their lists, by the key of the list. The objects of an incident
+	// have the key objects/KEY. /api/v1/attention has the incidents in full.
 	Omitted map[string]int `json:"left_out"`
+	// Timeline has the last five events of the members that answer, oldest first, without their items.
+	Timeline []incident.Event `json:"timeline"`
+
+	whole *siteState
+	query *query
+}
+
+// siteState is the judgement of the site, with the data that only the console needs.
+type siteState struct {
+	*judgement.Site
+	askedAt  *time.Time
+	places   map[string]judgement.Place
+	timeline []incident.Event
 }
 
 // judgeSite combines the members' answers with the daemon's own, newer state. With localOnly it asks nobody.
-func (c *Console) judgeSite(snap *snapshot, localOnly bool) (*judgement.Site, *time.Time) {
+func (c *Console) judgeSite(snap *snapshot, localOnly bool) *siteState {
+	var (
+		answers []estate.Answer[estate.Facts]
+		at      time.Time
+	)
 	own := snap.ownMember()
-	if localOnly {
-		return judgement.JudgeSite([]judgement.SiteMember{own}), nil
+	if !localOnly {
+		answers, at = c.rounds.Answers(sitePatience)
 	}
-	answers, at := c.rounds.Answers(sitePatience)
+	defer c.acquireRenderSlot()() // grouping thousands of symptoms takes longer than a page
 	members := estate.SiteMembers(answers)
 	i := slices.IndexFunc(members, func(m judgement.SiteMember) bool { return m.QMgr == own.QMgr })
 	switch {
@@ -50,10 +69,22 @@ func (c *Console) judgeSite(snap *snapshot, localOnly bool) (*judgement.Site, *t
 	case !snap.Standby || members[i].Silence != "": // otherwise the daemon on the active host has answered
 		members[i] = own
 	}
-	if len(answers) == 0 {
-		at = time.Time{}
+	s := &siteState{Site: judgement.JudgeSite(members), places: map[string]judgement.Place{}}
+	if len(answers) > 0 {
+		s.askedAt = optionalTime(at)
 	}
-	return judgement.JudgeSite(members), optionalTime(at)
+	var events []incident.Event
+	for i := range members {
+		m := &members[i]
+		s.places[m.QMgr] = judgement.Place{QMgr: m.QMgr, Console: m.Console, Local: m.Local}
+		if m.Local {
+			events = append(events, c.source.Timeline()...)
+		} else if best := answers[i].BestInformed(); best != nil {
+			events = append(events, best.Value.Timeline...)
+		}
+	}
+	s.timeline = incident.Latest(events)
+	return s
 }
 
 // ownMember returns the daemon's own report for the site. It is built once per snapshot.
@@ -72,18 +103,19 @@ func (s *site) instances(w http.ResponseWriter, _ *http.Request) {
 }
 
 func (s *site) symptoms(w http.ResponseWriter, _ *http.Request) {
-	s.json(w, http.StatusOK, httpapi.Symptoms{Symptoms: s.snapshots.current().ownMember().Symptoms})
+	s.json(w, http.StatusOK, httpapi.Symptoms{Symptoms: s.snapshots.current().ownMember().Symptoms, Timeline: s.source.Timeline()})
 }
 
 // siteAttention serves the headline and the problems of the whole site, for the command status.
 func (s *site) siteAttention(w http.ResponseWriter, _ *http.Request) {
 	snap := s.snapshots.rebuild() // the command shows it beside a status that is not cached
-	whole, _ := s.judgeSite(snap, false)
+	whole := s.judgeSite(snap, false)
 	s.json(w, http.StatusOK, whole.AttentionOn(snap.Judgement))
 }
 
-func newSiteView(whole *judgement.Site, askedAt *time.Time, q *query) *SiteView {
-	v := &SiteView{Site: *whole, AskedAt: askedAt, Omitted: map[string]int{}}
+func newSiteView(whole *siteState, q *query) *SiteView {
+	v := &SiteView{Site: *whole.Site, AskedAt: whole.askedAt, Omitted: map[string]int{}, Timeline: whole.timeline, whole: whole, query: q}
+	v.shortenIncidents()
 	rows := slices.DeleteFunc(slices.Clone(whole.Queues), func(row judgement.SiteQueue) bool { return !q.picks(&row) })
 	v.Total = len(rows)
 	for i := range rows {

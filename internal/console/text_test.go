@@ -39,7 +39,7 @@ func TestViews_TextIsEscaped(t *testing.T) {
 		w.facts.Holds = []actions.PersonHold{{Queue: "DCQ1", By: text, Reason: text, Since: w.facts.At}}
 		w.journal(t, &journal.Entry{ID: "1", Attempt: 1, QMgr: "QM2", Queue: "DCQ1", Action: "exec /bin/" + text, By: text, Result: "failed", Reason: text, Situation: text})
 		for _, path := range []string{
-			"/", "/?q=" + url.QueryEscape(text), "/queue/DCQ1", "/item/QM2/DCQ1", "/situation/NoReader", "/situation/" + url.PathEscape(text), "/actions",
+			"/", "/queues", "/situations", "/?q=" + url.QueryEscape(text), "/queue/DCQ1", "/item/QM2/DCQ1", "/situation/NoReader", "/situation/" + url.PathEscape(text), "/actions",
 			"/actions?item=" + url.QueryEscape(text), "/routing?queue=DCQ1", "/routing?queue=" + url.QueryEscape(text), "/cluster", "/queue/" + url.PathEscape(text),
 		} {
 			_, page := w.get(t, path)

@@ -6,6 +6,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/console"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
@@ -25,6 +26,9 @@ func (s consoleSource) Judgement() *judgement.Judgement { return s.daemon.checks
 func (s consoleSource) ReadJournalBackwards(until time.Time, yield func(line []byte) bool) error {
 	return journal.ReadBack(s.daemon.journalPath(), until, yield)
 }
+
+// Timeline returns the latest events of this daemon's incidents.
+func (s consoleSource) Timeline() []incident.Event { return s.daemon.checks.incidents.latestEvents() }
 
 // Explain returns the reasons for the state of an item in a situation.
 func (s consoleSource) Explain(situation, item string) []situations.Explained {

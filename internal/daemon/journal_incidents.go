@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -34,6 +35,21 @@ type incidentJournal struct {
 	sampled chan struct{}
 
 	tracker incident.Tracker
+
+	mu     sync.Mutex
+	latest []incident.Event // in memory, so that no page searches the journal
+}
+
+func (j *incidentJournal) latestEvents() []incident.Event {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return incident.Latest(j.latest)
+}
+
+func (j *incidentJournal) remember(events []incident.Event) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.latest = incident.Latest(j.latest, events)
 }
 
 func (j *incidentJournal) notifySample() {
@@ -77,6 +93,7 @@ func (j *incidentJournal) resume() {
 	if err != nil {
 		j.logger.Warn("cannot read the open incidents; they begin again in the timeline", "error", err)
 	}
+	j.remember(incident.Timeline(page.Lines))
 	for _, line := range page.Lines {
 		var e journal.Entry
 		if json.Unmarshal(line, &e) == nil && e.Incident != nil && e.QMgr == j.qmgr {
@@ -86,6 +103,7 @@ func (j *incidentJournal) resume() {
 }
 
 func (j *incidentJournal) write(events []incident.Event) {
+	j.remember(events)
 	for i := range events {
 		e, now := &events[i], time.Now().UTC()
 		line := journal.Entry{

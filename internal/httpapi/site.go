@@ -13,6 +13,8 @@ const (
 // of the status, which must stay small when thousands of queues fail.
 type Symptoms struct {
 	Symptoms []incident.Symptom `json:"symptoms"`
+	// Timeline has the last five events of this daemon's incidents, oldest first, without their items.
+	Timeline []incident.Event `json:"timeline"`
 }
 
 // Instances is the answer of /api/v1/instances: one daemon's share of the table of the site.

@@ -118,9 +118,30 @@ func Timeline(lines []json.RawMessage) []Event {
 			Reason   string
 		}
 		if json.Unmarshal(line, &entry) == nil && entry.Incident != nil {
-			entry.Incident.QMgr = wording.Plain(entry.Incident.QMgr, maxName)
-			events = append(events, Event{Incident: *entry.Incident, Text: wording.Plain(entry.Reason, maxSentence)})
+			events = append(events, Event{Incident: *entry.Incident, Text: entry.Reason})
 		}
+	}
+	return merge(events)
+}
+
+// maxLatest is the length of the console's timeline.
+const maxLatest = 5
+
+// Latest returns the newest events of any daemons, oldest first, without their lists of items.
+func Latest(lists ...[]Event) []Event {
+	events := merge(slices.Concat(lists...))
+	events = append([]Event{}, events[max(len(events)-maxLatest, 0):]...)
+	for i := range events {
+		events[i].Items = nil
+	}
+	return events
+}
+
+// merge cleans and sorts events in place, and drops the repeated reports of a silent daemon.
+func merge(events []Event) []Event {
+	for i := range events {
+		e := &events[i]
+		e.QMgr, e.Text = wording.Plain(e.QMgr, maxName), wording.Plain(e.Text, maxSentence)
 	}
 	slices.SortStableFunc(events, func(x, y Event) int { return x.At.Compare(y.At) })
 	previous := map[string]Event{}

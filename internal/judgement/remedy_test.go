@@ -62,11 +62,3 @@ func TestRemedy_OfAnEarlierRelease_GetsItsHost(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
-
-func TestFirstSentence_CutsNoCommandOfAPeer(t *testing.T) {
-	t.Parallel()
-	problem := strings.Repeat("x", maxCellLength-20)
-	if got := (Text{Plain(problem + "; on QM2: ALTER QLOCAL(Q) CLWLPRTY(5).")}).FirstSentence().String(); got != problem+"…" {
-		t.Errorf("got %q", got)
-	}
-}

@@ -20,7 +20,7 @@ func siteHeadline(s *Site, members []SiteMember, needYou int) Headline {
 		s.describeAwaited(), s.describeDrained(), describeObserving(members), describeUnprotected(s.queuesWith(hasBrokenRule)),
 	)
 	if needYou == 0 {
-		conditions = append(conditions, withoutEmpty(describeNoSpare(s.queuesWith(lacksSpare)))...)
+		conditions = append(conditions, withoutEmpty(describeNoSpare(s.queuesWith((*SiteQueue).LacksSpare)))...)
 	}
 	isTroubled := needYou+len(s.Silent)+len(s.Stalled)+len(conditions) > 0
 	if !isTroubled {
@@ -79,7 +79,6 @@ func describeNoSpare(queues []string) string {
 }
 
 func hasBrokenRule(q *SiteQueue) bool { return isUnprotected(q) && !q.lacksFallback() }
-func lacksSpare(q *SiteQueue) bool    { return isUnprotected(q) && q.lacksFallback() }
 func isUnprotected(q *SiteQueue) bool { return q.Protection == protection.Unprotected }
 
 func (s *Site) queuesWith(match func(*SiteQueue) bool) (names []string) {

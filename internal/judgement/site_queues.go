@@ -301,6 +301,9 @@ func (q *SiteQueue) ProtectionWord() string {
 	return string(q.Protection)
 }
 
+// LacksSpare reports whether the queue is unprotected only because its other instances have an outage.
+func (q *SiteQueue) LacksSpare() bool { return isUnprotected(q) && q.lacksFallback() }
+
 // Reason explains a protection that is not complete, or returns "".
 func (q *SiteQueue) Reason() string {
 	switch {

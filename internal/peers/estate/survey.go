@@ -19,6 +19,7 @@ type Facts struct {
 	Instances []httpapi.GuardedInstance
 	Earlier   bool
 	Symptoms  []incident.Symptom
+	Timeline  []incident.Event
 }
 
 // ReadFacts is a Request that fetches a daemon's Facts, for NewTable.
@@ -36,19 +37,19 @@ func ReadFacts(ctx context.Context, d *Daemon) (f Facts, err error) {
 		}
 	}
 	if err = readInstances(ctx, d, &f); err == nil && !f.Earlier {
-		f.Symptoms = readSymptoms(ctx, d)
+		f.Symptoms, f.Timeline = readSymptoms(ctx, d)
 	}
 	return f, err
 }
 
 // readSymptoms returns nil for a release up to 0.6.0, and for a list that is too long. The site then quotes the
 // daemon's problems.
-func readSymptoms(ctx context.Context, d *Daemon) []incident.Symptom {
+func readSymptoms(ctx context.Context, d *Daemon) ([]incident.Symptom, []incident.Event) {
 	var answer httpapi.Symptoms
 	if err := d.Get(ctx, httpapi.SymptomsPath, &answer); err != nil {
-		return nil
+		return nil, nil
 	}
-	return answer.Symptoms
+	return answer.Symptoms, incident.Latest(answer.Timeline)
 }
 
 var errNoList = errors.New("the answer is not that of a daemon: it has no list of lowered instances")

@@ -109,6 +109,7 @@ async function keyboard() {
     await page.keyboard.press("Tab");
     const now = await focused();
     if (!now.seen) fault("keyboard", `nobody sees that "${now.text.slice(0, 40)}" has the focus`);
+    if (now.text === "This page as JSON") break; // the next stop is outside the page
   }
   await page.locator("nav a", { hasText: "Actions" }).focus();
   await Promise.all([page.waitForNavigation(), page.keyboard.press("Enter")]);

@@ -8,19 +8,34 @@ const { dir, pages } = JSON.parse(readFileSync(0, "utf8"));
 const height = 800;
 let faults = 0;
 
-// The table goes on refreshing after a click on a reason, which stays open and keeps the focus.
-async function refreshesAroundReason(page, name) {
-  await page.locator("#site summary").first().click();
-  const before = await page.locator("#site caption").textContent();
-  await page.waitForFunction((old) => document.querySelector("#site caption").textContent !== old, before, { timeout: 30000 });
-  if (await page.evaluate(() => document.activeElement.matches("#site details[open] > summary"))) return;
+// A part goes on refreshing after a click on a fold, which stays open and keeps the focus.
+async function refreshesAroundFold(page, name) {
+  const summary = page.locator("#incidents summary, #site summary").first();
+  await summary.click();
+  await page.waitForFunction((old) => !old.isConnected, await summary.elementHandle(), { timeout: 30000 });
+  if (await page.evaluate(() => document.activeElement.matches("details[open] > summary"))) return;
   faults++;
-  console.log(`${name}: a refresh closes a reason, or takes its focus`);
+  console.log(`${name}: a refresh closes a fold, or takes its focus`);
+}
+
+// A button copies its command, also without navigator.clipboard, as over plain http.
+async function copies(page, name) {
+  const command = await page.locator(".command code").first().textContent();
+  const clipboard = await page.evaluateHandle(() => navigator.clipboard);
+  for (const isSecure of [true, false]) {
+    await clipboard.evaluate((c) => c.writeText(""));
+    if (!isSecure) await page.evaluate(() => { Object.defineProperty(navigator, "clipboard", { value: undefined }); });
+    await page.locator(".command .copy").first().click();
+    const copied = await clipboard.evaluate((c) => c.readText());
+    if (copied === command) continue;
+    faults++;
+    console.log(`${name}: the clipboard has "${copied}", want "${command}" (https: ${isSecure})`);
+  }
 }
 
 const browser = await launch();
 try {
-  const page = await browser.newPage();
+  const page = await browser.newPage({ permissions: ["clipboard-read", "clipboard-write"] });
   for (const { name, url, has, lacks } of pages) {
     await page.goto(url, { waitUntil: "load" });
     for (const width of [1200, 390]) {
@@ -31,15 +46,18 @@ try {
       const shows = (words) => text.includes(words.replace(/\s+/g, ""));
       for (const words of has) if (!shows(words)) fault(`"${words}" is not visible`);
       for (const words of lacks ?? []) if (shows(words)) fault(`"${words}" is visible`);
-      const cut = await page.locator("#site td, #site li > *, #headline dd").evaluateAll(
+      const cut = await page.locator(":is(#site, #queues) :is(th, td), #site li > *, dd, h2, .incident, .command, .lines li").evaluateAll(
         (cells) => cells.filter((c) => c.getBoundingClientRect().right > innerWidth || c.scrollWidth > c.clientWidth + 1).map((c) => c.textContent));
       if (cut.length) fault(`these values do not fit: ${cut}`);
-      const first = await page.locator("#site tbody th, .ops a").first().boundingBox();
-      if (first.y + first.height > height) fault("the worst queue, or the first button, is below the first screen");
+      const first = await page.locator(".incident h2, #site tbody th, .ops a").first().boundingBox();
+      if (first.y + first.height > height) fault("the worst incident or queue, or the first button, is below the first screen");
       if (dir) await page.screenshot({ path: join(dir, `${name}-${width}.png`), fullPage: true });
     }
-    if (await page.locator("#site summary").count()) await refreshesAroundReason(page, name);
+    if (await page.locator("#incidents summary, #site summary").count()) await refreshesAroundFold(page, name);
+    if (await page.locator(".command").count()) await copies(page, name);
   }
+  await page.goto(pages[0].url + "#situations", { waitUntil: "commit" }); // the address in releases up to 0.6.0
+  await page.locator("#situations").waitFor();
 } finally {
   await browser.close();
 }

@@ -1,0 +1,186 @@
+package console
+
+import (
+	"fmt"
+	"hash/fnv"
+	"html/template"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/incident"
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/util/cmdline"
+	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+// Verdict returns the headline of the page. It counts the incidents, and repeats nothing that stands below it.
+func (o *Overview) Verdict() judgement.Headline {
+	h, whole := o.Headline, o.Site.whole
+	open, levels := len(whole.Incidents), map[incident.Level]int{}
+	for i := range whole.Incidents {
+		levels[whole.Incidents[i].Level]++
+	}
+	switch urgent := levels[incident.NeedsYou]; {
+	case urgent > 0:
+		h = judgement.Headline{NeedYou: urgent, Text: wording.NumberOf(urgent, "incident") + wording.Agree(urgent, " needs you", " need you")}
+	case open == 0, h.Good, h.NeedYou > 0:
+	case levels[incident.Handled] == open:
+		h.Text = wording.NumberOf(open, "incident") + wording.Agree(open, " is handled", " are handled")
+	default:
+		h.Text = wording.NumberOf(open, "incident") + wording.Agree(open, " is open", " are open")
+	}
+	if isExplainedBelow := open+len(whole.Standing) > 0 && !h.Idle; isExplainedBelow || h.More == "" {
+		h.More = textIf(len(whole.Queues) > 0, whole.Coverage)
+	}
+	return h
+}
+
+// Banner returns the notices above a page. The overview has most of them as incidents or standing conditions.
+func (p *page) Banner() []judgement.Notice {
+	o, ok := p.Doc.(*Overview)
+	if !ok || p.View != "overview" || !o.Site.whole.places[p.QMgr].Local { // a standby shows the report of the active host
+		return p.Notices
+	}
+	return slices.DeleteFunc(slices.Clone(p.Notices), o.Site.repeats)
+}
+
+// repeats reports whether an incident or a standing condition has the content of a notice.
+func (v *SiteView) repeats(n judgement.Notice) bool {
+	kind := n.Code
+	switch n.Code {
+	case health.PeerSilent, health.Stalled:
+		return true
+	case health.AllOnHold:
+		kind = incident.KindHold
+	case health.PeerDrained:
+		kind = health.Drained
+	}
+	return n.NeedsYou || slices.ContainsFunc(v.Standing, func(l incident.Line) bool { return l.Kind == kind })
+}
+
+// incidentCard is an incident with its links.
+type incidentCard struct {
+	*incident.Incident
+	// Fold labels the folded list of Links. It is "" for a single object.
+	Fold, FoldID    string
+	Links, Consoles []template.HTML
+	Unlisted        int
+}
+
+// Class returns the CSS class of the incident's level.
+func (c incidentCard) Class() string {
+	switch c.Level {
+	case incident.NeedsYou:
+		return "open"
+	case incident.Warning:
+		return "warn"
+	default:
+		return string(c.Level)
+	}
+}
+
+const maxConsoleLinks = 4
+
+// Cards adds the links to the incidents.
+func (p *page) Cards(v *SiteView) (cards []incidentCard) {
+	for i := range v.Incidents {
+		in := &v.Incidents[i]
+		card := incidentCard{Incident: in, FoldID: foldID(in.Key), Unlisted: v.Omitted[objectsKey(in)]}
+		if len(in.Objects) > 1 {
+			card.Fold = wording.NumberOf(len(in.Objects)+card.Unlisted, objectNoun(in))
+		}
+		qmgrs := slices.Clone(in.QMgrs)
+		for _, o := range in.Objects {
+			card.Links = append(card.Links, p.objectLink(in, o, v.whole.places[o.QMgr]))
+			if !slices.Contains(qmgrs, o.QMgr) {
+				qmgrs = append(qmgrs, o.QMgr)
+			}
+		}
+		for _, qmgr := range qmgrs {
+			if at := v.whole.places[qmgr]; at.Console != "" && len(card.Consoles) < maxConsoleLinks {
+				card.Consoles = append(card.Consoles, p.linkAt(at, "", "Console of "+qmgr))
+			}
+		}
+		cards = append(cards, card)
+	}
+	return cards
+}
+
+func objectNoun(in *incident.Incident) string {
+	switch {
+	case slices.ContainsFunc(in.Objects, func(o incident.Object) bool { return situations.ParseItem(o.Item).Queue() == "" }):
+		return "object"
+	case len(in.QMgrs) > 1:
+		return "instance"
+	}
+	return "queue"
+}
+
+func (p *page) objectLink(in *incident.Incident, o incident.Object, at judgement.Place) template.HTML {
+	name := nameOf(o.Item)
+	if isPlaceClear := len(in.Objects) > 1 && slices.Equal(in.QMgrs, []string{o.QMgr}); !isPlaceClear && name != o.QMgr {
+		name += " on " + o.QMgr
+	}
+	kind, _, _ := strings.Cut(in.Key, "/")
+	if isWatched := kind == incident.KindReaders || kind == incident.KindRule; !isWatched {
+		at.Console = "" // a stalled channel has a page only if a rule watches it
+	}
+	return p.linkAt(at, judgement.ItemPath(situations.Key{QMgr: o.QMgr, Queue: o.Item}), name)
+}
+
+// foldID returns an HTML id, by which the script keeps a list open over updates.
+func foldID(key string) string {
+	sum := fnv.New64a()
+	sum.Write([]byte(key))
+	return fmt.Sprintf("fold-%x", sum.Sum64())
+}
+
+// shownLine is a line of an incident, or a standing condition.
+type shownLine struct {
+	incident.Line
+	Markup template.HTML
+	FoldID string
+}
+
+// figure matches a count or a duration, which changes between updates.
+var figure = regexp.MustCompile(`\b\d[\w,.:]*`)
+
+// Line marks up the commands and the link of a line. scope separates equal lines of different incidents.
+func (p *page) Line(scope string, l incident.Line) shownLine {
+	marks := judgement.Text{judgement.Link(l.Link, l.Link)}
+	for _, command := range l.Commands {
+		marks = append(marks, judgement.Code(command))
+	}
+	// A command may be the start of another, such as its dry run.
+	slices.SortStableFunc(marks, func(x, y judgement.Span) int { return len(y.Text) - len(x.Text) })
+	return shownLine{Line: l, Markup: p.Text(markUp(l.Text, marks)), FoldID: foldID(scope + figure.ReplaceAllString(l.Text, ""))}
+}
+
+// markUp replaces the first occurrence of each mark in the plain parts of a text.
+func markUp(plain string, marks judgement.Text) judgement.Text {
+	text := judgement.Text{judgement.Plain(plain)}
+	for _, mark := range marks {
+		i := slices.IndexFunc(text, func(s judgement.Span) bool {
+			return s.Kind == judgement.PlainSpan && strings.Contains(s.Text, mark.Text)
+		})
+		if i >= 0 && mark.Text != "" {
+			before, after, _ := strings.Cut(text[i].Text, mark.Text)
+			text = slices.Replace(text, i, i+1, judgement.Plain(before), mark, judgement.Plain(after))
+		}
+	}
+	return text
+}
+
+// LeftOut returns the line for the entries that do not fit the page.
+func (p *page) LeftOut(n int) shownLine { return p.Line("", leftOut(n)) }
+
+// TimelineCommand returns the command that prints the whole timeline.
+func (p *page) TimelineCommand(v *SiteView) string {
+	if v.Members > 1 {
+		return cmdline.Own("actions", "--incidents", "--site")
+	}
+	return cmdline.For(p.QMgr, "actions", "--incidents")
+}

@@ -1,0 +1,143 @@
+package console
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
+	"github.com/situationd/situationd/internal/judgement"
+)
+
+func eventOf(qmgr string, minute int, text string) incident.Event {
+	at := time.Date(2026, 1, 1, 12, minute, 0, 0, time.UTC)
+	return incident.Event{Text: text, Incident: journal.Incident{Key: "readers/" + qmgr, QMgr: qmgr, At: at, Items: []string{"PAY"}}}
+}
+
+func TestOverview_TimelineHasTheLastFiveEventsOfTheSite(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		other := shop(t, "QM3", "")
+		for _, minute := range []int{1, 2, 3, 5, 6} {
+			other.events = append(other.events, eventOf("QM3", minute, fmt.Sprint("event-", minute)))
+		}
+		w := repository(t, memberOf(other), earlierMember(t, "QM4"))
+		w.events = []incident.Event{eventOf("FR1", 4, "event-4")}
+		w.join(memberOf(w)) // the members file names this daemon too
+		var got []string
+		for word := range strings.FieldsSeq(visibleText(load(t, w.handler(""), "/"))) {
+			if minute, ok := strings.CutPrefix(word, "event-"); ok {
+				got = append(got, minute)
+			}
+		}
+		if fmt.Sprint(got) != "[2 3 4 5 6]" {
+			t.Errorf("the page has the events %v", got)
+		}
+	})
+}
+
+func TestOverview_StatesEachFactOnce(t *testing.T) {
+	t.Parallel()
+	for fact, change := range map[string]func(*judgement.Facts){
+		"No reader for PAY":  func(*judgement.Facts) {},
+		"cannot be written":  func(f *judgement.Facts) { f.Journal = false },
+		"changes nothing":    func(f *judgement.Facts) { f.Observe = true },
+		"change freeze":      func(f *judgement.Facts) { f.Holds = []actions.PersonHold{{Queue: "*", Reason: "change freeze"}} },
+		"the sample's error": func(f *judgement.Facts) { f.Runner.SampleErr = "the sample's error" },
+		"grant it":           func(f *judgement.Facts) { f.Checks = []httpapi.Check{{State: "missing", Fix: "grant it"}} },
+		"install it": func(f *judgement.Facts) {
+			f.Runner.SampledAt, f.Checks = time.Time{}, []httpapi.Check{{State: "missing", Fix: "install it"}}
+		},
+	} {
+		w := outage(t, "", 0)
+		change(&w.facts)
+		if _, page := w.get(t, "/"); strings.Count(visibleText(page), fact) != 1 {
+			t.Errorf("want %q once: %s", fact, visibleText(page))
+		}
+	}
+}
+
+func TestOverview_TenThousandFaultsStaySmall(t *testing.T) {
+	slowtest.Mark(t)
+	const members, faults = 10, 10_000
+	// Texts that differ only in numbers would share a line.
+	word := func(n int) string { return strings.Map(func(r rune) rune { return r - '0' + 'a' }, fmt.Sprint(n)) }
+	for name, change := range map[string]func(*incident.Symptom){
+		"alike":     func(s *incident.Symptom) { s.Problem = s.Item + strings.Repeat(" word", 50) },
+		"obstacles": func(s *incident.Symptom) { s.Helps = s.Problem },
+		"rules":     func(s *incident.Symptom) { s.Kind, s.Rule = incident.KindRule, s.Item },
+		"standing":  func(s *incident.Symptom) { s.Level = incident.Standing },
+		"commands":  func(s *incident.Symptom) { s.Problem, s.Movable, s.BackedOut = "", true, 1 },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := repository(t)
+			for i := range members {
+				m := memberOf(shop(t, fmt.Sprint("QM", i), ""))
+				for n := range faults / members {
+					s := incident.Symptom{Kind: incident.KindReaders, Item: fmt.Sprintf("Q.%046d", n), Problem: word(n) + strings.Repeat(" word", 50)}
+					change(&s)
+					m.symptoms.Symptoms = append(m.symptoms.Symptoms, s)
+				}
+				w.join(m)
+			}
+			handler := w.handler("")
+			for _, path := range []string{"/", "/api/v1/overview"} {
+				text := load(t, handler, path)
+				t.Logf("%s: %s has %d bytes", name, path, len(text))
+				if len(text) > maxPageBytes || path == "/" && !strings.Contains(text, "status --all") {
+					t.Errorf("%s: %s is too long, or does not refer to the rest", name, path)
+				}
+			}
+		})
+	}
+}
+
+func TestGrid_FoldsManyMembersToThoseWithTrouble(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := repository(t, memberOf(shop(t, "QM9", "").loseReader(12_345, time.Hour)))
+		for i := range maxGridColumns {
+			w.join(memberOf(shop(t, fmt.Sprint("QM", i), "")))
+		}
+		for path, want := range map[string]string{
+			"/":              "Queue QM9 6 others PAY late, oldest 1h on QM9 12k late, unserved, lowered 18 QM0: keeps up; 5 more",
+			"/?q=qm2":        "Queue QM2 6 others PAY late, oldest 1h on QM9 3 keeps up 12k QM9: late",
+			"/?state=normal": "Queue 7 members ORDERS 0",
+		} {
+			(&pageCase{name: path, has: []string{want}}).checkText(t, load(t, w.handler(""), path))
+		}
+	})
+}
+
+func TestTabs_AnswerAtTheirEarlierAddresses(t *testing.T) {
+	t.Parallel()
+	for path, table := range map[string]string{
+		"/queues": "queues", "/?all=queues": "queues", "/?watched=no": "queues", "/?sort=name": "queues",
+		"/situations": "situations", "/?all=situations": "situations", "/?all=site": "site",
+	} {
+		if page := load(t, shop(t, "QM2", "").handler(""), path); !strings.Contains(page, `<section id="`+table+`"`) {
+			t.Errorf("%s lacks the table %s", path, table)
+		}
+	}
+}
+
+func TestPages_CallNoInstanceLoweredWithoutAChangedLever(t *testing.T) {
+	t.Parallel()
+	w := shop(t, "QM2", "", "QM3").loseReader(0, 0)
+	w.facts.Lowered[0].Out = actions.Out{Target: w.facts.Lowered[0].Target, Attr: "CLWLUSEQ", Before: "QMGR", After: "ANY"}
+	for _, path := range []string{"/", "/queues", "/queue/PAY", "/item/QM2/PAY"} {
+		(&pageCase{name: path, lacks: []string{"situationd lowered", "has lowered", ", lowered", "Lowered the"}}).checkText(t, load(t, w.handler(""), path))
+	}
+}
+
+func TestLine_MarksWholeCommands(t *testing.T) {
+	t.Parallel()
+	line := incident.Line{Text: "Try go <Q> --dry-run, then go <Q>.", Commands: []string{"go <Q>", "go <Q> --dry-run"}}
+	if got := (&page{}).Line("", line).Markup; got != "Try <code>go &lt;Q&gt; --dry-run</code>, then <code>go &lt;Q&gt;</code>." {
+		t.Error(got)
+	}
+}
