@@ -133,3 +133,14 @@ func TestScreen_FoldsNoCommandApart(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestGroup_AdvisesNoMoveThatCannotHelp(t *testing.T) {
+	t.Parallel()
+	list, _ := Group([]Symptom{
+		{Kind: KindReaders, QMgr: "QM3", Item: "ORDERS", Reader: ReaderNone, BackedOut: 1, Movable: true},
+		{Kind: KindReaders, QMgr: "QM3", Item: "PAY", Reader: ReaderNone, BackedOut: 1, Movable: true, Nowhere: true},
+	})
+	if got := list[0].Parts[0].Next[1].Commands[0]; got != "situationd redistribute ORDERS --qmgr QM3" {
+		t.Error(got)
+	}
+}

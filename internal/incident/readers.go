@@ -221,7 +221,7 @@ func usualSteps(fault symptoms) []Line {
 
 const maxQueuesPerCommand = 30
 
-func isMovable(s *Symptom) bool { return s.Movable && s.BackedOut > 0 }
+func isMovable(s *Symptom) bool { return s.Movable && s.BackedOut > 0 && !s.Nowhere }
 
 func moveStep(qmgr string) string {
 	return "Or, if its log shows no poison message, run on " + qmgr + "'s host:"
