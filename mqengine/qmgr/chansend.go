@@ -38,6 +38,8 @@ type sender struct {
 	undefined bool
 	// switchDue is set if a cluster sender has started and has yet to switch its transmission queue.
 	switchDue bool
+	// wasDown is set from a failure or a stop until the workload algorithm prefers the channel again.
+	wasDown bool
 	// stuck is set if the next message is too long for the channel and no other queue accepts it.
 	stuck  bool
 	waited channel.Average // XQTIME
@@ -372,6 +374,7 @@ func (ch *channels) afterSender(fx *Effects, s *sender, before mqi.ChannelStatus
 	}
 	after := s.machine.Status()
 	if after != before {
+		s.rebalanceOnReturn(before, after)
 		ch.member.clusterChanged(fx)
 		ch.resolver.noteRepositories(fx)
 		if after == mqi.MQCHS_INACTIVE {
@@ -398,6 +401,20 @@ func (ch *channels) afterSender(fx *Effects, s *sender, before mqi.ChannelStatus
 		// The partner has left the cluster, so stop retrying.
 		delete(ch.senders, s.name)
 		ch.deleteRecord(fx, "s/"+s.name)
+	}
+}
+
+// rebalanceOnReturn resets the workload counters when a cluster channel is usable after an outage. Its counter has
+// stood still, so it would get every message until it had caught up. An ordinary start resets nothing: with little
+// traffic each message starts a channel, and the weights would never take effect.
+func (s *sender) rebalanceOnReturn(before, after mqi.ChannelStatus) {
+	if before == mqi.MQCHS_RETRYING || before == mqi.MQCHS_STOPPED {
+		s.wasDown = true
+	}
+	isUsable := after == mqi.MQCHS_RUNNING || after == mqi.MQCHS_INACTIVE
+	if s.wasDown && isUsable && s.def.Kind() == object.ClusSdr {
+		s.wasDown = false
+		s.ch.resolver.counters.Reset()
 	}
 }
 

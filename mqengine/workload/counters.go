@@ -50,8 +50,8 @@ func stepOf(weight int) int64 {
 	return 1000 * factorUnit / int64(max(weight, 1))
 }
 
-// Reset sets the factors to zero, as a change of workload attributes or a new destination does. It keeps the
-// sequence numbers, which record the order of last use.
+// Reset sets the factors to zero, as a change of workload attributes or a new or returned destination does.
+// It keeps the sequence numbers, which record the order of last use.
 func (k *Counters) Reset() {
 	for _, n := range k.of {
 		n.factor = 0
