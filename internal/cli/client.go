@@ -42,12 +42,19 @@ var errTooLong = fmt.Errorf("longer than %d MiB", maxAnswer>>20)
 // daemonFlags select the daemon that a command calls.
 type daemonFlags struct {
 	qmgr, url, data string
+	config          string
 	httpConfig      string
 	offline         bool        // only for hold and release
 	members         memberFlags // only for commands that call registerMembers
 }
 
 func (f *daemonFlags) register(cmd *cobra.Command) {
+	f.registerWithoutConfig(cmd)
+	f.registerConfig(cmd)
+}
+
+// registerWithoutConfig is register for a command whose own --config does more than select the daemon.
+func (f *daemonFlags) registerWithoutConfig(cmd *cobra.Command) {
 	cmd.Flags().Var(qmgrFlag{f}, "qmgr", "queue manager of the daemon (optional if only one daemon runs)")
 	f.registerPort(cmd)
 	cmd.Flags().StringVar(&f.data, "data", "", "data directory (default SITUATIOND_DATA, else the system's directory)")

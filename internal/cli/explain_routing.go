@@ -33,9 +33,12 @@ func newExplainRoutingCommand(env *cmdutil.Env) *cobra.Command {
 	flags.StringVar(&q.QMgr, "qmgr", "", "queue manager that the application names, as for a reply")
 	flags.BoolVar(&q.Arriving, "arriving", false, "the message arrives at that queue manager over a cluster channel")
 	q.daemon.registerPort(cmd)
+	q.daemon.registerConfig(cmd)
 	flags.StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		q.Queue, q.bind, q.daemon.data = args[0], strings.ToLower(q.bind), *data
+		q.Queue, q.bind = args[0], strings.ToLower(q.bind)
+		q.from = firstOf(q.from, q.daemon.qmgr) // --config sets the latter
+		q.daemon.data = firstOf(*data, q.daemon.data)
 		var err error
 		if q.Bind, err = bindOptionOf(q.bind); err != nil {
 			return err

@@ -55,7 +55,7 @@ func newRedistributeCommand(env *cmdutil.Env) *cobra.Command {
 			return f.run(cmd.Context(), env)
 		},
 	}
-	f.which.register(cmd)
+	f.which.registerWithoutConfig(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&f.config, "config", "", "configuration file that names the queue manager and data directory, and without a running daemon the rules")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show which messages would move and where, which would stay and why, and which were backed out")

@@ -55,7 +55,7 @@ func newReportCommand(env *cmdutil.Env) *cobra.Command {
 			return f.run(cmd.Context(), env)
 		},
 	}
-	f.which.register(cmd)
+	f.which.registerWithoutConfig(cmd)
 	f.which.registerMembers(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&f.since, "since", "7d", "start of the period, such as 7d or 2026-01-31T08:00:00Z")

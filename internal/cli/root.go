@@ -70,7 +70,7 @@ func NewRoot(env *cmdutil.Env) *cobra.Command {
 		SilenceUsage:      true,
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
 	}
-	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error { return expandSite(cmd, env) }
+	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error { return expandSelection(cmd, env) }
 	root.SetIn(env.Stdin)
 	root.SetOut(env.Stdout)
 	root.SetErr(env.Stderr)

@@ -36,21 +36,24 @@ func implySite(cmd *cobra.Command) {
 		cmd.Annotations = map[string]string{}
 	}
 	cmd.Annotations[impliesSite] = "true"
+	cmd.Flags().Lookup("config").Usage = "select the site by the configuration `file` of one of its daemons"
+}
+
+// asksSite reports whether --site is stated or implied.
+func asksSite(cmd *cobra.Command) bool {
+	stated, _ := cmd.Flags().GetBool("site") // false for a command without the flag
+	return stated || cmd.Annotations[impliesSite] != "" && !cmd.Flags().Changed("members")
 }
 
 // expandSite replaces --site with the --members and --http-config that it stands for. A stated --http-config stays.
-func expandSite(cmd *cobra.Command, env *cmdutil.Env) error {
+func expandSite(cmd *cobra.Command, dir string) error {
 	flags, verb := cmd.Flags(), cmdutil.VerbOf(cmd)
-	site, err := flags.GetBool("site")
-	switch {
-	case err != nil: // the command has no such flag
-		return nil //nolint:nilerr // see above
-	case site && flags.Changed("members"):
-		return cmdutil.Usagef("%s: --site and --members both name the members; use one of them", verb)
-	case flags.Changed("members"), !site && cmd.Annotations[impliesSite] == "":
+	if !asksSite(cmd) {
 		return nil
 	}
-	dir := configDir(env)
+	if flags.Changed("members") {
+		return cmdutil.Usagef("%s: --site and --members both name the members; use one of them", verb)
+	}
 	file := filepath.Join(dir, "members.yaml")
 	if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
 		return cmdutil.Usagef("%s: there is no %s; run situationd init, or name the members with --members FILE; %s", verb, file, withClients)
@@ -87,7 +90,7 @@ func peerLogin(dir string) string { return filepath.Join(dir, "client.yaml") }
 
 // loginHint returns the next step after a refusal if the command has used the peers' login, or else "".
 func (f *daemonFlags) loginHint(env *cmdutil.Env) string {
-	if f.httpConfig != peerLogin(configDir(env)) {
+	if f.httpConfig != peerLogin(f.siteDir(env)) {
 		return ""
 	}
 	if env.Getenv("KUBERNETES_SERVICE_HOST") != "" {

@@ -1,0 +1,88 @@
+package cli
+
+import (
+	"fmt"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/config"
+)
+
+// configFlag is the shared --config. It selects the daemon of that file, or with --site the site in the file's folder.
+type configFlag struct{ flags *daemonFlags }
+
+func (c configFlag) String() string { return c.flags.config }
+func (configFlag) Type() string     { return "string" }
+
+func (c configFlag) Set(value string) error {
+	c.flags.config = value
+	return nil
+}
+
+func (f *daemonFlags) registerConfig(cmd *cobra.Command) {
+	cmd.Flags().Var(configFlag{f}, "config", "select the daemon by its configuration `file`")
+}
+
+// expandSelection replaces --config and --site with the flags that they stand for.
+func expandSelection(cmd *cobra.Command, env *cmdutil.Env) error {
+	f := &daemonFlags{}
+	if flag := cmd.Flags().Lookup("config"); flag != nil && flag.Changed {
+		if shared, ok := flag.Value.(configFlag); ok {
+			f = shared.flags
+			if err := f.expandConfig(cmd, env); err != nil {
+				return err
+			}
+		}
+	}
+	return expandSite(cmd, f.siteDir(env))
+}
+
+func (f *daemonFlags) expandConfig(cmd *cobra.Command, env *cmdutil.Env) error {
+	verb := cmdutil.VerbOf(cmd)
+	if f.config == "" { // an empty shell variable must not select another daemon
+		return cmdutil.Usagef("%s: --config needs the name of a file", verb)
+	}
+	qmgr, data, err := identifyDaemon(f.config)
+	switch {
+	case err != nil:
+		return cmdutil.Usagef("%s: --config: %w", verb, err)
+	case cmd.Flags().Changed("members"):
+		return cmdutil.Usagef("%s: --config and --members both select the daemons; use one of them", verb)
+	case asksSite(cmd):
+		return nil
+	}
+	if err := f.checkOnlyConfig(verb); err != nil {
+		return err
+	}
+	f.qmgr = qmgr
+	f.data, err = dataOfFile(env, &config.Config{Path: f.config, Data: data}, f.data)
+	return err
+}
+
+// checkOnlyConfig rejects the flags that would name a second daemon beside --config.
+func (f *daemonFlags) checkOnlyConfig(verb string) error {
+	if f.qmgr != "" || f.url != "" {
+		return cmdutil.Usagef("%s: --config names the daemon; leave out --qmgr and --url", verb)
+	}
+	return nil
+}
+
+// identifyDaemon returns the queue manager and the data folder of a daemon file. Other errors in the file do not
+// matter, because its daemon may still run.
+func identifyDaemon(file string) (qmgr, data string, err error) {
+	qmgr, data, err = config.Identify(file)
+	if err == nil && qmgr == "" {
+		err = fmt.Errorf("%s names no queue manager; use a daemon's configuration file, or find its errors with situationd check", file)
+	}
+	return qmgr, data, err
+}
+
+// siteDir returns the folder with the site's members and logins.
+func (f *daemonFlags) siteDir(env *cmdutil.Env) string {
+	if f.config != "" {
+		return filepath.Dir(f.config)
+	}
+	return configDir(env)
+}
