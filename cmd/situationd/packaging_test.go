@@ -41,7 +41,7 @@ func unitSettings(t *testing.T, files ...string) map[string][]string {
 
 func TestUnits_RestartAfterACrashAndHideNoProcess(t *testing.T) {
 	t.Parallel()
-	for _, unit := range []string{"situationd.service", "situationd-qmgr@.service"} {
+	for _, unit := range []string{"situationd.service", "situationd-qmgr@.service", "situationd-cluster@.service"} {
 		s := unitSettings(t, unit)
 		// A Go program exits with status 2 after a panic, and after the SIGABRT from systemd's watchdog.
 		if !slices.Equal(s["Restart"], []string{"on-failure"}) || slices.Contains(s["RestartPreventExitStatus"], "2") {

@@ -14,9 +14,11 @@ import (
 
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/internal/tools/clusterfile"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
+	"github.com/situationd/situationd/mqengine/rest"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
@@ -82,7 +84,8 @@ func newClusterStartCommand(env *cmdutil.Env) *cobra.Command {
 		Short: "Start embedded queue managers from a cluster file",
 		Long: "cluster start runs the named members in the foreground, or all members with an address of this host.\n" +
 			"It creates a member that does not exist. An existing member applies the file's changes before it\n" +
-			"connects to other queue managers. The command prints `ready QM HOST:PORT` for each member.",
+			"connects to other queue managers. The command prints `ready QM HOST:PORT` for each member,\n" +
+			"after `rest URL` if the member has a REST API.",
 		Example: "  situationd cluster start --file c1.yaml QM1",
 	}
 	data := cmdutil.DataFlag(cmd)
@@ -132,29 +135,71 @@ func isOurs(listen string) bool {
 	return l.Close() == nil
 }
 
+// listenREST opens the members' REST ports, so that a taken port fails before any member is created. After an
+// error, the result has the ports that are open.
+func listenREST(ctx context.Context, data string, members []*clusterfile.Member) (map[string]*rest.Endpoint, error) {
+	endpoints := map[string]*rest.Endpoint{}
+	running, _ := runningQMgrs(data) // it fails if none runs
+	for _, m := range members {
+		if !m.HasREST() {
+			continue
+		}
+		if slices.Contains(running, m.Name) { // it has the port itself
+			return endpoints, cmdutil.Refusedf("cluster start: %s runs already; end it first, or name the members to start", m.Name)
+		}
+		endpoint, err := m.ListenREST(ctx)
+		if err != nil {
+			return endpoints, cmdutil.Failedf("cluster start: %w", err)
+		}
+		endpoints[m.Name] = endpoint
+	}
+	return endpoints, nil
+}
+
 // runMembers starts the members in order, and stops all of them when ctx ends.
 func runMembers(ctx context.Context, env *cmdutil.Env, c *clusterfile.Cluster, members []*clusterfile.Member, logger hclog.Logger) (err error) {
-	var running []*mqengine.QueueManager
+	var (
+		running []*mqengine.QueueManager
+		wait    sync.WaitGroup
+	)
+	endpoints, err := listenREST(ctx, c.Data, members)
 	defer func() {
 		for _, qm := range running {
 			err = errors.Join(err, qm.Stop(context.WithoutCancel(ctx)))
 		}
+		wait.Wait()
+		for _, endpoint := range endpoints {
+			_ = endpoint.Close() // one that has served is closed already
+		}
 	}()
+	if err != nil {
+		return err
+	}
 	for _, m := range members {
 		qm, err := c.Start(ctx, m, logger, func(text string) { fmt.Fprintf(env.Stderr, "%s: %s\n", m.Name, cmdutil.OneLine(text)) })
 		if err != nil {
 			return cmdutil.EngineExit(fmt.Errorf("cluster start: %s: %w", m.Name, cmdutil.Signalled(ctx, err)))
 		}
 		running = append(running, qm)
-		if _, err := fmt.Fprintf(env.Stdout, "ready %s %s\n", qm.Name(), qm.Addr()); err != nil {
+		restLine, endREST := "", func() {}
+		if endpoint := endpoints[m.Name]; endpoint != nil {
+			restLine = "rest " + endpoint.URL() + "\n"
+			endREST = endpoint.Start(ctx, rest.Options{QueueManager: qm, Principal: env.Principal(), Logger: logger})
+		}
+		wait.Go(func() {
+			<-qm.Done()
+			endREST() // frees the port for the member's next start, while the others run on
+		})
+		if _, err := fmt.Fprintf(env.Stdout, "%sready %s %s\n", restLine, qm.Name(), qm.Addr()); err != nil {
 			return cmdutil.Failedf("cluster start: %w", err)
 		}
 	}
-	ended := make(chan struct{})
-	var wait sync.WaitGroup
-	for _, qm := range running {
-		wait.Go(func() { <-qm.Done() })
+	if systemd := daemon.FromSystemd(); systemd != nil {
+		if err := systemd.Send("READY=1"); err != nil {
+			logger.Warn("cannot report the start to systemd", "error", err)
+		}
 	}
+	ended := make(chan struct{})
 	go func() {
 		wait.Wait()
 		close(ended)

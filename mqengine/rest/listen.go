@@ -2,9 +2,11 @@ package rest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"strconv"
+	"syscall"
 )
 
 // Endpoint is a listening address with its web configuration.
@@ -42,8 +44,12 @@ func Listen(ctx context.Context, address, webConfig string) (*Endpoint, error) {
 		}
 	}
 	var lc net.ListenConfig
-	if e.listener, err = lc.Listen(ctx, "tcp", address); err != nil {
-		return nil, err
+	e.listener, err = lc.Listen(ctx, "tcp", address)
+	switch {
+	case errors.Is(err, syscall.EADDRINUSE):
+		return nil, fmt.Errorf("%w; choose another port, or stop the program that uses this one", err)
+	case err != nil:
+		return nil, fmt.Errorf("%w; use an address of this host, and a port above 1023", err)
 	}
 	return e, nil
 }

@@ -19,7 +19,9 @@ if [ "$1" = purge ]; then
 		done
 		rm -f "$etc/init.json" "$etc/init.json.bak" "$etc"/init.json.bak.[0-9]* "$etc/init.json.new"
 	fi
-	rm -f /etc/systemd/system/multi-user.target.wants/situationd@*.service
+	for unit in situationd situationd-qmgr situationd-cluster; do
+		rm -f /etc/systemd/system/multi-user.target.wants/"$unit"@*.service
+	done
 	rmdir "$etc" /etc/systemd/system/situationd.service.d /etc/systemd/system/situationd@*.service.d 2>/dev/null || true
 	data=/var/lib/situationd
 	rm -rf "$data/daemon"

@@ -9,7 +9,7 @@ esac
 
 if [ -d /run/systemd/system ]; then
 	systemctl --no-reload disable --now situationd.service || true
-	systemctl stop 'situationd@*.service' 'situationd-qmgr@*.service' || true
+	systemctl stop 'situationd@*.service' 'situationd-qmgr@*.service' 'situationd-cluster@*.service' || true
 fi
 
 # The daemons have stopped, so this list is final. Only a value with a saved one ("before") needs restoring.

@@ -27,6 +27,7 @@ type Member struct {
 	Listen string // host:port at which the other members reach it
 	Full   bool   // it is a full repository
 	MQSC   []string
+	rest   restAPI
 }
 
 const (
@@ -45,6 +46,8 @@ var kind = &yamlfile.Kind{
 		{Place: placeMember, Name: "listen", Type: "host:port", Doc: "address by which the others reach it"},
 		{Place: placeMember, Name: "repository", Type: "full or partial", Default: "partial", Doc: "whether it keeps a full repository"},
 		{Place: placeMember, Name: "mqsc", Type: "list", Doc: "files of MQSC for this member"},
+		{Place: placeMember, Name: "rest", Type: "host:port", Doc: "address of its REST API"},
+		{Place: placeMember, Name: "web_config", Type: "file", Doc: "users and certificates of the REST API"},
 	},
 }
 
@@ -112,17 +115,23 @@ func (l *loader) files(n *yaml.Node) []string {
 		if !ok || name == "" {
 			continue
 		}
-		if !path.IsAbs(name) {
-			name = filepath.Join(l.dir, name)
-		}
-		out = append(out, name)
+		out = append(out, l.resolve(name))
 	}
 	return out
+}
+
+// resolve returns the path of a file that the cluster file names.
+func (l *loader) resolve(name string) string {
+	if path.IsAbs(name) {
+		return name
+	}
+	return filepath.Join(l.dir, name)
 }
 
 func (l *loader) members(n *yaml.Node) {
 	names, addresses := map[string]int{}, map[string]string{}
 	full := false
+	var restNodes []*yaml.Node
 	list := l.List(n, "members")
 	if len(list) > maxMembers {
 		l.Fail(l.At(n), "too-long", "", "a cluster file has at most %d members", maxMembers)
@@ -143,7 +152,9 @@ func (l *loader) members(n *yaml.Node) {
 		addresses[m.Listen] = m.Name
 		full = full || m.Full
 		l.file.Members = append(l.file.Members, m)
+		restNodes = append(restNodes, es.Get("rest"))
 	}
+	l.checkRESTPorts(restNodes)
 	if !full && len(l.file.Members) > 0 && !l.FailedSince(0) {
 		l.Fail(l.At(n), "missing", "write repository: full on two members", "no member keeps a full repository, and without one no member finds the others")
 	}
@@ -173,6 +184,7 @@ func (l *loader) member(n *yaml.Node) (Member, yamlfile.Entries) {
 		m.Full = l.OneOf(r, "repository", []string{"full", "partial"}) == "full"
 	}
 	m.MQSC = l.files(es.Get("mqsc"))
+	m.rest = l.rest(es.Get("rest"), es.Get("web_config"))
 	return m, es
 }
 
