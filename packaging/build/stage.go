@@ -169,6 +169,7 @@ var copies = []struct{ from, pattern, to string }{
 	{"examples", "*.yaml", examples},
 	{"examples", "*.yml", examples},
 	{"examples", "*.mqsc", examples},
+	{"examples", "client/*", examples},
 	{"examples", "exec/*", examples},
 	{"examples", "ibm-mq/*", examples},
 	{"examples", "kubernetes/*.yaml", examples},

@@ -1,5 +1,5 @@
 #!/bin/bash
-# The life of one host, in two boots. It ends with the line "guest: ok", and turns the guest off.
+# The life of one host, in three boots. It ends with the line "guest: ok", and turns the guest off.
 set -Eeuo pipefail
 cd /root
 export HOME=/root
@@ -140,6 +140,8 @@ purge() {
 	find /etc /var/lib -name 'situationd*' | diff /dev/null -
 }
 
+. /test/embedded.sh
+
 if [ ! -e /test/rebooted ]; then
 	first_day
 	upgrade
@@ -148,10 +150,16 @@ if [ ! -e /test/rebooted ]; then
 	step "reboot"
 	touch /test/rebooted
 	trap 'systemctl reboot' EXIT
-else
+elif [ ! -e /test/rebooted-again ]; then
 	undo
 	second_queue_manager
 	purge
+	embedded_site
+	step "reboot"
+	touch /test/rebooted-again
+	trap 'systemctl reboot' EXIT
+else
+	embedded_site_returns
 	echo "guest: ok"
 	trap 'systemctl poweroff --force' EXIT
 fi

@@ -1,0 +1,57 @@
+# Imitates hosts with the package for docs/without-ibm-mq.md. Each is a folder, and all listen on loopback.
+clone=$PWD
+program=$(command -v situationd)
+
+# eventually COMMAND...: repeats the command until it succeeds, for three minutes.
+eventually() {
+	local end=$((SECONDS + 180))
+	until "$@"; do
+		[ $SECONDS -lt $end ] || { echo "never true: $*"; return 1; }
+		sleep 0.1
+	done
+}
+
+# on HOST: the next commands run on that host.
+on() {
+	export MANUAL_ROOT=$clone/$1 HOME=$clone/$1
+	export SITUATIOND_CONFIG_DIR=$HOME/host/etc/situationd SITUATIOND_DATA=$HOME/host/var/lib/situationd
+	units=$HOME/host/etc/systemd/system
+	mkdir -p "$units" "$SITUATIOND_CONFIG_DIR" "$HOME"/host/{run,usr/local/bin}
+	cp units/*.service "$units"
+	sed 's/situationd.yaml/%i.yaml/' units/situationd.service >"$units/situationd@.service"
+}
+on .
+
+go() { cp "built/$4" "$3"; }
+scp() { cp "$1" "${2%:}"; }
+
+# The stand-in for systemctl knows neither the host's paths nor Type=notify.
+systemctl() {
+	local unit run=$HOME/host/run
+	sed -Ei "s#=/usr/bin/situationd#=$program#; s#([ =])/(etc|var/lib|usr/local)/#\1$HOME/host/\2/#" "$units"/*.service
+	for unit in "${@:2}"; do
+		[ "$unit" != --now ] || continue
+		[ ! -e "$run/$unit.pid" ] || command systemctl stop "$unit"
+		[ "$1" != stop ] || continue
+		: >"$run/$unit.log"
+		command systemctl start "$unit"
+		[ "$HOME" -ef "$clone" ] || ln -sf "$run/$unit.pid" "host/run/${HOME##*/}-$unit.pid" # the test ends these
+		case $unit in
+		situationd-cluster@*) eventually grep -q '^ready ' "$run/$unit.log" ;;
+		situationd*) "$program" status --config "$SITUATIOND_CONFIG_DIR/${unit#*@}.yaml" --wait 2m >/dev/null ;;
+		esac
+	done
+}
+
+# init gets free ports. Outside /etc it only prints the start of the daemons, so this function runs that step.
+situationd() {
+	case "$*" in
+	'init --yes' | 'init --yes --member QM2=mq2 --member QM3=mq3')
+		set -- init --yes --member QM1=127.0.0.1:9420 --member QM2=127.0.0.1:9421 --member QM3=127.0.0.1:9422 ;;
+	'init --yes '*) ;;
+	'run '* | 'cluster start '*) exec "$program" "$@" ;; # a background job must get the test's signal
+	*) "$program" "$@"; return ;;
+	esac
+	"$program" "$@" | tee init.out
+	systemctl restart $(sed -n 's/^ *systemctl restart //p' init.out)
+}
