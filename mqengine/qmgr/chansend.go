@@ -374,12 +374,7 @@ func (ch *channels) afterSender(fx *Effects, s *sender, before mqi.ChannelStatus
 	}
 	after := s.machine.Status()
 	if after != before {
-		s.rebalanceOnReturn(before, after)
-		ch.member.clusterChanged(fx)
-		ch.resolver.noteRepositories(fx)
-		if after == mqi.MQCHS_INACTIVE {
-			ch.notices.triggerClose(fx, s.queue) // the channel has closed its transmission queue
-		}
+		ch.senderStatusChanged(fx, s, before, after)
 	}
 	if after == mqi.MQCHS_RUNNING && before != after {
 		ch.rerouteBlocked(fx.now)
@@ -401,6 +396,15 @@ func (ch *channels) afterSender(fx *Effects, s *sender, before mqi.ChannelStatus
 		// The partner has left the cluster, so stop retrying.
 		delete(ch.senders, s.name)
 		ch.deleteRecord(fx, "s/"+s.name)
+	}
+}
+
+func (ch *channels) senderStatusChanged(fx *Effects, s *sender, before, after mqi.ChannelStatus) {
+	s.rebalanceOnReturn(before, after)
+	ch.member.clusterChanged(fx)
+	ch.resolver.noteRepositories(fx)
+	if after == mqi.MQCHS_INACTIVE {
+		ch.notices.triggerClose(fx, s.queue) // the channel has closed its transmission queue
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -22,6 +23,7 @@ import (
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
+	"github.com/situationd/situationd/mqengine/rest"
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
@@ -186,6 +188,20 @@ func lines(entries []Entry) ([]byte, error) {
 		}
 	}
 	return b.Bytes(), nil
+}
+
+// ListenREST opens the port of the member's REST API. An error names its place in the cluster file.
+func (m *Member) ListenREST(ctx context.Context) (*rest.Endpoint, error) {
+	endpoint, err := rest.Listen(ctx, m.rest.address, m.rest.webConfig)
+	if err == nil {
+		return endpoint, nil
+	}
+	problem := m.rest.place
+	problem.Message = "the REST API of " + m.Name + ": " + err.Error()
+	if network := (*net.OpError)(nil); !errors.As(err, &network) {
+		problem.Help = []string{"web_config must name a readable file with basic_auth_users or client certificates"}
+	}
+	return nil, errors.New(problem.Brief())
 }
 
 // Start creates a member, or updates it to match the file, and starts it. Until it matches, it has

@@ -1,8 +1,6 @@
 package clusterfile
 
 import (
-	"context"
-	"errors"
 	"net"
 
 	"gopkg.in/yaml.v3"
@@ -70,17 +68,3 @@ func (m *Member) host() string {
 
 // HasREST reports whether the member serves the REST API.
 func (m *Member) HasREST() bool { return m.rest.address != "" }
-
-// ListenREST opens the port of the member's REST API. An error names its place in the cluster file.
-func (m *Member) ListenREST(ctx context.Context) (*rest.Endpoint, error) {
-	endpoint, err := rest.Listen(ctx, m.rest.address, m.rest.webConfig)
-	if err == nil {
-		return endpoint, nil
-	}
-	problem := m.rest.place
-	problem.Message = "the REST API of " + m.Name + ": " + err.Error()
-	if network := (*net.OpError)(nil); !errors.As(err, &network) {
-		problem.Help = []string{"web_config must name a readable file with basic_auth_users or client certificates"}
-	}
-	return nil, errors.New(problem.Brief())
-}
