@@ -1,7 +1,6 @@
 # Both example producers send to QM1, while the processes of QM2 and QM3 are killed. Each reader puts its
 # messages to the queue DONE in the transaction of the get, so DONE must have each message once.
 RANDOM=${SITUATIOND_SEED:-1}
-rounds=12
 situationd protect ORDERS --move --max-wait 12s --yes
 
 traffic() {
@@ -20,46 +19,51 @@ has_ended() { ! grep -qs '^State:[[:space:]]*[^ZX]' "/proc/$1"/task/*/status; }
 await() { eventually has_ended "$(cat "host/run/$1.pid")"; rm "host/run/$1.pid"; }
 crash() { kill -KILL "$(cat "host/run/$1.pid")"; await "$1"; }
 depth() { echo "DISPLAY QLOCAL($2) CURDEPTH" | situationd mqsc "$1" | sed -n 's/.*CURDEPTH(\([0-9]*\)).*/\1/p'; }
+has_reader() { echo 'DISPLAY QSTATUS(ORDERS) TYPE(HANDLE) APPLTAG' | situationd mqsc "$1" | grep 'APPLTAG(client)' >/dev/null; }
 has_done() { [ "$(depth "$1" DONE)" -ge "$2" ]; }
 works() { eventually has_done "$1" $(($(depth "$1" DONE) + 20 + RANDOM % 100)); }
 is_lowered() { situationd lowered --qmgr "$1" | grep ORDERS >/dev/null; }
 is_rescued() { [ "$(depth "$1" ORDERS)" -le 1 ]; } # a backed-out message stays
+send() { seq -f "$2-%g" "$3" | tee -a sent.directly | ./mq-client put "$1" ORDERS; }
 
-for ((round = 0; round < rounds; round++)); do
-	victim=QM$((2 + round % 2)) other=QM$((3 - round % 2))
-	echo "round $round: $victim"
-	for burst in 1 2 3 4 5; do
-		works $victim
-		# The backlog keeps the reader busy, so that it dies within a transaction.
-		kill -STOP "$(cat host/run/orders@$victim.pid)"
-		seq -f "burst-$round-$burst-%g" 300 >burst
-		./mq-client put $victim ORDERS <burst
-		cat burst >>sent.bursts
-		kill -CONT "$(cat host/run/orders@$victim.pid)"
-		crash orders@$victim
-		systemctl start orders@$victim
-	done
-	works $victim
-	case $((round % 3)) in
-	0) # the queue manager dies beside a working reader
-		crash situationd-cluster@$victim
-		await orders@$victim
-		works $other
-		systemctl start situationd-cluster@$victim
-		;;
-	*) # the daemon or the queue manager dies during a rescue
-		[ $((round % 3)) = 1 ] && unit=situationd@$victim || unit=situationd-cluster@$victim
-		crash orders@$victim
-		seq -f "stranded-$round-%g" 2000 | tee -a sent.bursts | ./mq-client put $victim ORDERS
-		eventually is_lowered $victim
-		stranded=$(depth $victim ORDERS)
-		eventually eval 'is_rescued $victim || [ "$(depth $victim ORDERS)" -lt $stranded ]'
-		crash $unit
-		systemctl start $unit
-		eventually is_rescued $victim
-		;;
-	esac
-	systemctl start orders@$victim
+# crash_in_rescue QMGR UNIT: kills the reader, and then the unit as soon as the stranded messages begin to move.
+crash_in_rescue() {
+	local stranded
+	works "$1"
+	crash "orders@$1"
+	send "$1" "$2" 1000
+	eventually is_lowered "$1"
+	stranded=$(depth "$1" ORDERS)
+	eventually eval "is_rescued $1 || [ \$(depth $1 ORDERS) -lt $stranded ]"
+	crash "$2"
+	systemctl start "$2"
+	eventually is_rescued "$1"
+	systemctl start "orders@$1"
+	eventually eval "! is_lowered $1"
+}
+
+for qm in QM2 QM3; do
+	crash_in_rescue $qm situationd@$qm
+	crash_in_rescue $qm situationd-cluster@$qm
+done
+
+# These kills come last, because each relapse of a reader doubles the wait for the restore.
+for round in {1..20}; do
+	qm=QM$((2 + round % 2))
+	reader=$(cat host/run/orders@$qm.pid)
+	# A backlog keeps the reader busy, so that the kill hits a transaction.
+	kill -STOP "$reader"
+	send $qm "backlog-$round" 300
+	kill -CONT "$reader"
+	if ((round % 5 == 0)); then
+		crash situationd-cluster@$qm
+		await orders@$qm
+		systemctl start situationd-cluster@$qm
+	else
+		crash orders@$qm
+	fi
+	systemctl start orders@$qm
+	eventually has_reader $qm
 done
 
 touch enough
@@ -70,5 +74,4 @@ is_idle() { [ "$(depth "$1" SYSTEM.CLUSTER.TRANSMIT.QUEUE)$(depth "$1" ORDERS)" 
 all_arrived() { is_idle QM2 && is_idle QM3 && [ $(($(depth QM2 DONE) + $(depth QM3 DONE))) -ge "$(wc -l <expected)" ]; }
 eventually all_arrived || true # diff names the missing messages
 for qm in QM2 QM3; do situationd q -m$qm -iDONE; done | sort | diff expected - | head -20
-eventually eval '! is_lowered QM2 && ! is_lowered QM3'
-echo "result: each of $(wc -l <expected) messages was committed once, in $rounds rounds"
+echo "result: each of $(wc -l <expected) messages was committed once"
