@@ -240,11 +240,11 @@ func (q *SiteQueue) instanceGaps(qmgr string, in *httpapi.GuardedInstance) (out 
 // gapsOfSilence lists the gaps that a silent daemon causes on the other instances.
 var gapsOfSilence = []protection.Code{protection.NoWitness, protection.NoDaemon, protection.Backlog}
 
-// hasOtherLine reports whether a gap only repeats an incident or a hold. Its advice would mislead.
+// hasOtherLine reports whether a gap only repeats an incident, a hold or the gap of another instance. Its advice would mislead.
 func (q *SiteQueue) hasOtherLine(g *httpapi.Gap) bool {
 	code := protection.Code(g.Reason)
 	followsSilence := q.isOneSilent && slices.Contains(gapsOfSilence, code)
-	return code == protection.Held || followsSilence || followsOutage(g, q.isOneOut)
+	return code == protection.Held || code == protection.PeerInactive || followsSilence || followsOutage(g, q.isOneOut)
 }
 
 // describeCoverage counts the queues by what would happen if another reader failed.
