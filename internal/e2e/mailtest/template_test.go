@@ -9,7 +9,6 @@ import (
 	"text/template"
 
 	"github.com/google/go-cmp/cmp"
-	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/examples"
 )
@@ -43,24 +42,32 @@ func render(t *testing.T, source string, alerts alertList) string {
 	return strings.TrimRight(out.String(), "\n")
 }
 
+// shippedTemplate returns the literal block that follows a key of alertmanager.yml, without its indentation.
+func shippedTemplate(t *testing.T, key string) string {
+	t.Helper()
+	_, rest, found := strings.Cut(examples.AlertmanagerRoutes, key+" |-\n")
+	if !found {
+		t.Fatalf("alertmanager.yml has no block after %q", key)
+	}
+	indent, _, _ := strings.Cut(rest, "{{")
+	var block strings.Builder
+	for line := range strings.Lines(rest) {
+		text, isInside := strings.CutPrefix(line, indent)
+		if !isInside && line != "\n" {
+			break
+		}
+		block.WriteString(text)
+	}
+	return block.String()
+}
+
 func TestTemplates_RenderEachScene(t *testing.T) {
 	t.Parallel()
-	var file struct {
-		Receivers [2]struct {
-			Mail [1]struct {
-				Headers texts
-				Text    string
-			} `yaml:"email_configs"`
-		}
-	}
-	must(t, yaml.Unmarshal([]byte(examples.AlertmanagerRoutes), &file))
-	for _, receiver := range file.Receivers {
-		mail := receiver.Mail[0]
-		for _, s := range scenes(t) {
-			got := "Subject: " + render(t, mail.Headers["Subject"], s.alerts) + "\n\n" + render(t, mail.Text, s.alerts)
-			if diff := cmp.Diff(s.mail, got); diff != "" {
-				t.Errorf("%s:\n%s", s.name, diff)
-			}
+	subject, text := shippedTemplate(t, "Subject:"), shippedTemplate(t, "text: &text")
+	for _, s := range scenes(t) {
+		got := "Subject: " + render(t, subject, s.alerts) + "\n\n" + render(t, text, s.alerts)
+		if diff := cmp.Diff(s.mail, got); diff != "" {
+			t.Errorf("%s:\n%s", s.name, diff)
 		}
 	}
 }
