@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -436,4 +437,21 @@ func TestManualRun_HistoryIsLimited(t *testing.T) {
 			t.Errorf("%d runs are remembered", n)
 		}
 	})
+}
+
+func TestJob_RemembersBackedOutMessagesDuringARulesNextRun(t *testing.T) {
+	for _, c := range []struct {
+		next Job
+		want int
+	}{
+		{Job{State: RunMoving, Remaining: 5}, 2},
+		{Job{State: RunMoving, Remaining: 1}, 1},
+		{Job{State: RunMoving, Remaining: 5, By: "anna"}, 0},
+		{Job{State: string(MoveLeft), Remaining: 5}, 0},
+	} {
+		c.next.inherit(&Job{Left: journal.Left{BackedOut: 2}})
+		if c.next.Left.BackedOut != c.want {
+			t.Errorf("got %+v, want %d backed out", c.next, c.want)
+		}
+	}
 }
