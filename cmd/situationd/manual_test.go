@@ -130,7 +130,7 @@ func (m *manual) script(documents ...string) string {
 	}
 	var b strings.Builder
 	unit := ""
-	for _, line := range strings.Split(string(text), "\n") {
+	for _, line := range strings.Split(printedOutput.ReplaceAllString(string(text), ""), "\n") {
 		code, isCode := strings.CutPrefix(line, "    ")
 		if found := unitName.FindStringSubmatch(line); found != nil && !isCode {
 			unit = found[1]
@@ -332,3 +332,6 @@ func TestManual_Library(t *testing.T) {
 		}
 	}
 }
+
+// printedOutput matches a block of output, whose indented lines are no commands of the page.
+var printedOutput = regexp.MustCompile("(?s)```text\n.*?```")

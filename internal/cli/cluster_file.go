@@ -288,6 +288,9 @@ func (r *reload) run(ctx context.Context, members []*clusterfile.Member, format 
 	if err := r.print(format); err != nil {
 		return cmdutil.Failedf("cluster reload: %w", err)
 	}
+	if slices.ContainsFunc(members, (*clusterfile.Member).ServesREST) {
+		fmt.Fprintln(r.env.Stderr, "note: a change of rest or web_config takes effect only when its member restarts")
+	}
 	if r.bad {
 		return cmdutil.ExitSilently(cmdutil.ExitFailed)
 	}

@@ -118,7 +118,7 @@ func overviewPart(name, titlePrefix string, pageDefaults map[string]string) *vie
 	return &view{
 		name: name, nav: name, params: overviewParams, defaults: query{sort: "-messages", page: 1}, pageDefaults: pageDefaults, queriesLive: true,
 		document: func(s *site, _ *http.Request, snap *snapshot, q *query) (any, string, error) {
-			whole := s.judgeSite(snap, q.localOnly)
+			whole := s.judgeSite(snap, q.localOnly, sitePatience)
 			defer s.acquireRenderSlot()()
 			recent, err := s.latestActions(snap, "", recentActionRows)
 			if err != nil {

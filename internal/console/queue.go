@@ -135,7 +135,7 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 		v.State = items[0].State
 		v.OnlyObserved = items[0].Group == judgement.GroupObserved
 	}
-	whole := s.judgeSite(snap, q.localOnly || len(row.Clusters) == 0).Site
+	whole := s.judgeSite(snap, q.localOnly || len(row.Clusters) == 0, sitePatience).Site
 	v.addBrief(snap, whole.BriefOn(snap.Judgement, name))
 	v.Instances = snap.instances(row, v.State)
 	v.Instances[0].Lowerings = s.history().loweringsOf(name)

@@ -14,6 +14,9 @@ import (
 // sitePatience is how long a page waits for members that hang. It leaves time to show the page within a second.
 const sitePatience = 500 * time.Millisecond
 
+// commandPatience is longer, because a command gets no update, and its first requests include the logins.
+const commandPatience = 1500 * time.Millisecond
+
 // Limits of the table of the site, and of each list below it.
 const (
 	defaultSiteRows = 12
@@ -51,14 +54,14 @@ type siteState struct {
 }
 
 // judgeSite combines the members' answers with the daemon's own, newer state. With localOnly it asks nobody.
-func (c *Console) judgeSite(snap *snapshot, localOnly bool) *siteState {
+func (c *Console) judgeSite(snap *snapshot, localOnly bool, patience time.Duration) *siteState {
 	var (
 		answers []estate.Answer[estate.Facts]
 		at      time.Time
 	)
 	own := snap.ownMember()
 	if !localOnly {
-		answers, at = c.rounds.Answers(sitePatience)
+		answers, at = c.rounds.Answers(patience)
 	}
 	defer c.acquireRenderSlot()() // grouping thousands of symptoms takes longer than a page
 	members := estate.SiteMembers(answers)
@@ -109,7 +112,7 @@ func (s *site) symptoms(w http.ResponseWriter, _ *http.Request) {
 // siteAttention serves the headline and the problems of the whole site, for the command status.
 func (s *site) siteAttention(w http.ResponseWriter, _ *http.Request) {
 	snap := s.snapshots.rebuild() // the command shows it beside a status that is not cached
-	whole := s.judgeSite(snap, false)
+	whole := s.judgeSite(snap, false, commandPatience)
 	s.json(w, http.StatusOK, whole.AttentionOn(snap.Judgement))
 }
 

@@ -43,7 +43,7 @@ func TestGroup_MergesCausesOnly(t *testing.T) {
 		{[]Symptom{nowhere("QM1", "A"), nowhere("QM2", "A"), nowhere("QM3", "B"), nowhere("QM4", "B")}, 2, "No reader for B on QM3 and QM4"},
 		{[]Symptom{nowhere("QM1", "A"), nowhere("QM2", "A"), deadReader("QM2", "B")}, 1, "A on QM1 and QM2; no reader for B on QM2"},
 		{[]Symptom{{Kind: KindDaemon, QMgr: "QM1"}, {Kind: KindDaemon, QMgr: "QM2"}}, 1, "situationd on QM1 and QM2"},
-		{[]Symptom{{Kind: KindDaemon, QMgr: "QM2", SeenFrom: "QM1", Disputed: true}, channel("QM1")}, 2, "runs, but QM1 cannot reach it"},
+		{[]Symptom{{Kind: KindDaemon, QMgr: "QM2", SeenFrom: "QM1", Disputed: true}, channel("QM1")}, 2, "QM1 cannot reach situationd on QM2"},
 		{[]Symptom{channel("QM1"), channel("QM3"), {Kind: KindConnection, QMgr: "QM2"}}, 1, "TO.QM2 is RETRYING on QM1 and QM3."},
 		{[]Symptom{deadReader("QM1", "A"), later}, 1, "Began 1h later: B."},
 	} {
@@ -111,7 +111,6 @@ func TestGroup_BoundsAndCleansThePeersTexts(t *testing.T) {
 		}
 		incidents, _ := Group([]Symptom{s})
 		got := fmt.Sprint(incidents[0].Title, incidents[0].Parts, Notes([]Symptom{s}))
-		got = strings.ReplaceAll(got, "\nNext: ", "")
 		if len(got) > 15_000 || strings.ContainsAny(got, "\x1b\r\n\u202e") || strings.Contains(got, "reboot") || strings.Count(got, "javascript") > 1 {
 			t.Errorf("%d bytes: %.2000q", len(got), got)
 		}

@@ -53,20 +53,20 @@ func describeSilence(list symptoms) (title string, p Part) {
 	title = "No answer from situationd on " + wording.Series(qmgrs)
 	if list[0].Disputed {
 		p = quote(list)
-		p.state("That daemon runs, but " + wording.Series(list.reporters()) + " cannot reach it.")
-		return title, p
+		p.state("That daemon runs.")
+		return wording.Series(list.reporters()) + " cannot reach situationd on " + qmgrs[0], p
 	}
 	var causes symptoms // one for each daemon, however many peers report it
 	for _, reports := range list.groupBy(func(s *Symptom) string { return s.QMgr }) {
 		causes = append(causes, &Symptom{QMgr: reports[0].QMgr, Problem: reports[0].Problem})
 	}
+	p.state("The state of " + wording.Series(qmgrs) + wording.Agree(len(qmgrs), " and its", " and their") + " queues is unknown.")
 	const refused = "connection refused"
 	if causes.has(func(s *Symptom) bool { return !strings.Contains(s.Problem, refused) }) {
-		p.Now = quoteState(causes)
+		p.Now = append(p.Now, quoteState(causes)...)
 	} else {
 		title += " (" + refused + ")"
 	}
-	p.state("The state of " + wording.Series(qmgrs) + wording.Agree(len(qmgrs), " and its", " and their") + " queues is unknown.")
 	p.Next = []Line{{Text: "Check that the " + wording.Agree(len(qmgrs), "host is", "hosts are") + " up and situationd is running."}}
 	return title, p
 }

@@ -47,7 +47,7 @@ func briefOf(s *Symptom) (brief, command string) {
 		lateness = "Backed-out messages remain, and are not late yet."
 	}
 	fault := withoutQueues.Replace(wordsFor[s.Reader].one) + placeOf(one) + "."
-	brief = sentences(fault, s.Problem, describeFlow(s), lateness, describeDeadEnd(one)) + "\nNext: " + usualStep(one)
+	brief = sentences(fault, s.Problem, describeFlow(s), lateness, describeDeadEnd(one)) + " Next: " + usualStep(one)
 	if isMovable(s) {
 		return brief + " " + moveStep(s.QMgr), moveCommand(one)
 	}

@@ -35,6 +35,7 @@ var wordsFor = map[Reader]readerWords{
 		next: "Unless the backlog is shrinking, find out why the application on $M is slow.", // a recovering reader looks the same
 	},
 	ReaderUnserved:    {one: "No working reader for $Q", many: "No working readers for $Q", next: "Check the application on $M."},
+	ReaderUnmeasured:  {one: "No current values for $Q", many: "No current values for $Q", next: "Check the load of $M, and its command server."},
 	ReaderUnknown:     {one: "Trouble with $Q", many: "Trouble with $Q", next: "Check the application on $M."},
 	ReaderUnconfirmed: {one: "Messages wait for a reader of $Q", many: "Messages wait for readers of $Q", next: "Check that the application on $M runs."},
 	ReaderBack: {
@@ -206,7 +207,7 @@ func usualSteps(fault symptoms) []Line {
 	if len(plain) == 0 {
 		return nil
 	}
-	steps := []Line{{Text: usualStep(plain)}}
+	steps := []Line{{Text: scope{items: len(fault.items())}.label(plain, usualStep(plain))}}
 	for _, same := range plain.where(isMovable).groupBy(func(s *Symptom) string { return s.QMgr }) {
 		step := Line{Text: moveStep(same[0].QMgr)}
 		for _, sameFlags := range same.groupBy(func(s *Symptom) string { return "." + strings.Join(s.MoveFlags, " ") }) {

@@ -24,7 +24,7 @@ type Symptom struct {
 	Item    string    `json:"item,omitempty"`
 	Rule    string    `json:"rule,omitempty"`
 	Since   time.Time `json:"since,omitzero"`
-	// Reader is none, crashing, stalled, get_disabled, failing, slow, unconfirmed or back. It is left out if unknown.
+	// Reader is none, crashing, stalled, get_disabled, failing, slow, unmeasured, unconfirmed or back. It is left out if unknown.
 	Reader Reader `json:"reader,omitempty"`
 	// State is the STATUS of a channel.
 	State string `json:"state,omitempty"`
@@ -103,6 +103,7 @@ const (
 	ReaderFailing     Reader = "failing"
 	ReaderSlow        Reader = "slow"
 	ReaderUnserved    Reader = "unserved" // an earlier release does not report why
+	ReaderUnmeasured  Reader = "unmeasured"
 	ReaderUnknown     Reader = ""
 	ReaderUnconfirmed Reader = "unconfirmed" // a reader that polls looks like one that has just ended
 	ReaderBack        Reader = "back"
@@ -111,7 +112,7 @@ const (
 // readerStates is sorted worst first.
 var readerStates = []Reader{
 	ReaderNone, ReaderCrashing, ReaderStalled, ReaderUnserved, ReaderGetDisabled, ReaderFailing, ReaderSlow,
-	ReaderUnknown, ReaderUnconfirmed, ReaderBack,
+	ReaderUnmeasured, ReaderUnknown, ReaderUnconfirmed, ReaderBack,
 }
 
 // key names the incident of a symptom. The state of readers and the urgency change during an incident, so they are no

@@ -48,6 +48,8 @@ type View struct {
 // Tracker follows the incidents of one daemon. The zero value has none.
 type Tracker struct {
 	open map[string]*course
+	// ended has the last end of each key. A symptom may date its onset back, but not into an earlier incident.
+	ended map[string]time.Time
 }
 
 // course is the history of an open incident.
@@ -73,7 +75,10 @@ type course struct {
 
 func (t *Tracker) begin(totals journal.Incident) *course {
 	if t.open == nil {
-		t.open = map[string]*course{}
+		t.open, t.ended = map[string]*course{}, map[string]time.Time{}
+	}
+	if end := t.ended[totals.Key]; totals.Since.Before(end) {
+		totals.Since = end.UTC()
 	}
 	kind, _, _ := strings.Cut(totals.Key, "/")
 	c := &course{
@@ -149,6 +154,7 @@ func (t *Tracker) due(v *View, limit time.Time) (events []Event) {
 		}
 		if isDue(c.goneAt) {
 			events = append(events, c.end(v))
+			t.ended[key] = c.goneAt
 			delete(t.open, key)
 		}
 	}

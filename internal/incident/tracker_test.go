@@ -63,6 +63,9 @@ func TestTracker(t *testing.T) {
 		"a relapse": {func(s *story) { s.play(20, moved); s.play(4); s.play(2, a); s.play(4, moved) }, []string{
 			began, "12:00:30 QM2 Reader back after 30s. Moved 10 messages; none late.",
 		}},
+		"an onset before the last end": {func(s *story) { s.play(4, a); s.play(20); s.play(4, a); s.view.IsCurrent = false }, []string{
+			began, "12:00:04 QM2 Reader back after 4s. No message late.", "12:00:04 QM2 No reader for A. Diverted to QM9.",
+		}},
 		"a restart": {func(s *story) { s.play(4, late); s.restart(); s.play(20, late) }, []string{
 			began, "12:00:00 QM2 Messages late on A.", "12:00:24 QM2 Reader back after 24s. Longest wait at least 1m15s.",
 		}},

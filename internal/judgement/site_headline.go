@@ -45,7 +45,8 @@ func siteHeadline(s *Site, members []SiteMember, needYou int) Headline {
 		h.Text = AllIsWell
 		h.Good = true
 	}
-	if h.More = joinSentences(findings); h.More == "" && h.Good {
+	h.More = joinSentences(findings)
+	if h.More == "" && h.Good {
 		h.More = s.Coverage
 	}
 	return h

@@ -77,7 +77,8 @@ func (m *SiteMember) quotedFaults() []incident.Symptom {
 			continue
 		}
 		s := quoteConcern(instances[c.Item], &c)
-		if s.QMgr = m.QMgr; i >= len(own) {
+		s.QMgr = m.QMgr
+		if i >= len(own) {
 			s.Level = incident.Standing
 		}
 		out = append(out, s)
@@ -85,7 +86,8 @@ func (m *SiteMember) quotedFaults() []incident.Symptom {
 	}
 	unlisted := a.NeedYou - len(own)
 	for _, queue := range slices.Sorted(maps.Keys(instances)) {
-		if out = append(out, instances[queue]); instances[queue].Level == incident.NeedsYou {
+		out = append(out, instances[queue])
+		if instances[queue].Level == incident.NeedsYou {
 			unlisted--
 		}
 	}

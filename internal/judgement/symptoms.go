@@ -22,7 +22,7 @@ func (j *Judgement) Symptoms() []incident.Symptom {
 	out = append(out, channelSymptoms(j.QMgr, StalledChannels(&j.Facts))...)
 	counted := map[string]bool{}
 	for _, it := range j.Items {
-		isOutdated := !seesQueueManager(j) && !goesOnWhileDown(j, it.Key)
+		isOutdated := (j.Runner.SampleErr != "" || j.Runner.SampledAt.IsZero()) && !goesOnWhileDown(j, it.Key)
 		level := levelOf(j, it)
 		if level == "" || isOutdated {
 			continue

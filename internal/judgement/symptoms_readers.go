@@ -13,7 +13,7 @@ func describeInstanceFault(j *Judgement, it *Item, s *incident.Symptom) {
 	others := surveyOthers(it.Row)
 	s.Reader = readerState(j, it)
 	s.Waiting = max(it.Waiting, it.Messages)
-	if mayBeLongJob := it.hasHeldGets() && !it.Late; !mayBeLongJob {
+	if mayBeLongJob := it.hasHeldGets() && !it.Late; !mayBeLongJob && s.Reader != incident.ReaderUnmeasured {
 		s.WaitS = knownWait(j, it)
 	}
 	s.Nowhere, s.Shared, s.NoSpare = others.areAllUnserved(), others.areAllStalled(), others.total-others.unserved == 1
@@ -25,7 +25,8 @@ func describeInstanceFault(j *Judgement, it *Item, s *incident.Symptom) {
 		s.Moved = job.Moved
 		s.BackedOut = min(job.Left.BackedOut, it.Waiting)
 	}
-	if s.Movable = s.BackedOut > 0 && mayMoveBackedOut(j, it); s.Movable {
+	s.Movable = s.BackedOut > 0 && mayMoveBackedOut(j, it)
+	if s.Movable {
 		request := j.MoveRequest(s.Item)
 		s.MoveFlags = request.Flags()
 	}
@@ -34,6 +35,9 @@ func describeInstanceFault(j *Judgement, it *Item, s *incident.Symptom) {
 	}
 	if isIdle := s.Waiting == 0 && !it.hasHeldGets() && len(s.To) > 0; isIdle && s.Reader == incident.ReaderStalled {
 		s.Problem = "No message is left to show whether the reader works again."
+	}
+	if s.Reader == incident.ReaderGetDisabled && it.Row.Type == "QALIAS" { // the usual step lacks the base queue
+		s.Helps = readerRemedy(it) + "."
 	}
 	if isExplained(j, it, s) {
 		also := adviceOnOthers(j, it)
@@ -44,7 +48,8 @@ func describeInstanceFault(j *Judgement, it *Item, s *incident.Symptom) {
 	if it.Group != GroupNeedsYou {
 		return
 	}
-	if s.Reader == incident.ReaderUnknown || it.diagnosis() != nil || it.isUneven() {
+	isVague := s.Reader == incident.ReaderUnknown || s.Reader == incident.ReaderUnmeasured
+	if isVague || it.diagnosis() != nil || it.isUneven() {
 		s.Problem = j.describeCondition(it).String()
 	}
 	s.Problem = cmp.Or(s.Problem, DescribeLastReader(j.LastReaderOf(s.Item), j.At).String())
@@ -82,7 +87,7 @@ func readerState(j *Judgement, it *Item) incident.Reader {
 	isConfirmed := it.Phase == situations.Open || it.Group == GroupNeedsYou
 	switch {
 	case !isSampled, it.State == StateUnknown, it.Verdict == situations.Unknown:
-		return incident.ReaderUnknown
+		return incident.ReaderUnmeasured
 	case it.Row.GetDisabled():
 		return incident.ReaderGetDisabled
 	case it.hasHeldGets():

@@ -68,3 +68,6 @@ func (m *Member) host() string {
 
 // HasREST reports whether the member serves the REST API.
 func (m *Member) HasREST() bool { return m.rest.address != "" }
+
+// ServesREST reports whether the member has the key rest.
+func (m *Member) ServesREST() bool { return m.rest.address != "" }
