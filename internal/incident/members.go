@@ -78,7 +78,7 @@ func addEffects(p *Part, effects symptoms) {
 		p.state(describeChannelState(same[0]) + " on " + wording.Series(same.reporters()) + ".")
 	}
 	others := effects.where(func(s *Symptom) bool { return s.Kind != KindRule || s.State == "" })
-	p.Now = append(p.Now, quotes(others, func(s *Symptom) string { return s.Problem })...)
+	p.Now = append(p.Now, quotes(others, describeEffect)...)
 	p.Now = append(p.Now, quotes(effects, func(s *Symptom) string { return s.Did })...)
 	p.state(describeLateness(effects.where(isLate)))
 	stopped := effects.where(func(s *Symptom) bool { return s.State == "STOPPED" })
@@ -92,4 +92,12 @@ func describeChannelState(s *Symptom) string {
 		return ""
 	}
 	return strings.TrimSuffix(strings.TrimPrefix(s.Item, "CHANNEL("), ")") + " is " + s.State
+}
+
+// describeEffect names the rule of a symptom, which the title lacks.
+func describeEffect(s *Symptom) string {
+	if s.Kind != KindRule || strings.HasPrefix(s.Problem, s.Rule+" ") {
+		return s.Problem
+	}
+	return s.Rule + " is open: " + s.Problem
 }

@@ -22,7 +22,7 @@ func describeOnset(list symptoms) string {
 		}
 		return sentences(append(texts, describeDiversion(list))...)
 	case KindRule:
-		return first.Rule + " opened for " + named(list.items()) + "."
+		return describeOpening(list)
 	case KindDaemon:
 		return "No answer from situationd (seen from " + first.SeenFrom + ")."
 	case KindConnection:
@@ -33,6 +33,20 @@ func describeOnset(list symptoms) string {
 	default:
 		return sentences(titleOf(list)+".", first.Problem)
 	}
+}
+
+func isMeasured(s *Symptom) bool { return s.Reader != ReaderUnmeasured }
+
+func describeOpening(list symptoms) string {
+	var texts []string
+	for _, same := range byState(list) {
+		verb := " opened for "
+		if !isMeasured(same[0]) {
+			verb = " cannot be evaluated for "
+		}
+		texts = append(texts, same[0].Rule+verb+named(same.items())+".")
+	}
+	return sentences(texts...)
 }
 
 func describeDiversion(list symptoms) string {

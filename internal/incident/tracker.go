@@ -131,11 +131,19 @@ func (t *Tracker) Step(v *View) []Event {
 			continue
 		}
 		c.goneAt = cmp.Or(c.goneAt, v.At)
-		if isRestartOfPeer := c.subject.Kind == KindDaemon && len(c.told) == 0; isRestartOfPeer {
+		if c.wasOnlyARestart() {
 			delete(t.open, key)
 		}
 	}
 	return t.due(v, v.At.Add(-collectFor))
+}
+
+// wasOnlyARestart reports whether a peer or a value was missing for a few seconds, and nothing else has happened.
+func (c *course) wasOnlyARestart() bool {
+	if len(c.told) > 0 || len(c.late) > 0 {
+		return false
+	}
+	return c.subject.Kind == KindDaemon || !symptoms(slices.Collect(maps.Values(c.worst))).has(isMeasured)
 }
 
 // Flush returns the waiting lines, for a daemon that stops.
@@ -203,7 +211,7 @@ func (c *course) countMoved(s *Symptom) {
 }
 
 func (c *course) isNews(s *Symptom) bool {
-	isFault := s.Reader != ReaderBack && s.Reader != ReaderUnknown
+	isFault := s.Reader != ReaderBack && (s.Reader != ReaderUnknown || s.Kind == KindRule)
 	return !c.told[s.Item] || isFault && !c.toldStates[s.Reader]
 }
 
@@ -252,7 +260,10 @@ func (c *course) end(v *View) Event {
 	for _, subject.Item = range items {
 		isOver = isOver && v.IsOver(subject)
 	}
-	after := " after " + duration(max(at.Sub(c.totals.Since), time.Second))
+	after := ""
+	if lasted := max(at.Sub(c.totals.Since), time.Second); lasted.Seconds() >= c.totals.LongestWaitS { // otherwise the fault began before it was seen
+		after = " after " + duration(lasted)
+	}
 	text := c.describeEnd(len(items)) + after + "."
 	if !isOver {
 		text = cmp.Or(c.subject.Rule, named(items), "Incident") + ": closed" + after + ", but no recovery was seen."

@@ -40,6 +40,9 @@ func TestTracker(t *testing.T) {
 	back.Reader = ReaderBack
 	moved.Moved = 5
 	unconfirmed.Reader = ReaderUnconfirmed
+	open := Symptom{Kind: KindRule, Rule: "R", QMgr: "QM2", Item: "A"}
+	blind := open
+	blind.Reader = ReaderUnmeasured
 	const began = "12:00:00 QM2 No reader for A. Diverted to QM9."
 	for name, c := range map[string]struct {
 		play func(*story)
@@ -55,7 +58,7 @@ func TestTracker(t *testing.T) {
 			began, "12:00:20 QM2 Also: No reader for B. Diverted to QM9.", "12:00:40 QM2 Readers back after 40s. No message late.",
 		}},
 		"late for one sample": {func(s *story) { s.play(2, a); s.play(2, late) }, []string{
-			began, "12:00:02 QM2 Messages late on A.", "12:00:04 QM2 Reader back after 4s. Longest wait 1m15s.",
+			began, "12:00:02 QM2 Messages late on A.", "12:00:04 QM2 Reader back. Longest wait 1m15s.",
 		}},
 		"the return ends it": {func(s *story) { s.play(4, moved); s.play(30, back) }, []string{
 			began, "12:00:04 QM2 Reader back after 4s. Moved 5 messages; none late.",
@@ -67,14 +70,18 @@ func TestTracker(t *testing.T) {
 			began, "12:00:04 QM2 Reader back after 4s. No message late.", "12:00:04 QM2 No reader for A. Diverted to QM9.",
 		}},
 		"a restart": {func(s *story) { s.play(4, late); s.restart(); s.play(20, late) }, []string{
-			began, "12:00:00 QM2 Messages late on A.", "12:00:24 QM2 Reader back after 24s. Longest wait at least 1m15s.",
+			began, "12:00:00 QM2 Messages late on A.", "12:00:24 QM2 Reader back. Longest wait at least 1m15s.",
 		}},
 		"no sample": {func(s *story) { s.play(4, a); s.view.IsCurrent = false }, []string{began}},
 		"the rule is removed": {func(s *story) { s.play(4, a); s.view.IsOver = func(Subject) bool { return false } }, []string{
 			began, "12:00:04 QM2 A: closed after 4s, but no recovery was seen. No message late.",
 		}},
-		"a reader polls":  {func(s *story) { s.play(20, unconfirmed) }, nil},
-		"a peer restarts": {func(s *story) { s.play(6, Symptom{Kind: KindDaemon, QMgr: "QM3"}) }, nil},
+		"a rule is blind, and then opens": {func(s *story) { s.play(20, blind); s.play(20, open) }, []string{
+			"12:00:00 QM2 R cannot be evaluated for A.", "12:00:20 QM2 Also: R opened for A.", "12:00:40 QM2 R cleared after 40s.",
+		}},
+		"a rule is blind for a moment": {func(s *story) { s.play(4, blind) }, nil},
+		"a reader polls":               {func(s *story) { s.play(20, unconfirmed) }, nil},
+		"a peer restarts":              {func(s *story) { s.play(6, Symptom{Kind: KindDaemon, QMgr: "QM3"}) }, nil},
 	} {
 		s := story{view: View{At: noon, IsCurrent: true, IsOver: func(Subject) bool { return true }, RaisesAlert: func(Subject) bool { return false }}}
 		c.play(&s)

@@ -113,6 +113,9 @@ func describeCustom(j *Judgement, it *Item, s *incident.Symptom) {
 	if it.Phase == situations.Pending && s.Level == incident.Pending {
 		s.Reader = incident.ReaderUnconfirmed
 	}
+	if it.State == StateUnknown && it.Opened.IsZero() {
+		s.Reader = incident.ReaderUnmeasured
+	}
 	if it.aboutReaders {
 		s.WaitS = knownWait(j, it)
 	}
