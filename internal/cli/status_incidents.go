@@ -61,7 +61,8 @@ func shortStatusOf(s *httpapi.Status) *shortStatus {
 	a := s.Attention
 	out := &shortStatus{
 		headline:  judgement.Headline{Good: a.Good, Text: a.Headline, More: a.More},
-		incidents: a.Incidents, standing: slices.Clone(a.Standing), coverage: a.Coverage, footer: []string{memberLine(s)},
+		incidents: a.Incidents, standing: slices.Clone(a.Standing), coverage: a.Coverage,
+		footer: []string{"Seen from " + s.QMgr + ", which has rules " + orDash(short(s.Rules.Revision)) + "."},
 	}
 	if s.Waits != "" && !s.Observe && !s.Standby && s.SampleError == "" {
 		out.standing = slices.Insert(out.standing, 0, incident.Line{Text: "This daemon does not act: " + s.Waits + "."})

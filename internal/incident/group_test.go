@@ -44,6 +44,7 @@ func TestGroup_MergesCausesOnly(t *testing.T) {
 		{[]Symptom{nowhere("QM1", "A"), nowhere("QM2", "A"), deadReader("QM2", "B")}, 1, "A on QM1 and QM2; no reader for B on QM2"},
 		{[]Symptom{{Kind: KindDaemon, QMgr: "QM1"}, {Kind: KindDaemon, QMgr: "QM2"}}, 1, "situationd on QM1 and QM2"},
 		{[]Symptom{{Kind: KindDaemon, QMgr: "QM2", SeenFrom: "QM1", Disputed: true}, channel("QM1")}, 2, "QM1 cannot reach situationd on QM2"},
+		{[]Symptom{{Kind: KindDaemon, QMgr: "QM1", Problem: "401 Unauthorized"}}, 1, "Next: Check the login"},
 		{[]Symptom{channel("QM1"), channel("QM3"), {Kind: KindConnection, QMgr: "QM2"}}, 1, "TO.QM2 is RETRYING on QM1 and QM3."},
 		{[]Symptom{deadReader("QM1", "A"), later}, 1, "Began 1h later: B."},
 	} {

@@ -48,6 +48,9 @@ func describeConnection(list symptoms) (title string, p Part) {
 	return title, p
 }
 
+// rejected matches the errors of a daemon that runs.
+var rejected = regexp.MustCompile(`401 Unauthorized|403 Forbidden|certificate`)
+
 func describeSilence(list symptoms) (title string, p Part) {
 	qmgrs := list.qmgrs()
 	title = "No answer from situationd on " + wording.Series(qmgrs)
@@ -60,14 +63,20 @@ func describeSilence(list symptoms) (title string, p Part) {
 	for _, reports := range list.groupBy(func(s *Symptom) string { return s.QMgr }) {
 		causes = append(causes, &Symptom{QMgr: reports[0].QMgr, Problem: reports[0].Problem})
 	}
-	p.state("The state of " + wording.Series(qmgrs) + wording.Agree(len(qmgrs), " and its", " and their") + " queues is unknown.")
+	p.state("The state of " + wording.Series(qmgrs) + wording.Agree(len(qmgrs), " and its", " and their") + " queues is unknown. Messages may be late there.")
 	const refused = "connection refused"
 	if causes.has(func(s *Symptom) bool { return !strings.Contains(s.Problem, refused) }) {
 		p.Now = append(p.Now, quoteState(causes)...)
 	} else {
 		title += " (" + refused + ")"
 	}
-	p.Next = []Line{{Text: "Check that the " + wording.Agree(len(qmgrs), "host is", "hosts are") + " up and situationd is running."}}
+	rejecting := causes.where(func(s *Symptom) bool { return rejected.MatchString(s.Problem) })
+	if n := len(causes) - len(rejecting); n > 0 {
+		p.Next = append(p.Next, Line{Text: "Check that the " + wording.Agree(n, "host is", "hosts are") + " up and situationd is running."})
+	}
+	if len(rejecting) > 0 {
+		p.Next = append(p.Next, Line{Text: "Check the login and the certificates for " + wording.Series(rejecting.qmgrs()) + "."})
+	}
 	return title, p
 }
 

@@ -38,15 +38,20 @@ func briefOf(s *Symptom) (brief, command string) {
 	lateness := "These queues have no late message."
 	switch {
 	case s.Late && s.BackedOut > 0:
-		lateness = "Backed-out messages remain and are late."
+		lateness = "Backed-out messages remain on these queues, and are late."
 	case s.Late:
-		lateness = "Messages are late."
+		lateness = "Messages are late on these queues."
 	case s.WaitS == nil:
 		lateness = "It is unknown whether messages are late."
 	case s.BackedOut > 0:
 		lateness = "Backed-out messages remain, and are not late yet."
+	case s.Reader == ReaderStalled:
+		lateness = "No waiting message is late yet; the reader may hold others."
 	}
 	fault := withoutQueues.Replace(wordsFor[s.Reader].one) + placeOf(one) + "."
+	if s.Reader == ReaderStalled && s.Shared {
+		fault += " So have those on other queue managers."
+	}
 	brief = sentences(fault, s.Problem, describeFlow(s), lateness, describeDeadEnd(one)) + " Next: " + usualStep(one)
 	if isMovable(s) {
 		return brief + " " + moveStep(s.QMgr), moveCommand(one)

@@ -21,7 +21,11 @@ func AddIncidents(j *Judgement, alerts []notify.Alert) {
 		if hasOwnTexts := slices.Contains([]string{notify.AlertFlapping, notify.AlertFailing}, alert.Name()); hasOwnTexts {
 			continue
 		}
-		for name, text := range map[string]string{"incident": note.Title, "brief": note.Brief, "command": note.Command} {
+		texts := map[string]string{"incident": note.Title, "brief": note.Brief, "command": note.Command}
+		if isAboutQMgr := itemOfAlert(alert).Queue == ""; isAboutQMgr && j.Runner.SampleErr != "" {
+			texts["description"] = "It is unknown whether messages are late on " + j.QMgr + "."
+		}
+		for name, text := range texts {
 			if text != "" && alert.Annotations[name] == "" { // a rule may have an annotation of that name
 				alert.Annotations[name] = text
 			}

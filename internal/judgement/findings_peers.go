@@ -13,7 +13,7 @@ func (f *finder) checkPeers() {
 	if len(silent) == 0 {
 		return
 	}
-	const effect = "Messages may wait there unseen."
+	const effect = "It is unknown whether messages are late there."
 	found := f.add(health.PeerSilent, Name(describeSilence(silent)+". "+effect))
 	found.next = Text{Name(f.silenceRemedy(silent))}
 	for _, p := range f.Peers {

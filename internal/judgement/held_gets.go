@@ -32,7 +32,7 @@ func describeHeldGets(it *Item) diagnosis {
 // explainHeldGets suspects a client's host only if the reader has one, and the other instances have not stalled too.
 func explainHeldGets(it *Item) (cause string, remedy Text) {
 	held := it.Service.Held
-	stop := Text{Code(cmdline.For(it.Key.QMgr, "stop-connection", it.Key.Queue)), Plain(" lists its connections and can end them, which frees the messages.")}
+	stop := Text{Code(cmdline.For(it.Key.QMgr, "stop-connection", it.Key.Queue)), Plain(" lists its connections. Only with --yes does it end any, which frees the messages.")}
 	switch {
 	case surveyOthers(it.Row).areAllStalled():
 		return "The readers of the other instances have stalled too.", Text{Plain(incident.SharedCauseStep)}

@@ -156,7 +156,7 @@ func (m *SiteMember) conditions() (out []incident.Symptom) {
 	case m.Drained != nil && m.answers():
 		add(health.Drained, Sentence(m.QMgr+": "+m.Drained.Summary()), undo...)
 	case m.isDrained():
-		add(health.Drained, m.QMgr+" is drained, and does not answer. After its start,", undo...)
+		add(health.Drained, m.QMgr+" was drained, and then stopped. After its start,", undo...)
 	case m.Awaited:
 		add(incident.KindUnknown, m.QMgr+" has not answered yet.")
 	}

@@ -68,7 +68,7 @@ func manualScene(t *testing.T) scene {
 	for _, queue := range []string{"APP.INVOICE", "APP.ORDERS", "APP.PAY"} {
 		a := critical("MessagesLate", queue, texts{
 			"incident": "No readers for 30 queues on QM3",
-			"brief": "No reader on QM3. New messages go to QM2, the only instance left. Backed-out messages remain and are late.\n" +
+			"brief": "No reader on QM3. New messages go to QM2, the only instance left. Backed-out messages remain on these queues, and are late.\n" +
 				"Next: Start the application on QM3. Or, if its log shows no poison message, run on QM3's host:",
 			"command":     "situationd redistribute " + queue + " --qmgr QM3",
 			"runbook_url": "https://github.com/situationd/situationd/blob/main/docs/alerts.md#messageslate",
