@@ -296,6 +296,7 @@ func TestManual_Operations(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
 	m := newManual(t)
+	m.limit = 15 * time.Minute // if promtool is installed, it plays a day of metrics
 	m.install()
 	script := m.script("../../docs/operations.md")
 	for _, insert := range []struct{ after, what string }{
