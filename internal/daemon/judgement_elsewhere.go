@@ -17,9 +17,10 @@ import (
 func addOtherInstances(f *judgement.Facts, client *peers.Client) {
 	f.HasPeers = client != nil
 	unreported, waiting, observing := map[string]bool{}, map[string]bool{}, map[string]bool{}
-	states, drained := client.States(), map[string]bool{}
+	states, drained, answers := client.States(), map[string]bool{}, map[string]bool{}
 	for _, s := range states {
 		drained[s.QMgr] = drained[s.QMgr] || s.Drained
+		answers[s.QMgr] = answers[s.QMgr] || s.Err == ""
 	}
 	f.DrainedPeers = map[string][]string{}
 	for i := range f.Sample.Rows {
@@ -29,7 +30,8 @@ func addOtherInstances(f *judgement.Facts, client *peers.Client) {
 				f.DrainedPeers[row.Queue] = append(f.DrainedPeers[row.Queue], in.QMgr)
 			}
 			report, ok := client.Latest(row.Queue, in.QMgr, in.QMID, f.At)
-			if !ok || report.Silent {
+			hasStoppedAsPlanned := drained[in.QMgr] && !answers[in.QMgr] // its last report may still be fresh
+			if !ok || report.Silent || hasStoppedAsPlanned {
 				unreported[in.QMgr] = true
 			}
 			if !ok {
