@@ -247,8 +247,10 @@ func TestAlertsSurviveARestart(t *testing.T) {
 			t.Errorf("A until %s, B until %s", a.EndsAt, b.EndsAt)
 		}
 		time.Sleep(resendEvery + time.Second) // A is delivered, and leaves the store
+		synctest.Wait()
 		saves := store.saves
 		time.Sleep(5 * time.Minute)
+		synctest.Wait()
 		if store.saves != saves {
 			t.Errorf("stored %d times without a change", store.saves-saves)
 		}

@@ -270,3 +270,13 @@ func TestManual_ShowsTheScenes(t *testing.T) {
 		}
 	}
 }
+
+func TestIncidents_NoneForADrainedMemberThatHasJustStopped(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	s.facts["QM2"].DrainedPeers = map[string][]string{"APP.PAY": {"QM3"}}
+	s.killed["QM3"] = true
+	if site := s.site(); len(site.Incidents) > 0 || len(site.Drained) != 1 {
+		t.Error(s.screen(0))
+	}
+}

@@ -37,6 +37,8 @@ type SiteMember struct {
 	Checks      []httpapi.Check
 
 	wasDrained bool // another member knows that this silent one was drained
+	// lastDrained is Facts.DrainedPeers of the local daemon, whose next poll may not have found a stop yet.
+	lastDrained map[string][]string
 }
 
 func (m *SiteMember) isDrained() bool { return m.Drained != nil || m.wasDrained }
@@ -141,6 +143,11 @@ func JudgeSite(members []SiteMember) *Site {
 func markDrained(members []SiteMember) {
 	drained := map[string]bool{}
 	for i := range members {
+		for _, qmgrs := range members[i].lastDrained {
+			for _, qmgr := range qmgrs {
+				drained[qmgr] = true
+			}
+		}
 		if a := members[i].Attention; a != nil {
 			for _, qmgr := range a.DrainedPeers {
 				drained[qmgr] = true
@@ -267,7 +274,7 @@ func OwnMember(j *Judgement) SiteMember {
 	m := SiteMember{
 		QMgr: j.QMgr, Local: true, Observes: j.Observe, Drained: httpapi.DrainedOf(j.Drain),
 		Attention: j.Attention(), Instances: GuardedInstances(j), Stalled: StalledChannels(&j.Facts),
-		Symptoms: j.Symptoms(), Standby: j.Standby, Warnings: j.Warnings, Checks: j.Checks,
+		Symptoms: j.Symptoms(), Standby: j.Standby, Warnings: j.Warnings, Checks: j.Checks, lastDrained: j.DrainedPeers,
 	}
 	for i := range j.Holds {
 		m.Holds = append(m.Holds, httpapi.HeldOf(&j.Holds[i]))
