@@ -13,7 +13,7 @@ import (
 func (sb *sampleBuilder) assemble() *Sample {
 	out := &Sample{
 		Started: sb.started, Displayed: map[Display][]map[string]string{}, refusedDisplays: sb.refusedDisplays,
-		Problems: sb.problems, Known: map[string]bool{}, Aliases: sb.requestedAliases(),
+		Problems: sb.problems, Known: map[string]bool{}, Aliases: sb.requestedAliases(), Took: sb.took,
 	}
 	for _, refusal := range sb.refusedDisplays {
 		out.addRefusal(refusal)

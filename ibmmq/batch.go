@@ -3,6 +3,7 @@ package ibmmq
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -12,6 +13,7 @@ type batch struct {
 	qmgr, user string
 	cmds       []*mqsc.Command
 	readers    []answerReader
+	took       map[Display]time.Duration // see Sample.Took; may be nil
 }
 
 // answerReader reads an answer. refusal is nil if the answer lists every object that exists.
@@ -27,13 +29,17 @@ func (b *batch) run(ctx context.Context, runner Runner) error {
 	if len(b.cmds) == 0 {
 		return nil
 	}
-	results, err := runner.Run(ctx, b.cmds)
+	measured, waited := MeasureWaits(ctx)
+	began := time.Now()
+	results, err := runner.Run(measured, b.cmds)
+	AddWait(ctx, waited())
 	if err != nil {
 		return classifyRunError(err)
 	}
 	if len(results) != len(b.cmds) {
 		return fmt.Errorf("there are %d answers to %d commands", len(results), len(b.cmds))
 	}
+	b.divide(time.Since(began)-waited(), results)
 	for i, cmd := range b.cmds {
 		refusal := RefusalOf(b.qmgr, cmd, results[i])
 		if refusal != nil {
@@ -42,6 +48,20 @@ func (b *batch) run(ctx context.Context, runner Runner) error {
 		b.readers[i](results[i], refusal)
 	}
 	return nil
+}
+
+// divide adds to each command its share of the time of a call.
+func (b *batch) divide(total time.Duration, results []mqsc.Result) {
+	if b.took == nil {
+		return
+	}
+	weights := len(results) // a command costs at least as much as a reply
+	for i := range results {
+		weights += len(results[i].Responses)
+	}
+	for i, cmd := range b.cmds {
+		b.took[Display{cmd.Noun, cmd.Name}] += total * time.Duration(len(results[i].Responses)+1) / time.Duration(weights)
+	}
 }
 
 // Inquire sends DISPLAY commands in one call. It returns the rows of all answers, and the commands that failed.

@@ -29,6 +29,7 @@ type sampleBuilder struct {
 	displayed    map[Display]mqsc.Result
 	triggers     map[Display]TriggerObject // the initiation queues and processes that this sample asked for
 	times        map[timeKey]wallTime      // for the next sample to compare with
+	took         map[Display]time.Duration
 
 	// Failed inquiries. Only those that leave something unknown are reported.
 	refusedQueues, refusedStatus, refusedHandles, refusedNamelists refusals
@@ -61,7 +62,7 @@ func (r *queueRecord) isClustered() bool {
 
 func newSampleBuilder(c *Conn, need Need, at time.Time) *sampleBuilder {
 	sb := &sampleBuilder{
-		conn: c, need: need, at: at, started: c.last.started,
+		conn: c, need: need, at: at, started: c.last.started, took: map[Display]time.Duration{},
 		locals: make(map[string]*queueRecord, len(c.last.queues)), aliases: map[string]*queueRecord{}, namelists: map[string][]string{},
 		otherAliases: map[string]*queueRecord{}, displayed: map[Display]mqsc.Result{}, times: make(map[timeKey]wallTime, len(c.last.times)),
 		refusedDisplays: map[Display]*Refusal{}, checkedByName: map[string]*Refusal{}, triggers: map[Display]TriggerObject{},
@@ -73,7 +74,7 @@ func newSampleBuilder(c *Conn, need Need, at time.Time) *sampleBuilder {
 	if need.Exact {
 		limit = len(need.Queues)
 	}
-	sb.names = withoutCovered(slices.Concat(Generic(need.Queues, limit), c.last.bases))
+	sb.names = withoutCovered(slices.Concat(Generic(need.Queues, limit), need.Prefixes, c.last.bases))
 	for _, a := range optionalAttributes {
 		if slices.Contains(need.Attributes, a) {
 			sb.optionalAttrs = append(sb.optionalAttrs, a)
@@ -85,7 +86,7 @@ func newSampleBuilder(c *Conn, need Need, at time.Time) *sampleBuilder {
 }
 
 func (sb *sampleBuilder) newBatch() *batch {
-	return &batch{qmgr: sb.conn.about.Name, user: sb.conn.opt.User}
+	return &batch{qmgr: sb.conn.about.Name, user: sb.conn.opt.User, took: sb.took}
 }
 
 // markIncomplete marks the sample as possibly missing some queues.
@@ -124,7 +125,7 @@ func (sb *sampleBuilder) runFirstRound(ctx context.Context) error {
 	for _, d := range sb.need.Displays {
 		if !added[d] {
 			added[d] = true
-			b.add(displayCommand(d.Noun, d.Name), func(result mqsc.Result, refusal *Refusal) { sb.storeDisplay(d, result, refusal) })
+			b.add(sb.need.commandFor(d), func(result mqsc.Result, refusal *Refusal) { sb.storeDisplay(d, result, refusal) })
 		}
 	}
 	last := &sb.conn.last

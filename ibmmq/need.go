@@ -15,6 +15,8 @@ type Need struct {
 	Queues []string
 	// Exact requests each name of Queues by itself, also beyond MaxNames. A prefix would cover other queues.
 	Exact bool
+	// Prefixes are requested instead of the names in Queues that they cover. See Conn.Prefixes.
+	Prefixes []string
 	// Aliases are names and patterns of further aliases for Sample.Aliases.
 	Aliases []string
 	// Attributes are additional MQSC attributes of queue definitions, beyond those that every sample has.
@@ -47,6 +49,8 @@ type Need struct {
 	Automation []string
 	// Displays are additional DISPLAY commands; their answers are in Sample.Displayed.
 	Displays []Display
+	// NoClients leaves the client connections out of DISPLAY CHSTATUS(*).
+	NoClients bool
 	// Brief saves commands when Look is called hundreds of times in a row. It omits the queue manager's
 	// status, takes the type of each queue from the last sample, and reuses the list of cluster members
 	// for a second.
@@ -123,6 +127,16 @@ var (
 func displayCommand(noun, name string, show ...string) *mqsc.Command {
 	cmd := &mqsc.Command{Verb: "DISPLAY", Noun: noun, Name: name, Show: show, All: len(show) == 0}
 	cmd.Text = cmd.String()
+	return cmd
+}
+
+// commandFor builds the command for one of Displays.
+func (n *Need) commandFor(d Display) *mqsc.Command {
+	cmd := displayCommand(d.Noun, d.Name)
+	if n.NoClients && d == (Display{Noun: "CHSTATUS", Name: "*"}) {
+		cmd.Where = &mqsc.Where{Keyword: "CHLTYPE", Op: "NE", Value: "SVRCONN"}
+		cmd.Text = cmd.String()
+	}
 	return cmd
 }
 

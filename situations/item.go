@@ -63,6 +63,8 @@ func (t *tickRun) updateHistory(it *item) {
 	h := it.ensureHistory()
 	if h.series == nil {
 		h.series = make([]formula.Series, s.historyCallCount)
+	} else if t.reading.isRepeated {
+		return
 	}
 	list := h.series
 	for _, f := range [2]*Formula{s.Formula, s.Recovery} {

@@ -203,7 +203,7 @@ func (t *tickRun) replayRow(sl *slot, row *Row, changed bool) {
 	}
 	updatesBefore := len(t.out.updates)
 	t.evaluateRow(sl, row, false)
-	sl.settled = len(t.out.updates) == updatesBefore && sl.isSettled()
+	sl.settled = len(t.out.updates) == updatesBefore && row.ReadAt == 0 && sl.isSettled()
 }
 
 // replayAlignedRows is a faster evaluateRows for a sample whose rows match the slots one to one.

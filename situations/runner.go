@@ -294,11 +294,18 @@ func (r *Runner) timeUntilGapEnds(now time.Time) time.Duration {
 
 // sample takes one sample and processes it.
 func (r *Runner) sample(ctx context.Context, kind SampleKind) {
+	paced, isPaced := r.opts.Source.(pacer)
+	if isPaced {
+		paced.Prepare(ctx, func() []string { return r.awaitedQueues(kind) })
+	}
 	obs := r.fetchSample(ctx)
 	if ctx.Err() != nil {
 		return // a sample that shutdown interrupted is meaningless
 	}
 	r.process(ctx, obs, kind, time.Now())
+	if isPaced {
+		r.rest(ctx, paced.Rest())
+	}
 }
 
 // fetchSample gets one sample from the source, within the timeout.

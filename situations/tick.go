@@ -45,6 +45,7 @@ func (ev *evaluator) tick(obs *Observation, now time.Time) batch {
 		ev.slotsAligned = ev.rowChanged != nil && ev.slotsMatchRows(rows)
 	}
 	t.evaluateDeferred()
+	t.countReadings()
 	return out
 }
 
@@ -61,7 +62,7 @@ func (ev *evaluator) beginTick(obs *Observation, out *batch, now time.Time) tick
 			s.readHostValues(obs.Around)
 		}
 	}
-	return tickRun{evaluator: ev, out: out, at: out.at, now: now, age: now.Sub(out.at), surroundings: obs.Around, qmgrStarted: obs.Started}
+	return tickRun{evaluator: ev, out: out, at: out.at, now: now, age: now.Sub(out.at), surroundings: obs.Around, qmgrStarted: obs.Started, stillReading: obs.StillReading}
 }
 
 // verdictsForAbsent returns, for each group, the verdict for an item without a row. A group without any rows
@@ -150,6 +151,8 @@ type tickRun struct {
 	surroundings  *Surroundings
 	qmgrStarted   time.Time
 	failed        bool // the queue manager did not answer
+	stillReading  bool // see Observation.StillReading
+	reading       reading
 	// openThisTick records whether an item that others depend on is open after this tick.
 	openThisTick map[*item]bool
 }
@@ -214,6 +217,9 @@ func (t *tickRun) probeSucceeded(item Item) bool {
 // evaluateAbsent evaluates the items of a slot that has no row in the sample. It reports whether the slot
 // has become empty.
 func (t *tickRun) evaluateAbsent(sl *slot) bool {
+	if t.stillReading && sl.name.Group == GroupQueue {
+		return false
+	}
 	v := t.absentVerdict[formula.GroupIndex(sl.name.Group)]
 	if v == Gone && sl.name.Group == GroupProbe && !t.probeSucceeded(sl.name) {
 		v = Unknown
@@ -261,7 +267,7 @@ func (t *tickRun) evaluateRow(sl *slot, row *Row, duplicate bool) {
 			continue
 		}
 		needsAnswer := t.failed && !s.runsWhileDown
-		if duplicate || needsAnswer || s.tooOld(t.age) {
+		if duplicate || needsAnswer || s.tooOld(t.age) || t.isOutdatedFor(s, row) {
 			t.applyVerdict(sl, it, Unknown, row)
 			continue
 		}
@@ -371,6 +377,9 @@ func (t *tickRun) runStateMachine(sl *slot, it *item, v Verdict, row *Row) {
 	settings.neverFlaps = s.watchedBetweenTimes() && s.tickInterval > longestFlappingInterval
 	if before.Phase == Pending || before.Phase == Recovering {
 		in.samplesDue = rule.CountDue(&s.Schedule, before.LastGood, t.at, t.anchor, formula.MaxGapIntervals+1)
+		if every := t.reading.every; every > 0 {
+			in.samplesDue = min(in.samplesDue, int(t.at.Sub(before.LastGood)/every))
+		}
 	}
 	var after State
 	var result stepResult

@@ -9,6 +9,14 @@ import (
 
 // evaluateItem evaluates the formulas of an item on the loaded row, and applies the verdict.
 func (t *tickRun) evaluateItem(it *item, row *Row, refs []Verdict) {
+	if it.situation.goesByReadings(it, row) {
+		t.evaluateReading(it, row, refs)
+		return
+	}
+	t.evaluateValues(it, row, refs)
+}
+
+func (t *tickRun) evaluateValues(it *item, row *Row, refs []Verdict) {
 	if it.trackBlankAges(row, t.at, t.qmgrStarted) {
 		t.evaluateWithBlankAges(it, row, refs)
 		return

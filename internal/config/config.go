@@ -83,7 +83,12 @@ type HTTP struct {
 	// ExternalURL is the address that browsers use if the console is behind a proxy. It may be nil.
 	ExternalURL *url.URL
 	Proxy       *Proxy // nil for none
+	// NoClientMetrics leaves the series of client connections out of the metrics.
+	NoClientMetrics bool
 }
+
+// OmitsClientMetrics reports whether the metrics have no series of client connections.
+func (c *Config) OmitsClientMetrics() bool { return c.HTTP != nil && c.HTTP.NoClientMetrics }
 
 // Proxy is a reverse proxy that authenticates users and passes their names in headers.
 type Proxy struct {

@@ -14,6 +14,7 @@ import (
 func (l *loader) http(n *yaml.Node) {
 	h := &HTTP{}
 	var proxy, operators *yaml.Node
+	clientMetrics := true
 	l.mapping(n, placeHTTP,
 		key{"listen", func(v *yaml.Node) { l.address(v, "listen", "127.0.0.1:9420", &h.Listen) }},
 		key{"web_config", func(v *yaml.Node) {
@@ -28,8 +29,10 @@ func (l *loader) http(n *yaml.Node) {
 				h.ExternalURL, _ = url.Parse(address + "/") // httpURL has validated it
 			}
 		}},
+		key{"client_metrics", l.boolean("client_metrics", &clientMetrics)},
 		key{"proxy", func(v *yaml.Node) { proxy = v; l.proxy(v, h) }},
 	)
+	h.NoClientMetrics = !clientMetrics
 	l.cfg.HTTP = h
 	if h.Listen == "" && n.Kind == yaml.MappingNode && !l.failed() {
 		l.errorf(n, "missing", `write listen: "127.0.0.1:9420"`, "http has no listen address")

@@ -107,6 +107,7 @@ var kind = &yamlfile.Kind{
 		entry(placeHTTP, "web_config", "file", "", "Prometheus web configuration with TLS and users"),
 		entry(placeHTTP, "operators", "list", "every user", "users, or group:NAME, who may hold, release, revert and redistribute; others can only look"),
 		entry(placeHTTP, "external_url", "URL", "", "address of the console behind a proxy"),
+		entry(placeHTTP, "client_metrics", "true or false", "true", "the metrics include client connections"),
 		entry(placeHTTP, "proxy", "map", "", "a reverse proxy that names its users"),
 
 		entry(placeProxy, "from", "list", "", "addresses or networks of the proxy"),

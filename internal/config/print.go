@@ -58,11 +58,12 @@ type (
 		WebConfig string   `yaml:"web_config,omitempty"`
 	}
 	effectiveHTTP struct {
-		Listen      string          `yaml:"listen"`
-		WebConfig   string          `yaml:"web_config"`
-		Operators   *[]string       `yaml:"operators,omitempty"` // an empty list allows no changes
-		ExternalURL string          `yaml:"external_url,omitempty"`
-		Proxy       *effectiveProxy `yaml:"proxy,omitempty"`
+		Listen        string          `yaml:"listen"`
+		WebConfig     string          `yaml:"web_config"`
+		Operators     *[]string       `yaml:"operators,omitempty"` // an empty list allows no changes
+		ExternalURL   string          `yaml:"external_url,omitempty"`
+		ClientMetrics *bool           `yaml:"client_metrics,omitempty"`
+		Proxy         *effectiveProxy `yaml:"proxy,omitempty"`
 	}
 	effectiveProxy struct {
 		From         []string `yaml:"from"`
@@ -167,6 +168,9 @@ func (h *HTTP) effective() *effectiveHTTP {
 	}
 	if h.ExternalURL != nil {
 		out.ExternalURL = h.ExternalURL.String()
+	}
+	if h.NoClientMetrics {
+		out.ClientMetrics = new(false)
 	}
 	if h.Proxy != nil {
 		out.Proxy = &effectiveProxy{UserHeader: h.Proxy.UserHeader, GroupsHeader: h.Proxy.GroupsHeader}

@@ -22,12 +22,15 @@ import (
 )
 
 // Display runs a DISPLAY command on the daemon's queue manager.
-func (s consoleSource) Display(ctx context.Context, noun, name string, handles bool) ([]map[string]string, error) {
-	var params []mqsc.Param
-	if handles {
-		params = append(params, mqsc.Param{Keyword: "TYPE", Values: []string{"HANDLE"}})
+func (s consoleSource) Display(ctx context.Context, noun, name string, handles bool) (rows []map[string]string, err error) {
+	switch link := s.daemon.link; {
+	case handles:
+		rows, err = backend.Display(ctx, link, noun, name, mqsc.Param{Keyword: "TYPE", Values: []string{"HANDLE"}})
+	case noun == "CHSTATUS": // no page shows clients
+		rows, err = backend.DisplayServerChannels(ctx, link, name)
+	default:
+		rows, err = backend.Display(ctx, link, noun, name)
 	}
-	rows, err := backend.Display(ctx, s.daemon.link, noun, name, params...)
 	if err != nil && len(rows) == 0 { // a page lists the objects that the user may display
 		return nil, fmt.Errorf("%w: %s does not answer: %w", httpapi.ErrUnavailable, s.daemon.qmgr, err)
 	}

@@ -104,7 +104,7 @@ func (j *judge) factsWith(runner situations.Status, engine actions.Snapshot) jud
 	}
 	f.Warnings, f.Checks, f.LastReader = d.checks.warnings.current(), d.checks.doctor.current(), d.sampling.lastReaders.of
 	f.Blind, f.Flapping, f.Records = d.runner.Blind(), d.runner.FlappingItems(), d.engine.RecordProblems()
-	f.SlowSamples = d.runner.SlowSamples()
+	f.SlowSamples, f.Burden, f.SampleDelay = d.runner.SlowSamples(), judgement.Burden(d.source.Burden()), d.source.Delay()
 	f.Drain = actions.DrainsOf(d.engine).Current()
 	f.DrainCounts = d.server.drainer.Counts(f.Drain)
 	f.Way = d.checks.way.report.Load()
@@ -114,7 +114,7 @@ func (j *judge) factsWith(runner situations.Status, engine actions.Snapshot) jud
 		f.CannotMove = string(d.config.QueueManager.Connect)
 	}
 	if latest := d.source.Latest(); latest != nil {
-		f.Sample = latest.Observation
+		f.Sample, f.Slowdowns = latest.Observation, latest.Slowdowns
 		addOtherInstances(&f, d.peers)
 	}
 	f.ReadersAskedAt, _ = d.checks.alerts.hung.current()

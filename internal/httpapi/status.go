@@ -40,6 +40,8 @@ type Status struct {
 	Breaker []string          `json:"breaker"` // situations whose breaker is open
 	// Warnings lists rules, alerts and files that have no effect.
 	Warnings []Warning `json:"warnings"`
+	// Slowdowns is left out on a quick queue manager.
+	Slowdowns []Slowdown `json:"slowdowns,omitempty"`
 	// SilentPeers lists the peers whose last poll failed.
 	SilentPeers []SilentPeer `json:"silent_peers,omitempty"`
 	// StalledChannels lists the cluster channels for which messages have waited too long, worst first.
@@ -245,4 +247,11 @@ type SilentPeer struct {
 	QMgr    string `json:"qmgr,omitempty"` // "" for a peer that is listed by URL and has never answered
 	Address string `json:"address"`
 	Error   string `json:"error"` // the address and the cause
+}
+
+// Slowdown describes values that the daemon reads less often than its rules ask, so that they delay no rescue.
+type Slowdown struct {
+	Text string `json:"text"`
+	// Fix is left out if there is nothing to mend.
+	Fix string `json:"fix,omitempty"`
 }

@@ -133,10 +133,11 @@ func standingLines(list symptoms) []Line {
 
 // The kinds of standing symptoms that package health lacks.
 const (
-	KindHold    = "hold"
-	KindGap     = "gap"   // a rule cannot work, or is switched off
-	KindLimit   = "limit" // a rule works only in part
-	KindUnknown = "unknown"
+	KindHold     = "hold"
+	KindSlowdown = "slowdown"
+	KindGap      = "gap"   // a rule cannot work, or is switched off
+	KindLimit    = "limit" // a rule works only in part
+	KindUnknown  = "unknown"
 )
 
 // standingRank puts the conditions first that leave a queue without protection.

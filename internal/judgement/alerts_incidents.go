@@ -42,7 +42,7 @@ func subjectOfAlert(j *Judgement, alert *notify.Alert) incident.Subject {
 		return incident.Subject{Kind: incident.KindChannel, QMgr: destination, Item: situations.ChannelItem(alert.Labels["channel"]).String()}
 	case alert.Labels["peer_qmgr"] != "":
 		return incident.Subject{Kind: incident.KindDaemon, QMgr: alert.Labels["peer_qmgr"]}
-	case rule == nil && alert.Name() == notify.AlertBlind:
+	case rule == nil && alert.Name() == notify.AlertBlind && alert.Labels[labelCause] == "":
 		return incident.Subject{Kind: incident.KindConnection, QMgr: j.QMgr}
 	case rule == nil:
 		return incident.Subject{}

@@ -35,6 +35,9 @@ type Facts struct {
 	ReloadSince time.Time
 	Blind       []situations.BlindItem
 	SlowSamples map[string]time.Duration // see situations.Runner.SlowSamples
+	Burden      Burden
+	SampleDelay time.Duration // see sampler.Source.Delay
+	Slowdowns   []httpapi.Slowdown
 	Flapping    []situations.FlappingItem
 
 	Actions actions.Snapshot

@@ -9,9 +9,12 @@ import (
 )
 
 func (f *finder) checkSampling() {
+	slow, limit := slowRules(f.Judgement)
 	switch {
 	case f.Standby:
 		f.add(health.Standby, Plain(f.QMgr+" is active on another host. This daemon acts once "+f.QMgr+" runs here."))
+	case len(slow) > 0:
+		f.addSlowSamples(slow, limit)
 	case f.SampleIsLate():
 		f.add(health.SampleOverdue, Plain(f.QMgr+" has not answered since "+f.Runner.SampledAt.Local().Format("15:04:05")+", so nothing is decided."))
 	case f.Runner.SampleErr != "" && !f.stoppedAfterDrain():
@@ -28,7 +31,7 @@ func (f *finder) checkSampling() {
 // SampleIsLate reports whether a sample hangs. The runner schedules the next sample before it takes the
 // current one, so Next is in the past only if a sample lasts longer than an interval.
 func (j *Judgement) SampleIsLate() bool {
-	return j.Runner.SampleErr == "" && !j.Runner.SampledAt.IsZero() && !j.Next.IsZero() && j.At.Sub(j.Next) > minPatience
+	return j.Runner.SampleErr == "" && !j.Runner.SampledAt.IsZero() && !j.Next.IsZero() && j.At.Sub(j.Next) > minPatience+j.SampleDelay
 }
 
 func (f *finder) checkFiles() {

@@ -35,6 +35,7 @@ type SiteMember struct {
 	Holds       []httpapi.Held
 	Warnings    []httpapi.Warning
 	Checks      []httpapi.Check
+	Slowdowns   []httpapi.Slowdown
 
 	wasDrained bool // another member knows that this silent one was drained
 	// lastDrained is Facts.DrainedPeers of the local daemon, whose next poll may not have found a stop yet.
@@ -274,7 +275,7 @@ func OwnMember(j *Judgement) SiteMember {
 	m := SiteMember{
 		QMgr: j.QMgr, Local: true, Observes: j.Observe, Drained: httpapi.DrainedOf(j.Drain),
 		Attention: j.Attention(), Instances: GuardedInstances(j), Stalled: StalledChannels(&j.Facts),
-		Symptoms: j.Symptoms(), Standby: j.Standby, Warnings: j.Warnings, Checks: j.Checks, lastDrained: j.DrainedPeers,
+		Symptoms: j.Symptoms(), Standby: j.Standby, Warnings: j.Warnings, Checks: j.Checks, Slowdowns: j.Slowdowns, lastDrained: j.DrainedPeers,
 	}
 	for i := range j.Holds {
 		m.Holds = append(m.Holds, httpapi.HeldOf(&j.Holds[i]))

@@ -174,6 +174,9 @@ func (m *SiteMember) conditions() (out []incident.Symptom) {
 			add(incident.KindGap, Sentence("Missing: "+c.Check+": "+c.Text), fixOf(c.Fix)...)
 		}
 	}
+	for _, s := range m.Slowdowns {
+		add(incident.KindSlowdown, Sentence(s.Text), fixOf(s.Fix)...)
+	}
 	for _, w := range m.Warnings {
 		if !health.KindOf(w.Code).IsUrgent() {
 			add(w.Code, Sentence("Warning: "+strings.TrimPrefix(w.Situation+": "+w.Text, ": ")))

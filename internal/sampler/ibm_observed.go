@@ -5,11 +5,9 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
-	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/situations"
 )
@@ -28,8 +26,6 @@ const (
 	// first failure by itself, such as a reply queue that was too small.
 	observedPause     = time.Minute
 	maxPauseDoublings = 4
-	// Observing rules may use at most 1/timeShare of the command server's time.
-	timeShare = 20
 	// shortTurn is how long one sample may wait for the observed queues. longTurn applies if no acting rule waits.
 	shortTurn, longTurn = time.Second, 10 * time.Second
 	// minSlice is the least number of queues in an inquiry, because each inquiry has a fixed cost too.
@@ -66,17 +62,6 @@ type observedQueues struct {
 	refusedIn int // the last round in which a generic name matched a queue that the user may not display
 }
 
-// observedReading is the last answer about one queue.
-type observedReading struct {
-	queue     ibmmq.Queue
-	instances []api.Instance
-	known     bool // see ibmmq.Sample.Known
-	at        time.Time
-	round     int
-	// outdated is set once a sample of the acting rules has the queue, because they may have changed it since.
-	outdated bool
-}
-
 // observedTurn holds the parameters of a turn: the reading of observed queues that precedes one sample.
 type observedTurn struct {
 	conn    *ibmmq.Conn
@@ -94,7 +79,7 @@ func (t *observedTurn) limit() time.Duration {
 	case t.rules.ActingEvery > 0:
 		return shortTurn
 	}
-	return min(max(t.rules.Every/timeShare, shortTurn), longTurn)
+	return min(max(t.rules.Every/observedShare, shortTurn), longTurn)
 }
 
 // forbidden reports whether the user may not display all queues.
@@ -116,11 +101,11 @@ func (o *observedQueues) refresh(ctx context.Context, t *observedTurn) {
 	due := o.inRound() || now.Sub(o.beganAt) >= min(t.rules.Every/2, maxObservedAge)
 	if due && !now.Before(o.retryAt) && !now.Before(o.paidAt) {
 		limit := t.limit()
-		if earliest := now.Add(-timeShare * limit); o.paidAt.Before(earliest) { // unused budget accumulates, up to one turn
+		if earliest := now.Add(-observedShare * limit); o.paidAt.Before(earliest) { // unused budget accumulates, up to one turn
 			o.paidAt = earliest
 		}
-		o.noteResult(o.work(ctx, t, now.Add(max(now.Sub(o.paidAt)/timeShare, limit/2))))
-		o.paidAt = o.paidAt.Add(timeShare * time.Since(now))
+		o.noteResult(o.work(ctx, t, now.Add(max(now.Sub(o.paidAt)/observedShare, limit/2))))
+		o.paidAt = o.paidAt.Add(observedShare * time.Since(now))
 	}
 	o.stretched = !o.hasAll
 	late := min(max(t.rules.Every*3/2, 2*maxObservedAge), maxStretch)
@@ -194,17 +179,10 @@ func (o *observedQueues) store(sample *ibmmq.Sample, at time.Time) {
 	if o.readings == nil {
 		o.readings, o.problems = map[string]*observedReading{}, map[string]int{}
 	}
-	read := make(map[string]*observedReading, len(sample.Queues))
-	for i := range sample.Queues {
-		q := &sample.Queues[i]
-		read[q.Name] = &observedReading{queue: *q, known: sample.Known[q.Name], at: at, round: o.round}
+	for name, r := range readingsOf(sample, at) {
+		r.round = o.round
+		o.readings[name] = r
 	}
-	for i := range sample.Instances {
-		if r := read[sample.Instances[i].Queue]; r != nil {
-			r.instances = append(r.instances, sample.Instances[i])
-		}
-	}
-	maps.Copy(o.readings, read)
 	for _, problem := range sample.Problems {
 		o.problems[problem] = o.round
 	}
@@ -269,7 +247,7 @@ func (o *observedQueues) addTo(sample *ibmmq.Sample, asked []string, at time.Tim
 	sample.Queues, readAt = slices.Grow(slices.Clone(own), len(o.readings)), map[string]time.Time{}
 	for _, name := range slices.Sorted(maps.Keys(o.readings)) {
 		r := o.readings[name]
-		if hasQueue(own, name) || slices.ContainsFunc(asked, func(generic string) bool { return ibmmq.Covers(generic, name) }) {
+		if hasQueue(own, name) || anyCovers(asked, name) {
 			r.outdated = true
 			continue
 		}
@@ -279,14 +257,14 @@ func (o *observedQueues) addTo(sample *ibmmq.Sample, asked []string, at time.Tim
 			q.Unknown = cmp.Or(o.failure, StretchedProblem)
 		case r.outdated:
 			q.Unknown = "the queue was not read since its rules began to observe"
-		case q.Attributes != nil && len(q.Attributes.Clusters) > 0:
-			sample.Known[name], sample.Instances = r.known, append(sample.Instances, r.instances...)
+		default:
+			r.addInstancesTo(sample)
 		}
 		if sample.Queues = append(sample.Queues, q); age > maxObservedAge && q.Unknown == "" {
 			readAt[name] = r.at
 		}
 	}
-	slices.SortFunc(sample.Queues, func(a, b ibmmq.Queue) int { return strings.Compare(a.Name, b.Name) })
+	sortQueues(sample.Queues)
 	problems := slices.AppendSeq(slices.Clone(sample.Problems), maps.Keys(o.problems))
 	if o.failure != "" || o.stretched {
 		problems = append(problems, cmp.Or(o.failure, StretchedProblem))
@@ -294,10 +272,4 @@ func (o *observedQueues) addTo(sample *ibmmq.Sample, asked []string, at time.Tim
 	slices.Sort(problems)
 	sample.Problems = slices.Compact(problems)
 	return readAt
-}
-
-// hasQueue looks for a name in the sorted queues of a sample.
-func hasQueue(queues []ibmmq.Queue, name string) bool {
-	_, found := slices.BinarySearchFunc(queues, name, func(q ibmmq.Queue, name string) int { return strings.Compare(q.Name, name) })
-	return found
 }

@@ -114,7 +114,7 @@ func TestSurvey_OpensNoQueueAndCannotFailTheSample(t *testing.T) {
 		sample(10*time.Second, false, 2)
 		sample(10*time.Second, false, 2) // no new survey soon after a timeout
 		qm.hangs = false
-		sample(timeShare*observedTimeout, true, 3)
+		sample(observedShare*observedTimeout, true, 3)
 		if !slices.Equal(qm.subscribed, []string{"ACTS"}) {
 			t.Errorf("subscribed to %q", qm.subscribed)
 		}
@@ -262,7 +262,7 @@ func TestSurvey_ManyQueuesOnASlowServer_AreReadInSlices(t *testing.T) {
 						t.Fatalf("the sample after %v took %v: %v, problems %q", asked.Sub(begin), time.Since(asked), err, source.Latest().Problems)
 					}
 				}
-				if allowed := time.Since(begin)/timeShare + shortTurn; qm.busy > allowed {
+				if allowed := time.Since(begin)/observedShare + shortTurn; qm.busy > allowed {
 					t.Errorf("the command server worked for %v, more than %v", qm.busy, allowed)
 				}
 				latest := source.Latest()

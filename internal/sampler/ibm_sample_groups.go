@@ -27,6 +27,7 @@ var (
 		"STATUS", "SUBSTATE", "INDOUBT", "INSTANCES", "MSGS", "CURMSGS", "BATCHES", "BYTSSENT", "BYTSRCVD", "XQMSGSA", "XMITQ", "RQMNAME",
 	}
 	fromChannelCounts = []string{"CHANNELS", "RETRYING", "STOPPED", "INDOUBT"}
+	fromClientCounts  = []string{"CHANNELS", "STOPPED"}
 	fromManagerStatus = []string{"STATUS", "CHINIT", "CMDSERV"}
 )
 
@@ -48,37 +49,61 @@ func (a inquiryResult) mayOmit(key, name string) bool {
 	return a.refused && !slices.ContainsFunc(a.rows, func(row map[string]string) bool { return row[key] == name })
 }
 
+// channelResults has the newest answers about channels, from the sample or from before it.
+type channelResults struct {
+	defined, status inquiryResult
+	kept            *channelAnswers // nil if the sample has all answers
+}
+
+// addChannelAnswers completes a sample with the answers that are read seldom.
+func (s *Source) addChannelAnswers(sample *ibmmq.Sample, need *ibmmq.Need) *channelResults {
+	results := &channelResults{defined: s.channels.definitions(), status: s.channels.status(sample, need), kept: &s.channels}
+	if !results.defined.unusable {
+		sample.Displayed[allChannels] = results.defined.rows
+	}
+	if !results.status.unusable {
+		sample.Displayed[allChannelStatus] = results.status.rows
+	}
+	refused, problems := s.channels.failures()
+	s.addRefusals(refused...)
+	s.problems = append(s.problems, problems...)
+	return results
+}
+
 // otherGroupRows makes the rows of channels, listeners and the queue manager. A group without
 // rows counts as not sampled, so its items are unknown.
-func (s *Source) otherGroupRows(n *situations.Needs, sample *ibmmq.Sample, at time.Time) []situations.Row {
+func (s *Source) otherGroupRows(n *situations.Needs, sample *ibmmq.Sample, results *channelResults, at time.Time) []situations.Row {
 	var rows []situations.Row
 	if n.Channels {
-		rows = s.sampledChannelRows(sample, at)
+		rows = s.sampledChannelRows(sample, results, at)
 	}
 	if n.Listeners {
 		rows = append(rows, s.sampledListenerRows(sample)...)
 	}
 	if n.QMgr {
-		rows = append(rows, s.sampledManagerRows(sample, at)...)
+		rows = append(rows, s.sampledManagerRows(sample, results, at)...)
 	}
 	return rows
 }
 
-func (s *Source) sampledChannelRows(sample *ibmmq.Sample, at time.Time) []situations.Row {
-	defined, status, members := resultOf(sample, allChannels), resultOf(sample, allChannelStatus), resultOf(sample, allMembers)
+func (s *Source) sampledChannelRows(sample *ibmmq.Sample, results *channelResults, at time.Time) []situations.Row {
+	defined, status, members := results.defined, results.status, resultOf(sample, allMembers)
 	if defined.unusable || members.refused {
 		return s.addUnreadItems(nil, situations.GroupChannel)
 	}
-	d := displayResults{channels: defined.rows, status: status.rows, cluster: members.rows}
+	d := displayResults{channels: defined.rows, status: status.rows, cluster: members.rows, kept: results.kept}
 	rows := d.channelRows(s.qmgr, s.table.depthOf, at)
 	omitted := omittedSenders(members.rows, status.rows)
 	if len(omitted) > 0 && !status.refused {
 		s.warnOmitted(omitted[0])
 	}
 	for i := range rows {
-		if name := rows[i].Item().Name; status.mayOmit("CHANNEL", name) || slices.Contains(omitted, name) {
+		name := rows[i].Item().Name
+		if status.mayOmit("CHANNEL", name) || slices.Contains(omitted, name) {
 			rows[i].Missing = append(rows[i].Missing, fromChannelStatus...)
+			continue
 		}
+		results.kept.stamp(&rows[i], name, rows[i].Type == "SVRCONN", fromChannelStatus)
 	}
 	if defined.refused {
 		return s.addUnreadItems(rows, situations.GroupChannel)
@@ -140,9 +165,9 @@ func (s *Source) sampledListenerRows(sample *ibmmq.Sample) []situations.Row {
 	return rows
 }
 
-func (s *Source) sampledManagerRows(sample *ibmmq.Sample, at time.Time) []situations.Row {
+func (s *Source) sampledManagerRows(sample *ibmmq.Sample, results *channelResults, at time.Time) []situations.Row {
 	definition, running := resultOf(sample, managerDefinition), resultOf(sample, managerStatus)
-	channels, members := resultOf(sample, allChannelStatus), resultOf(sample, allMembers)
+	channels, members := results.status, resultOf(sample, allMembers)
 	if len(definition.rows) == 0 || members.refused { // both are needed to find its clusters
 		return nil
 	}
@@ -156,6 +181,8 @@ func (s *Source) sampledManagerRows(sample *ibmmq.Sample, at time.Time) []situat
 	}
 	if channels.refused || len(omittedSenders(members.rows, channels.rows)) > 0 {
 		row.Missing = append(row.Missing, fromChannelCounts...)
+	} else {
+		results.kept.stamp(&row, "*", true, fromClientCounts)
 	}
 	return []situations.Row{row}
 }

@@ -68,11 +68,7 @@ func (s *Source) checkConditions(ctx context.Context, c connection, now time.Tim
 	if now.Before(p.checkAt) {
 		return nil
 	}
-	isVisible := func(queue string) bool {
-		i := s.table.find(queue)
-		return i >= 0 && !slices.Contains(s.table.rows[i].Missing, "CURDEPTH")
-	}
-	obstacle, commands, err := c.pulseObstacle(ctx, p.names, isVisible)
+	obstacle, commands, err := c.pulseObstacle(ctx, p.names, s.table.isVisible)
 	if err != nil {
 		return err
 	}

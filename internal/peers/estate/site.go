@@ -86,6 +86,7 @@ func siteMember(a *Answer[Facts]) judgement.SiteMember {
 	m.Instances = best.Value.Instances
 	m.Symptoms = best.Value.Symptoms
 	m.Holds, m.Warnings, m.Checks = best.Status.Holds, best.Status.Warnings, best.Status.Checks
+	m.Slowdowns = best.Status.Slowdowns
 	m.Standby = best.Role() == StandsBy
 	if !m.Standby {
 		m.SampleError = cmp.Or(best.Status.SampleError, best.Status.NotReady)

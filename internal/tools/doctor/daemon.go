@@ -43,8 +43,22 @@ func (r *Report) AddDaemon(status *httpapi.Status) {
 	if !slices.ContainsFunc(r.Findings[before:], func(f Finding) bool { return f.Check != health.CheckStatus }) {
 		r.Add(OK, "daemon", "", "runs")
 	}
+	r.addSlowdowns(status.Slowdowns)
 	if a := status.Attention; a != nil && len(a.OwnIncidents) > 0 {
 		r.Add(Note, "incident", cmdline.For(r.QMgr, "status")+" has the next step", "%s", strings.Join(a.OwnIncidents, "; "))
+	}
+}
+
+// addSlowdowns replaces the findings on values that are read less often. A daemon has measured longer than doctor.
+func (r *Report) addSlowdowns(list []httpapi.Slowdown) {
+	const check = "sampling"
+	r.Findings = slices.DeleteFunc(r.Findings, func(f Finding) bool { return f.Check == check })
+	for _, s := range list {
+		state := Note
+		if s.Fix != "" {
+			state = Warning
+		}
+		r.Add(state, check, s.Fix, "%s", s.Text)
 	}
 }
 

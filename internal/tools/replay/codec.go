@@ -99,6 +99,9 @@ type meta struct {
 	Woken []situations.Row `json:"woken,omitempty"`
 	// Down has the rows of a failed sample. They are no part of the delta encoding either.
 	Down []situations.Row `json:"down,omitempty"`
+	// Readings apply after the changes of the rows.
+	Readings     []reading `json:"readings,omitempty"`
+	StillReading bool      `json:"still_reading,omitempty"`
 }
 
 // process holds the fields of a process that formulas use.
@@ -149,6 +152,8 @@ type Encoder struct {
 	aging     [2]bool             // a row of the list may have a growing age
 	was, next *editor
 	loads     loadChanges
+	readings  []reading // of the record that is being encoded
+	changes   []byte    // its rows
 }
 
 // NewEncoder returns an Encoder for a new file.
@@ -160,7 +165,7 @@ func (e *Encoder) Append(dst []byte, r *Record) ([]byte, error) {
 	m := meta{
 		At: nanos(obs.At), Now: nanos(r.Now), Due: nanos(r.Due), Anchor: nanos(r.Anchor), Every: int64(r.Every), Kind: r.Kind,
 		QMID: obs.QMID, Started: nanos(obs.Started), Connected: nanos(obs.Connected),
-		Complete: obs.Complete, Repository: obs.Repository, Decisions: r.Decisions, Open: r.Open,
+		Complete: obs.Complete, StillReading: obs.StillReading, Repository: obs.Repository, Decisions: r.Decisions, Open: r.Open,
 	}
 	if obs.Err != nil {
 		m.Err = cmp.Or(obs.Err.Error(), "unknown")
@@ -173,25 +178,36 @@ func (e *Encoder) Append(dst []byte, r *Record) ([]byte, error) {
 		m.Woken = obs.Rows
 	}
 	e.around(&m, obs.Around)
+	if err := e.encodeRows(obs); err != nil {
+		return nil, err
+	}
+	m.Readings = e.readings
 	text, err := json.Marshal(&m)
 	if err != nil {
 		return nil, fmt.Errorf("record a sample: %w", err)
 	}
 	dst = append(binary.AppendUvarint(dst, uint64(len(text))), text...)
+	return append(dst, e.changes...), nil
+}
+
+// encodeRows sets the changes and the readings of a sample.
+func (e *Encoder) encodeRows(obs *situations.Observation) (err error) {
+	e.changes, e.readings = e.changes[:0], nil
 	if obs.Err != nil {
-		return dst, nil // the next sample is compared with the last good one
+		return nil // the next sample is compared with the last good one
 	}
 	if obs.Woken {
-		return append(dst, noChanges...), nil
+		e.changes = append(e.changes, noChanges...)
+		return nil
 	}
-	seconds := e.age(instant(m.At)) // use the time as the Decoder will see it
+	seconds := e.age(instant(nanos(obs.At))) // use the time as the Decoder will see it
 	for i, now := range [][]situations.Row{obs.Rows, obs.Others} {
-		if dst, err = e.rows(dst, i, now, seconds); err != nil {
-			return nil, err
+		if e.changes, err = e.rows(e.changes, i, now, seconds); err != nil {
+			return err
 		}
 		e.lists[i] = now
 	}
-	return dst, nil
+	return nil
 }
 
 func (e *Encoder) around(m *meta, a *situations.Surroundings) {
@@ -252,7 +268,7 @@ func (d *Decoder) Decode(data []byte) (*Record, error) {
 	}
 	obs := &situations.Observation{
 		QMgr: d.qmgr, QMID: m.QMID, At: instant(m.At), Started: instant(m.Started), Connected: instant(m.Connected),
-		Complete: m.Complete, Repository: m.Repository, Around: d.around(&m),
+		Complete: m.Complete, StillReading: m.StillReading, Repository: m.Repository, Around: d.around(&m),
 	}
 	out := &Record{Open: m.Open, Sampled: situations.Sampled{
 		Observation: obs, Kind: m.Kind, Now: instant(m.Now), Due: instant(m.Due), Anchor: instant(m.Anchor),
@@ -273,6 +289,7 @@ func (d *Decoder) Decode(data []byte) (*Record, error) {
 		for i := range d.lists {
 			d.lists[i].read(r, d, seconds)
 		}
+		d.applyReadings(r, m.Readings)
 		obs.Rows, obs.Others, out.Fresh = d.lists[0].rows, d.lists[1].rows, d.lists[0].fresh
 		out.Changed = d.lists[0].changed
 	}

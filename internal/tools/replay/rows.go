@@ -46,6 +46,7 @@ func (e *Encoder) rows(dst []byte, list int, now []situations.Row, seconds int) 
 				w.begin(opDrop)
 			}
 		}
+		e.addReading(list, j, &before[i], row)
 		if err := e.row(&w, &before[i], row, seconds); err != nil {
 			return nil, err
 		}

@@ -2,6 +2,7 @@ package rule
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/situationd/situationd/situations/internal/formula"
@@ -33,6 +34,9 @@ type Needs struct {
 	Backout bool
 	// Channels and QMgr are set if situations watch channels or the queue manager.
 	Channels, QMgr bool
+	// ChannelNames are the names and patterns of the watched channels. Under those in ClientNames, rules also need the
+	// status of client connections. Under those in UrgentChannels, they need new values in every sample.
+	ChannelNames, ClientNames, UrgentChannels []string
 	// DeadQDepth and XmitQDepths are set if rules use DEADQDEPTH or XQMSGSA, which need queues that no rule may name.
 	DeadQDepth, XmitQDepths bool
 	// Times is set if a rule over these groups uses an age, which needs the queue manager's time zone.
@@ -45,7 +49,7 @@ type Needs struct {
 	Watched             []string
 	// Host and Processes are set if formulas use HOST or PROCESSES.
 	Host, Processes bool
-	// Observed describes the part that only observing rules need.
+	// Observed describes the part that no acting rule needs.
 	Observed ObservedNeeds
 }
 
@@ -64,11 +68,18 @@ type ObservedNeeds struct {
 	Every time.Duration
 	// ActingEvery is the shortest interval of the other rules, or 0 if none of them has an interval.
 	ActingEvery time.Duration
+
+	// AlertQueues are the names and patterns of rules that only alert, except those that an acting rule has too. A slow
+	// source may read them less often. Observing rules have those in SharedQueues too.
+	AlertQueues, SharedQueues []string
+	// AlertEvery is the shortest interval of the rules that only alert.
+	AlertEvery time.Duration
 }
 
 // Needs collects the needs of the situations that run on a queue manager.
 func (rs *Set) Needs(qmgr string) Needs {
 	n := rs.collectNeeds(qmgr)
+	n.addUrgency(rs, qmgr)
 	observing := slices.DeleteFunc(slices.Clone(rs.Situations), func(s *Situation) bool { return !s.Observe || !s.Runs(qmgr) })
 	if len(observing) == 0 {
 		return n
@@ -118,17 +129,21 @@ func (rs *Set) collectNeeds(qmgr string) Needs {
 			}
 			n.addIndirect(s, used)
 			uses |= used
-			n.Readers = n.Readers || slices.ContainsFunc(conditionsOf(s), usesReadersOrKnown)
+			n.Readers = n.Readers || slices.ContainsFunc(conditionsOf(s), callsReaders)
 			n.Triggers, n.Created = n.Triggers || ChecksService(s), n.Created || ChecksService(s) && !s.Observe
 			n.Backout = n.Backout || ChecksService(s) && !s.Observe
 			n.ReaderNames = n.ReaderNames || ChecksService(s) ||
 				s.Formula != nil && formula.InfoOf(s.Formula).UsedAttrs&formula.QueueTable.Bits("IPPROCS") != 0
 		case formula.GroupChannel:
 			n.Channels = true
+			n.addChannels(s)
 			n.Times = n.Times || used&formula.ChannelTable.Bits("LSTMSGAGE", "CHSTAAGE") != 0
 			n.XmitQDepths = n.XmitQDepths || used&formula.ChannelTable.Bits("XQMSGSA") != 0
 		case formula.GroupQMgr:
 			n.QMgr = true
+			if CountsClients(used) {
+				n.ClientNames = sortedSet(append(n.ClientNames, "*"))
+			}
 			n.Times = n.Times || used&formula.QMgrTable.Bits("UPTIME") != 0
 			n.DeadQDepth = n.DeadQDepth || used&formula.QMgrTable.Bits("DEADQDEPTH") != 0
 		case formula.GroupListener:
@@ -147,10 +162,8 @@ func (rs *Set) collectNeeds(qmgr string) Needs {
 		}
 	}
 	n.ReaderNames = n.ReaderNames && !n.Readers // with Readers every sample has the names
-	slices.Sort(n.Watched)
-	n.Watched = slices.Compact(n.Watched)
-	slices.Sort(n.Queues)
-	n.Queues = slices.Compact(n.Queues)
+	n.Watched = sortedSet(n.Watched)
+	n.Queues = sortedSet(n.Queues)
 	if uses&formula.QueueTable.Bits("LGETAGE", "LPUTAGE") != 0 {
 		uses |= formula.QueueTable.Bits("MSGAGE") // it shows whether monitoring is on while these times are blank
 	}
@@ -159,7 +172,7 @@ func (rs *Set) collectNeeds(qmgr string) Needs {
 			n.Attributes = append(n.Attributes, a.Name)
 		}
 	}
-	n.Clustered = n.Clustered || uses&formula.QueueTable.Bits("READY_ELSEWHERE", "READERS_ELSEWHERE") != 0
+	n.Clustered = n.Clustered || uses&elsewhereBits() != 0
 	return n
 }
 
@@ -208,6 +221,10 @@ func conditionsOf(s *Situation) []*formula.Formula {
 		list = append(list, a.OnlyIf)
 	}
 	return slices.DeleteFunc(list, func(f *formula.Formula) bool { return f == nil })
+}
+
+func callsReaders(f *formula.Formula) bool {
+	return usesReadersOrKnown(f) && strings.Contains(f.String(), "READERS")
 }
 
 func usesReadersOrKnown(f *formula.Formula) bool { return formula.InfoOf(f).UsesReadersOrKnown }

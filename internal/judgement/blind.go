@@ -1,0 +1,189 @@
+package judgement
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+// labelCause is the label of a Blind that stands for several items.
+const labelCause = "cause"
+
+// The values of labelCause.
+const (
+	causeSlow   = "slow samples"
+	causeUnread = "not readable"
+	causeAges   = "ages not measured"
+	causeValue  = "unknown value"
+)
+
+// Burden is sampler.Burden.
+type Burden struct {
+	Group   situations.Group
+	Name    string
+	Timeout time.Duration
+}
+
+// slowRules returns the rules that decide nothing because the samples take too long, and the time that they all exceed.
+func slowRules(j *Judgement) (rules []*situations.Situation, limit time.Duration) {
+	hasFailed := j.Runner.SampleErr != ""
+	if hasFailed && j.Burden.Timeout == 0 || len(j.Blind) == 0 {
+		return nil, 0
+	}
+	for _, s := range j.Rules.Situations {
+		allowed, isSlow := j.SlowSamples[s.Name]
+		if (isSlow || hasFailed) && !s.Observe && s.Runs(j.QMgr) {
+			rules = append(rules, s)
+			limit = max(limit, allowed)
+		}
+	}
+	return rules, cmp.Or(j.Burden.Timeout, limit)
+}
+
+// isTooSlowFor reports whether the finding about slow samples covers a rule.
+func (j *Judgement) isTooSlowFor(rule string) bool {
+	_, isSlow := j.SlowSamples[rule]
+	return isSlow && j.RuleNamed[rule] != nil && !j.RuleNamed[rule].Observe
+}
+
+// addSlowSamples reports slow samples once, however many items they leave unknown.
+func (f *finder) addSlowSamples(rules []*situations.Situation, limit time.Duration) {
+	names := ruleNames(rules)
+	code, effect := health.SlowSamples, wording.List(names, maxNamedQueues)+wording.Agree(len(names), " decides", " decide")+" nothing"
+	if !f.Observe && slices.ContainsFunc(rules, protects) {
+		code = health.TooSlow
+		effect += ", and a dead reader would go unnoticed"
+	}
+	text := "Each sample takes longer than " + wording.Duration(limit) + ", so " + effect + "." + describeBurden(f.Judgement)
+	alert := f.alert(f.add(code, Plain(text)), occasion{since: earliest(f.Blind), detail: text})
+	alert.Labels[labelCause] = causeSlow
+}
+
+func protects(s *situations.Situation) bool {
+	return s.Availability != "" || slices.ContainsFunc(s.Actions, func(a situations.Action) bool {
+		return a.Verb.Attr() != "" || a.Verb == situations.VerbRedistribute
+	})
+}
+
+func ruleNames(rules []*situations.Situation) (names []string) {
+	for _, s := range rules {
+		names = append(names, cmp.Or(s.Availability, s.Name))
+	}
+	return slices.Compact(names)
+}
+
+// describeBurden names the costliest inquiry, and the rules that ask for it.
+func describeBurden(j *Judgement) string {
+	b := j.Burden
+	if b.Name == "" {
+		return ""
+	}
+	var askers, covered []*situations.Situation
+	for _, s := range j.Rules.Acting().Situations {
+		names := s.Watch.Queue.Included()
+		if b.Group == situations.GroupChannel {
+			names = s.Watch.Channel.Included()
+		}
+		isCovered := func(name string) bool { return strings.HasPrefix(name, strings.TrimSuffix(b.Name, "*")) }
+		switch {
+		case !s.Runs(j.QMgr):
+		case slices.Contains(names, b.Name):
+			askers = append(askers, s)
+		case slices.ContainsFunc(names, isCovered):
+			covered = append(covered, s)
+		}
+	}
+	if len(askers) == 0 {
+		askers = covered
+	}
+	slices.SortStableFunc(askers, func(x, y *situations.Situation) int { return len(y.Actions) - len(x.Actions) })
+	text := " The inquiry of " + strings.ToUpper(string(b.Group)) + "(" + b.Name + ") costs most"
+	if names := ruleNames(askers); len(names) > 0 {
+		text += "; " + wording.List(names, maxNamedQueues) + wording.Agree(len(names), " needs", " need") + " it"
+	}
+	return text + "."
+}
+
+func earliest(items []situations.BlindItem) time.Time {
+	return slices.MinFunc(items, func(a, b situations.BlindItem) int { return a.Since.Compare(b.Since) }).Since
+}
+
+// blindCause is the reason why some items are unknown. rule is blank if that is the same for all rules.
+type blindCause struct{ label, rule string }
+
+func causeOf(j *Judgement, key situations.Key, it *Item) blindCause {
+	if _, isSlow := j.SlowSamples[key.Situation]; isSlow {
+		return blindCause{causeSlow, key.Situation}
+	}
+	lacks := func(name string) bool { return slices.Contains(it.Row.Missing, name) }
+	if it == nil || it.Row == nil || lacks("PUT") || lacks("STATUS") {
+		return blindCause{label: causeUnread}
+	}
+	for _, age := range []string{"MSGAGE", "LGETAGE", "LPUTAGE", "QTIME"} {
+		if value, isUsed := it.Values[age]; isUsed && value == nil {
+			return blindCause{label: causeAges}
+		}
+	}
+	return blindCause{causeValue, key.Situation}
+}
+
+// blindAlerts returns one Blind for each cause of items that cannot be judged.
+func blindAlerts(j *Judgement) (out []notify.Alert) {
+	if len(j.Blind) == 0 {
+		return nil
+	}
+	var causes []blindCause
+	items, byCause := j.itemsByKey(), map[blindCause][]situations.BlindItem{}
+	for _, b := range j.Blind {
+		it := items[b.Key]
+		if b.Key.Situation == "" || j.isTooSlowFor(b.Key.Situation) || it != nil && it.excused {
+			continue
+		}
+		cause := causeOf(j, b.Key, it)
+		if byCause[cause] == nil {
+			causes = append(causes, cause)
+		}
+		byCause[cause] = append(byCause[cause], b)
+	}
+	for _, cause := range causes {
+		list := byCause[cause]
+		alert := blindAlert(list[0])
+		if len(list) > 1 {
+			j.addSteps(&alert, items[list[0].Key])
+			widen(&alert, list, cause.label)
+		}
+		out = append(out, alert)
+	}
+	return out
+}
+
+func blindAlert(b situations.BlindItem) notify.Alert {
+	return notify.OwnAlert(notify.AlertBlind, b.Key, b.Since, b.Key.Situation+" of "+notify.Place(b.Key)+" cannot be evaluated", "")
+}
+
+// widen makes the alert of one item stand for all. It keeps the labels that they share.
+func widen(alert *notify.Alert, list []situations.BlindItem, cause string) {
+	rules, objects := map[string]bool{}, map[string]bool{}
+	for _, b := range list {
+		rules[b.Key.Situation], objects[b.Key.Queue] = true, true
+	}
+	shared := list[0].Key
+	if len(rules) > 1 {
+		shared.Situation = ""
+	}
+	if len(objects) > 1 {
+		shared.Queue = ""
+	}
+	alert.Labels = notify.OwnAlert(notify.AlertBlind, shared, time.Time{}, "", "").Labels
+	alert.Labels[labelCause] = cause
+	alert.StartsAt = earliest(list)
+	named := func(set map[string]bool) string { return wording.List(slices.Sorted(maps.Keys(set)), maxNamedQueues) }
+	alert.Annotations["summary"] = named(rules) + " cannot be evaluated for " + named(objects) + " on " + shared.QMgr + ": " + cause
+}

@@ -1,0 +1,138 @@
+package sampler
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+// slowdowns lists the values that are read less often than the rules ask.
+func (s *Source) slowdowns() (list []httpapi.Slowdown) {
+	if a := &s.alerts; a.isApart && a.interval() > a.every {
+		list = append(list, httpapi.Slowdown{
+			Text: "rules that only alert read their queues about every " + roughly(a.interval()) + ", so that they delay no rescue",
+		})
+	}
+	for _, a := range s.channels.wanted {
+		if a.isLong && !a.fitsSample() && !a.onlyOnce {
+			list = append(list, a.slowdown())
+		}
+	}
+	return list
+}
+
+func (a *channelAnswer) slowdown() httpapi.Slowdown {
+	times := " are read about every " + roughly(channelShare*a.took) + "; that takes " + roughly(a.took) + ", in which a rescue must wait"
+	switch {
+	case a.Noun == allChannels.Noun:
+		return httpapi.Slowdown{Text: "the definitions of channels" + times}
+	case a.onlyClientMetrics:
+		return httpapi.Slowdown{Text: "client connections" + times, Fix: "set http.client_metrics to false in the daemon file"}
+	}
+	return httpapi.Slowdown{Text: "client connections" + times, Fix: `name the channels in their rules, or add CHLTYPE != "SVRCONN" to the formulas`}
+}
+
+func roughly(d time.Duration) string {
+	if d < 2*time.Minute {
+		return wording.Duration(d.Round(time.Second))
+	}
+	return wording.Duration(d.Round(time.Minute))
+}
+
+// Burden is the part of the samples that costs most.
+type Burden struct {
+	Group situations.Group // of queues or channels; blank if unknown
+	Name  string           // exact or generic
+	// Timeout is set if the queue manager answers short commands, but the samples exceed this limit.
+	Timeout time.Duration
+}
+
+// Burden returns the costliest part of the last sample of IBM MQ.
+func (s *Source) Burden() Burden {
+	if b := s.burden.Load(); b != nil {
+		return *b
+	}
+	return Burden{}
+}
+
+// groupOfNoun has the inquiries whose answers grow with the queue manager.
+var groupOfNoun = map[string]situations.Group{
+	"QLOCAL": situations.GroupQueue, "QALIAS": situations.GroupQueue, "QSTATUS": situations.GroupQueue, "QCLUSTER": situations.GroupQueue,
+	"CHANNEL": situations.GroupChannel, "CHSTATUS": situations.GroupChannel,
+}
+
+func timeForQueues(sample *ibmmq.Sample) (sum time.Duration) {
+	for d, took := range sample.Took {
+		if groupOfNoun[d.Noun] == situations.GroupQueue {
+			sum += took
+		}
+	}
+	return sum
+}
+
+// burdenOf returns the name whose inquiries took longest.
+func burdenOf(sample *ibmmq.Sample) *Burden {
+	sums := map[Burden]time.Duration{}
+	for d, took := range sample.Took {
+		if group, ok := groupOfNoun[d.Noun]; ok {
+			sums[Burden{Group: group, Name: d.Name}] += took
+		}
+	}
+	var most Burden
+	for b := range sums {
+		if sums[b] > sums[most] || sums[b] == sums[most] && b.Name < most.Name {
+			most = b
+		}
+	}
+	return &most
+}
+
+// likelyBurden returns the widest name of a sample that has not ended.
+func likelyBurden(need *ibmmq.Need) Burden {
+	var candidates []Burden
+	for _, name := range ibmmq.Generic(need.Queues, ibmmq.MaxNames) {
+		candidates = append(candidates, Burden{Group: situations.GroupQueue, Name: name})
+	}
+	for _, d := range need.Displays {
+		if d.Noun == allChannelStatus.Noun && (d.Name != "*" || !need.NoClients) {
+			candidates = append(candidates, Burden{Group: situations.GroupChannel, Name: d.Name})
+		}
+	}
+	narrowness := func(b Burden) int {
+		if isPattern(b.Name) {
+			return len(b.Name)
+		}
+		return len(b.Name) + maxListed
+	}
+	if len(candidates) == 0 {
+		return Burden{}
+	}
+	return slices.MinFunc(candidates, func(a, b Burden) int { return narrowness(a) - narrowness(b) })
+}
+
+// errTooLarge marks a sample that ran out of time on a queue manager that answers.
+var errTooLarge = errors.New("the queue manager answers, but the sample takes too long")
+
+// timeouts distinguishes samples that are too large from a queue manager that hangs.
+type timeouts struct {
+	hasOccurred bool   // since the last good sample
+	answers     bool   // a short command got its answer before this sample
+	asked       Burden // see likelyBurden
+}
+
+// checkAnswers sends a short command after a timeout.
+func (t *timeouts) checkAnswers(ctx context.Context, conn *ibmmq.Conn) {
+	t.answers = false
+	if t.hasOccurred {
+		began := time.Now()
+		_, err := backend.QueryOne(ctx, conn, "QMGR", "", "QMNAME")
+		t.answers = err == nil && time.Since(began) < restTime
+	}
+}
