@@ -133,5 +133,8 @@ func consoleAddress(cfg *config.Config, listening string, usesTLS bool) string {
 // ConsoleLayer returns the console for a handler of the API, in a process that serves HTTP itself.
 func (d *Daemon) ConsoleLayer() httpapi.Layer { return d.server.console.Layer }
 
+// Metrics returns the handler of /metrics, for a process that serves HTTP itself.
+func (d *Daemon) Metrics() http.Handler { return d.server.metrics }
+
 // Watched reports whether a page of the console is open.
 func (d *Daemon) Watched() bool { return d.server.console.Watched() }

@@ -3,6 +3,7 @@
    MQSTANDIN_CCSID   the queue manager's CCSID, 819 by default
    MQSTANDIN_COMMAND_MS, MQSTANDIN_REPLY_MS  the added time of each command, and of each reply
    MQSTANDIN_HSTATE  ACTIVE or INACTIVE: the state that every handle shows
+   MQSTANDIN_NO_FILTERS  if set, an inquiry with a filter fails
    MQSTANDIN_REFUSE  a command that contains this text is not authorized
    MQSTANDIN_USAGE   a file with the values of LOGINUSE, QMFSUSE and LOGFSUSE
    MQSTANDIN_ZOS     if set, only extended commands work, and their replies come in two sets */
@@ -95,6 +96,7 @@ static MQLONG checkparameters(const MQCFH *h, const unsigned char *p, size_t n) 
 		if (ccsid && ccsid != (own ? atoi(own) : 819)) return 3049;
 		if (type == INTEGERS && !alllisted(p, n, at)) return 2067;
 		int filter = type == INTEGER_FILTER || type == STRING_FILTER || type == BYTES_FILTER;
+		if (filter && getenv("MQSTANDIN_NO_FILTERS")) return 3150;
 		if (h->version < (filter || type == GROUP ? 3 : type == BYTES ? 2 : 1)) return 3003;
 	}
 	return 0;
