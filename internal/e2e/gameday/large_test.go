@@ -31,7 +31,7 @@ var openPages = []string{"/", "/cluster", "/queue/PAY.Q0"}
 // largeSite has mostly idle readers, so that a wait shows the time until the rescue.
 func largeSite(shape largeqm.Shape, m monitoring) site {
 	shape.ReplyTime = largeqm.ReplyTime
-	return site{shape: shape, monitoring: m, every: 500 * time.Millisecond, load: 0.02}
+	return site{shape: shape, monitoring: m, protected: true, every: 500 * time.Millisecond, load: 0.02}
 }
 
 // largeSites are outages on a queue manager that is large or far from its daemon.
@@ -49,7 +49,7 @@ var largeSites = []*outage{
 	{
 		id: "90c", name: "a server with 32 queues dies, 20 ms from its daemon", noneLate: true, within: 40 * time.Second, cost: large,
 		entrants: []*contender{asProtect}, script: oneReaderDies(75 * time.Second),
-		site: site{shape: largeqm.Shape{Distance: 20 * time.Millisecond}, queues: 32, every: 10 * time.Second, load: 0.01},
+		site: site{shape: largeqm.Shape{Distance: 20 * time.Millisecond}, protected: true, queues: 32, every: 10 * time.Second, load: 0.01},
 	},
 	{
 		id: "91", name: "readers poll beside 2,000 clients and 1,000 queues; one dies", noneLate: true, cost: large,

@@ -16,6 +16,7 @@ import (
 const (
 	commandQueueDepth = 3000 // as on IBM MQ
 	maxLog            = 1_000_000
+	logTime           = "15:04:05.000"
 
 	filterRefused mqi.Reason = 3150 // MQRCCF_FILTER_ERROR
 )
@@ -29,7 +30,7 @@ type Command struct {
 }
 
 func (c Command) String() string {
-	return fmt.Sprintf("%s waited %.3f took %.3f replies %d %s", c.Began.Format("15:04:05.000"), c.Waited.Seconds(), c.Took.Seconds(), c.Replies, c.Text)
+	return fmt.Sprintf("%s waited %.3f took %.3f replies %d %s", c.Began.Format(logTime), c.Waited.Seconds(), c.Took.Seconds(), c.Replies, c.Text)
 }
 
 // Log returns the commands that have begun since a time. The last one may still run.
