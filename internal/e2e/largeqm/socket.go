@@ -25,7 +25,7 @@ func (q *QMgr) Serve(ctx context.Context, listener net.Listener) {
 		}
 		sessions.Go(func() {
 			link := transport.Accepted(socket, "stand-in", local.LinkOptions())
-			defer link.Close()
+			defer func() { _ = link.Close() }() // the program may have ended
 			defer context.AfterFunc(ctx, func() { socket.Close() })()
 			_ = q.serveLink(ctx, link) // the program sees a broken connection
 		})
