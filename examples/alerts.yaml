@@ -53,6 +53,6 @@ situations:
 
   - name: LogOrDiskFull
     watch: {qmgr: "*"}
-    formula: known(LOGINUSE) and LOGINUSE > 80 or known(LOGFSUSE) and LOGFSUSE > 90 or known(QMFSUSE) and QMFSUSE > 90
+    formula: known(LOGINUSE) and LOGINUSE > 80 or known(LOGFSUSE) and LOGFSUSE > 90 or known(DATFSUSE) and DATFSUSE > 90 or known(QMFSUSE) and QMFSUSE > 90
     for: 1m
-    alert: {severity: critical, summary: "${QMGR} uses ${LOGINUSE} % of its log, ${LOGFSUSE} % of the log disk, ${QMFSUSE} % of the data disk"}
+    alert: {severity: critical, summary: "${QMGR} uses ${LOGINUSE} % of its log, ${LOGFSUSE} % of the log disk, ${DATFSUSE} % of the data disk, ${QMFSUSE} % of all its disk space"}

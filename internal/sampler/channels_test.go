@@ -134,7 +134,7 @@ func TestManagerRow(t *testing.T) {
 	at := time.Date(2026, 11, 30, 12, 0, 0, 0, time.Local)
 	d := &displayResults{
 		qmgr:       fields{"QMID": "QM2_X", "DEADQ": "DLQ", "CLWLUSEQ": "LOCAL", "CLWLMRUC": "999999999", "MAXMSGL": "4194304"},
-		qmgrStatus: fields{"STATUS": "RUNNING", "CHINIT": "RUNNING", "CMDSERV": "STOPPED", "CONNS": "7", "LOGINUSE": "1", "QMFSUSE": "2", "LOGFSUSE": "3", "STARTDA": "2026-11-30", "STARTTI": "11.00.00"},
+		qmgrStatus: fields{"STATUS": "RUNNING", "CHINIT": "RUNNING", "CMDSERV": "STOPPED", "CONNS": "7", "LOGINUSE": "1", "QMFSUSE": "2", "LOGFSUSE": "3", "DATFSUSE": "4", "STARTDA": "2026-11-30", "STARTTI": "11.00.00"},
 		cluster: []fields{
 			{"CLUSQMGR": "QM2", "QMID": "QM2_X", "CLUSTER": "C2", "SUSPEND": "YES", "QMTYPE": "NORMAL"},
 			{"CLUSQMGR": "QM2", "QMID": "QM2_X", "CLUSTER": "C1", "SUSPEND": "NO", "QMTYPE": "REPOS"},

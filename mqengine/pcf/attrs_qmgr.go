@@ -37,6 +37,7 @@ var qmgrStatusAttrs = []attr{
 	text("CURRLOG", 3071, 24), text("RECLOG", 3072, 24), text("MEDIALOG", 3073, 24), text("LOGPATH", 3074, 0),
 	enum("LDAPCONN", 1409, words{{"INACTIVE", 0}, {"CONNECTED", 1}, {"ERROR", 2}}),
 	number("LOGINUSE", 1420), number("QMFSUSE", 1464), numberOr("LOGFSUSE", 1452, words{{"SHARED", -1}}),
+	numberOr("DATFSUSE", 1449, words{{"SHARED", -1}}),
 }
 
 var namelistAttrs = []attr{

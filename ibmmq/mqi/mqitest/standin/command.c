@@ -5,7 +5,7 @@
    MQSTANDIN_HSTATE  ACTIVE or INACTIVE: the state that every handle shows
    MQSTANDIN_NO_FILTERS  if set, an inquiry with a filter fails
    MQSTANDIN_REFUSE  a command that contains this text is not authorized
-   MQSTANDIN_USAGE   a file with the values of LOGINUSE, QMFSUSE and LOGFSUSE
+   MQSTANDIN_USAGE   a file with the values of LOGINUSE, QMFSUSE, LOGFSUSE and DATFSUSE
    MQSTANDIN_ZOS     if set, only extended commands work, and their replies come in two sets */
 #include "mqi.h"
 #include <errno.h>
@@ -175,8 +175,8 @@ int takereply(connection *c, MQLONG hobj, MQMD *m, MQLONG size, void *body, MQLO
 
 /* addusage completes the queue manager's status with the use of log and disks, which the embedded engine lacks. */
 void addusage(const MQMD *m, MQLONG size, void *body, MQLONG *length) {
-	static const MQLONG ids[] = {1420 /* LOGINUSE */, 1464 /* QMFSUSE */, 1452 /* LOGFSUSE */};
-	int values[] = {10, 20, 30}, count = 3;
+	static const MQLONG ids[] = {1420 /* LOGINUSE */, 1464 /* QMFSUSE */, 1452 /* LOGFSUSE */, 1449 /* DATFSUSE */};
+	int values[] = {10, 20, 30, 40}, count = 4;
 	MQCFH h;
 	if (memcmp(m->format, "MQADMIN ", 8) || *length < (MQLONG)sizeof h || *length > size) return;
 	memcpy(&h, body, sizeof h);
@@ -184,7 +184,7 @@ void addusage(const MQMD *m, MQLONG size, void *body, MQLONG *length) {
 	const char *name = getenv("MQSTANDIN_USAGE");
 	FILE *f = name ? fopen(name, "r") : NULL;
 	if (f) {
-		count = fscanf(f, "%d %d %d", values, values + 1, values + 2);
+		count = fscanf(f, "%d %d %d %d", values, values + 1, values + 2, values + 3);
 		fclose(f);
 	}
 	for (int i = 0; i < count && *length + 16 <= size; i++) {
