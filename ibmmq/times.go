@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/walltime"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
@@ -82,7 +83,9 @@ func (sb *sampleBuilder) convertTimes(out *Sample) {
 		if q.lastPut.blank() && q.lastGet.blank() {
 			continue
 		}
-		q.LPut, q.LGet, needed = c.unixMillis(q.lastPut), c.unixMillis(q.lastGet), needed || needsAges
+		q.LPut = c.unixMillis(walltime.Key{Attribute: "LPUTTIME", Object: q.Name}, q.lastPut)
+		q.LGet = c.unixMillis(walltime.Key{Attribute: "LGETTIME", Object: q.Name}, q.lastGet)
+		needed = needed || needsAges
 		if !c.hasZone() {
 			q.Missing = append(q.Missing, "LGETTIME", "LPUTTIME") // they are unreadable, not blank
 		}

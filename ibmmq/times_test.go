@@ -6,6 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/situationd/situationd/internal/util/walltime"
 )
 
 // otherZone returns a zone whose offset differs from the local zone's by the given duration, in either
@@ -85,9 +87,40 @@ func TestSample_ChangedTime_RevealsTheZone(t *testing.T) {
 			}[command]
 			takeSample(t, c, need)
 			date, clock, _ := strings.Cut(time.Now().In(zone).Format(stampLayout), " ")
-			if at, ok := c.clock.parse(date, clock); !ok || !at.Equal(time.Now()) {
+			if at, ok := c.clock.parse(walltime.Key{}, date, clock); !ok || !at.Equal(time.Now()) {
 				t.Errorf("%s has changed: now is %v", command, at)
 			}
 		}
 	})
+}
+
+// Puts go on all night, and the reader stops half an hour before the clocks go back.
+func TestSample_SummerTimeEnds_AgesStayRight(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"America/New_York", "Europe/Berlin"} {
+		zone, err := time.LoadLocation(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, change := time.Date(2000, 7, 1, 0, 0, 0, 0, zone).ZoneBounds()
+		for _, configured := range []*time.Location{zone, nil} {
+			synctest.Test(t, func(t *testing.T) {
+				time.Sleep(time.Until(change.Add(-90 * time.Minute)))
+				run := &script{answers: map[string]string{"DISPLAY QLOCAL": ordersQueue}}
+				c := open(t, run, Options{Zone: configured})
+				var got time.Time
+				for ; time.Since(change) < 2*time.Hour; time.Sleep(time.Minute) {
+					put := time.Now().Add(-time.Second).In(zone)
+					if time.Until(change) >= 30*time.Minute {
+						got = put
+					}
+					run.answers["DISPLAY QSTATUS"] = "AMQ8450I: Details.\n   QUEUE(APP.ORDERS)\n   UNCOM(NO)\n   MSGAGE(1)\n" +
+						put.Format("   LPUTDATE(2006-01-02)\n   LPUTTIME(15.04.05)\n") + got.Format("   LGETDATE(2006-01-02)\n   LGETTIME(15.04.05)\n")
+					if q := takeSample(t, c, needAges).Queues[0]; q.LPut != put.UnixMilli() || q.LGet != got.UnixMilli() {
+						t.Fatalf("at %v, with the zone %v: the put is off by %d ms, the get by %d", put, configured, q.LPut-put.UnixMilli(), q.LGet-got.UnixMilli())
+					}
+				}
+			})
+		}
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/testzone"
+	"github.com/situationd/situationd/internal/util/walltime"
 )
 
 // The daemon that reads a record may run in another zone than the daemon that wrote it.
@@ -86,7 +87,7 @@ func TestClock_NamedZone_FollowsSummerTime(t *testing.T) {
 	noon := time.Date(2026, 1, 10, 12, 0, 0, 0, time.UTC)
 	c.recordSampleTime(noon)
 	c.learnFromChange("2026-01-10", "13.00.10", noon.Add(20*time.Second))
-	if at, _ := c.parse("2026-07-10", "14:00:00"); !at.Equal(noon.AddDate(0, 6, 0)) {
+	if at, _ := c.parse(walltime.Key{}, "2026-07-10", "14:00:00"); !at.Equal(noon.AddDate(0, 6, 0)) {
 		t.Errorf("14:00 in summer is %v", at.UTC())
 	}
 }

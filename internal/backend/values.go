@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/walltime"
 	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/qmgr"
@@ -23,8 +24,7 @@ func NumberOrZero(text string) int {
 
 // ParseTimestamp parses a date and a time from DISPLAY, in the zone of this host.
 func ParseTimestamp(date, clock string) (time.Time, bool) {
-	t, err := time.ParseInLocation("2006-01-02 15.04.05", strings.TrimSpace(date)+" "+strings.TrimSpace(clock), time.Local)
-	return t, err == nil
+	return walltime.Parse(date, clock, time.Now(), time.Local)
 }
 
 // ParseDepth reads a row of DISPLAY QSTATUS. UNCOM is NO, YES or a number; YES counts as one.

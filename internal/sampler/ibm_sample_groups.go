@@ -91,7 +91,7 @@ func (s *Source) sampledChannelRows(sample *ibmmq.Sample, results *channelResult
 	if defined.unusable || members.refused {
 		return s.addUnreadItems(nil, situations.GroupChannel)
 	}
-	d := displayResults{channels: defined.rows, status: status.rows, cluster: members.rows, kept: results.kept}
+	d := displayResults{channels: defined.rows, status: status.rows, cluster: members.rows, kept: results.kept, times: &s.times}
 	rows := d.channelRows(s.qmgr, s.table.depthOf, at)
 	omitted := omittedSenders(members.rows, status.rows)
 	if len(omitted) > 0 && !status.refused {
@@ -171,7 +171,7 @@ func (s *Source) sampledManagerRows(sample *ibmmq.Sample, results *channelResult
 	if len(definition.rows) == 0 || members.refused { // both are needed to find its clusters
 		return nil
 	}
-	d := displayResults{status: channels.rows, cluster: members.rows, qmgr: definition.rows[0]}
+	d := displayResults{status: channels.rows, cluster: members.rows, qmgr: definition.rows[0], times: &s.times}
 	if len(running.rows) > 0 {
 		d.qmgrStatus = running.rows[0]
 	}
