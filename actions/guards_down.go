@@ -28,7 +28,7 @@ func (st *state) addFactsWhileDown(f *Facts, en *entry, a *situations.Action) {
 func (st *state) obstacleWhileDown(a *situations.Action) string {
 	qmgr := st.opt.QMgr
 	row, _ := decide.RowOf(st.guards.view.latest, st.qmgrTarget().Queue)
-	manager, statusIsKnown := row.Env.(situations.QMgrAttributes)
+	manager, _ := row.Env.(situations.QMgrAttributes)
 	switch {
 	case a.Notifies():
 		return ""
@@ -42,7 +42,7 @@ func (st *state) obstacleWhileDown(a *situations.Action) string {
 		return qmgr + " is drained, so no program runs while it is down"
 	case !a.WhileDown:
 		return qmgr + " does not answer, and the action lacks while_down: true"
-	case !statusIsKnown:
+	case manager.STATUS == "":
 		return qmgr + " cannot be sampled but may be running, so another daemon may act for it"
 	}
 	return ""

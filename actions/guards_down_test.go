@@ -14,9 +14,7 @@ import (
 func (w *world) tickDown(status string, intents ...situations.Intent) {
 	obs := &situations.Observation{QMgr: "QM2", At: time.Now(), Err: errors.New("2059")}
 	obs.Others = []situations.Row{situations.NewRow(situations.GroupProcess, "app", map[string]any{"COUNT": 0})}
-	if status != "" {
-		obs.Others = append(obs.Others, situations.Row{Queue: qmgrItem, Env: situations.QMgrAttributes{STATUS: status}})
-	}
+	obs.Others = append(obs.Others, situations.Row{Queue: qmgrItem, Env: situations.QMgrAttributes{STATUS: status}})
 	w.engine.Dispatch(context.Background(), intents)
 	w.engine.Observe(obs)
 	w.sleep(w.interval)

@@ -47,9 +47,9 @@ situations:
 
   - name: QueueManagerNotRunning
     watch: {qmgr: "*"}
-    formula: STATUS in ["DOWN", "ENDED"]
+    formula: STATUS in ["DOWN", "ENDED"] or not (known(STATUS) or known(QMID))
     for: 2m
-    alert: {severity: critical, summary: "${QMGR} is ${STATUS}"}
+    alert: {severity: critical, summary: "The status of ${QMGR} is ${STATUS}"}
 
   - name: LogOrDiskFull
     watch: {qmgr: "*"}

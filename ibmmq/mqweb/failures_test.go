@@ -37,7 +37,7 @@ func TestRunner_RequestFails_HasNoResult(t *testing.T) {
 		{x509.CertificateInvalidError{Reason: x509.Expired}, 0, mqi.MQRC_SSL_INITIALIZATION_ERROR, "is not valid"},
 		{x509.HostnameError{Certificate: &x509.Certificate{}, Host: "mq.invalid"}, 0, mqi.MQRC_SSL_INITIALIZATION_ERROR, "is not valid"},
 		{nil, http.StatusProxyAuthRequired, mqi.MQRC_NOT_AUTHORIZED, "the proxy requires a login"},
-		{nil, http.StatusGatewayTimeout, mqi.MQRC_Q_MGR_NOT_AVAILABLE, "is not running"},
+		{nil, http.StatusGatewayTimeout, mqi.MQRC_HOST_NOT_AVAILABLE, "is not running"},
 		{nil, http.StatusFound, mqi.MQRC_UNEXPECTED_ERROR, "leads to /login"},
 	} {
 		for _, text := range []string{"DISPLAY QLOCAL(A) CURDEPTH", "ALTER QLOCAL(A) PUT(DISABLED)"} {

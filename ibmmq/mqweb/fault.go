@@ -105,7 +105,11 @@ func (r *Runner) responseError(resp *http.Response, reply *reply) error {
 		}
 		e.err = r.errorf(mqi.MQRC_NOT_AUTHORIZED, "%s", detail)
 	case status == http.StatusServiceUnavailable, status == http.StatusBadGateway, status == http.StatusGatewayTimeout:
-		e.err = r.errorf(mqi.MQRC_Q_MGR_NOT_AVAILABLE, "the queue manager or its mqweb server is not running: %s", detail)
+		reason := mqi.MQRC_Q_MGR_NOT_AVAILABLE
+		if e.id == "" { // a proxy has answered, which knows nothing of the queue manager
+			reason = mqi.MQRC_HOST_NOT_AVAILABLE
+		}
+		e.err = r.errorf(reason, "the queue manager or its mqweb server is not running: %s", detail)
 	case status == http.StatusProxyAuthRequired:
 		e.err = r.errorf(mqi.MQRC_NOT_AUTHORIZED, "the proxy requires a login: %s", detail)
 	default:
