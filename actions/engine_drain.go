@@ -211,6 +211,7 @@ func (dr Drains) EndFor(ctx context.Context, by, reason string, ruleOf func(queu
 	}
 	e.mu.Lock()
 	e.handOver(ruleOf)
+	e.undoneAt = time.Now()
 	e.mu.Unlock()
 	if err := e.trySave(); err != nil {
 		return err

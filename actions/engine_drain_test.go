@@ -193,3 +193,31 @@ func TestDrain_Lowering_StaysUntilTheRuleGetsIt(t *testing.T) {
 		})
 	}
 }
+
+// pausingItems treats every rule as one about readers.
+type pausingItems struct{ Items }
+
+func (pausingItems) PauseAfterDrain(situations.Key) (situations.Persistence, bool) {
+	return situations.Persistence{Samples: 6}, true
+}
+
+func TestDrain_WaitingProgram_RunsOnlyAfterTheUndoAndItsPause(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, plain *world) {
+		w := drainWorld{plain}
+		w.engine.mu.Lock()
+		w.engine.opt.Items = pausingItems{w.engine.opt.Items}
+		w.engine.mu.Unlock()
+		w.set(suspendIn("C1"), situations.No)
+		w.sample()
+		must(t, w.request(time.Hour, suspendForDrain))
+		w.sample(w.intentV3(open, situations.Action{Verb: situations.VerbExec, Args: []string{"restart"}}))
+		w.samples(10)
+		must(t, w.request(time.Hour, endDrain))
+		w.samples(2)
+		early := len(w.programs.runs)
+		w.samples(5)
+		if early != 0 || len(w.programs.runs) != 1 {
+			t.Errorf("%d early runs; journal %q", early, w.results())
+		}
+	})
+}

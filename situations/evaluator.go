@@ -35,6 +35,8 @@ type evaluator struct {
 	samples        sampleTracker
 	rowChanged     []bool // Sampled.Fresh, during a replay
 	slotsAligned   bool   // the slots match the rows of the last replayed sample one to one
+	// planned is from the last sample of all items.
+	planned formula.PlannedWork
 	// assumedOpen lists the items that were open but whose state was lost.
 	assumedOpen map[Key]bool
 	// droppedAtLoad lists the learnt values that loadRecords dropped, for the log.
@@ -62,6 +64,7 @@ type liveSituation struct {
 	traits           ruleversion.Traits
 	countsBlankAges  bool // it uses an age that may be blank, and its version counts that
 	runsWhileDown    bool // failed samples are evaluated for it
+	drainEffect      drainEffect
 	index            int
 	evalOrder        int // position in the evaluation order
 	fingerprint      uint64
@@ -186,6 +189,7 @@ func (ev *evaluator) deriveFields() {
 		s.traits = ruleversion.Of(s.Version)
 		s.countsBlankAges = s.traits.CountsBlankAges && rule.UsedAttrs(s.Situation)&formula.BlankableAttrs(rule.WatchedGroup(&s.Watch)) != 0
 		s.runsWhileDown = s.RunsWhileDown()
+		s.drainEffect = drainEffectOn(ev.rules, s)
 		s.rowOnly = s.dependsOnlyOnRow()
 	}
 }

@@ -172,7 +172,7 @@ func (r *Replay) initEvaluator(s *Sampled) error {
 // dependsOnlyOnRow reports whether the verdict and state of an item depend only on its row: not on the
 // time, earlier samples, other items, the host or probes.
 func (s *liveSituation) dependsOnlyOnRow() bool {
-	if s.Schedule.Cron != "" || s.countsBlankAges || rule.DependsOnClock(s.Situation) {
+	if s.Schedule.Cron != "" || s.countsBlankAges || s.drainEffect != noDrainEffect || rule.DependsOnClock(s.Situation) {
 		return false
 	}
 	return !s.checksService() && s.historyCallCount == 0 && len(s.usedHostRefs) == 0 && len(s.refs) == 0 && !s.isReferenced && !s.endsAnother && s.endedBy == nil && s.Until.After == 0 &&

@@ -67,6 +67,9 @@ func (ev *evaluator) explain(it *item, now time.Time) Explained {
 	if row == nil {
 		return out
 	}
+	if it.verdict == Hold && ev.drainExplains(s, row) {
+		out.Progress = "a drain explains this, so the situation neither opens nor acts again"
+	}
 	out.Sampled = ev.samples.at
 	if s.checksService() {
 		out.Parts = it.explainOutage()

@@ -24,6 +24,7 @@ func (ev *evaluator) tick(obs *Observation, now time.Time) batch {
 		t.evaluateWoken(obs.Rows)
 		return out
 	}
+	ev.planned = obs.Planned
 	rows, others := obs.Rows, rule.SortedRows(obs.Others)
 	sameRows := sameSlice(rows, ev.samples.rows)
 	ev.slotsAligned = ev.slotsAligned && ev.rowChanged != nil && len(others) == 0 && sameRows
@@ -291,6 +292,9 @@ func (s *liveSituation) interval(t time.Time) time.Duration { return s.Schedule.
 
 // applyVerdict applies one verdict to one item.
 func (t *tickRun) applyVerdict(sl *slot, it *item, v Verdict, row *Row) {
+	if v == True && t.drainExplains(it.situation, row) {
+		v = Hold
+	}
 	unchanged := it.settled && t.rowChanged != nil && v == it.verdict
 	if v != it.verdict || it.verdictSince.IsZero() {
 		it.verdict, it.verdictSince = v, t.at

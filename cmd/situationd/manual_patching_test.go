@@ -44,6 +44,8 @@ version: 2
 situations:
   - availability: {queue: ORDERS, cluster: C1, by: priority, max_wait: 1m, redistribute: {backlog: true, early: true}}
 END
+# The shipped alerts, with times that each stop exceeds. The channels to the retired QM6 would rightly raise one.
+sed -E 's/ for: [0-9]+m$/ for: 8s/; s/^situations:/defaults: {sample: 2s}\n&/; s/channel: "[*]"/channel: ["*", "!C1.QM6"]/' "$SHIPPED" >alerts.yaml
 for n in 1 2 3 4 5 6; do
 	to=$((n == 1 ? 2 : 1))
 	{
@@ -69,7 +71,7 @@ for n in 1 2 3 4 5; do
 	cat >d$n.yaml <<END
 queue_manager: {name: QM$n, connect: mqi, mqi: {library: "$LIBRARY", helper: "$HELPER"}}
 observe: false
-rules: [rules.yaml]
+rules: [rules.yaml, alerts.yaml]
 http: {listen: "127.0.0.1:${http[n]}"}
 peers: [{file: members.yaml}]
 alertmanagers: [{url: "$ALERTMANAGER"}]
@@ -91,9 +93,17 @@ ssh() {
 	*reboot) finish daemon$n; while_down; start_daemon $n ;;
 	*boot_id) cat $top/host/run/daemon$n.pid ;;
 	*is-system-running) echo running ;;
-	strmqm*) start_qmgr $n; start_readers $n ;;
+	strmqm*) outlast_alerts; start_qmgr $n; start_readers $n ;;
 	*) return 127 ;;
 	esac
+}
+failed_at() { situationd explain situation QueueManagerNotRunning --data $top/mq$n -o jsonl | grep -o '"sampled[a-z_]*":"[^"]*"'; }
+outlast_alerts() {
+	await 'a drain explains' situationd explain situation QueueManagerNotRunning --data $top/mq$n
+	for _ in 1 2 3 4 5 6; do
+		local last=$(failed_at)
+		while [ "$(failed_at)" = "$last" ]; do sleep 0.5; done
+	done
 }
 while_down() { :; }
 `
@@ -131,8 +141,12 @@ func patchCluster(t *testing.T, m *manual, before, monitor string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	shipped, err := filepath.Abs("../../examples/alerts.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
 	m.choosePorts("@q1", "@q2", "@q3", "@q4", "@q5", "@q6", "@h1", "@h2", "@h3", "@h4", "@h5", "@prometheus", "@alertmanager")
-	m.run(m.ports.Replace(fmt.Sprintf("LIBRARY=%q HELPER=%q\n", library, helper) + before + patchingCluster + monitor + patchingScript(t) + patchingChecks))
+	m.run(m.ports.Replace(fmt.Sprintf("LIBRARY=%q HELPER=%q SHIPPED=%q\n", library, helper, shipped) + before + patchingCluster + monitor + patchingScript(t) + patchingChecks))
 
 	lines := func(name string) []string {
 		text, err := os.ReadFile(filepath.Join(m.root, name))

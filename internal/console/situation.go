@@ -284,7 +284,7 @@ func (snap *snapshot) limits(s *situations.Situation) []string {
 // guardWaitTexts holds a short description of the event that each guard waits for.
 var guardWaitTexts = map[actions.Code]string{
 	actions.HoldUnknown:      "a fresh sample",
-	actions.HoldGrace:        "the end of the grace period after a start",
+	actions.HoldGrace:        "the end of the grace period after a start or a drain",
 	actions.HoldJournal:      "a journal that can be written",
 	actions.HoldPerson:       "the end of a hold",
 	actions.HoldMaintenance:  "the end of a maintenance window",

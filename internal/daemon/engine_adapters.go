@@ -3,6 +3,7 @@ package daemon
 import (
 	"context"
 
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -78,4 +79,15 @@ func (i itemLookup) Cause(rule, item, attr, value string) situations.Cause {
 		cause.Gone = !i.daemon.trial && !i.daemon.checks.member.AwaitsReader(rule, item)
 	}
 	return cause
+}
+
+// PauseAfterDrain returns the `for` of an item's rule, and whether a drain delays that rule's programs.
+func (i itemLookup) PauseAfterDrain(key situations.Key) (situations.Persistence, bool) {
+	rules := i.daemon.rules.Load()
+	for _, s := range rules.Situations {
+		if s.Name == key.Situation {
+			return s.For, ruleversion.Of(s.Version).RespectsDrains && rules.IsAboutReaders(s)
+		}
+	}
+	return situations.Persistence{}, false
 }

@@ -107,6 +107,7 @@ func (j *judge) factsWith(runner situations.Status, engine actions.Snapshot) jud
 	f.SlowSamples, f.Burden, f.SampleDelay = d.runner.SlowSamples(), judgement.Burden(d.source.Burden()), d.source.Delay()
 	f.Drain = actions.DrainsOf(d.engine).Current()
 	f.DrainCounts = d.server.drainer.Counts(f.Drain)
+	f.StopIsUnplanned = d.sampling.planned.isUnplanned.Load()
 	f.Way = d.checks.way.report.Load()
 	f.OnIBM = d.features.Careful
 	f.DaemonFile = absolutePath(d.config.Path)

@@ -44,7 +44,7 @@ func (j *Judgement) drainExcuses(it *Item) bool {
 // stoppedAfterDrain reports whether a drained queue manager does not answer, and left no messages on its cluster
 // queues and transmission queues. Such a stop is the purpose of a drain.
 func (j *Judgement) stoppedAfterDrain() bool {
-	return j.Runner.SampleErr != "" && j.IsDrainedAndEmpty()
+	return j.Runner.SampleErr != "" && !j.StopIsUnplanned && j.IsDrainedAndEmpty()
 }
 
 // IsDrainedAndEmpty reports whether the queue manager is drained, and the last sample shows no messages on its cluster

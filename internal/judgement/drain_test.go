@@ -29,6 +29,7 @@ func TestDrain_ExcusesOnlyMissingReaders(t *testing.T) {
 		{"stranded", "redistribute: never", func(s *fixture) { s.item.Wait = 0 }, "PAY.idle"},
 		{"resumed by hand", "", func(s *fixture) { empty(s); s.Drain.Active = []string{"C1"} }, "PAY.idle"},
 		{"stopped", "", func(s *fixture) { empty(s); stop(s) }, ""},
+		{"stopped for too long", "", func(s *fixture) { empty(s); stop(s); s.StopIsUnplanned = true }, "Blind"},
 		{"stopped with messages", "redistribute: never", stop, "PAY.idle Blind"},
 	} {
 		s := newFixture(t, c.keys)

@@ -80,6 +80,8 @@ type Facts struct {
 	// DrainCounts reports whether messages on a queue contradict a planned stop. It is nil until a look of the drain
 	// has found that the queue manager could stop.
 	DrainCounts func(queue string) bool
+	// StopIsUnplanned is set if a drained queue manager has been down for too long, or has left messages.
+	StopIsUnplanned bool
 	// DrainedPeers lists, by queue, the other queue managers with an instance that were drained when they last answered.
 	DrainedPeers map[string][]string
 	// HasPeers is set if the daemon's file names other daemons.

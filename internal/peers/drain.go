@@ -15,6 +15,13 @@ import (
 // drainViewTimeout limits a peer's fresh look at its queue manager.
 const drainViewTimeout = 20 * time.Second
 
+// PlannedStopLimit is how long a drained queue manager may be down without an alert. The rules for Prometheus have the
+// same limit.
+const PlannedStopLimit = time.Hour
+
+// followTimeout keeps a member's silent daemon from delaying its drain.
+const followTimeout = 2 * time.Second
+
 // DrainAnswer is what a peer knows that matters for the drain of this queue manager.
 type DrainAnswer struct {
 	// QMgr is the peer's address if its name was never known.
@@ -122,20 +129,61 @@ func DescribeFrom(answers []DrainAnswer, row *situations.Row) {
 	}
 }
 
-// LearnDrain polls the daemons of a member that is being drained, unless they are known to be drained or are not polled
-// at all. It reports whether this daemon would still take their silence for a failure.
+// LearnDrain polls the daemons of a member that is being drained, unless they are known to be drained.
+// It reports whether this daemon would still take their silence for a failure.
 func (c *Client) LearnDrain(ctx context.Context, qmgr string) (awaits bool) {
 	if c == nil {
 		return false
 	}
 	polled := slices.DeleteFunc(slices.Clone(c.sharing("")), func(p *peer) bool { return cmp.Or(p.qmgr, p.lastPoll().qmgr) != qmgr })
 	isKnown := func() bool { return slices.ContainsFunc(polled, func(p *peer) bool { return p.lastPoll().drained }) }
-	if len(polled) == 0 || isKnown() {
+	if len(polled) == 0 {
+		c.followDrain(ctx, qmgr)
+		return false
+	}
+	if isKnown() {
 		return false
 	}
 	answering := slices.DeleteFunc(slices.Clone(polled), func(p *peer) bool { return p.lastPoll().err != "" })
 	askEach(answering, func(p *peer) time.Duration { return c.poll(ctx, p) })
 	return !isKnown()
+}
+
+// followDrain polls a member that shares no queue, because a channel may still lead there. If the member is drained,
+// pollNeighbours continues.
+func (c *Client) followDrain(ctx context.Context, qmgr string) {
+	daemons := c.membersOf([]string{qmgr})
+	if slices.ContainsFunc(daemons, (*peer).mayBeAway) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, followTimeout)
+	defer cancel()
+	askEach(daemons, func(p *peer) time.Duration {
+		pause := c.poll(ctx, p)
+		if !p.mayBeAway() {
+			p.forget()
+		}
+		return pause
+	})
+}
+
+// mayBeAway reports whether the peer's queue manager is drained, and ran within PlannedStopLimit.
+func (p *peer) mayBeAway() bool {
+	last := p.lastPoll()
+	return last.drained && time.Since(last.aliveAt) < PlannedStopLimit
+}
+
+// PlannedStops lists the other queue managers that are drained, and ran within PlannedStopLimit.
+func (c *Client) PlannedStops() (qmgrs []string) {
+	if c == nil {
+		return nil
+	}
+	for _, p := range c.all() {
+		if name := p.lastPoll().qmgr; name != "" && name != c.opt.QMgr && p.mayBeAway() {
+			qmgrs = append(qmgrs, name)
+		}
+	}
+	return qmgrs
 }
 
 // GuardedInstances asks all peers for their instances with a rule. The result lacks a queue manager whose daemons are

@@ -94,6 +94,7 @@ type Facts struct {
 	Flapping   bool
 	Spared     string   // why the instance must stay in the balancing, or ""; see actions.SparingItems
 	Drained    bool     // a drain keeps the queue at its low priority
+	DrainDelay string   // why a program waits for a drain, or ""
 	Clusters   []string // the clusters that the changes affect; only for SUSPEND
 	NeverMove  bool     // a rule sets redistribute: never for this queue
 	JournalOK  bool
@@ -165,6 +166,9 @@ func guardHolds(f *Facts, k Kind, a *situations.Action, lever Lever, in *situati
 	}
 	if end := f.GraceFrom.Add(f.Grace); f.Grace > 0 && f.Now.Before(end) {
 		add(HoldGrace, "grace of %s after a start or reconnect", f.Grace)
+	}
+	if f.DrainDelay != "" {
+		add(HoldGrace, "%s", f.DrainDelay)
 	}
 	if !f.BudgetFree {
 		add(HoldBudget, "the limit of actions a minute is reached")

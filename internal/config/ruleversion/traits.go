@@ -47,6 +47,8 @@ type Traits struct {
 	// RunsWhileDown is set if rules on processes, probes, the host and the queue manager's status are evaluated
 	// while the queue manager is down.
 	RunsWhileDown bool
+	// RespectsDrains is set if a custom rule neither opens nor starts programs for the expected effects of a drain.
+	RespectsDrains bool
 	// AllMayBeNone is set if a rule for all objects of a kind causes no warning where there is none.
 	AllMayBeNone bool
 	// WatchesAllQueueTypes is set if a rule can watch remote queues and unclustered aliases.
@@ -66,5 +68,6 @@ func Of(version int) Traits {
 		AliasNeedsAddress: true, SkipsEmptyQueue: true, TestRowsFollowMoves: true,
 		KnownSideDecides: since3, CountsBlankAges: since3, TriesOnce: since3, CronNeedsOneSample: since3,
 		RunsWhileDown: since3, AllMayBeNone: since3, WatchesAllQueueTypes: since3, CustomActsOnTriggered: since3,
+		RespectsDrains: since3,
 	}
 }

@@ -102,6 +102,10 @@ type meta struct {
 	// Readings apply after the changes of the rows.
 	Readings     []reading `json:"readings,omitempty"`
 	StillReading bool      `json:"still_reading,omitempty"`
+	// These are the fields of Observation.Planned.
+	Drained      bool     `json:"drained,omitempty"`
+	Stopped      bool     `json:"stopped,omitempty"`
+	DrainedPeers []string `json:"drained_peers,omitempty"`
 }
 
 // process holds the fields of a process that formulas use.
@@ -166,6 +170,7 @@ func (e *Encoder) Append(dst []byte, r *Record) ([]byte, error) {
 		At: nanos(obs.At), Now: nanos(r.Now), Due: nanos(r.Due), Anchor: nanos(r.Anchor), Every: int64(r.Every), Kind: r.Kind,
 		QMID: obs.QMID, Started: nanos(obs.Started), Connected: nanos(obs.Connected),
 		Complete: obs.Complete, StillReading: obs.StillReading, Repository: obs.Repository, Decisions: r.Decisions, Open: r.Open,
+		Drained: obs.Planned.Drained, Stopped: obs.Planned.Stopped, DrainedPeers: obs.Planned.Peers,
 	}
 	if obs.Err != nil {
 		m.Err = cmp.Or(obs.Err.Error(), "unknown")
@@ -270,6 +275,7 @@ func (d *Decoder) Decode(data []byte) (*Record, error) {
 		QMgr: d.qmgr, QMID: m.QMID, At: instant(m.At), Started: instant(m.Started), Connected: instant(m.Connected),
 		Complete: m.Complete, StillReading: m.StillReading, Repository: m.Repository, Around: d.around(&m),
 	}
+	obs.Planned.Drained, obs.Planned.Stopped, obs.Planned.Peers = m.Drained, m.Stopped, m.DrainedPeers
 	out := &Record{Open: m.Open, Sampled: situations.Sampled{
 		Observation: obs, Kind: m.Kind, Now: instant(m.Now), Due: instant(m.Due), Anchor: instant(m.Anchor),
 		Every: time.Duration(max(0, m.Every)), Decisions: m.Decisions,

@@ -1,0 +1,76 @@
+package situations
+
+import (
+	"slices"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/rule"
+)
+
+// drainEffect is an expected effect of a drain. While it lasts, a true formula gets the verdict Hold: the item neither
+// opens nor acts again, and `for` counts from the effect's end.
+type drainEffect uint8
+
+const (
+	noDrainEffect drainEffect = iota
+	emptiedQueue              // for rules about readers that start programs
+	stoppedReader             // for rules about readers that only alert
+	stoppedQMgr
+	stoppedPeer // for rules on the status of channels
+)
+
+// drainEffectOn returns the effect of a drain that a situation would take for a fault.
+func drainEffectOn(rules *RuleSet, s *liveSituation) drainEffect {
+	if !s.traits.RespectsDrains || s.Availability != "" {
+		return noDrainEffect
+	}
+	group, info := rule.WatchedGroup(&s.Watch), formula.InfoOf(s.Formula)
+	uses := func(name string) bool { return info.UsedAttrs&formula.TableOf(group).Bits(name) != 0 }
+	isProgram := func(a Action) bool { return a.Verb == VerbExec }
+	mayReroute := func(a Action) bool { return !a.Notifies() && a.Verb != VerbStartChannel }
+	switch {
+	case group == GroupQMgr && uses(AttrStatus):
+		return stoppedQMgr
+	case group == GroupChannel && uses(AttrStatus) && !uses("XQMSGSA") && !slices.ContainsFunc(s.Actions, mayReroute):
+		return stoppedPeer
+	case !rules.IsAboutReaders(s.Situation):
+	case slices.ContainsFunc(s.Actions, isProgram):
+		return emptiedQueue
+	case len(s.Actions) == 0 && !s.isReferenced:
+		return stoppedReader
+	}
+	return noDrainEffect
+}
+
+// drainExplains reports whether a row shows the situation's drainEffect. row may be nil.
+func (ev *evaluator) drainExplains(s *liveSituation, row *Row) bool {
+	if row == nil || row.Absent {
+		return false
+	}
+	switch s.drainEffect {
+	case emptiedQueue, stoppedReader:
+		if !ev.planned.Drained {
+			return false
+		}
+		queue, ok := envOf[Attributes](row)
+		isEmpty := ok && queue.CURDEPTH == 0 && !slices.Contains(row.Missing, "CURDEPTH")
+		return isEmpty && (s.drainEffect == emptiedQueue || queue.IPPROCS == 0)
+	case stoppedQMgr:
+		return ev.planned.Stopped
+	case stoppedPeer:
+		channel, _ := envOf[ChannelAttributes](row)
+		hasOtherCause := channel.STATUS == "STOPPED" || channel.STATUS == "RUNNING"
+		return !hasOtherCause && slices.Contains(ev.planned.Peers, channel.RQMNAME)
+	case noDrainEffect:
+	}
+	return false
+}
+
+// envOf returns the attributes of a row. A replayed row has a pointer to them.
+func envOf[T any](row *Row) (T, bool) {
+	if env, ok := row.Env.(*T); ok {
+		return *env, true
+	}
+	env, ok := row.Env.(T)
+	return env, ok
+}
