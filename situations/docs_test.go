@@ -131,7 +131,11 @@ func TestExamples_AlertsAreTheRecipesThatNameNoObject(t *testing.T) {
 			recipes = append(recipes, m[1])
 		}
 	}
-	_, shipped, _ := strings.Cut(readDoc(t, "examples/alerts.yaml"), "situations:\n")
+	// A recipe must work alone, so it has the macro's text.
+	head, shipped, _ := strings.Cut(readDoc(t, "examples/alerts.yaml"), "situations:\n")
+	_, macro, _ := strings.Cut(head, "set_aside: ")
+	shipped = strings.ReplaceAll(shipped, "$set_aside", "("+strings.TrimSpace(macro)+")")
+	shipped = regexp.MustCompile(`,\s+runbook: ".*"`).ReplaceAllString(shipped, "")
 	if want := strings.Join(recipes, "\n"); shipped != want {
 		t.Errorf("examples/alerts.yaml must have these situations:\n%s", want)
 	}

@@ -47,7 +47,9 @@ func writeRecipeScripts(t *testing.T, receiver string) string {
 	for _, m := range recipeBlock.FindAllStringSubmatch(string(read("../../docs/rules.md")), -1) {
 		recipes[m[2]] = m[1]
 	}
-	_, recipes["Shipped"], _ = strings.Cut(string(read("../../examples/alerts.yaml")), "situations:\n")
+	head, shipped, _ := strings.Cut(string(read("../../examples/alerts.yaml")), "situations:\n")
+	_, macros, _ := strings.Cut(head, "macros:\n")
+	recipes["Shipped"] = shipped + "macros:\n" + macros
 	frame, dir := string(read("testdata/recipes/frame.txtar")), t.TempDir()
 	for name, rule := range recipes {
 		if parts[name+".break"] == "" {

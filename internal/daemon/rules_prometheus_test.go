@@ -199,6 +199,19 @@ func TestAlerts_EveryLinkHasItsHeading(t *testing.T) {
 			t.Errorf("%s links to %q, want %q", rule.Alert, got, want)
 		}
 	}
+	var shipped struct {
+		Situations []struct {
+			Name  string
+			Alert struct{ Runbook string }
+		}
+	}
+	readYAML(t, "../../examples/alerts.yaml", &shipped)
+	for _, rule := range shipped.Situations {
+		headings = append(headings, rule.Name)
+		if want := judgement.AlertSectionURL(rule.Name); rule.Alert.Runbook != want {
+			t.Errorf("%s links to %q, want %q", rule.Name, rule.Alert.Runbook, want)
+		}
+	}
 	var pkg struct{ Homepage string }
 	readYAML(t, "../../packaging/nfpm.yaml", &pkg)
 	page, err := os.ReadFile("../../docs/alerts.md")

@@ -16,12 +16,13 @@ import (
 // IsCustom reports whether the item's rule has a formula of its own, unlike an availability rule.
 func (it *Item) IsCustom() bool { return it.Rule != nil && it.Rule.Availability == "" }
 
-// onlyInforms reports whether a custom rule needs nobody while it is open: its severity is below warning, or it is a planned window.
+// onlyInforms reports whether a custom rule needs nobody while it is open: its severity is below warning, it is a planned window,
+// or it only serves another rule.
 func (it *Item) onlyInforms() bool {
 	if !it.IsCustom() || it.Rule.Alert.AsksForAction() {
 		return false
 	}
-	return it.Rule.Alert != nil || it.Rule.IsPlanned()
+	return it.Rule.Alert != nil || it.Rule.IsPlanned() || it.servesOthers
 }
 
 // asksForAction reports whether the item has an open alert of severity warning or worse.
@@ -115,7 +116,7 @@ func customRemedy(j *Judgement, it *Item) Text {
 	switch {
 	case it.Group == GroupNoted:
 		return Text{Plain("Nothing to do.")}
-	case it.Runbook() != "":
+	case it.Runbook() != "" && !strings.HasPrefix(it.Runbook(), alertsPage): // the manual is less specific than the advice below
 		return Text{Plain(followRunbook + ".")}
 	case j.Runner.SampleErr != "" && it.Key.Item().Group == situations.GroupQMgr:
 		return j.diagnosisAdvice(it)
@@ -123,6 +124,8 @@ func customRemedy(j *Judgement, it *Item) Text {
 		return channelAdvice(it.stoppedChannel(), it.Key.QMgr)
 	case it.aboutReaders:
 		return slices.Concat(Text{Plain("Check the readers on " + it.Key.QMgr + ". ")}, explain)
+	case it.Runbook() != "":
+		return Text{Plain(followRunbook + ".")}
 	}
 	return slices.Concat(Text{Plain("Find the cause. ")}, explain)
 }
@@ -198,7 +201,7 @@ func ruleReminders(j *Judgement) (names []string) {
 		if it.asksForAction() && len(names) < MaxConcerns {
 			names = append(names, it.Key.Situation)
 		}
-		if isSilent := it.observes() && it.Rule.Alert == nil; it.Flapping && !isSilent {
+		if isSilent := it.servesOthers || it.observes() && it.Rule.Alert == nil; it.Flapping && !isSilent {
 			names = append(names, notify.AlertFlapping)
 		}
 	}

@@ -31,6 +31,7 @@ func TestCustomRule_IsReportedInItsOwnWords(t *testing.T) {
 	const (
 		deep, idle        = "formula: CURDEPTH > 0, ", "formula: IPPROCS == 0, "
 		clears            = `actions: [{mqsc: "CLEAR QLOCAL(${QUEUE})"}], `
+		another           = "}\n  - {name: Other, watch: {queue: PAY}, severity: minor, "
 		needsYou, nothing = "1 problem needs you", "Nothing needs you"
 	)
 	finished := func(done actions.Finished) func(*fixture) {
@@ -58,6 +59,10 @@ func TestCustomRule_IsReportedInItsOwnWords(t *testing.T) {
 		{"another rule has acted", deep + "severity: minor", loweredByAnother, needsYou, "The rule has no action"},
 		{"a window", `during: "11:00-13:00", actions: [{event: x}]`, nil, nothing, "Nothing to do"},
 		{"informational", idle + "severity: info", nil, nothing, "Nothing to do"},
+		{"serves a formula", idle + another + `formula: 'SITUATION("R")'`, nil, nothing, "Nothing to do"},
+		{"serves until", deep + another + deep + "until: {situation: R}", func(s *fixture) { s.item.Flapping = true }, nothing, "Nothing to do"},
+		{"serves nothing", deep + another + deep, nil, needsYou, "Find the cause"},
+		{"serves and alerts", deep + "severity: minor" + another + `formula: 'SITUATION("R")'`, nil, needsYou, "Find the cause"},
 		{"flapping", deep + clears, func(s *fixture) { s.item.Flapping = true }, nothingUrgent, ""},
 		{"no reader", idle + "severity: minor", nil, needsYou, "Start the reader"},
 		{"a handled warning", idle + clears + "severity: warning", withQueue(0, 0), nothingUrgent, "Start the reader"},

@@ -122,6 +122,9 @@ func (f *finder) checkFlapping() {
 	}
 	found := f.add(health.Flapping, Name(wording.List(names, maxNamedQueues)), Plain(wording.Agree(len(names), " changes", " change")+" too often."))
 	for i, item := range f.Flapping {
+		if rule := f.RuleNamed[item.Key.Situation]; rule != nil && f.Rules.OnlyServesOthers(rule) {
+			continue
+		}
 		f.alert(found, occasion{key: item.Key, since: item.Since, summary: names[i] + " changes too often"})
 	}
 }

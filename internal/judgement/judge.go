@@ -67,6 +67,7 @@ type Item struct {
 	excused      bool // see drainExcuses
 	keepsLeaving bool // see isInCrashLoop
 	aboutReaders bool // see RuleSet.IsAboutReaders
+	servesOthers bool // see RuleSet.OnlyServesOthers
 }
 
 // Judgement holds the facts of one moment, with the state of each item and with indexes. It must not be modified.
@@ -133,6 +134,7 @@ func (j *Judgement) judgeItems() {
 		status, it := &j.Runner.Items[i], &all[i]
 		*it = Item{ItemStatus: status, Rule: j.RuleNamed[status.Key.Situation], Row: j.Rows[status.Key.Queue], Action: j.Actions.Items[status.Key]}
 		it.aboutReaders = it.Rule == nil || j.Rules.IsAboutReaders(it.Rule)
+		it.servesOthers = it.IsCustom() && j.Rules.OnlyServesOthers(it.Rule)
 		it.Messages, it.MessagesKnown = WaitingMessages(it.Row)
 		if it.Benign = j.Benign[it.Rule]; it.Phase != situations.Inactive && !it.Benign {
 			active[it.Key.Queue] = append(active[it.Key.Queue], it)

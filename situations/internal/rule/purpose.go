@@ -41,6 +41,16 @@ func (rs *Set) IsAboutReaders(s *Situation) bool {
 	return false
 }
 
+// OnlyServesOthers reports whether a situation has neither alert nor actions, and another one names it in SITUATION or until.
+func (rs *Set) OnlyServesOthers(s *Situation) bool {
+	if s.Alert != nil || len(s.Actions)+len(s.OnClear) > 0 {
+		return false
+	}
+	return slices.ContainsFunc(rs.Situations, func(other *Situation) bool {
+		return other.Until.Situation == s.Name || slices.Contains(ReferencedSituations(other), s.Name)
+	})
+}
+
 func steersMessages(a Action) bool {
 	return a.Verb.Attr() != "" || a.Verb == formula.VerbRedistribute && !a.Never
 }

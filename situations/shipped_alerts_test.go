@@ -1,0 +1,52 @@
+package situations
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// shippedAlertsOn returns the names of the shipped alerts that are open after 12 minutes of the same sample.
+func shippedAlertsOn(t *testing.T, obs Observation) string {
+	t.Helper()
+	b := newEvaluatorBench(t, readDoc(t, "examples/alerts.yaml"))
+	for ; b.at.Sub(benchStart) < 12*time.Minute; b.at = b.at.Add(10 * time.Second) {
+		b.commit(new(b.evaluate(&obs)))
+	}
+	var names []string
+	for _, a := range b.evaluator.alerts() {
+		names = append(names, a.Key.Situation)
+	}
+	slices.Sort(names)
+	return strings.Join(names, " ")
+}
+
+func TestShippedAlerts_SkipQueuesThatNeedNoReader(t *testing.T) {
+	t.Parallel()
+	for want, names := range map[string]string{
+		"QueueFull":                  "DLQ QM1.DLQ DLQ.PAY DEV.DEAD.LETTER.QUEUE PAY.BACKOUT PAY_BOQ PAY.BO.1 pay.dlq",
+		"NoGet OldMessage QueueFull": "PAY PAY.BOOKING DEADLINE.IN TURBO PAY.BACKOUTS",
+	} {
+		for name := range strings.FieldsSeq(names) {
+			row := Row{Queue: name, Type: "QLOCAL", Env: Attributes{QUEUE: name, CURDEPTH: 9, MAXDEPTH: 10, MSGAGE: 9000}}
+			if got := shippedAlertsOn(t, Observation{Rows: []Row{row}}); got != want {
+				t.Errorf("%s raises %q, want %q", name, got, want)
+			}
+		}
+	}
+}
+
+func TestShippedAlerts_UnknownStatus_PagesOnlyWithoutAnAnswer(t *testing.T) {
+	t.Parallel()
+	row := downRow("QM2")
+	row.Missing = append(row.Missing, AttrStatus)
+	if got := shippedAlertsOn(t, Observation{Err: errors.New("timeout"), Others: []Row{row}}); got != "QueueManagerNotRunning" {
+		t.Errorf("silence raises %q", got)
+	}
+	row.Missing = []string{AttrStatus} // z/OS has no DISPLAY QMSTATUS
+	if got := shippedAlertsOn(t, Observation{Others: []Row{row}}); got != "" {
+		t.Errorf("an answer without STATUS raises %q", got)
+	}
+}
