@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/situationd/situationd/internal/util/walltime"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -261,12 +262,12 @@ func TestClock_LearnsTheZoneFromAChange(t *testing.T) {
 	t.Parallel()
 	var c clock
 	now := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
-	if _, ok := c.parse("2026-03-14", "17.30.00"); ok {
+	if _, ok := c.parse(walltime.Key{}, "2026-03-14", "17.30.00"); ok {
 		t.Error("a time without a zone is known")
 	}
 	c.recordSampleTime(now)
 	c.learnFromChange("2026-03-14", "17.30.20", now.Add(30*time.Second)) // five and a half hours ahead
-	if at, ok := c.parse("2026-03-14", "17.30.20"); !ok || !at.Equal(now.Add(20*time.Second)) {
+	if at, ok := c.parse(walltime.Key{}, "2026-03-14", "17.30.20"); !ok || !at.Equal(now.Add(20*time.Second)) {
 		t.Errorf("%v %v", at, ok)
 	}
 }

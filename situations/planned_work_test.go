@@ -56,7 +56,7 @@ func TestDrain_DelaysOnlyTheRulesThatItExplains(t *testing.T) {
 			if n >= 2 && n <= 6 {
 				obs.Planned.Drained, obs.Planned.Stopped, obs.Planned.Peers = true, obs.Err != nil, []string{"QM3"}
 			}
-			b.commit(new(b.evaluate(obs)))
+			b.evaluator.apply(new(b.evaluate(obs)))
 		}
 		if n != c.opensAt {
 			t.Errorf("%s: opens at sample %d, want %d", name, n, c.opensAt)

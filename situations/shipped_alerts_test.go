@@ -13,7 +13,7 @@ func shippedAlertsOn(t *testing.T, obs Observation) string {
 	t.Helper()
 	b := newEvaluatorBench(t, readDoc(t, "examples/alerts.yaml"))
 	for ; b.at.Sub(benchStart) < 12*time.Minute; b.at = b.at.Add(10 * time.Second) {
-		b.commit(new(b.evaluate(&obs)))
+		b.evaluator.apply(new(b.evaluate(&obs)))
 	}
 	var names []string
 	for _, a := range b.evaluator.alerts() {

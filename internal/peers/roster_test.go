@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -20,6 +21,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -34,6 +36,7 @@ type site struct {
 	requests       map[string]int // by queue manager
 	hanging        map[string]bool
 	open, mostOpen int
+	drained        atomic.Bool // all members
 }
 
 func (s *site) RoundTrip(req *http.Request) (*http.Response, error) {
@@ -54,6 +57,9 @@ func (s *site) RoundTrip(req *http.Request) (*http.Response, error) {
 		return nil, req.Context().Err()
 	}
 	body := fmt.Sprintf(`{"qmgr":%q,"qmid":"1","role":"acts","queues":[{"queue":"PAY","PUT":"ENABLED","service":"served"}]}`, qmgr)
+	if s.drained.Load() {
+		body = fmt.Sprintf(`{"drain":%q,`, httpapi.DrainInEffect) + body[1:]
+	}
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(body))}, nil
 }
 
@@ -301,4 +307,32 @@ func TestErrorsNameTheCause(t *testing.T) {
 			t.Errorf("got %v, want the address and %q", err, want)
 		}
 	}
+}
+
+func TestMembers_DrainWithoutSharedQueue_IsFollowedToItsEnd(t *testing.T) {
+	t.Parallel()
+	onSite(t, listing("QM1", "QM2"), func(t *testing.T, s *site, c *Client) {
+		after := func(wait time.Duration, want string) {
+			t.Helper()
+			time.Sleep(wait)
+			if got := c.PlannedStops(); strings.Join(got, " ") != want || len(c.States()) != len(got) {
+				t.Errorf("planned stops %q, want %q; states %+v", got, want, c.States())
+			}
+		}
+		c.LearnDrain(t.Context(), "QM2") // a dry run
+		after(0, "")
+		s.drained.Store(true)
+		c.LearnDrain(t.Context(), "QM2")
+		after(time.Minute, "QM2")
+		s.drained.Store(false)
+		after(time.Minute, "")
+
+		s.drained.Store(true)
+		c.LearnDrain(t.Context(), "QM2")
+		s.mu.Lock()
+		s.hanging["QM2"] = true
+		s.mu.Unlock()
+		after(59*time.Minute, "QM2")
+		after(2*time.Minute, "")
+	})
 }

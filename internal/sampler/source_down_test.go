@@ -21,6 +21,7 @@ func TestStatusAfter(t *testing.T) {
 		"": {
 			ibmmq.ErrLoginRefused, errors.New("no library"), mqi.Errorf("MQCONN", "QM1", mqi.MQRC_NOT_AUTHORIZED, ""),
 			mqi.Errorf("command server", "", mqi.MQRC_NO_MSG_AVAILABLE, ""), context.DeadlineExceeded, backend.ErrNotConnected,
+			errors.Join(context.DeadlineExceeded, mqi.Errorf("MQDISC", "QM1", mqi.MQRC_CONNECTION_BROKEN, "")),
 			mqi.Errorf("runmqsc", "QM1", mqi.MQRC_NO_MSG_AVAILABLE, ""), mqi.Errorf("mqweb", "QM1", mqi.MQRC_NO_MSG_AVAILABLE, ""),
 			mqi.Errorf("mqweb", "QM1", mqi.MQRC_CONNECTION_BROKEN, ""), endedError{mqi.Errorf("mqweb", "QM1", mqi.MQRC_HOST_NOT_AVAILABLE, "")},
 		},

@@ -27,6 +27,9 @@ func queueRow(name string, depth, age int) situations.Row {
 // drawRecord generates a random sample. Queues appear, disappear and change, and so do channels, hosts and processes.
 func drawRecord(t *rapid.T, at time.Time) *Record {
 	obs := &situations.Observation{QMgr: "QM1", QMID: "QM1_1", At: at, Complete: true, Started: time.Unix(5, 0)}
+	if rapid.Bool().Draw(t, "drained") {
+		obs.Planned.Drained, obs.Planned.Stopped, obs.Planned.Peers = true, true, []string{"QM3"}
+	}
 	if rapid.IntRange(0, 9).Draw(t, "fails") == 0 {
 		obs.Err = errors.New("no answer")
 		obs.Others = []situations.Row{

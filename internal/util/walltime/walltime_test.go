@@ -37,6 +37,7 @@ func TestMemory_IsBounded(t *testing.T) {
 	t.Parallel()
 	var memory Memory
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	memory.entries = make(map[Key]*entry, maxEntries)
 	for i := range maxEntries + 1 {
 		memory.Parse(Key{Object: strconv.Itoa(i)}, "2026-01-01", "00.00.00", now, time.UTC)
 	}
