@@ -14,6 +14,7 @@ type batch struct {
 	cmds       []*mqsc.Command
 	readers    []answerReader
 	took       map[Display]time.Duration // see Sample.Took; may be nil
+	replies    int
 }
 
 // answerReader reads an answer. refusal is nil if the answer lists every object that exists.
@@ -55,12 +56,12 @@ func (b *batch) divide(total time.Duration, results []mqsc.Result) {
 	if b.took == nil {
 		return
 	}
-	weights := len(results) // a command costs at least as much as a reply
+	b.replies = len(results) // a command costs at least as much as a reply
 	for i := range results {
-		weights += len(results[i].Responses)
+		b.replies += len(results[i].Responses)
 	}
 	for i, cmd := range b.cmds {
-		b.took[Display{cmd.Noun, cmd.Name}] += total * time.Duration(len(results[i].Responses)+1) / time.Duration(weights)
+		b.took[Display{cmd.Noun, cmd.Name}] += total * time.Duration(len(results[i].Responses)+1) / time.Duration(b.replies)
 	}
 }
 

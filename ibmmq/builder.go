@@ -19,6 +19,10 @@ type sampleBuilder struct {
 	optionalAttrs    []string // requested optional attributes
 	unrequestedAttrs []string // formula names of the attributes that are not requested
 
+	wantsAllHandles bool     // for Need.ReaderNames
+	refusedFilters  []string // the names whose handles need the plain inquiry
+	replies         int
+
 	started      int64
 	locals       map[string]*queueRecord
 	aliases      map[string]*queueRecord
@@ -67,9 +71,7 @@ func newSampleBuilder(c *Conn, need Need, at time.Time) *sampleBuilder {
 		otherAliases: map[string]*queueRecord{}, displayed: map[Display]mqsc.Result{}, times: make(map[timeKey]wallTime, len(c.last.times)),
 		refusedDisplays: map[Display]*Refusal{}, checkedByName: map[string]*Refusal{}, triggers: map[Display]TriggerObject{},
 	}
-	if need.ReaderNames && at.Sub(c.last.handlesAt) >= allHandlesInterval {
-		sb.need.Handles = true
-	}
+	sb.wantsAllHandles = need.ReaderNames && at.Sub(c.last.handlesAt) >= allHandlesInterval
 	limit := MaxNames
 	if need.Exact {
 		limit = len(need.Queues)
@@ -131,6 +133,7 @@ func (sb *sampleBuilder) runFirstRound(ctx context.Context) error {
 	last := &sb.conn.last
 	membersCached := sb.cluster.members != nil
 	err := b.run(ctx, sb.conn.runner)
+	sb.replies = b.replies
 	if err == nil && sb.need.Brief && !membersCached && sb.cluster.members != nil && sb.cluster.refusedMembers == nil {
 		last.cachedMembers, last.membersReadAt = sb.cluster.members, time.Now()
 	}
@@ -201,7 +204,7 @@ func (sb *sampleBuilder) addQueueInquiries(b *batch, name string) {
 		b.add(displayCommand("QSTATUS", name, show...), sb.readStatus)
 	}
 	if sb.need.Handles {
-		b.add(handlesCommand(name, sb.conn.canCheckProcessIDs()), sb.readHandles)
+		sb.addHandleInquiry(b, name)
 	}
 }
 
@@ -227,7 +230,7 @@ func (sb *sampleBuilder) runSecondRound(ctx context.Context) error {
 		sb.addQueueInquiries(b, base)
 	}
 	sb.addNamelistInquiries(b, slices.DeleteFunc(sb.namelistsInUse(), func(n string) bool { return slices.Contains(sb.conn.last.namelists, n) }))
-	for _, name := range sb.queuesWithOtherReaders() {
+	for _, name := range slices.Concat(sb.namesForReaders(), sb.refusedFilters) {
 		b.add(handlesCommand(name, sb.conn.canCheckProcessIDs()), sb.readHandles)
 	}
 	sb.addTriggerInquiries(b, sb.triggerObjects())
@@ -238,32 +241,6 @@ func (sb *sampleBuilder) runSecondRound(ctx context.Context) error {
 		b.add(displayCommand("QUEUE", name, "CLUSTER"), func(_ mqsc.Result, refusal *Refusal) { sb.checkedByName[name] = refusal })
 	}
 	return b.run(ctx, sb.conn.runner)
-}
-
-// allHandlesInterval is how often Need.ReaderNames reads all handles. A queue manager sends one reply for
-// each handle, and these can outnumber all other replies of a sample.
-const allHandlesInterval = 5 * time.Minute
-
-// queuesWithOtherReaders returns names that cover the queues whose number of readers has changed. It returns
-// nil if the sample needs no reader names or already reads all handles.
-func (sb *sampleBuilder) queuesWithOtherReaders() []string {
-	if !sb.need.ReaderNames || sb.need.Handles {
-		return nil
-	}
-	var names []string
-	for name, q := range sb.locals {
-		if q.ipprocs == 0 {
-			continue
-		}
-		if last, _ := sb.conn.last.queue(name); q.ipprocs != len(last.Readers) {
-			names = append(names, name)
-		}
-	}
-	if len(names) > MaxNames {
-		return sb.names
-	}
-	slices.Sort(names)
-	return names
 }
 
 // hasDefinition reports whether an answer has the definition of a queue.

@@ -28,7 +28,7 @@ type Need struct {
 	// Handles requests the programs that have the queues open, to recognize the daemon's own.
 	Handles bool
 	// ReaderNames requests the handles of queues whose number of readers has changed, and all
-	// handles every five minutes. Readers whose handles were not requested have blank names.
+	// handles every five minutes, unless they are too many. Readers whose handles were not requested have blank names.
 	ReaderNames bool
 	// Triggers requests the conditions of triggering: Queue.InitQ, Queue.Process, and the attributes that name them.
 	Triggers bool

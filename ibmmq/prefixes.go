@@ -7,12 +7,8 @@ import (
 )
 
 // Prefixes returns generic names for Need.Prefixes that cost the command server less than the given names. It returns
-// none before the first sample, or if the Runner is no Namer.
+// none if the Runner is no Namer.
 func (c *Conn) Prefixes(ctx context.Context, names []string) ([]string, error) {
-	sampled := c.catalog.Load()
-	if sampled == nil {
-		return nil, nil
-	}
 	wanted := Generic(names, MaxNames)
 	slices.Sort(wanted)
 	requested := Generic(wanted, 1)
@@ -20,7 +16,7 @@ func (c *Conn) Prefixes(ctx context.Context, names []string) ([]string, error) {
 	if len(queues) == 0 {
 		return nil, err
 	}
-	known := catalog{requested: requested, queues: queues, repliesPerCommand: sampled.repliesPerCommand}
+	known := catalog{requested: requested, queues: queues, repliesPerCommand: c.repliesPerCommand()}
 	var prefixes []string
 	for _, name := range wanted {
 		if prefix := known.widen(name, wanted); prefix != name {

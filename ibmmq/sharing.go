@@ -22,6 +22,13 @@ type costMeter interface{ RepliesPerCommand() int }
 // usualRepliesPerCommand applies until a costMeter has a figure.
 const usualRepliesPerCommand = 4
 
+func (c *Conn) repliesPerCommand() int {
+	if meter, ok := c.runner.(costMeter); ok {
+		return cmp.Or(meter.RepliesPerCommand(), usualRepliesPerCommand)
+	}
+	return usualRepliesPerCommand
+}
+
 // catalog lists the queues of the last sample, to estimate the length of an answer.
 type catalog struct {
 	// requested has the names that the sample could read without a refusal. A wider name could cause authority events.
@@ -34,10 +41,7 @@ type catalog struct {
 
 func newCatalog(sb *sampleBuilder, out *Sample) *catalog {
 	refused := slices.Concat(sb.refusedQueues, sb.refusedStatus, sb.refusedHandles, sb.cluster.refusedQueues)
-	c := &catalog{queues: make([]string, len(out.Queues)), repliesPerCommand: usualRepliesPerCommand}
-	if meter, ok := sb.conn.runner.(costMeter); ok {
-		c.repliesPerCommand = cmp.Or(meter.RepliesPerCommand(), usualRepliesPerCommand)
-	}
+	c := &catalog{queues: make([]string, len(out.Queues)), repliesPerCommand: sb.conn.repliesPerCommand()}
 	for i := range out.Queues {
 		c.queues[i] = out.Queues[i].Name
 		if out.Queues[i].Type == "QALIAS" {

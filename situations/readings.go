@@ -11,6 +11,7 @@ const maxServiceReadingAge = time.Minute
 
 // reading describes the row that a tick evaluates, if that has Row.ReadAt.
 type reading struct {
+	isLoaded   bool
 	isRepeated bool // an earlier scheduled sample had it
 	every      time.Duration
 }
@@ -29,7 +30,7 @@ func (s *liveSituation) goesByReadings(it *item, row *Row) bool {
 func (t *tickRun) evaluateReading(it *item, row *Row, refs []Verdict) {
 	s := it.situation
 	at, interval, due := t.at, s.tickInterval, s.due
-	t.reading = reading{isRepeated: row.ReadAt <= s.countedUntil, every: row.ReadEvery}
+	t.reading = reading{isLoaded: true, isRepeated: row.ReadAt <= s.countedUntil, every: row.ReadEvery}
 	t.at = time.UnixMilli(row.ReadAt).In(at.Location())
 	s.tickInterval = max(interval, row.ReadEvery)
 	s.due = due && !t.reading.isRepeated

@@ -42,6 +42,7 @@ http:
   web_config: web.yml
   operators: [alice, "group:mqops"]
   external_url: https://mq.example.com/situationd
+  client_metrics: false
   proxy: {from: [10.0.0.5, "fd00::/8"], user_header: x-user, groups_header: X-Groups}
 alertmanagers: [{url: "http://127.0.0.1:9093/"}]
 alert_labels: {team: mq, tier: 1}

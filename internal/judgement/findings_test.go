@@ -45,6 +45,11 @@ func withoutRepository(age time.Duration) func(*fixture) {
 	return func(s *fixture) { s.Sample.Repository, s.NoRepositorySince = false, s.At.Add(-age) }
 }
 
+func tooSlow(s *fixture) {
+	s.Blind = []situations.BlindItem{{Key: s.item.Key}}
+	s.SlowSamples = map[string]time.Duration{s.item.Key.Situation: 20 * time.Second}
+}
+
 // causes has a way to bring about each kind of problem, except the warnings.
 var causes = map[string]func(*fixture){
 	health.Late: waited(time.Hour),
@@ -72,6 +77,8 @@ var causes = map[string]func(*fixture){
 
 	health.CannotAct:         func(s *fixture) { s.Storage.Text = "no space left" },
 	health.NoAnswer:          func(s *fixture) { s.Runner.SampleErr, s.Blind = "2059", []situations.BlindItem{{}} },
+	health.TooSlow:           tooSlow,
+	health.SlowSamples:       func(s *fixture) { tooSlow(s); s.Observe = true },
 	health.SampleOverdue:     func(s *fixture) { s.Next = s.At.Add(-time.Hour) },
 	health.StateNotWritten:   func(s *fixture) { s.Runner.CommitErr = "no space left" },
 	health.JournalNotWritten: func(s *fixture) { s.Journal = false },

@@ -237,7 +237,7 @@ func (s *Source) recordSample(sample *ibmmq.Sample, need *ibmmq.Need, at time.Ti
 	s.prefixes.isWanted = s.prefixes.isWanted || time.Since(at) > slowTime
 	s.channels.record(sample, need, at)
 	s.alerts.record(sample, at)
-	s.burden.Store(burdenOf(sample))
+	s.burden.Store(burdenOf(sample, s.alerts.sampled))
 	if s.alerts.isApart {
 		select {
 		case s.slicesWanted <- struct{}{}:
@@ -255,9 +255,10 @@ func (s *Source) recordFailure(ctx context.Context, conn backend.Conn, err error
 		return err
 	}
 	s.channels.doubt()
+	s.prefixes.isWanted = true
 	s.alerts.isCounted = false
 	s.timeouts.hasOccurred = true
-	if !s.timeouts.answers {
+	if s.timeouts.answers < answersToBlameSample {
 		s.burden.Store(nil)
 		return err
 	}

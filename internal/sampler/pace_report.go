@@ -3,6 +3,7 @@ package sampler
 import (
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"time"
 
@@ -77,8 +78,9 @@ func timeForQueues(sample *ibmmq.Sample) (sum time.Duration) {
 	return sum
 }
 
-// burdenOf returns the name whose inquiries took longest.
-func burdenOf(sample *ibmmq.Sample) *Burden {
+// burdenOf returns the name whose inquiries took longest. A wider name is not to blame if one of the urgent names
+// has most of its queues.
+func burdenOf(sample *ibmmq.Sample, urgent []string) *Burden {
 	sums := map[Burden]time.Duration{}
 	for d, took := range sample.Took {
 		if group, ok := groupOfNoun[d.Noun]; ok {
@@ -91,13 +93,31 @@ func burdenOf(sample *ibmmq.Sample) *Burden {
 			most = b
 		}
 	}
+	for _, name := range urgent {
+		if most.Group == situations.GroupQueue && 2*countCovered(sample.Queues, name) > len(sample.Queues) {
+			most.Name = name
+		}
+	}
 	return &most
 }
 
+func countCovered(queues []ibmmq.Queue, generic string) (n int) {
+	for i := range queues {
+		if ibmmq.Covers(generic, queues[i].Name) {
+			n++
+		}
+	}
+	return n
+}
+
 // likelyBurden returns the widest name of a sample that has not ended.
-func likelyBurden(need *ibmmq.Need) Burden {
+func (s *Source) likelyBurden(need *ibmmq.Need) Burden {
+	queues := need.Queues
+	if s.alerts.canList { // many queues of rules that only alert would have left the sample
+		queues = s.alerts.sampled
+	}
 	var candidates []Burden
-	for _, name := range ibmmq.Generic(need.Queues, ibmmq.MaxNames) {
+	for _, name := range ibmmq.Generic(queues, ibmmq.MaxNames) {
 		candidates = append(candidates, Burden{Group: situations.GroupQueue, Name: name})
 	}
 	for _, d := range need.Displays {
@@ -109,7 +129,7 @@ func likelyBurden(need *ibmmq.Need) Burden {
 		if isPattern(b.Name) {
 			return len(b.Name)
 		}
-		return len(b.Name) + maxListed
+		return math.MaxInt32
 	}
 	if len(candidates) == 0 {
 		return Burden{}
@@ -123,16 +143,20 @@ var errTooLarge = errors.New("the queue manager answers, but the sample takes to
 // timeouts distinguishes samples that are too large from a queue manager that hangs.
 type timeouts struct {
 	hasOccurred bool   // since the last good sample
-	answers     bool   // a short command got its answer before this sample
+	answers     int    // short commands in a row that got their answer after a timeout
 	asked       Burden // see likelyBurden
 }
 
+// answersToBlameSample is above one, because another program's long command may have ended just before a sample's limit.
+const answersToBlameSample = 2
+
 // checkAnswers sends a short command after a timeout.
 func (t *timeouts) checkAnswers(ctx context.Context, conn *ibmmq.Conn) {
-	t.answers = false
-	if t.hasOccurred {
-		began := time.Now()
-		_, err := backend.QueryOne(ctx, conn, "QMGR", "", "QMNAME")
-		t.answers = err == nil && time.Since(began) < restTime
+	if !t.hasOccurred {
+		return
+	}
+	t.answers++
+	if _, err := backend.QueryOne(ctx, conn, "QMGR", "", "CMDLEVEL"); err != nil {
+		t.answers = 0
 	}
 }

@@ -58,6 +58,9 @@ func drawRecord(t *rapid.T, at time.Time) *Record {
 			env.LastGet = int(at.UnixMilli())
 			row.Env = env
 		}
+		if rapid.Bool().Draw(t, "reused") {
+			row.ReadAt, row.ReadEvery = at.Truncate(time.Minute).UnixMilli(), time.Minute
+		}
 		if i < 3 { // the last one has more instances than there are columns
 			row.Instances = make([]situations.Instance, 1+i*peerColumns/2)
 			peer := &row.Instances[len(row.Instances)-1].Peer

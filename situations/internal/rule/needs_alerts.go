@@ -2,9 +2,13 @@ package rule
 
 import (
 	"slices"
+	"time"
 
 	"github.com/situationd/situationd/situations/internal/formula"
 )
+
+// longestAlertInterval also applies between the times of cron lines.
+const longestAlertInterval = 5 * time.Minute
 
 // splitByUrgency returns the running rules that need values from every sample, and those that only alert. Observing
 // rules about queues are in neither set.
@@ -56,7 +60,7 @@ func (n *Needs) addUrgency(rs *Set, qmgr string) {
 	if len(o.AlertQueues) == 0 {
 		return
 	}
-	o.AlertEvery = LongestSampleGap
+	o.AlertEvery = longestAlertInterval
 	for _, s := range alerts.Situations {
 		if s.Schedule.Every > 0 && WatchedGroup(&s.Watch) == formula.GroupQueue {
 			o.AlertEvery = min(o.AlertEvery, s.Schedule.Every)

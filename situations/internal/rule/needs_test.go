@@ -2,6 +2,7 @@ package rule_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -34,6 +35,7 @@ situations:
 		Queues:     []string{"APP.*", "ONE"},
 		Attributes: []string{"QUEUE", "DESCR", "IPPROCS", "MAXDEPTH"},
 		Readers:    true, Clustered: true,
+		Observed: rule.ObservedNeeds{AlertQueues: []string{"ONE"}, AlertEvery: 5 * time.Minute},
 	}
 	if diff := cmp.Diff(want, rules.Needs("QM2")); diff != "" {
 		t.Error(diff)
