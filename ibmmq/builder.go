@@ -20,6 +20,7 @@ type sampleBuilder struct {
 	unrequestedAttrs []string // formula names of the attributes that are not requested
 
 	wantsAllHandles bool     // for Need.ReaderNames
+	limitsHandles   bool     // see Need.HandleQueues
 	refusedFilters  []string // the names whose handles need the plain inquiry
 	replies         int
 
@@ -72,6 +73,7 @@ func newSampleBuilder(c *Conn, need Need, at time.Time) *sampleBuilder {
 		refusedDisplays: map[Display]*Refusal{}, checkedByName: map[string]*Refusal{}, triggers: map[Display]TriggerObject{},
 	}
 	sb.wantsAllHandles = need.ReaderNames && at.Sub(c.last.handlesAt) >= allHandlesInterval
+	sb.limitsHandles = need.Handles && need.HandleQueues != nil && !c.last.hasFewHandles
 	limit := MaxNames
 	if need.Exact {
 		limit = len(need.Queues)
@@ -112,6 +114,11 @@ func (sb *sampleBuilder) runFirstRound(ctx context.Context) error {
 	}
 	for _, name := range sb.names {
 		sb.addQueueInquiries(b, name)
+	}
+	if sb.limitsHandles {
+		for _, name := range withoutCovered(slices.Concat(sb.need.HandleQueues, sb.conn.last.bases)) {
+			sb.addHandleInquiry(b, name)
+		}
 	}
 	sb.addAliasInquiries(b)
 	if sb.need.Cluster {
@@ -203,7 +210,7 @@ func (sb *sampleBuilder) addQueueInquiries(b *batch, name string) {
 		}
 		b.add(displayCommand("QSTATUS", name, show...), sb.readStatus)
 	}
-	if sb.need.Handles {
+	if sb.need.Handles && !sb.limitsHandles {
 		sb.addHandleInquiry(b, name)
 	}
 }

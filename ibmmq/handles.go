@@ -20,16 +20,16 @@ const (
 	readerNamesTime = time.Second
 )
 
-// addHandleInquiry adds the command for the handles under a name. A rescue waits for each brief sample, so that leaves
-// out a crowd of writers.
+// addHandleInquiry adds the command for the handles under a name. It leaves out a crowd of writers.
 func (sb *sampleBuilder) addHandleInquiry(b *batch, name string) {
 	cmd := handlesCommand(name, sb.conn.canCheckProcessIDs())
-	isFirstRound := sb.replies == 0
-	if !sb.need.Brief || !isFirstRound || sb.conn.last.writersUnder(name) <= fewHandles {
+	if isFirstRound := sb.replies == 0; isFirstRound { // the second round repairs a refusal
+		cmd.Where = sb.conn.ReaderFilter(name)
+	}
+	if cmd.Where == nil {
 		b.add(cmd, sb.readHandles)
 		return
 	}
-	cmd.Where = &mqsc.Where{Keyword: "INPUT", Op: "NE", Value: "NO"}
 	cmd.Text = cmd.String()
 	b.add(cmd, func(result mqsc.Result, refusal *Refusal) {
 		if refusal != nil {
@@ -40,13 +40,14 @@ func (sb *sampleBuilder) addHandleInquiry(b *batch, name string) {
 	})
 }
 
-func (m *previousSample) writersUnder(name string) (n int) {
-	for i := range m.queues {
-		if Covers(name, m.queues[i].Name) {
-			n += m.queues[i].OpProcs
-		}
+// ReaderFilter returns a filter for the input handles under a name, if the last sample has shown a queue with very many
+// writers there. Otherwise it returns nil.
+func (c *Conn) ReaderFilter(name string) *mqsc.Where {
+	known := c.catalog.Load()
+	if known == nil || !slices.ContainsFunc(known.crowded, func(queue string) bool { return Covers(name, queue) }) {
+		return nil
 	}
-	return n
+	return &mqsc.Where{Keyword: "INPUT", Op: "NE", Value: "NO"}
 }
 
 // namesForReaders returns the names whose handles Need.ReaderNames asks for, as far as their replies take little time.
@@ -55,15 +56,13 @@ func (sb *sampleBuilder) namesForReaders() []string {
 		return nil
 	}
 	var wanted []*queueRecord
-	total := 0
 	for name, q := range sb.locals {
-		total += q.handleCount()
 		last, _ := sb.conn.last.queue(name)
 		if q.ipprocs > 0 && (sb.wantsAllHandles || q.ipprocs != len(last.Readers)) {
 			wanted = append(wanted, q)
 		}
 	}
-	allowed := sb.affordableHandles()
+	total, allowed := sb.handleCount(), sb.affordableHandles()
 	wantsMany := len(wanted) > MaxNames || sb.wantsAllHandles && total > 0
 	if wantsMany && total <= allowed {
 		return sb.names
@@ -73,7 +72,14 @@ func (sb *sampleBuilder) namesForReaders() []string {
 
 func (r *queueRecord) handleCount() int { return r.ipprocs + r.OpProcs }
 
-// affordableHandles goes by the speed of the first round.
+func (sb *sampleBuilder) handleCount() (n int) {
+	for _, q := range sb.locals {
+		n += q.handleCount()
+	}
+	return n
+}
+
+// affordableHandles goes by the speed of the sample so far.
 func (sb *sampleBuilder) affordableHandles() int {
 	replyTime := max(time.Since(sb.at)/time.Duration(max(sb.replies, 1)), time.Microsecond)
 	return max(fewHandles, sb.replies, int(readerNamesTime/replyTime))

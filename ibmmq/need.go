@@ -27,6 +27,8 @@ type Need struct {
 	Measures bool
 	// Handles requests the programs that have the queues open, to recognize the daemon's own.
 	Handles bool
+	// HandleQueues, if not nil, limits Handles to these names of Queues, unless the last sample has shown few handles.
+	HandleQueues []string
 	// ReaderNames requests the handles of queues whose number of readers has changed, and all
 	// handles every five minutes, unless they are too many. Readers whose handles were not requested have blank names.
 	ReaderNames bool

@@ -35,6 +35,7 @@ type catalog struct {
 	requested []string
 	queues    []string // sorted
 	aliases   []string // those of queues whose base costs a Look another command
+	crowded   []string // the queues with more than fewHandles writers
 
 	repliesPerCommand int
 }
@@ -44,6 +45,9 @@ func newCatalog(sb *sampleBuilder, out *Sample) *catalog {
 	c := &catalog{queues: make([]string, len(out.Queues)), repliesPerCommand: sb.conn.repliesPerCommand()}
 	for i := range out.Queues {
 		c.queues[i] = out.Queues[i].Name
+		if out.Queues[i].OpProcs > fewHandles {
+			c.crowded = append(c.crowded, c.queues[i])
+		}
 		if out.Queues[i].Type == "QALIAS" {
 			c.aliases = append(c.aliases, c.queues[i])
 		}

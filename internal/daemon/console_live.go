@@ -26,8 +26,8 @@ func (s consoleSource) Display(ctx context.Context, noun, name string, handles b
 	switch link := s.daemon.link; {
 	case handles:
 		rows, err = backend.Display(ctx, link, noun, name, mqsc.Param{Keyword: "TYPE", Values: []string{"HANDLE"}})
-	case noun == "CHSTATUS": // no page shows clients
-		rows, err = backend.DisplayServerChannels(ctx, link, name)
+	case noun == "CHSTATUS" && name == "*": // no page shows other channels
+		rows, err = backend.DisplayClusterChannels(ctx, link)
 	default:
 		rows, err = backend.Display(ctx, link, noun, name)
 	}

@@ -32,14 +32,19 @@ type alertQueues struct {
 	slowSamples int  // in a row
 
 	readings map[string]*observedReading
-	problems map[string][]string // by slice
-	hasAll   bool                // a round is complete
-	isWhole  bool                // no slice of the last round has failed
+	results  map[string]sliceResult // by the first name of the inquiry
+	hasAll   bool                   // a round is complete
+	isWhole  bool                   // no slice of the last round has failed
 
 	round     alertRound
 	nextAt    time.Time     // of the next step
 	roundTime time.Duration // from the start of the last complete round to that of the next
 	queueTime time.Duration // the cost of one queue in that round
+}
+
+type sliceResult struct {
+	problems      []string
+	lacksClusters bool // the next round need not ask the repository
 }
 
 // alertRound is the progress of one round.
@@ -95,7 +100,7 @@ func (a *alertQueues) count(ctx context.Context, conn *ibmmq.Conn, patience time
 func (a *alertQueues) separate() {
 	a.isApart, a.hasAll = true, false
 	a.round, a.roundTime, a.nextAt = alertRound{}, 0, time.Now()
-	a.problems = map[string][]string{}
+	a.results = map[string]sliceResult{}
 	if a.readings == nil {
 		a.readings = map[string]*observedReading{}
 	}
@@ -183,13 +188,13 @@ func (a *alertQueues) beginRound(ctx context.Context, conn *ibmmq.Conn) {
 func (a *alertQueues) endRound() {
 	r := &a.round
 	maps.DeleteFunc(a.readings, func(_ string, q *observedReading) bool { return q.at.Before(r.beganAt) })
-	maps.DeleteFunc(a.problems, func(slice string, _ []string) bool { return !slices.Contains(r.slices, slice) })
+	maps.DeleteFunc(a.results, func(slice string, _ sliceResult) bool { return !slices.Contains(r.slices, slice) })
 	a.roundTime = max(a.nextAt.Sub(r.beganAt), a.every)
 	a.nextAt = r.beganAt.Add(a.roundTime)
 	a.queueTime = r.cost / time.Duration(max(r.queues, 1))
 	a.hasAll, a.isWhole = true, !r.hasFailed
 	if r.cost < slowTime && (!r.hasFailed || len(a.readings) <= maxListed) {
-		a.isApart, a.readings, a.problems = false, nil, nil
+		a.isApart, a.readings, a.results = false, nil, nil
 	}
 }
 
@@ -202,12 +207,13 @@ func (a *alertQueues) read(ctx context.Context, conn *ibmmq.Conn, names []string
 	defer cancel()
 	need, at := a.need, time.Now()
 	need.Queues = names
+	need.Cluster = need.Cluster && (len(names) > 1 || !a.results[names[0]].lacksClusters)
 	sample, err := conn.Look(ctx, need)
 	if err != nil {
 		sample = &ibmmq.Sample{Problems: []string{"cannot read the queues of rules that only alert: " + err.Error()}}
 	}
 	maps.Copy(a.readings, readingsOf(sample, at))
-	a.problems[names[0]] = sample.Problems
+	a.results[names[0]] = sliceResult{problems: sample.Problems, lacksClusters: sample.Complete && !slices.ContainsFunc(sample.Queues, isInCluster)}
 	if sample.Complete {
 		return
 	}
@@ -271,8 +277,8 @@ func (a *alertQueues) addTo(sample *ibmmq.Sample, readAt map[string]time.Time) {
 	}
 	sortQueues(sample.Queues)
 	sample.Complete = sample.Complete && a.hasAll && a.isWhole
-	for _, problems := range a.problems {
-		sample.Problems = append(sample.Problems, problems...)
+	for _, result := range a.results {
+		sample.Problems = append(sample.Problems, result.problems...)
 	}
 	slices.Sort(sample.Problems)
 	sample.Problems = slices.Compact(sample.Problems)

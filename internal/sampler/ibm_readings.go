@@ -36,7 +36,7 @@ func readingsOf(sample *ibmmq.Sample, at time.Time) map[string]*observedReading 
 }
 
 func (r *observedReading) addInstancesTo(sample *ibmmq.Sample) {
-	if q := &r.queue; q.Attributes != nil && len(q.Attributes.Clusters) > 0 {
+	if q := &r.queue; isInCluster(*q) {
 		sample.Known[q.Name] = r.known
 		sample.Instances = append(sample.Instances, r.instances...)
 	}
@@ -55,3 +55,5 @@ func hasQueue(queues []ibmmq.Queue, name string) bool {
 func anyCovers(generics []string, name string) bool {
 	return slices.ContainsFunc(generics, func(generic string) bool { return ibmmq.Covers(generic, name) })
 }
+
+func isInCluster(q ibmmq.Queue) bool { return q.Attributes != nil && len(q.Attributes.Clusters) > 0 } //nolint:gocritic // for slices.ContainsFunc

@@ -93,7 +93,7 @@ func (s *Source) sampledChannelRows(sample *ibmmq.Sample, results *channelResult
 	}
 	d := displayResults{channels: defined.rows, status: status.rows, cluster: members.rows, kept: results.kept, times: &s.times}
 	rows := d.channelRows(s.qmgr, s.table.depthOf, at)
-	omitted := omittedSenders(members.rows, status.rows)
+	omitted := results.omittedSenders(members.rows)
 	if len(omitted) > 0 && !status.refused {
 		s.warnOmitted(omitted[0])
 	}
@@ -113,7 +113,11 @@ func (s *Source) sampledChannelRows(sample *ibmmq.Sample, results *channelResult
 
 // omittedSenders returns the running cluster-sender channels that have no status. If an authority is
 // missing, MQ may silently omit a channel from DISPLAY CHSTATUS(*).
-func omittedSenders(members, status []map[string]string) []string {
+func (c *channelResults) omittedSenders(members []map[string]string) []string {
+	if earlier, _ := c.kept.statusTime("*", false); earlier != nil { // a channel may have started since
+		return nil
+	}
+	status := c.status.rows
 	shown := make(map[string]bool, len(status))
 	for _, row := range status {
 		shown[row["CHANNEL"]] = true
@@ -179,7 +183,7 @@ func (s *Source) sampledManagerRows(sample *ibmmq.Sample, results *channelResult
 	if d.qmgrStatus == nil {
 		row.Missing = append(row.Missing, fromManagerStatus...)
 	}
-	if channels.refused || len(omittedSenders(members.rows, channels.rows)) > 0 {
+	if channels.refused || len(results.omittedSenders(members.rows)) > 0 {
 		row.Missing = append(row.Missing, fromChannelCounts...)
 	} else {
 		results.kept.stamp(&row, "*", true, fromClientCounts)

@@ -82,7 +82,10 @@ func readInputHandles(ctx context.Context, conn backend.Conn, names []string) (_
 			Verb: "DISPLAY", Noun: "QSTATUS", Name: name, Show: []string{"INPUT", "BROWSE", "HSTATE", "ASTATE", "APPLTAG"},
 			Params: []mqsc.Param{{Keyword: "TYPE", Values: []string{"HANDLE"}}},
 		}
-		result, err := conn.Command(ctx, cmd)
+		if isIBM {
+			cmd.Where = ibmConn.ReaderFilter(name)
+		}
+		result, err := backend.CommandOrPlain(ctx, conn, cmd)
 		if err != nil {
 			return nil, err
 		}

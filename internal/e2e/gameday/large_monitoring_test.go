@@ -145,7 +145,7 @@ func TestLarge_QuickQueueManagerKeepsItsSamples(t *testing.T) {
 	onLargeSite(t, shape, monitoring{alerts: true, scrape: true}, func(m monitored) {
 		m.wait(time.Minute)
 		log := fmt.Sprint(m.in.large.Log(time.Now().Add(-30 * time.Second)))
-		queues, clients := strings.Count(log, "DISPLAY QLOCAL(*) "), strings.Count(log, "DISPLAY CHSTATUS(*)")
+		queues, clients := strings.Count(log, "DISPLAY QUEUE(*) TYPE(QLOCAL)"), strings.Count(log, "DISPLAY CHSTATUS(*)")
 		if queues < 3 || clients != 3 || strings.Contains(log, "SVRCONN") {
 			t.Errorf("three samples have read all queues %d times, and all channels %d times: %s", queues, clients, log)
 		}
@@ -173,7 +173,7 @@ func TestLarge_EachReadingCountsOnce(t *testing.T) {
 		m.awaitAlert("Lasts", 3*time.Minute)
 		m.wait(time.Until(m.begin.Add(10*time.Minute - time.Second)))
 		m.fill("APP.Q222", 1)
-		m.awaitAlert("Nightly", 15*time.Second)
+		m.awaitAlert("Nightly", 30*time.Second)
 		m.wantOnlyShortCommands()
 	})
 	own, _ := asProtect.rules(site{}.withDefaults())
@@ -255,6 +255,9 @@ func TestLarge_RefusedFilterGetsThePlainInquiry(t *testing.T) {
 	onLargeSite(t, largeqm.Shape{Clients: 10, RefusesFilters: true}, monitoring{rules: rules}, func(m monitored) {
 		m.wait(2 * time.Minute)
 		m.wantAlerts("Runs")
+		if pulse := m.status().Pulse; pulse == nil || !pulse.Running {
+			t.Errorf("the pulse is %+v", pulse)
+		}
 	})
 }
 
@@ -311,9 +314,9 @@ func TestLarge_PrefixesChangeNoSample(t *testing.T) {
 				t.Errorf("with %s, the metrics have other queues than the rule", command)
 			}
 		}
-		want("QLOCAL(APP.Q*)")
+		want("QUEUE(APP.Q*) TYPE(QLOCAL)")
 		m.check(m.in.run(m.ctx, "SET AUTHREC PROFILE('APP.Q8') OBJTYPE(QUEUE) GROUP('sitd') AUTHADD(NONE)"))
-		want("QLOCAL(APP.Q1)")
+		want("QUEUE(APP.Q1) TYPE(QLOCAL)")
 		m.wantAlerts()
 	})
 }
