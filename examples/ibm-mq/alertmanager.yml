@@ -11,7 +11,7 @@ route:
       repeat_interval: 1h
       routes:
         # The daemon and Prometheus both report a queue manager that is down. Either may be first, or end last.
-        - {matchers: ['alertname =~ "QueueManagerNotRunning|SituationdBlind"'], group_by: [qmgr]}
+        - {matchers: ['alertname =~ "QueueManagerNotRunning|SituationdBlind|Blind"'], group_by: [qmgr]}
     # One mail for the readers of a queue manager, however many queues they serve.
     # To get no mail for a routine restart, raise group_wait above its duration.
     - {matchers: ['alertname =~ ".+[.]idle|MessagesHeld"'], group_by: [qmgr], group_wait: 30s, group_interval: 1m}

@@ -140,10 +140,12 @@ func (j *Judgement) judgeItems() {
 			active[it.Key.Queue] = append(active[it.Key.Queue], it)
 		}
 	}
+	availability := j.availabilityFor(all)
 	for i := range all {
 		it := &all[i]
-		covered := it.observes() && it.aboutReaders && hasActingRule(j, it, active[it.Key.Queue]) // the acting rule's item reports the problem
-		ignoresMessages := it.Benign || it.onlyInforms() && !hasRemedy(it.Rule)
+		isJudgedBetter := availability != nil && it.isPendingAlert() && availability(it.Row) != nil // that rule knows polling readers
+		covered := it.observes() && it.aboutReaders && hasActingRule(j, it, active[it.Key.Queue])   // the acting rule's item reports the problem
+		ignoresMessages := it.Benign || isJudgedBetter || it.onlyInforms() && !hasRemedy(it.Rule)
 		if !ignoresMessages && !covered && !j.Standby {
 			j.judgeMessages(it, active[it.Key.Queue])
 		}
@@ -162,6 +164,20 @@ func (j *Judgement) judgeItems() {
 		j.Counts[it.Group]++
 	}
 	slices.SortFunc(j.Items, worstFirst)
+}
+
+// availabilityFor returns situations.AvailabilityOf, or nil if no item needs it.
+func (j *Judgement) availabilityFor(items []Item) func(*situations.Row) *situations.Situation {
+	for i := range items {
+		if items[i].isPendingAlert() {
+			return situations.AvailabilityOf(j.Rules, j.QMgr)
+		}
+	}
+	return nil
+}
+
+func (it *Item) isPendingAlert() bool {
+	return it.Phase == situations.Pending && it.Row != nil && it.IsCustom() && !hasRemedy(it.Rule)
 }
 
 // judgeMessages determines whether messages wait on an unserved instance, and whether they are stranded

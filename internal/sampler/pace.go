@@ -44,8 +44,8 @@ const (
 	cronTime = 20 * time.Second
 	// prepareTimeout is well below the limit of systemd's watchdog.
 	prepareTimeout = 90 * time.Second
-	// maxDelay is the delay of a sample from which it counts as overdue, whatever the reason.
-	maxDelay = time.Minute
+	// MaxDelay is the delay of a sample from which it counts as overdue, whatever the reason.
+	MaxDelay = time.Minute
 	// troubleAge is the age of a message from which its queue may soon need a rescue.
 	troubleAge = 5 * time.Second
 )
@@ -71,7 +71,7 @@ func (s *Source) Rest() time.Duration {
 // Delay returns how late a sample may be for the reasons in this file.
 func (s *Source) Delay() time.Duration {
 	if s.preparing.Load() {
-		return maxDelay
+		return MaxDelay
 	}
 	if latest := s.Latest(); latest != nil {
 		return latest.delay
@@ -87,7 +87,7 @@ func (s *Source) planRest(latest *Latest) {
 		latest.delay = took + restTime
 	}
 	if s.preparing.Load() {
-		latest.delay = min(time.Since(s.pace.preparedAt)+latest.rest, maxDelay)
+		latest.delay = min(time.Since(s.pace.preparedAt)+latest.rest, MaxDelay)
 	}
 }
 
