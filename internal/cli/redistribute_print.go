@@ -19,22 +19,26 @@ import (
 func printMove(w io.Writer, format string, m *queueMove) error {
 	switch {
 	case m.Forecast != nil:
-		return printForecast(w, format, m.Forecast)
+		return printAs(w, format, m.Forecast, printForecast)
 	case m.Run != nil:
-		return printRun(w, format, m.Run)
+		return printAs(w, format, m.Run, printRun)
 	case m.Cancelled != nil:
-		return printCancelled(w, format, m.Cancelled)
+		return printAs(w, format, m.Cancelled, printCancelled)
 	}
 	return nil
 }
 
-func printCancelled(w io.Writer, format string, c *httpapi.Cancelled) error {
+func printAs[T any](w io.Writer, format string, value T, printText func(io.Writer, T) error) error {
 	switch format {
 	case "json":
-		return writeJSON(w, c)
+		return writeJSON(w, value)
 	case "jsonl":
-		return writeJSONLine(w, c)
+		return writeJSONLine(w, value)
 	}
+	return printText(w, value)
+}
+
+func printCancelled(w io.Writer, c *httpapi.Cancelled) error {
 	for _, owner := range c.Moved {
 		if _, err := fmt.Fprintf(w, "%s: %s\n", c.Queue, runEnds(owner)); err != nil {
 			return err
@@ -46,13 +50,7 @@ func printCancelled(w io.Writer, format string, c *httpapi.Cancelled) error {
 func runEnds(owner string) string { return "the run of " + owner + " ends after its unit of work" }
 
 // printForecast prints the forecast of a run.
-func printForecast(w io.Writer, format string, f *httpapi.Forecast) error {
-	switch format {
-	case "json":
-		return writeJSON(w, f)
-	case "jsonl":
-		return writeJSONLine(w, f)
-	}
+func printForecast(w io.Writer, f *httpapi.Forecast) error {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "%s on %s: %s", f.Queue, f.QMgr, wording.Count(f.Depth, "message"))
 	if f.Prevented == nil {
@@ -121,13 +119,7 @@ func describeLeft(reasons []journal.LeftReason, others ...countedText) (lines []
 const unitInDoubt = "it is unknown whether one unit of work moved; nothing is lost, and the queue depths show it"
 
 // printRun prints the final report of a run.
-func printRun(w io.Writer, format string, r *httpapi.Redistribution) error {
-	switch format {
-	case "json":
-		return writeJSON(w, r)
-	case "jsonl":
-		return writeJSONLine(w, r)
-	}
+func printRun(w io.Writer, r *httpapi.Redistribution) error {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "%s on %s: %s moved", r.Queue, r.QMgr, wording.Count(r.Moved, "message"))
 	if r.Moved > 0 {

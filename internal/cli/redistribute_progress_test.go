@@ -53,7 +53,7 @@ func TestPrintRun(t *testing.T) {
 		Expired: 2, Taken: 3, Remaining: 40, Uncommit: 4, To: map[string]int{"QM3": 20, "QM4": 40},
 		Skipped: httpapi.SkipCounts{Addressed: 1, Bound: 2, Grouped: 3, Poison: 4, Returned: 5}, Rate: 123.4, InDoubt: true,
 	}
-	if err := printRun(&out, "table", &r); err != nil {
+	if err := printRun(&out, &r); err != nil {
 		t.Fatal(err)
 	}
 	want := `DCQ1 on QM2: 60 messages moved, 123 a second
@@ -81,7 +81,7 @@ func TestPrintRun_OmitsTotalsIfQueueWasNotRead(t *testing.T) {
 	for state, sum := range map[string]bool{"cancelled": false, "failed": false, "empty": true, "refused": true} {
 		var out bytes.Buffer
 		r := httpapi.Redistribution{Queue: "DCQ1", QMgr: "QM2", State: state, Reason: "the daemon ends", Over: true}
-		if err := printRun(&out, "table", &r); err != nil {
+		if err := printRun(&out, &r); err != nil {
 			t.Fatal(err)
 		}
 		if strings.Contains(out.String(), "there now") != sum || !strings.HasPrefix(out.String(), "DCQ1 on QM2: 0 messages moved\n") {

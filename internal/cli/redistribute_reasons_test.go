@@ -23,7 +23,7 @@ func TestSkipped_EveryReason_IsInTablesAndJSON(t *testing.T) {
 		forecast := httpapi.NewForecast("Q", "QM1", &redistribute.Forecast{Depth: 7, Skipped: skipped})
 		run := httpapi.Redistribution{Left: left, Skipped: httpapi.SkipCountsOf(&left)}
 		var before, after, document strings.Builder
-		for _, err := range []error{printForecast(&before, "", &forecast), printRun(&after, "", &run), printForecast(&document, "json", &forecast)} {
+		for _, err := range []error{printForecast(&before, &forecast), printRun(&after, &run), printAs(&document, "json", &forecast, printForecast)} {
 			if err != nil {
 				t.Fatal(err)
 			}
