@@ -142,7 +142,7 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 
 // isRepeated reports whether the full status of a member has a standing condition in its own lines and tables.
 func isRepeated(l *incident.Line, qmgr string) bool {
-	hasNoOtherPlace := slices.Contains([]string{incident.KindRule, incident.KindUnknown, health.Flapping}, l.Kind)
+	hasNoOtherPlace := slices.Contains([]string{incident.KindRule, incident.KindUnknown, incident.KindSlowdown, health.Flapping}, l.Kind)
 	isSameHere := slices.Contains(l.QMgrs, qmgr) && (len(l.QMgrs) == 1 || len(l.Alike) == 0 && strings.Contains(l.Text, "Warning: "))
 	return isSameHere && !hasNoOtherPlace
 }

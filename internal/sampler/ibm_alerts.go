@@ -92,8 +92,10 @@ func (a *alertQueues) count(ctx context.Context, conn *ibmmq.Conn, patience time
 		return
 	}
 	a.separate()
-	for a.isStillReading() && ctx.Err() == nil && !a.round.hasFailed && time.Now().Before(end) {
-		a.step(ctx, conn)
+	for a.isStillReading() && ctx.Err() == nil && time.Now().Before(end) {
+		if !a.step(ctx, conn) {
+			return
+		}
 	}
 }
 
@@ -149,14 +151,17 @@ func (a *alertQueues) record(sample *ibmmq.Sample, at time.Time) {
 }
 
 // step begins a round, or reads its next slice.
-func (a *alertQueues) step(ctx context.Context, conn *ibmmq.Conn) {
+func (a *alertQueues) step(ctx context.Context, conn *ibmmq.Conn) (isConnected bool) {
 	ctx, waited := ibmmq.MeasureWaits(ctx)
 	r, began := &a.round, time.Now()
-	if r.isOver() {
+	switch {
+	case r.isOver():
 		a.beginRound(ctx, conn)
-	} else {
-		a.read(ctx, conn, r.slices[r.done:r.done+1])
+	case a.read(ctx, conn, r.slices[r.done:r.done+1]):
 		r.done++
+	default: // the round goes on after the reconnection
+		a.nextAt = time.Now().Add(pulseInterval)
+		return false
 	}
 	cost := time.Since(began) - waited()
 	r.cost += cost
@@ -164,11 +169,12 @@ func (a *alertQueues) step(ctx context.Context, conn *ibmmq.Conn) {
 	if r.isOver() {
 		a.endRound()
 	}
+	return true
 }
 
 // beginRound splits the queues into slices. Without their names, it uses the slices of the last round.
 func (a *alertQueues) beginRound(ctx context.Context, conn *ibmmq.Conn) {
-	ctx, cancel := context.WithTimeout(ctx, observedTimeout)
+	ctx, cancel := context.WithTimeout(ctx, pulseTimeout)
 	defer cancel()
 	a.round = alertRound{beganAt: time.Now(), slices: a.round.slices, queues: a.round.queues}
 	names, _ := conn.QueueNames(ctx, a.patterns)
@@ -199,23 +205,26 @@ func (a *alertQueues) endRound() {
 }
 
 // read reads the queues with some exact or generic names. A failure makes only these unknown.
-func (a *alertQueues) read(ctx context.Context, conn *ibmmq.Conn, names []string) {
+func (a *alertQueues) read(ctx context.Context, conn *ibmmq.Conn, names []string) (isConnected bool) {
 	if !a.isApart {
-		return
+		return true
 	}
-	ctx, cancel := context.WithTimeout(ctx, observedTimeout)
+	ctx, cancel := context.WithTimeout(ctx, pulseTimeout)
 	defer cancel()
 	need, at := a.need, time.Now()
 	need.Queues = names
 	need.Cluster = need.Cluster && (len(names) > 1 || !a.results[names[0]].lacksClusters)
 	sample, err := conn.Look(ctx, need)
+	if ibmmq.ConnectionLost(err) && ctx.Err() == nil { // the samples report that
+		return false
+	}
 	if err != nil {
 		sample = &ibmmq.Sample{Problems: []string{"cannot read the queues of rules that only alert: " + err.Error()}}
 	}
 	maps.Copy(a.readings, readingsOf(sample, at))
 	a.results[names[0]] = sliceResult{problems: sample.Problems, lacksClusters: sample.Complete && !slices.ContainsFunc(sample.Queues, isInCluster)}
 	if sample.Complete {
-		return
+		return true
 	}
 	a.round.hasFailed = true
 	for name, r := range a.readings {
@@ -223,6 +232,7 @@ func (a *alertQueues) read(ctx context.Context, conn *ibmmq.Conn, names []string
 			r.queue.Unknown, r.at = "its inquiry has failed", at
 		}
 	}
+	return true
 }
 
 // stepsFor returns the inquiries for some names and patterns: one for the first names, and then the slices that the

@@ -52,12 +52,14 @@ const (
 
 // pace is the memory behind these decisions. Source.turn guards it.
 type pace struct {
-	// preparedAt is zero unless Prepare precedes the samples. They must then read all that they need.
 	preparedAt   time.Time
 	wantsMetrics bool         // for the prepared sample
 	failedOn     backend.Conn // the connection of the last sample, if that has failed
 	wokenAt      time.Time
 }
+
+// isPrepared reports whether Prepare precedes the samples. Otherwise they must read all that they need.
+func (p *pace) isPrepared() bool { return !p.preparedAt.IsZero() }
 
 // Rest returns the time after the last sample in which only woken samples may follow.
 func (s *Source) Rest() time.Duration {
@@ -82,7 +84,8 @@ func (s *Source) Delay() time.Duration {
 // planRest sets the rest and the delay that follow a sample.
 func (s *Source) planRest(latest *Latest) {
 	took := time.Since(latest.Observation.At)
-	if took > longSample && s.hasPulse.Load() && len(s.pulse.queues) > 0 {
+	pulsesIBM := s.pace.isPrepared() && s.hasPulse.Load() && len(s.pulse.queues) > 0
+	if took > longSample && pulsesIBM {
 		latest.rest = restTime
 		latest.delay = took + restTime
 	}
@@ -100,7 +103,7 @@ func (s *Source) Prepare(ctx context.Context, awaited func() []string) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, prepareTimeout)
 	defer cancel()
-	if !s.takeTurnWithin(ctx, restTime) {
+	if !s.tryTurn(ctx) {
 		return
 	}
 	s.pace.preparedAt = time.Now()
@@ -117,8 +120,13 @@ func (s *Source) Prepare(ctx context.Context, awaited func() []string) {
 	s.readLongAnswers(ctx, conn)
 }
 
-// takeTurnWithin gives up on a pulse that hangs. The sample then reports it.
-func (s *Source) takeTurnWithin(ctx context.Context, limit time.Duration) bool {
+// tryTurn gives up on an inquiry that hangs, which the sample then reports. After a failed sample it hardly waits,
+// because some rules must keep their intervals while the queue manager hangs.
+func (s *Source) tryTurn(ctx context.Context) bool {
+	limit := restTime
+	if latest := s.Latest(); latest == nil || latest.Stale {
+		limit = 50 * time.Millisecond
+	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	return s.takeTurn(ctx) == nil
@@ -126,14 +134,14 @@ func (s *Source) takeTurnWithin(ctx context.Context, limit time.Duration) bool {
 
 // readAwaited reads the queues that only alert, as far as a decision waits for them.
 func (s *Source) readAwaited(ctx context.Context, conn *ibmmq.Conn, awaited []string) {
-	if len(awaited) == 0 || !s.takeTurnWithin(ctx, restTime) {
+	if len(awaited) == 0 || !s.tryTurn(ctx) {
 		return
 	}
 	steps := s.alerts.stepsFor(awaited)
 	s.endTurn()
 	end := time.Now().Add(cronTime)
 	for i, names := range steps {
-		if !s.takeTurnWithin(ctx, restTime) {
+		if !s.tryTurn(ctx) {
 			return
 		}
 		mayRead := time.Now().Before(end) && len(s.pulse.woken) == 0
@@ -150,7 +158,7 @@ func (s *Source) readAwaited(ctx context.Context, conn *ibmmq.Conn, awaited []st
 
 // readLongAnswers asks for the answers about channels that are due. It stops after the first long one.
 func (s *Source) readLongAnswers(ctx context.Context, conn *ibmmq.Conn) {
-	if !s.takeTurnWithin(ctx, restTime) {
+	if !s.tryTurn(ctx) {
 		return
 	}
 	defer s.endTurn()
