@@ -21,7 +21,7 @@ type TestValues struct {
 }
 
 // NewTestValues collects the test values of some formulas. It returns nil if the formulas use anything but
-// attributes of the current row, or if there are too many combinations.
+// attributes of the current row, or if trying all combinations could take long.
 func NewTestValues(formulas ...*Formula) *TestValues {
 	p := &TestValues{table: formulas[0].info.Table}
 	uses := uint64(0)
@@ -29,6 +29,9 @@ func NewTestValues(formulas ...*Formula) *TestValues {
 	var texts []string
 	for _, f := range formulas {
 		if f.info.UsesReadersOrKnown || len(f.info.HistoryCalls)+len(f.info.Situations)+len(f.info.HostRefs) > 0 || f.info.Table != p.table {
+			return nil
+		}
+		if f.info.mayBeSlow {
 			return nil
 		}
 		uses |= f.info.UsedAttrs

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// A grammar maps a symbol such as <int> to its alternatives. The first one must lead to an end.
+// A grammar maps a symbol such as <int> to its alternatives. The first one must lead to an end. VAR is a new variable.
 type grammar map[string][]string
 
 var grammarSymbol = regexp.MustCompile(`<[a-z]+>`)
@@ -23,7 +23,8 @@ func (g grammar) expand(text string, depth int, pick func(int) int) string {
 		if depth <= 0 && grammarSymbol.MatchString(choices[0]) {
 			choices = choices[:1]
 		}
-		return g.expand(choices[pick(len(choices))], depth-1, pick)
+		choice := strings.ReplaceAll(choices[pick(len(choices))], "VAR", fmt.Sprint("v", depth))
+		return g.expand(choice, depth-1, pick)
 	})
 }
 

@@ -14,6 +14,7 @@ const (
 	maxNames        = 1_000_000
 	maxFormulaBytes = 4 << 20
 	maxPatternSizes = 1_000_000 // see formula.Info.PatternSize
+	maxLoadSteps    = 1_000_000 // see formula.Info.LoadSteps
 	// maxLintCombinations bounds the search for constant formulas. Later formulas are not searched.
 	maxLintCombinations = 1_000_000
 )
@@ -21,8 +22,8 @@ const (
 // loadTotals tracks the files of one rule set against the limits. Its methods abort the file
 // that exceeds a limit.
 type loadTotals struct {
-	fileBytes, names, formulaBytes, patternSizes, lintCombinations int
-	texts                                                          map[*yaml.Node]bool
+	fileBytes, names, formulaBytes, patternSizes, loadSteps, lintCombinations int
+	texts                                                                     map[*yaml.Node]bool
 }
 
 // firstVisit reports whether a text is read for the first time, and not again through an alias.
@@ -54,12 +55,15 @@ func (t *loadTotals) addFormula(d *yamlfile.Document, at *yaml.Node, source stri
 	t.formulaBytes += len(source)
 	if f != nil {
 		t.patternSizes += formula.InfoOf(f).PatternSize
+		t.loadSteps += formula.InfoOf(f).LoadSteps
 	}
 	switch {
 	case t.formulaBytes > maxFormulaBytes:
 		d.Abort(d.At(at), "use one situation for all items that are treated alike", "with their lists and macros, the formulas have more than %d MiB together", maxFormulaBytes>>20)
 	case t.patternSizes > maxPatternSizes:
 		d.Abort(d.At(at), "use startsWith, endsWith or contains, and smaller counts in { }", "the regular expressions of the formulas are too large together")
+	case t.loadSteps > maxLoadSteps:
+		d.Abort(d.At(at), "use smaller ranges, and one situation for each table", "the lists, tables and texts of the formulas are too large together")
 	}
 }
 

@@ -1,0 +1,75 @@
+package formula
+
+import (
+	"slices"
+)
+
+// collectInputs describes the inputs of a formula. It gives each term that reads from Inputs its index there.
+func collectInputs(root *term) Info {
+	info := Info{UsedAttrs: root.attrs, RequiredAttrs: root.attrs}
+	root.each(func(t *term) {
+		switch t.form {
+		case formKnown:
+			info.RequiredAttrs &^= t.attrs
+		case formFallback, formNilTest:
+			info.RequiredAttrs &^= t.args[0].attrs
+		case formHistory:
+			t.input = len(info.HistoryCalls)
+			info.HistoryCalls = append(info.HistoryCalls, *t.history)
+		case formHost:
+			t.input = len(info.HostRefs)
+			info.HostRefs = append(info.HostRefs, *t.host)
+		case formSituation:
+			t.input = len(info.Situations)
+			info.Situations = append(info.Situations, t.name)
+		default:
+		}
+		info.Calculates = info.Calculates || !slices.Contains(comparingForms, t.form)
+	})
+	info.UsesReadersOrKnown = root.has(formReaders, formKnown)
+	info.Joins = root.has(formJunction)
+	info.mayBeSlow = root.has(formLoop, formFunction, formMethod, formList, formRange)
+	return info
+}
+
+// comparingForms are the forms of a formula that only compares.
+var comparingForms = []form{formLiteral, formAttribute, formReaders, formKnown, formUnary, formComparison, formJunction, formInLiterals}
+
+// readerOf returns the function that reads a term's value from the row or the Inputs.
+func readerOf(t *term) func(*Evaluation) any {
+	attr, attrs, name, k, i := t.attr, t.attrs, t.name, t.kind, t.input // a program must not retain the terms
+	switch t.form {
+	case formKnown:
+		return func(e *Evaluation) any { return !e.Lacks(attrs) }
+	case formReaders:
+		return func(e *Evaluation) any {
+			if e.Lacks(attrs) {
+				return nil
+			}
+			return e.countReaders(name)
+		}
+	case formHistory:
+		return func(e *Evaluation) any {
+			if i >= len(e.History) || e.History[i].unknown {
+				return nil
+			}
+			return k.convert(e.History[i].result)
+		}
+	case formHost:
+		return func(e *Evaluation) any {
+			if i >= len(e.HostValues) || !e.HostValues[i].known {
+				return nil
+			}
+			return k.convert(e.HostValues[i].value)
+		}
+	case formSituation:
+		return func(e *Evaluation) any {
+			if i >= len(e.Situations) || e.Situations[i] == Unknown {
+				return nil
+			}
+			return e.Situations[i] == True
+		}
+	default:
+		return func(e *Evaluation) any { return e.value(attr) }
+	}
+}
