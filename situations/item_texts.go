@@ -47,9 +47,9 @@ func (it *item) describeCondition(row *Row) string {
 	case s.IsPlanned():
 		return plainLine("its planned times are "+s.Schedule.Cron, MaxSummaryLength)
 	case row == nil: // no sample has succeeded since the start
-		return plainLine(s.Formula.String(), MaxSummaryLength)
+		return plainLine(wording.Formula(s.Formula.String()), MaxSummaryLength)
 	}
-	text := plainLine(s.Formula.String(), maxFormulaLength)
+	text := plainLine(wording.Formula(s.Formula.String()), maxFormulaLength)
 	if values := describeValues(it.values(row)); values != "" {
 		text += ", where " + values
 	}

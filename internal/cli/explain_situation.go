@@ -93,7 +93,7 @@ func printExplanations(env *cmdutil.Env, list []httpapi.Explanation) error {
 }
 
 func explainFormula(t *tabwriter.Writer, name string, f *httpapi.ExplainedFormula) {
-	fmt.Fprintf(t, "  %s\t%s\tis %s\n", name, cmdutil.OneLine(f.Text), f.Result)
+	fmt.Fprintf(t, "  %s\t%s\tis %s\n", name, cmdutil.OneLine(wording.Formula(f.Text)), f.Result)
 	for _, p := range f.Parts {
 		values := p.Values
 		if values == "" {

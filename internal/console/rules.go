@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -29,6 +30,16 @@ type SituationRow struct {
 	Then      []string `json:"then"`
 	// Benign is set if the situation is true in normal operation, so that being open is no problem.
 	Benign bool `json:"good_case"`
+}
+
+// ShortFormula is the formula without the entries of large tables. The search and the rule's own page have them.
+func (r SituationRow) ShortFormula() string { return wording.Formula(r.Formula) }
+
+func wholeFormula(s *situations.Situation) string {
+	if s.Formula == nil {
+		return ""
+	}
+	return s.Formula.String()
 }
 
 func (snap *snapshot) situations(q *query) SituationList {
@@ -61,7 +72,7 @@ func (snap *snapshot) situationRows() []SituationRow {
 		}
 		index[s.Name] = len(rows)
 		rows = append(rows, SituationRow{
-			Situation: s.Name, Formula: judgement.FormulaOf(s), Group: string(cmp.Or(s.Watch.Group, situations.GroupQueue)),
+			Situation: s.Name, Formula: wholeFormula(s), Group: string(cmp.Or(s.Watch.Group, situations.GroupQueue)),
 			During: s.During.String(), Then: judgement.PlanPhrases(s), Benign: snap.Benign[s],
 		})
 	}

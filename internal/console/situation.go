@@ -143,7 +143,7 @@ func (snap *snapshot) situation(q *query, name string) (*SituationView, error) {
 		return nil, notFound("no situation is called %s%s", name, suggestion)
 	}
 	v := &SituationView{
-		Head: snap.head(q.user), Situation: name, Description: judgement.Sentence(s.Description), Benign: snap.Benign[s], Formula: judgement.FormulaOf(s),
+		Head: snap.head(q.user), Situation: name, Description: judgement.Sentence(s.Description), Benign: snap.Benign[s], Formula: wholeFormula(s),
 		Confirmed: formatPersistence(s.For), Cleared: formatPersistence(s.ClearFor), Group: string(cmp.Or(s.Watch.Group, situations.GroupQueue)),
 		Sample: formatSchedule(&s.Schedule), Watches: describeWatch(&s.Watch), Opens: judgement.ActionPhrases(s), Clears: []string{}, Limits: snap.limits(s), File: s.File, Line: s.Line,
 		Items: []ItemRow{}, Counts: []StateRow{}, Sort: q.sort,

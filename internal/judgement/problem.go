@@ -98,12 +98,12 @@ func describeReadersElsewhere(row *situations.Row) Text {
 	return Text{Plain(" The queue is served on " + wording.Series(slices.Compact(names)) + ".")}
 }
 
-// FormulaOf returns the text of a situation's formula, or "".
+// FormulaOf returns a situation's formula for display, without the entries of large tables, or "".
 func FormulaOf(s *situations.Situation) string {
 	if s == nil || s.Formula == nil {
 		return ""
 	}
-	return s.Formula.String()
+	return wording.Formula(s.Formula.String())
 }
 
 // Sentence capitalizes a text and ends it with a full stop.

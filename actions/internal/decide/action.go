@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -140,9 +141,9 @@ func checkOnlyIf(a *situations.Action, f *Facts) (Decision, bool) {
 	case situations.True:
 		return Decision{}, true
 	case situations.Unknown:
-		return unknownDecision("only_if %s is unknown", a.OnlyIf), false
+		return unknownDecision("only_if %s is unknown", wording.Formula(a.OnlyIf.String())), false
 	default:
-		return Decision{Result: NoChange, Reason: fmt.Sprintf("only_if %s is false", a.OnlyIf)}, false
+		return Decision{Result: NoChange, Reason: fmt.Sprintf("only_if %s is false", wording.Formula(a.OnlyIf.String()))}, false
 	}
 }
 
