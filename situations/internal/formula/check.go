@@ -185,7 +185,7 @@ func (c *checker) checkLookup(n *ast.MemberNode) *term {
 		return t
 	}
 	from, key := t.args[0], t.args[1]
-	if key.form != formLiteral && !c.checkKeywords(key, anyMember(from)) {
+	if attr, _ := possibleKeywords(key); attr != nil && !c.checkKeywords(key, anyMember(from)) {
 		return &term{}
 	}
 	return c.checkChoices(t, "another value of the table", from.valuesAt(key))

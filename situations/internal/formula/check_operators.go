@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/expr-lang/expr/ast"
+	"github.com/expr-lang/expr/vm/runtime"
 
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -31,6 +32,9 @@ func (c *checker) checkUnary(n *ast.UnaryNode) *term {
 		if !t.kind.mayBeNumeric() {
 			return c.fail(n, "type", "", "%s is %s, not a number", c.source(n.Node), t.kind)
 		}
+	}
+	if isConstant(n) {
+		return literal(runtime.Negate(t.literal))
 	}
 	return newTerm(formUnary, t.kind, n.Operator, t)
 }
@@ -235,7 +239,7 @@ func (c *checker) checkIn(n *ast.BinaryNode) *term {
 // checkMembership checks `in` with a range, a table or a calculated list.
 func (c *checker) checkMembership(n *ast.BinaryNode) *term {
 	if r, ok := n.Right.(*ast.BinaryNode); ok && r.Operator == ".." {
-		if kindOf(n.Left.Type()) == kindFloat {
+		if kindOf(n.Left.Type()) == kindFloat && !isRounded(n.Left) {
 			return c.fail(n.Left, "type", "compare with both ends: 80 <= X <= 90", "a range has only whole numbers, and %s may be a fraction", c.source(n.Left))
 		}
 		return newTerm(formInRange, kindBool, n.Operator, c.check(n.Left), c.check(r.Left), c.check(r.Right))
@@ -248,6 +252,11 @@ func (c *checker) checkMembership(n *ast.BinaryNode) *term {
 		return &term{}
 	}
 	return newTerm(formIn, kindBool, n.Operator, left, right)
+}
+
+func isRounded(n ast.Node) bool {
+	call, ok := n.(*ast.BuiltinNode)
+	return ok && slices.Contains([]string{"round", "floor", "ceil"}, call.Name)
 }
 
 func isConstant(n ast.Node) bool {

@@ -21,7 +21,7 @@ func (g *generator) loop(t *term) ast.Node {
 	return g.guard([]ast.Node{list}, func(v []ast.Node) ast.Node {
 		return g.bind(through(l.begin, v[0]), func(list ast.Node) ast.Node {
 			// The backward loops of expr 1.17.8 leave values on the stack, where other operators would find them.
-			reversed := &ast.BuiltinNode{Name: "reverse", Arguments: []ast.Node{list}}
+			reversed := builtinCall("reverse", list)
 			switch t.name {
 			case "findLast":
 				return run("find", reversed)

@@ -43,10 +43,14 @@ func (g *generator) operation(t *term, v []ast.Node) ast.Node {
 	case formMethod:
 		return paid(&ast.CallNode{Callee: &ast.MemberNode{Node: v[0], Property: v[1]}, Arguments: v[2:]})
 	default:
-		f := builtin.Builtins[builtin.Index[t.name]]
-		run := func(v ...any) any { return v[0].(*Evaluation).callBuiltin(f, v[1:]) }
-		return call(run, append([]ast.Node{environment()}, v...)...)
+		return builtinCall(t.name, v...)
 	}
+}
+
+func builtinCall(name string, args ...ast.Node) ast.Node {
+	f := builtin.Builtins[builtin.Index[name]]
+	run := func(v ...any) any { return v[0].(*Evaluation).callBuiltin(f, v[1:]) }
+	return call(run, append([]ast.Node{environment()}, args...)...)
 }
 
 func paid(n ast.Node) ast.Node { return through((*Evaluation).pay, n) }

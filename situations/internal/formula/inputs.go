@@ -28,7 +28,7 @@ func collectInputs(root *term) Info {
 	})
 	info.UsesReadersOrKnown = root.has(formReaders, formKnown)
 	info.Joins = root.has(formJunction)
-	info.mayBeSlow = root.has(formLoop, formFunction, formMethod, formList, formRange)
+	info.mayBeSlow = root.spendsSteps()
 	return info
 }
 

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/expr-lang/expr/ast"
+	"github.com/expr-lang/expr/builtin"
 	"github.com/expr-lang/expr/file"
 
 	"github.com/situationd/situationd/situations/yamlfile"
@@ -185,7 +186,7 @@ func (r *reporter) reportUnknownFunction(n ast.Node, name string) *term {
 		}
 		return &term{}
 	}
-	for _, f := range FunctionNames {
+	for _, f := range slices.Concat(FunctionNames, builtin.Names) {
 		if strings.EqualFold(f, name) {
 			r.failAt(from, to, "unknown-function", "", "the function is spelled %s", f)
 			r.errs[len(r.errs)-1].correctedFormula, r.errs[len(r.errs)-1].replacement = replaceRange(string(r.runes), from, to, f), f

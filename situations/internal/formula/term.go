@@ -149,6 +149,15 @@ func (t *term) has(forms ...form) bool {
 	return slices.Contains(forms, t.form) || slices.ContainsFunc(t.args, func(arg *term) bool { return arg.has(forms...) })
 }
 
+// spendsSteps reports whether a term has a function, a list or a calculated text. Others cannot run out of steps.
+func (t *term) spendsSteps() bool {
+	isCalculatedText := t.kind == kindText && t.form != formLiteral && t.form != formAttribute
+	if isCalculatedText || t.kind == kindOther || t.form == formFunction {
+		return true
+	}
+	return slices.ContainsFunc(t.args, (*term).spendsSteps)
+}
+
 // origins returns the terms that can produce the value of t.
 func (t *term) origins() []*term {
 	if len(t.passesOn) == 0 {
@@ -163,20 +172,28 @@ func (t *term) oneOf(choices ...*term) *term {
 	if t.kind == kindInvalid || len(choices) == 0 {
 		return t
 	}
-	seen := map[*term]bool{}
 	common, areAlike := choices[0].kind, true
 	for _, choice := range choices {
 		areAlike = areAlike && choice.kind.isLike(common)
 		common = max(common, choice.kind)
-		for _, origin := range choice.origins() {
+	}
+	if areAlike && common != kindOther {
+		t.kind = common
+	}
+	if t.kind.isNumeric() || t.kind == kindBool {
+		return t // no check follows these to their origins
+	}
+	seen := map[*term]bool{}
+	for _, choice := range choices {
+		if len(choice.passesOn) == 0 {
+			t.passesOn = append(t.passesOn, choice)
+		}
+		for _, origin := range choice.passesOn {
 			if !seen[origin] {
 				seen[origin] = true
 				t.passesOn = append(t.passesOn, origin)
 			}
 		}
-	}
-	if areAlike && common != kindOther {
-		t.kind = common
 	}
 	return t
 }

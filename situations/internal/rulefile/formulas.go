@@ -41,9 +41,17 @@ func (l *loader) readFormula(n *yaml.Node, name string, lever formula.Lever) *fo
 		if len(expansions) > 0 && f == nil { // a suggestion would show lists and macros expanded
 			e.Help = []string{"with its lists and macros the formula is " + formula.OneLine(s)}
 		}
+		if e.Code == "syntax" && isCutByComment(m) {
+			e.Help = append(e.Help, "YAML reads # as the start of a comment; put the formula in single quotes")
+		}
 		report(l.Stretch(m, e.From, e.To), e.Code, strings.Join(e.Help, "\n"), "%s", e.Message)
 	}
 	return f
+}
+
+// isCutByComment recognizes an unquoted formula such as any(list, # > 1), whose end YAML drops.
+func isCutByComment(n *yaml.Node) bool {
+	return n.Style == 0 && strings.Count(n.LineComment, ")") > strings.Count(n.LineComment, "(")
 }
 
 // readOnlyIf reads the condition of an action. It is evaluated on one sample, after the edge.
