@@ -186,7 +186,11 @@ func (r *reporter) reportUnknownFunction(n ast.Node, name string) *term {
 		}
 		return &term{}
 	}
-	for _, f := range slices.Concat(FunctionNames, builtin.Names) {
+	names := slices.Clone(FunctionNames)
+	if i, ok := builtin.Index[strings.ToLower(name)]; ok && !builtin.Builtins[i].Predicate { // SUM and COUNT mean samples, not a list
+		names = append(names, builtin.Builtins[i].Name)
+	}
+	for _, f := range names {
 		if strings.EqualFold(f, name) {
 			r.failAt(from, to, "unknown-function", "", "the function is spelled %s", f)
 			r.errs[len(r.errs)-1].correctedFormula, r.errs[len(r.errs)-1].replacement = replaceRange(string(r.runes), from, to, f), f
