@@ -207,7 +207,6 @@ func TestDrain_WaitingProgram_RunsOnlyAfterTheUndoAndItsPause(t *testing.T) {
 		w.engine.mu.Lock()
 		w.engine.opt.Items = pausingItems{w.engine.opt.Items}
 		w.engine.mu.Unlock()
-		w.admin(suspendIn("C1"), situations.No)
 		w.sample()
 		must(t, w.request(time.Hour, suspendForDrain))
 		w.sample(w.intentV3(open, situations.Action{Verb: situations.VerbExec, Args: []string{"restart"}}))

@@ -50,3 +50,15 @@ func TestShippedAlerts_UnknownStatus_PagesOnlyWithoutAnAnswer(t *testing.T) {
 		t.Errorf("an answer without STATUS raises %q", got)
 	}
 }
+
+// DeadLettersArrive is such a rule.
+func TestChange_FirstAnswerAfterAnOutage_IsNotBlind(t *testing.T) {
+	t.Parallel()
+	b := newEvaluatorBench(t, "version: 3\nsituations:\n  - {name: R, watch: {queue: DCQ1}, sample: 5m, formula: CHANGE(CURDEPTH) > 0, severity: minor}\n")
+	for _, letter := range "FFUUUUF" {
+		b.tick(letter)
+	}
+	if it := b.evaluator.slots[0].items[0]; it.verdict != Unknown || it.unknownSamples >= unknownSamplesToBlind {
+		t.Errorf("%v for %d samples", it.verdict, it.unknownSamples)
+	}
+}

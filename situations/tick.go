@@ -94,6 +94,7 @@ func (ev *evaluator) verdictsForAbsent(obs *Observation, rows, others []Row) [fo
 // trackSample records the success or failure of the sample as a whole.
 func (ev *evaluator) trackSample(obs *Observation, rows, others []Row, at time.Time) {
 	if obs.Err == nil {
+		ev.forgetFailedSamples()
 		ev.samples.failures, ev.samples.unknownSince = 0, time.Time{}
 		ev.samples.whileDown = nil
 		if len(rows) > 0 || obs.Complete {
@@ -301,7 +302,7 @@ func (t *tickRun) applyVerdict(sl *slot, it *item, v Verdict, row *Row) {
 	}
 	hasFreshRow := row != nil && !it.situation.tooOld(t.age)
 	isWarmingUp := v == Unknown && hasFreshRow && it.isCollectingSamples()
-	it.countUnknown(v == Unknown && !isWarmingUp, it.situation.due, t.at)
+	it.countUnknown(v == Unknown && !isWarmingUp && !t.planned.Stopped, it.situation.due, t.at)
 	if len(t.assumedOpen) > 0 && (v == True || v == False) {
 		t.recoverLostState(it, sl.queue, v)
 	}

@@ -43,3 +43,18 @@ func (ev *evaluator) rowOf(it *item) *Row {
 }
 
 func compareRowName(r Row, name string) int { return strings.Compare(r.Queue, name) }
+
+// forgetFailedSamples restarts the count of unknown samples for rules with history functions. CHANGE is still unknown at
+// the first answer after an outage, and that must not raise Blind.
+func (ev *evaluator) forgetFailedSamples() {
+	if ev.samples.failures < unknownSamplesToBlind {
+		return
+	}
+	for _, sl := range ev.slots {
+		for _, it := range sl.items {
+			if it.situation.historyCallCount > 0 {
+				it.unknownSamples = 0
+			}
+		}
+	}
+}
