@@ -29,12 +29,12 @@ func Load(cfg *config.Config, files []string) (*situations.RuleSet, []situations
 	if err != nil {
 		return nil, nil, err
 	}
-	rules, problems := LoadFiles(cfg, list)
+	rules, problems := loadFiles(cfg, list)
 	return rules, problems, nil
 }
 
-// LoadFiles is like Load, for files that have already been read.
-func LoadFiles(cfg *config.Config, files []situations.File) (*situations.RuleSet, []situations.Problem) {
+// loadFiles is like Load, for files that have already been read.
+func loadFiles(cfg *config.Config, files []situations.File) (*situations.RuleSet, []situations.Problem) {
 	rules, problems := compileRules(files, cfg.MQSCAllow, cfg.QueueManager.Features().Careful)
 	if rules == nil {
 		return nil, problems

@@ -52,7 +52,7 @@ func (h host) findings(permission string) string {
 }
 
 func ruleWith(name, action string) string {
-	return "version: 2\nsituations:\n  - {name: " + name + ", watch: {queue: [PAY, 'APP.*', '!APP.X']}, formula: CURDEPTH > 0, actions: [" + action + "]}\n"
+	return "version: 3\nsituations:\n  - {name: " + name + ", watch: {queue: [PAY, 'APP.*', '!APP.X']}, formula: CURDEPTH > 0, actions: [" + action + "]}\n"
 }
 
 func TestThePrintedPermissionWorks(t *testing.T) {

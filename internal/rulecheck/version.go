@@ -49,14 +49,20 @@ func Current(cfg *config.Config, dir string) (Version, error) {
 	if err != nil {
 		return Version{}, err
 	}
-	return NewVersion(cfg, files), nil
+	return NewVersion(cfg, dir, files), nil
 }
 
-// NewVersion checks files that have already been read. It leaves out the notes that only check prints.
-func NewVersion(cfg *config.Config, files []situations.File) Version {
-	rules, problems := LoadFiles(cfg, files)
-	return Version{Rules: rules, Problems: yamlfile.WithoutVersionNotes(problems), files: files}
+// NewVersion checks files that have already been read, also against their last good version in the daemon's folder dir.
+func NewVersion(cfg *config.Config, dir string, files []situations.File) Version {
+	if cut := checkCutOff(dir, files); len(cut) > 0 {
+		return Version{Problems: cut, files: files}
+	}
+	rules, problems := loadFiles(cfg, files)
+	return Version{Rules: rules, Problems: problems, files: files}
 }
+
+// FileCount returns the number of files that were read.
+func (v Version) FileCount() int { return len(v.files) }
 
 // Findings returns the findings of check as the text of a reload. Those that do not prevent the load are warnings.
 func (v Version) Findings(cfg *config.Config) string {
@@ -71,8 +77,8 @@ func (v Version) Findings(cfg *config.Config) string {
 func (v Version) Save(cfg *config.Config, dir string) error {
 	content := filesCopy{Format: copyFormat, Patterns: cfg.RulePatterns}
 	for _, f := range v.files {
-		if base := filepath.Base(f.Name); base != StoredFile {
-			content.Files = append(content.Files, copiedFile{Path: filepath.Join(f.Dir, base), Data: f.Data})
+		if filepath.Base(f.Name) != StoredFile {
+			content.Files = append(content.Files, copiedFile{Path: absolutePath(f), Data: f.Data})
 		}
 	}
 	data, err := json.Marshal(content)
@@ -128,7 +134,8 @@ func LastGood(cfg *config.Config, dir string) *situations.RuleSet {
 		}
 		files = append(files, stored...)
 	}
-	return NewVersion(cfg, files).Rules
+	rules, _ := loadFiles(cfg, files) // nil is the answer for an invalid copy
+	return rules
 }
 
 // Predecessor returns the rules of the last good files, if v has edited or dropped one of them, or else nil. It checks no

@@ -139,6 +139,9 @@ func (d *Document) reportParserError(err error) {
 		d.Fail(Place{line, 1, utf8.RuneCountInString(d.line(line))}, "yaml", "put the second one into a file of its own", "a file holds one document; --- begins another")
 		return
 	}
+	if d.reportItemBelowEmptyList() {
+		return
+	}
 	line, message := 1, "this cannot be read"
 	if m := parserErrorPattern.FindStringSubmatch(err.Error()); m != nil {
 		message = m[2]
@@ -149,6 +152,27 @@ func (d *Document) reportParserError(err error) {
 	text := []rune(d.line(line))
 	from := skipWhile(text, 0, func(r rune) bool { return r == ' ' || r == '\t' })
 	d.Fail(Place{line, from + 1, max(len(text)-from, 1)}, "yaml", "", "YAML cannot read this: %s", message)
+}
+
+var emptyTopList = regexp.MustCompile(`^(\w+: +)\[\]`)
+
+// reportItemBelowEmptyList reports an item that was pasted below "key: []", and returns whether there is one.
+func (d *Document) reportItemBelowEmptyList() bool {
+	var brackets *Place
+	for i, line := range d.lines {
+		content := strings.TrimSpace(line)
+		switch m := emptyTopList.FindStringSubmatch(line); {
+		case m != nil:
+			brackets = &Place{i + 1, len(m[1]) + 1, len("[]")}
+		case content == "" || content[0] == '#':
+		case brackets != nil && strings.HasPrefix(content, "- "):
+			d.Fail(*brackets, "yaml", "remove the brackets", "[] ends this list, but line %d adds to it", i+1)
+			return true
+		default:
+			brackets = nil
+		}
+	}
+	return false
 }
 
 // checkNodes rejects tags and excessive nesting. The scanner has already checked the rest.

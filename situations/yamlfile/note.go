@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// CodeVersion3 marks a note on a rule that version 3 would treat differently. Only `situationd check` prints it.
+// CodeVersion3 marks a note on a rule that version 3 would treat differently. Only `check` and `reload` print it.
 const CodeVersion3 = "version-3"
 
 // Note reports a trap in a valid file. It prints as a warning, but Count ignores it and it displaces no other

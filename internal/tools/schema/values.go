@@ -169,7 +169,7 @@ var ownValues = map[string]node{
 
 	"a rule file.version":    {"enum": []any{3, 2, 1, "3", "2", "1"}},
 	"a rule file.timezone":   matching("^[A-Za-z]"),
-	"a rule file.situations": listOf(refTo("a situation")),
+	"a rule file.situations": anyOf(node{"type": "null"}, listOf(refTo("a situation"))),
 
 	"a rule file.lists":  namedMap(oneOrMore(refTo("text"))),
 	"a rule file.macros": namedMap(refTo("some-text")),

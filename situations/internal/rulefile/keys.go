@@ -28,7 +28,7 @@ const (
 // Keys lists the keys of a rule file, in the order of the documentation.
 func Keys() []yamlfile.Key { return slices.Clone(ruleKeys) }
 
-var ruleKind = &yamlfile.Kind{Begin: "a rule file begins with: version: 3", Keys: ruleKeys}
+var ruleKind = &yamlfile.Kind{Keys: ruleKeys, MayBeEmpty: true}
 
 // NewKey describes one key of a section.
 func NewKey(section, name, kind, defaultValue, doc string) yamlfile.Key {

@@ -90,7 +90,7 @@ func TestLoad_Totals_AbortTheFile(t *testing.T) {
 		"MiB together":   {formulaBytes: maxFormulaBytes - len("CURDEPTH > 1")},
 	} {
 		d := yamlfile.Read(yamlfile.File{Name: "r.yaml", Data: []byte(text)}, ruleKind)
-		newLoader(d, &rule.Set{}, &used, DefaultStandards()).readFile()
+		newLoader(d, &rule.Set{}, &used, DefaultStandards()).readFile(nil)
 		if said := string(yamlfile.FormatText(d.Problems())); !strings.Contains(said, want) || strings.Contains(said, "situation T") {
 			t.Errorf("want %q, and nothing about the rest of the file:\n%s", want, said)
 		}

@@ -64,7 +64,7 @@ func loadWithBudget(budget int, std Standards, files ...yamlfile.File) (*rule.Se
 		fmt.Fprintf(digest, "%d %s\n%s", len(f.Data), filepath.Base(f.Name), f.Data)
 		if used.addFile(d, len(f.Data)) && d.Root != nil {
 			l := newLoader(d, rs, used, std)
-			l.readFile()
+			l.readFile(f.Data)
 			situations = append(situations, l.situations...)
 		}
 		d.Root = nil // the situations keep the few nodes that they need
@@ -122,7 +122,11 @@ type sharedSettings struct {
 	sampleNode, forNode, clearForNode, maxWaitNode *yaml.Node
 }
 
-func (l *loader) readFile() {
+func (l *loader) readFile(data []byte) {
+	if hasNoContent(l.Root) {
+		l.requireOnlyComments(data)
+		return
+	}
 	top := l.Mapping(l.Root, placeTop, "a rule file begins with: version: 3")
 	if top == nil {
 		return
@@ -150,13 +154,13 @@ func (l *loader) readFile() {
 	}
 	n := top.Get("situations")
 	if n == nil {
-		if top.Key("situations") == nil {
-			l.Fail(l.At(l.Root), "missing", "write: situations: and a list of them", "the file has no situations")
+		if !hasCommentedOutSituations(data) {
+			l.Fail(l.At(l.Root), "missing", "write: situations: and a list of them\n"+helpNoRules, "the file has no situations")
 		}
 		return
 	}
 	list := yamlfile.Follow(n)
-	if list.Kind != yaml.SequenceNode {
+	if list.Kind != yaml.SequenceNode && list.Tag != "!!null" {
 		l.Fail(l.At(n), "type", "write: - name: ... for each", "situations is a list; this is %s", l.KindOf(list))
 		return
 	}

@@ -35,7 +35,9 @@ func TestLoad_Mistakes(t *testing.T) {
 	one := func(line string) string { return ruleHead + "    " + line + "\n" + ruleTail }
 	cases := []struct{ name, text, want string }{
 		{"empty file", "", "1:1: error: the file is empty [missing]"},
-		{"only a comment", "# nothing\n", "1:1: error: the file is empty [missing]"},
+		{"only blanks", "\ufeff \r\n---\n", "1:1: error: the file is empty [missing]"},
+		{"rules in a second document", "---\n# old\n---\nversion: 3\n", "1:1: error: the file begins with an empty YAML document [missing]"},
+		{"a rule below an empty list", "version: 3\nsituations: [] # none\n\n# new\n  - name: A\n", "2:13: error: [] ends this list, but line 5 adds to it [yaml]"},
 		{"a list", "- a\n", "1:1: error: a rule file is a map of keys and values; this is a list [type]"},
 		{"no version", "situations: []\n", "1:1: error: the file has no version [missing]"},
 		{"another version", "version: 4\nsituations: []\n", "1:10: error: this release reads versions 1 to 3, not 4 [version]"},

@@ -1,0 +1,65 @@
+package rulecheck
+
+import (
+	"bytes"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/internal/util/textfile"
+	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// checkCutOff returns an error for each file that has lost all its rules, and is the beginning of its last good
+// version. An interrupted save leaves such a file, and loading it would restore every value that its rules lowered.
+func checkCutOff(dir string, files []situations.File) (problems []situations.Problem) {
+	good := readCopy(dir)
+	if good == nil {
+		return nil
+	}
+	for _, f := range files {
+		path := absolutePath(f)
+		i := slices.IndexFunc(good.Files, func(old copiedFile) bool { return old.Path == path })
+		if i < 0 || !isCutOff(f.Data, good.Files[i].Data) {
+			continue
+		}
+		problems = append(problems, situations.Problem{
+			File: f.Name, Line: 1 + strings.Count(plainText(f.Data), "\n"), Column: 1, Length: 1, Code: "cut", Severity: situations.SeverityError,
+			Message: "the file ends before its first rule, and may be cut off; save it again, or for no rules write situations: []",
+		})
+	}
+	return problems
+}
+
+func absolutePath(f situations.File) string { return filepath.Join(f.Dir, filepath.Base(f.Name)) }
+
+// isCutOff reports whether data is a beginning of good that lacks all its rules. The loader refuses blank and invalid files.
+func isCutOff(data, good []byte) bool {
+	if bytes.Equal(data, good) {
+		return false
+	}
+	text := plainText(data)
+	isBeginning := bytes.HasPrefix(good, data) || strings.HasPrefix(plainText(good), text) // a cut can split a character
+	return isBeginning && text != "" && hasNoRules(data) && !hasNoRules(good)
+}
+
+// plainText returns a file's text without the differences that an editor may add when it saves.
+func plainText(data []byte) string {
+	text, _ := textfile.Decode(data)
+	return strings.TrimRight(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), " \t\n")
+}
+
+// hasNoRules reports whether a file is valid YAML without an entry under situations.
+func hasNoRules(data []byte) bool {
+	root := yamlfile.Read(yamlfile.File{Data: data}, &yamlfile.Kind{MayBeEmpty: true}).Root
+	if root == nil {
+		return false
+	}
+	for i := 0; i+1 < len(root.Content); i += 2 {
+		if root.Content[i].Value == "situations" {
+			return len(yamlfile.Follow(root.Content[i+1]).Content) == 0
+		}
+	}
+	return true
+}
