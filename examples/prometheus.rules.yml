@@ -142,7 +142,7 @@ groups:
             unless situationd_warnings{code=~"alerts-not-sent|alertmanager-down|bad-members|bad-web-config"}
             unless (situationd_warnings{code=~"unwatched|bad-stored-rules|rule-missing"} and on (job, instance) instance:situationd_sent{alertname="RuleMissing"})
             unless (situationd_warnings{code="starved"} and on (job, instance) instance:situationd_sent{alertname="Starved"})
-            unless (situationd_warnings{code="lowered-while-observing"} and on (job, instance) instance:situationd_sent{alertname="StillLowered"})
+            unless (situationd_warnings{code=~"lowered-while-observing|lowered-by-disabled-rule"} and on (job, instance) instance:situationd_sent{alertname="StillLowered"})
             unless (situationd_warnings{code="rule-cannot-act"} and on (job, instance) instance:situationd_sent{alertname="RuleCannotAct"})
             unless (situationd_warnings{code="old-drain"} and on (job, instance) instance:situationd_sent{alertname="StillDrained"})
         for: 15m

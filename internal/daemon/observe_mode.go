@@ -14,7 +14,6 @@ import (
 	"github.com/situationd/situationd/internal/daemon/lease"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -158,8 +157,8 @@ func (l *leftovers) warnings() (texts []string) {
 		texts = append(texts, fmt.Sprintf("%s is lowered to %s(%s), and this daemon only observes; %[5]s restores %[2]s(%[4]s), so run it once the instance has a reader",
 			s.Target.Queue, s.Attr, s.After, s.Before, cmdline.For(s.Target.QMgr, "revert", s.Target.Queue)))
 	}
-	if omitted := len(lowered) - maxLeftoverWarnings; omitted > 0 {
-		texts = append(texts, wording.CountAs(omitted, "more value is", "more values are")+" lowered; "+cmdline.For(lowered[0].Target.QMgr, "lowered")+" lists all")
+	if len(lowered) > maxLeftoverWarnings {
+		texts = append(texts, describeOmittedValues(lowered[maxLeftoverWarnings:]))
 	}
 	return texts
 }

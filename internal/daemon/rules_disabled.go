@@ -1,0 +1,69 @@
+package daemon
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/util/cmdline"
+	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+// disabledRules maps the present and former names of the rules with enabled: false to their present names. Such a
+// rule never clears, so its values stay until a person restores them.
+type disabledRules map[string]string
+
+func findDisabledRules(rules *situations.RuleSet) disabledRules {
+	disabled := disabledRules{}
+	for _, s := range rules.Situations {
+		if s.Enabled {
+			continue
+		}
+		disabled[s.Name] = s.Name
+		if s.RenamedFrom != "" {
+			disabled[s.RenamedFrom] = s.Name
+		}
+	}
+	return disabled
+}
+
+// holdAlone reports whether only disabled rules hold a value. A revert would be wrong while another rule needs it.
+func (d disabledRules) holdAlone(value *actions.Standing) bool {
+	return len(value.Rules) > 0 && !slices.ContainsFunc(value.Rules, func(name string) bool { return d[name] == "" })
+}
+
+// describe returns a sentence for each object on which disabled rules leave values. lowered is sorted by object.
+func (d disabledRules) describe(lowered []actions.Standing) (texts []string) {
+	left := slices.DeleteFunc(lowered, func(value actions.Standing) bool { return !d.holdAlone(&value) })
+	for len(left) > 0 && len(texts) < maxLeftoverWarnings {
+		target, rule := left[0].Target, d[left[0].Rules[0]]
+		var present, saved []string
+		for ; len(left) > 0 && left[0].Target == target; left = left[1:] {
+			present = append(present, left[0].Attr+"("+left[0].After+")")
+			saved = append(saved, left[0].Attr+"("+left[0].Before+")")
+		}
+		texts = append(texts, fmt.Sprintf("%s stays at %s, because its rule %s has enabled: false; %s restores %s",
+			target.Queue, strings.Join(present, " "), rule, cmdline.For(target.QMgr, "revert", target.Queue), strings.Join(saved, " ")))
+	}
+	if len(left) > 0 {
+		texts = append(texts, describeOmittedValues(left))
+	}
+	return texts
+}
+
+// describeOmittedValues counts the lowered values that get no warning of their own.
+func describeOmittedValues(omitted []actions.Standing) string {
+	return wording.CountAs(len(omitted), "more value is", "more values are") + " lowered; " + cmdline.For(omitted[0].Target.QMgr, "lowered") + " lists all"
+}
+
+// describeDisabledValues describes the values that stay changed under these rules. The engine of an observing daemon
+// has changed none.
+func describeDisabledValues(rules *situations.RuleSet, engine *actions.Engine, observes bool) []string {
+	disabled := findDisabledRules(rules)
+	if observes || len(disabled) == 0 {
+		return nil
+	}
+	return disabled.describe(engine.Lowered())
+}

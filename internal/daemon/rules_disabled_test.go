@@ -1,0 +1,34 @@
+package daemon
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/situations"
+)
+
+func TestDisabledRules_DescribeOnlyTheirOwnValues(t *testing.T) {
+	t.Parallel()
+	disabled := findDisabledRules(&situations.RuleSet{Situations: []*situations.Situation{{Name: "On", Enabled: true}, {Name: "Off", RenamedFrom: "Old"}}})
+	value := func(item, attr string, rules ...string) actions.Standing {
+		return actions.Standing{Out: actions.Out{Target: actions.Target{QMgr: "QM1", Queue: item}, Attr: attr, Before: "5", After: "0"}, Rules: rules}
+	}
+	got := disabled.describe([]actions.Standing{
+		value("A", "CLWLPRTY", "On"), value("B", "CLWLPRTY", "Off", "On"), value("C", "CLWLPRTY", "Off", actions.DrainName),
+		value("CHANNEL(X)", "CLWLPRTY", "Old"), value("CHANNEL(X)", "CLWLRANK", "Off"), value("D", "CLWLPRTY"),
+	})
+	want := "CHANNEL(X) stays at CLWLPRTY(0) CLWLRANK(0), because its rule Off has enabled: false; " +
+		"situationd revert 'CHANNEL(X)' --qmgr QM1 restores CLWLPRTY(5) CLWLRANK(5)"
+	if !slices.Equal(got, []string{want}) {
+		t.Errorf("got %q", got)
+	}
+	var many []actions.Standing
+	for i := range maxLeftoverWarnings + 3 {
+		many = append(many, value(fmt.Sprint("Q", i), "CLWLPRTY", "Off"))
+	}
+	if rest := disabled.describe(many)[maxLeftoverWarnings:]; !slices.Equal(rest, []string{"3 more values are lowered; situationd lowered --qmgr QM1 lists all"}) {
+		t.Errorf("the list ends with %q", rest)
+	}
+}
