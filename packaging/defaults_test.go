@@ -44,12 +44,12 @@ func TestPackages_HaveNoConfigurationFile(t *testing.T) {
 	}
 }
 
-// A site copies these files between hosts of different releases, and they stay after a downgrade.
-func TestDefaults_RulesHaveVersion2(t *testing.T) {
+// The recipes of the manual need version 3.
+func TestDefaults_RulesHaveVersion3(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"etc/rules.yaml", "etc/survey.yaml"} {
-		if !strings.Contains(read(t, name), "\nversion: 2\n") {
-			t.Errorf("%s lacks version: 2", name)
+		if !strings.Contains(read(t, name), "\nversion: 3\n") {
+			t.Errorf("%s lacks version: 3", name)
 		}
 	}
 }

@@ -257,7 +257,7 @@ func (m *manual) install() {
 	}
 	put("../../examples/situationd.yaml", host+"/etc/situationd/situationd.yaml", strings.NewReplacer())
 	put("../../packaging/etc/rules.yaml", host+"/etc/situationd/rules.yaml", strings.NewReplacer(
-		"situations: []", "situations: [availability: {queue: DCQ1, cluster: C1, by: priority, max_wait: 6s}]"))
+		"\nsituations:", "\nsituations: [availability: {queue: DCQ1, cluster: C1, by: priority, max_wait: 6s}]"))
 }
 
 // operationsCluster starts the manual's queue managers and daemon, and defines the queues.

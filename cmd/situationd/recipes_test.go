@@ -21,7 +21,7 @@ var (
 	recipePart  = regexp.MustCompile(`(?m)^<(\w+)>\n`)
 )
 
-// TestRecipes runs each recipe of the manual alone, over connect: mqi, with the example's authorities.
+// TestRecipes runs each recipe of the manual alone in the file that init wrote, over connect: mqi, with the example's authorities.
 func TestRecipes(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()

@@ -2,8 +2,7 @@
 #
 # Your rules. `situationd report -o rules` proposes them from the survey. Example:
 #
-#   situations:
-#     - availability: {queue: ORDERS, cluster: C1, by: priority, max_wait: 1m, redistribute: {early: true}}
+#   - availability: {queue: ORDERS, cluster: C1, by: priority, max_wait: 1m, redistribute: {early: true}}
 #
 # This rule lowers an instance of ORDERS that no application reads, moves its waiting messages to a
 # served instance, and restores it when a reader returns. With observe: true it only journals that.
@@ -11,5 +10,6 @@
 #   ALTER QLOCAL(ORDERS) CLWLPRTY(5) MONQ(MEDIUM)
 #
 # More examples: /usr/share/doc/situationd/examples
-version: 2
-situations: []
+# Add rules, such as the recipes in the manual's rules.md, at the end of this file.
+version: 3
+situations:

@@ -27,11 +27,11 @@ data:
     observe: true          # read `situationd actions` for some days, then write false
     http: {listen: "127.0.0.1:9420", operators: []}   # a login that you add for peers can only read
   survey.yaml: |
-    version: 2
+    version: 3
     situations:
       - availability: {name: survey, queue: "*", cluster: "*", by: priority, observe: true}
   rules.yaml: |
-    version: 2
+    version: 3
     situations:
       - availability: {queue: APP.ORDERS, cluster: C1, by: priority, max_wait: 1m, redistribute: {early: true}}
 ---

@@ -68,7 +68,7 @@ func (s *State) operatorFiles() []file {
 
 // memberFiles returns all that a daemon needs in /etc/situationd.
 func (s *State) memberFiles(d *Daemon) []file {
-	out := append(s.Site.sharedFiles(), ruleFiles()...)
+	out := append(s.Site.sharedFiles(), s.Site.ruleFiles()...)
 	for _, name := range d.Client.Copies {
 		out = append(out, file{name: d.own(name), text: s.copies[d.QMgr][name], access: serviceGroup, given: true})
 	}

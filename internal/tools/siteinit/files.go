@@ -1,6 +1,7 @@
 package siteinit
 
 import (
+	"bytes"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -60,7 +61,7 @@ func (s *State) files(p *Place) []file {
 	if s.hasClients() {
 		return s.clientsFiles()
 	}
-	out := slices.Concat(s.Site.sharedFiles(), ruleFiles(), s.loginFiles())
+	out := slices.Concat(s.Site.sharedFiles(), s.Site.ruleFiles(), s.loginFiles())
 	for i := range s.Daemons {
 		out = append(out, s.daemonFiles(&s.Daemons[i])...)
 	}
@@ -80,12 +81,24 @@ func (s *Site) sharedFiles() []file {
 	}
 }
 
-func ruleFiles() (out []file) {
-	for _, name := range []string{"rules.yaml", "survey.yaml"} {
-		text, _ := packaged("etc/" + name)
-		out = append(out, file{name: name, text: text, seed: true})
+// placeholderRule ends a new rule file in an older site, whose daemons may come from an older image or package.
+// They would also read "situations: []", but no recipe can be pasted below that.
+const placeholderRule = `  # Release 0.6.0 needs an entry here. This one does nothing; delete it when you add a rule.
+  - {name: Placeholder, enabled: false, watch: {queue: NONE}, formula: CURDEPTH > 0, severity: info}
+`
+
+func (s *Site) ruleFiles() []file {
+	rules, _ := packaged("etc/rules.yaml")
+	survey, _ := packaged("etc/survey.yaml")
+	if !s.ReadsEmptyRules {
+		rules += placeholderRule
 	}
-	return out
+	return []file{{name: "rules.yaml", text: rules, seed: true}, {name: "survey.yaml", text: survey, seed: true}}
+}
+
+// isDefault reports whether text is a file of the package, as the package or init has written it.
+func isDefault(name string, text []byte) bool {
+	return packaging.IsDefault(name, bytes.TrimSuffix(text, []byte(placeholderRule)))
 }
 
 // loginFiles returns the logins that only the site's authority knows.

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/packaging"
 )
 
 // Plan is what one run does. Its exported fields hold no secret.
@@ -148,5 +147,5 @@ func (p *Plan) isFirst(name string) bool { return slices.Index(p.during[name], u
 
 func (p *Plan) hasOwnRules() bool {
 	text, _ := p.host.Read(filepath.Join(p.host.Dir, "rules.yaml")) // addFile has reported an error
-	return text != nil && !packaging.IsDefault("rules.yaml", text)
+	return text != nil && !isDefault("rules.yaml", text)
 }

@@ -29,7 +29,7 @@ const (
 // authority of its own. A host that starts over keeps its former site's settings, and none of its secrets.
 func newSite(h *Host, r *Request) (s *State, err error) {
 	s = &State{
-		Site:      Site{Format: format, ID: rand.Text(), FirstHost: h.Name, Hashes: map[string]string{}, Keys: map[string]string{}},
+		Site:      Site{Format: format, ID: rand.Text(), FirstHost: h.Name, Hashes: map[string]string{}, Keys: map[string]string{}, ReadsEmptyRules: true},
 		Authority: &Authority{Passwords: map[string]string{}},
 	}
 	othersNeedCertificates := h.clients != nil && len(h.chosen(r.QMgrs)) < len(h.QMgrs)
@@ -38,6 +38,7 @@ func newSite(h *Host, r *Request) (s *State, err error) {
 		s.Site.Members = slices.Clone(former.Members)
 		s.Site.Alertmanagers = former.Alertmanagers
 		s.Site.AlertLabels = former.AlertLabels
+		s.Site.ReadsEmptyRules = former.ReadsEmptyRules
 		s.Site.CompanyCA = former.CompanyCA
 		s.Site.CA = former.CompanyCA
 		needsOwnCA = former.ownCA() != ""

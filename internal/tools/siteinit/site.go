@@ -54,6 +54,8 @@ type Site struct {
 	AlertLabels   map[string]string `json:"alert_labels,omitempty"`
 	// Keys has the certificate and key that init has made for each member, in PEM. A host that has joined keeps only its own.
 	Keys map[string]string `json:"keys"`
+	// ReadsEmptyRules marks a site that began after release 0.6.0, so that its daemons accept an empty key situations.
+	ReadsEmptyRules bool `json:"reads_empty_rules,omitempty"`
 }
 
 // Member is a queue manager and the address of its daemon. A highly available one has several hosts.

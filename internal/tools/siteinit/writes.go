@@ -12,7 +12,6 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/internal/util/textfile"
-	"github.com/situationd/situationd/packaging"
 )
 
 // Write is the change of one file.
@@ -100,7 +99,7 @@ func (p *Plan) addFile(f file, earlier []string, force bool) error {
 	p.next.Written[f.name] = []string{sum}
 	p.contents[f.name] = old
 	written := p.during[f.name]
-	absent := old == nil || !f.seed && packaging.IsDefault(f.name, old)
+	absent := old == nil || !f.seed && isDefault(f.name, old)
 	isText := func(text string) bool {
 		if filepath.Ext(f.name) == ".pem" && samePEM(old, []byte(text)) {
 			return servedCertificate(old).Equal(servedCertificate([]byte(text)))
@@ -193,7 +192,7 @@ func (p *Plan) addFormerFile(name string) error {
 	isUnedited := slices.Contains(p.during[name], checksum(old))
 	if p.host.clients != nil && filepath.IsLocal(name) {
 		obsolete = true
-		isUnedited = isUnedited || packaging.IsDefault(filepath.Base(name), old)
+		isUnedited = isUnedited || isDefault(filepath.Base(name), old)
 	}
 	if obsolete && isUnedited {
 		p.Writes = append(p.Writes, Write{Path: path, Remove: true, old: old})
