@@ -95,7 +95,9 @@ func (p *plainActor) act(k Key, edge Edge, a *Action, row *Row) ActionOutcome {
 				p.base[a.ClaimKey(k)] = now
 			}
 		}
-	case VerbExec, VerbEvent:
+	case VerbExec:
+		o.Action = "exec"
+	case VerbEvent:
 	}
 	return o
 }

@@ -44,15 +44,10 @@ func SelectTypes(s *Situation) {
 // implied only if its own definition has every attribute that the rule needs. A rule on depths would otherwise be
 // unknown for a remote queue, and alert twice for a queue with an alias.
 func ImpliedTypes(s *Situation) (types []string) {
-	w := &s.Watch
-	hasPlainPattern := WatchedGroup(w) == formula.GroupQueue && w.Queue.Patterns() && len(w.Types) == 0
-	if !hasPlainPattern || s.Availability != "" || attributesInConditions(s) == 0 {
+	used := AttrsThatChooseTypes(s)
+	if used == 0 || slices.ContainsFunc(conditionsOf(s), needsLocalQueue) {
 		return nil
 	}
-	if slices.ContainsFunc(conditionsOf(s), needsLocalQueue) || slices.ContainsFunc(slices.Concat(s.Actions, s.OnClear), changesMQ) {
-		return nil
-	}
-	used := attributesInConditions(s) | attributesInActions(s)
 	if used&^formula.AliasAttrs == 0 {
 		types = append(types, TypeAlias)
 	}
@@ -60,6 +55,20 @@ func ImpliedTypes(s *Situation) (types []string) {
 		types = append(types, TypeRemote)
 	}
 	return types
+}
+
+// AttrsThatChooseTypes returns the attributes that an implied type must have, or 0 if the watch or the actions of the
+// situation allow no implied type.
+func AttrsThatChooseTypes(s *Situation) uint64 {
+	w := &s.Watch
+	hasPlainPattern := WatchedGroup(w) == formula.GroupQueue && w.Queue.Patterns() && len(w.Types) == 0
+	if !hasPlainPattern || s.Availability != "" || attributesInConditions(s) == 0 {
+		return 0
+	}
+	if slices.ContainsFunc(slices.Concat(s.Actions, s.OnClear), changesMQ) {
+		return 0
+	}
+	return attributesInConditions(s) | attributesInActions(s)
 }
 
 // needsLocalQueue reports whether a formula has inputs other than attributes that only a local queue may supply.

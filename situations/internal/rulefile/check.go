@@ -9,10 +9,10 @@ import (
 )
 
 // checkAcrossSituations checks the situations of a rule set against each other.
-func checkAcrossSituations(list []*parsedSituation, probes []rule.Probe, budget int) {
+func checkAcrossSituations(list []*parsedSituation, probes []rule.Probe, budget int, used *loadTotals) {
 	checkUniqueNames(list)
 	w := &checkBudget{remaining: budget}
-	w.checkUntil(list)
+	w.checkUntil(list, used)
 	w.checkRefs(list)
 	checkProbes(list, probes)
 	checkRenamed(list)

@@ -105,7 +105,7 @@ func findRefChain(from, to *parsedSituation, byName map[string]*parsedSituation,
 
 // checkUntil rejects an until that names an unknown situation or forms a cycle. A cycle would have
 // no valid evaluation order.
-func (w *checkBudget) checkUntil(list []*parsedSituation) {
+func (w *checkBudget) checkUntil(list []*parsedSituation, used *loadTotals) {
 	byName := map[string]*parsedSituation{}
 	for _, s := range list {
 		byName[s.Name] = s
@@ -135,7 +135,9 @@ func (w *checkBudget) checkUntil(list []*parsedSituation) {
 		}
 		if !other.Enabled || !w.situationsOverlap(other, s) {
 			s.doc.Warn(at, "until-never", "", "%s is never open for an item that %s watches, so it ends nothing", name, s.Name)
+			continue
 		}
+		noteUntil(s, other, used)
 	}
 }
 

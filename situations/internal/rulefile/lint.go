@@ -18,6 +18,7 @@ func (l *loader) lintSituation(s *parsedSituation, entries yamlfile.Entries) {
 	if s.Formula != nil && s.Recovery != nil {
 		l.lintRecovery(s)
 	}
+	l.noteAttempts(s)
 	lowered := false
 	for i := range s.Actions {
 		a := &s.Actions[i]

@@ -74,7 +74,7 @@ func loadWithBudget(budget int, std Standards, files ...yamlfile.File) (*rule.Se
 	}
 	rs.Revision = hex.EncodeToString(digest.Sum(nil))[:12]
 	if complete { // else the skipped situations would seem to be missing
-		checkAcrossSituations(situations, rs.Probes, budget)
+		checkAcrossSituations(situations, rs.Probes, budget, used)
 	}
 	var problems []yamlfile.Problem
 	for _, d := range docs {

@@ -64,3 +64,39 @@ func TestVersion3_ClockRules_NeedOneSample(t *testing.T) {
 		}
 	}
 }
+
+func TestNotes_TrapsBesideTheRecipes(t *testing.T) {
+	t.Parallel()
+	const (
+		queue   = `watch: {queue: "A*"}, formula: `
+		put     = queue + `PUT == "DISABLED"`
+		restart = queue + "IPPROCS == 0, actions: [{event: x}, {exec: [/bin/x], attempts: 3}]"
+		until   = queue + "CURDEPTH > 80, until: {situation: C}}\n  - {name: C, severity: critical, " + queue
+	)
+	for _, c := range []struct{ keys, want string }{
+		{restart, ""},
+		{restart + ", act_again: {after: 5m}", "attempts-again"},
+		{restart + ", act_again: every_sample", "attempts-again"},
+		{restart + ", act_again: {after: 5m}, until: {after: 14m}", ""},
+		{until + "CURDEPTH > 90", "until-stays-closed"},
+		{until + "CURDEPTH * 2 > MAXDEPTH", "until-stays-closed"},
+		{until + "CURDEPTH > 80, for: 1h", ""},
+		{until + "CURDEPTH == 0", ""},
+		{put, ""},
+		{put + ` or GET == "DISABLED"`, "skips-remote"},
+		{put + " or known(MSGAGE) and MSGAGE > 9", "skips-remote"},
+		{put + ", recovery: IPPROCS > 0", "skips-remote"},
+		{put + `, actions: [{event: "${CURDEPTH}"}]`, "skips-remote"},
+		{put + " and CURDEPTH > 0", ""},
+		{put + ` and TYPE == "QLOCAL" or CURDEPTH > 0`, ""},
+		{`watch: {queue: "A*", type: [local, alias]}, formula: PUT == "DISABLED" or GET == "DISABLED"`, ""},
+	} {
+		_, problems := loadOne(3, c.keys)
+		if len(problems) == 0 && c.want == "" {
+			continue
+		}
+		if len(problems) != 1 || problems[0].Code != c.want || !problems[0].IsNote {
+			t.Errorf("%s: %v, want the note %q", c.keys, problems, c.want)
+		}
+	}
+}

@@ -32,7 +32,9 @@ func (l *loader) noteTypes(s *parsedSituation) {
 	message, help := l.neverTrueForTypes(s.Situation)
 	if message != "" {
 		l.Note(l.At(s.formulaNode), "never-true", help, "%s", message)
+		return
 	}
+	l.noteSkippedRemotes(s)
 }
 
 // neverTrueForTypes returns a message and its fix if the formula cannot be true for a queue that the situation watches,
