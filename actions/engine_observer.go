@@ -198,6 +198,7 @@ func (st *state) previewAction(obs *situations.Observation, in *situations.Inten
 	f := st.factsFor(&target{Target: t}, &entry{intent: *in}, a, now)
 	f.Sampled, f.Grace, f.Repository, f.Queues, f.NeverMove = true, 0, obs.Repository, obs.Rows, false
 	f.Row, f.Present = decide.RowOf(obs, t.Queue)
+	f.Disabled = false // the new rules have made this intent, whatever the rules in force state
 	f.Person = decide.StrictestHold(holds, t.Queue, &f.Row, now)
 	if tg := st.outbox.targets[t]; tg != nil {
 		decide.OverlayValues(&f.Row, tg.simulated)

@@ -51,6 +51,9 @@ func (e *Engine) acceptSample(obs *situations.Observation) {
 			if sampled && en.isMoving() {
 				e.haltWithoutTarget(tg, en, obs)
 			}
+			if en.isMoving() && e.isDisabled(&en.intent) {
+				en.haltMove(decide.ReasonDisabled)
+			}
 			if sampled {
 				e.reconciler.watchAdoptedReset(en, obs.At)
 				e.putBackOnShortage(tg, en, obs)

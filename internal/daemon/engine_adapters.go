@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"context"
+	"slices"
 
 	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations"
@@ -62,6 +63,11 @@ func (i itemLookup) ServiceState(key situations.Key) situations.ServiceState {
 
 // Maintained reports whether a maintenance window of the item's situation is open.
 func (i itemLookup) Maintained(key situations.Key) bool { return i.daemon.runner.Maintained(key) }
+
+// IsDisabled reports whether a situation has enabled: false.
+func (i itemLookup) IsDisabled(situation string) bool {
+	return slices.ContainsFunc(i.daemon.rules.Load().Situations, func(s *situations.Situation) bool { return !s.Enabled && s.Name == situation })
+}
 
 // Count returns the number of items of a situation.
 func (i itemLookup) Count(situation string) int { return i.daemon.runner.Count(situation) }

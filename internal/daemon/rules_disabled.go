@@ -1,9 +1,11 @@
 package daemon
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/util/cmdline"
@@ -66,4 +68,24 @@ func describeDisabledValues(rules *situations.RuleSet, engine *actions.Engine, o
 		return nil
 	}
 	return disabled.describe(engine.Lowered())
+}
+
+// intervalWithoutRules is the time between the samples of sampleWithoutRules.
+const intervalWithoutRules = 5 * time.Second
+
+// sampleWithoutRules requests samples while no rule schedules any, and the last rules have left values or actions behind.
+// A restore needs a sample, and only a sample shows that a person has restored a value.
+func sampleWithoutRules(ctx context.Context, runner *situations.Runner, engine *actions.Engine) {
+	ticker := time.NewTicker(intervalWithoutRules)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+		}
+		if runner.Next().IsZero() && len(engine.Kept()) > 0 {
+			runner.SampleSoon()
+		}
+	}
 }

@@ -21,6 +21,7 @@ const (
 	HoldJournal      Code = "journal"          // the journal cannot be written
 	HoldPerson       Code = "hold"             // a person has set a hold
 	HoldMaintenance  Code = "maintenance"      // a maintenance window is in effect
+	HoldDisabled     Code = "disabled"         // the rule has enabled: false
 	HoldBudget       Code = "budget"           // the budget for this minute is used up
 	HoldBreaker      Code = "breaker"          // too many objects of the situation opened at once
 	HoldConflict     Code = "conflict"         // two rules claim different values for the attribute
@@ -104,6 +105,7 @@ type Facts struct {
 	Maintained bool
 	Person     *PersonHold
 	Broken     string
+	Disabled   bool   // the rule has enabled: false, and the action is no restore
 	Cancelled  string // the person who cancelled this intent's moves
 	V6         bool   // workload order before MQ 8
 	Careful    bool   // see actions.Options
@@ -311,8 +313,11 @@ func RequiredInstances(a *situations.Action, g *situations.GuardLimits, row *sit
 	return g.Need(row.InstanceCount())
 }
 
-// OperatorHolds returns the holds that stop all actions, even raising: a maintenance window, and a
-// person's hold.
+// ReasonDisabled is the text of HoldDisabled.
+const ReasonDisabled = "the rule has enabled: false"
+
+// OperatorHolds returns the holds that stop all actions, even raising: a maintenance window, a disabled
+// rule, and a person's hold.
 func OperatorHolds(f *Facts) []Hold {
 	var holds []Hold
 	if f.Person != nil {
@@ -320,6 +325,9 @@ func OperatorHolds(f *Facts) []Hold {
 	}
 	if f.Maintained {
 		holds = append(holds, Hold{Code: HoldMaintenance, Text: "a maintenance window is open"})
+	}
+	if f.Disabled {
+		holds = append(holds, Hold{Code: HoldDisabled, Text: ReasonDisabled})
 	}
 	return holds
 }
