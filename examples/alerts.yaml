@@ -30,7 +30,7 @@ situations:
 
   - name: NoGet
     watch: {queue: "*", type: local}
-    formula: CURDEPTH > 0 and (IPPROCS == 0 or known(LGETAGE) and LGETAGE > 60)
+    formula: CURDEPTH > 0 and (IPPROCS == 0 or (LGETAGE ?? 0) > 60)
       and not $set_aside
     for: 10m
     alert: {summary: "${CURDEPTH} messages on ${QUEUE} of ${QMGR} are not being read",
@@ -66,7 +66,7 @@ situations:
 
   - name: LogOrDiskFull
     watch: {qmgr: "*"}
-    formula: known(LOGINUSE) and LOGINUSE > 80 or known(LOGFSUSE) and LOGFSUSE > 90 or known(DATFSUSE) and DATFSUSE > 90 or known(QMFSUSE) and QMFSUSE > 90
+    formula: (LOGINUSE ?? 0) > 80 or max(LOGFSUSE ?? 0, DATFSUSE ?? 0, QMFSUSE ?? 0) > 90
     for: 1m
     alert: {severity: critical, summary: "${QMGR} uses ${LOGINUSE} % of its log, ${LOGFSUSE} % of the log disk, ${DATFSUSE} % of the data disk, ${QMFSUSE} % of all its disk space",
       runbook: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#logordiskfull"}
