@@ -54,10 +54,12 @@ var largeSites = []*outage{
 	{
 		id: "91", name: "readers poll beside 2,000 clients and 1,000 queues; one dies", noneLate: true, cost: large,
 		entrants: []*contender{asProtect}, readers: quickPolls,
-		site: largeSite(largeqm.Shape{Queues: 1000, Clients: 2000}, monitoring{scrape: true, alerts: true}),
+		site: site{
+			shape:      largeqm.Shape{Queues: 1000, Clients: 2000, ReplyTime: largeqm.ReplyTime},
+			monitoring: monitoring{scrape: true, alerts: true}, protected: true,
+		},
 		script: func(p *play) {
-			p.silence(time.Minute)
-			p.wait(6 * time.Minute) // long enough for another inquiry of the clients
+			p.wait(2 * time.Minute) // the daemon reads the clients meanwhile
 			p.expectNoChange()
 			p.setReaders(dead, p.instances[0])
 			p.wait(75 * time.Second)
