@@ -26,6 +26,7 @@ func collectInputs(root *term) Info {
 		}
 		info.Calculates = info.Calculates || !slices.Contains(comparingForms, t.form)
 	})
+	info.UsesReaders = root.has(formReaders)
 	info.UsesReadersOrKnown = root.has(formReaders, formKnown)
 	info.Joins = root.has(formJunction)
 	info.mayBeSlow = root.spendsSteps()

@@ -100,8 +100,7 @@ func (s *Situation) RunsWhileDown() bool {
 // looksAtReaders reports whether a situation's condition may depend on the readers of a queue.
 func looksAtReaders(s *Situation) bool {
 	info := formula.InfoOf(s.Formula)
-	callsReaders := info.UsesReadersOrKnown && strings.Contains(s.Formula.String(), "READERS")
-	return callsReaders || info.UsedAttrs&formula.QueueTable.Bits("IPPROCS") != 0 || len(info.Situations) > 0
+	return info.UsesReaders || info.UsedAttrs&formula.QueueTable.Bits("IPPROCS") != 0 || len(info.Situations) > 0
 }
 
 // Item returns the item of the key.

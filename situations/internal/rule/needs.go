@@ -2,7 +2,6 @@ package rule
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/situationd/situationd/situations/internal/formula"
@@ -223,9 +222,7 @@ func conditionsOf(s *Situation) []*formula.Formula {
 	return slices.DeleteFunc(list, func(f *formula.Formula) bool { return f == nil })
 }
 
-func callsReaders(f *formula.Formula) bool {
-	return usesReadersOrKnown(f) && strings.Contains(f.String(), "READERS")
-}
+func callsReaders(f *formula.Formula) bool { return formula.InfoOf(f).UsesReaders }
 
 func usesReadersOrKnown(f *formula.Formula) bool { return formula.InfoOf(f).UsesReadersOrKnown }
 
