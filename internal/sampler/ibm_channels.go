@@ -60,7 +60,8 @@ func (c *channelAnswers) want(n *situations.Needs, metrics bool) {
 		a.onlyOnce = !metrics && !slices.Contains(defined, "*")
 		a.isUrgent = a.isUrgent && slices.Contains(defined, "*")
 	}
-	forRules := slices.Contains(clients, "*") || c.refusesFilter && (n.Channels || n.QMgr || metrics)
+	needsStatus := n.Channels || n.QMgr || metrics
+	forRules := slices.Contains(clients, "*") || c.refusesFilter && needsStatus
 	if forRules || metrics && !c.noClientMetrics {
 		a := add(allChannelStatus)
 		a.onlyClientMetrics = !forRules
@@ -112,7 +113,8 @@ func (c *channelAnswers) isCovered(a *channelAnswer) bool {
 // due returns the inquiries to make before the next sample.
 func (c *channelAnswers) due(now time.Time) []*channelAnswer {
 	return slices.DeleteFunc(slices.Clone(c.wanted), func(a *channelAnswer) bool {
-		return a.fitsSample() || c.isCovered(a) || now.Before(a.dueAt) || a.onlyOnce && a.isLong
+		isSampled, isDone := a.fitsSample() || c.isCovered(a), a.onlyOnce && a.isLong
+		return isSampled || isDone || now.Before(a.dueAt)
 	})
 }
 

@@ -20,7 +20,8 @@ func (c *checker) checkUnary(n *ast.UnaryNode) *term {
 	}
 	switch n.Operator {
 	case "not", "!":
-		if t = asCondition(t); t.kind != kindBool {
+		t = asCondition(t)
+		if t.kind != kindBool {
 			c.fail(n, "type", "", "%s negates a condition; %s is %s", n.Operator, c.source(n.Node), t.kind)
 			if t.kind.isNumeric() {
 				from, to := c.span(n)
@@ -169,7 +170,8 @@ func (c *checker) checkTextTest(n *ast.BinaryNode, left, right *term) *term {
 		return c.failAt(n.Location().From, n.Location().To, "type", "", "%s compares texts; here it is used between %s and %s", n.Operator, left.kind, right.kind)
 	}
 	t := newTerm(formTextTest, kindBool, n.Operator, left, right)
-	if t.pattern = c.patterns.byNode[n.Right]; n.Operator == "matches" && t.pattern == nil {
+	t.pattern = c.patterns.byNode[n.Right]
+	if n.Operator == "matches" && t.pattern == nil {
 		return c.fail(n.Right, "type", "", "the pattern after matches must be a text in quotes")
 	}
 	return t

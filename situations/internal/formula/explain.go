@@ -76,7 +76,8 @@ func ExplainWith(f *Formula, row *Row, inputs Inputs) []Part {
 		out = append(out, e.explain(f, c))
 	}
 	// The whole formula can fail although no comparison does, for example by running out of steps.
-	if e.err = nil; e.Eval(f) == Unknown && e.err != nil {
+	e.err = nil
+	if e.Eval(f) == Unknown && e.err != nil {
 		reason := e.failure()
 		if !slices.ContainsFunc(out, func(p Part) bool { return strings.HasSuffix(p.Values, reason) }) {
 			out = append(out, Part{Text: "the whole formula", Values: reason, Result: Unknown})

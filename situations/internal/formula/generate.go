@@ -58,7 +58,8 @@ func (g *generator) tryCost(root *term) {
 	row := exampleRow(g.table, strings.Repeat("X", longestName))
 	e := &g.scratch
 	e.Load(&row, 0)
-	if e.run(program, maxSteps); e.stepsLeft < 0 {
+	e.run(program, maxSteps)
+	if e.stepsLeft < 0 {
 		g.fail(g.running[len(g.running)-1].node, "too-costly", "to look a name up, use in or a table", "%v", e.err)
 	}
 }

@@ -71,7 +71,8 @@ func (p *patterns) measure(text string) error {
 	} else if err != nil {
 		return fmt.Errorf("%q is not a regular expression", text)
 	}
-	if p.size += patternSize(tree); p.size > maxPatternSize {
+	p.size += patternSize(tree)
+	if p.size > maxPatternSize {
 		return errPatternTooLarge
 	}
 	return nil
