@@ -238,3 +238,16 @@ func TestPulse_Obstacle_StopsItUntilMended(t *testing.T) {
 		})
 	}
 }
+
+func TestPulse_OnlyRepeatedSlownessLengthensThePause(t *testing.T) {
+	t.Parallel()
+	var p pulseState
+	for range quickPulses {
+		p.pauseAfter(time.Millisecond)
+	}
+	for _, want := range []time.Duration{pulseInterval, pauseFactor * time.Second} {
+		if got := p.pauseAfter(time.Second); got != want {
+			t.Errorf("the pause is %v, want %v", got, want)
+		}
+	}
+}
