@@ -59,6 +59,7 @@ const (
 	HoldSpared       = decide.HoldSpared       // no other instance is better, or this one is on trial
 	HoldPeers        = decide.HoldPeers        // too few witnesses, or another daemon goes first
 	HoldDown         = decide.HoldDown         // the queue manager does not answer
+	HoldDisabled     = decide.HoldDisabled     // the rule has enabled: false
 	HoldInactive     = decide.HoldInactive     // this daemon does not act for the queue manager
 	HoldReader       = decide.HoldReader       // no reader has been idle for long enough to end its connection
 )

@@ -278,7 +278,7 @@ type Blocked struct {
 
 // expectedHoldCodes lists the holds that raise no alert, because they are intended, end soon, or have
 // their own alert.
-var expectedHoldCodes = []Code{HoldUnknown, HoldGrace, HoldPerson, HoldMaintenance, HoldDwell, HoldFlapping, HoldSpared, HoldReader, HoldDown, decide.HoldDisabled}
+var expectedHoldCodes = []Code{HoldUnknown, HoldGrace, HoldPerson, HoldMaintenance, HoldDwell, HoldFlapping, HoldSpared, HoldReader, HoldDown, HoldDisabled}
 
 // unexpectedHolds describes the holds of an intent that deserve an alert. The zero value means none.
 type unexpectedHolds struct {

@@ -78,8 +78,8 @@ func TestParse_EveryKey_IsRead(t *testing.T) {
 		Data:         in("state"),
 		HTTP: &HTTP{
 			Listen: "127.0.0.1:9420", WebConfig: in("web.yml"), Operators: []string{"alice", "group:mqops"},
-			ExternalURL: &url.URL{Scheme: "https", Host: "mq.example.com", Path: "/situationd/"},
-			Proxy: &Proxy{
+			ExternalURL:     &url.URL{Scheme: "https", Host: "mq.example.com", Path: "/situationd/"},
+			NoClientMetrics: true, Proxy: &Proxy{
 				From:       []netip.Prefix{netip.MustParsePrefix("10.0.0.5/32"), netip.MustParsePrefix("fd00::/8")},
 				UserHeader: "X-User", GroupsHeader: "X-Groups",
 			},

@@ -301,6 +301,7 @@ var guardWaitTexts = map[actions.Code]string{
 	actions.HoldPeers:        "confirmation from other daemons of the cluster",
 	actions.HoldReader:       "a reader that is idle for long enough",
 	actions.HoldDown:         "the connection: the queue manager does not answer",
+	actions.HoldDisabled:     "its rule, which has enabled: false",
 	actions.HoldInactive:     "the lease: this daemon does not act for the queue manager",
 }
 

@@ -31,7 +31,6 @@ type monitored struct {
 
 func onLargeSite(t *testing.T, shape largeqm.Shape, m monitoring, script func(monitored)) {
 	t.Helper()
-	slowtest.Mark(t)
 	t.Parallel()
 	if m.rules != "" {
 		m.rules = "version: 3\ntimezone: UTC\nsituations:\n" + m.rules
@@ -119,6 +118,7 @@ func isProtected(s *httpapi.Status) bool {
 }
 
 func TestLarge_OpenAlertsOutlastARestart(t *testing.T) {
+	slowtest.Mark(t)
 	onLargeSite(t, largeqm.Shape{Queues: 500, ReplyTime: slowReply}, monitoring{alerts: true, scrape: true}, func(m monitored) {
 		const full = 50 // more than are read by name
 		for i := range full {
@@ -141,6 +141,7 @@ func TestLarge_OpenAlertsOutlastARestart(t *testing.T) {
 }
 
 func TestLarge_QuickQueueManagerKeepsItsSamples(t *testing.T) {
+	slowtest.Mark(t)
 	shape := largeqm.Shape{Queues: 500, Clients: 500, ReplyTime: 100 * time.Microsecond}
 	onLargeSite(t, shape, monitoring{alerts: true, scrape: true}, func(m monitored) {
 		m.wait(time.Minute)
@@ -154,6 +155,7 @@ func TestLarge_QuickQueueManagerKeepsItsSamples(t *testing.T) {
 }
 
 func TestLarge_EachReadingCountsOnce(t *testing.T) {
+	slowtest.Mark(t)
 	const rules = `
   - {name: Grows, watch: {queue: "APP.*"}, formula: CHANGE(CURDEPTH) > 0, for: 1 sample, severity: warning}
   - {name: KeepsGrowing, watch: {queue: "APP.*"}, formula: CHANGE(CURDEPTH) > 0, for: 2 samples, severity: warning}
@@ -193,6 +195,7 @@ func TestLarge_EachReadingCountsOnce(t *testing.T) {
 }
 
 func TestLarge_FailedSliceIsOneBlind(t *testing.T) {
+	slowtest.Mark(t)
 	onLargeSite(t, largeqm.Shape{Queues: 300, ReplyTime: slowReply}, monitoring{alerts: true}, func(m monitored) {
 		m.wait(time.Minute)
 		m.check(m.in.run(m.ctx, "SET AUTHREC PROFILE('APP.Q5*') OBJTYPE(QUEUE) GROUP('sitd') AUTHADD(NONE)"))
@@ -208,6 +211,7 @@ func TestLarge_FailedSliceIsOneBlind(t *testing.T) {
 
 // The answer takes 36 s, which is longer than a sample may take.
 func TestLarge_LongCommandEndsNoProtection(t *testing.T) {
+	slowtest.Mark(t)
 	onLargeSite(t, largeqm.Shape{Clients: 1800, ReplyTime: slowReply}, monitoring{alerts: true, scrape: true}, func(m monitored) {
 		m.upgrade(m.in)
 		m.wait(25 * time.Second)
@@ -228,6 +232,7 @@ func TestLarge_LongCommandEndsNoProtection(t *testing.T) {
 }
 
 func TestLarge_RulesAskOnlyForTheirChannels(t *testing.T) {
+	slowtest.Mark(t)
 	const rules = `  - {name: Rests, watch: {channel: APP.C1}, formula: STATUS == "INACTIVE", severity: warning}`
 	onLargeSite(t, largeqm.Shape{Clients: 400, Channels: 1, ReplyTime: slowReply}, monitoring{alerts: true, rules: rules}, func(m monitored) {
 		m.wait(2 * time.Minute)
@@ -237,6 +242,7 @@ func TestLarge_RulesAskOnlyForTheirChannels(t *testing.T) {
 }
 
 func TestLarge_ReusedClientsDoNotAge(t *testing.T) {
+	slowtest.Mark(t)
 	const rules = `
   - {name: Quiet, watch: {channel: APP.SVRCONN}, formula: LSTMSGAGE > 20, for: 1 sample, severity: warning}
   - {name: Stuck, watch: {channel: APP.SVRCONN}, formula: CHANGE(MSGS) == 0, for: 1 sample, severity: warning}
@@ -251,6 +257,7 @@ func TestLarge_ReusedClientsDoNotAge(t *testing.T) {
 }
 
 func TestLarge_RefusedFilterGetsThePlainInquiry(t *testing.T) {
+	slowtest.Mark(t)
 	const rules = `  - {name: Runs, watch: {channel: "*"}, formula: 'CHLTYPE == "CLUSRCVR" and STATUS == "RUNNING"', severity: warning}`
 	onLargeSite(t, largeqm.Shape{Clients: 10, RefusesFilters: true}, monitoring{rules: rules}, func(m monitored) {
 		m.wait(2 * time.Minute)
@@ -262,8 +269,8 @@ func TestLarge_RefusedFilterGetsThePlainInquiry(t *testing.T) {
 }
 
 func TestLarge_TooSlowPagesOnce(t *testing.T) {
-	const rules = `  - {name: Wide, watch: {queue: "APP.*"}, formula: CURDEPTH > 5, actions: [{put: DISABLED}], severity: warning}`
 	slowtest.Mark(t)
+	const rules = `  - {name: Wide, watch: {queue: "APP.*"}, formula: CURDEPTH > 5, actions: [{put: DISABLED}], severity: warning}`
 	t.Parallel()
 	for name, queues := range map[string]int{"late": 220, "timeout": 400} {
 		t.Run(name, func(t *testing.T) {
@@ -284,6 +291,7 @@ func TestLarge_TooSlowPagesOnce(t *testing.T) {
 }
 
 func TestLarge_ManyWritersDelayNoRescue(t *testing.T) {
+	slowtest.Mark(t)
 	onLargeSite(t, largeqm.Shape{ReplyTime: largeqm.ReplyTime}, monitoring{}, func(m monitored) {
 		m.check(m.in.run(m.ctx, "ALTER QMGR MAXHANDS(9999)"))
 		m.putLocally(m.in, 1, func(conn mqengine.Conn, _ mqengine.Handle) {
@@ -302,6 +310,7 @@ func TestLarge_ManyWritersDelayNoRescue(t *testing.T) {
 }
 
 func TestLarge_PrefixesChangeNoSample(t *testing.T) {
+	slowtest.Mark(t)
 	const rules = `  - {name: Some, watch: {queue: [APP.Q1, APP.Q2, APP.Q3, APP.Q4, APP.Q5, APP.Q6, APP.Q7]}, formula: CURDEPTH > 0, severity: warning}`
 	onLargeSite(t, largeqm.Shape{Queues: 8, Distance: 20 * time.Millisecond}, monitoring{rules: rules, scrape: true}, func(m monitored) {
 		want := func(command string) {
