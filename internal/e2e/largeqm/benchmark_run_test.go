@@ -32,6 +32,9 @@ func (s *site) measure() (f figures) {
 		s.startMonitoring()
 	}
 	<-time.After(settlingTime)
+	if s.row.putRule { // its samples leave the pulses a third of the time, so readers become steady later
+		<-time.After(settlingTime)
+	}
 	if s.row.asRelease {
 		f.series, f.samples = s.countSeriesAndSamples()
 	}
