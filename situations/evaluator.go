@@ -77,7 +77,7 @@ type liveSituation struct {
 	dueAt            time.Time // scheduled time of this sample; zero if the following one has passed too
 	// tickInterval is the interval at this tick. It is cached, because a cron line's interval is costly to compute.
 	tickInterval time.Duration
-	slowSamples  int   // consecutive scheduled samples that were tooOld, up to unknownSamplesToBlind
+	slowSamples  int   // consecutive samples that were tooOld, up to unknownSamplesToBlind
 	countedUntil int64 // the last scheduled sample, in Unix milliseconds; see Row.ReadAt
 	// inMaintenance is set if a maintenance window suppresses actions at this tick. mutedSince is the start
 	// of a window that suppresses alerts.
@@ -115,10 +115,10 @@ func (s *liveSituation) tooOld(age time.Duration) bool { return age > s.maxSampl
 
 func (s *liveSituation) maxSampleAge() time.Duration { return 2 * s.tickInterval }
 
-// countSlow counts a scheduled sample of this age. A failed sample has its own reason.
+// countSlow counts a sample of this age. A failed sample has its own reason.
 func (s *liveSituation) countSlow(obs *Observation, age time.Duration) {
 	switch {
-	case !s.due, obs.Woken, obs.Err != nil:
+	case obs.Woken, obs.Err != nil:
 	case s.tooOld(age):
 		s.slowSamples = min(s.slowSamples+1, unknownSamplesToBlind)
 	default:

@@ -34,7 +34,7 @@ type Burden struct {
 // slowRules returns the rules that decide nothing because the samples take too long, and the time that they all exceed.
 func slowRules(j *Judgement) (rules []*situations.Situation, limit time.Duration) {
 	hasFailed := j.Runner.SampleErr != ""
-	if hasFailed && j.Burden.Timeout == 0 || len(j.Blind) == 0 {
+	if hasFailed && j.Burden.Timeout == 0 || j.Rules == nil {
 		return nil, 0
 	}
 	for _, s := range j.Rules.Situations {
@@ -62,7 +62,7 @@ func (f *finder) addSlowSamples(rules []*situations.Situation, limit time.Durati
 		effect += ", and a dead reader would go unnoticed"
 	}
 	text := "Each sample takes longer than " + wording.Duration(limit) + ", so " + effect + "." + describeBurden(f.Judgement)
-	alert := f.alert(f.add(code, Plain(text)), occasion{since: earliest(f.Blind), detail: text})
+	alert := f.alert(f.add(code, Plain(text)), occasion{since: unknownSince(f.Judgement), detail: text})
 	alert.Labels[labelCause] = causeSlow
 }
 
@@ -109,6 +109,16 @@ func describeBurden(j *Judgement) string {
 		text += "; " + wording.List(names, maxNamedQueues) + wording.Agree(len(names), " needs", " need") + " it"
 	}
 	return text + "."
+}
+
+// unknownSince returns when the last of the unknown items became so.
+func unknownSince(j *Judgement) (since time.Time) {
+	for _, it := range j.Items {
+		if it.Verdict == situations.Unknown && it.Since.After(since) {
+			since = it.Since
+		}
+	}
+	return cmp.Or(since, j.Started)
 }
 
 func earliest(items []situations.BlindItem) time.Time {

@@ -24,7 +24,7 @@ func (j *Judgement) Symptoms() []incident.Symptom {
 	for _, it := range j.Items {
 		isOutdated := (j.Runner.SampleErr != "" || j.Runner.SampledAt.IsZero()) && !goesOnWhileDown(j, it.Key)
 		level := levelOf(j, it)
-		hasFinding := it.Blind && j.isTooSlowFor(it.Key.Situation)
+		hasFinding := it.Verdict == situations.Unknown && j.isTooSlowFor(it.Key.Situation)
 		if level == "" || isOutdated || hasFinding {
 			continue
 		}

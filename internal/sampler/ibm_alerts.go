@@ -157,7 +157,7 @@ func (a *alertQueues) step(ctx context.Context, conn *ibmmq.Conn) (isConnected b
 	switch {
 	case r.isOver():
 		a.beginRound(ctx, conn)
-	case a.read(ctx, conn, r.slices[r.done:r.done+1]):
+	case a.isSampled(r.slices[r.done]), a.read(ctx, conn, r.slices[r.done:r.done+1]):
 		r.done++
 	default: // the round goes on after the reconnection
 		a.nextAt = time.Now().Add(pulseInterval)

@@ -274,8 +274,9 @@ func TestLarge_TooSlowPagesOnce(t *testing.T) {
 	t.Parallel()
 	for name, queues := range map[string]int{"late": 220, "timeout": 400} {
 		t.Run(name, func(t *testing.T) {
-			onLargeSite(t, largeqm.Shape{Queues: queues, ReplyTime: 2 * slowReply}, monitoring{alerts: true, rules: rules}, func(m monitored) {
-				m.wait(5 * time.Minute)
+			onLargeSite(t, largeqm.Shape{Queues: queues, ReplyTime: 2 * slowReply}, monitoring{alerts: true, scrape: true, rules: rules}, func(m monitored) {
+				m.awaitAlert("Blind", time.Minute)
+				m.wait(3 * time.Minute)
 				m.wantAlerts("Blind")
 				s := m.status()
 				problems := fmt.Sprint(s.Attention.Problems)
