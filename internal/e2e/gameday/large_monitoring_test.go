@@ -157,9 +157,10 @@ func TestLarge_QuickQueueManagerKeepsItsSamples(t *testing.T) {
 func TestLarge_EachReadingCountsOnce(t *testing.T) {
 	slowtest.Mark(t)
 	const rules = `
-  - {name: Grows, watch: {queue: "APP.*"}, formula: CHANGE(CURDEPTH) > 0, for: 1 sample, severity: warning}
-  - {name: KeepsGrowing, watch: {queue: "APP.*"}, formula: CHANGE(CURDEPTH) > 0, for: 2 samples, severity: warning}
-  - {name: Lasts, watch: {queue: "APP.*"}, formula: CURDEPTH > 0, for: 3m, severity: warning}
+  - {name: Grows, watch: {queue: "APP.Q7*"}, formula: CHANGE(CURDEPTH) > 0, for: 1 sample, severity: warning}
+  - {name: KeepsGrowing, watch: {queue: "APP.Q7*"}, formula: CHANGE(CURDEPTH) > 0, for: 2 samples, severity: warning}
+  - {name: Lasts, watch: {queue: "APP.Q7*"}, formula: CURDEPTH > 0, for: 3m, severity: warning}
+  - {name: StandsStill, watch: {queue: "APP.*"}, formula: MSGAGE > 9 and CHANGE(MSGAGE) == 0, for: 1 sample, severity: warning}
   - {name: Nightly, watch: {queue: "APP.Q2*"}, formula: CURDEPTH > 0, sample: "10 1 * * *", for: 1 sample, severity: warning}
 `
 	dir, text := t.TempDir(), ""
@@ -170,6 +171,7 @@ func TestLarge_EachReadingCountsOnce(t *testing.T) {
 		m.startDaemons(m.in)
 		m.wait(3 * time.Minute)
 		m.fill("APP.Q7", 1)
+		m.fill("APP.Q88", 1) // no item of it is pending, so only the rounds read it
 		m.wait(3 * time.Minute)
 		m.wantAlerts("Grows")
 		m.awaitAlert("Lasts", 3*time.Minute)
