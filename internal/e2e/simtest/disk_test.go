@@ -165,6 +165,9 @@ func (k *disk) copy(power bool) {
 			continue
 		}
 		text, err := os.ReadFile(filepath.Join(from, e.Name()))
+		if errors.Is(err, os.ErrNotExist) && filepath.Ext(e.Name()) == ".new" {
+			continue // the daemon has renamed it since the listing
+		}
 		if err == nil && power && e.Name() == "actions.jsonl" {
 			lost := int64(len(text)) - k.synced
 			if lost > 0 {
