@@ -242,12 +242,12 @@ func TestPulse_Obstacle_StopsItUntilMended(t *testing.T) {
 func TestPulse_OnlyRepeatedSlownessLengthensThePause(t *testing.T) {
 	t.Parallel()
 	var p pulseState
-	for range quickPulses {
-		p.pauseAfter(time.Millisecond)
-	}
-	for _, want := range []time.Duration{pulseInterval, pauseFactor * time.Second} {
-		if got := p.pauseAfter(time.Second); got != want {
-			t.Errorf("the pause is %v, want %v", got, want)
+	const ms = time.Millisecond
+	for i, step := range []struct{ took, pause time.Duration }{
+		{ms, time.Second}, {60 * ms, time.Second}, {300 * ms, 1200 * ms}, {300 * ms, 6 * time.Second}, {ms, time.Second}, {300 * ms, 6 * time.Second},
+	} {
+		if got := p.pauseAfter(step.took); got != step.pause {
+			t.Errorf("the pause after pulse %d is %v, want %v", i, got, step.pause)
 		}
 	}
 }
