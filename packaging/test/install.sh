@@ -10,7 +10,7 @@ cd "$(dirname "$0")/../.."
 . packaging/test/lib.sh
 deb=$(newest 'situationd_*_amd64.deb')
 rpm=$(newest 'situationd-*.x86_64.rpm')
-releases=(c6d1481 43831b95 179eb48c ca580154 6bc51de5) # 0.1.0 had no packages
+releases=(c6d1481 43831b95 179eb48c ca580154 6bc51de5 3cdfa9cd) # 0.1.0 had no packages
 
 step "lintian"
 lintian --allow-root --fail-on error "$deb"
@@ -187,6 +187,7 @@ for format in deb rpm; do
 	upgrade $format 179eb48c initialized # the first release with init
 	upgrade $format ca580154 initialized
 	upgrade $format 6bc51de5 initialized
+	upgrade $format 3cdfa9cd initialized
 done
 rm -rf "$root/var/lib/rpm"
 step "ok"

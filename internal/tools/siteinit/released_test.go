@@ -13,6 +13,7 @@ var releasedDays = map[string]time.Time{
 	"179eb48c": time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC),
 	"ca580154": time.Date(2027, 1, 2, 0, 0, 0, 0, time.UTC),
 	"6bc51de5": time.Date(2027, 1, 2, 0, 0, 0, 0, time.UTC),
+	"3cdfa9cd": time.Date(2027, 1, 3, 0, 0, 0, 0, time.UTC),
 }
 
 func eachRelease(t *testing.T, test func(t *testing.T, release string, now time.Time)) {
@@ -85,7 +86,10 @@ func restoreReleasedBackup(t *testing.T, release string, now time.Time) {
 			request.Restore = first.backup()
 		}
 		second.init(request)
-		alertLabels := map[string]string{"ca580154": `, "team": "mq"`, "6bc51de5": `, "team": "mq"`}[release]
+		alertLabels := `, "team": "mq"`
+		if release == "179eb48c" { // its record has none
+			alertLabels = ""
+		}
 		second.has("members.yaml", `{site: zurich, __qmgr: "QM6"`+alertLabels+"}", "mq8:9420")
 		second.has("situationd.yaml", `"QM7"`, "127.0.0.1:11427", "observe: true")
 		second.has("admin.password", first.read("admin.password"))
