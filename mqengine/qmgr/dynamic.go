@@ -19,7 +19,7 @@ func dynamicName(asked string) string {
 }
 
 // makeDynamic creates a queue from a model queue. A trailing * in name is replaced with a unique suffix.
-func (ds *definitions) makeDynamic(fx *Effects, model *queue, name string) (*queue, mqi.Reason) {
+func (ds *definitions) makeDynamic(fx *Effects, model *object.Object, name string) (*queue, mqi.Reason) {
 	if prefix, ok := strings.CutSuffix(name, "*"); ok {
 		if len(prefix) > 33 {
 			return nil, mqi.MQRC_DYNAMIC_Q_NAME_ERROR
@@ -33,7 +33,7 @@ func (ds *definitions) makeDynamic(fx *Effects, model *queue, name string) (*que
 	if ds.catalog.queues[name] != nil {
 		return nil, mqi.MQRC_OBJECT_ALREADY_EXISTS
 	}
-	o, err := dynamicObject(model.def, name)
+	o, err := dynamicObject(model, name)
 	if err != nil {
 		return nil, mqi.MQRC_DYNAMIC_Q_NAME_ERROR
 	}

@@ -122,8 +122,14 @@ func (ns *notices) putOne(fx *Effects, x generatedMessage) {
 func (ns *notices) putGeneratedTo(fx *Effects, d *destination, msg *message) mqi.Reason {
 	md := msg.md.unpack()
 	_ = ns.queues.complete(&md, d, 0) // there is no application to warn about the priority
-	msg.md, msg.bind, msg.addressed = packMD(md, msg.md.origin()), d.bind, d.addressed
-	to, reason := ns.resolver.target(resolving{fx: fx}, d, &md)
+	msg.md = packMD(md, msg.md.origin())
+	return ns.putResolved(fx, d, msg)
+}
+
+// putResolved puts a message with a complete descriptor, outside syncpoint.
+func (ns *notices) putResolved(fx *Effects, d *destination, msg *message) mqi.Reason {
+	msg.bind, msg.addressed = d.bind, d.addressed
+	to, reason := ns.resolver.target(resolving{fx: fx}, d, new(msg.md.unpack()))
 	if reason != mqi.MQRC_NONE {
 		return reason
 	}

@@ -26,6 +26,7 @@ type handle struct {
 	locked    *message      // MQGMO_LOCK
 	saved     *context      // MQOO_SAVE_ALL_CONTEXT
 	busy      bool          // a get is waiting on the handle
+	enlisted  int           // gets that an AMQP reader has added to an open transaction
 	lastCall  int64         // Unix milliseconds of the open, or of the last start or end of an MQGET
 	// The handle's group position for each kind of call.
 	putting, getting, browsing groupPosition

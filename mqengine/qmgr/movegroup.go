@@ -57,7 +57,7 @@ func (v *move) movableGroup(msg *message, ms int64) []*message {
 func (v *move) allMovable(list []*message, ms int64) bool {
 	for _, msg := range list {
 		if !msg.available() || msg.expired(ms) || msg.seq > v.res.Horizon || msg.addressed ||
-			msg.bind == bindOnOpen && !v.req.EvenIfBound || v.poison(msg) || v.inSkipList(msg) || v.keptBackedOut(msg) {
+			msg.bind == bindOnOpen && !v.req.EvenIfBound || msg.isPoison() || v.inSkipList(msg) || v.keptBackedOut(msg) {
 			return false
 		}
 	}

@@ -21,7 +21,20 @@ const (
 
 // open implements MQOPEN. It may have to wait for the repository.
 func (ss *sessions) open(fx *Effects, c *conn, tag uint64, req *OpenReq, last bool) {
-	h := &handle{conn: c, name: req.OD.ObjectName, options: req.Options, lastCall: fx.now.UnixMilli()}
+	h, reason := ss.openHandle(fx, c, req, nil, last)
+	switch reason {
+	case reasonWait:
+		ss.park(fx.now, c, tag, *req, ss.resolver.awaitedName(&h.dest))
+	case mqi.MQRC_NONE:
+		c.ok(fx, tag, h.opened(ss.catalog.name))
+	default:
+		c.fail(fx, tag, reason)
+	}
+}
+
+// openHandle opens an object. created is a dynamic queue that the caller has made for this handle, or nil.
+func (ss *sessions) openHandle(fx *Effects, c *conn, req *OpenReq, created *queue, last bool) (*handle, mqi.Reason) {
+	h := &handle{conn: c, name: req.OD.ObjectName, options: req.Options, created: created, lastCall: fx.now.UnixMilli()}
 	reason := ss.checkOpen(c, req)
 	if reason == mqi.MQRC_NONE && req.Selection != "" {
 		h.selection, reason = selectionOf(req.Selection)
@@ -32,21 +45,15 @@ func (ss *sessions) open(fx *Effects, c *conn, tag uint64, req *OpenReq, last bo
 	if reason != mqi.MQRC_NONE && h.created != nil {
 		ss.definitions.deleteQueue(fx, h.created)
 	}
-	switch reason {
-	case reasonWait:
-		ss.park(fx.now, c, tag, *req, ss.resolver.awaitedName(&h.dest))
-		return
-	case mqi.MQRC_NONE:
-	default:
-		c.fail(fx, tag, reason)
-		return
+	if reason != mqi.MQRC_NONE {
+		return h, reason
 	}
 	h.number = c.newHandle(h)
 	ss.attach(fx, h)
 	if h.input != 0 && h.queue.inputs == 1 {
 		ss.notices.triggerPending(fx, h.queue)
 	}
-	c.ok(fx, tag, h.opened(ss.catalog.name))
+	return h, mqi.MQRC_NONE
 }
 
 // opened returns the result of MQOPEN. The resolved queue manager name is blank if each put chooses one.
@@ -91,7 +98,7 @@ func (ss *sessions) openQueue(fx *Effects, h *handle, od *mqi.OD, last bool) mqi
 	q := ss.catalog.queues[od.ObjectName]
 	own := od.ObjectQMgrName == "" || od.ObjectQMgrName == ss.catalog.name
 	if q != nil && own && q.def.Kind() == object.QModel {
-		made, reason := ss.definitions.makeDynamic(fx, q, dynamicName(od.DynamicQName))
+		made, reason := ss.definitions.makeDynamic(fx, q.def, dynamicName(od.DynamicQName))
 		if reason != mqi.MQRC_NONE {
 			return reason
 		}

@@ -59,6 +59,7 @@ type queue struct {
 	index       *matchIndex            // nil until the first get by id on a deep queue
 	groups      groupIndex             // nil until a call needs groups
 	waiters     []*waiter              // waiting gets, in the order in which they are served
+	pauses      *pauses                // nil until an AMQP reader returns a message
 
 	handles         []*handle // every handle open on the queue, in order of opening
 	inputs, outputs int

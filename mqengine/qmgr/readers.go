@@ -42,7 +42,9 @@ func (c *conn) reads(q *queue) (r ConnectedReader, ok bool) {
 		}
 		ok = true
 		r.Asked = max(r.Asked, h.lastCall)
-		r.Waiting = r.Waiting || h.busy
+		// While an AMQP reader works on a message, its listener already waits for the next one.
+		isIdle := h.busy && h.enlisted == 0
+		r.Waiting = r.Waiting || isIdle
 	}
 	r.Conn, r.Appl = c.identifier(), c.appl
 	r.Appl.Tag = c.applName()

@@ -24,6 +24,8 @@ type conn struct {
 	queued  []Call    // calls queued behind the parked one
 	ended   bool
 	lastPut shared[commonFields] // from the last put; the next put probably has the same
+	isAMQP  bool                 // it serves a session of an AMQP client
+	labels  []label              // with isAMQP, one for each entry of unit
 }
 
 // sessions holds the connections of local applications, and implements their calls.
@@ -84,9 +86,12 @@ func (ss *sessions) disconnect(fx *Effects, ev Disconnect) {
 	for len(c.waiters) > 0 {
 		ss.queues.stopWaiting(fx.now, c.waiters[0])
 	}
-	if ev.Abrupt {
+	switch {
+	case c.isAMQP:
+		ss.loseParts(fx, c)
+	case ev.Abrupt:
 		ss.queues.backout(fx, &c.unit)
-	} else {
+	default:
 		ss.queues.commit(fx, &c.unit)
 	}
 	for i, h := range c.handles {

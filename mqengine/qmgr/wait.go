@@ -68,7 +68,7 @@ func (ss *sessions) offer(fx *Effects, q *queue, msg *message) {
 		chosen := msg
 		if w.has(groupOptions) {
 			chosen, _ = ss.choose(fx, &w.getCall)
-		} else if !w.want.matches(msg) || !w.reaches(msg) {
+		} else if !w.want.matches(msg) || !w.reaches(msg) || ss.withholds(fx, &w.getCall, msg) {
 			chosen = nil
 		}
 		if chosen == nil {

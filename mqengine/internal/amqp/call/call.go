@@ -1,0 +1,77 @@
+package call
+
+import "github.com/situationd/situationd/mqengine/api"
+
+// ApplType is the PutApplType of a message that entered by AMQP.
+const ApplType int32 = 37 // MQAT_AMQP
+
+// SectionsProperty is the message property that holds the AMQP sections around the body.
+const SectionsProperty = "mq_amqp.Sections"
+
+// TemporaryPrefix starts the name of each temporary queue of an AMQP client.
+const TemporaryPrefix = "AMQ.AMQP."
+
+// Part labels gets and puts in a unit of work.
+type Part uint64
+
+// Open opens an application queue. The reply carries Opened. Without a name and without Temporary, it opens
+// nothing and only returns the limits.
+type Open struct {
+	api.OpenReq
+	// Temporary creates a queue that lasts as long as the handle.
+	Temporary bool
+}
+
+// Opened is the result of Open.
+type Opened struct {
+	api.OpenResult
+	ReadAhead      bool // the opened object has DEFREADA(YES)
+	MaxLength      int  // the queue manager's MAXMSGL
+	MaxUncommitted int  // MAXUMSGS
+}
+
+// Put puts a message. Part matters only under syncpoint.
+type Put struct {
+	api.PutReq
+	Part Part
+}
+
+// Get gets one message, and may wait for it.
+type Get struct {
+	api.GetReq
+	Part Part
+}
+
+// GetMany gets up to Count messages without waiting, and stops once they exceed Bytes. Each has a reply of its own,
+// and their parts count up from First. A last reply without a result follows. Its reason is MQRC_NONE if more
+// messages may be there.
+type GetMany struct {
+	api.GetReq
+	First        Part
+	Count, Bytes int
+}
+
+// Fate is the way in which a part ends. Every fate but Commit removes the part's puts.
+type Fate uint8
+
+// The fates.
+const (
+	Commit Fate = iota + 1
+	// BackOut returns a message to its queue and counts a backout.
+	BackOut
+	// Release returns a message that the application has not worked on.
+	Release
+	// Reject sets a message aside, or else backs it out.
+	Reject
+	// Lost is for a reader that has gone. It releases a message that only waited behind an enlisted one, and
+	// backs out the others.
+	Lost
+)
+
+// Settle ends some parts in one step, and leaves the others open.
+type Settle struct {
+	api.CommitReq
+	// Enlisted lists the gets that the client has since added to a transaction.
+	Enlisted []Part
+	Fates    map[Part]Fate
+}
