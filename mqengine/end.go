@@ -30,6 +30,7 @@ func (q *QueueManager) quiesce(within time.Duration) {
 	if q.isQuiescing.Swap(true) {
 		return
 	}
+	close(q.quiesceBegun)
 	q.logf("AMQ8156I", "The queue manager is quiescing.")
 	if q.lock != nil {
 		if err := q.lock.quiescing(); err != nil {

@@ -50,7 +50,8 @@ type QueueManager struct {
 	// changes is a buffer that only the releasing goroutine uses.
 	changes []Change
 
-	isQuiescing  atomic.Bool // a controlled end has begun
+	isQuiescing  atomic.Bool   // a controlled end has begun
+	quiesceBegun chan struct{} // closed when isQuiescing is set
 	quiesceMu    sync.Mutex
 	quiesceTimer *time.Timer // makes a controlled end immediate; nil without a time limit
 
@@ -105,6 +106,7 @@ func assemble(ctx context.Context, o Options) (_ *QueueManager, err error) {
 	q := &QueueManager{
 		name: o.Name, logger: o.Logger.Named(o.Name), mailbox: newMailbox(), sinks: newSinks(),
 		watches: local.NewWatchHub(), ending: make(chan struct{}), done: make(chan struct{}), channelsEnded: make(chan struct{}), actorDone: make(chan struct{}),
+		quiesceBegun: make(chan struct{}),
 	}
 	var undo []func() error
 	defer func() {

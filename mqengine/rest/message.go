@@ -15,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/situationd/situationd/mqengine"
+	amqpcall "github.com/situationd/situationd/mqengine/internal/amqp/call"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -264,7 +265,9 @@ func (c *call) writeMessage(msg *mqengine.Message) {
 	if c.version == 3 {
 		h.Set(headerPriority, strconv.Itoa(int(msg.MD.Priority)))
 		for i := range msg.Props {
-			h.Add(headerProperty, propertyText(&msg.Props[i]))
+			if msg.Props[i].Name != amqpcall.SectionsProperty {
+				h.Add(headerProperty, propertyText(&msg.Props[i]))
+			}
 		}
 	}
 	h.Set("Content-Type", "text/plain; charset=utf-8")

@@ -1,0 +1,209 @@
+package amqp
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/situationd/situationd/mqengine/internal/amqp/codec"
+	"github.com/situationd/situationd/mqengine/internal/amqp/protocol"
+)
+
+// loginTimeout limits the time from the accept to the client's open.
+const loginTimeout = 10 * time.Second
+
+// The mechanisms and the outcomes of SASL.
+const (
+	external  = "EXTERNAL"
+	plain     = "PLAIN"
+	anonymous = "ANONYMOUS"
+
+	outcomeOK      = 0
+	outcomeRefused = 1
+)
+
+// admit takes a client through TLS, its login and its open. It returns nil if the client is refused, and otherwise
+// counts the connection in the quota.
+func (s *Server) admit(ctx context.Context, raw net.Conn) *client {
+	defer context.AfterFunc(ctx, func() { raw.Close() })()
+	l := login{socket: newSocket(raw), checkPassword: s.CheckPassword}
+	machine := protocol.New(protocol.Config{QMgr: s.QMgr, IdleTimeout: s.IdleTimeout, Quota: s.Quota})
+	err := l.run(ctx, s.TLS)
+	if err == nil {
+		err = s.open(l.socket, machine)
+	}
+	if err == nil {
+		return newClient(s, l.socket, machine, l.user)
+	}
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		err = fmt.Errorf("its login took more than %v", loginTimeout)
+	}
+	if !isHangUp(err) { // as by a load balancer's probe
+		s.Logf(logLogin, "An AMQP client at %s was refused: %s.", l.socket.host(), printable(err.Error(), maxLogText))
+	}
+	defer l.socket.closeSoon().Stop()
+	l.socket.endWriting()
+	l.socket.discardInput()
+	return nil
+}
+
+func isHangUp(err error) bool {
+	return errors.Is(err, io.EOF) || errors.Is(err, net.ErrClosed) || errors.Is(err, syscall.ECONNRESET)
+}
+
+// open passes the client's first frame to the machine, or sends the reason why not.
+func (s *Server) open(socket *socket, machine *protocol.Conn) (err error) {
+	var first codec.Frame
+	for first.Body == nil && err == nil {
+		first, err = socket.readFrame(codec.LayerAMQP)
+	}
+	if err == nil && !s.Quota.Connections.Take(1) {
+		err = codec.Errorf(codec.LimitExceeded, "too many connections: the listener may have %d", s.Quota.Connections.Limit)
+	}
+	if err == nil {
+		machine.Receive(first)
+		return nil
+	}
+	if fault, ok := errors.AsType[*codec.Error](err); ok {
+		machine.Fail(fault)
+		machine.Step(time.Now())
+		_ = socket.write(machine.Output(nil)) // the fault is the better error
+	}
+	return err
+}
+
+// login is the start of a connection, up to the header of AMQP.
+type login struct {
+	socket        *socket
+	checkPassword func(ctx context.Context, user, password string) bool // nil if no login is needed
+	// user is a name that a certificate or a password has proved. A name that nothing checks is no login.
+	user string
+}
+
+func (l *login) isSufficient() bool { return l.user != "" || l.checkPassword == nil }
+
+func (l *login) run(ctx context.Context, config *tls.Config) error {
+	if config != nil {
+		if err := l.startTLS(config); err != nil {
+			return fmt.Errorf("TLS: %w", err)
+		}
+	}
+	header, err := l.socket.readHeader()
+	if err == nil && header == codec.HeaderSASL {
+		if err := l.authenticate(ctx); err != nil {
+			return err
+		}
+		header, err = l.socket.readHeader()
+	}
+	if err != nil {
+		return err
+	}
+	// A client with a wrong header gets the one that it should have sent.
+	want := codec.HeaderAMQP
+	if !l.isSufficient() {
+		want = codec.HeaderSASL
+	}
+	switch err := l.socket.write([]byte(want)); {
+	case header != codec.HeaderAMQP:
+		return fmt.Errorf("it began with %q, which is not AMQP 1.0; check its protocol and its use of TLS", header)
+	case !l.isSufficient():
+		return errors.New("it has no login; give it a user and a password, or a certificate")
+	default:
+		return err
+	}
+}
+
+func (l *login) startTLS(config *tls.Config) error {
+	conn := tls.Server(l.socket.raw, config)
+	if err := conn.Handshake(); err != nil {
+		return err
+	}
+	l.socket.conn = conn
+	if chains := conn.ConnectionState().VerifiedChains; len(chains) > 0 {
+		l.user = chains[0][0].Subject.CommonName
+	}
+	return nil
+}
+
+func (l *login) mechanisms() []string {
+	switch {
+	case l.user != "":
+		return []string{external, plain, anonymous}
+	case l.isSufficient():
+		return []string{anonymous, plain}
+	}
+	return []string{plain}
+}
+
+func (l *login) authenticate(ctx context.Context) error {
+	if err := l.socket.write([]byte(codec.HeaderSASL)); err != nil {
+		return err
+	}
+	offered := l.mechanisms()
+	init, err := l.exchange(codec.Composite(codec.TypeSASLMechanisms, codec.Symbols(offered...)), codec.TypeSASLInit)
+	if err != nil {
+		return err
+	}
+	switch mechanism := init.Next().Text(); {
+	case !slices.Contains(offered, mechanism):
+		err = fmt.Errorf("it chose the mechanism %.30q; use %s", mechanism, strings.Join(offered, " or "))
+	case mechanism == plain:
+		err = l.checkPlain(ctx, init.Next().Text())
+	}
+	if err != nil {
+		_ = l.send(codec.Composite(codec.TypeSASLOutcome, codec.Ubyte(outcomeRefused))) // err is the better error
+		return err
+	}
+	return l.send(codec.Composite(codec.TypeSASLOutcome, codec.Ubyte(outcomeOK)))
+}
+
+// checkPlain checks the response of RFC 4616: whom to act as, the user and the password.
+func (l *login) checkPlain(ctx context.Context, response string) error {
+	if response == "" {
+		answer, err := l.exchange(codec.Composite(codec.TypeSASLChallenge, codec.Binary(nil)), codec.TypeSASLResponse)
+		if err != nil {
+			return err
+		}
+		response = answer.Next().Text()
+	}
+	actsAs, rest, _ := strings.Cut(response, "\x00")
+	user, password, isComplete := strings.Cut(rest, "\x00")
+	switch {
+	case !isComplete:
+		return errors.New("its PLAIN login is malformed")
+	case l.checkPassword == nil:
+		return nil
+	case actsAs != "" && actsAs != user:
+		return fmt.Errorf("the user %.64q cannot act as %.64q", user, actsAs)
+	case !l.checkPassword(ctx, user, password):
+		return fmt.Errorf("the user %.64q is unknown, or the password is wrong", user)
+	}
+	l.user = user
+	return nil
+}
+
+func (l *login) send(body codec.Value) error {
+	return l.socket.write(codec.Frame{Layer: codec.LayerSASL, Body: body}.Append(nil))
+}
+
+// exchange sends a frame, and reads the client's answer.
+func (l *login) exchange(body codec.Value, want codec.Descriptor) (*codec.Fields, error) {
+	if err := l.send(body); err != nil {
+		return nil, err
+	}
+	f, err := l.socket.readFrame(codec.LayerSASL)
+	if err != nil {
+		return nil, err
+	}
+	if f.Body.Descriptor() != want {
+		return nil, errors.New("it sent an unexpected frame during its login")
+	}
+	return f.Body.Fields(), nil
+}

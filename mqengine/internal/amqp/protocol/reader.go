@@ -1,0 +1,202 @@
+package protocol
+
+import (
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/internal/amqp/call"
+	"github.com/situationd/situationd/mqengine/internal/amqp/codec"
+	"github.com/situationd/situationd/mqengine/internal/amqp/message"
+	"github.com/situationd/situationd/mqengine/mqi"
+)
+
+// batchBytes ends the batch of a reader that has room for several messages.
+const batchBytes = 256 << 10
+
+// reader is a link on which the client receives.
+type reader struct {
+	*link
+	browses    bool
+	presettles bool
+	maxSize    uint64 // 0 for no limit
+	// maxAhead limits the unanswered deliveries of the whole session, so that MAXUMSGS has room for its puts.
+	maxAhead int
+	window   window
+	drains   bool
+
+	ready       []*delivery // got, and not yet sent
+	getTag      uint64      // of the get that is under way, or 0
+	isWaiting   bool        // that get waits for a message
+	isExhausted bool        // the last get has found no message
+	// resumesAt is the count of the session's answers from which a failed get is tried again.
+	resumesAt uint64
+}
+
+func newReader(l *link, p *codec.Attach, browses bool, opened call.Opened) *reader {
+	r := &reader{link: l, browses: browses, maxSize: p.MaxMessageSize, maxAhead: opened.MaxUncommitted / 2}
+	r.presettles = p.SenderMode == codec.SendSettled || browses && p.SenderMode == codec.SendMixed
+	r.window = newWindow(opened.ReadAhead || browses)
+	return r
+}
+
+// grant applies the client's credit.
+func (s *session) grant(r *reader, p *codec.Flow) {
+	for key := range p.Properties.Pairs() {
+		if key.Text() == "txn-id" {
+			s.failLink(r.link, codec.Errorf(codec.Unsupported, "a flow cannot name a transaction; accept each message in it instead"))
+			return
+		}
+	}
+	if !p.Credit.IsSet {
+		return
+	}
+	r.credit = remaining(p.Credit.N, r.count-p.DeliveryCount)
+	r.drains = p.Drain
+	if !p.Drain {
+		return
+	}
+	r.isExhausted = false
+	hasSeenAll := p.DeliveryCount == r.count
+	if hasSeenAll && r.credit > 0 && len(s.transactions) == 0 {
+		r.window.drained()
+	}
+}
+
+// serve sends what is ready, and then gets more. A get waits only while the link has room, so that HSTATE shows
+// an idle reader.
+func (s *session) serve(r *reader) {
+	s.sendReady(r)
+	room := s.roomOf(r)
+	hasUnsent := len(r.ready) > 0 && r.credit > 0 || s.sending != nil && s.sending.reader == r
+	switch {
+	case r.getTag != 0:
+		if room == 0 || r.drains {
+			s.cancelGet(r)
+		}
+	case hasUnsent:
+	case r.drains && (room == 0 || r.isExhausted):
+		r.count += r.credit
+		r.credit, r.drains = 0, false
+		s.sendLinkFlow(r.link, true)
+	case room == 0:
+	case r.drains || room > 1 && !r.isExhausted:
+		s.getMany(r, room)
+	default:
+		s.getAndWait(r)
+	}
+}
+
+// roomOf returns the number of messages that a reader may get now.
+func (s *session) roomOf(r *reader) int {
+	if s.wire.isQuiescing || s.answers < r.resumesAt {
+		return 0
+	}
+	room := int(min(r.credit, uint32(r.window.room())))
+	if room > 0 && r.window.size > 1 {
+		atLeast := max(1-r.window.unanswered, 0)
+		room = min(room, max(r.maxAhead-s.unanswered(), atLeast))
+	}
+	return room
+}
+
+func (s *session) unanswered() (n int) {
+	for _, r := range s.readers {
+		n += r.window.unanswered
+	}
+	return n
+}
+
+func (r *reader) request(options int32) api.GetReq {
+	if r.browses {
+		options |= mqi.MQGMO_BROWSE_NEXT
+	} else {
+		options |= mqi.MQGMO_SYNCPOINT
+	}
+	return api.GetReq{Handle: r.object, GMO: mqi.GMO{Options: options, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}}
+}
+
+func (s *session) getAndWait(r *reader) {
+	s.engine.flush() // a returned message comes first again
+	part := s.engine.newParts(1)
+	r.isWaiting = true
+	r.getTag = s.engine.start(&call.Get{GetReq: r.request(mqi.MQGMO_WAIT), Part: part}, nil, func(reply Reply) bool {
+		wasCancelled := !r.isWaiting
+		r.getTag, r.isWaiting, r.isExhausted = 0, false, false
+		if reply.Result != nil {
+			s.got(r, part, reply)
+		} else if !wasCancelled {
+			s.getFailed(r, reply.Reason)
+		}
+		return false
+	})
+}
+
+func (s *session) getMany(r *reader, count int) {
+	s.engine.flush()
+	if s.wire.quota.Bytes.isScarce() {
+		count = 1
+	}
+	part := s.engine.newParts(count)
+	req := &call.GetMany{GetReq: r.request(0), First: part, Count: count, Bytes: batchBytes}
+	wasDraining := r.drains
+	r.getTag = s.engine.start(req, nil, func(reply Reply) bool {
+		if reply.Result != nil {
+			s.got(r, part, reply)
+			part++
+			return true
+		}
+		r.getTag = 0
+		switch reply.Reason {
+		case mqi.MQRC_NONE:
+		case mqi.MQRC_NO_MSG_AVAILABLE:
+			r.isExhausted = wasDraining || !r.drains // a drain needs a get that began after it
+		default:
+			s.getFailed(r, reply.Reason)
+		}
+		return false
+	})
+}
+
+func (s *session) cancelGet(r *reader) {
+	if r.isWaiting {
+		s.engine.cancel(r.getTag)
+		r.isWaiting = false
+	}
+}
+
+// getFailed ends the link, but first gives the client the time to answer the deliveries that it has.
+func (s *session) getFailed(r *reader, reason mqi.Reason) {
+	holdsMessages := r.window.unanswered > 0 || len(r.ready) > 0 && !r.presettles
+	othersFillUnit := reason == mqi.MQRC_SYNCPOINT_LIMIT_REACHED && s.unanswered() > 0
+	if holdsMessages || othersFillUnit {
+		r.resumesAt = s.answers + 1
+		return
+	}
+	s.failLink(r.link, refusal("get from", r.address, reason))
+}
+
+// got prepares the delivery of a message.
+func (s *session) got(r *reader, part call.Part, reply Reply) {
+	d := &delivery{reader: r, part: part}
+	result, ok := reply.Result.(*api.GetResult)
+	if !ok || r.isDetached {
+		s.endPart(d, call.Release)
+		return
+	}
+	m := message.Message{MD: result.MD, Props: result.Props, Body: reply.Body}
+	d.unsent = m.Encode(s.wire.qmgr)
+	size := d.unsent.Len()
+	if r.maxSize > 0 && uint64(size) > r.maxSize {
+		s.endPart(d, call.BackOut) // it would end the next reader too
+		s.failLink(r.link, codec.Errorf(codec.MessageSizeExceeded, "get from %s: a message has %d bytes; raise the link's max-message-size of %d", r.address, size, r.maxSize))
+		return
+	}
+	// One small message is always allowed, so that other clients cannot starve this one.
+	if size > MaxFrameSize || len(r.ready) > 0 {
+		d.reserved = size
+	}
+	if d.reserved > 0 && !s.bytes.take(d.reserved) {
+		s.endPart(d, call.Release)
+		s.failLink(r.link, s.outOfMemory())
+		return
+	}
+	r.ready = append(r.ready, d)
+}

@@ -1,0 +1,119 @@
+package amqp
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/situationd/situationd/internal/util/sleep"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/internal/amqp/protocol"
+)
+
+const (
+	// maxNewcomers limits the connections that have not logged in. A further one displaces the oldest, so that silent
+	// sockets cannot lock clients out.
+	maxNewcomers = 2048
+	// acceptPause follows a failed accept, as when the process has run out of files.
+	acceptPause = 100 * time.Millisecond
+)
+
+// The ids of the listener's lines in the error log.
+const (
+	logListener   = "SIT0131E"
+	logLogin      = "SIT0132W"
+	logConnection = "SIT0133W"
+)
+
+// Port is one session's connection to the queue manager.
+type Port interface {
+	// Post queues a call. It blocks only while the queue manager is overloaded.
+	Post(protocol.Call)
+}
+
+// Server is a listener. All fields are needed, except TLS and CheckPassword.
+type Server struct {
+	QMgr string
+	// Connect opens a Port. reply does not block, and sets the reply's Session itself.
+	Connect func(appl api.Appl, reply func(protocol.Reply)) Port
+	// Quiescing is closed when a controlled end of the queue manager begins.
+	Quiescing <-chan struct{}
+	Logf      func(id, format string, args ...any)
+
+	TLS           *tls.Config
+	CheckPassword func(ctx context.Context, user, password string) bool
+	IdleTimeout   time.Duration
+	Quota         *protocol.Quota
+}
+
+// Serve serves clients until ctx ends or l is closed. It closes l.
+func (s *Server) Serve(ctx context.Context, l net.Listener) error {
+	var clients sync.WaitGroup
+	defer clients.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	clients.Go(func() {
+		<-ctx.Done()
+		l.Close()
+	})
+	var waiting newcomers
+	for ctx.Err() == nil {
+		raw, err := l.Accept()
+		switch {
+		case err == nil:
+			login := waiting.enter(ctx)
+			clients.Go(func() {
+				defer raw.Close()
+				c := s.admit(login.ctx, raw)
+				waiting.leave(login)
+				if c != nil {
+					c.serve(ctx)
+					s.Quota.Connections.Give(1)
+				}
+			})
+		case ctx.Err() != nil:
+		case errors.Is(err, net.ErrClosed):
+			return err
+		default:
+			s.Logf(logListener, "The AMQP listener cannot accept a connection, and tries again: %v", err)
+			sleep.For(ctx, acceptPause)
+		}
+	}
+	return nil
+}
+
+// newcomers are the connections that have not logged in, oldest first.
+type newcomers struct {
+	mu   sync.Mutex
+	list []*newcomer
+}
+
+// newcomer has the time that a connection may take for its login.
+type newcomer struct {
+	ctx    context.Context
+	cancel context.CancelFunc
+}
+
+func (w *newcomers) enter(ctx context.Context) *newcomer {
+	n := new(newcomer)
+	n.ctx, n.cancel = context.WithTimeout(ctx, loginTimeout)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if len(w.list) == maxNewcomers {
+		w.list[0].cancel()
+		w.list = slices.Delete(w.list, 0, 1)
+	}
+	w.list = append(w.list, n)
+	return n
+}
+
+func (w *newcomers) leave(n *newcomer) {
+	n.cancel()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.list = slices.DeleteFunc(w.list, func(other *newcomer) bool { return other == n })
+}
