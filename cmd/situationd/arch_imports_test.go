@@ -10,7 +10,7 @@ import (
 // layers are the folders of internal/, from the top. A folder imports only those after it.
 var layers = []string{
 	"e2e", "cli", "daemon", "console", "tools", "drain", "protect", "peers", "ways", "judgement",
-	"sampler", "httpapi", "mover", "rulecheck", "backend", "protection",
+	"sampler", "httpapi", "mover", "rulecheck", "backend", "protection", "amqpport",
 	"config", "datadir", "incident", "health", "presence", "xmitq", "util",
 }
 

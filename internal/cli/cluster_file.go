@@ -85,7 +85,7 @@ func newClusterStartCommand(env *cmdutil.Env) *cobra.Command {
 		Long: "cluster start runs the named members in the foreground, or all members with an address of this host.\n" +
 			"It creates a member that does not exist. An existing member applies the file's changes before it\n" +
 			"connects to other queue managers. The command prints `ready QM HOST:PORT` for each member,\n" +
-			"after `rest URL` if the member has a REST API.",
+			"after `rest URL` and `amqp URL` if the member has those ports.",
 		Example: "  situationd cluster start --file c1.yaml QM1",
 	}
 	data := cmdutil.DataFlag(cmd)
@@ -135,42 +135,19 @@ func isOurs(listen string) bool {
 	return l.Close() == nil
 }
 
-// listenREST opens the members' REST ports, so that a taken port fails before any member is created. After an
-// error, the result has the ports that are open.
-func listenREST(ctx context.Context, data string, members []*clusterfile.Member) (map[string]*rest.Endpoint, error) {
-	endpoints := map[string]*rest.Endpoint{}
-	running, _ := runningQMgrs(data) // it fails if none runs
-	for _, m := range members {
-		if !m.HasREST() {
-			continue
-		}
-		if slices.Contains(running, m.Name) { // it has the port itself
-			return endpoints, cmdutil.Refusedf("cluster start: %s runs already; end it first, or name the members to start", m.Name)
-		}
-		endpoint, err := m.ListenREST(ctx)
-		if err != nil {
-			return endpoints, cmdutil.Failedf("cluster start: %w", err)
-		}
-		endpoints[m.Name] = endpoint
-	}
-	return endpoints, nil
-}
-
 // runMembers starts the members in order, and stops all of them when ctx ends.
 func runMembers(ctx context.Context, env *cmdutil.Env, c *clusterfile.Cluster, members []*clusterfile.Member, logger hclog.Logger) (err error) {
 	var (
 		running []*mqengine.QueueManager
 		wait    sync.WaitGroup
 	)
-	endpoints, err := listenREST(ctx, c.Data, members)
+	ports, err := openMemberPorts(ctx, c.Data, members)
 	defer func() {
 		for _, qm := range running {
 			err = errors.Join(err, qm.Stop(context.WithoutCancel(ctx)))
 		}
 		wait.Wait()
-		for _, endpoint := range endpoints {
-			_ = endpoint.Close() // one that has served is closed already
-		}
+		ports.close()
 	}()
 	if err != nil {
 		return err
@@ -182,15 +159,17 @@ func runMembers(ctx context.Context, env *cmdutil.Env, c *clusterfile.Cluster, m
 		}
 		running = append(running, qm)
 		restLine, endREST := "", func() {}
-		if endpoint := endpoints[m.Name]; endpoint != nil {
+		if endpoint := ports.rest[m.Name]; endpoint != nil {
 			restLine = "rest " + endpoint.URL() + "\n"
 			endREST = endpoint.Start(ctx, rest.Options{QueueManager: qm, Principal: env.Principal(), Logger: logger})
 		}
+		amqp := ports.amqp[m.Name]
+		amqp.Start(ctx, qm, logger)
 		wait.Go(func() {
 			<-qm.Done()
 			endREST() // frees the port for the member's next start, while the others run on
 		})
-		if _, err := fmt.Fprintf(env.Stdout, "%sready %s %s\n", restLine, qm.Name(), qm.Addr()); err != nil {
+		if _, err := fmt.Fprintf(env.Stdout, "%s%sready %s %s\n", restLine, amqp.Line(), qm.Name(), qm.Addr()); err != nil {
 			return cmdutil.Failedf("cluster start: %w", err)
 		}
 	}
@@ -288,8 +267,11 @@ func (r *reload) run(ctx context.Context, members []*clusterfile.Member, format 
 	if err := r.print(format); err != nil {
 		return cmdutil.Failedf("cluster reload: %w", err)
 	}
-	if slices.ContainsFunc(members, (*clusterfile.Member).ServesREST) {
+	if slices.ContainsFunc(members, (*clusterfile.Member).HasREST) {
 		fmt.Fprintln(r.env.Stderr, "note: a change of rest or web_config takes effect only when its member restarts")
+	}
+	if slices.ContainsFunc(members, (*clusterfile.Member).HasAMQP) {
+		fmt.Fprintln(r.env.Stderr, "note: a change of the key amqp, amqp_config or amqp_idle_timeout takes effect only when its member restarts")
 	}
 	if r.bad {
 		return cmdutil.ExitSilently(cmdutil.ExitFailed)

@@ -131,7 +131,10 @@ func isUsable(o ibmOption, next []string) bool {
 func takesValue(verb, word string) bool {
 	switch {
 	case strings.HasPrefix(word, "--"):
-		return slices.Contains([]string{"--data", "--mqsc", "--listen", "--workload", "--log", "--timeout", "--rest", "--web-config", "--output", "--qmgr", "--file"}, word)
+		return slices.Contains([]string{
+			"--data", "--mqsc", "--listen", "--workload", "--log", "--timeout", "--rest", "--web-config", "--output", "--qmgr", "--file",
+			"--amqp", "--amqp-config", "--amqp-idle-timeout",
+		}, word)
 	case verb == "mqsc":
 		return slices.Contains([]string{"-f", "-w", "-m"}, word)
 	case verb == "runmqdlq":

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/situationd/situationd/internal/amqpport"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 )
 
@@ -37,12 +38,12 @@ func (r *strmqmRun) background(ctx context.Context) error {
 		return cmdutil.Failedf("strmqm: start the background process: %w", err)
 	}
 	unwatch := context.AfterFunc(ctx, func() { _ = child.Process.Signal(syscall.SIGTERM) }) // the child may have ended already
-	// The child closes its stderr when it is ready or dies, so copy until then. Its stdout has one or
-	// two lines, which fit into the pipe.
+	// The child closes its stderr when it is ready or dies, so copy until then. Its stdout has up to
+	// three lines, which fit into the pipe.
 	_, copyErr := io.Copy(r.env.Stderr, errPipe)
 	out := bufio.NewReader(stdout)
 	line, readErr := out.ReadString('\n')
-	if strings.HasPrefix(line, restPrefix) {
+	for strings.HasPrefix(line, restPrefix) || strings.HasPrefix(line, amqpport.LinePrefix) {
 		if _, err := fmt.Fprint(r.env.Stdout, line); err != nil {
 			return errors.Join(err, child.Process.Release())
 		}
@@ -75,6 +76,7 @@ func pipes(child *exec.Cmd) (stdout, stderr io.Reader, err error) {
 func (r *strmqmRun) arguments() []string {
 	args := []string{"--detached", "--data", r.data, "--workload", r.order, "--log", r.logLevel}
 	args = append(args, r.rest.arguments()...)
+	args = append(args, r.amqp.arguments()...)
 	if r.listen != "" {
 		args = append(args, "--listen", r.listen)
 	}

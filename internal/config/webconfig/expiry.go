@@ -22,19 +22,22 @@ func (f *File) Expiring(now time.Time) (warnings []string) {
 	if s == nil {
 		return nil
 	}
+	port, remedy := "the port", "renew it, with situationd init --renew if init made it, and --clients FILE if the site has one"
+	if f.opt.ForAMQP {
+		port, remedy = "the AMQP port", "renew it"
+	}
 	for i, cert := range s.chain {
 		if cert.NotAfter.Sub(now) > expiryNotice {
 			continue
 		}
-		what, verb := "the port's certificate", "expires"
+		what, verb := port+"'s certificate", "expires"
 		if i > 0 {
-			what = fmt.Sprintf("the certificate of the port's CA %q", cert.Subject)
+			what = fmt.Sprintf("the certificate of %s's CA %q", port, cert.Subject)
 		}
 		if now.After(cert.NotAfter) {
 			verb = "expired"
 		}
-		warnings = append(warnings, fmt.Sprintf("%s %s on %s; renew it, with situationd init --renew if init made it, and --clients FILE if the site has one",
-			what, verb, cert.NotAfter.UTC().Format("2006-01-02 at 15:04 UTC")))
+		warnings = append(warnings, fmt.Sprintf("%s %s on %s; %s", what, verb, cert.NotAfter.UTC().Format("2006-01-02 at 15:04 UTC"), remedy))
 	}
 	return warnings
 }

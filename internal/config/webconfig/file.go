@@ -17,6 +17,10 @@ type Options struct {
 	Copy lastgood.Copy
 	// NeedsLogin makes an empty file an error, even without a previous version.
 	NeedsLogin bool
+	// ForAMQP marks the file of an AMQP port, where each client needs a password or a verified certificate.
+	ForAMQP bool
+	// OnNetwork is set if other hosts can reach the AMQP port.
+	OnNetwork bool
 }
 
 // File is a web configuration file. While the file on disk is invalid, its last good version applies.
@@ -24,13 +28,14 @@ type Options struct {
 type File struct {
 	opt     Options
 	usesTLS bool // decided by Open, because a listener cannot change its protocol
-	logins  logins
+	logins  *logins
 
 	mu       sync.Mutex
 	current  *settings // nil if there has never been a good version
 	text     []byte    // the file content from which current was parsed
 	unsaved  bool      // text may not have been written to the copy yet
 	saves    bool      // Save has been called
+	revoked  bool      // a version after current had no login for the AMQP port
 	problems []yamlfile.Problem
 	sources  sources
 }
@@ -38,7 +43,7 @@ type File struct {
 // Open reads a file and its certificates, and writes nothing. If the file is invalid, Open uses the saved copy.
 // If that is unusable too, Open returns an error, and only Problems may be called on the File.
 func Open(o Options) (*File, error) {
-	f := &File{opt: o, usesTLS: true}
+	f := &File{opt: o, usesTLS: true, logins: newLogins()}
 	if text := o.Copy.Load(); text != nil {
 		if r := read(o.Path, text); r.failed() {
 			f.opt.NeedsLogin = true // the damaged copy may have required a login
@@ -60,6 +65,7 @@ func (f *File) load() {
 		f.problems = []yamlfile.Problem{lastgood.Unreadable(f.opt.Path, err)}
 	} else if r := f.judge(data); !yamlfile.HasErrors(f.problems) {
 		f.current, f.text, f.unsaved = r.settings, data, true
+		f.revoked = false
 		return
 	}
 	if f.current != nil && f.current.tls.IsEnabled() { // pick up renewed certificates even while the file is invalid
@@ -70,11 +76,19 @@ func (f *File) load() {
 	}
 }
 
-// judge parses and validates a new version of the file, and sets f.problems.
+// judge parses and validates a new version of the file, and sets f.problems and f.revoked.
 func (f *File) judge(data []byte) *reader {
 	r := read(f.opt.Path, data)
-	if f.current != nil {
-		r.compare(f.current, f.usesTLS, f.opt.Copy)
+	before := f.current
+	if f.opt.ForAMQP && !r.failed() {
+		f.revoked = f.revoked || !r.hasLogin()
+		r.checkForAMQP(f.opt.OnNetwork)
+		if before != nil {
+			before = before.withoutRevoked(r.settings)
+		}
+	}
+	if before != nil {
+		r.compare(before, f.usesTLS, f.opt.Copy)
 	}
 	r.checkEmpty(f.opt.NeedsLogin)
 	r.loadCertificates(f.sources)

@@ -23,7 +23,7 @@ func (s *settings) lostProtection(before *settings, usesTLS bool) (what, key str
 		return "TLS", placeTLS
 	case requiresCert(before) && !requiresCert(s), before.tls.ClientAuth == verifiedCert && s.tls.ClientAuth != verifiedCert:
 		return "a login with a certificate", placeTLS
-	case before.hasClientCA() && !s.hasClientCA() && strings.Contains(s.tls.ClientAuth, "Verify"): // Go would trust the system's CAs
+	case before.hasClientCA() && !s.hasClientCA() && s.verifiesClients(): // Go would trust the system's CAs
 		return "a client_ca_file", placeTLS
 	case before.tls.ClientAllowedSans != nil && s.tls.ClientAllowedSans == nil:
 		return "client_allowed_sans", placeTLS

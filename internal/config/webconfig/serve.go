@@ -2,14 +2,10 @@ package webconfig
 
 import (
 	"context"
-	"crypto/sha256"
 	"crypto/tls"
 	"fmt"
 	"maps"
 	"net/http"
-	"sync"
-
-	"golang.org/x/crypto/bcrypt"
 )
 
 // TLSConfig returns the listener's TLS configuration, for use if UsesTLS is true. Each new connection gets the
@@ -57,71 +53,11 @@ func (f *File) Guard(next http.Handler) http.Handler {
 		switch name, password, ok := r.BasicAuth(); {
 		case len(s.users) == 0:
 			next.ServeHTTP(w, r)
-		case ok && f.logins.check(s.users, name, password):
+		case ok && f.logins.check(r.Context(), s.users, name, password):
 			next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, name)))
 		default:
 			w.Header().Set("WWW-Authenticate", "Basic")
 			http.Error(w, http.StatusText(http.StatusUnauthorized), http.StatusUnauthorized)
 		}
 	})
-}
-
-// absentHash is compared with the password of an unknown user, so that response times do not reveal which users exist.
-const absentHash = "$2a$10$FaNKIAm6jqyoVwiv9WRdOumie1JpYguRL4qE0IKBXZh5ntvcTCe/e"
-
-// IsPassword reports whether password is correct for the named user. It runs bcrypt, so it is slow.
-func IsPassword(users map[string]string, name, password string) bool {
-	hash, known := users[name]
-	if !known {
-		hash = absentHash
-	}
-	return bcrypt.CompareHashAndPassword([]byte(hash), []byte(password)) == nil && known
-}
-
-// maxLogins limits the cached results. At the limit, a new result evicts an arbitrary one.
-const maxLogins = 1000
-
-// logins caches the results of IsPassword, which is too slow to call for each request.
-type logins struct {
-	comparing sync.Mutex // wrong passwords must not occupy more than one core
-	mu        sync.Mutex
-	results   map[[sha256.Size]byte]bool
-}
-
-func (l *logins) check(users map[string]string, name, password string) bool {
-	key := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", name, users[name], password))
-	return l.compareOnce(key, func() bool { return IsPassword(users, name, password) })
-}
-
-func (l *logins) cached(key [sha256.Size]byte) (right, known bool) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	right, known = l.results[key]
-	return right, known
-}
-
-func (l *logins) compareOnce(key [sha256.Size]byte, compare func() bool) bool {
-	if right, known := l.cached(key); known {
-		return right
-	}
-	l.comparing.Lock()
-	defer l.comparing.Unlock()
-	// All peers log in with the same password, and after a restart they do so together.
-	if right, known := l.cached(key); known {
-		return right
-	}
-	right := compare()
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.results == nil {
-		l.results = map[[sha256.Size]byte]bool{}
-	}
-	for other := range l.results {
-		if len(l.results) < maxLogins {
-			break
-		}
-		delete(l.results, other)
-	}
-	l.results[key] = right
-	return right
 }

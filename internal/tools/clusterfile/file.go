@@ -28,6 +28,7 @@ type Member struct {
 	Full   bool   // it is a full repository
 	MQSC   []string
 	rest   restAPI
+	amqp   amqpPort
 }
 
 const (
@@ -48,6 +49,9 @@ var kind = &yamlfile.Kind{
 		{Place: placeMember, Name: "mqsc", Type: "list", Doc: "files of MQSC for this member"},
 		{Place: placeMember, Name: "rest", Type: "host:port", Doc: "address of its REST API"},
 		{Place: placeMember, Name: "web_config", Type: "file", Doc: "users and certificates of the REST API"},
+		{Place: placeMember, Name: "amqp", Type: "host:port", Doc: "address for applications that use AMQP 1.0"},
+		{Place: placeMember, Name: "amqp_config", Type: "file", Doc: "users and certificates of the AMQP port"},
+		{Place: placeMember, Name: "amqp_idle_timeout", Type: "duration", Default: "1m", Doc: "time after which a silent AMQP client is disconnected"},
 	},
 }
 
@@ -131,7 +135,7 @@ func (l *loader) resolve(name string) string {
 func (l *loader) members(n *yaml.Node) {
 	names, addresses := map[string]int{}, map[string]string{}
 	full := false
-	var restNodes []*yaml.Node
+	var entries []yamlfile.Entries
 	list := l.List(n, "members")
 	if len(list) > maxMembers {
 		l.Fail(l.At(n), "too-long", "", "a cluster file has at most %d members", maxMembers)
@@ -152,9 +156,9 @@ func (l *loader) members(n *yaml.Node) {
 		addresses[m.Listen] = m.Name
 		full = full || m.Full
 		l.file.Members = append(l.file.Members, m)
-		restNodes = append(restNodes, es.Get("rest"))
+		entries = append(entries, es)
 	}
-	l.checkRESTPorts(restNodes)
+	l.checkPorts(entries)
 	if !full && len(l.file.Members) > 0 && !l.FailedSince(0) {
 		l.Fail(l.At(n), "missing", "write repository: full on two members", "no member keeps a full repository, and without one no member finds the others")
 	}
@@ -185,6 +189,7 @@ func (l *loader) member(n *yaml.Node) (Member, yamlfile.Entries) {
 	}
 	m.MQSC = l.files(es.Get("mqsc"))
 	m.rest = l.rest(es.Get("rest"), es.Get("web_config"))
+	m.amqp = l.amqp(es, m.rest.webConfig)
 	return m, es
 }
 

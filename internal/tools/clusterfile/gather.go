@@ -17,6 +17,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"golang.org/x/sys/unix"
 
+	"github.com/situationd/situationd/internal/amqpport"
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/util/atomicfile"
 	"github.com/situationd/situationd/internal/util/filelock"
@@ -202,6 +203,17 @@ func (m *Member) ListenREST(ctx context.Context) (*rest.Endpoint, error) {
 		problem.Help = []string{"web_config must name a readable file with basic_auth_users or client certificates"}
 	}
 	return nil, errors.New(problem.Brief())
+}
+
+// ListenAMQP opens the member's AMQP port, if it has one. An error names its place in the cluster file.
+func (m *Member) ListenAMQP(ctx context.Context) (*amqpport.Port, error) {
+	port, err := amqpport.Listen(ctx, m.amqp.AMQP)
+	if err != nil {
+		problem := m.amqp.place
+		problem.Message = "the AMQP port of " + m.Name + ": " + err.Error()
+		return nil, errors.New(problem.Brief())
+	}
+	return port, nil
 }
 
 // Start creates a member, or updates it to match the file, and starts it. Until it matches, it has

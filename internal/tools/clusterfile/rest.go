@@ -1,8 +1,6 @@
 package clusterfile
 
 import (
-	"net"
-
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/mqengine/rest"
@@ -40,34 +38,3 @@ func (l *loader) rest(address, web *yaml.Node) (api restAPI) {
 	}
 	return api
 }
-
-// checkRESTPorts reports a REST address that the file uses twice on one host. Members on different hosts may all
-// have 127.0.0.1:9443.
-func (l *loader) checkRESTPorts(nodes []*yaml.Node) {
-	type socket struct{ host, address string }
-	users := map[socket]string{}
-	for _, m := range l.file.Members {
-		users[socket{m.host(), m.Listen}] = "the listener of " + m.Name
-	}
-	for i, m := range l.file.Members {
-		if _, port, err := net.SplitHostPort(m.rest.address); err != nil || port == "0" {
-			continue
-		}
-		key := socket{m.host(), m.rest.address}
-		if user := users[key]; user != "" {
-			l.Fail(l.At(nodes[i]), "twice", "choose another port", "%s has the address %s already", user, m.rest.address)
-		}
-		users[key] = "the REST API of " + m.Name
-	}
-}
-
-func (m *Member) host() string {
-	host, _, _ := net.SplitHostPort(m.Listen) // the loader reports a wrong address
-	return host
-}
-
-// HasREST reports whether the member serves the REST API.
-func (m *Member) HasREST() bool { return m.rest.address != "" }
-
-// ServesREST reports whether the member has the key rest.
-func (m *Member) ServesREST() bool { return m.rest.address != "" }

@@ -1,7 +1,6 @@
 package webconfig
 
 import (
-	"crypto/sha256"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -10,7 +9,7 @@ import (
 func TestLogins_SimultaneousRequestsShareOneComparison(t *testing.T) {
 	t.Parallel()
 	const peers = 50
-	var l logins
+	l := newLogins()
 	var comparisons atomic.Int32
 	var started, requests sync.WaitGroup
 	started.Add(peers)
@@ -22,7 +21,7 @@ func TestLogins_SimultaneousRequestsShareOneComparison(t *testing.T) {
 	for range peers {
 		requests.Go(func() {
 			started.Done()
-			if !l.compareOnce([sha256.Size]byte{}, compare) {
+			if !l.compareOnce(t.Context(), loginKey{}, compare) {
 				t.Error("the right password was refused")
 			}
 		})
