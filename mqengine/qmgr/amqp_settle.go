@@ -22,6 +22,9 @@ func (c *conn) labelNewEntries(now time.Time, part call.Part, reader *handle) {
 	}
 }
 
+// isAtWork reports whether an AMQP reader has a message in an open transaction.
+func (h *handle) isAtWork() bool { return h.enlisted > 0 }
+
 func (c *conn) enlist(part call.Part) {
 	for i := len(c.labels) - 1; i >= 0; i-- { // it is among the newest
 		if l := &c.labels[i]; l.part == part {
@@ -64,7 +67,7 @@ func (c *conn) takeParts(fateOf func(call.Part) call.Fate) (ended []endedEntry) 
 			kept++
 			continue
 		}
-		onlyWaited := l.reader != nil && l.reader.enlisted > 0 && !l.isEnlisted
+		onlyWaited := l.reader != nil && l.reader.isAtWork() && !l.isEnlisted
 		if fate == call.Lost && onlyWaited {
 			fate = call.Release
 		}

@@ -43,7 +43,7 @@ func (c *conn) reads(q *queue) (r ConnectedReader, ok bool) {
 		ok = true
 		r.Asked = max(r.Asked, h.lastCall)
 		// While an AMQP reader works on a message, its listener already waits for the next one.
-		isIdle := h.busy && h.enlisted == 0
+		isIdle := h.busy && !h.isAtWork()
 		r.Waiting = r.Waiting || isIdle
 	}
 	r.Conn, r.Appl = c.identifier(), c.appl

@@ -62,9 +62,22 @@ func without[T comparable](list []T, x T) []T {
 // offer passes a newly available message to the first waiting get that matches it. Waiting browses
 // ahead of that get receive it too.
 func (ss *sessions) offer(fx *Effects, q *queue, msg *message) {
+	// An AMQP reader waits for its next message while it still works. An idle reader goes first.
+	if skippedSome := ss.offerTo(fx, q, msg, false); skippedSome {
+		ss.offerTo(fx, q, msg, true)
+	}
+}
+
+// offerTo offers a message to the readers that are at work, or to the others.
+func (ss *sessions) offerTo(fx *Effects, q *queue, msg *message, atWork bool) (skippedSome bool) {
 	ms := fx.now.UnixMilli()
 	for i := 0; i < len(q.waiters) && msg.available() && !msg.expired(ms); {
 		w := q.waiters[i]
+		if w.handle.isAtWork() != atWork {
+			skippedSome = true
+			i++
+			continue
+		}
 		chosen := msg
 		if w.has(groupOptions) {
 			chosen, _ = ss.choose(fx, &w.getCall)
@@ -86,6 +99,7 @@ func (ss *sessions) offer(fx *Effects, q *queue, msg *message) {
 		}
 		ss.answerGet(fx, c, &w.getCall, chosen)
 	}
+	return skippedSome
 }
 
 // reaches reports whether the message is after the cursor of a waiting BROWSE_NEXT. It is true for other gets.

@@ -113,6 +113,23 @@ func TestWindow_OrderlyStopLeavesNoBackout(t *testing.T) {
 	}
 }
 
+func TestWindow_IdleReaderGoesFirst(t *testing.T) {
+	onMember(t, func(t *testing.T, m *member) {
+		m.fill("IN", 1)
+		busy, idle := m.peer(), m.peer()
+		tx := busy.declare()
+		busy.reader("IN")
+		busy.gets("0")
+		busy.answer(0, within(tx, accepted))
+		settle()
+		idle.reader("IN")
+		settle()
+		m.fill("IN", 2)
+		idle.gets("0")
+		busy.gets("1")
+	})
+}
+
 func TestStop_EndsOnlyTheHungSession(t *testing.T) {
 	onMember(t, func(t *testing.T, m *member) {
 		m.fill("IN", 1)
