@@ -80,6 +80,7 @@ const (
 	ClosedWay        Code = "closed_way"
 	NoAuthority      Code = "no_authority"
 	LoginRefused     Code = "login_refused"
+	ReadAhead        Code = "read_ahead"
 )
 
 // NeedsDaemon reports whether only the running daemon can find a gap with this code.

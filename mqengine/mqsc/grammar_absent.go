@@ -55,7 +55,7 @@ var absentNouns = []absentNoun{
 // absentChannels maps MQ's unsupported channel types to the reason.
 var absentChannels = map[string]string{
 	"AMQP":     "there are no AMQP channels",
-	"CLNTCONN": "no client connects over the network",
+	"CLNTCONN": "IBM's clients cannot connect",
 	"MQTT":     "there are no telemetry channels",
 	"RQSTR":    "channels are SDR, RCVR, CLUSSDR, CLUSRCVR and SVRCONN",
 	"SVR":      "channels are SDR, RCVR, CLUSSDR, CLUSRCVR and SVRCONN",

@@ -27,7 +27,7 @@ const (
 	noSNA     = "the transport is TCP"
 	noReport  = "no activity reports are written"
 
-	noClients   = "no client connects over the network"
+	noClients   = "IBM's clients cannot connect"
 	noAuthority = "channels check no authority"
 	noRFH2      = "properties always stay beside the body"
 )
@@ -54,7 +54,7 @@ var queueAttrs = []Attr{
 	{Keyword: "DEFPRTY", Kinds: allQueues, Type: Int, Max: 9, Default: "0", Cluster: true, Doc: "Priority of messages put with MQPRI_PRIORITY_AS_Q_DEF."},
 	{Keyword: "DEFPSIST", Kinds: allQueues, Type: Enum, Values: noYes, Default: "NO", Cluster: true, Doc: "Persistence of messages put with MQPER_PERSISTENCE_AS_Q_DEF."},
 	{Keyword: "DEFPRESP", Kinds: allQueues, Type: Enum, Values: []string{"SYNC", "ASYNC"}, Default: "SYNC", Cluster: true, Doc: "Kind of answer a put waits for by default."},
-	{Keyword: "DEFREADA", Kinds: openQueues, Type: Enum, Values: []string{"NO", "YES", "DISABLED"}, Default: "NO", Idle: noClients, Doc: "Read ahead of nonpersistent messages for clients."},
+	{Keyword: "DEFREADA", Kinds: openQueues, Type: Enum, Values: []string{"NO", "YES", "DISABLED"}, Default: "NO", Doc: "With YES, an AMQP reader holds up to 1,000 messages instead of one."},
 	{Keyword: "PROPCTL", Kinds: openQueues, Type: Enum, Values: []string{"ALL", "COMPAT", "FORCE", "NONE", "V6COMPAT"}, Default: "COMPAT",
 		Idle: noRFH2, Doc: "How message properties reach an application that asks for none of the forms."},
 	{Keyword: "CAPEXPRY", Kinds: allQueues, Type: Int, Min: 1, Max: maxCount, Words: []Word{{"NOLIMIT", -1}}, Default: "NOLIMIT",
@@ -68,7 +68,7 @@ var queueAttrs = []Attr{
 	{Keyword: "XMITQ", Kinds: Of(QRemote), Type: Name, MaxLen: MaxName, Force: true, Doc: "The transmission queue to use; blank finds one by RQMNAME."},
 
 	{Keyword: "ACCTQ", Kinds: storedQueues, Type: Enum, Values: []string{"QMGR", "ON", "OFF"}, Default: "QMGR", Idle: noRecords, Doc: "Collection of accounting data."},
-	{Keyword: "BOQNAME", Kinds: storedQueues, Type: Name, MaxLen: MaxName, Doc: "Where applications put messages that were backed out too often."},
+	{Keyword: "BOQNAME", Kinds: storedQueues, Type: Name, MaxLen: MaxName, Doc: "Where applications and the AMQP port put messages that were backed out too often."},
 	{Keyword: "BOTHRESH", Kinds: storedQueues, Type: Int, Max: maxCount, Default: "0", Doc: "Backouts after which a message counts as poison; 0 for never."},
 	{Keyword: "CLCHNAME", Kinds: storedQueues, Type: String, MaxLen: MaxChannelName, Doc: "Cluster-sender channels that use this transmission queue from their next start; asterisks may stand anywhere."},
 	{Keyword: "DEFSOPT", Kinds: storedQueues, Type: Enum, Values: []string{"SHARED", "EXCL"}, Default: "SHARED",

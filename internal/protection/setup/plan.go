@@ -39,6 +39,8 @@ type Instance struct {
 	Unmonitored bool `json:"unmonitored,omitempty"`
 	// Exclusive is set if the reader has the queue open for exclusive input.
 	Exclusive bool `json:"exclusive,omitempty"`
+	// ReadAhead lists the names of the instance that have DEFREADA(YES), on an embedded queue manager.
+	ReadAhead []string `json:"read_ahead,omitempty"`
 	// Immovable is the reason why no message would move, or "".
 	Immovable string `json:"immovable,omitempty"`
 }
@@ -206,5 +208,8 @@ func (p *Plan) IsUnread() bool { return !p.has(Instance.IsRead) }
 
 // LeavesGaps reports whether the plan itself shows that some outages will still delay messages.
 func (p *Plan) LeavesGaps() bool {
-	return p.Rule.Move == nil || p.has(func(in Instance) bool { return in.Unmonitored || in.Exclusive || in.Immovable != "" })
+	hasGap := func(in Instance) bool {
+		return in.Unmonitored || in.Exclusive || in.Immovable != "" || len(in.ReadAhead) > 0
+	}
+	return p.Rule.Move == nil || p.has(hasGap)
 }

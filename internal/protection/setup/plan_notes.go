@@ -59,4 +59,16 @@ func (p *Plan) noteInstance(in *Instance) {
 	p.noteIf(in.Unmonitored, "On "+in.QMgr+": MONQ has no effect, so readers that hang go unnoticed; situationd doctor has the reason.")
 	p.noteIf(in.Exclusive && r.Move != nil, "On "+in.QMgr+": the reader opens the queue for exclusive input, so no message moves while it hangs; use MQOO_INPUT_SHARED.")
 	p.noteIf(in.Immovable != "" && r.Move != nil, "On "+in.QMgr+": "+in.Immovable+".")
+	for _, name := range in.ReadAhead {
+		p.noteIf(true, "Warning: "+PriceOfReadAhead(in.Queue, name)+".")
+	}
+}
+
+// PriceOfReadAhead describes the effect of DEFREADA(YES) on a queue. setOn is the queue itself, or another name for it.
+func PriceOfReadAhead(queue, setOn string) string {
+	setting := "DEFREADA(YES)"
+	if setOn != queue {
+		setting += " on " + setOn
+	}
+	return "with " + setting + ", an AMQP reader holds up to 1,000 messages that max_wait does not cover, and that can count as backed out if it dies"
 }
