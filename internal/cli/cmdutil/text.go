@@ -13,15 +13,21 @@ const LineMax = 2000
 // characters that a terminal would interpret, and shortens a very long text in the middle.
 func OneLine(text string) string {
 	text = strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' }), " ")
-	line := []rune(strings.Map(func(r rune) rune {
-		if r < ' ' && r != '\t' || r >= 0x7f && r < 0xa0 || r == utf8.RuneError || r == '\u2028' || r == '\u2029' || unicode.Is(unicode.Bidi_Control, r) {
-			return '?'
-		}
-		return r
-	}, text))
+	line := []rune(Printable(text))
 	if len(line) > LineMax {
 		half := LineMax/2 - 1
 		return string(line[:half]) + " ... " + string(line[len(line)-half:])
 	}
 	return string(line)
+}
+
+// Printable replaces line breaks, and the characters that a terminal would interpret, with question marks.
+func Printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		isControl := unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp, unicode.Bidi_Control) && r != '\t'
+		if isControl || r == utf8.RuneError {
+			return '?'
+		}
+		return r
+	}, text)
 }

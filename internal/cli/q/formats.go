@@ -22,7 +22,7 @@ var triggerFields = []struct {
 // remains to be printed, such as the body after a dead-letter header.
 func formatted(out *bytes.Buffer, md *mqi.MD, body []byte) []byte {
 	line := func(name, format string, args ...any) {
-		fmt.Fprintf(out, "  %-17s:"+format+"\n", append([]any{name}, args...)...)
+		writeField(out, headerWidth, name, fmt.Sprintf(format, args...))
 	}
 	if h, ok := deadletter.Parse(md, body); ok {
 		fmt.Fprintln(out, "Dead-letter header")

@@ -8,6 +8,7 @@ import (
 	"math"
 	"strconv"
 
+	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -82,7 +83,7 @@ func checksum(body []byte) int64 {
 // level 3 adds groups and reports.
 func describeMD(out *bytes.Buffer, md *mqi.MD, level int) {
 	line := func(name, format string, args ...any) {
-		fmt.Fprintf(out, "  %-17s:"+format+"\n", append([]any{name}, args...)...)
+		writeField(out, headerWidth, name, fmt.Sprintf(format, args...))
 	}
 	line("MsgType", "%s", qMsgType(md.MsgType))
 	line("Format", "'%s'", md.Format)
@@ -148,10 +149,21 @@ func qFeedback(f int32) string {
 	return fmt.Sprintf("%d %s", f, mqi.Reason(f).String())
 }
 
+// The widths of the names of fields.
+const (
+	headerWidth   = 17
+	propertyWidth = 12
+)
+
+// writeField writes one line. The sender chose the texts, so their control characters must not reach the terminal.
+func writeField(out *bytes.Buffer, width int, name, value string) {
+	fmt.Fprintf(out, "  %-*s:%s\n", width, cmdutil.Printable(name), cmdutil.Printable(value))
+}
+
 // listProperties writes one property per line.
 func listProperties(out *bytes.Buffer, props []mqi.Property) {
 	for i := range props {
-		fmt.Fprintf(out, "  %-12s:%s\n", props[i].Name, propertyText(&props[i]))
+		writeField(out, propertyWidth, props[i].Name, propertyText(&props[i]))
 	}
 }
 
