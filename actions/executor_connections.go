@@ -35,7 +35,7 @@ type ReaderConn struct {
 
 // String describes the application, its last get and its open unit of work.
 func (c *ReaderConn) String() string {
-	text := fmt.Sprintf("%s (PID %d, user %s)", c.Appl, c.PID, c.User)
+	text := fmt.Sprintf("%s (%s)", c.Appl, wording.Origin(c.PID, c.User, c.Client))
 	if c.IdleKnown {
 		text += fmt.Sprintf(", no get for %s", c.Idle.Truncate(time.Second))
 	}

@@ -164,10 +164,7 @@ func printConsumers(env *cmdutil.Env, format string, view *consumers.View) error
 		in := &view.Instances[i]
 		apps := make([]string, len(in.Applications))
 		for j, a := range in.Applications {
-			apps[j] = a.Name
-			if a.Handles > 1 {
-				apps[j] += " x" + strconv.Itoa(a.Handles)
-			}
+			apps[j] = describeApplication(a)
 		}
 		readers := cmp.Or(strings.Join(apps, ", "), "-")
 		if in.Error != "" {
@@ -185,6 +182,18 @@ func printConsumers(env *cmdutil.Env, format string, view *consumers.View) error
 	}
 	_, err := b.WriteTo(env.Stdout)
 	return err
+}
+
+// describeApplication adds a client's login and addresses to its name.
+func describeApplication(a consumers.Application) string {
+	text := a.Name
+	if a.Handles > 1 {
+		text += " x" + strconv.Itoa(a.Handles)
+	}
+	if len(a.Addresses) > 0 {
+		text += " (" + wording.Origin(0, a.User, strings.Join(a.Addresses, " ")) + ")"
+	}
+	return text
 }
 
 func orUnknown(n *int) string {

@@ -107,7 +107,7 @@ func (f *stopFlags) report(env *cmdutil.Env, readers *httpapi.Readers) error {
 	}
 	if f.format == "table" {
 		for i := range ended {
-			if _, err := fmt.Fprintln(env.Stdout, cmdutil.OneLine(fmt.Sprintf("ended %s of %s (PID %d)", ended[i].Connection, ended[i].Application, ended[i].PID))); err != nil {
+			if _, err := fmt.Fprintln(env.Stdout, cmdutil.OneLine(describeEnded(&ended[i]))); err != nil {
 				return err
 			}
 		}
@@ -127,6 +127,10 @@ func (f *stopFlags) print(env *cmdutil.Env, readers *httpapi.Readers, idle time.
 		return err
 	}
 	columns := []cmdutil.Column{{Head: "CONNECTION"}, {Head: "APPLICATION", Least: 12}, {Head: "PID"}, {Head: "USER", Least: 8}, {Head: "LAST GET"}, {Head: "UNIT OF WORK", Least: 12}}
+	hasClients := slices.ContainsFunc(readers.Readers, func(r httpapi.QueueReader) bool { return r.Client != "" })
+	if hasClients {
+		columns = append(columns, cmdutil.Column{Head: "ADDRESS"})
+	}
 	chosen := idle > 0 || len(f.ask.Connections) > 0
 	if chosen {
 		columns = append(columns, cmdutil.Column{Head: "CHOSEN"})
@@ -134,7 +138,10 @@ func (f *stopFlags) print(env *cmdutil.Env, readers *httpapi.Readers, idle time.
 	t := cmdutil.NewTable(columns...)
 	for i := range readers.Readers {
 		r := &readers.Readers[i]
-		row := []string{r.Connection, r.Application, fmt.Sprint(r.PID), r.User, lastGet(r), unitOfWork(r)}
+		row := []string{r.Connection, r.Application, processID(r), orDash(r.User), lastGet(r), unitOfWork(r)}
+		if hasClients {
+			row = append(row, orDash(r.Client))
+		}
 		if chosen {
 			row = append(row, map[bool]string{true: "yes", false: "no"}[f.chooses(r, idle)])
 		}
@@ -153,6 +160,20 @@ func (f *stopFlags) chooses(r *httpapi.QueueReader, idle time.Duration) bool {
 		return true
 	}
 	return idle > 0 && !r.Waiting && r.IdleSeconds != nil && time.Duration(*r.IdleSeconds)*time.Second >= idle
+}
+
+func describeEnded(r *httpapi.QueueReader) string {
+	if r.Client == "" {
+		return fmt.Sprintf("ended %s of %s (PID %d)", r.Connection, r.Application, r.PID)
+	}
+	return fmt.Sprintf("ended %s of %s (%s)", r.Connection, r.Application, wording.Origin(r.PID, r.User, r.Client))
+}
+
+func processID(r *httpapi.QueueReader) string {
+	if r.PID == 0 { // an AMQP client reports none
+		return "-"
+	}
+	return fmt.Sprint(r.PID)
 }
 
 func lastGet(r *httpapi.QueueReader) string {

@@ -46,6 +46,15 @@ type Application struct {
 	Name    string `json:"name"` // APPLTAG
 	User    string `json:"user"`
 	Handles int    `json:"handles"`
+	// Addresses are the hosts from which a client has connected.
+	Addresses []string `json:"addresses,omitempty"`
+}
+
+func (a *Application) addHandle(address string) {
+	a.Handles++
+	if at, known := slices.BinarySearch(a.Addresses, address); !known && address != "" {
+		a.Addresses = slices.Insert(a.Addresses, at, address)
+	}
 }
 
 // ErrUnknown means that neither the queue manager nor its clusters have the queue.
@@ -188,7 +197,7 @@ func (in *Instance) look(ctx context.Context, ask Ask, queue string) error {
 			in.Applications = append(in.Applications, Application{Name: name, User: user})
 			at = len(in.Applications) - 1
 		}
-		in.Applications[at].Handles++
+		in.Applications[at].addHandle(row["CONNAME"])
 	}
 	in.Readers = &readers
 	slices.SortFunc(in.Applications, func(a, b Application) int { return strings.Compare(a.Name+" "+a.User, b.Name+" "+b.User) })
