@@ -120,6 +120,7 @@ func TestManual_PathGetStarted(t *testing.T) {
 		t.Fatalf("the page starts with %q", first)
 	}
 	v := newVisitor(t)
+	v.sendsWithAMQP()
 	for _, block := range blocks[1:] {
 		switch commands, shown := block[1], block[2]; {
 		case shown != "":

@@ -73,7 +73,7 @@ func TestMain(m *testing.M) {
 		applyAuthorities()
 		main()
 	}
-	commands := map[string]func(){"situationd": run, "htpasswd": htpasswd}
+	commands := map[string]func(){"situationd": run, "htpasswd": htpasswd, "amqpclient": amqpClient}
 	for link := range cli.Links {
 		commands[link] = run
 	}

@@ -93,6 +93,7 @@ func (p *Port) Start(ctx context.Context, qm *mqengine.QueueManager, logger hclo
 	}
 	ctx, p.stop = context.WithCancel(ctx)
 	logger = logger.With("qmgr", qm.Name())
+	logger.Info("the AMQP port is open", "url", p.URL())
 	if p.watched != nil {
 		log := &fileLog{file: p.watched, logger: logger}
 		log.update() // before the caller reports that it is ready

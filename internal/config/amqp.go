@@ -114,7 +114,7 @@ func (k AMQPKeys) Read(doc *yamlfile.Document, resolve func(string) string, webC
 	report(k.Address, "open", "write 127.0.0.1, or add amqp_config: FILE with users", a.CheckLogin())
 	report(k.IdleTimeout, "range", "write amqp_idle_timeout: 10m", a.CheckIdleTimeout())
 	for _, webConfig := range webConfigs {
-		report(k.UsersFile, "twice", "name another file than web_config", a.CheckOwnFile(webConfig))
+		report(k.UsersFile, "clash", "name another file than web_config", a.CheckOwnFile(webConfig))
 	}
 	return a
 }

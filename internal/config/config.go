@@ -71,6 +71,7 @@ type HostedOptions struct {
 	// REST is the listen address of the queue manager's REST API, or "" for none. WebConfig is the
 	// file with its users and certificates.
 	REST, WebConfig string
+	AMQP            AMQP
 }
 
 // HTTP is the daemon's port.

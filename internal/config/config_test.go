@@ -34,7 +34,7 @@ func folder(t testing.TB) string {
 const everyKey = `queue_manager:
   name: QM2
   connect: hosted
-  hosted: {listen: "127.0.0.1:1415", mqsc: [qm2.mqsc], workload: v6, rest: "127.0.0.1:9443", web_config: web.yml}
+  hosted: {listen: "127.0.0.1:1415", mqsc: [qm2.mqsc], workload: v6, rest: "127.0.0.1:9443", web_config: web.yml, amqp: ":5672", amqp_config: apps.yml, amqp_idle_timeout: 10m}
 rules: [rules.yaml, "more-*.yaml"]
 data: state
 http:
@@ -72,7 +72,8 @@ func TestParse_EveryKey_IsRead(t *testing.T) {
 	want := &Config{
 		Path: in("situationd.yaml"),
 		QueueManager: QueueManager{Name: "QM2", Connect: Hosted,
-			Hosted: HostedOptions{Listen: "127.0.0.1:1415", MQSC: []string{in("qm2.mqsc")}, Workload: "v6", REST: "127.0.0.1:9443", WebConfig: in("web.yml")}},
+			Hosted: HostedOptions{Listen: "127.0.0.1:1415", MQSC: []string{in("qm2.mqsc")}, Workload: "v6", REST: "127.0.0.1:9443", WebConfig: in("web.yml"),
+				AMQP: AMQP{Address: ":5672", UsersFile: in("apps.yml"), IdleTimeout: 10 * time.Minute}}},
 		RulePatterns: []string{in("rules.yaml"), in("more-*.yaml")},
 		Rules:        []string{in("rules.yaml"), in("more-a.yaml"), in("more-b.yaml")},
 		Data:         in("state"),

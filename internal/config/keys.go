@@ -75,6 +75,9 @@ var kind = &yamlfile.Kind{
 		entry(placeHosted, "workload", "modern or v6", "modern", "order of steps in the cluster workload algorithm; v6 is that before MQ 8"),
 		entry(placeHosted, "rest", "host:port", "none", "the port of a REST API like that of IBM MQ"),
 		entry(placeHosted, "web_config", "file", "", "Prometheus web configuration with users and certificates of the REST API"),
+		entry(placeHosted, "amqp", "host:port", "none", "the port for applications that use AMQP 1.0"),
+		entry(placeHosted, "amqp_config", "file", "", "users and certificates of the AMQP port, in the format of web_config; needed if other hosts can reach it"),
+		entry(placeHosted, "amqp_idle_timeout", "duration", "1m", "an AMQP client that is silent for this time is disconnected; 1s to 24h"),
 
 		entry(placeMQI, "library", "file", "/opt/mqm/lib64/libmqm_r.so", "IBM's library"),
 		entry(placeMQI, "binding", "local or client", "local", "how to connect; with channel, host or ccdt, the daemon connects as a client"),

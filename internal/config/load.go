@@ -127,6 +127,7 @@ type loader struct {
 	// stopNode is the position of the key connections, for later checks.
 	stopNode *yaml.Node
 	allowed  []*yaml.Node // the entries of mqsc.allow
+	amqpKeys AMQPKeys
 }
 
 func (l *loader) top(n *yaml.Node) {
@@ -167,6 +168,7 @@ func (l *loader) top(n *yaml.Node) {
 	if !observes { // the daemon changes a production queue manager only if the file allows it
 		l.cfg.Observe = l.cfg.QueueManager.Features().Careful
 	}
+	l.hostedAMQP()
 	l.checkPeers()
 	l.checkAllowed()
 	l.checkConnections()
@@ -223,36 +225,6 @@ func (l *loader) queueManager(n *yaml.Node) {
 		if zone != nil {
 			l.timeZone(zone)
 		}
-	}
-}
-
-func (l *loader) hosted(n *yaml.Node) {
-	h := &l.cfg.QueueManager.Hosted
-	var rest, web *yaml.Node
-	l.mapping(n, placeHosted,
-		key{"listen", func(v *yaml.Node) {
-			if v.Value != "none" { // as with strmqm, none means no listener
-				l.address(v, "listen", "127.0.0.1:1414", &h.Listen)
-			}
-		}},
-		key{"mqsc", func(v *yaml.Node) {
-			l.list(v, "mqsc", func(item *yaml.Node) {
-				if file, ok := l.existing(item, "an MQSC file"); ok {
-					h.MQSC = append(h.MQSC, file)
-				}
-			})
-		}},
-		key{"workload", func(v *yaml.Node) { l.choice(v, "workload", &h.Workload, "modern", "v6") }},
-		key{"rest", func(v *yaml.Node) { rest = v; l.address(v, "rest", "127.0.0.1:9443", &h.REST) }},
-		key{"web_config", func(v *yaml.Node) { web = v; l.watchedFile("web_config", &h.WebConfig)(v) }},
-	)
-	switch host, _, _ := net.SplitHostPort(h.REST); {
-	case l.failed():
-	case rest == nil && web != nil:
-		l.errorf(web, "missing", `write rest: "127.0.0.1:9443"`, "web_config is for the REST API, which has no address")
-	case rest != nil && web == nil && !loopback(host):
-		l.errorf(rest, "open", "write 127.0.0.1, or name a web_config with users",
-			"everybody who reaches %s could administer the queue manager", h.REST)
 	}
 }
 

@@ -2,6 +2,7 @@ package config
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -56,6 +57,10 @@ type (
 		Workload  string   `yaml:"workload"`
 		REST      string   `yaml:"rest,omitempty"`
 		WebConfig string   `yaml:"web_config,omitempty"`
+
+		AMQP            string `yaml:"amqp,omitempty"`
+		AMQPConfig      string `yaml:"amqp_config,omitempty"`
+		AMQPIdleTimeout string `yaml:"amqp_idle_timeout,omitempty"`
 	}
 	effectiveHTTP struct {
 		Listen        string          `yaml:"listen"`
@@ -134,12 +139,7 @@ func (c *Config) Print(w io.Writer) error {
 		out.Webhooks = &list
 	}
 	if c.QueueManager.Connect == Hosted {
-		h := c.QueueManager.Hosted
-		listen := h.Listen
-		if listen == "" {
-			listen = "none"
-		}
-		out.QueueManager.Hosted = &effectiveHosted{Listen: listen, MQSC: orEmpty(h.MQSC), Workload: h.Workload, REST: h.REST, WebConfig: h.WebConfig}
+		out.QueueManager.Hosted = c.QueueManager.Hosted.effective()
 	}
 	out.QueueManager.ibm(&c.QueueManager)
 	if c.HTTP != nil {
@@ -228,4 +228,15 @@ func orEmpty(list []string) []string {
 		return []string{}
 	}
 	return list
+}
+
+func (h *HostedOptions) effective() *effectiveHosted {
+	out := &effectiveHosted{
+		Listen: cmp.Or(h.Listen, "none"), MQSC: orEmpty(h.MQSC), Workload: h.Workload, REST: h.REST, WebConfig: h.WebConfig,
+		AMQP: h.AMQP.Address, AMQPConfig: h.AMQP.UsersFile,
+	}
+	if h.AMQP.Address != "" {
+		out.AMQPIdleTimeout = yamlfile.FormatDuration(h.AMQP.IdleTimeout)
+	}
+	return out
 }

@@ -24,3 +24,6 @@ func (c *Config) PortWeb(dir string) webconfig.Options {
 func (c *Config) RESTWeb(dir string) webconfig.Options {
 	return webconfig.Options{Path: c.QueueManager.Hosted.WebConfig, Copy: lastgood.In(dir, "rest-web.yaml"), NeedsLogin: true}
 }
+
+// AMQPWeb is like PortWeb, for the AMQP port of a hosted queue manager.
+func (c *Config) AMQPWeb(dir string) webconfig.Options { return c.QueueManager.Hosted.AMQP.Users(dir) }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/amqpport"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/rest"
@@ -47,15 +48,27 @@ func (d *Daemon) openQueueManager(ctx context.Context, data string) error {
 	if err := d.warnIfMQSCChanged(h.MQSC, existed); err != nil {
 		return err
 	}
+	return d.startHosted(ctx, mqengine.Options{Name: d.qmgr, Folder: folder, Listen: h.Listen, Workload: algorithm, Logger: d.logger})
+}
+
+// startHosted starts the queue manager and its ports. It binds the ports first, so that one in use fails early.
+func (d *Daemon) startHosted(ctx context.Context, options mqengine.Options) (err error) {
+	h := d.config.QueueManager.Hosted
+	if d.amqp, err = amqpport.ListenWith(ctx, h.AMQP, d.server.web.amqp); err != nil {
+		return fmt.Errorf("queue_manager.hosted.amqp: %w", err)
+	}
+	defer func() {
+		if err != nil {
+			d.amqp.Close()
+		}
+	}()
 	var endpoint *rest.Endpoint
-	if h.REST != "" && !d.server.web.restOff { // listen first, so that a port in use fails before the queue manager starts
+	if h.REST != "" && !d.server.web.restOff {
 		if endpoint, err = rest.Listen(ctx, h.REST, h.WebConfig); err != nil {
 			return fmt.Errorf("queue_manager.hosted.rest: %w", err)
 		}
 	}
-	d.hosted, err = mqengine.Start(ctx, mqengine.Options{
-		Name: d.qmgr, Folder: folder, Listen: h.Listen, Workload: algorithm, Logger: d.logger,
-	})
+	d.hosted, err = mqengine.Start(ctx, options)
 	if err != nil {
 		if endpoint != nil {
 			err = errors.Join(err, endpoint.Close())
@@ -71,6 +84,8 @@ func (d *Daemon) openQueueManager(ctx context.Context, data string) error {
 		stopREST := endpoint.Start(context.WithoutCancel(ctx), rest.Options{QueueManager: d.hosted, Logger: d.logger})
 		d.onClose("REST API", func() error { stopREST(); return nil })
 	}
+	d.amqp.Start(context.WithoutCancel(ctx), d.hosted, d.logger)
+	d.onClose("AMQP port", func() error { d.amqp.Close(); return nil })
 	return nil
 }
 
@@ -114,6 +129,9 @@ func (d *Daemon) HostedAddr() string {
 	}
 	return d.hosted.Addr()
 }
+
+// AMQPURL returns the URL of the hosted queue manager's AMQP port, or "".
+func (d *Daemon) AMQPURL() string { return d.amqp.URL() }
 
 // errHostedEnded describes a stop by endmqm, which is not a failure.
 var errHostedEnded = errors.New("the hosted queue manager was ended")

@@ -3,8 +3,10 @@ package daemon
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/situationd/situationd/internal/amqpport"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/webconfig"
 	"github.com/situationd/situationd/internal/health"
@@ -12,7 +14,7 @@ import (
 
 // webFiles are the web configurations of a daemon. Each is nil if the daemon file does not name it.
 type webFiles struct {
-	port, rest *webconfig.File
+	port, rest, amqp *webconfig.File
 	// restOff is set if the REST API's file was invalid at startup. That API reads its users only at startup.
 	restOff bool
 }
@@ -25,6 +27,11 @@ func openWebFiles(cfg *config.Config, dir string) (w webFiles, err error) {
 			return w, err
 		}
 	}
+	if o := cfg.AMQPWeb(dir); o.Path != "" {
+		if w.amqp, err = webconfig.Open(o); err != nil {
+			return w, err
+		}
+	}
 	if o := cfg.RESTWeb(dir); o.Path != "" {
 		w.rest, err = webconfig.Open(o)
 		w.restOff = w.rest.Err() != nil
@@ -34,7 +41,7 @@ func openWebFiles(cfg *config.Config, dir string) (w webFiles, err error) {
 
 // forgetUnusedWebFiles removes the copies of web configurations that the daemon file no longer names.
 func forgetUnusedWebFiles(cfg *config.Config, dir string) (err error) {
-	for _, o := range []webconfig.Options{cfg.PortWeb(dir), cfg.RESTWeb(dir)} {
+	for _, o := range []webconfig.Options{cfg.PortWeb(dir), cfg.RESTWeb(dir), cfg.AMQPWeb(dir)} {
 		if o.Path == "" {
 			err = errors.Join(err, o.Copy.Remove())
 		}
@@ -58,6 +65,9 @@ func (w *webFiles) errors() (errs []error) {
 	default:
 		errs = append(errs, fmt.Errorf("the REST API would be off after the next start, because its web configuration is wrong: %w", err))
 	}
+	if err := amqpport.FileError(w.amqp); err != nil {
+		errs = append(errs, err)
+	}
 	return errs
 }
 
@@ -68,16 +78,16 @@ func (w *webFiles) addWarnings(add addWarning, now time.Time) {
 		add(health.BadWebConfig, "", "%v", err)
 	}
 	if len(errs) == 0 {
-		for _, p := range w.port.Problems() {
+		for _, p := range slices.Concat(w.port.Problems(), w.amqp.Problems()) {
 			add(health.BadWebConfig, "", "%s", p.Brief())
 		}
 	}
-	for _, f := range []*webconfig.File{w.port, w.rest} {
+	for _, f := range []*webconfig.File{w.port, w.rest, w.amqp} {
 		if err := f.Save(); err != nil {
 			add(health.BadWebConfig, "", "%v", err)
 		}
 	}
-	for _, text := range w.port.Expiring(now) {
+	for _, text := range slices.Concat(w.port.Expiring(now), w.amqp.Expiring(now)) {
 		add(health.CertificateExpires, "", "%s", text)
 	}
 	for _, text := range w.restartNotes() {
@@ -92,6 +102,9 @@ func (w *webFiles) restartNotes() (notes []string) {
 	}
 	if w.restOff && w.rest.Err() == nil {
 		notes = append(notes, "the web configuration of the REST API is correct again; restart the daemon to turn the API on")
+	}
+	if w.amqp.AwaitsRestart() {
+		notes = append(notes, amqpport.RestartNote)
 	}
 	return notes
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/examples"
+	"github.com/situationd/situationd/internal/amqpport"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/mqengine"
@@ -28,6 +29,7 @@ type cluster struct {
 	dir      string // the data folder
 	ruleFile string // protects the queues
 	qm1      *mqengine.QueueManager
+	qm1AMQP  *amqpport.Port // nil without Options.Keep
 	daemons  map[string]*daemon.Daemon
 	begin    chan struct{} // the daemons sample once it is closed
 	wait     sync.WaitGroup
@@ -36,6 +38,8 @@ type cluster struct {
 	mu   sync.Mutex
 	ends map[string]error // of daemons that ended by themselves
 }
+
+const anyLocalPort = "127.0.0.1:0"
 
 // freePorts finds ports that nobody listens on.
 func freePorts(n int) ([]int, error) {
@@ -47,7 +51,7 @@ func freePorts(n int) ([]int, error) {
 		}
 	}()
 	for range n {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
+		l, err := net.Listen("tcp", anyLocalPort)
 		if err != nil {
 			return nil, fmt.Errorf("find a free port: %w", err)
 		}
@@ -110,6 +114,12 @@ func startOnFreePorts(ctx context.Context, o *Options, queues []*playedQueue) (_
 		if err := c.startDaemon(running, name, own, o); err != nil {
 			return nil, err
 		}
+	}
+	if o.Keep {
+		if c.qm1AMQP, err = amqpport.Listen(ctx, config.AMQP{Address: anyLocalPort}); err != nil {
+			return nil, err
+		}
+		c.qm1AMQP.Start(running, c.qm1, hclog.NewNullLogger())
 	}
 	return c, nil
 }
@@ -195,16 +205,20 @@ type daemonPorts struct{ channels, http, peer int }
 
 // daemonFile returns the configuration file for one of the two daemons.
 func daemonFile(name string, ports daemonPorts, rules string, o *Options) string {
+	amqp := ""
+	if o.Keep {
+		amqp = fmt.Sprintf(", amqp: %q", anyLocalPort)
+	}
 	text := fmt.Sprintf(`queue_manager:
   name: %s
   connect: hosted
-  hosted: {listen: "127.0.0.1:%d", mqsc: [%s.mqsc]}
+  hosted: {listen: "127.0.0.1:%d", mqsc: [%s.mqsc]%s}
 http: {listen: "127.0.0.1:%d"}
 peers: [{url: "http://127.0.0.1:%d"}]
 exec: {allow: [%q]}
 samples: {size: 100MB}
 alertmanagers: [{url: %q}]
-`, name, ports.channels, name, ports.http, ports.peer, filepath.Dir(rules), o.alertURL)
+`, name, ports.channels, name, amqp, ports.http, ports.peer, filepath.Dir(rules), o.alertURL)
 	if o.Keep {
 		return text + fmt.Sprintf("rules: [%q, %s]\n", rules, ownRules)
 	}
@@ -320,6 +334,7 @@ func (c *cluster) depth(ctx context.Context, name string, queues ...string) (tot
 func (c *cluster) close() error {
 	c.stop()
 	c.wait.Wait()
+	c.qm1AMQP.Close()
 	var errs []error
 	if c.qm1 != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), patience)

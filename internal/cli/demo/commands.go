@@ -36,6 +36,10 @@ sh %s/situationd q -m QM1 -o ` + orderQueue + ` -M "$*" && echo "Watch the demo'
 // instructionsText indents its commands. They have no comments, which an interactive zsh would take for arguments.
 const instructionsText = `
 The cluster keeps running until you press Ctrl-C. Its console is at %s
+Your programs can connect with AMQP 1.0, without a login:
+- QM1 at %s
+- QM2 at %s
+- QM3 at %s
 
 In a second terminal, go to its folder:
   cd %s
@@ -69,7 +73,8 @@ func instructions(c *cluster) string {
 	if unix.Access(filepath.Join(c.dir, "reader"), unix.X_OK) != nil { // the file system is mounted with noexec
 		text = strings.ReplaceAll(text, " ./", " sh ./")
 	}
-	return fmt.Sprintf(text, c.daemons[deadQM].ConsoleURL(), cmdline.Shell(c.dir), strings.TrimPrefix(c.ruleFile, c.dir+"/"))
+	return fmt.Sprintf(text, c.daemons[deadQM].ConsoleURL(), c.qm1AMQP.URL(), c.daemons[deadQM].AMQPURL(), c.daemons[servedQM].AMQPURL(),
+		cmdline.Shell(c.dir), strings.TrimPrefix(c.ruleFile, c.dir+"/"))
 }
 
 // writeScripts writes the two commands of the playground, and the files that --site needs.

@@ -16,10 +16,11 @@ func (x *examination) daemonDir() string {
 	return dir
 }
 
-// web checks the web configurations, the port's certificates, and whether the port has a login.
+// web checks the web configurations, the ports' certificates, and whether the port has a login.
 func (x *examination) web() {
 	port := x.readWeb(x.cfg.PortWeb(x.daemonDir()))
-	for _, text := range port.Expiring(time.Now()) {
+	amqp := x.readWeb(x.cfg.AMQPWeb(x.daemonDir()))
+	for _, text := range append(port.Expiring(time.Now()), amqp.Expiring(time.Now())...) {
 		x.report.Add(Warning, "certificate", "", "%s", text)
 	}
 	if rest := x.cfg.RESTWeb(x.daemonDir()); rest.Path != x.cfg.PortWeb("").Path {

@@ -25,7 +25,7 @@ import (
 // semanticCodes are the codes of mistakes that a schema cannot detect: wrong names, problems with other files, and
 // conflicts between rules.
 var semanticCodes = []string{
-	"max-wait", "timezone", "cron", "file", "unreadable", "client", "tls", "pattern", "secret", "not-watched", "nothing-to-revert",
+	"clash", "max-wait", "timezone", "cron", "file", "unreadable", "client", "tls", "pattern", "secret", "not-watched", "nothing-to-revert",
 	"wrong-group", "contradiction", "label", "series", "time", "program", "unknown-attribute", "mqsc", "open", "put-and-rank", "loop",
 }
 
