@@ -7,6 +7,7 @@ require (
 	github.com/rabbitmq/amqp091-go v1.16.0
 	github.com/redis/go-redis/v9 v9.23.0
 	github.com/situationd/situationd v0.0.0
+	golang.org/x/sync v0.24.0
 	golang.org/x/sys v0.50.0
 )
 

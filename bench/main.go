@@ -29,8 +29,9 @@ type options struct {
 }
 
 func main() {
-	if len(os.Args) > 1 && os.Args[1] == "suite" {
-		exit(suiteMain(os.Args[2:]))
+	commands := map[string]func([]string) error{"suite": suiteMain, "outages": outagesMain, "throughput": throughputMain}
+	if len(os.Args) > 1 && commands[os.Args[1]] != nil {
+		exit(commands[os.Args[1]](os.Args[2:]))
 		return
 	}
 	for _, r := range []transferBenchmark{channelBenchmark, redistributeBenchmark} {
@@ -88,7 +89,7 @@ func run(ctx context.Context, mode string, o options) error {
 	b, ok := brokers[mode]
 	switch {
 	case !ok:
-		return fmt.Errorf("mode %q: want suite, channel, redistribute, situationd, rabbitmq, nats, redis, reaction, fill, depth, sample, heap, queues, messages or members", mode)
+		return fmt.Errorf("mode %q: want suite, outages, throughput, channel, redistribute, situationd, rabbitmq, nats, redis, reaction, fill, depth, sample, heap, queues, messages or members", mode)
 	case o.takers > 0:
 		return measureFlow(ctx, mode, o, b)
 	default:

@@ -33,9 +33,18 @@ type process struct {
 
 // startProcess starts a child process. The caller must call kill.
 func startProcess(env []string, name string, args ...string) (*process, error) {
-	p := &process{cmd: exec.Command(name, args...), out: new(outputBuffer), ended: make(chan struct{})}
-	p.cmd.Env = append(os.Environ(), env...)
-	p.cmd.Stdout, p.cmd.Stderr = p.out, p.out
+	cmd := exec.Command(name, args...)
+	cmd.Env = append(os.Environ(), env...)
+	return startCommand(cmd)
+}
+
+// startCommand starts cmd and captures its output, except a standard output that the caller has set.
+func startCommand(cmd *exec.Cmd) (*process, error) {
+	p := &process{cmd: cmd, out: new(outputBuffer), ended: make(chan struct{})}
+	p.cmd.Stderr = p.out
+	if p.cmd.Stdout == nil {
+		p.cmd.Stdout = p.out
+	}
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	p.cmd.WaitDelay = time.Second // a grandchild may keep the pipe open
 	if err := p.cmd.Start(); err != nil {
@@ -49,11 +58,23 @@ func startProcess(env []string, name string, args ...string) (*process, error) {
 }
 
 // kill sends SIGKILL to the process group and waits for the child.
-func (p *process) kill() {
-	_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGKILL) // the group may have exited already
+func (p *process) kill() { p.end(syscall.SIGKILL) }
+
+// end sends a signal to the process group and waits up to endMax for the child.
+func (p *process) end(signal syscall.Signal) {
+	_ = syscall.Kill(-p.cmd.Process.Pid, signal) // the group may have exited already
 	select {
 	case <-p.ended:
 	case <-time.After(endMax):
+	}
+}
+
+func (p *process) hasEnded() bool {
+	select {
+	case <-p.ended:
+		return true
+	default:
+		return false
 	}
 }
 
@@ -149,6 +170,20 @@ func freePort() (int, error) {
 		return 0, err
 	}
 	return l.Addr().(*net.TCPAddr).Port, l.Close()
+}
+
+// freeAddresses returns n different loopback addresses that are currently unused.
+func freeAddresses(n int) ([]string, error) {
+	var addresses []string
+	for range n {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			return nil, err
+		}
+		defer l.Close() // only at the return, so that no port comes twice
+		addresses = append(addresses, l.Addr().String())
+	}
+	return addresses, nil
 }
 
 func accepts(network, address string) bool {

@@ -1,0 +1,24 @@
+#!/usr/bin/env bash
+# Java applications over AMQP 1.0, beside ActiveMQ Artemis. README.md has the method.
+#
+#   bench/amqp.sh outages [-rows killed,slow] [-contenders recipe,artemis-kill] [-rounds 3] [-keep]
+#   bench/amqp.sh throughput [-rows send,memory] [-contenders read-ahead,artemis] [-rounds 5] [-scale 1]
+#
+# Needs a JDK 17 and Maven. SITUATIOND is a binary to measure instead of a new build,
+# and BENCH_DIR a folder on the disk to measure. Tables go to stdout, progress to stderr.
+set -euo pipefail
+case ${1:-} in
+outages | throughput) ;;
+*) echo "usage: $0 outages|throughput [-h] [FLAG...]" >&2; exit 2 ;;
+esac
+here=$(cd "$(dirname "$0")" && pwd)
+bin=$(mktemp -d "${BENCH_DIR:-/tmp}/bench.XXXXXX")
+trap 'rm -rf "$bin"' EXIT
+if [ -z "${SITUATIOND:-}" ]; then
+	SITUATIOND=$bin/situationd
+	CGO_ENABLED=0 go build -C "$here/.." -trimpath -o "$SITUATIOND" ./cmd/situationd
+fi
+CGO_ENABLED=0 go build -C "$here" -o "$bin/bench" .
+mvn --batch-mode --quiet --file "$here/jms" compile >&2
+sync # or the system writes out the new programs during the measurement
+"$bin/bench" "$1" -situationd "$SITUATIOND" -jms "$here/jms" -dir "${BENCH_DIR:-/tmp}" "${@:2}"

@@ -1,0 +1,111 @@
+package bench;
+
+import java.io.File;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.core.config.ClusterConnectionConfiguration;
+import org.apache.activemq.artemis.core.config.Configuration;
+import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.ActiveMQServers;
+import org.apache.activemq.artemis.core.server.JournalType;
+import org.apache.activemq.artemis.core.server.cluster.impl.MessageLoadBalancingType;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
+import org.apache.activemq.artemis.core.settings.impl.SlowConsumerPolicy;
+
+/**
+ * Runs one broker for each address until the input ends. Several brokers form a cluster with redistribution.
+ * Arguments: FOLDER QUEUE,QUEUE... HOST:PORT,HOST:PORT...
+ * -Dbench.killSlow=true disconnects slow consumers. -Dbench.bufferNanos sets the timeout of the journal's buffer.
+ */
+public final class Artemis {
+    private static final String ACCEPTOR = "clients";
+    private static final String CLUSTER = "C1";
+    private static final int SLOW_MESSAGES_A_SECOND = 1;
+    private static final int SLOW_CHECK_SECONDS = 5;
+    private static final int UNLIMITED = -1;
+
+    public static void main(String[] args) throws Exception {
+        List<String> addresses = List.of(args[2].split(","));
+        List<ActiveMQServer> brokers = new ArrayList<>();
+        for (String address : addresses) {
+            Configuration config = configure(new File(args[0], "broker" + brokers.size()), address);
+            for (String queue : args[1].split(",")) {
+                addQueue(config, queue);
+            }
+            if (addresses.size() > 1) {
+                joinCluster(config, address, addresses);
+            }
+            brokers.add(start(config));
+        }
+        if (brokers.size() > 1) {
+            awaitCluster(brokers);
+        }
+        System.out.println("ready");
+        System.in.transferTo(OutputStream.nullOutputStream());
+        System.exit(0);
+    }
+
+    private static Configuration configure(File folder, String address) throws Exception {
+        Configuration config = new ConfigurationImpl();
+        config.setName(address);
+        config.setBrokerInstance(folder);
+        config.setSecurityEnabled(false);
+        config.setJMXManagementEnabled(false);
+        config.setMaxDiskUsage(UNLIMITED);
+        config.setJournalType(JournalType.NIO);
+        config.setJournalBufferTimeout_NIO(Integer.getInteger("bench.bufferNanos", config.getJournalBufferTimeout_NIO()));
+        config.addAcceptorConfiguration(ACCEPTOR, "tcp://" + address + "?protocols=CORE,AMQP");
+        return config;
+    }
+
+    private static void addQueue(Configuration config, String queue) {
+        var settings = new AddressSettings();
+        settings.setRedistributionDelay(0);
+        settings.setMaxDeliveryAttempts(UNLIMITED); // like BOTHRESH(0); a message that is set aside would count as lost
+        if (Boolean.getBoolean("bench.killSlow")) {
+            settings.setSlowConsumerPolicy(SlowConsumerPolicy.KILL);
+            settings.setSlowConsumerThreshold(SLOW_MESSAGES_A_SECOND);
+            settings.setSlowConsumerCheckPeriod(SLOW_CHECK_SECONDS);
+        }
+        config.addAddressSetting(queue, settings);
+        config.addQueueConfiguration(QueueConfiguration.of(queue).setRoutingType(RoutingType.ANYCAST));
+    }
+
+    private static void joinCluster(Configuration config, String own, List<String> addresses) throws Exception {
+        for (String address : addresses) {
+            config.addConnectorConfiguration(address, "tcp://" + address);
+        }
+        var cluster = new ClusterConnectionConfiguration();
+        cluster.setName(CLUSTER);
+        cluster.setConnectorName(own);
+        cluster.setStaticConnectors(addresses.stream().filter(address -> !address.equals(own)).toList());
+        cluster.setMessageLoadBalancingType(MessageLoadBalancingType.ON_DEMAND);
+        config.addClusterConfiguration(cluster);
+    }
+
+    private static ActiveMQServer start(Configuration config) throws Exception {
+        ActiveMQServer broker = ActiveMQServers.newActiveMQServer(config);
+        broker.start();
+        // Artemis keeps running if its port is taken.
+        var acceptor = broker.getRemotingService().getAcceptor(ACCEPTOR);
+        if (acceptor == null || acceptor.getActualPort() <= 0) {
+            System.err.println("cannot listen on " + config.getName());
+            System.exit(1);
+        }
+        return broker;
+    }
+
+    /** Waits until each broker has a bridge to all others. The harness limits the time. */
+    private static void awaitCluster(List<ActiveMQServer> brokers) throws InterruptedException {
+        for (ActiveMQServer broker : brokers) {
+            var cluster = broker.getClusterManager().getClusterConnection(CLUSTER);
+            while (cluster.getNodes().size() < brokers.size() - 1) {
+                Thread.sleep(100);
+            }
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"strings"
+)
+
+// The members of a cluster, by the client that connects there.
+const (
+	senderMember = iota
+	failingMember
+	healthyMember
+	memberCount
+)
+
+// The roles of the clients in the event log.
+const (
+	senderRole      = "sender"
+	failingRole     = "failing"
+	healthyRole     = "healthy"
+	replacementRole = "replacement"
+)
+
+const eventsFile = "events"
+
+// recipeRules disconnects hung readers, as the manual's recipe does.
+const recipeRules = `version: 3
+situations:
+  - name: HungReader
+    watch: {queue: "WORK.*"}
+    formula: UNCOM > 0 and IPPROCS > 0 and LGETAGE > 10
+    recovery: IPPROCS > 0 and UNCOM == 0
+    sample: 2s
+    actions: [{stop_connection: {idle: 10s}}]
+`
+
+// outageCluster is one contender's three brokers with their clients.
+type outageCluster struct {
+	*site
+	contender outageContender
+	faults    []fault
+	amqp      []string // by member
+	sender    *jvm
+	failing   []*jvm // by fault
+}
+
+// lightJVM returns options with which dozens of mostly idle JVMs fit on two cores.
+func lightJVM() []string { return []string{"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms32m"} }
+
+func memberName(member int) string { return fmt.Sprintf("QM%d", member+1) }
+
+func (c *outageCluster) queues() (names []string) {
+	for _, f := range c.faults {
+		names = append(names, f.queue())
+	}
+	return names
+}
+
+func (c *outageCluster) start(ctx context.Context) (err error) {
+	if err := c.startBrokers(ctx); err != nil {
+		return err
+	}
+	if _, err := c.startClient(ctx, "bench.Reader", healthyRole, healthyMember, c.queues()...); err != nil {
+		return err
+	}
+	for _, f := range c.faults {
+		reader, err := c.startClient(ctx, "bench.Reader", failingRole, failingMember, f.queue())
+		if err != nil {
+			return err
+		}
+		c.failing = append(c.failing, reader)
+	}
+	if len(c.contender.protect) > 0 {
+		if err := c.startWatchdog(ctx); err != nil {
+			return err
+		}
+	}
+	c.sender, err = c.startClient(ctx, "bench.Sender", senderRole, senderMember, c.queues()...)
+	return err
+}
+
+func (c *outageCluster) startClient(ctx context.Context, class, role string, member int, queues ...string) (*jvm, error) {
+	name := role
+	if len(queues) == 1 {
+		name += "-" + queues[0]
+	}
+	args := append(lightJVM(), class, "amqp://"+c.amqp[member], c.path(eventsFile), role, strings.Join(queues, ","))
+	return c.startJVM(ctx, name, "clients", args...)
+}
+
+func (c *outageCluster) startBrokers(ctx context.Context) error {
+	addresses, err := freeAddresses(2 * memberCount)
+	if err != nil {
+		return err
+	}
+	c.amqp = addresses[:memberCount]
+	if c.contender.isArtemis {
+		options := append(lightJVM(), fmt.Sprintf("-Dbench.killSlow=%t", c.contender.disconnects))
+		_, err := c.startArtemis(ctx, c.queues(), c.amqp, options)
+		return err
+	}
+	listen := addresses[memberCount:]
+	for m := range memberCount {
+		if _, err := c.startQueueManager(ctx, memberName(m), listen[m], c.amqp[m], c.definitions(m, listen)...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// definitions returns a member's MQSC. The sender's member is the full repository, and has no queues.
+func (c *outageCluster) definitions(member int, listen []string) []string {
+	channel := func(kind string, to int) string {
+		host, port, _ := strings.Cut(listen[to], ":")
+		return fmt.Sprintf("DEFINE CHANNEL(C1.%s) CHLTYPE(%s) CONNAME('%s(%s)') CLUSTER(C1)", memberName(to), kind, host, port)
+	}
+	if member == senderMember {
+		return []string{"ALTER QMGR REPOS(C1)", channel("CLUSRCVR", member)}
+	}
+	mqsc := []string{channel("CLUSRCVR", member), channel("CLUSSDR", senderMember)}
+	for _, queue := range c.queues() {
+		mqsc = append(mqsc, fmt.Sprintf("DEFINE QLOCAL(%s) CLUSTER(C1) DEFPSIST(YES) DEFBIND(NOTFIXED)", queue))
+	}
+	return mqsc
+}
+
+// startWatchdog takes an operator's steps: init, a daemon for each member, and protect.
+func (c *outageCluster) startWatchdog(ctx context.Context) error {
+	addresses, err := freeAddresses(memberCount)
+	if err != nil {
+		return err
+	}
+	args := []string{"init", "--yes"}
+	for m, address := range addresses {
+		args = append(args, "--member", memberName(m)+"="+address)
+	}
+	if err := c.runVerb(ctx, args...); err != nil {
+		return err
+	}
+	if c.contender.disconnects {
+		if err := c.addRecipe(); err != nil {
+			return err
+		}
+	}
+	for m := range memberCount {
+		if _, err := c.startVerb("daemon-"+memberName(m), "run", "--config", c.daemonFile(m)); err != nil {
+			return err
+		}
+	}
+	args = append([]string{"protect", "--yes"}, c.contender.protect...)
+	return c.retryVerb(ctx, append(args, c.queues()...)...) // it fails until all daemons answer
+}
+
+func (c *outageCluster) daemonFile(member int) string {
+	return c.path("etc/" + memberName(member) + ".yaml")
+}
+
+func (c *outageCluster) addRecipe() error {
+	for m := range memberCount {
+		text, err := os.ReadFile(c.daemonFile(m))
+		if err != nil {
+			return err
+		}
+		text = append(text, "connections: {stop: true}\n"...)
+		if err := os.WriteFile(c.daemonFile(m), text, 0o600); err != nil {
+			return err
+		}
+	}
+	return os.WriteFile(c.path("etc/rules.yaml"), []byte(recipeRules), 0o600)
+}

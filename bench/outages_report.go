@@ -1,0 +1,104 @@
+package main
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// lateAfter is the default max_wait of `protect`.
+const lateAfter = time.Minute
+
+// misses returns the targets that a cell has missed. Artemis has none.
+func (c outageContender) misses(f fault, o outcome) (list []string) {
+	if c.isArtemis {
+		return nil
+	}
+	check := func(isMet bool, target string) {
+		if !isMet {
+			list = append(list, target)
+		}
+	}
+	check(o.lost == 0, "none lost")
+	if limit, ok := c.targets[f.name]; ok {
+		check(o.others.longest <= limit, "at most "+formatWait(limit))
+		check(o.others.stuck == 0, "only held messages stay")
+	}
+	if c.disconnects {
+		check(o.stuck == 0, "none stays")
+		check(max(o.held.longest, o.others.longest) <= lateAfter, "none late")
+		if keepsWorking := f.holds == 0; keepsWorking {
+			check(o.twice == 0, "no work twice")
+		}
+	}
+	return list
+}
+
+func formatWait(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
+
+func (o outcome) summary() string {
+	return fmt.Sprintf("%d, %s", o.stuck, formatWait(o.others.longest))
+}
+
+func (o outcome) heldText() string {
+	switch {
+	case o.held.count == 0:
+		return "-"
+	case o.held.stuck > 0:
+		return fmt.Sprintf("%d, %d stuck", o.held.count, o.held.stuck)
+	}
+	return fmt.Sprintf("%d, %s", o.held.count, formatWait(o.held.longest))
+}
+
+func (o *outages) printSummary() {
+	title := fmt.Sprintf("Messages still stuck after %.0f s, and the longest wait of those not in the reader's hand; worst of %d",
+		outageFor.Seconds(), o.rounds)
+	printTableHead(o.out, title, "one of two readers is", namesOf(o.contenders)...)
+	for _, f := range o.faults {
+		var cells []string
+		for _, c := range o.contenders {
+			cells = append(cells, o.worst[cellKey{f.name, c.name}].summary())
+		}
+		printTableRow(o.out, f.title, cells...)
+	}
+	o.printTotals("work done twice", func(cell outcome) int { return cell.twice })
+	o.printTotals("lost", func(cell outcome) int { return cell.lost })
+}
+
+func (o *outages) printTotals(title string, of func(outcome) int) {
+	var cells []string
+	for _, c := range o.contenders {
+		total := 0
+		for _, f := range o.faults {
+			total += of(o.worst[cellKey{f.name, c.name}])
+		}
+		cells = append(cells, strconv.Itoa(total))
+	}
+	printTableRow(o.out, title, cells...)
+}
+
+// printDetails writes one line for each cell. It returns an error if a target was missed.
+func (o *outages) printDetails() error {
+	printTableHead(o.out, "Each cell", "reader", "contender", "still stuck", "longest wait of the others",
+		"in the reader's hand, and their wait", "lost", "done twice", "targets")
+	missed := 0
+	for _, f := range o.faults {
+		for _, c := range o.contenders {
+			cell := o.worst[cellKey{f.name, c.name}]
+			verdict := ""
+			if misses := c.misses(f, cell); len(misses) > 0 {
+				verdict = "MISSED: " + strings.Join(misses, "; ")
+				missed++
+			} else if limit, ok := c.targets[f.name]; ok {
+				verdict = "met: " + formatWait(limit)
+			}
+			printTableRow(o.out, f.name, c.name, strconv.Itoa(cell.stuck), formatWait(cell.others.longest),
+				cell.heldText(), strconv.Itoa(cell.lost), strconv.Itoa(cell.twice), verdict)
+		}
+	}
+	if missed > 0 {
+		return fmt.Errorf("outages: %d of %d cells missed a target", missed, len(o.worst))
+	}
+	return nil
+}

@@ -1,0 +1,73 @@
+package main
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// The fault is at 10 s, so the outage ends at 85 s.
+const hangEvents = `sender sent Q 0 8000
+healthy done Q 0 8150
+sender sent Q 1 9900
+failing arrived Q 1 9900
+failing done Q 1 10050
+sender sent Q 2 10000
+healthy redelivered Q 2 40000
+healthy done Q 2 41000
+failing done Q 2 85150
+sender sent Q 3 11000
+failing arrived Q 3 11000
+failing done Q 3 85300
+sender sent Q 4 12000
+failing arrived Q 4 12000
+healthy done Q 4 18000
+sender sent Q 5 13000
+healthy done Q 5 1`
+
+func TestOutageScore(t *testing.T) {
+	queues, err := parseEvents(hangEvents)
+	if err != nil {
+		t.Fatal(err)
+	}
+	messages, faultAt := queues["Q"], time.UnixMilli(10_000)
+	for holds, want := range map[int]outcome{
+		0: {others: waits{5, 2, 31 * time.Second}, stuck: 2, lost: 1, twice: 1},
+		2: {held: waits{2, 1, 31 * time.Second}, others: waits{3, 1, 6 * time.Second}, stuck: 2, lost: 1, twice: 1},
+	} {
+		if got := scoreOutage(messages, holds, faultAt); got != want {
+			t.Errorf("the reader holds %d: got %+v, want %+v", holds, got, want)
+		}
+	}
+	for second, want := range map[int64]bool{10: false, 11: true, 14: false} {
+		if got := wasShared(messages, time.Unix(second, 0)); got != want {
+			t.Errorf("both readers worked just before second %d: got %t", second, got)
+		}
+	}
+}
+
+func TestOutageTargets(t *testing.T) {
+	stuckInHand := outcome{held: waits{count: 1, stuck: 1}, stuck: 1}
+	for _, test := range []struct {
+		contender, fault string
+		cell             outcome
+		want             string
+	}{
+		{"artemis-kill", "slow", outcome{twice: 9}, ""},
+		{"no-watchdog", "killed", outcome{lost: 1}, "none lost"},
+		{"protect", "frozen", outcome{others: waits{longest: 32 * time.Second}}, ""},
+		{"to-idle", "frozen", outcome{others: waits{longest: 8 * time.Second}}, "at most 7.0 s"},
+		{"protect", "killed", outcome{others: waits{stuck: 1}}, "only held messages stay"},
+		{"protect", "killed", stuckInHand, ""},
+		{"recipe", "killed", stuckInHand, "none stays"},
+		{"recipe", "blocked", outcome{held: waits{longest: 61 * time.Second}, twice: 1}, "none late"},
+		{"recipe", "slow", outcome{twice: 1}, "no work twice"},
+	} {
+		c := outageContenders()[slices.Index(namesOf(outageContenders()), test.contender)]
+		f := faults()[slices.Index(namesOf(faults()), test.fault)]
+		if got := strings.Join(c.misses(f, test.cell), "; "); got != test.want {
+			t.Errorf("%s, %s, %+v: missed %q, want %q", c, f, test.cell, got, test.want)
+		}
+	}
+}
