@@ -124,11 +124,8 @@ func (o *outages) score(c *outageCluster, faultAt time.Time) error {
 		return err
 	}
 	for _, f := range o.faults {
-		messages := queues[f.queue()]
-		if !wasShared(messages, faultAt) {
-			return fmt.Errorf("%s is void: one reader got no work just before the fault; is the machine busy?", f)
-		}
-		result := scoreOutage(messages, f.holds, faultAt)
+		result := scoreOutage(queues[f.queue()], f.holds, faultAt)
+		result.isValid = wasShared(queues[f.queue()], faultAt)
 		o.logf("%s, %s: %s", f, c.contender, result.summary())
 		key := cellKey{f.name, c.contender.name}
 		o.worst[key] = o.worst[key].worse(result)

@@ -38,7 +38,24 @@ func (c outageContender) misses(f fault, o outcome) (list []string) {
 func formatWait(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
 
 func (o outcome) summary() string {
+	if !o.isValid {
+		return "void"
+	}
 	return fmt.Sprintf("%d, %s", o.stuck, formatWait(o.others.longest))
+}
+
+// verdict returns a cell's text in the column of targets, and whether the cell passes.
+func (c outageContender) verdict(f fault, o outcome) (string, bool) {
+	if !o.isValid {
+		return "VOID: one reader had no work just before the fault", false
+	}
+	if misses := c.misses(f, o); len(misses) > 0 {
+		return "MISSED: " + strings.Join(misses, "; "), false
+	}
+	if limit, ok := c.targets[f.name]; ok {
+		return "met: " + formatWait(limit), true
+	}
+	return "", true
 }
 
 func (o outcome) heldText() string {
@@ -78,7 +95,7 @@ func (o *outages) printTotals(title string, of func(outcome) int) {
 	printTableRow(o.out, title, cells...)
 }
 
-// printDetails writes one line for each cell. It returns an error if a target was missed.
+// printDetails writes one line for each cell. It returns an error if a cell does not pass.
 func (o *outages) printDetails() error {
 	printTableHead(o.out, "Each cell", "reader", "contender", "still stuck", "longest wait of the others",
 		"in the reader's hand, and their wait", "lost", "done twice", "targets")
@@ -86,19 +103,16 @@ func (o *outages) printDetails() error {
 	for _, f := range o.faults {
 		for _, c := range o.contenders {
 			cell := o.worst[cellKey{f.name, c.name}]
-			verdict := ""
-			if misses := c.misses(f, cell); len(misses) > 0 {
-				verdict = "MISSED: " + strings.Join(misses, "; ")
+			verdict, passes := c.verdict(f, cell)
+			if !passes {
 				missed++
-			} else if limit, ok := c.targets[f.name]; ok {
-				verdict = "met: " + formatWait(limit)
 			}
 			printTableRow(o.out, f.name, c.name, strconv.Itoa(cell.stuck), formatWait(cell.others.longest),
 				cell.heldText(), strconv.Itoa(cell.lost), strconv.Itoa(cell.twice), verdict)
 		}
 	}
 	if missed > 0 {
-		return fmt.Errorf("outages: %d of %d cells missed a target", missed, len(o.worst))
+		return fmt.Errorf("outages: %d of %d cells are void or missed a target", missed, len(o.worst))
 	}
 	return nil
 }

@@ -108,12 +108,14 @@ func (w waits) worse(v waits) waits {
 type outcome struct {
 	held, others       waits
 	stuck, lost, twice int
+	isValid            bool // both readers worked just before the fault, in at least one round
 }
 
 func (o outcome) worse(p outcome) outcome {
 	return outcome{
 		held: o.held.worse(p.held), others: o.others.worse(p.others),
 		stuck: max(o.stuck, p.stuck), lost: max(o.lost, p.lost), twice: max(o.twice, p.twice),
+		isValid: o.isValid || p.isValid,
 	}
 }
 

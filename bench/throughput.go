@@ -118,8 +118,9 @@ func (c jmsContender) start(ctx context.Context, s *site) (jmsBroker, error) {
 	return b, err
 }
 
-func (s *site) startLoad(ctx context.Context) (*jvm, error) {
-	return s.startJVM(ctx, "client", "clients", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "bench.Load")
+func (s *site) startLoad(ctx context.Context, jvmOptions ...string) (*jvm, error) {
+	args := append(jvmOptions, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "bench.Load")
+	return s.startJVM(ctx, "client", "clients", args...)
 }
 
 // compareRates uses the same brokers and client in all rounds, because a new JVM is slow.

@@ -37,7 +37,7 @@ func (t *throughput) measureMemory(ctx context.Context, c jmsContender, counts [
 	if err != nil {
 		return nil, err
 	}
-	client, err := s.startLoad(ctx)
+	client, err := s.startLoad(ctx, lightJVM()...)
 	if err != nil {
 		return nil, err
 	}
