@@ -74,6 +74,10 @@ func (queues histories) isSettled(since time.Time) bool {
 
 func (h history) isDoneBefore(t time.Time) bool { return len(h.done) > 0 && h.done[0].at.Before(t) }
 
+func (h history) isRepeatedAfter(t time.Time) bool {
+	return len(h.done) > 1 && h.done[len(h.done)-1].at.After(t)
+}
+
 // wasShared reports whether both readers worked just before the fault. Otherwise the fault would show nothing.
 func wasShared(messages map[int]history, faultAt time.Time) bool {
 	worked := make(map[string]bool)
@@ -129,7 +133,7 @@ func scoreOutage(messages map[int]history, holds int, faultAt time.Time) outcome
 		if len(h.done) == 0 {
 			o.lost++
 		}
-		if len(h.done) > 1 {
+		if h.isRepeatedAfter(faultAt) {
 			o.twice++
 		}
 		if h.isDoneBefore(faultAt) {

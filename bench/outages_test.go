@@ -10,6 +10,7 @@ import (
 // The fault is at 10 s, so the outage ends at 85 s.
 const hangEvents = `sender sent Q 0 8000
 healthy done Q 0 8150
+healthy done Q 0 8400
 sender sent Q 1 9900
 failing arrived Q 1 9900
 failing done Q 1 10050
