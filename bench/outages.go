@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -51,40 +52,47 @@ func waitTargets(hung, slow time.Duration) map[string]time.Duration {
 
 type cellKey struct{ fault, contender string }
 
-// outages plays all cells at the same time: each contender has a cluster, and each fault a queue in it.
+// outages plays several cells at the same time: each contender has a cluster, and each fault a queue in it.
 type outages struct {
 	*amqpRun
 	faults     []fault
 	contenders []outageContender
+	together   int // contenders that play at the same time
 	worst      map[cellKey]outcome
 }
 
 func outagesMain(args []string) error {
-	r, flags := newAMQPRun("outages", 2)
+	r, flags := newAMQPRun("outages", 1)
 	o := &outages{amqpRun: r, faults: faults(), contenders: outageContenders(), worst: make(map[cellKey]outcome)}
 	selectFlag(flags, "rows", &o.faults)
 	selectFlag(flags, "contenders", &o.contenders)
+	flags.IntVar(&o.together, "together", 2, "contenders that play at the same time")
 	return r.execute(flags, args, o.measure)
 }
 
 func (o *outages) measure(ctx context.Context) error {
+	if o.together < 1 {
+		return errors.New("outages: -together must be positive")
+	}
 	for n := 1; n <= o.rounds; n++ {
-		if err := o.playRound(ctx, n); err != nil {
-			return fmt.Errorf("round %d: %w", n, err)
+		for contenders := range slices.Chunk(o.contenders, o.together) {
+			if err := o.playRound(ctx, n, contenders); err != nil {
+				return fmt.Errorf("round %d: %w", n, err)
+			}
 		}
 	}
 	o.printSummary()
 	return o.printDetails()
 }
 
-func (o *outages) playRound(ctx context.Context, n int) (err error) {
+func (o *outages) playRound(ctx context.Context, n int, contenders []outageContender) (err error) {
 	var clusters []*outageCluster
 	defer func() {
 		for _, c := range clusters {
 			err = errors.Join(err, c.stop())
 		}
 	}()
-	for _, contender := range o.contenders {
+	for _, contender := range contenders {
 		o.logf("round %d: starting %s", n, contender)
 		s, err := o.newSite(fmt.Sprintf("%s-%d", contender, n))
 		if err != nil {
