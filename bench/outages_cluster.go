@@ -31,7 +31,7 @@ situations:
   - name: HungReader
     watch: {queue: "WORK.*"}
     formula: UNCOM > 0 and IPPROCS > 0 and LGETAGE > 10
-    recovery: IPPROCS > 0 and UNCOM == 0
+    recovery: IPPROCS > 0 and (UNCOM == 0 or LGETAGE <= 10)
     sample: 2s
     actions: [{stop_connection: {idle: 10s}}]
 `

@@ -51,7 +51,7 @@ func TestAccess_AnotherMemberChecksAgain(t *testing.T) {
 	onCluster(t, func(t *testing.T, qm1, qm2 *member) {
 		qm2.mqsc(detours...)
 		qm2.mqsc("ALTER QALIAS(TO.ADMIN) CLUSTER(C)")
-		time.Sleep(time.Second)
+		pass(time.Second)
 		a := qm1.app(nil)
 		for _, address := range []string{"TO.ADMIN", "TO.ADMIN@QM2", "XMIT@QM2", "TO.XMIT@QM2", "FAR@QM2"} {
 			check(a.send(address, durable("text")))

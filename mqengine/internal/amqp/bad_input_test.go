@@ -125,7 +125,7 @@ func TestBadInput_ListenerHasLimits(t *testing.T) {
 		m.peer().wantError(codec.TypeClose, codec.LimitExceeded)
 		m.fill("IN", 1) // local programs still connect
 		last.conn.Close()
-		time.Sleep(2 * time.Second)
+		pass(2 * time.Second)
 		m.app(nil).take("IN")
 	})
 }

@@ -63,7 +63,7 @@ func TestMessages_SurviveAChannelAndAMove(t *testing.T) {
 		qm2.shows("QSTATUS(IN)", fmt.Sprintf("CURDEPTH(%d)", len(everyKind())))
 		qm1.mqsc("DEFINE QLOCAL(IN) CLUSTER(C)")
 		qm2.mqsc("ALTER QLOCAL(IN) PUT(DISABLED)")
-		time.Sleep(time.Second)
+		pass(time.Second)
 		must(qm2.local().Move(t.Context(), api.MoveReq{From: "IN", Max: 100}))
 		a.wantEveryKind("IN")
 	})
@@ -105,7 +105,7 @@ func TestMessages_PriorityAndExpiry(t *testing.T) {
 		check(a.send("IN", &goamqp.Message{Value: "dated", Properties: &goamqp.MessageProperties{AbsoluteExpiryTime: new(time.Now().Add(5 * time.Second))}}))
 		check(a.send("IN", &goamqp.Message{Value: "high", Header: &goamqp.MessageHeader{Priority: 200, TTL: time.Minute}}))
 		m.holds("IN", "high dated low")
-		time.Sleep(10 * time.Second)
+		pass(10 * time.Second)
 		m.holds("IN", "high")
 		if got := a.take("IN").Header.TTL.Round(time.Second); got != 50*time.Second {
 			t.Errorf("the remaining life is %v", got)

@@ -101,7 +101,7 @@ func TestPoison_OthersPassAPausedMessage(t *testing.T) {
 			p.gets("1")
 			p.answer(c.times, accepted)
 			m.holds("IN", c.waiting)
-			time.Sleep(250 * time.Millisecond)
+			pass(250 * time.Millisecond)
 			p.gets("0")
 		})
 	}

@@ -88,8 +88,11 @@ func onCluster(t *testing.T, test func(t *testing.T, qm1, qm2 *member)) {
 }
 
 // settle lets all work end, including the store's short wait for further commits.
-func settle() {
-	time.Sleep(20 * time.Millisecond)
+func settle() { pass(20 * time.Millisecond) }
+
+// pass advances the virtual clock.
+func pass(d time.Duration) {
+	time.Sleep(d)
 	synctest.Wait()
 }
 

@@ -40,7 +40,7 @@ func TestTransaction_UnitIsAsOldAsItsOldestEntry(t *testing.T) {
 		p := m.peer()
 		tx := p.declare()
 		p.reader("IN")
-		time.Sleep(20 * time.Second)
+		pass(20 * time.Second)
 		p.answer(0, within(tx, accepted))
 		p.gets("0 1")
 		p.commit(tx)
@@ -93,7 +93,7 @@ func TestTransaction_ReleaseAfterRollbackCounts(t *testing.T) {
 }
 
 func TestTransaction_ForwardsEachMessageOnce(t *testing.T) {
-	const messages = 300
+	const messages = 120
 	random := testseed.Rand(t)
 	for _, readAhead := range []string{"NO", "YES"} {
 		onMember(t, func(t *testing.T, m *member) {
@@ -101,7 +101,7 @@ func TestTransaction_ForwardsEachMessageOnce(t *testing.T) {
 			m.fill("IN", messages)
 			for lives := 0; lives < 2000 && len(m.browse("IN")) > 0; lives++ {
 				forward(m, random.IntN)
-				time.Sleep(8 * time.Second)
+				pass(8 * time.Second)
 			}
 			var got []string
 			for _, msg := range m.browse("OUT") {

@@ -77,7 +77,7 @@ func TestWindow_OnlyBegunWorkCountsAsBackedOut(t *testing.T) {
 		"killed":  func(_ *member, p *peer) { p.conn.Close() },
 		"closed":  func(_ *member, p *peer) { p.send(codec.TypeClose) },
 		"ended":   func(_ *member, p *peer) { p.send(codec.TypeEnd) },
-		"silent":  func(*member, *peer) { time.Sleep(time.Minute) },
+		"silent":  func(*member, *peer) { pass(time.Minute) },
 		"stopped": func(m *member, _ *peer) { m.stopHung("IN", 0) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -106,7 +106,7 @@ func TestWindow_OrderlyStopLeavesNoBackout(t *testing.T) {
 			r := a.reader("IN", nil)
 			check(r.AcceptMessage(t.Context(), a.next(r)))
 			m.shows("QSTATUS(IN)", "CURDEPTH(1) UNCOM(1)")
-			time.Sleep(pause)
+			pass(pause)
 			a.conn.Close()
 			m.holds("IN", want)
 		})
@@ -140,11 +140,11 @@ func TestStop_EndsOnlyTheHungSession(t *testing.T) {
 		p.answer(0, within(tx, accepted)) // a get now waits, as for an idle reader
 		p.begin(1, wideWindow)
 		p.reader("IN")
-		time.Sleep(9 * time.Second)
+		pass(9 * time.Second)
 		if m.stopHung("IN", 10*time.Second) != 0 {
 			t.Fatal("a short job was stopped")
 		}
-		time.Sleep(2 * time.Second)
+		pass(2 * time.Second)
 		if n := m.stopHung("IN", 10*time.Second); n != 1 {
 			t.Fatalf("%d readers were stopped, want only the hung one", n)
 		}
@@ -172,13 +172,13 @@ func TestSessionWindow_HoldsTransfersBack(t *testing.T) {
 func TestIdle_HeartbeatsKeepAConnection(t *testing.T) {
 	onMember(t, func(t *testing.T, m *member) {
 		a, silent := m.app(&goamqp.ConnOptions{IdleTimeout: 5 * time.Second}), m.peer()
-		time.Sleep(59 * time.Second)
+		pass(59 * time.Second)
 		if len(silent.all(codec.TypeClose)) > 0 {
 			t.Fatal("a client was disconnected within a minute")
 		}
-		time.Sleep(time.Second)
+		pass(time.Second)
 		silent.wantError(codec.TypeClose, codec.LimitExceeded)
-		time.Sleep(5 * time.Minute)
+		pass(5 * time.Minute)
 		check(a.send("IN", durable("still here")))
 	})
 }
