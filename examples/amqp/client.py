@@ -1,0 +1,74 @@
+#!/usr/bin/env python3
+"""A producer and a consumer over AMQP 1.0, with python-qpid-proton.
+
+    client.py put URL QUEUE    sends each line of the standard input
+    client.py get URL QUEUE    prints each message
+
+MQ_USER and MQ_PASSWORD set a login, and SSL_CERT_FILE the authority for an amqps URL.
+"""
+import os
+import sys
+
+from proton import Delivery, Message, ProtonException, SSLDomain, symbol
+from proton.reactor import Container, LinkOption
+from proton.utils import BlockingConnection
+
+
+class AsQueue(LinkOption):
+    """Without this capability, some brokers take an address for a topic."""
+
+    def apply(self, link):
+        terminus = link.target if link.is_sender else link.source
+        terminus.capabilities.put_object(symbol("queue"))
+
+
+def connect(url):
+    container = Container()
+    container.container_id = f"orders-python-{os.getpid()}"
+    tls = None
+    if "SSL_CERT_FILE" in os.environ:
+        tls = SSLDomain(SSLDomain.MODE_CLIENT)
+        tls.set_trusted_ca_db(os.environ["SSL_CERT_FILE"])
+        tls.set_peer_authentication(SSLDomain.VERIFY_PEER_NAME)
+    return BlockingConnection(url, container=container, ssl_domain=tls,
+                              user=os.getenv("MQ_USER"), password=os.getenv("MQ_PASSWORD"))
+
+
+def work(message):
+    print("got:", message.body, flush=True)
+
+
+def produce(connection, queue):
+    sender = connection.create_sender(queue, options=AsQueue())
+    for line in sys.stdin:
+        message = Message(body=line.rstrip("\n"), durable=True)
+        delivery = sender.send(message, error_states=[])
+        if delivery.remote_state != Delivery.ACCEPTED:
+            raise ProtonException(delivery.remote.condition)
+        print("sent:", message.body, flush=True)
+
+
+def consume(connection, queue):
+    receiver = connection.create_receiver(queue, options=AsQueue())
+    while True:
+        work(receiver.receive(timeout=None))
+        receiver.accept()
+
+
+def main(args):
+    verbs = {"put": produce, "get": consume}
+    if len(args) != 3 or args[0] not in verbs:
+        sys.exit(__doc__)
+    verb, url, queue = args
+    try:
+        connection = connect(url)
+        verbs[verb](connection, queue)
+        connection.close()
+    except ProtonException as error:
+        sys.exit(f"client.py: {error}")
+    except KeyboardInterrupt:
+        sys.exit(130)
+
+
+if __name__ == "__main__":
+    main(sys.argv[1:])
