@@ -15,26 +15,53 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
-const withoutIBM = "../../docs/without-ibm-mq.md"
+const (
+	withoutIBM   = "../../docs/without-ibm-mq.md"
+	applications = "../../docs/applications.md"
+)
 
-// embeddedSite runs the commands of docs/without-ibm-mq.md. packaging/test/guest/embedded.sh runs them under systemd.
+// embeddedSite runs the commands of docs/without-ibm-mq.md and docs/applications.md.
+// packaging/test/guest/embedded.sh runs the services under systemd.
 type embeddedSite struct{ *manual }
 
 func newEmbeddedSite(t *testing.T) embeddedSite {
 	t.Helper()
-	if _, err := exec.LookPath("python3"); err != nil {
-		t.Skip("no python3")
-	}
 	m := newManual(t)
-	m.choosePorts("1414", "1415", "1416", "9420", "9421", "9422", "9443", "9444", "9445")
-	build := exec.CommandContext(t.Context(), "go", "build", "-o", filepath.Join(m.root, "built/examples/client"), "../../examples/client")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	m.choosePorts("1414", "1415", "1416", "9420", "9421", "9422", "9443", "5672", "5673", "5674")
 	if err := os.CopyFS(filepath.Join(m.root, "units"), os.DirFS("../../packaging/systemd")); err != nil {
 		t.Fatal(err)
 	}
-	return embeddedSite{m}
+	s := embeddedSite{m}
+	s.build("examples/amqp")
+	return s
+}
+
+// build compiles an example for the scripts' stand-in of go build.
+func (s embeddedSite) build(example string) {
+	s.t.Helper()
+	build := exec.CommandContext(s.t.Context(), "go", "build", "-o", filepath.Join(s.root, "built", example), "../../"+example)
+	if out, err := build.CombinedOutput(); err != nil {
+		s.t.Fatalf("%v\n%s", err, out)
+	}
+}
+
+// withoutAMQP returns the commands that start the services with REST on QM1, and with the readers of examples/client.
+func (s embeddedSite) withoutAMQP() string {
+	s.t.Helper()
+	if _, err := exec.LookPath("python3"); err != nil {
+		s.t.Skip("no python3")
+	}
+	s.build("examples/client")
+	readers := strings.NewReplacer("examples/amqp", "examples/client", "bin/amqp-client", "mq-client",
+		s.ports.Replace("orders@5673 orders@5674"), "orders@QM2 orders@QM3")
+	return s.ports.Replace(`go build -o mq-client ./examples/client
+sed -i 's/name: QM1,/& rest: "127.0.0.1:9443",/' cluster.yaml
+`) + readers.Replace(s.commands("Start the services"))
+}
+
+// trial returns the commands that start the page's trial.
+func (s embeddedSite) trial() string {
+	return "systemctl() { :; }\n" + s.commands("Build", "Describe the cluster", "Start the trial")
 }
 
 // commands returns the commands under the headings, with the folders and ports of the test.
@@ -42,7 +69,7 @@ func (s embeddedSite) commands(headings ...string) string {
 	s.t.Helper()
 	var script strings.Builder
 	for _, heading := range headings {
-		_, section, _ := strings.Cut(readText(s.t, withoutIBM), "\n## "+heading+"\n")
+		_, section, _ := strings.Cut(readText(s.t, withoutIBM)+readText(s.t, applications), "\n## "+heading+"\n")
 		section, _, _ = strings.Cut(section, "\n## ")
 		blocks := regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(section, -1)
 		if blocks == nil {
@@ -78,25 +105,25 @@ func (s embeddedSite) alertmanager() string {
 func TestManual_EmbeddedOneHost(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
-	const hashOfSecret = "$2a$04$rRg/4.pnPFz9ObNVNd3MMeM.9YquXmZ3RLORrZWqgZhcevJHXvhaC"
 	s := newEmbeddedSite(t)
 	s.play(
-		s.commands("Describe the cluster", "Start the services", "Protect the queue"),
-		"eventually grep 'from Python' host/run/orders@*.log",
+		s.commands("Build", "Describe the cluster", "Start the services", "Protect the queue"),
+		"eventually grep 'got: first order' host/run/orders@*.log",
 		strings.ReplaceAll(s.commands("Get alerts"), "http://127.0.0.1:9093", s.alertmanager()),
-		s.commands("Try an outage"),
-		"eventually grep stranded host/run/orders@QM3.log",
+		s.ports.Replace("systemctl stop orders@5673; echo stranded | amqp-client put amqp://localhost:5673 ORDERS"),
+		s.ports.Replace("eventually grep stranded host/run/orders@5674.log"),
 		"eventually grep -q ORDERS alerts",
-		strings.TrimSpace(s.commands("Add a queue", "Write your programs"))+" >python.out &",
-		"eventually grep 'from Go' python.out",
-		"sed -i 's/name: QM1,/& web_config: rest.yaml,/' host/etc/situationd/cluster.yaml",
-		"echo '"+strings.Replace(fenced(t, withoutIBM, "yaml")[0], "HASH", hashOfSecret, 1)+"' >host/etc/situationd/rest.yaml",
-		"systemctl restart situationd-cluster@QM1",
-		s.commands("REST with a login"),
-		"eventually grep 'with a login' host/run/orders@*.log",
-		"("+strings.Replace(s.commands("REST with a login"), "=secret", "=wrong", 1)+") 2>refused || true",
-		"grep 'Error 401' refused",
+		s.commands("Add a queue"),
+		"[ $(depth QM3 CARTS) = 0 ]",
 	)
+}
+
+// The programs of examples/client read each other's messages, over REST with a login.
+func TestManual_EmbeddedWithoutAMQP(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	s := newEmbeddedSite(t)
+	s.play(s.commands("Describe the cluster"), s.withoutAMQP(), s.ports.Replace(readText(t, "testdata/embedded/rest.sh")))
 }
 
 func TestManual_EmbeddedThreeHosts(t *testing.T) {
@@ -105,12 +132,12 @@ func TestManual_EmbeddedThreeHosts(t *testing.T) {
 	s := newEmbeddedSite(t)
 	installs, _, _ := strings.Cut(s.commands("Start the services"), "systemctl")
 	s.play(
-		s.commands("Describe the cluster"),
+		s.commands("Build", "Describe the cluster"),
 		"for host in mq1 mq2 mq3; do on $host\n"+installs+"done",
 		regexp.MustCompile(`(?m)^(mq\d)#`).ReplaceAllString(strings.ReplaceAll(s.commands("Three hosts"), " && ", "; "), "on $1;"),
 		"ls mq2/host/etc/situationd/{situationd.yaml,member.pem}",
-		"seq 10 | ./mq-client put QM1 ORDERS",
-		"eventually grep -x 10 mq?/host/run/orders@*.log",
+		s.ports.Replace("seq 10 | amqp-client put amqp://localhost:5672 ORDERS"),
+		"eventually grep -x 'got: 10' mq?/host/run/orders@*.log",
 	)
 }
 
@@ -119,11 +146,25 @@ func TestManual_EmbeddedWithoutSystemd(t *testing.T) {
 	t.Parallel()
 	s := newEmbeddedSite(t)
 	s.play(
-		"systemctl() { :; }",
-		s.commands("Describe the cluster", "Without root or systemd", "Protect the queue"),
-		"eventually grep -qx 'from Python' out",
+		s.trial(),
+		s.commands("Protect the queue"),
+		"eventually grep -qx 'got: first order' out",
+		s.commands("Try an outage", "Add a queue"),
+		"eventually grep -qx 'got: stranded' out",
+		"[ $(depth QM3 CARTS) = 0 ]",
 		"SITUATIOND_CONFIG_DIR=elsewhere situationd protect --config try-data/etc/QM2.yaml | grep ORDERS",
 	)
+}
+
+func TestManual_ApplicationsShowTheExamples(t *testing.T) {
+	t.Parallel()
+	for language, file := range map[string]string{"java": "spring/src/main/java/shop/Checkout.java", "python": "client.py", "go": "main.go"} {
+		for _, shown := range fenced(t, applications, language) {
+			if !strings.Contains(readText(t, "../../examples/amqp/"+file), shown) {
+				t.Errorf("docs/applications.md shows code that examples/amqp/%s does not have:\n%s", file, shown)
+			}
+		}
+	}
 }
 
 // Readers, daemons and queue managers of the page's site are killed under traffic. Each message is committed once.
@@ -137,7 +178,7 @@ func TestEmbeddedSite_Kills(t *testing.T) {
 		s.commands("Describe the cluster"),
 		`printf '%s\n' 'DEFINE QLOCAL(DONE) MAXDEPTH(999999)' 'ALTER QLOCAL(ORDERS) MAXDEPTH(999999)' >>orders.mqsc`,
 		"sed -i '/^ExecStart/s/$/ DONE/' examples/client/orders@.service",
-		s.commands("Start the services"),
+		s.withoutAMQP(),
 		s.ports.Replace(readText(t, "testdata/embedded/kills.sh")),
 	)
 	t.Log(regexp.MustCompile(`(?m)^result: .*`).FindString(readText(t, filepath.Join(s.root, "out"))))

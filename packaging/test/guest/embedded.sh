@@ -7,12 +7,6 @@ page() {
 	. /tmp/commands
 }
 
-# The guest has neither Go nor Python.
-go() { cp /test/mq-client "$3"; }
-python3() {
-	curl -fsS -H 'ibm-mq-rest-csrf-token: x' -H 'Content-Type: text/plain' -d @- "$3/ibmmq/rest/v3/messaging/qmgr/$4/queue/$5/message"
-}
-
 read_by() { journalctl -b -o cat -u "orders@$1"; }
 
 embedded_site() {
@@ -21,27 +15,31 @@ embedded_site() {
 	rm -rf /opt/mqm /var/mqm site.tar
 	dpkg -i /test/new.deb >/dev/null
 	ln -s /usr/share/doc/situationd/examples examples
+	install -D /test/amqp-client bin/amqp-client # the guest has no Go
 	page 'Describe the cluster'
 	page 'Start the services'
 	page 'Protect the queue'
-	eventually '^from Python' read_by '*'
+	eventually '^got: first order' read_by '*'
 	page 'Add a queue'
-	echo 'before the reboot' | ./mq-client put QM2 INVOICES
+	echo 'before the reboot' | amqp-client put amqp://localhost:5673 CARTS
 }
 
 embedded_site_returns() {
 	step "its units, rule and messages outlast the reboot"
 	eventually '^3 of 3 ' situationd status --site
 	eventually '^protected +ORDERS ' situationd status --config /etc/situationd/QM2.yaml
-	expect '^before the reboot' curl -fsS http://127.0.0.1:9444/ibmmq/rest/v3/messaging/qmgr/QM2/queue/INVOICES/message
-	page 'Try an outage'
-	eventually '^stranded' read_by QM3
+	expect '^before the reboot' situationd q -mQM2 -iCARTS
+	eventually 'IPPROCS\(1\)' sh -c "echo 'DISPLAY QSTATUS(ORDERS) IPPROCS' | situationd mqsc QM3"
+	systemctl stop orders@5673
+	echo stranded | amqp-client put amqp://localhost:5673 ORDERS
+	eventually '^got: stranded' read_by 5674
+	systemctl start orders@5673
 	eventually '^nothing is lowered' situationd lowered
 
 	step "systemd restarts a killed member and its reader"
 	systemctl kill --signal KILL situationd-cluster@QM3
-	eventually sent sh -c 'echo again | ./mq-client put QM3 ORDERS && echo sent'
-	eventually '^again' read_by QM3
+	eventually '^sent: again' sh -c 'echo again | amqp-client put amqp://localhost:5674 ORDERS'
+	eventually '^got: again' read_by 5674
 
 	step "a purge stops the members, and keeps their messages"
 	expect 'still holds queue managers' dpkg -P situationd

@@ -11,6 +11,11 @@ eventually() {
 	done
 }
 
+has_ended() { ! grep -qs '^State:[[:space:]]*[^ZX]' "/proc/$1"/task/*/status; }
+await() { eventually has_ended "$(cat "host/run/$1.pid")"; rm "host/run/$1.pid"; }
+crash() { kill -KILL "$(cat "host/run/$1.pid")"; await "$1"; }
+depth() { echo "DISPLAY QLOCAL($2) CURDEPTH" | situationd mqsc "$1" | sed -n 's/.*CURDEPTH(\([0-9]*\)).*/\1/p'; }
+
 # on HOST: the next commands run on that host.
 on() {
 	export MANUAL_ROOT=$clone/$1 HOME=$clone/$1
@@ -22,6 +27,7 @@ on() {
 }
 on .
 
+make() { mkdir -p bin; }
 go() { cp "built/$4" "$3"; }
 scp() { cp "$1" "${2%:}"; }
 

@@ -15,10 +15,6 @@ go_producer=$!
 traffic python | python3 examples/client/client.py put http://127.0.0.1:9443 QM1 ORDERS &
 python_producer=$!
 
-has_ended() { ! grep -qs '^State:[[:space:]]*[^ZX]' "/proc/$1"/task/*/status; }
-await() { eventually has_ended "$(cat "host/run/$1.pid")"; rm "host/run/$1.pid"; }
-crash() { kill -KILL "$(cat "host/run/$1.pid")"; await "$1"; }
-depth() { echo "DISPLAY QLOCAL($2) CURDEPTH" | situationd mqsc "$1" | sed -n 's/.*CURDEPTH(\([0-9]*\)).*/\1/p'; }
 has_reader() { echo 'DISPLAY QSTATUS(ORDERS) TYPE(HANDLE) APPLTAG' | situationd mqsc "$1" | grep 'APPLTAG(client)' >/dev/null; }
 has_done() { [ "$(depth "$1" DONE)" -ge "$2" ]; }
 works() { eventually has_done "$1" $(($(depth "$1" DONE) + 20 + RANDOM % 100)); }
