@@ -1,0 +1,105 @@
+//go:build integration
+
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+)
+
+// buildAMQPClients returns a folder with testdata/amqp, its compiled classes, and the Spring example's jar and libraries.
+func buildAMQPClients(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	for _, from := range []string{"testdata/amqp", "../../examples/amqp"} {
+		if err := os.CopyFS(dir, os.DirFS(from)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	t.Setenv("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC") // for a quick start
+	build := exec.CommandContext(t.Context(), "sh", "-ec", `mvn -B -q -f spring package
+jar xf spring/target/checkout.jar
+javac -encoding UTF-8 -cp 'BOOT-INF/lib/*' *.java`)
+	build.Dir = dir
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("build the Java clients, which need Maven and a JDK: %v\n%s", err, out)
+	}
+	return dir
+}
+
+func pythonWithProton(t *testing.T) string {
+	t.Helper()
+	for _, name := range []string{"/usr/bin/python3", "python3"} {
+		path, err := exec.CommandContext(t.Context(), name, "-c", "import proton, sys; print(sys.executable)").Output()
+		if err == nil {
+			return strings.TrimSpace(string(path))
+		}
+	}
+	t.Fatal("python3 cannot import proton; install python3-qpid-proton")
+	return ""
+}
+
+// playAMQP runs a script of testdata/amqp, and logs its lines that begin with "result:".
+func playAMQP(t *testing.T, clients, script string) {
+	t.Helper()
+	s := newEmbeddedSite(t)
+	s.limit = 20 * time.Minute
+	s.link(pythonWithProton(t), "python3")
+	own := func(name string) string { return s.ports.Replace(readText(t, "testdata/amqp/"+name+".sh")) }
+	s.play("clients="+clients, pageFunctions(s), own("lib"), own(script))
+	for _, line := range regexp.MustCompile(`(?m)^result: .*`).FindAllString(readText(t, filepath.Join(s.root, "out")), -1) {
+		t.Log(line)
+	}
+}
+
+// pageFunctions defines a shell function page_NAME for each step of the guides.
+func pageFunctions(s embeddedSite) string {
+	s.t.Helper()
+	inTrial := func(row string) string {
+		cell := regexp.MustCompile(`\| ` + row + " \\| `(.*?)`").FindStringSubmatch(readText(s.t, applications))
+		if cell == nil {
+			s.t.Fatalf("the table of restarts has no row %q", row)
+		}
+		return cell[1]
+	}
+	addLogin, useLogin, _ := strings.Cut(s.commands("Logins and TLS"), "login=")
+	var script strings.Builder
+	for name, commands := range map[string]string{
+		"trial":           s.trial(),
+		"services":        s.commands("Build", "Describe the cluster", "Start the services"),
+		"protect":         s.commands("Protect the queue"),
+		"add_queue":       s.commands("Add a queue"),
+		"spring":          s.commands("Spring Boot"),
+		"python":          s.commands("Python"),
+		"add_login":       addLogin,
+		"use_login":       "login=" + useLogin,
+		"recipe":          s.commands("Disconnect a hung reader"),
+		"idle_timeout":    "echo " + fenced(s.t, applications, "yaml")[0],
+		"restart_member":  inTrial("a member's keys"),
+		"restart_daemons": inTrial("the daemons' files"),
+	} {
+		script.WriteString("page_" + name + "() {\n" + commands + "\n}\n")
+	}
+	return script.String()
+}
+
+// Real clients work as docs/applications.md describes. Each script has a site of its own.
+func TestAMQPClients(t *testing.T) {
+	clients := buildAMQPClients(t)
+	for _, script := range []string{"examples", "jms", "proton", "long_job", "recipe_frozen", "recipe_blocked", "recipe_again", "recipe_healthy"} {
+		t.Run(script, func(t *testing.T) {
+			t.Parallel()
+			playAMQP(t, clients, script)
+		})
+	}
+}
+
+// No confirmed message is lost, and the Spring example forwards each message once.
+func TestAMQPClients_Kills(t *testing.T) {
+	playAMQP(t, buildAMQPClients(t), "kills")
+}

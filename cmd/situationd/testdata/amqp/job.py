@@ -1,0 +1,16 @@
+"""job.py URL QUEUE: the example's reader, with a job. The message "NAME SECONDS" takes that long."""
+import sys
+import time
+
+import client
+
+
+def work(message):
+    name, seconds = message.body.split()
+    print(f"began: {name}, backouts: {message.delivery_count}", flush=True)
+    time.sleep(float(seconds))
+    print(f"done: {name}", flush=True)
+
+
+client.work = work
+client.main(["get", *sys.argv[1:]])

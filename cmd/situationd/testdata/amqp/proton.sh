@@ -1,0 +1,1 @@
+check_features python3 "$clients/features.py"
