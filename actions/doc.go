@@ -26,6 +26,8 @@
 //     actions only reports that the edge reversed.
 //   - In each tick the runner stores the intents, then calls Dispatch, then calls Observe. It also
 //     calls Observe for samples that decide no edge, such as those at the start and after the grace.
+//   - The runner calls Engine.UseRules before its first sample and before each reload. The engine then revises the
+//     unfinished intents with package internal/revise, and restores the values that their rules no longer set.
 //   - Observation.At is the time of the request, not of the answer. A sample that was requested before
 //     one of the daemon's changes ended may not show that change.
 //

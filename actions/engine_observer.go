@@ -98,7 +98,7 @@ type observerStore struct{ Store }
 
 // SaveActions stores the observer's part of an update.
 func (s observerStore) SaveActions(u Update) error {
-	u = Update{Progress: u.Progress, Finished: u.Finished, Claims: u.Claims, Unclaimed: u.Unclaimed}
+	u = Update{Intents: u.Intents, Progress: u.Progress, Finished: u.Finished, Claims: u.Claims, Unclaimed: u.Unclaimed}
 	if isEmptyUpdate(&u) {
 		return nil
 	}

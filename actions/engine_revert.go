@@ -96,7 +96,7 @@ func (st *state) revertibleValues() []Standing {
 	}
 	lowerings := st.own.lowerings.Clone()
 	for _, en := range st.outbox.entries {
-		statedb.AddInFlight(lowerings, en.target, &en.intent, en.progress.Flight)
+		statedb.AddInFlight(lowerings, en.target, &en.intent, &en.progress)
 	}
 	return decide.MergeChangedValues(st.own.claims.All(), lowerings)
 }

@@ -32,6 +32,7 @@ func (e *Engine) acceptSample(obs *situations.Observation) {
 		if sampled {
 			e.detectForeignChanges(tg, obs)
 			e.reconciler.lowerAgainForDrain(tg, obs)
+			e.reconciler.noticeUnwanted(tg, now)
 			e.reconciler.restoreIfCauseGone(tg, obs)
 		}
 		if len(tg.entries) == 0 {

@@ -35,6 +35,8 @@ func (e *executor) perform(s *step) {
 		e.removeIntent(s)
 	case stepReportHold:
 		e.journalHeld(s, decide.DescribeHolds(s.decision.Holds))
+	case stepReportDropped:
+		e.journalDropped(s.entry)
 	case stepSkip:
 		e.skipAction(s)
 	case stepPutBack:
@@ -262,6 +264,8 @@ func (e *executor) overruleReason(s *step) string {
 	switch {
 	case !s.entry.live() && s.repeatOfLowering() == nil:
 		return s.entry.endReason
+	case s.entry.outdated:
+		return reasonEdited
 	case s.entry.progress.Parting && s.action().Verb == situations.VerbStopConnection:
 		return situationCleared
 	case f.Down != "":

@@ -123,6 +123,17 @@ func (st *state) journalHeld(s *step, reason string) {
 	st.writeJournal(line, s.action().Verb)
 }
 
+// journalDropped writes the lines of the actions that an edit has deleted from an entry.
+func (st *state) journalDropped(en *entry) {
+	st.mu.Lock()
+	dropped := en.dropped
+	en.dropped = nil
+	st.mu.Unlock()
+	for i := range dropped {
+		st.writeJournal(dropped[i].line, dropped[i].verb)
+	}
+}
+
 // journalRequest writes the journal line for a person's request that changes no attribute.
 func (st *state) journalRequest(action, by, queue, reason string, now time.Time) {
 	line := journal.Entry{

@@ -227,8 +227,10 @@ func (s *memStore) SaveActions(u Update) error {
 		if err != nil {
 			return err
 		}
+		if s.intents[in.ID] == nil {
+			s.order = append(s.order, in.ID)
+		}
 		s.intents[in.ID] = data
-		s.order = append(s.order, in.ID)
 	}
 	if u.Holds != nil {
 		s.holds = *u.Holds

@@ -1,9 +1,8 @@
 package actions
 
 import (
-	"slices"
-
 	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/actions/internal/revise"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -52,8 +51,14 @@ func (st *state) obstacleWhileDown(a *situations.Action) string {
 // would wait behind an action that needs the queue manager, and never report that it is down. The lock is held.
 func (b *outbox) splitOffNotifications(en *entry) {
 	in := en.intent
-	rest := slices.Clone(in.Actions[en.progress.Next:])
-	in.Actions = slices.DeleteFunc(rest, func(a situations.Action) bool { return !a.Notifies() })
+	in.Actions = nil
+	var indexes []int
+	for i := en.progress.Next; i < len(en.intent.Actions); i++ {
+		if a := &en.intent.Actions[i]; a.Notifies() {
+			in.Actions = append(in.Actions, *a)
+			indexes = append(indexes, i)
+		}
+	}
 	if en.progress.Notified || len(in.Actions) == 0 {
 		return
 	}
@@ -62,5 +67,7 @@ func (b *outbox) splitOffNotifications(en *entry) {
 	en.progress.Notified = true
 	b.unsavedProgress[en] = true
 	b.unsavedIntents = append(b.unsavedIntents, in)
-	b.add(&entry{intent: in, afterSample: en.afterSample})
+	split := &entry{intent: in, afterSample: en.afterSample, progress: Progress{Edited: revise.Subset(en.stored(), indexes)}}
+	b.unsavedProgress[split] = true
+	b.add(split)
 }

@@ -50,6 +50,26 @@ func (e *executor) existingLowering(s *step) []decide.Change {
 	return changes
 }
 
+// wholeLowering lists the changes of a replacement from the values that its rule first found, so that the guard does
+// not return to the replaced value. The lock is held.
+func (e *executor) wholeLowering(s *step) (changes []decide.Change) {
+	t := s.target.Target
+	for _, c := range s.decision.Changes {
+		if cl := e.own.claims.Get(t, c.Attr); cl != nil {
+			c.Before = cl.Baseline
+		} else if out := e.own.lowerings.Get(t, c.Attr); out != nil {
+			c.Before = out.Before
+		}
+		if decide.DirectionOf(c.Attr, c.Before, c.After) == decide.Down {
+			changes = append(changes, c)
+		}
+	}
+	if cl := e.own.claims.Get(t, decide.AttrUseQ); cl != nil && !cl.Foreign && s.action().UseQ != "" {
+		changes = append(changes, decide.Change{Attr: cl.Attr, Before: cl.Baseline, After: cl.Set})
+	}
+	return changes
+}
+
 // putBackOnShortage schedules the undoing of an intent's lowerings when the other instances cannot
 // take the messages. The lock is held.
 func (e *Engine) putBackOnShortage(tg *target, en *entry, obs *situations.Observation) {

@@ -77,6 +77,7 @@ func (b *outbox) inheritFailures(en, old *entry) {
 		return // the stored progress is newer
 	}
 	for _, f := range old.progress.Failures {
+		f.Index = old.placeInRule(f.Index)
 		if !en.intent.Reapplies {
 			f.Final, f.Attempts = false, 0
 		}
@@ -128,7 +129,7 @@ func (en *entry) reasonToSkip(index int, d *decide.Decision) string {
 		return "this action is not repeated for the same edge"
 	case en.progress.Notified && a.Notifies():
 		return "handled while the queue manager was down"
-	case en.gaveUpBefore(index) && !a.Notifies() && !mayRaise:
+	case en.gaveUpBefore(index) && !a.Notifies() && !mayRaise && !en.progress.OriginOf(index).Replaces:
 		return "skipped, because an earlier action has failed"
 	}
 	return ""

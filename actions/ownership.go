@@ -198,6 +198,7 @@ func (o *ownership) recordStep(s *step, now time.Time) {
 	out := Out{
 		Target: s.target.Target, Situation: s.entry.intent.Key.Situation,
 		Action: decide.DescribeAction(s.action(), &s.row), ID: s.entry.id(s.index), At: now.UTC(),
+		AtOpening: s.entry.intent.Edge != situations.EdgeClear,
 	}
 	if f := s.entry.progress.Flight; f != nil {
 		out.At = f.At // match the time in the record that was written before the change

@@ -113,7 +113,7 @@ func (st *state) wantedRecord(t Target) []Out {
 	}
 	if tg := st.outbox.targets[t]; tg != nil {
 		for _, en := range tg.entries {
-			statedb.AddInFlight(lowered, t, &en.intent, en.progress.Flight)
+			statedb.AddInFlight(lowered, t, &en.intent, &en.progress)
 		}
 	}
 	values := decide.MergeChangedValues(claims, lowered)

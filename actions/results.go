@@ -3,7 +3,9 @@ package actions
 import (
 	"maps"
 	"slices"
+	"strings"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
@@ -33,9 +35,30 @@ func (r results) add(s *step, line *journal.Entry) {
 	list := make([]Finished, max(len(in.Actions), len(r[in.Key])))
 	copy(list, r[in.Key])
 	repeatsInVain := done.Skipped != "" && slices.Contains(list, Finished{Action: line.Action})
-	if !repeatsInVain {
+	switch {
+	case repeatsInVain:
+	case s.entry.progress.Edited != nil: // the indexes have changed
+		isReplaced := func(f Finished) bool { return f.Action == "" || f.Action == done.Action }
+		list = append(slices.DeleteFunc(list, isReplaced), done)
+		r[in.Key] = list[max(len(list)-maxEditedResults, 0):]
+	default:
 		list[s.index] = done
 		r[in.Key] = list
+	}
+}
+
+// maxEditedResults limits the results of an item whose rule was edited. The oldest are forgotten.
+const maxEditedResults = 64
+
+// forgetValue removes the action that has set a value, because the value is being restored.
+func (r results) forgetValue(k situations.Key, v *Out) {
+	verb := string(decide.VerbOf(v.Attr, v.After))
+	list := slices.Clone(r[k])
+	for i := range list {
+		if first, _, _ := strings.Cut(list[i].Action, " "); first == verb && v.Attr != decide.AttrUseQ {
+			list[i] = Finished{}
+			r[k] = list
+		}
 	}
 }
 

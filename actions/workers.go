@@ -147,6 +147,7 @@ func (e *workers) runWorker(tg *target, s *step) {
 // nextStep returns a step of the target's oldest intent that can proceed, and marks its entry as running.
 // The lock is held.
 func (e *workers) nextStep(tg *target, now time.Time) *step {
+	(&reconciler{e.state}).followEdits(tg, now)
 	for _, en := range tg.entries {
 		s := e.nextStepOf(tg, en, now)
 		if s == nil {
@@ -167,6 +168,8 @@ func (e *workers) nextStepOf(tg *target, en *entry, now time.Time) *step {
 		}
 	}
 	switch {
+	case len(en.dropped) > 0:
+		return &step{kind: stepReportDropped}
 	case e.opt.Manual && en.intent.By == "" && en.live():
 		return nil
 	case en.progress.Flight != nil:
@@ -181,6 +184,8 @@ func (e *workers) nextStepOf(tg *target, en *entry, now time.Time) *step {
 			return nil
 		}
 		return &step{kind: stepRemove, index: en.progress.Next, endReason: en.unjournaledEndReason()}
+	case en.outdated, en.restoresUnwanted() && tg.awaitsReplacement(en, now):
+		return nil
 	case e.stopping || now.Before(en.retryAt) || en.peersRefusedSample > 0 && !e.guards.view.sampledAfter(tg.Queue, en.peersRefusedSample):
 		return nil
 	case en.mustPutBack && len(en.progress.Lowered) > 0:
@@ -280,6 +285,7 @@ const (
 	stepRefuse         // a manual run is not allowed to begin
 	stepUnreachable    // a manual run cannot reach the queue manager
 	stepCheckTransit   // check on messages that were in transit when a run ended
+	stepReportDropped  // an edit has deleted actions; write that to the journal
 )
 
 // step is one piece of work of a worker, decided under the lock.

@@ -31,6 +31,9 @@ type stateUpdate struct {
 // come back if the edit were undone before a restart.
 func (b *batch) adaptAndStore(k Key, st *State, s *liveSituation) {
 	before := *st
+	if st.Acted && st.Claim == "" { // the rule may have gained on_clear: revert
+		st.Claim = s.claimName
+	}
 	if st.adaptToFormula(s.fingerprint); *st == before {
 		return
 	}

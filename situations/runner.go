@@ -59,6 +59,8 @@ type StateStore interface {
 // Sink carries out intents. The runner calls it from the runner's goroutine after the commit, and
 // the calls must not block. Dispatch comes before Observe, so that a new edge replaces the waiting
 // actions of an old one before they see the new sample.
+//
+// If a sink has the method UseRules(*RuleSet), it gets each rule set before the runner uses it.
 type Sink interface {
 	Dispatch(ctx context.Context, intents []Intent)
 	// Rename gives an item's situation its new name. It is called before Dispatch.
@@ -184,6 +186,7 @@ func (r *Runner) Reload(rules *RuleSet) {
 
 // Run samples until the context ends, and returns nil then.
 func (r *Runner) Run(ctx context.Context) error {
+	r.announce(r.opts.Rules)
 	r.startSchedules(time.Now())
 	r.sample(ctx, ExtraSample)
 	timer := time.NewTimer(0)
@@ -458,6 +461,7 @@ func (r *Runner) commit(ctx context.Context, out, unstored *batch) ([]Intent, bo
 
 // applyReload activates new rules and takes a sample at once, so that new situations do not wait.
 func (r *Runner) applyReload(ctx context.Context, rules *RuleSet) {
+	r.announce(rules)
 	now := time.Now()
 	r.mu.Lock()
 	r.evaluator.reload(rules, now)
@@ -465,4 +469,11 @@ func (r *Runner) applyReload(ctx context.Context, rules *RuleSet) {
 	r.mu.Unlock()
 	r.log.Info("rules in force", "qmgr", r.opts.QMgr, "revision", rules.Revision, "situations", len(rules.Situations))
 	r.sample(ctx, ExtraSample)
+}
+
+// announce passes rules to a sink that adapts its unfinished intents to them.
+func (r *Runner) announce(rules *RuleSet) {
+	if sink, ok := r.opts.Sink.(interface{ UseRules(*RuleSet) }); ok {
+		sink.UseRules(rules)
+	}
 }

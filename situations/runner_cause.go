@@ -49,7 +49,7 @@ func (ev *evaluator) cause(ruleName, name, attr, value string) Cause {
 		if s.Observe {
 			continue
 		}
-		if !it.isSettledFalse() && slices.ContainsFunc(s.Actions, func(a Action) bool { return setsValue(&a, attr, value) }) {
+		if !it.isSettledFalse() && slices.ContainsFunc(s.Actions, func(a Action) bool { return a.Sets(attr, value) }) {
 			needed = true
 			if isOpen && s.claimName != "" {
 				c.Holders = append(c.Holders, s.claimName)
@@ -103,13 +103,4 @@ func (s *liveSituation) restoresClaim(actions []Action, claim string) bool {
 	return claim != "" && slices.ContainsFunc(actions, func(a Action) bool {
 		return a.Verb == VerbRevert && a.ClaimKey(Key{Situation: s.Name}).Situation == claim
 	})
-}
-
-// setsValue reports whether the action gives an attribute a value. attr may have a cluster in brackets.
-func setsValue(a *Action, attr, value string) bool {
-	if attr == "CLWLUSEQ" {
-		return strings.EqualFold(a.UseQ, value)
-	}
-	base, cluster, _ := strings.Cut(strings.TrimSuffix(attr, ")"), "(")
-	return a.Verb.Attr() == base && a.Wanted() == value && (len(a.Clusters) == 0 || slices.Contains(a.Clusters, cluster))
 }

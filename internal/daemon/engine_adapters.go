@@ -18,6 +18,9 @@ func (s sink) Dispatch(ctx context.Context, intents []situations.Intent) {
 	s.daemon.engine.Dispatch(ctx, intents)
 }
 
+// UseRules passes on the rules in force.
+func (s sink) UseRules(rules *situations.RuleSet) { s.daemon.engine.UseRules(rules) }
+
 // Rename passes on the new name of a situation.
 func (s sink) Rename(from, to situations.Key) { s.daemon.engine.Rename(from, to) }
 

@@ -96,6 +96,9 @@ func (cl *Claim) holderIndex(owner string) int {
 	return slices.IndexFunc(cl.Holders, func(h Holder) bool { return h.Owner == owner })
 }
 
+// mayHave reports whether the daemon's last change has left this value, or may have.
+func (cl *Claim) mayHave(value string) bool { return cl.Set == value || cl.Doubt && cl.Prev == value }
+
 // conflictingHolder returns a holder other than owner that wants a different value, or nil. The
 // attribute then stays unchanged until one of the two rules releases it.
 func (cl *Claim) conflictingHolder(owner, value string) *Holder {

@@ -106,6 +106,7 @@ type Facts struct {
 	Person     *PersonHold
 	Broken     string
 	Disabled   bool   // the rule has enabled: false, and the action is no restore
+	Replaces   bool   // the action takes the place of a value that its rule set before an edit
 	Cancelled  string // the person who cancelled this intent's moves
 	V6         bool   // workload order before MQ 8
 	Careful    bool   // see actions.Options

@@ -74,6 +74,10 @@ func setOnQueue(in *situations.Intent, a *situations.Action, f *Facts) Decision 
 func useQChange(in *situations.Intent, a *situations.Action, f *Facts, dir Direction) (d Decision, problem string) {
 	cl := f.Claims.get(f.Target, AttrUseQ)
 	goesDown := dir == Down || dir == Unchanged && a.Lowest()
+	if f.Replaces && !goesDown { // 1 in place of 0 is still a lowering
+		out := f.Outs.Get(f.Target, a.Verb.Attr())
+		goesDown = out != nil && DirectionOf(out.Attr, out.Before, a.Value) == Down
+	}
 	sets := goesDown && a.UseQ != "" && f.Row.Type != "QALIAS"
 	if cl == nil && !sets {
 		return d, ""

@@ -19,6 +19,8 @@ type Out struct {
 	Action    string    `json:"action"` // as in the journal
 	ID        string    `json:"id"`     // the ID of the action's journal lines
 	At        time.Time `json:"at"`
+	// AtOpening is set if the value comes from `actions`, not from `on_clear`. Records and earlier releases lack it.
+	AtOpening bool `json:"at_opening,omitempty"`
 	// Program is set if the value changed while a rule's program ran.
 	Program bool `json:"program,omitempty"`
 	// Restored is set if this entry was rebuilt from the journal or adopted from a record in the queue
@@ -82,6 +84,9 @@ func (o *Lowerings) RecordChange(c Change, out Out) {
 			o.Drop(out.Target, c.Attr)
 		} else if old != nil {
 			old.After = c.After
+			if old.Situation == out.Situation {
+				old.Action, old.AtOpening = out.Action, out.AtOpening
+			}
 			o.dirty[k] = struct{}{}
 		}
 	case Unchanged: // CLWLUSEQ, which is listed here only if it was read from a record or the journal

@@ -2,6 +2,7 @@ package decide
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/situationd/situationd/situations"
 )
@@ -12,6 +13,9 @@ func revertClaims(in *situations.Intent, a *situations.Action, f *Facts) Decisio
 	owner := a.ClaimKey(in.Key).Situation
 	d := Decision{Owner: owner, Kind: KindRaising}
 	claims := f.Claims.claimedBy(f.Target, owner)
+	if a.Only != nil {
+		claims = slices.DeleteFunc(claims, func(cl *Claim) bool { return !cl.mayHave(a.Only[cl.Attr]) })
+	}
 	if len(claims) == 0 {
 		return Decision{Result: NoChange, Reason: "nothing of ours to give back"}
 	}

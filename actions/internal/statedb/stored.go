@@ -35,7 +35,7 @@ type Update struct {
 	Unclaimed []decide.Claim              // claims to delete; only Target and Attr are set
 	Raised    map[decide.Target]time.Time // a zero time deletes the entry
 	Budget    []time.Time                 // nil: unchanged
-	// Intents are new intents that a person requested.
+	// Intents are the intents that the engine has made or revised. A revised one keeps its place in the order.
 	Intents []situations.Intent
 	Holds   *[]decide.PersonHold // nil: unchanged
 	Tripped *[]Trip              // nil: unchanged
@@ -73,6 +73,19 @@ type Progress struct {
 	// Reached is the highest value of Next from which the last-instance guard has rewound the intent.
 	Reached  int       `json:"reached,omitempty"`
 	Failures []Failure `json:"failures,omitempty"`
+	// Edited is nil while the intent has the actions of its rule, in their order.
+	Edited *Edited `json:"edited,omitempty"`
+}
+
+// BegunAttempts returns the number of attempts that an action has begun.
+func (p *Progress) BegunAttempts(index int) (n int) {
+	if index < len(p.Begun) {
+		n = p.Begun[index]
+	}
+	if index == p.Next { // earlier versions stored only Attempt
+		n = max(n, p.Attempt)
+	}
+	return n
 }
 
 // Failure counts the failed attempts of an action that must not be repeated at will.
@@ -166,13 +179,14 @@ func (s *Stored) Lowered() []decide.Standing {
 	lowerings := decide.NewLowerings(acting.Out)
 	for i := range acting.Intents {
 		in := &acting.Intents[i].Intent
-		AddInFlight(lowerings, decide.TargetOf(in), in, acting.Intents[i].Progress.Flight)
+		AddInFlight(lowerings, decide.TargetOf(in), in, &acting.Intents[i].Progress)
 	}
 	return decide.MergeChangedValues(acting.Claims, lowerings)
 }
 
-// AddInFlight adds the lowerings of the attempt in progress f to o. f may be nil.
-func AddInFlight(o *decide.Lowerings, t decide.Target, in *situations.Intent, f *Flight) {
+// AddInFlight adds the lowerings of the attempt in progress to o, if there is one.
+func AddInFlight(o *decide.Lowerings, t decide.Target, in *situations.Intent, p *Progress) {
+	f := p.Flight
 	if f == nil || f.Index >= len(in.Actions) {
 		return
 	}
@@ -180,7 +194,7 @@ func AddInFlight(o *decide.Lowerings, t decide.Target, in *situations.Intent, f 
 		if decide.DirectionOf(c.Attr, c.Before, c.After) == decide.Down && o.Get(t, c.Attr) == nil {
 			o.Put(&decide.Out{
 				Target: t, Attr: c.Attr, Before: c.Before, After: c.After, Situation: in.Key.Situation,
-				Action: decide.DescribeAction(&in.Actions[f.Index], &in.Row), ID: fmt.Sprintf("%s.%d", in.ID, f.Index), At: f.At,
+				Action: decide.DescribeAction(&in.Actions[f.Index], &in.Row), ID: fmt.Sprintf("%s.%d", in.ID, p.OriginOf(f.Index).Number), At: f.At,
 			})
 		}
 	}

@@ -51,7 +51,7 @@ func (db *DB) Commit(_ context.Context, changes []situations.ItemChange, intents
 	})
 }
 
-// putIntents appends intents to the outbox, in order.
+// putIntents appends intents to the outbox, in order. An intent that is stored already keeps its place.
 func putIntents(outbox *bolt.Bucket, intents []situations.Intent) error {
 	for i := range intents {
 		data, err := encodeIntent(&intents[i])
@@ -61,6 +61,9 @@ func putIntents(outbox *bolt.Bucket, intents []situations.Intent) error {
 		seq, err := outbox.NextSequence()
 		if err != nil {
 			return err
+		}
+		if old := outbox.Get([]byte(intents[i].ID)); len(old) >= 8 {
+			seq = binary.BigEndian.Uint64(old)
 		}
 		if err := outbox.Put([]byte(intents[i].ID), append(binary.BigEndian.AppendUint64(nil, seq), data...)); err != nil {
 			return err

@@ -66,7 +66,8 @@ type Intent struct {
 	IgnoresTrigger bool `json:",omitempty"`
 	// RunsWhileDown is set if the actions are also decided on failed samples.
 	RunsWhileDown bool `json:",omitempty"`
-	// SplitOff is set if the intent has only the notifications of an intent that waits for the queue manager.
+	// SplitOff is set if the intent runs beside the other intents of its item. It has the notifications of an intent
+	// that waits for the queue manager, or restores a value after an edit.
 	SplitOff bool `json:",omitempty"`
 	// Reapplies is set if the intent repeats only because a restart or a deployment has undone a value.
 	Reapplies bool `json:",omitempty"`

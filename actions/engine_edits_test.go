@@ -1,0 +1,215 @@
+package actions
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/situations"
+)
+
+// editStories has one step on each line: an event or the rule's new keys, "=>", and the effects of the next 3.5 s.
+// After "#" comes a part of the preview.
+var editStories = map[string]string{
+	"a deleted action is dropped": `
+		actions: [{mqsc: CLEAR QLOCAL(bad), retry: 4s}, {exec: [/b]}] => CLEAR QLOCAL(bad)
+		actions: [{exec: [/b]}] => /b # mqsc CLEAR QLOCAL(bad) is dropped
+		actions: [{mqsc: CLEAR QLOCAL(bad), retry: 4s}, {exec: [/b]}] => # waits for the next opening`,
+	"a corrected webhook is called": `
+		actions: [{exec: [/a]}, {webhook: "http://h/bad", retry: 1h}] => /a http://h/bad
+		actions: [{exec: [/b]}, {webhook: "http://h/good", retry: 1h}] => http://h/good # exec /b has had its turn`,
+	"allow_last helps": `
+		alone =>
+		actions: [{put: DISABLED}], on_clear: revert =>
+		actions: [{put: DISABLED, allow_last: true}], on_clear: revert => PUT=DISABLED # replaces the action that waits`,
+	"a blocked lowering gets another lever": `
+		alone =>
+		actions: [{put: DISABLED}, {exec: [/a]}], on_clear: revert =>
+		actions: [{priority: 1}, {exec: [/a]}], on_clear: revert => CLWLPRTY=1 /a`,
+	"reordering repeats nothing": `
+		actions: [{exec: [/a]}, {exec: [/bad], retry: 9s}, {exec: [/c]}] => /a /bad
+		actions: [{exec: [/c]}, {exec: [/bad], retry: 9s}, {exec: [/a]}, {exec: [/a]}] => /c
+		actions: [{exec: [/bad], retry: 1h}] =>
+		actions: [{exec: [/a], retry: 1s}] =>`,
+	"attempts stay used": `
+		actions: [{exec: [/bad], retry: 2s, attempts: 3}] => /bad /bad
+		actions: [{exec: [/bad2], retry: 1s, attempts: 3}] => /bad2
+		actions: [{exec: [/good], retry: 1s, attempts: 3}] =>`,
+	"a new limit counts the earlier attempts": `
+		actions: [{webhook: "http://h/bad", retry: 2s}, {exec: [/a]}] => http://h/bad http://h/bad
+		actions: [{webhook: "http://h/bad", retry: 2s, attempts: 2}, {exec: [/a]}] => # has had its turn`,
+	"a running program does not restart": `
+		actions: [{exec: [/slow], retry: 1s}, {webhook: "http://h/old"}] => /slow
+		actions: [{exec: [/other], retry: 1s}, {webhook: "http://h/new"}] => http://h/new # has begun in its old form`,
+	"on_clear follows edits": `
+		on_clear: [{exec: [/bad], retry: 3s}] =>
+		reader => /bad /bad
+		on_clear: [{exec: [/good], retry: 3s}, {exec: [/added]}] => /good # waits for the next clearing`,
+	"a removed rule ends its on_clear": `
+		actions: [{put: DISABLED}], on_clear: [{exec: [/bad], retry: 4s}, {put: ENABLED}] => PUT=DISABLED
+		reader => /bad
+		=> PUT=ENABLED # exec /bad is dropped`,
+	"another selector ends on_clear": `
+		on_clear: [{exec: [/bad], retry: 4s}] =>
+		reader => /bad
+		on_clear: [{exec: [/bad], retry: 4s}], watch: {queue: NONE} => # is dropped`,
+	"an alert restores the value": `
+		actions: [{put: DISABLED}], on_clear: revert => PUT=DISABLED
+		name: S => PUT=ENABLED # PUT(ENABLED) is restored
+		actions: [{put: DISABLED}], on_clear: revert => # put DISABLED waits for the next opening`,
+	"an unclaimed value is restored": `
+		actions: [{rank: 0}], on_clear: [{rank: 9}] => CLWLRANK=0
+		formula: IPPROCS > 0 => CLWLRANK=5 # CLWLRANK(5) is restored`,
+	"a removed rule restores an unclaimed value": `
+		actions: [{put: DISABLED}], on_clear: [{put: ENABLED}] => PUT=DISABLED
+		=> PUT=ENABLED # PUT(ENABLED) is restored`,
+	"the value of on_clear is no lowering": `
+		actions: [{priority: 9}], on_clear: [{priority: 0}] => CLWLPRTY=9
+		reader => CLWLPRTY=0
+		name: S =>`,
+	"only the deleted value is restored": `
+		actions: [{priority: 0, useq: any}, {put: DISABLED}], on_clear: revert => CLWLPRTY=0 CLWLUSEQ=ANY PUT=DISABLED
+		actions: [{priority: 0}, {put: DISABLED}], on_clear: revert => CLWLUSEQ=QMGR
+		actions: [{priority: 0}], on_clear: revert => PUT=ENABLED
+		reader => CLWLPRTY=5`,
+	"a new lever comes first": `
+		actions: [{put: DISABLED, allow_last: true}, {exec: [/a]}], on_clear: revert => PUT=DISABLED /a
+		name: T, renamed_from: S, actions: [{rank: 0}, {exec: [/a]}], on_clear: revert => CLWLRANK=0 PUT=ENABLED # rank 0 runs at once
+		name: T, actions: [{put: DISABLED}, {exec: [/a]}], on_clear: revert, guard: {dwell: 1h} => PUT=DISABLED CLWLRANK=5
+		alone => PUT=ENABLED`,
+	"the guard undoes a changed value entirely": `
+		actions: [{rank: 0, useq: any}, {exec: [/bad]}], on_clear: revert => CLWLRANK=0 CLWLUSEQ=ANY /bad
+		actions: [{rank: 2, useq: any}, {exec: [/bad]}], on_clear: revert => CLWLRANK=2
+		actions: [{rank: 1, useq: any}, {exec: [/bad]}], on_clear: revert => CLWLRANK=1
+		alone => CLWLRANK=5 CLWLUSEQ=QMGR`,
+	"a blocked replacement does not keep the old value": `
+		alone =>
+		actions: [{put: DISABLED, allow_last: true}], on_clear: revert => PUT=DISABLED
+		actions: [{rank: 0}], on_clear: revert => PUT=ENABLED`,
+	"an edit is undone during a hold": `
+		actions: [{put: DISABLED}], on_clear: revert => PUT=DISABLED
+		hold =>
+		name: S =>
+		actions: [{put: DISABLED}], on_clear: revert =>
+		release =>
+		alone => PUT=ENABLED`,
+	"a disabled rule follows its text once enabled": `
+		actions: [{put: DISABLED}, {exec: [/bad], retry: 4s}], on_clear: revert => PUT=DISABLED /bad
+		enabled: false =>
+		actions: [{exec: [/good], retry: 4s}] => /good PUT=ENABLED`,
+	"an added revert restores": `
+		actions: [{put: DISABLED, allow_last: true}] => PUT=DISABLED
+		actions: [{put: DISABLED, allow_last: true}], on_clear: revert =>
+		reader => PUT=ENABLED`,
+	"a deleted revert does not run": `
+		actions: [{put: DISABLED}], on_clear: revert => PUT=DISABLED
+		actions: [{put: DISABLED}] => # PUT(DISABLED) stays when the rule clears
+		reader =>`,
+	"a person's value stays": `
+		actions: [{rank: 0}], on_clear: revert => CLWLRANK=0
+		rank 3 by hand =>
+		actions: [{put: DISABLED}], on_clear: revert =>`,
+}
+
+var editEvents = map[string]func(*editWorld){
+	"reader":         func(w *editWorld) { w.change(func() { w.readers = 1 }) },
+	"alone":          func(w *editWorld) { w.change(func() { w.others = nil }) },
+	"hold":           func(w *editWorld) { w.hold(queueName) },
+	"release":        func(w *editWorld) { w.release(queueName) },
+	"rank 3 by hand": func(w *editWorld) { w.setByPerson(attrRank, "3") },
+}
+
+func TestEdits_ByReload(t *testing.T) { playEditStories(t, (*editWorld).reloadWith) }
+
+func TestEdits_ByRestart(t *testing.T) {
+	slowtest.Mark(t)
+	playEditStories(t, (*editWorld).crashAndStartWith)
+}
+
+func playEditStories(t *testing.T, load func(*editWorld, *situations.RuleSet)) {
+	t.Parallel()
+	for name, story := range editStories {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) {
+				w := newEditWorld(t)
+				w.startWith(ruleFile(t, ""))
+				for line := range strings.Lines(strings.TrimSpace(story)) {
+					w.playLine(line, load)
+				}
+			})
+		})
+	}
+}
+
+func (w *editWorld) playLine(line string, load func(*editWorld, *situations.RuleSet)) {
+	do, want, _ := strings.Cut(line, "=>")
+	want, announced, _ := strings.Cut(want, "#")
+	if do = strings.TrimSpace(do); editEvents[do] != nil {
+		editEvents[do](w)
+	} else {
+		rules := ruleFile(w.t, do)
+		if preview := w.previewOf(rules); !strings.Contains(preview, strings.TrimSpace(announced)) {
+			w.t.Errorf("%s: the preview is %q", line, preview)
+		}
+		load(w, rules)
+	}
+	w.sleep(3500 * time.Millisecond)
+	if got := strings.Join(w.takeEffects(), " "); got != strings.TrimSpace(want) {
+		w.t.Fatalf("%s: got %q; journal %q", line, got, w.results())
+	}
+}
+
+func (w *editWorld) previewOf(rules *situations.RuleSet) string {
+	var keys []situations.Key
+	for _, it := range w.Active(time.Now(), func(*situations.Situation) bool { return true }) {
+		keys = append(keys, it.Key)
+	}
+	var texts []string
+	for _, effect := range w.engine.PreviewEdits(w.rules, rules, keys) {
+		texts = append(texts, effect.Text)
+	}
+	return strings.Join(texts, "; ")
+}
+
+func TestEdits_MoveFollowsItsText(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newEditWorld(t)
+		w.depth, w.mover.perSecond = 1000, 1
+		w.startWith(ruleFile(t, "actions: [{put: DISABLED}, {redistribute: {rate: 1}}], on_clear: revert"))
+		w.sleep(3 * time.Second)
+		w.reloadWith(ruleFile(t, "actions: [{rank: 0}, {redistribute: {rate: 7}}], on_clear: revert"))
+		w.sleep(3 * time.Second)
+		w.want(attrPut, enabled)
+		if last := w.mover.orders[len(w.mover.orders)-1]; last.Rate != 7 || last.Lever.Verb != situations.VerbRank {
+			t.Errorf("the last run has the order %+v", last)
+		}
+		w.reloadWith(ruleFile(t, "actions: [{rank: 0}], on_clear: revert"))
+		depth := w.depth
+		w.sleep(5 * time.Second)
+		if w.depth != depth {
+			t.Errorf("a deleted move took %d messages", depth-w.depth)
+		}
+	})
+}
+
+func TestEdits_AvailabilityRuleGainsAllowLast(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		load := func(more string) *situations.RuleSet {
+			text := "version: 1\nsituations: [{availability: {queue: DCQ1, by: put, sample: 1s" + more + "}}]\n"
+			rules, _ := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(text)})
+			return rules
+		}
+		w := newEditWorld(t)
+		w.others = nil
+		w.startWith(load(""))
+		w.sleep(5 * time.Second)
+		w.want(attrPut, enabled)
+		w.reloadWith(load(", allow_last: true"))
+		w.want(attrPut, disabled)
+	})
+}

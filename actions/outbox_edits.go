@@ -1,0 +1,110 @@
+package actions
+
+import (
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/actions/internal/revise"
+	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/situations"
+)
+
+// Reasons in the journal for the effects of an edit.
+const (
+	reasonEdited   = "the rule was edited"
+	reasonRemoved  = "situation removed"
+	reasonUnwanted = "the rule no longer sets this value"
+)
+
+// droppedAction is the journal line of an action that an edit has deleted.
+type droppedAction struct {
+	line journal.Entry
+	verb situations.Verb
+}
+
+// stored returns the entry's intent and progress. They share their lists with the entry.
+func (en *entry) stored() *StoredIntent {
+	return &StoredIntent{Intent: en.intent, Progress: en.progress}
+}
+
+// revisedFor returns the entry's intent as the rules state it.
+func (en *entry) revisedFor(rules *revise.Rules, replacements []int) revise.Result {
+	old := en.stored()
+	return revise.To(old, new(rules.TextFor(old)), replacements)
+}
+
+// rewrite replaces an entry's intent and progress. The entry is not running, and has no attempt in progress.
+func (b *outbox) rewrite(en *entry, r *revise.Result, now time.Time) {
+	for i := range r.Notes {
+		n := &r.Notes[i]
+		if n.Fate == revise.Dropped {
+			line := (&step{entry: en, index: n.From, at: now}).journalEntry(journal.Superseded, reasonEdited)
+			line.Attempt = en.nextAttempt(n.From)
+			en.dropped = append(en.dropped, droppedAction{line, n.Action.Verb})
+		}
+		if n.Action.Verb == situations.VerbRedistribute {
+			en.move = moveHistory{}
+		}
+	}
+	en.intent, en.progress = r.Intent, r.Progress
+	en.mustPutBack = false // the next sample decides that again
+	for i := range en.progress.Failures {
+		if f := &en.progress.Failures[i]; f.Final && f.Until.IsZero() && en.intent.Edge == situations.EdgeClear {
+			f.Until = now.Add(lateFailureAlert).UTC()
+		}
+	}
+	if !r.KeepsCurrent {
+		en.resetCurrentAction()
+	}
+	b.unsavedIntents = append(b.unsavedIntents, en.intent)
+	b.unsavedProgress[en] = true
+}
+
+// placeInRule returns the index that an action of the intent has in its rule, or decide.None.
+func (en *entry) placeInRule(index int) int {
+	if en.progress.Edited == nil {
+		return index
+	}
+	return slices.IndexFunc(en.progress.Edited.Text, func(l decide.Listed) bool { return l.Index == index })
+}
+
+// restoresUnwanted reports whether the entry restores values that its rule no longer sets.
+func (en *entry) restoresUnwanted() bool { return en.live() && en.intent.Reason == reasonUnwanted }
+
+// isReplacing reports whether the entry's next action takes the place of such a value.
+func (en *entry) isReplacing() bool {
+	return en.live() && en.action() != nil && en.progress.OriginOf(en.progress.Next).Replaces
+}
+
+// entryOf returns the target's first entry of an item that matches, or nil.
+func (tg *target) entryOf(k situations.Key, matches func(*entry) bool) *entry {
+	for _, en := range tg.entries {
+		if en.intent.Key == k && matches(en) {
+			return en
+		}
+	}
+	return nil
+}
+
+// isOpening reports whether the entry has the actions of an open item.
+func (en *entry) isOpening() bool {
+	return en.live() && en.intent.By == "" && !en.intent.SplitOff && en.intent.Edge != situations.EdgeClear
+}
+
+// replacementIntervals is how long an old value outlasts a replacement that is blocked or fails. No guard watches
+// that value, so it must not stay.
+const replacementIntervals = 2
+
+// awaitsReplacement reports whether a restore must wait, so that the instance gets no messages in between.
+func (tg *target) awaitsReplacement(restore *entry, now time.Time) bool {
+	en := tg.entryOf(restore.intent.Key, (*entry).isReplacing)
+	if en == nil {
+		return false
+	}
+	stuckSince := en.unexpectedHolds.since
+	if en.failure != "" || en.intent.Actions[en.progress.Next].OnlyIf != nil && decide.HasHold(en.holds, HoldUnknown) {
+		stuckSince = restore.intent.At
+	}
+	return stuckSince.IsZero() || now.Sub(stuckSince) < replacementIntervals*en.intent.Interval
+}

@@ -1,0 +1,200 @@
+package actions
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/actions/internal/revise"
+	"github.com/situationd/situationd/situations"
+)
+
+// unwanted has the values of one item that its rule has set, and no longer sets.
+type unwanted struct {
+	rule   *situations.Situation
+	key    situations.Key
+	owner  string // the name under which the values are claimed
+	values []Out
+}
+
+// followsEdits reports whether the engine restores the unwanted values of a situation, which may be nil. A disabled
+// rule keeps its values. The runner restores those of a removed rule, of a rule whose mode has changed, and of an
+// availability rule with a new lever.
+func followsEdits(s *situations.Situation, tg *target) bool {
+	if s == nil || !s.Enabled {
+		return false
+	}
+	return !situations.ChecksService(s) && s.Observe == (tg.Observer != "")
+}
+
+func (tg *target) keyOf(situation string) situations.Key {
+	return situations.Key{Situation: situation, QMgr: tg.QMgr, Queue: tg.Queue}
+}
+
+// isOpen reports whether an item is open. During a rename, the runner may know it by either name.
+func (st *state) isOpen(s *situations.Situation, k situations.Key) bool {
+	items, ok := st.opt.Items.(OpenItems)
+	renamed := k
+	renamed.Situation = s.Name
+	return ok && (items.IsOpen(k) || items.IsOpen(renamed))
+}
+
+// unwantedValues lists the values of a target that their rules no longer set. It changes nothing.
+func (e *reconciler) unwantedValues(tg *target, rules *revise.Rules) (list []unwanted) {
+	add := func(s *situations.Situation, owner string, value Out) {
+		i := slices.IndexFunc(list, func(u unwanted) bool { return u.owner == owner })
+		if i < 0 {
+			i = len(list)
+			list = append(list, unwanted{rule: s, key: tg.keyOf(owner), owner: owner})
+		}
+		if s.Availability != "" {
+			list[i].key.Situation = s.Name
+		}
+		list[i].values = append(list[i].values, value)
+	}
+	for _, cl := range e.own.claims.On(tg.Target) {
+		if out := e.own.lowerings.Get(tg.Target, cl.Attr); out != nil && out.Action == actionHandedOver {
+			continue
+		}
+		for _, h := range cl.Holders {
+			sets := func(a situations.Action) bool { return a.Sets(cl.Attr, h.Value) || a.Sets(cl.Attr, cl.Set) }
+			if s := rules.OwnerOf(h.Owner); followsEdits(s, tg) && !rules.Has(s, sets) {
+				add(s, h.Owner, Out{Target: tg.Target, Attr: cl.Attr, Before: cl.Baseline, After: cl.Set})
+			}
+		}
+	}
+	for _, out := range e.unclaimedValues(tg) {
+		if e.isUnwanted(tg, out, rules) {
+			add(rules.Named(out.Situation), out.Situation, *out)
+		}
+	}
+	return list
+}
+
+// unclaimedValues lists the values that rules without `on_clear: revert` have lowered by their own actions.
+func (e *reconciler) unclaimedValues(tg *target) (list []*Out) {
+	for _, attr := range decide.AttributesOf(tg.Target, nil, nil, e.own.lowerings) {
+		out := e.own.lowerings.Get(tg.Target, attr)
+		if out == nil || e.own.claims.Get(tg.Target, attr) != nil {
+			continue
+		}
+		isByRule := !out.Program && out.Action != string(situations.VerbRevert) && out.Action != actionHandedOver
+		if isByRule && out.Record != RecordMissing {
+			list = append(list, out)
+		}
+	}
+	return list
+}
+
+// isUnwanted reports whether an unclaimed value must be restored.
+func (e *reconciler) isUnwanted(tg *target, out *Out, rules *revise.Rules) bool {
+	s := rules.Named(out.Situation)
+	if !followsEdits(s, tg) || s.Availability != "" {
+		return false
+	}
+	// Another rule may have raised the value part of the way. A record does not name the action.
+	madeIt := func(a situations.Action) bool {
+		return a.Sets(out.Attr, out.After) || a.String() == out.Action || out.Restored && a.Verb.Attr() == out.Attr
+	}
+	if rules.Has(s, madeIt) {
+		return false
+	}
+	// The low rank of a closed item may be its normal one, to which on_clear has returned.
+	if _, err := strconv.Atoi(out.After); err == nil && !e.isOfOutage(tg, s, out) {
+		return false
+	}
+	return !e.isWantedByOther(tg, out, rules)
+}
+
+// isWantedByOther reports whether another open rule sets a value too.
+func (e *reconciler) isWantedByOther(tg *target, out *Out, rules *revise.Rules) bool {
+	return slices.ContainsFunc(rules.Setters(out.Attr, out.After), func(other *situations.Situation) bool {
+		return other.Name != out.Situation && e.isOpen(other, tg.keyOf(other.Name))
+	})
+}
+
+// valuesLeftBy lists the values of a rule that has unclaimed ones. The others, such as CLWLUSEQ, belong to them.
+func (e *reconciler) valuesLeftBy(tg *target, situation string, rules *revise.Rules) (values []Out) {
+	for _, out := range e.unclaimedValues(tg) {
+		if out.Situation == situation && !e.isWantedByOther(tg, out, rules) {
+			values = append(values, *out)
+		}
+	}
+	if len(values) == 0 {
+		return nil
+	}
+	for _, cl := range e.own.claims.ClaimedBy(tg.Target, situation) {
+		values = append(values, Out{Target: tg.Target, Attr: cl.Attr, Before: cl.Baseline, After: cl.Set})
+	}
+	return values
+}
+
+// isOfOutage reports whether a value was set at an opening. If that is not stored, the item must still be open, or
+// still have to change a value back.
+func (e *reconciler) isOfOutage(tg *target, s *situations.Situation, out *Out) bool {
+	k := tg.keyOf(out.Situation)
+	return out.AtOpening || e.isOpen(s, k) || tg.entryOf(k, (*entry).willChange) != nil
+}
+
+// claimForEdit claims the values that new rules must restore: the unwanted ones, and those of a rule that has gained
+// `on_clear: revert`. That cannot wait for the next sample, which may clear the item.
+func (e *reconciler) claimForEdit(tg *target) {
+	for _, out := range e.unclaimedValues(tg) {
+		s := e.rules.Named(out.Situation)
+		if out.Restored || !followsEdits(s, tg) || s.Availability != "" {
+			continue
+		}
+		if s.Claims() != "" && e.isOfOutage(tg, s, out) || e.isUnwanted(tg, out, e.rules) {
+			e.own.claimExisting(out, out.Situation)
+		}
+	}
+}
+
+// claimForRestore claims the values of a revised entry that will be undone by a restore instead of an on_clear list.
+func (e *reconciler) claimForRestore(tg *target, en *entry) {
+	claims := slices.ContainsFunc(en.intent.Actions, func(a situations.Action) bool { return a.Claim && a.ClaimName == "" })
+	for _, out := range e.unclaimedValues(tg) {
+		isByEntry := strings.HasPrefix(out.ID, en.intent.ID+".")
+		isDue := en.willRestore() && !isByEntry || claims && isByEntry
+		if isDue && out.Situation == en.intent.Key.Situation {
+			e.own.claimExisting(out, out.Situation)
+		}
+	}
+}
+
+// replacementsOf returns the indexes of the rule's actions that take the place of unwanted values, one for each at
+// most. That is the action with another value for the attribute, or else a lowering that is not in force.
+func (e *reconciler) replacementsOf(tg *target, u *unwanted, row *situations.Row) (places []int) {
+	take := func(matches func(*situations.Action) bool) bool {
+		for i := range u.rule.Actions {
+			if !slices.Contains(places, i) && matches(&u.rule.Actions[i]) {
+				places = append(places, i)
+				return true
+			}
+		}
+		return false
+	}
+	unreplaced := 0
+	for _, v := range u.values {
+		if cl := e.own.claims.Get(tg.Target, v.Attr); cl != nil && cl.Foreign {
+			continue // a person has overruled the rule
+		}
+		isReplaced := take(func(a *situations.Action) bool { return a.Verb.Attr() == decide.BaseAttr(v.Attr) })
+		if !isReplaced && decide.DirectionOf(v.Attr, v.Before, v.After) == decide.Down {
+			unreplaced++
+		}
+	}
+	for range unreplaced {
+		take(func(a *situations.Action) bool { return decide.Lowers(a, row) && !e.hasSet(tg, u.owner, a) })
+	}
+	return places
+}
+
+// hasSet reports whether a rule has set the value of an action already.
+func (e *reconciler) hasSet(tg *target, owner string, a *situations.Action) bool {
+	isClaimed := slices.ContainsFunc(e.own.claims.ClaimedBy(tg.Target, owner), func(cl *Claim) bool {
+		return cl.Attr != decide.AttrUseQ && a.Sets(cl.Attr, cl.Set)
+	})
+	return isClaimed || slices.ContainsFunc(e.unclaimedValues(tg), func(out *Out) bool { return a.Sets(out.Attr, out.After) })
+}
