@@ -24,6 +24,7 @@ type editWorld struct {
 	rules    *situations.RuleSet
 	stopBoth func()
 	effects  []string // guarded by world.mu
+	lastBody string   // of a webhook; guarded too
 	// onEffect and onEdge, if set, run under that lock.
 	onEffect func(effect string)
 	onEdge   func(*situations.Intent)
@@ -49,7 +50,7 @@ func newEditWorld(t *testing.T) *editWorld {
 func ruleFile(t testing.TB, keys string) *situations.RuleSet {
 	t.Helper()
 	if keys != "" {
-		for _, standard := range []string{"name: S", "watch: {queue: DCQ1}", "formula: IPPROCS == 0", "sample: 1s", "for: 1 sample", "severity: warning"} {
+		for _, standard := range []string{"name: S", "watch: {queue: DCQ1}", "formula: IPPROCS == 0", "sample: 1s", "for: 1 sample", "alert: {severity: warning}"} {
 			if key, _, _ := strings.Cut(standard, " "); !strings.Contains(keys, key) {
 				keys += ", " + standard
 			}
@@ -162,7 +163,8 @@ func (p editPorts) Command(ctx context.Context, text string) error {
 	return nil
 }
 
-func (p editPorts) Post(ctx context.Context, address, _ string, _ []byte) error {
+func (p editPorts) Post(ctx context.Context, address, _ string, body []byte) error {
+	p.w.change(func() { p.w.lastBody = string(body) })
 	return p.Command(ctx, address)
 }
 

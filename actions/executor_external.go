@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/actions/notify"
 	"github.com/situationd/situationd/actions/program"
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/situations"
@@ -44,7 +46,7 @@ func (e *executor) callWebhook(s *step) {
 	e.runExternal(s, unsupportedReason(s, e.opt.Hooks != nil), func(args []string) attemptResult {
 		ctx, cancel := e.attemptContext(s.action(), callTimeout)
 		defer cancel()
-		body, err := json.Marshal(noticeOf(s))
+		body, err := json.Marshal(noticeOf(s, e.summaryOf(s)))
 		if err == nil {
 			err = e.opt.Hooks.Post(ctx, args[0], s.entry.id(s.index), body)
 		}
@@ -112,13 +114,29 @@ type notice struct {
 	Edge      situations.Edge `json:"edge"`
 	Since     time.Time       `json:"since"`
 	Values    map[string]any  `json:"values"`
+	Text      string          `json:"text"` // chat services show this key
 }
 
-func noticeOf(s *step) notice {
+// summarizingItems is an optional part of Items.
+type summarizingItems interface {
+	// Summary returns the sentence about an item's edge, or "".
+	Summary(situations.Key, situations.Edge, *situations.Row) string
+}
+
+// summaryOf returns the text of a notice. It is never blank, because chat services refuse that.
+func (e *executor) summaryOf(s *step) string {
+	key, edge, text := s.entry.key(), s.entry.intent.Edge, ""
+	if items, ok := e.opt.Items.(summarizingItems); ok {
+		text = items.Summary(key, edge, &s.row)
+	}
+	return cmp.Or(text, fmt.Sprintf("%s for %s: %s", key.Situation, notify.Place(key), edge))
+}
+
+func noticeOf(s *step, text string) notice {
 	n := notice{
 		ID: s.entry.id(s.index), Attempt: s.entry.progress.Attempt, Time: time.Now().UTC(), Situation: s.entry.key().Situation,
 		QMgr: s.target.QMgr, Queue: s.target.Item().Queue(), Channel: s.target.Item().Channel(), Item: s.target.Item().Other(),
-		Edge: s.entry.intent.Edge, Since: s.entry.intent.At.UTC(),
+		Edge: s.entry.intent.Edge, Since: s.entry.intent.At.UTC(), Text: text,
 	}
 	switch env := s.row.Env.(type) {
 	case situations.Attributes:

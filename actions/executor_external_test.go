@@ -124,6 +124,26 @@ func TestWebhookAction(t *testing.T) {
 	})
 }
 
+func TestWebhookAction_CarriesTheSummary(t *testing.T) {
+	t.Parallel()
+	for alert, texts := range map[string][2]string{
+		`alert: {summary: "${QUEUE} has ${IPPROCS} readers"}`: {"DCQ1 has 0 readers", "Cleared: DCQ1 has 1 readers"},
+		`name: S`: {"S is open for DCQ1 on QM2: IPPROCS == 0, where IPPROCS is 0", "Cleared: S for DCQ1 on QM2"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newEditWorld(t)
+			w.startWith(ruleFile(t, alert+`, actions: [{webhook: "http://h/"}], on_clear: [{webhook: "http://h/"}]`))
+			for _, text := range texts {
+				w.sleep(3 * time.Second)
+				if !strings.Contains(w.lastBody, `"text":"`+text+`"`) {
+					t.Errorf("%s lacks the text %q", w.lastBody, text)
+				}
+				editEvents["reader"](w)
+			}
+		})
+	}
+}
+
 func TestProgramsWaitForASlot(t *testing.T) {
 	withEngine(t, func(w *world) { w.opt.Budget = 1000 }, func(t *testing.T, w *world) {
 		w.programs.takes = time.Minute

@@ -36,6 +36,18 @@ func (it *item) summary(row *Row) string {
 	return plainLine(Expand(it.situation.Alert.Summary, row), MaxSummaryLength)
 }
 
+// defaultSummary is the summary of an open item whose rule has none.
+func (it *item) defaultSummary(k Key, row *Row) string {
+	return plainLine(k.Situation+" is open for "+placeOf(k)+": "+it.describeCondition(row), MaxSummaryLength)
+}
+
+func placeOf(k Key) string {
+	if name := k.Item(); name.Group != GroupQMgr {
+		return name.Name + " on " + k.QMgr
+	}
+	return k.QMgr
+}
+
 // describeCondition stands in for a summary. It returns the formula with its values.
 func (it *item) describeCondition(row *Row) string {
 	s := it.situation

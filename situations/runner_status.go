@@ -228,6 +228,21 @@ func (ev *evaluator) findItem(k Key) *item {
 	return nil
 }
 
+// Summary returns the summary of an item's alert, with the values of a row. It also works for a rule without an
+// alert. For a clear edge, it states that the situation has cleared.
+func (r *Runner) Summary(k Key, edge Edge, row *Row) string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	it := r.evaluator.findItem(k)
+	switch {
+	case it == nil || row == nil:
+		return ""
+	case edge != EdgeClear:
+		return cmp.Or(it.summary(row), it.defaultSummary(k, row))
+	}
+	return "Cleared: " + cmp.Or(it.summary(row), k.Situation+" for "+placeOf(k))
+}
+
 // Alerts lists the open items of situations with an alert, by queue and then in
 // the order of the rules.
 func (r *Runner) Alerts() []OpenAlert {
@@ -258,10 +273,8 @@ func (ev *evaluator) alert(it *item) OpenAlert {
 	if st.Cluster != "" {
 		out.Labels["cluster"] = st.Cluster
 	}
-	place := k.QMgr
 	if name := it.slot.name; name.Group != GroupQMgr {
 		out.Labels[string(name.Group)] = name.Name
-		place = name.Name + " on " + k.QMgr
 	}
 	identity := identityOf(k, st.Cluster)
 	for _, l := range s.Alert.Labels {
@@ -278,7 +291,7 @@ func (ev *evaluator) alert(it *item) OpenAlert {
 	}
 	summary := it.summary(row)
 	if summary == "" && s.Availability == "" {
-		summary = plainLine(s.Name+" is open for "+place+": "+it.describeCondition(row), MaxSummaryLength)
+		summary = it.defaultSummary(k, row)
 	}
 	runbook := RunbookOf(s.Situation, k, cmp.Or(row, &identity))
 	for _, a := range [][2]string{{"summary", summary}, {"description", description}, {"runbook_url", runbook}} {

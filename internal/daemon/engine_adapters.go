@@ -56,6 +56,11 @@ func (i itemLookup) Flapping(key situations.Key) bool { return i.daemon.runner.F
 // IsOpen reports whether an item exists and is open.
 func (i itemLookup) IsOpen(key situations.Key) bool { return i.daemon.runner.IsOpen(key) }
 
+// Summary returns the sentence that a webhook sends.
+func (i itemLookup) Summary(key situations.Key, edge situations.Edge, row *situations.Row) string {
+	return i.daemon.runner.Summary(key, edge, row)
+}
+
 // Spared returns the reason why an availability rule does not lower its instance despite a problem, or "".
 func (i itemLookup) Spared(key situations.Key) string { return i.daemon.runner.Spared(key) }
 

@@ -129,7 +129,7 @@ func ExpandMQSC(text string, row *Row) (string, error) {
 }
 
 // ExpandAddress replaces the placeholders in a URL. Values are escaped, so they cannot change the
-// URL's structure.
+// URL's structure. So are the blanks of the text itself.
 func ExpandAddress(text string, row *Row) (string, error) {
 	query := strings.IndexByte(text, '?')
 	s, missing := expandWith(text, row, func(value string, at int) string {
@@ -141,7 +141,28 @@ func ExpandAddress(text string, row *Row) (string, error) {
 	if missing != "" {
 		return s, fmt.Errorf("%s: %s has no value in this sample", text, missing)
 	}
-	return s, nil
+	return escapeSentence(s), nil
+}
+
+// escapeSentence escapes the blanks of an address. In the query, which net/http sends as it is, it also escapes
+// quotes, non-ASCII letters and a % that begins no escape.
+func escapeSentence(address string) string {
+	var b strings.Builder
+	inQuery := false
+	for i, c := range []byte(address) {
+		inQuery = inQuery || c == '?'
+		isInvalid := c > unicode.MaxASCII || c == '"' || c == '<' || c == '>'
+		if c == '%' {
+			_, err := url.PathUnescape(address[i:min(i+len("%20"), len(address))])
+			isInvalid = err != nil
+		}
+		if c == ' ' || inQuery && isInvalid {
+			fmt.Fprintf(&b, "%%%02X", c)
+		} else {
+			b.WriteByte(c)
+		}
+	}
+	return b.String()
 }
 
 func expand(text string, row *Row) (string, string) {

@@ -99,3 +99,11 @@ func TestLintPlaceholders_OrdinaryTexts_Pass(t *testing.T) {
 		}
 	}
 }
+
+func TestExpandAddress_EscapesASentence(t *testing.T) {
+	t.Parallel()
+	got, err := ExpandAddress(`https://h/a b?text=${QUEUE} is 80 % "füll"&x=a%20b+c%`, &Row{Env: Attributes{QUEUE: "A%B"}})
+	if want := "https://h/a%20b?text=A%25B%20is%2080%20%25%20%22f%C3%BCll%22&x=a%20b+c%25"; err != nil || got != want {
+		t.Errorf("got %s (%v), want %s", got, err, want)
+	}
+}
