@@ -229,7 +229,10 @@ func (h *editHistory) checkEffect(effect string) {
 
 // checkValues waits until all actions can have ended.
 func (h *editHistory) checkValues(mayStay func(effect string) bool) {
-	h.sleep(time.Minute)
+	for range 12 {
+		h.SampleSoon() // as the daemon does while it has no rules
+		h.sleep(5 * time.Second)
+	}
 	for attr, found := range foundValues {
 		if value := h.get(attr); value != found && !mayStay(attr+"="+value) {
 			h.t.Fatalf("%s(%s) stays; journal %q", attr, value, h.results())

@@ -105,7 +105,7 @@ func (p *editPreview) addTarget(tg *target) {
 		}
 	}
 	for i := range values {
-		p.addRestores(tg, &values[i])
+		p.addRestores(&values[i])
 	}
 	p.addUnrestored(tg)
 }
@@ -134,25 +134,29 @@ func (p *editPreview) addNote(en *entry, n *revise.Note) {
 	}
 }
 
-func (p *editPreview) addRestores(tg *target, u *unwanted) {
+func (p *editPreview) addRestores(u *unwanted) {
 	for _, v := range u.values {
-		cl := p.own.claims.Get(tg.Target, v.Attr)
 		setsAnother := slices.ContainsFunc(u.rule.Actions, func(a situations.Action) bool { return a.Verb.Attr() == v.Attr })
-		switch {
-		case cl != nil && cl.Foreign, setsAnother && p.isOpen(u.rule, u.key):
-		case cl != nil && len(cl.Holders) > 1:
-			p.add(u.key, false, "%s(%s) is restored once no other rule sets it", v.Attr, v.Before)
-		default:
-			p.add(u.key, true, "%s(%s) is restored, because the rule no longer sets %s(%s)", v.Attr, v.Before, v.Attr, v.After)
+		if !setsAnother || !p.isOpen(u.rule, u.key) {
+			p.addRestore(u.key, &v)
 		}
 	}
 }
 
-// addAbandoned reports the unclaimed values of an item that its rule no longer watches. The runner's preview has the
-// restores of the claimed ones.
+func (p *editPreview) addRestore(k situations.Key, v *Out) {
+	switch cl := p.own.claims.Get(v.Target, v.Attr); {
+	case cl != nil && cl.Foreign:
+	case cl != nil && len(cl.Holders) > 1:
+		p.add(k, false, "%s(%s) is restored once no other rule sets %[1]s", v.Attr, v.Before)
+	default:
+		p.add(k, true, "%s(%s) is restored, because the rule no longer sets %[1]s(%[3]s)", v.Attr, v.Before, v.After)
+	}
+}
+
+// addAbandoned reports the values of an item that its rule no longer watches.
 func (p *editPreview) addAbandoned(tg *target, k situations.Key) {
 	for _, v := range p.valuesLeftBy(tg, k.Situation, p.after) {
-		p.add(k, true, "%s(%s) is restored", v.Attr, v.Before)
+		p.addRestore(k, &v)
 	}
 }
 

@@ -95,6 +95,26 @@ var editStories = map[string]string{
 		actions: [{put: DISABLED}], on_clear: revert =>
 		release =>
 		alone => PUT=ENABLED`,
+	"a restore outlasts the return of its rule": `
+		actions: [{put: DISABLED}], on_clear: [{put: ENABLED}] => PUT=DISABLED
+		hold =>
+		=>
+		reader =>
+		actions: [{put: DISABLED}], on_clear: [{put: ENABLED}] =>
+		release => PUT=ENABLED`,
+	"a rule is enabled after its outage": `
+		actions: [{rank: 0}], on_clear: [{rank: 5}] => CLWLRANK=0
+		enabled: false =>
+		reader =>
+		enabled: true => CLWLRANK=5`,
+	"a new rule inherits the value": `
+		actions: [{put: DISABLED}], on_clear: [{put: ENABLED}] => PUT=DISABLED
+		name: T, actions: [{put: DISABLED}], on_clear: revert =>
+		reader => PUT=ENABLED`,
+	"an unclaimed value is changed and changed back": `
+		actions: [{priority: 0}], on_clear: [{priority: 5}] => CLWLPRTY=0
+		actions: [{priority: 1}], on_clear: [{priority: 5}] => CLWLPRTY=1
+		actions: [{priority: 0}], on_clear: [{priority: 5}] => CLWLPRTY=0`,
 	"a disabled rule follows its text once enabled": `
 		actions: [{put: DISABLED}, {exec: [/bad], retry: 4s}], on_clear: revert => PUT=DISABLED /bad
 		enabled: false =>

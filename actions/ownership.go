@@ -50,6 +50,7 @@ func (o *ownership) undoClaims(s *step) {
 func (o *ownership) commitClaims(s *step, applied []decide.Change) {
 	for _, c := range applied {
 		o.claims.ResolveDoubt(s.target.Target, c.Attr, c.After)
+		o.claims.UpdateHolder(s.target.Target, c.Attr, s.decision.Owner, c.After)
 	}
 	for _, attr := range s.decision.Join {
 		o.claims.AddHolder(s.target.Target, attr, s.decision.Owner, s.at.UTC())

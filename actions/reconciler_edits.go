@@ -98,7 +98,7 @@ func (e *reconciler) reviewValues(tg *target, now time.Time) {
 	row := e.newestRow(tg)
 	for _, en := range slices.Clone(tg.entries) {
 		if en.outdated && en.restoresUnwanted() {
-			e.reviewRestore(tg, en, &row, now)
+			e.reviewRestore(tg, en, now)
 		}
 	}
 	for _, u := range e.unwantedValues(tg, e.rules) {
@@ -135,7 +135,11 @@ func (e *reconciler) restoreIfAbandoned(tg *target, en *entry) {
 	if e.rules == nil || e.opt.Keeper != nil || !en.abandonsItem() {
 		return
 	}
+	e.passToHeirs(tg, in.Key.Situation)
 	values := e.valuesLeftBy(tg, in.Key.Situation, e.rules)
+	if len(in.Actions) > 0 { // it restores the claimed ones itself
+		values = slices.DeleteFunc(values, func(v Out) bool { return e.own.claims.Get(tg.Target, v.Attr) != nil })
+	}
 	in.ID += "r"
 	if len(values) > 0 && e.outbox.entries[in.ID] == nil {
 		e.addRestore(in, in.Key.Situation, values)
@@ -150,13 +154,13 @@ func (en *entry) abandonsItem() bool {
 	return en.live() && isByRunner && in.Edge == situations.EdgeClear && in.Reason != situations.ReasonObserves
 }
 
-// reviewRestore withdraws a restore that has waited until the next reload; reviewValues adds another if necessary. If
-// the edit was undone, the rule's action runs again. It changes nothing, but puts the value back under guard.
-func (e *reconciler) reviewRestore(tg *target, en *entry, row *situations.Row, now time.Time) {
+// reviewRestore withdraws an open item's restore that has waited until the next reload; reviewValues adds another if
+// necessary. If the edit was undone, the rule's action runs again, which only puts the value back under guard.
+func (e *reconciler) reviewRestore(tg *target, en *entry, now time.Time) {
 	en.outdated = false
 	s := e.rules.Named(en.intent.Key.Situation)
-	isWatched := s != nil && s.Watch.Match(row)
-	if !isWatched || !followsEdits(s, tg) || en.action() == nil {
+	isOpen := followsEdits(s, tg) && s.Name == en.intent.Key.Situation && e.isOpen(s, en.intent.Key)
+	if !isOpen || en.action() == nil {
 		return
 	}
 	e.outbox.supersede(en, reasonEdited)

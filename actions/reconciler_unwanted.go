@@ -104,25 +104,40 @@ func (e *reconciler) isUnwanted(tg *target, out *Out, rules *revise.Rules) bool 
 	if _, err := strconv.Atoi(out.After); err == nil && !e.isOfOutage(tg, s, out) {
 		return false
 	}
-	return !e.isWantedByOther(tg, out, rules)
+	return e.heirOf(tg, out, rules) == nil
 }
 
-// isWantedByOther reports whether another open rule sets a value too.
-func (e *reconciler) isWantedByOther(tg *target, out *Out, rules *revise.Rules) bool {
-	return slices.ContainsFunc(rules.Setters(out.Attr, out.After), func(other *situations.Situation) bool {
-		return other.Name != out.Situation && e.isOpen(other, tg.keyOf(other.Name))
-	})
-}
-
-// valuesLeftBy lists the values of a rule that has unclaimed ones. The others, such as CLWLUSEQ, belong to them.
-func (e *reconciler) valuesLeftBy(tg *target, situation string, rules *revise.Rules) (values []Out) {
-	for _, out := range e.unclaimedValues(tg) {
-		if out.Situation == situation && !e.isWantedByOther(tg, out, rules) {
-			values = append(values, *out)
+// heirOf returns another open rule that sets a value too, or nil.
+func (e *reconciler) heirOf(tg *target, out *Out, rules *revise.Rules) *situations.Situation {
+	for _, other := range rules.Setters(out.Attr, out.After) {
+		if other.Name != out.Situation && e.isOpen(other, tg.keyOf(other.Name)) {
+			return other
 		}
 	}
-	if len(values) == 0 {
-		return nil
+	return nil
+}
+
+// passToHeirs makes other rules responsible for those unclaimed values of a removed rule that they set too.
+func (e *reconciler) passToHeirs(tg *target, removed string) {
+	for _, out := range e.unclaimedValues(tg) {
+		heir := e.heirOf(tg, out, e.rules)
+		if out.Situation != removed || heir == nil {
+			continue
+		}
+		out.Situation = heir.Name
+		e.own.lowerings.Put(out)
+		if heir.Claims() != "" {
+			e.own.claimExisting(out, heir.Claims())
+		}
+	}
+}
+
+// valuesLeftBy lists the values that a rule has set, claimed or not.
+func (e *reconciler) valuesLeftBy(tg *target, situation string, rules *revise.Rules) (values []Out) {
+	for _, out := range e.unclaimedValues(tg) {
+		if out.Situation == situation && e.heirOf(tg, out, rules) == nil {
+			values = append(values, *out)
+		}
 	}
 	for _, cl := range e.own.claims.ClaimedBy(tg.Target, situation) {
 		values = append(values, Out{Target: tg.Target, Attr: cl.Attr, Before: cl.Baseline, After: cl.Set})

@@ -194,6 +194,14 @@ func (c *ClaimTable) AddHolder(t Target, attr, owner string, now time.Time) {
 	c.markDirty(cl)
 }
 
+// UpdateHolder records the new value of a rule that still holds a claim, although an edit has taken its revert away.
+func (c *ClaimTable) UpdateHolder(t Target, attr, owner, value string) {
+	if cl := c.get(t, attr); cl != nil && cl.holderIndex(owner) >= 0 {
+		cl.Holders[cl.holderIndex(owner)].Value = value
+		c.markDirty(cl)
+	}
+}
+
 // BeginUnclaimedChange records a change by a rule that makes no claim, so that another rule's claim
 // does not mistake the new value for a person's change.
 func (c *ClaimTable) BeginUnclaimedChange(t Target, attr, prev, value string) {
