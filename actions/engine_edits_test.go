@@ -118,7 +118,7 @@ var editStories = map[string]string{
 	"a disabled rule follows its text once enabled": `
 		actions: [{put: DISABLED}, {exec: [/bad], retry: 4s}], on_clear: revert => PUT=DISABLED /bad
 		enabled: false =>
-		actions: [{exec: [/good], retry: 4s}] => /good PUT=ENABLED`,
+		actions: [{exec: [/good], retry: 4s}] => PUT=ENABLED /good`,
 	"an added revert restores": `
 		actions: [{put: DISABLED, allow_last: true}] => PUT=DISABLED
 		actions: [{put: DISABLED, allow_last: true}], on_clear: revert =>
@@ -231,5 +231,19 @@ func TestEdits_AvailabilityRuleGainsAllowLast(t *testing.T) {
 		w.want(attrPut, enabled)
 		w.reloadWith(load(", allow_last: true"))
 		w.want(attrPut, disabled)
+	})
+}
+
+func TestEdits_RetriesDoNotStarveARestore(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const hook = `{webhook: "http://h/slow/bad", retry: 1s}`
+		w := newEditWorld(t)
+		w.startWith(ruleFile(t, "sample: 9s, actions: [{put: DISABLED}, "+hook+"], on_clear: revert"))
+		w.sleep(time.Second)
+		w.want(attrPut, disabled)
+		w.reloadWith(ruleFile(t, "sample: 9s, actions: ["+hook+"]"))
+		w.sleep(9 * time.Second)
+		w.want(attrPut, enabled)
 	})
 }

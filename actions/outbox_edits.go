@@ -102,9 +102,24 @@ func (tg *target) awaitsReplacement(restore *entry, now time.Time) bool {
 	if en == nil {
 		return false
 	}
+	if decide.HasHold(en.holds, HoldGrace) { // other holds are usual right after a start
+		return true
+	}
 	stuckSince := en.unexpectedHolds.since
-	if en.failure != "" || en.intent.Actions[en.progress.Next].OnlyIf != nil && decide.HasHold(en.holds, HoldUnknown) {
+	hasUnknownCondition := en.action().OnlyIf != nil && decide.HasHold(en.holds, HoldUnknown)
+	if en.failure != "" || hasUnknownCondition {
 		stuckSince = restore.intent.At
 	}
 	return stuckSince.IsZero() || now.Sub(stuckSince) < replacementIntervals*en.intent.Interval
+}
+
+// yieldsToRestore reports whether an entry's next action must wait for a restore. That needs a sample from after the
+// last program or webhook, which quick retries would never allow.
+func (tg *target) yieldsToRestore(en *entry) bool {
+	restore := tg.entryOf(en.intent.Key, (*entry).restoresUnwanted)
+	if restore == nil || !en.isOpening() || en.isReplacing() {
+		return false
+	}
+	isHeld := decide.ReportKey(restore.holds) != ""
+	return !isHeld && restore.failure == "" && !restore.outdated
 }

@@ -199,6 +199,8 @@ func (e *workers) nextStepOf(tg *target, en *entry, now time.Time) *step {
 	switch {
 	case en.action() == nil:
 		return e.nextRepeatRun(tg, en, now)
+	case tg.yieldsToRestore(en):
+		return nil
 	case en.isManualRun():
 		return e.nextManualStep(tg, en, now)
 	}
