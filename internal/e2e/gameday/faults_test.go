@@ -140,7 +140,7 @@ func (p *play) disableGet(in *instance, do func()) {
 
 // redeploy defines the queues of an instance again, as a deployment does.
 func (p *play) redeploy(in *instance) {
-	for _, definition := range p.site.definitions(in.priority) {
+	for _, definition := range p.site.definitions(in.priority, p.contender.rank) {
 		p.check(in.run(p.ctx, definition+" REPLACE"))
 	}
 }

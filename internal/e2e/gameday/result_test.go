@@ -228,7 +228,9 @@ func (p *play) inspect() (lowered, deadLetters, queued int) {
 		}
 		for i, r := range in.readers {
 			queued += queues[r.queue].CurDepth
-			if a := queues[p.site.queue(i)].Attributes; r.healthy() && (!a.Put || a.ClwlPrty != in.priority) {
+			a := queues[p.site.queue(i)].Attributes
+			isLowered := !a.Put || a.ClwlPrty != in.priority || a.ClwlRank < p.contender.rank
+			if r.healthy() && isLowered {
 				lowered++
 			}
 		}
