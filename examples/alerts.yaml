@@ -15,7 +15,8 @@ situations:
 
   - name: OldMessage
     watch: {queue: "*", type: local}
-    formula: known(MSGAGE) and MSGAGE > 600
+    formula: |
+      known(MSGAGE) and MSGAGE > 600
       and not $set_aside
     alert: {summary: "A message has waited ${MSGAGE} s on ${QUEUE} of ${QMGR}",
       runbook: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#oldmessage"}
@@ -30,7 +31,8 @@ situations:
 
   - name: NoGet
     watch: {queue: "*", type: local}
-    formula: CURDEPTH > 0 and (IPPROCS == 0 or (LGETAGE ?? 0) > 60)
+    formula: |
+      CURDEPTH > 0 and (IPPROCS == 0 or (LGETAGE ?? 0) > 60)
       and not $set_aside
     for: 10m
     alert: {summary: "${CURDEPTH} messages on ${QUEUE} of ${QMGR} are not being read",

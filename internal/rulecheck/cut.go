@@ -6,7 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"gopkg.in/yaml.v3"
+
 	"github.com/situationd/situationd/internal/util/textfile"
+	"github.com/situationd/situationd/packaging"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -24,12 +27,36 @@ func checkCutOff(dir string, files []situations.File) (problems []situations.Pro
 		if i < 0 || !isCutOff(f.Data, good.Files[i].Data) {
 			continue
 		}
-		problems = append(problems, situations.Problem{
-			File: f.Name, Line: 1 + strings.Count(plainText(f.Data), "\n"), Column: 1, Length: 1, Code: "cut", Severity: situations.SeverityError,
-			Message: "the file ends before its first rule, and may be cut off; save it again, or for no rules write situations: []",
-		})
+		problems = append(problems, cutProblem(f, situations.SeverityError))
 	}
 	return problems
+}
+
+// MayBeCutOff returns a warning for each valid file that has no rules, and does not state that with an empty list.
+// Without a last good version, nothing shows whether it is complete. The files that situationd writes are.
+func MayBeCutOff(files ...situations.File) (problems []situations.Problem) {
+	for _, f := range files {
+		isOurs := filepath.Base(f.Name) == StoredFile || packaging.IsDefault("rules.yaml", f.Data)
+		if list, isValid := ruleList(f.Data); isValid && list == nil && !isOurs {
+			problems = append(problems, cutProblem(f, situations.SeverityWarning))
+		}
+	}
+	return problems
+}
+
+// MayBeCutOff is the function of that name for the files of a valid version.
+func (v Version) MayBeCutOff() []situations.Problem {
+	if v.Rules == nil {
+		return nil
+	}
+	return MayBeCutOff(v.files...)
+}
+
+func cutProblem(f situations.File, severity yamlfile.Severity) situations.Problem {
+	return situations.Problem{
+		File: f.Name, Line: 1 + strings.Count(plainText(f.Data), "\n"), Column: 1, Length: 1, Code: "cut", Severity: severity,
+		Message: "the file ends before its first rule, and may be cut off; save it again, or for no rules write situations: []",
+	}
 }
 
 func absolutePath(f situations.File) string { return filepath.Join(f.Dir, filepath.Base(f.Name)) }
@@ -52,14 +79,20 @@ func plainText(data []byte) string {
 
 // hasNoRules reports whether a file is valid YAML without an entry under situations.
 func hasNoRules(data []byte) bool {
+	list, isValid := ruleList(data)
+	return isValid && (list == nil || len(list.Content) == 0)
+}
+
+// ruleList returns the value of situations, or nil if a file has none.
+func ruleList(data []byte) (list *yaml.Node, isValid bool) {
 	root := yamlfile.Read(yamlfile.File{Data: data}, &yamlfile.Kind{MayBeEmpty: true}).Root
 	if root == nil {
-		return false
+		return nil, false
 	}
 	for i := 0; i+1 < len(root.Content); i += 2 {
-		if root.Content[i].Value == "situations" {
-			return len(yamlfile.Follow(root.Content[i+1]).Content) == 0
+		if value := yamlfile.Follow(root.Content[i+1]); root.Content[i].Value == "situations" && value.Tag != "!!null" {
+			return value, true
 		}
 	}
-	return true
+	return nil, true
 }

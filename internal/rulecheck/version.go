@@ -70,7 +70,7 @@ func (v Version) Findings(cfg *config.Config) string {
 	for i := range found {
 		found[i].Severity = yamlfile.SeverityWarning
 	}
-	return string(yamlfile.FormatText(slices.Concat(found, v.Problems)))
+	return string(yamlfile.FormatText(slices.Concat(found, v.Problems, v.MayBeCutOff())))
 }
 
 // Save makes v the last good version. If that fails, it removes the outdated copy, whose rules must not come back.

@@ -62,6 +62,7 @@ type charPosition struct{ line, col int }
 // every style of scalar. It returns nil if the two do not match.
 func (d *Document) charPositions(n *yaml.Node) []charPosition {
 	w := scalarWalker{d: d, line: n.Line, lineText: d.runesOf(n.Line), col: n.Column}
+	w.skipProperties()
 	style := n.Style &^ yaml.TaggedStyle
 	switch style {
 	case yaml.LiteralStyle, yaml.FoldedStyle:
@@ -86,6 +87,18 @@ type scalarWalker struct {
 	line     int
 	col      int
 	lineText []rune // the whole line
+}
+
+// skipProperties steps over an anchor and a tag, which stand before the value.
+func (w *scalarWalker) skipProperties() {
+	for w.peek() == '&' || w.peek() == '!' {
+		for !isBlank(w.peek()) {
+			w.advance()
+		}
+		for isBlank(w.peek()) && w.line <= len(w.d.lines) {
+			w.advance()
+		}
+	}
 }
 
 func (w *scalarWalker) nextLine() {

@@ -14,6 +14,7 @@ func checkAcrossSituations(list []*parsedSituation, probes []rule.Probe, budget 
 	w := &checkBudget{remaining: budget}
 	w.checkUntil(list, used)
 	w.checkRefs(list)
+	checkEffects(list)
 	checkProbes(list, probes)
 	checkRenamed(list)
 	var groups []*settingGroup

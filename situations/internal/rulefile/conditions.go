@@ -102,6 +102,7 @@ func (l *loader) readWindow(n *yaml.Node) (w rule.Window, ok bool) {
 			l.Fail(l.At(v), "cron", `write: cron: "0 3 * * 0"`, "a window begins at a time of day, not at intervals")
 		}
 		l.noteCronDays(v, &start)
+		l.noteCronSteps(v, &start)
 		w.Start = start
 	}
 	if v := entries.Get("for"); v == nil {

@@ -1,7 +1,9 @@
 package rulefile
 
 import (
+	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"gopkg.in/yaml.v3"
 
@@ -20,6 +22,7 @@ func (l *loader) readFormula(n *yaml.Node, name string, lever formula.Lever) *fo
 	if !ok {
 		return nil
 	}
+	l.warnSwallowedLines(m, name)
 	s, expansions, ok := l.expandMacros(n, s)
 	if !ok || l.GaveUp() {
 		return nil
@@ -46,7 +49,40 @@ func (l *loader) readFormula(n *yaml.Node, name string, lever formula.Lever) *fo
 		}
 		report(l.Stretch(m, e.From, e.To), e.Code, strings.Join(e.Help, "\n"), "%s", e.Message)
 	}
+	if f != nil && !l.warned[f] && mayDivide(s) {
+		for _, e := range formula.UnguardedDivisions(f) {
+			from, to := toSourceRange(expansions, e.From, e.To)
+			l.Note(l.Stretch(m, from, to), e.Code, strings.Join(e.Help, "\n"), "%s", e.Message)
+		}
+	}
 	return f
+}
+
+// mayDivide saves most formulas another parse.
+func mayDivide(source string) bool {
+	return strings.ContainsAny(source, "/%") || strings.Contains(source, "percent")
+}
+
+// warnSwallowedLines warns about a // comment that runs on over the next line of the file, and reports whether there is one.
+func (l *loader) warnSwallowedLines(n *yaml.Node, key string) bool {
+	if n.Style&yaml.LiteralStyle != 0 || !strings.Contains(n.Value, "//") || len(n.Value) > formula.MaxLength {
+		return false
+	}
+	const maxComments = 20 // each costs a pass over the formula
+	comments := slices.DeleteFunc(formula.Scan(n.Value), func(t formula.Token) bool { return !isLineComment(t) })
+	for _, t := range comments[:min(len(comments), maxComments)] {
+		end := t.From + utf8.RuneCountInString(strings.TrimSpace(t.Text))
+		if at := l.Stretch(n, t.From, end); at.Line != l.Stretch(n, end-1, end).Line {
+			l.Warn(at, "joined-comment", "write "+key+": | and the lines below it, without quotes",
+				"YAML joins these lines, so this comment swallows the next line too")
+			return true
+		}
+	}
+	return false
+}
+
+func isLineComment(t formula.Token) bool {
+	return t.Kind == formula.TokenSpace && strings.HasPrefix(t.Text, "//")
 }
 
 // isCutByComment recognizes an unquoted formula such as any(list, # > 1), whose end YAML drops.

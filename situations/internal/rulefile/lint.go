@@ -32,8 +32,30 @@ func (l *loader) lintSituation(s *parsedSituation, entries yamlfile.Entries) {
 				"applications on this queue manager keep putting to the local instance unless CLWLUSEQ is ANY")
 		}
 	}
-	if len(s.Actions) == 0 && s.Alert == nil && entries.Key("actions") == nil && entries.Key("alert") == nil && len(s.OnClear) == 0 {
-		l.Warn(yamlfile.Place{Line: s.Line, Column: s.Column, Length: 1}, "no-effect", "", "situation %s neither acts nor alerts", s.Name)
+	hasActions := len(s.Actions)+len(s.OnClear) > 0 || entries.Key("actions") != nil
+	hasAlert := s.Alert != nil || entries.Key("alert") != nil
+	s.hasNoEffect = !hasActions && !hasAlert
+	if windows := entries.Get("maintenance"); windows != nil {
+		l.noteIdleWindows(s, yamlfile.Follow(windows))
+	}
+}
+
+// checkEffects warns about each situation that neither acts nor alerts, and that no other one needs.
+func checkEffects(list []*parsedSituation) {
+	needed := map[string]bool{}
+	for _, s := range list {
+		needed[s.Until.Situation] = true
+		if s.Formula == nil {
+			continue
+		}
+		for _, name := range rule.ReferencedSituations(s.Situation) {
+			needed[name] = true
+		}
+	}
+	for _, s := range list {
+		if s.hasNoEffect && !needed[s.Name] {
+			s.doc.Warn(yamlfile.Place{Line: s.Line, Column: s.Column, Length: 1}, "no-effect", "", "situation %s neither acts nor alerts", s.Name)
+		}
 	}
 }
 

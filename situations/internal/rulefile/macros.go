@@ -99,6 +99,7 @@ func (l *loader) readMacros(n *yaml.Node) {
 			l.Fail(l.At(v), "missing", "", "the macro %s is empty", name)
 			return
 		}
+		swallowsLines := l.warnSwallowedLines(yamlfile.Follow(v), name)
 		text, _, ok := l.expandMacros(v, s)
 		if !ok {
 			return
@@ -106,6 +107,9 @@ func (l *loader) readMacros(n *yaml.Node) {
 		if mistake := formula.CheckSyntax(text); mistake != nil {
 			l.Fail(l.At(v), mistake.Code, "", "%s", mistake.Message)
 			return
+		}
+		if tokens := formula.Scan(text); isLineComment(tokens[len(tokens)-1]) && !swallowsLines {
+			text += "\n" // or the comment would swallow the rest of each formula that uses the macro
 		}
 		l.macroTable.macros[name] = "(" + text + ")"
 	})

@@ -28,7 +28,7 @@ func TestNotes(t *testing.T) {
 		{deep + `, sample: "0 6 * * MON"`, "version-3", ""},
 		{"watch: {process: p}, formula: COUNT == 0", "version-3", ""},
 		{deep + `, sample: "0 6 1 * MON"`, "version-3 cron-days", "cron-days"},
-		{deep + `, maintenance: [{cron: "0 2 1-7 * SUN", for: 1h}]`, "cron-days", "cron-days"},
+		{deep + `, maintenance: [{cron: "0 2 1-7 * SUN", for: 1h, suppress: notify}]`, "cron-days", "cron-days"},
 		{deep + ` and QUEUE == "B"`, "never-true", "never-true"},
 		{deep + ` and QUEUE != "B"`, "", ""},
 		{deep + ` and QUEUE == "AB"`, "", ""},

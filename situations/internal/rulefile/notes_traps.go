@@ -3,6 +3,10 @@ package rulefile
 import (
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
+
+	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations/internal/formula"
@@ -84,4 +88,49 @@ func (l *loader) mayBeTrueWithout(f *formula.Formula, lacking []string) (isTrue 
 		try(&formula.Row{Env: formula.Attributes{PUT: formula.Disabled}}, nil) // the usual fault of a remote queue
 	}
 	return isTrue
+}
+
+// noteIdleWindows reports the maintenance windows that suppress something that the rule does not have.
+func (l *loader) noteIdleWindows(s *parsedSituation, windows *yaml.Node) {
+	if len(windows.Content) != len(s.Maintenance) { // a window has an error
+		return
+	}
+	hasActions := len(s.Actions)+len(s.OnClear) > 0
+	for i := range s.Maintenance {
+		at, mutes := l.At(windows.Content[i]), s.Maintenance[i].Notify
+		switch {
+		case !mutes && !hasActions && s.Alert != nil:
+			l.Note(at, "idle-window", "to suppress the alert, add to the window: suppress: notify",
+				"this window suppresses only actions, and %s has none; it alerts as usual", s.Name)
+		case mutes && hasActions && s.Alert == nil:
+			l.Note(at, "idle-window", "to suppress the actions, write: suppress: act",
+				"this window suppresses only the alert, and %s has none; it acts as usual", s.Name)
+		}
+	}
+}
+
+// cronFields describes the five fields of a cron line.
+var cronFields = [...]struct {
+	unit, within string
+	values       int
+}{{"minutes", "hour", 60}, {"hours", "day", 24}, {"days", "month", 31}, {"months", "year", 12}, {"days", "week", 7}}
+
+// noteCronSteps reports a step that looks like an interval, and is none: */90 runs every hour, and */45 at 0 and 45.
+// A smaller step such as */7 keeps its interval at most times.
+func (l *loader) noteCronSteps(n *yaml.Node, s *rule.Schedule) {
+	fields := strings.Fields(s.Cron)
+	if len(fields) != len(cronFields) {
+		return
+	}
+	for i, field := range cronFields {
+		for part := range strings.SplitSeq(fields[i], ",") {
+			from, digits, _ := strings.Cut(part, "/")
+			step, err := strconv.Atoi(digits)
+			isUneven := !strings.Contains(from, "-") && 2*step > field.values && step != field.values
+			if err == nil && (step > field.values || isUneven) {
+				l.Note(l.At(n), "cron-step", "list the times with commas; sample also takes an interval, such as sample: 90m",
+					"%s does not mean every %d %s; a cron step starts again each %s", part, step, field.unit, field.within)
+			}
+		}
+	}
 }

@@ -17,6 +17,7 @@ type parsedSituation struct {
 	*rule.Situation
 	lever         formula.Lever
 	usesStandards bool // at least one setting is a default from Standards
+	hasNoEffect   bool // it neither acts nor alerts
 
 	doc         *yamlfile.Document
 	nameNode    *yaml.Node

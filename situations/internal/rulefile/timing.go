@@ -95,6 +95,7 @@ func (l *loader) readSampleText(n *yaml.Node, name string) (rule.Schedule, bool)
 		return rule.Schedule{}, false
 	}
 	l.noteCronDays(n, &s)
+	l.noteCronSteps(n, &s)
 	if s.Every > 0 && s.Every < l.standards.Short {
 		l.Warn(l.At(n), "short-sample", "", "a sample every %s is a load on the queue manager; %s or more is usual",
 			yamlfile.FormatDuration(s.Every), yamlfile.FormatDuration(l.standards.Short))
