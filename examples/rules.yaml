@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../packaging/schema/rules.schema.json
 # Three rules for a cluster queue whose reader fails, each on its own queue. Each rule steers new messages
 # to the other instances, moves the waiting ones, alerts, and restores the queue when a reader returns.
+# A fourth rule pages when the two formulas cannot help.
 # Put in your own queue and cluster, and delete the rules that you do not need.
 # `situationd demo` plays this file. The tests are in rules_test.yaml.
 version: 3
@@ -25,6 +26,14 @@ situations:
     actions: [{rank: 0, useq: any}, {redistribute: true}]   # useq also steers senders on this queue manager
     on_clear: revert
     alert: {summary: "${QUEUE} on ${QMGR} has no reader"}
+
+  # The formulas only warn. This rule pages if messages stay all the same, as when no instance has a reader.
+  - name: NoReader
+    watch: {queue: [EXAMPLE.PUT, EXAMPLE.RANK], cluster: C1}
+    formula: IPPROCS == 0 and CURDEPTH > 0
+    sample: 1s
+    for: 1m
+    alert: {severity: critical, summary: "Messages wait on ${QUEUE} of ${QMGR}, which has no reader"}
 
   # The built-in rule also finds readers that hang or are slow. For that it needs ALTER QLOCAL(DCQ1) MONQ(MEDIUM).
   # `situationd protect --move` writes the same rule. Leave out backlog if readers use selectors or get by id.

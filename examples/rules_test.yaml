@@ -35,6 +35,22 @@ tests:
       - {at: 5s, item: QM2/EXAMPLE.PUT, active: []}
       - {at: 5s, item: QM2/EXAMPLE.RANK, active: []}
 
+  - name: NoReader pages after a minute if no instance has a reader
+    items:
+      QM2/EXAMPLE.PUT: {IPPROCS: 0x62 1, CURDEPTH: 10}
+      QM3/EXAMPLE.PUT: {IPPROCS: 0, CURDEPTH: 10}
+    expect:
+      - {at: 59s, item: QM2/EXAMPLE.PUT, alerts: [{severity: warning}]}
+      - {at: 60s, item: QM2/EXAMPLE.PUT, alerts: [{severity: warning}, {severity: critical}]}
+      - {at: 62s, item: QM2/EXAMPLE.PUT, alerts: []}
+
+  - name: a rescue pages nobody
+    items:
+      QM2/EXAMPLE.RANK: {IPPROCS: 1 1 0x70, CURDEPTH: 0 0 10 20 0x68, CLWLRANK: 5}
+      QM3/EXAMPLE.RANK: {IPPROCS: 1, CURDEPTH: 0, CLWLRANK: 5}
+    expect:
+      - {at: 70s, item: QM2/EXAMPLE.RANK, active: [ToggleRank], alerts: [{severity: warning}]}
+
   # The other tests are for the built-in rule.
   - name: the reader on QM2 stops and comes back
     items:
