@@ -41,7 +41,7 @@ tests:
 }
 
 // A rule test must not report an action as done if the daemon would block it. After seven changes in a row, a
-// lowering waits until only two changes are left in the flapping window.
+// lowering waits until the situation has outlasted one of those cycles.
 func TestSimulatorHoldsLoweringWhileFlapping(t *testing.T) {
 	t.Parallel()
 	const rules = `version: 1
@@ -61,9 +61,9 @@ tests:
       QM2/DCQ1: {IPPROCS: 1 0 1 0 1 0 1 0x23}
     expect:
       - {at: 1m, item: QM2/DCQ1, actions: [put DISABLED]}
-      - {at: 10m, item: QM2/DCQ1, active: [idle], actions: [], skipped: [put DISABLED (the situation changes too often)]}
-      - {at: 25m, item: QM2/DCQ1, actions: [], skipped: [put DISABLED (the situation changes too often)]}
-      - {at: 26m, item: QM2/DCQ1, actions: [put DISABLED], skipped: []}
+      - {at: 8m, item: QM2/DCQ1, active: [idle], actions: [], skipped: [put DISABLED (the situation changes too often)]}
+      - {at: 9m, item: QM2/DCQ1, actions: [put DISABLED], skipped: []}
+      - {at: 26m, item: QM2/DCQ1, actions: [], skipped: []}
 `
 	report, problems := situations.RunTests(situations.File{Name: "t.yaml", Data: []byte(tests)}, situations.TestOptions{
 		Read: func(string) ([]byte, error) { return []byte(rules), nil },

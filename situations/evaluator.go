@@ -56,6 +56,7 @@ type sampleTracker struct {
 	at           time.Time // time of that sample
 	failures     int       // consecutive scheduled samples that failed
 	unknownSince time.Time // time of the first of those failures
+	tooSlowAt    time.Time // see Status.TooSlowAt
 }
 
 // liveSituation is a situation that runs on this queue manager.
@@ -77,6 +78,7 @@ type liveSituation struct {
 	dueAt            time.Time // scheduled time of this sample; zero if the following one has passed too
 	// tickInterval is the interval at this tick. It is cached, because a cron line's interval is costly to compute.
 	tickInterval time.Duration
+	cadence      cadence
 	slowSamples  int   // consecutive samples that were tooOld, up to unknownSamplesToBlind
 	countedUntil int64 // the last scheduled sample, in Unix milliseconds; see Row.ReadAt
 	// inMaintenance is set if a maintenance window suppresses actions at this tick. mutedSince is the start
@@ -113,7 +115,7 @@ func (s *liveSituation) storedByVersion1Rule(st *State) bool {
 // tooOld reports whether a sample of this age is too old to evaluate the situation.
 func (s *liveSituation) tooOld(age time.Duration) bool { return age > s.maxSampleAge() }
 
-func (s *liveSituation) maxSampleAge() time.Duration { return 2 * s.tickInterval }
+func (s *liveSituation) maxSampleAge() time.Duration { return s.MaxSampleAge(s.tickInterval) }
 
 // countSlow counts a sample of this age. A failed sample has its own reason.
 func (s *liveSituation) countSlow(obs *Observation, age time.Duration) {

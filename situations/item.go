@@ -69,7 +69,7 @@ func (t *tickRun) updateHistory(it *item) {
 	list := h.series
 	for _, f := range [2]*Formula{s.Formula, s.Recovery} {
 		if f != nil {
-			list = t.eval.UpdateHistory(f, list, t.at, s.tickInterval, s.due)
+			list = t.eval.UpdateHistory(f, list, t.at, s.countingInterval(), s.due)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package situations
 
 import (
-	"math/bits"
 	"time"
 
 	"github.com/situationd/situationd/situations/internal/formula"
@@ -36,9 +35,6 @@ func (p Phase) String() string {
 const (
 	absentSamplesToDrop   = 2 // samples without the queue until the item is dropped
 	unknownSamplesToBlind = 3 // unknown samples until the item is reported as blind (it cannot be monitored)
-	flapWindow            = 21
-	flapStartChanges      = 6 // confirmed changes within the window that start flapping
-	flapEndChanges        = 2 // flapping ends when the window has no more changes than this
 )
 
 // machineSettings contains the settings of a situation that the state machine needs.
@@ -105,7 +101,7 @@ func nextState(settings *machineSettings, s State, in machineInput) (State, step
 	s.addElapsedTime(settings, in)
 	changed := s.advancePhase(settings, in)
 	ended := s.applyUntil(settings, in)
-	s.trackFlapping((changed || ended) && !settings.neverFlaps)
+	s.trackFlapping((changed || ended) && !settings.neverFlaps, in.verdict)
 	s.recordSampleTime(in)
 	out := s.nextEdge(settings, in)
 	out.endedByUntil, out.endedByOther = ended, ended && in.endedByOther
@@ -234,20 +230,6 @@ func (s *State) countSample(p Persistence, in machineInput, next Phase) bool {
 		s.Opened = time.Time{}
 	}
 	return true
-}
-
-// trackFlapping records whether this sample confirmed a change, and updates Flapping.
-func (s *State) trackFlapping(changed bool) {
-	s.History = s.History << 1 & (1<<flapWindow - 1)
-	if changed {
-		s.History |= 1
-	}
-	switch n := bits.OnesCount32(s.History); {
-	case n >= flapStartChanges:
-		s.Flapping = true
-	case n <= flapEndChanges:
-		s.Flapping = false
-	}
 }
 
 // recordSampleTime records the sample's time while a confirmation is in progress.

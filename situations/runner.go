@@ -79,7 +79,7 @@ type Options struct {
 	Sink   Sink
 	Rules  *RuleSet
 	Logger hclog.Logger // nil: silent
-	// SampleTimeout bounds one sample; 0: the shortest interval, at least 1s and at most 30s.
+	// SampleTimeout bounds one sample; 0: the shortest interval, at most 30s, and at least 1s (10s with a formula).
 	SampleTimeout time.Duration
 	// Record, if set, receives every sample with its decisions. It must not block.
 	Record func(*Sampled)
@@ -335,13 +335,16 @@ func (r *Runner) sampleTimeout() time.Duration {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	shortest := maxTimeout
+	shortest, least := maxTimeout, minTimeout
 	for _, s := range r.evaluator.live {
 		if s.Schedule.Every > 0 {
 			shortest = min(shortest, s.Schedule.Every)
 		}
+		if s.Availability == "" {
+			least = rule.FormulaPatience
+		}
 	}
-	return max(shortest, minTimeout)
+	return max(shortest, least)
 }
 
 // process evaluates a sample, stores the result and dispatches the intents.

@@ -64,6 +64,7 @@ func (r *Runner) snapshot(keep func(Key, Phase, *item) bool, withValues bool) St
 		LoadedAt: r.loadedAt, SampleErr: r.sampleErr, CommitErr: r.commitErr,
 	}
 	st.SampledAt = ev.samples.at
+	st.TooSlowAt = ev.samples.tooSlowAt
 	for _, s := range ev.live {
 		if s.Observe {
 			st.Observing++
@@ -163,8 +164,8 @@ func (r *Runner) LastObservation() *Observation {
 	return r.last
 }
 
-// Flapping reports whether an item's condition changes too often to act on. It is always false for
-// an availability, which keeps a flapping instance lowered instead.
+// Flapping reports whether an item's condition changes too often to act on, and has not settled since. It is always
+// false for an availability, which keeps a flapping instance lowered instead.
 func (r *Runner) Flapping(k Key) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -212,7 +213,7 @@ func (ev *evaluator) inMaintenance(k Key, now time.Time) bool {
 
 func (ev *evaluator) isFlapping(k Key) bool {
 	it := ev.findItem(k)
-	return it != nil && it.state != nil && it.state.Flapping && it.situation.Availability == ""
+	return it != nil && it.state != nil && it.state.delaysLowering() && it.situation.Availability == ""
 }
 
 func (ev *evaluator) findItem(k Key) *item {
@@ -336,6 +337,13 @@ func (r *Runner) SlowSamples() map[string]time.Duration {
 		}
 	}
 	return limits
+}
+
+// RealIntervals maps each formula that runs less often than it asks to the mean time between its latest samples.
+func (r *Runner) RealIntervals() map[string]time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.evaluator.realIntervals()
 }
 
 // Assume declares that these items were open before their stored state was lost. If the formula of such an

@@ -42,6 +42,7 @@ type State struct {
 	Summary     string
 	Description string
 
+	flaps flapMemory
 	// observer is Intent.Observer of the rule that built up this state.
 	observer string
 	// lacking names the attributes that have had no value since the formula became true, separated by blanks.
@@ -65,6 +66,7 @@ func (s *State) isDiscardable() bool {
 func worthStoring(before, after *State) bool {
 	a, b := *before, *after
 	a.History, b.History = 0, 0
+	a.flaps, b.flaps = flapMemory{}, flapMemory{}
 	return a != b
 }
 

@@ -15,6 +15,8 @@ type Status struct {
 	// while storing fails.
 	CommitErr string
 	Items     []ItemStatus // sorted by queue, then in the order of the rules
+	// TooSlowAt is when a sample last came too late for an acting rule, or zero.
+	TooSlowAt time.Time
 }
 
 // ItemStatus is one item of one situation.

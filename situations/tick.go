@@ -60,6 +60,10 @@ func (ev *evaluator) beginTick(obs *Observation, out *batch, now time.Time) tick
 		if s.evaluatedNow() {
 			s.tickInterval = s.interval(out.at)
 			s.countSlow(obs, now.Sub(out.at))
+			if !s.Observe && obs.Err == nil && s.tooOld(now.Sub(out.at)) {
+				ev.samples.tooSlowAt = now
+			}
+			s.recordCadence(out.at)
 			s.readHostValues(obs.Around)
 		}
 	}
@@ -375,7 +379,7 @@ func (t *tickRun) runStateMachine(sl *slot, it *item, v Verdict, row *Row) {
 	if it.state != nil {
 		before = *it.state
 	}
-	settings := machineSettings{openAfter: s.For, clearAfter: s.ClearFor, actAgain: s.ActAgain, maxOpenTime: s.Until.After, interval: s.tickInterval}
+	settings := machineSettings{openAfter: s.For, clearAfter: s.ClearFor, actAgain: s.ActAgain, maxOpenTime: s.Until.After, interval: s.countingInterval()}
 	in := machineInput{verdict: v, at: s.effectiveTime(t.at), scheduled: s.due, epoch: t.nextEpoch(), inMaintenance: s.inMaintenance, endedByOther: t.isEndedByOther(sl, s), reapply: it.reapply}
 	in.offSchedule = s.isOffSchedule(&before)
 	settings.rearmsOffSchedule = s.watchedBetweenTimes()
@@ -384,6 +388,9 @@ func (t *tickRun) runStateMachine(sl *slot, it *item, v Verdict, row *Row) {
 		in.samplesDue = rule.CountDue(&s.Schedule, before.LastGood, t.at, t.anchor, formula.MaxGapIntervals+1)
 		if every := t.reading.every; every > 0 {
 			in.samplesDue = min(in.samplesDue, int(t.at.Sub(before.LastGood)/every))
+		}
+		if isStretched := settings.interval > s.tickInterval; isStretched {
+			in.samplesDue = min(in.samplesDue, int(t.at.Sub(before.LastGood)/settings.interval))
 		}
 	}
 	var after State

@@ -44,7 +44,7 @@ type Features struct {
 	CheapDisplays bool
 	// BuiltinCommands means that this program provides runmqsc, dspmq and the other commands.
 	BuiltinCommands bool
-	// SampleTimeout limits one sample. If it is 0, the limit is the shortest interval of the rules.
+	// SampleTimeout limits one sample. If it is 0, the limit follows from the intervals of the rules.
 	SampleTimeout time.Duration
 }
 

@@ -259,6 +259,17 @@ func DependsOnClock(s *Situation) bool {
 // samples long before its next time.
 const LongestSampleGap = time.Minute
 
+// FormulaPatience is how long a sample may take for a formula, however short its interval is.
+const FormulaPatience = 10 * time.Second
+
+// MaxSampleAge returns the age above which a sample decides nothing for the situation.
+func (s *Situation) MaxSampleAge(sampleInterval time.Duration) time.Duration {
+	if s.Availability != "" { // its measurements depend on the interval
+		return 2 * sampleInterval
+	}
+	return max(2*sampleInterval, FormulaPatience)
+}
+
 // ActionInterval returns the unit of the actions' waits, such as dwell and the pause between moves.
 func (s *Situation) ActionInterval(sampleInterval time.Duration) time.Duration {
 	countsOwnSamples := s.Guard.DwellSet && s.Guard.Dwell.Samples > 0
