@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
@@ -26,6 +27,9 @@ func writeProtection(b *bytes.Buffer, list []httpapi.Protection, width int) {
 	index := map[[2]string]*protectionRow{}
 	for _, p := range list {
 		gaps := p.Gaps
+		if p.ByFormula {
+			gaps = append(slices.Clip(gaps), httpapi.Gap{Text: "its rule is a formula, which may miss a reader that hangs"})
+		}
 		if len(gaps) == 0 {
 			gaps = []httpapi.Gap{{}}
 		}

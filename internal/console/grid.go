@@ -131,6 +131,8 @@ func (r *gridRow) Remark() string {
 		return "protection off"
 	case r.Protection == protection.Unprotected && !r.LacksSpare():
 		return "not protected"
+	case r.IsProtectedByFormula():
+		return protection.ProtectedByFormula
 	}
 	return ""
 }

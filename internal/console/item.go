@@ -221,7 +221,7 @@ func remarks(x *situations.Explained) []string {
 			out = append(out, text)
 		}
 	}
-	add(x.Flapping, "It changes too often: only an availability rule lowers it meanwhile.")
+	add(x.Flapping, "It changes too often: a custom rule lowers it only once the state lasts.")
 	add(x.Maintained, "A maintenance window is open in which it does not act.")
 	add(x.Disarmed, "Its rule ended it. It can open again once its condition has been false.")
 	add(x.Expected && x.Sampled.IsZero(), "It must exist, and does not.")

@@ -294,7 +294,7 @@ var guardWaitTexts = map[actions.Code]string{
 	actions.HoldTrigger:      "a person: a trigger queue is left alone",
 	actions.HoldDynamic:      "nothing: a dynamic queue is left alone",
 	actions.HoldChannelType:  "a change of the rule: the channel has no such value",
-	actions.HoldFlapping:     "fewer changes of the condition",
+	actions.HoldFlapping:     "a condition that lasts",
 	actions.HoldDwell:        "the minimum interval between opposite changes",
 	actions.HoldRepository:   "a full repository",
 	actions.HoldLastInstance: "another instance that could be chosen",

@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,6 +23,9 @@ type judge struct {
 	benign       atomic.Pointer[benignSet]
 	noRepository onset
 
+	slowMu    sync.Mutex
+	slowSpell judgement.SlowSpell
+
 	notesMu sync.Mutex
 	notes   map[string]judgement.QueueNote
 	notesAt time.Time
@@ -34,6 +38,18 @@ func (j *judge) resume(sent []notify.SentAlert) {
 			j.noRepository.update(true, alert.StartsAt)
 		}
 	}
+	j.slowMu.Lock()
+	defer j.slowMu.Unlock()
+	j.slowSpell = judgement.ResumeSlowSpell(sent, time.Now())
+}
+
+// addSlowness adds the effects of slow samples to the facts.
+func (j *judge) addSlowness(f *judgement.Facts) {
+	f.Slowdowns = slices.Concat(f.Slowdowns, judgement.RuleSlowdowns(j.daemon.runner.RealIntervals()))
+	j.slowMu.Lock()
+	defer j.slowMu.Unlock()
+	j.slowSpell = j.slowSpell.After(f)
+	f.SlowSpell = j.slowSpell
 }
 
 // whole judges all items, with every known instance and the verdicts on protection.
@@ -82,9 +98,13 @@ func (j *judge) briefFacts() judgement.Facts {
 	d, omitted := j.daemon, 0
 	engine := d.engine.Snapshot()
 	lost := d.checks.alerts.lost.current() // their queues may look normal
+	var oldMessages map[string]time.Duration
+	if latest := d.source.Latest(); latest != nil {
+		oldMessages = judgement.QueuesWithOldMessages(latest.Observation)
+	}
 	runner := d.runner.Unsettled(func(k situations.Key) bool {
 		_, acting := engine.Items[k]
-		isNeeded := acting || len(lost) > 0
+		isNeeded := acting || len(lost) > 0 || oldMessages[k.Queue] > 0
 		if !isNeeded {
 			omitted++
 		}
@@ -107,7 +127,7 @@ func (j *judge) factsWith(runner situations.Status, engine actions.Snapshot) jud
 	}
 	f.Warnings, f.Checks, f.LastReader = d.checks.warnings.current(), d.checks.doctor.current(), d.sampling.lastReaders.of
 	f.Blind, f.Flapping, f.Records = d.runner.Blind(), d.runner.FlappingItems(), d.engine.RecordProblems()
-	f.SlowSamples, f.Burden, f.SampleDelay = d.runner.SlowSamples(), judgement.Burden(d.source.Burden()), d.source.Delay()
+	f.SlowSamples, f.Burden, f.SampleDelay = d.runner.SlowSamples(), judgement.Burden(d.source.Burden()), slowFormulas{d}.delay()
 	f.Drain = actions.DrainsOf(d.engine).Current()
 	f.DrainCounts = d.server.drainer.Counts(f.Drain)
 	f.StopIsUnplanned = d.sampling.planned.isUnplanned.Load()
@@ -122,6 +142,7 @@ func (j *judge) factsWith(runner situations.Status, engine actions.Snapshot) jud
 		f.Sample, f.Slowdowns = latest.Observation, latest.Slowdowns
 		addOtherInstances(&f, d.peers)
 	}
+	j.addSlowness(&f)
 	f.ReadersAskedAt, _ = d.checks.alerts.hung.current()
 	if since, err := d.checks.disk.current(); err != nil {
 		f.Storage = judgement.Fault{Text: err.Error(), Since: since}

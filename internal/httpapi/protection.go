@@ -8,6 +8,8 @@ type Protection struct {
 	Queue string `json:"queue"`
 	State string `json:"state"` // protected, partly, unprotected, off, unknown
 	Gaps  []Gap  `json:"gaps"`
+	// ByFormula is set if only formulas protect the queue. They may miss a reader that hangs.
+	ByFormula bool `json:"by_formula,omitempty"`
 }
 
 // Gap is one reason why a queue is not fully protected.

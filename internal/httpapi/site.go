@@ -37,6 +37,8 @@ type GuardedInstance struct {
 	MaxWaitS *float64 `json:"max_wait_s"`
 	// Protection is protected, partly, unprotected, off or unknown.
 	Protection string `json:"protection"`
+	// ByFormula is set if only formulas protect the instance. They may miss a reader that hangs.
+	ByFormula bool `json:"by_formula,omitempty"`
 	// Gap is the gap that determines Protection. It is left out for a protected instance.
 	Gap *Gap `json:"gap,omitempty"`
 	// Others names up to 16 other queue managers that have an instance.

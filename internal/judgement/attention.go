@@ -56,6 +56,8 @@ func (it *Item) Note() string {
 		return wording.NumberOf(it.Waiting, "message") + " stranded (" + why + ")"
 	case it.Late:
 		return "messages are late"
+	case it.overlookedWait > 0:
+		return "messages wait too long"
 	case it.stray > 0:
 		return wording.NumberOf(it.stray, "moved message") + " did not arrive"
 	case it.IsBehind():

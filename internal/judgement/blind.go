@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/notify"
-	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -32,19 +31,19 @@ type Burden struct {
 }
 
 // slowRules returns the rules that decide nothing because the samples take too long, and the time that they all exceed.
-func slowRules(j *Judgement) (rules []*situations.Situation, limit time.Duration) {
-	hasFailed := j.Runner.SampleErr != ""
-	if hasFailed && j.Burden.Timeout == 0 || j.Rules == nil {
+func slowRules(f *Facts) (rules []*situations.Situation, limit time.Duration) {
+	hasFailed := f.Runner.SampleErr != ""
+	if hasFailed && f.Burden.Timeout == 0 || f.Rules == nil {
 		return nil, 0
 	}
-	for _, s := range j.Rules.Situations {
-		allowed, isSlow := j.SlowSamples[s.Name]
-		if (isSlow || hasFailed) && !s.Observe && s.Runs(j.QMgr) {
+	for _, s := range f.Rules.Situations {
+		allowed, isSlow := f.SlowSamples[s.Name]
+		if (isSlow || hasFailed) && !s.Observe && s.Runs(f.QMgr) {
 			rules = append(rules, s)
 			limit = max(limit, allowed)
 		}
 	}
-	return rules, cmp.Or(j.Burden.Timeout, limit)
+	return rules, cmp.Or(f.Burden.Timeout, limit)
 }
 
 // isTooSlowFor reports whether the finding about slow samples covers a rule.
@@ -53,17 +52,13 @@ func (j *Judgement) isTooSlowFor(rule string) bool {
 	return isSlow && j.RuleNamed[rule] != nil && !j.RuleNamed[rule].Observe
 }
 
-// addSlowSamples reports slow samples once, however many items they leave unknown.
-func (f *finder) addSlowSamples(rules []*situations.Situation, limit time.Duration) {
+func describeSlowSamples(j *Judgement, rules []*situations.Situation, limit time.Duration) string {
 	names := ruleNames(rules)
-	code, effect := health.SlowSamples, wording.List(names, maxNamedQueues)+wording.Agree(len(names), " decides", " decide")+" nothing"
-	if !f.Observe && slices.ContainsFunc(rules, protects) {
-		code = health.TooSlow
+	effect := wording.List(names, maxNamedQueues) + wording.Agree(len(names), " decides", " decide") + " nothing"
+	if !j.Observe && slices.ContainsFunc(rules, protects) {
 		effect += ", and a dead reader would go unnoticed"
 	}
-	text := "Each sample takes longer than " + wording.Duration(limit) + ", so " + effect + "." + describeBurden(f.Judgement)
-	alert := f.alert(f.add(code, Plain(text)), occasion{since: unknownSince(f.Judgement), detail: text})
-	alert.Labels[labelCause] = causeSlow
+	return "Each sample takes longer than " + wording.Duration(limit) + ", so " + effect + "." + describeBurden(j)
 }
 
 func protects(s *situations.Situation) bool {
@@ -112,13 +107,13 @@ func describeBurden(j *Judgement) string {
 }
 
 // unknownSince returns when the last of the unknown items became so.
-func unknownSince(j *Judgement) (since time.Time) {
-	for _, it := range j.Items {
-		if it.Verdict == situations.Unknown && it.Since.After(since) {
+func unknownSince(f *Facts) (since time.Time) {
+	for i := range f.Runner.Items {
+		if it := &f.Runner.Items[i]; it.Verdict == situations.Unknown && it.Since.After(since) {
 			since = it.Since
 		}
 	}
-	return cmp.Or(since, j.Started)
+	return cmp.Or(since, f.Started, f.At)
 }
 
 func earliest(items []situations.BlindItem) time.Time {

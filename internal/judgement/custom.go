@@ -52,6 +52,8 @@ func customProblem(j *Judgement, it *Item) Text {
 	switch {
 	case it.Phase == situations.Inactive && it.Verdict == situations.Unknown:
 		return slices.Concat(Text{name, Plain(" has no result: ")}, j.describeUnknown(it))
+	case it.overlookedWait > 0:
+		return describeOverlookedWait(it)
 	case it.Phase == situations.Inactive:
 		return Text{name, Plain(" has cleared, but an action has not finished.")}
 	}

@@ -37,6 +37,7 @@ type Facts struct {
 	SlowSamples map[string]time.Duration // see situations.Runner.SlowSamples
 	Burden      Burden
 	SampleDelay time.Duration // see sampler.Source.Delay
+	SlowSpell   SlowSpell
 	Slowdowns   []httpapi.Slowdown
 	Flapping    []situations.FlappingItem
 

@@ -34,6 +34,7 @@ type finder struct {
 func findProblems(j *Judgement) []*finding {
 	f := &finder{Judgement: j}
 	f.checkSampling()
+	f.checkSlowSpell()
 	f.checkFiles()
 	f.checkRepository()
 	f.checkRestraints()

@@ -9,12 +9,11 @@ import (
 )
 
 func (f *finder) checkSampling() {
-	slow, limit := slowRules(f.Judgement)
+	slow, _ := slowRules(&f.Facts)
 	switch {
 	case f.Standby:
 		f.add(health.Standby, Plain(f.QMgr+" is active on another host. This daemon acts once "+f.QMgr+" runs here."))
-	case len(slow) > 0:
-		f.addSlowSamples(slow, limit)
+	case len(slow) > 0: // see checkSlowSpell
 	case f.SampleIsLate():
 		f.add(health.SampleOverdue, Plain(f.QMgr+" has not answered since "+f.Runner.SampledAt.Local().Format("15:04:05")+", so nothing is decided."))
 	case f.Runner.SampleErr != "" && !f.stoppedAfterDrain():

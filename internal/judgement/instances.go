@@ -105,7 +105,7 @@ func GuardedInstances(j *Judgement) []httpapi.GuardedInstance {
 }
 
 func guardedInstance(j *Judgement, p *httpapi.Protection, row *situations.Row, items []*Item) httpapi.GuardedInstance {
-	in := httpapi.GuardedInstance{Queue: p.Queue, Protection: p.State, Gap: mainGap(p), Others: otherQMgrs(row)}
+	in := httpapi.GuardedInstance{Queue: p.Queue, Protection: p.State, ByFormula: p.ByFormula, Gap: mainGap(p), Others: otherQMgrs(row)}
 	in.Lowered = j.IsLowered(p.Queue)
 	if depth, known := WaitingMessages(row); known {
 		in.Depth = &depth

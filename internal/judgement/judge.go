@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/situations"
@@ -68,6 +69,8 @@ type Item struct {
 	keepsLeaving bool // see isInCrashLoop
 	aboutReaders bool // see RuleSet.IsAboutReaders
 	servesOthers bool // see RuleSet.OnlyServesOthers
+
+	overlookedWait time.Duration // see markOverlookedWaits
 }
 
 // Judgement holds the facts of one moment, with the state of each item and with indexes. It must not be modified.
@@ -140,6 +143,7 @@ func (j *Judgement) judgeItems() {
 			active[it.Key.Queue] = append(active[it.Key.Queue], it)
 		}
 	}
+	j.markOverlookedWaits(all, active)
 	availability := j.availabilityFor(all)
 	for i := range all {
 		it := &all[i]
@@ -273,6 +277,8 @@ func (j *Judgement) classify(it *Item) (State, Group) {
 		return StatePending, GroupPending
 	case it.Phase == situations.Inactive && it.Verdict == situations.Unknown:
 		return StateUnknown, GroupUnknown
+	case it.overlookedWait > 0:
+		return StateOpen, GroupNeedsYou
 	case it.Phase == situations.Inactive:
 		return StateNormal, GroupNormal
 	case it.stranded != nil, it.stray > 0:

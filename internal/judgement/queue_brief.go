@@ -76,7 +76,7 @@ func briefOfItem(j *Judgement, it *Item) QueueBrief {
 		b.Step = Step{Kind: StepChange, To: b.Helps[change].To}
 	case it.State == StateFailed, it.State == StateUnknown:
 		b.Step.Kind = StepCause
-	case it.Late, it.isUnserved(), it.isUneven(), it.diagnosis() != nil, it.Waiting > 0:
+	case it.Late, it.isUnserved(), it.isUneven(), it.diagnosis() != nil, it.Waiting > 0, it.overlookedWait > 0:
 		b.Step.Kind = StepReaders
 	case it.Group == GroupNeedsYou:
 		b.Step.Kind = StepCause
@@ -107,6 +107,8 @@ func summarizeCondition(it *Item) string {
 		return "The state on " + it.Key.QMgr + " is unknown"
 	case it.State == StateFailed:
 		return "An action fails on " + it.Key.QMgr
+	case it.overlookedWait > 0:
+		return "Messages wait too long on " + it.Key.QMgr
 	case it.IsCustom() && !it.HasNoReader():
 		return it.Key.Situation + " is " + it.Phase.String() + " on " + it.Key.QMgr
 	case it.diagnosis() != nil:
@@ -163,6 +165,9 @@ func briefOfNormalQueue(j *Judgement, items []*Item, row *SiteQueue) QueueBrief 
 		b.Summary = "The queue is normal; situationd only observes."
 	case !slices.ContainsFunc(items, func(it *Item) bool { return !it.observes() }):
 		b.Summary = "The queue is normal; its rule only observes."
+	case row.IsProtectedByFormula():
+		b.Summary = "The queue is normal; only a formula protects it."
+		b.Good = true
 	case row.Protection == protection.Protected:
 		b.Summary = "The queue is served and protected."
 		b.Good = true

@@ -20,6 +20,8 @@ type SiteQueue struct {
 	Condition Condition `json:"condition"`
 	// Protection is the worst one among the instances: unprotected, unknown, off, partly or protected.
 	Protection protection.State `json:"protection"`
+	// ByFormula is set if only formulas protect the queue on some member. They may miss a reader that hangs.
+	ByFormula bool `json:"by_formula,omitempty"`
 	// Gap is the reason for Protection, on the queue manager GapOn. Both are left out for a protected queue.
 	Gap   *httpapi.Gap `json:"gap,omitempty"`
 	GapOn string       `json:"gap_on,omitempty"`
@@ -121,6 +123,7 @@ func (t *queueTable) addInstance(m *SiteMember, in *httpapi.GuardedInstance) {
 	}
 	row.add(SiteInstance{Place: m.place(), Condition: condition, State: describeInstance(m, in, condition), Depth: in.Depth})
 	row.isOneOut = row.isOneOut || in.Lowered || m.isDrained()
+	row.ByFormula = row.ByFormula || in.ByFormula
 	row.addWait(in.WaitS, "on "+clipName(m.QMgr))
 	gap := in.Gap
 	if m.Observes {
@@ -298,7 +301,15 @@ func (q *SiteQueue) ProtectionWord() string {
 	if q.OnlyObserved() {
 		return "only observed"
 	}
+	if q.IsProtectedByFormula() {
+		return "by a formula"
+	}
 	return string(q.Protection)
+}
+
+// IsProtectedByFormula reports whether the queue's rules can work, but are only formulas on some member.
+func (q *SiteQueue) IsProtectedByFormula() bool {
+	return q.ByFormula && q.Protection == protection.Protected
 }
 
 // LacksSpare reports whether the queue is unprotected only because its other instances have an outage.

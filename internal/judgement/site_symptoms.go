@@ -267,6 +267,8 @@ func (s *Site) describeCoverage() string {
 			counts[words[protection.Partly]]++
 		case q.lacksFallback():
 			counts["without a spare reader"]++
+		case q.IsProtectedByFormula():
+			counts[protection.ProtectedByFormula]++
 		default:
 			counts[words[q.Protection]]++
 		}

@@ -102,6 +102,8 @@ type Gap struct {
 type Queue struct {
 	Name string
 	Gaps []Gap
+	// ByFormula is set if formulas protect the queue, and no availability rule does.
+	ByFormula bool
 }
 
 var stateOf = map[Level]State{Missing: Unprotected, Off: TurnedOff, Unsure: Unknown, Limit: Partly}
@@ -124,6 +126,9 @@ func (q *Queue) addGap(code Code, level Level, fix, format string, args ...any) 
 func (q *Queue) hasGap(codes ...Code) bool {
 	return slices.ContainsFunc(q.Gaps, func(g Gap) bool { return slices.Contains(codes, g.Code) })
 }
+
+// ProtectedByFormula is the phrase for a Protected queue with ByFormula. No guarantee applies to it.
+const ProtectedByFormula = "protected by a formula"
 
 // Phrase returns the state in the words that follow "the queue is".
 func (s State) Phrase() string {

@@ -67,6 +67,9 @@ func (s *Source) Rest() time.Duration {
 	if latest == nil {
 		return 0
 	}
+	if s.starvesAction != nil && s.starvesAction() {
+		return restTime
+	}
 	return latest.rest
 }
 

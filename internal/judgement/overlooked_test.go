@@ -1,0 +1,62 @@
+package judgement
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/situations"
+)
+
+func TestFormula_BesideAnOldMessage_IsNotNormal(t *testing.T) {
+	t.Parallel()
+	const toggle = "formula: IPPROCS == 0, actions: [{put: DISABLED}], on_clear: revert"
+	for name, c := range map[string]struct {
+		keys    string
+		age     int
+		missing []string
+		want    Condition
+	}{
+		"old":           {toggle, 61, nil, ConditionNeedsYou},
+		"young":         {toggle, 60, nil, ConditionNormal},
+		"not measured":  {toggle, 61, []string{"MSGAGE"}, ConditionNormal},
+		"only an alert": {"formula: IPPROCS == 0, severity: minor", 61, nil, ConditionNormal},
+		"observing":     {toggle + ", observe: true", 61, nil, ConditionNormal},
+		"built-in rule": {toggle + "}\n  - availability: {queue: PAY, by: priority, max_wait: 1h", 61, nil, ConditionNormal},
+	} {
+		s := newCustom(t, c.keys)
+		inPhase(situations.Inactive, situations.False)(s)
+		s.item.Alerting = false
+		row := &s.Sample.Rows[0]
+		row.Env = situations.Attributes{QUEUE: "PAY", PUT: situations.Enabled, IPPROCS: 1, CURDEPTH: 5, MSGAGE: c.age}
+		row.Missing = c.missing
+		s.Protection = []httpapi.Protection{{Queue: "PAY", State: "protected", ByFormula: true}}
+		j := Judge(&s.Facts, nil)
+		site := JudgeSite([]SiteMember{OwnMember(j)})
+		brief := site.BriefOn(j, "PAY")
+		if site.Queues[0].Condition != c.want || brief.Condition != c.want {
+			t.Errorf("%s: the table has %q, and the page %q, want %q", name, site.Queues[0].Condition, brief.Condition, c.want)
+		}
+		if c.want == ConditionNeedsYou && !strings.Contains(brief.Problem.String(), "waited 1m1s") {
+			t.Errorf("%s: the problem is %q", name, brief.Problem)
+		}
+		if !strings.Contains(site.Coverage, "1 queue protected by a formula") {
+			t.Errorf("%s: the coverage is %q", name, site.Coverage)
+		}
+	}
+}
+
+func TestFormula_BesideALateSurvey_IsNoSecondProblem(t *testing.T) {
+	t.Parallel()
+	s := newCustom(t, "formula: IPPROCS == 0, actions: [{put: DISABLED}]}\n  - availability: {name: S, queue: PAY, by: priority, observe: true")
+	inPhase(situations.Inactive, situations.False)(s)
+	s.Sample.Rows[0].Env = situations.Attributes{QUEUE: "PAY", IPPROCS: 1, CURDEPTH: 5, MSGAGE: 120}
+	s.Sample.Rows[0].Missing = nil
+	s.Runner.Items = append(s.Runner.Items, situations.ItemStatus{
+		Key: situations.Key{Situation: "S.idle", QMgr: "QM2", Queue: "PAY"}, Phase: situations.Open, Verdict: situations.True, Wait: 2 * time.Minute,
+	})
+	if n := Judge(&s.Facts, nil).Counts[GroupNeedsYou]; n != 1 {
+		t.Errorf("%d problems, want one", n)
+	}
+}
