@@ -37,7 +37,7 @@ func TestFlapping_DelaysALoweringByOneCycle(t *testing.T) {
 	}
 }
 
-// Messages arrive at any time between two polls, and the samples miss some polls.
+// Messages arrive at any time between two polls, and some polls show only as an emptied queue.
 func TestFlapping_NeverLowersAReaderThatPolls(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {

@@ -4,8 +4,12 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
+	"testing"
 	"time"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // exampleRank is the CLWLRANK that examples/rules.yaml asks for.
@@ -48,8 +52,8 @@ var (
 	sparse      = site{threads: []int{1}, load: 0.15}.busy(0.5)
 )
 
-// flappingReaders make a formula open and clear every few samples.
-var flappingReaders = playedBy(formulaRules, []*outage{
+// formulaOutages make a formula open and clear every few samples, or make its samples slow.
+var formulaOutages = playedBy(formulaRules, []*outage{
 	{id: "92a", name: "a reader crashes three times, and stays dead", cost: huge, site: fourASecond, script: crashesThenDies(3, 3, 3)},
 	{id: "92b", name: "the same after ten uneven crashes", cost: huge, site: fourASecond, script: crashesThenDies(3, 4, 3, 5, 3, 3, 4, 3, 4, 3)},
 	healthyPolls("93a", "readers poll every 5 s", fourASecond, polling(5*time.Second)),
@@ -59,4 +63,35 @@ var flappingReaders = playedBy(formulaRules, []*outage{
 	healthyPolls("93e", "polls every 7 s, and few arrivals", sparse, quickPolls),
 	healthyPolls("93f", "JmsTemplate every 4 s", oneThread, receiving(time.Second, 4*time.Second)),
 	healthyPolls("93g", "polls every 3 s, and random arrivals", oneThread, polling(3*time.Second)),
+	{id: "94", name: "a reader dies; a reply takes 250 ms", cost: huge, site: site{replyTime: 250 * time.Millisecond}, script: oneReaderDies(outageTime)},
 })
+
+// formulaTarget limits a play of formulaRules. A zero field sets no limit.
+type formulaTarget struct {
+	longestWait float64 // in seconds
+	alters      int
+}
+
+// formulaTargets are by outage. The ALTERs are those of the worse rule in 0.7.0, which lowered nothing while a rule flapped.
+var formulaTargets = map[string]formulaTarget{
+	"1a": {longestWait: 5}, "5a": {longestWait: 5}, "5b": {longestWait: 6}, "92a": {longestWait: 9}, "92b": {longestWait: 9},
+	"93a": {alters: 196}, "93b": {alters: 180}, "93c": {alters: 142}, "93d": {alters: 134},
+	"93e": {alters: 136}, "93f": {alters: 34}, "93g": {alters: 104}, "94": {longestWait: 35},
+}
+
+func (f formulaTarget) misses(r *result) (out missList) {
+	out.addIf(f.longestWait > 0 && r.LongestWait > f.longestWait, quick, "%.1f s, allowed %.1f s", r.LongestWait, f.longestWait)
+	out.addIf(f.alters > 0 && r.Alters > f.alters, leftAlone, "%d ALTERs, allowed %d", r.Alters, f.alters)
+	out.addIf(r.FailedPuts > 0, noDamage, "%d failed puts", r.FailedPuts)
+	out.addIf(r.LostOrTwice > 0, nothingLost, "%d requests lost or read twice", r.LostOrTwice)
+	out.addIf(r.NeedPerson > 0, restored, "%d instances with a reader are still lowered after %v", r.NeedPerson, quietTime)
+	return out
+}
+
+// The soak plays the other outages of formulaTargets.
+func TestFormulas_RescueAfterACrashLoop(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	o := outages[slices.IndexFunc(outages, func(o *outage) bool { return o.id == "92a" })]
+	playAndReport(t, []*game{newGame(o, publishedSeed, formulaRules...)})
+}
