@@ -72,8 +72,9 @@ const (
 )
 
 // Performative returns the frame's body as a pointer to one of the types above.
-func (frame Frame) Performative() (p any, err *Error) {
-	f := frame.Body.Fields()
+func (f Frame) Performative() (any, *Error) { return readPerformative(f.Body.Fields(), f.Payload) }
+
+func readPerformative(f *Fields, payload []byte) (p any, err *Error) {
 	switch f.Type {
 	case TypeOpen:
 		p = readOpen(f)
@@ -84,7 +85,7 @@ func (frame Frame) Performative() (p any, err *Error) {
 	case TypeFlow:
 		p = readFlow(f)
 	case TypeTransfer:
-		p = readTransfer(f, frame.Payload)
+		p = readTransfer(f, payload)
 	case TypeDisposition:
 		p = readDisposition(f)
 	case TypeDetach:
