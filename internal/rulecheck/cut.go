@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"gopkg.in/yaml.v3"
-
 	"github.com/situationd/situationd/internal/util/textfile"
 	"github.com/situationd/situationd/packaging"
 	"github.com/situationd/situationd/situations"
@@ -37,7 +35,7 @@ func checkCutOff(dir string, files []situations.File) (problems []situations.Pro
 func MayBeCutOff(files ...situations.File) (problems []situations.Problem) {
 	for _, f := range files {
 		isOurs := filepath.Base(f.Name) == StoredFile || packaging.IsDefault("rules.yaml", f.Data)
-		if list, isValid := ruleList(f.Data); isValid && list == nil && !isOurs {
+		if isEmpty, isStated := inspectRuleList(f.Data); isEmpty && !isStated && !isOurs {
 			problems = append(problems, cutProblem(f, situations.SeverityWarning))
 		}
 	}
@@ -79,20 +77,20 @@ func plainText(data []byte) string {
 
 // hasNoRules reports whether a file is valid YAML without an entry under situations.
 func hasNoRules(data []byte) bool {
-	list, isValid := ruleList(data)
-	return isValid && (list == nil || len(list.Content) == 0)
+	isEmpty, _ := inspectRuleList(data)
+	return isEmpty
 }
 
-// ruleList returns the value of situations, or nil if a file has none.
-func ruleList(data []byte) (list *yaml.Node, isValid bool) {
+// inspectRuleList is hasNoRules, and also reports whether situations has a value.
+func inspectRuleList(data []byte) (isEmpty, isStated bool) {
 	root := yamlfile.Read(yamlfile.File{Data: data}, &yamlfile.Kind{MayBeEmpty: true}).Root
 	if root == nil {
-		return nil, false
+		return false, false
 	}
 	for i := 0; i+1 < len(root.Content); i += 2 {
 		if value := yamlfile.Follow(root.Content[i+1]); root.Content[i].Value == "situations" && value.Tag != "!!null" {
-			return value, true
+			return len(value.Content) == 0, true
 		}
 	}
-	return nil, true
+	return true, false
 }
