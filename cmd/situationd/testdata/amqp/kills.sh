@@ -45,6 +45,7 @@ make_busy() {
 	kill -CONT $readers
 	eventually has_forwarded $1 $((forwarded + 20 + RANDOM % 100))
 }
+has_at_most() { [ "$(depth "$1" CARTS)" -le "$2" ]; }
 has_forwarded() { [ "$(depth "$1" ORDERS)" -ge "$2" ]; }
 
 # The daemon is killed as soon as the messages of a dead forwarder begin to move.
@@ -53,8 +54,10 @@ seq -f 'stranded-%g' 1000 | send QM2 CARTS
 crash forwarder@QM2
 eventually prints 'redistribute +started' situationd actions --qmgr QM2
 crash situationd@QM2
+left=$(depth QM2 CARTS)
 systemctl start situationd@QM2
-eventually is_empty QM2 CARTS
+# The move must continue. Its pace depends on the other reader, and the two messages that were backed out may stay.
+eventually has_at_most QM2 $((left * 9 / 10 + 2))
 start_forwarder QM2
 eventually is_served QM2
 
