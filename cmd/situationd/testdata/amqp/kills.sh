@@ -54,10 +54,9 @@ seq -f 'stranded-%g' 1000 | send QM2 CARTS
 crash forwarder@QM2
 eventually prints 'redistribute +started' situationd actions --qmgr QM2
 crash situationd@QM2
-left=$(depth QM2 CARTS)
 systemctl start situationd@QM2
-# The move must continue. Its pace depends on the other reader, and the two messages that were backed out may stay.
-eventually has_at_most QM2 $((left * 9 / 10 + 2))
+# The move must finish. The message that the forwarder has backed out may stay.
+eventually has_at_most QM2 1
 start_forwarder QM2
 eventually is_served QM2
 
