@@ -253,10 +253,11 @@ func (d *simDaemon) ownPendingValues() {
 }
 
 func (in *instance) ownPending(attr, before, after string) {
+	wasOwned := in.ours[attr] == before && in.other[attr].IsZero()
 	in.ours[attr] = after
 	delete(in.other, attr)
 	wasMade := in.values[attr] == after && in.by[attr] == byDaemon
-	if wasMade && !isLowering(attr, before, after) {
+	if (wasMade || wasOwned) && !isLowering(attr, before, after) {
 		in.raisedFrom[attr] = before
 	}
 }
@@ -464,6 +465,20 @@ func TestModel_OperatorAfterALostRaising(t *testing.T) {
 		if knows := !in.other[attr].IsZero(); knows != c.knows {
 			t.Errorf("the operator %s: the daemon knows it: %v, want %v", name, knows, c.knows)
 		}
+	}
+}
+
+// A daemon dies before its lowering, and an operator sets the same value. The next daemon must take it for its own,
+// and a death before the raising does not change that.
+func TestModel_AdoptedValueAfterALostRaising(t *testing.T) {
+	in := newInstance()
+	in.ownPending("PUT", "ENABLED", "DISABLED")
+	in.values["PUT"], in.by["PUT"] = "DISABLED", byPerson
+	in.onShown("PUT", "DISABLED")
+	in.ownPending("PUT", "DISABLED", "ENABLED")
+	in.onShown("PUT", "DISABLED")
+	if !in.other["PUT"].IsZero() {
+		t.Error("the model expects the daemon to know that the value is the operator's")
 	}
 }
 
