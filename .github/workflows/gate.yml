@@ -16,5 +16,18 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v5
         with:
-          go-version-file: go.mod
+          go-version: "1.26" # go.mod names the first release, which lacks the security fixes
+          check-latest: true
       - run: .ci/run
+  advisories: # apart from the gate, because its answer changes without a commit
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v5
+        with:
+          go-version: "1.26"
+          check-latest: true
+      - run: make advisories

@@ -14,7 +14,9 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v5
         with:
-          go-version-file: go.mod
+          go-version: "1.26" # go.mod names the first release, which lacks the security fixes
+          check-latest: true
+      - run: make advisories
       - run: .ci/release "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
         with:
