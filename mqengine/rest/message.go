@@ -3,7 +3,6 @@ package rest
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"math"
 	"mime"
@@ -119,6 +118,9 @@ func (c *call) descriptor(msg *mqengine.Message) *fault {
 			return bad(headerCorrelID, v)
 		}
 		md.CorrelId = id
+		if c.isLongID(v) {
+			msg.Props = append(msg.Props, mqi.Property{Name: wholeIDProperty, Type: 's', Value: []byte(v)})
+		}
 	}
 	if v := h.Get(headerExpiry); v != "" && v != "unlimited" {
 		ms, err := strconv.ParseInt(v, 10, 64)
@@ -148,11 +150,13 @@ func (c *call) descriptor(msg *mqengine.Message) *fault {
 		md.Priority = int32(n)
 	}
 	for _, v := range h.Values(headerProperty) {
-		p, ok := parseProperty(v)
+		props, ok := parseProperties(v)
 		if !ok {
-			return bad(headerProperty, v)
+			f := bad(headerProperty, v)
+			f.action = `Write name;value;type, with commas between properties, as in shop;"north";string,items;3;integer.`
+			return f
 		}
-		msg.Props = append(msg.Props, p)
+		msg.Props = append(msg.Props, props...)
 	}
 	return nil
 }
@@ -185,7 +189,7 @@ func (c *call) peek(ctx context.Context, conn mqengine.Conn, open int32, lock in
 	if f != nil {
 		return nil, 0, f
 	}
-	h, _, err := conn.Open(ctx, mqi.OD{ObjectName: c.path[4]}, open|mqi.MQOO_BROWSE|mqi.MQOO_FAIL_IF_QUIESCING)
+	h, _, err := conn.Open(ctx, c.queueToRead(md.CorrelId), open|mqi.MQOO_BROWSE|mqi.MQOO_FAIL_IF_QUIESCING)
 	if err != nil {
 		return nil, 0, mqFault("The queue "+c.path[4]+" cannot be opened", err)
 	}
@@ -264,11 +268,7 @@ func (c *call) writeMessage(msg *mqengine.Message) {
 	}
 	if c.version == 3 {
 		h.Set(headerPriority, strconv.Itoa(int(msg.MD.Priority)))
-		for i := range msg.Props {
-			if msg.Props[i].Name != amqpcall.SectionsProperty {
-				h.Add(headerProperty, propertyText(&msg.Props[i]))
-			}
-		}
+		c.writeProperties(msg)
 	}
 	h.Set("Content-Type", "text/plain; charset=utf-8")
 	h.Set("Content-Language", "en-US")
@@ -283,6 +283,23 @@ func (c *call) writeMessage(msg *mqengine.Message) {
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	c.w.WriteHeader(http.StatusOK)
 	_, _ = c.w.Write(body) // fails only if the client has disconnected
+}
+
+// writeProperties writes all user properties into one header, as IBM MQ does. A long correlation identifier goes
+// into its own header, so that a replier sends it back whole.
+func (c *call) writeProperties(msg *mqengine.Message) {
+	var texts []string
+	for i := range msg.Props {
+		switch p := &msg.Props[i]; {
+		case c.isWholeID(p, msg.MD.CorrelId):
+			c.w.Header().Set(headerCorrelID, string(p.Value))
+		case p.Name != amqpcall.SectionsProperty:
+			texts = append(texts, propertyText(p))
+		}
+	}
+	if len(texts) > 0 {
+		c.w.Header().Set(headerProperty, strings.Join(texts, ","))
+	}
 }
 
 // messageList lists the ids and formats of a queue's messages.
@@ -303,7 +320,7 @@ func (s *Server) messageList(c *call) *fault {
 		if f != nil {
 			return f
 		}
-		h, _, err := conn.Open(ctx, mqi.OD{ObjectName: c.path[4]}, mqi.MQOO_BROWSE|mqi.MQOO_FAIL_IF_QUIESCING)
+		h, _, err := conn.Open(ctx, c.queueToRead(md.CorrelId), mqi.MQOO_BROWSE|mqi.MQOO_FAIL_IF_QUIESCING)
 		if err != nil {
 			return mqFault("The queue "+c.path[4]+" cannot be opened", err)
 		}
@@ -323,12 +340,4 @@ func (s *Server) messageList(c *call) *fault {
 		writeJSON(c.w, http.StatusOK, map[string]any{"messages": list})
 		return nil
 	})
-}
-
-// idText formats an identifier for the request's API version.
-func (c *call) idText(id mqi.MsgId) string {
-	if c.version == 3 {
-		return fmt.Sprintf("ID:%x", id[:])
-	}
-	return fmt.Sprintf("%x", id[:])
 }

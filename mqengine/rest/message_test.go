@@ -58,7 +58,7 @@ func TestMessageProperties(t *testing.T) {
 	}
 	delete(c.header, "Ibm-Mq-Usr")
 	a := c.do("DELETE", path+"?correlationId=order+4711", "")
-	want := []string{`color;string;"dark; red"`, "count;long;-7", "ratio;double;0.5", "urgent;boolean;true"}
+	want := []string{`color;"dark; red";string,count;-7;long,ratio;0.5;double,urgent;true;boolean`}
 	if d := cmp.Diff(want, a.Header.Values(headerProperty)); d != "" || a.Header.Get(headerPriority) != "4" {
 		t.Errorf("%s %v\n%s", a.Status, a.Header, d)
 	}
