@@ -61,6 +61,7 @@ type Sender struct {
 
 	linked       bool // a link exists or is being made
 	accepted     bool
+	hasReached   bool // the other end has taken a connection since this queue manager started
 	rejected     bool // the receiver closed with a lasting error, so skip the quick retries
 	mismatch     bool // the sequence numbers do not match, so ignore Kick
 	dirty        bool // the record must be written at the end of this Step
@@ -272,7 +273,7 @@ func (s *Sender) linkUp(now time.Time, fx *Effects) {
 	if !s.linked || s.accepted {
 		return
 	}
-	s.status = mqi.MQCHS_BINDING
+	s.status, s.hasReached = mqi.MQCHS_BINDING, true
 	s.number, s.open, s.resend = 0, s.open[:0], 0
 	s.lastIn, s.probed = now, time.Time{}
 	if s.st.reset && s.st.renumber || !s.st.reset && s.st.partner == "" && len(s.st.window) == 0 {
@@ -349,12 +350,18 @@ func (s *Sender) failWith(now time.Time, fx *Effects, id, reason string) {
 	}
 	s.addr = 0
 	fx.Failed = true
-	fx.log(cmp.Or(id, "AMQ9999E"), fmt.Sprintf("Channel '%s' ended abnormally: %s.", s.p.Name, reason))
 	if wasUp {
 		s.retries, s.quickRetries = 0, 0
 	}
 	short := time.Duration(s.p.ShortTmr) * time.Second
-	if delay := time.Second << s.quickRetries; !rejected && delay < short && s.p.ShortRty+s.p.LongRty > 0 {
+	delay := time.Second << s.quickRetries
+	retriesQuickly := !rejected && delay < short && s.p.ShortRty+s.p.LongRty > 0
+	if retriesQuickly && s.awaitsFirstContact(id) {
+		fx.log("AMQ9002I", fmt.Sprintf("Channel '%s' waits for the other end to start: %s.", s.p.Name, reason))
+	} else {
+		fx.log(cmp.Or(id, "AMQ9999E"), fmt.Sprintf("Channel '%s' ended abnormally: %s.", s.p.Name, reason))
+	}
+	if retriesQuickly {
 		// Usually the other side is just starting. So a few quick retries with doubling delays come before
 		// those of SHORTTMR, and do not count towards SHORTRTY.
 		s.quickRetries++
@@ -375,6 +382,15 @@ func (s *Sender) failWith(now time.Time, fx *Effects, id, reason string) {
 		return
 	}
 	s.status = mqi.MQCHS_RETRYING
+}
+
+// quietRetries cover the first 15 seconds. The members of a cluster start one after the other, and that is no error.
+const quietRetries = 4
+
+// awaitsFirstContact reports whether a failure with this AMQ id may only mean that the other end has yet to start.
+func (s *Sender) awaitsFirstContact(id string) bool {
+	isUnanswered := id == "" && !s.hasReached && len(s.p.Addrs) > 0
+	return isUnanswered && s.quickRetries < quietRetries
 }
 
 func (s *Sender) stop(now time.Time, fx *Effects, ev Stop) {

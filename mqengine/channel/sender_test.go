@@ -150,6 +150,24 @@ func TestRetries(t *testing.T) {
 	w.exactlyOnce()
 }
 
+func TestFirstRefusalsAreNoErrors(t *testing.T) {
+	w := newDefaultPair(t, func(p *SenderParams, _ *ReceiverParams) { p.ShortTmr = 60 })
+	w.putOne()
+	for i, want := range []string{"AMQ9002I", "AMQ9002I", "AMQ9002I", "AMQ9002I", "AMQ9999E"} {
+		w.dialled = false
+		w.stepSender(LinkDown{Reason: "refused"})
+		if len(w.sfx.Log) != 1 || w.sfx.Log[0].ID != want {
+			t.Fatalf("refusal %d logs %v, want %s", i+1, w.sfx.Log, want)
+		}
+		w.pass(time.Second << i)
+	}
+	w.settle()
+	w.stepSender(LinkDown{Reason: "reset"})
+	if len(w.sfx.Log) != 1 || w.sfx.Log[0].ID != "AMQ9999E" {
+		t.Errorf("a broken link logs %v", w.sfx.Log)
+	}
+}
+
 func TestKickRetriesAtOnce(t *testing.T) {
 	w := newDefaultPair(t, nil)
 	w.putOne()
