@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/e2e/manualtest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
@@ -109,12 +110,34 @@ func TestManual_EmbeddedOneHost(t *testing.T) {
 	s.play(
 		s.commands("Build", "Describe the cluster", "Start the services", "Protect the queue"),
 		"eventually grep 'got: first order' host/run/orders@*.log",
-		strings.ReplaceAll(s.commands("Get alerts"), "http://127.0.0.1:9093", s.alertmanager()),
+		"situationd init --yes --alertmanager "+s.alertmanager(),
 		s.ports.Replace("systemctl stop orders@5673; echo stranded | amqp-client put amqp://localhost:5673 ORDERS"),
 		s.ports.Replace("eventually grep stranded host/run/orders@5674.log"),
 		"eventually grep -q ORDERS alerts",
 		s.commands("Add a queue"),
 		"[ $(depth QM3 CARTS) = 0 ]",
+	)
+}
+
+// The backup of docs/site.md stops all that uses the data, and its restore brings back messages and rules.
+func TestManual_EmbeddedBackup(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	s := newEmbeddedSite(t)
+	_, section, _ := strings.Cut(s.script("../../docs/site.md"), "# ## Backup and restore\n")
+	restoreAt := strings.LastIndex(section, "systemctl stop")
+	s.play(
+		s.commands("Build", "Describe the cluster", "Start the services", "Protect the queue", "Add a queue"),
+		`tar() { if situationd dspmq | grep Running; then return 1; fi; command tar "$@"; }`,
+		"seq 20 | situationd q -oCARTS -mQM2",
+		section[:restoreAt],
+		"seq 5 | situationd q -oCARTS -mQM2; [ $(depth QM2 CARTS) = 25 ]",
+		section[restoreAt:],
+		"[ $(depth QM2 CARTS) = 20 ]",
+		"for qm in QM1 QM2 QM3; do echo 'REFRESH CLUSTER(C1)' | situationd mqsc $qm; done",
+		"eventually situationd q -oCARTS -mQM1 -Mlater",
+		"has_arrived() { [ $(($(depth QM2 CARTS) + $(depth QM3 CARTS))) = 21 ]; }; eventually has_arrived",
+		"situationd protect | grep ORDERS",
 	)
 }
 
@@ -131,14 +154,19 @@ func TestManual_EmbeddedThreeHosts(t *testing.T) {
 	t.Parallel()
 	s := newEmbeddedSite(t)
 	installs, _, _ := strings.Cut(s.commands("Start the services"), "systemctl")
+	onHosts := regexp.MustCompile(`(?m)^(mq\d)#`).ReplaceAllString(strings.ReplaceAll(s.commands("Three hosts"), " && ", "; "), "on $1;")
+	setup, protect, _ := strings.Cut(onHosts, "situationd protect")
 	s.play(
 		s.commands("Build", "Describe the cluster"),
 		"for host in mq1 mq2 mq3; do on $host\n"+installs+"done",
-		regexp.MustCompile(`(?m)^(mq\d)#`).ReplaceAllString(strings.ReplaceAll(s.commands("Three hosts"), " && ", "; "), "on $1;"),
+		setup,
+		`is_calm() { situationd status --site --all=false >status && grep -q '^Nothing needs you.*observed' status; }; on mq1; eventually is_calm`,
+		"situationd protect"+protect,
 		"ls mq2/host/etc/situationd/{situationd.yaml,member.pem}",
 		s.ports.Replace("seq 10 | amqp-client put amqp://localhost:5672 ORDERS"),
 		"eventually grep -x 'got: 10' mq?/host/run/orders@*.log",
 	)
+	manualtest.Shows(t, "../../docs/install.md", "status", asOnAHost(readText(t, filepath.Join(s.root, "status"))))
 }
 
 func TestManual_EmbeddedWithoutSystemd(t *testing.T) {
@@ -149,7 +177,10 @@ func TestManual_EmbeddedWithoutSystemd(t *testing.T) {
 		s.trial(),
 		s.commands("Protect the queue"),
 		"eventually grep -qx 'got: first order' out",
+		"if grep -E 'ERROR|as root|systemctl|chown|refused' out >complaints; then false; fi",
+		strings.ReplaceAll(s.commands("Get alerts"), "http://127.0.0.1:9093", s.alertmanager()),
 		s.commands("Try an outage", "Add a queue"),
+		"eventually grep -q ORDERS alerts",
 		"eventually grep -qx 'got: stranded' out",
 		"[ $(depth QM3 CARTS) = 0 ]",
 		"SITUATIOND_CONFIG_DIR=elsewhere situationd protect --config try-data/etc/QM2.yaml | grep ORDERS",

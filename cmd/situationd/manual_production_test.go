@@ -148,6 +148,7 @@ func asOnAHost(output string) string {
 		{`(these checks as) \S+`, "$1 situationd"},
 		{`\(since [^)]+\)`, "(since 16:40:00)"},
 		{`(has rules) \w+`, "$1 5f3a9c1e"},
+		{`(?m)^Rules \w+`, "Rules 5f3a9c1e07b2"},
 	} {
 		output = regexp.MustCompile(change[0]).ReplaceAllString(output, change[1])
 	}

@@ -2,10 +2,12 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/spf13/cobra"
@@ -22,9 +24,9 @@ import (
 )
 
 func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
-	var file, data, format string
+	var file, qmgr, data, format string
 	cmd := &cobra.Command{
-		Use:   "doctor [--config FILE] [-o text|json]",
+		Use:   "doctor [--config FILE | --qmgr NAME] [-o text|json]",
 		Short: "Check the set-up, and whether each queue is protected",
 		Long: "doctor checks everything that the daemon needs from its queue manager and host, and changes nothing.\n" +
 			"For each watched queue it reports whether the queue is protected, and if not, why. Each line begins\n" +
@@ -36,11 +38,9 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 		Example: "  situationd doctor --config /etc/situationd/situationd.yaml",
 		Args:    cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if file == "" {
-				file = siteinit.DaemonFile(configDir(env))
-			}
-			if file == "" {
-				return cmdutil.Usagef("doctor needs --config FILE")
+			file, err := chooseDoctorFile(configDir(env), file, qmgr)
+			if err != nil {
+				return err
 			}
 			if format != "text" && format != "json" {
 				return cmdutil.Usagef("doctor: -o is text or json, not %q", format)
@@ -69,10 +69,36 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&file, "config", "", "configuration file (default: the situationd.yaml that init has written)")
+	cmd.Flags().StringVar(&qmgr, "qmgr", "", "use the installed configuration file of this queue manager")
 	cmd.Flags().StringVar(&data, "data", "", "data directory (default: data in the file, SITUATIOND_DATA, the system's directory)")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or json")
 	registerEach(cmd)
 	return cmd
+}
+
+// chooseDoctorFile returns the daemon file that the flags select. dir is the folder of the installed files.
+func chooseDoctorFile(dir, file, qmgr string) (string, error) {
+	switch {
+	case file != "" && qmgr != "":
+		return "", cmdutil.Usagef("doctor: --config names the daemon; leave out --qmgr")
+	case qmgr != "":
+		return installedFileOf(dir, qmgr)
+	}
+	if file = cmp.Or(file, siteinit.DaemonFile(dir)); file == "" {
+		return "", cmdutil.Usagef("doctor needs --config FILE or --qmgr NAME")
+	}
+	return file, nil
+}
+
+func installedFileOf(dir, qmgr string) (string, error) {
+	switch files := siteinit.DaemonFilesOf(dir, qmgr); len(files) {
+	case 0:
+		return "", cmdutil.Usagef("doctor: no file that you can read in %s names the queue manager %q; run doctor on its host, or use --config FILE", dir, qmgr)
+	case 1:
+		return files[0], nil
+	default:
+		return "", cmdutil.Usagef("doctor: several files name %s (%s); choose one with --config", qmgr, strings.Join(files, ", "))
+	}
 }
 
 func printFindings(w io.Writer, report *doctor.Report, summarizes bool) error {

@@ -44,7 +44,7 @@ func (o *initOutput) printPlan() {
 	}
 	if p.Empty() {
 		o.printf("%s is up to date; nothing to change.", o.host.Dir)
-		o.printSteps(true, "These steps are left to you, as root:\n", "  ")
+		o.printManualSteps("These steps are left to you, as root:\n")
 		return
 	}
 	var names, others []string
@@ -76,7 +76,14 @@ func (o *initOutput) printPlan() {
 		o.printf("  %s", line)
 	}
 	o.printSteps(false, "", "  run ")
-	o.printSteps(true, "It leaves these steps to you, as root:\n", "  ")
+	o.printManualSteps("It leaves these steps to you, as root:\n")
+}
+
+func (o *initOutput) printManualSteps(title string) {
+	if o.host.IsTrial() {
+		title = "No service reads that folder, so start or restart the daemons yourself:\n"
+	}
+	o.printSteps(true, title, "  ")
 }
 
 func (o *initOutput) printSteps(manual bool, title, prefix string) {
@@ -174,6 +181,9 @@ func (o *initOutput) examine(ctx context.Context, d *siteinit.Daemon) error {
 	report := examineWithDaemon(ctx, o.env, cfg, data)
 	counts := map[doctor.State]int{}
 	for _, f := range report.Findings {
+		if o.host.IsTrial() && f.Check == "peer" { // the daemons start after init
+			continue
+		}
 		counts[f.State]++
 		if f.State == doctor.Missing || f.State == doctor.Warning {
 			o.printf("%s", f)

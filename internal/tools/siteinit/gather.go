@@ -20,6 +20,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/situationd/situationd/internal/backend/connect"
+	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/tools/clusterlint"
 	"github.com/situationd/situationd/internal/util/textfile"
 	"github.com/situationd/situationd/mqengine"
@@ -114,6 +115,18 @@ func DaemonFile(dir string) string {
 		return ""
 	}
 	return path
+}
+
+// DaemonFilesOf returns the daemon files in dir that name a queue manager. The package's unedited example is none.
+func DaemonFilesOf(dir, qmgr string) []string {
+	files, _ := filepath.Glob(filepath.Join(dir, "*.yaml")) // a host need not have this folder
+	return slices.DeleteFunc(files, func(file string) bool {
+		if name, _, _ := config.Identify(file); name != qmgr { // most files there are no daemon files
+			return true
+		}
+		text, _ := readIfExists(file) // Identify has just read it
+		return packaging.IsDefault(filepath.Base(file), text)
+	})
 }
 
 // Gather reads the host. installation is the folder of IBM MQ, or "" to look for it.

@@ -28,6 +28,10 @@ type Place struct {
 // IsSystem reports whether the place is that of the packaged service. Elsewhere init changes only files.
 func (p *Place) IsSystem() bool { return p.Root == "" && p.Dir == SystemDir && p.Data == systemData }
 
+// IsTrial reports whether the files are in a person's own folder. No packaged unit reads them there, so that person
+// runs the daemons.
+func (p *Place) IsTrial() bool { return p.Root == "" && p.Dir != SystemDir }
+
 // reference returns a path as a daemon file names it. Below the root it is relative, so that the tree can be moved.
 func (p *Place) reference(path string) string {
 	if p.Root != "" && strings.HasPrefix(path, p.Root+"/") {

@@ -40,6 +40,10 @@ func (p *Plan) isNew(name string) bool {
 // it lists most steps only for new files.
 func (p *Plan) addSteps() {
 	h := p.host
+	if h.IsTrial() {
+		p.addTrialSteps()
+		return
+	}
 	ownersChange := p.addOwnerSteps()
 	joinsGroup := p.addGroupStep()
 	var units []string
@@ -60,6 +64,19 @@ func (p *Plan) addSteps() {
 	if len(units) > 0 {
 		for _, words := range [][]string{{"daemon-reload"}, append([]string{"enable"}, units...), append([]string{"restart"}, units...)} {
 			p.addStep(Step{Command: append([]string{"systemctl"}, words...), Manual: !h.Systemd})
+		}
+	}
+}
+
+// addTrialSteps starts each daemon whose file is new, as the person who runs init.
+func (p *Plan) addTrialSteps() {
+	for i := range p.Daemons {
+		d := &p.Daemons[i]
+		if d.ibm() {
+			p.addMQSCStep(d)
+		}
+		if p.isNew(d.File()) {
+			p.addStep(Step{Command: []string{"situationd", "run", "--config", filepath.Join(p.host.Dir, d.File())}})
 		}
 	}
 }

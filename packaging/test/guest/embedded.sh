@@ -41,6 +41,15 @@ embedded_site_returns() {
 	eventually '^sent: again' sh -c 'echo again | amqp-client put amqp://localhost:5674 ORDERS'
 	eventually '^got: again' read_by 5674
 
+	step "the manual's backup stops the members, and its restore brings back their messages"
+	mkdir -p /backup
+	tar() { refused systemctl is-active --quiet situationd{,-cluster}@QM{1,2,3}; command tar "$@"; }
+	sed -n '/^## Backup and restore$/,/^## /s/^    //p' /usr/share/doc/situationd/site.md >/tmp/commands
+	. /tmp/commands
+	unset -f tar
+	eventually '^3 of 3 ' situationd status --site
+	expect '^before the reboot' situationd q -mQM2 -iCARTS
+
 	step "a purge stops the members, and keeps their messages"
 	expect 'still holds queue managers' dpkg -P situationd
 	refused systemctl is-active --quiet situationd-cluster@QM{1,2,3}

@@ -35,8 +35,10 @@ scp() { cp "$1" "${2%:}"; }
 systemctl() {
 	local unit run=$HOME/host/run
 	sed -Ei "s#=/usr/bin/situationd#=$program#; s#([ =])/(etc|var/lib|usr/local)/#\1$HOME/host/\2/#" "$units"/*.service
+	[ "$*" != 'stop situationd*' ] || { command systemctl "$@"; return; }
 	for unit in "${@:2}"; do
 		[ "$unit" != --now ] || continue
+		[ "$1" != enable ] || command systemctl enable "$unit"
 		[ ! -e "$run/$unit.pid" ] || command systemctl stop "$unit"
 		[ "$1" != stop ] || continue
 		: >"$run/$unit.log"
@@ -49,7 +51,7 @@ systemctl() {
 	done
 }
 
-# init gets free ports. Outside /etc it only prints the start of the daemons, so this function runs that step.
+# init gets free ports. Outside /etc it only prints the start of the daemons, so this function starts their units.
 situationd() {
 	case "$*" in
 	'init --yes' | 'init --yes --member QM2=mq2 --member QM3=mq3')
@@ -59,5 +61,5 @@ situationd() {
 	*) "$program" "$@"; return ;;
 	esac
 	"$program" "$@" | tee init.out
-	systemctl restart $(sed -n 's/^ *systemctl restart //p' init.out)
+	systemctl enable $(sed -En 's|^ *situationd run --config .*/(.*)\.yaml|situationd@\1|; s/@situationd$//; /^situationd(@|$)/p' init.out)
 }
