@@ -191,7 +191,14 @@ func TestManual_Patching(t *testing.T) {
 		}
 	}))
 	defer alertmanager.Close()
-	patchCluster(t, newManual(t), "ALERTMANAGER="+alertmanager.URL+"\n", "")
+	m := newManual(t)
+	patchCluster(t, m, "ALERTMANAGER="+alertmanager.URL+"\n", "")
+	out := readText(t, filepath.Join(m.root, "out"))
+	for line := range strings.Lines(fenced(t, "../../docs/patching.md", "text")[0]) { // lines of progress come between them
+		if !strings.Contains(out, line) {
+			t.Errorf("the page shows %q, but the output is\n%s", line, out)
+		}
+	}
 }
 
 // rebootingHosts simulates hosts on virtual time. After a reboot, a host goes through PHASES, one for each sleep, and

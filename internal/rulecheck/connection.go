@@ -74,7 +74,7 @@ func checkConnection(rules *situations.RuleSet, cfg *config.Config) []situations
 			}
 		}
 		if verbs[situations.VerbRedistribute] && q.Connect == config.MQI && !ruleversion.Of(s.Version).MovesOffPatterns && s.Watch.Queue.Patterns() {
-			out = append(out, warning(s, "connection", "use version: 2, name the queues in watch, or write redistribute: never",
+			out = append(out, warning(s, "connection", "use version: 3, name the queues in watch, or write redistribute: never",
 				"on IBM MQ messages move only off queues that the rule names, not off those of a pattern"))
 		}
 		if verbs[situations.VerbRedistribute] && q.Connect != config.MQI {

@@ -50,7 +50,7 @@ func SilentAvailability(rules *situations.RuleSet, qmgr string) []yamlfile.Probl
 		return nil
 	}
 	return []yamlfile.Problem{ruleProblem(first, yamlfile.SeverityWarning, "no-alert",
-		wording.List(names, 5)+": no alert is sent when a queue loses its reader", "write version: 2, or in the rule: alert: {severity: critical}")}
+		wording.List(names, 5)+": no alert is sent when a queue loses its reader", "write version: 3, or in the rule: alert: {severity: critical}")}
 }
 
 func ruleProblem(s *situations.Situation, severity yamlfile.Severity, code, message string, help ...string) yamlfile.Problem {
