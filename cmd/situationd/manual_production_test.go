@@ -130,6 +130,7 @@ await 'Nothing needs you.* 1 queue protected' situationd status --all=false
 curl -fsS -o /dev/null -A Prometheus/3 -H "X-Prometheus-Scrape-Timeout-Seconds: 10" -u peer:$(cat peer.password) 127.0.0.1:@mq2/metrics
 save() { local file=$top/$1; shift; "$@" | tee $file; }
 await 'ORDERS: protected' save doctor situationd doctor --config $PWD/situationd.yaml --each=false
+sed -i '/^ok: protection/!{/^ok: /d}' $top/doctor
 `
 	runbookStatus = `await 'Moved 1 message' situationd status --all=false
 await '1 queue without a spare reader' situationd status --all=false
@@ -141,11 +142,7 @@ await ^HANDLED save status situationd status --all=false
 func asOnAHost(output string) string {
 	for _, change := range [][2]string{
 		{`\S+/mq2/host/`, "/"},
-		{`\S+/mq2/data, \d+ MB`, "/var/lib/situationd, 20480 MB"},
-		{`127\.0\.0\.1:\d+( is the daemon of QM(\d))`, "mq$2:9420$1"},
-		{`(?m)^\w+: clock: .*`, "ok: clock: synchronized"},
-		{`\S+( is an administrator)`, "situationd$1"},
-		{`(these checks as) \S+`, "$1 situationd"},
+		{`(?m)^\w+: clock: .*\n`, ""},
 		{`\(since [^)]+\)`, "(since 16:40:00)"},
 		{`(has rules) \w+`, "$1 5f3a9c1e"},
 		{`(?m)^Rules \w+`, "Rules 5f3a9c1e07b2"},
