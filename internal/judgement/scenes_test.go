@@ -23,7 +23,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-var updateScenes = flag.Bool("update", false, "rewrite the files in testdata/scenes")
+var updateScenes = flag.Bool("update", false, "rewrite the files in testdata")
 
 func killServer(s *stage, from int) {
 	for i := from; i < len(s.queues); i++ {
@@ -114,15 +114,19 @@ func TestScenes(t *testing.T) {
 		play(2)
 		got += "-- timeline --\n" + timeline
 		checkManual(t, name, got)
-		file := filepath.Join("testdata", "scenes", name+".txt")
-		if *updateScenes {
-			if err := os.WriteFile(file, []byte(got), 0o600); err != nil {
-				t.Fatal(err)
-			}
+		checkGolden(t, filepath.Join("testdata", "scenes", name+".txt"), got)
+	}
+}
+
+func checkGolden(t *testing.T, file, got string) {
+	t.Helper()
+	if *updateScenes {
+		if err := os.WriteFile(file, []byte(got), 0o600); err != nil {
+			t.Fatal(err)
 		}
-		if diff := cmp.Diff(readText(t, file), got); diff != "" {
-			t.Errorf("%s: -want +got\n%s", file, diff)
-		}
+	}
+	if diff := cmp.Diff(readText(t, file), got); diff != "" {
+		t.Errorf("%s: -want +got\n%s", file, diff)
 	}
 }
 
