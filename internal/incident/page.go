@@ -1,0 +1,43 @@
+package incident
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/internal/util/wording"
+)
+
+// The limits of a page. Each alert of an incident has a copy, and chat services cut long texts.
+const (
+	maxPageBytes   = 2000
+	maxPageLines   = 20 // a notification adds its links and its count
+	maxPageObjects = 10
+)
+
+// pageForms lists the forms that a page tries in turn. It has more room for obstacles than a screen of many incidents.
+var pageForms = append([]detail{{4, 10, 3}}, shorter...)
+
+// pageOf returns the longest form of an incident that fits a page. Lines are not folded, so commands can be copied.
+func pageOf(in *Incident, now time.Time) string {
+	asOf := "As of " + now.Format("15:04:05 MST") + "."
+	last := "  " + sentences(describeObjects(in.symptoms), asOf)
+	var lines []string
+	for _, d := range pageForms {
+		lines = slices.DeleteFunc(Screen{Now: now}.block(in, d), func(line string) bool { return line == "" })
+		lines = append(lines, last)
+		if text := strings.Join(lines, "\n"); len(text) <= maxPageBytes && len(lines) <= maxPageLines {
+			return text
+		}
+	}
+	return wording.Clip(lines[0], maxName) + "\n  " + asOf
+}
+
+// describeObjects names the objects that a title only counts, the late ones first.
+func describeObjects(list symptoms) string {
+	items := slices.Concat(list.where(isLate), list).items()
+	if len(items) <= maxNamedItems {
+		return ""
+	}
+	return "Affected: " + wording.List(items, maxPageObjects) + "."
+}
