@@ -133,6 +133,9 @@ func (st *state) snapshot() Snapshot {
 				snap.Items[en.intent.Key] = item
 			}
 		}
+		if job := st.jobBeforeRestart(tg); job != nil {
+			snap.Jobs = append(snap.Jobs, *job)
+		}
 	}
 	for _, j := range st.runs.jobs {
 		snap.Jobs = append(snap.Jobs, *j)

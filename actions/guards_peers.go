@@ -54,8 +54,21 @@ func (e *executor) agreeWithPeers(s *step) bool {
 	}
 	if result != decide.PeersAllow {
 		e.waitForPeers(s, result, why)
+		return false
 	}
-	return result == decide.PeersAllow
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	s.entry.holds = nil
+	return true
+}
+
+// keepRefusalOfPeers drops the holds of an action that the local guards allow. A refusal by the peers stands until they
+// have been asked again, or else a blocked lowering would look begun at each sample. The lock is held.
+func (en *entry) keepRefusalOfPeers(kind decide.Kind) {
+	wasRefused := len(en.holds) == 1 && (en.holds[0].Code == HoldPeers || en.holds[0].Code == HoldLastInstance)
+	if !wasRefused || kind != decide.KindLowering || en.peersRefusedSample == 0 {
+		en.holds = nil
+	}
 }
 
 // askPeers queries the peers, and returns the strictest decision among the given instances.

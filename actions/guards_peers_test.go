@@ -216,3 +216,20 @@ func TestPublication_LostReply_StaysUntilAGoodSample(t *testing.T) {
 		})
 	}
 }
+
+func TestPeers_RefusalStandsWhileTheyAreAskedAgain(t *testing.T) {
+	p := &fakePeers{}
+	withEngine(t, func(w *world) { w.opt.Peers = p }, func(t *testing.T, w *world) {
+		in := w.intent("D", open, put(disabled))
+		w.tick(in)
+		var held []string
+		p.onAsk = func() { held = w.engine.Snapshot().Items[in.Key].Held }
+		w.runIntervals(1)
+		if len(held) != 1 {
+			t.Errorf("during the second request, the action is held by %q", held)
+		}
+		p.rows = witnessOnQM3()
+		w.runIntervals(1)
+		w.want(attrPut, disabled)
+	})
+}

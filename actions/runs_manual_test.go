@@ -455,3 +455,19 @@ func TestJob_RemembersBackedOutMessagesDuringARulesNextRun(t *testing.T) {
 		}
 	}
 }
+
+func TestJob_KeepsItsCountOverARestart(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
+		w.depth = 40
+		w.tick(w.intent("D", open, disableAll...))
+		w.runIntervals(5)
+		w.crash()
+		w.run()
+		for range 3 {
+			if jobs := w.engine.Snapshot().Jobs; len(jobs) != 1 || jobs[0].Moved != 40 {
+				t.Fatalf("got %+v", jobs)
+			}
+			w.runIntervals(1)
+		}
+	})
+}

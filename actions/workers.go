@@ -226,7 +226,9 @@ func (e *workers) nextAction(tg *target, en *entry, index int, now time.Time) *s
 		d = decide.Decision{Result: decide.NoChange, Reason: reason}
 	}
 	s := &step{index: index, isRepeatRun: isRepeatRun, decision: d, row: f.Row}
-	if en.holds = nil; d.Result != decide.Act { // decide.Act is not final yet, because the peers must agree
+	if d.Result == decide.Act {
+		en.keepRefusalOfPeers(d.Kind)
+	} else {
 		en.setHolds(d.Holds, now)
 	}
 	if e.otherDaemonActs() {
