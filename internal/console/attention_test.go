@@ -91,7 +91,7 @@ func peer(state judgement.PeerState) func(*judgement.Facts) {
 func TestQueue_ShowsTheStatesOfItsInstances(t *testing.T) {
 	t.Parallel()
 	for want, status := range map[string]situations.ServiceStatus{
-		"The trial ends when a message is got": onTrial, "unserved, on trial": onTrial, "The instance on QM2 is catching up.": catchingUp,
+		"The trial ends when a message is got": onTrial, "unserved, on trial": onTrial, "The reader on QM2 is recovering.": catchingUp,
 		"busy, polls every 45s, 2 leftovers": {State: situations.StateBusy, Polls: true, Period: 45 * time.Second, Leftovers: 2},
 	} {
 		w := outage(t, ", redistribute: true", 0)
@@ -154,17 +154,20 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"refused", moves, 5, withRun(actions.Job{State: "refused", Reason: "DEFBIND(OPEN) binds them"}), needsYou, "The messages stay: DEFBIND(OPEN) binds them."},
 		{"unmovable", moves, 5, withRun(actions.Job{State: "left", Progressed: true, Left: journal.Left{Poison: 5}}), needsYou, "BOTHRESH"},
 		{"cancelled", moves, 5, withRun(actions.Job{State: "cancelled"}), needsYou, "their move was stopped"},
-		{"dead letters", moves, 0, withRun(actions.Job{State: "empty", Left: journal.Left{DeadLetter: 2}}), needsYou, "2 moved messages did not arrive"},
+		{"dead letters", moves, 0, withRun(actions.Job{State: "empty", Left: journal.Left{DeadLetter: 2}}), needsYou, "moved 2 messages that did not arrive"},
 		{"the move never began", moves, 5, func(f *judgement.Facts) { f.Runner.Items[0].Opened = f.At.Add(-time.Minute) }, needsYou, "has not begun"},
-		{"no move in the rule", "", 5, nil, needsYou, "Lowered the priority to 0: new messages go to QM3. The messages stay: no rule moves them."},
-		{"redistribute: never", ", redistribute: never", 1, nil, needsYou, "The message stays: a rule sets redistribute: never."},
+		{"no move in the rule", "", 5, nil, needsYou, "situationd has set CLWLPRTY(0). New messages go to QM3, the only instance left. The messages stay: no rule moves them."},
+		{"redistribute: never", ", redistribute: never", 1, nil, needsYou, "The messages stay: a rule sets redistribute: never."},
 		{"runmqsc", moves, 5, func(f *judgement.Facts) { f.CannotMove = "runmqsc" }, needsYou, "connect: runmqsc cannot move messages"},
 		{"no target", moves, 5, func(f *judgement.Facts) { f.Sample.Rows[0].Instances[1].Put = false }, needsYou, "no other instance can take them"},
-		{"on hold", moves, 5, func(f *judgement.Facts) { f.Holds = []actions.PersonHold{{Queue: "P*"}} }, needsYou, "the queue is on hold"},
-		{"the daemon observes", moves, 5, func(f *judgement.Facts) { f.Observe = true }, needsYou, "it only observes"},
+		{"on hold", moves, 5, func(f *judgement.Facts) { f.Holds = []actions.PersonHold{{Queue: "P*"}} }, needsYou, "has put P* on hold"},
+		{"the daemon observes", moves, 5, func(f *judgement.Facts) { f.Observe = true }, needsYou, "situationd only observes"},
 		{"the rule observes", ", observe: true", 5, nil, needsYou, "the rule only observes"},
 		{"the rule observes an empty queue", ", observe: true", 0, nil, good, "the rule only observes"},
-		{"an action is on hold", moves, 0, act(guard(actions.HoldPerson)), needsYou, "Release the hold"},
+		{"an action is on hold", moves, 0, func(f *judgement.Facts) {
+			act(guard(actions.HoldPerson))(f)
+			f.Holds = []actions.PersonHold{{Queue: "PAY"}}
+		}, needsYou, "situationd release PAY"},
 		{"an action waits for the grace period", moves, 0, act(guard(actions.HoldGrace)), good, "the guard's reason"},
 		{"restoring fails", moves, 0, func(f *judgement.Facts) {
 			f.Runner.Items[0].Phase, f.Runner.Items[0].Verdict = situations.Inactive, situations.False
@@ -178,7 +181,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"another instance", moves, 0, func(f *judgement.Facts) {
 			f.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Problem: "Its messages are stranded."}}
 		}, needsYou, "Its messages are stranded."},
-		{"no other instance is served", moves, 0, withService(noneServed), needsYou, "Start the reader on QM2, or repair the reader of another instance."},
+		{"no other instance is served", moves, 0, withService(noneServed), needsYou, "Or add or repair readers on another instance."},
 		{"no other instance is served, and messages wait", moves, 5, withService(noneServed), needsYou, "no other instance would take them sooner"},
 		{"no other instance keeps up", backlog, 5, late(withReader(noneKeepsUp)), needsYou, "is slow, or add readers"},
 		{"on trial", moves, 0, withService(onTrial), good, "trial"},
@@ -188,8 +191,8 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"the move is too slow", moves, 5, func(f *judgement.Facts) {
 			late(withService(hangs))(f)
 			withRun(actions.Job{State: actions.RunMoving})(f)
-		}, needsYou, "they have waited longer than max_wait"},
-		{"the reader may hold the late message", backlog, 5, late(withReader(hangs)), needsYou, "the oldest, which the reader may hold"},
+		}, needsYou, "only as fast as other instances take them"},
+		{"the reader may hold the late message", backlog, 5, late(withReader(hangs)), needsYou, "the reader may hold the oldest one"},
 		{"exclusive input prevents moving the backlog", backlog, 5, func(f *judgement.Facts) {
 			withReader(hangs)(f)
 			withRun(actions.Job{State: "reader", Reason: "exclusive input"})(f)

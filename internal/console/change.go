@@ -58,6 +58,7 @@ type Question struct {
 	Nonpersistent        bool           // offers to move nonpersistent messages as well
 	Address              bool           // offers to name the target queue manager
 	Refused              judgement.Text // the reason why the button is missing
+	OnlyReason           string         // selects the holds that a release ends
 	Back                 string
 	Failed               string // the error of the last attempt
 }
@@ -172,12 +173,12 @@ func confirmRelease(_ *site, r *http.Request, snap *snapshot, item string) (*Que
 		}
 		return q, nil
 	}
-	q := &Question{Title: "Release", Button: "Release"}
+	q := &Question{Title: "Release", Button: "Release", OnlyReason: r.Form.Get("reason")}
 	var staying []Fact
 	for i := range snap.Holds {
 		h := &snap.Holds[i]
 		text := judgement.Text{judgement.Plain("the hold of "), judgement.Name(h.Queue), judgement.Plain(" by "), judgement.Name(h.By), judgement.Plain(" since " + formatClock(h.Since, snap.At) + textIf(h.Reason != "", ": ")), judgement.Name(h.Reason)}
-		if h.EndedBy(item, "") {
+		if h.EndedBy(item, q.OnlyReason) {
 			q.Facts = append(q.Facts, Fact{"Ends", text})
 		} else {
 			staying = append(staying, Fact{"Stays", text})
@@ -193,7 +194,7 @@ func confirmRelease(_ *site, r *http.Request, snap *snapshot, item string) (*Que
 }
 
 func doRelease(s *site, r *http.Request, by, item string) error {
-	_, err := s.operations.Release(by, httpapi.ReleaseRequest{Queue: item, Situation: r.PostForm.Get("situation")})
+	_, err := s.operations.Release(by, httpapi.ReleaseRequest{Queue: item, Reason: r.PostForm.Get("reason"), Situation: r.PostForm.Get("situation")})
 	return err
 }
 
@@ -340,7 +341,7 @@ func (snap *snapshot) buttons(item string, user User) []Button {
 		out = append(out, Button{"Restore…", changeURL("revert", item)})
 	}
 	if h := snap.activeHold(item); h != nil {
-		out = append(out, Button{releaseLabel, changeURL("release", h.Name)})
+		out = append(out, Button{releaseLabel, judgement.ReleasePath(h.Name, h.Reason)})
 	} else {
 		out = append(out, Button{"Hold…", changeURL("hold", item)})
 	}

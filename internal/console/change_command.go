@@ -13,6 +13,8 @@ func releaseCommand(form url.Values, item string) []string {
 	switch {
 	case form.Get("situation") != "":
 		return []string{"release", "--situation", form.Get("situation")}
+	case form.Get("reason") != "":
+		return []string{"release", item, "--reason", form.Get("reason")}
 	case item == "*":
 		return []string{"release", "--all"}
 	}

@@ -135,3 +135,22 @@ func TestChange_ARefusedMoveLeadsToItsOptions(t *testing.T) {
 		t.Errorf("did %q, want %q", w.done, want)
 	}
 }
+
+func TestChange_AdvisedReleaseEndsOneHold(t *testing.T) {
+	t.Parallel()
+	w := outage(t, "", 5)
+	w.facts.Holds = []actions.PersonHold{{Queue: "*", By: "ops", Reason: "CHG12"}, {Queue: "OTHER", By: "bob"}}
+	const path = "change/release?queue=%2A&reason=CHG12"
+	_, page := w.browse(t, "alice", http.MethodGet, "/queue/PAY", nil)
+	if n := strings.Count(page, strings.Replace(path, "&", "&amp;", 1)); n < 2 || n != strings.Count(page, "change/release") {
+		t.Errorf("want a link and a button with the reason, and none without:\n%s", page)
+	}
+	_, page = w.browse(t, "alice", http.MethodGet, "/"+path, nil)
+	if !strings.Contains(visibleText(page), "Stays the hold of OTHER") || !strings.Contains(page, `name="reason" value="CHG12"`) {
+		t.Error(page)
+	}
+	w.browse(t, "alice", http.MethodPost, "/change/release", url.Values{"queue": {"*"}, "reason": {"CHG12"}})
+	if !slices.Equal(w.done, []string{"alice releases * for CHG12"}) {
+		t.Error(w.done)
+	}
+}

@@ -130,7 +130,7 @@ func TestPages_CallNoInstanceLoweredWithoutAChangedLever(t *testing.T) {
 	w := shop(t, "QM2", "", "QM3").loseReader(0, 0)
 	w.facts.Lowered[0].Out = actions.Out{Target: w.facts.Lowered[0].Target, Attr: "CLWLUSEQ", Before: "QMGR", After: "ANY"}
 	for _, path := range []string{"/", "/queues", "/queue/PAY", "/item/QM2/PAY"} {
-		(&pageCase{name: path, lacks: []string{"situationd lowered", "has lowered", ", lowered", "Lowered the"}}).checkText(t, load(t, w.handler(""), path))
+		(&pageCase{name: path, lacks: []string{"situationd lowered", "has lowered", ", lowered", "has set"}}).checkText(t, load(t, w.handler(""), path))
 	}
 }
 

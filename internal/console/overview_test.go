@@ -47,7 +47,7 @@ func (w *fakeDaemon) overview(t *testing.T, address string) (doc document) {
 	return doc
 }
 
-// The overview lists the problems that need an operator, and suggests first the step that unblocks most actions.
+// The overview lists the problems that need an operator. The step that unblocks most actions follows that for the readers.
 func TestOverview_SuggestsNextSteps(t *testing.T) {
 	t.Parallel()
 	w := newFakeDaemon(t, testRules)
@@ -73,17 +73,17 @@ func TestOverview_SuggestsNextSteps(t *testing.T) {
 	}
 	alone, many := doc.Problems[0], doc.Problems[1]
 	if alone.Item != "ALONE" || alone.State != "held" || !strings.Contains(alone.Problem, "No application reads this queue. 1,204 messages wait") ||
-		!strings.Contains(alone.Did, "no other instance of ALONE could be chosen") || !strings.Contains(alone.Helps, "only instance") {
+		!strings.Contains(alone.Did, "only instance") || !strings.Contains(alone.Helps, "Start the application") {
 		t.Errorf("the single item: %+v", alone)
 	}
 	if len(many.Alike) != 7 || many.Alike[0].Item != "MANY6" || many.Messages == nil || *many.Messages != 210 {
 		t.Errorf("the merged row: %+v", many)
 	}
-	if len(doc.Start) == 0 || !strings.Contains(doc.Start[0].Do, "full repository") || !strings.Contains(doc.Start[0].Why, "7 actions wait") {
+	if len(doc.Start) != 2 || !strings.Contains(doc.Start[1].Do, "full repository") || !strings.Contains(doc.Start[1].Why, "7 actions wait") {
 		t.Errorf("the suggested first steps: %+v", doc.Start)
 	}
 	code, html := w.get(t, "/")
-	for _, want := range []string{"1 incident needs you", "<summary>8 queues", "no full repository can be reached", "no other instance of ALONE"} {
+	for _, want := range []string{"1 incident needs you", "<summary>8 queues", "without a full repository", "this is the only instance"} {
 		if code != http.StatusOK || !strings.Contains(html, want) {
 			t.Errorf("the page answers %d and lacks %q", code, want)
 		}

@@ -1,11 +1,11 @@
 package console
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
@@ -18,23 +18,15 @@ type Step struct {
 	Items int            `json:"items"` // the number of items that wait for this step
 }
 
-// guardSteps maps a guard to the step that unblocks it. It lists only the guards that an operator can
-// influence.
-var guardSteps = map[actions.Code]string{
-	actions.HoldRepository:   "Connect %s to a full repository.",
-	actions.HoldLastInstance: "Start a reader on %s, or make another instance available.",
-	actions.HoldPeers:        "Make the other daemons of the cluster answer %s.",
-	actions.HoldJournal:      "Make room for the journal of %s.",
-	actions.HoldBreaker:      "Find out whether one cause opened everything on %s, then let the actions go on.",
-	actions.HoldConflict:     "Change one of two rules of %s that want different values.",
-	actions.HoldTrigger:      "Start the applications of the trigger queues on %s.",
-}
-
 // firstSteps returns the steps that many items wait for, most important first. A step that helps only a few
 // items is left out.
 func (snap *snapshot) firstSteps() []Step {
 	out := []Step{}
-	guards := map[actions.Code]int{}
+	type guardStep struct {
+		code actions.Code
+		text string
+	}
+	guards := map[guardStep]int{}
 	var readerless []*judgement.Item
 	for _, it := range snap.Items {
 		if it.Group != judgement.GroupNeedsYou {
@@ -44,9 +36,9 @@ func (snap *snapshot) firstSteps() []Step {
 			readerless = append(readerless, it)
 		}
 		for _, h := range it.Action.Holds {
-			if guardSteps[h.Code] != "" {
-				guards[h.Code]++
-				break // every page names only the first guard
+			if text := it.GuardStep(h); text != "" {
+				guards[guardStep{h.Code, text}]++
+				break
 			}
 		}
 	}
@@ -54,15 +46,15 @@ func (snap *snapshot) firstSteps() []Step {
 		if n < minMerged {
 			continue
 		}
-		step := Step{Do: fmt.Sprintf(guardSteps[guard], snap.QMgr), Items: n, Why: judgement.Text{judgement.Plain(wording.NumberOf(n, "action") + " wait for it.")}}
-		if guard == actions.HoldRepository {
+		step := Step{Do: guard.text, Items: n, Why: judgement.Text{judgement.Plain(wording.NumberOf(n, "action") + " wait for it.")}}
+		if guard.code == actions.HoldRepository {
 			step.Why = append(append(step.Why, snap.describeLostRepositories()...), judgement.Plain(" See the "), judgement.Link("cluster", "cluster"), judgement.Plain("."))
 		}
 		out = append(out, step)
 	}
 	slices.SortFunc(out, func(x, y Step) int { return y.Items - x.Items })
 	if len(readerless) >= minMerged {
-		out = append(out, Step{Do: "Start the readers on " + snap.QMgr + ".", Items: len(readerless), Why: describeLostReaders(readerless)})
+		out = slices.Insert(out, 0, Step{Do: incident.ReaderNone.Step(snap.QMgr), Items: len(readerless), Why: describeLostReaders(readerless)})
 	}
 	return out
 }

@@ -80,8 +80,8 @@ func describeSilence(list symptoms) (title string, p Part) {
 	return title, p
 }
 
-// addEffects adds the faults that follow from an unreachable queue manager. Their advice is left out, unless it would
-// still be needed after the return of that queue manager.
+// addEffects adds the faults that follow from an unreachable queue manager or a full queue. Their advice is left out,
+// unless it would still be needed after that cause has gone.
 func addEffects(p *Part, effects symptoms) {
 	for _, same := range effects.groupBy(describeChannelState) {
 		p.state(describeChannelState(same[0]) + " on " + wording.Series(same.reporters()) + ".")
@@ -89,6 +89,9 @@ func addEffects(p *Part, effects symptoms) {
 	others := effects.where(func(s *Symptom) bool { return s.Kind != KindRule || s.State == "" })
 	p.Now = append(p.Now, quotes(others, describeEffect)...)
 	p.Now = append(p.Now, quotes(effects, func(s *Symptom) string { return s.Did })...)
+	var remarks Part
+	addRemarks(&remarks, effects.where(func(s *Symptom) bool { return s.Kind != KindReaders }))
+	p.Now = append(p.Now, remarks.Now...)
 	p.state(describeLateness(effects.where(isLate)))
 	stopped := effects.where(func(s *Symptom) bool { return s.State == "STOPPED" })
 	p.Next = append(p.Next, quotes(stopped, func(s *Symptom) string { return s.Helps })...)
@@ -105,6 +108,9 @@ func describeChannelState(s *Symptom) string {
 
 // describeEffect names the rule of a symptom, which the title lacks.
 func describeEffect(s *Symptom) string {
+	if s.Kind == KindReaders {
+		return describeFault(symptoms{s}) + "."
+	}
 	if s.Kind != KindRule || strings.HasPrefix(s.Problem, s.Rule+" ") {
 		return s.Problem
 	}

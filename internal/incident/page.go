@@ -15,8 +15,8 @@ const (
 	maxPageObjects = 10
 )
 
-// pageForms lists the forms that a page tries in turn. It has more room for obstacles than a screen of many incidents.
-var pageForms = append([]detail{{4, 10, 3}}, shorter...)
+// pageForms lists the forms that a page tries in turn. It drops further steps before it drops a fault.
+var pageForms = []detail{{4, 10, 10, 3}, {4, 10, 10, 1}, {4, 6, 4, 1}, {4, 4, 2, 1}, {4, 4, 1, 1}, {4, 2, 1, 1}, {3, 1, 1, 1}, {1, 1, 1, 1}, {}}
 
 // pageOf returns the longest form of an incident that fits a page. Lines are not folded, so commands can be copied.
 func pageOf(in *Incident, now time.Time) string {

@@ -3,6 +3,7 @@ package incident
 import (
 	"cmp"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -20,12 +21,12 @@ type Screen struct {
 }
 
 // detail limits the lines of one incident.
-type detail struct{ parts, lines, commands int }
+type detail struct{ parts, lines, steps, commands int }
 
 var (
-	everything = detail{math.MaxInt, math.MaxInt, math.MaxInt}
+	everything = detail{math.MaxInt, math.MaxInt, math.MaxInt, math.MaxInt}
 	// shorter lists the forms that a screen tries in turn. The last one is the title.
-	shorter = []detail{{4, 6, 3}, {3, 3, 1}, {1, 3, 1}, {1, 1, 1}, {}}
+	shorter = []detail{{4, 8, 6, 3}, {4, 6, 6, 3}, {3, 3, 3, 1}, {3, 3, 1, 1}, {1, 3, 3, 1}, {1, 1, 1, 1}, {}}
 )
 
 const (
@@ -93,7 +94,9 @@ func (sc Screen) block(in *Incident, d detail) []string {
 			indent += "  "
 		}
 		out = append(out, sc.list(indent, "", p.Now, d)...)
-		out = append(out, sc.list(indent, "Next: ", p.Next, d)...)
+		steps := d
+		steps.lines = d.steps
+		out = append(out, sc.list(indent, "Next: ", p.Next, steps)...)
 	}
 	if len(in.Parts) > d.parts {
 		out = append(out, "  "+more(len(in.Parts)-d.parts))
@@ -136,11 +139,15 @@ func (l Line) Below() []string {
 
 func more(n int) string { return "(" + wording.Number(n) + " more: status --all)" }
 
-// command folds a command so that a shell still reads it as one.
+// quotedWord matches a word of a shell in single quotes, in which a backslash would not continue the line.
+var quotedWord = regexp.MustCompile(`('[^']*'|\\')+`)
+
+// command folds a command so that a shell still reads it as one. One without --qmgr, such as MQSC, stays whole.
 func (sc Screen) command(indent, command string) []string {
 	const continued = ` \`
 	sc.Width = max(sc.Width-len(continued), 0)
-	lines := sc.fold(indent, indent+"  ", command, []string{command[max(strings.LastIndex(command, "--qmgr"), 0):]})
+	ending := command[max(strings.LastIndex(command, "--qmgr"), 0):]
+	lines := sc.fold(indent, indent+"  ", command, append([]string{ending}, quotedWord.FindAllString(command, -1)...))
 	for i := range len(lines) - 1 {
 		lines[i] += continued
 	}

@@ -57,9 +57,12 @@ func (list symptoms) groupBy(keyOf func(*Symptom) string) (out []symptoms) {
 }
 
 func (list symptoms) distinct(of func(*Symptom) string) []string {
-	out := []string{}
-	for _, group := range list.groupBy(of) {
-		out = append(out, of(group[0]))
+	out, seen := []string{}, map[string]bool{"": true}
+	for _, s := range list {
+		if name := of(s); !seen[name] {
+			seen[name] = true
+			out = append(out, name)
+		}
 	}
 	return out
 }

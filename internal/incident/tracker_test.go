@@ -72,6 +72,9 @@ func TestTracker(t *testing.T) {
 		"a restart": {func(s *story) { s.play(4, late); s.restart(); s.play(20, late) }, []string{
 			began, "12:00:00 QM2 Messages late on A.", "12:00:24 QM2 Reader back. Longest wait at least 1m15s.",
 		}},
+		"a restart after a move": {func(s *story) { s.play(4, moved); s.restart(); s.play(20, moved) }, []string{
+			began, "12:00:24 QM2 Reader back after 24s. Moved at least 5 messages; some waits unknown.",
+		}},
 		"no sample": {func(s *story) { s.play(4, a); s.view.IsCurrent = false }, []string{began}},
 		"the rule is removed": {func(s *story) { s.play(4, a); s.view.IsOver = func(Subject) bool { return false } }, []string{
 			began, "12:00:04 QM2 A: closed after 4s, but no recovery was seen. No message late.",

@@ -53,6 +53,7 @@ func silentFor(d time.Duration) func(*fixture) {
 func looksHung(askedAt map[string]time.Time) func(*fixture) {
 	return func(s *fixture) {
 		s.Sample.Rows[0].Env, s.item.Service.State, s.ReadersAskedAt = situations.Attributes{IPPROCS: 1, CURDEPTH: 5}, situations.StateUnserved, askedAt
+		s.item.Values = map[string]any{"IPPROCS": 1}
 	}
 }
 
@@ -76,9 +77,9 @@ func TestAlerts(t *testing.T) {
 	}{
 		{"late", "", nil, "MessagesLate:critical", "The oldest has waited 1m10s, and max_wait is 1m"},
 		{"just in time", "", func(s *fixture) { s.item.Wait = time.Minute }, "", ""},
-		{"late, and the edge was not stored", "", func(s *fixture) { s.item.Phase, s.item.Reason = situations.Inactive, "" }, "MessagesLate:critical", "Start the reader on QM2."},
+		{"late, and the edge was not stored", "", func(s *fixture) { s.item.Phase, s.item.Reason = situations.Inactive, "" }, "MessagesLate:critical", "Start the application on QM2."},
 		{"late, and a sample failed", "", func(s *fixture) { s.item.Verdict, s.Runner.SampleErr = situations.Unknown, "2059" }, "MessagesLate:critical", ""},
-		{"late on hold", "", func(s *fixture) { s.Holds = []actions.PersonHold{{Queue: "*"}} }, "MessagesLate:critical", "release the hold"},
+		{"late on hold", "", func(s *fixture) { s.Holds = []actions.PersonHold{{Queue: "*"}} }, "MessagesLate:critical", "situationd release '*'"},
 		{"the rule's labels", "alert: {labels: {team: 'of-${QUEUE}'}, runbook: 'https://example.com/${QUEUE}'}", nil, "MessagesLate:critical", "team:of-PAY"},
 		{"alert: never", "alert: never", nil, "", ""},
 		{"the rule observes", "observe: true", nil, "", ""},
@@ -113,7 +114,7 @@ func TestAlerts(t *testing.T) {
 		{"an action fails", "", func(s *fixture) {
 			s.item.Wait, s.more.Failing = 0, []actions.Failure{{Key: s.item.Key, Tries: 3}}
 			s.Actions.Items = map[situations.Key]actions.ItemState{s.item.Key: {Intent: "priority 0", Failure: "not authorized"}}
-		}, "ActionFailed:critical", "done:Tried to lower the priority to 0: not authorized."},
+		}, "ActionFailed:critical", "done:situationd has failed to lower the priority to 0, and tries again: not authorized."},
 	} {
 		s := newFixture(t, c.keys)
 		if c.change != nil {

@@ -1,6 +1,7 @@
 package judgement
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -39,6 +40,7 @@ func TestCustomRule_IsReportedInItsOwnWords(t *testing.T) {
 	finished := func(done actions.Finished) func(*fixture) {
 		return func(s *fixture) { s.Actions.Finished = map[situations.Key][]actions.Finished{s.item.Key: {done}} }
 	}
+	ofReaders := regexp.MustCompile("reader|application")
 	lastInstance := actions.ItemState{Intent: "put DISABLED", Held: []string{"last_instance"}, Holds: []actions.Hold{{Code: actions.HoldLastInstance}}}
 	loweredByAnother := func(s *fixture) {
 		s.Lowered = []actions.Standing{{Out: actions.Out{Target: actions.Target{Queue: "PAY"}, Action: "priority 0"}, Rules: []string{"Other"}}}
@@ -66,9 +68,9 @@ func TestCustomRule_IsReportedInItsOwnWords(t *testing.T) {
 		{"serves nothing", deep + another + deep, nil, needsYou, "Find the cause"},
 		{"serves and alerts", deep + "severity: minor" + another + `formula: 'SITUATION("R")'`, nil, needsYou, "Find the cause"},
 		{"flapping", deep + clears, func(s *fixture) { s.item.Flapping = true }, nothingUrgent, ""},
-		{"no reader", idle + "severity: minor", nil, needsYou, "Start the reader"},
-		{"a handled warning", idle + clears + "severity: warning", withQueue(0, 0), nothingUrgent, "Start the reader"},
-		{"a handled page", idle + clears + "severity: critical", withQueue(0, 0), needsYou, "Start the reader"},
+		{"no reader", idle + "severity: minor", nil, needsYou, "Start the application"},
+		{"a handled warning", idle + clears + "severity: warning", withQueue(0, 0), nothingUrgent, "Start the application"},
+		{"a handled page", idle + clears + "severity: critical", withQueue(0, 0), needsYou, "Start the application"},
 		{"a hanging reader", "formula: LGETAGE > 9, " + clears + "severity: warning", withQueue(1, 5), needsYou, "Check the readers"},
 	} {
 		s := newCustom(t, c.keys)
@@ -82,7 +84,7 @@ func TestCustomRule_IsReportedInItsOwnWords(t *testing.T) {
 			t.Errorf("%s: got %q and %q, want %q and %q", c.name, site.Headline.Text, line, c.headline, c.text)
 		}
 		isOwn := strings.HasPrefix(line, "R is ") && strings.Contains(line, ": its summary.")
-		if !isOwn || strings.Contains(line, "reader") != strings.Contains(c.text, "reader") {
+		if !isOwn || ofReaders.MatchString(line) != ofReaders.MatchString(c.text) {
 			t.Errorf("%s: %q is not in the rule's words", c.name, line)
 		}
 	}

@@ -5,10 +5,10 @@
 // The outcome counts most: late messages need a person, whatever the cause. An unknown state is never good.
 // judge.go has the states of the items, and findings.go all other problems, each of a kind that package health
 // lists. headline.go has the conclusion about the daemon, and alerts.go the alerts for the
-// Alertmanagers. problem.go, response.go and remedy.go build the three sentences about an item. stalls.go judges
-// the messages that wait for cluster channels.
+// Alertmanagers. stalls.go judges the messages that wait for cluster channels.
 //
-// symptoms.go reports each fault to package incident, which groups them for people.
+// fault.go decides the fault of an item. diagnosis.go adds its state now (remarks.go) and its obstacles (obstacles.go), as
+// codes. Package incident has their sentences, and groups the results of symptoms.go for people.
 //
 // JudgeSite combines the reports of all members into the table of the site: instances.go has one daemon's report,
 // site_queues.go the rows, and site_headline.go the conclusion. queue_brief.go has the top of a queue's page.

@@ -70,7 +70,7 @@ func (f *finder) alert(found *finding, o occasion) notify.Alert {
 	summary := cmp.Or(o.summary, fillIn(f.Judgement, kind.Summary).String())
 	alert := notify.OwnAlert(kind.Alert, o.key, o.since, summary, o.detail)
 	alert.Labels["severity"] = kind.Severity()
-	alert = withSteps(alert, kind.Done, cmp.Or(found.next.String(), o.detail))
+	alert = withSteps(alert, kind.Done, cmp.Or(found.next.String(), cmdline.WithHost(o.detail, f.QMgr)))
 	found.alerts = append(found.alerts, alert)
 	return alert
 }

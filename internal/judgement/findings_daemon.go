@@ -95,7 +95,7 @@ func (f *finder) checkRestraints() {
 	for _, t := range f.Tripped {
 		share := wording.Number(t.Opened) + " of " + wording.Number(t.Items)
 		found := f.add(health.Breaker, Link(t.Situation, SituationPath(t.Situation)), Plain(" opened for "+share+" objects within one interval. Its actions wait for a person."))
-		found.next = Text{Code(cmdline.For(f.QMgr, "release", "--situation", t.Situation)), Plain(" continues them.")}
+		found.next = Text{Code(cmdline.For(f.QMgr, "release", "--situation", t.Situation)), Plain(cmdline.OnHostOf(f.QMgr) + " continues them.")}
 	}
 }
 

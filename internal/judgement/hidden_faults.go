@@ -2,27 +2,26 @@ package judgement
 
 import (
 	"github.com/situationd/situationd/actions/notify"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/incident"
 )
 
-// diagnosis has the texts about a fault of a reader that the depth and the ages do not show.
-type diagnosis struct {
-	note, summary             string
-	problem, response, remedy Text
+// hiddenFault has the texts about a fault of a reader that the depth and the ages do not show.
+type hiddenFault struct {
+	note, summary   string
+	problem, remedy Text
+	response        incident.Code
 }
 
-// diagnosis returns the fault of the item's reader that a person should look at first, or nil. Held messages also
-// explain an outage. A failing reader does not, so any other problem goes first.
-func (it *Item) diagnosis() *diagnosis {
-	switch {
-	case it.Blind, it.Verdict == situations.Unknown:
-		return nil
-	case it.hasHeldGets():
+// hiddenFault returns nil for all other faults.
+func (it *Item) hiddenFault() *hiddenFault {
+	switch it.fault {
+	case incident.FaultHeldGets:
 		return new(describeHeldGets(it))
-	case it.hasFailingReader() && it.Phase == situations.Inactive && !it.Late:
+	case incident.FaultFailing:
 		return new(describeFailingReader(it))
+	default:
+		return nil
 	}
-	return nil
 }
 
 // readerAlerts returns ReaderFailing and MessagesHeld. Held messages that are late have MessagesLate instead.
@@ -34,7 +33,7 @@ func readerAlerts(j *Judgement) (out []notify.Alert) {
 		if it.hasFailingReader() {
 			d := describeFailingReader(it)
 			alert := notify.OwnAlert(notify.AlertFailing, it.Key, it.Service.Failure.Since, d.summary, d.problem.String())
-			out = append(out, withSteps(withRuleLabels(alert, it), d.response.String(), d.remedy.String()))
+			out = append(out, withSteps(withRuleLabels(alert, it), remark{Code: d.response}.Statement(), d.remedy.String()))
 		}
 		if it.hasHeldGets() && !it.Service.Held.AreLate() {
 			d := describeHeldGets(it)

@@ -107,3 +107,15 @@ func earlierCondition(it *httpapi.Item, lowered, hasUnlisted bool) Condition {
 	}
 	return ConditionPending
 }
+
+// withSubject names situationd in the response of an earlier release, which wrote it for a place under that heading.
+func withSubject(did string) string {
+	did = strings.TrimSpace(did)
+	if rest, ok := strings.CutPrefix(did, "Nothing"); ok {
+		return "situationd did nothing" + rest
+	}
+	if rest, ok := strings.CutPrefix(did, "It "); ok {
+		return "situationd " + rest
+	}
+	return strings.Replace(did, ". It ", ". situationd ", 1)
+}

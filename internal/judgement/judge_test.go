@@ -119,7 +119,7 @@ func TestResponse_WhileLowering(t *testing.T) {
 	s := newOutage(t, moves, withAction(actions.ItemState{Intent: "priority 0", Running: true}))
 	s.Lowered = nil
 	j := Judge(&s.Facts, nil)
-	if got := j.Response(j.Items[0]).String(); !strings.HasPrefix(got, "Has begun to lower") {
+	if got := j.Response(j.Items[0]).String(); !strings.HasPrefix(got, "situationd is trying to lower") {
 		t.Error(got)
 	}
 }
@@ -187,8 +187,8 @@ func TestJudge_ObstacleOnTheWay_IsInResponseAndRemedy(t *testing.T) {
 		change           func(*fixture)
 		response, remedy string
 	}{
-		{closed, "new messages can go to QM3 if their sender has a working channel", "then run START CHANNEL(TO.QM3) on QM2."},
-		{tooLong, "5 are too long; the limit", "Start the reader on QM2, or raise it."},
+		{closed, "New messages go to QM3 if their sender has a working channel", "then run START CHANNEL(TO.QM3) on QM2."},
+		{tooLong, "5 are too long; the limit", "Start the application on QM2. Or raise it."},
 	} {
 		j := Judge(&newOutage(t, moves, c.change).Facts, nil)
 		response, remedy := j.Response(j.Items[0]).String(), j.Remedy(j.Items[0]).String()

@@ -4,6 +4,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -30,6 +31,31 @@ func QueuePath(queue string) string { return "queue/" + url.PathEscape(queue) }
 // SituationPath returns the address of a situation's page.
 func SituationPath(name string) string { return "situation/" + url.PathEscape(name) }
 
-func releaseLink(text, pattern string) Span {
-	return Link(text, "change/release?queue="+url.QueryEscape(pattern))
+// ReleasePath returns the address of the console's form that ends the holds with a name and a reason.
+func ReleasePath(pattern, reason string) string {
+	path := "change/release?queue=" + url.QueryEscape(pattern)
+	if reason != "" {
+		path += "&reason=" + url.QueryEscape(reason)
+	}
+	return path
+}
+
+// pathOf returns the address to which a remark on an item links.
+func pathOf(j *Judgement, item string, page incident.Page, r *remark) string {
+	switch page {
+	case incident.PageQueue:
+		if queueOf(item) != "" {
+			return QueuePath(item)
+		}
+	case incident.PageCluster:
+		return "cluster"
+	case incident.PageRelease:
+		return ReleasePath(r.Name, r.Reason)
+	case incident.PageBreaker:
+		return "change/release?situation=" + url.QueryEscape(r.Name)
+	case incident.PageMove:
+		return MovePath(new(j.MoveRequest(item)))
+	case incident.PageItem, incident.PageNone:
+	}
+	return ItemPath(situations.Key{QMgr: j.QMgr, Queue: item})
 }

@@ -24,7 +24,7 @@ func TestRemedy_AdvisesOnlyMovesThatCanWork(t *testing.T) {
 		change     func(*fixture, *attributes)
 		want       string // the advised command, or "" for none
 	}{
-		{"IBM's defaults", "", func(*fixture, *attributes) {}, both + " ("},
+		{"IBM's defaults", "", func(*fixture, *attributes) {}, both + " on"},
 		{"persistent", "", func(_ *fixture, a *attributes) { a.DEFPSIST = "YES" }, "redistribute PAY --even-if-bound --qmgr"},
 		{"not bound", "", func(_ *fixture, a *attributes) { a.DEFBIND = "NOTFIXED" }, "redistribute PAY --nonpersistent --qmgr"},
 		{"embedded", "", func(s *fixture, _ *attributes) { s.OnIBM = false }, "redistribute PAY --qmgr"},

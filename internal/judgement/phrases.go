@@ -92,3 +92,37 @@ func PlanPhrases(s *situations.Situation) []string {
 	}
 	return out
 }
+
+// ActionPhrases lists the rule's actions without the alert.
+func ActionPhrases(s *situations.Situation) []string {
+	if s == nil {
+		return nil
+	}
+	withoutAlert := *s
+	withoutAlert.Alert = nil
+	return PlanPhrases(&withoutAlert)
+}
+
+// MoveRemarks describes the keys `early`, `to_idle` and `backed_out: once` of a rule.
+func MoveRemarks(s *situations.Situation) []string {
+	var out []string
+	for i := range s.Actions {
+		if s.Actions[i].Early && s.Quick {
+			out = append(out, "with early, messages move as soon as a steady reader has left, not after a third to a half of max_wait")
+		}
+		if s.Actions[i].ToIdle && s.Quick {
+			out = append(out, "with to_idle, messages move after a twelfth of max_wait if another instance has idle readers")
+		}
+		if s.Actions[i].BackedOutOnce {
+			out = append(out, "with backed_out: once, a backed-out message moves to another instance after half of max_wait, but not a second time; "+
+				"it stays while another instance is unserved, or its daemon is silent")
+		}
+	}
+	return out
+}
+
+// verbOf returns the verb of an action in the journal's spelling.
+func verbOf(action string) situations.Verb {
+	verb, _, _ := strings.Cut(action, " ")
+	return situations.Verb(verb)
+}

@@ -28,17 +28,17 @@ func TestRemedy_LateMessages_PageAndStatusAgree(t *testing.T) {
 		change     func(*fixture)
 		has, lacks string
 	}{
-		"a command":         {func(s *fixture) { s.Holds = []actions.PersonHold{{Queue: "*"}} }, "--qmgr QM2). Run the command on the host of QM2.", "QM3"},
-		"drained":           {suspended(1, "QM3"), "drain --undo --qmgr QM3 on the host of QM3.", "RESUME"},
-		"suspended":         {suspended(1), "QM3 is suspended. If the work there is done, run RESUME QMGR CLUSTER(C1) on QM3.", "drain"},
-		"suspended, unread": {suspended(0), "Start the reader", "QM3"},
-		"backed out":        {afterRun(actions.MoveLeft, journal.Left{BackedOut: 1}), "take any poison message off PAY. Start the reader", "ends again"},
+		"a command":         {func(s *fixture) { s.Holds = []actions.PersonHold{{Queue: "*"}} }, "--qmgr QM2 on QM2's host.", "QM3"},
+		"drained":           {suspended(1, "QM3"), "drain --undo --qmgr QM3 on its host.", "RESUME"},
+		"suspended":         {suspended(1), "Or, if the work there is done, run RESUME QMGR CLUSTER(C1) on QM3.", "drain"},
+		"suspended, unread": {suspended(0), "Start the application", "QM3"},
+		"backed out":        {afterRun(actions.MoveLeft, journal.Left{BackedOut: 1}), "if its log shows no poison message, run situationd redistribute PAY", "ends again"},
 		"a put-only alias": {func(s *fixture) {
 			row := &s.Sample.Rows[0]
 			row.Type, row.Base, row.BaseGetDisabled = "QALIAS", "BASE", true
-		}, "Enable get for the base queue BASE", "Start the reader"},
+		}, "Enable get for the base queue BASE", "Start the application"},
 		"beyond BOTHRESH":    {afterRun(actions.MoveLeft, journal.Left{Poison: 2}), "A reader backed out 2 messages", "ends again"},
-		"none is backed out": {afterRun(actions.MoveLeft, journal.Left{Grouped: 5}), "Start the reader", "poison"},
+		"none is backed out": {afterRun(actions.MoveLeft, journal.Left{Grouped: 5}), "Start the application", "poison"},
 		"backouts unknown":   {afterRun(actions.MoveRefused, journal.Left{}), "If the reader ends again at once", "backed out"},
 		"a run ended early":  {afterRun(actions.MoveLeft, journal.Left{}), "If the reader ends again at once", "backed out"},
 	} {

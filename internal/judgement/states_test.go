@@ -46,6 +46,7 @@ func readerCases() (all []readerCase) {
 	return append(all, []readerCase{
 		{name: "unknown", phase: situations.Open, verdict: situations.Unknown},
 		{name: "catch-up", phase: situations.Open, verdict: situations.True, reason: "the queue is open", readers: 1, service: service{State: busy, CatchingUp: true}},
+		{name: "works-off", phase: situations.Open, verdict: situations.True, reason: "the reader does not keep up", readers: 1, service: service{State: behind, WorksOff: true}},
 		{name: "back", phase: situations.Recovering, verdict: situations.False, readers: 1, service: service{State: situations.StateKeepsUp}},
 		{name: "doubt", verdict: situations.False, service: service{State: busy}, isDoubtful: true},
 		{name: "uneven", verdict: situations.False, readers: 1, service: service{State: busy, UnevenSince: time.Unix(1, 0)}},

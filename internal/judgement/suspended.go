@@ -2,11 +2,10 @@ package judgement
 
 import (
 	"slices"
+	"strings"
 
-	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/xmitq"
-	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -30,33 +29,31 @@ func suspendedMembers(f *Facts, queue string, row *situations.Row) (list []xmitq
 	return list
 }
 
-// resumeAdvice names the members that could take waiting messages once they are resumed. A drained member counts
-// without a reader too, because its readers stop for the work. Each sentence has a leading space.
+// maxNamedMembers limits the other members in the advice for one object.
+const maxNamedMembers = 3
+
+// resumableMembers returns a remark for each member that could take waiting messages once it is resumed. A drained
+// member counts without a reader too, because its readers stop for the work.
+func resumableMembers(members []xmitq.Suspended) (out []remark) {
+	slices.SortStableFunc(members, func(x, y xmitq.Suspended) int { return falseFirst(y.IsDrained, x.IsDrained) })
+	for _, m := range members {
+		switch {
+		case len(out) == maxNamedMembers, slices.ContainsFunc(out, func(r remark) bool { return r.Member == m.QMgr }):
+		case m.IsDrained:
+			out = append(out, remark{Code: incident.Drained, Member: m.QMgr})
+		case !m.IsUnserved:
+			out = append(out, remark{Code: incident.Suspended, Name: m.Cluster, Member: m.QMgr})
+		}
+	}
+	return out
+}
+
+// resumeAdvice describes these members for a stalled channel. Each sentence has a leading space.
 func resumeAdvice(members []xmitq.Suspended) (out Text) {
-	var drained, suspended []string
-	for _, m := range members {
-		if m.IsDrained && !slices.Contains(drained, m.QMgr) {
-			drained = append(drained, m.QMgr)
-		}
-	}
-	clusterOf := map[string]string{}
-	for _, m := range members {
-		isNamed := slices.Contains(drained, m.QMgr) || slices.Contains(suspended, m.QMgr)
-		if !isNamed && !m.IsUnserved {
-			suspended = append(suspended, m.QMgr)
-			clusterOf[m.QMgr] = m.Cluster
-		}
-	}
-	add := func(names []string, state, command, place string) {
-		subject := wording.Series(names) + wording.Agree(len(names), " is ", " are ")
-		out = append(out, Plain(" "+subject+state+". If the work there is done, run "), Code(command), Plain(place+"."))
-	}
-	if len(drained) > 0 {
-		add(drained, "drained", cmdline.For(drained[0], "drain", "--undo"), cmdline.OnHostOf(drained[0]))
-	}
-	if len(suspended) > 0 {
-		first := suspended[0]
-		add(suspended, "suspended", "RESUME QMGR CLUSTER("+mqsc.Quote(clusterOf[first])+")", " on "+first)
+	for _, r := range resumableMembers(members) {
+		step := r.Step(r.Member)
+		before, after, _ := strings.Cut(step.Text, step.Command)
+		out = append(out, Plain(" "+r.Statement()+" "+before), Code(step.Command), Plain(after))
 	}
 	return out
 }

@@ -40,7 +40,7 @@ func (c *checker) checkDaemon(rules []rule) {
 		c.addGap(CannotWrite, Missing, "make room on the daemon's disk, or check the directory and its owner", "%s", c.Storage)
 	}
 	for _, h := range actions.HoldsOn(c.Holds, c.Name, c.row, c.Sample.At) {
-		c.addGap(Held, Off, cmdline.For(c.Sample.QMgr, "release", h.Queue), "%s", h.SentenceFor(c.Name))
+		c.addGap(Held, Off, c.releaseFix("", &h), "%s", h.SentenceFor(c.Name))
 	}
 	for i := range rules {
 		name := rules[i].Name

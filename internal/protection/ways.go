@@ -75,8 +75,8 @@ func (c *checker) checkWays(r *rule) {
 	}
 }
 
-// FailedChannels names the channels to the unreachable instances of a queue, in brackets that end a sentence.
-func FailedChannels(row *situations.Row) string {
+// failedChannels names the channels to the unreachable instances of a queue, in brackets that end a sentence.
+func failedChannels(row *situations.Row) string {
 	var names []string
 	for in := range row.OtherInstances() {
 		if !in.Reachable && in.Channel != "" {

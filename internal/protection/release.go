@@ -1,0 +1,26 @@
+package protection
+
+import (
+	"cmp"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/util/cmdline"
+)
+
+// CanEndAlone reports whether a release with the name and the reason of a hold ends no other hold.
+func CanEndAlone(h *actions.PersonHold, all []actions.PersonHold) bool {
+	for i := range all {
+		if other := &all[i]; other.EndedBy(h.Queue, h.Reason) && !other.Same(h) {
+			return false
+		}
+	}
+	return true
+}
+
+// releaseFix returns the step that ends only this hold. lead precedes a command.
+func (c *checker) releaseFix(lead string, h *actions.PersonHold) string {
+	if !CanEndAlone(h, c.Holds) {
+		return "ask " + cmp.Or(h.By, "its owner") + ", because a release of " + h.Queue + " would end other holds too"
+	}
+	return lead + cmdline.Release(c.Sample.QMgr, h.Queue, h.Reason)
+}
