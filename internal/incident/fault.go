@@ -54,7 +54,7 @@ var faultTable = map[Fault]faultWords{
 		reader: ReaderUnconfirmed, summary: "The instance on $M may have lost its reader",
 		problem: "A recent sample showed no reader. Whether one polls or has ended is not known yet.",
 	},
-	FaultOver: {summary: "An action has not finished on $M", problem: "The problem is over, but an action has not finished."},
+	FaultOver: {reader: ReaderOver, summary: "An action has not finished on $M", problem: "The problem is over, but an action has not finished."},
 	FaultRecovering: {
 		reader: ReaderBack, note: "recovering", summary: "The instance on $M is recovering", problem: "The condition is no longer true.",
 		step: "Wait until situationd has confirmed the recovery.",

@@ -27,7 +27,6 @@ func (j *Judgement) diagnosisOf(it *Item) *diagnosis {
 // diagnose describes the fault of an item, its state now, and the obstacles.
 func diagnose(j *Judgement, it *Item) *diagnosis {
 	s := bareSymptom(it, levelOf(j, it))
-	s.IsOver = it.fault == incident.FaultOver
 	if it.IsCustom() {
 		describeCustom(j, it, &s)
 	}
@@ -81,7 +80,7 @@ func ownStep(j *Judgement, it *Item, s *incident.Symptom) Text {
 	switch {
 	case it.State == StateUnknown:
 		return j.diagnosisAdvice(it)
-	case it.Group == GroupNoted, s.IsOver, it.fault == incident.FaultHeldGets && s.Shared:
+	case it.Group == GroupNoted, it.fault == incident.FaultOver, it.fault == incident.FaultHeldGets && s.Shared:
 		return nil
 	case it.hiddenFault() != nil:
 		return it.hiddenFault().remedy

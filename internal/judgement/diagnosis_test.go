@@ -276,3 +276,11 @@ func TestIncidentText_KeepsTeamsApart(t *testing.T) {
 	wantTexts(t, fmt.Sprint(alerts[0].Annotations), "QM2 readers/QM2 team=a", "!APP.Q01")
 	wantTexts(t, fmt.Sprint(alerts[1].Annotations), "QM2 readers/QM2 team=b", "!APP.PAY")
 }
+
+func TestDiagnosis_HeldRestoreBlamesNoReader(t *testing.T) {
+	t.Parallel()
+	s := stageOutage(t, "hung", 1, "freeze")
+	it := &s.facts["QM2"].Runner.Items[0]
+	*it = situations.ItemStatus{Key: it.Key, Verdict: situations.False}
+	wantTexts(t, s.screenOf("QM2"), "An action for APP.PAY has not finished", "Next: If ops agrees", "!application")
+}

@@ -182,7 +182,7 @@ func (r *remarker) addProgress() {
 	case !hasResult && len(ActionPhrases(it.Rule)) == 0:
 		r.add(remark{Code: incident.NoAction})
 	case !it.hasOpened():
-		r.addIf(!r.s.IsOver, incident.Confirming)
+		r.addIf(it.fault != incident.FaultOver, incident.Confirming)
 	case it.isRecovering():
 	case j.awaitsMove(it) && it.fault != incident.FaultGetDisabled:
 		r.add(remark{Code: incident.MoveDue})
