@@ -284,3 +284,12 @@ func TestDiagnosis_HeldRestoreBlamesNoReader(t *testing.T) {
 	*it = situations.ItemStatus{Key: it.Key, Verdict: situations.False}
 	wantTexts(t, s.screenOf("QM2"), "An action for APP.PAY has not finished", "Next: If ops agrees", "!application")
 }
+
+func TestDiagnosis_AClaimIsNoChangeYet(t *testing.T) {
+	t.Parallel()
+	s := stageOutage(t, "formula", 1, "connect")
+	f := s.facts["QM2"]
+	f.Lowered[0].Out = actions.Out{Target: f.Lowered[0].Target, Attr: "PUT", After: "DISABLED", At: s.now}
+	f.Actions.Items[f.Runner.Items[0].Key] = actions.ItemState{Intent: "put DISABLED", Running: true}
+	wantTexts(t, s.screenOf("QM2"), "trying to disable put", "!has set")
+}
