@@ -55,12 +55,10 @@ func (it *item) withBlankAges(row *Row) *Row {
 
 // fill returns a copy of the row in which each blank time has its age, plus extra.
 func (b *blankAges) fill(row *Row, extra time.Duration) *Row {
-	for _, name := range formula.BlankAges(row) {
-		if since, found := b.since[name]; found {
-			row = formula.WithAge(row, name, b.at.Sub(since)+extra)
-		}
-	}
-	return row
+	return formula.WithAges(row, func(name string) (time.Duration, bool) {
+		since, found := b.since[name]
+		return b.at.Sub(since) + extra, found
+	})
 }
 
 // evaluateWithBlankAges is evaluateItem for a row with blank times. Their ages begin again at each restart, which

@@ -70,6 +70,7 @@ func (r *Runner) snapshot(keep func(Key, Phase, *item) bool, withValues bool) St
 			st.Observing++
 		}
 	}
+	var kept []*item
 	for _, sl := range ev.slots {
 		for _, it := range sl.items {
 			if it == nil {
@@ -80,12 +81,16 @@ func (r *Runner) snapshot(keep func(Key, Phase, *item) bool, withValues bool) St
 				phase = it.state.Phase
 			}
 			if keep(ev.key(it.situation, it.slot.queue), phase, it) {
-				item := ev.statusWithoutValues(it)
-				if withValues {
-					item = ev.status(it, ev.rowOf(it))
-				}
-				st.Items = append(st.Items, item)
+				kept = append(kept, it)
 			}
+		}
+	}
+	st.Items = slices.Grow(st.Items, len(kept)) // growing step by step would allocate five times as much
+	for _, it := range kept {
+		if withValues {
+			st.Items = append(st.Items, ev.status(it, ev.rowOf(it)))
+		} else {
+			st.Items = append(st.Items, ev.statusWithoutValues(it))
 		}
 	}
 	return st

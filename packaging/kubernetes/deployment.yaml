@@ -88,6 +88,8 @@ spec:
             initialDelaySeconds: 30
             periodSeconds: 30
             timeoutSeconds: 10
+          env:
+            - {name: GOMEMLIMIT, value: 256MiB} # half of the limit, which the helpers and probes share
           resources:
             requests: {cpu: 20m, memory: 64Mi}
             limits: {memory: 512Mi}

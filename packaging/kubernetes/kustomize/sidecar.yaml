@@ -45,6 +45,8 @@ spec:
             initialDelaySeconds: 30
             periodSeconds: 30
             timeoutSeconds: 20
+          env:
+            - {name: GOMEMLIMIT, value: 256MiB} # half of the limit, which the helpers and probes share
           resources:
             requests: {cpu: 20m, memory: 64Mi}
             limits: {memory: 512Mi}

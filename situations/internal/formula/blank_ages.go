@@ -36,23 +36,32 @@ func BlankAges(row *Row) []string {
 	return nil
 }
 
-// WithAge returns a copy of the row in which one of its BlankAges has a value.
-func WithAge(row *Row, name string, age time.Duration) *Row {
-	var e Evaluation
-	e.Load(row, 0)
-	queue, channel := *e.Attrs, *e.channel
+// WithAges returns a copy of the row in which its BlankAges have values, as far as ageOf knows them. It runs for each
+// idle queue in each sample, so it copies the attributes only once.
+func WithAges(row *Row, ageOf func(name string) (time.Duration, bool)) *Row {
+	blank := BlankAges(row)
+	if len(blank) == 0 {
+		return row
+	}
 	out := *row
-	out.Missing = slices.DeleteFunc(slices.Clone(row.Missing), func(missing string) bool { return missing == name })
-	switch seconds := int(age / time.Second); name {
-	case "LGETAGE":
-		queue.LGETAGE = seconds
-		out.Env = queue
-	case "LPUTAGE":
-		queue.LPUTAGE = seconds
-		out.Env = queue
-	case "LSTMSGAGE":
-		channel.LSTMSGAGE = seconds
-		out.Env = channel
+	out.Missing = slices.Clone(row.Missing)
+	fill := func(name string, seconds *int) {
+		if age, isKnown := ageOf(name); isKnown && slices.Contains(blank, name) {
+			*seconds = int(age / time.Second)
+			out.Missing = slices.DeleteFunc(out.Missing, func(missing string) bool { return missing == name })
+		}
+	}
+	if queue, isPointer := row.Env.(*Attributes); isPointer {
+		out.Env = *queue
+	}
+	switch a := out.Env.(type) {
+	case Attributes:
+		fill("LGETAGE", &a.LGETAGE)
+		fill("LPUTAGE", &a.LPUTAGE)
+		out.Env = a
+	case ChannelAttributes:
+		fill("LSTMSGAGE", &a.LSTMSGAGE)
+		out.Env = a
 	}
 	return &out
 }
