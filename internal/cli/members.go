@@ -181,7 +181,7 @@ func showMemberProgress(w io.Writer, done, total int) {
 	if done < total {
 		line += fmt.Sprintf("asked %d of %d queue managers", done, total)
 	}
-	fmt.Fprint(w, line)
+	fmt.Fprint(cmdutil.Raw(w), line)
 }
 
 // reportSilent prints a line for each member that did not answer, and returns an error with exit code 4 if there

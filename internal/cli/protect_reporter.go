@@ -28,7 +28,7 @@ func (r *protectReporter) Note(text string) { fmt.Fprintln(r.env.Stderr, cmdutil
 // Progress prints the number of finished queues. On a terminal, the next line replaces it.
 func (r *protectReporter) Progress(done, total int) {
 	if done < total && cmdutil.IsTerminalWriter(r.env.Stderr) {
-		fmt.Fprint(r.env.Stderr, queuesDone(done, total)+"\r")
+		fmt.Fprint(cmdutil.Raw(r.env.Stderr), queuesDone(done, total)+"\r")
 		return
 	}
 	r.Note(queuesDone(done, total))

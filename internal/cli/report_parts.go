@@ -199,7 +199,7 @@ type readProgress struct {
 }
 
 func newReadProgress(env *cmdutil.Env) *readProgress {
-	return &readProgress{out: env.Stderr, terminal: cmdutil.IsTerminalWriter(env.Stderr), last: time.Now()}
+	return &readProgress{out: cmdutil.Raw(env.Stderr), terminal: cmdutil.IsTerminalWriter(env.Stderr), last: time.Now()}
 }
 
 func (p *readProgress) show(percent int) {

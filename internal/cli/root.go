@@ -28,6 +28,7 @@ var Links = map[string]string{
 
 // Run runs the program and returns its exit code. args[0] is the name under which it was called.
 func Run(ctx context.Context, args []string, env *cmdutil.Env) int {
+	env = cmdutil.WithPrintableOutput(env)
 	name, words := "situationd", []string(nil)
 	verbs := []string{}
 	if len(args) > 0 {

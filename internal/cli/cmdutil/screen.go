@@ -24,6 +24,7 @@ type screen struct {
 }
 
 func NewScreen(out io.Writer) *screen {
+	out = Raw(out)
 	_, _ = io.WriteString(out, otherScreen) // Draw reports a broken terminal
 	return &screen{out: out}
 }
@@ -32,7 +33,7 @@ func NewScreen(out io.Writer) *screen {
 func (s *screen) Draw(write func(w io.Writer, width int) error) error {
 	width, height := TerminalSize(s.out)
 	var page bytes.Buffer
-	if err := write(&page, width); err != nil {
+	if err := write(printableWriter{&page}, width); err != nil {
 		return err
 	}
 	s.page = page.Bytes()

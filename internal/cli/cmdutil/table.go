@@ -245,7 +245,7 @@ func shortTime(text string, now time.Time) string {
 
 // TerminalSize returns the size of the terminal behind w, or zeros if w is not a terminal.
 func TerminalSize(w io.Writer) (width, height int) {
-	file, ok := w.(*os.File)
+	file, ok := Raw(w).(*os.File)
 	if !ok || !term.IsTerminal(int(file.Fd())) {
 		return 0, 0
 	}

@@ -13,7 +13,7 @@ const ProgressEvery = 2 * time.Second
 
 // IsTerminalWriter reports whether w is a terminal.
 func IsTerminalWriter(w io.Writer) bool {
-	r, ok := w.(io.Reader)
+	r, ok := Raw(w).(io.Reader)
 	return ok && IsTerminal(r)
 }
 

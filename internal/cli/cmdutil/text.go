@@ -24,10 +24,13 @@ func OneLine(text string) string {
 // Printable replaces line breaks, and the characters that a terminal would interpret, with question marks.
 func Printable(text string) string {
 	return strings.Map(func(r rune) rune {
-		isControl := unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp, unicode.Bidi_Control) && r != '\t'
-		if isControl || r == utf8.RuneError {
+		if isControl(r) || r == utf8.RuneError {
 			return '?'
 		}
 		return r
 	}, text)
+}
+
+func isControl(r rune) bool {
+	return unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp, unicode.Bidi_Control) && r != '\t'
 }

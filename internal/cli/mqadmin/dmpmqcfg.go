@@ -137,6 +137,9 @@ func (r *dmpmqcfgRun) run(ctx context.Context, data string) error {
 	defer func() { _ = conn.Disconnect(ctx) }() // there is nothing to commit
 	name, _ := conn.QMgr()
 	out := &dumpWriter{w: r.env.Stdout, oneLine: r.form == "1line"}
+	if !cmdutil.IsTerminalWriter(out.w) { // a backup must restore the same values
+		out.w = cmdutil.Raw(out.w)
+	}
 	host, err := os.Hostname()
 	if err != nil {
 		host = "localhost"

@@ -49,7 +49,7 @@ func (r *qRun) print(msg *mqengine.Message) error {
 	default:
 		r.printText(&out, body)
 	}
-	_, err := r.env.Stdout.Write(out.Bytes())
+	_, err := cmdutil.Raw(r.env.Stdout).Write(out.Bytes()) // a body is data
 	return err
 }
 
