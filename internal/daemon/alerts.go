@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"context"
+	"maps"
 	"net/http"
 	"slices"
 	"sync/atomic"
@@ -47,6 +48,7 @@ func (d *Daemon) wireAlerts(state State) error {
 		return err
 	}
 	d.checks.judge.resume(sent)
+	d.checks.alerts.resume(sent, d.config.AlertLabels)
 	d.checks.notifier, err = notify.New(notify.Options{
 		Paused: d.checks.alerts.isPaused, Managers: managers, Labels: d.config.AlertLabels,
 		AlwaysKnown: func(labels map[string]string) bool { return needsNoSample(d.rules.Load(), labels) },
@@ -69,6 +71,32 @@ type alerts struct {
 	// kick makes the notifier check the alerts now. It does nothing without a notifier.
 	kick      func()
 	standbyAt atomic.Int64 // when the daemon was last seen on standby, in Unix nanoseconds
+
+	firingBlinds atomic.Pointer[[]notify.Alert] // see judgement.AlertFacts
+}
+
+// resume remembers the stored alerts without the labels that the notifier has added.
+func (a *alerts) resume(sent []notify.SentAlert, added map[string]string) {
+	var open []notify.Alert
+	for _, s := range sent {
+		if s.ResolvedAt.IsZero() {
+			labels := maps.Clone(s.Labels)
+			maps.DeleteFunc(labels, func(name, value string) bool { return added[name] == value })
+			open = append(open, notify.Alert{Labels: labels, Annotations: s.Annotations, StartsAt: s.StartsAt})
+		}
+	}
+	a.rememberBlinds(open)
+}
+
+func (a *alerts) rememberBlinds(open []notify.Alert) {
+	var blinds []notify.Alert
+	for _, alert := range open {
+		if alert.Name() == notify.AlertBlind {
+			alert.Annotations = maps.Clone(alert.Annotations)
+			blinds = append(blinds, alert)
+		}
+	}
+	a.firingBlinds.Store(&blinds)
 }
 
 // isPaused reports whether the daemon is on standby. The daemon on the active host then sends the alerts.
@@ -96,7 +124,11 @@ func (a *alerts) facts() *judgement.AlertFacts {
 	if at := a.standbyAt.Load(); at != 0 {
 		standbyAt = time.Unix(0, at)
 	}
-	return &judgement.AlertFacts{StandbyAt: standbyAt, Open: a.runner.Alerts(), Failing: a.engine.Failing()}
+	f := &judgement.AlertFacts{StandbyAt: standbyAt, Open: a.runner.Alerts(), Failing: a.engine.Failing()}
+	if firing := a.firingBlinds.Load(); firing != nil {
+		f.FiringBlinds = *firing
+	}
+	return f
 }
 
 // OpenAlerts lists the open alerts. known is false until a sample has been evaluated, so that a restart
@@ -105,7 +137,9 @@ func (a *alerts) OpenAlerts(time.Time) (open []notify.Alert, known bool) {
 	_, known = a.hung.current()
 	known = known && a.way.ready() && a.lost.ready()
 	f, j := a.facts(), a.judge()
-	open = append(j.RuleAlerts(f, a.itemLink), j.OwnAlerts(f, a.itemLink)...)
+	own := j.OwnAlerts(f, a.itemLink)
+	a.rememberBlinds(own)
+	open = append(j.RuleAlerts(f, a.itemLink), own...)
 	judgement.AddIncidents(j, open)
 	return open, known
 }

@@ -139,30 +139,23 @@ func causeOf(j *Judgement, key situations.Key, it *Item) blindCause {
 	return blindCause{causeValue, key.Situation}
 }
 
-// blindAlerts returns one Blind for each cause of items that cannot be judged.
-func blindAlerts(j *Judgement) (out []notify.Alert) {
-	if len(j.Blind) == 0 {
+// blindAlerts returns the alerts for the items that cannot be judged. firing has those of the last call.
+func blindAlerts(j *Judgement, firing []notify.Alert) (out []notify.Alert) {
+	if len(j.Blind)+len(firing) == 0 {
 		return nil
 	}
-	var causes []blindCause
-	items, byCause := j.itemsByKey(), map[blindCause][]situations.BlindItem{}
-	for _, b := range j.Blind {
-		it := items[b.Key]
-		if b.Key.Situation == "" || j.isTooSlowFor(b.Key.Situation) || it != nil && it.excused {
-			continue
-		}
-		cause := causeOf(j, b.Key, it)
-		if byCause[cause] == nil {
-			causes = append(causes, cause)
-		}
-		byCause[cause] = append(byCause[cause], b)
+	scopes := map[blindScope]bool{}
+	for i := range firing {
+		scopes[scopeOf(&firing[i])] = true
 	}
-	for _, cause := range causes {
-		list := byCause[cause]
+	items := j.itemsByKey()
+	groups := groupBlindItems(j, scopes, items)
+	for _, scope := range groups.scopes {
+		list := groups.items[scope]
 		alert := blindAlert(list[0])
-		if len(list) > 1 {
+		if scope.cause != "" {
 			j.addSteps(&alert, items[list[0].Key])
-			widen(&alert, list, cause.label)
+			widen(&alert, list, scope.key, scope.cause)
 		}
 		out = append(out, alert)
 	}
@@ -173,18 +166,11 @@ func blindAlert(b situations.BlindItem) notify.Alert {
 	return notify.OwnAlert(notify.AlertBlind, b.Key, b.Since, b.Key.Situation+" of "+notify.Place(b.Key)+" cannot be evaluated", "")
 }
 
-// widen makes the alert of one item stand for all. It keeps the labels that they share.
-func widen(alert *notify.Alert, list []situations.BlindItem, cause string) {
+// widen makes the alert of one item stand for all.
+func widen(alert *notify.Alert, list []situations.BlindItem, shared situations.Key, cause string) {
 	rules, objects := map[string]bool{}, map[string]bool{}
 	for _, b := range list {
 		rules[b.Key.Situation], objects[b.Key.Queue] = true, true
-	}
-	shared := list[0].Key
-	if len(rules) > 1 {
-		shared.Situation = ""
-	}
-	if len(objects) > 1 {
-		shared.Queue = ""
 	}
 	alert.Labels = notify.OwnAlert(notify.AlertBlind, shared, time.Time{}, "", "").Labels
 	alert.Labels[labelCause] = cause
