@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/nameset"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -15,9 +16,12 @@ type sampleBuilder struct {
 	conn             *Conn
 	need             Need
 	at               time.Time
-	names            []string // requested queue names, including the base queues of aliases
-	optionalAttrs    []string // requested optional attributes
-	unrequestedAttrs []string // formula names of the attributes that are not requested
+	wanted           nameset.Set // the queues of the sample
+	hasPrefixes      bool        // names may cover others
+	assumedLocal     []string    // see assumesLocal
+	names            []string    // requested queue names, including the base queues of aliases
+	optionalAttrs    []string    // requested optional attributes
+	unrequestedAttrs []string    // formula names of the attributes that are not requested
 
 	wantsAllHandles bool     // for Need.ReaderNames
 	limitsHandles   bool     // see Need.HandleQueues
@@ -74,11 +78,6 @@ func newSampleBuilder(c *Conn, need Need, at time.Time) *sampleBuilder {
 	}
 	sb.wantsAllHandles = need.ReaderNames && at.Sub(c.last.handlesAt) >= allHandlesInterval
 	sb.limitsHandles = need.Handles && need.HandleQueues != nil && !c.last.hasFewHandles
-	limit := MaxNames
-	if need.Exact {
-		limit = len(need.Queues)
-	}
-	sb.names = withoutCovered(slices.Concat(Generic(need.Queues, limit), need.Prefixes, c.last.bases))
 	for _, a := range optionalAttributes {
 		if slices.Contains(need.Attributes, a) {
 			sb.optionalAttrs = append(sb.optionalAttrs, a)
@@ -181,15 +180,6 @@ func (sb *sampleBuilder) hadOtherType(name, queueType string) bool {
 
 // addQueueInquiries adds the commands for the queues that match one exact or generic name.
 func (sb *sampleBuilder) addQueueInquiries(b *batch, name string) {
-	addDefinitions := func(noun string, show []string, into map[string]*queueRecord) {
-		if sb.need.Brief && sb.hadOtherType(name, noun) {
-			return
-		}
-		b.add(displayCommand(noun, name, show...), func(result mqsc.Result, refusal *Refusal) {
-			sb.refusedQueues.add(refusal)
-			sb.readDefinitions(result, show, into)
-		})
-	}
 	local := slices.Concat(localAttributes, sb.optionalAttrs)
 	if sb.need.Triggers {
 		local = append(local, triggerAttributes...)
@@ -200,9 +190,12 @@ func (sb *sampleBuilder) addQueueInquiries(b *batch, name string) {
 	if sb.need.Backout {
 		local = append(local, "BOQNAME")
 	}
-	addDefinitions("QLOCAL", local, sb.locals)
-	optionalForAlias := slices.DeleteFunc(slices.Clone(sb.optionalAttrs), func(a string) bool { return !slices.Contains(optionalAliasAttributes, a) })
-	addDefinitions("QALIAS", slices.Concat(aliasAttributes, optionalForAlias), sb.aliases)
+	sb.addDefinitions(b, Display{"QLOCAL", name}, local, sb.locals)
+	if sb.assumesLocal(name) {
+		sb.assumedLocal = append(sb.assumedLocal, name)
+	} else {
+		sb.addAliasDefinitions(b, name)
+	}
 	if sb.need.Status || sb.need.Measures {
 		show := statusAttributes
 		if sb.need.Measures && sb.conn.about.Level >= 920 && !sb.conn.about.onZOS() {
@@ -213,6 +206,36 @@ func (sb *sampleBuilder) addQueueInquiries(b *batch, name string) {
 	if sb.need.Handles && !sb.limitsHandles {
 		sb.addHandleInquiry(b, name)
 	}
+}
+
+func (sb *sampleBuilder) addDefinitions(b *batch, d Display, show []string, into map[string]*queueRecord) {
+	if sb.need.Brief && sb.hadOtherType(d.Name, d.Noun) {
+		return
+	}
+	b.add(displayCommand(d.Noun, d.Name, show...), func(result mqsc.Result, refusal *Refusal) {
+		sb.refusedQueues.add(refusal)
+		sb.readDefinitions(result, show, into)
+	})
+}
+
+func (sb *sampleBuilder) addAliasDefinitions(b *batch, name string) {
+	optional := slices.DeleteFunc(slices.Clone(sb.optionalAttrs), func(a string) bool { return !slices.Contains(optionalAliasAttributes, a) })
+	sb.addDefinitions(b, Display{"QALIAS", name}, slices.Concat(aliasAttributes, optional), sb.aliases)
+}
+
+// assumesLocal reports whether the first round leaves out the inquiry for an alias of that name. In a sample of many
+// names, that saves a quarter of the commands.
+func (sb *sampleBuilder) assumesLocal(name string) bool {
+	return len(sb.names) > MaxNames && sb.hadOtherType(name, "QALIAS")
+}
+
+// readReplacedQueues makes up for that inquiry where the local queue is gone.
+func (sb *sampleBuilder) readReplacedQueues(ctx context.Context) error {
+	b := sb.newBatch()
+	for _, name := range slices.DeleteFunc(sb.assumedLocal, sb.hasDefinition) {
+		sb.addAliasDefinitions(b, name)
+	}
+	return b.run(ctx, sb.conn.runner)
 }
 
 // addNamelistInquiries adds the commands for the given namelists. It requests them by name, because the user may not
@@ -257,7 +280,7 @@ func (sb *sampleBuilder) hasDefinition(name string) bool {
 
 // wasRequested reports whether the first round of inquiries covers a queue.
 func (sb *sampleBuilder) wasRequested(name string) bool {
-	return slices.ContainsFunc(sb.names, func(n string) bool { return Covers(n, name) })
+	return nameset.Set(sb.names).Covers(name)
 }
 
 // absentBases returns the sorted targets of clustered aliases that appear in no answer.
@@ -275,7 +298,7 @@ func (sb *sampleBuilder) absentBases() []string {
 // newBases returns the targets of clustered aliases that have not been requested yet.
 func (sb *sampleBuilder) newBases() []string {
 	names := slices.DeleteFunc(sb.absentBases(), sb.wasRequested)
-	return names[:min(len(names), maxFollowUps)]
+	return names[:min(len(names), max(maxFollowUps, len(sb.wanted)))]
 }
 
 // namelistsInUse returns the sorted namelists that appear in the CLUSNL of any queue.

@@ -62,8 +62,8 @@ type Need struct {
 // Display is a DISPLAY command for all attributes of some objects.
 type Display struct{ Noun, Name string }
 
-// MaxNames limits the exact and generic names that one sample requests. Each name costs a few
-// commands, while a generic name that replaces many costs one long answer.
+// MaxNames is the number of names beyond which a sample replaces names by prefixes, as far as those cost less. It
+// limits the names of a sample only if the queues cannot be listed.
 const MaxNames = 32
 
 // Generic converts names and patterns (* and ? anywhere) to names that MQSC supports: exact names,

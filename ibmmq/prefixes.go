@@ -2,44 +2,61 @@ package ibmmq
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
+
+	"github.com/situationd/situationd/internal/util/nameset"
 )
 
 // Prefixes returns generic names for Need.Prefixes that cost the command server less than the given names. It returns
 // none if the Runner is no Namer.
 func (c *Conn) Prefixes(ctx context.Context, names []string) ([]string, error) {
-	wanted := Generic(names, MaxNames)
-	slices.Sort(wanted)
-	requested := Generic(wanted, 1)
-	queues, err := c.QueueNames(ctx, requested)
-	if len(queues) == 0 {
+	wanted := Generic(names, len(names))
+	if _, ok := c.runner.(Namer); !ok || len(wanted) < 2 {
+		return nil, nil
+	}
+	known, err := c.catalogOfOthers(ctx, wanted, Generic(wanted, 1))
+	if errors.Is(err, errNoNames) {
+		return nil, nil
+	}
+	if err != nil {
 		return nil, err
 	}
-	known := catalog{requested: requested, queues: queues, repliesPerCommand: c.repliesPerCommand()}
-	var prefixes []string
-	for _, name := range wanted {
-		if prefix := known.widen(name, wanted); prefix != name {
-			prefixes = append(prefixes, prefix)
-		}
-	}
-	return withoutCovered(prefixes), nil
+	chosen, _ := known.cheapest(wanted)
+	return slices.DeleteFunc(chosen, nameset.Set(wanted).Covers), nil
 }
 
-// dropUnwanted removes the queues that only Need.Prefixes has brought in, so that a prefix changes no sample.
+// chooseNames sets the names of the sample's inquiries. Beyond MaxNames, it uses the prefixes that pay.
+func (sb *sampleBuilder) chooseNames(ctx context.Context) {
+	need, bases := &sb.need, sb.conn.last.bases
+	sb.wanted = Generic(need.Queues, len(need.Queues))
+	var chosen []string
+	if len(sb.wanted) > MaxNames && !need.Exact {
+		widest, all := Generic(sb.wanted, MaxNames), withoutCovered(slices.Concat(sb.wanted, bases))
+		if known, err := sb.conn.catalogOfOthers(ctx, all, widest); err == nil {
+			chosen, _ = known.cheapest(all)
+		} else {
+			sb.wanted = widest
+		}
+	}
+	sb.hasPrefixes = len(chosen)+len(need.Prefixes) > 0
+	sb.names = withoutCovered(slices.Concat(sb.wanted, chosen, need.Prefixes, bases))
+}
+
+// dropUnwanted removes the queues that only a chosen prefix has brought in, so that the choice changes no sample.
 func (sb *sampleBuilder) dropUnwanted() {
-	if len(sb.need.Prefixes) == 0 {
+	if !sb.hasPrefixes {
 		return
 	}
-	wanted := Generic(sb.need.Queues, MaxNames)
 	isBase := map[string]bool{}
 	for name, alias := range sb.aliases {
-		if anyCovers(wanted, name) {
+		if sb.wanted.Covers(name) {
 			isBase[alias.Base] = true
 			continue
 		}
 		sb.otherAliases[name] = alias
 		delete(sb.aliases, name)
 	}
-	maps.DeleteFunc(sb.locals, func(name string, _ *queueRecord) bool { return !isBase[name] && !anyCovers(wanted, name) })
+	maps.DeleteFunc(sb.locals, func(name string, _ *queueRecord) bool { return !isBase[name] && !sb.wanted.Covers(name) })
 }

@@ -29,7 +29,7 @@ func (c *Conn) repliesPerCommand() int {
 	return usualRepliesPerCommand
 }
 
-// catalog lists the queues of the last sample, to estimate the length of an answer.
+// catalog lists queues, such as those of the last sample, to estimate the length of an answer.
 type catalog struct {
 	// requested has the names that the sample could read without a refusal. A wider name could cause authority events.
 	requested []string
@@ -38,6 +38,7 @@ type catalog struct {
 	crowded   []string // the queues with more than fewHandles writers
 
 	repliesPerCommand int
+	silentShare       float64 // the part of queues that a filter keeps from replying
 }
 
 func newCatalog(sb *sampleBuilder, out *Sample) *catalog {
@@ -62,14 +63,20 @@ func newCatalog(sb *sampleBuilder, out *Sample) *catalog {
 
 // widen returns the name that covers a queue, and saves most in reading the wanted queues. wanted is sorted.
 func (c *catalog) widen(queue string, wanted []string) string {
-	best, bestSaving := queue, 0
+	best, bestSaving := queue, 0.0
 	for n := min(len(queue), maxNameLength-1); n >= 0 && anyCovers(c.requested, queue[:n]); n-- {
-		savedCommands := countPrefixed(wanted, queue[:n]) - 1 - countPrefixed(c.aliases, queue[:n])
-		if saving := savedCommands*c.repliesPerCommand - countPrefixed(c.queues, queue[:n]); saving > bestSaving {
+		if saving := c.saving(queue[:n], countPrefixed(wanted, queue[:n])); saving > bestSaving {
 			best, bestSaving = queue[:n]+"*", saving
 		}
 	}
 	return best
+}
+
+// saving returns the time, in replies, that a prefix saves in place of so many names.
+func (c *catalog) saving(prefix string, names int) float64 {
+	savedCommands := names - 1 - countPrefixed(c.aliases, prefix)
+	replies := (1 - c.silentShare) * float64(countPrefixed(c.queues, prefix))
+	return float64(savedCommands*c.repliesPerCommand) - replies
 }
 
 func countPrefixed(sorted []string, prefix string) int {

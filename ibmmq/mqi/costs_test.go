@@ -10,13 +10,32 @@ import (
 
 func TestRepliesPerCommand(t *testing.T) {
 	const command = 10 * time.Millisecond
-	for reply, want := range map[time.Duration]int{0: maxRepliesPerCommand, time.Millisecond: 11, 4 * time.Millisecond: 4, time.Second: 1} {
+	for reply, want := range map[time.Duration]int{0: maxRepliesPerCommand, time.Millisecond: 11, 4 * time.Millisecond: 4, 20 * time.Millisecond: 2} {
 		var r Runner
 		r.costs.add(1, command+reply)
 		before := r.RepliesPerCommand()
 		r.costs.add(200, command+200*reply)
 		if got := r.RepliesPerCommand(); before != 0 || got != want {
 			t.Errorf("with %v a reply: %d and then %d, want 0 and %d", reply, before, got, want)
+		}
+	}
+}
+
+func TestRepliesPerCommand_BeforeALongAnswer(t *testing.T) {
+	for name, tt := range map[string]struct {
+		millis []int
+		want   int
+	}{
+		"distant":              {[]int{60, 60}, 15},
+		"the first has waited": {[]int{9000, 4}, 0},
+		"the last has waited":  {[]int{4, 9000}, 0},
+	} {
+		var r Runner
+		for _, took := range tt.millis {
+			r.costs.add(1, time.Duration(took)*time.Millisecond)
+		}
+		if got := r.RepliesPerCommand(); got != tt.want {
+			t.Errorf("%s: %d, want %d", name, got, tt.want)
 		}
 	}
 }

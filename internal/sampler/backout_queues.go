@@ -99,7 +99,7 @@ func (b *backoutQueues) readDepths(ctx context.Context, conn backend.Conn, t *ta
 			unsampled[local] = append(unsampled[local], name)
 		}
 	}
-	for _, generic := range ibmmq.Generic(slices.Collect(maps.Keys(unsampled)), maxBackoutNames) {
+	for _, generic := range backend.NamesFor(ctx, conn, slices.Collect(maps.Keys(unsampled)), maxBackoutNames) {
 		if !time.Now().Before(deadline) {
 			break
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/util/nameset"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -25,8 +26,8 @@ const (
 type alertQueues struct {
 	patterns []string
 	every    time.Duration
-	need     ibmmq.Need // without the names
-	sampled  []string   // the generic names that the samples read
+	need     ibmmq.Need  // without the names
+	sampled  nameset.Set // the names that the samples read
 
 	isApart     bool // the samples leave these queues out
 	isCounted   bool // count has decided that
@@ -74,20 +75,20 @@ func (a *alertQueues) update(ctx context.Context, conn *ibmmq.Conn, n *situation
 		*a = alertQueues{patterns: patterns, readings: a.readings}
 	}
 	a.every = n.Observed.AlertEvery
-	a.sampled = ibmmq.Generic(toSampleNeed(withoutAlerts(n)).Queues, ibmmq.MaxNames)
+	a.sampled = setOf(toSampleNeed(withoutAlerts(n)).Queues)
 	all := toSampleNeed(n)
 	a.need = ibmmq.Need{
 		Attributes: slices.Concat(all.Attributes, metricAttributes), Measures: true, // a scrape cannot wait for another round
 		Cluster: all.Cluster, Handles: n.Readers, Triggers: all.Triggers, NoSubscription: true, Brief: true, Exact: true,
 	}
 	if !a.isCounted && !a.isApart && !time.Now().Before(a.recountAt) {
-		a.count(ctx, conn, patience)
+		a.count(ctx, conn, setOf(n.Observed.AlertQueues), patience)
 	}
 }
 
 // count decides where the queues are read at first. A sample of very many could outlast its time limit, so their first
 // round measures them. A quick queue manager completes it within the patience.
-func (a *alertQueues) count(ctx context.Context, conn *ibmmq.Conn, patience time.Duration) {
+func (a *alertQueues) count(ctx context.Context, conn *ibmmq.Conn, watched nameset.Set, patience time.Duration) {
 	end := time.Now().Add(patience)
 	names, err := conn.QueueNames(ctx, a.patterns)
 	a.isCounted = err == nil
@@ -95,7 +96,8 @@ func (a *alertQueues) count(ctx context.Context, conn *ibmmq.Conn, patience time
 		a.recountAt = time.Now().Add(recountPause)
 	}
 	a.canList = err == nil && conn.Library() != nil
-	if len(slices.DeleteFunc(names, a.isSampled)) <= maxListed {
+	addsNothing := func(name string) bool { return a.isSampled(name) || !watched.Covers(name) }
+	if len(slices.DeleteFunc(names, addsNothing)) <= maxListed {
 		a.readings = nil
 		return
 	}
@@ -122,7 +124,7 @@ func (a *alertQueues) isStillReading() bool {
 	return a.isApart && (!a.hasAll || hasGap)
 }
 
-func (a *alertQueues) isSampled(name string) bool { return anyCovers(a.sampled, name) }
+func (a *alertQueues) isSampled(name string) bool { return a.sampled.Covers(name) }
 
 // withoutAlerts returns the needs without the names that only alerting rules have.
 func withoutAlerts(n *situations.Needs) *situations.Needs {

@@ -243,11 +243,11 @@ func (o *observedQueues) addTo(sample *ibmmq.Sample, asked []string, at time.Tim
 	if len(o.names) == 0 {
 		return nil
 	}
-	asked, own := ibmmq.Generic(asked, ibmmq.MaxNames), sample.Queues
+	sampled, own := setOf(asked), sample.Queues
 	sample.Queues, readAt = slices.Grow(slices.Clone(own), len(o.readings)), map[string]time.Time{}
 	for _, name := range slices.Sorted(maps.Keys(o.readings)) {
 		r := o.readings[name]
-		if hasQueue(own, name) || anyCovers(asked, name) {
+		if hasQueue(own, name) || sampled.Covers(name) {
 			r.outdated = true
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/util/nameset"
 )
 
 const (
@@ -17,11 +18,12 @@ const (
 
 // prefixes replace the names of a slow sample, because each name costs several commands.
 type prefixes struct {
-	isWanted  bool     // a sample was slow
-	chosenFor []string // the names of the sample
+	isWanted  bool        // a sample was slow
+	chosenFor nameset.Set // the names of the sample
 	list      []string
 	dueAt     time.Time
 	isRefused bool
+	lastTook  time.Duration // of the last sample
 }
 
 // choose updates the list when that is due. The names stay after an error, which the sample then meets too.
@@ -29,12 +31,12 @@ func (p *prefixes) choose(ctx context.Context, b *ibm, queues []string, isVisibl
 	if !p.isWanted {
 		return
 	}
-	names := ibmmq.Generic(queues, ibmmq.MaxNames)
+	names := setOf(queues)
 	isCurrent := p.isRefused || slices.Equal(names, p.chosenFor)
 	if isCurrent && time.Now().Before(p.dueAt) {
 		return
 	}
-	*p = prefixes{isWanted: true, chosenFor: names, dueAt: time.Now().Add(prefixInterval)}
+	*p = prefixes{isWanted: true, lastTook: p.lastTook, chosenFor: names, dueAt: time.Now().Add(prefixInterval)}
 	if len(names) <= fewNames {
 		return
 	}
@@ -49,6 +51,18 @@ func (p *prefixes) choose(ctx context.Context, b *ibm, queues []string, isVisibl
 		}
 	}
 }
+
+// record follows the durations of the samples. A sudden rise may come from new queues under a prefix.
+func (p *prefixes) record(took time.Duration) {
+	isSlow := took > slowTime
+	if isSlow && took > 2*p.lastTook && len(p.list) > 0 {
+		p.dueAt = time.Time{}
+	}
+	p.isWanted, p.lastTook = p.isWanted || isSlow, took
+}
+
+// setOf converts names and patterns without shortening them.
+func setOf(names []string) nameset.Set { return ibmmq.Generic(names, len(names)) }
 
 // dropIfRefused reports whether the queue manager has refused a prefix. The samples then use names again.
 func (p *prefixes) dropIfRefused(sample *ibmmq.Sample) bool {

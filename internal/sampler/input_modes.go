@@ -48,7 +48,7 @@ func inputHandles(ctx context.Context, link *backend.Link, queues []*situations.
 	if err != nil {
 		return nil, err
 	}
-	byBase, err := readInputHandles(ctx, conn, ibmmq.Generic(bases, ibmmq.MaxNames))
+	byBase, err := readInputHandles(ctx, conn, backend.NamesFor(ctx, conn, bases, ibmmq.MaxNames))
 	if err != nil && !backend.IsRefusal(err) {
 		return nil, backend.WrapUnavailable(link, conn, err)
 	}

@@ -56,6 +56,8 @@ type pace struct {
 	wantsMetrics bool         // for the prepared sample
 	failedOn     backend.Conn // the connection of the last sample, if that has failed
 	wokenAt      time.Time
+
+	loggedUnlisted string
 }
 
 // isPrepared reports whether Prepare precedes the samples. Otherwise they must read all that they need.
@@ -245,7 +247,7 @@ func (s *Source) hasTroubledQueue() bool {
 
 // recordSample draws the conclusions from the duration of a sample of IBM MQ.
 func (s *Source) recordSample(sample *ibmmq.Sample, need *ibmmq.Need, at time.Time) {
-	s.prefixes.isWanted = s.prefixes.isWanted || time.Since(at) > slowTime
+	s.prefixes.record(time.Since(at))
 	s.channels.record(sample, need, at)
 	s.alerts.record(sample, at)
 	s.burden.Store(burdenOf(sample, s.alerts.sampled))
@@ -266,7 +268,7 @@ func (s *Source) recordFailure(ctx context.Context, conn backend.Conn, err error
 		return err
 	}
 	s.channels.doubt()
-	s.prefixes.isWanted = true
+	s.prefixes.record(took)
 	s.alerts.isCounted = false
 	s.timeouts.hasOccurred = true
 	if s.timeouts.answers < answersToBlameSample {

@@ -1,6 +1,7 @@
 package sampler
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math"
@@ -26,7 +27,35 @@ func (s *Source) slowdowns() (list []httpapi.Slowdown) {
 			list = append(list, a.slowdown())
 		}
 	}
+	if text := s.unlistedText(); text != "" {
+		list = append(list, httpapi.Slowdown{Text: text, Fix: unlistedFix})
+	}
 	return list
+}
+
+const unlistedFix = "use connect: mqi with a user who may inquire the names of queues, or watch fewer queues"
+
+// unlistedText describes inquiries that use prefixes without regard to their cost, or returns "". runmqsc and mqweb
+// never list names, so they are worth a remark only after a slow sample.
+func (s *Source) unlistedText() string {
+	conn, isIBM := s.conn.(*ibmmq.Conn)
+	if !isIBM {
+		return ""
+	}
+	err := cmp.Or(conn.CoverError(), s.patterns.err)
+	matters := conn.Library() != nil || s.prefixes.isWanted
+	if err == nil || !matters {
+		return ""
+	}
+	return "the names of the queues cannot be listed (" + err.Error() + "), so the daemon asks for prefixes, which may cover many other queues"
+}
+
+// logUnlisted logs that text when it is new. The status lacks it while no sample succeeds.
+func (s *Source) logUnlisted() {
+	if text := s.unlistedText(); text != "" && text != s.pace.loggedUnlisted {
+		s.link.Logger().Warn(text, "fix", unlistedFix)
+		s.pace.loggedUnlisted = text
+	}
 }
 
 func (a *channelAnswer) slowdown() httpapi.Slowdown {
@@ -93,7 +122,7 @@ func burdenOf(sample *ibmmq.Sample, urgent []string) *Burden {
 			most = b
 		}
 	}
-	for _, name := range urgent {
+	for _, name := range ibmmq.Generic(urgent, ibmmq.MaxNames) {
 		if most.Group == situations.GroupQueue && 2*countCovered(sample.Queues, name) > len(sample.Queues) {
 			most.Name = name
 		}

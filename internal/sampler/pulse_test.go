@@ -94,7 +94,7 @@ func TestPulse_IdleCost(t *testing.T) {
 		{5, `queue: "A.*"`, 1},
 		{500, `queue: ["A.*", "B.*"]`, 2},
 		{5000, `queue: ["A.*", "B.*", "C.*", "D.*"]`, 4},
-		{10, `queue: ["A.*", "B.*", "C.*", "D.*", "E.*"]`, 1}, // only * covers five letters
+		{10, `queue: ["A.*", "B.*", "C.*", "D.*", "E.*"]`, 5}, // * would cover the SYSTEM queues
 	} {
 		t.Run(fmt.Sprint(tt.queues), func(t *testing.T) {
 			if tt.queues > 500 && !*largePulse {
@@ -222,7 +222,7 @@ func TestPulse_Obstacle_StopsItUntilMended(t *testing.T) {
 				stop := s.read("A.1", mqi.MQOO_INPUT_SHARED)
 				tt.cause(s)
 				s.start(SourceOptions{}, `queue: "A.?"`)
-				if commands := s.during(50 * time.Second); len(commands) > 4 {
+				if commands := s.during(50 * time.Second); len(commands) > 5 {
 					s.t.Errorf("commands: %q", commands)
 				}
 				s.wantObstacle(tt.want)

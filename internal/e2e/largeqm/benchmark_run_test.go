@@ -1,6 +1,7 @@
 package largeqm
 
 import (
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -42,6 +43,9 @@ func (s *site) measure() (f figures) {
 	if s.row.alerts {
 		alerts.Go(func() { f.queueFull = s.fillQueues() })
 	}
+	if s.row.mingled > 0 {
+		f.protected = s.countProtected()
+	}
 	f.rescues = s.killReaders()
 	alerts.Wait()
 	<-time.After(shortestRun - time.Since(began))
@@ -65,8 +69,12 @@ func (s *site) killReaders() delays {
 		}
 	}
 	var rescues sync.WaitGroup
-	out := make(delays, len(s.queues))
-	for i, queue := range s.queues {
+	dying := s.queues
+	if s.row.deaths != allAtOnce {
+		dying = dying[:deathsInTurn]
+	}
+	out := make(delays, len(dying))
+	for i, queue := range dying {
 		switch s.row.deaths {
 		case inTurn:
 			<-time.After(10*time.Second + time.Duration(random.Int64N(int64(20*time.Second))))
@@ -147,6 +155,17 @@ func (s *site) countSeriesAndSamples() (series map[string]int, samples int) {
 	}
 	s.t.Logf("%d series; %d samples in %v", total, samples, countingTime)
 	return series, samples
+}
+
+func (s *site) countProtected() (n int) {
+	var status struct{ Protection []struct{ State string } }
+	_ = json.Unmarshal([]byte(s.get("/api/v1/status")), &status) // a daemon without a status protects nothing
+	for _, p := range status.Protection {
+		if p.State == "protected" {
+			n++
+		}
+	}
+	return n
 }
 
 func (s *site) peakMiB() int {

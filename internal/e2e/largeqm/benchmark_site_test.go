@@ -73,12 +73,15 @@ func newSite(t *testing.T, r row, b build, seed uint64) *site {
 	other := s.join(network, "QM3", sized(0, 0))
 	t.Cleanup(s.tasks.Wait)
 
-	count := 3
+	count := max(deathsInTurn, r.mingled)
 	if r.deaths == allAtOnce {
 		count = serverQueues
 	}
 	for i := range count {
 		queue := fmt.Sprint("PAY.Q", i+1)
+		if r.mingled > 0 {
+			queue = Queue(i*r.shape.Queues/count) + ".IN"
+		}
 		s.queues = append(s.queues, queue)
 		s.killReader = append(s.killReader, s.addInstance(s.large, queue))
 		s.addInstance(other, queue)

@@ -30,7 +30,7 @@ const (
 	allAtOnce                   // the readers of a server with serverQueues queues
 )
 
-const serverQueues = 32
+const serverQueues, deathsInTurn = 32, 3
 
 // row is a workload of the benchmark.
 type row struct {
@@ -38,6 +38,7 @@ type row struct {
 	shape                            Shape
 	scrape, alerts, console, putRule bool
 	deaths                           timing
+	mingled                          int // so many protected queues have names among those of the shape
 
 	// These are targets.
 	rescue, queueFull time.Duration // a queueFull of 0 requires only that the alert opens
@@ -59,6 +60,9 @@ var rows = []row{
 	{name: "queues2500", shape: sized(2500, 0), alerts: true, rescue: 6 * time.Second, queueFull: 3 * time.Minute},
 	{name: "put1000", shape: sized(1000, 0), putRule: true, rescue: 15 * time.Second},
 	{name: "distant", shape: Shape{Distance: 20 * time.Millisecond}, deaths: allAtOnce, rescue: 40 * time.Second},
+	{name: "among5", shape: sized(3000, 0), mingled: 5, rescue: 4 * time.Second},
+	{name: "among40", shape: sized(3000, 0), mingled: 40, rescue: 10 * time.Second},
+	{name: "among300", shape: sized(3000, 0), mingled: 300, rescue: 40 * time.Second},
 	{name: "tenth", shape: sized(1000, 700), scrape: true, alerts: true, console: true, rescue: 6 * time.Second},
 	{name: "largest", shape: sized(10_000, 7000), scrape: true, alerts: true, console: true, rescue: 6 * time.Second},
 }
@@ -104,6 +108,7 @@ type figures struct {
 	peakMiB            int
 	busyShare          float64
 	blindAlerts        int
+	protected          int            // queues, as the status shows them before the deaths
 	series             map[string]int // by metric
 	samples            int            // in countingTime
 }
@@ -171,6 +176,9 @@ func (r row) checkTargets(t *testing.T, f figures) {
 	t.Helper()
 	if d := f.rescues.longest(); d.took > r.rescue {
 		t.Errorf("%s: a rescue took %v s; the target is %v", r.name, d, r.rescue)
+	}
+	if r.mingled > 0 && (f.protected != r.mingled || f.blindAlerts > 0) {
+		t.Errorf("%s: %d queues are protected, and Blind has fired %d times", r.name, f.protected, f.blindAlerts)
 	}
 	switch d := f.queueFull.longest(); {
 	case d.gaveUp:

@@ -2,6 +2,7 @@ package rule
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/situationd/situationd/situations/internal/formula"
@@ -12,6 +13,8 @@ import (
 type Needs struct {
 	// Queues are the names and patterns of queues, sorted. Patterns may contain * and ?.
 	Queues []string
+	// ClusterPatterns are the patterns in Queues under which rules need only the queues that are in a cluster.
+	ClusterPatterns []string
 	// Aliases are names and patterns under which a queue is protected. If they match an alias, the source must add it
 	// to Row.OtherNames, even if no rule watches that alias.
 	Aliases []string
@@ -79,6 +82,7 @@ type ObservedNeeds struct {
 func (rs *Set) Needs(qmgr string) Needs {
 	n := rs.collectNeeds(qmgr)
 	n.addUrgency(rs, qmgr)
+	n.ClusterPatterns = rs.clusterPatterns(qmgr)
 	observing := slices.DeleteFunc(slices.Clone(rs.Situations), func(s *Situation) bool { return !s.Observe || !s.Runs(qmgr) })
 	if len(observing) == 0 {
 		return n
@@ -173,6 +177,23 @@ func (rs *Set) collectNeeds(qmgr string) Needs {
 	}
 	n.Clustered = n.Clustered || uses&elsewhereBits() != 0
 	return n
+}
+
+// clusterPatterns returns Needs.ClusterPatterns.
+func (rs *Set) clusterPatterns(qmgr string) []string {
+	var inClusters, anywhere []string
+	for _, s := range rs.Situations {
+		if !s.Runs(qmgr) || WatchedGroup(&s.Watch) != formula.GroupQueue {
+			continue
+		}
+		patterns := slices.DeleteFunc(s.Watch.Queue.Included(), func(name string) bool { return !strings.ContainsAny(name, "*?") })
+		if s.Watch.Cluster.Empty() {
+			anywhere = append(anywhere, patterns...)
+		} else {
+			inClusters = append(inClusters, patterns...)
+		}
+	}
+	return slices.DeleteFunc(sortedSet(inClusters), func(pattern string) bool { return slices.Contains(anywhere, pattern) })
 }
 
 // Included returns the names and patterns that a list includes.

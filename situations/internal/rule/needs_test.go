@@ -32,9 +32,10 @@ situations:
 		t.Fatal(problems)
 	}
 	want := rule.Needs{
-		Queues:     []string{"APP.*", "ONE"},
-		Attributes: []string{"QUEUE", "DESCR", "IPPROCS", "MAXDEPTH"},
-		Readers:    true, Clustered: true,
+		Queues:          []string{"APP.*", "ONE"},
+		ClusterPatterns: []string{"APP.*"},
+		Attributes:      []string{"QUEUE", "DESCR", "IPPROCS", "MAXDEPTH"},
+		Readers:         true, Clustered: true,
 		Observed: rule.ObservedNeeds{AlertQueues: []string{"ONE"}, AlertEvery: 5 * time.Minute},
 	}
 	if diff := cmp.Diff(want, rules.Needs("QM2")); diff != "" {
