@@ -224,13 +224,14 @@ func (sb *sampleBuilder) addAliasDefinitions(b *batch, name string) {
 }
 
 // assumesLocal reports whether the first round leaves out the inquiry for an alias of that name. In a sample of many
-// names, that saves a quarter of the commands.
+// names, that saves a third of the replies.
 func (sb *sampleBuilder) assumesLocal(name string) bool {
-	return len(sb.names) > MaxNames && sb.hadOtherType(name, "QALIAS")
+	isFirstRound := sb.replies == 0
+	return isFirstRound && len(sb.names) > MaxNames && !isPattern(name)
 }
 
-// readReplacedQueues makes up for that inquiry where the local queue is gone.
-func (sb *sampleBuilder) readReplacedQueues(ctx context.Context) error {
+// readOmittedAliases makes up for that inquiry where no local queue has the name.
+func (sb *sampleBuilder) readOmittedAliases(ctx context.Context) error {
 	b := sb.newBatch()
 	for _, name := range slices.DeleteFunc(sb.assumedLocal, sb.hasDefinition) {
 		sb.addAliasDefinitions(b, name)

@@ -91,14 +91,14 @@ func TestNames_CostDoesNotDependOnOtherQueues(t *testing.T) {
 		applications
 		sample, pulse cost
 	}{
-		"5 among 3000":     {applications{count: 5, others: 3000}, cost{30, 30}, cost{5, 5}},
+		"5 among 3000":     {applications{count: 5, others: 3000}, cost{30, 35}, cost{5, 5}},
 		"40 among 3000":    {applications{count: 40, others: 3000}, cost{165, 165}, cost{40, 40}},
 		"300 among 3000":   {applications{count: 300, others: 3000}, cost{1205, 1205}, cost{300, 300}},
 		"40 among 40":      {applications{count: 40, others: 40}, cost{25, 300}, cost{4, 40}},
 		"several prefixes": {applications{count: 40, others: 400, prefixes: strings.Fields("A B C D E")}, cost{165, 165}, cost{40, 40}},
-		"inner wildcard":   {applications{count: 5, others: 400, rule: `name: in, queue: "APP.*.IN"`}, cost{30, 30}, cost{5, 5}},
-		"only a cluster":   {applications{count: 5, others: 400, rule: `queue: "APP.*", cluster: C1`}, cost{30, 30}, cost{5, 5}},
-		"others are read":  {applications{count: 40, others: 400, othersAreRead: true}, cost{165, 165}, cost{4, 4}},
+		"inner wildcard":   {applications{count: 5, others: 400, rule: `name: in, queue: "APP.*.IN"`}, cost{30, 35}, cost{5, 5}},
+		"only a cluster":   {applications{count: 5, others: 400, rule: `queue: "APP.*", cluster: C1`}, cost{30, 35}, cost{5, 5}},
+		"others are read":  {applications{count: 40, others: 400, othersAreRead: true}, cost{165, 165}, cost{4, 8}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			onIBM(t, func(s *pulseSite) {
@@ -128,7 +128,7 @@ func TestNames_RescueOfManyQueuesReadsNoOthers(t *testing.T) {
 			}
 		})
 		looker := backend.NewLooker(s.source.link)
-		s.wantCost("looks of the moves", cost{85, 85}, func() {
+		s.wantCost("looks of the moves", cost{85, 125}, func() {
 			for i := range site.count {
 				if look, ok := looker.Look(s.t.Context(), site.queue(i, "IN"), nil); !ok || look.Depth != 1 {
 					t.Errorf("look %d: %+v", i, look)

@@ -369,3 +369,44 @@ func TestLarge_SilentPeerDelaysNoLowering(t *testing.T) {
 		m.setReaders(steady, m.in)
 	})
 }
+
+func TestLarge_OtherQueuesOfThePrefixDelayNoLowering(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		queues           int
+		distance, within time.Duration
+	}{
+		"5":           {5, 0, 4 * time.Second},
+		"40":          {40, 0, 10 * time.Second},
+		"300":         {300, 0, 40 * time.Second},
+		"5, distant":  {5, 20 * time.Millisecond, 20 * time.Second},
+		"40, distant": {40, 20 * time.Millisecond, 40 * time.Second},
+	} {
+		script := func(p *play) {
+			m := monitored{p, p.instances[0], p.instances[0].hosts[0]}
+			m.stopDaemons(m.in)
+			for i := range 3000 {
+				m.check(m.in.run(m.ctx, fmt.Sprintf("DEFINE QLOCAL(%s.OUT%d)", m.site.queue(i%tt.queues), i)))
+			}
+			m.startDaemons(m.in)
+			m.wait(100 * time.Second)
+			if s := m.status(); !isProtected(&s) {
+				m.t.Errorf("the protection is %+v", s.Protection)
+			}
+			m.setBehavior(dead, m.in.readers[:1])
+			m.batch(m.in, 1)
+			m.await("the lowering", tt.within, func() bool { return m.priorityOf(m.in) == 0 })
+			m.wait(20 * time.Second)
+			m.setBehavior(steady, m.in.readers[:1])
+			if long := m.commandsOver(3 * time.Second); len(long) > 0 {
+				m.t.Errorf("a command has read the other queues: %v", long[0])
+			}
+		}
+		t.Run(name, func(t *testing.T) {
+			shape := largeqm.Shape{ReplyTime: largeqm.ReplyTime, Distance: tt.distance}
+			s := site{shape: shape, queues: tt.queues, every: 20 * time.Second, load: 0.002}
+			playOnce(t, &outage{site: s, script: script}, asProtect, phases[0], 1, func(result) {})
+		})
+	}
+}

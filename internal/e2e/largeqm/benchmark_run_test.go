@@ -33,7 +33,7 @@ func (s *site) measure() (f figures) {
 		s.startMonitoring()
 	}
 	<-time.After(settlingTime)
-	if s.row.putRule { // its samples leave the pulses a third of the time, so readers become steady later
+	if s.row.putRule || s.row.mingled > 0 { // their pulses are rarer, so readers become steady later
 		<-time.After(settlingTime)
 	}
 	if s.row.asRelease {
@@ -84,14 +84,27 @@ func (s *site) killReaders() delays {
 		case allAtOnce:
 		}
 		s.killReader[i]()
+		diedAt := time.Now()
 		s.record("death " + queue)
 		s.put(s.large, queue, stranded)
 		rescues.Go(func() {
 			out[i] = timeUntil(rescueLimit, func() bool { return s.happened("rescue " + queue) })
+			if s.row.mingled > 0 && !out[i].gaveUp {
+				out[i] = s.timeUntilLowered(queue, diedAt)
+			}
 		})
 	}
 	rescues.Wait()
 	return out
+}
+
+func (s *site) timeUntilLowered(queue string, diedAt time.Time) delay {
+	for _, c := range s.large.Log(diedAt) {
+		if strings.HasPrefix(c.Text, "ALTER QLOCAL("+queue+") CLWLPRTY(0)") {
+			return delay{took: c.Began.Sub(diedAt) + c.Took}
+		}
+	}
+	return delay{took: rescueLimit, gaveUp: true}
 }
 
 // longCommand returns the running command if it is a long inquiry about channels.

@@ -38,7 +38,7 @@ type row struct {
 	shape                            Shape
 	scrape, alerts, console, putRule bool
 	deaths                           timing
-	mingled                          int // so many protected queues have names among those of the shape
+	mingled                          int // so many protected queues have names among those of the shape; their rescue ends with the lowering
 
 	// These are targets.
 	rescue, queueFull time.Duration // a queueFull of 0 requires only that the alert opens
