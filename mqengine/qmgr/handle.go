@@ -160,6 +160,9 @@ func (ss *sessions) closeHandle(fx *Effects, c *conn, number uint32) {
 		}
 		i++
 	}
+	if h.input != 0 && h.holds(h.locked) {
+		ss.queues.markFailedGet(fx, h.locked)
+	}
 	ss.queues.unlock(fx, h)
 	ss.detach(fx, h)
 	if h.input != 0 && h.queue != nil && h.queue.attr.trigger != trigNone {

@@ -144,11 +144,13 @@ type rareParts struct {
 	payload []byte
 	// dead is the dead-letter header (MQDLH); nil for every other message.
 	dead *deadLetter
+	// failedGet is set if a reader has failed on the message without a backout. It is not in the header.
+	failedGet bool
 }
 
 // pack returns nil if there are no parts.
 func (r rareParts) pack() *rareParts {
-	if len(r.props) == 0 && len(r.head) == 0 && r.payload == nil && r.dead == nil {
+	if len(r.props) == 0 && len(r.head) == 0 && r.payload == nil && r.dead == nil && !r.failedGet {
 		return nil
 	}
 	return new(r)

@@ -22,6 +22,8 @@ type queues struct {
 	commandsTo map[string]int // number of repository commands on transmission queues, by recipient
 	tickets    map[uint64]int // the same commands, counted by repository.Ticket
 
+	failedGets []*message // the stored messages with that mark, oldest first; some may be gone
+
 	chunks  chunkPool
 	headers arena
 	words   interner

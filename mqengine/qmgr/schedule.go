@@ -42,6 +42,7 @@ func (m *Machine) clusterStart(fx *Effects) {
 		}
 	}
 	m.member.records = nil
+	m.queues.restoreFailedGets(m.channels.records[failedGetsKey])
 	m.member.repo.Begin(m.member.membership())
 	m.channels.restoreChannels(fx)
 	m.member.withRepository(fx, func(rx *repository.Effects) { m.member.repo.SetMembership(fx.now, m.member.membership(), rx) })
