@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/mqengine/mqi"
+	"github.com/situationd/situationd/mqengine/repository"
 )
 
 // rerouteStep limits the messages of one backlog that are reallocated in one round of a Step.
@@ -45,7 +46,8 @@ func (ch *channels) reallocateBacklog(fx *Effects, b *backlog) {
 	def, _ := ch.senderDefinition(fx.now, b.key.channel)
 	gone := def == nil
 	left := rerouteStep
-	stay := map[string]bool{} // caches the queues without a better route; thousands of messages may wait for one
+	// Thousands of messages may wait for one queue, so remember the length from which it has no better route.
+	staysFrom := map[string]int{}
 	for _, msg := range b.all() {
 		if !b.waits(msg) {
 			continue // already reallocated with its group
@@ -59,7 +61,7 @@ func (ch *channels) reallocateBacklog(fx *Effects, b *backlog) {
 			}
 			continue
 		}
-		if stay[msg.targetQ()] {
+		if length, ok := staysFrom[msg.targetQ()]; ok && msg.length() >= length {
 			continue
 		}
 		if left <= 0 {
@@ -70,8 +72,10 @@ func (ch *channels) reallocateBacklog(fx *Effects, b *backlog) {
 		if len(group) == 0 {
 			continue // part of the group has already been sent
 		}
-		if stay[msg.targetQ()] = !ch.reallocate(fx, b, group); !stay[msg.targetQ()] {
+		if ch.reallocate(fx, b, group) {
 			left -= len(group)
+		} else {
+			staysFrom[msg.targetQ()] = longestOf(group)
 		}
 	}
 }
@@ -129,6 +133,8 @@ func (ch *channels) disposeOfStranded(fx *Effects, q *queue, msg *message) {
 func (ch *channels) reallocate(fx *Effects, b *backlog, group []*message) bool {
 	q, first := b.key.queue, group[0]
 	rq := routeRequest{Name: first.targetQ(), Bind: bindNotFixed, Deadline: true, Peek: true}
+	length := longestOf(group)
+	rq.Takes = func(host *repository.Record) bool { return ch.carries(host, length) }
 	if to := ch.resolver.route(fx, rq); !ch.isBetterRoute(fx.now, &to, b) {
 		return false
 	}
@@ -158,6 +164,22 @@ func (ch *channels) reallocate(fx *Effects, b *backlog, group []*message) bool {
 		return false
 	}
 	return true
+}
+
+// carries reports whether a message fits a cluster channel. A longer one could stop that channel too.
+func (ch *channels) carries(host *repository.Record, length int) bool {
+	limit := host.Workload.MaxMsgL
+	if s := ch.senders[host.Name]; s != nil {
+		limit = leastLimit(limit, s.machine.AgreedMaxMsgL())
+	}
+	return limit == 0 || length <= limit
+}
+
+func longestOf(group []*message) (length int) {
+	for _, msg := range group {
+		length = max(length, msg.length())
+	}
+	return length
 }
 
 // admitsGroup reports whether a queue accepts all messages of a group.

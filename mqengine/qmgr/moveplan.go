@@ -13,10 +13,7 @@ import (
 // chooseTarget routes a message or group. Messages in MoveReq.Only go to their planned target as long as it
 // accepts them. The plan has already counted that choice for workload balancing.
 func (ss *sessions) chooseTarget(fx *Effects, v *move, group []*message) routeResult {
-	longest := 0
-	for _, msg := range group {
-		longest = max(longest, msg.length())
-	}
+	longest := longestOf(group)
 	route := func(only string) routeResult {
 		v.room.full, v.room.oversize = false, api.Oversize{}
 		return ss.resolver.route(fx, routeRequest{

@@ -222,6 +222,10 @@ func (m *Member) conname() string {
 	return host + "(" + port + ")"
 }
 
+// anyLength is the largest MAXMSGL. A message stops its channel if it is too long for that or for its queue, and
+// also for the dead-letter queue.
+const anyLength = "MAXMSGL(104857600)"
+
 // Definitions returns the commands that make a queue manager a member: its role, its receiver, and its
 // senders. A full repository gets a sender to every other full repository; other members get one to the
 // first.
@@ -231,7 +235,7 @@ func (f *File) Definitions(m *Member) []string {
 		out = append(out, "ALTER QMGR REPOS('"+f.Cluster+"')")
 	}
 	define := func(to *Member, kind string) {
-		out = append(out, "DEFINE CHANNEL('"+to.Channel()+"') CHLTYPE("+kind+") TRPTYPE(TCP) CONNAME('"+to.conname()+"') CLUSTER('"+f.Cluster+"')")
+		out = append(out, "DEFINE CHANNEL('"+to.Channel()+"') CHLTYPE("+kind+") TRPTYPE(TCP) CONNAME('"+to.conname()+"') CLUSTER('"+f.Cluster+"') "+anyLength)
 	}
 	define(m, "CLUSRCVR")
 	for i := range f.Members {
@@ -242,5 +246,5 @@ func (f *File) Definitions(m *Member) []string {
 			}
 		}
 	}
-	return out
+	return append(out, "ALTER QLOCAL(SYSTEM.DEAD.LETTER.QUEUE) "+anyLength)
 }

@@ -41,7 +41,7 @@ func Judge(views []*View) *Report {
 		r.aliasTargets(v, known)
 		r.membership(v)
 		r.systemQueues(v)
-		r.messageLength(v)
+		r.messageLength(v, views)
 		r.levers(v)
 	}
 	return r

@@ -3,7 +3,6 @@ package clusterlint
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/situationd/situationd/situations"
@@ -148,29 +147,6 @@ func (r *Report) aliasTargets(v *View, known []*cluster) {
 				Severity: Error, Check: "alias-target", QMgr: v.QMgr, Object: name,
 				Reason:      fmt.Sprintf("the clustered alias %s has TARGET(%s), and there is no such queue", name, base),
 				Consequence: "other members send it messages, which become dead letters here; define the queue or correct TARGET",
-			})
-		}
-	}
-}
-
-// messageLength finds cluster queues that accept longer messages than the channel to them.
-func (r *Report) messageLength(v *View) {
-	for _, c := range v.Channels {
-		limit, _ := strconv.Atoi(c["MAXMSGL"]) // 0 stands for the queue manager's limit
-		if c["CHLTYPE"] != "CLUSRCVR" || c["CLUSTER"] == "" || limit == 0 {
-			continue
-		}
-		var longer []string
-		for _, q := range v.Queues {
-			if n, _ := strconv.Atoi(q["MAXMSGL"]); n > limit && q["CLUSTER"] == c["CLUSTER"] {
-				longer = append(longer, q["QUEUE"])
-			}
-		}
-		if len(longer) > 0 {
-			r.add(Finding{
-				Severity: Warning, Check: "message-length", Cluster: c["CLUSTER"], QMgr: v.QMgr, Object: c["CHANNEL"],
-				Reason:      fmt.Sprintf("the CLUSRCVR %s has MAXMSGL(%d), less than %s", c["CHANNEL"], limit, named(longer)),
-				Consequence: "a longer message becomes a dead letter at its sender; raise MAXMSGL of the channel, and of the senders' transmission queues",
 			})
 		}
 	}
