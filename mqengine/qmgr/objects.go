@@ -180,6 +180,9 @@ func (ds *definitions) objectChanged(fx *Effects, before, after *object.Object) 
 	case after == nil && k.IsChannel():
 		ds.channels.forgetChannel(fx, o)
 	}
+	if changesLocalWorkload(before, after) {
+		ds.member.events.workloadChanged(fx)
+	}
 	if o.Kind() == object.QMgr {
 		// CLWLUSEQ and CLWLMRUC affect every workload choice.
 		ds.member.clusterChanged(fx)

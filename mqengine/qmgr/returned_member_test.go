@@ -58,3 +58,42 @@ func TestCluster_WeightsHoldWhileChannelsRest(t *testing.T) {
 		t.Errorf("QM2 and QM3 get %s, want 15 5", got)
 	}
 }
+
+func TestCluster_EligibleInstanceGetsItsShare(t *testing.T) {
+	t.Parallel()
+	const queue, channel = "ALTER QLOCAL(DCQ1) ", "ALTER CHANNEL(TO.QM2) CHLTYPE(CLUSRCVR) "
+	for _, c := range []struct{ before, after string }{
+		{queue + "CLWLUSEQ(LOCAL)", queue + "CLWLUSEQ(ANY)"},
+		{"ALTER QMGR CLWLUSEQ(LOCAL)", "ALTER QMGR CLWLUSEQ(ANY)"},
+		{"ALTER QMGR CLWLMRUC(1)", "ALTER QMGR CLWLMRUC(9)"},
+		{queue + "PUT(DISABLED)", queue + "PUT(ENABLED)"},
+		{queue + "CLWLRANK(1)", queue + "CLWLRANK(0)"},
+		{queue + "CLWLPRTY(1)", queue + "CLWLPRTY(0)"},
+		{channel + "CLWLRANK(1)", channel + "CLWLRANK(0)"},
+		{channel + "CLWLPRTY(1)", channel + "CLWLPRTY(0)"},
+		{"SUSPEND QMGR CLUSTER(C1)", "RESUME QMGR CLUSTER(C1)"},
+		{queue + "CLUSTER(' ')", queue + "CLUSTER(C1)"},
+		{"DELETE QLOCAL(DCQ1)", "DEFINE QLOCAL(DCQ1) CLUSTER(C1) DEFBIND(NOTFIXED) DEFPSIST(YES)"},
+	} {
+		w, _, qm2, qm3 := threeMembers(t)
+		send := func(from *netNode, n int) {
+			h := from.openNotFixed("DCQ1")
+			from.putMany(h, "m", n)
+			from.call(CloseReq{Handle: h})
+			w.pass(time.Second)
+		}
+		qm3.ok("ALTER QMGR CLWLUSEQ(ANY)")
+		qm2.ok("ALTER QMGR CLWLUSEQ(ANY)", c.before)
+		for _, from := range w.nodes {
+			send(from, 100)
+		}
+		qm2.ok(c.after)
+		for _, from := range w.nodes {
+			clearAt("DCQ1", qm2, qm3)
+			send(from, 60)
+			if got := depths("DCQ1", qm2, qm3); got != "30 30" {
+				t.Errorf("after %s on QM2, the messages of %s divide into %s", c.after, from.name, got)
+			}
+		}
+	}
+}

@@ -161,6 +161,8 @@ func (rs *resolver) choose(fx *Effects, rq *routeRequest) (routeResult, *queue) 
 		chosen = shown
 	case winner < 0:
 		return routeResult{Reason: reason}, nil
+	case chosen.Local && prefersLocal(&req):
+		// Nothing was balanced. If this counted, the other instances would later get every message until they caught up.
 	default:
 		rs.count(rq, chosen)
 	}
@@ -172,6 +174,19 @@ func (rs *resolver) choose(fx *Effects, rq *routeRequest) (routeResult, *queue) 
 		found.DefBind = defBind
 	}
 	return found, nil
+}
+
+func prefersLocal(req *workload.Request) bool { return !req.UseAny || req.FromCluster }
+
+// changesLocalWorkload reports whether an ALTER has changed an input of the workload algorithm that the repository
+// does not have.
+func changesLocalWorkload(before, after *object.Object) bool {
+	if before == nil || after == nil {
+		return false
+	}
+	return slices.ContainsFunc([]string{"CLWLUSEQ", "CLWLMRUC"}, func(keyword string) bool {
+		return before.Has(keyword) && before.Str(keyword) != after.Str(keyword)
+	})
 }
 
 // mustCatchUp reports whether an open must wait until the repository has caught up. A message that
