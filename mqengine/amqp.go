@@ -85,7 +85,7 @@ func (p *amqpPort) post(it item) {
 }
 
 func (p *amqpPort) deliver(rep local.Reply) {
-	p.reply(protocol.Reply{Tag: rep.Tag, Reason: rep.Reason, Result: rep.Result, Body: rep.Body})
+	p.reply(protocol.Reply{Tag: rep.Tag, Reason: rep.Reason, Detail: rep.Detail, Result: rep.Result, Body: rep.Body})
 }
 
 func (p *amqpPort) lost(error) {

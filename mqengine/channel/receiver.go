@@ -42,7 +42,11 @@ const (
 	Refused
 	PassedOn // forwarded to another queue manager
 	SentBack // being returned to the queue from which it was moved
+	Wait     // like Retry, but for as long as it takes: it uses up no attempt
 )
+
+// waitInterval is the pause after the outcome Wait.
+const waitInterval = 50 * time.Millisecond
 
 func (o Outcome) taken() bool { return o != Retry && o != Refused }
 
@@ -284,6 +288,10 @@ func (r *Receiver) deliver(now time.Time, fx *Effects, m *Message) bool {
 	final := r.attempts >= r.p.MRRty
 	outcome, reason := r.sink.Deliver(m, final)
 	switch {
+	case outcome == Wait:
+		r.status = mqi.MQCHS_PAUSED
+		r.retryAt = now.Add(waitInterval)
+		return false
 	case outcome == Retry && !final:
 		r.attempts++
 		r.status = mqi.MQCHS_PAUSED

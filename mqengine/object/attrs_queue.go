@@ -46,7 +46,7 @@ var queueAttrs = []Attr{
 	{Keyword: "ALTTIME", Kinds: allKinds, Type: String, MaxLen: 8, ReadOnly: true, Cluster: true, Doc: "Time of the last change, hh.mm.ss, in the host's zone."},
 	{Keyword: "CRDATE", Kinds: storedQueues | Of(QMgr), Type: String, MaxLen: 12, ReadOnly: true, Doc: "Date of the creation."},
 	{Keyword: "CRTIME", Kinds: storedQueues | Of(QMgr), Type: String, MaxLen: 8, ReadOnly: true, Doc: "Time of the creation."},
-	{Keyword: "CUSTOM", Kinds: allQueues | Of(QMgr), Type: String, MaxLen: 128, Idle: "nothing reads the settings in it", Doc: "Reserved for settings of later releases; kept and shown."},
+	{Keyword: "CUSTOM", Kinds: allQueues | Of(QMgr), Type: String, MaxLen: 128, Idle: "nothing reads the settings in it", Doc: "CAPEXPRY(n) of a queue; NPMEMORY(n), a queue manager's MiB for nonpersistent messages. Other settings are kept and shown."},
 
 	{Keyword: "PUT", Kinds: allQueues, Type: Enum, Values: disEnabled, Default: "ENABLED", Cluster: true,
 		Doc: "Whether messages may be put. The cluster learns it, so putters elsewhere avoid a disabled instance."},

@@ -287,10 +287,8 @@ func (o *Object) Lack(keyword string) *Lack {
 	if a.Keyword == "NPMSPEED" && o.kind == Receiver && !o.IsDefault(keyword) {
 		return &Lack{Keyword: a.Keyword, Value: o.Str(keyword), Why: "only NPMSPEED of the sender counts"}
 	}
-	if a.Keyword == "CUSTOM" {
-		if _, rest := o.customExpiry(); rest == "" {
-			return nil
-		}
+	if a.Keyword == "CUSTOM" && o.unreadCustom() == "" {
+		return nil
 	}
 	if a.Absent == "" && a.Idle == "" || o.IsDefault(keyword) {
 		return nil

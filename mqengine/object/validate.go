@@ -46,7 +46,7 @@ func (o *Object) validateQMgr() error {
 	if o.both("REPOS", "REPOSNL") {
 		return &Conflict{ID: "AMQ8432E", Text: "You are not allowed to set both the REPOS and REPOSNL fields."}
 	}
-	return nil
+	return o.validateMemory()
 }
 
 func (o *Object) validateQueue() error {

@@ -60,7 +60,7 @@ func (ss *sessions) makeTemporary(fx *Effects) (*queue, mqi.Reason) {
 // putForAMQP implements call.Put.
 func (ss *sessions) putForAMQP(fx *Effects, c *conn, tag uint64, req *call.Put, last bool) {
 	if req.Handle == 0 && ss.catalog.isReserved(req.OD.ObjectName, req.OD.ObjectQMgrName) {
-		ss.refusePut(fx, c, tag, &req.PutReq, mqi.MQRC_NOT_AUTHORIZED)
+		ss.refusePut(fx, c, tag, &req.PutReq, refusal{reason: mqi.MQRC_NOT_AUTHORIZED})
 		return
 	}
 	ss.put(fx, c, tag, &req.PutReq, last)

@@ -168,7 +168,8 @@ func (k *catalog) qmgrObject() *object.Object { return k.qmgr }
 // limits are the attributes of the queue manager that calls are checked against.
 type limits struct {
 	maxHandles, maxUncommitted, maxMsgL int
-	maxPropL                            int // -1 for no limit
+	maxPropL                            int   // -1 for no limit
+	memory                              int64 // bytes for nonpersistent messages
 	monQ, monQNone                      bool
 	perfmEvents, inhibitEvents          bool
 	configEvents                        bool
@@ -185,8 +186,8 @@ func (k *catalog) setQMgr(o *object.Object) {
 	monQ := o.Str("MONQ")
 	k.limits = limits{
 		maxHandles: o.Int("MAXHANDS"), maxUncommitted: o.Int("MAXUMSGS"), maxMsgL: o.Int("MAXMSGL"),
-		maxPropL: o.Int("MAXPROPL"),
-		monQ:     monQ != "OFF" && monQ != "NONE", monQNone: monQ == "NONE",
+		maxPropL: o.Int("MAXPROPL"), memory: o.NonpersistentMemory(),
+		monQ: monQ != "OFF" && monQ != "NONE", monQNone: monQ == "NONE",
 		perfmEvents: o.Str("PERFMEV") == "ENABLED", inhibitEvents: o.Str("INHIBTEV") == "ENABLED", trigInt: o.Int("TRIGINT"),
 		configEvents: o.Str("CONFIGEV") == "ENABLED", deadQ: o.Str("DEADQ"), defXmitQ: o.Str("DEFXMITQ"),
 	}

@@ -236,6 +236,9 @@ func (r *receiver) Deliver(cm *channel.Message, final bool) (channel.Outcome, mq
 	if source != nil && source.back != mqi.MQRC_NONE && source.qmgr == ch.catalog.name && ch.returnToSource(r.out, msg, source.back) == mqi.MQRC_NONE {
 		return channel.Delivered, mqi.MQRC_NONE
 	}
+	if source == nil && ch.queues.lacksMemoryForArrival(msg) {
+		return channel.Wait, mqi.MQRC_Q_SPACE_NOT_AVAILABLE
+	}
 	reason := r.putArrived(msg)
 	switch {
 	case reason == mqi.MQRC_NONE && msg.moved != nil:

@@ -8,6 +8,9 @@ import (
 // A message that is not bound is resolved again, so it is forwarded to another instance if the local one
 // is now put-inhibited. On failure the message is unchanged, and the caller can dead-letter it.
 func (ch *channels) deliver(fx *Effects, msg *message) mqi.Reason {
+	if ch.queues.lacksMemoryForArrival(msg) {
+		return mqi.MQRC_Q_SPACE_NOT_AVAILABLE
+	}
 	to, reason := ch.resolver.resolveArrival(resolving{fx: fx, last: true}, msg)
 	if reason != mqi.MQRC_NONE {
 		return reason

@@ -48,6 +48,10 @@ func (r *receiver) putArrived(msg *message) mqi.Reason {
 func (r *receiver) joinGroup(msg *message, refusal mqi.Reason, first bool) bool {
 	switch refusal {
 	case mqi.MQRC_PUT_INHIBITED, mqi.MQRC_CLUSTER_PUT_INHIBITED, mqi.MQRC_Q_FULL, mqi.MQRC_MSG_TOO_BIG_FOR_Q:
+	case mqi.MQRC_Q_SPACE_NOT_AVAILABLE:
+		if msg.persistent() { // the disk may be full
+			return false
+		}
 	default:
 		return false
 	}

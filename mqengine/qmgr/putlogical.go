@@ -109,6 +109,9 @@ func (ss *sessions) putSegments(fx *Effects, unit *unitOfWork, q *queue, msg *me
 	case len(unit.entries)+n > ss.catalog.limits.maxUncommitted:
 		return mqi.MQRC_SYNCPOINT_LIMIT_REACHED
 	}
+	if reason := ss.queues.checkPending(msg.pendingBytes()); reason != mqi.MQRC_NONE {
+		return reason
+	}
 	whole := msg.md.group()
 	last := whole.MsgFlags&mqi.MQMF_LAST_SEGMENT != 0 || whole.MsgFlags&mqi.MQMF_SEGMENT == 0
 	if whole.GroupId.IsZero() {

@@ -17,6 +17,7 @@ type queues struct {
 	seq        uint64 // highest seq assigned to a message on any queue
 	spaceLow   bool
 	spaceRoom  int64   // bytes that may be written before disk space is low; 0 if unknown
+	memory     int64   // the footprints of all nonpersistent messages
 	pending    pending // total of all units of work
 	moves      moveRuns
 	commandsTo map[string]int // number of repository commands on transmission queues, by recipient
@@ -157,6 +158,7 @@ func (qs *queues) insert(q *queue, msg *message) {
 	q.nonEmpty |= 1 << msg.lane
 	q.bytes += int64(msg.body.Len)
 	qs.countCommand(msg, 1)
+	qs.countMemory(msg, 1)
 	if msg.expiresAt != 0 {
 		q.expiring++
 	}
@@ -186,6 +188,7 @@ func (qs *queues) extract(q *queue, msg *message) {
 	}
 	q.bytes -= int64(msg.body.Len)
 	qs.countCommand(msg, -1)
+	qs.countMemory(msg, -1)
 	if msg.expiresAt != 0 {
 		q.expiring--
 	}

@@ -140,7 +140,11 @@ func (ss *sessions) runQueued(fx *Effects, c *conn) {
 }
 
 func (c *conn) reply(fx *Effects, tag uint64, reason mqi.Reason, result any) {
-	r := Reply{Conn: c.id, Tag: tag, Reason: reason, Result: result}
+	c.replyWithDetail(fx, tag, reason, result, "")
+}
+
+func (c *conn) replyWithDetail(fx *Effects, tag uint64, reason mqi.Reason, result any, detail string) {
+	r := Reply{Conn: c.id, Tag: tag, Reason: reason, Result: result, Detail: detail}
 	switch reason {
 	case mqi.MQRC_NONE:
 	case mqi.MQRC_TRUNCATED_MSG_ACCEPTED, mqi.MQRC_TRUNCATED_MSG_FAILED, mqi.MQRC_PRIORITY_EXCEEDS_MAXIMUM:

@@ -3,6 +3,7 @@ package rest
 import (
 	"encoding/json"
 	"net/http"
+	"strconv"
 
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -26,6 +27,11 @@ var (
 	errNoSuchURL = &fault{status: http.StatusNotFound, id: "MQWB0007E", text: "There is no such resource.", action: "Check the URL: /ibmmq/rest/v3/admin/action/qmgr/QM/mqsc runs MQSC."}
 	errMethod    = &fault{status: http.StatusMethodNotAllowed, id: "MQWB0005E", text: "The resource does not take this HTTP method."}
 )
+
+var errTooManyWait = &fault{
+	status: http.StatusServiceUnavailable, id: "MQWB0009E", reason: mqi.MQRC_MAX_CONNS_LIMIT_REACHED,
+	text: strconv.Itoa(maxWaitingGets) + " gets are waiting, which is the limit.", action: "Try again later, or use fewer readers.",
+}
 
 func badRequest(id, text, action string) *fault {
 	return &fault{status: http.StatusBadRequest, id: id, text: text, action: action}

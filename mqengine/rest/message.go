@@ -229,6 +229,13 @@ func (s *Server) get(ctx context.Context, c *call, conn mqengine.Conn) *fault {
 		wait = min(time.Duration(ms)*time.Millisecond, maxMessageWait)
 		_ = http.NewResponseController(c.w).SetWriteDeadline(time.Now().Add(wait + 2*bodyTimeout)) // unsupported by the response recorder in tests
 	}
+	if wait > 0 {
+		defer s.waitingGets.Add(-1)
+		if s.waitingGets.Add(1) > maxWaitingGets {
+			c.w.Header().Set("Connection", "close") // an idle connection would keep its place
+			return errTooManyWait
+		}
+	}
 	msg, h, f := c.peek(ctx, conn, mqi.MQOO_INPUT_SHARED, mqi.MQGMO_LOCK, wait)
 	if f != nil || msg == nil {
 		if f == nil {

@@ -10,6 +10,7 @@ import (
 	"os/user"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -21,14 +22,15 @@ import (
 
 // Limits of the server.
 const (
-	maxConns      = 256
-	maxHeader     = 32 << 10
-	maxCommand    = 64 << 10 // bytes of a request that carries a command
-	headerTimeout = 10 * time.Second
-	bodyTimeout   = time.Minute // for reading a request and for writing its response
-	idleTimeout   = 2 * time.Minute
-	stopTimeout   = 3 * time.Second
-	remoteWait    = 30 * time.Second // for a reply from another queue manager, as in mqweb
+	maxConns       = 1024
+	maxWaitingGets = maxConns / 2 // so that producers still get a connection
+	maxHeader      = 32 << 10
+	maxCommand     = 64 << 10 // bytes of a request that carries a command
+	headerTimeout  = 10 * time.Second
+	bodyTimeout    = time.Minute // for reading a request and for writing its response
+	idleTimeout    = 2 * time.Minute
+	stopTimeout    = 3 * time.Second
+	remoteWait     = 30 * time.Second // for a reply from another queue manager, as in mqweb
 )
 
 // applTag is the APPLTAG of the server's connections.
@@ -54,8 +56,9 @@ type Options struct {
 
 // Server answers the requests for one queue manager.
 type Server struct {
-	opt    Options
-	logins logins
+	opt         Options
+	logins      logins
+	waitingGets atomic.Int32
 }
 
 // New returns a Server. Run it with Serve, or use it as the handler of an http.Server.

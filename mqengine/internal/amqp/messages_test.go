@@ -190,3 +190,21 @@ func TestSend_RefusalsHaveMQsReason(t *testing.T) {
 		wantRefusal(t, unconfirmed.Send(t.Context(), durable("second"), nil), codec.LimitExceeded, mqi.MQRC_Q_FULL)
 	})
 }
+
+func TestSend_NonpersistentMessagesHaveABudget(t *testing.T) {
+	onMember(t, func(t *testing.T, m *member) {
+		m.mqsc("ALTER QMGR CUSTOM('NPMEMORY(1)')")
+		a, text := m.app(nil), strings.Repeat("x", 600_000)
+		check(a.send("IN", &goamqp.Message{Value: text}))
+		err := a.send("IN", &goamqp.Message{Value: text})
+		wantRefusal(t, err, codec.LimitExceeded, mqi.MQRC_Q_SPACE_NOT_AVAILABLE)
+		if !strings.Contains(fmt.Sprint(err), "1 MiB") {
+			t.Errorf("the refusal lacks the limit: %v", err)
+		}
+		check(a.send("IN", durable(text)))
+		a.take("IN")
+		settle()
+		check(a.send("IN", &goamqp.Message{Value: text}))
+		m.shows("QSTATUS(IN)", "CURDEPTH(2)")
+	})
+}

@@ -1,6 +1,8 @@
 package protocol
 
 import (
+	"cmp"
+
 	"github.com/situationd/situationd/mqengine/internal/amqp/codec"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -38,11 +40,16 @@ var meanings = map[mqi.Reason]struct {
 
 // refusal turns one of MQ's reasons into an error.
 func refusal(operation, address string, reason mqi.Reason) *codec.Error {
+	return detailedRefusal(operation, address, reason, "")
+}
+
+// detailedRefusal prefers the queue manager's own explanation to the general advice.
+func detailedRefusal(operation, address string, reason mqi.Reason, detail string) *codec.Error {
 	meaning, ok := meanings[reason]
 	if !ok {
 		meaning.condition, meaning.advice = codec.NotAllowed, "check the queue's definition"
 	}
-	return codec.Errorf(meaning.condition, "%s %s: %s: %s", operation, address, reason.Error(), meaning.advice)
+	return codec.Errorf(meaning.condition, "%s %s: %s: %s", operation, address, reason.Error(), cmp.Or(detail, meaning.advice))
 }
 
 // isFatal reports whether a reason means that the session has no working connection to the queue manager.

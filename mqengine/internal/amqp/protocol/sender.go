@@ -179,7 +179,7 @@ func (s *session) put(l *link, in *incoming, payload []byte) *codec.Error {
 			t.answeredPuts++
 		}
 		if r.Result == nil {
-			s.reject(l, in, refusal("put to", address, r.Reason))
+			s.reject(l, in, detailedRefusal("put to", address, r.Reason, r.Detail))
 			return
 		}
 		s.conclude(in, outcomeOf(call.Commit))

@@ -25,6 +25,7 @@ type Reply struct {
 	Session SessionID
 	Tag     uint64
 	Reason  mqi.Reason
+	Detail  string // the limit behind Reason; may be blank
 	Result  any
 	Body    []byte // of a get; it is not changed
 }

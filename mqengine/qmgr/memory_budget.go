@@ -1,0 +1,43 @@
+package qmgr
+
+// Nonpersistent messages exist only in memory, so they share a budget. It applies where messages enter: to the puts
+// of applications, and to receiving channels. A message that only changes its queue always fits.
+
+// The memory that a message and each of its properties need beside their data, roughly.
+const (
+	messageOverhead  = 256
+	propertyOverhead = 64
+)
+
+// footprint returns the bytes that a nonpersistent message takes from the budget.
+func (msg *message) footprint() int64 {
+	size := messageOverhead + msg.body.Len + len(msg.head())
+	for _, p := range msg.props() {
+		size += propertyOverhead + len(p.Name) + len(p.Value)
+	}
+	return int64(size)
+}
+
+// countMemory runs with 1 when a message enters a queue, and with -1 when it leaves.
+func (qs *queues) countMemory(msg *message, sign int64) {
+	if !msg.persistent() {
+		qs.memory += sign * msg.footprint()
+	}
+}
+
+// staysInMemory reports whether a message would be nonpersistent on q, which may be nil.
+func (msg *message) staysInMemory(q *queue) bool {
+	isTemporary := q != nil && q.attr.temporary
+	return isTemporary || !msg.persistent()
+}
+
+// lacksMemoryForPut reports whether an application's message would exceed the budget.
+func (qs *queues) lacksMemoryForPut(q *queue, msg *message) bool {
+	return msg.staysInMemory(q) && qs.memory+msg.footprint() > qs.catalog.limits.memory
+}
+
+// lacksMemoryForArrival is the test for a channel, which may exceed the budget by one message. Otherwise a message above
+// the budget would wait for ever, and so would two queue managers that are full of messages for each other.
+func (qs *queues) lacksMemoryForArrival(msg *message) bool {
+	return qs.memory > qs.catalog.limits.memory && msg.staysInMemory(qs.catalog.localBase(msg.targetQ()))
+}

@@ -1,0 +1,50 @@
+package qmgr
+
+import (
+	"fmt"
+
+	"github.com/situationd/situationd/mqengine/mqi"
+	"github.com/situationd/situationd/mqengine/store"
+)
+
+// refusal is the result of an application's put. The zero value is success.
+type refusal struct {
+	reason mqi.Reason
+	limit  string // the limit that was reached, and what to do; may be blank
+}
+
+// refusePut fails a put and drops its body.
+func (ss *sessions) refusePut(fx *Effects, c *conn, tag uint64, req *PutReq, r refusal) {
+	if r.reason == mqi.MQRC_MSG_TOO_BIG_FOR_Q_MGR {
+		r.limit = describeLength(req.Body.Len, "the queue manager", ss.catalog.limits.maxMsgL)
+	}
+	discard(fx, *req)
+	c.replyWithDetail(fx, tag, r.reason, nil, r.limit)
+}
+
+func describeLength(length int, object string, limit int) string {
+	return fmt.Sprintf("the message has %d bytes, and %s has MAXMSGL(%d); raise MAXMSGL", length, object, limit)
+}
+
+func (qs *queues) memoryRefusal() refusal {
+	return refusal{mqi.MQRC_Q_SPACE_NOT_AVAILABLE, fmt.Sprintf(
+		"nonpersistent messages would exceed their %d MiB of memory; try again later, or raise that with ALTER QMGR CUSTOM('NPMEMORY(MiB)')",
+		qs.catalog.limits.memory>>20)}
+}
+
+// refusalBy adds the limit to the reason for which a queue has refused a message.
+func refusalBy(q *queue, msg *message, reason mqi.Reason) refusal {
+	r := refusal{reason: reason}
+	switch {
+	case reason == mqi.MQRC_Q_FULL:
+		r.limit = fmt.Sprintf("%s has MAXDEPTH(%d); try again later, or raise MAXDEPTH", q.name, q.attr.maxDepth)
+	case reason == mqi.MQRC_MSG_TOO_BIG_FOR_Q:
+		r.limit = describeLength(msg.length(), q.name, q.attr.maxMsgL)
+	case reason != mqi.MQRC_Q_SPACE_NOT_AVAILABLE:
+	case q.bytes+int64(msg.length()) > q.attr.maxBytes:
+		r.limit = fmt.Sprintf("%s has MAXFSIZE(%s); try again later, or raise MAXFSIZE", q.name, q.def.Str("MAXFSIZE"))
+	default:
+		r.limit = fmt.Sprintf("the queue manager's disk has no room above its reserve, by default %d MiB; free space there", store.DefaultReserve>>20)
+	}
+	return r
+}
