@@ -73,7 +73,7 @@ type QueueManager struct {
 func Start(ctx context.Context, o Options) (*QueueManager, error) {
 	q, err := assemble(ctx, o.withDefaults())
 	if err != nil {
-		return nil, err
+		return nil, withSpaceAdvice(err)
 	}
 	q.launch()
 	select {
@@ -293,7 +293,7 @@ func (q *QueueManager) supervise() {
 		if f := (*fault)(nil); errors.As(q.endCause, &f) {
 			q.logf("AMQ6118E", "Internal error: %v: %s", f.value, f.stack)
 		}
-		q.err = fmt.Errorf("queue manager %s: %w", q.name, q.endCause)
+		q.err = fmt.Errorf("queue manager %s: %w", q.name, withSpaceAdvice(q.endCause))
 	}
 	if q.endCause == nil {
 		q.endChannels()

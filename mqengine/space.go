@@ -2,7 +2,9 @@ package mqengine
 
 import (
 	"errors"
+	"fmt"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -20,6 +22,7 @@ const (
 type spaceGauge struct {
 	low      atomic.Bool   // the reserve is reached
 	room     atomic.Int64  // bytes left above the reserve; 0 if unknown
+	used     atomic.Int32  // percent of the disk; 0 if unknown
 	check    chan struct{} // holds a token when spaceBytes were written
 	written  int           // bytes since the last token; committer only
 	reported qmgr.Space    // the last state passed to the machine; actor only
@@ -43,7 +46,7 @@ func (g *spaceGauge) wrote(bytes int) {
 // report passes a changed disk state to the machine before the turn's events. It bypasses the mailbox, because
 // the puts queued there could exceed the reserve.
 func (g *spaceGauge) report(now time.Time, m *qmgr.Machine, fx *qmgr.Effects) {
-	if is := (qmgr.Space{Low: g.low.Load(), Room: g.room.Load()}); is != g.reported {
+	if is := (qmgr.Space{Low: g.low.Load(), Room: g.room.Load(), Used: int(g.used.Load())}); is != g.reported {
 		g.reported = is
 		m.Step(now, is, fx)
 	}
@@ -92,6 +95,9 @@ func (q *QueueManager) checkDisk() {
 	if s, ok := q.store.(interface{ Room() int64 }); ok {
 		q.actor.space.room.Store(s.Room())
 	}
+	if s, ok := q.store.(interface{ Used() int }); ok {
+		q.actor.space.used.Store(int32(s.Used()))
+	}
 	if low != q.actor.space.low.Swap(low) {
 		q.logSpaceChange(low, err)
 		q.mailbox.post(item{}) // trigger a turn, which reports the change to the machine
@@ -104,4 +110,13 @@ func (q *QueueManager) logSpaceChange(low bool, err error) {
 		return
 	}
 	q.logf(mqi.SpaceEnough, "There is enough free disk space again, puts are accepted.")
+}
+
+// withSpaceAdvice adds the remedy to an error that comes from a full disk.
+func withSpaceAdvice(err error) error {
+	if !errors.Is(err, syscall.ENOSPC) && !errors.Is(err, syscall.EDQUOT) {
+		return err
+	}
+	return fmt.Errorf("%w; free more than %d MiB on that disk or enlarge it, and start the queue manager again. "+
+		"Delete nothing in its folder, which still has all committed messages", err, store.DefaultReserve>>20)
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 
 	"github.com/hashicorp/go-hclog"
@@ -128,4 +129,43 @@ func TestQueueManager_SpaceCheckFails_StateIsKept(t *testing.T) {
 	if q.checkDisk(); q.actor.space.low.Load() || !strings.Contains(logged.String(), "enough") {
 		t.Errorf("with room again low is %v, and the log says\n%s", q.actor.space.low.Load(), logged.String())
 	}
+}
+
+// fullStore fails like a store whose reserve another program has taken.
+type fullStore struct {
+	*store.Memory
+	isFull atomic.Bool
+}
+
+func (f *fullStore) Apply(u *store.Unit) error {
+	if f.isFull.Load() {
+		return syscall.ENOSPC
+	}
+	return f.Memory.Apply(u)
+}
+
+func TestQueueManager_ReserveIsGone_SaysHowToStartAgain(t *testing.T) {
+	t.Parallel()
+	s := &fullStore{Memory: newMemoryStore(t)}
+	q, err := Start(testContext(t), Options{Name: "QM1", Store: s, Network: noNetwork{}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	run(t, connectTo(t, q), "DEFINE QLOCAL(Q) DEFPSIST(YES)")
+	if err := q.Put(testContext(t), "Q", []byte("kept")); err != nil {
+		t.Fatal(err)
+	}
+	s.isFull.Store(true)
+	if q.Put(testContext(t), "Q", []byte("refused")) == nil {
+		t.Error("a put has succeeded on a full disk")
+	}
+	if err := q.Close(); err == nil || !strings.Contains(err.Error(), "free more than 64 MiB") {
+		t.Errorf("it ends with: %v", err)
+	}
+	if q, err = Start(testContext(t), Options{Name: "QM1", Store: s.Reopen(), Network: noNetwork{}}); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = q.Close() })
+	c := connectTo(t, q)
+	wantGet(t, c, open(t, c, "Q", mqi.MQOO_INPUT_SHARED), "kept", 0)
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/situationd/situationd/mqengine/mqi"
 )
 
 const (
@@ -29,6 +31,15 @@ type Sender struct {
 	State    string // its STATUS; "" if unknown
 	XmitQ    string
 	Clusters []string
+	// LastError is set only in a look with details, and only by the embedded engine.
+	LastError ChannelError
+}
+
+// ChannelError is the reason why a channel does not deliver.
+type ChannelError struct {
+	ID     string     // as in the error log; "" for none
+	Reason mqi.Reason // of an undeliverable message
+	Text   string
 }
 
 // IsBlocked reports whether the channel cannot send for now. A channel that is inactive, starts or runs is not blocked.

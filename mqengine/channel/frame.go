@@ -33,6 +33,10 @@ const (
 	FrameQuiesce
 )
 
+// codeLasting is the Frame.Code of a fault that an immediate retry does not cure. A higher code is such a fault too,
+// and is the reason code for which a message could not be put.
+const codeLasting = 1
+
 // Frame is one frame between two queue managers.
 type Frame struct {
 	Kind    FrameKind

@@ -81,7 +81,7 @@ func (s *Sender) checkNumbers(now time.Time, fx *Effects, f *Frame) bool {
 	s.report(fx, f.Fates)
 	if s.st.partner != f.QMID {
 		if s.st.partner != "" && len(s.st.window) > 0 {
-			return s.failMismatch(now, fx, fmt.Sprintf("messages are in doubt with %s, but %s answers; RESOLVE CHANNEL decides", s.st.partner, f.QMID))
+			return s.failMismatch(now, fx, "AMQ9507E", fmt.Sprintf("messages are in doubt with %s, but %s answers; RESOLVE CHANNEL decides", s.st.partner, f.QMID))
 		}
 		s.st.partner, s.dirty = f.QMID, true
 		if !asked {
@@ -107,15 +107,16 @@ func (s *Sender) checkNumbers(now time.Time, fx *Effects, f *Frame) bool {
 	if !fits {
 		fx.log("AMQ9526E", fmt.Sprintf("Message sequence number error for channel '%s': the receiver has %d, the sender expects %d to %d; %s.",
 			s.p.Name, Number(f.Seq), Number(s.st.confirmed), Number(s.st.next-1), s.remedy()))
-		return s.failMismatch(now, fx, "message sequence number error")
+		return s.failMismatch(now, fx, "AMQ9526E", "message sequence number error")
 	}
 	return true
 }
 
 // failMismatch drops the link to a partner whose sequence numbers do not match. It always returns false.
-func (s *Sender) failMismatch(now time.Time, fx *Effects, reason string) bool {
+func (s *Sender) failMismatch(now time.Time, fx *Effects, id, reason string) bool {
 	s.mismatch = true
-	s.drop(now, fx, reason)
+	fx.Close, s.linked = true, false
+	s.failWith(now, fx, id, reason)
 	return false
 }
 

@@ -168,7 +168,7 @@ func (r *Receiver) NextDeadline() time.Time {
 // stop ends the channel. Unless the stop is forced, it first lets the sender finish its open batches, because
 // fast nonpersistent messages in them have no other copy.
 func (r *Receiver) stop(now time.Time, fx *Effects, ev Stop) {
-	f := Frame{Kind: FrameQuiesce, Code: 1, Reason: "the channel is stopped at the receiver"}
+	f := Frame{Kind: FrameQuiesce, Code: codeLasting, Reason: "the channel is stopped at the receiver"}
 	if ev.Keep {
 		f.Code, f.Reason = 0, "the receiver has to end it for now"
 	}
@@ -222,7 +222,7 @@ func (r *Receiver) frame(now time.Time, fx *Effects, f *Frame) {
 		r.number++
 		if f.Batch != r.number || len(r.pending) >= Window {
 			dropAll(fx, f)
-			r.refuse(fx, fmt.Sprintf("batch %d came where %d was due", f.Batch, r.number))
+			r.refuse(fx, codeLasting, fmt.Sprintf("batch %d came where %d was due", f.Batch, r.number))
 			return
 		}
 		r.pruneFates(f.Batch)
@@ -238,7 +238,7 @@ func (r *Receiver) frame(now time.Time, fx *Effects, f *Frame) {
 		fx.log("AMQ9001I", fmt.Sprintf("Channel '%s' from '%s' ended normally.", r.p.Name, r.stats.Partner))
 		r.end(fx)
 	default:
-		r.refuse(fx, fmt.Sprintf("frame of kind %d", f.Kind))
+		r.refuse(fx, codeLasting, fmt.Sprintf("frame of kind %d", f.Kind))
 	}
 }
 
@@ -249,8 +249,8 @@ func dropAll(fx *Effects, f *Frame) {
 }
 
 // refuse ends the link with a reason.
-func (r *Receiver) refuse(fx *Effects, reason string) {
-	fx.Frames = append(fx.Frames, &Frame{Kind: FrameClose, Code: 1, Reason: reason})
+func (r *Receiver) refuse(fx *Effects, code int, reason string) {
+	fx.Frames = append(fx.Frames, &Frame{Kind: FrameClose, Code: code, Reason: reason})
 	fx.Close = true
 	fx.log("AMQ9999E", fmt.Sprintf("Channel '%s' from '%s' ended: %s.", r.p.Name, r.stats.Partner, reason))
 	r.end(fx)
@@ -282,7 +282,7 @@ func (r *Receiver) deliver(now time.Time, fx *Effects, m *Message) bool {
 	}
 	if m.Seq > max(r.last+1, r.reach) {
 		fx.log("AMQ9526E", fmt.Sprintf("Message sequence number error for channel '%s' from '%s': %d came where %d was due.", r.p.Name, r.stats.Partner, Number(m.Seq), Number(r.last+1)))
-		r.refuse(fx, "message sequence number error")
+		r.refuse(fx, codeLasting, "message sequence number error")
 		return false
 	}
 	final := r.attempts >= r.p.MRRty
@@ -304,7 +304,7 @@ func (r *Receiver) deliver(now time.Time, fx *Effects, m *Message) bool {
 		return true
 	case !outcome.taken():
 		fx.log("AMQ9544E", fmt.Sprintf("Messages on channel '%s' could not be put to their queue: %s. The channel ends; the message stays at the sender.", r.p.Name, reason))
-		r.refuse(fx, "no queue takes the message: "+reason.String())
+		r.refuse(fx, max(int(reason), codeLasting), "no queue takes the message: "+reason.String())
 		return false
 	}
 	if m.Seq != 0 {

@@ -348,6 +348,7 @@ func (s *Sender) failWith(now time.Time, fx *Effects, id, reason string) {
 		s.dial(now, fx)
 		return
 	}
+	s.stats.LastError, s.stats.Refusal = Fault{ID: cmp.Or(id, "AMQ9999E"), Text: reason}, mqi.MQRC_NONE
 	s.addr = 0
 	fx.Failed = true
 	if wasUp {
@@ -394,6 +395,7 @@ func (s *Sender) awaitsFirstContact(id string) bool {
 }
 
 func (s *Sender) stop(now time.Time, fx *Effects, ev Stop) {
+	s.stats.clearError()
 	to := mqi.MQCHS_STOPPED
 	if ev.Inactive {
 		to = mqi.MQCHS_INACTIVE

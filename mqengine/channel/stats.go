@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"hash/fnv"
 	"time"
+
+	"github.com/situationd/situationd/mqengine/mqi"
 )
 
 // Stats has the values of DISPLAY CHSTATUS that are not in the definition.
@@ -22,6 +24,10 @@ type Stats struct {
 	ShortLeft, LongLeft int
 	// BatchMsgs averages the messages per batch, and NetTime the microseconds until a batch is confirmed.
 	BatchMsgs, NetTime Average
+	// LastError is the reason why a sender does not deliver. It is zero once that is over, and after STOP CHANNEL.
+	LastError Fault
+	// Refusal belongs to LastError. It is the reason code if a message could not be delivered.
+	Refusal mqi.Reason
 }
 
 // Average is a short and a long moving average.
@@ -71,3 +77,5 @@ func UnitID(senderQMID, channel string, seq uint64) string {
 	_, _ = h.Write([]byte(senderQMID + "|" + channel))
 	return fmt.Sprintf("%08X%08X", h.Sum32(), uint32(seq))
 }
+
+func (st *Stats) clearError() { st.LastError, st.Refusal = Fault{}, mqi.MQRC_NONE }

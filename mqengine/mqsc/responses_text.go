@@ -9,7 +9,7 @@ import (
 // value is printed without quotes, and may have brackets that do not match.
 func isFreeText(key string) bool {
 	switch key {
-	case "DESCR", "CUSTOM", "TRIGDATA", "USERDATA", "ENVRDATA", "APPLICID", "APPLTAG", "APPLDESC", "RAPPLTAG", "INSTDESC":
+	case "DESCR", "CUSTOM", "TRIGDATA", "USERDATA", "ENVRDATA", "APPLICID", "APPLTAG", "APPLDESC", "RAPPLTAG", "INSTDESC", "LSTERR":
 		return true
 	}
 	return false

@@ -1,6 +1,8 @@
 package pcf
 
 import (
+	"strings"
+
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -82,6 +84,9 @@ func (q *inquiry) params(fields []mqsc.Field) []Param {
 			}
 		}
 		if q.noun == "CHSTATUS" && keyword == "MAXMSGL" { // only z/OS reports it
+			continue
+		}
+		if q.noun == "QMSTATUS" && strings.HasSuffix(keyword, "FSUSE") { // PCF has them from 9.3.2, beyond our CMDLEVEL
 			continue
 		}
 		if q.noun == "CONN" && f.Key == "CONN" {

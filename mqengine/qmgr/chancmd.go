@@ -63,6 +63,7 @@ func (cc *clusterCommands) startChannel(fx *Effects, cmd *mqsc.Command) mqsc.Res
 	}
 	switch s.machine.Status() {
 	case mqi.MQCHS_STOPPED, mqi.MQCHS_INACTIVE, mqi.MQCHS_RETRYING, mqi.MQCHS_STOPPING:
+		s.stuckOn = channel.Fault{}
 		s.updateQueue()
 		s.releaseQueue(fx)
 		cc.channels.runSender(fx, s, channel.Start{})

@@ -1,6 +1,7 @@
 package qmgr
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 	"time"
@@ -41,9 +42,11 @@ type sender struct {
 	// wasDown is set from a failure or a stop until the workload algorithm prefers the channel again.
 	wasDown bool
 	// stuck is set if the next message is too long for the channel and no other queue accepts it.
-	stuck  bool
-	waited channel.Average // XQTIME
-	fx     channel.Effects
+	stuck bool
+	// stuckOn describes that message, until the next START CHANNEL.
+	stuckOn channel.Fault
+	waited  channel.Average // XQTIME
+	fx      channel.Effects
 
 	// out belongs to the current Step. Take and Item use it.
 	out *Effects
@@ -277,7 +280,9 @@ func (s *sender) tooLong(msg *message, longest int) {
 	}
 	s.ch.queues.putBack(s.out, s.queue, msg)
 	s.stuck = true
-	logf(s.out, "AMQ9544E", "Channel '%s' stops: a message of %d bytes is longer than the %d of MAXMSGL, and there is no dead-letter queue that takes it.", s.name, msg.length(), longest)
+	s.stuckOn = channel.Fault{ID: "AMQ9544E", Text: fmt.Sprintf(
+		"a message of %d bytes is longer than the %d of MAXMSGL, and there is no dead-letter queue that takes it", msg.length(), longest)}
+	logf(s.out, s.stuckOn.ID, "Channel '%s' stops: %s.", s.name, s.stuckOn.Text)
 }
 
 func (s *sender) item(msg *message) channel.Item {

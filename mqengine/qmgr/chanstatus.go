@@ -61,6 +61,12 @@ func (cc *clusterCommands) senderRow(now time.Time, s *sender) row {
 	v["XQMSGSA"], v["XQBOUND"], v["BYTSSENT"], v["BYTSRCVD"] = strconv.Itoa(waiting), strconv.Itoa(bound), count(st.Bytes), "0"
 	v["SHORTRTS"], v["LONGRTS"] = strconv.Itoa(st.ShortLeft), strconv.Itoa(st.LongLeft)
 	unitIDs(v, cc.catalog.qmid, s.name, st)
+	if status == mqi.MQCHS_STOPPED && s.stuckOn.ID != "" {
+		st.LastError, st.Refusal = s.stuckOn, mqi.MQRC_MSG_TOO_BIG_FOR_CHANNEL
+	}
+	if e := st.LastError; e.ID != "" {
+		v["LSTERR"], v["LSTERRID"], v["LSTERRRC"] = e.Text, e.ID, strconv.Itoa(int(st.Refusal))
+	}
 	if s.addr == "" {
 		v["CONNAME"] = s.def.Str("CONNAME") // the sender has not dialled yet
 	}

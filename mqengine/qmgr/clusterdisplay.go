@@ -38,11 +38,19 @@ func (r *row) field(a *object.Attr) mqsc.Field {
 	return mqsc.Field{Key: a.Keyword, Values: []string{""}}
 }
 
+// shows reports whether the row has an attribute. MQ lacks those of the last error, so a healthy channel omits them.
+func (r *row) shows(keyword string) bool {
+	if strings.HasPrefix(keyword, "LSTERR") {
+		return r.values[keyword] != ""
+	}
+	return keyword != r.hidden
+}
+
 // displayRows returns the reply that shows rows, or none if no row matches.
 func displayRows(cmd *mqsc.Command, view object.View, id string, rows []row, none mqsc.Result) mqsc.Result {
 	r, wanted := newReport(cmd, id), cmd.Wanted(view.Attrs())
 	for i := range rows {
-		r.add(wanted, func(a *object.Attr) (mqsc.Field, bool) { return rows[i].field(a), a.Keyword != rows[i].hidden })
+		r.add(wanted, func(a *object.Attr) (mqsc.Field, bool) { return rows[i].field(a), rows[i].shows(a.Keyword) })
 	}
 	return r.or(none)
 }

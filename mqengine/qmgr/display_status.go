@@ -217,6 +217,14 @@ func (cs *commands) displayQMStatus(now time.Time, cmd *mqsc.Command) mqsc.Resul
 			return []string{cs.commandServerStatus()}
 		case "CONNS":
 			return number(len(cs.sessions.conns))
+		case "QMFSUSE", "DATFSUSE", "LOGFSUSE":
+			if used := cs.queues.spaceUsed; used > 0 {
+				return number(used)
+			}
+		case "DISKLOW":
+			return []string{yesOrNo(cs.queues.spaceLow)}
+		case "NPMUSE":
+			return number(int(100 * cs.queues.memory / cs.catalog.limits.memory))
 		case "HOSTNAME":
 			return []string{cs.catalog.cfg.Host}
 		case "STANDBY":

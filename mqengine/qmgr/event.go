@@ -77,6 +77,7 @@ type (
 	Space struct {
 		Low  bool
 		Room int64
+		Used int // percent of the disk, rounded up; 0 if unknown
 	}
 	// Quiesce starts a controlled shutdown (endmqm -c). Effects.Ended is set once no application
 	// has work in progress.

@@ -16,6 +16,7 @@ type queues struct {
 
 	seq        uint64 // highest seq assigned to a message on any queue
 	spaceLow   bool
+	spaceUsed  int     // percent; 0 if unknown
 	spaceRoom  int64   // bytes that may be written before disk space is low; 0 if unknown
 	memory     int64   // the footprints of all nonpersistent messages
 	pending    pending // total of all units of work

@@ -20,7 +20,8 @@ type space struct {
 	at  time.Time
 	err error
 	// room is the number of bytes that may be written before the reserve is reached; 0 if unknown or none.
-	room int64
+	room    int64
+	percent int // of the disk in use; 0 if unknown
 	// unseen counts the bytes written since the last check. unflushed counts the bytes that are in the log but
 	// not yet in tables. Flushing them needs the same space again before the log is deleted.
 	unseen, unflushed atomic.Int64
@@ -73,6 +74,9 @@ func (p *Pebble) Space() error {
 		return nil
 	}
 	usage, err := p.opt.FS.GetDiskUsage(p.dir)
+	if size := usage.UsedBytes + usage.AvailBytes; size > 0 { // as df counts: without the blocks that only root may use
+		s.percent = int((100*usage.UsedBytes + size - 1) / size)
+	}
 	unflushed := uint64(s.unflushed.Load())
 	switch keep := uint64(p.opt.Reserve) + unflushed; {
 	case err != nil:
@@ -95,4 +99,11 @@ func (p *Pebble) Room() int64 {
 	p.space.mu.Lock()
 	defer p.space.mu.Unlock()
 	return p.space.room
+}
+
+// Used returns the percentage of the disk that was in use at the last check, rounded up, or 0 if that is unknown.
+func (p *Pebble) Used() int {
+	p.space.mu.Lock()
+	defer p.space.mu.Unlock()
+	return p.space.percent
 }

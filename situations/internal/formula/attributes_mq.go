@@ -163,9 +163,9 @@ var QMgrTable = newTable(GroupQMgr, []Attribute{
 	qmgrNumber("CONNS", "connections", fromQMStatus, "connections, including those of the daemon", func(a *QMgrAttributes) int { return a.CONNS }),
 	qmgrNumber("UPTIME", "seconds", fromQMStatus, "time since it started (STARTDA, STARTTI)", func(a *QMgrAttributes) int { return a.UPTIME }),
 	ibmOnly(qmgrNumber("LOGINUSE", "percent", fromQMStatus, "primary log space that a restart needs now; since MQ 9.1", func(a *QMgrAttributes) int { return a.LOGINUSE })),
-	ibmOnly(qmgrNumber("QMFSUSE", "percent", fromQMStatus, "use of its file systems, for data and log together; since MQ 9.3.2", func(a *QMgrAttributes) int { return a.QMFSUSE })),
-	ibmOnly(qmgrNumber("LOGFSUSE", "percent", fromQMStatus, "use of the log's file system; since MQ 9.3.2; no value if that is shared", func(a *QMgrAttributes) int { return a.LOGFSUSE })),
-	ibmOnly(qmgrNumber("DATFSUSE", "percent", fromQMStatus, "use of the data's file system; since MQ 9.3.2; no value if that is shared", func(a *QMgrAttributes) int { return a.DATFSUSE })),
+	qmgrNumber("QMFSUSE", "percent", fromQMStatus, "use of its file systems, for data and log together; since MQ 9.3.2", func(a *QMgrAttributes) int { return a.QMFSUSE }),
+	qmgrNumber("LOGFSUSE", "percent", fromQMStatus, "use of the log's file system; since MQ 9.3.2; no value if that is shared", func(a *QMgrAttributes) int { return a.LOGFSUSE }),
+	qmgrNumber("DATFSUSE", "percent", fromQMStatus, "use of the data's file system; since MQ 9.3.2; no value if that is shared", func(a *QMgrAttributes) int { return a.DATFSUSE }),
 
 	qmgrText("SUSPEND", fromClusQMgr, "whether it is suspended from a cluster; YES if from one of several", func(a *QMgrAttributes) string { return a.SUSPEND }, "YES", "NO"),
 	qmgrText("QMTYPE", fromClusQMgr, "whether it is a full repository (REPOS)", func(a *QMgrAttributes) string { return a.QMTYPE }, "REPOS", "NORMAL"),

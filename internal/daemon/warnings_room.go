@@ -1,0 +1,40 @@
+package daemon
+
+import (
+	"context"
+	"time"
+
+	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/health"
+)
+
+// memoryNearlyFull is the NPMUSE, in percent, from which there is a warning.
+const memoryNearlyFull = 90
+
+// engineRoom watches the disk and the memory of an embedded queue manager.
+type engineRoom struct {
+	queriedAt time.Time
+	isDiskLow bool
+	memory    int // percent
+}
+
+// warn reads the status at most every channelQueryInterval. link is nil on IBM MQ.
+func (r *engineRoom) warn(ctx context.Context, link *backend.Link, now time.Time, add addWarning) {
+	if link != nil && now.Sub(r.queriedAt) >= channelQueryInterval {
+		ctx, cancel := context.WithTimeout(ctx, channelsTimeout)
+		defer cancel()
+		// Without an answer the warning about the disk stays, because a full disk may have ended the queue manager.
+		if rows, err := backend.Display(ctx, link, "QMSTATUS", ""); err == nil && len(rows) == 1 {
+			r.isDiskLow, r.memory = rows[0]["DISKLOW"] == "YES", backend.NumberOrZero(rows[0]["NPMUSE"])
+		} else {
+			r.memory = 0
+		}
+		r.queriedAt = now
+	}
+	if r.isDiskLow {
+		add(health.DiskFull, "", "the queue manager's disk has reached its reserve, so puts fail with 2056, and channels bring no persistent messages")
+	}
+	if r.memory >= memoryNearlyFull {
+		add(health.MemoryFull, "", "nonpersistent messages use at least %d %% of their memory; at the limit their puts fail with 2056, and inbound channels pause", memoryNearlyFull)
+	}
+}
