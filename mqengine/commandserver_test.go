@@ -159,7 +159,10 @@ func TestCommandServer_Inquiries(t *testing.T) {
 			continue
 		}
 		for i, r := range want.Responses {
-			if d := cmp.Diff(comparableFields(r), comparableFields(got.Responses[i])); d != "" {
+			fields := comparableFields(r)
+			delete(fields, "DISKLOW") // these additions have no number in PCF
+			delete(fields, "NPMUSE")
+			if d := cmp.Diff(fields, comparableFields(got.Responses[i])); d != "" {
 				t.Errorf("%s (-MQSC +PCF):\n%s", text, d)
 			}
 		}

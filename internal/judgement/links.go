@@ -8,8 +8,11 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
+// manual is the address of the manual's folder.
+const manual = "https://github.com/situationd/situationd/blob/main/docs/"
+
 // alertsPage is the page of the manual that explains the alerts.
-const alertsPage = "https://github.com/situationd/situationd/blob/main/docs/alerts.md"
+const alertsPage = manual + "alerts.md"
 
 // UnservedHeading is the section for the alerts of availability rules, whose names the user chooses.
 // The section of any other alert has the alert's name.

@@ -50,8 +50,10 @@ func (s *Stall) countOf(messages int) string {
 	return "At least " + wording.NumberOf(messages, "message")
 }
 
-// problem describes the worst finding.
-func (s *Stall) problem() string {
+// problem describes the worst finding, and its cause.
+func (s *Stall) problem() string { return s.worstFinding() + s.lastError() }
+
+func (s *Stall) worstFinding() string {
 	if late := s.lateQueues(); len(late) > 0 {
 		return s.describe(late)
 	}
@@ -106,6 +108,7 @@ func (s *Stall) channelRemedy(qmgr string) Text {
 	member := cmp.Or(s.Member, "the partner")
 	status := Code("DISPLAY CHSTATUS('" + s.Channel + "') ALL")
 	start := Code("START CHANNEL('" + s.Channel + "')")
+	cause := s.causeRemedy(qmgr)
 	switch {
 	case s.Gap == xmitq.GetDisabled:
 		return Text{Plain("Run "), Code("ALTER QLOCAL('" + s.XmitQ + "') GET(ENABLED)"), on}
@@ -113,6 +116,8 @@ func (s *Stall) channelRemedy(qmgr string) Text {
 		return Text{Plain("Find the application that puts directly to " + s.XmitQ + ", and remove its messages. No channel sends them.")}
 	case s.Channel == "":
 		return Text{Plain("Find the channel with "), Code("DISPLAY CHSTATUS(*) XQMSGSA"), on}
+	case cause != nil:
+		return append(cause, Plain(" Then run "), start, on)
 	case s.State == "STOPPED", s.State == "INACTIVE":
 		return Text{Plain("Unless the channel must stay down, run "), start, on}
 	case s.State == "RUNNING":

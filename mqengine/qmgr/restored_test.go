@@ -61,6 +61,7 @@ func TestRestoredMember_BackAfterRefresh(t *testing.T) {
 			w.pass(time.Minute)
 			n.restoreFrom(saved)
 			w.pass(5 * time.Minute)
+			check(t, "last error", n.lastError("TO.QM2"), "AMQ9526E 0")
 			n.ok("REFRESH CLUSTER(C1)")
 			exchange()
 			w.pass(5 * time.Second)

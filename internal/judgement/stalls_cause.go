@@ -1,0 +1,47 @@
+package judgement
+
+import (
+	"cmp"
+
+	"github.com/situationd/situationd/mqengine/mqi"
+)
+
+// The last errors of a channel that are not about one message.
+const (
+	errorInDoubt  = "AMQ9507E"
+	errorSequence = "AMQ9526E"
+)
+
+const inDoubtSection = manual + "engine/cluster.md#messages-in-doubt"
+
+// lastError returns a sentence with a leading blank, or "".
+func (s *Stall) lastError() string {
+	if s.LastError.ID == "" {
+		return ""
+	}
+	return " The channel's last error is " + s.LastError.ID + ": " + s.LastError.Text + "."
+}
+
+// causeRemedy returns the step that must come before START CHANNEL, or nil if the last error needs none of its own.
+func (s *Stall) causeRemedy(qmgr string) Text {
+	member := cmp.Or(s.Member, "the partner")
+	switch e := s.LastError; {
+	case e.ID == errorInDoubt: // a ready command would invite the wrong ACTION
+		return Text{Plain("Decide on the batch in doubt with RESOLVE CHANNEL on " + qmgr +
+			". The wrong choice loses or doubles messages, so read " + inDoubtSection + " first.")}
+	case e.ID == errorSequence:
+		return Text{Plain("Run REFRESH CLUSTER on the queue manager that was restored from a backup, " + member + " or " + qmgr + ".")}
+	case e.Reason == mqi.MQRC_MSG_TOO_BIG_FOR_CHANNEL:
+		raise := Code("ALTER CHANNEL('" + s.Channel + "') CHLTYPE(CLUSRCVR) MAXMSGL(104857600)")
+		return Text{Plain("Run "), raise, Plain(" on " + member + ".")}
+	case e.Reason == mqi.MQRC_MSG_TOO_BIG_FOR_Q:
+		return Text{Plain("Raise MAXMSGL of the message's queue on " + member + ".")}
+	case e.Reason == mqi.MQRC_Q_SPACE_NOT_AVAILABLE:
+		return Text{Plain("Free space on the disk of " + member + ". If that has room, raise MAXFSIZE of the message's queue.")}
+	case e.Reason == mqi.MQRC_Q_FULL:
+		return Text{Plain("Start or add readers for the full queue on " + member + ", or raise its MAXDEPTH.")}
+	case e.Reason != mqi.MQRC_NONE:
+		return Text{Plain("Correct the message's queue on " + member + ", or define a dead-letter queue there.")}
+	}
+	return nil
+}
