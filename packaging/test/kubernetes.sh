@@ -56,7 +56,7 @@ prints() {
 # typed TEXT [FLAG...] runs the manual's command that contains the text.
 typed() {
 	local line
-	line=$(grep -h '^    ' "$repository/docs/kubernetes.md" | grep -F -- "$1") || return
+	line=$(grep -h '^    ' "$repository"/docs/{kubernetes,paging}.md | grep -F -- "$1") || return
 	echo "\$ ${line#    }" "${@:2}"
 	eval "$line" "${@:2}" 2>&1 | tee -a logs/typed
 }

@@ -49,15 +49,15 @@ type scene struct {
 	mail   string
 }
 
-// manualBlock returns the first code block of a language in docs/alerts.md.
-func manualBlock(t *testing.T, language string) string {
+// manualBlock returns the rest of the first code block in docs/paging.md that has this language and start.
+func manualBlock(t *testing.T, start string) string {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/alerts.md")
+	page, err := os.ReadFile("../../../docs/paging.md")
 	must(t, err)
-	_, rest, _ := strings.Cut(string(page), "```"+language+"\n")
+	_, rest, _ := strings.Cut(string(page), "```"+start)
 	block, _, found := strings.Cut(rest, "\n```")
 	if !found {
-		t.Fatalf("docs/alerts.md has no block of %s", language)
+		t.Fatalf("docs/paging.md has no block of %s", start)
 	}
 	return block
 }
@@ -72,7 +72,7 @@ func manualScene(t *testing.T) scene {
 		text, _, _ := strings.Cut(rest, "\n")
 		return text
 	}
-	s := scene{name: "the manual's page", mail: manualBlock(t, "text")}
+	s := scene{name: "the manual's page", mail: manualBlock(t, "text\n")}
 	for _, queue := range []string{"APP.PAY", "APP.Q05", "APP.Q10", "APP.Q15", "APP.Q20", "APP.Q25"} {
 		a := critical("MessagesLate", queue, texts{
 			"incident":    annotation("incident"),

@@ -69,7 +69,7 @@ func renderMail(t *testing.T, alerts alertList) string {
 
 func TestTemplates_RenderTheManual(t *testing.T) {
 	t.Parallel()
-	manualtest.Shows(t, "../../../docs/alerts.md", "page", renderMail(t, manualScene(t).alerts)+"\n")
+	manualtest.Shows(t, "../../../docs/paging.md", "page", renderMail(t, manualScene(t).alerts)+"\n")
 }
 
 func TestTemplates_RenderEachScene(t *testing.T) {
@@ -83,7 +83,7 @@ func TestTemplates_RenderEachScene(t *testing.T) {
 
 func TestManual_ChangesOnlyTheWaitOfAShippedRoute(t *testing.T) {
 	t.Parallel()
-	route := strings.Replace(manualBlock(t, "yaml"), "group_wait: 10m", "group_wait: 30s", 1)
+	route := strings.Replace(manualBlock(t, "yaml\n- "), "group_wait: 10m", "group_wait: 30s", 1)
 	if !strings.Contains(examples.AlertmanagerRoutes, route) {
 		t.Errorf("alertmanager.yml lacks the route %s", route)
 	}

@@ -19,7 +19,7 @@ func (r *Report) AddScrapes(s *httpapi.Scrapes) {
 	}
 	const check = "Prometheus"
 	const risk = "nothing would page for the loss of this host, its daemon or its queue manager"
-	fix := "set up Prometheus as in the manual's install.md; " + cmdline.Own("init") + " on the site's first host prints the steps; after init --clients, the files are in its folder operator"
+	fix := "set up Prometheus as in the manual's paging.md; " + cmdline.Own("init") + " on the site's first host prints the steps; after init --clients, the files are in its folder operator"
 	pause := time.Duration(s.PauseS) * time.Second
 	switch {
 	case pause > maxScrapePause:

@@ -184,7 +184,7 @@ func (p *Plan) ClientSteps() (lines []string) {
 		lines = append(lines, "Then "+cmdline.RunSync()+".")
 	case p.First():
 		lines = append(lines, "Then run, on a host that reaches the daemons: "+asOperator+cmdline.Own("protect", "QUEUE"),
-			"Only Prometheus pages for a lost daemon or queue manager. Set it up as in the manual's install.md, with the files in "+in(operatorFolder)+".",
+			"Only Prometheus pages for a lost daemon or queue manager. Set it up as in the manual's paging.md, with the files in "+in(operatorFolder)+".",
 			fmt.Sprintf("Console: %s. Log in as %s, with the password in %s.", p.Console(&p.Daemons[0]), Admin, in(p.loginFile(Admin+".password"))))
 	default:
 		lines = append(lines, "Then run: "+asOperator+cmdline.Own("protect", "--sync"))

@@ -19,9 +19,9 @@ func TestPrometheusConfig_SplitsEachAddress(t *testing.T) {
 	}
 }
 
-func TestPrometheusConfig_IsOnTheInstallPage(t *testing.T) {
+func TestPrometheusConfig_IsInTheManual(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../../docs/install.md")
+	page, err := os.ReadFile("../../../docs/paging.md")
 	if want := PrometheusConfig([]string{"http://alerts:9093"}); err != nil || !strings.Contains(string(page), want) {
 		t.Errorf("the page lacks (%v):\n%s", err, want)
 	}
