@@ -180,7 +180,23 @@ func TestBrowser_SiteAndQueue(t *testing.T) {
 		add("queues", "/queues", []pageCase{{name: c.name, daemon: c.daemon, has: c.table}})
 	}
 	add("queue", "/queue/PAY", queueCases(t))
+	for name, path := range map[string]string{"item": "/item/QM2/PAY", "rule": "/situation/NoGet", "rules": "/situations", "queue": "/queue/PAY"} {
+		add("alerts", path, []pageCase{{name: name, daemon: withShippedAlerts(t), has: []string{"NoGet"}}})
+	}
 	runInBrowser(t, "site.mjs", map[string]any{"dir": *shotsFolder, "pages": pages})
+}
+
+// withShippedAlerts returns a daemon whose formulas have long words.
+func withShippedAlerts(t testing.TB) *fakeDaemon {
+	t.Helper()
+	rules, err := os.ReadFile("../../examples/alerts.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := newFakeDaemon(t, string(rules))
+	w.queue("PAY", func(a *situations.Attributes) { a.IPPROCS, a.CURDEPTH = 0, 12 }, "QM3")
+	w.judge()
+	return w
 }
 
 // longNames returns a site with the longest names and numbers that MQ allows.

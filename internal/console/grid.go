@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations"
 )
 
 const (
@@ -32,7 +35,70 @@ type gridRow struct {
 // gridCell is an instance, or the sum of several. It is zero if the member has none.
 type gridCell struct {
 	judgement.SiteInstance
-	isPartial bool
+	isPartial, works, isUnserved bool
+}
+
+func cellOf(in judgement.SiteInstance, report *httpapi.GuardedInstance) gridCell {
+	c := gridCell{SiteInstance: in}
+	if report == nil || in.Condition == judgement.ConditionUnknown {
+		return c
+	}
+	c.works, c.isUnserved = works(report), isUnserved(report)
+	if report.Service == "" && lacksReader(report) { // a formula reports no state of service
+		c.State += ", no reader"
+	}
+	return c
+}
+
+// works reports whether an instance is known to be read. A rule also calls an empty one without readers normal.
+func works(in *httpapi.GuardedInstance) bool {
+	if judgement.Condition(in.Condition) != judgement.ConditionNormal || lacksReader(in) {
+		return false
+	}
+	if in.Service == "" {
+		return in.Readers != nil
+	}
+	service := situations.ServiceState(in.Service)
+	return service == situations.StateKeepsUp || service == situations.StateBusy
+}
+
+// isUnserved reports whether an instance lacks a working reader that its rule expects.
+func isUnserved(in *httpapi.GuardedInstance) bool {
+	if judgement.Condition(in.Condition) == judgement.ConditionNormal {
+		return false
+	}
+	if in.Service == "" {
+		return lacksReader(in)
+	}
+	return situations.ServiceState(in.Service) == situations.StateUnserved
+}
+
+func lacksReader(in *httpapi.GuardedInstance) bool { return in.Readers != nil && *in.Readers == 0 }
+
+// Symbol returns the CSS classes of the cell's symbol.
+func (c gridCell) Symbol() string {
+	if c.works {
+		return "good"
+	}
+	return c.Condition.Class() + textIf(c.isUnserved, " dead")
+}
+
+// reports returns the members' reports on the queues of this page.
+func (v *SiteView) reports() map[incident.Object]*httpapi.GuardedInstance {
+	isShown := map[string]bool{}
+	for i := range v.Queues {
+		isShown[v.Queues[i].Queue] = true
+	}
+	out := map[incident.Object]*httpapi.GuardedInstance{}
+	for i := range v.whole.members {
+		m := &v.whole.members[i]
+		for k := range m.Instances {
+			if in := &m.Instances[k]; isShown[in.Queue] {
+				out[incident.Object{QMgr: m.QMgr, Item: in.Queue}] = in
+			}
+		}
+	}
+	return out
 }
 
 // Grid lays out the queues. Of many members, only those with trouble or a searched name have their own columns.
@@ -50,8 +116,9 @@ func (v *SiteView) Grid() *grid {
 		}
 	}
 	slices.SortFunc(g.Members, func(x, y judgement.Place) int { return cmp.Compare(x.QMgr, y.QMgr) })
+	reports := v.reports()
 	for i := range v.Queues {
-		g.Rows = append(g.Rows, gridRow{v.Queues[i], g.cells(v.Queues[i].Instances)})
+		g.Rows = append(g.Rows, gridRow{v.Queues[i], g.cells(&v.Queues[i], reports)})
 	}
 	return g
 }
@@ -70,14 +137,15 @@ func membersWith(rows []judgement.SiteQueue, match func(*judgement.SiteInstance)
 	return members
 }
 
-func (g *grid) cells(instances []judgement.SiteInstance) []gridCell {
+func (g *grid) cells(q *judgement.SiteQueue, reports map[incident.Object]*httpapi.GuardedInstance) []gridCell {
 	cells := make([]gridCell, len(g.Members))
-	var others []judgement.SiteInstance
-	for _, in := range instances {
+	var others []gridCell
+	for _, in := range q.Instances {
+		cell := cellOf(in, reports[incident.Object{QMgr: in.QMgr, Item: q.Queue}])
 		if i := slices.IndexFunc(g.Members, func(at judgement.Place) bool { return at.QMgr == in.QMgr }); i >= 0 {
-			cells[i].SiteInstance = in
+			cells[i] = cell
 		} else {
-			others = append(others, in)
+			others = append(others, cell)
 		}
 	}
 	if g.Others != "" {
@@ -87,16 +155,17 @@ func (g *grid) cells(instances []judgement.SiteInstance) []gridCell {
 }
 
 // sumOf returns a cell with the state and the link of the first instance, which is the worst.
-func sumOf(instances []judgement.SiteInstance) (sum gridCell) {
+func sumOf(instances []gridCell) (sum gridCell) {
 	if len(instances) == 0 {
 		return sum
 	}
-	sum.SiteInstance = instances[0]
+	sum = instances[0]
 	sum.State = sum.QMgr + ": " + sum.State + textIf(len(instances) > 1, "; "+wording.Number(len(instances)-1)+" more")
 	sum.Depth = nil
 	for _, in := range instances {
 		sum.Depth = addOptional(sum.Depth, in.Depth)
 		sum.isPartial = sum.isPartial || in.Depth == nil
+		sum.works = sum.works && in.works
 	}
 	return sum
 }
@@ -137,7 +206,7 @@ func (r *gridRow) Remark() string {
 	return ""
 }
 
-// tally counts the queues of one group. It is both a filter and the legend of the grid.
+// tally counts the queues of one group. It is a filter of the grid.
 type tally struct {
 	Condition judgement.Condition
 	Text      string

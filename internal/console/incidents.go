@@ -16,26 +16,52 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Verdict returns the headline of the page. It counts the incidents, and repeats nothing that stands below it.
-func (o *Overview) Verdict() judgement.Headline {
+// verdict is the headline of the overview.
+type verdict struct {
+	judgement.Headline
+	Class string
+}
+
+// Verdict names the worst incident, and counts all of them.
+func (o *Overview) Verdict() verdict {
 	h, whole := o.Headline, o.Site.whole
-	open, levels := len(whole.Incidents), map[incident.Level]int{}
+	levels := map[incident.Level]int{}
 	for i := range whole.Incidents {
 		levels[whole.Incidents[i].Level]++
 	}
-	switch urgent := levels[incident.NeedsYou]; {
-	case urgent > 0:
-		h = judgement.Headline{NeedYou: urgent, Text: wording.NumberOf(urgent, "incident") + wording.Agree(urgent, " needs you", " need you")}
-	case open == 0, h.Good, h.NeedYou > 0:
-	case levels[incident.Handled] == open:
-		h.Text = wording.NumberOf(open, "incident") + wording.Agree(open, " is handled", " are handled")
-	default:
-		h.Text = wording.NumberOf(open, "incident") + wording.Agree(open, " is open", " are open")
+	coverage := textIf(len(whole.Queues) > 0, whole.Coverage)
+	urgent := levels[incident.NeedsYou]
+	if isWorseThanIncidents := h.NeedYou > 0 && urgent == 0; isWorseThanIncidents || len(whole.Incidents) == 0 {
+		if isExplainedBelow := len(whole.Incidents)+len(whole.Standing) > 0 && !h.Idle; isExplainedBelow || h.More == "" {
+			h.More = coverage
+		}
+		return verdict{h, h.Class()}
 	}
-	if isExplainedBelow := open+len(whole.Standing) > 0 && !h.Idle; isExplainedBelow || h.More == "" {
-		h.More = textIf(len(whole.Queues) > 0, whole.Coverage)
+	worst := incidentCard{Incident: &whole.Incidents[0]}
+	lead := countIncidents(levels)
+	if h.Good && urgent == 0 {
+		lead = h.Text + ". " + lead
 	}
-	return h
+	lead = textIf(worst.Late, "Messages are late. ") + lead + coverage
+	return verdict{judgement.Headline{NeedYou: urgent, Text: incident.Summary(whole.Incidents)[0], More: lead}, worst.Class()}
+}
+
+// countIncidents returns a sentence such as "1 incident needs you, 2 are handled. ".
+func countIncidents(levels map[incident.Level]int) string {
+	var parts []string
+	add := func(n int, one, several string) {
+		number := wording.Number(n)
+		if len(parts) == 0 {
+			number = wording.NumberOf(n, "incident")
+		}
+		if n > 0 {
+			parts = append(parts, number+wording.Agree(n, one, several))
+		}
+	}
+	add(levels[incident.NeedsYou], " needs you", " need you")
+	add(levels[incident.Warning]+levels[incident.Pending], " is open", " are open")
+	add(levels[incident.Handled], " is handled", " are handled")
+	return strings.Join(parts, ", ") + ". "
 }
 
 // Banner returns the notices above a page. The overview has most of them as incidents or standing conditions.

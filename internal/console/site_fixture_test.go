@@ -21,6 +21,7 @@ import (
 type mockMember struct {
 	status    httpapi.Status
 	instances []httpapi.GuardedInstance
+	senders   httpapi.Senders
 	lowered   []httpapi.LoweredItem
 	symptoms  *httpapi.Symptoms // nil for a release up to 0.6.0
 	// metrics is set for a daemon of release 0.4.0, which has no route for its instances.
@@ -45,7 +46,7 @@ func (m *mockMember) RoundTrip(r *http.Request) (*http.Response, error) {
 	case path == "/api/v1/lowered":
 		answer = httpapi.Lowered{Lowered: append([]httpapi.LoweredItem{}, m.lowered...)}
 	case path == httpapi.InstancesPath && m.metrics == "":
-		answer = httpapi.Instances{Instances: append([]httpapi.GuardedInstance{}, m.instances...)}
+		answer = httpapi.Instances{Instances: append([]httpapi.GuardedInstance{}, m.instances...), Senders: m.senders}
 	case path == httpapi.SymptomsPath && m.symptoms != nil:
 		answer = m.symptoms
 	case path == "/metrics":
@@ -60,10 +61,11 @@ func (m *mockMember) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // memberOf returns a mock that answers as a fake daemon does.
 func memberOf(w *fakeDaemon) *mockMember {
-	own := judgement.OwnMember(judgement.Judge(&w.facts, nil))
+	snap := &snapshot{Judgement: judgement.Judge(&w.facts, nil)}
+	own := snap.ownMember()
 	return &mockMember{
 		status: httpapi.Status{QMgr: own.QMgr, Ready: true, Attention: own.Attention, Drained: own.Drained}, instances: own.Instances,
-		symptoms: &httpapi.Symptoms{Symptoms: own.Symptoms, Timeline: w.Timeline()},
+		symptoms: &httpapi.Symptoms{Symptoms: own.Symptoms, Timeline: w.Timeline()}, senders: snap.senders(),
 	}
 }
 
@@ -196,10 +198,10 @@ func siteCases(t testing.TB) []pageCase {
 		{name: "healthy", daemon: repository(t, well("QM2", "QM3"), well("QM3", "QM2")), class: "good",
 			has:   []string{"Nothing needs you", "3 queues protected", "3 normal", "PAY 3 keeps up 3 keeps up", experiment},
 			table: []string{"PAY normal protected 1m 1s QM2 keeps up 3 QM3 keeps up 3"}},
-		{name: "handled", daemon: repository(t, well("QM2", "QM3", "QM4"), memberOf(shop(t, "QM3", moves, "QM2", "QM4").loseReader(0, 0)), well("QM4", "QM2", "QM3")), class: "good",
+		{name: "handled", daemon: repository(t, well("QM2", "QM3", "QM4"), memberOf(shop(t, "QM3", moves, "QM2", "QM4").loseReader(0, 0)), well("QM4", "QM2", "QM3")), class: "handled",
 			has:   []string{"No reader for PAY on QM3", "New messages go to QM2 and QM4.", "1 handled", "2 normal", "PAY 3 keeps up 0 unserved, lowered 3 keeps up"},
 			lacks: []string{experiment}, table: []string{"QM3 unserved, lowered 0"}},
-		{name: "handled-of-two", daemon: repository(t, memberOf(alone), memberOf(shop(t, "QM3", moves, "QM2").loseReader(0, 0))), class: "warn",
+		{name: "handled-of-two", daemon: repository(t, memberOf(alone), memberOf(shop(t, "QM3", moves, "QM2").loseReader(0, 0))), class: "handled",
 			has:   []string{"1 incident is handled", "No reader for PAY on QM3", "the only instance left", "nonpersistent messages do not move"},
 			lacks: []string{experiment, "start a reader there", "not protected", "unprotected"}, table: []string{"PAY handled no spare reader", "STOCK normal partly"}},
 		{name: "late", daemon: repository(t, well("QM2", "QM3"), memberOf(shop(t, "QM3", "", "QM2").loseReader(337, 170*time.Second))), class: "open",

@@ -51,6 +51,8 @@ type siteState struct {
 	askedAt  *time.Time
 	places   map[string]judgement.Place
 	timeline []incident.Event
+	members  []judgement.SiteMember
+	senders  map[string]httpapi.Senders
 }
 
 // judgeSite combines the members' answers with the daemon's own, newer state. With localOnly it asks nobody.
@@ -72,7 +74,7 @@ func (c *Console) judgeSite(snap *snapshot, localOnly bool, patience time.Durati
 	case !snap.Standby || members[i].Silence != "": // otherwise the daemon on the active host has answered
 		members[i] = own
 	}
-	s := &siteState{Site: judgement.JudgeSite(members), places: map[string]judgement.Place{}}
+	s := &siteState{Site: judgement.JudgeSite(members), places: map[string]judgement.Place{}, members: members, senders: map[string]httpapi.Senders{}}
 	if len(answers) > 0 {
 		s.askedAt = optionalTime(at)
 	}
@@ -82,18 +84,14 @@ func (c *Console) judgeSite(snap *snapshot, localOnly bool, patience time.Durati
 		s.places[m.QMgr] = judgement.Place{QMgr: m.QMgr, Console: m.Console, Local: m.Local}
 		if m.Local {
 			events = append(events, c.source.Timeline()...)
+			s.senders[m.QMgr] = snap.senders()
 		} else if best := answers[i].BestInformed(); best != nil {
 			events = append(events, best.Value.Timeline...)
+			s.senders[m.QMgr] = best.Value.Senders
 		}
 	}
 	s.timeline = incident.Latest(events)
 	return s
-}
-
-// ownMember returns the daemon's own report for the site. It is built once per snapshot.
-func (snap *snapshot) ownMember() judgement.SiteMember {
-	snap.ownOnce.Do(func() { snap.own = judgement.OwnMember(snap.Judgement) })
-	return snap.own
 }
 
 // Instances returns the daemon's share of the table. It asks no member.
@@ -102,7 +100,7 @@ func (c *Console) Instances() []httpapi.GuardedInstance {
 }
 
 func (s *site) instances(w http.ResponseWriter, _ *http.Request) {
-	s.json(w, http.StatusOK, httpapi.Instances{Instances: s.Instances()})
+	s.json(w, http.StatusOK, httpapi.Instances{Instances: s.Instances(), Senders: s.snapshots.current().senders()})
 }
 
 func (s *site) symptoms(w http.ResponseWriter, _ *http.Request) {

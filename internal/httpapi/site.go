@@ -20,6 +20,16 @@ type Symptoms struct {
 // Instances is the answer of /api/v1/instances: one daemon's share of the table of the site.
 type Instances struct {
 	Instances []GuardedInstance `json:"instances"`
+	Senders   Senders           `json:"sending_channels"`
+}
+
+// Senders counts the sending channels that a daemon's samples show. An inactive channel is neither running nor down.
+type Senders struct {
+	Running int `json:"running"`
+	// Down counts those that are retrying, paused or stopped.
+	Down int `json:"down"`
+	// Watched is set if the daemon would report a stalled cluster channel, even one that no sample shows.
+	Watched bool `json:"watched"`
 }
 
 // GuardedInstance is a local instance of a queue whose rule lowers it or moves its messages, or would if it did not
@@ -32,6 +42,7 @@ type GuardedInstance struct {
 	Service string `json:"service_state,omitempty"`
 	Lowered bool   `json:"lowered,omitempty"`
 	Depth   *int   `json:"CURDEPTH"`
+	Readers *int   `json:"IPPROCS"`
 	// WaitS is how long the oldest message has waited for a reader, in seconds.
 	WaitS    *float64 `json:"wait_s"`
 	MaxWaitS *float64 `json:"max_wait_s"`

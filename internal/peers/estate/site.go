@@ -22,7 +22,7 @@ func readInstances(ctx context.Context, d *Daemon, f *Facts) error {
 		return err
 	}
 	if answer.Instances != nil {
-		f.Instances = answer.Instances
+		f.Instances, f.Senders = answer.Instances, answer.Senders
 		return nil
 	}
 	f.Earlier = true

@@ -18,6 +18,7 @@ type Facts struct {
 	// share is derived from other answers.
 	Instances []httpapi.GuardedInstance
 	Earlier   bool
+	Senders   httpapi.Senders
 	Symptoms  []incident.Symptom
 	Timeline  []incident.Event
 }

@@ -29,3 +29,9 @@ export async function audit(page, ...rules) {
     (rules) => window.axe.run(document, { resultTypes: ["violations"], ...(rules.length ? { runOnly: rules } : {}) }), rules);
   return found.violations.flatMap((v) => v.nodes.map((n) => `${v.id}: ${v.help}: ${n.target.join(" ")} ${n.failureSummary.replace(/\s+/g, " ")}`));
 }
+
+// overprints gives one line for each element whose content is wider than it, and so runs into its neighbour or off the screen.
+export const overprints = (page) => page.evaluate(() =>
+  [...document.querySelectorAll("main :is(section, th, td, dt, dd, li, p, h1, h2)")]
+    .filter((e) => e.clientWidth > 0 && e.scrollWidth > e.clientWidth + 1 && getComputedStyle(e).overflowX === "visible")
+    .map((e) => `the content of a ${e.localName} is ${e.scrollWidth - e.clientWidth} pixels too wide: ${e.textContent.trim().slice(0, 40)}`));

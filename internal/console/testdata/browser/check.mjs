@@ -1,7 +1,7 @@
 // check.mjs reads {base, views, sorted, headers, hold} as JSON on stdin, drives every view, follows every
 // link, and prints one line for each fault. Exit 0 means that there was none.
 import { readFileSync } from "node:fs";
-import { audit, launch } from "./browser.mjs";
+import { audit, launch, overprints } from "./browser.mjs";
 
 const { base, views, sorted, headers = {}, hold } = JSON.parse(readFileSync(0, "utf8"));
 const faults = new Set();
@@ -42,6 +42,7 @@ async function look() {
         const where = `${path} ${colorScheme} ${width}`;
         for (const line of await audit(page, ...(colorScheme === "dark" ? ["color-contrast"] : []))) fault(where, line);
       }
+      for (const line of await overprints(page)) fault(`${path} ${width}`, line);
       const wide = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
       if (wide > 0) fault(`${path} ${width}`, `the page is ${wide} pixels wider than the screen`);
       const hidden = await page.locator("#instances td").evaluateAll((cells) => cells.filter((c) => c.getBoundingClientRect().right > innerWidth).map((c) => c.dataset.l));

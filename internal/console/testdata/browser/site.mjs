@@ -2,7 +2,7 @@
 // desktop and of a phone. It prints one line for each fault. With dir it also writes pictures.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { audit, launch } from "./browser.mjs";
+import { audit, launch, overprints } from "./browser.mjs";
 
 const { dir, pages } = JSON.parse(readFileSync(0, "utf8"));
 const height = 800;
@@ -33,6 +33,12 @@ async function copies(page, name) {
   }
 }
 
+// Without colour, only its shape distinguishes a fault from a working instance.
+const wrongTicks = (page) => page.evaluate(() => {
+  const shape = (e) => getComputedStyle(e, "::before").clipPath, tick = document.querySelector(".st.good");
+  return [...document.querySelectorAll(".st:not(.good, .done)")].filter((e) => tick && shape(e) === shape(tick)).map((e) => e.parentElement.textContent);
+});
+
 const browser = await launch();
 try {
   const page = await browser.newPage({ permissions: ["clipboard-read", "clipboard-write"] });
@@ -42,6 +48,8 @@ try {
       const fault = (what) => { faults++; console.log(`${name} ${width}: ${what}`); };
       await page.setViewportSize({ width, height });
       for (const line of await audit(page)) fault(line);
+      for (const line of await overprints(page)) fault(line);
+      for (const words of await wrongTicks(page)) fault(`a fault has a tick: ${words}`);
       const text = (await page.locator("main").innerText()).replace(/\s+/g, "");
       const shows = (words) => text.includes(words.replace(/\s+/g, ""));
       for (const words of has) if (!shows(words)) fault(`"${words}" is not visible`);
@@ -50,7 +58,7 @@ try {
         (cells) => cells.filter((c) => c.getBoundingClientRect().right > innerWidth || c.scrollWidth > c.clientWidth + 1).map((c) => c.textContent));
       if (cut.length) fault(`these values do not fit: ${cut}`);
       // One step finds and measures the element, because a refresh may replace it between two.
-      const bottom = await page.evaluate(() => document.querySelector(".incident h2, #site tbody th, .ops a").getBoundingClientRect().bottom);
+      const bottom = await page.evaluate(() => document.querySelector(".incident h2, #site tbody th, .ops a")?.getBoundingClientRect().bottom);
       if (bottom > height) fault("the worst incident or queue, or the first button, is below the first screen");
       if (dir) await page.screenshot({ path: join(dir, `${name}-${width}.png`), fullPage: true });
     }
