@@ -227,7 +227,8 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 			t.Errorf("%s: want %q with %q, got %s", c.name, c.headline, c.text, text)
 		}
 		shown := cmp.Or(inIncidentWords[c.name], c.text)
-		if _, page := w.get(t, "/"); !strings.Contains(visibleText(page), shown) || strings.Contains(page, `<h1><span class="st good"`) != o.Headline.Good {
+		wantsTick := o.Headline.Good && len(o.Site.Incidents) == 0
+		if _, page := w.get(t, "/"); !strings.Contains(visibleText(page), shown) || strings.Contains(page, `<h1><span class="st good"`) != wantsTick {
 			t.Errorf("%s: want %q on the page: %s", c.name, shown, visibleText(page))
 		}
 		a := w.Judgement().Attention()

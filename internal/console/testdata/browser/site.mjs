@@ -58,8 +58,8 @@ try {
         (cells) => cells.filter((c) => c.getBoundingClientRect().right > innerWidth || c.scrollWidth > c.clientWidth + 1).map((c) => c.textContent));
       if (cut.length) fault(`these values do not fit: ${cut}`);
       // One step finds and measures the element, because a refresh may replace it between two.
-      const bottom = await page.evaluate(() => document.querySelector(".incident h2, #site tbody th, .ops a")?.getBoundingClientRect().bottom);
-      if (bottom > height) fault("the worst incident or queue, or the first button, is below the first screen");
+      const bottom = await page.evaluate(() => document.querySelector(".members > li, #site tbody th, .ops a")?.getBoundingClientRect().bottom);
+      if (bottom > height) fault("the first member, queue or button is below the first screen");
       if (dir) await page.screenshot({ path: join(dir, `${name}-${width}.png`), fullPage: true });
     }
     if (await page.locator("#incidents summary, #site summary").count()) await refreshesAroundFold(page, name);
