@@ -120,6 +120,7 @@ func change(h *Host, r *Request, current *State) (next *State, err error) {
 	if len(r.Alertmanagers) > 0 {
 		s.Alertmanagers = slices.Compact(slices.Sorted(slices.Values(r.Alertmanagers)))
 	}
+	s.AlertLabels = changedLabels(s.AlertLabels, h.namespaceLabel(s.AlertLabels, current == nil))
 	s.AlertLabels = changedLabels(s.AlertLabels, r.AlertLabels)
 	err = cmp.Or(err, checkAlertLabels(s.AlertLabels))
 	takesOver := s.FirstHost != h.Name && (r.Restore != nil || !h.wasFirstHost())

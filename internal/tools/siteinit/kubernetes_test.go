@@ -119,6 +119,23 @@ func TestKubernetes_ChangesKeepPatchesAndNameFormerDaemons(t *testing.T) {
 	}
 }
 
+func TestKubernetes_AlertsHaveTheNamespace(t *testing.T) {
+	t.Parallel()
+	s := newClientsSite(t, twoPods)
+	s.init(Request{})
+	s.has("site/members/QM1/situationd.yaml", `"namespace": "mq"`)
+	s.edit("clients.yaml", "namespace: mq", "namespace: prod")
+	s.init(Request{})
+	s.has("site/members/QM1/situationd.yaml", `"namespace": "prod"`)
+	s.has("site/operator/members.yaml", `"namespace": "prod"`)
+	for _, chosen := range []string{"monitoring", ""} {
+		s.init(Request{AlertLabels: map[string]string{"namespace": chosen}})
+		if got := s.init(Request{}).AlertLabels()["namespace"]; got != chosen {
+			t.Errorf("the next run has changed the label from %q to %q", chosen, got)
+		}
+	}
+}
+
 func TestKubernetes_ServiceMonitorFollowsTheSite(t *testing.T) {
 	t.Parallel()
 	const file, login = "site/kubernetes/service-monitor.yaml", "site/operator/prometheus.env"

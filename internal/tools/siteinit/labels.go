@@ -74,3 +74,18 @@ func (s *Site) memberLabels(qmgr string) string {
 
 // AlertLabels returns the labels that the site's alerts have once the plan is applied.
 func (p *Plan) AlertLabels() map[string]string { return p.next.Site.AlertLabels }
+
+// namespaceLabel returns the label without which an AlertmanagerConfig of the Prometheus Operator gets no alert, or nil.
+// An existing site gets no new label, because its routes may depend on that. Its label follows a move of the daemons.
+func (h *Host) namespaceLabel(labels map[string]string, isNewSite bool) map[string]string {
+	const name = "namespace"
+	if h.clients == nil || h.clients.kubernetes == nil {
+		return nil
+	}
+	wasInKubernetes := h.History != nil && h.History.Kubernetes != nil
+	followsDaemons := wasInKubernetes && labels[name] == h.History.Kubernetes.Namespace
+	if isMissing := isNewSite && labels[name] == ""; isMissing || followsDaemons {
+		return map[string]string{name: h.clients.kubernetes.Namespace}
+	}
+	return nil
+}
