@@ -169,12 +169,15 @@ groups:
           runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdpeerdown"
 
       # A queue that is only observed or on hold is a person's choice, and so is a limit of its rule.
+      # An outage of one instance leaves the others without a spare reader, and has its own alert.
       - alert: SituationdQueueUnprotected
         expr: |
           situationd_queue_protected == 0
             and on (job, instance, queue) (
               situationd_queue_protection_gap{level=~"missing|unknown"}
                 unless (situationd_queue_protection_gap{reason="no_repository"} and on (job, instance) instance:situationd_sent{alertname="RepositoryStale"})
+                unless situationd_queue_protection_gap{reason="lowered"}
+                unless (situationd_queue_protection_gap{reason=~"none_served|none_available"} and on (job, queue) situationd_item_open == 1)
                 unless (situationd_queue_protection_gap{reason="starved"} and on (job, instance) instance:situationd_sent{alertname="Starved"})
             )
             unless on (job, instance, queue) situationd_queue_protection_gap{level="off"}

@@ -408,6 +408,29 @@ tests:
               next_step: "Run situationd doctor on that host. It shows the reason and the fix."
               runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdqueueunprotected"
 
+  - name: the outage of one instance does not make the other unprotected, and hides no other gap
+    interval: 1m
+    input_series:
+      - {series: 'situationd_queue_protected{job="situationd", instance="a", qmgr="QM2", queue="SERVED"}', values: '0x40'}
+      - {series: 'situationd_queue_protection_gap{job="situationd", instance="a", qmgr="QM2", queue="SERVED", level="missing", reason="none_served"}', values: '1x40'}
+      - {series: 'situationd_item_open{job="situationd", instance="b", qmgr="QM3", queue="SERVED"}', values: '1x40'}
+      - {series: 'situationd_queue_protected{job="situationd", instance="a", qmgr="QM2", queue="PUT"}', values: '0x40'}
+      - {series: 'situationd_queue_protection_gap{job="situationd", instance="a", qmgr="QM2", queue="PUT", level="missing", reason="none_available"}', values: '1x40'}
+      - {series: 'situationd_item_open{job="situationd", instance="b", qmgr="QM3", queue="PUT"}', values: '1x40'}
+      - {series: 'situationd_queue_protected{job="situationd", instance="a", qmgr="QM2", queue="BACK"}', values: '0x40'}
+      - {series: 'situationd_queue_protection_gap{job="situationd", instance="a", qmgr="QM2", queue="BACK", level="missing", reason="lowered"}', values: '1x40'}
+      - {series: 'situationd_item_open{job="situationd", instance="b", qmgr="QM3", queue="BACK"}', values: '0x40'}
+      - {series: 'situationd_queue_protected{job="situationd", instance="a", qmgr="QM2", queue="BOUND"}', values: '0x40'}
+      - {series: 'situationd_queue_protection_gap{job="situationd", instance="a", qmgr="QM2", queue="BOUND", level="missing", reason="defbind"}', values: '1x40'}
+      - {series: 'situationd_item_open{job="situationd", instance="b", qmgr="QM3", queue="BOUND"}', values: '1x40'}
+      - {series: 'situationd_queue_protected{job="situationd", instance="a", qmgr="QM2", queue="BYHAND"}', values: '0x40'}
+      - {series: 'situationd_queue_protection_gap{job="situationd", instance="a", qmgr="QM2", queue="BYHAND", level="missing", reason="none_available"}', values: '1x40'}
+      - {series: 'situationd_item_open{job="situationd", instance="b", qmgr="QM3", queue="BYHAND"}', values: '0x40'}
+    promql_expr_test:
+      - expr: count by (queue) (ALERTS{alertname="SituationdQueueUnprotected", alertstate="firing"})
+        eval_time: 35m
+        exp_samples: [{labels: '{queue="BOUND"}', value: 1}, {labels: '{queue="BYHAND"}', value: 1}]
+
   - name: a needed person is paged here only if the daemon reaches no Alertmanager
     interval: 1m
     input_series:
