@@ -35,6 +35,13 @@ type alertmanager struct {
 // startAlertmanager shortens the times of the routes. The replacements, pairs of old and new text, take precedence.
 func startAlertmanager(t *testing.T, replacements ...string) *alertmanager {
 	t.Helper()
+	return startProgram(t, debians, replacements...)
+}
+
+const debians = "prometheus-alertmanager"
+
+func startProgram(t *testing.T, program string, replacements ...string) *alertmanager {
+	t.Helper()
 	smtp, web := listen(t), listen(t)
 	am := &alertmanager{t: t, url: "http://" + web.Addr().String(), mails: make(chan []byte, 100)}
 	go am.serveSMTP(smtp)
@@ -43,7 +50,7 @@ func startAlertmanager(t *testing.T, replacements ...string) *alertmanager {
 		"group_wait: 10s", "group_wait: 2s", "group_wait: 30s", "group_wait: 2s", "group_interval: 1m", "group_interval: 2s",
 		"\nroute:", "\nglobal: {smtp_require_tls: false}\nroute:\n  group_wait: 2s",
 	)...).Replace(examples.AlertmanagerRoutes)
-	cmd := exec.Command("prometheus-alertmanager", "--config.file=am.yml", "--storage.path=.", "--web.listen-address="+web.Addr().String(), "--cluster.listen-address=")
+	cmd := exec.Command(program, "--config.file=am.yml", "--storage.path=.", "--web.listen-address="+web.Addr().String(), "--cluster.listen-address=")
 	cmd.Dir = t.TempDir()
 	must(t, os.WriteFile(filepath.Join(cmd.Dir, "am.yml"), []byte(config), 0o600))
 	must(t, web.Close())

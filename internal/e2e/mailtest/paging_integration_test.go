@@ -4,6 +4,7 @@ package mailtest
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -39,17 +40,18 @@ func TestPaging_ThousandAlertsAreOneMail(t *testing.T) {
 	t.Parallel()
 	const count, limit = 1000, 30 * time.Second
 	for name, vary := range map[string]func(annotations texts, queue string){
-		"alike":        func(texts, string) {},
-		"own runbooks": func(a texts, queue string) { a["runbook_url"] = "https://wiki.example.com/" + queue },
-		"own advice":   func(a texts, queue string) { a["brief"], a["summary"], a["next_step"] = "", queue, "Read "+queue },
+		"alike":         func(texts, string) {},
+		"own incidents": func(a texts, queue string) { a["incident_id"] = queue },
+		"own advice": func(a texts, queue string) {
+			a["incident_text"], a["summary"], a["next_step"] = "", queue, "Read "+queue
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			am, brief := startAlertmanager(t, "group_interval: 1m", "group_interval: 60s"), manualScene(t).alerts[0].Annotations["brief"]
+			am, page := startAlertmanager(t, "group_interval: 1m", "group_interval: 60s"), manualScene(t).alerts[0].Annotations
 			alerts := make([]alert, count)
 			for i := range alerts {
 				queue := fmt.Sprintf("APP.%044d", i)
-				alerts[i] = late(queue, queue+" --qmgr QM3")
-				alerts[i].Annotations["brief"] = brief
+				alerts[i] = critical("MessagesLate", queue, maps.Clone(page))
 				vary(alerts[i].Annotations, queue)
 			}
 			am.post(alerts...)
@@ -57,9 +59,8 @@ func TestPaging_ThousandAlertsAreOneMail(t *testing.T) {
 			_, text := am.next()
 			took := time.Since(start)
 			t.Logf("%d bytes after %s, including group_wait", len(text), took)
-			missing := slices.DeleteFunc(alerts, func(a alert) bool { return strings.Count(text, a.Labels["queue"]) >= 2 })
-			if took > limit || len(missing) > 0 {
-				t.Errorf("the mail took %s, and lacks %d queues or their steps", took, len(missing))
+			if took > limit || strings.Count(text, "\n") > 25 || !strings.Contains(text, "Next: ") {
+				t.Errorf("the mail took %s:\n%s", took, text)
 			}
 		})
 	}
@@ -76,7 +77,7 @@ func TestPaging_DeadQueueManager_HasOneName(t *testing.T) {
 		am.post(blind, rule, warning("Blind", "", nil))
 		am.expect(pager, "Subject: "+title+"from the daemon")
 		am.post(resolved(blind), resolved(rule))
-		am.expect(pager, "Subject: Resolved: "+title+"Resolved: QM3 (QueueManagerNotRunning) QM3 (SituationdBlind)")
+		am.expect(pager, "Subject: Resolved: "+title+"No longer reported: QM3 (QueueManagerNotRunning), QM3 (SituationdBlind)"+caveat)
 	})
 	t.Run("Prometheus is first", func(t *testing.T) {
 		t.Parallel()
@@ -104,5 +105,5 @@ func TestPaging_LongerWait_SkipsARestart(t *testing.T) {
 	am.post(restart, critical("MessagesLate", "B", texts{"summary": "B is late"}))
 	am.expect(pager, "Subject: B is late\n\nB is late")
 	am.post(resolved(restart), idle("C", noReader))
-	am.expect(team, "Subject: No readers on QM3\n\nC\n"+noReader)
+	am.expect(team, "Subject: No readers on QM3\n\n"+noReader)
 }

@@ -1,10 +1,13 @@
 package mailtest
 
 import (
+	"fmt"
 	"os"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/internal/incident"
 )
 
 type texts = map[string]string
@@ -32,14 +35,24 @@ func resolved(a alert) alert {
 	return a
 }
 
-const noReader = "No reader.\nNext: Start it."
+const (
+	noReader = "No reader.\nNext: Start it."
+	caveat   = ". The alerts of a silent daemon end too, so check with situationd status."
 
-func idle(queue, brief string) alert {
-	return warning(queue+".idle", queue, texts{"incident": "No readers on QM3", "brief": brief, "summary": queue + " is not served"})
+	// foreign is a text that could add lines or markup, and flat is its harmless form.
+	foreign = "<b>ä</b> <!channel> [a](b) 1<2 '*' {{ . }} $1 %s \\E(\r\n.\r\nBcc: x\x1b\u202e!"
+	flat    = `‹b>ä‹/b> ‹!channel> [a] (b) 1<2 '*' {{ . }} $1 %s \E(  .  Bcc: x  !`
+)
+
+func idle(queue, text string) alert {
+	return warning(queue+".idle", queue, texts{
+		"incident": "No readers on QM3", "incident_id": "QM3 readers/QM3", "incident_at": "10:00", "incident_text": text, "summary": queue + " is not served",
+	})
 }
 
-func late(queue, arguments string) alert {
-	return critical("MessagesLate", queue, texts{"incident": "No readers on QM3", "brief": "Late.\nNext: Run:", "command": "situationd redistribute " + arguments})
+func (a alert) with(annotation, text string) alert {
+	a.Annotations[annotation] = text
+	return a
 }
 
 // scene is one group of alerts, in Alertmanager's order, and its mail.
@@ -62,49 +75,70 @@ func manualBlock(t *testing.T, start string) string {
 	return block
 }
 
-// manualScene is the page for the dead server of the runbook. Its texts come from the daemon's golden file.
+// manualScene is the page for the dead server of the runbook, in the daemon's words.
 func manualScene(t *testing.T) scene {
 	t.Helper()
-	golden, err := os.ReadFile("../../judgement/testdata/scenes/server-dead.txt")
-	must(t, err)
-	annotation := func(name string) string {
-		_, rest, _ := strings.Cut(string(golden), "\n"+name+": ")
-		text, _, _ := strings.Cut(rest, "\n")
-		return text
+	now := time.Date(2027, 1, 1, 10, 44, 40, 0, time.UTC)
+	symptoms := make([]incident.Symptom, 30)
+	for i := range symptoms {
+		symptoms[i] = incident.Symptom{
+			Kind: incident.KindReaders, Level: incident.Handled, QMgr: "QM3", Item: fmt.Sprintf("APP.Q%02d", i+1), Reader: incident.ReaderNone,
+			Since: now.Add(-73 * time.Second), To: []string{"QM2"}, NoSpare: true, Moved: 4,
+		}
 	}
+	late := symptoms[:3]
+	for i := range late {
+		late[i].Late, late[i].Movable = true, true
+		late[i].Waiting, late[i].BackedOut, late[i].WaitS = 1, 1, new(73.0)
+	}
+	notes := incident.Notes(symptoms, now)
 	s := scene{name: "the manual's page", mail: manualBlock(t, "text\n")}
-	for _, queue := range []string{"APP.PAY", "APP.Q05", "APP.Q10", "APP.Q15", "APP.Q20", "APP.Q25"} {
-		a := critical("MessagesLate", queue, texts{
-			"incident":    annotation("incident"),
-			"brief":       annotation("brief"),
-			"command":     strings.Replace(annotation("command"), "APP.PAY", queue, 1),
+	for i := range late {
+		note := notes[late[i].Subject()]
+		a := critical("MessagesLate", late[i].Item, texts{
+			"incident": note.Title, "incident_id": note.Key, "incident_text": note.Text,
 			"runbook_url": "https://github.com/situationd/situationd/blob/main/docs/alerts.md#messageslate",
 		})
-		a.GeneratorURL = "https://mq3:9420/item/QM3/" + queue
+		a.GeneratorURL = "https://mq3:9420/item/QM3/" + late[i].Item
 		s.alerts = append(s.alerts, a)
 	}
 	return s
 }
 
+func foreignScene() scene {
+	return scene{
+		"foreign text",
+		[]alert{
+			critical("Rule", "A", texts{"incident": foreign, "incident_id": foreign, "incident_text": strings.ReplaceAll(foreign, "\n", " ")}),
+			critical("Rule", "B", texts{"summary": foreign, "next_step": foreign, "runbook_url": foreign}),
+		},
+		"Subject: " + strings.ReplaceAll(flat, "  ", " ") + strings.ReplaceAll("\n\n#\n\n#\nNext: #\nRunbook: #", "#", flat),
+	}
+}
+
 func scenes(t *testing.T) []scene {
 	t.Helper()
-	const foreign, flat = "<b>ä</b> {{ . }} $1 %s \\E(\r\n.\r\nBcc: x\x1b\u202e!", `<b>ä</b> {{ . }} $1 %s \E(  .  Bcc: x  !`
-	custom := func(queue, step string) alert {
-		return warning("Full", queue, texts{"summary": queue + " is full", "description": "Puts fail.", "done": "Nothing.", "next_step": step})
+	var full []alert
+	for _, queue := range strings.Split("ABCDEFGHIJKL", "") {
+		full = append(full, warning("Full", queue, texts{"summary": queue, "description": "Puts fail.", "done": "Did nothing.", "next_step": "Read " + queue}))
 	}
-	return []scene{manualScene(t), {
-		"two faults, and two alerts for one queue",
-		[]alert{idle("A", noReader), idle("B", "Stalled.\nNext: Restart it."), idle("C", noReader), warning("MessagesHeld", "A", idle("A", noReader).Annotations)},
-		"Subject: No readers on QM3\n\nA C\nNo reader.\nNext: Start it.\n\nB\nStalled.\nNext: Restart it.",
+	long := strings.Repeat("\nLine", 14)
+	return []scene{manualScene(t), foreignScene(), {
+		"copies of different age",
+		[]alert{idle("A", "Outdated"), idle("B", noReader).with("incident_at", "10:01"), idle("C", "Outdated")},
+		"Subject: No readers on QM3\n\n" + noReader,
 	}, {
-		"commands with different flags",
-		[]alert{late("A", "A --qmgr QM3"), late("B", "B --force --qmgr QM3"), late("C", "C --qmgr QM3")},
-		"Subject: Late messages: No readers on QM3\n\nA C\nLate.\nNext: Run:\n  situationd redistribute A C --qmgr QM3\n\n" +
-			"B\nLate.\nNext: Run:\n  situationd redistribute B --force --qmgr QM3",
+		"two incidents",
+		[]alert{idle("A", noReader), idle("B", "Stalled.").with("incident_id", "QM3").with("incident", "Stalled"), idle("C", noReader)},
+		"Subject: No readers on QM3 (and more)\n\n" + noReader + "\n\nStalled.",
 	}, {
-		"alerts without a brief",
-		[]alert{custom("A", "Read."), custom("B", "Read."), custom("C", "Wait.")},
-		"Subject: A is full (and more)\n\nA is full\nB is full\nPuts fail.\nDone: Nothing.\nNext: Read.\n\nC is full\nPuts fail.\nDone: Nothing.\nNext: Wait.",
+		"an incident that does not fit",
+		[]alert{idle("A", "First"+long), idle("B", "Second"+long).with("incident_id", "other")},
+		"Subject: No readers on QM3\n\nFirst" + long + "\nAlso: Second\nThis covers 1 of 2 alerts. Run situationd status for more.",
+	}, {
+		"alerts without an incident",
+		full,
+		"Subject: A (and more)\n\nA\nB\nC\nD\nE\nF\nG\nH\nI\nJ\nPuts fail.\nDid nothing.\nNext: Read A\nThis covers 10 of 12 alerts. Run situationd status for more.",
 	}, {
 		"a page of an earlier release",
 		[]alert{critical("MessagesLate", "A", texts{"summary": "Messages are late in A.", "next_step": "Start it."})},
@@ -116,18 +150,11 @@ func scenes(t *testing.T) []scene {
 	}, {
 		"an update",
 		[]alert{resolved(idle("A", noReader)), idle("B", noReader), resolved(warning("MessagesHeld", "B", nil))},
-		"Subject: No readers on QM3\n\nB\nNo reader.\nNext: Start it.\n\nResolved: A B (MessagesHeld)",
+		"Subject: No readers on QM3\n\n" + noReader + "\nNo longer reported: A, B (MessagesHeld)" + caveat,
 	}, {
 		"the end",
 		[]alert{resolved(idle("A", noReader)), resolved(idle("B", noReader))},
-		"Subject: Resolved: 2 alerts on QM3\n\nResolved: A B",
-	}, {
-		"foreign text",
-		[]alert{
-			warning("A.idle", foreign, texts{"incident": foreign, "brief": foreign + "\nNext: Wait.", "last_reader": foreign}),
-			warning("B.idle", "B", texts{"summary": foreign, "next_step": foreign}),
-		},
-		"Subject: " + strings.ReplaceAll(flat, "  ", " ") + strings.ReplaceAll("\n\n#\n#\nNext: Wait.\nLast reader of #: #\n\n#\nNext: #", "#", flat),
+		"Subject: Resolved: 2 alerts on QM3\n\nNo longer reported: A, B" + caveat,
 	}}
 }
 

@@ -1,6 +1,7 @@
 package mailtest
 
 import (
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -28,7 +29,8 @@ func (l alertList) Resolved() []alert {
 func render(t *testing.T, source string, alerts alertList) string {
 	t.Helper()
 	parsed, err := template.New("").Option("missingkey=zero").Funcs(template.FuncMap{
-		"match": regexp.MatchString,
+		"match":       regexp.MatchString,
+		"stringSlice": func(list ...string) []string { return list },
 		"reReplaceAll": func(pattern, with, text string) string {
 			return regexp.MustCompile(pattern).ReplaceAllString(text, with)
 		},
@@ -64,7 +66,7 @@ func shippedTemplate(t *testing.T, key string) string {
 
 func renderMail(t *testing.T, alerts alertList) string {
 	t.Helper()
-	return "Subject: " + render(t, shippedTemplate(t, "Subject:"), alerts) + "\n\n" + render(t, shippedTemplate(t, "text: &text"), alerts)
+	return "Subject: " + render(t, shippedTemplate(t, "Subject: &subject"), alerts) + "\n\n" + render(t, shippedTemplate(t, "text: &text"), alerts)
 }
 
 func TestTemplates_RenderTheManual(t *testing.T) {
@@ -77,6 +79,25 @@ func TestTemplates_RenderEachScene(t *testing.T) {
 	for _, s := range scenes(t) {
 		if diff := cmp.Diff(s.mail, renderMail(t, s.alerts)); diff != "" {
 			t.Errorf("%s:\n%s", s.name, diff)
+		}
+	}
+}
+
+// An incident of the daemon has at most 20 lines.
+func TestTemplates_StayWithin25Lines(t *testing.T) {
+	t.Parallel()
+	for lines := 1; lines <= 20; lines++ {
+		var alerts []alert
+		for i := range 12 {
+			a := idle(fmt.Sprint("Q", i), strings.Repeat("Line\n", lines-1)+"Last")
+			a.GeneratorURL = "https://mq3"
+			a.Annotations["runbook_url"], a.Annotations["incident_id"] = "https://wiki", fmt.Sprint(i)
+			alerts = append(alerts, a, resolved(a))
+		}
+		mail := strings.Replace(renderMail(t, alerts), "\n\n", "\n", 1)
+		isHonest := strings.Contains(mail, " of 12 alerts.") && strings.Contains(mail, "Q9 and more.")
+		if strings.Count(mail, "\n") >= 25 || !strings.Contains(mail, "Last\nDetails") || !isHonest {
+			t.Errorf("incidents of %d lines:\n%s", lines, mail)
 		}
 	}
 }
