@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// pagingSite sets up seven hosts with init, over the stand-in for IBM's library. Each has a reader of ORDERS.
-const pagingSite = `
-top=$MANUAL_ROOT hosts=$(seq 7)
+// pagingHosts has the functions for hosts over the stand-in for IBM's library.
+const pagingHosts = `
+top=$MANUAL_ROOT
 export MQSTANDIN_QMGRS=$top/mq/qmgrs SITUATIOND_DATA=$top/mq
 ports=(0 @q1 @q2 @q3 @q4 @q5 @q6 @q7) http=(0 @h1 @h2 @h3 @h4 @h5 @h6 @h7)
 await() {
@@ -24,10 +24,10 @@ background() { local name=$1; shift; "$@" </dev/null >>$top/host/run/$name.log 2
 crash() { local name; for name; do kill -KILL $(cat $top/host/run/$name.pid); rm $top/host/run/$name.pid; done; }
 on() { local root=$top/mq$1; shift; SITUATIOND_CONFIG_DIR=$root/etc/situationd SITUATIOND_DATA=$root/var/lib/situationd "$@"; }
 mqsc() { echo "$2" | situationd mqsc $1; }
-read_on() { background reader$1 situationd q -IORDERS -mQM$1 -w600000; }
 
-for n in $hosts; do
-	mq=$top/mq$n/opt/mqm
+# add_host NUMBER [MQSC]
+add_host() {
+	local n=$1 mq=$top/mq$1/opt/mqm
 	mkdir -p $mq/bin $mq/lib64 mq$n/usr/libexec/situationd
 	ln -s $LIBRARY $mq/lib64/libmqm_r.so
 	ln -s $HELPER mq$n/usr/libexec/situationd/situationd-mqi
@@ -35,15 +35,25 @@ for n in $hosts; do
 	printf '#!/bin/sh\nSITUATIOND_DATA=%s exec situationd mqsc "$@"\n' $top/mq >$mq/bin/runmqsc
 	chmod +x $mq/bin/*
 	{
-		echo "DEFINE CHANNEL(C1.QM$n) CHLTYPE(CLUSRCVR) CONNAME('127.0.0.1(${ports[n]})') CLUSTER(C1)"
+		echo "DEFINE CHANNEL(C1.QM$n) CHLTYPE(CLUSRCVR) CONNAME('127.0.0.1(${ports[n]})') CLUSTER(C1) SHORTTMR(5) SHORTRTY(999)"
 		[ $n = 1 ] || echo "DEFINE CHANNEL(C1.QM1) CHLTYPE(CLUSSDR) CONNAME('127.0.0.1(@q1)') CLUSTER(C1)"
 		[ $n != 1 ] || echo "ALTER QMGR REPOS(C1)"
-		printf 'DEFINE QLOCAL%s\n' '(SITD.DAEMON)' '(ERRORS)' '(ORDERS) CLUSTER(C1) DEFPSIST(YES)'
+		printf '%s\n' 'DEFINE QLOCAL(SITD.DAEMON)' "${2:-}"
 	} >qm$n.mqsc
 	background QM$n situationd strmqm QM$n --listen 127.0.0.1:${ports[n]} --create --mqsc qm$n.mqsc
+	await "CLUSQMGR.QM$n" mqsc QM1 'DISPLAY CLUSQMGR(*)'
+	members+=(--member QM$n=127.0.0.1:${http[n]})
+}
+`
+
+// pagingSite sets up seven hosts with init. Each has a reader of ORDERS.
+const pagingSite = pagingHosts + `
+hosts=$(seq 7)
+read_on() { background reader$1 situationd q -IORDERS -mQM$1 -w600000; }
+for n in $hosts; do
+	add_host $n "$(printf 'DEFINE QLOCAL%s\n' '(ERRORS)' '(ORDERS) CLUSTER(C1) DEFPSIST(YES)')"
 	await "CLUSQMGR.QM$n" mqsc QM1 'DISPLAY QCLUSTER(ORDERS) CLUSQMGR'
 	read_on $n
-	members+=(--member QM$n=127.0.0.1:${http[n]})
 done
 
 mkdir monitor
@@ -80,6 +90,13 @@ await '^ok: Prometheus' on 2 situationd doctor
 
 // pagingPlays gives each host its own fate. The drained ones stop first, so their pages would precede the awaited ones.
 const pagingPlays = `
+echo 'The rule of docs/paging.md pages, and its removal resolves the page. QM2 is the stopped daemon of that test.'
+echo "$TEST_RULE" >mq6/etc/situationd/rules.yaml
+on 6 situationd reload
+await '^firing alertname=PagingTest .*A test of the paging from QM6' cat pager
+echo '{version: 3, situations: []}' >mq6/etc/situationd/rules.yaml
+on 6 situationd reload
+
 for n in 4 5; do on $n situationd drain --yes --timeout 2m; done
 situationd endmqm QM4
 crash daemon5 QM5
@@ -95,6 +112,7 @@ await '^firing alertname=SituationdBlind .*QM3' cat pager
 echo 'The end of an alert uncovers no other.'
 read_on 6
 prlimit --pid $(cat host/run/daemon7.pid) --fsize=unlimited:
+await '^resolved alertname=PagingTest ' cat pager
 await '^resolved alertname=MessagesLate ' cat pager
 await '^resolved alertname=CannotAct ' cat pager
 holds 'count(ALERTS{severity="critical"}) == 2'
@@ -104,6 +122,7 @@ QM1 Errors
 QM2 SituationdDown
 QM3 SituationdBlind
 QM6 MessagesLate
+QM6 PagingTest
 QM7 CannotAct
 END
 `
@@ -124,5 +143,6 @@ func TestPaging_AfterInit_EachProblemPagesOnce(t *testing.T) {
 	}
 	m.choosePorts(ports...)
 	variables := fmt.Sprintf("LIBRARY=%s HELPER=%s HOOK=%s", library, helper, receivers(t, m.root))
+	variables += " TEST_RULE='" + fenced(t, "../../docs/paging.md", "yaml")[1] + "'"
 	m.run(variables + m.ports.Replace(pagingSite+pagingMonitor+pagingPlays))
 }

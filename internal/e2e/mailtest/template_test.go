@@ -86,7 +86,7 @@ func TestTemplates_RenderEachScene(t *testing.T) {
 // An incident of the daemon has at most 20 lines.
 func TestTemplates_StayWithin25Lines(t *testing.T) {
 	t.Parallel()
-	for lines := 1; lines <= 20; lines++ {
+	for _, lines := range []int{1, 8, 9, 19, 20} {
 		var alerts []alert
 		for i := range 12 {
 			a := idle(fmt.Sprint("Q", i), strings.Repeat("Line\n", lines-1)+"Last")

@@ -1,0 +1,73 @@
+//go:build integration
+
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// Each scene pages its cause through a real Alertmanager, and the page's advice ends it. With -v the test prints the pages.
+func TestPaging_Scenes(t *testing.T) {
+	t.Parallel()
+	if *previousRelease == "" {
+		t.Skip("-script.previous names no program of 0.7.0; .ci/soak paging builds one")
+	}
+	library, helper, err := standIn.Make()
+	if err != nil {
+		t.Fatal(err)
+	}
+	scenes, err := os.ReadFile("testdata/paging/scenes.sh")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, scene := range []string{"freeze", "drain", "channel", "full", "formula", "recovery", "earlier"} {
+		t.Run(scene, func(t *testing.T) {
+			t.Parallel()
+			m := newManual(t)
+			m.choosePorts("@new", "@old", "@q1", "@q2", "@q3", "@h1", "@h2", "@h3")
+			variables := fmt.Sprintf("LIBRARY=%s HELPER=%s PREVIOUS=%s HOOK=%s\n", library, helper, *previousRelease, chat(t, m.root))
+			m.run(variables + m.ports.Replace("NEW_PORT=@new OLD_PORT=@old"+pagingHosts) + string(scenes) + "scene_" + scene)
+			pages, _ := os.ReadFile(filepath.Join(m.root, "new")) // only for the log
+			t.Log(strings.ReplaceAll(string(pages), "\t", "\n  "))
+		})
+	}
+}
+
+// chat starts a mock of Slack, and returns its URL. It writes each message as one line to the file with the webhook's name.
+func chat(t *testing.T, dir string) string {
+	t.Helper()
+	const maxLines = 25
+	mux := http.NewServeMux()
+	for name, isLimited := range map[string]bool{"new": true, "new-team": true, "old": false, "old-team": false} {
+		file, err := os.Create(filepath.Join(dir, name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { file.Close() })
+		mux.HandleFunc("/"+name, func(w http.ResponseWriter, r *http.Request) {
+			var message struct {
+				Attachments [1]struct{ Title, Text string }
+			}
+			if err := json.NewDecoder(r.Body).Decode(&message); err != nil {
+				t.Errorf("%s: %v", name, err)
+			}
+			text := strings.TrimSpace(message.Attachments[0].Title + "\n" + message.Attachments[0].Text)
+			if isLimited && strings.Count(text, "\n") >= maxLines {
+				t.Errorf("a notification has more than %d lines:\n%s", maxLines, text)
+			}
+			fmt.Fprintln(file, strings.ReplaceAll(text, "\n", "\t"))
+			_, _ = io.WriteString(w, "ok")
+		})
+	}
+	server := httptest.NewServer(mux)
+	t.Cleanup(server.Close)
+	return server.URL
+}

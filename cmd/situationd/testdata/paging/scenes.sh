@@ -1,0 +1,185 @@
+# The scenes of TestPaging_Scenes. QM1 only sends; QM2 and QM3 have the queues.
+# One Alertmanager has today's template, and one that of the last release. Their pages are in the files new and old.
+queues='APP.A APP.B APP.C'
+
+# start_alertmanager NAME PORT PROGRAM: only the times and the receivers differ from the file that the program prints.
+start_alertmanager() {
+	"$3" init --print alertmanager.yml | sed "
+		s/Subject: |-/Subject: \&subject |-/; s/mail.example.com/127.0.0.1/
+		s/receiver: pager/receiver: chat/; s/receiver: mq-team/receiver: team-chat/
+		s/group_wait: [0-9a-z]*/group_wait: 3s/; s/group_interval: 1m/group_interval: 5s/; s/repeat_interval: 1h/repeat_interval: 5s/" >$1.yml
+	printf "  - {name: %s, slack_configs: [{api_url: '$HOOK/%s', title: *subject, text: *text, send_resolved: true}]}\n" chat $1 team-chat $1-team >>$1.yml
+	background $1 prometheus-alertmanager --config.file=$1.yml --storage.path=$1.data --web.listen-address=127.0.0.1:$2 --cluster.listen-address=
+	await OK curl -s --noproxy '*' 127.0.0.1:$2/-/ready
+}
+
+# start_site [PROGRAM]: the program runs the daemon of QM2.
+start_site() {
+	local n programs=('' situationd "${1:-situationd}" situationd)
+	add_host 1
+	for n in 2 3; do
+		add_host $n "$(printf 'DEFINE QLOCAL(%s) CLUSTER(C1) DEFPSIST(YES) DEFBIND(NOTFIXED)\n' $queues)"
+		start_readers $n
+	done
+	[ $# = 0 ] || ln -sf "$1-mqi" mq2/usr/libexec/situationd/situationd-mqi
+	start_alertmanager new $NEW_PORT situationd
+	start_alertmanager old $OLD_PORT "$PREVIOUS"
+	on 1 "${programs[2]}" init --root mq1 --yes --alertmanager=http://127.0.0.1:{$NEW_PORT,$OLD_PORT} "${members[@]}" >/dev/null
+	for n in 1 2 3; do
+		[ $n = 1 ] || on $n "${programs[2]}" init --root mq$n --yes --from mq1/site.tar >/dev/null
+		echo 'startup_grace: 1s' >>mq$n/etc/situationd/situationd.yaml
+		on $n background daemon$n "${programs[n]}" run --config mq$n/etc/situationd/situationd.yaml
+	done
+	for n in 1 2 3; do await '"ready": *true' on $n situationd status -o json; done
+}
+
+protect() { await '^done$' on 1 sh -c "situationd protect 'APP.*' --move --max-wait 16s --yes && echo done"; }
+load_rules() { cat >mq$1/etc/situationd/rules.yaml && on $1 situationd reload; }
+all_have() { for queue in $queues; do await "$2" mqsc QM$1 "DISPLAY QLOCAL($queue) ALL"; done; }
+send() { for queue in $queues; do seq $2 | situationd q -mQM$1 -oQM$1/$queue -ap; done; }
+
+start_readers() {
+	for queue in $queues; do background reader$1$queue situationd q -I$queue -mQM$1 -w600000 "${@:2}"; done
+	all_have $1 'IPPROCS\(1\)'
+}
+
+kill_readers() {
+	for queue in $queues; do crash reader$1$queue; done
+	all_have $1 'IPPROCS\(0\)'
+}
+
+# paged FILE PATTERN waits for a page that matches, and saves it as the file page. A tab stands for a line break.
+paged() {
+	await "$2" cat $1
+	grep -E "$2" $1 | tail -1 | tr '\t' '\n' | tee page
+}
+
+# obey HOST START runs the page's command with that start, as printed. It has a terminal, and confirms a question.
+obey() {
+	local command
+	command=$(sed -n "s/^ *\($2.*\)/\1/p" page | grep .)
+	case $command in
+	situationd*) echo y | on $1 script -qec "$command" /dev/null ;;
+	*) mqsc QM$1 "$command" ;;
+	esac
+}
+
+rescued() {
+	all_have 2 'CURDEPTH\(0\)'
+	paged new '^Resolved: MessagesLate on QM2.*silent daemon'
+	paged old '^Resolved: MessagesLate on QM2'
+}
+
+outage() {
+	kill_readers 2
+	send 2 3
+}
+
+scene_freeze() {
+	start_site
+	protect
+	on 2 situationd hold '*' --allow-restore --for 4h --reason CHG12
+	on 2 situationd hold PAY --reason INC77
+	outage
+	paged old 'APP.A APP.B APP.C.*CHG12.*Start the application'
+	paged new 'NEEDS YOU  No readers for 3 queues on QM2.*9 messages wait.*CHG12.*Next: Start the application on QM2'
+	obey 2 'situationd release'
+	rescued
+	await INC77 on 2 situationd status
+}
+
+scene_drain() {
+	start_site
+	protect
+	on 3 situationd drain --yes --timeout 2m
+	outage
+	paged old 'APP.A APP.B APP.C.*QM3 is drained'
+	paged new 'No readers for 3 queues on QM2.*QM3 is drained.*Next: Start the application on QM2'
+	obey 3 'situationd drain'
+	rescued
+}
+
+scene_channel() {
+	start_site
+	protect
+	situationd q -mQM2 -oQM3/APP.A -Mfirst
+	await RUNNING mqsc QM2 'DISPLAY CHSTATUS(C1.QM3)'
+	mqsc QM2 'STOP CHANNEL(C1.QM3)'
+	outage
+	paged old 'APP.A APP.B APP.C.*C1.QM3'
+	paged new 'No readers for 3 queues on QM2.*C1.QM3.*Next: Start the application on QM2'
+	obey 2 'START CHANNEL'
+	rescued
+}
+
+scene_full() {
+	start_site
+	protect
+	load_rules 3 <examples/alerts.yaml
+	mqsc QM3 'DEFINE QLOCAL(BATCH.IN) CLUSTER(C1) MAXDEPTH(10)'
+	mqsc QM3 'DEFINE QLOCAL(DLQ)'
+	mqsc QM3 'ALTER QMGR DEADQ(DLQ)'
+	seq 40 | situationd q -mQM1 -oQM3/BATCH.IN -ap -p40
+	await 'INDOUBT\(YES' mqsc QM1 'DISPLAY CHSTATUS(C1.QM3) ALL' # the daemon sees only the messages behind the open batch
+	seq -f behind%g 100 | situationd q -mQM1 -oQM3/APP.A -ap -p100
+	paged old 'BATCH.IN on QM3 has 10 of 10'
+	paged new 'Messages for QM3 wait on QM1'
+	paged new 'BATCH.IN on QM3.*is full.*Next: .*MAXDEPTH'
+	mqsc QM3 'ALTER QLOCAL(BATCH.IN) MAXDEPTH(100)'
+	await behind100 cat host/run/reader3APP.A.log
+	paged new '^Resolved: MessagesLate on QM1'
+}
+
+scene_formula() {
+	start_site
+	for n in 2 3; do
+		load_rules $n <<-'END'
+			version: 3
+			situations:
+			  - name: TogglePut
+			    watch: {queue: "APP.*", cluster: C1}
+			    formula: IPPROCS == 0 and CURDEPTH > 0
+			    recovery: IPPROCS > 0
+			    sample: 2s
+			    actions: [{put: DISABLED}, {redistribute: true}]
+			    on_clear: revert
+			    alert: {severity: critical, summary: "${QUEUE} on ${QMGR} has no reader"}
+		END
+	done
+	outage
+	paged new 'No readers for 3 queues on QM2.*Moved 9 messages'
+	kill_readers 3
+	send 3 2
+	paged old 'Start the .* on QM3'
+	paged new 'No readers for 3 queues on QM3.*6 messages wait.*does not disable put.*Next: Start the application on QM3'
+	all_have 3 'PUT\(ENABLED\)'
+	start_readers 3
+	paged new '^Resolved: TogglePut on QM3'
+}
+
+scene_recovery() {
+	queues=APP.A
+	start_site
+	protect
+	kill_readers 3
+	kill_readers 2
+	send 2 60
+	paged new 'No reader for APP.A on QM2'
+	start_readers 2 -W500
+	paged old 'recovering'
+	paged new 'is recovering on QM2.*Next: Wait'
+	rescued
+	if grep -iE 'stalled|behind' new new-team; then return 1; fi
+}
+
+# The daemon of QM2 is of the last release. Today's template and today's peers show its obstacle.
+scene_earlier() {
+	start_site "$PREVIOUS"
+	protect
+	on 2 "$PREVIOUS" hold '*' --for 4h --reason CHG12
+	outage
+	paged new 'APP.A.*APP.B.*APP.C.*Next: .*situationd release'
+	await 'release' on 3 situationd status --all=false
+	on 2 "$PREVIOUS" release '*'
+	rescued
+}
