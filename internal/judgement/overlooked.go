@@ -58,7 +58,8 @@ func (j *Judgement) markOverlookedWaits(all []Item, active map[string][]*Item) {
 }
 
 func (it *Item) isProtectingFormula() bool {
-	return it.IsCustom() && it.aboutReaders && !it.Benign && !it.observes() && protects(it.Rule)
+	findsBadReaders := it.IsCustom() && it.aboutReaders && !it.Benign
+	return findsBadReaders && !it.observes() && protects(it.Rule)
 }
 
 func describeOverlookedWait(it *Item) Text {

@@ -73,6 +73,7 @@ var scenes = map[string]func(*stage){
 	"disk-full": func(s *stage) {
 		s.facts["QM2"].Storage = Fault{Text: "cannot write the journal /var/lib/situationd/daemon/QM2/actions.jsonl: no space left on device", Since: s.now}
 	},
+	"freeze":       func(s *stage) { hindrances()["freeze"](s, s.facts["QM2"], s.fail("QM2", 0, 0, 5), 0) },
 	"wrong-helper": func(s *stage) { s.facts["QM2"].Runner.SampleErr = "situationd-mqi is of another release" },
 	"custom-rule": func(s *stage) {
 		for i := range s.queues {
@@ -275,16 +276,16 @@ func TestIncidents_QuoteAnEarlierRelease(t *testing.T) {
 func checkManual(t *testing.T, name, scene string) {
 	t.Helper()
 	const runbook = "../../docs/operations.md"
-	inRunbook := []string{"reader-dead", "server-dead", "crash-loop", "all-stalled", "channel-stopped", "qmgr-killed", "daemon-killed", "disk-full"}
-	if !slices.Contains(inRunbook, name) {
+	pages := map[string]string{
+		"reader-dead": "../../README.md", "server-dead": runbook, "crash-loop": runbook, "all-stalled": runbook, "freeze": runbook,
+		"channel-stopped": runbook, "qmgr-killed": runbook, "daemon-killed": runbook, "disk-full": runbook,
+	}
+	if pages[name] == "" {
 		return
 	}
 	firstIncident := strings.Split(scene, "\n\n")[1] + "\n"
-	manualtest.Shows(t, runbook, name, firstIncident)
-	switch name {
-	case "reader-dead":
-		manualtest.Shows(t, "../../README.md", name, firstIncident)
-	case "server-dead":
+	manualtest.Shows(t, pages[name], name, firstIncident)
+	if name == "server-dead" {
 		_, timeline, _ := strings.Cut(scene, "-- timeline --\n")
 		manualtest.Shows(t, runbook, "timeline", timeline)
 	}

@@ -360,7 +360,7 @@ func (s *Sender) failWith(now time.Time, fx *Effects, id, reason string) {
 	if retriesQuickly && s.awaitsFirstContact(id) {
 		fx.log("AMQ9002I", fmt.Sprintf("Channel '%s' waits for the other end to start: %s.", s.p.Name, reason))
 	} else {
-		fx.log(cmp.Or(id, "AMQ9999E"), fmt.Sprintf("Channel '%s' ended abnormally: %s.", s.p.Name, reason))
+		fx.log(s.stats.LastError.ID, fmt.Sprintf("Channel '%s' ended abnormally: %s.", s.p.Name, reason))
 	}
 	if retriesQuickly {
 		// Usually the other side is just starting. So a few quick retries with doubling delays come before
