@@ -120,13 +120,13 @@ scene_full() {
 	mqsc QM3 'DEFINE QLOCAL(DLQ)'
 	mqsc QM3 'ALTER QMGR DEADQ(DLQ)'
 	seq 40 | situationd q -mQM1 -oQM3/BATCH.IN -ap -p40
-	await 'INDOUBT\(YES' mqsc QM1 'DISPLAY CHSTATUS(C1.QM3) ALL' # the daemon sees only the messages behind the open batch
-	seq -f behind%g 100 | situationd q -mQM1 -oQM3/APP.A -ap -p100
+	# The daemon cannot browse unconfirmed messages, and the engine's channel has four batches open.
+	seq -f behind%g 400 | situationd q -mQM1 -oQM3/APP.A -ap -p100
 	paged old 'BATCH.IN on QM3 has 10 of 10'
 	paged new 'Messages for QM3 wait on QM1'
 	paged new 'BATCH.IN on QM3.*is full.*Next: .*MAXDEPTH'
 	mqsc QM3 'ALTER QLOCAL(BATCH.IN) MAXDEPTH(100)'
-	await behind100 cat host/run/reader3APP.A.log
+	await behind400 cat host/run/reader3APP.A.log
 	paged new '^Resolved: MessagesLate on QM1'
 }
 
