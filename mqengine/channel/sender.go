@@ -333,7 +333,7 @@ func (s *Sender) fail(now time.Time, fx *Effects, reason string) { s.failWith(no
 
 // failWith is like fail, but logs the reason under the AMQ message id.
 func (s *Sender) failWith(now time.Time, fx *Effects, id, reason string) {
-	wasUp, rejected := s.accepted, s.rejected
+	wasUp, rejected, wasAskedToEnd := s.accepted, s.rejected, s.quiesce != nil
 	s.rejected, s.renew, s.quiesce = false, false, nil
 	s.accepted, s.holdUntil = false, time.Time{}
 	s.open, s.resend = s.open[:0], 0
@@ -357,9 +357,12 @@ func (s *Sender) failWith(now time.Time, fx *Effects, id, reason string) {
 	short := time.Duration(s.p.ShortTmr) * time.Second
 	delay := time.Second << s.quickRetries
 	retriesQuickly := !rejected && delay < short && s.p.ShortRty+s.p.LongRty > 0
-	if retriesQuickly && s.awaitsFirstContact(id) {
+	switch {
+	case retriesQuickly && wasAskedToEnd:
+		fx.log("AMQ9001I", fmt.Sprintf("Channel '%s' ended, and tries again: %s.", s.p.Name, reason))
+	case retriesQuickly && s.awaitsFirstContact(id):
 		fx.log("AMQ9002I", fmt.Sprintf("Channel '%s' waits for the other end to start: %s.", s.p.Name, reason))
-	} else {
+	default:
 		fx.log(s.stats.LastError.ID, fmt.Sprintf("Channel '%s' ended abnormally: %s.", s.p.Name, reason))
 	}
 	if retriesQuickly {
