@@ -123,18 +123,26 @@ func TestBenchmark(t *testing.T) {
 	if dir := *releaseFolder; dir != "" {
 		builds = append(builds, build{name: "release", daemon: dir + "/situationd", helper: dir + "/situationd-mqi", source: dir, released: true})
 	}
-	// The runs mostly wait, so -parallel does not limit them.
-	var runs sync.WaitGroup
 	results := make([][]figures, len(chosen))
-	for i, r := range chosen {
-		results[i] = make([]figures, len(builds))
-		for k, b := range builds {
-			runs.Go(func() {
-				t.Run(r.name+"/"+b.name, func(t *testing.T) { results[i][k] = newSite(t, r, b, seed).measure() })
-			})
+	// The runs mostly wait, so -parallel does not limit them.
+	measure := func(mingled bool, builds []build) {
+		var runs sync.WaitGroup
+		defer runs.Wait()
+		for i, r := range chosen {
+			if mingled != (r.mingled > 0) {
+				continue
+			}
+			results[i] = make([]figures, len(builds))
+			for k, b := range builds {
+				runs.Go(func() {
+					t.Run(r.name+"/"+b.name, func(t *testing.T) { results[i][k] = newSite(t, r, b, seed).measure() })
+				})
+			}
 		}
 	}
-	runs.Wait()
+	measure(false, builds)
+	// These rows send hundreds of short commands. Beside the other runs, each would take several times its 4 ms.
+	measure(true, builds[:1])
 
 	var text strings.Builder
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
