@@ -40,7 +40,8 @@ func (p *patterns) expand(ctx context.Context, conn *ibmmq.Conn, n situations.Ne
 		rowsShowAll := len(rows) > 0 && p.expanded[name] == nil
 		return rowsShowAll && countUnwatched(rows, name, &n) <= maxListed
 	})
-	if p.err = p.list(ctx, conn, wide, &n); p.err != nil {
+	p.err = p.list(ctx, conn, wide, &n)
+	if p.err != nil {
 		p.retryAt = time.Now().Add(recountPause)
 		return n
 	}

@@ -150,7 +150,9 @@ type rareParts struct {
 
 // pack returns nil if there are no parts.
 func (r rareParts) pack() *rareParts {
-	if len(r.props) == 0 && len(r.head) == 0 && r.payload == nil && r.dead == nil && !r.failedGet {
+	hasContent := len(r.props) > 0 || len(r.head) > 0 || r.payload != nil
+	hasFailed := r.dead != nil || r.failedGet
+	if !hasContent && !hasFailed {
 		return nil
 	}
 	return new(r)
