@@ -3,6 +3,7 @@ package siteinit
 import (
 	"regexp"
 	"slices"
+	"sync"
 
 	"github.com/situationd/situationd/ibmmq/mqi"
 	"github.com/situationd/situationd/situations/yamlfile"
@@ -67,31 +68,36 @@ func ClientsKeys() []yamlfile.Key {
 
 // form is what a value must look like. Values become parts of paths and of MQSC, so none has a line break.
 type form struct {
-	pattern *regexp.Regexp
+	pattern func() *regexp.Regexp
 	help    string
 }
 
+// lazyPattern compiles a pattern at its first use. Counted repeats take megabytes, which every command would pay for.
+func lazyPattern(text string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(text) })
+}
+
 var (
-	distinguishedName = form{regexp.MustCompile(`^\PC{1,500}$`), `write a distinguished name in quotes, such as "CN=situationd,O=Example"`}
-	entityName        = form{regexp.MustCompile(`^\PC{1,256}$`), "write one name, such as sitd"}
+	distinguishedName = form{lazyPattern(`^\PC{1,500}$`), `write a distinguished name in quotes, such as "CN=situationd,O=Example"`}
+	entityName        = form{lazyPattern(`^\PC{1,256}$`), "write one name, such as sitd"}
 
 	// forms has the form of each key that has no parser of its own.
 	forms = map[string]form{
-		"qmgr":              {regexp.MustCompile(`^[\w./%]{1,48}$`), "write up to 48 of A-Z a-z 0-9 . / _ %"},
-		"name":              {regexp.MustCompile(`^\w[\w.-]{0,47}$`), "write up to 48 of A-Z a-z 0-9 . _ -, and begin with a letter or digit"},
-		"channel":           {regexp.MustCompile(`^[\w./%]{1,20}$`), "write up to 20 of A-Z a-z 0-9 . / _ %"},
-		"queues":            {regexp.MustCompile(`^[\w./%*?]{1,48}$`), `write a list of names or profiles, such as [ORDERS, "APP.**"]`},
-		"admit":             {regexp.MustCompile(`^[\w.:*-]{1,253}$`), `write a list of addresses or patterns, such as ["10.1.*", "10.2.0.1-9"]`},
-		"cipher":            {regexp.MustCompile(`^[A-Z0-9_]{1,32}$`), "write a CipherSpec in upper case, such as ANY_TLS13"},
-		"certificate_label": {regexp.MustCompile(`^\PC{1,64}$`), "write up to 64 characters"},
-		"library":           {regexp.MustCompile(`^/\PC+$`), "write an absolute path, such as " + mqi.DefaultLibrary},
-		"grants":            {regexp.MustCompile(`^(drain|ping|accept)$`), "write a list of drain, ping and accept, or []"},
+		"qmgr":              {lazyPattern(`^[\w./%]{1,48}$`), "write up to 48 of A-Z a-z 0-9 . / _ %"},
+		"name":              {lazyPattern(`^\w[\w.-]{0,47}$`), "write up to 48 of A-Z a-z 0-9 . _ -, and begin with a letter or digit"},
+		"channel":           {lazyPattern(`^[\w./%]{1,20}$`), "write up to 20 of A-Z a-z 0-9 . / _ %"},
+		"queues":            {lazyPattern(`^[\w./%*?]{1,48}$`), `write a list of names or profiles, such as [ORDERS, "APP.**"]`},
+		"admit":             {lazyPattern(`^[\w.:*-]{1,253}$`), `write a list of addresses or patterns, such as ["10.1.*", "10.2.0.1-9"]`},
+		"cipher":            {lazyPattern(`^[A-Z0-9_]{1,32}$`), "write a CipherSpec in upper case, such as ANY_TLS13"},
+		"certificate_label": {lazyPattern(`^\PC{1,64}$`), "write up to 64 characters"},
+		"library":           {lazyPattern(`^/\PC+$`), "write an absolute path, such as " + mqi.DefaultLibrary},
+		"grants":            {lazyPattern(`^(drain|ping|accept)$`), "write a list of drain, ping and accept, or []"},
 		"user":              entityName,
 		"group":             entityName,
 		"subject":           distinguishedName,
 		"issuer":            distinguishedName,
 		"qmgr_subject":      distinguishedName,
-		"image":             {regexp.MustCompile(`^(\w[-\w.]*(:\d+)?/)?[a-z0-9][-a-z0-9_.]*(/[a-z0-9][-a-z0-9_.]*)*(:\w[-\w.]*)?(@\w+:[0-9a-f]+)?$`), "write REGISTRY/NAME:TAG"},
+		"image":             {lazyPattern(`^(\w[-\w.]*(:\d+)?/)?[a-z0-9][-a-z0-9_.]*(/[a-z0-9][-a-z0-9_.]*)*(:\w[-\w.]*)?(@\w+:[0-9a-f]+)?$`), "write REGISTRY/NAME:TAG"},
 		"namespace":         labelForm,
 		"sidecar":           labelForm,
 		"pull_secret":       nameForm,

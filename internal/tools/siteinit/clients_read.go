@@ -148,7 +148,7 @@ func (r *clientsReader) scalar(n *yaml.Node, key string) string {
 	f := forms[key]
 	text, _ := r.Scalar(n, key, f.help)
 	text = strings.TrimSpace(text)
-	if text != "" && f.pattern != nil && !f.pattern.MatchString(text) {
+	if text != "" && f.pattern != nil && !f.pattern().MatchString(text) {
 		r.reject(n, f.help, "%.80q is not valid for %s", text, key)
 	}
 	return text
@@ -219,7 +219,7 @@ func (r *clientsReader) readNames(m *listedMember) {
 		r.reject(m.node, "add qmgr: NAME", "the member has no queue manager")
 	}
 	m.Name = cmp.Or(r.text(m, "name"), strings.NewReplacer("/", "-", "%", "-").Replace(m.QMgr))
-	if !forms["name"].pattern.MatchString(m.Name) {
+	if !forms["name"].pattern().MatchString(m.Name) {
 		r.reject(m.at("qmgr"), "add name: NAME", "%s cannot be the name of a folder", m.QMgr)
 	}
 	for _, other := range r.members {

@@ -35,8 +35,8 @@ const (
 )
 
 var (
-	labelForm = form{regexp.MustCompile(`^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$`), "use up to 63 lower-case letters, digits and inner hyphens"}
-	nameForm  = form{regexp.MustCompile(`^[a-z0-9]+((-+|\.)[a-z0-9]+)*$`), "use lower-case letters and digits, with hyphens or dots between them"}
+	labelForm = form{lazyPattern(`^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$`), "use up to 63 lower-case letters, digits and inner hyphens"}
+	nameForm  = form{lazyPattern(`^[a-z0-9]+((-+|\.)[a-z0-9]+)*$`), "use lower-case letters and digits, with hyphens or dots between them"}
 
 	notInLabel = regexp.MustCompile(`[^a-z0-9]+`)
 )

@@ -23,7 +23,7 @@ func TestKubernetes_ObjectNames(t *testing.T) {
 	var names []string
 	for _, member := range []string{"QM1", "QM_A.1", "_", "__", "9.", long + "1", long + "2"} {
 		name := objectName(member)
-		isValid := labelForm.pattern.MatchString(name) && len(name) <= maxObjectName
+		isValid := labelForm.pattern().MatchString(name) && len(name) <= maxObjectName
 		if !isValid || slices.Contains(names, name) {
 			t.Errorf("%s becomes %s, after %v", member, name, names)
 		}

@@ -8,7 +8,6 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -173,10 +172,10 @@ func ParseMember(text string) (Member, error) {
 
 func validPort(port int) bool { return port > 0 && port < 1<<16 }
 
-var hostName = regexp.MustCompile(`^\w[\w-]{0,62}(\.\w[\w-]{0,62}){0,15}$`)
+var hostName = lazyPattern(`^\w[\w-]{0,62}(\.\w[\w-]{0,62}){0,15}$`)
 
 func checkHost(host string) error {
-	if ip, err := netip.ParseAddr(host); err == nil && ip.Zone() == "" && !ip.IsUnspecified() || err != nil && hostName.MatchString(host) {
+	if ip, err := netip.ParseAddr(host); err == nil && ip.Zone() == "" && !ip.IsUnspecified() || err != nil && hostName().MatchString(host) {
 		return nil
 	}
 	return fmt.Errorf("%.80q is not the name or address of a host", host)
