@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -139,6 +140,7 @@ func (s crashingDB) SaveActions(u Update) error {
 // TestCrashAtEveryEffect_OtherItems is like TestCrashAtEveryEffect, but lowers and restores a channel or the
 // queue manager. No change may be made twice, and every value must be restored.
 func TestCrashAtEveryEffect_OtherItems(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	for kind := weightRevert; kind < suspendResume; kind++ {
 		t.Run(kind.item(), func(t *testing.T) {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/situations"
 )
@@ -554,6 +555,7 @@ func TestProperty_DryRunDecidesTheSame(t *testing.T) {
 
 // The actions that start in any minute never exceed the budget, and all of them run in the end.
 func TestProperty_BudgetHolds(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		testseed.Check(struct{ testing.TB }{t}, func(rt *rapid.T) {

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -111,6 +112,7 @@ func TestClient_EndsInAFrame_BackedOut(t *testing.T) {
 
 // A client that stalls within a short frame is disconnected after the timeout, and the reason is logged.
 func TestClient_StallsInAFrame_Ended(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	c, folder := startWithShortSendWait(t)
 	nc := rawSocket(t, folder)
@@ -127,6 +129,7 @@ func TestClient_StallsInAFrame_Ended(t *testing.T) {
 // A client that stops reading its replies is disconnected after the timeout, even if only a few are queued. A
 // hung program must not keep its unit of work open.
 func TestClient_StopsReading_EndedInTime(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	c, folder := startWithShortSendWait(t)
 	h := open(t, c, "Q", mqi.MQOO_OUTPUT)

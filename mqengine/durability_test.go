@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/store"
@@ -303,6 +304,7 @@ func TestQueueManager_PowerFails_KeepsCommits(t *testing.T) {
 // Each write, sync and rename of a run fails in turn. The queue manager must end with a one-line error, and the
 // next start must have every acknowledged commit.
 func TestQueueManager_AnyWriteFails_EndsAndKeepsCommits(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	base := newDiskWithQMgr(t)
 	failed := 0

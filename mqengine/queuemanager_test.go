@@ -15,6 +15,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/store"
@@ -156,6 +157,7 @@ func TestQueueManager_StoreFails_Ends(t *testing.T) {
 
 // Below the disk reserve, puts fail with 2056 and gets still work.
 func TestQueueManager_LowSpace_RefusesPuts(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	s := newMemoryStore(t)
 	c := connectTo(t, startMemory(t, s))

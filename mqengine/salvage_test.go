@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/store"
@@ -55,6 +56,7 @@ func largest(t *testing.T, folder, ending string) (path string, size int64) {
 // Examine reports lost bodies by queue before anything is changed. After Salvage, every other message is
 // present exactly once, and the damaged store is kept.
 func TestSalvage_BodiesLost_ReportedAndTheRestIsThere(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	const messages = 300
 	data, folder := newFilledQMgr(t, messages)
@@ -158,6 +160,7 @@ func TestLosses_Gaps_AreDescribed(t *testing.T) {
 
 // A truncated or missing store file makes Start fail with a one-line error for which Damaged is true.
 func TestStart_FilesTruncatedOrMissing_Damaged(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	for _, ending := range []string{".log", ".sst", ".blob"} {
 		for _, gone := range []bool{true, false} {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/store"
 )
@@ -40,6 +41,7 @@ func (f *fillingStore) Space() error {
 // Fast puts must not use up the reserve between two periodic checks. Puts are refused soon after the reserve is
 // reached, gets still work, and puts resume when there is room.
 func TestQueueManager_DiskFillsUpFast_PutsAreRefusedWithinTheReserve(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	s := &fillingStore{Memory: newMemoryStore(t)}
 	s.limit.Store(20 << 20)

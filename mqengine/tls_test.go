@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/transport/tlstest"
@@ -147,6 +148,7 @@ func TestTLS_BothEndsSecured_Runs(t *testing.T) {
 // For every TLS mismatch, the sender goes into RETRYING, the error logs give the reason, and no message
 // arrives.
 func TestTLS_Mismatch_Retries(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	good, gone := time.Now().Add(time.Hour), time.Now().Add(-time.Hour)
 	for _, tc := range []struct {

@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
@@ -22,6 +23,7 @@ situations:
 
 // Each week has a change of daylight saving time. The daemon reloads, restarts and sees its clock jump.
 func TestProperty_CronRule_ChangesOnlyAtItsTimes(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	const step = 30 * time.Minute
 	zurich, err := time.LoadLocation("Europe/Zurich")

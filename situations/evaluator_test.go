@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/situations/internal/rule"
 )
@@ -228,6 +229,7 @@ func TestProperty_CrashLosesAndRepeatsNoIntent(t *testing.T) {
 
 // Reloading unchanged rules leaves the store unchanged and produces no edge.
 func TestProperty_SameRulesReloaded_ChangeNothing(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	testseed.Check(t, func(rt *rapid.T) {
 		rules, _ := inGroup(rt, fmt.Sprintf(idleRule, 2, 2))
@@ -254,6 +256,7 @@ func TestProperty_SameRulesReloaded_ChangeNothing(t *testing.T) {
 
 // Editing for, clear_for or severity does not by itself trigger an action.
 func TestProperty_EditedNumbers_DoNotAct(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	testseed.Check(t, func(rt *rapid.T) {
 		g := rapid.SampledFrom(Groups()).Draw(rt, "group")

@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
@@ -174,6 +175,7 @@ situations:
 
 // With Sampled.Fresh set, a replay skips the unchanged rows and still makes the same decisions.
 func TestReplay_SkipsUnchangedRows(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	rules := mustLoad(t, steadyRules)
 	decided := 0

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // scriptRunner writes a script to a temporary folder. It returns a Runner that may run it, and its path.
@@ -71,6 +73,7 @@ func TestExecKeepsTheEndOfTheOutput(t *testing.T) {
 }
 
 func TestExecTimeout(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	for name, script := range map[string]string{
 		"ends on TERM": "echo begun; sleep 600",

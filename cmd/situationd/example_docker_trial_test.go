@@ -28,6 +28,7 @@ func runWithDocker(t *testing.T, docker, script string) string {
 }
 
 func TestDockerTrial_ContinuesAfterFailedSteps(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	out := runWithDocker(t, `case $* in
 *version | *build | *down*) ;;

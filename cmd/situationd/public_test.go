@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -45,6 +46,7 @@ func publicFiles(t *testing.T, dir string) []publicFile {
 // Each file is MQSC of the kind that people publish, and runs on a new queue manager. The summary of runmqsc must
 // have the expected counts, and crtmqm --mqsc must name the line of the first error.
 func TestPublicFiles(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	const dir = "testdata/public"
 	files := publicFiles(t, dir)

@@ -20,11 +20,13 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // A running daemon responds to the requests in requests.txt as the released version did. Its OpenAPI document,
 // REST responses, webhooks and alerts still have the keys in http.txt.
 func TestReleased_HTTP(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	eachRelease(t, "requests.txt", func(t *testing.T, record string) {
 		d := startReleasedDaemon(t, record)

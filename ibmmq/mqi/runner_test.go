@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local/conntest"
@@ -71,6 +72,7 @@ func TestRunner_Run(t *testing.T) {
 
 // If a response overflows the reply queue, the Runner raises MAXDEPTH and still returns all of it.
 func TestRunner_ManyQueues(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	data := startQMgr(t)
 	const n = 1400 // enough names to exceed the helper's initial buffer
@@ -124,6 +126,7 @@ func TestRunner_Request_LeavesNoDeadLetters(t *testing.T) {
 
 // A stopped command server causes a timeout error, and its late replies are not mistaken for later ones.
 func TestRunner_CommandServerStopped(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	data := startQMgr(t)
 	r := openRunner(t, options(t, data))
@@ -158,6 +161,7 @@ func dialEmbedded(t testing.TB, data string) mqengine.Conn {
 
 // An idle connection is closed when the queue manager quiesces, because endmqm -c waits for every application.
 func TestRunner_ControlledEnd_NotDelayed(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	data := startQMgr(t)
 	r := openRunner(t, options(t, data))

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/mover/transfer"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
@@ -137,6 +138,7 @@ func (u *failingUnit) wantRecovery(t *testing.T) {
 }
 
 func TestTransfer_CallRefused_NothingMoves(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	units := newFailingUnits(t)
 	for _, c := range beforeCommit {

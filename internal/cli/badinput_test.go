@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
@@ -61,6 +62,7 @@ func wantOneLine(t *testing.T, got cmdResult, code int) {
 }
 
 func TestBadInput_OneLine(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	long, huge := strings.Repeat("N", 49), strings.Repeat("n", 100_000)
 	const odd = "Q\x1b[31m\xff\n\r\u009b\u202eX"

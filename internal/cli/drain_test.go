@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // terminalWith returns a terminal on which a person has typed some text.
@@ -114,6 +115,7 @@ func TestDrain_Interrupted_StaysDrainedAndIsNotSafe(t *testing.T) {
 
 // Exit code 0 makes a script stop the queue manager.
 func TestDrain_IsSafeOnlyAfterTwoEmptyReadings(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	const (
 		empty   = `"drained":{}`

@@ -4,11 +4,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/protect"
 	"github.com/situationd/situationd/internal/tools/report"
 )
 
 func TestProtect_SummarizesAlikeQueues(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	var common, single strings.Builder
 	for _, queue := range numberedQueues(20) {

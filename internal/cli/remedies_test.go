@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // inspectSources visits the syntax of the shipped code below folders of the module.
@@ -73,6 +75,7 @@ func printedArgs(node ast.Node) string {
 }
 
 func TestRemedies_EveryCommandParses(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	found := 0
 	inspectSources(t, func(at token.Position, node ast.Node) {

@@ -8,11 +8,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
 func TestAlerts_SlowClock_Warns(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	alertmanager := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Date", time.Now().Add(time.Hour).UTC().Format(http.TimeFormat))

@@ -5,11 +5,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // The daemon detects an unwritable journal even while it has nothing to write. The fault clears once the file
 // is back.
 func TestStorageFault_FoundWhileIdleAndEndsByItself(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	logs := filepath.Join(t.TempDir(), "logs")
 	if err := os.Mkdir(logs, 0o750); err != nil {

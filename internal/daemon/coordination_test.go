@@ -17,6 +17,7 @@ import (
 	"github.com/situationd/situationd/ibmmq"
 	ibmmqi "github.com/situationd/situationd/ibmmq/mqi"
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine"
@@ -341,6 +342,7 @@ func TestSeveral_ReaderDiesWhileNoDaemonActs_IsLoweredAfterTheTakeover(t *testin
 }
 
 func TestSeveral_ChangedRules_RestoreOnlyWhenTheCauseIsGone(t *testing.T) {
+	slowtest.Mark(t)
 	long := strings.Repeat("Payments_", 9)
 	for name, rules := range map[string]struct{ before, after string }{
 		"renamed":          {"name: Old, on_clear: revert", "name: New, renamed_from: Old, on_clear: revert"},
@@ -367,6 +369,7 @@ func TestSeveral_ChangedRules_RestoreOnlyWhenTheCauseIsGone(t *testing.T) {
 }
 
 func TestSeveral_AvailabilityChangedInAnOutage_RestoresEverything(t *testing.T) {
+	slowtest.Mark(t)
 	for name, tt := range map[string]struct{ host, keys, during string }{
 		"renamed":              {"a", "name: New, by: priority", lowered},
 		"renamed, new folder":  {"b", "name: New, by: priority", lowered},

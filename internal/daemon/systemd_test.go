@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // fakeSystemd records the notifications that a daemon sends to systemd.
@@ -42,6 +44,7 @@ func (m *fakeSystemd) received(parts ...string) func() bool {
 
 // The daemon notifies systemd of its start, watchdog pings, reloads and shutdown, in this order.
 func TestSystemd_ReceivesLifecycleNotifications(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	w, m := newFixture(t, hostedFile, idleRules), &fakeSystemd{}
 	a := w.start(Options{Systemd: &Systemd{Send: m.record, Watchdog: 3 * time.Second}})

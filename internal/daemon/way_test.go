@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -167,6 +168,7 @@ func (l *alertLog) expect(t *testing.T, d time.Duration, want ...string) {
 }
 
 func TestWay_OnlyAProtectedQueuesMessagePages(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		log := &alertLog{firing: map[string]bool{}}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/e2e/manualtest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/incident"
@@ -226,6 +227,7 @@ var randomFaults = []func(s *stage, qmgr string, i int) string{
 }
 
 func TestIncidents_HaveEachProblemOnce(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	for seed := range uint64(40) {
 		r, s := rand.New(rand.NewPCG(seed, 0)), newStage(t)

@@ -10,6 +10,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/backend/backendtest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -36,6 +37,7 @@ func forecast(t *testing.T, p *backendtest.Pair, change func(*actions.Order)) re
 // For any mix of messages, the run matches its forecast in every count, and the forecast itself moves nothing.
 // The first queue is deeper than the engine scans in one call.
 func TestForesee_AgreesWithTheRun(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	p := backendtest.NewPair(t, "BOTHRESH(2) HARDENBO")
 	seed := testseed.Seed(t)

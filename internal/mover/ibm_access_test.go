@@ -11,6 +11,7 @@ import (
 
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/mover/transfer"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/mqengine"
@@ -211,6 +212,7 @@ func TestAccess_RefusalInAMove_LastsUntilThatOpenSucceeds(t *testing.T) {
 }
 
 func TestAccess_ManyQueues_TakeTurns(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	onAccessSite(t, 1000, func(s *accessSite) {
 		s.run(tryInterval)

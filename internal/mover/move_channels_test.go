@@ -8,6 +8,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend/backendtest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -21,6 +22,7 @@ func ofLength(n int) func(*mqengine.Message) {
 }
 
 func TestMove_MessageTooLongForTheWay_StaysAndTheOthersMove(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	const limit, fits = 40000, 40000 - xmitq.HeaderLength
 	channel := func(t *testing.T, p *backendtest.Pair) {

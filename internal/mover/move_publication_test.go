@@ -7,12 +7,14 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/backendtest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/situations"
 )
 
 // Until the repository has the lowering, the cluster routes every second moved message back, and its backout makes
 // it look like poison.
 func TestMove_OverLibrary_WaitsUntilTheLoweringTakesEffect(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	p := backendtest.NewDelayedPair(t, "CLWLPRTY(5) CLWLUSEQ(LOCAL)", 1500*time.Millisecond).UseLibrary(t)
 	backendtest.Eventually(t, "both instances are published", func() bool {

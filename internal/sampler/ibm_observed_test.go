@@ -14,6 +14,7 @@ import (
 
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations"
 )
@@ -239,6 +240,7 @@ func (s *slowServer) Run(ctx context.Context, cmds []*mqsc.Command) ([]mqsc.Resu
 }
 
 func TestSurvey_ManyQueuesOnASlowServer_AreReadInSlices(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	all := func(string) bool { return true }
 	for name, c := range map[string]struct {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/backend/backendtest"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/presence"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -157,6 +158,7 @@ func (s *pulseSite) wantObstacle(part string) {
 }
 
 func TestPulse_5000QueuesWithoutAReader_TakeATwentieth(t *testing.T) {
+	slowtest.Mark(t)
 	onIBM(t, func(s *pulseSite) {
 		for i := range 5001 {
 			s.mqsc("DEFINE QLOCAL(A.%d)", i)

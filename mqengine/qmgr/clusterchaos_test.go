@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -127,10 +128,16 @@ func (c *chaos) allTexts() []string {
 
 // No persistent message whose put succeeded is lost or duplicated, despite crashes, broken links and
 // put-inhibited instances.
-func TestClusterChaos(t *testing.T) { checkChaos(t, 0) }
+func TestClusterChaos(t *testing.T) {
+	slowtest.Mark(t)
+	checkChaos(t, 0)
+}
 
 // The same holds while channels switch their transmission queues.
-func TestClusterChaos_WithSwitches(t *testing.T) { checkChaos(t, 8) }
+func TestClusterChaos_WithSwitches(t *testing.T) {
+	slowtest.Mark(t)
+	checkChaos(t, 8)
+}
 
 // switchQueues changes the transmission queues that the channels of a queue manager should use.
 func (c *chaos) switchQueues(n *netNode) {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -152,6 +153,7 @@ func TestUnsentPublication_SurvivesACrash(t *testing.T) {
 // The number of unsent publications is bounded while the transmission queue refuses them, yet all members
 // get the final state. This holds for partial and full repositories, and after a crash.
 func TestUnsentPublications_AreBounded(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	for _, at := range []string{"QM1", "QM3"} {
 		for _, crashes := range []bool{false, true} {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/object"
@@ -120,6 +121,7 @@ func asNumber(a *object.Attr, v string) (int, bool) {
 
 // For every DISPLAY, attribute and operator, WHERE selects the same records as the reference implementation.
 func TestWhereOnEveryDisplay(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	n := busyMember(t)
 	fx := Effects{now: n.net.now}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/workload"
 )
@@ -86,6 +87,7 @@ func randomChange(w *clusterNet, rnd *rand.Rand) string {
 // An explanation predicts the next put in any cluster state, for both orders of the workload algorithm.
 // Requesting it, even twice, does not affect that put.
 func TestExplainIsTheNextChoice(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	for _, order := range []workload.Order{workload.Modern, workload.V6} {
 		t.Run(orderWord(order), func(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -327,6 +328,7 @@ func (x *modelRun) doInhibit(t *rapid.T) {
 
 // The machine matches the model for any sequence of calls and crashes.
 func TestMachineAgainstModel(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	covered := map[string]int{}
 	testseed.Check(t, func(rt *rapid.T) {

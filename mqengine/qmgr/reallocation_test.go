@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -175,6 +176,7 @@ func TestReallocation_InDoubtStays(t *testing.T) {
 // STOP CHANNEL with MODE(FORCE) or MODE(TERMINATE) interrupts a reallocation. Messages that are already
 // rerouted keep their new route, and the others stay.
 func TestReallocation_ForceAndTerminateInterruptReallocation(t *testing.T) {
+	slowtest.Mark(t)
 	const count = 12000
 	for _, mode := range []string{"QUIESCE", "FORCE", "TERMINATE"} {
 		w, qm1, qm2, qm3 := threeMembers(t)

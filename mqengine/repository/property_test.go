@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/object"
 	"pgregory.net/rapid"
@@ -221,6 +222,7 @@ func TestGatewayAsksInAllClusters(t *testing.T) {
 }
 
 func TestAnswerOfManyRecordsIsSplit(t *testing.T) {
+	slowtest.Mark(t)
 	w, qm1, _, qm3 := basicCluster(t)
 	for i := range 3000 {
 		o := queue(fmt.Sprintf("Q%04d", i), "C1")

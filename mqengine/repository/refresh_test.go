@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
@@ -86,6 +87,7 @@ func TestAsk_InvalidName_DoesNotAffectOthers(t *testing.T) {
 
 // No new name is subscribed beyond MaxAsked, and existing subscriptions stay answered.
 func TestAsk_SubscriptionsAreBounded(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	w, _, _, _ := basicCluster(t)
 	qm4 := w.add("QM4")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/store"
 	"github.com/situationd/situationd/mqengine/store/storetest"
 )
@@ -65,6 +66,7 @@ func (c *churn) apply(u *store.Unit) {
 // Disk use stays bounded when a queue is filled and drained repeatedly, even if some messages are never
 // removed.
 func TestPebble_QueueFilledAndDrained_DiskUseIsBounded(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	const memTable, units = 256 << 10, 30
 	rounds := 8 // writes about three times the limit below

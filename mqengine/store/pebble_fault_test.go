@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/store"
 	"github.com/situationd/situationd/mqengine/store/storetest"
 )
@@ -103,6 +104,7 @@ func (h history) check(t *testing.T, what string, fs vfs.FS) {
 // Each run fails one write, sync, create or rename, at any point from creating the store to closing it. All
 // acknowledged units must be intact afterwards, both in the same process and after a power failure.
 func TestPebble_AnyOperationFails_NothingAcknowledgedIsLost(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	for name, kind := range map[string]errorfs.OpReadWrite{"write": errorfs.OpIsWrite, "read": errorfs.OpIsRead} {
 		t.Run(name, func(t *testing.T) {
@@ -157,6 +159,7 @@ func longForm() bool { return *soak > 3 }
 
 // The power fails repeatedly while tables are flushed and compacted.
 func TestPebble_PowerFailsAtAnyTime_PrefixSurvives(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	for seed := range uint64(*soak) {
 		rng := rand.New(rand.NewPCG(seed, 3))

@@ -19,12 +19,10 @@ import (
 
 var daySeeds = flag.Int("days", 0, "play so many random days with and without protect, from the seed upwards")
 
-// quickDays are the seeds of a plain test. They have holds, a backup with a bound sender, and --observe.
-var quickDays = []uint64{9, 13, 37}
-
-// slowDays have late start scripts, a primary that is set back to the priority of its reserve, a reserve that is
-// deployed while the rule observes, and a primary that is far behind when the rule begins to act.
-var slowDays = []uint64{312, 421, 280365926, 322794741}
+// fixedDays are the seeds that are played without -days. They have holds, a backup with a bound sender, --observe, late
+// start scripts, a primary that is set back to the priority of its reserve, a reserve that is deployed while the rule
+// observes, and a primary that is far behind when the rule begins to act.
+var fixedDays = []uint64{9, 13, 37, 312, 421, 280365926, 322794741}
 
 const (
 	// starvedLooks is the number of looks for which a working reader may lack its traffic: 90 s.
@@ -51,24 +49,15 @@ type look struct {
 
 // The same day is played without situationd, and with the daemons after situationd protect.
 func TestNeverWorse(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
-	seeds := quickDays
+	seeds := fixedDays
 	if *daySeeds > 0 {
 		seeds = nil
 		for seed := testseed.Seed(t); len(seeds) < *daySeeds; seed++ {
 			seeds = append(seeds, seed)
 		}
 	}
-	playDays(t, seeds)
-}
-
-func TestNeverWorse_SlowDays(t *testing.T) {
-	slowtest.Mark(t)
-	t.Parallel()
-	playDays(t, slowDays)
-}
-
-func playDays(t *testing.T, seeds []uint64) {
 	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -44,6 +45,7 @@ func neverRestore(ctx context.Context, p *play, at *instance) {
 }
 
 func TestTargets_CatchWrongContenders(t *testing.T) {
+	slowtest.Mark(t)
 	for _, wrong := range []struct {
 		name, outage string
 		model        func(context.Context, *play, *instance)

@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/situations"
 )
@@ -116,6 +117,7 @@ var cmpOptions = cmp.Options{
 
 // Decoding returns the encoded record, whatever changed between two samples.
 func TestCodec_RoundTrip(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
 		e := NewEncoder()

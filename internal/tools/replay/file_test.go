@@ -12,6 +12,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -74,6 +75,7 @@ func TestLog_RecordsTheDefaultsOfVersion1(t *testing.T) {
 
 // The files stay within the size limit in total, and the newest samples are kept.
 func TestLog_Bounds(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	dir := t.TempDir()
 	const size = 40_000

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations"
 )
@@ -40,6 +41,7 @@ var (
 )
 
 func TestWriteRules(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	names := slices.Clone(oddNames)
 	for i := range maxOwnRules + namesPerRule {

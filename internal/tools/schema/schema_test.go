@@ -18,6 +18,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -336,6 +337,7 @@ var allValues = flag.Bool("schema.all", false, "try every value with every key, 
 
 // Every key is tried with many values, omitted, and misspelt. The schema and the loader must agree each time.
 func TestSchema_AgreesWithTheLoaders(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "r.yaml"), []byte(rulesUnderTest), 0o600); err != nil {
@@ -393,6 +395,7 @@ func TestSchema_AgreesWithTheLoaders(t *testing.T) {
 
 // The schema agrees with the loader on all YAML files in the repository, including those in test scripts.
 func TestSchema_AcceptsFilesThatLoad(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	schemas := map[string]*jsonschema.Schema{}
 	for _, kind := range Kinds() {

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/crypto/bcrypt"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
@@ -197,6 +198,7 @@ func TestClients_BadInput(t *testing.T) {
 }
 
 func TestClients_ListsHaveLimits(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	values := func(n int) string { return strings.Repeat("a,", n) }
 	for _, c := range []struct {

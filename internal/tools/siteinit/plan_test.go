@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"golang.org/x/crypto/bcrypt"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 var today = time.Date(2030, 1, 2, 0, 0, 0, 0, time.UTC)
@@ -301,6 +303,7 @@ func (c endsAfter) Err() error {
 }
 
 func TestPlan_ContinuesAfterAnInterruptAtEachStep(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	request := Request{From: someSite()}
 	whole := newTestHost(t, "QM2")

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // releasedDays has a fixed day for each record, because the recorded certificates expire.
@@ -70,6 +72,7 @@ func joinAndRenewReleasedSite(t *testing.T, release string, now time.Time) {
 }
 
 func TestReleased_BackupWorksOnAnotherMember(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	eachRelease(t, restoreReleasedBackup)
 }
@@ -100,6 +103,7 @@ func restoreReleasedBackup(t *testing.T, release string, now time.Time) {
 
 // The sites that init --clients wrote from the clients files of a record need no change, and can be renewed and restored.
 func TestReleased_ClientsSitesContinue(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	eachRelease(t, func(t *testing.T, release string, now time.Time) {
 		if release == "179eb48c" || release == "ca580154" { // they had no init --clients

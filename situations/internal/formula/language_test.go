@@ -7,6 +7,7 @@ import (
 
 	"github.com/expr-lang/expr"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
@@ -202,6 +203,7 @@ var exprGrammar = grammar{
 
 // With all attributes, the verdict is that of plain expr. Without some, it is the same or unknown, unless ?? steps in.
 func TestProperty_WholeLanguage_EvaluatesAsExprDoes(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	const formulas, rows = 600, 4
 	pick, compared := testseed.Rand(t).IntN, 0

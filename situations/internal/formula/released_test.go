@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // A grammar maps a symbol such as <int> to its alternatives. The first one must lead to an end. VAR is a new variable.
@@ -107,6 +109,7 @@ func releasedCase(t *testing.T, seed int) (source, results string) {
 
 // The file has the results of releasedCase in 0.6.0, which had an evaluator of its own.
 func TestReleasedFormulas_KeepTheirVerdicts(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	data, err := os.ReadFile("testdata/verdicts-0.6.0.txt")
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
@@ -219,6 +220,7 @@ func sweep(visit func(a *Attributes, row *Row)) {
 
 // A formula that check proposes is valid and has the meaning that the author intended.
 func TestProperty_Proposal_MeansWhatWasWritten(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
 		for range 5 {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/situations/internal/rule"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -29,6 +30,7 @@ func numbered(n int, format string) string {
 
 // A file that would take too much time or memory is refused with the reason.
 func TestLoad_OverBudget_Refused(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	const tooManyPairs = "too many situations watch the same queues"
 	matches := func(n int, pattern string) string {
@@ -99,6 +101,7 @@ func TestLoad_Totals_AbortTheFile(t *testing.T) {
 
 // Large but realistic rule files stay within the limits.
 func TestLoad_ManyIndependentSituations_Accepted(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	for name, text := range map[string]string{
 		"a queue each":      manySituations(1000, "  - {name: S%[1]d, watch: {queue: Q%[1]d}, formula: IPPROCS == 0, actions: [put: DISABLED], on_clear: revert}\n"),
