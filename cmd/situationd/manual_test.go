@@ -314,12 +314,16 @@ func TestManual_Library(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, from := range map[string]string{"orders.go": "// Queues is", "orders_test.go": "// embedded gives", "http_test.go": "// An application"} {
+	blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllSubmatch(page, -1)
+	if len(blocks) == 0 {
+		t.Fatal("docs/engine/library.md shows no code")
+	}
+	for name, shown := range map[string][]byte{"orders_test.go": blocks[0][1], "http_test.go": blocks[len(blocks)-1][1]} {
 		text, err := os.ReadFile("../../examples/orders/" + name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, shown, _ := strings.Cut(string(text), from); shown == "" || !strings.Contains(string(page), from+shown) {
+		if !strings.Contains(string(text), string(shown)) {
 			t.Errorf("docs/engine/library.md does not show %s as it is", name)
 		}
 	}

@@ -24,6 +24,7 @@ var introductions = map[string]string{
 are read again when they change. A proxy is used only if a key names it, or with ` + "`proxy_from_environment`" + `.
 
 `,
+	"journal":   "These maps are at the top of the file too. Write `exec.allow` as `exec: {allow: [/opt/ops]}`.\n\n",
 	placeMQWeb:  likeAlertmanager,
 	placeOAuth2: likeAlertmanager,
 	placePeer: `All keys of an item of alertmanagers. These differ:
@@ -37,6 +38,23 @@ An item has all keys of an item of alertmanagers. These differ:
 `,
 }
 
+// smallMaps share one table, in which a key has the name that the other pages use, such as exec.allow.
+var smallMaps = []string{"journal", "samples", "exec", "mqsc", "connections", "protect", "limits", "log"}
+
+func headingOf(place string) string {
+	if slices.Contains(smallMaps, place) {
+		return "Records, permissions and limits"
+	}
+	headings := map[string]string{
+		placeTop: "At the top", placeAlertmanager: "An item of alertmanagers", placePeer: "An item of peers",
+		placeWebhook: "An item of webhooks", placeHeader: "A header of `http_headers`",
+	}
+	if heading, ok := headings[place]; ok {
+		return heading
+	}
+	return "`" + place + "`"
+}
+
 // keysDocument generates docs/reference/daemon-file.md from the table of keys that the parser uses.
 func keysDocument() []byte {
 	var b bytes.Buffer
@@ -46,21 +64,14 @@ This file names the queue manager that a daemon watches, and the rule files. Som
 and ` + "`rules`" + ` are required. Relative paths are relative to the file. Start with ` + "`examples/situationd.yaml`" + `;
 ` + "`situationd check --print FILE`" + ` prints a file with all defaults.
 `)
-	place := ""
+	heading := ""
 	for _, k := range Keys() {
 		if k.Later {
 			continue
 		}
-		if k.Place != place {
-			place = k.Place
-			title := map[string]string{
-				placeTop: "At the top", placeAlertmanager: "An item of alertmanagers", placePeer: "An item of peers",
-				placeWebhook: "An item of webhooks", placeHeader: "A header of `http_headers`",
-			}[place]
-			if title == "" {
-				title = "`" + place + "`"
-			}
-			fmt.Fprintf(&b, "\n## %s\n\n%s| key | value | default | meaning |\n|---|---|---|---|\n", title, introductions[place])
+		if next := headingOf(k.Place); next != heading {
+			heading = next
+			fmt.Fprintf(&b, "\n## %s\n\n%s| key | value | default | meaning |\n|---|---|---|---|\n", heading, introductions[k.Place])
 		}
 		if alike := k; k.Place != placeAlertmanager && introductions[k.Place] != "" {
 			alike.Place = placeAlertmanager
@@ -68,8 +79,15 @@ and ` + "`rules`" + ` are required. Relative paths are relative to the file. Sta
 				continue // the introduction covers the shared keys
 			}
 		}
+		if slices.Contains(smallMaps, k.Name) && k.Place == placeTop {
+			continue // its keys have their own rows
+		}
+		name := k.Name
+		if slices.Contains(smallMaps, k.Place) {
+			name = k.Place + "." + name
+		}
 		value := strings.ReplaceAll(k.Type, "true or false", "boolean")
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", k.Name, value, strings.ReplaceAll(k.Default, "|", `\|`), k.Doc)
+		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", name, value, strings.ReplaceAll(k.Default, "|", `\|`), k.Doc)
 	}
 	return b.Bytes()
 }
