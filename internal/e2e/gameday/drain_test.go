@@ -222,7 +222,8 @@ func (d *drainPlan) play(p *play) (errs []error, stranded []request) {
 	for n, i := range d.drained {
 		drains.Go(func() {
 			p.wait(time.Duration(n) * d.stagger)
-			if errs[n] = p.drain(p.ctx, p.instances[i], time.Minute); errs[n] == nil {
+			errs[n] = d.drainMember(p, p.instances[i], &local)
+			if errs[n] == nil {
 				mu.Lock()
 				stopped = append(stopped, p.instances[i].name)
 				mu.Unlock()
@@ -239,6 +240,23 @@ func (d *drainPlan) play(p *play) (errs []error, stranded []request) {
 	local.stop()
 	p.wait(2 * maxWait)
 	return errs, slices.DeleteFunc(p.ledger.unread(), func(r request) bool { return d.wasStrandedAnyway(p, &r, stopped) })
+}
+
+// drainMember drains an instance as the manual advises. Without MONQ, drain cannot see the puts of a bound local sender
+// (see limits.md). It must then note the open queue, and the operator ends that sender and repeats the command.
+func (d *drainPlan) drainMember(p *play, in *instance, local *process) error {
+	err := p.drain(p.ctx, in, time.Minute)
+	hasHiddenSender := d.noMonQ && d.localBound && d.localSender == in.index
+	if err != nil || !hasHiddenSender {
+		return err
+	}
+	state, err := drainRequests{in.hosts[0]}.State(p.ctx, httpapi.DrainRequest{})
+	p.check(err)
+	if len(state.Senders)+len(state.Remaining) == 0 {
+		p.t.Error("drain does not mention the queue of the bound sender")
+	}
+	local.stop()
+	return p.drain(p.ctx, in, time.Minute)
 }
 
 // wasStrandedAnyway reports whether a request would wait without the stops too: a dying reader has backed it out, or its
