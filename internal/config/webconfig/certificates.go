@@ -16,8 +16,12 @@ import (
 // sources maps the path of each file that was read to its checksum, so that changes can be detected.
 type sources map[string][sha256.Size]byte
 
+// read keeps the checksum of a file's first read. A later one would hide a change in the middle of a load.
 func (s sources) read(path string) ([]byte, error) {
 	data, err := lastgood.Read(path)
+	if _, wasRead := s[path]; wasRead {
+		return data, err
+	}
 	if s[path] = sha256.Sum256(data); err != nil {
 		s[path] = sha256.Sum256([]byte(err.Error()))
 	}

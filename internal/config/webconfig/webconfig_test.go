@@ -2,12 +2,15 @@ package webconfig
 
 import (
 	"crypto/x509/pkix"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -199,6 +202,31 @@ func TestTheLastGoodCertificateStaysInUse(t *testing.T) {
 	s.write("web.yaml", "[")
 	s.issue("third")
 	want("third", true)
+}
+
+func TestKeyThatIsInstalledDuringALoadTakesEffect(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, withTLS)
+	s.start()
+	s.write("web.yaml", withTLS+users)
+
+	// A pipe makes the first read find an empty key, and every later read the whole one.
+	key := filepath.Join(filepath.Dir(s.Path), "key.pem")
+	s.must(os.Rename(key, key+".new"))
+	s.must(syscall.Mkfifo(key, 0o600))
+	var installer sync.WaitGroup
+	installer.Go(func() {
+		pipe, err := os.OpenFile(key, os.O_WRONLY, 0)
+		if err = errors.Join(err, os.Rename(key+".new", key), pipe.Close()); err != nil {
+			t.Error(err)
+		}
+	})
+	f := s.start()
+	installer.Wait()
+
+	if code, err := get(f, "", "").Code, f.Err(); code != http.StatusUnauthorized || err != nil {
+		t.Errorf("a request without a login got %d; error: %v", code, err)
+	}
 }
 
 func TestOpenTo(t *testing.T) {
