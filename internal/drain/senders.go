@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
@@ -18,6 +19,20 @@ func prefersLocal(env *situations.Attributes, qmgrUseQ string) bool {
 func isLowered(row *situations.Row) bool {
 	env, _ := judgement.EnvOf(row)
 	return env.CLWLPRTY == 0 && (env.CLWLUSEQ == "ANY" || row.Type != "QLOCAL")
+}
+
+// boundConnections returns the ids of the connections that have a bound output handle of a queue. handles is an answer
+// to DISPLAY CONN TYPE(HANDLE).
+func boundConnections(handles []map[string]string, queue, defBind string) map[string]bool {
+	bound := map[string]bool{}
+	for id, h := range backend.HandlesOfConns(handles, "MQOO_OUTPUT") {
+		bindsItself := strings.Contains(h["OPENOPTS"], "MQOO_BIND_ON_")
+		bindsByDefault := defBind != "NOTFIXED" && !strings.Contains(h["OPENOPTS"], "MQOO_BIND_NOT_FIXED")
+		if h["OBJNAME"] == queue && (bindsItself || bindsByDefault) {
+			bound[id] = true
+		}
+	}
+	return bound
 }
 
 // openSenders names the senders whose messages reach a cluster queue although its queue manager is suspended. It returns

@@ -222,8 +222,7 @@ func (d *drainPlan) play(p *play) (errs []error, stranded []request) {
 	for n, i := range d.drained {
 		drains.Go(func() {
 			p.wait(time.Duration(n) * d.stagger)
-			errs[n] = d.drainMember(p, p.instances[i], &local)
-			if errs[n] == nil {
+			if errs[n] = p.drain(p.ctx, p.instances[i], time.Minute); errs[n] == nil {
 				mu.Lock()
 				stopped = append(stopped, p.instances[i].name)
 				mu.Unlock()
@@ -240,23 +239,6 @@ func (d *drainPlan) play(p *play) (errs []error, stranded []request) {
 	local.stop()
 	p.wait(2 * maxWait)
 	return errs, slices.DeleteFunc(p.ledger.unread(), func(r request) bool { return d.wasStrandedAnyway(p, &r, stopped) })
-}
-
-// drainMember drains an instance as the manual advises. Without MONQ, drain cannot see the puts of a bound local sender
-// (see limits.md). It must then note the open queue, and the operator ends that sender and repeats the command.
-func (d *drainPlan) drainMember(p *play, in *instance, local *process) error {
-	err := p.drain(p.ctx, in, time.Minute)
-	hasHiddenSender := d.noMonQ && d.localBound && d.localSender == in.index
-	if err != nil || !hasHiddenSender {
-		return err
-	}
-	state, err := drainRequests{in.hosts[0]}.State(p.ctx, httpapi.DrainRequest{})
-	p.check(err)
-	if len(state.Senders)+len(state.Remaining) == 0 {
-		p.t.Error("drain does not mention the queue of the bound sender")
-	}
-	local.stop()
-	return p.drain(p.ctx, in, time.Minute)
 }
 
 // wasStrandedAnyway reports whether a request would wait without the stops too: a dying reader has backed it out, or its
@@ -466,6 +448,26 @@ func TestDrain_SeesLocalSendersWithoutMONQ_AndLowersAfterADeployment(t *testing.
 		p.check(err)
 		p.wait(maxWait)
 		p.wantRestored()
+	})
+}
+
+func TestDrain_WaitsForABoundLocalSenderWithoutMONQ(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	withDrainSite(t, site{noMonQ: true, load: 0.001}, 1, func(p *play) {
+		in := p.instances[0]
+		var local process
+		defer local.stop()
+		local.start(p.ctx, func(ctx context.Context) { p.sendLocally(ctx, in, mqi.MQOO_BIND_ON_OPEN) })
+		p.wait(sampleInterval)
+		if err := p.drain(p.ctx, in, time.Minute); err == nil || !strings.Contains(err.Error(), "from the local sender local") {
+			p.t.Errorf("beside a bound sender: %v", err)
+		}
+
+		// When it opens the queue again, it is bound to another instance.
+		local.stop()
+		local.start(p.ctx, func(ctx context.Context) { p.sendLocally(ctx, in, mqi.MQOO_BIND_ON_OPEN) })
+		p.check(p.drain(p.ctx, in, time.Minute))
 	})
 }
 
