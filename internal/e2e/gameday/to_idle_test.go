@@ -200,10 +200,11 @@ func TestToIdle_ReplayDecidesTheSame(t *testing.T) {
 	}
 }
 
-// TestToIdle_MixturesAreNoWorse compares the late requests of 52 fixed mixtures, with and without the key.
+// TestToIdle_MixturesAreNoWorse compares the late requests of 52 fixed mixtures, with and without the key. It needs
+// all phases, because the sum at one phase differs from the next by more than the key changes it.
 func TestToIdle_MixturesAreNoWorse(t *testing.T) {
-	if *contenderIDs != toIdle.id {
-		t.Skip("it takes minutes; run it with -contenders idle")
+	if *contenderIDs != toIdle.id || *phaseCount < len(phases) {
+		t.Skip("it takes minutes; run it with -contenders idle -phases 3")
 	}
 	var games []*game
 	for kind, count := range map[string]uint64{"plain": 36, "production": 16} {
