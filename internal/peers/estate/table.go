@@ -111,6 +111,9 @@ func (t *Table) summary(partial int) string {
 	if t.Answering == 0 {
 		return text
 	}
+	if t.Answering < t.Total { // a silent member may need a person too
+		text += " Among those,"
+	}
 	text += fmt.Sprintf(" %d %s you, %d %s lowered, %d only %s", t.NeedYou, wording.Agree(t.NeedYou, "needs", "need"),
 		t.Lowered, wording.Agree(t.Lowered, "instance is", "instances are"), t.Observing, wording.Agree(t.Observing, "observes", "observe"))
 	text += ", rules in " + wording.Count(t.Revisions, "revision") + "."

@@ -78,7 +78,7 @@ func TestTable_CountsEachProblemAndInstanceOnce(t *testing.T) {
 	}
 	const differ = "the rules differ from those of 1 other" // the majority may have the old rules
 	want := []string{
-		"7 of 8 queue managers answer. 3 need you, 2 instances are lowered, 1 only observes, rules in 2 revisions. 1 has a hold. The numbers of 1 are incomplete.",
+		"7 of 8 queue managers answer. Among those, 3 need you, 2 instances are lowered, 1 only observes, rules in 2 revisions. 1 has a hold. The numbers of 1 are incomplete.",
 		"QM8|no answer|-|-|QM8:9420: the server is not a daemon: 404 Not Found",
 		"QM2|acts|2|2|PAY.IN: no witness (and 1 more); " + differ,
 		"QM5|acts|1|0|Q: S is blocked; " + differ,
