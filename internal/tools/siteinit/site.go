@@ -175,7 +175,10 @@ func validPort(port int) bool { return port > 0 && port < 1<<16 }
 var hostName = lazyPattern(`^\w[\w-]{0,62}(\.\w[\w-]{0,62}){0,15}$`)
 
 func checkHost(host string) error {
-	if ip, err := netip.ParseAddr(host); err == nil && ip.Zone() == "" && !ip.IsUnspecified() || err != nil && hostName().MatchString(host) {
+	ip, err := netip.ParseAddr(host)
+	isAddress := err == nil && ip.Zone() == "" && !ip.IsUnspecified()
+	isName := err != nil && hostName().MatchString(host)
+	if isAddress || isName {
 		return nil
 	}
 	return fmt.Errorf("%.80q is not the name or address of a host", host)
