@@ -37,21 +37,24 @@ func TestKinds_AreInTheManual(t *testing.T) {
 	_, page, _ := strings.Cut(read(t, "../../docs/reference/findings.md"), "\n## Problems\n")
 	page, _, _ = strings.Cut(page, "\n## Safety checks\n")
 	rows := map[string]string{}
-	for _, m := range regexp.MustCompile("(?m)^\\| `([a-z`, -]+)` (\\|.*)$").FindAllStringSubmatch(page, -1) {
-		for code := range strings.SplitSeq(m[1], "`, `") {
-			rows[code] = m[2]
+	for _, m := range regexp.MustCompile("(?m)^\\| (\\[?`.*?) (\\|.*)$").FindAllStringSubmatch(page, -1) {
+		for entry := range strings.SplitSeq(m[1], ", ") {
+			rows[strings.Split(entry, "`")[1]] = entry + " " + m[2]
 		}
 	}
 	for _, k := range Kinds() {
-		cells := fmt.Sprintf("| %s |", k.Level)
+		link := "../alerts.md#" + strings.ToLower(k.Alert)
+		want := fmt.Sprintf("`%s` | %s |", k.Code, k.Level)
 		switch {
 		case k.Level == Listed:
-			cells = "|"
+			want = fmt.Sprintf("`%s` |", k.Code)
+		case strings.HasPrefix(rows[k.Code], "["):
+			want = fmt.Sprintf("[`%s`](%s) | %s |", k.Code, link, k.Level)
 		case k.Alert != "":
-			cells += fmt.Sprintf(" [%s](../alerts.md#%s) |", k.Alert, strings.ToLower(k.Alert))
+			want += fmt.Sprintf(" [%s](%s) |", k.Alert, link)
 		}
-		if !strings.HasPrefix(rows[k.Code], cells) {
-			t.Errorf("findings.md needs a row that begins with: | `%s` %s", k.Code, cells)
+		if !strings.HasPrefix(rows[k.Code], want) {
+			t.Errorf("findings.md needs a row that begins with: | %s", want)
 		}
 		delete(rows, k.Code)
 	}
