@@ -12,8 +12,12 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// maxNamedQueues limits the queues whose local senders one look names.
-const maxNamedQueues = 20
+const (
+	// maxNamedQueues limits the queues whose local senders one look names.
+	maxNamedQueues = 20
+	// maxBoundConnections limits the connections that one look displays for a queue.
+	maxBoundConnections = 20
+)
 
 // markWritten finds the protected queues without MONQ that a local sender has open, and whose local instance it may choose.
 func (lk *looker) markWritten(ctx context.Context, l *look) {
@@ -42,15 +46,13 @@ func (lk *looker) mayBeBound(ctx context.Context, senders []string, queue, defBi
 		return true
 	}
 	bound := boundConnections(handles, queue, defBind)
-	if len(bound) == 0 {
-		return false
-	}
-	connections, err := backend.Inquire(ctx, lk.Link, &mqsc.Command{Verb: "DISPLAY", Noun: "CONN", Name: "*", Show: []string{"APPLTAG"}})
-	if err != nil {
+	if len(bound) > maxBoundConnections {
 		return true
 	}
-	return slices.ContainsFunc(connections, func(c map[string]string) bool {
-		return bound[c["CONN"]] && slices.Contains(senders, strings.TrimSpace(c["APPLTAG"]))
+	return slices.ContainsFunc(bound, func(id string) bool { // the others belong to channels and moves
+		rows, err := backend.Display(ctx, lk.Link, "CONN", id)
+		isSender := len(rows) > 0 && slices.Contains(senders, strings.TrimSpace(rows[0]["APPLTAG"]))
+		return isSender || err != nil
 	})
 }
 

@@ -23,16 +23,15 @@ func isLowered(row *situations.Row) bool {
 
 // boundConnections returns the ids of the connections that have a bound output handle of a queue. handles is an answer
 // to DISPLAY CONN TYPE(HANDLE).
-func boundConnections(handles []map[string]string, queue, defBind string) map[string]bool {
-	bound := map[string]bool{}
+func boundConnections(handles []map[string]string, queue, defBind string) (ids []string) {
 	for id, h := range backend.HandlesOfConns(handles, "MQOO_OUTPUT") {
 		bindsItself := strings.Contains(h["OPENOPTS"], "MQOO_BIND_ON_")
 		bindsByDefault := defBind != "NOTFIXED" && !strings.Contains(h["OPENOPTS"], "MQOO_BIND_NOT_FIXED")
 		if h["OBJNAME"] == queue && (bindsItself || bindsByDefault) {
-			bound[id] = true
+			ids = append(ids, id)
 		}
 	}
-	return bound
+	return slices.Compact(ids)
 }
 
 // openSenders names the senders whose messages reach a cluster queue although its queue manager is suspended. It returns

@@ -1,8 +1,6 @@
 package drain
 
 import (
-	"maps"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -19,7 +17,7 @@ func TestBoundConnections(t *testing.T) {
 		{"OBJNAME": "REPLY", "OPENOPTS": "MQOO_OUTPUT,MQOO_BIND_ON_OPEN"},
 	}
 	for defBind, want := range map[string]string{"NOTFIXED": "group open", "OPEN": "default group open", "GROUP": "default group open"} {
-		ids := slices.Sorted(maps.Keys(boundConnections(handles, "PAY", defBind)))
+		ids := boundConnections(handles, "PAY", defBind)
 		if got := strings.Join(ids, " "); got != want {
 			t.Errorf("DEFBIND(%s): got %q, want %q", defBind, got, want)
 		}
