@@ -301,6 +301,31 @@ func TestAssess_LearnsThePeriodDespiteAnUnreliableGetTime(t *testing.T) {
 	}
 }
 
+// LGETTIME is blank from the start of a queue manager until the first get.
+func TestAssess_TheFirstGetEndsAStall(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct {
+		name          string
+		missingBefore []string
+		sinceGet      time.Duration
+		want          Reason
+	}{
+		{"between two samples", nil, time.Second, ReaderOpen},
+		{"in the second of the earlier sample", nil, servicetest.Interval, ReaderOpen},
+		{"on a queue manager whose clock is behind", nil, 10 * time.Minute, ReaderOpen},
+		{"an old get whose time zone was unknown does not", []string{"LGETTIME"}, 10 * time.Minute, HungReader},
+	} {
+		first := new(servicetest.Sample).Next("1/0/0n")
+		first.Row.Missing = append(first.Row.Missing, tc.missingBefore...)
+		stalled := Assess(&Assessment{Stall: Stall{On: true}}, new(read(&first)), &minute)
+		second := read(new(first.Next("1/0/0g")))
+		second.SinceGet = tc.sinceGet
+		if got := Assess(&stalled, &second, &minute).Reason; got != tc.want {
+			t.Errorf("%s: the reason is %v, want %v", tc.name, got, tc.want)
+		}
+	}
+}
+
 func TestWaitClock_StartsWithTheServedHours(t *testing.T) {
 	t.Parallel()
 	var c waitClock
