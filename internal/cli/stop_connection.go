@@ -159,7 +159,18 @@ func (f *stopFlags) chooses(r *httpapi.QueueReader, idle time.Duration) bool {
 	if slices.ContainsFunc(f.ask.Connections, func(id string) bool { return strings.EqualFold(id, r.Connection) }) {
 		return true
 	}
-	return idle > 0 && !r.Waiting && r.IdleSeconds != nil && time.Duration(*r.IdleSeconds)*time.Second >= idle
+	return idle > 0 && !r.Waiting && idleTime(r) >= idle
+}
+
+// idleTime returns the time since a reader's last MQGET, or 0 if it is unknown.
+func idleTime(r *httpapi.QueueReader) time.Duration {
+	switch {
+	case r.IdleMS != nil:
+		return time.Duration(*r.IdleMS) * time.Millisecond
+	case r.IdleSeconds != nil: // a daemon before 0.8.0
+		return time.Duration(*r.IdleSeconds) * time.Second
+	}
+	return 0
 }
 
 func describeEnded(r *httpapi.QueueReader) string {

@@ -151,6 +151,7 @@ func toReaders(queue string, list []actions.ReaderConn) httpapi.Readers {
 		if c.IdleKnown {
 			idle := int64(c.Idle.Seconds())
 			r.IdleSeconds = &idle
+			r.IdleMS = new(c.Idle.Milliseconds())
 		}
 		if c.Uncommitted >= 0 {
 			r.Uncommitted = &c.Uncommitted

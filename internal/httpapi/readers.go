@@ -17,6 +17,8 @@ type QueueReader struct {
 	Client      string `json:"client"` // the client's address; "" for a program on the queue manager's host
 	// IdleSeconds is the time since its last MQGET; null on IBM MQ, which does not show it.
 	IdleSeconds *int64 `json:"idle_s"`
+	// IdleMS is the time since its last MQGET in milliseconds; null on IBM MQ.
+	IdleMS *int64 `json:"idle_ms"`
 	// Waiting is set if an MQGET waits for a message, which shows that the reader works.
 	Waiting bool `json:"waiting"`
 	// UnitOfWork is set if the connection has uncommitted gets or puts.
