@@ -38,22 +38,32 @@ func NewDelayedCluster(ctx context.Context, delay time.Duration, name string, qm
 		if slices.Contains(full, qm) {
 			commands = append(commands, fmt.Sprintf("ALTER QMGR REPOS(%s)", name))
 		}
-		for _, repository := range full {
-			if repository != qm {
-				commands = append(commands, fmt.Sprintf("DEFINE CHANNEL(TO.%s) CHLTYPE(CLUSSDR) CLUSTER(%s) CONNAME('%s') SHORTTMR(1)", repository, name, repository))
-				break
-			}
-		}
 		q, err := newMemory(ctx, Options{Name: qm, Network: network, Listen: qm + ":1414", ClusterDelay: delay}, commands)
 		if err != nil {
 			return nil, errors.Join(err, c.Close())
 		}
 		c.members = append(c.members, q)
 	}
-	if err := c.Settle(ctx); err != nil {
+	if err := c.join(ctx, full); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
 	return c, nil
+}
+
+// join connects each member to a full repository. All of them must listen by now, because a refused channel holds its
+// messages until its retry.
+func (c *Cluster) join(ctx context.Context, repositories []string) error {
+	for _, q := range c.members {
+		other := slices.IndexFunc(repositories, func(name string) bool { return name != q.name })
+		if other < 0 {
+			continue
+		}
+		const define = "DEFINE CHANNEL(TO.%[1]s) CHLTYPE(CLUSSDR) CLUSTER(%[2]s) CONNAME('%[1]s') SHORTTMR(1)"
+		if _, err := q.Command(ctx, fmt.Sprintf(define, repositories[other], c.name)); err != nil {
+			return err
+		}
+	}
+	return c.Settle(ctx)
 }
 
 // QMgr returns the queue manager of that name, or nil.
