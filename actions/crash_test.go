@@ -73,6 +73,10 @@ func (j diskJournal) Ready() bool { return j.file.Ready() }
 
 func (j diskJournal) Ends() map[string]journal.Result { return j.file.Ends() }
 
+func (j diskJournal) FileID() string { return j.file.FileID() }
+
+func (j diskJournal) Unstarted(fileIDs map[string]string) []string { return j.file.Unstarted(fileIDs) }
+
 func crashQueueAt(t *testing.T, n int) bool {
 	w := newWorld(t)
 	dir := t.TempDir()

@@ -55,6 +55,7 @@ func (e *executor) perform(s *step) {
 		if s.entry.progress.Flight.Guard {
 			s.kind = stepPutBack // so that the journal names the raising, not the action that it undoes
 		}
+		e.save() // the sample has settled the claims, and a crash after the line must not bring them back
 		e.recordInDoubt(s, "the daemon ended before the change was made")
 	case stepAct:
 		if e.opt.Observe {
@@ -135,7 +136,10 @@ func (e *executor) writeEvent(s *step) {
 // the attempt acts. updateClaims, if set, runs under the lock. If either write fails, a lowering, a program or
 // a move does not start, but a raising does.
 func (e *executor) beginAttempt(s *step, flight *Flight, updateClaims func()) error {
-	recordRequired := s.kind != stepPutBack && s.decision.Kind != decide.KindRaising
+	recordRequired := s.needsStartLine()
+	if finder, ok := e.opt.Journal.(startFinder); ok && recordRequired {
+		flight.Journal = finder.FileID()
+	}
 	e.mu.Lock()
 	s.entry.countAttempt(s.index)
 	s.entry.progress.Flight = flight
@@ -159,7 +163,7 @@ func (e *executor) beginAttempt(s *step, flight *Flight, updateClaims func()) er
 	}
 	e.mu.Lock()
 	s.entry.uncountAttempt(s.index)
-	s.entry.progress.Flight = nil
+	e.dropAttempt(s)
 	s.entry.setHolds([]Hold{{Code: HoldJournal, Text: err.Error()}}, time.Now())
 	s.entry.retryAt = time.Now().Add(backoffFirst)
 	e.guards.refund(s)
@@ -235,15 +239,12 @@ func (e *executor) withdrawIfOverruled(s *step) bool {
 	}
 	e.journalStep(s, journal.Superseded, reason)
 	e.mu.Lock()
-	s.entry.progress.Flight = nil
+	e.dropAttempt(s)
 	if superseded {
 		s.entry.markEndJournaled()
 	}
 	if inactive != "" {
 		s.entry.freshAfter = time.Now() // the next sample shows which daemon acts
-	}
-	if s.entry.progress.Tries == 0 { // first try only: an earlier, failed try may have made the change
-		e.own.undoClaims(s)
 	}
 	if len(s.decision.Changes) > 0 {
 		e.own.cache.markStale(s.target.Target) // writeRecordBefore has already recorded the lowering

@@ -24,24 +24,38 @@ func (j *Journal) Ends() map[string]Result {
 	}
 	out := map[string]Result{}
 	for line := range bytes.Lines(tail) {
-		var e struct {
-			ID      string `json:"id"`
-			Attempt int    `json:"attempt"`
-			Result  Result `json:"result"`
-		}
-		if json.Unmarshal(line, &e) != nil {
+		attempt, result, ok := parseResult(line)
+		if !ok {
 			continue // the first line may be cut off
 		}
-		switch e.Result {
+		switch result {
 		case Started:
 			// An earlier result with this key is from a failure before the attempt started. Forget it.
-			delete(out, AttemptKey(e.ID, e.Attempt))
-		case Done, Failed, InDoubt, Superseded:
-			out[AttemptKey(e.ID, e.Attempt)] = e.Result
+			delete(out, attempt)
+		case Done, Failed, InDoubt:
+			out[attempt] = result
+		case Superseded:
+			// The last line of an intent has the number of its last attempt, which may have had an effect.
+			if out[attempt] == "" {
+				out[attempt] = result
+			}
 		default:
 		}
 	}
 	return out
+}
+
+// parseResult returns the AttemptKey and the result of a line.
+func parseResult(line []byte) (attempt string, result Result, ok bool) {
+	var e struct {
+		ID      string `json:"id"`
+		Attempt int    `json:"attempt"`
+		Result  Result `json:"result"`
+	}
+	if json.Unmarshal(line, &e) != nil {
+		return "", "", false
+	}
+	return AttemptKey(e.ID, e.Attempt), e.Result, true
 }
 
 // AttemptKey identifies one attempt of an action in the result of Ends.

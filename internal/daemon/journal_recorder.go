@@ -67,3 +67,11 @@ func (r *recorder) writeUnwritten() error {
 
 // Ready reports whether actions may run.
 func (r *recorder) Ready() bool { return r.warnOnly || r.Journal.Ready() }
+
+// FileID is "" with on_failure: warn, because an action may then run without its start line.
+func (r *recorder) FileID() string {
+	if r.warnOnly {
+		return ""
+	}
+	return r.Journal.FileID()
+}

@@ -37,6 +37,9 @@ func TestRecorder_WritesFailedLinesLater(t *testing.T) {
 		}
 		must(os.Rename(dir+".away", dir))
 		must(r.Append(journal.Entry{ID: "next"}, true))
+		if id := r.FileID(); (id == "") != warnOnly {
+			t.Errorf("warn %v: the file's id is %q", warnOnly, id)
+		}
 		must(file.Close())
 		page, err := journal.Read(path, "", 10)
 		must(err)

@@ -72,6 +72,9 @@ type Recorder interface {
 	actions.Recorder
 	// Ends returns the results of the finished attempts in the journal.
 	Ends() map[string]journal.Result
+	// FileID and Unstarted find the attempts that a crash ended before their start line.
+	FileID() string
+	Unstarted(fileIDs map[string]string) []string
 }
 
 func (o *Options) setDefaults() {

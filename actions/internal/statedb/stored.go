@@ -113,6 +113,8 @@ type Flight struct {
 	Program *program.Process `json:"program,omitempty"`
 	Moving  bool             `json:"moving,omitempty"`
 	Guard   bool             `json:"guard,omitempty"` // the last-instance guard is undoing a lowering
+	// Journal is the journal's FileID from before the start line. It is "" if the attempt may have acted without one.
+	Journal string `json:"journal,omitempty"`
 }
 
 // Lowered is a lowering of an intent that is still in force. The last-instance guard undoes the

@@ -261,6 +261,10 @@ func (k *disk) Ready() bool {
 
 func (k *disk) Ends() map[string]journal.Result { return k.recorder.Ends() }
 
+func (k *disk) FileID() string { return k.recorder.FileID() }
+
+func (k *disk) Unstarted(fileIDs map[string]string) []string { return k.recorder.Unstarted(fileIDs) }
+
 // inProgress returns the unfinished attempt on a queue whose start line has been synced.
 func (k *disk) inProgress(queue string) (journal.Entry, bool) {
 	k.mu.Lock()
