@@ -60,6 +60,9 @@ type diskJournal struct {
 }
 
 func (j diskJournal) Append(e journal.Entry, sync bool) error {
+	if e.Result == journal.Started && j.g.atStartLine.Load() {
+		j.g.kill()
+	}
 	if err := j.g.check(); err != nil {
 		return err
 	}

@@ -143,6 +143,7 @@ func (e *executor) beginAttempt(s *step, flight *Flight, updateClaims func()) er
 	e.mu.Lock()
 	s.entry.countAttempt(s.index)
 	s.entry.progress.Flight = flight
+	e.outbox.unsavedProgress[s.entry] = true // no transaction may store the claims without their attempt
 	if updateClaims != nil {
 		updateClaims()
 	}

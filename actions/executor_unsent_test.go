@@ -13,12 +13,6 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 )
 
-// The side effects of an attempt, for crashAt.
-const (
-	atStartLine = 2
-	atCommand   = 3
-)
-
 // withJournalFile runs a test with a running engine. Like a daemon's, its journal begins with a line about the rules.
 func withJournalFile(t *testing.T, test func(t *testing.T, w *world, path string)) {
 	t.Helper()
@@ -61,7 +55,7 @@ func TestUnsent_NoStartLine_APersonsValueStays(t *testing.T) {
 		t.Run(kind.item(), func(t *testing.T) {
 			withJournalFile(t, func(_ *testing.T, w *world, _ string) {
 				w.item = kind.item()
-				w.crasher.crashAt(atStartLine)
+				w.crasher.atStartLine.Store(true)
 				w.tick(w.intent("S", open, (&driver{world: w, kind: kind}).lowering()))
 				w.end()
 				attr, lowered, _ := kind.values()
@@ -70,7 +64,7 @@ func TestUnsent_NoStartLine_APersonsValueStays(t *testing.T) {
 		})
 	}
 	withJournalFile(t, func(_ *testing.T, w *world, _ string) {
-		w.crasher.crashAt(atStartLine)
+		w.crasher.atStartLine.Store(true)
 		w.tick(w.intent("S", open, claimed(put(disabled))))
 		w.end()
 		w.wantPersonsValueKept(attrPut, disabled)
@@ -81,7 +75,7 @@ func TestUnsent_NoStartLine_CostsNoAttempt(t *testing.T) {
 	withJournalFile(t, func(t *testing.T, w *world, _ string) {
 		once := script
 		once.Attempts = 1
-		w.crasher.crashAt(atStartLine)
+		w.crasher.atStartLine.Store(true)
 		w.tick(w.intent("S", open, once))
 		w.runWithRestarts(3)
 		if diff := cmp.Diff([]string{"exec /opt/fix DCQ1 started", "exec /opt/fix DCQ1 done"}, w.results()); diff != "" {
@@ -90,6 +84,20 @@ func TestUnsent_NoStartLine_CostsNoAttempt(t *testing.T) {
 		if n := w.journal.all()[0].Attempt; n != 1 {
 			t.Errorf("the program ran as attempt %d", n)
 		}
+	})
+}
+
+// Another goroutine may store the state as soon as the lock is free. A restart could not drop a claim without its attempt.
+func TestUnsent_ClaimIsNeverStoredWithoutItsAttempt(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
+		in := w.intent("S", open, claimed(put(disabled)))
+		s := w.decideStep(in)
+		var next Update
+		must(t, w.engine.executor.beginAttempt(s, flightOf(s), func() { w.engine.outbox.flush(&next) }))
+		if next.Progress[in.ID].Flight == nil {
+			t.Error("the transaction that gets the claims lacks the attempt")
+		}
+		w.engine.workers.runWorker(s.target, s)
 	})
 }
 
@@ -125,7 +133,7 @@ func TestUnsent_Withdrawn_APersonsValueStays(t *testing.T) {
 // A second daemon finds that the change was not made, and dies as soon as the journal says so.
 func TestUnsent_FoundNotMade_APersonsValueStays(t *testing.T) {
 	withJournalFile(t, func(t *testing.T, w *world, _ string) {
-		w.crasher.crashAt(atCommand)
+		w.dieBeforeSet = true
 		w.tick(w.intent("S", open, claimed(put(disabled))))
 		w.end()
 		w.newEngine() // it does not run, so its loop cannot happen to store the state first
@@ -163,7 +171,7 @@ func TestUnsent_ChangeThatWasSent_IsRestored(t *testing.T) {
 		"the reply was lost, and the retry has no start line": func(w *world, _ string) {
 			w.lostSets = 1
 			lower(w)
-			w.crasher.crashAt(atStartLine)
+			w.crasher.atStartLine.Store(true)
 			w.sleep(backoffFirst)
 		},
 		"the reply was lost, and the retry could not be stored": func(w *world, _ string) {

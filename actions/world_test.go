@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -80,6 +81,8 @@ type crashSwitch struct {
 	mu        sync.Mutex
 	countdown int // countdown to the crash; -1 for never
 	dead      bool
+
+	atStartLine atomic.Bool // crash just before the next start line reaches the journal file
 }
 
 var errCrashed = errors.New("the daemon crashed")
