@@ -43,7 +43,7 @@ func pointOf(c *proctest.Call, metaLast *bool) (p point, ok bool) {
 			return point{pointState, "committed"}, true
 		}
 		return point{pointState, "pages written"}, true
-	case base == "actions.jsonl" && c.Number == unix.SYS_PWRITE64:
+	case base == "actions.jsonl" && c.Number == unix.SYS_WRITE:
 		var line struct{ Action, Result string }
 		err := json.Unmarshal(c.Data, &line)
 		verb, _, _ := strings.Cut(line.Action, " ")
@@ -82,11 +82,12 @@ func requestOf(data []byte) (p point, ok bool) {
 	return p, false
 }
 
-// killer kills a daemon at the nth point after arm was called.
+// killer kills a daemon at the nth point after arm was called. If only is set, no other points count.
 type killer struct {
 	mu       sync.Mutex
 	armed    bool
 	n        int // 0 means never
+	only     *point
 	seen     []point
 	at       point
 	died     chan struct{} // closed when the daemon is killed
@@ -106,6 +107,9 @@ func (k *killer) shouldKill(c proctest.Call) bool {
 	defer k.mu.Unlock()
 	p, ok := pointOf(&c, &k.metaLast)
 	if !ok || !k.armed {
+		return false
+	}
+	if k.only != nil && p != *k.only {
 		return false
 	}
 	k.seen = append(k.seen, p)
