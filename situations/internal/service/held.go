@@ -76,10 +76,11 @@ func (r *Reading) mayHoldLong(l *Limits) bool {
 // endedShortJob reports whether the queue's status shows that a reader has got a message, and soon finished it.
 func endedShortJob(c change, l *Limits) bool {
 	before, now := c.before, c.now
-	mayHaveBackedOut := now.Readers < before.Readers
 	switch {
-	case !now.knowsLastGet(), !c.got(), mayHaveBackedOut:
+	case !now.knowsLastGet(), c.mayHaveBackedOut():
 		return false
+	case !c.got():
+		return finishedShortJobInHand(c, l)
 	case now.Uncommitted == 0:
 		return now.SinceGet < l.ShortJob
 	}
@@ -90,13 +91,27 @@ func endedShortJob(c change, l *Limits) bool {
 	return hadGets && areGone && wereYoung
 }
 
+// finishedShortJobInHand reports whether the earlier reading has caught a reader in a job that ended soon after. The
+// messages of a periodic sender can be in a reader's hand at every sample that follows their get.
+func finishedShortJobInHand(c change, l *Limits) bool {
+	before, now := c.before, c.now
+	wasInHand := before.showsUncommittedGet() && !before.lastGetAt().IsZero()
+	endedSoon := before.SinceGet < l.ShortJob && before.SinceGet+c.elapsed() < l.Behind
+	return wasInHand && now.Uncommitted == 0 && endedSoon
+}
+
+// mayHaveBackedOut reports whether a reader has left, so that its unit of work may have ended without a commit.
+func (c change) mayHaveBackedOut() bool {
+	hasReconnected := c.now.Returned && !c.before.Returned // the mark lasts as long as the new reader stays
+	return c.now.Readers < c.before.Readers || hasReconnected
+}
+
 // compareUnits learns from the end of the oldest unit of work.
 func (j *jobs) compareUnits(c change, l *Limits) {
 	before, now := c.before.Units, c.now.Units
 	oldestGoesOn := now.Longest >= before.Longest+c.elapsed()/2
-	mayHaveBackedOut := c.now.Readers < c.before.Readers || c.now.Returned
 	switch {
-	case before.Open == 0, oldestGoesOn, mayHaveBackedOut:
+	case before.Open == 0, oldestGoesOn, c.mayHaveBackedOut():
 	case before.Longest >= l.ShortJob:
 		j.addLongJob(before.Longest, c.now.At)
 	case before.Longest+c.elapsed() < l.Behind:
