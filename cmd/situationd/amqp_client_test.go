@@ -6,19 +6,32 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"reflect"
 	"regexp"
+	"slices"
+	"strings"
+	"time"
 
 	"github.com/Azure/go-amqp"
 )
 
 // amqpClient is the scripts' command amqpclient [-name ID] [-send TEXT] URL QUEUE. Without -send, it prints one
-// message, and then hangs without acknowledging it until it is disconnected.
+// message, and then hangs without acknowledging it until it is disconnected. With -dump N [-selector TEXT], it
+// accepts N messages, and prints all their sections.
 func amqpClient() {
 	flags := flag.NewFlagSet("amqpclient", flag.ExitOnError)
 	name := flags.String("name", "", "container id")
 	text := flags.String("send", "", "body of the message to send")
+	count := flags.Int("dump", 0, "number of messages to print in full")
+	selector := flags.String("selector", "", "selector for -dump")
 	_ = flags.Parse(os.Args[1:]) // it exits on an error
-	if err := runAMQPClient(context.Background(), flags.Arg(0), flags.Arg(1), *name, *text); err != nil {
+	var err error
+	if *count > 0 {
+		err = dumpAMQPMessages(flags.Arg(0), flags.Arg(1), *selector, *count)
+	} else {
+		err = runAMQPClient(context.Background(), flags.Arg(0), flags.Arg(1), *name, *text)
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "amqpclient:", err)
 		os.Exit(1)
 	}
@@ -52,6 +65,75 @@ func runAMQPClient(ctx context.Context, url, queue, name, text string) error {
 		}
 		fmt.Println("got", msg.Value)
 	}
+}
+
+func dumpAMQPMessages(url, queue, selector string, count int) error {
+	ctx, cancel := context.WithTimeout(context.Background(), waitLimit)
+	defer cancel()
+	conn, err := amqp.Dial(ctx, url, nil)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close() }() // the messages are printed by then
+	session, err := conn.NewSession(ctx, nil)
+	if err != nil {
+		return err
+	}
+	var options amqp.ReceiverOptions
+	if selector != "" {
+		options.Filters = []amqp.LinkFilter{amqp.NewSelectorFilter(selector)}
+	}
+	receiver, err := session.NewReceiver(ctx, queue, &options)
+	if err != nil {
+		return err
+	}
+	for range count {
+		msg, err := receiver.Receive(ctx, nil)
+		if err != nil {
+			return err
+		}
+		fmt.Println("message")
+		fmt.Println(strings.Join(typedLines("  ", reflect.ValueOf(msg)), "\n"))
+		if err := receiver.AcceptMessage(ctx, msg); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// typedLines returns a line with the path, type and content of each value in v. It omits fields that are not set.
+func typedLines(path string, v reflect.Value) (lines []string) {
+	if !v.IsValid() {
+		return []string{path + " null"}
+	}
+	switch value := v.Interface().(type) {
+	case time.Time:
+		return []string{path + " timestamp " + value.UTC().Format(time.RFC3339Nano)}
+	case []byte:
+		return []string{fmt.Sprintf("%s binary %+q", path, value)}
+	}
+	switch v.Kind() {
+	case reflect.Pointer, reflect.Interface:
+		return typedLines(path, v.Elem())
+	case reflect.Struct:
+		for field, value := range v.Fields() {
+			if field.IsExported() && field.Name != "DeliveryTag" && !value.IsZero() { // the tag belongs to the link
+				lines = append(lines, typedLines(path+"."+field.Name, value)...)
+			}
+		}
+	case reflect.Map:
+		for key, value := range v.Seq2() {
+			lines = append(lines, typedLines(fmt.Sprintf("%s[%v]", path, key), value)...)
+		}
+		slices.Sort(lines)
+	case reflect.Slice:
+		for i := range v.Len() {
+			lines = append(lines, typedLines(fmt.Sprintf("%s[%d]", path, i), v.Index(i))...)
+		}
+	default:
+		return []string{fmt.Sprintf("%s %s %v", path, v.Type(), v)}
+	}
+	return lines
 }
 
 // sendsWithAMQP sends a request to each address that the demo has printed.
