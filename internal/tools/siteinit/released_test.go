@@ -16,6 +16,7 @@ var releasedDays = map[string]time.Time{
 	"ca580154": time.Date(2027, 1, 2, 0, 0, 0, 0, time.UTC),
 	"6bc51de5": time.Date(2027, 1, 2, 0, 0, 0, 0, time.UTC),
 	"3cdfa9cd": time.Date(2027, 1, 3, 0, 0, 0, 0, time.UTC),
+	"47b85afb": time.Date(2027, 1, 4, 0, 0, 0, 0, time.UTC),
 }
 
 func eachRelease(t *testing.T, test func(t *testing.T, release string, now time.Time)) {
