@@ -27,6 +27,8 @@ const (
 	linkQueue = 160 << 20
 	// answerQueue is the same for accepted links. It is small, because a receiver sends only confirmations.
 	answerQueue = 1 << 20
+	// progressInterval spaces the reports that a long frame is arriving. It is below the shortest HBINT and KAINT.
+	progressInterval = 500 * time.Millisecond
 )
 
 // links manages the network links of a queue manager's channels. One goroutine per link reads and decodes
@@ -156,6 +158,7 @@ func (l *links) accepted(link transport.Link) (qmgr.LinkID, bool) {
 
 // read posts a link's frames until the link ends. first is a frame that was already received, or nil.
 func (l *links) read(id qmgr.LinkID, link transport.Link, first []byte) {
+	l.reportProgress(id, link)
 	err := l.readFrames(id, link, first)
 	l.forget(id)
 	l.closeLink(link)
@@ -168,6 +171,21 @@ func (l *links) read(id qmgr.LinkID, link transport.Link, first []byte) {
 		reason = err.Error()
 	}
 	l.mailbox.post(item{event: qmgr.LinkDown{Link: id, Reason: reason}})
+}
+
+// reportProgress makes arriving bytes count as signs of life. On a slow link, one frame may take longer than HBINT.
+func (l *links) reportProgress(id qmgr.LinkID, link transport.Link) {
+	stream, ok := link.(interface{ OnProgress(func()) })
+	if !ok {
+		return
+	}
+	var last time.Time
+	stream.OnProgress(func() {
+		if time.Since(last) >= progressInterval {
+			last = time.Now()
+			l.mailbox.post(item{event: qmgr.LinkReceiving{Link: id}})
+		}
+	})
 }
 
 func (l *links) readFrames(id qmgr.LinkID, link transport.Link, data []byte) error {
@@ -211,6 +229,10 @@ func (l *links) apply(t *turn) {
 			l.log("AMQ9206E", "Error sending data to %s: %v", link.RemoteAddr(), err)
 			l.closeSoon(link)
 		}
+		if f.asks {
+			asked := item{event: qmgr.LinkAsked{Link: f.link}}
+			l.wg.Go(func() { l.mailbox.post(asked) }) // a full mailbox must not block the release
+		}
 	}
 	for i := range t.fx.Keys {
 		l.changeKeys(t.fx.Keys[i])
@@ -241,6 +263,7 @@ func (l *links) dial(d qmgr.Dial) {
 	l.mu.Unlock()
 	l.wg.Go(func() {
 		defer cancel()
+		l.mailbox.post(item{event: qmgr.LinkAsked{Link: d.Link}})
 		link, err := l.connect(ctx, d)
 		if err != nil {
 			l.forget(d.Link)

@@ -36,6 +36,7 @@ type turn struct {
 type outFrame struct {
 	link qmgr.LinkID
 	data []byte
+	asks bool // the partner must answer at once
 }
 
 func (t *turn) reset() {
@@ -117,7 +118,8 @@ func (t *turn) encode(out *qmgr.FrameOut, bodies *bodyTable) error {
 	if failed != nil {
 		return fmt.Errorf("send a batch: %w", failed)
 	}
-	t.frames = append(t.frames, outFrame{out.Link, data})
+	asks := out.Frame.Kind == channel.FrameHello || out.Frame.Kind == channel.FrameHeartbeat
+	t.frames = append(t.frames, outFrame{out.Link, data, asks})
 	return nil
 }
 

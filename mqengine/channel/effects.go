@@ -17,10 +17,12 @@ type Effects struct {
 	Dropped           []BodyRef // receiver: bodies of duplicate or undelivered messages
 	// Fates lists the messages in Removed that did not reach their destination queue.
 	Fates []Settled
-	// Failed is set if the link broke or could not be made; waiting messages may then be
+	// Failed is set if the link broke, is silent or could not be made; waiting messages may then be
 	// routed again.
 	Failed bool
-	Log    []Log
+	// Ping asks the caller to try a second connection to a silent partner, and to report an answer with Kick.
+	Ping bool
+	Log  []Log
 }
 
 // Log is a line for the error log.
@@ -53,6 +55,10 @@ type (
 	Renumber struct{}
 	// LinkUp reports that the dialled link is connected.
 	LinkUp struct{}
+	// Asked reports that a dial has begun, or that a hello or a heartbeat has left this process.
+	Asked struct{}
+	// Receiving reports that a part of a frame has arrived (only Receiver).
+	Receiving struct{}
 	// LinkDown reports that the link has ended or could not be made (also Receiver).
 	LinkDown struct {
 		Reason string
@@ -71,16 +77,18 @@ type (
 	Tick struct{}
 )
 
-func (Start) channelEvent()    {}
-func (Wake) channelEvent()     {}
-func (Kick) channelEvent()     {}
-func (Renumber) channelEvent() {}
-func (LinkUp) channelEvent()   {}
-func (LinkDown) channelEvent() {}
-func (FrameIn) channelEvent()  {}
-func (Renew) channelEvent()    {}
-func (Stop) channelEvent()     {}
-func (Tick) channelEvent()     {}
+func (Start) channelEvent()     {}
+func (Wake) channelEvent()      {}
+func (Kick) channelEvent()      {}
+func (Renumber) channelEvent()  {}
+func (LinkUp) channelEvent()    {}
+func (Asked) channelEvent()     {}
+func (Receiving) channelEvent() {}
+func (LinkDown) channelEvent()  {}
+func (FrameIn) channelEvent()   {}
+func (Renew) channelEvent()     {}
+func (Stop) channelEvent()      {}
+func (Tick) channelEvent()      {}
 
 // earliest returns the earlier of two deadlines. The zero time means no deadline.
 func earliest(a, b time.Time) time.Time {

@@ -290,6 +290,7 @@ func (w *pair) alter(t *rapid.T) {
 	p.BatchLim = rapid.SampledFrom([]int{0, 5000}).Draw(t, "batchlim")
 	p.BatchInt = rapid.SampledFrom([]int{0, 500}).Draw(t, "batchint")
 	p.BatchHB = rapid.SampledFrom([]int{0, 800}).Draw(t, "batchhb")
+	p.KAInt = rapid.IntRange(0, 2).Draw(t, "kaint")
 	p.Addrs = []string{"h(1)", "h(2)"}[:rapid.IntRange(1, 2).Draw(t, "addresses")]
 	w.sender.SetParams(*p)
 }
@@ -385,6 +386,8 @@ func TestExactlyOnce(t *testing.T) {
 			{1, func() { w.stepSender(Stop{Force: rapid.Bool().Draw(t, "force")}) }},
 			{2, func() { w.stepSender(Start{}) }},
 			{2, func() { w.alter(t) }},
+			{3, func() { w.stepSender(Asked{}) }},
+			{1, func() { w.stepSender(Kick{}) }},
 			// REFRESH CLUSTER is harmless if nothing was restored.
 			{1, w.refreshSender},
 			{1, w.refreshReceiver},

@@ -132,6 +132,9 @@ func (r *Receiver) Step(now time.Time, ev Event, fx *Effects) {
 		r.lastIn = now
 		r.stats.FramesIn++
 		r.frame(now, fx, ev.Frame)
+	case Receiving: // the sender's heartbeats wait behind the long frame, so answer unasked
+		r.lastIn = now
+		fx.Frames = append(fx.Frames, &Frame{Kind: FrameHeartbeatAck})
 	case LinkDown:
 		r.end(fx)
 	case Stop:

@@ -38,6 +38,7 @@ type SenderParams struct {
 	BatchSz, BatchLim  int // messages; kilobytes, 0 for no limit
 	BatchInt, BatchHB  int // milliseconds
 	DiscInt, HBInt     int // seconds
+	KAInt              int // seconds; see Sender.Silent. 0 or less turns that off
 	ShortRty, ShortTmr int
 	LongRty, LongTmr   int
 	MaxMsgL            int
@@ -85,6 +86,7 @@ type Sender struct {
 	lastOut   time.Time
 	lastMsg   time.Time // for DISCINT
 	hb        time.Duration
+	silence   silence
 }
 
 // limits holds the receiver's limits and protocol version. 0 means unspecified.
@@ -94,6 +96,8 @@ type limits struct{ batchSz, maxMsgL, version int }
 type sent struct {
 	number   uint64
 	messages int
+	bytes    int
+	hasFast  bool // it has nonpersistent messages without a number
 	at       time.Time
 }
 
@@ -159,7 +163,10 @@ func (s *Sender) Step(now time.Time, ev Event, fx *Effects) {
 		if ev.Anew {
 			s.mismatch = false
 		}
+		s.suspectLink(now)
 		s.kick(now, fx)
+	case Asked:
+		s.asked(now)
 	case Renumber:
 		s.renumber(now, fx)
 	case LinkUp:
@@ -171,7 +178,7 @@ func (s *Sender) Step(now time.Time, ev Event, fx *Effects) {
 		}
 	case FrameIn:
 		if s.linked {
-			s.lastIn = now
+			s.heard(now, fx)
 			s.stats.FramesIn++
 			s.frame(now, fx, ev.Frame)
 		}
@@ -192,7 +199,7 @@ func (s *Sender) Step(now time.Time, ev Event, fx *Effects) {
 
 // NextDeadline returns when the next Tick is due, or the zero time if none is.
 func (s *Sender) NextDeadline() time.Time {
-	var at time.Time
+	at := s.silenceDeadline()
 	if s.status == mqi.MQCHS_RETRYING && !s.linked {
 		at = s.retryAt
 	}
@@ -212,7 +219,7 @@ func (s *Sender) NextDeadline() time.Time {
 		at = earliest(at, s.lastOut.Add(s.hb))
 		at = earliest(at, s.lastIn.Add(receiveTimeout(s.hb)))
 	}
-	if s.p.DiscInt > 0 && len(s.open) == 0 && s.holdUntil.IsZero() {
+	if s.p.DiscInt > 0 && len(s.open) == 0 && s.holdUntil.IsZero() && !s.Silent() {
 		at = earliest(at, s.lastMsg.Add(time.Duration(s.p.DiscInt)*time.Second))
 	}
 	return at
@@ -223,7 +230,7 @@ func (s *Sender) start(now time.Time, fx *Effects) {
 	case mqi.MQCHS_STOPPED, mqi.MQCHS_INACTIVE:
 		s.retries, s.quickRetries, s.addr = 0, 0, 0
 		s.setFlags(false, true)
-		s.status = mqi.MQCHS_STARTING
+		s.status, s.silence = mqi.MQCHS_STARTING, silence{}
 		s.dial(now, fx)
 	case mqi.MQCHS_STOPPING:
 		// START CHANNEL cancels a stop that is still waiting for confirmations.
@@ -266,6 +273,7 @@ func (s *Sender) dial(now time.Time, fx *Effects) {
 		return
 	}
 	s.linked, s.accepted, s.lastIn = true, false, time.Time{}
+	s.silence.isAsking = true
 	fx.Dial = s.p.Addrs[s.addr%len(s.p.Addrs)]
 }
 
@@ -275,7 +283,8 @@ func (s *Sender) linkUp(now time.Time, fx *Effects) {
 	}
 	s.status, s.hasReached = mqi.MQCHS_BINDING, true
 	s.number, s.open, s.resend = 0, s.open[:0], 0
-	s.lastIn, s.probed = now, time.Time{}
+	s.heard(now, fx)
+	s.probed = time.Time{}
 	if s.st.reset && s.st.renumber || !s.st.reset && s.st.partner == "" && len(s.st.window) == 0 {
 		// The sender is new, or was restored to a state before a receiver adopted its numbering.
 		s.begin(now, 0)
@@ -296,6 +305,9 @@ func (s *Sender) send(now time.Time, fx *Effects, f *Frame) {
 	fx.Frames = append(fx.Frames, f)
 	s.stats.FramesOut++
 	s.lastOut = now
+	if f.Kind == FrameHello || f.Kind == FrameHeartbeat {
+		s.silence.isAsking = true
+	}
 }
 
 func (s *Sender) tick(now time.Time, fx *Effects) {
@@ -305,6 +317,8 @@ func (s *Sender) tick(now time.Time, fx *Effects) {
 			s.dial(now, fx)
 		}
 	case !s.linked:
+	case due(s.silenceDeadline(), now):
+		s.checkSilence(now, fx)
 	case !s.accepted:
 		if !s.lastIn.IsZero() && now.Sub(s.lastIn) >= time.Minute {
 			s.drop(now, fx, "the other end does not answer")
@@ -349,7 +363,7 @@ func (s *Sender) failWith(now time.Time, fx *Effects, id, reason string) {
 		return
 	}
 	s.stats.LastError, s.stats.Refusal = Fault{ID: cmp.Or(id, "AMQ9999E"), Text: reason}, mqi.MQRC_NONE
-	s.addr = 0
+	s.addr, s.silence = 0, silence{}
 	fx.Failed = true
 	if wasUp {
 		s.retries, s.quickRetries = 0, 0

@@ -17,7 +17,8 @@ type Stats struct {
 	Committed            uint64 // known to be committed at the receiver
 	Partner              string // queue manager at the other end
 	PartnerQMID          string
-	InDoubt              int // messages sent and not confirmed
+	InDoubt              int       // messages sent and not confirmed
+	OldestBatch          time.Time // when the oldest open batch of the link was sent; zero if none is open
 	HBInt                time.Duration
 	BatchSz              int
 	// ShortLeft and LongLeft are the attempts that a retrying sender has left.
@@ -51,6 +52,9 @@ func (s *Sender) Stats() Stats {
 	st := s.stats
 	st.InDoubt, st.LastSeq, st.Committed, st.PartnerQMID = len(s.st.window), Number(s.st.next-1), Number(s.st.confirmed), s.st.partner
 	st.HBInt, st.BatchSz = s.hb, s.batchSz()
+	if len(s.open) > 0 {
+		st.OldestBatch = s.open[0].at
+	}
 	st.ShortLeft = max(0, s.p.ShortRty-s.retries)
 	st.LongLeft = max(0, s.p.LongRty-max(0, s.retries-s.p.ShortRty))
 	return st

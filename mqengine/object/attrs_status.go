@@ -173,6 +173,7 @@ var statusAttrs = []Attr{
 	{Keyword: "CHSTATI", Views: chs, Type: String, MaxLen: 8, Doc: "Time the channel started."},
 	{Keyword: "COMPHDR", Views: chs, Type: Pair, Doc: "Compression of headers: default and last."},
 	{Keyword: "COMPMSG", Views: chs, Type: Pair, Doc: "Compression of messages: default and last."},
+	{Keyword: "CURDEST", Views: chs, Type: String, MaxLen: 12800, Doc: "QUEUE:QMGR:MESSAGES:SECONDS for each destination of the messages whose confirmation is overdue. MQ lacks it."},
 	{Keyword: "CURLUWID", Views: chs, Type: String, MaxLen: 16, Doc: "Current unit of work."},
 	{Keyword: "CURMSGS", Views: chs, Type: Int, Max: maxCount, Doc: "Messages of the batches that are not confirmed."},
 	{Keyword: "CURSEQNO", Views: chs, Type: Int, Max: maxCount, Doc: "Sequence number of the last message sent or received."},

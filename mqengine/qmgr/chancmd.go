@@ -195,7 +195,7 @@ func (cc *clusterCommands) resetChannel(fx *Effects, cmd *mqsc.Command) mqsc.Res
 		}
 		return failed("AMQ9507E", cmd.Name)
 	}
-	cc.channels.afterSender(fx, s, s.machine.Status())
+	cc.channels.afterSender(fx, s, s.routingStatus())
 	fx.Unit.Sync = true
 	return done("AMQ8023I")
 }
@@ -214,7 +214,7 @@ func (cc *clusterCommands) resolveChannel(fx *Effects, cmd *mqsc.Command) mqsc.R
 	if !s.machine.Resolve(param(cmd, "ACTION") == "COMMIT", &s.fx) {
 		return done("AMQ8025I", mqsc.Reply(mqi.AcceptedWithoutEffect, "RESOLVE CHANNEL("+cmd.Name+")", "no message is in doubt"))
 	}
-	cc.channels.afterSender(fx, s, s.machine.Status())
+	cc.channels.afterSender(fx, s, s.routingStatus())
 	fx.Unit.Sync = true
 	return done("AMQ8025I")
 }

@@ -63,7 +63,7 @@ type linkUser interface {
 	linkDown(ch *channels, fx *Effects, ev LinkDown)
 }
 
-// channelEvent dispatches LinkAccepted, LinkUp, LinkFrame and LinkDown.
+// channelEvent dispatches the events of links.
 func (ch *channels) channelEvent(fx *Effects, ev Event) {
 	if ch.member.repo == nil {
 		return
@@ -85,6 +85,14 @@ func (ch *channels) channelEvent(fx *Effects, ev Event) {
 		}
 		for i := range ev.Frame.Messages {
 			fx.dropBody(ev.Frame.Messages[i].Body)
+		}
+	case LinkAsked:
+		if s, ok := ch.links[ev.Link].(*sender); ok {
+			ch.runSender(fx, s, channel.Asked{})
+		}
+	case LinkReceiving:
+		if r, ok := ch.links[ev.Link].(*receiver); ok && r.machine != nil {
+			ch.runReceiver(fx, r, channel.Receiving{})
 		}
 	case LinkDown:
 		if u := ch.links[ev.Link]; u != nil {
@@ -293,7 +301,7 @@ func sortedReceivers(m map[receiverKey]*receiver) []receiverKey {
 // senderStatus returns the status of a sending channel for the workload algorithm.
 func (ch *channels) senderStatus(name string) mqi.ChannelStatus {
 	if s := ch.senders[name]; s != nil {
-		return s.machine.Status()
+		return s.routingStatus()
 	}
 	return mqi.MQCHS_INACTIVE
 }

@@ -11,12 +11,10 @@ import (
 // pingTimeout is how long PING CHANNEL waits for the other end.
 const pingTimeout = 30 * time.Second
 
-// ping is a PING CHANNEL in progress. It opens its own link and sends only the first frame.
-// The command gets its reply when the ping ends.
+// ping tests a channel's partner. It opens its own link and sends only the first frame.
 type ping struct {
 	ch    *channels
-	conn  *conn
-	tag   uint64
+	done  func(*Effects, mqsc.Result) // gets the reply of PING CHANNEL
 	name  string
 	def   *object.Object
 	addrs []string // addresses not yet tried
@@ -39,7 +37,29 @@ func (ch *channels) pingChannel(fx *Effects, c *conn, tag uint64, name string) {
 		c.ok(fx, tag, failed("AMQ9514E", name))
 		return
 	}
-	p := &ping{ch: ch, conn: c, tag: tag, name: name, def: def, addrs: addresses(def.Str("CONNAME"))}
+	ch.startPing(fx, name, def, func(fx *Effects, res mqsc.Result) {
+		if !c.ended {
+			c.ok(fx, tag, res)
+		}
+	})
+}
+
+// pingSilentPartner finds out whether only the link of a sender is silent.
+func (ch *channels) pingSilentPartner(fx *Effects, s *sender) {
+	if s.isPinging || ch.quiescing {
+		return
+	}
+	s.isPinging = true
+	ch.startPing(fx, s.name, s.def, func(fx *Effects, res mqsc.Result) {
+		s.isPinging = false
+		if !res.Failed && s.machine.Silent() {
+			ch.runSender(fx, s, channel.Kick{})
+		}
+	})
+}
+
+func (ch *channels) startPing(fx *Effects, name string, def *object.Object, done func(*Effects, mqsc.Result)) {
+	p := &ping{ch: ch, done: done, name: name, def: def, addrs: addresses(def.Str("CONNAME"))}
 	p.timer.handler = p
 	ch.timers.set(&p.timer, fx.now.Add(pingTimeout).UnixNano())
 	p.dial(ch, fx, "the definition has no CONNAME")
@@ -58,16 +78,14 @@ func (p *ping) dial(ch *channels, fx *Effects, why string) {
 	p.addrs = p.addrs[1:]
 }
 
-// end closes the link and replies to the command.
+// end closes the link and reports the result.
 func (p *ping) end(ch *channels, fx *Effects, res mqsc.Result) {
 	ch.timers.stop(&p.timer)
 	if _, ok := ch.links[p.link]; ok {
 		fx.Closes = append(fx.Closes, p.link)
 		delete(ch.links, p.link)
 	}
-	if !p.conn.ended {
-		p.conn.ok(fx, p.tag, res)
-	}
+	p.done(fx, res)
 }
 
 func (p *ping) timeout(fx *Effects) {

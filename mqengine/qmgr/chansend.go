@@ -41,6 +41,8 @@ type sender struct {
 	switchDue bool
 	// wasDown is set from a failure or a stop until the workload algorithm prefers the channel again.
 	wasDown bool
+	// isPinging is set while a second connection to a silent partner is tried.
+	isPinging bool
 	// stuck is set if the next message is too long for the channel and no other queue accepts it.
 	stuck bool
 	// stuckOn describes that message, until the next START CHANNEL.
@@ -53,6 +55,14 @@ type sender struct {
 }
 
 func (s *sender) linked() bool { return s.link != 0 }
+
+// routingStatus returns the status for the workload algorithm, which avoids a silent partner like a lost one.
+func (s *sender) routingStatus() mqi.ChannelStatus {
+	if s.machine.Silent() {
+		return mqi.MQCHS_RETRYING
+	}
+	return s.machine.Status()
+}
 
 // senderNamed returns the named sender, creating it if necessary. It returns nil if the channel is undefined.
 func (ch *channels) senderNamed(fx *Effects, name string) *sender {
@@ -134,7 +144,7 @@ func (ch *channels) senderParams(o *object.Object) channel.SenderParams {
 	p := channel.SenderParams{
 		Name: o.Name, Type: o.Kind().String(), Addrs: addresses(o.Str("CONNAME")),
 		BatchSz: o.Int("BATCHSZ"), BatchLim: o.Int("BATCHLIM"), BatchInt: o.Int("BATCHINT"), BatchHB: o.Int("BATCHHB"),
-		DiscInt: o.Int("DISCINT"), HBInt: o.Int("HBINT"),
+		DiscInt: o.Int("DISCINT"), HBInt: o.Int("HBINT"), KAInt: o.Int("KAINT"),
 		ShortRty: o.Int("SHORTRTY"), ShortTmr: o.Int("SHORTTMR"), LongRty: o.Int("LONGRTY"), LongTmr: o.Int("LONGTMR"),
 		MaxMsgL: ch.catalog.maxMsgL(o), NPMFast: o.Str("NPMSPEED") == "FAST", QMgr: ch.catalog.name, QMID: ch.catalog.qmid,
 	}
@@ -314,9 +324,13 @@ func (ch *channels) runSender(fx *Effects, s *sender, ev channel.Event) {
 	s.updateQueue()
 	s.fx.Reset()
 	s.out = fx
-	before := s.machine.Status()
+	before := s.routingStatus()
 	s.machine.Step(fx.now, ev, &s.fx)
+	needsPing := s.fx.Ping
 	ch.afterSender(fx, s, before)
+	if needsPing {
+		ch.pingSilentPartner(fx, s)
+	}
 	if stop, ok := ev.(channel.Stop); ok && stop.Force {
 		ch.interruptReroute(s.backlog)
 	}
@@ -377,7 +391,7 @@ func (ch *channels) afterSender(fx *Effects, s *sender, before mqi.ChannelStatus
 	for _, l := range want.Log {
 		fx.Log = append(fx.Log, LogEntry{ID: l.ID, Text: l.Text})
 	}
-	after := s.machine.Status()
+	after := s.routingStatus()
 	if after != before {
 		ch.senderStatusChanged(fx, s, before, after)
 	}

@@ -54,6 +54,11 @@ type (
 		Link  LinkID
 		Frame *channel.Frame
 	}
+	// LinkAsked reports that a Dial has begun, or that a hello or a heartbeat was sent. The wait of KAINT begins
+	// with it, and not with the turn, whose effects wait for the disk.
+	LinkAsked struct{ Link LinkID }
+	// LinkReceiving reports that a part of a frame has arrived.
+	LinkReceiving struct{ Link LinkID }
 	// LinkDown reports that a Dial failed or a link ended. It is the last event of that link.
 	LinkDown struct {
 		Link   LinkID
@@ -86,20 +91,22 @@ type (
 	Tick struct{}
 )
 
-func (Connect) event()      {}
-func (Disconnect) event()   {}
-func (Call) event()         {}
-func (LinkAccepted) event() {}
-func (LinkUp) event()       {}
-func (LinkFrame) event()    {}
-func (LinkDown) event()     {}
-func (ListenerUp) event()   {}
-func (ListenerDown) event() {}
-func (KeysRead) event()     {}
-func (EndChannels) event()  {}
-func (Space) event()        {}
-func (Quiesce) event()      {}
-func (Tick) event()         {}
+func (Connect) event()       {}
+func (Disconnect) event()    {}
+func (Call) event()          {}
+func (LinkAccepted) event()  {}
+func (LinkUp) event()        {}
+func (LinkFrame) event()     {}
+func (LinkAsked) event()     {}
+func (LinkReceiving) event() {}
+func (LinkDown) event()      {}
+func (ListenerUp) event()    {}
+func (ListenerDown) event()  {}
+func (KeysRead) event()      {}
+func (EndChannels) event()   {}
+func (Space) event()         {}
+func (Quiesce) event()       {}
+func (Tick) event()          {}
 
 // Effects collects the outputs of one or more Steps, which together form a turn. The shell reuses one
 // value, and Reset keeps its memory.

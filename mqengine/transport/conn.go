@@ -37,8 +37,9 @@ type conn struct {
 	peer       Peer
 	hasPeer    bool // peer is valid
 	r          *bufio.Reader
-	server     bool // an accepted link whose preface the first Receive must check
-	firstFrame bool // no frame was received yet, so Options.FirstFrame applies
+	server     bool   // an accepted link whose preface the first Receive must check
+	firstFrame bool   // no frame was received yet, so Options.FirstFrame applies
+	onProgress func() // see OnProgress; may be nil
 	writer     sync.WaitGroup
 	done       chan struct{} // closed by Close
 
@@ -140,8 +141,8 @@ func (c *conn) frame() ([]byte, error) {
 	if n <= c.r.Buffered() {
 		return readBody(c.r, n, nil)
 	}
-	c.setFrameDeadline(n)
-	frame, err := readBody(c.r, n, c.reserve)
+	c.extendDeadline()
+	frame, err := readBody(&longFrame{c: c}, n, c.reserve)
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		err = ErrStalled
 	}
@@ -156,11 +157,6 @@ func (c *conn) frame() ([]byte, error) {
 // reads still return the buffered data and then the actual cause.
 func (c *conn) deadline(at time.Time) { _ = c.nc.SetReadDeadline(at) }
 
-// setFrameDeadline limits the time for the rest of a frame, since a partial frame occupies memory.
-func (c *conn) setFrameDeadline(bytes int) {
-	c.deadline(time.Now().Add(c.opt.SendTimeout + time.Duration(bytes/minRate)*time.Second))
-}
-
 // reserve waits for a share of the budget.
 func (c *conn) reserve(bytes int) error {
 	if !c.opt.Budget.take(bytes, c.done) {
@@ -173,7 +169,7 @@ func (c *conn) reserve(bytes int) error {
 		return ErrClosed
 	}
 	c.lease = bytes
-	c.setFrameDeadline(bytes) // the wait for the budget does not count against the sender
+	c.extendDeadline() // the wait for the budget does not count against the sender
 	return nil
 }
 
@@ -276,20 +272,7 @@ func (c *conn) write() {
 func (c *conn) writeOnce() {
 	out := c.queue
 	c.queue, c.spare, c.writing = c.spare, nil, len(out)
-	limit := c.opt.SendTimeout
-	switch {
-	case c.closing:
-		limit = closeGrace
-	case !c.gotPreface:
-		limit = max(limit, c.opt.DialTimeout) // the preface has at least DialTimeout
-	}
-	nc := c.nc
-	err := nc.SetWriteDeadline(time.Now().Add(limit))
-	c.mu.Unlock()
-	if err == nil {
-		_, err = nc.Write(out)
-	}
-	c.mu.Lock()
+	err := c.writeInSteps(out)
 	c.writing = 0
 	if cap(out) <= keepBuffer {
 		c.spare = out[:0]
@@ -298,7 +281,7 @@ func (c *conn) writeOnce() {
 		if errors.Is(err, os.ErrDeadlineExceeded) {
 			err = ErrSlow
 			if c.gotPreface {
-				_ = nc.Close() // unblock Receive too; before the preface, checkPreface checks c.err
+				_ = c.nc.Close() // unblock Receive too; before the preface, checkPreface checks c.err
 			}
 		}
 		c.err = fmt.Errorf("send to %s: %w", c.name, err)

@@ -15,8 +15,6 @@ const (
 	// do, so a false length costs little. Growing beyond freeChunk needs a share of the budget.
 	firstChunk = 64 << 10
 	freeChunk  = 4 * firstChunk
-	// minRate is the minimum average rate at which a frame must arrive, in bytes per second.
-	minRate = 512 << 10
 )
 
 // readLength reads a frame's length prefix. It returns io.EOF only between frames.
@@ -38,7 +36,7 @@ func readLength(r *bufio.Reader, limit int) (int, error) {
 
 // readBody reads the n bytes of a frame. It calls reserve before the buffer grows beyond freeChunk. reserve
 // may be nil if all n bytes are already buffered.
-func readBody(r *bufio.Reader, n int, reserve func(int) error) ([]byte, error) {
+func readBody(r io.Reader, n int, reserve func(int) error) ([]byte, error) {
 	frame := make([]byte, min(n, firstChunk))
 	for read := 0; ; {
 		if _, err := io.ReadFull(r, frame[read:]); err != nil {

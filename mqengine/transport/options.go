@@ -22,7 +22,7 @@ type Options struct {
 	// DialTimeout limits connecting plus the exchange of prefaces. It also limits the wait for an accepted
 	// link's preface. Default 10 s.
 	DialTimeout time.Duration
-	// SendTimeout breaks a link whose other side stops reading, or stalls within a frame. Default 60 s.
+	// SendTimeout breaks a link that needs longer for 256 KiB of a frame, in either direction. Default 60 s.
 	SendTimeout time.Duration
 	// TLS returns the server configuration for clients that start a TLS handshake. If it is nil, they are
 	// refused.

@@ -226,6 +226,10 @@ func (m *Member) conname() string {
 // also for the dead-letter queue.
 const anyLength = "MAXMSGL(104857600)"
 
+// avoidSilent makes senders avoid a member four seconds after its host falls silent. A short HBINT would end the
+// channel instead, and lose the fast messages in transit.
+const avoidSilent = "KAINT(2)"
+
 // Definitions returns the commands that make a queue manager a member: its role, its receiver, and its
 // senders. A full repository gets a sender to every other full repository; other members get one to the
 // first.
@@ -235,7 +239,7 @@ func (f *File) Definitions(m *Member) []string {
 		out = append(out, "ALTER QMGR REPOS('"+f.Cluster+"')")
 	}
 	define := func(to *Member, kind string) {
-		out = append(out, "DEFINE CHANNEL('"+to.Channel()+"') CHLTYPE("+kind+") TRPTYPE(TCP) CONNAME('"+to.conname()+"') CLUSTER('"+f.Cluster+"') "+anyLength)
+		out = append(out, "DEFINE CHANNEL('"+to.Channel()+"') CHLTYPE("+kind+") TRPTYPE(TCP) CONNAME('"+to.conname()+"') CLUSTER('"+f.Cluster+"') "+anyLength+" "+avoidSilent)
 	}
 	define(m, "CLUSRCVR")
 	for i := range f.Members {
