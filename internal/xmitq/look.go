@@ -127,4 +127,8 @@ type Batch struct {
 	Sender
 	// After is LSTSEQNO, the number of the last confirmed message. It changes when the channel makes progress.
 	After string
+	// Waiting has the destinations of overdue messages. Only the embedded engine shows them.
+	Waiting []Waiting
+	// IsKnown is set if Waiting has all messages of applications.
+	IsKnown bool
 }

@@ -32,7 +32,7 @@ type trackedQueue struct {
 	unconfirmed map[destination]bool
 	refusedAt   time.Time // the last browse, if it was refused
 
-	// batchesAt is the time before which no batch outside of batches has begun.
+	// batchesAt is the time before which no batch outside of batches has begun. It is zero if unknown.
 	batchesAt time.Time
 	batches   []trackedBatch
 }
@@ -102,8 +102,6 @@ func (k *trackedQueue) applyStatus(q *Queue, now time.Time) {
 	k.depth = q.Depth
 	if !q.Uncommitted {
 		k.batches = nil
-	}
-	if !q.Uncommitted || k.batchesAt.IsZero() {
 		k.batchesAt = now
 	}
 	switch {
@@ -159,6 +157,9 @@ func (k *trackedQueue) earliestBatch() time.Time {
 	since := k.batchesAt
 	for i := range k.batches {
 		since = earlier(since, k.batches[i].since)
+		for _, w := range k.batches[i].Waiting {
+			since = earlier(since, w.Since)
+		}
 	}
 	return since
 }
@@ -244,7 +245,7 @@ func (k *trackedQueue) applyBatches(q *Queue, now time.Time) {
 	k.batchesAt = now
 }
 
-// confirmedBacklogs returns the backlogs without the unconfirmed destinations. A batch appears as a gap.
+// confirmedBacklogs returns the backlogs without the unconfirmed destinations. A batch with unknown messages appears as a gap.
 func (k *trackedQueue) confirmedBacklogs() []Backlog {
 	list := slices.Clone(k.backlogs)
 	for i := range list {
@@ -257,10 +258,28 @@ func (k *trackedQueue) confirmedBacklogs() []Backlog {
 			i = len(list)
 			list = append(list, Backlog{Sender: batch.Sender})
 		}
-		if list[i].Gap == NoGap {
+		list[i].Waiting = mergeWaiting(list[i].Waiting, batch.Waiting)
+		if list[i].Gap == NoGap && !batch.IsKnown {
 			list[i].Gap = Unconfirmed
 			list[i].GapSince = batch.since
 		}
+	}
+	return list
+}
+
+// mergeWaiting adds more to list, which keeps one entry for each queue.
+func mergeWaiting(list, more []Waiting) []Waiting {
+	for _, w := range more {
+		i, isListed := slices.BinarySearchFunc(list, w.Queue, func(x Waiting, queue string) int { return cmp.Compare(x.Queue, queue) })
+		if !isListed {
+			list = slices.Insert(list, i, w)
+			continue
+		}
+		messages := list[i].Messages + w.Messages
+		if w.Since.Before(list[i].Since) {
+			list[i] = w
+		}
+		list[i].Messages = messages
 	}
 	return list
 }

@@ -21,6 +21,7 @@ type moment struct {
 	put, newest int
 	gap         Gap
 	batch       string // LSTSEQNO of an open batch
+	overdue     int    // the put time of a message for PAY that the engine shows in that batch, or 0
 }
 
 func (m moment) look(t *Tracker, now time.Time) *Look {
@@ -38,6 +39,9 @@ func (m moment) look(t *Tracker, now time.Time) *Look {
 	}
 	if q.Read.Batches {
 		q.Batches = []Batch{{Sender: b.Sender, After: m.batch}}
+		if m.overdue != 0 {
+			q.Batches[0].Waiting, q.Batches[0].IsKnown = []Waiting{{Queue: "PAY", Messages: 1, Since: second(m.overdue)}}, true
+		}
 	}
 	return &Look{At: now, Queues: []Queue{q}}
 }
@@ -64,8 +68,15 @@ func TestTracker(t *testing.T) {
 		"too many to read":             {func(int) moment { return moment{depth: 5000, gap: TooMany} }, "H?0 ?10 ?20 H?30 H?40 H?50 H?60 H?70"},
 		"a refusal is not repeated":    {func(s int) moment { return moment{depth: 1, age: 100 + s, gap: NotAuthorized} }, "H?101 ?111 ?121 ?131 ?141 ?151 H?161 ?171"},
 		"no headers, and it drains":    {func(s int) moment { return moment{depth: 99 - s, gap: CannotBrowse} }, "H?0 - - - - - - -"},
-		"a batch stays in doubt":       {func(int) moment { return moment{state: "RETRYING", batch: "7"} }, "- - - B?0 ?10 ?20 B?30 B?40"},
-		"batches follow each other":    {func(s int) moment { return moment{batch: fmt.Sprint(s)} }, "- - - B?0 ?10 ?20 B?0 ?10"},
+		"a batch stays in doubt":       {func(int) moment { return moment{state: "RETRYING", batch: "7"} }, "B?0 ?10 ?20 B?30 B?40 B?50 B?60 B?70"},
+		"batches follow each other":    {func(s int) moment { return moment{batch: fmt.Sprint(s)} }, "B?0 ?10 ?20 B?0 ?10 ?20 B?0 ?10"},
+		"late in a batch at the start": {func(int) moment { return moment{batch: "7", overdue: -100} }, "B100 B110 B120 B130 B140 B150 B160 B170"},
+		"late in a batch and behind it": {func(int) moment {
+			return moment{state: "RETRYING", depth: 1, id: 1, put: -50, batch: "7", overdue: -100}
+		}, "HB100 HB110 HB120 HB130 HB140 HB150 HB160 HB170"},
+		"an overdue batch is confirmed, and others follow": {func(s int) moment {
+			return moment{batch: fmt.Sprint(s), overdue: map[int]int{0: -55}[s]}
+		}, "B55 B?0 ?10 ?20 B?0 ?10 ?20 B?0"},
 		"it starts, and sends an old message": {func(s int) moment {
 			return map[int]moment{0: {state: "BINDING", depth: 1, id: 1, put: -3600}}[s]
 		}, "H - - - - - - -"},
