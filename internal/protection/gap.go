@@ -81,6 +81,7 @@ const (
 	NoAuthority      Code = "no_authority"
 	LoginRefused     Code = "login_refused"
 	ReadAhead        Code = "read_ahead"
+	SlowHeartbeat    Code = "slow_heartbeat"
 )
 
 // NeedsDaemon reports whether only the running daemon can find a gap with this code.

@@ -41,6 +41,8 @@ type Instance struct {
 	Exclusive bool `json:"exclusive,omitempty"`
 	// ReadAhead lists the names of the instance that have DEFREADA(YES), on an embedded queue manager.
 	ReadAhead []string `json:"read_ahead,omitempty"`
+	// Receivers lists the cluster receivers that lead to the instance, on IBM MQ.
+	Receivers []Receiver `json:"receivers,omitempty"`
 	// Immovable is the reason why no message would move, or "".
 	Immovable string `json:"immovable,omitempty"`
 }
