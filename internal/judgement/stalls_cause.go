@@ -10,6 +10,7 @@ import (
 const (
 	errorInDoubt  = "AMQ9507E"
 	errorSequence = "AMQ9526E"
+	errorSilent   = "AMQ9259E"
 )
 
 const inDoubtSection = manual + "engine/cluster.md#messages-in-doubt"

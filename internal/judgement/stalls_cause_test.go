@@ -18,6 +18,7 @@ func TestStalls_StepFollowsTheCodeOfTheLastError(t *testing.T) {
 		"Free space on the disk of QM3": {ID: "AMQ9999E", Reason: mqi.MQRC_Q_SPACE_NOT_AVAILABLE},
 		"MAXDEPTH":                      {ID: "AMQ9999E", Reason: mqi.MQRC_Q_FULL},
 		"dead-letter queue":             {ID: "AMQ9999E", Reason: mqi.MQRC_UNKNOWN_OBJECT_NAME},
+		"goes on by itself":             {ID: "AMQ9259E"},
 		"its listener":                  {ID: "AMQ9999E"},
 	} {
 		s, b := newGateway(t, "")
@@ -29,6 +30,21 @@ func TestStalls_StepFollowsTheCodeOfTheLastError(t *testing.T) {
 		}
 		if strings.Contains(got.Helps, "ACTION(") {
 			t.Errorf("a ready RESOLVE: %s", got.Helps)
+		}
+	}
+}
+
+func TestStalls_RunningChannel_NamesTheStepForALostHostOnIBM(t *testing.T) {
+	t.Parallel()
+	for onIBM, want := range map[bool]string{
+		true:  "STOP CHANNEL('TO.QM3') MODE(FORCE); START CHANNEL('TO.QM3')",
+		false: "DISPLAY CHSTATUS('TO.QM3') ALL",
+	} {
+		s, b := newGateway(t, "")
+		s.OnIBM, b.State = onIBM, "RUNNING"
+		got := StalledChannels(&s.Facts)[0]
+		if strings.Join(got.Commands, "; ") != want || strings.Contains(got.Helps, "RESOLVE") {
+			t.Errorf("on IBM MQ %v: %s %q", onIBM, got.Helps, got.Commands)
 		}
 	}
 }

@@ -91,7 +91,7 @@ func gapReason(gap xmitq.Gap) string {
 
 // remedy returns the next step.
 func (s *Stall) remedy(f *Facts) Text {
-	text := s.channelRemedy(f.QMgr)
+	text := s.channelRemedy(f.QMgr, f.OnIBM)
 	if s.Gap == xmitq.NotAuthorized || s.Gap == xmitq.CannotBrowse {
 		doctor := cmdline.Own("doctor", "--config", cmp.Or(f.DaemonFile, "FILE"))
 		text = append(text, Plain(" "), Code(doctor), Plain(cmdline.OnHostOf(f.QMgr)+" shows how the daemon can read the headers."))
@@ -103,7 +103,7 @@ func (s *Stall) remedy(f *Facts) Text {
 	return append(text, resumeAdvice(members)...)
 }
 
-func (s *Stall) channelRemedy(qmgr string) Text {
+func (s *Stall) channelRemedy(qmgr string, onIBM bool) Text {
 	on := Plain(" on " + qmgr + ".")
 	member := cmp.Or(s.Member, "the partner")
 	status := Code("DISPLAY CHSTATUS('" + s.Channel + "') ALL")
@@ -116,10 +116,18 @@ func (s *Stall) channelRemedy(qmgr string) Text {
 		return Text{Plain("Find the application that puts directly to " + s.XmitQ + ", and remove its messages. No channel sends them.")}
 	case s.Channel == "":
 		return Text{Plain("Find the channel with "), Code("DISPLAY CHSTATUS(*) XQMSGSA"), on}
+	case s.LastError.ID == errorSilent:
+		return Text{Plain("Check the host of " + member + " and the network. The channel goes on by itself when " + member + " answers.")}
 	case cause != nil:
 		return append(cause, Plain(" Then run "), start, on)
 	case s.State == "STOPPED", s.State == "INACTIVE":
 		return Text{Plain("Unless the channel must stay down, run "), start, on}
+	case s.State == "RUNNING" && onIBM: // the channel notices a lost host only when its heartbeat fails
+		stop := Code("STOP CHANNEL('" + s.Channel + "') MODE(FORCE)")
+		return Text{
+			Plain("Check the host of " + member + ", whether a queue there is full, and the network. If that host is lost, run "), stop, Plain(" and then "), start,
+			Plain(" on " + qmgr + ". That frees the waiting messages, except those that are bound or in doubt."),
+		}
 	case s.State == "RUNNING":
 		return Text{Plain("Check the host of " + member + ", whether a queue there is full, and the network. See "), status, on}
 	}
