@@ -97,6 +97,9 @@ func (l *ledger) alerted(name, qmgr string) {
 // deservesPage reports whether a message has been late within the last max_wait. A healthy reader's work counts
 // for one sample at most, so a long job deserves no page.
 func (l *ledger) deservesPage(r request) bool {
+	if time.Now().Before(r.inDoubtUntil) {
+		return time.Since(r.put) > l.maxWait
+	}
 	until := cmp.Or(r.committed, time.Now())
 	if limit := r.taken.Add(l.maxWait / samplesPerMaxWait); !r.taken.IsZero() && limit.Before(until) {
 		until = limit

@@ -24,7 +24,7 @@ const channelRetry = "SHORTTMR(5) SHORTRTY(100000)"
 // member is a queue manager of the cluster. Its data survives a stop.
 type member struct {
 	name    string
-	network *transport.Memory
+	network transport.Network
 	store   *store.Memory
 	delay   time.Duration // of its cluster changes
 
@@ -39,7 +39,7 @@ func defineChannel(kind, qmgr string) string {
 }
 
 // newMember creates a queue manager, starts it and joins it to the cluster through a full repository.
-func (s site) newMember(ctx context.Context, network *transport.Memory, name, repository string, commands ...string) (*member, error) {
+func (s site) newMember(ctx context.Context, network transport.Network, name, repository string, commands ...string) (*member, error) {
 	m := &member{name: name, network: network, store: store.NewMemory(), delay: s.publishDelay}
 	var fx qmgr.Effects
 	if err := qmgr.Create(time.Now(), name, object.QMID(name, time.Now()), &fx); err != nil {
@@ -54,7 +54,7 @@ func (s site) newMember(ctx context.Context, network *transport.Memory, name, re
 	}
 	return m, m.run(ctx, append(commands,
 		"DEFINE QLOCAL("+deadLetterQueue+")", "ALTER QMGR DEADQ("+deadLetterQueue+") MAXHANDS(10000)",
-		defineChannel("CLUSRCVR", name), defineChannel("CLUSSDR", repository))...)
+		defineChannel("CLUSRCVR", name)+" "+s.channels, defineChannel("CLUSSDR", repository))...)
 }
 
 func (m *member) start(ctx context.Context) error {

@@ -77,7 +77,7 @@ func (a *auditor) compareAll(ctx context.Context) {
 		r := a.trueStateOf(ctx, in)
 		states[in], allHealthy = r, allHealthy && (in.lost.Load() || r.up && r.healthy && !r.looksHung)
 	}
-	a.allHealthy = allHealthy
+	a.allHealthy = allHealthy && !a.hasSilentHost.Load()
 	a.recordAges(ctx, states)
 	routes := map[string][]string{}
 	for _, in := range a.instances {
@@ -194,6 +194,8 @@ func (a *auditor) contradictHeadline(h *host, o *console.Overview, states map[*i
 			return "the queue manager does not run on this host"
 		}
 		return ""
+	case good && a.hasSilentHost.Load():
+		return "a host is silent"
 	case good && own.unread > 0:
 		return fmt.Sprintf("%d messages wait without a reader", own.unread)
 	case good && own.oldest > a.site.maxWait:

@@ -25,6 +25,8 @@ type request struct {
 	held      bool // a reader hung while processing it
 	gone      bool // it was on a host that was lost
 	dead      bool // it is on a dead-letter queue
+	// inDoubtUntil is set if a silent host has not confirmed it. The gateway cannot know whether it was read.
+	inDoubtUntil time.Time
 }
 
 // ledger records the requests of a play, its faults, and the work of its watchdog.

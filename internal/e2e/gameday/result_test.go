@@ -19,8 +19,8 @@ type result struct {
 	MeanWait    float64 `json:"mean_wait_s"`
 	// NotBackedOut has these three figures without the backed-out requests; nil if there are none.
 	NotBackedOut *waitFigures `json:"not_backed_out,omitempty"`
-	// Excused counts the requests that no watchdog can reach: those in the hand of a hanging reader, and those
-	// on a lost host. Their waits do not count.
+	// Excused counts the requests that no watchdog can reach: those in the hand of a hanging reader, on a lost
+	// host, or in doubt with a silent one. Their waits do not count.
 	Excused     int `json:"excused"`
 	FailedPuts  int `json:"failed_puts"`
 	DeadLetters int `json:"dead_letters"`
@@ -144,7 +144,7 @@ func (l *ledger) summarize(begin, from, end time.Time, queued int) result {
 		switch {
 		case r.to == "":
 			res.FailedPuts++
-		case r.held, r.gone && r.reads == 0:
+		case r.held, r.gone && r.reads == 0, !r.inDoubtUntil.IsZero():
 			res.Excused++
 		case !r.put.Before(from):
 			all.add(l, r)
