@@ -82,8 +82,8 @@ func (s *sim) drawQueues() {
 // definitions returns the MQSC commands that configure n.
 func (s *sim) definitions(n *node) []string {
 	var commands, repos []string
-	attrs := fmt.Sprintf("BATCHSZ(%d) SHORTTMR(%d) SHORTRTY(100000) HBINT(%d) DISCINT(%d) NPMSPEED(%s) BATCHINT(%d)",
-		s.cfg.batchSize, s.cfg.retry, s.cfg.heartbeat, s.cfg.idle, s.cfg.npmSpeed, s.cfg.batchInt)
+	attrs := fmt.Sprintf("BATCHSZ(%d) SHORTTMR(%d) SHORTRTY(100000) HBINT(%d) DISCINT(%d) NPMSPEED(%s) BATCHINT(%d) KAINT(%d)",
+		s.cfg.batchSize, s.cfg.retry, s.cfg.heartbeat, s.cfg.idle, s.cfg.npmSpeed, s.cfg.batchInt, s.cfg.keepAlive)
 	for _, c := range s.clusters {
 		if !slices.Contains(c.members, n) {
 			continue

@@ -40,6 +40,7 @@ type shape struct {
 	batchSize int
 	retry     int // SHORTTMR in seconds
 	heartbeat int // HBINT in seconds
+	keepAlive int // KAINT in seconds
 	idle      int // DISCINT in seconds
 	npmSpeed  string
 	batchInt  int // milliseconds
@@ -61,6 +62,7 @@ type links struct {
 	stall            float64       // fraction of cuts that stall links without an error
 	oneWay           float64       // fraction of cuts in one direction only; these always stall
 	splitEvery       time.Duration // the cluster is partitioned in two
+	silentEvery      time.Duration // a host sends nothing for a while, or its answers do not arrive
 	loseEvery        time.Duration // a link breaks and loses frames in flight
 	slowEvery        time.Duration // latency between two nodes rises by slowFactor for a while
 }
@@ -107,6 +109,7 @@ func drawConfig(r *rand.Rand) config {
 			wireMin: pick(r, 20*time.Microsecond, ms), wireMax: pick(r, ms, 20*ms, 300*ms),
 			cutEvery: pick(r, 0, 2*s, 10*s), stall: pick(r, 0, 0.5, 1), oneWay: pick(r, 0, 0.3, 0.6),
 			splitEvery: pick(r, 0, 0, 20*s), loseEvery: pick(r, 0, s, 5*s), slowEvery: pick(r, 0, 0, 5*s),
+			silentEvery: pick(r, 0, 0, 20*s),
 		},
 		load: load{
 			putters: 1 + r.IntN(4), getters: r.IntN(5), messages: pick(r, 20, 60, 150), thinkMax: pick(r, 5*ms, 100*ms, 2*s),
@@ -137,6 +140,7 @@ func drawShape(r *rand.Rand) shape {
 		modern: r.IntN(4) != 0, defBind: pick(r, "NOTFIXED", "NOTFIXED", "OPEN", "GROUP"), maxDepth: pick(r, 5000, 5000, 20),
 		useDLQ: r.IntN(2) == 0, batchSize: pick(r, 1, 3, 10, 50), retry: pick(r, 1, 2, 10), heartbeat: pick(r, 1, 5, 30),
 		idle: pick(r, 5, 6000), npmSpeed: pick(r, "FAST", "FAST", "NORMAL"), batchInt: pick(r, 0, 0, 50), mrRty: pick(r, 0, 2, 10),
+		keepAlive: pick(r, 0, 1, 2),
 	}
 	switch r.IntN(6) {
 	case 0, 1:

@@ -90,6 +90,22 @@ func (s *sim) partition() {
 	s.after(s.between(time.Second, 20*time.Second), func() { across(s.net.heal) })
 }
 
+// silenceRandomHost stalls everything that a node sends, and half of the time also everything for it.
+func (s *sim) silenceRandomHost() {
+	s.counts.SilentHosts++
+	n, isOneWay := pick(s.rng, s.nodes...), s.chance(0.5)
+	around := func(do func(from, to *node)) {
+		for _, other := range s.nodes {
+			do(n, other)
+			if !isOneWay {
+				do(other, n)
+			}
+		}
+	}
+	around(s.net.cut)
+	s.after(s.between(time.Second, 20*time.Second), func() { around(s.net.heal) })
+}
+
 // breakRandomLink simulates frame loss. A link cannot lose one frame and continue, so all frames in flight
 // from a random one onward are lost, and both ends see the link break.
 func (s *sim) breakRandomLink() {

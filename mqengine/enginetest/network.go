@@ -79,6 +79,7 @@ func (e *linkEnd) other() *linkEnd { return e.l.ends[1-e.side] }
 // dial connects or fails after a network delay.
 func (w *network) dial(n *node, d qmgr.Dial) {
 	w.s.note(n, "dial", uint64(d.Link))
+	n.later(0, func() { n.step(qmgr.LinkAsked{Link: d.Link}) })
 	i := slices.IndexFunc(w.s.nodes, func(to *node) bool { return to.addr == d.Addr })
 	if i < 0 { // no node has that address yet
 		n.later(w.delay(n, n), func() { n.step(qmgr.LinkDown{Link: d.Link, Reason: "connection refused"}) })
@@ -118,6 +119,9 @@ func (w *network) delay(from, to *node) time.Duration {
 // send queues a frame for delivery to the other end.
 func (w *network) send(n *node, f outFrame) {
 	w.s.counts.Frames++
+	if f.frame.Kind == channel.FrameHello || f.frame.Kind == channel.FrameHeartbeat {
+		n.later(0, func() { n.step(qmgr.LinkAsked{Link: f.link}) })
+	}
 	e := w.ends[endKey{n, f.link}]
 	if e == nil || e.l.broken {
 		return

@@ -43,6 +43,7 @@ func (s *sim) disturb() {
 	}
 	s.every(s.cfg.cutEvery, s.cutRandomRoute)
 	s.every(s.cfg.splitEvery, s.partition)
+	s.every(s.cfg.silentEvery, s.silenceRandomHost)
 	s.every(s.cfg.loseEvery, s.breakRandomLink)
 	s.every(s.cfg.slowEvery, s.slowRandomRoute)
 	s.every(s.cfg.slowDiskEvery, s.slowDisk)

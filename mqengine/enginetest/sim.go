@@ -29,6 +29,7 @@ type Counts struct {
 	UnknownGets, Backouts, Alters, LostNonpersistent, OrderChecked int
 	Suspensions, Refreshes, Resets, Leaves, Definitions            int
 	OneWayCuts, Splits, Losses, SlowLinks, SlowDisks               int
+	SilentHosts, SilentChannels                                    int
 	DiskFull, ClockJumps, Months                                   int
 	Units, UnitsUnknown, Groups, Expired, Bound, Addressed         int
 	Tombstones, TombstonesUsed, Choices, ChoicesInhibited          int

@@ -24,6 +24,8 @@ func (s *sim) noteEvent(n *node, ev qmgr.Event) {
 		s.note(n, "accepted", uint64(ev.Link))
 	case qmgr.LinkUp:
 		s.note(n, "up", uint64(ev.Link))
+	case qmgr.LinkAsked:
+		s.note(n, "asked", uint64(ev.Link))
 	case qmgr.LinkFrame:
 		s.note(n, "link frame", uint64(ev.Link), uint64(ev.Frame.Kind), ev.Frame.Seq)
 	case qmgr.LinkDown:
@@ -63,6 +65,9 @@ func (s *sim) noteEffects(n *node, fx *qmgr.Effects) {
 		s.note(nil, "touched", uint64(number))
 	}
 	for _, l := range fx.Log {
+		if l.ID == "AMQ9259E" {
+			s.counts.SilentChannels++
+		}
 		s.note(nil, l.ID)
 		s.noteText(l.Text)
 		if s.text != nil {
