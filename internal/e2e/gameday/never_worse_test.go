@@ -21,8 +21,8 @@ var daySeeds = flag.Int("days", 0, "play so many random days with and without pr
 
 // fixedDays are the seeds that are played without -days. They have holds, a backup with a bound sender, --observe, late
 // start scripts, a primary that is set back to the priority of its reserve, a reserve that is deployed while the rule
-// observes, and a primary that is far behind when the rule begins to act.
-var fixedDays = []uint64{9, 13, 37, 312, 421, 280365926, 322794741}
+// observes, a primary that is far behind when the rule begins to act, and a restart right after a late start script.
+var fixedDays = []uint64{9, 13, 37, 312, 421, 213372960, 280365926, 322794741}
 
 const (
 	// starvedLooks is the number of looks for which a working reader may lack its traffic: 90 s.

@@ -26,8 +26,8 @@ type Local struct {
 	// Started and Altered are the queue manager's start and the queue's last change, in seconds on the queue manager's
 	// clock, or 0 if unknown. Altered is needed only if Memory.SuspectsStart.
 	Started, Altered int64
-	// Connected is when the daemon connected to the queue manager.
-	Connected time.Time
+	// Connected is when the daemon connected to the queue manager, and SampledAt is the time of the sample.
+	Connected, SampledAt time.Time
 	// Lowered is set if the daemon has a priority to restore, and ClaimsUseQ if it has set CLWLUSEQ(ANY).
 	Lowered, ClaimsUseQ bool
 	// PutUndone is set if the daemon has set PUT(DISABLED), and puts are enabled again.

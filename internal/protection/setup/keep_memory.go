@@ -48,6 +48,9 @@ type Memory struct {
 	Lowered bool  `json:"lowered,omitempty"`
 	// AwaitsScript is set from a start of the queue manager until the first reset after it.
 	AwaitsScript bool `json:"awaits_script,omitempty"`
+	// ZeroInDoubt is set while a 0 that came unseen before the start awaits the script. The script of an earlier start
+	// may have set that 0, so it does not count as a person's yet.
+	ZeroInDoubt bool `json:"zero_in_doubt,omitempty"`
 	// ReboundAt is the Unix time at which the daemon replaced a deployed DEFBIND, while it warns of that.
 	ReboundAt int64 `json:"rebound_at,omitempty"`
 	// Absent is set if the queue did not exist at the last sample.
@@ -81,16 +84,14 @@ func Remember(old Memory, p *Prepared, qmgr string) Memory {
 // Observe compares a sample with the record, and notes the work that it calls for.
 func (m *Memory) Observe(r *Rule, in *Local) {
 	in = in.withoutReplaced(r)
-	if m.isNewStart(in) { // the script of a start from before protect has run
-		m.AwaitsScript = m.Started != 0 || in.Connected.After(r.Prepared.At)
-	}
-	if cause := m.findCause(r, in); cause != "" {
+	cause := m.findCause(r, in)
+	if cause != "" {
 		m.Due = m.workFor(cause, r, in)
-		m.AwaitsScript = false
 		if cause != LoneZero && in.DefBind == preparedDefBind { // the script was corrected
 			m.ReboundAt = 0
 		}
 	}
+	m.awaitScript(r, in, cause != "")
 	if in.Priority > 0 {
 		m.Usual = in.Priority
 		m.Due.Priority = false
@@ -114,6 +115,22 @@ func (m *Memory) Observe(r *Rule, in *Local) {
 	m.Absent = false
 }
 
+// awaitScript updates AwaitsScript and ZeroInDoubt. A reset from before the start is not the work of that start's script.
+func (m *Memory) awaitScript(r *Rule, in *Local, wasReset bool) {
+	predatesStart := in.Altered != 0 && in.Altered < in.Started
+	if m.isNewStart(in) { // the script of a start from before protect has run
+		m.AwaitsScript = m.Started != 0 || in.Connected.After(r.Prepared.At)
+		m.ZeroInDoubt = predatesStart && !m.hadForeignZero()
+	}
+	if wasReset && !predatesStart {
+		m.AwaitsScript = false
+	}
+	isOverdue := in.SampledAt.Sub(in.Connected) > lateScriptSeconds*time.Second
+	if wasReset || in.Priority > 0 || isOverdue {
+		m.ZeroInDoubt = false
+	}
+}
+
 func (m *Memory) workFor(cause Cause, r *Rule, in *Local) Due {
 	followsStart := m.Started != 0 && (m.isNewStart(in) || m.wasAlteredByStart(in))
 	zeroStays := cause == Deployment && followsStart && m.hadForeignZero()
@@ -122,7 +139,9 @@ func (m *Memory) workFor(cause Cause, r *Rule, in *Local) Due {
 }
 
 // hadForeignZero reports whether the last sample showed a 0 that the daemon leaves alone.
-func (m *Memory) hadForeignZero() bool { return m.Seen.Priority == 0 && !m.Lowered && !m.Due.Priority }
+func (m *Memory) hadForeignZero() bool {
+	return m.Seen.Priority == 0 && !m.Lowered && !m.Due.Priority && !m.ZeroInDoubt
+}
 
 func (m *Memory) isNewStart(in *Local) bool { return in.Started != 0 && in.Started != m.Started }
 
@@ -147,12 +166,20 @@ func (m *Memory) isLoneZero(r *Rule, in *Local) bool {
 func (m *Memory) wasAlteredByStart(in *Local) bool {
 	delay := in.Altered - in.Started
 	switch {
+	case m.showsAwaitedScript(in): // even if the queue manager has started again before the next sample
+		return true
 	case !m.isNewStart(in):
-		return m.AwaitsScript && 0 <= delay && delay <= lateScriptSeconds
+		return false
 	case m.Started == 0: // as on a standby host; the start may be long ago
 		return 0 <= delay && delay <= startScriptSeconds
 	}
 	return in.Altered == 0 || delay >= 0
+}
+
+// showsAwaitedScript reports whether the last change came soon after the start that the last sample showed.
+func (m *Memory) showsAwaitedScript(in *Local) bool {
+	delay := in.Altered - m.Started
+	return m.AwaitsScript && 0 <= delay && delay <= lateScriptSeconds
 }
 
 // WarnsOfBinding reports whether the daemon has replaced a deployed DEFBIND not long ago.

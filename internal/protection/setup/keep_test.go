@@ -34,6 +34,7 @@ func (k *kept) sample() Step {
 	k.now = k.now.Add(10 * time.Second)
 	k.memory = Remember(k.memory, k.rule.Prepared, k.in.QMgr)
 	in := k.in
+	in.SampledAt = k.now
 	if !k.memory.SuspectsStart(k.rule, &in) {
 		in.Altered = 0 // the keeper does not read it
 	}
@@ -74,6 +75,20 @@ func restart(altered int64) event {
 
 // alterAt dates the queue's last change, in seconds after the start.
 func alterAt(seconds int64) event { return func(k *kept) { k.in.Altered = k.in.Started + seconds } }
+
+// restartOnly starts the queue manager again, and leaves the queue as it is.
+func restartOnly(k *kept) {
+	k.in.Started += 1000
+	k.in.Connected = k.now
+}
+
+// lateScript resets only the priority, 25 seconds after the start.
+func lateScript(k *kept) {
+	k.in.Values = atZero
+	k.in.Altered = k.in.Started + 25
+}
+
+func passScriptTime(k *kept) { k.now = k.now.Add(lateScriptSeconds * time.Second) }
 
 func restore(k *kept) {
 	k.in = Local{QMgr: "QM1", Values: Values{5, k.in.MonQ, k.in.DefBind}, UseQ: "QMGR", Started: k.in.Started, Place: Inside}
@@ -131,6 +146,15 @@ func TestDecide(t *testing.T) {
 		"a 0 long after the start":           {[]event{restart(1), sample, alterAt(91), set(atZero)}, atZero, 0},
 		"a start, protect, and a 0":          {[]event{alterAt(25), set(atZero)}, atZero, 0},
 		"a later 0 and a new folder":         {[]event{forget, restart(900), set(atZero)}, atZero, 0},
+
+		"a script just before the next start": {[]event{restartOnly, sample, lateScript, restartOnly}, ready, 0},
+		"and the script of that start":        {[]event{restartOnly, sample, lateScript, restartOnly, sample, lateScript}, ready, 0},
+		"and a 0 after both scripts":          {[]event{restartOnly, sample, lateScript, restartOnly, sample, lateScript, sample, set(atZero)}, atZero, 0},
+		"a later 0 before the next start":     {[]event{restartOnly, sample, alterAt(91), set(atZero), restartOnly}, atZero, 0},
+		"the script of an unseen start":       {[]event{restartOnly, lateScript, restartOnly, sample, sample, lateScript}, ready, 0},
+		"a script before a failover":          {[]event{restartOnly, sample, lateScript, forget, restartOnly, sample, lateScript}, ready, 0},
+		"created anew before a late script":   {[]event{alterAt(900), set(atZero), recreate, restartOnly, sample, lateScript}, ready, 0},
+		"an unseen 0 that outlasts the start": {[]event{set(atZero), restart(-1), sample, passScriptTime, sample, restart(1)}, atZero, 0},
 
 		"unserved":                            {[]event{place(Outside), deploy}, atZero, 5},
 		"no reader yet":                       {[]event{place(Undecided), deploy}, atZero, 0},
