@@ -21,6 +21,9 @@ import (
 // errNotFound means that the peer does not serve the requested path.
 var errNotFound = errors.New("404 Not Found")
 
+// errTimeout means that the peer has neither answered nor refused in time.
+var errTimeout = errors.New("timeout")
+
 const checkPort = "check that this is the port of the daemon's http.listen"
 
 // wrongNameError means that a target of the members file is the daemon of another queue manager.
@@ -47,7 +50,7 @@ func transportCause(err error) error {
 	case errors.As(err, &lookup):
 		return fmt.Errorf("cannot look up the host %s: %s", lookup.Name, lookup.Err[strings.LastIndex(lookup.Err, ": ")+1:])
 	case errors.Is(err, context.DeadlineExceeded):
-		return fmt.Errorf("timeout: no complete answer within %s", requestTimeout)
+		return fmt.Errorf("%w: no complete answer within %s", errTimeout, requestTimeout)
 	case errors.Is(err, http.ErrSchemeMismatch):
 		return errors.New("this port has no TLS; write http as the scheme, or add tls_server_config to that daemon's web_config")
 	case errors.As(err, &call):

@@ -69,6 +69,7 @@ func drawRecord(t *rapid.T, at time.Time) *Record {
 			peer.CurDepth, peer.Growing, peer.Unsteady, peer.Known = n/4*300, n&1 != 0, n&2 != 0, n < 16
 			peer.State = rapid.SampledFrom([]situations.ServiceState{"", situations.StateBusy, situations.StateKeepsUp, "of a later release"}).Draw(t, "state")
 			peer.Polls = n%3 == 0
+			peer.MayBeLost = n == 17
 		}
 		obs.Rows = append(obs.Rows, row)
 	}
