@@ -80,8 +80,7 @@ func describeSilence(list symptoms) (title string, p Part) {
 	return title, p
 }
 
-// addEffects adds the faults that follow from an unreachable queue manager or a full queue. Their advice is left out,
-// unless it would still be needed after that cause has gone.
+// addEffects adds the faults that follow from an unreachable queue manager or a full queue. Most of their advice is left out.
 func addEffects(p *Part, effects symptoms) {
 	for _, same := range effects.groupBy(describeChannelState) {
 		p.state(describeChannelState(same[0]) + " on " + wording.Series(same.reporters()) + ".")
@@ -93,10 +92,16 @@ func addEffects(p *Part, effects symptoms) {
 	addRemarks(&remarks, effects.where(func(s *Symptom) bool { return s.Kind != KindReaders }))
 	p.Now = append(p.Now, remarks.Now...)
 	p.state(describeLateness(effects.where(isLate)))
-	stopped := effects.where(func(s *Symptom) bool { return s.State == "STOPPED" })
-	p.Next = append(p.Next, quotes(stopped, func(s *Symptom) string { return s.Helps })...)
+	p.Next = append(p.Next, quotes(effects.where(needsOwnStep), func(s *Symptom) string { return s.Helps })...)
 	p.Next = append(p.Next, quotes(effects, func(s *Symptom) string { return s.Also })...)
 	p.Next = append(p.Next, quotes(effects, describeRunbook)...)
+}
+
+// needsOwnStep reports whether an effect outlasts its cause, or can be ended before it. A channel that still runs to an
+// unreachable partner holds messages that other instances could take.
+func needsOwnStep(s *Symptom) bool {
+	runsToLostPartner := s.Kind == KindChannel && s.State == "RUNNING" && !s.isEffect
+	return s.State == "STOPPED" || runsToLostPartner
 }
 
 func describeChannelState(s *Symptom) string {

@@ -71,6 +71,17 @@ var scenes = map[string]func(*stage){
 			Waiting: []xmitq.Waiting{{Queue: "APP.PAY", Messages: 3, Since: s.now}},
 		}}}
 	},
+	"host-lost": func(s *stage) {
+		s.killed["QM3"] = true
+		for _, qmgr := range []string{"QM1", "QM2"} {
+			s.facts[qmgr].Peers = []Peer{{QMgr: "QM3", Fault: Fault{Text: "timeout: no complete answer within 2s", Since: s.now}}}
+		}
+		s.facts["QM1"].OnIBM = true
+		s.facts["QM1"].Way = &xmitq.Report{Backlogs: []xmitq.Backlog{{
+			Sender:  xmitq.Sender{Channel: "TO.QM3", Member: "QM3", State: "RUNNING", XmitQ: xmitq.Shared, Clusters: []string{"C1"}},
+			Waiting: []xmitq.Waiting{{Queue: "APP.PAY", Messages: 30, Since: s.now}},
+		}}}
+	},
 	"disk-full": func(s *stage) {
 		s.facts["QM2"].Storage = Fault{Text: "cannot write the journal /var/lib/situationd/daemon/QM2/actions.jsonl: no space left on device", Since: s.now}
 	},

@@ -125,8 +125,9 @@ func (s *Stall) channelRemedy(qmgr string, onIBM bool) Text {
 	case s.State == "RUNNING" && onIBM: // the channel notices a lost host only when its heartbeat fails
 		stop := Code("STOP CHANNEL('" + s.Channel + "') MODE(FORCE)")
 		return Text{
-			Plain("Check the host of " + member + ", whether a queue there is full, and the network. If that host is lost, run "), stop, Plain(" and then "), start,
+			Plain("If the host of " + member + " is lost, run "), stop, Plain(" and then "), start,
 			Plain(" on " + qmgr + ". That frees the waiting messages, except those that are bound or in doubt."),
+			Plain(" Otherwise check whether a queue on " + member + " is full, and the network."),
 		}
 	case s.State == "RUNNING":
 		return Text{Plain("Check the host of " + member + ", whether a queue there is full, and the network. See "), status, on}
