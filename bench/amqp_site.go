@@ -92,13 +92,10 @@ func (s *site) startQueueManager(ctx context.Context, name, listen, amqp string,
 	return p, p.until(ctx, name, func() bool { return p.out.contains("ready " + name) })
 }
 
-// startArtemis starts one JVM with a broker for each address.
-func (s *site) startArtemis(ctx context.Context, queues, addresses, jvmOptions []string) (*process, error) {
+// startArtemis starts the broker for addresses[member] in its own JVM. Several addresses form a cluster.
+func (s *site) startArtemis(ctx context.Context, member int, queues, addresses, jvmOptions []string) (*jvm, error) {
+	name := fmt.Sprintf("artemis%d", member+1)
 	args := append([]string{"-Xmx2g", "-Dorg.slf4j.simpleLogger.log.org.apache.activemq.audit=off"}, jvmOptions...)
-	args = append(args, "bench.Artemis", s.dir, strings.Join(queues, ","), strings.Join(addresses, ","))
-	j, err := s.startJVM(ctx, "artemis", "artemis", args...)
-	if err != nil {
-		return nil, err
-	}
-	return j.process, nil
+	args = append(args, "bench.Artemis", s.path(name), strings.Join(queues, ","), addresses[member], strings.Join(addresses, ","))
+	return s.startJVM(ctx, name, "artemis", args...)
 }

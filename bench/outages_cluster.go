@@ -97,13 +97,29 @@ func (c *outageCluster) startBrokers(ctx context.Context) error {
 	}
 	c.amqp = addresses[:memberCount]
 	if c.contender.isArtemis {
-		options := append(lightJVM(), fmt.Sprintf("-Dbench.killSlow=%t", c.contender.disconnects))
-		_, err := c.startArtemis(ctx, c.queues(), c.amqp, options)
-		return err
+		return c.startArtemisCluster(ctx)
 	}
 	listen := addresses[memberCount:]
 	for m := range memberCount {
 		if _, err := c.startQueueManager(ctx, memberName(m), listen[m], c.amqp[m], c.definitions(m, listen)...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *outageCluster) startArtemisCluster(ctx context.Context) error {
+	options := append(lightJVM(), fmt.Sprintf("-Dbench.killSlow=%t", c.contender.disconnects))
+	var brokers []*jvm
+	for m := range memberCount {
+		broker, err := c.startArtemis(ctx, m, c.queues(), c.amqp, options)
+		if err != nil {
+			return err
+		}
+		brokers = append(brokers, broker)
+	}
+	for _, broker := range brokers {
+		if err := broker.do(ctx, "await-bridges"); err != nil {
 			return err
 		}
 	}

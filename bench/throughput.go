@@ -113,7 +113,11 @@ func (c jmsContender) start(ctx context.Context, s *site) (jmsBroker, error) {
 	case readAhead:
 		b.process, err = s.startQueueManager(ctx, "READAHEAD", "none", addresses[0], define+" DEFREADA(YES)")
 	case artemis:
-		b.process, err = s.startArtemis(ctx, []string{jmsQueue}, addresses, []string{artemisBuffer})
+		broker, err := s.startArtemis(ctx, 0, []string{jmsQueue}, addresses, []string{artemisBuffer})
+		if err != nil {
+			return jmsBroker{}, err
+		}
+		b.process = broker.process
 	}
 	return b, err
 }

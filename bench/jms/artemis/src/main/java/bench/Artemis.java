@@ -1,8 +1,8 @@
 package bench;
 
+import java.io.BufferedReader;
 import java.io.File;
-import java.io.OutputStream;
-import java.util.ArrayList;
+import java.io.InputStreamReader;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -17,8 +17,9 @@ import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.core.settings.impl.SlowConsumerPolicy;
 
 /**
- * Runs one broker for each address until the input ends. Several brokers form a cluster with redistribution.
- * Arguments: FOLDER QUEUE,QUEUE... HOST:PORT,HOST:PORT...
+ * Runs one broker until the input ends. Arguments: FOLDER QUEUE,QUEUE... HOST:PORT MEMBER,MEMBER...
+ * The members are the addresses of all brokers, including this one. Several form a cluster with redistribution.
+ * Each line of input is answered once the broker has a bridge to all others.
  * -Dbench.killSlow=true disconnects slow consumers. -Dbench.bufferNanos sets the timeout of the journal's buffer.
  */
 public final class Artemis {
@@ -29,23 +30,22 @@ public final class Artemis {
     private static final int UNLIMITED = -1;
 
     public static void main(String[] args) throws Exception {
-        List<String> addresses = List.of(args[2].split(","));
-        List<ActiveMQServer> brokers = new ArrayList<>();
-        for (String address : addresses) {
-            Configuration config = configure(new File(args[0], "broker" + brokers.size()), address);
-            for (String queue : args[1].split(",")) {
-                addQueue(config, queue);
-            }
-            if (addresses.size() > 1) {
-                joinCluster(config, address, addresses);
-            }
-            brokers.add(start(config));
+        String address = args[2];
+        List<String> members = List.of(args[3].split(","));
+        Configuration config = configure(new File(args[0]), address);
+        for (String queue : args[1].split(",")) {
+            addQueue(config, queue);
         }
-        if (brokers.size() > 1) {
-            awaitCluster(brokers);
+        if (members.size() > 1) {
+            joinCluster(config, address, members);
         }
+        ActiveMQServer broker = start(config);
         System.out.println("ready");
-        System.in.transferTo(OutputStream.nullOutputStream());
+        var input = new BufferedReader(new InputStreamReader(System.in));
+        while (input.readLine() != null) {
+            awaitBridges(broker, members.size() - 1);
+            System.out.println("ok");
+        }
         System.exit(0);
     }
 
@@ -99,13 +99,11 @@ public final class Artemis {
         return broker;
     }
 
-    /** Waits until each broker has a bridge to all others. The harness limits the time. */
-    private static void awaitCluster(List<ActiveMQServer> brokers) throws InterruptedException {
-        for (ActiveMQServer broker : brokers) {
-            var cluster = broker.getClusterManager().getClusterConnection(CLUSTER);
-            while (cluster.getNodes().size() < brokers.size() - 1) {
-                Thread.sleep(100);
-            }
+    /** Waits until the broker has that many bridges. The harness limits the time. */
+    private static void awaitBridges(ActiveMQServer broker, int count) throws InterruptedException {
+        var cluster = broker.getClusterManager().getClusterConnection(CLUSTER);
+        while (cluster.getNodes().size() < count) {
+            Thread.sleep(100);
         }
     }
 }
