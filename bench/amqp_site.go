@@ -80,12 +80,12 @@ func (s *site) retryVerb(ctx context.Context, args ...string) error {
 	}
 }
 
-func (s *site) startQueueManager(ctx context.Context, name, listen, amqp string, mqsc ...string) (*process, error) {
+func (s *site) startQueueManager(ctx context.Context, name, amqp string, mqsc ...string) (*process, error) {
 	script := s.path(name + ".mqsc")
 	if err := os.WriteFile(script, []byte(strings.Join(mqsc, "\n")+"\n"), 0o600); err != nil {
 		return nil, err
 	}
-	p, err := s.startVerb(name, "strmqm", name, "--create", "--mqsc", script, "--listen", listen, "--amqp", amqp)
+	p, err := s.startVerb(name, "strmqm", name, "--create", "--mqsc", script, "--listen", "none", "--amqp", amqp)
 	if err != nil {
 		return nil, err
 	}

@@ -23,7 +23,12 @@ const (
 	replacementRole = "replacement"
 )
 
-const eventsFile = "events"
+// The files in a cluster's folder.
+const (
+	eventsFile  = "events"
+	clusterFile = "cluster.yaml"
+	queuesFile  = "queues.mqsc"
+)
 
 // recipeRules disconnects hung readers, as the manual's recipe does.
 const recipeRules = `version: 3
@@ -99,13 +104,7 @@ func (c *outageCluster) startBrokers(ctx context.Context) error {
 	if c.contender.isArtemis {
 		return c.startArtemisCluster(ctx)
 	}
-	listen := addresses[memberCount:]
-	for m := range memberCount {
-		if _, err := c.startQueueManager(ctx, memberName(m), listen[m], c.amqp[m], c.definitions(m, listen)...); err != nil {
-			return err
-		}
-	}
-	return nil
+	return c.startMembers(ctx, addresses[memberCount:])
 }
 
 func (c *outageCluster) startArtemisCluster(ctx context.Context) error {
@@ -126,18 +125,43 @@ func (c *outageCluster) startArtemisCluster(ctx context.Context) error {
 	return nil
 }
 
-// definitions returns a member's MQSC. The sender's member is the full repository, and has no queues.
-func (c *outageCluster) definitions(member int, listen []string) []string {
-	channel := func(kind string, to int) string {
-		host, port, _ := strings.Cut(listen[to], ":")
-		return fmt.Sprintf("DEFINE CHANNEL(C1.%s) CHLTYPE(%s) CONNAME('%s(%s)') CLUSTER(C1)", memberName(to), kind, host, port)
+// startMembers starts each queue manager in its own process. A cluster file turns on the detection of silent partners.
+func (c *outageCluster) startMembers(ctx context.Context, listen []string) error {
+	if err := os.WriteFile(c.path(queuesFile), []byte(c.queueDefinitions()), 0o600); err != nil {
+		return err
 	}
-	if member == senderMember {
-		return []string{"ALTER QMGR REPOS(C1)", channel("CLUSRCVR", member)}
+	if err := os.WriteFile(c.path(clusterFile), []byte(c.clusterDefinition(listen)), 0o600); err != nil {
+		return err
 	}
-	mqsc := []string{channel("CLUSRCVR", member), channel("CLUSSDR", senderMember)}
+	for m := range memberCount {
+		name := memberName(m)
+		p, err := c.startVerb(name, "cluster", "start", "--file", c.path(clusterFile), name)
+		if err != nil {
+			return err
+		}
+		if err := p.until(ctx, name, func() bool { return p.out.contains("ready " + name) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// clusterDefinition returns the cluster file. The sender's member is the full repository, and has no queues.
+func (c *outageCluster) clusterDefinition(listen []string) string {
+	text := "version: 1\ncluster: C1\nmembers:\n"
+	for m := range memberCount {
+		role := "mqsc: [" + queuesFile + "]"
+		if m == senderMember {
+			role = "repository: full"
+		}
+		text += fmt.Sprintf("  - {name: %s, listen: %q, amqp: %q, %s}\n", memberName(m), listen[m], c.amqp[m], role)
+	}
+	return text
+}
+
+func (c *outageCluster) queueDefinitions() (mqsc string) {
 	for _, queue := range c.queues() {
-		mqsc = append(mqsc, fmt.Sprintf("DEFINE QLOCAL(%s) CLUSTER(C1) DEFPSIST(YES) DEFBIND(NOTFIXED)", queue))
+		mqsc += fmt.Sprintf("DEFINE QLOCAL(%s) CLUSTER(C1) DEFPSIST(YES) DEFBIND(NOTFIXED)\n", queue)
 	}
 	return mqsc
 }

@@ -109,9 +109,9 @@ func (c jmsContender) start(ctx context.Context, s *site) (jmsBroker, error) {
 	const define = "DEFINE QLOCAL(" + jmsQueue + ") MAXDEPTH(99999999)"
 	switch c {
 	case defaultWindow:
-		b.process, err = s.startQueueManager(ctx, "BENCH", "none", addresses[0], define)
+		b.process, err = s.startQueueManager(ctx, "BENCH", addresses[0], define)
 	case readAhead:
-		b.process, err = s.startQueueManager(ctx, "READAHEAD", "none", addresses[0], define+" DEFREADA(YES)")
+		b.process, err = s.startQueueManager(ctx, "READAHEAD", addresses[0], define+" DEFREADA(YES)")
 	case artemis:
 		broker, err := s.startArtemis(ctx, 0, []string{jmsQueue}, addresses, []string{artemisBuffer})
 		if err != nil {
