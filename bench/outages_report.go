@@ -98,7 +98,7 @@ func (o *outages) printTotals(title string, of func(outcome) int) {
 // printDetails writes one line for each cell. It returns an error if a cell does not pass.
 func (o *outages) printDetails() error {
 	printTableHead(o.out, "Each cell", "reader", "contender", "still stuck", "longest wait of the others",
-		"in the reader's hand, and their wait", "lost", "done twice", "targets")
+		"in the reader's hand, and their wait", "late", "lost", "done twice", "targets")
 	missed := 0
 	for _, f := range o.faults {
 		for _, c := range o.contenders {
@@ -108,7 +108,7 @@ func (o *outages) printDetails() error {
 				missed++
 			}
 			printTableRow(o.out, f.name, c.name, strconv.Itoa(cell.stuck), formatWait(cell.others.longest),
-				cell.heldText(), strconv.Itoa(cell.lost), strconv.Itoa(cell.twice), verdict)
+				cell.heldText(), strconv.Itoa(cell.late), strconv.Itoa(cell.lost), strconv.Itoa(cell.twice), verdict)
 		}
 	}
 	if missed > 0 {

@@ -74,6 +74,8 @@ func (queues histories) isSettled(since time.Time) bool {
 
 func (h history) isDoneBefore(t time.Time) bool { return len(h.done) > 0 && h.done[0].at.Before(t) }
 
+func (h history) isLate() bool { return len(h.done) > 0 && h.done[0].at.Sub(h.sent) > lateAfter }
+
 func (h history) isRepeatedAfter(t time.Time) bool {
 	return len(h.done) > 1 && h.done[len(h.done)-1].at.After(t)
 }
@@ -108,17 +110,17 @@ func (w waits) worse(v waits) waits {
 	return waits{max(w.count, v.count), max(w.stuck, v.stuck), max(w.longest, v.longest)}
 }
 
-// outcome is the result of one cell. Its lost and twice include the recovery.
+// outcome is the result of one cell. Its late, lost and twice include the recovery.
 type outcome struct {
-	held, others       waits
-	stuck, lost, twice int
-	isValid            bool // both readers worked just before the fault, in at least one round
+	held, others             waits
+	stuck, late, lost, twice int
+	isValid                  bool // both readers worked just before the fault, in at least one round
 }
 
 func (o outcome) worse(p outcome) outcome {
 	return outcome{
 		held: o.held.worse(p.held), others: o.others.worse(p.others),
-		stuck: max(o.stuck, p.stuck), lost: max(o.lost, p.lost), twice: max(o.twice, p.twice),
+		stuck: max(o.stuck, p.stuck), late: max(o.late, p.late), lost: max(o.lost, p.lost), twice: max(o.twice, p.twice),
 		isValid: o.isValid || p.isValid,
 	}
 }
@@ -132,6 +134,9 @@ func scoreOutage(messages map[int]history, holds int, faultAt time.Time) outcome
 		h := messages[number]
 		if len(h.done) == 0 {
 			o.lost++
+		}
+		if h.isLate() {
+			o.late++
 		}
 		if h.isRepeatedAfter(faultAt) {
 			o.twice++

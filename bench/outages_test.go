@@ -34,8 +34,8 @@ func TestOutageScore(t *testing.T) {
 	}
 	messages, faultAt := queues["Q"], time.UnixMilli(10_000)
 	for holds, want := range map[int]outcome{
-		0: {others: waits{5, 2, 31 * time.Second}, stuck: 2, lost: 1, twice: 1},
-		2: {held: waits{2, 1, 31 * time.Second}, others: waits{3, 1, 6 * time.Second}, stuck: 2, lost: 1, twice: 1},
+		0: {others: waits{5, 2, 31 * time.Second}, stuck: 2, late: 1, lost: 1, twice: 1},
+		2: {held: waits{2, 1, 31 * time.Second}, others: waits{3, 1, 6 * time.Second}, stuck: 2, late: 1, lost: 1, twice: 1},
 	} {
 		if got := scoreOutage(messages, holds, faultAt); got != want {
 			t.Errorf("the reader holds %d: got %+v, want %+v", holds, got, want)
