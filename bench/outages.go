@@ -24,6 +24,7 @@ const (
 type outageContender struct {
 	name      string
 	isArtemis bool
+	isTuned   bool // Artemis' cluster connection has the short timeouts of its manual's example
 	// disconnects adds Artemis' slow-consumer policy KILL, or our rule with stop_connection.
 	disconnects bool
 	protect     []string // flags of `protect`; without any, no daemon runs
@@ -43,6 +44,7 @@ func outageContenders() []outageContender {
 		{name: "recipe", protect: []string{"--move", "--to-idle", "--backed-out-once"}, disconnects: true, targets: toIdle},
 		{name: "artemis", isArtemis: true},
 		{name: "artemis-kill", isArtemis: true, disconnects: true},
+		{name: "artemis-tuned", isArtemis: true, isTuned: true},
 	}
 }
 
@@ -75,9 +77,11 @@ func (o *outages) measure(ctx context.Context) error {
 		return errors.New("outages: -together must be positive")
 	}
 	for n := 1; n <= o.rounds; n++ {
-		for contenders := range slices.Chunk(o.contenders, o.together) {
-			if err := o.playRound(ctx, n, contenders); err != nil {
-				return fmt.Errorf("round %d: %w", n, err)
+		for _, faults := range groupFaults(o.faults) {
+			for contenders := range slices.Chunk(o.contenders, o.together) {
+				if err := o.playRound(ctx, n, faults, contenders); err != nil {
+					return fmt.Errorf("round %d: %w", n, err)
+				}
 			}
 		}
 	}
@@ -85,7 +89,7 @@ func (o *outages) measure(ctx context.Context) error {
 	return o.printDetails()
 }
 
-func (o *outages) playRound(ctx context.Context, n int, contenders []outageContender) (err error) {
+func (o *outages) playRound(ctx context.Context, n int, faults []fault, contenders []outageContender) (err error) {
 	var clusters []*outageCluster
 	defer func() {
 		for _, c := range clusters {
@@ -94,18 +98,18 @@ func (o *outages) playRound(ctx context.Context, n int, contenders []outageConte
 	}()
 	for _, contender := range contenders {
 		o.logf("round %d: starting %s", n, contender)
-		s, err := o.newSite(fmt.Sprintf("%s-%d", contender, n))
+		s, err := o.newSite(fmt.Sprintf("%s-%s-%d", contender, faults[0], n))
 		if err != nil {
 			return err
 		}
-		c := &outageCluster{site: s, contender: contender, faults: o.faults}
+		c := &outageCluster{site: s, contender: contender, faults: faults}
 		clusters = append(clusters, c)
 		if err := c.start(ctx); err != nil {
 			return fmt.Errorf("%s: %w", contender, err)
 		}
 	}
 	faultAt := time.Now().Add(healthyFor)
-	o.logf("round %d: sending; the readers fail at %s, for %v", n, faultAt.Format(time.TimeOnly), outageFor)
+	o.logf("round %d: sending; the outage begins at %s, for %v", n, faultAt.Format(time.TimeOnly), outageFor)
 	plays, ctx := errgroup.WithContext(ctx)
 	for _, c := range clusters {
 		plays.Go(func() error {
@@ -131,7 +135,7 @@ func (o *outages) score(c *outageCluster, faultAt time.Time) error {
 	if err != nil {
 		return err
 	}
-	for _, f := range o.faults {
+	for _, f := range c.faults {
 		result := scoreOutage(queues[f.queue()], f.holds, faultAt)
 		result.isValid = wasShared(queues[f.queue()], faultAt)
 		o.logf("%s, %s: %s", f, c.contender, result.summary())

@@ -46,7 +46,8 @@ type outageCluster struct {
 	*site
 	contender outageContender
 	faults    []fault
-	amqp      []string // by member
+	amqp      []string                // by member
+	hosts     [memberCount][]*process // the processes that would share a member's host
 	sender    *jvm
 	failing   []*jvm // by fault
 }
@@ -92,7 +93,12 @@ func (c *outageCluster) startClient(ctx context.Context, class, role string, mem
 		name += "-" + queues[0]
 	}
 	args := append(lightJVM(), class, "amqp://"+c.amqp[member], c.path(eventsFile), role, strings.Join(queues, ","))
-	return c.startJVM(ctx, name, "clients", args...)
+	client, err := c.startJVM(ctx, name, "clients", args...)
+	if err != nil {
+		return nil, err
+	}
+	c.hosts[member] = append(c.hosts[member], client.process)
+	return client, nil
 }
 
 func (c *outageCluster) startBrokers(ctx context.Context) error {
@@ -109,6 +115,7 @@ func (c *outageCluster) startBrokers(ctx context.Context) error {
 
 func (c *outageCluster) startArtemisCluster(ctx context.Context) error {
 	options := append(lightJVM(), fmt.Sprintf("-Dbench.killSlow=%t", c.contender.disconnects))
+	options = append(options, fmt.Sprintf("-Dbench.tuned=%t", c.contender.isTuned))
 	var brokers []*jvm
 	for m := range memberCount {
 		broker, err := c.startArtemis(ctx, m, c.queues(), c.amqp, options)
@@ -116,6 +123,7 @@ func (c *outageCluster) startArtemisCluster(ctx context.Context) error {
 			return err
 		}
 		brokers = append(brokers, broker)
+		c.hosts[m] = append(c.hosts[m], broker.process)
 	}
 	for _, broker := range brokers {
 		if err := broker.do(ctx, "await-bridges"); err != nil {
@@ -139,6 +147,7 @@ func (c *outageCluster) startMembers(ctx context.Context, listen []string) error
 		if err != nil {
 			return err
 		}
+		c.hosts[m] = append(c.hosts[m], p)
 		if err := p.until(ctx, name, func() bool { return p.out.contains("ready " + name) }); err != nil {
 			return err
 		}
@@ -185,9 +194,11 @@ func (c *outageCluster) startWatchdog(ctx context.Context) error {
 		}
 	}
 	for m := range memberCount {
-		if _, err := c.startVerb("daemon-"+memberName(m), "run", "--config", c.daemonFile(m)); err != nil {
+		daemon, err := c.startVerb("daemon-"+memberName(m), "run", "--config", c.daemonFile(m))
+		if err != nil {
 			return err
 		}
+		c.hosts[m] = append(c.hosts[m], daemon)
 	}
 	args = append([]string{"protect", "--yes"}, c.contender.protect...)
 	return c.retryVerb(ctx, append(args, c.queues()...)...) // it fails until all daemons answer

@@ -11,17 +11,24 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// fault is a row of the table: the failure of one of a queue's two readers.
+// fault is a row of the table: the failure of one of a queue's two readers, or of that reader's host.
 type fault struct {
 	name, title string
 	// holds is the most messages that count as in the reader's hand: one at work, and one prefetched.
 	// A reader that keeps working has 0, so all its messages count against the targets.
 	holds      int
 	isFatal    bool // a new reader replaces the failed one
-	begin, end readerStep
+	isOfHost   bool // it affects every queue, so it needs a cluster of its own
+	begin, end faultStep
 }
 
-type readerStep func(context.Context, *jvm) error
+// victim has the processes on which a fault acts.
+type victim struct {
+	reader *jvm
+	host   []*process // the reader, its broker, and the broker's daemon
+}
+
+type faultStep func(context.Context, victim) error
 
 func (f fault) String() string { return f.name }
 func (f fault) queue() string  { return "WORK." + strings.ToUpper(f.name) }
@@ -34,24 +41,52 @@ func faults() []fault {
 		{name: "blocked", title: "blocked in its listener", holds: 2, begin: sendCommand("block"), end: recovery},
 		{name: "slow", title: "slow, 2 s a message", begin: sendCommand("slow"), end: recovery},
 		{name: "healthy", title: "healthy, as a control", begin: recovery, end: recovery},
+		{name: "host", title: "its host is frozen", isOfHost: true, begin: signalHost(syscall.SIGSTOP), end: signalHost(syscall.SIGCONT)},
 	}
 }
 
-func sendCommand(command string) readerStep {
-	return func(ctx context.Context, reader *jvm) error { return reader.do(ctx, command) }
+// groupFaults returns the groups of faults that can share a cluster.
+func groupFaults(faults []fault) (groups [][]fault) {
+	var ofReaders []fault
+	for _, f := range faults {
+		if f.isOfHost {
+			groups = append(groups, []fault{f})
+		} else {
+			ofReaders = append(ofReaders, f)
+		}
+	}
+	if len(ofReaders) > 0 {
+		groups = append(groups, ofReaders)
+	}
+	return groups
 }
 
-func sendSignal(signal syscall.Signal) readerStep {
-	return func(_ context.Context, reader *jvm) error { return reader.cmd.Process.Signal(signal) }
+func sendCommand(command string) faultStep {
+	return func(ctx context.Context, v victim) error { return v.reader.do(ctx, command) }
+}
+
+func sendSignal(signal syscall.Signal) faultStep {
+	return func(_ context.Context, v victim) error { return v.reader.cmd.Process.Signal(signal) }
+}
+
+func signalHost(signal syscall.Signal) faultStep {
+	return func(_ context.Context, v victim) error {
+		for _, p := range v.host {
+			if err := p.cmd.Process.Signal(signal); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
 }
 
 // lastJobFor is the time before a kill in which the reader begins a job, and other messages queue up behind it.
 const lastJobFor = 2 * time.Second
 
-func killAtWork(ctx context.Context, reader *jvm) error {
-	defer reader.kill()
+func killAtWork(ctx context.Context, v victim) error {
+	defer v.reader.kill()
 	killAt := time.Now().Add(lastJobFor)
-	if err := reader.do(ctx, "block"); err != nil {
+	if err := v.reader.do(ctx, "block"); err != nil {
 		return err
 	}
 	return pause(ctx, time.Until(killAt))
@@ -64,7 +99,8 @@ func (c *outageCluster) play(ctx context.Context, faultAt time.Time) error {
 		return c.sender.do(stepCtx, int((healthyFor+sendingFor)/sendEvery), sendEvery.Milliseconds())
 	})
 	for i, f := range c.faults {
-		steps.Go(func() error { return f.play(stepCtx, c.failing[i], faultAt) })
+		v := victim{reader: c.failing[i], host: c.hosts[failingMember]}
+		steps.Go(func() error { return f.play(stepCtx, v, faultAt) })
 	}
 	if err := steps.Wait(); err != nil {
 		return err
@@ -90,17 +126,17 @@ func (c *outageCluster) play(ctx context.Context, faultAt time.Time) error {
 	return nil
 }
 
-func (f fault) play(ctx context.Context, reader *jvm, faultAt time.Time) error {
+func (f fault) play(ctx context.Context, v victim, faultAt time.Time) error {
 	if err := pause(ctx, time.Until(faultAt.Add(-justBefore))); err != nil {
 		return err
 	}
-	if err := reader.do(ctx, "watch"); err != nil {
+	if err := v.reader.do(ctx, "watch"); err != nil {
 		return err
 	}
 	if err := pause(ctx, time.Until(faultAt)); err != nil {
 		return err
 	}
-	if err := f.begin(ctx, reader); err != nil {
+	if err := f.begin(ctx, v); err != nil {
 		return err
 	}
 	if err := pause(ctx, time.Until(faultAt.Add(outageFor))); err != nil {
@@ -109,7 +145,7 @@ func (f fault) play(ctx context.Context, reader *jvm, faultAt time.Time) error {
 	if f.isFatal {
 		return nil
 	}
-	return f.end(ctx, reader)
+	return f.end(ctx, v)
 }
 
 // awaitRecovery returns quietFor after the last message is done, or after recoveryMax.

@@ -10,6 +10,12 @@ import (
 // lateAfter is the default max_wait of `protect`.
 const lateAfter = time.Minute
 
+// The targets for a frozen host. Traffic must turn within 5 s, and half of it went to that host.
+const (
+	hostStuckMax = int(5*time.Second/sendEvery) / 2
+	hostWaitMax  = 10 * time.Second
+)
+
 // misses returns the targets that a cell has missed. Artemis has none.
 func (c outageContender) misses(f fault, o outcome) (list []string) {
 	if c.isArtemis {
@@ -21,6 +27,11 @@ func (c outageContender) misses(f fault, o outcome) (list []string) {
 		}
 	}
 	check(o.lost == 0, "none lost")
+	if f.isOfHost {
+		check(o.stuck <= hostStuckMax, fmt.Sprintf("at most %d stay", hostStuckMax))
+		check(o.others.longest <= hostWaitMax, "at most "+formatWait(hostWaitMax))
+		return list
+	}
 	if limit, ok := c.targets[f.name]; ok {
 		check(o.others.longest <= limit, "at most "+formatWait(limit))
 		check(o.others.stuck == 0, "only held messages stay")

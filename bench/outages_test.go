@@ -48,6 +48,16 @@ func TestOutageScore(t *testing.T) {
 	}
 }
 
+func TestFrozenHostHasItsOwnCluster(t *testing.T) {
+	var got []string
+	for _, group := range groupFaults(faults()) {
+		got = append(got, strings.Join(namesOf(group), ","))
+	}
+	if want := []string{"host", "killed,frozen,blocked,slow,healthy"}; !slices.Equal(got, want) {
+		t.Errorf("got the groups %q, want %q", got, want)
+	}
+}
+
 func TestOutageTargets(t *testing.T) {
 	stuckInHand := outcome{held: waits{count: 1, stuck: 1}, stuck: 1}
 	for _, test := range []struct {
@@ -64,6 +74,9 @@ func TestOutageTargets(t *testing.T) {
 		{"recipe", "killed", stuckInHand, "none stays"},
 		{"recipe", "blocked", outcome{held: waits{longest: 61 * time.Second}, twice: 1}, "none late"},
 		{"recipe", "slow", outcome{twice: 1}, "no work twice"},
+		{"recipe", "host", outcome{stuck: 10, late: 10, others: waits{stuck: 10, longest: 10 * time.Second}}, ""},
+		{"no-watchdog", "host", outcome{stuck: 11}, "at most 10 stay"},
+		{"protect", "host", outcome{others: waits{longest: 11 * time.Second}}, "at most 10.0 s"},
 	} {
 		c := outageContenders()[slices.Index(namesOf(outageContenders()), test.contender)]
 		f := faults()[slices.Index(namesOf(faults()), test.fault)]

@@ -20,6 +20,7 @@ import org.apache.activemq.artemis.core.settings.impl.SlowConsumerPolicy;
  * Runs one broker until the input ends. Arguments: FOLDER QUEUE,QUEUE... HOST:PORT MEMBER,MEMBER...
  * The members are the addresses of all brokers, including this one. Several form a cluster with redistribution.
  * Each line of input is answered once the broker has a bridge to all others.
+ * -Dbench.tuned=true detects a silent broker sooner.
  * -Dbench.killSlow=true disconnects slow consumers. -Dbench.bufferNanos sets the timeout of the journal's buffer.
  */
 public final class Artemis {
@@ -84,7 +85,20 @@ public final class Artemis {
         cluster.setConnectorName(own);
         cluster.setStaticConnectors(addresses.stream().filter(address -> !address.equals(own)).toList());
         cluster.setMessageLoadBalancingType(MessageLoadBalancingType.ON_DEMAND);
+        if (Boolean.getBoolean("bench.tuned")) {
+            tune(cluster);
+        }
         config.addClusterConfiguration(cluster);
+    }
+
+    /** Sets the timeouts and the window of the example under "Configuring Cluster Connections" in Artemis' manual. */
+    private static void tune(ClusterConnectionConfiguration cluster) {
+        cluster.setClientFailureCheckPeriod(1_000);
+        cluster.setConnectionTTL(5_000);
+        cluster.setCallTimeout(5_000);
+        cluster.setCallFailoverTimeout(30_000);
+        cluster.setMaxRetryInterval(5_000);
+        cluster.setConfirmationWindowSize(32_000);
     }
 
     private static ActiveMQServer start(Configuration config) throws Exception {
