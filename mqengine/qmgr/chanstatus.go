@@ -57,9 +57,7 @@ func (cc *clusterCommands) senderRow(now time.Time, s *sender) row {
 	v["CHANNEL"], v["CHLTYPE"], v["CONNAME"], v["RQMNAME"] = s.name, s.def.Kind().String(), conname(s.addr), cc.partnerName(now, s)
 	v["XMITQ"], v["SUBSTATE"] = s.queue.name, s.subState(st, status)
 	v["INDOUBT"], v["CURMSGS"] = yesOrNo(st.InDoubt > 0), strconv.Itoa(st.InDoubt)
-	if overdue := s.overdueDestinations(now, st.OldestBatch); overdue != "" {
-		v["CURDEST"] = overdue
-	}
+	v["CURDEST"] = s.overdueDestinations(now, st.OldestBatch)
 	waiting, bound := s.backlog.counts()
 	v["XQMSGSA"], v["XQBOUND"], v["BYTSSENT"], v["BYTSRCVD"] = strconv.Itoa(waiting), strconv.Itoa(bound), count(st.Bytes), "0"
 	v["SHORTRTS"], v["LONGRTS"] = strconv.Itoa(st.ShortLeft), strconv.Itoa(st.LongLeft)

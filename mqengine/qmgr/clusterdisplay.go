@@ -38,9 +38,9 @@ func (r *row) field(a *object.Attr) mqsc.Field {
 	return mqsc.Field{Key: a.Keyword, Values: []string{""}}
 }
 
-// shows reports whether the row has an attribute. MQ lacks those of the last error, so a healthy channel omits them.
+// shows reports whether the row has an attribute. MQ lacks CURDEST and those of the last error, so a healthy channel omits them.
 func (r *row) shows(keyword string) bool {
-	if strings.HasPrefix(keyword, "LSTERR") {
+	if strings.HasPrefix(keyword, "LSTERR") || keyword == "CURDEST" {
 		return r.values[keyword] != ""
 	}
 	return keyword != r.hidden
