@@ -73,8 +73,9 @@ var scenes = map[string]func(*stage){
 	},
 	"host-lost": func(s *stage) {
 		s.killed["QM3"] = true
+		s.silence = "mq:9464: timeout: no complete answer within 2s"
 		for _, qmgr := range []string{"QM1", "QM2"} {
-			s.facts[qmgr].Peers = []Peer{{QMgr: "QM3", Fault: Fault{Text: "timeout: no complete answer within 2s", Since: s.now}}}
+			s.facts[qmgr].Peers = []Peer{{QMgr: "QM3", Fault: Fault{Text: s.silence, Since: s.now}}}
 		}
 		s.facts["QM1"].OnIBM = true
 		s.facts["QM1"].Way = &xmitq.Report{Backlogs: []xmitq.Backlog{{
