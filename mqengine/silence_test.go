@@ -136,6 +136,19 @@ func TestSilentHost_OnlyMessagesInDoubtWait(t *testing.T) {
 	})
 }
 
+// The silence outlasts the link and the short retries.
+func TestSilentHost_ReturnsAfterHalfAnHour(t *testing.T) {
+	playCabledSite(t, "KAINT(2)", func(s *cabledSite) {
+		s.cables[2].isSilent.Store(true)
+		s.send(time.Second)
+		time.Sleep(30 * time.Minute)
+		s.cables[2].isSilent.Store(false)
+		time.Sleep(3 * time.Second)
+		s.wantMissing(0)
+		s.wantShare()
+	})
+}
+
 func TestSilentHost_WithoutKAInt_WaitsForTheHeartbeat(t *testing.T) {
 	playCabledSite(t, "", func(s *cabledSite) {
 		s.cables[2].isSilent.Store(true)

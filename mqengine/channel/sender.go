@@ -363,10 +363,13 @@ func (s *Sender) failWith(now time.Time, fx *Effects, id, reason string) {
 		return
 	}
 	s.stats.LastError, s.stats.Refusal = Fault{ID: cmp.Or(id, "AMQ9999E"), Text: reason}, mqi.MQRC_NONE
-	s.addr, s.silence = 0, silence{}
+	s.addr = 0
 	fx.Failed = true
 	if wasUp {
 		s.retries, s.quickRetries = 0, 0
+	}
+	if s.retryDuringSilence(now, fx) {
+		return
 	}
 	short := time.Duration(s.p.ShortTmr) * time.Second
 	delay := time.Second << s.quickRetries
@@ -377,7 +380,7 @@ func (s *Sender) failWith(now time.Time, fx *Effects, id, reason string) {
 	case retriesQuickly && s.awaitsFirstContact(id):
 		fx.log("AMQ9002I", fmt.Sprintf("Channel '%s' waits for the other end to start: %s.", s.p.Name, reason))
 	default:
-		fx.log(s.stats.LastError.ID, fmt.Sprintf("Channel '%s' ended abnormally: %s.", s.p.Name, reason))
+		s.logFailure(fx)
 	}
 	if retriesQuickly {
 		// Usually the other side is just starting. So a few quick retries with doubling delays come before
@@ -400,6 +403,10 @@ func (s *Sender) failWith(now time.Time, fx *Effects, id, reason string) {
 		return
 	}
 	s.status = mqi.MQCHS_RETRYING
+}
+
+func (s *Sender) logFailure(fx *Effects) {
+	fx.log(s.stats.LastError.ID, fmt.Sprintf("Channel '%s' ended abnormally: %s.", s.p.Name, s.stats.LastError.Text))
 }
 
 // quietRetries cover the first 15 seconds. The members of a cluster start one after the other, and that is no error.

@@ -20,6 +20,8 @@ type silence struct {
 	isOverdue bool
 	// isLinkStale is set if the partner has answered on another connection meanwhile.
 	isLinkStale bool
+	// outlastsLink is set from the end of a silent link until the partner answers.
+	outlastsLink bool
 }
 
 // Silent reports whether the partner has not answered for twice KAINT. The channel then takes no further batch. It
@@ -92,6 +94,24 @@ func (s *Sender) checkSilence(now time.Time, fx *Effects) {
 	s.silence.since = now
 	fx.Failed = true
 	fx.Ping = s.mayReplaceLink()
+}
+
+// retryDuringSilence handles a failure, and reports whether it has scheduled the next attempt. A host that returns from
+// a silence has not restarted, so it does not announce itself, and LONGTMR would leave it unused for twenty minutes.
+func (s *Sender) retryDuringSilence(now time.Time, fx *Effects) bool {
+	before := s.silence
+	isSilent := before.isOverdue || before.outlastsLink
+	mayRetry := s.p.KAInt > 0 && s.p.ShortRty+s.p.LongRty > 0
+	s.silence = silence{outlastsLink: isSilent && mayRetry}
+	if !s.silence.outlastsLink {
+		return false
+	}
+	if !before.outlastsLink {
+		s.logFailure(fx)
+	}
+	s.retryAt = now.Add(time.Duration(s.p.KAInt) * time.Second)
+	s.status = mqi.MQCHS_RETRYING
+	return true
 }
 
 // mayReplaceLink reports whether a silent link can end without a loss. Fast messages have no other copy.
