@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -29,6 +30,8 @@ type account struct {
 	filled  map[*host]int            // depths of the other instances before the move
 	lines   map[string]journal.Entry // the last line of each attempt
 	checked int
+	// isMoving is set from the start line of an attempt until its next line.
+	isMoving atomic.Bool
 }
 
 // TestJournalAddsUp moves messages to instances that are full, accept only short messages, are down, or are
@@ -63,6 +66,7 @@ func accountFor(t *testing.T, seed uint64) {
 		if !w.failed() {
 			a.heal(trouble)
 			w.runFor(2*time.Minute, nil)
+			w.runFor(time.Minute, func() bool { return !a.isMoving.Load() }) // refused messages are tried again for ever
 			a.checkFinal()
 		}
 		w.finish()
@@ -216,7 +220,11 @@ func (a *account) locate() (here, there, dead int) {
 
 // onJournalLine schedules a check for each journal line that reports a redistribution.
 func (a *account) onJournalLine(e journal.Entry) {
-	if e.Action != "redistribute" || e.Left == nil {
+	if e.Action != "redistribute" {
+		return
+	}
+	a.isMoving.Store(e.Result == journal.Started)
+	if e.Left == nil {
 		return
 	}
 	a.w.onDriver(a.from.number, "account", func() { a.check(e) })
