@@ -212,7 +212,7 @@ func (s *session) sample(c *local.Frame) error {
 	rows := sampleSince(s.qm.samples, c.Since)
 	rows.Counts, rows.Details = s.features&local.FeatureCounts != 0, s.features&local.FeatureDetails != 0
 	rows.Triggers, rows.QTime = s.features&local.FeatureTriggers != 0, s.features&local.FeatureQTime != 0
-	rows.Backout = s.features&local.FeatureBackout != 0
+	rows.Backout, rows.Returns = s.features&local.FeatureBackout != 0, s.features&local.FeatureReturns != 0
 	if c.Attributes {
 		rows.Known = nil
 	}

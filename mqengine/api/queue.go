@@ -26,6 +26,19 @@ type QueueCounts struct {
 	// first get, and from older queue managers.
 	QTime      int64
 	QTimeKnown bool
+	// Returning needs MONQ. Older queue managers do not send it.
+	Returning Returning
+}
+
+// Returning describes the messages that AMQP readers have released or backed out so often that they pause. It is the
+// zero value if there are none. Its times are Unix milliseconds.
+type Returning struct {
+	Depth int // their part of CurDepth
+	// Oldest is the arrival of the oldest of them, and OldestOther that of the oldest other message, or 0.
+	Oldest, OldestOther int64
+	// Streak counts the messages that have joined them since a reader last committed a get. JoinedAt is the time of the last.
+	Streak   int
+	JoinedAt int64
 }
 
 // QueueAttributes has the attributes of a definition that formulas can use. It is immutable:

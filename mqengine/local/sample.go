@@ -25,6 +25,8 @@ type SampleRows struct {
 	QTime bool
 	// Backout is set if the client has FeatureBackout. That field follows those of Triggers.
 	Backout bool
+	// Returns is set if the client has FeatureReturns.
+	Returns bool
 }
 
 // Bits of a row.
@@ -34,6 +36,7 @@ const (
 	rowMonQ
 	rowCounts
 	rowQTime
+	rowReturning
 	rowEnd // the first unused bit
 )
 
@@ -59,6 +62,7 @@ func readSampleRows(r *wire.Reader) *SampleRows {
 		for i := range s.Queues {
 			s.Known[i] = parts.readRow(r, &s.Queues[i])
 			s.Counts, s.QTime = s.Counts || s.Queues[i].Counted, s.QTime || s.Queues[i].QTimeKnown
+			s.Returns = s.Returns || s.Queues[i].Returning != api.Returning{}
 		}
 	}
 	return s
@@ -95,6 +99,9 @@ func (s *SampleRows) appendRow(b []byte, q *QueueStatus, known bool) []byte {
 	if s.QTime && q.QTimeKnown {
 		bits |= rowQTime
 	}
+	if s.Returns && q.Returning != (api.Returning{}) {
+		bits |= rowReturning
+	}
 	b = append(b, bits)
 	b = wire.AppendString(b, q.Name)
 	b = wire.AppendString(b, q.Type)
@@ -107,6 +114,11 @@ func (s *SampleRows) appendRow(b []byte, q *QueueStatus, known bool) []byte {
 	}
 	if bits&rowQTime != 0 {
 		b = wire.AppendInt(b, q.QTime)
+	}
+	if back := &q.Returning; bits&rowReturning != 0 {
+		for _, n := range [...]int64{int64(back.Depth), back.Oldest, back.OldestOther, int64(back.Streak), back.JoinedAt} {
+			b = wire.AppendInt(b, n)
+		}
 	}
 	b = appendReaders(b, q.Readers, s.Details)
 	b = appendReaders(b, q.OwnOut, false)
@@ -150,6 +162,9 @@ func (p *sharedParts) readRow(r *wire.Reader, q *QueueStatus) (known bool) {
 	}
 	if q.QTimeKnown = bits&rowQTime != 0; q.QTimeKnown {
 		q.QTime = r.Int()
+	}
+	if bits&rowReturning != 0 {
+		q.Returning = api.Returning{Depth: int(r.Int32()), Oldest: r.Int(), OldestOther: r.Int(), Streak: int(r.Int32()), JoinedAt: r.Int()}
 	}
 	q.Readers = p.readReaders(r)
 	q.OwnOut = p.readReaders(r)

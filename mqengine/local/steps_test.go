@@ -55,3 +55,15 @@ func TestWithoutRelease_KeepsBackedOutMessages(t *testing.T) {
 		}
 	}
 }
+
+func TestOlderSide_KnowsNoFailedMessages(t *testing.T) {
+	t.Parallel()
+	const older = FeatureReturns - 1
+	onlyFailed, all := api.MoveReq{ListKept: true, NoSuspects: true}, api.MoveReq{ListKept: true}
+	if canRelease(onlyFailed, older) || !canRelease(onlyFailed, AllFeatures) || !canRelease(all, older) {
+		t.Error("an older queue manager would list its suspects as failed messages")
+	}
+	if tail := encodeMoveTail(&api.MoveResult{KeptFailed: 1}, older); tail != nil {
+		t.Errorf("an older client gets %x", tail)
+	}
+}

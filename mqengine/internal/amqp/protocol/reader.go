@@ -185,7 +185,7 @@ func (s *session) got(r *reader, part call.Part, reply Reply) {
 	d.unsent = m.Encode(s.wire.qmgr)
 	size := d.unsent.Len()
 	if r.maxSize > 0 && uint64(size) > r.maxSize {
-		s.endPart(d, call.BackOut) // it would end the next reader too
+		s.endPart(d, call.Unreadable)
 		s.failLink(r.link, codec.Errorf(codec.MessageSizeExceeded, "get from %s: a message has %d bytes; raise the link's max-message-size of %d", r.address, size, r.maxSize))
 		return
 	}
