@@ -163,7 +163,7 @@ func (e *executor) wouldMove(s *step) bool {
 		defer cancel()
 		useQ, _ := decide.SampledValue(&s.row, decide.AttrUseQ) // the row has the simulated values
 		var begins bool
-		m, begins = mover.Preview(ctx, e.orderOf(s), useQ == decide.UseQAny)
+		m, begins = mover.Preview(ctx, e.orderOf(s, decide.BackoutsStay), useQ == decide.UseQAny)
 		stopped = !begins
 	}
 	if stopped {

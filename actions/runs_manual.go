@@ -47,7 +47,7 @@ func (r *MoveRequest) Order(e *Engine, row *situations.Row) (o Order, refusal st
 	if r.Rule != nil {
 		refusal = decide.MoveRefusal(&en.intent, r.Action, row, e.opt.Careful)
 	}
-	return e.executor.orderOf(&step{target: &target{Target: t}, entry: en, row: *row}), refusal
+	return e.executor.orderOf(&step{target: &target{Target: t}, entry: en, row: *row}, decide.BackoutsStay), refusal
 }
 
 // MoveRun is the status of a manual run.

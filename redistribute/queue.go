@@ -55,6 +55,7 @@ type Skipped struct {
 	Receipt       int // a get would trigger a confirm-on-delivery report
 	Rejected      int // the queue manager refuses to get or put them
 	BackedOut     int // backed out by a reader, fewer than BOTHRESH times
+	Failed        int // like BackedOut, but their readers went on
 }
 
 func (s *Skipped) add(o Skipped) {
@@ -68,11 +69,12 @@ func (s *Skipped) add(o Skipped) {
 	s.Receipt += o.Receipt
 	s.Rejected += o.Rejected
 	s.BackedOut += o.BackedOut
+	s.Failed += o.Failed
 }
 
 // Total is the number of messages skipped.
 func (s Skipped) Total() int {
-	return s.Addressed + s.Bound + s.Grouped + s.Poison + s.Returned + s.TooLong + s.Nonpersistent + s.Receipt + s.Rejected + s.BackedOut
+	return s.Addressed + s.Bound + s.Grouped + s.Poison + s.Returned + s.TooLong + s.Nonpersistent + s.Receipt + s.Rejected + s.BackedOut + s.Failed
 }
 
 // Result describes a unit that was committed or backed out. After a backout, Moved is empty.

@@ -155,6 +155,7 @@ func (t *tickRun) buildIntent(k Key, s *liveSituation, st *State, edge Edge, row
 	intent := s.IntentFor(k)
 	intent.ID, intent.Edge, intent.At = intentID(k, st.Epoch, st.Sequence), edge, t.at
 	intent.Actions, intent.Interval, intent.Observer = actions, s.ActionInterval(s.tickInterval), s.observerName
+	intent.ServedAt = st.outage.LastServedAt.Round(0).UTC()
 	if row != nil {
 		intent.Row = *row
 		intent.Actions = t.applyNeverRedistribute(actions, row)

@@ -82,6 +82,56 @@ func TestAvailability_BackedOutOnce_WaitsUntilOverdue(t *testing.T) {
 	}
 }
 
+func TestAvailability_BackedOutOnce_WithToIdle_WaitsATwelfth(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		before, lowers string
+		recheck        time.Duration
+	}{
+		"a steady reader": {"1/0/0g", "0/1/1gD", 0},
+		"a new reader":    {"1/0/0g 0/1/1g", "0/1/11", 4 * time.Second},
+	} {
+		b := newOutageBench(t, 2, "redistribute: {backlog: true, early: true, to_idle: true, backed_out: once}")
+		if b.play(c.before); b.evaluator.recheckAfter != c.recheck {
+			t.Errorf("%s: the second look comes after %v", name, b.evaluator.recheckAfter)
+		}
+		b.want(c.lowers, "LM")
+		if move := b.sent[0].Actions[1]; move.BackedOutOnce || !move.OnceLater || b.evaluator.recheckAfter != 3*time.Second {
+			t.Errorf("%s: the first move is %+v, and the next sample comes after %v", name, move, b.evaluator.recheckAfter)
+		}
+		if b.want("0/1/21D", "LM"); !b.sent[0].Actions[1].BackedOutOnce {
+			t.Errorf("%s: backed-out messages wait for the alert", name)
+		}
+	}
+	b := newOutageBench(t, 2, "redistribute: {backlog: true, early: true, to_idle: true, backed_out: once}")
+	b.want("1/0/0g 0/1/3G", ". .") // the message came after the last get, so the reader may poll
+}
+
+func TestAvailability_ReturningMessages(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		streak        int
+		samples, want string
+	}{
+		"one message, beside traffic":    {0, "1/1/10/0g 1/1/20/0g 1/1/30/0g 1/1/40/0g 1/1/50/0g 1/1/60/0g 1/1/70/0g", ".x7"},
+		"one message on a quiet queue":   {1, "1/1/10/9g 1/1/20/19g 1/1/30/29g 1/1/40/39g 1/1/50/49g 1/1/60/59g 1/1/70/69g", ".x7"},
+		"all messages, until none comes": {2, "1/2/10/0g 1/4/20/0g 1/6/30/0g 1/6/40/0g 1/6/50/0g 1/6/60/0g 1/6/70/0g", ". . L! ! ! ! R"},
+	} {
+		b := newOutageBench(t, 2, "")
+		b.other.Peer = reporting(StateKeepsUp)
+		b.edit = func(row *Row) {
+			env, back := row.Env.(Attributes), &row.Returning
+			back.IsOn, back.Depth, back.Streak = true, env.CURDEPTH, c.streak
+			back.Age = time.Duration(env.MSGAGE) * time.Second
+			back.SinceJoin = back.Age
+		}
+		b.want(c.samples, c.want)
+		if wait := b.evaluator.slots[0].items[0].ensureTracker().LongestWait(); wait != 70*time.Second {
+			t.Errorf("%s: the wait is %v", name, wait)
+		}
+	}
+}
+
 func TestAvailability_SamplesFasterAtTheStartOfATrial(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, 2, "")

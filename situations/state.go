@@ -107,6 +107,7 @@ type storedState struct {
 	Reader       Reader           `json:"reader,omitzero"`
 	Early        bool             `json:"early,omitempty"`
 	Outpaced     bool             `json:"outpaced,omitempty"`
+	Backouts     bool             `json:"backouts,omitempty"`
 	HalfFull     bool             `json:"half_full,omitempty"`
 	Overdue      bool             `json:"overdue,omitempty"`
 	Lever        Verb             `json:"lever,omitempty"`
@@ -125,7 +126,7 @@ func (s *State) encode() ([]byte, error) {
 		Relapses: s.relapses.Count, Restored: toUnixNanos(s.relapses.RestoredAt),
 		Restarts: s.restarts.Count, Restarted: toUnixNanos(s.restarts.LastAt), Early: s.outage.Early, Outpaced: s.outage.Outpaced, HalfFull: s.outage.HalfFull,
 		Marks: s.outage.Findings, Trial: s.outage.Trial, Served: toUnixNanos(s.outage.LastServedAt), Reader: s.outage.LastReader, Overdue: s.outage.Overdue,
-		Stranded: toUnixNanos(s.outage.Stranding.Since), NoneStranded: s.outage.Stranding.None,
+		Stranded: toUnixNanos(s.outage.Stranding.Since), NoneStranded: s.outage.Stranding.None, Backouts: s.outage.Backouts,
 		Lever: s.outage.lever, Move: s.outage.move, Observer: s.observer, Lacking: s.lacking,
 	})
 	if err != nil {
@@ -165,7 +166,7 @@ func decodeState(b []byte) (State, error) {
 				Findings: s.Marks, Trial: s.Trial, LastServedAt: fromUnixNanos(s.Served), LastReader: s.Reader,
 				Stranding: service.Stranding{Since: fromUnixNanos(s.Stranded), None: s.NoneStranded},
 			},
-			Stage: service.Stage{Early: s.Early, Outpaced: s.Outpaced, HalfFull: s.HalfFull, Overdue: s.Overdue},
+			Stage: service.Stage{Early: s.Early, Outpaced: s.Outpaced, Backouts: s.Backouts, HalfFull: s.HalfFull, Overdue: s.Overdue},
 			lever: s.Lever, move: s.Move,
 		},
 	}, nil

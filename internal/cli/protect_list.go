@@ -104,6 +104,7 @@ func describeOptions(r *setup.Rule) string {
 	}
 	add("--move", r.Move != nil)
 	add("--backed-out", r.Move != nil && r.Move.BackedOut)
+	add("--backed-out=false", r.Move != nil && r.Move.KeepsFailed)
 	add("--backed-out-once", r.Move != nil && r.Move.BackedOutOnce)
 	add("--early=false", r.Move != nil && !r.Move.Early && r.Prepared != nil)
 	add("--to-idle", r.MovesToIdle())

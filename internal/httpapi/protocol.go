@@ -20,10 +20,12 @@ const (
 	ProtocolRoles
 	// ProtocolKeeps is that of release 0.5.0. It keeps prepared attributes, knows early moves, and judges a drain.
 	ProtocolKeeps
-	// ProtocolNumbered is that of release 0.6.0.
+	// ProtocolNumbered is that of releases 0.6.0 to 0.8.0.
 	ProtocolNumbered
+	// ProtocolReturns is that of release 0.9.0. It stores rules with `backed_out: false`.
+	ProtocolReturns
 
-	CurrentProtocol = ProtocolNumbered
+	CurrentProtocol = ProtocolReturns
 )
 
 // MayLackRoutes reports whether a daemon's release can explain the status 404. Otherwise a proxy has sent it.

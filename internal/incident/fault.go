@@ -25,6 +25,7 @@ const (
 	FaultNoReader
 	FaultStalled
 	FaultFull
+	FaultReturning
 )
 
 // faultWords has the words about a fault. $M stands for the queue manager. A text is empty if it depends on the case.
@@ -78,6 +79,11 @@ var faultTable = map[Fault]faultWords{
 	FaultNoReader: {
 		reader: ReaderNone, note: "unserved", summary: "The instance on $M has no reader", problem: "No application reads the instance on $M.",
 		several: "No application reads these queues on $M.",
+	},
+	FaultReturning: {
+		reader: ReaderReturning, note: "the reader keeps returning messages", summary: "The reader on $M keeps returning messages",
+		problem: "The reader on $M gets the same messages again and again, and releases them or backs them out.",
+		several: "The readers of these queues keep returning messages on $M.",
 	},
 	FaultStalled: {reader: ReaderStalled, note: "unserved", summary: "The reader on $M has stalled", several: "The readers of these queues have stalled on $M."},
 	FaultFull:    {summary: "The queue is full on $M", step: "Start or add readers on $M, or raise the queue's MAXDEPTH."},

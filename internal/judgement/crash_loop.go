@@ -11,7 +11,7 @@ func isInCrashLoop(j *Judgement, it *Item) bool {
 	if it.Phase != situations.Open || !it.IsBehind() || !it.Service.Polls {
 		return false
 	}
-	if job := j.lastRun(it); job != nil && job.Left.BackedOut+job.Left.Poison > 0 {
+	if job := j.lastRun(it); job != nil && job.Left.BackedOut+job.Left.Deferred+job.Left.Poison > 0 {
 		return true
 	}
 	outlastsVisits := it.Service.Period > 0 && it.Wait > 2*it.Service.Period

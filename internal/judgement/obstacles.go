@@ -24,6 +24,8 @@ func (r *remarker) addObstaclesToAction() {
 	case it.fault == incident.FaultUneven:
 		r.add(remark{Code: incident.InTime})
 	case it.fault == incident.FaultOverlooked:
+	case it.fault == incident.FaultReturning && it.Phase == situations.Inactive:
+		r.addIf(!it.IsCustom(), incident.StaysInUse)
 	case r.onlyObserves() && it.Phase == situations.Open && it.actionPhrases() != "":
 		code := incident.Observes
 		if it.observes() {

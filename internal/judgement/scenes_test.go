@@ -56,6 +56,17 @@ var scenes = map[string]func(*stage){
 		s.fail("QM2", 0, 1, 0).Service.State = situations.StateBehind
 		s.rescue("QM2", 0, 60, 0)
 	},
+	"failed-messages": func(s *stage) {
+		s.fail("QM2", 0, 0, 3).Wait = -50 * time.Second
+		s.rescue("QM2", 0, 9, 3)
+		s.facts["QM2"].Actions.Jobs[0].Left = actions.Left{Deferred: 3}
+	},
+	"returning": func(s *stage) {
+		f := s.facts["QM2"]
+		f.Sample.Rows[0].Env = stageQueue(s.queues[0], 1, 1)
+		f.Sample.Rows[0].Returning.IsOn = true
+		f.Runner.Items[0].Wait = 70 * time.Second
+	},
 	"daemon-killed": func(s *stage) {
 		s.killed["QM3"] = true
 		s.facts["QM2"].Protection[0].Gaps = []httpapi.Gap{{Reason: "backlog", Level: "limit", Text: "no peer reports"}}

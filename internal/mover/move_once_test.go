@@ -81,8 +81,8 @@ func TestMove_Once_InDoubtMessagesStay(t *testing.T) {
 	t.Parallel()
 	onEngineAndLibrary(t, "BOTHRESH(2)", func(t *testing.T, p *backendtest.Pair) {
 		putMessages(t, p, 4, nil)
-		p.BackOut(t, 3)
 		p.BackOut(t, 1)
+		p.BackOut(t, 3)
 		p.Lower(t)
 		own, peer := newHopStore(t), peerWith(newHopStore(t))
 		if m := moveOnce(t, p, own, silentPeer, 0); m.Moved != 1 || m.Left.BackedOut != 2 {

@@ -66,6 +66,26 @@ func TestPulse_WakesOnlyTheQueuesOfALostReader(t *testing.T) {
 	})
 }
 
+func TestPulse_NewReaderLeavesAMessage_WakesOnlyARuleThatMovesItSoon(t *testing.T) {
+	onIBM(t, func(s *pulseSite) {
+		var stops []func()
+		for _, queue := range []string{"SOON", "LATER"} {
+			s.mqsc("DEFINE QLOCAL(%s)", queue)
+			stops = append(stops, s.read(queue, mqi.MQOO_INPUT_SHARED))
+			s.put(queue, 0)
+		}
+		const move = ", redistribute: {backlog: true, early: true, to_idle: true"
+		s.start(SourceOptions{}, "queue: SOON"+move+", backed_out: once}", "queue: LATER"+move+"}")
+		s.during(3 * time.Second)
+		for _, stop := range stops {
+			stop()
+		}
+		if got, want := pulseMarks(s.woken(1200*time.Millisecond)), "SOON{false false false}"; got != want {
+			s.t.Errorf("woken: %s, want %s", got, want)
+		}
+	})
+}
+
 func TestPulse_TheMoversHandleIsNoReader(t *testing.T) {
 	onIBM(t, func(s *pulseSite) {
 		s.mqsc("DEFINE QLOCAL(Q)")

@@ -41,6 +41,7 @@ func (s *Source) queueRow(q mqengine.QueueStatus, at time.Time) situations.Row {
 		row.Transmission, row.OnDemand, row.Created = a.Usage == "XMITQ", a.DepthTrigger, a.Created
 	}
 	row.Missing = fillAges(&env, &q, at)
+	fillReturning(&row, &q, at)
 	if env.GETS, env.PUTS = int(q.Gets), int(q.Puts); !q.Counted {
 		row.Missing = append(row.Missing, "GETS", "PUTS")
 	}
@@ -92,6 +93,21 @@ func fillAges(env *situations.Attributes, q *mqengine.QueueStatus, at time.Time)
 		missing = append(missing, "QTIME")
 	}
 	return missing
+}
+
+func fillReturning(row *situations.Row, q *mqengine.QueueStatus, at time.Time) {
+	from, to := &q.Returning, &row.Returning
+	if from.Oldest == 0 {
+		return
+	}
+	age := func(unixMilli int64) time.Duration {
+		return max(0, at.Sub(time.UnixMilli(unixMilli)).Truncate(time.Second))
+	}
+	to.IsOn, to.Depth, to.Streak = true, from.Depth, from.Streak
+	to.Age, to.SinceJoin = age(from.Oldest), age(from.JoinedAt)
+	if from.OldestOther != 0 {
+		to.OtherAge = age(from.OldestOther)
+	}
 }
 
 func enabledOrDisabled(on bool) string {

@@ -148,6 +148,7 @@ func atSameStage(old *statedb.StoredIntent, text []situations.Action) []situatio
 		default:
 			out[i] = text[1]
 			out[i].BackedOutOnce = text[1].BackedOutOnce && before.BackedOutOnce
+			out[i].OnceLater = text[1].BackedOutOnce && !before.BackedOutOnce
 			out[i].ToIdle = text[1].ToIdle && before.ToIdle
 		}
 	}

@@ -132,6 +132,7 @@ func parseRule(line string) Rule {
 	if strings.Contains(line, "redistribute: ") {
 		r.Move = &Move{Backlog: has("backlog"), Address: has("address"), Nonpersistent: has("nonpersistent"), BackedOut: has("backed_out")}
 		r.Move.BackedOutOnce = strings.Contains(line, "backed_out: once")
+		r.Move.KeepsFailed = strings.Contains(line, "backed_out: false")
 		r.Move.Early = has("early")
 		r.Move.ToIdle = has("to_idle")
 	}

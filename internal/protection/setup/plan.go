@@ -41,6 +41,8 @@ type Instance struct {
 	Exclusive bool `json:"exclusive,omitempty"`
 	// ReadAhead lists the names of the instance that have DEFREADA(YES), on an embedded queue manager.
 	ReadAhead []string `json:"read_ahead,omitempty"`
+	// KnowsFailed is set on an embedded queue manager, which knows whether a reader went on after a backout.
+	KnowsFailed bool `json:"knows_failed,omitempty"`
 	// Receivers lists the cluster receivers that lead to the instance, on IBM MQ.
 	Receivers []Receiver `json:"receivers,omitempty"`
 	// Immovable is the reason why no message would move, or "".
@@ -66,8 +68,8 @@ type Options struct {
 	OnceIfLeft bool
 	// Silent lists the members that have not answered, and OldRelease those with a daemon of release 0.4.0.
 	Silent, OldRelease []string
-	// UpToRelease5 lists those with a daemon of release 0.5.0 or earlier.
-	UpToRelease5 []string
+	// UpToRelease5 lists those with a daemon of release 0.5.0 or earlier, and UpToRelease8 those up to 0.8.0.
+	UpToRelease5, UpToRelease8 []string
 }
 
 // Plan is the rule of one queue, and the commands that prepare its instances.

@@ -14,15 +14,22 @@ func (p *Plan) chooseMove(stored *Move, o *Options) *Move {
 	m := *cmp.Or(stored, &Move{Backlog: true})
 	m.Address = m.Address || p.has(func(in Instance) bool { return in.Type == "QALIAS" })
 	m.Nonpersistent = m.Nonpersistent || p.has(func(in Instance) bool { return in.Nonpersistent })
+	if o.BackedOutOnce != nil {
+		m.KeepsFailed = false
+	}
 	if o.BackedOut != nil {
-		m.BackedOut = *o.BackedOut
+		m.BackedOut, m.KeepsFailed = *o.BackedOut, !*o.BackedOut
 		m.BackedOutOnce = false
 	}
 	early := *cmp.Or(o.Early, new(m.Early || stored == nil))
-	once := *cmp.Or(o.BackedOutOnce, new(m.BackedOutOnce || o.OnceIfLeft && !m.BackedOut))
+	once := *cmp.Or(o.BackedOutOnce, new(m.BackedOutOnce || o.OnceIfLeft && !m.BackedOut && !m.KeepsFailed))
 	m.Early = p.chooseNewKey("early: true", "--early", m.Early, early, o.OldRelease)
 	m.BackedOutOnce = p.chooseNewKey("backed_out: once", "--backed-out-once", m.BackedOutOnce, once, o.OldRelease)
 	m.BackedOut = m.BackedOut && !m.BackedOutOnce
+	m.KeepsFailed = m.KeepsFailed && !m.BackedOutOnce
+	isNewKey := m.KeepsFailed && (stored == nil || !stored.KeepsFailed)
+	p.noteIf(isNewKey && len(o.UpToRelease8) > 0, "Older releases leave all backed-out messages anyway. After upgrading "+
+		wording.List(o.UpToRelease8, maxNamed)+", run protect with --backed-out=false again.")
 	toIdle := *cmp.Or(o.ToIdle, new(m.ToIdle && m.Early))
 	if toIdle && !m.ToIdle && len(o.Silent) > 0 {
 		p.Notes = append(p.Notes, "The rule does not get to_idle: true, because the release on "+wording.List(o.Silent, maxNamed)+
@@ -49,7 +56,9 @@ func (p *Plan) chooseNewKey(key, flag string, isStored, isWanted bool, older []s
 }
 
 // OffersOnce reports whether the rule lacks `backed_out`, and could get `backed_out: once`.
-func (p *Plan) OffersOnce() bool { return p.Rule.LeavesBackedOut() && p.canUseOnce }
+func (p *Plan) OffersOnce() bool {
+	return p.Rule.LeavesBackedOut() && !p.Rule.keepsFailed() && p.canUseOnce
+}
 
 // Moves reports whether the rule acts, and moves messages.
 func (p *Plan) Moves() bool { return p.Rule.Move != nil && !p.Rule.Observe }

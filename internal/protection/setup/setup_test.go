@@ -73,7 +73,11 @@ func TestMake_EarlyAndOnce(t *testing.T) {
 		"a stored rule":           {&Move{}, Options{}, 2, Move{}, "stay, and page"},
 		"both flags":              {&Move{BackedOut: true}, Options{Early: yes, BackedOutOnce: yes}, 2, Move{Early: true, BackedOutOnce: true}, "short restart"},
 		"the released flag is on": {&Move{BackedOutOnce: true}, Options{BackedOut: yes}, 2, Move{BackedOut: true}, ""},
-		"and off":                 {&Move{BackedOutOnce: true}, Options{BackedOut: no}, 2, Move{}, ""},
+		"and off":                 {&Move{BackedOutOnce: true}, Options{BackedOut: no}, 2, Move{KeepsFailed: true}, "Backed-out messages stay"},
+		"false stays":             {&Move{KeepsFailed: true}, Options{OnceIfLeft: true}, 2, Move{KeepsFailed: true}, ""},
+		"false beside 0.8.0":      {&Move{}, Options{BackedOut: no, UpToRelease8: old}, 2, Move{KeepsFailed: true}, "upgrading QM9"},
+		"once replaces false":     {&Move{KeepsFailed: true}, Options{BackedOutOnce: yes}, 2, Move{BackedOutOnce: true}, ""},
+		"back to the default":     {&Move{KeepsFailed: true}, Options{BackedOutOnce: no}, 2, Move{}, ""},
 		"the answer once":         {&Move{}, Options{OnceIfLeft: true}, 3, Move{BackedOutOnce: true}, "two instances at most"},
 		"the answer keeps true":   {&Move{BackedOut: true}, Options{OnceIfLeft: true}, 3, Move{BackedOut: true}, ""},
 		"new beside 0.4.0":        {nil, Options{OldRelease: old}, 3, Move{Backlog: true}, "upgrading QM9"},
@@ -105,6 +109,9 @@ func TestMake_EarlyAndOnce(t *testing.T) {
 		}
 		if part := p.Rule.ForRelease5(); part.MovesToIdle() || tt.want.ToIdle && !p.Rule.IsNewerThan(&part) {
 			t.Errorf("%s: release 0.5.0 gets %v, which must not replace %v", name, part, p.Rule)
+		}
+		if part := p.Rule.ForRelease8(); part.keepsFailed() || tt.want.KeepsFailed && !p.Rule.IsNewerThan(&part) {
+			t.Errorf("%s: release 0.8.0 gets %v, which must not replace %v", name, part, p.Rule)
 		}
 		if text := p.Rule.ForOldRelease().String(); strings.Contains(text, "early") || strings.Contains(text, "once") || *p.Rule.Move != tt.want {
 			t.Errorf("%s: release 0.4.0 gets %s, and the others %v", name, text, p.Rule)
@@ -240,6 +247,17 @@ func TestMake_ObservingSetsOnlyMonQ(t *testing.T) {
 func TestMake_NotesRedeliveryOnlyIfBackedOutMessagesMove(t *testing.T) {
 	for move, want := range map[Move]bool{{}: false, {BackedOut: true}: true, {BackedOutOnce: true}: true} {
 		if got := fmt.Sprint(Make(instances(5, 5), &Rule{Move: &move}, &Options{})); strings.Contains(got, "JMSRedelivered") != want {
+			t.Errorf("%+v: %s", move, got)
+		}
+	}
+}
+
+func TestMake_NotesThatFailedMessagesMove(t *testing.T) {
+	embedded := instances(5, 5)
+	embedded[0].KnowsFailed = true
+	for move, want := range map[Move]bool{{}: true, {KeepsFailed: true}: false, {BackedOutOnce: true}: false} {
+		got := fmt.Sprint(Make(embedded, &Rule{Move: &move}, &Options{}))
+		if strings.Contains(got, "went on") != want || want && strings.Contains(got, "Backed-out messages stay") {
 			t.Errorf("%+v: %s", move, got)
 		}
 	}

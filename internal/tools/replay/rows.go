@@ -129,7 +129,7 @@ func alike(a, b *situations.Row) bool {
 		a.System == b.System && a.Dynamic == b.Dynamic && a.Transmission == b.Transmission &&
 		a.OnDemand == b.OnDemand && a.BaseGetDisabled == b.BaseGetDisabled && a.Moved == b.Moved &&
 		a.Indirect == b.Indirect && slices.Equal(a.IndirectClusters, b.IndirectClusters) &&
-		a.Pulse == b.Pulse && a.Idle == b.Idle && a.Evidence == b.Evidence && a.Backout == b.Backout &&
+		a.Pulse == b.Pulse && a.Idle == b.Idle && a.Evidence == b.Evidence && a.Backout == b.Backout && a.Returning == b.Returning &&
 		a.TriggerFault == b.TriggerFault && a.BelowTriggerDepth == b.BelowTriggerDepth &&
 		slices.Equal(a.Clusters, b.Clusters) && slices.Equal(a.Missing, b.Missing) &&
 		slices.Equal(a.Readers, b.Readers) && slices.Equal(a.Suspended, b.Suspended) &&

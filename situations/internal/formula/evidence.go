@@ -46,3 +46,15 @@ type Backout struct {
 	// Shared is set if another queue has the same BOQNAME, or that is unknown.
 	Shared bool `json:",omitempty"`
 }
+
+// Returning describes the messages that AMQP readers release or back out again and again. It needs MONQ.
+type Returning struct {
+	IsOn bool
+	// Depth is their part of CURDEPTH.
+	Depth int `json:",omitempty"`
+	// Age is the age of the oldest of them, and OtherAge that of the oldest other message.
+	Age, OtherAge time.Duration `json:",omitempty"`
+	// Streak counts the messages that have joined them since a reader last committed one. SinceJoin is the time since the last.
+	Streak    int           `json:",omitempty"`
+	SinceJoin time.Duration `json:",omitempty"`
+}

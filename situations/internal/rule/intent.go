@@ -55,6 +55,8 @@ type Intent struct {
 	Version int `json:",omitempty"`
 	// MaxWait is the max_wait of an availability rule. It is 0 for other rules, and in version 1 rule files.
 	MaxWait time.Duration `json:",omitempty"`
+	// ServedAt is the last sample at which the instance of such a rule was served, or zero.
+	ServedAt time.Time `json:",omitzero"`
 	// Observer is set if the rule only observes, so that its actions must not run. Intents with the same Observer
 	// share their simulated values.
 	Observer string `json:",omitempty"`

@@ -28,8 +28,11 @@ func (c *waitClock) advance(a *Assessment, l *Limits, readersExpected bool) {
 	} else if c.strandedAt.IsZero() {
 		c.strandedAt = at
 	}
-	wait := min(c.measure(a, l), at.Sub(c.closedAt))
-	c.wait = max(wait, 0)
+	wait := c.measure(a, l)
+	if l.AgesCount {
+		wait = max(wait, a.Latest.Returning.Age)
+	}
+	c.wait = max(min(wait, at.Sub(c.closedAt)), 0)
 	c.measuredAt = at
 }
 
