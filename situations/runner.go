@@ -389,10 +389,11 @@ func (r *Runner) process(ctx context.Context, obs *Observation, kind SampleKind,
 	r.opts.Sink.Observe(obs)
 }
 
-// planRecheck sets the time of the extra sample that a tick asks for. A woken sample has not looked at the other
-// queues, so their request stays.
+// planRecheck sets the time of the extra sample that a tick asks for. An earlier request stays after a woken sample,
+// which has not looked at the other queues, and after one that was only due for other rules.
 func (r *Runner) planRecheck(obs *Observation, now time.Time) {
-	if !obs.Woken {
+	isLeftOut := func(s *liveSituation) bool { return s.checksService() && !s.evaluatedNow() }
+	if !obs.Woken && !slices.ContainsFunc(r.evaluator.live, isLeftOut) {
 		r.recheckTime = time.Time{}
 	}
 	if r.evaluator.recheckAfter == 0 {

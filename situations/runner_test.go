@@ -483,6 +483,26 @@ func TestRunner_SampleSoon_IsExtra(t *testing.T) {
 	})
 }
 
+// The built-in rule asks for a sample after 3 s, when backed-out messages may move.
+func TestRunner_Recheck_OutlastsTheSamplesOfAnotherRule(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f, start := newFakeQM(), time.Now()
+		f.readers = 0
+		startRules(t, f, `version: 3
+situations:
+  - {name: Often, watch: {queue: OTHER}, formula: IPPROCS == 0, sample: 2s, severity: minor}
+  - availability: {queue: DCQ1, by: priority, redistribute: {backlog: true, early: true, to_idle: true, backed_out: once}}
+`)
+		advance(4 * time.Second)
+		f.set(func(f *fakeQM) {
+			if !slices.ContainsFunc(f.samples, start.Add(3*time.Second).Equal) {
+				t.Errorf("the samples came at %v", f.samples)
+			}
+		})
+	})
+}
+
 func TestNew_RefusesAStateItCannotRead(t *testing.T) {
 	t.Parallel()
 	f := newFakeQM()
