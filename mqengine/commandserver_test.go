@@ -162,6 +162,8 @@ func TestCommandServer_Inquiries(t *testing.T) {
 			fields := comparableFields(r)
 			delete(fields, "DISKLOW") // these additions have no number in PCF
 			delete(fields, "NPMUSE")
+			delete(fields, "NPMQ")
+			delete(fields, "LATEMSGS")
 			if d := cmp.Diff(fields, comparableFields(got.Responses[i])); d != "" {
 				t.Errorf("%s (-MQSC +PCF):\n%s", text, d)
 			}

@@ -15,7 +15,8 @@ const memoryNearlyFull = 90
 type engineRoom struct {
 	queriedAt time.Time
 	isDiskLow bool
-	memory    int // percent
+	memory    int    // percent
+	largest   string // the queue that uses most of it; blank with an earlier release
 }
 
 // warn reads the status at most every channelQueryInterval. link is nil on IBM MQ.
@@ -26,6 +27,7 @@ func (r *engineRoom) warn(ctx context.Context, link *backend.Link, now time.Time
 		// Without an answer the warning about the disk stays, because a full disk may have ended the queue manager.
 		if rows, err := backend.Display(ctx, link, "QMSTATUS", ""); err == nil && len(rows) == 1 {
 			r.isDiskLow, r.memory = rows[0]["DISKLOW"] == "YES", backend.NumberOrZero(rows[0]["NPMUSE"])
+			r.largest = rows[0]["NPMQ"]
 		} else {
 			r.memory = 0
 		}
@@ -35,6 +37,10 @@ func (r *engineRoom) warn(ctx context.Context, link *backend.Link, now time.Time
 		add(health.DiskFull, "", "the queue manager's disk has reached its reserve, so puts fail with 2056, and channels bring no persistent messages")
 	}
 	if r.memory >= memoryNearlyFull {
-		add(health.MemoryFull, "", "nonpersistent messages use at least %d %% of their memory; at the limit their puts fail with 2056, and inbound channels pause", memoryNearlyFull)
+		where := ""
+		if r.largest != "" {
+			where = ", and queue " + r.largest + " holds the largest part"
+		}
+		add(health.MemoryFull, "", "nonpersistent messages use at least %d %% of their memory%s; at the limit their puts fail with 2056, and inbound channels pause", memoryNearlyFull, where)
 	}
 }

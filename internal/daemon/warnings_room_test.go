@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -29,7 +30,12 @@ func TestEngineRoom(t *testing.T) {
 		link := backendtest.ConnectOnce(t, func(context.Context) (backend.Conn, error) { return conn, nil })
 		warnings := func() string {
 			var codes []string
-			new(engineRoom).warn(t.Context(), link, time.Now(), func(code, _, _ string, _ ...any) { codes = append(codes, code) })
+			new(engineRoom).warn(t.Context(), link, time.Now(), func(code, _, format string, args ...any) {
+				codes = append(codes, code)
+				if text := fmt.Sprintf(format, args...); code == "memory-full" && !strings.Contains(text, "queue Q holds") {
+					t.Errorf("the warning lacks the queue: %s", text)
+				}
+			})
 			return strings.Join(codes, " ")
 		}
 		if want == "memory-full" {

@@ -245,6 +245,8 @@ func (r *receiver) Deliver(cm *channel.Message, final bool) (channel.Outcome, mq
 		return channel.PassedOn, reason // the message is on a transmission queue
 	case reason == mqi.MQRC_NONE:
 		return channel.Delivered, reason
+	case source == nil && ch.notices.discardIfLate(r.out, msg, reason):
+		return channel.Delivered, mqi.MQRC_NONE
 	case source != nil:
 		// A moved message goes back instead of waiting for room, which would block all messages behind it.
 		if back := ch.sendBack(r.out, msg, reason); back == mqi.MQRC_NONE {

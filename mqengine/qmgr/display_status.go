@@ -225,6 +225,10 @@ func (cs *commands) displayQMStatus(now time.Time, cmd *mqsc.Command) mqsc.Resul
 			return []string{yesOrNo(cs.queues.spaceLow)}
 		case "NPMUSE":
 			return number(int(100 * cs.queues.memory / cs.catalog.limits.memory))
+		case "NPMQ":
+			return []string{cs.queues.largestInMemory()}
+		case "LATEMSGS":
+			return number(cs.queues.lateReplies)
 		case "HOSTNAME":
 			return []string{cs.catalog.cfg.Host}
 		case "STANDBY":

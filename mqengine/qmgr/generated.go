@@ -110,6 +110,9 @@ func (ns *notices) putOne(fx *Effects, x generatedMessage) {
 	}
 	if x.useDLQ {
 		x.msg.to = addressedTo(x.q, x.qmgr, "")
+		if ns.discardIfLate(fx, x.msg, reason) {
+			return
+		}
 		if x.msg.md.report()&mqi.MQRO_DISCARD_MSG == 0 && ns.deadLetter(fx, x.msg, reason) == mqi.MQRC_NONE {
 			return
 		}

@@ -21,8 +21,22 @@ func (msg *message) footprint() int64 {
 // countMemory runs with 1 when a message enters a queue, and with -1 when it leaves.
 func (qs *queues) countMemory(msg *message, sign int64) {
 	if !msg.persistent() {
-		qs.memory += sign * msg.footprint()
+		change := sign * msg.footprint()
+		qs.memory += change
+		msg.queue.memory += change
 	}
+}
+
+// largestInMemory returns the name of the queue that takes most of the budget. It is blank if none takes any.
+func (qs *queues) largestInMemory() (name string) {
+	var most int64
+	for _, q := range qs.catalog.queues {
+		winsTie := q.memory == most && q.name < name
+		if q.memory > most || winsTie {
+			name, most = q.name, q.memory
+		}
+	}
+	return name
 }
 
 // staysInMemory reports whether a message would be nonpersistent on q, which may be nil.
@@ -39,5 +53,9 @@ func (qs *queues) lacksMemoryForPut(q *queue, msg *message) bool {
 // lacksMemoryForArrival is the test for a channel, which may exceed the budget by one message. Otherwise a message above
 // the budget would wait for ever, and so would two queue managers that are full of messages for each other.
 func (qs *queues) lacksMemoryForArrival(msg *message) bool {
-	return qs.memory > qs.catalog.limits.memory && msg.staysInMemory(qs.catalog.localBase(msg.targetQ()))
+	if qs.memory <= qs.catalog.limits.memory {
+		return false
+	}
+	willBeDiscarded := msg.targetQMgr() != "" && qs.catalog.isGoneTemporary(msg.targetQ(), msg.targetQMgr())
+	return !willBeDiscarded && msg.staysInMemory(qs.catalog.localBase(msg.targetQ()))
 }

@@ -115,7 +115,7 @@ func (ss *sessions) openQueue(fx *Effects, h *handle, od *mqi.OD, last bool) mqi
 	if h.created != nil {
 		name = h.created.name
 	}
-	d, reason := ss.resolver.resolveOutput(resolving{fx: fx, last: last}, name, od.ObjectQMgrName, bindOption(h.options))
+	d, reason := ss.resolver.resolveForPut(resolving{fx: fx, last: last}, name, od.ObjectQMgrName, bindOption(h.options))
 	h.dest = d
 	switch {
 	case reason != mqi.MQRC_NONE:

@@ -24,6 +24,8 @@ type queues struct {
 	commandsTo map[string]int // number of repository commands on transmission queues, by recipient
 	tickets    map[uint64]int // the same commands, counted by repository.Ticket
 
+	lateReplies int // discarded since the queue manager started
+
 	failedGets []*message // the stored messages with that mark, oldest first; some may be gone
 
 	chunks  chunkPool
@@ -60,6 +62,7 @@ type queue struct {
 	arrived     uint64                 // messages that arrived since the queue manager started
 	expired     uint64                 // messages that expired since the queue manager started
 	bytes       int64                  // total size of the bodies
+	memory      int64                  // the footprints of the nonpersistent messages
 	index       *matchIndex            // nil until the first get by id on a deep queue
 	groups      groupIndex             // nil until a call needs groups
 	waiters     []*waiter              // waiting gets, in the order in which they are served

@@ -22,6 +22,7 @@ type destination struct {
 	fixed     routeResult // the destination is a fixed transmission queue if XmitQ is set
 	routed    bool        // the destination is chosen for each put, or for each group
 	byDefault bool        // found through DEFXMITQ
+	isGone    bool        // the queue was an AMQP client's temporary one, and puts are discarded
 	path      [2]*queue   // aliases and remote definitions resolved through; their PUT attribute applies too
 	// The defaults for AS_Q_DEF come from the first definition on the path, or from the instance found at open.
 	defQueue    *queue
@@ -326,6 +327,8 @@ func (rs *resolver) target(r resolving, d *destination, md *mqi.MD) (routeResult
 		}
 	}
 	switch {
+	case d.isGone:
+		return routeResult{TargetQ: d.name, TargetQMgr: rs.catalog.name}, mqi.MQRC_UNKNOWN_OBJECT_NAME
 	case d.local != nil:
 		return routeResult{Status: routeLocal, Queue: d.local, TargetQ: d.local.name, TargetQMgr: rs.catalog.name}, mqi.MQRC_NONE
 	case !d.routed:
