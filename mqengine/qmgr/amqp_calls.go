@@ -75,6 +75,10 @@ func (ss *sessions) getMany(fx *Effects, c *conn, tag uint64, req *call.GetMany)
 	bytes := 0
 	for i := 0; i < req.Count && bytes < req.Bytes; i++ {
 		msg := ss.get(fx, c, tag, &req.GetReq, req.First+call.Part(i))
+		if c.parked != nil {
+			c.parked.req = &call.GetMany{GetReq: req.GetReq, First: req.First + call.Part(i), Count: req.Count - i, Bytes: req.Bytes - bytes}
+			return
+		}
 		if msg == nil {
 			return // the failure is the last reply
 		}

@@ -133,7 +133,8 @@ type Effects struct {
 	// ChannelsEnded is set when, after EndChannels, no channel has a link any more.
 	ChannelsEnded bool
 
-	now time.Time // the time of the current Step
+	now      time.Time // the time of the current Step
+	scanCost int       // the work of selectors in this turn
 }
 
 // Reset empties the effects.
@@ -148,6 +149,7 @@ func (fx *Effects) Reset() {
 	fx.Drop, fx.Touched = fx.Drop[:0], fx.Touched[:0]
 	fx.Log, fx.Stopped = fx.Log[:0], fx.Stopped[:0]
 	fx.ClusterChanged, fx.Ended, fx.ChannelsEnded = false, false, false
+	fx.scanCost = 0
 }
 
 // FrameOut is a frame to send on a link. The shell resolves its body references before it applies the unit.

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/mqengine/mqi"
-	sel "github.com/situationd/situationd/mqengine/selector"
 )
 
 // handle is an open object of one connection.
@@ -20,14 +19,14 @@ type handle struct {
 	changed bool   // a definition on its path was altered with FORCE: calls get MQRC_OBJECT_CHANGED
 	created *queue // the dynamic queue that this open created; a temporary one is deleted on close
 
-	selection *sel.Selector // which messages the handle sees; nil for all
-	cursor    position      // browse cursor
-	resume    position      // where a browse in logical order resumes after a group
-	locked    *message      // MQGMO_LOCK
-	saved     *context      // MQOO_SAVE_ALL_CONTEXT
-	busy      bool          // a get is waiting on the handle
-	enlisted  int           // gets that an AMQP reader has added to an open transaction
-	lastCall  int64         // Unix milliseconds of the open, or of the last start or end of an MQGET
+	selection *selection // which messages the handle sees; nil for all
+	cursor    position   // browse cursor
+	resume    position   // where a browse in logical order resumes after a group
+	locked    *message   // MQGMO_LOCK
+	saved     *context   // MQOO_SAVE_ALL_CONTEXT
+	busy      bool       // a get is waiting on the handle
+	enlisted  int        // gets that an AMQP reader has added to an open transaction
+	lastCall  int64      // Unix milliseconds of the open, or of the last start or end of an MQGET
 	// The handle's group position for each kind of call.
 	putting, getting, browsing groupPosition
 }
@@ -41,6 +40,9 @@ func (ss *sessions) attach(fx *Effects, h *handle) {
 		return
 	}
 	q.handles = append(q.handles, h)
+	if h.selection != nil {
+		q.selections = append(q.selections, h.selection)
+	}
 	if h.input != 0 {
 		q.inputs++
 		q.exclusive = h.input == mqi.MQOO_INPUT_EXCLUSIVE
@@ -61,8 +63,11 @@ func (ss *sessions) detach(fx *Effects, h *handle) {
 	if i := slices.Index(q.handles, h); i >= 0 {
 		q.handles = slices.Delete(q.handles, i, i+1)
 	}
+	if h.selection != nil {
+		q.selections = without(q.selections, h.selection)
+	}
 	if len(q.handles) == 0 {
-		q.handles = nil
+		q.handles, q.selections = nil, nil
 	}
 	if h.input != 0 {
 		q.inputs--

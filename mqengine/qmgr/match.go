@@ -4,7 +4,6 @@ import (
 	"math/bits"
 
 	"github.com/situationd/situationd/mqengine/mqi"
-	sel "github.com/situationd/situationd/mqengine/selector"
 )
 
 // indexFrom is the queue depth from which a get by id uses an index. Below it a scan is as fast,
@@ -20,7 +19,9 @@ type matcher struct {
 	seqNo    int32
 	offset   int32
 	// selection is the handle's compiled selection string, or nil.
-	selection *sel.Selector
+	selection *selection
+	// mayStop allows findSelected to leave its scan unfinished, which it reports in isUnfinished.
+	mayStop, isUnfinished bool
 	// channel is set if only the messages of one cluster sender match.
 	channel *backlog
 }

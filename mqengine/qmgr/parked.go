@@ -1,11 +1,17 @@
 package qmgr
 
-import "time"
+import (
+	"time"
+
+	"github.com/situationd/situationd/mqengine/internal/amqp/call"
+	"github.com/situationd/situationd/mqengine/mqi"
+)
 
 // repositoryWait is how long an open waits for the full repositories.
 const repositoryWait = 10 * time.Second
 
-// parked is a call, such as MQOPEN or MQPUT1, that waits until the repository has looked up a name.
+// parked is a call, such as MQOPEN or MQPUT1, that waits until the repository has looked up a name, or an MQGET
+// that waits to continue its scan.
 type parked struct {
 	sessions *sessions
 	conn     *conn
@@ -27,7 +33,17 @@ func (ss *sessions) park(now time.Time, c *conn, tag uint64, req Request, name s
 func (ss *sessions) unpark(p *parked) {
 	ss.timers.stop(&p.timer)
 	ss.waiting = without(ss.waiting, p)
+	ss.scans = without(ss.scans, p)
 	p.conn.parked = nil
+}
+
+// cancelledReason returns the reason of a parked or queued call that was cancelled.
+func cancelledReason(req Request) mqi.Reason {
+	switch req.(type) {
+	case GetReq, *call.Get:
+		return mqi.MQRC_NO_MSG_AVAILABLE
+	}
+	return mqi.MQRC_CLUSTER_RESOLUTION_ERROR
 }
 
 // timeout retries the call for the last time.

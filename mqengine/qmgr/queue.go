@@ -68,7 +68,8 @@ type queue struct {
 	waiters     []*waiter              // waiting gets, in the order in which they are served
 	pauses      *pauses                // nil until an AMQP reader returns a message
 
-	handles         []*handle // every handle open on the queue, in order of opening
+	handles         []*handle    // every handle open on the queue, in order of opening
+	selections      []*selection // of those handles
 	inputs, outputs int
 	exclusive       bool     // the one input handle is exclusive
 	readers, ownOut []Reader // immutable; rebuilt when a handle is opened or closed

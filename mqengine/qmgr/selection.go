@@ -17,7 +17,7 @@ const mqmdPrefix = "Root.MQMD."
 const usrPrefix = "usr."
 
 // selectionOf compiles the selection string of an MQOPEN.
-func selectionOf(text string) (*sel.Selector, mqi.Reason) {
+func selectionOf(text string) (*selection, mqi.Reason) {
 	s, err := sel.Compile(text)
 	switch {
 	case len(text) > sel.MaxLength:
@@ -25,7 +25,7 @@ func selectionOf(text string) (*sel.Selector, mqi.Reason) {
 	case err != nil:
 		return nil, mqi.MQRC_SELECTOR_SYNTAX_ERROR
 	}
-	return s, mqi.MQRC_NONE
+	return &selection{Selector: s}, mqi.MQRC_NONE
 }
 
 // Property implements selector.Source.
