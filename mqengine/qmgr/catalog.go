@@ -95,14 +95,22 @@ func (k *catalog) add(q *queue) {
 	k.queues[q.name], k.byNumber[q.number] = q, q
 	k.number = max(k.number, q.number)
 	k.xmitQs.define(q)
-	k.sorted, k.triggered = nil, nil
+	k.resetLists(q)
 }
 
 func (k *catalog) remove(q *queue) {
 	delete(k.queues, q.name)
 	delete(k.byNumber, q.number)
 	delete(k.xmitQs.patterns, q)
-	k.sorted, k.triggered = nil, nil
+	k.resetLists(q)
+}
+
+// resetLists runs when q is added or removed. It keeps k.triggered if it can, because a first reader would rebuild it.
+func (k *catalog) resetLists(q *queue) {
+	k.sorted = nil
+	if q.def.Kind() == object.QLocal && q.def.Flag("TRIGGER") {
+		k.triggered = nil
+	}
 }
 
 // find returns the named definition in a namespace, or nil.

@@ -46,11 +46,13 @@ func (ss *sessions) attach(fx *Effects, h *handle) {
 	if h.input != 0 {
 		q.inputs++
 		q.exclusive = h.input == mqi.MQOO_INPUT_EXCLUSIVE
+		appl := &h.conn.appl
+		q.readers = append(q.readers, Reader{Tag: appl.Tag, Owner: appl.Owner, User: appl.UserID, Host: appl.Conn})
 	}
 	if h.has(mqi.MQOO_OUTPUT) {
 		q.outputs++
 	}
-	q.listHandles(h)
+	q.listOwnOutputs(h)
 	fx.touch(q)
 }
 
@@ -61,6 +63,7 @@ func (ss *sessions) detach(fx *Effects, h *handle) {
 		return
 	}
 	if i := slices.Index(q.handles, h); i >= 0 {
+		q.unlistReader(i)
 		q.handles = slices.Delete(q.handles, i, i+1)
 	}
 	if h.selection != nil {
@@ -76,23 +79,33 @@ func (ss *sessions) detach(fx *Effects, h *handle) {
 	if h.has(mqi.MQOO_OUTPUT) {
 		q.outputs--
 	}
-	q.listHandles(h)
+	q.listOwnOutputs(h)
 	fx.touch(q)
 }
 
-// listHandles rebuilds q.readers and q.ownOut, if opening or closing h affects them.
-func (q *queue) listHandles(h *handle) {
-	if h.input != 0 {
-		q.readers = nil
-		if q.inputs > 0 {
-			q.readers = make([]Reader, 0, q.inputs)
-		}
-		for _, x := range q.handles {
-			if x.input != 0 {
-				q.readers = append(q.readers, Reader{Tag: x.conn.appl.Tag, Owner: x.conn.appl.Owner, User: x.conn.appl.UserID, Host: x.conn.appl.Conn})
-			}
+// unlistReader removes q.handles[at] from q.readers, if it is a reader. It changes no element, because samples share them.
+func (q *queue) unlistReader(at int) {
+	if q.handles[at].input == 0 {
+		return
+	}
+	i := 0
+	for _, h := range q.handles[:at] {
+		if h.input != 0 {
+			i++
 		}
 	}
+	switch {
+	case len(q.readers) == 1:
+		q.readers = nil
+	case i == 0:
+		q.readers = q.readers[1:]
+	default:
+		q.readers = append(q.readers[:i:i], q.readers[i+1:]...)
+	}
+}
+
+// listOwnOutputs rebuilds q.ownOut, if opening or closing h affects it.
+func (q *queue) listOwnOutputs(h *handle) {
 	if h.has(mqi.MQOO_OUTPUT) && h.conn.appl.Owner != "" {
 		q.ownOut = nil
 		for _, x := range q.handles {

@@ -72,7 +72,7 @@ type queue struct {
 	selections      []*selection // of those handles
 	inputs, outputs int
 	exclusive       bool     // the one input handle is exclusive
-	readers, ownOut []Reader // immutable; rebuilt when a handle is opened or closed
+	readers, ownOut []Reader // samples share the elements, so they never change
 
 	lastGet, lastPut    int64  // Unix milliseconds
 	taken               uint64 // messages that applications got since the queue manager started
