@@ -48,7 +48,7 @@ func TestReaderList_GrowsInPlaceAndKeepsOldSamples(t *testing.T) {
 	check(t, "tags", q.readers[0].Tag+" "+q.readers[1].Tag, "5 9")
 }
 
-// BenchmarkManyHandles measures one open and its close among many. The time must not grow with their number.
+// BenchmarkManyHandles measures one open and its close among many.
 func BenchmarkManyHandles(b *testing.B) {
 	for name, open := range map[string]Request{"temporary": openTemporary, "readers": OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: in}} {
 		for _, count := range []ConnID{512, 4096} {

@@ -48,9 +48,11 @@ func (r *scanRig) reader(selector string) ConnID {
 	return c
 }
 
-// getSlowly is a get that has the time for a long scan.
+// getSlowly is a get that must need a long scan.
 func (r *scanRig) getSlowly(c ConnID, options int32) string {
+	r.t.Helper()
 	tag := r.send(c, getReq(1, options))
+	check(r.t, "a long scan", r.answer(tag), "waiting")
 	r.after(time.Second)
 	return r.answer(tag)
 }
