@@ -29,6 +29,8 @@ type handle struct {
 	lastCall  int64      // Unix milliseconds of the open, or of the last start or end of an MQGET
 	// The handle's group position for each kind of call.
 	putting, getting, browsing groupPosition
+
+	wasInhibited bool // the last get has met GET(DISABLED)
 }
 
 func (h *handle) has(option int32) bool { return h.options&option != 0 }

@@ -57,12 +57,13 @@ func TestBadInput_GetsItsErrorAndLosesNothing(t *testing.T) {
 		"topic": {func(p *peer) {
 			p.attach(nil, codec.Composite(codec.TypeTarget, codec.String("OUT"), nil, nil, nil, nil, nil, codec.Symbols("topic")))
 		}, codec.TypeDetach, codec.Unsupported},
-		"endless message": {func(p *peer) {
+		"long message": {func(p *peer) {
 			link := p.sender("OUT")
 			for range 80 {
 				p.transfer(link, nil, yes, make([]byte, 60_000))
 			}
-		}, codec.TypeDetach, codec.MessageSizeExceeded},
+			p.transfer(link, nil, no, nil)
+		}, codec.TypeDisposition, codec.MessageSizeExceeded},
 		"many transactions": {func(p *peer) {
 			for range 65 {
 				p.control(codec.Composite(codec.TypeDeclare))
@@ -134,13 +135,15 @@ func TestBadInput_UnfinishedMessagesHaveABudget(t *testing.T) {
 	slowtest.Mark(t)
 	onMember(t, func(t *testing.T, m *member) {
 		p, piece := m.peer(), make([]byte, 60_000)
+		var link uint32
 		for range 68 {
-			link := p.sender("OUT")
+			link = p.sender("OUT")
 			for range 66 {
 				p.transfer(link, nil, yes, piece)
 			}
 		}
-		p.wantError(codec.TypeDetach, codec.LimitExceeded)
+		p.transfer(link, nil, no, nil)
+		p.wantError(codec.TypeDisposition, codec.LimitExceeded)
 		m.app(nil).sendEveryKind("IN")
 	})
 }

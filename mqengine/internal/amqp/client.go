@@ -168,6 +168,7 @@ func (c *client) write() {
 		if len(out) == 0 && !isClosed {
 			select {
 			case <-c.replies.wake:
+			case <-c.retryTimer():
 			case <-heartbeat:
 				out = codec.Frame{}.Append(out)
 			case <-quiescing:
@@ -183,6 +184,16 @@ func (c *client) write() {
 			c.fail(err, "read")
 		}
 	}
+}
+
+// retryTimer returns a channel that fires when postponed readers are due, or nil if there are none.
+func (c *client) retryTimer() <-chan time.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if wait := c.machine.RetryIn(); wait > 0 {
+		return time.After(wait)
+	}
+	return nil
 }
 
 func (c *client) nextOutput(spare []byte) (out []byte, isClosed bool) {

@@ -243,7 +243,7 @@ public class Features extends Kinds {
     void checkDisabledQueue() throws Exception {
         alter("PUT(DISABLED) GET(DISABLED)");
         refused(JMSException.class, "2051", () -> send("a"));
-        refused(JMSException.class, "2016", () -> next(auto.createConsumer(queue)));
+        equal(auto.createConsumer(queue).receiveNoWait(), null);
     }
 
     void checkUnknownQueue() throws Exception {

@@ -244,7 +244,7 @@ class Features(unittest.TestCase):
         self.alter("PUT(DISABLED) GET(DISABLED)")
         self.expect_refusal("2051")
         with self.assertRaisesRegex(LinkDetached, "2016"):
-            self.expect("nothing")
+            self.expect("nothing", options=Copy())
 
     def test_unknown_queue(self):
         for attach in self.connection.create_sender, self.connection.create_receiver:

@@ -1,6 +1,8 @@
 package protocol
 
 import (
+	"time"
+
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/internal/amqp/call"
 	"github.com/situationd/situationd/mqengine/internal/amqp/codec"
@@ -8,8 +10,12 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// batchBytes ends the batch of a reader that has room for several messages.
-const batchBytes = 256 << 10
+const (
+	// batchBytes ends the batch of a reader that has room for several messages.
+	batchBytes = 256 << 10
+	// retryInterval is the longest time after which a failed get is tried again.
+	retryInterval = time.Second
+)
 
 // reader is a link on which the client receives.
 type reader struct {
@@ -26,8 +32,11 @@ type reader struct {
 	getTag      uint64      // of the get that is under way, or 0
 	isWaiting   bool        // that get waits for a message
 	isExhausted bool        // the last get has found no message
-	// resumesAt is the count of the session's answers from which a failed get is tried again.
-	resumesAt uint64
+
+	// A failed get is postponed until the session has resumesAt answers, or until retriesAt.
+	isPostponed bool
+	resumesAt   uint64
+	retriesAt   time.Time
 }
 
 func newReader(l *link, p *codec.Attach, browses bool, opened call.Opened) *reader {
@@ -54,6 +63,7 @@ func (s *session) grant(r *reader, p *codec.Flow) {
 		return
 	}
 	r.isExhausted = false
+	r.resumesAt = 0 // a drain needs a get that began after it
 	hasSeenAll := p.DeliveryCount == r.count
 	if hasSeenAll && r.credit > 0 && len(s.transactions) == 0 {
 		r.window.drained()
@@ -64,6 +74,10 @@ func (s *session) grant(r *reader, p *codec.Flow) {
 // an idle reader.
 func (s *session) serve(r *reader) {
 	s.sendReady(r)
+	isDue := s.answers >= r.resumesAt || !s.wire.now.Before(r.retriesAt)
+	if isDue && r.getTag == 0 {
+		r.isPostponed = false
+	}
 	room := s.roomOf(r)
 	hasUnsent := len(r.ready) > 0 && r.credit > 0 || s.sending != nil && s.sending.reader == r
 	switch {
@@ -86,7 +100,7 @@ func (s *session) serve(r *reader) {
 
 // roomOf returns the number of messages that a reader may get now.
 func (s *session) roomOf(r *reader) int {
-	if s.wire.isQuiescing || s.answers < r.resumesAt {
+	if s.wire.isQuiescing || r.isPostponed {
 		return 0
 	}
 	room := int(min(r.credit, uint32(r.window.room())))
@@ -162,22 +176,32 @@ func (s *session) cancelGet(r *reader) {
 	}
 }
 
-// getFailed ends the link, but first gives the client the time to answer the deliveries that it has.
+// getFailed keeps the link if the fault may pass, because Spring never replaces a cached consumer. Otherwise it ends
+// the link, but first gives the client the time to answer its deliveries.
 func (s *session) getFailed(r *reader, reason mqi.Reason) {
 	holdsMessages := r.window.unanswered > 0 || len(r.ready) > 0 && !r.presettles
-	othersFillUnit := reason == mqi.MQRC_SYNCPOINT_LIMIT_REACHED && s.unanswered() > 0
-	if holdsMessages || othersFillUnit {
-		r.resumesAt = s.answers + 1
+	waitsForRepair := getMayPass(reason) && !r.browses // a browser would take the queue for empty
+	if holdsMessages || waitsForRepair {
+		s.postpone(r)
 		return
 	}
 	s.failLink(r.link, refusal("get from", r.address, reason))
+}
+
+// postpone stops a reader's gets for a while. The readers of a connection retry together, so they need one timer.
+func (s *session) postpone(r *reader) {
+	w := s.wire
+	if !w.retriesAt.After(w.now) {
+		w.retriesAt = w.now.Add(retryInterval)
+	}
+	r.isPostponed, r.resumesAt, r.retriesAt = true, s.answers+1, w.retriesAt
 }
 
 // got prepares the delivery of a message.
 func (s *session) got(r *reader, part call.Part, reply Reply) {
 	d := &delivery{reader: r, part: part}
 	result, ok := reply.Result.(*api.GetResult)
-	if !ok || r.isDetached {
+	if !ok || r.isDetached || r.isPostponed { // the rest of a batch must not overtake a message that had no room
 		s.endPart(d, call.Release)
 		return
 	}
@@ -193,10 +217,13 @@ func (s *session) got(r *reader, part call.Part, reply Reply) {
 	if size > MaxFrameSize || len(r.ready) > 0 {
 		d.reserved = size
 	}
-	if d.reserved > 0 && !s.bytes.take(d.reserved) {
-		s.endPart(d, call.Release)
+	switch {
+	case d.reserved == 0 || s.bytes.take(d.reserved):
+		r.ready = append(r.ready, d)
+	case r.browses: // it cannot get the message again
 		s.failLink(r.link, s.outOfMemory())
-		return
+	default:
+		s.endPart(d, call.Release)
+		s.postpone(r)
 	}
-	r.ready = append(r.ready, d)
 }
