@@ -37,6 +37,9 @@ func (ss *sessions) openForAMQP(fx *Effects, c *conn, tag uint64, req *call.Open
 	case reasonWait:
 		ss.park(fx.now, c, tag, req, ss.resolver.awaitedName(&h.dest))
 	case mqi.MQRC_NONE:
+		if created == nil && !h.has(mqi.MQOO_BROWSE) { // a new handle would lose the queue or the cursor
+			h.reopens = &open
+		}
 		opened.OpenResult = h.opened(ss.catalog.name)
 		opened.ReadAhead = h.input != 0 && h.object.def.Str("DEFREADA") == "YES"
 		c.ok(fx, tag, opened)

@@ -152,7 +152,7 @@ func (cs *commands) change(fx *Effects, old, o *object.Object, force bool) mqsc.
 		return failed("AMQ8148E")
 	}
 	for _, h := range affected {
-		h.changed = true
+		cs.sessions.invalidate(fx, h)
 	}
 	o.SetTimes(fx.now, time.Time{})
 	switch {

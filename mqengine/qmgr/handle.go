@@ -30,7 +30,8 @@ type handle struct {
 	// The handle's group position for each kind of call.
 	putting, getting, browsing groupPosition
 
-	wasInhibited bool // the last get has met GET(DISABLED)
+	wasInhibited bool     // the last get has met GET(DISABLED)
+	reopens      *OpenReq // opens an AMQP link's queue again once the handle has changed; nil for other handles
 }
 
 func (h *handle) has(option int32) bool { return h.options&option != 0 }

@@ -140,3 +140,36 @@ func TestFullBudget_LinksStay(t *testing.T) {
 		m.holds("IN", "short")
 	})
 }
+
+func TestAlterForce_LinksFollowTheAlias(t *testing.T) {
+	onCluster(t, func(t *testing.T, qm1, qm2 *member) {
+		qm1.mqsc("DEFINE QLOCAL(OLD)", "DEFINE QLOCAL(NEW)", "DEFINE QALIAS(FROM) TARGET(OLD)", "DEFINE QALIAS(TO) TARGET(OLD)")
+		p := qm1.peer()
+		p.reader("FROM")
+		link := p.sender("TO")
+		retarget := func(alias, target string) {
+			settle()
+			qm1.mqsc("ALTER QALIAS(" + alias + ") TARGET(" + target + ") FORCE")
+		}
+		retarget("FROM", "NEW")
+		retarget("TO", "NEW")
+		p.put(link, nil, "local")
+		pass(time.Second)
+		p.gets("local")
+		qm1.shows("QSTATUS(OLD)", "IPPROCS(0) OPPROCS(0)")
+
+		retarget("TO", "SYSTEM.ADMIN.COMMAND.QUEUE")
+		p.put(link, nil, "forbidden")
+		p.wantError(codec.TypeDisposition, codec.Unauthorized)
+		retarget("TO", "IN")
+		p.put(link, nil, "remote")
+		pass(time.Second)
+		qm2.holds("IN", "remote")
+		p.keepsItsLinks()
+
+		retarget("FROM", "SYSTEM.ADMIN.QMGR.EVENT")
+		p.answer(0, accepted)
+		p.wantError(codec.TypeDetach, codec.Unauthorized)
+		qm1.shows("QSTATUS(NEW)", "CURDEPTH(0) IPPROCS(0) UNCOM(NO)")
+	})
+}
