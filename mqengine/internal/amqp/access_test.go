@@ -106,7 +106,7 @@ func TestLogin_IsShownAndCarried(t *testing.T) {
 
 func TestLogin_EndsAfterTenSeconds(t *testing.T) {
 	onMember(t, func(t *testing.T, m *member) {
-		for _, sent := range []string{"A", codec.HeaderSASL, codec.HeaderAMQP, string(codec.Frame{}.Append([]byte(codec.HeaderAMQP)))} {
+		for _, sent := range []string{"A", codec.HeaderSASL} {
 			began, conn := time.Now(), m.dial()
 			must(io.WriteString(conn, sent))
 			must(io.ReadAll(conn))

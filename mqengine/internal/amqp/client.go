@@ -30,7 +30,6 @@ type client struct {
 }
 
 func newClient(s *Server, socket *socket, machine *protocol.Conn, login string) *client {
-	socket.patience = s.IdleTimeout
 	c := &client{
 		server: s, socket: socket, machine: machine, appl: describe(machine.Container(), login, socket.host()),
 		replies: replyQueue{wake: make(chan struct{}, 1)}, ports: map[protocol.SessionID]Port{},

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"slices"
 	"strings"
 	"syscall"
@@ -16,7 +17,7 @@ import (
 	"github.com/situationd/situationd/mqengine/internal/amqp/protocol"
 )
 
-// loginTimeout limits the time from the accept to the client's open.
+// loginTimeout limits the time from the accept to the end of the client's login.
 const loginTimeout = 10 * time.Second
 
 // The mechanisms and the outcomes of SASL.
@@ -29,45 +30,66 @@ const (
 	outcomeRefused = 1
 )
 
-// admit takes a client through TLS, its login and its open. It returns nil if the client is refused, and otherwise
-// counts the connection in the quota.
-func (s *Server) admit(ctx context.Context, raw net.Conn) *client {
-	defer context.AfterFunc(ctx, func() { raw.Close() })()
+// serveConnection takes a client through TLS, its login and its open, and then serves it. From its login on, the
+// connection counts in the quota and has the idle timeout, because Qpid JMS holds its open back until its first use.
+func (s *Server) serveConnection(ctx context.Context, n *newcomer, raw net.Conn) {
+	stopServerWatch := context.AfterFunc(ctx, func() { raw.Close() })
+	defer stopServerWatch()
+	stopLoginWatch := context.AfterFunc(n.ctx, func() { raw.Close() })
+	defer stopLoginWatch()
 	l := login{socket: newSocket(raw), checkPassword: s.CheckPassword}
+	err := l.run(n.ctx, s.TLS)
+	hasLoggedIn := err == nil && l.isSufficient()
+	isCounted := hasLoggedIn && s.Quota.Connections.Take(1)
+	if isCounted {
+		defer s.Quota.Connections.Give(1)
+		stopLoginWatch()
+		n.leave()
+		l.socket.patience = s.IdleTimeout
+	}
+	if err == nil {
+		err = l.exchangeHeaders()
+	}
 	machine := protocol.New(protocol.Config{QMgr: s.QMgr, IdleTimeout: s.IdleTimeout, Quota: s.Quota})
-	err := l.run(ctx, s.TLS)
 	if err == nil {
-		err = s.open(l.socket, machine)
+		err = s.open(l.socket, machine, isCounted)
 	}
 	if err == nil {
-		return newClient(s, l.socket, machine, l.user)
+		stopServerWatch() // the client sends its last frames first
+		newClient(s, l.socket, machine, l.user).serve(ctx)
+		return
 	}
-	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+	if !hasLoggedIn && errors.Is(n.ctx.Err(), context.DeadlineExceeded) {
 		err = fmt.Errorf("its login took more than %v", loginTimeout)
 	}
+	s.refuse(l.socket, err)
+}
+
+func (s *Server) refuse(socket *socket, err error) {
 	if !isHangUp(err) { // as by a load balancer's probe
-		s.Logf(logLogin, "An AMQP client at %s was refused: %s.", l.socket.host(), printable(err.Error(), maxLogText))
+		s.Logf(logLogin, "An AMQP client at %s was refused: %s.", socket.host(), printable(err.Error(), maxLogText))
 	}
-	defer l.socket.closeSoon().Stop()
-	l.socket.endWriting()
-	l.socket.discardInput()
-	return nil
+	defer socket.closeSoon().Stop()
+	socket.endWriting()
+	socket.discardInput()
 }
 
 func isHangUp(err error) bool {
-	return errors.Is(err, io.EOF) || errors.Is(err, net.ErrClosed) || errors.Is(err, syscall.ECONNRESET)
+	return errors.Is(err, io.EOF) || errors.Is(err, net.ErrClosed) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, context.Canceled)
 }
 
 // open passes the client's first frame to the machine, or sends the reason why not.
-func (s *Server) open(socket *socket, machine *protocol.Conn) (err error) {
+func (s *Server) open(socket *socket, machine *protocol.Conn, isCounted bool) (err error) {
 	var first codec.Frame
 	for first.Body == nil && err == nil {
 		first, err = socket.readFrame(codec.LayerAMQP)
 	}
-	if err == nil && !s.Quota.Connections.Take(1) {
+	switch {
+	case !isCounted: // Qpid JMS reports this only after its own open
 		err = codec.Errorf(codec.LimitExceeded, "too many connections: the listener may have %d", s.Quota.Connections.Limit)
-	}
-	if err == nil {
+	case errors.Is(err, os.ErrDeadlineExceeded):
+		err = codec.Errorf(codec.LimitExceeded, "the client has sent no open for %v after its login; with Qpid JMS, set jms.awaitClientID=false", s.IdleTimeout)
+	case err == nil:
 		machine.Receive(first)
 		return nil
 	}
@@ -89,21 +111,25 @@ type login struct {
 
 func (l *login) isSufficient() bool { return l.user != "" || l.checkPassword == nil }
 
+// run takes the client through TLS and SASL, if it uses those.
 func (l *login) run(ctx context.Context, config *tls.Config) error {
 	if config != nil {
 		if err := l.startTLS(config); err != nil {
 			return fmt.Errorf("TLS: %w", err)
 		}
 	}
-	header, err := l.socket.readHeader()
-	if err == nil && header == codec.HeaderSASL {
-		if err := l.authenticate(ctx); err != nil {
-			return err
-		}
-		header, err = l.socket.readHeader()
-	}
-	if err != nil {
+	header, err := l.socket.in.Peek(codec.HeaderSize)
+	if err != nil || string(header) != codec.HeaderSASL {
 		return err
+	}
+	_, _ = l.socket.in.Discard(codec.HeaderSize) // the bytes are there
+	return l.authenticate(ctx)
+}
+
+func (l *login) exchangeHeaders() error {
+	header, err := l.socket.readHeader()
+	if err != nil {
+		return fmt.Errorf("it sent no AMQP header: %w", err)
 	}
 	// A client with a wrong header gets the one that it should have sent.
 	want := codec.HeaderAMQP
@@ -156,6 +182,9 @@ func (l *login) authenticate(ctx context.Context) error {
 		err = fmt.Errorf("it chose the mechanism %.30q; use %s", mechanism, strings.Join(offered, " or "))
 	case mechanism == plain:
 		err = l.checkPlain(ctx, init.Next().Text())
+	}
+	if ctx.Err() != nil { // the password may be unchecked, and a refusal would end the client's retries
+		return ctx.Err()
 	}
 	if err != nil {
 		_ = l.send(codec.Composite(codec.TypeSASLOutcome, codec.Ubyte(outcomeRefused))) // err is the better error

@@ -68,12 +68,8 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 			login := waiting.enter(ctx)
 			clients.Go(func() {
 				defer raw.Close()
-				c := s.admit(login.ctx, raw)
-				waiting.leave(login)
-				if c != nil {
-					c.serve(ctx)
-					s.Quota.Connections.Give(1)
-				}
+				defer login.leave()
+				s.serveConnection(ctx, login, raw)
 			})
 		case ctx.Err() != nil:
 		case errors.Is(err, net.ErrClosed):
@@ -96,10 +92,11 @@ type newcomers struct {
 type newcomer struct {
 	ctx    context.Context
 	cancel context.CancelFunc
+	among  *newcomers
 }
 
 func (w *newcomers) enter(ctx context.Context) *newcomer {
-	n := new(newcomer)
+	n := &newcomer{among: w}
 	n.ctx, n.cancel = context.WithTimeout(ctx, loginTimeout)
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -111,8 +108,10 @@ func (w *newcomers) enter(ctx context.Context) *newcomer {
 	return n
 }
 
-func (w *newcomers) leave(n *newcomer) {
+// leave may be called twice.
+func (n *newcomer) leave() {
 	n.cancel()
+	w := n.among
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.list = slices.DeleteFunc(w.list, func(other *newcomer) bool { return other == n })
