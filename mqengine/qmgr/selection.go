@@ -1,10 +1,13 @@
 package qmgr
 
 import (
+	"bytes"
 	"encoding/binary"
 	"encoding/hex"
 	"math"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/situationd/situationd/mqengine/mqi"
 	sel "github.com/situationd/situationd/mqengine/selector"
@@ -163,10 +166,30 @@ func (msg *message) jmsField(name string) sel.Value {
 	case "JMSMessageID":
 		return textValue("ID:" + hex.EncodeToString(md.MsgId[:]))
 	case "JMSCorrelationID":
-		if md.CorrelId.IsZero() {
-			return sel.Value{}
+		return correlationValue(md.CorrelId)
+	case "JMSExpiration":
+		return wholeValue(msg.expiresAt)
+	case "JMSXDeliveryCount":
+		return wholeValue(int64(md.BackoutCount) + 1)
+	case "JMSRedelivered":
+		return sel.Value{Kind: sel.Bool, Bool: md.BackoutCount > 0}
+	case "JMSXUserID":
+		if md.UserIdentifier != "" {
+			return textValue(md.UserIdentifier)
 		}
-		return textValue("ID:" + hex.EncodeToString(md.CorrelId[:]))
 	}
 	return sel.Value{}
+}
+
+// correlationValue returns a CorrelId in hexadecimal, and also as the text that an AMQP reader sees, if it is one.
+func correlationValue(id mqi.MsgId) sel.Value {
+	if id.IsZero() {
+		return sel.Value{}
+	}
+	v := textValue("ID:" + hex.EncodeToString(id[:]))
+	text := bytes.TrimRight(id[:], "\x00")
+	if utf8.Valid(text) && !bytes.ContainsFunc(text, unicode.IsControl) {
+		v.Alias = string(text)
+	}
+	return v
 }

@@ -139,7 +139,7 @@ func (a inList) eval(src Source) Value {
 		return Value{}
 	}
 	for _, s := range a.list {
-		if v.Kind == String && v.Str == s {
+		if v.Kind == String && v.isSpelled(s) {
 			return truth(true).value()
 		}
 	}
@@ -151,5 +151,5 @@ func (l likeTest) eval(src Source) Value {
 	if v.Kind == Null || len(v.Str) > maxLike {
 		return Value{}
 	}
-	return truth(v.Kind == String && l.pat.matches(v.Str)).value()
+	return truth(v.Kind == String && v.hasSpelling(l.pat.matches)).value()
 }

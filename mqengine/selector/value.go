@@ -22,6 +22,17 @@ type Value struct {
 	Int   int64
 	Float float64
 	Str   string // String, and the raw bytes of Bytes
+	// Alias is a second spelling of a String, or blank. A condition finds the value under either.
+	Alias string
+}
+
+// hasSpelling reports whether a spelling of a String or of Bytes passes the test.
+func (v Value) hasSpelling(test func(string) bool) bool {
+	return test(v.Str) || v.Alias != "" && test(v.Alias)
+}
+
+func (v Value) isSpelled(text string) bool {
+	return v.hasSpelling(func(own string) bool { return own == text })
 }
 
 // Source provides the properties of one message.
@@ -100,6 +111,6 @@ func equal(a, b Value) (same, ok bool) {
 	case a.Kind == Bool:
 		return a.Bool == b.Bool, true
 	default:
-		return a.Str == b.Str, true
+		return a.hasSpelling(b.isSpelled), true
 	}
 }

@@ -116,6 +116,11 @@ func (s *sections) mqProperties(form bodyForm) (props []mqi.Property, err *codec
 			props = append(props, mqi.Property{Name: f.name, Type: 's', Value: jmsText(v)})
 		}
 	}
+	if v := s.fields[fieldGroupSequence]; v != nil {
+		if p, ok := toProperty(nameGroupSequence, v); ok {
+			props = append(props, p)
+		}
+	}
 	_, application := s.application.Described()
 	count := 0
 	for key, value := range application.Pairs() {

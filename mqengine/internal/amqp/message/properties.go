@@ -20,6 +20,7 @@ const (
 	nameCorrelationID = "JMSCorrelationID"
 	nameSubject       = "JMSType"
 	nameGroupID       = "JMSXGroupID"
+	nameGroupSequence = "JMSXGroupSeq"
 )
 
 // idPrefix starts the text of one of MQ's ids, as in JMS and REST.
