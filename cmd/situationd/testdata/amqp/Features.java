@@ -196,7 +196,7 @@ public class Features extends Kinds {
             send("a");
             expect(owner.connection.createSession().createConsumer(temporary), "a");
         }
-        refused(InvalidDestinationException.class, "2085", () -> send("b"));
+        refused(InvalidDestinationException.class, "2085", () -> auto.createConsumer(queue));
     }
 
     void checkPriority() throws Exception {
