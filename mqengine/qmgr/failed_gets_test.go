@@ -45,3 +45,20 @@ func TestMove_KeepsTheMessageOfAFailedGet(t *testing.T) {
 		})
 	}
 }
+
+func TestMove_FailedMessage_IsASuspectAfterARestart(t *testing.T) {
+	t.Parallel()
+	w, qm2, _ := stranded(t, 5, "PUT(DISABLED)")
+	h := qm2.mustOpen("DCQ1", in|mqi.MQOO_BROWSE)
+	qm2.call(GetReq{Handle: h, GMO: mqi.GMO{Options: mqi.MQGMO_SYNCPOINT, MaxLength: -1}})
+	qm2.call(BackReq{})
+	qm2.call(GetReq{Handle: h, GMO: mqi.GMO{Options: mqi.MQGMO_BROWSE_FIRST, MaxLength: -1}})
+	check(t, "failed", qm2.move(MoveReq{KeepBackedOut: true, DryRun: true}).KeptFailed, 1)
+
+	qm2.crash()
+	qm2.start()
+	qm2.connect()
+	w.pass(time.Minute)
+	res := qm2.move(MoveReq{KeepBackedOut: true})
+	check(t, "kept and failed after a restart", [2]int{res.KeptBackedOut, res.KeptFailed}, [2]int{1, 0})
+}

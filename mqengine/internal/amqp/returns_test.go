@@ -111,6 +111,10 @@ func TestReturns_Classes(t *testing.T) {
 		"a disabled queue":         {"0 1 2", forwardDespite("ALTER QLOCAL(OUT) PUT(DISABLED)")},
 		"MAXUMSGS":                 {"0:suspect 1 2", forwardDespite("ALTER QMGR MAXUMSGS(2)")},
 		"a result that is too big": {"0:suspect 1 2", forwardDespite("ALTER QLOCAL(OUT) MAXMSGL(1)")},
+		"full memory": {"0 1 2", func(m *member) {
+			check(m.qm.Put(m.t.Context(), "OUT", make([]byte, 1<<20)))
+			forwardDespite("ALTER QMGR CUSTOM('NPMEMORY(1)')")(m)
+		}},
 
 		"rolled back, then declares": {"0:failed 1 2", func(m *member) { p := m.jms(); p.rollBack(p.working()); p.declare(); p.closes() }},
 		"modified, then accepts": {"0:failed", func(m *member) {

@@ -84,6 +84,9 @@ func (a *Assessment) describeReason() string {
 	case Triggered:
 		return "the queue is triggered, so it needs no reader"
 	case SlowReader:
+		if a.Latest.hasReturningBacklog() {
+			return "the reader keeps returning messages: the oldest has waited " + age
+		}
 		return "the reader does not keep up: the oldest message has waited " + age
 	case SeldomPoll:
 		return fmt.Sprintf("the reader polls only about every %s: the oldest message has waited %s", yamlfile.FormatDuration(a.Habit.Period), age)
