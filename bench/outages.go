@@ -30,6 +30,8 @@ type outageContender struct {
 	protect     []string // flags of `protect`; without any, no daemon runs
 	// targets limit the longest wait by fault, apart from the messages that the reader holds.
 	targets map[string]time.Duration
+	// heldTargets limit the wait of those messages.
+	heldTargets map[string]time.Duration
 }
 
 func (c outageContender) String() string { return c.name }
@@ -37,11 +39,12 @@ func (c outageContender) String() string { return c.name }
 func outageContenders() []outageContender {
 	moving := waitTargets(32*time.Second, 36*time.Second)
 	toIdle := waitTargets(7*time.Second, 12*time.Second)
+	inHand := map[string]time.Duration{"killed": 9 * time.Second, "frozen": 14 * time.Second, "blocked": 14 * time.Second}
 	return []outageContender{
 		{name: "no-watchdog"},
 		{name: "protect", protect: []string{"--move"}, targets: moving},
 		{name: "to-idle", protect: []string{"--move", "--to-idle"}, targets: toIdle},
-		{name: "recipe", protect: []string{"--move", "--to-idle", "--backed-out-once"}, disconnects: true, targets: toIdle},
+		{name: "recipe", protect: []string{"--move", "--to-idle", "--backed-out-once"}, disconnects: true, targets: toIdle, heldTargets: inHand},
 		{name: "artemis", isArtemis: true},
 		{name: "artemis-kill", isArtemis: true, disconnects: true},
 		{name: "artemis-tuned", isArtemis: true, isTuned: true},

@@ -30,15 +30,15 @@ const (
 	queuesFile  = "queues.mqsc"
 )
 
-// recipeRules disconnects hung readers, as the manual's recipe does.
+// recipeRules disconnects hung readers, as the manual's recipe does. Its times suit jobs of at most 2 s.
 const recipeRules = `version: 3
 situations:
   - name: HungReader
     watch: {queue: "WORK.*"}
-    formula: UNCOM > 0 and IPPROCS > 0 and LGETAGE > 10
-    recovery: IPPROCS > 0 and (UNCOM == 0 or LGETAGE <= 10)
-    sample: 2s
-    actions: [{stop_connection: {idle: 10s}}]
+    formula: UNCOM > 0 and IPPROCS > 0 and LGETAGE > 5
+    recovery: IPPROCS > 0 and (UNCOM == 0 or LGETAGE <= 5)
+    sample: 1s
+    actions: [{stop_connection: {idle: 5s}}]
 `
 
 // outageCluster is one contender's three brokers with their clients.

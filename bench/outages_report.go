@@ -36,9 +36,12 @@ func (c outageContender) misses(f fault, o outcome) (list []string) {
 		check(o.others.longest <= limit, "at most "+formatWait(limit))
 		check(o.others.stuck == 0, "only held messages stay")
 	}
+	if limit, ok := c.heldTargets[f.name]; ok {
+		check(o.held.longest <= limit, "at most "+formatHeldWait(limit))
+	}
 	if c.disconnects {
 		check(o.stuck == 0, "none stays")
-		check(max(o.held.longest, o.others.longest) <= lateAfter, "none late")
+		check(o.others.longest <= lateAfter, "none late")
 		if keepsWorking := f.holds == 0; keepsWorking {
 			check(o.twice == 0, "no work twice")
 		}
@@ -47,6 +50,8 @@ func (c outageContender) misses(f fault, o outcome) (list []string) {
 }
 
 func formatWait(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
+
+func formatHeldWait(d time.Duration) string { return formatWait(d) + " in hand" }
 
 func (o outcome) summary() string {
 	if !o.isValid {
@@ -63,10 +68,14 @@ func (c outageContender) verdict(f fault, o outcome) (string, bool) {
 	if misses := c.misses(f, o); len(misses) > 0 {
 		return "MISSED: " + strings.Join(misses, "; "), false
 	}
+	text := ""
 	if limit, ok := c.targets[f.name]; ok {
-		return "met: " + formatWait(limit), true
+		text = "met: " + formatWait(limit)
 	}
-	return "", true
+	if limit, ok := c.heldTargets[f.name]; ok {
+		text += "; " + formatHeldWait(limit)
+	}
+	return text, true
 }
 
 func (o outcome) heldText() string {

@@ -60,6 +60,7 @@ func TestFrozenHostHasItsOwnCluster(t *testing.T) {
 
 func TestOutageTargets(t *testing.T) {
 	stuckInHand := outcome{held: waits{count: 1, stuck: 1}, stuck: 1}
+	heldFor := func(d time.Duration) outcome { return outcome{held: waits{count: 1, longest: d}} }
 	for _, test := range []struct {
 		contender, fault string
 		cell             outcome
@@ -72,7 +73,15 @@ func TestOutageTargets(t *testing.T) {
 		{"protect", "killed", outcome{others: waits{stuck: 1}}, "only held messages stay"},
 		{"protect", "killed", stuckInHand, ""},
 		{"recipe", "killed", stuckInHand, "none stays"},
-		{"recipe", "blocked", outcome{held: waits{longest: 61 * time.Second}, twice: 1}, "none late"},
+		{"protect", "killed", heldFor(time.Minute), ""},
+		{"recipe", "killed", heldFor(9 * time.Second), ""},
+		{"recipe", "killed", heldFor(9100 * time.Millisecond), "at most 9.0 s in hand"},
+		{"recipe", "frozen", heldFor(14100 * time.Millisecond), "at most 14.0 s in hand"},
+		{"recipe", "blocked", heldFor(14100 * time.Millisecond), "at most 14.0 s in hand"},
+		{"recipe", "blocked", outcome{held: waits{longest: 14 * time.Second}, twice: 1}, ""},
+		{"recipe", "blocked", outcome{others: waits{longest: 8 * time.Second}}, "at most 7.0 s"},
+		{"recipe", "healthy", outcome{others: waits{longest: 61 * time.Second}}, "none late"},
+		{"recipe", "healthy", outcome{twice: 1}, "no work twice"},
 		{"recipe", "slow", outcome{twice: 1}, "no work twice"},
 		{"recipe", "host", outcome{stuck: 10, late: 10, others: waits{stuck: 10, longest: 10 * time.Second}}, ""},
 		{"no-watchdog", "host", outcome{stuck: 11}, "at most 10 stay"},
