@@ -30,7 +30,7 @@ type alertKey struct{ name, queue string }
 
 // alertCounts counts the alerts about queues, each when it begins to fire.
 type alertCounts struct {
-	Pages      int `json:"pages"`       // MessagesLate
+	Pages      int `json:"pages"`       // MessagesLate and noReaderRule
 	FalsePages int `json:"false_pages"` // pages without a late message
 	Warnings   int `json:"warnings"`    // all other alerts
 }
@@ -83,7 +83,7 @@ func (l *ledger) alerted(name, qmgr string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.readerCounts.addAlert(name, qmgr)
-	if name != notify.AlertLate {
+	if name != notify.AlertLate && name != noReaderRule {
 		l.alerts.Warnings++
 		return
 	}

@@ -41,7 +41,11 @@ type difference struct{ host, statement string }
 // audit runs until ctx ends.
 func (p *play) audit(ctx context.Context) {
 	a := &auditor{play: p, emptyAt: map[*reader]time.Time{}}
-	for pause(ctx, sampleInterval) {
+	gap := sampleInterval
+	if p.site.embedded { // its samples take no time, so an audit at the same instant would see half of one
+		gap -= time.Millisecond
+	}
+	for ; pause(ctx, gap); gap = sampleInterval {
 		a.before, a.now = a.now, map[difference]int{}
 		a.compareAll(context.WithoutCancel(ctx))
 	}

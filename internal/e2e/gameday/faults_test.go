@@ -148,8 +148,12 @@ func (p *play) redeploy(in *instance) {
 // putLocally calls put n times with the first queue of an instance open for output.
 func (p *play) putLocally(in *instance, n int, put func(mqengine.Conn, mqengine.Handle)) {
 	home := p.home(in)
+	od := mqi.OD{ObjectName: p.site.base(0)}
+	if !p.site.embedded { // the engine's own move leaves a message that names its queue manager
+		od.ObjectQMgrName = home.name
+	}
 	p.check(home.session(p.ctx, "batch", func(conn mqengine.Conn) error {
-		h, _, err := conn.Open(p.ctx, mqi.OD{ObjectName: p.site.base(0), ObjectQMgrName: home.name}, mqi.MQOO_OUTPUT)
+		h, _, err := conn.Open(p.ctx, od, mqi.MQOO_OUTPUT)
 		for i := 0; i < n && err == nil; i++ {
 			put(conn, h)
 		}

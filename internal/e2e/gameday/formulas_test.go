@@ -5,7 +5,6 @@ import (
 	"os"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -17,18 +16,25 @@ const exampleRank = 5
 
 var formulaRules = []*contender{togglePut, toggleRank}
 
-// exampleRule returns one rule of examples/rules.yaml, for the queues of a site.
-func exampleRule(name, queue string) func(site) (string, error) {
+// noReaderRule is the rule of examples/rules.yaml that pages for its formulas. Its alert has the same name.
+const noReaderRule = "NoReader"
+
+// exampleRule returns one formula of examples/rules.yaml and noReaderRule, for the queues of a site.
+func exampleRule(formula string) func(site) (string, error) {
 	return func(site) (string, error) {
 		text, err := os.ReadFile("../../../examples/rules.yaml")
 		if err != nil {
 			return "", err
 		}
-		rule := regexp.MustCompile(`  - name: ` + name + `\n(    .*\n)+`).Find(text)
-		if rule == nil {
-			return "", fmt.Errorf("examples/rules.yaml has no rule %s", name)
+		rules := "version: 3\nsituations:\n"
+		for _, name := range []string{formula, noReaderRule} {
+			rule := regexp.MustCompile(`  - name: ` + name + `\n(    .*\n)+`).Find(text)
+			if rule == nil {
+				return "", fmt.Errorf("examples/rules.yaml has no rule %s", name)
+			}
+			rules += string(rule)
 		}
-		return "version: 3\nsituations:\n" + strings.Replace(string(rule), queue, `"PAY.*"`, 1), nil
+		return regexp.MustCompile(`watch: .*`).ReplaceAllString(rules, `watch: {queue: "PAY.*", cluster: C1}`), nil
 	}
 }
 
@@ -68,7 +74,7 @@ var formulaOutages = playedBy(formulaRules, []*outage{
 
 // formulaTarget limits a play of formulaRules. A zero field sets no limit.
 type formulaTarget struct {
-	longestWait float64 // in seconds
+	longestWait float64 // in seconds, without the backed-out requests, which a formula leaves
 	alters      int
 }
 
@@ -77,15 +83,37 @@ var formulaTargets = map[string]formulaTarget{
 	"1a": {longestWait: 5}, "5a": {longestWait: 5}, "5b": {longestWait: 6}, "92a": {longestWait: 9}, "92b": {longestWait: 9},
 	"93a": {alters: 196}, "93b": {alters: 180}, "93c": {alters: 142}, "93d": {alters: 134},
 	"93e": {alters: 136}, "93f": {alters: 34}, "93g": {alters: 104}, "94": {longestWait: 35},
+	"16": {longestWait: 5}, "44a": {longestWait: 5}, "44b": {longestWait: 5}, "44c": {longestWait: 5}, "44d": {longestWait: 5}, "44e": {longestWait: 5},
 }
 
 func (f formulaTarget) misses(r *result) (out missList) {
-	out.addIf(f.longestWait > 0 && r.LongestWait > f.longestWait, quick, "%.1f s, allowed %.1f s", r.LongestWait, f.longestWait)
+	longest := r.withoutBackedOut().LongestWait
+	out.addIf(f.longestWait > 0 && longest > f.longestWait, quick, "%.1f s, allowed %.1f s", longest, f.longestWait)
 	out.addIf(f.alters > 0 && r.Alters > f.alters, leftAlone, "%d ALTERs, allowed %d", r.Alters, f.alters)
 	out.addIf(r.FailedPuts > 0, noDamage, "%d failed puts", r.FailedPuts)
+	out.addIf(r.PoisonHops > 0, noDamage, "the poison message moved %d times, and ended %d readers", r.PoisonHops, r.DeadReaders)
+	out.addIf(r.DeadReaders > 0 && r.Pages == 0, paged, "a poison message ended a reader, and no page came")
 	out.addIf(r.LostOrTwice > 0, nothingLost, "%d requests lost or read twice", r.LostOrTwice)
 	out.addIf(r.NeedPerson > 0, restored, "%d instances with a reader are still lowered after %v", r.NeedPerson, quietTime)
 	return out
+}
+
+func TestFormulas_Targets(t *testing.T) {
+	page := alertCounts{Pages: 1}
+	for name, c := range map[string]struct {
+		result result
+		want   []target
+	}{
+		"the poison stays":  {result{DeadReaders: 1, alertCounts: page}, nil},
+		"it moves":          {result{DeadReaders: 2, PoisonHops: 1, alertCounts: page}, []target{noDamage}},
+		"it causes no page": {result{DeadReaders: 1}, []target{paged}},
+		"a request in hand": {result{LongestWait: 60, NotBackedOut: &waitFigures{LongestWait: 5}}, nil},
+		"another request":   {result{LongestWait: 60, NotBackedOut: &waitFigures{LongestWait: 5.1}}, []target{quick}},
+	} {
+		if got := (formulaTarget{longestWait: 5}).misses(&c.result); !slices.Equal(targetsOf(got), c.want) {
+			t.Errorf("%s: missed %v, want %v", name, got, c.want)
+		}
+	}
 }
 
 // The soak plays the other outages of formulaTargets.

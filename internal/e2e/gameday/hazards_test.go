@@ -1,6 +1,9 @@
 package gameday
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // poison puts a message that kills each reader that gets it. All readers are started again after each pause, and
 // the message is harmless after the last.
@@ -75,9 +78,14 @@ var hazards = playedBy(productionEntrants, []*outage{
 			p.setReaders(steady, p.instances...)
 		},
 	},
-	// The queues have BOTHRESH(0), so no threshold stops the poison. The last two outlast limits.ledger_ttl.
-	{id: "44a", name: "a message kills its reader; two instances", alsoInGate: withOnce, script: poison(1, outageTime)},
+})
+
+// poisonOutages have queues with BOTHRESH(0), so no threshold stops the poison. 44c and 44d outlast limits.ledger_ttl.
+var poisonOutages = playedBy(slices.Concat(productionEntrants, formulaRules), []*outage{
+	{id: "44a", name: "a message kills its reader; two instances", alsoInGate: []*contender{backedOutOnce, togglePut}, script: poison(1, outageTime)},
 	{id: "44b", name: "the same with three instances", site: site{instances: 3}, script: poison(1, outageTime)},
 	{id: "44c", name: "two instances, whose readers restart every 100 s", script: poison(9, 100*time.Second)},
 	{id: "44d", name: "three instances, whose readers restart every 100 s", alsoInGate: withOnce, site: site{instances: 3}, script: poison(9, 100*time.Second)},
+	// The dying reader backs out and disconnects in order, as clean-up code does. The engine must still suspect the message.
+	{id: "44e", name: "two instances on the embedded cluster", alsoInGate: []*contender{toggleRank}, site: site{embedded: true}, script: poison(1, outageTime)},
 })

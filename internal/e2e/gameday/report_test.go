@@ -138,8 +138,8 @@ var contenderMeanings = map[*contender]string{
 	toIdle:        "the rule of protect with `to_idle: true`",
 	backedOutOnce: "the rule of protect, plus `backed_out: once`",
 	byPut:         "the real daemon with `by: put` and `redistribute: true`",
-	togglePut:     "the real daemon with TogglePut of examples/rules.yaml",
-	toggleRank:    "the real daemon with ToggleRank of examples/rules.yaml",
+	togglePut:     "the real daemon with TogglePut and NoReader of examples/rules.yaml",
+	toggleRank:    "the real daemon with ToggleRank and NoReader of examples/rules.yaml",
 	ideal:         "a model that knows every reader's health, and acts within a second",
 	sharedQueue:   "all readers read one queue, so no request waits while a reader is free",
 }
