@@ -93,6 +93,7 @@ func (f formulaTarget) misses(r *result) (out missList) {
 	out.addIf(r.FailedPuts > 0, noDamage, "%d failed puts", r.FailedPuts)
 	out.addIf(r.PoisonHops > 0, noDamage, "the poison message moved %d times, and ended %d readers", r.PoisonHops, r.DeadReaders)
 	out.addIf(r.DeadReaders > 0 && r.Pages == 0, paged, "a poison message ended a reader, and no page came")
+	out.addIf(r.Unpaged == unexplained, paged, "requests were late, and no page came")
 	out.addIf(r.LostOrTwice > 0, nothingLost, "%d requests lost or read twice", r.LostOrTwice)
 	out.addIf(r.NeedPerson > 0, restored, "%d instances with a reader are still lowered after %v", r.NeedPerson, quietTime)
 	return out
@@ -107,6 +108,7 @@ func TestFormulas_Targets(t *testing.T) {
 		"the poison stays":  {result{DeadReaders: 1, alertCounts: page}, nil},
 		"it moves":          {result{DeadReaders: 2, PoisonHops: 1, alertCounts: page}, []target{noDamage}},
 		"it causes no page": {result{DeadReaders: 1}, []target{paged}},
+		"late, and no page": {result{Unpaged: unexplained}, []target{paged}},
 		"a request in hand": {result{LongestWait: 60, NotBackedOut: &waitFigures{LongestWait: 5}}, nil},
 		"another request":   {result{LongestWait: 60, NotBackedOut: &waitFigures{LongestWait: 5.1}}, []target{quick}},
 	} {
