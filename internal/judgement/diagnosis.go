@@ -27,7 +27,7 @@ func (j *Judgement) diagnosisOf(it *Item) *diagnosis {
 // diagnose describes the fault of an item, its state now, and the obstacles.
 func diagnose(j *Judgement, it *Item) *diagnosis {
 	s := bareSymptom(it, levelOf(j, it))
-	if it.IsCustom() {
+	if it.IsCustom() && !it.suspectLoops {
 		describeCustom(j, it, &s)
 	}
 	if it.isOfReaders() {

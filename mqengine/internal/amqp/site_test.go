@@ -80,7 +80,7 @@ func onCluster(t *testing.T, test func(t *testing.T, qm1, qm2 *member)) {
 	synctest.Test(t, func(t *testing.T) {
 		cluster := must(mqengine.NewCluster(t.Context(), "C", "QM1", "QM2"))
 		qm1, qm2 := listen(t, cluster.QMgr("QM1"), mqengine.AMQPOptions{}), listen(t, cluster.QMgr("QM2"), mqengine.AMQPOptions{})
-		qm1.mqsc("ALTER QMGR DEADQ(SYSTEM.DEAD.LETTER.QUEUE)")
+		qm1.mqsc("ALTER QMGR DEADQ(SYSTEM.DEAD.LETTER.QUEUE)", "DEFINE QLOCAL(MARK) CLUSTER(C)") // or Settle would not wait for QM1
 		qm2.mqsc("ALTER QMGR DEADQ(SYSTEM.DEAD.LETTER.QUEUE)", "DEFINE QLOCAL(IN) CLUSTER(C)")
 		check(cluster.Settle(t.Context()))
 		test(t, qm1, qm2)
