@@ -32,6 +32,9 @@ type Options struct {
 	NoListeners bool
 	// Workload is the order in which an instance of a cluster queue is chosen.
 	Workload workload.Order
+	// BalanceByQueue balances the messages of each cluster queue by themselves, where IBM MQ counts all messages of a
+	// channel together. A queue manager with a Folder keeps this setting at its later starts.
+	BalanceByQueue bool
 	// Logger receives the lines of the error log and messages about the process. Optional.
 	Logger hclog.Logger
 	// Store replaces the durable store in the folder. The queue manager closes it.

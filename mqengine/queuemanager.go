@@ -195,6 +195,7 @@ func (q *QueueManager) load(o Options) error {
 	q.machine = qmgr.New(qmgr.Config{
 		Name: o.Name, Order: o.Workload, StartTime: now, Listen: q.addr, ConnName: connName(q.addr), NewBody: q.numbers.next,
 		PID: os.Getpid(), Host: host, Creating: o.creating, NoListeners: o.NoListeners, ClusterDelay: o.ClusterDelay,
+		BalanceByQueue: settleBalance(o),
 	})
 	last, err := q.store.Load(restorer{q.machine})
 	if err != nil {

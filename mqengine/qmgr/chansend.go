@@ -437,7 +437,7 @@ func (s *sender) rebalanceOnReturn(before, after mqi.ChannelStatus) {
 	isUsable := after == mqi.MQCHS_RUNNING || after == mqi.MQCHS_INACTIVE
 	if s.wasDown && isUsable && s.def.Kind() == object.ClusSdr {
 		s.wasDown = false
-		s.ch.resolver.counters.Reset()
+		s.ch.resolver.balance.reset()
 	}
 }
 

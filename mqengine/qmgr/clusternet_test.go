@@ -46,6 +46,7 @@ type netNode struct {
 	up       bool
 	starts   int
 	delay    time.Duration // Config.ClusterDelay of the next start
+	byQueue  bool          // Config.BalanceByQueue of the next start
 	fx       Effects
 	bodies   map[store.BodyID][]byte
 	lastBody store.BodyID
@@ -122,7 +123,7 @@ func (n *netNode) start() {
 func (n *netNode) restore() {
 	n.starts++
 	n.up, n.bodies, n.replies, n.unsynced = true, map[store.BodyID][]byte{}, map[uint64]Reply{}, nil
-	n.m = New(Config{Name: n.name, Order: n.net.order, ClusterDelay: n.delay, StartTime: n.net.now, IDSeed: uint64(n.starts) << 32, NewBody: func() store.BodyID {
+	n.m = New(Config{Name: n.name, Order: n.net.order, ClusterDelay: n.delay, BalanceByQueue: n.byQueue, StartTime: n.net.now, IDSeed: uint64(n.starts) << 32, NewBody: func() store.BodyID {
 		n.lastBody++
 		return n.lastBody
 	}})

@@ -43,7 +43,7 @@ func (m *Machine) offer(fx *Effects, q *queue, msg *message) { m.sessions.offer(
 
 // workloadChanged runs after a change to any input of the workload algorithm.
 func (m *Machine) workloadChanged(fx *Effects) {
-	m.resolver.counters.Reset()
+	m.resolver.balance.reset()
 	m.channels.rerouteBlocked(fx.now)
 }
 

@@ -30,6 +30,9 @@ func (ss *sessions) notes(now time.Time, req *ExplainReq, d *destination, x *cho
 			out = append(out, fmt.Sprintf("warning: channel %s is %s; the message waits on %s until it runs", to.Channel, s, to.XmitQ.name))
 		}
 	}
+	if !ss.catalog.cfg.BalanceByQueue && len(shares(&x.trace, x.cands)) > 1 {
+		out = append(out, ss.catalog.name+" counts messages by channel, as IBM MQ does, so traffic to other queues can shift these shares")
+	}
 	if d.bind == bindOnOpen && req.QMgr == "" {
 		out = append(out, "bound on open: each handle keeps the instance that was chosen when it was opened")
 	}

@@ -42,8 +42,8 @@ type resolver struct {
 	// channelStatus returns the status of a sending channel.
 	channelStatus func(name string) mqi.ChannelStatus
 
-	counters *workload.Counters
-	cands    []workload.Candidate // reusable buffer for route
+	balance balance
+	cands   []workload.Candidate // reusable buffer for route
 }
 
 // resolving holds the parameters of one name resolution.

@@ -51,10 +51,10 @@ func (rq *routeRequest) choose(req *workload.Request, cands []workload.Candidate
 	return workload.Choose(req, cands, &rq.Choice.trace)
 }
 
-// count updates the workload counters for the chosen candidate, unless nothing will be put.
-func (rs *resolver) count(rq *routeRequest, c *workload.Candidate) {
+// count updates the workload counters for the chosen one of the candidates, unless nothing will be put.
+func (rs *resolver) count(rq *routeRequest, c *workload.Candidate, candidates int) {
 	if !rq.Peek && rq.Choice == nil {
-		rs.counters.Bump(c)
+		rs.balance.count(rq.Name, c, candidates)
 	}
 }
 
@@ -141,6 +141,7 @@ func (rs *resolver) choose(fx *Effects, rq *routeRequest) (routeResult, *queue) 
 	}
 	req := rs.workloadRequest(own, rq.FromCluster)
 	req.UseAny = req.UseAny || rq.Moving && own != nil && own.attr.target != ""
+	rs.balance.fill(rq.Name, &req, cands)
 	winner, reason := rq.choose(&req, cands)
 	chosen := &cands[max(winner, 0)]
 	shown := chosen // supplies the defaults: the local instance if there is one
@@ -164,7 +165,7 @@ func (rs *resolver) choose(fx *Effects, rq *routeRequest) (routeResult, *queue) 
 	case chosen.Local && prefersLocal(&req):
 		// Nothing was balanced. If this counted, the other instances would later get every message until they caught up.
 	default:
-		rs.count(rq, chosen)
+		rs.count(rq, chosen, len(cands))
 	}
 	if chosen.Local {
 		return routeResult{}, own
@@ -309,20 +310,17 @@ func (rs *resolver) localCandidate(now time.Time, q *queue) workload.Candidate {
 			c.Put = c.Put && rec.Workload.Put
 		}
 	}
-	rs.counters.Fill(&c)
 	return c
 }
 
 // candidate returns the candidate for a remote instance and one channel to it.
 func (rs *resolver) candidate(rec, host *repository.Record) workload.Candidate {
-	c := workload.Candidate{
+	return workload.Candidate{
 		QMgr: rec.QMgr, QMID: rec.QMID, Cluster: rec.Cluster, Channel: host.Name, Alias: rec.QMgrAlias(),
 		Put: rec.Workload.Put, Suspended: host.Suspended, Status: rs.channelStatus(host.Name),
 		NetPrty: host.Workload.NetPriority, ChlRank: host.Workload.Rank, ChlPrty: host.Workload.Priority, ChlWght: host.Workload.Weight,
 		QRank: rec.Workload.Rank, QPrty: rec.Workload.Priority,
 	}
-	rs.counters.Fill(&c)
-	return c
 }
 
 // workloadRequest returns the inputs of the workload algorithm other than the candidates.

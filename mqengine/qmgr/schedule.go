@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/mqengine/repository"
-	"github.com/situationd/situationd/mqengine/workload"
 )
 
 // schedule tracks when clusterTick must next run for the repository and the channels.
@@ -31,7 +30,8 @@ func (m *Machine) clusterRecord(key string, value []byte) bool {
 // clusterStart runs once at the start, after all objects and messages are restored.
 func (m *Machine) clusterStart(fx *Effects) {
 	m.member.repo = repository.New(m.catalog.name, m.catalog.qmid)
-	m.resolver.counters, m.member.stale, m.member.lost = workload.NewCounters(), map[string]bool{}, map[string]bool{}
+	m.resolver.balance = newBalance(m.catalog.cfg.BalanceByQueue)
+	m.member.stale, m.member.lost = map[string]bool{}, map[string]bool{}
 	m.channels.init()
 	m.member.revision = 1
 	for _, r := range m.member.records {

@@ -83,6 +83,9 @@ func (v *view) choose(x *api.Explanation, v6 bool) {
 			x.Notes = append(x.Notes, "warning: the channel to "+name+" does not run; messages wait on the transmission queue until it does")
 		}
 	}
+	if len(x.Share) > 1 {
+		x.Notes = append(x.Notes, "IBM MQ counts messages by channel, so traffic to other queues can shift these shares")
+	}
 }
 
 func carries(s mqi.ChannelStatus) bool {

@@ -223,7 +223,7 @@ func (c *Cluster) Start(ctx context.Context, m *Member, logger hclog.Logger, rep
 	if err != nil {
 		return nil, err
 	}
-	o := mqengine.Options{Name: m.Name, Folder: folder, Listen: m.Listen, Logger: logger}
+	o := mqengine.Options{Name: m.Name, Folder: folder, Listen: m.Listen, Logger: logger, BalanceByQueue: true}
 	_, err = mqengine.Look(c.Data, m.Name)
 	switch {
 	case errors.Is(err, mqi.MQRC_Q_MGR_NAME_ERROR):
