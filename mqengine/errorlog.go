@@ -96,6 +96,7 @@ func (l *errorLog) writeLine(now time.Time, e qmgr.LogEntry) {
 
 // ensureOpen opens the file. It rotates the files first if n more bytes would not fit.
 func (l *errorLog) ensureOpen(n int) error {
+	l.followRotation()
 	if l.file != nil && l.size+int64(n) > errorLogMax {
 		if err := l.rotate(); err != nil {
 			return err
@@ -118,6 +119,21 @@ func (l *errorLog) ensureOpen(n int) error {
 	}
 	l.file, l.size = f, info.Size()
 	return nil
+}
+
+// followRotation closes the file if another program has renamed or removed it, and adopts its size after a truncation.
+func (l *errorLog) followRotation() {
+	if l.file == nil {
+		return
+	}
+	open, openErr := l.file.Stat()
+	named, namedErr := os.Stat(errorLogName(l.dir, 1))
+	if openErr == nil && namedErr == nil && os.SameFile(open, named) {
+		l.size = named.Size()
+		return
+	}
+	l.file.Close()
+	l.file = nil
 }
 
 func (l *errorLog) rotate() error {

@@ -24,6 +24,7 @@ func main() {
 		hangup := make(chan os.Signal, 1)
 		signal.Notify(hangup, syscall.SIGHUP)
 		env.Hangup = hangup
+		cmdutil.Outlive(syscall.SIGPIPE) // a closed log must end neither the daemon nor a queue manager that it hosts
 	}
 	os.Exit(cli.Run(context.Background(), os.Args, env))
 }

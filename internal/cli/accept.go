@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"os/signal"
 	"syscall"
 	"time"
@@ -63,7 +62,7 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 			if o.Reports, err = reportFolder(env, o.Config, o.Data, data); err != nil {
 				return err
 			}
-			defer outliveBrokenPipe()()
+			defer cmdutil.Outlive(syscall.SIGPIPE)() // Ctrl-C also ends a tee behind stdout, and the cleanup must still run
 			ctx, stop := untilSignalOrHangup(cmd.Context())
 			defer stop()
 			o.Progress = acceptProgress(ctx, env, format)
@@ -136,13 +135,6 @@ func untilSignalOrHangup(parent context.Context) (context.Context, func()) {
 		stop()
 		stopHangup()
 	}
-}
-
-// outliveBrokenPipe keeps a closed stdout from ending the program before its cleanup. Ctrl-C also ends a tee behind it.
-func outliveBrokenPipe() (stop func()) {
-	broken := make(chan os.Signal, 1)
-	signal.Notify(broken, syscall.SIGPIPE)
-	return func() { signal.Stop(broken) }
 }
 
 // acceptProgress returns the function that prints a step. An interrupted test has no JSON report, so its failures,

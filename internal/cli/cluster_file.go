@@ -7,6 +7,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -33,9 +34,7 @@ func openCluster(env *cmdutil.Env, name, data string) (*clusterfile.Cluster, err
 	}
 	file, problems := clusterfile.Parse(name, text)
 	if len(problems) > 0 {
-		if _, err := env.Stderr.Write(yamlfile.FormatText(problems)); err != nil {
-			return nil, cmdutil.Failedf("%w", err)
-		}
+		_, _ = env.Stderr.Write(yamlfile.FormatText(problems)) // a closed stderr must not prevent a start
 	}
 	if file == nil {
 		return nil, cmdutil.ExitSilently(cmdutil.ExitUsage)
@@ -92,6 +91,7 @@ func newClusterStartCommand(env *cmdutil.Env) *cobra.Command {
 	cmd.Flags().StringVar(&file, "file", "", "cluster file")
 	cmd.Flags().StringVar(&logLevel, "log", "warn", "log level on stderr: error, warn, info or debug")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		defer cmdutil.Outlive(syscall.SIGHUP, syscall.SIGPIPE)()
 		level := hclog.LevelFromString(logLevel)
 		if level == hclog.NoLevel {
 			return cmdutil.Usagef("cluster start: --log is error, warn, info or debug, not %q", logLevel)
@@ -170,7 +170,7 @@ func runMembers(ctx context.Context, env *cmdutil.Env, c *clusterfile.Cluster, m
 			endREST() // frees the port for the member's next start, while the others run on
 		})
 		if _, err := fmt.Fprintf(env.Stdout, "%s%sready %s %s\n", restLine, amqp.Line(), qm.Name(), qm.Addr()); err != nil {
-			return cmdutil.Failedf("cluster start: %w", err)
+			logger.Warn("cannot print the ready line", "qmgr", m.Name, "error", err)
 		}
 	}
 	if systemd := daemon.FromSystemd(); systemd != nil {

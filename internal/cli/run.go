@@ -84,9 +84,7 @@ func readDaemonFile(env *cmdutil.Env, file string, load func(string) (*config.Co
 		return nil, cmdutil.Usagef("%w", err)
 	}
 	if len(problems) > 0 {
-		if _, err := env.Stderr.Write(yamlfile.FormatText(problems)); err != nil {
-			return nil, cmdutil.Failedf("%w", err)
-		}
+		_, _ = env.Stderr.Write(yamlfile.FormatText(problems)) // a closed stderr must not prevent a start
 	}
 	if cfg == nil {
 		return nil, cmdutil.ExitSilently(cmdutil.ExitUsage)

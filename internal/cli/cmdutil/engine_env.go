@@ -174,6 +174,14 @@ func SignalExit(ctx context.Context) error {
 	return nil
 }
 
+// Outlive keeps the signals from ending the process until stop is called. It catches them, because child processes
+// would inherit an ignored signal. With SIGPIPE, a write to a closed stdout or stderr returns an error.
+func Outlive(signals ...os.Signal) (stop func()) {
+	unread := make(chan os.Signal, 1)
+	signal.Notify(unread, signals...)
+	return func() { signal.Stop(unread) }
+}
+
 // UntilSignal returns a context that ends on SIGINT or SIGTERM, with the signal as its cause.
 func UntilSignal(parent context.Context) (context.Context, func()) {
 	ctx, cancel := context.WithCancelCause(parent)
