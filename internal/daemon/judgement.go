@@ -11,6 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/util/walltime"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -35,7 +36,7 @@ type judge struct {
 func (j *judge) resume(sent []notify.SentAlert) {
 	for _, alert := range sent {
 		if alert.Labels["alertname"] == health.KindOf(health.RepositoryStale).Alert && alert.ResolvedAt.IsZero() {
-			j.noRepository.update(true, alert.StartsAt)
+			j.noRepository.update(true, walltime.Anchor(alert.StartsAt, time.Now()))
 		}
 	}
 	j.slowMu.Lock()
@@ -149,6 +150,7 @@ func (j *judge) factsWith(runner situations.Status, engine actions.Snapshot) jud
 	}
 	if f.Sample != nil {
 		f.NoRepositorySince = j.noRepository.update(f.LacksRepository(), now)
+		f.RepositoryErrors = d.checks.warnings.repositories.current()
 	}
 	return f
 }

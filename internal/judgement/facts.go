@@ -66,6 +66,8 @@ type Facts struct {
 	Queues []httpapi.Queue // every known instance, with its source and age
 	// NoRepositorySince is when LacksRepository became true.
 	NoRepositorySince time.Time
+	// RepositoryErrors lists the channels to full repositories that have a last error, while none is reached.
+	RepositoryErrors []xmitq.Sender
 	// Elsewhere lists the instances on other queue managers whose daemons report a problem that a person must fix.
 	Elsewhere []httpapi.Concern
 	// LastReader returns the application that last had a queue open for input, or nil. The field may be nil.

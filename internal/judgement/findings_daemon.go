@@ -54,8 +54,12 @@ func (f *finder) checkRepository() {
 	if !f.LacksRepository() {
 		return
 	}
-	const effect = "It still routes messages by its last known data. Until a repository is back, situationd lowers only priorities of queues."
+	cause, remedy := f.repositoryCause()
+	effect := "It still routes messages by its last known data. Until a repository is back, situationd lowers only priorities of queues." + cause
 	found := f.add(health.RepositoryStale, Plain(f.QMgr+" reaches no full repository. "+effect))
+	if remedy != nil {
+		found.next = remedy
+	}
 	if f.outlastsRestart(f.NoRepositorySince) {
 		f.alert(found, occasion{since: f.NoRepositorySince, detail: effect})
 	}

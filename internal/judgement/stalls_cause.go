@@ -3,6 +3,7 @@ package judgement
 import (
 	"cmp"
 
+	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -31,7 +32,8 @@ func (s *Stall) causeRemedy(qmgr string) Text {
 		return Text{Plain("Decide on the batch in doubt with RESOLVE CHANNEL on " + qmgr +
 			". The wrong choice loses or doubles messages, so read " + inDoubtSection + " first.")}
 	case e.ID == errorSequence:
-		return Text{Plain("Run REFRESH CLUSTER on the queue manager that was restored from a backup, " + member + " or " + qmgr + ".")}
+		return Text{Plain("Run REFRESH CLUSTER on the queue manager that was restored from a backup, " + member + " or " + qmgr +
+			". If a copy of one was started, end the copy and run it on the original.")}
 	case e.Reason == mqi.MQRC_MSG_TOO_BIG_FOR_CHANNEL:
 		raise := Code("ALTER CHANNEL('" + s.Channel + "') CHLTYPE(CLUSRCVR) MAXMSGL(104857600)")
 		return Text{Plain("Run "), raise, Plain(" on " + member + ".")}
@@ -45,4 +47,17 @@ func (s *Stall) causeRemedy(qmgr string) Text {
 		return Text{Plain("Correct the message's queue on " + member + ", or define a dead-letter queue there.")}
 	}
 	return nil
+}
+
+// repositoryCause returns the last error of a channel to a full repository, as a sentence with a leading blank. It prefers an
+// error that has a remedy of its own.
+func (f *Facts) repositoryCause() (cause string, remedy Text) {
+	for _, sender := range f.RepositoryErrors {
+		cause = " The last error of channel " + sender.Channel + " is " + sender.LastError.ID + ": " + sender.LastError.Text + "."
+		stall := Stall{Backlog: &xmitq.Backlog{Sender: sender}}
+		if remedy = stall.causeRemedy(f.QMgr); remedy != nil {
+			break
+		}
+	}
+	return cause, remedy
 }

@@ -28,6 +28,7 @@ type Memory struct {
 	mu      sync.Mutex
 	entries map[Key]*entry
 	sweptAt time.Time
+	ahead   map[Key]entry // see Past
 }
 
 // entry has its times in Unix seconds, because a large queue manager needs many entries.
