@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/walltime"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -28,7 +29,7 @@ func (s *Source) withMoveTimes(rows []situations.Row) []situations.Row {
 	rows = slices.Clone(rows)
 	for i := range rows {
 		if at, ok := last[rows[i].Base]; ok {
-			rows[i].Moved = at.UnixMilli()
+			rows[i].Moved = walltime.Anchor(at, time.Now()).UnixMilli()
 		}
 	}
 	return rows

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/walltime"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/situations"
@@ -108,6 +109,11 @@ func fillReturning(row *situations.Row, q *mqengine.QueueStatus, at time.Time) {
 	if from.OldestOther != 0 {
 		to.OtherAge = age(from.OldestOther)
 	}
+}
+
+// pastTime corrects a time of IBM MQ, in Unix milliseconds, that seems still to come.
+func (s *Source) pastTime(attribute, queue string, unixMilli int64) int64 {
+	return s.times.Past(walltime.Key{Attribute: attribute, Object: queue}, time.UnixMilli(unixMilli), time.Now()).UnixMilli()
 }
 
 func enabledOrDisabled(on bool) string {

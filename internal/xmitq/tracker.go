@@ -211,6 +211,7 @@ func (k *trackedQueue) follow(b, before *Backlog, unseenSince, now time.Time) []
 		delete(known, w.Queue)
 		allHaveLeft := before.Gap == NoGap && w.Since.After(last.Newest)
 		w.Since = earlier(w.Since, now)
+		last.Since = earlier(last.Since, now) // the clock may have been set back
 		switch {
 		case isKnown && last.Oldest == w.Oldest && b.IsBlocked():
 			w.Since = earlier(w.Since, last.Since)

@@ -134,6 +134,9 @@ func (m *Machine) RestoreMessage(queue uint32, seq uint64, header []byte) (store
 	}
 	msg.seq, msg.state = seq, msgAvailable
 	msg.stored, msg.bodyStored = true, msg.body.ID != 0
+	if started := m.catalog.cfg.StartTime.UnixMilli(); started > 0 {
+		msg.arrived = min(msg.arrived, started) // the clock may have been set back, and MSGAGE would stay 0
+	}
 	m.queues.seq = max(m.queues.seq, seq)
 	q := m.restore.queue(queue)
 	m.queues.insert(q, msg)
