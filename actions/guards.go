@@ -8,6 +8,7 @@ import (
 
 	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/internal/config/ruleversion"
+	"github.com/situationd/situationd/internal/util/walltime"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -152,7 +153,7 @@ func (v *sampleView) addSample(obs *situations.Observation) (restarted bool) {
 			at = obs.At
 		}
 		if at.After(v.graceFrom) {
-			v.graceFrom = at
+			v.graceFrom = walltime.Anchor(at, obs.At)
 		}
 	}
 	if last == nil {

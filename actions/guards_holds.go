@@ -139,7 +139,7 @@ func (h *personHolds) add(hold PersonHold) (PersonHold, error) {
 	if len(h.list) >= maxHolds {
 		return hold, ErrTooMany
 	}
-	h.noteNewName(hold.Queue, hold.Since)
+	h.noteNewName(hold.Queue, time.Now())
 	h.list, h.dirty = append(h.list, hold), true
 	return hold, nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/internal/statedb"
+	"github.com/situationd/situationd/internal/util/walltime"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -59,7 +60,7 @@ func (s *step) countFailure(e *executor, err error, interrupted bool) {
 func (en *entry) resumeRetry() {
 	f := en.failureOf(en.progress.Next)
 	if f != nil && !f.Final && f.Attempts > 0 && en.action() != nil {
-		en.retryAt = f.At.Add(backoff(en.action(), f.Attempts))
+		en.retryAt = walltime.Anchor(f.At, time.Now()).Add(backoff(en.action(), f.Attempts))
 	}
 }
 

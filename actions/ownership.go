@@ -65,7 +65,7 @@ func (o *ownership) commitClaims(s *step, applied []decide.Change) {
 
 // markRaised starts the dwell time of a target. The lock is held.
 func (o *ownership) markRaised(t Target, now time.Time) {
-	o.raisedAt[t] = now.UTC()
+	o.raisedAt[t] = now
 	o.unsavedRaisedAt[t] = true
 }
 
@@ -179,7 +179,7 @@ func (o *ownership) flush(u *Update) {
 	if len(o.unsavedRaisedAt) > 0 {
 		u.Raised = make(map[Target]time.Time, len(o.unsavedRaisedAt))
 		for t := range o.unsavedRaisedAt {
-			u.Raised[t] = o.raisedAt[t]
+			u.Raised[t] = o.raisedAt[t].UTC()
 		}
 		clear(o.unsavedRaisedAt)
 	}

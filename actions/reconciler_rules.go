@@ -164,7 +164,9 @@ func (e *reconciler) askToRedo(tg *target, claims []*Claim) (accepted bool) {
 func (e *reconciler) isAutomated(tg *target, cl *Claim, obs *situations.Observation) bool {
 	restarted := obs.Started.After(tg.comparedAt)
 	for _, h := range cl.Holders {
-		restarted = restarted && obs.Started.After(h.Since) // a restart cannot have undone a value that was set after it
+		// A restart cannot have undone a value that was set after it. A clock that was set back hides the order.
+		mayBeEarlier := obs.Started.After(h.Since) || h.Since.After(time.Now())
+		restarted = restarted && mayBeEarlier
 	}
 	return restarted || e.guards.changedByAutomation[tg.Queue]
 }

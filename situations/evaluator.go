@@ -256,6 +256,9 @@ func (ev *evaluator) addExpectedItems() {
 	}
 }
 
+// cronRestLimit is the number of times of a cron line, up to the awaited one, from which the schedule starts again.
+const cronRestLimit = 3
+
 // markDue marks the situations that are due, and reports whether there are any. A cron line's time is skipped if it
 // is more than maxDelay ago, as after a jump of the clock.
 func (ev *evaluator) markDue(now time.Time, maxDelay time.Duration) bool {
@@ -263,6 +266,10 @@ func (ev *evaluator) markDue(now time.Time, maxDelay time.Duration) bool {
 	for _, s := range ev.live {
 		if s.Schedule.Cron != "" && now.Sub(s.nextDue) > maxDelay {
 			s.nextDue = s.Schedule.Next(now.Add(-maxDelay), ev.anchor)
+		}
+		// A clock that is set back repeats no time of a cron line, unless the rule would rest for several of them.
+		if s.Schedule.Cron != "" && rule.CountDue(&s.Schedule, now, s.nextDue, ev.anchor, cronRestLimit) == cronRestLimit {
+			s.nextDue = s.Schedule.Next(now, ev.anchor)
 		}
 		s.due = !s.nextDue.IsZero() && !s.nextDue.After(now)
 		if s.due {

@@ -3,6 +3,7 @@ package situations
 import (
 	"fmt"
 	"math"
+	"time"
 
 	"github.com/situationd/situationd/situations/internal/service"
 )
@@ -34,6 +35,16 @@ func (s *State) dropSenselessValues() (dropped []string) {
 	checkCount("failed trials", &s.outage.Trial.Failures, service.MaxDoublings)
 	checkCount("messages at the start of the trial", &s.outage.Trial.Waiting, math.MaxInt)
 	return dropped
+}
+
+// limitTimes moves the times that seem still to come to now. The clock was set back, and the item's waits would
+// otherwise last until it has caught up.
+func (s *State) limitTimes(now time.Time) {
+	for _, at := range [...]*time.Time{&s.Opened, &s.LastActed, &s.relapses.RestoredAt, &s.restarts.LastAt} {
+		if at.After(now) {
+			*at = now.Round(0)
+		}
+	}
 }
 
 // loadState decodes a record without its senseless values. The next tick stores a repaired state, so that only one

@@ -393,12 +393,13 @@ func (t *tickRun) runStateMachine(sl *slot, it *item, v Verdict, row *Row) {
 			in.samplesDue = min(in.samplesDue, int(t.at.Sub(before.LastGood)/settings.interval))
 		}
 	}
-	var after State
+	after := before
+	after.limitTimes(t.now)
 	var result stepResult
 	if s.isIdleSituation() {
-		after, result = t.nextIdleState(it, &settings, &before, in, row)
+		after, result = t.nextIdleState(it, &settings, &after, in, row)
 	} else {
-		after, result = nextState(&settings, before, in)
+		after, result = nextState(&settings, after, in)
 	}
 	hasValues := v != Unknown && row != nil && !row.Absent
 	if s.traits.KnownSideDecides && hasValues {

@@ -70,7 +70,7 @@ type alerts struct {
 	itemLink func(situations.Key) string
 	// kick makes the notifier check the alerts now. It does nothing without a notifier.
 	kick      func()
-	standbyAt atomic.Int64 // when the daemon was last seen on standby, in Unix nanoseconds
+	standbyAt atomic.Pointer[time.Time] // when the daemon was last seen on standby
 
 	firingBlinds atomic.Pointer[[]notify.Alert] // see judgement.AlertFacts
 }
@@ -103,7 +103,7 @@ func (a *alerts) rememberBlinds(open []notify.Alert) {
 func (a *alerts) isPaused() bool {
 	isStandby := a.link.Standby()
 	if isStandby {
-		a.standbyAt.Store(time.Now().UnixNano())
+		a.standbyAt.Store(new(time.Now()))
 	}
 	return isStandby
 }
@@ -121,8 +121,8 @@ func (a *alerts) send(ctx context.Context, notifier *notify.Notifier) error {
 
 func (a *alerts) facts() *judgement.AlertFacts {
 	var standbyAt time.Time
-	if at := a.standbyAt.Load(); at != 0 {
-		standbyAt = time.Unix(0, at)
+	if at := a.standbyAt.Load(); at != nil {
+		standbyAt = *at
 	}
 	f := &judgement.AlertFacts{StandbyAt: standbyAt, Open: a.runner.Alerts(), Failing: a.engine.Failing()}
 	if firing := a.firingBlinds.Load(); firing != nil {

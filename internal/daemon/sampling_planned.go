@@ -71,12 +71,16 @@ func (s *plannedSource) Sample(ctx context.Context) (*situations.Observation, er
 
 func (s *plannedSource) updateQuietTime(drain *actions.Drain, answers bool, now time.Time) {
 	until := s.quietUntil
-	if until.Before(drain.Since) { // it belongs to an earlier drain
+	if until.Before(drain.Since) && !drain.Since.After(now) { // it belongs to an earlier drain
 		until = drain.Since.Add(peers.PlannedStopLimit)
+	}
+	latest := now.Add(peers.PlannedStopLimit + quietUntilStep)
+	if until.After(latest) { // the clock was set back
+		until = latest
 	}
 	switch {
 	case answers && until.Sub(now) < peers.PlannedStopLimit:
-		until = now.Add(peers.PlannedStopLimit + quietUntilStep)
+		until = latest
 	case !answers && now.Before(until) && s.leftMessages():
 		until = now
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/situationd/situationd/actions/notify"
 	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/walltime"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -46,7 +47,7 @@ func ResumeSlowSpell(sent []notify.SentAlert, now time.Time) SlowSpell {
 		isOfAllRules := alert.Labels["situation"] == ""
 		if isOfAllRules && alert.Labels[labelCause] == causeSlow && alert.ResolvedAt.IsZero() {
 			pages := alert.Labels["severity"] == health.KindOf(health.TooSlow).Severity()
-			return SlowSpell{since: alert.StartsAt, lastSlowAt: now, pages: pages}
+			return SlowSpell{since: walltime.Anchor(alert.StartsAt, now), lastSlowAt: now, pages: pages}
 		}
 	}
 	return SlowSpell{}

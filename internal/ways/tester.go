@@ -17,6 +17,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/atomicfile"
+	"github.com/situationd/situationd/internal/util/walltime"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -55,7 +56,10 @@ func New(dialer Dialer, file string, logger hclog.Logger) *Tester {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		logger.Warn("cannot read the results of the channel tests; situationd doctor repeats them", "file", file, "error", err)
 	}
-	maps.Copy(t.pings, stored)
+	for channel, ping := range stored {
+		ping.At = walltime.Anchor(ping.At, time.Now())
+		t.pings[channel] = ping
+	}
 	return t
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/program"
+	"github.com/situationd/situationd/internal/util/walltime"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -19,6 +20,16 @@ type Stored struct {
 	Holds   []decide.PersonHold
 	Tripped []Trip       // the tripped breakers
 	Out     []decide.Out // the lowered values
+}
+
+// AnchorTimes prepares the times that block actions, so that a clock that is set back cannot prolong the wait.
+func (s *Stored) AnchorTimes(now time.Time) {
+	for target, at := range s.Raised {
+		s.Raised[target] = walltime.Anchor(at, now)
+	}
+	for i, at := range s.Budget {
+		s.Budget[i] = walltime.Anchor(at, now)
+	}
 }
 
 // StoredIntent is an intent of the outbox with its progress.
