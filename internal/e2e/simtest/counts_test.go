@@ -14,6 +14,7 @@ type counts struct {
 	Reloads, BrokenReloads, PersonsChanges, PersonsKept          int
 	Deleted, Triggers, Holds, Releases, Reverts                  int
 	Cuts, QuietCuts, Suspensions, ChannelStops, ClockJumps       int
+	DaemonClocksBack, DaemonClocksForward                        int
 	PeersCut, AlertmanagersDown, AlertsSent, AlertsRefused       int
 	JournalsFull, Programs, Events                               int
 	HeldGrace, HeldJournal, HeldPerson, HeldMaintenance          int

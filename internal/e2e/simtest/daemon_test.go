@@ -48,6 +48,7 @@ func (h *host) startDaemon() {
 	w := h.w
 	h.lives++
 	d := &simDaemon{h: h, life: h.lives, data: h.data(h.lives), dead: make(chan struct{}), views: map[string][]view{}, drawn: map[string]int{}}
+	h.maybeJumpClock(d.data)
 	d.disk, d.moves = newDisk(d), newMoveTracker(d)
 	d.alive.Store(true)
 	cfg := config.Default()

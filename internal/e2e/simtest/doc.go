@@ -14,6 +14,7 @@
 //   - messages are put, and readers start, stop and die;
 //   - queue managers crash between any two effects, and their clocks jump;
 //   - daemons are killed at any time, including between any two disk writes, and hosts lose power;
+//   - a daemon's clock jumps forward or back between two of its lives;
 //   - rule files change, sometimes to broken ones;
 //   - operators alter, define, delete, hold, release and revert;
 //   - links are cut, peers and Alertmanagers do not respond, and journals cannot be written.
@@ -34,8 +35,8 @@
 //   - Every attempt in the journal has an end, in_doubt after a crash, and the counts of a move match the queue
 //     manager's replies. Lines lost to a full disk or a power failure are excused, and so are deleted queues.
 //
-// Two things are not simulated. A daemon's clock does not jump, because a bubble has only one clock, and programs
-// are not real processes. Package actions tests both.
+// Two things are not simulated. The clock of a running daemon does not jump, because a bubble has only one clock and no
+// monotonic one. Programs are not real processes; package actions tests them.
 //
 // The driver owns all other goroutines and waits for them.
 package simtest

@@ -24,6 +24,7 @@ type world struct {
 	t         testing.TB
 	seed      uint64
 	rng       *rand.Rand
+	clockRNG  *rand.Rand // for the daemons' clocks, so that their jumps do not change the other draws
 	cluster   *enginetest.Driven
 	hosts     []*host
 	params    runParams
@@ -91,6 +92,7 @@ func newWorld(t testing.TB, seed uint64, dir string, text io.Writer) *world {
 		t: t, seed: seed, rng: rand.New(rand.NewPCG(seed, 0x6461656d)), dir: dir, text: text, start: time.Now(),
 		wake: make(chan struct{}, 1), down: map[peerLink]bool{}, faultsOff: true, putting: true, running: map[string]*simDaemon{}, trace: fnv.New64a(), deathsOff: true,
 	}
+	w.clockRNG = rand.New(rand.NewPCG(seed, 0x636c6f63))
 	w.params = drawParams(w.rng)
 	w.ledger.init(w)
 	w.cluster = enginetest.NewDriven(seed, w.start, w.params.weather, text)
