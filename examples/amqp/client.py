@@ -2,14 +2,17 @@
 """A producer and a consumer over AMQP 1.0, with python-qpid-proton.
 
     client.py put URL QUEUE    sends each line of the standard input
-    client.py get URL QUEUE    prints each message
+    client.py get URL QUEUE    prints each message, until SIGTERM or SIGINT
 
 MQ_USER and MQ_PASSWORD set a login, and SSL_CERT_FILE the authority for an amqps URL.
 """
+import contextlib
 import os
+import signal
 import sys
+import threading
 
-from proton import Delivery, Message, ProtonException, SSLDomain, symbol
+from proton import Delivery, Message, ProtonException, SSLDomain, Timeout, symbol
 from proton.reactor import Container, LinkOption
 from proton.utils import BlockingConnection
 
@@ -50,9 +53,22 @@ def produce(connection, queue):
 
 def consume(connection, queue):
     receiver = connection.create_receiver(queue, options=AsQueue())
-    while True:
-        work(receiver.receive(timeout=None))
+    for message in until_stopped(connection, receiver):
+        work(message)
         receiver.accept()
+
+
+def until_stopped(connection, receiver):
+    stop = threading.Event()
+    for number in signal.SIGTERM, signal.SIGINT:
+        signal.signal(number, lambda *_: stop.set())
+    while not stop.is_set():
+        with contextlib.suppress(Timeout):
+            yield receiver.receive(timeout=1)  # asks for one message
+    receiver.drain(0)  # that message may be on its way
+    connection.wait(lambda: receiver.credit == 0)
+    while receiver.fetcher.has_message:
+        yield receiver.fetcher.pop()
 
 
 def main(args):

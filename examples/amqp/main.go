@@ -3,8 +3,11 @@ package main
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"os"
+	"os/signal"
+	"syscall"
 
 	"github.com/Azure/go-amqp"
 )
@@ -57,18 +60,38 @@ func produce(ctx context.Context, session *amqp.Session, queue string) error {
 }
 
 func consume(ctx context.Context, session *amqp.Session, queue string) error {
-	receiver, err := session.NewReceiver(ctx, queue, &amqp.ReceiverOptions{SourceCapabilities: []string{"queue"}})
+	stop, cancel := signal.NotifyContext(ctx, syscall.SIGTERM, os.Interrupt)
+	defer cancel()
+	const manualCredit = -1
+	receiver, err := session.NewReceiver(ctx, queue, &amqp.ReceiverOptions{Credit: manualCredit, SourceCapabilities: []string{"queue"}})
 	if err != nil {
 		return err
 	}
-	for {
-		msg, err := receiver.Receive(ctx, nil)
+	for stop.Err() == nil {
+		msg, err := next(ctx, stop, receiver)
 		if err != nil {
 			return err
+		}
+		if msg == nil {
+			break
 		}
 		fmt.Fprintln(os.Stdout, "got:", msg.Value) // Your work goes here. A body of bytes is in msg.GetData().
 		if err := receiver.AcceptMessage(ctx, msg); err != nil {
 			return err
 		}
 	}
+	return receiver.Close(ctx)
+}
+
+// next asks for one message. After a stop, it returns the message that was already on its way, or nil.
+func next(ctx, stop context.Context, receiver *amqp.Receiver) (*amqp.Message, error) {
+	if err := receiver.IssueCredit(1); err != nil {
+		return nil, err
+	}
+	msg, err := receiver.Receive(stop, nil)
+	if !errors.Is(err, context.Canceled) {
+		return msg, err
+	}
+	err = receiver.DrainCredit(ctx, nil)
+	return receiver.Prefetched(), err
 }
