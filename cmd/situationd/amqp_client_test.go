@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -17,18 +18,22 @@ import (
 
 // amqpClient is the scripts' command amqpclient [-name ID] [-send TEXT] URL QUEUE. Without -send, it prints one
 // message, and then hangs without acknowledging it until it is disconnected. With -dump N [-selector TEXT], it
-// accepts N messages, and prints all their sections.
+// accepts N messages, and prints all their sections. With -habit NAME, it reads up to the message "bad".
 func amqpClient() {
 	flags := flag.NewFlagSet("amqpclient", flag.ExitOnError)
 	name := flags.String("name", "", "container id")
 	text := flags.String("send", "", "body of the message to send")
 	count := flags.Int("dump", 0, "number of messages to print in full")
 	selector := flags.String("selector", "", "selector for -dump")
+	habit := flags.String("habit", "", "panic or release")
 	_ = flags.Parse(os.Args[1:]) // it exits on an error
 	var err error
-	if *count > 0 {
+	switch {
+	case *count > 0:
 		err = dumpAMQPMessages(flags.Arg(0), flags.Arg(1), *selector, *count)
-	} else {
+	case *habit != "":
+		err = readUntilBad(context.Background(), flags.Arg(0), flags.Arg(1), *habit)
+	default:
 		err = runAMQPClient(context.Background(), flags.Arg(0), flags.Arg(1), *name, *text)
 	}
 	if err != nil {
@@ -64,6 +69,48 @@ func runAMQPClient(ctx context.Context, url, queue, name, text string) error {
 			return err
 		}
 		fmt.Println("got", msg.Value)
+	}
+}
+
+// readUntilBad accepts messages until one is "bad". It then panics, or releases that message and ends.
+func readUntilBad(ctx context.Context, url, queue, habit string) error {
+	conn, err := amqp.Dial(ctx, url, nil)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close() }() // also after the panic
+	session, err := conn.NewSession(ctx, nil)
+	if err != nil {
+		return err
+	}
+	credit := int32(10)
+	if habit == "release" {
+		credit = -1 // with credit left, the released message would come again
+	}
+	receiver, err := session.NewReceiver(ctx, queue, &amqp.ReceiverOptions{Credit: credit})
+	if err != nil {
+		return err
+	}
+	for {
+		if credit < 0 {
+			if err := receiver.IssueCredit(1); err != nil {
+				return err
+			}
+		}
+		msg, err := receiver.Receive(ctx, nil)
+		if err != nil {
+			return err
+		}
+		fmt.Println("got:", msg.Value)
+		if msg.Value == "bad" && habit == "release" {
+			return errors.Join(receiver.ReleaseMessage(ctx, msg), receiver.Close(ctx))
+		}
+		if msg.Value == "bad" {
+			panic("a bad message")
+		}
+		if err := receiver.AcceptMessage(ctx, msg); err != nil {
+			return err
+		}
 	}
 }
 

@@ -91,7 +91,10 @@ func pageFunctions(s embeddedSite) string {
 // Real clients work as docs/applications.md describes. Each script has a site of its own.
 func TestAMQPClients(t *testing.T) {
 	clients := buildAMQPClients(t)
-	for _, script := range []string{"examples", "jms", "faults", "proton", "long_job", "recipe_frozen", "recipe_blocked", "recipe_again", "recipe_healthy"} {
+	for _, script := range []string{
+		"examples", "jms", "faults", "proton", "long_job", "recipe_frozen", "recipe_blocked", "recipe_again", "recipe_healthy",
+		"returns", "stop_spring", "stop_python",
+	} {
 		t.Run(script, func(t *testing.T) {
 			t.Parallel()
 			playAMQP(t, clients, script)
