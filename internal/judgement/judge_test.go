@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -195,5 +196,13 @@ func TestJudge_ObstacleOnTheWay_IsInResponseAndRemedy(t *testing.T) {
 		if !strings.Contains(response, c.response) || !strings.HasSuffix(remedy, c.remedy) {
 			t.Errorf("the response is %q, and the remedy %q", response, remedy)
 		}
+	}
+}
+
+func TestIncident_OfTheLastRemovedRule_DoesNotPanic(t *testing.T) {
+	t.Parallel()
+	s := newCustom(t, "formula: CURDEPTH > 9, severity: minor")
+	if IncidentView(Judge(&s.Facts, nil)).IsOver(incident.Subject{Kind: incident.KindReaders, QMgr: "QM2", Item: "PAY"}) {
+		t.Error("a queue without a reader is well")
 	}
 }
