@@ -23,7 +23,7 @@ func (r *remarker) addObstaclesToAction() {
 		r.add(remark{Code: it.hiddenFault().response})
 	case it.fault == incident.FaultUneven:
 		r.add(remark{Code: incident.InTime})
-	case it.fault == incident.FaultOverlooked, it.suspectLoops && it.Phase == situations.Inactive:
+	case it.fault == incident.FaultOverlooked, it.suspectLoops && !it.hasOpened():
 	case it.fault == incident.FaultReturning && it.Phase == situations.Inactive:
 		r.addIf(!it.IsCustom(), incident.StaysInUse)
 	case r.onlyObserves() && it.Phase == situations.Open && it.actionPhrases() != "":

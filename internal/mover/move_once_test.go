@@ -103,7 +103,7 @@ func TestMove_Once_InDoubtMessagesStay(t *testing.T) {
 
 func TestFirstHops_UnitWithoutAnAnswer_CountsAsTheHop(t *testing.T) {
 	t.Parallel()
-	h := firstHops{queue: "Q", qmgrs: func() []string { return nil }}
+	h := firstHops{queue: "Q", enabled: true, qmgrs: func() []string { return nil }}
 	h.hopSources = hopSources{store: newHopStore(t), askPeers: peerWith(newHopStore(t)), logger: hclog.NewNullLogger()}
 	kept := []api.MoveKey{{PutDateTime: 1000}}
 	if first, second := h.release(t.Context(), kept), h.release(t.Context(), kept); len(first) != 1 || len(second) != 0 {

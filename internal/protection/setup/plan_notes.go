@@ -36,7 +36,8 @@ func (p *Plan) noteMove(m *Move) {
 		advice = "--backed-out-once moves them, but a poison message can end both readers."
 	}
 	stay := "Backed-out messages stay, and page."
-	movesFailed := p.Rule.LeavesBackedOut() && !m.KeepsFailed && p.has(func(in Instance) bool { return in.KnowsFailed })
+	isEmbedded := p.has(func(in Instance) bool { return in.KnowsFailed })
+	movesFailed := p.Rule.LeavesBackedOut() && !m.KeepsFailed && isEmbedded
 	if movesFailed {
 		stay = "Messages that a dying reader backs out stay, and page."
 	}
@@ -46,9 +47,9 @@ func (p *Plan) noteMove(m *Move) {
 	p.noteIf(m.Early, "Even a short restart of a reader can change the order; --early=false moves later.")
 	p.noteIf(m.ToIdle, "With to_idle: true, messages that wait behind a busy reader change their order in a healthy cluster too.")
 	p.noteIf(p.Rule.LeavesBackedOut(), stay)
-	p.noteIf(movesFailed, "If the reader went on, they move once and lose JMSRedelivered; --backed-out=false prevents that.")
+	p.noteIf(movesFailed, "If the reader went on, they move once; --backed-out=false prevents that.")
 	p.noteIf(m.BackedOutOnce, "A backed-out message moves only once. "+risk)
-	p.noteIf(!p.Rule.LeavesBackedOut(), "Moving a backed-out message clears JMSRedelivered, so its next reader sees a first delivery.")
+	p.noteIf(!p.Rule.LeavesBackedOut() && !isEmbedded, "Moving a backed-out message clears JMSRedelivered, so its next reader sees a first delivery.")
 	p.noteIf(m.Backlog, "If readers use selectors or get by id, write the rule by hand, without backlog.")
 	p.noteIf(m.Nonpersistent, "Messages that are not persistent move too, and a failing channel may lose them.")
 }

@@ -123,7 +123,7 @@ for queue in "${staying[@]}"; do
 	kill ${second_reader[$queue]}
 done
 eventually grep -qx 'got: last' third.R.ONCE
-holds QM3 R.ONCE "bad:[12]" # with or without its backout on QM2
+holds QM3 R.ONCE "bad:2" # the move has kept its backout from QM2
 
 for queue in "${moving[@]}"; do [ -z "$(sort second.$queue | uniq -d)" ]; done
 for place in QM{2,3}' '{BACKOUT,SYSTEM.DEAD.LETTER.QUEUE}; do is_empty $place; done

@@ -35,5 +35,5 @@ all_arrived() { [ "$(arrived | wc -l)" -ge "$(wc -l <sent)" ]; }
 is_empty QM2 BACKOUT
 eventually all_arrived
 sed 's/^sent: //' sent | sort | diff - <(arrived)
-rollbacks=$(cat host/run/spring-*.log | grep -c 'Rejecting received message' || true)
-echo "result: each of $(wc -l <sent) carts arrived once, after $rollbacks rollbacks in ten stops"
+runs=$(situationd actions --qmgr QM2 | grep -c 'backed out by a reader' || true)
+echo "result: each of $(wc -l <sent) carts arrived once, and $runs moves in ten stops met backed-out ones"
