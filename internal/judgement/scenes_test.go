@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/e2e/manualtest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/health"
@@ -59,7 +60,7 @@ var scenes = map[string]func(*stage){
 	"failed-messages": func(s *stage) {
 		s.fail("QM2", 0, 0, 3).Wait = -50 * time.Second
 		s.rescue("QM2", 0, 9, 3)
-		s.facts["QM2"].Actions.Jobs[0].Left = actions.Left{Deferred: 3}
+		s.facts["QM2"].Actions.Jobs[0].Left = journal.Left{Deferred: 3}
 	},
 	"returning": func(s *stage) {
 		f := s.facts["QM2"]
