@@ -117,7 +117,9 @@ func newClusterStartCommand(env *cmdutil.Env) *cobra.Command {
 		}
 		ctx, stop := cmdutil.UntilSignal(cmd.Context())
 		defer stop()
-		return runMembers(ctx, env, c, members, hclog.New(&hclog.LoggerOptions{Level: level, Output: env.Stderr}))
+		logger, flush := cmdutil.EngineLogger(env, level)
+		defer flush()
+		return runMembers(ctx, env, c, members, logger)
 	}
 	return cmd
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os/signal"
 	"sync"
@@ -47,9 +48,12 @@ func newRunCommand(env *cmdutil.Env) *cobra.Command {
 			if err != nil {
 				return cmdutil.Usagef("%w", err)
 			}
+			logger, flush := cmdutil.BufferedLogger(env.Stderr, func(w io.Writer) hclog.Logger {
+				return daemon.NewLogger(cfg.Log, hclog.LoggerOptions{Name: "situationd", Output: w})
+			})
+			defer flush()
 			return runDaemon(cmd.Context(), env, daemon.Options{
-				Config: cfg, Data: dir, Observe: observe, Version: appVersion(env), Systemd: daemon.FromSystemd(),
-				Logger: daemon.NewLogger(cfg.Log, hclog.LoggerOptions{Name: "situationd", Output: env.Stderr}),
+				Config: cfg, Data: dir, Observe: observe, Version: appVersion(env), Systemd: daemon.FromSystemd(), Logger: logger,
 			})
 		},
 	}
