@@ -156,7 +156,7 @@ func (msg *message) jmsField(name string) sel.Value {
 	switch name {
 	case "JMSPriority":
 		return wholeValue(int64(md.Priority))
-	case "JMSTimestamp":
+	case "JMSTimestamp", "JMSDeliveryTime": // there is no delayed delivery
 		return wholeValue(md.PutDateTime)
 	case "JMSDeliveryMode":
 		if msg.persistent() {

@@ -39,6 +39,7 @@ func TestSelector_FindsTheFieldsOfJMS(t *testing.T) {
 			{"JMSXGroupSeq = 2", "second"},
 			{"JMSXUserID = 'shop'", "returned second"},
 			{"JMSExpiration = 0", "returned second reply"},
+			{"JMSDeliveryTime = JMSTimestamp AND JMSXGroupSeq = 2", "second"},
 			{fmt.Sprintf("JMSExpiration BETWEEN %d AND %d", now+59_000, now+60_000), "brief"},
 		} {
 			t.Log(c.selector)
