@@ -100,12 +100,14 @@ func (j *judge) briefFacts() judgement.Facts {
 	engine := d.engine.Snapshot()
 	lost := d.checks.alerts.lost.current() // their queues may look normal
 	var oldMessages map[string]time.Duration
+	var mayLoop map[string]bool
 	if latest := d.source.Latest(); latest != nil {
 		oldMessages = judgement.QueuesWithOldMessages(latest.Observation)
+		mayLoop = judgement.QueuesWithLoops(latest.Observation, engine.Jobs)
 	}
 	runner := d.runner.Unsettled(func(k situations.Key) bool {
 		_, acting := engine.Items[k]
-		isNeeded := acting || len(lost) > 0 || oldMessages[k.Queue] > 0
+		isNeeded := acting || len(lost) > 0 || oldMessages[k.Queue] > 0 || mayLoop[k.Queue]
 		if !isNeeded {
 			omitted++
 		}

@@ -48,3 +48,54 @@ func TestFormula_ThatLeavesASuspect_Pages(t *testing.T) {
 		}
 	}
 }
+
+// The formula stays false, because the reader is connected, or comes back between two samples.
+func TestFormula_BesideAMessageThatKeepsComingBack_Pages(t *testing.T) {
+	t.Parallel()
+	const toggle = "formula: IPPROCS == 0, actions: [{put: DISABLED}, {redistribute: true}], on_clear: revert, alert: {summary: x}"
+	for name, c := range map[string]struct {
+		keys string
+		time time.Duration
+		want bool
+	}{
+		"after a minute":       {toggle, 61 * time.Second, true},
+		"under an urgent rule": {toggle + ", severity: critical", 61 * time.Second, true},
+		"an old message, just": {toggle, 59 * time.Second, false},
+		"protect is in charge": {toggle + "}\n  - {availability: {queue: PAY, cluster: C1, by: priority}", 61 * time.Second, false},
+	} {
+		s := newCustom(t, c.keys)
+		s.item.Phase, s.item.Verdict, s.item.Acted, s.item.Alerting = situations.Inactive, situations.False, false, false
+		back := &s.Sample.Rows[0].Returning
+		back.IsOn, back.Age, back.For = true, time.Hour, c.time
+		if !QueuesWithLoops(s.Sample, nil)["PAY"] {
+			t.Errorf("%s: the daemon would leave the item out as normal", name)
+		}
+		alerts := s.alerts()
+		if slices.ContainsFunc(alerts, func(a notify.Alert) bool { return a.Name() == notify.AlertLate }) != c.want {
+			t.Errorf("%s: the alerts are %v", name, alerts)
+		}
+	}
+}
+
+// The runs have met the suspect from 100 to 80 seconds ago.
+func TestSuspectLoopTime_WhileTheRuleFlaps(t *testing.T) {
+	t.Parallel()
+	now := time.Unix(1000, 0)
+	for name, c := range map[string]struct {
+		flaps   bool
+		env     situations.Attributes
+		missing []string
+		want    time.Duration
+	}{
+		"the message is still there": {true, situations.Attributes{CURDEPTH: 1, MSGAGE: 100}, nil, 100 * time.Second},
+		"without MONQ":               {true, situations.Attributes{UNCOM: 1}, []string{"MSGAGE"}, 100 * time.Second},
+		"only younger messages wait": {true, situations.Attributes{CURDEPTH: 1, MSGAGE: 90}, nil, 0},
+		"the queue is empty":         {true, situations.Attributes{}, []string{"MSGAGE"}, 0},
+		"the reader has settled":     {false, situations.Attributes{CURDEPTH: 1, MSGAGE: 100}, nil, 0},
+	} {
+		it := &Item{ItemStatus: &situations.ItemStatus{Flapping: c.flaps}, Row: &situations.Row{Env: c.env, Missing: c.missing}}
+		if got := suspectLoopTime(it, now.Add(-100*time.Second), now.Add(-80*time.Second), now); got != c.want {
+			t.Errorf("%s: %v, want %v", name, got, c.want)
+		}
+	}
+}

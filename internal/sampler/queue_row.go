@@ -105,7 +105,7 @@ func fillReturning(row *situations.Row, q *mqengine.QueueStatus, at time.Time) {
 		return max(0, at.Sub(time.UnixMilli(unixMilli)).Truncate(time.Second))
 	}
 	to.IsOn, to.Depth, to.Streak = true, from.Depth, from.Streak
-	to.Age, to.SinceJoin = age(from.Oldest), age(from.JoinedAt)
+	to.Age, to.SinceJoin, to.For = age(from.Oldest), age(from.JoinedAt), age(from.FirstJoinedAt)
 	if from.OldestOther != 0 {
 		to.OtherAge = age(from.OldestOther)
 	}

@@ -26,7 +26,7 @@ type QueueCounts struct {
 	// first get, and from older queue managers.
 	QTime      int64
 	QTimeKnown bool
-	// Returning needs MONQ. Older queue managers do not send it.
+	// Returning is empty from older queue managers.
 	Returning Returning
 }
 
@@ -39,6 +39,8 @@ type Returning struct {
 	// Streak counts the messages that have joined them since a reader last committed a get. JoinedAt is the time of the last.
 	Streak   int
 	JoinedAt int64
+	// FirstJoinedAt is the earliest time at which one of them has joined.
+	FirstJoinedAt int64
 }
 
 // QueueAttributes has the attributes of a definition that formulas can use. It is immutable:

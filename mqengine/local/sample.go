@@ -116,7 +116,7 @@ func (s *SampleRows) appendRow(b []byte, q *QueueStatus, known bool) []byte {
 		b = wire.AppendInt(b, q.QTime)
 	}
 	if back := &q.Returning; bits&rowReturning != 0 {
-		for _, n := range [...]int64{int64(back.Depth), back.Oldest, back.OldestOther, int64(back.Streak), back.JoinedAt} {
+		for _, n := range [...]int64{int64(back.Depth), back.Oldest, back.OldestOther, int64(back.Streak), back.JoinedAt, back.FirstJoinedAt} {
 			b = wire.AppendInt(b, n)
 		}
 	}
@@ -164,7 +164,7 @@ func (p *sharedParts) readRow(r *wire.Reader, q *QueueStatus) (known bool) {
 		q.QTime = r.Int()
 	}
 	if bits&rowReturning != 0 {
-		q.Returning = api.Returning{Depth: int(r.Int32()), Oldest: r.Int(), OldestOther: r.Int(), Streak: int(r.Int32()), JoinedAt: r.Int()}
+		q.Returning = api.Returning{Depth: int(r.Int32()), Oldest: r.Int(), OldestOther: r.Int(), Streak: int(r.Int32()), JoinedAt: r.Int(), FirstJoinedAt: r.Int()}
 	}
 	q.Readers = p.readReaders(r)
 	q.OwnOut = p.readReaders(r)

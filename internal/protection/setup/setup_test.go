@@ -72,7 +72,7 @@ func TestMake_EarlyAndOnce(t *testing.T) {
 		"not early":               {nil, Options{Early: no}, 2, Move{Backlog: true}, "callers' timeout"},
 		"a stored rule":           {&Move{}, Options{}, 2, Move{}, "stay, and page"},
 		"both flags":              {&Move{BackedOut: true}, Options{Early: yes, BackedOutOnce: yes}, 2, Move{Early: true, BackedOutOnce: true}, "short restart"},
-		"the released flag is on": {&Move{BackedOutOnce: true}, Options{BackedOut: yes}, 2, Move{BackedOut: true}, ""},
+		"the released flag is on": {&Move{BackedOutOnce: true}, Options{BackedOut: yes}, 2, Move{BackedOut: true}, "end every reader"},
 		"and off":                 {&Move{BackedOutOnce: true}, Options{BackedOut: no}, 2, Move{KeepsFailed: true}, "Backed-out messages stay"},
 		"false stays":             {&Move{KeepsFailed: true}, Options{OnceIfLeft: true}, 2, Move{KeepsFailed: true}, ""},
 		"false beside 0.8.0":      {&Move{}, Options{BackedOut: no, UpToRelease8: old}, 2, Move{KeepsFailed: true}, "upgrading QM9"},

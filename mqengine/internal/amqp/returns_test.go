@@ -202,7 +202,7 @@ func (m *member) returning() api.Returning {
 // A reader with read-ahead gives back all that it holds after each failure, each in a frame of its own.
 func TestReturns_OnlyTheFirstReleasedMessagePauses(t *testing.T) {
 	onMember(t, func(t *testing.T, m *member) {
-		m.mqsc("ALTER QLOCAL(IN) DEFREADA(YES) MONQ(LOW)")
+		m.mqsc("ALTER QLOCAL(IN) DEFREADA(YES)")
 		for range 3 {
 			m.fill("IN", 1)
 			pass(time.Second)
@@ -219,7 +219,7 @@ func TestReturns_OnlyTheFirstReleasedMessagePauses(t *testing.T) {
 			p.grant(0, id, 3, no)
 			settle()
 		}
-		if r := m.returning(); r.Depth != 1 || r.Streak != 1 || r.OldestOther-r.Oldest < 1000 {
+		if r := m.returning(); r.Depth != 1 || r.Streak != 1 || r.OldestOther-r.Oldest < 1000 || r.FirstJoinedAt-r.Oldest < 3000 {
 			t.Errorf("after eleven rounds: %+v", r)
 		}
 		p.answer(id, accepted)

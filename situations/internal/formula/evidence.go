@@ -47,7 +47,7 @@ type Backout struct {
 	Shared bool `json:",omitempty"`
 }
 
-// Returning describes the messages that AMQP readers release or back out again and again. It needs MONQ.
+// Returning describes the messages that AMQP readers release or back out again and again.
 type Returning struct {
 	IsOn bool
 	// Depth is their part of CURDEPTH.
@@ -57,4 +57,6 @@ type Returning struct {
 	// Streak counts the messages that have joined them since a reader last committed one. SinceJoin is the time since the last.
 	Streak    int           `json:",omitempty"`
 	SinceJoin time.Duration `json:",omitempty"`
+	// For is the longest time for which one of them has been coming back.
+	For time.Duration `json:",omitempty"`
 }
