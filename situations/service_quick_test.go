@@ -3,6 +3,8 @@ package situations
 import (
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/internal/presence"
 )
 
 // See servicetest for the notation of the samples, and outageBench.play for that of the results.
@@ -164,5 +166,21 @@ func TestAvailability_UnevenBacklog(t *testing.T) {
 		if since := b.evaluator.serviceStatus("Q").UnevenSince; since.IsZero() == tc.want {
 			t.Errorf("%s: uneven since %v", tc.name, since)
 		}
+	}
+}
+
+// The instance has been without service since the reader hung, not since it was disconnected.
+func TestAvailability_BackedOutOnce_WithToIdle_CountsAHang(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "max_wait: 2m, redistribute: {backlog: true, early: true, to_idle: true, backed_out: once}")
+	b.other.Peer = reporting(StateKeepsUp)
+	b.other.Peer.Capacity = presence.Idle
+	b.play("1/0/0g")
+	b.edit = func(row *Row) { row.Idle.Looked, row.Idle.Due = true, true }
+	if b.want("1/1/10", "LM"); b.sent[0].Actions[1].BackedOutOnce {
+		t.Error("backed-out messages move beside a connected reader")
+	}
+	if b.want("0/1/20mD", "LM"); !b.sent[0].Actions[1].BackedOutOnce {
+		t.Error("backed-out messages wait a second time")
 	}
 }
