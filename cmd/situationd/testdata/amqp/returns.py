@@ -1,5 +1,7 @@
 """returns.py HABIT URL QUEUE: a reader for returns.sh. Each habit deals with the message "bad" in its own way."""
+import itertools
 import sys
+import time
 
 from proton.utils import BlockingConnection
 
@@ -37,6 +39,14 @@ def release_and_go_on():
     while receive() == "bad":
         receiver.release()
     receiver.accept()
+
+
+def release_for_ever():
+    """Once the message pauses, the reader holds it long enough for a sample to see that."""
+    for delivery in itertools.count():
+        receive()
+        time.sleep(2 if delivery > 12 else 0)
+        receiver.release(delivered=False)
 
 
 habit, url, queue = sys.argv[1:]
