@@ -28,13 +28,11 @@ both_page() {
 		curl -sS --cacert "$etc/ca.pem" -u "prometheus:$(cat "$etc/prometheus.password")" https://127.0.0.1:9421/metrics
 }
 eventually both_page
-for _ in 1 2 3; do
-	for held in YES NO; do
-		until prints "UNCOM\($held\)" queue_status QM2 FORMULA; do
-			both_page
-			sleep 0.1
-		done
-	done
-done
+
+pages_and_holds() {
+	both_page || { echo "a page has ended"; exit 1; }
+	prints "UNCOM\($1\)" queue_status QM2 FORMULA
+}
+for held in 1 NO 1 NO 1 NO; do eventually pages_and_holds $held; done
 prints 'CLWLPRTY\(5\)' eval 'echo "DISPLAY QLOCAL(BUILTIN) CLWLPRTY" | situationd mqsc QM2'
 echo "result: both pages lasted, and the instance stayed in use"
