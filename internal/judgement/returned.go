@@ -8,6 +8,9 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
+// suspectMemory is how long a queue without ages is presumed to keep the suspect that a run has met.
+const suspectMemory = time.Hour
+
 // waitsForReturning reports whether the item's problem is the wait of messages that a connected reader keeps returning.
 func (it *Item) waitsForReturning() bool {
 	env, _ := EnvOf(it.Row)
@@ -59,7 +62,9 @@ func (j *Judgement) measureSuspects(it *Item, active []*Item) {
 	}
 	pagesNow := func(other *Item) bool { return pages(other) && (!other.IsCustom() || other.Alerting) }
 	job := j.lastRun(it)
-	isLeftUnread := it.hasOpened() && it.isClosed() && it.Messages > 0 && job != nil && job.Left.BackedOut+job.Left.Poison > 0
+	hasLeftSuspect := job != nil && job.Left.BackedOut+job.Left.Poison > 0
+	lacksReader := it.hasOpened() && it.isClosed()
+	isLeftUnread := hasLeftSuspect && lacksReader && it.Messages > 0
 	switch loop := j.loopTime(it); {
 	case isLeftUnread && j.At.Sub(it.Opened) > maxNormalAge:
 		if !it.Rule.Alert.IsUrgent() && !slices.ContainsFunc(active, pages) {
@@ -88,7 +93,8 @@ func suspectLoopTime(it *Item, since, seenAt, now time.Time) time.Duration {
 	}
 	// A rule that flaps starts no runs, so only the age can show that the message has gone.
 	isOldEnough := time.Duration(env.MSGAGE+1)*time.Second >= now.Sub(since) // MSGAGE is rounded down
-	mayHaveStayed := isOldEnough || slices.Contains(it.Row.Missing, "MSGAGE")
+	isPresumed := slices.Contains(it.Row.Missing, "MSGAGE") && now.Sub(seenAt) < suspectMemory
+	mayHaveStayed := isOldEnough || isPresumed
 	switch {
 	case it.Flapping && mayHaveStayed:
 		return now.Sub(since)

@@ -99,3 +99,13 @@ func TestSuspectLoopTime_WhileTheRuleFlaps(t *testing.T) {
 		}
 	}
 }
+
+func TestSuspectLoopTime_ForgetsAnOldSuspect(t *testing.T) {
+	t.Parallel()
+	row := &situations.Row{Env: situations.Attributes{CURDEPTH: 1}, Missing: []string{"MSGAGE"}}
+	it := &Item{ItemStatus: &situations.ItemStatus{Flapping: true}, Row: row}
+	seenAt := time.Unix(1000, 0)
+	if got := suspectLoopTime(it, seenAt.Add(-time.Minute), seenAt, seenAt.Add(24*time.Hour)); got != 0 {
+		t.Errorf("a day later, the flapping is blamed on a message that has looped for %v", got)
+	}
+}

@@ -15,7 +15,7 @@ const (
 	flushWait = time.Second
 )
 
-// logBuffer keeps an output that nobody reads, such as a full pipe, from stopping a queue manager or a daemon.
+// logBuffer holds log lines while the output is blocked. A full pipe would otherwise stop a queue manager or a daemon.
 type logBuffer struct {
 	out    io.Writer
 	logger hclog.Logger
