@@ -53,11 +53,15 @@ func formatWait(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds
 
 func formatHeldWait(d time.Duration) string { return formatWait(d) + " in hand" }
 
+// summary is a cell of the README's table. A wait would mislead beside stuck messages, whose own wait has not ended.
 func (o outcome) summary() string {
 	if !o.isValid {
 		return "void"
 	}
-	return fmt.Sprintf("%d, %s", o.stuck, formatWait(o.others.longest))
+	if o.stuck > 0 {
+		return fmt.Sprintf("%d stuck", o.stuck)
+	}
+	return formatWait(max(o.held.longest, o.others.longest))
 }
 
 // verdict returns a cell's text in the column of targets, and whether the cell passes.
@@ -89,7 +93,7 @@ func (o outcome) heldText() string {
 }
 
 func (o *outages) printSummary() {
-	title := fmt.Sprintf("Messages still stuck after %.0f s, and the longest wait of those not in the reader's hand; worst of %d",
+	title := fmt.Sprintf("Messages still stuck after %.0f s, or else the longest wait of all messages; worst of %d",
 		outageFor.Seconds(), o.rounds)
 	printTableHead(o.out, title, "one of two readers is", namesOf(o.contenders)...)
 	for _, f := range o.faults {

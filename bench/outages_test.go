@@ -94,3 +94,16 @@ func TestOutageTargets(t *testing.T) {
 		}
 	}
 }
+
+func TestOutageSummaryHasOneMeaning(t *testing.T) {
+	quick := waits{longest: 200 * time.Millisecond}
+	for want, cell := range map[string]outcome{
+		"120 stuck": {isValid: true, stuck: 120, others: quick},
+		"6.6 s":     {isValid: true, held: waits{longest: 6600 * time.Millisecond}, others: quick},
+		"0.2 s":     {isValid: true, others: quick},
+	} {
+		if got := cell.summary(); got != want {
+			t.Errorf("%+v: %q, want %q", cell, got, want)
+		}
+	}
+}

@@ -13,15 +13,14 @@ import (
 	"testing"
 )
 
-// This file publishes some outages in the README and in docs/performance.md. `make results` plays them, records their
-// figures, and writes the tables and pictures. Later runs compare their results with that record.
+// This file publishes some outages in docs/performance.md. `make results` plays them, records their
+// figures, and writes the table and pictures. Later runs compare their results with that record.
 
 var publishing = flag.Bool("publish", false, "play the published outages, and rewrite their tables and pictures")
 
 const (
 	publishedSeed = 1
 	recordFile    = "testdata/published.json"
-	readmeFile    = "../../../README.md"
 	resultsFile   = "../../../docs/performance.md"
 	chartFile     = "../../../docs/images/longest-waits.svg"
 	pictureFile   = "../../../docs/images/gameday.svg"
@@ -30,22 +29,21 @@ const (
 // publishedOutage names an outage for a reader who does not know the game day.
 type publishedOutage struct {
 	id, label string
-	inReadme  bool
 }
 
 var publishedOutages = []publishedOutage{
-	{"1a", "A reader dies", true},
-	{"30a", "A busy reader dies in mid-transaction", true},
-	{"6a", "A reader hangs", true},
-	{"22", "A reader is five times slower", true},
-	{"34", "Nine of a reader's ten threads die", false},
-	{"16", "A message crashes any reader", true},
-	{"37", "No fault: readers poll every 45 s", false},
-	{"21b", "A reader dies; the other is overloaded", true},
-	{"4a", "All readers die", false},
-	{"39", "Threads die; requests expire after 10 s", false},
-	{"36a", "Three of four readers stall for 45 s", false},
-	{"38", "No fault: jobs take up to five minutes", false},
+	{"1a", "A reader dies"},
+	{"30a", "A busy reader dies in mid-transaction"},
+	{"6a", "A reader hangs"},
+	{"22", "A reader is five times slower"},
+	{"34", "Nine of a reader's ten threads die"},
+	{"16", "A message crashes any reader"},
+	{"37", "No fault: readers poll every 45 s"},
+	{"21b", "A reader dies; the other is overloaded"},
+	{"4a", "All readers die"},
+	{"39", "Threads die; requests expire after 10 s"},
+	{"36a", "Three of four readers stall for 45 s"},
+	{"38", "No fault: jobs take up to five minutes"},
 }
 
 // publishedContender names a contender, and gives its color in the pictures.
@@ -54,7 +52,7 @@ type publishedContender struct {
 	label, class string
 }
 
-// watchdogs are the contenders of the README and the pictures. The model has the interval at which it is quickest.
+// watchdogs are the contenders of the pictures. The model has the interval at which it is quickest.
 var watchdogs = []publishedContender{
 	{noWatchdog, "no watchdog", "none"}, {clmFastest, "AMQSCLM model", "model"}, {asProtect, "situationd", "own"},
 }
@@ -115,14 +113,14 @@ func readFile(t *testing.T, name string) []byte {
 }
 
 // lateTable returns a Markdown table of the late requests.
-func (rec record) lateTable(rows []publishedOutage, entrants []publishedContender) string {
+func (rec record) lateTable() string {
 	lines := [][]string{{"late requests"}}
-	for _, c := range entrants {
+	for _, c := range publishedContenders {
 		lines[0] = append(lines[0], c.label)
 	}
-	for _, o := range rows {
+	for _, o := range publishedOutages {
 		cells := []string{o.label}
-		for _, c := range entrants {
+		for _, c := range publishedContenders {
 			cells = append(cells, strconv.Itoa(rec[o.id][c.id].Late))
 		}
 		lines = append(lines, cells)
@@ -132,20 +130,15 @@ func (rec record) lateTable(rows []publishedOutage, entrants []publishedContende
 
 var lateTablePattern = regexp.MustCompile(`(?m)^\| late requests \|.*\n(\|.*\n)*`)
 
-// files returns the contents that the two pages and the chart must have, by file name.
+// files returns the contents that the page and the chart must have, by file name.
 func (rec record) files(t *testing.T) map[string][]byte {
 	t.Helper()
-	withTable := func(name, table string) []byte {
-		page := readFile(t, name)
-		if !lateTablePattern.Match(page) {
-			t.Fatalf("%s has no table whose first head is \"late requests\"", name)
-		}
-		return lateTablePattern.ReplaceAllLiteral(page, []byte(table))
+	page := readFile(t, resultsFile)
+	if !lateTablePattern.Match(page) {
+		t.Fatalf("%s has no table whose first head is \"late requests\"", resultsFile)
 	}
-	headline := slices.DeleteFunc(slices.Clone(publishedOutages), func(o publishedOutage) bool { return !o.inReadme })
 	return map[string][]byte{
-		readmeFile:  withTable(readmeFile, rec.lateTable(headline, watchdogs)),
-		resultsFile: withTable(resultsFile, rec.lateTable(publishedOutages, publishedContenders)),
+		resultsFile: lateTablePattern.ReplaceAllLiteral(page, []byte(rec.lateTable())),
 		chartFile:   drawLongestWaits(rec),
 	}
 }
