@@ -6,7 +6,7 @@ import (
 	"github.com/situationd/situationd/mqengine/internal/amqp/call"
 )
 
-// class is the verdict on a message that a reader has returned. docs/protect.md has the policy as a table.
+// class is the verdict on a message that a reader has returned. docs/reference/availability.md has the policy.
 type class uint8
 
 const (
