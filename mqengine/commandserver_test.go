@@ -164,6 +164,8 @@ func TestCommandServer_Inquiries(t *testing.T) {
 			delete(fields, "NPMUSE")
 			delete(fields, "NPMQ")
 			delete(fields, "LATEMSGS")
+			delete(fields, "CHLTLS")
+			delete(fields, "TLSERR")
 			if d := cmp.Diff(fields, comparableFields(got.Responses[i])); d != "" {
 				t.Errorf("%s (-MQSC +PCF):\n%s", text, d)
 			}

@@ -14,6 +14,10 @@ func (l *links) start(own transport.Listener) {
 	if own != nil && l.listening(qmgr.OwnListener, own) {
 		l.wg.Go(func() { l.accept(qmgr.OwnListener, own) })
 	}
+	if l.members != nil {
+		keys := l.members.Keys()
+		l.wg.Go(func() { l.watchMemberKeys(keys) })
+	}
 }
 
 // listen binds the address of a START LISTENER and accepts on it. It uses a goroutine, because resolving the

@@ -27,6 +27,7 @@ const (
 	RemovedFromCluster = "SIT0112W"
 	CaughtUp           = "SIT0120I"
 	NotCaughtUp        = "SIT0121W"
+	ChannelWithoutTLS  = "SIT0122W"
 )
 
 // ownTexts are the texts of the messages that are used in replies. Log messages are not listed, because their

@@ -30,8 +30,10 @@ type sender struct {
 	// local and security describe the most recent link.
 	local    string
 	security *channel.Security
-	dirty    bool
-	kicked   bool // with dirty: retry now instead of waiting for the retry timer
+	// trialCipher is the CipherSpec for one attempt, after the partner has contradicted its published record.
+	trialCipher string
+	dirty       bool
+	kicked      bool // with dirty: retry now instead of waiting for the retry timer
 	// forgotten is set if the channel has no definition, but has messages in doubt from before a restart.
 	// The channel and those messages wait until it is defined again.
 	forgotten bool
@@ -386,7 +388,7 @@ func (ch *channels) afterSender(fx *Effects, s *sender, before mqi.ChannelStatus
 		ch.lastLink++
 		s.link, s.addr = ch.lastLink, want.Dial
 		ch.links[s.link] = s
-		fx.Dials = append(fx.Dials, Dial{Link: s.link, Addr: want.Dial, CipherSpec: s.def.Str("SSLCIPH")})
+		fx.Dials = append(fx.Dials, Dial{Link: s.link, Addr: want.Dial, CipherSpec: s.cipherSpec()})
 	}
 	for _, l := range want.Log {
 		fx.Log = append(fx.Log, LogEntry{ID: l.ID, Text: l.Text})
@@ -448,7 +450,8 @@ func (ch *channels) forgettable(s *sender) bool {
 
 func (s *sender) linkUp(ch *channels, fx *Effects, ev LinkUp) {
 	s.local, s.security = ev.Local, ev.Security
-	if fault := ev.Security.Judge(s.def.Str("SSLCIPH"), s.def.Str("SSLPEER"), true); fault.ID != "" {
+	ch.refusals.noteLink(s.addr, ev.Security)
+	if fault := ev.Security.Judge(s.cipherSpec(), s.def.Str("SSLPEER"), true); fault.ID != "" {
 		fx.Closes = append(fx.Closes, s.link)
 		delete(ch.links, s.link)
 		s.linkDown(ch, fx, LinkDown{Link: ev.Link, Reason: fault.Text, ID: fault.ID})
@@ -465,10 +468,15 @@ func (s *sender) linkFrame(ch *channels, fx *Effects, f *channel.Frame) {
 		s.partnerNamed(fx, f)
 		return
 	}
+	retriesWithTLS := s.mayRetryWithTLS(f)
+	s.trialCipher = ""
 	ch.runSender(fx, s, channel.FrameIn{Frame: f})
+	if retriesWithTLS {
+		s.retryWithTLS(fx)
+	}
 }
 
 func (s *sender) linkDown(ch *channels, fx *Effects, ev LinkDown) {
-	s.link = 0
+	s.link, s.trialCipher = 0, ""
 	ch.runSender(fx, s, channel.LinkDown{Reason: ev.Reason, ID: ev.ID})
 }

@@ -1,6 +1,7 @@
 package qmgr
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"time"
@@ -229,6 +230,10 @@ func (cs *commands) displayQMStatus(now time.Time, cmd *mqsc.Command) mqsc.Resul
 			return []string{cs.queues.largestInMemory()}
 		case "LATEMSGS":
 			return number(cs.queues.lateReplies)
+		case "CHLTLS":
+			return []string{cmp.Or(cs.catalog.cfg.MemberTLS, "OFF")}
+		case "TLSERR":
+			return []string{cs.clusterCommands.channels.refusals.current(now)}
 		case "HOSTNAME":
 			return []string{cs.catalog.cfg.Host}
 		case "STANDBY":

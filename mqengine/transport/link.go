@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"fmt"
 )
 
 // Link is a connection that carries frames in both directions. Send and Offer are safe for concurrent use.
@@ -71,6 +72,8 @@ var (
 	ErrVersion = errors.New("other version of the link protocol")
 	// ErrHandshake means that the TLS handshake failed or a certificate was rejected.
 	ErrHandshake = errors.New("TLS handshake failed")
+	// ErrOwnCertificate is an ErrHandshake in which the other end has rejected this end's certificate.
+	ErrOwnCertificate = fmt.Errorf("%w", ErrHandshake)
 	// ErrTooLong means that a frame is longer than MaxFrame.
 	ErrTooLong = errors.New("frame too long")
 	// ErrFull means that the send queue has no room.

@@ -14,6 +14,9 @@ import (
 // handshakeRecord is the first byte of a TLS connection. A preface begins with a letter.
 const handshakeRecord = 0x16
 
+// alertBadCertificate is the alert that follows an error of tls.Config.VerifyConnection.
+const alertBadCertificate tls.AlertError = 42
+
 // acceptTLS performs the server's TLS handshake if the client starts one. The protocol above decides whether
 // TLS is required, since only it can identify the client.
 func (c *conn) acceptTLS(deadline time.Time) error {
@@ -64,7 +67,11 @@ func (p *peeked) Read(b []byte) (int, error) { return p.r.Read(b) }
 // handshakeError wraps the error of a failed handshake in ErrHandshake.
 func handshakeError(err error) error {
 	if isAlert(err) {
-		return fmt.Errorf("%w: the other end says: %w", ErrHandshake, cause(err))
+		kind := ErrHandshake
+		if cause(err).Error() == alertBadCertificate.Error() { // the type of a received alert is private
+			kind = ErrOwnCertificate
+		}
+		return fmt.Errorf("%w: the other end says: %w", kind, cause(err))
 	}
 	if errors.Is(err, io.EOF) {
 		return fmt.Errorf("%w: the other end closed the connection", ErrHandshake)
