@@ -1,6 +1,10 @@
 package qmgr
 
 import (
+	"fmt"
+	"slices"
+
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/internal/amqp/call"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/object"
@@ -33,6 +37,11 @@ func (ss *sessions) openForAMQP(fx *Effects, c *conn, tag uint64, req *call.Open
 		open.OD.ObjectName = created.name
 	}
 	h, reason := ss.openHandle(fx, c, &open, created, last)
+	isReaderWithoutQueue := reason == mqi.MQRC_UNKNOWN_OBJECT_NAME && open.Options&localOptions != 0
+	if isReaderWithoutQueue {
+		ss.refuseReader(fx, c, tag, req, last)
+		return
+	}
 	switch reason {
 	case reasonWait:
 		ss.park(fx.now, c, tag, req, ss.resolver.awaitedName(&h.dest))
@@ -46,6 +55,31 @@ func (ss *sessions) openForAMQP(fx *Effects, c *conn, tag uint64, req *call.Open
 	default:
 		c.fail(fx, tag, reason)
 	}
+}
+
+// maxNamedHosts limits the members that the refusal of a reader names.
+const maxNamedHosts = 5
+
+// refuseReader fails the open of a queue that is not defined here, and names the members that have an instance.
+// A partial repository may have to ask for them first.
+func (ss *sessions) refuseReader(fx *Effects, c *conn, tag uint64, req *call.Open, last bool) {
+	name := req.OD.ObjectName
+	_, reason := ss.resolver.resolveOutput(resolving{fx: fx, last: last}, name, "", bindNotFixed)
+	if reason == reasonWait {
+		ss.park(fx.now, c, tag, req, name)
+		return
+	}
+	var hosts []string
+	for _, instance := range ss.resolver.instances(fx, InstancesReq{Queues: []string{name}}).Instances {
+		hosts = append(hosts, instance.QMgr)
+	}
+	slices.Sort(hosts)
+	detail := ""
+	if len(hosts) > 0 {
+		detail = fmt.Sprintf("%s has no instance of this queue, and a reader needs one; connect it to a member that has: %s",
+			ss.catalog.name, wording.List(slices.Compact(hosts), maxNamedHosts))
+	}
+	c.replyWithDetail(fx, tag, mqi.MQRC_UNKNOWN_OBJECT_NAME, nil, detail)
 }
 
 // makeTemporary creates a temporary queue, even if an administrator has made the default model permanent.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 	"testing"
 	"time"
 
@@ -112,6 +113,18 @@ func TestLogin_EndsAfterTenSeconds(t *testing.T) {
 			must(io.ReadAll(conn))
 			if took := time.Since(began); took != 10*time.Second {
 				t.Errorf("after %q, the connection lasted %v", sent, took)
+			}
+		}
+	})
+}
+
+func TestReader_WithoutAnInstance_LearnsWhoHasOne(t *testing.T) {
+	onCluster(t, func(t *testing.T, qm1, _ *member) {
+		for queue, advice := range map[string]string{"IN": "connect it to a member that has: QM2", "NOWHERE": "define the queue"} {
+			_, err := qm1.app(nil).NewReceiver(t.Context(), queue, nil)
+			wantRefusal(t, err, codec.NotFound, mqi.MQRC_UNKNOWN_OBJECT_NAME)
+			if !strings.Contains(err.Error(), advice) {
+				t.Errorf("%s: got %v, want %q", queue, err, advice)
 			}
 		}
 	})

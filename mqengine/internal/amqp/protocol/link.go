@@ -52,7 +52,7 @@ func (s *session) attach(p *codec.Attach) {
 		if opened, ok := r.Result.(call.Opened); ok {
 			s.accept(l, p, t, opened)
 		} else {
-			s.refuse(l, p, refusal("open", t.address, r.Reason))
+			s.refuse(l, p, detailedRefusal("open", t.address, r.Reason, r.Detail))
 		}
 	})
 }
