@@ -8,6 +8,7 @@ import (
 	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
+	"github.com/situationd/situationd/internal/tools/clusterfile"
 )
 
 // addWarning adds a warning to a list.
@@ -19,8 +20,9 @@ type fileWarnings struct {
 	web   *webFiles
 	peers *peers.Client // nil without peers
 
-	mu   sync.Mutex
-	list []httpapi.Warning
+	mu     sync.Mutex
+	list   []httpapi.Warning
+	member *clusterfile.Watched // of the last check
 }
 
 // check reads the files, and returns the warnings about them.
@@ -29,7 +31,11 @@ func (f *fileWarnings) check(now time.Time) []httpapi.Warning {
 	defer f.mu.Unlock()
 	var list []httpapi.Warning
 	add := appendingTo(&list, f.list, now)
-	f.web.addWarnings(add, now)
+	f.member = f.web.readMember()
+	f.web.addWarnings(add, f.member, now)
+	if f.member.Err != nil {
+		add(health.BadClusterFile, "", "%v", f.member.Err)
+	}
 	for _, err := range f.peers.FileErrors() {
 		add(health.BadMembers, "", "the previous members stay in force: %v", err)
 	}
@@ -38,6 +44,21 @@ func (f *fileWarnings) check(now time.Time) []httpapi.Warning {
 	}
 	f.list = list
 	return slices.Clone(list)
+}
+
+// warnOfTLS adds the warnings about the TLS of an embedded queue manager's channels. status is its QMSTATUS, or nil.
+func (f *fileWarnings) warnOfTLS(status map[string]string, add addWarning) {
+	if text := status["TLSERR"]; text != "" {
+		add(health.ChannelTLS, "", "%s", text)
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.member == nil {
+		return
+	}
+	if text := f.member.AwaitedRestart(status); text != "" {
+		add(health.ChannelTLS, "", "%s", text)
+	}
 }
 
 // current returns the result of the last check.

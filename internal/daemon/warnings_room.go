@@ -14,6 +14,7 @@ const memoryNearlyFull = 90
 // engineRoom watches the disk and the memory of an embedded queue manager.
 type engineRoom struct {
 	queriedAt time.Time
+	status    map[string]string // the last answer, or nil
 	isDiskLow bool
 	memory    int    // percent
 	largest   string // the queue that uses most of it; blank with an earlier release
@@ -27,9 +28,9 @@ func (r *engineRoom) warn(ctx context.Context, link *backend.Link, now time.Time
 		// Without an answer the warning about the disk stays, because a full disk may have ended the queue manager.
 		if rows, err := backend.Display(ctx, link, "QMSTATUS", ""); err == nil && len(rows) == 1 {
 			r.isDiskLow, r.memory = rows[0]["DISKLOW"] == "YES", backend.NumberOrZero(rows[0]["NPMUSE"])
-			r.largest = rows[0]["NPMQ"]
+			r.largest, r.status = rows[0]["NPMQ"], rows[0]
 		} else {
-			r.memory = 0
+			r.memory, r.status = 0, nil
 		}
 		r.queriedAt = now
 	}

@@ -13,7 +13,7 @@ import (
 
 // chooseMembers takes the members from the cluster in the first run. Later only the request changes them, so that a
 // new password never brings a new member along, and no CONNAME redirects a login. Only a standby that this host
-// reports is added without a request.
+// reports, and a member of a cluster file with TLS, is added without a request.
 func (s *Site) chooseMembers(h *Host, r *Request) error {
 	if h.clients != nil {
 		s.Members = h.clients.siteMembers()
@@ -29,6 +29,11 @@ func (s *Site) chooseMembers(h *Host, r *Request) error {
 			return h.whyNoCluster(r.QMgrs)
 		}
 		for qmgr := range known {
+			add(qmgr)
+		}
+	}
+	for _, qmgr := range h.NeedCertificates {
+		if s.Member(qmgr) == nil && known[qmgr].QMgr != "" {
 			add(qmgr)
 		}
 	}

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"golang.org/x/crypto/bcrypt"
+
+	"github.com/situationd/situationd/internal/tools/clusterfile"
 )
 
 const (
@@ -47,7 +49,7 @@ func newSite(h *Host, r *Request) (s *State, err error) {
 		return s, nil
 	}
 	own, key, err := certify(&x509.Certificate{
-		Subject: pkix.Name{CommonName: authorityName + s.Site.ID[:8]}, NotBefore: r.Now.Add(-clockSlack), NotAfter: r.Now.AddDate(authorityYears, 0, 0),
+		Subject: pkix.Name{CommonName: clusterfile.AuthorityName + s.Site.ID[:8]}, NotBefore: r.Now.Add(-clockSlack), NotAfter: r.Now.AddDate(authorityYears, 0, 0),
 		IsCA: true, BasicConstraintsValid: true, MaxPathLenZero: true, KeyUsage: x509.KeyUsageCertSign,
 	}, nil)
 	s.Site.CA = own + s.Site.CompanyCA

@@ -1,0 +1,88 @@
+package clusterfile
+
+import (
+	"context"
+	"errors"
+	"net"
+	"path/filepath"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/internal/amqpport"
+	"github.com/situationd/situationd/internal/config/webconfig"
+	"github.com/situationd/situationd/internal/util/lastgood"
+	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/rest"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// Name is the cluster file in the folder of the configuration. The unit situationd-cluster@ reads it.
+const Name = "cluster.yaml"
+
+// Read reads a cluster file.
+func Read(path string) (*File, error) {
+	text, err := lastgood.Read(path)
+	if err != nil {
+		return nil, err
+	}
+	file, problems := Parse(path, text)
+	return file, yamlfile.AsError(problems)
+}
+
+// memberDir returns the folder for the last good versions of a member's files. The queue manager's own folder may
+// not exist yet.
+func memberDir(data, qmgr string) string {
+	name, _ := mqengine.FolderName(qmgr) // the loaders have checked the name
+	return filepath.Join(data, "clusters", name)
+}
+
+// recordPath stores where the cluster file is, for the daemon and doctor.
+func (c *Cluster) recordPath(m *Member) error {
+	path, err := filepath.Abs(c.File.path)
+	if err != nil {
+		return err
+	}
+	return pathRecord(memberDir(c.Data, m.Name)).Save([]byte(path))
+}
+
+func (r restAPI) users(dir string) webconfig.Options {
+	return webconfig.Options{Path: r.webConfig, Copy: lastgood.In(dir, "rest-web.yaml"), NeedsLogin: true}
+}
+
+// ListenREST opens the port of the member's REST API. An error names its place in the cluster file. If a web
+// configuration that once worked is wrong, the result is nil, so that the queue manager starts without the API.
+func (m *Member) ListenREST(ctx context.Context, data string, logger hclog.Logger) (*rest.Endpoint, error) {
+	var users *webconfig.File
+	if m.rest.webConfig != "" {
+		var err error
+		users, err = webconfig.Open(m.rest.users(memberDir(data, m.Name)))
+		if hasCopy := err == nil; hasCopy && users.Err() != nil {
+			logger.Warn("the REST API is off; correct its web configuration, and restart the member", "qmgr", m.Name, "error", users.Err())
+			return nil, nil
+		}
+	}
+	endpoint, err := rest.Listen(ctx, m.rest.address, m.rest.webConfig)
+	if err == nil {
+		if err := users.Save(); err != nil {
+			logger.Warn(err.Error(), "qmgr", m.Name)
+		}
+		return endpoint, nil
+	}
+	problem := m.rest.place
+	problem.Message = "the REST API of " + m.Name + ": " + err.Error()
+	if network := (*net.OpError)(nil); !errors.As(err, &network) {
+		problem.Help = []string{"web_config must name a readable file with basic_auth_users or client certificates"}
+	}
+	return nil, errors.New(problem.Brief())
+}
+
+// ListenAMQP opens the member's AMQP port, if it has one. An error names its place in the cluster file.
+func (m *Member) ListenAMQP(ctx context.Context, data string) (*amqpport.Port, error) {
+	port, err := amqpport.ListenWithCopy(ctx, m.amqp.AMQP, memberDir(data, m.Name))
+	if err != nil {
+		problem := m.amqp.place
+		problem.Message = "the AMQP port of " + m.Name + ": " + err.Error()
+		return nil, errors.New(problem.Brief())
+	}
+	return port, nil
+}

@@ -1,0 +1,141 @@
+package clusterfile
+
+import (
+	"bytes"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/internal/util/lastgood"
+	"github.com/situationd/situationd/internal/util/textfile"
+	"github.com/situationd/situationd/mqengine"
+)
+
+// keyFiles returns the paths of a member's certificate and of the authorities. init writes both.
+func (f *File) keyFiles(qmgr string) (own, authorities string) {
+	dir := filepath.Dir(f.path)
+	own = filepath.Join(dir, "member-"+Instance(qmgr)+".pem")
+	if _, err := os.Stat(own); errors.Is(err, fs.ErrNotExist) { // a host's only member
+		own = filepath.Join(dir, "member.pem")
+	}
+	return own, filepath.Join(dir, "ca.pem")
+}
+
+// certificates are the contents of the keyFiles.
+type certificates struct {
+	own   tls.Certificate
+	chain []*x509.Certificate
+	roots *x509.CertPool
+}
+
+func (f *File) readCertificates(qmgr string) (*certificates, error) {
+	ownPath, rootsPath := f.keyFiles(qmgr)
+	pair, err := lastgood.Read(ownPath)
+	if err != nil {
+		return nil, err
+	}
+	c := &certificates{roots: x509.NewCertPool()}
+	if c.own, err = tls.X509KeyPair(textfile.PEM(pair), textfile.PEM(pair)); err != nil {
+		return nil, fmt.Errorf("%s: %w", ownPath, err)
+	}
+	if c.chain, err = x509.ParseCertificates(bytes.Join(c.own.Certificate, nil)); err != nil {
+		return nil, fmt.Errorf("%s: %w", ownPath, err)
+	}
+	roots, err := lastgood.Read(rootsPath)
+	if err != nil {
+		return nil, err
+	}
+	if !c.roots.AppendCertsFromPEM(textfile.PEM(roots)) {
+		return nil, fmt.Errorf("%s has no certificate", rootsPath)
+	}
+	return c, nil
+}
+
+const keysHelp = "situationd init writes member.pem and ca.pem beside the cluster file"
+
+// checkCertificates reports whether a member could start with its certificates, and the others would accept them.
+func (f *File) checkCertificates(qmgr string, now time.Time) error {
+	c, err := f.readCertificates(qmgr)
+	if err != nil {
+		return fmt.Errorf("%s cannot start with tls: %s: %w; %s", qmgr, f.tls, err, keysHelp)
+	}
+	path, _ := f.keyFiles(qmgr)
+	var invalid x509.CertificateInvalidError
+	switch err := f.verifyMember(c.chain, c.roots, now); {
+	case errors.As(err, &invalid) && now.After(invalid.Cert.NotAfter):
+		return fmt.Errorf("the members refuse %s, which expired on %s; renew it, with situationd init --renew if init made it",
+			path, invalid.Cert.NotAfter.UTC().Format(time.DateOnly))
+	case errors.As(err, &invalid) && now.Before(invalid.Cert.NotBefore):
+		return fmt.Errorf("%s is not valid before %s; check this host's clock", path, invalid.Cert.NotBefore.UTC().Format(time.DateOnly))
+	case err != nil:
+		return fmt.Errorf("the members refuse %s: %w", path, err)
+	}
+	return nil
+}
+
+// memberTLS returns the protection of a member's channels, or nil if the file wants none.
+func (f *File) memberTLS(m *Member, logger hclog.Logger) (*mqengine.MemberTLS, error) {
+	if !f.HasTLS() {
+		return nil, nil
+	}
+	certs, err := f.readCertificates(m.Name)
+	if err != nil {
+		return nil, fmt.Errorf("tls: %s needs the certificates of this site: %w; %s", f.tls, err, keysHelp)
+	}
+	k := &memberKeys{qmgr: m.Name, logger: logger, file: f, certs: certs}
+	return &mqengine.MemberTLS{Required: f.tls == tlsRequired, Keys: k.current}, nil
+}
+
+// memberKeys follows the certificates and the list of members, so that a renewal and a new member need no restart.
+// While a file is wrong, its last good content applies.
+type memberKeys struct {
+	qmgr   string
+	logger hclog.Logger
+
+	mu    sync.Mutex
+	file  *File
+	certs *certificates
+	texts []byte // the files' contents at the last look
+	keys  *mqengine.MemberKeys
+}
+
+func (k *memberKeys) current() *mqengine.MemberKeys {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	var texts []byte
+	own, authorities := k.file.keyFiles(k.qmgr)
+	for _, path := range []string{k.file.path, own, authorities} {
+		text, _ := lastgood.Read(path) // reload reports the error
+		texts = append(texts, text...)
+	}
+	if k.keys == nil || !bytes.Equal(texts, k.texts) {
+		k.texts = texts
+		k.reload()
+	}
+	return k.keys
+}
+
+func (k *memberKeys) reload() {
+	if file, err := Read(k.file.path); err == nil {
+		k.file = file
+	} else {
+		k.logger.Warn("the channels keep the previous list of members", "qmgr", k.qmgr, "error", err)
+	}
+	if certs, err := k.file.readCertificates(k.qmgr); err == nil {
+		k.certs = certs
+	} else {
+		k.logger.Warn("the channels keep the previous certificates", "qmgr", k.qmgr, "error", err)
+	}
+	file, roots := k.file, k.certs.roots
+	k.keys = &mqengine.MemberKeys{Own: k.certs.own, Verify: func(chain []*x509.Certificate, at time.Time) error {
+		return file.verifyMember(chain, roots, at)
+	}}
+}
