@@ -149,24 +149,26 @@ func TestManual_EmbeddedWithoutAMQP(t *testing.T) {
 	s.play(s.commands("Describe the cluster"), s.withoutAMQP(), s.ports.Replace(readText(t, "testdata/embedded/rest.sh")))
 }
 
+// The hosts are folders here. packaging/test/hosts.sh plays the page's own commands in network namespaces.
 func TestManual_EmbeddedThreeHosts(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
 	s := newEmbeddedSite(t)
-	installs, _, _ := strings.Cut(s.commands("Start the services"), "systemctl")
-	onHosts := regexp.MustCompile(`(?m)^(mq\d)#`).ReplaceAllString(strings.ReplaceAll(s.commands("Three hosts"), " && ", "; "), "on $1;")
-	setup, protect, _ := strings.Cut(onHosts, "situationd protect")
-	s.play(
-		s.commands("Build", "Describe the cluster"),
-		"for host in mq1 mq2 mq3; do on $host\n"+installs+"done",
-		setup,
-		`is_calm() { situationd status --site --all=false >status && grep -q '^Nothing needs you.*observed' status; }; on mq1; eventually is_calm`,
-		"situationd protect"+protect,
-		"ls mq2/host/etc/situationd/{situationd.yaml,member.pem}",
-		s.ports.Replace("seq 10 | amqp-client put amqp://localhost:5672 ORDERS"),
-		"eventually grep -x 'got: 10' mq?/host/run/orders@*.log",
-	)
+	s.play(s.commands("Build", "Describe the cluster"), s.ports.Replace(readText(t, "testdata/embedded/hosts.sh")))
 	manualtest.Shows(t, "../../docs/install.md", "status", asOnAHost(readText(t, filepath.Join(s.root, "status"))))
+}
+
+func TestManual_ThreeHostsTakeSixteenCommands(t *testing.T) {
+	t.Parallel()
+	_, section, _ := strings.Cut(readText(t, withoutIBM), "\n## Three hosts\n")
+	notCommands := regexp.MustCompile(`(?ms)<<'?END'?\n.*?^END$|\\\n|^done\n`)
+	commands := 0
+	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(section, -1) {
+		commands += strings.Count(notCommands.ReplaceAllString(block[1], ""), "\n")
+	}
+	if commands == 0 || commands > 16 {
+		t.Errorf("the section has %d commands, want at most 16", commands)
+	}
 }
 
 func TestManual_EmbeddedWithoutSystemd(t *testing.T) {

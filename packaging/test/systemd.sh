@@ -1,6 +1,6 @@
 #!/bin/bash
 # Boots a Debian with systemd and without a network, in which guest/test.sh upgrades release 0.4.0 to the deb
-# in dist/, uses it and purges it. It then sets up a site without IBM MQ. As root:
+# in dist/, uses it and purges it. It then sets up a site without IBM MQ, and the first of three hosts. As root:
 #
 #   make packages ARCHS=amd64 && packaging/test/systemd.sh
 #
@@ -10,18 +10,19 @@ cd "$(dirname "$0")/../.."
 . packaging/test/lib.sh
 previous=179eb48c
 root=$scratch/root
+packages=systemd,systemd-sysv,udev,dbus,linux-image-cloud-amd64,procps,curl,sudo,iproute2,openssl,apache2-utils,python3-qpid-proton,libsasl2-modules
+guest=$cache/guest-$(cksum <<<$packages | cut -d' ' -f1)
 
 step "the release $previous and the guest's Debian, kept in $cache"
 build_release $previous
-if [ ! -d "$cache/guest" ]; then
-	rm -rf "$cache/guest.part"
-	debootstrap --variant=minbase --include=systemd,systemd-sysv,udev,dbus,linux-image-cloud-amd64,procps,curl,sudo,iproute2 \
-		bookworm "$cache/guest.part" $mirror >"$scratch/log" 2>&1 || { tail "$scratch/log"; exit 1; }
-	mv "$cache/guest.part" "$cache/guest"
+if [ ! -d "$guest" ]; then
+	rm -rf "$guest.part"
+	debootstrap --variant=minbase --include=$packages bookworm "$guest.part" $mirror >"$scratch/log" 2>&1 || { tail "$scratch/log"; exit 1; }
+	mv "$guest.part" "$guest"
 fi
 
 step "the disk"
-cp -a "$cache/guest" "$root"
+cp -a "$guest" "$root"
 rm -rf "$root"/var/cache/apt/archives/*.deb "$root"/var/lib/apt/lists/*
 mkdir -p "$root/test" "$root/opt/mqm/bin" "$root/opt/mqm/lib64"
 cp packaging/test/guest/*.sh "$root/test"

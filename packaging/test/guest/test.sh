@@ -141,6 +141,7 @@ purge() {
 }
 
 . /test/embedded.sh
+. /test/three-hosts.sh
 
 if [ ! -e /test/rebooted ]; then
 	first_day
@@ -160,6 +161,7 @@ elif [ ! -e /test/rebooted-again ]; then
 	trap 'systemctl reboot' EXIT
 else
 	embedded_site_returns
+	three_hosts
 	echo "guest: ok"
 	trap 'systemctl poweroff --force' EXIT
 fi

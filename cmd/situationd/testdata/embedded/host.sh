@@ -29,7 +29,6 @@ on .
 
 make() { mkdir -p bin; }
 go() { cp "built/$4" "$3"; }
-scp() { cp "$1" "${2%:}"; }
 
 # The stand-in for systemctl knows neither the host's paths nor Type=notify.
 systemctl() {
@@ -54,7 +53,7 @@ systemctl() {
 # init gets free ports. Outside /etc it only prints the start of the daemons, so this function starts their units.
 situationd() {
 	case "$*" in
-	'init --yes' | 'init --yes --member QM2=mq2 --member QM3=mq3')
+	'init --yes')
 		set -- init --yes --member QM1=127.0.0.1:9420 --member QM2=127.0.0.1:9421 --member QM3=127.0.0.1:9422 ;;
 	'init --yes '*) ;;
 	'run '* | 'cluster start '*) exec "$program" "$@" ;; # a background job must get the test's signal
