@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -53,6 +54,8 @@ func exists(path string) bool {
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
+func isUnreadable(p yamlfile.Problem) bool { return p.Code == "file" }
+
 // checkLogins checks a file of users, unless it is only on another host.
 func checkLogins(o webconfig.Options, now time.Time) (problems []yamlfile.Problem) {
 	if !exists(o.Path) {
@@ -60,7 +63,7 @@ func checkLogins(o webconfig.Options, now time.Time) (problems []yamlfile.Proble
 	}
 	users, _ := webconfig.Open(o) // Problems has the error
 	for _, p := range users.Problems() {
-		if p.Code == "file" { // it may be there for the service, or after init
+		if isUnreadable(p) { // it may be there for the service, or after init
 			p.Severity, p.Help = yamlfile.SeverityWarning, []string{"run check as root on the member's host, after situationd init"}
 		}
 		problems = append(problems, p)
@@ -112,6 +115,8 @@ type Watched struct {
 
 	file   *File // nil if the queue manager is no member
 	member *Member
+	// hasMembersRights is set if this process can read a private file of the member.
+	hasMembersRights bool
 }
 
 // Watch reads the files of a daemon's queue manager. The result is empty unless that is a member of a cluster file.
@@ -122,12 +127,13 @@ func Watch(cfg *config.Config, data string, now time.Time) *Watched {
 	}
 	dir := memberDir(data, qmgr)
 	path := string(pathRecord(dir).Load())
-	if !exists(path) { // an earlier release has started the member
+	w.hasMembersRights = path != ""
+	if !exists(path) { // an earlier release, or another user, has started the member
 		path = filepath.Join(filepath.Dir(cfg.Path), Name)
 	}
 	file, err := Read(path)
 	switch {
-	case errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrPermission):
+	case errors.Is(err, fs.ErrNotExist), w.isHidden(err):
 		return w
 	case err != nil:
 		w.Err = fmt.Errorf("%s could not start again, because the cluster file is wrong: %w", qmgr, err)
@@ -137,27 +143,42 @@ func Watch(cfg *config.Config, data string, now time.Time) *Watched {
 	}
 	w.file, w.member = file, file.Member(qmgr)
 	if file.HasTLS() {
-		w.Err = file.checkCertificates(qmgr, now)
+		if err := file.checkCertificates(qmgr, now); !w.isHidden(err) {
+			w.Err = err
+		}
 	}
 	w.readLogins(dir)
 	return w
 }
 
+// isHidden reports whether an error may only mean that the member runs as another user.
+func (w *Watched) isHidden(err error) bool {
+	return !w.hasMembersRights && errors.Is(err, fs.ErrPermission)
+}
+
+// openLogins returns nil if the member has no such file, or if it may be hidden from this user.
+func (w *Watched) openLogins(o webconfig.Options) (*webconfig.File, error) {
+	if o.Path == "" {
+		return nil, nil
+	}
+	users, err := webconfig.Open(o)
+	if !w.hasMembersRights && slices.ContainsFunc(users.Problems(), isUnreadable) {
+		return nil, nil
+	}
+	return users, err
+}
+
 func (w *Watched) readLogins(dir string) {
 	name := w.member.Name
-	if o := w.member.amqp.Users(dir); o.Path != "" {
-		var err error
-		if w.AMQP, err = webconfig.Open(o); err != nil {
-			err = fmt.Errorf("%s keeps its previous AMQP users, and could not start again: %w", name, err)
-		}
-		if err = cmp.Or(err, amqpport.FileError(w.AMQP)); err != nil {
-			w.LoginErrs = append(w.LoginErrs, err)
-		}
+	var err error
+	if w.AMQP, err = w.openLogins(w.member.amqp.Users(dir)); err != nil {
+		err = fmt.Errorf("%s has no last good copy of its AMQP users, and could not start again: %w", name, err)
 	}
-	if o := w.member.rest.users(""); o.Path != "" {
-		if _, err := webconfig.Open(o); err != nil {
-			w.LoginErrs = append(w.LoginErrs, fmt.Errorf("the REST API of %s would be off after its next start: %w", name, err))
-		}
+	if err = cmp.Or(err, amqpport.FileError(w.AMQP)); err != nil {
+		w.LoginErrs = append(w.LoginErrs, err)
+	}
+	if _, err := w.openLogins(w.member.rest.users("")); err != nil {
+		w.LoginErrs = append(w.LoginErrs, fmt.Errorf("the REST API of %s would be off after its next start: %w", name, err))
 	}
 }
 

@@ -2,8 +2,6 @@ package doctor
 
 import (
 	"context"
-	"errors"
-	"io/fs"
 	"time"
 
 	"github.com/situationd/situationd/internal/backend"
@@ -13,10 +11,6 @@ import (
 // memberFiles checks the cluster file from which the queue manager runs, and the logins and certificates that it names.
 func (x *examination) memberFiles() {
 	x.member = clusterfile.Watch(x.cfg, x.data, time.Now())
-	if errors.Is(x.member.Err, fs.ErrPermission) {
-		x.report.Add(Unknown, "cluster_file", "run doctor as the daemon's user", "%v", errors.Unwrap(x.member.Err))
-		return
-	}
 	if x.member.Err != nil {
 		x.report.Add(Missing, "cluster_file", "", "%v", x.member.Err)
 	}
