@@ -231,3 +231,23 @@ func TestRename_TransfersState(t *testing.T) {
 		})
 	}
 }
+
+func TestReload_ToObserve_OnlyRestores(t *testing.T) {
+	t.Parallel()
+	const rules = `version: 3
+situations:
+  - name: idle
+    watch: {queue: A}
+    formula: IPPROCS == 0
+    for: 1 sample
+    actions: [{put: DISABLED}]
+    on_clear: [{webhook: "http://127.0.0.1/back"}, {put: ENABLED}, {exec: [/bin/true]}, {event: back}]
+`
+	b := newEvaluatorBench(t, rules)
+	b.tickIdle("A")
+	b.evaluator.reload(mustLoad(t, rules+"    observe: true\n"), b.at)
+	b.tickIdle("A")
+	if log := b.intentLog(); !strings.Contains(log, "clear put "+ReasonObserves) {
+		t.Error(log)
+	}
+}

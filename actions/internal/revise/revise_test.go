@@ -57,3 +57,13 @@ func TestSplitOffNotification_MatchesItsOwnPlace(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestRestoreOfAnObservingRule_GainsNoWebhook(t *testing.T) {
+	r := load(t, `{name: S, watch: {queue: Q}, formula: IPPROCS == 0, observe: true, on_clear: [{put: ENABLED}, {webhook: "http://127.0.0.1/back"}]}`)
+	old := opening(r)
+	old.Intent.Edge, old.Intent.Reason, old.Intent.Observer = situations.EdgeClear, situations.ReasonObserves, ""
+	old.Intent.Actions = r.set.Situations[0].OnClear[:1]
+	if got := r.TextFor(old).Actions; len(got) != 1 || got[0].Verb != situations.VerbPut {
+		t.Errorf("got %+v", got)
+	}
+}

@@ -94,6 +94,11 @@ func (r *Rules) TextFor(old *statedb.StoredIntent) situations.Intent {
 		text.Actions = atSameStage(old, s.Actions)
 	}
 	text.Actions = slices.Clone(text.Actions)
+	if in.Reason == situations.ReasonObserves { // the runner has left out the actions that restore nothing
+		text.Actions = slices.DeleteFunc(text.Actions, func(a situations.Action) bool {
+			return !decide.AltersAttributes(&a) && a.Verb != situations.VerbMQSC
+		})
+	}
 	if in.SplitOff && old.Progress.Edited == nil {
 		text.Actions = onlyUnchanged(text.Actions, in.Actions)
 	}
