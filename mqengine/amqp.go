@@ -42,9 +42,25 @@ func (q *QueueManager) ServeAMQP(ctx context.Context, l net.Listener, opt AMQPOp
 	})
 	server := amqp.Server{
 		QMgr: q.name, Connect: q.connectAMQP, Quiescing: q.quiesceBegun, Logf: q.logf, Quota: protocol.NewQuota(),
-		TLS: opt.TLS, CheckPassword: opt.CheckPassword, IdleTimeout: cmp.Or(opt.IdleTimeout, time.Minute),
+		Refused: func(text string) { q.lastRefusal.Store(&loginRefusal{text, time.Now()}) },
+		TLS:     opt.TLS, CheckPassword: opt.CheckPassword, IdleTimeout: cmp.Or(opt.IdleTimeout, time.Minute),
 	}
 	return server.Serve(ctx, l)
+}
+
+// refusalMemory is how long a refused login may explain a missing reader.
+const refusalMemory = 5 * time.Minute
+
+type loginRefusal struct {
+	text string
+	at   time.Time
+}
+
+func (q *QueueManager) refusedLogin() string {
+	if last := q.lastRefusal.Load(); last != nil && time.Since(last.at) < refusalMemory {
+		return last.text
+	}
+	return ""
 }
 
 // amqpPort is the connection of an AMQP session. Unlike localPort, it does not wait for replies.

@@ -166,6 +166,7 @@ func TestCommandServer_Inquiries(t *testing.T) {
 			delete(fields, "LATEMSGS")
 			delete(fields, "CHLTLS")
 			delete(fields, "TLSERR")
+			delete(fields, "LSTREFUSED")
 			if d := cmp.Diff(fields, comparableFields(got.Responses[i])); d != "" {
 				t.Errorf("%s (-MQSC +PCF):\n%s", text, d)
 			}

@@ -234,6 +234,10 @@ func (cs *commands) displayQMStatus(now time.Time, cmd *mqsc.Command) mqsc.Resul
 			return []string{cmp.Or(cs.catalog.cfg.MemberTLS, "OFF")}
 		case "TLSERR":
 			return []string{cs.clusterCommands.channels.refusals.current(now)}
+		case "LSTREFUSED":
+			if refused := cs.catalog.cfg.RefusedLogin; refused != nil {
+				return []string{refused()}
+			}
 		case "HOSTNAME":
 			return []string{cs.catalog.cfg.Host}
 		case "STANDBY":

@@ -67,7 +67,9 @@ func (s *Server) serveConnection(ctx context.Context, n *newcomer, raw net.Conn)
 
 func (s *Server) refuse(socket *socket, err error) {
 	if !isHangUp(err) { // as by a load balancer's probe
-		s.Logf(logLogin, "An AMQP client at %s was refused: %s.", socket.host(), printable(err.Error(), maxLogText))
+		reason := printable(err.Error(), maxLogText)
+		s.Logf(logLogin, "An AMQP client at %s was refused: %s.", socket.host(), reason)
+		s.Refused("host " + socket.host() + ", " + reason)
 	}
 	defer socket.closeSoon().Stop()
 	socket.endWriting()

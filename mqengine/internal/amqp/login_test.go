@@ -100,3 +100,15 @@ func TestLogin_TimeoutIsNoWrongPassword(t *testing.T) {
 		}
 	})
 }
+
+func TestLogin_RefusalShowsForFiveMinutes(t *testing.T) {
+	onMember(t, func(t *testing.T, m *member) {
+		m = listen(t, m.qm, mqengine.AMQPOptions{CheckPassword: func(context.Context, string, string) bool { return false }})
+		must(io.ReadAll(loggingIn(t, m.dial()).conn))
+		m.shows("QMSTATUS", `LSTREFUSED(host "shop" password`)
+		pass(5 * time.Minute)
+		if line := must(m.qm.Command(t.Context(), "DISPLAY QMSTATUS LSTREFUSED"))[0].Line(); strings.Contains(line, "shop") {
+			t.Error(line)
+		}
+	})
+}

@@ -43,6 +43,8 @@ type Server struct {
 	// Quiescing is closed when a controlled end of the queue manager begins.
 	Quiescing <-chan struct{}
 	Logf      func(id, format string, args ...any)
+	// Refused receives the host of each refused client, with the reason.
+	Refused func(text string)
 
 	TLS           *tls.Config
 	CheckPassword func(ctx context.Context, user, password string) bool
