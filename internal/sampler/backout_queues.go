@@ -21,7 +21,7 @@ const (
 	definitionsPause = 10 * time.Minute
 )
 
-// backoutQueues reads the backout queues (BOQNAME) of the queues that availability rules watch. A backout queue that
+// backoutQueues reads the backout queues (BOQNAME) of the protected queues. A backout queue that
 // the sample has anyway costs no command. Source.turn guards it.
 type backoutQueues struct {
 	depths map[string]int // at the last sample, by BOQNAME
