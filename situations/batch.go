@@ -1,6 +1,7 @@
 package situations
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -23,7 +24,8 @@ type batch struct {
 // stateUpdate is a new state that takes effect once it is stored.
 type stateUpdate struct {
 	item    *item
-	state   *State
+	state   *State // nil if after is discardable
+	after   State
 	removed bool
 }
 
@@ -82,7 +84,7 @@ func (t *tickRun) addToBatch(it *item, before, after State, result stepResult, r
 		return
 	}
 	k := t.key(it.situation, it.slot.queue)
-	update := stateUpdate{item: it, removed: result.removed}
+	update := stateUpdate{item: it, after: after, removed: result.removed}
 	if !after.isDiscardable() {
 		st := after
 		update.state = &st
@@ -200,6 +202,26 @@ func (ev *evaluator) apply(out *batch) {
 	ev.unstored = batch{}
 	if removed {
 		ev.dropRemovedItems()
+	}
+}
+
+// applyWithoutEdges advances the formulas of a batch that could not be stored, so that they open and alert. Their edges
+// stay due, as in a maintenance window. An availability rule needs no state to report late messages.
+func (ev *evaluator) applyWithoutEdges(out *batch) {
+	for _, u := range out.updates {
+		s := u.item.situation
+		if s.Availability != "" || u.removed {
+			continue
+		}
+		before, after := cmp.Or(u.item.state, &State{}), u.after
+		after.Acted, after.LastActed, after.Sequence, after.Claim = before.Acted, before.LastActed, before.Sequence, before.Claim
+		if after.Acted { // the item may open again without an edge
+			after.Cluster, after.Summary, after.Description = before.Cluster, before.Summary, before.Description
+		}
+		if u.item.state = &after; after.isDiscardable() {
+			u.item.state = nil
+		}
+		s.openItem = s.pendingOpenItem
 	}
 }
 

@@ -382,6 +382,10 @@ func (r *Runner) process(ctx context.Context, obs *Observation, kind SampleKind,
 			r.opts.Sink.Suppress(out.suppressed)
 		}
 		record.Decisions = slices.Concat(unstored.decisions, out.decisions)
+	} else {
+		r.mu.Lock()
+		r.evaluator.applyWithoutEdges(&out)
+		r.mu.Unlock()
 	}
 	if r.opts.Record != nil {
 		r.opts.Record(&record)
@@ -440,7 +444,7 @@ func (r *Runner) warnIfSampleLate(now time.Time, age time.Duration) {
 	}
 }
 
-// commit stores the result of a tick. If that fails, the tick has no effect, and the next sample
+// commit stores the result of a tick. If that fails, no action begins, and the next sample
 // finds the same edges.
 func (r *Runner) commit(ctx context.Context, out, unstored *batch) ([]Intent, bool) {
 	changes := slices.Concat(unstored.changes, out.changes)

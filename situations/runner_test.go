@@ -279,13 +279,39 @@ func TestRunner_StoreFails_NoEdgeUntilItRecovers(t *testing.T) {
 		if got := f.edges(); got != "" {
 			t.Errorf("edges %q though nothing could be recorded", got)
 		}
-		if st := r.Snapshot(); st.CommitErr != "disk full" || len(st.Items) != 1 || st.Items[0].Phase != Inactive {
+		if st := r.Snapshot(); st.CommitErr != "disk full" || len(st.Items) != 1 || st.Items[0].Phase != Open || st.Items[0].Acted {
 			t.Errorf("status %+v", st)
+		}
+		if alerts := r.Alerts(); len(alerts) != 1 {
+			t.Errorf("alerts %+v, want one", alerts)
 		}
 		f.set(func(f *fakeQM) { f.storeErr = nil })
 		advance(10 * time.Second)
 		if got := f.edges(); got != "open" || r.Snapshot().CommitErr != "" {
 			t.Errorf("edges %q, status %+v", got, r.Snapshot())
+		}
+	})
+}
+
+func TestRunner_StoreFails_FormulaStillCountsAndClears(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f, full := newFakeQM(), errors.New("disk full")
+		r := startRunner(t, f, "10s\n    for: 3 samples")
+		for i, step := range []struct {
+			readers, alerts int
+			err             error
+			edges           string
+		}{
+			{0, 1, full, ""}, {1, 0, full, ""}, {1, 0, nil, ""}, // an outage that ends before the disk has room
+			{0, 1, full, ""}, {0, 1, nil, "open"},
+			{1, 0, full, "open"}, {0, 1, full, "open"}, {1, 0, full, "open"}, {1, 0, nil, "open clear"},
+		} {
+			f.set(func(f *fakeQM) { f.readers, f.storeErr = step.readers, step.err })
+			advance(time.Minute)
+			if got := f.edges(); got != step.edges || len(r.Alerts()) != step.alerts {
+				t.Fatalf("step %d: edges %q and alerts %+v, want %+v", i, got, r.Alerts(), step)
+			}
 		}
 	})
 }

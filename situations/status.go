@@ -11,7 +11,7 @@ type Status struct {
 	LoadedAt   time.Time // when these rules took effect
 	SampledAt  time.Time // last good sample, zero before the first
 	SampleErr  string    // why the last sample failed, empty if it did not
-	// CommitErr is the reason why the last tick could not be stored, or empty. No decision takes effect
+	// CommitErr is the reason why the last tick could not be stored, or empty. No action begins
 	// while storing fails.
 	CommitErr string
 	Items     []ItemStatus // sorted by queue, then in the order of the rules

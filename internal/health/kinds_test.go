@@ -26,6 +26,8 @@ func TestKinds_HaveAnAlertOrAReason(t *testing.T) {
 			t.Errorf("%s lacks a title, or has two rows", k.Code)
 		case k.Level >= NeedsYou && hasAlert == hasReason:
 			t.Errorf("%s needs a person, so it must have either an alert or the reason for none", k.Code)
+		case strings.HasPrefix(k.Done, "Nothing"):
+			t.Errorf("%s: a page shows %q without a label, so it must be a whole sentence", k.Code, k.Done)
 		case k.Level == Pages && !hasAlert, k.Level == Listed && hasAlert:
 			t.Errorf("%s has the level %q and the alert %q", k.Code, k.Level, k.Alert)
 		}

@@ -118,3 +118,14 @@ func TestAttentionOn_ReportsOtherMembers(t *testing.T) {
 		t.Errorf("want only the rule's own words, got %+v", a.Problems)
 	}
 }
+
+func TestCustomRule_ThatWaitsForTheDisk_NeedsYou(t *testing.T) {
+	t.Parallel()
+	s := newCustom(t, "formula: IPPROCS == 0, actions: [{put: DISABLED}]")
+	withQueue(0, 0)(s)
+	s.item.Acted, s.Runner.CommitErr = false, "no space left"
+	j := Judge(&s.Facts, nil)
+	if it := j.Items[0]; it.Group != GroupNeedsYou || !strings.Contains(j.Response(it).String(), "cannot act: no space left") {
+		t.Errorf("the item is in %s with %q", it.Group, j.Response(it))
+	}
+}

@@ -43,7 +43,7 @@ func (f *finder) checkFiles() {
 		return
 	}
 	if f.Runner.CommitErr != "" {
-		f.add(health.StateNotWritten, Plain("The daemon cannot write its state, so nothing is decided: "), Name(f.Runner.CommitErr), Plain("."))
+		f.add(health.StateNotWritten, Plain("The daemon cannot write its state, so its actions wait: "), Name(f.Runner.CommitErr), Plain("."))
 	}
 	if !f.Journal {
 		f.add(health.JournalNotWritten, Plain("The journal cannot be written."))

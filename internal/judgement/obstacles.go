@@ -34,8 +34,8 @@ func (r *remarker) addObstaclesToAction() {
 		r.add(remark{Code: code, Detail: "it would " + it.actionPhrases()})
 	default:
 		before := len(r.s.Remarks)
-		if j.Storage.Text != "" && it.Late {
-			r.add(remark{Code: incident.CannotWrite, Detail: j.Storage.Text})
+		if j.Storage.Text != "" && it.Late || j.waitsForDisk(it) {
+			r.add(remark{Code: incident.CannotWrite, Detail: cmp.Or(j.Storage.Text, j.Runner.CommitErr)})
 		}
 		r.addFailure()
 		r.addHolds()
@@ -44,6 +44,12 @@ func (r *remarker) addObstaclesToAction() {
 			r.addProgress()
 		}
 	}
+}
+
+// waitsForDisk reports whether a formula has opened, and the daemon cannot store the decision to act.
+func (j *Judgement) waitsForDisk(it *Item) bool {
+	isDue := it.IsCustom() && it.hasOpened() && !it.Acted && len(it.Rule.Actions) > 0 && len(it.Suppressed) == 0
+	return isDue && j.Runner.CommitErr != "" && !j.Observe
 }
 
 func (r *remarker) addFailure() {

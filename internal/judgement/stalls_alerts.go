@@ -34,7 +34,7 @@ func stallAlerts(j *Judgement, link func(situations.Key) string) (out []notify.A
 			alert.Annotations[annotationDestination] = s.Member
 			alert.GeneratorURL = link(situations.Key{QMgr: j.QMgr})
 			linkManual(&alert, alert.Name())
-			out = append(out, withSteps(alert, "Nothing. situationd neither starts channels nor takes messages off transmission queues.", s.remedy(&j.Facts).String()))
+			out = append(out, withSteps(alert, "situationd neither starts channels nor takes messages off transmission queues.", s.remedy(&j.Facts).String()))
 		}
 	}
 	return out
