@@ -23,7 +23,8 @@ func (r *Runner) SnapshotOf(keep func(Key, Phase) bool) Status {
 }
 
 // Unsettled is Snapshot for the items that need attention: those that are not inactive, have no verdict, flap, are
-// doubtful, or have late messages or an uneven backlog. The function also can select further items. It is called for each remaining
+// doubtful, or have late messages or an uneven backlog, and all items beside a survey that only measures such a fault.
+// The function also can select further items. It is called for each remaining
 // item, with the runner's lock held.
 func (r *Runner) Unsettled(also func(Key) bool) Status {
 	return r.snapshot(func(k Key, phase Phase, it *item) bool {
@@ -31,7 +32,7 @@ func (r *Runner) Unsettled(also func(Key) bool) Status {
 			return false
 		}
 		isUnsteady := it.verdict == Unknown || it.state != nil && it.state.Flapping
-		return phase != Inactive || isUnsteady || it.hasWorryingBacklog() || also(k)
+		return phase != Inactive || isUnsteady || it.hasWorryingBacklog() || it.slot.hasWorriedSurvey() || also(k)
 	}, true)
 }
 

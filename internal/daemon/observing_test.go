@@ -279,3 +279,19 @@ func TestDryRun_SamplesWhatTheDraftNeedsAndChangesNothing(t *testing.T) {
 		}
 	})
 }
+
+const toggleQ = "version: 3\nsituations:\n  - {name: Toggle, watch: {queue: Q}, sample: 10s, formula: IPPROCS == 0, actions: [{put: DISABLED}]}\n"
+
+// The message is younger than a minute, so only the survey finds it late.
+func TestSurvey_ReportsAHungReaderThroughTheFormula(t *testing.T) {
+	severalDaemons(t, func(s *sharedQMgr) {
+		s.mqsc("ALTER QLOCAL(Q) MONQ(MEDIUM)")
+		s.read("app")
+		d := s.start("a", toggleQ+strings.Replace(observeAllRule, "by:", "max_wait: 20s, by:", 1), false)
+		s.putOne()
+		s.waitSamples(5)
+		if list := d.checks.judge.brief().Attention().Problems; len(list) != 1 || list[0].Situation != "Toggle" {
+			t.Errorf("got %+v", list)
+		}
+	})
+}

@@ -26,6 +26,9 @@ func (j *Judgement) diagnosisOf(it *Item) *diagnosis {
 
 // diagnose describes the fault of an item, its state now, and the obstacles.
 func diagnose(j *Judgement, it *Item) *diagnosis {
+	if it.leader != nil {
+		return diagnoseFollower(j, it)
+	}
 	s := bareSymptom(it, levelOf(j, it))
 	if it.IsCustom() && !it.suspectLoops {
 		describeCustom(j, it, &s)

@@ -238,7 +238,7 @@ func (r *remarker) isStrandingExplained() bool {
 	case incident.NoneSooner:
 		return it.IsBehind()
 	case incident.NotBegun, incident.OnlyIf, incident.SlowMove:
-		return it.State != StateOpen || r.has(incident.CannotWrite, incident.OnTrial, incident.Maintenance, incident.Blocked)
+		return it.State != StateOpen || r.has(incident.CannotWrite, incident.OnTrial, incident.Maintenance, incident.Blocked, incident.NoConsent)
 	default:
 		return it.State != StateOpen // a move by hand would meet the same obstacle
 	}
@@ -289,6 +289,7 @@ func (r *remarker) addPoison() {
 	}
 	hasLostReader := it.HasNoReader() && r.j.LastReaderOf(it.Key.Queue) != nil
 	wereAllRead := left.Unmovable() >= it.Waiting
-	hasOtherCause := it.State == StateHeld || len(r.holds) > 0 || r.has(incident.Drained, incident.Suspended, incident.ChannelDown, incident.TooLong)
+	hasOtherCause := it.State == StateHeld || len(r.holds) > 0 ||
+		r.has(incident.Drained, incident.Suspended, incident.ChannelDown, incident.TooLong, incident.CannotWrite, incident.NoConsent)
 	r.addIf(hasLostReader && !wereAllRead && !hasOtherCause, incident.MayBePoison)
 }

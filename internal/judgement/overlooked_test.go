@@ -60,3 +60,29 @@ func TestFormula_BesideALateSurvey_IsNoSecondProblem(t *testing.T) {
 		t.Errorf("%d problems, want one", n)
 	}
 }
+
+func TestSurvey_LeavesAQueueToItsFormula(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		phase situations.Phase
+		wait  time.Duration
+		want  string
+	}{
+		"a hung reader without MSGAGE": {situations.Open, 2 * time.Minute, "has waited 2m. Only a formula protects the queue, and R is not open."},
+		"not late yet":                 {situations.Open, time.Second, ""},
+		"the readers work again":       {situations.Recovering, 0, ""},
+	} {
+		s := newCustom(t, togglePut+"}\n  - availability: {name: S, queue: \"*\", by: priority, observe: true")
+		inPhase(situations.Inactive, situations.False)(s)
+		s.item.Alerting = false
+		withQueue(1, 5)(s)
+		s.Runner.Items = append(s.Runner.Items, situations.ItemStatus{
+			Key: situations.Key{Situation: "S.idle", QMgr: "QM2", Queue: "PAY"}, Phase: c.phase, Verdict: situations.True, Wait: c.wait, Observe: true,
+		})
+		j := Judge(&s.Facts, nil)
+		list := j.Symptoms()
+		if len(j.Items) != 1 || len(list) != min(len(c.want), 1) || c.want != "" && !strings.Contains(list[0].Problem, c.want) {
+			t.Errorf("%s: got %d items with %+v, want only the formula with %q", name, len(j.Items), list, c.want)
+		}
+	}
+}

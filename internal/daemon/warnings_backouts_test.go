@@ -1,0 +1,44 @@
+package daemon
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/situationd/situationd/actions/notify"
+)
+
+func TestBackoutQueue_WarnsWhileItHasMessages(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		rules string
+		warns bool
+	}{
+		"protect":       {byPriority, true},
+		"a formula":     {toggleQ, true},
+		"alert: never":  {strings.Replace(byPriority, "by:", "alert: never, by:", 1), false},
+		"only observed": {observeQRules, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			severalDaemons(t, func(s *sharedQMgr) {
+				s.mqsc("DEFINE QLOCAL(ASIDE)")
+				s.mqsc("ALTER QLOCAL(Q) BOQNAME(ASIDE)")
+				s.read("app")
+				d := s.start("a", c.rules, false)
+				warns := func() bool {
+					s.waitSamples(2)
+					alerts, _ := d.checks.alerts.OpenAlerts(time.Now())
+					return slices.ContainsFunc(alerts, func(a notify.Alert) bool { return a.Name() == "BackoutQueue" })
+				}
+				s.must(s.qm.Put(s.t.Context(), "ASIDE", []byte("poison")))
+				if warns() != c.warns {
+					t.Errorf("the warnings are %+v", d.Status().Warnings)
+				}
+				if s.mqsc("CLEAR QLOCAL(ASIDE)"); warns() {
+					t.Error("the warning outlasts the messages")
+				}
+			})
+		})
+	}
+}
