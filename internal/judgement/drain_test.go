@@ -111,3 +111,15 @@ func TestDrain_Old_RaisesAWarning(t *testing.T) {
 		t.Errorf("the alerts are %+v", alerts)
 	}
 }
+
+func TestDrain_OfTheLastOtherMember_IsAStepBeforeMessagesWait(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	s.fail("QM2", 0, 0, 0)
+	f := s.facts["QM2"]
+	f.Sample.Rows[0].Instances[1].Suspended = true
+	f.DrainedPeers = map[string][]string{"APP.PAY": {"QM3"}}
+	if screen := s.screen(0); !strings.Contains(screen, "drain --undo --qmgr QM3") {
+		t.Error(screen)
+	}
+}

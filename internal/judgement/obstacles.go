@@ -210,10 +210,17 @@ func (r *remarker) addObstaclesToMove() {
 	if it.stray > 0 {
 		r.add(remark{Code: incident.Stray, Count: it.stray})
 	}
-	if isStuck := it.Late || it.stranded != nil; !isStuck || it.isRecovering() || r.onlyObserves() {
+	if it.isRecovering() || r.onlyObserves() {
 		return
 	}
-	r.addOtherMembers()
+	isStuck := it.Late || it.stranded != nil
+	hasNowhereToGo := it.hasOpened() && it.isUnserved() && hasRemedy(it.Rule) && it.Row.InstancesKnown && r.lacksTarget()
+	if isStuck || hasNowhereToGo { // the next message would be stuck
+		r.addOtherMembers()
+	}
+	if !isStuck {
+		return
+	}
 	if it.stranded != nil && !r.isStrandingExplained() {
 		r.add(it.stranded.why)
 		r.add(it.stranded.ways...)
