@@ -136,6 +136,7 @@ func (j *judge) factsWith(runner situations.Status, engine actions.Snapshot) jud
 	f.StopIsUnplanned = d.sampling.planned.isUnplanned.Load()
 	f.Way = d.checks.way.report.Load()
 	f.LostMoves = d.checks.alerts.lost.current()
+	f.RefusedLogin, _ = d.checks.warnings.room.refusedLogin.Load().(string)
 	f.OnIBM = d.features.Careful
 	f.DaemonFile = absolutePath(d.config.Path)
 	if !d.features.Messages {

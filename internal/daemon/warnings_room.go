@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/situationd/situationd/internal/backend"
@@ -11,13 +12,15 @@ import (
 // memoryNearlyFull is the NPMUSE, in percent, from which there is a warning.
 const memoryNearlyFull = 90
 
-// engineRoom watches the disk and the memory of an embedded queue manager.
+// engineRoom watches the disk, the memory and the logins of an embedded queue manager.
 type engineRoom struct {
 	queriedAt time.Time
 	status    map[string]string // the last answer, or nil
 	isDiskLow bool
 	memory    int    // percent
 	largest   string // the queue that uses most of it; blank with an earlier release
+
+	refusedLogin atomic.Value // LSTREFUSED; any goroutine may read it
 }
 
 // warn reads the status at most every channelQueryInterval. link is nil on IBM MQ.
@@ -29,6 +32,7 @@ func (r *engineRoom) warn(ctx context.Context, link *backend.Link, now time.Time
 		if rows, err := backend.Display(ctx, link, "QMSTATUS", ""); err == nil && len(rows) == 1 {
 			r.isDiskLow, r.memory = rows[0]["DISKLOW"] == "YES", backend.NumberOrZero(rows[0]["NPMUSE"])
 			r.largest, r.status = rows[0]["NPMQ"], rows[0]
+			r.refusedLogin.Store(rows[0]["LSTREFUSED"])
 		} else {
 			r.memory, r.status = 0, nil
 		}

@@ -72,6 +72,8 @@ type Facts struct {
 	Elsewhere []httpapi.Concern
 	// LastReader returns the application that last had a queue open for input, or nil. The field may be nil.
 	LastReader func(queue string) *httpapi.LastReader
+	// RefusedLogin describes the last client that an embedded queue manager has refused in the last minutes, or is "".
+	RefusedLogin string
 	// Unreported lists the queue managers with an instance on which no daemon reports, sorted.
 	Unreported []string
 	// ReadersAskedAt maps a queue to the last time at which all its readers were waiting in an MQGET. Such

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -40,7 +41,7 @@ func TestReaderFaults(t *testing.T) {
 		{"dead, without alerts", "alert: never", holds(true), "", ""},
 	} {
 		s := newOutage(t, c.keys, inPhase(situations.Inactive, situations.False), withQueue(8, 0), waited(0), c.change)
-		s.item.Reason = ""
+		s.item.Reason, s.OnIBM = "", true
 		var names []string
 		text := ""
 		for _, a := range s.alerts() {
@@ -52,6 +53,35 @@ func TestReaderFaults(t *testing.T) {
 		}
 		if j := Judge(&s.Facts, nil); j.Headline().Good || j.Items[0].Group != GroupNeedsYou {
 			t.Errorf("%s: the item is in %s under %q", c.name, j.Items[0].Group, j.Headline().Text)
+		}
+	}
+}
+
+func TestHeldGets_OfAnAMQPClient_PointAtTheApplication(t *testing.T) {
+	t.Parallel()
+	s := newOutage(t, "", inPhase(situations.Inactive, situations.False), withQueue(1, 0), waited(0))
+	s.item.Service.Held = situations.HeldGets{Connections: 1, For: 70 * time.Second, Host: "10.0.0.7"}
+	notes := s.alerts()[0].Annotations
+	text := notes["description"] + notes["next_step"]
+	if !strings.Contains(text, "application on 10.0.0.7 waits for") || regexp.MustCompile("HBINT|dead").MatchString(text) {
+		t.Error(text)
+	}
+}
+
+func TestMissingClient_MayStillRun(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ host, refused, want string }{
+		{"10.0.0.7", "", `Start the application on QM2\..* failed over to another member, or cannot log in`},
+		{"10.0.0.7", "wrong password", `refused a client: wrong password.*Start the application on QM2\..* correct its login`},
+		{"", "wrong password", ""},
+	} {
+		s := newOutage(t, "")
+		s.RefusedLogin = c.refused
+		s.LastReader = func(string) *httpapi.LastReader { return &httpapi.LastReader{Application: "pay", Host: c.host} }
+		j := Judge(&s.Facts, nil)
+		text := j.Response(j.Items[0]).String() + j.Remedy(j.Items[0]).String()
+		if !regexp.MustCompile(c.want).MatchString(text) || regexp.MustCompile("log ?in").MatchString(text) != (c.want != "") {
+			t.Errorf("%+v: got %q", c, text)
 		}
 	}
 }
