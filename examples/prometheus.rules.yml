@@ -17,7 +17,7 @@ groups:
       # The hosts of a queue manager that has had a standby within a day, and runs on another host.
       - record: instance:situationd_spare_host
         expr: |
-          group by (job, instance, qmgr) (last_over_time(ibmmq_qmgr_status{job="situationd"}[1d]))
+          group by (job, namespace, instance, qmgr) (last_over_time(ibmmq_qmgr_status{job="situationd"}[1d]))
             and on (job, qmgr) ibmmq_qmgr_status == 2
             and on (job, qmgr) max_over_time(ibmmq_qmgr_status{job="situationd"}[1d]) == 4
             unless on (job, instance) ibmmq_qmgr_status == 2
@@ -76,8 +76,11 @@ groups:
           next_step: "Start both before the next failover."
           runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdstandbydown"
 
+      # An AlertmanagerConfig gets only alerts with its namespace, so the alert keeps that of the vanished targets.
       - alert: SituationdNotScraped
-        expr: absent(up{job="situationd"})
+        expr: |
+          (group by (job, namespace) (last_over_time(up{job="situationd"}[1d])) unless on (job) up{job="situationd"})
+            or on (job) absent(up{job="situationd"})
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -159,7 +162,7 @@ groups:
       # One alert for the peer, however many daemons ask it. A drained peer may be away for an hour.
       - alert: SituationdPeerDown
         expr: |
-          count by (job, peer, peer_qmgr) (situationd_peer_up == 0)
+          count by (job, namespace, peer, peer_qmgr) (situationd_peer_up == 0)
             unless on (job, peer_qmgr) label_replace(last_over_time(situationd_qmgr_drained[1h]) == 1, "peer_qmgr", "$1", "qmgr", "(.+)")
         for: 5m
         labels: {severity: warning}

@@ -71,6 +71,16 @@ tests:
               next_step: "Check the name of the scrape job, and that Prometheus can read the members file."
               runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdnotscraped"
 
+  - name: the alert about vanished targets keeps their namespace
+    interval: 1m
+    input_series:
+      - {series: 'up{job="situationd", instance="a", namespace="mq"}', values: '1 1 stale'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="SituationdNotScraped"}
+        eval_time: 10m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="SituationdNotScraped", alertstate="firing", job="situationd", namespace="mq", severity="critical"}', value: 1}
+
   - name: it starts again and again
     interval: 1m
     input_series:
@@ -371,15 +381,15 @@ tests:
   - name: a peer that is down gives one alert, and a restart gives none
     interval: 1m
     input_series:
-      - {series: 'situationd_peer_up{job="situationd", instance="a", peer="http://c:9420", peer_qmgr="QM3"}', values: '1 0 0 1 1 0x10'}
-      - {series: 'situationd_peer_up{job="situationd", instance="b", peer="http://c:9420", peer_qmgr="QM3"}', values: '1 0 0 1 1 0x10'}
+      - {series: 'situationd_peer_up{job="situationd", namespace="mq", instance="a", peer="http://c:9420", peer_qmgr="QM3"}', values: '1 0 0 1 1 0x10'}
+      - {series: 'situationd_peer_up{job="situationd", namespace="mq", instance="b", peer="http://c:9420", peer_qmgr="QM3"}', values: '1 0 0 1 1 0x10'}
       - {series: 'situationd_peer_up{job="situationd", instance="a", peer="http://b:9420", peer_qmgr="QM2"}', values: '1x15'}
     alert_rule_test:
       - {alertname: SituationdPeerDown, eval_time: 9m}
       - alertname: SituationdPeerDown
         eval_time: 10m
         exp_alerts:
-          - exp_labels: {severity: warning, job: situationd, peer: "http://c:9420", peer_qmgr: QM3}
+          - exp_labels: {severity: warning, job: situationd, namespace: mq, peer: "http://c:9420", peer_qmgr: QM3}
             exp_annotations:
               summary: the daemon at http://c:9420 does not answer 2 of its peers
               description: "It cannot confirm their actions, and nobody knows whether its readers work."

@@ -47,7 +47,7 @@ func startProgram(t *testing.T, program string, replacements ...string) *alertma
 	go am.serveSMTP(smtp)
 	config := strings.NewReplacer(append(replacements,
 		"mail.example.com:587", smtp.Addr().String(),
-		"group_wait: 10s", "group_wait: 2s", "group_wait: 30s", "group_wait: 2s", "group_interval: 1m", "group_interval: 2s",
+		"group_wait: 10s", "group_wait: 2s", "group_interval: 1m", "group_interval: 2s",
 		"\nroute:", "\nglobal: {smtp_require_tls: false}\nroute:\n  group_wait: 2s",
 	)...).Replace(examples.AlertmanagerRoutes)
 	cmd := exec.Command(program, "--config.file=am.yml", "--storage.path=.", "--web.listen-address="+web.Addr().String(), "--cluster.listen-address=")

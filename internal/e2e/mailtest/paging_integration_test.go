@@ -100,10 +100,29 @@ func TestPaging_DeadQueueManager_HasOneName(t *testing.T) {
 // A mail about the restart on QM2 would precede the one about the outage on QM3.
 func TestPaging_LongerWait_SkipsARestart(t *testing.T) {
 	t.Parallel()
-	am, restart := startAlertmanager(t, "group_wait: 30s", "group_wait: 15s"), idle("A", noReader)
+	am, restart := startAlertmanager(t, "# - {matchers", "- {matchers", "group_wait: 10m", "group_wait: 15s"), idle("A", noReader)
 	restart.Labels["qmgr"] = "QM2"
 	am.post(restart, critical("MessagesLate", "B", texts{"summary": "B is late"}))
 	am.expect(pager, "Subject: B is late\n\nB is late")
 	am.post(resolved(restart), idle("C", noReader))
 	am.expect(team, "Subject: No readers on QM3\n\n"+noReader)
+}
+
+// A second mail about the silent daemon would precede the one about the later fault.
+func TestPaging_SilentPeerIsOneMail_AndALaterFaultFollows(t *testing.T) {
+	t.Parallel()
+	am := startAlertmanager(t)
+	var reports []alert
+	for _, qmgr := range []string{"QM1", "QM2"} {
+		reports = append(reports, alert{
+			Labels:      texts{"alertname": "PeerSilent", "severity": "warning", "qmgr": qmgr, "peer_qmgr": "QM4"},
+			Annotations: texts{"incident": "Silent", "incident_id": "daemon/QM4", "incident_text": "QM4 is silent."},
+		})
+	}
+	am.post(reports...)
+	am.expect(team, "Subject: Silent\n\nQM4 is silent.")
+	am.post(idle("A", noReader))
+	am.expect(team, "Subject: No readers on QM3\n\n"+noReader)
+	am.post(warning("Full", "B", texts{"summary": "B is full"}))
+	am.expect(team, "Subject: No readers on QM3 (and more)\n\n"+noReader+"\n\nB is full")
 }

@@ -79,7 +79,7 @@ func (s *service) start(t *testing.T) (am *alertmanager, next func() *request) {
 		program = os.Getenv("NEWER_ALERTMANAGER")
 	}
 	if program == "" {
-		t.Skip("NEWER_ALERTMANAGER names no Alertmanager of 0.28 or later; .ci/soak paging builds one")
+		t.Skip("NEWER_ALERTMANAGER names no Alertmanager of 0.28.1 or later; .ci/soak paging builds one")
 	}
 	requests := make(chan *request, 100)
 	mock := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -144,6 +144,14 @@ func scenes(t *testing.T) []scene {
 		[]alert{critical("MessagesLate", "A", texts{"summary": "Messages are late in A.", "next_step": "Start it."})},
 		"Subject: Messages are late in A.\n\nMessages are late in A.\nNext: Start it.",
 	}, {
+		"late messages beside a formula",
+		[]alert{critical("Another", "A", idle("A", noReader).Annotations), critical("MessagesLate", "B", idle("B", noReader).Annotations)},
+		"Subject: Late messages: No readers on QM3\n\n" + noReader,
+	}, {
+		"several rules of one incident",
+		[]alert{idle("A", noReader), warning("ActionBlocked", "B", idle("B", noReader).Annotations), warning("TogglePut", "B", idle("B", noReader).Annotations)},
+		"Subject: No readers on QM3\n\n" + noReader,
+	}, {
 		"no annotations",
 		[]alert{warning("Bare", "A", nil)},
 		"Subject: Bare\n\nBare A",

@@ -41,7 +41,7 @@ func render(t *testing.T, source string, alerts alertList) string {
 		maps.DeleteFunc(common, func(name, value string) bool { return a.Labels[name] != value })
 	}
 	var out strings.Builder
-	must(t, parsed.Execute(&out, map[string]any{"Alerts": alerts, "CommonLabels": common, "GroupLabels": common}))
+	must(t, parsed.Execute(&out, map[string]any{"Alerts": alerts, "CommonLabels": common}))
 	return strings.TrimRight(out.String(), "\n")
 }
 
@@ -102,9 +102,9 @@ func TestTemplates_StayWithin25Lines(t *testing.T) {
 	}
 }
 
-func TestManual_ChangesOnlyTheWaitOfAShippedRoute(t *testing.T) {
+func TestManual_ShowsTheShippedRouteForRestarts(t *testing.T) {
 	t.Parallel()
-	route := strings.Replace(manualBlock(t, "yaml\n- "), "group_wait: 10m", "group_wait: 30s", 1)
+	route := "# - " + manualBlock(t, "yaml\n- ")
 	if !strings.Contains(examples.AlertmanagerRoutes, route) {
 		t.Errorf("alertmanager.yml lacks the route %s", route)
 	}
