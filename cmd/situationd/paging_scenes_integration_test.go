@@ -14,7 +14,8 @@ import (
 	"testing"
 )
 
-// Each scene pages its cause through a real Alertmanager, and the page's advice ends it. With -v the test prints the pages.
+// Each scene pages its cause through a real Alertmanager, and the page's advice ends it. Each receiver is notified once
+// for each member. With -v the test prints the pages.
 func TestPaging_Scenes(t *testing.T) {
 	t.Parallel()
 	if *previousRelease == "" {
@@ -32,9 +33,9 @@ func TestPaging_Scenes(t *testing.T) {
 		t.Run(scene, func(t *testing.T) {
 			t.Parallel()
 			m := newManual(t)
-			m.choosePorts("@new", "@old", "@q1", "@q2", "@q3", "@h1", "@h2", "@h3")
+			m.choosePorts("@new", "@old", "@count", "@q1", "@q2", "@q3", "@h1", "@h2", "@h3")
 			variables := fmt.Sprintf("LIBRARY=%s HELPER=%s PREVIOUS=%s HOOK=%s\n", library, helper, *previousRelease, chat(t, m.root))
-			m.run(variables + m.ports.Replace("NEW_PORT=@new OLD_PORT=@old"+pagingHosts) + string(scenes) + "scene_" + scene)
+			m.run(variables + m.ports.Replace("NEW_PORT=@new OLD_PORT=@old COUNT_PORT=@count"+pagingHosts) + string(scenes) + "scene_" + scene + "\nnone_repeated")
 			pages, _ := os.ReadFile(filepath.Join(m.root, "new")) // only for the log
 			t.Log(strings.ReplaceAll(string(pages), "\t", "\n  "))
 		})
@@ -46,7 +47,7 @@ func chat(t *testing.T, dir string) string {
 	t.Helper()
 	const maxLines = 25
 	mux := http.NewServeMux()
-	for name, isLimited := range map[string]bool{"new": true, "new-team": true, "old": false, "old-team": false} {
+	for name, isLimited := range map[string]bool{"new": true, "new-team": true, "old": false, "old-team": false, "count": true, "count-team": true} {
 		file, err := os.Create(filepath.Join(dir, name))
 		if err != nil {
 			t.Fatal(err)

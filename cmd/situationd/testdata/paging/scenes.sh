@@ -1,14 +1,22 @@
 # The scenes of TestPaging_Scenes. QM1 only sends; QM2 and QM3 have the queues.
 # One Alertmanager has today's template, and one that of the last release. Their pages are in the files new and old.
-queues='APP.A APP.B APP.C'
+# A third one has the shipped times, and writes to the files count and count-team.
+# protect has the queues APP.*, and the formulas of examples/rules.yaml have the others.
+queues='APP.A APP.B APP.C EXAMPLE.PUT EXAMPLE.RANK'
 
-# start_alertmanager NAME PORT PROGRAM: only the times and the receivers differ from the file that the program prints.
+# NoReader waits as long as max_wait, as it does with the defaults.
+formulas() { sed -n '/^situations:/,/# The built-in rule/{/^situations:/d; s/for: 1m/for: 16s/; p}' examples/rules.yaml; }
+
+# start_alertmanager NAME PORT PROGRAM [TITLE]: only the receivers differ from the file that the program prints, and
+# without a title the times.
 start_alertmanager() {
+	local times='s/group_wait: [0-9a-z]*/group_wait: 3s/; s/group_interval: 1m/group_interval: 5s/; s/repeat_interval: 1h/repeat_interval: 5s/'
+	[ $# = 3 ] || times=
 	"$3" init --print alertmanager.yml | sed "
 		s/Subject: |-/Subject: \&subject |-/; s/mail.example.com/127.0.0.1/
 		s/receiver: pager/receiver: chat/; s/receiver: mq-team/receiver: team-chat/
-		s/group_wait: [0-9a-z]*/group_wait: 3s/; s/group_interval: 1m/group_interval: 5s/; s/repeat_interval: 1h/repeat_interval: 5s/" >$1.yml
-	printf "  - {name: %s, slack_configs: [{api_url: '$HOOK/%s', title: *subject, text: *text, send_resolved: true}]}\n" chat $1 team-chat $1-team >>$1.yml
+		$times" >$1.yml
+	printf "  - {name: %s, slack_configs: [{api_url: '$HOOK/%s', title: ${4:-*subject}, text: *text, send_resolved: true}]}\n" chat $1 team-chat $1-team >>$1.yml
 	background $1 prometheus-alertmanager --config.file=$1.yml --storage.path=$1.data --web.listen-address=127.0.0.1:$2 --cluster.listen-address=
 	await OK curl -s --noproxy '*' 127.0.0.1:$2/-/ready
 }
@@ -18,23 +26,25 @@ start_site() {
 	local n programs=('' situationd "${1:-situationd}" situationd)
 	add_host 1
 	for n in 2 3; do
-		add_host $n "$(printf 'DEFINE QLOCAL(%s) CLUSTER(C1) DEFPSIST(YES) DEFBIND(NOTFIXED)\n' $queues)"
+		add_host $n "$(printf 'DEFINE QLOCAL(%s) CLUSTER(C1) DEFPSIST(YES) DEFBIND(NOTFIXED) CLWLRANK(5)\n' $queues)"
 		start_readers $n
 	done
 	[ $# = 0 ] || ln -sf "$1-mqi" mq2/usr/libexec/situationd/situationd-mqi
 	start_alertmanager new $NEW_PORT situationd
 	start_alertmanager old $OLD_PORT "$PREVIOUS"
-	on 1 "${programs[2]}" init --root mq1 --yes --alertmanager=http://127.0.0.1:{$NEW_PORT,$OLD_PORT} "${members[@]}" >/dev/null
+	start_alertmanager count $COUNT_PORT situationd "'{{ .CommonLabels.qmgr }} {{ if .Alerts.Resolved }}update{{ else }}new{{ end }}'"
+	on 1 "${programs[2]}" init --root mq1 --yes --alertmanager=http://127.0.0.1:{$NEW_PORT,$OLD_PORT,$COUNT_PORT} "${members[@]}" >/dev/null
 	for n in 1 2 3; do
 		[ $n = 1 ] || on $n "${programs[2]}" init --root mq$n --yes --from mq1/site.tar >/dev/null
 		echo 'startup_grace: 1s' >>mq$n/etc/situationd/situationd.yaml
+		[ $n = 1 ] || { echo $'version: 3\nsituations:'; formulas; } >mq$n/etc/situationd/rules.yaml
 		on $n background daemon$n "${programs[n]}" run --config mq$n/etc/situationd/situationd.yaml
 	done
 	for n in 1 2 3; do await '"ready": *true' on $n situationd status -o json; done
 }
 
 protect() { await '^done$' on 1 sh -c "situationd protect 'APP.*' --move --max-wait 16s --yes && echo done"; }
-load_rules() { cat >mq$1/etc/situationd/rules.yaml && on $1 situationd reload; }
+load_rules() { { cat; formulas; } >mq$1/etc/situationd/rules.yaml && on $1 situationd reload; }
 all_have() { for queue in $queues; do await "$2" mqsc QM$1 "DISPLAY QLOCAL($queue) ALL"; done; }
 send() { for queue in $queues; do seq $2 | situationd q -mQM$1 -oQM$1/$queue -ap; done; }
 
@@ -54,6 +64,16 @@ paged() {
 	grep -E "$2" $1 | tail -1 | tr '\t' '\n' | tee page
 }
 
+# notified MEMBER waits for its page and its mail at the shipped times.
+notified() { for file in count count-team; do await "^$1 new" cat $file; done; }
+
+# none_repeated fails if a receiver was notified twice of one member, although no alert had ended.
+none_repeated() {
+	for file in count count-team; do
+		if grep -o '^QM. new' $file | sort | uniq -d | grep .; then cat $file; return 1; fi
+	done
+}
+
 # obey HOST START runs the page's command with that start, as printed. It has a terminal, and confirms a question.
 obey() {
 	local command
@@ -66,13 +86,14 @@ obey() {
 
 rescued() {
 	all_have 2 'CURDEPTH\(0\)'
-	paged new '^Resolved: MessagesLate on QM2.*silent daemon'
+	paged new '^Resolved: (MessagesLate|NoReader|[0-9]+ alerts) on QM2.*silent daemon'
 	paged old '^Resolved: MessagesLate on QM2'
 }
 
 outage() {
 	kill_readers 2
 	send 2 3
+	notified QM2
 }
 
 scene_freeze() {
@@ -82,7 +103,7 @@ scene_freeze() {
 	on 2 situationd hold PAY --reason INC77
 	outage
 	paged old 'APP.A APP.B APP.C.*CHG12.*Start the application'
-	paged new 'NEEDS YOU  No readers for 3 queues on QM2.*9 messages wait.*CHG12.*Next: Start the application on QM2'
+	paged new 'NEEDS YOU  No readers for 5 queues on QM2.*15 messages wait.*CHG12.*Next: Start the application on QM2'
 	obey 2 'situationd release'
 	rescued
 	await INC77 on 2 situationd status
@@ -94,7 +115,7 @@ scene_drain() {
 	on 3 situationd drain --yes --timeout 2m
 	outage
 	paged old 'APP.A APP.B APP.C.*QM3 is drained'
-	paged new 'No readers for 3 queues on QM2.*QM3 is drained.*Next: Start the application on QM2'
+	paged new 'No readers for 5 queues on QM2.*QM3 is drained.*Next: Start the application on QM2'
 	obey 3 'situationd drain'
 	rescued
 }
@@ -107,7 +128,7 @@ scene_channel() {
 	mqsc QM2 'STOP CHANNEL(C1.QM3)'
 	outage
 	paged old 'APP.A APP.B APP.C.*C1.QM3'
-	paged new 'No readers for 3 queues on QM2.*C1.QM3.*Next: Start the application on QM2'
+	paged new 'No readers for 5 queues on QM2.*C1.QM3.*Next: Start the application on QM2'
 	obey 2 'START CHANNEL'
 	rescued
 }
@@ -125,6 +146,7 @@ scene_full() {
 	paged old 'BATCH.IN on QM3 has 10 of 10'
 	paged new 'Messages for QM3 wait on QM1'
 	paged new 'BATCH.IN on QM3.*is full.*Next: .*MAXDEPTH'
+	for member in QM1 QM3; do await "^$member new" cat count; done
 	mqsc QM3 'ALTER QLOCAL(BATCH.IN) MAXDEPTH(100)'
 	await behind400 cat host/run/reader3APP.A.log
 	paged new '^Resolved: MessagesLate on QM1'
@@ -136,7 +158,7 @@ scene_formula() {
 		load_rules $n <<-'END'
 			version: 3
 			situations:
-			  - name: TogglePut
+			  - name: PagePut
 			    watch: {queue: "APP.*", cluster: C1}
 			    formula: IPPROCS == 0 and CURDEPTH > 0
 			    recovery: IPPROCS > 0
@@ -147,24 +169,26 @@ scene_formula() {
 		END
 	done
 	outage
-	paged new 'No readers for 3 queues on QM2.*Moved 9 messages'
+	paged new 'No readers for 5 queues on QM2.*Moved 15 messages'
 	kill_readers 3
 	send 3 2
+	notified QM3
 	paged old 'Start the .* on QM3'
-	paged new 'No readers for 3 queues on QM3.*6 messages wait.*does not disable put.*Next: Start the application on QM3'
+	paged new 'No readers for 5 queues on QM3.*10 messages wait.*does not disable put.*Next: Start the application on QM3'
 	all_have 3 'PUT\(ENABLED\)'
 	start_readers 3
-	paged new '^Resolved: TogglePut on QM3'
+	paged new '^Resolved: (PagePut|NoReader|[0-9]+ alerts) on QM3'
 }
 
 scene_recovery() {
-	queues=APP.A
+	queues='APP.A EXAMPLE.PUT EXAMPLE.RANK'
 	start_site
 	protect
 	kill_readers 3
 	kill_readers 2
 	send 2 60
-	paged new 'No reader for APP.A on QM2'
+	paged new 'No readers for 3 queues on QM2'
+	notified QM2
 	start_readers 2 -W500
 	paged old 'recovering'
 	paged new 'is recovering on QM2.*Next: Wait'
