@@ -214,8 +214,8 @@ func (r *remarker) addObstaclesToMove() {
 		return
 	}
 	isStuck := it.Late || it.stranded != nil
-	hasNowhereToGo := it.hasOpened() && it.isUnserved() && hasRemedy(it.Rule) && it.Row.InstancesKnown && r.lacksTarget()
-	if isStuck || hasNowhereToGo { // the next message would be stuck
+	needsTarget := it.hasOpened() && it.isUnserved() && hasRemedy(it.Rule) && it.Row.InstancesKnown
+	if isStuck || needsTarget && (r.s.Nowhere || r.lacksTarget()) { // the next message would be stuck
 		r.addOtherMembers()
 	}
 	if !isStuck {
