@@ -21,7 +21,7 @@ import (
 // siteAlertmanager starts Alertmanager with the shipped routes. Only the receivers and the times differ.
 const siteAlertmanager = `
 cd examples/ibm-mq
-sed -i '/^receivers:/,$d; s/group_wait: [0-9a-z]*/group_wait: 1s/; s/group_interval: [0-9a-z]*/group_interval: 1s/; s/^route:/&\n  group_wait: 1s\n  group_interval: 1s/' alertmanager.yml
+sed -i '/^receivers:/,$d; s/group_wait: [0-9a-z]*/group_wait: 1s/; s/group_interval: [0-9a-z]*/group_interval: 1s/; s/^route:/&\n  group_wait: 1s/' alertmanager.yml
 echo "receivers: [{name: pager, webhook_configs: [{url: '$HOOK/pager'}]}, {name: mq-team, webhook_configs: [{url: '$HOOK/team'}]}]" >>alertmanager.yml
 prometheus-alertmanager --config.file=alertmanager.yml --storage.path=am --web.listen-address=127.0.0.1:@alertmanager --cluster.listen-address= 2>am.log &
 cd ../..

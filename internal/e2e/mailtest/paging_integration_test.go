@@ -76,7 +76,7 @@ func TestPaging_DeadQueueManager_HasOneName(t *testing.T) {
 		am := startAlertmanager(t)
 		am.post(blind, rule, warning("Blind", "", nil))
 		am.expect(pager, "Subject: "+title+"from the daemon")
-		am.post(resolved(blind), resolved(rule))
+		am.post(resolved(warning("Blind", "", nil)), resolved(blind), resolved(rule))
 		am.expect(pager, "Subject: Resolved: "+title+"No longer reported: QM3 (QueueManagerNotRunning), QM3 (SituationdBlind)"+caveat)
 	})
 	t.Run("Prometheus is first", func(t *testing.T) {
