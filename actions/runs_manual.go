@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -287,7 +288,7 @@ func (e *Engine) cancelMove(en *entry, by string) bool {
 	en.progress.Cancelled = by
 	switch {
 	case en.isManualRun() && en.progress.Flight == nil: // the run has not begun
-		e.outbox.supersede(en, "cancelled by "+by)
+		e.outbox.supersede(en, wording.CancelledBy+by)
 	case en.interruptible.cancel != nil && (pending || en.isMoving()): // the run is in progress, or about to begin
 		en.interrupt()
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // maxVerdict limits the size of the response that probe reads.
@@ -66,7 +67,7 @@ func (c *daemonClient) probe(ctx context.Context, path string) (string, error) {
 		return "", err
 	case code == http.StatusUnauthorized:
 		return "", cmdutil.Refusedf("the daemon %s requires a login; use its socket, without --url", c.name)
-	case !strings.HasPrefix(verdict, "situationd is "):
+	case !strings.HasPrefix(verdict, wording.DaemonIs):
 		return "", cmdutil.Unreachablef("%s is not the address of a daemon; it answers %d %s", c.name, code, http.StatusText(code))
 	case code != http.StatusOK:
 		return "", cmdutil.Failedf("%s", verdict)

@@ -13,6 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -124,7 +125,7 @@ func (h memberHold) apply(ctx context.Context, m *estate.Daemons, o *outcome) {
 		}
 		shared = shared || held.Shared
 		h.describe(d, o)
-		if strings.HasPrefix(held.Note, "no rule") { // drop the other notes, which only advise repeating the command on the other hosts
+		if strings.HasPrefix(held.Note, wording.NoRuleOf) { // drop the other notes, which only advise repeating the command on the other hosts
 			o.note(strings.Replace(held.Note, " of "+m.QMgr+" ", " ", 1))
 		}
 	}

@@ -100,7 +100,7 @@ func (f *redistributeFlags) moveInTurn(ctx context.Context, env *cmdutil.Env, mo
 
 // isCancelledByPerson distinguishes --cancel from a hold or a rule that has ended the run of this queue only.
 func (m *queueMove) isCancelledByPerson() bool {
-	return m.Run != nil && m.Run.State == "cancelled" && strings.Contains(m.Run.Reason, "cancelled by ")
+	return m.Run != nil && m.Run.State == "cancelled" && strings.HasPrefix(m.Run.Reason, wording.CancelledBy)
 }
 
 func withoutRepeats(names []string) (out []string) {

@@ -75,3 +75,15 @@ func TestRedistribute_SeveralQueues(t *testing.T) {
 		}
 	}
 }
+
+func TestIsCancelledByPerson_IgnoresTheWordsOfAHold(t *testing.T) {
+	t.Parallel()
+	for reason, want := range map[string]bool{
+		"cancelled by anna, at the end of a unit of work":    true,
+		"bert has put PAY on hold: order cancelled by sales": false,
+	} {
+		if m := (queueMove{Run: &httpapi.Redistribution{State: "cancelled", Reason: reason}}); m.isCancelledByPerson() != want {
+			t.Errorf("%s: want %t", reason, want)
+		}
+	}
+}

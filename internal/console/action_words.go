@@ -98,7 +98,7 @@ func splitValues(first, text string) (out []actions.Value) {
 func (a *Action) isIdle() bool {
 	switch a.Result {
 	case journal.NoChange, journal.Superseded:
-		return a.Moved == 0 && !strings.HasPrefix(a.Reason, "somebody else")
+		return a.Moved == 0 && !strings.HasPrefix(a.Reason, wording.SetByOther)
 	case journal.Done:
 		return strings.HasPrefix(a.Action, string(situations.VerbRedistribute)) && a.By == "rule" && a.Moved+a.Remaining == 0 && a.Reason == ""
 	default:

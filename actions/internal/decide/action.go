@@ -95,7 +95,7 @@ func Action(in *situations.Intent, index int, f *Facts) Decision {
 		case a.Never || f.NeverMove:
 			return Decision{Result: NoChange, Reason: "a rule sets redistribute: never for this queue"}
 		case f.Cancelled != "":
-			return Decision{Result: NoChange, Reason: "cancelled by " + f.Cancelled}
+			return Decision{Result: NoChange, Reason: wording.CancelledBy + f.Cancelled}
 		case f.Person != nil: // a hold also stops a manual run
 			return holdDecision(OperatorHolds(f)...)
 		}

@@ -3,6 +3,7 @@ package decide
 import (
 	"fmt"
 
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -24,7 +25,7 @@ func setOnQueue(in *situations.Intent, a *situations.Action, f *Facts) Decision 
 		}
 	}
 	if a.Claim && cl != nil && cl.Foreign {
-		d := Decision{Result: NoChange, Reason: fmt.Sprintf("somebody else set %s(%s), which stays", attr, cur)}
+		d := Decision{Result: NoChange, Reason: fmt.Sprintf(wording.SetByOther+"%s(%s), which stays", attr, cur)}
 		if in.Edge != situations.EdgeRepeat {
 			d.Drop = []string{attr}
 		}
@@ -121,7 +122,7 @@ func setOnChannelOrQMgr(in *situations.Intent, a *situations.Action, f *Facts) D
 			}
 		}
 		if a.Claim && cl != nil && cl.Foreign {
-			noChangeReason = fmt.Sprintf("somebody else set %s(%s), which stays", attr, cur)
+			noChangeReason = fmt.Sprintf(wording.SetByOther+"%s(%s), which stays", attr, cur)
 			if in.Edge != situations.EdgeRepeat {
 				d.Drop = append(d.Drop, attr)
 			}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -29,7 +30,7 @@ func revertClaims(in *situations.Intent, a *situations.Action, f *Facts) Decisio
 		switch {
 		case cl.Foreign:
 			d.Drop = append(d.Drop, cl.Attr)
-			reason = fmt.Sprintf("somebody else set %s(%s), which stays", cl.Attr, cur)
+			reason = fmt.Sprintf(wording.SetByOther+"%s(%s), which stays", cl.Attr, cur)
 			continue
 		case want == cur:
 			d.Release = append(d.Release, cl.Attr)

@@ -121,7 +121,7 @@ func alterWords(q *playedQueue, e *journal.Entry) string {
 	return "runs " + command
 }
 
-func isTrial(e *journal.Entry) bool { return strings.Contains(e.Reason, "on trial") }
+func isTrial(e *journal.Entry) bool { return strings.Contains(e.Reason, wording.OnTrial) }
 
 func ruleChanges(load *journal.RulesLoad) string {
 	var changes []string

@@ -1,0 +1,16 @@
+package wording
+
+// A reader searches for these phrases, because the journals and the answers of earlier releases have no code for them.
+// The writers use the same constants. A changed phrase would no longer match the earlier texts.
+const (
+	// SetByOther begins the reason of an action that has left another person's value in place.
+	SetByOther = "somebody else set "
+	// CancelledBy begins the reason of a run that a person has cancelled.
+	CancelledBy = "cancelled by "
+	// OnTrial is part of the reason of an action during a trial.
+	OnTrial = "on trial"
+	// NoRuleOf begins the note on a hold whose name no rule watches.
+	NoRuleOf = "no rule of "
+	// DaemonIs begins the answers of /-/healthy and /-/ready.
+	DaemonIs = "situationd is "
+)

@@ -1,0 +1,11 @@
+package wording
+
+import "testing"
+
+func TestMarks_AreThoseOfEarlierReleases(t *testing.T) {
+	t.Parallel()
+	got := [...]string{SetByOther, CancelledBy, OnTrial, NoRuleOf, DaemonIs}
+	if got != [...]string{"somebody else set ", "cancelled by ", "on trial", "no rule of ", "situationd is "} {
+		t.Errorf("stored journals and earlier daemons no longer match %q", got)
+	}
+}
