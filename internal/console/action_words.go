@@ -1,6 +1,7 @@
 package console
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -49,7 +50,7 @@ func (a *Action) Words() string {
 func (a *Action) Change() judgement.Text {
 	verb, _, _ := strings.Cut(a.Action, " ")
 	switch {
-	case verb == string(situations.VerbRedistribute) && (a.Result != "blocked" || a.Moved > 0):
+	case a.countsMessages():
 		if a.Moved == 0 && a.Remaining == 0 {
 			return nil
 		}
@@ -58,7 +59,7 @@ func (a *Action) Change() judgement.Text {
 			text += ", " + wording.Number(a.Remaining) + " left"
 		}
 		return judgement.Text{judgement.Plain(text)}
-	case a.Result == "blocked", a.Result == "no_change", a.Result == "superseded", a.Result == "failed":
+	case a.hadNoEffect():
 		return judgement.Text{judgement.Plain("no change")}
 	case a.Rules != nil, a.Before == nil || a.After == nil || *a.Before == *a.After:
 		return nil
@@ -91,6 +92,15 @@ func splitValues(first, text string) (out []actions.Value) {
 		}
 	}
 	return out
+}
+
+func (a *Action) countsMessages() bool {
+	verb, _, _ := strings.Cut(a.Action, " ")
+	return verb == string(situations.VerbRedistribute) && (a.Result != journal.Blocked || a.Moved > 0)
+}
+
+func (a *Action) hadNoEffect() bool {
+	return !a.countsMessages() && slices.Contains([]journal.Result{journal.Blocked, journal.NoChange, journal.Superseded, journal.Failed}, a.Result)
 }
 
 // isIdle reports whether the attempt had nothing to do. An attempt that skipped a value because someone else had

@@ -38,6 +38,8 @@ type ItemView struct {
 	Buttons []Button   `json:"-"`
 	// IsLowered is false if Lowered has no lever, or only a proposal.
 	IsLowered bool `json:"-"`
+	IsQueue   bool `json:"-"`
+	IsQMgr    bool `json:"-"`
 }
 
 // Reason explains the state of one situation for the item.
@@ -160,6 +162,7 @@ func (snap *snapshot) buildItemView(q *query, source Source, qmgr, item string) 
 	group := situations.ParseItem(item).Group
 	v := &ItemView{
 		Head: snap.head(q.user), Item: item, On: qmgr, Kind: groupNouns[group], Why: []Reason{}, Values: []ValueRow{}, Lowered: []LoweredRow{},
+		IsQueue: group == situations.GroupQueue, IsQMgr: group == situations.GroupQMgr,
 	}
 	var worst *judgement.Item
 	for _, it := range snap.Find(func(it *judgement.Item) bool { return it.Key.Queue == item }) {

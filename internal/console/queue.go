@@ -109,6 +109,8 @@ type Application struct {
 	Address string `json:"CONNAME"`
 	Channel string `json:"CHANNEL"`
 	Own     bool   `json:"situationd"` // the handle belongs to situationd
+
+	reads bool
 }
 
 var queueView = &view{
@@ -200,7 +202,7 @@ func (snap *snapshot) instances(row *situations.Row, state judgement.State) []In
 			}
 			out[j].Suspended = &in.Suspended
 			if !in.Local && !in.Reachable {
-				out[j].Channel = "not running"
+				out[j].Channel = channelNotRunning
 			}
 		}
 	}
@@ -261,7 +263,7 @@ func (s *site) applications(snap *snapshot, row *situations.Row) ([]Application,
 			Tag: h["APPLTAG"], QMgr: snap.QMgr, User: h["USERID"], PID: h["PID"], Address: h["CONNAME"], Channel: h["CHANNEL"], Own: strings.HasPrefix(h["APPLTAG"], "situationd"),
 		}
 		var modes []string
-		if in := h["INPUT"]; in != "" && in != "NO" {
+		if a.reads = h["INPUT"] != "" && h["INPUT"] != "NO"; a.reads {
 			modes = append(modes, "reading")
 		}
 		if h["OUTPUT"] == "YES" {
@@ -283,7 +285,7 @@ func (s *site) applications(snap *snapshot, row *situations.Row) ([]Application,
 // countOwnHandles counts situationd's own input handles, which formulas do not see.
 func (i *Instance) countOwnHandles(apps []Application) {
 	for k := range apps {
-		if apps[k].Own && strings.Contains(apps[k].For, "reading") {
+		if apps[k].Own && apps[k].reads {
 			i.OwnOpen++
 		}
 	}
@@ -403,9 +405,12 @@ func (i *Instance) LoweredFrom(attribute string) string {
 	return ""
 }
 
+// channelNotRunning is the state of a channel whose STATUS is unknown, and whose partner cannot be reached.
+const channelNotRunning = "not running"
+
 // Trouble reports whether the channel to the instance cannot carry messages.
 func (i *Instance) Trouble() bool {
-	return slices.Contains(blockedChannelStates, i.Channel) || i.Channel == "not running"
+	return slices.Contains(blockedChannelStates, i.Channel) || i.Channel == channelNotRunning
 }
 
 // HasServiceStates reports whether the state of some instance's readers is known.

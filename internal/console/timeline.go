@@ -142,8 +142,8 @@ func (a *Action) details() judgement.Text {
 	if a.MQSC != "" {
 		out = append(out, judgement.Code(a.MQSC))
 	}
-	if change := a.Change(); len(change) > 0 && a.MQSC == "" && change.String() != "no change" {
-		out = append(out, change...)
+	if a.MQSC == "" && !a.hadNoEffect() {
+		out = append(out, a.Change()...)
 	}
 	if a.Reason != "" {
 		if len(out) > 0 {

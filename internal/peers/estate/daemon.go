@@ -64,6 +64,9 @@ const (
 	NoAnswer Role = "no answer"
 )
 
+// IsSilent reports whether no daemon has answered.
+func (r Role) IsSilent() bool { return r == NoAnswer }
+
 // Daemon is one daemon of a member.
 type Daemon struct {
 	Endpoint
