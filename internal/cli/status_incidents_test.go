@@ -5,7 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers/estate"
 )
@@ -32,5 +34,15 @@ func TestStatus_QuotesTheProblemsOfAnEarlierRelease(t *testing.T) {
 	const want = "  2 messages wait.\n  situationd did nothing: the rule only observes.\n  Next: Start the reader.\n"
 	if err := (statusForm{format: "table"}).write(&b, status, &b); err != nil || !strings.Contains(b.String(), want) {
 		t.Errorf("got %q, %v", b.String(), err)
+	}
+}
+
+func TestIsRepeated_FindsAWarningByItsCode(t *testing.T) {
+	t.Parallel()
+	s := httpapi.Status{QMgr: "QM2", Warnings: []httpapi.Warning{{Code: health.NotPrepared}}}
+	for kind, want := range map[string]bool{health.NotPrepared: true, incident.KindHold: false} {
+		if line := (incident.Line{Kind: kind, Text: "Warning: freeze", QMgrs: []string{"QM2", "QM3"}}); isRepeated(&line, &s) != want {
+			t.Errorf("%s: want %t", kind, want)
+		}
 	}
 }

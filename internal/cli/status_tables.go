@@ -95,7 +95,7 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 	}
 	if a := s.Attention; a != nil { // the first releases have none
 		line("%s", strings.TrimSpace(a.Headline+". "+a.More))
-		writeIncidents(b, incidentsOf(s), slices.DeleteFunc(slices.Clone(a.Standing), func(l incident.Line) bool { return isRepeated(&l, s.QMgr) }), width)
+		writeIncidents(b, incidentsOf(s), slices.DeleteFunc(slices.Clone(a.Standing), func(l incident.Line) bool { return isRepeated(&l, s) }), width)
 	}
 	if s.Drained != nil {
 		line("%s; %s ends the drain", s.Drained.Summary(), cmdline.For(s.QMgr, "drain", "--undo"))
@@ -141,9 +141,10 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 }
 
 // isRepeated reports whether the full status of a member has a standing condition in its own lines and tables.
-func isRepeated(l *incident.Line, qmgr string) bool {
+func isRepeated(l *incident.Line, s *httpapi.Status) bool {
 	hasNoOtherPlace := slices.Contains([]string{incident.KindRule, incident.KindUnknown, incident.KindSlowdown, health.Flapping}, l.Kind)
-	isSameHere := slices.Contains(l.QMgrs, qmgr) && (len(l.QMgrs) == 1 || len(l.Alike) == 0 && strings.Contains(l.Text, "Warning: "))
+	isWarning := slices.ContainsFunc(s.Warnings, func(w httpapi.Warning) bool { return w.Code == l.Kind })
+	isSameHere := slices.Contains(l.QMgrs, s.QMgr) && (len(l.QMgrs) == 1 || len(l.Alike) == 0 && isWarning)
 	return isSameHere && !hasNoOtherPlace
 }
 
