@@ -34,7 +34,7 @@ func (r *Report) AddDaemon(status *httpapi.Status) {
 	}
 	for _, w := range status.Warnings {
 		if kind := health.KindOf(w.Code); kind.IsWarning {
-			r.repeat(kind, w.Text, "")
+			r.repeat(kind, Finding{Text: w.Text})
 		}
 	}
 	if status.Attention != nil {
@@ -69,24 +69,28 @@ func (r *Report) repeatProblems(problems []httpapi.Concern) {
 		if kind.IsWarning {
 			continue
 		}
-		text := strings.TrimSuffix(p.Problem, ".")
+		f := Finding{Text: strings.TrimSuffix(p.Problem, "."), Fix: p.Helps, Item: p.Item, Cause: p.Code}
 		if p.Item != "" {
-			text = p.Item + ": " + text
+			f.Text = p.Item + ": " + f.Text
 		}
-		r.repeat(kind, text, p.Helps)
+		if p.Custom {
+			f.Cause += " " + p.Situation
+		}
+		r.repeat(kind, f)
 	}
 }
 
 // repeat adds a problem that the daemon reports, unless doctor's own check has already found it. The two can differ:
 // only the daemon's user can compare a file with its last good version, and the daemon may be unable to read a file
 // that doctor can.
-func (r *Report) repeat(kind *health.Kind, text, fix string) {
+func (r *Report) repeat(kind *health.Kind, problem Finding) {
 	isAboutFile := kind.Check != health.CheckDaemon && kind.Check != health.CheckStatus
 	isFound := slices.ContainsFunc(r.Findings, func(f Finding) bool {
-		return f.Check == kind.Check && (f.State == Missing || strings.Contains(text, f.Text))
+		return f.Check == kind.Check && (f.State == Missing || strings.Contains(problem.Text, f.Text))
 	})
 	if kind.Check == "" || isAboutFile && isFound {
 		return
 	}
-	r.Add(Warning, kind.Check, fix, "%s", text)
+	problem.State, problem.Check = Warning, kind.Check
+	r.Findings = append(r.Findings, problem)
 }

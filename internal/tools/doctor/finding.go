@@ -30,6 +30,10 @@ type Finding struct {
 	Fix string `json:"fix"`
 	// Queues are all queues that the finding is about. Text names only the first few.
 	Queues []string `json:"queues,omitempty"`
+
+	// Item and Cause are set for a problem that the daemon reports about one item.
+	Item  string `json:"-"`
+	Cause string `json:"-"`
 }
 
 // String returns the finding on one line.

@@ -18,9 +18,8 @@ func (r *Report) Summary() (findings []Finding, isShorter bool) {
 	for i, f := range r.Findings {
 		if len(f.Queues) == 1 {
 			groupOf[i] = alike.Add(f.Queues[0], f.String())
-		} else if item, problem, hasItem := strings.Cut(f.Text, ": "); hasItem && f.Check == health.CheckStatus {
-			cause, _, _ := strings.Cut(problem, ". ") // the other sentences count messages and seconds
-			groupOf[i] = alike.Add(item, cause+"\n"+f.Fix)
+		} else if f.Item != "" && f.Check == health.CheckStatus { // the texts differ, because they count messages and seconds
+			groupOf[i] = alike.Add(f.Item, f.Cause+"\n"+f.Fix)
 		}
 	}
 	isMerged := map[int]bool{}

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/httpapi"
 )
 
 func TestSummary_MergesAlikeFindingsAndShowsExceptions(t *testing.T) {
@@ -19,11 +22,12 @@ func TestSummary_MergesAlikeFindingsAndShowsExceptions(t *testing.T) {
 	r.Findings = append(r.Findings, Finding{State: OK, Check: "pattern", Text: strings.Join(names, ", "), Queues: names})
 	r.Add(OK, "daemon", "", "runs")
 	for i, queue := range names[:4] {
-		r.Add(Warning, "status", "start it", "%s: No reader. %d wait", queue, i)
+		r.repeatProblems([]httpapi.Concern{{Code: health.Late, Item: queue, Problem: fmt.Sprintf("%d wait. No reader.", i), Helps: "start it"}})
 	}
+	r.repeatProblems([]httpapi.Concern{{Code: health.Late, Item: "Q4", Situation: "Deep", Custom: true, Problem: "Deep is open.", Helps: "start it"}})
 	const want = "[missing: lever: Q0, Q1, Q2, Q3, Q4 and 994 more: is 0: ALTER <queue> missing: lever: Q500: is 0: another fix " +
 		"ok: pattern: Q0, Q1, Q2, Q3, Q4 and 995 more ok: daemon: runs " +
-		"warning: status: Q0, Q1, Q2, Q3: for example Q0: No reader. 0 wait: start it]"
+		"warning: status: Q0, Q1, Q2, Q3: for example Q0: 0 wait. No reader: start it warning: status: Q4: Deep is open: start it]"
 	if got, isShorter := r.Summary(); fmt.Sprint(got) != want || !isShorter {
 		t.Errorf("%t, %.500s", isShorter, fmt.Sprint(got))
 	}
