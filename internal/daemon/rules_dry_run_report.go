@@ -21,10 +21,9 @@ const (
 )
 
 // describeEdits describes the step from the rules in force to new ones, with the edited settings.
-func describeEdits(before, after *situations.RuleSet) string {
+func describeEdits(before, after *situations.RuleSet) reloadReport {
 	changes := before.Digests().ChangesTo(after.Digests())
 	var b strings.Builder
-	fmt.Fprintf(&b, "dry run, nothing is loaded\n%s\n", describeChanges(before.Revision, after.Revision, &changes))
 	old, edited := before.Settings(), after.Settings()
 	for _, name := range changes.Changed[:min(len(changes.Changed), maxNamedChanges)] {
 		fmt.Fprintf(&b, "%s:\n", name)
@@ -38,7 +37,7 @@ func describeEdits(before, after *situations.RuleSet) string {
 		printMissing("-", old[name], edited[name])
 		printMissing("+", edited[name], old[name])
 	}
-	return b.String()
+	return reloadReport{head: "dry run, nothing is loaded\n", changes: describeChanges(before.Revision, after.Revision, &changes), details: b.String()}
 }
 
 // dryRunReport describes the effect of new rules on one sample.
