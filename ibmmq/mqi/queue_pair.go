@@ -9,6 +9,7 @@ import (
 
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/ibmmq/mqi/bridge"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -79,7 +80,7 @@ func asConnectionLost(err error) error {
 	if ibmmq.ConnectionLost(err) {
 		return err
 	}
-	return mqi.Errorf("command server", "", mqi.MQRC_CONNECTION_BROKEN, "the connection was closed after %v", err)
+	return mqi.Errorf(wording.CommandServer, "", mqi.MQRC_CONNECTION_BROKEN, "the connection was closed after %v", err)
 }
 
 // closeWithError disconnects, so that a queue manager that is shutting down does not wait for this connection. All

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // Mistake describes an invalid value, with a hint on the correct form.
@@ -72,9 +74,9 @@ func durationMistake(s string) *Mistake {
 		return &Mistake{s + " is not a duration", "write " + m[1] + unit}
 	}
 	if s == "" {
-		return &Mistake{"a duration is missing", "write 90s, 5m or 1h30m"}
+		return &Mistake{"a duration is missing", wording.DurationHelp}
 	}
-	return &Mistake{s + " is not a duration", "write 90s, 5m or 1h30m"}
+	return &Mistake{s + " is not a duration", wording.DurationHelp}
 }
 
 // FormatDuration formats a duration without trailing zero units: 5m, not 5m0s.

@@ -81,7 +81,7 @@ func (c *Comparison) Step(r *Record, replayed []situations.Decision) []Event {
 func withoutSecrets(actions []string) []string {
 	actions = slices.Clone(actions)
 	for i, a := range actions {
-		if strings.HasPrefix(a, "webhook ") || strings.HasPrefix(a, "exec ") {
+		if verb, _, _ := strings.Cut(a, " "); verb == string(situations.VerbWebhook) || verb == string(situations.VerbExec) {
 			actions[i] = redact.Text(a)
 		}
 	}

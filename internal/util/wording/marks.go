@@ -14,3 +14,11 @@ const (
 	// DaemonIs begins the answers of /-/healthy and /-/ready.
 	DaemonIs = "situationd is "
 )
+
+// One package writes each of these phrases into an error, and another package looks for it.
+const (
+	// CommandServer is the operation of an error that only the command server has caused.
+	CommandServer = "command server"
+	// DurationHelp is the advice for a text that does not resemble a duration.
+	DurationHelp = "write 90s, 5m or 1h30m"
+)

@@ -10,6 +10,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/internal/config/ruleversion"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/internal/rule"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -149,7 +150,7 @@ func parsePersistence(s string) (rule.Persistence, *yamlfile.Mistake) {
 	}
 	d, mistake := yamlfile.ParseDuration(s)
 	if mistake != nil {
-		if mistake.Help == "" || mistake.Help == "write 90s, 5m or 1h30m" {
+		if mistake.Help == "" || mistake.Help == wording.DurationHelp {
 			mistake.Help = "write 2 samples or 90s"
 		}
 		return rule.Persistence{}, mistake
