@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/program"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations"
 )
@@ -74,7 +75,7 @@ func CheckCommand(group situations.Group, text string, asWritten bool) (*mqsc.Co
 	cmd, err := parseRuleCommand(expanded, asWritten)
 	if err != nil {
 		if syntaxErr, ok := err.(*mqsc.Error); ok { //nolint:errorlint // parseRuleCommand returns it bare
-			text, _, _ := strings.Cut(syntaxErr.Text, " Valid here: ") // a finding must fit on one line
+			text, _, _ := strings.Cut(syntaxErr.Text, wording.ValidHere) // a finding must fit on one line
 			return nil, fmt.Errorf("%s: %s", syntaxErr.ID, text)
 		}
 		return nil, err

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/mqengine/api"
 )
@@ -165,7 +166,7 @@ func (r *pathReader) readOnce(ctx context.Context, conn backend.Conn, qmgr strin
 		}
 		for _, row := range rows {
 			r.xmitqs[name] = row["XMITQ"]
-			former := wayLimit("the channel "+name, r.channelLimits.Former(row))
+			former := wayLimit(wording.TheChannel+name, r.channelLimits.Former(row))
 			former.Former = true
 			p.limit = p.limit.Lower(former)
 		}
@@ -223,7 +224,7 @@ func (p *pathState) addChannelLimit(channel, maxMsgL string) {
 	if maxMsgL == "0" {
 		p.withoutLimit = channel
 	}
-	p.limitTo("the channel "+channel, maxMsgL)
+	p.limitTo(wording.TheChannel+channel, maxMsgL)
 }
 
 func (p *pathState) limitTo(object, maxMsgL string) {

@@ -93,7 +93,7 @@ func explainTooLong(m *actions.Moved, count int, o api.Oversize) {
 		why, remedy = "a MAXMSGL on the way is too low", "raise MAXMSGL along the way, including the daemon's own connection"
 	case limit.Former:
 		why, remedy = fmt.Sprintf("%s may have changed since its start, and may still have MAXMSGL(%d)", limit.Of, limit.MaxMsgL), "restart "+limit.Of
-	case strings.HasPrefix(limit.Of, "the channel "):
+	case strings.HasPrefix(limit.Of, wording.TheChannel):
 		remedy += " and restart it"
 	}
 	if o.Length > 0 {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/object"
 )
@@ -72,7 +73,7 @@ func (p *parser) failValid(id string, at word, valid []string, format string, ar
 	} else {
 		msg += "."
 	}
-	e := p.fail(id, at, "%s Valid here: %s", msg, strings.Join(valid, ", "))
+	e := p.fail(id, at, "%s%s%s", msg, wording.ValidHere, strings.Join(valid, ", "))
 	e.Valid = valid
 	return e
 }

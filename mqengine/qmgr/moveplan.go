@@ -3,6 +3,7 @@ package qmgr
 import (
 	"slices"
 
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/repository"
 )
@@ -38,7 +39,7 @@ func (ss *sessions) exceededLimit(v *move, host *repository.Record, length int) 
 			limit = limit.Lower(api.LengthLimit{Of: kind + name, MaxMsgL: maxMsgL, Former: isFormer})
 		}
 	}
-	check("the channel ", host.Name, host.Workload.MaxMsgL, false)
+	check(wording.TheChannel, host.Name, host.Workload.MaxMsgL, false)
 	check("a cluster receiver of ", ss.catalog.name, v.maxReturnLength, false)
 	if q := ss.catalog.clusterXmitQ(host.Name); q != nil {
 		check("the transmission queue ", q.name, q.attr.maxMsgL, false)
@@ -47,7 +48,7 @@ func (ss *sessions) exceededLimit(v *move, host *repository.Record, length int) 
 		check("the instance on ", host.QMgr, room.MaxMsgL, false)
 	}
 	if s := ss.channels.senders[host.Name]; s != nil {
-		check("the channel ", host.Name, s.machine.AgreedMaxMsgL(), host.Workload.MaxMsgL > 0)
+		check(wording.TheChannel, host.Name, s.machine.AgreedMaxMsgL(), host.Workload.MaxMsgL > 0)
 	}
 	return limit
 }

@@ -13,6 +13,8 @@ const (
 	NoRuleOf = "no rule of "
 	// DaemonIs begins the answers of /-/healthy and /-/ready.
 	DaemonIs = "situationd is "
+	// TheChannel begins the name of a limit that changes only when its channel restarts.
+	TheChannel = "the channel "
 )
 
 // One package writes each of these phrases into an error, and another package looks for it.
@@ -21,4 +23,6 @@ const (
 	CommandServer = "command server"
 	// DurationHelp is the advice for a text that does not resemble a duration.
 	DurationHelp = "write 90s, 5m or 1h30m"
+	// ValidHere precedes the list of valid words in a syntax error of MQSC.
+	ValidHere = " Valid here: "
 )
