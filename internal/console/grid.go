@@ -4,12 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
 )
 
 const (
@@ -35,70 +32,15 @@ type gridRow struct {
 // gridCell is an instance, or the sum of several. It is zero if the member has none.
 type gridCell struct {
 	judgement.SiteInstance
-	isPartial, works, isUnserved bool
+	isPartial bool
 }
-
-func cellOf(in judgement.SiteInstance, report *httpapi.GuardedInstance) gridCell {
-	c := gridCell{SiteInstance: in}
-	if report == nil || in.Condition == judgement.ConditionUnknown {
-		return c
-	}
-	c.works, c.isUnserved = works(report), isUnserved(report)
-	if report.Service == "" && lacksReader(report) { // a formula reports no state of service
-		c.State += ", no reader"
-	}
-	return c
-}
-
-// works reports whether an instance is known to be read. A rule also calls an empty one without readers normal.
-func works(in *httpapi.GuardedInstance) bool {
-	if judgement.Condition(in.Condition) != judgement.ConditionNormal || lacksReader(in) {
-		return false
-	}
-	if in.Service == "" {
-		return in.Readers != nil
-	}
-	service := situations.ServiceState(in.Service)
-	return service == situations.StateKeepsUp || service == situations.StateBusy
-}
-
-// isUnserved reports whether an instance lacks a working reader that its rule expects.
-func isUnserved(in *httpapi.GuardedInstance) bool {
-	if judgement.Condition(in.Condition) == judgement.ConditionNormal {
-		return false
-	}
-	if in.Service == "" {
-		return lacksReader(in)
-	}
-	return situations.ServiceState(in.Service) == situations.StateUnserved
-}
-
-func lacksReader(in *httpapi.GuardedInstance) bool { return in.Readers != nil && *in.Readers == 0 }
 
 // Symbol returns the CSS classes of the cell's symbol.
 func (c gridCell) Symbol() string {
-	if c.works {
+	if c.Works {
 		return "good"
 	}
-	return c.Condition.Class() + textIf(c.isUnserved, " dead")
-}
-
-// reports returns the members' reports on the queues of this page.
-func (v *SiteView) reports() map[incident.Object]*httpapi.GuardedInstance {
-	isShown := map[string]bool{}
-	for i := range v.Queues {
-		isShown[v.Queues[i].Queue] = true
-	}
-	out := map[incident.Object]*httpapi.GuardedInstance{}
-	for i := range v.whole.members {
-		m := &v.whole.members[i]
-		for k := range m.Instances {
-			if in := &m.Instances[k]; isShown[in.Queue] {
-				out[incident.Object{QMgr: m.QMgr, Item: in.Queue}] = in
-			}
-		}
-	}
-	return out
+	return c.Condition.Class() + textIf(c.Unserved, " dead")
 }
 
 // Grid lays out the queues. Of many members, only those with trouble or a searched name have their own columns.
@@ -116,9 +58,8 @@ func (v *SiteView) Grid() *grid {
 		}
 	}
 	slices.SortFunc(g.Members, func(x, y judgement.Place) int { return cmp.Compare(x.QMgr, y.QMgr) })
-	reports := v.reports()
 	for i := range v.Queues {
-		g.Rows = append(g.Rows, gridRow{v.Queues[i], g.cells(&v.Queues[i], reports)})
+		g.Rows = append(g.Rows, gridRow{v.Queues[i], g.cells(&v.Queues[i])})
 	}
 	return g
 }
@@ -137,11 +78,12 @@ func membersWith(rows []judgement.SiteQueue, match func(*judgement.SiteInstance)
 	return members
 }
 
-func (g *grid) cells(q *judgement.SiteQueue, reports map[incident.Object]*httpapi.GuardedInstance) []gridCell {
+func (g *grid) cells(q *judgement.SiteQueue) []gridCell {
 	cells := make([]gridCell, len(g.Members))
 	var others []gridCell
 	for _, in := range q.Instances {
-		cell := cellOf(in, reports[incident.Object{QMgr: in.QMgr, Item: q.Queue}])
+		cell := gridCell{SiteInstance: in}
+		cell.State += textIf(in.Note != "", ", "+in.Note)
 		if i := slices.IndexFunc(g.Members, func(at judgement.Place) bool { return at.QMgr == in.QMgr }); i >= 0 {
 			cells[i] = cell
 		} else {
@@ -165,7 +107,7 @@ func sumOf(instances []gridCell) (sum gridCell) {
 	for _, in := range instances {
 		sum.Depth = addOptional(sum.Depth, in.Depth)
 		sum.isPartial = sum.isPartial || in.Depth == nil
-		sum.works = sum.works && in.works
+		sum.Works = sum.Works && in.Works
 	}
 	return sum
 }

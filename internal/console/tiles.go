@@ -147,7 +147,7 @@ func tileFacts(m *judgement.SiteMember, senders httpapi.Senders) []tileFact {
 	if m.Awaited || m.Silence != "" {
 		return []tileFact{{Text: "readers, messages and channels unknown"}}
 	}
-	return []tileFact{readersFact(m.Instances), waitingFact(m, senders), channelsFact(m.Stalled, senders)}
+	return []tileFact{readersFact(m.Instances, len(m.Unserved())), waitingFact(m, senders), channelsFact(m.Stalled, senders)}
 }
 
 // total is a sum of which some parts may be unknown.
@@ -174,15 +174,13 @@ func (t *total) of(noun string) string {
 	return wording.Number(t.n) + "+ " + noun + "s"
 }
 
-func readersFact(instances []httpapi.GuardedInstance) tileFact {
+func readersFact(instances []httpapi.GuardedInstance, unserved int) tileFact {
 	if len(instances) == 0 {
 		return tileFact{Text: "no protected queue"}
 	}
 	var readers total
-	unserved := 0
 	for i := range instances {
 		readers.add(instances[i].Readers)
-		unserved += oneIf(isUnserved(&instances[i]))
 	}
 	if unserved > 0 {
 		return tileFact{readers.of("reader") + ", " + wording.NumberOf(unserved, "queue") + " unserved", true}

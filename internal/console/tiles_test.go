@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/situations"
 )
@@ -96,6 +97,27 @@ func TestGrid_OnlyAWorkingInstanceHasATick(t *testing.T) {
 		m.instances = []httpapi.GuardedInstance{{Queue: "PAY", Condition: c.condition, Service: c.service, Readers: c.readers, Depth: new(77)}}
 		if _, page := repository(t, m).get(t, "/"); !strings.Contains(page, `"st `+c.symbol+`">77<`) {
 			t.Errorf("%+v: the cell has another symbol", c)
+		}
+	}
+}
+
+func TestGrid_FollowsTheDiagnosis(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		reader          incident.Reader
+		service, symbol string
+	}{
+		{incident.ReaderGetDisabled, "", "handled dead"}, // a formula, and the reader is still connected
+		{incident.ReaderStalled, "busy", "handled dead"},
+		{incident.ReaderBack, "unserved", "handled"},
+		{incident.ReaderUnconfirmed, "unserved", "handled dead"},
+	} {
+		m := memberOf(shop(t, "QM2", ""))
+		m.instances = []httpapi.GuardedInstance{{Queue: "PAY", Condition: "handled", Service: c.service, Readers: new(1), Depth: new(77)}}
+		m.symptoms.Symptoms = []incident.Symptom{{Kind: incident.KindReaders, Level: incident.Handled, QMgr: "QM2", Item: "PAY", Reader: c.reader}}
+		_, page := repository(t, m).get(t, "/")
+		if !strings.Contains(page, `"st `+c.symbol+`">77<`) || strings.Contains(page, "1 queue unserved") != strings.HasSuffix(c.symbol, "dead") {
+			t.Errorf("%+v: the cell or the tile differs", c)
 		}
 	}
 }

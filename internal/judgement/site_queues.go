@@ -54,6 +54,11 @@ type SiteInstance struct {
 	// State describes the instance in a few words, such as "unserved, lowered".
 	State string `json:"state"`
 	Depth *int   `json:"CURDEPTH"`
+	// Works is set if the instance is normal, and known to be read. For Unserved, see SiteMember.Unserved.
+	Works    bool `json:"-"`
+	Unserved bool `json:"-"`
+	// Note completes State under a formula, which reports no state of service.
+	Note string `json:"-"`
 
 	isAsked bool // its queue manager is among the members
 }
@@ -75,8 +80,9 @@ func siteQueues(members []SiteMember, stalled []SiteChannel) []SiteQueue {
 	for i := range members {
 		m := &members[i]
 		t.members[m.QMgr] = m
+		unserved := m.Unserved()
 		for k := range m.Instances {
-			t.addInstance(m, &m.Instances[k])
+			t.addInstance(m, &m.Instances[k], unserved[m.Instances[k].Queue])
 		}
 	}
 	for i := range stalled {
@@ -104,7 +110,7 @@ func (t *queueTable) row(queue string) *SiteQueue {
 	return t.rows[queue]
 }
 
-func (t *queueTable) addInstance(m *SiteMember, in *httpapi.GuardedInstance) {
+func (t *queueTable) addInstance(m *SiteMember, in *httpapi.GuardedInstance, isUnserved bool) {
 	row := t.row(in.Queue)
 	for _, qmgr := range in.Others[:min(len(in.Others), maxOthers)] {
 		t.named[in.Queue][qmgr] = true
@@ -121,7 +127,11 @@ func (t *queueTable) addInstance(m *SiteMember, in *httpapi.GuardedInstance) {
 	if !slices.Contains(conditions, condition) {
 		condition = ConditionUnknown
 	}
-	row.add(SiteInstance{Place: m.place(), Condition: condition, State: describeInstance(m, in, condition), Depth: in.Depth})
+	instance := SiteInstance{Place: m.place(), Condition: condition, State: describeInstance(m, in, condition), Depth: in.Depth}
+	if condition != ConditionUnknown {
+		instance.describeReading(in, isUnserved)
+	}
+	row.add(instance)
 	row.isOneOut = row.isOneOut || in.Lowered || m.isDrained()
 	row.ByFormula = row.ByFormula || in.ByFormula
 	row.addWait(in.WaitS, "on "+clipName(m.QMgr))
