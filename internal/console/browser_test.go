@@ -176,6 +176,7 @@ func TestBrowser_SiteAndQueue(t *testing.T) {
 	add("site", "/", siteCases(t))
 	add("site", "/", []pageCase{{name: "large", daemon: repository(t, largeSite(10)...), has: []string{"others"}}})
 	add("site", "/", []pageCase{{name: "long", daemon: longNames(t), has: []string{"situationd redistribute"}, lacks: []string{experiment}}})
+	add("site", "/", []pageCase{{name: "five", daemon: fiveIncidents(t), has: []string{"More like this", "drained"}}})
 	for _, c := range siteCases(t)[2:4] {
 		add("queues", "/queues", []pageCase{{name: c.name, daemon: c.daemon, has: c.table}})
 	}

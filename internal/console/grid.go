@@ -37,7 +37,10 @@ type gridCell struct {
 
 // Symbol returns the CSS classes of the cell's symbol.
 func (c gridCell) Symbol() string {
-	if c.Works {
+	switch {
+	case c.Drained && (c.Condition == judgement.ConditionNormal || c.Condition == judgement.ConditionUnknown):
+		return memberDrained.Class // a phone hides the words
+	case c.Works:
 		return "good"
 	}
 	return c.Condition.Class() + textIf(c.Unserved, " dead")
@@ -107,7 +110,8 @@ func sumOf(instances []gridCell) (sum gridCell) {
 	for _, in := range instances {
 		sum.Depth = addOptional(sum.Depth, in.Depth)
 		sum.isPartial = sum.isPartial || in.Depth == nil
-		sum.Works = sum.Works && in.Works
+		sum.Works = sum.Works && in.Works && !in.Drained
+		sum.Drained = sum.Drained && in.Drained
 	}
 	return sum
 }

@@ -108,6 +108,16 @@ func (c incidentCard) Class() string {
 	}
 }
 
+// Alike returns the folded texts of all lines. A fold below each line would hide the steps between the folds.
+func (c incidentCard) Alike() (texts []string) {
+	for _, part := range c.Parts {
+		for _, l := range slices.Concat(part.Now, part.Next) {
+			texts = append(texts, l.Alike...)
+		}
+	}
+	return texts
+}
+
 const maxConsoleLinks = 4
 
 // Cards adds the links to the incidents.
@@ -174,15 +184,15 @@ type shownLine struct {
 // figure matches a count or a duration, which changes between updates.
 var figure = regexp.MustCompile(`\b\d[\w,.:]*`)
 
-// Line marks up the commands and the link of a line. scope separates equal lines of different incidents.
-func (p *page) Line(scope string, l incident.Line) shownLine {
+// Line marks up the commands and the link of a line.
+func (p *page) Line(l incident.Line) shownLine {
 	marks := judgement.Text{judgement.Link(l.Link, l.Link)}
 	for _, command := range l.Commands {
 		marks = append(marks, judgement.Code(command))
 	}
 	// A command may be the start of another, such as its dry run.
 	slices.SortStableFunc(marks, func(x, y judgement.Span) int { return len(y.Text) - len(x.Text) })
-	return shownLine{Line: l, Markup: p.Text(markUp(l.Text, marks)), FoldID: foldID(scope + figure.ReplaceAllString(l.Text, ""))}
+	return shownLine{Line: l, Markup: p.Text(markUp(l.Text, marks)), FoldID: foldID(l.Kind + figure.ReplaceAllString(l.Text, ""))}
 }
 
 // markUp replaces the first occurrence of each mark in the plain parts of a text.
@@ -201,7 +211,7 @@ func markUp(plain string, marks judgement.Text) judgement.Text {
 }
 
 // LeftOut returns the line for the entries that do not fit the page.
-func (p *page) LeftOut(n int) shownLine { return p.Line("", leftOut(n)) }
+func (p *page) LeftOut(n int) shownLine { return p.Line(leftOut(n)) }
 
 // TimelineCommand returns the command that prints the whole timeline.
 func (p *page) TimelineCommand(v *SiteView) string {

@@ -140,7 +140,47 @@ func TestPages_CallNoInstanceLoweredWithoutAChangedLever(t *testing.T) {
 func TestLine_MarksWholeCommands(t *testing.T) {
 	t.Parallel()
 	line := incident.Line{Text: "Try go <Q> --dry-run, then go <Q>.", Commands: []string{"go <Q>", "go <Q> --dry-run"}}
-	if got := (&page{}).Line("", line).Markup; got != "Try <code>go &lt;Q&gt; --dry-run</code>, then <code>go &lt;Q&gt;</code>." {
+	if got := (&page{}).Line(line).Markup; got != "Try <code>go &lt;Q&gt; --dry-run</code>, then <code>go &lt;Q&gt;</code>." {
 		t.Error(got)
+	}
+}
+
+// fiveIncidents returns a site with a drained member. The lines of one incident have similar ones.
+func fiveIncidents(t testing.TB) *fakeDaemon {
+	t.Helper()
+	well := func(qmgr string) *mockMember { return memberOf(shop(t, qmgr, "")) }
+	silent, drained, deep := well("QM5"), well("QM4"), well("QM6")
+	silent.refuses = true
+	drained.status.Drained = &httpapi.Drained{By: "bruno", Since: time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)}
+	for i, queue := range []string{"ORDERS", "PAY", "STOCK"} {
+		deep.symptoms.Symptoms = append(deep.symptoms.Symptoms, incident.Symptom{
+			Kind: incident.KindRule, Level: incident.NeedsYou, QMgr: "QM6", Item: queue, Rule: "Deep",
+			Problem: fmt.Sprintf("CURDEPTH of %s is %d.", queue, 900+i), Helps: fmt.Sprintf("Add %d readers for %s.", 2+i, queue),
+		})
+	}
+	late, handled := shop(t, "QM2", "", "QM3").loseReader(337, 170*time.Second), shop(t, "QM3", "", "QM2").loseReader(0, 0)
+	return repository(t, memberOf(late), memberOf(handled), drained, silent, deep, stalledGateway())
+}
+
+func TestOverview_GridPrecedesCardsWithOneFoldEach(t *testing.T) {
+	t.Parallel()
+	_, page := fiveIncidents(t).get(t, "/")
+	cards := strings.Split(page, "<article")
+	if len(cards) != 1+5 || !strings.Contains(cards[0], `<table class="grid`) || !strings.Contains(cards[0], `href="#incidents"`) {
+		t.Errorf("want the grid and a link above five cards: %s", visibleText(page))
+	}
+	for _, card := range cards[1:] {
+		card, _, _ = strings.Cut(card, "</article>")
+		if strings.Count(card, "More like this") > 1 {
+			t.Errorf("a card has several folds: %s", visibleText(card))
+		}
+	}
+	(&pageCase{has: []string{"More like this", "is 902", "Add 4 readers"}}).checkText(t, page)
+}
+
+func TestGrid_DrainedInstanceHasItsOwnSymbol(t *testing.T) {
+	t.Parallel()
+	if _, page := fiveIncidents(t).get(t, "/"); strings.Count(page, `drained"><span class="st held">`) != 3 {
+		t.Errorf("want three drained cells: %s", page)
 	}
 }

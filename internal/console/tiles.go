@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// maxOpenTiles fit one row of a desktop, and leave a phone room for the first incident.
+	// maxOpenTiles fit one row of a desktop, and leave a phone room for the grid.
 	maxOpenTiles = 6
 	maxTiles     = 60
 	// maxCount limits a number that a member claims, so that a sum cannot overflow.

@@ -57,6 +57,7 @@ type SiteInstance struct {
 	// Works is set if the instance is normal, and known to be read. For Unserved, see SiteMember.Unserved.
 	Works    bool `json:"-"`
 	Unserved bool `json:"-"`
+	Drained  bool `json:"-"`
 	// Note completes State under a formula, which reports no state of service.
 	Note string `json:"-"`
 
@@ -127,7 +128,7 @@ func (t *queueTable) addInstance(m *SiteMember, in *httpapi.GuardedInstance, isU
 	if !slices.Contains(conditions, condition) {
 		condition = ConditionUnknown
 	}
-	instance := SiteInstance{Place: m.place(), Condition: condition, State: describeInstance(m, in, condition), Depth: in.Depth}
+	instance := SiteInstance{Place: m.place(), Condition: condition, State: describeInstance(m, in, condition), Depth: in.Depth, Drained: m.isDrained()}
 	if condition != ConditionUnknown {
 		instance.describeReading(in, isUnserved)
 	}
@@ -210,7 +211,7 @@ func (t *queueTable) addUnreported(row *SiteQueue, named map[string]bool) {
 			row.WaitIsPartial = true
 			continue
 		}
-		in := SiteInstance{Place: m.place(), Condition: ConditionUnknown, State: "silent"}
+		in := SiteInstance{Place: m.place(), Condition: ConditionUnknown, State: "silent", Drained: m.isDrained()}
 		switch {
 		case m.answers():
 			in.State = stateNoRule

@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { audit, launch, overprints } from "./browser.mjs";
 
 const { dir, pages } = JSON.parse(readFileSync(0, "utf8"));
-const height = 800;
 let faults = 0;
 
 // A part goes on refreshing after a click on a fold, which stays open and keeps the focus.
@@ -44,7 +43,7 @@ try {
   const page = await browser.newPage({ permissions: ["clipboard-read", "clipboard-write"] });
   for (const { name, url, has, lacks } of pages) {
     await page.goto(url, { waitUntil: "load" });
-    for (const width of [1200, 390]) {
+    for (const [width, height] of [[1440, 900], [1200, 800], [390, 800]]) {
       const fault = (what) => { faults++; console.log(`${name} ${width}: ${what}`); };
       await page.setViewportSize({ width, height });
       for (const line of await audit(page)) fault(line);
@@ -60,6 +59,8 @@ try {
       // One step finds and measures the element, because a refresh may replace it between two.
       const bottom = await page.evaluate(() => document.querySelector(".members > li, #site tbody th, .ops a")?.getBoundingClientRect().bottom);
       if (bottom > height) fault("the first member, queue or button is below the first screen");
+      const row = await page.evaluate(() => document.querySelector(".grid tbody tr")?.getBoundingClientRect().bottom);
+      if (width === 1440 && row > height) fault("the grid is below the first screen");
       if (dir) await page.screenshot({ path: join(dir, `${name}-${width}.png`), fullPage: true });
     }
     if (await page.locator("#incidents summary, #site summary").count()) await refreshesAroundFold(page, name);
