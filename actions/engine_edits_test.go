@@ -247,3 +247,17 @@ func TestEdits_RetriesDoNotStarveARestore(t *testing.T) {
 		w.want(attrPut, enabled)
 	})
 }
+
+func TestEdits_RestoreKnowsAllChangesSinceTheSample(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newEditWorld(t)
+		w.startWith(ruleFile(t, "actions: [{put: DISABLED}], on_clear: revert"))
+		w.sleep(1500 * time.Millisecond)
+		w.crashAndStartWith(ruleFile(t, "actions: [{priority: 1}], on_clear: [{priority: 5}]"))
+		w.want(attrPriority, "1")
+		w.reloadWith(ruleFile(t, ""))
+		w.sleep(3 * time.Second)
+		w.want(attrPriority, "5")
+	})
+}

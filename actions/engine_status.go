@@ -102,7 +102,7 @@ type Snapshot struct {
 	Finished map[situations.Key][]Finished
 }
 
-// Change is the result of one action on an item.
+// Change is the result of the last action on an item, and of earlier ones that no sample had shown by then.
 type Change struct {
 	At     time.Time
 	Values []Value
