@@ -95,8 +95,7 @@ func (p *editPreview) addTarget(tg *target) {
 			replacements = p.replacementsOf(tg, &values[i], &row)
 		}
 		text := p.after.TextFor(en.stored())
-		isUnwatched := s == nil || row.Env != nil && len(s.Expect) == 0 && !s.Watch.Match(&row)
-		if isUnwatched && en.isOpening() {
+		if isUnwatched(s, &row) && en.isOpening() {
 			text.Actions = nil
 			p.addAbandoned(tg, en.intent.Key)
 		}
@@ -104,10 +103,43 @@ func (p *editPreview) addTarget(tg *target) {
 			p.addNote(en, &n)
 		}
 	}
+	for _, name := range p.disabledOwners(tg) {
+		p.addDisabled(tg, tg.keyOf(name), values, &row)
+	}
 	for i := range values {
-		p.addRestores(&values[i])
+		p.addRestores(tg, &values[i])
 	}
 	p.addUnrestored(tg)
+}
+
+func isUnwatched(s *situations.Situation, row *situations.Row) bool {
+	return s == nil || row.Env != nil && len(s.Expect) == 0 && !s.Watch.Match(row)
+}
+
+// disabledOwners lists the disabled rules that keep a value of an outage. The runner does not report their items as open.
+func (p *editPreview) disabledOwners(tg *target) (names []string) {
+	for _, v := range decide.MergeChangedValues(p.own.copyOf(tg.Target)) {
+		for _, name := range v.Rules {
+			if s := p.before.Named(name); s != nil && !s.Enabled && (v.Claimed || v.AtOpening) && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}
+
+// addDisabled reports the effects on a disabled rule's item that has no entry left.
+func (p *editPreview) addDisabled(tg *target, k situations.Key, values []unwanted, row *situations.Row) {
+	s, i := p.after.Named(k.Situation), slices.IndexFunc(values, func(u unwanted) bool { return u.key == k })
+	switch {
+	case tg.entryOf(k, (*entry).isOpening) != nil, s != nil && !s.Enabled:
+	case isUnwatched(s, row):
+		p.addAbandoned(tg, k)
+	case i >= 0:
+		for _, place := range p.replacementsOf(tg, &values[i], row) {
+			p.add(k, true, "%s runs at once", s.Actions[place].String())
+		}
+	}
 }
 
 func (p *editPreview) addNote(en *entry, n *revise.Note) {
@@ -134,10 +166,11 @@ func (p *editPreview) addNote(en *entry, n *revise.Note) {
 	}
 }
 
-func (p *editPreview) addRestores(u *unwanted) {
+func (p *editPreview) addRestores(tg *target, u *unwanted) {
+	isOpen := p.isOpen(u.rule, u.key) || slices.Contains(p.disabledOwners(tg), u.key.Situation)
 	for _, v := range u.values {
 		setsAnother := slices.ContainsFunc(u.rule.Actions, func(a situations.Action) bool { return a.Verb.Attr() == v.Attr })
-		if !setsAnother || !p.isOpen(u.rule, u.key) {
+		if !setsAnother || !isOpen {
 			p.addRestore(u.key, &v)
 		}
 	}

@@ -119,6 +119,14 @@ var editStories = map[string]string{
 		actions: [{put: DISABLED}, {exec: [/bad], retry: 4s}], on_clear: revert => PUT=DISABLED /bad
 		enabled: false =>
 		actions: [{exec: [/good], retry: 4s}] => PUT=ENABLED /good`,
+	"a disabled rule is removed": `
+		actions: [{priority: 1}], on_clear: [{priority: 5}] => CLWLPRTY=1
+		enabled: false =>
+		=> CLWLPRTY=5 # CLWLPRTY(5) is restored`,
+	"a rule is enabled with another value and name": `
+		actions: [{priority: 0}], on_clear: [{priority: 5}] => CLWLPRTY=0
+		enabled: false =>
+		name: T, renamed_from: S, actions: [{priority: 1}], on_clear: [{priority: 5}] => CLWLPRTY=1 # priority 1 runs at once`,
 	"an added revert restores": `
 		actions: [{put: DISABLED, allow_last: true}] => PUT=DISABLED
 		actions: [{put: DISABLED, allow_last: true}], on_clear: revert =>
@@ -182,13 +190,20 @@ func (w *editWorld) playLine(line string, load func(*editWorld, *situations.Rule
 	}
 }
 
-func (w *editWorld) previewOf(rules *situations.RuleSet) string {
+// predict previews a reload as the daemon does.
+func (w *editWorld) predict(rules *situations.RuleSet) []EditEffect {
 	var keys []situations.Key
-	for _, it := range w.Active(time.Now(), func(*situations.Situation) bool { return true }) {
-		keys = append(keys, it.Key)
+	for _, it := range w.Changes(time.Now(), func(s *situations.Situation) bool { return !s.Observe }) {
+		if it.Acted {
+			keys = append(keys, it.Key)
+		}
 	}
+	return w.engine.PreviewEdits(w.rules, rules, keys)
+}
+
+func (w *editWorld) previewOf(rules *situations.RuleSet) string {
 	var texts []string
-	for _, effect := range w.engine.PreviewEdits(w.rules, rules, keys) {
+	for _, effect := range w.predict(rules) {
 		texts = append(texts, effect.Text)
 	}
 	return strings.Join(texts, "; ")
