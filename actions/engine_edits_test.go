@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -274,5 +275,24 @@ func TestEdits_RestoreKnowsAllChangesSinceTheSample(t *testing.T) {
 		w.reloadWith(ruleFile(t, ""))
 		w.sleep(3 * time.Second)
 		w.want(attrPriority, "5")
+	})
+}
+
+func TestEdits_RemovedRuleReturnsRenamedAndDisabled(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const lists = "actions: [{put: DISABLED}, {exec: [/slow]}], on_clear: [{put: ENABLED}, {exec: [/a]}]"
+		w := newEditWorld(t)
+		w.startWith(ruleFile(t, lists))
+		w.change(func() { w.readers = 1 })
+		w.sleep(3500 * time.Millisecond)
+		w.reloadWith(ruleFile(t, "")) // the program delays the revision of on_clear
+		for range 2 { // the first start resolves the program's attempt
+			w.crashAndStartWith(ruleFile(t, "name: T, renamed_from: S, enabled: false, "+lists))
+			w.sleep(time.Second)
+		}
+		if got := w.takeEffects(); slices.Contains(got, "/a") {
+			t.Errorf("a disabled rule has run %q", got)
+		}
 	})
 }
