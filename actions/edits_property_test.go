@@ -78,6 +78,7 @@ type editHistory struct {
 	rand          *rand.Rand
 	draft, before ruleDraft
 	name, words   int
+	edges         int // without those that end an item which is no longer watched
 	isHeld        bool
 	// Since the last edge:
 	runs     map[string]int          // by effect
@@ -104,7 +105,7 @@ func (h *editHistory) play() {
 		default:
 			h.edit()
 			h.t.Log("load", event%4)
-			h.load([]func(*situations.RuleSet){h.reloadWith, h.startWith, h.crashAndStartWith, h.reloadWith}[event%4])
+			h.load([]func(*situations.RuleSet){h.reloadWith, h.startWith, h.crashAndStartWith, h.reloadAsPredicted}[event%4])
 		}
 	}
 	h.setHold(false)
@@ -137,7 +138,7 @@ func (h *editHistory) setHold(on bool) {
 // newAction returns an action whose effect no other has.
 func (h *editHistory) newAction() string {
 	h.words++
-	forms := []string{"exec: [/good%d]", "exec: [/bad%d]", "exec: [/slow%d]", `webhook: "http://h/good%d"`, `webhook: "http://h/bad%d"`, "mqsc: CLEAR QLOCAL(good%d)", "mqsc: CLEAR QLOCAL(bad%d)"}
+	forms := []string{"exec: [/good%d]", "exec: [/bad%d]", "exec: [/slow%d]", `webhook: "http://good%d"`, `webhook: "http://bad%d"`, "mqsc: CLEAR QLOCAL(good%d)", "mqsc: CLEAR QLOCAL(bad%d)"}
 	return fmt.Sprintf("{"+forms[h.rand.IntN(len(forms))]+", retry: 3s, attempts: %d}", h.words, draftAttempts)
 }
 
@@ -162,6 +163,9 @@ func (h *editHistory) edit() {
 	default:
 		d.actions, d.onClear = h.editList(d.actions), h.editList(d.onClear)
 	}
+	if h.rand.IntN(6) == 0 { // beside another edit
+		h.name++
+	}
 	h.before = before
 }
 
@@ -184,6 +188,9 @@ func (h *editHistory) editList(list []string) []string {
 
 func (h *editHistory) beginEdge(in *situations.Intent) {
 	h.t.Log("  edge", in.Edge, in.Reason)
+	if in.Interval > 0 {
+		h.edges++
+	}
 	h.runs, h.allowed, h.isRewind = map[string]int{}, map[situations.Verb]int{}, len(h.others) == 0
 	for i := range in.Actions {
 		h.allowed[in.Actions[i].Verb]++
@@ -192,11 +199,9 @@ func (h *editHistory) beginEdge(in *situations.Intent) {
 
 // verbInForce returns the verb with which the rule in force has an effect, or "".
 func (h *editHistory) verbInForce(effect string) situations.Verb {
-	attr, value, _ := strings.Cut(effect, "=")
 	for _, s := range h.rules.Situations {
 		for _, a := range slices.Concat(s.Actions, s.OnClear) {
-			hasEffect := a.Sets(attr, value) || a.Value+strings.Join(a.Args, " ") == effect
-			if hasEffect && s.Enabled && s.Watch.Queue.Match(queueName) {
+			if hasEffect(&a, effect) && s.Enabled && s.Watch.Queue.Match(queueName) {
 				return a.Verb
 			}
 		}
