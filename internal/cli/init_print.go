@@ -179,9 +179,10 @@ func (o *initOutput) examine(ctx context.Context, d *siteinit.Daemon) error {
 		_, _ = waitReady(ctx, o.env, &daemonFlags{qmgr: d.QMgr, data: data}, initReadyWait) // doctor reports a daemon that is not ready
 	}
 	report := examineWithDaemon(ctx, o.env, cfg, data)
+	startsLater := !o.host.Systemd && slices.ContainsFunc(o.host.QMgrs, func(q siteinit.QMgr) bool { return q.Name == d.QMgr && q.ClusterFile != "" })
 	counts := map[doctor.State]int{}
 	for _, f := range report.Findings {
-		if o.host.IsTrial() && f.Check == "peer" { // the daemons start after init
+		if o.host.IsTrial() && f.Check == "peer" || startsLater && f.Check == "connection" { // the daemons start after init
 			continue
 		}
 		counts[f.State]++

@@ -36,6 +36,9 @@ func (f *fileWarnings) check(now time.Time) []httpapi.Warning {
 	if f.member.Err != nil {
 		add(health.BadClusterFile, "", "%v", f.member.Err)
 	}
+	if f.member.PortsNote != "" {
+		add(health.RestartNeeded, "", "%s", f.member.PortsNote)
+	}
 	for _, err := range f.peers.FileErrors() {
 		add(health.BadMembers, "", "the previous members stay in force: %v", err)
 	}

@@ -12,6 +12,10 @@ const (
 	errorInDoubt  = "AMQ9507E"
 	errorSequence = "AMQ9526E"
 	errorSilent   = "AMQ9259E"
+
+	errorCertificate = "AMQ9633E"
+	errorHandshake   = "AMQ9638E"
+	errorNeedsTLS    = "AMQ9639E"
 )
 
 const inDoubtSection = manual + "engine/cluster.md#messages-in-doubt"
@@ -34,6 +38,8 @@ func (s *Stall) causeRemedy(qmgr string) Text {
 	case e.ID == errorSequence:
 		return Text{Plain("Run REFRESH CLUSTER on the queue manager that was restored from a backup, " + member + " or " + qmgr +
 			". If a copy of one was started, end the copy and run it on the original.")}
+	case e.ID == errorCertificate, e.ID == errorHandshake, e.ID == errorNeedsTLS:
+		return Text{Plain("Run "), Code("situationd doctor"), Plain(" on the hosts of " + qmgr + " and " + member + ", and correct what it reports about TLS.")}
 	case e.Reason == mqi.MQRC_MSG_TOO_BIG_FOR_CHANNEL:
 		raise := Code("ALTER CHANNEL('" + s.Channel + "') CHLTYPE(CLUSRCVR) MAXMSGL(104857600)")
 		return Text{Plain("Run "), raise, Plain(" on " + member + ".")}

@@ -2,6 +2,7 @@ package qmgr
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"strings"
 	"time"
@@ -12,10 +13,11 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// The codes of a refused hello. Earlier releases send only the first, and ignore both.
+// The codes of a refused hello. Earlier releases send only the first, and ignore all.
 const (
 	codeRefused     = 1
 	codeNeedsCipher = 2 // the link has no TLS, and the CLUSRCVR has SSLCIPH
+	codeNeedsTLS    = 3 // the link has no TLS, and Config.MemberTLS requires it
 )
 
 // lacksRequiredTLS reports whether Config.MemberTLS forbids an inbound link. A channel with SSLCIPH refuses such
@@ -25,9 +27,9 @@ func (ch *channels) lacksRequiredTLS(r *receiver, def *object.Object) bool {
 	return r.security == nil && ch.catalog.cfg.MemberTLS == "REQUIRED" && !hasCipher
 }
 
-func (ch *channels) refusePlainLink(now time.Time, r *receiver) channel.Fault {
+func (ch *channels) refusePlainLink(now time.Time, r *receiver, qmgr string) channel.Fault {
 	host := hostOf(r.remote)
-	ch.refusals.add(now, host, "a channel from "+host+" was refused, because it has no TLS and so no certificate")
+	ch.refusals.add(now, host, fmt.Sprintf("%s has refused '%.48s' at %s, which uses no TLS; if that is a member, restart it from the cluster file", ch.catalog.name, qmgr, host))
 	return channel.Fault{ID: "AMQ9639E", Text: "the receiver has tls: required, and the sender uses no TLS; " +
 		"restart a member from the cluster file with that key, and give other channels SSLCIPH at both ends"}
 }
@@ -40,9 +42,16 @@ func judgeInbound(link *channel.Security, def *object.Object) (fault channel.Fau
 	case fault.ID == "AMQ9639E":
 		return fault, codeNeedsCipher
 	case fault.ID == "AMQ9635E", fault.ID == "AMQ9631E": // the sender obeys a record that only a working channel can replace
-		fault.Text += "; if SSLCIPH was changed while the members were stopped, restore the old value, and change it when the channels run"
+		fault.Text += "; make both ends agree; if SSLCIPH was changed while the members were stopped, restore the old value, and change it when the channels run"
 	}
 	return fault, codeRefused
+}
+
+// endLink closes a link whose TLS does not suit the channel.
+func (s *sender) endLink(fx *Effects, fault channel.Fault) {
+	fx.Closes = append(fx.Closes, s.link)
+	delete(s.ch.links, s.link)
+	s.linkDown(s.ch, fx, LinkDown{Link: s.link, Reason: fault.Text, ID: fault.ID})
 }
 
 func (s *sender) cipherSpec() string { return cmp.Or(s.def.Str("SSLCIPH"), s.trialCipher) }

@@ -452,9 +452,7 @@ func (s *sender) linkUp(ch *channels, fx *Effects, ev LinkUp) {
 	s.local, s.security = ev.Local, ev.Security
 	ch.refusals.noteLink(s.addr, ev.Security)
 	if fault := ev.Security.Judge(s.cipherSpec(), s.def.Str("SSLPEER"), true); fault.ID != "" {
-		fx.Closes = append(fx.Closes, s.link)
-		delete(ch.links, s.link)
-		s.linkDown(ch, fx, LinkDown{Link: ev.Link, Reason: fault.Text, ID: fault.ID})
+		s.endLink(fx, fault)
 		return
 	}
 	ch.runSender(fx, s, channel.LinkUp{})
@@ -466,6 +464,10 @@ func (s *sender) linkFrame(ch *channels, fx *Effects, f *channel.Frame) {
 	}
 	if f.Kind == channel.FrameAccept && lacksPartnerName(s.name) {
 		s.partnerNamed(fx, f)
+		return
+	}
+	if f.Kind == channel.FrameRefuse && f.Code == codeNeedsTLS {
+		s.endLink(fx, channel.Fault{ID: "AMQ9639E", Text: "the other end refused: " + f.Reason})
 		return
 	}
 	retriesWithTLS := s.mayRetryWithTLS(f)

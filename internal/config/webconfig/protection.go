@@ -39,7 +39,7 @@ func (r *reader) compare(before *settings, usesTLS bool, stored lastgood.Copy) {
 	what, key := r.lostProtection(before, usesTLS)
 	help := "restore " + key
 	if stored != "" {
-		help += " from " + string(stored) + "\nto do without, delete that copy and restart the daemon"
+		help += " from " + string(stored) + "\nto do without, delete that copy and restart the daemon or member with the port"
 	}
 	switch at := r.At(r.top.Key(key)); {
 	case what != "" && r.empty:

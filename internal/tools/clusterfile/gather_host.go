@@ -2,7 +2,9 @@ package clusterfile
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"net"
 	"path/filepath"
 
@@ -36,13 +38,41 @@ func memberDir(data, qmgr string) string {
 	return filepath.Join(data, "clusters", name)
 }
 
-// recordPath stores where the cluster file is, for the daemon and doctor.
-func (c *Cluster) recordPath(m *Member) error {
+// start describes the last start of a member from its cluster file, for its daemon, doctor and strmqm.
+type start struct {
+	Path   string `json:"path"`
+	HasTLS bool   `json:"tls"`
+	Ports  string `json:"ports"` // see describePorts
+}
+
+func startRecord(dir string) lastgood.Copy { return lastgood.In(dir, "start.json") }
+
+// readStart returns the zero value if an earlier release, or another user, has started the member.
+func readStart(dir string) (s start) {
+	if json.Unmarshal(startRecord(dir).Load(), &s) != nil {
+		return start{}
+	}
+	return s
+}
+
+func (c *Cluster) recordStart(m *Member) error {
 	path, err := filepath.Abs(c.File.path)
 	if err != nil {
 		return err
 	}
-	return pathRecord(memberDir(c.Data, m.Name)).Save([]byte(path))
+	dir := memberDir(c.Data, m.Name)
+	users, _ := webconfig.Open(m.amqp.Users(dir)) // the port has reported an error
+	text, err := json.Marshal(start{Path: path, HasTLS: c.File.HasTLS(), Ports: m.describePorts(users)})
+	if err != nil {
+		return err
+	}
+	return startRecord(dir).Save(text)
+}
+
+// describePorts returns a text that changes with each setting that only a restart applies to the ports for applications.
+func (m *Member) describePorts(users *webconfig.File) string {
+	hasTLS := m.amqp.UsersFile != "" && users.UsesTLS()
+	return fmt.Sprint([]any{m.amqp.Address, filepath.Base(m.amqp.UsersFile), m.amqp.IdleTimeout, hasTLS, m.rest.address, filepath.Base(m.rest.webConfig)})
 }
 
 func (r restAPI) users(dir string) webconfig.Options {

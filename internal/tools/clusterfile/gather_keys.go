@@ -39,6 +39,9 @@ type certificates struct {
 func (f *File) readCertificates(qmgr string) (*certificates, error) {
 	ownPath, rootsPath := f.keyFiles(qmgr)
 	pair, err := lastgood.Read(ownPath)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("%s has neither member.pem nor member-%s.pem", filepath.Dir(ownPath), Instance(qmgr))
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +62,7 @@ func (f *File) readCertificates(qmgr string) (*certificates, error) {
 	return c, nil
 }
 
-const keysHelp = "situationd init writes member.pem and ca.pem beside the cluster file"
+const keysHelp = "delete a damaged file, and run situationd init, with --cert and --key for a company's certificate"
 
 // checkCertificates reports whether a member could start with its certificates, and the others would accept them.
 func (f *File) checkCertificates(qmgr string, now time.Time) error {
@@ -76,22 +79,36 @@ func (f *File) checkCertificates(qmgr string, now time.Time) error {
 	case errors.As(err, &invalid) && now.Before(invalid.Cert.NotBefore):
 		return fmt.Errorf("%s is not valid before %s; check this host's clock", path, invalid.Cert.NotBefore.UTC().Format(time.DateOnly))
 	case err != nil:
-		return fmt.Errorf("the members refuse %s: %w", path, err)
+		return fmt.Errorf("the members refuse %s: %w; install another with situationd init, which checks it", path, err)
 	}
 	return nil
 }
 
 // memberTLS returns the protection of a member's channels, or nil if the file wants none.
-func (f *File) memberTLS(m *Member, logger hclog.Logger) (*mqengine.MemberTLS, error) {
+func (f *File) memberTLS(qmgr string, logger hclog.Logger) (*mqengine.MemberTLS, error) {
 	if !f.HasTLS() {
 		return nil, nil
 	}
-	certs, err := f.readCertificates(m.Name)
+	certs, err := f.readCertificates(qmgr)
 	if err != nil {
 		return nil, fmt.Errorf("tls: %s needs the certificates of this site: %w; %s", f.tls, err, keysHelp)
 	}
-	k := &memberKeys{qmgr: m.Name, logger: logger, file: f, certs: certs}
+	k := &memberKeys{qmgr: qmgr, logger: logger, file: f, certs: certs}
 	return &mqengine.MemberTLS{Required: f.tls == tlsRequired, Keys: k.current}, nil
+}
+
+// FormerTLS returns the protection for a start without the cluster file, so that a member with TLS never opens its
+// listener without. It is nil for every other queue manager.
+func FormerTLS(data, qmgr string, logger hclog.Logger) (*mqengine.MemberTLS, error) {
+	last := readStart(memberDir(data, qmgr))
+	if !last.HasTLS {
+		return nil, nil
+	}
+	file, err := Read(last.Path)
+	if err != nil {
+		return nil, fmt.Errorf("%s needs its cluster file for the TLS of its channels: %w; use situationd cluster start", qmgr, err)
+	}
+	return file.memberTLS(qmgr, logger)
 }
 
 // memberKeys follows the certificates and the list of members, so that a renewal and a new member need no restart.

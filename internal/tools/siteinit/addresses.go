@@ -2,11 +2,13 @@ package siteinit
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"net"
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/tools/clusterfile"
 	"github.com/situationd/situationd/internal/tools/clusterlint"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -33,6 +35,9 @@ func (s *Site) chooseMembers(h *Host, r *Request) error {
 		}
 	}
 	for _, qmgr := range h.NeedCertificates {
+		if slices.Contains(r.Without, qmgr) {
+			return fmt.Errorf("%s is still in %s, so the members would accept it, and the next run would add it again; delete its line on all hosts first", qmgr, clusterfile.Name)
+		}
 		if s.Member(qmgr) == nil && known[qmgr].QMgr != "" {
 			add(qmgr)
 		}

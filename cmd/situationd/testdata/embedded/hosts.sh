@@ -11,6 +11,7 @@ for n in 1 2 3; do
 		"$program" init --yes --qmgr QM$n --from site.tar >init.out
 	fi
 	[ "$(grep -o 'cluster start .*' init.out)" = "cluster start --file $SITUATIOND_CONFIG_DIR/cluster.yaml QM$n" ]
+	if grep '^missing' init.out; then false; fi
 	systemctl enable situationd-cluster@QM$n situationd
 done
 on mq2; systemctl enable orders@5673
@@ -18,6 +19,8 @@ on mq3; systemctl enable orders@5674
 on mq1
 is_calm() { situationd status --site --all=false >status && grep -q '^Nothing needs you.*observed' status; }
 eventually is_calm
+if "$program" init --yes --without QM3 2>refusal; then false; fi
+grep 'QM3 is still in cluster.yaml' refusal
 situationd protect ORDERS --move --yes
 seq 10 | amqp-client put amqp://localhost:5672 ORDERS
 eventually grep -x 'got: 10' mq?/host/run/orders@*.log
