@@ -47,7 +47,7 @@ func (p *Plan) noteMove(m *Move) {
 	p.noteIf(m.Early, "Even a short restart of a reader can change the order; --early=false moves later.")
 	p.noteIf(m.ToIdle, "With to_idle: true, messages that wait behind a busy reader change their order in a healthy cluster too.")
 	p.noteIf(p.Rule.LeavesBackedOut(), stay)
-	p.noteIf(movesFailed, "If the reader went on, they move once; --backed-out=false prevents that.")
+	p.noteIf(movesFailed, "If their reader survives, they move once; --backed-out=false prevents that.")
 	p.noteIf(m.BackedOut, "Backed-out messages move until they reach BOTHRESH, so a poison message can end every reader.")
 	p.noteIf(m.BackedOutOnce, "A backed-out message moves only once. "+risk)
 	p.noteIf(!p.Rule.LeavesBackedOut() && !isEmbedded, "Moving a backed-out message clears JMSRedelivered, so its next reader sees a first delivery.")
