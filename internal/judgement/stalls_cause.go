@@ -3,6 +3,7 @@ package judgement
 import (
 	"cmp"
 
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -39,7 +40,7 @@ func (s *Stall) causeRemedy(qmgr string) Text {
 		return Text{Plain("Run REFRESH CLUSTER on the queue manager that was restored from a backup, " + member + " or " + qmgr +
 			". If a copy of one was started, end the copy and run it on the original.")}
 	case e.ID == errorCertificate, e.ID == errorHandshake, e.ID == errorNeedsTLS:
-		return Text{Plain("Run "), Code("situationd doctor"), Plain(" on the hosts of " + qmgr + " and " + member + ", and correct what it reports about TLS.")}
+		return Text{Plain("Run "), Code(cmdline.Own("doctor")), Plain(" on the hosts of " + qmgr + " and " + member + ", and correct what it reports about TLS.")}
 	case e.Reason == mqi.MQRC_MSG_TOO_BIG_FOR_CHANNEL:
 		raise := Code("ALTER CHANNEL('" + s.Channel + "') CHLTYPE(CLUSRCVR) MAXMSGL(104857600)")
 		return Text{Plain("Run "), raise, Plain(" on " + member + ".")}
