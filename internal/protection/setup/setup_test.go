@@ -257,7 +257,7 @@ func TestMake_NotesThatFailedMessagesMove(t *testing.T) {
 	embedded[0].KnowsFailed = true
 	for move, want := range map[Move]bool{{}: true, {KeepsFailed: true}: false, {BackedOutOnce: true}: false} {
 		got := fmt.Sprint(Make(embedded, &Rule{Move: &move}, &Options{}))
-		if strings.Contains(got, "went on") != want || want && strings.Contains(got, "Backed-out messages stay") {
+		if strings.Contains(got, "reader survives") != want || want && strings.Contains(got, "Backed-out messages stay") {
 			t.Errorf("%+v: %s", move, got)
 		}
 	}
