@@ -287,7 +287,7 @@ func TestEdits_RemovedRuleReturnsRenamedAndDisabled(t *testing.T) {
 		w.change(func() { w.readers = 1 })
 		w.sleep(3500 * time.Millisecond)
 		w.reloadWith(ruleFile(t, "")) // the program delays the revision of on_clear
-		for range 2 { // the first start resolves the program's attempt
+		for range 2 {                 // the first start resolves the program's attempt
 			w.crashAndStartWith(ruleFile(t, "name: T, renamed_from: S, enabled: false, "+lists))
 			w.sleep(time.Second)
 		}
