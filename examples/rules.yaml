@@ -27,7 +27,7 @@ situations:
     on_clear: revert
     alert: {summary: "${QUEUE} on ${QMGR} has no reader"}
 
-  # The formulas only warn. This rule pages if messages stay all the same, as when no instance has a reader.
+  # The formulas only warn. This rule pages if messages stay without a reader, as when no instance has one. It misses a reader that hangs.
   - name: NoReader
     watch: {queue: [EXAMPLE.PUT, EXAMPLE.RANK], cluster: C1}
     formula: IPPROCS == 0 and CURDEPTH > 0

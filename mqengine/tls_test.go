@@ -163,7 +163,7 @@ func TestTLS_Mismatch_Retries(t *testing.T) {
 		{"versions", "SSLCIPH(ANY_TLS12)", "SSLCIPH(ANY_TLS13)", "", "is not that of the channel, ANY_TLS13", "AMQ9631E"},
 		{"cipher suites", "SSLCIPH(ECDHE_ECDSA_AES_128_GCM_SHA256)", "SSLCIPH(ECDHE_ECDSA_AES_256_GCM_SHA384)", "", "ECDHE_ECDSA_AES_128_GCM_SHA256, is not that", "AMQ9631E"},
 		{"other authority", "SSLCIPH(ANY)", "SSLCIPH(ANY)", "other CA", "AMQ9633E", ""},
-		{"expired at the receiver", "SSLCIPH(ANY)", "SSLCIPH(ANY)", "B expired", "certificate has expired", ""},
+		{"expired at the receiver", "SSLCIPH(ANY)", "SSLCIPH(ANY)", "B expired", "it has expired", ""},
 		{"expired at the sender", "SSLCIPH(ANY_TLS13)", "SSLCIPH(ANY)", "A expired", "the other end says: tls: bad certificate", "AMQ9633E"},
 		{"no keys at the receiver", "SSLCIPH(ANY)", "SSLCIPH(ANY)", "B without", "AMQ9638E", "AMQ9657E"},
 		{"no keys at the sender", "SSLCIPH(ANY)", "SSLCIPH(ANY)", "A without", "AMQ9657E", ""},

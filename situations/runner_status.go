@@ -22,7 +22,7 @@ func (r *Runner) SnapshotOf(keep func(Key, Phase) bool) Status {
 	return r.snapshot(func(k Key, phase Phase, it *item) bool { return !r.evaluator.isSuperseded(it) && keep(k, phase) }, true)
 }
 
-// Unsettled is Snapshot for the items that need attention: those that are not inactive, have no verdict, flap, are
+// Unsettled is Snapshot for the items that need attention: those that are not inactive, have no verdict, flap, owe a clear, are
 // doubtful, or have late messages or an uneven backlog, and all items beside a survey that only measures such a fault.
 // The function also can select further items. It is called for each remaining
 // item, with the runner's lock held.
@@ -31,7 +31,7 @@ func (r *Runner) Unsettled(also func(Key) bool) Status {
 		if r.evaluator.isSuperseded(it) {
 			return false
 		}
-		isUnsteady := it.verdict == Unknown || it.state != nil && it.state.Flapping
+		isUnsteady := it.verdict == Unknown || it.state != nil && (it.state.Flapping || it.state.Acted)
 		return phase != Inactive || isUnsteady || it.hasWorryingBacklog() || it.slot.hasWorriedSurvey() || also(k)
 	}, true)
 }

@@ -119,6 +119,18 @@ func TestAttentionOn_ReportsOtherMembers(t *testing.T) {
 	}
 }
 
+func TestCustomRule_WhoseRestoreWaitsForTheDisk_NeedsYou(t *testing.T) {
+	t.Parallel()
+	s := newCustom(t, "formula: IPPROCS == 0, actions: [{put: DISABLED}], on_clear: revert")
+	inPhase(situations.Inactive, situations.False)(s)
+	withQueue(1, 0)(s)
+	s.item.Acted, s.Runner.CommitErr = true, "no space left"
+	j := Judge(&s.Facts, nil)
+	if it := j.Items[0]; it.Group != GroupNeedsYou || !strings.Contains(j.Response(it).String(), "cannot act: no space left") {
+		t.Errorf("the item is in %s with %q", it.Group, j.Response(it))
+	}
+}
+
 func TestCustomRule_ThatWaitsForTheDisk_NeedsYou(t *testing.T) {
 	t.Parallel()
 	s := newCustom(t, "formula: IPPROCS == 0, actions: [{put: DISABLED}]")

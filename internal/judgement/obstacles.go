@@ -46,10 +46,15 @@ func (r *remarker) addObstaclesToAction() {
 	}
 }
 
-// waitsForDisk reports whether a formula has opened, and the daemon cannot store the decision to act.
+// waitsForDisk reports whether a formula has opened or cleared, and the daemon cannot store the decision to act.
 func (j *Judgement) waitsForDisk(it *Item) bool {
-	isDue := it.IsCustom() && it.hasOpened() && !it.Acted && len(it.Rule.Actions) > 0 && len(it.Suppressed) == 0
-	return isDue && j.Runner.CommitErr != "" && !j.Observe
+	if !it.IsCustom() || j.Runner.CommitErr == "" || j.Observe || len(it.Suppressed) > 0 {
+		return false
+	}
+	if it.hasOpened() {
+		return !it.Acted && len(it.Rule.Actions) > 0
+	}
+	return it.Acted && len(it.Rule.OnClear) > 0
 }
 
 func (r *remarker) addFailure() {

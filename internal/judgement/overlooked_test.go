@@ -84,5 +84,8 @@ func TestSurvey_LeavesAQueueToItsFormula(t *testing.T) {
 		if len(j.Items) != 1 || len(list) != min(len(c.want), 1) || c.want != "" && !strings.Contains(list[0].Problem, c.want) {
 			t.Errorf("%s: got %d items with %+v, want only the formula with %q", name, len(j.Items), list, c.want)
 		}
+		if len(list) > 0 && list[0].Rule != longWait {
+			t.Errorf("%s: the incident is named after %s, which is not open", name, list[0].Rule)
+		}
 	}
 }
