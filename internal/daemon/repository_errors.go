@@ -31,7 +31,10 @@ func (r *repositoryErrors) update(ctx context.Context, link *backend.Link, lates
 	defer cancel()
 	// A failed inquiry leaves the general advice.
 	members, _ := backend.Display(ctx, link, "CLUSQMGR", "*")
-	members = slices.DeleteFunc(members, func(row map[string]string) bool { return row["QMTYPE"] != "REPOS" })
+	members = slices.DeleteFunc(members, func(row map[string]string) bool {
+		isUnanswered := row["DEFTYPE"] == "CLUSSDR" // a new member knows only the channel to its repository
+		return row["QMTYPE"] != "REPOS" && !isUnanswered
+	})
 	var status []map[string]string
 	if len(members) > 0 {
 		status, _ = backend.Display(ctx, link, "CHSTATUS", "*")
