@@ -70,6 +70,7 @@ type trueState struct {
 	held      time.Duration // like age, but including messages that readers are processing
 	healthy   bool          // all its readers are healthy
 	repairs   int64         // earlier repairs of the readers that have failed now
+	setAside  int           // backout queues with messages, each of which needs a person
 	// looksHung is set while an old message waits and there has been no get since its put. A daemon then
 	// cannot know that the reader is healthy and only selects other messages.
 	looksHung bool
@@ -155,6 +156,9 @@ func (a *auditor) trueStateOf(ctx context.Context, in *instance) trueState {
 	r := trueState{up: err == nil, healthy: true}
 	for _, reader := range in.readers {
 		q := queues[reader.queue]
+		if queues[backoutQueueOf(reader.queue)].CurDepth > 0 {
+			r.setAside++
+		}
 		age := oldestAge(&q)
 		if q.Uncom > 0 && age > a.site.maxWait { // that may be the age of a message in a reader's hand
 			age = min(age, oldestAvailable(ctx, in, reader.queue))
@@ -206,6 +210,7 @@ func (a *auditor) contradictHeadline(h *host, o *console.Overview, states map[*i
 		return fmt.Sprintf("a message has waited %v for a failed reader", own.oldest)
 	case o.Headline.NeedYou == 0 && own.unreadFor > a.site.maxWait:
 		return fmt.Sprintf("a message has waited %v without a reader", own.unreadFor)
+	case o.Headline.NeedYou > 0 && o.Headline.NeedYou <= own.setAside:
 	case !good && a.allHealthy && waited < a.site.doubtfulWait() && !admitsDoubt(o) && !a.ledger.hasJustFailed() &&
 		(o.Headline.NeedYou > 0 || !a.namesAbsentPeer(h, o.Headline.Text, states)):
 		return "all readers work"
