@@ -51,6 +51,8 @@ func Watch(cfg *config.Config, data string, now time.Time) *Watched {
 	switch {
 	case errors.Is(err, fs.ErrNotExist), w.isHidden(err):
 		return w
+	case err != nil && !exists(filepath.Dir(dir)): // no member has ever started here, so the file may be of another kind
+		return w
 	case err != nil:
 		w.Err = fmt.Errorf("%s would not start again, because the cluster file is wrong: %w", qmgr, err)
 		return w
