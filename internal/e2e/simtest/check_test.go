@@ -137,7 +137,7 @@ func (w *world) loweredEverywhere(count bool) string {
 			}
 			instances++
 			h.recordChanges(q, byNobody, nil)
-			ours := in.by[attr] == byDaemon && (in.values[attr] == "DISABLED" || in.values[attr] == "0")
+			ours := in.isLoweredByDaemon(attr)
 			all = all && ours
 			if ours && count {
 				w.counts.LoweredWithoutReaders++

@@ -50,6 +50,8 @@ type instance struct {
 	// raisedFrom is the value before a raising whose result was lost. If an operator sets it again before the next
 	// sample, the daemon must conclude that the raising was not made.
 	raisedFrom map[string]string
+	// givenBack is set if a revert has undone a rule's raising, and so restored the value of an operator.
+	givenBack map[string]bool
 
 	// MQSC has no conditional ALTER: a daemon cannot see a change between its sample and its
 	// lowering, and later restores the value of the sample.
@@ -109,6 +111,7 @@ func (h *host) recordChanges(queue string, by actor, d *simDaemon) {
 		if by == byNobody && before != "" && after != "" {
 			owner, how = in.rollBack(attr, after), byCrash
 		}
+		in.givenBack[attr] = how == byDaemon && in.wasPersonsLast(attr, after) && d.isReverting(queue)
 		in.past[attr] = append(in.past[attr], attrState{by: in.by[attr], value: before})
 		if how == byDaemon && isLowering(attr, before, after) && (in.by[attr] != byDaemon || in.base[attr] == "") {
 			in.base[attr], in.sampledBase[attr] = before, ""
@@ -141,6 +144,27 @@ func (h *host) recordChanges(queue string, by actor, d *simDaemon) {
 			in.deleted = append(in.deleted, time.Now())
 		}
 	}
+}
+
+// wasPersonsLast reports whether an operator had set this value, before daemons changed it to the current one.
+func (in *instance) wasPersonsLast(attr, value string) bool {
+	for _, was := range slices.Backward(in.past[attr]) {
+		if was.by != byDaemon {
+			return in.by[attr] == byDaemon && was.by == byPerson && was.value == value
+		}
+	}
+	return false
+}
+
+func (d *simDaemon) isReverting(queue string) bool {
+	entry, journaled := d.disk.inProgress(queue)
+	return journaled && entry.Action == "revert"
+}
+
+// isLoweredByDaemon reports whether the instance is out of the balancing by a daemon's choice.
+func (in *instance) isLoweredByDaemon(attr string) bool {
+	isLowest := in.values[attr] == "DISABLED" || in.values[attr] == "0"
+	return isLowest && in.by[attr] == byDaemon && !in.givenBack[attr]
 }
 
 // deletedWithin reports whether the queue was deleted within the last d.
@@ -300,7 +324,7 @@ func (h *host) checkOthers(d *simDaemon, queue, attr, after string) {
 		if in.values[attr] == "" {
 			return // an operator deleted it, and the news may not have reached every member
 		}
-		if in.by[attr] != byDaemon || in.values[attr] != "DISABLED" && in.values[attr] != "0" {
+		if !in.isLoweredByDaemon(attr) {
 			return
 		}
 	}

@@ -184,5 +184,6 @@ func newInstance() *instance {
 		values: map[string]string{}, by: map[string]actor{}, at: map[string]time.Time{}, seen: map[string]bool{},
 		acts: map[string]*loweringAction{}, last: map[string]attrState{}, base: map[string]string{}, past: map[string][]attrState{}, ours: map[string]string{}, other: map[string]time.Time{},
 		replaced: map[string]string{}, replacedAt: map[string]time.Time{}, sampledBase: map[string]string{}, raisedFrom: map[string]string{},
+		givenBack: map[string]bool{},
 	}
 }
