@@ -25,6 +25,7 @@ func TestVersion_IsTheChangelogsNumber(t *testing.T) {
 		"sources without git":     {BuildInfo{}, "(devel)", unreleased, "0.5.0-dev"},
 		"a release":               {clone, "v0.5.0", "## 0.5.0 (2027-01-02)\n" + older, "0.5.0"},
 		"a release without a tag": {clone, "v0.0.0-20261231001500-0f2c1f5f0123", "## 0.5.0 (2027-01-02)\r\n" + older, "0.5.0"},
+		"a minor of two digits":   {clone, "(devel)", "## 0.10.0 (unreleased)\n" + older, "0.10.0-dev.20261231001500.g0f2c1f5f"},
 		"a release candidate":     {BuildInfo{}, "v0.5.0-rc1", "## 0.5.0-rc1 (2027-01-02)\n" + older, "0.5.0-rc1"},
 	} {
 		c.build.addModuleCommit(c.module)

@@ -4,10 +4,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/tools/clusterfile"
 )
 
 // releasedDays has a fixed day for each record, because the recorded certificates expire.
@@ -17,6 +19,7 @@ var releasedDays = map[string]time.Time{
 	"6bc51de5": time.Date(2027, 1, 2, 0, 0, 0, 0, time.UTC),
 	"3cdfa9cd": time.Date(2027, 1, 3, 0, 0, 0, 0, time.UTC),
 	"47b85afb": time.Date(2027, 1, 4, 0, 0, 0, 0, time.UTC),
+	"6647a747": time.Date(2027, 1, 5, 0, 0, 0, 0, time.UTC),
 }
 
 func eachRelease(t *testing.T, test func(t *testing.T, release string, now time.Time)) {
@@ -99,6 +102,58 @@ func restoreReleasedBackup(t *testing.T, release string, now time.Time) {
 		second.has("admin.password", first.read("admin.password"))
 		second.has("ca.pem", first.read("ca.pem"))
 		second.isUpToDate(Request{Now: now})
+	}
+}
+
+// The members of a cluster file with TLS accept the certificates that init made, also after a renewal from init.json.
+func TestReleased_MembersKeepTheirCertificates(t *testing.T) {
+	t.Parallel()
+	eachRelease(t, func(t *testing.T, release string, now time.Time) {
+		if slices.Contains([]string{"179eb48c", "ca580154", "6bc51de5", "3cdfa9cd", "47b85afb"}, release) { // they had no key tls
+			return
+		}
+		h := releasedMembers(t, release)
+		acceptsMembers(h, now)
+		h.isUpToDate(Request{Now: now})
+
+		ca, certificate := h.read("ca.pem"), h.read("member-QM19.pem")
+		h.init(Request{Now: now, Renew: true})
+		if h.read("member-QM19.pem") == certificate {
+			t.Error("the certificate was not renewed")
+		}
+		h.has("ca.pem", ca)
+		acceptsMembers(h, now)
+	})
+}
+
+// releasedMembers returns the host of two embedded members that a release set up from their cluster file.
+func releasedMembers(t *testing.T, release string) testHost {
+	t.Helper()
+	dir := t.TempDir()
+	if out, err := exec.Command("tar", "-xpzf", "../../../testdata/compat/"+release+"/data.tgz", "-C", dir, "mq18/etc", "mq18/site.tar").CombinedOutput(); err != nil {
+		t.Fatalf("tar: %v: %s", err, out)
+	}
+	facts := func(h *Host) {
+		h.Data = filepath.Join(h.Root, systemData)
+		h.QMgrs = nil
+		for _, name := range []string{"QM18", "QM19"} {
+			h.QMgrs = append(h.QMgrs, QMgr{Name: name, Daemon: h.newDaemon(name, "local")})
+		}
+		if err := h.readClusterFile(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return testHost{T: t, root: filepath.Join(dir, "mq18"), facts: facts}
+}
+
+func acceptsMembers(h testHost, now time.Time) {
+	h.Helper()
+	file, err := clusterfile.Read(h.path(clusterfile.Name))
+	if err != nil {
+		h.Fatal(err)
+	}
+	if problems := file.Check(now); !file.HasTLS() || len(problems) > 0 {
+		h.Errorf("the cluster file has TLS: %t, and the problems %v", file.HasTLS(), problems)
 	}
 }
 

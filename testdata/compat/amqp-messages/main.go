@@ -1,9 +1,10 @@
 // Command amqp-messages sends the AMQP messages of a record. record-data runs it:
 //
-//	amqp-messages URL
+//	amqp-messages URL [QUEUE]
 //
 // The queue KINDS gets each form of body. REJECTED, AWAY@QM17 and SELECTED get a message with every section,
-// and a reader then rejects the one on REJECTED.
+// and a reader then rejects the one on REJECTED. With QUEUE, it sends nothing, and releases each message of that queue
+// for up to five minutes.
 package main
 
 import (
@@ -16,15 +17,19 @@ import (
 )
 
 func main() {
-	if len(os.Args) != 2 {
-		log.Fatal("usage: amqp-messages URL")
+	if len(os.Args) != 2 && len(os.Args) != 3 {
+		log.Fatal("usage: amqp-messages URL [QUEUE]")
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
 	defer cancel()
 	conn, err := amqp.Dial(ctx, os.Args[1], nil)
 	check(err)
 	session, err := conn.NewSession(ctx, nil)
 	check(err)
+	if len(os.Args) == 3 {
+		releaseAll(ctx, session, os.Args[2])
+		return
+	}
 	send := func(address string, messages ...*amqp.Message) {
 		sender, err := session.NewSender(ctx, address, nil)
 		check(err)
@@ -53,6 +58,16 @@ func main() {
 	check(err)
 	check(receiver.RejectMessage(ctx, m, nil))
 	check(conn.Close())
+}
+
+func releaseAll(ctx context.Context, session *amqp.Session, queue string) {
+	receiver, err := session.NewReceiver(ctx, queue, nil)
+	check(err)
+	for ctx.Err() == nil {
+		m, err := receiver.Receive(ctx, nil)
+		check(err)
+		check(receiver.ReleaseMessage(ctx, m))
+	}
 }
 
 // withEverySection returns a message without an expiry, because the tests read it for years.
