@@ -70,7 +70,9 @@ func TestSite_OnAMemberWithoutQueues(t *testing.T) {
 			if !strings.Contains(page, `<a href="https://qm2.example.com:9420/item/QM2/PAY"`) {
 				t.Errorf("%s: the instance on QM2 has no link to its console", c.name)
 			}
-			if status := load(t, handler, httpapi.AttentionPath); strings.Contains(status, `"idle":true`) != (c.name == "healthy" || c.name == "handled") || strings.Contains(status, `"good":true`) {
+			status := load(t, handler, httpapi.AttentionPath)
+			isWell := c.name == "healthy" || c.name == "handled"
+			if strings.Contains(status, `"good":true,"headline":"Nothing needs you"`) != isWell || strings.Contains(status, "Nothing is watched") {
 				t.Errorf("%s: the headline of status is %s", c.name, status)
 			}
 		}

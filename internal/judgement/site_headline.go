@@ -193,13 +193,6 @@ func (s *Site) HeadlineOn(j *Judgement) Headline {
 func (s *Site) AttentionOn(j *Judgement) *httpapi.Attention {
 	out, h := j.Attention(), s.HeadlineOn(j)
 	out.Incidents, out.Standing, out.Coverage = s.Incidents, s.Standing, s.Coverage
-	if out.Idle && h.NeedYou == 0 && len(s.Silent) == len(s.awaited) { // the status has no table that would explain the site's headline
-		if !h.Good && !h.Idle {
-			out.More += " " + h.Text + "."
-			out.Idle = false
-		}
-		return out
-	}
 	out.Good, out.Headline, out.More, out.Idle = h.Good, h.Text, h.More, h.Idle
 	out.Elsewhere = h.NeedYou - out.NeedYou
 	out.Problems = slices.DeleteFunc(out.Problems, s.hasOwnWords)
