@@ -2,6 +2,8 @@
 # Three rules for a cluster queue whose reader fails, each on its own queue. Each rule steers new messages
 # to the other instances, moves the waiting ones, alerts, and restores the queue when a reader returns.
 # A fourth rule pages when the two formulas cannot help.
+# The formulas do not act on a reader that hangs. To get the warning LongWait for it, turn MONQ on:
+# ALTER QLOCAL(EXAMPLE.PUT) MONQ(MEDIUM)
 # Put in your own queue and cluster, and delete the rules that you do not need.
 # `situationd demo` plays this file. The tests are in rules_test.yaml.
 version: 3

@@ -20,6 +20,8 @@ import (
 type verdict struct {
 	judgement.Headline
 	Class string
+	// Next is the first step of the incident in the headline, or nil. The cards are below the first screen.
+	Next *incident.Line
 }
 
 // Verdict names the worst incident, and counts all of them.
@@ -35,7 +37,7 @@ func (o *Overview) Verdict() verdict {
 		if isExplainedBelow := len(whole.Incidents)+len(whole.Standing) > 0 && !h.Idle; isExplainedBelow || h.More == "" {
 			h.More = coverage
 		}
-		return verdict{h, h.Class()}
+		return verdict{Headline: h, Class: h.Class()}
 	}
 	worst := incidentCard{Incident: &whole.Incidents[0]}
 	lead := countIncidents(levels)
@@ -43,7 +45,17 @@ func (o *Overview) Verdict() verdict {
 		lead = h.Text + ". " + lead
 	}
 	lead = textIf(worst.Late, "Messages are late. ") + lead + coverage
-	return verdict{judgement.Headline{NeedYou: urgent, Text: incident.Summary(whole.Incidents)[0], More: lead}, worst.Class()}
+	headline := judgement.Headline{NeedYou: urgent, Text: incident.Summary(whole.Incidents)[0], More: lead}
+	return verdict{Headline: headline, Class: worst.Class(), Next: firstStep(&o.Site.Incidents[0])}
+}
+
+func firstStep(in *incident.Incident) *incident.Line {
+	for _, part := range in.Parts {
+		if len(part.Next) > 0 {
+			return &part.Next[0]
+		}
+	}
+	return nil
 }
 
 // countIncidents returns a sentence such as "1 incident needs you, 2 are handled. ".

@@ -81,7 +81,8 @@ func (s *shortener) paragraph(all []incident.Line) []incident.Line {
 }
 
 func (s *shortener) lines(all []incident.Line, most int) (lines []incident.Line, omitted int) {
-	for _, l := range all[:min(len(all), most)] {
+	shown := incident.Shorten(all, most)
+	for _, l := range shown {
 		if below := l.Below(); len(below) > maxCommands {
 			l.Commands = below[:maxCommands]
 			lines = append(lines, l, leftOut(len(below)-maxCommands))
@@ -99,7 +100,7 @@ func (s *shortener) lines(all []incident.Line, most int) (lines []incident.Line,
 		l.Alike = alike
 		l.QMgrs, _ = firstOf(l.QMgrs)
 	}
-	return lines, omitted + max(len(all)-most, 0)
+	return lines, omitted + len(all) - len(shown)
 }
 
 func leftOut(n int) incident.Line { return referToStatus(wording.Number(n) + " more") }

@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"net/http"
@@ -72,7 +73,7 @@ type alerts struct {
 	kick      func()
 	standbyAt atomic.Pointer[time.Time] // when the daemon was last seen on standby
 
-	firingBlinds atomic.Pointer[[]notify.Alert] // see judgement.AlertFacts
+	firing atomic.Pointer[judgement.AlertFacts] // see judgement.FactsOfFiring
 }
 
 // resume remembers the stored alerts without the labels that the notifier has added.
@@ -85,18 +86,7 @@ func (a *alerts) resume(sent []notify.SentAlert, added map[string]string) {
 			open = append(open, notify.Alert{Labels: labels, Annotations: s.Annotations, StartsAt: s.StartsAt})
 		}
 	}
-	a.rememberBlinds(open)
-}
-
-func (a *alerts) rememberBlinds(open []notify.Alert) {
-	var blinds []notify.Alert
-	for _, alert := range open {
-		if alert.Name() == notify.AlertBlind {
-			alert.Annotations = maps.Clone(alert.Annotations)
-			blinds = append(blinds, alert)
-		}
-	}
-	a.firingBlinds.Store(&blinds)
+	a.firing.Store(judgement.FactsOfFiring(open))
 }
 
 // isPaused reports whether the daemon is on standby. The daemon on the active host then sends the alerts.
@@ -120,15 +110,13 @@ func (a *alerts) send(ctx context.Context, notifier *notify.Notifier) error {
 }
 
 func (a *alerts) facts() *judgement.AlertFacts {
-	var standbyAt time.Time
+	f := *cmp.Or(a.firing.Load(), &judgement.AlertFacts{})
+	f.Open = a.runner.Alerts()
+	f.Failing = a.engine.Failing()
 	if at := a.standbyAt.Load(); at != nil {
-		standbyAt = *at
+		f.StandbyAt = *at
 	}
-	f := &judgement.AlertFacts{StandbyAt: standbyAt, Open: a.runner.Alerts(), Failing: a.engine.Failing()}
-	if firing := a.firingBlinds.Load(); firing != nil {
-		f.FiringBlinds = *firing
-	}
-	return f
+	return &f
 }
 
 // OpenAlerts lists the open alerts. known is false until a sample has been evaluated, so that a restart
@@ -138,7 +126,7 @@ func (a *alerts) OpenAlerts(time.Time) (open []notify.Alert, known bool) {
 	known = known && a.way.ready() && a.lost.ready()
 	f, j := a.facts(), a.judge()
 	own := j.OwnAlerts(f, a.itemLink)
-	a.rememberBlinds(own)
+	a.firing.Store(judgement.FactsOfFiring(own))
 	open = append(j.RuleAlerts(f, a.itemLink), own...)
 	judgement.AddIncidents(j, open)
 	return open, known

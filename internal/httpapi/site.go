@@ -52,6 +52,8 @@ type GuardedInstance struct {
 	ByFormula bool `json:"by_formula,omitempty"`
 	// Gap is the gap that determines Protection. It is left out for a protected instance.
 	Gap *Gap `json:"gap,omitempty"`
+	// Unmonitored is the gap no_monq of an instance with ByFormula. It is only advice, so it is never Gap.
+	Unmonitored *Gap `json:"unmonitored,omitempty"`
 	// Others names up to 16 other queue managers that have an instance.
 	Others []string `json:"others,omitempty"`
 }

@@ -3,6 +3,7 @@ package incident
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/situationd/situationd/internal/health"
@@ -71,8 +72,9 @@ func describeSilence(list symptoms) (title string, p Part) {
 		title += " (" + refused + ")"
 	}
 	rejecting := causes.where(func(s *Symptom) bool { return rejected.MatchString(s.Problem) })
-	if n := len(causes) - len(rejecting); n > 0 {
-		p.Next = append(p.Next, Line{Text: "Check that the " + wording.Agree(n, "host is", "hosts are") + " up and situationd is running."})
+	if gone := causes.where(func(s *Symptom) bool { return !slices.Contains(rejecting, s) }).qmgrs(); len(gone) > 0 {
+		hosts := wording.Agree(len(gone), "host of ", "hosts of ") + wording.Series(gone) + wording.Agree(len(gone), " is", " are")
+		p.Next = append(p.Next, Line{Text: "Check that the " + hosts + " up, and that situationd runs there."})
 	}
 	if len(rejecting) > 0 {
 		p.Next = append(p.Next, Line{Text: "Check the login and the certificates for " + wording.Series(rejecting.qmgrs()) + "."})

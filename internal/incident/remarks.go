@@ -40,6 +40,11 @@ var remarkRanks = func() map[Code]int {
 
 func (c Code) words() *remarkWords { return &remarkTable[remarkRanks[c]] }
 
+// isObstacle reports whether a code is in the table's range of obstacles to an action or a move.
+func (c Code) isObstacle() bool {
+	return remarkRanks[c] >= remarkRanks[Unmeasured] && remarkRanks[c] <= remarkRanks[Stray]
+}
+
 func byRank(x, y *remarked) int { return cmp.Compare(remarkRanks[x.Code], remarkRanks[y.Code]) }
 
 // remarked is a remark with the symptoms that have it.
@@ -271,7 +276,7 @@ func addRemarks(p *Part, list symptoms) {
 	for _, m := range mergeRemarks(list) {
 		alike := m.attributeDetails()
 		if text := m.statement(); text != "" {
-			p.Now = append(p.Now, Line{Text: all.label(m.on, text), Alike: m.restate(alike)})
+			p.Now = append(p.Now, Line{Text: all.label(m.on, text), Alike: m.restate(alike), Obstacle: m.Code.isObstacle()})
 		}
 		if m.words.next == "" {
 			continue

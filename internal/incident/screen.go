@@ -107,7 +107,8 @@ func (sc Screen) block(in *Incident, d detail) []string {
 // list lays out lines. The first one gets a label.
 func (sc Screen) list(indent, label string, lines []Line, d detail) (out []string) {
 	hanging := cmp.Or(indent, "  ")
-	for _, line := range lines[:min(len(lines), d.lines)] {
+	shown := Shorten(lines, d.lines)
+	for _, line := range shown {
 		texts := []string{line.Text}
 		if d == everything {
 			texts = append(texts, line.Alike...)
@@ -126,10 +127,36 @@ func (sc Screen) list(indent, label string, lines []Line, d detail) (out []strin
 			out = append(out, indent+"  "+more(len(commands)-d.commands))
 		}
 	}
-	if len(lines) > d.lines {
-		out = append(out, indent+more(len(lines)-d.lines))
+	if len(lines) > len(shown) {
+		out = append(out, indent+more(len(lines)-len(shown)))
 	}
 	return out
+}
+
+// minObstacles is the number of obstacles that even the shortest paragraph keeps.
+const minObstacles = 3
+
+// Shorten returns the first n lines of a paragraph. Obstacles take the place of other lines, and may exceed n.
+func Shorten(lines []Line, n int) (kept []Line) {
+	obstacles := 0
+	for i := range lines {
+		if lines[i].Obstacle {
+			obstacles++
+		}
+	}
+	obstacles = min(obstacles, max(n, minObstacles))
+	others := n - obstacles
+	for _, line := range lines {
+		room := &others
+		if line.Obstacle {
+			room = &obstacles
+		}
+		if *room > 0 {
+			*room--
+			kept = append(kept, line)
+		}
+	}
+	return kept
 }
 
 // Below returns the commands that follow the text of a line.

@@ -146,6 +146,8 @@ func codeOf(j *Judgement, it *Item) string {
 		return health.ReaderFailing
 	case it.isUneven():
 		return health.Uneven
+	case it.overlookedWait > 0:
+		return health.LongWait
 	}
 	return health.Open
 }

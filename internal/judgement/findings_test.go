@@ -64,7 +64,8 @@ var causes = map[string]func(*fixture){
 	health.ReaderFailing: func(s *fixture) {
 		s.item.Service.Failure = situations.ReaderFailure{Since: s.At, Queue: "B", Rejects: 30}
 	},
-	health.Uneven: uneven,
+	health.Uneven:   uneven,
+	health.LongWait: hungUnderAFormula(2 * time.Minute),
 	health.Open: func(s *fixture) {
 		inPhase(situations.Open, situations.True)(s)
 		withQueue(0, 5)(s)

@@ -35,7 +35,7 @@ func TestFollower_PagesTheObstacleOfItsLeader(t *testing.T) {
 		j, alerts := Judge(&s.Facts, nil), s.alerts()
 		AddIncidents(j, alerts)
 		page := alerts[0].Annotations["incident_text"]
-		for _, want := range []string{"No reader for PAY on QM2", "5 messages wait", "QM3 is silent", "NoReader is open"} {
+		for _, want := range []string{"No reader for PAY on QM2", "5 messages wait", "QM3 is silent", "Found by R and NoReader."} {
 			if !strings.Contains(page, want) || strings.Contains(page, "poison") || strings.Contains(page, "not begun") {
 				t.Errorf("labels %q: want %q, and no false cause, in\n%s", labels, want, page)
 			}

@@ -107,6 +107,9 @@ func GuardedInstances(j *Judgement) []httpapi.GuardedInstance {
 func guardedInstance(j *Judgement, p *httpapi.Protection, row *situations.Row, items []*Item) httpapi.GuardedInstance {
 	in := httpapi.GuardedInstance{Queue: p.Queue, Protection: p.State, ByFormula: p.ByFormula, Gap: mainGap(p), Others: otherQMgrs(row)}
 	in.Lowered = j.IsLowered(p.Queue)
+	if i := slices.IndexFunc(p.Gaps, isNoMonQ); i >= 0 && p.ByFormula {
+		in.Unmonitored = &p.Gaps[i]
+	}
 	if depth, known := WaitingMessages(row); known {
 		in.Depth = &depth
 	}
@@ -125,6 +128,8 @@ func guardedInstance(j *Judgement, p *httpapi.Protection, row *situations.Row, i
 	}
 	return in
 }
+
+func isNoMonQ(g httpapi.Gap) bool { return g.Reason == string(protection.NoMonQ) }
 
 // IsLowered reports whether the daemon has changed a lever of an item.
 func (j *Judgement) IsLowered(item string) bool {

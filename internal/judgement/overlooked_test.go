@@ -1,6 +1,7 @@
 package judgement
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -44,6 +45,78 @@ func TestFormula_BesideAnOldMessage_IsNotNormal(t *testing.T) {
 		if !strings.Contains(site.Coverage, "1 queue protected by a formula") {
 			t.Errorf("%s: the coverage is %q", name, site.Coverage)
 		}
+	}
+}
+
+// hungUnderAFormula replaces the rules with the formula R, which is false beside a message of some age.
+func hungUnderAFormula(age time.Duration) func(*fixture) {
+	return func(s *fixture) {
+		text := "version: 3\nsituations: [{name: R, watch: {queue: PAY}, formula: IPPROCS == 0, actions: [{put: DISABLED}, {redistribute: true}]}]"
+		s.Rules, _ = situations.Load(situations.File{Name: "r.yaml", Data: []byte(text)})
+		*s.item = situations.ItemStatus{Key: situations.Key{Situation: "R", QMgr: "QM2", Queue: "PAY"}, Verdict: situations.False, Since: s.At.Add(-time.Hour)}
+		row := &s.Sample.Rows[0]
+		row.Env = situations.Attributes{QUEUE: "PAY", PUT: situations.Enabled, IPPROCS: 1, CURDEPTH: 5, MSGAGE: int(age.Seconds())}
+		row.Missing = nil
+	}
+}
+
+func TestLongWait_WarnsOnlyIfItLasts(t *testing.T) {
+	t.Parallel()
+	justCleared := func(s *fixture) { s.item.Since = s.At.Add(-59 * time.Second) }
+	for name, c := range map[string]struct {
+		age    time.Duration
+		change func(*fixture)
+		warns  bool
+	}{
+		"a hung reader":           {age: 80 * time.Second, warns: true},
+		"one long job":            {age: 79 * time.Second},
+		"a reader that came back": {age: time.Hour, change: justCleared},
+		"the daemon observes":     {age: time.Hour, change: func(s *fixture) { s.Observe = true }},
+		"the daemon has restarted": {age: time.Hour, warns: true, change: func(s *fixture) {
+			s.more = *FactsOfFiring(s.alerts())
+			justCleared(s)
+		}},
+	} {
+		s := newHealthy(t)
+		hungUnderAFormula(c.age)(s)
+		if c.change != nil {
+			c.change(s)
+		}
+		alerts := s.alerts()
+		if warns := len(alerts) == 1 && alerts[0].Name() == "LongWait" && !alerts[0].Critical(); warns != c.warns || len(alerts) > 1 {
+			t.Errorf("%s: got %v", name, alerts)
+		}
+	}
+}
+
+func TestLongWait_AdvisesToRemoveTheFormulaBeforeProtect(t *testing.T) {
+	t.Parallel()
+	s := newHealthy(t)
+	hungUnderAFormula(time.Hour)(s)
+	text := alertsOf(Judge(&s.Facts, nil))[0].Annotations["incident_text"]
+	want := regexp.MustCompile(`(?s)^NEEDS YOU  Long wait: PAY on QM2.*first take the queue out of R .* Then run situationd protect PAY --move `)
+	if !want.MatchString(text) {
+		t.Error(text)
+	}
+}
+
+func TestFormula_WithoutMonitoring_DoesNotLookHealthy(t *testing.T) {
+	t.Parallel()
+	const fix = "ALTER QLOCAL('PAY') MONQ(MEDIUM)"
+	s := newHealthy(t)
+	hungUnderAFormula(0)(s)
+	s.Sample.Rows[0].Missing = []string{"MSGAGE"}
+	gap := httpapi.Gap{Reason: "no_monq", Level: "advice", Text: "without MONQ", Fix: fix}
+	s.Protection = []httpapi.Protection{{Queue: "PAY", State: "protected", ByFormula: true, Gaps: []httpapi.Gap{gap}}}
+	j := Judge(&s.Facts, nil)
+	member := OwnMember(j)
+	member.Instances[0].Readers = new(1)
+	site := JudgeSite([]SiteMember{member})
+	if len(site.Standing) != 1 || !strings.HasSuffix(site.Standing[0].Text, fix) {
+		t.Errorf("the standing conditions are %+v", site.Standing)
+	}
+	if brief := site.BriefOn(j, "PAY"); site.Queues[0].Instances[0].Works || brief.Good {
+		t.Errorf("the instance is %+v, and its page has %q", site.Queues[0].Instances[0], brief.Summary)
 	}
 }
 

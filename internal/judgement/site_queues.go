@@ -62,6 +62,7 @@ type SiteInstance struct {
 	Note string `json:"-"`
 
 	isAsked bool // its queue manager is among the members
+	mayHang bool // it has a reader, and messages of unknown age
 }
 
 // protectionStates lists the states of protection, worst first.

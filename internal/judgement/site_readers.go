@@ -41,15 +41,24 @@ func (s *SiteInstance) describeReading(in *httpapi.GuardedInstance, isUnserved b
 	service := situations.ServiceState(in.Service)
 	isRead := service == situations.StateKeepsUp || service == situations.StateBusy || service == "" && in.Readers != nil
 	// A rule also calls an empty instance without readers normal.
-	s.Works = s.Condition == ConditionNormal && isRead && !lacksReader(in)
+	seemsToWork := s.Condition == ConditionNormal && isRead && !lacksReader(in)
+	s.mayHang = seemsToWork && hasUnknownWait(in)
+	s.Works = seemsToWork && !s.mayHang
 	s.Unserved = isUnserved
 	switch {
+	case s.mayHang:
+		s.Note = "wait unknown"
 	case service != "": // State has it
 	case lacksReader(in):
 		s.Note = "no reader"
 	case isUnserved:
 		s.Note = "unserved"
 	}
+}
+
+// hasUnknownWait reports whether an instance has messages of unknown age, as without MONQ.
+func hasUnknownWait(in *httpapi.GuardedInstance) bool {
+	return in.Depth != nil && *in.Depth > 0 && in.WaitS == nil
 }
 
 func lacksReader(in *httpapi.GuardedInstance) bool { return in.Readers != nil && *in.Readers == 0 }

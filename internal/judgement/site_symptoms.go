@@ -222,7 +222,14 @@ func (q *SiteQueue) instanceGaps(qmgr string, in *httpapi.GuardedInstance) (out 
 	if isObserveGap(in.Gap) {
 		return nil
 	}
-	if hasMessages := in.Depth != nil && *in.Depth > 0; hasMessages && in.WaitS == nil {
+	switch gap := in.Unmonitored; {
+	case gap != nil:
+		unmonitored := s
+		unmonitored.Kind = incident.KindLimit
+		unmonitored.Problem = Sentence(gap.Text)
+		unmonitored.Helps = fixOf(gap.Fix).String()
+		out = append(out, unmonitored)
+	case hasUnknownWait(in):
 		s.Kind, s.Problem = incident.KindUnknown, "It is unknown how long messages have waited."
 		out = append(out, s)
 	}

@@ -132,6 +132,22 @@ func scenes(t *testing.T) []scene {
 		[]alert{idle("A", noReader), idle("B", "Stalled.").with("incident_id", "QM3").with("incident", "Stalled"), idle("C", noReader)},
 		"Subject: No readers on QM3 (and more)\n\n" + noReader + "\n\nStalled.",
 	}, {
+		"an outage beside older and newer warnings",
+		[]alert{
+			warning("BackoutQueue", "", texts{"summary": "Old", "incident_priority": "1 09:00"}),
+			warning("DeadLetters", "", texts{"incident": "New", "incident_text": "New letters", "incident_priority": "1 11:00"}),
+			warning("SituationdWarning", "", texts{"summary": "From Prometheus"}),
+			warning("TogglePut", "A", idle("A", noReader).Annotations).with("incident_priority", "2 10:00"),
+		},
+		"Subject: No readers on QM3 (and more)\n\n" + noReader + "\n\nNew letters\n\nOld\n\nFrom Prometheus",
+	}, {
+		"a long outage beside a warning",
+		[]alert{
+			warning("BackoutQueue", "", texts{"summary": "Old", "incident_priority": "1 09:00", "done": "Left them.", "next_step": "Move them."}),
+			warning("TogglePut", "A", idle("A", "First"+long+long[:25]).Annotations).with("incident_priority", "2 10:00"),
+		},
+		"Subject: No readers on QM3 (and more)\n\nFirst" + long + long[:25] + "\nAlso: Old\nThis covers 1 of 2 alerts. Run situationd status for more.",
+	}, {
 		"an incident that does not fit",
 		[]alert{idle("A", "First"+long), idle("B", "Second"+long).with("incident_id", "other")},
 		"Subject: No readers on QM3\n\nFirst" + long + "\nAlso: Second\nThis covers 1 of 2 alerts. Run situationd status for more.",

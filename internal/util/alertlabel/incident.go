@@ -7,3 +7,6 @@ const (
 	IncidentText = "incident_text"
 	IncidentAt   = "incident_at"
 )
+
+// Priority is the annotation by which a notification chooses its subject: the greatest text comes first.
+const Priority = "incident_priority"
