@@ -4,6 +4,7 @@ package mailtest
 
 import (
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -138,6 +139,61 @@ func TestPaging_EachServiceGetsTheTextOfTheMail(t *testing.T) {
 					s.expect(t, last, mail)
 				} else if !s.closes(first, last) {
 					t.Errorf("the end does not close the incident: %+v", last)
+				}
+			}
+		})
+	}
+}
+
+// memberFaults has the alerts of each fault of QM3 itself, in the order in which they arrive.
+func memberFaults() [][]alert {
+	fromPrometheus := func(name, qmgr, host string) alert {
+		return alert{Labels: texts{"alertname": name, "severity": "critical", "qmgr": qmgr, "instance": host + ":9420"}}
+	}
+	tooSlow := critical("Blind", "", nil)
+	tooSlow.Labels["cause"] = "slow samples"
+	return [][]alert{
+		{critical("LogOrDiskFull", "", nil), critical("DiskFull", "", nil)},
+		{critical("CannotAct", "", nil)},
+		{critical("ListenerDown", "", nil)},
+		{tooSlow},
+		{fromPrometheus("SituationdNotSampling", "", "mq3")},
+		{critical("Blind", "", nil), fromPrometheus("SituationdBlind", "QM3", "mq3"), critical("QueueManagerNotRunning", "", nil)},
+		{fromPrometheus("SituationdDown", "", "mq3")},
+		{fromPrometheus("SituationdDown", "", "mq4")},
+	}
+}
+
+// A paging service wakes a person only for a key that has no open incident.
+func TestPaging_EachFaultOfAMemberOpensOneIncident(t *testing.T) {
+	t.Parallel()
+	for _, s := range services[:2] {
+		t.Run(s.key, func(t *testing.T) {
+			t.Parallel()
+			am, next := s.start(t)
+			keyOf := func(a alert) string {
+				marker := fmt.Sprint(a.Labels)
+				a.Annotations = texts{"summary": marker}
+				am.post(a)
+				for { // next fails if no request arrives
+					r := next()
+					if _, text := s.read(r); strings.Contains(text, marker) {
+						return r.Key + r.Alias
+					}
+				}
+			}
+			ofQueues := [][]alert{{critical("MessagesLate", "A", nil), critical("NoReader", "B", nil)}}
+			opened := map[string]bool{}
+			for _, fault := range append(ofQueues, memberFaults()...) {
+				key := keyOf(fault[0])
+				if opened[key] {
+					t.Errorf("%v joins an open incident", fault[0].Labels)
+				}
+				opened[key] = true
+				for _, symptom := range fault[1:] {
+					if keyOf(symptom) != key {
+						t.Errorf("%v pages again", symptom.Labels)
+					}
 				}
 			}
 		})

@@ -2,21 +2,26 @@
 # One Alertmanager has today's template, and one that of the last release. Their pages are in the files new and old.
 # A third one has the shipped times, and writes to the files count and count-team.
 # protect has the queues APP.*, and the formulas of examples/rules.yaml have the others.
+# With SECOND, QM2 and QM3 already have standing warnings and an open page when a scene begins.
 queues='APP.A APP.B APP.C EXAMPLE.PUT EXAMPLE.RANK'
 
 # NoReader waits as long as max_wait, as it does with the defaults.
-formulas() { sed -n '/^situations:/,/# The built-in rule/{/^situations:/d; s/for: 1m/for: 16s/; p}' examples/rules.yaml; }
+formulas() {
+	sed -n '/^situations:/,/# The built-in rule/{/^situations:/d; s/for: 1m/for: 16s/; p}' examples/rules.yaml
+	[ -z "$SECOND" ] || printf '  - {name: %s, watch: {queue: BACKOUT}, formula: CURDEPTH > 0, sample: 2s, severity: %s}\n' AnOldWarning warning AnOldPage critical
+}
 
 # start_alertmanager NAME PORT PROGRAM [TITLE]: only the receivers differ from the file that the program prints, and
 # without a title the times.
 start_alertmanager() {
-	local times='s/group_wait: [0-9a-z]*/group_wait: 3s/; s/group_interval: 1m/group_interval: 5s/; s/repeat_interval: 1h/repeat_interval: 5s/'
+	local keys= times='s/group_wait: [0-9a-z]*/group_wait: 3s/; s/group_interval: 1m/group_interval: 5s/; s/repeat_interval: 1h/repeat_interval: 5s/'
 	[ $# = 3 ] || times=
 	"$3" init --print alertmanager.yml | sed "
 		s/Subject: |-/Subject: \&subject |-/; s/mail.example.com/127.0.0.1/
 		s/receiver: pager/receiver: chat/; s/receiver: mq-team/receiver: team-chat/
 		$times" >$1.yml
-	printf "  - {name: %s, slack_configs: [{api_url: '$HOOK/%s', title: ${4:-*subject}, text: *text, send_resolved: true}]}\n" chat $1 team-chat $1-team >>$1.yml
+	[ $1 != new ] || keys=", pagerduty_configs: [{url: '$HOOK/keys', routing_key: key, description: *subject}]"
+	printf "  - {name: %s, slack_configs: [{api_url: '$HOOK/%s', title: ${4:-*subject}, text: *text, send_resolved: true}]%s}\n" chat $1 "$keys" team-chat $1-team '' >>$1.yml
 	background $1 prometheus-alertmanager --config.file=$1.yml --storage.path=$1.data --web.listen-address=127.0.0.1:$2 --cluster.listen-address=
 	await OK curl -s --noproxy '*' 127.0.0.1:$2/-/ready
 }
@@ -26,7 +31,7 @@ start_site() {
 	local n programs=('' situationd "${1:-situationd}" situationd)
 	add_host 1
 	for n in 2 3; do
-		add_host $n "$(printf 'DEFINE QLOCAL(%s) CLUSTER(C1) DEFPSIST(YES) DEFBIND(NOTFIXED) CLWLRANK(5)\n' $queues)"
+		add_host $n "$(echo 'DEFINE QLOCAL(BACKOUT)'; printf 'DEFINE QLOCAL(%s) CLUSTER(C1) DEFPSIST(YES) DEFBIND(NOTFIXED) CLWLRANK(5) BOQNAME(BACKOUT)\n' $queues)"
 		start_readers $n
 	done
 	[ $# = 0 ] || ln -sf "$1-mqi" mq2/usr/libexec/situationd/situationd-mqi
@@ -41,6 +46,44 @@ start_site() {
 		on $n background daemon$n "${programs[n]}" run --config mq$n/etc/situationd/situationd.yaml
 	done
 	for n in 1 2 3; do await '"ready": *true' on $n situationd status -o json; done
+	[ -z "$SECOND" ] || add_old_faults
+}
+
+add_old_faults() {
+	for n in 2 3; do situationd q -mQM$n -oBACKOUT -ap -Mold; done
+	for file in keys new-team; do
+		for n in 2 3; do await "(AnOld|CURDEPTH).*QM$n" cat $file; done
+	done
+	cut -d' ' -f1 keys | sort -u >old-keys
+}
+
+# leads TITLE FILE... waits for a notification in each file that has the title as its subject and as its first paragraph.
+leads() {
+	local title=$1 tab=$'\t'
+	for file in "${@:2}"; do await "^(Late messages: )?$title[^$tab]*$tab[A-Z ]+  $title" cat $file; done
+}
+
+# new_incidents prints the events whose keys are not those of the old pages.
+new_incidents() { grep -vFf old-keys keys || true; }
+
+# finish checks the number of notifications. Beside older faults, the scene's pages for QM2 and QM3 must have joined their
+# open incidents, and the death of QM3 must open one more.
+finish() {
+	[ -n "$SECOND" ] || { none_repeated; return; }
+	if new_incidents | grep -v ' on QM1'; then return 1; fi
+	crash QM3
+	await 'Cannot connect to queue manager QM3' new_incidents
+	leads 'Cannot connect to queue manager QM3' new
+	[ "$(new_incidents | grep -v ' on QM1' | cut -d' ' -f1 | sort -u | wc -l)" = 1 ]
+}
+
+# ended ALERTS MEMBER waits for the end of a page. Beside an older page, that is only an update.
+ended() {
+	if [ -n "$SECOND" ]; then
+		paged new "^(AnOldPage|CURDEPTH)[^$(printf '\t')]*$2.*No longer reported"
+	else
+		paged new "^Resolved: ($1|[0-9]+ alerts) on $2.*silent daemon"
+	fi
 }
 
 protect() { await '^done$' on 1 sh -c "situationd protect 'APP.*' --move --max-wait 16s --yes && echo done"; }
@@ -86,7 +129,7 @@ obey() {
 
 rescued() {
 	all_have 2 'CURDEPTH\(0\)'
-	paged new '^Resolved: (MessagesLate|NoReader|[0-9]+ alerts) on QM2.*silent daemon'
+	ended 'MessagesLate|NoReader' QM2
 	paged old '^Resolved: MessagesLate on QM2'
 }
 
@@ -104,6 +147,7 @@ scene_freeze() {
 	outage
 	paged old 'APP.A APP.B APP.C.*CHG12.*Start the application'
 	paged new 'NEEDS YOU  No readers for 5 queues on QM2.*15 messages wait.*CHG12.*Next: Start the application on QM2'
+	leads 'No readers for 5 queues on QM2' new new-team
 	obey 2 'situationd release'
 	rescued
 	await INC77 on 2 situationd status
@@ -116,6 +160,7 @@ scene_drain() {
 	outage
 	paged old 'APP.A APP.B APP.C.*QM3 is drained'
 	paged new 'No readers for 5 queues on QM2.*QM3 is drained.*Next: Start the application on QM2'
+	leads 'No readers for 5 queues on QM2' new new-team
 	obey 3 'situationd drain'
 	rescued
 }
@@ -129,6 +174,7 @@ scene_channel() {
 	outage
 	paged old 'APP.A APP.B APP.C.*C1.QM3'
 	paged new 'No readers for 5 queues on QM2.*C1.QM3.*Next: Start the application on QM2'
+	leads 'No readers for 5 queues on QM2' new new-team
 	obey 2 'START CHANNEL'
 	rescued
 }
@@ -146,6 +192,7 @@ scene_full() {
 	paged old 'BATCH.IN on QM3 has 10 of 10'
 	paged new 'Messages for QM3 wait on QM1'
 	paged new 'BATCH.IN on QM3.*is full.*Next: .*MAXDEPTH'
+	leads 'QueueFull: BATCH.IN on QM3' new
 	for member in QM1 QM3; do await "^$member new" cat count; done
 	mqsc QM3 'ALTER QLOCAL(BATCH.IN) MAXDEPTH(100)'
 	await behind400 cat host/run/reader3APP.A.log
@@ -170,6 +217,7 @@ scene_formula() {
 	done
 	outage
 	paged new 'No readers for 5 queues on QM2.*Moved 15 messages'
+	leads 'No readers for 5 queues on QM2' new new-team
 	kill_readers 3
 	send 3 2
 	notified QM3
@@ -177,7 +225,7 @@ scene_formula() {
 	paged new 'No readers for 5 queues on QM3.*10 messages wait.*does not disable put.*Next: Start the application on QM3'
 	all_have 3 'PUT\(ENABLED\)'
 	start_readers 3
-	paged new '^Resolved: (PagePut|NoReader|[0-9]+ alerts) on QM3'
+	ended 'PagePut|NoReader' QM3
 }
 
 scene_recovery() {
@@ -188,6 +236,7 @@ scene_recovery() {
 	kill_readers 2
 	send 2 60
 	paged new 'No readers for 3 queues on QM2'
+	leads 'No readers for 3 queues on QM2' new new-team
 	notified QM2
 	start_readers 2 -W500
 	paged old 'recovering'
@@ -203,6 +252,7 @@ scene_earlier() {
 	on 2 "$PREVIOUS" hold '*' --for 4h --reason CHG12
 	outage
 	paged new 'APP.A.*APP.B.*APP.C.*Next: .*situationd release'
+	await $'^Late messages: [^\t]*QM2' cat new
 	await 'release' on 3 situationd status --all=false
 	on 2 "$PREVIOUS" release '*'
 	rescued
