@@ -225,7 +225,7 @@ func (q *SiteQueue) instanceGaps(qmgr string, in *httpapi.GuardedInstance) (out 
 	switch gap := in.Unmonitored; {
 	case gap != nil:
 		unmonitored := s
-		unmonitored.Kind = incident.KindLimit
+		unmonitored.Kind = incident.KindUnknown
 		unmonitored.Problem = Sentence(gap.Text)
 		unmonitored.Helps = fixOf(gap.Fix).String()
 		out = append(out, unmonitored)

@@ -229,8 +229,8 @@ func (n *Needs) addAction(s *Situation, a *Action) (uses uint64) {
 		n.Clustered = true
 		if WatchedGroup(&s.Watch) != formula.GroupQueue { // the action takes every clustered queue out of the balancing
 			n.Queues = append(n.Queues, "*")
-		} else if attributesInConditions(s)&readerAttrs != 0 { // the status also has MSGAGE, which shows a reader that hangs
-			uses |= formula.QueueTable.Bits("UNCOM")
+		} else if attributesInConditions(s)&readerAttrs != 0 { // UNCOM comes with MSGAGE, which shows a reader that hangs
+			uses |= formula.QueueTable.Bits("UNCOM", "MONQ")
 		}
 	}
 	return uses

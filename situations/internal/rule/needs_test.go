@@ -34,7 +34,7 @@ situations:
 	want := rule.Needs{
 		Queues:          []string{"APP.*", "ONE"},
 		ClusterPatterns: []string{"APP.*"},
-		Attributes:      []string{"QUEUE", "DESCR", "IPPROCS", "MAXDEPTH", "UNCOM"}, // its inquiry shows a reader that hangs
+		Attributes:      []string{"QUEUE", "DESCR", "IPPROCS", "MAXDEPTH", "UNCOM", "MONQ"}, // the last two show a reader that hangs
 		Readers:         true, Clustered: true,
 		Observed: rule.ObservedNeeds{AlertQueues: []string{"ONE"}, AlertEvery: 5 * time.Minute},
 	}
