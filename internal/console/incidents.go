@@ -24,7 +24,7 @@ type verdict struct {
 	Next *incident.Line
 }
 
-// Verdict names the worst incident, and counts all of them.
+// Verdict names the worst incidents, and counts all of them.
 func (o *Overview) Verdict() verdict {
 	h, whole := o.Headline, o.Site.whole
 	levels := map[incident.Level]int{}
@@ -44,8 +44,10 @@ func (o *Overview) Verdict() verdict {
 	if h.Good && urgent == 0 {
 		lead = h.Text + ". " + lead
 	}
-	lead = textIf(worst.Late, "Messages are late. ") + lead + coverage
-	headline := judgement.Headline{NeedYou: urgent, Text: incident.Summary(whole.Incidents)[0], More: lead}
+	titles := incident.Summary(whole.Incidents)
+	others := textIf(len(titles) > 1, "Also: "+strings.Join(titles[1:], ". ")+". ")
+	lead = textIf(worst.Late, "Messages are late. ") + lead + others + coverage
+	headline := judgement.Headline{NeedYou: urgent, Text: titles[0], More: lead}
 	return verdict{Headline: headline, Class: worst.Class(), Next: firstStep(&o.Site.Incidents[0])}
 }
 

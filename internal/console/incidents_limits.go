@@ -81,7 +81,7 @@ func (s *shortener) paragraph(all []incident.Line) []incident.Line {
 }
 
 func (s *shortener) lines(all []incident.Line, most int) (lines []incident.Line, omitted int) {
-	shown := incident.Shorten(all, most)
+	shown := incident.Shorten(all, most, most)
 	for _, l := range shown {
 		if below := l.Below(); len(below) > maxCommands {
 			l.Commands = below[:maxCommands]

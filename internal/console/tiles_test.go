@@ -3,6 +3,7 @@ package console
 import (
 	"html"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -123,5 +124,15 @@ func TestGrid_FollowsTheDiagnosis(t *testing.T) {
 		if !strings.Contains(page, `"st `+c.symbol+`">77<`) || strings.Contains(page, "1 queue unserved") != strings.HasSuffix(c.symbol, "dead") {
 			t.Errorf("%+v: the cell or the tile differs", c)
 		}
+	}
+}
+
+func TestOverview_NamesAStandingWarningAfterTheOutage(t *testing.T) {
+	t.Parallel()
+	cases := siteCases(t)
+	w := cases[slices.IndexFunc(cases, func(c pageCase) bool { return c.name == "handled" })].daemon
+	w.facts.Reload = "r.yaml:1:1"
+	if got := glance(t, w); !regexp.MustCompile(`^Handled: No reader for PAY on QM3 .* Also: Rules not loaded on FR1\.`).MatchString(got) {
+		t.Error(got)
 	}
 }

@@ -18,6 +18,8 @@ type Screen struct {
 	Now time.Time
 	// Width is 0 if lines are not folded. Rows is 0 if nothing may be left out.
 	Width, Rows int
+
+	maxObstacles int // see Shorten
 }
 
 // detail limits the lines of one incident.
@@ -25,8 +27,8 @@ type detail struct{ parts, lines, steps, commands int }
 
 var (
 	everything = detail{math.MaxInt, math.MaxInt, math.MaxInt, math.MaxInt}
-	// shorter lists the forms that a screen tries in turn. The last one is the title.
-	shorter = []detail{{4, 8, 6, 3}, {4, 6, 6, 3}, {3, 3, 3, 1}, {3, 3, 1, 1}, {1, 3, 3, 1}, {1, 1, 1, 1}, {}}
+	// shorter lists the forms that a screen tries in turn.
+	shorter = []detail{{4, 8, 6, 3}, {4, 6, 6, 3}, {3, 3, 3, 1}, {3, 3, 1, 1}, {1, 3, 3, 1}, {1, 1, 1, 1}}
 )
 
 const (
@@ -59,13 +61,22 @@ func (sc Screen) Lines(incidents []Incident, standing []Line) (out []string) {
 }
 
 // fit returns the longest form of an incident that fits some rows, or else its title.
-func (sc Screen) fit(in *Incident, rows int) (block []string) {
-	for _, d := range shorter {
-		if block = sc.block(in, d); len(block) <= rows {
-			break
+func (sc Screen) fit(in *Incident, rows int) []string {
+	return sc.longest(in, shorter, func(block []string) bool { return len(block) <= rows })
+}
+
+// longest returns the first form of an incident that fits, or else its title. It drops an obstacle only if even the
+// shortest form has no room for it.
+func (sc Screen) longest(in *Incident, forms []detail, fits func(block []string) bool) []string {
+	for _, limit := range []int{math.MaxInt, 0} {
+		sc.maxObstacles = limit
+		for _, d := range forms {
+			if block := sc.block(in, d); fits(block) {
+				return block
+			}
 		}
 	}
-	return block
+	return sc.block(in, detail{})
 }
 
 // standing returns the first condition, and as many others as fit.
@@ -107,7 +118,7 @@ func (sc Screen) block(in *Incident, d detail) []string {
 // list lays out lines. The first one gets a label.
 func (sc Screen) list(indent, label string, lines []Line, d detail) (out []string) {
 	hanging := cmp.Or(indent, "  ")
-	shown := Shorten(lines, d.lines)
+	shown := Shorten(lines, d.lines, sc.maxObstacles)
 	for _, line := range shown {
 		texts := []string{line.Text}
 		if d == everything {
@@ -133,18 +144,16 @@ func (sc Screen) list(indent, label string, lines []Line, d detail) (out []strin
 	return out
 }
 
-// minObstacles is the number of obstacles that even the shortest paragraph keeps.
-const minObstacles = 3
-
-// Shorten returns the first n lines of a paragraph. Obstacles take the place of other lines, and may exceed n.
-func Shorten(lines []Line, n int) (kept []Line) {
+// Shorten returns the first n lines of a paragraph. Obstacles take the place of other lines, and all of them stay
+// unless they exceed both n and maxObstacles.
+func Shorten(lines []Line, n, maxObstacles int) (kept []Line) {
 	obstacles := 0
 	for i := range lines {
 		if lines[i].Obstacle {
 			obstacles++
 		}
 	}
-	obstacles = min(obstacles, max(n, minObstacles))
+	obstacles = min(obstacles, max(n, maxObstacles))
 	others := n - obstacles
 	for _, line := range lines {
 		room := &others

@@ -136,11 +136,12 @@ func TestStoppedQueueManager_PagesOnlyBesideAnOpenPage(t *testing.T) {
 
 func TestShortScreen_KeepsTheObstacle(t *testing.T) {
 	t.Parallel()
-	s := stageOutage(t, "formula", 7, "drained")
+	s := stageOutage(t, "formula", 7, "freeze", "drained")
 	s.facts["QM2"].Warnings = []httpapi.Warning{{Code: health.BackoutQueue, Text: "BACKOUT has 1 message"}}
-	for rows := 8; rows <= 22; rows++ {
+	for rows := 12; rows <= 22; rows++ {
 		screen := s.screen(rows)
-		if !strings.Contains(screen, "QM3 is drained, and takes no messages") || strings.Contains(screen, "is open") {
+		hasObstacles := strings.Contains(screen, "on hold") && strings.Contains(screen, "QM3 is drained, and takes no messages")
+		if !hasObstacles || strings.Contains(screen, "is open") {
 			t.Errorf("%d rows:\n%s", rows, screen)
 		}
 	}
