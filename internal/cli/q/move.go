@@ -12,10 +12,10 @@ import (
 )
 
 // move gets messages and puts them elsewhere, or with -i copies them. With the same queue on both
-// sides it empties an instance that has no reader. Such a move keeps the messages' context, ends at
-// the depth seen at its start, and stops if the cluster sends a message back.
+// sides it empties an instance that has no reader. Such a move ends at the depth seen at its start,
+// and stops if the cluster sends a message back.
 func (r *qRun) move(ctx context.Context) error {
-	if r.context == 0 && r.movesToItself() {
+	if r.passesContextByDefault() {
 		r.context = 'a'
 	}
 	r.settleContext()
@@ -56,6 +56,16 @@ func (r *qRun) move(ctx context.Context) error {
 	}
 	r.verbosef(1, "%s moved", wording.Count(r.done, "message"))
 	return nil
+}
+
+// passesContextByDefault reports whether the run acts as with -Ca. A message that entered by AMQP needs its context:
+// without it, a reader gets neither its ids nor the type of its body.
+func (r *qRun) passesContextByDefault() bool {
+	if r.context != 0 || r.browse {
+		return false
+	}
+	setsIdentity := r.hasUser || r.identity != "" || r.accounting != ""
+	return r.movesToItself() || (!setsIdentity && r.origin == "")
 }
 
 // movesToItself reports whether an output has the name of the input queue.

@@ -127,9 +127,10 @@ Printed output
   -V z        exit 0, -V c exit 0 4 8      --progress  show the progress of a long run
   -x LETTERS  q continue while the queue manager ends, N no MQDISC; f s i b n as in MA01
   --data DIR  data directory
--I with -o moves messages, -i with -o copies them. If both name the same queue, a move ends at the
-depth seen at the start, or when a message comes back. Moves, echoes and puts to several queues are
-under syncpoint; -p sets the size of a unit of work (default 1).
+-I with -o moves messages, -i with -o copies them. A move keeps their context, unless -C, -U or -A
+changes it. If both name the same queue, a move ends at the depth seen at the start, or when a
+message comes back. Moves, echoes and puts to several queues are under syncpoint; -p sets the size
+of a unit of work (default 1).
 Lines: #100 puts 100 messages "#100"; #100/1024 of that size, #100/-1024 of up to that size; #100/0/2 one every
 2 seconds; #100/0/0/10 commits every 10; #!100 TEXT puts TEXT; #c100/1024 has random content and a
 checksum; #p NAME=VALUE sets a property of the following messages, #p alone edits them; #end ends; ? shows help.
