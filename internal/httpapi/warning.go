@@ -10,6 +10,10 @@ type Warning struct {
 	Since     time.Time `json:"since"`
 	// Partner is the unreachable queue manager that the warning is about, or "".
 	Partner string `json:"-"`
+	// Next replaces the next step of the warning's kind, unless it is "".
+	Next string `json:"-"`
+	// Command completes Next, or is "".
+	Command string `json:"-"`
 }
 
 // Same reports whether two warnings are equal, apart from Since.

@@ -87,6 +87,9 @@ func (f *finder) checkWarnings() {
 			continue
 		}
 		found := f.add(kind.Code, firstWarning(list[0].Text, len(list))...)
+		if list[0].Next != "" {
+			found.next = warningStep(&list[0])
+		}
 		if kind.Alert != "" {
 			alerted[kind.Alert] = true
 			f.alert(found, occasion{since: list[0].Since, detail: list[0].Text})
@@ -95,6 +98,14 @@ func (f *finder) checkWarnings() {
 			found.next = nil
 		}
 	}
+}
+
+// warningStep returns the next step that a warning brings along.
+func warningStep(w *httpapi.Warning) Text {
+	if w.Command == "" {
+		return Text{Plain(w.Next)}
+	}
+	return Text{Plain(w.Next + " "), Code(w.Command)}
 }
 
 // firstWarning returns the text of the first of several warnings, and counts the others.
