@@ -19,6 +19,7 @@ import (
 // amqpClient is the scripts' command amqpclient [-name ID] [-send TEXT] URL QUEUE. Without -send, it prints one
 // message, and then hangs without acknowledging it until it is disconnected. With -dump N [-selector TEXT], it
 // accepts N messages, and prints all their sections. With -habit NAME, it reads up to the message "bad".
+// With -kinds, it sends one message for each kind of body.
 func amqpClient() {
 	flags := flag.NewFlagSet("amqpclient", flag.ExitOnError)
 	name := flags.String("name", "", "container id")
@@ -26,11 +27,14 @@ func amqpClient() {
 	count := flags.Int("dump", 0, "number of messages to print in full")
 	selector := flags.String("selector", "", "selector for -dump")
 	habit := flags.String("habit", "", "panic or release")
+	kinds := flags.Bool("kinds", false, "send one message for each kind of body")
 	_ = flags.Parse(os.Args[1:]) // it exits on an error
 	var err error
 	switch {
 	case *count > 0:
 		err = dumpAMQPMessages(flags.Arg(0), flags.Arg(1), *selector, *count)
+	case *kinds:
+		err = sendEachKind(context.Background(), flags.Arg(0), flags.Arg(1))
 	case *habit != "":
 		err = readUntilBad(context.Background(), flags.Arg(0), flags.Arg(1), *habit)
 	default:
@@ -70,6 +74,42 @@ func runAMQPClient(ctx context.Context, url, queue, name, text string) error {
 		}
 		fmt.Println("got", msg.Value)
 	}
+}
+
+// sendEachKind sends five messages, which are the same in every run.
+func sendEachKind(ctx context.Context, url, queue string) error {
+	conn, err := amqp.Dial(ctx, url, nil)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close() }() // the messages are confirmed by then
+	session, err := conn.NewSession(ctx, nil)
+	if err != nil {
+		return err
+	}
+	sender, err := session.NewSender(ctx, queue, nil)
+	if err != nil {
+		return err
+	}
+	for i, kind := range []struct {
+		contentType string
+		msg         amqp.Message
+	}{
+		{"application/x-java-serialized-object", amqp.Message{Data: [][]byte{{0xAC, 0xED, 0, 5}}, Annotations: amqp.Annotations{"x-opt-jms-msg-type": int8(1)}}},
+		{"application/json", amqp.Message{Data: [][]byte{[]byte(`{"order":7}`)}}},
+		{"text/plain", amqp.Message{Value: "seven"}},
+		{"map", amqp.Message{Value: map[string]any{"order": int32(7)}}},
+		{"stream", amqp.Message{Sequence: [][]any{{"seven", true}}}},
+	} {
+		msg := &kind.msg
+		msg.Header = &amqp.MessageHeader{Durable: true, Priority: 6}
+		msg.Properties = &amqp.MessageProperties{MessageID: fmt.Sprint("ID:order-", i), CorrelationID: uint64(i), ContentType: &kind.contentType}
+		msg.ApplicationProperties = map[string]any{"attempt": int16(2)}
+		if err := sender.Send(ctx, msg, nil); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // readUntilBad accepts messages until one is "bad". It then panics, or releases that message and ends.

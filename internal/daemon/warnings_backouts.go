@@ -3,9 +3,12 @@ package daemon
 import (
 	"maps"
 	"slices"
+	"strings"
 
-	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/sampler"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -21,14 +24,15 @@ func guardingRules(rules *situations.RuleSet) *situations.RuleSet {
 	return guarding
 }
 
-// warnOfBackouts warns of each backout queue with messages. The text has no depth, because a new text is a new warning.
-func warnOfBackouts(rules *situations.RuleSet, latest *sampler.Latest, add addWarning) {
+// backoutWarnings has a warning for each backout queue with messages. The text has no depth, because a new text is a new warning.
+func backoutWarnings(cfg *config.Config, rules *situations.RuleSet, latest *sampler.Latest) (list []httpapi.Warning) {
 	const maxNamed = 3
 	if latest == nil {
-		return
+		return nil
 	}
 	var isGuarded func(*situations.Row) bool
 	users := map[string][]string{} // by backout queue
+	isShared := map[string]bool{}
 	for i := range latest.Observation.Rows {
 		row := &latest.Observation.Rows[i]
 		if row.Backout.Depth == 0 {
@@ -39,9 +43,34 @@ func warnOfBackouts(rules *situations.RuleSet, latest *sampler.Latest, add addWa
 		}
 		if isGuarded(row) {
 			users[row.Backout.Queue] = append(users[row.Backout.Queue], row.Queue)
+			isShared[row.Backout.Queue] = row.Backout.Shared
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(users)) {
-		add(health.BackoutQueue, "", "messages wait on %s, the backout queue of %s", name, wording.List(users[name], maxNamed))
+		found := httpapi.Warning{Text: "messages wait on " + name + ", the backout queue of " + wording.List(users[name], maxNamed)}
+		found.Next = "Find the cause in the reader's log. Then remove the messages, or put "
+		if isShared[name] {
+			found.Next += "each one back on its own queue; other queues may share " + name + "."
+		} else {
+			found.Next += "them back with this command" + cmdline.OnHostOf(cfg.QueueManager.Name) + ":"
+			found.Command = putBackCommand(cfg, name, users[name][0])
+		}
+		list = append(list, found)
 	}
+	return list
+}
+
+// putBackCommand returns the command that moves all messages of a backout queue, and keeps them as they were sent.
+func putBackCommand(cfg *config.Config, backout, queue string) string {
+	args := []string{"-m", cfg.QueueManager.Name, "-I", backout, "-o", queue}
+	if cfg.QueueManager.Connect.IBM() {
+		return "dmpmqmsg " + cmdline.Shell(args...)
+	}
+	if strings.Contains(backout+queue, "/") { // q would read the name as QMGR/QUEUE
+		args = append(args, "-$,")
+	}
+	if cfg.Data != "" {
+		args = append(args, "--data", cfg.Data)
+	}
+	return cmdline.Own(append([]string{"q"}, args...)...)
 }

@@ -150,9 +150,10 @@ func (b *backoutQueues) addDetours(ctx context.Context, conn backend.Conn, gener
 	}
 }
 
+// hasGrown also reports messages that the first sample finds, because the advice for them depends on the users.
 func (b *backoutQueues) hasGrown(depths map[string]int) bool {
 	for name, depth := range depths {
-		if before, isKnown := b.depths[name]; isKnown && depth > before {
+		if depth > b.depths[name] {
 			return true
 		}
 	}
