@@ -2,11 +2,13 @@ package protection
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"time"
 
 	"github.com/situationd/situationd/internal/protection/setup"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // formulaMaxWait stands for max_wait where only formulas protect a queue.
@@ -36,12 +38,33 @@ func (c *checker) checkHeartbeat(rules []rule) {
 	}
 	for _, r := range c.receivers() {
 		if !r.IsSlow(maxWait) {
+			c.checkRunningHeartbeat(r.Channel, maxWait)
 			continue
 		}
-		fix := r.Alter("KAINT(2)")
+		effect := r.Effect(c.Sample.QMgr)
+		fix := r.Alter("KAINT(2)") // it applies at once
 		if c.Config.QueueManager.Connect.IBM() {
+			effect += "; change that, and then restart the channel on each sender"
 			fix = r.AlterHeartbeat(maxWait)
 		}
-		c.addGap(SlowHeartbeat, Advice, fix, "%s", r.Effect(c.Sample.QMgr))
+		c.addGap(SlowHeartbeat, Advice, fix, "%s", effect)
 	}
+}
+
+// checkRunningHeartbeat finds the senders that still use an earlier heartbeat. The two ends agree on it only at the start.
+func (c *checker) checkRunningHeartbeat(channel string, maxWait time.Duration) {
+	var senders []string
+	for _, row := range c.ChannelStatus {
+		heartbeat, err := strconv.Atoi(row["HBINT"])
+		isRunning := row["CHANNEL"] == channel && row["CHLTYPE"] == "CLUSRCVR" && row["STATUS"] == "RUNNING"
+		if err == nil && isRunning && (setup.Receiver{Heartbeat: heartbeat}).IsSlow(maxWait) {
+			senders = append(senders, row["RQMNAME"])
+		}
+	}
+	if len(senders) == 0 {
+		return
+	}
+	slices.Sort(senders)
+	fix := fmt.Sprintf("on %s, run STOP CHANNEL('%s'), wait until it has stopped, and run START CHANNEL('%[2]s')", wording.Series(senders), channel)
+	c.addGap(SlowHeartbeat, Advice, fix, "%s still runs with a slow heartbeat, because a new HBINT applies only from a channel's next start", channel)
 }
