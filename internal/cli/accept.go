@@ -14,6 +14,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/tools/accept"
 )
 
@@ -27,7 +28,7 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 			"with its own rules and state. It checks that this daemon samples, lowers and restores, also after a\n" +
 			"failover to another host. With --other it also checks that senders avoid a lowered instance, moves\n" +
 			"messages of every kind, and checks that none is lost when the helper program is killed. No other\n" +
-			"daemon may act for the queue manager during the test.\n\n" +
+			"daemon may act for the queue manager during the test, so stop yours first.\n\n" +
 			"With --suspend it also suspends the queue manager in one cluster for a moment, twice, which steers the\n" +
 			"messages of other applications too. It resumes the queue manager even after Ctrl-C or a failed step,\n" +
 			"and skips these steps if it was suspended before. It reports whether the user's authorities sufficed.\n\n" +
@@ -69,6 +70,9 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 			report, path, err := daemon.Accept(ctx, &o)
 			if exit := cmdutil.SignalExit(ctx); report == nil && exit != nil {
 				return exit
+			}
+			if errors.Is(err, httpapi.ErrRefused) {
+				return cmdutil.Refusedf("accept: %w", err)
 			}
 			if report == nil {
 				return cmdutil.Unreachablef("accept: %w", err)

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/tools/accept"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -52,6 +54,9 @@ func Accept(ctx context.Context, o *Acceptance) (*accept.Report, string, error) 
 	}
 	if len(attributes) != 1 {
 		return nil, "", fmt.Errorf("%s doesn't show its attributes", q.Name)
+	}
+	if host := localSite.actingHost(ctx, o.Data); host != "" {
+		return nil, "", fmt.Errorf("%w: the daemon on %s acts for %s, and only one daemon may; stop it, repeat this command, and start it again", httpapi.ErrRefused, host, q.Name)
 	}
 	stateDir, err := os.MkdirTemp("", "accept-")
 	if err != nil {
@@ -127,6 +132,26 @@ func (s *testSite) site() *accept.Site {
 		site.Connect = s.dialer.DialApplication
 	}
 	return site
+}
+
+// actingHost returns the host of a daemon that holds the lease, or "". The daemon under test would fail to lower a
+// queue, or take the lease and leave the real queues unprotected. After a failed inquiry, the steps report the fault.
+func (s *testSite) actingHost(ctx context.Context, data string) string {
+	if !s.qmgr.Features().Lease {
+		return ""
+	}
+	rows, _ := s.command(ctx, "DISPLAY NAMELIST('SITD.DAEMON') ALL")
+	entry := ibmmq.TurnIn(rows)
+	// A killed daemon leaves its entry behind, so the entry alone proves nothing.
+	if entry.Locked {
+		rows, _ = s.command(ctx, "DISPLAY QLOCAL('SITD.DAEMON') IPPROCS")
+		if len(rows) == 1 && rows[0]["IPPROCS"] != "0" {
+			return entry.Host
+		}
+	} else if running, _ := datadir.FindDaemons(data); slices.Contains(running, s.qmgr.Name) {
+		return entry.Host
+	}
+	return ""
 }
 
 // command runs one command. A missing object gives no rows and no error.
