@@ -51,7 +51,7 @@ func enforceAuthorities(e *testscript.Env) error {
 	}
 	names := strings.NewReplacer("'APP.**'", "'**'", "'QM1'", "'**'", "'QM3'", "'**'")
 	for _, g := range grants {
-		if !slices.Contains(g.ways, "accept") || slices.Contains([]string{"script-ibm_accept", "script-ibm_accept_contrary", "script-ibm_zos"}, filepath.Base(e.WorkDir)) {
+		if !slices.Contains(g.ways, "accept") || slices.Contains([]string{"script-ibm_accept", "script-ibm_accept_contrary", "script-ibm_advice", "script-ibm_zos"}, filepath.Base(e.WorkDir)) {
 			lines = append(lines, names.Replace(g.command))
 		}
 	}
