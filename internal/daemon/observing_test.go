@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -98,6 +99,35 @@ func TestObserving_JournalsWouldOnlyIfAnActingRuleWouldAct(t *testing.T) {
 		stop()
 		s.waitSamples(4)
 		s.wantLines(d, "Q.idle", "priority 0 blocked, priority 0 would, revert would, priority 0 no_change")
+	})
+}
+
+// The week beside AMQSCLM in docs/migrate.md. Either program may be the first to notice a change.
+func TestObserving_BesideTheOldTool_JournalsWhatThePagePromises(t *testing.T) {
+	const imported = "version: 2\nsituations:\n  - availability: {queue: Q, by: priority, sample: 10s, for: 1 sample, clear_for: 1 sample}\n"
+	severalDaemons(t, func(s *sharedQMgr) {
+		page, err := os.ReadFile("../../docs/migrate.md")
+		s.must(err)
+		promise := regexp.MustCompile(`Each event should have .*`).FindString(string(page))
+		stop := s.read("app")
+		d := s.start("a", imported, true)
+		s.waitSamples(4)
+		event := func(name string, priority, oldToolsDelay int) {
+			before := len(s.journalLines(d))
+			s.waitSamples(oldToolsDelay)
+			s.mqsc(fmt.Sprintf("ALTER QLOCAL(Q) CLWLPRTY(%d) CLWLUSEQ(ANY)", priority))
+			s.waitSamples(12)
+			lines := s.journalLines(d)[before:]
+			if !slices.ContainsFunc(lines, func(l journal.Entry) bool { return strings.Contains(promise, "`"+string(l.Result)+"`") }) {
+				s.t.Errorf("%s, old tool after %d samples: the page has %q, and the journal %+v", name, oldToolsDelay, promise, lines)
+			}
+		}
+		for _, delay := range []int{0, 12} {
+			stop()
+			event("the reader ends", 0, delay)
+			stop = s.read("app")
+			event("the reader returns", 1, delay)
+		}
 	})
 }
 
