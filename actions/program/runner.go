@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/capture"
 	"github.com/situationd/situationd/internal/util/cmdline"
 )
 
@@ -35,6 +36,8 @@ const (
 	// maxOutputBytes is how many bytes from the end of a program's output go into the journal.
 	maxOutputBytes   = 2048
 	defaultKillGrace = 5 * time.Second
+	// maxDrains limits the pipes that stay open for applications which a program has started in the background.
+	maxDrains = 256
 )
 
 // ErrNotAllowed is wrapped when a program may not be run.
@@ -54,14 +57,17 @@ func (e *UnlistedError) Error() string {
 func (e *UnlistedError) Unwrap() error { return ErrNotAllowed }
 
 // Runner runs programs from an allow list. It implements actions.Programs.
-type Runner struct{ opt Options }
+type Runner struct {
+	opt    Options
+	drains capture.Drains
+}
 
 // New returns a Runner.
 func New(opt Options) *Runner {
 	if opt.Grace <= 0 {
 		opt.Grace = defaultKillGrace
 	}
-	return &Runner{opt: opt}
+	return &Runner{opt: opt, drains: make(capture.Drains, maxDrains)}
 }
 
 func (x *Runner) path() string {

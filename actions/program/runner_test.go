@@ -320,3 +320,29 @@ func must(t testing.TB, err error) {
 		t.Fatal(err)
 	}
 }
+
+// An application that a script has started in the background outlives its first output.
+func TestExec_BackgroundChildKeepsItsOutput(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	// The child writes more than a pipe holds, after Run has returned. It then records the status of that write.
+	x, path := scriptRunner(t, `mkfifo go$1 status$1; (read -r _ <go$1; head -c 3000000 /dev/zero; echo $? >status$1; read -r _ <go$1) &`)
+	for range cap(x.drains) - 1 {
+		x.drains <- struct{}{}
+	}
+	for _, c := range []struct{ name, status string }{{"First", "0\n"}, {"BeyondTheLimit", "141\n"}} {
+		got := x.Run(t.Context(), Program{Args: []string{path, c.name}, Timeout: time.Minute}, func(p Process) {
+			t.Cleanup(func() { syscall.Kill(-p.PID, syscall.SIGKILL) })
+		})
+		if got.Exit != 0 || got.Err != nil {
+			t.Fatalf("%+v", got)
+		}
+		must(t, os.WriteFile(filepath.Join(x.opt.Dir, "go"+c.name), []byte("\n"), 0))
+		status, err := os.ReadFile(filepath.Join(x.opt.Dir, "status"+c.name))
+		if string(status) != c.status {
+			t.Errorf("%s: the write ended with %q, %v", c.name, status, err)
+		}
+	}
+	must(t, os.WriteFile(filepath.Join(x.opt.Dir, "goFirst"), []byte("\n"), 0))
+	x.drains <- struct{}{} // the child's end frees the slot
+}

@@ -29,7 +29,7 @@ func (x *Runner) Run(ctx context.Context, p Program, started func(Process)) Ende
 		stdout = p.Stdout
 	}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	wait, err := capture.Start(cmd, stdout, &out)
+	wait, err := capture.Start(cmd, stdout, &out, x.drains)
 	if err != nil {
 		return Ended{Exit: -1, Err: fmt.Errorf("exec %s: %w", p.Args[0], err)}
 	}

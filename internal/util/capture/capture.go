@@ -17,9 +17,13 @@ const (
 	pipeCapacity = 1 << 20
 )
 
-// Run is Start, followed by the wait.
+// Drains has one slot for each pipe that is still read, and its output discarded, because the process has left a child
+// running. Without a free slot the pipe is closed, so that child gets SIGPIPE when it writes.
+type Drains chan struct{}
+
+// Run is Start without drains, followed by the wait.
 func Run(cmd *exec.Cmd, stdout, stderr io.Writer) error {
-	wait, err := Start(cmd, stdout, stderr)
+	wait, err := Start(cmd, stdout, stderr, nil)
 	if err != nil {
 		return err
 	}
@@ -28,14 +32,14 @@ func Run(cmd *exec.Cmd, stdout, stderr io.Writer) error {
 
 // Start starts a command. The caller must call wait instead of cmd.Wait. If stdout and stderr are the same writer,
 // it gets the output in its order.
-func Start(cmd *exec.Cmd, stdout, stderr io.Writer) (wait func() error, err error) {
+func Start(cmd *exec.Cmd, stdout, stderr io.Writer, drains Drains) (wait func() error, err error) {
 	writers := []io.Writer{stdout}
 	if stderr != stdout {
 		writers = append(writers, stderr)
 	}
 	var pipes []*pipe
 	for _, to := range writers {
-		p, err := newPipe(to)
+		p, err := newPipe(to, drains)
 		if err != nil {
 			return nil, cmp.Or(err, finish(pipes))
 		}
@@ -59,7 +63,7 @@ type pipe struct {
 }
 
 // newPipe starts the copy. The caller must call finish.
-func newPipe(to io.Writer) (*pipe, error) {
+func newPipe(to io.Writer, drains Drains) (*pipe, error) {
 	reader, writer, err := os.Pipe()
 	if err != nil {
 		return nil, err
@@ -67,13 +71,28 @@ func newPipe(to io.Writer) (*pipe, error) {
 	p := &pipe{reader: reader, writer: writer, copied: make(chan error, 1)}
 	go func() {
 		_, err := io.Copy(to, reader)
-		if errors.Is(err, os.ErrDeadlineExceeded) {
+		isKeptOpen := errors.Is(err, os.ErrDeadlineExceeded)
+		if isKeptOpen {
 			err = p.copyRest(to)
 		}
-		_ = reader.Close() // after a failed write, the process must not block on a full pipe
 		p.copied <- err
+		if isKeptOpen {
+			drains.discard(reader)
+		}
+		_ = reader.Close() // after a failed write, the process must not block on a full pipe
 	}()
 	return p, nil
+}
+
+// discard reads a pipe until its last writer has gone, if a slot is free.
+func (d Drains) discard(reader *os.File) {
+	select {
+	case d <- struct{}{}:
+		_ = reader.SetReadDeadline(time.Time{}) // after an error, the copy ends at once
+		_, _ = io.Copy(io.Discard, reader)
+		<-d
+	default:
+	}
 }
 
 // copyRest copies the present content of the pipe. It does not wait, so it needs no deadline that a stall could miss.

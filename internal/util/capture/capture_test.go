@@ -10,7 +10,7 @@ import (
 func TestPipe_ReadsWhatIsLeftAfterTheDeadline(t *testing.T) {
 	t.Parallel()
 	output, to := io.Pipe()
-	p, err := newPipe(to)
+	p, err := newPipe(to, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
