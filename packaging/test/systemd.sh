@@ -10,7 +10,7 @@ cd "$(dirname "$0")/../.."
 . packaging/test/lib.sh
 previous=179eb48c
 root=$scratch/root
-packages=systemd,systemd-sysv,udev,dbus,linux-image-cloud-amd64,procps,curl,sudo,iproute2,openssl,apache2-utils,python3-qpid-proton,libsasl2-modules
+packages=systemd,systemd-sysv,udev,dbus,libpam-systemd,polkitd,linux-image-cloud-amd64,procps,curl,sudo,iproute2,openssl,apache2-utils,python3-qpid-proton,libsasl2-modules
 guest=$cache/guest-$(cksum <<<$packages | cut -d' ' -f1)
 
 step "the release $previous and the guest's Debian, kept in $cache"

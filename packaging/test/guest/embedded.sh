@@ -50,6 +50,8 @@ embedded_site_returns() {
 	eventually '^3 of 3 ' situationd status --site
 	expect '^before the reboot' situationd q -mQM2 -iCARTS
 
+	restart_recipe
+
 	step "a purge stops the members, and keeps their messages"
 	expect 'still holds queue managers' dpkg -P situationd
 	refused systemctl is-active --quiet situationd-cluster@QM{1,2,3}

@@ -141,6 +141,7 @@ purge() {
 }
 
 . /test/embedded.sh
+. /test/restart.sh
 . /test/three-hosts.sh
 
 if [ ! -e /test/rebooted ]; then
