@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"os"
 	"os/signal"
 	"sync"
 	"syscall"
@@ -18,6 +19,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/internal/tools/doctor"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -102,13 +104,20 @@ func runDaemon(ctx context.Context, env *cmdutil.Env, options daemon.Options) er
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
 	context.AfterFunc(ctx, stop)
+	places := doctor.PlacesOf(options.Config, options.Data)
+	handOver, stopHandOver := startHandOver(places, options.Logger)
+	defer stopHandOver()
 	daemon, err := daemon.New(ctx, options)
 	if errors.Is(err, context.Canceled) && ctx.Err() != nil {
 		return cmdutil.Failedf("run: interrupted while starting; the next start continues")
 	}
 	if err != nil {
+		if path, fix := places.RootFile(); path != "" && os.Geteuid() != 0 {
+			err = fmt.Errorf("%w; %s belongs to root; root can repair that with: %s", err, path, fix)
+		}
 		return startError(env, err)
 	}
+	handOver() // before the daemon is ready
 	// The daemon may stop without a signal, so reloads need their own context.
 	reloading, end := context.WithCancel(ctx)
 	var reloads sync.WaitGroup

@@ -1,10 +1,13 @@
 package killtest
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -112,6 +115,78 @@ func TestOwner_RootRevertsForADeadDaemon_FilesStayTheDaemons(t *testing.T) {
 		return okOrOutput(strings.Contains(strings.ReplaceAll(out.Stdout, " ", ""), `"ready":true`), out)
 	})
 	daemon.Stop(t)
+}
+
+// Root tries the daemon in the service's folder. The service starts afterwards, or else after the printed chown.
+func TestOwner_RootRunsTheDaemon_TheServiceStillStarts(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	if os.Geteuid() != 0 {
+		t.Skip("only root can run a daemon as another user")
+	}
+	const mqm = 54399
+	etc := dataFolder(t)
+	data, file, rules := filepath.Join(etc, "data"), filepath.Join(etc, "d.yaml"), filepath.Join(etc, "rules.yaml")
+	must := func(errs ...error) {
+		t.Helper()
+		if err := errors.Join(errs...); err != nil {
+			t.Fatal(err)
+		}
+	}
+	must(os.Chmod(etc, 0o755), os.Chmod(program.Bin(t), 0o755), os.Mkdir(data, 0o750), os.Chown(data, daemonUID, daemonUID),
+		os.WriteFile(file, []byte("queue_manager: {name: QM9, connect: hosted, hosted: {listen: none}}\nrules: [rules.yaml]\nstartup_grace: 0s\n"), 0o600),
+		os.WriteFile(rules, []byte("version: 3\nsituations:\n  - {name: S, watch: {qmgr: '*'}, formula: STATUS == 'DOWN', alert: {summary: down}}\n"), 0o600))
+	root, service := &syscall.Credential{Groups: []uint32{mqm}}, &syscall.Credential{Uid: daemonUID, Gid: daemonUID}
+	as := func(user *syscall.Credential, args ...string) *exec.Cmd {
+		cmd := program.Command(t, data, "situationd", append(args, "--config", file)...)
+		cmd.SysProcAttr.Credential = user
+		return cmd
+	}
+	start := func(run *exec.Cmd) *proctest.Process {
+		daemon := proctest.Spawn(t, run)
+		proctest.WaitFor(t, "a ready daemon", func() (bool, error) {
+			out := proctest.Do(t, as(root, "healthcheck", "--ready"), "")
+			return okOrOutput(out.Exit == 0, out)
+		})
+		return daemon
+	}
+
+	run := as(root, "run") // only root can read the files so far
+	daemon := start(run)
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", run.Process.Pid))
+	if !strings.Contains(string(status), fmt.Sprint("Groups:\t", mqm)) {
+		t.Errorf("the daemon has lost its group: %s%v", status, err)
+	}
+	if out := proctest.Do(t, as(root, "hold", "Q", "--for", "1h", "--reason", "a later file"), ""); out.Exit != 0 {
+		t.Fatalf("hold: %+v", out)
+	}
+	proctest.WaitFor(t, "no file of root", func() (bool, error) {
+		out, err := exec.CommandContext(t.Context(), "find", data, "-uid", "0").CombinedOutput()
+		return okOrOutput(err == nil && len(out) == 0, proctest.Outcome{Stdout: string(out)})
+	})
+	daemon.Kill()
+	start(as(root, "run")).Stop(t)
+	if left := filesOwnedByRoot(t, data); len(left) > 0 {
+		t.Errorf("files owned by root: %v", left)
+	}
+	must(os.Chmod(file, 0o644), os.Chmod(rules, 0o644))
+	start(as(service, "run")).Stop(t)
+
+	// An earlier release has left root's files.
+	must(os.Chown(filepath.Join(data, "daemon/QM9/state.db"), 0, 0), os.Chown(filepath.Join(data, "qmgrs"), 0, 0))
+	refusal := proctest.Do(t, as(service, "run"), "")
+	chown := regexp.MustCompile(`chown .*`).FindString(refusal.Stderr)
+	if refusal.Exit != 5 || chown == "" {
+		t.Fatalf("run: %+v", refusal)
+	}
+	for _, user := range []*syscall.Credential{root, service} {
+		out := proctest.Do(t, as(user, "doctor"), "")
+		if !regexp.MustCompile(`missing: data folder: .*` + regexp.QuoteMeta(chown)).MatchString(out.Stdout) {
+			t.Errorf("doctor as %d: %+v", user.Uid, out)
+		}
+	}
+	must(exec.CommandContext(t.Context(), "sh", "-c", chown).Run())
+	start(as(service, "run")).Stop(t)
 }
 
 // okOrOutput returns the result for a WaitFor condition, with the command's output as the error if ok is false.
