@@ -233,6 +233,15 @@ class Features(unittest.TestCase):
             self.assertLess(time.monotonic(), end)
         self.expect("lasting")
 
+    def test_later_delivery(self):
+        delay = symbol("x-opt-delivery-delay")
+        delivery = self.sender.send(Message("later", annotations={delay: 60000}), error_states=[])
+        self.assertEqual(delivery.remote_state, Delivery.REJECTED)
+        self.assertIn("no delayed delivery", delivery.remote.condition.description)
+        self.send("now", annotations={delay: 0})
+        self.expect("now")
+        self.expect_empty()
+
     def test_full_queue(self):
         self.alter("MAXDEPTH(1)")
         self.send("a")

@@ -40,6 +40,9 @@ func Decode(payload []byte, now time.Time) (m Message, to string, err *codec.Err
 	if size := len(payload) - len(s.body); size > MaxSections {
 		return m, "", codec.Errorf(codec.MessageSizeExceeded, "the message has %d bytes of properties and annotations; the limit is %d", size, MaxSections)
 	}
+	if err := s.refuseSchedule(now); err != nil {
+		return m, "", err
+	}
 	if m.MD, err = s.descriptor(now); err != nil {
 		return m, "", err
 	}

@@ -3,6 +3,7 @@ package message
 import (
 	"bytes"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -36,6 +37,50 @@ func TestStoredForms_StayReadable(t *testing.T) {
 		if string(s.body) != c.want || string(s.properties) != properties {
 			t.Errorf("form %q gives %q and %q", form, s.properties, s.body)
 		}
+	}
+}
+
+func TestDecode_RefusesALaterDelivery(t *testing.T) {
+	const now = 1_700_000_000_000
+	delays := []codec.Value{codec.Integer(1), codec.Ulong(1 << 63), codec.Double(0.5), codec.String("5000")}
+	noDelays := []codec.Value{codec.Integer(0), codec.Integer(-5000), codec.String("0"), codec.String("soon"), nil}
+	times := []codec.Value{codec.Timestamp(now + 1), codec.Integer(now + 1), codec.Ulong(now + 1), codec.String("1700000000001")}
+	pastTimes := []codec.Value{codec.Timestamp(now), codec.Integer(now - 1), codec.Integer(0), nil}
+	for _, c := range []struct {
+		names             string
+		refused, accepted []codec.Value
+	}{
+		{"x-opt-delivery-delay AMQ_SCHEDULED_DELAY x-delay x-opt-delivery-repeat AMQ_SCHEDULED_REPEAT", delays, noDelays},
+		{"x-opt-delivery-time x-opt-scheduled-enqueue-time x-qpid-not-valid-before _AMQ_SCHED_DELIVERY", times, pastTimes},
+		{"x-opt-delivery-cron AMQ_SCHEDULED_CRON", []codec.Value{codec.String("0 * * * *")}, []codec.Value{codec.String(""), nil}},
+		{"delay x-opt-enqueued-time", nil, times},
+	} {
+		for name := range strings.FieldsSeq(c.names) {
+			for i, value := range slices.Concat(c.refused, c.accepted) {
+				for _, section := range []codec.Value{
+					codec.Describe(codec.TypeMessageAnnotations, codec.Map(codec.Symbol(name), value)),
+					codec.Describe(codec.TypeApplicationProperties, codec.Map(codec.String(name), value)),
+				} {
+					_, _, err := Decode(section, time.UnixMilli(now))
+					isRefused := err != nil && err.Condition == codec.Unsupported && strings.Contains(err.Description, name)
+					if isRefused != (i < len(c.refused)) || (err != nil && !isRefused) {
+						t.Errorf("%s with the value %x: %v", name, value, err)
+					}
+				}
+			}
+		}
+	}
+}
+
+// Earlier releases have accepted and stored such messages.
+func TestStoredDelay_IsStillDelivered(t *testing.T) {
+	annotations := codec.Describe(codec.TypeMessageAnnotations, codec.Map(codec.Symbol("x-opt-delivery-delay"), codec.Integer(5000)))
+	s := delivered(t, &Message{
+		MD: mqi.MD{PutApplType: call.ApplType}, Body: []byte("ab"),
+		Props: []mqi.Property{{Name: call.SectionsProperty, Type: 'x', Value: append([]byte{byte(formText)}, annotations...)}},
+	})
+	if body, _, _ := s.plainBody(); string(body) != "ab" || !bytes.Equal(s.annotations, annotations) {
+		t.Errorf("the reader gets %q with the annotations %x", body, s.annotations)
 	}
 }
 
