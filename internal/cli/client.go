@@ -98,7 +98,11 @@ func (f *daemonFlags) find(env *cmdutil.Env) (*daemonClient, error) {
 			return nil, err
 		}
 		client.Timeout = clientTimeout
-		return &daemonClient{http: client, base: base, name: address.Redacted(), unverified: true}, nil
+		name := address.Redacted()
+		if t, ok := client.Transport.(proxyNamer); ok && t.proxyOf(address) != "" {
+			name += " (through the proxy " + t.proxyOf(address) + ")" // a proxy may also stay silent, or send a page
+		}
+		return &daemonClient{http: client, base: base, name: name, unverified: true}, nil
 	}
 	data, err := env.DaemonData(f.data)
 	if err != nil {
@@ -263,8 +267,11 @@ func (c *daemonClient) unreachable(err error) error {
 	var (
 		request *url.Error
 		op      *net.OpError
+		proxy   proxyError
 	)
 	switch {
+	case errors.As(err, &proxy):
+		return cmdutil.Unreachablef("%w", proxy)
 	case errors.As(err, &op):
 		err = op.Err
 	case errors.As(err, &request) && request.Timeout():

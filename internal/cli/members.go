@@ -100,7 +100,8 @@ func (f *daemonFlags) notWithMembers(cmd *cobra.Command, names ...string) error 
 // portClient returns the client for the ports of daemons, and the scheme that --http-config implies.
 func (f *daemonFlags) portClient(env *cmdutil.Env) (client *http.Client, scheme string, err error) {
 	if f.httpConfig == "" {
-		return &http.Client{CheckRedirect: neverAsGet}, "http", nil
+		transport := proxyNamer{http.DefaultTransport, http.ProxyFromEnvironment, "NO_PROXY"}
+		return &http.Client{Transport: transport, CheckRedirect: neverAsGet}, "http", nil
 	}
 	file, problems, err := config.LoadClient(f.httpConfig)
 	if err != nil {
@@ -117,6 +118,11 @@ func (f *daemonFlags) portClient(env *cmdutil.Env) (client *http.Client, scheme 
 	}
 	if file.HTTP.FollowRedirects {
 		client.CheckRedirect = neverAsGet
+	}
+	if file.HTTP.ProxyFromEnvironment {
+		client.Transport = proxyNamer{client.Transport, file.HTTP.Proxy(), "NO_PROXY"}
+	} else if proxyFor := file.HTTP.Proxy(); proxyFor != nil {
+		client.Transport = proxyNamer{client.Transport, proxyFor, "no_proxy in " + f.httpConfig}
 	}
 	return client, file.Scheme, nil
 }
