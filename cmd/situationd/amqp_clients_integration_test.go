@@ -93,7 +93,7 @@ func TestAMQPClients(t *testing.T) {
 	clients := buildAMQPClients(t)
 	for _, script := range []string{
 		"examples", "jms", "faults", "proton", "long_job", "recipe_frozen", "recipe_blocked", "recipe_again", "recipe_healthy",
-		"returns", "returning", "stop_spring", "stop_python",
+		"returns", "returning", "stop_spring", "stop_python", "silence",
 	} {
 		t.Run(script, func(t *testing.T) {
 			t.Parallel()

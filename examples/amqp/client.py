@@ -16,6 +16,8 @@ from proton import Delivery, Message, ProtonException, SSLDomain, Timeout, symbo
 from proton.reactor import Container, LinkOption
 from proton.utils import BlockingConnection
 
+SILENCE_SECONDS = 60
+
 
 class AsQueue(LinkOption):
     """Without this capability, some brokers take an address for a topic."""
@@ -33,8 +35,26 @@ def connect(url):
         tls = SSLDomain(SSLDomain.MODE_CLIENT)
         tls.set_trusted_ca_db(os.environ["SSL_CERT_FILE"])
         tls.set_peer_authentication(SSLDomain.VERIFY_PEER_NAME)
-    return BlockingConnection(url, container=container, ssl_domain=tls,
-                              user=os.getenv("MQ_USER"), password=os.getenv("MQ_PASSWORD"))
+    connection = BlockingConnection(url, container=container, ssl_domain=tls, heartbeat=SILENCE_SECONDS,
+                                    user=os.getenv("MQ_USER"), password=os.getenv("MQ_PASSWORD"))
+    # The heartbeats still come. proton's own check of them would take a long job for silence.
+    connection.conn.transport.idle_timeout = 0
+    return connection
+
+
+def silence_check(transport):
+    """Returns a function to call after each wait of a second. It fails once the heartbeats have stopped."""
+    frames = 0
+    silent_waits = 0
+
+    def check():
+        nonlocal frames, silent_waits
+        silent_waits = silent_waits + 1 if transport.frames_input == frames else 0
+        frames = transport.frames_input
+        if silent_waits >= SILENCE_SECONDS:
+            raise ProtonException(f"the connection is lost: no heartbeat for {SILENCE_SECONDS} s")
+
+    return check
 
 
 def work(message):
@@ -62,7 +82,9 @@ def until_stopped(connection, receiver):
     stop = threading.Event()
     for number in signal.SIGTERM, signal.SIGINT:
         signal.signal(number, lambda *_: stop.set())
+    check_silence = silence_check(connection.conn.transport)
     while not stop.is_set():
+        check_silence()
         with contextlib.suppress(Timeout):
             yield receiver.receive(timeout=1)  # asks for one message
     receiver.drain(0)  # that message may be on its way
