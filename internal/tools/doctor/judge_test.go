@@ -65,6 +65,7 @@ const (
 func TestJudge_Findings(t *testing.T) {
 	t.Parallel()
 	queue := Object{"QUEUE", "Q"}
+	const unnoticed = "warning: monitoring: Q: without MONQ a reader that hangs may go unnoticed: ALTER QLOCAL('Q') MONQ(MEDIUM)"
 	unmonitored := func(r *situations.Row, a *situations.Attributes) { r.Missing, a.MONQ = []string{"MSGAGE"}, "OFF" }
 	for _, c := range []struct {
 		name, rule string
@@ -96,7 +97,8 @@ func TestJudge_Findings(t *testing.T) {
 		{name: "a new queue", rule: lowerByPut, row: func(r *situations.Row, _ *situations.Attributes) { r.InstancesKnown = false }, want: "unknown: other instances: Q: "},
 		{name: "no witness", rule: lowerByPut, row: func(r *situations.Row, _ *situations.Attributes) { r.Instances[1].ReadersKnown = false }, want: "missing: peers: Q: put needs"},
 		{name: "observing", rule: lowerByPut, facts: func(f *Facts) { f.Observe = true }, want: "warning: protection: Q: the daemon only observes"},
-		{name: "MONQ that no rule needs", rule: lowerByPut, row: unmonitored},
+		{name: "MONQ that no rule needs", rule: "{name: Deep, watch: {queue: Q}, formula: CURDEPTH > 9, actions: [{event: deep}]}", row: unmonitored},
+		{name: "MONQ under a formula", rule: lowerByPut, row: unmonitored, want: unnoticed},
 		{name: "MONQ", rule: lowerByPut + hangs, row: unmonitored, want: "missing: monitoring: the rules use LGETAGE, which Q lacks: its monitoring is off: ALTER QLOCAL('Q') MONQ(MEDIUM)"},
 		{name: "MONQ for an alert text", rule: lowerByPut + "\n  - {name: Deep, watch: {queue: Q}, formula: CURDEPTH > 9, alert: {summary: '${MSGAGE}'}}", row: unmonitored,
 			want: "warning: monitoring: the text of an alert uses MSGAGE"},
@@ -108,7 +110,7 @@ func TestJudge_Findings(t *testing.T) {
 			facts: func(f *Facts) {
 				f.Elsewhere, f.RulesElsewhere = map[string]bool{"FAR": true}, map[string]bool{"Hangs": true}
 			}, want: "note: queues: other members have FAR, and QM2 shows no instance"},
-		{name: "MONQ of another queue", rule: lowerByPut + strings.Replace(hangs, "Q}", "TIMED}", 1), row: unmonitored,
+		{name: "MONQ of another queue", rule: lowerByPut + strings.Replace(hangs, "Q}", "TIMED}", 1), row: unmonitored, want: unnoticed,
 			facts: func(f *Facts) {
 				f.Sample.Rows = append(f.Sample.Rows, situations.Row{Queue: "TIMED", Env: situations.Attributes{}})
 			}},
