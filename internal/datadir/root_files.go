@@ -64,7 +64,7 @@ func (p Places) findRootFiles(visit func(rootFile)) {
 
 // findIn closes dir. With an os.Root, the folder's owner cannot redirect the search by replacing an entry with a link.
 func findIn(dir *os.Root, place string, patterns []string, visit func(rootFile)) {
-	defer dir.Close()
+	defer func() { _ = dir.Close() }() // nothing was written
 	folder := statIn(dir, ".")
 	entries, _ := fs.ReadDir(dir.FS(), ".")
 	for _, entry := range entries {
