@@ -27,7 +27,9 @@ func pager(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(err)
 	steps, err := os.Create(file.Name() + ".steps")
 	ts.Check(err)
-	var mu sync.Mutex
+	alerts := &postedAlerts{ends: map[string]time.Time{}}
+	processes := processSetOf(ts)
+	processes.pagers = append(processes.pagers, alerts)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var posted []struct {
 			Labels, Annotations map[string]string
@@ -44,9 +46,10 @@ func pager(ts *testscript.TestScript, neg bool, args []string) {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		mu.Lock()
-		defer mu.Unlock()
+		alerts.mu.Lock()
+		defer alerts.mu.Unlock()
 		for _, a := range posted {
+			alerts.ends[sortedPairs(a.Labels)] = a.EndsAt
 			word := "firing"
 			if !a.EndsAt.After(time.Now()) {
 				word = "resolved"
@@ -61,6 +64,19 @@ func pager(ts *testscript.TestScript, neg bool, args []string) {
 		steps.Close()
 	})
 	ts.Setenv("ALERTS", server.URL)
+}
+
+// postedAlerts has the end of each alert that a pager has received, by its labels.
+type postedAlerts struct {
+	mu   sync.Mutex
+	ends map[string]time.Time
+}
+
+// open returns the labels of the alerts that are neither resolved nor expired.
+func (p *postedAlerts) open() []string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(p.ends)), func(labels string) bool { return !p.ends[labels].After(time.Now()) })
 }
 
 // sortedPairs formats labels as name=value, sorted by name.

@@ -32,6 +32,7 @@ type processSet struct {
 	procs map[string]*bgProcess
 	// authorities are the script's certificate authorities, by name.
 	authorities map[string]*tlstest.Authority
+	pagers      []*postedAlerts
 }
 
 // bgProcess is a background process. It owns the goroutine that waits for it to exit.

@@ -236,11 +236,15 @@ func exitStatus(ts *testscript.TestScript, neg bool, args []string) {
 
 // scriptCommand prepares a command with the script's folder and environment.
 func scriptCommand(ts *testscript.TestScript, args []string) *exec.Cmd {
-	path, err := exec.LookPath(args[0])
+	program := args[0]
+	if program == "on" { // only the script's own PATH has it
+		program = filepath.Join(ts.Getenv("SITE"), "bin", program)
+	}
+	path, err := exec.LookPath(program)
 	ts.Check(err)
 	cmd := exec.Command(path, args[1:]...)
 	cmd.Dir, cmd.Env = ts.MkAbs("."), lightRuntimeEnv()
-	for _, name := range []string{"PATH", "HOME", "SITUATIOND_DATA", "SITUATIOND_CONFIG_DIR", "TMPDIR", "GORACE", authoritiesVariable} {
+	for _, name := range []string{"PATH", "HOME", "SITUATIOND_DATA", "SITUATIOND_CONFIG_DIR", "TMPDIR", "GORACE", "SITE", "PROGRAM", authoritiesVariable} {
 		cmd.Env = append(cmd.Env, name+"="+ts.Getenv(name))
 	}
 	if *previousRelease != "" {

@@ -1,0 +1,71 @@
+package main
+
+import (
+	"maps"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/testscript"
+	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
+)
+
+const proceduresDir = "testdata/procedures"
+
+// TestProcedures plays the manual's procedures on the site that init writes. A script's name begins with its page.
+// A script that starts with "[!long] skip" runs only in the soak.
+func TestProcedures(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	if _, err := exec.LookPath("cc"); err != nil {
+		t.Skip("no C compiler for the stand-in of the library")
+	}
+	params := scriptParams(proceduresDir)
+	setUpScript := params.Setup
+	params.Setup = func(e *testscript.Env) error {
+		if err := setUpScript(e); err != nil {
+			return err
+		}
+		return newProcedure(e)
+	}
+	maps.Copy(params.Cmds, map[string]func(*testscript.TestScript, bool, []string){
+		"site":    siteCommand,
+		"cluster": clusterCommand,
+		"member":  memberCommand,
+		"host":    hostCommand,
+		"qmgr":    qmgrCommand,
+		"on":      onCommand,
+		"mqsc":    mqscCommand,
+		"protect": protectCommand,
+
+		"section": sectionCommand,
+		"says":    saysCommand,
+		"follow":  followCommand,
+		"block":   blockCommand,
+		"edit":    editCommand,
+
+		"reader":    readerCommand,
+		"send":      sendCommand,
+		"delivered": deliveredCommand,
+		"closing":   closingCommand,
+	})
+	testscript.Run(t, params)
+}
+
+func TestProcedures_EndWithTheClosingCheck(t *testing.T) {
+	t.Parallel()
+	scripts, err := filepath.Glob(filepath.Join(proceduresDir, "*.txtar"))
+	if err != nil || len(scripts) == 0 {
+		t.Fatalf("%s has no scripts: %v", proceduresDir, err)
+	}
+	for _, name := range scripts {
+		commands := strings.TrimSpace(string(txtar.Parse([]byte(readText(t, name))).Comment))
+		last := commands[strings.LastIndex(commands, "\n")+1:]
+		if verb, _, _ := strings.Cut(last, " "); verb != "closing" {
+			t.Errorf("%s ends with %q, not with closing", name, last)
+		}
+	}
+}
