@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -50,10 +51,10 @@ func NewRunmqdlqCommand(env *cmdutil.Env) *cobra.Command {
 		}
 		args = append(args, "", "")
 		if args[0] != "" {
-			table.InputQ = args[0]
+			table.InputQ = strings.TrimSpace(args[0]) // as in IBM MQ, a blank means the dead-letter queue
 		}
 		if args[1] != "" {
-			table.InputQMgr = args[1]
+			table.InputQMgr = strings.TrimSpace(args[1])
 		}
 		ctx, stop := cmdutil.UntilSignal(cmd.Context())
 		defer stop()
