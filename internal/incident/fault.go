@@ -86,7 +86,7 @@ var faultTable = map[Fault]faultWords{
 		several: "The readers of these queues keep returning messages on $M.",
 	},
 	FaultStalled: {reader: ReaderStalled, note: "unserved", summary: "The reader on $M has stalled", several: "The readers of these queues have stalled on $M."},
-	FaultFull:    {summary: "The queue is full on $M", step: "Start or add readers on $M, or raise the queue's MAXDEPTH."},
+	FaultFull:    {summary: "The queue is full on $M", step: "Start or add readers on $M, or raise the queue's MAXDEPTH. Afterwards, retry any dead letters there."},
 }
 
 func onMember(text, qmgr string) string { return strings.ReplaceAll(text, "$M", qmgr) }

@@ -262,7 +262,7 @@ func TestDiagnosis_FullQueueIsOneIncident(t *testing.T) {
 		if list := s.site().Incidents; len(list) != 1 || list[0].Title != title {
 			t.Errorf("want only %q:\n%s", title, s.screen(0))
 		}
-		wantTexts(t, s.screen(0), "The queue is full", "TO.QM3 is RUNNING on QM1", "No reader for APP.Q01", "raise the queue's MAXDEPTH")
+		wantTexts(t, s.screen(0), "The queue is full", "TO.QM3 is RUNNING on QM1", "No reader for APP.Q01", "raise the queue's MAXDEPTH", "retry any dead letters")
 	}
 }
 

@@ -49,7 +49,7 @@ func (s *Stall) causeRemedy(qmgr string) Text {
 	case e.Reason == mqi.MQRC_Q_SPACE_NOT_AVAILABLE:
 		return Text{Plain("Free space on the disk of " + member + ". If that has room, raise MAXFSIZE of the message's queue.")}
 	case e.Reason == mqi.MQRC_Q_FULL:
-		return Text{Plain("Start or add readers for the full queue on " + member + ", or raise its MAXDEPTH.")}
+		return Text{Plain("Start or add readers for the full queue on " + member + ", or raise its MAXDEPTH. Afterwards, retry any dead letters there.")}
 	case e.Reason != mqi.MQRC_NONE:
 		return Text{Plain("Correct the message's queue on " + member + ", or define a dead-letter queue there.")}
 	}
