@@ -31,7 +31,11 @@ func TestProcedures(t *testing.T) {
 		}
 		return newProcedure(e)
 	}
-	maps.Copy(params.Cmds, map[string]func(*testscript.TestScript, bool, []string){
+	maps.Copy(params.Cmds, map[string]scriptVerb{
+		"waitfor":  withProcedureLimit(waitFor),
+		"waitfile": withProcedureLimit(waitFile),
+		"remedy":   withProcedureLimit(remedy),
+
 		"site":    siteCommand,
 		"cluster": clusterCommand,
 		"member":  memberCommand,
@@ -53,6 +57,18 @@ func TestProcedures(t *testing.T) {
 		"closing":   closingCommand,
 	})
 	testscript.Run(t, params)
+}
+
+type scriptVerb = func(ts *testscript.TestScript, neg bool, args []string)
+
+// withProcedureLimit makes procedureLimit the default of a command that takes -TIMEOUT.
+func withProcedureLimit(command scriptVerb) scriptVerb {
+	return func(ts *testscript.TestScript, neg bool, args []string) {
+		if len(args) > 0 && !strings.HasPrefix(args[0], "-") {
+			args = append([]string{"-" + procedureLimit.String()}, args...)
+		}
+		command(ts, neg, args)
+	}
 }
 
 func TestProcedures_EndWithTheClosingCheck(t *testing.T) {
