@@ -34,7 +34,7 @@ func checkCutOff(dir string, files []situations.File) (problems []situations.Pro
 // Without a last good version, nothing shows whether it is complete. The files that situationd writes are.
 func MayBeCutOff(files ...situations.File) (problems []situations.Problem) {
 	for _, f := range files {
-		isOurs := filepath.Base(f.Name) == StoredFile || packaging.IsDefault("rules.yaml", f.Data)
+		isOurs := filepath.Base(f.Name) == StoredFile || isAsInstalled(f.Data)
 		if isEmpty, isStated := inspectRuleList(f.Data); isEmpty && !isStated && !isOurs {
 			problems = append(problems, cutProblem(f, situations.SeverityWarning))
 		}
@@ -61,12 +61,20 @@ func absolutePath(f situations.File) string { return filepath.Join(f.Dir, filepa
 
 // isCutOff reports whether data is a beginning of good that lacks all its rules. The loader refuses blank and invalid files.
 func isCutOff(data, good []byte) bool {
-	if bytes.Equal(data, good) {
+	if bytes.Equal(data, good) || isAsInstalled(data) {
 		return false
 	}
 	text := plainText(data)
 	isBeginning := bytes.HasPrefix(good, data) || strings.HasPrefix(plainText(good), text) // a cut can split a character
 	return isBeginning && text != "" && hasNoRules(data) && !hasNoRules(good)
+}
+
+// isAsInstalled reports whether data is the rule file that init writes, which remains when a user deletes the last rule.
+// Up to release 0.6.0, that file had version 2 and ended in []. The user may have changed both to add the rule.
+func isAsInstalled(data []byte) bool {
+	text := plainText(data)
+	earlier := strings.Replace(text, "\nversion: 3\n", "\nversion: 2\n", 1) + " []"
+	return packaging.IsDefault("rules.yaml", []byte(text+"\n")) || packaging.IsDefault("rules.yaml", []byte(earlier+"\n"))
 }
 
 // plainText returns a file's text without the differences that an editor may add when it saves.
