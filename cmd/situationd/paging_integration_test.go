@@ -91,10 +91,10 @@ await '^ok: Prometheus' on 2 situationd doctor
 // pagingPlays gives each host its own fate. The drained ones stop first, so their pages would precede the awaited ones.
 const pagingPlays = `
 echo 'The rule of docs/paging.md pages, and its removal resolves the page. QM2 is the stopped daemon of that test.'
-echo "$TEST_RULE" >mq6/etc/situationd/rules.yaml
+echo "$TEST_RULE" >>mq6/etc/situationd/rules.yaml
 on 6 situationd reload
 await '^firing alertname=PagingTest .*A test of the paging from QM6' cat pager
-echo '{version: 3, situations: []}' >mq6/etc/situationd/rules.yaml
+sed -i '/- name: PagingTest/,$d' mq6/etc/situationd/rules.yaml
 on 6 situationd reload
 
 for n in 4 5; do on $n situationd drain --yes --timeout 2m; done
