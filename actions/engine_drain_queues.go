@@ -167,3 +167,18 @@ func (st *state) handOver(ruleOf func(queue string) string) {
 		}
 	}
 }
+
+// forgetEndedDrain releases the claims of a drain that has ended elsewhere: its hold is gone, and its values were
+// replaced. A restored backup has such claims, which would count as a person's changes for ever. The lock is held.
+func (st *state) forgetEndedDrain() {
+	if st.drainHold() != nil {
+		return
+	}
+	for _, t := range slices.Collect(st.own.claims.Targets) {
+		for _, cl := range st.own.claims.ClaimedBy(t, DrainName) {
+			if cl.Foreign || cl.Undone {
+				st.own.claims.Release(t, cl.Attr, DrainName)
+			}
+		}
+	}
+}

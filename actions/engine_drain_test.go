@@ -194,6 +194,38 @@ func TestDrain_Lowering_StaysUntilTheRuleGetsIt(t *testing.T) {
 	}
 }
 
+// The state of a restored backup has a drain that was undone later. Samples come before the daemon acts.
+func TestDrain_EndedElsewhere_LeavesNoClaim(t *testing.T) {
+	withEngine(t, func(w *world) { w.values[attrPriority] = "5" }, func(t *testing.T, plain *world) {
+		w := drainWorld{plain}
+		claimsAfterSample := func() int {
+			w.engine.Reconcile(w.observation(), &Records{}, Role{Acting: true, Term: 1})
+			w.engine.mu.Lock()
+			defer w.engine.mu.Unlock()
+			return w.engine.own.claims.Len()
+		}
+		must(t, w.request(time.Minute, suspendForDrain))
+		_, err := DrainsOf(w.engine).Lower("alice", "", []string{queueName})
+		must(t, err)
+		w.samples(2)
+		w.mu.Lock()
+		w.values[attrPriority] = "5"
+		w.values[attrUseQ] = "QMGR"
+		w.values[suspendIn("C1")] = situations.No
+		w.mu.Unlock()
+		w.samples(2)
+		if n := claimsAfterSample(); n != 3 {
+			t.Errorf("a drain that has its hold has %d claims, want 3", n)
+		}
+
+		_, err = w.engine.ReleaseOnly("bob", situations.QMgrItem("QM2").String(), DrainName)
+		must(t, err)
+		if n := claimsAfterSample(); n != 0 {
+			t.Errorf("the ended drain has left %d claims", n)
+		}
+	})
+}
+
 // pausingItems treats every rule as one about readers.
 type pausingItems struct{ Items }
 

@@ -59,6 +59,7 @@ func (e *Engine) Reconcile(obs *situations.Observation, r *Records, role Role) (
 		}
 		if !r.Partial {
 			e.reconciler.findUnrecorded(k.fullyReadTerm != role.Term)
+			e.forgetEndedDrain()
 			k.fullyReadTerm = role.Term
 		}
 	case role.Other != "":
