@@ -85,10 +85,16 @@ func (f *findings) inSample(obs *situations.Observation) (found []finding) {
 			found = append(found, f.lackingPeers(facts.Stored[row.Queue], row)...)
 		case slices.Contains(lost, row.Queue), facts.Observe:
 		case f.isStoredElsewhere(row) && !protection.IsCovered(&facts, row):
-			found = append(found, finding{health.RuleMissing, "this daemon lacks the rule that other members have stored; " + cmdline.RunSync(), row.Queue})
+			found = append(found, finding{health.RuleMissing, "this daemon lacks the rule that other members have stored; " + agreeOnRule(), row.Queue})
 		}
 	}
 	return found
+}
+
+// agreeOnRule returns the advice for members of which only some have a rule. A member that has missed an unprotect, or
+// was restored from an earlier backup, looks the same, and --sync would spread its rule.
+func agreeOnRule() string {
+	return cmdline.RunSync() + "; but if you have unprotected the queue, repeat unprotect instead"
 }
 
 // lackingPeers finds the daemons of other instances that lack a rule.
@@ -100,9 +106,9 @@ func (f *findings) lackingPeers(r *setup.Rule, row *situations.Row) (found []fin
 			if peer.Keeping != "" || peer.Acts && hasOwnRule {
 				continue
 			}
-			found = append(found, finding{health.RuleMissing, "the daemon of " + in.QMgr + " at " + peer.Address + " lacks the stored rule; " + cmdline.RunSync(), row.Queue})
+			found = append(found, finding{health.RuleMissing, "the daemon of " + in.QMgr + " at " + peer.Address + " lacks the stored rule; " + agreeOnRule(), row.Queue})
 			if peer.Acts && isStranded && !r.Observe {
-				found = append(found, finding{health.Unwatched, "messages are late on " + in.QMgr + ", whose daemon lacks the rule; " + cmdline.RunSync(), row.Queue})
+				found = append(found, finding{health.Unwatched, "messages are late on " + in.QMgr + ", whose daemon lacks the rule; " + agreeOnRule(), row.Queue})
 			}
 		}
 	}
