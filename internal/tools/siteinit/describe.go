@@ -138,7 +138,7 @@ func (p *Plan) describeChanges(was *Site) {
 	}
 	for _, m := range was.Members {
 		if site.Member(m.QMgr) == nil {
-			p.changef("No longer a member: %s. Stop its daemon, and change the password of peer.", m.QMgr)
+			p.changef("No longer a member: %s. Stop its daemon for good, restore its values with revert --all, and change the password of peer.", m.QMgr)
 		}
 	}
 	if len(added) > 0 {
