@@ -24,6 +24,7 @@ situations:
     for: 2 samples
     # With DEFBIND(NOTFIXED), the messages move once a person has ended the reader. On the embedded engine, the rule can end it: put
     # {stop_connection: {idle: 60s}} before redistribute, and allow that with connections: {stop: true}.
+    # The messages that the reader has got count as backed out. To move them too, write redistribute: {backed_out: true}.
     actions: [{put: DISABLED}, {redistribute: true}]
     on_clear: revert
     alert: {severity: critical, summary: "${QUEUE} is open for input, but nobody reads it"}
