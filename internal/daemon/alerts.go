@@ -126,7 +126,11 @@ func (a *alerts) OpenAlerts(time.Time) (open []notify.Alert, known bool) {
 	known = known && a.way.ready() && a.lost.ready()
 	f, j := a.facts(), a.judge()
 	own := j.OwnAlerts(f, a.itemLink)
-	a.firing.Store(judgement.FactsOfFiring(own))
+	firing := judgement.FactsOfFiring(own)
+	if !known { // the notifier keeps these alerts open
+		maps.Copy(firing.FiringLongWaits, f.FiringLongWaits)
+	}
+	a.firing.Store(firing)
 	open = append(j.RuleAlerts(f, a.itemLink), own...)
 	judgement.AddIncidents(j, open)
 	return open, known
