@@ -134,6 +134,7 @@ func (j *judge) factsWith(runner situations.Status, engine actions.Snapshot) jud
 	f.Drain = actions.DrainsOf(d.engine).Current()
 	f.DrainCounts = d.server.drainer.Counts(f.Drain)
 	f.StopIsUnplanned = d.sampling.planned.isUnplanned.Load()
+	f.EndedEmpty = d.endedEmpty()
 	f.Way = d.checks.way.report.Load()
 	f.LostMoves = d.checks.alerts.lost.current()
 	f.RefusedLogin, _ = d.checks.warnings.room.refusedLogin.Load().(string)

@@ -18,14 +18,20 @@ func (d *Daemon) connectionFamilies() []httpapi.Family {
 		Name: "situationd_qmgr_connection_error", Help: "1 while the daemon cannot connect; the label has MQ's reason code.", Labels: []string{"reason"},
 	}
 	// Export no value before the first sample. Prometheus then keeps the value from before a reboot as the latest.
-	if latest := d.source.Latest(); latest != nil {
-		planned.Add(httpapi.Truth(d.link.Ended() && !hasClusterMessages(latest.Observation, d.rules.Load())))
+	if d.source.Latest() != nil {
+		planned.Add(httpapi.Truth(d.endedEmpty()))
 	}
 	var reason mqi.Reason
 	if _, _, err := d.link.Conn(); errors.As(err, &reason) {
 		failed.Add(1, reason.Error())
 	}
 	return []httpapi.Family{planned, failed}
+}
+
+// endedEmpty reports whether the queue manager was ended in order, and its watched cluster queues were empty.
+func (d *Daemon) endedEmpty() bool {
+	latest := d.source.Latest()
+	return latest != nil && d.link.Ended() && !hasClusterMessages(latest.Observation, d.rules.Load())
 }
 
 // hasClusterMessages reports whether a cluster queue of an acting rule has messages, or an unknown depth.

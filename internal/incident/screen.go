@@ -48,9 +48,13 @@ func (sc Screen) Lines(incidents []Incident, standing []Line) (out []string) {
 		return append(out, sc.list("", "", standing, everything)...)
 	}
 	room := sc.Rows - len(sc.standing(standing, minStandingRows))
+	hasRoom := true // for more than titles
 	for i := range incidents {
 		reserved := min(len(incidents)-i-1, maxReservedTitles)
-		block := sc.fit(&incidents[i], room-len(out)-reserved)
+		block := sc.title(&incidents[i])
+		if hasRoom {
+			block, hasRoom = sc.fitBefore(&incidents[i], incidents[i+1:], room-len(out)-reserved)
+		}
 		if i > 0 && len(out)+len(block)+min(reserved, 1) > room {
 			out = append(out, more(len(incidents)-i))
 			break
@@ -60,10 +64,23 @@ func (sc Screen) Lines(incidents []Incident, standing []Line) (out []string) {
 	return append(out, sc.standing(standing, sc.Rows-len(out))...)
 }
 
-// fit returns the longest form of an incident that fits some rows, or else its title.
-func (sc Screen) fit(in *Incident, rows int) []string {
-	return sc.longest(in, shorter, func(block []string) bool { return len(block) <= rows })
+// fitBefore returns the longest form of an incident that fits some rows, and whether that is more than its title.
+// If possible, it leaves room for the step of the next outage.
+func (sc Screen) fitBefore(in *Incident, later []Incident, rows int) (block []string, hasText bool) {
+	forNext := 0
+	if len(later) > 0 && !later[0].CanWait {
+		forNext = len(sc.block(&later[0], shorter[len(shorter)-1]))
+	}
+	for _, limit := range []int{rows - forNext, rows} {
+		block = sc.longest(in, shorter, func(block []string) bool { return len(block) <= limit })
+		if len(block) > len(sc.title(in)) {
+			return block, true
+		}
+	}
+	return block, false
 }
+
+func (sc Screen) title(in *Incident) []string { return sc.block(in, detail{}) }
 
 // longest returns the first form of an incident that fits, or else its title. It drops an obstacle only if even the
 // shortest form has no room for it.
@@ -76,7 +93,7 @@ func (sc Screen) longest(in *Incident, forms []detail, fits func(block []string)
 			}
 		}
 	}
-	return sc.block(in, detail{})
+	return sc.title(in)
 }
 
 // standing returns the first condition, and as many others as fit.

@@ -89,6 +89,8 @@ type Facts struct {
 	DrainCounts func(queue string) bool
 	// StopIsUnplanned is set if a drained queue manager has been down for too long, or has left messages.
 	StopIsUnplanned bool
+	// EndedEmpty is set if the queue manager was ended in order, and its watched cluster queues were empty.
+	EndedEmpty bool
 	// DrainedPeers lists, by queue, the other queue managers with an instance that were drained when they last answered.
 	DrainedPeers map[string][]string
 	// HasPeers is set if the daemon's file names other daemons.

@@ -94,7 +94,7 @@ func TestLongWait_AdvisesToRemoveTheFormulaBeforeProtect(t *testing.T) {
 	s := newHealthy(t)
 	hungUnderAFormula(time.Hour)(s)
 	text := alertsOf(Judge(&s.Facts, nil))[0].Annotations["incident_text"]
-	want := regexp.MustCompile(`(?s)^NEEDS YOU  Long wait: PAY on QM2.*first take the queue out of R .* Then run situationd protect PAY --move `)
+	want := regexp.MustCompile(`(?s)^NEEDS YOU  Long wait: PAY on QM2.*first delete R .* then run situationd protect PAY --move `)
 	if !want.MatchString(text) {
 		t.Error(text)
 	}

@@ -114,8 +114,12 @@ func TestStoppedQueueManager_PagesOnlyBesideAnOpenPage(t *testing.T) {
 		before func(*fixture)
 		pages  bool
 	}{
-		"late messages":       {waited(time.Hour), true},
-		"the page of a rule":  {ofRule("critical"), true},
+		"late messages":      {waited(time.Hour), true},
+		"the page of a rule": {ofRule("critical"), true},
+		"a planned stop": {func(s *fixture) {
+			ofRule("critical")(s)
+			s.EndedEmpty = true
+		}, false},
 		"a warning of a rule": {ofRule("warning"), false},
 		"the daemon has restarted since": {func(s *fixture) {
 			stopQueueManager(&s.Facts)
@@ -130,6 +134,34 @@ func TestStoppedQueueManager_PagesOnlyBesideAnOpenPage(t *testing.T) {
 		blinds := slices.DeleteFunc(s.alerts(), func(a notify.Alert) bool { return a.Name() != notify.AlertBlind })
 		if len(blinds) != 1 || blinds[0].Critical() != c.pages {
 			t.Errorf("%s: got %v", name, blinds)
+		}
+	}
+}
+
+func TestStoppedQueueManager_GivesItsTextToItsRule(t *testing.T) {
+	t.Parallel()
+	s := newCustom(t, "formula: CURDEPTH > 0}\n  - {name: Down, watch: {qmgr: '*'}, formula: STATUS == \"DOWN\", severity: critical")
+	s.more.Open = []situations.OpenAlert{{Labels: map[string]string{"alertname": "Down", "qmgr": "QM2"}, Annotations: map[string]string{}}}
+	stopQueueManager(&s.Facts)
+	alerts := s.alerts()
+	AddIncidents(Judge(&s.Facts, nil), alerts)
+	if alerts[0].Name() != "Down" || !strings.Contains(alerts[0].Annotations["incident_text"], "dspmq") {
+		t.Error(alerts[0])
+	}
+}
+
+func TestShortScreen_GivesNoWarningMoreRoomThanAnOutage(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	scenes["two-faults"](s)
+	s.advance(70 * time.Second)
+	stopQueueManager(s.facts["QM1"])
+	standingWarnings["Rules not loaded on QM2"](s)
+	for rows := 4; rows <= 40; rows++ {
+		screen := s.screen(rows)
+		hasStep := strings.Contains(screen, "dspmq")
+		if !hasStep && (rows >= 20 || strings.Contains(screen, "The last reload failed")) {
+			t.Errorf("%d rows:\n%s", rows, screen)
 		}
 	}
 }

@@ -176,6 +176,10 @@ func scenes(t *testing.T) []scene {
 		[]alert{resolved(idle("A", noReader)), idle("B", noReader), resolved(warning("MessagesHeld", "B", nil))},
 		"Subject: No readers on QM3\n\n" + noReader + "\nNo longer reported: A, B (MessagesHeld)" + caveat,
 	}, {
+		"the end of a queue manager's outage",
+		[]alert{resolved(critical("Blind", "", texts{"incident": "Cannot connect to queue manager QM3"}))},
+		"Subject: Resolved: Cannot connect to queue manager QM3\n\nNo longer reported: QM3" + caveat,
+	}, {
 		"the end",
 		[]alert{resolved(idle("A", noReader)), resolved(idle("B", noReader))},
 		"Subject: Resolved: 2 alerts on QM3\n\nNo longer reported: A, B" + caveat,
