@@ -166,7 +166,7 @@ func dumpAMQPMessages(url, queue, selector string, count int) error {
 	if err != nil {
 		return err
 	}
-	var options amqp.ReceiverOptions
+	options := amqp.ReceiverOptions{Credit: -1} // a prefetched message would count as backed out
 	if selector != "" {
 		options.Filters = []amqp.LinkFilter{amqp.NewSelectorFilter(selector)}
 	}
@@ -175,6 +175,9 @@ func dumpAMQPMessages(url, queue, selector string, count int) error {
 		return err
 	}
 	for range count {
+		if err := receiver.IssueCredit(1); err != nil {
+			return err
+		}
 		msg, err := receiver.Receive(ctx, nil)
 		if err != nil {
 			return err
@@ -185,7 +188,7 @@ func dumpAMQPMessages(url, queue, selector string, count int) error {
 			return err
 		}
 	}
-	return nil
+	return receiver.Close(ctx)
 }
 
 // typedLines returns a line with the path, type and content of each value in v. It omits fields that are not set.
