@@ -118,6 +118,7 @@ func (ev *evaluator) status(it *item, row *Row) ItemStatus {
 	}
 	if row != nil {
 		out.Values, out.Reason = it.values(row), it.outageReason()
+		out.Service.WorksOff = out.Service.WorksOff || it.hasUnjudgedReader(row)
 	}
 	if out.Phase != Inactive && it.situation.Availability == "" {
 		out.Summary = cmp.Or(it.summary(row), it.describeCondition(row))

@@ -38,7 +38,8 @@ func (j *Judgement) waitOnQueue(it *situations.ItemStatus) time.Duration {
 // Facts.ReadersAskedAt.
 func LooksHung(it *situations.ItemStatus, row *situations.Row) bool {
 	env, _ := EnvOf(row)
-	return !it.Observe && it.Wait > 0 && it.Service.State == situations.StateUnserved && env.IPPROCS > 0
+	isUnserved := it.Service.State == situations.StateUnserved && !it.Service.WorksOff
+	return !it.Observe && it.Wait > 0 && isUnserved && env.IPPROCS > 0
 }
 
 // knownWait returns the wait of an item's oldest message in seconds, or nil. Without MONQ, a rule measures it only
