@@ -128,7 +128,7 @@ func (j *stallJudge) stallOf(b *xmitq.Backlog) *Stall {
 		s.Level = httpapi.StallLate
 	case s.HasOldGap && !b.Gap.IsRefusal():
 		s.Level = httpapi.StallUnknown
-	case s.HasOldGap, len(s.Others) > 0:
+	case s.HasOldGap, len(s.Others) > 0, s.awaitsResolve():
 		s.Level = httpapi.StallWarning
 	}
 	return s

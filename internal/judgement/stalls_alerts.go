@@ -47,7 +47,7 @@ func (s *Stall) lateAlerts(qmgr string) (out []notify.Alert) {
 		}
 		key := situations.Key{Situation: q.Rule.Name, QMgr: qmgr, Queue: q.Row.Queue}
 		summary := "Messages for " + key.Queue + " are late on " + qmgr + ". They wait " + s.place() + "."
-		alert := notify.OwnAlert(notify.AlertLate, key, s.at.Add(q.Rule.MaxWait-q.Wait), summary, s.describe([]StalledQueue{q})+s.lastError())
+		alert := notify.OwnAlert(notify.AlertLate, key, s.at.Add(q.Rule.MaxWait-q.Wait), summary, s.describe([]StalledQueue{q})+s.cause())
 		out = append(out, withRuleLabels(alert, &Item{Rule: q.Rule, Row: q.Row}))
 	}
 	return out

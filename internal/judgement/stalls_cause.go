@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/situationd/situationd/internal/util/cmdline"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -21,21 +22,49 @@ const (
 
 const inDoubtSection = manual + "engine/cluster.md#messages-in-doubt"
 
-// lastError returns a sentence with a leading blank, or "".
-func (s *Stall) lastError() string {
-	if s.LastError.ID == "" {
-		return ""
+// cause returns the sentences on the messages in doubt and on the last error, each with a leading blank.
+func (s *Stall) cause() (text string) {
+	if s.mayHaveLostPartner() {
+		text = " " + wording.NumberOf(s.InDoubt, "message") + wording.Agree(s.InDoubt, " is", " are") + " in doubt."
 	}
-	return " The channel's last error is " + s.LastError.ID + ": " + s.LastError.Text + "."
+	if s.LastError.ID != "" {
+		text += " The channel's last error is " + s.LastError.ID + ": " + s.LastError.Text + "."
+	}
+	return text
+}
+
+// awaitsResolve reports whether a rebuilt partner answers. The channel then sends nothing until a person decides, not
+// even the cluster's definitions that the partner needs.
+func (s *Stall) awaitsResolve() bool { return s.LastError.ID == errorInDoubt }
+
+// mayHaveLostPartner reports whether messages are in doubt, and nothing shows that the partner still exists.
+func (s *Stall) mayHaveLostPartner() bool {
+	return s.InDoubt > 0 && s.IsBlocked() && s.causeRemedy("") == nil
+}
+
+// doubtRemedy adds the cure for a partner that never returns to the usual step. Only a person can know that.
+func (s *Stall) doubtRemedy(qmgr string, usual Text) Text {
+	switch {
+	case !s.mayHaveLostPartner():
+		return usual
+	case s.State == "":
+		return Text{Plain("The cluster no longer lists the partner. If it is gone for good, " + s.resolveStep(qmgr))}
+	}
+	return append(usual, Plain(" If "+cmp.Or(s.Member, "the partner")+" is gone for good, "+s.resolveStep(qmgr)))
+}
+
+// resolveStep is plain text, because a ready command would invite the wrong ACTION.
+func (s *Stall) resolveStep(qmgr string) string {
+	return "run RESOLVE CHANNEL('" + s.Channel + "') on " + qmgr + ". ACTION(BACKOUT) sends the messages in doubt again, so some may be processed twice. " +
+		"ACTION(COMMIT) deletes them, so some may be lost. See " + inDoubtSection
 }
 
 // causeRemedy returns the step that must come before START CHANNEL, or nil if the last error needs none of its own.
 func (s *Stall) causeRemedy(qmgr string) Text {
 	member := cmp.Or(s.Member, "the partner")
 	switch e := s.LastError; {
-	case e.ID == errorInDoubt: // a ready command would invite the wrong ACTION
-		return Text{Plain("Decide on the batch in doubt with RESOLVE CHANNEL on " + qmgr +
-			". The wrong choice loses or doubles messages, so read " + inDoubtSection + " first.")}
+	case s.awaitsResolve():
+		return Text{Plain("Check the channel's address. If " + member + " was rebuilt, " + s.resolveStep(qmgr))}
 	case e.ID == errorSequence:
 		return Text{Plain("Run REFRESH CLUSTER on the queue manager that was restored from a backup, " + member + " or " + qmgr +
 			". If a copy of one was started, end the copy and run it on the original.")}

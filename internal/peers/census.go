@@ -55,6 +55,16 @@ func (c *Census) Take(ctx context.Context, names []string) {
 	}
 }
 
+// IsComplete reports whether every peer that the last Take asked has answered, then or before.
+func (c *Census) IsComplete() bool {
+	for _, a := range c.answers {
+		if a.qmgr == "" {
+			return false
+		}
+	}
+	return true
+}
+
 // Has reports whether a member has a queue that match accepts.
 func (c *Census) Has(match func(qmgr, queue, cluster string) bool) bool {
 	for _, a := range c.answers {

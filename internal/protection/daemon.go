@@ -60,7 +60,7 @@ func (c *checker) checkDaemon(rules []rule) {
 // checkOtherDaemons records the other instances whose daemons would not act. In that case the local instance
 // is protected, but the queue as a whole is not.
 func (c *checker) checkOtherDaemons() {
-	if silent := c.otherQMgrs(lacksReport); len(silent) > 0 && len(c.Config.Peers) > 0 && !c.hasGap(NoWitness, NoDaemon) {
+	if silent := c.otherQMgrs(c.lacksDaemon); len(silent) > 0 && len(c.Config.Peers) > 0 && !c.hasGap(NoWitness, NoDaemon) {
 		c.addGap(NoDaemon, Limit, addPeersFix, "no daemon reports on the instance on %s", joinNames(silent))
 	}
 	var reasons []string
