@@ -105,3 +105,17 @@ func TestAbsentQueues_FollowTheMembers(t *testing.T) {
 		}
 	}
 }
+
+func TestCensus_IsCompleteOnceEveryMemberHasAnswered(t *testing.T) {
+	t.Parallel()
+	var has atomic.Value
+	w := memberWith(t, "  - availability: {queue: PAY.IN, cluster: C1, by: priority}\n", func() []string { queues, _ := has.Load().([]string); return queues })
+	census := peers.Census{Client: w.start(Options{}).peers}
+	for _, queues := range [][]string{nil, {}} {
+		has.Store(queues)
+		census.Take(t.Context(), []string{"PAY.IN"})
+		if answers := queues != nil; census.IsComplete() != answers {
+			t.Errorf("the member answers: %v, and the census is complete: %v", answers, census.IsComplete())
+		}
+	}
+}

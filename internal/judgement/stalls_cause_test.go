@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -28,7 +29,7 @@ func TestStalls_StepFollowsTheCodeOfTheLastError(t *testing.T) {
 		if !strings.Contains(got.Problem, e.ID+": any words") || !strings.Contains(got.Helps, want) {
 			t.Errorf("%+v: %s %s", e, got.Problem, got.Helps)
 		}
-		if strings.Contains(got.Helps, "ACTION(") {
+		if strings.Contains(strings.Join(got.Commands, " "), "RESOLVE") {
 			t.Errorf("a ready RESOLVE: %s", got.Helps)
 		}
 	}
@@ -46,5 +47,47 @@ func TestStalls_RunningChannel_NamesTheStepForALostHostOnIBM(t *testing.T) {
 		if strings.Join(got.Commands, "; ") != want || strings.Contains(got.Helps, "RESOLVE") {
 			t.Errorf("on IBM MQ %v: %s %q", onIBM, got.Helps, got.Commands)
 		}
+	}
+}
+
+func TestStalls_MessagesInDoubt_NameResolveAndBothRisks(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		sender           xmitq.Sender
+		inDoubt          int
+		resolves, starts bool
+	}{
+		"removed":          {xmitq.Sender{}, 2, true, false},
+		"unreachable":      {xmitq.Sender{Member: "QM3", State: "RETRYING"}, 2, true, true},
+		"silent":           {xmitq.Sender{Member: "QM3", State: "RETRYING", LastError: xmitq.ChannelError{ID: errorSilent}}, 2, true, false},
+		"rebuilt":          {xmitq.Sender{Member: "QM3", State: "RETRYING", LastError: xmitq.ChannelError{ID: errorInDoubt, Text: "in doubt"}}, 2, true, false},
+		"nothing in doubt": {xmitq.Sender{Member: "QM3", State: "RETRYING"}, 0, false, true},
+		"slow":             {xmitq.Sender{Member: "QM3", State: "RUNNING"}, 2, false, false},
+		"full queue":       {xmitq.Sender{Member: "QM3", State: "RETRYING", LastError: xmitq.ChannelError{ID: "AMQ9999E", Reason: mqi.MQRC_Q_FULL}}, 2, false, true},
+	} {
+		s, b := newGateway(t, "")
+		b.Sender, b.InDoubt = c.sender, c.inDoubt
+		b.Channel = "TO.QM3"
+		got := StalledChannels(&s.Facts)[0]
+		text := got.Problem + " " + got.Helps
+		for _, part := range []string{"RESOLVE CHANNEL('TO.QM3') on QM2", "processed twice", "may be lost"} {
+			if strings.Contains(got.Helps, part) != c.resolves {
+				t.Errorf("%s: %q in %s", name, part, text)
+			}
+		}
+		if strings.Contains(got.Problem, "in doubt") != c.resolves || strings.Contains(got.Helps, "START CHANNEL") != c.starts {
+			t.Errorf("%s: %s", name, text)
+		}
+	}
+}
+
+// The channel also holds back the definitions that the rebuilt member needs, so it cannot wait for max_wait.
+func TestStalls_RebuiltPartner_IsNamedBeforeMessagesAreLate(t *testing.T) {
+	t.Parallel()
+	s, b := newGateway(t, "")
+	b.Waiting[0].Since = s.At
+	b.LastError.ID = errorInDoubt
+	if got := StalledChannels(&s.Facts); len(got) != 1 || got[0].Level != httpapi.StallWarning || !strings.HasPrefix(got[0].Problem, "Messages wait for channel TO.QM3") {
+		t.Errorf("%+v", got)
 	}
 }

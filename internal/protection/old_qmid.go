@@ -21,14 +21,14 @@ func (c *checker) lacksDaemon(in *situations.Instance) bool {
 	return lacksReport(in) && !IsReplaced(c.row, in)
 }
 
-// checkOldQMIDs records the instances that remain from before a rebuild. They share the channel of the new
-// queue manager, so that gets their messages even while it is lowered.
+// checkOldQMIDs records the instances that remain from before a rebuild. No daemon can lower them, and IBM MQ may
+// still choose them.
 func (c *checker) checkOldQMIDs() {
 	for in := range c.row.OtherInstances() {
 		if IsReplaced(c.row, in) {
 			fix := "on a full repository other than " + in.QMgr + ", run RESET CLUSTER(" + mqsc.Quote(in.Cluster) + ") ACTION(FORCEREMOVE) QMID(" +
 				mqsc.Quote(in.QMID) + ") QUEUES(YES)"
-			c.addGap(OldQMID, Limit, fix, "%s was rebuilt, and the cluster still sends messages to the instance of its old QMID %s", in.QMgr, in.QMID)
+			c.addGap(OldQMID, Limit, fix, "%s was rebuilt, and the cluster still lists the instance of its old QMID %s", in.QMgr, in.QMID)
 		}
 	}
 }

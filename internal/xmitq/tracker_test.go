@@ -122,3 +122,12 @@ func describe(look *Look, r *Report) (word string) {
 	}
 	return word
 }
+
+func TestTracker_CountsOnlyTheBatchAsInDoubt(t *testing.T) {
+	t.Parallel()
+	var tracker Tracker
+	look := moment{state: "RETRYING", depth: 1, id: 1, put: -50, batch: "7", overdue: -100}.look(&tracker, second(0))
+	if b := tracker.Add(look).Backlogs[0]; b.InDoubt != 1 || b.Waiting[0].Messages != 2 {
+		t.Errorf("%+v", b)
+	}
+}

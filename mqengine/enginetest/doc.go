@@ -14,7 +14,8 @@
 // Meanwhile operators alter definitions, define and delete instances, stop channels, run SUSPEND, REFRESH
 // and RESET, and make members leave and join. Applications connect and disconnect. They put single messages,
 // units of work and groups: bound, unbound or addressed to a queue manager, with priorities and expiry.
-// Finally all faults are healed, and some runs simulate another month.
+// Then all faults are healed, and a member loses its disk and is rebuilt, with or without messages in doubt.
+// Some runs simulate another month.
 //
 // The simulation checks that:
 //
@@ -23,6 +24,7 @@
 //   - units of work are atomic, groups stay together, and bound messages reach their destination
 //   - the workload rules allow every destination choice that the oracle recomputes
 //   - only messages that return to a queue make it exceed MAXDEPTH
+//   - a rebuilt member needs a RESOLVE only for applications' messages, and none is sent twice without one
 //   - at the end, every member's repository matches the owners' definitions and no message is left
 //
 // The same seed produces the same run, event for event. Result.Hash covers every event and effect. If two

@@ -130,6 +130,9 @@ func (w *network) send(n *node, f outFrame) {
 	w.bytes += len(f.data)
 	w.watchSent(e, f.frame)
 	to := e.other()
+	if r := w.s.rebuilding; r != nil {
+		r.sent(n, to.node, f.data)
+	}
 	w.schedule(to, arrival{data: f.data})
 	if len(to.queue) > inFlightMax {
 		w.s.fail("%d frames are on their way from %s to %s: the window has no bound", len(to.queue), n.name, to.node.name)

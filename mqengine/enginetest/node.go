@@ -90,19 +90,25 @@ type answer struct {
 }
 
 func (s *sim) addNode(name, addr string) *node {
-	n := &node{s: s, number: len(s.nodes), name: name, addr: addr, disk: store.NewMemory(), skew: s.between(-s.cfg.skew, s.cfg.skew)}
+	n := &node{s: s, number: len(s.nodes), name: name, addr: addr, skew: s.between(-s.cfg.skew, s.cfg.skew)}
 	s.nodes = append(s.nodes, n)
+	n.create(object.QMID(name, n.now()))
+	return n
+}
+
+// create makes a queue manager on an empty disk, and starts it.
+func (n *node) create(qmid string) {
+	n.disk = store.NewMemory()
 	var fx qmgr.Effects
-	if err := qmgr.Create(n.now(), name, object.QMID(name, n.now()), &fx); err != nil {
-		s.fail("create %s: %v", name, err)
-		return n
+	if err := qmgr.Create(n.now(), n.name, qmid, &fx); err != nil {
+		n.s.fail("create %s: %v", n.name, err)
+		return
 	}
 	if err := n.disk.Apply(&fx.Unit); err != nil {
-		s.fail("create %s: %v", name, err)
+		n.s.fail("create %s: %v", n.name, err)
 	}
 	n.disk = n.disk.Crash(0)
 	n.start()
-	return n
 }
 
 // now returns the time on the node's clock.

@@ -24,7 +24,7 @@ func Run(seed uint64, text io.Writer) Result { return run(seed, text, sabotage{}
 func run(seed uint64, text io.Writer, broken sabotage) Result {
 	s := newSim(seed, text, broken)
 	s.printf("config %+v", s.cfg)
-	for _, phase := range []func(){s.build, s.disturb, s.heal, s.age} {
+	for _, phase := range []func(){s.build, s.disturb, s.heal, s.rebuild, s.age} {
 		if len(s.failure) == 0 {
 			phase()
 		}

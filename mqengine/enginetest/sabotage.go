@@ -11,6 +11,7 @@ type sabotage struct {
 	answersEarly       bool // replies and frames leave before their unit is on disk
 	delaysCommitRecord bool // a receiving channel's commit record is written one unit too late
 	losesHeader        bool // a crash loses the newest message although it was synced
+	keepsQMID          bool // a rebuilt member has the QMID of the lost one
 	unseededDelays     bool // network delays use randomness that does not come from the seed
 }
 

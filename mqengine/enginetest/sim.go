@@ -33,7 +33,7 @@ type Counts struct {
 	DiskFull, ClockJumps, Months                                   int
 	Units, UnitsUnknown, Groups, Expired, Bound, Addressed         int
 	Tombstones, TombstonesUsed, Choices, ChoicesInhibited          int
-	Visits, PriorityChecked                                        int
+	Visits, PriorityChecked, Rebuilds, Resolves                    int
 }
 
 // sim holds the state of one run.
@@ -54,6 +54,8 @@ type sim struct {
 	stopped  map[stoppedChannel]bool
 	commands map[string]*mqsc.Command
 	records  tombstones
+
+	rebuilding *rebuilding // nil until a member loses its disk
 
 	lastSession int
 

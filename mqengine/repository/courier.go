@@ -33,7 +33,7 @@ func (co *courier) targets(now time.Time, cluster string) []target {
 	for _, rec := range live(now, co.fullOf[cluster]) {
 		t := target{sentKey{cluster, rec.Name}, rec.QMID, rec.QMgr}
 		switch {
-		case rec.QMID == co.qmid:
+		case rec.QMID == co.qmid, co.hasOwnChannel(rec), co.isReplaced(now, rec):
 		case co.hasSender(cluster, rec.Name):
 			manual = append(manual, t)
 		default:
@@ -57,6 +57,15 @@ func (co *courier) targets(now time.Time, cluster string) []target {
 		return out[:2]
 	}
 	return out[:min(len(out), 2)]
+}
+
+// isReplaced reports whether the channel of a record leads to another queue manager, as after a rebuild. A channel
+// must have one target: two would take turns in sent, and each command would start another full exchange.
+func (co *courier) isReplaced(now time.Time, rec *Record) bool {
+	return slices.ContainsFunc(live(now, co.byChannel[rec.Name]), func(other *Record) bool {
+		isLater := cmp.Or(cmp.Compare(other.Published, rec.Published), cmp.Compare(other.QMID, rec.QMID)) > 0
+		return isLater && other.Cluster == rec.Cluster
+	})
 }
 
 func (co *courier) markSent(k sentKey, qmid string, fx *Effects) {
@@ -105,6 +114,9 @@ func (co *courier) unmarkSender(c *Command, fx *Effects) {
 func (co *courier) targetOf(cluster, qmid string) (target, bool) {
 	var found *Record
 	for _, rec := range co.byHost[hostKey{cluster, qmid}] {
+		if co.hasOwnChannel(rec) {
+			continue // a command for this member's old QMID would wait forever
+		}
 		if found == nil || co.hasSender(cluster, rec.Name) {
 			found = rec
 		}

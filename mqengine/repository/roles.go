@@ -66,6 +66,11 @@ type Membership struct {
 
 func (m Membership) inUse(channel string) bool { return m.InUse != nil && m.InUse(channel) }
 
+// hasOwnChannel reports whether the channel of a record leads to this queue manager, whatever its QMID is.
+func (ro *roles) hasOwnChannel(rec *Record) bool {
+	return rec.QMgr == ro.qmgr && slices.ContainsFunc(ro.channels, func(c OwnChannel) bool { return c.Object.Name == rec.Name })
+}
+
 func (ro *roles) hasSender(cluster, channel string) bool {
 	return slices.ContainsFunc(ro.senders, func(s ManualSender) bool {
 		return s.Channel == channel && slices.Contains(s.Clusters, cluster)

@@ -1,0 +1,20 @@
+package daemon
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/situations"
+)
+
+func TestOtherInstances_OldQMID_IsNotUnreported(t *testing.T) {
+	t.Parallel()
+	f := judgement.Facts{Sample: &situations.Observation{Rows: []situations.Row{{Queue: "Q", InstancesKnown: true, Instances: []situations.Instance{
+		{QMgr: "QM2", QMID: "QM2_2027", Local: true}, {QMgr: "QM2", QMID: "QM2_2026"}, {QMgr: "QM3", QMID: "QM3_2026"},
+	}}}}}
+	addOtherInstances(&f, nil)
+	if !slices.Equal(f.Unreported, []string{"QM3"}) {
+		t.Errorf("unreported: %q", f.Unreported)
+	}
+}
