@@ -283,3 +283,29 @@ func TestSlowLink_LongMessageArrives(t *testing.T) {
 		}
 	})
 }
+
+func TestSilentHost_ResolveNeedsNoStop(t *testing.T) {
+	playCabledSite(t, "KAINT(2)", func(s *cabledSite) {
+		s.cables[2].isSilent.Store(true)
+		s.send(10 * time.Second)
+		s.wantMissing(4)
+		run(s.t, s.conns[1], "RESOLVE CHANNEL(TO.QM2) ACTION(BACKOUT)")
+		time.Sleep(time.Second)
+		s.wantMissing(0)
+	})
+}
+
+// After the link has timed out, a dial is under way almost all the time.
+func TestSilentHost_ResolveDuringADial(t *testing.T) {
+	playCabledSite(t, "KAINT(2) HBINT(5)", func(s *cabledSite) {
+		s.cables[2].isSilent.Store(true)
+		s.send(30 * time.Second)
+		for value(s.t, s.conns[1], "DISPLAY CHSTATUS(TO.QM2) SUBSTATE", "SUBSTATE") != "NETCONNECT" && s.sent < 1000 {
+			s.send(time.Second)
+		}
+		s.wantMissing(4)
+		run(s.t, s.conns[1], "RESOLVE CHANNEL(TO.QM2) ACTION(BACKOUT)")
+		time.Sleep(time.Second)
+		s.wantMissing(0)
+	})
+}

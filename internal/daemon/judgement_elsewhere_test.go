@@ -11,7 +11,7 @@ import (
 func TestOtherInstances_OldQMID_IsNotUnreported(t *testing.T) {
 	t.Parallel()
 	f := judgement.Facts{Sample: &situations.Observation{Rows: []situations.Row{{Queue: "Q", InstancesKnown: true, Instances: []situations.Instance{
-		{QMgr: "QM2", QMID: "QM2_2027", Local: true}, {QMgr: "QM2", QMID: "QM2_2026"}, {QMgr: "QM3", QMID: "QM3_2026"},
+		{QMgr: "QM2", QMID: "QM2_2027", Local: true}, {QMgr: "QM2", QMID: "QM2_2026"}, {QMgr: "QM3", QMID: "QM3_2026"}, {QMgr: "QM3", QMID: "QM3_2027"},
 	}}}}}
 	addOtherInstances(&f, nil)
 	if !slices.Equal(f.Unreported, []string{"QM3"}) {
