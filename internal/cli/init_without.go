@@ -26,7 +26,8 @@ func (f *initFlags) checkLeaving(ctx context.Context, env *cmdutil.Env, host *si
 		}
 		waiting, silence := waitingOn(ctx, env, host.Dir, qmgr)
 		if len(waiting) > 0 {
-			return cmdutil.Refusedf("init: messages still wait on %s: %s; nothing was changed; run %s%s, or have them read there if %[1]s has left its cluster; --force removes it with its messages",
+			return cmdutil.Refusedf("init: messages still wait on %s: %s; nothing was changed; run %s%s, "+
+				"or have them read there if %[1]s has left its cluster; --force removes it and leaves them there",
 				qmgr, wording.List(waiting, maxNamed), cmdline.For(qmgr, "drain"), cmdline.OnHostOf(qmgr))
 		}
 		if silence != "" {
