@@ -58,7 +58,7 @@ func waitingOn(ctx context.Context, env *cmdutil.Env, dir, qmgr string) (waiting
 // readWaiting describes the messages on a daemon's cluster queues, and those that wait for its stalled channels.
 func readWaiting(ctx context.Context, d *estate.Daemon) (waiting []string, err error) {
 	var status httpapi.PeerStatus
-	err = d.Get(ctx, "/api/v1/peer?queue="+httpapi.AllQueues, &status)
+	err = d.Get(ctx, "/api/v1/peer?now=true&queue="+httpapi.AllQueues, &status)
 	for i := range status.Queues {
 		if q := &status.Queues[i]; q.CurDepth > 0 {
 			waiting = append(waiting, wording.Number(q.CurDepth)+" on "+q.Queue)
