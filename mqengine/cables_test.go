@@ -23,6 +23,7 @@ type cable struct {
 
 	isSilent  atomic.Bool  // nothing passes, and no end gets a reset
 	rate      atomic.Int64 // bytes a second; 0 for any number
+	delay     atomic.Int64 // of each direction
 	dials     atomic.Int64
 	forgotten atomic.Int64 // the links of so many first dials are silent for ever
 }
@@ -63,9 +64,11 @@ func (n *cables) Dial(ctx context.Context, addr string) (transport.Link, error) 
 
 func (c *cable) carry(from, to net.Conn, number int64) {
 	defer from.Close()
-	defer to.Close()
-	buf := make([]byte, 4096)
+	underWay := make(chan packet, 64)
+	defer close(underWay)
+	go c.deliver(underWay, from, to)
 	for {
+		buf := make([]byte, 4096)
 		n, err := from.Read(buf)
 		if !c.awaitPassage(number) || err != nil {
 			return
@@ -73,8 +76,23 @@ func (c *cable) carry(from, to net.Conn, number int64) {
 		if rate := c.rate.Load(); rate > 0 && !c.pause(time.Duration(n)*time.Second/time.Duration(rate)) {
 			return
 		}
-		if _, err := to.Write(buf[:n]); err != nil {
-			return
+		underWay <- packet{buf[:n], time.Now().Add(time.Duration(c.delay.Load()))}
+	}
+}
+
+type packet struct {
+	data []byte
+	due  time.Time
+}
+
+func (c *cable) deliver(underWay <-chan packet, from, to net.Conn) {
+	defer to.Close()
+	for p := range underWay {
+		if wait := time.Until(p.due); wait > 0 {
+			c.pause(wait)
+		}
+		if _, err := to.Write(p.data); err != nil {
+			from.Close()
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 type cabledSite struct {
 	t         *testing.T
 	conns     [4]Conn // by the number in the name
+	members   [4]*QueueManager
 	cables    [4]*cable
 	syncTimes [4]atomic.Int64
 	out       Handle
@@ -40,6 +41,10 @@ func (s slowStore) Apply(u *store.Unit) error {
 
 func playCabledSite(t *testing.T, attributes string, play func(*cabledSite)) {
 	t.Parallel()
+	runCabledSite(t, attributes, play)
+}
+
+func runCabledSite(t *testing.T, attributes string, play func(*cabledSite)) {
 	synctest.Test(t, func(t *testing.T) {
 		s, network := &cabledSite{t: t}, &cables{}
 		for n := 1; n <= 3; n++ {
@@ -48,6 +53,7 @@ func playCabledSite(t *testing.T, attributes string, play func(*cabledSite)) {
 			q, err := Start(t.Context(), Options{Name: name, Store: slowStore{disk.Reopen(), &s.syncTimes[n]}, Network: network, Listen: name + ":1414"})
 			s.check(err)
 			defer q.Stop(context.Background())
+			s.members[n] = q
 			s.cables[n] = network.to(name + ":1414")
 			s.conns[n], err = q.Connect(t.Context(), qmgr.Appl{Tag: "test"})
 			s.check(err)

@@ -77,12 +77,29 @@ func (b *balance) count(queue string, winner *workload.Candidate, candidates int
 	b.channels.Bump(winner)
 	b.channels.Fill(&after)
 	route := queueRoute{queue, winner.Cluster, winner.Channel}
-	turn, isKnown := b.turnOf(route)
-	if !isKnown && len(b.queues) >= maxQueueTurns {
-		clear(b.queues) // costs each queue at most one round of its instances
-	}
+	turn, _ := b.turnOf(route)
 	step := after.Factor - before.Factor
-	b.queues[route] = queueTurn{factor: turn.factor + step, seq: after.Seq, round: b.round}
+	b.setTurn(route, queueTurn{factor: turn.factor + step, seq: after.Seq, round: b.round})
+}
+
+// keepUp raises the factor of a late candidate to that of the winner. Otherwise it would get every message after its
+// return until it had caught up. A reset would upset the weights of all other queues, once for each late batch.
+func (b *balance) keepUp(queue string, late, winner *workload.Candidate) {
+	if b.queues == nil {
+		b.channels.Raise(late, winner.Factor)
+		return
+	}
+	route := queueRoute{queue, late.Cluster, late.Channel}
+	b.setTurn(route, queueTurn{factor: winner.Factor, seq: b.queues[route].seq, round: b.round})
+}
+
+func (b *balance) setTurn(route queueRoute, turn queueTurn) {
+	if len(b.queues) >= maxQueueTurns {
+		if _, isKnown := b.queues[route]; !isKnown {
+			clear(b.queues) // costs each queue at most one round of its instances
+		}
+	}
+	b.queues[route] = turn
 }
 
 // reset sets all factors to zero, and keeps the order of last use.

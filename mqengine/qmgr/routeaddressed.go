@@ -33,6 +33,7 @@ func (rs *resolver) routeAddressed(fx *Effects, rq routeRequest) routeResult {
 		return routeResult{Reason: mqi.MQRC_UNKNOWN_REMOTE_Q_MGR}
 	}
 	req := rs.workloadRequest(nil, rq.FromCluster)
+	rs.fillPace(fx.now, cands)
 	rs.balance.fill(rq.Name, &req, cands)
 	winner, reason := rq.choose(&req, cands)
 	if winner < 0 {
@@ -42,7 +43,7 @@ func (rs *resolver) routeAddressed(fx *Effects, rq routeRequest) routeResult {
 	if xmitQ == nil {
 		return routeResult{Reason: mqi.MQRC_UNKNOWN_XMIT_Q}
 	}
-	rs.count(&rq, &cands[winner], len(cands))
+	rs.count(&rq, &cands[winner], cands)
 	res := routeResult{
 		Status: routeTransmit, Channel: cands[winner].Channel, XmitQ: xmitQ, TargetQ: rq.Name, TargetQMgr: rq.QMgr,
 		Gateway: gateway, DefBind: bindOnOpen,

@@ -23,6 +23,7 @@ const (
 	StepNetPriority     StepName = "NETPRTY"
 	StepChannelPriority StepName = "channel CLWLPRTY"
 	StepQueuePriority   StepName = "queue CLWLPRTY"
+	StepConfirmations   StepName = "confirmations"
 	StepMRU             StepName = "CLWLMRUC"
 	StepLeastUsed       StepName = "CLWLWGHT"
 )
@@ -58,13 +59,14 @@ type Verdict struct {
 }
 
 // numbers are the step numbers in IBM's manual. Steps 1 and 2 gather the candidates; 7 and 8 apply to topics
-// and to the repositories' own commands.
+// and to the repositories' own commands. IBM MQ lacks step 16, which runs after 13.
 var numbers = [...]struct {
 	step   StepName
 	number int
 }{
 	{StepCandidates, 2}, {StepChannelRank, 3}, {StepQueueRank, 4}, {StepPut, 5}, {StepLocal, 6}, {StepSuspend, 9},
 	{StepChannelStatus, 10}, {StepNetPriority, 11}, {StepChannelPriority, 12}, {StepQueuePriority, 13}, {StepMRU, 14}, {StepLeastUsed, 15},
+	{StepConfirmations, 16},
 }
 
 // Number returns the step's number in the modern order.
@@ -145,6 +147,7 @@ var rules = map[StepName]string{
 	StepNetPriority:     "of several channels to one queue manager those with the highest NETPRTY stay",
 	StepChannelPriority: "only the highest CLWLPRTY of the channels stays",
 	StepQueuePriority:   "only the highest CLWLPRTY of the queues stays",
+	StepConfirmations:   "a member that confirms late gets one batch at a time, unless all are late",
 	StepMRU:             "only the CLWLMRUC most recently used channels stay",
 	StepLeastUsed:       "the least used by weight is chosen: lowest sequence factor, then lowest sequence number",
 }
@@ -167,6 +170,11 @@ func shown(step StepName, x *Candidate, value func(*Candidate) int64) string {
 			return "LOCAL"
 		}
 		return x.Status.String()
+	case StepConfirmations:
+		if x.Late {
+			return "LATE"
+		}
+		return "PROMPT"
 	case StepLeastUsed:
 		return strconv.Itoa(x.ChlWght)
 	default:
@@ -207,6 +215,12 @@ func why(step StepName, x *Candidate, v Verdict) string {
 		return "in the best group"
 	case step == StepChannelStatus:
 		return "a better channel state is there"
+	case step == StepConfirmations && !v.Kept:
+		return "late, and it owes a confirmation"
+	case step == StepConfirmations && x.Late:
+		return "late, but it owes nothing, or all are late"
+	case step == StepConfirmations:
+		return "not late"
 	case step == StepLeastUsed && v.Kept:
 		return "least used: " + usage(x)
 	case step == StepLeastUsed:
