@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"io"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -24,6 +25,7 @@ type cable struct {
 	isSilent  atomic.Bool  // nothing passes, and no end gets a reset
 	rate      atomic.Int64 // bytes a second; 0 for any number
 	delay     atomic.Int64 // of each direction
+	mtu       atomic.Int64 // a longer write never arrives, nor does anything after it; 0 for no limit
 	dials     atomic.Int64
 	forgotten atomic.Int64 // the links of so many first dials are silent for ever
 }
@@ -71,6 +73,10 @@ func (c *cable) carry(from, to net.Conn, number int64) {
 		buf := make([]byte, 4096)
 		n, err := from.Read(buf)
 		if !c.awaitPassage(number) || err != nil {
+			return
+		}
+		if mtu := c.mtu.Load(); mtu > 0 && int64(n) > mtu {
+			_, _ = io.Copy(io.Discard, from)
 			return
 		}
 		if rate := c.rate.Load(); rate > 0 && !c.pause(time.Duration(n)*time.Second/time.Duration(rate)) {

@@ -161,6 +161,8 @@ func (r *Route) describeExclusion(snap *snapshot, s *RouteStep, c *RouteInstance
 		text = append(text, judgement.Plain("the "), judgement.Link("channel from "+r.From, "cluster"), judgement.Plain(" is "+c.Value+"."))
 	case 14:
 		text = append(text, judgement.Plain("other channels were used more recently, CLWLMRUC."))
+	case 16:
+		text = append(text, judgement.Plain("it confirms late, so it gets one batch at a time."))
 	default:
 		name, _, _ := strings.Cut(s.Rule, ":")
 		text = append(text, judgement.Plain(name+" is "+c.Value+", and another has a higher one."))
@@ -206,6 +208,7 @@ func (c *RouteInstance) label() string {
 var stepNames = map[int]string{
 	2: "Cluster", 3: "Channel rank", 4: "Queue rank", 5: "Put", 6: "Local instance", 9: "Suspended", 10: "Channel state",
 	11: "Network priority", 12: "Channel priority", 13: "Queue priority", 14: "Most recently used", 15: "Weight",
+	16: "Confirmations",
 }
 
 // TableRow shows one step for all instances.

@@ -2,14 +2,17 @@ package daemon
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/backendtest"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
 func TestEngineRoom(t *testing.T) {
@@ -48,4 +51,63 @@ func TestEngineRoom(t *testing.T) {
 		}
 		backendtest.Eventually(t, want, func() bool { return warnings() == want })
 	}
+}
+
+// syncTimeConn answers DISPLAY QMSTATUS after a delay. Its SYNCTIME is absent if blank, as in release 0.9.0.
+type syncTimeConn struct {
+	backendtest.StubConn
+	syncTime string
+	delay    time.Duration
+	err      error
+}
+
+func (*syncTimeConn) QMgr() (name, qmid string) { return "QM1", "" }
+
+func (c *syncTimeConn) Command(ctx context.Context, cmd *mqsc.Command) (mqsc.Result, error) {
+	if !cmd.All {
+		return mqsc.Result{}, errors.New("an older member refuses an attribute that it lacks")
+	}
+	select {
+	case <-ctx.Done():
+		return mqsc.Result{}, ctx.Err()
+	case <-time.After(c.delay):
+	}
+	fields := []mqsc.Field{{Key: "QMNAME", Values: []string{"QM1"}}}
+	if c.syncTime != "" {
+		fields = append(fields, mqsc.Field{Key: "SYNCTIME", Values: []string{c.syncTime}})
+	}
+	return mqsc.Result{Responses: []mqsc.Response{{Fields: fields}}}, c.err
+}
+
+func TestEngineRoom_SlowDisk(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		conn, room := &syncTimeConn{}, &engineRoom{}
+		link := backendtest.ConnectOnce(t, func(context.Context) (backend.Conn, error) { return conn, nil })
+		for _, step := range []struct {
+			syncTime string
+			delay    time.Duration
+			err      error
+			want     string
+		}{
+			{syncTime: ""},
+			{syncTime: "199"},
+			{syncTime: "200", want: "disk-slow"},
+			{delay: time.Hour, want: "disk-slow"},
+			{err: errors.New("the queue manager has ended")},
+			{delay: time.Hour},
+			{syncTime: "7000", delay: 14 * time.Second, want: "disk-slow"},
+			{syncTime: "3"},
+		} {
+			conn.syncTime = step.syncTime
+			conn.delay = step.delay
+			conn.err = step.err
+			got := ""
+			room.warn(t.Context(), link, time.Now(), func(code, _, _ string, _ ...any) { got += code })
+			if got != step.want {
+				t.Errorf("%+v gives the warning %q", step, got)
+			}
+			time.Sleep(channelQueryInterval)
+		}
+	})
 }

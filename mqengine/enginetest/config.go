@@ -53,6 +53,7 @@ type disks struct {
 	turnDelay        time.Duration // how long a turn keeps collecting steps
 	fullEvery        time.Duration // the disk reserve is reached for a while
 	slowDiskEvery    time.Duration // a disk takes slowFactor times as long for a while
+	sickDiskEvery    time.Duration // a disk stalls, or needs seconds for each write
 }
 
 // links configures network latency and network faults.
@@ -104,6 +105,7 @@ func drawConfig(r *rand.Rand) config {
 		disks: disks{
 			diskMin: pick(r, 0, 50*time.Microsecond, ms), diskMax: pick(r, 200*time.Microsecond, 5*ms, 50*ms),
 			turnDelay: pick(r, 0, 100*time.Microsecond, 2*ms), fullEvery: pick(r, 0, 0, 10*s), slowDiskEvery: pick(r, 0, 0, 5*s),
+			sickDiskEvery: pick(r, 0, 0, 15*s),
 		},
 		links: links{
 			wireMin: pick(r, 20*time.Microsecond, ms), wireMax: pick(r, ms, 20*ms, 300*ms),

@@ -17,22 +17,27 @@ func (n *node) display(text string) []map[string]string {
 	if cmd == nil {
 		return nil
 	}
+	res, _ := n.peek(qmgr.CommandReq{Command: cmd}).(mqsc.Result)
+	return rowsOf(res)
+}
+
+// peek makes one call in zero simulated time, and returns its result or nil.
+func (n *node) peek(request qmgr.Request) (result any) {
 	before := len(n.fx.Replies)
 	n.m.Step(n.now(), qmgr.Connect{Conn: peekConn, Appl: qmgr.Appl{Tag: "peek"}}, &n.fx)
-	n.m.Step(n.now(), qmgr.Call{Conn: peekConn, Tag: 1, Request: qmgr.CommandReq{Command: cmd}}, &n.fx)
+	n.m.Step(n.now(), qmgr.Call{Conn: peekConn, Tag: 1, Request: request}, &n.fx)
 	n.m.Step(n.now(), qmgr.Disconnect{Conn: peekConn}, &n.fx)
-	var res mqsc.Result
 	kept := n.fx.Replies[:before]
 	for _, r := range n.fx.Replies[before:] {
 		if r.Conn == peekConn {
-			res, _ = r.Result.(mqsc.Result)
+			result = r.Result
 		} else {
 			kept = append(kept, r)
 		}
 	}
 	n.fx.Replies = kept
 	n.stampReplies()
-	return rowsOf(res)
+	return result
 }
 
 // rowsOf converts a DISPLAY result to one keyword-to-value map per object.

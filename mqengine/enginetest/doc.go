@@ -8,7 +8,7 @@
 //   - crashes between any two effects, which lose unsynced data
 //   - links that are cut, are slow, stall in one or both directions, or break and lose frames in flight
 //   - a partition of the cluster, and a host that falls silent
-//   - slow disks and full disks
+//   - disks that are slow, stalled or full
 //   - clocks that differ and jump forward
 //
 // Meanwhile operators alter definitions, define and delete instances, stop channels, run SUSPEND, REFRESH

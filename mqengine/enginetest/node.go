@@ -27,6 +27,7 @@ type node struct {
 	admin  *app
 
 	slowDisk bool
+	sickness sickness
 
 	m    *qmgr.Machine
 	up   bool
@@ -301,7 +302,7 @@ func (n *node) diskTime() time.Duration {
 	if n.slowDisk {
 		d *= slowFactor
 	}
-	return d
+	return d + n.sickness.delay(n.s.now)
 }
 
 // durable syncs the oldest turn and releases it.

@@ -47,6 +47,7 @@ func (s *sim) disturb() {
 	s.every(s.cfg.loseEvery, s.breakRandomLink)
 	s.every(s.cfg.slowEvery, s.slowRandomRoute)
 	s.every(s.cfg.slowDiskEvery, s.slowDisk)
+	s.every(s.cfg.sickDiskEvery, s.sickenRandomDisk)
 	s.every(s.cfg.fullEvery, s.fillRandomDisk)
 	s.every(s.cfg.jumpEvery, s.jumpRandomClock)
 	s.every(s.cfg.alterEvery, s.alterRandomAttribute)

@@ -30,6 +30,7 @@ type Counts struct {
 	Suspensions, Refreshes, Resets, Leaves, Definitions            int
 	OneWayCuts, Splits, Losses, SlowLinks, SlowDisks               int
 	SilentHosts, SilentChannels                                    int
+	StalledDisks, CrawlingDisks, LateAvoided                       int
 	DiskFull, ClockJumps, Months                                   int
 	Units, UnitsUnknown, Groups, Expired, Bound, Addressed         int
 	Tombstones, TombstonesUsed, Choices, ChoicesInhibited          int

@@ -78,3 +78,23 @@ func TestBalance_NewQueues_BeginAtAllMembersInBoundedMemory(t *testing.T) {
 		t.Errorf("the first messages divide into %v, and %d queues are remembered", first, len(b.queues))
 	}
 }
+
+func TestBalance_LateMember_DoesNotCatchUp(t *testing.T) {
+	t.Parallel()
+	for _, byQueue := range []bool{false, true} {
+		rs, got := resolver{balance: newBalance(byQueue)}, ""
+		for n := range 16 {
+			cands := []workload.Candidate{
+				{QMgr: "A", Channel: "TO.A", Put: true, ChlWght: 50, Late: n < 10, Owes: true},
+				{QMgr: "B", Channel: "TO.B", Put: true, ChlWght: 50},
+			}
+			rs.balance.fill("Q", &workload.Request{}, cands)
+			winner, _ := workload.Choose(&workload.Request{}, cands, nil)
+			rs.count(&routeRequest{Name: "Q"}, &cands[winner], cands)
+			got += cands[winner].QMgr
+		}
+		if want := "BBBBBBBBBB" + "ABABAB"; got != want {
+			t.Errorf("by queue %v: the messages go to %s, want %s", byQueue, got, want)
+		}
+	}
+}

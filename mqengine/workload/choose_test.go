@@ -22,6 +22,8 @@ func at(qm string, change ...func(*Candidate)) Candidate {
 func local(c *Candidate)               { c.Local = true }
 func disabled(c *Candidate)            { c.Put = false }
 func suspended(c *Candidate)           { c.Suspended = true }
+func late(c *Candidate)                { c.Late = true }
+func owes(c *Candidate)                { c.Owes = true }
 func alias(c *Candidate)               { c.Alias = true }
 func rank(n int) func(*Candidate)      { return func(c *Candidate) { c.QRank = n } }
 func chlRank(n int) func(*Candidate)   { return func(c *Candidate) { c.ChlRank = n } }
@@ -54,6 +56,11 @@ func TestSteps(t *testing.T) {
 		{"any, lower priority", Request{UseAny: true}, []Candidate{at("A", prty(1)), at("B", local)}, "TO.A"},
 		{"from a cluster channel stays here whatever CLWLUSEQ", Request{UseAny: true, FromCluster: true}, []Candidate{at("A"), at("B", local)}, "TO.B"},
 		{"from a cluster channel, put-disabled here", Request{FromCluster: true}, []Candidate{at("A"), at("B", local, disabled)}, "TO.A"},
+		{"late", Request{}, []Candidate{at("A", late, owes), at("B", owes)}, "TO.B"},
+		{"late, but owes nothing", Request{}, []Candidate{at("A", late), at("B")}, "TO.A"},
+		{"all are late", Request{}, []Candidate{at("A", late, owes), at("B", late)}, "TO.A"},
+		{"priority before lateness", Request{}, []Candidate{at("A"), at("B", late, owes, prty(1))}, "TO.B"},
+		{"lateness before CLWLMRUC", Request{MRUC: 1}, []Candidate{at("A", late, owes, seq(9)), at("B")}, "TO.B"},
 		{"suspend", Request{}, []Candidate{at("A", suspended, prty(9)), at("B")}, "TO.B"},
 		{"suspend before channel status", Request{}, []Candidate{at("A", suspended), at("B", status(mqi.MQCHS_RETRYING))}, "TO.B"},
 		{"a suspension does not steer local puts", Request{}, []Candidate{at("A", local, suspended), at("B", prty(9))}, "TO.A"},

@@ -1,0 +1,98 @@
+package gameday
+
+import (
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/mqengine/store"
+)
+
+const (
+	slowSync  = 3 * time.Second
+	stallTime = 3 * time.Second // too short to count as silence
+)
+
+var (
+	embeddedPair = site{every: time.Second / 2, channels: "KAINT(2)", embedded: true}
+	// quietPair has so few requests that a reader on a slow disk can take all.
+	quietPair = site{every: 5 * time.Second, load: 0.01, channels: "KAINT(2)", embedded: true}
+	// busyPair has readers of which neither can take all requests.
+	busyPair = site{every: time.Second / 20, load: 0.7, lead: 20 * time.Second, channels: "KAINT(2)", embedded: true}
+
+	slowDiskOutage = &outage{id: "97a", name: "each sync of an embedded member takes 3 s", noneLate: true, cost: large, site: embeddedPair, script: diskIsSlow}
+	slowBesideDead = &outage{id: "97b", name: "the same while the other reader is dead", cost: large, site: quietPair, script: diskIsSlowBesideDeadReader}
+	oneStallOutage = &outage{
+		id: "98", name: "its disk stalls once for 3 s; readers at 70 %", noneLate: true, within: stallTime + time.Second, cost: large,
+		site: busyPair, script: diskStalls,
+	}
+	diskOutages = playedBy([]*contender{asProtect}, []*outage{slowDiskOutage, slowBesideDead, oneStallOutage})
+)
+
+// disk delays the syncs of a queue manager.
+type disk struct {
+	syncTime     atomic.Int64
+	stalledUntil atomic.Int64 // in Unix nanoseconds
+}
+
+type storeOnDisk struct {
+	*store.Memory
+	disk *disk
+}
+
+func (s storeOnDisk) Apply(u *store.Unit) error {
+	if u.Sync {
+		time.Sleep(max(time.Duration(s.disk.syncTime.Load()), time.Until(time.Unix(0, s.disk.stalledUntil.Load()))))
+	}
+	return s.Memory.Apply(u)
+}
+
+func diskIsSlow(p *play) {
+	in := p.instances[0]
+	p.ledger.readerFailed(in.readers[0], true) // it waits for the disk
+	p.hasSlowDisk.Store(true)
+	defer p.hasSlowDisk.Store(false)
+	in.disk.syncTime.Store(int64(slowSync))
+	p.wait(outageTime)
+	in.disk.syncTime.Store(0)
+	p.wait(sampleInterval)
+}
+
+func diskIsSlowBesideDeadReader(p *play) {
+	p.setReaders(dead, p.instances[1])
+	diskIsSlow(p)
+	p.setReaders(steady, p.instances[1])
+}
+
+func diskStalls(p *play) {
+	p.instances[0].disk.stalledUntil.Store(time.Now().Add(stallTime).UnixNano())
+	p.wait(30 * time.Second)
+}
+
+// The targets compare with a play without a watchdog, whose gateway avoids a late member too.
+func TestDisks_AgainstNoAvoidance(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	playBoth := func(o *outage, c *contender) (with, without result) {
+		plain := *o
+		plain.site.channels = "KAINT(AUTO)"
+		with = playAlone(t, o, c, phases[0], publishedSeed)
+		without = playAlone(t, &plain, c, phases[0], publishedSeed)
+		t.Logf("%s, %s: %d late, up to %.1f s; without avoidance %d, up to %.1f s", o.id, c.id, with.Late, with.LongestWait, without.Late, without.LongestWait)
+		return with, without
+	}
+	for _, c := range []*contender{noWatchdog, asProtect} {
+		with, without := playBoth(oneStallOutage, c)
+		if with.LongestWait > without.LongestWait+0.2 || with.MeanWait > without.MeanWait+0.05 {
+			t.Errorf("one stall, %s: requests wait %.2f s and up to %.1f s; without avoidance %.2f s and up to %.1f s",
+				c.name, with.MeanWait, with.LongestWait, without.MeanWait, without.LongestWait)
+		}
+	}
+	if with, without := playBoth(slowBesideDead, asProtect); with.Late > without.Late {
+		t.Errorf("a slow disk beside a dead reader makes %d requests late, and %d without avoidance", with.Late, without.Late)
+	}
+	if with, without := playBoth(slowDiskOutage, noWatchdog); with.Late*4 >= without.Late {
+		t.Errorf("a slow disk makes %d requests late, and %d without avoidance", with.Late, without.Late)
+	}
+}

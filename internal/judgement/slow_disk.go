@@ -1,0 +1,28 @@
+package judgement
+
+import (
+	"slices"
+
+	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
+)
+
+// isDiskSlow reports whether the embedded queue manager has said that its syncs are slow.
+func (j *Judgement) isDiskSlow() bool {
+	return slices.ContainsFunc(j.Warnings, func(w httpapi.Warning) bool { return w.Code == health.DiskSlow })
+}
+
+// diskDelaysReader reports whether a slow disk explains the state of a reader. Each commit waits for a sync.
+func (j *Judgement) diskDelaysReader(reader incident.Reader) bool {
+	return (reader == incident.ReaderSlow || reader == incident.ReaderStalled) && j.isDiskSlow()
+}
+
+// diskDelaysSamples reports whether a slow disk explains a problem. Each answer waits for the syncs before it.
+func (j *Judgement) diskDelaysSamples(code string) bool {
+	return slices.Contains([]string{health.NoAnswer, health.SampleOverdue, health.SlowSamples, health.TooSlow}, code) && j.isDiskSlow()
+}
+
+func (j *Judgement) slowDiskStep() Text {
+	return Text{Plain("Check the disk of " + j.QMgr + " first. It is slow, and readers and samples wait for it.")}
+}
