@@ -255,6 +255,27 @@ func TestLateMember_BeatsALowerPriority(t *testing.T) {
 	})
 }
 
+// A confirmation may need two syncs, which is longer than silence needs.
+func TestSlowDisk_BeatsALowerPriority_UntilItFallsSilent(t *testing.T) {
+	playCabledSite(t, "KAINT(2)", func(s *cabledSite) {
+		run(s.t, s.conns[2], "ALTER QLOCAL(ORDERS) CLWLPRTY(5)")
+		time.Sleep(5 * time.Second)
+		s.setSyncTime(5*time.Second, 2)
+		s.send(15 * time.Second)
+		before := s.depth(3)
+		s.send(30 * time.Second)
+		if got := s.depth(3) - before; got > 0 {
+			s.t.Errorf("the instance with the lower priority has got %d messages", got)
+		}
+		s.cables[2].isSilent.Store(true)
+		s.setSyncTime(0, 2)
+		s.send(13 * time.Second)
+		if !s.isAvoided() {
+			s.t.Error("its silence is not noticed")
+		}
+	})
+}
+
 func TestLateMember_IsAvoidedBesideTheLocalInstance(t *testing.T) {
 	playCabledSite(t, "KAINT(2)", func(s *cabledSite) {
 		run(s.t, s.conns[1], "DEFINE QLOCAL(ORDERS) CLUSTER(C1) DEFBIND(NOTFIXED) DEFPSIST(YES) CLWLUSEQ(ANY)")

@@ -34,7 +34,9 @@ func (s *sim) sickenRandomDisk() {
 		n.sickness.eachWrite = s.between(300*time.Millisecond, 3*time.Second)
 	}
 	s.printf("the disk of %s is sick: %+v", n.name, n.sickness)
-	s.after(s.between(0, lasts), s.checkAvoidance)
+	for passed := time.Second; passed < lasts; passed += time.Second {
+		s.after(passed, s.checkAvoidance)
+	}
 }
 
 // checkAvoidance checks that a member is avoided for its late confirmations only with KAINT, and only beside a prompt

@@ -17,12 +17,12 @@ const (
 var (
 	embeddedPair = site{every: time.Second / 2, channels: "KAINT(2)", embedded: true}
 	// quietPair has so few requests that a reader on a slow disk can take all.
-	quietPair = site{every: 5 * time.Second, load: 0.01, channels: "KAINT(2)", embedded: true}
+	quietPair = site{every: 8 * time.Second, load: 0.01, channels: "KAINT(2)", embedded: true}
 	// busyPair has readers of which neither can take all requests.
 	busyPair = site{every: time.Second / 20, load: 0.7, lead: 20 * time.Second, channels: "KAINT(2)", embedded: true}
 
 	slowDiskOutage = &outage{id: "97a", name: "each sync of an embedded member takes 3 s", noneLate: true, cost: large, site: embeddedPair, script: diskIsSlow}
-	slowBesideDead = &outage{id: "97b", name: "the same while the other reader is dead", cost: large, site: quietPair, script: diskIsSlowBesideDeadReader}
+	slowBesideDead = &outage{id: "97b", name: "the same while the other reader is dead", noneLate: true, cost: large, site: quietPair, script: diskIsSlowBesideDeadReader}
 	oneStallOutage = &outage{
 		id: "98", name: "its disk stalls once for 3 s; readers at 70 %", noneLate: true, within: stallTime + time.Second, cost: large,
 		site: busyPair, script: diskStalls,
