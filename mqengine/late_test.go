@@ -165,7 +165,7 @@ func TestAvoidance_IsNoWorseThanNone(t *testing.T) {
 		"one short stall":               {traffic: traffic{disturb: stallAfter(0, 1500*ms)}, keepsShare: true},
 		"one long stall":                {traffic: traffic{disturb: stallAfter(0, 3000*ms)}},
 		"a distant link":                {traffic: traffic{disturb: stallAfter(800*ms, 0)}, keepsShare: true},
-		"a distant link that stalls":    {traffic: traffic{disturb: stallAfter(500*ms, 1500*ms)}},
+		"a distant link that stalls":    {traffic: traffic{disturb: stallAfter(400*ms, 1200*ms)}, keepsShare: true},
 		"equally slow disks":            {traffic: traffic{disturb: syncsTake(1500*ms, 2, 3)}, keepsShare: true},
 		"equal disks that are less so":  {traffic: traffic{disturb: syncsTake(550*ms, 2, 3)}, keepsShare: true},
 		"a slow sender":                 {traffic: traffic{disturb: syncsTake(1500*ms, 1)}, keepsShare: true, slack: 4500 * ms},
