@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
@@ -300,6 +301,7 @@ func TestLateMember_StaysLateOnANewLink(t *testing.T) {
 			}
 		}
 		send(5)
+		synctest.Wait() // the depths must not change while they are read
 		trapped, dials := s.sent-s.depth(2)-s.depth(3), s.cables[2].dials.Load()
 		send(20)
 		s.wantMissing(trapped)

@@ -1,6 +1,7 @@
 package gameday
 
 import (
+	"context"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -42,8 +43,9 @@ type storeOnDisk struct {
 }
 
 func (s storeOnDisk) Apply(u *store.Unit) error {
-	if u.Sync {
-		time.Sleep(max(time.Duration(s.disk.syncTime.Load()), time.Until(time.Unix(0, s.disk.stalledUntil.Load()))))
+	delay := max(time.Duration(s.disk.syncTime.Load()), time.Until(time.Unix(0, s.disk.stalledUntil.Load())))
+	if u.Sync && delay > 0 {
+		pause(context.Background(), delay)
 	}
 	return s.Memory.Apply(u)
 }
