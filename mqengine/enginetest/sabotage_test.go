@@ -16,9 +16,9 @@ func TestSimulation_BrokenShell_IsFound(t *testing.T) {
 		first  uint64   // a seed that has detected the bug before; the search starts there
 		want   []string // a failure must contain one of these
 	}{
-		"answers before the disk":   {sabotage{answersEarly: true}, 6, []string{"is lost"}},
+		"answers before the disk":   {sabotage{answersEarly: true}, 25, []string{"is lost"}},
 		"loses a synced message":    {sabotage{losesHeader: true}, 3, []string{"is lost"}},
-		"writes commit record late": {sabotage{delaysCommitRecord: true}, 31, []string{"which was read before", "in its unit of work", "was read 2 times"}},
+		"writes commit record late": {sabotage{delaysCommitRecord: true}, 72, []string{"which was read before", "in its unit of work", "was read 2 times"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
