@@ -13,7 +13,7 @@ func newClusterCommand(env *cmdutil.Env) *cobra.Command {
 		Long: "cluster lint checks the definitions of a cluster, on IBM MQ or embedded. The other commands run a\n" +
 			"cluster of embedded queue managers from one cluster file.",
 		Example: "  situationd cluster lint --config /etc/situationd/situationd.yaml\n" +
-			"  situationd cluster start --file c1.yaml",
+			"  situationd cluster start --file cluster.yaml",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return cmdutil.Usagef("cluster: name what to do; see %s --help", cmd.CommandPath())

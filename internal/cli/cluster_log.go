@@ -36,8 +36,8 @@ func newClusterLogCommand(env *cmdutil.Env) *cobra.Command {
 		Long: "cluster log lists the numbered changes of a cluster's queues and members, and the members that have\n" +
 			"received them. It reads the first full repository in the file that answers. Each repository has its\n" +
 			"own numbers, so use --since together with --qmgr.",
-		Example: "  situationd cluster log --file c1.yaml\n" +
-			"  situationd cluster log --file c1.yaml --qmgr QM1 --since 40",
+		Example: "  situationd cluster log --file cluster.yaml\n" +
+			"  situationd cluster log --file cluster.yaml --qmgr QM1 --since 40",
 		Args: cmdutil.Exactly(0),
 	}
 	data := cmdutil.DataFlag(cmd)

@@ -42,6 +42,17 @@ func (f *File) Expiring(now time.Time) (warnings []string) {
 	return warnings
 }
 
+// Certificate returns the port's own certificate, or nil if it has none.
+func (f *File) Certificate() *x509.Certificate {
+	if !f.UsesTLS() {
+		return nil
+	}
+	if s := f.inForce(); s != nil && len(s.chain) > 0 {
+		return s.chain[0]
+	}
+	return nil
+}
+
 // parseCertificates returns the certificates in PEM text. It skips keys, and blocks that it cannot parse.
 func parseCertificates(text string) (certs []*x509.Certificate) {
 	for block, rest := pem.Decode([]byte(text)); block != nil; block, rest = pem.Decode(rest) {

@@ -2,15 +2,14 @@ package doctor
 
 import (
 	"context"
-	"time"
+	"os"
 
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/tools/clusterfile"
 )
 
-// memberFiles checks the cluster file from which the queue manager runs, and the logins and certificates that it names.
+// memberFiles checks the cluster file from which the queue manager runs, the logins and certificates that it names, and its unit.
 func (x *examination) memberFiles() {
-	x.member = clusterfile.Watch(x.cfg, x.data, time.Now())
 	if x.member.Err != nil {
 		x.report.Add(Missing, "cluster_file", "", "%v", x.member.Err)
 	}
@@ -22,8 +21,8 @@ func (x *examination) memberFiles() {
 			x.report.Add(Warning, "web_config", "", "%s", p.Brief())
 		}
 	}
-	for _, text := range x.member.AMQP.Expiring(time.Now()) {
-		x.report.Add(Warning, "certificate", "", "%s", text)
+	if r := x.member.BootRisk(os.DirFS("/")); r != nil {
+		x.report.Add(Warning, "unit", r.Fix, "%s", r.Text)
 	}
 }
 

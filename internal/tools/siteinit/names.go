@@ -105,7 +105,7 @@ func namesOf(cert *x509.Certificate) []string {
 	for _, ip := range cert.IPAddresses {
 		names = append(names, ip.String())
 	}
-	return names
+	return sortedSet(names)
 }
 
 // aliases returns the names that the text of /etc/hosts gives a host.
