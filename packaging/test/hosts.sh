@@ -1,17 +1,24 @@
 #!/bin/bash
 # Plays "Three hosts" of the installed docs/without-ibm-mq.md with the deb in dist/. Each host has its own network,
-# name and root folder. The hosts then live through a working day, and every message is counted. As root:
+# name and root folder. The hosts then live through a working day, or through the jobs of a year, and every message is
+# counted. As root:
 #
-#   make packages ARCHS=amd64 && packaging/test/hosts.sh
+#   make packages ARCHS=amd64
+#   packaging/test/hosts.sh                  all
+#   packaging/test/hosts.sh year restore     only these jobs of hosts/year.sh
 #
-# The test needs iproute2, openssl, and the packages that the section names.
+# The test needs iproute2, openssl, curl, and the packages that the section names.
 set -Eeuo pipefail
 cd "$(dirname "$0")/../.."
 
 # The test has its own network, mounts and processes, which end with it.
 if [ "${1:-}" != --inside ]; then
 	. packaging/test/lib.sh
-	unshare --net --pid --mount-proc --kill-child packaging/test/hosts.sh --inside "$scratch" "$(newest 'situationd_*_amd64.deb')" </dev/null
+	plays=(day year 'year gone')
+	[ $# = 0 ] || plays=("$*")
+	for play in "${plays[@]}"; do
+		unshare --net --pid --mount-proc --kill-child packaging/test/hosts.sh --inside "$scratch" "$(newest 'situationd_*_amd64.deb')" $play </dev/null
+	done
 	step ok
 	exit
 fi
@@ -25,10 +32,10 @@ add_host() {
 	mount -t overlay overlay -o "lowerdir=/,upperdir=$scratch/$host/changes,workdir=$scratch/$host/work" "$root"
 	mount --rbind /dev "$root/dev"
 	mount --rbind /proc "$root/proc"
-	mkdir -p "$root"/{run/systemd/system,run/units,hosts}
+	mkdir -p "$root"/{run/systemd/system,run/units,hosts,backup}
 	rm -rf "$root"/{etc,var/lib}/situationd "$root/etc/hosts"
 	printf '127.0.0.1 localhost\n10.0.0.1 mq1\n10.0.0.2 mq2\n10.0.0.3 mq3\n' >"$root/etc/hosts"
-	install packaging/test/hosts/{ssh,systemctl,day.sh} "$root/usr/local/bin"
+	install packaging/test/hosts/* "$root/usr/local/bin"
 	cp "$deb" "$root/new.deb"
 	ip link add "$host" type veth peer name "cable-$host"
 	ip link set "$host" master switch up
@@ -54,4 +61,4 @@ mkdir "$scratch/pids"
 ip link add name switch type bridge
 ip link set switch up
 for n in 1 2 3; do add_host $n; done
-on mq1 day.sh
+on mq1 "$4.sh" "${@:5}"

@@ -22,6 +22,32 @@ embedded_site() {
 	eventually '^got: first order' read_by '*'
 	page 'Add a queue'
 	echo 'before the reboot' | amqp-client put amqp://localhost:5673 CARTS
+	restore_on_a_new_disk
+}
+
+# block PAGE HEADING: runs the first indented block under that heading of the installed page.
+block() {
+	sed -n "/^## $2\$/,/^## /p" "/usr/share/doc/situationd/$1" | awk '/^    / { print; seen = 1; next } seen { exit }' >/tmp/commands
+	[ -s /tmp/commands ]
+	. /tmp/commands
+}
+
+# each_unit VERB: systemctl succeeds for every unit. For several units at once, one success would be enough.
+each_unit() { for unit in situationd{,-cluster}@QM{1,2,3}; do systemctl "$1" --quiet "$unit"; done; }
+
+restore_on_a_new_disk() {
+	step "a restore on a new disk enables the units, and the next backup starts them again"
+	each_unit is-enabled
+	mkdir -p /backup
+	block site.md 'Backup and restore'
+	dpkg -P situationd >/dev/null
+	rm -rf /etc/situationd /var/lib/situationd
+	dpkg -i /test/new.deb >/dev/null
+	refused systemctl is-enabled --quiet situationd-cluster@QM{1,2,3}
+	block hosts.md 'Restore a host'
+	for qmgr in QM1 QM2; do echo 'REFRESH CLUSTER(C1)' | situationd mqsc $qmgr; done
+	block site.md 'Backup and restore'
+	each_unit is-active
 }
 
 embedded_site_returns() {
@@ -42,7 +68,6 @@ embedded_site_returns() {
 	eventually '^got: again' read_by 5674
 
 	step "the manual's backup stops the members, and its restore brings back their messages"
-	mkdir -p /backup
 	tar() { refused systemctl is-active --quiet situationd{,-cluster}@QM{1,2,3}; command tar "$@"; }
 	sed -n '/^## Backup and restore$/,/^## /s/^    //p' /usr/share/doc/situationd/site.md >/tmp/commands
 	. /tmp/commands

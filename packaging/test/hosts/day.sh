@@ -1,83 +1,9 @@
 #!/bin/bash
 # Runs on mq1 of hosts.sh, as its administrator and its applications.
-set -Eeuo pipefail
-trap 'echo "FAILED: line $LINENO: $BASH_COMMAND"' ERR
-trap '[ $? = 0 ] || { cat /tmp/out; for host in mq1 mq2 mq3; do ssh $host "tail -n 8 /run/units/*.log"; done; }' EXIT
+. /usr/local/bin/site.sh
 
-step() { printf '\n== %s\n' "$*"; }
-mqsc() { echo "$2" | ssh "mq$1" situationd mqsc "QM$1"; }
-
-# prints PATTERN COMMAND... checks the output, whatever the exit code is.
-prints() {
-	"${@:2}" >/tmp/out 2>&1 || true
-	grep -E -- "$1" /tmp/out
-}
-
-eventually() {
-	local end=$((SECONDS + 120))
-	until "$@"; do
-		[ $SECONDS -lt $end ] || { echo "never true: $*"; return 1; }
-		sleep 0.5
-	done
-}
-
-# block NUMBER prints that block of the section's commands.
-block() {
-	sed -n '/^## Three hosts$/,/^## /p' /usr/share/doc/situationd/without-ibm-mq.md |
-		awk -v wanted="$1" '/^```$/ { inside = 0 } inside && n == wanted; /^```sh$/ { inside = 1; n++ }'
-}
-
-has_reader() { eventually prints 'IPPROCS\(1\)' mqsc "$1" 'DISPLAY QSTATUS(ORDERS) IPPROCS'; }
-
-start_reader() {
-	$client get "amqps://mq$1:5671" ORDERS >>"/tmp/got-$1" 2>&1 &
-	reader[$1]=$!
-	has_reader "$1"
-}
-stop_reader() { kill "${reader[$1]}"; wait "${reader[$1]}"; }
-
-# start_traffic NAME sends ten numbered messages a second.
-start_traffic() {
-	rm -f /tmp/enough
-	for ((n = 1; n < 6000; n++)); do
-		[ ! -e /tmp/enough ] || break
-		echo "$1-$n"
-		sleep 0.1
-	done | $client put amqps://mq1:5671 ORDERS >>/tmp/sent &
-	producer=$!
-}
-
-# is_served NUMBER: that member's reader gets ten more messages.
-is_served() {
-	local before
-	before=$(wc -l <"/tmp/got-$1")
-	has_more() { [ "$(wc -l <"/tmp/got-$1")" -ge $((before + 10)) ]; }
-	eventually has_more "$1"
-}
-
-each_is_read_once() { diff <(sed 's/^sent: //' /tmp/sent | sort) <(sed -n 's/^got: //p' /tmp/got-? | sort) >/tmp/out; }
-
-end_traffic() {
-	touch /tmp/enough
-	wait $producer
-	eventually each_is_read_once
-	echo "$(wc -l <"/tmp/sent") messages so far, each read once"
-}
-
-is_calm() { eventually prints '^Nothing needs you. 3 queue managers, 1 queue protected' situationd status --site; }
 members() { for n in 1 2 3; do ssh mq$n cat /run/units/situationd-cluster@QM$n.pid; done; }
 
-step "the section's commands"
-. <(block 1)
-. <(block 2) > >(tee /tmp/typed)
-eventually prints '^got: first order' cat /tmp/typed
-for n in 2 3; do has_reader $n; done
-. <(block 3) | tee /tmp/protected
-grep -q '^ORDERS is protected' /tmp/protected
-kill $(jobs -p)
-wait $(jobs -p)
-for n in 2 3; do start_reader $n; done
-is_calm
 for n in 1 2 3; do
 	[ "$(stat -c %U "/proc/$(members | sed -n ${n}p)")" = situationd ]
 	prints '^ok\W+tls' ssh mq$n situationd doctor
@@ -126,7 +52,7 @@ start_traffic renewal
 fingerprint() { openssl s_client -connect "mq2:$1" -alpn "$2" </dev/null 2>/dev/null | openssl x509 -noout -fingerprint || true; }
 old=$(fingerprint 1414 situationd-member)
 situationd init --yes --renew >/dev/null
-. <(block 1 | sed -n '/^for /,$p') >/dev/null
+pass_on
 new=$(ssh mq2 openssl x509 -noout -fingerprint -in /etc/situationd/member.pem)
 [ "$new" != "$old" ]
 [ "$(fingerprint 1414 situationd-member)" = "$new" ]
@@ -138,7 +64,7 @@ members | diff /tmp/members -
 step "a fourth member joins without a restart, and its removal ends its connections"
 echo '  - {name: QM4, listen: "mq3:1415"}' >>cluster.yaml
 situationd init --yes >/dev/null
-. <(block 1 | sed -n '/^for /,$p') >/dev/null
+pass_on
 eventually prints 'CHANNEL\(TO.QM4\)' mqsc 1 'DISPLAY CLUSQMGR(QM4)'
 members | diff /tmp/members -
 sed -i /QM4/d cluster.yaml
