@@ -25,9 +25,9 @@ embedded_site() {
 	restore_on_a_new_disk
 }
 
-# block PAGE HEADING: runs the first indented block under that heading of the installed page.
+# block PAGE HEADING [SED SCRIPT]: runs the first indented block under that heading of the installed page.
 block() {
-	sed -n "/^## $2\$/,/^## /p" "/usr/share/doc/situationd/$1" | awk '/^    / { print; seen = 1; next } seen { exit }' >/tmp/commands
+	sed -n "/^## $2\$/,/^## /p" "/usr/share/doc/situationd/$1" | awk '/^    / && !ended { print; seen = 1; next } seen { ended = 1 }' | sed "${3:-}" >/tmp/commands
 	[ -s /tmp/commands ]
 	. /tmp/commands
 }
@@ -44,7 +44,7 @@ restore_on_a_new_disk() {
 	rm -rf /etc/situationd /var/lib/situationd
 	dpkg -i /test/new.deb >/dev/null
 	refused systemctl is-enabled --quiet situationd-cluster@QM{1,2,3}
-	block hosts.md 'Restore a host'
+	block hosts.md 'Restore a host' 's/systemctl enable.*/situationd init --yes/' # this host has six units, and init finds them
 	for qmgr in QM1 QM2; do echo 'REFRESH CLUSTER(C1)' | situationd mqsc $qmgr; done
 	block site.md 'Backup and restore'
 	each_unit is-active

@@ -236,9 +236,13 @@ job_company() {
 	closing 1 2 3
 }
 
-# leave_site follows the last steps of a retirement, as far as they concern the other hosts.
+# leave_site gives ORDERS an instance on QM1, and follows the last steps of a retirement on the other hosts.
 leave_site() {
 	section hosts.md 'Retire a host'
+	says 'A protected queue must keep two instances'
+	sed 's/MONQ/CLWLUSEQ(ANY) MONQ/' orders.mqsc | situationd mqsc QM1 >/dev/null
+	start_reader 1
+	eventually prints 'CLUSQMGR\(QM1\)' mqsc 2 'DISPLAY QCLUSTER(ORDERS) CLUSQMGR'
 	says "Delete QM3's line from"
 	for n in 1 2; do ssh mq$n sed -i /QM3/d /etc/situationd/cluster.yaml; done
 	follow 1 ' --without '
