@@ -258,7 +258,14 @@ job_retire() {
 	stop_reader 3
 	eventually prints 'CURDEPTH\([0-9]{2,}\)' mqsc 3 'DISPLAY QLOCAL(ORDERS) CURDEPTH'
 	section hosts.md 'Retire a host'
-	follow 3 '^situationd drain'
+	follow 3 '^situationd drain' >/tmp/drain 2>&1 &
+	local drain=$!
+	eventually prints 'waiting: ORDERS has' cat /tmp/drain
+	says 'while its readers work'
+	start_reader 3
+	wait $drain
+	prints 'safe to stop' cat /tmp/drain
+	stop_reader 3
 	follow 3 '^ALTER QMGR'
 	leave_site
 	follow 3 '^systemctl disable'
