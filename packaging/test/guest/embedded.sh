@@ -44,7 +44,7 @@ restore_on_a_new_disk() {
 	rm -rf /etc/situationd /var/lib/situationd
 	dpkg -i /test/new.deb >/dev/null
 	refused systemctl is-enabled --quiet situationd-cluster@QM{1,2,3}
-	block hosts.md 'Restore a host' 's/systemctl enable.*/situationd init --yes/' # this host has six units, and init finds them
+	block hosts.md 'Restore a host' 's/situationd-cluster@QM3 situationd$/situationd{,-cluster}@QM{1,2,3}/' # this host has all three
 	for qmgr in QM1 QM2; do echo 'REFRESH CLUSTER(C1)' | situationd mqsc $qmgr; done
 	block site.md 'Backup and restore'
 	each_unit is-active
