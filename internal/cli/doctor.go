@@ -119,10 +119,20 @@ func printFindings(w io.Writer, report *doctor.Report, summarizes bool) error {
 
 // examineWithDaemon runs the checks, and adds the findings of the running daemon if there is one.
 func examineWithDaemon(ctx context.Context, env *cmdutil.Env, cfg *config.Config, data string) *doctor.Report {
+	if report := doctor.FindHungFolder(cfg, data); report != nil {
+		return report
+	}
 	var status httpapi.Status
+	var disk httpapi.Examination
 	client, err := (&daemonFlags{qmgr: cfg.QueueManager.Name, data: data}).find(env)
 	if err == nil {
 		err = client.get(ctx, "/api/v1/status", &status)
+	}
+	if err == nil {
+		_ = client.within(2*doctor.DiskTimeout+clientTimeout).get(ctx, httpapi.DoctorDiskPath, &disk) // earlier releases lack this test
+	}
+	if len(disk.Findings) > 0 { // the other checks could hang too
+		return doctor.Of(cfg, &disk)
 	}
 	// IBM MQ's authorities depend on the user, so let the daemon run the checks. Earlier releases cannot.
 	if err == nil && cfg.QueueManager.Connect.IBM() {

@@ -24,6 +24,9 @@ func (s consoleSource) Judgement() *judgement.Judgement { return s.daemon.checks
 
 // ReadJournalBackwards reads the journal backwards, from the newest line to the given time.
 func (s consoleSource) ReadJournalBackwards(until time.Time, yield func(line []byte) bool) error {
+	if err := s.daemon.checkJournalAnswers(); err != nil {
+		return err
+	}
 	return journal.ReadBack(s.daemon.journalPath(), until, yield)
 }
 

@@ -36,7 +36,7 @@ type plannedSource struct {
 
 func newPlannedSource(d *Daemon) (*plannedSource, error) {
 	s := &plannedSource{
-		source: d.sampling.down, drainedPeers: d.peers.PlannedStops, notes: d.folder.state, logger: d.logger,
+		source: d.sampling.down, drainedPeers: d.peers.PlannedStops, notes: d.folder.sampling, logger: d.logger,
 		drain:        func() *actions.Drain { return actions.DrainsOf(d.engine).Current() },
 		leftMessages: func() bool { return !d.checks.judge.brief().IsDrainedAndEmpty() },
 	}

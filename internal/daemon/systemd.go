@@ -102,6 +102,9 @@ func (d *Daemon) statusLine() string {
 	if d.observe {
 		b.WriteString(", OBSERVE ONLY")
 	}
+	if err := d.checks.disk.hang(); err != nil {
+		fmt.Fprintf(&b, "; cannot act: %v", err)
+	}
 	if text := d.reloads.lastError(); text != "" {
 		b.WriteString("; rules not loaded: " + text)
 	}

@@ -2,13 +2,13 @@ package daemon
 
 import (
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/tools/clusterfile"
+	"github.com/situationd/situationd/internal/util/filework"
 )
 
 // addWarning adds a warning to a list.
@@ -20,33 +20,45 @@ type fileWarnings struct {
 	web   *webFiles
 	peers *peers.Client // nil without peers
 
-	mu     sync.Mutex
-	list   []httpapi.Warning
-	member *clusterfile.Watched // of the last check
+	found filework.Value[fileFindings]
 }
 
-// check reads the files, and returns the warnings about them.
+// fileFindings are the result of one check.
+type fileFindings struct {
+	list      []httpapi.Warning
+	member    *clusterfile.Watched
+	hasErrors bool // in a members file or a web configuration
+}
+
+// check reads the files, and returns the warnings about them. While a disk hangs, it returns the last ones.
 func (f *fileWarnings) check(now time.Time) []httpapi.Warning {
-	f.mu.Lock()
-	defer f.mu.Unlock()
+	return slices.Clone(f.found.Read(func() fileFindings { return f.read(now) }).list)
+}
+
+func (f *fileWarnings) read(now time.Time) fileFindings {
 	var list []httpapi.Warning
-	add := appendingTo(&list, f.list, now)
-	f.member = f.web.readMember()
-	f.web.addWarnings(add, f.member, now)
-	if f.member.Err != nil {
-		add(health.BadClusterFile, "", "%v", f.member.Err)
+	add := appendingTo(&list, f.found.Last().list, now)
+	member := f.web.readMember()
+	webErrs, memberErrs := f.web.addWarnings(add, member, now), f.peers.FileErrors()
+	if member.Err != nil {
+		add(health.BadClusterFile, "", "%v", member.Err)
 	}
-	if f.member.PortsNote != "" {
-		add(health.RestartNeeded, "", "%s", f.member.PortsNote)
+	if member.PortsNote != "" {
+		add(health.RestartNeeded, "", "%s", member.PortsNote)
 	}
-	for _, err := range f.peers.FileErrors() {
+	for _, err := range memberErrs {
 		add(health.BadMembers, "", "the previous members stay in force: %v", err)
 	}
 	if err := f.peers.SaveFiles(); err != nil {
 		add(health.BadMembers, "", "%v", err)
 	}
-	f.list = list
-	return slices.Clone(list)
+	return fileFindings{list: list, member: member, hasErrors: len(webErrs)+len(memberErrs) > 0}
+}
+
+// areValid reads the files, and reports whether the members files and the web configurations have no error.
+func (f *fileWarnings) areValid(now time.Time) bool {
+	f.check(now)
+	return !f.found.Last().hasErrors
 }
 
 // warnOfTLS adds the warnings about the TLS of an embedded queue manager's channels. status is its QMSTATUS, or nil.
@@ -54,19 +66,14 @@ func (f *fileWarnings) warnOfTLS(status map[string]string, add addWarning) {
 	if text := status["TLSERR"]; text != "" {
 		add(health.ChannelTLS, "", "%s", text)
 	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.member == nil {
+	member := f.found.Last().member
+	if member == nil {
 		return
 	}
-	if text := f.member.AwaitedRestart(status); text != "" {
+	if text := member.AwaitedRestart(status); text != "" {
 		add(health.ChannelTLS, "", "%s", text)
 	}
 }
 
 // current returns the result of the last check.
-func (f *fileWarnings) current() []httpapi.Warning {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return slices.Clone(f.list)
-}
+func (f *fileWarnings) current() []httpapi.Warning { return slices.Clone(f.found.Last().list) }

@@ -19,6 +19,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/util/atomicfile"
+	"github.com/situationd/situationd/internal/util/filework"
 	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/situations"
 )
@@ -33,6 +34,7 @@ const (
 // destinationWatch finds out what lies behind the cluster channels. It has its own goroutine, so that a silent peer
 // delays no look. It asks for aliases in advance and stores them, because a gateway is often down when its channel stalls.
 type destinationWatch struct {
+	saving filework.Task
 	link   *backend.Link
 	peers  *peers.Client // nil without peers
 	path   string        // of the stored aliases
@@ -76,6 +78,7 @@ func (w *destinationWatch) notifyLook(round destinationRound) {
 
 // run makes a round in each max_wait, and at each look while messages wait.
 func (w *destinationWatch) run(ctx context.Context) {
+	defer w.saving.Wait()
 	var last time.Time
 	for {
 		select {
@@ -117,7 +120,7 @@ func (w *destinationWatch) aliases(ctx context.Context, round *destinationRound)
 	}
 	maps.DeleteFunc(current, func(_ string, aliases xmitq.Aliases) bool { return len(aliases) == 0 })
 	if !reflect.DeepEqual(current, before) {
-		w.store(current)
+		w.saving.Run(func() { w.store(current) })
 	}
 	return current
 }

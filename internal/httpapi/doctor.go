@@ -10,11 +10,16 @@ import (
 // DoctorTimeout limits one run of the checks, which wait for the connection and then for the repositories.
 const DoctorTimeout = 2 * time.Minute
 
+// DoctorDiskPath is the route that tests whether the daemon's disk hangs.
+const DoctorDiskPath = "/api/v1/doctor/disk"
+
 // Examiner is a Daemon that can run the checks of situationd doctor in its own process, and so with its own user,
 // environment and restrictions.
 type Examiner interface {
 	// Examine returns the findings. If digest is not "", it must match the digest of the daemon's settings.
 	Examine(ctx context.Context, digest string) (Examination, error)
+	// ExamineDisk returns a finding if a write to the daemon's disk hangs.
+	ExamineDisk() Examination
 }
 
 // Examination is the answer of /api/v1/doctor.
@@ -24,12 +29,19 @@ type Examination struct {
 	Findings []Check `json:"findings"`
 }
 
-// examine adds the route /api/v1/doctor. Only operators may call it, because it connects to the queue manager.
+// examine adds the routes of doctor. Only operators may call them, because they connect to the queue manager or write.
 func (a *api) examine(mux *http.ServeMux) {
 	examiner, ok := a.daemon.(Examiner)
 	if !ok {
 		return
 	}
+	mux.HandleFunc("GET "+DoctorDiskPath, func(w http.ResponseWriter, r *http.Request) {
+		if by, ok := a.who(r); !ok {
+			a.fail(w, http.StatusForbidden, Refusal(by))
+			return
+		}
+		a.json(w, http.StatusOK, examiner.ExamineDisk())
+	})
 	examining := make(chan struct{}, 1)
 	mux.HandleFunc("GET /api/v1/doctor", func(w http.ResponseWriter, r *http.Request) {
 		if by, ok := a.who(r); !ok {

@@ -34,8 +34,9 @@ func (r *remarker) addObstaclesToAction() {
 		r.add(remark{Code: code, Detail: "it would " + it.actionPhrases()})
 	default:
 		before := len(r.s.Remarks)
-		if j.Storage.Text != "" && it.Late || j.waitsForDisk(it) {
-			r.add(remark{Code: incident.CannotWrite, Detail: cmp.Or(j.Storage.Text, j.Runner.CommitErr)})
+		isStuck := j.DiskHangs && (it.Action.Intent != "" || it.Service.State == situations.StateUnserved)
+		if isStuck || (j.Storage.Text != "" && it.Late) || j.waitsForDisk(it) {
+			r.add(j.diskRemark())
 		}
 		r.addFailure()
 		r.addHolds()
@@ -46,9 +47,17 @@ func (r *remarker) addObstaclesToAction() {
 	}
 }
 
+func (j *Judgement) diskRemark() remark {
+	if j.DiskHangs {
+		return remark{Code: incident.DiskHangs}
+	}
+	return remark{Code: incident.CannotWrite, Detail: cmp.Or(j.Storage.Text, j.Runner.CommitErr)}
+}
+
 // waitsForDisk reports whether a formula has opened or cleared, and the daemon cannot store the decision to act.
 func (j *Judgement) waitsForDisk(it *Item) bool {
-	if !it.IsCustom() || j.Runner.CommitErr == "" || j.Observe || len(it.Suppressed) > 0 {
+	canStore := j.Runner.CommitErr == "" && !j.DiskHangs
+	if !it.IsCustom() || canStore || j.Observe || len(it.Suppressed) > 0 {
 		return false
 	}
 	if it.hasOpened() {
@@ -113,10 +122,10 @@ func (r *remarker) addGuards() {
 		r.addSparing()
 		return
 	}
-	isExplained := r.has(incident.Hold, incident.HoldAmong, incident.Drained, incident.Failed, incident.GaveUp, incident.CannotWrite)
+	isExplained := r.has(incident.Hold, incident.HoldAmong, incident.Drained, incident.Failed, incident.GaveUp, incident.CannotWrite, incident.DiskHangs)
 	for _, h := range it.Action.Holds {
 		guard := guardRemark(it, h)
-		isRepeated := r.has(guard.Code) || guard.Code == incident.Journal && r.has(incident.CannotWrite)
+		isRepeated := r.has(guard.Code) || guard.Code == incident.Journal && r.has(incident.CannotWrite, incident.DiskHangs)
 		if guard.Code != incident.Blocked && !isRepeated {
 			r.add(guard)
 			isExplained = true
@@ -250,7 +259,7 @@ func (r *remarker) isStrandingExplained() bool {
 	case incident.NoneSooner:
 		return it.IsBehind()
 	case incident.NotBegun, incident.OnlyIf, incident.SlowMove:
-		return it.State != StateOpen || r.has(incident.CannotWrite, incident.OnTrial, incident.Maintenance, incident.Blocked, incident.NoConsent)
+		return it.State != StateOpen || r.has(incident.CannotWrite, incident.DiskHangs, incident.OnTrial, incident.Maintenance, incident.Blocked, incident.NoConsent)
 	default:
 		return it.State != StateOpen // a move by hand would meet the same obstacle
 	}
@@ -302,6 +311,6 @@ func (r *remarker) addPoison() {
 	hasLostReader := it.HasNoReader() && r.j.LastReaderOf(it.Key.Queue) != nil
 	wereAllRead := left.Unmovable() >= it.Waiting
 	hasOtherCause := it.State == StateHeld || len(r.holds) > 0 ||
-		r.has(incident.Drained, incident.Suspended, incident.ChannelDown, incident.TooLong, incident.CannotWrite, incident.NoConsent)
+		r.has(incident.Drained, incident.Suspended, incident.ChannelDown, incident.TooLong, incident.CannotWrite, incident.DiskHangs, incident.NoConsent)
 	r.addIf(hasLostReader && !wereAllRead && !hasOtherCause, incident.MayBePoison)
 }

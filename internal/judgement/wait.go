@@ -45,7 +45,7 @@ func LooksHung(it *situations.ItemStatus, row *situations.Row) bool {
 // knownWait returns the wait of an item's oldest message in seconds, or nil. Without MONQ, a rule measures it only
 // while the instance is not served.
 func knownWait(j *Judgement, it *Item) *float64 {
-	if it.Row == nil {
+	if it.Row == nil || mayHaveBecomeLate(j, it) {
 		return nil
 	}
 	wait, age := j.LongestWait(it.ItemStatus), oldestAge(it.Row)
@@ -54,4 +54,13 @@ func knownWait(j *Judgement, it *Item) *float64 {
 		return seconds(wait)
 	}
 	return age
+}
+
+// mayHaveBecomeLate reports whether samples are missing, and max_wait may have passed since the last one.
+func mayHaveBecomeLate(j *Judgement, it *Item) bool {
+	if it.Late || it.Rule == nil || it.Rule.MaxWait == 0 {
+		return false
+	}
+	age := j.At.Sub(j.Sample.At)
+	return age > 2*it.Rule.Schedule.Interval(j.At) && age+j.LongestWait(it.ItemStatus) > it.Rule.MaxWait
 }

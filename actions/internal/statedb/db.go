@@ -28,7 +28,7 @@ type DB struct {
 	panicked bool        // bbolt panicked, and may still hold its locks
 	failed   bool        // the last change failed
 
-	writeErrors atomic.Uint64
+	writes, writeErrors atomic.Uint64
 
 	mu   sync.RWMutex // held for writing while bolt is replaced
 	bolt *bolt.DB
@@ -146,6 +146,7 @@ func (db *DB) change(f func(*bolt.Tx) error) error {
 	if err == nil {
 		err = db.write(f)
 	}
+	db.writes.Add(1)
 	if db.failed = err != nil; db.failed {
 		db.writeErrors.Add(1)
 	}

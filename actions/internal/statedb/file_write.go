@@ -19,6 +19,9 @@ var errReplaced = errors.New("another file is in its place; restart the daemon, 
 // Path returns the path of the file.
 func (db *DB) Path() string { return db.path }
 
+// Writes returns the number of transactions that have ended since Open. It never waits for one.
+func (db *DB) Writes() uint64 { return db.writes.Load() }
+
 // WriteErrors returns the number of failed transactions since Open.
 func (db *DB) WriteErrors() uint64 { return db.writeErrors.Load() }
 

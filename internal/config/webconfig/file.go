@@ -5,7 +5,9 @@ import (
 	"net"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 
+	"github.com/situationd/situationd/internal/util/filework"
 	"github.com/situationd/situationd/internal/util/lastgood"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -30,14 +32,24 @@ type File struct {
 	usesTLS bool // decided by Open, because a listener cannot change its protocol
 	logins  *logins
 
-	mu       sync.Mutex
-	current  *settings // nil if there has never been a good version
-	text     []byte    // the file content from which current was parsed
-	unsaved  bool      // text may not have been written to the copy yet
-	saves    bool      // Save has been called
-	revoked  bool      // a version after current had no login for the AMQP port
+	reading filework.Task
+	loaded  atomic.Pointer[version] // for logins, which must not wait for a disk that hangs
+
+	mu       sync.Mutex // held while files are read or written
+	current  *settings  // nil if there has never been a good version
+	text     []byte     // the file content from which current was parsed
+	unsaved  bool       // text may not have been written to the copy yet
+	saves    bool       // Save has been called
+	revoked  bool       // a version after current had no login for the AMQP port
 	problems []yamlfile.Problem
 	sources  sources
+}
+
+// version is the result of a load.
+type version struct {
+	current  *settings
+	revoked  bool
+	problems []yamlfile.Problem
 }
 
 // Open reads a file and its certificates, and writes nothing. If the file is invalid, Open uses the saved copy.
@@ -60,6 +72,7 @@ func Open(o Options) (*File, error) {
 
 // load reads the file, and makes it the current version if it is valid.
 func (f *File) load() {
+	defer func() { f.loaded.Store(&version{f.current, f.revoked, f.problems}) }()
 	f.sources = sources{}
 	if data, err := f.sources.read(f.opt.Path); err != nil {
 		f.problems = []yamlfile.Problem{lastgood.Unreadable(f.opt.Path, err)}
@@ -98,9 +111,16 @@ func (f *File) judge(data []byte) *reader {
 	return r
 }
 
-// inForce returns the current settings. It first reloads the files if they have changed, so that a new user or
-// certificate takes effect at once.
-func (f *File) inForce() *settings {
+// inForce returns the current settings.
+func (f *File) inForce() *settings { return f.newest().current }
+
+// newest first reloads the files if they have changed, so that a new user or certificate takes effect at once.
+func (f *File) newest() *version {
+	f.reading.Run(f.reloadIfChanged)
+	return f.loaded.Load()
+}
+
+func (f *File) reloadIfChanged() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.sources.changed() {
@@ -108,7 +128,6 @@ func (f *File) inForce() *settings {
 			_ = f.save() // the next Save tries again, and returns the error
 		}
 	}
-	return f.current
 }
 
 // Save writes the current version to the copy. After the first call, each new version is saved as soon as it is loaded.
@@ -135,10 +154,7 @@ func (f *File) Problems() []yamlfile.Problem {
 	if f == nil {
 		return nil
 	}
-	f.inForce()
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return f.problems
+	return f.newest().problems
 }
 
 // Err returns the errors of the file as it is now, or nil.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/prometheus/procfs"
 
+	"github.com/situationd/situationd/internal/util/filework"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -22,6 +23,7 @@ type host struct {
 	listed    []situations.Process
 	procRoot  string // where the proc file system is mounted
 	ownPID    int
+	disk      filework.Value[*float64]
 	hidden    bool // the last listing lacked the processes of other users
 }
 
@@ -37,11 +39,11 @@ func (h *host) use(now time.Time, folder string) *situations.Host {
 	if err != nil || memory.MemTotal == nil || memory.MemAvailable == nil || *memory.MemTotal == 0 || !h.known {
 		return nil
 	}
-	disk, ok := diskUse(folder)
-	if !ok {
+	disk := h.disk.Read(func() *float64 { return diskUse(folder) })
+	if disk == nil {
 		return nil
 	}
-	return &situations.Host{CPU: h.cpu, Memory: 100 - 100*float64(*memory.MemAvailable)/float64(*memory.MemTotal), Disk: disk}
+	return &situations.Host{CPU: h.cpu, Memory: 100 - 100*float64(*memory.MemAvailable)/float64(*memory.MemTotal), Disk: *disk}
 }
 
 func (h *host) processors(fs *procfs.FS, now time.Time) {
@@ -62,12 +64,12 @@ func (h *host) processors(fs *procfs.FS, now time.Time) {
 	h.at, h.busy, h.all = now, busy, all
 }
 
-// diskUse returns the percentage that df shows, which leaves out the space reserved for root.
-func diskUse(folder string) (percent float64, ok bool) {
+// diskUse returns the percentage that df shows, which leaves out the space reserved for root, or nil.
+func diskUse(folder string) *float64 {
 	var s syscall.Statfs_t
 	if err := syscall.Statfs(folder, &s); err != nil || s.Blocks == 0 {
-		return 0, false
+		return nil
 	}
 	used := float64(s.Blocks - s.Bfree)
-	return 100 * used / (used + float64(s.Bavail)), true
+	return new(100 * used / (used + float64(s.Bavail)))
 }

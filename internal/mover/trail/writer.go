@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -25,7 +26,8 @@ type Options struct {
 
 // Writer appends units of work to the file. Several runs may use it at the same time.
 type Writer struct {
-	opt Options
+	opt    Options
+	writes atomic.Uint64
 
 	mu         sync.Mutex
 	file       *journal.Journal // nil until the file could be opened
@@ -62,6 +64,7 @@ func (w *Writer) open() (err error) {
 
 // append writes one line. The lock is held.
 func (w *Writer) append(l *line, sync bool) error {
+	defer w.writes.Add(1)
 	if err := w.open(); err != nil {
 		return err
 	}
@@ -75,6 +78,9 @@ func (w *Writer) append(l *line, sync bool) error {
 
 // Path returns the path of the file.
 func (w *Writer) Path() string { return w.opt.Path }
+
+// Writes returns the number of writes that have ended. It never waits for one.
+func (w *Writer) Writes() uint64 { return w.writes.Load() }
 
 // Ready returns an error if no message may move, because the file cannot be written.
 func (w *Writer) Ready() error {

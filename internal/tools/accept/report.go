@@ -157,11 +157,16 @@ func Last(data string, q *config.QueueManager) (*Report, string) {
 // Unproven returns the platform's name if the test has not passed on it with this connect mode, so that the
 // daemon must not change anything there. Otherwise it returns "".
 func Unproven(data string, q *config.QueueManager, platform string) string {
+	return UnprovenBy(func() *Report { report, _ := Last(data, q); return report }, platform)
+}
+
+// UnprovenBy is like Unproven, but gets the newest report from last.
+func UnprovenBy(last func() *Report, platform string) string {
 	name := ibmmq.Unproven(platform)
 	if name == "" {
 		return ""
 	}
-	if report, _ := Last(data, q); report != nil && report.Passed() && report.Platform == platform {
+	if report := last(); report != nil && report.Passed() && report.Platform == platform {
 		return ""
 	}
 	return name

@@ -1,0 +1,112 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/situations"
+)
+
+// samplingStore is the state as the runner's loop writes it. Its writes fail once the disk hangs, so that samples, alerts
+// and the reports for the peers go on as they do on a full disk.
+type samplingStore struct {
+	noteStore
+	state State
+	disk  *diskWatch
+
+	turn    chan struct{}             // held until a write has ended, even if its caller has given up
+	records map[situations.Key][]byte // the items that the runner knows to be stored
+	waits   atomic.Bool               // the runner's loop waits for a write
+	gaveUp  atomic.Bool               // the last commit has failed because of a hang
+}
+
+// Load implements situations.StateStore.
+func (s *samplingStore) Load() ([]situations.ItemRecord, error) {
+	records, err := s.state.Load()
+	s.records = map[situations.Key][]byte{}
+	for _, r := range records {
+		s.records[r.Key] = r.Data
+	}
+	return records, err
+}
+
+// Commit implements situations.StateStore. A transaction that ends after Commit has failed is undone, or a restart would
+// run its outdated intents.
+func (s *samplingStore) Commit(ctx context.Context, changes []situations.ItemChange, intents []situations.Intent) error {
+	var before []situations.ItemChange
+	var added actions.Update
+	for _, c := range changes {
+		before = append(before, situations.ItemChange{Key: c.Key, Data: s.records[c.Key]})
+	}
+	for i := range intents {
+		added.Finished = append(added.Finished, intents[i].ID)
+	}
+	err := s.write(func() error { return s.state.Commit(ctx, changes, intents) }, func() {
+		if err := errors.Join(s.state.Commit(ctx, before, nil), s.state.SaveActions(added)); err != nil {
+			s.disk.daemon.logger.Error("cannot undo a decision from before the disk hung; a restart may act on it", "error", err)
+		}
+	})
+	s.gaveUp.Store(errors.Is(err, ErrDiskHangs))
+	if err != nil {
+		return err
+	}
+	for _, c := range changes {
+		s.records[c.Key] = c.Data
+		if c.Data == nil {
+			delete(s.records, c.Key)
+		}
+	}
+	return nil
+}
+
+// Note stores a text. After an error it may be stored nevertheless.
+func (s *samplingStore) Note(name, value string) error {
+	return s.write(func() error { return s.noteStore.Note(name, value) }, func() {})
+}
+
+// write waits for do until the disk hangs. If do succeeds after that, undo follows it.
+func (s *samplingStore) write(do func() error, undo func()) error {
+	answering := s.disk.untilHang()
+	if answering.Err() != nil {
+		return context.Cause(answering)
+	}
+	s.waits.Store(true)
+	defer s.waits.Store(false)
+	select {
+	case s.turn <- struct{}{}:
+	case <-answering.Done():
+		return context.Cause(answering)
+	}
+	result, abandoned := make(chan error), make(chan struct{})
+	go func() {
+		defer func() { <-s.turn }()
+		err := do()
+		select {
+		case result <- err:
+		case <-abandoned:
+			if err == nil {
+				undo()
+			}
+		}
+	}()
+	select {
+	case err := <-result:
+		return err
+	case <-answering.Done():
+		close(abandoned)
+		return context.Cause(answering)
+	}
+}
+
+// wait returns when the last write has ended. No write may follow.
+func (s *samplingStore) wait() { s.turn <- struct{}{} }
+
+// commitErr returns the reason why the runner cannot store its decisions, unless that is a hang, which has its own texts.
+func (s *samplingStore) commitErr() string {
+	if s.gaveUp.Load() {
+		return ""
+	}
+	return s.disk.daemon.runner.CommitErr()
+}
