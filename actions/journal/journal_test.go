@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/situationd/situationd/internal/util/filework/fileworktest"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -305,4 +306,21 @@ func must(t testing.TB, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+func TestCounts_DoNotWaitForAWrite(t *testing.T) {
+	t.Parallel()
+	j, err := Open(filepath.Join(t.TempDir(), "actions.jsonl"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer j.Close()
+	write(t, j, "i1")
+	j.mu.Lock() // as a write that hangs
+	defer j.mu.Unlock()
+	fileworktest.Returns(t, "a count", func() {
+		if j.Lines() != 1 || j.Lost() != 0 || !j.Ready() {
+			t.Errorf("%d lines, %d lost", j.Lines(), j.Lost())
+		}
+	})
 }

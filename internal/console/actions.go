@@ -3,6 +3,7 @@ package console
 import (
 	"encoding/csv"
 	"encoding/json"
+	"errors"
 	"maps"
 	"net/http"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/tools/report"
 )
@@ -303,8 +305,16 @@ func (*ActionsView) ChoiceWord(s string) string {
 }
 
 // latestActions returns the newest attempts of one item, or of all items if item is "". It leaves out the
-// attempts that had nothing to do.
+// attempts that had nothing to do. While the journal's disk hangs, it returns none, so that the page can show the hang.
 func (s *site) latestActions(snap *snapshot, item string, limit int) ([]Action, error) {
+	found, err := s.searchLatest(snap, item, limit)
+	if errors.Is(err, httpapi.ErrUnavailable) {
+		return nil, nil
+	}
+	return found, err
+}
+
+func (s *site) searchLatest(snap *snapshot, item string, limit int) ([]Action, error) {
 	j := s.journalReader(snap)
 	if item == "" {
 		found, _, err := j.search(&actionFilter{idle: "no", latest: true}, limit)

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/util/filework"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -69,9 +70,6 @@ func (s *samplingStore) Note(name, value string) error {
 // write waits for do until the disk hangs. If do succeeds after that, undo follows it.
 func (s *samplingStore) write(do func() error, undo func()) error {
 	answering := s.disk.untilHang()
-	if answering.Err() != nil {
-		return context.Cause(answering)
-	}
 	s.waits.Store(true)
 	defer s.waits.Store(false)
 	select {
@@ -79,25 +77,12 @@ func (s *samplingStore) write(do func() error, undo func()) error {
 	case <-answering.Done():
 		return context.Cause(answering)
 	}
-	result, abandoned := make(chan error), make(chan struct{})
-	go func() {
-		defer func() { <-s.turn }()
-		err := do()
-		select {
-		case result <- err:
-		case <-abandoned:
-			if err == nil {
-				undo()
-			}
+	return filework.Await(answering, do, func(isLate bool) {
+		if isLate {
+			undo()
 		}
-	}()
-	select {
-	case err := <-result:
-		return err
-	case <-answering.Done():
-		close(abandoned)
-		return context.Cause(answering)
-	}
+		<-s.turn
+	})
 }
 
 // wait returns when the last write has ended. No write may follow.

@@ -65,6 +65,8 @@ type State interface {
 	notify.Store
 	situations.StateStore
 	redistribute.LedgerStore
+	// Check returns the reason why the state cannot be written, or nil. It waits for a running write.
+	Check() error
 }
 
 // Recorder is the journal as the daemon writes it.

@@ -98,6 +98,12 @@ var scenes = map[string]func(*stage){
 	"disk-full": func(s *stage) {
 		s.facts["QM2"].Storage = Fault{Text: "cannot write the journal /var/lib/situationd/daemon/QM2/actions.jsonl: no space left on device", Since: s.now}
 	},
+	"disk-hangs": func(s *stage) {
+		f := s.facts["QM2"]
+		f.Storage = Fault{Text: "the daemon's disk hangs: a write in /var/lib/situationd/daemon/QM2 has not ended after 20s", Since: s.now}
+		f.DiskHangs = true
+		s.fail("QM2", 0, 0, 5)
+	},
 	"freeze":       func(s *stage) { hindrances()["freeze"](s, s.facts["QM2"], s.fail("QM2", 0, 0, 5), 0) },
 	"wrong-helper": func(s *stage) { s.facts["QM2"].Runner.SampleErr = "situationd-mqi is of another release" },
 	"custom-rule": func(s *stage) {

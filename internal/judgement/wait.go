@@ -56,11 +56,12 @@ func knownWait(j *Judgement, it *Item) *float64 {
 	return age
 }
 
-// mayHaveBecomeLate reports whether samples are missing, and max_wait may have passed since the last one.
+// mayHaveBecomeLate reports whether the last sample is too old to show that no message is late.
 func mayHaveBecomeLate(j *Judgement, it *Item) bool {
 	if it.Late || it.Rule == nil || it.Rule.MaxWait == 0 {
 		return false
 	}
 	age := j.At.Sub(j.Sample.At)
-	return age > 2*it.Rule.Schedule.Interval(j.At) && age+j.LongestWait(it.ItemStatus) > it.Rule.MaxWait
+	isOld := age > 2*it.Rule.Schedule.Interval(j.At)
+	return j.SampleIsLate() || (isOld && age+j.LongestWait(it.ItemStatus) > it.Rule.MaxWait)
 }

@@ -11,8 +11,10 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/util/filework/fileworktest"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations"
 )
@@ -131,4 +133,18 @@ func TestClosed_OutlastsARestart_UntilTheWayWorks(t *testing.T) {
 			t.Errorf("%s: closed is %v", name, stays)
 		}
 	}
+}
+
+func TestTest_DoesNotWaitForAHungDisk(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	q, file := newFake(1, refused), filepath.Join(t.TempDir(), "pings.json")
+	x := q.tester(file)
+	t.Cleanup(x.saving.Wait)
+	fileworktest.Hang(t, file+".new")
+	fileworktest.Returns(t, "the test", func() {
+		if x.Test(t.Context(), q.ways); len(x.Closed()) != 1 {
+			t.Errorf("closed: %v", x.Closed())
+		}
+	})
 }

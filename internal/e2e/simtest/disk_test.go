@@ -55,6 +55,8 @@ func (k *disk) wrap(s daemon.State, r daemon.Recorder) (daemon.State, daemon.Rec
 	return k, k
 }
 
+func (k *disk) Check() error { return k.state.Check() }
+
 func (k *disk) journal() string {
 	return filepath.Join(k.d.data, "daemon", k.d.h.name, "actions.jsonl")
 }

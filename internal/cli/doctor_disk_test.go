@@ -1,0 +1,59 @@
+package cli
+
+import (
+	"encoding/json"
+	"errors"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/filework/fileworktest"
+)
+
+// doctorsHost returns a data folder, the folder of the daemon of QM1 in it, and that daemon's file.
+func doctorsHost(t *testing.T) (data, dir, file string) {
+	t.Helper()
+	data = must(os.MkdirTemp("", "doctor")) // the path of t.TempDir is too long for a socket
+	t.Cleanup(func() { os.RemoveAll(data) })
+	dir, file = must(datadir.DaemonDir(data, "QM1")), filepath.Join(data, "situationd.yaml")
+	if err := errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(file, []byte("queue_manager: {name: QM1}\nrules: [rules.yaml]\n"), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	return data, dir, file
+}
+
+func TestDoctor_NamesAWriteThatHangsInTheDaemon(t *testing.T) {
+	t.Parallel()
+	data, dir, file := doctorsHost(t)
+	server := &http.Server{ReadHeaderTimeout: clientTimeout, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var answer any = httpapi.Status{QMgr: "QM1", Ready: true}
+		if r.URL.Path == httpapi.DoctorDiskPath {
+			answer = httpapi.Examination{Findings: []httpapi.Check{{State: "missing", Check: "daemon", Text: "the daemon's disk hangs"}}}
+		}
+		w.Header().Set("Content-Type", "application/json")
+		_ = json.NewEncoder(w).Encode(answer)
+	})}
+	socket := must(datadir.ListenSocket(datadir.SocketPath(dir)))
+	go func() { _ = server.Serve(socket) }()
+	defer server.Close()
+	if got := call(t, data, "doctor", "--config", file); got.code != 1 || got.stdout != "missing: daemon: the daemon's disk hangs\n" {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestDoctor_NamesAReadThatHangs(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	data, dir, file := doctorsHost(t)
+	fileworktest.Hang(t, datadir.StatePath(dir))
+	fileworktest.Returns(t, "doctor", func() {
+		if got := call(t, data, "doctor", "--config", file); got.code != 1 || !strings.Contains(got.stdout, "its disk hangs: a read in "+dir) {
+			t.Errorf("%+v", got)
+		}
+	})
+}

@@ -1,0 +1,33 @@
+package judgement
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestOldSample_DoesNotShowThatNoneIsLate(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		age    time.Duration
+		change func(*Facts)
+		want   string
+		never  string
+	}{
+		"fresh":           {time.Second, func(*Facts) {}, "None is late yet", "unknown"},
+		"beyond max_wait": {70 * time.Second, func(*Facts) {}, "It is unknown whether messages are late", "None is late"},
+		"overdue":         {20 * time.Second, func(f *Facts) { f.Next = f.At.Add(-10 * time.Second) }, "Check the load", "None is late"},
+		"behind a write":  {20 * time.Second, func(f *Facts) { f.Next = f.At.Add(-10 * time.Second); f.WaitsForWrite = true }, "Check the disk", "Check the load"},
+		"on a hung disk":  {20 * time.Second, func(f *Facts) { f.Next = f.At.Add(-10 * time.Second); f.DiskHangs = true }, "disk hangs", "Check the load"},
+	} {
+		s := newStage(t)
+		s.fail("QM2", 0, 0, 5)
+		s.advance(10 * time.Second)
+		f := s.facts["QM2"]
+		f.At = f.At.Add(c.age)
+		c.change(f)
+		if screen := s.screenOf("QM2"); !strings.Contains(screen, c.want) || strings.Contains(screen, c.never) {
+			t.Errorf("%s: %s", name, screen)
+		}
+	}
+}
