@@ -35,7 +35,7 @@ func (a *api) examine(mux *http.ServeMux) {
 	if !ok {
 		return
 	}
-	mux.HandleFunc("GET "+DoctorDiskPath, func(w http.ResponseWriter, r *http.Request) {
+	mux.HandleFunc("GET /api/v1/doctor/disk", func(w http.ResponseWriter, r *http.Request) {
 		if by, ok := a.who(r); !ok {
 			a.fail(w, http.StatusForbidden, Refusal(by))
 			return
