@@ -103,6 +103,9 @@ var scenes = map[string]func(*stage){
 		f.Storage = Fault{Text: "the daemon's disk hangs: a write in /var/lib/situationd/daemon/QM2 has not ended after 20s", Since: s.now}
 		f.DiskHangs = true
 		s.fail("QM2", 0, 0, 5)
+		s.rescue("QM2", 0, 2, 0)
+		f.Actions.Jobs[0].State = actions.RunMoving
+		f.Actions.Jobs[0].Remaining = 5
 	},
 	"freeze":       func(s *stage) { hindrances()["freeze"](s, s.facts["QM2"], s.fail("QM2", 0, 0, 5), 0) },
 	"wrong-helper": func(s *stage) { s.facts["QM2"].Runner.SampleErr = "situationd-mqi is of another release" },
