@@ -1,4 +1,3 @@
-// Package fileworktest makes single files hang, without root.
 package fileworktest
 
 import (

@@ -1,0 +1,2 @@
+// Package fileworktest makes single files hang, without root.
+package fileworktest
