@@ -108,6 +108,7 @@ type storedState struct {
 	Early        bool             `json:"early,omitempty"`
 	Outpaced     bool             `json:"outpaced,omitempty"`
 	Backouts     bool             `json:"backouts,omitempty"`
+	Overran      bool             `json:"overran,omitempty"`
 	HalfFull     bool             `json:"half_full,omitempty"`
 	Overdue      bool             `json:"overdue,omitempty"`
 	Lever        Verb             `json:"lever,omitempty"`
@@ -126,7 +127,7 @@ func (s *State) encode() ([]byte, error) {
 		Relapses: s.relapses.Count, Restored: toUnixNanos(s.relapses.RestoredAt),
 		Restarts: s.restarts.Count, Restarted: toUnixNanos(s.restarts.LastAt), Early: s.outage.Early, Outpaced: s.outage.Outpaced, HalfFull: s.outage.HalfFull,
 		Marks: s.outage.Findings, Trial: s.outage.Trial, Served: toUnixNanos(s.outage.LastServedAt), Reader: s.outage.LastReader, Overdue: s.outage.Overdue,
-		Stranded: toUnixNanos(s.outage.Stranding.Since), NoneStranded: s.outage.Stranding.None, Backouts: s.outage.Backouts,
+		Stranded: toUnixNanos(s.outage.Stranding.Since), NoneStranded: s.outage.Stranding.None, Backouts: s.outage.Backouts, Overran: s.outage.Overran,
 		Lever: s.outage.lever, Move: s.outage.move, Observer: s.observer, Lacking: s.lacking,
 	})
 	if err != nil {
@@ -166,7 +167,7 @@ func decodeState(b []byte) (State, error) {
 				Findings: s.Marks, Trial: s.Trial, LastServedAt: fromUnixNanos(s.Served), LastReader: s.Reader,
 				Stranding: service.Stranding{Since: fromUnixNanos(s.Stranded), None: s.NoneStranded},
 			},
-			Stage: service.Stage{Early: s.Early, Outpaced: s.Outpaced, Backouts: s.Backouts, HalfFull: s.HalfFull, Overdue: s.Overdue},
+			Stage: service.Stage{Early: s.Early, Outpaced: s.Outpaced, Backouts: s.Backouts, Overran: s.Overran, HalfFull: s.HalfFull, Overdue: s.Overdue},
 			lever: s.Lever, move: s.Move,
 		},
 	}, nil

@@ -54,7 +54,7 @@ func (s *Source) lookForIdle(ctx context.Context, c connection, pulseBegan time.
 	if p.obstacle != nil {
 		return pause
 	}
-	sent := sentPulse{began: pulseBegan, names: p.names, pause: pause, awaitsConfirmation: p.awaitsConfirmation()}
+	sent := sentPulse{began: pulseBegan, names: p.names, pause: pause, awaitsConfirmation: p.awaitsConfirmation(), skipped: p.skipped}
 	due, pause := s.idle.lookAfter(ctx, c, &s.inspector, sent)
 	for _, queue := range due {
 		s.wake(queue)

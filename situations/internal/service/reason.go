@@ -61,6 +61,9 @@ func (a *Assessment) String() string {
 	if a.Outpacing.IsPaused() {
 		text += "; to_idle pauses, because it has lowered this instance too often"
 	}
+	if a.Outpacing.Overruns >= MaxOutpacings {
+		text += "; max_job pauses, because it has lowered this instance too often"
+	}
 	if a.Failure.IsOn() {
 		text += fmt.Sprintf("; the backout queue %s has gained %s, unlike that of another instance", a.Failure.Queue, wording.Count(a.Failure.Rejects, "message"))
 	}
