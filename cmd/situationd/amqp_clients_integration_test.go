@@ -78,7 +78,7 @@ func pageFunctions(s embeddedSite) string {
 		"python":          s.commands("Python"),
 		"add_login":       addLogin,
 		"use_login":       "login=" + useLogin,
-		"recipe":          s.commands("Disconnect a hung reader"),
+		"max_job":         s.commands("Disconnect a hung reader"),
 		"idle_timeout":    "echo " + fenced(s.t, applications, "yaml")[0],
 		"restart_member":  inTrial("a member's keys"),
 		"restart_daemons": inTrial("the daemons' files"),

@@ -121,3 +121,55 @@ func TestWorkload_RejectsCountForMaxWait(t *testing.T) {
 		t.Errorf("after a reject: %+v", w)
 	}
 }
+
+// lookAtJob plays one look at an instance with an idle reader, and another one at work.
+func lookAtJob(w *Workload, at time.Time, job Job, peer Capacity) (wake bool) {
+	w.Ask(at)
+	w.AddStatus(at, Status{Readers: 2, Uncommitted: 1, Oldest: job.Length.Truncate(time.Second)})
+	if w.WantsJobs() {
+		w.AddJob(job)
+	}
+	w.AddHandles(Handles{Known: true, Open: 2, InCall: 1})
+	if w.WantsPeers() {
+		w.AddPeers(map[string]Capacity{"QM3": peer})
+	}
+	return w.EndLook()
+}
+
+func TestWorkload_WakesOnceForEachOverrunBesideAnIdlePeer(t *testing.T) {
+	t.Parallel()
+	w, at := &Workload{MaxWait: time.Minute, MaxJob: time.Minute, Interest: MayOverrun}, time.Unix(1e9, 0)
+	for _, c := range []struct {
+		job                 Job
+		peer                Capacity
+		asks, overran, wake bool
+	}{
+		{Job{"A", 50 * time.Second}, Idle, false, false, false},
+		{Job{"A", 58 * time.Second}, Idle, true, false, false},
+		{Job{"A", 61 * time.Second}, Working, true, false, false},
+		{Job{"A", 62 * time.Second}, Idle, true, true, true},
+		{Job{"A", 63 * time.Second}, Idle, true, true, false},
+		{Job{"B", 61 * time.Second}, Idle, true, true, true},
+	} {
+		at = at.Add(time.Second)
+		wake := lookAtJob(w, at, c.job, c.peer)
+		if marks := w.Marks(at); wake != c.wake || marks.Overran != c.overran || marks.Due || w.WantsPeers() != c.asks {
+			t.Errorf("%+v: wakes %v, asks %v, %+v", c, wake, w.WantsPeers(), marks)
+		}
+	}
+}
+
+func TestWorkload_IsNotIdleSoonAfterAnOverrun(t *testing.T) {
+	t.Parallel()
+	w, at := &Workload{MaxWait: time.Minute, MaxJob: time.Second, Interest: NoInterest}, time.Unix(1e9, 0)
+	lookAtJob(w, at, Job{"A", 2 * time.Second}, Idle)
+	for _, c := range []struct {
+		after time.Duration
+		want  Capacity
+	}{{29 * time.Second, Queueing}, {30 * time.Second, Idle}} {
+		lookAtJob(w, at.Add(c.after), Job{}, Idle)
+		if got := w.Ask(at.Add(c.after)); got != c.want {
+			t.Errorf("after %v: %s, want %s", c.after, got, c.want)
+		}
+	}
+}

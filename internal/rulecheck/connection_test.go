@@ -1,12 +1,14 @@
 package rulecheck
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/situations"
 )
 
 // The actions that a rule may use depend on the connection and the permissions in the daemon file.
@@ -57,6 +59,30 @@ func TestLoad_IBMMQ(t *testing.T) {
 		got := strings.Join(texts, "\n")
 		if (c.want == "") != (got == "") || !strings.Contains(got, c.want) || (set == nil) != strings.Contains(c.want, "error") {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+func TestCheckStops_MaxJobNeedsPermissionOnlyByHand(t *testing.T) {
+	t.Parallel()
+	const text = "version: 2\nsituations:\n  - availability: {queue: Q, by: priority, redistribute: {backlog: true, early: true, to_idle: true, backed_out: once, max_job: 5s}}\n"
+	for _, c := range []struct {
+		file, want string
+		cfg        config.Config
+	}{
+		{"r.yaml", "uses max_job, which the daemon's file has to allow", config.Config{QueueManager: config.QueueManager{Connect: config.Local}}},
+		{"r.yaml", "", config.Config{QueueManager: config.QueueManager{Connect: config.Local}, StopConnections: true}},
+		{"r.yaml", "uses max_job, which no rule may on IBM MQ", config.Config{QueueManager: config.QueueManager{Connect: config.MQI}}},
+		{config.StoredRules, "", config.Config{QueueManager: config.QueueManager{Connect: config.Local}}},
+		{config.StoredRules, "", config.Config{QueueManager: config.QueueManager{Connect: config.MQI}}}, // a gateway stores every rule
+	} {
+		rules, problems := situations.Load(situations.File{Name: c.file, Data: []byte(text)})
+		if rules == nil {
+			t.Fatal(problems)
+		}
+		found := checkStops(rules, &c.cfg)
+		if (c.want == "") != (len(found) == 0) || !strings.Contains(fmt.Sprint(found), c.want) {
+			t.Errorf("%s with connect: %s: %v, want %q", c.file, c.cfg.QueueManager.Connect, found, c.want)
 		}
 	}
 }

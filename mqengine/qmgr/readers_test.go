@@ -77,6 +77,34 @@ func TestReaders(t *testing.T) {
 	check(t, "no queue", r.call(admin, ReadersReq{Queue: "NONE"}).Reason, mqi.MQRC_UNKNOWN_OBJECT_NAME)
 }
 
+func TestReaders_StopByJob(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.define("DEFINE QLOCAL(Q)")
+	admin := r.connect(1, "admin")
+	to := r.open(admin, "Q", out)
+	take := func(id ConnID, tag string) (ConnID, GetReq) {
+		c := r.connect(id, tag)
+		h := r.open(c, "Q", in)
+		r.put(admin, to, tag)
+		check(t, "the get", r.get(c, h, mqi.MQGMO_SYNCPOINT), tag)
+		return c, GetReq{Handle: h, GMO: mqi.GMO{Options: mqi.MQGMO_WAIT | mqi.MQGMO_SYNCPOINT, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}}
+	}
+	take(2, "blocked")
+	retries, retry := take(3, "retries")
+	take(4, "dies")
+	r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true, Conns: []string{"0000000000000004"}})
+	check(t, "the second message of a batch", r.get(retries, retry.Handle, mqi.MQGMO_SYNCPOINT), "dies")
+	r.open(r.connect(5, "empty"), "Q", in)
+	waits, wait := take(6, "waits")
+	r.after(5 * time.Second)
+	take(7, "young")
+	r.send(waits, wait)
+	r.after(5 * time.Second)
+	got := r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true, ByJob: true, Idle: 10_000})
+	check(t, "the readers", got, "blocked 10s unit 1/10s stopped; retries 10s unit 2/10s; empty 10s; waits 5s waits unit 1/10s; young 5s unit 1/5s")
+}
+
 // A waiting get counts as activity until the moment that it fails.
 func TestReaders_WaitThatWasRefused(t *testing.T) {
 	t.Parallel()

@@ -390,6 +390,12 @@ func TestSchema_AgreesWithTheLoaders(t *testing.T) {
 			})
 		}
 	}
+	for _, backedOut := range []any{"once", true, false} {
+		for _, toIdle := range []bool{true, false} {
+			move := map[string]any{"backlog": true, "early": true, "to_idle": toIdle, "backed_out": backedOut, "max_job": "5s"}
+			try(scaffoldOf(yamlfile.Key{Place: "availability", Name: "redistribute"}), fmt.Sprint("availability: ", move), func(m map[string]any) { m["redistribute"] = move })
+		}
+	}
 	t.Logf("%d files", tried)
 }
 

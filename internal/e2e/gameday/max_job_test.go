@@ -1,0 +1,207 @@
+package gameday
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/protection/setup"
+	"github.com/situationd/situationd/mqengine/mqi"
+)
+
+// oddBody is the body of the message whose jobs a jobPlay controls.
+const oddBody = "odd"
+
+// jobPlay is a site of embedded members under `protect --max-job`.
+type jobPlay struct {
+	*play
+	first *instance
+	// The first blocks tries of the odd message never end. The others take oddJob.
+	blocks, oddJob   atomic.Int64
+	tries, committed atomic.Int64
+}
+
+func playJobs(t *testing.T, s site, limit time.Duration, test func(*jobPlay)) {
+	slowtest.Mark(t)
+	t.Parallel()
+	s.embedded = true
+	d := &day{site: s.withDefaults(), move: true}
+	d.begin(t, asProtect, func(p *play) {
+		j := &jobPlay{play: p, first: p.instances[0]}
+		on := new(true)
+		p.check(p.runProtect(setup.Options{MaxJob: limit.String(), ToIdle: on, BackedOutOnce: on}))
+		p.setReaders(&behavior{name: "works", healthy: true, run: j.serve}, p.instances...)
+		p.wait(maxWait)
+		test(j)
+	})
+}
+
+func (j *jobPlay) serve(ctx context.Context, t *thread) error {
+	return t.open(ctx, t.queue, func(ctx context.Context, in input) error {
+		for {
+			msg, err := in.get(ctx, mqi.MQGMO_WAIT)
+			switch {
+			case err != nil:
+			case string(msg.Body) != oddBody:
+				err = t.work(ctx, in, msg)
+			case j.tries.Add(1) <= j.blocks.Load():
+				return idle(ctx, t)
+			default:
+				pause(ctx, time.Duration(j.oddJob.Load()))
+				if err = t.commit(ctx, in, msg, time.Now()); err == nil {
+					j.committed.Add(1)
+				}
+			}
+			if err != nil {
+				return err
+			}
+		}
+	})
+}
+
+// putOdd gives the first instance a message that blocks its next readers.
+func (j *jobPlay) putOdd(readers int64) {
+	j.blocks.Store(j.tries.Load() + readers)
+	j.preload(j.first, 1, requestID, oddBody)
+}
+
+func (j *jobPlay) journalOf(in *instance) []byte {
+	text, _ := os.ReadFile(filepath.Join(j.dir, in.hosts[0].name(), "daemon", in.name, "actions.jsonl")) // it may have no line yet
+	return text
+}
+
+var stopLine = regexp.MustCompile(`"action":"stop_connection".*"result":"done"`)
+
+func (j *jobPlay) stops() (n int) {
+	for _, in := range j.instances {
+		n += len(stopLine.FindAll(j.journalOf(in), -1))
+	}
+	return n
+}
+
+func (j *jobPlay) want(when string, stops int, committed int64) {
+	j.t.Helper()
+	if j.stops() != stops || j.committed.Load() != committed {
+		j.t.Fatalf("%s: %d stops and %d commits of the odd message, want %d and %d\n%s", when, j.stops(), j.committed.Load(), stops, committed, j.journalOf(j.first))
+	}
+}
+
+func TestMaxJob_FreesTheMessageAtTheLimit(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		limit, slack time.Duration
+		threads      int
+		alias        bool
+	}{
+		{time.Second, time.Second, 1, false},
+		{time.Second, time.Second, 4, true},
+		{5 * time.Second, 2 * time.Second, 4, false},
+		{30 * time.Second, 2 * time.Second, 1, false},
+		{5 * time.Minute, 2 * time.Second, 1, false},
+		{5 * time.Minute, 2 * time.Second, 4, false},
+	} {
+		t.Run(fmt.Sprint(c.limit, " with ", c.threads), func(t *testing.T) {
+			playJobs(t, site{threads: []int{c.threads}, load: 0.02, alias: c.alias}, c.limit, func(j *jobPlay) {
+				j.putOdd(1)
+				j.wait(c.limit - time.Millisecond)
+				j.want("before the limit", 0, 0)
+				j.wait(c.slack)
+				j.want("after the limit", 1, 1)
+				inOrder := `(?s)"priority 0"[^\n]*"done".*"stop_connection"[^\n]*"started"[^\n]*pay-server[^\n]*max_job.*"stop_connection"[^\n]*"done"`
+				if text := j.journalOf(j.first); !regexp.MustCompile(inOrder).Match(text) {
+					j.t.Errorf("want a lowering, and then the reader's name before its end:\n%s", text)
+				}
+				j.setReaders(steady, j.first)
+				j.wait(5 * maxWait)
+				j.wantRestored()
+			})
+		})
+	}
+}
+
+func TestMaxJob_SecondTryHasNoLimit(t *testing.T) {
+	playJobs(t, site{threads: []int{4}, load: 0.02}, time.Second, func(j *jobPlay) {
+		j.oddJob.Store(int64(9 * time.Second))
+		j.putOdd(0)
+		j.wait(2 * maxWait)
+		j.want("a long job", 1, 1)
+		j.putOdd(8)
+		j.wait(3 * maxWait)
+		j.want("a message that blocks every reader", 2, 1)
+		j.ledger.mu.Lock()
+		defer j.ledger.mu.Unlock()
+		if tries := j.tries.Load(); tries != 4 || j.ledger.alerts.Pages == 0 {
+			j.t.Errorf("%d tries of two messages, and %d pages", tries, j.ledger.alerts.Pages)
+		}
+	})
+}
+
+func TestMaxJob_ReadersThatBlockInTurn(t *testing.T) {
+	playJobs(t, site{threads: []int{4}, load: 0.02}, 2*time.Second, func(j *jobPlay) {
+		j.blocks.Store(3)
+		for range 3 {
+			j.preload(j.first, 1, requestID, oddBody)
+			j.wait(600 * time.Millisecond)
+		}
+		j.wait(2500 * time.Millisecond)
+		j.want("after three overruns", 3, 3)
+	})
+}
+
+func TestMaxJob_AllReadersStall(t *testing.T) {
+	playJobs(t, site{threads: []int{10}, load: 0.005}, time.Second, func(j *jobPlay) {
+		j.setReaders(stalled, j.instances...)
+		j.wait(20 * time.Second) // some threads of each instance are still idle
+		j.setReaders(steady, j.instances...)
+		j.wait(5 * maxWait)
+		if n := j.stops(); n > 1 {
+			j.t.Errorf("%d readers were disconnected", n)
+		}
+		j.wantRestored()
+	})
+}
+
+func TestMaxJob_Guards(t *testing.T) {
+	t.Parallel()
+	for name, guard := range map[string]func(*jobPlay){
+		"a hold":                  func(j *jobPlay) { j.hold(j.first, time.Hour, false) },
+		"a hold that allows less": func(j *jobPlay) { j.hold(j.first, time.Hour, true) },
+		"a hold after a lowering": func(j *jobPlay) {
+			j.batch(j.first, 1)
+			j.wait(12 * time.Second)
+			j.expectRouting(j.first, "0 NOTFIXED")
+			j.hold(j.first, time.Hour, true)
+		},
+		"an observing rule":   func(j *jobPlay) { j.check(j.runProtect(setup.Options{Observe: new(true)})) },
+		"no limit":            func(j *jobPlay) { j.check(j.runProtect(setup.Options{MaxJob: "0"})) },
+		"a higher limit":      func(j *jobPlay) { j.check(j.runProtect(setup.Options{MaxJob: "1h"})) },
+		"no other reader":     func(j *jobPlay) { j.setReaders(ended, j.instances[1]) },
+		"a silent peer":       func(j *jobPlay) { j.stopDaemons(j.instances[1]) },
+		"a drain of the peer": func(j *jobPlay) { j.check(j.drainCommand(j.instances[1], time.Minute).Begin(j.ctx)) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			playJobs(t, site{load: 0.02}, 20*time.Second, func(j *jobPlay) {
+				j.putOdd(1)
+				guard(j)
+				j.wait(2 * maxWait)
+				j.want("with "+name, 0, 0)
+			})
+		})
+	}
+}
+
+func TestMaxJob_OutlastsARestartOfTheDaemon(t *testing.T) {
+	playJobs(t, site{load: 0.02}, 90*time.Second, func(j *jobPlay) {
+		j.putOdd(1)
+		j.wait(20 * time.Second)
+		j.upgrade(j.first)
+		j.wait(75 * time.Second)
+		j.want("after the limit", 1, 1)
+	})
+}
