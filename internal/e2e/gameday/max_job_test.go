@@ -44,7 +44,7 @@ func playJobs(t *testing.T, s site, limit time.Duration, test func(*jobPlay)) {
 
 func (j *jobPlay) serve(ctx context.Context, t *thread) error {
 	return t.open(ctx, t.queue, func(ctx context.Context, in input) error {
-		for {
+		for ctx.Err() == nil {
 			msg, err := in.get(ctx, mqi.MQGMO_WAIT)
 			switch {
 			case err != nil:
@@ -62,6 +62,7 @@ func (j *jobPlay) serve(ctx context.Context, t *thread) error {
 				return err
 			}
 		}
+		return nil
 	})
 }
 
@@ -69,6 +70,12 @@ func (j *jobPlay) serve(ctx context.Context, t *thread) error {
 func (j *jobPlay) putOdd(readers int64) {
 	j.blocks.Store(j.tries.Load() + readers)
 	j.preload(j.first, 1, requestID, oddBody)
+}
+
+func (j *jobPlay) beginDrain(in *instance) {
+	c := j.drainCommand(in, time.Minute)
+	j.check(c.AwaitStart(j.ctx))
+	j.check(c.Begin(j.ctx))
 }
 
 func (j *jobPlay) journalOf(in *instance) []byte {
@@ -183,7 +190,8 @@ func TestMaxJob_Guards(t *testing.T) {
 		"a higher limit":      func(j *jobPlay) { j.check(j.runProtect(setup.Options{MaxJob: "1h"})) },
 		"no other reader":     func(j *jobPlay) { j.setReaders(ended, j.instances[1]) },
 		"a silent peer":       func(j *jobPlay) { j.stopDaemons(j.instances[1]) },
-		"a drain of the peer": func(j *jobPlay) { j.check(j.drainCommand(j.instances[1], time.Minute).Begin(j.ctx)) },
+		"a drain":             func(j *jobPlay) { j.beginDrain(j.first) },
+		"a drain of the peer": func(j *jobPlay) { j.beginDrain(j.instances[1]) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			playJobs(t, site{load: 0.02}, 20*time.Second, func(j *jobPlay) {
