@@ -13,8 +13,7 @@ func TestSite_GivesMaxJobToNoOlderDaemon(t *testing.T) {
 	rule := setup.Rule{Queue: "Q", By: "priority", MaxWait: "1m", Move: &setup.Move{Backlog: true, Early: true, ToIdle: true, BackedOutOnce: true, MaxJob: "5s"}}
 	for protocol, want := range map[httpapi.Protocol]bool{httpapi.ProtocolNumbered: false, httpapi.ProtocolReturns: false, httpapi.CurrentProtocol: true} {
 		d := &inspected{Value: httpapi.Inspection{Keeps: true}}
-		d.Status.QMgr = "QM1"
-		d.Status.Protocol = protocol
+		d.Status = &httpapi.Status{QMgr: "QM1", Protocol: protocol}
 		if sent := ruleFor(d, rule); sent.LimitsJobs() != want || !sent.MovesToIdle() {
 			t.Errorf("protocol %d is sent %v", protocol, sent)
 		}
