@@ -125,8 +125,8 @@ func TestMaxJob_FreesTheMessageAtTheLimit(t *testing.T) {
 					j.t.Errorf("want a lowering, and then the reader's name before its end:\n%s", text)
 				}
 				j.setReaders(steady, j.first)
-				j.wait(5 * maxWait)
-				j.wantRestored()
+				j.wait(2 * maxWait)
+				j.expectPriorities(5, 5)
 			})
 		})
 	}
@@ -190,7 +190,6 @@ func TestMaxJob_Guards(t *testing.T) {
 		"a higher limit":      func(j *jobPlay) { j.check(j.runProtect(setup.Options{MaxJob: "1h"})) },
 		"no other reader":     func(j *jobPlay) { j.setReaders(ended, j.instances[1]) },
 		"a silent peer":       func(j *jobPlay) { j.stopDaemons(j.instances[1]) },
-		"a drain":             func(j *jobPlay) { j.beginDrain(j.first) },
 		"a drain of the peer": func(j *jobPlay) { j.beginDrain(j.instances[1]) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -202,6 +201,15 @@ func TestMaxJob_Guards(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestMaxJob_FreesTheMessageDuringADrain(t *testing.T) {
+	playJobs(t, site{load: 0.02}, 20*time.Second, func(j *jobPlay) {
+		j.putOdd(1)
+		j.beginDrain(j.first)
+		j.wait(22 * time.Second)
+		j.want("after the limit", 1, 1)
+	})
 }
 
 func TestMaxJob_OutlastsARestartOfTheDaemon(t *testing.T) {

@@ -25,13 +25,15 @@ type HeldGets struct {
 	// ShortJobs is set if the queue's jobs were seen to be far shorter, and OthersCommit if another reader has committed
 	// within max_wait.
 	ShortJobs, OthersCommit bool
+	// Overran is set if they are held well beyond `max_job`, as a message is that blocks its second reader.
+	Overran bool
 }
 
 // IsOn reports whether a person should look at the readers.
 func (h HeldGets) IsOn() bool { return h.Connections > 0 }
 
 // AreLate reports whether long jobs cannot explain the held messages, so that they count as waiting.
-func (h HeldGets) AreLate() bool { return h.haveAllStopped() && h.ShortJobs }
+func (h HeldGets) AreLate() bool { return h.Overran || (h.haveAllStopped() && h.ShortJobs) }
 
 func (h HeldGets) haveAllStopped() bool { return h.Connections >= severalHolders && !h.OthersCommit }
 
@@ -59,7 +61,9 @@ func (t *Tracker) followJobs(s *Sample, r *Rule) {
 	}
 	t.Newest.HeldGets = HeldGets{}
 	if r.AgesCount && s.ReadersExpected {
-		t.Newest.HeldGets = j.heldGets(&r.Limits)
+		held := j.heldGets(&r.Limits)
+		held.Overran = r.MaxJob > 0 && held.For > r.MaxJob+r.MaxWait/2 // the rule has had time to disconnect the reader
+		t.Newest.HeldGets = held
 	}
 }
 
