@@ -126,7 +126,9 @@ func TestMaxJob_FreesTheMessageAtTheLimit(t *testing.T) {
 				}
 				j.setReaders(steady, j.first)
 				j.wait(2 * maxWait)
-				j.expectPriorities(5, 5)
+				if priority := j.priorityOf(j.first); priority != setup.Priority {
+					j.t.Errorf("the priority is %d after the reader's restart", priority)
+				}
 			})
 		})
 	}
