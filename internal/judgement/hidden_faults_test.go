@@ -91,8 +91,8 @@ func TestMissingClient_AfterAnOverrun_IsBlamedOnItsJob(t *testing.T) {
 	s := newOutage(t, "")
 	s.item.Service.Overran = true
 	s.LastReader = func(string) *httpapi.LastReader { return &httpapi.LastReader{Application: "pay", Host: "10.0.0.7"} }
-	notes := s.alerts()[0].Annotations
-	text := notes["description"] + notes["next_step"]
+	j := Judge(&s.Facts, nil)
+	text := j.Response(j.Items[0]).String() + j.Remedy(j.Items[0]).String()
 	if !regexp.MustCompile("longer than max_job.*what that job waits for").MatchString(text) || strings.Contains(text, "failed over") {
 		t.Error(text)
 	}
