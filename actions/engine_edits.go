@@ -113,7 +113,10 @@ func (p *editPreview) addTarget(tg *target) {
 }
 
 func isUnwatched(s *situations.Situation, row *situations.Row) bool {
-	return s == nil || row.Env != nil && len(s.Expect) == 0 && !s.Watch.Match(row)
+	if s == nil {
+		return true
+	}
+	return row.Env != nil && len(s.Expect) == 0 && !s.Watch.Match(row)
 }
 
 // disabledOwners lists the disabled rules that keep a value of an outage. The runner does not report their items as open.

@@ -119,7 +119,10 @@ func (e *reconciler) reconcile(t Target, obs *situations.Observation, takeover b
 		}
 		return nil
 	}
-	if tg := e.outbox.targets[t]; tg != nil && tg.isNewerThan(obs) || k.stale[t] && !takeover {
+	tg := e.outbox.targets[t]
+	isNewer := tg != nil && tg.isNewerThan(obs)
+	awaitsWrite := k.stale[t] && !takeover
+	if isNewer || awaitsWrite {
 		return nil // the state is newer than the record
 	}
 	row, ok := decide.RowOf(obs, t.Queue)
@@ -151,7 +154,9 @@ func (e *reconciler) reconcile(t Target, obs *situations.Observation, takeover b
 			opened = append(opened, e.adoptRecord(out))
 		}
 	}
-	if complete && !rec.matches(e.wantedRecord(t)) || !complete && len(own) == 0 && rec.leftAllClusters(&row) {
+	differs := complete && !rec.matches(e.wantedRecord(t))
+	isLeftOver := !complete && len(own) == 0 && rec.leftAllClusters(&row)
+	if differs || isLeftOver {
 		k.markStale(t)
 	}
 	return opened

@@ -101,7 +101,9 @@ func (e *workers) skipIfOtherActs(en *entry, f *Facts) *step {
 		asActing := *f
 		asActing.Inactive = ""
 		d := decide.Action(&en.intent, en.progress.Next, &asActing)
-		skip = d.Result == decide.NoChange && e.otherDaemonActs() || d.Result == decide.Act && d.Kind == decide.KindRaising && otherHadTime
+		wasDone := d.Result == decide.NoChange && e.otherDaemonActs()
+		wasLeftLowered := d.Result == decide.Act && d.Kind == decide.KindRaising && otherHadTime
+		skip = wasDone || wasLeftLowered
 	}
 	if !skip {
 		return nil
@@ -162,7 +164,8 @@ func (e *executor) loweredByOther(s *step) (list []decide.Change) {
 	}
 	for _, out := range rec.lowered { // sorted, so that a priority comes before its CLWLUSEQ
 		lever := decide.BaseAttr(out.Attr) == a.Verb.Attr() && out.After == a.Wanted()
-		if lever || out.Attr == decide.AttrUseQ && a.UseQ != "" && len(list) > 0 {
+		followsLever := out.Attr == decide.AttrUseQ && a.UseQ != "" && len(list) > 0
+		if lever || followsLever {
 			list = append(list, decide.Change{Attr: out.Attr, Before: out.Before, After: out.After, Base: decide.AltersBaseQueue(&s.row, out.Attr)})
 		}
 	}

@@ -95,7 +95,8 @@ func (e *reconciler) isUnwanted(tg *target, out *Out, rules *revise.Rules) bool 
 	}
 	// Another rule may have raised the value part of the way. A record does not name the action.
 	madeIt := func(a situations.Action) bool {
-		return a.Sets(out.Attr, out.After) || a.String() == out.Action || out.Restored && a.Verb.Attr() == out.Attr
+		mayBeRaised := out.Restored && a.Verb.Attr() == out.Attr
+		return a.Sets(out.Attr, out.After) || a.String() == out.Action || mayBeRaised
 	}
 	if rules.Has(s, madeIt) {
 		return false
@@ -171,7 +172,9 @@ func (e *reconciler) claimForRestore(tg *target, en *entry) {
 	claims := slices.ContainsFunc(en.intent.Actions, func(a situations.Action) bool { return a.Claim && a.ClaimName == "" })
 	for _, out := range e.unclaimedValues(tg) {
 		isByEntry := strings.HasPrefix(out.ID, en.intent.ID+".")
-		isDue := en.willRestore() && !isByEntry || claims && isByEntry
+		restoresOther := en.willRestore() && !isByEntry
+		claimsOwn := claims && isByEntry
+		isDue := restoresOther || claimsOwn
 		if isDue && out.Situation == en.intent.Key.Situation {
 			e.own.claimExisting(out, out.Situation)
 		}

@@ -167,6 +167,7 @@ func (e *workers) nextStepOf(tg *target, en *entry, now time.Time) *step {
 			return s
 		}
 	}
+	awaitsSample := en.peersRefusedSample > 0 && !e.guards.view.sampledAfter(tg.Queue, en.peersRefusedSample)
 	switch {
 	case len(en.dropped) > 0:
 		return &step{kind: stepReportDropped}
@@ -186,7 +187,7 @@ func (e *workers) nextStepOf(tg *target, en *entry, now time.Time) *step {
 		return &step{kind: stepRemove, index: en.progress.Next, endReason: en.unjournaledEndReason()}
 	case en.outdated, en.restoresUnwanted() && tg.awaitsReplacement(en, now):
 		return nil
-	case e.stopping || now.Before(en.retryAt) || en.peersRefusedSample > 0 && !e.guards.view.sampledAfter(tg.Queue, en.peersRefusedSample):
+	case e.stopping || now.Before(en.retryAt) || awaitsSample:
 		return nil
 	case en.mustPutBack && len(en.progress.Lowered) > 0:
 		l := en.progress.Lowered[0]

@@ -219,7 +219,9 @@ func checkSyncCounts(columns []column, counting bool) error {
 // few syncs are needed then, and it could reach that number by chance.
 func (s *suite) participants(load workload) []contender {
 	return slices.DeleteFunc(contenders(), func(c contender) bool {
-		return c.name == lazyName && load.window > 1 || s.peers != nil && c.name != "situationd" && !slices.Contains(s.peers, c.name)
+		isPointless := c.name == lazyName && load.window > 1
+		isLeftOut := s.peers != nil && c.name != "situationd" && !slices.Contains(s.peers, c.name)
+		return isPointless || isLeftOut
 	})
 }
 

@@ -115,7 +115,8 @@ func (sb *sampleBuilder) markUnread(out *Sample, q *queueRecord) {
 		}
 	}
 	r := sb.refusedHandles.thatHides(q.Name, q.hasHandles)
-	if r == nil || r.Partial && q.ipprocs == 0 && q.OpProcs == 0 {
+	hasNoHandles := q.ipprocs == 0 && q.OpProcs == 0
+	if r == nil || (r.Partial && hasNoHandles) {
 		return
 	}
 	// IPPROCS and OPPROCS may include the daemon's own handles. Without the list of handles those cannot be

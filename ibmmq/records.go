@@ -187,7 +187,8 @@ func DamagedIn(rows []map[string]string) []Damaged {
 		d := Damaged{Namelist: row["NAMELIST"], Hold: strings.HasPrefix(row["NAMELIST"], holdPrefix) || isEachHold(row["NAMELIST"])}
 		_, isKept := parseKept(row)
 		_, isHold := parseHold(row)
-		if isKept || isHold || !d.Hold && !strings.HasPrefix(d.Namelist, loweredPrefix) {
+		isForeign := !d.Hold && !strings.HasPrefix(d.Namelist, loweredPrefix)
+		if isKept || isHold || isForeign {
 			continue
 		}
 		first, _, _ := strings.Cut(row["NAMES"], ",")

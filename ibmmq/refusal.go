@@ -142,7 +142,8 @@ func RefusalOf(qmgr string, cmd *mqsc.Command, result mqsc.Result) *Refusal {
 		}
 		hasMessage = true
 		id := withoutSeverity(response.ID)
-		if notFoundIDs[id] || r.Partial && !result.Failed && strings.HasSuffix(response.ID, "I") {
+		isInformation := r.Partial && !result.Failed && strings.HasSuffix(response.ID, "I")
+		if notFoundIDs[id] || isInformation {
 			continue
 		}
 		r.failures++

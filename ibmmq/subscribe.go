@@ -42,7 +42,10 @@ func (c *Conn) subscribe(ctx context.Context, out *Sample) {
 	opened := 0
 	for name, known := range out.Known {
 		subscribedAt := c.last.subscribedAt[name]
-		if known && (subscribedAt.IsZero() || time.Since(subscribedAt) < subscriptionLifetime) || time.Since(subscribedAt) < resubscribeInterval || opened == maxOpens {
+		mayBeSubscribed := subscribedAt.IsZero() || time.Since(subscribedAt) < subscriptionLifetime
+		isTooSoon := time.Since(subscribedAt) < resubscribeInterval
+		needsNoOpen := (known && mayBeSubscribed) || isTooSoon
+		if needsNoOpen || opened == maxOpens {
 			continue
 		}
 		opened++

@@ -39,7 +39,9 @@ func changeOf(old, now *samples.Row) ChangeKind {
 		high := b.Attributes.MaxDepth * b.Attributes.QDepthHi / 100
 		low := b.Attributes.MaxDepth * b.Attributes.QDepthLo / 100
 		full := b.Attributes.MaxDepth
-		if a.Counts.CurDepth < high && b.Counts.CurDepth >= high || a.Counts.CurDepth < full && b.Counts.CurDepth >= full {
+		becameHigh := a.Counts.CurDepth < high && b.Counts.CurDepth >= high
+		becameFull := a.Counts.CurDepth < full && b.Counts.CurDepth >= full
+		if becameHigh || becameFull {
 			kind |= DepthHigh
 		}
 		if a.Counts.CurDepth > low && b.Counts.CurDepth <= low {

@@ -165,12 +165,12 @@ func (s *State) advancePhase(settings *machineSettings, in machineInput) bool {
 		}
 		switch s.Phase {
 		case Inactive:
-			s.Phase, s.Count, s.Held = Pending, 0, 0
+			s.enter(Pending)
 			return s.countSample(settings.openAfter, in, Open)
 		case Pending:
 			return s.countSample(settings.openAfter, in, Open)
 		case Recovering:
-			s.Phase, s.Count, s.Held = Open, 0, 0
+			s.enter(Open)
 		case Open:
 		}
 	case Hold:
@@ -178,9 +178,9 @@ func (s *State) advancePhase(settings *machineSettings, in machineInput) bool {
 	case False:
 		switch s.Phase {
 		case Pending:
-			s.Phase, s.Count, s.Held = Inactive, 0, 0
+			s.enter(Inactive)
 		case Open:
-			s.Phase, s.Count, s.Held = Recovering, 0, 0
+			s.enter(Recovering)
 			return s.countSample(settings.clearAfter, in, Inactive)
 		case Recovering:
 			return s.countSample(settings.clearAfter, in, Inactive)
@@ -198,7 +198,8 @@ func (s *State) applyUntil(settings *machineSettings, in machineInput) bool {
 	if !s.isOpen() || !in.endedByOther && !expired {
 		return false
 	}
-	s.Phase, s.Count, s.Held, s.Opened = Inactive, 0, 0, time.Time{}
+	s.enter(Inactive)
+	s.Opened = time.Time{}
 	s.Disarmed = in.verdict != False
 	return true
 }
@@ -207,9 +208,9 @@ func (s *State) applyUntil(settings *machineSettings, in machineInput) bool {
 func (s *State) cancelConfirmation() {
 	switch s.Phase {
 	case Pending:
-		s.Phase, s.Count, s.Held = Inactive, 0, 0
+		s.enter(Inactive)
 	case Recovering:
-		s.Phase, s.Count, s.Held = Open, 0, 0
+		s.enter(Open)
 	case Inactive, Open:
 	}
 }
@@ -223,7 +224,7 @@ func (s *State) countSample(p Persistence, in machineInput, next Phase) bool {
 	if !enough || s.Held < p.Duration {
 		return false
 	}
-	s.Phase, s.Count, s.Held = next, 0, 0
+	s.enter(next)
 	if next == Open {
 		s.Opened = in.at
 	} else {
@@ -281,3 +282,10 @@ func (s *State) mustActAgain(settings *machineSettings, in machineInput) bool {
 }
 
 func (s *State) isOpen() bool { return s.Phase == Open || s.Phase == Recovering }
+
+// enter changes the phase, and begins to count its samples from zero.
+func (s *State) enter(phase Phase) {
+	s.Phase = phase
+	s.Count = 0
+	s.Held = 0
+}

@@ -35,7 +35,8 @@ func (w *testCluster) sendPulse(d *testDaemon, obs *Observation) (samples bool) 
 		}
 	}
 	for _, s := range d.evaluator.live {
-		s.extra = s.extra || isWoken && s.Quick && !s.Observe
+		isHastened := isWoken && s.Quick && !s.Observe
+		s.extra = s.extra || isHastened
 		samples = samples || s.evaluatedNow()
 	}
 	if !samples {

@@ -101,10 +101,12 @@ func (w *testCluster) fillRow(q *testQueue, row *Row, v reflect.Value) {
 	for i := range table.List {
 		attr := &table.List[i]
 		s, given := q.series[attr.Name]
+		isTracked := given && slices.Contains(q.trackedAttributes(), attr.Name) && s[w.column] != noValue
+		countsInstances := q.item.Group == GroupQueue && attr.Unit == "instances"
 		switch {
 		case !given && (attr.Monitoring || attr.Name == "LSTMSGAGE"):
 			row.Missing = append(row.Missing, attr.Name)
-		case !given || slices.Contains(q.trackedAttributes(), attr.Name) && s[w.column] != noValue || q.item.Group == GroupQueue && attr.Unit == "instances":
+		case !given || isTracked || countsInstances:
 		case s[w.column] == noValue:
 			row.Missing = append(row.Missing, attr.Name)
 		case attr.Type == formula.TypeText:

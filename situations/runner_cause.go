@@ -64,7 +64,9 @@ func (ev *evaluator) cause(ruleName, name, attr, value string) Cause {
 			cleared = cleared || it.isSettledFalse()
 		}
 	}
-	c.Gone = sampled && !needed && (cleared || !watched && (situation == nil || situation.Enabled))
+	isDisabled := situation != nil && !situation.Enabled
+	isUnwatched := !watched && !isDisabled
+	c.Gone = sampled && !needed && (cleared || isUnwatched)
 	return c
 }
 
@@ -77,7 +79,9 @@ func (ev *evaluator) findRecordedRule(name string, items []*item) *Situation {
 		}
 	}
 	hasOtherName := func(s *Situation) bool {
-		return name != "" && (s.RenamedFrom == name || s.Claims() == name) || len(name) == truncatedNameLength && strings.HasPrefix(s.Name, name)
+		isFormerName := name != "" && (s.RenamedFrom == name || s.Claims() == name)
+		isTruncatedName := len(name) == truncatedNameLength && strings.HasPrefix(s.Name, name)
+		return isFormerName || isTruncatedName
 	}
 	for _, matches := range []func(*Situation) bool{func(s *Situation) bool { return s.Name == name }, hasOtherName} {
 		if i := slices.IndexFunc(items, func(it *item) bool { return matches(it.situation.Situation) }); i >= 0 {
@@ -95,7 +99,9 @@ func (it *item) isSettledFalse() bool {
 	if st := it.state; st != nil && (st.Phase != Inactive || st.Acted) {
 		return false
 	}
-	return !it.verdictSince.IsZero() && it.verdict == False || it.state != nil && it.state.Disarmed
+	isFalse := !it.verdictSince.IsZero() && it.verdict == False
+	isDisarmed := it.state != nil && it.state.Disarmed
+	return isFalse || isDisarmed
 }
 
 // restoresClaim reports whether one of the situation's actions restores the values of a claim.

@@ -69,7 +69,8 @@ var restPath = regexp.MustCompile(`^(.*?)/ibmmq(?:/rest(?:/v([1-3]))?)?$`)
 // New makes a Runner. Nothing is sent before Run.
 func New(o Options) (*Runner, error) {
 	u, err := url.Parse(o.URL)
-	if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" {
+	isHTTP := err == nil && (u.Scheme == "https" || u.Scheme == "http")
+	if !isHTTP || u.Host == "" {
 		return nil, fmt.Errorf("mqweb: %q is not a URL; write https://HOST:9443", redact.Address(o.URL))
 	}
 	r := &Runner{opt: o, textOnly: map[string]bool{}}

@@ -154,7 +154,9 @@ func (c *daemonClient) recognize(ctx context.Context) error {
 	}
 	err := c.get(ctx, "/api/v1/status?queue=+", &status) // matches no queue, so the response is short
 	var ended *cmdutil.ExitError
-	if err == nil && status.QMgr != "" || errors.As(err, &ended) && ended.Code != cmdutil.ExitFailed {
+	isDaemon := err == nil && status.QMgr != ""
+	hasOwnExitCode := errors.As(err, &ended) && ended.Code != cmdutil.ExitFailed
+	if isDaemon || hasOwnExitCode {
 		return err
 	}
 	c.unverified = true

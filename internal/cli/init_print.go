@@ -182,7 +182,9 @@ func (o *initOutput) examine(ctx context.Context, d *siteinit.Daemon) error {
 	startsLater := !o.host.Systemd && slices.ContainsFunc(o.host.QMgrs, func(q siteinit.QMgr) bool { return q.Name == d.QMgr && q.ClusterFile != "" })
 	counts := map[doctor.State]int{}
 	for _, f := range report.Findings {
-		if o.host.IsTrial() && f.Check == "peer" || startsLater && f.Check == "connection" { // the daemons start after init
+		isTrialPeer := o.host.IsTrial() && f.Check == "peer"
+		isNotStarted := startsLater && f.Check == "connection"
+		if isTrialPeer || isNotStarted { // the daemons start after init
 			continue
 		}
 		counts[f.State]++

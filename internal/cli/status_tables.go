@@ -144,7 +144,8 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 func isRepeated(l *incident.Line, s *httpapi.Status) bool {
 	hasNoOtherPlace := slices.Contains([]string{incident.KindRule, incident.KindUnknown, incident.KindSlowdown, health.Flapping}, l.Kind)
 	isWarning := slices.ContainsFunc(s.Warnings, func(w httpapi.Warning) bool { return w.Code == l.Kind })
-	isSameHere := slices.Contains(l.QMgrs, s.QMgr) && (len(l.QMgrs) == 1 || len(l.Alike) == 0 && isWarning)
+	isWarningHere := len(l.Alike) == 0 && isWarning
+	isSameHere := slices.Contains(l.QMgrs, s.QMgr) && (len(l.QMgrs) == 1 || isWarningHere)
 	return isSameHere && !hasNoOtherPlace
 }
 

@@ -148,7 +148,8 @@ func (l *loader) checkAllowed() {
 	}
 	for i, entry := range l.cfg.MQSCAllow {
 		words := strings.Fields(entry)
-		named := len(words) == 3 || len(words) == 2 && slices.Contains(nameless, words[1]) || entry == "SUSPEND" || entry == "RESUME"
+		needsNoName := len(words) == 2 && slices.Contains(nameless, words[1])
+		named := len(words) == 3 || needsNoName || entry == "SUSPEND" || entry == "RESUME"
 		if !named {
 			l.errorf(l.allowed[i], "mqsc", "write for example ALTER QLOCAL APP.*", "on IBM MQ an entry has a verb, a type and a name or pattern, not %s", entry)
 		}

@@ -61,13 +61,14 @@ var actionChoices = map[string][]string{
 
 func (f *actionFilter) matches(a *Action) bool {
 	verb, _, _ := strings.Cut(a.Action, " ")
+	isMinorObservation := a.Observe && (f.item == "" || a.Result != journal.Would)
 	switch {
 	case f.item != "" && !strings.Contains(strings.ToLower(a.Item()), f.item):
 	case f.action != "" && !slices.Contains(actionChoices[f.action], verb):
 	case f.result != "" && strings.ReplaceAll(a.Outcome(), " ", "-") != f.result:
 	case f.idle == "no" && f.result == "" && a.isIdle():
 	case f.by == "rules" && a.By != "rule", f.by == "people" && (a.By == "rule" || a.Rules != nil):
-	case f.latest && (a.Rules != nil || a.Observe && (f.item == "" || a.Result != journal.Would)):
+	case f.latest && (a.Rules != nil || isMinorObservation):
 	default:
 		return true
 	}

@@ -124,7 +124,8 @@ func (h *History) recordLowerings(standing []actions.Standing, now time.Time) {
 		item, list := s.Target.Queue, h.Lowerings[s.Target.Queue]
 		inForce[key{item, s.Attr, s.After}] = true
 		known := slices.ContainsFunc(list, func(l Lowering) bool { return l.To.IsZero() && l.Attribute == s.Attr && l.Value == s.After })
-		if known || !protection.IsLever(s.Attr) || list == nil && len(h.Lowerings) >= maxHistoryItems {
+		hasNoRoom := list == nil && len(h.Lowerings) >= maxHistoryItems
+		if known || !protection.IsLever(s.Attr) || hasNoRoom {
 			continue
 		}
 		list = append(list, Lowering{s.Attr, s.Before, s.After, Period{From: cmp.Or(s.At, now).UTC()}})

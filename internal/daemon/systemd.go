@@ -42,7 +42,8 @@ func FromSystemd() *Systemd {
 // dropInHint returns a hint to append to a connection error if the systemd unit may be its cause. `situationd
 // doctor` cannot find this cause, because it runs outside the unit.
 func (s *Systemd) dropInHint(connect config.Connect) string {
-	if s == nil || !s.Restricted || connect != config.MQI && connect != config.RunMQSC {
+	usesInstallation := connect == config.MQI || connect == config.RunMQSC
+	if s == nil || !s.Restricted || !usesInstallation {
 		return ""
 	}
 	return "; the systemd unit lacks the drop-in for IBM MQ: see /usr/share/doc/situationd/examples/systemd/ibm-mq.conf"

@@ -83,7 +83,9 @@ func actionsQuery(values url.Values, now time.Time) (ActionsQuery, error) {
 		}
 		q.Limit, q.Last = n, q.Last || name == "last"
 	}
-	if q.Before != "" && !q.Last || q.Last && q.After != "" {
+	isStrayBefore := q.Before != "" && !q.Last
+	isStrayAfter := q.Last && q.After != ""
+	if isStrayBefore || isStrayAfter {
 		return q, errors.New("use before with last, and after with limit")
 	}
 	for name, at := range map[string]*time.Time{"since": &q.Filter.Since, "until": &q.Filter.Until} {

@@ -26,8 +26,11 @@ var ItemStates = []string{"inactive", "pending", "open", "recovering"}
 
 // Picks reports whether an item matches.
 func (f *StatusFilter) Picks(situation, item, state string) bool {
-	return (f.Queue == "" || f.Queue == item) && (f.Situation == "" || f.Situation == situation) &&
-		(f.State == "" || f.State == state || f.State == StateActive && state != ItemStates[0])
+	matchesQueue := f.Queue == "" || f.Queue == item
+	matchesSituation := f.Situation == "" || f.Situation == situation
+	matchesActive := f.State == StateActive && state != ItemStates[0]
+	matchesState := f.State == "" || f.State == state || matchesActive
+	return matchesQueue && matchesSituation && matchesState
 }
 
 // status serves the whole status, or the items that match a filter. Daemons of the first release

@@ -29,7 +29,8 @@ func (s *Symptom) chooseWords() {
 		s.Did = cmp.Or(s.Did, quoteCodes(s.Remarks))
 		s.Remarks = nil
 	}
-	hasMoveStep := !s.Diagnosed && s.Helps != "" || s.hasRemark(ByHand) || s.hasRemark(ByHandDry)
+	hasAdvice := !s.Diagnosed && s.Helps != ""
+	hasMoveStep := hasAdvice || s.hasRemark(ByHand) || s.hasRemark(ByHandDry)
 	if isMovable(s) && !hasMoveStep {
 		s.Remarks = append(s.Remarks, Remark{Code: moveBackedOut})
 	}

@@ -48,7 +48,8 @@ func groupBlindItems(j *Judgement, firing map[blindScope]bool, items map[situati
 	hasAlert := map[blindScope]bool{}
 	for i, b := range slices.Concat(j.Blind, nearlyBlindItems(j)) {
 		it := items[b.Key]
-		if b.Key.Situation == "" || j.isTooSlowFor(b.Key.Situation) || it != nil && it.excused {
+		isExcused := it != nil && it.excused
+		if b.Key.Situation == "" || j.isTooSlowFor(b.Key.Situation) || isExcused {
 			continue
 		}
 		cause := causeOf(j, b.Key, it)

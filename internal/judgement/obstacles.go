@@ -229,7 +229,8 @@ func (r *remarker) addObstaclesToMove() {
 	}
 	isStuck := it.Late || it.stranded != nil
 	needsTarget := it.hasOpened() && it.isUnserved() && hasRemedy(it.Rule) && it.Row.InstancesKnown
-	if isStuck || needsTarget && (r.s.Nowhere || r.lacksTarget()) { // the next message would be stuck
+	lacksTarget := needsTarget && (r.s.Nowhere || r.lacksTarget())
+	if isStuck || lacksTarget { // the next message would be stuck
 		r.addOtherMembers()
 	}
 	if !isStuck {

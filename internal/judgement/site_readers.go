@@ -39,7 +39,8 @@ func (m *SiteMember) Unserved() map[string]bool {
 // describeReading adds the state of the readers to an instance whose condition is known.
 func (s *SiteInstance) describeReading(in *httpapi.GuardedInstance, isUnserved bool) {
 	service := situations.ServiceState(in.Service)
-	isRead := service == situations.StateKeepsUp || service == situations.StateBusy || service == "" && in.Readers != nil
+	hasUnjudgedReaders := service == "" && in.Readers != nil
+	isRead := service == situations.StateKeepsUp || service == situations.StateBusy || hasUnjudgedReaders
 	// A rule also calls an empty instance without readers normal.
 	seemsToWork := s.Condition == ConditionNormal && isRead && !lacksReader(in)
 	s.mayHang = seemsToWork && hasUnknownWait(in)

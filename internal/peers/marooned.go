@@ -22,7 +22,8 @@ func (c *Client) Marooned(now time.Time) map[string]string {
 	out := map[string]string{}
 	for _, p := range c.all() {
 		last := p.lastPoll()
-		if last.err == "" && !last.stale || last.aliveAt.IsZero() || now.Sub(last.aliveAt) < max(minOutage, c.opt.MaxSampleAge()+last.pause) {
+		isAlive := last.err == "" && !last.stale
+		if isAlive || last.aliveAt.IsZero() || now.Sub(last.aliveAt) < max(minOutage, c.opt.MaxSampleAge()+last.pause) {
 			continue
 		}
 		if c.isLive(last.qmgr) {

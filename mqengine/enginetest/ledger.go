@@ -263,8 +263,9 @@ func (l *ledger) checkUnits(verb string, units [][]*message, happened func(*mess
 	for _, unit := range units {
 		var yes, no *message
 		for _, m := range unit {
+			isUncertainPut := verb == "put" && m.maybe > 0
 			switch {
-			case !m.persistent || !m.expires.IsZero() || verb == "put" && m.maybe > 0:
+			case !m.persistent || !m.expires.IsZero() || isUncertainPut:
 			case happened(m):
 				yes = m
 			default:

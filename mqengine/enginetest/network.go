@@ -152,7 +152,8 @@ func (w *network) schedule(to *linkEnd, a arrival) {
 
 // deliver processes the arrivals that are due at one end, unless the route is cut.
 func (w *network) deliver(to *linkEnd) {
-	if to.closed || !to.node.up || w.down[direction{to.other().node, to.node}] && !to.l.notifyEnds {
+	isCut := w.down[direction{to.other().node, to.node}] && !to.l.notifyEnds
+	if to.closed || !to.node.up || isCut {
 		return
 	}
 	for len(to.queue) > 0 && !to.queue[0].at.After(w.s.now) && !to.closed && to.node.up {
@@ -242,7 +243,10 @@ func (w *network) crashed(n *node) {
 // breakLinks breaks every link between two nodes and notifies both.
 func (w *network) breakLinks(a, b *node, reason string) {
 	for _, l := range slices.Clone(w.links) {
-		if from, to := l.ends[0].node, l.ends[1].node; from == a && to == b || from == b && to == a {
+		from, to := l.ends[0].node, l.ends[1].node
+		isForward := from == a && to == b
+		isBackward := from == b && to == a
+		if isForward || isBackward {
 			w.breakLink(l, reason, true)
 		}
 	}

@@ -149,7 +149,9 @@ func (s *sim) suspendOrRefresh() {
 	case 1, 2:
 		s.command(n, "RESUME QMGR CLUSTER(%s)", c.name)
 	default:
-		if c.full(n) && n != c.fulls[0] || len(c.fulls) == 1 && c.full(n) {
+		isLaterFull := c.full(n) && n != c.fulls[0]
+		isOnlyFull := len(c.fulls) == 1 && c.full(n)
+		if isLaterFull || isOnlyFull {
 			return
 		}
 		repos := "NO"

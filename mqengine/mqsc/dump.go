@@ -17,10 +17,11 @@ func Dump(noun string, r Response, all bool) []string {
 	k := object.ParseKind(noun)
 	name := ""
 	for _, f := range r.Fields {
+		isNameKey := f.Key == noun || (f.Key == "QUEUE" && k.IsQueue())
 		switch {
 		case f.Key == "CHLTYPE" && len(f.Values) == 1:
 			k = object.ParseKind(f.Values[0])
-		case len(f.Values) == 1 && (f.Key == noun || f.Key == "QUEUE" && k.IsQueue()):
+		case len(f.Values) == 1 && isNameKey:
 			name = f.Values[0]
 		case f.Key == "DEFTYPE" && k == object.QLocal && !slices.Equal(f.Values, []string{"PREDEFINED"}):
 			return nil

@@ -28,7 +28,8 @@ func Help(topic string) string {
 		return text
 	}
 	return attributesHelp(func(_ subject, a *object.Attr) bool {
-		return a.Keyword == topic || slices.Contains(a.Synonyms, topic) || a.Type == object.Flag && a.NoForm() == topic
+		isNegatedFlag := a.Type == object.Flag && a.NoForm() == topic
+		return a.Keyword == topic || slices.Contains(a.Synonyms, topic) || isNegatedFlag
 	})
 }
 

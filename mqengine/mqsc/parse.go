@@ -84,7 +84,8 @@ func (p *parser) head(items []item) (*form, *Command, *Error) {
 	}
 	f := &forms[i]
 	c := &Command{Verb: verb, Noun: noun}
-	if len(f.kinds) == 1 || verb != "DISPLAY" && verb != "DEFINE" && verb != "ALTER" {
+	takesAttributes := verb == "DISPLAY" || verb == "DEFINE" || verb == "ALTER"
+	if len(f.kinds) == 1 || !takesAttributes {
 		c.Kind = object.ParseKind(noun)
 	}
 	return f, c, p.name(f, c, it)

@@ -103,10 +103,13 @@ func appendNew(list []string, words ...string) []string {
 // attributes, the requested ones and the one in WHERE are always shown. With ALL, or for an exact name without
 // an attribute list, so are all others. Own attributes, which MQ does not have, must be requested by name.
 func (c *Command) Wanted(attrs []*object.Attr) []*object.Attr {
-	all := c.All || len(c.Show) == 0 && !strings.HasSuffix(c.Name, "*") && c.Noun != "CHSTATUS"
+	showsAllByDefault := len(c.Show) == 0 && !strings.HasSuffix(c.Name, "*") && c.Noun != "CHSTATUS"
+	all := c.All || showsAllByDefault
 	var out []*object.Attr
 	for _, a := range attrs {
-		if all && !a.Own || a.Key || a.Always || slices.Contains(c.Show, a.Keyword) || c.Where != nil && c.Where.Keyword == a.Keyword {
+		isFilter := c.Where != nil && c.Where.Keyword == a.Keyword
+		isImplied := (all && !a.Own) || a.Key || a.Always
+		if isImplied || slices.Contains(c.Show, a.Keyword) || isFilter {
 			out = append(out, a)
 		}
 	}

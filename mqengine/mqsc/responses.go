@@ -177,7 +177,8 @@ func (s *fieldScanner) key() string {
 }
 
 func isKeyByte(c byte, inside bool) bool {
-	return c >= 'A' && c <= 'Z' || inside && c >= '0' && c <= '9'
+	isDigit := c >= '0' && c <= '9'
+	return c >= 'A' && c <= 'Z' || (inside && isDigit)
 }
 
 // value reads the text in the brackets after the key. A list continues on lines that begin with a comma.
@@ -221,8 +222,10 @@ func (s *fieldScanner) value(key string) string {
 // cellEnds reports whether a cell may end before column at: nothing, two blanks or another cell follows.
 func cellEnds(line string, at int) bool {
 	rest := line[at:]
-	return strings.HasPrefix(rest, "  ") || strings.TrimSpace(rest) == "" ||
-		strings.HasPrefix(rest, " ") && nextCell.MatchString(rest[1:])
+	if strings.HasPrefix(rest, "  ") || strings.TrimSpace(rest) == "" {
+		return true
+	}
+	return strings.HasPrefix(rest, " ") && nextCell.MatchString(rest[1:])
 }
 
 // cellEnd returns the end of the cell that begins at start, judging by the columns.

@@ -54,7 +54,13 @@ func beginsCell(line string, at int) bool {
 		return true // a bare word
 	}
 	key, end := line[at:open], matching(line, open+1)
-	return isFreeText(key) || end >= 0 && cellEnds(line, end+1) || end < 0 && isList(key)
+	if isFreeText(key) {
+		return true
+	}
+	if end < 0 {
+		return isList(key)
+	}
+	return cellEnds(line, end+1)
 }
 
 // splitHandles returns one response for each handle of a connection. runmqsc prints a connection

@@ -60,7 +60,8 @@ func CommandID(cmd *mqsc.Command) int32 {
 		return 0
 	}
 	for _, a := range actions {
-		if a.verb == cmd.Verb && (a.noun == cmd.Noun || a.noun == "QUEUE" && object.ParseKind(cmd.Noun).IsQueue()) {
+		matchesNoun := a.noun == cmd.Noun || (a.noun == "QUEUE" && object.ParseKind(cmd.Noun).IsQueue())
+		if a.verb == cmd.Verb && matchesNoun {
 			return a.command
 		}
 	}

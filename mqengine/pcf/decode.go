@@ -205,7 +205,9 @@ func (p *Param) integers(r *reader) error {
 }
 
 func (p *Param) strings(r *reader) error {
-	_, count, width := r.long(), int(r.long()), int(r.long())
+	r.long() // skip the CCSID; see reader.text
+	count := int(r.long())
+	width := int(r.long())
 	if width == 0 {
 		count = 0 // treat a list of zero-length names as empty
 	}

@@ -15,7 +15,8 @@ const (
 // is false for every other message.
 func QueueChange(m *Message) (queue, user string, ok bool) {
 	name, by := m.Find(paramQueueName), m.Find(paramEventUser)
-	if m.Type != TypeEvent || m.Reason != reasonCreated && m.Reason != reasonChanged || name == nil || by == nil {
+	isChange := m.Reason == reasonCreated || m.Reason == reasonChanged
+	if m.Type != TypeEvent || !isChange || name == nil || by == nil {
 		return "", "", false
 	}
 	return name.Text, by.Text, true

@@ -221,7 +221,8 @@ func (q *inquiry) mayRequest(keyword string) bool { return !slices.Contains(unli
 
 // wanted returns the attributes to request; nil requests all.
 func (q *inquiry) wanted(cmd *mqsc.Command) ([]int64, error) {
-	if cmd.All || len(cmd.Show) == 0 && !cmd.Generic() && cmd.Noun != "CHSTATUS" {
+	showsAllByDefault := len(cmd.Show) == 0 && !cmd.Generic() && cmd.Noun != "CHSTATUS"
+	if cmd.All || showsAllByDefault {
 		return nil, nil
 	}
 	var list []int64

@@ -85,7 +85,8 @@ func (cs *commands) displayEntityAuthority(c *conn, cmd *mqsc.Command) mqsc.Resu
 		entityType = "GROUP"
 	}
 	entity := param(cmd, entityType)
-	if entity == "" || objType == "" || name == "" && objType != authQMgr {
+	lacksName := name == "" && objType != authQMgr
+	if entity == "" || objType == "" || lacksName {
 		return failed("AMQ8404E", "DISPLAY ENTAUTH needs PRINCIPAL or GROUP, OBJTYPE and OBJNAME.")
 	}
 	rights := cs.catalog.authorityOf(entity).rights(objType, name)

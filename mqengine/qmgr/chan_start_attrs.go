@@ -15,7 +15,9 @@ var startOnlyAttrs = []string{"CERTLABL", "CONNAME", "SSLCAUTH", "SSLCIPH", "SSL
 // Otherwise an administrator who sets up TLS would think that the channel is already protected.
 func (cc *clusterCommands) noteRestartNeeded(res mqsc.Result, old, o *object.Object) mqsc.Result {
 	sender := cc.channels.senders[o.Name]
-	if !o.Kind().IsChannel() || (sender == nil || !sender.linked()) && len(cc.channels.receiversOf(o.Name)) == 0 {
+	isSending := sender != nil && sender.linked()
+	isRunning := isSending || len(cc.channels.receiversOf(o.Name)) > 0
+	if !o.Kind().IsChannel() || !isRunning {
 		return res
 	}
 	var changed []string

@@ -24,7 +24,8 @@ func (mb *member) changes(onlyUnseen bool) []repository.Change {
 	}
 	return mb.repo.Changes(onlyUnseen, func(ticket uint64) bool {
 		// Lost commands are not recorded individually, so any change may be among them.
-		return mb.queues.tickets[ticket] > 0 || unsent[ticket] || ticket != 0 && len(mb.lost) > 0
+		mayBeLost := ticket != 0 && len(mb.lost) > 0
+		return mb.queues.tickets[ticket] > 0 || unsent[ticket] || mayBeLost
 	})
 }
 

@@ -132,8 +132,10 @@ func (cs *commands) displayQueues(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 		cluster, clusNL := param(cmd, "CLUSTER"), param(cmd, "CLUSNL")
 		for _, q := range cs.namedQueues(cmd.Name) {
 			a := q.attr.public
-			if kind != object.KindNone && q.def.Kind() != kind ||
-				cluster != "" && !mqsc.Generic(cluster, a.Cluster) || clusNL != "" && !mqsc.Generic(clusNL, a.ClusNL) {
+			isOtherKind := kind != object.KindNone && q.def.Kind() != kind
+			isOtherCluster := cluster != "" && !mqsc.Generic(cluster, a.Cluster)
+			isOtherList := clusNL != "" && !mqsc.Generic(clusNL, a.ClusNL)
+			if isOtherKind || isOtherCluster || isOtherList {
 				continue
 			}
 			r.object(q.def, q.liveValue)

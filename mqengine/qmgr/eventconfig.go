@@ -30,7 +30,8 @@ const (
 // configured returns the queue or namelist that a command may change. It returns nil if there is none,
 // or if configuration events are off.
 func (k *catalog) configured(cmd *mqsc.Command) *object.Object {
-	if !k.limits.configEvents || cmd.Verb == "DISPLAY" || !cmd.Kind.IsQueue() && cmd.Kind != object.Namelist {
+	hasEvents := cmd.Kind.IsQueue() || cmd.Kind == object.Namelist
+	if !k.limits.configEvents || cmd.Verb == "DISPLAY" || !hasEvents {
 		return nil
 	}
 	return k.find(spaceOf(cmd.Kind), cmd.Name)

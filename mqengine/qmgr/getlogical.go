@@ -54,8 +54,12 @@ func (ss *sessions) chooseLogical(fx *Effects, g *getCall) (*message, mqi.Reason
 // begins reports whether a get may start with the message. In logical order the message must be
 // in no group, or be the first of its group.
 func (g *getCall) begins(msg *message) bool {
-	return !g.has(mqi.MQGMO_LOGICAL_ORDER) ||
-		(!msg.grouped() || msg.md.group().MsgSeqNumber == 1) && (!msg.segment() || msg.md.group().Offset == 0)
+	if !g.has(mqi.MQGMO_LOGICAL_ORDER) {
+		return true
+	}
+	beginsGroup := !msg.grouped() || msg.md.group().MsgSeqNumber == 1
+	beginsMessage := !msg.segment() || msg.md.group().Offset == 0
+	return beginsGroup && beginsMessage
 }
 
 // fits checks MQGMO_COMPLETE_MSG: msg must be a first segment, and all other segments must be available.

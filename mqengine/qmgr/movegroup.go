@@ -56,8 +56,9 @@ func (v *move) movableGroup(msg *message, ms int64) []*message {
 // allMovable reports whether every member may move.
 func (v *move) allMovable(list []*message, ms int64) bool {
 	for _, msg := range list {
-		if !msg.available() || msg.expired(ms) || msg.seq > v.res.Horizon || msg.addressed ||
-			msg.bind == bindOnOpen && !v.req.EvenIfBound || msg.isPoison() || v.inSkipList(msg) || v.keptBackedOut(msg) {
+		isBound := msg.bind == bindOnOpen && !v.req.EvenIfBound
+		if !msg.available() || msg.expired(ms) || msg.seq > v.res.Horizon || msg.addressed || isBound ||
+			msg.isPoison() || v.inSkipList(msg) || v.keptBackedOut(msg) {
 			return false
 		}
 	}

@@ -32,12 +32,13 @@ func knownType(t int32) bool {
 // checkGroup checks the fields of groups and segments.
 func checkGroup(md *mqi.MD, length int) mqi.Reason {
 	segment := md.MsgFlags&segmentFlags != 0
+	hasStrayOffset := md.Offset != 0 && !segment
 	switch {
 	case md.MsgFlags&mqi.MQMF_REJECT_UNSUP_MASK&^(groupFlags|segmentFlags|mqi.MQMF_SEGMENTATION_ALLOWED) != 0:
 		return mqi.MQRC_MSG_FLAGS_ERROR
 	case md.MsgSeqNumber < 1 || md.MsgSeqNumber > maxGroupNumber:
 		return mqi.MQRC_MSG_SEQ_NUMBER_ERROR
-	case md.Offset < 0 || md.Offset > maxGroupNumber || md.Offset != 0 && !segment:
+	case md.Offset < 0 || md.Offset > maxGroupNumber || hasStrayOffset:
 		return mqi.MQRC_OFFSET_ERROR
 	case md.OriginalLength <= 0 && md.OriginalLength != -1 && segment && md.MsgType == mqi.MQMT_REPORT:
 		return mqi.MQRC_ORIGINAL_LENGTH_ERROR

@@ -103,8 +103,9 @@ func (ns *notices) triggerWaiting(fx *Effects, q *queue) {
 // queue itself, or for the queues that use it as their initiation queue.
 func (ns *notices) triggerChanged(fx *Effects, q *queue, was *queueAttr) {
 	is := q.attr
-	if is.trigger != was.trigger || is.trigMinPrty != was.trigMinPrty || is.get && !was.get ||
-		is.trigger == trigDepth && is.trigDepth != was.trigDepth {
+	getWasEnabled := is.get && !was.get
+	depthChanged := is.trigger == trigDepth && is.trigDepth != was.trigDepth
+	if is.trigger != was.trigger || is.trigMinPrty != was.trigMinPrty || getWasEnabled || depthChanged {
 		ns.triggerWaiting(fx, q)
 	}
 	if is.put && !was.put && (q.inputs > 0 || q.name == channelInitQ) {

@@ -226,7 +226,9 @@ func (cl *client) refreshAsks(cluster string, fx *Effects) {
 			continue
 		}
 		own := cl.records[recordKey{QueueRecord, k.cluster, k.name, cl.qmid}]
-		if (own == nil || own.Deleted) && !kept[k.name] || !cl.member(cluster) {
+		isHosted := own != nil && !own.Deleted
+		isNeeded := isHosted || kept[k.name]
+		if !isNeeded || !cl.member(cluster) {
 			cl.unask(k, fx)
 			continue
 		}

@@ -99,7 +99,8 @@ func changedAttrs(old, rec *Record) string {
 		out = append(out, map[bool]string{true: "SUSPEND(YES)", false: "SUSPEND(NO)"}[rec.Suspended])
 	}
 	for _, a := range object.Attrs(rec.Object.Kind()) {
-		if a.Key || a.Live || a.ReadOnly || a.Keyword == "CLUSTER" || !old.Object.Overrides(a) && !rec.Object.Overrides(a) {
+		isDefault := !old.Object.Overrides(a) && !rec.Object.Overrides(a)
+		if a.Key || a.Live || a.ReadOnly || a.Keyword == "CLUSTER" || isDefault {
 			continue
 		}
 		if text := attrText(rec.Object, a.Keyword); text != attrText(old.Object, a.Keyword) {

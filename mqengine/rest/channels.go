@@ -41,7 +41,8 @@ func (s *Server) channels(c *call) *fault {
 	list := []any{}
 	for _, r := range found {
 		i := slices.Index(channelTypes, value(r.Fields, "CHLTYPE"))
-		if i < 0 || query.Get("type") != "" && query.Get("type") != "all" && query.Get("type") != channelTypes[i-1] {
+		wantsOneType := query.Get("type") != "" && query.Get("type") != "all"
+		if i < 0 || (wantsOneType && query.Get("type") != channelTypes[i-1]) {
 			continue
 		}
 		list = append(list, channelObject(r.Fields, channelTypes[i-1], states[value(r.Fields, "CHANNEL")], query.Get("attributes"), query.Get("status")))

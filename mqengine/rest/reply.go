@@ -69,7 +69,10 @@ func jsonReply(cmd *mqsc.Command, res mqsc.Result) *commandReply {
 			messages = append(messages, m.Line())
 		}
 	}
-	if typ, _ := cmd.Param("TYPE"); len(typ.Values) == 1 && (typ.Values[0] == "HANDLE" || typ.Values[0] == "ALL" && cmd.Noun == "CONN") {
+	typ, _ := cmd.Param("TYPE")
+	listsHandles := len(typ.Values) == 1 && typ.Values[0] == "HANDLE"
+	listsAllOfConn := len(typ.Values) == 1 && typ.Values[0] == "ALL" && cmd.Noun == "CONN"
+	if listsHandles || listsAllOfConn {
 		r.Items = nest(r.Items)
 	}
 	if res.Failed {

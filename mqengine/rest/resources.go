@@ -184,7 +184,9 @@ func queueObject(fields, status []mqsc.Field, attributes, wanted string) map[str
 	for i := range queueMembers {
 		m := &queueMembers[i]
 		always := m.object == "remote" || m.object == "alias"
-		if m.object == "model" && one["type"] != "model" || !always && !selected(attributes, m.path()) {
+		isOnlyForModels := m.object == "model" && one["type"] != "model"
+		isWanted := always || selected(attributes, m.path())
+		if isOnlyForModels || !isWanted {
 			continue
 		}
 		if m.object == "remote" && one["type"] != "remote" {

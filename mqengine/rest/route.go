@@ -102,7 +102,9 @@ func (c *call) at(want ...string) bool {
 		return false
 	}
 	for i, w := range want {
-		if w != "*" && w != c.path[i] || w == "*" && c.path[i] == "" {
+		differs := w != "*" && w != c.path[i]
+		isMissing := w == "*" && c.path[i] == ""
+		if differs || isMissing {
 			return false
 		}
 	}

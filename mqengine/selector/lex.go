@@ -161,7 +161,9 @@ func (l *lexer) number() (token, error) {
 
 func (l *lexer) integer(start int, digits string, base int) (token, error) {
 	n, err := strconv.ParseInt(digits, base, 64)
-	if c := l.peek(); err != nil || isNameStart(c) && c != 'l' && c != 'L' {
+	c := l.peek()
+	hasWrongSuffix := isNameStart(c) && c != 'l' && c != 'L'
+	if err != nil || hasWrongSuffix {
 		return token{}, syntaxError(start, "%s is not a whole number of 64 bits", l.text[start:l.at])
 	}
 	return token{kind: tokLiteral, at: start, value: Value{Kind: Int, Int: n}}, nil

@@ -196,8 +196,9 @@ func (p *parser) isNull(a node, err error) (node, error) {
 // test parses BETWEEN, IN or LIKE after the operand a.
 func (p *parser) test(a node, needed bool) (node, error) {
 	at, word := p.tok.at, p.tok.text
+	isTestWord := word == "BETWEEN" || word == "IN" || word == "LIKE"
 	switch {
-	case p.tok.kind != tokKeyword || word != "BETWEEN" && word != "IN" && word != "LIKE":
+	case p.tok.kind != tokKeyword || !isTestWord:
 		if needed {
 			return nil, syntaxError(at, "BETWEEN, IN or LIKE is expected behind NOT, not %s", p.tok.describe())
 		}

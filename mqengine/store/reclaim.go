@@ -64,7 +64,8 @@ func (p *Pebble) reclaim(avail uint64, low bool) {
 	written := s.written.Load()
 	flush := written != s.flushedAt
 	compact := low && written != s.compactedAt && !time.Now().Before(s.rest)
-	if s.busy || !flush && !compact || p.failure.get() != nil || avail < uint64(s.unflushed.Load())+reclaimMargin {
+	hasWork := flush || compact
+	if s.busy || !hasWork || p.failure.get() != nil || avail < uint64(s.unflushed.Load())+reclaimMargin {
 		return
 	}
 	s.flushedAt = written

@@ -40,10 +40,12 @@ func (l *indentTracker) startLine(current indentLevel, at Place) {
 		n-- // a list may have the same indentation as its key; this is the next key
 	}
 	mayNest := l.awaitsValue && n == len(oldStack)
+	isDeeper := n > 0 && l.stack[n-1].column < current.column
+	beginsList := n > 0 && current.isList && !l.stack[n-1].isList
 	switch {
 	case n == 0 && len(oldStack) > 0:
 		l.report(oldStack, current, at)
-	case n == 0, mayNest && (l.stack[n-1].column < current.column || current.isList && !l.stack[n-1].isList):
+	case n == 0, mayNest && (isDeeper || beginsList):
 		current.items = 1
 		l.stack = append(l.stack[:n:n], current)
 	case l.stack[n-1].column == current.column && l.stack[n-1].isList == current.isList:

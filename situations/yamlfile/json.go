@@ -20,7 +20,9 @@ type jsonReader struct {
 
 // parseJSON returns the root of a list or object in JSON, or nil if the text is something else.
 func parseJSON(text string) *yaml.Node {
-	if start := strings.TrimSpace(text); start == "" || start[0] != '[' && start[0] != '{' || !json.Valid([]byte(text)) {
+	start := strings.TrimSpace(text)
+	opensBracket := strings.HasPrefix(start, "[") || strings.HasPrefix(start, "{")
+	if !opensBracket || !json.Valid([]byte(text)) {
 		return nil
 	}
 	r := jsonReader{text: text, decoder: json.NewDecoder(strings.NewReader(text)), line: 1, column: 1}

@@ -10,7 +10,8 @@ func Nearest(word string, candidates []string) string {
 	for _, c := range candidates {
 		lower := strings.ToLower(c)
 		d := editDistance(word, lower)
-		if d < bestDistance || d == bestDistance && best != "" && strings.HasPrefix(lower, word) { // prefer "actions" over "act_on" for "action"
+		winsTie := d == bestDistance && best != "" && strings.HasPrefix(lower, word)
+		if d < bestDistance || winsTie { // prefer "actions" over "act_on" for "action"
 			best, bestDistance = c, d
 		}
 	}

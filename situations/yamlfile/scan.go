@@ -103,7 +103,8 @@ func (s *yamlScanner) scanIndentation() bool {
 			break
 		}
 	}
-	if s.runes[end] == '%' && end == 0 || strings.HasPrefix(string(s.runes), "---") || strings.HasPrefix(string(s.runes), "...") {
+	isDirective := s.runes[end] == '%' && end == 0
+	if isDirective || strings.HasPrefix(string(s.runes), "---") || strings.HasPrefix(string(s.runes), "...") {
 		return true // a directive or a document mark; the parser checks these
 	}
 	s.atLineStart = true
@@ -220,7 +221,10 @@ func (s *yamlScanner) scanOpeningBracket(r rune) {
 func (s *yamlScanner) scanClosingBracket() {
 	s.pos++
 	last := s.openBrackets[len(s.openBrackets)-1].r
-	if closing := s.runes[s.pos-1]; last == '[' && closing != ']' || last == '{' && closing != '}' {
+	closing := s.runes[s.pos-1]
+	leavesListOpen := last == '[' && closing != ']'
+	leavesMapOpen := last == '{' && closing != '}'
+	if leavesListOpen || leavesMapOpen {
 		s.reportPossible(s.placeAt(s.pos-1, s.pos), "", "this "+string(closing)+" closes nothing")
 		return
 	}
@@ -312,7 +316,8 @@ func (s *yamlScanner) scanAnchor() bool {
 }
 
 func isAnchorChar(r rune) bool {
-	return r == '_' || r == '-' || r < unicode.MaxASCII && (unicode.IsLetter(r) || unicode.IsDigit(r))
+	isLetterOrDigit := r < unicode.MaxASCII && (unicode.IsLetter(r) || unicode.IsDigit(r))
+	return r == '_' || r == '-' || isLetterOrDigit
 }
 
 // scanUnquoted scans and checks an unquoted key or value.

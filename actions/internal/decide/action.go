@@ -121,7 +121,8 @@ func restoreOnHold(in *situations.Intent, index int, f *Facts) (Decision, bool) 
 	free := *f
 	free.Person = nil
 	d := Action(in, index, &free)
-	return d, d.Result == NoChange || d.Result == Act && d.Kind == KindRaising && endsLowering(in, &in.Actions[index], &d, f)
+	restores := d.Result == Act && d.Kind == KindRaising && endsLowering(in, &in.Actions[index], &d, f)
+	return d, d.Result == NoChange || restores
 }
 
 // endsLowering reports whether a raising ends a lowering. Other raisings are new changes, such as promoting a
@@ -129,8 +130,9 @@ func restoreOnHold(in *situations.Intent, index int, f *Facts) (Decision, bool) 
 func endsLowering(in *situations.Intent, a *situations.Action, d *Decision, f *Facts) bool {
 	isQueue := f.Target.Item().Group == situations.GroupQueue
 	return a.Verb == situations.VerbRevert || in.Edge == situations.EdgeClear || slices.ContainsFunc(d.Changes, func(c Change) bool {
-		return f.Outs.Get(f.Target, c.Attr) != nil || f.Claims.get(f.Target, c.Attr) != nil ||
-			isQueue && (c.Before == "0" || c.Before == situations.Disabled)
+		isRecorded := f.Outs.Get(f.Target, c.Attr) != nil || f.Claims.get(f.Target, c.Attr) != nil
+		wasLowest := c.Before == "0" || c.Before == situations.Disabled
+		return isRecorded || (isQueue && wasLowest)
 	})
 }
 

@@ -119,7 +119,8 @@ func runningOrStarting(status string) bool {
 // it waits for its partner.
 func ChannelIsUp(row *situations.Row) bool {
 	env, ok := row.Env.(situations.ChannelAttributes)
-	return ok && (env.STATUS == "RUNNING" || env.STATUS == "INACTIVE" && startedByPartner(row.Type))
+	awaitsPartner := env.STATUS == "INACTIVE" && startedByPartner(row.Type)
+	return ok && (env.STATUS == "RUNNING" || awaitsPartner)
 }
 
 // startedByPartner reports whether a channel of this type is started by its partner.

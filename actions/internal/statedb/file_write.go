@@ -127,7 +127,9 @@ func (db *DB) checkIntact() error {
 		return db.broken
 	}
 	info, err := os.Stat(db.path)
-	if err != nil || !os.SameFile(db.file, info) || info.Size() == db.file.Size() && info.ModTime().Equal(db.file.ModTime()) {
+	isGone := err != nil || !os.SameFile(db.file, info)
+	isUnchanged := !isGone && info.Size() == db.file.Size() && info.ModTime().Equal(db.file.ModTime())
+	if isGone || isUnchanged {
 		return nil //nolint:nilerr // ensureFile handles a file that was removed or replaced
 	}
 	txID, err := checkFile(db.path)

@@ -159,7 +159,8 @@ func (c *pageChecker) checkTree(id uint64, minKey []byte, depth int) error {
 func (c *pageChecker) checkNode(id uint64, page, minKey []byte, depth int) error {
 	kind, count := u16(page[8:]), u16(page[10:])
 	end := headerSize * (1 + count) // keys and values follow the elements without gaps
-	if depth > maxTreeDepth || end > uint64(len(page)) || kind != leafPage && (kind != branchPage || count == 0) {
+	isValidKind := kind == leafPage || (kind == branchPage && count != 0)
+	if depth > maxTreeDepth || end > uint64(len(page)) || !isValidKind {
 		return overwrittenError(id)
 	}
 	for at := uint64(headerSize); at <= headerSize*count; at += headerSize {

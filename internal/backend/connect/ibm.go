@@ -139,8 +139,9 @@ func (d *Dialer) libraryOptions() mqi.Options {
 // OnThisHost reports whether an IBM MQ queue manager certainly runs on this host, and so in this
 // time zone. A command that starts with a program other than runmqsc, such as ssh, may run anywhere.
 func OnThisHost(q *config.QueueManager) bool {
-	return q.Connect == config.RunMQSC && filepath.Base(q.RunMQSC.Command[0]) == "runmqsc" ||
-		q.Connect == config.MQI && q.MQI.Binding == "local"
+	runsLocalProgram := q.Connect == config.RunMQSC && filepath.Base(q.RunMQSC.Command[0]) == "runmqsc"
+	bindsLocally := q.Connect == config.MQI && q.MQI.Binding == "local"
+	return runsLocalProgram || bindsLocally
 }
 
 // User returns the user whose authorities apply at an IBM MQ queue manager. It returns "" if that

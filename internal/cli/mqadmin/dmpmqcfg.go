@@ -121,7 +121,9 @@ func (r *dmpmqcfgRun) parts() ([]dumpPart, error) {
 		return nil, cmdutil.Usagef("dmpmqcfg: -x is all or one of %s, not %q", strings.Join(exports, ", "), r.part)
 	}
 	return slices.DeleteFunc(slices.Clone(dumpParts), func(p dumpPart) bool {
-		return typ != "all" && p.typ != typ || r.part != "all" && p.export != r.part
+		isOtherType := typ != "all" && p.typ != typ
+		isOtherPart := r.part != "all" && p.export != r.part
+		return isOtherType || isOtherPart
 	}), nil
 }
 

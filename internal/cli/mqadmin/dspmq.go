@@ -153,7 +153,9 @@ func (r *dspmqRun) text(info mqengine.Info) string {
 	var b strings.Builder
 	shows := func(what string) bool { return slices.Contains(r.show, what) || slices.Contains(r.show, "all") }
 	fmt.Fprintf(&b, "QMNAME(%s)", info.Name)
-	if r.status || shows("table") || shows("status") || !shows("default") && !shows("standby") {
+	asksForStatus := r.status || shows("table") || shows("status")
+	asksForOther := shows("default") || shows("standby")
+	if asksForStatus || !asksForOther {
 		status := info.Status
 		if r.untranslated {
 			status = strings.ToUpper(status)

@@ -36,7 +36,8 @@ func Parse(args []string) (*qOptions, error) {
 			return nil, fmt.Errorf("%q is not an option; every word begins with -", word)
 		}
 		letter, value := word[1], word[2:]
-		if (value == "" || letter == 'r' && value == "+") && strings.IndexByte(qNeedsValue, letter) >= 0 && len(args) > 0 && isQValue(letter, args[0]) {
+		lacksValue := value == "" || (letter == 'r' && value == "+")
+		if lacksValue && strings.IndexByte(qNeedsValue, letter) >= 0 && len(args) > 0 && isQValue(letter, args[0]) {
 			value, args = value+args[0], args[1:]
 		} else if value == "" && letter == 'M' {
 			return nil, fmt.Errorf("-M needs a value; -M '' puts an empty message")

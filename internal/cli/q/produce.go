@@ -177,8 +177,9 @@ func readLine(b *bufio.Reader) (string, error) {
 
 // line carries out one line of the input.
 func (r *qRun) line(ctx context.Context, text string, next func(context.Context) (string, error)) error {
+	isCommand := strings.HasPrefix(text, "#") || text == "?"
 	switch {
-	case r.noCommands || text == "" || text[0] != '#' && text != "?":
+	case r.noCommands || !isCommand:
 		return r.putText(ctx, text)
 	case text == "?":
 		_, err := io.WriteString(r.env.Stderr, qUsage)

@@ -174,7 +174,9 @@ func (l *Lease) Holder(ctx context.Context) (host string, err error) {
 		l.mu.Unlock()
 		// A daemon on a copy of the folder is recognized by its lock, or else by its host.
 		onCopy := s.mayBeLeftOver(&s.entry) && !s.hasSamePlace(&s.entry) && (s.entry.Locked || s.entry.Host != s.host)
-		if !s.entryIsForeign() && !onCopy || s.predatesStart() || !s.entry.Locked && s.isAbandoned() {
+		isOwn := !s.entryIsForeign() && !onCopy
+		hasExpired := !s.entry.Locked && s.isAbandoned()
+		if isOwn || s.predatesStart() || hasExpired {
 			return nil
 		}
 		if s.entry.Locked {

@@ -216,8 +216,9 @@ func (s *state) recordLockAttempt(at time.Time, result lockState) {
 // holder taking it, or zero.
 func (s *state) nextOp(now time.Time, samplesFail bool, overdue time.Time) operation {
 	holderIsLockless := s.role != holding && s.entryIsForeign() && !s.entry.Locked // another daemon holds the lease without the lock
+	isBlind := samplesFail && now.Sub(s.readAt) > s.renewal
 	switch {
-	case s.lock == lockHeld && (holderIsLockless || samplesFail && now.Sub(s.readAt) > s.renewal):
+	case s.lock == lockHeld && (holderIsLockless || isBlind):
 		return opUnlock
 	case samplesFail:
 		return opNone
@@ -270,6 +271,7 @@ func (s *state) nextHolderOp(now time.Time) operation {
 
 func (s *state) nextWaiterOp(now, overdue time.Time) operation {
 	locked, leftOver := s.entry.Locked, s.mayBeLeftOver(&s.entry)
+	holdsOwnLock := locked && s.entryIsOwn()
 	switch {
 	case s.entry.Owner == "" && !s.unreadableEntry:
 		return opCreate
@@ -277,7 +279,7 @@ func (s *state) nextWaiterOp(now, overdue time.Time) operation {
 		return onlyIf(now.Sub(s.wroteAt) >= s.renewal/2, opClaim)
 	case locked && s.lock == lockHeld && (!s.entryIsOwn() || s.predatesStart()):
 		return opInherit
-	case s.lock == lockBusy && (leftOver || locked && s.entryIsOwn()):
+	case s.lock == lockBusy && (leftOver || holdsOwnLock):
 		// The queue manager may need minutes to notice that the last connection is dead. If the lock belongs to a
 		// daemon on a copy of the folder, that daemon writes its entry back.
 		return onlyIf(now.Sub(s.lockBusyAt) >= s.renewal/2, opClaim)

@@ -16,7 +16,8 @@ const keyFields = 5
 func (q *QMgr) withClients(cmd *mqsc.Command, res mqsc.Result) mqsc.Result {
 	const statusNotFound = "AMQ8420I"
 	foundNone := len(res.Responses) > 0 && res.Responses[0].ID == statusNotFound
-	if cmd.Noun != "CHSTATUS" || !mqsc.Generic(cmd.Name, clientChannel) || res.Failed && !foundNone {
+	hasFailed := res.Failed && !foundNone
+	if cmd.Noun != "CHSTATUS" || !mqsc.Generic(cmd.Name, clientChannel) || hasFailed {
 		return res
 	}
 	var rows []mqsc.Response

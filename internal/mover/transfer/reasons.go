@@ -10,7 +10,8 @@ import (
 // a short buffer is the exception: the message stays on its queue.
 func tookEffect(err error) bool {
 	var e *mqi.Error
-	return err == nil || errors.As(err, &e) && e.CompCode == mqi.MQCC_WARNING && e.Reason != mqi.MQRC_TRUNCATED_MSG_FAILED
+	isWarning := errors.As(err, &e) && e.CompCode == mqi.MQCC_WARNING
+	return err == nil || (isWarning && e.Reason != mqi.MQRC_TRUNCATED_MSG_FAILED)
 }
 
 // isTooLong reports whether a call failed because its message is too long. MQRC_DATA_LENGTH_ERROR means

@@ -57,7 +57,10 @@ func (a *Answer[T]) Answering() []*Daemon {
 // ActiveMissing reports whether the queue manager's acting daemon may be among those that did not answer.
 func (a *Answer[T]) ActiveMissing() bool {
 	r := a.BestInformed()
-	return r == nil || r.Role() == StandsBy || r.Role() != Acts && r.Role() != Observes && a.Failures() != ""
+	if r == nil || r.Role() == StandsBy {
+		return true
+	}
+	return r.Role() != Acts && r.Role() != Observes && a.Failures() != ""
 }
 
 // hostOf returns the shortest name that distinguishes a daemon from the member's other daemons.

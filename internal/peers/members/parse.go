@@ -228,6 +228,7 @@ func (r *reader) checkTarget(target string, n *yaml.Node) {
 	host, port, err := net.SplitHostPort(target)
 	number, portErr := strconv.ParseUint(port, 10, 16)
 	key := strings.ToLower(host) + " " + strconv.FormatUint(number, 10)
+	isHost := hostName.MatchString(host) || net.ParseIP(host) != nil
 	switch _, rest, hasScheme := strings.Cut(target, "://"); {
 	case strings.Contains(target, "@"):
 		r.Fail(r.At(n), "secret", "write HOST:PORT, and the login as basic_auth beside the name of this file", "a target has no user or password")
@@ -236,7 +237,7 @@ func (r *reader) checkTarget(target string, n *yaml.Node) {
 			"the target %s has a scheme; a target is HOST:PORT", target)
 	case hostName.MatchString(target) || net.ParseIP(strings.Trim(target, "[]")) != nil:
 		r.Fail(r.At(n), "address", "write "+yamlfile.Quote(net.JoinHostPort(strings.Trim(target, "[]"), "9420")), "the target %s has no port", target)
-	case err != nil || portErr != nil || number == 0 || !hostName.MatchString(host) && net.ParseIP(host) == nil:
+	case err != nil || portErr != nil || number == 0 || !isHost:
 		r.Fail(r.At(n), "address", `write the host and the port of the daemon's http.listen: "mq1.example.com:9420"`,
 			"the target %s is not HOST:PORT", yamlfile.Quote(target))
 	case r.targets[key] > 0:

@@ -75,12 +75,14 @@ func (r *Report) Moved() bool {
 // Details returns the properties of a connection that can affect the test's result.
 func Details(q *config.QueueManager) []string {
 	var list []string
+	isMQIClient := q.Connect == config.MQI && q.MQI.Binding == "client"
+	isRunMQSCClient := q.Connect == config.RunMQSC && slices.Contains(q.RunMQSC.Command, "-c")
 	for _, d := range []struct {
 		name    string
 		applies bool
 	}{
 		{"local binding", q.Connect == config.MQI && q.MQI.Binding != "client"},
-		{"client", q.Connect == config.MQI && q.MQI.Binding == "client" || q.Connect == config.RunMQSC && slices.Contains(q.RunMQSC.Command, "-c")},
+		{"client", isMQIClient || isRunMQSCClient},
 		{"channel table", q.MQI.CCDT != "" && !strings.Contains(q.MQI.CCDT, "://")},
 		{"channel table from a URL", strings.Contains(q.MQI.CCDT, "://")},
 		{"TLS", q.MQI.KeyRepository != "" || strings.HasPrefix(q.MQWeb.URL, "https:")},

@@ -40,7 +40,8 @@ func ReadLog(text []byte) ([]Entry, error) {
 		}
 		var e Entry
 		err := json.Unmarshal(lines.Bytes(), &e)
-		if err == nil && (e.Seq == 0 || len(out) > 0 && e.Seq <= out[len(out)-1].Seq) {
+		isOutOfOrder := len(out) > 0 && e.Seq <= out[len(out)-1].Seq
+		if err == nil && (e.Seq == 0 || isOutOfOrder) {
 			err = fmt.Errorf("the number %d does not follow", e.Seq)
 		}
 		if err != nil && !bytes.HasSuffix(text, []byte("\n")) && !lines.Scan() {

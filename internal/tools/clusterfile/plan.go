@@ -79,7 +79,8 @@ func (p *Plan) add(cmd *mqsc.Command) error {
 	if cmd.Verb == "DELETE" {
 		p.want = slices.DeleteFunc(p.want, func(w *wanted) bool { return w.cmd.Noun == cmd.Noun && w.cmd.Name == cmd.Name })
 	}
-	if cmd.Verb != "DEFINE" && cmd.Verb != "ALTER" || cmd.Kind == object.KindNone || cmd.Absent != "" {
+	setsAttributes := cmd.Verb == "DEFINE" || cmd.Verb == "ALTER"
+	if !setsAttributes || cmd.Kind == object.KindNone || cmd.Absent != "" {
 		p.Once++
 		return nil
 	}

@@ -209,7 +209,8 @@ func (r *Report) QMgrRights() (rights []string, isAdministrator bool) {
 
 // administrator reports whether the rights on the queue manager are those of the group mqm.
 func administrator(rights []string) bool {
-	return slices.Contains(rights, "ALL") || slices.Contains(rights, "CHG") && slices.Contains(rights, "SET") && slices.Contains(rights, "ALTUSR")
+	hasAdminRights := slices.Contains(rights, "CHG") && slices.Contains(rights, "SET") && slices.Contains(rights, "ALTUSR")
+	return slices.Contains(rights, "ALL") || hasAdminRights
 }
 
 // isRestricted reports whether the authority records of User are known to limit the daemon.

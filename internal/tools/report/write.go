@@ -108,7 +108,9 @@ func plain(n *int) string {
 // number, such as the queue name 007.
 func SpreadsheetText(s string) string {
 	trimmed := strings.TrimLeft(s, " \t\r\n")
-	if s != "" && (trimmed != s || strings.ContainsRune("=+-@", rune(s[0])) || strings.Trim(s, "0123456789./%Ee") == "" && strings.ContainsAny(s, "0123456789")) {
+	looksLikeNumber := strings.Trim(s, "0123456789./%Ee") == "" && strings.ContainsAny(s, "0123456789")
+	looksLikeFormula := s != "" && strings.ContainsRune("=+-@", rune(s[0]))
+	if trimmed != s || looksLikeFormula || looksLikeNumber {
 		return "'" + s
 	}
 	return s

@@ -187,8 +187,9 @@ func checkHost(host string) error {
 // CheckAlertmanager reports whether a daemon file can have this address.
 func CheckAlertmanager(address string) error {
 	u, err := url.Parse(address)
+	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
 	switch {
-	case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "":
+	case !isHTTP || u.Hostname() == "":
 		return errors.New("write http://HOST:PORT or https://HOST:PORT")
 	case u.User != nil || u.RawQuery != "" || u.Fragment != "":
 		return fmt.Errorf("%s may hold a secret; leave it out, and add basic_auth or authorization to the daemon file afterwards", redact.Address(address))

@@ -48,11 +48,13 @@ func Decode(data []byte) (text string, legacy bool) {
 // DetectUTF16 recognizes UTF-16 and its byte order from the first bytes of a file: by the byte
 // order mark, or by the first characters, which are ASCII in every file that situationd reads.
 func DetectUTF16(b []byte) (littleEndian, ok bool) {
+	secondIsLittleEndian := len(b) < 4 || (b[2] != 0 && b[3] == 0)
+	secondIsBigEndian := len(b) < 4 || (b[2] == 0 && b[3] != 0)
 	switch {
 	case len(b) < 2:
-	case b[0] == 0xff && b[1] == 0xfe, b[0] != 0 && b[1] == 0 && (len(b) < 4 || b[2] != 0 && b[3] == 0):
+	case b[0] == 0xff && b[1] == 0xfe, b[0] != 0 && b[1] == 0 && secondIsLittleEndian:
 		return true, true
-	case b[0] == 0xfe && b[1] == 0xff, b[0] == 0 && b[1] != 0 && (len(b) < 4 || b[2] == 0 && b[3] != 0):
+	case b[0] == 0xfe && b[1] == 0xff, b[0] == 0 && b[1] != 0 && secondIsBigEndian:
 		return false, true
 	}
 	return false, false
@@ -67,7 +69,9 @@ func isLegacy(data []byte) bool {
 			return false
 		}
 		c := data[0]
-		if r == utf8.RuneError && c < 0xa0 && windows1252[c-0x80] == 0 || c < ' ' && c != '\t' && c != '\n' && c != '\r' {
+		isUnassigned := r == utf8.RuneError && c < 0xa0 && windows1252[c-0x80] == 0
+		isControl := c < ' ' && c != '\t' && c != '\n' && c != '\r'
+		if isUnassigned || isControl {
 			return false
 		}
 		data = data[size:]

@@ -157,7 +157,9 @@ func (c *checker) checkComparison(n *ast.BinaryNode, left, right *term) *term {
 		return newTerm(formComparison, kindBool, n.Operator, left, right)
 	}
 	at := n.Location().From
-	if left.kind.isNumeric() && right.kind == kindText || left.kind == kindText && right.kind.isNumeric() {
+	isNumberAndText := left.kind.isNumeric() && right.kind == kindText
+	isTextAndNumber := left.kind == kindText && right.kind.isNumeric()
+	if isNumberAndText || isTextAndNumber {
 		c.failAt(at, at+1, "type", numberHelp(left, right), "a number is compared with text")
 		return c.suggestUnquoting(left, right)
 	}
@@ -166,7 +168,9 @@ func (c *checker) checkComparison(n *ast.BinaryNode, left, right *term) *term {
 
 // checkTextTest checks contains, startsWith, endsWith and matches.
 func (c *checker) checkTextTest(n *ast.BinaryNode, left, right *term) *term {
-	if left.kind != kindText && left.kind != kindOther || right.kind != kindText && right.kind != kindOther {
+	leftMayBeText := left.kind == kindText || left.kind == kindOther
+	rightMayBeText := right.kind == kindText || right.kind == kindOther
+	if !leftMayBeText || !rightMayBeText {
 		return c.failAt(n.Location().From, n.Location().To, "type", "", "%s compares texts; here it is used between %s and %s", n.Operator, left.kind, right.kind)
 	}
 	t := newTerm(formTextTest, kindBool, n.Operator, left, right)

@@ -89,7 +89,8 @@ func testValuesFor(a *Attribute, numbers []int, texts []string, neighbours int) 
 	}
 	slices.Sort(out)
 	out = slices.DeleteFunc(slices.Compact(out), func(n int) bool {
-		return n < 0 || a.Group == GroupQueue && a.bit&(readyBit|readersBit) != 0 && n > 100
+		isPercentage := a.Group == GroupQueue && a.bit&(readyBit|readersBit) != 0
+		return n < 0 || (isPercentage && n > 100)
 	})
 	list := make([]string, len(out))
 	for i, n := range out {

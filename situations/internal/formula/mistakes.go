@@ -214,7 +214,8 @@ func (r *reporter) reportNotWithoutBrackets(n *ast.BinaryNode) (*term, bool) {
 		left = sum.Left
 	}
 	negation, ok := left.(*ast.UnaryNode)
-	if !ok || negation.Operator != "not" && negation.Operator != "!" || !isValue(negation.Node) {
+	isNegation := ok && (negation.Operator == "not" || negation.Operator == "!")
+	if !isNegation || !isValue(negation.Node) {
 		return &term{}, false
 	}
 	r.fail(negation, "type", "", "%s applies to %s alone here; the comparison belongs in ( )", negation.Operator, r.source(negation.Node))

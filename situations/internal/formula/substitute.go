@@ -294,6 +294,7 @@ func (t *Table) LintPlaceholders(text string, isArgument bool) []Mistake {
 		if a != nil {
 			e.Help = []string{"write: ${" + a.Name + "}"}
 		}
+		followsWord := at[0] > 0 && isWordChar(rune(text[at[0]-1]))
 		switch {
 		case strings.Contains(found, "{{") && prometheusVariable.MatchString(found):
 			e.Message = "this is a template of Prometheus, which has no effect here"
@@ -302,7 +303,7 @@ func (t *Table) LintPlaceholders(text string, isArgument bool) []Mistake {
 			}
 		case a == nil, t.HasPlaceholders(found), isArgument && strings.ContainsAny(text[:at[0]]+text[at[1]:], " \n") && found[0] == '$':
 			continue
-		case found[0] == '&' && (strings.HasSuffix(found, "=") || at[0] > 0 && isWordChar(rune(text[at[0]-1]))):
+		case found[0] == '&' && (strings.HasSuffix(found, "=") || followsWord):
 			continue // a parameter of a URL, or PUT&GET
 		default:
 			e.Message = found + " is not replaced by a value; it stays as it is written"

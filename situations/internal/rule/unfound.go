@@ -225,6 +225,7 @@ func (f *itemFinder) whyNotWatched(row *formula.Row) string {
 	cluster := &w.Cluster
 	isSkipped := w.needsExactName(row, name) && !WatchedNames(w).Exactly(name)
 	hasType := name + " has the type " + TypeOf(row)
+	needsNaming := row.Transmission || (row.Indirect && !row.System)
 	switch {
 	case !w.admitsType(row) && len(w.Types) > 0:
 		return hasType + ", but the rule watches the type " + yamlfile.OrList(w.Types)
@@ -232,7 +233,7 @@ func (f *itemFinder) whyNotWatched(row *formula.Row) string {
 		return hasType + "; an availability rule watches only local queues and their clustered aliases"
 	case !w.admitsType(row):
 		return hasType + "; a rule needs version: 3 to watch more than local queues and their clustered aliases"
-	case isSkipped && w.allTypes && (row.Transmission || row.Indirect && !row.System):
+	case isSkipped && w.allTypes && needsNaming:
 		return hasType + "; name it exactly, or write in watch: type: " + TypeOf(row)
 	case isSkipped:
 		return "patterns do not cover SYSTEM, dynamic and transmission queues; name " + name + " exactly"

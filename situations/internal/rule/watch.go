@@ -187,7 +187,8 @@ func (w *Watch) matchesAnyName(row *formula.Row) bool {
 	matches := func(o formula.OtherName) bool {
 		return untyped.Match(&formula.Row{Queue: o.Name, Clusters: o.Clusters})
 	}
-	return slices.ContainsFunc(row.OtherNames, matches) || row.Base != "" && row.Base != row.Queue && matches(formula.OtherName{Name: row.Base})
+	isAlias := row.Base != "" && row.Base != row.Queue
+	return slices.ContainsFunc(row.OtherNames, matches) || (isAlias && matches(formula.OtherName{Name: row.Base}))
 }
 
 // Index finds the situations that may watch an item, without matching every one of them. T is a situation, or the

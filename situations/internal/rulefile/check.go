@@ -74,8 +74,11 @@ func settingsOf(s *parsedSituation) []setting {
 func mayConflict(a, b []setting) bool {
 	for _, x := range a {
 		for _, y := range b {
-			putAndRank := x.verb == formula.VerbPut && y.verb == formula.VerbRank || x.verb == formula.VerbRank && y.verb == formula.VerbPut
-			if putAndRank || x.attr == y.attr && x.value != y.value && !x.onClear && !y.onClear {
+			isPutThenRank := x.verb == formula.VerbPut && y.verb == formula.VerbRank
+			isRankThenPut := x.verb == formula.VerbRank && y.verb == formula.VerbPut
+			putAndRank := isPutThenRank || isRankThenPut
+			setOtherValues := x.attr == y.attr && x.value != y.value && !x.onClear && !y.onClear
+			if putAndRank || setOtherValues {
 				return true
 			}
 		}

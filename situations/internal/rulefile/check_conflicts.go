@@ -168,7 +168,8 @@ func (w *checkBudget) checkLoweringIsUndone(list []*parsedSituation, undoers *wa
 func mayUndoLowering(list []rule.Action) bool {
 	return slices.ContainsFunc(list, func(a rule.Action) bool {
 		_, isLowering := undoHints[a.Verb]
-		return isLowering && raises(&a) || a.Verb == formula.VerbResume || a.Verb == formula.VerbStartChannel ||
-			a.Verb == formula.VerbExec || a.Verb == formula.VerbMQSC
+		undoes := (isLowering && raises(&a)) || a.Verb == formula.VerbResume || a.Verb == formula.VerbStartChannel
+		mayDoAnything := a.Verb == formula.VerbExec || a.Verb == formula.VerbMQSC
+		return undoes || mayDoAnything
 	})
 }

@@ -33,7 +33,9 @@ func (w *checkBudget) watchesOverlap(a, b *parsedSituation) bool {
 
 // namesOverlap reports whether some name could match both lists. It applies excludes only to exact names.
 func (w *checkBudget) namesOverlap(a, b *rule.Names) bool {
-	if rule.IncludesAll(a) && b.Patterns() || rule.IncludesAll(b) && a.Patterns() || w.matchesExactName(a, b) || w.matchesExactName(b, a) {
+	aCoversB := rule.IncludesAll(a) && b.Patterns()
+	bCoversA := rule.IncludesAll(b) && a.Patterns()
+	if aCoversB || bCoversA || w.matchesExactName(a, b) || w.matchesExactName(b, a) {
 		return true
 	}
 	for _, x := range rule.Patterns(a) {

@@ -124,10 +124,11 @@ func (l *loader) readWebhookURL(n *yaml.Node) string {
 	}
 	text, _ := formula.ExpandAddress(s, &formula.Row{Queue: formula.Item{Group: l.group, Name: "Q"}.String()})
 	u, err := url.Parse(text)
+	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
 	switch {
 	case strings.ContainsAny(hostOfURL(s), "$&"):
 		l.Fail(l.At(n), "url", "", "the host must be a fixed name; names are replaced only after it")
-	case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "":
+	case !isHTTP || u.Host == "":
 		l.Fail(l.At(n), "url", "write: webhook: https://...", "webhook is an http or https address")
 	case u.User != nil:
 		l.Fail(l.At(n), "secret", "", "the address has a password in it; passwords do not belong in this file")

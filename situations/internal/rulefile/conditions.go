@@ -107,10 +107,13 @@ func (l *loader) readWindow(n *yaml.Node) (w rule.Window, ok bool) {
 	}
 	if v := entries.Get("for"); v == nil {
 		l.Fail(l.At(n), "missing", "write: for: 2h", "a window has no for, its length")
-	} else if w.For = l.Duration(v, "for"); w.For > maxWindowLength {
-		l.Fail(l.At(v), "duration", "", "a window lasts at most %s", yamlfile.FormatDuration(maxWindowLength))
-	} else if w.For <= 0 && l.Count() == problemsBefore {
-		l.Fail(l.At(v), "duration", "write: for: 2h", "a window must be longer than that")
+	} else {
+		w.For = l.Duration(v, "for")
+		if w.For > maxWindowLength {
+			l.Fail(l.At(v), "duration", "", "a window lasts at most %s", yamlfile.FormatDuration(maxWindowLength))
+		} else if w.For <= 0 && l.Count() == problemsBefore {
+			l.Fail(l.At(v), "duration", "write: for: 2h", "a window must be longer than that")
+		}
 	}
 	if v := entries.Get("suppress"); v != nil {
 		w.Notify = l.OneOf(v, "suppress", []string{"act", "notify"}) == "notify"

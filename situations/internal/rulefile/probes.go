@@ -118,8 +118,9 @@ func (l *loader) readProbeTarget(n *yaml.Node, entries yamlfile.Entries, p *rule
 		targets++
 		p.HTTP, _ = l.Scalar(v, "http", "")
 		u, err := url.Parse(p.HTTP)
+		isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
 		switch {
-		case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "":
+		case !isHTTP || u.Host == "":
 			l.Fail(l.At(v), "url", `write: http: "http://127.0.0.1:8080/health"`, "http is an http or https address")
 		case u.User != nil:
 			l.Fail(l.At(v), "secret", "", "the address has a password in it; passwords do not belong in this file")

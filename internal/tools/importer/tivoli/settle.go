@@ -66,7 +66,8 @@ func (r *rule) settled(all []*rule) {
 		}
 	}
 	for _, a := range r.actions {
-		if a.verb != situations.VerbPut && a.verb != situations.VerbRank && a.verb != situations.VerbPriority || !a.lowers() {
+		isLever := a.verb == situations.VerbPut || a.verb == situations.VerbRank || a.verb == situations.VerbPriority
+		if !isLever || !a.lowers() {
 			continue
 		}
 		if !slices.ContainsFunc(all, func(o *rule) bool { return o.raises(a.verb) && overlap(o.watch, r.watch) }) {

@@ -231,7 +231,8 @@ func (x *translator) number(t *test, a attribute) (*term, error) {
 // evaluate.
 func (x *translator) messagesRead(t *test) (*term, error) {
 	zero := strings.Trim(t.values[0], "0.") == ""
-	if t.function != "VALUE" || !zero || t.operator != "EQ" && t.operator != "LE" {
+	isAtMost := t.operator == "EQ" || t.operator == "LE"
+	if t.function != "VALUE" || !zero || !isAtMost {
 		return nil, errors.New("rules do not count the messages read in an interval (Messages_Read); only Messages_Read *EQ 0 has a counterpart")
 	}
 	x.uses = appendNew(x.uses, "LGETAGE")
