@@ -24,7 +24,7 @@ type results map[situations.Key][]Finished
 // add records the journal line that ends an action.
 func (r results) add(s *step, line *journal.Entry) {
 	in := &s.entry.intent
-	isOfCustomRule := in.MaxWait == 0 && in.By == ""
+	isOfCustomRule := !decide.ByBuiltInRule(in) && in.By == ""
 	if !isOfCustomRule || in.Edge == situations.EdgeClear || s.kind == stepPutBack {
 		return
 	}

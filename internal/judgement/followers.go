@@ -7,27 +7,39 @@ import (
 // A follower is the item of a rule that only alerts about a fault of readers, while the item of another rule, its
 // leader, acts on that fault. Only the leader knows why its actions do not help, so both are one problem.
 
-// findLeader makes an item a follower if one of the active items of its queue can lead it.
-func (it *Item) findLeader(active []*Item) {
+// follow makes an item a follower if one of the active items of its queue can lead it. The leader then needs a person,
+// as its follower does.
+func (it *Item) follow(active []*Item) {
+	leader := it.findLeader(active)
+	if leader == nil {
+		return
+	}
+	it.leader = leader
+	if leader.Group == GroupNeedsYou {
+		return
+	}
+	leader.State = StateOpen
+	leader.Group = GroupNeedsYou
+	leader.excused = false
+	if len(leader.Action.Held) > 0 {
+		leader.State = StateHeld
+	}
+}
+
+// findLeader returns the active item that acts on the fault about which this item only alerts, or nil.
+func (it *Item) findLeader(active []*Item) *Item {
 	onlyAlerts := it.IsCustom() && len(it.Rule.Actions) == 0 && it.Group == GroupNeedsYou
 	if !onlyAlerts || !it.findsFaultOfReaders() {
-		return
+		return nil
 	}
 	i := slices.IndexFunc(active, func(o *Item) bool {
 		isShown := o.hasOpened() && o.State != StateUnknown
 		return isShown && hasRemedy(o.Rule) && !o.observes() && o.isOfReaders()
 	})
 	if i < 0 {
-		return
+		return nil
 	}
-	leader := active[i]
-	if it.leader = leader; leader.Group == GroupNeedsYou {
-		return
-	}
-	leader.State, leader.Group, leader.excused = StateOpen, GroupNeedsYou, false
-	if len(leader.Action.Held) > 0 {
-		leader.State = StateHeld
-	}
+	return active[i]
 }
 
 // withFollowers returns Items and their followers.

@@ -161,3 +161,7 @@ func byGuards(in *situations.Intent, a *situations.Action, f *Facts, k Kind) Dec
 func AltersAttributes(a *situations.Action) bool {
 	return a.Verb.Attr() != "" || a.Verb == situations.VerbRevert
 }
+
+// ByBuiltInRule reports whether an intent comes from an availability rule that measures waits. It is false for a
+// formula, for a person's request, and for the availability rules of version 1, which are formulas inside.
+func ByBuiltInRule(in *situations.Intent) bool { return in.MaxWait > 0 }

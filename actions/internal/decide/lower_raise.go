@@ -88,7 +88,7 @@ func useQChange(in *situations.Intent, a *situations.Action, f *Facts, dir Direc
 		return d, AttrUseQ + " has no value in this sample"
 	}
 	switch {
-	case cl != nil && cl.Foreign && in.MaxWait > 0: // a person's value stays until the outage ends
+	case cl != nil && cl.Foreign && ByBuiltInRule(in): // a person's value stays until the outage ends
 	case sets && cur != UseQAny:
 		d.Changes = []Change{{Attr: AttrUseQ, Before: cur, After: UseQAny}}
 		d.Claim = []string{AttrUseQ}
