@@ -44,7 +44,7 @@ func (it *item) annotateOutage(annotations map[string]string) {
 // and to a single message.
 func (it *item) correctAlertTexts(annotations map[string]string) {
 	if it.situation.Alert.Summary == rule.OutageSummary {
-		annotations["summary"] = strings.Replace(annotations["summary"], "; 1 messages are", "; 1 message is", 1)
+		annotations["summary"] = strings.Replace(annotations["summary"], "; 1"+rule.MessagesWaiting, "; 1 message is waiting", 1)
 	}
 	var summary, description string
 	switch status := it.serviceStatus(); {
@@ -58,7 +58,7 @@ func (it *item) correctAlertTexts(annotations map[string]string) {
 		return
 	}
 	if it.situation.Alert.Summary == rule.OutageSummary {
-		annotations["summary"] = strings.Replace(annotations["summary"], "is not served", summary, 1)
+		annotations["summary"] = strings.Replace(annotations["summary"], rule.NotServed, summary, 1)
 	}
 	if it.situation.Alert.Description == rule.OutageDescription {
 		annotations["description"] = description

@@ -65,7 +65,7 @@ func describeSilence(list symptoms) (title string, p Part) {
 		causes = append(causes, &Symptom{QMgr: reports[0].QMgr, Problem: reports[0].Problem})
 	}
 	p.state("The state of " + wording.Series(qmgrs) + wording.Agree(len(qmgrs), " and its", " and their") + " queues is unknown. Messages may be late there.")
-	const refused = "connection refused"
+	const refused = "connection refused" // the system's words, which a peer quotes
 	if causes.has(func(s *Symptom) bool { return !strings.Contains(s.Problem, refused) }) {
 		p.Now = append(p.Now, quoteState(causes)...)
 	} else {

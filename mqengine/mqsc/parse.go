@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/object"
 )
 
@@ -166,7 +167,7 @@ var errAsterisk = &object.ValueError{Fault: object.FaultName, Want: "an asterisk
 
 // nameWant describes a valid name for an error message. Unlike an attribute, a name cannot be blank.
 func nameWant(a *object.Attr) string {
-	return strings.TrimSuffix(a.Want(), ", or ' '")
+	return strings.TrimSuffix(a.Want(), wording.OrBlank)
 }
 
 func nameID(a *object.Attr, plain string) string {

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // value is a stored value. The attribute's type determines which field is used.
@@ -82,7 +84,7 @@ func (a *Attr) Want() string {
 		}
 		return "one of " + strings.Join(a.Values, ", ")
 	case Name:
-		return fmt.Sprintf("a name of up to %d characters A-Z a-z 0-9 . / _ %%, or ' '", a.MaxLen)
+		return fmt.Sprintf("a name of up to %d characters A-Z a-z 0-9 . / _ %%", a.MaxLen) + wording.OrBlank
 	case List:
 		return fmt.Sprintf("a list of up to %d names of up to %d characters A-Z a-z 0-9 . / _ %%", a.MaxItems, a.MaxLen)
 	case Flag:

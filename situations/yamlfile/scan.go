@@ -189,7 +189,7 @@ func (s *yamlScanner) skipBlanksFrom(i int) int {
 func (s *yamlScanner) recordEntry(column int, key string) {
 	entry := indentLevel{column: column, line: s.line, isList: key == "", description: key}
 	if key == "" {
-		entry.description = "this item"
+		entry.description = thisEntry + "item"
 	}
 	if s.atLineStart {
 		s.indents.startLine(entry, s.placeAt(column, column+len([]rune(key))))
@@ -263,7 +263,7 @@ func (s *yamlScanner) checkAfterQuote() {
 	from := s.pos
 	s.skipBlanks()
 	if isKey := s.pos < len(s.runes) && s.runes[s.pos] == ':'; isKey && len(s.openBrackets) == 0 {
-		s.recordEntry(s.quoteCol, "this key")
+		s.recordEntry(s.quoteCol, thisEntry+"key")
 	} else if !isKey {
 		s.indents.markValueSeen()
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/situationd/situationd/internal/amqpport"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // background starts a process that hosts the queue manager, and returns when it is ready or has
@@ -49,7 +50,7 @@ func (r *strmqmRun) background(ctx context.Context) error {
 		}
 		line, readErr = out.ReadString('\n')
 	}
-	if unwatch() && strings.HasPrefix(line, "ready ") {
+	if unwatch() && strings.HasPrefix(line, wording.QMgrReady) {
 		_, err := fmt.Fprint(r.env.Stdout, line)
 		return errors.Join(err, copyErr, child.Process.Release())
 	}

@@ -210,5 +210,5 @@ func (p *Plan) delivery() string {
 
 // isWrittenByInit reports whether a daemon file still has the heading of init.
 func isWrittenByInit(text []byte) bool {
-	return strings.Contains(string(text), "# Written by situationd init.")
+	return strings.Contains(string(text), "# "+wording.WrittenByInit)
 }

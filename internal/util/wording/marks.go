@@ -15,6 +15,10 @@ const (
 	DaemonIs = "situationd is "
 	// TheChannel begins the name of a limit that changes only when its channel restarts.
 	TheChannel = "the channel "
+	// QMgrReady begins the line with which a queue manager reports its start.
+	QMgrReady = "ready "
+	// WrittenByInit is part of the heading of a file that init has written.
+	WrittenByInit = "Written by situationd init."
 )
 
 // One package writes each of these phrases into an error, and another package looks for it.
@@ -25,4 +29,6 @@ const (
 	DurationHelp = "write 90s, 5m or 1h30m"
 	// ValidHere precedes the list of valid words in a syntax error of MQSC.
 	ValidHere = " Valid here: "
+	// OrBlank ends the description of a valid name in MQSC, if the name may be blank.
+	OrBlank = ", or ' '"
 )

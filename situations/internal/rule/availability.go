@@ -17,8 +17,14 @@ const (
 
 // The default texts of the alert of an availability rule. The evaluator adapts them to the instance's state.
 const (
-	OutageSummary     = "${QUEUE} on ${QMGR} is not served; ${CURDEPTH} messages are waiting"
+	OutageSummary     = "${QUEUE} on ${QMGR} " + NotServed + "; ${CURDEPTH}" + MessagesWaiting
 	OutageDescription = "the instance is not served: no application takes its messages in time"
+)
+
+// The evaluator replaces these parts of OutageSummary. It has only the finished text while a queue cannot be sampled.
+const (
+	NotServed       = "is not served"
+	MessagesWaiting = " messages are waiting"
 )
 
 // DefaultFlapMemory is the default of Situation.FlapMemory.
