@@ -13,8 +13,8 @@ import (
 	"testing"
 )
 
-// This file publishes some outages in docs/performance.md. `make results` plays them, records their
-// figures, and writes the table and pictures. Later runs compare their results with that record.
+// This file publishes some outages in docs/performance.md and the README. `make results` plays them, records their
+// figures, and writes the tables and pictures. Later runs compare their results with that record.
 
 var publishing = flag.Bool("publish", false, "play the published outages, and rewrite their tables and pictures")
 
@@ -22,6 +22,7 @@ const (
 	publishedSeed = 1
 	recordFile    = "testdata/published.json"
 	resultsFile   = "../../../docs/performance.md"
+	readmeFile    = "../../../README.md"
 	chartFile     = "../../../docs/images/longest-waits.svg"
 	pictureFile   = "../../../docs/images/gameday.svg"
 )
@@ -45,6 +46,9 @@ var publishedOutages = []publishedOutage{
 	{"36a", "Three of four readers stall for 45 s"},
 	{"38", "No fault: jobs take up to five minutes"},
 }
+
+// readmeOutages are the ids of the outages that the README repeats. situationd does not help in the last one.
+var readmeOutages = []string{"1a", "6a", "22", "37", "39"}
 
 // publishedContender names a contender, and gives its color in the pictures.
 type publishedContender struct {
@@ -113,14 +117,14 @@ func readFile(t *testing.T, name string) []byte {
 }
 
 // lateTable returns a Markdown table of the late requests.
-func (rec record) lateTable() string {
+func (rec record) lateTable(outages []publishedOutage, contenders []publishedContender) string {
 	lines := [][]string{{"late requests"}}
-	for _, c := range publishedContenders {
+	for _, c := range contenders {
 		lines[0] = append(lines[0], c.label)
 	}
-	for _, o := range publishedOutages {
+	for _, o := range outages {
 		cells := []string{o.label}
-		for _, c := range publishedContenders {
+		for _, c := range contenders {
 			cells = append(cells, strconv.Itoa(rec[o.id][c.id].Late))
 		}
 		lines = append(lines, cells)
@@ -130,15 +134,23 @@ func (rec record) lateTable() string {
 
 var lateTablePattern = regexp.MustCompile(`(?m)^\| late requests \|.*\n(\|.*\n)*`)
 
-// files returns the contents that the page and the chart must have, by file name.
+// withLateTable returns the text of a page with another table of late requests.
+func withLateTable(t *testing.T, name, table string) []byte {
+	t.Helper()
+	page := readFile(t, name)
+	if !lateTablePattern.Match(page) {
+		t.Fatalf("%s has no table whose first head is \"late requests\"", name)
+	}
+	return lateTablePattern.ReplaceAllLiteral(page, []byte(table))
+}
+
+// files returns the contents that the pages and the chart must have, by file name.
 func (rec record) files(t *testing.T) map[string][]byte {
 	t.Helper()
-	page := readFile(t, resultsFile)
-	if !lateTablePattern.Match(page) {
-		t.Fatalf("%s has no table whose first head is \"late requests\"", resultsFile)
-	}
+	excerpt := slices.DeleteFunc(slices.Clone(publishedOutages), func(o publishedOutage) bool { return !slices.Contains(readmeOutages, o.id) })
 	return map[string][]byte{
-		resultsFile: lateTablePattern.ReplaceAllLiteral(page, []byte(rec.lateTable())),
+		resultsFile: withLateTable(t, resultsFile, rec.lateTable(publishedOutages, publishedContenders)),
+		readmeFile:  withLateTable(t, readmeFile, rec.lateTable(excerpt, watchdogs)),
 		chartFile:   drawLongestWaits(rec),
 	}
 }
