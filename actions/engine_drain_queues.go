@@ -137,7 +137,7 @@ func (st *state) drainValues() (list []Standing) {
 // isDrains reports whether the drain has changed a value of a queue. After a loss of the state it has no claim.
 func (o *ownership) isDrains(t Target) bool {
 	out := o.lowerings.Get(t, situations.AttrPriority)
-	return out != nil && out.Situation == DrainName || len(o.claims.ClaimedBy(t, DrainName)) > 0
+	return (out != nil && out.Situation == DrainName) || len(o.claims.ClaimedBy(t, DrainName)) > 0
 }
 
 // staysLowered reports whether a drain forbids rules to raise the priority of a target. The lock is held.

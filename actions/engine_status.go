@@ -154,7 +154,7 @@ func (en *entry) itemState(now time.Time) (ItemState, bool) {
 	if stored != nil && stored.Final {
 		return ItemState{Intent: stored.Action, Failure: stored.Reason, Reason: stored.Reason, Attempt: stored.Attempts, GaveUp: true}, true
 	}
-	if a == nil || !en.live() && !en.running() {
+	if a == nil || (!en.live() && !en.running()) {
 		return ItemState{}, false
 	}
 	failure := en.failure

@@ -25,7 +25,7 @@ func (s *suspect) follow(m *Moved, in *situations.Intent, now time.Time) {
 	switch {
 	case reachedThreshold, hasSuspect && m.OldestBackedOut == s.id:
 		s.seenAt = now
-		s.hasOutlasted = s.hasOutlasted || in.Edge == situations.EdgeOpen && in.ID != s.outage
+		s.hasOutlasted = s.hasOutlasted || (in.Edge == situations.EdgeOpen && in.ID != s.outage)
 	case hasSuspect:
 		*s = suspect{id: m.OldestBackedOut, since: now, seenAt: now, outage: in.ID}
 	}

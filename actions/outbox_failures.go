@@ -30,7 +30,7 @@ func (s *step) countFailure(e *executor, err error, interrupted bool) {
 	en, a := s.entry, s.action()
 	limit, once := a.AttemptLimit(en.intent.Version), a.OncePerEdge(en.intent.Version)
 	wasAttempted := s.kind != stepPutBack && !errors.As(err, new(notAttemptedError))
-	if !wasAttempted || limit == 0 && !once {
+	if !wasAttempted || (limit == 0 && !once) {
 		return
 	}
 	if en.failureOf(s.index) == nil {
@@ -92,7 +92,7 @@ func (b *outbox) inheritFailures(en, old *entry) {
 func (en *entry) reportedFailure(now time.Time) *statedb.Failure {
 	for i := range en.progress.Failures {
 		f := &en.progress.Failures[i]
-		if f.Until.IsZero() && en.live() || now.Before(f.Until) {
+		if (f.Until.IsZero() && en.live()) || now.Before(f.Until) {
 			return f
 		}
 	}

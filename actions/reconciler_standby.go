@@ -96,7 +96,7 @@ func (e *workers) skipIfOtherActs(en *entry, f *Facts) *step {
 		skip = e.otherDaemonActs() // after a takeover, restoreIfCauseGone and nextRepeatRun catch up
 	case !decide.AltersAttributes(a):
 		skip = otherHadTime
-	case e.otherDaemonActs() && en.reportedHolds != "" || otherHadTime:
+	case (e.otherDaemonActs() && en.reportedHolds != "") || otherHadTime:
 		// A guard may delay a lowering for a long time, so only the value shows that it was made.
 		asActing := *f
 		asActing.Inactive = ""
@@ -123,11 +123,11 @@ func (e *Engine) Overdue() time.Time {
 	pending := false
 	if e.otherDaemonActs() {
 		for _, en := range e.outbox.entries {
-			pending = pending || en.willChange() && e.guards.holdOn(en.target.Queue, time.Now()) == nil
+			pending = pending || (en.willChange() && e.guards.holdOn(en.target.Queue, time.Now()) == nil)
 		}
 		for t, rec := range k.records {
-			pending = pending || slices.ContainsFunc(rec.lowered, func(o Out) bool { return e.causeOf(&o, o.Situation).Gone }) &&
-				!decide.HoldBlocks(e.guards.holdOn(t.Queue, time.Now()), decide.KindRaising)
+			pending = pending || (slices.ContainsFunc(rec.lowered, func(o Out) bool { return e.causeOf(&o, o.Situation).Gone }) &&
+				!decide.HoldBlocks(e.guards.holdOn(t.Queue, time.Now()), decide.KindRaising))
 		}
 	}
 	if !pending {

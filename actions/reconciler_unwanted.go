@@ -161,7 +161,7 @@ func (e *reconciler) claimForEdit(tg *target) {
 		if out.Restored || !followsEdits(s, tg) || s.Availability != "" {
 			continue
 		}
-		if s.Claims() != "" && e.isOfOutage(tg, s, out) || e.isUnwanted(tg, out, e.rules) {
+		if (s.Claims() != "" && e.isOfOutage(tg, s, out)) || e.isUnwanted(tg, out, e.rules) {
 			e.own.claimExisting(out, out.Situation)
 		}
 	}

@@ -63,7 +63,7 @@ func (sb *sampleBuilder) namesForReaders() []string {
 		}
 	}
 	total, allowed := sb.handleCount(), sb.affordableHandles()
-	wantsMany := len(wanted) > MaxNames || sb.wantsAllHandles && total > 0
+	wantsMany := len(wanted) > MaxNames || (sb.wantsAllHandles && total > 0)
 	if wantsMany && total <= allowed {
 		return sb.names
 	}

@@ -55,7 +55,7 @@ func missingAttributes(fields []mqsc.Field, requested []string) (absent []string
 next:
 	for _, attribute := range requested {
 		for i := range fields {
-			if f := &fields[i]; f.Key == attribute || f.Bare && strings.TrimPrefix(f.Key, "NO") == attribute {
+			if f := &fields[i]; f.Key == attribute || (f.Bare && strings.TrimPrefix(f.Key, "NO") == attribute) {
 				continue next
 			}
 		}
@@ -292,5 +292,5 @@ func (c *Conn) IsDaemon(tag string) bool {
 	if prefixLength < 1 || ownTag[prefixLength-1] != '-' || len(tag) != len(ownTag) {
 		return ownTag != "" && tag == ownTag
 	}
-	return tag == ownTag || tag[:prefixLength] == ownTag[:prefixLength] && strings.Trim(tag[prefixLength:], "0123456789abcdef") == ""
+	return tag == ownTag || (tag[:prefixLength] == ownTag[:prefixLength] && strings.Trim(tag[prefixLength:], "0123456789abcdef") == "")
 }

@@ -12,7 +12,7 @@ func connName(addr string) string {
 	if err != nil || port == "" {
 		return ""
 	}
-	if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
+	if ip := net.ParseIP(host); host == "" || (ip != nil && ip.IsUnspecified()) {
 		if host, err = os.Hostname(); err != nil {
 			host = "localhost"
 		}

@@ -57,7 +57,7 @@ func lockFolder(folder, name string) (*folderLock, error) {
 			return nil, errors.Join(fmt.Errorf("lock queue manager %s: %w", name, err), f.Close())
 		}
 		held, waited := readHolder(f), time.Since(began)
-		if waited > unknownHolderTimeout || waited > lockTimeout && held.alive() {
+		if waited > unknownHolderTimeout || (waited > lockTimeout && held.alive()) {
 			return nil, errors.Join(&InUseError{QMgr: name, PID: held.pid}, f.Close())
 		}
 		<-time.After(lockTimeout / 20)

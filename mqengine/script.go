@@ -33,7 +33,7 @@ func (s *script) run(ctx context.Context, in io.Reader) error {
 	}()
 	for {
 		it, err := r.Next()
-		if errors.Is(err, io.EOF) || err == nil && it.End {
+		if errors.Is(err, io.EOF) || (err == nil && it.End) {
 			return nil
 		}
 		if notText := (*mqsc.NotTextError)(nil); errors.As(err, &notText) && s.name != "" {

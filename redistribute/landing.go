@@ -80,7 +80,7 @@ func (l *transitTracker) nextUnit(inFlight, unit int) (n int, alone bool) {
 	switch {
 	case l.stepwise && (inFlight > 0 || l.inTransit() > 0):
 		return 0, false
-	case !l.tracksArrivals || l.nextSize == 0 && l.inTransit() < maxTransit:
+	case !l.tracksArrivals || (l.nextSize == 0 && l.inTransit() < maxTransit):
 		return unit, !l.tracksArrivals
 	case l.nextSize == 0 || inFlight > 0 || l.inTransit() > 0:
 		return 0, false

@@ -21,5 +21,5 @@ func (s *liveSituation) isOffSchedule(st *State) bool {
 	if s.Schedule.Cron == "" || s.due || s.onChange {
 		return false
 	}
-	return s.Availability == "" || s.isIdleSituation() && !st.isOpen()
+	return s.Availability == "" || (s.isIdleSituation() && !st.isOpen())
 }

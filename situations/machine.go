@@ -195,7 +195,7 @@ func (s *State) advancePhase(settings *machineSettings, in machineInput) bool {
 // formula has been false once; otherwise the next sample would reopen it.
 func (s *State) applyUntil(settings *machineSettings, in machineInput) bool {
 	expired := settings.maxOpenTime > 0 && in.at.Sub(s.Opened) >= settings.maxOpenTime
-	if !s.isOpen() || !in.endedByOther && !expired {
+	if !s.isOpen() || (!in.endedByOther && !expired) {
 		return false
 	}
 	s.enter(Inactive)

@@ -163,7 +163,7 @@ func alertsMatch(want, got []map[string]string, exact bool) bool {
 			}
 			return true
 		})
-		if i < 0 || used[i] && exact {
+		if i < 0 || (used[i] && exact) {
 			return false
 		}
 		used[i] = true

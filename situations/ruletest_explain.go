@@ -33,7 +33,7 @@ func (e testExplainer) explain() []string {
 	}
 	e.forEachItem(e.want.item, func(d *testDaemon, it *item) {
 		list := &others
-		if it.state != nil && it.state.Phase != Inactive || slices.Contains(e.wantedNames(), it.situation.Name) {
+		if (it.state != nil && it.state.Phase != Inactive) || slices.Contains(e.wantedNames(), it.situation.Name) {
 			list = &out
 		}
 		if len(*list) > maxReasons {
@@ -216,6 +216,6 @@ func addNearestMatches(l *testLoader, t *ruleTest, failed []*expectation, failur
 
 // wantsSomething reports whether the expectation has a list that is not empty. Empty lists are met at most times.
 func (x *expectation) wantsSomething() bool {
-	return x.alerts != nil && len(*x.alerts) > 0 ||
+	return (x.alerts != nil && len(*x.alerts) > 0) ||
 		slices.ContainsFunc([]*[]string{x.active, x.actions, x.would, x.skipped}, func(list *[]string) bool { return list != nil && len(*list) > 0 })
 }

@@ -84,7 +84,7 @@ func watchesAllQueueTypes(s *Situation) bool { return ruleversion.Of(s.Version).
 func setQueueType(row *Row, a *Attributes) {
 	row.Type = a.TYPE
 	row.Transmission = a.TYPE == "QLOCAL" && a.USAGE == "XMITQ"
-	row.Indirect = a.TYPE == "QREMOTE" || a.TYPE == "QALIAS" && len(row.Clusters) == 0
+	row.Indirect = a.TYPE == "QREMOTE" || (a.TYPE == "QALIAS" && len(row.Clusters) == 0)
 	if row.Indirect {
 		row.IndirectClusters, row.Clusters = row.Clusters, nil
 		row.Instances, row.InstancesKnown = nil, false

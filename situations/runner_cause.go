@@ -59,7 +59,7 @@ func (ev *evaluator) cause(ruleName, name, attr, value string) Cause {
 		switch {
 		case s.inMaintenance:
 		case s.restoresClaim(s.Actions, c.Claim):
-			cleared = cleared || isOpen && it.verdict == True
+			cleared = cleared || (isOpen && it.verdict == True)
 		case s.restoresClaim(s.OnClear, c.Claim):
 			cleared = cleared || it.isSettledFalse()
 		}

@@ -73,7 +73,7 @@ func (a *Assessor) isDue(h *ServiceHistory) bool {
 // Skip reports whether the last result still applies to a row in which only the ages have grown. That is so
 // for most rows, and much cheaper than Assess.
 func (a *Assessor) Skip(h *ServiceHistory) bool {
-	if !h.settled || h.aged != nil && !a.Skip(h.aged) {
+	if !h.settled || (h.aged != nil && !a.Skip(h.aged)) {
 		return false
 	}
 	if a.isDue(h) {

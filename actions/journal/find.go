@@ -179,7 +179,7 @@ func Find(path, after string, limit int, filter Filter) (Page, error) {
 		after = page.Next
 		// Return only at the end of a page, because Read provides no cursor for a position inside a
 		// page.
-		isFull := len(out.Lines) == limit || len(out.Lines) > 0 && filter != Filter{}
+		isFull := len(out.Lines) == limit || (len(out.Lines) > 0 && filter != Filter{})
 		if after == "" || isFull || scanned >= maxScanBytes {
 			out.Next = after
 			return out, nil

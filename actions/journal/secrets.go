@@ -10,7 +10,7 @@ import (
 // withoutSecrets hides the secrets in the addresses of a line. Earlier releases wrote the whole address of
 // a webhook, and their lines are still read.
 func withoutSecrets(line []byte) []byte {
-	if !bytes.Contains(line, []byte("://")) || !bytes.Contains(line, []byte(`"action":"webhook `)) && !bytes.Contains(line, []byte(`"action":"exec `)) {
+	if !bytes.Contains(line, []byte("://")) || (!bytes.Contains(line, []byte(`"action":"webhook `)) && !bytes.Contains(line, []byte(`"action":"exec `))) {
 		return line
 	}
 	var e Entry

@@ -117,7 +117,7 @@ func (c *connection) receive(q *api.GetReq, wait time.Duration) ([]byte, error) 
 		if size < 0 { // use the reused buffer, within the channel's limit, but at least the message's length
 			size = max(min(max(len(c.keep), keepMin), c.maxBuffer), needed)
 		}
-		if len(c.keep) < size || len(c.keep) > keepMax && size <= keepMin {
+		if len(c.keep) < size || (len(c.keep) > keepMax && size <= keepMin) {
 			c.keep = make([]byte, size)
 		}
 		err := c.getInto(q, wait, size)

@@ -59,7 +59,7 @@ func handshake(link transport.Link, setup []byte, o *Options) (*local.SocketPort
 // withCause adds the helper's last output to the error of a lost connection.
 func (p *process) withCause(err error) error {
 	var e *mqi.Error
-	if !errors.As(err, &e) || e.Reason != mqi.MQRC_CONNECTION_BROKEN && !strings.HasSuffix(e.Detail, "EOF") {
+	if !errors.As(err, &e) || (e.Reason != mqi.MQRC_CONNECTION_BROKEN && !strings.HasSuffix(e.Detail, "EOF")) {
 		return err
 	}
 	out := *e

@@ -121,5 +121,5 @@ func (p *fastReader) readInteger() (text []byte, ok bool) {
 		n++
 	}
 	p.rest = b[n:]
-	return b[:n], n == first+1 || n > first && b[first] != '0'
+	return b[:n], n == first+1 || (n > first && b[first] != '0')
 }

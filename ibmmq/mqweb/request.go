@@ -34,7 +34,7 @@ func jsonCommand(cmd *mqsc.Command) map[string]any {
 	for _, s := range cmd.Show {
 		show = append(show, strings.ToLower(s))
 	}
-	if cmd.All || len(show) == 0 && !cmd.Generic() {
+	if cmd.All || (len(show) == 0 && !cmd.Generic()) {
 		show = append(show[:0], "all")
 	}
 	if len(show) > 0 {

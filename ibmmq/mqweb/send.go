@@ -27,7 +27,7 @@ func (r *Runner) send(ctx context.Context, noun string, body map[string]any) (mq
 		res, err := r.post(ctx, version, noun, text)
 		if !isUnknownAPIVersion(err) {
 			var httpErr *httpError
-			if err == nil || errors.As(err, &httpErr) && httpErr.id != "" {
+			if err == nil || (errors.As(err, &httpErr) && httpErr.id != "") {
 				r.rememberVersion(version)
 			}
 			return res, err

@@ -89,7 +89,7 @@ func (r *Runner) Close(context.Context) error { return nil }
 // Run implements ibmmq.Runner.
 func (r *Runner) Run(ctx context.Context, cmds []*mqsc.Command) ([]mqsc.Result, error) {
 	slots := r.commandSlots
-	if len(cmds) > 1 || len(cmds) == 1 && cmds[0].Noun == "NAMELIST" {
+	if len(cmds) > 1 || (len(cmds) == 1 && cmds[0].Noun == "NAMELIST") {
 		slots = r.sampleSlots
 	}
 	select {

@@ -23,7 +23,7 @@ func Allows(allow []string, cmd *mqsc.Command, anyName bool) bool {
 				want = head
 			}
 		}
-		if want.Verb != cmd.Verb || want.Noun != "" && want.Noun != cmd.Noun {
+		if want.Verb != cmd.Verb || (want.Noun != "" && want.Noun != cmd.Noun) {
 			continue
 		}
 		if len(words) < 3 || anyName {

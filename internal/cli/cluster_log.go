@@ -132,7 +132,7 @@ func (l *clusterLog) printCommands() error {
 	if err != nil {
 		return cmdutil.Failedf("cluster log: %w", err)
 	}
-	entries = slices.DeleteFunc(entries, func(e clusterfile.Entry) bool { return e.Seq <= l.since || l.qmgr != "" && e.QMgr != l.qmgr })
+	entries = slices.DeleteFunc(entries, func(e clusterfile.Entry) bool { return e.Seq <= l.since || (l.qmgr != "" && e.QMgr != l.qmgr) })
 	switch l.format {
 	case "json":
 		return writeJSON(l.env.Stdout, append([]clusterfile.Entry{}, entries...))

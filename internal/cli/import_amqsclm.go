@@ -24,7 +24,7 @@ func newImportAmqsclmCommand(env *cmdutil.Env) *cobra.Command {
 		Example:            "  situationd import amqsclm -m QM2 -c C1 -q 'ORDERS*' -i 60 -t > rules.yaml",
 		DisableFlagParsing: true, // the flags belong to AMQSCLM
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if slices.Contains(args, "--help") || len(args) == 1 && args[0] == "-h" {
+			if slices.Contains(args, "--help") || (len(args) == 1 && args[0] == "-h") {
 				cmd.SetOut(env.Stdout)
 				return cmd.Help()
 			}

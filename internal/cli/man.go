@@ -25,7 +25,7 @@ func newManCommand(env *cmdutil.Env) *cobra.Command {
 			"  situationd man --to .",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			page := cmd.Root()
-			if len(args) > 1 || len(args) == 1 && dir != "" {
+			if len(args) > 1 || (len(args) == 1 && dir != "") {
 				return cmdutil.Usagef("man takes one command, or --to DIR; usage: %s", cmd.UseLine())
 			}
 			if dir != "" {

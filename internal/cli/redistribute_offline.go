@@ -51,7 +51,7 @@ func (f *redistributeFlags) daemonOrState(ctx context.Context, env *cmdutil.Env)
 	if name == "" && len(running) == 1 {
 		name = running[0]
 	}
-	if slices.Contains(running, name) || name == "" && len(running) > 0 {
+	if slices.Contains(running, name) || (name == "" && len(running) > 0) {
 		client, err := f.which.find(env)
 		if err == nil {
 			err = datadir.CheckListening(ctx, data, name)

@@ -121,7 +121,7 @@ func newHelpCommand(env *cmdutil.Env) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			found, rest, err := cmd.Root().Find(args)
 			switch {
-			case err != nil || found == cmd.Root() && len(rest) > 0:
+			case err != nil || (found == cmd.Root() && len(rest) > 0):
 				return unknownVerb(cmd.Root(), args[0])
 			case len(rest) > 0 && found.Name() == "mqsc":
 				return mqadmin.PrintMqscHelp(env.Stdout, rest)

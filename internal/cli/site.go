@@ -42,7 +42,7 @@ func implySite(cmd *cobra.Command) {
 // asksSite reports whether --site is stated or implied.
 func asksSite(cmd *cobra.Command) bool {
 	stated, _ := cmd.Flags().GetBool("site") // false for a command without the flag
-	return stated || cmd.Annotations[impliesSite] != "" && !cmd.Flags().Changed("members")
+	return stated || (cmd.Annotations[impliesSite] != "" && !cmd.Flags().Changed("members"))
 }
 
 // expandSite replaces --site with the --members and --http-config that it stands for. A stated --http-config stays.

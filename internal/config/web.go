@@ -15,7 +15,7 @@ func (c *Config) PortWeb(dir string) webconfig.Options {
 		// All daemons of a site share the same files. If this daemon logs in to its peers, its own port must
 		// therefore require a login too.
 		peersLogIn := slices.ContainsFunc(c.Peers, func(e Endpoint) bool { return e.HTTP.BasicAuth != nil || e.HTTP.TLSConfig.CertFile != "" })
-		o.Path, o.NeedsLogin = h.WebConfig, peersLogIn || len(h.Operators) > 0 && h.Proxy == nil
+		o.Path, o.NeedsLogin = h.WebConfig, peersLogIn || (len(h.Operators) > 0 && h.Proxy == nil)
 	}
 	return o
 }

@@ -156,7 +156,7 @@ func ordinal(n int) string {
 
 // Took returns the duration of the action, or "" if it is still running or did nothing.
 func (a *Action) Took() string {
-	if a.Running() || a.DurationMS == 0 && a.Result != "done" {
+	if a.Running() || (a.DurationMS == 0 && a.Result != "done") {
 		return ""
 	}
 	return formatMillis(a.DurationMS)

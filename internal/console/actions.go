@@ -39,7 +39,7 @@ type actionFilter struct {
 }
 
 func (f *actionFilter) endTime() time.Time {
-	if f.before.IsZero() || !f.to.IsZero() && f.to.Before(f.before) {
+	if f.before.IsZero() || (!f.to.IsZero() && f.to.Before(f.before)) {
 		return f.to
 	}
 	return f.before

@@ -95,7 +95,7 @@ func (h *History) seriesOf(queue, qmgr string) *series {
 			return s
 		}
 	}
-	if h.seriesCount >= maxSeries || qmgr != "" && h.seriesCount >= maxSeries-localReserve {
+	if h.seriesCount >= maxSeries || (qmgr != "" && h.seriesCount >= maxSeries-localReserve) {
 		return nil
 	}
 	s := &series{QMgr: qmgr}

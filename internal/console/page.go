@@ -226,7 +226,7 @@ func (p *page) Sorted(column, by string) string {
 // NextSort returns the sort order that a click on a column header selects.
 func (p *page) NextSort(column, by string, numbers bool) string {
 	descending := "-" + column
-	if by == descending || by != column && !numbers {
+	if by == descending || (by != column && !numbers) {
 		return column
 	}
 	return descending

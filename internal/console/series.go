@@ -134,7 +134,7 @@ func (s *series) expire(oldest int64) bool {
 	for len(s.Points) > 1 && s.Points[1].At <= oldest {
 		s.Points = s.Points[1:]
 	}
-	return len(s.Points) > 1 || len(s.Points) == 1 && s.Points[0].levels != unknownLevels
+	return len(s.Points) > 1 || (len(s.Points) == 1 && s.Points[0].levels != unknownLevels)
 }
 
 // resample divides a span into n equal parts, and returns the worst levels of each. A part that no point

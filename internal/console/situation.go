@@ -161,7 +161,7 @@ func (snap *snapshot) situation(q *query, name string) (*SituationView, error) {
 	var rows []ItemRow
 	for _, it := range snap.Find(func(it *judgement.Item) bool { return it.Key.Situation == name }) {
 		counts[it.State]++
-		if q.state != "" && it.Group != q.state || !q.matchesSearch(it.Key.Queue) {
+		if (q.state != "" && it.Group != q.state) || !q.matchesSearch(it.Key.Queue) {
 			continue
 		}
 		rows = append(rows, snap.itemRow(it))

@@ -60,7 +60,7 @@ func (lk *looker) withoutAlternative(ctx context.Context, l *look, names []strin
 		qmgr := in["CLUSQMGR"]
 		p := l.peer(qmgr)
 		isOut := slices.ContainsFunc(l.Members, func(m Member) bool { return m.QMgr == qmgr && m.Cluster == in["CLUSTER"] && m.IsSuspended })
-		isOut = isOut || p != nil && p.IsDraining
+		isOut = isOut || (p != nil && p.IsDraining)
 		return qmgr != lk.QMgr && in["PUT"] == situations.Enabled && !isOut
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return slices.ContainsFunc(instances[name], accepts) }), nil

@@ -33,7 +33,7 @@ type Burden struct {
 // slowRules returns the rules that decide nothing because the samples take too long, and the time that they all exceed.
 func slowRules(f *Facts) (rules []*situations.Situation, limit time.Duration) {
 	hasFailed := f.Runner.SampleErr != ""
-	if hasFailed && f.Burden.Timeout == 0 || f.Rules == nil {
+	if (hasFailed && f.Burden.Timeout == 0) || f.Rules == nil {
 		return nil, 0
 	}
 	for _, s := range f.Rules.Situations {

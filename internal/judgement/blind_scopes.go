@@ -76,7 +76,7 @@ func nearlyBlindItems(j *Judgement) (list []situations.BlindItem) {
 	for i := range j.Runner.Items {
 		it := &j.Runner.Items[i]
 		rule := j.RuleNamed[it.Key.Situation]
-		isSilent := rule == nil || rule.Observe && rule.Alert == nil
+		isSilent := rule == nil || (rule.Observe && rule.Alert == nil)
 		if it.Verdict == situations.Unknown && !it.Blind && !isSilent {
 			list = append(list, situations.BlindItem{Key: it.Key, Since: it.Since})
 		}

@@ -125,7 +125,7 @@ func (r *remarker) addGuards() {
 	isExplained := r.has(incident.Hold, incident.HoldAmong, incident.Drained, incident.Failed, incident.GaveUp, incident.CannotWrite, incident.DiskHangs)
 	for _, h := range it.Action.Holds {
 		guard := guardRemark(it, h)
-		isRepeated := r.has(guard.Code) || guard.Code == incident.Journal && r.has(incident.CannotWrite, incident.DiskHangs)
+		isRepeated := r.has(guard.Code) || (guard.Code == incident.Journal && r.has(incident.CannotWrite, incident.DiskHangs))
 		if guard.Code != incident.Blocked && !isRepeated {
 			r.add(guard)
 			isExplained = true

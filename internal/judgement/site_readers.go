@@ -27,7 +27,7 @@ func (m *SiteMember) Unserved() map[string]bool {
 		in := &m.Instances[i]
 		is, isDiagnosed := diagnosed[in.Queue]
 		if !isDiagnosed {
-			is = situations.ServiceState(in.Service) == situations.StateUnserved || in.Service == "" && lacksReader(in)
+			is = situations.ServiceState(in.Service) == situations.StateUnserved || (in.Service == "" && lacksReader(in))
 		}
 		if c := Condition(in.Condition); is && c != ConditionNormal && c != ConditionUnknown {
 			out[in.Queue] = true

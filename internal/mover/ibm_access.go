@@ -180,7 +180,7 @@ func (a *Access) plan(urgency Urgency, password [sha256.Size]byte) (opens []prot
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	mayLockAccount := a.isPasswordRefused() && password == a.password
-	if len(a.opens) == 0 || mayLockAccount && urgency != Always {
+	if len(a.opens) == 0 || (mayLockAccount && urgency != Always) {
 		return nil, false
 	}
 	var refused, qmgrs, queues []protection.Open

@@ -47,7 +47,7 @@ func Opens(f *Facts) map[Open]string {
 
 func (c *checker) opensOf(r *rule) []Open {
 	isAlias := c.row.Type == "QALIAS"
-	if len(c.row.Clusters) == 0 || isAlias && !r.move.Address {
+	if len(c.row.Clusters) == 0 || (isAlias && !r.move.Address) {
 		return nil
 	}
 	opens := []Open{{Source: cmp.Or(c.row.Base, c.Name)}}

@@ -61,8 +61,8 @@ func (c *channelAnswers) want(n *situations.Needs, metrics bool) {
 		a.isUrgent = a.isUrgent && slices.Contains(defined, "*")
 	}
 	needsStatus := n.Channels || n.QMgr || metrics
-	forRules := slices.Contains(clients, "*") || c.refusesFilter && needsStatus
-	if forRules || metrics && !c.noClientMetrics {
+	forRules := slices.Contains(clients, "*") || (c.refusesFilter && needsStatus)
+	if forRules || (metrics && !c.noClientMetrics) {
 		a := add(allChannelStatus)
 		a.onlyClientMetrics = !forRules
 		a.isUrgent = a.isUrgent && forRules
@@ -102,7 +102,7 @@ func answerTo(list []*channelAnswer, d ibmmq.Display) *channelAnswer {
 }
 
 // fitsSample reports whether the inquiry is part of each sample.
-func (a *channelAnswer) fitsSample() bool { return a.isUrgent || a.isMeasured && !a.isLong }
+func (a *channelAnswer) fitsSample() bool { return a.isUrgent || (a.isMeasured && !a.isLong) }
 
 // isCovered reports whether each sample has the channels of an inquiry by name anyway.
 func (c *channelAnswers) isCovered(a *channelAnswer) bool {
@@ -252,7 +252,7 @@ func (c *channelAnswers) status(sample *ibmmq.Sample, need *ibmmq.Need) inquiryR
 // statusTime returns the answer from an earlier time that has a channel's status, or nil if the status is current.
 // isKnown is false if no answer has it. c may be nil.
 func (c *channelAnswers) statusTime(channel string, isClient bool) (earlier *channelAnswer, isKnown bool) {
-	if c == nil || !isClient && !c.refusesFilter {
+	if c == nil || (!isClient && !c.refusesFilter) {
 		return nil, true
 	}
 	a := c.newestAbout(allChannelStatus.Noun, channel)

@@ -118,7 +118,7 @@ func burdenOf(sample *ibmmq.Sample, urgent []string) *Burden {
 	}
 	var most Burden
 	for b := range sums {
-		if sums[b] > sums[most] || sums[b] == sums[most] && b.Name < most.Name {
+		if sums[b] > sums[most] || (sums[b] == sums[most] && b.Name < most.Name) {
 			most = b
 		}
 	}

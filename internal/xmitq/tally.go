@@ -64,7 +64,7 @@ func (t *Tally) Backlog(s *Sender, gap Gap) (Backlog, bool) {
 
 // earlier returns the earlier of two times. The zero time stands for none.
 func earlier(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
+	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
 		return b
 	}
 	return a

@@ -74,7 +74,7 @@ func (a *app) checkDeadLetter(body []byte) {
 	why, queue := mqi.Reason(binary.LittleEndian.Uint32(body[8:])), strings.TrimSpace(string(body[12:60]))
 	// A moved group follows its refused first message, even to the dead-letter queue if there is no way back.
 	followsGroup := why == mqi.MQRC_INCOMPLETE_GROUP && m.moved && m.group != nil && m != m.group.messages[0]
-	if queue != m.queue || !followsGroup && !slices.Contains(undeliverable, why) {
+	if queue != m.queue || (!followsGroup && !slices.Contains(undeliverable, why)) {
 		a.s.fail("%s at %s got the dead letter %s, which says %v for %s and was put to %s", a.name, a.n.name, m.text, why, queue, m.queue)
 	}
 }

@@ -19,7 +19,7 @@ func (n *node) collectSamples(t *turn) {
 
 // publishSamples makes a turn's changes visible to Sample and notifies watchers.
 func (n *node) publishSamples(t *turn) {
-	if n.sampleData == nil || len(t.sampleData) == 0 && !t.cluster {
+	if n.sampleData == nil || (len(t.sampleData) == 0 && !t.cluster) {
 		return
 	}
 	n.sampleData.Publish(t.sampleData, make([]*samples.Row, len(t.sampleData)))

@@ -62,7 +62,7 @@ func (p *parser) head(items []item) (*form, *Command, *Error) {
 		return nil, nil, p.missing(verbs(), "The command is blank; it begins with one of %s", strings.Join(verbs(), ", "))
 	}
 	verb := canonicalVerb(items[0].key.text)
-	if !slices.Contains(verbs(), verb) && !isAbsentVerb(verb) || items[0].paren {
+	if (!slices.Contains(verbs(), verb) && !isAbsentVerb(verb)) || items[0].paren {
 		at := items[0].key
 		e := p.failValid(idVerb, at, verbs(), "%s is not a command", clip(at.text))
 		return nil, nil, e

@@ -290,7 +290,7 @@ func (o *Object) Lack(keyword string) *Lack {
 	if a.Keyword == "CUSTOM" && o.unreadCustom() == "" {
 		return nil
 	}
-	if a.Absent == "" && a.Idle == "" || o.IsDefault(keyword) {
+	if (a.Absent == "" && a.Idle == "") || o.IsDefault(keyword) {
 		return nil
 	}
 	return &Lack{Keyword: a.Keyword, Value: o.Str(keyword), Why: a.Absent + a.Idle, Refuse: a.Absent != ""}

@@ -135,7 +135,7 @@ func (a *Answer) fail(m *Message) {
 // takeText reads the text of a response to an Escape.
 func (a *Answer) takeText(m *Message, text string) {
 	responses := mqsc.ParseResponses(text)
-	if m.CompCode == mqi.MQCC_FAILED || m.CompCode == compUnknown && !confirms(responses) {
+	if m.CompCode == mqi.MQCC_FAILED || (m.CompCode == compUnknown && !confirms(responses)) {
 		if a.reason == mqi.MQRC_NONE || a.reason == mqi.MQRCCF_COMMAND_FAILED {
 			a.reason = cmp.Or(m.Reason, mqi.MQRCCF_COMMAND_FAILED)
 		}

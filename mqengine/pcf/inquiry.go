@@ -113,7 +113,7 @@ func RecordID(noun string) string {
 
 func inquiryByCommand(command int32) *inquiry {
 	for _, q := range inquiries {
-		if command == q.command || command == q.namesCommand && command != 0 {
+		if command == q.command || (command == q.namesCommand && command != 0) {
 			return q
 		}
 	}

@@ -57,7 +57,7 @@ func Refusal(m *Message, reason mqi.Reason) Message {
 // reasonOf returns the reason code of the first failure message in res.
 func (q *inquiry) reasonOf(res mqsc.Result) mqi.Reason {
 	for _, r := range res.Responses {
-		if len(r.Fields) > 0 || r.ID == "AMQ8405I" && len(res.Responses) > 1 {
+		if len(r.Fields) > 0 || (r.ID == "AMQ8405I" && len(res.Responses) > 1) {
 			continue // skip records, and the echo that precedes a syntax error
 		}
 		reason := ReasonOf(r.ID)

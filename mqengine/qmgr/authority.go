@@ -51,7 +51,7 @@ func (k *catalog) authorityRecords(principal string) []authorityRecord {
 	records := make([]authorityRecord, 0, len(k.inert.byKey))
 	for _, d := range k.inert.byKey {
 		group := d.Value("GROUP") == principal
-		if d.Noun != "AUTHREC" || !group && d.Value("PRINCIPAL") != principal {
+		if d.Noun != "AUTHREC" || (!group && d.Value("PRINCIPAL") != principal) {
 			continue
 		}
 		r := authorityRecord{objType: d.Value("OBJTYPE"), profile: d.Value("PROFILE"), group: group, rights: authList(d)}

@@ -42,7 +42,7 @@ func (cc *clusterCommands) displayClusLog(cmd *mqsc.Command) mqsc.Result {
 		for _, qmgr := range c.UnseenBy {
 			named[[2]string{c.Cluster, qmgr}] = true
 		}
-		if !mqsc.Generic(cmd.Name, c.Cluster) || onlyUnseen && len(named) == before {
+		if !mqsc.Generic(cmd.Name, c.Cluster) || (onlyUnseen && len(named) == before) {
 			continue
 		}
 		kind := "QUEUE"

@@ -169,7 +169,7 @@ func inertRecord(cmd *mqsc.Command, d *object.Inert) (mqsc.Response, bool) {
 		rec = mqsc.Reply(mqi.DisplayDefinition, cmd.Noun)
 	}
 	_, all := cmd.Param("ALL")
-	all = all || !slices.ContainsFunc(cmd.Params, func(p mqsc.Param) bool { return p.Values == nil }) && !strings.HasSuffix(cmd.Name, "*")
+	all = all || (!slices.ContainsFunc(cmd.Params, func(p mqsc.Param) bool { return p.Values == nil }) && !strings.HasSuffix(cmd.Name, "*"))
 	if d.Name != "" {
 		rec.Fields = append(rec.Fields, field(d.Noun, d.Name))
 	}

@@ -197,7 +197,7 @@ func AllAddresses(addr string) bool {
 		return false
 	}
 	ip := net.ParseIP(host)
-	return host == "" || ip != nil && ip.IsUnspecified()
+	return host == "" || (ip != nil && ip.IsUnspecified())
 }
 
 // allAddressesRemark returns a warning if the listener accepts connections on all addresses.

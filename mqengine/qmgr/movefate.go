@@ -81,7 +81,7 @@ func (qs *queues) countMovedRemoved(msg *message) {
 
 // leastLimit returns the smaller of two limits, where 0 means no limit.
 func leastLimit(a, b int) int {
-	if a == 0 || b > 0 && b < a {
+	if a == 0 || (b > 0 && b < a) {
 		return b
 	}
 	return a

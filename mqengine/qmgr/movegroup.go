@@ -72,7 +72,7 @@ func (v *move) countedEarlier(list []*message) bool {
 		return false
 	}
 	for _, msg := range list {
-		if p := msg.position(); p.lane > int(v.req.After.Priority) || p.lane == int(v.req.After.Priority) && p.seq <= v.req.After.Seq {
+		if p := msg.position(); p.lane > int(v.req.After.Priority) || (p.lane == int(v.req.After.Priority) && p.seq <= v.req.After.Seq) {
 			return true
 		}
 	}

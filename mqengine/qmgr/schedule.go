@@ -97,7 +97,7 @@ func (m *Machine) clusterDeadline() time.Time {
 }
 
 func earlier(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
+	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
 		return b
 	}
 	return a

@@ -56,7 +56,7 @@ func (t *timers) next() *timer {
 
 func (t *timers) less(i, j int) bool {
 	a, b := t.heap[i], t.heap[j]
-	return a.when < b.when || a.when == b.when && a.order < b.order
+	return a.when < b.when || (a.when == b.when && a.order < b.order)
 }
 
 func (t *timers) swap(i, j int) {

@@ -42,7 +42,7 @@ func triggering(o *object.Object) triggerAttributes {
 // triggerArrival decides whether the arrival of a message is a trigger event.
 func (ns *notices) triggerArrival(fx *Effects, q *queue, msg *message) {
 	a := q.attr
-	if int(msg.lane) < a.trigMinPrty || msg.md.unpack().Format == mqi.MQFMT_TRIGGER && msg.md.unpack().PutApplType == applTypeQMgr {
+	if int(msg.lane) < a.trigMinPrty || (msg.md.unpack().Format == mqi.MQFMT_TRIGGER && msg.md.unpack().PutApplType == applTypeQMgr) {
 		return // a trigger message must not cause another one
 	}
 	switch a.trigger {

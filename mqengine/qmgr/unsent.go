@@ -119,7 +119,7 @@ func (mb *member) loseCommand(fx *Effects, cluster, xmitQ string) {
 
 // sendUnsent retries the unsent commands. Once all are put, it calls republish.
 func (mb *member) sendUnsent(fx *Effects) {
-	if len(mb.unsent) == 0 && len(mb.lost) == 0 || fx.now.Before(mb.unsentAt) {
+	if (len(mb.unsent) == 0 && len(mb.lost) == 0) || fx.now.Before(mb.unsentAt) {
 		return
 	}
 	n, blocked := 0, map[string]bool{}

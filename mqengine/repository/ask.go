@@ -51,7 +51,7 @@ func (r *Repository) Ask(now time.Time, name string, fx *Effects) Known {
 			continue
 		}
 		k := askKey{c, name}
-		if r.client.asks[k] == nil && len(r.client.asks) >= MaxAsked || !r.client.ask(now, k, fx).answered {
+		if (r.client.asks[k] == nil && len(r.client.asks) >= MaxAsked) || !r.client.ask(now, k, fx).answered {
 			known = KnownNo
 		}
 	}

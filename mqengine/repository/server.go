@@ -76,7 +76,7 @@ func (sv *server) welcome(now time.Time, cluster, qmid string, here bool, fx *Ef
 func (sv *server) spread(now time.Time, cluster string, news []*Record, from string, fx *Effects) {
 	done := map[string]bool{sv.qmid: true, from: true, "": true}
 	for _, t := range sv.courier.targets(now, cluster) {
-		if _, known := sv.courier.sent[t.key]; !known || t.qmid != "" && t.qmid == from {
+		if _, known := sv.courier.sent[t.key]; !known || (t.qmid != "" && t.qmid == from) {
 			continue // syncTargets will send it everything, or it is the source
 		}
 		done[t.qmid] = true

@@ -94,7 +94,7 @@ func parameters(fields []mqsc.Field) map[string]any {
 			key, value = strings.ToLower(a.Keyword), "NO"
 		case f.Bare:
 			value = "YES"
-		case a != nil && a.Type == object.List || len(f.Values) > 1:
+		case (a != nil && a.Type == object.List) || len(f.Values) > 1:
 			list := make([]any, 0, len(f.Values))
 			for _, v := range f.Values {
 				list = append(list, scalar(a, v))

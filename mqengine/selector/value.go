@@ -28,7 +28,7 @@ type Value struct {
 
 // hasSpelling reports whether a spelling of a String or of Bytes passes the test.
 func (v Value) hasSpelling(test func(string) bool) bool {
-	return test(v.Str) || v.Alias != "" && test(v.Alias)
+	return test(v.Str) || (v.Alias != "" && test(v.Alias))
 }
 
 func (v Value) isSpelled(text string) bool {

@@ -117,7 +117,7 @@ func (v *overlayFS) damagedLogs() ([]logCut, error) {
 	var cuts []logCut
 	for i, log := range logs {
 		size, err := intactSize(log)
-		if errors.Is(err, io.EOF) || errors.Is(err, record.ErrUnexpectedEOF) && i == len(logs)-1 {
+		if errors.Is(err, io.EOF) || (errors.Is(err, record.ErrUnexpectedEOF) && i == len(logs)-1) {
 			continue
 		}
 		_, path := log.SegmentLocation(0)

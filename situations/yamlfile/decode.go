@@ -119,7 +119,7 @@ func parseYAML(text string) (root *yaml.Node, err error) {
 }
 
 func isEmpty(doc *yaml.Node) bool {
-	return len(doc.Content) == 0 || doc.Content[0].Kind == yaml.ScalarNode && doc.Content[0].Tag == "!!null"
+	return len(doc.Content) == 0 || (doc.Content[0].Kind == yaml.ScalarNode && doc.Content[0].Tag == "!!null")
 }
 
 type secondDocumentError struct{ line int }

@@ -126,7 +126,7 @@ func (w *scalarWalker) advance() {
 func (w *scalarWalker) consume(want rune, style yaml.Style) (charPosition, bool) {
 	if want == ' ' || want == '\n' || want == '\t' {
 		s := charPosition{w.line, w.col}
-		if got := w.peek(); isBlank(got) && style != yaml.DoubleQuotedStyle || got == want {
+		if got := w.peek(); (isBlank(got) && style != yaml.DoubleQuotedStyle) || got == want {
 			w.advance()
 			return s, true
 		} else if isBlank(got) {
@@ -147,7 +147,7 @@ func (w *scalarWalker) consume(want rune, style yaml.Style) (charPosition, bool)
 	s := charPosition{w.line, w.col}
 	switch got := w.peek(); {
 	case style == yaml.DoubleQuotedStyle && got == '\\':
-		if w.col < len(w.lineText) && w.lineText[w.col] == '\n' || w.col >= len(w.lineText) { // a continued line
+		if (w.col < len(w.lineText) && w.lineText[w.col] == '\n') || w.col >= len(w.lineText) { // a continued line
 			w.nextLine()
 			return w.consume(want, style)
 		}

@@ -97,7 +97,7 @@ func (cl *Claim) holderIndex(owner string) int {
 }
 
 // mayHave reports whether the daemon's last change has left this value, or may have.
-func (cl *Claim) mayHave(value string) bool { return cl.Set == value || cl.Doubt && cl.Prev == value }
+func (cl *Claim) mayHave(value string) bool { return cl.Set == value || (cl.Doubt && cl.Prev == value) }
 
 // conflictingHolder returns a holder other than owner that wants a different value, or nil. The
 // attribute then stays unchanged until one of the two rules releases it.
@@ -248,7 +248,7 @@ func (c *ClaimTable) ResolveDoubt(t Target, attr, value string) {
 func (c *ClaimTable) acceptValue(cl *Claim, value string) {
 	cl.Set, cl.Prev, cl.Doubt = value, "", false
 	c.markDirty(cl)
-	if len(cl.Holders) == 0 || len(cl.Holders) == 1 && value == cl.Baseline {
+	if len(cl.Holders) == 0 || (len(cl.Holders) == 1 && value == cl.Baseline) {
 		delete(c.byKey, claimKey{cl.Target, cl.Attr})
 	}
 }

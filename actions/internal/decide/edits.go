@@ -45,7 +45,7 @@ func EffectOf(a *situations.Action) string {
 // Lowers reports whether an action sets its attribute to the lowest value, or below the value in the row.
 func Lowers(a *situations.Action, row *situations.Row) bool {
 	value, known := SampledValue(row, a.Verb.Attr())
-	return a.Lowest() || known && DirectionOf(a.Verb.Attr(), value, a.Wanted()) == Down
+	return a.Lowest() || (known && DirectionOf(a.Verb.Attr(), value, a.Wanted()) == Down)
 }
 
 // Predecessors returns for each action of an edited text its place in the old text, or None if it was added.

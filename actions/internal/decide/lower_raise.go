@@ -53,7 +53,7 @@ func setOnQueue(in *situations.Intent, a *situations.Action, f *Facts) Decision 
 		return d
 	}
 	d.Kind = KindRaising
-	if dir == Down || dir == Unchanged && a.Lowest() {
+	if dir == Down || (dir == Unchanged && a.Lowest()) {
 		d.Kind = KindLowering
 	}
 	if holds := guardHolds(f, d.Kind, a, leverOf(a, f.V6), in); len(holds) > 0 {
@@ -74,7 +74,7 @@ func setOnQueue(in *situations.Intent, a *situations.Action, f *Facts) Decision 
 // releases set the attribute on the base queue anyway, so such a claim is still restored.
 func useQChange(in *situations.Intent, a *situations.Action, f *Facts, dir Direction) (d Decision, problem string) {
 	cl := f.Claims.get(f.Target, AttrUseQ)
-	goesDown := dir == Down || dir == Unchanged && a.Lowest()
+	goesDown := dir == Down || (dir == Unchanged && a.Lowest())
 	if f.Replaces && !goesDown { // 1 in place of 0 is still a lowering
 		out := f.Outs.Get(f.Target, a.Verb.Attr())
 		goesDown = out != nil && DirectionOf(out.Attr, out.Before, a.Value) == Down

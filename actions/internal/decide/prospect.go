@@ -90,5 +90,5 @@ func (p *Prospect) MoveLacksTarget() bool {
 // MoveNeedsReport reports whether messages move only to an instance that its daemon confirms as served.
 func (p *Prospect) MoveNeedsReport() bool {
 	confirm := RequiredConfirmation(p.intent(), p.Move, p.Careful && p.Row.Type == "QALIAS")
-	return confirm == ConfirmServed || confirm == ConfirmNone && p.Careful
+	return confirm == ConfirmServed || (confirm == ConfirmNone && p.Careful)
 }

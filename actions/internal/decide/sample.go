@@ -96,7 +96,7 @@ func channelValue(env *situations.ChannelAttributes, attr string) string {
 func qmgrValue(row *situations.Row, env *situations.QMgrAttributes, attr string) string {
 	cluster := ClusterIn(attr)
 	switch {
-	case env.SUSPEND == "" || cluster != "" && !slices.Contains(row.Clusters, cluster):
+	case env.SUSPEND == "" || (cluster != "" && !slices.Contains(row.Clusters, cluster)):
 		return ""
 	case cluster == "":
 		return env.SUSPEND

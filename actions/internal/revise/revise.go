@@ -169,7 +169,7 @@ func stageOf(p *statedb.Progress, index int) stage {
 // hasWorkLeft reports whether an action of the old intent is still to run. A move runs again for new messages.
 func (r *revision) hasWorkLeft(index int) bool {
 	a := &r.old.Intent.Actions[index]
-	return index >= r.old.Progress.Next || a.Verb == situations.VerbRedistribute && !a.Never
+	return index >= r.old.Progress.Next || (a.Verb == situations.VerbRedistribute && !a.Never)
 }
 
 // dropUnmatched handles the old actions without a successor. A move with messages in transit stays in the intent,

@@ -190,7 +190,7 @@ func (r *dmpmqcfgRun) dump(ctx context.Context, conn mqengine.Conn, p dumpPart, 
 	}
 	// Too many objects match for one response, so split the pattern by its next letter.
 	prefix, generic := strings.CutSuffix(pattern, "*")
-	if !generic || mqsc.Kept(p.noun) && p.noun != "CHANNEL" {
+	if !generic || (mqsc.Kept(p.noun) && p.noun != "CHANNEL") {
 		return fmt.Errorf("%s: %s", text, res.Responses[0].Text)
 	}
 	if prefix != "" {

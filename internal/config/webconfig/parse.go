@@ -88,7 +88,7 @@ func (r *reader) readUsers(n *yaml.Node) {
 	r.users = map[string]string{}
 	for _, e := range r.Pairs(n, placeUsers, helpHash) {
 		hash := yamlfile.Follow(e.Value).Value
-		if _, err := bcrypt.Cost([]byte(hash)); err != nil || len(hash) < hashLength && !strings.HasPrefix(hash, "$2$") {
+		if _, err := bcrypt.Cost([]byte(hash)); err != nil || (len(hash) < hashLength && !strings.HasPrefix(hash, "$2$")) {
 			r.Fail(r.At(e.Key), "value", helpHash, "this user has no complete bcrypt hash") // the key is not quoted: it may be NAME:PASSWORD
 		}
 		r.users[e.Name] = hash

@@ -40,5 +40,5 @@ func (id *identity) hasSameToken(t *ibmmq.Turn) bool {
 // Its writer has then ended, because only one process can lock the folder. Earlier versions record only the
 // host.
 func (id *identity) hasSamePlace(t *ibmmq.Turn) bool {
-	return t.Home == id.home() || t.Home == "" && t.Host == id.host
+	return t.Home == id.home() || (t.Home == "" && t.Host == id.host)
 }

@@ -168,7 +168,7 @@ func (s *state) recordSample(at, now time.Time, qmgrStart string, entry *ibmmq.T
 	if s.role == holding && s.predatesStart() && s.writeErr == nil {
 		s.becomeWaiter()
 	}
-	s.synced = s.synced || s.role == holding && !at.Before(s.termStart)
+	s.synced = s.synced || (s.role == holding && !at.Before(s.termStart))
 }
 
 // recordRead records the entry from a call that began at the given time.
@@ -186,7 +186,7 @@ func (s *state) recordRead(at, now time.Time, entry ibmmq.Turn) {
 	s.entry, s.readAt, s.unreadableEntry = entry, at, s.unreadableEntry && entry.Owner == ""
 	switch {
 	case s.entryIsOwn():
-		if s.role == holding || s.role == claiming && !at.Before(s.settleAt) {
+		if s.role == holding || (s.role == claiming && !at.Before(s.settleAt)) {
 			s.becomeHolder(at)
 		}
 	case s.role == holding && s.writeErr != nil && !(changed && s.entryIsForeign()):

@@ -20,7 +20,7 @@ func processNames(comm string, args []string) situations.Process {
 	}
 	// The kernel names a script with #! after its file, and starts the command line with the interpreter.
 	for _, arg := range args[1:min(len(args), 3)] {
-		if file := filepath.Base(arg); file == comm || len(comm) == maxComm && strings.HasPrefix(file, comm) {
+		if file := filepath.Base(arg); file == comm || (len(comm) == maxComm && strings.HasPrefix(file, comm)) {
 			p.Name, p.Script = comm, file
 			return p
 		}

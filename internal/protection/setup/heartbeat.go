@@ -28,7 +28,7 @@ func (r Receiver) timeout() time.Duration {
 
 // IsSlow reports whether the loss of the host makes messages late, and a safe heartbeat would shorten their wait.
 func (r Receiver) IsSlow(maxWait time.Duration) bool {
-	return r.Heartbeat == 0 || r.Heartbeat > minHeartbeat && r.timeout() >= maxWait
+	return r.Heartbeat == 0 || (r.Heartbeat > minHeartbeat && r.timeout() >= maxWait)
 }
 
 // Effect describes what a lost host costs with this heartbeat.

@@ -133,7 +133,7 @@ func (r *run) compare(sent map[mqi.MsgId]*mqengine.Message, here, there []*mqeng
 			return list[at]
 		}
 		stayed, moved := which(here), which(there)
-		switch stays := k.stays || k.strict && r.Strict; {
+		switch stays := k.stays || (k.strict && r.Strict); {
 		case stayed == nil && moved == nil:
 			wrong = append(wrong, k.name+" is lost")
 		case stayed != nil && moved != nil:
@@ -155,7 +155,7 @@ func (r *run) compare(sent map[mqi.MsgId]*mqengine.Message, here, there []*mqeng
 func (r *run) staying() []string {
 	var names []string
 	for i := range kinds {
-		if kinds[i].stays || kinds[i].strict && r.Strict {
+		if kinds[i].stays || (kinds[i].strict && r.Strict) {
 			names = append(names, kinds[i].name)
 		}
 	}

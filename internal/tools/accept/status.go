@@ -102,7 +102,7 @@ func (r *run) uncommittedPuts(ctx context.Context) (string, error) {
 	switch {
 	case err != nil:
 		return "", err
-	case c.aged.depth != "2" || c.aged.uncommitted != "2" && c.aged.uncommitted != "YES":
+	case c.aged.depth != "2" || (c.aged.uncommitted != "2" && c.aged.uncommitted != "YES"):
 		return "", fmt.Errorf("2 uncommitted puts show as CURDEPTH(%s) UNCOM(%s)", c.aged.depth, c.aged.uncommitted)
 	case c.showsGet():
 		return "", errors.New("LGETTIME counts an uncommitted put or its backout as a get")

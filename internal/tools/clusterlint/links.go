@@ -75,7 +75,7 @@ func (r *Report) split(c *cluster) bool {
 // senders checks the defined CLUSSDRs of a member, and returns the full repositories that they name.
 func (r *Report) senders(c *cluster, m *member) (linked []string) {
 	for _, row := range m.view.Members {
-		if t := row["DEFTYPE"]; row["CLUSTER"] != c.name || t != "CLUSSDR" && t != "CLUSSDRB" {
+		if t := row["DEFTYPE"]; row["CLUSTER"] != c.name || (t != "CLUSSDR" && t != "CLUSSDRB") {
 			continue
 		}
 		_, unmet := ibmmq.UnmetAddress(row["CLUSQMGR"])

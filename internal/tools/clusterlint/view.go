@@ -129,7 +129,7 @@ func clusters(views []*View) []*cluster {
 
 func (c *cluster) addMember(m Row, own *View) {
 	full := m["QMTYPE"] == "REPOS"
-	c.seenWhole = c.seenWhole || own != nil && full
+	c.seenWhole = c.seenWhole || (own != nil && full)
 	if slices.ContainsFunc(c.members, func(o member) bool { return o.qmid == m["QMID"] }) {
 		return
 	}

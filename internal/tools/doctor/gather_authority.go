@@ -105,7 +105,7 @@ func (w *AuthorityWatch) dueObjects(needed map[string][]grant, isUrgent bool) []
 		case !isLacking:
 			at = at.Add(grantedInterval)
 		}
-		if !at.After(time.Now()) || isUrgent && isKnown {
+		if !at.After(time.Now()) || (isUrgent && isKnown) {
 			due[o] = at
 		}
 	}
@@ -125,8 +125,8 @@ func (w *AuthorityWatch) ask(ctx context.Context, f *Facts, objects []Object, is
 	}
 	for i, o := range objects {
 		isAwaited := isUrgent && w.askedAt[o].IsZero()
-		isSpent := i >= roundCommands && !isAwaited || time.Now().After(end)
-		isPointless := f.User == "" || o != self && !f.isRestricted()
+		isSpent := (i >= roundCommands && !isAwaited) || time.Now().After(end)
+		isPointless := f.User == "" || (o != self && !f.isRestricted())
 		cmd, err := rightsInquiry(f.User, o)
 		if isSpent || isPointless || err != nil {
 			return

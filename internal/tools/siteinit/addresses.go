@@ -81,7 +81,7 @@ func (m *Member) setAddress(stated *Member, qmid string) {
 func (s *Site) freePort(m *Member, isLocal func(qmgr string) bool) int {
 	taken := map[int]bool{}
 	for _, other := range s.Members {
-		if isLocal(m.QMgr) && isLocal(other.QMgr) || shareHost(m.Hosts, other.Hosts) {
+		if (isLocal(m.QMgr) && isLocal(other.QMgr)) || shareHost(m.Hosts, other.Hosts) {
 			taken[other.Port] = true
 		}
 	}

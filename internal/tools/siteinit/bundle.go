@@ -67,7 +67,7 @@ func parseBundle(data []byte) (*Site, error) {
 			return nil, errCut
 		case h.Typeflag != tar.TypeReg:
 			return nil, fmt.Errorf("its entry %.80q is a link or another special file", h.Name)
-		case h.Name != siteEntry && h.Name != sumEntry || entries[h.Name] != nil:
+		case (h.Name != siteEntry && h.Name != sumEntry) || entries[h.Name] != nil:
 			return nil, fmt.Errorf("it has the entry %.80q, which init does not write", h.Name)
 		case h.Size > maxFile:
 			return nil, fmt.Errorf("its entry %s is longer than %d MiB", h.Name, maxFile>>20)

@@ -213,7 +213,7 @@ func isImpossibleIPv4(pattern string) bool {
 			return true
 		}
 	}
-	return len(parts) > 4 || len(parts) < 4 && !slices.Contains(parts, "*")
+	return len(parts) > 4 || (len(parts) < 4 && !slices.Contains(parts, "*"))
 }
 
 func (r *clientsReader) copyKeyStore(m *listedMember, path string) {

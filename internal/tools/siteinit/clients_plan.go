@@ -95,7 +95,7 @@ func (p *Plan) checkRenamed() error {
 // isRestoredBare reports whether a daemon's file is written anew from init.json, which has no edits.
 func (p *Plan) isRestoredBare(d *Daemon) bool {
 	h := p.host
-	isRestored := p.restored != nil || h.State != nil && h.History == nil
+	isRestored := p.restored != nil || (h.State != nil && h.History == nil)
 	path := filepath.Join(h.Dir, d.path(d.File()))
 	return isRestored && slices.ContainsFunc(p.Writes, func(w Write) bool { return w.Path == path && w.old == nil })
 }

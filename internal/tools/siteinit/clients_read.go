@@ -307,7 +307,7 @@ func coversSystemQueues(profile string) bool {
 	first, rest, hasRest := strings.Cut(profile, ".")
 	mayBeSystem, _ := path.Match(first, "SYSTEM") // a profile has no character that makes a pattern invalid
 	matchesAnyRest := hasRest && strings.Trim(rest, "*.") == ""
-	if first == "SYSTEM" || mayBeSystem && matchesAnyRest {
+	if first == "SYSTEM" || (mayBeSystem && matchesAnyRest) {
 		return true
 	}
 	if !mayBeSystem {

@@ -154,7 +154,7 @@ func (h *Host) ibmDaemon(qmgr, installation string) Daemon {
 	if library != mqi.DefaultLibrary {
 		d.Library = h.reference(library)
 	}
-	if !exists(library) || d.Helper == "" && !mqi.HasHelper() {
+	if !exists(library) || (d.Helper == "" && !mqi.HasHelper()) {
 		d = h.newDaemon(qmgr, "runmqsc")
 		d.RunMQSC = programOf(installation, "runmqsc")
 	}

@@ -102,7 +102,7 @@ func splice(text string, root, want *yaml.Node) (string, error) {
 
 // isVersionOf reports whether two entries have the same key, or are the same member.
 func isVersionOf(a, b []*yaml.Node) bool {
-	return a[0] == b[0] || len(a) == 1 && itemName(a[0]) == itemName(b[0])
+	return a[0] == b[0] || (len(a) == 1 && itemName(a[0]) == itemName(b[0]))
 }
 
 // cutComments separates an entry's lines from the comments and blank lines that follow it.

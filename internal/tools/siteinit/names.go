@@ -54,7 +54,7 @@ func (s *Site) changeNames(h *Host, requests []CertNames) error {
 		}
 		for i := range s.Members {
 			m := &s.Members[i]
-			switch chosen := m.QMgr == c.QMgr || c.QMgr == "" && h.isLocal(m.QMgr); {
+			switch chosen := m.QMgr == c.QMgr || (c.QMgr == "" && h.isLocal(m.QMgr)); {
 			case chosen && len(c.Names) == 0:
 				m.Names = nil
 			case chosen:

@@ -48,7 +48,7 @@ func join(own *State, bundle *Site) (start, error) {
 	isOlder := bundle.Serial < own.Site.Serial
 	// If this host does not know its earlier versions, another first host in an older bundle may be a restored one.
 	mayBeRestored := own.Site.versionAt(bundle.Serial) == "" && own.Site.FirstHost != bundle.FirstHost
-	forked := haveForked(&own.Site, bundle) || isOlder && mayBeRestored
+	forked := haveForked(&own.Site, bundle) || (isOlder && mayBeRestored)
 	switch {
 	case forked && isFirstHost:
 		s.objection = fmt.Sprintf("this host and the bundle of %s have different changes of the site; install this host's bundle there, or add --force to drop this host's changes",

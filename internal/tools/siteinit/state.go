@@ -82,7 +82,7 @@ func parseState(data []byte) (*State, error) {
 		return nil, errEmpty
 	}
 	var s State
-	if json.Unmarshal(textfile.Unicode(data), &s) != nil || s.Authority != nil && s.Authority.Passwords == nil {
+	if json.Unmarshal(textfile.Unicode(data), &s) != nil || (s.Authority != nil && s.Authority.Passwords == nil) {
 		return nil, errors.New("it is damaged, or not a file of init")
 	}
 	for _, d := range s.Daemons {

@@ -99,7 +99,7 @@ func (p *Plan) addFile(f file, earlier []string, force bool) error {
 	p.next.Written[f.name] = []string{sum}
 	p.contents[f.name] = old
 	written := p.during[f.name]
-	absent := old == nil || !f.seed && isDefault(f.name, old)
+	absent := old == nil || (!f.seed && isDefault(f.name, old))
 	isText := func(text string) bool {
 		if filepath.Ext(f.name) == ".pem" && samePEM(old, []byte(text)) {
 			return servedCertificate(old).Equal(servedCertificate([]byte(text)))
@@ -188,7 +188,7 @@ func (p *Plan) addFormerFile(name string) error {
 	if err != nil || old == nil {
 		return err
 	}
-	obsolete := filepath.Base(name) == foldersDropIn || slices.Contains(authorityFiles(), name) && p.givesUpAuthority()
+	obsolete := filepath.Base(name) == foldersDropIn || (slices.Contains(authorityFiles(), name) && p.givesUpAuthority())
 	isUnedited := slices.Contains(p.during[name], checksum(old))
 	if p.host.clients != nil && filepath.IsLocal(name) {
 		obsolete = true

@@ -43,7 +43,7 @@ func (c Copy) Load() []byte {
 
 // Save stores a text, unless the copy already has it. Only the daemon's user can read the copy.
 func (c Copy) Save(data []byte) error {
-	if stored, err := Read(string(c)); c == "" || err == nil && bytes.Equal(stored, data) {
+	if stored, err := Read(string(c)); c == "" || (err == nil && bytes.Equal(stored, data)) {
 		return nil
 	}
 	err := os.MkdirAll(filepath.Dir(string(c)), 0o750)
@@ -105,7 +105,7 @@ func CheckCut(name string, data, good []byte) []yamlfile.Problem {
 	endsInLine := !bytes.Contains(data[len(content):], []byte("\n")) && len(bytes.TrimSpace(restOfLine)) > 0
 	lastLine := content[bytes.LastIndexByte(content, '\n')+1:]
 	endsWithKey := bytes.HasSuffix(lastLine, []byte(":")) && !bytes.Contains(lastLine, []byte("#"))
-	if len(content) == 0 || !endsInLine && !endsWithKey {
+	if len(content) == 0 || (!endsInLine && !endsWithKey) {
 		return nil
 	}
 	return []yamlfile.Problem{problemAt(name, 1+bytes.Count(content, []byte("\n")), "cut",

@@ -16,7 +16,7 @@ func (s Set) Covers(name string) bool {
 		return false
 	}
 	stem, isGeneric := strings.CutSuffix(s[after-1], "*")
-	return stem == name || isGeneric && strings.HasPrefix(name, stem)
+	return stem == name || (isGeneric && strings.HasPrefix(name, stem))
 }
 
 // Stem returns a name without its final *.

@@ -36,7 +36,7 @@ func inZone(wall, now time.Time, zone *time.Location) time.Time {
 	oldOffset, newOffset := offsetAt(wall.Add(-day)), offsetAt(wall.Add(day))
 	before, after := wall.Add(-oldOffset), wall.Add(-newOffset)
 	fitsBefore, fitsAfter := offsetAt(before) == oldOffset, offsetAt(after) == newOffset
-	if !fitsAfter || fitsBefore && isFuture(after, now) {
+	if !fitsAfter || (fitsBefore && isFuture(after, now)) {
 		return before.In(zone)
 	}
 	return after.In(zone)

@@ -80,7 +80,7 @@ func (g *generator) textTest(t *term, text, part ast.Node) ast.Node {
 	}
 	searches := t.name == "contains" || t.name == "matches"
 	quoted, isLiteral := t.args[0].literal.(string)
-	isShort := t.args[0].attr != nil || isLiteral && len(quoted) <= maxFreeSearch
+	isShort := t.args[0].attr != nil || (isLiteral && len(quoted) <= maxFreeSearch)
 	isBounded := g.loops == 0 && isShort
 	if searches && !isBounded {
 		text = through(func(e *Evaluation, v any) any {

@@ -52,7 +52,7 @@ func (t *Table) lookupInText(name string) *Attribute {
 func (t *Table) substitutions(text string) []substitution {
 	var out []substitution
 	for i := 0; i+2 < len(text); i++ {
-		if text[i+1] != '{' || text[i] != '$' && text[i] != '&' {
+		if text[i+1] != '{' || (text[i] != '$' && text[i] != '&') {
 			continue
 		}
 		end := strings.IndexByte(text[i:], '}')
@@ -156,7 +156,7 @@ func escapeSentence(address string) string {
 			_, err := url.PathUnescape(address[i:min(i+len("%20"), len(address))])
 			isInvalid = err != nil
 		}
-		if c == ' ' || inQuery && isInvalid {
+		if c == ' ' || (inQuery && isInvalid) {
 			fmt.Fprintf(&b, "%%%02X", c)
 		} else {
 			b.WriteByte(c)

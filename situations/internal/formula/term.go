@@ -50,7 +50,7 @@ func (k kind) String() string {
 
 func (k kind) isNumeric() bool { return k == kindInt || k == kindFloat }
 
-func (k kind) isLike(o kind) bool { return k == o || k.isNumeric() && o.isNumeric() }
+func (k kind) isLike(o kind) bool { return k == o || (k.isNumeric() && o.isNumeric()) }
 
 func (k kind) mayBeNumeric() bool { return k.isNumeric() || k == kindOther }
 

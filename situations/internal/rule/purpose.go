@@ -52,7 +52,7 @@ func (rs *Set) OnlyServesOthers(s *Situation) bool {
 }
 
 func steersMessages(a Action) bool {
-	return a.Verb.Attr() != "" || a.Verb == formula.VerbRedistribute && !a.Never
+	return a.Verb.Attr() != "" || (a.Verb == formula.VerbRedistribute && !a.Never)
 }
 
 // HasRemedy reports whether the situation acts on the cause when it opens. Events and webhooks only notify.

@@ -288,7 +288,7 @@ func (s *Situation) mayFindNothing() bool {
 		return false
 	}
 	namesNothing := len(names.exact) == 0 && s.Watch.Cluster.Empty() && s.Watch.Group != formula.GroupProbe
-	return s.Observe || namesNothing && ruleversion.Of(s.Version).AllMayBeNone
+	return s.Observe || (namesNothing && ruleversion.Of(s.Version).AllMayBeNone)
 }
 
 // SortedRows returns the rows sorted by name. It copies them only if the source did not sort them.

@@ -81,7 +81,7 @@ func (l *loader) readLabels(n *yaml.Node) []rule.Label {
 		case p != nil:
 			l.Fail(l.At(k), "label", p.Help, "%s", p.Message)
 			continue
-		case slices.Contains(reservedLabels, name) || name == string(formula.GroupChannel) && l.group == formula.GroupChannel:
+		case slices.Contains(reservedLabels, name) || (name == string(formula.GroupChannel) && l.group == formula.GroupChannel):
 			l.Fail(l.At(k), "label", "", "the label %s is set for every alert", name)
 			continue
 		case slices.ContainsFunc(out, func(x rule.Label) bool { return x.Name == name }):

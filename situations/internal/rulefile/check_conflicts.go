@@ -152,7 +152,7 @@ func (w *checkBudget) checkLoweringIsUndone(list []*parsedSituation, undoers *wa
 			continue
 		}
 		for _, j := range undoers.candidates(s, len(list), w) {
-			if w.remaining <= 0 || j != i && w.watchesOverlap(list[j], s) {
+			if w.remaining <= 0 || (j != i && w.watchesOverlap(list[j], s)) {
 				return
 			}
 		}

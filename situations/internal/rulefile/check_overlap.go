@@ -55,7 +55,7 @@ func (w *checkBudget) namesOverlap(a, b *rule.Names) bool {
 func (w *checkBudget) matchesExactName(list, other *rule.Names) bool {
 	cost := costName + costPattern*(len(rule.Patterns(list))+len(rule.Exclusions(list))+len(rule.Exclusions(other)))
 	for _, name := range rule.ExactNames(other) {
-		if w.remaining -= cost; w.remaining <= 0 || list.Match(name) && !rule.Excludes(other, name) {
+		if w.remaining -= cost; w.remaining <= 0 || (list.Match(name) && !rule.Excludes(other, name)) {
 			return true
 		}
 	}
@@ -90,9 +90,9 @@ func globsOverlap(a, b string) bool {
 			case i == len(a) && j == len(b):
 				row[j] = true
 			case i < len(a) && a[i] == '*':
-				row[j] = next[j] || j < len(b) && row[j+1]
+				row[j] = next[j] || (j < len(b) && row[j+1])
 			case j < len(b) && b[j] == '*':
-				row[j] = row[j+1] || i < len(a) && next[j]
+				row[j] = row[j+1] || (i < len(a) && next[j])
 			case i < len(a) && j < len(b):
 				row[j] = (a[i] == '?' || b[j] == '?' || a[i] == b[j]) && next[j+1]
 			}

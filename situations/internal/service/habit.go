@@ -89,7 +89,7 @@ func (h *Habit) hasStayed(l *Limits) bool {
 }
 
 // stays reports whether the reader is of a kind that stays connected, even if it has just restarted.
-func (h *Habit) stays(l *Limits) bool { return h.hasStayed(l) || h.visit.isRestart && !h.KnownToPoll }
+func (h *Habit) stays(l *Limits) bool { return h.hasStayed(l) || (h.visit.isRestart && !h.KnownToPoll) }
 
 // mayBeInPoll reports whether the reader has come after a short absence, and has had work ever since.
 func (h *Habit) mayBeInPoll(l *Limits) bool {

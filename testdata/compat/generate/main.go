@@ -26,7 +26,7 @@ import (
 )
 
 func main() {
-	if len(os.Args) != 4 || os.Args[1] != "record" && os.Args[1] != "uses" {
+	if len(os.Args) != 4 || (os.Args[1] != "record" && os.Args[1] != "uses") {
 		fmt.Fprintln(os.Stderr, "usage: generate record EXPORT-DATA RECORD, or generate uses RECORD FOLDER")
 		os.Exit(2)
 	}
@@ -291,7 +291,7 @@ func (w *writer) function(name string, sig *types.Signature) {
 
 func (w *writer) typeName(name string, obj *types.TypeName) {
 	named, ok := types.Unalias(obj.Type()).(*types.Named)
-	if !ok || obj.IsAlias() && !isInternal(named.Obj().Pkg()) {
+	if !ok || (obj.IsAlias() && !isInternal(named.Obj().Pkg())) {
 		// The members of an alias's target are checked in the public package that declares it.
 		if w.nameable(types.Unalias(obj.Type())) {
 			fmt.Fprintf(&w.body, "var _ *%s = (*%s)(nil)\n\n", paren(w.text(types.Unalias(obj.Type()))), name)

@@ -252,7 +252,7 @@ func lever(params []mqsc.Param) (action, string, bool) {
 	if a.useq && a.verb == situations.VerbPut { // put has no useq, so the command stays MQSC
 		return a, "", false
 	}
-	a.useq = a.useq || a.verb == situations.VerbPriority && a.value == "0"
+	a.useq = a.useq || (a.verb == situations.VerbPriority && a.value == "0")
 	return a, name, a.verb != ""
 }
 

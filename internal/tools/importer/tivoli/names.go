@@ -113,7 +113,7 @@ var ourAttributes = func() map[situations.Group]map[string]situations.Attribute 
 func inOtherGroup(name string) bool {
 	for _, pattern := range otherGroups {
 		head, open := strings.CutSuffix(pattern, "*")
-		if name == pattern || open && strings.HasPrefix(name, head) {
+		if name == pattern || (open && strings.HasPrefix(name, head)) {
 			return true
 		}
 	}

@@ -262,7 +262,7 @@ func (p *parser) values() ([]string, error) {
 	bracket := p.take("(")
 	var out []string
 	for {
-		if len(p.words) == 0 || !p.next().quoted && strings.Contains("(),", p.next().text) {
+		if len(p.words) == 0 || (!p.next().quoted && strings.Contains("(),", p.next().text)) {
 			return nil, p.unread()
 		}
 		out = append(out, p.skip().text)
