@@ -128,7 +128,8 @@ func (e *workers) nextFlightCheck(tg *target, en *entry, now time.Time) *step {
 	case journal.InDoubt, journal.Superseded: // the change was not made, so the daemon does not own this value
 		s.kind, s.journaled = stepApplyJournaled, true
 	case journal.Failed:
-		if s.kind, s.journaled = stepApplyJournaled, true; applied {
+		s.kind, s.journaled = stepApplyJournaled, true
+		if applied {
 			s.kind = stepAdopt
 		}
 	default:

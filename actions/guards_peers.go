@@ -198,7 +198,8 @@ func (ps publications) recordAttempt(t Target, now time.Time, interval time.Dura
 // its result.
 func (ps publications) withdraw(t Target) {
 	if p := ps[t]; p != nil {
-		if p.planned = false; p.until.IsZero() {
+		p.planned = false
+		if p.until.IsZero() {
 			delete(ps, t)
 		}
 	}

@@ -136,7 +136,8 @@ func (e *workers) runWorker(tg *target, s *step) {
 		e.executor.perform(s)
 		e.mu.Lock()
 		s.entry.stop()
-		if s = e.nextStep(tg, time.Now()); s == nil {
+		s = e.nextStep(tg, time.Now())
+		if s == nil {
 			tg.hasWorker = false
 		}
 		e.mu.Unlock()
@@ -365,7 +366,8 @@ func (a *alarms) schedule(tg *target) {
 	if !tg.alarm.at.IsZero() {
 		heap.Remove(a, tg.alarm.index)
 	}
-	if tg.alarm.at = first; !first.IsZero() {
+	tg.alarm.at = first
+	if !first.IsZero() {
 		heap.Push(a, tg)
 	}
 }
@@ -378,7 +380,8 @@ func (a *alarms) popDue(now time.Time) map[*target]bool {
 	for len(*a) > 0 && !(*a)[0].alarm.at.After(now) {
 		tg := (*a)[0]
 		heap.Pop(a)
-		if tg.alarm.at = (time.Time{}); tg.hasWorker {
+		tg.alarm.at = (time.Time{})
+		if tg.hasWorker {
 			continue
 		}
 		due[tg] = true

@@ -111,7 +111,8 @@ func parseKept(row map[string]string) (Kept, bool) {
 			return Kept{}, false
 		}
 		k.Changes = append(k.Changes, c)
-		if rules[c.Attr], rest = decodeText("RULE", rest[1:]); rules[c.Attr] == "" {
+		rules[c.Attr], rest = decodeText("RULE", rest[1:])
+		if rules[c.Attr] == "" {
 			rules[c.Attr] = k.Situation
 		}
 	}

@@ -96,7 +96,8 @@ func (r *patternRecords) mainFor(list []Hold) (main Hold, differs bool) {
 	}
 	present := *r.main
 	present.Since = main.Since
-	if differs = present.Key() != main.Key(); differs && main.Since.Unix() == r.main.Since.Unix() {
+	differs = present.Key() != main.Key()
+	if differs && main.Since.Unix() == r.main.Since.Unix() {
 		main.Since = main.Since.Add(time.Second) // an earlier daemon reads the record again only if its start has changed
 	}
 	return main, differs
@@ -245,7 +246,8 @@ func (c *Conn) readHolds(ctx context.Context, pattern string) (*patternRecords, 
 	b := &batch{qmgr: c.about.Name, user: c.opt.User}
 	for _, name := range []string{eachHoldPrefix + "*", holdName(pattern)} { // in the reverse order of their creation
 		b.add(displayCommand("NAMELIST", name), func(result mqsc.Result, refusal *Refusal) {
-			if rows = append(rows, Rows(result)...); refusal != nil && !refusal.Partial {
+			rows = append(rows, Rows(result)...)
+			if refusal != nil && !refusal.Partial {
 				refused = refusal
 			}
 		})

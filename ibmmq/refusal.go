@@ -157,7 +157,8 @@ func RefusalOf(qmgr string, cmd *mqsc.Command, result mqsc.Result) *Refusal {
 	if r.failures == 0 && (hasMessage || !result.Failed) {
 		return nil
 	}
-	if r.Answer = truncate(Text(messages), maxAnswerLength); r.failures == 0 {
+	r.Answer = truncate(Text(messages), maxAnswerLength)
+	if r.failures == 0 {
 		r.Answer = "no reason"
 	}
 	return &r

@@ -198,7 +198,8 @@ func (sb *sampleBuilder) readStatus(result mqsc.Result, refusal *Refusal) {
 			q.Measures = parseMeasures(row)
 		}
 		age, err := strconv.Atoi(strings.TrimSpace(row["MSGAGE"]))
-		if q.MonQ = err == nil && age >= 0; !q.MonQ {
+		q.MonQ = err == nil && age >= 0
+		if !q.MonQ {
 			continue // blank: monitoring is off for this queue
 		}
 		sb.readTimes(q, row, time.Duration(age)*time.Second)
@@ -276,7 +277,8 @@ func (sb *sampleBuilder) readNamelists(result mqsc.Result, refusal *Refusal) {
 		}
 		sb.namelists[name] = []string{}
 		for _, n := range names {
-			if n = strings.TrimSpace(n); n != "" {
+			n = strings.TrimSpace(n)
+			if n != "" {
 				sb.namelists[name] = append(sb.namelists[name], n)
 			}
 		}

@@ -137,7 +137,8 @@ func (a *actor) runTurn(t *turn, work func(*qmgr.Effects)) {
 			t.after = append(t.after, f)
 		}
 	}
-	if t.fault = a.try(t, work); t.fault != nil {
+	t.fault = a.try(t, work)
+	if t.fault != nil {
 		t.fx.Unit.Reset() // a partial turn must not become durable
 		a.broken = true
 	}

@@ -89,7 +89,8 @@ func (r *prefetchRun) takeSpare(id store.BodyID) (list []store.Body, at int) {
 	for len(r.spare) > 0 {
 		list = r.spare[0]
 		r.spare = slices.Delete(r.spare, 0, 1)
-		if at = slices.IndexFunc(list, func(b store.Body) bool { return b.ID == id }); at >= 0 {
+		at = slices.IndexFunc(list, func(b store.Body) bool { return b.ID == id })
+		if at >= 0 {
 			return list, at
 		}
 	}
@@ -107,7 +108,8 @@ func (a *bodyPrefetcher) readSpare(from bodyReader) bool {
 		}
 		// A read must begin with a stored body. Errors are left to the read that needs the bodies.
 		list, err := from.Bodies(r.end, prefetchMaxIDs, prefetchMaxBytes)
-		if r.end = endOf(list); err == nil && r.end != 0 {
+		r.end = endOf(list)
+		if err == nil && r.end != 0 {
 			r.spare = append(r.spare, list[1:])
 		}
 		return true

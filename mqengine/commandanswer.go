@@ -156,7 +156,8 @@ func renderParts(responses []mqsc.Response) []string {
 	var out []string
 	var b []byte
 	for _, r := range responses {
-		if b = r.AppendText(b); len(b) >= replyTextMax {
+		b = r.AppendText(b)
+		if len(b) >= replyTextMax {
 			out, b = append(out, string(b)), b[:0]
 		}
 	}

@@ -38,7 +38,8 @@ func (q quota) admit(now time.Time, e qmgr.LogEntry) (ok bool, before *qmgr.LogE
 		before = c.summary(e.ID)
 		*c = quotaCount{since: now}
 	}
-	if c.lines++; c.lines <= quotaLines {
+	c.lines++
+	if c.lines <= quotaLines {
 		return true, before
 	}
 	c.leftOut++

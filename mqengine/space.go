@@ -33,7 +33,8 @@ func newSpaceGauge() *spaceGauge { return &spaceGauge{check: make(chan struct{},
 
 // wrote adds the body bytes of a durable turn, and requests a check when they reach spaceBytes.
 func (g *spaceGauge) wrote(bytes int) {
-	if g.written += bytes; g.written < spaceBytes {
+	g.written += bytes
+	if g.written < spaceBytes {
 		return
 	}
 	g.written = 0
@@ -89,7 +90,8 @@ func (q *QueueManager) checkDisk() {
 	if unknown && !q.actor.space.unknown && !errors.Is(err, store.ErrClosed) {
 		q.logf(mqi.SpaceLow, "The free disk space is not known: %v", err)
 	}
-	if q.actor.space.unknown = unknown; unknown {
+	q.actor.space.unknown = unknown
+	if unknown {
 		return
 	}
 	if s, ok := q.store.(interface{ Room() int64 }); ok {

@@ -107,7 +107,8 @@ func Fit(n int, share map[string]float64, room map[string]int) (out map[string]i
 		excess = 0
 		for name, count := range Allot(n, withRoom) {
 			free, known := room[name]
-			if free -= out[name]; known && count >= free {
+			free -= out[name]
+			if known && count >= free {
 				excess += count - max(free, 0)
 				count = max(free, 0)
 				delete(withRoom, name)

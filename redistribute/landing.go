@@ -86,7 +86,8 @@ func (l *transitTracker) nextUnit(inFlight, unit int) (n int, alone bool) {
 		return 0, false
 	}
 	n = min(l.nextSize, unit)
-	if l.nextSize *= 2; l.nextSize >= unit {
+	l.nextSize *= 2
+	if l.nextSize >= unit {
 		l.nextSize = 0
 	}
 	return n, true

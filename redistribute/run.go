@@ -215,7 +215,8 @@ type unitResult struct {
 // run concurrently, so that they do not delay the next units.
 func (r *runner) runUnitAndReadState(ctx context.Context, u Unit, number int) unitResult {
 	a := unitResult{number: number, unit: u}
-	if a.res, a.err = r.runUnit(ctx, u); a.err == nil {
+	a.res, a.err = r.runUnit(ctx, u)
+	if a.err == nil {
 		a.state, a.readSpan, a.lookErr = r.readState(context.WithoutCancel(ctx))
 	}
 	return a
@@ -281,7 +282,8 @@ func (r *runner) recordAnswer(a unitResult) {
 	if err := r.Ledger.Note(r.Name, a.res.Moved, time.Now()); err != nil && r.err == nil {
 		r.err = err
 	}
-	if r.unflushedUnits += max(len(a.res.Moved)/UnitSize, 1); r.unflushedUnits >= flushEvery {
+	r.unflushedUnits += max(len(a.res.Moved)/UnitSize, 1)
+	if r.unflushedUnits >= flushEvery {
 		r.flush()
 	}
 	if a.lookErr == nil {

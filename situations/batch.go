@@ -36,7 +36,8 @@ func (b *batch) adaptAndStore(k Key, st *State, s *liveSituation) {
 	if st.Acted && st.Claim == "" { // the rule may have gained on_clear: revert
 		st.Claim = s.claimName
 	}
-	if st.adaptToFormula(s.fingerprint); *st == before {
+	st.adaptToFormula(s.fingerprint)
+	if *st == before {
 		return
 	}
 	if data, err := st.encode(); err == nil { // plain fields only: cannot fail
@@ -112,7 +113,8 @@ func (t *tickRun) addToBatch(it *item, before, after State, result stepResult, r
 	}
 	if ok {
 		intent.Reapplies = result.edge == EdgeRepeat && it.reapply
-		if intent.Reason = it.outageReason(); result.endedByUntil {
+		intent.Reason = it.outageReason()
+		if result.endedByUntil {
 			intent.Reason = untilReason(&it.situation.Until, result.endedByOther)
 		}
 		if it.onlyMeasures {
@@ -218,7 +220,8 @@ func (ev *evaluator) applyWithoutEdges(out *batch) {
 		if after.Acted { // the item may open again without an edge
 			after.Cluster, after.Summary, after.Description = before.Cluster, before.Summary, before.Description
 		}
-		if u.item.state = &after; after.isDiscardable() {
+		u.item.state = &after
+		if after.isDiscardable() {
 			u.item.state = nil
 		}
 		s.openItem = s.pendingOpenItem

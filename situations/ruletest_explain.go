@@ -47,7 +47,8 @@ func (e testExplainer) explain() []string {
 			*list = append(*list, name+": "+line)
 		}
 	})
-	if out = append(out, others...); len(out) > maxReasons {
+	out = append(out, others...)
+	if len(out) > maxReasons {
 		out = append(out[:maxReasons], "...")
 	}
 	return out

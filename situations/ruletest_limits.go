@@ -28,14 +28,16 @@ func (t *testTotals) checkValues(d *yamlfile.Document, at *yaml.Node, more int) 
 }
 
 func (t *testTotals) addExpectation(d *yamlfile.Document, at *yaml.Node) bool {
-	if t.expectations++; t.expectations > maxExpectations {
+	t.expectations++
+	if t.expectations > maxExpectations {
 		d.Abort(d.At(at), "split the file", "there are more than %d expectations", maxExpectations)
 	}
 	return !d.GaveUp()
 }
 
 func (t *testTotals) addWork(d *yamlfile.Document, at *yaml.Node, work int) {
-	if t.work += work; t.work > maxTestWork {
+	t.work += work
+	if t.work > maxTestWork {
 		d.Abort(yamlfile.StartOf(at), splitTestsHelp, "the tests have too many samples for their items and rules")
 	}
 }

@@ -35,7 +35,8 @@ func (r *Runner) Cause(ruleName, item, attr, value string) Cause {
 func (ev *evaluator) cause(ruleName, name, attr, value string) Cause {
 	var items []*item
 	i, sampled := ev.search(ParseItem(name))
-	if sampled = sampled && ev.slots[i].present; sampled {
+	sampled = sampled && ev.slots[i].present
+	if sampled {
 		items = ev.slots[i].items
 	}
 	var c Cause

@@ -41,7 +41,8 @@ func (p *fastReader) readFields(item []byte) []mqsc.Field {
 	}
 	fields, values := make([]mqsc.Field, n), make([]string, 0, n)
 	for i := range fields {
-		if fields[i] = p.columns[i].field; !fields[i].Bare {
+		fields[i] = p.columns[i].field
+		if !fields[i].Bare {
 			from := len(values)
 			values = append(values, fields[i].Values...)
 			fields[i].Values = values[from:len(values):len(values)]
@@ -88,7 +89,8 @@ func (p *fastReader) readAttribute(i int, key []byte) bool {
 
 // consume skips white space and the byte c. It returns false if another byte comes next.
 func (p *fastReader) consume(c byte) bool {
-	if p.rest = skipSpace(p.rest); len(p.rest) == 0 || p.rest[0] != c {
+	p.rest = skipSpace(p.rest)
+	if len(p.rest) == 0 || p.rest[0] != c {
 		return false
 	}
 	p.rest = p.rest[1:]

@@ -131,7 +131,8 @@ func (r *Runner) runParallel(ctx context.Context, cmds []*mqsc.Command) ([]mqsc.
 	defer cancel()
 	results, errs := make([]mqsc.Result, len(cmds)), make([]error, len(cmds))
 	runAt := func(i int) {
-		if results[i], errs[i] = r.runOne(ctx, cmds[i]); errs[i] != nil {
+		results[i], errs[i] = r.runOne(ctx, cmds[i])
+		if errs[i] != nil {
 			cancel() // the others would fail as well
 		}
 	}

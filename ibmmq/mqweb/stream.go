@@ -37,7 +37,8 @@ func (s *jsonStream) peek() (byte, error) {
 			return 0, err
 		}
 		rest := skipSpace(chunk)
-		if s.consume(len(chunk) - len(rest)); len(rest) > 0 {
+		s.consume(len(chunk) - len(rest))
+		if len(rest) > 0 {
 			return rest[0], nil
 		}
 	}

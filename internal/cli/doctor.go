@@ -84,7 +84,8 @@ func chooseDoctorFile(dir, file, qmgr string) (string, error) {
 	case qmgr != "":
 		return installedFileOf(dir, qmgr)
 	}
-	if file = cmp.Or(file, siteinit.DaemonFile(dir)); file == "" {
+	file = cmp.Or(file, siteinit.DaemonFile(dir))
+	if file == "" {
 		return "", cmdutil.Usagef("doctor needs --config FILE or --qmgr NAME")
 	}
 	return file, nil

@@ -30,7 +30,8 @@ func newImportTivoliCommand(env *cmdutil.Env) *cobra.Command {
 		RunE: func(_ *cobra.Command, args []string) error {
 			opt := tivoli.Options{}
 			for _, name := range distribution {
-				if name = strings.TrimSpace(name); name != "" {
+				name = strings.TrimSpace(name)
+				if name != "" {
 					opt.Distribution = append(opt.Distribution, name)
 				}
 			}

@@ -159,7 +159,8 @@ func (o *initOutput) sendTestAlert(ctx context.Context, address string) error {
 		Annotations: map[string]string{"summary": "A test by situationd init on " + o.host.Name + ". It ends by itself."},
 		StartsAt:    time.Now(),
 	})
-	if address = redact.Address(address); err != nil {
+	address = redact.Address(address)
+	if err != nil {
 		return cmdutil.Failedf("init: the host is set up, but the test alert to %s failed: %w; check the address, and run init --alertmanager again", address, err)
 	}
 	o.printf("%s has accepted the test alert SituationdTest.", address)

@@ -54,7 +54,8 @@ func suggestVerbs(parent *cobra.Command, word string) []string {
 			nested = append(nested, verb.Name()+" "+word)
 		}
 	}
-	if meant = append(meant, nested...); len(meant) > 0 {
+	meant = append(meant, nested...)
+	if len(meant) > 0 {
 		return meant
 	}
 	parent.SuggestionsMinimumDistance = 2

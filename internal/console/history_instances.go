@@ -145,12 +145,14 @@ func (h *History) expireInstances(oldest time.Time) {
 	h.seriesCount = 0
 	for queue, list := range h.Series {
 		h.Series[queue] = slices.DeleteFunc(list, func(s *series) bool { return s == nil || !s.expire(oldest.UnixMilli()) })
-		if h.seriesCount += len(h.Series[queue]); len(h.Series[queue]) == 0 {
+		h.seriesCount += len(h.Series[queue])
+		if len(h.Series[queue]) == 0 {
 			delete(h.Series, queue)
 		}
 	}
 	for item, list := range h.Lowerings {
-		if h.Lowerings[item] = slices.DeleteFunc(list, func(l Lowering) bool { return l.endedBefore(oldest) }); len(h.Lowerings[item]) == 0 {
+		h.Lowerings[item] = slices.DeleteFunc(list, func(l Lowering) bool { return l.endedBefore(oldest) })
+		if len(h.Lowerings[item]) == 0 {
 			delete(h.Lowerings, item)
 		}
 	}

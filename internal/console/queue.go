@@ -263,7 +263,8 @@ func (s *site) applications(snap *snapshot, row *situations.Row) ([]Application,
 			Tag: h["APPLTAG"], QMgr: snap.QMgr, User: h["USERID"], PID: h["PID"], Address: h["CONNAME"], Channel: h["CHANNEL"], Own: strings.HasPrefix(h["APPLTAG"], "situationd"),
 		}
 		var modes []string
-		if a.reads = h["INPUT"] != "" && h["INPUT"] != "NO"; a.reads {
+		a.reads = h["INPUT"] != "" && h["INPUT"] != "NO"
+		if a.reads {
 			modes = append(modes, "reading")
 		}
 		if h["OUTPUT"] == "YES" {

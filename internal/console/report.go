@@ -51,7 +51,8 @@ var reportView = &view{
 	params: map[string]param{
 		"since": sinceParam, "until": untilParam, "q": findParam, "page": pageParam,
 		"advice": func(q *query, v string) error {
-			if q.report.advice = v; !slices.Contains(report.Advices(), report.Advice(v)) {
+			q.report.advice = v
+			if !slices.Contains(report.Advices(), report.Advice(v)) {
 				return badQueryf("advice is one of %s, not %q", joinWords(report.Advices()), v)
 			}
 			return nil

@@ -104,7 +104,8 @@ func (s *series) add(at int64, l levels, limit int) {
 	if n := len(s.Points); n > 0 && s.Points[n-1].levels == l {
 		return
 	}
-	if s.Points = append(s.Points, point{at, l}); len(s.Points) > limit {
+	s.Points = append(s.Points, point{at, l})
+	if len(s.Points) > limit {
 		s.thin(at, limit*3/4)
 	}
 }

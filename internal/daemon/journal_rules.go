@@ -95,7 +95,8 @@ func (j *rulesJournal) record(rules *situations.RuleSet, by string, warnings []s
 	if err := j.journal.Append(line, true); err != nil {
 		j.logger.Error("cannot write the load of rules to the journal", "revision", next.Revision, "error", err)
 	}
-	if j.last = next; old.Revision != next.Revision {
+	j.last = next
+	if old.Revision != next.Revision {
 		if err := j.save(); err != nil {
 			j.logger.Warn("cannot record which rules are loaded", "file", j.path, "error", err)
 		}

@@ -17,7 +17,8 @@ func memberWarnings(client *peers.Client, add addWarning) {
 		if !s.WrongName {
 			continue
 		}
-		if wrong++; wrong <= maxWrongPeers {
+		wrong++
+		if wrong <= maxWrongPeers {
 			add(health.WrongPeer, "", "%s, so it cannot confirm actions; correct the members file", s.Err)
 		}
 	}

@@ -119,7 +119,8 @@ func (tc *trackedConn) begin() bool {
 func (tc *trackedConn) end() {
 	tc.limiter.mu.Lock()
 	defer tc.limiter.mu.Unlock()
-	if tc.requests--; tc.requests > 0 {
+	tc.requests--
+	if tc.requests > 0 {
 		return
 	}
 	tc.limiter.serving--

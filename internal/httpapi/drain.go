@@ -107,7 +107,8 @@ func (d *Drained) Summary() string {
 	if d.By != "" {
 		text += " by " + d.By
 	}
-	if text += " since " + d.Since.Format(time.RFC3339); len(d.Active) > 0 {
+	text += " since " + d.Since.Format(time.RFC3339)
+	if len(d.Active) > 0 {
 		text += ", but not suspended in " + wording.Series(d.Active)
 	}
 	return text

@@ -99,7 +99,8 @@ func (sc Screen) longest(in *Incident, forms []detail, fits func(block []string)
 // standing returns the first condition, and as many others as fit.
 func (sc Screen) standing(lines []Line, rows int) (out []string) {
 	for n := max(min(len(lines), rows), 1); n > 0; n-- {
-		if out = sc.list("", "", lines, detail{lines: n, commands: 1}); len(out) <= rows {
+		out = sc.list("", "", lines, detail{lines: n, commands: 1})
+		if len(out) <= rows {
 			break
 		}
 	}

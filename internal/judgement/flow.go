@@ -86,7 +86,8 @@ func receiversStopped(sample *situations.Observation, queue *situations.Row) boo
 		if !ok || env.CHLTYPE != "CLUSRCVR" || !slices.ContainsFunc(row.Clusters, func(c string) bool { return slices.Contains(queue.Clusters, c) }) {
 			continue
 		}
-		if stopped = env.STATUS == "STOPPED" || env.STATUS == "STOPPING"; !stopped {
+		stopped = env.STATUS == "STOPPED" || env.STATUS == "STOPPING"
+		if !stopped {
 			return false
 		}
 	}

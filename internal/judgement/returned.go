@@ -47,7 +47,8 @@ func (j *Judgement) markSuspects(all []Item, active map[string][]*Item) map[stri
 		if !acts || it.Row == nil || !movesMessages(it.Rule) || loopsOn[it.Key.Queue] {
 			continue
 		}
-		if j.measureSuspects(it, active[it.Key.Queue]); it.suspectLoops {
+		j.measureSuspects(it, active[it.Key.Queue])
+		if it.suspectLoops {
 			loopsOn[it.Key.Queue] = true
 		}
 	}

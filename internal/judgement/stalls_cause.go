@@ -91,7 +91,8 @@ func (f *Facts) repositoryCause() (cause string, remedy Text) {
 	for _, sender := range f.RepositoryErrors {
 		cause = " The last error of channel " + sender.Channel + " is " + sender.LastError.ID + ": " + sender.LastError.Text + "."
 		stall := Stall{Backlog: &xmitq.Backlog{Sender: sender}}
-		if remedy = stall.causeRemedy(f.QMgr); remedy != nil {
+		remedy = stall.causeRemedy(f.QMgr)
+		if remedy != nil {
 			break
 		}
 	}

@@ -30,7 +30,8 @@ func (m *moveTimes) beginUnit(queue string) (end func(got bool)) {
 	return func(got bool) {
 		m.mu.Lock()
 		defer m.mu.Unlock()
-		if m.running[queue]--; m.running[queue] == 0 {
+		m.running[queue]--
+		if m.running[queue] == 0 {
 			delete(m.running, queue)
 		}
 		if got {

@@ -89,7 +89,8 @@ func (r *roster) load(settled bool) (string, error) {
 	changed := false
 	for _, f := range r.files {
 		v := f.read()
-		if errs = append(errs, v.Err()); v.Members != nil && v.Sum != f.good.Sum && (!settled || v.Sum == f.polled) {
+		errs = append(errs, v.Err())
+		if v.Members != nil && v.Sum != f.good.Sum && (!settled || v.Sum == f.polled) {
 			f.good, f.unsaved, changed = v, true, true
 		}
 		f.polled = v.Sum

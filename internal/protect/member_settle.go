@@ -26,7 +26,8 @@ func (m *Member) settle(ctx context.Context) bool {
 	defer cancel()
 	outcome := httpapi.Abandoned // the decider confirms only after all members have altered
 	if open.Outcome == httpapi.Pending && open.Altered && open.Decider != m.host.QMgr {
-		if outcome = m.learnOutcome(ctx, open); outcome == httpapi.Pending {
+		outcome = m.learnOutcome(ctx, open)
+		if outcome == httpapi.Pending {
 			return true
 		}
 	}

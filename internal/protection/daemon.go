@@ -17,10 +17,12 @@ func Inaction(f *Facts, row *situations.Row) string {
 		return ""
 	}
 	rules := c.readerRules()
-	if rules = slices.DeleteFunc(rules, func(r rule) bool { return r.Observe }); len(rules) == 0 {
+	rules = slices.DeleteFunc(rules, func(r rule) bool { return r.Observe })
+	if len(rules) == 0 {
 		return noLever
 	}
-	if c.checkDaemon(rules); len(c.Gaps) > 0 {
+	c.checkDaemon(rules)
+	if len(c.Gaps) > 0 {
 		return c.Gaps[0].Text
 	}
 	return ""

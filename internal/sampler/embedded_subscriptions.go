@@ -51,7 +51,8 @@ func (s *subscriptions) readInstances(ctx context.Context, conn mqengine.Conn, t
 	}
 	byQueue := make(map[string]instances, len(names)+len(observed))
 	addInstances(byQueue, names, result)
-	if s.observed = observed; len(observed) > 0 {
+	s.observed = observed
+	if len(observed) > 0 {
 		if result, err = conn.Instances(ctx, qmgr.InstancesReq{Queues: observed}); err != nil {
 			return false, fmt.Errorf("instances of observed cluster queues: %w", err)
 		}

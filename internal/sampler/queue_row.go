@@ -43,7 +43,8 @@ func (s *Source) queueRow(q mqengine.QueueStatus, at time.Time) situations.Row {
 	}
 	row.Missing = fillAges(&env, &q, at)
 	fillReturning(&row, &q, at)
-	if env.GETS, env.PUTS = int(q.Gets), int(q.Puts); !q.Counted {
+	env.GETS, env.PUTS = int(q.Gets), int(q.Puts)
+	if !q.Counted {
 		row.Missing = append(row.Missing, "GETS", "PUTS")
 	}
 	row.Env = env // converted to an interface once, not once per formula
@@ -90,7 +91,8 @@ func fillAges(env *situations.Attributes, q *mqengine.QueueStatus, at time.Time)
 	age("LGETAGE", q.LGet, &env.LGETAGE)
 	env.LastGet = int(q.LGet)
 	age("LPUTAGE", q.LPut, &env.LPUTAGE)
-	if env.QTIME = int((q.QTime + queueTimeStep - 1) / queueTimeStep * queueTimeStep); !q.QTimeKnown {
+	env.QTIME = int((q.QTime + queueTimeStep - 1) / queueTimeStep * queueTimeStep)
+	if !q.QTimeKnown {
 		missing = append(missing, "QTIME")
 	}
 	return missing

@@ -13,7 +13,8 @@ type Aliases map[string]AliasTarget
 
 // TargetOf returns the queue that the member will put some messages to, if they are addressed to one of its aliases.
 func (a Aliases) TargetOf(w *Waiting) (target AliasTarget, isAlias bool) {
-	if target = a[w.Queue]; target.Queue != "" {
+	target = a[w.Queue]
+	if target.Queue != "" {
 		return target, true
 	}
 	target, isAlias = a[w.QMgr]

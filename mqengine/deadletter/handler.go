@@ -63,7 +63,8 @@ func (h *Handler) Run(ctx context.Context) (Counts, error) {
 	}
 	for err == nil {
 		var over bool
-		if over, err = h.pass(ctx); over {
+		over, err = h.pass(ctx)
+		if over {
 			break
 		}
 	}
@@ -172,7 +173,8 @@ func (h *Handler) handle(ctx context.Context, msg *local.Message) error {
 			return err
 		}
 		tried = true
-		if a.tries++; a.tries < rule.Tries {
+		a.tries++
+		if a.tries < rule.Tries {
 			h.remember(key, a)
 			return nil
 		}

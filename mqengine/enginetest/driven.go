@@ -58,7 +58,8 @@ func (d *Driven) Step() {
 	e := heap.Pop(&d.s.events).(event)
 	d.s.now = e.at
 	limit := eventsMax * (1 + int(e.at.Sub(d.s.begin)/time.Hour)) // the limit is per hour, since a caller may simulate a day
-	if d.s.counts.Events++; d.s.counts.Events > limit {
+	d.s.counts.Events++
+	if d.s.counts.Events > limit {
 		d.s.fail("the cluster never comes to rest: %d events", limit)
 		return
 	}

@@ -74,7 +74,8 @@ func (s *sim) checkRepositories(when string) {
 		if len(s.failure) > 0 {
 			return
 		}
-		if wrong = s.differences(); wrong == nil {
+		wrong = s.differences()
+		if wrong == nil {
 			return
 		}
 	}

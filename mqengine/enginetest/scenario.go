@@ -71,7 +71,8 @@ func Play(tb testing.TB, file string, d Driver) {
 	}
 	p := player{d: d, archive: txtar.Parse(data)}
 	for i, line := range strings.Split(string(p.archive.Comment), "\n") {
-		if line = strings.TrimSpace(line); line == "" || strings.HasPrefix(line, "#") {
+		line = strings.TrimSpace(line)
+		if line == "" || strings.HasPrefix(line, "#") {
 			continue
 		}
 		if err := p.step(line); err != nil {

@@ -41,7 +41,8 @@ func (d *simDriver) Define(name, commands string) {
 	d.members[name] = n
 	d.callers[name] = d.s.addApp("scenario", n, caller{})
 	for line := range strings.Lines(commands) {
-		if line = strings.TrimSpace(line); line == "" {
+		line = strings.TrimSpace(line)
+		if line == "" {
 			continue
 		}
 		if res := d.Command(name, line); res.Failed {

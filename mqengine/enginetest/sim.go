@@ -116,7 +116,8 @@ func (s *sim) runUntil(end time.Time, done func() bool) {
 		}
 		e := heap.Pop(&s.events).(event)
 		s.now = e.at
-		if s.counts.Events++; s.counts.Events > eventsMax {
+		s.counts.Events++
+		if s.counts.Events > eventsMax {
 			s.fail("the cluster never comes to rest: %d events", eventsMax)
 			return
 		}

@@ -78,7 +78,8 @@ func readMoveKeys(r *wire.Reader) []api.MoveKey {
 }
 
 func appendOptionalKey(b []byte, k *api.MoveKey) []byte {
-	if b = wire.AppendBool(b, k != nil); k != nil {
+	b = wire.AppendBool(b, k != nil)
+	if k != nil {
 		b = appendMoveKey(b, k)
 	}
 	return b

@@ -102,7 +102,8 @@ func dumpField(f Field, text bool) string {
 	}
 	values := make([]string, len(f.Values))
 	for i, v := range f.Values {
-		if values[i] = quote(v); text || strings.Contains(v, "*") {
+		values[i] = quote(v)
+		if text || strings.Contains(v, "*") {
 			values[i] = literal(v)
 		}
 	}

@@ -85,7 +85,8 @@ func (p *Printer) Responses(rs ...Response) {
 	const chunk = 32 << 10
 	var text []byte
 	for i := 0; i < len(rs) && p.err == nil; i++ {
-		if text = rs[i].AppendText(text); len(text) >= chunk || i == len(rs)-1 {
+		text = rs[i].AppendText(text)
+		if len(text) >= chunk || i == len(rs)-1 {
 			_, p.err = p.w.Write(text)
 			text = text[:0]
 		}

@@ -55,7 +55,8 @@ func ParseResponses(text string) []Response {
 			continue
 		}
 		if line != header { // thousands of records begin with the same line
-			if header, m = line, recordLine.FindStringSubmatch(line); m != nil {
+			header, m = line, recordLine.FindStringSubmatch(line)
+			if m != nil {
 				cell = firstCell.FindStringIndex(m[2])
 			}
 		}

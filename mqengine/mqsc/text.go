@@ -47,7 +47,8 @@ func (t *textReader) Read(p []byte) (int, error) {
 	}
 	for {
 		n, err := t.in.Read(p)
-		if n = t.lineEnds(p[:n]); n > 0 || err != nil || len(p) == 0 {
+		n = t.lineEnds(p[:n])
+		if n > 0 || err != nil || len(p) == 0 {
 			return n, err
 		}
 	}

@@ -86,7 +86,8 @@ func peerPart(text string) (part DNPart, rest string, err error) {
 		if value, rest, ok = strings.Cut(quoted, `"`); !ok {
 			return part, "", fmt.Errorf("the quotation of %s does not end", word)
 		}
-		if rest = strings.TrimLeft(rest, " "); rest != "" && rest[0] != ',' && rest[0] != ';' {
+		rest = strings.TrimLeft(rest, " ")
+		if rest != "" && rest[0] != ',' && rest[0] != ';' {
 			return part, "", fmt.Errorf("there is more behind the quotation of %s", word)
 		}
 	} else if i := strings.IndexAny(value, ",;"); i >= 0 {

@@ -77,7 +77,8 @@ type reader struct {
 
 func (r *reader) long() int32 {
 	v := binary.LittleEndian.Uint32(r.b)
-	if r.b = r.b[4:]; r.bigEndian {
+	r.b = r.b[4:]
+	if r.bigEndian {
 		v = mathbits.ReverseBytes32(v)
 	}
 	return int32(v)
@@ -142,7 +143,8 @@ var minLength = [...]int{
 // number of parameters that follow.
 func (p *Param) decode(r *reader) (members int, err error) {
 	previous, least := p.Text, 0
-	if p.Text = ""; p.Type >= 0 && int(p.Type) < len(minLength) {
+	p.Text = ""
+	if p.Type >= 0 && int(p.Type) < len(minLength) {
 		least = minLength[p.Type]
 	}
 	if len(r.b) < least {
@@ -243,7 +245,8 @@ func (r *reader) text(n int, previous string) (string, error) {
 	for bytes.HasSuffix(b, []byte("        ")) { // names are padded to 48 bytes
 		b = b[:len(b)-8]
 	}
-	if b = bytes.TrimRight(b, " "); string(b) == previous {
+	b = bytes.TrimRight(b, " ")
+	if string(b) == previous {
 		return previous, nil
 	}
 	s := string(b)

@@ -66,7 +66,8 @@ func param(cmd *mqsc.Command, keyword string) string {
 func (cc *clusterCommands) suspendQMgr(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	clusters := []string{param(cmd, "CLUSTER")}
 	if nl := param(cmd, "CLUSNL"); nl != "" {
-		if clusters = cc.catalog.names(nl); clusters == nil {
+		clusters = cc.catalog.names(nl)
+		if clusters == nil {
 			return failed("AMQ8147E", nl)
 		}
 	}

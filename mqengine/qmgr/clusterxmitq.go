@@ -53,7 +53,8 @@ func (k *catalog) clusterXmitQ(channel string) *queue {
 	if q.transmits() {
 		return q
 	}
-	if q = k.localQueue(k.wantedXmitQ(channel)); !q.transmits() {
+	q = k.localQueue(k.wantedXmitQ(channel))
+	if !q.transmits() {
 		q = k.localQueue(sharedTransmitQ)
 	}
 	k.xmitQs.inUse[channel] = q

@@ -112,7 +112,8 @@ func (cs *commands) alter(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	old := cs.catalog.qmgr
 	if cmd.Kind != object.QMgr {
 		var res mqsc.Result
-		if old, res = cs.lookup(cmd); old == nil {
+		old, res = cs.lookup(cmd)
+		if old == nil {
 			return res
 		}
 	}

@@ -24,7 +24,8 @@ func (ch *channels) deliver(fx *Effects, msg *message) mqi.Reason {
 		msg.dropArrivalReport()
 		msg.clearTransit()
 	}
-	if reason = ch.queues.putMessage(fx, nil, q, msg); reason != mqi.MQRC_NONE {
+	reason = ch.queues.putMessage(fx, nil, q, msg)
+	if reason != mqi.MQRC_NONE {
 		msg.to, msg.moved, msg.md = before, moved, md
 	}
 	return reason

@@ -45,7 +45,8 @@ func (ss *sessions) explain(fx *Effects, c *conn, tag uint64, req *ExplainReq, l
 
 // resolveExplained resolves the name as MQOPEN and MQPUT would, or as for a message that arrives or is moved.
 func (ss *sessions) resolveExplained(r resolving, req *ExplainReq) (to routeResult, d destination, reason mqi.Reason) {
-	if r.moving = req.Moving; r.moving {
+	r.moving = req.Moving
+	if r.moving {
 		to, reason = ss.resolver.routeArrival(r, req.Queue, false)
 		return to, destination{name: req.Queue, bind: bindNotFixed}, reason
 	}
@@ -54,7 +55,8 @@ func (ss *sessions) resolveExplained(r resolving, req *ExplainReq) (to routeResu
 		to, reason = ss.resolver.resolveArrival(r, &message{to: addressedTo(req.Queue, req.QMgr, ""), fromCluster: true})
 		return to, d, reason
 	}
-	if d, reason = ss.resolver.resolveOutput(r, req.Queue, req.QMgr, bindOption(req.Bind)); reason != mqi.MQRC_NONE {
+	d, reason = ss.resolver.resolveOutput(r, req.Queue, req.QMgr, bindOption(req.Bind))
+	if reason != mqi.MQRC_NONE {
 		return to, d, reason
 	}
 	md := mqi.NewMD()

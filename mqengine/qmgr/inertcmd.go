@@ -37,7 +37,8 @@ func (cs *commands) defineInert(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	ids := inertReplyIDs[cmd.Noun]
 	var like *object.Inert
 	if name := param(cmd, "LIKE"); name != "" {
-		if like = cs.catalog.inertNamed(cmd.Noun, name, param(cmd, "CHLTYPE")); like == nil {
+		like = cs.catalog.inertNamed(cmd.Noun, name, param(cmd, "CHLTYPE"))
+		if like == nil {
 			return notFound(name)
 		}
 	}

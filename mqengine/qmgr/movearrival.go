@@ -35,7 +35,8 @@ func (r *receiver) putArrived(msg *message) mqi.Reason {
 		reason = mqi.MQRC_NONE
 	}
 	if first && (known || reason != mqi.MQRC_NONE) {
-		if refused = slices.DeleteFunc(refused, same); reason != mqi.MQRC_NONE {
+		refused = slices.DeleteFunc(refused, same)
+		if reason != mqi.MQRC_NONE {
 			refused = append(refused, group.GroupId[:])
 		}
 		r.ch.setRecord(r.out, refusedKey, bytes.Join(refused[max(0, len(refused)-maxRefused):], nil))

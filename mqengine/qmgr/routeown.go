@@ -47,7 +47,8 @@ func (rs *resolver) followDefinition(fx *Effects, rq *routeRequest, q *queue) (r
 	case d.name == "": // a queue-manager alias is not a queue
 		reason = mqi.MQRC_REMOTE_Q_NAME_ERROR
 	case d.qmgr == rs.catalog.name:
-		if d.local = rs.catalog.localQueue(d.name); d.local == nil {
+		d.local = rs.catalog.localQueue(d.name)
+		if d.local == nil {
 			reason = mqi.MQRC_UNKNOWN_OBJECT_NAME
 		}
 	case d.qmgr != "" || q.attr.xmitq != "":

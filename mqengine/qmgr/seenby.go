@@ -44,10 +44,12 @@ func (qs *queues) countCommand(msg *message, n int) {
 		qs.commandsTo, qs.tickets = map[string]int{}, map[uint64]int{}
 	}
 	ticket := repository.Ticket(msg.channel(), msg.payload())
-	if qs.tickets[ticket] += n; qs.tickets[ticket] <= 0 {
+	qs.tickets[ticket] += n
+	if qs.tickets[ticket] <= 0 {
 		delete(qs.tickets, ticket)
 	}
-	if qs.commandsTo[msg.targetQMgr()] += n; qs.commandsTo[msg.targetQMgr()] <= 0 {
+	qs.commandsTo[msg.targetQMgr()] += n
+	if qs.commandsTo[msg.targetQMgr()] <= 0 {
 		delete(qs.commandsTo, msg.targetQMgr())
 	}
 }

@@ -117,7 +117,8 @@ func (ns *notices) triggerChanged(fx *Effects, q *queue, was *queueAttr) {
 func (q *queue) moreThan(n, priority int) bool {
 	for msg := q.next(headOfQueue); msg != nil && int(msg.lane) >= priority; msg = q.next(msg.position()) {
 		if msg.available() {
-			if n--; n < 0 {
+			n--
+			if n < 0 {
 				return true
 			}
 		}
@@ -146,7 +147,8 @@ func (ns *notices) trigger(fx *Effects, q *queue) {
 	}
 	var process *object.Object
 	if name := q.attr.process; name != "" {
-		if process = ns.catalog.others[spaceProcess][name]; process == nil {
+		process = ns.catalog.others[spaceProcess][name]
+		if process == nil {
 			return
 		}
 	}

@@ -39,7 +39,8 @@ func (r *Repository) Changes(onlyUnseen bool, waits func(ticket uint64) bool) []
 				Number: e.number, Time: time.UnixMilli(e.at), Cluster: e.key.cluster, Kind: e.key.kind,
 				QMgr: e.qmgr, Name: e.key.name, What: e.what, Detail: e.detail, Snapshot: l.old(e),
 			}
-			if c.SeenBy, c.UnseenBy = r.receipts(e, waits); !onlyUnseen || len(c.UnseenBy) > 0 {
+			c.SeenBy, c.UnseenBy = r.receipts(e, waits)
+			if !onlyUnseen || len(c.UnseenBy) > 0 {
 				out = append(out, c)
 			}
 		}

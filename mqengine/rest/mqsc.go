@@ -77,7 +77,8 @@ func (s *Server) command(c *call, name string) *fault {
 		res.Responses = bad.Responses()
 	} else {
 		var f *fault
-		if res, f = s.run(c, name, cmd); f != nil {
+		res, f = s.run(c, name, cmd)
+		if f != nil {
 			return f
 		}
 	}

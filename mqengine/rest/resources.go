@@ -136,7 +136,8 @@ func (s *Server) queues(c *call) *fault {
 func (s *Server) showQueues(c *call, name string) *fault {
 	query, exact := c.r.URL.Query(), name != ""
 	if name == "" {
-		if name = query.Get("name"); name == "" {
+		name = query.Get("name")
+		if name == "" {
 			name = "*"
 		}
 	}

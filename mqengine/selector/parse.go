@@ -93,7 +93,8 @@ func (p *parser) need(kind tokenKind, text string) error {
 
 // deeper enters one nesting level and fails beyond maxDepth.
 func (p *parser) deeper() error {
-	if p.depth++; p.depth > maxDepth {
+	p.depth++
+	if p.depth > maxDepth {
 		return syntaxError(p.tok.at, "nested deeper than %d", maxDepth)
 	}
 	return nil

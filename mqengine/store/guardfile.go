@@ -29,7 +29,8 @@ func (h *handle) enter() bool {
 func (h *handle) leave() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.users--; h.closed && h.users == 0 {
+	h.users--
+	if h.closed && h.users == 0 {
 		// There is no caller to return an error to. The written data is already synced or lost.
 		_ = h.file.Close()
 	}

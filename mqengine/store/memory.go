@@ -175,7 +175,8 @@ func (m *Memory) Bodies(id BodyID, next, size int) ([]Body, error) {
 		case !ok:
 			continue
 		}
-		if size -= len(data); size < 0 && n > id {
+		size -= len(data)
+		if size < 0 && n > id {
 			break
 		}
 		list = append(list, Body{n, bytes.Clone(data)})

@@ -59,7 +59,8 @@ func (p *Pebble) bodies(id BodyID, next, size int) (list []Body, err error) {
 			break
 		}
 		value := it.LazyValue()
-		if size -= value.Len(); size < 0 && len(list) > 0 {
+		size -= value.Len()
+		if size < 0 && len(list) > 0 {
 			break
 		}
 		var data []byte

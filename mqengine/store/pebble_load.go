@@ -63,7 +63,8 @@ func (p *Pebble) nextEpoch() (BodyID, error) {
 	switch {
 	case err == nil:
 		var n int
-		if epoch, n = binary.Uvarint(value); n <= 0 {
+		epoch, n = binary.Uvarint(value)
+		if n <= 0 {
 			err = errors.New("epoch is not a number")
 		}
 		err = errors.Join(err, closer.Close())

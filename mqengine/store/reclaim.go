@@ -183,7 +183,8 @@ func reclaimSteps(levels [][]pebble.SSTableInfo) [][]byte {
 	steps := [][]byte{first}
 	var size uint64
 	for _, t := range levels[len(levels)-1] {
-		if size += t.Size; size < reclaimStep {
+		size += t.Size
+		if size < reclaimStep {
 			continue
 		}
 		size = 0

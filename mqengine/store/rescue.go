@@ -257,7 +257,8 @@ func (r *rescue) gapEnd(from, upper []byte) []byte {
 		if middle.Sign() == 0 {
 			break
 		}
-		if middle.Add(middle, bad); r.readable(intToKey(middle), upper) {
+		middle.Add(middle, bad)
+		if r.readable(intToKey(middle), upper) {
 			good.Set(middle)
 		} else {
 			bad.Set(middle)

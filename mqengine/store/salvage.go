@@ -65,7 +65,8 @@ func (s *salvager) Message(queue uint32, seq uint64, header []byte, id BodyID, b
 }
 
 func (s *salvager) applyIfFull(bytes int) error {
-	if s.bytes += bytes; s.bytes < salvageUnit {
+	s.bytes += bytes
+	if s.bytes < salvageUnit {
 		return nil
 	}
 	s.bytes = 0

@@ -23,7 +23,8 @@ func newSocketReader(raw syscall.RawConn) *socketReader {
 	r := &socketReader{raw: raw}
 	r.try = func(fd uintptr) bool {
 		for {
-			if r.n, r.err = readSocket(fd, r.into); !errors.Is(r.err, syscall.EINTR) {
+			r.n, r.err = readSocket(fd, r.into)
+			if !errors.Is(r.err, syscall.EINTR) {
 				return !errors.Is(r.err, syscall.EAGAIN)
 			}
 		}

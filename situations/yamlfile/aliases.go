@@ -15,7 +15,8 @@ func (d *Document) checkAliases() bool {
 	var measure func(n *yaml.Node) bool
 	measure = func(n *yaml.Node) bool {
 		before := total
-		if total += bytesPerNode + len(n.Value) + sizes[n.Alias]; total > maxExpandedBytes {
+		total += bytesPerNode + len(n.Value) + sizes[n.Alias]
+		if total > maxExpandedBytes {
 			d.Abort(d.At(n), "repeat less: use patterns, or one entry for all that are treated alike",
 				"with its aliases written out, the file has more than %d MiB", maxExpandedBytes>>20)
 			return false

@@ -21,7 +21,8 @@ func (d *Document) readYAML(data []byte) bool {
 		return false
 	}
 	if d.kind.OfPrometheus {
-		if d.Root = parseJSON(d.text()); d.Root != nil {
+		d.Root = parseJSON(d.text())
+		if d.Root != nil {
 			d.isJSON = true
 			return d.checkNodes(d.Root, 0)
 		}

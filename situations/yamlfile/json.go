@@ -37,7 +37,8 @@ func (r *jsonReader) node() *yaml.Node {
 	token, _ := r.decoder.Token()
 	switch t := token.(type) {
 	case json.Delim:
-		if n.Kind, n.Style = yaml.SequenceNode, yaml.FlowStyle; t == '{' {
+		n.Kind, n.Style = yaml.SequenceNode, yaml.FlowStyle
+		if t == '{' {
 			n.Kind = yaml.MappingNode
 		}
 		for r.decoder.More() {

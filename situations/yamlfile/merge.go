@@ -12,7 +12,8 @@ func (d *Document) Pairs(n *yaml.Node, name, help string) Entries {
 	taken := map[string]bool{}
 	for pending, merges := []*yaml.Node{n}, 0; len(pending) > 0; merges++ {
 		at, m := pending[0], Follow(pending[0])
-		switch pending = pending[1:]; {
+		pending = pending[1:]
+		switch {
 		case merges > maxMerges:
 			d.Fail(d.At(n), "too-long", "write the keys out", "%s merges more than %d maps", name, maxMerges)
 			return nil

@@ -95,7 +95,8 @@ func excerpt(line []rune, column int) ([]rune, int) {
 		out = append(out, []rune(mark)...)
 	}
 	column += len(out) - from
-	if out = append(out, line[from:to]...); to < len(line) {
+	out = append(out, line[from:to]...)
+	if to < len(line) {
 		out = append(out, []rune(mark)...)
 	}
 	return out, column

@@ -51,7 +51,8 @@ func (d *Document) hideSecrets(problems []Problem) {
 	for i := range problems {
 		p := &problems[i]
 		if p.Line != line { // a file in JSON may be one long line
-			if line, from = p.Line, d.secretStart(p.Source, d.isInSecret(p.Line)); from >= 0 {
+			line, from = p.Line, d.secretStart(p.Source, d.isInSecret(p.Line))
+			if from >= 0 {
 				words = word.FindAllString(p.Source[from:], -1)
 			}
 		}
@@ -180,11 +181,13 @@ func (d *Document) firstUnknown(line string, at int) int {
 		if strings.Trim(value, " \t[]-") != "" && (!d.kind.hasKey(key) || key == "values") { // values are those of a header
 			return at + len(entry) - len(value)
 		}
-		switch at += len(entry) + 1; end {
+		at += len(entry) + 1
+		switch end {
 		case '{':
 			depth++
 		case '}':
-			if depth--; depth == 0 && !whole {
+			depth--
+			if depth == 0 && !whole {
 				return -1
 			}
 		}

@@ -147,7 +147,8 @@ func (db *DB) change(f func(*bolt.Tx) error) error {
 		err = db.write(f)
 	}
 	db.writes.Add(1)
-	if db.failed = err != nil; db.failed {
+	db.failed = err != nil
+	if db.failed {
 		db.writeErrors.Add(1)
 	}
 	return err

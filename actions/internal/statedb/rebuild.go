@@ -60,7 +60,8 @@ func loweringsInJournal(path, qmgr string) ([]decide.Out, error) {
 				r.Add(&e)
 			}
 		}
-		if after = page.Next; after == "" {
+		after = page.Next
+		if after == "" {
 			break
 		}
 	}

@@ -35,7 +35,8 @@ func Candidates(instances []api.Instance, members []map[string]string) []workloa
 				continue
 			}
 			viaChannel := c
-			if viaChannel.Channel = m["CHANNEL"]; viaChannel.Channel != in.Channel {
+			viaChannel.Channel = m["CHANNEL"]
+			if viaChannel.Channel != in.Channel {
 				viaChannel.Status = parseChannelStatus(m["STATUS"])
 			}
 			viaChannel.NetPrty, viaChannel.ChlWght = numberOrZero(m["NETPRTY"]), cmp.Or(numberOrZero(m["CLWLWGHT"]), defaultWeight)

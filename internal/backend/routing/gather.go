@@ -118,7 +118,8 @@ func (q QueueManager) resolve(ctx context.Context, v *view, name string) (string
 		default:
 			return "", mqi.Errorf("EXPLAIN", name, mqi.MQRC_Q_TYPE_ERROR, "a message cannot be put to %s(%s) this way", kind, name)
 		}
-		if v.inhibited = def["PUT"] == situations.Disabled; v.inhibited || v.target != "" {
+		v.inhibited = def["PUT"] == situations.Disabled
+		if v.inhibited || v.target != "" {
 			break
 		}
 	}

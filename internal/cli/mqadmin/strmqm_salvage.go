@@ -18,7 +18,8 @@ func (r *strmqmRun) startWhole(ctx context.Context) (*mqengine.QueueManager, err
 		if err != nil {
 			return nil, err
 		}
-		if whole = losses.Whole; !whole {
+		whole = losses.Whole
+		if !whole {
 			if err := r.rescue(); err != nil {
 				return nil, err
 			}

@@ -260,7 +260,8 @@ func (r *qRun) count(ctx context.Context) error {
 	if r.every == 0 {
 		return nil
 	}
-	if r.unit++; r.unit < r.every {
+	r.unit++
+	if r.unit < r.every {
 		return nil
 	}
 	return r.flush(ctx)

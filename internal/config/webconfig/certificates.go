@@ -22,7 +22,8 @@ func (s sources) read(path string) ([]byte, error) {
 	if _, wasRead := s[path]; wasRead {
 		return data, err
 	}
-	if s[path] = sha256.Sum256(data); err != nil {
+	s[path] = sha256.Sum256(data)
+	if err != nil {
 		s[path] = sha256.Sum256([]byte(err.Error()))
 	}
 	return data, err
@@ -31,7 +32,8 @@ func (s sources) read(path string) ([]byte, error) {
 func (s sources) changed() bool {
 	now := sources{}
 	for path, sum := range s {
-		if _, _ = now.read(path); now[path] != sum { // a read error changes the checksum too
+		_, _ = now.read(path)
+		if now[path] != sum { // a read error changes the checksum too
 			return true
 		}
 	}
@@ -58,7 +60,8 @@ func (r *reader) loadCertificates(files sources) {
 		return
 	}
 	r.chain = chainOf(parseCertificates(t.TLSCert + "\n" + t.ClientCAsText))
-	if r.server.NextProtos = []string{"h2", "http/1.1"}; !r.http2 {
+	r.server.NextProtos = []string{"h2", "http/1.1"}
+	if !r.http2 {
 		r.server.NextProtos = []string{"http/1.1"}
 	}
 }
@@ -70,7 +73,8 @@ func (r *reader) readPEM(files sources, name, text, path string) string {
 	switch {
 	case path != "":
 		var err error
-		if name, what = name+"_file", path; !isPath(path) {
+		name, what = name+"_file", path
+		if !isPath(path) {
 			what = "the value of " + name
 		}
 		if data, err = files.read(path); err != nil {

@@ -63,7 +63,8 @@ func Open(o Options) (*File, error) {
 			f.current, f.text = r.settings, text
 		}
 	}
-	if f.load(); f.current == nil {
+	f.load()
+	if f.current == nil {
 		return f, yamlfile.AsError(f.problems)
 	}
 	f.usesTLS = f.current.tls.IsEnabled()
@@ -83,7 +84,8 @@ func (f *File) load() {
 	}
 	if f.current != nil && f.current.tls.IsEnabled() { // pick up renewed certificates even while the file is invalid
 		r := read(f.opt.Path, f.text)
-		if r.loadCertificates(f.sources); !r.failed() {
+		r.loadCertificates(f.sources)
+		if !r.failed() {
 			f.current = r.settings
 		}
 	}
@@ -105,7 +107,8 @@ func (f *File) judge(data []byte) *reader {
 	}
 	r.checkEmpty(f.opt.NeedsLogin)
 	r.loadCertificates(f.sources)
-	if f.problems = r.Problems(); !r.failed() {
+	f.problems = r.Problems()
+	if !r.failed() {
 		f.problems = append(f.problems, lastgood.CheckCut(f.opt.Path, data, f.text)...)
 	}
 	return r
@@ -124,7 +127,8 @@ func (f *File) reloadIfChanged() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.sources.changed() {
-		if f.load(); f.saves {
+		f.load()
+		if f.saves {
 			_ = f.save() // the next Save tries again, and returns the error
 		}
 	}

@@ -46,7 +46,8 @@ func read(name string, data []byte) *reader {
 	}
 	r.top, r.empty = r.Mapping(r.Root, placeTop, helpUsers), true
 	for _, e := range withValues(r.top) {
-		switch r.empty = false; e.Name {
+		r.empty = false
+		switch e.Name {
 		case placeUsers:
 			r.readUsers(e.Value)
 		case placeTLS:

@@ -32,7 +32,8 @@ func (h *host) processes(now time.Time) []situations.Process {
 	if err != nil {
 		return nil
 	}
-	if h.hidden = hidesProcesses(proc); h.hidden {
+	h.hidden = hidesProcesses(proc)
+	if h.hidden {
 		return nil // a hidden process must not count as dead
 	}
 	all, err := proc.AllProcs()
@@ -115,7 +116,8 @@ func descends(byPID map[int]*process, pid, ancestor int) bool {
 		if p == nil {
 			return false
 		}
-		if pid = p.parent; pid == ancestor {
+		pid = p.parent
+		if pid == ancestor {
 			return true
 		}
 	}

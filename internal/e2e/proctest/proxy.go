@@ -115,7 +115,8 @@ func (p *Proxy) forward(outer net.Conn) {
 	defer inner.Close()
 	l := &proxyLink{outer, inner}
 	p.mu.Lock()
-	if blocked = p.blocked; !blocked {
+	blocked = p.blocked
+	if !blocked {
 		p.links[l] = struct{}{}
 	}
 	p.mu.Unlock()

@@ -74,7 +74,8 @@ func forEach[M, T any](members []M, o *Options, do func(*M) T) []T {
 			results[i] = do(&members[i])
 			mu.Lock()
 			defer mu.Unlock()
-			if done++; o.Progress != nil {
+			done++
+			if o.Progress != nil {
 				o.Progress(done, len(members))
 			}
 		})
@@ -92,7 +93,8 @@ func askMember[T any](ctx context.Context, m *Member, o *Options, request Reques
 			r.Daemon = Daemon{Endpoint: e, maxBytes: o.MaxBytes}
 			identifyCtx, cancel := within(ctx, o.Timeout)
 			defer cancel()
-			if r.Err = r.identify(identifyCtx, m.QMgr); r.Err != nil {
+			r.Err = r.identify(identifyCtx, m.QMgr)
+			if r.Err != nil {
 				return
 			}
 			work, cancel := within(ctx, o.Work)

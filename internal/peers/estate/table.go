@@ -34,7 +34,8 @@ func NewTable(answers []Answer[Facts]) *Table {
 	revisions, troubled, partial := map[string]int{}, map[string]bool{}, 0
 	for i := range answers {
 		r := newRow(&answers[i])
-		if t.Members[i] = r; !r.Answers {
+		t.Members[i] = r
+		if !r.Answers {
 			continue
 		}
 		t.Answering++

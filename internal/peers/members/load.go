@@ -35,7 +35,8 @@ func ReadVersion(path string, good []byte, last *Version) *Version {
 	case err != nil:
 		v.Problems = []yamlfile.Problem{lastgood.Unreadable(path, err)}
 	default:
-		if v.Problems = lastgood.CheckCut(path, data, good); v.Problems == nil {
+		v.Problems = lastgood.CheckCut(path, data, good)
+		if v.Problems == nil {
 			v.Members, v.Problems = Parse(path, data)
 		}
 	}

@@ -124,7 +124,8 @@ func (r *reader) group(item *yaml.Node) {
 			continue
 		}
 		r.checkTarget(target, n)
-		if m.Targets = append(m.Targets, target); scheme != "" {
+		m.Targets = append(m.Targets, target)
+		if scheme != "" {
 			if m.Schemes == nil {
 				m.Schemes = map[string]string{}
 			}

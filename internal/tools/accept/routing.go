@@ -153,7 +153,8 @@ func (r *run) boundOpens(ctx context.Context) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		if chosen[opened.ResolvedQMgrName] = true; chosen[r.Site.Name] && chosen[r.Other.Name] {
+		chosen[opened.ResolvedQMgrName] = true
+		if chosen[r.Site.Name] && chosen[r.Other.Name] {
 			return fmt.Sprintf("%d opens without a put chose both instances", i+1), nil
 		}
 	}

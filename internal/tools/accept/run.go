@@ -155,7 +155,8 @@ func runChecks(ctx context.Context, o Options, list []check) []Step {
 	r := &run{Options: o, rules: fmt.Sprintf(rules, o.Sample), tracked: map[object]bool{}}
 	if r.step(ctx, firstCheck) {
 		for _, c := range list {
-			if r.step(ctx, c); r.interrupted {
+			r.step(ctx, c)
+			if r.interrupted {
 				break
 			}
 		}

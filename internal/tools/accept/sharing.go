@@ -110,7 +110,8 @@ func (r *run) moveBehind(ctx context.Context, reader, there mqengine.Conn, behin
 			moved += last.Messages
 		}
 		list, errThere := takeAll(ctx, there, moveQueue)
-		if arrived += len(list); err != nil || errThere != nil {
+		arrived += len(list)
+		if err != nil || errThere != nil {
 			return false, errors.Join(err, errThere).Error()
 		}
 		return arrived >= behind, fmt.Sprintf("%d of %d messages arrived %s", arrived, behind, last.Reason)

@@ -171,7 +171,8 @@ func Hosts(conname string) []string {
 	var out []string
 	for _, part := range strings.Split(conname, ",") {
 		host, _, _ := strings.Cut(strings.TrimSpace(part), "(")
-		if host = strings.ToLower(strings.TrimSpace(host)); host != "" {
+		host = strings.ToLower(strings.TrimSpace(host))
+		if host != "" {
 			out = append(out, host)
 		}
 	}

@@ -88,7 +88,8 @@ func (l *grantList) transmissionQueues(rights, purpose string) {
 func (f *Facts) grants() []grant {
 	l := &grantList{}
 	f.watchGrants(l)
-	if l.state = Missing; f.Observe {
+	l.state = Missing
+	if f.Observe {
 		l.state = Warning // needed only once the daemon acts
 	}
 	f.actGrants(l)
@@ -127,7 +128,8 @@ func (f *Facts) watchGrants(l *grantList) {
 	}
 	// These are only warnings: a rule that needs one of them has already made the sample fail. Metrics need
 	// them all.
-	if l.state = Warning; f.Config.HTTP != nil || len(f.Unreadable) > 0 {
+	l.state = Warning
+	if f.Config.HTTP != nil || len(f.Unreadable) > 0 {
 		l.generic("CHANNEL", "**", "SYSTEM.DEF.SENDER", "DSP", "show all channels")
 		l.generic("CLNTCONN", "**", "SYSTEM.DEF.CLNTCONN", "DSP", "show all channels")
 		l.generic("LISTENER", "**", "SYSTEM.DEFAULT.LISTENER.TCP", "DSP", "show all listeners")

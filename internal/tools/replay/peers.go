@@ -114,7 +114,8 @@ func (c *loadChanges) compare(before, now []situations.Instance) bool {
 			states |= change << (stateBits * i)
 			changeState(&was.Peer, change)
 		}
-		if setLoad(&was.Peer, load); i >= peerColumns || was != now[i] {
+		setLoad(&was.Peer, load)
+		if i >= peerColumns || was != now[i] {
 			return false
 		}
 	}

@@ -195,7 +195,8 @@ func (c *collector) takeWait(q *localQueue) {
 		state = situations.ServiceServed
 	}
 	c.timelines.set(q.waits, c.last, state, 0)
-	if q.waiting = w.Age > 0; c.last >= c.timelines.period.From {
+	q.waiting = w.Age > 0
+	if c.last >= c.timelines.period.From {
 		q.longestWait = max(q.longestWait, w.Age)
 	}
 }

@@ -42,7 +42,8 @@ func evaluate(name string, group []*instance, period Span, whole bool) Queue {
 		rules = actingRules
 	}
 	q.Clusters, q.Rule = append([]string{}, sortedSet(q.Clusters)...), strings.Join(sortedSet(rules), ",")
-	if q.complete = q.confirmed || whole; q.complete || len(q.Details) > 1 {
+	q.complete = q.confirmed || whole
+	if q.complete || len(q.Details) > 1 {
 		q.Instances = new(len(q.Details))
 	}
 	q.countGaps(all, gaps)
@@ -91,7 +92,8 @@ func (q *Queue) countActions(group []*instance, all []states) {
 		q.InDoubt += in.inDoubt
 		short, wouldShort = short+countShort(in.lowered, all[i].served), wouldShort+countShort(would, all[i].served)
 	}
-	if q.Short = short; q.observed() {
+	q.Short = short
+	if q.observed() {
 		q.Short = wouldShort
 	}
 	if !q.observed() || moved > 0 || q.InDoubt > 0 {

@@ -91,7 +91,8 @@ func (s *Service) work(ctx context.Context, j *job) {
 	part, err := Gather(jobCtx, s.sources(), j.Period, func(percent int) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if j.percent = percent; j.waiters == 0 && time.Since(j.asked) > abandonAfter {
+		j.percent = percent
+		if j.waiters == 0 && time.Since(j.asked) > abandonAfter {
 			abandon()
 		}
 	})
@@ -118,7 +119,8 @@ func (s *Service) Part(ctx context.Context, r Request) (*Part, error) {
 		j := s.join(r)
 		select {
 		case <-j.done:
-			if s.leave(j, r); j.Key == r.Key && !errors.Is(j.err, context.Canceled) {
+			s.leave(j, r)
+			if j.Key == r.Key && !errors.Is(j.err, context.Canceled) {
 				return j.part, j.err
 			}
 		case <-ctx.Done():

@@ -21,7 +21,8 @@ func ParsePeriod(since, until string, now time.Time, moment func(text string, no
 	if p.From, err = moment(since, now); err != nil {
 		return p, fmt.Errorf("since: %w", err)
 	}
-	if p.To = now; until != "" {
+	p.To = now
+	if until != "" {
 		if p.To, err = moment(until, now); err != nil {
 			return p, fmt.Errorf("until: %w", err)
 		}

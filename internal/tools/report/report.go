@@ -105,7 +105,8 @@ func (m *Merger) Report(scope Scope) *Report {
 	var sparse []string
 	for _, qmgr := range slices.Sorted(maps.Keys(m.sampled)) {
 		length := m.sampled[qmgr].length()
-		if sampled += length; percent(length, period.length()) < enoughPercent {
+		sampled += length
+		if percent(length, period.length()) < enoughPercent {
 			sparse = append(sparse, qmgr)
 		}
 		scope.Whole = scope.Whole && length > 0

@@ -45,7 +45,8 @@ func protects(a *situations.Action) bool {
 func (x *ruleIndex) of(row *situations.Row) (best *situations.Situation) {
 	weight := func(s *situations.Situation) (n int) {
 		for _, yes := range []bool{!s.Observe, s.Watch.Queue.Names(row.Queue), s.Watch.Queue.String() != "*"} {
-			if n *= 2; yes {
+			n *= 2
+			if yes {
 				n++
 			}
 		}

@@ -144,7 +144,8 @@ func (r *clientsReader) checkConnection(m *listedMember) {
 
 func (r *clientsReader) readLogin(m *listedMember) {
 	m.User = cmp.Or(r.text(m, "user"), defaultUser)
-	if m.Admit = r.texts(m, "admit"); m.entries.Get("admit") == nil {
+	m.Admit = r.texts(m, "admit")
+	if m.entries.Get("admit") == nil {
 		m.Admit = []string{"*"}
 	}
 	r.copyPassword(m, "password_file", mqPassword)

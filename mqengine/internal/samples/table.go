@@ -176,7 +176,8 @@ func (t *Table) Since(since uint64) *Sample {
 	// Load the revision first, so that rows published during the scan are returned again next time.
 	s.Revision, s.Started = t.revision.Load(), t.started
 	deleted, ok := t.deletedSince(since)
-	if s.Full = !ok || since > s.Revision; s.Full {
+	s.Full = !ok || since > s.Revision
+	if s.Full {
 		since = 0
 	} else {
 		s.Deleted = deleted

@@ -63,7 +63,8 @@ func NewTestValues(formulas ...*Formula) *TestValues {
 		}
 		p.attrs = append(p.attrs, a)
 		p.values = append(p.values, testValuesFor(a, numbers, texts, neighbours))
-		if total *= len(p.values[len(p.values)-1]); total > maxCombinations {
+		total *= len(p.values[len(p.values)-1])
+		if total > maxCombinations {
 			return nil
 		}
 	}
@@ -114,7 +115,8 @@ func (p *TestValues) ForEachCombination(fn func(row *Row, choice []int) bool) {
 		}
 		i := 0
 		for ; i < len(choice); i++ {
-			if choice[i]++; choice[i] < len(p.values[i]) {
+			choice[i]++
+			if choice[i] < len(p.values[i]) {
 				break
 			}
 			choice[i] = 0

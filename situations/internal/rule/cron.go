@@ -62,7 +62,8 @@ func (c *cronTimes) nextAfterHourly(t time.Time) time.Time {
 		if next.IsZero() {
 			return next
 		}
-		if next = next.Add(-offset); end.IsZero() || next.Before(end) {
+		next = next.Add(-offset)
+		if end.IsZero() || next.Before(end) {
 			return next.In(c.loc)
 		}
 		wall, offset = wallAt(end, c.loc).Add(-time.Nanosecond), offsetAt(end, c.loc) // the moment of the change may itself match

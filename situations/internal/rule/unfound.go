@@ -349,7 +349,8 @@ func (s *Situation) findUnmonitoredQueue(obs *formula.Observation) string {
 		if missing := obs.Rows[i].Missing; slices.Contains(missing, "MSGAGE") && !slices.Contains(missing, "UNCOM") { // without UNCOM, the status was not read at all
 			return obs.Rows[i].Queue
 		}
-		if checked++; checked >= maxMonitoringChecks {
+		checked++
+		if checked >= maxMonitoringChecks {
 			break
 		}
 	}

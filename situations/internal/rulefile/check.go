@@ -95,7 +95,8 @@ func (w *checkBudget) joinSettingGroup(groups []*settingGroup, s *parsedSituatio
 	}
 	var own *settingGroup
 	for _, g := range groups {
-		if w.remaining -= costCandidate * len(settings) * len(g.settings); mayConflict(settings, g.settings) {
+		w.remaining -= costCandidate * len(settings) * len(g.settings)
+		if mayConflict(settings, g.settings) {
 			rivals = append(rivals, g.index.candidates(s, i, w)...)
 		}
 		if slices.Equal(settings, g.settings) {
@@ -157,7 +158,8 @@ func (x *watchIndex) candidates(s *parsedSituation, end int, w *checkBudget) []i
 	var previous []int // the names of one list mostly have the same watchers
 	for _, name := range rule.ExactNames(names) {
 		watchers := elementsBelow(x.exact[formula.Item{Group: rule.WatchedGroup(&s.Watch), Name: name}], end)
-		if w.remaining -= costName + len(watchers)/8; !slices.Equal(watchers, previous) {
+		w.remaining -= costName + len(watchers)/8
+		if !slices.Equal(watchers, previous) {
 			out, previous = append(out, watchers...), watchers
 		}
 	}

@@ -117,7 +117,8 @@ func (w *checkBudget) valuesWhereBothRun(a *parsedSituation, x *rule.Action, b *
 	}
 	example := ""
 	p.ForEachCombination(func(row *formula.Row, choice []int) bool {
-		if w.remaining -= costCombination + length/4; w.remaining <= 0 {
+		w.remaining -= costCombination + length/4
+		if w.remaining <= 0 {
 			return false
 		}
 		for _, f := range fs {

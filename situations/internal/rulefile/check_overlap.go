@@ -40,10 +40,12 @@ func (w *checkBudget) namesOverlap(a, b *rule.Names) bool {
 	}
 	for _, x := range rule.Patterns(a) {
 		for _, y := range rule.Patterns(b) {
-			if w.remaining -= costPattern; endsDiffer(x, y) {
+			w.remaining -= costPattern
+			if endsDiffer(x, y) {
 				continue
 			}
-			if w.remaining -= len(x) * len(y); w.remaining <= 0 || globsOverlap(x, y) {
+			w.remaining -= len(x) * len(y)
+			if w.remaining <= 0 || globsOverlap(x, y) {
 				return true
 			}
 		}
@@ -55,7 +57,8 @@ func (w *checkBudget) namesOverlap(a, b *rule.Names) bool {
 func (w *checkBudget) matchesExactName(list, other *rule.Names) bool {
 	cost := costName + costPattern*(len(rule.Patterns(list))+len(rule.Exclusions(list))+len(rule.Exclusions(other)))
 	for _, name := range rule.ExactNames(other) {
-		if w.remaining -= cost; w.remaining <= 0 || (list.Match(name) && !rule.Excludes(other, name)) {
+		w.remaining -= cost
+		if w.remaining <= 0 || (list.Match(name) && !rule.Excludes(other, name)) {
 			return true
 		}
 	}

@@ -118,7 +118,8 @@ func (l *loader) readWindow(n *yaml.Node) (w rule.Window, ok bool) {
 	if v := entries.Get("suppress"); v != nil {
 		w.Notify = l.OneOf(v, "suppress", []string{"act", "notify"}) == "notify"
 	}
-	if ok = l.Count() == problemsBefore; ok && rule.NeverCloses(&w) {
+	ok = l.Count() == problemsBefore
+	if ok && rule.NeverCloses(&w) {
 		l.Warn(l.At(n), "constant", "", "this window never closes: it begins again before it ends")
 	}
 	return w, ok
@@ -137,7 +138,8 @@ func (l *loader) readGuard(s *parsedSituation, n *yaml.Node) {
 	if !ok {
 		return
 	}
-	switch text = strings.TrimSpace(text); text {
+	text = strings.TrimSpace(text)
+	switch text {
 	case "0", "0 samples":
 		s.Guard.DwellSet = true
 	default:

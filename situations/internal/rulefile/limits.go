@@ -37,14 +37,16 @@ func (t *loadTotals) firstVisit(text *yaml.Node) bool {
 }
 
 func (t *loadTotals) addFile(d *yamlfile.Document, size int) bool {
-	if t.fileBytes += size; t.fileBytes > MaxTotalBytes {
+	t.fileBytes += size
+	if t.fileBytes > MaxTotalBytes {
 		d.Abort(d.At(nil), "use patterns, or give each queue manager only its own files", "the rule files have more than %d MiB together", MaxTotalBytes>>20)
 	}
 	return !d.GaveUp()
 }
 
 func (t *loadTotals) addNames(d *yamlfile.Document, at *yaml.Node, count int) bool {
-	if t.names += count; t.names > maxNames {
+	t.names += count
+	if t.names > maxNames {
 		d.Abort(d.At(at), "use patterns", "the lists have more than %d names together", maxNames)
 	}
 	return t.names <= maxNames

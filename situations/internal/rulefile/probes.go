@@ -49,7 +49,8 @@ func (l *loader) readProbe(n *yaml.Node) {
 	}
 	p := rule.Probe{Every: defaultProbeInterval, Timeout: defaultProbeTimeout}
 	if v := entries.Get("name"); v != nil {
-		if p.Name = l.readSituationName(v); strings.ContainsAny(p.Name, "/()") {
+		p.Name = l.readSituationName(v)
+		if strings.ContainsAny(p.Name, "/()") {
 			l.Fail(l.At(v), "name", "", "the name of a probe has no / and no brackets")
 		}
 	} else {
@@ -60,7 +61,8 @@ func (l *loader) readProbe(n *yaml.Node) {
 	}
 	l.readProbeTarget(n, entries, &p)
 	if v := entries.Get("every"); v != nil {
-		if p.Every = l.Duration(v, "every"); p.Every > 0 && p.Every < minProbeInterval {
+		p.Every = l.Duration(v, "every")
+		if p.Every > 0 && p.Every < minProbeInterval {
 			l.Fail(l.At(v), "value", "write: every: 30s", "a probe runs at most once a second")
 		}
 	}
@@ -79,7 +81,8 @@ var attributeName = regexp.MustCompile(`^[A-Z][A-Z0-9_]{0,47}$`)
 // readProbeItems reads the keys that describe the output of a probe's program.
 func (l *loader) readProbeItems(entries yamlfile.Entries, p *rule.Probe) {
 	if v := entries.Get("items"); v != nil {
-		if p.Items = l.OneOf(v, "items", []string{"once", "stream"}); len(p.Command) == 0 {
+		p.Items = l.OneOf(v, "items", []string{"once", "stream"})
+		if len(p.Command) == 0 {
 			l.Fail(l.At(entries.Key("items")), "unknown-key", "it belongs to command", "only a program prints items")
 		}
 	}

@@ -181,7 +181,8 @@ func (c *Command) queues(read func(string) (string, error)) error {
 		if err := checkMask(name, fmt.Sprintf("%s:%d: %s", c.File, i+1, name)); err != nil {
 			return err
 		}
-		if c.Queues = append(c.Queues, name); len(c.Queues) > maxQueues {
+		c.Queues = append(c.Queues, name)
+		if len(c.Queues) > maxQueues {
 			return fmt.Errorf("%s names more than %d queues", c.File, maxQueues)
 		}
 	}

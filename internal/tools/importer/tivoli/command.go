@@ -268,7 +268,8 @@ func (r *rule) mover(list []string) bool {
 		if len(option) < 2 || option[0] != '-' {
 			return false
 		}
-		if value = option[2:]; value == "" && i+1 < len(list) {
+		value = option[2:]
+		if value == "" && i+1 < len(list) {
 			i++
 			value = list[i]
 		}

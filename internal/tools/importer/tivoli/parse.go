@@ -191,7 +191,8 @@ func (p *parser) term() (*node, error) {
 		t, err := p.comparison()
 		return &node{test: t}, err
 	}
-	if p.depth++; p.depth > maxNesting {
+	p.depth++
+	if p.depth > maxNesting {
 		return nil, fmt.Errorf("the formula has more than %d brackets in each other", maxNesting)
 	}
 	out, err := p.join("or")
