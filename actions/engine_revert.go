@@ -28,7 +28,9 @@ func (e *Engine) Revert(ctx context.Context, by, queue string) ([]Standing, erro
 // RevertFor is like Revert, but takes a reason for the journal.
 func (e *Engine) RevertFor(ctx context.Context, by, reason, queue string) ([]Standing, error) {
 	e.mu.Lock()
-	toRestore, ending, refusal := e.revertibleValues(), e.stopping, e.refuseIfOtherActs()
+	toRestore := e.revertibleValues()
+	ending := e.stopping
+	refusal := e.refuseIfOtherActs()
 	e.mu.Unlock()
 	if ending {
 		return nil, ErrEnding

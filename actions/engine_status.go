@@ -197,10 +197,14 @@ func (e *Engine) Failing() []Failure {
 		f := Failure{Key: en.intent.Key, Since: en.intent.At, Severity: en.intent.Severity}
 		switch stored := en.reportedFailure(now); {
 		case stored != nil:
-			f.Action, f.Reason, f.Tries = stored.Action, stored.Reason, max(stored.Attempts, 1)
+			f.Action = stored.Action
+			f.Reason = stored.Reason
+			f.Tries = max(stored.Attempts, 1)
 			f.AlertsAtOnce = true
 		case en.action() != nil && en.failure != "" && en.live():
-			f.Action, f.Reason, f.Tries = decide.DescribeAction(en.action(), &en.intent.Row), en.failure, en.progress.Tries
+			f.Action = decide.DescribeAction(en.action(), &en.intent.Row)
+			f.Reason = en.failure
+			f.Tries = en.progress.Tries
 		default:
 			continue
 		}

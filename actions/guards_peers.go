@@ -36,7 +36,9 @@ func (e *executor) agreeWithPeers(s *step) bool {
 	ctx, cancel := context.WithTimeout(e.workCtx, peersTimeout)
 	defer cancel()
 	e.mu.Lock()
-	qmid, rows, guarded := e.guards.qmid(), e.guards.affectedInstances(s), e.guards.guardedInstances(s, lever)
+	qmid := e.guards.qmid()
+	rows := e.guards.affectedInstances(s)
+	guarded := e.guards.guardedInstances(s, lever)
 	published := e.guards.published.isPlanned(s.target.Target)
 	e.mu.Unlock()
 
@@ -188,7 +190,9 @@ func (ps publications) recordAttempt(t Target, now time.Time, interval time.Dura
 		return
 	}
 	p := ps[t]
-	p.planned, p.until, p.sampleAfter = false, now.Add(interval), now
+	p.planned = false
+	p.until = now.Add(interval)
+	p.sampleAfter = now
 	if !confirmed {
 		p.sampleAfter = p.until
 	}

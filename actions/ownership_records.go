@@ -161,7 +161,10 @@ func (st *state) writeRecord(ctx context.Context, t Target) error {
 	st.mu.Lock()
 	defer st.mu.Unlock()
 	close(r.writing)
-	r.writing, r.wroteAt, r.lowered, r.unknown = nil, time.Now(), wanted, err != nil
+	r.writing = nil
+	r.wroteAt = time.Now()
+	r.lowered = wanted
+	r.unknown = err != nil
 	st.markWritten(t, r)
 	if err != nil {
 		k.stale[t] = true

@@ -174,7 +174,9 @@ func (r *record) leftAllClusters(row *situations.Row) bool {
 func (e *reconciler) adoptRecord(out Out) situations.Key {
 	t := out.Target
 	cause := e.causeOf(&out, out.Situation)
-	out.Situation, out.Restored, out.Record = cmp.Or(cause.Rule, out.Situation), true, RecordWritten
+	out.Situation = cmp.Or(cause.Rule, out.Situation)
+	out.Restored = true
+	out.Record = RecordWritten
 	e.own.claims.Drop(t, out.Attr)
 	e.own.lowerings.Put(&out)
 	if cause.Claim != "" || out.Attr == decide.AttrUseQ {

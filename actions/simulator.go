@@ -52,7 +52,9 @@ func NewSimulator(qmgr string, grace time.Duration, move MoveSimulation) (*Simul
 
 // Simulate processes a sample and its intents. It returns every action that is done, unnecessary or held.
 func (s *Simulator) Simulate(now time.Time, obs *situations.Observation, intents []situations.Intent, items situations.ActorItems) []situations.ActionOutcome {
-	s.now, s.out, s.items = now, nil, items
+	s.now = now
+	s.out = nil
+	s.items = items
 	for i := range intents {
 		e := s.engine.engineFor(&intents[i])
 		e.outbox.admit(&entry{intent: intents[i], afterSample: e.guards.view.sampleCount})

@@ -154,7 +154,9 @@ func (e *workers) nextStep(tg *target, now time.Time) *step {
 		if s == nil {
 			continue
 		}
-		s.target, s.entry, s.at = tg, en, now
+		s.target = tg
+		s.entry = en
+		s.at = now
 		en.start()
 		return s
 	}

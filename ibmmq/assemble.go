@@ -38,7 +38,11 @@ func (sb *sampleBuilder) assemble() *Sample {
 		switch {
 		case !q.isClustered() || sb.locals[name] != nil:
 		case base != nil:
-			q.QueueCounts, q.ipprocs, q.inputHandles, q.outputHandles, q.Measures = base.QueueCounts, base.ipprocs, base.inputHandles, base.outputHandles, base.Measures
+			q.QueueCounts = base.QueueCounts
+			q.ipprocs = base.ipprocs
+			q.inputHandles = base.inputHandles
+			q.outputHandles = base.outputHandles
+			q.Measures = base.Measures
 			q.attributes.ClwlUseQ = base.attributes.ClwlUseQ
 			q.Missing = append(q.Missing, base.Missing...)
 			out.Queues = append(out.Queues, sb.finishQueue(out, q))

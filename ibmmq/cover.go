@@ -77,7 +77,9 @@ func (c *Conn) listNames(ctx context.Context, generic string) *nameList {
 	if list.err != nil {
 		list.until = time.Now().Add(listPause)
 		if fits && last.err == nil { // an old list is a better guide than none
-			list.generic, list.queues, list.err = last.generic, last.queues, nil
+			list.generic = last.generic
+			list.queues = last.queues
+			list.err = nil
 		}
 	}
 	if ctx.Err() == nil {

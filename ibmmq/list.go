@@ -112,7 +112,8 @@ func appendPrefixes(parts []string, stem string, names []string, limit int) []st
 		return append(parts, stem+"*")
 	}
 	if names[0] == stem {
-		parts, names = append(parts, stem), names[1:]
+		parts = append(parts, stem)
+		names = names[1:]
 	}
 	for len(names) > 0 {
 		longer, n := names[0][:len(stem)+1], 1

@@ -83,7 +83,9 @@ func (l *Login) pauseError(password [sha256.Size]byte) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if password != l.passwordHash {
-		l.passwordHash, l.refusals, l.pausedUntil = password, 0, time.Time{}
+		l.passwordHash = password
+		l.refusals = 0
+		l.pausedUntil = time.Time{}
 	}
 	if time.Now().Before(l.pausedUntil) {
 		return l.err

@@ -269,7 +269,8 @@ func encodeText(key, text string) []string {
 	for rest := escape(text); rest != ""; {
 		prefix := fmt.Sprintf("%s.%d.", key, len(names)+1)
 		n := min(len(rest), maxNameLength-len(prefix))
-		names, rest = append(names, prefix+rest[:n]), rest[n:]
+		names = append(names, prefix+rest[:n])
+		rest = rest[n:]
 	}
 	return names
 }

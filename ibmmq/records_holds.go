@@ -82,7 +82,9 @@ func sortedHolds(list []Hold) []Hold {
 func (r *patternRecords) mainFor(list []Hold) (main Hold, differs bool) {
 	main = list[0]
 	for _, h := range list[1:] {
-		main.By, main.Since, main.AllowRestore = summaryBy, h.Since, main.AllowRestore && h.AllowRestore
+		main.By = summaryBy
+		main.Since = h.Since
+		main.AllowRestore = main.AllowRestore && h.AllowRestore
 		main.Reason = strings.Trim(main.Reason+"; "+h.Reason, "; ")
 		if !main.Until.IsZero() && (h.Until.IsZero() || h.Until.After(main.Until)) {
 			main.Until = h.Until

@@ -17,7 +17,9 @@ func (c *Conn) Survey(ctx context.Context, need Need) (*Sample, error) {
 	defer c.endSample()
 	bases, times := c.last.bases, c.last.times
 	defer func() { c.last.bases, c.last.times = bases, times }()
-	c.last.bases, c.last.times, c.last.surveyTimes = nil, c.last.surveyTimes, nil
+	c.last.bases = nil
+	c.last.times = c.last.surveyTimes
+	c.last.surveyTimes = nil
 	defer c.useSurveyBackoff()()
 	need.NoSubscription = true
 	sb, out, err := c.collect(ctx, need)

@@ -74,7 +74,10 @@ func (r *prefetchRun) advance(from bodyReader, id store.BodyID) ([]byte, error) 
 		}
 		r.end = endOf(list)
 	}
-	r.last, r.bodies, r.used, r.next = id, make(map[store.BodyID][]byte, len(list)), 1, next
+	r.last = id
+	r.bodies = make(map[store.BodyID][]byte, len(list))
+	r.used = 1
+	r.next = next
 	for _, b := range list {
 		if len(b.Data) <= prefetchMaxBytes { // the requested body may be larger; do not cache it then
 			r.bodies[b.ID] = b.Data

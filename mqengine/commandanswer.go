@@ -35,7 +35,9 @@ func (s *commandServer) answer(ctx context.Context, msg *Message) error {
 func (s *commandServer) respond(ctx context.Context, msg *Message) []pcf.Message {
 	m, err := pcf.Decode(msg.Body, msg.MD.Encoding)
 	refuse := func(reason mqi.Reason) []pcf.Message { return []pcf.Message{pcf.Refusal(m, reason)} }
-	text, escape, escapeErr := "", false, error(nil)
+	text := ""
+	escape := false
+	escapeErr := error(nil)
 	if err == nil {
 		text, escape, escapeErr = m.EscapeText()
 	}
@@ -158,7 +160,8 @@ func renderParts(responses []mqsc.Response) []string {
 	for _, r := range responses {
 		b = r.AppendText(b)
 		if len(b) >= replyTextMax {
-			out, b = append(out, string(b)), b[:0]
+			out = append(out, string(b))
+			b = b[:0]
 		}
 	}
 	if len(b) > 0 || len(out) == 0 {
@@ -171,8 +174,12 @@ func renderParts(responses []mqsc.Response) []string {
 // it cannot be delivered.
 func (s *commandServer) reply(ctx context.Context, od mqi.OD, to *Message, body []byte) error {
 	md := mqi.NewMD()
-	md.MsgType, md.Format, md.CorrelId = mqi.MQMT_REPLY, pcf.Format, to.MD.MsgId
-	md.Priority, md.Persistence, md.Report = to.MD.Priority, mqi.MQPER_NOT_PERSISTENT, mqi.MQRO_DISCARD_MSG
+	md.MsgType = mqi.MQMT_REPLY
+	md.Format = pcf.Format
+	md.CorrelId = to.MD.MsgId
+	md.Priority = to.MD.Priority
+	md.Persistence = mqi.MQPER_NOT_PERSISTENT
+	md.Report = mqi.MQRO_DISCARD_MSG
 	md.Expiry = int32(replyExpiry / (100 * time.Millisecond))
 	_, err := s.conn.Put1(ctx, od, &Message{MD: md, Body: body}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT | mqi.MQPMO_FAIL_IF_QUIESCING})
 	return err

@@ -132,7 +132,9 @@ func readHolder(f *os.File) holder {
 	word, pid, _ := strings.Cut(firstLine(f), " ")
 	h.pid, _ = strconv.Atoi(pid) // 0 (unknown) if there is no number
 	// An empty file means that the queue manager never started.
-	h.starting, h.isQuiescing, h.ended = word == "starting", word == "quiescing", word == "ended" || word == ""
+	h.starting = word == "starting"
+	h.isQuiescing = word == "quiescing"
+	h.ended = word == "ended" || word == ""
 	return h
 }
 

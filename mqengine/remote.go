@@ -66,7 +66,9 @@ func (r *Remote) Command(ctx context.Context, cmd *mqsc.Command) (RemoteResult, 
 		return RemoteResult{}, fmt.Errorf("command of %d bytes, the limit is %d", len(text), local.MaxCommand)
 	}
 	md := mqi.NewMD()
-	md.MsgType, md.Format, md.ReplyToQ = mqi.MQMT_REQUEST, pcf.Format, r.replyTo
+	md.MsgType = mqi.MQMT_REQUEST
+	md.Format = pcf.Format
+	md.ReplyToQ = r.replyTo
 	md.Persistence, md.Report = mqi.MQPER_NOT_PERSISTENT, mqi.MQRO_DISCARD_MSG
 	if cmd.Verb == "DISPLAY" { // a late answer is useless, so do not queue behind a channel that is down
 		md.Expiry = int32(max(1, r.wait/(100*time.Millisecond)))

@@ -47,7 +47,11 @@ func (t *turn) reset() {
 	clear(t.old)
 	clear(t.after)
 	t.fault, t.written = nil, 0
-	t.bodies, t.frames, t.rows, t.old, t.after = t.bodies[:0], t.frames[:0], t.rows[:0], t.old[:0], t.after[:0]
+	t.bodies = t.bodies[:0]
+	t.frames = t.frames[:0]
+	t.rows = t.rows[:0]
+	t.old = t.old[:0]
+	t.after = t.after[:0]
 }
 
 // finish detaches the turn from the actor's state. It resolves the body references in the unit, the replies and

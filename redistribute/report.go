@@ -47,7 +47,9 @@ func (r *Report) Rate() float64 {
 
 // updateDepths updates the depths and counters from the queue's first and latest state.
 func (r *Report) updateDepths(first, latest *State) {
-	r.Start, r.Remaining, r.Uncommitted = first.Depth, latest.Depth, latest.Uncommitted
+	r.Start = first.Depth
+	r.Remaining = latest.Depth
+	r.Uncommitted = latest.Uncommitted
 	if latest.Arrived >= first.Arrived && latest.Expired >= first.Expired { // otherwise the counters were reset: the queue or its queue manager is new
 		r.Arrived, r.expiredHere = int(latest.Arrived-first.Arrived), int(latest.Expired-first.Expired)
 	}
@@ -58,7 +60,10 @@ func (r *Report) copyOutcomes(p *Plan) {
 	fate := &p.tracker.fate
 	r.Moved, r.Skipped = p.tracker.arrived(), p.skipped
 	r.Back = fate.Refused
-	r.InTransit, r.DeadLetter, r.Refused, r.Expired = p.tracker.inTransit(), fate.Dead, p.Refused(), r.expiredHere+fate.Expired
+	r.InTransit = p.tracker.inTransit()
+	r.DeadLetter = fate.Dead
+	r.Refused = p.Refused()
+	r.Expired = r.expiredHere + fate.Expired
 	if p.tracker.tracksArrivals && fate.Unknown == 0 && p.tracker.sent > 0 {
 		r.To = fate.To
 	}

@@ -103,7 +103,9 @@ type span struct {
 }
 
 func (r *runner) finish(end End, err error) Report {
-	r.report.End, r.report.Took, r.report.Err = end, time.Since(r.start), err
+	r.report.End = end
+	r.report.Took = time.Since(r.start)
+	r.report.Err = err
 	if r.plan != nil {
 		r.report.copyOutcomes(r.plan)
 		r.report.Doubt = r.plan.Doubt()

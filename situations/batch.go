@@ -157,8 +157,12 @@ func (t *tickRun) buildIntent(k Key, s *liveSituation, st *State, edge Edge, row
 		return Intent{}, false // an alert only
 	}
 	intent := s.IntentFor(k)
-	intent.ID, intent.Edge, intent.At = intentID(k, st.Epoch, st.Sequence), edge, t.at
-	intent.Actions, intent.Interval, intent.Observer = actions, s.ActionInterval(s.tickInterval), s.observerName
+	intent.ID = intentID(k, st.Epoch, st.Sequence)
+	intent.Edge = edge
+	intent.At = t.at
+	intent.Actions = actions
+	intent.Interval = s.ActionInterval(s.tickInterval)
+	intent.Observer = s.observerName
 	intent.ServedAt = st.outage.LastServedAt.Round(0).UTC()
 	if row != nil {
 		intent.Row = *row
@@ -216,9 +220,14 @@ func (ev *evaluator) applyWithoutEdges(out *batch) {
 			continue
 		}
 		before, after := cmp.Or(u.item.state, &State{}), u.after
-		after.Acted, after.LastActed, after.Sequence, after.Claim = before.Acted, before.LastActed, before.Sequence, before.Claim
+		after.Acted = before.Acted
+		after.LastActed = before.LastActed
+		after.Sequence = before.Sequence
+		after.Claim = before.Claim
 		if after.Acted { // the item may open again without an edge
-			after.Cluster, after.Summary, after.Description = before.Cluster, before.Summary, before.Description
+			after.Cluster = before.Cluster
+			after.Summary = before.Summary
+			after.Description = before.Description
 		}
 		u.item.state = &after
 		if after.isDiscardable() {

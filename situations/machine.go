@@ -145,7 +145,9 @@ func (s *State) addElapsedTime(settings *machineSettings, in machineInput) {
 		return
 	}
 	if in.samplesDue > formula.MaxGapIntervals {
-		s.Count, s.Held, s.LastGood = 0, 0, in.at
+		s.Count = 0
+		s.Held = 0
+		s.LastGood = in.at
 		return
 	}
 	gap := max(in.at.Sub(s.LastGood), 0)

@@ -13,7 +13,9 @@ func linkRefs(live []*liveSituation) (levels int) {
 	byName := make(map[string]*liveSituation, len(live))
 	for _, s := range live {
 		byName[s.Name] = s
-		s.refs, s.isReferenced, s.level = nil, false, 0
+		s.refs = nil
+		s.isReferenced = false
+		s.level = 0
 	}
 	for _, s := range live {
 		for _, name := range rule.ReferencedSituations(s.Situation) {
@@ -145,7 +147,9 @@ func linkUntil(live []*liveSituation) []*liveSituation {
 	linked := false
 	for _, s := range live {
 		if other := byName[s.Until.Situation]; other != nil {
-			s.endedBy, other.endsAnother, linked = other, true, true
+			s.endedBy = other
+			other.endsAnother = true
+			linked = true
 		}
 	}
 	if !linked {

@@ -195,7 +195,9 @@ func (w *testCluster) nonQueueRow(q *testQueue) Row {
 		row.Type = a.CHLTYPE
 		w.fillRow(q, &row, reflect.ValueOf(&a).Elem())
 		a.STATUS = q.current[AttrStatus]
-		a.CLWLWGHT, a.CLWLRANK, a.CLWLPRTY = intOrZero(q.current[AttrWeight]), intOrZero(q.current[AttrRank]), intOrZero(q.current[AttrPriority])
+		a.CLWLWGHT = intOrZero(q.current[AttrWeight])
+		a.CLWLRANK = intOrZero(q.current[AttrRank])
+		a.CLWLPRTY = intOrZero(q.current[AttrPriority])
 		row.Type, row.Env = a.CHLTYPE, a
 		return row
 	}
@@ -223,7 +225,10 @@ func (w *testCluster) channelDefaults(q *testQueue) ChannelAttributes {
 	if q.cluster == "" {
 		return a
 	}
-	a.CHLTYPE, a.DEFTYPE, a.QMTYPE, a.SUSPEND = "CLUSSDR", "CLUSSDRA", "NORMAL", No
+	a.CHLTYPE = "CLUSSDR"
+	a.DEFTYPE = "CLUSSDRA"
+	a.QMTYPE = "NORMAL"
+	a.SUSPEND = No
 	a.XMITQ = "SYSTEM.CLUSTER.TRANSMIT.QUEUE"
 	return a
 }

@@ -42,7 +42,9 @@ func (ev *evaluator) cause(ruleName, name, attr, value string) Cause {
 	var c Cause
 	situation := ev.findRecordedRule(ruleName, items)
 	if situation != nil {
-		c.Rule, c.Claim, c.Observes = situation.Name, situation.Claims(), situation.Observe && situation.Enabled
+		c.Rule = situation.Name
+		c.Claim = situation.Claims()
+		c.Observes = situation.Observe && situation.Enabled
 	}
 	needed, watched, cleared := false, false, false
 	for _, it := range items {

@@ -73,7 +73,8 @@ func preview(qmgr string, rules *RuleSet, records []ItemRecord, obs *Observation
 	}
 	for _, d := range out.decisions {
 		if !hasIntent[d.Key] && d.Edge == EdgeOpen { // the rule has only an alert
-			hasIntent[d.Key], p.Intents = true, append(p.Intents, Intent{Key: d.Key, Edge: d.Edge})
+			hasIntent[d.Key] = true
+			p.Intents = append(p.Intents, Intent{Key: d.Key, Edge: d.Edge})
 		}
 	}
 	for _, sl := range ev.slots {

@@ -52,7 +52,11 @@ func (s *slot) removeEnded() {
 
 // endItem marks an item for removal by removeEnded. The next sample matches the queue against the situations
 // again.
-func (s *slot) endItem(it *item) { it.ended, s.matchedOn.known, s.settled = true, false, false }
+func (s *slot) endItem(it *item) {
+	it.ended = true
+	s.matchedOn.known = false
+	s.settled = false
+}
 
 func (s *slot) isEmpty() bool { return len(s.items) == 0 }
 

@@ -109,7 +109,9 @@ func FindLast(path, before string, limit int, filter Filter) (Page, error) {
 			return Page{}, err
 		}
 	}
-	page, scanned, done := Page{Lines: []json.RawMessage{}}, int64(0), false
+	page := Page{Lines: []json.RawMessage{}}
+	scanned := int64(0)
+	done := false
 	for i := last; i >= 0 && !done && page.Prev == ""; i-- {
 		err := linesBefore(files[i].path, end, func(line []byte, at int64) bool {
 			matches, tooOld := filter.evaluate(line)

@@ -70,7 +70,9 @@ func spawn(ctx context.Context, o *Options) (*process, transport.Link, error) {
 		return nil, nil, err
 	}
 	p := &process{cmd: exec.Command(path), stderr: new(outputTail), exited: make(chan struct{})}
-	p.cmd.Env, p.cmd.Stderr, p.cmd.ExtraFiles = o.environ(), p.stderr, []*os.File{childEnd}
+	p.cmd.Env = o.environ()
+	p.cmd.Stderr = p.stderr
+	p.cmd.ExtraFiles = []*os.File{childEnd}
 	p.cmd.Stdout = &p.silence
 	p.cmd.Dir = "/"
 	err = p.cmd.Start()

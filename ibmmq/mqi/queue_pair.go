@@ -40,7 +40,9 @@ func (r *Runner) openQueues(ctx context.Context) error {
 		// The Runner drops unexpected replies, so it would empty this queue.
 		return mqi.Errorf("MQOPEN", r.opt.ModelQueue, mqi.MQRC_Q_TYPE_ERROR, "mqi.model_queue must name a model queue")
 	}
-	r.replyHandle, r.replyTo, r.replyQueueCreatedAt = h, opened.ResolvedQName, time.Now()
+	r.replyHandle = h
+	r.replyTo = opened.ResolvedQName
+	r.replyQueueCreatedAt = time.Now()
 	r.replyQueueTooSmall, r.triedRaisingDepth = false, false
 	return nil
 }

@@ -83,7 +83,9 @@ func (s *jsonStream) forEachElement(opening, closing byte, read func() error) er
 // until the next call.
 func (s *jsonStream) readValue() ([]byte, error) {
 	s.buf = s.buf[:0]
-	depth, quoted, escaped := 0, false, false
+	depth := 0
+	quoted := false
+	escaped := false
 	for {
 		chunk, err := s.buffered()
 		if err != nil {

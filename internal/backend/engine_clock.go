@@ -20,7 +20,9 @@ func (c *engineClock) lead(conn any, stamp, now time.Time) time.Duration {
 	passed := now.Sub(c.seenAt)
 	reached := c.stamp.Add(passed - passed/10)
 	if conn != c.conn || stamp.After(reached) {
-		c.conn, c.stamp, c.seenAt = conn, stamp, now
+		c.conn = conn
+		c.stamp = stamp
+		c.seenAt = now
 		reached = stamp
 	}
 	return max(reached.Sub(now), 0)

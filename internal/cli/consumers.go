@@ -119,7 +119,8 @@ func askByFiles(env *cmdutil.Env, data string, files []string, wait time.Duratio
 		}
 		name := cfg.QueueManager.Name
 		reachesOthers[name] = cfg.QueueManager.Connect != config.MQI
-		askers[name], names = connect.NewDialer(&cfg.QueueManager, connect.Options{Data: dir}).Members(wait), append(names, name)
+		askers[name] = connect.NewDialer(&cfg.QueueManager, connect.Options{Data: dir}).Members(wait)
+		names = append(names, name)
 	}
 	return func(ctx context.Context, qmgr string, cmds ...*mqsc.Command) ([]mqsc.Result, error) {
 		ask := askers[qmgr]

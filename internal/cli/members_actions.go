@@ -60,7 +60,8 @@ func (f *actionsFlags) printOfMembers(ctx context.Context, env *cmdutil.Env) err
 	for i := range answers {
 		for _, r := range answers[i].Replies {
 			if len(r.Value) > share {
-				r.Value, cut = r.Value[len(r.Value)-share:], append(cut, answers[i].QMgr)
+				r.Value = r.Value[len(r.Value)-share:]
+				cut = append(cut, answers[i].QMgr)
 			}
 			all = append(all, r.Value...)
 		}

@@ -42,7 +42,9 @@ type outcome struct {
 func (o *outcome) fail(d *estate.Daemon, code int, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	if o.Error == "" {
-		o.Address, o.Error, o.code = d.Address(), text, code
+		o.Address = d.Address()
+		o.Error = text
+		o.code = code
 		return
 	}
 	o.Error, o.code = o.Error+"; "+d.Address()+": "+text, worseCode(o.code, code)
@@ -170,7 +172,8 @@ func (c *memberChange) run(ctx context.Context, env *cmdutil.Env, which *daemonF
 	code, failed := cmdutil.ExitOK, []string(nil)
 	for i := range report.Members {
 		if o := &report.Members[i]; !o.OK {
-			code, failed = worseCode(code, o.code), append(failed, o.QMgr)
+			code = worseCode(code, o.code)
+			failed = append(failed, o.QMgr)
 		}
 	}
 	report.OK = report.Total - len(failed)

@@ -40,7 +40,8 @@ func writeProtection(b *bytes.Buffer, list []httpapi.Protection, width int) {
 				rows = append(rows, index[key])
 			}
 			row := index[key]
-			row.queues, row.varies = append(row.queues, p.Queue), row.varies || row.gap.Fix != gap.Fix
+			row.queues = append(row.queues, p.Queue)
+			row.varies = row.varies || row.gap.Fix != gap.Fix
 		}
 	}
 	table := cmdutil.NewTable(cmdutil.Column{Head: "PROTECTION"}, cmdutil.Column{Head: "QUEUE", Least: 12}, cmdutil.Column{Head: "WHY, AND WHAT HELPS", Wrap: true})

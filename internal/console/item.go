@@ -180,7 +180,9 @@ func (snap *snapshot) buildItemView(q *query, source Source, qmgr, item string) 
 	if worst != nil {
 		v.State = worst.State
 		if worst.State != judgement.StateNormal {
-			v.Problem, v.ActionTaken, v.Advice = snap.Problem(worst), snap.Response(worst), snap.Advice(worst)
+			v.Problem = snap.Problem(worst)
+			v.ActionTaken = snap.Response(worst)
+			v.Advice = snap.Advice(worst)
 		}
 	}
 	v.Buttons = snap.buttons(item, q.user)

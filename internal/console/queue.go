@@ -165,7 +165,9 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 func (snap *snapshot) instances(row *situations.Row, state judgement.State) []Instance {
 	local := Instance{QMgr: snap.QMgr, State: state, Source: "own", AgeS: snap.At.Sub(snap.Sample.At).Seconds()}
 	if env, ok := judgement.EnvOf(row); ok {
-		local.Cluster, local.Readers, local.Writers = env.CLUSTER, httpapi.Sampled(row, "IPPROCS", env.IPPROCS), httpapi.Sampled(row, "OPPROCS", env.OPPROCS)
+		local.Cluster = env.CLUSTER
+		local.Readers = httpapi.Sampled(row, "IPPROCS", env.IPPROCS)
+		local.Writers = httpapi.Sampled(row, "OPPROCS", env.OPPROCS)
 		local.Messages, local.MaxDepth = httpapi.Sampled(row, "CURDEPTH", env.CURDEPTH), httpapi.Sampled(row, "MAXDEPTH", env.MAXDEPTH)
 		local.Put, local.Get = httpapi.Sampled(row, "PUT", env.PUT), httpapi.Sampled(row, "GET", env.GET)
 		local.Rank, local.Priority = httpapi.Sampled(row, "CLWLRANK", env.CLWLRANK), httpapi.Sampled(row, "CLWLPRTY", env.CLWLPRTY)
@@ -334,7 +336,9 @@ func (s *site) addPeerData(snap *snapshot, v *QueueView) {
 		local := p.Instances[0]
 		for i := range v.Instances {
 			if in := &v.Instances[i]; in.QMgr == p.QMgr {
-				local.Channel, local.Suspended, local.Source = in.Channel, in.Suspended, "peer"
+				local.Channel = in.Channel
+				local.Suspended = in.Suspended
+				local.Source = "peer"
 				local.AgeS += max(0, snap.At.Sub(p.Now).Seconds())
 				local.ServiceStatus = cmp.Or(local.ServiceStatus, in.ServiceStatus) // earlier releases do not report it
 				*in = local
@@ -422,7 +426,9 @@ func (v *QueueView) HasServiceStates() bool {
 // addBrief fills in the top of the page.
 func (v *QueueView) addBrief(snap *snapshot, b judgement.QueueBrief) {
 	v.Summary, v.SummaryClass = b.Summary, b.Class()
-	v.Problem, v.ActionTaken, v.Advice = b.Problem, b.Did, b.Helps
+	v.Problem = b.Problem
+	v.ActionTaken = b.Did
+	v.Advice = b.Helps
 	v.Buttons, v.FirstHelps = queueButtons(snap, v.Queue, b.Step, v.User)
 	v.Watchers = judgement.RulesOf(snap.Judgement, v.Queue)
 }

@@ -101,7 +101,8 @@ func inferLowerings(points []point) (out []Lowering) {
 			case level < 0:
 				continue
 			case level == 0 && previous > 0:
-				out, open = append(out, Lowering{v.attribute, v.spell(previous), v.spell(0), Period{From: at}}), true
+				out = append(out, Lowering{v.attribute, v.spell(previous), v.spell(0), Period{From: at}})
+				open = true
 			case level > 0 && open:
 				out[len(out)-1].To, open = at, false
 			}
@@ -116,7 +117,9 @@ func inferLowerings(points []point) (out []Lowering) {
 func (p *plotter) summary() string {
 	var sentences []string
 	var unread Period
-	outages, previous, holes := 0, unknown, false
+	outages := 0
+	previous := unknown
+	holes := false
 	for _, s := range p.stretches(readersOf) {
 		if s.value < 0 {
 			holes = true

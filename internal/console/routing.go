@@ -61,7 +61,9 @@ var routingView = &view{
 		}
 		switch route, err := s.route(RouteQuery{From: v.From, Queue: v.Queue, Bind: v.Bind, QMgr: q.toQMgr, Arriving: q.arriving}, q.localOnly); {
 		case err == nil:
-			v.Route, v.Answer, v.Because = route, route.summary(), route.exclusionReasons(snap)
+			v.Route = route
+			v.Answer = route.summary()
+			v.Because = route.exclusionReasons(snap)
 		case snap.Rows[v.Queue] != nil && !strings.HasPrefix(r.URL.Path, "/api/"): // a queue's page links here, so show a page instead of an error
 			v.Answer = "The route is not known: " + httpapi.Text(err) + "."
 		default:

@@ -64,7 +64,9 @@ func (s *site) buildPast(snap *snapshot, item, name string, watching []string, a
 	}
 	p.Lowered = append(p.Lowered, putDisabledPeriods(attempts, p.From)...)
 	plot := newPlotter(&p.TimeSpan, snap.At, resample(points, h.gaps(snap.SampleIsLate()), &p.TimeSpan, chartParts), lowerings)
-	p.Depths, p.Readers, p.Lowerings = plot.column(depthOf), plot.column(readersOf), append([]Lowering{}, plot.lowerings...)
+	p.Depths = plot.column(depthOf)
+	p.Readers = plot.column(readersOf)
+	p.Lowerings = append([]Lowering{}, plot.lowerings...)
 	p.Chart = chart{Lanes: p.lanes(plot, situations.ParseItem(item).Group), Ticks: p.ticks()}
 	slices.SortStableFunc(p.Events, func(x, y Event) int { return y.Time.Compare(x.Time) })
 	return p

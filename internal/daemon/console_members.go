@@ -34,9 +34,12 @@ func estateOf(listed []peers.Member, urls []peers.URLPeer) []estate.Member {
 		}
 		i, known := byName[qmgr]
 		if !known || qmgr == "" {
-			i, out = len(out), append(out, estate.Member{QMgr: qmgr, Labels: labels})
+			i = len(out)
+			out = append(out, estate.Member{QMgr: qmgr, Labels: labels})
 		}
-		byName[qmgr], seen[e.URL], out[i].Endpoints = i, true, append(out[i].Endpoints, e)
+		byName[qmgr] = i
+		seen[e.URL] = true
+		out[i].Endpoints = append(out[i].Endpoints, e)
 	}
 	for _, m := range listed {
 		for _, url := range m.URLs(m.Scheme) {

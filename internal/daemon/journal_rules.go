@@ -119,8 +119,12 @@ func listChanges(c *situations.Changes) *journal.RulesLoad {
 		load.Omitted += len(names) - n
 		return append([]string{}, names[:n]...)
 	}
-	added, changed, removed := limit(c.Added), limit(c.Changed), limit(c.Removed)
-	load.Added, load.Changed, load.Removed = added, changed, removed
+	added := limit(c.Added)
+	changed := limit(c.Changed)
+	removed := limit(c.Removed)
+	load.Added = added
+	load.Changed = changed
+	load.Removed = removed
 	return load
 }
 

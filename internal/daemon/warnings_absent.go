@@ -28,7 +28,9 @@ type absentQueues struct {
 // mistakes returns the rules of unfound for which no other member has a queue.
 func (a *absentQueues) mistakes(ctx context.Context, unfound []situations.Unfound, now time.Time) []situations.Unfound {
 	if names := situations.AbsentQueues(unfound); !slices.Equal(names, a.names) {
-		a.names, a.next, a.pause = names, now, minCensusPause
+		a.names = names
+		a.next = now
+		a.pause = minCensusPause
 	}
 	due := !now.Before(a.next)
 	if due {

@@ -308,7 +308,9 @@ func (a *Access) noteLogin(began time.Time, password [sha256.Size]byte, err erro
 		if a.login == nil {
 			a.changedAt = began
 		}
-		a.login, a.loginAt, a.password = refusal, began, password
+		a.login = refusal
+		a.loginAt = began
+		a.password = password
 	}
 }
 

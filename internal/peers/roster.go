@@ -91,7 +91,9 @@ func (r *roster) load(settled bool) (string, error) {
 		v := f.read()
 		errs = append(errs, v.Err())
 		if v.Members != nil && v.Sum != f.good.Sum && (!settled || v.Sum == f.polled) {
-			f.good, f.unsaved, changed = v, true, true
+			f.good = v
+			f.unsaved = true
+			changed = true
 		}
 		f.polled = v.Sum
 	}

@@ -26,7 +26,9 @@ func Daemon(cfg *config.Config, rules *situations.RuleSet) []yamlfile.Problem {
 	}
 	if names := Alerting(rules, qmgr); len(names) > 0 && len(cfg.Alertmanagers) == 0 {
 		p := config.PlaceOf(cfg.Path, "alertmanagers")
-		p.Severity, p.Code, p.Message = yamlfile.SeverityWarning, health.AlertsNobody, AlertsNobody(names)
+		p.Severity = yamlfile.SeverityWarning
+		p.Code = health.AlertsNobody
+		p.Message = AlertsNobody(names)
 		p.Help = []string{`write: alertmanagers: [{url: "http://127.0.0.1:9093"}]`}
 		out = append(out, p)
 	}
@@ -43,7 +45,8 @@ func SilentAvailability(rules *situations.RuleSet, qmgr string) []yamlfile.Probl
 	var names []string
 	for _, s := range rules.Situations {
 		if s.Runs(qmgr) && !ruleversion.Of(s.Version).AlertsByDefault && s.Alert == nil && s.Name == s.Availability+".idle" {
-			first, names = cmp.Or(first, s), append(names, s.Availability)
+			first = cmp.Or(first, s)
+			names = append(names, s.Availability)
 		}
 	}
 	if first == nil {

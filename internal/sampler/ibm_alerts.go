@@ -110,8 +110,12 @@ func (a *alertQueues) count(ctx context.Context, conn *ibmmq.Conn, watched names
 }
 
 func (a *alertQueues) separate() {
-	a.isApart, a.hasAll, a.skipped = true, false, nil
-	a.round, a.roundTime, a.nextAt = alertRound{}, 0, time.Now()
+	a.isApart = true
+	a.hasAll = false
+	a.skipped = nil
+	a.round = alertRound{}
+	a.roundTime = 0
+	a.nextAt = time.Now()
 	a.results = map[string]sliceResult{}
 	if a.readings == nil {
 		a.readings = map[string]*observedReading{}
@@ -160,7 +164,10 @@ func (a *alertQueues) record(sample *ibmmq.Sample, at time.Time) {
 	}
 	a.separate()
 	maps.Copy(a.readings, readingsOf(sample, at))
-	a.hasAll, a.isWhole, a.queueTime, a.slowSamples = true, sample.Complete, queueTime, 0
+	a.hasAll = true
+	a.isWhole = sample.Complete
+	a.queueTime = queueTime
+	a.slowSamples = 0
 }
 
 // step begins a round, or reads its next slice.
@@ -214,9 +221,13 @@ func (a *alertQueues) endRound() {
 	a.roundTime = max(a.nextAt.Sub(r.beganAt), a.every)
 	a.nextAt = r.beganAt.Add(a.roundTime)
 	a.queueTime = r.cost / time.Duration(max(r.queues, 1))
-	a.hasAll, a.isWhole, a.skipped = true, !r.hasFailed, r.skipped
+	a.hasAll = true
+	a.isWhole = !r.hasFailed
+	a.skipped = r.skipped
 	if r.cost < slowTime && (!r.hasFailed || len(a.readings) <= maxListed) {
-		a.isApart, a.readings, a.results = false, nil, nil
+		a.isApart = false
+		a.readings = nil
+		a.results = nil
 	}
 }
 

@@ -149,7 +149,10 @@ func (a *channelAnswer) read(ctx context.Context, conn *ibmmq.Conn) error {
 		a.isUnused = true
 		return nil
 	}
-	a.at, a.rows, a.err, a.took = time.Time{}, nil, err, time.Since(at)
+	a.at = time.Time{}
+	a.rows = nil
+	a.err = err
+	a.took = time.Since(at)
 	if a.took > slowTime {
 		// The queue manager may just have hung, so only the second timeout shows that the answer is too long.
 		a.timeouts++
@@ -194,7 +197,9 @@ func (c *channelAnswers) record(sample *ibmmq.Sample, need *ibmmq.Need, at time.
 func (c *channelAnswers) doubt() {
 	for _, a := range c.wanted {
 		if !a.isLong {
-			a.isMeasured, a.at, a.rows = false, time.Time{}, nil
+			a.isMeasured = false
+			a.at = time.Time{}
+			a.rows = nil
 		}
 	}
 }

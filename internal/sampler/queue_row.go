@@ -39,7 +39,9 @@ func (s *Source) queueRow(q mqengine.QueueStatus, at time.Time) situations.Row {
 		copyDefinition(&env, a)
 		row.Clusters = a.Clusters
 		row.Dynamic = a.DefType != "" && a.DefType != "PREDEFINED"
-		row.Transmission, row.OnDemand, row.Created = a.Usage == "XMITQ", a.DepthTrigger, a.Created
+		row.Transmission = a.Usage == "XMITQ"
+		row.OnDemand = a.DepthTrigger
+		row.Created = a.Created
 	}
 	row.Missing = fillAges(&env, &q, at)
 	fillReturning(&row, &q, at)
@@ -59,13 +61,21 @@ func copyDefinition(env *situations.Attributes, a *qmgr.QueueAttributes) {
 	if env.CLUSTER == "" && len(a.Clusters) > 0 {
 		env.CLUSTER = a.Clusters[0]
 	}
-	env.MAXDEPTH, env.MAXMSGL, env.BOTHRESH = a.MaxDepth, a.MaxMsgL, a.BoThresh
-	env.CLWLRANK, env.CLWLPRTY, env.DEFPRTY = a.ClwlRank, a.ClwlPrty, a.DefPrty
+	env.MAXDEPTH = a.MaxDepth
+	env.MAXMSGL = a.MaxMsgL
+	env.BOTHRESH = a.BoThresh
+	env.CLWLRANK = a.ClwlRank
+	env.CLWLPRTY = a.ClwlPrty
+	env.DEFPRTY = a.DefPrty
 	env.QDEPTHHI, env.QDEPTHLO = a.QDepthHi, a.QDepthLo
 	env.PUT, env.GET = enabledOrDisabled(a.Put), enabledOrDisabled(a.Get)
 	env.TRIGGER, env.SHARE = yesOrNo(a.Trigger), yesOrNo(a.Share)
-	env.CLWLUSEQ, env.DEFBIND, env.DEFPSIST = a.ClwlUseQ, a.DefBind, a.DefPsist
-	env.USAGE, env.DEFTYPE, env.MONQ = a.Usage, a.DefType, a.MonQ
+	env.CLWLUSEQ = a.ClwlUseQ
+	env.DEFBIND = a.DefBind
+	env.DEFPSIST = a.DefPsist
+	env.USAGE = a.Usage
+	env.DEFTYPE = a.DefType
+	env.MONQ = a.MonQ
 }
 
 // queueTimeStep is the precision of QTIME, in microseconds. The exact value would change in every record of the
@@ -106,8 +116,12 @@ func fillReturning(row *situations.Row, q *mqengine.QueueStatus, at time.Time) {
 	age := func(unixMilli int64) time.Duration {
 		return max(0, at.Sub(time.UnixMilli(unixMilli)).Truncate(time.Second))
 	}
-	to.IsOn, to.Depth, to.Streak = true, from.Depth, from.Streak
-	to.Age, to.SinceJoin, to.For = age(from.Oldest), age(from.JoinedAt), age(from.FirstJoinedAt)
+	to.IsOn = true
+	to.Depth = from.Depth
+	to.Streak = from.Streak
+	to.Age = age(from.Oldest)
+	to.SinceJoin = age(from.JoinedAt)
+	to.For = age(from.FirstJoinedAt)
 	if from.OldestOther != 0 {
 		to.OtherAge = age(from.OldestOther)
 	}

@@ -40,7 +40,9 @@ type Average struct {
 // Add updates both averages with v.
 func (a *Average) Add(v int64) {
 	if !a.any {
-		a.Short, a.Long, a.any = v, v, true
+		a.Short = v
+		a.Long = v
+		a.any = true
 		return
 	}
 	a.Short += (v - a.Short) / 4
@@ -50,7 +52,10 @@ func (a *Average) Add(v int64) {
 // Stats returns the channel's counters.
 func (s *Sender) Stats() Stats {
 	st := s.stats
-	st.InDoubt, st.LastSeq, st.Committed, st.PartnerQMID = len(s.st.window), Number(s.st.next-1), Number(s.st.confirmed), s.st.partner
+	st.InDoubt = len(s.st.window)
+	st.LastSeq = Number(s.st.next - 1)
+	st.Committed = Number(s.st.confirmed)
+	st.PartnerQMID = s.st.partner
 	st.HBInt, st.BatchSz = s.hb, s.batchSz()
 	if len(s.open) > 0 {
 		st.OldestBatch = s.open[0].at

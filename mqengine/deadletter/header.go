@@ -56,7 +56,9 @@ func Parse(md *mqi.MD, data []byte) (Header, bool) {
 
 // Restore returns the descriptor for a dead letter whose header is removed. It also resets BackoutCount.
 func (h *Header) Restore(md mqi.MD) mqi.MD {
-	md.Format, md.Encoding, md.CodedCharSetId = h.Format, h.Encoding, h.CodedCharSetId
+	md.Format = h.Format
+	md.Encoding = h.Encoding
+	md.CodedCharSetId = h.CodedCharSetId
 	md.BackoutCount = 0
 	return md
 }

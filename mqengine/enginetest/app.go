@@ -154,7 +154,9 @@ func (a *app) unsent(ans answer) {
 func (a *app) died() {
 	a.life++
 	a.behaviour.died(a)
-	a.conn, a.waiting, a.then = 0, false, nil
+	a.conn = 0
+	a.waiting = false
+	a.then = nil
 	a.later(a.s.between(50*time.Millisecond, 500*time.Millisecond), a.connect)
 }
 

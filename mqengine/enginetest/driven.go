@@ -31,10 +31,19 @@ type Weather struct {
 // NewDriven returns an empty cluster whose clock is at start. If text is not nil, the run is logged to it.
 func NewDriven(seed uint64, start time.Time, w Weather, text io.Writer) *Driven {
 	s := newSim(seed, text, sabotage{})
-	s.now, s.begin, s.faultsOff, s.sampled = start, start, true, true
+	s.now = start
+	s.begin = start
+	s.faultsOff = true
+	s.sampled = true
 	s.cfg = config{shape: shape{modern: true}}
-	s.cfg.diskMax, s.cfg.turnDelay, s.cfg.wireMin, s.cfg.wireMax = w.DiskMax, w.TurnDelay, w.WireMin, w.WireMax
-	s.cfg.skew, s.cfg.crash, s.cfg.crashInRelease, s.cfg.downMax = w.Skew, w.Crash, w.CrashInRelease, w.DownMax
+	s.cfg.diskMax = w.DiskMax
+	s.cfg.turnDelay = w.TurnDelay
+	s.cfg.wireMin = w.WireMin
+	s.cfg.wireMax = w.WireMax
+	s.cfg.skew = w.Skew
+	s.cfg.crash = w.Crash
+	s.cfg.crashInRelease = w.CrashInRelease
+	s.cfg.downMax = w.DownMax
 	return &Driven{s}
 }
 

@@ -24,7 +24,10 @@ type getter struct {
 }
 
 func (g *getter) connected(a *app) {
-	g.unit, g.commit, g.done, g.lost = nil, false, false, false
+	g.unit = nil
+	g.commit = false
+	g.done = false
+	g.lost = false
 	a.open(g.queue, mqi.MQOO_INPUT_SHARED, func(h uint32) {
 		g.handle = h
 		g.next(a)

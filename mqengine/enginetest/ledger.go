@@ -84,7 +84,10 @@ type orderKey struct {
 }
 
 func (l *ledger) init(s *sim) {
-	l.s, l.messages, l.byID, l.order = s, map[string]*message{}, map[mqi.MsgId]*message{}, map[orderKey]int{}
+	l.s = s
+	l.messages = map[string]*message{}
+	l.byID = map[mqi.MsgId]*message{}
+	l.order = map[orderKey]int{}
 	l.waiting, l.taken = map[place]map[*message]bool{}, map[place]map[mqi.MsgId]bool{}
 }
 

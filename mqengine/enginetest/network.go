@@ -70,8 +70,12 @@ type doubt struct {
 }
 
 func (w *network) init(s *sim) {
-	w.s, w.ends, w.doubt = s, map[endKey]*linkEnd{}, map[string]*doubt{}
-	w.down, w.slow, w.blocked = map[direction]bool{}, map[direction]bool{}, map[*node]bool{}
+	w.s = s
+	w.ends = map[endKey]*linkEnd{}
+	w.doubt = map[string]*doubt{}
+	w.down = map[direction]bool{}
+	w.slow = map[direction]bool{}
+	w.blocked = map[*node]bool{}
 }
 
 func (e *linkEnd) other() *linkEnd { return e.l.ends[1-e.side] }

@@ -122,8 +122,15 @@ func (n *node) start() {
 		order = workload.V6
 	}
 	n.life++
-	n.up, n.steps, n.flushing, n.turns, n.applied, n.synced = true, 0, false, nil, 0, 0
-	n.lastDone, n.ticking, n.held = n.s.now, time.Time{}, nil
+	n.up = true
+	n.steps = 0
+	n.flushing = false
+	n.turns = nil
+	n.applied = 0
+	n.synced = 0
+	n.lastDone = n.s.now
+	n.ticking = time.Time{}
+	n.held = nil
 	n.bodies, n.conns = map[store.BodyID][]byte{}, map[qmgr.ConnID]client{}
 	n.fx.Reset()
 	n.made = n.made[:0]
@@ -282,7 +289,10 @@ func (n *node) write(t *turn) {
 		early.sync = false
 		n.turns = append(n.turns, t)
 		n.later(0, func() { n.release(&early) })
-		t.replies, t.frames, t.dials, t.closes = nil, nil, nil, nil
+		t.replies = nil
+		t.frames = nil
+		t.dials = nil
+		t.closes = nil
 		n.atLife(done.Add(n.diskTime()), func() { n.durable(t) })
 		return
 	}

@@ -160,5 +160,7 @@ func (d *destination) setChannel(w map[string]string) {
 		return
 	}
 	d.suspended, d.status = w["SUSPEND"] == "YES", strings.TrimSpace(w["STATUS"])
-	d.netPrty, d.chlRank, d.chlPrty = number(w["NETPRTY"]), number(w["CLWLRANK"]), number(w["CLWLPRTY"])
+	d.netPrty = number(w["NETPRTY"])
+	d.chlRank = number(w["CLWLRANK"])
+	d.chlPrty = number(w["CLWLPRTY"])
 }

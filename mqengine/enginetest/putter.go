@@ -33,7 +33,11 @@ type route struct {
 }
 
 func (p *putter) connected(a *app) {
-	p.unit, p.one, p.made, p.end, p.group = nil, nil, false, putFailed, nil
+	p.unit = nil
+	p.one = nil
+	p.made = false
+	p.end = putFailed
+	p.group = nil
 	p.open(a)
 }
 
@@ -108,7 +112,9 @@ func (p *putter) descriptor(a *app, left int) mqi.MD {
 	md.Priority = int32(a.s.rng.IntN(3) * 4)
 	switch {
 	case p.group != nil: // a group's messages share persistence and priority, and never expire
-		md.Persistence, md.Priority, md.MsgFlags = mqi.MQPER_PERSISTENT, 4, mqi.MQMF_MSG_IN_GROUP
+		md.Persistence = mqi.MQPER_PERSISTENT
+		md.Priority = 4
+		md.MsgFlags = mqi.MQMF_MSG_IN_GROUP
 		if left <= 1 {
 			md.MsgFlags = mqi.MQMF_LAST_MSG_IN_GROUP
 		}

@@ -25,7 +25,9 @@ const stepTimeout = 10 * time.Minute
 func NewSimDriver(tb testing.TB, seed uint64) Driver {
 	s := newSim(seed, nil, sabotage{})
 	s.cfg = config{shape: shape{modern: true}}
-	s.cfg.diskMax, s.cfg.wireMin, s.cfg.wireMax = 2*time.Millisecond, 50*time.Microsecond, 3*time.Millisecond
+	s.cfg.diskMax = 2 * time.Millisecond
+	s.cfg.wireMin = 50 * time.Microsecond
+	s.cfg.wireMax = 3 * time.Millisecond
 	s.faultsOff = true
 	return &simDriver{tb: tb, s: s, members: map[string]*node{}, callers: map[string]*app{}}
 }
@@ -62,7 +64,9 @@ func (d *simDriver) member(name string) *node {
 // call sends a request to a member and runs the simulation until the answer arrives.
 func (d *simDriver) call(name string, req qmgr.Request) (out answer) {
 	d.tb.Helper()
-	n, a, done := d.member(name), d.callers[name], false
+	n := d.member(name)
+	a := d.callers[name]
+	done := false
 	if !n.up {
 		d.tb.Fatalf("%s is down", name)
 	}

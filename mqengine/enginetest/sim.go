@@ -176,7 +176,9 @@ func (s *sim) chance(p float64) bool { return p > 0 && s.rng.Float64() < p }
 
 func newSim(seed uint64, text io.Writer, broken sabotage) *sim {
 	s := &sim{rng: rand.New(rand.NewPCG(seed, 0x51747561)), now: epoch, begin: epoch, trace: fnv.New64a(), text: text, broken: broken}
-	s.stopped, s.commands, s.records = map[stoppedChannel]bool{}, map[string]*mqsc.Command{}, tombstones{}
+	s.stopped = map[stoppedChannel]bool{}
+	s.commands = map[string]*mqsc.Command{}
+	s.records = tombstones{}
 	s.cfg = drawConfig(s.rng)
 	if broken != (sabotage{}) {
 		// A small cluster is enough to detect an injected bug.

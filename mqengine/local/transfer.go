@@ -119,7 +119,10 @@ func readRejections(r *wire.Reader) []api.Rejection {
 func readTransfer(r *wire.Reader) api.TransferReq {
 	q := api.TransferReq{From: r.String(), To: r.String(), Max: int(r.Int32()), Start: r.Bool(), Nonpersistent: r.Bool(), DryRun: r.Bool()}
 	q.Skip = readMoveKeys(r)
-	q.ToQMgr, q.After, q.MaxLength, q.Rejections = r.String(), readOptionalKey(r), int(r.Int32()), readRejections(r)
+	q.ToQMgr = r.String()
+	q.After = readOptionalKey(r)
+	q.MaxLength = int(r.Int32())
+	q.Rejections = readRejections(r)
 	for range r.Count(1) {
 		q.BindTo = append(q.BindTo, r.String())
 	}
@@ -127,10 +130,15 @@ func readTransfer(r *wire.Reader) api.TransferReq {
 		q.Step = api.TransferStep(r.Byte())
 	}
 	if r.Err() == nil && r.Len() > 0 {
-		q.KeepBackedOut, q.BesideReaders, q.ListUndone, q.OwnBackouts = r.Bool(), r.Bool(), r.Bool(), readMoveKeys(r)
+		q.KeepBackedOut = r.Bool()
+		q.BesideReaders = r.Bool()
+		q.ListUndone = r.Bool()
+		q.OwnBackouts = readMoveKeys(r)
 	}
 	if r.Err() == nil && r.Len() > 0 {
-		q.ListKept, q.Release, q.GetLog = r.Bool(), readMoveKeys(r), r.String()
+		q.ListKept = r.Bool()
+		q.Release = readMoveKeys(r)
+		q.GetLog = r.String()
 	}
 	return q
 }
@@ -188,8 +196,12 @@ func readTransferResult(r *wire.Reader) *api.TransferResult {
 	for _, n := range transferCounts(res) {
 		*n = int(r.Int32())
 	}
-	res.Stopped, res.Reason, res.More = r.String(), mqi.Reason(r.Int32()), r.Bool()
-	res.Rejections, res.Last, res.BackedOut = readRejections(r), readOptionalKey(r), r.Bool()
+	res.Stopped = r.String()
+	res.Reason = mqi.Reason(r.Int32())
+	res.More = r.Bool()
+	res.Rejections = readRejections(r)
+	res.Last = readOptionalKey(r)
+	res.BackedOut = r.Bool()
 	if r.Err() == nil && r.Len() > 0 {
 		res.KeptBackedOut, res.Undone = int(r.Int32()), readMoveKeys(r)
 	}

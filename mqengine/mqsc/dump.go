@@ -62,7 +62,9 @@ func sameField(f, g Field) bool {
 
 // dumpKept is Dump for a definition that is stored without effect.
 func dumpKept(noun string, r Response) []string {
-	verb, name, last := "DEFINE", "", "REPLACE"
+	verb := "DEFINE"
+	name := ""
+	last := "REPLACE"
 	switch noun {
 	case "AUTHREC":
 		verb, last = "SET", ""

@@ -54,7 +54,8 @@ func attributesHelp(selected func(subject, *object.Attr) bool) string {
 			if having[entry] == nil {
 				entries = append(entries, entry)
 			}
-			having[entry], names[s.name] = append(having[entry], s.name), true
+			having[entry] = append(having[entry], s.name)
+			names[s.name] = true
 		}
 	}
 	slices.Sort(entries)

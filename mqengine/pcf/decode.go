@@ -48,7 +48,10 @@ func (m *Message) Decode(b []byte, encoding int32) error {
 	for i := range h {
 		h[i] = r.long()
 	}
-	m.Type, m.Command, m.Sequence, m.Last = h[0], h[3], h[4], h[5] == 1
+	m.Type = h[0]
+	m.Command = h[3]
+	m.Sequence = h[4]
+	m.Last = h[5] == 1
 	m.CompCode, m.Reason = mqi.CompCode(h[6]), mqi.Reason(h[7])
 	switch {
 	case h[1] != headerLength:

@@ -39,7 +39,9 @@ func EscapeResponses(command int32, reason mqi.Reason, texts ...string) []Messag
 	out := make([]Message, len(texts))
 	for i, text := range texts {
 		m := Escape(text)
-		m.Type, m.Command, m.Reason = TypeResponse, command, reason
+		m.Type = TypeResponse
+		m.Command = command
+		m.Reason = reason
 		if reason != mqi.MQRC_NONE {
 			m.CompCode = mqi.MQCC_FAILED
 		}

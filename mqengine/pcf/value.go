@@ -35,7 +35,9 @@ func (a *attr) param(f mqsc.Field) (p Param, ok bool) {
 	}
 	switch a.form {
 	case formText:
-		p.Type, p.Text, p.Width = TypeString, value, a.width
+		p.Type = TypeString
+		p.Text = value
+		p.Width = a.width
 		return p, true
 	case formTexts:
 		p.Type, p.Width = TypeStringList, a.width

@@ -80,7 +80,9 @@ func (a *authority) visible(cmd *mqsc.Command, res mqsc.Result) mqsc.Result {
 // displayEntityAuthority implements DISPLAY ENTAUTH. The user of a connection without authority
 // checks has all rights.
 func (cs *commands) displayEntityAuthority(c *conn, cmd *mqsc.Command) mqsc.Result {
-	entityType, objType, name := "PRINCIPAL", param(cmd, "OBJTYPE"), param(cmd, "OBJNAME")
+	entityType := "PRINCIPAL"
+	objType := param(cmd, "OBJTYPE")
+	name := param(cmd, "OBJNAME")
 	if _, ok := cmd.Param("GROUP"); ok {
 		entityType = "GROUP"
 	}

@@ -76,7 +76,9 @@ func (d *deadLetter) encode(md *mqi.MD) []byte {
 func (msg *message) descriptor(md *mqi.MD) {
 	msg.md.unpackTo(md)
 	if msg.dead() != nil {
-		md.Format, md.Encoding, md.CodedCharSetId = mqi.MQFMT_DEAD_LETTER_HEADER, nativeEncoding, nativeCCSID
+		md.Format = mqi.MQFMT_DEAD_LETTER_HEADER
+		md.Encoding = nativeEncoding
+		md.CodedCharSetId = nativeCCSID
 	}
 }
 

@@ -32,11 +32,16 @@ func contextOf(md *mqi.MD) *context {
 }
 
 func (x *context) identity(md *mqi.MD) {
-	md.UserIdentifier, md.AccountingToken, md.ApplIdentityData = x.userIdentifier, x.accountingToken, x.applIdentityData
+	md.UserIdentifier = x.userIdentifier
+	md.AccountingToken = x.accountingToken
+	md.ApplIdentityData = x.applIdentityData
 }
 
 func (x *context) originTo(md *mqi.MD) {
-	md.PutApplType, md.PutApplName, md.PutDateTime, md.ApplOriginData = x.putApplType, x.putApplName, x.putDateTime, x.applOriginData
+	md.PutApplType = x.putApplType
+	md.PutApplName = x.putApplName
+	md.PutDateTime = x.putDateTime
+	md.ApplOriginData = x.applOriginData
 }
 
 const contextOptions = mqi.MQPMO_DEFAULT_CONTEXT | mqi.MQPMO_PASS_IDENTITY_CONTEXT | mqi.MQPMO_PASS_ALL_CONTEXT |
@@ -80,9 +85,14 @@ func (ss *sessions) setContext(md *mqi.MD, c *conn, opened int32, pmo *mqi.PMO, 
 		none.originTo(md)
 		return mqi.MQRC_NONE
 	default:
-		md.UserIdentifier, md.AccountingToken, md.ApplIdentityData = c.appl.UserID, [32]byte{}, ""
+		md.UserIdentifier = c.appl.UserID
+		md.AccountingToken = [32]byte{}
+		md.ApplIdentityData = ""
 	}
-	md.PutApplType, md.PutApplName, md.PutDateTime, md.ApplOriginData = applTypeUnix, c.applName(), now, ""
+	md.PutApplType = applTypeUnix
+	md.PutApplName = c.applName()
+	md.PutDateTime = now
+	md.ApplOriginData = ""
 	return mqi.MQRC_NONE
 }
 

@@ -164,7 +164,9 @@ func (cs *commands) namedQueues(name string) []*queue {
 // clusterInstances returns the records of DISPLAY QCLUSTER for the same name.
 func (cs *commands) clusterInstances(fx *Effects, cmd *mqsc.Command) []mqsc.Response {
 	other := *cmd
-	other.Noun, other.Kind, other.Params = "QCLUSTER", object.KindNone, nil
+	other.Noun = "QCLUSTER"
+	other.Kind = object.KindNone
+	other.Params = nil
 	for _, p := range cmd.Params {
 		if p.Keyword == "CLUSTER" {
 			other.Params = append(other.Params, p)

@@ -41,14 +41,18 @@ func (k *catalog) configured(cmd *mqsc.Command) *object.Object {
 // object, and after is nil for a deleted one. As in MQ, a change generates two messages: one for the old
 // object and one for the new. Unlike MQ's messages, they do not contain the attributes.
 func (ns *notices) configEvents(now time.Time, user string, before, after *object.Object) {
-	o, reason, messages := after, reasonObjectChanged, int32(2)
+	o := after
+	reason := reasonObjectChanged
+	messages := int32(2)
 	switch {
 	case before == after:
 		return
 	case before == nil:
 		reason, messages = reasonObjectCreated, 1
 	case after == nil:
-		o, reason, messages = before, reasonObjectDeleted, 1
+		o = before
+		reason = reasonObjectDeleted
+		messages = 1
 	}
 	if isEventQueue(o.Name) {
 		return

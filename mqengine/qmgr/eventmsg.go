@@ -51,7 +51,9 @@ func (ns *notices) depthRose(now time.Time, q *queue) {
 func (ns *notices) depthFell(now time.Time, q *queue) {
 	q.stats.taken++
 	if q.events.low && ns.catalog.limits.perfmEvents && q.depth <= q.attr.percent(q.attr.public.QDepthLo) {
-		q.events.low, q.events.high, q.events.full = false, true, true
+		q.events.low = false
+		q.events.high = true
+		q.events.full = true
 		ns.perfmEvent(now, q, reasonDepthLow)
 	}
 }

@@ -16,7 +16,9 @@ func (g *getCall) place() *groupPosition {
 
 // chooseLogical finds the message for a get with group or segment options.
 func (ss *sessions) chooseLogical(fx *Effects, g *getCall) (*message, mqi.Reason) {
-	h, place, ms := g.handle, g.place(), fx.now.UnixMilli()
+	h := g.handle
+	place := g.place()
+	ms := fx.now.UnixMilli()
 	q := h.queue
 	groups := q.grouping()
 	from := headOfQueue

@@ -168,7 +168,9 @@ func (p *groupPosition) incomplete() mqi.Reason {
 
 // advance moves the position to just after the message that md describes.
 func (p *groupPosition) advance(md *mqi.MD, length int, whole bool) {
-	p.id, p.number, p.offset = md.GroupId, md.MsgSeqNumber, 0
+	p.id = md.GroupId
+	p.number = md.MsgSeqNumber
+	p.offset = 0
 	p.inMsg = !whole && md.MsgFlags&mqi.MQMF_SEGMENT != 0 && md.MsgFlags&mqi.MQMF_LAST_SEGMENT == 0
 	p.last = md.MsgFlags&mqi.MQMF_LAST_MSG_IN_GROUP != 0
 	p.inGroup = md.MsgFlags&groupFlags != 0 && (!p.last || p.inMsg)

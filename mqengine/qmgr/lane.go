@@ -185,7 +185,9 @@ func (l *lane) drop(p *chunkPool, ci int) {
 	switch {
 	case len(l.chunks) == 1:
 		l.chunks[0] = nil
-		l.chunks, l.first, l.from = l.chunks[:0], 0, 0
+		l.chunks = l.chunks[:0]
+		l.first = 0
+		l.from = 0
 	case ci == 0:
 		l.chunks[0] = nil
 		l.chunks, l.first = l.chunks[1:], 0

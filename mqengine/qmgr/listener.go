@@ -181,7 +181,9 @@ func (ls *listeners) listenerUp(fx *Effects, ev ListenerUp) {
 	if l == nil || l.running {
 		return
 	}
-	l.running, l.addr, l.started = true, ev.Addr, fx.now
+	l.running = true
+	l.addr = ev.Addr
+	l.started = fx.now
 	logf(fx, "AMQ5026I", "The listener '%s' has started on %s.", l.name, l.addr)
 	remarks := allAddressesRemark(l.name, l.addr)
 	for _, r := range remarks {

@@ -282,7 +282,10 @@ func headerBodyID(header []byte) store.BodyID {
 // clocks differ between hosts.
 func transmissionHeader(now time.Time, msg *message) []byte {
 	out := *msg
-	out.body, out.lane, out.arrived, out.to = BodyRef{}, 0, 0, addressedTo(msg.targetQ(), msg.targetQMgr(), "")
+	out.body = BodyRef{}
+	out.lane = 0
+	out.arrived = 0
+	out.to = addressedTo(msg.targetQ(), msg.targetQMgr(), "")
 	if out.expiresAt != 0 {
 		// An expired message gets one millisecond, because 0 means that it never expires.
 		out.expiresAt = max(out.expiresAt-now.UnixMilli(), 1)

@@ -53,7 +53,9 @@ func (r *moveRuns) report(run uint64) *MoveFate {
 		return nil
 	}
 	out := *f
-	out.To, out.Why, out.Back = map[string]int{}, map[string]int{}, slices.Clone(f.Back)
+	out.To = map[string]int{}
+	out.Why = map[string]int{}
+	out.Back = slices.Clone(f.Back)
 	for k, n := range f.To {
 		out.To[k] = n
 	}

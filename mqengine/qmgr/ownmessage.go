@@ -12,7 +12,9 @@ func (qs *queues) internalMessage(now time.Time, payload []byte) *message {
 	md := mqi.NewMD()
 	md.MsgId, md.Format = qs.catalog.ids.next(), "MQADMIN"
 	md.Priority, md.Persistence = 0, mqi.MQPER_PERSISTENT
-	md.PutApplType, md.PutApplName, md.PutDateTime = applTypeUnix, qs.catalog.name, now.UnixMilli()
+	md.PutApplType = applTypeUnix
+	md.PutApplName = qs.catalog.name
+	md.PutDateTime = now.UnixMilli()
 	return &message{md: packMD(md, qs.catalog.qmid), rare: &rareParts{payload: payload}, bind: bindOnOpen, addressed: true}
 }
 
@@ -25,7 +27,9 @@ func (qs *queues) ownMD(now time.Time, format string) mqi.MD {
 	md := mqi.NewMD()
 	md.MsgId, md.Format = qs.catalog.ids.next(), format
 	md.Encoding, md.CodedCharSetId = nativeEncoding, nativeCCSID
-	md.PutApplType, md.PutApplName, md.PutDateTime = applTypeQMgr, qs.putName(), now.UnixMilli()
+	md.PutApplType = applTypeQMgr
+	md.PutApplName = qs.putName()
+	md.PutDateTime = now.UnixMilli()
 	return md
 }
 

@@ -74,9 +74,13 @@ func (ss *sessions) inOrder(h *handle, req *PutReq) (next groupPosition, warning
 	case current.open() && current.persist != persistence:
 		return current, 0, mqi.MQRC_INCONSISTENT_PERSISTENCE
 	case current.open():
-		md.GroupId, md.MsgSeqNumber, md.Offset = current.id, current.number, current.offset
+		md.GroupId = current.id
+		md.MsgSeqNumber = current.number
+		md.Offset = current.offset
 	default:
-		md.GroupId, md.MsgSeqNumber, md.Offset = mqi.MsgId{}, 1, 0
+		md.GroupId = mqi.MsgId{}
+		md.MsgSeqNumber = 1
+		md.Offset = 0
 		if md.MsgFlags&(groupFlags|segmentFlags) != 0 {
 			md.GroupId = ss.catalog.ids.next()
 		}

@@ -87,7 +87,9 @@ func attributesOf(o *object.Object, names func(namelist string) []string) *queue
 	case object.QAlias:
 		a.target = o.Str("TARGET")
 	case object.QRemote:
-		a.rname, a.rqmname, a.xmitq = o.Str("RNAME"), o.Str("RQMNAME"), o.Str("XMITQ")
+		a.rname = o.Str("RNAME")
+		a.rqmname = o.Str("RQMNAME")
+		a.xmitq = o.Str("XMITQ")
 	default: // no other kind is a queue
 	}
 	return a
@@ -110,7 +112,9 @@ func (a *queueAttr) clusterAttributes(o *object.Object, names func(string) []str
 func (a *queueAttr) localAttributes(o *object.Object) {
 	a.share, a.defExcl = o.Flag("SHARE"), o.Str("DEFSOPT") == "EXCL"
 	a.fifo = o.Str("MSGDLVSQ") == "FIFO"
-	a.maxDepth, a.maxMsgL, a.boThresh = o.Int("MAXDEPTH"), o.Int("MAXMSGL"), int32(o.Int("BOTHRESH"))
+	a.maxDepth = o.Int("MAXDEPTH")
+	a.maxMsgL = o.Int("MAXMSGL")
+	a.boThresh = int32(o.Int("BOTHRESH"))
 	a.maxBytes = int64(o.Int("MAXFSIZE")) << 20
 	a.xmit = o.Str("USAGE") == "XMITQ"
 	defType := o.Str("DEFTYPE")
@@ -127,15 +131,22 @@ func (a *queueAttr) localAttributes(o *object.Object) {
 	a.events, a.triggerAttributes = depthEventsOf(o), triggering(o)
 	p := a.public
 	p.Trigger, p.Share = o.Flag("TRIGGER"), a.share
-	p.TrigType, p.InitQ, p.Process, p.TrigDepth = o.Str("TRIGTYPE"), a.initQ, a.process, a.trigDepth
+	p.TrigType = o.Str("TRIGTYPE")
+	p.InitQ = a.initQ
+	p.Process = a.process
+	p.TrigDepth = a.trigDepth
 	p.DepthTrigger = p.TrigType == "DEPTH" && a.initQ != ""
 	p.Created = strings.TrimSpace(o.Str("CRDATE") + " " + o.Str("CRTIME"))
-	p.MaxDepth, p.MaxMsgL, p.BoThresh = a.maxDepth, a.maxMsgL, int(a.boThresh)
+	p.MaxDepth = a.maxDepth
+	p.MaxMsgL = a.maxMsgL
+	p.BoThresh = int(a.boThresh)
 	if o.Has("BOQNAME") {
 		p.BoQName = o.Str("BOQNAME")
 	}
 	p.QDepthHi, p.QDepthLo = o.Int("QDEPTHHI"), o.Int("QDEPTHLO")
-	p.Usage, p.DefType, p.MonQ = o.Str("USAGE"), defType, o.Str("MONQ")
+	p.Usage = o.Str("USAGE")
+	p.DefType = defType
+	p.MonQ = o.Str("MONQ")
 	if o.Has("CLWLUSEQ") {
 		p.ClwlUseQ = o.Str("CLWLUSEQ")
 	}

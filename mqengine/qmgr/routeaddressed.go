@@ -88,6 +88,9 @@ func (rs *resolver) gatewayCandidates(now time.Time, alias string) []workload.Ca
 
 func (rs *resolver) qmgrCandidate(rec, host *repository.Record) workload.Candidate {
 	c := rs.candidate(rec, host)
-	c.Put, c.Alias, c.QRank, c.QPrty = true, true, 0, 0
+	c.Put = true
+	c.Alias = true
+	c.QRank = 0
+	c.QPrty = 0
 	return c
 }

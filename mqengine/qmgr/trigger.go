@@ -199,7 +199,9 @@ func triggerMessage(q *queue, process *object.Object) []byte {
 	var program, environment, user string
 	if process != nil {
 		applType = applTypes[process.Str("APPLTYPE")]
-		program, environment, user = process.Str("APPLICID"), process.Str("ENVRDATA"), process.Str("USERDATA")
+		program = process.Str("APPLICID")
+		environment = process.Str("ENVRDATA")
+		user = process.Str("USERDATA")
 	}
 	b = appendLong(b, applType)
 	b = appendField(b, program, 256)

@@ -60,7 +60,9 @@ func (mb *member) restoreUnsent(r restored) error {
 	if v := rd.Byte(); rd.Err() == nil && v != recordVersion {
 		return fmt.Errorf("record %s: format version %d is not known here", r.key, v)
 	}
-	u.Cluster, u.Channel, u.QMgr = rd.String(), rd.String(), rd.String()
+	u.Cluster = rd.String()
+	u.Channel = rd.String()
+	u.QMgr = rd.String()
 	u.Payload = rd.Bytes()
 	if err := rd.Done(); err != nil {
 		return fmt.Errorf("record %s: %w", r.key, err)

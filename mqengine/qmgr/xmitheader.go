@@ -19,7 +19,9 @@ func wrapForTransmission(r *GetResult, msg *message, qmgr string) {
 	r.Head = append(encodeXmitHeader(msg, &r.MD), r.Head...)
 	r.Length += xmitHeaderLen
 	md := &r.MD
-	md.Format, md.Encoding, md.CodedCharSetId = mqi.MQFMT_XMIT_Q_HEADER, nativeEncoding, nativeCCSID
+	md.Format = mqi.MQFMT_XMIT_Q_HEADER
+	md.Encoding = nativeEncoding
+	md.CodedCharSetId = nativeCCSID
 	md.CorrelId = mqi.MsgId(appendField(nil, msg.channel(), len(md.CorrelId)))
 	md.PutApplType = applTypeQMgr
 	md.PutApplName = qmgr[:min(len(qmgr), maxPutApplName)]

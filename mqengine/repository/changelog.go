@@ -74,7 +74,9 @@ func (ls changeLogs) add(now time.Time, old, rec *Record, fx *Effects) {
 	}
 	e.write(fx)
 	before := l.latest[e.key]
-	l.head, l.entries[e.number], l.latest[e.key] = e.number, e, e
+	l.head = e.number
+	l.entries[e.number] = e
+	l.latest[e.key] = e
 	l.compact(before, fx)
 	if l.head > KeptChanges {
 		l.compact(l.entries[l.head-KeptChanges], fx)

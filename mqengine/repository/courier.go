@@ -92,7 +92,9 @@ func compareSent(a, b sentKey) int {
 }
 
 func (co *courier) send(now time.Time, t target, c *Command, fx *Effects) {
-	c.FromQMID, c.FromQMgr, c.Full = co.qmid, co.qmgr, co.IsFull(c.Cluster)
+	c.FromQMID = co.qmid
+	c.FromQMgr = co.qmgr
+	c.Full = co.IsFull(c.Cluster)
 	for _, payload := range c.encode(now) {
 		fx.Sends = append(fx.Sends, Send{Cluster: t.key.cluster, Channel: t.key.channel, QMgr: t.qmgr, Payload: payload})
 	}

@@ -75,7 +75,9 @@ func (s *Server) queueManagers(c *call) *fault {
 	if f != nil {
 		return f
 	}
-	one, fields, query := map[string]any{"name": name}, found[0].Fields, c.r.URL.Query()
+	one := map[string]any{"name": name}
+	fields := found[0].Fields
+	query := c.r.URL.Query()
 	if name == s.opt.QueueManager.Name() { // a gateway does not report the state of other queue managers
 		one["state"] = strings.ToLower(value(fields, "STATUS"))
 		if state := query.Get("state"); state != "" && state != one["state"] {

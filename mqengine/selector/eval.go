@@ -101,7 +101,9 @@ func (c computed) eval(src Source) Value {
 	case a.Kind == Int && b.Kind == Int:
 		return c.integer(a.Int, b.Int)
 	}
-	x, y, r := a.float(), b.float(), 0.0
+	x := a.float()
+	y := b.float()
+	r := 0.0
 	switch c.op {
 	case '+':
 		r = x + y

@@ -30,7 +30,8 @@ func newPattern(text, escape string) (pattern, bool) {
 			if c != '%' && c != '_' && c != esc {
 				return nil, false
 			}
-			p, escaped = append(p, c), false
+			p = append(p, c)
+			escaped = false
 		case escape != "" && c == esc:
 			escaped = true
 		case c == '%':

@@ -113,7 +113,9 @@ func (p *Pebble) beginReclaim(work func(context.Context) (bool, error)) {
 		defer s.mu.Unlock()
 		s.busy, s.at = false, time.Time{} // invalidate the cached result of Space
 		if compacted {
-			s.compactedAt, s.usedAfter, s.rest = written, used, now.Add(reclaimRest*now.Sub(began))
+			s.compactedAt = written
+			s.usedAfter = used
+			s.rest = now.Add(reclaimRest * now.Sub(began))
 			s.added.Add(-added)
 			s.deleted.Add(-deleted)
 		}

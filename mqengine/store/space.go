@@ -68,7 +68,9 @@ func (p *Pebble) Space() error {
 		return s.err
 	}
 	s.unseen.Store(0)
-	s.at, s.err, s.room = time.Now(), nil, 0
+	s.at = time.Now()
+	s.err = nil
+	s.room = 0
 	p.reclaimGarbage()
 	if p.opt.Reserve < 0 {
 		return nil

@@ -271,7 +271,9 @@ func (c *conn) write() {
 // writeOnce writes the whole queue. It releases c.mu during the write.
 func (c *conn) writeOnce() {
 	out := c.queue
-	c.queue, c.spare, c.writing = c.spare, nil, len(out)
+	c.queue = c.spare
+	c.spare = nil
+	c.writing = len(out)
 	err := c.writeInSteps(out)
 	c.writing = 0
 	if cap(out) <= keepBuffer {

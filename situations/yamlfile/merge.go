@@ -36,7 +36,8 @@ func (d *Document) Pairs(n *yaml.Node, name, help string) Entries {
 			case lines[key.Value] > 0:
 				d.Fail(d.At(key), "twice", "remove one of the two", "%s is set twice; the first is on line %d", key.Value, lines[key.Value])
 			case !taken[key.Value]:
-				out, taken[key.Value] = append(out, Entry{key.Value, key, value}), true
+				out = append(out, Entry{key.Value, key, value})
+				taken[key.Value] = true
 			}
 			lines[key.Value] = key.Line
 		}

@@ -114,7 +114,10 @@ func (s *yamlScanner) scanIndentation() bool {
 		}
 		return true
 	}
-	s.pos, s.parentIndent, s.lastKey, s.mayContinue = end, end, "", false
+	s.pos = end
+	s.parentIndent = end
+	s.lastKey = ""
+	s.mayContinue = false
 	return false
 }
 
@@ -140,7 +143,9 @@ func (s *yamlScanner) scanValue() {
 			s.skipBlock()
 			return
 		case r == '"' || r == '\'':
-			s.openQuote, s.quoteCol, s.quoteChar = &Place{s.line, s.pos + 1, 1}, s.pos, r
+			s.openQuote = &Place{s.line, s.pos + 1, 1}
+			s.quoteCol = s.pos
+			s.quoteChar = r
 			s.pos++
 			if !s.scanQuoted(s.runes) {
 				return

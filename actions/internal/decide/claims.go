@@ -212,7 +212,11 @@ func (c *ClaimTable) BeginUnclaimedChange(t Target, attr, prev, value string) {
 }
 
 func (cl *Claim) beginChange(prev, value string) {
-	cl.Prev, cl.Set, cl.Doubt, cl.Foreign, cl.Undone = prev, value, true, false, false
+	cl.Prev = prev
+	cl.Set = value
+	cl.Doubt = true
+	cl.Foreign = false
+	cl.Undone = false
 }
 
 // Restart makes a deployment's value the baseline of a claim. The holders remain, and will set their value again.
@@ -246,7 +250,9 @@ func (c *ClaimTable) ResolveDoubt(t Target, attr, value string) {
 // acceptValue records value as set by the daemon. It deletes a claim without holders, and a claim whose
 // only holder has restored the baseline.
 func (c *ClaimTable) acceptValue(cl *Claim, value string) {
-	cl.Set, cl.Prev, cl.Doubt = value, "", false
+	cl.Set = value
+	cl.Prev = ""
+	cl.Doubt = false
 	c.markDirty(cl)
 	if len(cl.Holders) == 0 || (len(cl.Holders) == 1 && value == cl.Baseline) {
 		delete(c.byKey, claimKey{cl.Target, cl.Attr})
@@ -290,7 +296,9 @@ func (c *ClaimTable) CompareWithSample(t Target, attr, value string, programRan 
 			c.acceptValue(cl, value)
 		}
 	case value != cl.Set:
-		cl.Foreign, cl.Doubt, cl.Prev = true, false, ""
+		cl.Foreign = true
+		cl.Doubt = false
+		cl.Prev = ""
 		c.markDirty(cl)
 	}
 }

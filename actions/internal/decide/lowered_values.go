@@ -99,7 +99,9 @@ func (o *Lowerings) RecordChange(c Change, out Out) {
 // RecordLowering adds a lowering. The argument out identifies the action that made the change.
 func (o *Lowerings) RecordLowering(c Change, out Out) {
 	k := claimKey{out.Target, c.Attr}
-	out.Attr, out.Before, out.After = c.Attr, c.Before, c.After
+	out.Attr = c.Attr
+	out.Before = c.Before
+	out.After = c.After
 	if old := o.byKey[k]; old != nil && old.After == c.Before {
 		out.Before = old.Before // lowered further: keep the original value
 	}

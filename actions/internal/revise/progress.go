@@ -12,8 +12,13 @@ import (
 func (r *revision) progress(in *situations.Intent) statedb.Progress {
 	old := &r.old.Progress
 	p := *old
-	p.Next, p.Reached, p.Attempt, p.Tries = 0, 0, 0, 0
-	p.Lowered, p.Landings, p.Failures = nil, nil, nil
+	p.Next = 0
+	p.Reached = 0
+	p.Attempt = 0
+	p.Tries = 0
+	p.Lowered = nil
+	p.Landings = nil
+	p.Failures = nil
 	p.Begun = make([]int, len(r.members))
 	for i := range r.members {
 		m := &r.members[i]

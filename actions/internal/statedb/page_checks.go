@@ -51,7 +51,10 @@ func checkPages(file io.ReaderAt, size int64) (txID uint64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	pageSize, root, freelist, pages := u32(meta[8:]), u64(meta[16:]), u64(meta[32:]), u64(meta[40:])
+	pageSize := u32(meta[8:])
+	root := u64(meta[16:])
+	freelist := u64(meta[32:])
+	pages := u64(meta[40:])
 	if present := uint64(size) / pageSize; present < pages {
 		return 0, damageError("the file ends after %d of %d pages", present, pages)
 	}
@@ -165,9 +168,13 @@ func (c *pageChecker) checkNode(id uint64, page, minKey []byte, depth int) error
 	}
 	for at := uint64(headerSize); at <= headerSize*count; at += headerSize {
 		element := page[at:]
-		start, keySize, valueSize := at+u32(element), u32(element[4:]), uint64(0)
+		start := at + u32(element)
+		keySize := u32(element[4:])
+		valueSize := uint64(0)
 		if kind == leafPage {
-			start, keySize, valueSize = at+u32(element[4:]), u32(element[8:]), u32(element[12:])
+			start = at + u32(element[4:])
+			keySize = u32(element[8:])
+			valueSize = u32(element[12:])
 		}
 		if start != end || keySize == 0 || start+keySize+valueSize > uint64(len(page)) {
 			return overwrittenError(id)

@@ -108,13 +108,15 @@ func (q QueueManager) resolve(ctx context.Context, v *view, name string) (string
 			v.definition = def
 			return name, nil
 		case kind == "QLOCAL":
-			v.path, v.target = append(v.path, fmt.Sprintf("QLOCAL(%s) of %s, in no cluster", name, v.from)), v.from
+			v.path = append(v.path, fmt.Sprintf("QLOCAL(%s) of %s, in no cluster", name, v.from))
+			v.target = v.from
 		case kind == "QREMOTE":
 			v.path = append(v.path, fmt.Sprintf("QREMOTE(%s) RNAME(%s) RQMNAME(%s)", name, def["RNAME"], def["RQMNAME"]))
 			name, v.target = def["RNAME"], def["RQMNAME"]
 		case kind == "QALIAS" && len(v.path) == 0:
 			base := cmp.Or(def["TARGET"], def["TARGQ"])
-			v.path, name = append(v.path, fmt.Sprintf("QALIAS(%s) TARGET(%s)", name, base)), base
+			v.path = append(v.path, fmt.Sprintf("QALIAS(%s) TARGET(%s)", name, base))
+			name = base
 		default:
 			return "", mqi.Errorf("EXPLAIN", name, mqi.MQRC_Q_TYPE_ERROR, "a message cannot be put to %s(%s) this way", kind, name)
 		}

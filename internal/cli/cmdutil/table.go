@@ -195,7 +195,8 @@ func Wrapped(text string, width int) []string {
 			if head == "" {
 				break // a single character is wider than the column
 			}
-			lines, line = append(lines, head), line[len(head):]
+			lines = append(lines, head)
+			line = line[len(head):]
 		}
 	}
 	return append(lines, line)

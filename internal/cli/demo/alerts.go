@@ -66,7 +66,9 @@ func (p *alertPrinter) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (p *alertPrinter) print(a alert) {
-	key, name, qmgr := fmt.Sprint(a.Labels), a.Labels["alertname"], a.Labels["qmgr"]
+	key := fmt.Sprint(a.Labels)
+	name := a.Labels["alertname"]
+	qmgr := a.Labels["qmgr"]
 	fires := a.EndsAt.After(time.Now())
 	switch {
 	case p.muted, fires == p.firing[key]:

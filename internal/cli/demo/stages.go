@@ -134,7 +134,9 @@ func (s *scenario) awaitNormal(ctx context.Context) error {
 // rulesIdle returns a function that reports whether more than idleSamples samples have passed without the
 // rules acting on a queue. It counts samples rather than time, so that a slow machine does not fail the demo.
 func (s *scenario) rulesIdle(q *playedQueue) func() bool {
-	daemon, idle, next := s.cluster.daemons[deadQM], 0, time.Now()
+	daemon := s.cluster.daemons[deadQM]
+	idle := 0
+	next := time.Now()
 	return func() bool {
 		if at := daemon.SampledAt(); at.After(next) {
 			idle, next = idle+1, at.Add(s.interval*9/10)

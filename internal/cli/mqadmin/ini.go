@@ -17,7 +17,9 @@ func autoCluster(name string) (string, error) {
 		return "", fmt.Errorf("configuration file: %w", err)
 	}
 	defer f.Close()
-	lines, inside, cluster := bufio.NewScanner(mqsc.Text(f)), false, ""
+	lines := bufio.NewScanner(mqsc.Text(f))
+	inside := false
+	cluster := ""
 	for lines.Scan() {
 		line := strings.TrimSpace(strings.TrimPrefix(lines.Text(), "\ufeff"))
 		if stanza, ok := strings.CutSuffix(line, ":"); ok {

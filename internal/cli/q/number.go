@@ -54,7 +54,10 @@ func parseQCommand(line string) (qCommand, error) {
 		}
 		values[i] = n
 	}
-	c.times, c.size, c.delay, c.commit = values[0], values[1], time.Duration(values[2])*time.Second, values[3]
+	c.times = values[0]
+	c.size = values[1]
+	c.delay = time.Duration(values[2]) * time.Second
+	c.commit = values[3]
 	return c, nil
 }
 

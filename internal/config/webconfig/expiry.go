@@ -79,7 +79,8 @@ func chainOf(certs []*x509.Certificate) []*x509.Certificate {
 			break
 		}
 		last = others[i]
-		chain, others = append(chain, last), slices.Delete(others, i, i+1)
+		chain = append(chain, last)
+		others = slices.Delete(others, i, i+1)
 	}
 	return chain
 }

@@ -78,7 +78,9 @@ func (f *File) load() {
 	if data, err := f.sources.read(f.opt.Path); err != nil {
 		f.problems = []yamlfile.Problem{lastgood.Unreadable(f.opt.Path, err)}
 	} else if r := f.judge(data); !yamlfile.HasErrors(f.problems) {
-		f.current, f.text, f.unsaved = r.settings, data, true
+		f.current = r.settings
+		f.text = data
+		f.unsaved = true
 		f.revoked = false
 		return
 	}

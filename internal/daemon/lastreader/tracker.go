@@ -71,7 +71,9 @@ func (s *Seen) update(row *situations.Row, at time.Time) bool {
 	} else if !s.Open {
 		s.Reader = situations.Reader{}
 	}
-	s.Open, s.Count, s.At = true, len(row.Readers), at
+	s.Open = true
+	s.Count = len(row.Readers)
+	s.At = at
 	return !before.Open || s.Reader != before.Reader
 }
 

@@ -233,7 +233,9 @@ func (l *Lease) callStore(ctx context.Context, fn func(context.Context) error) e
 
 // advance makes at most one call to the Store, and returns the time until it should run again.
 func (l *Lease) advance(ctx context.Context) (wait time.Duration, err error) {
-	renewal, overdue, now := l.opt.Renewal(), l.opt.Overdue(), time.Now()
+	renewal := l.opt.Renewal()
+	overdue := l.opt.Overdue()
+	now := time.Now()
 	l.mu.Lock()
 	s := &l.state
 	s.renewal = renewal

@@ -136,14 +136,19 @@ func (s *state) inactiveReason(now time.Time) string {
 
 func (s *state) becomeHolder(from time.Time) {
 	if s.role != holding {
-		s.role, s.termStart, s.synced, s.otherHost = holding, from, false, ""
+		s.role = holding
+		s.termStart = from
+		s.synced = false
+		s.otherHost = ""
 		s.term++
 	}
 	s.confirmedAt = from
 }
 
 func (s *state) becomeWaiter() {
-	s.role, s.synced, s.writeErr = waiting, false, nil
+	s.role = waiting
+	s.synced = false
+	s.writeErr = nil
 	if s.entryIsForeign() {
 		s.otherHost = s.entry.Host
 	}
@@ -152,7 +157,9 @@ func (s *state) becomeWaiter() {
 // resetAfterReconnect forgets everything that may have changed while there was no connection.
 func (s *state) resetAfterReconnect() {
 	s.becomeWaiter()
-	s.readAt, s.changedAt, s.lock = time.Time{}, time.Time{}, lockUntried
+	s.readAt = time.Time{}
+	s.changedAt = time.Time{}
+	s.lock = lockUntried
 }
 
 // recordSample records the entry and the queue manager's start time from a sample that began at the given
@@ -183,7 +190,9 @@ func (s *state) recordRead(at, now time.Time, entry ibmmq.Turn) {
 	if changed || s.changedAt.IsZero() {
 		s.changedAt = now
 	}
-	s.entry, s.readAt, s.unreadableEntry = entry, at, s.unreadableEntry && entry.Owner == ""
+	s.entry = entry
+	s.readAt = at
+	s.unreadableEntry = s.unreadableEntry && entry.Owner == ""
 	switch {
 	case s.entryIsOwn():
 		if s.role == holding || (s.role == claiming && !at.Before(s.settleAt)) {
@@ -336,12 +345,20 @@ func (s *state) recordWrite(o operation, at, now time.Time, entry ibmmq.Turn) {
 	default:
 		s.beginClaim(now.Add(s.effectiveRenewal()))
 	}
-	s.entry, s.readAt, s.changedAt = entry, at, now
-	s.writing, s.wroteAt, s.writeErr, s.unreadableEntry = false, now, nil, false
+	s.entry = entry
+	s.readAt = at
+	s.changedAt = now
+	s.writing = false
+	s.wroteAt = now
+	s.writeErr = nil
+	s.unreadableEntry = false
 }
 
 func (s *state) beginClaim(settleAt time.Time) {
-	s.role, s.synced, s.settleAt, s.previousHadLock = claiming, false, settleAt, s.entry.Locked
+	s.role = claiming
+	s.synced = false
+	s.settleAt = settleAt
+	s.previousHadLock = s.entry.Locked
 }
 
 // recordUnknownWrite records a write whose result is unknown. A claim may have arrived, so the daemon
@@ -350,7 +367,9 @@ func (s *state) recordUnknownWrite(o operation, now time.Time) {
 	if o != opRenew && o != opCreate {
 		s.beginClaim(now.Add(s.effectiveRenewal()))
 	}
-	s.writing, s.wroteAt, s.readAt = false, now, time.Time{}
+	s.writing = false
+	s.wroteAt = now
+	s.readAt = time.Time{}
 }
 
 // recordRefusedWrite records a write that the queue manager rejected.
@@ -367,5 +386,8 @@ func (s *state) recordRefusedWrite(now time.Time, err error) {
 // recordCreateConflict records that the entry could not be created because it exists already.
 func (s *state) recordCreateConflict(now time.Time) {
 	s.becomeWaiter()
-	s.writing, s.wroteAt, s.readAt, s.unreadableEntry = false, now, time.Time{}, true
+	s.writing = false
+	s.wroteAt = now
+	s.readAt = time.Time{}
+	s.unreadableEntry = true
 }

@@ -61,7 +61,9 @@ func (h *host) processors(fs *procfs.FS, now time.Time) {
 	if !h.at.IsZero() && all > h.all {
 		h.cpu, h.known = min(100, max(0, 100*(busy-h.busy)/(all-h.all))), true // the sums are rounded
 	}
-	h.at, h.busy, h.all = now, busy, all
+	h.at = now
+	h.busy = busy
+	h.all = all
 }
 
 // diskUse returns the percentage that df shows, which leaves out the space reserved for root, or nil.

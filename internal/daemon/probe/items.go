@@ -125,7 +125,9 @@ func (r *itemReader) end() {
 	} else {
 		r.sample(r.items, nil)
 	}
-	r.items, r.names, r.err = nil, nil, nil
+	r.items = nil
+	r.names = nil
+	r.err = nil
 }
 
 // once runs a program whose whole output is one sample.

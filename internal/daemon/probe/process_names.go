@@ -27,7 +27,9 @@ func processNames(comm string, args []string) situations.Process {
 	}
 	// The program has renamed its thread or rewritten its command line.
 	title, _, _ := strings.Cut(args[0], " ")
-	p.Name, p.Title, p.Script = comm, strings.Trim(filepath.Base(title), "-:"), scriptOf(args)
+	p.Name = comm
+	p.Title = strings.Trim(filepath.Base(title), "-:")
+	p.Script = scriptOf(args)
 	return p
 }
 

@@ -16,7 +16,9 @@ func hostRow(qmgr string, use *situations.Host) situations.Row {
 	}
 	values := map[string]any{"HOST": name, "QMGR": qmgr}
 	if use != nil {
-		values["CPU"], values["MEMORY"], values["DISK"] = use.CPU, use.Memory, use.Disk
+		values["CPU"] = use.CPU
+		values["MEMORY"] = use.Memory
+		values["DISK"] = use.Disk
 	}
 	return situations.NewRow(situations.GroupHost, name, values)
 }
@@ -27,7 +29,9 @@ func processRow(qmgr, name string, all []situations.Process, now time.Time) situ
 	if all == nil {
 		return situations.NewRow(situations.GroupProcess, name, values)
 	}
-	count, memory, youngest := 0, int64(0), time.Time{}
+	count := 0
+	memory := int64(0)
+	youngest := time.Time{}
 	for i := range all {
 		if p := &all[i]; p.Matches(name) {
 			count++

@@ -88,10 +88,14 @@ func (q *replyQueue) take(maxLength int) (rep local.Reply, due time.Time) {
 		return failure(mqi.MQRC_NO_MSG_AVAILABLE), first.due
 	}
 	md := mqi.NewMD()
-	md.MsgType, md.Format, md.CorrelId = mqi.MQMT_REPLY, pcf.Format, first.id
+	md.MsgType = mqi.MQMT_REPLY
+	md.Format = pcf.Format
+	md.CorrelId = first.id
 	rep = local.Reply{Result: &api.GetResult{MD: md, Length: len(first.body)}, Body: first.body}
 	if maxLength >= 0 && len(first.body) > maxLength {
-		rep.CompCode, rep.Reason, rep.Body = mqi.MQCC_WARNING, mqi.MQRC_TRUNCATED_MSG_FAILED, first.body[:maxLength]
+		rep.CompCode = mqi.MQCC_WARNING
+		rep.Reason = mqi.MQRC_TRUNCATED_MSG_FAILED
+		rep.Body = first.body[:maxLength]
 	} else {
 		q.replies = q.replies[1:]
 	}

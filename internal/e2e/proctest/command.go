@@ -47,7 +47,9 @@ func lookPath(name, path string) (string, error) {
 func Do(tb testing.TB, cmd *exec.Cmd, stdin string) Outcome {
 	tb.Helper()
 	var out, stderr bytes.Buffer
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(stdin), &out, &stderr
+	cmd.Stdin = strings.NewReader(stdin)
+	cmd.Stdout = &out
+	cmd.Stderr = &stderr
 	o := Outcome{}
 	if err := cmd.Run(); err != nil {
 		var exit *exec.ExitError

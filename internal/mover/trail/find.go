@@ -116,7 +116,9 @@ func (s *search) settle(l *line, listed []MoveRecord) []MoveRecord {
 		if m.unit != l.Unit {
 			continue
 		}
-		m.Time, m.Result, m.Reason = l.Time, l.Result, l.Reason
+		m.Time = l.Time
+		m.Result = l.Result
+		m.Reason = l.Reason
 		if len(l.Messages) == 0 {
 			continue
 		}

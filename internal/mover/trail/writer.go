@@ -68,7 +68,9 @@ func (w *Writer) append(l *line, sync bool) error {
 	if err := w.open(); err != nil {
 		return err
 	}
-	l.Version, l.Time, l.Unrecorded = formatVersion, time.Now().UTC(), w.unrecorded
+	l.Version = formatVersion
+	l.Time = time.Now().UTC()
+	l.Unrecorded = w.unrecorded
 	if err := w.file.AppendValue(l, sync); err != nil {
 		return err
 	}

@@ -122,7 +122,10 @@ func (t *transfer) result() *api.TransferResult {
 // runUnit opens the queues, moves messages and commits. retry is true if the unit was backed
 // out and can be repeated with fewer messages, or without a rejected message.
 func (t *transfer) runUnit() (retry bool, err error) {
-	t.in, t.out, t.browsing, t.resumeAtStart = 0, 0, false, t.resume
+	t.in = 0
+	t.out = 0
+	t.browsing = false
+	t.resumeAtStart = t.resume
 	if ok, err := t.openSource(); !ok {
 		return false, err
 	}
@@ -342,7 +345,8 @@ func (t *transfer) move(key api.MoveKey) (retry bool, err error) {
 	default:
 		return false, t.abort(err)
 	}
-	t.taken[key], t.inHand = true, append(t.inHand, key)
+	t.taken[key] = true
+	t.inHand = append(t.inHand, key)
 	to, err := t.conn.Put(t.out, t.in)
 	switch reason := mqi.ReasonOf(err); {
 	case tookEffect(err) && to != t.qmgr:
@@ -375,7 +379,9 @@ func (t *transfer) commit() error {
 	}
 	err := t.conn.Commit()
 	if mqi.ReasonOf(err) == mqi.MQRC_BACKED_OUT {
-		t.res.Moved, t.res.BackedOut, t.resume = nil, true, t.resumeAtStart
+		t.res.Moved = nil
+		t.res.BackedOut = true
+		t.resume = t.resumeAtStart
 		t.countBackout()
 		return errors.Join(t.stopWith(err), t.conn.Back()) // whatever is still open, MQDISC must not commit it
 	}
@@ -407,7 +413,8 @@ func (t *transfer) countBackout() {
 	for _, key := range t.inHand {
 		t.ownBackouts[key]++
 	}
-	t.undone, t.inHand = append(t.undone, t.inHand...), nil
+	t.undone = append(t.undone, t.inHand...)
+	t.inHand = nil
 }
 
 // stopWith records a refusal by the queue manager as the reason why the unit ended. A lost connection

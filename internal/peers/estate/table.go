@@ -31,7 +31,9 @@ type Table struct {
 // NewTable builds the table from the answers to ReadFacts.
 func NewTable(answers []Answer[Facts]) *Table {
 	t := &Table{Total: len(answers), Members: make([]Row, len(answers))}
-	revisions, troubled, partial := map[string]int{}, map[string]bool{}, 0
+	revisions := map[string]int{}
+	troubled := map[string]bool{}
+	partial := 0
 	for i := range answers {
 		r := newRow(&answers[i])
 		t.Members[i] = r

@@ -141,7 +141,8 @@ func (r *reader) memberFor(labels map[string]string, name, target *yaml.Node) *M
 	qmgr := labels[QMgrLabel]
 	first, known := r.qmgrs[qmgr]
 	if !known {
-		r.qmgrs[qmgr], r.all = listed{name.Line, len(r.all)}, append(r.all, Member{QMgr: qmgr, Labels: labels})
+		r.qmgrs[qmgr] = listed{name.Line, len(r.all)}
+		r.all = append(r.all, Member{QMgr: qmgr, Labels: labels})
 		return &r.all[len(r.all)-1]
 	}
 	const twice = "the queue manager %s is listed twice; the first is on line %d"

@@ -41,8 +41,12 @@ type rfh2 struct {
 func jmsRequest(replyQMgr string) *mqengine.Message {
 	msg := persistent("Gr\xfc\xdfe")
 	md := &msg.MD
-	md.MsgType, md.ReplyToQ, md.ReplyToQMgr = mqi.MQMT_REQUEST, replyQueue, replyQMgr
-	md.Format, md.CodedCharSetId, md.Encoding = "MQSTR", bodyCCSID, javaEncoding
+	md.MsgType = mqi.MQMT_REQUEST
+	md.ReplyToQ = replyQueue
+	md.ReplyToQMgr = replyQMgr
+	md.Format = "MQSTR"
+	md.CodedCharSetId = bodyCCSID
+	md.Encoding = javaEncoding
 	copy(md.CorrelId[:], "order-17")
 	prependRFH2(msg, javaEncoding,
 		"<mcd><Msd>jms_text</Msd><Type>order</Type></mcd>",
@@ -67,7 +71,9 @@ func prependRFH2(msg *mqengine.Message, encoding int32, folders ...string) {
 	copy(h.Format[:], fmt.Sprintf("%-8s", msg.MD.Format))
 	fixed, _ := binary.Append(nil, order, h) // likewise
 	msg.Body = slices.Concat(fixed, data, msg.Body)
-	msg.MD.Format, msg.MD.CodedCharSetId, msg.MD.Encoding = formatRFH2, utf8CCSID, encoding
+	msg.MD.Format = formatRFH2
+	msg.MD.CodedCharSetId = utf8CCSID
+	msg.MD.Encoding = encoding
 }
 
 func byteOrder(encoding int32) binary.ByteOrder {
@@ -83,7 +89,9 @@ var errRFH2Length = errors.New("its lengths do not fit the message")
 // jmsValues returns the values that a JMS application gets from a message, by name. IBM MQ builds the RFH2 of a moved
 // message anew, so they do not depend on the number of headers, their byte order, or the layout of their folders.
 func jmsValues(msg *mqengine.Message) (map[string]string, error) {
-	md, body, values := msg.MD, msg.Body, map[string]string{}
+	md := msg.MD
+	body := msg.Body
+	values := map[string]string{}
 	for md.Format == formatRFH2 {
 		var h rfh2
 		order := byteOrder(md.Encoding)

@@ -50,7 +50,8 @@ func isInUse(err error) bool { return err != nil && inUseID.MatchString(err.Erro
 // track registers an object for removal.
 func (r *run) track(o object) {
 	if !r.tracked[o] {
-		r.tracked[o], r.made = true, append(r.made, o)
+		r.tracked[o] = true
+		r.made = append(r.made, o)
 	}
 }
 
@@ -189,7 +190,8 @@ func (r *run) remove(ctx context.Context) (string, error) {
 		}
 		cancel()
 		if err != nil {
-			errs, silent[o.site] = append(errs, err), !messageID.MatchString(err.Error())
+			errs = append(errs, err)
+			silent[o.site] = !messageID.MatchString(err.Error())
 		} else if note != "" {
 			open = append(open, note)
 		}

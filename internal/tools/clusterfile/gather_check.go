@@ -18,7 +18,10 @@ import (
 func (f *File) Check(now time.Time) (problems []yamlfile.Problem) {
 	warn := func(code, text string, help ...string) {
 		p := f.tlsPlace
-		p.Code, p.Severity, p.Message, p.Help = code, yamlfile.SeverityWarning, text, append([]string{}, help...)
+		p.Code = code
+		p.Severity = yamlfile.SeverityWarning
+		p.Message = text
+		p.Help = append([]string{}, help...)
 		problems = append(problems, p)
 	}
 	planned, defined := f.plannedChannels()

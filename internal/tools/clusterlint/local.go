@@ -80,7 +80,9 @@ const (
 // backout finds queues that have a backout threshold and no backout queue.
 func (r *Report) backout(v *View, known []*cluster) {
 	for _, q := range v.Queues {
-		name, threshold, target := q["QUEUE"], q["BOTHRESH"], q["BOQNAME"]
+		name := q["QUEUE"]
+		threshold := q["BOTHRESH"]
+		target := q["BOQNAME"]
 		if threshold == "" || threshold == "0" || strings.HasPrefix(name, "SYSTEM.") {
 			continue
 		}

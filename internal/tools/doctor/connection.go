@@ -60,7 +60,9 @@ func remedy(q *config.QueueManager, user string, err error) string {
 func authorityRemedy(q *config.QueueManager, user string, err error) string {
 	type queue struct{ name, rights string }
 	commands := queue{"SYSTEM.ADMIN.COMMAND.QUEUE", "PUT"}
-	login, own, queues := "", "CONNECT,INQ,DSP", []queue(nil)
+	login := ""
+	own := "CONNECT,INQ,DSP"
+	queues := []queue(nil)
 	switch {
 	case q.Features().BuiltinCommands:
 		return "check the permissions of the queue manager's folder"

@@ -86,7 +86,8 @@ func (g *grouped) add(queue string, f Finding) {
 			g.index = map[[4]string]int{}
 		}
 		i = len(g.findings)
-		g.index[key], g.findings = i, append(g.findings, f)
+		g.index[key] = i
+		g.findings = append(g.findings, f)
 	}
 	g.findings[i].Queues = append(g.findings[i].Queues, queue)
 }

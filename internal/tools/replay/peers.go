@@ -85,7 +85,9 @@ func loadOf(p *situations.PeerReport) int {
 }
 
 func setLoad(p *situations.PeerReport, load int) {
-	p.CurDepth, p.Growing, p.Unsteady = load>>loadFlags, load&loadGrowing != 0, load&loadUnsteady != 0
+	p.CurDepth = load >> loadFlags
+	p.Growing = load&loadGrowing != 0
+	p.Unsteady = load&loadUnsteady != 0
 }
 
 // loadChanges are the differences between the loads in two lists of instances.

@@ -74,7 +74,9 @@ func (c *collector) add(r *replay.Record) {
 	if !continues {
 		c.interrupt(at)
 	}
-	c.last, c.every, c.repository = at, r.Every.Milliseconds(), obs.Repository
+	c.last = at
+	c.every = r.Every.Milliseconds()
+	c.repository = obs.Repository
 	c.align(obs)
 	for i, q := range c.byRow {
 		switch {
@@ -208,7 +210,8 @@ func withKnownGet(row *situations.Row) *situations.Row {
 		return row
 	}
 	corrected := *row
-	corrected.Missing, corrected.BaseGetDisabled = append(slices.Clone(row.Missing), "GET"), false
+	corrected.Missing = append(slices.Clone(row.Missing), "GET")
+	corrected.BaseGetDisabled = false
 	return &corrected
 }
 
@@ -255,7 +258,8 @@ func (c *collector) takeRemote(q *localQueue, row *situations.Row) {
 	for in := range row.OtherInstances() {
 		n := slices.IndexFunc(q.instances[1:], func(t *timeline) bool { return t.QMgr == in.QMgr }) + 1
 		if n == 0 {
-			n, q.instances = len(q.instances), append(q.instances, c.timelines.add(in.QMgr))
+			n = len(q.instances)
+			q.instances = append(q.instances, c.timelines.add(in.QMgr))
 		}
 		listed++ // move the instances that the row lists to the front
 		q.instances[listed], q.instances[n] = q.instances[n], q.instances[listed]

@@ -33,7 +33,8 @@ func evaluate(name string, group []*instance, period Span, whole bool) Queue {
 		q.loweredBefore = q.loweredBefore || in.loweredBefore
 		q.Details = append(q.Details, describe(in, all[i], gaps[i], period))
 		if in.acts {
-			q.acts, actingRules = true, append(actingRules, in.rule)
+			q.acts = true
+			actingRules = append(actingRules, in.rule)
 		} else if in.rule != "" {
 			rules = append(rules, in.rule)
 		}
@@ -41,7 +42,8 @@ func evaluate(name string, group []*instance, period Span, whole bool) Queue {
 	if q.acts {
 		rules = actingRules
 	}
-	q.Clusters, q.Rule = append([]string{}, sortedSet(q.Clusters)...), strings.Join(sortedSet(rules), ",")
+	q.Clusters = append([]string{}, sortedSet(q.Clusters)...)
+	q.Rule = strings.Join(sortedSet(rules), ",")
 	q.complete = q.confirmed || whole
 	if q.complete || len(q.Details) > 1 {
 		q.Instances = new(len(q.Details))
@@ -78,9 +80,13 @@ func (q *Queue) countGaps(all []states, gaps []spans) {
 	}
 	count, stranded, longest := 0, 0, int64(0)
 	for _, gap := range slices.Concat(gaps...) {
-		count, stranded, longest = count+1, stranded+gap.Depth, max(longest, gap.length())
+		count = count + 1
+		stranded = stranded + gap.Depth
+		longest = max(longest, gap.length())
 	}
-	q.Gaps, q.Stranded, q.Longest = &count, &stranded, seconds(longest)
+	q.Gaps = &count
+	q.Stranded = &stranded
+	q.Longest = seconds(longest)
 }
 
 // countActions adds up the lowerings and moves of all instances.
@@ -88,7 +94,9 @@ func (q *Queue) countActions(group []*instance, all []states) {
 	short, wouldShort, moved := 0, 0, 0
 	for i, in := range group {
 		would := oncePerOutage(in.would, all[i].unserved)
-		q.Lowered, q.Would, moved = q.Lowered+len(in.lowered), q.Would+len(would), moved+in.moved
+		q.Lowered = q.Lowered + len(in.lowered)
+		q.Would = q.Would + len(would)
+		moved = moved + in.moved
 		q.InDoubt += in.inDoubt
 		short, wouldShort = short+countShort(in.lowered, all[i].served), wouldShort+countShort(would, all[i].served)
 	}

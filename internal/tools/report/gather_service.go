@@ -98,7 +98,9 @@ func (s *Service) work(ctx context.Context, j *job) {
 	})
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	j.part, j.err, s.running = part, err, nil
+	j.part = part
+	j.err = err
+	s.running = nil
 	if jobCtx.Err() == nil {
 		j.expires = time.Now().Add(min(reuseFactor*time.Since(begun), longestReuse))
 		s.finished = append(s.finished, j)

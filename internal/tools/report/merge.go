@@ -89,10 +89,15 @@ func (m *Merger) instanceOf(queue, qmgr string) *instance {
 // addOwn takes the journal's counts from every host, and the rule from the host that sampled last.
 func (in *instance) addOwn(q *PartQueue, newest bool) {
 	if newest {
-		in.kind, in.rule, in.acts, in.instancesKnown = q.Type, q.Rule, q.Acts, q.InstancesKnown
+		in.kind = q.Type
+		in.rule = q.Rule
+		in.acts = q.Acts
+		in.instancesKnown = q.InstancesKnown
 	}
 	in.loweredBefore = in.loweredBefore || q.LoweredBefore
-	in.lowered, in.would, in.moved = append(in.lowered, q.Lowered...), append(in.would, q.Would...), in.moved+q.Moved
+	in.lowered = append(in.lowered, q.Lowered...)
+	in.would = append(in.would, q.Would...)
+	in.moved = in.moved + q.Moved
 	in.inDoubt += q.InDoubt
 }
 
@@ -109,7 +114,8 @@ func (in *instance) addTimeline(from *PartInstance, sampled spans) {
 	if from.Seen >= in.Seen {
 		in.Definition = from.Definition
 	}
-	in.known, in.unserved = join(in.known, sampled.without(union(from.Unknown))), append(in.unserved, from.Unserved...)
+	in.known = join(in.known, sampled.without(union(from.Unknown)))
+	in.unserved = append(in.unserved, from.Unserved...)
 }
 
 func sortedSet(lists ...[]string) []string {

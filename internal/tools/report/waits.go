@@ -10,7 +10,9 @@ func (q *Queue) countWaits(group []*instance, period Span) {
 		longest, unmeasured int64
 	)
 	for _, in := range group {
-		late, longest, measured = union(late, in.late), max(longest, in.longestWait), measured || len(in.measured) > 0
+		late = union(late, in.late)
+		longest = max(longest, in.longestWait)
+		measured = measured || len(in.measured) > 0
 		unmeasured = max(unmeasured, in.withMessages().and(spans{period}).without(in.measured).longest().length())
 	}
 	if measured && unmeasured <= longest {

@@ -64,7 +64,9 @@ func (m *merger) mergeMaps(path []string, base, next, edited *yaml.Node) *yaml.N
 // mergeLists merges the members, or the Alertmanagers, one by one.
 func (m *merger) mergeLists(path []string, base, next, edited *yaml.Node) *yaml.Node {
 	out := emptyCopy(edited)
-	baseItems, nextItems, editedItems := namedItems(base), namedItems(next), namedItems(edited)
+	baseItems := namedItems(base)
+	nextItems := namedItems(next)
+	editedItems := namedItems(edited)
 	items := itemsOf(edited)
 	for _, item := range itemsOf(next) {
 		if editedItems[itemName(item)] == nil {

@@ -139,7 +139,9 @@ func (s *Site) Member(qmgr string) *Member {
 
 func (s *Site) clone() Site {
 	c := *s
-	c.Members, c.Hashes, c.Keys = slices.Clone(s.Members), maps.Clone(s.Hashes), maps.Clone(s.Keys)
+	c.Members = slices.Clone(s.Members)
+	c.Hashes = maps.Clone(s.Hashes)
+	c.Keys = maps.Clone(s.Keys)
 	c.Earlier = maps.Clone(s.Earlier)
 	return c
 }

@@ -209,7 +209,9 @@ func testProperties(t *testing.T, connect func() local.Conn) {
 	h := Open(t, c, "Q", OutputAndInput)
 	msg := Message("with properties")
 	msg.Props = []mqi.Property{{Name: "colour", Type: 's', Value: []byte("red")}, {Name: "n", Type: 'i', Value: make([]byte, 8)}}
-	msg.MD.ReplyToQ, msg.MD.Format, msg.MD.CorrelId = "REPLY", "MQSTR", mqi.MsgId{7}
+	msg.MD.ReplyToQ = "REPLY"
+	msg.MD.Format = "MQSTR"
+	msg.MD.CorrelId = mqi.MsgId{7}
 	if _, err := c.Put(Context(t), h, msg, mqi.PMO{}); err != nil {
 		t.Fatal(err)
 	}

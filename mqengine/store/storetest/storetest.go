@@ -236,7 +236,9 @@ func testBodiesInOrder(t *testing.T, d Disk) {
 
 func testKeepsNothing(t *testing.T, d Disk) {
 	s, _, first := open(t, d)
-	header, body, record := Header(first+1, "header"), []byte("body"), []byte("record")
+	header := Header(first+1, "header")
+	body := []byte("body")
+	record := []byte("record")
 	var u store.Unit
 	u.SetMessage(1, 1, header)
 	SetBody(&u, first+1, body)

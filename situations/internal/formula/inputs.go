@@ -38,7 +38,12 @@ var comparingForms = []form{formLiteral, formAttribute, formReaders, formKnown, 
 
 // readerOf returns the function that reads a term's value from the row or the Inputs.
 func readerOf(t *term) func(*Evaluation) any {
-	attr, attrs, name, k, i := t.attr, t.attrs, t.name, t.kind, t.input // a program must not retain the terms
+	// A program must not retain the terms.
+	attr := t.attr
+	attrs := t.attrs
+	name := t.name
+	k := t.kind
+	i := t.input
 	switch t.form {
 	case formKnown:
 		return func(e *Evaluation) any { return !e.Lacks(attrs) }

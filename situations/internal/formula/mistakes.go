@@ -263,7 +263,9 @@ func translateParserError(source string, err error) *Mistake {
 	out := &Mistake{From: from, To: min(max(fe.To, from+1), max(end, 1)), Code: "syntax"}
 	switch msg := fe.Message; {
 	case strings.Contains(msg, "exceeds maximum allowed nodes"):
-		out.From, out.To, out.Code = 0, 1, "too-long"
+		out.From = 0
+		out.To = 1
+		out.Code = "too-long"
 		out.Message = fmt.Sprintf("a formula has at most %d names and operators; split this one into several situations", MaxNodes)
 	case strings.Contains(msg, "unexpected token EOF"), strings.Contains(msg, "unexpected end"):
 		out.From, out.To = max(end-1, 0), max(end, 1)

@@ -59,9 +59,11 @@ func NewNames(list ...string) Names {
 		case strings.HasPrefix(s, "!"):
 			n.excluded = append(n.excluded, s[1:])
 		case formula.IsPattern(s):
-			n.patterns, included = append(n.patterns, s), true
+			n.patterns = append(n.patterns, s)
+			included = true
 		default:
-			n.exact, included = append(n.exact, s), true
+			n.exact = append(n.exact, s)
+			included = true
 		}
 	}
 	n.all = n.all || !included

@@ -160,7 +160,8 @@ func (x *watchIndex) candidates(s *parsedSituation, end int, w *checkBudget) []i
 		watchers := elementsBelow(x.exact[formula.Item{Group: rule.WatchedGroup(&s.Watch), Name: name}], end)
 		w.remaining -= costName + len(watchers)/8
 		if !slices.Equal(watchers, previous) {
-			out, previous = append(out, watchers...), watchers
+			out = append(out, watchers...)
+			previous = watchers
 		}
 	}
 	w.remaining -= costCandidate * len(out)

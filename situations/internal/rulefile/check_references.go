@@ -62,7 +62,9 @@ func (w *checkBudget) checkRefs(list []*parsedSituation) {
 
 // loopEnds returns at least one situation of each cycle of references. It visits each reference once.
 func loopEnds(list []*parsedSituation, byName map[string]*parsedSituation) map[*parsedSituation]bool {
-	ends, started, finished := map[*parsedSituation]bool{}, map[*parsedSituation]bool{}, map[*parsedSituation]bool{}
+	ends := map[*parsedSituation]bool{}
+	started := map[*parsedSituation]bool{}
+	finished := map[*parsedSituation]bool{}
 	var visit func(s *parsedSituation)
 	visit = func(s *parsedSituation) {
 		if s == nil || s.Formula == nil || started[s] {

@@ -171,7 +171,9 @@ func (l *loader) readMinAvailable(g *rule.GuardLimits, n *yaml.Node) {
 		l.Fail(l.At(n), "value", "write: min_available: 1, or 30%", "min_available is a number of instances, or a share of them in percent, not %s", text)
 		return
 	}
-	g.Available, g.Percent, g.AvailableSet = number, percent, true
+	g.Available = number
+	g.Percent = percent
+	g.AvailableSet = true
 }
 
 // readExpect reads the names that must exist. The situation must watch each of them.

@@ -136,7 +136,10 @@ func (c *Command) take(values map[byte]string) error {
 			return fmt.Errorf("-%c %s is filled in when MQ starts the service; write the name itself", letter, v)
 		}
 	}
-	c.QMgrs, c.Cluster, c.Mask, c.File = []string{values['m']}, values['c'], values['q'], values['f']
+	c.QMgrs = []string{values['m']}
+	c.Cluster = values['c']
+	c.Mask = values['q']
+	c.File = values['f']
 	switch {
 	case c.Mask != "" && c.File != "":
 		return errors.New("-q and -f exclude each other, as in AMQSCLM; keep one")

@@ -242,7 +242,9 @@ func lever(params []mqsc.Param) (action, string, bool) {
 		}[p.Keyword]
 		switch {
 		case known && a.verb == "":
-			a.verb, a.value, name = verb, p.Values[0], p.String()
+			a.verb = verb
+			a.value = p.Values[0]
+			name = p.String()
 		case p.Keyword == "CLWLUSEQ" && p.Values[0] == "ANY" && len(params) == 2:
 			a.useq = true
 		default:

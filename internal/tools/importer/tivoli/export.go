@@ -176,7 +176,9 @@ func private(file string, e *element) *source {
 	if s.fields["reev_time"] == "" {
 		s.fields["reev_time"] = situation.attrs["interval"]
 	}
-	s.fields["pdt"], s.fields["cmd"], s.fields["sitinfo"] = e.value("criteria"), e.value("cmd"), e.value("sitinfo")
+	s.fields["pdt"] = e.value("criteria")
+	s.fields["cmd"] = e.value("cmd")
+	s.fields["sitinfo"] = e.value("sitinfo")
 	opts := e.child("autosopt")
 	s.fields["autosopt"] = strings.TrimSpace(opts.text)
 	if when, frequency := opts.attrs["when"], opts.attrs["frequency"]; when+frequency != "" {

@@ -318,7 +318,9 @@ func (x *translator) match(t *test, name, value string) (text, pattern string, e
 		case open && begins:
 			function, value = "SCAN", tail
 		case open:
-			function, position, value = "STR", 1, head
+			function = "STR"
+			position = 1
+			value = head
 		case begins:
 			return name + " endsWith " + strconv.Quote(tail), "*" + tail, nil
 		}
