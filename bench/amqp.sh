@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Java applications over AMQP 1.0, beside ActiveMQ Artemis. README.md has the method.
 #
-#   bench/amqp.sh outages [-rows killed,slow] [-contenders recipe,artemis-kill] [-rounds 3] [-keep]
+#   bench/amqp.sh outages [-rows killed,slow] [-contenders max-job,artemis-1s] [-rounds 3] [-keep]
 #   bench/amqp.sh throughput [-rows send,memory] [-contenders read-ahead,artemis] [-rounds 5] [-scale 1]
 #
 # Needs a JDK 17 and Maven. SITUATIOND is a binary to measure instead of a new build,

@@ -30,26 +30,17 @@ const (
 	queuesFile  = "queues.mqsc"
 )
 
-// recipeRules disconnects hung readers, as the manual's recipe does. Its times suit jobs of at most 2 s.
-const recipeRules = `version: 3
-situations:
-  - name: HungReader
-    watch: {queue: "WORK.*"}
-    formula: UNCOM > 0 and IPPROCS > 0 and LGETAGE > 5
-    recovery: IPPROCS > 0 and (UNCOM == 0 or LGETAGE <= 5)
-    sample: 1s
-    actions: [{stop_connection: {idle: 5s}}]
-`
-
 // outageCluster is one contender's three brokers with their clients.
 type outageCluster struct {
 	*site
 	contender outageContender
 	faults    []fault
-	amqp      []string                // by member
-	hosts     [memberCount][]*process // the processes that would share a member's host
-	sender    *jvm
-	failing   []*jvm // by fault
+	round     int
+	// The addresses by member. Artemis needs only the first kind.
+	amqp, channels, daemons []string
+	hosts                   [memberCount][]*process // the processes that would share a member's host
+	sender                  *jvm
+	failing                 []*jvm // by fault
 }
 
 // lightJVM returns options with which dozens of mostly idle JVMs fit on two cores.
@@ -64,15 +55,15 @@ func (c *outageCluster) queues() (names []string) {
 	return names
 }
 
-func (c *outageCluster) start(ctx context.Context) (err error) {
+func (c *outageCluster) start(ctx context.Context) error {
 	if err := c.startBrokers(ctx); err != nil {
 		return err
 	}
-	if _, err := c.startClient(ctx, "bench.Reader", healthyRole, healthyMember, c.queues()...); err != nil {
+	if _, err := c.startReader(ctx, healthyRole, healthyMember, c.queues()...); err != nil {
 		return err
 	}
 	for _, f := range c.faults {
-		reader, err := c.startClient(ctx, "bench.Reader", failingRole, failingMember, f.queue())
+		reader, err := c.startReader(ctx, failingRole, failingMember, f.queue())
 		if err != nil {
 			return err
 		}
@@ -83,16 +74,32 @@ func (c *outageCluster) start(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	c.sender, err = c.startClient(ctx, "bench.Sender", senderRole, senderMember, c.queues()...)
+	return c.startSender(ctx)
+}
+
+func (c *outageCluster) startSender(ctx context.Context) (err error) {
+	regular, bursts := planTraffic(c.faults, c.round)
+	var files []string
+	for i, plan := range [][]planned{regular, bursts} {
+		file := c.path(fmt.Sprintf("plan%d", i+1))
+		if err := os.WriteFile(file, []byte(formatPlan(plan)), 0o600); err != nil {
+			return err
+		}
+		files = append(files, file)
+	}
+	args := append(lightJVM(), "bench.Sender", "amqp://"+c.amqp[senderMember], c.path(eventsFile), senderRole, strings.Join(files, ","))
+	c.sender, err = c.startJVM(ctx, senderRole, "clients", args...)
 	return err
 }
 
-func (c *outageCluster) startClient(ctx context.Context, class, role string, member int, queues ...string) (*jvm, error) {
+// startReader uses the URL of docs/applications.md. With it, even a blocked reader reconnects at once.
+func (c *outageCluster) startReader(ctx context.Context, role string, member int, queues ...string) (*jvm, error) {
 	name := role
 	if len(queues) == 1 {
 		name += "-" + queues[0]
 	}
-	args := append(lightJVM(), class, "amqp://"+c.amqp[member], c.path(eventsFile), role, strings.Join(queues, ","))
+	url := "failover:(amqp://" + c.amqp[member] + ")"
+	args := append(lightJVM(), "bench.Reader", url, c.path(eventsFile), role, strings.Join(queues, ","))
 	client, err := c.startJVM(ctx, name, "clients", args...)
 	if err != nil {
 		return nil, err
@@ -102,20 +109,14 @@ func (c *outageCluster) startClient(ctx context.Context, class, role string, mem
 }
 
 func (c *outageCluster) startBrokers(ctx context.Context) error {
-	addresses, err := freeAddresses(2 * memberCount)
-	if err != nil {
-		return err
-	}
-	c.amqp = addresses[:memberCount]
 	if c.contender.isArtemis {
 		return c.startArtemisCluster(ctx)
 	}
-	return c.startMembers(ctx, addresses[memberCount:])
+	return c.startMembers(ctx)
 }
 
 func (c *outageCluster) startArtemisCluster(ctx context.Context) error {
-	options := append(lightJVM(), fmt.Sprintf("-Dbench.killSlow=%t", c.contender.disconnects))
-	options = append(options, fmt.Sprintf("-Dbench.tuned=%t", c.contender.isTuned))
+	options := append(lightJVM(), fmt.Sprintf("-Dbench.checkSeconds=%.0f", c.contender.slowCheck.Seconds()))
 	var brokers []*jvm
 	for m := range memberCount {
 		broker, err := c.startArtemis(ctx, m, c.queues(), c.amqp, options)
@@ -134,11 +135,11 @@ func (c *outageCluster) startArtemisCluster(ctx context.Context) error {
 }
 
 // startMembers starts each queue manager in its own process. A cluster file turns on the detection of silent partners.
-func (c *outageCluster) startMembers(ctx context.Context, listen []string) error {
+func (c *outageCluster) startMembers(ctx context.Context) error {
 	if err := os.WriteFile(c.path(queuesFile), []byte(c.queueDefinitions()), 0o600); err != nil {
 		return err
 	}
-	if err := os.WriteFile(c.path(clusterFile), []byte(c.clusterDefinition(listen)), 0o600); err != nil {
+	if err := os.WriteFile(c.path(clusterFile), []byte(c.clusterDefinition()), 0o600); err != nil {
 		return err
 	}
 	for m := range memberCount {
@@ -156,14 +157,14 @@ func (c *outageCluster) startMembers(ctx context.Context, listen []string) error
 }
 
 // clusterDefinition returns the cluster file. The sender's member is the full repository, and has no queues.
-func (c *outageCluster) clusterDefinition(listen []string) string {
+func (c *outageCluster) clusterDefinition() string {
 	text := "version: 1\ncluster: C1\nmembers:\n"
 	for m := range memberCount {
 		role := "mqsc: [" + queuesFile + "]"
 		if m == senderMember {
 			role = "repository: full"
 		}
-		text += fmt.Sprintf("  - {name: %s, listen: %q, amqp: %q, %s}\n", memberName(m), listen[m], c.amqp[m], role)
+		text += fmt.Sprintf("  - {name: %s, listen: %q, amqp: %q, %s}\n", memberName(m), c.channels[m], c.amqp[m], role)
 	}
 	return text
 }
@@ -177,21 +178,12 @@ func (c *outageCluster) queueDefinitions() (mqsc string) {
 
 // startWatchdog takes an operator's steps: init, a daemon for each member, and protect.
 func (c *outageCluster) startWatchdog(ctx context.Context) error {
-	addresses, err := freeAddresses(memberCount)
-	if err != nil {
-		return err
-	}
 	args := []string{"init", "--yes"}
-	for m, address := range addresses {
+	for m, address := range c.daemons {
 		args = append(args, "--member", memberName(m)+"="+address)
 	}
 	if err := c.runVerb(ctx, args...); err != nil {
 		return err
-	}
-	if c.contender.disconnects {
-		if err := c.addRecipe(); err != nil {
-			return err
-		}
 	}
 	for m := range memberCount {
 		daemon, err := c.startVerb("daemon-"+memberName(m), "run", "--config", c.daemonFile(m))
@@ -206,18 +198,4 @@ func (c *outageCluster) startWatchdog(ctx context.Context) error {
 
 func (c *outageCluster) daemonFile(member int) string {
 	return c.path("etc/" + memberName(member) + ".yaml")
-}
-
-func (c *outageCluster) addRecipe() error {
-	for m := range memberCount {
-		text, err := os.ReadFile(c.daemonFile(m))
-		if err != nil {
-			return err
-		}
-		text = append(text, "connections: {stop: true}\n"...)
-		if err := os.WriteFile(c.daemonFile(m), text, 0o600); err != nil {
-			return err
-		}
-	}
-	return os.WriteFile(c.path("etc/rules.yaml"), []byte(recipeRules), 0o600)
 }

@@ -12,6 +12,7 @@ import (
 )
 
 // fault is a row of the table: the failure of one of a queue's two readers, or of that reader's host.
+// A row without steps has no failure, and shows the harm that a contender does to healthy readers.
 type fault struct {
 	name, title string
 	// holds is the most messages that count as in the reader's hand: one at work, and one prefetched.
@@ -19,6 +20,8 @@ type fault struct {
 	holds      int
 	isFatal    bool // a new reader replaces the failed one
 	isOfHost   bool // it affects every queue, so it needs a cluster of its own
+	isControl  bool // the README leaves it out
+	traffic    traffic
 	begin, end faultStep
 }
 
@@ -36,12 +39,14 @@ func (f fault) queue() string  { return "WORK." + strings.ToUpper(f.name) }
 func faults() []fault {
 	recovery := sendCommand("recover")
 	return []fault{
-		{name: "killed", title: "killed at work", holds: 1, isFatal: true, begin: killAtWork},
-		{name: "frozen", title: "frozen", holds: 2, begin: sendSignal(syscall.SIGSTOP), end: sendSignal(syscall.SIGCONT)},
-		{name: "blocked", title: "blocked in its listener", holds: 2, begin: sendCommand("block"), end: recovery},
-		{name: "slow", title: "slow, 2 s a message", begin: sendCommand("slow"), end: recovery},
-		{name: "healthy", title: "healthy, as a control", begin: recovery, end: recovery},
-		{name: "host", title: "its host is frozen", isOfHost: true, begin: signalHost(syscall.SIGSTOP), end: signalHost(syscall.SIGCONT)},
+		{name: "killed", title: "The reader is killed", holds: 1, isFatal: true, begin: killAtWork},
+		{name: "frozen", title: "The reader's process freezes", holds: 2, begin: sendSignal(syscall.SIGSTOP), end: sendSignal(syscall.SIGCONT)},
+		{name: "blocked", title: "The reader's listener blocks", holds: 2, begin: sendCommand("block"), end: recovery},
+		{name: "slow", title: "The reader is slow", begin: sendCommand("slow"), end: recovery},
+		{name: "host", title: "The reader's whole host freezes", isOfHost: true, begin: signalHost(syscall.SIGSTOP), end: signalHost(syscall.SIGCONT)},
+		{name: "bursts", title: "No fault: bursts of 80 messages", traffic: inBursts},
+		{name: "long", title: "No fault: a tenth of the jobs take 3 s", traffic: withLong},
+		{name: "healthy", title: "No fault: steady traffic", isControl: true},
 	}
 }
 
@@ -96,7 +101,7 @@ func killAtWork(ctx context.Context, v victim) error {
 func (c *outageCluster) play(ctx context.Context, faultAt time.Time) error {
 	steps, stepCtx := errgroup.WithContext(ctx)
 	steps.Go(func() error {
-		return c.sender.do(stepCtx, int((healthyFor+sendingFor)/sendEvery), sendEvery.Milliseconds())
+		return c.sender.do(stepCtx, faultAt.Add(-healthyFor).UnixMilli(), faultAt.Add(outageFor).UnixMilli())
 	})
 	for i, f := range c.faults {
 		v := victim{reader: c.failing[i], host: c.hosts[failingMember]}
@@ -111,7 +116,7 @@ func (c *outageCluster) play(ctx context.Context, faultAt time.Time) error {
 			continue
 		}
 		killed[c.failing[i].name] = true
-		if _, err := c.startClient(ctx, "bench.Reader", replacementRole, failingMember, f.queue()); err != nil {
+		if _, err := c.startReader(ctx, replacementRole, failingMember, f.queue()); err != nil {
 			return err
 		}
 	}
@@ -127,6 +132,9 @@ func (c *outageCluster) play(ctx context.Context, faultAt time.Time) error {
 }
 
 func (f fault) play(ctx context.Context, v victim, faultAt time.Time) error {
+	if f.begin == nil {
+		return pause(ctx, time.Until(faultAt.Add(outageFor)))
+	}
 	if err := pause(ctx, time.Until(faultAt.Add(-justBefore))); err != nil {
 		return err
 	}
@@ -150,10 +158,11 @@ func (f fault) play(ctx context.Context, v victim, faultAt time.Time) error {
 
 // awaitRecovery returns quietFor after the last message is done, or after recoveryMax.
 func (c *outageCluster) awaitRecovery(ctx context.Context) error {
+	deadline := time.Now().Add(recoveryMax)
 	if err := pause(ctx, quietFor); err != nil { // a recovered reader may repeat work that another has long finished
 		return err
 	}
-	for deadline := time.Now().Add(recoveryMax); time.Now().Before(deadline); {
+	for time.Now().Before(deadline) {
 		queues, err := c.readHistories()
 		if err != nil {
 			return err

@@ -11,6 +11,9 @@ import (
 // justBefore is the time before a fault in which both readers must have worked.
 const justBefore = 5 * time.Second
 
+// lateAfter is the default max_wait of `protect`.
+const lateAfter = time.Minute
+
 // history has the events of one message.
 type history struct {
 	sent time.Time
@@ -76,8 +79,18 @@ func (h history) isDoneBefore(t time.Time) bool { return len(h.done) > 0 && h.do
 
 func (h history) isLate() bool { return len(h.done) > 0 && h.done[0].at.Sub(h.sent) > lateAfter }
 
-func (h history) isRepeatedAfter(t time.Time) bool {
-	return len(h.done) > 1 && h.done[len(h.done)-1].at.After(t)
+// repeatsAfter counts the times that the job was finished again after t.
+func (h history) repeatsAfter(t time.Time) (n int) {
+	for i, d := range h.done {
+		if i > 0 && d.at.After(t) {
+			n++
+		}
+	}
+	return n
+}
+
+func (h history) isDoneBy(role string) bool {
+	return slices.ContainsFunc(h.done, func(d completion) bool { return d.role == role })
 }
 
 // wasShared reports whether both readers worked just before the fault. Otherwise the fault would show nothing.
@@ -110,17 +123,21 @@ func (w waits) worse(v waits) waits {
 	return waits{max(w.count, v.count), max(w.stuck, v.stuck), max(w.longest, v.longest)}
 }
 
-// outcome is the result of one cell. Its late, lost and twice include the recovery.
+// outcome is the result of one cell. Its late, lost and repeats include the recovery.
 type outcome struct {
-	held, others             waits
-	stuck, late, lost, twice int
-	isValid                  bool // both readers worked just before the fault, in at least one round
+	held, others               waits
+	stuck, late, lost, repeats int
+	strayRepeats               int  // the repeats of jobs that the failing reader never finished
+	isValid                    bool // both readers worked just before the fault, in at least one round
 }
+
+func (o outcome) longest() time.Duration { return max(o.held.longest, o.others.longest) }
 
 func (o outcome) worse(p outcome) outcome {
 	return outcome{
 		held: o.held.worse(p.held), others: o.others.worse(p.others),
-		stuck: max(o.stuck, p.stuck), late: max(o.late, p.late), lost: max(o.lost, p.lost), twice: max(o.twice, p.twice),
+		stuck: max(o.stuck, p.stuck), late: max(o.late, p.late), lost: max(o.lost, p.lost),
+		repeats: max(o.repeats, p.repeats), strayRepeats: max(o.strayRepeats, p.strayRepeats),
 		isValid: o.isValid || p.isValid,
 	}
 }
@@ -138,8 +155,9 @@ func scoreOutage(messages map[int]history, holds int, faultAt time.Time) outcome
 		if h.isLate() {
 			o.late++
 		}
-		if h.isRepeatedAfter(faultAt) {
-			o.twice++
+		o.repeats += h.repeatsAfter(faultAt)
+		if !h.isDoneBy(failingRole) {
+			o.strayRepeats += h.repeatsAfter(faultAt)
 		}
 		if h.isDoneBefore(faultAt) {
 			continue

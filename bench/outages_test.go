@@ -1,6 +1,7 @@
 package main
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -34,8 +35,8 @@ func TestOutageScore(t *testing.T) {
 	}
 	messages, faultAt := queues["Q"], time.UnixMilli(10_000)
 	for holds, want := range map[int]outcome{
-		0: {others: waits{5, 2, 31 * time.Second}, stuck: 2, late: 1, lost: 1, twice: 1},
-		2: {held: waits{2, 1, 31 * time.Second}, others: waits{3, 1, 6 * time.Second}, stuck: 2, late: 1, lost: 1, twice: 1},
+		0: {others: waits{5, 2, 31 * time.Second}, stuck: 2, late: 1, lost: 1, repeats: 1},
+		2: {held: waits{2, 1, 31 * time.Second}, others: waits{3, 1, 6 * time.Second}, stuck: 2, late: 1, lost: 1, repeats: 1},
 	} {
 		if got := scoreOutage(messages, holds, faultAt); got != want {
 			t.Errorf("the reader holds %d: got %+v, want %+v", holds, got, want)
@@ -48,12 +49,57 @@ func TestOutageScore(t *testing.T) {
 	}
 }
 
+func TestOutageScoreCountsEachRepeat(t *testing.T) {
+	queues, err := parseEvents(`sender sent Q 0 11000
+healthy done Q 0 12000
+healthy done Q 0 13000
+healthy done Q 0 14000
+sender sent Q 1 11000
+healthy done Q 1 15000
+failing done Q 1 16000
+`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := scoreOutage(queues["Q"], 0, time.UnixMilli(10_000)); got.repeats != 3 || got.strayRepeats != 2 {
+		t.Errorf("got %d repeats, %d of them without the failing reader; want 3 and 2", got.repeats, got.strayRepeats)
+	}
+}
+
+func TestOutageTraffic(t *testing.T) {
+	regular, bursts := planTraffic(faults(), 1)
+	if again, _ := planTraffic(faults(), 1); !slices.Equal(regular, again) {
+		t.Error("two contenders get different traffic in one round")
+	}
+	sent, long, burstSizes := make(map[string]int), make(map[string]int), make(map[time.Duration]int)
+	for _, m := range slices.Concat(regular, bursts) {
+		sent[m.queue]++
+		if m.isLong {
+			long[m.queue]++
+		}
+	}
+	for _, m := range bursts {
+		burstSizes[m.at-healthyFor]++
+	}
+	for _, f := range faults() {
+		if sent[f.queue()] != 400 {
+			t.Errorf("%s gets %d messages, want 400", f, sent[f.queue()])
+		}
+	}
+	if want := map[string]int{"WORK.LONG": 24}; !maps.Equal(long, want) {
+		t.Errorf("got the long jobs %v, want %v", long, want)
+	}
+	if want := map[time.Duration]int{10 * time.Second: 80, 30 * time.Second: 80, 50 * time.Second: 80}; !maps.Equal(burstSizes, want) {
+		t.Errorf("got the bursts %v, want %v", burstSizes, want)
+	}
+}
+
 func TestFrozenHostHasItsOwnCluster(t *testing.T) {
 	var got []string
 	for _, group := range groupFaults(faults()) {
 		got = append(got, strings.Join(namesOf(group), ","))
 	}
-	if want := []string{"host", "killed,frozen,blocked,slow,healthy"}; !slices.Equal(got, want) {
+	if want := []string{"host", "killed,frozen,blocked,slow,bursts,long,healthy"}; !slices.Equal(got, want) {
 		t.Errorf("got the groups %q, want %q", got, want)
 	}
 }
@@ -66,24 +112,28 @@ func TestOutageTargets(t *testing.T) {
 		cell             outcome
 		want             string
 	}{
-		{"artemis-kill", "slow", outcome{twice: 9}, ""},
+		{"artemis-1s", "slow", outcome{repeats: 9}, ""},
 		{"no-watchdog", "killed", outcome{lost: 1}, "none lost"},
 		{"protect", "frozen", outcome{others: waits{longest: 32 * time.Second}}, ""},
 		{"to-idle", "frozen", outcome{others: waits{longest: 8 * time.Second}}, "at most 7.0 s"},
-		{"protect", "killed", outcome{others: waits{stuck: 1}}, "only held messages stay"},
+		{"protect", "killed", outcome{others: waits{stuck: 1}}, "none stuck"},
 		{"protect", "killed", stuckInHand, ""},
-		{"recipe", "killed", stuckInHand, "none stays"},
+		{"max-job", "killed", stuckInHand, "none stuck"},
 		{"protect", "killed", heldFor(time.Minute), ""},
-		{"recipe", "killed", heldFor(9 * time.Second), ""},
-		{"recipe", "killed", heldFor(9100 * time.Millisecond), "at most 9.0 s in hand"},
-		{"recipe", "frozen", heldFor(14100 * time.Millisecond), "at most 14.0 s in hand"},
-		{"recipe", "blocked", heldFor(14100 * time.Millisecond), "at most 14.0 s in hand"},
-		{"recipe", "blocked", outcome{held: waits{longest: 14 * time.Second}, twice: 1}, ""},
-		{"recipe", "blocked", outcome{others: waits{longest: 8 * time.Second}}, "at most 7.0 s"},
-		{"recipe", "healthy", outcome{others: waits{longest: 61 * time.Second}}, "none late"},
-		{"recipe", "healthy", outcome{twice: 1}, "no work twice"},
-		{"recipe", "slow", outcome{twice: 1}, "no work twice"},
-		{"recipe", "host", outcome{stuck: 10, late: 10, others: waits{stuck: 10, longest: 10 * time.Second}}, ""},
+		{"max-job", "killed", heldFor(2500 * time.Millisecond), ""},
+		{"max-job", "killed", heldFor(2600 * time.Millisecond), "at most 2.5 s"},
+		{"max-job", "frozen", heldFor(2600 * time.Millisecond), "at most 2.5 s"},
+		{"max-job", "blocked", heldFor(2600 * time.Millisecond), "at most 2.5 s"},
+		{"max-job", "slow", outcome{others: waits{longest: 2600 * time.Millisecond}}, "at most 2.5 s"},
+		{"max-job", "blocked", outcome{repeats: 2}, ""},
+		{"max-job", "blocked", outcome{repeats: 3}, "at most 2 repeated"},
+		{"max-job", "frozen", outcome{repeats: 1, strayRepeats: 1}, "only the failed reader's jobs repeated"},
+		{"max-job", "slow", outcome{repeats: 6}, "at most 5 repeated"},
+		{"max-job", "healthy", outcome{repeats: 1}, "at most 0 repeated"},
+		{"max-job", "bursts", outcome{repeats: 1}, "at most 0 repeated"},
+		{"max-job", "long", outcome{repeats: 3, strayRepeats: 2}, ""},
+		{"max-job", "long", outcome{stuck: 1, others: waits{stuck: 1}}, "none stuck"},
+		{"max-job", "host", outcome{stuck: 10, late: 10, others: waits{stuck: 10, longest: 10 * time.Second}}, ""},
 		{"no-watchdog", "host", outcome{stuck: 11}, "at most 10 stay"},
 		{"protect", "host", outcome{others: waits{longest: 11 * time.Second}}, "at most 10.0 s"},
 	} {
@@ -98,9 +148,10 @@ func TestOutageTargets(t *testing.T) {
 func TestOutageSummaryHasOneMeaning(t *testing.T) {
 	quick := waits{longest: 200 * time.Millisecond}
 	for want, cell := range map[string]outcome{
-		"120 stuck": {isValid: true, stuck: 120, others: quick},
-		"6.6 s":     {isValid: true, held: waits{longest: 6600 * time.Millisecond}, others: quick},
-		"0.2 s":     {isValid: true, others: quick},
+		"120 stuck":         {isValid: true, stuck: 120, others: quick},
+		"6.6 s":             {isValid: true, held: waits{longest: 6600 * time.Millisecond}, others: quick},
+		"0.2 s, 3 repeated": {isValid: true, others: quick, repeats: 3},
+		"0.2 s":             {isValid: true, others: quick},
 	} {
 		if got := cell.summary(); got != want {
 			t.Errorf("%+v: %q, want %q", cell, got, want)

@@ -284,17 +284,24 @@ const busyShare = 0.2
 // machineBusy briefly measures CPU utilization while the server is idle, and reports whether it exceeds
 // busyShare.
 func machineBusy(ctx context.Context) (bool, error) {
+	share, err := busyShareFor(ctx, 250*time.Millisecond)
+	return share > busyShare, err
+}
+
+// busyShareFor measures the machine's CPU utilization, from 0 to 1, for that long.
+func busyShareFor(ctx context.Context, d time.Duration) (float64, error) {
 	used, all, err := cpuTimes()
 	if err != nil {
-		return false, err
+		return 0, err
 	}
-	select {
-	case <-time.After(250 * time.Millisecond):
-	case <-ctx.Done():
-		return false, ctx.Err()
+	if err := pause(ctx, d); err != nil {
+		return 0, err
 	}
 	used2, all2, err := cpuTimes()
-	return all2 > all && float64(used2-used)/float64(all2-all) > busyShare, err
+	if err != nil || all2 == all {
+		return 0, err
+	}
+	return float64(used2-used) / float64(all2-all), nil
 }
 
 // cpuTimes returns the machine's busy and total CPU ticks.

@@ -20,14 +20,15 @@ import org.apache.activemq.artemis.core.settings.impl.SlowConsumerPolicy;
  * Runs one broker until the input ends. Arguments: FOLDER QUEUE,QUEUE... HOST:PORT MEMBER,MEMBER...
  * The members are the addresses of all brokers, including this one. Several form a cluster with redistribution.
  * Each line of input is answered once the broker has a bridge to all others.
- * -Dbench.tuned=true detects a silent broker sooner.
- * -Dbench.killSlow=true disconnects slow consumers. -Dbench.bufferNanos sets the timeout of the journal's buffer.
+ * -Dbench.checkSeconds above 0 tunes the broker: it looks for slow consumers that often, and detects a silent broker sooner.
+ * -Dbench.bufferNanos sets the timeout of the journal's buffer.
  */
 public final class Artemis {
     private static final String ACCEPTOR = "clients";
     private static final String CLUSTER = "C1";
     private static final int SLOW_MESSAGES_A_SECOND = 1;
-    private static final int SLOW_CHECK_SECONDS = 5;
+    private static final int SLOW_CHECK_SECONDS = Integer.getInteger("bench.checkSeconds", 0);
+    private static final boolean IS_TUNED = SLOW_CHECK_SECONDS > 0;
     private static final int UNLIMITED = -1;
 
     public static void main(String[] args) throws Exception {
@@ -67,7 +68,7 @@ public final class Artemis {
         var settings = new AddressSettings();
         settings.setRedistributionDelay(0);
         settings.setMaxDeliveryAttempts(UNLIMITED); // like BOTHRESH(0); a message that is set aside would count as lost
-        if (Boolean.getBoolean("bench.killSlow")) {
+        if (IS_TUNED) {
             settings.setSlowConsumerPolicy(SlowConsumerPolicy.KILL);
             settings.setSlowConsumerThreshold(SLOW_MESSAGES_A_SECOND);
             settings.setSlowConsumerCheckPeriod(SLOW_CHECK_SECONDS);
@@ -85,7 +86,7 @@ public final class Artemis {
         cluster.setConnectorName(own);
         cluster.setStaticConnectors(addresses.stream().filter(address -> !address.equals(own)).toList());
         cluster.setMessageLoadBalancingType(MessageLoadBalancingType.ON_DEMAND);
-        if (Boolean.getBoolean("bench.tuned")) {
+        if (IS_TUNED) {
             tune(cluster);
         }
         config.addClusterConfiguration(cluster);

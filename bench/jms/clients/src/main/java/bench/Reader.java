@@ -29,6 +29,7 @@ import org.springframework.jms.config.SimpleJmsListenerEndpoint;
 public class Reader implements JmsListenerConfigurer {
     private static final long NORMAL_MILLIS = 150;
     private static final long SLOW_MILLIS = 2000;
+    private static final long LONG_MILLIS = 3000;
 
     private final String url;
     private final EventLog log;
@@ -102,11 +103,15 @@ public class Reader implements JmsListenerConfigurer {
                 blocked.countDown();
                 recovered.await();
             }
-            Thread.sleep(workMillis);
+            Thread.sleep(isLong(message) ? LONG_MILLIS : workMillis);
             logEvent("done", message);
         } catch (JMSException | InterruptedException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    private static boolean isLong(Message message) throws JMSException {
+        return message.propertyExists(Sender.LONG_UNTIL) && System.currentTimeMillis() < message.getLongProperty(Sender.LONG_UNTIL);
     }
 
     private void logEvent(String event, Message message) {
