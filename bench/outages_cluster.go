@@ -40,7 +40,7 @@ type outageCluster struct {
 	amqp, channels, daemons []string
 	hosts                   [memberCount][]*process // the processes that would share a member's host
 	sender                  *jvm
-	failing                 []*jvm // by fault
+	failing                 map[string]*jvm // by fault
 }
 
 // lightJVM returns options with which dozens of mostly idle JVMs fit on two cores.
@@ -62,12 +62,8 @@ func (c *outageCluster) start(ctx context.Context) error {
 	if _, err := c.startReader(ctx, healthyRole, healthyMember, c.queues()...); err != nil {
 		return err
 	}
-	for _, f := range c.faults {
-		reader, err := c.startReader(ctx, failingRole, failingMember, f.queue())
-		if err != nil {
-			return err
-		}
-		c.failing = append(c.failing, reader)
+	if err := c.startFailing(ctx); err != nil {
+		return err
 	}
 	if len(c.contender.protect) > 0 {
 		if err := c.startWatchdog(ctx); err != nil {
@@ -75,6 +71,23 @@ func (c *outageCluster) start(ctx context.Context) error {
 		}
 	}
 	return c.startSender(ctx)
+}
+
+// startFailing starts a JVM for each fault, and one for all rows without a fault. Each queue has its own connection.
+func (c *outageCluster) startFailing(ctx context.Context) (err error) {
+	c.failing = make(map[string]*jvm)
+	var faultless []string
+	for _, f := range c.faults {
+		if f.begin == nil {
+			faultless = append(faultless, f.queue())
+		} else if c.failing[f.name], err = c.startReader(ctx, failingRole, failingMember, f.queue()); err != nil {
+			return err
+		}
+	}
+	if len(faultless) > 0 {
+		_, err = c.startReader(ctx, failingRole, failingMember, faultless...)
+	}
+	return err
 }
 
 func (c *outageCluster) startSender(ctx context.Context) (err error) {

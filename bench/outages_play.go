@@ -103,19 +103,19 @@ func (c *outageCluster) play(ctx context.Context, faultAt time.Time) error {
 	steps.Go(func() error {
 		return c.sender.do(stepCtx, faultAt.Add(-healthyFor).UnixMilli(), faultAt.Add(outageFor).UnixMilli())
 	})
-	for i, f := range c.faults {
-		v := victim{reader: c.failing[i], host: c.hosts[failingMember]}
+	for _, f := range c.faults {
+		v := victim{reader: c.failing[f.name], host: c.hosts[failingMember]}
 		steps.Go(func() error { return f.play(stepCtx, v, faultAt) })
 	}
 	if err := steps.Wait(); err != nil {
 		return err
 	}
 	killed := make(map[string]bool)
-	for i, f := range c.faults {
+	for _, f := range c.faults {
 		if !f.isFatal {
 			continue
 		}
-		killed[c.failing[i].name] = true
+		killed[c.failing[f.name].name] = true
 		if _, err := c.startReader(ctx, replacementRole, failingMember, f.queue()); err != nil {
 			return err
 		}

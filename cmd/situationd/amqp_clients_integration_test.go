@@ -44,14 +44,14 @@ func pythonWithProton(t *testing.T) string {
 	return ""
 }
 
-// playAMQP runs a script of testdata/amqp, and logs its lines that begin with "result:".
-func playAMQP(t *testing.T, clients, script string) {
+// playAMQP runs a script of testdata/amqp with settings such as "threads=1", and logs its lines that begin with "result:".
+func playAMQP(t *testing.T, clients, script string, settings ...string) {
 	t.Helper()
 	s := newEmbeddedSite(t)
 	s.limit = 20 * time.Minute
 	s.link(pythonWithProton(t), "python3")
 	own := func(name string) string { return s.ports.Replace(readText(t, "testdata/amqp/"+name+".sh")) }
-	s.play("clients="+clients, pageFunctions(s), own("lib"), own(script))
+	s.play("clients="+clients, strings.Join(settings, "\n"), pageFunctions(s), own("lib"), own(script))
 	for _, line := range regexp.MustCompile(`(?m)^result: .*`).FindAllString(readText(t, filepath.Join(s.root, "out")), -1) {
 		t.Log(line)
 	}
@@ -100,6 +100,15 @@ func TestAMQPClients(t *testing.T) {
 			playAMQP(t, clients, script)
 		})
 	}
+	// A daemon without processor time looks at jobs late, so these two end before the other scripts start their JVMs.
+	t.Run("max_job", func(t *testing.T) {
+		for _, threads := range []string{"threads=1", "threads=10"} {
+			t.Run(threads, func(t *testing.T) {
+				t.Parallel()
+				playAMQP(t, clients, "max_job", threads)
+			})
+		}
+	})
 }
 
 // No confirmed message is lost, and the Spring example forwards each message once.
