@@ -4,8 +4,9 @@ queues=(BLOCKED POISON STALLED BURSTS)
 printf 'DEFINE QLOCAL(%s) CLUSTER(C1) DEFPSIST(YES) DEFBIND(NOTFIXED) CLWLPRTY(5) MONQ(MEDIUM)\n' "${queues[@]}" >>"$etc/orders.mqsc"
 situationd cluster reload --file "$etc/cluster.yaml"
 log=host/run/jobs.log
+# Spring's shutdown hook can wait for ever for a blocked listener or a failover, and the test would not end.
 for qm in QM2 QM3; do
-	java Jobs --mq.url="failover:(${url[$qm]})" --name=$qm --spring.main.banner-mode=off \
+	java Jobs --mq.url="failover:(${url[$qm]})" --name=$qm --spring.main.banner-mode=off --spring.main.register-shutdown-hook=false \
 		--spring.jms.listener.min-concurrency=$threads --spring.jms.listener.max-concurrency=$threads >>$log 2>&1 &
 done
 for queue in "${queues[@]}"; do
