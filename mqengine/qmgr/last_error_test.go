@@ -40,9 +40,9 @@ func TestLastError_FullDiskLastsThroughTheRetries(t *testing.T) {
 }
 
 // printedCommands returns the commands in a section of the manual.
-func printedCommands(t *testing.T, heading string) (commands []string) {
+func printedCommands(t *testing.T, name, heading string) (commands []string) {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/engine/cluster.md")
+	page, err := os.ReadFile("../../docs/" + name)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +59,7 @@ func printedCommands(t *testing.T, heading string) (commands []string) {
 func TestManual_SetsTheMemoryBudget(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	r.define(printedCommands(t, "Disk and memory")...)
+	r.define(printedCommands(t, "engine/cluster.md", "Disk and memory")...)
 	check(t, "budget", r.m.catalog.limits.memory, 1<<30)
 }
 
@@ -83,7 +83,9 @@ func TestManual_BringsBackARebuiltMember(t *testing.T) {
 		check(t, "error", qm1.lastError("TO."+lost.name), "AMQ9507E 0")
 
 		names := strings.NewReplacer("old QMID", lost.m.QMID(), "QM3", lost.name)
-		for _, command := range printedCommands(t, "A member was rebuilt") {
+		replacing := printedCommands(t, "hosts.md", "Replace a host")
+		reset := replacing[len(replacing)-1] // the others are shell commands
+		for _, command := range append(printedCommands(t, "hosts.md", "Free the messages in doubt"), reset) {
 			qm1.ok(names.Replace(command))
 		}
 		w.pass(time.Second)

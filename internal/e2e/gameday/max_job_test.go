@@ -28,7 +28,6 @@ type jobPlay struct {
 }
 
 func playJobs(t *testing.T, s site, limit time.Duration, test func(*jobPlay)) {
-	slowtest.Mark(t)
 	t.Parallel()
 	s.embedded = true
 	d := &day{site: s.withDefaults(), move: true}
@@ -100,6 +99,7 @@ func (j *jobPlay) want(when string, stops int, committed int64) {
 }
 
 func TestMaxJob_FreesTheMessageAtTheLimit(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	for _, c := range []struct {
 		limit, slack time.Duration
@@ -135,6 +135,7 @@ func TestMaxJob_FreesTheMessageAtTheLimit(t *testing.T) {
 }
 
 func TestMaxJob_SecondTryHasNoLimit(t *testing.T) {
+	slowtest.Mark(t)
 	playJobs(t, site{threads: []int{4}, load: 0.02}, time.Second, func(j *jobPlay) {
 		j.oddJob.Store(int64(9 * time.Second))
 		j.putOdd(0)
@@ -152,6 +153,7 @@ func TestMaxJob_SecondTryHasNoLimit(t *testing.T) {
 }
 
 func TestMaxJob_ReadersThatBlockInTurn(t *testing.T) {
+	slowtest.Mark(t)
 	playJobs(t, site{threads: []int{4}, load: 0.02}, 2*time.Second, func(j *jobPlay) {
 		j.blocks.Store(3)
 		for range 3 {
@@ -164,6 +166,7 @@ func TestMaxJob_ReadersThatBlockInTurn(t *testing.T) {
 }
 
 func TestMaxJob_AllReadersStall(t *testing.T) {
+	slowtest.Mark(t)
 	playJobs(t, site{threads: []int{10}, load: 0.005}, time.Second, func(j *jobPlay) {
 		j.setReaders(stalled, j.instances...)
 		j.wait(20 * time.Second) // some threads of each instance are still idle
@@ -177,6 +180,7 @@ func TestMaxJob_AllReadersStall(t *testing.T) {
 }
 
 func TestMaxJob_Guards(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	for name, guard := range map[string]func(*jobPlay){
 		"a hold":                  func(j *jobPlay) { j.hold(j.first, time.Hour, false) },
@@ -206,6 +210,7 @@ func TestMaxJob_Guards(t *testing.T) {
 }
 
 func TestMaxJob_FreesTheMessageDuringADrain(t *testing.T) {
+	slowtest.Mark(t)
 	playJobs(t, site{load: 0.02}, 20*time.Second, func(j *jobPlay) {
 		j.putOdd(1)
 		j.beginDrain(j.first)
@@ -215,6 +220,7 @@ func TestMaxJob_FreesTheMessageDuringADrain(t *testing.T) {
 }
 
 func TestMaxJob_OutlastsARestartOfTheDaemon(t *testing.T) {
+	slowtest.Mark(t)
 	playJobs(t, site{load: 0.02}, 90*time.Second, func(j *jobPlay) {
 		j.putOdd(1)
 		j.wait(20 * time.Second)
