@@ -85,7 +85,8 @@ func windowed(ctx context.Context, o options, call func() error) ([]time.Duratio
 		wg.Go(func() {
 			for ctx.Err() == nil {
 				start := time.Now()
-				if errs[i] = call(); errs[i] != nil {
+				errs[i] = call()
+				if errs[i] != nil {
 					return
 				}
 				latencies[i] = append(latencies[i], time.Since(start))
@@ -125,7 +126,8 @@ func pipelined(ctx context.Context, o options, send func() (func() error, error)
 		defer close(ring)
 		for ctx.Err() == nil {
 			p := pending{start: time.Now()}
-			if p.wait, failed = send(); failed != nil {
+			p.wait, failed = send()
+			if failed != nil {
 				return
 			}
 			ring <- p

@@ -37,7 +37,8 @@ func fill(ctx context.Context, o options) error {
 		p := putters[i%len(putters)]
 		wg.Go(func() {
 			for wg.next() && ctx.Err() == nil {
-				if errs[i] = p.put(); errs[i] != nil {
+				errs[i] = p.put()
+				if errs[i] != nil {
 					return
 				}
 				done.Add(1)

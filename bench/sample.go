@@ -94,7 +94,8 @@ func sampleAll(ctx context.Context, conn mqengine.Conn, full, changed *[]time.Du
 		if err != nil {
 			return err
 		}
-		*full, *seen = append(*full, time.Since(start)), len(all.Queues)
+		*full = append(*full, time.Since(start))
+		*seen = len(all.Queues)
 		start = time.Now()
 		if _, err := conn.Sample(context.WithoutCancel(ctx), all.Revision); err != nil {
 			return err

@@ -167,7 +167,7 @@ func (s *suite) compare(ctx context.Context, load workload) error {
 			if n%2 == 1 {
 				i = len(list) - 1 - i
 			}
-			if columns[i].err != nil || list[i].name == lazyName && n > 0 {
+			if columns[i].err != nil || (list[i].name == lazyName && n > 0) {
 				continue
 			}
 			r, err := s.round(ctx, load, list[i])
@@ -248,7 +248,9 @@ func (s *suite) round(ctx context.Context, load workload, c contender) (r round,
 	if err != nil {
 		return r, err
 	}
-	r.perSecond, r.p50, r.p99 = number(fields, "per_second"), number(fields, "p50_us"), number(fields, "p99_us")
+	r.perSecond = number(fields, "per_second")
+	r.p50 = number(fields, "p50_us")
+	r.p99 = number(fields, "p99_us")
 	if s.counted <= 0 {
 		return r, nil
 	}
@@ -260,7 +262,9 @@ func (s *suite) round(ctx context.Context, load workload, c contender) (r round,
 		return r, fmt.Errorf("count syncs: %w", err)
 	}
 	puts, gets := int(number(fields, "puts")), int(number(fields, "gets"))
-	r.counted, r.answers, r.needed = true, puts, syncsNeeded(puts, load.clients*load.window)
+	r.counted = true
+	r.answers = puts
+	r.needed = syncsNeeded(puts, load.clients*load.window)
 	if c.syncedGets {
 		r.answers, r.needed = puts+gets, max(r.needed, syncsNeeded(gets, c.gets))
 	}

@@ -133,7 +133,10 @@ func (c column) counts() string {
 	syncs, answers, needed, counted := 0, 0, 0, false
 	for _, r := range c.rounds {
 		if r.counted {
-			syncs, answers, needed, counted = syncs+r.syncs, answers+r.answers, needed+r.needed, true
+			syncs = syncs + r.syncs
+			answers = answers + r.answers
+			needed = needed + r.needed
+			counted = true
 		}
 	}
 	if !counted {
