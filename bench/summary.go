@@ -133,9 +133,9 @@ func (c column) counts() string {
 	syncs, answers, needed, counted := 0, 0, 0, false
 	for _, r := range c.rounds {
 		if r.counted {
-			syncs = syncs + r.syncs
-			answers = answers + r.answers
-			needed = needed + r.needed
+			syncs += r.syncs
+			answers += r.answers
+			needed += r.needed
 			counted = true
 		}
 	}

@@ -37,7 +37,7 @@ func (s *commandServer) respond(ctx context.Context, msg *Message) []pcf.Message
 	refuse := func(reason mqi.Reason) []pcf.Message { return []pcf.Message{pcf.Refusal(m, reason)} }
 	text := ""
 	escape := false
-	escapeErr := error(nil)
+	var escapeErr error
 	if err == nil {
 		text, escape, escapeErr = m.EscapeText()
 	}

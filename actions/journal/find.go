@@ -110,7 +110,7 @@ func FindLast(path, before string, limit int, filter Filter) (Page, error) {
 		}
 	}
 	page := Page{Lines: []json.RawMessage{}}
-	scanned := int64(0)
+	var scanned int64
 	done := false
 	for i := last; i >= 0 && !done && page.Prev == ""; i-- {
 		err := linesBefore(files[i].path, end, func(line []byte, at int64) bool {

@@ -61,7 +61,7 @@ func (r *jsonReader) advance() {
 	next := len(r.text) - len(strings.TrimLeft(r.text[r.decoder.InputOffset():], " \t\n,:"))
 	passed := r.text[r.offset:next]
 	if last := strings.LastIndexByte(passed, '\n'); last >= 0 {
-		r.line = r.line + strings.Count(passed, "\n")
+		r.line += strings.Count(passed, "\n")
 		r.column = 1
 		passed = passed[last+1:]
 	}

@@ -170,7 +170,7 @@ func (c *pageChecker) checkNode(id uint64, page, minKey []byte, depth int) error
 		element := page[at:]
 		start := at + u32(element)
 		keySize := u32(element[4:])
-		valueSize := uint64(0)
+		var valueSize uint64
 		if kind == leafPage {
 			start = at + u32(element[4:])
 			keySize = u32(element[8:])

@@ -30,8 +30,8 @@ func processRow(qmgr, name string, all []situations.Process, now time.Time) situ
 		return situations.NewRow(situations.GroupProcess, name, values)
 	}
 	count := 0
-	memory := int64(0)
-	youngest := time.Time{}
+	var memory int64
+	var youngest time.Time
 	for i := range all {
 		if p := &all[i]; p.Matches(name) {
 			count++

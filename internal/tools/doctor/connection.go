@@ -62,7 +62,7 @@ func authorityRemedy(q *config.QueueManager, user string, err error) string {
 	commands := queue{"SYSTEM.ADMIN.COMMAND.QUEUE", "PUT"}
 	login := ""
 	own := "CONNECT,INQ,DSP"
-	queues := []queue(nil)
+	var queues []queue
 	switch {
 	case q.Features().BuiltinCommands:
 		return "check the permissions of the queue manager's folder"

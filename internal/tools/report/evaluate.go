@@ -80,8 +80,8 @@ func (q *Queue) countGaps(all []states, gaps []spans) {
 	}
 	count, stranded, longest := 0, 0, int64(0)
 	for _, gap := range slices.Concat(gaps...) {
-		count = count + 1
-		stranded = stranded + gap.Depth
+		count++
+		stranded += gap.Depth
 		longest = max(longest, gap.length())
 	}
 	q.Gaps = &count
@@ -94,9 +94,9 @@ func (q *Queue) countActions(group []*instance, all []states) {
 	short, wouldShort, moved := 0, 0, 0
 	for i, in := range group {
 		would := oncePerOutage(in.would, all[i].unserved)
-		q.Lowered = q.Lowered + len(in.lowered)
-		q.Would = q.Would + len(would)
-		moved = moved + in.moved
+		q.Lowered += len(in.lowered)
+		q.Would += len(would)
+		moved += in.moved
 		q.InDoubt += in.inDoubt
 		short, wouldShort = short+countShort(in.lowered, all[i].served), wouldShort+countShort(would, all[i].served)
 	}

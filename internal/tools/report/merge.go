@@ -97,7 +97,7 @@ func (in *instance) addOwn(q *PartQueue, newest bool) {
 	in.loweredBefore = in.loweredBefore || q.LoweredBefore
 	in.lowered = append(in.lowered, q.Lowered...)
 	in.would = append(in.would, q.Would...)
-	in.moved = in.moved + q.Moved
+	in.moved += q.Moved
 	in.inDoubt += q.InDoubt
 }
 
