@@ -20,7 +20,13 @@ type target struct {
 }
 
 func moveTargets(hung, slow time.Duration) map[string]target {
-	return map[string]target{"killed": {wait: 5 * time.Second}, "frozen": {wait: hung}, "blocked": {wait: hung}, "slow": {wait: slow}}
+	return map[string]target{
+		"killed": {wait: 5 * time.Second},
+		// A reader that freezes in mid-job loses its connection, and that job is repeated even without a watchdog.
+		"frozen":  {wait: hung, repeats: 1},
+		"blocked": {wait: hung},
+		"slow":    {wait: slow},
+	}
 }
 
 func maxJobTargets() map[string]target {
