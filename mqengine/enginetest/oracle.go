@@ -139,7 +139,8 @@ func (n *node) destinations(queue string) (all []destination, useAny bool) {
 		}
 	}
 	for _, in := range n.display("DISPLAY QCLUSTER(" + queue + ") ALL") {
-		if in["QMID"] == qmid || mine[in["CLUSTER"]] == nil {
+		isOwn := in["CLUSQMGR"] == n.name // also under the QMID from before a rebuild, to which nothing can be sent
+		if isOwn || mine[in["CLUSTER"]] == nil {
 			continue
 		}
 		for _, w := range ways {
