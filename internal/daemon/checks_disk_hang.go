@@ -18,6 +18,8 @@ const (
 	maxWriteTime = 20 * time.Second
 	// hungStopTime is how long a stop waits although the disk hangs. It lets the programs of rules end.
 	hungStopTime = 15 * time.Second
+	// requestWriteTime is how long a request waits for its test of the disk, which makes no sync.
+	requestWriteTime = 3 * time.Second
 )
 
 // ErrDiskHangs is wrapped in the fault of a disk that does not answer. After Run has returned it, Close would hang too.
@@ -87,6 +89,20 @@ func (w *diskWatch) waitAlive(ctx context.Context) error {
 	defer context.AfterFunc(w.untilHang(), cancel)()
 	_ = w.daemon.runner.Pulse(excused) // its only error is that of the context
 	return ctx.Err()
+}
+
+// CheckDisk returns the error for a request while the disk hangs. Its own write finds most hangs before the regular check does.
+func (d *Daemon) CheckDisk() error {
+	w, path := d.checks.disk, d.folder.state.Path()
+	err := w.hang()
+	write := func() { _ = w.checkRoom(path, false) } // the change itself reports the other faults
+	if err == nil && !w.requesting.RunWithin(requestWriteTime, write) {
+		err = hangOf(path, requestWriteTime)
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %w; nothing was changed; check that storage, and try again when it answers", httpapi.ErrUnavailable, err)
+	}
+	return nil
 }
 
 // ExamineDisk implements httpapi.Examiner. It writes for doctor, because a process cannot exit while its write hangs.

@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net/http"
+	"net/http/httptest"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -147,6 +150,39 @@ func TestHungDisk_PagesAndReportsAnOutage_AndActsOnItsReturn(t *testing.T) {
 			t.Errorf("no action 3s after the disk's return; fault: %v", err)
 		}
 	})
+}
+
+func TestHungDisk_RefusesAChangeWithoutATrace(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newSickSite(t)
+		s.disk.freeze()
+		defer s.disk.thaw()
+		s.log.expect(t, 32*time.Second, "+CannotAct")
+		operator := func(*http.Request) (string, bool) { return "alice", true }
+		handler := httpapi.NewHandler(s.daemon.API(), http.NotFoundHandler(), operator, s.daemon.logger)
+		for path, body := range map[string]string{"/api/v1/hold": `{"queue": "ORDERS"}`, "/api/v1/drain": `{}`} {
+			request, answer := httptest.NewRequest(http.MethodPost, path, strings.NewReader(body)), httptest.NewRecorder()
+			request.Header.Set("Content-Type", "application/json")
+			handler.ServeHTTP(answer, request)
+			if answer.Code != http.StatusServiceUnavailable || !strings.Contains(answer.Body.String(), "disk hangs") {
+				t.Errorf("%s: %d %s", path, answer.Code, answer.Body)
+			}
+		}
+		if holds := s.daemon.engine.Holds(); len(holds) > 0 {
+			t.Errorf("the holds are %v", holds)
+		}
+	})
+}
+
+func TestStorageFix_ReadOnlyDiskNeedsARepair(t *testing.T) {
+	t.Parallel()
+	for cause, needsRepair := range map[syscall.Errno]bool{syscall.EROFS: true, syscall.ENOSPC: false} {
+		fault := cannotWrite("the state", "state.db", &fs.PathError{Op: "open", Path: "scratch", Err: cause})
+		if fix := storageFix(fault); strings.Contains(fix, "repair") != needsRepair {
+			t.Errorf("%v: the fix is %q", cause, fix)
+		}
+	}
 }
 
 func TestHungDisk_DecisionThatIsStoredTooLateIsUndone(t *testing.T) {

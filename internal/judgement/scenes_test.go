@@ -102,6 +102,7 @@ var scenes = map[string]func(*stage){
 		f := s.facts["QM2"]
 		f.Storage = Fault{Text: "the daemon's disk hangs: a write in /var/lib/situationd/daemon/QM2 has not ended after 20s", Since: s.now}
 		f.DiskHangs = true
+		f.StorageFix = health.HungDiskFix
 		s.fail("QM2", 0, 0, 5)
 		s.rescue("QM2", 0, 2, 0)
 		f.Actions.Jobs[0].State = actions.RunMoving

@@ -32,3 +32,14 @@ func TestOldSample_DoesNotShowThatNoneIsLate(t *testing.T) {
 		}
 	}
 }
+
+func TestHeadline_BlamesTheDiskForWhichASampleWaits(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	f := s.facts["QM2"]
+	f.Next = f.At.Add(-10 * time.Second)
+	f.WaitsForWrite = true
+	if got := Judge(f, nil).Attention().Headline; got != "The daemon of QM2 waits for its disk" {
+		t.Errorf("the headline is %q", got)
+	}
+}

@@ -1,10 +1,10 @@
 package protection
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations"
 )
@@ -39,10 +39,9 @@ func (c *checker) checkDaemon(rules []rule) {
 	if c.Unproven != "" {
 		c.addGap(Platform, Missing, cmdline.Own("accept", "--config", c.Config.Path), "changes on %s were never tested, so the daemon only watches there", c.Unproven)
 	}
-	if c.DiskHangs {
-		c.addGap(CannotWrite, Missing, health.HungDiskFix, "%s", c.Storage)
-	} else if c.Storage != "" {
-		c.addGap(CannotWrite, Missing, "make room on the daemon's disk, or check the directory and its owner", "%s", c.Storage)
+	if c.Storage != "" {
+		fix := cmp.Or(c.StorageFix, "make room on the daemon's disk, or check the directory and its owner")
+		c.addGap(CannotWrite, Missing, fix, "%s", c.Storage)
 	}
 	for _, h := range actions.HoldsOn(c.Holds, c.Name, c.row, c.Sample.At) {
 		c.addGap(Held, Off, c.releaseFix("", &h), "%s", h.SentenceFor(c.Name))
