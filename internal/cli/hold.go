@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"net/http"
 
 	"github.com/spf13/cobra"
 
@@ -73,7 +74,9 @@ func (f *daemonFlags) findForHold(env *cmdutil.Env) (*daemonClient, *daemon.Offl
 
 // withOfflineHint adds a remedy to the error about a local daemon that is not running.
 func (f *daemonFlags) withOfflineHint(err error) error {
-	if code, _ := cmdutil.ExitCode(err); code != cmdutil.ExitUnreachable || f.offline || f.url != "" {
+	code, _ := cmdutil.ExitCode(err)
+	isSilent := code == cmdutil.ExitUnreachable && !isStatus(err, http.StatusServiceUnavailable)
+	if !isSilent || f.offline || f.url != "" {
 		return err
 	}
 	return cmdutil.Unreachablef("%w; --offline changes the state of a stopped daemon", err)
