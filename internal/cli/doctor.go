@@ -135,6 +135,9 @@ func examineWithDaemon(ctx context.Context, env *cmdutil.Env, cfg *config.Config
 	if len(disk.Findings) > 0 { // the other checks could hang too
 		return doctor.Of(cfg, &disk)
 	}
+	if report := doctor.FindHungQMgr(ctx, cfg, data); report != nil {
+		return report
+	}
 	// IBM MQ's authorities depend on the user, so let the daemon run the checks. Earlier releases cannot.
 	if err == nil && cfg.QueueManager.Connect.IBM() {
 		var found httpapi.Examination

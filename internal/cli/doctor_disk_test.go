@@ -13,6 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/filework/fileworktest"
+	"github.com/situationd/situationd/mqengine"
 )
 
 // doctorsHost returns a data folder, the folder of the daemon of QM1 in it, and that daemon's file.
@@ -54,6 +55,24 @@ func TestDoctor_NamesAReadThatHangs(t *testing.T) {
 	fileworktest.Hang(t, datadir.StatePath(dir))
 	fileworktest.Returns(t, "doctor", func() {
 		if got := call(t, data, "doctor", "--config", file); got.code != 1 || !strings.Contains(got.stdout, "its disk hangs: a read in "+dir) {
+			t.Errorf("%+v", got)
+		}
+	})
+}
+
+func TestDoctor_NamesTheFolderOfAQueueManagerThatDoesNotAnswer(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	data, _, file := doctorsHost(t)
+	folder := must(mqengine.Folder(data, "QM1"))
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	silent := must(datadir.ListenSocket(mqengine.SocketPath(folder)))
+	defer silent.Close()
+	fileworktest.Returns(t, "doctor", func() {
+		got := call(t, data, "doctor", "--config", file)
+		if got.code != 1 || !strings.Contains(got.stdout, "QM1 runs, but has not answered for 9s; the disk of "+folder+" may hang") {
 			t.Errorf("%+v", got)
 		}
 	})

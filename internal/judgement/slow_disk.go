@@ -15,7 +15,12 @@ func (j *Judgement) isDiskSlow() bool {
 
 // diskDelaysReader reports whether a slow disk explains the state of a reader. Each commit waits for a sync.
 func (j *Judgement) diskDelaysReader(reader incident.Reader) bool {
-	return (reader == incident.ReaderSlow || reader == incident.ReaderStalled) && j.isDiskSlow()
+	return isBehind(reader) && j.isDiskSlow()
+}
+
+// isBehind reports whether a reader is connected, but does not keep up.
+func isBehind(reader incident.Reader) bool {
+	return reader == incident.ReaderSlow || reader == incident.ReaderStalled
 }
 
 // diskDelaysSamples reports whether a slow disk explains a problem. Each answer waits for the syncs before it.

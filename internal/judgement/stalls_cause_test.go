@@ -35,6 +35,18 @@ func TestStalls_StepFollowsTheCodeOfTheLastError(t *testing.T) {
 	}
 }
 
+func TestStalls_SilentEmbeddedPartner_NamesItsDiskFirst(t *testing.T) {
+	t.Parallel()
+	for state, e := range map[string]xmitq.ChannelError{"RETRYING": {ID: errorSilent}, "RUNNING": {}} {
+		s, b := newGateway(t, "")
+		b.State = state
+		b.LastError = e
+		if got := StalledChannels(&s.Facts)[0].Helps; !strings.HasPrefix(got, "Check the disk of QM3, its host") {
+			t.Errorf("%s: %s", state, got)
+		}
+	}
+}
+
 func TestStalls_RunningChannel_NamesTheStepForALostHostOnIBM(t *testing.T) {
 	t.Parallel()
 	for onIBM, want := range map[bool]string{
