@@ -144,12 +144,12 @@ func TestWorkload_WakesOnceForEachOverrunBesideAnIdlePeer(t *testing.T) {
 		peer                Capacity
 		asks, overran, wake bool
 	}{
-		{Job{"A", 50 * time.Second}, Idle, false, false, false},
-		{Job{"A", 58 * time.Second}, Idle, true, false, false},
-		{Job{"A", 61 * time.Second}, Working, true, false, false},
-		{Job{"A", 62 * time.Second}, Idle, true, true, true},
-		{Job{"A", 63 * time.Second}, Idle, true, true, false},
-		{Job{"B", 61 * time.Second}, Idle, true, true, true},
+		{Job{Reader: "A", Length: 50 * time.Second}, Idle, false, false, false},
+		{Job{Reader: "A", Length: 58 * time.Second}, Idle, true, false, false},
+		{Job{Reader: "A", Length: 61 * time.Second}, Working, true, false, false},
+		{Job{Reader: "A", Length: 62 * time.Second}, Idle, true, true, true},
+		{Job{Reader: "A", Length: 63 * time.Second}, Idle, true, true, false},
+		{Job{Reader: "B", Length: 61 * time.Second}, Idle, true, true, true},
 	} {
 		at = at.Add(time.Second)
 		wake := lookAtJob(w, at, c.job, c.peer)
@@ -162,7 +162,7 @@ func TestWorkload_WakesOnceForEachOverrunBesideAnIdlePeer(t *testing.T) {
 func TestWorkload_IsNotIdleSoonAfterAnOverrun(t *testing.T) {
 	t.Parallel()
 	w, at := &Workload{MaxWait: time.Minute, MaxJob: time.Second, Interest: NoInterest}, time.Unix(1e9, 0)
-	lookAtJob(w, at, Job{"A", 2 * time.Second}, Idle)
+	lookAtJob(w, at, Job{Reader: "A", Length: 2 * time.Second}, Idle)
 	for _, c := range []struct {
 		after time.Duration
 		want  Capacity

@@ -165,6 +165,46 @@ func TestMaxJob_ReadersThatBlockInTurn(t *testing.T) {
 	})
 }
 
+// reconnectBlocked takes a message and never finishes it, but reconnects after each stop, as a failover URL does.
+func (j *jobPlay) reconnectBlocked(ctx context.Context, t *thread) error {
+	return t.open(ctx, t.queue, func(ctx context.Context, in input) error {
+		stops := j.stops()
+		_, err := in.get(ctx, mqi.MQGMO_WAIT)
+		for err == nil && j.stops() == stops {
+			pause(ctx, time.Second)
+			err = ctx.Err()
+		}
+		pause(ctx, 2*time.Second)
+		return err
+	})
+}
+
+func TestMaxJob_OutlastsAReaderThatStaysBlocked(t *testing.T) {
+	slowtest.Mark(t)
+	playJobs(t, site{load: 0.05}, 3*time.Second, func(j *jobPlay) {
+		j.setReaders(&behavior{name: "is blocked", lingers: true, run: j.reconnectBlocked}, j.first)
+		j.wait(20 * maxWait)
+		if n := j.stops(); n < 9 {
+			j.t.Errorf("the limit ended after %d stops\n%s", n, j.journalOf(j.first))
+		}
+		j.setReaders(steady, j.first)
+		j.wait(3 * maxWait)
+		j.wantRestored()
+	})
+}
+
+func TestMaxJob_PausesForAWorkingReaderWithLongJobs(t *testing.T) {
+	slowtest.Mark(t)
+	playJobs(t, site{threads: []int{4}, load: 0.05}, 3*time.Second, func(j *jobPlay) {
+		j.oddJob.Store(int64(8 * time.Second))
+		for range 8 {
+			j.putOdd(0)
+			j.wait(2 * maxWait)
+		}
+		j.want("after eight long jobs", 6, 8)
+	})
+}
+
 func TestMaxJob_AllReadersStall(t *testing.T) {
 	slowtest.Mark(t)
 	playJobs(t, site{threads: []int{10}, load: 0.005}, time.Second, func(j *jobPlay) {
