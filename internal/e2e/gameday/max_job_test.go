@@ -181,7 +181,7 @@ func (j *jobPlay) reconnectBlocked(ctx context.Context, t *thread) error {
 
 func TestMaxJob_OutlastsAReaderThatStaysBlocked(t *testing.T) {
 	slowtest.Mark(t)
-	playJobs(t, site{load: 0.05}, 3*time.Second, func(j *jobPlay) {
+	playJobs(t, site{load: 0.05}, maxWait/10, func(j *jobPlay) {
 		j.setReaders(&behavior{name: "is blocked", lingers: true, run: j.reconnectBlocked}, j.first)
 		j.wait(20 * maxWait)
 		if n := j.stops(); n < 9 {
