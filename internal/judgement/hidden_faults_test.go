@@ -97,3 +97,16 @@ func TestMissingClient_AfterAnOverrun_IsBlamedOnItsJob(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestStalledReader_AfterAnOverrun_GetsItsAdviceOnce(t *testing.T) {
+	t.Parallel()
+	s := stageOutage(t, "hung", 1)
+	items := s.facts["QM2"].Runner.Items
+	for i := range items {
+		items[i].Service.Overran = true
+	}
+	text := s.screenOf("QM2")
+	if strings.Count(text, "waits for") != 1 || !strings.Contains(text, "longer than max_job") || strings.Contains(text, "disconnects") {
+		t.Error(text)
+	}
+}
