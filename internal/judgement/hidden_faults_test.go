@@ -110,3 +110,12 @@ func TestStalledReader_AfterAnOverrun_GetsItsAdviceOnce(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestReconnectedReader_AfterAnOverrun_MayStillBeBlocked(t *testing.T) {
+	t.Parallel()
+	s := stageOutage(t, "works-off", 1)
+	s.facts["QM2"].Runner.Items[0].Service.Overran = true
+	if text := s.screenOf("QM2"); !strings.Contains(text, "restart it") || strings.Contains(text, "Next: Wait") {
+		t.Error(text)
+	}
+}
