@@ -217,7 +217,9 @@ scene_formula() {
 	done
 	outage
 	paged new 'No readers for 5 queues on QM2.*Moved 15 messages'
-	leads 'No readers for 5 queues on QM2' new new-team
+	leads 'No readers for 5 queues on QM2' new
+	# Beside an older warning, the team's group is open already. Its mail may then leave before PagePut has sampled.
+	leads 'No readers for [A-Za-z0-9., ]+ on QM2' new-team
 	kill_readers 3
 	send 3 2
 	notified QM3
