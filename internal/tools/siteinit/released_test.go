@@ -20,6 +20,7 @@ var releasedDays = map[string]time.Time{
 	"3cdfa9cd": time.Date(2027, 1, 3, 0, 0, 0, 0, time.UTC),
 	"47b85afb": time.Date(2027, 1, 4, 0, 0, 0, 0, time.UTC),
 	"6647a747": time.Date(2027, 1, 5, 0, 0, 0, 0, time.UTC),
+	"864bed4c": time.Date(2027, 1, 5, 0, 0, 0, 0, time.UTC),
 }
 
 func eachRelease(t *testing.T, test func(t *testing.T, release string, now time.Time)) {

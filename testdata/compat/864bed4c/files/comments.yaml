@@ -1,0 +1,1 @@
+# A rule file may consist of comments.

@@ -1,0 +1,3 @@
+version: 1
+situations:
+  - availability: {queue: DCQ1, cluster: C1, by: put}
