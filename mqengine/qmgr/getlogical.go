@@ -40,7 +40,7 @@ func (ss *sessions) chooseLogical(fx *Effects, g *getCall) (*message, mqi.Reason
 			}
 			return
 		}
-		for msg := ss.findLive(fx, q, &g.want, from); msg != nil; msg = ss.findLive(fx, q, &g.want, msg.position()) {
+		for msg := ss.findFor(fx, g, from); msg != nil; msg = ss.findFor(fx, g, msg.position()) {
 			if g.begins(msg) && g.fits(groups, msg, ms) && g.allAvailable(groups, msg, ms) {
 				found = msg
 				return

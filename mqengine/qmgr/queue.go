@@ -54,19 +54,20 @@ type queue struct {
 	def    *object.Object // immutable: ALTER makes a new one
 	attr   *queueAttr     // values parsed from def
 
-	lanes       *[maxPriority + 1]lane // nil until the first message
-	nonEmpty    uint16                 // bit p is set if lane p has messages
-	depth       int                    // CURDEPTH: uncommitted puts count, uncommitted gets do not
-	uncommitted int                    // puts and gets not committed
-	expiring    int                    // messages that have an expiry
-	arrived     uint64                 // messages that arrived since the queue manager started
-	expired     uint64                 // messages that expired since the queue manager started
-	bytes       int64                  // total size of the bodies
-	memory      int64                  // the footprints of the nonpersistent messages
-	index       *matchIndex            // nil until the first get by id on a deep queue
-	groups      groupIndex             // nil until a call needs groups
-	waiters     []*waiter              // waiting gets, in the order in which they are served
-	pauses      *pauses                // nil until an AMQP reader returns a message
+	lanes        *[maxPriority + 1]lane // nil until the first message
+	nonEmpty     uint16                 // bit p is set if lane p has messages
+	depth        int                    // CURDEPTH: uncommitted puts count, uncommitted gets do not
+	uncommitted  int                    // puts and gets not committed
+	expiring     int                    // messages that have an expiry
+	arrived      uint64                 // messages that arrived since the queue manager started
+	expired      uint64                 // messages that expired since the queue manager started
+	bytes        int64                  // total size of the bodies
+	memory       int64                  // the footprints of the nonpersistent messages
+	index        *matchIndex            // nil until the first get by id on a deep queue
+	groups       groupIndex             // nil until a call needs groups
+	waiters      []*waiter              // waiting gets, in the order in which they are served
+	pauses       *pauses                // nil until an AMQP reader returns a message
+	reservations []*reservation
 
 	handles         []*handle    // every handle open on the queue, in order of opening
 	selections      []*selection // of those handles

@@ -70,17 +70,18 @@ func TestReaders(t *testing.T) {
 	check(t, "the hung one", r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true, Idle: 60_000, Owner: "token"}),
 		"hung 75s unit 1/75s stopped; waits 75s waits; polls 5s; daemon 75s")
 	check(t, "Effects.Stopped", fmt.Sprint(r.stopped), fmt.Sprint([]ConnID{hung}))
+	r.after(reservationTime)
 	check(t, "its message goes to the reader that waits", r.answer(waiting), "one")
 	check(t, "stop by name, although active", r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true, Conns: []string{"0000000000000003"}}),
-		"waits 0s stopped; polls 5s; daemon 75s")
-	check(t, "remaining readers", r.readersOf(admin, ReadersReq{Queue: "Q"}), "polls 5s; daemon 75s")
+		"waits 0s stopped; polls 9s; daemon 79s")
+	check(t, "remaining readers", r.readersOf(admin, ReadersReq{Queue: "Q"}), "polls 9s; daemon 79s")
 	check(t, "no queue", r.call(admin, ReadersReq{Queue: "NONE"}).Reason, mqi.MQRC_UNKNOWN_OBJECT_NAME)
 }
 
 func TestReaders_StopByJob(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	r.define("DEFINE QLOCAL(Q)")
+	r.define("DEFINE QLOCAL(Q)", "DEFINE QLOCAL(OTHER)")
 	admin := r.connect(1, "admin")
 	to := r.open(admin, "Q", out)
 	take := func(id ConnID, tag string) (ConnID, GetReq) {
@@ -93,16 +94,19 @@ func TestReaders_StopByJob(t *testing.T) {
 	take(2, "blocked")
 	retries, retry := take(3, "retries")
 	take(4, "dies")
-	r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true, Conns: []string{"0000000000000004"}})
+	r.step(Disconnect{Conn: 4, Abrupt: true})
 	check(t, "the second message of a batch", r.get(retries, retry.Handle, mqi.MQGMO_SYNCPOINT), "dies")
 	r.open(r.connect(5, "empty"), "Q", in)
+	both, _ := take(8, "both")
+	r.put(admin, r.open(admin, "OTHER", out), "other")
+	check(t, "the message of another queue", r.get(both, r.open(both, "OTHER", in), mqi.MQGMO_SYNCPOINT), "other")
 	waits, wait := take(6, "waits")
 	r.after(5 * time.Second)
 	take(7, "young")
 	r.send(waits, wait)
 	r.after(5 * time.Second)
 	got := r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true, ByJob: true, Idle: 10_000})
-	check(t, "the readers", got, "blocked 10s unit 1/10s stopped; retries 10s unit 2/10s; empty 10s; waits 5s waits unit 1/10s; young 5s unit 1/5s")
+	check(t, "the readers", got, "blocked 10s unit 1/10s stopped; retries 10s unit 2/10s; empty 10s; waits 5s waits unit 1/10s; young 5s unit 1/5s; both 10s unit 2/10s")
 }
 
 // A waiting get counts as activity until the moment that it fails.
