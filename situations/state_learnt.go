@@ -31,6 +31,7 @@ func (s *State) dropSenselessValues() (dropped []string) {
 	checkCount("leftovers", &findings.Leftovers, math.MaxInt)
 	checkCount("lowerings of to_idle", &findings.Outpacing.Count, service.MaxOutpacings)
 	checkCount("lowerings of max_job", &findings.Outpacing.Overruns, service.MaxOutpacings)
+	checkCount("pending lowerings of max_job", &findings.Outpacing.PendingOverruns, service.MaxOutpacings)
 	checkCount("relapses", &s.relapses.Count, service.MaxDoublings)
 	checkCount("restarts", &s.restarts.Count, service.MaxRestarts)
 	checkCount("failed trials", &s.outage.Trial.Failures, service.MaxDoublings)

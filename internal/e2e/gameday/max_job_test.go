@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -179,17 +180,56 @@ func (j *jobPlay) reconnectBlocked(ctx context.Context, t *thread) error {
 	})
 }
 
-func TestMaxJob_OutlastsAReaderThatStaysBlocked(t *testing.T) {
+// pauseWarning returns the text of the first instance's warning that max_job pauses, or "".
+func (j *jobPlay) pauseWarning() string {
+	for _, w := range j.first.hosts[0].api.Load().Status().Warnings {
+		if w.Code == health.MaxJobPaused {
+			return w.Text
+		}
+	}
+	return ""
+}
+
+func TestMaxJob_PausesAndPagesForABlockedReaderThatReconnects(t *testing.T) {
 	slowtest.Mark(t)
 	playJobs(t, site{load: 0.05}, maxWait/10, func(j *jobPlay) {
 		j.setReaders(&behavior{name: "is blocked", lingers: true, run: j.reconnectBlocked}, j.first)
 		j.wait(20 * maxWait)
-		if n := j.stops(); n < 9 {
-			j.t.Errorf("the limit ended after %d stops\n%s", n, j.journalOf(j.first))
+		j.want("after twenty times max_wait", 6, 0)
+		j.ledger.mu.Lock()
+		pages := j.ledger.alerts.Pages
+		j.ledger.mu.Unlock()
+		warning := j.pauseWarning()
+		stated := regexp.MustCompile(` until (.* UTC)`).FindStringSubmatch(warning)
+		if pages == 0 || stated == nil {
+			j.t.Fatalf("%d pages, and the warning %q", pages, warning)
+		}
+		until, err := time.Parse("2006-01-02 15:04 MST", stated[1])
+		j.check(err)
+		j.wait(time.Until(until) - 2*time.Minute)
+		j.want("before the stated time", 6, 0)
+		j.wait(2*time.Minute + 5*time.Second)
+		if j.stops() == 6 || j.pauseWarning() != "" {
+			j.t.Errorf("after the stated time: %d stops, and the warning %q", j.stops(), j.pauseWarning())
 		}
 		j.setReaders(steady, j.first)
 		j.wait(3 * maxWait)
 		j.wantRestored()
+	})
+}
+
+func TestMaxJob_OutlastsTenThreadsThatBlockInTurn(t *testing.T) {
+	slowtest.Mark(t)
+	playJobs(t, site{threads: []int{10}, load: 0.005}, time.Second, func(j *jobPlay) {
+		for n := range 10 {
+			j.putOdd(1)
+			j.wait(3 * time.Second)
+			j.want("after an overrun", n+1, int64(n+1))
+			j.wait(90 * time.Second)
+		}
+		if warning := j.pauseWarning(); warning != "" {
+			j.t.Error(warning)
+		}
 	})
 }
 

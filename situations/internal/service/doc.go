@@ -4,7 +4,7 @@
 //
 // Between samples, a pulse asks each second for the queues without a reader. It requests a sample when a steady reader
 // has left or returned, and marks the row. A Quick rule acts on these marks. With `to_idle`, the pulse also marks
-// messages that wait while another instance has idle readers (outpacing.go).
+// messages that wait while another instance has idle readers (outpacing.go, overruns.go).
 //
 // Each sample passes four steps:
 //

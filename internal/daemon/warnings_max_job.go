@@ -1,0 +1,38 @@
+package daemon
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/sampler"
+	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+// warnOfPausedMaxJob warns of the queues that have used up the lowerings of max_job. Queues whose pauses end in the
+// same minute share a warning, because one hung database affects many.
+func warnOfPausedMaxJob(rules *situations.RuleSet, latest *sampler.Latest, statusOf func(queue string) situations.ServiceStatus, add addWarning) {
+	const maxNamed = 3
+	if latest == nil || !slices.ContainsFunc(rules.Situations, limitsJobs) {
+		return
+	}
+	queues := map[time.Time][]string{} // by the end of their pause
+	for i := range latest.Observation.Rows {
+		name := latest.Observation.Rows[i].Queue
+		if until := statusOf(name).MaxJobPausedUntil; !until.IsZero() {
+			nextMinute := until.UTC().Truncate(time.Minute).Add(time.Minute)
+			queues[nextMinute] = append(queues[nextMinute], name)
+		}
+	}
+	for _, until := range slices.SortedFunc(maps.Keys(queues), time.Time.Compare) {
+		add(health.MaxJobPaused, "", "max_job pauses for %s until %s, because it has disconnected readers too often; a hung reader keeps its message meanwhile",
+			wording.List(queues[until], maxNamed), until.Format("2006-01-02 15:04 MST"))
+	}
+}
+
+func limitsJobs(s *situations.Situation) bool {
+	move := sampler.MoveToIdle(s)
+	return move != nil && move.MaxJob > 0
+}
