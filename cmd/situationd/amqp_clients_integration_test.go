@@ -51,7 +51,7 @@ func playAMQP(t *testing.T, clients, script string, settings ...string) {
 	s.limit = 20 * time.Minute
 	s.link(pythonWithProton(t), "python3")
 	own := func(name string) string { return s.ports.Replace(readText(t, "testdata/amqp/"+name+".sh")) }
-	s.play("clients="+clients, strings.Join(settings, "\n"), pageFunctions(s), own("lib"), own(script))
+	s.play("clients="+clients, strings.Join(settings, "\n"), pageFunctions(s), own("lib"), own("jobs"), own(script))
 	for _, line := range regexp.MustCompile(`(?m)^result: .*`).FindAllString(readText(t, filepath.Join(s.root, "out")), -1) {
 		t.Log(line)
 	}
@@ -109,6 +109,22 @@ func TestAMQPClients(t *testing.T) {
 			})
 		}
 	})
+}
+
+// Ordinary programs survive protect --max-job. The columns of the table play in turn, because each has six JVMs.
+func TestAMQPClients_Readers(t *testing.T) {
+	clients := buildAMQPClients(t)
+	for _, args := range [][]string{
+		{"go", "build", "-o", filepath.Join(clients, "go-jobs"), "./testdata/amqp/jobs"},
+		{"npm", "install", "--prefix", clients, "--ignore-scripts", "--no-audit", "--no-fund", "rhea@3.0.5"},
+	} {
+		if out, err := exec.CommandContext(t.Context(), args[0], args[1:]...).CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v\n%s", args, err, out)
+		}
+	}
+	for _, fault := range []string{"none", "long", "blocked", "frozen"} {
+		t.Run(fault, func(t *testing.T) { playAMQP(t, clients, "readers", "fault="+fault) })
+	}
 }
 
 // No confirmed message is lost, and the Spring example forwards each message once.

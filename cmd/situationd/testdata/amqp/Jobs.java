@@ -1,57 +1,144 @@
+import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.qpid.jms.JmsConnectionFactory;
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.jms.JmsAutoConfiguration;
 import org.springframework.context.annotation.Bean;
-import org.springframework.jms.annotation.JmsListener;
-import org.springframework.jms.support.JmsHeaders;
-import org.springframework.messaging.handler.annotation.Header;
+import org.springframework.jms.annotation.JmsListenerConfigurer;
+import org.springframework.jms.config.DefaultJmsListenerContainerFactory;
+import org.springframework.jms.config.SimpleJmsListenerEndpoint;
+import org.springframework.jms.connection.CachingConnectionFactory;
 
 /**
- * Jobs --mq.url=URL --name=NAME: a Spring Boot reader of the queues in max_job.sh. A message is "JOB MILLISECONDS".
- * The reader prints "began" and "done", with NAME, JOB and the time. A job blocks while the file
- * block-all or block-JOB exists, and its first try also while block-first-JOB exists.
+ * Jobs URL MEMBER KIND THREADS QUEUE...: the JMS readers of jobs.sh. The kinds are:
+ *
+ * <pre>
+ * spring    Spring Boot's listeners, with THREADS for each queue
+ * cached    the same on one shared connection
+ * sessions  plain JMS, with a transacted session for each queue
+ * session   plain JMS, with one transacted session for all queues
+ * batch     receives without a time limit, and commits once its queue is empty or it has five messages
+ * </pre>
  */
 @ImportAutoConfiguration(JmsAutoConfiguration.class)
 public class Jobs {
-    @Value("${name}")
-    private String name;
+    private static final int BATCH_SIZE = 5;
+    private static final long BATCH_WAIT_MILLIS = 300;
 
-    @JmsListener(destination = "BLOCKED")
-    @JmsListener(destination = "POISON")
-    @JmsListener(destination = "STALLED")
-    @JmsListener(destination = "BURSTS")
-    public void work(String message, @Header(JmsHeaders.REDELIVERED) boolean isRedelivered) throws InterruptedException {
-        String[] words = message.split(" ");
-        String job = words[0];
-        print("began", job);
-        while (blocks("all") || blocks(job) || (!isRedelivered && blocks("first-" + job))) {
-            Thread.sleep(100);
+    private static String url, member, kind, threads;
+    private static List<String> queues;
+
+    public static void main(String[] args) throws Exception {
+        url = "failover:(" + args[0] + ")";
+        member = args[1];
+        kind = args[2];
+        threads = args[3];
+        queues = List.of(args).subList(4, args.length);
+        switch (kind) {
+            // Spring's shutdown hook can wait for ever for a blocked listener or a failover, and the test would not end.
+            case "spring", "cached" -> SpringApplication.run(Jobs.class, "--spring.main.banner-mode=off", "--spring.main.register-shutdown-hook=false");
+            case "sessions", "session" -> listen();
+            case "batch" -> readBatches();
+            default -> throw new IllegalArgumentException(kind);
         }
-        Thread.sleep(Long.parseLong(words[1]));
-        print("done", job);
+    }
+
+    private static void work(Message message) {
+        try {
+            String[] words = message.getBody(String.class).split(" ");
+            String job = words[0];
+            print("began", job);
+            while (blocks(member) || blocks(job) || (!message.getJMSRedelivered() && blocks("first-" + job))) {
+                Thread.sleep(100);
+            }
+            Thread.sleep(Long.parseLong(words[1]));
+            print("done", job);
+        } catch (JMSException | InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private static boolean blocks(String cause) {
         return Files.exists(Path.of("block-" + cause));
     }
 
-    private void print(String event, String job) {
-        System.out.print(event + " " + name + " " + job + " " + System.currentTimeMillis() + "\n"); // one write for each line
+    private static void print(String event, String job) {
+        System.out.print(event + " " + member + " " + job + " " + System.currentTimeMillis() + "\n"); // one write for each line
     }
 
-    @Bean
-    ConnectionFactory connectionFactory(@Value("${mq.url}") String url, @Value("${name}") String name) {
+    private static JmsConnectionFactory newFactory() {
         var factory = new JmsConnectionFactory(url);
-        factory.setClientIDPrefix("jobs-" + name + "-");
+        factory.setClientIDPrefix("jobs-" + member + "-");
         return factory;
     }
 
-    public static void main(String[] args) {
-        SpringApplication.run(Jobs.class, args);
+    @Bean
+    ConnectionFactory connectionFactory() {
+        return kind.equals("cached") ? new CachingConnectionFactory(newFactory()) : newFactory();
+    }
+
+    @Bean
+    JmsListenerConfigurer listeners(ConnectionFactory factory) {
+        return registrar -> {
+            if (factory instanceof CachingConnectionFactory) { // Spring Boot's own containers unwrap it
+                var containers = new DefaultJmsListenerContainerFactory();
+                containers.setConnectionFactory(factory);
+                containers.setSessionTransacted(true);
+                registrar.setContainerFactory(containers);
+            }
+            for (String queue : queues) {
+                var endpoint = new SimpleJmsListenerEndpoint();
+                endpoint.setId(queue);
+                endpoint.setDestination(queue);
+                endpoint.setConcurrency(threads + "-" + threads);
+                endpoint.setMessageListener(Jobs::work);
+                registrar.registerEndpoint(endpoint);
+            }
+        };
+    }
+
+    private static void listen() throws JMSException, InterruptedException {
+        Connection connection = newFactory().createConnection();
+        Session shared = kind.equals("session") ? connection.createSession(Session.SESSION_TRANSACTED) : null;
+        for (String queue : queues) {
+            Session session = shared != null ? shared : connection.createSession(Session.SESSION_TRANSACTED);
+            session.createConsumer(session.createQueue(queue)).setMessageListener(message -> {
+                work(message);
+                commit(session);
+            });
+        }
+        connection.start();
+        Thread.currentThread().join();
+    }
+
+    private static void readBatches() throws JMSException {
+        Connection connection = newFactory().createConnection();
+        Session session = connection.createSession(Session.SESSION_TRANSACTED);
+        MessageConsumer consumer = session.createConsumer(session.createQueue(queues.get(0)));
+        connection.start();
+        while (true) {
+            Message message = consumer.receive();
+            for (int n = 1; message != null; n++) {
+                work(message);
+                message = n < BATCH_SIZE ? consumer.receive(BATCH_WAIT_MILLIS) : null;
+            }
+            commit(session);
+        }
+    }
+
+    private static void commit(Session session) {
+        try {
+            session.commit();
+        } catch (JMSException e) {
+            System.err.print("commit: " + e + "\n"); // the messages come again
+        }
     }
 }
