@@ -72,3 +72,17 @@ func TestOverruns_ResumeAtTheStatedTime(t *testing.T) {
 		}
 	}
 }
+
+func TestOverruns_KeepTheInstanceLoweredBesideIdleThreads(t *testing.T) {
+	t.Parallel()
+	p := newPacedInstance()
+	p.rule.MaxJob = time.Second
+	p.readers = 10
+	p.sample(overrun, presence.Idle)
+	if !p.sample(presence.IdleMarks{Looked: true, ReaderIdle: true, Overran: true}, presence.Idle) {
+		t.Error("restored before the next reader's disconnect")
+	}
+	if p.sample(readerIdle, presence.Idle) {
+		t.Error("still lowered after it")
+	}
+}
