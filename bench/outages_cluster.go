@@ -59,7 +59,7 @@ func (c *outageCluster) start(ctx context.Context) error {
 	if err := c.startBrokers(ctx); err != nil {
 		return err
 	}
-	if _, err := c.startReader(ctx, healthyRole, healthyMember, c.queues()...); err != nil {
+	if _, err := c.startReader(ctx, healthyRole, healthyMember, c.faults...); err != nil {
 		return err
 	}
 	if err := c.startFailing(ctx); err != nil {
@@ -76,11 +76,11 @@ func (c *outageCluster) start(ctx context.Context) error {
 // startFailing starts a JVM for each fault, and one for all rows without a fault. Each queue has its own connection.
 func (c *outageCluster) startFailing(ctx context.Context) (err error) {
 	c.failing = make(map[string]*jvm)
-	var faultless []string
+	var faultless []fault
 	for _, f := range c.faults {
 		if f.begin == nil {
-			faultless = append(faultless, f.queue())
-		} else if c.failing[f.name], err = c.startReader(ctx, failingRole, failingMember, f.queue()); err != nil {
+			faultless = append(faultless, f)
+		} else if c.failing[f.name], err = c.startReader(ctx, failingRole, failingMember, f); err != nil {
 			return err
 		}
 	}
@@ -105,14 +105,18 @@ func (c *outageCluster) startSender(ctx context.Context) (err error) {
 	return err
 }
 
-// startReader uses the URL of docs/applications.md. With it, even a blocked reader reconnects at once.
-func (c *outageCluster) startReader(ctx context.Context, role string, member int, queues ...string) (*jvm, error) {
+// startReader uses the URL of docs/applications.md.
+func (c *outageCluster) startReader(ctx context.Context, role string, member int, rows ...fault) (*jvm, error) {
 	name := role
-	if len(queues) == 1 {
-		name += "-" + queues[0]
+	if len(rows) == 1 {
+		name += "-" + rows[0].queue()
+	}
+	var listeners []string
+	for _, f := range rows {
+		listeners = append(listeners, f.listener())
 	}
 	url := "failover:(amqp://" + c.amqp[member] + ")"
-	args := append(lightJVM(), "bench.Reader", url, c.path(eventsFile), role, strings.Join(queues, ","))
+	args := append(lightJVM(), "bench.Reader", url, c.path(eventsFile), role, strings.Join(listeners, ","))
 	client, err := c.startJVM(ctx, name, "clients", args...)
 	if err != nil {
 		return nil, err

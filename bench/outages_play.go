@@ -21,9 +21,12 @@ type fault struct {
 	isFatal    bool // a new reader replaces the failed one
 	isOfHost   bool // it affects every queue, so it needs a cluster of its own
 	isControl  bool // the README leaves it out
+	isThreaded bool // both readers have manyThreads; only README.md of this folder has the row
 	traffic    traffic
 	begin, end faultStep
 }
+
+const manyThreads = 10
 
 // victim has the processes on which a fault acts.
 type victim struct {
@@ -36,6 +39,14 @@ type faultStep func(context.Context, victim) error
 func (f fault) String() string { return f.name }
 func (f fault) queue() string  { return "WORK." + strings.ToUpper(f.name) }
 
+// listener returns the row's queue and threads as Reader.java takes them.
+func (f fault) listener() string {
+	if f.isThreaded {
+		return fmt.Sprintf("%s:%d", f.queue(), manyThreads)
+	}
+	return f.queue()
+}
+
 func faults() []fault {
 	recovery := sendCommand("recover")
 	return []fault{
@@ -47,21 +58,32 @@ func faults() []fault {
 		{name: "bursts", title: "No fault: bursts of 80 messages", traffic: inBursts},
 		{name: "long", title: "No fault: a tenth of the jobs take 3 s", traffic: withLong},
 		{name: "healthy", title: "No fault: steady traffic", isControl: true},
+		{
+			name: "frozen10", title: "A process with ten threads freezes", holds: 2 * manyThreads, isThreaded: true,
+			begin: sendSignal(syscall.SIGSTOP), end: sendSignal(syscall.SIGCONT),
+		},
+		{name: "blocked10", title: "A listener with ten threads blocks", holds: 2 * manyThreads, isThreaded: true, begin: sendCommand("block"), end: recovery},
 	}
 }
 
-// groupFaults returns the groups of faults that can share a cluster.
+// groupFaults returns the groups of faults that share a cluster. The rows with many threads play apart, so that their
+// JVMs do not slow the others down.
 func groupFaults(faults []fault) (groups [][]fault) {
-	var ofReaders []fault
+	var ofReaders, ofThreads []fault
 	for _, f := range faults {
-		if f.isOfHost {
+		switch {
+		case f.isOfHost:
 			groups = append(groups, []fault{f})
-		} else {
+		case f.isThreaded:
+			ofThreads = append(ofThreads, f)
+		default:
 			ofReaders = append(ofReaders, f)
 		}
 	}
-	if len(ofReaders) > 0 {
-		groups = append(groups, ofReaders)
+	for _, group := range [][]fault{ofReaders, ofThreads} {
+		if len(group) > 0 {
+			groups = append(groups, group)
+		}
 	}
 	return groups
 }
@@ -116,7 +138,7 @@ func (c *outageCluster) play(ctx context.Context, faultAt time.Time) error {
 			continue
 		}
 		killed[c.failing[f.name].name] = true
-		if _, err := c.startReader(ctx, replacementRole, failingMember, f.queue()); err != nil {
+		if _, err := c.startReader(ctx, replacementRole, failingMember, f); err != nil {
 			return err
 		}
 	}

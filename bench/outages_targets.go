@@ -31,8 +31,9 @@ func moveTargets(hung, slow time.Duration) map[string]target {
 
 func maxJobTargets() map[string]target {
 	const (
-		wait     = 2500 * time.Millisecond
-		longJobs = int(sendingFor/sendEvery) / longEvery
+		wait        = 2500 * time.Millisecond
+		threadsWait = 4 * time.Second
+		longJobs    = int(sendingFor/sendEvery) / longEvery
 	)
 	return map[string]target{
 		"killed":  {wait: wait, freesHeld: true},
@@ -42,6 +43,9 @@ func maxJobTargets() map[string]target {
 		"bursts":  {wait: burstEvery},
 		"long":    {wait: lateAfter, repeats: longJobs},
 		"healthy": {wait: wait},
+
+		"frozen10":  {wait: threadsWait, freesHeld: true, repeats: 2 * manyThreads},
+		"blocked10": {wait: threadsWait, freesHeld: true, repeats: 2 * manyThreads},
 	}
 }
 

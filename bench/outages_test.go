@@ -99,7 +99,7 @@ func TestFrozenHostHasItsOwnCluster(t *testing.T) {
 	for _, group := range groupFaults(faults()) {
 		got = append(got, strings.Join(namesOf(group), ","))
 	}
-	if want := []string{"host", "killed,frozen,blocked,slow,bursts,long,healthy"}; !slices.Equal(got, want) {
+	if want := []string{"host", "killed,frozen,blocked,slow,bursts,long,healthy", "frozen10,blocked10"}; !slices.Equal(got, want) {
 		t.Errorf("got the groups %q, want %q", got, want)
 	}
 }
@@ -125,6 +125,8 @@ func TestOutageTargets(t *testing.T) {
 		{"max-job", "frozen", heldFor(2600 * time.Millisecond), "at most 2.5 s"},
 		{"max-job", "blocked", heldFor(2600 * time.Millisecond), "at most 2.5 s"},
 		{"max-job", "slow", outcome{others: waits{longest: 2600 * time.Millisecond}}, "at most 2.5 s"},
+		{"max-job", "blocked10", heldFor(4 * time.Second), ""},
+		{"max-job", "frozen10", heldFor(4100 * time.Millisecond), "at most 4.0 s"},
 		{"max-job", "blocked", outcome{repeats: 2}, ""},
 		{"max-job", "blocked", outcome{repeats: 3}, "at most 2 repeated"},
 		{"max-job", "frozen", outcome{repeats: 1, strayRepeats: 1}, "only the failed reader's jobs repeated"},

@@ -21,7 +21,7 @@ import org.springframework.jms.config.SimpleJmsListenerEndpoint;
 
 /**
  * The reader of the outages, with the default settings of Spring Boot and Qpid JMS.
- * Arguments: URL EVENT-LOG ROLE QUEUE,QUEUE... Commands: block, slow, recover, and watch,
+ * Arguments: URL EVENT-LOG ROLE QUEUE[:THREADS],... Commands: block, slow, recover, and watch,
  * which logs the arrivals on the present connection.
  */
 @Configuration(proxyBeanMethods = false)
@@ -68,10 +68,15 @@ public class Reader implements JmsListenerConfigurer {
 
     @Override
     public void configureJmsListeners(JmsListenerEndpointRegistrar registrar) {
-        for (String queue : queues) {
+        for (String listener : queues) {
+            String[] parts = listener.split(":");
+            String queue = parts[0];
             var endpoint = new SimpleJmsListenerEndpoint();
             endpoint.setId(queue);
             endpoint.setDestination(queue);
+            if (parts.length > 1) {
+                endpoint.setConcurrency(parts[1] + "-" + parts[1]);
+            }
             endpoint.setMessageListener(this::work);
             registrar.registerEndpoint(endpoint);
         }
