@@ -116,15 +116,21 @@ func TestStop_SparesIdleSessionsUntilTheJobEnds(t *testing.T) {
 }
 
 func TestStop_WaitsForTheJobsOfOtherSessions(t *testing.T) {
-	for finishes, left := range map[bool]string{true: "1", false: "0! 1"} {
+	for finishes, left := range map[bool]string{true: "0", false: "0! 0"} {
 		onMember(t, func(t *testing.T, m *member) {
-			m.fill("OUT", 2)
+			m.fill("OUT", 1)
 			p := m.peer()
 			p.reader("IN")
-			p.begin(1, wideWindow)
+			p.begin(2, wideWindow)
 			p.reader("OUT")
 			p.gets("0")
+			p.begin(1, wideWindow)
+			p.reader("OUT") // an idle one
+			p.channel = 2
+			settle()
 			m.stopHung("IN", 0)
+			settle()
+			m.fill("OUT", 1)
 			p.stayOpen(59 * time.Second)
 			if finishes {
 				p.answer(0, accepted)
@@ -136,6 +142,29 @@ func TestStop_WaitsForTheJobsOfOtherSessions(t *testing.T) {
 			m.holds("OUT", left)
 		})
 	}
+}
+
+func TestStop_AnswersDrainsWhileAnotherSessionWorks(t *testing.T) {
+	onMember(t, func(t *testing.T, m *member) {
+		p := m.peer()
+		m.beginJob(p)
+		reader := p.handles - 1
+		m.fill("OUT", 1)
+		p.begin(1, wideWindow)
+		p.reader("OUT")
+		p.gets("0")
+		m.stopHung("IN", 0)
+		p.all(codec.TypeFlow)
+		p.channel = 0
+		p.grant(reader, 1, 9, yes)
+		answer := p.last(codec.TypeFlow).Fields().Skip(5)
+		if count, credit := answer.Next(), answer.Next(); string(count) != string(codec.Uint(10)) || string(credit) != string(codec.Uint(0)) {
+			t.Errorf("the drain's answer has the count %x and the credit %x", count, credit)
+		}
+		p.stayOpen(59 * time.Second)
+		pass(time.Second)
+		p.wantClose()
+	})
 }
 
 func TestStop_AnswersTheClientsOwnEnd(t *testing.T) {

@@ -49,21 +49,38 @@ func (c *Conn) stop(s *session) {
 		beginsAt = beginsAt.Add(longestNotice)
 	}
 	c.pendingClose.beginBy(beginsAt)
+	for _, r := range s.readers {
+		if r.drains {
+			s.endDrain(r.link)
+		}
+	}
+	for _, f := range s.inbox {
+		s.answerDrain(f.performative)
+	}
 	c.discard(s)
 	s.isStopped = true
 	c.answerEnd(s)
 }
 
 // receiveOnStopped takes a frame for a stopped session, which shows that its job is over.
-func (c *Conn) receiveOnStopped(s *session) {
+func (c *Conn) receiveOnStopped(s *session, performative any) {
 	c.pendingClose.beginBy(c.wire.now)
+	s.answerDrain(performative)
 	c.answerEnd(s)
+}
+
+// answerDrain answers a drain on a stopped session. Qpid JMS closes a consumer for good after a minute without that.
+func (s *session) answerDrain(performative any) {
+	p, isFlow := performative.(*codec.Flow)
+	if isFlow && p.Drain && p.Handle.IsSet {
+		s.endDrain(&link{handle: p.Handle.N, count: p.DeliveryCount, credit: p.Credit.N})
+	}
 }
 
 // answerEnd answers a client that has ended a stopped session itself. It may use the channel again before the close.
 func (c *Conn) answerEnd(s *session) {
 	if c.byChannel[s.channel] != s {
-		c.wire.send(codec.Frame{Channel: s.channel, Body: codec.Composite(codec.TypeEnd, stoppedError(codec.DetachForced).Value())})
+		s.sendEnd(stoppedError(codec.DetachForced))
 	}
 }
 
