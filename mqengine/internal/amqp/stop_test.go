@@ -144,6 +144,25 @@ func TestStop_WaitsForTheJobsOfOtherSessions(t *testing.T) {
 	}
 }
 
+func TestStop_TimesTheOtherJobsFromTheCommit(t *testing.T) {
+	onMember(t, func(t *testing.T, m *member) {
+		p := m.peer()
+		tx := m.beginJob(p)
+		coordinator := p.coordinator
+		m.fill("OUT", 1)
+		p.begin(1, wideWindow)
+		p.reader("OUT")
+		p.gets("0")
+		m.stopHung("IN", 0)
+		p.stayOpen(2 * time.Minute)
+		p.channel, p.coordinator = 0, coordinator
+		p.commit(tx)
+		p.stayOpen(59 * time.Second)
+		pass(time.Second)
+		p.wantClose()
+	})
+}
+
 func TestStop_AnswersDrainsWhileAnotherSessionWorks(t *testing.T) {
 	onMember(t, func(t *testing.T, m *member) {
 		p := m.peer()
