@@ -106,7 +106,7 @@ type Lever = decide.Lever
 // that could be chosen count as ready.
 func LeverOf(actions []situations.Action, v6 bool) Lever { return decide.LeverOf(actions, v6) }
 
-// ReadyElsewhere computes READY_ELSEWHERE for formulas. It counts the other instances that the
+// ReadyElsewhere counts the other instances that the
 // workload algorithm could choose once the lever is down. For rank and priority these must be strictly
 // above the local instance. Readers play no part. The result is valid only if row.InstancesKnown.
 func ReadyElsewhere(row situations.Row, lever Lever) int { return decide.ReadyElsewhere(row, lever) }

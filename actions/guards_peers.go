@@ -37,7 +37,7 @@ func (e *executor) agreeWithPeers(s *step) bool {
 	defer cancel()
 	e.mu.Lock()
 	qmid := e.guards.qmid()
-	rows := e.guards.affectedInstances(s)
+	rows := e.guards.affectedInstances(s, lever)
 	guarded := e.guards.guardedInstances(s, lever)
 	published := e.guards.published.isPlanned(s.target.Target)
 	e.mu.Unlock()
@@ -81,8 +81,8 @@ func (e *executor) askPeers(ctx context.Context, s *step, rows []*situations.Row
 	if qmid == "" {
 		return decide.PeersWithdraw, "the QMID of this queue manager is not known"
 	}
-	queue := "" // one request for all queues: there may be thousands
-	if len(rows) == 1 {
+	queue := ""                                   // one request for all queues: there may be thousands
+	if rows[0].Queue == rows[len(rows)-1].Queue { // the views of one queue follow each other
 		queue = rows[0].Queue
 	}
 	reply, err := e.opt.Peers.Look(ctx, queue)

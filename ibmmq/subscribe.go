@@ -33,8 +33,8 @@ func (c *Conn) repositoriesHadTimeToReply(queue string, at time.Time) bool {
 }
 
 // subscribe opens the cluster queues whose other instances are not known yet. The next
-// sample has the result.
-func (c *Conn) subscribe(ctx context.Context, out *Sample) {
+// sample has the result. A partial repository learns of a namesake in another cluster only in this way.
+func (c *Conn) subscribe(ctx context.Context, out *Sample, mayHaveNamesakes map[string]bool) {
 	s, ok := c.runner.(Subscriber)
 	if !ok {
 		return
@@ -42,7 +42,8 @@ func (c *Conn) subscribe(ctx context.Context, out *Sample) {
 	opened := 0
 	for name, known := range out.Known {
 		subscribedAt := c.last.subscribedAt[name]
-		mayBeSubscribed := subscribedAt.IsZero() || time.Since(subscribedAt) < subscriptionLifetime
+		needsNoFirstOpen := subscribedAt.IsZero() && !mayHaveNamesakes[name]
+		mayBeSubscribed := needsNoFirstOpen || time.Since(subscribedAt) < subscriptionLifetime
 		isTooSoon := time.Since(subscribedAt) < resubscribeInterval
 		needsNoOpen := (known && mayBeSubscribed) || isTooSoon
 		if needsNoOpen || opened == maxOpens {

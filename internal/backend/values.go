@@ -2,6 +2,7 @@ package backend
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -50,8 +51,8 @@ func UnconfirmedIn(status map[string]string) int {
 	return NumberOrZero(status["CURMSGS"])
 }
 
-// ToInstance converts an instance of a cluster queue to the form that rules use.
-func ToInstance(in *qmgr.Instance) situations.Instance {
+// toInstance converts an instance of a cluster queue to the form that rules use.
+func toInstance(in *qmgr.Instance) situations.Instance {
 	reachable := true
 	if !in.Local {
 		switch in.Status {
@@ -65,4 +66,45 @@ func ToInstance(in *qmgr.Instance) situations.Instance {
 		Put: in.Put, ClwlRank: in.Rank, ClwlPrty: in.Prty, ChannelRank: in.ChlRank, ChannelPrty: in.ChlPrty,
 		DefBind: in.DefBind, Suspended: in.Suspended, Reachable: reachable, Running: !in.Local && in.Status == mqi.MQCHS_RUNNING,
 	}
+}
+
+// ToInstances converts the instances of one queue, and sets its namesakes apart.
+func ToInstances(list []qmgr.Instance) (instances, namesakes []situations.Instance) {
+	var clusters []string // those in which senders reach the local instance
+	for i := range list {
+		if in := &list[i]; in.Local && in.Channel != "" {
+			clusters = append(clusters, in.Cluster)
+		}
+	}
+	if len(clusters) == 0 {
+		return asOneCluster(list), nil
+	}
+	for i := range list {
+		in := &list[i]
+		isShared := func(entry qmgr.Instance) bool {
+			return entry.QMID == in.QMID && slices.Contains(clusters, entry.Cluster)
+		}
+		switch {
+		case in.Local && in.Channel == "":
+		case isShared(*in) || slices.ContainsFunc(list, isShared):
+			instances = append(instances, toInstance(in))
+		default:
+			namesakes = append(namesakes, toInstance(in))
+		}
+	}
+	return instances, namesakes
+}
+
+// asOneCluster converts a list whose local instance names no cluster receiver, as from an embedded queue manager before
+// release 0.11.0. Such a list may have an instance under only one of its clusters, so all count as being in the same one.
+func asOneCluster(list []qmgr.Instance) (instances []situations.Instance) {
+	local := slices.IndexFunc(list, func(in qmgr.Instance) bool { return in.Local })
+	for i := range list {
+		in := toInstance(&list[i])
+		if local >= 0 {
+			in.Cluster = list[local].Cluster
+		}
+		instances = append(instances, in)
+	}
+	return instances
 }

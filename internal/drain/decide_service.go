@@ -2,6 +2,7 @@ package drain
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/situationd/situationd/internal/httpapi"
@@ -36,24 +37,32 @@ func (d *decision) checkService() {
 	}
 }
 
+// checkServiceOf checks each cluster of a queue by itself, because a sender knows only the instances of its own clusters.
+// The routes of a sender in several clusters may lead to any served instance.
 func (d *decision) checkServiceOf(q *Queue) {
-	var served []string
-	for in := range q.OtherInstances() {
-		if whyUnfit(in, d.peer(in.QMgr)) == "" {
-			served = append(served, in.QMgr)
-		}
-	}
 	isReturning := slices.ContainsFunc(q.Instances, func(in situations.Instance) bool { return d.peer(in.QMgr).isReturning() })
 	depth, isKnown := judgement.WaitingMessages(&q.Row)
 	isIdle := !q.IsRead && isKnown && depth == 0
+	views := q.SenderViews()
+	unserved := slices.IndexFunc(views, func(view *situations.Row) bool { return len(d.servedIn(view)) == 0 })
 	switch {
-	case len(served) > 0:
-		d.checkRoutes(q, served, isReturning)
+	case unserved < 0:
+		d.checkRoutes(q, d.servedIn(&q.Row), isReturning)
 	case isIdle:
 		d.remark(httpapi.DrainIdle, q.Queue, "it is empty, and no application reads it here")
 	default:
-		d.risk(note(httpapi.DrainUnserved, q.Queue, "%s", d.whyUnserved(q)), isReturning)
+		d.risk(note(httpapi.DrainUnserved, q.Queue, "%s", d.whyUnserved(views[unserved])), isReturning)
 	}
+}
+
+// servedIn returns the queue managers of the other instances that can take over.
+func (d *decision) servedIn(q *situations.Row) (served []string) {
+	for i := range q.Instances {
+		if in := &q.Instances[i]; !in.Local && !slices.Contains(served, in.QMgr) && whyUnfit(in, d.peer(in.QMgr)) == "" {
+			served = append(served, in.QMgr)
+		}
+	}
+	return served
 }
 
 // whyUnfit completes the sentence "The instance on QM3 ...". It returns "" for an instance that can take over. Only its
@@ -66,6 +75,8 @@ func whyUnfit(in *situations.Instance, p *Peer) string {
 		return "is suspended or drained"
 	case !p.hasView():
 		return "is unchecked: " + p.QMgr + " " + p.Unchecked
+	case in.Peer.Fault != "":
+		return in.Peer.Fault.Clause()
 	case !in.Put:
 		return "is put-disabled"
 	case in.Fails():
@@ -78,16 +89,16 @@ func whyUnfit(in *situations.Instance, p *Peer) string {
 	return ""
 }
 
-func (d *decision) whyUnserved(q *Queue) string {
+func (d *decision) whyUnserved(q *situations.Row) string {
 	if !q.InstancesKnown {
 		return "its other instances are not known"
 	}
 	var reasons []string
 	for in := range q.OtherInstances() {
-		reasons = append(reasons, "the instance on "+in.QMgr+" "+whyUnfit(in, d.peer(in.QMgr)))
+		reasons = append(reasons, "the instance on "+in.QMgr+q.InView()+" "+whyUnfit(in, d.peer(in.QMgr)))
 	}
 	if len(reasons) == 0 {
-		return "it has no other instance"
+		return "it has no other instance" + q.InView()
 	}
 	return wording.List(reasons, namesInText)
 }
@@ -103,6 +114,9 @@ type sender struct {
 // instance may send. So may this queue manager, whose channels also stand in for those of the unchecked members.
 func (d *decision) checkRoutes(q *Queue, served []string, isReturning bool) {
 	senders := []sender{{d.QMgr, q.Successors, downChannels(d.Members, d.QMgr)}}
+	for _, cluster := range slices.Sorted(maps.Keys(q.SuccessorsIn)) {
+		senders = append(senders, sender{d.QMgr, q.SuccessorsIn[cluster], senders[0].down})
+	}
 	for i := range d.Peers {
 		p := &d.Peers[i]
 		if successors, knows := p.View.Successors[q.Queue]; knows {
@@ -113,7 +127,9 @@ func (d *decision) checkRoutes(q *Queue, served []string, isReturning bool) {
 	for i := range senders {
 		if risk, isFound := d.routeRisk(q, &senders[i], served); isFound {
 			risk.Passing = risk.Passing || isReturning
-			risks = append(risks, risk)
+			if !slices.Contains(risks, risk) {
+				risks = append(risks, risk)
+			}
 		}
 	}
 	for _, isPassing := range []bool{false, true} { // a short list must keep a lasting risk
@@ -128,6 +144,9 @@ func (d *decision) routeRisk(q *Queue, s *sender, served []string) (risk httpapi
 	isDraining := func(qmgr string) bool { p := d.peer(qmgr); return p != nil && p.IsDraining }
 	if slices.ContainsFunc(s.successors, isServed) {
 		for in := range q.OtherInstances() {
+			if in.Peer.Fault != "" && slices.Contains(s.successors, in.QMgr) {
+				return note(httpapi.DrainNoRoute, q.Queue, "%s would also choose the instance on %s, which %s", s.qmgr, in.QMgr, in.Peer.Fault.Clause()), true
+			}
 			isUnread := in.HasReport() && in.ServiceState() == situations.StateUnserved && !isDraining(in.QMgr)
 			if q.IsProtected && isUnread && slices.Contains(s.successors, in.QMgr) {
 				risk = note(httpapi.DrainNoRoute, q.Queue, "%s would also choose the instance on %s, which is not served and not lowered", s.qmgr, in.QMgr)

@@ -60,6 +60,8 @@ type Queue struct {
 	IsRead bool
 	// Successors lists the members that would get this queue manager's messages; see routing.Successors.
 	Successors []string
+	// SuccessorsIn has those of a sender in only one cluster, by cluster. It is nil unless the instances are in several.
+	SuccessorsIn map[string][]string
 	// Move describes the move of its messages. It is "" for an empty queue.
 	Move string
 	// OpenSenders describes the senders that have the queue open and that a suspension does not steer, or is "".

@@ -50,7 +50,8 @@ func (lk *looker) gateways(ctx context.Context, sampled []Queue) (names []string
 	return names, nil
 }
 
-// withoutAlternative returns those of names that no other queue manager is known to accept messages for.
+// withoutAlternative returns those of names that no other queue manager is known to accept messages for, in one
+// of their clusters.
 func (lk *looker) withoutAlternative(ctx context.Context, l *look, names []string) ([]string, error) {
 	instances, err := lk.readInstances(ctx, names)
 	if err != nil {
@@ -63,5 +64,12 @@ func (lk *looker) withoutAlternative(ctx context.Context, l *look, names []strin
 		isOut = isOut || (p != nil && p.IsDraining)
 		return qmgr != lk.QMgr && in["PUT"] == situations.Enabled && !isOut
 	}
-	return slices.DeleteFunc(names, func(name string) bool { return slices.ContainsFunc(instances[name], accepts) }), nil
+	return slices.DeleteFunc(names, func(name string) bool {
+		all := instances[name]
+		isOnlyWay := func(own map[string]string) bool {
+			isAlternative := func(in map[string]string) bool { return in["CLUSTER"] == own["CLUSTER"] && accepts(in) }
+			return own["CLUSQMGR"] == lk.QMgr && !slices.ContainsFunc(all, isAlternative)
+		}
+		return slices.ContainsFunc(all, accepts) && !slices.ContainsFunc(all, isOnlyWay)
+	}), nil
 }

@@ -23,6 +23,9 @@ type Flow struct {
 	LocalStays bool `json:"local_puts_may_stay,omitempty"`
 	// Bound is set if an instance is not in To, but DEFBIND(OPEN) may keep existing senders bound to it.
 	Bound bool `json:"senders_may_be_bound,omitempty"`
+	// Namesakes lists the queue managers with a queue of the same name in another cluster, to which a member of both
+	// clusters sends messages.
+	Namesakes []string `json:"namesakes,omitempty"`
 }
 
 // FlowOf applies the workload algorithm to the instances of a queue.
@@ -38,8 +41,23 @@ func (j *Judgement) FlowOf(row *situations.Row) Flow {
 	case !row.InstancesKnown:
 		return Flow{To: []string{}}
 	}
-	f := routing.FlowOf(j.afterChange(row, env), routing.Surroundings{V6: j.V6, Closed: receiversStopped(j.Sample, row), Silent: j.Unreported})
-	return Flow{Determined: true, To: append([]string{}, f.To...), Unsure: f.Unsure, LocalStays: f.LocalStays, Bound: hasBoundSenders(row, f.To)}
+	row = j.afterChange(row, env)
+	f := routing.FlowOf(row, routing.Surroundings{V6: j.V6, Closed: receiversStopped(j.Sample, row), Silent: j.Unreported})
+	return Flow{Determined: true, To: append([]string{}, f.To...), Unsure: f.Unsure, LocalStays: f.LocalStays, Bound: hasBoundSenders(row, f.To), Namesakes: chosenNamesakes(row)}
+}
+
+// chosenNamesakes returns the sorted queue managers of the namesakes that get messages.
+func chosenNamesakes(row *situations.Row) (qmgrs []string) {
+	if len(row.Namesakes) == 0 {
+		return nil
+	}
+	for _, in := range row.WithNamesakes().Chosen(nil) {
+		if slices.Contains(row.Namesakes, in) {
+			qmgrs = append(qmgrs, in.QMgr)
+		}
+	}
+	slices.Sort(qmgrs)
+	return slices.Compact(qmgrs)
 }
 
 // hasBoundSenders reports whether senders may go on using an instance that the algorithm no longer chooses.
@@ -113,6 +131,9 @@ func (f Flow) Caveat() string {
 	}
 	if f.LocalStays {
 		sentences = append(sentences, "Messages that are put on this queue manager may stay here.")
+	}
+	if len(f.Namesakes) > 0 {
+		sentences = append(sentences, "A member of several clusters also sends to the queue of this name on "+wording.Series(f.Namesakes)+".")
 	}
 	if f.Bound {
 		sentences = append(sentences, "With DEFBIND(OPEN), senders that have the queue open keep their instance.")

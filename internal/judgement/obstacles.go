@@ -277,6 +277,9 @@ func (r *remarker) addOtherMembers() {
 		members = append(members, remark{Code: incident.Starved, Member: qmgr, Detail: command})
 	}
 	for in := range row.OtherInstances() {
+		if in.Peer.Fault != "" && in.Put && !r.has(incident.Faulty, incident.LastInstance) {
+			members = append(members, faultRemark(in))
+		}
 		isCutOff := !in.Reachable && in.Channel != "" && !in.Peer.Withdrawn
 		isNamed := slices.ContainsFunc(members, func(m remark) bool { return m.Member == in.QMgr })
 		if isCutOff && !isNamed && r.lacksTarget() {

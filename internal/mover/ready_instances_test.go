@@ -37,7 +37,8 @@ func TestReadyElsewhere_AgreesWithWorkloadChoose(t *testing.T) {
 		}
 		var row situations.Row
 		for i := range instances {
-			row.Instances = append(row.Instances, backend.ToInstance(&instances[i]))
+			converted, _ := backend.ToInstances(instances[i : i+1])
+			row.Instances = append(row.Instances, converted...)
 		}
 		switch own := &instances[0]; lever.Verb {
 		case situations.VerbRank:

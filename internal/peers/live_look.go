@@ -43,4 +43,5 @@ func (r *Report) describeLive(in *situations.Instance) {
 	in.Readers = live.Readers
 	in.Peer.ServiceReport = live.Peer.ServiceReport
 	in.Peer.CurDepth = live.Peer.CurDepth
+	in.Peer.Fault = live.Peer.Fault
 }

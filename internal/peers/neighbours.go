@@ -25,7 +25,7 @@ func (n *Neighbours) Of(queue string) []string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	add := func(row *situations.Row) []situations.Instance {
-		instances := row.Instances
+		instances := row.WithNamesakes().Instances
 		if !row.InstancesKnown {
 			instances = n.instances[row.Queue]
 		}

@@ -70,7 +70,14 @@ func (c *checker) checkWays(r *rule) {
 	for _, in := range c.moveTargets(r) {
 		if fault := c.ClosedWays[in.Channel]; fault != "" && !in.Running {
 			fix := "check the firewall, the listener, TLS and CHLAUTH; then repeat the ping with situationd doctor on the host of " + c.Sample.QMgr
-			c.addGap(ClosedWay, Missing, fix, "messages cannot move from %s to %s, because the channel %s failed its last ping (%s)", c.Sample.QMgr, in.QMgr, in.Channel, fault)
+			level, effect := Missing, "cannot move"
+			isOpenWay := func(x *situations.Instance) bool {
+				return x.QMgr == in.QMgr && x.Reachable && (c.ClosedWays[x.Channel] == "" || x.Running)
+			}
+			if len(c.otherQMgrs(isOpenWay)) > 0 {
+				level, effect = Limit, "may wait on their way"
+			}
+			c.addGap(ClosedWay, level, fix, "messages %s from %s to %s, because the channel %s failed its last ping (%s)", effect, c.Sample.QMgr, in.QMgr, in.Channel, fault)
 		}
 	}
 }

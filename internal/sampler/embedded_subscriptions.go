@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
@@ -67,12 +66,7 @@ func addInstances(byQueue map[string]instances, names []string, result *qmgr.Ins
 	for i, name := range names {
 		byQueue[name] = instances{known: i < len(result.Known) && result.Known[i]}
 	}
-	for i := range result.Instances {
-		in := &result.Instances[i]
-		entry := byQueue[in.Queue]
-		entry.list = append(entry.list, backend.ToInstance(in))
-		byQueue[in.Queue] = entry
-	}
+	fillInstances(byQueue, result.Instances)
 }
 
 // watchedQueues returns the sorted names of the cluster queues that the rules watch, and of those that they only

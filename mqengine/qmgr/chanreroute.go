@@ -132,7 +132,7 @@ func (ch *channels) disposeOfStranded(fx *Effects, q *queue, msg *message) {
 // reallocate reroutes a waiting message or group. It returns false if there is no better route.
 func (ch *channels) reallocate(fx *Effects, b *backlog, group []*message) bool {
 	q, first := b.key.queue, group[0]
-	rq := routeRequest{Name: first.targetQ(), Bind: bindNotFixed, Deadline: true, Peek: true}
+	rq := routeRequest{Name: first.targetQ(), Bind: bindNotFixed, Deadline: true, Peek: true, Moved: first.moved != nil}
 	length := longestOf(group)
 	rq.Takes = func(host *repository.Record) bool { return ch.carries(host, length) }
 	if to := ch.resolver.route(fx, rq); !ch.isBetterRoute(fx.now, &to, b) {

@@ -31,6 +31,7 @@ func (rs *resolver) resolveArrival(r resolving, msg *message) (routeResult, mqi.
 	if fixed {
 		return routeResult{}, mqi.MQRC_UNKNOWN_OBJECT_NAME
 	}
+	r.moved = msg.moved != nil
 	return rs.routeArrival(r, msg.targetQ(), msg.fromCluster)
 }
 
@@ -62,7 +63,7 @@ func (rs *resolver) resolveThrough(r resolving, msg *message, q *queue) (routeRe
 }
 
 func (rs *resolver) routeArrival(r resolving, name string, fromCluster bool) (routeResult, mqi.Reason) {
-	res := rs.route(r.fx, routeRequest{Name: name, Bind: bindNotFixed, FromCluster: fromCluster, Deadline: true, Choice: r.choice, Moving: r.moving})
+	res := rs.route(r.fx, routeRequest{Name: name, Bind: bindNotFixed, FromCluster: fromCluster, Deadline: true, Choice: r.choice, Moving: r.moving, Moved: r.moved})
 	switch res.Status {
 	case routeFailed:
 		return res, res.Reason

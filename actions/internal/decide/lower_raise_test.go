@@ -137,7 +137,7 @@ func TestAffectedInstances(t *testing.T) {
 		{channelFacts("CLUSSDR", "RUNNING"), nil, ""},
 	} {
 		var got []string
-		for _, r := range AffectedInstances(c.f.Target, &suspend, &c.f.Row, queues, c.clusters) {
+		for _, r := range AffectedInstances(c.f.Target, &suspend, Lever{}, &c.f.Row, queues, c.clusters) {
 			got = append(got, r.Queue)
 		}
 		if strings.Join(got, " ") != c.want {

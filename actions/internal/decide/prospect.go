@@ -53,13 +53,17 @@ func (p *Prospect) LoweringHolds() []Hold {
 	}
 	in, lever := p.intent(), leverOf(p.Lower, p.V6)
 	holds := loweringHolds(p.facts(), p.Lower, lever, in)
-	if need := p.RequiredInstances(); len(holds) == 0 && need > 0 && p.Peers && !IsQueuePriority(lever) {
-		q := &WitnessQuery{Row: p.Row, Lever: lever, Need: need, ServedOnly: ruleversion.Of(in.Version).NeedsServedInstance}
-		if result, why := ByWitnesses(q, lookFromReports(p.Row)); result != PeersAllow {
-			holds = append(holds, Hold{Code: HoldPeers, Text: why})
+	if len(holds) > 0 || !p.Peers || IsQueuePriority(lever) {
+		return holds
+	}
+	for _, view := range affectedViews(p.Row, lever, p.Row.Clusters) {
+		need := RequiredInstances(p.Lower, &p.Rule.Guard, view, lever)
+		q := &WitnessQuery{Row: view, Lever: lever, Need: need, ServedOnly: ruleversion.Of(in.Version).NeedsServedInstance}
+		if result, why := ByWitnesses(q, lookFromReports(view)); result != PeersAllow {
+			return []Hold{{Code: HoldPeers, Text: why}}
 		}
 	}
-	return holds
+	return nil
 }
 
 // lookFromReports returns the answers that the peers would give, going by their reports in a sample.

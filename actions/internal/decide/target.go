@@ -32,11 +32,12 @@ func isClusterReceiver(row *situations.Row) bool {
 // AffectedInstances returns the instances that a lowering takes out of the balancing. For a queue,
 // that is the queue itself. For the queue manager or a cluster-receiver channel, it is every local
 // queue in the given clusters, watched or not. If neither the caller nor the action names clusters,
-// all clusters of the item count. Other channels affect no local instance.
-func AffectedInstances(t Target, a *situations.Action, row *situations.Row, queues []situations.Row, clusters []string) []*situations.Row {
+// all clusters of the item count. Other channels affect no local instance. A queue in several clusters
+// has a row for each one whose senders are affected.
+func AffectedInstances(t Target, a *situations.Action, lever Lever, row *situations.Row, queues []situations.Row, clusters []string) []*situations.Row {
 	switch t.Item().Group {
 	case situations.GroupQueue:
-		return []*situations.Row{row}
+		return affectedViews(row, lever, row.Clusters)
 	case situations.GroupChannel:
 		if !isClusterReceiver(row) {
 			return nil
@@ -53,10 +54,29 @@ func AffectedInstances(t Target, a *situations.Action, row *situations.Row, queu
 	for i := range queues {
 		q := &queues[i]
 		if !q.System && !q.Transmission && slices.ContainsFunc(q.Clusters, func(c string) bool { return slices.Contains(clusters, c) }) {
-			out = append(out, q)
+			out = append(out, affectedViews(q, lever, clusters)...)
 		}
 	}
 	return out
+}
+
+// affectedViews returns the views of the senders whose routes a lowering in some clusters changes. A rank or a priority
+// changes none in a cluster without another instance.
+func affectedViews(row *situations.Row, lever Lever, clusters []string) []*situations.Row {
+	all := row.SenderViews()
+	if all[0] == row {
+		return all
+	}
+	views := slices.DeleteFunc(slices.Clone(all), func(view *situations.Row) bool { return !slices.Contains(clusters, view.View) })
+	if len(views) == len(all) {
+		views = slices.Insert(views, 0, row) // for the senders in all of them, such as the local ones
+	}
+	isOnlyInstance := func(view *situations.Row) bool { return view.InstanceCount() == 1 }
+	shared := slices.DeleteFunc(slices.Clone(views), isOnlyInstance)
+	if lever.Verb == situations.VerbPut || len(shared) == 0 {
+		return views
+	}
+	return shared
 }
 
 // ClustersIn returns the clusters that the changes name. Only SUSPEND names one.

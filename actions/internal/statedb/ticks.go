@@ -84,6 +84,7 @@ func encodeIntent(in *situations.Intent) ([]byte, error) {
 	s := storedIntent{Intent: *in}
 	// Instances and readers are not stored, because decisions use the newest sample.
 	s.Intent.Row.Instances, s.Intent.Row.Readers = nil, nil
+	s.Intent.Row.Namesakes = nil
 	return json.Marshal(s)
 }
 

@@ -8,6 +8,9 @@ import (
 // PriceOfPut is the harm that the lever put can do.
 const PriceOfPut = "with PUT(DISABLED), messages of bound senders fail or become dead letters, and hold up the channel for other queues"
 
+// PriceOfDisabledAlias is its further harm on a clustered alias, which a local put resolves without the cluster.
+const PriceOfDisabledAlias = "while an alias is put-disabled, programs on its queue manager cannot put to it (MQRC 2051)"
+
 // checkPriorityCanSteer fails if the cluster receiver of one instance has a higher priority than all others. The cluster
 // compares that first, so the instance would get all messages even while it is lowered.
 func (p *Plan) checkPriorityCanSteer() error {

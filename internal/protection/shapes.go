@@ -1,0 +1,136 @@
+package protection
+
+import (
+	"slices"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// checkViews repeats checkInstances for the senders of each cluster, who know only the instances there. It reports
+// whether the rule can still lower the instance.
+func (c *checker) checkViews(r *rule) (canLower bool) {
+	canLower = true
+	verb := r.lever().Verb
+	for _, view := range c.row.SenderViews() {
+		if view.View == "" || r.lower == nil {
+			continue
+		}
+		isOnlyInstance := view.InstanceCount() == 1
+		isHarmless := verb == situations.VerbPriority || (verb == situations.VerbRank && isOnlyInstance)
+		level := Missing
+		if isHarmless || r.Guard.AllowsLast(r.lower) {
+			level = Limit
+		}
+		gaps := c.gapsOfView(r, view)
+		if isOnlyInstance {
+			gaps = []Gap{c.onlyInstanceGap(r, view.View, level)}
+		}
+		for _, gap := range gaps {
+			c.addGap(gap.Code, level, gap.Fix, "in the cluster %s, %s", view.View, gap.Text)
+			canLower = canLower && level == Limit
+		}
+	}
+	return canLower
+}
+
+func (c *checker) gapsOfView(r *rule, view *situations.Row) []Gap {
+	inView, _ := newChecker(c.Facts, view)
+	ruleInView := *r
+	ruleInView.guards.Row = view
+	inView.checkInstances(&ruleInView)
+	return inView.Gaps
+}
+
+func (c *checker) onlyInstanceGap(r *rule, cluster string, level Level) Gap {
+	gap := Gap{Code: NoOtherInstance, Text: "there is no other instance, so ", Fix: "share another instance in " + cluster}
+	switch {
+	case level == Missing:
+		gap.Text += "the rule does not disable this one"
+		gap.Fix += ", or " + c.ruleFix(r, "use priority", "--by", "priority")
+	case r.lever().Verb == situations.VerbPut:
+		gap.Text += "puts fail while this one is disabled"
+	default:
+		gap.Text += "its senders go on sending here"
+	}
+	return gap
+}
+
+// checkFaults records the instances to which the cluster sends messages that do not reach their readers.
+func (c *checker) checkFaults() {
+	level := Limit
+	if c.countReady(situations.Lever{}, anyInstance) == 0 {
+		level = Missing
+	}
+	if fault := c.row.LocalFault(); fault != "" && c.env.PUT == situations.Enabled && !c.IsLowered(c.Name) {
+		c.addFaultGap(c.Sample.QMgr, fault, Limit)
+	}
+	for in := range c.row.OtherInstances() {
+		isOnlyLowered := in.Peer.Fault == situations.FaultForwards && in.Peer.Lowered
+		if in.Peer.Fault != "" && in.Put && !isOnlyLowered {
+			c.addFaultGap(in.QMgr, in.Peer.Fault, level)
+		}
+	}
+}
+
+// AliasesWithoutBase returns the put-enabled clustered aliases whose queue is missing. Judge leaves them out, because no
+// rule can protect them.
+func AliasesWithoutBase(f *Facts) (out []Queue) {
+	for i := range f.Sample.Rows {
+		c, _ := newChecker(f, &f.Sample.Rows[i])
+		if c.row.BaseFault == situations.FaultBaseMissing && c.env.PUT == situations.Enabled {
+			c.addFaultGap(f.Sample.QMgr, c.row.BaseFault, Missing)
+			out = append(out, c.Queue)
+		}
+	}
+	return out
+}
+
+func (c *checker) addFaultGap(qmgr string, fault situations.InstanceFault, level Level) {
+	code, harm := AliasBase, "; messages that the cluster sends there can become dead letters"
+	fix := "on " + qmgr + ", enable put on that queue, or ALTER QALIAS('" + c.Name + "') PUT(DISABLED)"
+	switch fault {
+	case situations.FaultBaseMissing:
+		fix = "on " + qmgr + ", define that queue, or ALTER QALIAS('" + c.Name + "') PUT(DISABLED)"
+	case situations.FaultForwards:
+		code, harm = Namesake, ", so nothing moves there"
+		fix = "give the queues of this name, and their cluster receivers, the same CLWLRANK in all clusters of " + qmgr
+	default:
+	}
+	c.addGap(code, level, fix, "the instance on %s %s%s", qmgr, fault.Clause(), harm)
+}
+
+// checkNamesakes records the queues of the same name in other clusters.
+func (c *checker) checkNamesakes(r *rule) {
+	if len(c.row.Namesakes) == 0 {
+		return
+	}
+	var qmgrs, clusters []string
+	for i := range c.row.Namesakes {
+		qmgrs = append(qmgrs, c.row.Namesakes[i].QMgr)
+		clusters = append(clusters, c.row.Namesakes[i].Cluster)
+	}
+	level, effect := Limit, "no message moves there"
+	if r.move != nil && c.namesakesStopMove(r) {
+		level, effect = Missing, "the cluster prefers it, so no message can move"
+	}
+	c.addGap(Namesake, level, "if it belongs to another application, rename one of them; otherwise share both in one cluster",
+		"%s has a queue of this name in another cluster, %s; %s, but MQ may send it the new messages of a member of both clusters",
+		joinNames(sortedSet(qmgrs)), joinNames(sortedSet(clusters)), effect)
+}
+
+// namesakesStopMove reports whether the namesakes alone keep a rule's messages from moving. On IBM MQ, a move reaches only
+// the instances that the cluster chooses, unless it names the queue manager. READY_ELSEWHERE compares their ranks too.
+func (c *checker) namesakesStopMove(r *rule) bool {
+	lever, all := r.lever(), c.row.WithNamesakes()
+	if c.countReady(lever, anyInstance) == 0 {
+		return false
+	}
+	isOwn := func(in situations.Instance) bool { return !in.Local && slices.Contains(c.row.Instances, in) }
+	followsCluster := c.Config.QueueManager.Features().Careful && c.row.Type != "QALIAS"
+	if followsCluster && !slices.ContainsFunc(all.Chosen(&lever), isOwn) {
+		return true
+	}
+	return r.isAvailabilityRule() && situations.ReadyElsewhere(all, lever) == 0
+}
+
+func sortedSet(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }

@@ -1,0 +1,16 @@
+package formula
+
+import "testing"
+
+// READY_ELSEWHERE counts as the local workload algorithm does, while the decisions leave out namesakes and faulty instances.
+func TestReadyElsewhere_OfAFormulaCountsAllClusters(t *testing.T) {
+	t.Parallel()
+	sound := Instance{QMgr: "QM3", Cluster: "C1", Put: true, Reachable: true}
+	faulty, namesake := sound, sound
+	faulty.QMgr, faulty.Peer.Fault = "QM4", FaultBaseDisabled
+	namesake.QMgr, namesake.Cluster = "QM5", "C2"
+	row := &Row{Instances: []Instance{{QMgr: "QM2", Cluster: "C1", Local: true}, sound, faulty}, Namesakes: []Instance{namesake}}
+	if ofFormula, ofDecisions := (&Evaluation{Row: row}).readyElsewhere(), ReadyElsewhere(row, Lever{}); ofFormula != 3 || ofDecisions != 1 {
+		t.Errorf("a formula counts %d, and the decisions %d; want 3 and 1", ofFormula, ofDecisions)
+	}
+}
