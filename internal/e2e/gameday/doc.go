@@ -10,6 +10,7 @@
 // At every sample, console_test.go compares the headline and the destinations of each console with the cluster.
 //
 // never_worse_test.go runs situationd protect on a random site, and compares its day with the same day without daemons.
+// never_worse_shapes_test.go does the like for a dead reader in a random shape of clusters, which shapes_test.go draws.
 //
 // max_job_test.go plays readers that keep a message under `protect --max-job`.
 //

@@ -17,7 +17,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-var daySeeds = flag.Int("days", 0, "play so many random days with and without protect, from the seed upwards")
+var daySeeds = flag.Int("days", 0, "play so many random days and shapes with and without situationd, from the seed upwards")
 
 // fixedDays are the seeds that are played without -days. They have holds, a backup with a bound sender, --observe, late
 // start scripts, a primary that is set back to the priority of its reserve, a reserve that is deployed while the rule
@@ -51,24 +51,28 @@ type look struct {
 func TestNeverWorse(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
-	seeds := fixedDays
-	if *daySeeds > 0 {
-		seeds = nil
-		for seed := testseed.Seed(t); len(seeds) < *daySeeds; seed++ {
-			seeds = append(seeds, seed)
-		}
-	}
-	for _, seed := range seeds {
+	for _, seed := range seedsOrFixed(t, fixedDays) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			d := drawDay(seed)
-			t.Logf("%v\nSITUATIOND_SEED=%d go test ./internal/e2e/gameday -run TestNeverWorse -days=1 -log", d, seed)
+			t.Logf("%v\nSITUATIOND_SEED=%d go test ./internal/e2e/gameday -run 'TestNeverWorse$' -days=1 -log", d, seed)
 			without, with := d.play(t, noWatchdog), d.play(t, asProtect)
 			for _, harm := range with.harmsBeside(without) {
 				t.Error(harm)
 			}
 		})
 	}
+}
+
+// seedsOrFixed returns the seeds that -days asks for, or else the fixed ones.
+func seedsOrFixed(t *testing.T, fixed []uint64) (seeds []uint64) {
+	if *daySeeds == 0 {
+		return fixed
+	}
+	for seed := testseed.Seed(t); len(seeds) < *daySeeds; seed++ {
+		seeds = append(seeds, seed)
+	}
+	return seeds
 }
 
 // begin runs a test on the day's site, with traffic, once protect has run.
