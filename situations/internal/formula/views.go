@@ -111,7 +111,7 @@ func (r *Row) LocalFault() InstanceFault {
 	return ""
 }
 
-// forwardsToNamesake reports whether a message that arrives from another instance goes on to a queue that shares no
+// forwardsToNamesake reports whether a message that arrives from another instance may go on to a queue that shares no
 // cluster with that instance. MQ compares the ranks again on arrival. MQ 6 and 7 prefer the local instance before that.
 func (r *Row) forwardsToNamesake() bool {
 	isFlat := len(r.Namesakes) == 0 && r.SenderViews()[0] == r
@@ -119,14 +119,14 @@ func (r *Row) forwardsToNamesake() bool {
 		return false
 	}
 	all := r.WithNamesakes()
-	targets := all.Chosen(nil)
-	if len(targets) == 0 { // the highest rank is put-disabled, and the message becomes a dead letter
+	if len(all.Chosen(nil)) == 0 { // the highest rank is put-disabled, and the message becomes a dead letter
 		return slices.ContainsFunc(r.Instances, func(x Instance) bool { return x.Local && x.Put })
 	}
-	for _, target := range targets {
-		keepsMessages := func(x Instance) bool { return x.Local && rankOf(&x) == rankOf(&target) }
+	for i := range all.Instances { // any higher rank counts, because the source may be lowered
+		target := &all.Instances[i]
+		keepsMessages := func(x Instance) bool { return x.Local && higherPair(rankOf(&x), rankOf(target)) == rankOf(&x) }
 		if slices.ContainsFunc(r.Instances, keepsMessages) {
-			return false
+			continue
 		}
 		for source := range r.OtherInstances() {
 			if !all.shareACluster(source.QMgr, target.QMgr) {

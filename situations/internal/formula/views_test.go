@@ -14,3 +14,20 @@ func TestReadyElsewhere_OfAFormulaCountsAllClusters(t *testing.T) {
 		t.Errorf("a formula counts %d, and the decisions %d; want 3 and 1", ofFormula, ofDecisions)
 	}
 }
+
+// The namesake has a lower priority, so it gets no message until QM2 is lowered. A move from there would reach it.
+func TestLocalFault_ANamesakeOfAHigherRank(t *testing.T) {
+	t.Parallel()
+	for rank, want := range map[int]InstanceFault{3: "", 5: FaultForwards} {
+		row := &Row{
+			Instances: []Instance{
+				{QMgr: "QM3", Cluster: "C1", Local: true, Put: true, Reachable: true, ClwlRank: 3},
+				{QMgr: "QM2", Cluster: "C1", Put: true, Reachable: true, ClwlRank: 5, ClwlPrty: 5},
+			},
+			Namesakes: []Instance{{QMgr: "QM4", Cluster: "C2", Put: true, Reachable: true, ClwlRank: rank}},
+		}
+		if got := row.LocalFault(); got != want {
+			t.Errorf("beside a namesake of rank %d: %q, want %q", rank, got, want)
+		}
+	}
+}
