@@ -45,6 +45,7 @@ func (ch *channels) reallocateBacklog(fx *Effects, b *backlog) {
 	withdrawn := ch.member.repo.Withdrawn(b.key.channel)
 	def, _ := ch.senderDefinition(fx.now, b.key.channel)
 	gone := def == nil
+	detour := ch.detourOf(fx.now, b.key.channel)
 	left := rerouteStep
 	// Thousands of messages may wait for one queue, so remember the length from which it has no better route.
 	staysFrom := map[string]int{}
@@ -56,6 +57,8 @@ func (ch *channels) reallocateBacklog(fx *Effects, b *backlog) {
 			switch {
 			case withdrawn:
 				ch.disposeOfStranded(fx, b.key.queue, msg)
+			case msg.payload() != nil && detour != "":
+				ch.rerouteCommand(fx, b.key.queue, msg, detour)
 			case gone && msg.payload() == nil && msg.targetQMgr() != "":
 				ch.resolver.ask(fx, msg.targetQMgr()) // REFRESH CLUSTER dropped the channel; the reply defines it again
 			}

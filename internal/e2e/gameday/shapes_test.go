@@ -120,13 +120,12 @@ func drawShape(seed uint64) *shape {
 	return s
 }
 
-// drawReceiver draws a second receiver. The engine's full repositories send their updates only to the first receiver by
-// name, and a daemon cannot see that senders avoid its own best receiver. So neither is down on a host that needs a true
-// view: the first host, and any that compares ranks on arrival.
+// drawReceiver draws a second receiver. A daemon cannot see that senders avoid its own best receiver. So that one is not
+// down on a host that needs a true view: the first host, and any that compares ranks on arrival.
 func drawReceiver(r *rand.Rand, qmgr string, needsTrueView bool) *receiver {
 	prefix := pick(r, "A.", "Z.")
 	rc := &receiver{name: prefix + qmgr, rank: pick(r, 0, 0, 3), priority: pick(r, 0, 0, 0, 3), netPriority: pick(r, 0, 0, 3)}
-	isPlainBackup := prefix == "Z." && rc.priority == 0
+	isPlainBackup := rc.priority == 0
 	mayBeDown := rc.rank == 0 && (isPlainBackup || !needsTrueView)
 	rc.isDown = mayBeDown && r.IntN(2) == 0
 	return rc
