@@ -10,6 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -74,6 +75,51 @@ func TestEvents_NotifyOpenPages(t *testing.T) {
 	late.Body.Close()
 	if late.StatusCode != http.StatusNoContent {
 		t.Errorf("a request beyond maxStreams got status %d, want 204", late.StatusCode)
+	}
+}
+
+// A page that was rendered just before a change receives a new revision, not the cached one that it shows.
+func TestEvents_DoNotRepeatACachedRevision(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newFakeDaemon(t, testRules)
+		w.queue("DCQ1", func(a *situations.Attributes) { a.IPPROCS = 0 })
+		c := New(&tickingDaemon{fakeDaemon: w}, w, "", hclog.NewNullLogger())
+		w.facts.At = time.Now().Add(pulseInterval) // the snapshot is still fresh at the first event
+		shown := c.snapshots.current().revision
+		page, _ := c.hub.subscribe()
+		w.judge()
+
+		ctx, stop := context.WithCancel(t.Context())
+		var running sync.WaitGroup
+		running.Go(func() { c.Run(ctx) })
+		e := <-page
+		stop()
+		running.Wait()
+		if e.Revision == shown {
+			t.Errorf("the event has the revision %s from before the change", shown)
+		}
+	})
+}
+
+// A stream begins with the current revision, because the page may have missed a change while it connected.
+func TestEvents_BeginWithTheCurrentRevision(t *testing.T) {
+	t.Parallel()
+	w := newFakeDaemon(t, testRules)
+	c := New(w, w, "", hclog.NewNullLogger()) // it does not run, so no change is announced
+	server := httptest.NewServer(c.Layer(http.NewServeMux(), func(*http.Request) (string, bool) { return "", false }))
+	defer server.Close()
+	answer, err := http.Get(server.URL + "/api/v1/events")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer answer.Body.Close()
+	first, err := bufio.NewReader(answer.Body).ReadString('\n')
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := `"revision":"` + c.snapshots.current().revision + `"`; !strings.Contains(first, want) {
+		t.Errorf("the stream begins with %q, want an event with %s", first, want)
 	}
 }
 
