@@ -55,7 +55,8 @@ func TestEvents_NotifyOpenPages(t *testing.T) {
 	}
 	defer answer.Body.Close()
 	lines := bufio.NewScanner(answer.Body)
-	for received := 0; received < 2 && lines.Scan(); {
+	const wanted = 3 // the event that begins the stream, and two changes
+	for received := 0; received < wanted && lines.Scan(); {
 		if strings.HasPrefix(lines.Text(), "data: {") && strings.Contains(lines.Text(), `"revision":"`+c.snapshots.current().revision+`"`) {
 			received++
 		}
