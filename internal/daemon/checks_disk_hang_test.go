@@ -255,7 +255,8 @@ func TestHungReads_EveryRouteAnswers(t *testing.T) {
 	for _, name := range []string{"web.yaml", "members.yaml", "rules.yaml", "situationd.yaml"} {
 		fileworktest.Hang(t, filepath.Join(w.dir, name))
 	}
-	fileworktest.Hang(t, d.journalPath())
+	// A read begins with the rotated files. The current one would stop hanging as soon as the daemon opens it to write.
+	fileworktest.Hang(t, d.journalPath()+".1")
 	for _, path := range []string{"/-/healthy", "/api/v1/status", "/metrics", "/api/v1/peer?queue=Q", "/", "/item/QM2/Q"} {
 		fileworktest.Returns(t, path, func() {
 			if code, body := get(t, "http://"+d.Addr()+path); code != http.StatusOK {
