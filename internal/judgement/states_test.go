@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -140,4 +141,20 @@ func TestSweep_States(t *testing.T) {
 		}
 	}
 	checkGolden(t, "testdata/sweeps/states.txt", out.String())
+}
+
+// An item can still be open in the first sample that shows its reader again. Any other state than "back" would replace
+// the outage's cause in the timeline.
+func TestReaderState_OpenButServedAgainIsBack(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	s.resize(1)
+	s.heal()
+	justBack := readerCase{phase: situations.Open, verdict: situations.False, readers: 1, service: situations.ServiceStatus{State: situations.StateBusy}}
+	justBack.apply(s, 0, 0)
+	s.rescue("QM2", 0, 0, 0)
+	symptoms := Judge(s.facts["QM2"], nil).Symptoms()
+	if len(symptoms) != 1 || symptoms[0].Reader != incident.ReaderBack {
+		t.Errorf("the symptoms are %+v, want one whose reader is back", symptoms)
+	}
 }
