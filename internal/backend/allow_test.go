@@ -52,3 +52,18 @@ func TestParseRuleCommand_AcceptsExactlyOneCommand(t *testing.T) {
 		t.Errorf("the embedded engine must reject the unknown attribute: %v", err)
 	}
 }
+
+func TestCheckCommand_PlaceholderInAWord_SuggestsQuotes(t *testing.T) {
+	t.Parallel()
+	for _, onIBM := range []bool{false, true} {
+		for _, word := range []string{"TO.${QMGR}", "${QUEUE}.OUT", "${QMGR}.${QUEUE}"} {
+			_, err := CheckCommand(situations.GroupQueue, "START CHANNEL("+word+")", onIBM)
+			if err == nil || !strings.HasSuffix(err.Error(), "write '"+word+"'") {
+				t.Errorf("%s gives %v", word, err)
+			}
+			if _, err := CheckCommand(situations.GroupQueue, "START CHANNEL('"+word+"')", onIBM); err != nil {
+				t.Errorf("'%s' gives %v", word, err)
+			}
+		}
+	}
+}

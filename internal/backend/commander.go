@@ -3,6 +3,7 @@ package backend
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/situationd/situationd/actions"
@@ -74,6 +75,9 @@ func CheckCommand(group situations.Group, text string, asWritten bool) (*mqsc.Co
 	}
 	cmd, err := parseRuleCommand(expanded, asWritten)
 	if err != nil {
+		if word := unquotedCompound(text); word != "" {
+			return nil, fmt.Errorf("a value is inserted with quotes, so it cannot be a part of an unquoted word; write '%s'", word)
+		}
 		if syntaxErr, ok := err.(*mqsc.Error); ok { //nolint:errorlint // parseRuleCommand returns it bare
 			text, _, _ := strings.Cut(syntaxErr.Text, wording.ValidHere) // a finding must fit on one line
 			return nil, fmt.Errorf("%s: %s", syntaxErr.ID, text)
@@ -81,4 +85,20 @@ func CheckCommand(group situations.Group, text string, asWritten bool) (*mqsc.Co
 		return nil, err
 	}
 	return cmd, nil
+}
+
+var (
+	quotedText  = regexp.MustCompile(`'[^']*'`)
+	placeholder = regexp.MustCompile(`[$&]\{[\w.]+\}`)
+	commandWord = regexp.MustCompile(`(?:[\w./%*]|` + placeholder.String() + `)+`)
+)
+
+// unquotedCompound returns the first word outside quotes that has more than a placeholder, such as TO.${QMGR}, or "".
+func unquotedCompound(command string) string {
+	for _, word := range commandWord.FindAllString(quotedText.ReplaceAllString(command, " "), -1) {
+		if found := placeholder.FindString(word); found != "" && found != word {
+			return word
+		}
+	}
+	return ""
 }

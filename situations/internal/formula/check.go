@@ -106,6 +106,9 @@ func (c *checker) checkMember(n *ast.MemberNode) *term {
 	if t, ok := c.checkHost(n); ok {
 		return t
 	}
+	if isHostField(n.Node) && n.Node.String() == "HOST.DISK" {
+		return c.reportDiskWithPath(n)
+	}
 	if name := c.source(n); tivoliAttribute(name) != "" {
 		c.fail(n, "unknown-attribute", "", "%s is called %s here", name, tivoliAttribute(name))
 		return c.suggest(n, tivoliAttribute(name))

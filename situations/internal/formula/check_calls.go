@@ -16,6 +16,9 @@ var FunctionNames = []string{"READERS", "known", "percent", "CHANGE", "PCTCHANGE
 // checkCall checks a function call.
 func (c *checker) checkCall(n *ast.CallNode) *term {
 	if m, ok := n.Callee.(*ast.MemberNode); ok {
+		if isHostField(m) {
+			return c.reportCalledValue(n)
+		}
 		return c.checkOperands(n, formMethod, "", append([]ast.Node{m.Node, m.Property}, n.Arguments...)...)
 	}
 	id, ok := n.Callee.(*ast.IdentifierNode)
@@ -39,7 +42,35 @@ func (c *checker) checkCall(n *ast.CallNode) *term {
 	if _, ok := historyFunctions[id.Value]; ok {
 		return c.checkHistoryCall(n, id.Value)
 	}
+	if c.table.Lookup(id.Value) != nil {
+		return c.reportCalledValue(n)
+	}
 	return c.reportUnknownFunction(n, id.Value)
+}
+
+// reportCalledValue reports a value that is written like a function, such as HOST.DISK("/var/mqm") or UNCOM(YES).
+func (c *checker) reportCalledValue(n *ast.CallNode) *term {
+	name := n.Callee.String()
+	isHostDisk := name == "HOST.DISK" || c.table.Lookup(name) == hostTable.Lookup("DISK")
+	if isHostDisk {
+		return c.reportDiskWithPath(n)
+	}
+	return c.fail(n, "unknown-function", "compare it with ==, != or >", "%s is a value, and has no ( )", name)
+}
+
+// isHostField reports whether a node is HOST.CPU, HOST.MEMORY or HOST.DISK.
+func isHostField(n ast.Node) bool {
+	m, ok := n.(*ast.MemberNode)
+	if !ok {
+		return false
+	}
+	field, isText := m.Property.(*ast.StringNode)
+	return isText && slices.Contains(hostNames, field.Value) && m.Node.String() == "HOST"
+}
+
+func (c *checker) reportDiskWithPath(n ast.Node) *term {
+	return c.fail(n, "unknown-function", "for MQ's disks, watch qmgr and test QMFSUSE; for any other, write a probe with a command",
+		"HOST.DISK takes no path; it is the disk of situationd's own folder")
 }
 
 // checkBuiltin checks a call of one of expr's functions.

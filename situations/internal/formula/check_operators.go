@@ -58,6 +58,9 @@ func (c *checker) checkBinary(n *ast.BinaryNode) *term {
 	if operand := comparedWithNil(n); operand != nil {
 		return newTerm(formNilTest, kindBool, n.Operator, c.check(operand))
 	}
+	if failed, reported := c.reportCountAsFlag(n); reported {
+		return failed
+	}
 	if failed, reported := c.reportUnquotedValue(n); reported {
 		return failed
 	}
@@ -97,6 +100,27 @@ func (c *checker) checkAndOr(n *ast.BinaryNode) *term {
 		}
 	}
 	return newTerm(formJunction, kindBool, n.Operator, left, right)
+}
+
+// reportCountAsFlag reports UNCOM == "YES". MQSC may show such a count as YES or NO, but a formula has the number.
+func (c *checker) reportCountAsFlag(n *ast.BinaryNode) (*term, bool) {
+	a := c.attributeAt(n.Left)
+	isCount := a != nil && a.Type == TypeNumber && a.Unit != ""
+	isEquality := n.Operator == "==" || n.Operator == "!="
+	if !isCount || !isEquality {
+		return nil, false
+	}
+	word := strings.ToUpper(strings.Trim(n.Right.String(), `"`))
+	_, isText := n.Right.(*ast.StringNode)
+	isFlag := (word == Yes || word == No) && (isText || c.isUnquotedWord(n.Right))
+	if !isFlag {
+		return nil, false
+	}
+	c.fail(n, "type", "", "%s is a number of %s, not YES or NO", a.Name, a.Unit)
+	if meansAny := (word == Yes) == (n.Operator == "=="); meansAny {
+		return c.suggest(n, a.Name+" > 0"), true
+	}
+	return c.suggest(n, a.Name+" == 0"), true
 }
 
 // reportUnquotedValue reports PUT == ENABLED and QUEUE == DCQ1, where the quotes are missing.

@@ -146,6 +146,14 @@ func (r *reporter) balance(from, to int) (int, int) {
 	return from, to
 }
 
+// attributeAt returns the attribute that a node names, or nil.
+func (r *reporter) attributeAt(n ast.Node) *Attribute {
+	if id, ok := n.(*ast.IdentifierNode); ok {
+		return r.table.Lookup(id.Value)
+	}
+	return nil
+}
+
 func (r *reporter) attributesIn(n ast.Node) (uses uint64) {
 	walk(n, func(n ast.Node) {
 		if id, ok := n.(*ast.IdentifierNode); ok && r.table.Lookup(id.Value) != nil {

@@ -40,11 +40,19 @@ func compilePatterns(r *reporter, root ast.Node) *patterns {
 		}
 		if text, ok := test.Right.(*ast.StringNode); ok {
 			if err := p.add(text); err != nil {
-				r.fail(text, "pattern", "", "%v", err)
+				r.fail(text, "pattern", invalidPatternHelp(text.Value), "%v", err)
 			}
 		}
 	})
 	return p
+}
+
+// invalidPatternHelp returns the help for a generic name such as *.DLQ, which is no regular expression, or "".
+func invalidPatternHelp(text string) string {
+	if !strings.HasPrefix(text, "*") {
+		return ""
+	}
+	return regexpHelp(text)
 }
 
 func (p *patterns) add(text *ast.StringNode) error {

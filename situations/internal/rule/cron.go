@@ -3,6 +3,8 @@ package rule
 import (
 	"errors"
 	"fmt"
+	"math/bits"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,7 +23,45 @@ type cronTimes struct {
 	loc    *time.Location
 }
 
+// The values of a parsed field of a cron line, as bits.
+const (
+	everyMinute  = 1<<60 - 1
+	everyHour    = 1<<24 - 1
+	everyDay     = 1<<32 - 2
+	everyMonth   = 1<<13 - 2
+	everyWeekday = 1<<7 - 1
+)
+
+// Errors for the days that other schedulers write with L, W and #.
+var (
+	ErrMonthEnd   = errors.New("a cron line cannot name the last day of a month")
+	ErrNthWeekday = errors.New("a cron line cannot name the first, last or nearest weekday of a month")
+)
+
+var (
+	lastDay        = regexp.MustCompile(`(?i)(^|,)L`)
+	nearestWeekday = regexp.MustCompile(`(?i)\dW(,|$)`)
+	nthWeekday     = regexp.MustCompile(`(?i)#|L(,|$)`)
+)
+
+func refuseRelativeDays(line string) error {
+	fields := strings.Fields(line)
+	if len(fields) != 5 {
+		return nil
+	}
+	switch day, weekday := fields[2], fields[4]; {
+	case lastDay.MatchString(day):
+		return ErrMonthEnd
+	case nearestWeekday.MatchString(day), nthWeekday.MatchString(weekday):
+		return ErrNthWeekday
+	}
+	return nil
+}
+
 func newCronTimes(line string, loc *time.Location) (*cronTimes, error) {
+	if err := refuseRelativeDays(line); err != nil {
+		return nil, err
+	}
 	line, err := rewriteSundayAsZero(line)
 	if err != nil {
 		return nil, err
@@ -35,7 +75,6 @@ func newCronTimes(line string, loc *time.Location) (*cronTimes, error) {
 		return nil, errors.New("this is not a cron line")
 	}
 	spec.Location = time.UTC
-	const everyHour = 1<<24 - 1
 	return &cronTimes{spec: spec, hourly: spec.Hour&everyHour == everyHour, loc: loc}, nil
 }
 
@@ -173,4 +212,18 @@ func weekdayNumber(s string) int {
 func HasBothDayFields(s *Schedule) bool {
 	const star = 1 << 63 // the parser's mark of an unrestricted field
 	return s.cronTimes != nil && (s.cronTimes.spec.Dom|s.cronTimes.spec.Dow)&star == 0
+}
+
+// RunsEveryHour reports whether a cron line has a time in each hour of the year.
+func RunsEveryHour(s *Schedule) bool {
+	spec := s.cronTimes.spec
+	hasAllDays := spec.Dom&everyDay == everyDay && spec.Dow&everyWeekday == everyWeekday
+	return s.cronTimes.hourly && hasAllDays && spec.Month&everyMonth == everyMonth
+}
+
+// LooksLikeHours reports whether a cron line covers a stretch of the day: it has several times in an hour, or in each of
+// three hours in a row.
+func LooksLikeHours(s *Schedule) bool {
+	minutes, hours := s.cronTimes.spec.Minute&everyMinute, s.cronTimes.spec.Hour&everyHour
+	return bits.OnesCount64(minutes) > 1 || hours&(hours>>1)&(hours>>2) != 0
 }

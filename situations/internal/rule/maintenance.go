@@ -48,6 +48,16 @@ func MaintenanceAt(s *Situation, t time.Time) (actionsSuppressed bool, alertsMut
 	return actionsSuppressed, alertsMutedSince
 }
 
+// ExampleStarts returns some starts of a window. They are enough for a yearly one to fall on each day of the week.
+func ExampleStarts(w *Window) []time.Time {
+	const count = 12
+	var starts []time.Time
+	for at := w.Start.Next(referenceTime, time.Time{}); !at.IsZero() && len(starts) < count; at = w.Start.Next(at, time.Time{}) {
+		starts = append(starts, at)
+	}
+	return starts
+}
+
 // NeverCloses reports whether each window starts before the previous one ends, so that the maintenance
 // never ends. It checks 20 consecutive windows.
 func NeverCloses(w *Window) bool {

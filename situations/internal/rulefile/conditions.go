@@ -97,7 +97,7 @@ func (l *loader) readWindow(n *yaml.Node) (w rule.Window, ok bool) {
 		start, err := rule.ParseCron(text, l.loc)
 		switch {
 		case err != nil:
-			l.Fail(l.At(v), "cron", `write: cron: "0 3 * * 0"`, "%s: %s", text, err)
+			l.Fail(l.At(v), "cron", cronHelp(err, `write: cron: "0 3 * * 0"`), "%s: %s", text, err)
 		case start.Cron == "":
 			l.Fail(l.At(v), "cron", `write: cron: "0 3 * * 0"`, "a window begins at a time of day, not at intervals")
 		}

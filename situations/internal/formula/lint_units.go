@@ -1,0 +1,75 @@
+package formula
+
+import (
+	"fmt"
+	"slices"
+)
+
+// lintMicroseconds warns about a limit for a time in microseconds that looks like seconds or milliseconds.
+func (l *formulaLinter) lintMicroseconds(t *term) {
+	if t.form != formComparison && t.form != formInRange {
+		return
+	}
+	for _, side := range t.args {
+		a := measuredBy(side)
+		if a == nil || a.Unit != "microseconds" {
+			continue
+		}
+		leastLimit := 1000.0
+		if a.Name == "QTIME" {
+			leastLimit = 100_000 // it is rounded up to this
+		}
+		for _, limit := range constantsIn(l.table, t.args) {
+			if n := l.table.rangeOf(limit.node).low; 0 < n && n < leastLimit {
+				l.fail(limit.node, "unit", microsecondsHelp(n), "%s counts microseconds", a.Name)
+				return
+			}
+		}
+	}
+}
+
+func microsecondsHelp(limit float64) string {
+	const leastMilliseconds = 100 // a smaller limit probably means seconds
+	help := fmt.Sprintf("for %g s, write %.0f", limit, limit*1e6)
+	if limit >= leastMilliseconds {
+		help += fmt.Sprintf("; for %g ms, write %.0f", limit, limit*1e3)
+	}
+	return help
+}
+
+// measuredBy returns the attribute in whose unit a term has its value, or nil.
+func measuredBy(t *term) *Attribute {
+	switch {
+	case t.form == formVariable:
+		return measuredBy(t.definition)
+	case t.form == formFallback:
+		return measuredBy(t.args[0])
+	case t.form == formHistory && t.history.Name != "PCTCHANGE":
+		return t.history.attr
+	}
+	return t.attr
+}
+
+// constantsIn returns the constant numbers that some terms may stand for. It follows variables, ternaries and tables.
+func constantsIn(table *Table, terms []*term) (constants []*term) {
+	pending, seen := slices.Clone(terms), map[*term]bool{}
+	for len(pending) > 0 {
+		t := pending[0]
+		pending = pending[1:]
+		if seen[t] {
+			continue
+		}
+		seen[t] = true
+		switch r := table.rangeOf(t.node); {
+		case t.form == formVariable:
+			pending = append(pending, t.definition)
+		case t.form == formConditional, t.form == formFallback && measuredBy(t) == nil:
+			pending = append(pending, t.args[len(t.args)-2:]...)
+		case t.form == formLookup:
+			pending = append(pending, t.args[0].valuesAt(t.args[1])...)
+		case r.low == r.high && r.power == 0:
+			constants = append(constants, t)
+		}
+	}
+	return constants
+}

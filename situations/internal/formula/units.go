@@ -1,0 +1,49 @@
+package formula
+
+import (
+	"cmp"
+	"slices"
+)
+
+// DescribeUnits describes the unit of each value in some formulas, such as "QTIME in microseconds".
+// interval says when the samples are taken.
+func DescribeUnits(interval string, formulas ...*Formula) (units []string) {
+	add := func(name, unit string) {
+		if text := name + " in " + unit; unit != "" && !slices.Contains(units, text) {
+			units = append(units, text)
+		}
+	}
+	for _, f := range formulas {
+		termsOf(f).each(func(t *term) {
+			switch {
+			case t.form == formAttribute:
+				add(t.attr.Name, unitOf(t.attr))
+			case t.form == formHistory:
+				add(t.history.text, t.history.unit(interval))
+			case t.form == formHost && t.host.Kind == "HOST":
+				add(t.host.text, unitOf(hostTable.Lookup(t.host.Arg)))
+			}
+		})
+	}
+	return units
+}
+
+func unitOf(a *Attribute) string {
+	if a == hostTable.Lookup("DISK") {
+		return "percent of the disk of situationd's own folder"
+	}
+	return a.Unit
+}
+
+// unit returns the unit of the call's result.
+func (c *HistoryCall) unit(interval string) string {
+	switch {
+	case rateNames[c.Name] != "":
+		return "messages a second"
+	case c.Name == "PCTCHANGE":
+		return "percent since the last sample, taken " + interval
+	case c.Name == "CHANGE":
+		return cmp.Or(c.attr.Unit, "steps") + " since the last sample, taken " + interval
+	}
+	return unitOf(c.attr)
+}

@@ -1,0 +1,81 @@
+package rulefile
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// leverKeys maps the MQSC names of the attributes that an action can set to the keys of that action.
+var leverKeys = map[string]string{formula.AttrRank: "rank", formula.AttrPriority: "priority", formula.AttrWeight: "weight", "CLWLUSEQ": "useq"}
+
+// withoutMQSCKeys reports the keys of a map that are names of MQSC, and returns the map without them.
+func (l *loader) withoutMQSCKeys(n *yaml.Node, place string) *yaml.Node {
+	m := yamlfile.Follow(n)
+	if m.Kind != yaml.MappingNode {
+		return n
+	}
+	rest := *m
+	rest.Content = nil
+	for pair := range slices.Chunk(m.Content, 2) {
+		key, value := pair[0], yamlfile.Follow(pair[1])
+		if help := l.mqscKeyHelp(place, strings.ToUpper(key.Value), value.Value); help != "" {
+			l.Fail(l.At(key), "unknown-key", help, "%s has no key %s", place, key.Value)
+		} else {
+			rest.Content = append(rest.Content, pair...)
+		}
+	}
+	if len(rest.Content) == len(m.Content) {
+		return n
+	}
+	return &rest
+}
+
+// mqscKeyHelp returns the cure for a key that is the name of an attribute, or "" for any other key.
+func (l *loader) mqscKeyHelp(place, attr, value string) string {
+	const maxShown = 48
+	if len(value) > maxShown {
+		value = "..."
+	}
+	switch {
+	case place == placeWatch && attr == "CHLTYPE":
+		return channelTypeHelp(value)
+	case place != placeAction || attr == formula.AttrPut:
+		return ""
+	case leverKeys[attr] != "":
+		return "write: " + leverKeys[attr] + ": " + value
+	case l.group == formula.GroupQueue && slices.Contains(settableQueueAttrs, attr):
+		return fmt.Sprintf(`write: mqsc: "ALTER QLOCAL(${QUEUE}) %s"; undo it with the opposite command in on_clear, and add ALTER to mqsc.allow`, mqscParameter(attr, value))
+	}
+	return ""
+}
+
+var settableQueueAttrs = []string{
+	"GET", "MAXDEPTH", "MAXMSGL", "TRIGGER", "SHARE", "DEFBIND", "DEFPRTY", "DEFPSIST", "BOTHRESH", "QDEPTHHI", "QDEPTHLO", "MONQ", "CLUSTER",
+}
+
+// mqscParameter returns an attribute with its value, as ALTER takes it.
+func mqscParameter(attr, value string) string {
+	value = strings.ToUpper(value)
+	if attr != "TRIGGER" && attr != "SHARE" {
+		return attr + "(" + value + ")"
+	}
+	if slices.Contains([]string{"NO", "OFF", "FALSE", formula.Disabled}, value) {
+		return "NO" + attr
+	}
+	return attr
+}
+
+// channelTypeHelp says how to select the channels of one type.
+func channelTypeHelp(value string) string {
+	value = strings.ToUpper(value)
+	if !slices.Contains(formula.ChannelTable.Lookup("CHLTYPE").Values, value) {
+		value = "SVRCONN"
+	}
+	return fmt.Sprintf("to select channels by their type, write in the formula: CHLTYPE == %q and (...)", value)
+}
