@@ -46,6 +46,14 @@ func (h *host) use(now time.Time, folder string) *situations.Host {
 	return &situations.Host{CPU: h.cpu, Memory: 100 - 100*float64(*memory.MemAvailable)/float64(*memory.MemTotal), Disk: *disk}
 }
 
+// restart begins a new period for the CPU usage.
+func (h *host) restart(now time.Time) {
+	h.at, h.known = time.Time{}, false
+	if fs, err := procfs.NewFS(h.procRoot); err == nil {
+		h.processors(&fs, now)
+	}
+}
+
 func (h *host) processors(fs *procfs.FS, now time.Time) {
 	if h.known && now.Sub(h.at) < leastGap {
 		return

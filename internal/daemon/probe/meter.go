@@ -42,6 +42,8 @@ type Meter struct {
 	probes  []situations.Probe
 	results map[string]*result
 	host    host
+	// draftHost serves MeasureDraft, so that a dry run does not change the period over which host measures the CPU.
+	draftHost host
 	// refusals holds the last logged reason why each probe's program may not run.
 	refusals map[string]string
 }
@@ -50,7 +52,8 @@ type Meter struct {
 func New(opt Options) *Meter {
 	return &Meter{
 		opt: opt, changed: make(chan struct{}, 1), results: map[string]*result{}, refusals: map[string]string{},
-		host: host{procRoot: procfs.DefaultMountPoint, ownPID: os.Getpid()},
+		host:      host{procRoot: procfs.DefaultMountPoint, ownPID: os.Getpid()},
+		draftHost: host{procRoot: procfs.DefaultMountPoint, ownPID: os.Getpid()},
 	}
 }
 
@@ -70,30 +73,53 @@ func (m *Meter) Want(needs situations.Needs, probes []situations.Probe) {
 func (m *Meter) Measure(now time.Time) (*situations.Surroundings, []situations.Row) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	n := &m.needs
-	if !n.Host && !n.Processes && len(m.probes) == 0 {
+	return m.measure(&m.host, &m.needs, m.probes, now)
+}
+
+// MeasureDraft is Measure for rules that are not loaded. It runs no probe, so only the probes that run already, with
+// the same settings, have a result. For the host's CPU it takes a second.
+func (m *Meter) MeasureDraft(ctx context.Context, needs *situations.Needs, probes []situations.Probe) (*situations.Surroundings, []situations.Row) {
+	if needs.Host {
+		m.mu.Lock()
+		m.draftHost.restart(time.Now())
+		m.mu.Unlock()
+		select {
+		case <-time.After(leastGap):
+		case <-ctx.Done():
+		}
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	running := slices.DeleteFunc(slices.Clone(probes), func(draft situations.Probe) bool {
+		return !slices.ContainsFunc(m.probes, func(p situations.Probe) bool { return same(&p, &draft) })
+	})
+	return m.measure(&m.draftHost, needs, running, time.Now())
+}
+
+func (m *Meter) measure(h *host, n *situations.Needs, probes []situations.Probe, now time.Time) (*situations.Surroundings, []situations.Row) {
+	if !n.Host && !n.Processes && len(probes) == 0 {
 		return nil, nil
 	}
 	out := &situations.Surroundings{Probes: map[string]situations.ProbeResult{}}
 	var rows []situations.Row
 	if n.Host {
-		out.Host = m.host.use(now, m.opt.Folder)
+		out.Host = h.use(now, m.opt.Folder)
 	}
 	if n.HostItem {
 		rows = append(rows, hostRow(m.opt.QMgr, out.Host))
 	}
 	if n.Processes {
-		known := m.host.hidden
-		out.Processes = m.host.processes(now)
-		if m.host.hidden && !known {
+		known := h.hidden
+		out.Processes = h.processes(now)
+		if h.hidden && !known {
 			m.opt.Logger.Warn("/proc hides the processes of other users, so rules about processes are unknown; remove ProtectProc= from the unit, or hidepid from the mount")
 		}
 	}
 	for _, name := range n.Watched {
 		rows = append(rows, processRow(m.opt.QMgr, name, out.Processes, now))
 	}
-	for i := range m.probes {
-		p := &m.probes[i]
+	for i := range probes {
+		p := &probes[i]
 		if r := m.results[p.Name]; r != nil {
 			out.Probes[p.Name] = situations.ProbeResult{OK: r.ok, Reason: r.reason}
 			rows = append(rows, m.probeRows(p, r)...)
