@@ -8,16 +8,38 @@ import (
 	"time"
 )
 
-func TestRecipe_RestartsThreeTimesThenPages(t *testing.T) {
-	t.Parallel()
-	const first = "  - name: BillingRestarts\n"
+// runRecipeTests runs the tests of a test file on the recipe of the manual that begins with this rule.
+func runRecipeTests(t *testing.T, name, tests string) {
+	t.Helper()
+	first := "  - name: " + name + "\n"
 	_, recipe, _ := strings.Cut(readDoc(t, rulesGuide), first)
 	recipe, _, _ = strings.Cut(recipe, "```")
-	rules := readDoc(t, "packaging/etc/rules.yaml") + first + recipe
+	rules := readDoc(t, "packaging/etc/rules.yaml") + first + recipe + "timezone: UTC\n"
+	report, problems := RunTests(File{Name: "t.yaml", Data: []byte("rule_files: [r.yaml]\n" + tests)}, TestOptions{
+		Read: func(string) ([]byte, error) { return []byte(rules), nil }, Actor: newPlainActor,
+	})
+	if len(problems) > 0 {
+		t.Fatalf("%s", FormatText(problems))
+	}
+	for _, result := range report.Tests {
+		for _, f := range result.Failures {
+			t.Error(f.String())
+		}
+	}
+}
 
+func TestRecipes_DoWhatTheManualSays(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"TooDeep", "QueueGrows", "DeadLettersArrive", "DeadLettersWait", "NoReaderInHours"} {
+		t.Run(name, func(t *testing.T) { runRecipeTests(t, name, readDoc(t, "situations/testdata/recipes/"+name+".yaml")) })
+	}
+}
+
+func TestRecipe_RestartsThreeTimesThenPages(t *testing.T) {
+	t.Parallel()
 	// Two outages of half an hour, with a reader at one sample between them.
 	const interval, samples = 10 * time.Second, 180
-	test := "rule_files: [r.yaml]\ntests:\n  - name: outages\n    items: {QM1/BILLING.IN: {IPPROCS: 0x179 1 0x179 1}}\n    expect:\n"
+	test := "tests:\n  - name: outages\n    items: {QM1/BILLING.IN: {IPPROCS: 0x179 1 0x179 1}}\n    expect:\n"
 	for i := range 2 * samples {
 		age := time.Duration(i%samples) * interval
 		action, alert := "", ""
@@ -33,13 +55,5 @@ func TestRecipe_RestartsThreeTimesThenPages(t *testing.T) {
 		}
 		test += fmt.Sprintf("      - {at: %s, item: QM1/BILLING.IN, actions: [%s], alerts: [%s]}\n", time.Duration(i)*interval, action, alert)
 	}
-	report, problems := RunTests(File{Name: "t.yaml", Data: []byte(test)}, TestOptions{
-		Read: func(string) ([]byte, error) { return []byte(rules), nil }, Actor: newPlainActor,
-	})
-	if len(problems) > 0 {
-		t.Fatalf("%s", FormatText(problems))
-	}
-	for _, f := range report.Tests[0].Failures {
-		t.Error(f.String())
-	}
+	runRecipeTests(t, "BillingRestarts", test)
 }

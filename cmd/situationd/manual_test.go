@@ -229,8 +229,19 @@ func TestManual_Rules(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	m.run(m.script("../../docs/rules.md"))
+	m.run(rulesDaemon + m.script("../../docs/rules.md"))
 }
+
+// rulesDaemon installs the page's rules.yaml and starts a daemon on it, which the dry run needs.
+const rulesDaemon = `
+mkdir host/etc/situationd
+mv rules.yaml host/etc/situationd/
+echo '{queue_manager: {name: QM2}, rules: [rules.yaml]}' >host/etc/situationd/situationd.yaml
+situationd strmqm QM2 --create --listen none >qm2.log 2>&1 &
+until echo 'DEFINE QLOCAL(PAY.IN) CLUSTER(C1)' | situationd mqsc QM2 >/dev/null 2>&1; do sleep 0.1; done
+situationd run --config host/etc/situationd/situationd.yaml >host/run/situationd.log 2>&1 &
+until situationd explain situation AlmostFull PAY.IN >/dev/null 2>&1; do sleep 0.1; done
+`
 
 // install puts the packaged units and the example files where packages put them.
 func (m *manual) install() {
