@@ -3,22 +3,48 @@ package formula
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/expr-lang/expr/ast"
 )
 
-const helpSum = "a formula sees one object at a time; alert on a total in Prometheus, for example: sum(ibmmq_queue_depth) > 1000"
+const (
+	helpSum   = "a formula sees one object at a time; alert on a total in Prometheus, for example: sum(ibmmq_queue_depth) > 1000"
+	helpCount = "a formula cannot count events over time; test the state itself, and a rule that opens and clears often raises the alert Flapping"
+)
 
-// explainSums adds helpSum to the first mistake of a refused formula that seems to add up several objects.
+// explainSums adds help to the first mistake of a refused formula that seems to add up several objects, or several samples.
 func (r *reporter) explainSums(tree ast.Node) {
 	if len(r.errs) == 0 {
 		return
 	}
-	found := false
-	walk(tree, func(n ast.Node) { found = found || r.sumsObjects(n) })
-	if found {
-		r.errs[0].Help = append(r.errs[0].Help, helpSum)
+	help := ""
+	walk(tree, func(n ast.Node) {
+		switch {
+		case !r.sumsObjects(n):
+		case endsWithDuration(n):
+			help = helpCount
+		default:
+			help = helpSum
+		}
+	})
+	if help != "" {
+		r.errs[0].Help = append(r.errs[0].Help, help)
 	}
+}
+
+// endsWithDuration recognizes COUNT(STATUS != "RUNNING", "15m").
+func endsWithDuration(node ast.Node) bool {
+	call, isCall := node.(*ast.CallNode)
+	if !isCall || len(call.Arguments) == 0 {
+		return false
+	}
+	text, isText := call.Arguments[len(call.Arguments)-1].(*ast.StringNode)
+	if !isText {
+		return false
+	}
+	_, err := time.ParseDuration(text.Value)
+	return err == nil
 }
 
 // sumsObjects recognizes sum(CURDEPTH), SUM(CURDEPTH) and sum("PAY.*", CURDEPTH).

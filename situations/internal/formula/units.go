@@ -35,6 +35,22 @@ func unitOf(a *Attribute) string {
 	return a.Unit
 }
 
+// LackedBy returns the attributes of some formulas that have no value in a row.
+func LackedBy(row *Row, formulas ...*Formula) (names []string) {
+	for _, f := range formulas {
+		termsOf(f).each(func(t *term) {
+			attr := t.attr
+			if t.form == formHistory {
+				attr = t.history.attr
+			}
+			if attr != nil && slices.Contains(row.Missing, attr.Name) {
+				names = append(names, attr.Name)
+			}
+		})
+	}
+	return names
+}
+
 // unit returns the unit of the call's result.
 func (c *HistoryCall) unit(interval string) string {
 	switch {
