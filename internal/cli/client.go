@@ -22,6 +22,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/config/httpconfig"
 	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
@@ -182,7 +183,7 @@ func (c *daemonClient) ask(ctx context.Context, method, path string, request io.
 	if err != nil {
 		return cmdutil.Usagef("%w", err)
 	}
-	answer, err := c.http.Do(req)
+	answer, err := httpconfig.Do(c.http, req)
 	if err != nil {
 		return c.unreachable(err)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/config/httpconfig"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -86,7 +87,7 @@ func (c *daemonClient) send(ctx context.Context, method, path string, request io
 	if err != nil {
 		return "", 0, cmdutil.Usagef("%w", err)
 	}
-	answer, err := c.http.Do(req)
+	answer, err := httpconfig.Do(c.http, req)
 	if err != nil {
 		return "", 0, c.unreachable(err)
 	}

@@ -3,7 +3,6 @@ package incident
 import (
 	"cmp"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/situationd/situationd/internal/health"
@@ -66,20 +65,38 @@ func describeSilence(list symptoms) (title string, p Part) {
 	}
 	p.state("The state of " + wording.Series(qmgrs) + wording.Agree(len(qmgrs), " and its", " and their") + " queues is unknown. Messages may be late there.")
 	const refused = "connection refused" // the system's words, which a peer quotes
-	if causes.has(func(s *Symptom) bool { return !strings.Contains(s.Problem, refused) }) {
+	if causes.has(func(s *Symptom) bool { return isUnresolved(s) || !strings.Contains(s.Problem, refused) }) {
 		p.Now = append(p.Now, quoteState(causes)...)
 	} else {
 		title += " (" + refused + ")"
 	}
-	rejecting := causes.where(func(s *Symptom) bool { return rejected.MatchString(s.Problem) })
-	if gone := causes.where(func(s *Symptom) bool { return !slices.Contains(rejecting, s) }).qmgrs(); len(gone) > 0 {
-		hosts := wording.Agree(len(gone), "host of ", "hosts of ") + wording.Series(gone) + wording.Agree(len(gone), " is", " are")
-		p.Next = append(p.Next, Line{Text: "Check that the " + hosts + " up, and that situationd runs there."})
-	}
-	if len(rejecting) > 0 {
-		p.Next = append(p.Next, Line{Text: "Check the login and the certificates for " + wording.Series(rejecting.qmgrs()) + "."})
-	}
+	p.Next = append(p.Next, adviseOnSilence(causes)...)
 	return title, p
+}
+
+// isUnresolved reports whether the name of a daemon's host could not be looked up.
+func isUnresolved(s *Symptom) bool { return strings.Contains(s.Problem, wording.CannotLookUp) }
+
+// adviseOnSilence returns one check for each kind of cause.
+func adviseOnSilence(causes symptoms) (next []Line) {
+	isRejecting := func(s *Symptom) bool { return rejected.MatchString(s.Problem) }
+	mayBeGone := func(s *Symptom) bool {
+		if isUnresolved(s) {
+			return strings.Contains(s.Problem, "no such host") // a container's name ends with the container
+		}
+		return !isRejecting(s)
+	}
+	if gone := causes.where(mayBeGone).qmgrs(); len(gone) > 0 {
+		hosts := wording.Agree(len(gone), "host of ", "hosts of ") + wording.Series(gone) + wording.Agree(len(gone), " is", " are")
+		next = append(next, Line{Text: "Check that the " + hosts + " up, and that situationd runs there."})
+	}
+	if unresolved := causes.where(isUnresolved).qmgrs(); len(unresolved) > 0 {
+		next = append(next, Line{Text: "Check the name server, and the host names for " + wording.Series(unresolved) + "."})
+	}
+	if rejecting := causes.where(isRejecting).qmgrs(); len(rejecting) > 0 {
+		next = append(next, Line{Text: "Check the login and the certificates for " + wording.Series(rejecting) + "."})
+	}
+	return next
 }
 
 // addEffects adds the faults that follow from an unreachable queue manager or a full queue. Most of their advice is left out.

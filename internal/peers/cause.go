@@ -10,8 +10,8 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"strings"
 
+	"github.com/situationd/situationd/internal/config/httpconfig"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/safejson"
 	"github.com/situationd/situationd/internal/util/wording"
@@ -46,10 +46,14 @@ func transportCause(err error) error {
 	}
 	var call *os.SyscallError
 	var lookup *net.DNSError
+	isLookUp := errors.As(err, &lookup)
+	isTimeout := errors.Is(err, context.DeadlineExceeded)
 	switch {
-	case errors.As(err, &lookup):
-		return fmt.Errorf("cannot look up the host %s: %s", lookup.Name, lookup.Err[strings.LastIndex(lookup.Err, ": ")+1:])
-	case errors.Is(err, context.DeadlineExceeded):
+	case isLookUp && isTimeout:
+		return fmt.Errorf("%w: %s", errTimeout, httpconfig.DescribeLookUp(lookup))
+	case isLookUp:
+		return errors.New(httpconfig.DescribeLookUp(lookup))
+	case isTimeout:
 		return fmt.Errorf("%w: no complete answer within %s", errTimeout, requestTimeout)
 	case errors.Is(err, http.ErrSchemeMismatch):
 		return errors.New("this port has no TLS; write http as the scheme, or add tls_server_config to that daemon's web_config")

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/situationd/situationd/internal/config/httpconfig"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/internal/util/safejson"
@@ -125,7 +126,7 @@ func (p *peer) get(ctx context.Context, path string, timeout time.Duration, read
 	if err != nil {
 		return err
 	}
-	resp, err := p.http.Do(req)
+	resp, err := httpconfig.Do(p.http, req)
 	if err != nil {
 		return transportCause(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptrace"
 	"os"
 	"strings"
 	"syscall"
@@ -43,6 +44,24 @@ func timesOut(req *http.Request) (*http.Response, error) {
 	return nil, req.Context().Err()
 }
 
+func lookUpHangs(req *http.Request) (*http.Response, error) {
+	if trace := httptrace.ContextClientTrace(req.Context()); trace != nil {
+		trace.DNSStart(httptrace.DNSStartInfo{Host: req.URL.Hostname()})
+	}
+	return timesOut(req)
+}
+
+func TestGet_NamesAHangingLookUp(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		p := &peer{url: "http://a", address: "a", http: &http.Client{Transport: behaviour(lookUpHangs)}, slots: make(chan struct{}, 1)}
+		err := p.get(t.Context(), "/", time.Second, nil)
+		if want := "a: timeout: cannot look up the host a: the name server does not answer"; err == nil || err.Error() != want {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	})
+}
+
 func TestDescribe_MayBeLost(t *testing.T) {
 	t.Parallel()
 	var (
@@ -66,6 +85,7 @@ func TestDescribe_MayBeLost(t *testing.T) {
 		want   bool
 	}{
 		"a timeout":                         {then(timesOut), true},
+		"a name server that hangs":          {then(lookUpHangs), true},
 		"the kernel's timeout":              {then(dialFails(syscall.ETIMEDOUT)), true},
 		"no route to the host":              {then(dialFails(syscall.EHOSTUNREACH)), true},
 		"the host is down":                  {then(dialFails(syscall.EHOSTDOWN)), true},

@@ -1,6 +1,7 @@
 // Package httpconfig makes Prometheus's HTTP client configuration work with files as
 // editors save them. Prometheus's libraries use the raw bytes of a file, so a byte order mark would
 // become part of a password, or hide a certificate.
+// The package also has the proxy fallback for requests, and names the look-ups that fail.
 //
 // The package has no goroutines.
 package httpconfig

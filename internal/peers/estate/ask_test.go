@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httptrace"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -33,6 +34,13 @@ func (n network) member(qmgr string, hosts ...string) Member {
 }
 
 func hang(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
+
+func hangInLookUp(w http.ResponseWriter, r *http.Request) {
+	if trace := httptrace.ContextClientTrace(r.Context()); trace != nil {
+		trace.DNSStart(httptrace.DNSStartInfo{Host: r.URL.Hostname()})
+	}
+	hang(w, r)
+}
 
 func serve(code int, body string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
@@ -95,6 +103,7 @@ func TestAsk_OnlyTheRightDaemonGetsTheRequest(t *testing.T) {
 		"the daemon uses https":                        serve(400, "Client sent an HTTP request to an HTTPS server.\n"),
 		"the answer is longer than 1 MiB":              daemon("QM1", strings.Repeat(" ", 1<<20)),
 		"no answer within 5s":                          hang,
+		"cannot look up the host mq1: the name server": hangInLookUp,
 		"answers as " + strings.Repeat("X", 300) + "…": daemon(strings.Repeat("X", 5000), ""),
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"os"
 	"strings"
 
+	"github.com/situationd/situationd/internal/config/httpconfig"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/safejson"
 	"github.com/situationd/situationd/internal/util/wording"
@@ -153,7 +154,7 @@ func (d *Daemon) fetch(ctx context.Context, method, path string, request io.Read
 		// The client would repeat a redirected POST as a GET.
 		client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	}
-	response, err := client.Do(req)
+	response, err := httpconfig.Do(&client, req)
 	if err != nil {
 		return nil, transportError(ctx, err)
 	}
@@ -217,10 +218,10 @@ func transportError(ctx context.Context, err error) error {
 		request *url.Error
 	)
 	switch {
+	case errors.As(err, &lookup):
+		return errors.New(httpconfig.DescribeLookUp(lookup))
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
-	case errors.As(err, &lookup):
-		return errors.New(lookup.Err)
 	case errors.As(err, &call):
 		return call.Err
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):

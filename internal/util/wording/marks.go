@@ -11,6 +11,8 @@ const (
 	OnTrial = "on trial"
 	// NoRuleOf begins the note on a hold whose name no rule watches.
 	NoRuleOf = "no rule of "
+	// CannotLookUp begins the error for a host whose name has no address.
+	CannotLookUp = "cannot look up the host "
 	// DaemonIs begins the answers of /-/healthy and /-/ready.
 	DaemonIs = "situationd is "
 	// TheChannel begins the name of a limit that changes only when its channel restarts.
