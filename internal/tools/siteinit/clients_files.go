@@ -10,6 +10,9 @@ import (
 // operatorFolder has the files with which a person runs protect, and Prometheus scrapes.
 const operatorFolder = "operator"
 
+// membersFolder has a folder with the files of each daemon.
+const membersFolder = "members"
+
 // maxMessage is the greatest MAXMSGL. A channel's limits the messages that the daemon can move.
 const maxMessage = 100 << 20
 
@@ -18,7 +21,7 @@ func (d *Daemon) folder() string {
 	if d.Client == nil {
 		return ""
 	}
-	return "members/" + d.Client.Name
+	return membersFolder + "/" + d.Client.Name
 }
 
 // path returns the path of one of the daemon's files, relative to the folder of the state.
