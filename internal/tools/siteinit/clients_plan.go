@@ -111,8 +111,27 @@ func (p *Plan) daemonsWith(matches func(*Daemon) bool) string {
 	return wording.List(names, maxNamed)
 }
 
-// describeClients adds the notes on a restore, on MQSC that is new, and on Kubernetes.
+// describeFormerClients adds the steps that must precede the removal of a daemon's files.
+func (p *Plan) describeFormerClients() {
+	earlier := p.host.History
+	if earlier == nil {
+		return
+	}
+	for _, d := range earlier.Daemons {
+		switch {
+		case p.next.daemon(d.QMgr) != nil:
+		case earlier.Kubernetes != nil:
+			p.notef("%s: run revert --all in its daemon's pod before you delete its objects.", d.QMgr)
+		default:
+			p.notef("%s: stop its daemon for good and run revert --all before you remove it. init deletes the files that this command needs; "+
+				"to get them back, list the member again.", d.QMgr)
+		}
+	}
+}
+
+// describeClients adds the notes on former daemons, on a restore, on MQSC that is new, and on Kubernetes.
 func (p *Plan) describeClients() {
+	p.describeFormerClients()
 	if names := p.daemonsWith(p.isRestoredBare); names != "" {
 		p.notef("%s: init.json lacks your rules, settings and company certificates, so the new files have the defaults.", names)
 	}
@@ -154,7 +173,7 @@ func (p *Plan) ClientSteps() (lines []string) {
 			lines = append(lines, names+": "+text)
 		}
 	}
-	step("first copy your rules and settings from its running daemon into "+in("members")+", or the next steps overwrite them.", p.isRestoredBare)
+	step("first copy your rules and settings from its running daemon into "+in(membersFolder)+", or the next steps overwrite them.", p.isRestoredBare)
 	lines = append(lines, p.leftoverSteps()...)
 	if p.next.Kubernetes != nil {
 		return append(lines, p.kubernetesSteps()...)
@@ -165,9 +184,9 @@ func (p *Plan) ClientSteps() (lines []string) {
 		return slices.ContainsFunc(p.next.memberFiles(d), func(f file) bool { return p.isNew(f.name) })
 	}
 	step("run its file in "+in("mqsc")+" with runmqsc, or mount it in /etc/mqm of IBM's container.", func(d *Daemon) bool { return p.isNew(d.mqscFile()) })
-	step("mount or copy its folder in "+in("members")+" as "+SystemDir+", and start its daemon.",
+	step("mount or copy its folder in "+in(membersFolder)+" as "+SystemDir+", and start its daemon.",
 		func(d *Daemon) bool { return isAdded(d) && !d.Client.SharedHost })
-	install := "install its files from " + in("members") + " as in the manual's clients.md, which keeps the host's rules"
+	install := "install its files from " + in(membersFolder) + " as in the manual's clients.md, which keeps the host's rules"
 	step(install+", and start its unit situationd@NAME.",
 		func(d *Daemon) bool { return isAdded(d) && d.Client.SharedHost })
 	update := func(how string, isShared bool) {

@@ -250,6 +250,24 @@ func TestClients_ChangesKeepEdits(t *testing.T) {
 	}
 }
 
+func TestClients_RevertComesBeforeTheRemoval(t *testing.T) {
+	t.Parallel()
+	const advice = "QM2: stop its daemon for good and run revert --all before you remove it"
+	s := newClientsSite(t, twoClients)
+	s.init(Request{})
+	settings := s.read("site/members/QM2/situationd.yaml")
+	s.edit("clients.yaml", "  - {qmgr: QM2", "#")
+	p := s.init(Request{})
+	s.prints(p, advice)
+	if changes := strings.Join(p.Changes, "\n"); strings.Contains(changes, "revert") {
+		t.Errorf("revert --all also follows the removal:\n%s", changes)
+	}
+
+	s.write("clients.yaml", twoClients)
+	s.init(Request{})
+	s.has("site/members/QM2/situationd.yaml", settings)
+}
+
 func TestClients_CompanyCertificatesComeOneByOne(t *testing.T) {
 	t.Parallel()
 	s, ca := newClientsSite(t, twoClients), newTestCA(t)

@@ -152,7 +152,7 @@ func (p *Plan) kubernetesSteps() []string {
 		switch {
 		case !p.isNew(m.MQSC):
 		case m.Pod != "":
-			lines = append(lines, fmt.Sprintf("%s: run situationd.mqsc of the ConfigMap %s, and patch its StatefulSet with kustomize/peers.yaml.", m.QMgr, m.MQSCName()))
+			lines = append(lines, fmt.Sprintf("%s: run situationd.mqsc of the ConfigMap %s, and add kustomize/peers.yaml to the manifests of its StatefulSet.", m.QMgr, m.MQSCName()))
 		case i >= 0 && earlier[i].Name != m.Name:
 			lines = append(lines, fmt.Sprintf("%s: replace %s by %s in spec.queueManager.mqsc.", m.QMgr, earlier[i].MQSCName(), m.MQSCName()))
 		case i < 0 || p.First():

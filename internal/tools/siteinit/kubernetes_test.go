@@ -111,6 +111,7 @@ func TestKubernetes_ChangesKeepPatchesAndNameFormerDaemons(t *testing.T) {
 	p := s.init(Request{})
 	s.has("site/kustomization.yaml", patches, "situationd-qm3.deployment.yaml")
 	s.has("site/kubernetes/situationd-qm1.service.yaml", `pod-name: "qm1-0"`)
+	s.prints(p, "QM_A.1: run revert --all in its daemon's pod before")
 	s.advises(p, "delete deployment -l app=situationd-qm1")
 	s.advises(p, "delete deployment,service,pvc,secret,configmap -l app=situationd-qm-a-1")
 	s.advises(p, "protect --sync")
