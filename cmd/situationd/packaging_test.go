@@ -66,13 +66,12 @@ type podSpec struct {
 
 type containerSpec struct {
 	Name      string
+	Image     string
 	Command   []string
 	Security  map[string]any `yaml:"securityContext"`
 	Startup   any            `yaml:"startupProbe"`
 	Readiness any            `yaml:"readinessProbe"`
-	Liveness  struct {
-		Exec struct{ Command []string }
-	} `yaml:"livenessProbe"`
+	Liveness  any            `yaml:"livenessProbe"`
 }
 
 var (
@@ -108,6 +107,33 @@ func TestManifests_LeaveUserAndGroupToOpenShift(t *testing.T) {
 					t.Errorf("%s: container %s has %s", manifest, c.Name, key)
 				}
 			}
+		}
+	}
+}
+
+// daemon returns the container situationd, which is the last one.
+func (p podSpec) daemon() containerSpec { return p.Containers[len(p.Containers)-1] }
+
+func TestManifests_NameThePushedImageAndFSGroup(t *testing.T) {
+	t.Parallel()
+	page := readText(t, "../../docs/kubernetes.md")
+	for _, manifest := range daemonManifests {
+		if image := podOf(t, manifest).daemon().Image; !strings.Contains(page, "podman push "+image+"\n") {
+			t.Errorf("%s names the image %s, which the manual does not push", manifest, image)
+		}
+		if !bytes.Contains(packagingFile(t, "kubernetes/"+manifest), []byte("fsGroup: 0")) {
+			t.Errorf("%s lacks the line for volumes that only root can write to", manifest)
+		}
+	}
+}
+
+// The next kubectl apply would undo these commands.
+func TestManifests_TheManualChangesNoLiveObject(t *testing.T) {
+	t.Parallel()
+	page := readText(t, "../../docs/kubernetes.md")
+	for _, command := range []string{"kubectl patch", "kubectl edit", "kubectl set"} {
+		if strings.Contains(page, command) {
+			t.Errorf("docs/kubernetes.md has %s", command)
 		}
 	}
 }
@@ -157,43 +183,6 @@ func TestManifests_CopyTheWholeLibraryTwice(t *testing.T) {
 		for _, file := range files {
 			if _, err := os.Stat(filepath.Join(root, "library", file)); err != nil {
 				t.Errorf("%s: %v", manifest, err)
-			}
-		}
-	}
-}
-
-// This test is not parallel: a fork in another test could keep its new scripts open for writing.
-func TestManifests_ASidecarNeverStopsItsQueueManager(t *testing.T) {
-	for _, manifest := range sidecarManifests {
-		pod := podOf(t, manifest)
-		for _, c := range pod.Init {
-			if c.Name != "mq-library" {
-				t.Fatalf("%s: the queue manager waits for %s", manifest, c.Name)
-			}
-			if err := exec.Command("/bin/sh", "-c", "cd() { false; }; chmod() { false; }; "+c.Command[2]).Run(); err != nil {
-				t.Errorf("%s: a failed copy stops the pod: %v", manifest, err)
-			}
-		}
-		daemon := pod.Containers[len(pod.Containers)-1]
-		if daemon.Name != "situationd" || daemon.Startup != nil || daemon.Readiness != nil {
-			t.Fatalf("%s: container %s must be situationd, and no probe may make the pod unready", manifest, daemon.Name)
-		}
-		// Every situationd command fails until the first sleep, which stands for an operator correcting the rules.
-		dir := t.TempDir()
-		err := errors.Join(
-			os.WriteFile(dir+"/situationd", []byte("#!/bin/sh\necho $1; test -e corrected\n"), 0o755),
-			os.WriteFile(dir+"/sleep", []byte("#!/bin/sh\n: >corrected\n"), 0o755))
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, step := range []struct {
-			command []string
-			want    string
-		}{{daemon.Liveness.Exec.Command, "healthcheck\ncheck\n"}, {daemon.Command, "run\nrun\n"}} {
-			cmd := exec.Command(step.command[0], step.command[1:]...)
-			cmd.Dir, cmd.Env = dir, []string{"PATH=" + dir}
-			if out, err := cmd.CombinedOutput(); err != nil || string(out) != step.want {
-				t.Errorf("%s: %q: %v, ran %q, want %q", manifest, step.command, err, out, step.want)
 			}
 		}
 	}

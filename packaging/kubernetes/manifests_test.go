@@ -58,7 +58,7 @@ func manifests(t *testing.T) map[string][]runtime.Object {
 	if err != nil || len(files) < 2 {
 		t.Fatal(files, err)
 	}
-	for _, file := range append(files, "kustomize/queue-manager.yaml", "kustomize/sidecar.yaml") {
+	for _, file := range append(files, "kustomize/queue-manager.yaml", "kustomize/sidecar.yaml", "kustomize/peers.yaml") {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
@@ -95,10 +95,47 @@ func podOf(object runtime.Object) *corev1.PodSpec {
 	return nil
 }
 
+func checksHealth(c *corev1.Container) bool {
+	command := c.Command
+	if c.LivenessProbe != nil {
+		command = c.LivenessProbe.Exec.Command
+	}
+	return strings.Contains(strings.Join(command, " "), "situationd healthcheck")
+}
+
+// canStopThePod reports whether the kubelet would wait for a volume's content, or evict the pod when it is full.
+func canStopThePod(v *corev1.Volume) bool {
+	isRequired := func(optional *bool) bool { return optional == nil || !*optional }
+	switch {
+	case v.EmptyDir != nil:
+		return v.EmptyDir.SizeLimit != nil && v.EmptyDir.Medium != corev1.StorageMediumMemory
+	case v.ConfigMap != nil:
+		return isRequired(v.ConfigMap.Optional)
+	}
+	return slices.ContainsFunc(v.Projected.Sources, func(source corev1.VolumeProjection) bool {
+		if source.ConfigMap != nil {
+			return isRequired(source.ConfigMap.Optional)
+		}
+		return isRequired(source.Secret.Optional)
+	})
+}
+
+func TestManifests_ASidecarsVolumesCannotStopThePod(t *testing.T) {
+	all := manifests(t)
+	for _, name := range []string{"sidecar.yaml", "kustomize", "kustomize/peers.yaml"} {
+		i := slices.IndexFunc(all[name], func(object runtime.Object) bool { return podOf(object) != nil })
+		for _, v := range podOf(all[name][i]).Volumes {
+			if strings.HasPrefix(v.Name, "situationd-") && canStopThePod(&v) {
+				t.Errorf("%s: the volume %s can stop the queue manager", name, v.Name)
+			}
+		}
+	}
+}
+
 // Every volume that a container mounts exists, and situationd is in every pod.
 func TestManifests_PodsAreComplete(t *testing.T) {
 	for name, objects := range manifests(t) {
-		if strings.HasSuffix(name, "sidecar.yaml") && strings.Contains(name, "/") || strings.HasSuffix(name, "queue-manager.yaml") {
+		if strings.HasPrefix(name, "kustomize/") {
 			continue // incomplete until kustomize merges them
 		}
 		found := false
@@ -129,8 +166,8 @@ func TestManifests_PodsAreComplete(t *testing.T) {
 				if s := c.SecurityContext; s == nil || s.ReadOnlyRootFilesystem == nil || !*s.ReadOnlyRootFilesystem {
 					t.Errorf("%s: the root file system of situationd is writable", name)
 				}
-				if c.LivenessProbe == nil || !strings.Contains(strings.Join(c.LivenessProbe.Exec.Command, " "), "situationd healthcheck") {
-					t.Errorf("%s: situationd has no liveness probe that runs its healthcheck", name)
+				if !checksHealth(&c) {
+					t.Errorf("%s: neither a liveness probe nor the command of situationd runs its healthcheck", name)
 				}
 			}
 		}

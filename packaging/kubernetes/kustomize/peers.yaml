@@ -1,5 +1,6 @@
 # Gives the sidecar of QM1 the files of `situationd init --clients`, and so its peers, certificates and logins.
-# It fits both sidecars; docs/kubernetes.md has the steps.
+# List it in kustomization.yaml, or copy its volume into ../sidecar.yaml. The next kubectl apply would undo a kubectl patch.
+# docs/kubernetes.md has the steps.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -12,8 +13,9 @@ spec:
           configMap: null
           projected:
             defaultMode: 0440
+            # Optional, so that the queue manager also starts without the daemon's files.
             sources:
-              - configMap: {name: situationd-qm1}
-              - secret: {name: situationd-qm1}
-              - secret: {name: situationd-qm1.config}
+              - configMap: {name: situationd-qm1, optional: true}
+              - secret: {name: situationd-qm1, optional: true}
+              - secret: {name: situationd-qm1.config, optional: true}
               - secret: {name: situationd.extra, optional: true}

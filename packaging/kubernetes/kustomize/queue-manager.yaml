@@ -15,6 +15,9 @@ spec:
       containers:
         - name: qmgr
           image: icr.io/ibm-messaging/mq:9.4.0.0-r1
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
           env:
             - {name: LICENSE, value: accept}
             - {name: MQ_QMGR_NAME, value: QM1}
