@@ -15,7 +15,7 @@ engine_process_tests='^Test(Kill_(ChannelDeliversExactlyOnce|MessagesCross|Resta
 
 # section NAME COMMAND...: runs the command, and notes its verdict and times for the table.
 section() {
-	local name=$1 began=$SECONDS verdict=ok
+	local name=$1 began=$SECONDS verdict
 	shift
 	printf '\n=== %s\n' "$name"
 	# Not in front of ||, where a function would go on after a failed command.
@@ -26,9 +26,18 @@ section() {
 		set -e
 		"$@"
 	)
-	[ $? = 0 ] || verdict=FAILED
+	verdict=$(verdict_of $?)
 	set -e
 	add_row "$((SECONDS - began))" "$(processor_seconds)" "$verdict" "$name"
+}
+
+# verdict_of STATUS: a section exits with 200 if this machine cannot run all of it. The usual 77 is also an error of curl.
+verdict_of() {
+	case $1 in
+	0) echo ok ;;
+	200) echo SKIP ;;
+	*) echo FAILED ;;
+	esac
 }
 
 # processor_seconds adds up the user and system times of the last section, which look like 1m2.345s.
