@@ -78,3 +78,18 @@ func TestClients_ARenewalReplacesALinkAndNotItsTarget(t *testing.T) {
 	s.has("target", before)
 	s.belongsTo(certificate, container)
 }
+
+func TestClients_TheBackupOfALinksTargetStaysWithRoot(t *testing.T) {
+	t.Parallel()
+	const password = "site/members/QM1/mq.password"
+	s := newClientsSite(t, twoClients)
+	s.init(Request{})
+	s.giveTo("site/members/QM1", owner{1001, 0})
+	s.write("target", "only for root")
+	if err := errors.Join(os.Remove(s.path(password)), os.Symlink(s.path("target"), s.path(password))); err != nil {
+		t.Fatal(err)
+	}
+	s.init(Request{})
+	s.has(password+".bak", "only for root")
+	s.belongsTo(password+".bak", owner{0, os.Getegid()})
+}
