@@ -206,3 +206,23 @@ func TestWebhooks_Proxy_IsTheOneNamed(t *testing.T) {
 		t.Errorf("the proxy was asked for %q", asked)
 	}
 }
+
+func TestPage_IsRefusedOnlyFromAnAlertmanager(t *testing.T) {
+	t.Parallel()
+	for body, isRefused := range map[string]bool{"<form>Sign in</form>": true, "": false} {
+		address := serve(t, func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Type", "text/html; charset=utf-8")
+			_, _ = io.WriteString(w, body)
+		})
+		if err := SendOnce(t.Context(), Alertmanager{URL: address}, Alert{Labels: map[string]string{nameLabel: "A"}}); (err != nil) != isRefused {
+			t.Errorf("test alert, answer %q: %v", body, err)
+		}
+		s := senderTo(t, address, config.DefaultHTTPClientConfig)
+		if left := s.send(t.Context(), batchOf("A")); (len(left) > 0) != isRefused {
+			t.Errorf("answer %q: %d alerts are left, %+v", body, len(left), s.stats)
+		}
+		hooks, err := NewWebhooksFor(nil)
+		must(t, err)
+		must(t, hooks.Post(t.Context(), address, "id", []byte("{}")))
+	}
+}

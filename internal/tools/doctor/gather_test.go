@@ -1,6 +1,9 @@
 package doctor
 
 import (
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -58,6 +61,24 @@ func TestReadRules_WarnsOfRulesWithoutEffect(t *testing.T) {
 		got := x.report.Findings
 		if len(got) != 3 || !strings.HasSuffix(got[1].Text, "r.yaml:4: this formula is never true") || !strings.HasPrefix(got[2].Text, "A: no alert is sent") {
 			t.Errorf("with %q: %v", receivers, got)
+		}
+	}
+}
+
+func TestAskReady_RefusesALoginPage(t *testing.T) {
+	t.Parallel()
+	mux := http.NewServeMux()
+	mux.HandleFunc("/real/", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "OK") })
+	mux.HandleFunc("/login/", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "<html>Sign in</html>") })
+	mux.Handle("/to-login/", http.RedirectHandler("/login/", http.StatusFound))
+	mux.Handle("/to-real/", http.RedirectHandler("/real/", http.StatusFound))
+	server := httptest.NewServer(mux)
+	defer server.Close()
+	for path, isReady := range map[string]bool{"/real": true, "/to-real": true, "/login": false, "/to-login": false} {
+		endpoint := &config.Endpoint{URL: server.URL + path}
+		endpoint.HTTP.FollowRedirects = true
+		if _, err := askReady(t.Context(), endpoint); (err == nil) != isReady {
+			t.Errorf("%s: %v", path, err)
 		}
 	}
 }
