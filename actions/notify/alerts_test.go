@@ -178,7 +178,7 @@ func TestAlertLifecycle(t *testing.T) {
 	})
 }
 
-// A paused notifier, such as that of a standby instance, neither sends nor resolves alerts.
+// A paused notifier, such as that of a standby instance, neither repeats nor resolves the alert of a queue.
 func TestAlertsWhilePaused(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

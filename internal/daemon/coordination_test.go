@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -41,12 +42,15 @@ type sharedQMgr struct {
 	admin   mqengine.Conn
 	dir     string
 	locks   bool
-	samples string // the folder of the sample log, if any
+	samples string            // the folder of the sample log, if any
+	alerts  http.RoundTripper // the daemons' Alertmanager, if any
 
 	mu      sync.Mutex
 	changes []string                        // the daemons' commands other than DISPLAY, as "host: command"
 	before  func(host, command string) bool // runs before each such command; false rejects it
 	cut     map[string]bool                 // hosts that cannot reach the queue manager
+	refusal map[string]error                // the result of a host's attempts to connect
+	isBusy  bool                            // the command server answers nothing
 }
 
 // severalDaemons runs a test with and without locks.
@@ -62,7 +66,7 @@ func severalDaemons(t *testing.T, test func(s *sharedQMgr)) {
 
 func newSharedQMgr(t *testing.T, locks bool) *sharedQMgr {
 	t.Helper()
-	s := &sharedQMgr{t: t, dir: t.TempDir(), locks: locks, cut: map[string]bool{}}
+	s := &sharedQMgr{t: t, dir: t.TempDir(), locks: locks, cut: map[string]bool{}, refusal: map[string]error{}}
 	var fx qmgr.Effects
 	data := store.NewMemory()
 	_, err := data.Load(nil)
@@ -159,6 +163,12 @@ func (r *commandRunner) Close(ctx context.Context) error { return r.conn.Disconn
 
 func (r *commandRunner) Run(ctx context.Context, cmds []*mqsc.Command) ([]mqsc.Result, error) {
 	time.Sleep(10 * time.Millisecond)
+	var isBusy bool
+	r.shared.with(func() { isBusy = r.shared.isBusy })
+	if isBusy {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
 	results := make([]mqsc.Result, len(cmds))
 	for i := range cmds {
 		cmd, bad := mqsc.Parse(cmds[i].Text)
@@ -225,6 +235,9 @@ func (s *sharedQMgr) start(host, rules string, observe bool) *runningDaemon {
 	s.t.Helper()
 	dir := filepath.Join(s.dir, host)
 	file := fmt.Sprintf("queue_manager: {name: QM1, connect: mqi}\nobserve: %v\nrules: [rules.yaml]\nstartup_grace: 1ms\nmqsc: {allow: [ALTER QLOCAL Q]}\n", observe)
+	if s.alerts != nil {
+		file += "alertmanagers: [{url: 'http://alerts.example'}]\n"
+	}
 	s.must(errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(filepath.Join(dir, "rules.yaml"), []byte(rules), 0o600),
 		os.WriteFile(filepath.Join(dir, "situationd.yaml"), []byte(file), 0o600)))
 	cfg, problems, err := config.Load(filepath.Join(dir, "situationd.yaml"))
@@ -233,6 +246,11 @@ func (s *sharedQMgr) start(host, rules string, observe bool) *runningDaemon {
 	}
 	s.with(func() { s.cut[host] = false })
 	open := func(ctx context.Context, o ibmmqi.Options) (ibmmq.Runner, error) {
+		var refusal error
+		s.with(func() { refusal = s.refusal[host] })
+		if refusal != nil {
+			return nil, refusal
+		}
 		conn, err := s.qm.Connect(ctx, api.Appl{Tag: o.Appl.Tag})
 		r := &commandRunner{shared: s, host: host, conn: conn}
 		if s.locks {
@@ -240,7 +258,7 @@ func (s *sharedQMgr) start(host, rules string, observe bool) *runningDaemon {
 		}
 		return r, err
 	}
-	daemon, err := New(s.t.Context(), Options{Config: cfg, Data: dir, Outside: &Outside{OpenLibrary: open, Samples: s.samples}})
+	daemon, err := New(s.t.Context(), Options{Config: cfg, Data: dir, Outside: &Outside{OpenLibrary: open, Samples: s.samples, HTTP: s.alerts}})
 	s.must(err)
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
