@@ -34,7 +34,7 @@ func (o *Offline) Release(ctx context.Context, by string, r httpapi.ReleaseReque
 	p := offlineParts{link: o.newLink(o.dial)}
 	release := func(keeper actions.Keeper) error {
 		return o.withEngine(keeper, func(e *actions.Engine) (err error) {
-			out, err = releaseIn(e, by, r)
+			out, err = releaseIn(e, false, by, r)
 			return err
 		})
 	}
