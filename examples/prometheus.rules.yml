@@ -7,6 +7,7 @@
 #       file_sd_configs: [{files: [members.yaml]}]
 #
 # An alert is critical only if messages are late, or if a daemon cannot act or alert.
+# Each alert keeps the labels of its targets, because routes may depend on them.
 # ibm-mq/alertmanager.yml has the routes, and docs/alerts.md explains the alerts.
 # prometheus.rules_test.yml has the tests: promtool test rules FILE.
 #
@@ -17,7 +18,7 @@ groups:
       # The hosts of a queue manager that has had a standby within a day, and runs on another host.
       - record: instance:situationd_spare_host
         expr: |
-          group by (job, namespace, instance, qmgr) (last_over_time(ibmmq_qmgr_status{job="situationd"}[1d]))
+          group without (description, hostname, platform) (last_over_time(ibmmq_qmgr_status{job="situationd"}[1d]))
             and on (job, qmgr) ibmmq_qmgr_status == 2
             and on (job, qmgr) max_over_time(ibmmq_qmgr_status{job="situationd"}[1d]) == 4
             unless on (job, instance) ibmmq_qmgr_status == 2
@@ -76,10 +77,10 @@ groups:
           next_step: "Start both before the next failover."
           runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdstandbydown"
 
-      # An AlertmanagerConfig gets only alerts with its namespace, so the alert keeps that of the vanished targets.
+      # The alert keeps the labels of the vanished targets for a day. After that, it has only those in absent.
       - alert: SituationdNotScraped
         expr: |
-          (group by (job, namespace) (last_over_time(up{job="situationd"}[1d])) unless on (job) up{job="situationd"})
+          (group without (instance) (last_over_time(up{job="situationd"}[1d])) unless on (job) up{job="situationd"})
             or on (job) absent(up{job="situationd"})
         for: 5m
         labels: {severity: critical}
@@ -159,10 +160,11 @@ groups:
           next_step: "Run situationd status on that host. It has the full text."
           runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdwarning"
 
-      # One alert for the peer, however many daemons ask it. A drained peer may be away for an hour.
+      # One alert for the peer from all daemons whose targets have the same labels. A drained peer may be away for an hour.
       - alert: SituationdPeerDown
         expr: |
-          count by (job, namespace, peer, peer_qmgr) (situationd_peer_up == 0)
+          group without (instance) (situationd_peer_up == 0)
+            * on (job, namespace, peer, peer_qmgr) group_left count by (job, namespace, peer, peer_qmgr) (situationd_peer_up == 0)
             unless on (job, peer_qmgr) label_replace(last_over_time(situationd_qmgr_drained[1h]) == 1, "peer_qmgr", "$1", "qmgr", "(.+)")
         for: 5m
         labels: {severity: warning}

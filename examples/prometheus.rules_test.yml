@@ -662,3 +662,21 @@ tests:
       - {expr: 'count(ALERTS{instance="a"})', eval_time: 40m}
       # The daemon reaches no Alertmanager any more.
       - {expr: 'count(ALERTS{instance="a"})', eval_time: 70m, exp_samples: [{labels: "{}", value: 7}]}
+
+  - name: the alerts that merge series keep the labels of the targets
+    interval: 1m
+    input_series:
+      - {series: 'up{job="situationd", team="mq", instance="a"}', values: '1x5 stale'}
+      - {series: 'situationd_peer_up{job="situationd", team="mq", instance="a", peer="c", peer_qmgr="QM3"}', values: '0x30'}
+      - {series: 'situationd_peer_up{job="situationd", team="mq", instance="b", peer="c", peer_qmgr="QM3"}', values: '0x30'}
+      - {series: 'ibmmq_qmgr_status{job="situationd", team="mq", instance="a", qmgr="QM1", platform="UNIX"}', values: '2x30'}
+      # A restarted daemon lacks the description and the host until it connects.
+      - {series: 'ibmmq_qmgr_status{job="situationd", team="mq", instance="b", qmgr="QM1", platform="UNIX", description="One", hostname="h"}', values: '4x2 stale'}
+      - {series: 'ibmmq_qmgr_status{job="situationd", team="mq", instance="b", qmgr="QM1", platform="UNIX", description="-"}', values: '_x3 0x27'}
+    promql_expr_test:
+      - expr: count by (alertname, team) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="SituationdNotScraped", team="mq"}', value: 1}
+          - {labels: '{alertname="SituationdPeerDown", team="mq"}', value: 1}
+          - {labels: '{alertname="SituationdStandbyDown", team="mq"}', value: 1}

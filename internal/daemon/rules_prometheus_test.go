@@ -62,7 +62,7 @@ var (
 	promWord      = regexp.MustCompile(`[a-zA-Z_:][a-zA-Z0-9_:]*`)
 	promMatcher   = regexp.MustCompile(`([a-z_]+)=`)
 	promGuards    = regexp.MustCompile(`guard=~?"([^"]*)"`)
-	promLanguage  = []string{"absent", "and", "changes", "count", "group", "increase", "label_replace", "last_over_time", "max_over_time", "or", "sum", "time", "unless"}
+	promLanguage  = []string{"absent", "and", "changes", "count", "group", "group_left", "increase", "label_replace", "last_over_time", "max_over_time", "or", "sum", "time", "unless"}
 	scrapeLabels  = []string{"job", "instance"}
 	scrapeMetrics = []string{"up"} // Prometheus's own
 )
