@@ -48,16 +48,19 @@ type service struct {
 	closes func(first, r *request) bool
 }
 
+// jiraAlerts is the path at which Jira Service Management creates and closes alerts.
+const jiraAlerts = "/jsm/ops/integration/v2/alerts"
+
 var services = []service{{
-	key: "pagerduty_configs", placeholder: "KEY", address: "key, url: MOCK",
+	key: "pagerduty_configs", placeholder: "KEY", address: `key, url: "MOCK/"`,
 	read:   func(r *request) (string, string) { return r.Payload.Summary, r.Payload.Details["firing"] },
 	closes: func(first, r *request) bool { return r.Action == "resolve" && r.Key == first.Key },
 }, {
-	key: "opsgenie_configs", placeholder: "KEY", address: "key, api_url: MOCK",
+	key: "opsgenie_configs", placeholder: `"https://api.atlassian.com/`, address: `"MOCK/`,
 	read:   func(r *request) (string, string) { return r.Message, r.Description },
-	closes: func(first, r *request) bool { return r.path == "/v2/alerts/"+first.Alias+"/close" },
+	closes: func(first, r *request) bool { return r.path == jiraAlerts+"/"+first.Alias+"/close" },
 }, {
-	key: "slack_configs", placeholder: "URL", address: "MOCK",
+	key: "slack_configs", placeholder: "URL", address: `"MOCK/"`,
 	read: func(r *request) (string, string) {
 		if a := r.Attachments[0]; !slices.Contains(a.Markdown, "text") {
 			return a.Title, a.Text
@@ -65,7 +68,7 @@ var services = []service{{
 		return "", "the text is sent as markup"
 	},
 }, {
-	key: "msteamsv2_configs", placeholder: "URL", address: "MOCK", isNew: true,
+	key: "msteamsv2_configs", placeholder: "URL", address: `"MOCK/"`, isNew: true,
 	read: func(r *request) (string, string) {
 		body := r.Attachments[0].Content.Body
 		return body[0].Text, body[1].Text
@@ -84,18 +87,21 @@ func (s *service) start(t *testing.T) (am *alertmanager, next func() *request) {
 	}
 	requests := make(chan *request, 100)
 	mock := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method != http.MethodPost { // no service documents an update
+			t.Errorf("the service refuses %s %s", r.Method, r.URL.Path)
+			http.NotFound(w, r)
+			return
+		}
 		got := &request{path: r.URL.Path}
 		if err := json.NewDecoder(r.Body).Decode(got); err != nil {
 			t.Error(err)
 		}
-		if r.Method == http.MethodPost { // Opsgenie also gets each text as an update
-			requests <- got
-		}
+		requests <- got
 		_, _ = io.WriteString(w, "ok")
 	}))
 	t.Cleanup(mock.Close)
 	comment := regexp.MustCompile(`    # ` + s.key + `:.*\n.*`).FindString(examples.AlertmanagerRoutes)
-	address := strings.Replace(s.address, "MOCK", `"`+mock.URL+`/"`, 1)
+	address := strings.Replace(s.address, "MOCK", mock.URL, 1)
 	lines := strings.NewReplacer("    # ", "    ", s.placeholder, address).Replace(comment)
 	if !strings.Contains(lines, mock.URL) {
 		t.Fatalf("the lines of %s do not lead to the mock: %q", s.key, lines)
