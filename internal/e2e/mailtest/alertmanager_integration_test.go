@@ -42,6 +42,11 @@ const debians = "prometheus-alertmanager"
 
 func startProgram(t *testing.T, program string, replacements ...string) *alertmanager {
 	t.Helper()
+	return startWithFile(t, program, examples.AlertmanagerRoutes, replacements...)
+}
+
+func startWithFile(t *testing.T, program, file string, replacements ...string) *alertmanager {
+	t.Helper()
 	smtp, web := listen(t), listen(t)
 	am := &alertmanager{t: t, url: "http://" + web.Addr().String(), mails: make(chan []byte, 100)}
 	go am.serveSMTP(smtp)
@@ -49,7 +54,7 @@ func startProgram(t *testing.T, program string, replacements ...string) *alertma
 		"mail.example.com:587", smtp.Addr().String(),
 		"group_wait: 10s", "group_wait: 2s", "group_interval: 1m", "group_interval: 2s",
 		"\nroute:", "\nglobal: {smtp_require_tls: false}\nroute:\n  group_wait: 2s",
-	)...).Replace(examples.AlertmanagerRoutes)
+	)...).Replace(file)
 	cmd := exec.Command(program, "--config.file=am.yml", "--storage.path=.", "--web.listen-address="+web.Addr().String(), "--cluster.listen-address=")
 	cmd.Dir = t.TempDir()
 	must(t, os.WriteFile(filepath.Join(cmd.Dir, "am.yml"), []byte(config), 0o600))

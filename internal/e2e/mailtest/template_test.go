@@ -13,6 +13,7 @@ import (
 
 	"github.com/situationd/situationd/examples"
 	"github.com/situationd/situationd/internal/e2e/manualtest"
+	"github.com/situationd/situationd/situations/yamlfile"
 )
 
 type alertList []alert
@@ -108,4 +109,29 @@ func TestManual_ShowsTheShippedRouteForRestarts(t *testing.T) {
 	if !strings.Contains(examples.AlertmanagerRoutes, route) {
 		t.Errorf("alertmanager.yml lacks the route %s", route)
 	}
+}
+
+func TestManual_NestsTheShippedRoute(t *testing.T) {
+	t.Parallel()
+	var shipped struct{ Route map[string]any }
+	var manual struct {
+		Route struct{ Routes [1]map[string]any }
+	}
+	decodeYAML(t, strings.ReplaceAll(examples.AlertmanagerRoutes, ": pager\n", ": mq-pager\n"), &shipped)
+	decodeYAML(t, "route:"+manualBlock(t, "yaml\nroute:"), &manual)
+	// A nested route states Alertmanager's default times, because it would inherit the company's.
+	want := map[string]any{"matchers": []any{"source = situationd"}, "group_wait": "30s", "repeat_interval": "4h"}
+	maps.Copy(want, shipped.Route)
+	if diff := cmp.Diff(want, manual.Route.Routes[0]); diff != "" {
+		t.Errorf("alertmanager.yml (-) and docs/paging.md (+):\n%s", diff)
+	}
+}
+
+func decodeYAML(t *testing.T, text string, into any) {
+	t.Helper()
+	doc := yamlfile.Read(yamlfile.File{Name: "test.yml", Data: []byte(text)}, &yamlfile.Kind{OfPrometheus: true})
+	if doc.Root == nil {
+		t.Fatalf("invalid YAML:\n%s", text)
+	}
+	must(t, doc.Root.Decode(into))
 }
