@@ -26,6 +26,7 @@ func TestIntegration_Scripts(t *testing.T) {
 	p.Cmds["alerts"] = alerts
 	p.Cmds["page"] = page
 	p.Cmds["panels"] = panels
+	p.Cmds["figure"] = figure
 	testscript.Run(t, p)
 }
 

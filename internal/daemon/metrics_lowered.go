@@ -1,0 +1,65 @@
+package daemon
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/peers"
+	"github.com/situationd/situationd/situations"
+)
+
+// loweredFamily reports for each local cluster queue whether a daemon has lowered it. It has no series without a
+// current sample, because the daemon of another host may have restored the values.
+func (d *Daemon) loweredFamily() httpapi.Family {
+	f := httpapi.Family{Name: "situationd_queue_lowered", Help: "1 while the instance is lowered.", Labels: []string{"qmgr", "queue"}}
+	latest := d.source.Latest()
+	if latest == nil || latest.Stale {
+		return f
+	}
+	var values []actions.Standing
+	if !d.observe {
+		values = d.engine.Lowered()
+	} else if d.acting.leftovers != nil { // the engine of an observing daemon has only simulated values
+		values = d.acting.leftovers.engine.Lowered()
+	}
+	queues, clusters := loweredPlaces(values, latest.Observation.Others)
+	for i := range latest.Observation.Rows {
+		row := &latest.Observation.Rows[i]
+		if !row.System && len(row.Clusters) > 0 {
+			isInLoweredCluster := slices.ContainsFunc(row.Clusters, func(c string) bool { return clusters[c] })
+			f.Add(httpapi.Truth(queues[row.Queue] || isInLoweredCluster), d.qmgr, row.Queue)
+		}
+	}
+	return f
+}
+
+// loweredPlaces returns the lowered queues, and the clusters in which a receiver is lowered by priority or rank.
+func loweredPlaces(values []actions.Standing, others []situations.Row) (queues, clusters map[string]bool) {
+	queues, clusters = map[string]bool{}, map[string]bool{}
+	for i := range values {
+		value := &values[i]
+		if !divertsMessages(value) {
+			continue
+		}
+		if value.Target.Item().Group == situations.GroupQueue {
+			queues[value.Target.Queue] = true
+		} else if channel := peers.RowNamed(others, value.Target.Queue); channel != nil {
+			for _, cluster := range channel.Clusters {
+				clusters[cluster] = true
+			}
+		}
+	}
+	return queues, clusters
+}
+
+// divertsMessages reports whether a changed value is a disabled PUT, or a lower priority or rank. A rule may raise them too.
+func divertsMessages(value *actions.Standing) bool {
+	if value.Attr != situations.AttrPriority && value.Attr != situations.AttrRank {
+		return value.Attr == situations.AttrPut && value.After == situations.Disabled
+	}
+	before, _ := strconv.Atoi(value.Before) // both attributes are digits
+	after, _ := strconv.Atoi(value.After)
+	return after < before
+}
