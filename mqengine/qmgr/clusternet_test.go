@@ -46,6 +46,7 @@ type netNode struct {
 	up       bool
 	starts   int
 	delay    time.Duration // Config.ClusterDelay of the next start
+	skew     time.Duration // how far its clock is ahead
 	byQueue  bool          // Config.BalanceByQueue of the next start
 	fx       Effects
 	bodies   map[store.BodyID][]byte
@@ -116,14 +117,14 @@ func (n *netNode) apply(ops []store.Op) {
 // start starts the queue manager from its disk.
 func (n *netNode) start() {
 	n.restore()
-	n.turn(func() { n.m.Start(n.net.now, &n.fx) })
+	n.turn(func() { n.m.Start(n.now(), &n.fx) })
 }
 
 // restore loads a new machine from the disk, but does not start it.
 func (n *netNode) restore() {
 	n.starts++
 	n.up, n.bodies, n.replies, n.unsynced = true, map[store.BodyID][]byte{}, map[uint64]Reply{}, nil
-	n.m = New(Config{Name: n.name, Order: n.net.order, ClusterDelay: n.delay, BalanceByQueue: n.byQueue, StartTime: n.net.now, IDSeed: uint64(n.starts) << 32, NewBody: func() store.BodyID {
+	n.m = New(Config{Name: n.name, Order: n.net.order, ClusterDelay: n.delay, BalanceByQueue: n.byQueue, StartTime: n.now(), IDSeed: uint64(n.starts) << 32, NewBody: func() store.BodyID {
 		n.lastBody++
 		return n.lastBody
 	}})
@@ -227,7 +228,9 @@ func (n *netNode) dial(d Dial) {
 	n.step(LinkDown{Link: d.Link, Reason: "connection refused"})
 }
 
-func (n *netNode) step(ev Event) { n.turn(func() { n.m.Step(n.net.now, ev, &n.fx) }) }
+func (n *netNode) now() time.Time { return n.net.now.Add(n.skew) }
+
+func (n *netNode) step(ev Event) { n.turn(func() { n.m.Step(n.now(), ev, &n.fx) }) }
 
 // ends returns the link ends that have something to receive, in a fixed order.
 func (w *clusterNet) ends() []netEnd {
@@ -290,15 +293,15 @@ func (w *clusterNet) pass(d time.Duration) {
 		w.settle()
 		next := end
 		for _, n := range w.nodes {
-			if at := n.m.NextDeadline(); n.up && !at.IsZero() && at.Before(next) {
-				next = at
+			if at := n.m.NextDeadline(); n.up && !at.IsZero() && at.Add(-n.skew).Before(next) {
+				next = at.Add(-n.skew)
 			}
 		}
 		if next.After(w.now) {
 			w.now = next
 		}
 		for _, n := range w.nodes {
-			if at := n.m.NextDeadline(); n.up && !at.IsZero() && !at.After(w.now) {
+			if at := n.m.NextDeadline(); n.up && !at.IsZero() && !at.After(n.now()) {
 				n.step(Tick{})
 			}
 		}

@@ -218,7 +218,7 @@ func TestCluster_FullRepositoryRemovedStepByStep(t *testing.T) {
 	}
 }
 
-// A record that its publisher does not renew is no longer served after 30 days, and is deleted after
+// A record that its publisher does not renew expires after 30 days, and stays in use until it is deleted after
 // 60 more. A publisher that returns is accepted again.
 func TestCluster_PublicationsExpireAtThirtyAndNinetyDays(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
@@ -247,7 +247,7 @@ func TestCluster_PublicationsExpireAtThirtyAndNinetyDays(t *testing.T) {
 	later := w.add("LATER")
 	later.joinCluster(qm2, false)
 	w.pass(3 * 24 * time.Hour)
-	if _, reason := later.open("ONLY3", putNotFixed); reason != mqi.MQRC_UNKNOWN_OBJECT_NAME {
+	if _, reason := later.open("ONLY3", putNotFixed); reason != mqi.MQRC_NONE {
 		t.Errorf("on day 32: %v", reason)
 	}
 	if qm1.m.member.repo.Instance("C1", "ONLY3", qm3.m.catalog.qmid) == nil {
@@ -273,7 +273,7 @@ func TestCluster_PublicationsExpireAtThirtyAndNinetyDays(t *testing.T) {
 	}
 }
 
-// A subscription lasts 30 days, and is renewed after 27 if it was used.
+// A subscription is renewed after 27 days if it was used. A full repository keeps it for 57.
 func TestCluster_UnusedSubscriptionLapses(t *testing.T) {
 	w, qm1, _, qm3 := threeMembers(t)
 	idle, busy := w.add("IDLE"), w.add("BUSY")
@@ -285,7 +285,7 @@ func TestCluster_UnusedSubscriptionLapses(t *testing.T) {
 		n.openNotFixed("DCQ1")
 	}
 	h := busy.openNotFixed("DCQ1")
-	for range 6 {
+	for range 9 {
 		w.pass(10 * 24 * time.Hour)
 		busy.putMany(h, "m", 1)
 	}

@@ -36,7 +36,8 @@ const MaxAsked = 100_000
 // each cluster where this is a partial repository, and marks the subscription as used so that it is renewed.
 //
 // An invalid name counts as answered and is never sent, because a full repository would reject the whole
-// command, including its other names. Beyond MaxAsked, new names are not sent and stay unanswered.
+// command, including its other names. At MaxAsked, the oldest subscriptions that found nothing make room. If there
+// are none, new names are not sent and stay unanswered.
 func (r *Repository) Ask(now time.Time, name string, fx *Effects) Known {
 	clusters := r.Clusters()
 	if len(clusters) == 0 {
@@ -51,11 +52,33 @@ func (r *Repository) Ask(now time.Time, name string, fx *Effects) Known {
 			continue
 		}
 		k := askKey{c, name}
-		if (r.client.asks[k] == nil && len(r.client.asks) >= MaxAsked) || !r.client.ask(now, k, fx).answered {
+		hasRoom := r.client.asks[k] != nil || r.client.makeRoom(name, fx)
+		if !hasRoom || !r.client.ask(now, k, fx).answered {
 			known = KnownNo
 		}
 	}
 	return known
+}
+
+// makeRoom reports whether a subscription to a name can be added. If the table is full, it drops a tenth at once,
+// so that the search is rare. It spares that name in other clusters.
+func (cl *client) makeRoom(name string, fx *Effects) bool {
+	if len(cl.asks) < MaxAsked {
+		return true
+	}
+	var empty []askKey
+	for k := range cl.asks {
+		if k.name != name && len(cl.found(k)) == 0 {
+			empty = append(empty, k)
+		}
+	}
+	slices.SortFunc(empty, func(a, b askKey) int {
+		return cmp.Or(cl.asks[a].expires.Compare(cl.asks[b].expires), compareAsks(a, b))
+	})
+	for _, k := range empty[:min(len(empty), MaxAsked/10)] {
+		cl.unask(k, fx)
+	}
+	return len(cl.asks) < MaxAsked
 }
 
 // Asked returns the state of a name without a query.
@@ -128,7 +151,7 @@ func (cl *client) askedNames(cluster string) []string {
 }
 
 // answered marks the subscriptions to the names in an OpAnswer as answered.
-func (cl *client) answered(c *Command, fx *Effects) {
+func (cl *client) answered(now time.Time, c *Command, fx *Effects) {
 	for _, name := range c.Names {
 		k := askKey{c.Cluster, name}
 		a := cl.asks[k]
@@ -139,7 +162,20 @@ func (cl *client) answered(c *Command, fx *Effects) {
 			a.answered = true
 			fx.Sets = append(fx.Sets, storeAsk(k, a))
 		}
+		cl.forgetUnconfirmed(now, k, fx)
 		fx.Answered = append(fx.Answered, name)
+	}
+}
+
+// forgetUnconfirmed drops the expired records of a name that a full repository's answer lacks. Their objects
+// were deleted while we were not subscribed, and the tombstones have expired since.
+func (cl *client) forgetUnconfirmed(now time.Time, k askKey, fx *Effects) {
+	const longestAnswer = time.Hour // a long answer comes in several commands
+	for _, rec := range cl.found(k) {
+		isConfirmed := now.Sub(rec.heardAt) < longestAnswer
+		if rec.QMID != cl.qmid && rec.isExpired(now) && !isConfirmed {
+			cl.expire(rec, fx)
+		}
 	}
 }
 
@@ -170,7 +206,7 @@ func (cl *client) syncTargets(now time.Time, cluster string, fx *Effects) {
 		}
 		c := &Command{Op: OpPublish, Cluster: cluster, Records: cl.ownRecords(cluster)}
 		if cl.IsFull(cluster) {
-			c.Op, c.Records = OpRequest, cl.allRecords(now, cluster)
+			c.Op, c.Records = OpRequest, cl.allRecords(now, t)
 		}
 		cl.courier.send(now, t, c, fx)
 		if cl.IsFull(cluster) {

@@ -190,8 +190,8 @@ func (ca *cache) recordsOf(cluster, qmid string) []*Record {
 }
 
 // fullRecords returns the channel records of a cluster's full repositories.
-func (ca *cache) fullRecords(now time.Time, cluster string) []*Record {
-	return slices.Clone(live(now, ca.fullOf[cluster]))
+func (ca *cache) fullRecords(cluster string) []*Record {
+	return slices.Clone(ca.fullOf[cluster])
 }
 
 // named returns the channel records of the queue managers with this name.
@@ -205,11 +205,13 @@ func (ca *cache) named(cluster, qmgr string) []*Record {
 	return list[from:to]
 }
 
-// allRecords returns all unexpired records of a cluster, including tombstones.
-func (ca *cache) allRecords(now time.Time, cluster string) []*Record {
+// allRecords returns the records of a cluster for another full repository, including tombstones. It leaves out expired
+// records, or the two would restart each other's grace periods. An owner gets its own, so that it can withdraw them.
+func (ca *cache) allRecords(now time.Time, to target) []*Record {
 	var out []*Record
 	for _, rec := range ca.records {
-		if rec.Cluster == cluster && now.Before(rec.Expires) {
+		isReceivers := rec.QMID == to.qmid && !rec.Deleted
+		if rec.Cluster == to.key.cluster && (isReceivers || !rec.isExpired(now)) {
 			out = append(out, rec)
 		}
 	}
@@ -250,26 +252,22 @@ func (ca *cache) withHosts(now time.Time, records []*Record) []*Record {
 // misses a tombstone that arrives here while the queue is unknown, as after REFRESH CLUSTER.
 func (ca *cache) hostRecords(now time.Time, queue *Record) []*Record {
 	if ca.knows(queue.Cluster, queue.QMID) {
-		return live(now, ca.byHost[queue.host()])
+		return ca.byHost[queue.host()]
 	}
 	gone := slices.Clone(ca.gone[goneKey{QMgrRecord, askKey{queue.Cluster, queue.QMgr}}])
 	return slices.DeleteFunc(gone, func(rec *Record) bool { return rec.QMID != queue.QMID || !now.Before(rec.Expires) })
 }
 
+// found returns a new list of the queues and queue managers that have a name.
+func (ca *cache) found(k askKey) []*Record {
+	records := slices.Concat(ca.queues[k.name], ca.named(k.cluster, k.name))
+	return slices.DeleteFunc(records, func(rec *Record) bool { return rec.Cluster != k.cluster })
+}
+
 // about returns the records of a name, except those of the asker. It includes tombstones,
 // because a member whose subscription lapsed may still have records that were deleted since.
 func (ca *cache) about(now time.Time, k askKey, asker string) []*Record {
-	var out []*Record
-	for _, rec := range ca.queues[k.name] {
-		if rec.Cluster == k.cluster && rec.QMID != asker && rec.live(now) {
-			out = append(out, rec)
-		}
-	}
-	for _, rec := range ca.named(k.cluster, k.name) {
-		if rec.QMID != asker && rec.live(now) {
-			out = append(out, rec)
-		}
-	}
+	out := slices.DeleteFunc(ca.found(k), func(rec *Record) bool { return rec.QMID == asker })
 	for _, kind := range [...]RecordKind{QueueRecord, QMgrRecord} {
 		for _, rec := range ca.gone[goneKey{kind, k}] {
 			if rec.QMID != asker && now.Before(rec.Expires) {

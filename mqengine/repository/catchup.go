@@ -47,6 +47,7 @@ type lag struct {
 // CatchUp requests the changes that this queue manager missed while it was not running. life
 // must differ from that of earlier starts.
 func (r *Repository) CatchUp(now time.Time, life uint64, fx *Effects) {
+	r.renewPostdated(now, fx)
 	cu := r.catchUp
 	cu.mark = markPrefix + strconv.FormatUint(life, 36)
 	for _, cluster := range r.clusters {

@@ -24,16 +24,19 @@ type target struct {
 }
 
 // targets returns the full repositories to send to. A partial repository publishes to at most two. A full
-// repository exchanges records with all those to which it has a CLUSSDR.
+// repository exchanges records with all those to which it has a CLUSSDR. One whose record has expired is
+// a partial repository's last choice.
 func (co *courier) targets(now time.Time, cluster string) []target {
 	if !co.member(cluster) {
 		return nil
 	}
-	var manual, auto []target
-	for _, rec := range live(now, co.fullOf[cluster]) {
+	var manual, auto, expired []target
+	for _, rec := range co.fullOf[cluster] {
 		t := target{sentKey{cluster, rec.Name}, rec.QMID, rec.QMgr}
 		switch {
-		case rec.QMID == co.qmid, co.hasOwnChannel(rec), co.isReplaced(now, rec):
+		case rec.QMID == co.qmid, co.hasOwnChannel(rec), co.isReplaced(rec):
+		case rec.isExpired(now) && !co.IsFull(cluster):
+			expired = append(expired, t)
 		case co.hasSender(cluster, rec.Name):
 			manual = append(manual, t)
 		default:
@@ -51,18 +54,14 @@ func (co *courier) targets(now time.Time, cluster string) []target {
 	if co.IsFull(cluster) {
 		return append(manual, unknown...)
 	}
-	out := append(append(manual, auto...), unknown...)
-	if n := len(manual) + len(auto); n >= 2 {
-		// Two known repositories are enough, so none that never answered is used.
-		return out[:2]
-	}
+	out := slices.Concat(manual, auto, unknown, expired)
 	return out[:min(len(out), 2)]
 }
 
 // isReplaced reports whether the channel of a record leads to another queue manager, as after a rebuild. A channel
 // must have one target: two would take turns in sent, and each command would start another full exchange.
-func (co *courier) isReplaced(now time.Time, rec *Record) bool {
-	return slices.ContainsFunc(live(now, co.byChannel[rec.Name]), func(other *Record) bool {
+func (co *courier) isReplaced(rec *Record) bool {
+	return slices.ContainsFunc(co.byChannel[rec.Name], func(other *Record) bool {
 		isLater := cmp.Or(cmp.Compare(other.Published, rec.Published), cmp.Compare(other.QMID, rec.QMID)) > 0
 		return isLater && other.Cluster == rec.Cluster
 	})
@@ -133,7 +132,7 @@ func (co *courier) targetOf(cluster, qmid string) (target, bool) {
 func (co *courier) requestAll(now time.Time, cluster string, fx *Effects) {
 	for _, t := range co.targets(now, cluster) {
 		co.markSent(t.key, t.qmid, fx)
-		co.send(now, t, &Command{Op: OpRequest, Cluster: cluster, Records: co.allRecords(now, cluster)}, fx)
+		co.send(now, t, &Command{Op: OpRequest, Cluster: cluster, Records: co.allRecords(now, t)}, fx)
 	}
 }
 

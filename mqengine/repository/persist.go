@@ -98,13 +98,7 @@ func (sv *server) restoreSub(key string, value []byte) error {
 	cluster, rest, _ := strings.Cut(key, separator)
 	name, qmid, _ := strings.Cut(rest, separator)
 	rd := wire.NewReader(value)
-	until := time.UnixMilli(rd.Int())
-	k := askKey{cluster, name}
-	if sv.subs[k] == nil {
-		sv.subs[k] = map[string]time.Time{}
-	}
-	sv.subs[k][qmid] = until
-	sv.sweepAt = earliest(sv.sweepAt, until)
+	sv.setSub(askKey{cluster, name}, qmid, time.UnixMilli(rd.Int()))
 	return rd.Done()
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
@@ -83,33 +82,6 @@ func TestAsk_InvalidName_DoesNotAffectOthers(t *testing.T) {
 	qm3.define(o)
 	w.settle()
 	w.want(qm4, "DCQ1", "QM2:ENABLED QM3:DISABLED")
-}
-
-// No new name is subscribed beyond MaxAsked, and existing subscriptions stay answered.
-func TestAsk_SubscriptionsAreBounded(t *testing.T) {
-	slowtest.Mark(t)
-	t.Parallel()
-	w, _, _, _ := basicCluster(t)
-	qm4 := w.add("QM4")
-	qm4.join("QM1", false)
-	w.settle()
-	qm4.ask("DCQ1")
-	w.settle()
-	before := len(qm4.repo.client.asks)
-	var fx Effects
-	for i := range MaxAsked {
-		qm4.repo.Ask(w.now, fmt.Sprintf("NONE.%d", i), &fx)
-		fx = Effects{}
-	}
-	if n := len(qm4.repo.client.asks); before == 0 || n != MaxAsked {
-		t.Errorf("%d names asked for, then %d", before, n)
-	}
-	if got := qm4.repo.Ask(w.now, "ONE.MORE", &fx); got != KnownNo || len(fx.Sets)+len(fx.Sends) > 0 {
-		t.Errorf("beyond MaxAsked: %v, with effects %+v", got, fx)
-	}
-	if got := qm4.repo.Ask(w.now, "DCQ1", &fx); got != KnownAnswer {
-		t.Errorf("an existing subscription: %v", got)
-	}
 }
 
 // A queue manager loses some of its commands before they are sent. After its TellAgain, all views must be

@@ -26,7 +26,7 @@ func New(qmgr, qmid string) *Repository {
 	}
 	r := &Repository{cache: ca}
 	r.courier = &courier{cache: ca, sent: map[sentKey]string{}}
-	r.server = &server{cache: ca, courier: r.courier, subs: map[askKey]map[string]time.Time{}}
+	r.server = &server{cache: ca, courier: r.courier, subs: map[askKey]map[string]time.Time{}, added: map[hostKey]int{}}
 	r.client = &client{cache: ca, courier: r.courier, asks: map[askKey]*ask{}}
 	r.publisher = &publisher{cache: ca, courier: r.courier, server: r.server, client: r.client}
 	r.catchUp = &catchUp{cache: ca, courier: r.courier, server: r.server, client: r.client, behind: map[string]*lag{}}

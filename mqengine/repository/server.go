@@ -11,8 +11,17 @@ type server struct {
 	*cache
 	courier *courier
 
-	subs map[askKey]map[string]time.Time // expiry times by subscriber's QMID
+	subs  map[askKey]map[string]time.Time // expiry times by subscriber's QMID
+	added map[hostKey]int                 // each member's subscriptions since trim last ran for it
 }
+
+const (
+	// maxSubscribed is how many subscriptions a member may add before trim runs. It exceeds MaxAsked, so that the member
+	// can repeat all that it holds.
+	maxSubscribed = MaxAsked * 3 / 2
+	// subscriptionGrace keeps an expired subscription, in case our clock has jumped. Tick notices any larger jump.
+	subscriptionGrace = RenewAfter
+)
 
 // serve forwards the changes in an applied command and sends the replies.
 func (sv *server) serve(now time.Time, c *Command, news []*Record, joined []string, fx *Effects) {
@@ -29,11 +38,29 @@ func (sv *server) serve(now time.Time, c *Command, news []*Record, joined []stri
 	switch {
 	case !ok:
 	case c.Op == OpRequest:
-		sv.courier.send(now, to, &Command{Op: OpPublish, Cluster: c.Cluster, Records: sv.allRecords(now, c.Cluster)}, fx)
+		sv.courier.send(now, to, &Command{Op: OpPublish, Cluster: c.Cluster, Records: sv.allRecords(now, to)}, fx)
 	case c.Op == OpSubscribe:
 		sv.answer(now, to, c.Names, fx)
 	case c.Op == OpTold:
 		sv.answerTold(now, to, c, fx)
+	}
+	if member := (hostKey{c.Cluster, c.FromQMID}); sv.added[member] > maxSubscribed {
+		sv.trim(now, member, fx)
+	}
+}
+
+// trim drops a member's subscriptions that find nothing, and asks it to repeat those that it still holds. A member
+// does not report the subscriptions that it drops, because older full repositories would refuse such a command.
+func (sv *server) trim(now time.Time, member hostKey, fx *Effects) {
+	for _, k := range sortedKeys(sv.subs, compareAsks) {
+		_, isSubscribed := sv.subs[k][member.qmid]
+		if isSubscribed && k.cluster == member.cluster && len(sv.found(k)) == 0 {
+			sv.unsubscribe(k, member.qmid, fx)
+		}
+	}
+	delete(sv.added, member)
+	if to, ok := sv.courier.targetOf(member.cluster, member.qmid); ok {
+		sv.courier.send(now, to, &Command{Op: OpRequest, Cluster: member.cluster}, fx)
 	}
 }
 
@@ -41,7 +68,7 @@ func (sv *server) serve(now time.Time, c *Command, news []*Record, joined []stri
 // repositories, because the member may know only its CLUSSDR after REFRESH CLUSTER REPOS(YES) or a restore
 // from before it joined. If the counts differ, the reply also has all our records of that member.
 func (sv *server) answerTold(now time.Time, to target, c *Command, fx *Effects) {
-	records := sv.fullRecords(now, c.Cluster)
+	records := sv.fullRecords(c.Cluster)
 	if c.Count != sv.countOf(c.Cluster, c.FromQMID) {
 		records = append(records, sv.recordsOf(c.Cluster, c.FromQMID)...)
 	}
@@ -56,7 +83,7 @@ func (sv *server) welcome(now time.Time, cluster, qmid string, here bool, fx *Ef
 		return
 	}
 	if here {
-		sv.courier.send(now, to, &Command{Op: OpPublish, Cluster: cluster, Records: sv.fullRecords(now, cluster)}, fx)
+		sv.courier.send(now, to, &Command{Op: OpPublish, Cluster: cluster, Records: sv.fullRecords(cluster)}, fx)
 	}
 	var names []string
 	for k, subscribers := range sv.subs {
@@ -125,13 +152,20 @@ func (sv *server) subscribe(now time.Time, c *Command, fx *Effects) {
 	until := now.Add(Lifetime)
 	for _, name := range c.Names {
 		k := askKey{c.Cluster, name}
-		if sv.subs[k] == nil {
-			sv.subs[k] = map[string]time.Time{}
-		}
-		sv.subs[k][c.FromQMID] = until
+		sv.setSub(k, c.FromQMID, until)
 		fx.Sets = append(fx.Sets, storeSub(k, c.FromQMID, until))
 	}
-	sv.sweepAt = earliest(sv.sweepAt, until)
+}
+
+func (sv *server) setSub(k askKey, qmid string, until time.Time) {
+	if sv.subs[k] == nil {
+		sv.subs[k] = map[string]time.Time{}
+	}
+	if _, isKnown := sv.subs[k][qmid]; !isKnown {
+		sv.added[hostKey{k.cluster, qmid}]++
+	}
+	sv.subs[k][qmid] = until
+	sv.sweepAt = earliest(sv.sweepAt, until.Add(subscriptionGrace))
 }
 
 // answer sends a subscriber all records for names.
@@ -146,7 +180,7 @@ func (sv *server) answer(now time.Time, to target, names []string, fx *Effects) 
 func (sv *server) sweepSubs(now time.Time, fx *Effects) {
 	for _, k := range sortedKeys(sv.subs, compareAsks) {
 		for _, qmid := range sortedKeys(sv.subs[k], strings.Compare) {
-			if until := sv.subs[k][qmid]; now.Before(until) {
+			if until := sv.subs[k][qmid].Add(subscriptionGrace); now.Before(until) {
 				sv.sweepAt = earliest(sv.sweepAt, until)
 				continue
 			}
@@ -160,5 +194,10 @@ func (sv *server) unsubscribe(k askKey, qmid string, fx *Effects) {
 	fx.Deletes = append(fx.Deletes, keySub(k, qmid))
 	if len(sv.subs[k]) == 0 {
 		delete(sv.subs, k)
+	}
+	member := hostKey{k.cluster, qmid}
+	sv.added[member]--
+	if sv.added[member] <= 0 {
+		delete(sv.added, member)
 	}
 }
