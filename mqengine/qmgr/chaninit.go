@@ -40,10 +40,10 @@ func (ch *channels) initiate(fx *Effects, q *queue, process *object.Object) bool
 	return true
 }
 
-// senderFrom returns the name of the first SDR channel that uses a transmission queue, or "".
+// senderFrom returns the name of the first SDR channel that uses a transmission queue, or "". The template is no channel.
 func (ch *channels) senderFrom(q *queue) string {
 	for _, o := range ch.catalog.objectsOf(object.Sender) {
-		if o.Str("XMITQ") == q.name {
+		if o.Str("XMITQ") == q.name && o.Name != object.DefaultName(object.Sender) {
 			return o.Name
 		}
 	}

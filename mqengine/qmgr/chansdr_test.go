@@ -24,6 +24,12 @@ func senderReceiverNet(t *testing.T, xmitq, channel string) (w *clusterNet, a, b
 	return w, a, b, h
 }
 
+func TestTransmissionQueue_DoesNotTriggerTheTemplate(t *testing.T) {
+	_, a, _, _ := senderReceiverNet(t, "", "")
+	a.ok("DEFINE QLOCAL(XC) USAGE(XMITQ)", "ALTER CHANNEL(SYSTEM.DEF.SENDER) CHLTYPE(SDR) XMITQ(XC)", "DEFINE CHANNEL(TO.C) CHLTYPE(SDR) CONNAME(C)")
+	equal(t, "the channel", a.m.channels.senderFrom(a.m.catalog.localQueue("XC")), "TO.C")
+}
+
 func TestTransmissionQueueTriggersItsChannel(t *testing.T) {
 	for name, xmitq := range map[string]string{
 		"TRIGDATA":         "TRIGGER TRIGTYPE(FIRST) INITQ(SYSTEM.CHANNEL.INITQ) TRIGDATA(A.B)",

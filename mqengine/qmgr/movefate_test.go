@@ -183,6 +183,17 @@ func TestMove_TooLongToReturn(t *testing.T) {
 	if res := qm2.moveAll(MoveReq{From: "DCQ1", Run: 1}); res.TooLong != 1 || len(res.Moved) != 1 {
 		t.Errorf("%+v", res)
 	}
+	res := qm2.moveAll(MoveReq{From: "DCQ1", Run: 2})
+	equal(t, "the limit", res.Oversize.Limit.Of, "the channel TO.QM2")
+}
+
+func TestMove_ReceiverInNoCluster_SetsNoLimit(t *testing.T) {
+	t.Parallel()
+	_, _, qm2, _ := strandedTexts(t, true, strings.Repeat("x", 5000))
+	qm2.ok("ALTER CHANNEL(SYSTEM.DEF.CLUSRCVR) CHLTYPE(CLUSRCVR) MAXMSGL(4000)", "DEFINE CHANNEL(SPARE) CHLTYPE(CLUSRCVR) CONNAME(HOST)")
+	if res := qm2.moveAll(MoveReq{From: "DCQ1", Run: 1}); len(res.Moved) != 1 {
+		t.Errorf("%+v", res)
+	}
 }
 
 // A move does not exceed the capacity that the caller passes in MoveReq.Room.

@@ -40,7 +40,7 @@ func (ss *sessions) exceededLimit(v *move, host *repository.Record, length int) 
 		}
 	}
 	check(wording.TheChannel, host.Name, host.Workload.MaxMsgL, false)
-	check("a cluster receiver of ", ss.catalog.name, v.maxReturnLength, false)
+	check("", v.returnLimit.Of, v.returnLimit.MaxMsgL, false)
 	if q := ss.catalog.clusterXmitQ(host.Name); q != nil {
 		check("the transmission queue ", q.name, q.attr.maxMsgL, false)
 	}
