@@ -22,6 +22,9 @@ func (c *clock) now() time.Time {
 	return c.shown
 }
 
+// lead returns how far the last reading was ahead of the system clock.
+func (c *clock) lead() time.Duration { return c.shown.Sub(c.read.Round(0)) }
+
 // until returns the minimum time until the clock reaches at.
 func (c *clock) until(at time.Time) time.Duration { return at.Sub(c.now()) }
 

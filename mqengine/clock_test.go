@@ -86,3 +86,17 @@ func TestActor_SystemClockIsBehind_EventsHaveTheClocksTime(t *testing.T) {
 		t.Errorf("put %+v, %v: the clock had shown %d before", put, fx.Replies[0].Reason, ahead.UnixMilli())
 	}
 }
+
+func TestPutDate_AfterAFastClockIsCorrected_IsTheSystemTime(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		q := startMemory(t, newMemoryStore(t))
+		c := connectTo(t, q)
+		h := open(t, c, "SYSTEM.DEFAULT.LOCAL.QUEUE", mqi.MQOO_OUTPUT)
+		synctest.Wait()
+		q.actor.clock.shown = time.Now().Add(200 * 24 * time.Hour)
+		if at := time.UnixMilli(put(t, c, h, "text", 0).PutDateTime); !at.Equal(time.Now()) {
+			t.Errorf("put at %v, want %v", at, time.Now())
+		}
+	})
+}

@@ -16,7 +16,7 @@ func (ns *notices) deadLetter(fx *Effects, msg *message, why mqi.Reason) mqi.Rea
 		return mqi.MQRC_Q_TYPE_ERROR
 	}
 	dead, rare := *msg, msg.rare.unpack()
-	rare.dead = &deadLetter{reason: why, destQ: msg.targetQ(), destQMgr: msg.targetQMgr(), putBy: ns.catalog.name, at: fx.now.UnixMilli()}
+	rare.dead = &deadLetter{reason: why, destQ: msg.targetQ(), destQMgr: msg.targetQMgr(), putBy: ns.catalog.name, at: ns.catalog.systemTime(fx.now.UnixMilli())}
 	if rare.dead.destQMgr == "" {
 		rare.dead.destQMgr = ns.catalog.name
 	}

@@ -14,7 +14,7 @@ func (qs *queues) internalMessage(now time.Time, payload []byte) *message {
 	md.Priority, md.Persistence = 0, mqi.MQPER_PERSISTENT
 	md.PutApplType = applTypeUnix
 	md.PutApplName = qs.catalog.name
-	md.PutDateTime = now.UnixMilli()
+	md.PutDateTime = qs.catalog.systemTime(now.UnixMilli())
 	return &message{md: packMD(md, qs.catalog.qmid), rare: &rareParts{payload: payload}, bind: bindOnOpen, addressed: true}
 }
 
@@ -29,7 +29,7 @@ func (qs *queues) ownMD(now time.Time, format string) mqi.MD {
 	md.Encoding, md.CodedCharSetId = nativeEncoding, nativeCCSID
 	md.PutApplType = applTypeQMgr
 	md.PutApplName = qs.putName()
-	md.PutDateTime = now.UnixMilli()
+	md.PutDateTime = qs.catalog.systemTime(now.UnixMilli())
 	return md
 }
 

@@ -15,7 +15,7 @@ import (
 const xmitHeaderLen = 428 // MQXQH_LENGTH_1
 
 // wrapForTransmission turns the result of a browse into the message as it lies on a cluster transmission queue.
-func wrapForTransmission(r *GetResult, msg *message, qmgr string) {
+func wrapForTransmission(r *GetResult, msg *message, qmgr string, arrived int64) {
 	r.Head = append(encodeXmitHeader(msg, &r.MD), r.Head...)
 	r.Length += xmitHeaderLen
 	md := &r.MD
@@ -25,7 +25,7 @@ func wrapForTransmission(r *GetResult, msg *message, qmgr string) {
 	md.CorrelId = mqi.MsgId(appendField(nil, msg.channel(), len(md.CorrelId)))
 	md.PutApplType = applTypeQMgr
 	md.PutApplName = qmgr[:min(len(qmgr), maxPutApplName)]
-	md.PutDateTime = msg.arrived
+	md.PutDateTime = arrived
 }
 
 // encodeXmitHeader returns the MQXQH, which ends with the application's descriptor in version 1.
