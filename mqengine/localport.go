@@ -14,6 +14,7 @@ import (
 type localPort struct {
 	qm     *QueueManager
 	id     qmgr.ConnID
+	owner  string
 	calls  *local.Calls
 	ctx    context.Context // ends with the connection
 	cancel context.CancelFunc
@@ -34,7 +35,7 @@ func (q *QueueManager) Connect(_ context.Context, appl qmgr.Appl) (Conn, error) 
 	if q.quiescing() {
 		return nil, mqi.Errorf("MQCONN", q.name, mqi.MQRC_Q_MGR_QUIESCING, "the queue manager is ending")
 	}
-	p := &localPort{qm: q, calls: local.NewCalls()}
+	p := &localPort{qm: q, owner: appl.Owner, calls: local.NewCalls()}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	var err error
 	if p.id, err = q.sinks.add(p); err == nil && !q.mailbox.post(item{event: qmgr.Connect{Conn: p.id, Appl: appl}}) {
@@ -48,6 +49,9 @@ func (q *QueueManager) Connect(_ context.Context, appl qmgr.Appl) (Conn, error) 
 }
 
 func (p *localPort) RoundTrip(ctx context.Context, req qmgr.Request, body []byte) (local.Reply, error) {
+	if refusal, isRefused := p.qm.refuseIfHung(p.owner, 0, req); isRefused {
+		return refusal, nil
+	}
 	c, tag, err := p.calls.Begin(ctx)
 	if err != nil {
 		return local.Reply{}, err

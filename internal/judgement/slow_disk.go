@@ -2,10 +2,12 @@ package judgement
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/incident"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // isDiskSlow reports whether the embedded queue manager has said that its syncs are slow.
@@ -26,6 +28,11 @@ func isBehind(reader incident.Reader) bool {
 // diskDelaysSamples reports whether a slow disk explains a problem. Each answer waits for the syncs before it.
 func (j *Judgement) diskDelaysSamples(code string) bool {
 	return slices.Contains([]string{health.NoAnswer, health.SampleOverdue, health.SlowSamples, health.TooSlow}, code) && j.isDiskSlow()
+}
+
+// memberDiskHangs reports whether the embedded queue manager has refused the last sample because its disk hangs.
+func (j *Judgement) memberDiskHangs() bool {
+	return strings.Contains(j.Runner.SampleErr, j.QMgr+wording.DiskHangs)
 }
 
 func (j *Judgement) slowDiskStep() Text {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -39,6 +40,19 @@ func TestSlowDisk_IsNamedWhereItExplainsTheFault(t *testing.T) {
 					t.Errorf("%s, slow disk %v, %s:\n%s", name, isSlow, view, text)
 				}
 			}
+		}
+	}
+}
+
+func TestHungDiskOfAMember_IsNamedWithItsStep(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	s.facts["QM2"].Runner.SampleErr = "INSTANCES: MQRC_RESOURCE_PROBLEM (2102): QM2" + wording.DiskHangs
+	s.facts["QM2"].Blind = []situations.BlindItem{{Key: situations.Key{QMgr: "QM2"}, Since: s.now}}
+	s.advance(70 * time.Second)
+	for view, text := range map[string]string{"status": s.screen(0), "alerts": fmt.Sprint(alertsOf(Judge(s.facts["QM2"], nil)))} {
+		if !strings.Contains(text, wording.DiskHangs) || !strings.Contains(text, "Check the storage of QM2") {
+			t.Errorf("%s:\n%s", view, text)
 		}
 	}
 }

@@ -121,7 +121,11 @@ func (c *client) Back(ctx context.Context) error {
 }
 
 func (c *client) Command(ctx context.Context, cmd *mqsc.Command) (mqsc.Result, error) {
-	rep, err := c.do(ctx, "MQSC", cmd.Name, api.CommandReq{Command: cmd})
+	do := c.do
+	if cmd.Verb == "DISPLAY" {
+		do = c.inquire
+	}
+	rep, err := do(ctx, "MQSC", cmd.Name, api.CommandReq{Command: cmd})
 	if err != nil {
 		return mqsc.Result{}, err
 	}
@@ -145,7 +149,7 @@ func (c *client) Move(ctx context.Context, req api.MoveReq) (*api.MoveResult, er
 }
 
 func (c *client) Instances(ctx context.Context, req api.InstancesReq) (*api.InstancesResult, error) {
-	rep, err := c.do(ctx, "INSTANCES", "", req)
+	rep, err := c.inquire(ctx, "INSTANCES", "", req)
 	if err != nil {
 		return nil, err
 	}

@@ -39,3 +39,11 @@ func (c *Committer) SyncTime() time.Duration {
 	}
 	return slices.Min(s.took[:])
 }
+
+// WriteTime returns how long the current write has lasted, or 0 if there is none.
+func (c *Committer) WriteTime() time.Duration {
+	if began := c.writeBegan.Load(); began != nil {
+		return time.Since(*began)
+	}
+	return 0
+}

@@ -27,6 +27,8 @@ const (
 const (
 	// CommandServer is the operation of an error that only the command server has caused.
 	CommandServer = "command server"
+	// DiskHangs follows the name of an embedded queue manager that refuses an inquiry.
+	DiskHangs = "'s disk hangs"
 	// DurationHelp is the advice for a text that does not resemble a duration.
 	DurationHelp = "write 90s, 5m or 1h30m"
 	// ValidHere precedes the list of valid words in a syntax error of MQSC.
