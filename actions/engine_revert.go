@@ -43,7 +43,7 @@ func (e *Engine) RevertFor(ctx context.Context, by, reason, queue string) ([]Sta
 		toRestore = slices.DeleteFunc(toRestore, func(s Standing) bool { return !names.Match(s.Target.Queue) })
 	}
 	now := time.Now()
-	var waits []chan struct{}
+	var entries []*entry
 	e.mu.Lock()
 	requested := map[Target]bool{}
 	for i := range toRestore {
@@ -52,22 +52,25 @@ func (e *Engine) RevertFor(ctx context.Context, by, reason, queue string) ([]Sta
 			continue
 		}
 		requested[t] = true
-		en := e.admitRevert(t, by, reason, now)
-		waits = append(waits, en.removed)
+		entries = append(entries, e.admitRevert(t, by, reason, now))
 	}
 	e.mu.Unlock()
-	if err := e.trySave(); err != nil {
-		return nil, fmt.Errorf("restore: %w", err)
-	}
+	err := e.trySave()
 	e.mu.Lock()
-	for t := range requested {
-		e.workers.startWorker(e.outbox.targetOf(t), now)
+	for _, en := range entries {
+		if err != nil { // the restore must not happen after the person was told of a failure
+			e.outbox.supersede(en, "it could not be recorded")
+		}
+		e.workers.startWorker(e.outbox.targetOf(en.target), now)
 	}
 	e.mu.Unlock()
 	e.wakeLoop()
-	for _, removed := range waits {
+	if err != nil {
+		return nil, fmt.Errorf("restore: %w", err)
+	}
+	for _, en := range entries {
 		select {
-		case <-removed:
+		case <-en.removed:
 		case <-e.done:
 			return toRestore, ErrEnding
 		case <-ctx.Done():

@@ -176,3 +176,17 @@ func crashWhileLowering(t *testing.T, n int) (crashed, lowered bool) {
 	w.end()
 	return crashed, lowered
 }
+
+func TestRevert_ThatCannotBeStored_DoesNotHappenLater(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
+		w.tick(w.intent("D", open, claimed(put(disabled))))
+		w.runIntervals(1)
+		w.store.setFailing(true)
+		if _, err := w.engine.Revert(context.Background(), "anna", ""); err == nil {
+			t.Error("the revert has succeeded")
+		}
+		w.store.setFailing(false)
+		w.runIntervals(3)
+		w.want(attrPut, disabled)
+	})
+}

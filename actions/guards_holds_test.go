@@ -221,3 +221,28 @@ func TestFreeze_RaisesOnlyWhatIsLowered(t *testing.T) {
 		})
 	}
 }
+
+func TestHold_ThatCannotBeStored_IsNotInForce(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
+		must(t, w.engine.Hold("anna", "OTHER", "", time.Time{}))
+		w.store.setFailing(true)
+		for _, queue := range []string{queueName, "OTHER"} {
+			if err := w.engine.Hold("anna", queue, "", time.Time{}); err == nil {
+				t.Errorf("the hold on %s has succeeded", queue)
+			}
+		}
+		if err := DrainsOf(w.engine).Announce("anna"); err == nil {
+			t.Error("the drain has begun")
+		}
+		w.store.setFailing(false)
+		w.runIntervals(1)
+		w.crash()
+		w.run()
+		if holds := w.engine.Holds(); len(holds) != 1 || holds[0].Queue != "OTHER" {
+			t.Errorf("holds %+v", holds)
+		}
+		if lines := w.journal.all(); len(lines) != 1 {
+			t.Errorf("journal %+v", lines)
+		}
+	})
+}
