@@ -30,3 +30,24 @@ func TestProtocolPage_KindsOfFrames(t *testing.T) {
 		}
 	}
 }
+
+func TestProtocolPage_Features(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile("PROTOCOL.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, table, _ := strings.Cut(string(page), "| bit | adds |\n|---|---|\n")
+	table, _, _ = strings.Cut(table, "\n\n")
+	var listed Feature
+	for row := range strings.Lines(table) {
+		var bit Feature
+		if _, err := fmt.Sscanf(row, "| %d |", &bit); err != nil {
+			t.Fatalf("%s: %v", row, err)
+		}
+		listed |= bit
+	}
+	if listed != AllFeatures {
+		t.Errorf("the page and feature.go differ in the bits %d", listed^AllFeatures)
+	}
+}
