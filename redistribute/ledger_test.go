@@ -90,3 +90,24 @@ func TestLedger_StoreForgetsWhatIsTooOld(t *testing.T) {
 		t.Errorf("after a restart %s are known, and the store has %d entries", got, len(store.entries["Q"]))
 	}
 }
+
+func TestLedger_ExpireFreesMemoryWithoutAMove(t *testing.T) {
+	t.Parallel()
+	l, start := NewLedger(time.Minute, nil), time.Now()
+	for i := range 1000 {
+		at := start
+		if i == 999 {
+			at = start.Add(time.Minute)
+		}
+		if err := l.Note("Q", []Sent{{Key: messageKey(i)}}, at); err != nil {
+			t.Fatal(err)
+		}
+	}
+	l.Expire(start.Add(90 * time.Second))
+	if p := l.queues["Q"]; len(p.lastMoved) != 1 || cap(p.order) > 10 {
+		t.Errorf("%d keys are left, and room for %d moves", len(p.lastMoved), cap(p.order))
+	}
+	if got := known(t, l, "Q", start.Add(90*time.Second)); !slices.Equal(got, []int64{1000}) {
+		t.Errorf("the ledger knows %v", got)
+	}
+}
