@@ -47,7 +47,7 @@ func TestCluster_WorksFor120Days(t *testing.T) {
 	qm2.ok("DEFINE QLOCAL(QUIET) CLUSTER(C1)")
 	qm3.ok("DEFINE QLOCAL(BUSY) CLUSTER(C1)")
 	events := map[int]func(){
-		2: func() { qm2.jump(200) }, 3: qm2.restartOnTime,
+		2: func() { qm3.jump(200) }, 3: qm3.restartOnTime,
 		26: qm1.crash, 31: qm1.start,
 		35: func() { qm4.jump(5) }, 40: func() { qm4.jump(200) }, 41: qm4.restartOnTime,
 		62: func() { qm1.jump(20) }, 110: func() { qm1.jump(400) }, 115: qm1.restartOnTime,

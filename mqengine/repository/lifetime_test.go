@@ -20,8 +20,8 @@ func withGateway(t *testing.T) (w *network, qm1, qm3, qm4 *node) {
 	return w, qm1, qm3, qm4
 }
 
-// withoutTicks runs f while a node's deadlines do not fire.
-func (w *network) withoutTicks(n *node, f func()) {
+// whileAbsent runs f while a node is down, and loses the commands for it.
+func (w *network) whileAbsent(n *node, f func()) {
 	names := w.names
 	w.names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == n.name })
 	saved := n.backup()
@@ -78,6 +78,34 @@ func TestAsk_FullTableAfterAStart_MakesRoom(t *testing.T) {
 	}
 }
 
+// The jump passes none of the full repositories' deadlines, so they cannot notice it.
+func TestSubscription_OutlastsAJumpOfTheRepositorysClock(t *testing.T) {
+	t.Parallel()
+	w, qm1, qm3, qm4 := withGateway(t)
+	for _, n := range []*node{qm1, w.nodes["QM2"]} {
+		for _, days := range []int{20, 27, 30} {
+			n.skew = day(days)
+			n.do(func(fx *Effects) { n.repo.Tick(n.now(), fx) })
+		}
+	}
+	w.settle()
+	qm3.drop("DCQ1")
+	w.settle()
+	w.want(qm4, "DCQ1", "QM2:ENABLED")
+}
+
+func TestStart_AfterAFastClock_RenewsInTime(t *testing.T) {
+	t.Parallel()
+	w, qm1, qm3, _ := withGateway(t)
+	qm3.skew = day(200)
+	qm3.do(func(fx *Effects) { qm3.repo.Tick(qm3.now(), fx) })
+	qm3.restore(qm3.backup(), 0)
+	qm3.do(func(fx *Effects) { qm3.repo.CatchUp(w.now, 2, fx) })
+	w.settle()
+	w.wait(day(100))
+	w.want(qm1, "DCQ1", "QM2:ENABLED QM3:ENABLED")
+}
+
 func TestGrace_EndsWithTheSubscription(t *testing.T) {
 	t.Parallel()
 	w, _, qm3, qm4 := withGateway(t)
@@ -90,8 +118,9 @@ func TestGrace_EndsWithTheSubscription(t *testing.T) {
 func TestGrace_QueueDeletedDuringALongAbsence_IsForgotten(t *testing.T) {
 	t.Parallel()
 	w, _, qm3, qm4 := withGateway(t)
-	w.withoutTicks(qm4, func() {
+	w.whileAbsent(qm4, func() {
 		qm3.drop("DCQ1")
+		w.settle()
 		w.wait(day(40))
 	})
 	qm4.do(func(fx *Effects) { qm4.repo.CatchUp(w.now, 2, fx) })
@@ -102,9 +131,10 @@ func TestGrace_QueueDeletedDuringALongAbsence_IsForgotten(t *testing.T) {
 func TestGrace_FullRepositoryFromAnOldBackup_LearnsOfDeletions(t *testing.T) {
 	t.Parallel()
 	w, qm1, qm3, _ := withGateway(t)
-	w.withoutTicks(qm1, func() {
+	w.whileAbsent(qm1, func() {
 		qm3.drop("DCQ1")
 		w.nodes["QM2"].drop("DCQ1")
+		w.settle()
 		w.wait(day(40))
 	})
 	qm1.do(func(fx *Effects) { qm1.repo.Tick(w.now, fx) })
