@@ -33,13 +33,13 @@ func (it *item) ensureTracker() *serviceTracker {
 	return h.tracker
 }
 
-// hasFindings reports whether an item has service.Findings, so that its state must be stored.
-func (it *item) hasFindings() bool {
+// hasStoredFacts reports whether an item has service.StoredFacts, so that its state must be stored.
+func (it *item) hasStoredFacts() bool {
 	tracker := it.existingTracker()
 	if tracker == nil || !it.situation.checksService() {
 		return false
 	}
-	return tracker.Newest.Findings() != service.Findings{}
+	return tracker.Newest.StoredFacts() != service.StoredFacts{}
 }
 
 func (it *item) isOpen() bool { return it.state != nil && it.state.isOpen() }

@@ -80,7 +80,7 @@ func (ev *evaluator) matchSituations(sl *slot, row *Row, now time.Time) {
 			}
 		}
 	}
-	ev.withdrawSurveys(sl, row, now)
+	ev.limitSurveys(sl, row, now)
 }
 
 // dropUnwatched drops an item that its situation does not watch any more.

@@ -76,45 +76,45 @@ const stateVersion = 1
 // storedState is the stored form of a State. Times are in nanoseconds, so that the same state
 // always encodes to the same bytes.
 type storedState struct {
-	Version      int              `json:"v"`
-	Phase        Phase            `json:"phase,omitempty"`
-	Count        int              `json:"count,omitempty"`
-	Held         int64            `json:"held,omitempty"`
-	LastGood     int64            `json:"good,omitempty"`
-	Opened       int64            `json:"opened,omitempty"`
-	Acted        bool             `json:"acted,omitempty"`
-	LastActed    int64            `json:"acted_at,omitempty"`
-	Epoch        int64            `json:"epoch,omitempty"`
-	Sequence     int              `json:"seq,omitempty"`
-	Gone         int              `json:"gone,omitempty"`
-	History      uint32           `json:"hist,omitempty"`
-	Flapping     bool             `json:"flap,omitempty"`
-	Disarmed     bool             `json:"disarmed,omitempty"`
-	Claim        string           `json:"claim,omitempty"`
-	Fingerprint  uint64           `json:"fp,omitempty"`
-	Cluster      string           `json:"cluster,omitempty"`
-	Summary      string           `json:"summary,omitempty"`
-	Description  string           `json:"descr,omitempty"`
-	Relapses     int              `json:"relapses,omitempty"`
-	Restored     int64            `json:"restored,omitempty"`
-	Restarts     int              `json:"restarts,omitempty"`
-	Restarted    int64            `json:"restarted,omitempty"`
-	Marks        service.Findings `json:"marks,omitzero"`
-	Trial        service.Trial    `json:"trial,omitzero"`
-	Served       int64            `json:"served,omitempty"`
-	Stranded     int64            `json:"stranded,omitempty"`
-	NoneStranded bool             `json:"none_stranded,omitempty"`
-	Reader       Reader           `json:"reader,omitzero"`
-	Early        bool             `json:"early,omitempty"`
-	Outpaced     bool             `json:"outpaced,omitempty"`
-	Backouts     bool             `json:"backouts,omitempty"`
-	Overran      bool             `json:"overran,omitempty"`
-	HalfFull     bool             `json:"half_full,omitempty"`
-	Overdue      bool             `json:"overdue,omitempty"`
-	Lever        Verb             `json:"lever,omitempty"`
-	Move         string           `json:"move,omitempty"`
-	Observer     string           `json:"observer,omitempty"`
-	Lacking      string           `json:"lacking,omitempty"`
+	Version      int                 `json:"v"`
+	Phase        Phase               `json:"phase,omitempty"`
+	Count        int                 `json:"count,omitempty"`
+	Held         int64               `json:"held,omitempty"`
+	LastGood     int64               `json:"good,omitempty"`
+	Opened       int64               `json:"opened,omitempty"`
+	Acted        bool                `json:"acted,omitempty"`
+	LastActed    int64               `json:"acted_at,omitempty"`
+	Epoch        int64               `json:"epoch,omitempty"`
+	Sequence     int                 `json:"seq,omitempty"`
+	Gone         int                 `json:"gone,omitempty"`
+	History      uint32              `json:"hist,omitempty"`
+	Flapping     bool                `json:"flap,omitempty"`
+	Disarmed     bool                `json:"disarmed,omitempty"`
+	Claim        string              `json:"claim,omitempty"`
+	Fingerprint  uint64              `json:"fp,omitempty"`
+	Cluster      string              `json:"cluster,omitempty"`
+	Summary      string              `json:"summary,omitempty"`
+	Description  string              `json:"descr,omitempty"`
+	Relapses     int                 `json:"relapses,omitempty"`
+	Restored     int64               `json:"restored,omitempty"`
+	Restarts     int                 `json:"restarts,omitempty"`
+	Restarted    int64               `json:"restarted,omitempty"`
+	Marks        service.StoredFacts `json:"marks,omitzero"`
+	Trial        service.Trial       `json:"trial,omitzero"`
+	Served       int64               `json:"served,omitempty"`
+	Stranded     int64               `json:"stranded,omitempty"`
+	NoneStranded bool                `json:"none_stranded,omitempty"`
+	Reader       Reader              `json:"reader,omitzero"`
+	Early        bool                `json:"early,omitempty"`
+	Outpaced     bool                `json:"outpaced,omitempty"`
+	Backouts     bool                `json:"backouts,omitempty"`
+	Overran      bool                `json:"overran,omitempty"`
+	HalfFull     bool                `json:"half_full,omitempty"`
+	Overdue      bool                `json:"overdue,omitempty"`
+	Lever        Verb                `json:"lever,omitempty"`
+	Move         string              `json:"move,omitempty"`
+	Observer     string              `json:"observer,omitempty"`
+	Lacking      string              `json:"lacking,omitempty"`
 }
 
 // encode returns the stored form.
@@ -125,8 +125,8 @@ func (s *State) encode() ([]byte, error) {
 		Epoch: s.Epoch, Sequence: s.Sequence, Gone: s.Gone, History: s.History, Flapping: s.Flapping,
 		Disarmed: s.Disarmed, Claim: s.Claim, Fingerprint: s.Fingerprint, Cluster: s.Cluster, Summary: s.Summary, Description: s.Description,
 		Relapses: s.relapses.Count, Restored: toUnixNanos(s.relapses.RestoredAt),
-		Restarts: s.restarts.Count, Restarted: toUnixNanos(s.restarts.LastAt), Early: s.outage.Early, Outpaced: s.outage.Outpaced, HalfFull: s.outage.HalfFull,
-		Marks: s.outage.Findings, Trial: s.outage.Trial, Served: toUnixNanos(s.outage.LastServedAt), Reader: s.outage.LastReader, Overdue: s.outage.Overdue,
+		Restarts: s.restarts.Count, Restarted: toUnixNanos(s.restarts.LastAt), Early: s.outage.Early, Outpaced: s.outage.ToIdle, HalfFull: s.outage.HalfFull,
+		Marks: s.outage.Facts, Trial: s.outage.Trial, Served: toUnixNanos(s.outage.LastServedAt), Reader: s.outage.LastReader, Overdue: s.outage.Overdue,
 		Stranded: toUnixNanos(s.outage.Stranding.Since), NoneStranded: s.outage.Stranding.None, Backouts: s.outage.Backouts, Overran: s.outage.Overran,
 		Lever: s.outage.lever, Move: s.outage.move, Observer: s.observer, Lacking: s.lacking,
 	})
@@ -164,10 +164,10 @@ func decodeState(b []byte) (State, error) {
 		restarts: service.Restarts{Count: s.Restarts, LastAt: fromUnixNanos(s.Restarted)},
 		outage: outage{
 			Memory: service.Memory{
-				Findings: s.Marks, Trial: s.Trial, LastServedAt: fromUnixNanos(s.Served), LastReader: s.Reader,
+				Facts: s.Marks, Trial: s.Trial, LastServedAt: fromUnixNanos(s.Served), LastReader: s.Reader,
 				Stranding: service.Stranding{Since: fromUnixNanos(s.Stranded), None: s.NoneStranded},
 			},
-			Stage: service.Stage{Early: s.Early, Outpaced: s.Outpaced, Backouts: s.Backouts, Overran: s.Overran, HalfFull: s.HalfFull, Overdue: s.Overdue},
+			Stage: service.Stage{Early: s.Early, ToIdle: s.Outpaced, Backouts: s.Backouts, Overran: s.Overran, HalfFull: s.HalfFull, Overdue: s.Overdue},
 			lever: s.Lever, move: s.Move,
 		},
 	}, nil

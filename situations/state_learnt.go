@@ -17,10 +17,10 @@ type droppedValue struct {
 // dropSenselessValues resets the learnt values that are out of range, and describes them. Later samples teach them
 // again, so they must not prevent a start. The phase and the claim stay, because the restore depends on them.
 func (s *State) dropSenselessValues() (dropped []string) {
-	findings := &s.outage.Findings
-	if findings.Period < 0 {
-		dropped = append(dropped, fmt.Sprintf("polling period %v", findings.Period))
-		findings.Period = 0
+	facts := &s.outage.Facts
+	if facts.Period < 0 {
+		dropped = append(dropped, fmt.Sprintf("polling period %v", facts.Period))
+		facts.Period = 0
 	}
 	checkCount := func(name string, count *int, limit int) {
 		if *count < 0 || *count > limit {
@@ -28,10 +28,10 @@ func (s *State) dropSenselessValues() (dropped []string) {
 			*count = 0
 		}
 	}
-	checkCount("leftovers", &findings.Leftovers, math.MaxInt)
-	checkCount("lowerings of to_idle", &findings.Outpacing.Count, service.MaxOutpacings)
-	checkCount("lowerings of max_job", &findings.Outpacing.Overruns, service.MaxOutpacings)
-	checkCount("pending lowerings of max_job", &findings.Outpacing.PendingOverruns, service.MaxOutpacings)
+	checkCount("leftovers", &facts.Leftovers, math.MaxInt)
+	checkCount("lowerings of to_idle", &facts.ToIdle.BudgetUsed, service.LoweringBudget)
+	checkCount("lowerings of max_job", &facts.ToIdle.MaxJobBudgetUsed, service.LoweringBudget)
+	checkCount("pending lowerings of max_job", &facts.ToIdle.MaxJobPendingCost, service.LoweringBudget)
 	checkCount("relapses", &s.relapses.Count, service.MaxDoublings)
 	checkCount("restarts", &s.restarts.Count, service.MaxRestarts)
 	checkCount("failed trials", &s.outage.Trial.Failures, service.MaxDoublings)

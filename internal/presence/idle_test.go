@@ -78,7 +78,7 @@ func TestWorkload_WakesOnceWhenAMessageIsDue(t *testing.T) {
 		"ffffffff":       0,
 		"kkkkkkkk":       0,
 	} {
-		_, wakes := lookAt(&Workload{MaxWait: time.Minute, Interest: MayBeOutpaced}, states)
+		_, wakes := lookAt(&Workload{MaxWait: time.Minute, Interest: MayLowerToIdle}, states)
 		if len(wakes) != min(want, 1) || want > 0 && wakes[0] != want {
 			t.Errorf("%s: wakes at the looks %v, want %d", states, wakes, want)
 		}

@@ -39,8 +39,8 @@ func assessAll(samples string) (all []Assessment) {
 func TestAssess(t *testing.T) {
 	t.Parallel()
 	reasons := map[Reason]string{
-		NoReader: "NONE", Deserted: "LEFT", GetDisabled: "DISABLED", Abandoned: "ABANDONED", HungReader: "HUNG",
-		MissedPoll: "MISSED", TriggerIdle: "IDLE",
+		NoReader: "NONE", ReaderLeft: "LEFT", GetDisabled: "DISABLED", OldWithoutReader: "ABANDONED", HungReader: "HUNG",
+		MissedPoll: "MISSED", TriggerStartedNone: "IDLE",
 	}
 	served := map[formula.ServiceState]string{keepsUp: "ok", busy: "busy", behind: "behind"}
 	const polled45 = "0/0/0g 0/1/9 0/2/19 0/3/29 0/0/0g " // a polling reader that was away for 40 s
@@ -199,7 +199,7 @@ func TestAssess_AMoveDoesNotMakeHeldMessagesWait(t *testing.T) {
 func TestAssess_LongLivedReaderLeavesNothingToStore(t *testing.T) {
 	t.Parallel()
 	all := assessAll("1/3/5g 0/0/0 1/1/0gx8")
-	if first, last := all[2].Findings(), all[len(all)-1].Findings(); !first.Brief || last != (Findings{}) {
+	if first, last := all[2].StoredFacts(), all[len(all)-1].StoredFacts(); !first.LeftQuickly || last != (StoredFacts{}) {
 		t.Errorf("the findings are %+v, and in the end %+v", first, last)
 	}
 }
@@ -216,7 +216,7 @@ func TestAssess_AReaderThatWasNeverIdleMayPoll(t *testing.T) {
 		"1/0/0/0gx9 0/0/0g":                    false,
 		"1/0/0/4g 1/0/0/4x3 1/0/0/4gx5 0/0/0g": false,
 	} {
-		if all := assessAll(samples); all[len(all)-1].Habit.Brief != want {
+		if all := assessAll(samples); all[len(all)-1].Pattern.LeftQuickly != want {
 			t.Errorf("%s: want %v", samples, want)
 		}
 	}
@@ -231,7 +231,7 @@ func TestAssess_AnEarlyMoveDoesNotHideAPoll(t *testing.T) {
 	}
 	s.Add(&assessAll(poll + "0/1/1gD")[4].Latest, false, &minute)
 	s.Add(&assessAll(poll + "0/0/0mD")[4].Latest, true, &minute)
-	if !s.Newest.Habit.Brief {
+	if !s.Newest.Pattern.LeftQuickly {
 		t.Error("the reader no longer seems to poll, so its instance would get no trial")
 	}
 }
@@ -239,7 +239,7 @@ func TestAssess_AnEarlyMoveDoesNotHideAPoll(t *testing.T) {
 func TestAssess_APollMayComeLateAfterARestart(t *testing.T) {
 	t.Parallel()
 	var s Series
-	s.scheduled.adopt(Findings{Polling: true, Period: 20 * time.Second})
+	s.scheduled.setFacts(StoredFacts{Polling: true, Period: 20 * time.Second})
 	for _, a := range assessAll("0/0/0g 0/1/9 0/2/19 0/3/29 0/4/39 0/5/49") {
 		s.Add(&a.Latest, true, &minute)
 		if want := a.Latest.OldestAge < 45*time.Second; s.Newest.IsServed() != want {
@@ -251,8 +251,8 @@ func TestAssess_APollMayComeLateAfterARestart(t *testing.T) {
 func TestAssess_OnlyAPollingReaderPollsTooSeldom(t *testing.T) {
 	t.Parallel()
 	polls, returned := assessAll("0/1/30x9 0/0/0g")[9], assessAll("0/1/30x9 1/0/0g")[9]
-	if !polls.Habit.PollsTooSeldom(&minute) || polls.Habit.PollsTooSeldom(new(LimitsOf(time.Minute, true))) || returned.Habit.PollsTooSeldom(&minute) {
-		t.Errorf("%+v\n%+v", polls.Findings(), returned.Findings())
+	if !polls.Pattern.PollsTooSeldom(&minute) || polls.Pattern.PollsTooSeldom(new(LimitsOf(time.Minute, true))) || returned.Pattern.PollsTooSeldom(&minute) {
+		t.Errorf("%+v\n%+v", polls.StoredFacts(), returned.StoredFacts())
 	}
 }
 
@@ -272,7 +272,7 @@ func TestAssess_ReaderBecomesSteady(t *testing.T) {
 	var steady []bool
 	for i, readers := range []int{1, 0, 1, 1, 0, 1, 1, 1} {
 		a = Assess(&a, &Reading{At: time.Unix(int64(10*i+1), 0), Readers: readers, SinceGet: -1}, &minute)
-		steady = append(steady, !a.Habit.IsUnsettled())
+		steady = append(steady, !a.Pattern.WasRecentlyAbsent())
 	}
 	if want := []bool{true, false, false, false, false, false, false, true}; !slices.Equal(steady, want) {
 		t.Errorf("steady: %v", steady)
@@ -292,11 +292,11 @@ func TestAssess_LearnsThePeriodDespiteAnUnreliableGetTime(t *testing.T) {
 		current := assessAll("1/0/0g 0/1/5 0/1/15 0/0/0g")[3].Latest
 		distort(&current)
 		a := Assess(&previous, &current, &minute)
-		if a.Habit.Period < 20*time.Second || a.Habit.Period > 35*time.Second {
-			t.Errorf("%s: the reader was away for 20 to 30 s, but its period is %v", name, a.Habit.Period)
+		if a.Pattern.Period < 20*time.Second || a.Pattern.Period > 35*time.Second {
+			t.Errorf("%s: the reader was away for 20 to 30 s, but its period is %v", name, a.Pattern.Period)
 		}
-		if a.Habit.visit.seenAt.Before(previous.Latest.At) || a.Stall.activeAt.Before(previous.Latest.At) {
-			t.Errorf("%s: the get is dated before the previous sample: %v and %v", name, a.Habit.visit.seenAt, a.Stall.activeAt)
+		if a.Pattern.connection.lastSeenAt.Before(previous.Latest.At) || a.Stall.activeAt.Before(previous.Latest.At) {
+			t.Errorf("%s: the get is dated before the previous sample: %v and %v", name, a.Pattern.connection.lastSeenAt, a.Stall.activeAt)
 		}
 	}
 }

@@ -39,11 +39,11 @@ func (c *waitClock) advance(a *Assessment, l *Limits, readersExpected bool) {
 func (c *waitClock) measure(a *Assessment, l *Limits) time.Duration {
 	now := &a.Latest
 	hasAges := now.Monitored && l.AgesCount
-	mayBeInHand := now.hasReader() && now.Uncommitted > 0
+	mayHaveUncommittedGet := now.hasReader() && now.Uncommitted > 0
 	switch {
-	case hasAges && mayBeInHand && c.lateMessageMayReturn(a, l):
+	case hasAges && mayHaveUncommittedGet && c.lateMessageMayReturn(a, l):
 		return c.waitAt(now.At)
-	case hasAges && mayBeInHand: // MSGAGE may be the age of an uncommitted get
+	case hasAges && mayHaveUncommittedGet: // MSGAGE may be the age of an uncommitted get
 		return min(a.Backlog.Wait, now.At.Sub(c.emptyAt))
 	case hasAges:
 		return a.Backlog.Wait
@@ -61,7 +61,7 @@ func (c *waitClock) waitAt(at time.Time) time.Duration { return c.wait + at.Sub(
 // lateMessageMayReturn reports whether a late message is still not committed, and its reader may crash in a loop.
 // Each get of such a reader would otherwise end the page, and each crash would send a new one.
 func (c *waitClock) lateMessageMayReturn(a *Assessment, l *Limits) bool {
-	comesAndGoes := a.Habit.Brief && a.Habit.IsUnsettled()
+	comesAndGoes := a.Pattern.LeftQuickly && a.Pattern.WasRecentlyAbsent()
 	isSameMessage := (a.Latest.OldestAge - c.waitAt(a.Latest.At)).Abs() <= ageRounding
 	return c.wait > l.MaxWait && comesAndGoes && isSameMessage
 }

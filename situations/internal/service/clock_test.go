@@ -36,20 +36,20 @@ func TestLongestWait_WithoutMONQ_AfterARestart(t *testing.T) {
 func TestWaitClock_MessageInHand(t *testing.T) {
 	t.Parallel()
 	const next = 5 * time.Second // the wait of the oldest available message
-	crashes := Habit{Brief: true, samplesToSettle: 2}
+	crashes := ReaderPattern{LeftQuickly: true, samplesUntilSteady: 2}
 	for name, c := range map[string]struct {
-		habit                Habit
+		pattern              ReaderPattern
 		waited, inHand, want time.Duration
 	}{
 		"a crash loop":           {crashes, 70 * time.Second, 80 * time.Second, 80 * time.Second},
 		"it was got in time":     {crashes, 55 * time.Second, 65 * time.Second, next},
 		"it was committed":       {crashes, 70 * time.Second, 20 * time.Second, next},
-		"the reader is back":     {Habit{samplesToSettle: 2}, 70 * time.Second, 80 * time.Second, next},
-		"the reader has settled": {Habit{Brief: true}, 70 * time.Second, 80 * time.Second, next},
+		"the reader is back":     {ReaderPattern{samplesUntilSteady: 2}, 70 * time.Second, 80 * time.Second, next},
+		"the reader has settled": {ReaderPattern{LeftQuickly: true}, 70 * time.Second, 80 * time.Second, next},
 	} {
 		clock := waitClock{wait: c.waited, measuredAt: time.Unix(0, 0)}
 		reading := Reading{At: time.Unix(10, 0), Readers: 1, Depth: 1, Uncommitted: 1, Monitored: true, OldestAge: c.inHand}
-		a := Assessment{Latest: reading, Habit: c.habit, Backlog: Backlog{Count: 1, Wait: next}}
+		a := Assessment{Latest: reading, Pattern: c.pattern, Backlog: Backlog{Count: 1, Wait: next}}
 		clock.advance(&a, &Limits{AgesCount: true, MaxWait: time.Minute}, true)
 		if clock.wait != c.want {
 			t.Errorf("%s: the wait is %s, want %s", name, clock.wait, c.want)

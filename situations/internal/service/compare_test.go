@@ -25,14 +25,14 @@ func TestStanding_IsOutdoneBy(t *testing.T) {
 		return report
 	}
 	var silent formula.PeerReport
-	dead := standing{state: unserved, wait: time.Minute}
-	stalled := standing{state: unserved, wait: time.Minute, newStall: true}
-	slow := standing{state: behind, wait: time.Minute}
-	filling := standing{state: behind, fillDepth: 100}
-	looping := standing{state: behind, wait: time.Minute, crashLoop: true}
+	dead := localInstance{state: unserved, wait: time.Minute}
+	stalled := localInstance{state: unserved, wait: time.Minute, newStall: true}
+	slow := localInstance{state: behind, wait: time.Minute}
+	filling := localInstance{state: behind, fillDepth: 100}
+	looping := localInstance{state: behind, wait: time.Minute, crashLoop: true}
 	for _, tc := range []struct {
 		name  string
-		local standing
+		local localInstance
 		other formula.PeerReport
 		want  bool
 	}{
@@ -54,7 +54,7 @@ func TestStanding_IsOutdoneBy(t *testing.T) {
 		{"a crash loop beside a silent one", looping, silent, true},
 		{"a crash loop beside a busy one", looping, reporting(busy), false},
 	} {
-		if got := tc.local.isOutdoneBy(&formula.Instance{Peer: tc.other}); got != tc.want {
+		if got := tc.local.isWorseThan(&formula.Instance{Peer: tc.other}); got != tc.want {
 			t.Errorf("%s: outdone is %t", tc.name, got)
 		}
 	}
@@ -71,7 +71,7 @@ func TestHasBetterInstance_IgnoresInstancesThatGetNoMessages(t *testing.T) {
 	} {
 		row := formula.Row{Instances: []formula.Instance{{Put: true, Reachable: true, Peer: reporting(unserved)}, {Put: true, Peer: reporting(keepsUp)}}}
 		hasBetter := func(state formula.ServiceState) bool {
-			return standing{state: state}.hasBetterInstance(&row, formula.Lever{})
+			return localInstance{state: state}.hasBetterInstance(&row, formula.Lever{})
 		}
 		if !hasBetter(unserved) {
 			t.Fatal("an instance whose daemon reports must count, even if the channel to it is down")

@@ -1,22 +1,31 @@
-// Package service has the decisions of an availability rule about the local instance of a queue: whether it is served,
-// and when it is lowered, emptied, tried and restored. It is pure. T is the rule's max_wait; Limits names each
-// threshold that follows from it.
+// Package service makes the decisions of an availability rule about the local instance of a queue: whether it is served,
+// and when it is lowered, emptied and restored. It is pure. Limits names each threshold that follows from max_wait.
 //
-// Between samples, a pulse asks each second for the queues without a reader. It requests a sample when a steady reader
-// has left or returned, and marks the row. A Quick rule acts on these marks. With `to_idle`, the pulse also marks
-// messages that wait while another instance has idle readers (outpacing.go, overruns.go).
+// Each sample grades the instance: it keeps up, is busy, is behind or is unserved. The first two count as served. The
+// grades move the instance between these states:
+//
+//	                   behind or              confirmed            only new messages
+//	                   unserved                                    can show a recovery
+//	in the balancing ────────────► suspected ──────────► lowered ──────────────────────► on trial
+//	       ▲                           │                  │   ▲                           │    │
+//	       │                           │                  │   └─── no reader gets them ───┘    │
+//	       └────── served again ───────┴──────────────────┴─────── a reader gets one ──────────┘
+//
+// Only a lowered instance gets no messages. An instance with a confirmed problem is spared, which means not lowered,
+// while no other instance is better.
 //
 // Each sample passes four steps:
 //
 //  1. Read takes the values from a row (reading.go). DoubtsOf asks the sampler for evidence where they are ambiguous.
-//  2. Assess updates the Backlog, the reader's Habit and the Stall, and finds a Reason and a state: unserved, behind, busy
-//     or keeps up (assessment.go). The Tracker adds two faults that the ages do not show: a reader that passes its
-//     messages to the backout queue (rejects.go), and messages that readers hold without a commit (held.go).
+//  2. Assess updates the Backlog, the ReaderPattern and the Stall, and finds the grade and its Reason (assessment.go).
+//     The Tracker adds two faults that the ages do not show: a reader that passes its messages to the backout queue
+//     (rejects.go), and messages that readers hold without a commit (held.go).
 //  3. Tracker.Judge finds a problem if the instance is unserved, or is behind beside a better one (judge.go, compare.go).
-//     Tracker.Spared has the reason if lowering would not help, or a Trial runs.
-//  4. Package situations confirms the problem, by default with a second sample, and then lowers the instance unless it
-//     is spared. stage.go decides when one sample is enough, when messages move and the alert fires, and when the
-//     restore needs no second sample.
+//  4. Package situations confirms the problem, by default with a second sample, and lowers the instance. stage.go
+//     decides when one sample is enough, when messages move, and when the alert fires. trial.go decides on trials.
+//
+// Between samples, the pulse asks each second for the queues without a reader. It requests a sample when a steady reader
+// has left or returned, and marks the row. The keys `to_idle` and `max_job` add marks of their own (to_idle.go, max_job.go).
 //
 // No other package derives a verdict on the local instance. Callers without a Tracker use AssessRow, and callers with
 // newer values than the sample's use AfterLook (verdict.go).

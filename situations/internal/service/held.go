@@ -44,20 +44,20 @@ type jobs struct {
 	// longest is the length of the longest recent job, and longestAt its end.
 	longest   time.Duration
 	longestAt time.Time
-	// look is the last reading that has shown the readers' units of work, or that needed no look at them.
-	look Reading
+	// unitsReading is the last reading that has shown the readers' units of work, or that did not need them.
+	unitsReading Reading
 }
 
-// followJobs updates the verdict on the messages in the readers' hands.
+// followJobs updates the verdict on the readers' uncommitted gets.
 func (t *Tracker) followJobs(s *Sample, r *Rule) {
 	j, now := &t.jobs, &s.Reading
 	if endedShortJob(change{before: &t.scheduled.Latest, now: now}, &r.Limits) {
 		j.sawShort = true
 	}
-	isLookMissing := !now.Units.Read && now.mayHoldLong(&r.Limits)
-	if !isLookMissing {
-		j.compareUnits(change{before: &j.look, now: now}, &r.Limits)
-		j.look = *now
+	lacksUnits := !now.Units.Read && now.mayHoldLong(&r.Limits)
+	if !lacksUnits {
+		j.compareUnits(change{before: &j.unitsReading, now: now}, &r.Limits)
+		j.unitsReading = *now
 	}
 	t.Newest.HeldGets = HeldGets{}
 	if r.AgesCount && s.ReadersExpected {
@@ -67,7 +67,7 @@ func (t *Tracker) followJobs(s *Sample, r *Rule) {
 	}
 }
 
-// mayHoldLong reports whether a reader may have had a message in its hand for longer than a short job takes.
+// mayHoldLong reports whether a reader may have held an uncommitted message for longer than a short job takes.
 func (r *Reading) mayHoldLong(l *Limits) bool {
 	if !r.hasReader() || r.Uncommitted == 0 {
 		return false
@@ -84,7 +84,7 @@ func endedShortJob(c change, l *Limits) bool {
 	case !now.knowsLastGet(), c.mayHaveBackedOut():
 		return false
 	case !c.got():
-		return finishedShortJobInHand(c, l)
+		return finishedEarlierShortJob(c, l)
 	case now.Uncommitted == 0:
 		return now.SinceGet < l.ShortJob
 	}
@@ -95,13 +95,13 @@ func endedShortJob(c change, l *Limits) bool {
 	return hadGets && areGone && wereYoung
 }
 
-// finishedShortJobInHand reports whether the earlier reading has caught a reader in a job that ended soon after. The
-// messages of a periodic sender can be in a reader's hand at every sample that follows their get.
-func finishedShortJobInHand(c change, l *Limits) bool {
+// finishedEarlierShortJob reports whether the earlier reading has caught a reader in a job that ended soon after. The
+// messages of a periodic sender can be uncommitted at every sample that follows their get.
+func finishedEarlierShortJob(c change, l *Limits) bool {
 	before, now := c.before, c.now
-	wasInHand := before.showsUncommittedGet() && !before.lastGetAt().IsZero()
+	wasUncommitted := before.showsUncommittedGet() && !before.lastGetAt().IsZero()
 	endedSoon := before.SinceGet < l.ShortJob && before.SinceGet+c.elapsed() < l.Behind
-	return wasInHand && now.Uncommitted == 0 && endedSoon
+	return wasUncommitted && now.Uncommitted == 0 && endedSoon
 }
 
 // mayHaveBackedOut reports whether a reader has left, so that its unit of work may have ended without a commit.
@@ -124,12 +124,12 @@ func (j *jobs) compareUnits(c change, l *Limits) {
 }
 
 func (j *jobs) heldGets(l *Limits) HeldGets {
-	units := j.look.Units
+	units := j.unitsReading.Units
 	held := HeldGets{
 		Connections:  units.Overdue,
 		For:          units.Longest,
 		Host:         units.Host,
-		ShortJobs:    j.sawShort && j.look.At.Sub(j.longJobAt) >= longJobMemory,
+		ShortJobs:    j.sawShort && j.unitsReading.At.Sub(j.longJobAt) >= longJobMemory,
 		OthersCommit: units.SinceCommit < l.MaxWait,
 	}
 	if !held.IsOn() || j.isUsual(held.For) {
@@ -148,7 +148,7 @@ func (j *jobs) addLongJob(length time.Duration, at time.Time) {
 
 // isUsual reports whether a recent job took about that long. A queue of long jobs would otherwise warn all day.
 func (j *jobs) isUsual(length time.Duration) bool {
-	isRecent := j.look.At.Sub(j.longestAt) < longJobMemory
+	isRecent := j.unitsReading.At.Sub(j.longestAt) < longJobMemory
 	return isRecent && length <= j.longest+j.longest/4
 }
 

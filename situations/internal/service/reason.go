@@ -24,15 +24,15 @@ const (
 	SlowReader
 	SeldomPoll
 	HalfFull
-	Outpaced
+	OthersIdle // `to_idle` or `max_job` has lowered the instance
 
 	NoReader
-	Deserted
+	ReaderLeft // the pulse has seen a steady reader leave
 	GetDisabled
-	Abandoned
+	OldWithoutReader
 	HungReader
 	MissedPoll
-	TriggerIdle
+	TriggerStartedNone
 )
 
 // bestState returns the best state that an instance can have for this reason.
@@ -40,9 +40,9 @@ func (r Reason) bestState() formula.ServiceState {
 	switch r {
 	case ReaderOpen, RecentGet, PollingReader, Triggered:
 		return keepsUp
-	case SlowReader, SeldomPoll, HalfFull, Outpaced:
+	case SlowReader, SeldomPoll, HalfFull, OthersIdle:
 		return behind
-	case NoReader, Deserted, GetDisabled, Abandoned, HungReader, MissedPoll, TriggerIdle:
+	case NoReader, ReaderLeft, GetDisabled, OldWithoutReader, HungReader, MissedPoll, TriggerStartedNone:
 		return unserved
 	case NotAssessed:
 	}
@@ -58,10 +58,10 @@ func (a *Assessment) String() string {
 	if a.Backlog.Leftovers > 0 {
 		text += "; no reader asks for " + wording.Count(a.Backlog.Leftovers, "old message")
 	}
-	if a.Outpacing.IsPaused() {
+	if a.ToIdle.IsPaused() {
 		text += "; to_idle pauses, because it has lowered this instance too often"
 	}
-	if a.Outpacing.Overruns >= MaxOutpacings {
+	if a.ToIdle.MaxJobBudgetUsed >= LoweringBudget {
 		text += "; max_job pauses, because it has lowered this instance too often"
 	}
 	if a.Failure.IsOn() {
@@ -92,26 +92,36 @@ func (a *Assessment) describeReason() string {
 		}
 		return "the reader does not keep up: the oldest message has waited " + age
 	case SeldomPoll:
-		return fmt.Sprintf("the reader polls only about every %s: the oldest message has waited %s", yamlfile.FormatDuration(a.Habit.Period), age)
+		return fmt.Sprintf("the reader polls only about every %s: the oldest message has waited %s", yamlfile.FormatDuration(a.Pattern.Period), age)
 	case HalfFull:
 		return fmt.Sprintf("the reader does not keep up: %s, and MAXDEPTH is %d", wording.CountAs(a.Backlog.Count, "message waits", "messages wait"), a.Latest.MaxDepth)
-	case Outpaced:
-		return a.describeOutpacing()
-	case Deserted:
+	case OthersIdle:
+		return a.describeToIdle()
+	case ReaderLeft:
 		return "the reader has left: no application has the queue open for input"
 	case NoReader:
 		return "no application has the queue open for input, and none got a message since the last sample"
 	case GetDisabled:
 		return "GET is disabled"
-	case Abandoned:
+	case OldWithoutReader:
 		return fmt.Sprintf("the oldest message has waited %s, and no application reads", age)
 	case HungReader:
 		return "the reader hangs, or asks for none of the waiting messages: it has the queue open, and got none"
 	case MissedPoll:
 		return "the polling reader did not come in its usual time"
-	case TriggerIdle:
+	case TriggerStartedNone:
 		return fmt.Sprintf("the oldest message has waited %s, and the trigger has started no reader", age)
 	case NotAssessed:
 	}
 	return "no sample shows the readers and the depth"
+}
+
+func (a *Assessment) describeToIdle() string {
+	if a.ToIdle.Overran {
+		return "a job here took longer than max_job, while another instance had idle readers"
+	}
+	if a.ToIdle.SawIdleReader {
+		return "messages have repeatedly waited here while another instance had idle readers, so to_idle lowers this one for " + formatAge(a.ToIdle.MinLength)
+	}
+	return "messages waited here while no reader asked for one, and another instance had idle readers (to_idle)"
 }

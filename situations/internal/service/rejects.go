@@ -105,7 +105,7 @@ func (r *rejects) growth(c change) int {
 	return max(now.Backout.Depth-r.backout.Depth, 0)
 }
 
-// forget drops old findings. Without messages, a repaired reader cannot show that it works.
+// forget drops old rejects. Without messages, a repaired reader cannot show that it works.
 func (r *rejects) forget(at time.Time, l *Limits) {
 	if at.Sub(r.rejectsAt) >= l.RejectMemory {
 		r.endRun()

@@ -134,10 +134,10 @@ func TestStanding_BesideAFailingReader(t *testing.T) {
 	t.Parallel()
 	fails := reporting(busy)
 	fails.Fails = true
-	dead, slow := standing{state: unserved}, standing{state: behind}
+	dead, slow := localInstance{state: unserved}, localInstance{state: behind}
 	for _, tc := range []struct {
 		name   string
-		local  standing
+		local  localInstance
 		others []formula.PeerReport
 		want   bool
 	}{

@@ -29,5 +29,5 @@ func (r Restarts) Forget(at time.Time, l *Limits) Restarts {
 
 // IsCrashLoop reports whether a failure at the given time follows the last restart too closely for another restart.
 func (r Restarts) IsCrashLoop(at time.Time, l *Limits) bool {
-	return at.Sub(r.LastAt).Abs() < l.SteadyStay
+	return at.Sub(r.LastAt).Abs() < l.CrashLoopGap
 }

@@ -19,39 +19,39 @@ func (s *Series) keep(isScheduled bool) {
 	if isScheduled || s.ScheduledAt().IsZero() {
 		s.scheduled = s.Newest
 	} else {
-		s.scheduled.adopt(s.Newest.Findings())
+		s.scheduled.setFacts(s.Newest.StoredFacts())
 	}
 }
 
-// Add assesses a reading. It reports whether the instance is at rest: a next reading that differs only in its ages
+// Add assesses a reading. It reports whether the instance is stable: a next reading that differs only in its ages
 // would have the same result, so Repeat can stand for it.
-func (s *Series) Add(reading *Reading, isScheduled bool, l *Limits) (isAtRest bool) {
+func (s *Series) Add(reading *Reading, isScheduled bool, l *Limits) (isStable bool) {
 	before := s.scheduled.Latest
 	s.assess(reading, l)
 	s.keep(isScheduled)
-	return isScheduled && s.Newest.isAtRest(change{before: &before, now: reading})
+	return isScheduled && s.Newest.isStable(change{before: &before, now: reading})
 }
 
-func (a *Assessment) isAtRest(c change) bool {
+func (a *Assessment) isStable(c change) bool {
 	now := c.now
 	hasMessages := now.Depth > 0 || a.Backlog.Wait > 0
-	agesMatter := now.Monitored && hasMessages && a.Reason != Abandoned
-	mayForgetFindings := now.hasReader() && a.Findings() != Findings{}
-	isSettling := now.hasReader() && a.Habit.IsUnsettled()
+	agesMatter := now.Monitored && hasMessages && a.Reason != OldWithoutReader
+	mayForgetFacts := now.hasReader() && a.StoredFacts() != StoredFacts{}
+	wasRecentlyAbsent := now.hasReader() && a.Pattern.WasRecentlyAbsent()
 	isUnchanged := now.Readers == c.before.Readers && now.Depth == c.before.Depth
 	mayHaveGot := now.SinceGet == 0 || c.got()
 	switch {
-	case c.isFirst(), agesMatter, mayForgetFindings, isSettling, mayHaveGot:
+	case c.isFirst(), agesMatter, mayForgetFacts, wasRecentlyAbsent, mayHaveGot:
 		return false
 	}
 	return isUnchanged
 }
 
-// Repeat records a scheduled sample of an instance at rest.
+// Repeat records a scheduled sample of a stable instance.
 func (s *Series) Repeat(at time.Time) {
 	s.scheduled.Latest.At = at
 	if s.scheduled.Latest.hasReader() {
-		s.scheduled.Habit.visit.seenAt = at
+		s.scheduled.Pattern.connection.lastSeenAt = at
 	}
 }
 

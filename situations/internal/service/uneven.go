@@ -26,7 +26,7 @@ func (t *Tracker) followUnevenBacklog(s *Sample, r *Rule) {
 
 func (a *Assessment) hasUnevenBacklog(row *formula.Row, lever formula.Lever) bool {
 	isDeep := a.Backlog.Count >= unevenRatio && a.Backlog.Wait >= unevenWait
-	if !isDeep || !a.IsServed() || a.Habit.PollsNow() {
+	if !isDeep || !a.IsServed() || a.Pattern.PollsNow() {
 		return false
 	}
 	isNearlyEmpty := func(x *formula.Instance) bool {

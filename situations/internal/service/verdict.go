@@ -92,8 +92,8 @@ func MayHideReader(report formula.ServiceReport, row *formula.Row) bool {
 	look, ok := LookOf(row)
 	reading, _ := readRow(row)
 	gotRecently := reading.knowsLastGet() && reading.SinceGet < ClosedJob
-	isUngradedButRead := report.State == "" && gotRecently && lacksOnlyReader(report, look)
-	return ok && (MayMissReader(report, look) || isUngradedButRead)
+	isReadButNotAssessed := report.State == "" && gotRecently && lacksOnlyReader(report, look)
+	return ok && (MayMissReader(report, look) || isReadButNotAssessed)
 }
 
 // MayMissReader is MayHideReader for a look. A first look has no earlier one with which to compare the last get.

@@ -9,7 +9,7 @@ import (
 
 // A sample is a state and a depth: away, stalled, behind, behind with a move, or keeps up. Samples are 10 s apart, and
 // a capital letter means that the reader works off its backlog.
-func TestComeback(t *testing.T) {
+func TestRecovery(t *testing.T) {
 	t.Parallel()
 	for name, series := range map[string]string{
 		"a reader returns":       "a9 S9 B8 B9 B9 B7 B6 B5 k0 b5",
@@ -21,7 +21,7 @@ func TestComeback(t *testing.T) {
 		"it works after a move":  "a9 B9 M8 B7 B6 B5 B4",
 		"it has never left":      "b9 b8 b7",
 	} {
-		var c comeback
+		var c recovery
 		var a Assessment
 		for i, word := range strings.Fields(series) {
 			var letter rune
@@ -41,7 +41,7 @@ func TestComeback(t *testing.T) {
 				a.Latest.MovedAt = a.Latest.At.Add(-time.Second)
 			}
 			c.follow(&a, &Limits{MaxWait: time.Minute})
-			if got := (&Tracker{comeback: c}).WorksOff(); got != (word != strings.ToLower(word)) {
+			if got := (&Tracker{recovery: c}).BacklogShrinks(); got != (word != strings.ToLower(word)) {
 				t.Errorf("%s: WorksOff is %t at sample %d", name, got, i)
 			}
 		}

@@ -28,36 +28,36 @@ func (p *pacedInstance) disconnects(t *testing.T, readersAt func(n int) int) (n 
 	return n
 }
 
-func TestOverruns_CountOnlyIfTheReaderComesBack(t *testing.T) {
+func TestMaxJob_CountsOnlyIfTheReaderComesBack(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		readersAt func(int) int
 		want      int
 	}{
-		"one reader that reconnects":    {func(int) int { return 1 }, MaxOutpacings},
-		"ten readers that reconnect":    {func(int) int { return 10 }, MaxOutpacings},
+		"one reader that reconnects":    {func(int) int { return 1 }, LoweringBudget},
+		"ten readers that reconnect":    {func(int) int { return 10 }, LoweringBudget},
 		"threads that stay away":        {func(n int) int { return 30 - n }, 20},
-		"readers that return in pairs":  {func(n int) int { return 10 - n%2 }, 2 * MaxOutpacings},
+		"readers that return in pairs":  {func(n int) int { return 10 - n%2 }, 2 * LoweringBudget},
 		"a hang after five slow jobs":   {func(n int) int { return 30 - max(n-5, 0) }, 20},
-		"a hang after the budget's end": {func(n int) int { return 30 - max(n-6, 0) }, MaxOutpacings},
+		"a hang after the budget's end": {func(n int) int { return 30 - max(n-6, 0) }, LoweringBudget},
 	} {
 		p := newPacedInstance()
 		got := p.disconnects(t, tt.readersAt)
-		isPaused := !p.Newest.Outpacing.MaxJobPausedUntil(&p.rule).IsZero()
+		isPaused := !p.Newest.ToIdle.MaxJobPausedUntil(&p.rule).IsZero()
 		if got != tt.want || isPaused != (tt.want < 20) {
 			t.Errorf("%s: %d lowerings, want %d; paused: %v", name, got, tt.want, isPaused)
 		}
 	}
 }
 
-func TestOverruns_ResumeAtTheStatedTime(t *testing.T) {
+func TestMaxJob_ResumesAtTheStatedTime(t *testing.T) {
 	t.Parallel()
 	for _, isReleasedState := range []bool{false, true} {
 		p := newPacedInstance()
 		p.disconnects(t, func(int) int { return 1 })
-		until := p.Newest.Outpacing.MaxJobPausedUntil(&p.rule)
+		until := p.Newest.ToIdle.MaxJobPausedUntil(&p.rule)
 		if isReleasedState {
-			p.Newest.Outpacing.OverrunEnded = 0
+			p.Newest.ToIdle.MaxJobEnded = 0
 			p.restart(t)
 		}
 		p.at = p.at.Add(10 * time.Minute)
@@ -73,7 +73,7 @@ func TestOverruns_ResumeAtTheStatedTime(t *testing.T) {
 	}
 }
 
-func TestOverruns_KeepTheInstanceLoweredBesideIdleThreads(t *testing.T) {
+func TestMaxJob_KeepsTheInstanceLoweredBesideIdleThreads(t *testing.T) {
 	t.Parallel()
 	p := newPacedInstance()
 	p.rule.MaxJob = time.Second

@@ -34,7 +34,7 @@ func newPacedInstance() *pacedInstance {
 	return &pacedInstance{Tracker: NewTracker(Memory{}), rule: r, at: time.Unix(1e9, 0), priority: 5, readers: 1, inHand: 1, sinceGet: time.Hour}
 }
 
-// sample reports whether the instance is outpaced afterwards.
+// sample reports whether the instance is lowered by to_idle afterwards.
 func (p *pacedInstance) sample(marks presence.IdleMarks, peers ...presence.Capacity) bool {
 	p.at = p.at.Add(time.Second)
 	row := &formula.Row{InstancesKnown: true, Instances: []formula.Instance{{QMgr: "QM", Local: true, Put: true, ClwlPrty: 5}}}
@@ -54,10 +54,10 @@ func (p *pacedInstance) sample(marks presence.IdleMarks, peers ...presence.Capac
 	} else {
 		p.stage = Stage{}
 	}
-	return p.Newest.Outpacing.IsOn()
+	return p.Newest.ToIdle.IsOn()
 }
 
-// lasts returns the number of equal samples that end an outpacing, or 600.
+// lasts returns the number of equal samples that end a lowering, or 600.
 func (p *pacedInstance) lasts(marks presence.IdleMarks, peers ...presence.Capacity) int {
 	n := 1
 	for n < 600 && p.sample(marks, peers...) {
@@ -69,14 +69,14 @@ func (p *pacedInstance) lasts(marks presence.IdleMarks, peers ...presence.Capaci
 func (p *pacedInstance) restart(t *testing.T) {
 	t.Helper()
 	var m Memory
-	data, _ := json.Marshal(p.Newest.Findings())
-	if err := json.Unmarshal(data, &m.Findings); err != nil {
+	data, _ := json.Marshal(p.Newest.StoredFacts())
+	if err := json.Unmarshal(data, &m.Facts); err != nil {
 		t.Fatal(err)
 	}
 	p.Tracker = NewTracker(m)
 }
 
-func TestOutpacing_BeginsOnlyBesideASafeIdleInstance(t *testing.T) {
+func TestToIdle_BeginsOnlyBesideASafeIdleInstance(t *testing.T) {
 	t.Parallel()
 	for peers, want := range map[[2]presence.Capacity]bool{
 		{presence.Idle, presence.Working}:    true,
@@ -97,12 +97,12 @@ func TestOutpacing_BeginsOnlyBesideASafeIdleInstance(t *testing.T) {
 	} {
 		p := newPacedInstance()
 		if change(p); p.sample(messageDue, presence.Idle, presence.Queueing) {
-			t.Errorf("outpaced %s", name)
+			t.Errorf("lowered %s", name)
 		}
 	}
 }
 
-func TestOutpacing_ThatCannotGoOn_IsHandedOver(t *testing.T) {
+func TestToIdle_GivesUpOnceTheReaderIsJudged(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		marks  presence.IdleMarks
@@ -139,7 +139,7 @@ func TestOutpacing_ThatCannotGoOn_IsHandedOver(t *testing.T) {
 	}
 }
 
-func TestOutpacing_EndsWithoutHSTATE(t *testing.T) {
+func TestToIdle_EndsWithoutHSTATE(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		inHand, later, trialAfter int
@@ -175,12 +175,12 @@ func TestOutpacing_EndsWithoutHSTATE(t *testing.T) {
 	}
 }
 
-func TestOutpacing_ARestAlertsOnlyForASlowReader(t *testing.T) {
+func TestToIdle_ALongMinLengthAlertsOnlyForASlowReader(t *testing.T) {
 	t.Parallel()
 	for sinceGet, isSlow := range map[time.Duration]bool{time.Second: true, 5 * time.Second: false} {
 		p, alerts := newPacedInstance(), false
 		p.sinceGet = sinceGet
-		for range MaxOutpacings {
+		for range LoweringBudget {
 			p.sample(messageDue, presence.Idle)
 			for p.sample(readerIdle, presence.Idle) {
 				alerts = alerts || p.stage.Alerts()
@@ -192,20 +192,20 @@ func TestOutpacing_ARestAlertsOnlyForASlowReader(t *testing.T) {
 	}
 }
 
-func TestOutpacing_AHangInAUnitOfWorkNeedsNoEarlyTrial(t *testing.T) {
+func TestToIdle_AHangInAUnitOfWorkNeedsNoEarlyTrial(t *testing.T) {
 	t.Parallel()
 	p := newPacedInstance()
 	p.sample(messageDue, presence.Idle)
 	p.lasts(readerBusy, presence.Queueing)
-	if p.Newest.Reason != HungReader || p.Trial.On || !p.Newest.Outpacing.IsOn() {
+	if p.Newest.Reason != HungReader || p.Trial.On || !p.Newest.ToIdle.IsOn() {
 		t.Errorf("%v; trial %+v", &p.Newest, p.Trial)
 	}
-	if p.sample(readerIdle, presence.Idle); !p.IsReleased() || !p.Newest.IsServed() {
+	if p.sample(readerIdle, presence.Idle); !p.HasJustEndedToIdle() || !p.Newest.IsServed() {
 		t.Errorf("with an idle reader: %v", &p.Newest)
 	}
 }
 
-func TestOutpacing_ASlowReaderRestsLonger_AcrossRestarts(t *testing.T) {
+func TestToIdle_ASlowReaderStaysLoweredLonger_AcrossRestarts(t *testing.T) {
 	t.Parallel()
 	p := newPacedInstance()
 	p.sinceGet = time.Second
@@ -222,7 +222,7 @@ func TestOutpacing_ASlowReaderRestsLonger_AcrossRestarts(t *testing.T) {
 	}
 }
 
-func TestOutpacing_IsBounded_AcrossRestarts(t *testing.T) {
+func TestToIdle_IsBounded_AcrossRestarts(t *testing.T) {
 	t.Parallel()
 	for peer, want := range map[presence.Capacity]int{presence.Idle: 6, presence.Queueing: 2} {
 		p, count := newPacedInstance(), 0
@@ -242,7 +242,7 @@ func TestOutpacing_IsBounded_AcrossRestarts(t *testing.T) {
 	}
 }
 
-func TestOutpacing_AFutileLoweringEndsDespiteABacklog(t *testing.T) {
+func TestToIdle_ALoweringThatDoesNotHelpEndsDespiteABacklog(t *testing.T) {
 	t.Parallel()
 	p := newPacedInstance()
 	p.sample(messageDue, presence.Idle)
@@ -258,7 +258,7 @@ func TestOutpacing_AFutileLoweringEndsDespiteABacklog(t *testing.T) {
 	}
 }
 
-func TestOutpacing_OverrunsHaveTheirOwnLowerings(t *testing.T) {
+func TestMaxJob_HasItsOwnBudget(t *testing.T) {
 	t.Parallel()
 	overran := presence.IdleMarks{Looked: true, Overran: true}
 	for name, order := range map[string][]presence.IdleMarks{"bursts first": {messageDue, overran}, "overruns first": {overran, messageDue}} {
@@ -266,7 +266,7 @@ func TestOutpacing_OverrunsHaveTheirOwnLowerings(t *testing.T) {
 		p.rule.MaxJob = time.Second
 		for _, marks := range order {
 			lowerings := 0
-			for lowerings < 2*MaxOutpacings && p.sample(marks, presence.Idle) {
+			for lowerings < 2*LoweringBudget && p.sample(marks, presence.Idle) {
 				lowerings++
 				if p.stage.Overran != marks.Overran || p.stage.Backouts != marks.Overran {
 					t.Fatalf("%s: the stage after %+v is %+v", name, marks, p.stage)
@@ -274,7 +274,7 @@ func TestOutpacing_OverrunsHaveTheirOwnLowerings(t *testing.T) {
 				p.lasts(readerIdle, presence.Idle)
 				p.restart(t)
 			}
-			if lowerings != MaxOutpacings {
+			if lowerings != LoweringBudget {
 				t.Errorf("%s: %d lowerings for %+v", name, lowerings, marks)
 			}
 			if marks == order[0] && p.Interest(true, &p.rule) == presence.NoInterest {
@@ -284,7 +284,7 @@ func TestOutpacing_OverrunsHaveTheirOwnLowerings(t *testing.T) {
 	}
 }
 
-func TestOutpacing_OverrunNeedsATaker(t *testing.T) {
+func TestMaxJob_NeedsAnIdleTarget(t *testing.T) {
 	t.Parallel()
 	overran := presence.IdleMarks{Looked: true, Overran: true}
 	p := newPacedInstance()
