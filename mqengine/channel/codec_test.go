@@ -109,7 +109,7 @@ func FuzzDecodeFrame(f *testing.F) {
 }
 
 func FuzzDecodeState(f *testing.F) {
-	f.Add((&state{partner: "QM2_ID", next: 9, confirmed: 4, active: true, window: []entry{{5, 17, true}, {6, 19, false}}}).encode())
+	f.Add((&state{partner: "QM2_ID", next: 9, confirmed: 4, active: true, inDoubt: []entry{{5, 17, true}, {6, 19, false}}}).encode())
 	f.Fuzz(func(t *testing.T, b []byte) {
 		s, err := decodeState(b)
 		if err != nil {

@@ -74,11 +74,11 @@ func (r *Receiver) fatesOf(batch uint64) []Fate {
 func (s *Sender) report(fx *Effects, fates []Fate) {
 	at := 0
 	for _, f := range fates {
-		for at < len(s.st.window) && s.st.window[at].seq < f.Seq {
+		for at < len(s.st.inDoubt) && s.st.inDoubt[at].seq < f.Seq {
 			at++
 		}
-		if at < len(s.st.window) && s.st.window[at].seq == f.Seq {
-			fx.Fates = append(fx.Fates, Settled{Pos: s.st.window[at].pos, Outcome: f.Outcome, Reason: f.Reason})
+		if at < len(s.st.inDoubt) && s.st.inDoubt[at].seq == f.Seq {
+			fx.Fates = append(fx.Fates, Settled{Pos: s.st.inDoubt[at].pos, Outcome: f.Outcome, Reason: f.Reason})
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// A message in doubt that is no longer on the transmission queue leaves the window at the next Accept.
+// A message in doubt that is no longer on the transmission queue is forgotten at the next Accept.
 // Otherwise it would stay in doubt, and block RESET and RESOLVE forever.
 func TestSender_InDoubtMessageIsGone_IsForgotten(t *testing.T) {
 	t.Parallel()

@@ -158,7 +158,7 @@ func TestLimitsAreAgreed(t *testing.T) {
 	if f := decode(w.t, w.toR[0]); len(f.Messages) != 2 {
 		t.Errorf("a batch of %d", len(f.Messages))
 	}
-	if got := w.sender.longest(); got != 500 {
+	if got := w.sender.maxMessageLength(); got != 500 {
 		t.Errorf("longest message %d", got)
 	}
 	w.settle()

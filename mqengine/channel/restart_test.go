@@ -14,7 +14,7 @@ func TestNewSender_ForgetsNonpersistentMessages(t *testing.T) {
 		var want []uint64
 		for i, persistent := range kinds {
 			e := entry{seq: uint64(i + 1), pos: uint64(100 + i), persistent: persistent}
-			st.window = append(st.window, e)
+			st.inDoubt = append(st.inDoubt, e)
 			if persistent {
 				want = append(want, e.pos)
 			}

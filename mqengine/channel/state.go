@@ -17,7 +17,7 @@ type state struct {
 	stopped   bool   // STOP CHANNEL; survives a restart
 	active    bool   // the channel was in use, so it starts again after a restart
 	renumber  bool   // REFRESH CLUSTER ran, so begin a new numbering on the next link
-	window    []entry
+	inDoubt   []entry
 }
 
 // entry is one message in doubt, with its sequence number and its position on the transmission queue. The
@@ -34,7 +34,7 @@ const (
 )
 
 func (s *state) encode() []byte {
-	b := make([]byte, 0, 64+6*len(s.window))
+	b := make([]byte, 0, 64+6*len(s.inDoubt))
 	version := uint64(stateVersion)
 	if s.renumber {
 		version = stateVersionRenumber
@@ -46,8 +46,8 @@ func (s *state) encode() []byte {
 	b = wire.AppendBool(b, s.reset)
 	b = wire.AppendBool(b, s.stopped)
 	b = wire.AppendBool(b, s.active)
-	b = wire.AppendUint(b, uint64(len(s.window)))
-	for _, e := range s.window {
+	b = wire.AppendUint(b, uint64(len(s.inDoubt)))
+	for _, e := range s.inDoubt {
 		b = wire.AppendUint(b, e.seq)
 		b = wire.AppendUint(b, e.pos)
 		b = wire.AppendBool(b, e.persistent)
@@ -70,7 +70,7 @@ func decodeState(b []byte) (state, error) {
 	}
 	n := r.Count(3)
 	for range n {
-		s.window = append(s.window, entry{seq: r.Uint(), pos: r.Uint(), persistent: r.Bool()})
+		s.inDoubt = append(s.inDoubt, entry{seq: r.Uint(), pos: r.Uint(), persistent: r.Bool()})
 	}
 	if version == stateVersionRenumber {
 		s.renumber = r.Bool()

@@ -52,13 +52,13 @@ func (a *Average) Add(v int64) {
 // Stats returns the channel's counters.
 func (s *Sender) Stats() Stats {
 	st := s.stats
-	st.InDoubt = len(s.st.window)
+	st.InDoubt = len(s.st.inDoubt)
 	st.LastSeq = Number(s.st.next - 1)
 	st.Committed = Number(s.st.confirmed)
 	st.PartnerQMID = s.st.partner
 	st.HBInt, st.BatchSz = s.hb, s.batchSz()
-	if len(s.open) > 0 {
-		st.OldestBatch = s.open[0].at
+	if len(s.unconfirmed) > 0 {
+		st.OldestBatch = s.unconfirmed[0].at
 	}
 	st.ShortLeft = max(0, s.p.ShortRty-s.retries)
 	st.LongLeft = max(0, s.p.LongRty-max(0, s.retries-s.p.ShortRty))
@@ -71,7 +71,7 @@ func Saved(record []byte) (Stats, error) {
 	if err != nil {
 		return Stats{}, err
 	}
-	return Stats{InDoubt: len(st.window), LastSeq: Number(st.next - 1), Committed: Number(st.confirmed), PartnerQMID: st.partner}, nil
+	return Stats{InDoubt: len(st.inDoubt), LastSeq: Number(st.next - 1), Committed: Number(st.confirmed), PartnerQMID: st.partner}, nil
 }
 
 // UnitID returns the ID of the unit of work that ends with message seq. The sender shows it for its last

@@ -40,25 +40,30 @@ func protects(a *situations.Action) bool {
 	}
 }
 
-// of returns the rule of a queue, or nil. An acting rule takes precedence over an observing one, and a rule that
-// names the queue over a pattern such as that of the survey.
+// of returns the rule of a queue, or nil. Among equal rules, the first counts.
 func (x *ruleIndex) of(row *situations.Row) (best *situations.Situation) {
-	weight := func(s *situations.Situation) (n int) {
-		for _, yes := range []bool{!s.Observe, s.Watch.Queue.Names(row.Queue), s.Watch.Queue.String() != "*"} {
-			n *= 2
-			if yes {
-				n++
-			}
-		}
-		return n
-	}
 	for _, s := range x.list {
-		if s.Watch.Match(row) && (best == nil || weight(s) > weight(best)) {
+		if s.Watch.Match(row) && (best == nil || takesPrecedence(s, best, row.Queue)) {
 			best = s
 		}
 	}
 	return best
 }
+
+// takesPrecedence reports whether rule a comes before rule b for a queue that both watch. An acting rule comes before
+// an observing one. Next, a rule that names the queue comes before a pattern, and any pattern before "*".
+func takesPrecedence(a, b *situations.Situation, queue string) bool {
+	if a.Observe != b.Observe {
+		return !a.Observe
+	}
+	aNamesQueue, bNamesQueue := a.Watch.Queue.Names(queue), b.Watch.Queue.Names(queue)
+	if aNamesQueue != bNamesQueue {
+		return aNamesQueue
+	}
+	return !watchesAll(a) && watchesAll(b)
+}
+
+func watchesAll(s *situations.Situation) bool { return s.Watch.Queue.String() == "*" }
 
 // describe returns the name of a queue's rule, and whether it acts.
 func (x *ruleIndex) describe(row *situations.Row) (name string, acts bool) {

@@ -67,7 +67,7 @@ func nextState(h *Host, r *Request, current *State) (next *State, err error) {
 		}
 	}
 	if h.History == nil && len(h.QMgrs) == 0 {
-		return nil, fmt.Errorf("this host has no queue manager: %s; run init on the host of a queue manager, or set MQ_INSTALLATION_PATH; %s", h.Searched, ClientsHint)
+		return nil, h.Searched.noQueueManager()
 	}
 	switch joined := current != nil && current.Authority == nil; {
 	case joined && (r.ChangesSite() || r.bringsOnlyCAs()):

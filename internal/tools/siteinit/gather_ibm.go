@@ -59,11 +59,11 @@ func (h *Host) findIBM(ctx context.Context, installation string) error {
 	}
 	i := slices.IndexFunc(candidates, func(dir string) bool { return dir != "" && exists(programOf(dir, "dspmq")) })
 	if i < 0 {
-		h.Searched = "IBM MQ is not in " + cmp.Or(installation, installationOf(mqi.DefaultLibrary))
+		h.Searched.Installation = cmp.Or(installation, installationOf(mqi.DefaultLibrary))
 		return nil
 	}
 	dspmq := programOf(candidates[i], "dspmq")
-	h.Searched = dspmq + " lists none"
+	h.Searched.Dspmq = dspmq
 	list, err := runmqsc.List(ctx, administer(dspmq))
 	if err != nil {
 		return fmt.Errorf("list the queue managers with %s: %w", dspmq, err)
