@@ -106,7 +106,7 @@ type Runner struct {
 	log            hclog.Logger
 	sampleRequests chan struct{}
 	reloads        chan *RuleSet
-	pulse          chan struct{}
+	pings          chan struct{}
 
 	mu           sync.Mutex // guards the fields below
 	evaluator    *evaluator
@@ -136,7 +136,7 @@ func New(opts Options) (*Runner, error) {
 	now := time.Now()
 	r := &Runner{
 		opts: opts, log: opts.Logger, loadedAt: now,
-		sampleRequests: make(chan struct{}, 1), reloads: make(chan *RuleSet, 1), pulse: make(chan struct{}),
+		sampleRequests: make(chan struct{}, 1), reloads: make(chan *RuleSet, 1), pings: make(chan struct{}),
 		evaluator: newEvaluator(opts.QMgr, opts.Rules, now),
 	}
 	if err := r.evaluator.loadRecords(records); err != nil {
@@ -158,16 +158,21 @@ func (r *Runner) SampleSoon() {
 	}
 }
 
-// Pulse returns once the loop of Run is responsive, which shows that it is not stuck in a sample or
+// Ping returns once the loop of Run is responsive, which shows that it is not stuck in a sample or
 // a commit. A watchdog calls it. The only error is the context's.
-func (r *Runner) Pulse(ctx context.Context) error {
+func (r *Runner) Ping(ctx context.Context) error {
 	select {
-	case r.pulse <- struct{}{}:
+	case r.pings <- struct{}{}:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 }
+
+// Pulse is Ping.
+//
+// Deprecated: Use Ping. This method has nothing to do with the pulse that checks for readers.
+func (r *Runner) Pulse(ctx context.Context) error { return r.Ping(ctx) }
 
 // Reload activates new rules between two ticks. Of two reloads in quick succession, the later one wins.
 func (r *Runner) Reload(rules *RuleSet) {
@@ -219,7 +224,7 @@ func (r *Runner) Run(ctx context.Context) error {
 			return nil
 		case rules := <-r.reloads:
 			r.applyReload(ctx, rules)
-		case <-r.pulse:
+		case <-r.pings:
 		case <-r.sampleRequests:
 			r.sample(ctx, ExtraSample)
 		case <-wakeUps:

@@ -28,7 +28,7 @@ func (r *Runner) rest(ctx context.Context, d time.Duration) {
 		select {
 		case <-waker.WakeUps():
 			r.sampleWoken(ctx, waker)
-		case <-r.pulse:
+		case <-r.pings:
 		case <-end:
 			return
 		case <-ctx.Done():

@@ -542,14 +542,14 @@ func TestNew_RefusesAStateItCannotRead(t *testing.T) {
 	}
 }
 
-// The run loop itself answers Pulse, so Pulse blocks while the loop is stuck.
-func TestRunner_Pulse_StopsWithTheLoop(t *testing.T) {
+// The run loop itself answers Ping, so Ping blocks while the loop is stuck.
+func TestRunner_Ping_StopsWithTheLoop(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		f := newFakeQM()
 		r := startRunner(t, f, "1m")
 		ctx := t.Context()
-		if err := r.Pulse(ctx); err != nil {
+		if err := r.Ping(ctx); err != nil {
 			t.Fatal(err)
 		}
 		f.mu.Lock()
@@ -559,10 +559,10 @@ func TestRunner_Pulse_StopsWithTheLoop(t *testing.T) {
 		synctest.Wait()
 		short, end := context.WithTimeout(ctx, 5*time.Second)
 		defer end()
-		if err := r.Pulse(short); !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("Pulse while the loop waits for a sample: %v, want a timeout", err)
+		if err := r.Ping(short); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("Ping while the loop waits for a sample: %v, want a timeout", err)
 		}
-		if err := r.Pulse(ctx); err != nil {
+		if err := r.Ping(ctx); err != nil {
 			t.Error(err)
 		}
 	})

@@ -97,10 +97,10 @@ func (c *changingDaemon) Judgement() *judgement.Judgement {
 	return judgement.Judge(&f, judgement.BenignSituations(f.Rules))
 }
 
-func (c *changingDaemon) Pulse() Pulse {
+func (c *changingDaemon) Progress() Progress {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return Pulse{Lines: c.lines}
+	return Progress{Lines: c.lines}
 }
 
 func (c *changingDaemon) more(http.ResponseWriter, *http.Request) {

@@ -24,7 +24,7 @@ type tickingDaemon struct {
 	samples atomic.Int64
 }
 
-func (s *tickingDaemon) Pulse() Pulse { return Pulse{Lines: uint64(s.samples.Add(1))} }
+func (s *tickingDaemon) Progress() Progress { return Progress{Lines: uint64(s.samples.Add(1))} }
 
 // serve runs a console on a port until the test ends.
 func serve(t *testing.T, source Source, w *fakeDaemon) (string, *Console) {
@@ -65,7 +65,7 @@ func TestEvents_NotifyOpenPages(t *testing.T) {
 		t.Fatal(lines.Err())
 	}
 	for range maxStreams - 1 {
-		if _, ok := c.hub.subscribe(); !ok {
+		if _, ok := c.broadcaster.subscribe(); !ok {
 			t.Fatal("subscribe failed below maxStreams")
 		}
 	}
@@ -86,9 +86,9 @@ func TestEvents_DoNotRepeatACachedRevision(t *testing.T) {
 		w := newFakeDaemon(t, testRules)
 		w.queue("DCQ1", func(a *situations.Attributes) { a.IPPROCS = 0 })
 		c := New(&tickingDaemon{fakeDaemon: w}, w, "", hclog.NewNullLogger())
-		w.facts.At = time.Now().Add(pulseInterval) // the snapshot is still fresh at the first event
+		w.facts.At = time.Now().Add(progressInterval) // the snapshot is still fresh at the first event
 		shown := c.snapshots.current().revision
-		page, _ := c.hub.subscribe()
+		page, _ := c.broadcaster.subscribe()
 		w.judge()
 
 		ctx, stop := context.WithCancel(t.Context())
@@ -127,7 +127,7 @@ func TestEvents_BeginWithTheCurrentRevision(t *testing.T) {
 // A page that does not read has only one event buffered, the newest.
 func TestHub_SlowPageSeesTheNewest(t *testing.T) {
 	t.Parallel()
-	var h hub
+	var h broadcaster
 	slow, _ := h.subscribe()
 	now := time.Now()
 	for i := range 1000 {
@@ -162,7 +162,7 @@ func TestEvents_StuckPageIsDropped(t *testing.T) {
 	s := &site{Console: c, caller: func(*http.Request) (string, bool) { return "", false }}
 	page := &stuckWriter{ResponseWriter: httptest.NewRecorder()}
 	s.events(page, httptest.NewRequest(http.MethodGet, "/api/v1/events", http.NoBody))
-	if page.deadlines.Load() == 0 || c.hub.listeners() != 0 {
-		t.Errorf("%d deadlines, %d pages left", page.deadlines.Load(), c.hub.listeners())
+	if page.deadlines.Load() == 0 || c.broadcaster.listeners() != 0 {
+		t.Errorf("%d deadlines, %d pages left", page.deadlines.Load(), c.broadcaster.listeners())
 	}
 }

@@ -24,8 +24,8 @@ type Source interface {
 	ReadJournalBackwards(until time.Time, yield func(line []byte) bool) error
 	// Timeline returns the latest events of this daemon's incidents. It reads no file.
 	Timeline() []incident.Event
-	// Pulse returns a value that changes whenever the result of Judgement changes.
-	Pulse() Pulse
+	// Progress returns a value that changes whenever the result of Judgement changes.
+	Progress() Progress
 	// Sample returns the last successful sample, or nil.
 	Sample() *situations.Observation
 	// Active lists the items that are not inactive, or whose verdict changed after the given time. It leaves out

@@ -122,7 +122,7 @@ func (w *fakeDaemon) Peers(_ context.Context, path string) []PeerAnswer {
 
 func (w *fakeDaemon) Timeline() []incident.Event { return incident.Latest(w.events) }
 
-func (w *fakeDaemon) Pulse() Pulse { return Pulse{Sampled: w.facts.Sample.At} }
+func (w *fakeDaemon) Progress() Progress { return Progress{Sampled: w.facts.Sample.At} }
 
 func (w *fakeDaemon) Lowered() []actions.Standing { return w.facts.Lowered }
 

@@ -28,18 +28,18 @@ var assetFiles embed.FS
 
 // Console serves the views, and passes all other requests on.
 type Console struct {
-	snapshots   snapshotCache
-	answers     answerCache
-	rounds      *estate.Rounds
-	source      Source
-	operations  Operations
-	logger      hclog.Logger
-	hub         hub
-	renderSlots chan struct{}
-	reportSlots chan struct{}
-	file        string // the history's file; "" if it is not stored
-	historyPtr  atomic.Pointer[History]
-	woken       chan *situations.Observation // the woken samples that Run has not recorded yet
+	snapshots    snapshotCache
+	answers      answerCache
+	rounds       *estate.Rounds
+	source       Source
+	operations   Operations
+	logger       hclog.Logger
+	broadcaster  broadcaster
+	renderSlots  chan struct{}
+	reportSlots  chan struct{}
+	file         string // the history's file; "" if it is not stored
+	historyPtr   atomic.Pointer[History]
+	extraSamples chan *situations.Observation // the samples that Run has not recorded yet
 }
 
 // New returns a Console that stores its history in file. If file is "", the history is not stored.
@@ -47,7 +47,7 @@ func New(source Source, operations Operations, file string, logger hclog.Logger)
 	c := &Console{source: source, operations: operations, snapshots: snapshotCache{source: source}, file: file, logger: logger, renderSlots: make(chan struct{}, maxRenders)}
 	c.rounds = estate.NewRounds(source.Members, memberOptions)
 	c.reportSlots = make(chan struct{}, maxReports)
-	c.woken = make(chan *situations.Observation, maxWoken)
+	c.extraSamples = make(chan *situations.Observation, maxExtraSamples)
 	c.historyPtr.Store(newHistory())
 	return c
 }

@@ -65,8 +65,8 @@ func (h *History) recordLevels(sample *situations.Observation) {
 	}
 }
 
-// recordWoken records the daemon's own instances of the few queues in a woken sample.
-func (h *History) recordWoken(sample *situations.Observation) {
+// recordExtraSample records the daemon's own instances of the few queues in a sample that the pulse has requested.
+func (h *History) recordExtraSample(sample *situations.Observation) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if !sample.At.After(h.Sampled) {

@@ -193,7 +193,7 @@ func BenchmarkHistory_5000Queues(b *testing.B) {
 }
 
 // A rescue between two scheduled samples shows in the charts, and leaves the other queues known.
-func TestHistory_RecordsWokenSamples(t *testing.T) {
+func TestHistory_RecordsExtraSamples(t *testing.T) {
 	t.Parallel()
 	begin := time.Date(2026, 12, 24, 3, 0, 0, 0, time.UTC)
 	row := func(queue string, readers, depth int) situations.Row {
@@ -204,9 +204,9 @@ func TestHistory_RecordsWokenSamples(t *testing.T) {
 	}
 	h, calm := newHistory(), []situations.Row{row("A", 1, 0), row("B", 1, 2)}
 	h.recordSample(nil, sample(0, calm...))
-	h.recordWoken(sample(5, row("A", 0, 6)))
+	h.recordExtraSample(sample(5, row("A", 0, 6)))
 	h.recordSample(nil, sample(10, calm...))
-	h.recordWoken(sample(9, row("A", 0, 7))) // overtaken
+	h.recordExtraSample(sample(9, row("A", 0, 7))) // overtaken
 	for queue, want := range map[string][]int{"A": {0, 6, 0}, "B": {2, 2, 2}} {
 		if got := depths(h, queue, begin, 15*time.Second, 3); !slices.Equal(got, want) {
 			t.Errorf("%s has the depths %v, want %v", queue, got, want)

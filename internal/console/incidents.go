@@ -225,7 +225,7 @@ func markUp(plain string, marks judgement.Text) judgement.Text {
 }
 
 // LeftOut returns the line for the entries that do not fit the page.
-func (p *page) LeftOut(n int) shownLine { return p.Line(leftOut(n)) }
+func (p *page) LeftOut(n int) shownLine { return p.Line(moreInStatus(n)) }
 
 // TimelineCommand returns the command that prints the whole timeline.
 func (p *page) TimelineCommand(v *SiteView) string {

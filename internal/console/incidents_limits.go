@@ -9,101 +9,127 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
-// Limits of the overview's incidents and standing conditions.
+// The overview must stay small when thousands of queues fail. These constants limit the length of each of its lists.
 const (
-	maxLines    = 8 // under Now, and under Next
-	maxAlike    = 10
-	maxCommands = 3 // below a line
-	maxObjects  = 50
+	maxLines        = 8  // of an incident's paragraph "Now", and of its paragraph "Next"
+	maxSimilarLines = 10 // folded below a line
+	maxCommands     = 3  // below a line
+	maxObjects      = 50 // folded below an incident
+)
 
-	// The limits above multiply, so the texts also share budgets, in bytes. Folded lists have their own, so that they
-	// displace no next step.
-	incidentBytes = 24 << 10
-	standingBytes = 8 << 10
-	foldedBytes   = 24 << 10
+// Nested lists could still be too large together, so these constants also limit the page's total bytes: for the visible
+// text of incidents, for standing conditions, and for folded lists. The budgets are separate, so that a long folded
+// list cannot displace a next step.
+const (
+	incidentBytes  = 24 << 10
+	conditionBytes = 8 << 10
+	foldedBytes    = 24 << 10
 	// markupBytes estimates the tags and the link around one text.
 	markupBytes = 100
 )
 
-// budget is the number of bytes that are left.
-type budget int
+// byteBudget is the number of bytes that one kind of text may still use.
+type byteBudget int
 
-// take returns the first entries of a list, until the budget is spent.
-func take[T any](b *budget, list []T, most int, textOf func(T) string) (first []T, omitted int) {
+// takeWithin returns up to most entries from the start of a list, and charges their texts to the budget. It stops when
+// the budget is spent.
+func takeWithin[T any](b *byteBudget, list []T, most int, textOf func(T) string) (first []T, omitted int) {
 	first = []T{}
 	for _, entry := range list[:min(len(list), most)] {
 		if *b <= 0 {
 			break
 		}
-		*b -= budget(len(textOf(entry)) + markupBytes)
+		*b -= byteBudget(len(textOf(entry)) + markupBytes)
 		first = append(first, entry)
 	}
 	return first, len(list) - len(first)
 }
 
-// shortener cuts incidents down to the size of a page. The worst ones come first, and so keep their details.
-type shortener struct{ open, folded budget }
+// shortener cuts incidents down to the size of a page. The worst ones come first, so they keep their details.
+type shortener struct{ visible, folded byteBudget }
 
+// shortenIncidents cuts the incidents and the standing conditions, and counts the omitted entries in v.Omitted.
 func (v *SiteView) shortenIncidents() {
-	s := shortener{open: incidentBytes, folded: foldedBytes}
+	s := shortener{visible: incidentBytes, folded: foldedBytes}
 	v.Incidents, v.Omitted["incidents"] = firstOf(v.Incidents)
 	v.Incidents = slices.Clone(v.Incidents)
 	for i := range v.Incidents {
 		in := &v.Incidents[i]
-		in.Parts = s.parts(in.Parts)
+		in.Parts = s.shortenParts(in.Parts)
 		in.QMgrs, _ = firstOf(in.QMgrs)
-		in.Objects, v.Omitted[objectsKey(in)] = take(&s.folded, in.Objects, maxObjects, func(o incident.Object) string { return o.QMgr + o.Item })
+		in.Objects, v.Omitted[objectsKey(in)] = takeWithin(&s.folded, in.Objects, maxObjects, objectText)
 	}
-	s.open = standingBytes
-	v.Standing, v.Omitted["standing"] = s.lines(v.Standing, maxSiteNotes)
+	s.visible = conditionBytes
+	v.Standing, v.Omitted["standing"] = s.shortenLines(v.Standing, maxSiteNotes)
 }
+
+func objectText(o incident.Object) string { return o.QMgr + o.Item }
+
+func lineText(l incident.Line) string { return l.Text + strings.Join(l.Commands, "") }
 
 func objectsKey(in *incident.Incident) string { return "objects/" + in.Key }
 
-func (s *shortener) parts(all []incident.Part) (out []incident.Part) {
+// shortenParts cuts the parts of one incident. Next steps get the budget before the description does.
+func (s *shortener) shortenParts(all []incident.Part) (out []incident.Part) {
 	for _, p := range all {
-		if s.open <= 0 {
-			return append(out, incident.Part{Now: []incident.Line{}, Next: []incident.Line{referToStatus("The details do not fit here")}})
+		if s.visible <= 0 {
+			note := referToStatus("The details do not fit here")
+			return append(out, incident.Part{Now: []incident.Line{}, Next: []incident.Line{note}})
 		}
-		p.Next = s.paragraph(p.Next)
-		p.Now = s.paragraph(p.Now)
+		p.Next = s.shortenParagraph(p.Next)
+		p.Now = s.shortenParagraph(p.Now)
 		out = append(out, p)
 	}
 	return out
 }
 
-func (s *shortener) paragraph(all []incident.Line) []incident.Line {
-	lines, omitted := s.lines(all, maxLines)
+// shortenParagraph cuts a paragraph, and ends it with a note on the omitted lines.
+func (s *shortener) shortenParagraph(all []incident.Line) []incident.Line {
+	lines, omitted := s.shortenLines(all, maxLines)
 	if omitted > 0 {
-		lines = append(lines, leftOut(omitted))
+		lines = append(lines, moreInStatus(omitted))
 	}
 	return lines
 }
 
-func (s *shortener) lines(all []incident.Line, most int) (lines []incident.Line, omitted int) {
+// shortenLines cuts a list of lines, and the lists below each line.
+func (s *shortener) shortenLines(all []incident.Line, most int) (lines []incident.Line, omitted int) {
 	shown := incident.Shorten(all, most, most)
-	for _, l := range shown {
-		if below := l.Below(); len(below) > maxCommands {
-			l.Commands = below[:maxCommands]
-			lines = append(lines, l, leftOut(len(below)-maxCommands))
-		} else {
-			lines = append(lines, l)
-		}
-	}
-	lines, omitted = take(&s.open, lines, len(lines), func(l incident.Line) string { return l.Text + strings.Join(l.Commands, "") })
+	lines = limitCommands(shown)
+	lines, overBudget := takeWithin(&s.visible, lines, len(lines), lineText)
 	for i := range lines {
-		l := &lines[i]
-		alike, unlisted := take(&s.folded, l.Alike, maxAlike, func(text string) string { return text })
-		if unlisted > 0 {
-			alike = append(alike, leftOut(unlisted).Text)
-		}
-		l.Alike = alike
-		l.QMgrs, _ = firstOf(l.QMgrs)
+		line := &lines[i]
+		line.Alike = s.shortenSimilar(line.Alike)
+		line.QMgrs, _ = firstOf(line.QMgrs)
 	}
-	return lines, omitted + len(all) - len(shown)
+	return lines, len(all) - len(shown) + overBudget
 }
 
-func leftOut(n int) incident.Line { return referToStatus(wording.Number(n) + " more") }
+// limitCommands cuts the commands below each line, and adds a line that counts the omitted ones.
+func limitCommands(all []incident.Line) (lines []incident.Line) {
+	for _, line := range all {
+		commands := line.Below()
+		if len(commands) <= maxCommands {
+			lines = append(lines, line)
+			continue
+		}
+		line.Commands = commands[:maxCommands]
+		lines = append(lines, line, moreInStatus(len(commands)-maxCommands))
+	}
+	return lines
+}
+
+// shortenSimilar cuts the folded list of the texts that resemble a line.
+func (s *shortener) shortenSimilar(all []string) []string {
+	texts, omitted := takeWithin(&s.folded, all, maxSimilarLines, func(text string) string { return text })
+	if omitted > 0 {
+		texts = append(texts, moreInStatus(omitted).Text)
+	}
+	return texts
+}
+
+// moreInStatus returns a line such as "3 more: situationd status --all".
+func moreInStatus(n int) incident.Line { return referToStatus(wording.Number(n) + " more") }
 
 func referToStatus(text string) incident.Line {
 	command := cmdline.Own("status", "--all")

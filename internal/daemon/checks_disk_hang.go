@@ -81,13 +81,13 @@ func (w *diskWatch) runUntil(ctx context.Context, wait func()) error {
 	}
 }
 
-// waitAlive is the runner's Pulse, but it excuses a loop that waits for a hung disk. A new process could not start on
+// waitAlive is the runner's Ping, but it excuses a loop that waits for a hung disk. A new process could not start on
 // that disk, so a restart would only end the page.
 func (w *diskWatch) waitAlive(ctx context.Context) error {
 	excused, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(w.untilHang(), cancel)()
-	_ = w.daemon.runner.Pulse(excused) // its only error is that of the context
+	_ = w.daemon.runner.Ping(excused) // its only error is that of the context
 	return ctx.Err()
 }
 

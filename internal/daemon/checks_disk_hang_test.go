@@ -223,7 +223,7 @@ func TestHungDisk_ExcusesAStuckLoopToSystemd_AndDoesNotHoldUpAStop(t *testing.T)
 		}
 		limited, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		if err := s.daemon.checks.disk.waitAlive(limited); err != nil { // the runner has ended, so it answers no pulse
+		if err := s.daemon.checks.disk.waitAlive(limited); err != nil { // the runner has ended, so it answers no ping
 			t.Errorf("a stuck loop is not excused: %v", err)
 		}
 		s.disk.thaw()

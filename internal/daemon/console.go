@@ -38,11 +38,11 @@ func (s consoleSource) Explain(situation, item string) []situations.Explained {
 	return s.daemon.runner.Explain(situation, item)
 }
 
-// Pulse returns the counters from which the console detects changes. It must be cheap, because the console
+// Progress returns the counters from which the console detects changes. It must be cheap, because the console
 // calls it twice a second.
-func (s consoleSource) Pulse() console.Pulse {
+func (s consoleSource) Progress() console.Progress {
 	_, failed, sampled, _ := s.daemon.sampling.counter.stats()
-	return console.Pulse{Sampled: sampled, Failed: failed, Lines: s.daemon.folder.journal.Lines(), Busy: s.daemon.engine.Stats().Running}
+	return console.Progress{Sampled: sampled, Failed: failed, Lines: s.daemon.folder.journal.Lines(), Busy: s.daemon.engine.Stats().Running}
 }
 
 // Sample returns the last successful sample, or nil.

@@ -32,7 +32,7 @@ func (s sink) Observe(obs *situations.Observation) {
 	if obs.Woken { // the other receivers expect every queue
 		s.daemon.engine.Observe(obs)
 		s.daemon.sampling.lastReaders.Observe(obs)
-		s.daemon.server.console.ObserveWoken(obs)
+		s.daemon.server.console.AddExtraSample(obs)
 		s.daemon.checks.alerts.kick()
 		return
 	}
