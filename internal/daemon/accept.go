@@ -28,7 +28,7 @@ type Acceptance struct {
 	Data    string // the data folder
 	Reports string // the folder for the report
 	Version Version
-	// Other is the daemon file of another queue manager in the cluster. It may be nil.
+	// Other is the configuration file of another queue manager in the cluster. It may be nil.
 	Other *config.Config
 	// Restart is a shell command that restarts the queue manager, or "".
 	Restart  string
@@ -66,9 +66,19 @@ func Accept(ctx context.Context, o *Acceptance) (*accept.Report, string, error) 
 	daemon := &testDaemon{config: o.Config, data: o.Data, version: o.Version, folder: filepath.Join(stateDir, "first")}
 	second := &testDaemon{config: o.Config, data: o.Data, version: o.Version, folder: filepath.Join(stateDir, "second")}
 	options := accept.Options{
-		Site: localSite.site(), Daemon: daemon, Second: second, Progress: o.Progress, Sample: o.Sample, Queues: o.Queues,
-		Moves: features.Messages, Strict: features.Careful, Records: features.Lease, Helper: features.Helper,
-		Pulses: features.Pulse, Suspend: o.Suspend, IgnoreSpeed: o.IgnoreSpeed,
+		Site:        localSite.site(),
+		Daemon:      daemon,
+		Second:      second,
+		Progress:    o.Progress,
+		Sample:      o.Sample,
+		Queues:      o.Queues,
+		Moves:       features.Messages,
+		Strict:      features.Careful,
+		Records:     features.Lease,
+		Helper:      features.Helper,
+		Pulses:      features.Pulse,
+		Suspend:     o.Suspend,
+		IgnoreSpeed: o.IgnoreSpeed,
 	}
 	secrets := accept.Private(q)
 	if o.Other != nil {
@@ -87,8 +97,13 @@ func Accept(ctx context.Context, o *Acceptance) (*accept.Report, string, error) 
 		}
 	}
 	report := &accept.Report{
-		Release: o.Version.Version, QMgr: q.Name, Connect: string(q.Connect), Details: accept.Details(q), Time: time.Now().UTC(),
-		Platform: attributes[0]["PLATFORM"], Version: attributes[0]["VERSION"],
+		Release:  o.Version.Version,
+		QMgr:     q.Name,
+		Connect:  string(q.Connect),
+		Details:  accept.Details(q),
+		Time:     time.Now().UTC(),
+		Platform: attributes[0]["PLATFORM"],
+		Version:  attributes[0]["VERSION"],
 	}
 	report.Steps = accept.Run(ctx, options)
 	if err := ctx.Err(); err != nil { // an interrupted test must not replace the last report

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"maps"
-	"net/http"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -19,45 +18,6 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
-
-// wireAlerts builds the source of alerts, and the notifier if the daemon file names Alertmanagers.
-func (d *Daemon) wireAlerts(state State) error {
-	d.checks.alerts = &alerts{
-		link: d.link, runner: d.runner, engine: d.engine, way: d.checks.way, itemLink: d.itemLink,
-		judge: d.checks.judge.brief,
-		kick:  func() {},
-	}
-	d.checks.alerts.hung = &hungReaders{
-		link: d.link, source: d.source, runner: d.runner, changed: func() { d.checks.alerts.kick() }, logger: d.logger.Named("alerts"),
-		sampled: make(chan struct{}, 1),
-	}
-	d.checks.alerts.lost = newLostMoves(d)
-	if len(d.config.Alertmanagers) == 0 {
-		return nil
-	}
-	var managers []notify.Alertmanager
-	for i := range d.config.Alertmanagers {
-		e := &d.config.Alertmanagers[i]
-		m := notify.Alertmanager{URL: e.URL, HTTP: &e.HTTP}
-		if d.outside != nil {
-			m.Client = &http.Client{Transport: d.outside.HTTP}
-		}
-		managers = append(managers, m)
-	}
-	sent, err := state.LoadAlerts()
-	if err != nil {
-		return err
-	}
-	d.checks.judge.resume(sent)
-	d.checks.alerts.resume(sent, d.config.AlertLabels)
-	d.checks.notifier, err = notify.New(notify.Options{
-		Paused: d.checks.alerts.isPaused, Managers: managers, Labels: d.config.AlertLabels,
-		AlwaysKnown: func(labels map[string]string) bool { return needsNoSample(d.rules.Load(), labels) },
-		Source:      d.checks.alerts, Store: state, Logger: d.logger.Named("alerts"),
-	})
-	d.checks.alerts.kick = d.checks.notifier.Kick
-	return err
-}
 
 // alerts collects the facts from which package judgement derives the alerts.
 type alerts struct {

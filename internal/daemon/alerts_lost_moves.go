@@ -10,7 +10,6 @@ import (
 
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/mover"
 )
@@ -59,8 +58,10 @@ type sighting struct {
 
 func newLostMoves(d *Daemon) *lostMoves {
 	l := &lostMoves{
-		link: d.link, logger: d.logger.Named("alerts"), changed: func() { d.checks.alerts.kick() },
-		acts: func() bool { return d.peerRole() == httpapi.PeerActs },
+		link:    d.link,
+		logger:  d.logger.Named("alerts"),
+		changed: d.feedback.kickNotifier,
+		acts:    d.acts,
 	}
 	if d.config.QueueManager.Connect == config.MQI && !d.observe && d.outside == nil { // simulations count their calls
 		l.mover = d.acting.mover

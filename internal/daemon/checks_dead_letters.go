@@ -61,7 +61,13 @@ func (d *deadLetters) survey(ctx context.Context) error {
 	var list []httpapi.DeadLetters
 	for _, g := range groups[:min(len(groups), maxDeadLetterGroups)] {
 		list = append(list, httpapi.DeadLetters{
-			Queue: queue, Reason: g.Reason.String(), DestQueue: g.DestQ, DestQMgr: g.DestQMgr, From: g.From, Program: g.Program, Count: g.Count,
+			Queue:     queue,
+			Reason:    g.Reason.String(),
+			DestQueue: g.DestQ,
+			DestQMgr:  g.DestQMgr,
+			From:      g.From,
+			Program:   g.Program,
+			Count:     g.Count,
 		})
 	}
 	d.last.Store(&list)

@@ -47,7 +47,7 @@ func toChecks(findings []doctor.Finding) []httpapi.Check {
 // Examine implements httpapi.Examiner.
 func (c *doctorChecks) Examine(ctx context.Context, digest string) (httpapi.Examination, error) {
 	if digest != "" && digest != c.config.Digest() {
-		return httpapi.Examination{}, errors.New("the daemon runs with another daemon file, or with an earlier version of it")
+		return httpapi.Examination{}, errors.New("the daemon runs with another configuration file, or with an earlier version of it")
 	}
 	return httpapi.Examination{User: doctor.ProcessUser(), Findings: c.check(ctx, c.wayTest)}, nil
 }

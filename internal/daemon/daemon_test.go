@@ -51,7 +51,7 @@ type fixture struct {
 	dir string
 }
 
-func newFixture(t *testing.T, daemonFile, rules string) *fixture {
+func newFixture(t *testing.T, configFile, rules string) *fixture {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "app") // a short path, because socket addresses are limited in length
 	if err != nil {
@@ -59,7 +59,7 @@ func newFixture(t *testing.T, daemonFile, rules string) *fixture {
 	}
 	t.Cleanup(func() { os.RemoveAll(dir) })
 	w := &fixture{t: t, dir: dir}
-	w.write("situationd.yaml", daemonFile)
+	w.write("situationd.yaml", configFile)
 	w.write("rules.yaml", rules)
 	w.write("qm2.mqsc", "DEFINE QLOCAL(Q)\n")
 	return w

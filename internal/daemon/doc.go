@@ -3,7 +3,7 @@
 // files and opens everything. Run works until its context ends or the hosted queue manager stops.
 // Reload replaces the rules, and Close closes the parts in reverse order.
 //
-// daemon.go has that life cycle, and wire.go connects the parts. The other files begin with the name of their part:
+// daemon.go has that life cycle, and wire.go builds the parts in order. The other files begin with the name of their part:
 //
 //	folder, journal     the files that the daemon stores
 //	rules               loading, reloading and dry runs

@@ -33,7 +33,11 @@ func (d *Daemon) openQueueManager(ctx context.Context, data string) error {
 		return err
 	}
 	err = mqengine.Create(ctx, mqengine.CreateOptions{
-		Data: data, Name: d.qmgr, MQSC: h.MQSC, Workload: algorithm, Logger: d.logger,
+		Data:     data,
+		Name:     d.qmgr,
+		MQSC:     h.MQSC,
+		Workload: algorithm,
+		Logger:   d.logger,
 		Refused: func(e *mqengine.ScriptError) {
 			d.logger.Error("an MQSC command was refused; the others are run", "file", e.File, "line", e.Line, "command", e.Text, "why", e.Why)
 		},
@@ -113,7 +117,7 @@ func (d *Daemon) warnIfMQSCChanged(files []string, existed bool) error {
 		for i, name := range files {
 			commands[i] = "situationd mqsc -f " + name + " " + d.qmgr
 		}
-		d.logger.Warn("the MQSC files of the daemon file have changed, and run only when the queue manager is created; run them by hand",
+		d.logger.Warn("the MQSC files of the configuration file have changed, and run only when the queue manager is created; run them by hand",
 			"command", strings.Join(commands, " && "))
 	}
 	return os.WriteFile(path, []byte(checksum), 0o640)

@@ -16,8 +16,8 @@ func (o *Outside) transport() http.RoundTripper {
 	return nil
 }
 
-// newWebhookClient returns the client for webhook actions. If the daemon file lacks the key webhooks, the
-// client falls back to the proxy of the environment, so that older daemon files keep working.
+// newWebhookClient returns the client for webhook actions. If the configuration file lacks the key webhooks, the
+// client falls back to the proxy of the environment, so that older configuration files keep working.
 func newWebhookClient(cfg *config.Config) (actions.Hooks, error) {
 	if cfg.Webhooks == nil {
 		return notify.NewWebhooks(), nil

@@ -107,8 +107,17 @@ func (j *incidentJournal) write(events []incident.Event) {
 	for i := range events {
 		e, now := &events[i], time.Now().UTC()
 		line := journal.Entry{
-			Time: now, ID: fmt.Sprintf("%s:incident:%d:%d", j.qmgr, now.UnixNano(), i), Attempt: 1, Situation: e.Rule, QMgr: j.qmgr,
-			Edge: "incident", Action: e.Event, By: "daemon", Result: journal.Noted, Reason: e.Text, Incident: &e.Incident,
+			Time:      now,
+			ID:        fmt.Sprintf("%s:incident:%d:%d", j.qmgr, now.UnixNano(), i),
+			Attempt:   1,
+			Situation: e.Rule,
+			QMgr:      j.qmgr,
+			Edge:      "incident",
+			Action:    e.Event,
+			By:        "daemon",
+			Result:    journal.Noted,
+			Reason:    e.Text,
+			Incident:  &e.Incident,
 		}
 		if err := j.journal.Append(line, false); err != nil {
 			j.logger.Warn("cannot write an incident to the journal", "incident", e.Key, "error", err)

@@ -10,7 +10,7 @@ import (
 // defaultJournal is the journal's name in the daemon's folder.
 const defaultJournal = "actions.jsonl"
 
-// journalIn resolves journal.path of a daemon file against the daemon's folder.
+// journalIn resolves journal.path of a configuration file against the daemon's folder.
 func journalIn(dir, configured string) string {
 	if filepath.IsAbs(configured) {
 		return configured

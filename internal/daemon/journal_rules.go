@@ -79,8 +79,17 @@ func (j *rulesJournal) record(rules *situations.RuleSet, by string, warnings []s
 	changes, now := old.Digests.ChangesTo(next.Digests), time.Now().UTC()
 	text := describeChanges(old.Revision, next.Revision, &changes)
 	line := journal.Entry{
-		Time: now, ID: fmt.Sprintf("%s:rules:%d", j.qmgr, now.UnixNano()), Attempt: 1, QMgr: j.qmgr, Edge: journal.EdgeLoad,
-		Action: journal.ActionLoad, By: by, After: &next.Revision, Result: journal.Loaded, Reason: text + "; by " + by, Rules: listChanges(&changes),
+		Time:    now,
+		ID:      fmt.Sprintf("%s:rules:%d", j.qmgr, now.UnixNano()),
+		Attempt: 1,
+		QMgr:    j.qmgr,
+		Edge:    journal.EdgeLoad,
+		Action:  journal.ActionLoad,
+		By:      by,
+		After:   &next.Revision,
+		Result:  journal.Loaded,
+		Reason:  text + "; by " + by,
+		Rules:   listChanges(&changes),
 	}
 	if old.Revision != "" {
 		line.Before = &old.Revision

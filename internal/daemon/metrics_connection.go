@@ -12,10 +12,13 @@ import (
 // connectionFamilies returns the metrics that distinguish a planned stop of the queue manager from a failure.
 func (d *Daemon) connectionFamilies() []httpapi.Family {
 	planned := httpapi.Family{
-		Name: "situationd_qmgr_planned_stop", Help: "1 if the queue manager was ended in order, and its watched cluster queues were empty.",
+		Name: "situationd_qmgr_planned_stop",
+		Help: "1 if the queue manager was ended in order, and its watched cluster queues were empty.",
 	}
 	failed := httpapi.Family{
-		Name: "situationd_qmgr_connection_error", Help: "1 while the daemon cannot connect; the label has MQ's reason code.", Labels: []string{"reason"},
+		Name:   "situationd_qmgr_connection_error",
+		Help:   "1 while the daemon cannot connect; the label has MQ's reason code.",
+		Labels: []string{"reason"},
 	}
 	// Export no value before the first sample. Prometheus then keeps the value from before a reboot as the latest.
 	if d.source.Latest() != nil {

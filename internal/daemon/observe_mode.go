@@ -34,10 +34,16 @@ type leftovers struct {
 
 // wireLeftovers builds the leftovers of a daemon that only observes.
 func (d *Daemon) wireLeftovers(keeper actions.Keeper, journal actions.Recorder) error {
-	l := &leftovers{lease: d.lease, sampleSoon: func() { d.runner.SampleSoon() }, reverting: make(chan struct{}, 1)}
+	l := &leftovers{lease: d.lease, sampleSoon: d.feedback.sampleSoon, reverting: make(chan struct{}, 1)}
 	opt := actions.Options{
-		QMgr: d.qmgr, Manager: backend.NewManager(d.link), Journal: journal, Store: noState{}, Items: itemLookup{d},
-		Manual: true, Inactive: l.inactiveReason, Logger: d.logger.Named("actions"),
+		QMgr:     d.qmgr,
+		Manager:  backend.NewManager(d.link),
+		Journal:  journal,
+		Store:    noState{},
+		Items:    itemLookup{d},
+		Manual:   true,
+		Inactive: l.inactiveReason,
+		Logger:   d.logger.Named("actions"),
 	}
 	if keeper != nil {
 		opt.Keeper = struct{ actions.Keeper }{keeper} // hides the keeper's optional methods for operator holds

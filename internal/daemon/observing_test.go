@@ -201,7 +201,7 @@ func TestObserving_SwitchedOnAndOff(t *testing.T) {
 	}
 }
 
-func TestObserving_DaemonFileOverrules(t *testing.T) {
+func TestObserving_ConfigFileOverrules(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
 		d := s.start("a", strings.Replace(observeQRules, "observe: true", "observe: false", 1)+observeAllRule, true)
 		s.wantAfter(4, restored, 0)

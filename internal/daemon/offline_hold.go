@@ -55,7 +55,13 @@ func (o *Offline) withEngine(keeper actions.Keeper, use func(*actions.Engine) er
 		return err
 	}
 	e, err := actions.New(actions.Options{
-		QMgr: o.qmgr, Manager: backend.NewManager(o.newLink(o.dial)), Store: o.state, Journal: lines, Keeper: keeper, Manual: true, Logger: o.logger,
+		QMgr:    o.qmgr,
+		Manager: backend.NewManager(o.newLink(o.dial)),
+		Store:   o.state,
+		Journal: lines,
+		Keeper:  keeper,
+		Manual:  true,
+		Logger:  o.logger,
 	})
 	if err == nil {
 		err = use(e)

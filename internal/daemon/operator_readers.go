@@ -9,17 +9,10 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
-
-// wireConnections builds the part that lists and ends the connections of applications.
-func (d *Daemon) wireConnections(owner string) actions.Connections {
-	d.acting.conns = backend.NewConnections(d.link, owner, ownApplName(d.features, owner))
-	return d.acting.conns
-}
 
 // Readers lists the applications that read a queue.
 func (op *operator) Readers(ctx context.Context, queue string) (httpapi.Readers, error) {
@@ -145,8 +138,16 @@ func toReaders(queue string, list []actions.ReaderConn) httpapi.Readers {
 	for i := range list {
 		c := &list[i]
 		r := httpapi.QueueReader{
-			Connection: c.ID, Application: c.Appl, PID: c.PID, User: c.User, Client: c.Client,
-			Waiting: c.Waiting, UnitOfWork: c.Uncommitted != 0, Since: optionalTime(c.Since), Own: c.Own, Stopped: c.Stopped,
+			Connection:  c.ID,
+			Application: c.Appl,
+			PID:         c.PID,
+			User:        c.User,
+			Client:      c.Client,
+			Waiting:     c.Waiting,
+			UnitOfWork:  c.Uncommitted != 0,
+			Since:       optionalTime(c.Since),
+			Own:         c.Own,
+			Stopped:     c.Stopped,
 		}
 		if c.IdleKnown {
 			idle := int64(c.Idle.Seconds())

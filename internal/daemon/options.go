@@ -88,7 +88,7 @@ func (o *Options) setDefaults() {
 	}
 }
 
-// NewLogger returns a logger with the settings of the daemon file.
+// NewLogger returns a logger with the settings of the configuration file.
 func NewLogger(c config.Log, options hclog.LoggerOptions) hclog.Logger {
 	options.Level = hclog.LevelFromString(c.Level)
 	options.JSONFormat = c.Format == "json"

@@ -15,7 +15,7 @@ import (
 type graceSampler struct {
 	qmgr          string
 	length        time.Duration // startup_grace
-	explicit      bool          // the daemon file sets startup_grace
+	explicit      bool          // the configuration file sets startup_grace
 	rules         func() *situations.RuleSet
 	sampleSoon    func()
 	newConnection chan struct{} // capacity 1

@@ -37,7 +37,12 @@ func (r *lastReaders) of(queue string) *httpapi.LastReader {
 		return nil
 	}
 	return &httpapi.LastReader{
-		Application: seen.Reader.ApplTag, User: seen.Reader.User, Host: seen.Reader.Host, Seen: seen.At.UTC(), Handles: seen.Count, Open: seen.Open,
+		Application: seen.Reader.ApplTag,
+		User:        seen.Reader.User,
+		Host:        seen.Reader.Host,
+		Seen:        seen.At.UTC(),
+		Handles:     seen.Count,
+		Open:        seen.Open,
 	}
 }
 

@@ -36,9 +36,12 @@ type plannedSource struct {
 
 func newPlannedSource(d *Daemon) (*plannedSource, error) {
 	s := &plannedSource{
-		source: d.sampling.down, drainedPeers: d.peers.PlannedStops, notes: d.folder.sampling, logger: d.logger,
-		drain:        func() *actions.Drain { return actions.DrainsOf(d.engine).Current() },
-		leftMessages: func() bool { return !d.checks.judge.brief().IsDrainedAndEmpty() },
+		source:       d.sampling.down,
+		drainedPeers: d.peers.PlannedStops,
+		notes:        d.folder.sampling,
+		logger:       d.logger,
+		drain:        d.feedback.currentDrain,
+		leftMessages: d.feedback.drainHasLeftMessages,
 	}
 	return s, s.load()
 }

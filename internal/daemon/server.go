@@ -21,7 +21,7 @@ import (
 // server holds the socket and the port, and the parts that serve their requests.
 type server struct {
 	socket     net.Listener
-	port       net.Listener // nil if the daemon file has no key http
+	port       net.Listener // nil if the configuration file has no key http
 	web        webFiles
 	api        *API
 	drainer    *drain.Drainer
@@ -101,7 +101,7 @@ func (d *Daemon) warnIfNoLogin() {
 		return
 	}
 	if warning := d.server.web.port.OpenTo(d.Addr()); warning != "" {
-		d.logger.Warn(warning, "help", "add basic_auth_users to the web_config of the daemon file")
+		d.logger.Warn(warning, "help", "add basic_auth_users to the web_config of the configuration file")
 	}
 }
 

@@ -33,10 +33,14 @@ func FromSystemd() *Systemd {
 	if err != nil {
 		watchdog = 0 // treat an invalid setting as no watchdog
 	}
-	return &Systemd{Watchdog: watchdog, Restricted: platform.NoNewPrivileges(), Send: func(message string) error {
-		_, err := systemd.SdNotify(false, message)
-		return err
-	}}
+	return &Systemd{
+		Watchdog:   watchdog,
+		Restricted: platform.NoNewPrivileges(),
+		Send: func(message string) error {
+			_, err := systemd.SdNotify(false, message)
+			return err
+		},
+	}
 }
 
 // dropInHint returns a hint to append to a connection error if the systemd unit may be its cause. `situationd

@@ -37,9 +37,13 @@ func (u *unseenChanges) find(ctx context.Context, link *backend.Link, now time.T
 		if err != nil || u.queriedAt.Sub(since) < maxPropagationDelay {
 			continue
 		}
-		list = append(list, httpapi.Warning{Code: health.UnseenChange, Since: since, Text: fmt.Sprintf(
-			"change %s of cluster %s, %s(%s) on %s, has not reached %s; see DISPLAY CHSTATUS(*)",
-			row["CHGNO"], row["CLUSLOG"], row["CHGTYPE"], row["CHGNAME"], row["CHGQMGR"], wording.List(strings.Split(row["UNSEENBY"], ","), 3))})
+		list = append(list, httpapi.Warning{
+			Code:  health.UnseenChange,
+			Since: since,
+			Text: fmt.Sprintf(
+				"change %s of cluster %s, %s(%s) on %s, has not reached %s; see DISPLAY CHSTATUS(*)",
+				row["CHGNO"], row["CLUSLOG"], row["CHGTYPE"], row["CHGNAME"], row["CHGQMGR"], wording.List(strings.Split(row["UNSEENBY"], ","), 3)),
+		})
 	}
 	return list
 }

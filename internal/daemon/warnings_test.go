@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 )
 
-func TestDaemonFile_ErrorEndsWhenTheNamedFileArrives(t *testing.T) {
+func TestConfigFile_ErrorEndsWhenTheNamedFileArrives(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	write := func(name, text string) {
@@ -24,7 +24,7 @@ func TestDaemonFile_ErrorEndsWhenTheNamedFileArrives(t *testing.T) {
 	if cfg == nil {
 		t.Fatal(problems)
 	}
-	f := newDaemonFile(cfg)
+	f := newConfigFile(cfg)
 
 	write("d.yaml", text+"alertmanagers: [{url: 'http://127.0.0.1:9093', basic_auth: {username: a, password_file: am.password}}]\n")
 	if got := f.describeChange(); !strings.Contains(got, "there is no file") {

@@ -54,8 +54,12 @@ type destinationRound struct {
 
 func newDestinationWatch(d *Daemon) *destinationWatch {
 	w := &destinationWatch{
-		link: d.link, peers: d.peers, path: filepath.Join(d.dir, "aliases.json"), logger: d.logger.Named("channels"),
-		looks: make(chan destinationRound, 1), answeredAt: map[string]time.Time{},
+		link:       d.link,
+		peers:      d.peers,
+		path:       filepath.Join(d.dir, "aliases.json"),
+		logger:     d.logger.Named("channels"),
+		looks:      make(chan destinationRound, 1),
+		answeredAt: map[string]time.Time{},
 	}
 	known := xmitq.Destinations{Aliases: map[string]xmitq.Aliases{}}
 	text, err := os.ReadFile(w.path)

@@ -18,7 +18,7 @@ import (
 func TestTransferQueue_Alias_ReadsEachAttributeFromTheRightQueue(t *testing.T) {
 	t.Parallel()
 	f, link := backendtest.NewFakeIBM(t)
-	m := New(link, nil)
+	m := New(link, nil, Options{})
 	q, begin := aliasQueue(t, m), time.Now().Add(-time.Second)
 	s, err := q.Look(t.Context())
 	if err != nil || s.Depth != 17 || s.Readers != 1 || !s.GetDisabled || s.UseQ != "ANY" || s.DefBind != "NOTFIXED" || s.Ready != 1 || !s.ReadyKnown {
@@ -44,14 +44,14 @@ func TestTransferQueue_Alias_EitherQueueForbidsTheMove(t *testing.T) {
 		f, link := backendtest.NewFakeIBM(t)
 		f.Secured = tt.protected
 		f.Objects["DISPLAY QLOCAL(BASE)"] += tt.base
-		if s, err := aliasQueue(t, New(link, nil)).Look(t.Context()); err != nil || !strings.Contains(s.Refuse, tt.want) {
+		if s, err := aliasQueue(t, New(link, nil, Options{})).Look(t.Context()); err != nil || !strings.Contains(s.Refuse, tt.want) {
 			t.Errorf("%q, %v; want %q", s.Refuse, err, tt.want)
 		}
 	}
 	for _, gone := range []string{"DISPLAY QLOCAL(BASE)", "DISPLAY QALIAS(PAY)"} {
 		f, link := backendtest.NewFakeIBM(t)
 		delete(f.Objects, gone)
-		if s, err := aliasQueue(t, New(link, nil)).Look(t.Context()); err == nil {
+		if s, err := aliasQueue(t, New(link, nil, Options{})).Look(t.Context()); err == nil {
 			t.Errorf("without an answer to %s: %+v", gone, s)
 		}
 	}

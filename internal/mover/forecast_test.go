@@ -24,7 +24,7 @@ func forecast(t *testing.T, p *backendtest.Pair, change func(*actions.Order)) re
 	if change != nil {
 		change(&o)
 	}
-	f, err := New(p.Link, p.Ledger).Foresee(t.Context(), o)
+	f, err := New(p.Link, p.Ledger, Options{}).Foresee(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -146,7 +146,7 @@ func TestForesee_ReportsWhyARunIsPrevented(t *testing.T) {
 			t.Errorf("%s: %+v", c.name, f)
 		}
 		o := actions.Order{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL"}
-		if end, err := New(p.Link, p.Ledger).Prevented(t.Context(), o); err != nil || end == nil || end.Reason != c.reason {
+		if end, err := New(p.Link, p.Ledger, Options{}).Prevented(t.Context(), o); err != nil || end == nil || end.Reason != c.reason {
 			t.Errorf("%s: %+v, %v", c.name, end, err)
 		}
 		if c.undo != "" {

@@ -21,7 +21,7 @@ func move(t *testing.T, p *backendtest.Pair, change func(*actions.Order)) action
 	if change != nil {
 		change(&o)
 	}
-	m := New(p.Link, p.Ledger).Move(t.Context(), o, func() error { return nil }, func(actions.Moved) {})
+	m := New(p.Link, p.Ledger, Options{}).Move(t.Context(), o, func() error { return nil }, func(actions.Moved) {})
 	if got := m.Moved + m.Expired + m.Taken + m.Remaining; got != m.Start+m.Arrived {
 		t.Errorf("the report does not add up: %+v", m)
 	}

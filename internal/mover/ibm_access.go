@@ -85,9 +85,6 @@ func NewAccess(dial func(context.Context) (mqengine.Conn, error), passwordFile s
 	return &Access{dial: dial, passwordFile: passwordFile, turn: make(chan struct{}, 1), opens: map[protection.Open]*openState{}}
 }
 
-// SetAccess makes the moves on IBM MQ report their refusals to a. Call it before the first run.
-func (m *Mover) SetAccess(a *Access) { m.ibm.access = a }
-
 // Refusals returns protection.Facts.Refusals.
 func (a *Access) Refusals(grantee string) protection.Refusals {
 	a.mu.Lock()

@@ -49,8 +49,7 @@ func onAccessSite(t *testing.T, queues int, test func(*accessSite)) {
 		}
 		s.pauses.PasswordFile = filepath.Join(t.TempDir(), "password")
 		s.access = NewAccess(s.dial, s.pauses.PasswordFile)
-		s.mover.ibm = newIBMRuns(nil)
-		s.mover.SetAccess(s.access)
+		s.mover.ibm = newIBMRuns(nil, Options{Access: s.access})
 		test(s)
 	})
 }

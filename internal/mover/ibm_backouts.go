@@ -32,11 +32,6 @@ type ownBackouts struct {
 	queues map[string][]api.MoveKey
 }
 
-// KeepBackoutsIn sets the folder in which the Mover records its own backouts. Call it before the first run.
-func (m *Mover) KeepBackoutsIn(dir string, logger hclog.Logger) {
-	m.ibm.backouts.dir, m.ibm.backouts.logger = dir, logger
-}
-
 func (b *ownBackouts) path(queue string) string {
 	return filepath.Join(b.dir, url.PathEscape(queue)+".ids")
 }

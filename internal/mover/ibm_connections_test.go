@@ -31,7 +31,7 @@ func TestReadConnections_FindsAMoveUntilItsCommit(t *testing.T) {
 			if err != nil || len(res.Moved) != 1 {
 				t.Fatalf("step %v: %+v, %v", step, res, err)
 			}
-			found, err := New(p.Link, p.Ledger).ReadConnections(t.Context())
+			found, err := New(p.Link, p.Ledger, Options{}).ReadConnections(t.Context())
 			if err != nil {
 				t.Fatal(err)
 			}

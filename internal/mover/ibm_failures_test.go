@@ -30,7 +30,7 @@ func TestIBM_CallFails_ErrorIsClassified(t *testing.T) {
 		}
 		return err
 	}
-	look := func(l *backend.Link) error { return errorOf(aliasQueue(t, New(l, nil)).Look(ctx)) }
+	look := func(l *backend.Link) error { return errorOf(aliasQueue(t, New(l, nil, Options{})).Look(ctx)) }
 	for name, tt := range map[string]struct {
 		failing      string
 		do           func(*backend.Link) error
@@ -56,7 +56,7 @@ func TestIBM_CallFails_ErrorIsClassified(t *testing.T) {
 		"subscribe to a cluster queue": {"DISPLAY", func(l *backend.Link) error { return l.Ask(ctx, "PAY") }, false},
 		"read the queue's state":       {"DISPLAY", look, false},
 		"security policy":              {"Protected", look, false},
-		"routes":                       {"DISPLAY", func(l *backend.Link) error { return errorOf(aliasQueue(t, New(l, nil)).Routes(ctx)) }, false},
+		"routes":                       {"DISPLAY", func(l *backend.Link) error { return errorOf(aliasQueue(t, New(l, nil, Options{})).Routes(ctx)) }, false},
 	} {
 		for _, cause := range []error{mqi.MQRC_CONNECTION_BROKEN, context.DeadlineExceeded} {
 			f, link := backendtest.NewFakeIBM(t)
@@ -82,7 +82,7 @@ func TestIBM_CallFails_ErrorIsClassified(t *testing.T) {
 func TestLook_PolicyUnreadable_MoveIsRefused(t *testing.T) {
 	t.Parallel()
 	f, link := backendtest.NewFakeIBM(t)
-	q := aliasQueue(t, New(link, nil))
+	q := aliasQueue(t, New(link, nil, Options{}))
 	f.Failing, f.Err = "Protected", context.DeadlineExceeded
 	if _, err := q.Look(t.Context()); err == nil {
 		t.Error("Look succeeded although the inquiry of the policy timed out")
@@ -98,7 +98,7 @@ func TestLook_AnswerLacksTheDepth_Fails(t *testing.T) {
 	f, link := backendtest.NewFakeIBM(t)
 	const base = "DISPLAY QLOCAL(BASE)"
 	f.Objects[base] = strings.Replace(f.Objects[base], "CURDEPTH(17) ", "", 1)
-	if state, err := aliasQueue(t, New(link, nil)).Look(t.Context()); err == nil || !strings.Contains(err.Error(), "CURDEPTH") {
+	if state, err := aliasQueue(t, New(link, nil, Options{})).Look(t.Context()); err == nil || !strings.Contains(err.Error(), "CURDEPTH") {
 		t.Errorf("%+v, %v", state, err)
 	}
 }
@@ -108,7 +108,7 @@ func TestMoveUnit_CallFails_NothingCountsAsMoved(t *testing.T) {
 	t.Parallel()
 	for failing, disconnects := range map[string]int{"Carrier": 0, "Transfer": 1} {
 		f, link := backendtest.NewFakeIBM(t)
-		q := aliasQueue(t, New(link, nil))
+		q := aliasQueue(t, New(link, nil, Options{}))
 		f.Failing, f.Err = failing, mqi.MQRC_CONNECTION_BROKEN
 		if res, err := q.MoveUnit(t.Context(), redistribute.Unit{Max: 1}); !errors.Is(err, f.Err) || len(res.Moved) > 0 || f.Disconnected != disconnects {
 			t.Errorf("%s fails: %+v, %v, %d disconnects", failing, res, err, f.Disconnected)
@@ -124,7 +124,7 @@ func TestMoveUnit_CallFails_NothingCountsAsMoved(t *testing.T) {
 func TestLanded_InquiryFails_MessagesStayInTransit(t *testing.T) {
 	t.Parallel()
 	f, link := backendtest.NewFakeIBM(t)
-	m := New(link, nil)
+	m := New(link, nil, Options{})
 	m.ibm.trackRun(7, "BASE", &transit{flows: map[string]*flow{"QM3": {sent: 5}}})
 	was := actions.Landing{Run: 7}
 	was.Left.InTransit = 5

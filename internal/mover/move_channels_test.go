@@ -163,8 +163,7 @@ func TestMove_ClosedWay_IsTriedOnlyIfThereIsNoOther(t *testing.T) {
 		p.Lower(t)
 		p.EndChannel(t)
 		moveTo := func(want string) {
-			mover := New(p.Link, p.Ledger)
-			mover.SetClosedWays(func() map[string]string { return map[string]string{"TO.QM3": "no answer"} })
+			mover := New(p.Link, p.Ledger, Options{ClosedWays: func() map[string]string { return map[string]string{"TO.QM3": "no answer"} }})
 			o := actions.Order{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL", Version: 2, Limit: 6}
 			if m := mover.Move(t.Context(), o, func() error { return nil }, func(actions.Moved) {}); m.To[want] != 6 {
 				t.Errorf("want all on %s: %+v", want, m)

@@ -71,7 +71,7 @@ func TestMove_ConcurrentGetsAndPuts(t *testing.T) {
 		took, added := 0, 0
 		o := actions.Order{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL"}
 		lever(&o)
-		m := New(p.Link, redistribute.NewLedger(0, nil)).Move(ctx, o, func() error { return nil }, func(actions.Moved) {
+		m := New(p.Link, redistribute.NewLedger(0, nil), Options{}).Move(ctx, o, func() error { return nil }, func(actions.Moved) {
 			switch rng.IntN(5) {
 			case 0:
 				for range rng.IntN(20) {
@@ -174,7 +174,7 @@ func TestMove_ConditionsThatPreventIt(t *testing.T) {
 	cancelled, cancel := context.WithCancel(ctx)
 	cancel()
 	o := actions.Order{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL"}
-	if m := New(p.Link, p.Ledger).Move(cancelled, o, func() error { return nil }, func(actions.Moved) {}); m.Outcome != actions.MoveCancelled || m.Moved != 0 {
+	if m := New(p.Link, p.Ledger, Options{}).Move(cancelled, o, func() error { return nil }, func(actions.Moved) {}); m.Outcome != actions.MoveCancelled || m.Moved != 0 {
 		t.Errorf("cancelled before it began: %+v", m)
 	}
 	backendtest.Open(t, ours, "DCQ1", mqi.MQOO_INPUT_SHARED) // the daemon's own handle does not count as a reader

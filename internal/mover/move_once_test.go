@@ -19,8 +19,7 @@ import (
 // moveOnce runs a move with `backed_out: once` in a daemon that has just started, and whose ledger has expired.
 func moveOnce(t *testing.T, p *backendtest.Pair, own hops.Store, askPeers PeerHops, limit int) actions.Moved {
 	p.Ledger = redistribute.NewLedger(0, nil)
-	m := ruleMover(p)
-	m.SetHops(own, askPeers, hclog.NewNullLogger())
+	m := ruleMover(p, Options{Hops: own, PeerHops: askPeers})
 	return moveByRule(t, m, actions.Order{BackedOutOnce: true, Limit: limit})
 }
 

@@ -63,8 +63,10 @@ const (
 // New returns a Lease. Unless Run is called, the Lease only observes the entry and never writes it.
 func New(o Options) *Lease {
 	return &Lease{
-		opt: o, wake: make(chan struct{}, 1), callSem: make(chan struct{}, 1),
-		state: state{identity: newIdentity(o.Owner, o.Place)},
+		opt:     o,
+		wake:    make(chan struct{}, 1),
+		callSem: make(chan struct{}, 1),
+		state:   state{identity: newIdentity(o.Owner, o.Place)},
 	}
 }
 

@@ -160,11 +160,13 @@ func (m *Meter) stream(ctx context.Context, p *situations.Probe) error {
 	late := time.AfterFunc(p.Timeout, stop)
 	defer late.Stop()
 	began := time.Now()
-	err := m.run(running, p, longRun, &itemReader{sample: func(items []item, err error) {
-		late.Reset(p.Timeout)
-		m.note(p, newResult(err, items, time.Since(began)))
-		began = time.Now()
-	}})
+	err := m.run(running, p, longRun, &itemReader{
+		sample: func(items []item, err error) {
+			late.Reset(p.Timeout)
+			m.note(p, newResult(err, items, time.Since(began)))
+			began = time.Now()
+		},
+	})
 	if running.Err() != nil && ctx.Err() == nil {
 		return fmt.Errorf("no sample within %s", p.Timeout)
 	}

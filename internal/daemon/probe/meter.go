@@ -51,7 +51,10 @@ type Meter struct {
 // New returns a Meter. Call Run to start the probes.
 func New(opt Options) *Meter {
 	return &Meter{
-		opt: opt, changed: make(chan struct{}, 1), results: map[string]*result{}, refusals: map[string]string{},
+		opt:       opt,
+		changed:   make(chan struct{}, 1),
+		results:   map[string]*result{},
+		refusals:  map[string]string{},
 		host:      host{procRoot: procfs.DefaultMountPoint, ownPID: os.Getpid()},
 		draftHost: host{procRoot: procfs.DefaultMountPoint, ownPID: os.Getpid()},
 	}
