@@ -203,7 +203,7 @@ func (c *outageCluster) startWatchdog(ctx context.Context) error {
 		return err
 	}
 	for m := range memberCount {
-		daemon, err := c.startVerb("daemon-"+memberName(m), "run", "--config", c.daemonFile(m))
+		daemon, err := c.startVerb("daemon-"+memberName(m), "run", "--config", c.configFile(m))
 		if err != nil {
 			return err
 		}
@@ -213,6 +213,6 @@ func (c *outageCluster) startWatchdog(ctx context.Context) error {
 	return c.retryVerb(ctx, append(args, c.queues()...)...) // it fails until all daemons answer
 }
 
-func (c *outageCluster) daemonFile(member int) string {
+func (c *outageCluster) configFile(member int) string {
 	return c.path("etc/" + memberName(member) + ".yaml")
 }

@@ -50,7 +50,7 @@ var ErrNotExecutable = fmt.Errorf("%w: the file is not executable", fs.ErrPermis
 type UnlistedError struct{ File string }
 
 func (e *UnlistedError) Error() string {
-	return fmt.Sprintf("%v: add %s to exec.allow in the daemon's file, and restart the daemon", ErrNotAllowed, e.File)
+	return fmt.Sprintf("%v: add %s to exec.allow in the configuration file, and restart the daemon", ErrNotAllowed, e.File)
 }
 
 // Unwrap returns ErrNotAllowed.

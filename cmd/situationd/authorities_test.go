@@ -27,7 +27,7 @@ import (
 type authoritySite struct {
 	t       *testing.T
 	data    string
-	file    string // the daemon file
+	file    string // the configuration file
 	conn    mqengine.Conn
 	granted []string // the SET commands that have run on QM2
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
-// operatorHeader carries the user's name. The incident's daemon files expect a proxy to set it.
+// operatorHeader carries the user's name. The incident's configuration files expect a proxy to set it.
 const operatorHeader = "X-User"
 
 // incidentRules has the values of the keys max_wait and redistribute in the rules of the incident.

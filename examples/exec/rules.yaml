@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../packaging/schema/rules.schema.json
 # Both actions are shell scripts, as in rules for IBM Tivoli Monitoring. Copy them to
-# /opt/MQScripts and allow that folder in the daemon's file:
+# /opt/MQScripts and allow that folder in the configuration file:
 #   exec: {allow: [/opt/MQScripts]}
 # runmqsc and q are found on the scripts' PATH: links to situationd.
 version: 3

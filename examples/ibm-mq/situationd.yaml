@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../packaging/schema/config.schema.json
-# The daemon file. Only the name of the queue manager differs between the hosts.
+# The configuration file. Only the name of the queue manager differs between the hosts.
 queue_manager:
   name: QM1
   connect: mqi

@@ -41,7 +41,7 @@ func parseAllowedCommand(text string, allow []string, asWritten bool) (*mqsc.Com
 		return nil, fmt.Errorf("mqsc %s: %w", text, err)
 	}
 	if !Allows(allow, cmd, false) {
-		return nil, fmt.Errorf("mqsc %s: %w: add %s to mqsc.allow in the daemon's file", text, program.ErrNotAllowed, Permission(cmd, asWritten))
+		return nil, fmt.Errorf("mqsc %s: %w: add %s to mqsc.allow in the configuration file", text, program.ErrNotAllowed, Permission(cmd, asWritten))
 	}
 	return cmd, nil
 }

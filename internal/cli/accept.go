@@ -49,11 +49,11 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 			o.RestartOutput = env.Stderr
 			o.Version, o.Restart = appVersion(env), restart
 			var err error
-			if o.Config, err = readDaemonFile(env, file, config.LoadWithoutRules); err != nil {
+			if o.Config, err = readConfigFile(env, file, config.LoadWithoutRules); err != nil {
 				return err
 			}
 			if other != "" {
-				if o.Other, err = readDaemonFile(env, other, config.LoadWithoutRules); err != nil {
+				if o.Other, err = readConfigFile(env, other, config.LoadWithoutRules); err != nil {
 					return err
 				}
 			}

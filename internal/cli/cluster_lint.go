@@ -61,7 +61,7 @@ func newClusterLintCommand(env *cmdutil.Env) *cobra.Command {
 func lintViews(ctx context.Context, env *cmdutil.Env, data string, files, names []string) ([]*clusterlint.View, error) {
 	var views []*clusterlint.View
 	for _, file := range files {
-		cfg, err := readDaemonFile(env, file, config.Load)
+		cfg, err := readConfigFile(env, file, config.Load)
 		if err != nil {
 			return nil, err
 		}

@@ -69,7 +69,7 @@ func (f *daemonFlags) checkOnlyConfig(verb string) error {
 	return nil
 }
 
-// identifyDaemon returns the queue manager and the data folder of a daemon file. Other errors in the file do not
+// identifyDaemon returns the queue manager and the data folder of a configuration file. Other errors in the file do not
 // matter, because its daemon may still run.
 func identifyDaemon(file string) (qmgr, data string, err error) {
 	qmgr, data, err = config.Identify(file)

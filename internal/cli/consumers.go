@@ -57,7 +57,7 @@ func newConsumersCommand(env *cmdutil.Env) *cobra.Command {
 			return err
 		}
 		ask, names, err := askMembers(env, *data, from, files, wait)
-		if file := siteinit.DaemonFile(configDir(env)); err != nil && from == "" && len(files) == 0 && file != "" {
+		if file := siteinit.ConfigFile(configDir(env)); err != nil && from == "" && len(files) == 0 && file != "" {
 			files = []string{file}
 			ask, names, err = askByFiles(env, *data, files, wait)
 		}
@@ -102,14 +102,14 @@ func askMembers(env *cmdutil.Env, data, from string, files []string, wait time.D
 	return connect.EmbeddedMembers(dir, names[0], env.Appl("situationd"), wait), names, nil
 }
 
-// askByFiles connects to each queue manager as its own daemon file describes. It reaches all others
+// askByFiles connects to each queue manager as its own configuration file describes. It reaches all others
 // through the first file.
 func askByFiles(env *cmdutil.Env, data string, files []string, wait time.Duration) (connect.AskMember, []string, error) {
 	askers := map[string]connect.AskMember{}
 	var names []string
 	reachesOthers := map[string]bool{}
 	for _, file := range files {
-		cfg, err := readDaemonFile(env, file, config.LoadWithoutRules)
+		cfg, err := readConfigFile(env, file, config.LoadWithoutRules)
 		if err != nil {
 			return nil, nil, err
 		}

@@ -141,11 +141,11 @@ func addSystemData(places []string, env *cmdutil.Env) []string {
 	return addPlace(places, system)
 }
 
-// addConfiguredData appends the further data folders that the daemon files in dir name.
+// addConfiguredData appends the further data folders that the configuration files in dir name.
 func addConfiguredData(places []string, dir string) []string {
 	files, _ := filepath.Glob(filepath.Join(dir, "*.yaml")) // a host need not have this folder
 	for _, file := range files {
-		_, data, _ := config.Identify(file) // most files there are no daemon files
+		_, data, _ := config.Identify(file) // most files there are no configuration files
 		if data != "" {
 			places = addPlace(places, data)
 		}

@@ -45,7 +45,7 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 			if format != "text" && format != "json" {
 				return cmdutil.Usagef("doctor: -o is text or json, not %q", format)
 			}
-			cfg, err := readDaemonFile(env, file, config.LoadWithoutRules)
+			cfg, err := readConfigFile(env, file, config.LoadWithoutRules)
 			if err != nil {
 				return err
 			}
@@ -76,7 +76,7 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 	return cmd
 }
 
-// chooseDoctorFile returns the daemon file that the flags select. dir is the folder of the installed files.
+// chooseDoctorFile returns the configuration file that the flags select. dir is the folder of the installed files.
 func chooseDoctorFile(dir, file, qmgr string) (string, error) {
 	switch {
 	case file != "" && qmgr != "":
@@ -84,7 +84,7 @@ func chooseDoctorFile(dir, file, qmgr string) (string, error) {
 	case qmgr != "":
 		return installedFileOf(dir, qmgr)
 	}
-	file = cmp.Or(file, siteinit.DaemonFile(dir))
+	file = cmp.Or(file, siteinit.ConfigFile(dir))
 	if file == "" {
 		return "", cmdutil.Usagef("doctor needs --config FILE or --qmgr NAME")
 	}
@@ -92,7 +92,7 @@ func chooseDoctorFile(dir, file, qmgr string) (string, error) {
 }
 
 func installedFileOf(dir, qmgr string) (string, error) {
-	switch files := siteinit.DaemonFilesOf(dir, qmgr); len(files) {
+	switch files := siteinit.ConfigFilesOf(dir, qmgr); len(files) {
 	case 0:
 		return "", cmdutil.Usagef("doctor: no file that you can read in %s names the queue manager %q; run doctor on its host, or use --config FILE", dir, qmgr)
 	case 1:

@@ -16,7 +16,7 @@ import (
 	"github.com/situationd/situationd/mqengine"
 )
 
-// doctorsHost returns a data folder, the folder of the daemon of QM1 in it, and that daemon's file.
+// doctorsHost returns a data folder, the folder of the daemon of QM1 in it, and its configuration file.
 func doctorsHost(t *testing.T) (data, dir, file string) {
 	t.Helper()
 	data = must(os.MkdirTemp("", "doctor")) // the path of t.TempDir is too long for a socket

@@ -171,7 +171,7 @@ func (o *initOutput) sendTestAlert(ctx context.Context, address string) error {
 // of the service; otherwise steps are left to do.
 func (o *initOutput) examine(ctx context.Context, d *siteinit.Daemon) error {
 	file := filepath.Join(o.host.Dir, d.File())
-	cfg, err := readDaemonFile(o.env, file, config.LoadWithoutRules)
+	cfg, err := readConfigFile(o.env, file, config.LoadWithoutRules)
 	if err != nil {
 		return err
 	}

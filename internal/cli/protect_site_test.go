@@ -39,7 +39,7 @@ type realSite struct {
 	hook atomic.Pointer[stepHook]
 }
 
-const protectDaemonFile = `queue_manager: {name: %[1]s, connect: hosted, hosted: {listen: none, mqsc: [%[1]s.mqsc]}}
+const protectConfigFile = `queue_manager: {name: %[1]s, connect: hosted, hosted: {listen: none, mqsc: [%[1]s.mqsc]}}
 rules: [rules.yaml]
 protect: {allow: true}
 http: {listen: "127.0.0.1:0", web_config: web.yaml, operators: [alice]}
@@ -82,13 +82,13 @@ func newRealSite(t *testing.T, scripts ...string) *realSite {
 
 func (s *realSite) start(qmgr, script string) (url string) {
 	s.write(qmgr+".mqsc", script+"\n")
-	return s.startDaemon(s.write(qmgr+".yaml", fmt.Sprintf(protectDaemonFile, qmgr)), s.dir)
+	return s.startDaemon(s.write(qmgr+".yaml", fmt.Sprintf(protectConfigFile, qmgr)), s.dir)
 }
 
 // addStandby gives QM2 a second daemon, on a host where runmqsc finds a standby instance. It returns its data folder.
 func (s *realSite) addStandby() string {
 	s.write("standby.sh", "cat >/dev/null; echo 'AMQ8478E: Standby queue manager.'; exit 20\n")
-	_, rest, _ := strings.Cut(protectDaemonFile, "\n")
+	_, rest, _ := strings.Cut(protectConfigFile, "\n")
 	file := fmt.Sprintf("queue_manager: {name: QM2, connect: runmqsc, runmqsc: {command: [sh, %q]}}\nobserve: false\n", filepath.Join(s.dir, "standby.sh")) + rest
 	var url atomic.Value
 	relay, data := httptest.NewServer(s.relay("standby", &url)), filepath.Join(s.dir, "b")

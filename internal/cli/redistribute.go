@@ -23,7 +23,7 @@ import (
 type redistributeFlags struct {
 	which  daemonFlags
 	config string
-	file   *config.Config // the daemon file that config names
+	file   *config.Config // the configuration file that config names
 	format string
 	dryRun bool
 	cancel bool

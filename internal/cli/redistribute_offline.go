@@ -18,13 +18,13 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// readConfig reads the daemon file of --config, and takes the queue manager and the data folder from it.
+// readConfig reads the configuration file of --config, and takes the queue manager and the data folder from it.
 func (f *redistributeFlags) readConfig(env *cmdutil.Env) error {
 	if f.config == "" {
 		return nil
 	}
 	var err error
-	if f.file, err = loadDaemonFile(env, f.config); err != nil {
+	if f.file, err = loadConfigFile(env, f.config); err != nil {
 		return err
 	}
 	f.which.qmgr = f.file.QueueManager.Name

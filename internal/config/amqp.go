@@ -22,7 +22,7 @@ const (
 	maxAMQPIdleTimeout     = 24 * time.Hour
 )
 
-// AMQP holds the settings of an embedded queue manager's AMQP port. The daemon file, the cluster file and strmqm share them.
+// AMQP holds the settings of an embedded queue manager's AMQP port. The configuration file, the cluster file and strmqm share them.
 type AMQP struct {
 	Address     string // "" turns the port off
 	UsersFile   string // a web configuration; "" admits clients without a login

@@ -18,7 +18,7 @@ const (
 	RunMQSC Connect = "runmqsc" // IBM MQ through its command runmqsc
 )
 
-// Config is a validated daemon file, with all defaults filled in and all paths absolute.
+// Config is a validated configuration file, with all defaults filled in and all paths absolute.
 type Config struct {
 	Path          string
 	QueueManager  QueueManager

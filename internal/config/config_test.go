@@ -19,7 +19,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// folder creates a temporary folder with the files that the tests' daemon files refer to.
+// folder creates a temporary folder with the files that the tests' configuration files refer to.
 func folder(t testing.TB) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -146,7 +146,7 @@ func TestParse_Mistakes_AreReportedWithPositionAndFix(t *testing.T) {
 	const good = "queue_manager: {name: QM2}\nrules: [rules.yaml]\n"
 	for _, c := range []struct{ text, want string }{
 		{"", "1:1: error: the file is empty [missing]"},
-		{"[]\n", "1:1: error: the daemon file is a map of keys and values; this is a list [type]"},
+		{"[]\n", "1:1: error: the configuration file is a map of keys and values; this is a list [type]"},
 		{"rules: [rules.yaml]\n", "1:1: error: the file names no queue_manager [missing]"},
 		{"queue_manager: {name: QM2}\n", "1:1: error: the file names no rules [missing]"},
 		{"queue_manager: {nam: QM2}\nrules: [rules.yaml]\n", "1:17: error: queue_manager has no key nam; did you mean name? [unknown-key]"},

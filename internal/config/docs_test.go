@@ -60,7 +60,7 @@ func keysDocument() []byte {
 	var b bytes.Buffer
 	b.WriteString(`# The configuration file
 
-This file names the queue manager that a daemon watches, and the rule files. Some error messages call it the daemon file. Only ` + "`queue_manager: {name}`" + `
+This file names the queue manager that a daemon watches, and the rule files. Only ` + "`queue_manager: {name}`" + `
 and ` + "`rules`" + ` are required. Relative paths are relative to the file. Start with ` + "`examples/situationd.yaml`" + `;
 ` + "`situationd check --print FILE`" + ` prints a file with all defaults.
 `)

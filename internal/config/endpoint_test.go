@@ -67,7 +67,7 @@ func folderWithSecrets(t testing.TB) string {
 }
 
 // The keys of Prometheus's HTTP client have the same meaning as in Prometheus. Paths are relative to the
-// daemon file.
+// configuration file.
 func TestParse_Endpoints_AcceptPrometheusClientKeys(t *testing.T) {
 	t.Parallel()
 	dir := folderWithSecrets(t)

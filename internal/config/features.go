@@ -36,7 +36,7 @@ type Features struct {
 	OwnerTokens bool
 	// IdleTimes means that the queue manager reports when each reader last tried to get a message.
 	IdleTimes bool
-	// RulesStopConnections means that the daemon file can allow rules to end connections.
+	// RulesStopConnections means that the configuration file can allow rules to end connections.
 	RulesStopConnections bool
 	// ChangeLog means that the queue manager has DISPLAY CLUSLOG.
 	ChangeLog bool

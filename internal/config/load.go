@@ -20,7 +20,7 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// maxFileSize limits the size of a daemon file.
+// maxFileSize limits the size of a configuration file.
 const maxFileSize = 1 << 20
 
 // rulesDemand is the requirement on the key rules.
@@ -32,7 +32,7 @@ const (
 	rulesOptional
 )
 
-// Load reads a daemon file from disk. It returns an error only if the file cannot be read. Mistakes in
+// Load reads a configuration file from disk. It returns an error only if the file cannot be read. Mistakes in
 // the content are returned as problems.
 func Load(name string) (*Config, []yamlfile.Problem, error) { return load(name, ruleFilesExist) }
 
@@ -66,7 +66,7 @@ func readFile(name string) ([]byte, error) {
 	return text, err // the error already names the file
 }
 
-// Parse validates the text of a daemon file. Its paths are relative to the folder of name. The Config
+// Parse validates the text of a configuration file. Its paths are relative to the folder of name. The Config
 // is nil if any problem is an error.
 func Parse(name string, text []byte) (*Config, []yamlfile.Problem) {
 	return parse(name, text, ruleFilesExist)
@@ -77,7 +77,7 @@ func ParseForDaemon(name string, text []byte) (*Config, []yamlfile.Problem) {
 	return parse(name, text, rulesListed)
 }
 
-// Identify returns the queue manager and the data folder that a daemon file names, even if the file has errors. Each
+// Identify returns the queue manager and the data folder that a configuration file names, even if the file has errors. Each
 // is "" if the file does not show it.
 func Identify(name string) (qmgr, data string, err error) {
 	text, err := readFile(name)

@@ -32,7 +32,7 @@ func (l *loader) peers(n *yaml.Node) {
 }
 
 // peer reads one daemon or one members file. The content of the file is not read here: commands that
-// need only the daemon file must work while a members file is wrong.
+// need only the configuration file must work while a members file is wrong.
 func (l *loader) peer(n *yaml.Node) Endpoint {
 	var file, scheme string
 	var schemeNode *yaml.Node

@@ -17,7 +17,7 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// effective is a daemon file with all defaults written out.
+// effective is a configuration file with all defaults written out.
 type effective struct {
 	QueueManager  effectiveQMgr      `yaml:"queue_manager"`
 	Observe       bool               `yaml:"observe"`
@@ -110,7 +110,7 @@ type (
 	}
 )
 
-// Print writes the daemon file with its defaults. Loading the output gives the same configuration.
+// Print writes the configuration file with its defaults. Loading the output gives the same configuration.
 func (c *Config) Print(w io.Writer) error {
 	out := effective{
 		QueueManager: effectiveQMgr{Name: c.QueueManager.Name, Connect: string(c.QueueManager.Connect)},
@@ -148,7 +148,7 @@ func (c *Config) Print(w io.Writer) error {
 	encoder := yaml.NewEncoder(w)
 	encoder.SetIndent(2)
 	if err := encoder.Encode(out); err != nil {
-		return fmt.Errorf("print the daemon file: %w", err)
+		return fmt.Errorf("print the configuration file: %w", err)
 	}
 	return encoder.Close()
 }

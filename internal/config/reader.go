@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// reader reads the values of a daemon file, and reports each problem with its position.
+// reader reads the values of a configuration file, and reports each problem with its position.
 type reader struct{ *yamlfile.Document }
 
 // key is one key of a mapping, with the function that reads its value. Each key also needs an entry in

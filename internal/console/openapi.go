@@ -52,7 +52,7 @@ var openapi = sync.OnceValues(func() ([]byte, error) {
 		"openapi": "3.1.0",
 		"info": object{
 			"title": "situationd", "version": "1", "license": object{"name": "Apache-2.0", "identifier": "Apache-2.0"},
-			"description": "The HTTP API of situationd, on the port of the daemon file and on daemon.sock. Every user may read; only operators may make changes. Times are RFC 3339 in UTC, and null means not known.",
+			"description": "The HTTP API of situationd, on the port of the configuration file and on daemon.sock. Every user may read; only operators may make changes. Times are RFC 3339 in UTC, and null means not known.",
 		},
 		"servers": []object{{"url": "/"}}, "paths": paths, "tags": tags(),
 		"components": object{"schemas": s.out, "securitySchemes": object{

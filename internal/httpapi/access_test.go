@@ -36,7 +36,7 @@ func webFileWith(t *testing.T, text string) *webconfig.File {
 }
 
 // Everybody may read. The right to make changes depends on the authenticated user and on the list of operators
-// in the daemon file.
+// in the configuration file.
 func TestAccess_ReadingAndChangingAreSeparateRights(t *testing.T) {
 	t.Parallel()
 	users := webFileWith(t, "basic_auth_users: {alice: &h $2y$04$JTx0axTPPh.n5fvzEPG6ceAuf8MzkA4q8aw.APnTNleS0DJHTXv.e, bob: *h}\n")

@@ -5,7 +5,7 @@
 // answers of the peers that can be witnesses (witnesses.go) to package actions, which counts them. A peer
 // that does not answer is left out, and does not block an action.
 //
-// A peer is a url of the daemon file, or a target of a members file (roster.go). A member is polled only
+// A peer is a url of the configuration file, or a target of a members file (roster.go). A member is polled only
 // while the cluster shows an instance of a local queue on its queue manager (neighbours.go), and only
 // an answer under that name counts.
 //

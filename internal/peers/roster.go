@@ -26,14 +26,14 @@ const filePollInterval = 2 * time.Second
 type Member struct {
 	members.Member
 	Scheme string
-	// Client uses the credentials and certificates from the daemon file. It has no timeout.
+	// Client uses the credentials and certificates from the configuration file. It has no timeout.
 	Client *http.Client
 }
 
 // roster holds the members of the last good version of each members file.
 type roster struct {
 	own    string          // this daemon's queue manager, whose daemons are not peers
-	listed map[string]bool // the peer URLs that the daemon file lists directly
+	listed map[string]bool // the peer URLs that the configuration file lists directly
 	logger hclog.Logger
 	list   atomic.Pointer[memberList]
 

@@ -2,7 +2,7 @@ package peers
 
 import "net/http"
 
-// URLPeer is a peer that the daemon file names by its url.
+// URLPeer is a peer that the configuration file names by its url.
 type URLPeer struct {
 	URL    string
 	QMgr   string // the name in the peer's last answer; "" before its first

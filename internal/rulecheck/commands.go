@@ -45,7 +45,7 @@ func checkCommands(rules *situations.RuleSet, allow *[]string, ibm bool) []situa
 			if ibm {
 				use = "runs " + text
 			}
-			refused = append(refused, ruleProblem(s, yamlfile.SeverityError, "mqsc", "situation "+s.Name+" "+use+", which the daemon's file does not allow"))
+			refused = append(refused, ruleProblem(s, yamlfile.SeverityError, "mqsc", "situation "+s.Name+" "+use+", which the configuration file does not allow"))
 			for _, target := range commandTargets(s, text) {
 				missing = append(missing, backend.Permission(target, ibm))
 			}
@@ -76,7 +76,7 @@ func checkCommandObjects(cfg *config.Config, rules *situations.RuleSet) []situat
 		if len(missing) > 0 {
 			all = append(all, missing...)
 			out = append(out, ruleProblem(s, yamlfile.SeverityWarning, "mqsc", fmt.Sprintf(
-				"situation %s cannot run its command: add %s to mqsc.allow in the daemon's file, and restart the daemon", s.Name, wording.List(missing, 3))))
+				"situation %s cannot run its command: add %s to mqsc.allow in the configuration file, and restart the daemon", s.Name, wording.List(missing, 3))))
 		}
 	}
 	return withHelp(out, allowHelp("mqsc", cfg.MQSCAllow, all))

@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// The actions that a rule may use depend on the connection and the permissions in the daemon file.
+// The actions that a rule may use depend on the connection and the permissions in the configuration file.
 func TestLoad_IBMMQ(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, rule, daemon, want string }{
@@ -21,12 +21,12 @@ func TestLoad_IBMMQ(t *testing.T) {
 		{"moving elsewhere", "{distribution: [QM3], watch: {queue: Q}, formula: IPPROCS == 0, actions: [{redistribute: true}]}", "", ""},
 		{"stopping", "{watch: {queue: Q}, formula: IPPROCS > 0, actions: [{stop_connection: {idle: 10m}}]}", "", "error: situation S uses stop_connection"},
 		{"stopping elsewhere", "{distribution: [QM3], watch: {queue: Q}, formula: IPPROCS > 0, actions: [{stop_connection: {idle: 10m}}]}", "", ""},
-		{"suspending", "{watch: {qmgr: QM2}, formula: CONNS == 0, actions: [{suspend: true}]}", "", "error: situation S uses suspend, which the daemon's file has to allow"},
+		{"suspending", "{watch: {qmgr: QM2}, formula: CONNS == 0, actions: [{suspend: true}]}", "", "error: situation S uses suspend, which the configuration file has to allow"},
 		{"suspending, allowed", "{watch: {qmgr: QM2}, formula: CONNS == 0, actions: [{suspend: true}]}", "mqsc: {allow: [SUSPEND]}\n", ""},
 		{"an attribute that only IBM MQ knows", "{watch: {queue: Q}, formula: IPPROCS == 0, actions: [{mqsc: 'ALTER QLOCAL(${QUEUE}) STRMQOS(BESTEF)'}]}",
 			"mqsc: {allow: [ALTER QLOCAL APP.*]}\n", ""},
 		{"a command that isn't allowed", "{watch: {queue: Q}, formula: IPPROCS == 0, actions: [{mqsc: 'ALTER QLOCAL(PAY) PUT(ENABLED)'}]}",
-			"mqsc: {allow: [ALTER QLOCAL APP.*]}\n", "error: situation S runs ALTER QLOCAL(PAY) PUT(ENABLED), which the daemon's file does not allow"},
+			"mqsc: {allow: [ALTER QLOCAL APP.*]}\n", "error: situation S runs ALTER QLOCAL(PAY) PUT(ENABLED), which the configuration file does not allow"},
 	} {
 		dir := t.TempDir()
 		rules, daemon := filepath.Join(dir, "r.yaml"), filepath.Join(dir, "d.yaml")
@@ -70,7 +70,7 @@ func TestCheckStops_MaxJobNeedsPermissionOnlyByHand(t *testing.T) {
 		file, want string
 		cfg        config.Config
 	}{
-		{"r.yaml", "uses max_job, which the daemon's file has to allow", config.Config{QueueManager: config.QueueManager{Connect: config.Local}}},
+		{"r.yaml", "uses max_job, which the configuration file has to allow", config.Config{QueueManager: config.QueueManager{Connect: config.Local}}},
 		{"r.yaml", "", config.Config{QueueManager: config.QueueManager{Connect: config.Local}, StopConnections: true}},
 		{"r.yaml", "uses max_job, which no rule may on IBM MQ", config.Config{QueueManager: config.QueueManager{Connect: config.MQI}}},
 		{config.StoredRules, "", config.Config{QueueManager: config.QueueManager{Connect: config.Local}}},

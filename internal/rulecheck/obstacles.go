@@ -28,7 +28,7 @@ const restartHelp = "then restart the daemon; a reload does not read that file"
 func allowHelp(key string, present, missing []string) []string {
 	missing = slices.Compact(slices.Sorted(slices.Values(missing)))
 	missing = slices.DeleteFunc(missing, func(entry string) bool { return slices.Contains(present, entry) })
-	where := "in the daemon's file"
+	where := "in the configuration file"
 	if len(present) > 0 {
 		where += ", in place of the present key"
 	}

@@ -20,7 +20,7 @@ import (
 // StoredFile is the rule file that situationd protect keeps in a daemon's folder.
 const StoredFile = config.StoredRules
 
-// Files returns the rule files of a daemon: those of its daemon file, and the stored rules in its folder dir.
+// Files returns the rule files of a daemon: those of its configuration file, and the stored rules in its folder dir.
 // dir is "" if it is unknown. A folder that the user may not enter counts as empty.
 func Files(cfg *config.Config, dir string) ([]string, error) {
 	files, err := cfg.RuleFiles()

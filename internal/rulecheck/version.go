@@ -29,7 +29,7 @@ type Version struct {
 // filesCopy is the content of copyName. It lacks the stored rules, which have their own copy.
 type filesCopy struct {
 	Format   int          `json:"format"`
-	Patterns []string     `json:"patterns"` // the key rules of the daemon file
+	Patterns []string     `json:"patterns"` // the key rules of the configuration file
 	Files    []copiedFile `json:"files"`
 }
 

@@ -64,7 +64,7 @@ func (a *channelAnswer) slowdown() httpapi.Slowdown {
 	case a.Noun == allChannels.Noun:
 		return httpapi.Slowdown{Text: "the definitions of channels" + times}
 	case a.onlyClientMetrics:
-		return httpapi.Slowdown{Text: "client connections" + times, Fix: "set http.client_metrics to false in the daemon file"}
+		return httpapi.Slowdown{Text: "client connections" + times, Fix: "set http.client_metrics to false in the configuration file"}
 	}
 	return httpapi.Slowdown{Text: "client connections" + times, Fix: `name the channels in their rules, or add CHLTYPE != "SVRCONN" to the formulas`}
 }

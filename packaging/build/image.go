@@ -43,7 +43,7 @@ func (s *stage) image(arch string) error {
 			return err
 		}
 	}
-	// A mount hides /etc/situationd, so survey.yaml goes to /usr/share, where a mounted daemon file can refer to it.
+	// A mount hides /etc/situationd, so survey.yaml goes to /usr/share, where a mounted configuration file can refer to it.
 	survey, err := os.ReadFile("packaging/etc/survey.yaml")
 	if err != nil {
 		return err

@@ -178,7 +178,7 @@ func TestManifests_PodsAreComplete(t *testing.T) {
 }
 
 // The configuration files in the ConfigMaps pass `situationd check`.
-func TestManifests_DaemonFilesAreValid(t *testing.T) {
+func TestManifests_ConfigFilesAreValid(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "situationd")
 	build := exec.Command("go", "build", "-o", program, "./cmd/situationd")
 	build.Dir = filepath.Join("..", "..")
@@ -209,6 +209,6 @@ func TestManifests_DaemonFilesAreValid(t *testing.T) {
 		}
 	}
 	if checked < 3 {
-		t.Errorf("only %d daemon files were found", checked)
+		t.Errorf("only %d configuration files were found", checked)
 	}
 }

@@ -1,4 +1,4 @@
-// Package yamlfile reads the project's YAML files: rules, rule tests, the daemon file and others. It is
+// Package yamlfile reads the project's YAML files: rules, rule tests, the configuration file and others. It is
 // strict, because a misread file would switch a rule off or act on the wrong queue. Unknown keys
 // and values of the wrong type are errors, and so is any text that YAML would misread. Each problem
 // has its line and column, and the fix if one is known. No problem repeats a line that may hold a secret.

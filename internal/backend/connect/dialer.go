@@ -47,7 +47,7 @@ type Options struct {
 	OpenLibrary func(context.Context, mqi.Options) (ibmmq.Runner, error)
 }
 
-// Dialer opens connections to the queue manager of one daemon file.
+// Dialer opens connections to the queue manager of one configuration file.
 type Dialer struct {
 	qmgr  *config.QueueManager
 	opt   Options

@@ -23,7 +23,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// dialIBM connects to IBM MQ, and to the full repository if the daemon file names one.
+// dialIBM connects to IBM MQ, and to the full repository if the configuration file names one.
 func (d *Dialer) dialIBM(ctx context.Context) (backend.Conn, error) {
 	// IBM's client needs this folder for its error logs, and a new volume of a container lacks it.
 	if dir := os.Getenv("MQ_OVERRIDE_DATA_PATH"); dir != "" {
@@ -54,7 +54,7 @@ func (d *Dialer) dialIBM(ctx context.Context) (backend.Conn, error) {
 	return openOrClose(ctx, runner, o)
 }
 
-// DialRepository connects to the full repository that the daemon file names.
+// DialRepository connects to the full repository that the configuration file names.
 func (d *Dialer) DialRepository(ctx context.Context) (backend.Conn, error) {
 	runner, err := d.newRunner(ctx, d.qmgr.Repository)
 	if err != nil {
@@ -77,10 +77,10 @@ func openOrClose(ctx context.Context, runner ibmmq.Runner, o ibmmq.Options) (bac
 }
 
 // ErrNoRemoteCommands explains why connect: mqi cannot reach other members of the cluster.
-var ErrNoRemoteCommands = errors.New("connect: mqi asks only its own queue manager; give its daemon file as well")
+var ErrNoRemoteCommands = errors.New("connect: mqi asks only its own queue manager; give its configuration file as well")
 
 // newRunner returns a Runner for the named queue manager. Commands for another member of the cluster
-// travel through the queue manager of the daemon file, or through its mqweb gateway.
+// travel through the queue manager of the configuration file, or through its mqweb gateway.
 func (d *Dialer) newRunner(ctx context.Context, name string) (ibmmq.Runner, error) {
 	q, via := d.qmgr, ""
 	if name != q.Name {
@@ -165,7 +165,7 @@ func Grantee(q *config.QueueManager, connectedUser string) string {
 	return ibmmq.GroupOf(cmp.Or(q.MQI.GrantTo, connectedUser, User(q)))
 }
 
-// CommandFolder returns the folder with the commands of the IBM MQ installation that the daemon
+// CommandFolder returns the folder with the commands of the IBM MQ installation that the configuration
 // file uses, or "" if this host has no such folder.
 func CommandFolder(q *config.QueueManager) string {
 	if q.Connect == config.RunMQSC && filepath.IsAbs(q.RunMQSC.Command[0]) && OnThisHost(q) {

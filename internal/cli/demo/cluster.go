@@ -203,8 +203,8 @@ func (c *cluster) startQM1(ctx context.Context, port int) error {
 // daemonPorts are the two ports of a daemon, and the HTTP port of the other one.
 type daemonPorts struct{ channels, http, peer int }
 
-// daemonFile returns the configuration file for one of the two daemons.
-func daemonFile(name string, ports daemonPorts, rules string, o *Options) string {
+// configFile returns the configuration file for one of the two daemons.
+func configFile(name string, ports daemonPorts, rules string, o *Options) string {
 	amqp := ""
 	if o.Keep {
 		amqp = fmt.Sprintf(", amqp: %q", anyLocalPort)
@@ -227,7 +227,7 @@ alertmanagers: [{url: %q}]
 
 func (c *cluster) startDaemon(ctx context.Context, name string, ports daemonPorts, o *Options) error {
 	path := filepath.Join(c.dir, name+".yaml")
-	if err := os.WriteFile(path, []byte(daemonFile(name, ports, c.ruleFile, o)), 0o600); err != nil {
+	if err := os.WriteFile(path, []byte(configFile(name, ports, c.ruleFile, o)), 0o600); err != nil {
 		return err
 	}
 	cfg, problems, err := config.Load(path)

@@ -47,7 +47,7 @@ func (r *reader) compare(before *settings, usesTLS bool, stored lastgood.Copy) {
 	case what != "":
 		r.Fail(at, "open", help, "the port had %s, which this file drops", what)
 	case r.empty && !before.empty:
-		r.Fail(at, "missing", "restore the file, or remove web_config from the daemon file", "the file is empty")
+		r.Fail(at, "missing", "restore the file, or remove web_config from the configuration file", "the file is empty")
 	}
 }
 

@@ -40,7 +40,7 @@ type daemonSetup struct {
 	queue        string // the rule's name or pattern; "" means DCQ1
 	maxWait      time.Duration
 	redistribute string // the value of the rule's key
-	settings     string // further lines of the daemon's file
+	settings     string // further lines of the configuration file
 }
 
 // service is a cluster whose instances on QM2 and QM3 each have a daemon. The daemons are peers, and connect

@@ -39,7 +39,7 @@ func (r *run) canMove() error {
 	case !r.Moves:
 		return skip("this way to connect moves no messages")
 	case r.Other == nil:
-		return skip("name the daemon file of another queue manager in the cluster with --other FILE")
+		return skip("name the configuration file of another queue manager in the cluster with --other FILE")
 	case r.Site.Connect == nil || r.Other.Connect == nil:
 		return skip("the test itself has to put and get messages on both queue managers: connect: mqi")
 	}

@@ -55,7 +55,7 @@ func find(rows []Row, attr, value string) Row {
 	return nil
 }
 
-// distinct returns one view for each queue manager. Several daemon files may name one repository.
+// distinct returns one view for each queue manager. Several configuration files may name one repository.
 func distinct(views []*View) []*View {
 	var out []*View
 	for _, v := range views {

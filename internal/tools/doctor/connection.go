@@ -22,7 +22,7 @@ func usesSystemUser(q *config.QueueManager) bool {
 	return connect.OnThisHost(q) && q.MQI.User == ""
 }
 
-// remedy returns the line of the daemon file, or the command, that corrects a failed connection. It returns
+// remedy returns the line of the configuration file, or the command, that corrects a failed connection. It returns
 // "" if the error already names the remedy, or if its reason code is unknown.
 func remedy(q *config.QueueManager, user string, err error) string {
 	start := "start it: strmqm " + q.Name

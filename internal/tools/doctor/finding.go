@@ -45,7 +45,7 @@ func (f Finding) String() string {
 	return strings.ReplaceAll(line, "\n", " ")
 }
 
-// Report has the findings for one daemon file.
+// Report has the findings for one configuration file.
 type Report struct {
 	QMgr     string    `json:"qmgr"`
 	Connect  string    `json:"connect"`

@@ -37,9 +37,9 @@ func shortage(part *Part, s *Sources, stored int64, lastFailure error) string {
 func lateStart(s *Sources, stored int64, recorded time.Duration) string {
 	switch {
 	case s.Size > 0 && stored >= s.Size*3/4:
-		return "the sample log is full, so its oldest samples were removed; raise samples: {size} in the daemon file"
+		return "the sample log is full, so its oldest samples were removed; raise samples: {size} in the configuration file"
 	case s.Keep > 0 && recorded >= s.Keep:
-		return "the oldest samples were removed; raise samples: {keep} in the daemon file"
+		return "the oldest samples were removed; raise samples: {keep} in the configuration file"
 	}
 	return "the samples begin later than the report; wait until the daemon has recorded more"
 }

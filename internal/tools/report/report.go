@@ -207,7 +207,7 @@ func (r *Report) unknownInstances(sampled map[string]spans) (out []string) {
 	}
 	if len(unlisted) > 0 {
 		out = append(out, "the cluster may have further instances of "+wording.List(sortedSet(unlisted), maxNamed)+
-			"; ask all daemons with --members, or name a full repository under queue_manager in the daemon file")
+			"; ask all daemons with --members, or name a full repository under queue_manager in the configuration file")
 	}
 	return out
 }

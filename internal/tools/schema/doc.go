@@ -1,4 +1,4 @@
-// Package schema describes rule files, rule-test files and daemon files as JSON
+// Package schema describes rule files, rule-test files and configuration files as JSON
 // Schemas (draft-07), for editors that complete and check YAML.
 //
 // The schemas are built from the same key tables that drive the loaders. A place is a kind of YAML mapping in

@@ -34,7 +34,7 @@ func fileOf(kind string) (file, bool) {
 	case "tests":
 		return file{"Rule tests of situationd", "a rule-test file", situations.Keys()}, true
 	case "config":
-		return file{"Daemon file of situationd", "the daemon file", config.Keys()}, true
+		return file{"Configuration file of situationd", "the configuration file", config.Keys()}, true
 	case "clients":
 		return file{"Clients file of situationd init", "a clients file", siteinit.ClientsKeys()}, true
 	}

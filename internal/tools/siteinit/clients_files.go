@@ -78,7 +78,7 @@ func (s *State) memberFiles(d *Daemon) []file {
 	if d.Client.needsTable() {
 		out = append(out, file{name: d.own(jsonTable), text: d.Client.table(d.QMgr)})
 	}
-	return inFolder(d.folder(), append(out, s.daemonFiles(d)...))
+	return inFolder(d.folder(), append(out, s.configFiles(d)...))
 }
 
 // inFolder moves files into a folder. The service's group does not exist here, so only the owner may read a secret.
@@ -93,7 +93,7 @@ func inFolder(folder string, files []file) []file {
 	return files
 }
 
-// clientSettings returns the lines of the daemon file's section mqi that make a client connection.
+// clientSettings returns the lines of the configuration file's section mqi that make a client connection.
 func (d *Daemon) clientSettings() string {
 	c := d.Client
 	if c == nil {

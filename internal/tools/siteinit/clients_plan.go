@@ -92,7 +92,7 @@ func (p *Plan) checkRenamed() error {
 		"add --force, and repeat the edits in the new files before the daemon gets them", strings.Join(left, ", "))
 }
 
-// isRestoredBare reports whether a daemon's file is written anew from init.json, which has no edits.
+// isRestoredBare reports whether a configuration file is written anew from init.json, which has no edits.
 func (p *Plan) isRestoredBare(d *Daemon) bool {
 	h := p.host
 	isRestored := p.restored != nil || (h.State != nil && h.History == nil)
@@ -227,7 +227,7 @@ func (p *Plan) delivery() string {
 	return "the new files"
 }
 
-// isWrittenByInit reports whether a daemon file still has the heading of init.
+// isWrittenByInit reports whether a configuration file still has the heading of init.
 func isWrittenByInit(text []byte) bool {
 	return strings.Contains(string(text), "# "+wording.WrittenByInit)
 }

@@ -232,7 +232,7 @@ func (r *clientsReader) readNames(m *listedMember) {
 	}
 	m.SharedHost = r.isTrue(m, "shared_host")
 	if m.SharedHost && slices.Contains([]string{"members", "client", "admin", "rules", "survey", "web"}, m.Name) {
-		r.reject(m.at("name"), "choose another with name: NAME", "the daemon file of %s would be %s.yaml, which has another use", m.QMgr, m.Name)
+		r.reject(m.at("name"), "choose another with name: NAME", "the configuration file of %s would be %s.yaml, which has another use", m.QMgr, m.Name)
 	}
 }
 

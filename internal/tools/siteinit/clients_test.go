@@ -226,8 +226,8 @@ func TestClients_ChangesKeepEdits(t *testing.T) {
 	t.Parallel()
 	s := newClientsSite(t, twoClients)
 	s.init(Request{})
-	const daemonFile = "site/members/QM1/situationd.yaml"
-	s.edit(daemonFile, "observe: false", "observe: true")
+	const configFile = "site/members/QM1/situationd.yaml"
+	s.edit(configFile, "observe: false", "observe: true")
 	s.edit("clients.yaml", "QM2", "QM/3")
 	s.write("mq.password", "changed")
 	p := s.init(Request{Renew: true, Passwords: []string{Peer}})
@@ -243,9 +243,9 @@ func TestClients_ChangesKeepEdits(t *testing.T) {
 	s.edit("clients.yaml", "  - {qmgr: QM/3", "#")
 	s.edit("clients.yaml", "conname: mq1", "conname: mq1, key_repository: key")
 	s.advises(s.init(Request{}), "restart its daemon")
-	s.has(daemonFile, "observe: true", "ccdt.json")
+	s.has(configFile, "observe: true", "ccdt.json")
 	s.has("site/members/QM-3/rules.yaml", "# mine")
-	if strings.Contains(s.read(daemonFile), "channel:") {
+	if strings.Contains(s.read(configFile), "channel:") {
 		t.Error("the former connection is left")
 	}
 }

@@ -28,7 +28,7 @@ func ParseAlertLabel(text string) (name, value string, err error) {
 	return name, value, nil
 }
 
-// checkAlertLabels reports whether a daemon file can have these labels.
+// checkAlertLabels reports whether a configuration file can have these labels.
 func checkAlertLabels(labels map[string]string) error {
 	problem := alertlabel.CheckCount(len(labels))
 	for _, name := range slices.Sorted(maps.Keys(labels)) {

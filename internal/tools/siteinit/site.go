@@ -97,7 +97,7 @@ func (d *Daemon) connection() string {
 	return cmp.Or(d.RunMQSC, "the embedded queue manager")
 }
 
-// File returns the name of the daemon file.
+// File returns the name of the configuration file.
 func (d *Daemon) File() string { return d.named("situationd.yaml", "%s.yaml") }
 
 func (d *Daemon) keyFile() string { return d.named("member.pem", "member-%s.pem") }
@@ -186,7 +186,7 @@ func checkHost(host string) error {
 	return fmt.Errorf("%.80q is not the name or address of a host", host)
 }
 
-// CheckAlertmanager reports whether a daemon file can have this address.
+// CheckAlertmanager reports whether a configuration file can have this address.
 func CheckAlertmanager(address string) error {
 	u, err := url.Parse(address)
 	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
@@ -194,7 +194,7 @@ func CheckAlertmanager(address string) error {
 	case !isHTTP || u.Hostname() == "":
 		return errors.New("write http://HOST:PORT or https://HOST:PORT")
 	case u.User != nil || u.RawQuery != "" || u.Fragment != "":
-		return fmt.Errorf("%s may hold a secret; leave it out, and add basic_auth or authorization to the daemon file afterwards", redact.Address(address))
+		return fmt.Errorf("%s may hold a secret; leave it out, and add basic_auth or authorization to the configuration file afterwards", redact.Address(address))
 	}
 	return nil
 }

@@ -90,7 +90,7 @@ func (p *Plan) addFile(f file, earlier []string, force bool) error {
 		sum = seedSum
 	}
 	if p.next.Written[f.name] != nil {
-		return fmt.Errorf("a queue manager's name makes its daemon file %s, which has another use; leave it out with --qmgr, and set it up by hand", path)
+		return fmt.Errorf("a queue manager's name makes its configuration file %s, which has another use; leave it out with --qmgr, and set it up by hand", path)
 	}
 	old, err := p.host.Read(path)
 	if err != nil {
@@ -259,7 +259,7 @@ func (p *Plan) replacesLaterBundle() bool {
 	return old.Serial > site.Serial || haveForked(old, site)
 }
 
-// daemonSettings returns a daemon's file as it will be, or nil if it is not valid YAML.
+// daemonSettings returns a configuration file as it will be, or nil if it is not valid YAML.
 func (p *Plan) daemonSettings(d *Daemon) *yaml.Node {
 	text, _ := textfile.Decode(p.contents[d.File()])
 	return parseYAML(text)

@@ -91,7 +91,7 @@ func quoteArgs(args []string) []string {
 
 var mqscStart = regexp.MustCompile(`^[A-Za-z]+ +[A-Za-z]+`)
 
-// readMQSC reads a single MQSC command on one line. The daemon file decides whether its verb is allowed.
+// readMQSC reads a single MQSC command on one line. The configuration file decides whether its verb is allowed.
 func (l *loader) readMQSC(n *yaml.Node) string {
 	s := strings.TrimSpace(l.readText(n, "mqsc"))
 	switch {

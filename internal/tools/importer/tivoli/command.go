@@ -106,7 +106,7 @@ func (r *rule) command(text string, opt *Options) error {
 		}
 		if a.verb == situations.VerbMQSC {
 			verb, _, _ := strings.Cut(strings.TrimSpace(name), " ")
-			r.notef("add %s to mqsc.allow in the daemon file", verb)
+			r.notef("add %s to mqsc.allow in the configuration file", verb)
 		} else {
 			r.notef("%s became %s", name, a.verb)
 		}
@@ -141,7 +141,7 @@ func (r *rule) exec(args []string, opt *Options) {
 	program := args[0]
 	base := path.Base(program)
 	isScript := slices.Contains([]string{".sh", ".ksh", ".bash", ""}, path.Ext(base)) && strings.Contains(program, "/")
-	note := "add " + program + " to exec.allow in the daemon file"
+	note := "add " + program + " to exec.allow in the configuration file"
 	switch text, found := "", false; {
 	case !isScript:
 	case opt.Script == nil:

@@ -13,7 +13,7 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// Daemon checks a daemon file and its rules together. It finds rules that never run here, alerts
+// Daemon checks a configuration file and its rules together. It finds rules that never run here, alerts
 // without a receiver, and all Obstacles.
 func Daemon(cfg *config.Config, rules *situations.RuleSet) []yamlfile.Problem {
 	if rules == nil {
@@ -73,7 +73,7 @@ func Alerting(rules *situations.RuleSet, qmgr string) []string {
 
 // AlertsNobody returns the warning about alerts without an Alertmanager.
 func AlertsNobody(names []string) string {
-	return "nobody receives the alerts of " + wording.List(names, 3) + ": the daemon file names no alertmanagers"
+	return "nobody receives the alerts of " + wording.List(names, 3) + ": the configuration file names no alertmanagers"
 }
 
 // RunsNowhere returns a warning if every situation is distributed to other queue managers, or "".
