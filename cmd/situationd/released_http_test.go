@@ -35,8 +35,11 @@ func TestReleased_HTTP(t *testing.T) {
 			today = append(today, d.check(line)...)
 		}
 		today = slices.Concat(today, d.openAPIKeys(), d.postedKeys())
-		extendRecord(t, record, "http.txt", today)
-		for _, line := range recordedLines(t, record, "http.txt") {
+		release := filepath.Base(record)
+		if release == *releasedWrite {
+			extendList(t, "http.txt", today)
+		}
+		for _, line := range linesUpTo(t, "http.txt", release) {
 			if !slices.Contains(today, line) {
 				t.Errorf("%s: this is gone or changed", line)
 			}

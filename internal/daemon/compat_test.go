@@ -11,35 +11,36 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-var releasedWrite = flag.String("released.write", "", "write today's metrics to the record of this new version")
+var releasedWrite = flag.String("released.write", "", "add today's metrics to the list, below the heading of this new version")
 
 // Every metric of a released version still exists with the same type and labels, so dashboards and alerts keep
 // working.
 func TestReleased_MetricsAreThere(t *testing.T) {
 	t.Parallel()
-	today, records := metricLines(t), releasedRecords(t)
+	today := metricLines(t)
+	name := filepath.Join(releasedRecords(t), "metrics.txt")
+	text, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	isComment := func(line string) bool { return line == "" || line[0] == '#' }
+	released := slices.DeleteFunc(strings.Split(string(text), "\n"), isComment)
+	if len(released) < 50 {
+		t.Errorf("%s has only %d lines", name, len(released))
+	}
+	for _, line := range released {
+		if !slices.Contains(today, line) {
+			t.Errorf("the released metric %s was removed or changed", line)
+		}
+	}
 	if *releasedWrite != "" {
-		if err := os.WriteFile(filepath.Join(records, *releasedWrite, "metrics.txt"), []byte(strings.Join(today, "\n")+"\n"), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	names, err := filepath.Glob(filepath.Join(records, "*", "metrics.txt"))
-	if err != nil || len(names) == 0 {
-		t.Fatalf("no record has metrics.txt: %v", err)
-	}
-	for _, name := range names {
-		text, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		lines := strings.Split(strings.TrimSpace(string(text)), "\n")
-		if len(lines) < 50 {
-			t.Errorf("%s has only %d lines", name, len(lines))
-		}
-		for _, line := range lines {
-			if !slices.Contains(today, line) {
-				t.Errorf("metric %s of release %s was removed or changed", line, filepath.Base(filepath.Dir(name)))
+		for _, line := range today {
+			if !slices.Contains(released, line) {
+				text = append(text, line+"\n"...)
 			}
+		}
+		if err := os.WriteFile(name, text, 0o644); err != nil {
+			t.Fatal(err)
 		}
 	}
 	if t.Failed() {
