@@ -173,6 +173,9 @@ func (b *builder) describe(key yamlfile.Key) string {
 
 // idOf returns the name of a place's definition, such as "situation" for "a situation".
 func idOf(place string) string {
+	if place == "the configuration file" {
+		return "daemon-file" // the released id, to which other schemas may refer
+	}
 	for _, article := range []string{"a ", "an ", "the "} {
 		place = strings.TrimPrefix(place, article)
 	}
