@@ -10,8 +10,11 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/situationd/situationd/internal/incident"
 )
 
 // Each scene pages its cause through a real Alertmanager, and the page's advice ends it. Each receiver is notified once
@@ -36,6 +39,9 @@ func TestPaging_Scenes(t *testing.T) {
 				m := newManual(t)
 				m.choosePorts("@new", "@old", "@count", "@q1", "@q2", "@q3", "@h1", "@h2", "@h3")
 				variables := fmt.Sprintf("LIBRARY=%s HELPER=%s PREVIOUS=%s HOOK=%s SECOND=%s\n", library, helper, *previousRelease, chat(t, m.root), second)
+				for _, qmgr := range []string{"QM2", "QM3"} {
+					variables += fmt.Sprintf("NO_READER_%s=%q\n", qmgr, regexp.QuoteMeta(incident.ReaderNone.Step(qmgr)))
+				}
 				m.run(variables + m.ports.Replace("NEW_PORT=@new OLD_PORT=@old COUNT_PORT=@count"+pagingHosts) + string(scenes) + "scene_" + scene + "\nfinish")
 				pages, _ := os.ReadFile(filepath.Join(m.root, "new")) // only for the log
 				t.Log(strings.ReplaceAll(string(pages), "\t", "\n  "))

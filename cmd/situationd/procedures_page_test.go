@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -29,9 +30,17 @@ func sectionCommand(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: section 'page#anchor'")
 	}
-	page, anchor, _ := strings.Cut(args[0], "#")
-	text, err := os.ReadFile(filepath.Join("../../docs", page))
+	section, err := readSection(args[0])
 	ts.Check(err)
+	procedureOf(ts).section = section
+}
+
+func readSection(link string) (string, error) {
+	page, anchor, _ := strings.Cut(link, "#")
+	text, err := os.ReadFile(filepath.Join("../../docs", page))
+	if err != nil {
+		return "", err
+	}
 	var section strings.Builder
 	isInside := false
 	isFenced := false
@@ -47,9 +56,14 @@ func sectionCommand(ts *testscript.TestScript, neg bool, args []string) {
 		}
 	}
 	if section.Len() == 0 {
-		ts.Fatalf("%s has no section %q; quote the argument, because # begins a comment", page, anchor)
+		return "", fmt.Errorf("%s has no section %q; quote the argument, because # begins a comment", page, anchor)
 	}
-	procedureOf(ts).section = section.String()
+	return section.String(), nil
+}
+
+// hasWords reports whether a section has these words, wherever its lines break.
+func hasWords(section, words string) bool {
+	return strings.Contains(strings.Join(strings.Fields(section), " "), words)
 }
 
 // saysCommand checks that the section has these words: says TEXT. It ties the script's next step to its sentence.
@@ -58,7 +72,7 @@ func saysCommand(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: says text")
 	}
 	section := procedureOf(ts).section
-	if !strings.Contains(strings.Join(strings.Fields(section), " "), args[0]) {
+	if !hasWords(section, args[0]) {
 		ts.Fatalf("the section lacks %q:\n%s", args[0], section)
 	}
 }

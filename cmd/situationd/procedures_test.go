@@ -4,6 +4,7 @@ import (
 	"maps"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -68,6 +69,37 @@ func withProcedureLimit(command scriptVerb) scriptVerb {
 			args = append([]string{"-" + procedureLimit.String()}, args...)
 		}
 		command(ts, neg, args)
+	}
+}
+
+// quotingLine matches the commands section and says, also after a condition.
+var quotingLine = regexp.MustCompile(`^(?:\[\S+\] )*(section|says) (.*)`)
+
+// The procedures are slow, so this test finds a reworded sentence of the manual without running them.
+func TestProcedures_QuoteTheManual(t *testing.T) {
+	t.Parallel()
+	scripts, err := filepath.Glob(filepath.Join(proceduresDir, "*.txtar"))
+	if err != nil || len(scripts) == 0 {
+		t.Fatalf("%s has no scripts: %v", proceduresDir, err)
+	}
+	for _, name := range scripts {
+		var link, section string
+		for line := range strings.Lines(string(txtar.Parse([]byte(readText(t, name))).Comment)) {
+			match := quotingLine.FindStringSubmatch(strings.TrimSpace(line))
+			if match == nil {
+				continue
+			}
+			argument := strings.TrimSuffix(strings.TrimPrefix(match[2], "'"), "'")
+			argument = strings.ReplaceAll(argument, "''", "'")
+			if match[1] == "section" {
+				link = argument
+				if section, err = readSection(link); err != nil {
+					t.Errorf("%s: %v", name, err)
+				}
+			} else if !hasWords(section, argument) {
+				t.Errorf("%s: %s lacks %q", name, link, argument)
+			}
+		}
 	}
 }
 

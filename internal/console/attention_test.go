@@ -11,6 +11,7 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
@@ -181,9 +182,9 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"another instance", moves, 0, func(f *judgement.Facts) {
 			f.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Problem: "Its messages are stranded."}}
 		}, needsYou, "Its messages are stranded."},
-		{"no other instance is served", moves, 0, withService(noneServed), needsYou, "Or add or repair readers on another instance."},
+		{"no other instance is served", moves, 0, withService(noneServed), needsYou, incident.Remark{Code: incident.Spared}.Step("QM2").Text[1:]},
 		{"no other instance is served, and messages wait", moves, 5, withService(noneServed), needsYou, "no other instance would take them sooner"},
-		{"no other instance keeps up", backlog, 5, late(withReader(noneKeepsUp)), needsYou, "is slow, or add readers"},
+		{"no other instance keeps up", backlog, 5, late(withReader(noneKeepsUp)), needsYou, incident.ReaderSlow.Step("QM2")},
 		{"on trial", moves, 0, withService(onTrial), good, "trial"},
 		{"messages wait in a trial", backlog, 5, withReader(onTrial), waiting, ""},
 		{"a reader hangs", moves, 5, withReader(hangs), needsYou, "redistribute: {backlog: true}"},

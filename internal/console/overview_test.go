@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -73,7 +74,7 @@ func TestOverview_SuggestsNextSteps(t *testing.T) {
 	}
 	alone, many := doc.Problems[0], doc.Problems[1]
 	if alone.Item != "ALONE" || alone.State != "held" || !strings.Contains(alone.Problem, "No application reads this queue. 1,204 messages wait") ||
-		!strings.Contains(alone.Did, "only instance") || !strings.Contains(alone.Helps, "Start the application") {
+		!strings.Contains(alone.Did, "only instance") || !strings.Contains(alone.Helps, incident.ReaderNone.Step("QM2")) {
 		t.Errorf("the single item: %+v", alone)
 	}
 	if len(many.Alike) != 7 || many.Alike[0].Item != "MANY6" || many.Messages == nil || *many.Messages != 210 {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/situations"
@@ -205,7 +206,7 @@ func siteCases(t testing.TB) []pageCase {
 			has:   []string{"1 incident is handled", "No reader for PAY on QM3", "the only instance left", "nonpersistent messages do not move"},
 			lacks: []string{experiment, "start a reader there", "not protected", "unprotected"}, table: []string{"PAY handled no spare reader", "STOCK normal partly"}},
 		{name: "late", daemon: repository(t, well("QM2", "QM3"), memberOf(shop(t, "QM3", "", "QM2").loseReader(337, 170*time.Second))), class: "open",
-			has:   []string{"1 incident needs you", "Messages are late", "PAY late, oldest 2m50s on QM3 3 keeps up 337 late", "Start the application on QM3", "Console of QM3"},
+			has:   []string{"1 incident needs you", "Messages are late", "PAY late, oldest 2m50s on QM3 3 keeps up 337 late", incident.ReaderNone.Step("QM3"), "Console of QM3"},
 			table: []string{"PAY late protected 1m 2m50s on QM3 QM3 late, unserved, lowered 337"},
 			lacks: []string{experiment}},
 		{name: "silent", daemon: repository(t, well("QM2", "QM3", "QM4"), silent, drained), class: "open",
@@ -240,13 +241,13 @@ func queueCases(t testing.TB) []pageCase {
 		{name: "normal", daemon: shop(t, "QM2", ", redistribute: {early: true, backed_out: once}", "QM3"), class: "good", button: "Explain routing",
 			has: []string{"The queue is served and protected.", "as soon as a steady reader has left", "With backed_out: once"}, lacks: []string{"What helps"}},
 		{name: "handled", daemon: shop(t, "QM2", moves, "QM3").loseReader(0, 0), class: "handled", button: "Show the readers",
-			has: []string{"The instance on QM2 has no reader; situationd has lowered the instance. Problem No application", "What situationd did situationd has set CLWLPRTY(0)", "What helps Start the application"}},
+			has: []string{"The instance on QM2 has no reader; situationd has lowered the instance. Problem No application", "What situationd did situationd has set CLWLPRTY(0)", "What helps " + incident.ReaderNone.Step("QM2")}},
 		{name: "late", daemon: shop(t, "QM2", "", "QM3").loseReader(337, 170*time.Second), class: "open", button: "Move messages…",
 			has: []string{"Messages are late on QM2. Problem", "no rule moves them"}},
 		{name: "held", daemon: held, class: "open", button: "Release the hold…", has: []string{"has put PAY on hold"}},
 		{name: "uneven", daemon: uneven, class: "open", button: "Show the readers", has: []string{"keeps a backlog.", "keep max_wait below"}},
 		{name: "observed", daemon: observed, class: "warn", button: "Show the readers", has: []string{"has no reader; its rule only observes.", "Only observes. It changes nothing."}},
 		{name: "observing", daemon: shop(t, "QM2", moves+", observe: true", "QM3"), class: "normal", button: "Explain routing", has: []string{"its rule only observes."}},
-		{name: "elsewhere", daemon: beside, class: "open", button: "Open the console of QM3", has: []string{"Messages are late on QM3. Problem", "What helps Start the application on QM3"}},
+		{name: "elsewhere", daemon: beside, class: "open", button: "Open the console of QM3", has: []string{"Messages are late on QM3. Problem", "What helps " + incident.ReaderNone.Step("QM3")}},
 	}
 }

@@ -28,9 +28,9 @@ func TestOverview_NamesTheWorstFaultAndEachMember(t *testing.T) {
 	t.Parallel()
 	want := map[string]string{
 		"healthy":        `^Nothing needs you .* FR1 normal no protected queue .* QM2 normal 3 readers on 3 queues 9 messages waiting`,
-		"handled":        `^Handled: No reader for PAY on QM3 Next Start the application on QM3\. Nothing needs you\. .* QM3 handled 2 readers, 1 queue unserved`,
+		"handled":        `^Handled: No reader for PAY on QM3 Next ` + regexp.QuoteMeta(incident.ReaderNone.Step("QM3")) + ` Nothing needs you\. .* QM3 handled 2 readers, 1 queue unserved`,
 		"handled-of-two": `^Handled: No reader for PAY on QM3 .* QM2 normal`,
-		"late":           `^No reader for PAY on QM3 Next Start the application on QM3\. Messages are late\. .* QM2 normal .* QM3 needs you .* 343 messages waiting`,
+		"late":           `^No reader for PAY on QM3 Next ` + regexp.QuoteMeta(incident.ReaderNone.Step("QM3")) + ` Messages are late\. .* QM2 normal .* QM3 needs you .* 343 messages waiting`,
 		"silent":         `^No answer from situationd on QM3 .*Next Check that the host of QM3 is up.* QM3 no answer readers, messages and channels unknown QM4 drained`,
 		"earlier":        `QM3 needs you readers unknown, 1 queue unserved 14 messages waiting channels unknown`,
 		"stalled":        `^Messages for QM3 wait on GW1 .* GW1 needs you no protected queue 337\+ messages waiting 1 channel stalled .* QM3 normal`,

@@ -9,6 +9,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -77,7 +78,7 @@ func TestAlerts(t *testing.T) {
 	}{
 		{"late", "", nil, "MessagesLate:critical", "The oldest has waited 1m10s, and max_wait is 1m"},
 		{"just in time", "", func(s *fixture) { s.item.Wait = time.Minute }, "", ""},
-		{"late, and the edge was not stored", "", func(s *fixture) { s.item.Phase, s.item.Reason = situations.Inactive, "" }, "MessagesLate:critical", "Start the application on QM2."},
+		{"late, and the edge was not stored", "", func(s *fixture) { s.item.Phase, s.item.Reason = situations.Inactive, "" }, "MessagesLate:critical", incident.ReaderNone.Step("QM2")},
 		{"late, and a sample failed", "", func(s *fixture) { s.item.Verdict, s.Runner.SampleErr = situations.Unknown, "2059" }, "MessagesLate:critical", ""},
 		{"late on hold", "", func(s *fixture) { s.Holds = []actions.PersonHold{{Queue: "*"}} }, "MessagesLate:critical", "situationd release '*'"},
 		{"the rule's labels", "alert: {labels: {team: 'of-${QUEUE}'}, runbook: 'https://example.com/${QUEUE}'}", nil, "MessagesLate:critical", "team:of-PAY"},

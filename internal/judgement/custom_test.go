@@ -68,10 +68,10 @@ func TestCustomRule_IsReportedInItsOwnWords(t *testing.T) {
 		{"serves nothing", deep + another + deep, nil, needsYou, "Find the cause"},
 		{"serves and alerts", deep + "severity: minor" + another + `formula: 'SITUATION("R")'`, nil, needsYou, "Find the cause"},
 		{"flapping", deep + clears, func(s *fixture) { s.item.Flapping = true }, nothingUrgent, ""},
-		{"no reader", idle + "severity: minor", nil, needsYou, "Start the application"},
-		{"a handled warning", idle + clears + "severity: warning", withQueue(0, 0), nothingUrgent, "Start the application"},
-		{"a handled page", idle + clears + "severity: critical", withQueue(0, 0), needsYou, "Start the application"},
-		{"a hanging reader", "formula: LGETAGE > 9, " + clears + "severity: warning", withQueue(1, 5), needsYou, "Check the readers"},
+		{"no reader", idle + "severity: minor", nil, needsYou, incident.ReaderNone.Step("QM2")},
+		{"a handled warning", idle + clears + "severity: warning", withQueue(0, 0), nothingUrgent, incident.ReaderNone.Step("QM2")},
+		{"a handled page", idle + clears + "severity: critical", withQueue(0, 0), needsYou, incident.ReaderNone.Step("QM2")},
+		{"a hanging reader", "formula: LGETAGE > 9, " + clears + "severity: warning", withQueue(1, 5), needsYou, adviceOnReaders("QM2")},
 	} {
 		s := newCustom(t, c.keys)
 		if c.change != nil {

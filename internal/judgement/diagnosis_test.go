@@ -22,15 +22,15 @@ import (
 
 // namedFaults has the words by which each view must name a fault, by readerCase.
 var namedFaults = map[string]struct{ incident, problem, step string }{
-	"gone":           {"No reader", "No application reads", "Start the application"},
-	"formula":        {"No reader", "No application reads", "Start the application"},
-	"hung":           {"stalled", "The reader hangs", "Find out what the application"},
-	"get-off":        {"Get is disabled", "GET is disabled", "Enable get"},
-	"get-off-reader": {"Get is disabled", "GET is disabled", "Enable get"},
-	"trigger":        {"no trigger monitor", "no trigger monitor", "Repair the trigger"},
-	"slow":           {"behind", "does not keep up", "Find out why the application"},
-	"seldom":         {"behind", "polls too seldom", "Have the reader"},
-	"works-off":      {"recovering", "recovering", "Wait."},
+	"gone":           {"No reader", "No application reads", incident.ReaderNone.Step("QM2")},
+	"formula":        {"No reader", "No application reads", incident.ReaderNone.Step("QM2")},
+	"hung":           {"stalled", "The reader hangs", incident.ReaderStalled.Step("QM2")},
+	"get-off":        {"Get is disabled", "GET is disabled", incident.ReaderGetDisabled.Step("QM2")},
+	"get-off-reader": {"Get is disabled", "GET is disabled", incident.ReaderGetDisabled.Step("QM2")},
+	"trigger":        {"no trigger monitor", "no trigger monitor", incident.FaultTrigger.Step("QM2")},
+	"slow":           {"behind", "does not keep up", incident.ReaderSlow.Step("QM2")},
+	"seldom":         {"behind", "polls too seldom", incident.FaultSeldom.Step("QM2")},
+	"works-off":      {"recovering", "recovering", incident.ReaderBack.Step("QM2")},
 }
 
 func (s *stage) useRules(t *testing.T, list string) {
@@ -112,7 +112,7 @@ func checkViewsAgree(t *testing.T, r *rand.Rand, fault string, queues int, obsta
 	j := Judge(f, nil)
 	member, alerts, want := OwnMember(j), alertsOf(j), namedFaults[fault]
 	if isBackedOut := slices.Contains(obstacles, "poison") || f.Actions.Jobs[0].Left.BackedOut > 0; isBackedOut && fault == "seldom" {
-		want.incident, want.problem, want.step = "disconnecting", "disconnecting", "Read the application's log"
+		want.incident, want.problem, want.step = "disconnecting", "disconnecting", incident.ReaderCrashing.Step("QM2")
 	}
 	screen, page, brief := flatScreen(member), alerts[0].Annotations, JudgeSite(nil).BriefOn(j, "APP.PAY")
 	require := func(holds bool, claim, text string) {
@@ -195,7 +195,7 @@ func TestDiagnosis_TwoFaultsFitOnePage(t *testing.T) {
 func wantTexts(t *testing.T, got string, texts ...string) {
 	t.Helper()
 	for _, text := range texts {
-		if text, isUnwanted := strings.CutPrefix(text, "!"); strings.Contains(got, text) == isUnwanted {
+		if text, isUnwanted := strings.CutPrefix(text, "!"); hasWords(got, text) == isUnwanted {
 			t.Errorf("%q (unwanted: %t) in\n%s", text, isUnwanted, got)
 		}
 	}
@@ -262,7 +262,11 @@ func TestDiagnosis_FullQueueIsOneIncident(t *testing.T) {
 		if list := s.site().Incidents; len(list) != 1 || list[0].Title != title {
 			t.Errorf("want only %q:\n%s", title, s.screen(0))
 		}
-		wantTexts(t, s.screen(0), "The queue is full", "TO.QM3 is RUNNING on QM1", "No reader for APP.Q01", "raise the queue's MAXDEPTH", "retry any dead letters")
+		advice := adviceOf(incident.Remark{Code: incident.RaiseDepth})
+		if keys == "observe: true" {
+			advice = incident.FaultFull.Step("QM3")
+		}
+		wantTexts(t, s.screen(0), "The queue is full", "TO.QM3 is RUNNING on QM1", "No reader for APP.Q01", advice)
 	}
 }
 
@@ -292,4 +296,9 @@ func TestDiagnosis_AClaimIsNoChangeYet(t *testing.T) {
 	f.Lowered[0].Out = actions.Out{Target: f.Lowered[0].Target, Attr: "PUT", After: "DISABLED", At: s.now}
 	f.Actions.Items[f.Runner.Items[0].Key] = actions.ItemState{Intent: "put DISABLED", Running: true}
 	wantTexts(t, s.screenOf("QM2"), "trying to disable put", "!has set")
+}
+
+// hasWords reports whether a text has these words, even if a screen has wrapped them.
+func hasWords(text, words string) bool {
+	return strings.Contains(text, words) || strings.Contains(strings.Join(strings.Fields(text), " "), words)
 }

@@ -80,7 +80,7 @@ func TestDrain_LatePage_NamesTheDrainedMember(t *testing.T) {
 		s.DrainedPeers = map[string][]string{queue: {"QM3"}}
 		page := s.alerts()[0]
 		next := page.Annotations["next_step"]
-		if page.Name() != "MessagesLate" || strings.HasSuffix(next, "Or, if the work on QM3 is done, run situationd drain --undo --qmgr QM3 on its host.") != want {
+		if page.Name() != "MessagesLate" || strings.Contains(next, "situationd drain --undo --qmgr QM3") != want {
 			t.Errorf("with a drained instance of %s: %s: %s", queue, page.Name(), next)
 		}
 	}

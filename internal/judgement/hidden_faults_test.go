@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -70,9 +71,12 @@ func TestHeldGets_OfAnAMQPClient_PointAtTheApplication(t *testing.T) {
 
 func TestMissingClient_MayStillRun(t *testing.T) {
 	t.Parallel()
+	start := regexp.QuoteMeta(incident.ReaderNone.Step("QM2"))
+	mayHaveLeft := regexp.QuoteMeta(adviceOf(incident.Remark{Code: incident.MayHaveLeft}))
+	refusedLogin := regexp.QuoteMeta(adviceOf(incident.Remark{Code: incident.RefusedLogin}))
 	for _, c := range []struct{ host, refused, want string }{
-		{"10.0.0.7", "", `Start the application on QM2\..* failed over to another member, or cannot log in`},
-		{"10.0.0.7", "wrong password", `refused a client: wrong password.*Start the application on QM2\..* correct its login`},
+		{"10.0.0.7", "", start + ".*" + mayHaveLeft},
+		{"10.0.0.7", "wrong password", "refused a client: wrong password.*" + start + ".*" + refusedLogin},
 		{"", "wrong password", ""},
 	} {
 		s := newOutage(t, "")
@@ -80,7 +84,7 @@ func TestMissingClient_MayStillRun(t *testing.T) {
 		s.LastReader = func(string) *httpapi.LastReader { return &httpapi.LastReader{Application: "pay", Host: c.host} }
 		j := Judge(&s.Facts, nil)
 		text := j.Response(j.Items[0]).String() + j.Remedy(j.Items[0]).String()
-		if !regexp.MustCompile(c.want).MatchString(text) || regexp.MustCompile("log ?in").MatchString(text) != (c.want != "") {
+		if !regexp.MustCompile(c.want).MatchString(text) || regexp.MustCompile(mayHaveLeft+"|"+refusedLogin).MatchString(text) != (c.want != "") {
 			t.Errorf("%+v: got %q", c, text)
 		}
 	}

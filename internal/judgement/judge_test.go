@@ -189,7 +189,7 @@ func TestJudge_ObstacleOnTheWay_IsInResponseAndRemedy(t *testing.T) {
 		response, remedy string
 	}{
 		{closed, "New messages go to QM3 if their sender has a working channel", "then run START CHANNEL(TO.QM3) on QM2."},
-		{tooLong, "5 are too long; the limit", "Start the application on QM2. Or raise it."},
+		{tooLong, "5 are too long; the limit", incident.ReaderNone.Step("QM2") + " Or raise it."},
 	} {
 		j := Judge(&newOutage(t, moves, c.change).Facts, nil)
 		response, remedy := j.Response(j.Items[0]).String(), j.Remedy(j.Items[0]).String()

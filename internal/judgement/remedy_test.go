@@ -7,6 +7,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -24,23 +25,24 @@ func TestRemedy_LateMessages_PageAndStatusAgree(t *testing.T) {
 			s.Actions.Jobs = []actions.Job{{Target: actions.Target{Queue: "PAY"}, State: string(state), Left: left}}
 		}
 	}
+	mayBePoison := adviceOf(incident.Remark{Code: incident.MayBePoison})
 	for name, c := range map[string]struct {
 		change     func(*fixture)
 		has, lacks string
 	}{
 		"a command":         {func(s *fixture) { s.Holds = []actions.PersonHold{{Queue: "*"}} }, "--qmgr QM2 on QM2's host.", "QM3"},
 		"drained":           {suspended(1, "QM3"), "drain --undo --qmgr QM3 on its host.", "RESUME"},
-		"suspended":         {suspended(1), "Or, if the work there is done, run RESUME QMGR CLUSTER(C1) on QM3.", "drain"},
-		"suspended, unread": {suspended(0), "Start the application", "QM3"},
-		"backed out":        {afterRun(actions.MoveLeft, journal.Left{BackedOut: 1}), "if its log shows no poison message, run situationd redistribute PAY", "ends again"},
+		"suspended":         {suspended(1), "RESUME QMGR CLUSTER(C1) on QM3", "drain"},
+		"suspended, unread": {suspended(0), incident.ReaderNone.Step("QM2"), "QM3"},
+		"backed out":        {afterRun(actions.MoveLeft, journal.Left{BackedOut: 1}), "situationd redistribute PAY", mayBePoison},
 		"a put-only alias": {func(s *fixture) {
 			row := &s.Sample.Rows[0]
 			row.Type, row.Base, row.BaseGetDisabled = "QALIAS", "BASE", true
-		}, "Enable get for the base queue BASE", "Start the application"},
-		"beyond BOTHRESH":    {afterRun(actions.MoveLeft, journal.Left{Poison: 2}), "A reader backed out 2 messages", "ends again"},
-		"none is backed out": {afterRun(actions.MoveLeft, journal.Left{Grouped: 5}), "Start the application", "poison"},
-		"backouts unknown":   {afterRun(actions.MoveRefused, journal.Left{}), "If the reader ends again at once", "backed out"},
-		"a run ended early":  {afterRun(actions.MoveLeft, journal.Left{}), "If the reader ends again at once", "backed out"},
+		}, "Enable get for the base queue BASE", incident.ReaderNone.Step("QM2")},
+		"beyond BOTHRESH":    {afterRun(actions.MoveLeft, journal.Left{Poison: 2}), adviceOf(incident.Remark{Code: incident.Poison, Count: 2}), mayBePoison},
+		"none is backed out": {afterRun(actions.MoveLeft, journal.Left{Grouped: 5}), incident.ReaderNone.Step("QM2"), "poison"},
+		"backouts unknown":   {afterRun(actions.MoveRefused, journal.Left{}), mayBePoison, "backed out"},
+		"a run ended early":  {afterRun(actions.MoveLeft, journal.Left{}), mayBePoison, "backed out"},
 	} {
 		s := newFixture(t, "redistribute: true")
 		c.change(s)
@@ -53,6 +55,9 @@ func TestRemedy_LateMessages_PageAndStatusAgree(t *testing.T) {
 		}
 	}
 }
+
+// adviceOf returns a remark's step on QM2 without its first letter, whose case depends on the step before it.
+func adviceOf(r incident.Remark) string { return r.Step("QM2").Text[1:] }
 
 func TestRemedy_OfAnEarlierRelease_GetsItsHost(t *testing.T) {
 	t.Parallel()

@@ -51,7 +51,7 @@ func TestHungDiskOfAMember_IsNamedWithItsStep(t *testing.T) {
 	s.facts["QM2"].Blind = []situations.BlindItem{{Key: situations.Key{QMgr: "QM2"}, Since: s.now}}
 	s.advance(70 * time.Second)
 	for view, text := range map[string]string{"status": s.screen(0), "alerts": fmt.Sprint(alertsOf(Judge(s.facts["QM2"], nil)))} {
-		if !strings.Contains(text, wording.DiskHangs) || !strings.Contains(text, "Check the storage of QM2") {
+		if !strings.Contains(text, wording.DiskHangs) || !hasWords(text, adviceOnHungDisk("QM2")) {
 			t.Errorf("%s:\n%s", view, text)
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/internal/incident"
 )
 
 func TestOldSample_DoesNotShowThatNoneIsLate(t *testing.T) {
@@ -16,10 +18,10 @@ func TestOldSample_DoesNotShowThatNoneIsLate(t *testing.T) {
 	}{
 		"fresh":                 {time.Second, func(*Facts) {}, "None is late yet", "unknown"},
 		"beyond max_wait":       {70 * time.Second, func(*Facts) {}, "It is unknown whether messages are late", "None is late"},
-		"overdue":               {20 * time.Second, func(f *Facts) { f.Next = f.At.Add(-10 * time.Second) }, "Check the load", "None is late"},
-		"behind a write":        {20 * time.Second, func(f *Facts) { f.Next = f.At.Add(-10 * time.Second); f.WaitsForWrite = true }, "Check the disk", "Check the load"},
-		"on a hung disk":        {20 * time.Second, func(f *Facts) { f.Next = f.At.Add(-10 * time.Second); f.DiskHangs = true }, "disk hangs", "Check the load"},
-		"failed on a hung disk": {0, func(f *Facts) { f.Runner.SampleErr = "timeout"; f.DiskHangs = true }, "storage of QM2's host first", "Check that QM2 runs"},
+		"overdue":               {20 * time.Second, func(f *Facts) { f.Next = f.At.Add(-10 * time.Second) }, incident.ReaderUnmeasured.Step("QM2"), "None is late"},
+		"behind a write":        {20 * time.Second, func(f *Facts) { f.Next = f.At.Add(-10 * time.Second); f.WaitsForWrite = true }, "Check the disk", incident.ReaderUnmeasured.Step("QM2")},
+		"on a hung disk":        {20 * time.Second, func(f *Facts) { f.Next = f.At.Add(-10 * time.Second); f.DiskHangs = true }, "disk hangs", incident.ReaderUnmeasured.Step("QM2")},
+		"failed on a hung disk": {0, func(f *Facts) { f.Runner.SampleErr = "timeout"; f.DiskHangs = true }, "storage of QM2's host first", adviceOf(incident.Remark{Code: incident.Down})},
 	} {
 		s := newStage(t)
 		s.fail("QM2", 0, 0, 5)

@@ -2,6 +2,7 @@
 # One Alertmanager has today's template, and one that of the last release. Their pages are in the files new and old.
 # A third one has the shipped times, and writes to the files count and count-team.
 # protect has the queues APP.*, and the formulas of examples/rules.yaml have the others.
+# NO_READER_QM2 and NO_READER_QM3 match the advice for a missing reader.
 # With SECOND, QM2 and QM3 already have standing warnings and an open page when a scene begins.
 queues='APP.A APP.B APP.C EXAMPLE.PUT EXAMPLE.RANK'
 
@@ -145,8 +146,8 @@ scene_freeze() {
 	on 2 situationd hold '*' --allow-restore --for 4h --reason CHG12
 	on 2 situationd hold PAY --reason INC77
 	outage
-	paged old 'APP.A APP.B APP.C.*CHG12.*Start the application'
-	paged new 'NEEDS YOU  No readers for 5 queues on QM2.*15 messages wait.*CHG12.*Next: Start the application on QM2'
+	paged old 'APP.A APP.B APP.C.*CHG12.*'"$NO_READER_QM2"
+	paged new 'NEEDS YOU  No readers for 5 queues on QM2.*15 messages wait.*CHG12.*Next: '"$NO_READER_QM2"
 	leads 'No readers for 5 queues on QM2' new new-team
 	obey 2 'situationd release'
 	rescued
@@ -159,7 +160,7 @@ scene_drain() {
 	on 3 situationd drain --yes --timeout 2m
 	outage
 	paged old 'APP.A APP.B APP.C.*QM3 is drained'
-	paged new 'No readers for 5 queues on QM2.*QM3 is drained.*Next: Start the application on QM2'
+	paged new 'No readers for 5 queues on QM2.*QM3 is drained.*Next: '"$NO_READER_QM2"
 	leads 'No readers for 5 queues on QM2' new new-team
 	obey 3 'situationd drain'
 	rescued
@@ -173,7 +174,7 @@ scene_channel() {
 	mqsc QM2 'STOP CHANNEL(C1.QM3)'
 	outage
 	paged old 'APP.A APP.B APP.C.*C1.QM3'
-	paged new 'No readers for 5 queues on QM2.*C1.QM3.*Next: Start the application on QM2'
+	paged new 'No readers for 5 queues on QM2.*C1.QM3.*Next: '"$NO_READER_QM2"
 	leads 'No readers for 5 queues on QM2' new new-team
 	obey 2 'START CHANNEL'
 	rescued
@@ -224,7 +225,7 @@ scene_formula() {
 	send 3 2
 	notified QM3
 	paged old 'Start the .* on QM3'
-	paged new 'No readers for 5 queues on QM3.*10 messages wait.*does not disable put.*Next: Start the application on QM3'
+	paged new 'No readers for 5 queues on QM3.*10 messages wait.*does not disable put.*Next: '"$NO_READER_QM3"
 	all_have 3 'PUT\(ENABLED\)'
 	start_readers 3
 	ended 'PagePut|NoReader' QM3
