@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// target is a requirement that a contender must meet. docs/contributing/gameday.md lists the general ones.
+// target is a requirement that a contender must meet. docs/contributing/gameday.md describes the main ones.
 type target string
 
 const (
@@ -119,7 +119,9 @@ func (o *outage) misses(who *contender, c comparison) []miss {
 	return append(out, r.truthMisses()...)
 }
 
-// toleratesWaits reports whether the targets on waits are only printed. docs/contributing/gameday.md gives the reasons.
+// toleratesWaits reports whether the targets on waits are only printed, because the play shows a known limit:
+// the outage has only an aim or needs only an alert, a moved poison message has cost a second reader, or a daemon was
+// disturbed during more than one death of a reader.
 func (o *outage) toleratesWaits(who *contender, r *result) bool {
 	switch {
 	case o.aim > 0, o.warns:
