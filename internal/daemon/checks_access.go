@@ -16,7 +16,7 @@ import (
 const protectTryTimeout = 5 * time.Second
 
 // runTries has a goroutine of its own, because a try may hang.
-func (p *protector) runTries(ctx context.Context) {
+func (p *protectionCheck) runTries(ctx context.Context) {
 	var retry <-chan time.Time
 	for p.triesMoves {
 		select {
@@ -34,7 +34,7 @@ func (p *protector) runTries(ctx context.Context) {
 }
 
 // try returns nil if the daemon makes no tries, or has no connection.
-func (p *protector) try(ctx context.Context, urgency mover.Urgency) *doctor.Try {
+func (p *protectionCheck) try(ctx context.Context, urgency mover.Urgency) *doctor.Try {
 	latest := p.source.Latest()
 	if _, _, err := p.link.Conn(); err != nil || !p.triesMoves || latest == nil {
 		return nil
@@ -46,7 +46,7 @@ func (p *protector) try(ctx context.Context, urgency mover.Urgency) *doctor.Try 
 	return &doctor.Try{Refusals: p.refusals(), Err: err}
 }
 
-func (p *protector) refusals() protection.Refusals {
+func (p *protectionCheck) refusals() protection.Refusals {
 	return p.access.Refusals(connect.Grantee(&p.config.QueueManager, p.rights.User()))
 }
 

@@ -90,7 +90,7 @@ func (i itemLookup) NeverRedistribute(qmgr string, row *situations.Row) bool {
 func (i itemLookup) Cause(rule, item, attr, value string) situations.Cause {
 	cause := i.daemon.runner.Cause(rule, item, attr, value)
 	if cause.Gone && cause.Rule == "" {
-		cause.Gone = !i.daemon.trial && !i.daemon.checks.member.AwaitsReader(rule, item)
+		cause.Gone = !i.daemon.runsForAccept && !i.daemon.checks.member.AwaitsReader(rule, item)
 	}
 	return cause
 }

@@ -249,7 +249,7 @@ func TestWay_LooksThatKeepFailingWarn(t *testing.T) {
 			conn, err := s.running["GW"].Connect(ctx, appl)
 			return noStatusConn{conn, &fails}, err
 		}
-		way := s.start(Options{Outside: &Outside{Dial: dial, HTTP: s.alerts}}).checks.way
+		way := s.start(Options{Outside: &Outside{Dial: dial, HTTP: s.alerts}}).checks.xmitqs
 		time.Sleep(time.Minute)
 		if !strings.Contains(way.warning(), "no reply in time") || !way.ready() {
 			t.Errorf("the warning is %q; alerts can resolve: %t", way.warning(), way.ready())

@@ -19,7 +19,7 @@ import (
 	"github.com/situationd/situationd/internal/tools/doctor"
 )
 
-// wireProtect builds this daemon's part of situationd protect.
+// wireProtect builds d.checks.member, which stores the rules of the command protect, and prepares their queues.
 func (d *Daemon) wireProtect() {
 	var resets protect.ResetRecord
 	if d.lease != nil {
@@ -58,7 +58,7 @@ func (d *Daemon) wireProtect() {
 // wireJudgement builds the watch of the transmission queues, the judge that sums up all problems, and the part that
 // writes the judge's incidents to the journal.
 func (d *Daemon) wireJudgement() {
-	d.checks.way = newWayWatch(d)
+	d.checks.xmitqs = newWayWatch(d)
 	d.checks.judge = &judge{daemon: d, v6: d.v6}
 	d.checks.incidents = &incidentJournal{
 		qmgr:    d.qmgr,
@@ -84,7 +84,7 @@ func (d *Daemon) wireAlerts(state State) error {
 		link:     d.link,
 		runner:   d.runner,
 		engine:   d.engine,
-		way:      d.checks.way,
+		way:      d.checks.xmitqs,
 		hung:     hung,
 		lost:     newLostMoves(d),
 		itemLink: d.itemLink,
@@ -124,10 +124,11 @@ func (d *Daemon) alertmanagers() (managers []notify.Alertmanager) {
 	return managers
 }
 
-// wireChecks builds the parts that look for gaps in the protection, for warnings, for dead letters, and for doctor.
+// wireChecks builds the parts that look for problems. protectionCheck finds out whether each watched queue is protected.
+// The others find warnings and dead letters, and run the checks of doctor.
 func (d *Daemon) wireChecks(owner string) {
 	isSimulated := d.outside != nil
-	d.checks.protector = &protector{
+	d.checks.protectionCheck = &protectionCheck{
 		config:     d.config,
 		observe:    d.observe,
 		rules:      d.rules.Load,
@@ -161,9 +162,9 @@ func (d *Daemon) wireChecks(owner string) {
 		files:     &fileWarnings{web: &d.server.web, peers: d.peers},
 		protect:   d.checks.member,
 		commitErr: d.folder.sampling.commitErr,
-		way:       d.checks.way,
+		way:       d.checks.xmitqs,
 		notifier:  d.checks.notifier,
-		refusals:  d.checks.protector.refusals,
+		refusals:  d.checks.protectionCheck.refusals,
 	}
 	if d.features.CheapDisplays && !isSimulated {
 		sources.channels = d.link
@@ -185,7 +186,7 @@ func (d *Daemon) wireChecks(owner string) {
 
 // examine runs the checks of doctor.
 func (d *Daemon) examine(ctx context.Context, wayTest doctor.WayTest) *doctor.Report {
-	try := d.checks.protector.try(ctx, mover.Always) // first, because it may change the status
+	try := d.checks.protectionCheck.try(ctx, mover.Always) // first, because it may change the status
 	return doctor.ExamineWith(ctx, d.config, d.data, new(d.Status()), wayTest, try)
 }
 
@@ -238,7 +239,7 @@ func (d *Daemon) wireAPI() {
 		doctorChecks:  d.checks.doctor,
 		Inspector:     d.checks.member,
 		Preparer:      d.checks.member,
-		WayTester:     d.checks.protector,
+		WayTester:     d.checks.protectionCheck,
 		Drainer:       d.server.drainer,
 		operator:      operator,
 		dryRunner:     dryRuns,
@@ -267,16 +268,16 @@ func (d *Daemon) newPeerReporter() *peerReporter {
 		Service:      d.runner.Service,
 	}
 	return &peerReporter{
-		qmgr:      d.qmgr,
-		link:      d.link,
-		reporter:  reporter,
-		idle:      d.source,
-		looker:    d.acting.mover.Looker(),
-		hops:      hopStore(d.dir),
-		witness:   d.acting.witness,
-		drained:   actions.DrainsOf(d.engine).Current,
-		notes:     d.checks.judge.queueNotes,
-		protector: d.checks.protector,
-		stored:    d.checks.member.Report,
+		qmgr:            d.qmgr,
+		link:            d.link,
+		reporter:        reporter,
+		idle:            d.source,
+		looker:          d.acting.mover.Looker(),
+		hops:            hopStore(d.dir),
+		witness:         d.acting.witness,
+		drained:         actions.DrainsOf(d.engine).Current,
+		notes:           d.checks.judge.queueNotes,
+		protectionCheck: d.checks.protectionCheck,
+		stored:          d.checks.member.Report,
 	}
 }

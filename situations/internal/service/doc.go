@@ -11,8 +11,9 @@
 //	       │                           │                  │   └─── no reader gets them ───┘    │
 //	       └────── served again ───────┴──────────────────┴─────── a reader gets one ──────────┘
 //
-// Only a lowered instance gets no messages. An instance with a confirmed problem is spared, which means not lowered,
-// while no other instance is better.
+// To lower an instance is to change its CLWLPRTY, CLWLRANK or PUT, so that the cluster sends it no messages. A trial sets
+// that value back for a while. An instance with a confirmed problem is spared, which means not lowered, while no other
+// instance is better.
 //
 // Each sample passes four steps:
 //

@@ -8,13 +8,14 @@ import (
 
 // The key `to_idle` lowers an instance early: as soon as a message has waited for presence.IdleWait behind busy readers,
 // while another instance has idle ones. The instance then counts as behind, and its messages move. It is restored when
-// one of its readers is idle again.
+// one of its readers is idle again, and a minimum time has passed.
 //
 // This file has the stored state of these lowerings. to_idle_steps.go decides when one begins and ends.
 
 const (
 	// LoweringBudget is the number of lowerings after which `to_idle` pauses. `max_job` has a second budget of this size.
 	// Each lowering costs two ALTERs, which the whole cluster receives, and hides from the samples that a reader is slow.
+	// Limits.BudgetRenewal without a lowering renews a budget.
 	LoweringBudget = 6
 	// failedLoweringCost is the cost of a lowering whose load the other instances could not take.
 	failedLoweringCost = 3
@@ -28,13 +29,14 @@ type ToIdleState struct {
 	// Since is the start of the current lowering, or 0. Ended is the end of the last one.
 	Since int64 `json:"since,omitempty"`
 	Ended int64 `json:"ended,omitempty"`
-	// MinLength is how long the lowering lasts at least. It doubles when lowerings repeat, because a slow reader looks
-	// idle as soon as it gets no messages.
+	// MinLength is how long the lowering goes on even if a local reader is idle. It doubles when lowerings repeat,
+	// because a slow reader looks idle as soon as it gets no messages.
 	MinLength time.Duration `json:"rest,omitempty"`
 	// BudgetUsed is the part of LoweringBudget that `to_idle` has used.
 	BudgetUsed int `json:"count,omitempty"`
-	// QuickRepeats counts the lowerings in a row that began right after a restore, although the reader was getting
-	// messages. A reader of batches causes none, because it leaves no message behind.
+	// QuickRepeats counts the lowerings in a row that point to a slow reader. Such a lowering begins right after a
+	// restore, and its message has waited although the reader got others. A reader that takes all waiting messages as
+	// one batch causes none.
 	QuickRepeats int `json:"relapses,omitempty"`
 	// UncommittedAtStart is UNCOM at the start of the lowering. A lower UNCOM later shows that a reader has finished its
 	// job. A failed trial sets it to 0, because UNCOM may also have counted puts.
@@ -61,7 +63,7 @@ type ToIdleState struct {
 // IsPaused reports whether `to_idle` has used up its budget.
 func (st ToIdleState) IsPaused() bool { return st.BudgetUsed >= LoweringBudget }
 
-// IsOn reports whether a lowering has begun, and has not ended.
+// IsOn reports whether the state describes a lowering. With TargetsCannotCope, the instance itself is restored already.
 func (st ToIdleState) IsOn() bool { return st.Since != 0 }
 
 // staysLowered reports whether the instance is lowered without the usual comparison with the other instances.
@@ -135,11 +137,13 @@ func (st ToIdleState) end(at time.Time, l *Limits) ToIdleState {
 }
 
 // budgetCost returns how much of the budget a lowering uses. The budget stops short lowerings that repeat unnoticed,
-// so one that lasted LongestLowering and raised the alert is free.
+// so one that lasted long enough to alert is free, even if it did not help.
 func (st ToIdleState) budgetCost(at time.Time, l *Limits) int {
-	mayBeLongWithoutAlert := st.MinLength >= l.LongestLowering && !st.showsSlowReader()
+	// If only MinLength has kept the instance lowered, there was no alert, unless the reader counts as slow.
+	outlastedMinLength := st.MinLength < l.LongestLowering
+	hasAlerted := st.age(at) >= l.LongestLowering && (outlastedMinLength || st.showsSlowReader())
 	switch {
-	case st.age(at) >= l.LongestLowering && !mayBeLongWithoutAlert:
+	case hasAlerted:
 		return 0
 	case st.TargetsCannotCope:
 		return failedLoweringCost
@@ -147,8 +151,8 @@ func (st ToIdleState) budgetCost(at time.Time, l *Limits) int {
 	return 1
 }
 
-// firstTrialAfter returns the age of the lowering at which the first trial begins. The trial waits for MinLength,
-// unless that wait could raise the alert for a healthy reader.
+// firstTrialAfter returns the age of the lowering at which the first trial begins. If the reader may be healthy and
+// has shown no progress yet, the trial must come before the alert. Otherwise it waits for MinLength.
 func (st ToIdleState) firstTrialAfter(now *Reading, l *Limits) time.Duration {
 	if st.showsSlowReader() || st.hasFinishedJob(now) {
 		return max(min(st.MinLength, l.LongestLowering), l.ShortestLowering)

@@ -6,6 +6,10 @@ import (
 	"github.com/situationd/situationd/internal/presence"
 )
 
+// This file decides when a lowering by `to_idle` or `max_job` begins and ends. That happens before the Tracker assesses a
+// sample. So t.Newest is still the assessment of the previous sample, and t.scheduled that of the last scheduled one,
+// from which the new assessment starts.
+
 // Interest returns what the rule needs from the idle checks, which read the handles of the local readers after each pulse.
 func (t *Tracker) Interest(readersExpected bool, r *Rule) presence.Interest {
 	st := t.scheduled.ToIdle
@@ -43,7 +47,7 @@ func (t *Tracker) nextToIdle(s *Sample, r *Rule) ToIdleState {
 		if isJobTooLong {
 			st = st.withOverrun(&s.Reading)
 		}
-	case st.sinceEnd(s.At) >= r.BudgetRenewal:
+	case st.sinceEnd(s.At) >= r.BudgetRenewal: // neither key has lowered for that long, so both budgets are renewed
 		return ToIdleState{}
 	}
 	return st
@@ -67,7 +71,7 @@ func (t *Tracker) continueToIdle(st ToIdleState, s *Sample, r *Rule) ToIdleState
 	if mustDisconnect {
 		st = st.withOverrun(&s.Reading)
 	}
-	isNeededBack := s.Idle.ReaderIdle && others.areAllQueueing()
+	isNeededBack := s.Idle.ReaderIdle && others.noneKeepsPace()
 	if isNeededBack || others.areOverloaded(s.Row) || others.anyRejects() {
 		st.TargetsCannotCope = true
 	}
@@ -105,27 +109,33 @@ func (t *Tracker) endOnceReaderIsJudged(st ToIdleState, s *Sample, r *Rule) ToId
 	case works, samplesShowFault:
 		return st.end(s.At, &r.Limits)
 	case st.isAlertDue(&s.Reading, &r.Limits) && !gotRecently:
-		// The reader hangs. Its outage began when the first moved message arrived.
-		t.scheduled.Stall.On = true
-		t.scheduled.Stall.InUnit = s.Uncommitted > 0
-		t.LastServedAt = time.Unix(0, st.Since).Add(-presence.IdleWait(r.MaxWait))
+		t.recordHang(st, s, r)
 		return st.end(s.At, &r.Limits)
 	}
 	return st
 }
 
-// toIdleTrialDelay is trialDelay during a lowering by `to_idle`. A reader that does not wait in MQGET never looks idle,
-// so only a trial can show that it is free. That first trial comes before the alert.
-func (t *Tracker) toIdleTrialDelay(s *Sample, r *Rule) (delay time.Duration, isNeeded bool) {
+// recordHang passes a hanging reader on to the rest of the rule, as a stall since the first moved message arrived.
+func (t *Tracker) recordHang(st ToIdleState, s *Sample, r *Rule) {
+	t.scheduled.Stall.On = true
+	t.scheduled.Stall.InUnit = s.Uncommitted > 0
+	t.LastServedAt = time.Unix(0, st.Since).Add(-presence.IdleWait(r.MaxWait))
+}
+
+// toIdleTrialDelay reports whether the wait for a trial runs at this sample, and how long that wait is.
+//
+// A reader that does not wait in MQGET never looks idle, so only a trial can show that it is free. If it may be free,
+// it gets one early trial. For any other trial, the wait begins with the alert.
+func (t *Tracker) toIdleTrialDelay(s *Sample, r *Rule) (delay time.Duration, isWaiting bool) {
 	st := t.Newest.ToIdle
 	mayHaveNoJob := s.Uncommitted == 0 || st.hasFinishedJob(&s.Reading)
 	mayBeIdle := mayHaveNoJob && t.Newest.Backlog.Count == 0
 	switch {
-	case st.SawIdleReader, st.TargetsCannotCope:
+	case st.SawIdleReader, st.TargetsCannotCope: // the lowering ends without a trial
 		return 0, false
-	case mayBeIdle && t.Trial.Failures == 0:
+	case mayBeIdle && t.Trial.Failures == 0: // the early trial
 		return 0, st.age(s.At) >= st.firstTrialAfter(&s.Reading, &r.Limits)
-	case st.untilAlert(s.At, &r.Limits) > 0: // the delay counts from the alert, as it does without `to_idle`
+	case st.untilAlert(s.At, &r.Limits) > 0:
 		return 0, false
 	case s.Uncommitted >= s.Readers: // each reader seems to be in a job, whose commit will show without a trial
 		return r.UncommittedTrialDelay, true

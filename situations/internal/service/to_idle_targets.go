@@ -67,14 +67,15 @@ func (t targets) canTakeOver(readerWorks bool) bool {
 	return t[presence.Idle] > 0 && t.areKnown() && !t.anyRejects()
 }
 
-// areAllQueueing reports whether no target keeps pace.
-func (t targets) areAllQueueing() bool {
+// noneKeepsPace reports whether all targets have reported, and none is idle or takes its messages promptly.
+func (t targets) noneKeepsPace() bool {
 	return t.areKnown() && t[presence.Idle]+t[presence.Working] == 0
 }
 
-// areOverloaded reports whether the targets cannot carry the load: none keeps pace, and those that are merely queueing
-// are fewer than half of all instances. Their backlog then grows too fast to wait until it is old.
+// areOverloaded reports whether the targets cannot carry the load. That none keeps pace is tolerable while many share
+// the load: at least half of the queue's instances must be targets with only a short backlog (presence.Queueing). With
+// fewer, their backlog grows too fast to wait until it is old.
 func (t targets) areOverloaded(row *formula.Row) bool {
-	areOutnumbered := 2*t[presence.Queueing] < row.InstanceCount()
-	return row.InstancesKnown && t.areAllQueueing() && areOutnumbered
+	manyShareLoad := 2*t[presence.Queueing] >= row.InstanceCount()
+	return row.InstancesKnown && t.noneKeepsPace() && !manyShareLoad
 }
