@@ -212,7 +212,7 @@ func TestDiagnosis_ObstaclesReachOtherReleases(t *testing.T) {
 	} {
 		m := OwnMember(Judge(stageOutage(t, "gone", 1, "freeze", "drained").facts["QM2"], nil))
 		change(&m.Symptoms[0])
-		wantTexts(t, flatScreen(m), "ops has put * on hold", "QM3 is drained", "Next: Start the", "--reason CHG12", "drain --undo")
+		wantTexts(t, flatScreen(m), "ops has put * on hold", "QM3 is drained", "Next: "+incident.ReaderNone.Step("QM2"), "--reason CHG12", "drain --undo")
 	}
 }
 
