@@ -39,6 +39,7 @@ func TestPaging_Scenes(t *testing.T) {
 				m := newManual(t)
 				m.choosePorts("@new", "@old", "@count", "@q1", "@q2", "@q3", "@h1", "@h2", "@h3")
 				variables := fmt.Sprintf("LIBRARY=%s HELPER=%s PREVIOUS=%s HOOK=%s SECOND=%s\n", library, helper, *previousRelease, chat(t, m.root), second)
+				variables += fmt.Sprintf("READER_BACK=%q\n", regexp.QuoteMeta(incident.ReaderBack.Step("QM2")))
 				for _, qmgr := range []string{"QM2", "QM3"} {
 					variables += fmt.Sprintf("NO_READER_%s=%q\n", qmgr, regexp.QuoteMeta(incident.ReaderNone.Step(qmgr)))
 				}

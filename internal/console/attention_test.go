@@ -113,7 +113,7 @@ var inIncidentWords = map[string]string{
 	"a silent peer":              "The state of QM3 and its queues is unknown.",
 	"no verdict":                 "PAY on QM2: The state is unknown.",
 	"late without an open item":  "Messages are late (oldest 1m10s).",
-	"the disk is full":           "No space left. Next Make room",
+	"the disk is full":           "No space left. Next " + health.KindOf(health.CannotAct).Next,
 	"an instance without a peer": "QM3: The instances are unknown here",
 }
 

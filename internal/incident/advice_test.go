@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/situationd/situationd/internal/health"
 )
 
 // openingWords matches the first three words of a step, and a fourth if the third is "the". It matches no placeholder.
@@ -13,8 +15,10 @@ var openingWords = regexp.MustCompile(`^[\w']+,? [\w']+,? (the )?[\w']+`)
 
 func stepOpenings() (openings []string) {
 	add := func(step string) {
-		if opening := openingWords.FindString(step); opening != "" {
-			openings = append(openings, strings.ToLower(opening))
+		opening := strings.ToLower(openingWords.FindString(step))
+		isCommand := strings.HasPrefix(opening, "run situationd")
+		if opening != "" && !isCommand {
+			openings = append(openings, opening)
 		}
 	}
 	for _, words := range wordsFor {
@@ -25,6 +29,9 @@ func stepOpenings() (openings []string) {
 	}
 	for _, words := range remarkTable {
 		add(words.next)
+	}
+	for _, kind := range health.Kinds() {
+		add(kind.Next)
 	}
 	return openings
 }
@@ -45,7 +52,7 @@ func TestAdvice_IsQuotedByNoTest(t *testing.T) {
 		for line := range strings.Lines(strings.ToLower(string(text))) {
 			for _, opening := range openings {
 				if strings.Contains(line, opening) && !isCommentOrManual.MatchString(line) {
-					t.Errorf("%s quotes %q; use the Step of its Reader, Fault or Remark, or match its command", path, opening)
+					t.Errorf("%s quotes %q; take it from its Reader, Fault, Remark or Kind, or match its command", path, opening)
 				}
 			}
 		}

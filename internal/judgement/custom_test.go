@@ -65,8 +65,8 @@ func TestCustomRule_IsReportedInItsOwnWords(t *testing.T) {
 		{"informational", idle + "severity: info", nil, nothing, "Nothing to do"},
 		{"serves a formula", idle + another + `formula: 'SITUATION("R")'`, nil, nothing, "Nothing to do"},
 		{"serves until", deep + another + deep + "until: {situation: R}", func(s *fixture) { s.item.Flapping = true }, nothing, "Nothing to do"},
-		{"serves nothing", deep + another + deep, nil, needsYou, "Find the cause"},
-		{"serves and alerts", deep + "severity: minor" + another + `formula: 'SITUATION("R")'`, nil, needsYou, "Find the cause"},
+		{"serves nothing", deep + another + deep, nil, needsYou, adviceOnAnyRule},
+		{"serves and alerts", deep + "severity: minor" + another + `formula: 'SITUATION("R")'`, nil, needsYou, adviceOnAnyRule},
 		{"flapping", deep + clears, func(s *fixture) { s.item.Flapping = true }, nothingUrgent, ""},
 		{"no reader", idle + "severity: minor", nil, needsYou, incident.ReaderNone.Step("QM2")},
 		{"a handled warning", idle + clears + "severity: warning", withQueue(0, 0), nothingUrgent, incident.ReaderNone.Step("QM2")},
@@ -84,7 +84,8 @@ func TestCustomRule_IsReportedInItsOwnWords(t *testing.T) {
 			t.Errorf("%s: got %q and %q, want %q and %q", c.name, site.Headline.Text, line, c.headline, c.text)
 		}
 		isOwn := strings.HasPrefix(line, "R is ") && strings.Contains(line, ": its summary.")
-		if !isOwn || ofReaders.MatchString(line) != ofReaders.MatchString(c.text) {
+		isAboutReaders := c.text == incident.ReaderNone.Step("QM2") || ofReaders.MatchString(c.text)
+		if !isOwn || ofReaders.MatchString(line) != isAboutReaders {
 			t.Errorf("%s: %q is not in the rule's words", c.name, line)
 		}
 	}

@@ -119,7 +119,7 @@ func TestReconnectedReader_AfterAnOverrun_MayStillBeBlocked(t *testing.T) {
 	t.Parallel()
 	s := stageOutage(t, "works-off", 1)
 	s.facts["QM2"].Runner.Items[0].Service.Overran = true
-	if text := s.screenOf("QM2"); !strings.Contains(text, "restart it") || strings.Contains(text, "Next: Wait") {
+	if text := s.screenOf("QM2"); !hasWords(text, "restart it") || hasWords(text, incident.ReaderBack.Step("QM2")) {
 		t.Error(text)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/xmitq"
 )
 
@@ -16,7 +17,7 @@ func TestRepositoryStale_NamesTheChannelsLastError(t *testing.T) {
 		senders     []xmitq.Sender
 		cause, step string
 	}{
-		{[]xmitq.Sender{refused}, "TO.QM4 is AMQ9202E", "Start a full repository"},
+		{[]xmitq.Sender{refused}, "TO.QM4 is AMQ9202E", health.KindOf(health.RepositoryStale).Next},
 		{[]xmitq.Sender{outOfStep, refused}, "TO.QM1 is AMQ9526E", "Run REFRESH CLUSTER"},
 	} {
 		s := newHealthy(t)

@@ -2,7 +2,7 @@
 # One Alertmanager has today's template, and one that of the last release. Their pages are in the files new and old.
 # A third one has the shipped times, and writes to the files count and count-team.
 # protect has the queues APP.*, and the formulas of examples/rules.yaml have the others.
-# NO_READER_QM2 and NO_READER_QM3 match the advice for a missing reader.
+# NO_READER_QM2 and NO_READER_QM3 match the advice for a missing reader, and READER_BACK that for a recovering one.
 # With SECOND, QM2 and QM3 already have standing warnings and an open page when a scene begins.
 queues='APP.A APP.B APP.C EXAMPLE.PUT EXAMPLE.RANK'
 
@@ -243,7 +243,7 @@ scene_recovery() {
 	notified QM2
 	start_readers 2 -W500
 	paged old 'recovering'
-	paged new 'is recovering on QM2.*Next: Wait'
+	paged new 'is recovering on QM2.*Next: '"$READER_BACK"
 	rescued
 	if grep -iE 'stalled|behind' new new-team; then return 1; fi
 }
