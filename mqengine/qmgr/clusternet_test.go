@@ -57,7 +57,11 @@ type netNode struct {
 	disk     diskState
 	unsynced []store.Op
 	log      []string
+	hanging  []LinkID // dials to silentAddr, which only the test can end
 }
+
+// silentAddr is an address that neither accepts nor refuses a connection.
+const silentAddr = "silent:1414"
 
 type diskState struct {
 	records  map[string][]byte
@@ -214,6 +218,10 @@ func (n *netNode) body(b BodyRef) []byte {
 }
 
 func (n *netNode) dial(d Dial) {
+	if d.Addr == silentAddr {
+		n.hanging = append(n.hanging, d.Link)
+		return
+	}
 	from := netEnd{n, d.Link}
 	for _, to := range n.net.nodes {
 		if to.addr == d.Addr && to.up && !n.net.cut[n.name+">"+to.name] {
