@@ -30,7 +30,8 @@ func newReportCommand(env *cmdutil.Env) *cobra.Command {
 		Long: "report reads the recorded samples and the journal, and changes nothing. It needs no running daemon.\n" +
 			"Without --members, it knows the other instances only from the peers, which report no waits.\n\n" +
 			"A gap is a period in which one instance was unserved or behind while another was served. A period\n" +
-			"without samples counts as unknown, never as a gap.\n" +
+			"without samples counts as unknown, never as a gap. Two gaps count as one unless the instance was\n" +
+			"served in between.\n" +
 			"  STRANDED  the sum of the greatest depth in each gap\n" +
 			"  WAIT      the longest wait of a message; needs MONQ\n" +
 			"  LATE      the time during which a message had waited longer than max_wait; needs MONQ\n" +

@@ -66,7 +66,8 @@ func describe(in *instance, s states, gaps spans, period Span) Instance {
 	return out
 }
 
-// countGaps sums up the gaps of all instances.
+// countGaps sums up the gaps of all instances. A gap ends only when its instance is served again. Otherwise one
+// late sample would split it, and its messages would count twice.
 func (q *Queue) countGaps(all []states, gaps []spans) {
 	var anyKnown spans
 	canCompare := q.complete && len(all) == 1 // a single instance has no gaps
@@ -79,10 +80,12 @@ func (q *Queue) countGaps(all []states, gaps []spans) {
 		return
 	}
 	count, stranded, longest := 0, 0, int64(0)
-	for _, gap := range slices.Concat(gaps...) {
-		count++
-		stranded += gap.Depth
-		longest = max(longest, gap.length())
+	for i, pieces := range gaps {
+		for _, gap := range pieces.bridged(all[i].served).withDepths(pieces) {
+			count++
+			stranded += gap.Depth
+			longest = max(longest, pieces.overlapping(gap).length())
+		}
 	}
 	q.Gaps = &count
 	q.Stranded = &stranded

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -66,6 +67,30 @@ func TestReport_OutageWithHolesInTheSamples(t *testing.T) {
 	two.Sampled = one.Sampled
 	if q := merge(one, two).Queues[0]; q.Advice != Protect || *q.Outages != 1 || *q.OutageTime != 5.8*3600 {
 		t.Errorf("%+v, %v s", q.Cells(), *q.OutageTime)
+	}
+}
+
+// The messages of a gap count once, whatever interrupts it before its reader is back.
+func TestReport_InterruptedGap(t *testing.T) {
+	t.Parallel()
+	p := hours(10)
+	whole, holed := []Span{pause(0, 10, 0)}, []Span{pause(0, 2, 0), pause(3, 10, 0)}
+	once, twice := []Span{pause(1, 3, 7), pause(3, 5, 9)}, []Span{pause(1, 2, 7), pause(3, 5, 9)}
+	for name, c := range map[string]struct {
+		unserved1, sampled1, unserved2, sampled2 []Span
+		want                                     string // gaps, stranded messages, and the hours of the longest gap
+	}{
+		"its own samples are missing":     {twice, holed, nil, whole, "1 9 3"},
+		"the other's samples are missing": {once, whole, nil, holed, "1 9 3"},
+		"the other is unserved too":       {once, whole, []Span{pause(2, 3, 0)}, whole, "1 9 3"},
+		"its reader is back in between":   {twice, whole, nil, whole, "2 16 2"},
+	} {
+		one, two := pausedPart("QM1", p, c.unserved1), pausedPart("QM2", p, c.unserved2)
+		one.Sampled, two.Sampled = c.sampled1, c.sampled2
+		q := merge(one, two).Queues[0]
+		if got := fmt.Sprint(*q.Gaps, *q.Stranded, *q.Longest/3600); got != c.want {
+			t.Errorf("%s: %s, want %s", name, got, c.want)
+		}
 	}
 }
 

@@ -345,7 +345,7 @@ func TestReport_DamagedLog(t *testing.T) {
 		t.Fatal(err)
 	}
 	expect(t, merge(partOf(t, s, p)), "2026-12-01 to 2026-12-01, 1 of 1 queue manager, samples for 75.0 % of the time",
-		"Q 2 survey 2 2m 660 64m 3m 0 would 0 0 - unknown: samples for 75 % of the time",
+		"Q 2 survey 1 4m 640 64m 3m 0 would 0 0 - unknown: samples for 75 % of the time",
 		"QM1: cannot read the sample log "+path+": not a sample log of situationd; its time counts as unknown")
 }
 
