@@ -15,6 +15,9 @@ func (ch *channels) deliver(fx *Effects, msg *message) mqi.Reason {
 	if reason != mqi.MQRC_NONE {
 		return reason
 	}
+	if to.Status != routeTransmit && msg.lacksRoomAsMoved(to.Queue) {
+		return mqi.MQRC_Q_FULL
+	}
 	before, moved, md := msg.to, msg.moved, msg.md
 	q := to.Queue
 	if to.Status == routeTransmit {

@@ -62,3 +62,24 @@ func TestMove_FailedMessage_IsASuspectAfterARestart(t *testing.T) {
 	res := qm2.move(MoveReq{KeepBackedOut: true})
 	check(t, "kept and failed after a restart", [2]int{res.KeptBackedOut, res.KeptFailed}, [2]int{1, 0})
 }
+
+// A reader that a message ends often rolls back, and makes one more call on its way out.
+func TestMove_FailedMessage_IsASuspectIfItsReaderSoonCrashes(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		after    time.Duration
+		isAbrupt bool
+		failed   int
+	}{{time.Second, true, 0}, {time.Second, false, 1}, {crashWindow, true, 1}} {
+		w, qm2, _ := stranded(t, 5, "PUT(DISABLED)")
+		h := qm2.mustOpen("DCQ1", in|mqi.MQOO_BROWSE)
+		qm2.call(GetReq{Handle: h, GMO: mqi.GMO{Options: mqi.MQGMO_SYNCPOINT, MaxLength: -1}})
+		qm2.call(BackReq{})
+		qm2.call(GetReq{Handle: h, GMO: mqi.GMO{Options: mqi.MQGMO_BROWSE_FIRST, MaxLength: -1}})
+		w.pass(c.after)
+		qm2.step(Disconnect{Conn: 1, Abrupt: c.isAbrupt})
+		qm2.connect()
+		res := qm2.move(MoveReq{KeepBackedOut: true, DryRun: true})
+		check(t, "kept and failed", [2]int{res.KeptBackedOut, res.KeptFailed}, [2]int{1, c.failed})
+	}
+}

@@ -80,3 +80,10 @@ func (msg *message) dropArrivalReport() {
 		msg.md = packMD(md, msg.md.origin())
 	}
 }
+
+// lacksRoomAsMoved reports whether a moved message would take the last tenth of its new queue. That room is for new
+// messages, which would become dead letters, while a moved one merely returns.
+func (msg *message) lacksRoomAsMoved(q *queue) bool {
+	isOnWayOut := msg.moved != nil && msg.moved.back == mqi.MQRC_NONE
+	return isOnWayOut && q.depth >= q.attr.maxDepth-q.attr.maxDepth/10
+}

@@ -51,3 +51,12 @@ func TestMove_GroupArrivesWholeOrReturns(t *testing.T) {
 		})
 	}
 }
+
+func TestMove_LeavesTheLastTenthOfTheTarget(t *testing.T) {
+	t.Parallel()
+	w, qm2, qm3 := stranded(t, 25, "PUT(DISABLED)")
+	qm3.mqsc("ALTER QLOCAL(DCQ1) MAXDEPTH(20)")
+	qm2.move(MoveReq{})
+	w.pass(time.Minute)
+	check(t, "depths", depths("DCQ1", qm2, qm3), "7 18")
+}

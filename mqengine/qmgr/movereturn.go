@@ -66,7 +66,11 @@ func (ch *channels) returnToSource(fx *Effects, msg *message, why mqi.Reason) mq
 		return mqi.MQRC_UNKNOWN_OBJECT_NAME
 	}
 	if f := ch.queues.moveFate(msg); f != nil {
-		f.Transit--
+		if f.Transit > 0 {
+			f.Transit--
+		} else { // the queue behind a gateway has refused it
+			f.Arrived--
+		}
 		f.Refused++
 		f.Why[why.String()]++
 		if len(f.Back) >= maxMoveBack {

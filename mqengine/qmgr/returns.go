@@ -69,14 +69,42 @@ func (qs *queues) countBackout(fx *Effects, c *conn, msg *message, fate call.Fat
 	}
 }
 
+// crashWindow is how long after an outlived backout a crash still makes its message a suspect. A failing program often
+// rolls back, and makes a few more calls before it ends.
+const crashWindow = 10 * time.Second
+
+// maxOutlived limits the outlived backouts that a connection remembers. It keeps the newest.
+const maxOutlived = 10_000
+
+// outlivedBackout is a backout after which the application went on, at the given time.
+type outlivedBackout struct {
+	msg *message
+	at  time.Time
+}
+
 // goOn runs when an application shows that it has outlived its backouts.
-func (c *conn) goOn() {
+func (c *conn) goOn(now time.Time) {
+	for len(c.outlived) > 0 && (now.Sub(c.outlived[0].at) >= crashWindow || len(c.outlived) > maxOutlived) {
+		c.outlived[0] = outlivedBackout{}
+		c.outlived = c.outlived[1:]
+	}
 	for _, msg := range c.backedOut {
 		if msg.queue != nil {
 			msg.setOutlived(msg.rare.unpack().outlived + 1)
+			c.outlived = append(c.outlived, outlivedBackout{msg, now})
 		}
 	}
 	c.backedOut = nil
+}
+
+// suspectLastBackouts runs when an application ends without closing its connection. It has then not outlived its last
+// backouts after all.
+func (c *conn) suspectLastBackouts(now time.Time) {
+	for _, b := range c.outlived {
+		if now.Sub(b.at) < crashWindow && b.msg.queue != nil {
+			b.msg.setOutlived(0)
+		}
+	}
 }
 
 func (msg *message) setOutlived(n int32) {
