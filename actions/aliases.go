@@ -56,6 +56,7 @@ const (
 	HoldDwell        = decide.HoldDwell        // raised less than two intervals ago
 	HoldRepository   = decide.HoldRepository   // no full repository can be reached
 	HoldLastInstance = decide.HoldLastInstance // no other instance could be chosen
+	HoldBound        = decide.HoldBound        // PUT(DISABLED) would refuse messages instead of steering them
 	HoldSpared       = decide.HoldSpared       // no other instance is better, or this one is on trial
 	HoldPeers        = decide.HoldPeers        // too few witnesses, or another daemon goes first
 	HoldDown         = decide.HoldDown         // the queue manager does not answer
@@ -300,3 +301,25 @@ type Landing = statedb.Landing
 // For its fields and methods, run go doc on
 // [github.com/situationd/situationd/actions/internal/statedb.Trip]
 type Trip = statedb.Trip
+
+// Pause is a receiving channel that retries the put of a message.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.Pause]
+type Pause = decide.Pause
+
+// Look is a new reading of another instance, which is taken each second during a lowering.
+//
+// For its fields and methods, run go doc on
+// [github.com/situationd/situationd/actions/internal/decide.Look]
+type Look = decide.Look
+
+// The kinds of sender whose messages PUT(DISABLED) would refuse; see Prospect.PutObstacles.
+const (
+	BoundSenders = decide.BoundSenders
+	AliasSenders = decide.AliasSenders
+	LocalSenders = decide.LocalSenders
+)
+
+// PatternSkipsReplies is the reason why a rule does not move messages off a reply queue that it selects by pattern.
+const PatternSkipsReplies = decide.PatternSkipsReplies

@@ -281,6 +281,8 @@ type Blocked struct {
 	Reason   string
 	Conflict bool // another rule claims the same attribute
 	Since    time.Time
+	// PutWait is how long a put has been blocked with messages on the queue, or 0.
+	PutWait time.Duration
 }
 
 // expectedHoldCodes lists the holds that raise no alert, because they are intended, end soon, or have
@@ -292,6 +294,22 @@ type unexpectedHolds struct {
 	since    time.Time
 	reason   string
 	conflict bool
+	// putSince is the time from which a put: DISABLED has waited with messages on the queue, or zero.
+	putSince time.Time
+}
+
+// followPut updates putSince with a decision. The built-in rule pages for late messages by itself, so there only a put
+// that cannot steer counts.
+func (en *entry) followPut(a *situations.Action, f *Facts) {
+	u := &en.unexpectedHolds
+	counts := decide.HasHold(en.holds, HoldBound) || !decide.ByBuiltInRule(&en.intent)
+	switch {
+	case !f.Sampled:
+	case u.since.IsZero(), !decide.DisablesPut(a), !counts, decide.DepthOf(&f.Row) == 0:
+		u.putSince = time.Time{}
+	case u.putSince.IsZero():
+		u.putSince = f.Now
+	}
 }
 
 // setHolds replaces the holds of an intent, and records when the first unexpected hold began. The lock is
@@ -325,6 +343,7 @@ func (e *Engine) Blocked(now time.Time) []Blocked {
 		out = append(out, Blocked{
 			Key: en.intent.Key, Action: decide.DescribeAction(a, &en.intent.Row),
 			Reason: en.unexpectedHolds.reason, Conflict: en.unexpectedHolds.conflict, Since: en.unexpectedHolds.since,
+			PutWait: now.Sub(cmp.Or(en.unexpectedHolds.putSince, now)),
 		})
 	}
 	slices.SortFunc(out, func(a, b Blocked) int {

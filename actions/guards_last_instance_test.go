@@ -111,11 +111,15 @@ func TestPriority_OthersHalfFull_IsNotKeptLowered(t *testing.T) {
 		w.setPeerReport(situations.ServiceServed, 49)
 		w.tick(w.intent("D", open, down))
 		w.want(attrPriority, "0")
-		w.setPeerReport(situations.ServiceServed, 50)
+		w.setPeerReport(situations.ServiceServed, 54) // moves alone fill it to half
+		w.runIntervals(1)
+		w.want(attrPriority, "0")
+		w.setPeerReport(situations.ServiceServed, 55)
 		w.runIntervals(1)
 		w.want(attrPriority, "5")
 		w.want(attrUseQ, "QMGR")
 		w.wantLastReason("half full")
+		w.setPeerReport(situations.ServiceServed, 50)
 		w.runIntervals(4)
 		w.wantHeld("D", HoldLastInstance)
 		w.others[0].Peer = situations.PeerReport{} // a missing report does not block the lowering

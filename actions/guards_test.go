@@ -190,11 +190,11 @@ func TestBudget_SurvivesARestart(t *testing.T) {
 func TestPriority_NeedsNoWitness(t *testing.T) {
 	t.Parallel()
 	for name, setup := range map[string]func(*world){
-		"silent peers":        func(w *world) { w.opt.Peers = &fakePeers{err: errors.New("refused")} },
-		"the other is lower":  func(w *world) { w.others[0].ClwlPrty = 0 },
-		"no other instance":   func(w *world) { w.others = nil },
-		"no full repository":  func(w *world) { w.stale, w.known = true, false },
-		"the other half full": func(w *world) { w.opt.Peers, w.depth = &fakePeers{}, 50; w.setPeerReport(situations.ServiceServed, 50) },
+		"silent peers":         func(w *world) { w.opt.Peers = &fakePeers{err: errors.New("refused")} },
+		"the other is lower":   func(w *world) { w.others[0].ClwlPrty = 0 },
+		"no other instance":    func(w *world) { w.others = nil },
+		"no full repository":   func(w *world) { w.stale, w.known = true, false },
+		"the other is emptier": func(w *world) { w.opt.Peers, w.depth = &fakePeers{}, 55; w.setPeerReport(situations.ServiceServed, 50) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			withEngine(t, func(w *world) { w.values[attrPriority], w.others[0].ClwlPrty, w.maxDepth = "5", 5, 100; setup(w) }, func(t *testing.T, w *world) {

@@ -63,7 +63,7 @@ func TestManualRun_MovesOnce(t *testing.T) {
 		}
 		want := []Order{{
 			Queue: queueName, Base: queueName, Type: "QLOCAL", Lever: LeverOf([]situations.Action{moveAction}, false),
-			EvenIfBound: true, Rate: 7, Limit: 50, Timeout: time.Minute, ID: "QM2:DCQ1:redistribute:946684800000000000.0",
+			ByHand: true, EvenIfBound: true, Rate: 7, Limit: 50, Timeout: time.Minute, ID: "QM2:DCQ1:redistribute:946684800000000000.0",
 		}}
 		if diff := cmp.Diff(want, w.mover.orders); diff != "" {
 			t.Error(diff)

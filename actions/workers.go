@@ -234,6 +234,7 @@ func (e *workers) nextAction(tg *target, en *entry, index int, now time.Time) *s
 		en.keepRefusalOfPeers(d.Kind)
 	} else {
 		en.setHolds(d.Holds, now)
+		en.followPut(a, f)
 	}
 	if e.otherDaemonActs() {
 		en.unexpectedHolds = unexpectedHolds{} // the acting daemon raises the alert, if there is a reason

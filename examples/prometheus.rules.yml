@@ -280,7 +280,7 @@ groups:
       # A guard that ends by itself needs no alert, and neither does a person's hold.
       - alert: SituationdActionsHeld
         expr: |
-          situationd_actions_held{guard=~"breaker|conflict|peers|repository stale|unknown"} > 0
+          situationd_actions_held{guard=~"bound|breaker|conflict|peers|repository stale|unknown"} > 0
             unless on (job, instance) instance:situationd_sent{alertname=~"ActionBlocked|Conflict"}
             unless on (job, instance) ibmmq_qmgr_status != 2
         for: 10m

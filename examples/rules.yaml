@@ -8,7 +8,7 @@
 # `situationd demo` plays this file. The tests are in rules_test.yaml.
 version: 3
 situations:
-  # A formula that toggles PUT. All instances need DEFBIND(NOTFIXED), or the messages of bound senders become dead letters:
+  # A formula that toggles PUT. It would refuse the messages of bound senders, so it waits until all instances have:
   # ALTER QLOCAL(EXAMPLE.PUT) DEFBIND(NOTFIXED)
   - name: TogglePut
     watch: {queue: EXAMPLE.PUT, cluster: C1}

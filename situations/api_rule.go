@@ -200,3 +200,6 @@ type Digests = rule.Digests
 // For its fields and methods, run go doc on
 // [github.com/situationd/situationd/situations/internal/rule.Changes]
 type Changes = rule.Changes
+
+// SuggestsReplies reports whether the name of a queue suggests that it holds replies.
+func SuggestsReplies(queue string) bool { return rule.SuggestsReplies(queue) }

@@ -138,6 +138,9 @@ func (w *testCluster) addInstances(q *testQueue, row *Row) {
 			Put: other.current["PUT"] == "ENABLED", ClwlRank: intOrZero(other.current["CLWLRANK"]), ClwlPrty: intOrZero(other.current["CLWLPRTY"]),
 			Reachable: true, ReadersKnown: true,
 		}
+		if s := other.series["DEFBIND"]; len(s) > 0 && s[w.column] != noAnswer && s[w.column] != noValue {
+			in.DefBind = s[w.column]
+		}
 		if s := other.series["IPPROCS"]; len(s) > 0 {
 			in.Readers, in.ReadersKnown = intOrZero(s[w.column]), s[w.column] != noAnswer && s[w.column] != noValue
 		}

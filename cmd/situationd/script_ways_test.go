@@ -23,7 +23,7 @@ var scriptWays = flag.String("script.ways", "", "run `scripts` (names with space
 // everyWay lists the scripts whose daemons behave the same over each connection to IBM MQ. The
 // other scripts need the embedded engine's immediate reports of changes, or do what IBM MQ's
 // guards forbid, such as moving messages without a peer. The ibm_* scripts test those guards.
-var everyWay = []string{"breaker", "hands", "own_alerts", "person", "restart", "rule_dry_run"}
+var everyWay = []string{"breaker", "hands", "own_alerts", "person", "put_steers", "restart", "rule_dry_run"}
 
 // oneWay lists the scripts that work over only one way to connect. They move messages, or need a transmission
 // queue without pending requests to the repository.

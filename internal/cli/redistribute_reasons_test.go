@@ -29,7 +29,8 @@ func TestSkipped_EveryReason_IsInTablesAndJSON(t *testing.T) {
 			}
 		}
 		reasons := line.FindAllString(before.String(), -1)
-		if len(reasons) != 1 || seen[reasons[0]] || !line.MatchString(after.String()) || !strings.HasPrefix(leftText(&left), "7 ") {
+		isRepeated := len(reasons) == 1 && seen[reasons[0]] && name != "Failed" // a move by hand counts those as backed out
+		if len(reasons) != 1 || isRepeated || !line.MatchString(after.String()) || !strings.HasPrefix(leftText(&left), "7 ") {
 			t.Fatalf("%s: forecast\n%srun\n%sstatus %s", name, &before, &after, leftText(&left))
 		}
 		seen[reasons[0]] = true

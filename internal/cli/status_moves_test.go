@@ -15,7 +15,7 @@ func TestWriteStatusTable_NamesBackedOutMessages(t *testing.T) {
 	if err := writeStatusTable(&b, &s, 200); err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(b.String(), "1 message stays on PAY") || !strings.HasSuffix(b.String(), "situationd redistribute PAY --qmgr QM2\n") {
+	if !strings.Contains(b.String(), "1 message stays on PAY") || !strings.HasSuffix(b.String(), "situationd redistribute PAY --qmgr QM2 --backed-out\n") {
 		t.Error(b.String())
 	}
 }

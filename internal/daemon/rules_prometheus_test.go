@@ -121,7 +121,7 @@ func TestApp_PrometheusRules_UseOnlyExportedMetrics(t *testing.T) {
 		}
 		guards := []string{
 			string(actions.HoldBreaker), string(actions.HoldConflict), string(actions.HoldPeers), string(actions.HoldRepository),
-			string(actions.HoldUnknown), string(actions.HoldJournal), string(actions.HoldLastInstance),
+			string(actions.HoldUnknown), string(actions.HoldJournal), string(actions.HoldLastInstance), string(actions.HoldBound),
 		}
 		for _, m := range promGuards.FindAllStringSubmatch(rule.Expr, -1) {
 			for _, guard := range strings.Split(m[1], "|") {

@@ -12,7 +12,7 @@ type moveOption struct {
 }
 
 func (r *RedistributeRequest) options() []moveOption {
-	return []moveOption{{"even_if_bound", &r.EvenIfBound}, {"nonpersistent", &r.Nonpersistent}, {"address", &r.Address}}
+	return []moveOption{{"even_if_bound", &r.EvenIfBound}, {"nonpersistent", &r.Nonpersistent}, {"address", &r.Address}, {"backed_out", &r.BackedOut}}
 }
 
 // MoveOfQuery reads the queue and the options of a run from a query or a form.

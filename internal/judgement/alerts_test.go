@@ -2,6 +2,7 @@ package judgement
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -187,7 +188,7 @@ func TestAlerts_MentionBackedOutMessages(t *testing.T) {
 		{Target: actions.Target{Queue: "Q"}, At: now, Left: journal.Left{BackedOut: 2}}, {Target: actions.Target{Queue: "R"}, At: now},
 	}
 	open := s.alerts()
-	if note := open[0].Annotations["backed_out"]; !strings.HasPrefix(note, "on the host of QM2: 2 messages stay on Q") || !strings.HasSuffix(note, "situationd redistribute Q --qmgr QM2") || open[0].Annotations["summary"] == "" {
+	if note := open[0].Annotations["backed_out"]; !strings.HasPrefix(note, "on the host of QM2: 2 messages stay on Q") || !strings.HasSuffix(note, "situationd redistribute Q --qmgr QM2 --backed-out") || open[0].Annotations["summary"] == "" {
 		t.Errorf("annotations %v, want the summary and a backed_out note", open[0].Annotations)
 	}
 	if note := open[0].Annotations["backed_out"]; !strings.Contains(note, "backed_out: once") {
@@ -195,5 +196,18 @@ func TestAlerts_MentionBackedOutMessages(t *testing.T) {
 	}
 	if open[1].Annotations["backed_out"]+open[2].Annotations["backed_out"] != "" {
 		t.Errorf("the alert of a later outage or another queue has the note: %+v", open[1:])
+	}
+}
+
+func TestAlerts_ABlockedPutPagesAfterAMinute(t *testing.T) {
+	t.Parallel()
+	for wait, want := range map[time.Duration]string{59 * time.Second: "warning", time.Minute: "critical"} {
+		s := newOutage(t, "", waited(0))
+		s.Blocked = []actions.Blocked{{Key: s.item.Key, PutWait: wait}}
+		all := s.alerts()
+		i := slices.IndexFunc(all, func(a notify.Alert) bool { return a.Labels["alertname"] == "ActionBlocked" })
+		if i < 0 || all[i].Labels["severity"] != want {
+			t.Errorf("after %v: %v, want the severity %s", wait, all, want)
+		}
 	}
 }

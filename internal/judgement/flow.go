@@ -23,6 +23,9 @@ type Flow struct {
 	LocalStays bool `json:"local_puts_may_stay,omitempty"`
 	// Bound is set if an instance is not in To, but DEFBIND(OPEN) may keep existing senders bound to it.
 	Bound bool `json:"senders_may_be_bound,omitempty"`
+	// Bypasses lists the clustered aliases and gateway definitions whose messages reach the local instance, although it
+	// is not in To.
+	Bypasses []string `json:"bypasses,omitempty"`
 	// Namesakes lists the queue managers with a queue of the same name in another cluster, to which a member of both
 	// clusters sends messages.
 	Namesakes []string `json:"namesakes,omitempty"`
@@ -43,7 +46,11 @@ func (j *Judgement) FlowOf(row *situations.Row) Flow {
 	}
 	row = j.afterChange(row, env)
 	f := routing.FlowOf(row, routing.Surroundings{V6: j.V6, Closed: receiversStopped(j.Sample, row), Silent: j.Unreported})
-	return Flow{Determined: true, To: append([]string{}, f.To...), Unsure: f.Unsure, LocalStays: f.LocalStays, Bound: hasBoundSenders(row, f.To), Namesakes: chosenNamesakes(row)}
+	flow := Flow{Determined: true, To: append([]string{}, f.To...), Unsure: f.Unsure, LocalStays: f.LocalStays, Bound: hasBoundSenders(row, f.To), Namesakes: chosenNamesakes(row)}
+	if !slices.Contains(f.To, j.QMgr) {
+		flow.Bypasses = row.Bypasses()
+	}
+	return flow
 }
 
 // chosenNamesakes returns the sorted queue managers of the namesakes that get messages.
@@ -131,6 +138,9 @@ func (f Flow) Caveat() string {
 	}
 	if f.LocalStays {
 		sentences = append(sentences, "Messages that are put on this queue manager may stay here.")
+	}
+	if len(f.Bypasses) > 0 {
+		sentences = append(sentences, "Messages for "+wording.Series(f.Bypasses)+" still arrive here.")
 	}
 	if len(f.Namesakes) > 0 {
 		sentences = append(sentences, "A member of several clusters also sends to the queue of this name on "+wording.Series(f.Namesakes)+".")

@@ -130,6 +130,9 @@ func (r *remarker) addGuards() {
 			r.add(guard)
 			isExplained = true
 		}
+		if h.Cure != "" && !isRepeated {
+			r.add(remark{Code: incident.MakeItSteer, Detail: h.Cure})
+		}
 	}
 	if len(it.Action.Holds) > 0 && !isExplained {
 		r.add(guardRemark(it, it.Action.Holds[0]))
@@ -165,6 +168,7 @@ var guardRemarks = map[actions.Code]struct {
 	actions.HoldFlapping:     {incident.Flapping, false},
 	actions.HoldRepository:   {incident.NoRepository, false},
 	actions.HoldLastInstance: {incident.LastInstance, true},
+	actions.HoldBound:        {incident.WouldRefuse, true},
 	actions.HoldSpared:       {incident.Spared, true},
 	actions.HoldPeers:        {incident.NoConsent, true},
 	actions.HoldDown:         {incident.Down, false},
@@ -191,7 +195,12 @@ func guardRemark(it *Item, h actions.Hold) remark {
 }
 
 // GuardStep returns the step that removes a guard of the item, or "".
-func (it *Item) GuardStep(h actions.Hold) string { return guardRemark(it, h).Step(it.Key.QMgr).Text }
+func (it *Item) GuardStep(h actions.Hold) string {
+	if h.Cure != "" {
+		return remark{Code: incident.MakeItSteer, Detail: h.Cure}.Step(it.Key.QMgr).Text
+	}
+	return guardRemark(it, h).Step(it.Key.QMgr).Text
+}
 
 // addProgress describes an item whose actions nothing hinders.
 func (r *remarker) addProgress() {

@@ -160,7 +160,7 @@ func protectionOf(m *SiteMember, in *httpapi.GuardedInstance) protection.State {
 // describeInstance returns the state of an instance in a few words.
 func describeInstance(m *SiteMember, in *httpapi.GuardedInstance, condition Condition) string {
 	service := situations.ServiceState(in.Service)
-	isServed := service == situations.StateBusy || service == situations.StateKeepsUp
+	isServed := situations.IsServed(service)
 	isTroubled := service == situations.StateUnserved || service == situations.StateBehind
 	serviceWord := strings.ReplaceAll(in.Service, "_", " ")
 	words := []string{condition.Word()}

@@ -40,7 +40,7 @@ func (m *SiteMember) Unserved() map[string]bool {
 func (s *SiteInstance) describeReading(in *httpapi.GuardedInstance, isUnserved bool) {
 	service := situations.ServiceState(in.Service)
 	hasUnjudgedReaders := service == "" && in.Readers != nil
-	isRead := service == situations.StateKeepsUp || service == situations.StateBusy || hasUnjudgedReaders
+	isRead := situations.IsServed(service) || hasUnjudgedReaders
 	// A rule also calls an empty instance without readers normal.
 	seemsToWork := s.Condition == ConditionNormal && isRead && !lacksReader(in)
 	s.mayHang = seemsToWork && hasUnknownWait(in)

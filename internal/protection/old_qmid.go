@@ -21,7 +21,7 @@ func CurrentInstance(row *situations.Row, in *situations.Instance) *situations.I
 
 // lacksDaemon reports whether an instance exists, and no daemon reports on it.
 func (c *checker) lacksDaemon(in *situations.Instance) bool {
-	return lacksReport(in) && CurrentInstance(c.row, in) == in
+	return lacksReport(in) && !in.Peer.Gateway && CurrentInstance(c.row, in) == in
 }
 
 // checkOldQMIDs records the instances that remain from before a rebuild. No daemon can lower them, and IBM MQ may

@@ -72,6 +72,24 @@ func (c *checker) checkFaults() {
 	}
 }
 
+// checkGateways records the instances that pass their messages on to a cluster queue elsewhere.
+func (c *checker) checkGateways(r *rule) {
+	gateways := c.otherQMgrs(func(in *situations.Instance) bool { return in.Peer.Gateway })
+	if len(gateways) == 0 {
+		return
+	}
+	const fix = "give the queue an instance with readers on another queue manager"
+	lever := r.lever()
+	hasFault := slices.ContainsFunc(c.row.Instances, func(in situations.Instance) bool { return in.Peer.Fault != "" })
+	namesTarget := c.row.Type == "QALIAS" || len(c.row.Namesakes) > 0 || hasFault
+	hasOtherTarget := slices.ContainsFunc(c.row.Chosen(&lever), func(in situations.Instance) bool { return !in.Local && !in.Peer.Gateway })
+	if r.move != nil && c.Config.QueueManager.Features().Careful && namesTarget && !hasOtherTarget {
+		c.addGap(Gateway, Missing, fix, "the instance on %s is an alias of a queue elsewhere; a move from here must name its target, so no message can move there", joinNames(gateways))
+		return
+	}
+	c.addGap(Gateway, Limit, fix, "the instance on %s is an alias of a queue elsewhere, whose readers and room are unknown; it may get all new messages", joinNames(gateways))
+}
+
 // AliasesWithoutBase returns the put-enabled clustered aliases whose queue is missing. Judge leaves them out, because no
 // rule can protect them.
 func AliasesWithoutBase(f *Facts) (out []Queue) {
@@ -91,6 +109,9 @@ func (c *checker) addFaultGap(qmgr string, fault situations.InstanceFault, level
 	switch fault {
 	case situations.FaultBaseMissing:
 		fix = "on " + qmgr + ", define that queue, or ALTER QALIAS('" + c.Name + "') PUT(DISABLED)"
+	case situations.FaultGatewayBinds:
+		code = Gateway
+		fix = "on " + qmgr + ": ALTER QALIAS('" + c.Name + "') DEFBIND(NOTFIXED)"
 	case situations.FaultForwards:
 		code, harm = Namesake, ", so nothing moves there"
 		fix = "give the queues of this name, and their cluster receivers, the same CLWLRANK in all clusters of " + qmgr

@@ -32,6 +32,11 @@ func TestJudge_Shapes(t *testing.T) {
 			w.row.Namesakes = []situations.Instance{{QMgr: "QM5", Cluster: "C2", Put: true, Reachable: true, ClwlRank: 5, ClwlPrty: priority}}
 		}
 	}
+	entrance := func(isClustered bool) func(*fixture) {
+		return func(w *fixture) {
+			w.row.Entrances = []situations.Entrance{{Name: "IN", Type: "QALIAS", Clustered: isClustered, DefBind: "NOTFIXED"}}
+		}
+	}
 	for _, c := range []struct {
 		name, rule string
 		change     func(*fixture)
@@ -47,9 +52,14 @@ func TestJudge_Shapes(t *testing.T) {
 		{"the other alias is broken", priority, func(w *fixture) { w.other.Peer.Fault = situations.FaultBaseMissing }, Unprotected, "QM3 is an alias whose queue is missing"},
 		{"a broken alias is disabled, as advised", priority, func(w *fixture) { w.row.BaseFault, w.env.PUT = situations.FaultBaseDisabled, "DISABLED" }, Protected, ""},
 		{"this alias is broken", priority, func(w *fixture) { w.row.BaseFault = situations.FaultBaseDisabled }, Partly, "QM2 is an alias whose queue is put-disabled"},
-		{"put on an alias", put, func(w *fixture) { w.row.Type = "QALIAS" }, Partly, "cannot put to it"},
+		{"put on an alias", put, func(w *fixture) { w.row.Type = "QALIAS" }, Unprotected, "cannot put to a disabled alias"},
+		{"put behind a clustered alias", put, entrance(true), Unprotected, "the clustered alias IN"},
+		{"put behind a local alias", put, entrance(false), Protected, ""},
+		{"priority behind a clustered alias", priority, entrance(true), Protected, ""},
+		{"the other instance is a gateway", priority, func(w *fixture) { w.other.Peer.Gateway = true }, Partly, "QM3 is an alias of a queue elsewhere"},
 		{"a formula", formula, func(*fixture) {}, Protected, ""},
-		{"a formula and bound senders", formula, func(w *fixture) { w.env.DEFBIND = "OPEN" }, Partly, "dead letters"},
+		{"a formula and bound senders", formula, func(w *fixture) { w.env.DEFBIND = "OPEN" }, Unprotected, "the rule does not disable PUT"},
+		{"the other instance binds", formula, func(w *fixture) { w.other.DefBind = "GROUP" }, Unprotected, "DEFBIND(NOTFIXED) on QM3"},
 	} {
 		w := newFixture(t, 3, c.rule)
 		w.other.ReadersKnown, w.other.Readers = true, 1

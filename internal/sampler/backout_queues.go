@@ -44,6 +44,7 @@ func (s *Source) withBackouts(ctx context.Context, conn backend.Conn, rows []sit
 	names, b := s.ruled.backouts, &s.backouts
 	if len(names) == 0 || !s.isActing() {
 		*b = backoutQueues{}
+		s.backoutOf.Store(nil)
 		return rows
 	}
 	depths := b.readDepths(ctx, conn, &s.table, slices.Compact(slices.Sorted(maps.Values(names))))
@@ -52,13 +53,24 @@ func (s *Source) withBackouts(ctx context.Context, conn backend.Conn, rows []sit
 	}
 	b.depths = depths
 	rows = slices.Clone(rows)
+	readable := map[string]string{}
 	for i := range rows {
 		name := names[rows[i].Queue]
 		if depth, isKnown := depths[name]; isKnown {
 			rows[i].Backout = situations.Backout{Queue: name, Depth: depth, Shared: b.users[name] != 1}
+			readable[rows[i].Queue] = b.localName(name)
 		}
 	}
+	s.backoutOf.Store(&readable)
 	return rows
+}
+
+// BackoutOf returns the local queue that gets the rejects of a queue, or "" if the last sample has not read one.
+func (s *Source) BackoutOf(queue string) string {
+	if readable := s.backoutOf.Load(); readable != nil {
+		return (*readable)[queue]
+	}
+	return ""
 }
 
 // backoutName returns the BOQNAME of a local queue, or "".

@@ -7,8 +7,10 @@
 //
 //   - lower_raise.go compares the wanted value with the sample and the claims, and lists the changes.
 //   - guards.go lists the reasons why the changes must wait.
+//   - steering.go and room.go find the lowerings that would refuse messages, or overfill another instance.
 //   - witnesses.go decides on the peers' answers whether enough other instances will remain.
-//   - shortage.go decides, on every later sample, whether the lowering must be undone.
+//   - shortage.go decides, on every later sample, whether the lowering must be undone. pauses.go does so for a
+//     channel that has paused.
 //   - revert.go lists the changes that restore the previous values.
 //
 // claims.go and lowered_values.go track the values that the daemon has changed. move_targets.go decides whether

@@ -66,6 +66,14 @@ func (p *Prospect) LoweringHolds() []Hold {
 	return nil
 }
 
+// PutObstacles returns the definitions because of which the lowering would wait with HoldBound.
+func (p *Prospect) PutObstacles() []PutObstacle {
+	if p.Lower == nil {
+		return nil
+	}
+	return PutObstacles(p.Lower, &p.Rule.Guard, p.Row)
+}
+
 // lookFromReports returns the answers that the peers would give, going by their reports in a sample.
 func lookFromReports(row *situations.Row) *PeerLook {
 	look := &PeerLook{}
@@ -80,8 +88,8 @@ func lookFromReports(row *situations.Row) *PeerLook {
 	return look
 }
 
-// MoveRefusal returns the reason why the rule's move could never begin, or "". It is AliasNeedsAddress or
-// PatternNeedsNames.
+// MoveRefusal returns the reason why the rule's move could never begin, or "". It is AliasNeedsAddress,
+// PatternNeedsNames or PatternSkipsReplies.
 func (p *Prospect) MoveRefusal() string {
 	return MoveRefusal(p.intent(), p.Move, p.Row, p.Careful)
 }

@@ -66,7 +66,7 @@ func TestLowering_NeedsAnotherInstanceForEverySender(t *testing.T) {
 		for _, h := range lastInstanceHolds(&Facts{Target: TargetOf(in), Row: row}, &in.Actions[0], leverOf(&in.Actions[0], false), in) {
 			held += h.Text
 		}
-		putBack := ShortageAfter(in, 0, nil, &row, &situations.Observation{}, false).Reason
+		putBack := LoweringCheck{Intent: in, Row: &row, Sample: &situations.Observation{}}.Shortage().Reason
 		for _, got := range []string{held, putBack} {
 			if !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 				t.Errorf("%s: %q, want %q", c.name, got, c.want)

@@ -68,6 +68,11 @@ type Progress struct {
 	Flight  *Flight   `json:"flight,omitempty"` // the attempt in progress, or nil
 	Lowered []Lowered `json:"lowered,omitempty"`
 	Moved   int       `json:"moved,omitempty"` // messages moved by all runs of this intent
+	// Unreported counts, by queue manager, the messages that were moved there while no daemon reported on its instance.
+	// The map is replaced, never changed.
+	Unreported map[string]int `json:"unreported,omitempty"`
+	// PausedChannel is the channel that has paused while PUT was disabled. PUT then stays enabled.
+	PausedChannel string `json:"paused_channel,omitempty"`
 	// Landings are the runs that ended with messages in transit.
 	Landings []Landing `json:"landings,omitempty"`
 	// Ended counts the connections that stop_connection ended. Parting is set if ending them cleared

@@ -6,10 +6,7 @@ import (
 )
 
 // PriceOfPut is the harm that the lever put can do.
-const PriceOfPut = "with PUT(DISABLED), messages of bound senders fail or become dead letters, and hold up the channel for other queues"
-
-// PriceOfDisabledAlias is its further harm on a clustered alias, which a local put resolves without the cluster.
-const PriceOfDisabledAlias = "while an alias is put-disabled, programs on its queue manager cannot put to it (MQRC 2051)"
+const PriceOfPut = "PUT(DISABLED) fails a local sender that asks for a binding, and ends if a sender names the queue manager"
 
 // checkPriorityCanSteer fails if the cluster receiver of one instance has a higher priority than all others. The cluster
 // compares that first, so the instance would get all messages even while it is lowered.
@@ -24,4 +21,23 @@ func (p *Plan) checkPriorityCanSteer() error {
 
 func (p *Plan) isBackup(in Instance) bool {
 	return p.has(func(other Instance) bool { return other.ChannelPriority > in.ChannelPriority })
+}
+
+// NeverLowers reports whether the plan's rule is by put, and would wait because PUT(DISABLED) refuses messages.
+func (p *Plan) NeverLowers() bool { return len(p.putObstacles()) > 0 }
+
+// putObstacles returns the reasons for NeverLowers, each with its cure.
+func (p *Plan) putObstacles() (list []string) {
+	if p.Rule.ByPriority() {
+		return nil
+	}
+	for i := range p.Instances {
+		in := &p.Instances[i]
+		if in.Bound && p.Rule.Move == nil {
+			cure := Alter(in.Type, in.Queue, AttrDefBind, preparedDefBind)
+			list = append(list, "senders stay bound to a put-disabled instance; if their order does not matter, on each instance: "+cure)
+		}
+		list = append(list, in.PutObstacles...)
+	}
+	return list
 }

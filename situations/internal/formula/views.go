@@ -85,6 +85,7 @@ const (
 	FaultBaseDisabled InstanceFault = "base_disabled"
 	FaultBaseMissing  InstanceFault = "base_missing"
 	FaultForwards     InstanceFault = "forwards"
+	FaultGatewayBinds InstanceFault = "gateway_binds"
 )
 
 // Clause completes the sentence "The instance on QM3 ...".
@@ -94,6 +95,8 @@ func (f InstanceFault) Clause() string {
 		return "is an alias whose queue is put-disabled"
 	case FaultBaseMissing:
 		return "is an alias whose queue is missing"
+	case FaultGatewayBinds:
+		return "is an alias of a queue elsewhere, and cannot forward the messages that its DEFBIND binds"
 	case FaultForwards:
 		return "is outranked in another cluster, and does not keep its messages"
 	}
@@ -112,7 +115,7 @@ func (r *Row) LocalFault() InstanceFault {
 }
 
 // forwardsToNamesake reports whether a message that arrives from another instance may go on to a queue that shares no
-// cluster with that instance. MQ compares the ranks again on arrival. MQ 6 and 7 prefer the local instance before that.
+// cluster with that instance, or to a broken alias. MQ compares the ranks again on arrival. MQ 6 and 7 prefer the local instance before that.
 func (r *Row) forwardsToNamesake() bool {
 	isFlat := len(r.Namesakes) == 0 && r.SenderViews()[0] == r
 	if isFlat || r.V6 {
@@ -127,6 +130,9 @@ func (r *Row) forwardsToNamesake() bool {
 		keepsMessages := func(x Instance) bool { return x.Local && higherPair(rankOf(&x), rankOf(target)) == rankOf(&x) }
 		if slices.ContainsFunc(r.Instances, keepsMessages) {
 			continue
+		}
+		if fault := target.Peer.Fault; fault == FaultBaseMissing || fault == FaultBaseDisabled {
+			return true
 		}
 		for source := range r.OtherInstances() {
 			if !all.shareACluster(source.QMgr, target.QMgr) {

@@ -31,3 +31,22 @@ func TestLocalFault_ANamesakeOfAHigherRank(t *testing.T) {
 		}
 	}
 }
+
+func TestBypasses(t *testing.T) {
+	t.Parallel()
+	entrances := []Entrance{{Name: "LOCAL", Type: "QALIAS"}, {Name: "ALIAS", Type: "QALIAS", Clustered: true}, {Name: "GATE", Type: "QREMOTE", Clustered: true}}
+	for lever, c := range map[string]struct {
+		local Instance
+		want  int
+	}{
+		"priority": {Instance{Put: true, ClwlRank: 5}, 2},
+		"rank":     {Instance{Put: true, ClwlPrty: 5}, 1},
+		"put":      {Instance{ClwlRank: 5, ClwlPrty: 5}, 1},
+	} {
+		c.local.Local, c.local.Reachable = true, true
+		row := Row{Entrances: entrances, Instances: []Instance{c.local, {QMgr: "QM3", Put: true, Reachable: true, ClwlRank: 5, ClwlPrty: 5}}}
+		if got := row.Bypasses(); len(got) != c.want || got[0] != "ALIAS" {
+			t.Errorf("lowered by %s: %v", lever, got)
+		}
+	}
+}

@@ -34,8 +34,8 @@ situations:
 	want := rule.Needs{
 		Queues:          []string{"APP.*", "ONE"},
 		ClusterPatterns: []string{"APP.*"},
-		Attributes:      []string{"QUEUE", "DESCR", "IPPROCS", "MAXDEPTH", "UNCOM", "MONQ"}, // the last two show a reader that hangs
-		Readers:         true, Clustered: true,
+		Attributes:      []string{"QUEUE", "DESCR", "IPPROCS", "MAXDEPTH", "UNCOM", "DEFBIND", "MONQ"}, // UNCOM and MONQ show a reader that hangs
+		Readers:         true, Clustered: true, DisablesPut: true,
 		Observed: rule.ObservedNeeds{AlertQueues: []string{"ONE"}, AlertEvery: 5 * time.Minute},
 	}
 	if diff := cmp.Diff(want, rules.Needs("QM2")); diff != "" {

@@ -233,6 +233,8 @@ func (f *itemFinder) whyNotWatched(row *formula.Row) string {
 		return hasType + "; an availability rule watches only local queues and their clustered aliases"
 	case !w.admitsType(row):
 		return hasType + "; a rule needs version: 3 to watch more than local queues and their clustered aliases"
+	case isSkipped && w.skipsAsReplyQueue(name):
+		return "the patterns of a rule that moves messages do not cover reply queues; name " + name + " exactly"
 	case isSkipped && w.allTypes && needsNaming:
 		return hasType + "; name it exactly, or write in watch: type: " + TypeOf(row)
 	case isSkipped:

@@ -19,6 +19,7 @@ type Watch struct {
 	Types []string
 
 	allTypes     bool     // exact names also select Row.Indirect queues
+	skipsReplies bool     // see movesByFormula
 	impliedTypes []string // see ImpliedTypes
 }
 

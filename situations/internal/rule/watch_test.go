@@ -65,3 +65,25 @@ func TestWatch_MatchesAnyName(t *testing.T) {
 		}
 	}
 }
+
+func TestWatch_ThePatternOfAMoveSkipsReplyQueues(t *testing.T) {
+	t.Parallel()
+	move, put := Action{Verb: formula.VerbRedistribute}, Action{Verb: formula.VerbPut}
+	for _, c := range []struct {
+		watch, queue string
+		action       Action
+		want         bool
+	}{
+		{"APP.*", "APP.REPLY", move, false},
+		{"APP.*", "APP.RESP.EU", move, false},
+		{"APP.*", "APP.RESPITE", move, true},
+		{"APP.REPLY", "APP.REPLY", move, true},
+		{"APP.*", "APP.REPLY", put, true},
+	} {
+		s := &Situation{Version: 3, Watch: Watch{Queue: NewNames(c.watch)}, Actions: []Action{c.action}}
+		SelectTypes(s)
+		if got := s.Watch.Match(&formula.Row{Queue: c.queue}); got != c.want {
+			t.Errorf("%+v: %v", c, got)
+		}
+	}
+}

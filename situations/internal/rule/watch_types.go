@@ -32,8 +32,10 @@ func TypeOf(row *formula.Row) string {
 	return TypeLocal
 }
 
-// SelectTypes decides which remote queues and aliases a situation watches. Its conditions and actions must be loaded.
+// SelectTypes decides which remote queues, aliases and reply queues a situation watches. Its conditions and actions
+// must be loaded.
 func SelectTypes(s *Situation) {
+	s.Watch.skipsReplies = movesByFormula(s) && s.Watch.Queue.Patterns()
 	if ruleversion.Of(s.Version).WatchesAllQueueTypes {
 		s.Watch.allTypes = true
 		s.Watch.impliedTypes = ImpliedTypes(s)
@@ -97,7 +99,7 @@ func (w *Watch) needsExactName(row *formula.Row, name string) bool {
 	switch {
 	case row.Transmission: // the cluster creates its transmission queues as dynamic SYSTEM queues
 		return !w.patternsCover(TypeTransmission)
-	case row.System, row.Dynamic, strings.HasPrefix(name, "SYSTEM."), w.allTypes && name == lockQueue:
+	case row.System, row.Dynamic, strings.HasPrefix(name, "SYSTEM."), w.allTypes && name == lockQueue, w.skipsAsReplyQueue(name):
 		return true
 	}
 	return row.Indirect && !w.patternsCover(TypeOf(row))

@@ -1,0 +1,238 @@
+package actions
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/internal/config/ruleversion"
+	"github.com/situationd/situationd/internal/util/sleep"
+	"github.com/situationd/situationd/situations"
+)
+
+// A lowering can begin to harm messages between two samples. The engine therefore checks the channels and the other
+// instances each second while a lowering is in force. Without a lowering, it sends no inquiry.
+const (
+	lookoutInterval = time.Second
+	// lookoutTimeout is as long as that of a sample, because a cancelled call may end the connection.
+	lookoutTimeout = 30 * time.Second
+	// maxLooks limits the queues of one round. More queues take turns.
+	maxLooks = 16
+	// lookPauseFactor spares the peers' command servers: the pause after a round is this many times its duration.
+	lookPauseFactor = 10
+	// maxLookPause keeps a silent peer from delaying the looks at the others.
+	maxLookPause = 3 * time.Second
+	// lookValidity is the age from which the depths of a look no longer replace the polled reports.
+	lookValidity = 5 * time.Second
+)
+
+// instanceLooks are the last readings of the other instances of a target.
+type instanceLooks struct {
+	list []Look
+	at   time.Time
+	// filled has the depths that filling moves have caused, and fillEnded is the end of the last one; see mayFillTargets.
+	filled    map[string]int
+	fillEnded time.Time
+}
+
+// addTo returns the row with the looks.
+func (l *instanceLooks) addTo(row *situations.Row, now time.Time) situations.Row {
+	looks := l.list
+	if now.Sub(l.at) >= lookValidity {
+		looks = slices.Clone(looks)
+		for i := range looks {
+			looks[i].MaxDepth = 0
+		}
+	}
+	return decide.WithLooks(*row, looks)
+}
+
+// record stores the looks that were requested at the given time.
+func (l *instanceLooks) record(looks []Look, at time.Time, isFilling bool) {
+	moved := map[string]int{}
+	for _, look := range looks {
+		moved[look.QMgr] = min(look.Depth, l.filled[look.QMgr])
+		if isFilling || l.at.Before(l.fillEnded) {
+			moved[look.QMgr] = look.Depth
+		}
+	}
+	l.list = looks
+	l.at = at
+	l.filled = moved
+}
+
+// mayFillTargets reports whether the entry's moves go on beyond half of MAXDEPTH: those by hand, and those of version 1.
+func (en *entry) mayFillTargets() bool { return !ruleversion.Of(en.intent.Version).WaitsForRoom }
+
+// runLookout checks the lowerings until ctx ends. A silent peer must not delay the check of the channels, so each
+// check has its own goroutine.
+func (e *Engine) runLookout(ctx context.Context) {
+	if e.opt.Lookout == nil || e.opt.Observe {
+		return
+	}
+	var checks sync.WaitGroup
+	defer checks.Wait()
+	checks.Go(func() {
+		for sleep.For(ctx, lookoutInterval) {
+			e.checkChannels(ctx)
+		}
+	})
+	for pause := lookoutInterval; sleep.For(ctx, pause); {
+		began := time.Now()
+		e.checkInstances(ctx)
+		pause = min(max(lookoutInterval, lookPauseFactor*time.Since(began)), maxLookPause)
+	}
+}
+
+// guardedActions returns the actions whose lowering is in force, and that their rule allows the guards to undo.
+func (en *entry) guardedActions() (list []*situations.Action) {
+	for _, l := range en.progress.Lowered {
+		if a := &en.intent.Actions[l.Action]; en.live() && !en.intent.Guard.AllowsLast(a) {
+			list = append(list, a)
+		}
+	}
+	return list
+}
+
+func (en *entry) hasDisabledPut() bool {
+	return slices.ContainsFunc(en.guardedActions(), decide.DisablesPut)
+}
+
+// entriesThat returns the entries that match, or none if the daemon does not act. The lock is held.
+func (e *Engine) entriesThat(match func(*entry) bool) []*entry {
+	list := slices.DeleteFunc(slices.Collect(maps.Values(e.outbox.entries)), func(en *entry) bool { return !match(en) })
+	if len(list) == 0 || e.inactiveReason() != "" {
+		return nil
+	}
+	return list
+}
+
+// checkChannels enables PUT where it may hold up a channel, and allows disabling it again where it does not.
+func (e *Engine) checkChannels(ctx context.Context) {
+	e.mu.Lock()
+	watched := e.entriesThat(func(en *entry) bool { return en.hasDisabledPut() || en.pauseTest.IsRunning() })
+	e.mu.Unlock()
+	if len(watched) == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, lookoutTimeout)
+	defer cancel()
+	at := time.Now()
+	pauses, err := e.opt.Lookout.PausedChannels(ctx)
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if err != nil && !e.cannotReadPauses && ctx.Err() == nil {
+		e.log.Warn("cannot check whether a put-disabled queue holds up a channel; retrying", "error", err)
+	}
+	e.cannotReadPauses = err != nil
+	if err != nil && len(pauses) == 0 {
+		return
+	}
+	for _, en := range watched {
+		if en.live() {
+			e.testPauses(en, pauses, at)
+		}
+	}
+}
+
+// testPauses adds a reading of the paused channels to the test of one entry. The lock is held.
+func (e *Engine) testPauses(en *entry, pauses []Pause, at time.Time) {
+	tg := e.outbox.targetOf(en.target)
+	switch {
+	case en.hasDisabledPut():
+		var channel string
+		en.pauseTest, channel = en.pauseTest.WhileDisabled(pauses)
+		if channel == "" {
+			return
+		}
+		en.progress.PausedChannel = channel
+		en.undoLowerings(decide.ChannelHeldUp(channel))
+	case en.pauseTest.IsRunning() && at.After(tg.changedAt):
+		var isInnocent bool
+		en.pauseTest, isInnocent = en.pauseTest.WhileEnabled(pauses, at)
+		if !isInnocent {
+			return
+		}
+		en.progress.PausedChannel = ""
+		en.skipsDwell = true
+	}
+	e.outbox.unsavedProgress[en] = true
+	e.workers.startWorker(tg, time.Now())
+	e.wakeLoop()
+}
+
+// needsLooks reports whether an entry has a guarded lowering of a queue, or waits to repeat one that was undone.
+func (en *entry) needsLooks() bool {
+	wasUndone := en.live() && en.progress.Reached > en.progress.Next
+	return en.target.Item().Group == situations.GroupQueue && (wasUndone || len(en.guardedActions()) > 0)
+}
+
+// checkInstances undoes the lowerings whose messages the other instances cannot take any more.
+func (e *Engine) checkInstances(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, lookoutTimeout)
+	defer cancel()
+	for _, tg := range e.targetsToLookAt() {
+		e.mu.Lock()
+		row, _ := e.sampledRow(tg)
+		e.mu.Unlock()
+		var qmgrs []string
+		for in := range row.OtherInstances() {
+			qmgrs = append(qmgrs, in.QMgr)
+		}
+		at := time.Now()
+		e.recordLooks(tg, e.opt.Lookout.LookAtInstances(ctx, tg.Queue, qmgrs), at)
+	}
+}
+
+// targetsToLookAt returns the targets of the next round: those whose last look is the oldest.
+func (e *Engine) targetsToLookAt() (targets []*target) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for _, en := range e.entriesThat((*entry).needsLooks) {
+		targets = append(targets, e.outbox.targetOf(en.target))
+	}
+	slices.SortFunc(targets, func(a, b *target) int {
+		if a.looks.at.Equal(b.looks.at) {
+			return strings.Compare(a.Queue, b.Queue)
+		}
+		return a.looks.at.Compare(b.looks.at)
+	})
+	targets = slices.Compact(targets)
+	return targets[:min(len(targets), maxLooks)]
+}
+
+// sampledRow returns the row of a target in the last sample that has read it. The lock is held.
+func (e *Engine) sampledRow(tg *target) (situations.Row, *situations.Observation) {
+	obs := e.guards.view.sampleOf(tg.Queue)
+	if obs == nil {
+		return situations.Row{}, nil
+	}
+	row, _ := decide.RowOf(obs, tg.Queue)
+	return row, obs
+}
+
+// recordLooks stores the looks at the other instances of a target, and decides on them.
+func (e *Engine) recordLooks(tg *target, looks []Look, at time.Time) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	tg.looks.record(looks, at, slices.ContainsFunc(tg.entries, func(en *entry) bool { return en.isMoving() && en.mayFillTargets() }))
+	row, obs := e.sampledRow(tg)
+	if obs == nil || tg.isBeingChanged() {
+		return
+	}
+	for _, en := range tg.entries {
+		if !en.live() || e.isKeptLowByDrain(en) {
+			continue
+		}
+		for _, l := range en.progress.Lowered {
+			if harm := e.loweringCheck(tg, en, l, &row, obs).Harm(); harm != "" {
+				en.undoLowerings(harm)
+				e.workers.startWorker(tg, time.Now())
+			}
+		}
+	}
+}

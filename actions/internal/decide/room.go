@@ -1,0 +1,105 @@
+package decide
+
+import (
+	"slices"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// Fill levels of an instance, in percent of MAXDEPTH.
+const (
+	halfFull = 50
+	// nearlyFull is the level from which one instance is at risk, although another has room.
+	nearlyFull = 75
+	// restoreMargin is how much fuller the others must be to end a lowering than to prevent it. Moves fill an instance
+	// to half, so they alone never end a lowering.
+	restoreMargin = 5
+)
+
+// Look is a new reading of another instance, which is taken each second during a lowering.
+type Look struct {
+	QMgr            string
+	Depth, MaxDepth int
+	// SetsAside is set if the reader has passed most of the moved messages to its backout queue.
+	SetsAside bool
+}
+
+// WithLooks returns a row in which the looks replace the peers' polled reports. A look without MaxDepth has no depth.
+func WithLooks(row situations.Row, looks []Look) situations.Row { //nolint:gocritic // it returns a copy
+	if len(looks) == 0 {
+		return row
+	}
+	row.Instances = slices.Clone(row.Instances)
+	for i := range row.Instances {
+		in := &row.Instances[i]
+		j := slices.IndexFunc(looks, func(l Look) bool { return l.QMgr == in.QMgr })
+		if j < 0 || in.Local {
+			continue
+		}
+		in.Peer.SetsAside = looks[j].SetsAside
+		if looks[j].MaxDepth > 0 {
+			in.Peer.CurDepth, in.Peer.MaxDepth = looks[j].Depth, looks[j].MaxDepth
+		}
+	}
+	return row
+}
+
+// roomCheck decides whether a lowering would fill the other instances while the local one has more room. The zero value
+// is the check before a lowering.
+type roomCheck struct {
+	margin int            // in percent
+	filled map[string]int // see LoweringCheck
+}
+
+// exceeds reports whether another instance is known to be filled to a level, and fuller than the local one. Before a
+// lowering, it counts as fuller from restoreMargin less, so that two equal instances do not take turns.
+func (c roomCheck) exceeds(in *situations.Instance, level int, local *situations.Attributes) bool {
+	const whole = 100
+	peer := &in.Peer
+	if !peer.Known || peer.MaxDepth == 0 {
+		return false
+	}
+	depth := peer.CurDepth*whole - c.margin*peer.MaxDepth // in hundredths of a message
+	isFuller := (depth+restoreMargin*peer.MaxDepth)*local.MAXDEPTH > local.CURDEPTH*whole*peer.MaxDepth
+	return isFuller && depth >= max(level*peer.MaxDepth, c.filled[in.QMgr]*whole)
+}
+
+// whyNoRoom returns the reason why a lowering would overfill another instance, or "".
+func (c roomCheck) whyNoRoom(view *situations.Row, queues []situations.Row, lever Lever) string {
+	base := *view
+	if view.Type == "QALIAS" {
+		if row, ok := RowOf(&situations.Observation{Rows: queues}, view.Base); ok {
+			base = row
+		}
+	}
+	local, ok := base.Env.(situations.Attributes)
+	if !ok || slices.Contains(base.Missing, "CURDEPTH") || local.MAXDEPTH == 0 {
+		return ""
+	}
+	ranked := *view
+	ranked.V6 = view.V6 || lever.V6
+	chosen := slices.DeleteFunc(ranked.Chosen(&lever.Lever), func(in situations.Instance) bool { return in.Local })
+	isHalfFull := func(in *situations.Instance) bool { return c.exceeds(in, halfFull, &local) }
+	anyHasRoom := slices.ContainsFunc(chosen, func(in situations.Instance) bool { return !isHalfFull(&in) })
+	if allOthers(view, isHalfFull) || (len(chosen) > 0 && !anyHasRoom) {
+		return "the instances of " + view.Queue + view.InView() + " that would take over are half full or more, and this one has as much room"
+	}
+	for i := range chosen {
+		if in := &chosen[i]; c.exceeds(in, nearlyFull, &local) {
+			return "the instance of " + view.Queue + " on " + in.QMgr + " is nearly full, and this one has as much room"
+		}
+	}
+	return ""
+}
+
+// whyOnlyFailing returns the reason why a lowering would send all messages to readers that set them aside, or "".
+func whyOnlyFailing(view *situations.Row) string {
+	i := slices.IndexFunc(view.Instances, func(in situations.Instance) bool { return in.Peer.SetsAside })
+	isUseless := func(in *situations.Instance) bool {
+		return in.Peer.SetsAside || in.ServiceState() == situations.StateUnserved
+	}
+	if i < 0 || !allOthers(view, isUseless) {
+		return ""
+	}
+	return "the reader on " + view.Instances[i].QMgr + " passes its messages to the backout queue, and no other instance is served"
+}

@@ -1,0 +1,110 @@
+package decide
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+// RefusedSenders is a kind of sender whose messages PUT(DISABLED) would refuse, instead of steering them elsewhere.
+type RefusedSenders int
+
+// The kinds of refused senders.
+const (
+	// BoundSenders are bound to an instance by DEFBIND.
+	BoundSenders RefusedSenders = iota
+	// AliasSenders put to a clustered alias of the queue. The cluster chooses by the PUT of that alias.
+	AliasSenders
+	// LocalSenders put to an instance that is itself an alias. MQ resolves that without the cluster.
+	LocalSenders
+)
+
+// PutObstacle is a definition because of which PUT(DISABLED) would refuse messages.
+type PutObstacle struct {
+	Senders RefusedSenders
+	Text    string
+	// Cure is the change of definitions that removes the obstacle, or "" if only another lever helps.
+	Cure string
+}
+
+// maxNamed limits the queue managers in the text of an obstacle.
+const maxNamed = 5
+
+// PutObstacles returns the obstacles to an action on a cluster queue. Only put: DISABLED has any, unless its rule
+// accepts refused messages.
+func PutObstacles(a *situations.Action, g *situations.GuardLimits, row *situations.Row) (out []PutObstacle) {
+	if !DisablesPut(a) || a.EvenIfBound || g.AllowsLast(a) || len(row.Clusters) == 0 {
+		return nil
+	}
+	if qmgrs := bindingQMgrs(row); len(qmgrs) > 0 && !a.AsPrepared {
+		on := wording.List(qmgrs, maxNamed)
+		out = append(out, PutObstacle{
+			Senders: BoundSenders,
+			Text:    "without DEFBIND(NOTFIXED) on " + on + ", senders stay bound to a put-disabled instance",
+			Cure:    fmt.Sprintf("on %s: ALTER %s('%s') DEFBIND(NOTFIXED), and restart the senders", on, row.Type, row.Queue),
+		})
+	}
+	if row.Type == "QALIAS" {
+		out = append(out, PutObstacle{Senders: LocalSenders, Text: "programs on the same queue manager cannot put to a disabled alias"})
+	}
+	env, _ := row.Env.(situations.Attributes)
+	mayHaveLocalSender := env.OPPROCS > 0 || slices.Contains(row.Missing, "OPPROCS")
+	for _, e := range row.Entrances {
+		switch {
+		case e.Type != "QALIAS":
+		case e.Clustered:
+			out = append(out, PutObstacle{
+				Senders: AliasSenders,
+				Text:    "the clustered alias " + e.Name + " would bring messages to the put-disabled queue",
+				Cure:    fmt.Sprintf("if no sender needs that alias, on %s: ALTER QALIAS('%s') PUT(DISABLED)", env.QMGR, e.Name),
+			})
+		case binds(e.DefBind) && mayHaveLocalSender:
+			out = append(out, PutObstacle{
+				Senders: BoundSenders,
+				Text:    "without DEFBIND(NOTFIXED) on the alias " + e.Name + ", its senders stay bound to the put-disabled queue",
+				Cure:    fmt.Sprintf("on %s: ALTER QALIAS('%s') DEFBIND(NOTFIXED), and restart the senders", env.QMGR, e.Name),
+			})
+		}
+	}
+	return out
+}
+
+// DisablesPut reports whether an action is put: DISABLED.
+func DisablesPut(a *situations.Action) bool { return a.Verb == situations.VerbPut && a.Lowest() }
+
+// binds reports whether a DEFBIND is known to bind senders.
+func binds(defBind string) bool { return defBind != "" && defBind != "NOTFIXED" }
+
+// bindingQMgrs returns the sorted queue managers whose instance binds senders. MQ takes the DEFBIND of any instance.
+func bindingQMgrs(row *situations.Row) (qmgrs []string) {
+	for i := range row.Instances {
+		if in := &row.Instances[i]; binds(in.DefBind) {
+			qmgrs = append(qmgrs, in.QMgr)
+		}
+	}
+	if env, _ := row.Env.(situations.Attributes); binds(env.DEFBIND) {
+		qmgrs = append(qmgrs, env.QMGR)
+	}
+	slices.Sort(qmgrs)
+	return slices.Compact(qmgrs)
+}
+
+// usePriority is the cure that always works.
+const usePriority = "use the lever priority"
+
+// steeringHolds returns the holds on a lowering that would refuse messages.
+func steeringHolds(f *Facts, a *situations.Action, in *situations.Intent) (holds []Hold) {
+	for _, o := range PutObstacles(a, &in.Guard, &f.Row) {
+		hold := Hold{Code: HoldBound, Text: o.Text, Cure: usePriority}
+		if o.Cure != "" {
+			hold.Cure += ", or " + o.Cure
+		}
+		holds = append(holds, hold)
+	}
+	if f.PausedChannel != "" && DisablesPut(a) && !in.Guard.AllowsLast(a) {
+		holds = append(holds, Hold{Code: HoldBound, Text: ChannelHeldUp(f.PausedChannel), Cure: usePriority + ", if senders name this queue manager or ask for a binding"})
+	}
+	return holds
+}
