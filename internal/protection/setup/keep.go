@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/situationd/situationd/situations"
 )
 
 const useQAny = "ANY"
@@ -33,6 +35,9 @@ type Local struct {
 	// PutUndone is set if the daemon has set PUT(DISABLED), and puts are enabled again.
 	PutUndone bool
 	Place     Place
+	State     situations.ServiceState
+	// Held is set during any hold or drain.
+	Held bool
 	// Paused is set during a hold that forbids restoring, and while the daemon may not act.
 	Paused bool
 }
@@ -48,9 +53,10 @@ type Keeping string
 
 // The reports. A daemon without the rule makes none.
 const (
-	Stores Keeping = "stores" // it has the rule, but prepares nothing
-	Keeps  Keeping = "keeps"  // it would prepare its instance after a reset
-	Raises Keeping = "raises" // its instance was reset, and gets its priority as soon as it may
+	Stores   Keeping = "stores"    // it has the rule, but prepares nothing
+	Keeps    Keeping = "keeps"     // it would prepare its instance after a reset
+	Raises   Keeping = "raises"    // its instance was reset, and gets its priority as soon as it may
+	StandsIn Keeping = "stands_in" // its instance has a priority only for the length of an outage
 )
 
 // Other describes an instance on another queue manager.
@@ -59,13 +65,17 @@ type Other struct {
 	Priority int
 	// Avoided is set if its daemon has lowered it, or if it takes no puts.
 	Avoided bool
+	Lowered bool
 	Keeping Keeping
+	State   situations.ServiceState // "" without a report
 }
 
 // Step is the decision about the local instance.
 type Step struct {
 	// Set has the attributes to alter.
 	Set Values
+	// IsTemporary is set if the priority in Set is only for an outage. EndsTemporary sets the 0 again.
+	IsTemporary, EndsTemporary bool
 	// Restore is the priority that the instance gets when the rule restores it, or 0.
 	Restore int
 	// LowerAgain is set if a rule by put must repeat its lowering.
@@ -80,12 +90,17 @@ type Step struct {
 }
 
 // IsEmpty reports whether there is nothing to do now.
-func (s *Step) IsEmpty() bool { return s.Set == Values{} && s.Restore == 0 && !s.LowerAgain }
+func (s *Step) IsEmpty() bool {
+	return s.Set == Values{} && s.Restore == 0 && !s.LowerAgain && !s.EndsTemporary
+}
 
 // Changes returns the changes for s.Set. Each replaces the sampled priority or IBM's default, and no other value.
 func (s *Step) Changes(in *Local) []Change {
 	defaults := map[string]string{AttrPriority: strconv.Itoa(in.Priority), AttrMonQ: defaultMonQ, AttrDefBind: defaultDefBind}
 	changes := s.Set.changes(in.Type, in.Queue, in.Base)
+	if s.EndsTemporary {
+		changes = append(changes, Change{Type: in.Type, Name: in.Queue, Attr: AttrPriority, To: "0"})
+	}
 	for i := range changes {
 		changes[i].From = defaults[changes[i].Attr]
 	}
@@ -99,7 +114,7 @@ func Decide(r *Rule, m *Memory, in *Local, others []Other, now time.Time) Step {
 	case in.Paused:
 		return Step{Report: Stores}
 	case m.Due == Due{}:
-		return Step{Report: Keeps}
+		return decideTemporary(r, m, in, others, now)
 	case !m.Due.Counted && m.isSpent(now):
 		return Step{Report: Keeps, TooOften: true}
 	}
@@ -172,4 +187,15 @@ func missingValues(r *Rule, in *Local) (v Values) {
 		v.DefBind = prepared.DefBind
 	}
 	return v
+}
+
+// Reason returns the reason for the journal.
+func (s *Step) Reason(m *Memory) string {
+	switch {
+	case s.IsTemporary:
+		return "no other instance is served, so the priority 0 is raised for this outage"
+	case s.EndsTemporary:
+		return "the priority was raised only for an outage"
+	}
+	return "prepared again: " + string(m.Due.Cause)
 }

@@ -40,6 +40,10 @@ func (k *kept) sample() Step {
 	}
 	k.memory.Observe(k.rule, &in)
 	s := Decide(k.rule, &k.memory, &k.in, k.others, k.now)
+	k.memory.Intend(&s)
+	if s.EndsTemporary {
+		k.in.Priority = 0
+	}
 	if !s.IsEmpty() {
 		k.memory.Attempted(&s, true, k.now)
 		k.in.Values = Values{cmp.Or(s.Set.Priority, k.in.Priority), cmp.Or(s.Set.MonQ, k.in.MonQ), cmp.Or(s.Set.DefBind, k.in.DefBind)}

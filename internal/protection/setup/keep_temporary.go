@@ -1,0 +1,64 @@
+package setup
+
+import (
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// A lone 0 may be a person's, so the daemon leaves it. But then the rule of another instance has nowhere to send its
+// messages. The daemon therefore raises the 0 for the length of an outage, and sets it again afterwards.
+
+// NeedsOthers reports whether the decision about an instance depends on the other instances.
+func (m *Memory) NeedsOthers(r *Rule, in *Local) bool {
+	return m.Due.Priority || m.Temporary > 0 || m.isLoneZero(r, in)
+}
+
+// Intend records a temporary priority before the attempt to set it, so that it is put back even after a crash.
+func (m *Memory) Intend(s *Step) {
+	if s.IsTemporary {
+		m.Temporary = s.Set.Priority
+	}
+}
+
+// observeTemporary forgets a temporary priority that is no longer in force, or that a reset has made permanent.
+func (m *Memory) observeTemporary(in *Local) {
+	if m.Due.Priority || (in.Priority != m.Temporary && !in.Lowered) {
+		m.Temporary = 0
+	}
+}
+
+// decideTemporary is Decide for an instance that needs no preparing.
+func decideTemporary(r *Rule, m *Memory, in *Local, others []Other, now time.Time) Step {
+	if m.Temporary > 0 {
+		isUseless := in.State == situations.StateUnserved
+		isOver := others != nil && (anotherServes(others) || !slices.ContainsFunc(others, mayBeOut))
+		return Step{Report: StandsIn, EndsTemporary: !in.Lowered && (isUseless || isOver)}
+	}
+	mayServe := in.Place == Inside && situations.IsServed(in.State) && !in.Held
+	isNeeded := slices.ContainsFunc(others, isOut) && !anotherServes(others)
+	switch {
+	case !m.isLoneZero(r, in), !mayServe, !isNeeded:
+		return Step{Report: Keeps}
+	case m.isSpent(now):
+		return Step{Report: Keeps, TooOften: true}
+	}
+	present := map[string]int{}
+	for _, o := range others {
+		present[o.QMgr] = o.Priority
+	}
+	priority := max(r.Prepared.priorityFor(in.QMgr, m.Usual, present), 1)
+	return Step{Report: StandsIn, Set: Values{Priority: priority}, IsTemporary: true}
+}
+
+func isOut(o Other) bool { return o.State != "" && !situations.IsServed(o.State) }
+
+func mayBeOut(o Other) bool { return o.Lowered || !situations.IsServed(o.State) }
+
+// anotherServes reports whether another instance gets messages by its own priority, and takes them in time.
+func anotherServes(others []Other) bool {
+	return slices.ContainsFunc(others, func(o Other) bool {
+		return situations.IsServed(o.State) && o.Priority > 0 && !o.Avoided && o.Keeping != StandsIn
+	})
+}
