@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
 )
 
@@ -43,11 +42,6 @@ func (r *shapeResult) has(match func(*journey) bool) bool {
 	return slices.ContainsFunc(r.journeys, func(j journey) bool { return match(&j) })
 }
 
-// warns reports whether the daemon of a queue manager had a finding before the outage.
-func (r *shapeResult) warns(qmgr string, code protection.Code) bool {
-	return slices.ContainsFunc(r.verdicts[qmgr].Gaps, func(g httpapi.Gap) bool { return g.Reason == string(code) })
-}
-
 func (s *shape) host(name string) *shapeMember {
 	if i := slices.IndexFunc(s.hosts, func(m shapeMember) bool { return m.name == name }); i >= 0 {
 		return &s.hosts[i]
@@ -55,38 +49,71 @@ func (s *shape) host(name string) *shapeMember {
 	return nil
 }
 
-// newHarms describes the failed puts and dead letters of a sender that it does not have in that phase without situationd.
+// isUnforeseeable reports whether the harm to a message is one that no daemon can see in time under the lever put.
+func (s *shape) isUnforeseeable(j *journey) bool {
+	asksLocally := j.route == binds && s.isLocalRoute
+	isRefusedAtOnce := (j.route == binds || j.route == addresses) && !s.retriesPuts
+	return s.lever == "put" && (asksLocally || isRefusedAtOnce)
+}
+
+// harm describes the fate of a message that no reader has got, or returns "".
+func (s *shape) harm(j *journey) string {
+	switch h := s.host(j.endsAt); {
+	case j.failure != nil:
+		return fmt.Sprintf("a put on %s failed", j.from)
+	case j.isDead && h != nil && h.base == baseMissing: // such aliases pass a message to each other
+		return "a message became a dead letter behind an alias without a queue"
+	case j.isDead:
+		return "a message became a dead letter on " + j.endsAt
+	case j.endsAt == "" && !j.isOnItsWay:
+		return "a message was lost"
+	}
+	return ""
+}
+
+// newHarms describes the failed puts, dead letters and lost messages that a phase does not have without situationd.
 func (s *shape) newHarms(with *shapeResult, without func() *shapeResult) (harms []string) {
-	for _, j := range with.journeys {
-		isLocal := j.from == s.hosts[0].name
-		switch {
-		case j.phase == warmingUp:
-		case j.failure != nil && isLocal && with.warns(j.from, protection.LocalPuts):
-		case j.failure != nil:
-			if !without().has(func(k *journey) bool { return k.phase == j.phase && k.from == j.from && k.failure != nil }) {
-				harms = append(harms, fmt.Sprintf("%s: a put on %s failed only with situationd: %v", j.phase, j.from, j.failure))
-			}
-		case j.isDead:
-			if !without().has(func(k *journey) bool { return k.phase == j.phase && k.isDead && k.endsAt == j.endsAt }) {
-				harms = append(harms, fmt.Sprintf("%s: a message from %s became a dead letter on %s only with situationd", j.phase, j.from, j.endsAt))
-			}
+	type fate struct {
+		phase phase
+		harm  string
+	}
+	isJudged := map[fate]bool{}
+	for i := range with.journeys {
+		j := &with.journeys[i]
+		f := fate{j.phase, s.harm(j)}
+		if f.harm == "" || j.phase == warmingUp || isJudged[f] || s.isUnforeseeable(j) {
+			continue
+		}
+		isJudged[f] = true
+		if !without().has(func(k *journey) bool { return f == fate{k.phase, s.harm(k)} }) {
+			harms = append(harms, fmt.Sprintf("%s: %s only with situationd: %+v", j.phase, f.harm, *j))
 		}
 	}
 	return harms
 }
 
+// maxSetAside limits the moved messages that a failing reader gets before the daemon has seen its backout queue grow.
+const maxSetAside = 20
+
 // strayMoves describes the messages that waited for the dead reader, and ended in the wrong place.
 func (s *shape) strayMoves(r *shapeResult) (harms []string) {
-	for _, j := range r.journeys {
-		switch {
+	setAside := 0
+	for i := range r.journeys {
+		j := &r.journeys[i]
+		switch h := s.host(j.endsAt); {
 		case !j.waited:
 		case j.isDead:
 			harms = append(harms, "a waiting message became a dead letter on "+j.endsAt)
 		case j.endsAt == "":
 			harms = append(harms, "a waiting message was never read")
-		case s.isNamesake(s.host(j.endsAt)):
+		case h != nil && s.isNamesake(h) && s.trouble != allBlock: // then its next instance moves it again
 			harms = append(harms, "a waiting message was moved to the namesake on "+j.endsAt)
+		case j.isSetAside:
+			setAside++
 		}
+	}
+	if setAside > maxSetAside {
+		harms = append(harms, fmt.Sprintf("%d waiting messages were moved to a failing reader", setAside))
 	}
 	return harms
 }
@@ -97,7 +124,15 @@ func (s *shape) lateMessages(r *shapeResult) (harms []string) {
 	if state != protection.Protected && state != protection.Partly {
 		return nil
 	}
-	if r.has(func(j *journey) bool { return j.phase == readerless && j.waited && j.readTime > shapeMaxWait }) {
+	endsPut := s.lever == "put" && (s.route == binds || s.route == addresses)
+	mayComeBack := !s.isEmbedded && s.hosts[1].base == baseElsewhere && s.hosts[1].priority < s.hosts[0].priority // until the gateway learns of the lowering
+	if s.isBound || endsPut || mayComeBack || s.trouble != noTrouble {
+		return nil
+	}
+	mayMove := func(j *journey) bool { return j.route != binds && j.route != addresses }
+	if r.has(func(j *journey) bool {
+		return j.phase == readerless && mayMove(j) && j.waited && j.readTime > shapeMaxWait
+	}) {
 		harms = append(harms, "a waiting message was late, although the queue was "+state.Phrase())
 	}
 	return harms
@@ -111,8 +146,15 @@ func (s *shape) wrongStatus(r *shapeResult) (harms []string) {
 		return []string{"the status does not know where new messages go"}
 	}
 	named := slices.Concat(r.flow.To, r.flow.Unsure, r.flow.Namesakes)
+	if s.isBound && r.flow.Bound { // the status has that caveat
+		named = append(named, first.name)
+	}
 	if slices.ContainsFunc(named, s.mayForward) {
 		return nil
+	}
+	isByAlias := func(j *journey) bool { return j.phase == probing && j.route == usesAlias && j.waited }
+	if r.has(isByAlias) && !slices.Contains(named, first.name) && !slices.Contains(r.flow.Bypasses, shapeAlias) {
+		harms = append(harms, fmt.Sprintf("new messages for the alias arrived on %s, but the status has %+v", first.name, r.flow))
 	}
 	for i := range s.senders {
 		sender := &s.senders[i]
@@ -124,7 +166,7 @@ func (s *shape) wrongStatus(r *shapeResult) (harms []string) {
 			if j.waited {
 				arrivesAt = first.name
 			}
-			if j.phase == probing && j.from == sender.name && j.failure == nil && !slices.Contains(named, arrivesAt) {
+			if j.phase == probing && j.from == sender.name && j.route == reopens && j.failure == nil && !slices.Contains(named, arrivesAt) {
 				harms = append(harms, fmt.Sprintf("a new message from %s arrived on %q, but the status has %+v", j.from, arrivesAt, r.flow))
 			}
 		}
@@ -133,10 +175,10 @@ func (s *shape) wrongStatus(r *shapeResult) (harms []string) {
 }
 
 // mayForward reports whether a host may pass arriving messages on, for a reason that the cluster does not show to the first
-// host. Either its alias has no queue, or it is outranked in a cluster that the first host has not joined.
+// host. Either its alias has no local queue, or it is outranked in a cluster that the first host has not joined.
 func (s *shape) mayForward(name string) bool {
 	first, h := &s.hosts[0], s.host(name)
 	hasUnusualRank := func(m shapeMember) bool { return m.rank != h.rank || (m.second != nil && m.second.rank > 0) }
 	seesMore := len(h.memberOf) > len(first.memberOf)
-	return h.base == baseMissing || (seesMore && slices.ContainsFunc(s.hosts, hasUnusualRank))
+	return !h.hasQueue() || (seesMore && slices.ContainsFunc(s.hosts, hasUnusualRank))
 }

@@ -21,6 +21,9 @@ type phase string
 const (
 	warmingUp      phase = "warming up" // the channels start, and those that are down fail
 	healthy        phase = "healthy"
+	measuring      phase = "measuring"
+	piledUp        phase = "piled up" // a backlog that arrives in one instant
+	flooding       phase = "flooding"
 	readerless     phase = "readerless"
 	bothReaderless phase = "both readerless"
 	probing        phase = "probing" // the daemons have settled, and the status was read
@@ -36,14 +39,17 @@ const (
 
 // journey is the way of one message.
 type journey struct {
-	phase    phase
-	from     string
-	put      time.Time
-	failure  error  // of the put
-	waited   bool   // it was seen on the queue of the dead reader
-	endsAt   string // the queue manager, or "" while it is on its way
-	isDead   bool
-	readTime time.Duration // from its put to its get
+	phase      phase
+	from       string
+	route      route
+	put        time.Time
+	failure    error  // of the put
+	waited     bool   // it was seen on the queue of the dead reader
+	endsAt     string // the queue manager, or "" while it is on its way
+	isOnItsWay bool   // it waits for a channel at the end
+	isDead     bool
+	isSetAside bool          // a reader has put it to its backout queue
+	readTime   time.Duration // from its put to its get
 }
 
 // shapeResult is the record of one play of a shape.
@@ -61,6 +67,7 @@ type shapePlay struct {
 	*shape
 	byName  map[string]*member
 	readers map[string]*process
+	routed  *routedSender // nil without one
 
 	mu sync.Mutex
 	shapeResult
@@ -73,7 +80,7 @@ func (s *shape) play(t *testing.T, c *contender) *shapeResult {
 		ctx, cancel := context.WithCancel(t.Context())
 		p := &shapePlay{play: newPlay(ctx, t, site{}, c, dir), shape: s, byName: map[string]*member{}, readers: map[string]*process{}}
 		defer p.close()
-		defer p.stopReaders()
+		defer p.stopPrograms()
 		defer cancel()
 		p.join()
 		p.run()
@@ -95,7 +102,7 @@ func (p *shapePlay) join() {
 			p.t.Fatalf("create %s: %v", m.name, err)
 		}
 		p.byName[m.name] = started
-		p.check(started.run(p.ctx, append(m.definitions(), grants...)...))
+		p.check(started.run(p.ctx, append(m.definitions(&p.risks), grants...)...))
 		if m.sharedIn == nil || m.hasNoDaemon {
 			p.repositories = append(p.repositories, started)
 			continue
@@ -109,11 +116,13 @@ func (p *shapePlay) join() {
 	for i := range p.hosts {
 		m := &p.hosts[i]
 		if m.second != nil {
-			p.check(p.byName[m.name].run(p.ctx, m.secondReceiver()))
+			p.check(p.byName[m.name].run(p.ctx, m.secondReceiver(&p.risks)))
 		}
 		p.readers[m.name] = &process{}
 		p.startReader(m)
 	}
+	p.readers["FR1"] = &process{}
+	p.read("FR1", shapeFarQueue)
 	for _, h := range hosts {
 		p.check(h.install(p.dir, p.rules(), hosts))
 		p.startDaemons(h.at)
@@ -126,12 +135,15 @@ func (p *shapePlay) run() {
 	p.sendFor(warmingUp, 10*time.Second)
 	p.failDownChannels()
 	p.wait(settlingTime)
+	p.openRoute()
 	p.sendFor(healthy, 10*time.Second)
 	p.readVerdicts()
 	before := p.attributes()
 
+	endTrouble := p.prepareTrouble()
 	p.logger.Info("the reader dies", "qmgr", first.name)
 	p.readers[first.name].start(p.ctx, func(ctx context.Context) { p.watchWaiting(ctx, first) })
+	p.loadTrouble()
 	p.sendFor(readerless, 30*time.Second)
 	p.wait(30 * time.Second)
 	undo := p.hit(second)
@@ -143,6 +155,7 @@ func (p *shapePlay) run() {
 
 	p.logger.Info("the reader returns", "qmgr", first.name)
 	undo()
+	endTrouble()
 	p.startReader(first)
 	p.wait(settlingTime)
 	for deadline := time.Now().Add(quietTime); time.Now().Before(deadline); {
@@ -152,7 +165,7 @@ func (p *shapePlay) run() {
 		}
 	}
 	p.wait(10 * time.Second)
-	p.collectDeadLetters()
+	p.collectUndelivered()
 }
 
 // failDownChannels starts the channels to the receivers that are down, so that they retry. An idle one would look usable.
@@ -206,26 +219,37 @@ func (p *shapePlay) sendRound(ph phase) {
 	if p.hasLocalSender {
 		p.put(ph, p.hosts[0].name)
 	}
+	p.putRouted(ph)
 }
 
 func (p *shapePlay) put(ph phase, from string) {
+	j := journey{phase: ph, from: from}
+	p.check(p.byName[from].session(p.ctx, "sender", func(conn mqengine.Conn) error {
+		var h mqengine.Handle
+		h, _, j.failure = conn.Open(p.ctx, mqi.OD{ObjectName: shapeQueue}, mqi.MQOO_OUTPUT)
+		p.putThrough(conn, h, j)
+		return nil
+	}))
+	p.wait(7 * time.Millisecond)
+}
+
+// putThrough records a journey, and puts its message unless the open has failed.
+func (p *shapePlay) putThrough(conn mqengine.Conn, h mqengine.Handle, j journey) { //nolint:gocritic // it stores a copy
+	j.put = time.Now()
 	p.mu.Lock()
-	n := len(p.journeys)
-	p.journeys = append(p.journeys, journey{phase: ph, from: from, put: time.Now()})
+	msg := newMessage(requestID, fmt.Sprint("#", len(p.journeys)))
+	p.journeys = append(p.journeys, j)
 	p.mu.Unlock()
 	p.ledger.mu.Lock()
 	p.ledger.requests = append(p.ledger.requests, request{}) // the library counts the moves of each request
 	p.ledger.mu.Unlock()
-	msg := newMessage(requestID, fmt.Sprint("#", n))
-	err := p.byName[from].session(p.ctx, "sender", func(conn mqengine.Conn) error {
-		h, _, err := conn.Open(p.ctx, mqi.OD{ObjectName: shapeQueue}, mqi.MQOO_OUTPUT)
-		if err == nil {
-			_, err = conn.Put(p.ctx, h, msg, mqi.PMO{})
-		}
-		return err
-	})
-	p.note(msg, func(j *journey) { j.failure = err })
-	p.wait(7 * time.Millisecond)
+	if p.isNonpersistent {
+		msg.MD.Persistence = mqi.MQPER_NOT_PERSISTENT
+	}
+	if j.failure == nil {
+		_, err := conn.Put(p.ctx, h, msg, mqi.PMO{})
+		p.note(msg, func(j *journey) { j.failure = err })
+	}
 }
 
 func (p *shapePlay) note(msg *mqengine.Message, change func(*journey)) {
@@ -254,17 +278,23 @@ func (p *shapePlay) each(ctx context.Context, qmgr, queue string, open, get int3
 }
 
 func (p *shapePlay) startReader(m *shapeMember) {
-	if m.base == baseMissing {
-		return
+	if m.hasQueue() {
+		p.read(m.name, m.localQueue())
 	}
-	p.readers[m.name].start(p.ctx, func(ctx context.Context) {
-		p.each(ctx, m.name, m.localQueue(), mqi.MQOO_INPUT_SHARED, mqi.MQGMO_WAIT, func(j *journey) { j.endsAt, j.readTime = m.name, time.Since(j.put) })
+}
+
+func (p *shapePlay) read(qmgr, queue string) {
+	p.readers[qmgr].start(p.ctx, func(ctx context.Context) {
+		p.each(ctx, qmgr, queue, mqi.MQOO_INPUT_SHARED, mqi.MQGMO_WAIT, func(j *journey) { j.endsAt, j.readTime = qmgr, time.Since(j.put) })
 	})
 }
 
-func (p *shapePlay) stopReaders() {
+func (p *shapePlay) stopPrograms() {
 	for _, r := range p.readers {
 		r.stop()
+	}
+	if p.routed != nil {
+		abandon(p.ctx, p.routed.conn)
 	}
 }
 
@@ -273,9 +303,10 @@ func (p *shapePlay) watchWaiting(ctx context.Context, m *shapeMember) {
 	p.each(ctx, m.name, m.localQueue(), mqi.MQOO_BROWSE, mqi.MQGMO_WAIT|mqi.MQGMO_BROWSE_NEXT, func(j *journey) { j.waited = true })
 }
 
-func (p *shapePlay) collectDeadLetters() {
+func (p *shapePlay) collectUndelivered() {
 	for name := range p.byName {
 		p.each(p.ctx, name, deadLetterQueue, mqi.MQOO_INPUT_SHARED, 0, func(j *journey) { j.endsAt, j.isDead = name, true })
+		p.each(p.ctx, name, "SYSTEM.CLUSTER.TRANSMIT.QUEUE", mqi.MQOO_BROWSE, mqi.MQGMO_BROWSE_NEXT, func(j *journey) { j.isOnItsWay = true })
 	}
 }
 

@@ -21,10 +21,11 @@ var (
 type baseState string
 
 const (
-	noAlias      baseState = ""
-	baseEnabled  baseState = "enabled"
-	baseDisabled baseState = "put-disabled"
-	baseMissing  baseState = "missing"
+	noAlias       baseState = ""
+	baseEnabled   baseState = "enabled"
+	baseDisabled  baseState = "put-disabled"
+	baseMissing   baseState = "missing"
+	baseElsewhere baseState = "a cluster queue on FR1" // the host is a gateway
 )
 
 // receiver is a second cluster receiver, in the first cluster of its queue.
@@ -64,6 +65,7 @@ type shape struct {
 	isEmbedded     bool
 	hasLocalSender bool
 	then           secondFault // it hits the second host
+	risks
 }
 
 func pick[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choices))] }
@@ -117,6 +119,7 @@ func drawShape(seed uint64) *shape {
 	if s.then == losesItsBase && s.hosts[1].base != baseEnabled {
 		s.then = noSecondFault
 	}
+	s.drawRisks(seed)
 	return s
 }
 
@@ -152,6 +155,7 @@ func (s *shape) isNamesake(h *shapeMember) bool { return !overlap(h.sharedIn, s.
 
 func (s *shape) String() string {
 	text := fmt.Sprintf("by %s, formula %v, embedded %v, local sender %v; then %s %q", s.lever, s.isFormula, s.isEmbedded, s.hasLocalSender, s.hosts[1].name, s.then)
+	text += fmt.Sprintf("\n%+v", s.risks)
 	for _, h := range s.hosts {
 		second := h.second
 		h.second = nil
@@ -163,8 +167,9 @@ func (s *shape) String() string {
 // rules returns the rule file of all daemons. The pattern finds no alias whose queue is missing.
 func (s *shape) rules() string {
 	const watch = `queue: "PAY.*", cluster: [C1, C2]`
+	move := fmt.Sprintf("address: true, nonpersistent: %t", s.isNonpersistent)
 	if !s.isFormula {
-		return "version: 3\nsituations:\n  - availability: {" + watch + ", by: " + s.lever + ", max_wait: 30s, redistribute: {address: true, backlog: true, early: true}}\n"
+		return "version: 3\nsituations:\n  - availability: {" + watch + ", by: " + s.lever + ", max_wait: 30s, redistribute: {" + move + ", backlog: true, early: true}}\n"
 	}
 	lower := map[string]string{"put": "put: DISABLED", "rank": "rank: 0, useq: any", "priority": "priority: 0, useq: any"}[s.lever]
 	return `version: 3
@@ -174,7 +179,7 @@ situations:
     formula: IPPROCS == 0 and CURDEPTH > 0
     recovery: IPPROCS > 0
     sample: 2s
-    actions: [{` + lower + `}, {redistribute: {address: true}}]
+    actions: [{` + lower + `}, {redistribute: {` + move + `}}]
     on_clear: revert
 `
 }
@@ -194,16 +199,33 @@ func (m *shapeMember) localQueue() string {
 	return shapeBase
 }
 
+// hasQueue reports whether the member has a local queue for a reader.
+func (m *shapeMember) hasQueue() bool { return m.base != baseMissing && m.base != baseElsewhere }
+
+// messageRetry returns the attribute of a cluster receiver for puts that fail.
+func (h *risks) messageRetry() string {
+	if h.retriesPuts {
+		return ""
+	}
+	return "MRRTY(0)"
+}
+
 // definitions returns the MQSC that makes the member join its clusters. FR1 and FR2 are their full repositories.
-func (m *shapeMember) definitions() []string {
-	out := []string{"DEFINE NAMELIST(BOTH) NAMES(C1,C2)", "DEFINE QLOCAL(" + deadLetterQueue + ")", "ALTER QMGR DEADQ(" + deadLetterQueue + ") MONQ(HIGH)"}
+func (m *shapeMember) definitions(h *risks) []string {
+	out := []string{"DEFINE NAMELIST(BOTH) NAMES(C1,C2)", "DEFINE QLOCAL(" + deadLetterQueue + ")", "DEFINE QLOCAL(" + shapeBackout + ")", "ALTER QMGR MONQ(HIGH)"}
+	if !h.lacksDeadQ {
+		out = append(out, "ALTER QMGR DEADQ("+deadLetterQueue+")")
+	}
+	if m.name == "FR1" {
+		out = append(out, "DEFINE QLOCAL("+shapeFarQueue+") CLUSTER(C1) DEFBIND(NOTFIXED)")
+	}
 	define := func(kind, name, qmgr string, clusters []string, more string) {
 		out = append(out, fmt.Sprintf("DEFINE CHANNEL(%s) CHLTYPE(%s) CONNAME('%s') %s %s %s", name, kind, qmgr, clusterClause(clusters), channelRetry, more))
 	}
 	for _, cluster := range m.memberOf {
 		repository := "FR" + strings.TrimPrefix(cluster, "C")
 		if !m.hasOneReceiver {
-			define("CLUSRCVR", cluster+"."+m.name, m.name, []string{cluster}, "MRRTY(0)")
+			define("CLUSRCVR", cluster+"."+m.name, m.name, []string{cluster}, h.messageRetry())
 		}
 		if repository == m.name {
 			out = append(out, "ALTER QMGR REPOS("+cluster+")")
@@ -212,37 +234,52 @@ func (m *shapeMember) definitions() []string {
 		}
 	}
 	if m.hasOneReceiver {
-		define("CLUSRCVR", "TO."+m.name, m.name, m.memberOf, "MRRTY(0)")
+		define("CLUSRCVR", "TO."+m.name, m.name, m.memberOf, h.messageRetry())
 	}
-	return append(out, m.queueDefinitions()...)
+	return append(out, m.queueDefinitions(h)...)
 }
 
 // secondReceiver returns the MQSC for the second cluster receiver.
-func (m *shapeMember) secondReceiver() string {
+func (m *shapeMember) secondReceiver(h *risks) string {
 	r, address := m.second, m.name
 	if r.isDown {
 		address = "nowhere"
 	}
-	return fmt.Sprintf("DEFINE CHANNEL(%s) CHLTYPE(CLUSRCVR) CONNAME('%s') CLUSTER(%s) MRRTY(0) SHORTTMR(600) CLWLRANK(%d) CLWLPRTY(%d) NETPRTY(%d)",
-		r.name, address, m.sharedIn[0], r.rank, r.priority, r.netPriority)
+	return fmt.Sprintf("DEFINE CHANNEL(%s) CHLTYPE(CLUSRCVR) CONNAME('%s') CLUSTER(%s) %s SHORTTMR(600) CLWLRANK(%d) CLWLPRTY(%d) NETPRTY(%d)",
+		r.name, address, m.sharedIn[0], h.messageRetry(), r.rank, r.priority, r.netPriority)
 }
 
-func (m *shapeMember) queueDefinitions() (out []string) {
+func (m *shapeMember) queueDefinitions(h *risks) (out []string) {
 	if m.sharedIn == nil {
 		return nil
 	}
-	shared := fmt.Sprintf("%s DEFBIND(NOTFIXED) DEFPSIST(YES) CLWLRANK(%d) CLWLPRTY(%d)", clusterClause(m.sharedIn), m.rank, m.priority)
+	shared := fmt.Sprintf("%s CLWLRANK(%d) CLWLPRTY(%d)", clusterClause(m.sharedIn), m.rank, m.priority)
+	if !h.isBound {
+		shared += " DEFBIND(NOTFIXED)"
+	}
+	if !h.isNonpersistent {
+		shared += " DEFPSIST(YES)"
+	}
+	if h.route == usesAlias {
+		out = []string{"DEFINE QALIAS(" + shapeAlias + ") TARGET(" + shapeQueue + ") " + shared}
+	}
 	if m.isDisabled {
 		shared += " PUT(DISABLED)"
 	}
+	backout, target := "", shapeBase
+	if h.trouble == secondFails {
+		backout = " BOTHRESH(3) BOQNAME(" + shapeBackout + ")"
+	}
 	switch m.base {
 	case noAlias:
-		return []string{"DEFINE QLOCAL(" + shapeQueue + ") " + shared}
+		return append(out, "DEFINE QLOCAL("+shapeQueue+") "+shared+backout)
 	case baseEnabled:
-		out = []string{"DEFINE QLOCAL(" + shapeBase + ")"}
+		out = []string{"DEFINE QLOCAL(" + shapeBase + ")" + backout}
 	case baseDisabled:
 		out = []string{"DEFINE QLOCAL(" + shapeBase + ") PUT(DISABLED)"}
+	case baseElsewhere:
+		target = shapeFarQueue
 	case baseMissing:
 	}
-	return append(out, "DEFINE QALIAS("+shapeQueue+") TARGET("+shapeBase+") "+shared)
+	return append(out, "DEFINE QALIAS("+shapeQueue+") TARGET("+target+") "+shared)
 }
