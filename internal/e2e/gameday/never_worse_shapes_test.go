@@ -12,8 +12,9 @@ import (
 )
 
 // fixedShapes are the seeds that are played without -days. They have a cluster's only instance, a namesake on the embedded
-// engine and on IBM MQ, a broken alias, and a second receiver of a higher rank.
-var fixedShapes = []uint64{43, 31, 47, 57, 259}
+// engine and on IBM MQ, a broken alias, and a second receiver of a higher rank. The others have a bound sender, an addressing
+// one, a gateway, a failing reader, a silent daemon, and a flood under each kind of rule.
+var fixedShapes = []uint64{43, 31, 47, 57, 259, 80, 137, 34, 62, 221, 191, 234}
 
 // shapeMaxWait is the max_wait of the built-in rule of a shape. A formula must meet it too.
 const shapeMaxWait = 30 * time.Second
