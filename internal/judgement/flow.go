@@ -48,9 +48,19 @@ func (j *Judgement) FlowOf(row *situations.Row) Flow {
 	f := routing.FlowOf(row, routing.Surroundings{V6: j.V6, Closed: receiversStopped(j.Sample, row), Silent: j.Unreported})
 	flow := Flow{Determined: true, To: append([]string{}, f.To...), Unsure: f.Unsure, LocalStays: f.LocalStays, Bound: hasBoundSenders(row, f.To), Namesakes: chosenNamesakes(row)}
 	if !slices.Contains(f.To, j.QMgr) {
-		flow.Bypasses = row.Bypasses()
+		flow.Bypasses = slices.DeleteFunc(row.Bypasses(), j.isAvoided)
 	}
 	return flow
+}
+
+// isAvoided reports whether the cluster avoids the local instance of an alias, as when a rule has lowered that too.
+func (j *Judgement) isAvoided(alias string) bool {
+	i, found := slices.BinarySearchFunc(j.Sample.Rows, alias, func(r situations.Row, name string) int { return strings.Compare(r.Queue, name) })
+	if !found || j.Sample.Rows[i].Type != "QALIAS" {
+		return false
+	}
+	flow := j.FlowOf(&j.Sample.Rows[i])
+	return flow.Determined && !slices.Contains(flow.To, j.QMgr)
 }
 
 // chosenNamesakes returns the sorted queue managers of the namesakes that get messages.

@@ -58,7 +58,7 @@ func TestJudge_Shapes(t *testing.T) {
 		{"priority behind a clustered alias", priority, entrance(true), Protected, ""},
 		{"the other instance is a gateway", priority, func(w *fixture) { w.other.Peer.Gateway = true }, Partly, "QM3 is an alias of a queue elsewhere"},
 		{"a formula", formula, func(*fixture) {}, Protected, ""},
-		{"a formula and bound senders", formula, func(w *fixture) { w.env.DEFBIND = "OPEN" }, Unprotected, "the rule does not disable PUT"},
+		{"a formula and bound senders", formula, func(w *fixture) { w.env.DEFBIND = "OPEN" }, Unprotected, "would refuse messages"},
 		{"the other instance binds", formula, func(w *fixture) { w.other.DefBind = "GROUP" }, Unprotected, "DEFBIND(NOTFIXED) on QM3"},
 	} {
 		w := newFixture(t, 3, c.rule)

@@ -89,7 +89,7 @@ func (e *entrances) addTo(rows []situations.Row) []situations.Row {
 	}
 	rows = slices.Clone(rows)
 	for i := range rows {
-		if row := &rows[i]; len(row.Clusters) > 0 {
+		if row := &rows[i]; row.Type == "QLOCAL" && len(row.Clusters) > 0 {
 			row.Entrances = slices.Concat(e.aliases.byQueue[row.Queue], e.gateways.byQueue[row.Queue], e.gateways.byQueue[""])
 		}
 	}

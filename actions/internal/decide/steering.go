@@ -58,7 +58,7 @@ func PutObstacles(a *situations.Action, g *situations.GuardLimits, row *situatio
 			out = append(out, PutObstacle{
 				Senders: AliasSenders,
 				Text:    "the clustered alias " + e.Name + " would bring messages to the put-disabled queue",
-				Cure:    fmt.Sprintf("if no sender needs that alias, on %s: ALTER QALIAS('%s') PUT(DISABLED)", env.QMGR, e.Name),
+				Cure:    fmt.Sprintf("if no sender needs that alias, on each of its queue managers: ALTER QALIAS('%s') PUT(DISABLED)", e.Name),
 			})
 		case binds(e.DefBind) && mayHaveLocalSender:
 			out = append(out, PutObstacle{
@@ -91,20 +91,25 @@ func bindingQMgrs(row *situations.Row) (qmgrs []string) {
 	return slices.Compact(qmgrs)
 }
 
-// usePriority is the cure that always works.
-const usePriority = "use the lever priority"
+// usePriority returns the cure that always works.
+func usePriority(in *situations.Intent) string {
+	if ByBuiltInRule(in) {
+		return "give all instances CLWLPRTY(5), and steer by priority instead of put"
+	}
+	return "give all instances CLWLPRTY(5), and then replace put with {priority: 0, useq: any}"
+}
 
 // steeringHolds returns the holds on a lowering that would refuse messages.
 func steeringHolds(f *Facts, a *situations.Action, in *situations.Intent) (holds []Hold) {
 	for _, o := range PutObstacles(a, &in.Guard, &f.Row) {
-		hold := Hold{Code: HoldBound, Text: o.Text, Cure: usePriority}
+		hold := Hold{Code: HoldBound, Text: o.Text, Cure: usePriority(in)}
 		if o.Cure != "" {
-			hold.Cure += ", or " + o.Cure
+			hold.Cure = o.Cure + "; or " + hold.Cure
 		}
 		holds = append(holds, hold)
 	}
 	if f.PausedChannel != "" && DisablesPut(a) && !in.Guard.AllowsLast(a) {
-		holds = append(holds, Hold{Code: HoldBound, Text: ChannelHeldUp(f.PausedChannel), Cure: usePriority + ", if senders name this queue manager or ask for a binding"})
+		holds = append(holds, Hold{Code: HoldBound, Text: ChannelHeldUp(f.PausedChannel), Cure: usePriority(in)})
 	}
 	return holds
 }

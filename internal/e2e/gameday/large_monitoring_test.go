@@ -386,6 +386,7 @@ func TestLarge_OtherQueuesOfThePrefixDelayNoLowering(t *testing.T) {
 		script := func(p *play) {
 			m := monitored{p, p.instances[0], p.instances[0].hosts[0]}
 			m.stopDaemons(m.in)
+			m.wait(sampleInterval) // a sample that has begun would still read the new queues
 			for i := range 3000 {
 				m.check(m.in.run(m.ctx, fmt.Sprintf("DEFINE QLOCAL(%s.OUT%d)", m.site.queue(i%tt.queues), i)))
 			}

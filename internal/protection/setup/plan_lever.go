@@ -6,7 +6,7 @@ import (
 )
 
 // PriceOfPut is the harm that the lever put can do.
-const PriceOfPut = "PUT(DISABLED) fails a local sender that asks for a binding, and ends if a sender names the queue manager"
+const PriceOfPut = "with put, a local sender that asks for a binding fails, and the daemon enables PUT again if a sender names the queue manager"
 
 // checkPriorityCanSteer fails if the cluster receiver of one instance has a higher priority than all others. The cluster
 // compares that first, so the instance would get all messages even while it is lowered.
