@@ -37,7 +37,7 @@ func (s *Source) readEntrances(ctx context.Context, conn backend.Conn) {
 	for i := range s.rows {
 		row := &s.rows[i]
 		isWatched := wants.Watch == nil || wants.Watch(row)
-		if needs.Clustered && row.Type == "QLOCAL" && len(row.Clusters) > 0 && !row.System && isWatched {
+		if needs.Clustered && isWatched && mayHaveEntrances(row) {
 			queues = append(queues, row.Queue)
 		}
 	}
@@ -51,6 +51,10 @@ func (s *Source) readEntrances(ctx context.Context, conn backend.Conn) {
 	if r := &s.entrances.gateways; r.isDue(queues, needs.Lowered) {
 		r.read(ctx, conn, queues, "QREMOTE", "RNAME", &mqsc.Where{Keyword: "RQMNAME", Op: "EQ", Value: " "})
 	}
+}
+
+func mayHaveEntrances(row *situations.Row) bool {
+	return row.Type == "QLOCAL" && len(row.Clusters) > 0 && !row.System
 }
 
 func (r *entranceReading) isDue(queues []string, isNeededNow bool) bool {
@@ -89,7 +93,7 @@ func (e *entrances) addTo(rows []situations.Row) []situations.Row {
 	}
 	rows = slices.Clone(rows)
 	for i := range rows {
-		if row := &rows[i]; row.Type == "QLOCAL" && len(row.Clusters) > 0 {
+		if row := &rows[i]; mayHaveEntrances(row) {
 			row.Entrances = slices.Concat(e.aliases.byQueue[row.Queue], e.gateways.byQueue[row.Queue], e.gateways.byQueue[""])
 		}
 	}
