@@ -52,7 +52,7 @@ type roomCheck struct {
 }
 
 // exceeds reports whether another instance is known to be filled to a level, and fuller than the local one. Before a
-// lowering, it counts as fuller from restoreMargin less, so that two equal instances do not take turns.
+// lowering, half full ones count as fuller from restoreMargin less, so that two equal instances do not take turns.
 func (c roomCheck) exceeds(in *situations.Instance, level int, local *situations.Attributes) bool {
 	const whole = 100
 	peer := &in.Peer
@@ -60,7 +60,11 @@ func (c roomCheck) exceeds(in *situations.Instance, level int, local *situations
 		return false
 	}
 	depth := peer.CurDepth*whole - c.margin*peer.MaxDepth // in hundredths of a message
-	isFuller := (depth+restoreMargin*peer.MaxDepth)*local.MAXDEPTH > local.CURDEPTH*whole*peer.MaxDepth
+	compared := peer.CurDepth * whole
+	if level == halfFull {
+		compared = depth + restoreMargin*peer.MaxDepth
+	}
+	isFuller := compared*local.MAXDEPTH > local.CURDEPTH*whole*peer.MaxDepth
 	return isFuller && depth >= max(level*peer.MaxDepth, c.filled[in.QMgr]*whole)
 }
 
@@ -92,12 +96,12 @@ func (c roomCheck) whyNoRoom(view *situations.Row, queues []situations.Row, leve
 	return ""
 }
 
-// whyOnlyFailing returns the reason why a lowering would send all messages to readers that set them aside, or "".
-func whyOnlyFailing(view *situations.Row) string {
-	i := slices.IndexFunc(view.Instances, func(in situations.Instance) bool { return in.Peer.SetsAside })
-	isUseless := func(in *situations.Instance) bool {
-		return in.Peer.SetsAside || in.ServiceState() == situations.StateUnserved
-	}
+// whyOnlyFailing returns the reason why a lowering would send all messages to readers that set them aside, or "". A
+// peer's own verdict counts only before the lowering, because afterwards that instance gets all bad messages.
+func whyOnlyFailing(view *situations.Row, isLowered bool) string {
+	fails := func(in situations.Instance) bool { return in.Peer.SetsAside || (in.Peer.Fails && !isLowered) }
+	isUseless := func(in *situations.Instance) bool { return fails(*in) || in.ServiceState() == situations.StateUnserved }
+	i := slices.IndexFunc(view.Instances, fails)
 	if i < 0 || !allOthers(view, isUseless) {
 		return ""
 	}

@@ -93,8 +93,8 @@ func (s *shape) newHarms(with *shapeResult, without func() *shapeResult) (harms 
 	return harms
 }
 
-// maxSetAside limits the moved messages that a failing reader gets before the daemon has seen its backout queue grow.
-const maxSetAside = 20
+// maxSetAside limits the moved messages that a failing reader gets before they stand out from the new ones that it fails.
+const maxSetAside = 60
 
 // strayMoves describes the messages that waited for the dead reader, and ended in the wrong place.
 func (s *shape) strayMoves(r *shapeResult) (harms []string) {

@@ -40,8 +40,8 @@ var readerFaults = playedBy(productionEntrants, []*outage{
 		site: site{backout: sharedBackout}, readerTargets: readerTargets{isNamed: true}, script: batchBesideFailing,
 	},
 	{
-		id: "49", name: "a reader fails everything, and the other dies", noneLate: true,
-		site: site{backout: ownBackout}, readerTargets: readerTargets{isNamed: true}, script: func(p *play) {
+		id: "49", name: "a reader fails everything, and the other dies",
+		site: site{backout: ownBackout}, readerTargets: readerTargets{noMoreRejects: true, isNamed: true}, script: func(p *play) {
 			p.setReaders(failing, p.instances[0])
 			p.wait(2 * time.Minute)
 			p.fail(p.instances[1], dead, outageTime)
