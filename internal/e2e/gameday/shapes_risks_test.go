@@ -99,9 +99,11 @@ func (s *shape) drawRisks(seed uint64) {
 	s.lacksDeadQ = !mayRefuse && chance(40)
 }
 
-// floodShare is the share of the instances' room that the cluster must hold while no reader works.
+// floodShare is the share of the instances' room that the cluster must hold while no reader works. No instance yields
+// to one that passes its messages on to a namesake.
 func (s *shape) floodShare() float64 {
-	if !s.isFormula && s.lever == "priority" {
+	isOutranked := slices.ContainsFunc(s.hosts, func(m shapeMember) bool { return s.isNamesake(&m) && m.second != nil && m.second.rank > 0 })
+	if !s.isFormula && s.lever == "priority" && !isOutranked {
 		return 0.9
 	}
 	return 0.66
