@@ -25,8 +25,8 @@ func TestReservation_HidesTheMessageFromEveryKindOfGet(t *testing.T) {
 		stopReaderOf(r, mqi.MQOO_INPUT_SHARED)
 		c := r.connect(3, "sibling")
 		h := r.open(c, "Q", mqi.MQOO_INPUT_SHARED|mqi.MQOO_BROWSE)
-		check(t, name+": a browse", r.get(c, h, mqi.MQGMO_BROWSE_FIRST), "freed")
-		check(t, name+": under the cursor", r.get(c, h, mqi.MQGMO_MSG_UNDER_CURSOR), "2034")
+		check(t, name+": a browser", r.get(c, r.open(c, "Q", mqi.MQOO_BROWSE), mqi.MQGMO_BROWSE_FIRST), "freed")
+		check(t, name+": a reader's browse", r.get(c, h, mqi.MQGMO_BROWSE_FIRST), "next")
 		check(t, name+": the first get", r.get(c, h, options), "next")
 		r.after(reservationTime - time.Millisecond)
 		check(t, name+": just before the end", r.get(c, h, options), "2033")
@@ -34,6 +34,21 @@ func TestReservation_HidesTheMessageFromEveryKindOfGet(t *testing.T) {
 		r.after(time.Millisecond)
 		check(t, name+": without a move", r.answer(waiting), "freed")
 	}
+}
+
+func TestReservation_AnswersAWaitingBrowseAtItsEnd(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	stopReaderOf(r, mqi.MQOO_INPUT_SHARED)
+	c := r.connect(3, "REST")
+	h := r.open(c, "Q", mqi.MQOO_INPUT_SHARED|mqi.MQOO_BROWSE)
+	check(t, "the first get", r.get(c, h, 0), "next")
+	const lockFirst = mqi.MQGMO_BROWSE_FIRST | mqi.MQGMO_LOCK | mqi.MQGMO_WAIT
+	waiting := r.send(c, GetReq{Handle: h, GMO: mqi.GMO{Options: lockFirst, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}})
+	check(t, "while it is reserved", r.answer(waiting), "waiting")
+	r.after(reservationTime)
+	check(t, "afterwards", r.answer(waiting), "freed")
+	check(t, "under the cursor", r.get(c, h, mqi.MQGMO_MSG_UNDER_CURSOR), "freed")
 }
 
 func TestReservation_KeepsTheOrderOfAnExclusiveReader(t *testing.T) {
