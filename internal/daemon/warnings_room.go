@@ -56,6 +56,6 @@ func (r *engineRoom) warn(ctx context.Context, link *backend.Link, now time.Time
 		if r.largest != "" {
 			where = ", and queue " + r.largest + " holds the largest part"
 		}
-		add(health.MemoryFull, "", "nonpersistent messages use at least %d %% of their memory%s; at the limit their puts fail with 2056, and inbound channels pause", memoryNearlyFull, where)
+		add(health.MemoryFull, "", "nonpersistent messages and large properties use at least %d %% of their memory%s; at the limit their puts fail with 2056, and inbound channels pause", memoryNearlyFull, where)
 	}
 }

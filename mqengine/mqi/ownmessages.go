@@ -28,6 +28,7 @@ const (
 	CaughtUp           = "SIT0120I"
 	NotCaughtUp        = "SIT0121W"
 	ChannelWithoutTLS  = "SIT0122W"
+	NonpersistentLost  = "SIT0123W"
 )
 
 // ownTexts are the texts of the messages that are used in replies. Log messages are not listed, because their

@@ -60,7 +60,7 @@ func TestHelp_Entries(t *testing.T) {
 		"channel":  "\nCLWLWGHT  1 to 99; default 50; shared with the cluster\n",
 		"qstatus":  "    Age of the oldest message in seconds.\n    In QSTATUS TYPE(QUEUE).\n",
 		"streamq":  "    Other values than the default are refused: messages are not streamed to a second queue.\n",
-		"npmclass": "    Has no effect: nonpersistent messages end with the queue manager.\n",
+		"propctl":  "    Has no effect: ",
 		"seenby":   "SEENBY  names\n",
 		"commands": "\nDEFINE QLOCAL(name)\n    LIKE(name), REPLACE\n",
 		"syntax":   "\n  DIS   DISPLAY\n",

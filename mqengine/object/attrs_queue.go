@@ -85,7 +85,7 @@ var queueAttrs = []Attr{
 	{Keyword: "MAXMSGL", Kinds: storedQueues, Type: Int, Max: maxMsgLen, Default: "4194304", Doc: "Longest message in bytes."},
 	{Keyword: "MONQ", Kinds: storedQueues, Type: Enum, Values: []string{"QMGR", "OFF", "LOW", "MEDIUM", "HIGH"}, Default: "QMGR", Doc: "Online monitoring data (LGETTIME, MSGAGE ...)."},
 	{Keyword: "MSGDLVSQ", Kinds: storedQueues, Type: Enum, Values: []string{"PRIORITY", "FIFO"}, Default: "PRIORITY", Doc: "Order of delivery."},
-	{Keyword: "NPMCLASS", Kinds: storedQueues, Type: Enum, Values: []string{"NORMAL", "HIGH"}, Default: "NORMAL", Idle: "nonpersistent messages end with the queue manager", Doc: "Whether nonpersistent messages survive an orderly restart."},
+	{Keyword: "NPMCLASS", Kinds: storedQueues, Type: Enum, Values: []string{"NORMAL", "HIGH"}, Default: "NORMAL", Doc: "Whether nonpersistent messages survive an orderly restart."},
 	{Keyword: "PROCESS", Kinds: storedQueues, Type: Name, MaxLen: MaxName, Doc: "The process that a trigger message names."},
 	{Keyword: "QDEPTHHI", Kinds: storedQueues, Type: Int, Max: 100, Default: "80", Doc: "Percentage of MAXDEPTH that counts as high."},
 	{Keyword: "QDEPTHLO", Kinds: storedQueues, Type: Int, Max: 100, Default: "20", Doc: "Percentage of MAXDEPTH that counts as low."},

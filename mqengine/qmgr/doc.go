@@ -14,8 +14,7 @@
 // context; groups and segments; units of work and backout counts; report messages and triggering;
 // depth, inhibit and some configuration events; dynamic queues; the dead-letter header; MQSC; message
 // channels and repositories. Not implemented: signals, distribution lists, asynchronous consume, and
-// service-interval and channel events. Nonpersistent messages are lost at every restart, even with
-// NPMCLASS(HIGH).
+// service-interval and channel events.
 //
 // Data that the machine generates (dead-letter headers, trigger messages, events) is stored in the
 // message's header, and an application receives it in front of the body. When the machine needs a part

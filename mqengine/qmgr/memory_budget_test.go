@@ -53,6 +53,28 @@ func TestMemory_PutsAreRefusedAtTheBudget(t *testing.T) {
 	}
 }
 
+func TestMemory_CountsLargePropertiesOfPersistentMessages(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.define("DEFINE QLOCAL(Q)", oneMiB)
+	inProperty := func(req *PutReq) { req.Props = []mqi.Property{{Name: "p", Value: []byte(tenth(0))}} }
+	c := r.connect(7, "app")
+	h := r.open(c, "Q", in|out)
+	for range 10 {
+		r.put(c, h, "x", persistent, inProperty)
+	}
+	r.crash()
+	h = r.open(r.connect(c, "app"), "Q", in|out)
+	wantRefusal(t, r.call(c, r.putReq(h, "x", persistent, inProperty)), mqi.MQRC_Q_SPACE_NOT_AVAILABLE, "large properties")
+	for range 1000 {
+		r.put(c, h, "x", persistent, region("EU"))
+	}
+	r.must(c, getReq(h, 0))
+	r.put(c, h, "x", persistent, inProperty)
+	r.drain(c, h)
+	check(t, "memory in use", r.m.queues.memory, 0)
+}
+
 func TestPut_RefusalNamesItsLimit(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)

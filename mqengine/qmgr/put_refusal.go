@@ -28,7 +28,7 @@ func describeLength(length int, object string, limit int) string {
 
 func (qs *queues) memoryRefusal() refusal {
 	return refusal{mqi.MQRC_Q_SPACE_NOT_AVAILABLE, fmt.Sprintf(
-		"nonpersistent messages would exceed their %d MiB of memory; try again later, or raise that with ALTER QMGR CUSTOM('NPMEMORY(MiB)')",
+		"nonpersistent messages and large properties would exceed their %d MiB of memory; try again later, or raise that with ALTER QMGR CUSTOM('NPMEMORY(MiB)')",
 		qs.catalog.limits.memory>>20)}
 }
 

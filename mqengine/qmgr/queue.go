@@ -18,7 +18,7 @@ type queues struct {
 	spaceLow   bool
 	spaceUsed  int     // percent; 0 if unknown
 	spaceRoom  int64   // bytes that may be written before disk space is low; 0 if unknown
-	memory     int64   // the footprints of all nonpersistent messages
+	memory     int64   // the footprints of all messages
 	pending    pending // total of all units of work
 	moves      moveRuns
 	commandsTo map[string]int // number of repository commands on transmission queues, by recipient
@@ -62,7 +62,7 @@ type queue struct {
 	arrived      uint64                 // messages that arrived since the queue manager started
 	expired      uint64                 // messages that expired since the queue manager started
 	bytes        int64                  // total size of the bodies
-	memory       int64                  // the footprints of the nonpersistent messages
+	memory       int64                  // the footprints of its messages
 	index        *matchIndex            // nil until the first get by id on a deep queue
 	groups       groupIndex             // nil until a call needs groups
 	waiters      []*waiter              // waiting gets, in the order in which they are served

@@ -32,6 +32,8 @@ type queueAttr struct {
 	rqmname     string
 	xmitq       string
 	events      depthEvents
+	// keepsNonpersistent is NPMCLASS(HIGH) on a queue that outlasts a restart.
+	keepsNonpersistent bool
 	triggerAttributes
 }
 
@@ -120,6 +122,7 @@ func (a *queueAttr) localAttributes(o *object.Object) {
 	defType := o.Str("DEFTYPE")
 	a.temporary = defType == "TEMPDYN"
 	a.dynamic = a.temporary || defType == "PERMDYN"
+	a.keepsNonpersistent = o.Str("NPMCLASS") == "HIGH" && !a.temporary
 	switch o.Str("MONQ") {
 	case "QMGR":
 		a.monQ = monInherit

@@ -181,6 +181,9 @@ func (m *Machine) Start(now time.Time, fx *Effects) {
 		m.catalog.linkAlias(q)
 		fx.touch(q)
 	}
+	for _, q := range queues {
+		m.queues.dropNonpersistent(fx, q)
+	}
 	m.notices.expiry.timer.handler = &m.notices.expiry
 	m.timers.set(&m.notices.expiry.timer, now.Add(m.catalog.cfg.ExpiryInterval).UnixNano())
 	m.listeners.startListeners(fx)
