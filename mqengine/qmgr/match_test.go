@@ -15,7 +15,6 @@ func TestIndexAgreesWithScan(t *testing.T) {
 	testseed.Check(t, func(t *rapid.T) {
 		m := New(Config{Name: "QM1"})
 		q := &queue{name: "Q", attr: &queueAttr{}}
-		q.index = newMatchIndex(q)
 		id := func(name string) mqi.MsgId { return mqi.MsgId{byte(rapid.IntRange(1, 4).Draw(t, name))} }
 		var all []*message
 		for range rapid.IntRange(indexFrom, 100).Draw(t, "messages") {
@@ -24,8 +23,8 @@ func TestIndexAgreesWithScan(t *testing.T) {
 			msg.md.MsgId, msg.md.CorrelId = id("msgid"), id("correlid")
 			msg.md.setGroup(groupFields{GroupId: id("groupid")})
 			m.queues.insert(q, msg)
-			if q.index == nil {
-				q.index = newMatchIndex(q)
+			if rapid.IntRange(0, 9).Draw(t, "indexes") == 0 {
+				q.indexBy(idKind(rapid.IntRange(0, int(idKinds)-1).Draw(t, "kind")))
 			}
 			all = append(all, msg)
 			if rapid.IntRange(0, 3).Draw(t, "fate") == 0 {
@@ -45,13 +44,7 @@ func TestIndexAgreesWithScan(t *testing.T) {
 				want = msg
 			}
 		}
-		if q.index == nil && len(all) > 0 {
-			q.index = newMatchIndex(q)
-		}
-		if len(all) == 0 {
-			return
-		}
-		if got := q.findIndexed(&w, p); got != want {
+		if got := q.find(&w, p); got != want {
 			t.Fatalf("index finds %+v, a scan %+v", got, want)
 		}
 	})

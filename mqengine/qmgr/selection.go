@@ -28,7 +28,11 @@ func selectionOf(text string) (*selection, mqi.Reason) {
 	case err != nil:
 		return nil, mqi.MQRC_SELECTOR_SYNTAX_ERROR
 	}
-	return &selection{Selector: s}, mqi.MQRC_NONE
+	compiled := &selection{Selector: s}
+	if id, ok := s.RequiredText(correlationProperty); ok {
+		compiled.correlation = new(correlationKey(id))
+	}
+	return compiled, mqi.MQRC_NONE
 }
 
 // Property implements selector.Source.
@@ -165,7 +169,7 @@ func (msg *message) jmsField(name string) sel.Value {
 		return textValue("NON_PERSISTENT")
 	case "JMSMessageID":
 		return textValue("ID:" + hex.EncodeToString(md.MsgId[:]))
-	case "JMSCorrelationID":
+	case correlationProperty:
 		return correlationValue(md.CorrelId)
 	case "JMSExpiration":
 		return wholeValue(msg.expiresAt)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/mqengine/internal/amqp/call"
+	"github.com/situationd/situationd/mqengine/mqi"
 	sel "github.com/situationd/situationd/mqengine/selector"
 )
 
@@ -18,12 +19,16 @@ const (
 	// maxMatches limits the matches that a handle remembers in one lane. An AMQP get must be able to pass all paused
 	// messages without forgetting the first.
 	maxMatches = 2 * maxPaused
+	// maxIndexSteps limits a search among the messages with one JMSCorrelationID. If there are more, a scan takes over.
+	maxIndexSteps = 64
 )
 
 // selection is a handle's selector, and its knowledge of the handle's queue.
 type selection struct {
 	*sel.Selector
-	lanes [maxPriority + 1]scannedLane
+	// correlation is set if the selector requires one JMSCorrelationID. The queue's index then replaces most scans.
+	correlation *mqi.MsgId
+	lanes       [maxPriority + 1]scannedLane
 }
 
 // scannedLane describes the messages whose seq is above from and at most to.
@@ -65,6 +70,11 @@ func (q *queue) findSelected(fx *Effects, w *matcher, p position) *message {
 	w.isUnfinished = false
 	if w.selection == nil || w.by != 0 || w.channel != nil {
 		return q.find(w, p)
+	}
+	if id := w.selection.correlation; id != nil && q.live() >= indexFrom {
+		if msg, gaveUp := q.findIndexed(w, p, byCorrelationText, *id, maxIndexSteps); !gaveUp {
+			return msg
+		}
 	}
 	for ; p.lane >= 0 && !w.isUnfinished; p = (position{lane: p.lane - 1}) {
 		if q.nonEmpty&(1<<p.lane) == 0 {
