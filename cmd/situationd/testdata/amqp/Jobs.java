@@ -25,6 +25,9 @@ import org.springframework.jms.connection.CachingConnectionFactory;
  * cached    the same on one shared connection
  * sessions  plain JMS, with a transacted session for each queue
  * session   plain JMS, with one transacted session for all queues
+ * asks      like sessions, but each job of a queue *.B ends with a request to PRICES, and waits for the reply
+ * answers   replies to each message
+ * produces  like sessions, beside two producers whose transactions overlap
  * batch     receives without a time limit, and commits once its queue is empty or it has five messages
  * </pre>
  */
@@ -32,6 +35,7 @@ import org.springframework.jms.connection.CachingConnectionFactory;
 public class Jobs {
     private static final int BATCH_SIZE = 5;
     private static final long BATCH_WAIT_MILLIS = 300;
+    private static final long REPLY_WAIT_MILLIS = 30_000;
 
     private static String url, member, kind, threads;
     private static List<String> queues;
@@ -45,7 +49,7 @@ public class Jobs {
         switch (kind) {
             // Spring's shutdown hook can wait for ever for a blocked listener or a failover, and the test would not end.
             case "spring", "cached" -> SpringApplication.run(Jobs.class, "--spring.main.banner-mode=off", "--spring.main.register-shutdown-hook=false");
-            case "sessions", "session" -> listen();
+            case "sessions", "session", "asks", "answers", "produces" -> listen();
             case "batch" -> readBatches();
             default -> throw new IllegalArgumentException(kind);
         }
@@ -110,13 +114,59 @@ public class Jobs {
         Session shared = kind.equals("session") ? connection.createSession(Session.SESSION_TRANSACTED) : null;
         for (String queue : queues) {
             Session session = shared != null ? shared : connection.createSession(Session.SESSION_TRANSACTED);
+            Session requests = kind.equals("asks") && queue.endsWith(".B") ? connection.createSession() : null;
             session.createConsumer(session.createQueue(queue)).setMessageListener(message -> {
-                work(message);
-                commit(session);
+                try {
+                    if (kind.equals("answers")) {
+                        session.createProducer(message.getJMSReplyTo()).send(session.createMessage());
+                    } else {
+                        work(message);
+                    }
+                    if (requests != null && !ask(requests)) {
+                        session.rollback();
+                        return;
+                    }
+                    commit(session);
+                } catch (JMSException e) {
+                    System.err.print(queue + ": " + e + "\n"); // the message comes again
+                }
             });
+        }
+        if (kind.equals("produces")) {
+            new Thread(() -> produce(connection, 7)).start();
+            new Thread(() -> produce(connection, 11)).start();
         }
         connection.start();
         Thread.currentThread().join();
+    }
+
+    /** Sends a request, and reports whether it got a reply. */
+    private static boolean ask(Session session) throws JMSException {
+        Message request = session.createMessage();
+        request.setJMSReplyTo(session.createTemporaryQueue());
+        try (var replies = session.createConsumer(request.getJMSReplyTo()); var producer = session.createProducer(session.createQueue("PRICES"))) {
+            producer.send(request);
+            return replies.receive(REPLY_WAIT_MILLIS) != null;
+        }
+    }
+
+    /** Sends batches to AUDIT. The next one begins at once, so one of two such producers is nearly always in a transaction. */
+    private static void produce(Connection connection, int batchSize) {
+        try {
+            Session session = connection.createSession(Session.SESSION_TRANSACTED);
+            var producer = session.createProducer(session.createQueue("AUDIT"));
+            for (int n = 1; ; n++) {
+                try {
+                    producer.send(session.createMessage());
+                } catch (JMSException e) {
+                    System.err.print("send: " + e + "\n");
+                }
+                Thread.sleep(200);
+                if (n % batchSize == 0) commit(session);
+            }
+        } catch (JMSException | InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private static void readBatches() throws JMSException {

@@ -6,9 +6,10 @@
 #   blocked  all jobs on QM2 block for 25 s
 #   frozen   the programs on QM2 stop for 25 s
 #
-# Some rows also read QUEUE.B, which has no rule. It gets a healthy job of 8 s just after the fault begins.
-rows=(SPRING SPRING10 CACHED SESSIONS SESSION BATCH PROTON TURNS RHEA GO)
-rows_with_two=(CACHED SESSIONS SESSION TURNS)
+# Some rows also read QUEUE.B, which has no rule. It gets a healthy job of 8 s just after the fault begins, and a short
+# one after its end.
+rows=(SPRING SPRING10 CACHED SESSIONS SESSION ASKS PRODUCES BATCH PROTON TURNS RHEA GO)
+rows_with_two=(CACHED SESSIONS SESSION ASKS PRODUCES TURNS)
 others=("${rows_with_two[@]/%/.B}")
 declare -A threads=([SPRING10]=10 [CACHED]=2 [CACHED.B]=2)
 fault_seconds=25
@@ -31,13 +32,16 @@ start_trial
 for qm in QM1 QM2 QM3; do echo 'startup_grace: 0s' >>"$etc/$qm.yaml"; done
 page_restart_daemons
 eventually site_answers
-define_queues "${rows[@]}" "${others[@]}"
+define_queues "${rows[@]}" "${others[@]}" PRICES AUDIT
 at=("${url[QM2]}" QM2)
 program SPRING java Jobs "${at[@]}" spring 1 SPRING &
 program SPRING10 java Jobs "${at[@]}" spring 10 SPRING10 &
 program CACHED java Jobs "${at[@]}" cached 2 CACHED CACHED.B &
 program SESSIONS java Jobs "${at[@]}" sessions 1 SESSIONS SESSIONS.B &
 program SESSION java Jobs "${at[@]}" session 1 SESSION SESSION.B &
+program ASKS java Jobs "${at[@]}" asks 1 ASKS ASKS.B &
+program PRODUCES java Jobs "${at[@]}" produces 1 PRODUCES PRODUCES.B &
+program PRICES java Jobs "${at[@]}" answers 1 PRICES &
 program BATCH java Jobs "${at[@]}" batch 1 BATCH &
 program PROTON python3 "$clients/jobs.py" "${at[@]}" PROTON &
 program TURNS python3 "$clients/jobs.py" "${at[@]}" TURNS TURNS.B &
@@ -50,6 +54,7 @@ await_readers() {
 	for queue in "${rows[@]}" "${others[@]}"; do eventually has_readers QM2 $queue ${threads[$queue]:-1}; done
 }
 await_readers
+eventually has_readers QM2 PRICES 1
 situationd protect "${rows[@]}" --max-job 3s --yes
 
 # traffic QUEUE sends a job each second, until the file quiet exists.
@@ -78,6 +83,7 @@ sleep $fault_seconds
 rm -f block-QM2
 [ $fault != frozen ] || kill -CONT $(cat "${rows[@]/#/pid-}")
 sleep 10 # of traffic while the programs come back
+for queue in "${others[@]}"; do send QM2 $queue@QM2 $queue-later 1 100; done
 touch quiet
 wait "${senders[@]}"
 
@@ -101,6 +107,8 @@ for row in "${rows[@]}"; do
 done
 for row in "${others[@]}"; do
 	expect "the other queue's job did not begin just once" "$(readers_of began $row-1 | wc -w) == 1"
+	sed -i "/^$row-1 /d" "sent-$row"
+	expect 'the connection was deaf to the other queue' "$(longest_wait $row) <= longest_allowed"
 done
 
 # Every thread still works: as many jobs as there are threads all begin before the first of them ends.
