@@ -109,6 +109,36 @@ func TestReaders_StopByJob(t *testing.T) {
 	check(t, "the readers", got, "blocked 10s unit 1/10s stopped; retries 10s unit 2/10s; empty 10s; waits 5s waits unit 1/10s; young 5s unit 1/5s; both 10s unit 2/10s")
 }
 
+func TestReaders_HaveNoJobWhoseMessageCannotMove(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		attributes string
+		change     func(*message)
+		want       string
+	}{
+		"plain":       {"", func(*message) {}, "job true, bound false"},
+		"bound":       {"", func(m *message) { m.bind = bindOnOpen }, "job true, bound true"},
+		"addressed":   {"", func(m *message) { m.addressed = true }, "job false, bound false"},
+		"poison next": {"BOTHRESH(1)", func(*message) {}, "job false, bound false"},
+		"in a group":  {"", func(m *message) { m.md.setGroup(groupFields{GroupId: mqi.MsgId{1}, MsgFlags: mqi.MQMF_MSG_IN_GROUP}) }, "job false, bound false"},
+		"an AMQP group": {"", func(m *message) {
+			m.rare = &rareParts{props: []mqi.Property{{Name: "JMSXGroupID", Value: []byte("g")}}}
+		}, "job false, bound false"},
+	} {
+		r := newRig(t)
+		r.define("DEFINE QLOCAL(Q) " + tt.attributes)
+		c := r.connect(1, "reader")
+		h := r.open(c, "Q", in|out)
+		r.put(c, h, "job")
+		msg := r.m.catalog.localQueue("Q").next(headOfQueue)
+		msg.bind = bindNotFixed
+		tt.change(msg)
+		check(t, name+": the get", r.get(c, h, mqi.MQGMO_SYNCPOINT), "job")
+		reader := r.must(c, ReadersReq{Queue: "Q"}).Result.(*ReadersResult).Readers[0]
+		check(t, name, fmt.Sprintf("job %t, bound %t", reader.JobSince != 0, reader.JobIsBound), tt.want)
+	}
+}
+
 // A waiting get counts as activity until the moment that it fails.
 func TestReaders_WaitThatWasRefused(t *testing.T) {
 	t.Parallel()

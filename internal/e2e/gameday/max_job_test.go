@@ -153,6 +153,21 @@ func TestMaxJob_SecondTryHasNoLimit(t *testing.T) {
 	})
 }
 
+func TestMaxJob_WaitsWhileAnUnservedInstanceForbidsTheMove(t *testing.T) {
+	slowtest.Mark(t)
+	playJobs(t, site{instances: 3, threads: []int{4}, load: 0.02}, 2*time.Second, func(j *jobPlay) {
+		third := j.instances[2]
+		j.setReaders(dead, third)
+		j.wait(maxWait)
+		j.putOdd(1)
+		j.wait(maxWait / 2)
+		j.want("beside an unserved instance", 0, 0)
+		j.setReaders(steady, third)
+		j.wait(maxWait)
+		j.want("after its reader's return", 1, 1)
+	})
+}
+
 func TestMaxJob_ReadersThatBlockInTurn(t *testing.T) {
 	slowtest.Mark(t)
 	playJobs(t, site{threads: []int{4}, load: 0.02}, 2*time.Second, func(j *jobPlay) {

@@ -6,9 +6,9 @@ import "time"
 // This file has its budget, which keeps the rule from disconnecting the same readers again and again. A lowering
 // therefore counts only once its reader is back. Threads that block one after another, and stay away, use none of it.
 
-// actsOnOverrun reports whether a job has exceeded max_job, and the budget allows a lowering.
-func (st ToIdleState) actsOnOverrun(now *Reading, r *Rule) bool {
-	return r.MaxJob > 0 && now.Idle.Overran && st.MaxJobBudgetUsed < LoweringBudget
+// actsOnOverrun reports whether a job has exceeded max_job, its message could move, and the budget allows a lowering.
+func (st ToIdleState) actsOnOverrun(s *Sample, r *Rule) bool {
+	return r.MaxJob > 0 && s.Idle.Overran && s.Row.OthersAllowHop() && st.MaxJobBudgetUsed < LoweringBudget
 }
 
 // withOverrun marks the current lowering as one by `max_job`. If the reader of the last one is still away, the pending

@@ -34,7 +34,7 @@ func (t *Tracker) nextToIdle(s *Sample, r *Rule) ToIdleState {
 	applies := seesWaits && s.ReadersExpected && (s.hasReader() || mayReconnect)
 	mayLower := t.Interest(s.ReadersExpected, r) == presence.MayLowerToIdle
 	isMessageDue := mayLower && s.Idle.Due && s.Depth > 0
-	isJobTooLong := st.actsOnOverrun(&s.Reading, r)
+	isJobTooLong := st.actsOnOverrun(s, r)
 	readerWorks := s.knowsLastGet() && s.SinceGet < presence.IdleWait(r.MaxWait)
 	switch {
 	case st.IsOn() && applies:
@@ -67,7 +67,7 @@ func (t *Tracker) continueToIdle(st ToIdleState, s *Sample, r *Rule) ToIdleState
 	if s.Idle.ReaderIdle {
 		st.SawIdleReader = true
 	}
-	mustDisconnect := st.actsOnOverrun(&s.Reading, r) && others.canTakeOver(false)
+	mustDisconnect := st.actsOnOverrun(s, r) && others.canTakeOver(false)
 	if mustDisconnect {
 		st = st.withOverrun(&s.Reading)
 	}

@@ -40,7 +40,12 @@ func (p *pacedInstance) sample(marks presence.IdleMarks, peers ...presence.Capac
 	row := &formula.Row{InstancesKnown: true, Instances: []formula.Instance{{QMgr: "QM", Local: true, Put: true, ClwlPrty: 5}}}
 	for i, c := range peers {
 		name := string(rune('A' + i))
-		row.Instances = append(row.Instances, formula.Instance{QMgr: name, QMID: name, Put: true, Reachable: true, ClwlPrty: p.priority, Peer: formula.PeerReport{Capacity: c}})
+		report := formula.PeerReport{Capacity: c}
+		if marks.Overran {
+			report = reporting(keepsUp)
+			report.Capacity = c
+		}
+		row.Instances = append(row.Instances, formula.Instance{QMgr: name, QMID: name, Put: true, Reachable: true, ClwlPrty: p.priority, Peer: report})
 	}
 	s := &Sample{Row: row, Scheduled: true, DueAt: p.at, Interval: time.Second, ReadersExpected: true, Suspected: true}
 	s.Reading = Reading{At: p.at, Readers: p.readers, Uncommitted: p.inHand, Monitored: true, SinceGet: p.sinceGet, Idle: marks}
