@@ -13,10 +13,14 @@ import (
 
 // consume prints messages until there are no more.
 func (r *qRun) consume(ctx context.Context) error {
+	r.protectGets()
 	for !r.limited() {
 		msg, err := r.next(ctx)
-		if err != nil || msg == nil {
+		if err != nil {
 			return err
+		}
+		if msg == nil {
+			break
 		}
 		// Print before the next get and before the commit, so that no message leaves the queue unseen.
 		if err := r.write(msg); err != nil {
@@ -31,7 +35,7 @@ func (r *qRun) consume(ctx context.Context) error {
 			return err
 		}
 	}
-	return nil
+	return r.flush(ctx) // while the file of -F is still open
 }
 
 // write prints a message, or appends it to the file of -F.
@@ -51,8 +55,10 @@ type qScan struct {
 
 // next gets or browses a message. It returns nil when there are no more.
 func (r *qRun) next(ctx context.Context) (*mqengine.Message, error) {
-	if err := r.pause(ctx, time.Duration(r.sleep)*time.Millisecond); err != nil {
-		return nil, err
+	if r.sleep > 0 {
+		if err := r.pause(ctx, time.Duration(r.sleep)*time.Millisecond); err != nil {
+			return nil, err
+		}
 	}
 	var msg *mqengine.Message
 	var err error
@@ -63,7 +69,7 @@ func (r *qRun) next(ctx context.Context) (*mqengine.Message, error) {
 		if r.browse {
 			options |= mqi.MQGMO_BROWSE_NEXT
 		}
-		msg, err = r.get1(ctx, options, r.wait, r.maxLength)
+		msg, err = r.getInBatch(ctx, options, r.wait, r.maxLength)
 	}
 	if errors.Is(err, mqi.MQRC_NO_MSG_AVAILABLE) {
 		if !r.quiet {
@@ -84,7 +90,7 @@ func (r *qRun) search(ctx context.Context) (*mqengine.Message, error) {
 		if r.scan.last {
 			wait = 0
 		}
-		msg, err := r.get1(ctx, options, wait, -1)
+		msg, err := r.getInBatch(ctx, options, wait, -1)
 		r.scan.first = false
 		switch {
 		case errors.Is(err, mqi.MQRC_NO_MSG_AVAILABLE) && !r.scan.last && !r.browse:
@@ -98,7 +104,7 @@ func (r *qRun) search(ctx context.Context) (*mqengine.Message, error) {
 		case r.browse:
 			return msg, nil
 		}
-		msg, err = r.get1(ctx, r.getSyncpoint()|mqi.MQGMO_MSG_UNDER_CURSOR, 0, r.maxLength)
+		msg, err = r.getInBatch(ctx, r.getSyncpoint()|mqi.MQGMO_MSG_UNDER_CURSOR, 0, r.maxLength)
 		if errors.Is(err, mqi.MQRC_NO_MSG_UNDER_CURSOR) {
 			continue // another program got the message first
 		}

@@ -27,6 +27,7 @@ type qRun struct {
 	from string // resolved name of the input queue
 	outs []qOutput
 	sink io.Writer // the file of -F when getting
+	disk syncFile  // the regular file that receives the got messages, if any
 
 	replies    mqengine.Handle // -r+
 	replyQ     string          // the reply queue that messages name
@@ -38,6 +39,7 @@ type qRun struct {
 	unit  int   // messages since the last commit
 	every int   // commit after this many messages; 0 for no syncpoint
 	dirty bool  // there is work under syncpoint
+	batch bool  // every is only an upper limit; see getInBatch
 	begin time.Time
 	far   qProgress
 }
@@ -69,7 +71,10 @@ func NewCommand(env *cmdutil.Env) *cobra.Command {
 			r := &qRun{qOptions: o, env: env}
 			ctx, stop := cmdutil.UntilSignal(cmd.Context())
 			defer stop()
-			return r.exitOf(ctx, r.run(ctx))
+			if err = r.connect(ctx); err == nil {
+				err = r.run(ctx)
+			}
+			return r.exitOf(ctx, err)
 		},
 	}
 }
@@ -109,11 +114,8 @@ func (r *qRun) exitOf(ctx context.Context, err error) error {
 	return &cmdutil.ExitError{Code: code, Err: err}
 }
 
-// run connects and does the work. It commits the open units of work if there was no error.
+// run does the work and disconnects. It commits the open units of work if there was no error.
 func (r *qRun) run(ctx context.Context) error {
-	if err := r.connect(ctx); err != nil {
-		return err
-	}
 	r.begin = time.Now()
 	r.far = newQProgress(r.env.Stderr, r.progress, r.begin)
 	err := r.work(ctx)
@@ -272,8 +274,12 @@ func (r *qRun) flush(ctx context.Context) error {
 	if r.unit == 0 {
 		return nil
 	}
+	if err := r.syncOutput(); err != nil {
+		return err
+	}
 	for _, c := range r.conns() {
-		if err := c.Commit(ctx); err != nil {
+		// A signal must not back out a message that is already written.
+		if err := c.Commit(context.WithoutCancel(ctx)); err != nil {
 			return err
 		}
 	}

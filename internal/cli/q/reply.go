@@ -28,6 +28,9 @@ func (r *qRun) openReplyQueue(ctx context.Context) error {
 		return err
 	}
 	r.replies = h
+	if !r.quiet {
+		r.disk = regularFile(r.env.Stdout)
+	}
 	if res.ResolvedQName != "" {
 		r.replyQ = res.ResolvedQName
 	}
@@ -42,7 +45,8 @@ func (r *qRun) await(ctx context.Context, put qmgr.PutResult) error {
 		return err
 	}
 	md := mqi.NewMD()
-	gmo := mqi.GMO{Options: mqi.MQGMO_WAIT | r.quiescing(mqi.MQGMO_FAIL_IF_QUIESCING) | r.getSyncpoint(), WaitInterval: r.wait, MaxLength: -1}
+	r.dirty = true // a reply that cannot be written stays on its queue
+	gmo := mqi.GMO{Options: mqi.MQGMO_WAIT | r.quiescing(mqi.MQGMO_FAIL_IF_QUIESCING) | mqi.MQGMO_SYNCPOINT, WaitInterval: r.wait, MaxLength: -1}
 	if r.wait == 0 {
 		gmo.WaitInterval = qReplyWait
 	}
@@ -60,10 +64,8 @@ func (r *qRun) await(ctx context.Context, put qmgr.PutResult) error {
 	if err := r.print(msg); err != nil {
 		return fmt.Errorf("write a reply: %w", err)
 	}
-	if r.every > 0 {
-		return r.conn.Commit(ctx)
-	}
-	return nil
+	r.unit++
+	return r.flush(ctx)
 }
 
 // reply implements -e. It sends the message to its reply queue, in the same unit of work.
