@@ -7,7 +7,7 @@ import (
 )
 
 // Queues is the part of IBM MQ that the application needs. In production it is implemented with IBM's
-// Go client.
+// Go client, and Put commits the Get before it, so that a crash loses no order.
 type Queues interface {
 	Get(ctx context.Context, queue string) ([]byte, error)
 	Put(ctx context.Context, queue string, body []byte) error
@@ -25,12 +25,13 @@ type Order struct {
 func Serve(ctx context.Context, q Queues) error {
 	for {
 		body, err := q.Get(ctx, "ORDERS")
-		if ctx.Err() != nil {
+		if err != nil && ctx.Err() != nil {
 			return nil
 		}
 		if err != nil {
 			return err
 		}
+		ctx := context.WithoutCancel(ctx) // the order has left its queue, so a stop must not drop it
 		var order Order
 		if json.Unmarshal(body, &order) != nil {
 			err = q.Put(ctx, "ORDERS.REJECTED", body)
