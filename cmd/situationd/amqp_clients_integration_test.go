@@ -34,14 +34,11 @@ javac -encoding UTF-8 -cp 'BOOT-INF/lib/*' *.java`)
 
 func pythonWithProton(t *testing.T) string {
 	t.Helper()
-	for _, name := range []string{"/usr/bin/python3", "python3"} {
-		path, err := exec.CommandContext(t.Context(), name, "-c", "import proton, sys; print(sys.executable)").Output()
-		if err == nil {
-			return strings.TrimSpace(string(path))
-		}
+	python := findProton(t)
+	if python == "" {
+		t.Fatal("python3 cannot import proton; install python3-qpid-proton")
 	}
-	t.Fatal("python3 cannot import proton; install python3-qpid-proton")
-	return ""
+	return python
 }
 
 // playAMQP runs a script of testdata/amqp with settings such as "threads=1", and logs its lines that begin with "result:".

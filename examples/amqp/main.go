@@ -75,7 +75,10 @@ func consume(ctx context.Context, session *amqp.Session, queue string) error {
 		if msg == nil {
 			break
 		}
-		fmt.Fprintln(os.Stdout, "got:", msg.Value) // Your work goes here. A body of bytes is in msg.GetData().
+		// Your work goes here. A body of bytes is in msg.GetData().
+		if _, err := fmt.Fprintln(os.Stdout, "got:", msg.Value); err != nil {
+			return err
+		}
 		if err := receiver.AcceptMessage(ctx, msg); err != nil {
 			return err
 		}

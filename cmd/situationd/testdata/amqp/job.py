@@ -1,4 +1,6 @@
 """job.py URL QUEUE: the example's reader, with a job. The message "NAME SECONDS" takes that long."""
+import contextlib
+import os
 import signal
 import sys
 import time
@@ -15,5 +17,7 @@ def work(message):
     print(f"done: {name}", flush=True)
 
 
+if "NO_HEARTBEATS" in os.environ:
+    client.heartbeats = contextlib.nullcontext
 client.work = work
 client.main(["get", *sys.argv[1:]])

@@ -8,4 +8,4 @@ python3 "$clients/job.py" ${url[QM2]} ORDERS &
 printed 'began: endless, backouts: 1'
 eventually has_readers QM2 ORDERS 0
 [ "$(depth QM2 ORDERS)" = 1 ]
-eventually prints "AMQP orders-python-$! " stops QM2 # the idle timeout would end this reader too
+eventually prints "AMQP orders-python-$! " stops QM2
