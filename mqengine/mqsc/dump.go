@@ -21,6 +21,8 @@ func Dump(noun string, r Response, all bool) []string {
 		switch {
 		case f.Key == "CHLTYPE" && len(f.Values) == 1:
 			k = object.ParseKind(f.Values[0])
+		case f.Key == "TRPTYPE" && k == object.Listener && !slices.Equal(f.Values, []string{"TCP"}):
+			return dumpKept(noun, r)
 		case len(f.Values) == 1 && isNameKey:
 			name = f.Values[0]
 		case f.Key == "DEFTYPE" && k == object.QLocal && !slices.Equal(f.Values, []string{"PREDEFINED"}):

@@ -24,6 +24,7 @@ const (
 	onlyPrincipals = "authority records apply only to programs that set SITUATIOND_PRINCIPAL, and to commands in messages"
 	noTopics       = "there is no publish/subscribe"
 	noServices     = "the queue manager starts no programs"
+	onlyTCP        = "only listeners with TRPTYPE(TCP) run"
 )
 
 // absentNouns are the commands of MQ for Multiplatforms that have no entry in forms. If such an entry is
@@ -60,6 +61,9 @@ var absentChannels = map[string]string{
 	"RQSTR":    "channels are SDR, RCVR, CLUSSDR, CLUSRCVR and SVRCONN",
 	"SVR":      "channels are SDR, RCVR, CLUSSDR, CLUSRCVR and SVRCONN",
 }
+
+// absentListeners maps MQ's unsupported transports to the reason. MQ on Windows has a default listener for each.
+var absentListeners = map[string]string{"LU62": onlyTCP, "NETBIOS": onlyTCP, "SPX": onlyTCP}
 
 // absent returns the reason why an MQ command is unsupported, or "" if it is not in absentNouns.
 func absent(verb, noun string) string {
@@ -110,11 +114,17 @@ func (p *parser) absentKeywords(c *Command, items []item) *Error {
 	return nil
 }
 
-// absentType parses the command if its CHLTYPE is unsupported, and reports whether it did.
-func (p *parser) absentType(c *Command, items []item) (bool, *Error) {
+// absentType parses the command if a channel's CHLTYPE or a listener's TRPTYPE is unsupported, and reports whether it did.
+func (p *parser) absentType(f *form, c *Command, items []item) (bool, *Error) {
+	keyword, reasons := "CHLTYPE", absentChannels
+	if c.Noun == "LISTENER" && (c.Verb == "DEFINE" || c.Verb == "ALTER") {
+		keyword, reasons = "TRPTYPE", absentListeners
+	} else if len(f.kinds) <= 1 {
+		return false, nil
+	}
 	for _, it := range items {
-		if it.key.text == "CHLTYPE" && len(it.args) == 1 {
-			if why := absentChannels[it.args[0].text]; why != "" {
+		if it.key.text == keyword && len(it.args) == 1 {
+			if why := reasons[it.args[0].text]; why != "" {
 				c.Absent, c.Kind = why, object.KindNone
 				return true, p.absentKeywords(c, items)
 			}

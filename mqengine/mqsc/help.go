@@ -131,6 +131,7 @@ func differencesHelp() string {
 		fmt.Fprintf(&b, "%s %s\n    %s\n", strings.ReplaceAll(a.verbs, " ", ", "), a.noun, a.why)
 	}
 	fmt.Fprintf(&b, "CHLTYPE(%s)\n    these channels do not run\n", strings.Join(slices.Sorted(maps.Keys(absentChannels)), " "))
+	fmt.Fprintf(&b, "LISTENER TRPTYPE(%s)\n    these listeners do not run\n", strings.Join(slices.Sorted(maps.Keys(absentListeners)), " "))
 	b.WriteString("\nThese attributes belong to missing features. A value other than the default is refused (AMQ8425E) if ignoring\n" +
 		"it would do harm. Otherwise it is stored, and the reply has the remark SIT0003W.\n\n")
 	b.WriteString(attributesHelp(func(s subject, a *object.Attr) bool {

@@ -9,10 +9,8 @@ import (
 
 // command parses the keywords of any command other than DISPLAY.
 func (p *parser) command(f *form, c *Command, items []item) *Error {
-	if len(f.kinds) > 1 {
-		if taken, err := p.absentType(c, items); taken {
-			return err
-		}
+	if taken, err := p.absentType(f, c, items); taken {
+		return err
 	}
 	items, err := p.channelType(f, c, items)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 // Inert is a definition of an MQ object type that has no effect in this queue manager, such as a topic, an
 // authority record or a client channel. It is stored as written, so that it can be displayed and exported.
 type Inert struct {
-	Noun  string // such as TOPIC or AUTHREC; CHANNEL for unsupported channel types
+	Noun  string // such as TOPIC or AUTHREC; CHANNEL and LISTENER for unsupported types
 	Name  string // blank for types without a name, such as AUTHREC
 	Attrs []InertAttr
 }

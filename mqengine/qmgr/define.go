@@ -21,7 +21,7 @@ func (cs *commands) define(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	switch {
 	case old != nil && !cmd.Replace:
 		return failed(ids.exists)
-	case old != nil && old.Kind() != kind:
+	case old != nil && old.Kind() != kind, kind == object.Listener && cs.catalog.inertNamed(cmd.Noun, cmd.Name, "") != nil:
 		return failed("AMQ8151E")
 	}
 	o, res := cs.template(cmd)
@@ -232,13 +232,11 @@ func (cs *commands) delete(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	if strings.HasPrefix(param(cmd, "CHLTABLE"), "CLNT") {
 		o, res = nil, notFound(cmd.Name) // a channel of another type may have the same name
 	}
-	if cmd.Noun == "CHANNEL" && o == nil {
-		if d := cs.catalog.inertNamed("CHANNEL", cmd.Name, ""); d != nil {
-			cs.catalog.deleteInert(fx, d)
-			return done("AMQ8015I")
-		}
-	}
 	if o == nil {
+		if d := cs.catalog.inertNamed(cmd.Noun, cmd.Name, ""); d != nil {
+			cs.catalog.deleteInert(fx, d)
+			return done(inertReplyIDs[cmd.Noun].deleted)
+		}
 		if p, ok := cmd.Param("IGNSTATE"); ok && slices.Contains(p.Values, "YES") {
 			return done(replyIDsOf(kindOf(cmd)).deleted)
 		}

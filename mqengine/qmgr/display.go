@@ -202,8 +202,6 @@ func (cs *commands) displayObjects(cmd *mqsc.Command) mqsc.Result {
 			r.object(cs.listeners.inUse(o), nil)
 		}
 	}
-	if cmd.Noun == "CHANNEL" {
-		r.append(cs.catalog.otherChannels(cmd, typ)...)
-	}
+	r.append(cs.catalog.inertRecords(cmd, typ)...)
 	return r.result()
 }

@@ -91,6 +91,7 @@ var inertReplyIDs = map[string]replyIDs{
 	"CHANNEL":  {created: "AMQ8014I", changed: "AMQ8016I", deleted: "AMQ8015I", exists: "AMQ8226E", shown: "AMQ8414I"},
 	"CHLAUTH":  {created: "AMQ8877I", changed: "AMQ8877I", shown: "AMQ8878I"},
 	"COMMINFO": {created: "AMQ8858I"},
+	"LISTENER": {created: "AMQ8626I", changed: "AMQ8623I", deleted: "AMQ8628I", shown: "AMQ8630I"},
 	"SERVICE":  {created: "AMQ8625I", changed: "AMQ8624I", deleted: "AMQ8627I", shown: "AMQ8629I"},
 	"SUB":      {created: "AMQ8094I", shown: "AMQ8096I"},
 	"TOPIC":    {created: "AMQ8690I", changed: "AMQ8691I", deleted: "AMQ8692I", shown: "AMQ8633I"},
@@ -205,10 +206,10 @@ func whereInert(cmd *mqsc.Command, fields []mqsc.Field) bool {
 	return slices.ContainsFunc(fields, func(f mqsc.Field) bool { return f.Key == w.Keyword && w.Match(f) })
 }
 
-// otherChannels returns the DISPLAY CHANNEL records for channel types that are stored but never run.
-func (k *catalog) otherChannels(cmd *mqsc.Command, chlType string) []mqsc.Response {
+// inertRecords returns the DISPLAY records for the channels or listeners whose type is stored but never run.
+func (k *catalog) inertRecords(cmd *mqsc.Command, chlType string) []mqsc.Response {
 	var out []mqsc.Response
-	for _, d := range k.inertsWhere("CHANNEL", func(d *object.Inert) bool { return mqsc.Generic(cmd.Name, d.Name) }) {
+	for _, d := range k.inertsWhere(cmd.Noun, func(d *object.Inert) bool { return mqsc.Generic(cmd.Name, d.Name) }) {
 		if chlType != "" && chlType != "ALL" && chlType != d.Value("CHLTYPE") {
 			continue
 		}

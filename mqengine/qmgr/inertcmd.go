@@ -10,6 +10,9 @@ import (
 // definitions and accepts requests that would change nothing, both with a remark. It refuses a DISPLAY
 // for which it has no data.
 func (cs *commands) absentCommand(fx *Effects, cmd *mqsc.Command) mqsc.Result {
+	if cmd.Noun == "LISTENER" && cs.catalog.objectNamed(object.Listener, cmd.Name) != nil { // a TCP listener keeps its transport
+		return refused(&object.Lack{Keyword: "TRPTYPE", Value: param(cmd, "TRPTYPE"), Why: object.Listener.Attr("TRPTYPE").Absent, Refuse: true})
+	}
 	switch cmd.Verb {
 	case "DEFINE":
 		return cs.defineInert(fx, cmd)

@@ -124,7 +124,10 @@ func (ls *listeners) resolveName(name string) string {
 func (ls *listeners) startListenerCall(fx *Effects, c *conn, tag uint64, cmd *mqsc.Command) {
 	name := ls.resolveName(cmd.Name)
 	def := ls.catalog.objectNamed(object.Listener, name)
+	inert := ls.catalog.inertNamed(cmd.Noun, name, "")
 	switch {
+	case inert != nil:
+		c.ok(fx, tag, failed("AMQ8404E", fmt.Sprintf("Listener %s has TRPTYPE(%s) and cannot start here; use a listener with TRPTYPE(TCP).", name, inert.Value("TRPTYPE"))))
 	case def == nil:
 		c.ok(fx, tag, notFound(name))
 	case ls.active[name] != nil && ignoresState(cmd):
@@ -157,7 +160,7 @@ func (ls *listeners) stopListener(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 		return done("AMQ8706I")
 	case l == nil && name != cmd.Name: // ListenerOfCreation was named, but OwnListener is not running
 		return done("AMQ8706I", mqsc.Reply(mqi.AcceptedWithoutEffect, "STOP LISTENER("+cmd.Name+")", "it is not running"))
-	case l == nil && ls.catalog.objectNamed(object.Listener, name) == nil:
+	case l == nil && ls.catalog.objectNamed(object.Listener, name) == nil && ls.catalog.inertNamed(cmd.Noun, name, "") == nil:
 		return notFound(name)
 	case l == nil && ignoresState(cmd):
 		return done("AMQ8706I")

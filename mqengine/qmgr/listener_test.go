@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
@@ -187,6 +188,35 @@ func TestListener_DefaultListenerAcceptsStartAndStop(t *testing.T) {
 		check(t, "start", r.result(r.sendCommand("START LISTENER("+OwnListener+")")), want)
 	}
 	if got := r.mqsc(stop); !strings.Contains(got, "AMQ8706I") || r.m.listeners.active[OwnListener] != nil {
+		t.Error(got)
+	}
+}
+
+// MQ on Windows has a default listener for each of three other transports, so every dump from there defines them.
+func TestListenerOfAnotherTransport_IsKeptAndDoesNotStart(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for _, step := range []struct{ command, want string }{
+		{"DEFINE LISTENER(N) TRPTYPE(NETBIOS) CONTROL(QMGR) LOCLNAME(' ') ADAPTER(0) NTBNAMES(0) SESSIONS(0) COMMANDS(0)", mqi.KeptWithoutEffect},
+		{"DEFINE LISTENER(S) TRPTYPE(SPX) SOCKET(0) BACKLOG(0) REPLACE", "AMQ8626I"},
+		{"DEFINE LISTENER(L) TRPTYPE(LU62) TPNAME(' ') REPLACE", "AMQ8626I"},
+		{"ALTER LISTENER(N) TRPTYPE(NETBIOS) ADAPTER(1)", "AMQ8623I"},
+		{"DISPLAY LISTENER(N)", "ADAPTER(1)"},
+		{"DISPLAY LISTENER(*) WHERE(TRPTYPE EQ SPX)", "LISTENER(S)"},
+		{"START LISTENER(N)", "Listener N has TRPTYPE(NETBIOS) and cannot start here"},
+		{"STOP LISTENER(N)", "AMQ8731E"},
+		{"DEFINE LISTENER(N) TRPTYPE(TCP) REPLACE", "AMQ8151E"},
+		{"DEFINE LISTENER(SYSTEM.DEFAULT.LISTENER.TCP) TRPTYPE(SPX) REPLACE", "AMQ8425E"},
+		{"DELETE LISTENER(S)", "AMQ8628I"},
+		{"DISPLAY LISTENER(S)", "AMQ8147E"},
+	} {
+		if got := r.mqsc(step.command); !strings.Contains(got, step.want) {
+			t.Errorf("%s: %s, want %s", step.command, got, step.want)
+		}
+	}
+	r.crash()
+	check(t, "listen requests after a restart", r.listenEffects(), "")
+	if got := r.mqsc("DISPLAY LISTENER(L)"); !strings.Contains(got, "TRPTYPE(LU62)") {
 		t.Error(got)
 	}
 }
