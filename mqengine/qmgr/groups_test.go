@@ -424,6 +424,8 @@ func TestSelection(t *testing.T) {
 	check(t, "by the identifier", r.get(c, one, 0), "id")
 	check(t, "invalid selector", open("colour == 1", in).Reason, mqi.MQRC_SELECTOR_SYNTAX_ERROR)
 	check(t, "too long", open(strings.Repeat("x", 10241), in).Reason, mqi.MQRC_SELECTION_STRING_ERROR)
+	check(t, "the limit", open(strings.Repeat("x", 10241), in).Detail, "the selector has 10241 bytes, and the limit is 10240; shorten it")
+	check(t, "the limit of nesting", strings.Contains(open(strings.Repeat("(", 201), in).Detail, "deeper than 200"), true)
 	check(t, "not for output", open("colour = 1", out).Reason, mqi.MQRC_SELECTION_STRING_ERROR)
 }
 

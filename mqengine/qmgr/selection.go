@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"encoding/hex"
+	"fmt"
 	"math"
 	"strings"
 	"unicode"
@@ -33,6 +34,17 @@ func selectionOf(text string) (*selection, mqi.Reason) {
 		compiled.correlation = new(correlationKey(id))
 	}
 	return compiled, mqi.MQRC_NONE
+}
+
+// selectorFault explains why MQOPEN has refused a selection string.
+func selectorFault(text string) string {
+	if len(text) > sel.MaxLength {
+		return fmt.Sprintf("the selector has %d bytes, and the limit is %d; shorten it", len(text), sel.MaxLength)
+	}
+	if _, err := sel.Compile(text); err != nil {
+		return err.Error() + "; correct the selector"
+	}
+	return "a selector needs a queue that is opened for input or browsing"
 }
 
 // Property implements selector.Source.
