@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -101,11 +102,9 @@ func (d *Daemon) warnIfMQSCChanged(files []string, existed bool) error {
 	}
 	sum := sha256.New()
 	for _, name := range files {
-		text, err := os.ReadFile(name)
-		if err != nil {
+		if err := hashFile(sum, name); err != nil {
 			return err
 		}
-		fmt.Fprintf(sum, "%d\n%s", len(text), text)
 	}
 	path, checksum := filepath.Join(d.dir, "mqsc.sum"), hex.EncodeToString(sum.Sum(nil))
 	stored, err := os.ReadFile(path)
@@ -121,6 +120,22 @@ func (d *Daemon) warnIfMQSCChanged(files []string, existed bool) error {
 			"command", strings.Join(commands, " && "))
 	}
 	return os.WriteFile(path, []byte(checksum), 0o640)
+}
+
+// hashFile adds the size and the content of a file to a checksum, in constant memory. A device counts as empty.
+func hashFile(sum io.Writer, name string) error {
+	f, err := os.Open(name)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	info, err := f.Stat()
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(sum, "%d\n", info.Size())
+	_, err = io.Copy(sum, io.LimitReader(f, info.Size()))
+	return err
 }
 
 // stopTimeout limits the shutdown of a hosted queue manager.

@@ -127,6 +127,9 @@ func (r *Reader) readLine() (line string, long bool, err error) {
 		}
 		buf = append(buf, part...)
 		if errors.Is(err, bufio.ErrBufferFull) {
+			if !long && bytes.IndexByte(part, 0) >= 0 { // this is no text, so a line end may never come
+				break
+			}
 			continue
 		}
 		if err != nil && (!errors.Is(err, io.EOF) || len(buf) == 0) {

@@ -90,3 +90,13 @@ func TestReaderDoesNotReadAhead(t *testing.T) {
 		t.Errorf("%+v %v", it, err)
 	}
 }
+
+// A device such as /dev/zero has no line end, so the error must not wait for one.
+func TestReader_ZerosWithoutALineEnd_AreRefusedAtOnce(t *testing.T) {
+	t.Parallel()
+	zeros := strings.NewReader(strings.Repeat("\x00", 1<<16))
+	_, err := NewReader(zeros).Next()
+	if notText := (*NotTextError)(nil); !errors.As(err, &notText) || zeros.Len() == 0 {
+		t.Errorf("%d bytes are unread: %v", zeros.Len(), err)
+	}
+}

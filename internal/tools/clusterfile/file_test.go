@@ -203,3 +203,11 @@ func TestParse_ExampleInTheManual(t *testing.T) {
 	example, _, _ = strings.Cut(example, "```")
 	parsed(t, example)
 }
+
+func TestPlan_EndlessMQSCFile_IsRefused(t *testing.T) {
+	t.Parallel()
+	c := &Cluster{File: &File{MQSC: []string{"/dev/zero"}}}
+	if _, err := c.Plan(&Member{Name: "QM1"}); err == nil || !strings.Contains(err.Error(), "/dev/zero: the MQSC files of QM1 exceed 64 MiB") {
+		t.Error(err)
+	}
+}
