@@ -17,6 +17,8 @@ func frames() []*Frame {
 		{Kind: FrameRefuse, Code: -3, Reason: "no such channel"},
 		{Kind: FrameClose, Reason: "disconnect interval"},
 		{Kind: FrameConfirm, Batch: 3, Seq: 99},
+		{Kind: FrameQuery, Name: "ORDERS"},
+		{Kind: FrameAnswer, Command: []byte("command")},
 		{Kind: FrameHeartbeat}, {Kind: FrameHeartbeatAck},
 		{Kind: FrameBatch, Batch: 4},
 		{Kind: FrameBatch, Batch: 5, Messages: []Message{
@@ -66,7 +68,7 @@ func noBody(t testing.TB) func([]byte) BodyRef {
 }
 
 func TestLimits(t *testing.T) {
-	f := frames()[8]
+	f := frames()[10]
 	b := AppendFrame(nil, f, func(r BodyRef) []byte { return bodies[r.ID] })
 	for name, lim := range map[string]Limits{
 		"frame":    {MaxFrame: len(b) - 1, MaxMessages: 9, MaxHeader: 9, MaxMsgL: 9},

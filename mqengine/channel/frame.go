@@ -31,7 +31,14 @@ const (
 	FrameClose // either side: orderly end with the reason
 	// FrameQuiesce asks the sender to finish its open batches and close the channel. It exists since version 2.
 	FrameQuiesce
+	// FrameQuery asks a cluster sender's repository for a name, and FrameAnswer carries one command of the reply. They
+	// pass the batches that wait at a paused receiver. The owners of the two state machines handle them.
+	FrameQuery
+	FrameAnswer
 )
+
+// queryVersion is the first version that has FrameQuery and FrameAnswer.
+const queryVersion = 4
 
 // codeLasting is the Frame.Code of a fault that an immediate retry does not cure. A higher code is such a fault too,
 // and is the reason code for which a message could not be put.
@@ -57,5 +64,7 @@ type Frame struct {
 	Reason   string // Refuse, Close, Quiesce: text for the error log
 	Code     int    // Refuse, Close, Quiesce: 0 if an immediate retry may succeed
 	Fates    []Fate // Accept, Confirm: messages that did not reach their queue; since version 3
+	Name     string // Query: the name of a queue or queue manager
+	Command  []byte // Answer: a repository command
 	Messages []Message
 }

@@ -125,7 +125,7 @@ func (ch *channels) disposeOfStranded(fx *Effects, q *queue, msg *message) {
 		return
 	}
 	ch.queues.takeMessage(fx, q, msg)
-	if ch.sendBack(fx, msg, mqi.MQFB_BIND_OPEN_CLUSRCVR_DEL) == mqi.MQRC_NONE ||
+	if ch.sendBack(fx, msg, mqi.MQFB_BIND_OPEN_CLUSRCVR_DEL, nil) == mqi.MQRC_NONE ||
 		ch.notices.undeliverable(fx, msg, mqi.MQFB_BIND_OPEN_CLUSRCVR_DEL, true) == mqi.MQRC_NONE {
 		return
 	}
@@ -218,7 +218,7 @@ func (ch *channels) statusRank(now time.Time, name string) int {
 // moveToLocal moves a waiting message from a transmission queue to a local queue.
 func (ch *channels) moveToLocal(fx *Effects, from, to *queue, msg *message) {
 	ch.queues.takeMessage(fx, from, msg)
-	if ch.sendBack(fx, msg, mqi.MQRC_NO_DESTINATIONS_AVAILABLE) == mqi.MQRC_NONE {
+	if ch.sendBack(fx, msg, mqi.MQRC_NO_DESTINATIONS_AVAILABLE, nil) == mqi.MQRC_NONE {
 		return
 	}
 	was := *msg

@@ -7,11 +7,12 @@ import (
 // deliver puts a message that arrived over a channel on the queue that its targetQ and targetQMgr name.
 // A message that is not bound is resolved again, so it is forwarded to another instance if the local one
 // is now put-inhibited. On failure the message is unchanged, and the caller can dead-letter it.
-func (ch *channels) deliver(fx *Effects, msg *message) mqi.Reason {
+// The result is reasonWait if w decides to wait for the full repositories.
+func (ch *channels) deliver(fx *Effects, msg *message, w nameWaiter) mqi.Reason {
 	if ch.queues.lacksMemoryForArrival(msg) {
 		return mqi.MQRC_Q_SPACE_NOT_AVAILABLE
 	}
-	to, reason := ch.resolver.resolveArrival(resolving{fx: fx, last: true}, msg)
+	to, reason := ch.resolver.resolveArrival(resolving{fx: fx, last: true, waiter: w}, msg)
 	if reason != mqi.MQRC_NONE {
 		return reason
 	}

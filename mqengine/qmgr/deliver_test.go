@@ -18,7 +18,7 @@ func (r *rig) arrive(queue, qmgr string, change func(*message)) mqi.Reason {
 		change(msg)
 	}
 	r.fx.now = r.now
-	reason := r.m.channels.deliver(&r.fx, msg)
+	reason := r.m.channels.deliver(&r.fx, msg, nil)
 	if reason != mqi.MQRC_NONE {
 		reason2 := r.m.notices.deadLetter(&r.fx, msg, reason)
 		if reason2 == mqi.MQRC_NONE {

@@ -21,7 +21,7 @@ const maxRefused = 64
 // putArrived puts an arrived message on its queue. On failure the message is unchanged.
 func (r *receiver) putArrived(msg *message) mqi.Reason {
 	if !msg.movedGroup() {
-		return r.ch.deliver(r.out, msg)
+		return r.ch.deliver(r.out, msg, r)
 	}
 	group := msg.md.group()
 	refused := slices.Collect(slices.Chunk(r.ch.records[refusedKey], len(group.GroupId)))
@@ -30,7 +30,7 @@ func (r *receiver) putArrived(msg *message) mqi.Reason {
 	if known && !first {
 		return mqi.MQRC_INCOMPLETE_GROUP
 	}
-	reason := r.ch.deliver(r.out, msg)
+	reason := r.ch.deliver(r.out, msg, r)
 	if r.joinGroup(msg, reason, first) {
 		reason = mqi.MQRC_NONE
 	}

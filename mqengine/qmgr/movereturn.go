@@ -35,7 +35,8 @@ func (ch *channels) countMovedConfirmed(s *sender, msg *message) {
 
 // sendBack sends an undeliverable moved message back to its source queue. On failure nothing has changed.
 // It fails for a message that is already on its way back, which is then treated like any undeliverable one.
-func (ch *channels) sendBack(fx *Effects, msg *message, why mqi.Reason) mqi.Reason {
+// The result is reasonWait if w, which may be nil, decides to wait for the full repositories.
+func (ch *channels) sendBack(fx *Effects, msg *message, why mqi.Reason, w nameWaiter) mqi.Reason {
 	source := msg.moved
 	if source == nil || source.back != mqi.MQRC_NONE {
 		return mqi.MQRC_UNKNOWN_OBJECT_NAME
@@ -43,11 +44,11 @@ func (ch *channels) sendBack(fx *Effects, msg *message, why mqi.Reason) mqi.Reas
 	if source.qmgr == ch.catalog.name {
 		return ch.returnToSource(fx, msg, why)
 	}
-	to := ch.resolver.route(fx, routeRequest{Name: source.queue, QMgr: source.qmgr, Bind: bindOnOpen, Deadline: true})
+	to := ch.resolver.route(fx, routeRequest{Name: source.queue, QMgr: source.qmgr, Bind: bindOnOpen, Deadline: true, Waiter: w})
 	switch to.Status {
 	case routeTransmit:
 	case routeWait:
-		return mqi.MQRC_CLUSTER_RESOLUTION_ERROR
+		return reasonWait
 	default:
 		return max(to.Reason, mqi.MQRC_UNKNOWN_OBJECT_NAME)
 	}

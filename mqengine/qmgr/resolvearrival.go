@@ -63,12 +63,14 @@ func (rs *resolver) resolveThrough(r resolving, msg *message, q *queue) (routeRe
 }
 
 func (rs *resolver) routeArrival(r resolving, name string, fromCluster bool) (routeResult, mqi.Reason) {
-	res := rs.route(r.fx, routeRequest{Name: name, Bind: bindNotFixed, FromCluster: fromCluster, Deadline: true, Choice: r.choice, Moving: r.moving, Moved: r.moved})
+	res := rs.route(r.fx, routeRequest{
+		Name: name, Bind: bindNotFixed, FromCluster: fromCluster, Deadline: true, Waiter: r.waiter, Choice: r.choice, Moving: r.moving, Moved: r.moved,
+	})
 	switch res.Status {
 	case routeFailed:
 		return res, res.Reason
 	case routeWait:
-		return res, mqi.MQRC_CLUSTER_RESOLUTION_ERROR
+		return res, r.wait()
 	default:
 		return res, mqi.MQRC_NONE
 	}

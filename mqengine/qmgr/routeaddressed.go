@@ -25,7 +25,7 @@ func (rs *resolver) routeAddressed(fx *Effects, rq routeRequest) routeResult {
 	}
 	if len(cands) == 0 {
 		switch {
-		case known == repository.KnownNo && !rq.Deadline:
+		case known == repository.KnownNo && rq.mayWait(rq.QMgr):
 			return routeResult{Status: routeWait}
 		case known == repository.KnownNo:
 			return routeResult{Reason: mqi.MQRC_CLUSTER_RESOLUTION_ERROR}

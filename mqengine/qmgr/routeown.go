@@ -52,7 +52,7 @@ func (rs *resolver) followDefinition(fx *Effects, rq *routeRequest, q *queue) (r
 			reason = mqi.MQRC_UNKNOWN_OBJECT_NAME
 		}
 	case d.qmgr != "" || q.attr.xmitq != "":
-		r := resolving{fx: fx, last: rq.Deadline, choice: rq.Choice}
+		r := resolving{fx: fx, last: rq.Deadline, waiter: rq.Waiter, choice: rq.Choice}
 		if rq.Peek && r.choice == nil {
 			r.choice = &choice{} // leaves the workload counters unchanged
 		}

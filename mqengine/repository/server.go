@@ -177,6 +177,21 @@ func (sv *server) answer(now time.Time, to target, names []string, fx *Effects) 
 	sv.courier.send(now, to, &Command{Op: OpAnswer, Cluster: to.key.cluster, Names: names, Records: sv.withHosts(now, records)}, fx)
 }
 
+// Lookup returns the answers to a member's query for a name, from the member's clusters of which this is a full repository.
+// It changes nothing: the member's subscription arrives as a command, and gets its own answer.
+func (r *Repository) Lookup(now time.Time, qmid, name string) (payloads [][]byte) {
+	for _, cluster := range r.Clusters() {
+		if r.IsFull(cluster) && r.knows(cluster, qmid) {
+			c := Command{
+				Op: OpAnswer, Cluster: cluster, FromQMID: r.qmid, FromQMgr: r.qmgr, Full: true,
+				Names: []string{name}, Records: r.withHosts(now, r.about(now, askKey{cluster, name}, qmid)),
+			}
+			payloads = append(payloads, c.encode(now)...)
+		}
+	}
+	return payloads
+}
+
 func (sv *server) sweepSubs(now time.Time, fx *Effects) {
 	for _, k := range sortedKeys(sv.subs, compareAsks) {
 		for _, qmid := range sortedKeys(sv.subs[k], strings.Compare) {
