@@ -1,6 +1,11 @@
 package api
 
-import "github.com/situationd/situationd/mqengine/workload"
+import (
+	"fmt"
+
+	"github.com/situationd/situationd/mqengine/mqi"
+	"github.com/situationd/situationd/mqengine/workload"
+)
 
 // ExplainReq asks where a message would go now, and why. It puts nothing and does not change
 // the next choice. Like MQOPEN, it queries the full repositories for unknown names. The reply
@@ -38,7 +43,22 @@ type Explanation struct {
 	Reason string `json:"reason,omitempty"`
 	// Notes are hints for the user, such as which change would alter the choice.
 	Notes []string `json:"notes,omitempty"`
+	// Limits are the length limits of a put on this route, in the order in which the put checks them. Only an
+	// in-process connection that may put to the queue gets them.
+	Limits []PutLimit `json:"-"`
 	// Unknown lists the influences that the explanation cannot take into account. Only a daemon beside IBM MQ
 	// sets it. Chosen is then any of the queue managers in Share.
 	Unknown []string `json:"unknown,omitempty"`
+}
+
+// PutLimit is the MAXMSGL of a queue or of the queue manager.
+type PutLimit struct {
+	Object string
+	Max    int
+	Reason mqi.Reason // for a longer message
+}
+
+// Describe returns the detail of the error for a message that is too long.
+func (l PutLimit) Describe(length int) string {
+	return fmt.Sprintf("the message has %d bytes, and %s has MAXMSGL(%d); raise MAXMSGL", length, l.Object, l.Max)
 }

@@ -1,9 +1,11 @@
 package qmgr
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/object"
 	"github.com/situationd/situationd/mqengine/workload"
@@ -40,7 +42,17 @@ func (ss *sessions) explain(fx *Effects, c *conn, tag uint64, req *ExplainReq, l
 		e.Reason = reason.Error()
 	}
 	e.Notes = ss.notes(fx.now, req, &d, x, &to, reason)
+	e.Limits = ss.lengthLimits(c, req, &to)
 	c.ok(fx, tag, e)
+}
+
+// lengthLimits returns the value of Explanation.Limits.
+func (ss *sessions) lengthLimits(c *conn, req *ExplainReq, to *routeResult) []api.PutLimit {
+	q, od := cmp.Or(to.Queue, to.XmitQ), mqi.OD{ObjectName: req.Queue, ObjectQMgrName: req.QMgr}
+	if q == nil || (c.appl.Principal != "" && !ss.catalog.authorityOf(c.appl.Principal).allowsOpen(&od, mqi.MQOO_OUTPUT)) {
+		return nil
+	}
+	return []api.PutLimit{ss.catalog.lengthLimit(), q.lengthLimit()}
 }
 
 // resolveExplained resolves the name as MQOPEN and MQPUT would, or as for a message that arrives or is moved.

@@ -3,6 +3,7 @@ package qmgr
 import (
 	"fmt"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/store"
 )
@@ -16,14 +17,18 @@ type refusal struct {
 // refusePut fails a put and drops its body.
 func (ss *sessions) refusePut(fx *Effects, c *conn, tag uint64, req *PutReq, r refusal) {
 	if r.reason == mqi.MQRC_MSG_TOO_BIG_FOR_Q_MGR {
-		r.limit = describeLength(req.Body.Len, "the queue manager", ss.catalog.limits.maxMsgL)
+		r.limit = ss.catalog.lengthLimit().Describe(req.Body.Len)
 	}
 	discard(fx, *req)
 	c.replyWithDetail(fx, tag, r.reason, nil, r.limit)
 }
 
-func describeLength(length int, object string, limit int) string {
-	return fmt.Sprintf("the message has %d bytes, and %s has MAXMSGL(%d); raise MAXMSGL", length, object, limit)
+func (k *catalog) lengthLimit() api.PutLimit {
+	return api.PutLimit{Object: "the queue manager", Max: k.limits.maxMsgL, Reason: mqi.MQRC_MSG_TOO_BIG_FOR_Q_MGR}
+}
+
+func (q *queue) lengthLimit() api.PutLimit {
+	return api.PutLimit{Object: q.name, Max: q.attr.maxMsgL, Reason: mqi.MQRC_MSG_TOO_BIG_FOR_Q}
 }
 
 func (qs *queues) memoryRefusal() refusal {
@@ -39,7 +44,7 @@ func refusalBy(q *queue, msg *message, reason mqi.Reason) refusal {
 	case reason == mqi.MQRC_Q_FULL:
 		r.limit = fmt.Sprintf("%s has MAXDEPTH(%d); try again later, or raise MAXDEPTH", q.name, q.attr.maxDepth)
 	case reason == mqi.MQRC_MSG_TOO_BIG_FOR_Q:
-		r.limit = describeLength(msg.length(), q.name, q.attr.maxMsgL)
+		r.limit = q.lengthLimit().Describe(msg.length())
 	case reason != mqi.MQRC_Q_SPACE_NOT_AVAILABLE:
 	case q.bytes+int64(msg.length()) > q.attr.maxBytes:
 		r.limit = fmt.Sprintf("%s has MAXFSIZE(%s); try again later, or raise MAXFSIZE", q.name, q.def.Str("MAXFSIZE"))

@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"bytes"
 	"encoding/json"
 	"net/http"
 	"strconv"
@@ -81,10 +82,13 @@ func writeFault(w http.ResponseWriter, f *fault) {
 }
 
 func writeJSON(w http.ResponseWriter, status int, body any) {
+	var text bytes.Buffer
+	enc := json.NewEncoder(&text)
+	enc.SetEscapeHTML(false)
+	_ = enc.Encode(body) // the bodies have only plain values
 	w.Header().Set("Content-Type", "application/json; charset=utf-8")
 	w.Header().Set("Content-Language", "en-US")
+	w.Header().Set("Content-Length", strconv.Itoa(text.Len())) // so that an early refusal is complete before the handler returns
 	w.WriteHeader(status)
-	enc := json.NewEncoder(w)
-	enc.SetEscapeHTML(false)
-	_ = enc.Encode(body) // fails only if the client has disconnected
+	_, _ = text.WriteTo(w) // fails only if the client has disconnected
 }

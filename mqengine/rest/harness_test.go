@@ -62,10 +62,13 @@ type client struct {
 	header http.Header
 }
 
-func newClient(t testing.TB, web *Web) *client {
+func newClient(t testing.TB, web *Web, adjust ...func(*Server)) *client {
 	t.Helper()
 	qm := startManager(t)
 	s := New(Options{QueueManager: qm, Web: web, UserID: "root"})
+	for _, f := range adjust {
+		f(s)
+	}
 	server := httptest.NewServer(s)
 	t.Cleanup(server.Close)
 	return &client{t: t, server: server, qm: qm, header: http.Header{headerCSRF: {""}}}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -24,6 +26,10 @@ type call struct {
 	version int      // 1, 2 or 3
 	path    []string // the decoded segments after the version
 	user    string
+
+	budget        *semaphore.Weighted // the budget of which the call has a share, or nil
+	share         int64
+	hasUnreadBody bool // a large put was refused before its body was read
 }
 
 // ServeHTTP answers one request.
@@ -34,10 +40,17 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Cache-Control", "no-cache, no-store, must-revalidate")
 	h.Set("Content-Security-Policy", "default-src 'none'")
 	c := &call{w: w, r: r}
-	if f := s.answer(c); f != nil {
-		s.opt.Logger.Debug("request refused", "method", r.Method, "path", r.URL.EscapedPath(), "status", f.status, "error", f.Error())
-		writeFault(w, f)
+	defer c.release()
+	f := s.answer(c)
+	if f == nil {
+		return
 	}
+	s.opt.Logger.Debug("request refused", "method", r.Method, "path", r.URL.EscapedPath(), "status", f.status, "error", f.Error())
+	if c.hasUnreadBody {
+		s.refuseUnread(c, f)
+		return
+	}
+	writeFault(w, f)
 }
 
 func (s *Server) answer(c *call) *fault {
