@@ -345,7 +345,7 @@ func (w *network) doubtOf(name string) *doubt {
 }
 
 func frameName(k channel.FrameKind) string {
-	names := [...]string{"?", "hello", "accept", "refuse", "batch", "confirm", "heartbeat", "heartbeat ack", "close"}
+	names := [...]string{"?", "hello", "accept", "refuse", "batch", "confirm", "heartbeat", "heartbeat ack", "close", "quiesce", "query", "answer"}
 	if int(k) < len(names) {
 		return names[k]
 	}

@@ -92,12 +92,14 @@ func TestGateway_FirstMessagesFromTheOnlyFullRepositoryArrive(t *testing.T) {
 
 // An alias whose base queue is not known yet is not broken, so its messages do not go to another instance.
 func TestGateway_FirstMessagesAreNotPassedToAnotherInstance(t *testing.T) {
-	w := newFirstUseNet(t, 0, gatewayAlias+" CLWLRANK(5)")
+	w := newFirstUseNet(t, 0)
 	w.host.ok("DEFINE QLOCAL(ORDERS) CLUSTER(C1)")
+	w.gateway.openNotFixed("ORDERS") // the gateway learns of the other instance
+	w.gateway.ok(gatewayAlias + " CLWLPRTY(5)")
 	w.pass(time.Second)
-	want := w.send("ORDERS", "", beyondWindow)
+	w.full.putMany(w.full.openNotFixed("ORDERS"), "m", 2)
 	w.pass(time.Second / 2)
-	w.expect(want)
+	w.expect([]string{"m0", "m1"})
 }
 
 func TestGateway_FirstMessagesFromBothFullRepositoriesArrive(t *testing.T) {
@@ -143,6 +145,20 @@ func TestGateway_FirstMessageGetsItsArrivalReport(t *testing.T) {
 	w.full.call(PutReq{Handle: w.full.openNotFixed("ORDERS"), MD: md})
 	w.pass(2 * time.Second)
 	w.expect([]string{""})
+}
+
+// The way back of a refused move is the first use of its source queue manager.
+func TestMove_FirstRefusedMessagesReturnWithoutRetries(t *testing.T) {
+	w := newFirstUseNet(t, 0, noRetries, "DEFINE QLOCAL(WORK) MAXDEPTH(0) DEFBIND(NOTFIXED)")
+	w.host.ok("DEFINE QLOCAL(WORK) DEFBIND(NOTFIXED)")
+	w.host.putMany(w.host.openNotFixed("WORK"), "m", 2)
+	w.gateway.ok("DEFINE QALIAS(ORDERS) TARGET(WORK) CLUSTER(C1) DEFBIND(NOTFIXED)")
+	w.host.openNotFixed("ORDERS")
+	w.host.moveAll(MoveReq{From: "WORK", To: "ORDERS", Run: 1})
+	w.pass(time.Second)
+	if got := w.host.texts("WORK"); len(got) != 2 || w.host.fate("WORK", 1).Refused != 2 {
+		t.Errorf("WORK has %v after %+v", got, w.host.fate("WORK", 1))
+	}
 }
 
 func TestGateway_MissingTargetMakesDeadLettersAtOnce(t *testing.T) {

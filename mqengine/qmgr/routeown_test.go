@@ -37,8 +37,7 @@ func TestClusteredAliasOfAClusterQueue(t *testing.T) {
 				t.Fatalf("put on %s: %v", n.name, reason)
 			}
 		}
-		// The gateway looks up the alias's target when the first message arrives.
-		w.pass(15 * time.Second)
+		w.pass(time.Second)
 	}
 	for i, step := range []struct {
 		from *netNode
