@@ -1,7 +1,6 @@
 package q
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -47,12 +46,6 @@ func (r *qRun) write(msg *mqengine.Message) error {
 	return err
 }
 
-// qScan is the state of a search for messages that contain a text.
-type qScan struct {
-	first bool // the next browse starts at the head of the queue
-	last  bool // this is the final pass over the queue, which does not wait
-}
-
 // next gets or browses a message. It returns nil when there are no more.
 func (r *qRun) next(ctx context.Context) (*mqengine.Message, error) {
 	if r.sleep > 0 {
@@ -78,39 +71,6 @@ func (r *qRun) next(ctx context.Context) (*mqengine.Message, error) {
 		return nil, nil
 	}
 	return msg, err
-}
-
-// search implements next for -h. It browses, and gets only the messages that contain the text.
-func (r *qRun) search(ctx context.Context) (*mqengine.Message, error) {
-	for {
-		options, wait := mqi.MQGMO_NO_SYNCPOINT|mqi.MQGMO_BROWSE_NEXT, r.wait
-		if r.scan.first {
-			options ^= mqi.MQGMO_BROWSE_NEXT | mqi.MQGMO_BROWSE_FIRST
-		}
-		if r.scan.last {
-			wait = 0
-		}
-		msg, err := r.getInBatch(ctx, options, wait, -1)
-		r.scan.first = false
-		switch {
-		case errors.Is(err, mqi.MQRC_NO_MSG_AVAILABLE) && !r.scan.last && !r.browse:
-			// A message with a higher priority may have arrived before the cursor.
-			r.scan = qScan{first: true, last: true}
-			continue
-		case err != nil:
-			return nil, err
-		case !bytes.Contains(msg.Body, []byte(r.filter)):
-			continue
-		case r.browse:
-			return msg, nil
-		}
-		msg, err = r.getInBatch(ctx, r.getSyncpoint()|mqi.MQGMO_MSG_UNDER_CURSOR, 0, r.maxLength)
-		if errors.Is(err, mqi.MQRC_NO_MSG_UNDER_CURSOR) {
-			continue // another program got the message first
-		}
-		r.scan.last = false
-		return msg, err
-	}
 }
 
 // get1 makes one MQGET on the input queue.
