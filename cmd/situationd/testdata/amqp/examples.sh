@@ -10,7 +10,7 @@ prints 'AMQP checkout-' situationd consumers CARTS
 prints 'AMQP orders-python-' situationd consumers CARTS
 prints 'AMQP orders-go-' situationd consumers ORDERS
 
-# Both producers' messages outlast the restart, unlike a message with proton's defaults.
+# Both producers' messages outlast the restart. DEFPSIST also keeps one with proton's defaults.
 echo 'DEFINE QLOCAL(KEPT) DEFPSIST(YES)' | situationd mqsc QM2
 echo go | put QM2 KEPT
 echo python | python3 examples/amqp/client.py put ${url[QM2]} KEPT
@@ -18,7 +18,7 @@ sed 's/, durable=True//' examples/amqp/client.py >defaults.py
 echo defaults | python3 defaults.py put ${url[QM2]} KEPT
 page_add_login
 page_restart_member
-situationd q -mQM2 -iKEPT | diff - <(printf '%s\n' go python)
+situationd q -mQM2 -iKEPT | diff - <(printf '%s\n' go python defaults)
 
 page_use_login
 printed 'got: order of a safe'
