@@ -40,7 +40,7 @@ func TestSearch_FindsAMessageThatReturnsBeforeItsCursor(t *testing.T) {
 		check(err)
 		began, foundAfter := time.Now(), time.Duration(0)
 		out := &fakeOutput{room: 9, onWrite: func() { foundAfter = time.Since(began) }}
-		r := &qRun{qOptions: options, env: &cmdutil.Env{Stdout: out, Stderr: io.Discard}, conn: conn}
+		r := &qRun{qOptions: options, env: &cmdutil.Env{Stdout: out, Stderr: io.Discard}, conn: conn, to: conn}
 		check(r.run(ctx))
 		waited := (time.Since(began) - foundAfter).Round(time.Second)
 		if out.written != 1 || foundAfter > 2*rescanInterval || waited != time.Minute {
