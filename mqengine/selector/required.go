@@ -19,7 +19,9 @@ func requiredText(n node, name string) (text string, ok bool) {
 		for _, sides := range [][2]node{{x.a, x.b}, {x.b, x.a}} {
 			p, isProperty := sides[0].(property)
 			c, isConstant := sides[1].(constant)
-			if x.op == "=" && isProperty && p.name == name && isConstant && c.v.Kind == String {
+			isNamed := isProperty && p.name == name
+			isText := isConstant && c.v.Kind == String
+			if x.op == "=" && isNamed && isText {
 				return c.v.Str, true
 			}
 		}

@@ -132,7 +132,9 @@ changes it. If both name the same queue, a move ends at the depth seen at the st
 message comes back. Moves, echoes and puts to several queues are under syncpoint; -p sets the size
 of a unit of work (default 1).
 A get is committed only after its message is written, and for a regular file after a sync of up to
-100 messages. After a failed write, these are still on the queue, and some may be in the file too.
+100 messages. After a failed write, these are backed out, which counts towards BOTHRESH, and some may
+be in the file too. A negative -p protects only persistent messages. A pipe takes more messages than
+head prints, so browse with -i there.
 Lines: #100 puts 100 messages "#100"; #100/1024 of that size, #100/-1024 of up to that size; #100/0/2 one every
 2 seconds; #100/0/0/10 commits every 10; #!100 TEXT puts TEXT; #c100/1024 has random content and a
 checksum; #p NAME=VALUE sets a property of the following messages, #p alone edits them; #end ends; ? shows help.
