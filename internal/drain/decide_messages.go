@@ -6,6 +6,7 @@ import (
 
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/xmitq"
 )
@@ -75,7 +76,7 @@ func (d *decision) checkTransmission(q *xmitq.Queue) {
 		case !b.IsBlocked():
 			reasons = append(reasons, "the channel "+b.Channel+" is sending")
 		case d.peer(b.Member).hasView():
-			reasons = append(reasons, "a batch is in doubt; run START CHANNEL('"+b.Channel+"')")
+			reasons = append(reasons, "a batch is in doubt; run START CHANNEL("+cmdline.MQSC(b.Channel)+")")
 		default:
 			d.remark(httpapi.DrainInDoubt, q.Name, "a batch stays in doubt until the channel %s runs again", b.Channel)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -196,9 +197,9 @@ func isRetrying(state string) bool { return state != "STOPPED" && state != "STOP
 
 func describeDown(from string, c *httpapi.PeerChannel) string {
 	if c.Fault != "" {
-		return fmt.Sprintf("the channel from %s to %s failed its last ping (%s); once that is repaired, run START CHANNEL('%s') on %[1]s", from, c.QMgr, c.Fault, c.Channel)
+		return fmt.Sprintf("the channel from %s to %s failed its last ping (%s); once that is repaired, run START CHANNEL(%s) on %[1]s", from, c.QMgr, c.Fault, cmdline.MQSC(c.Channel))
 	}
-	return fmt.Sprintf("the channel from %s to %s is %s; run START CHANNEL('%s') on %[1]s", from, c.QMgr, c.State, c.Channel)
+	return fmt.Sprintf("the channel from %s to %s is %s; run START CHANNEL(%s) on %[1]s", from, c.QMgr, c.State, cmdline.MQSC(c.Channel))
 }
 
 // checkRepositories finds the clusters that would lose their last running full repository. No sender would then learn

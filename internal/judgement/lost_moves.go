@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/util/cmdline"
+	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -73,7 +74,7 @@ func stopAdvice(qmgr string, lost []LostMove) Text {
 		if i > 0 {
 			advice = append(advice, Plain(" and "))
 		}
-		advice = append(advice, Code(cmdline.Shell("echo", "STOP CONN("+m.Connection+")")+" | "+cmdline.Shell("runmqsc", qmgr)))
+		advice = append(advice, Code(cmdline.Shell("echo", "STOP CONN("+mqsc.Quote(m.Connection)+")")+" | "+cmdline.Shell("runmqsc", qmgr)))
 	}
 	return append(advice, Plain(" as an MQ administrator."))
 }

@@ -55,7 +55,7 @@ func (s *Stall) doubtRemedy(qmgr string, usual Text) Text {
 
 // resolveStep is plain text, because a ready command would invite the wrong ACTION.
 func (s *Stall) resolveStep(qmgr string) string {
-	return "run RESOLVE CHANNEL('" + s.Channel + "') on " + qmgr + ". ACTION(BACKOUT) sends the messages in doubt again, so some may be processed twice. " +
+	return "run RESOLVE CHANNEL(" + cmdline.MQSC(s.Channel) + ") on " + qmgr + ". ACTION(BACKOUT) sends the messages in doubt again, so some may be processed twice. " +
 		"ACTION(COMMIT) deletes them, so some may be lost. See " + inDoubtSection
 }
 
@@ -71,7 +71,7 @@ func (s *Stall) causeRemedy(qmgr string) Text {
 	case e.ID == errorCertificate, e.ID == errorHandshake, e.ID == errorNeedsTLS:
 		return Text{Plain("Run "), Code(cmdline.Own("doctor")), Plain(" on the hosts of " + qmgr + " and " + member + ", and correct what it reports about TLS.")}
 	case e.Reason == mqi.MQRC_MSG_TOO_BIG_FOR_CHANNEL:
-		raise := Code("ALTER CHANNEL('" + s.Channel + "') CHLTYPE(CLUSRCVR) MAXMSGL(104857600)")
+		raise := Code("ALTER CHANNEL(" + cmdline.MQSC(s.Channel) + ") CHLTYPE(CLUSRCVR) MAXMSGL(104857600)")
 		return Text{Plain("Run "), raise, Plain(" on " + member + ".")}
 	case e.Reason == mqi.MQRC_MSG_TOO_BIG_FOR_Q:
 		return Text{Plain("Raise MAXMSGL of the message's queue on " + member + ".")}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/protection/setup"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -65,6 +66,6 @@ func (c *checker) checkRunningHeartbeat(channel string, maxWait time.Duration) {
 		return
 	}
 	slices.Sort(senders)
-	fix := fmt.Sprintf("on %s, run STOP CHANNEL('%s'), wait until it has stopped, and run START CHANNEL('%[2]s')", wording.Series(senders), channel)
+	fix := fmt.Sprintf("on %s, run STOP CHANNEL(%s), wait until it has stopped, and run START CHANNEL(%[2]s)", wording.Series(senders), cmdline.MQSC(channel))
 	c.addGap(SlowHeartbeat, Advice, fix, "%s still runs with a slow heartbeat, because a new HBINT applies only from a channel's next start", channel)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/situationd/situationd/internal/protection/setup"
+	"github.com/situationd/situationd/internal/util/cmdline"
 )
 
 // checkReadAhead records a gap for each name under which an AMQP reader takes messages in advance. They have left
@@ -16,7 +17,7 @@ func (c *checker) checkReadAhead() {
 		if name == base {
 			kind = "QLOCAL"
 		}
-		fix := fmt.Sprintf("ALTER %s('%s') DEFREADA(NO), then restart the AMQP readers", kind, name)
+		fix := fmt.Sprintf("ALTER %s(%s) DEFREADA(NO), then restart the AMQP readers", kind, cmdline.MQSC(name))
 		c.addGap(ReadAhead, Limit, fix, "%s", setup.PriceOfReadAhead(c.Name, name))
 	}
 }

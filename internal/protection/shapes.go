@@ -3,6 +3,7 @@ package protection
 import (
 	"slices"
 
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -105,13 +106,13 @@ func AliasesWithoutBase(f *Facts) (out []Queue) {
 
 func (c *checker) addFaultGap(qmgr string, fault situations.InstanceFault, level Level) {
 	code, harm := AliasBase, "; messages that the cluster sends there can become dead letters"
-	fix := "on " + qmgr + ", enable put on that queue, or ALTER QALIAS('" + c.Name + "') PUT(DISABLED)"
+	fix := "on " + qmgr + ", enable put on that queue, or ALTER QALIAS(" + cmdline.MQSC(c.Name) + ") PUT(DISABLED)"
 	switch fault {
 	case situations.FaultBaseMissing:
-		fix = "on " + qmgr + ", define that queue, or ALTER QALIAS('" + c.Name + "') PUT(DISABLED)"
+		fix = "on " + qmgr + ", define that queue, or ALTER QALIAS(" + cmdline.MQSC(c.Name) + ") PUT(DISABLED)"
 	case situations.FaultGatewayBinds:
 		code = Gateway
-		fix = "on " + qmgr + ": ALTER QALIAS('" + c.Name + "') DEFBIND(NOTFIXED)"
+		fix = "on " + qmgr + ": ALTER QALIAS(" + cmdline.MQSC(c.Name) + ") DEFBIND(NOTFIXED)"
 	case situations.FaultForwards:
 		code, harm = Namesake, ", so nothing moves there"
 		fix = "give the queues of this name, and their cluster receivers, the same CLWLRANK in all clusters of " + qmgr

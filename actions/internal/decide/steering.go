@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -43,7 +44,7 @@ func PutObstacles(a *situations.Action, g *situations.GuardLimits, row *situatio
 		out = append(out, PutObstacle{
 			Senders: BoundSenders,
 			Text:    "without DEFBIND(NOTFIXED) on " + on + ", senders stay bound to a put-disabled instance",
-			Cure:    fmt.Sprintf("on %s: ALTER %s('%s') DEFBIND(NOTFIXED), and restart the senders", on, row.Type, row.Queue),
+			Cure:    fmt.Sprintf("on %s: ALTER %s(%s) DEFBIND(NOTFIXED), and restart the senders", on, row.Type, cmdline.MQSC(row.Queue)),
 		})
 	}
 	if row.Type == "QALIAS" {
@@ -58,13 +59,13 @@ func PutObstacles(a *situations.Action, g *situations.GuardLimits, row *situatio
 			out = append(out, PutObstacle{
 				Senders: AliasSenders,
 				Text:    "the clustered alias " + e.Name + " would bring messages to the put-disabled queue",
-				Cure:    fmt.Sprintf("if no sender needs that alias, on each of its queue managers: ALTER QALIAS('%s') PUT(DISABLED)", e.Name),
+				Cure:    fmt.Sprintf("if no sender needs that alias, on each of its queue managers: ALTER QALIAS(%s) PUT(DISABLED)", cmdline.MQSC(e.Name)),
 			})
 		case binds(e.DefBind) && mayHaveLocalSender:
 			out = append(out, PutObstacle{
 				Senders: BoundSenders,
 				Text:    "without DEFBIND(NOTFIXED) on the alias " + e.Name + ", its senders stay bound to the put-disabled queue",
-				Cure:    fmt.Sprintf("on %s: ALTER QALIAS('%s') DEFBIND(NOTFIXED), and restart the senders", env.QMGR, e.Name),
+				Cure:    fmt.Sprintf("on %s: ALTER QALIAS(%s) DEFBIND(NOTFIXED), and restart the senders", env.QMGR, cmdline.MQSC(e.Name)),
 			})
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/situationd/situationd/internal/util/cmdline"
 )
 
 // Change is one attribute of one object.
@@ -33,7 +35,7 @@ func ByObject(changes []Change) (groups [][]Change) {
 // definitions returns each object with its new attributes, such as QLOCAL('A') CLWLPRTY(5), after a prefix.
 func definitions(prefix string, changes []Change) (list []string) {
 	for _, group := range ByObject(changes) {
-		text := prefix + group[0].Type + "('" + group[0].Name + "')"
+		text := prefix + group[0].Type + "(" + cmdline.MQSC(group[0].Name) + ")"
 		for _, c := range group {
 			text += " " + c.Attr + "(" + c.To + ")"
 		}

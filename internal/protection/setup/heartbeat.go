@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -42,7 +43,7 @@ func (r Receiver) Effect(qmgr string) string {
 
 // Alter returns the command that sets an attribute of the channel.
 func (r Receiver) Alter(attribute string) string {
-	return fmt.Sprintf("ALTER CHANNEL('%s') CHLTYPE(CLUSRCVR) %s", r.Channel, attribute)
+	return fmt.Sprintf("ALTER CHANNEL(%s) CHLTYPE(CLUSRCVR) %s", cmdline.MQSC(r.Channel), attribute)
 }
 
 // AlterHeartbeat returns the command that sets the advised heartbeat.

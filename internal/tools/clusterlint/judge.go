@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
 // Judge checks the views of one or more queue managers.
@@ -67,7 +69,7 @@ func (r *Report) repositories(c *cluster) {
 	case len(full) == 0:
 		f.Severity = Error
 		f.Reason = "the cluster has no full repository"
-		f.Consequence = "no member learns of new queues or of changes; ALTER QMGR REPOS(" + c.name + ") makes a queue manager one"
+		f.Consequence = "no member learns of new queues or of changes; ALTER QMGR REPOS(" + mqsc.Quote(c.name) + ") makes a queue manager one"
 	case len(full) == 1:
 		f.Reason = f.Object + " is the only full repository"
 		f.Consequence = "while it is down, no member learns of new queues or of changes, and the watchdog lowers nothing; make a second one"
@@ -242,7 +244,7 @@ func (r *Report) limits(c *cluster, name string, views []*View) {
 			least, most := extremes(local, attr)
 			f.QMgr = least["CLUSQMGR"]
 			f.Consequence = "a message that one instance takes is refused by the other, and stops the channel or becomes a dead letter"
-			f.MQSC = []string{fmt.Sprintf("ALTER QLOCAL('%s') %s(%s)", name, attr, most[attr])}
+			f.MQSC = []string{fmt.Sprintf("ALTER QLOCAL(%s) %s(%s)", cmdline.MQSC(name), attr, most[attr])}
 		}
 		r.add(f)
 	}

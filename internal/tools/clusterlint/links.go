@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/util/cmdline"
 )
 
 // links checks the manually defined CLUSSDR channels. Each full repository needs one to every other full
@@ -136,8 +137,8 @@ func (r *Report) unlinked(c *cluster, m *member, linked []string) {
 			Consequence: "full repositories pass on changes only over channels that a person defined, so " + other.name + " misses some",
 		}
 		if len(other.hosts) > 0 && find(m.view.Channels, "CHANNEL", other.channel) == nil {
-			f.MQSC = []string{fmt.Sprintf("DEFINE CHANNEL('%s') CHLTYPE(CLUSSDR) CONNAME('%s') CLUSTER('%s')",
-				other.channel, strings.ReplaceAll(other.conname, "'", "''"), c.name)}
+			f.MQSC = []string{fmt.Sprintf("DEFINE CHANNEL(%s) CHLTYPE(CLUSSDR) CONNAME(%s) CLUSTER(%s)",
+				cmdline.MQSC(other.channel), cmdline.MQSC(other.conname), cmdline.MQSC(c.name))}
 			f.Consequence += "; add the TLS attributes of its CLUSRCVR, if it has any"
 		}
 		r.add(f)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -25,7 +26,7 @@ func (r *Report) deadLetters(v *View) {
 	case v.lacks(dead):
 		f.Reason = fmt.Sprintf("DEADQ names %s, and there is no such local queue", dead)
 		if !v.defines(dead) {
-			f.MQSC = []string{"DEFINE QLOCAL('" + dead + "') DEFPSIST(YES)"}
+			f.MQSC = []string{"DEFINE QLOCAL(" + cmdline.MQSC(dead) + ") DEFPSIST(YES)"}
 		}
 	default:
 		return
@@ -64,7 +65,7 @@ func (r *Report) transmission(v *View) {
 			Consequence: "its channel does not start, and puts that need it fail with 2092 or 2199",
 		}
 		if q["CURDEPTH"] == "0" && q["IPPROCS"] == "0" && q["OPPROCS"] == "0" {
-			f.MQSC = []string{"ALTER QLOCAL('" + name + "') USAGE(XMITQ)"}
+			f.MQSC = []string{"ALTER QLOCAL(" + cmdline.MQSC(name) + ") USAGE(XMITQ)"}
 		} else {
 			f.Consequence += "; it is in use, so empty it before USAGE(XMITQ)"
 		}
@@ -121,7 +122,7 @@ func (v *View) addBackoutQueue(q Row) (commands []string) {
 	if !v.defines(target) {
 		commands = append(commands, defineLike(target, q))
 	}
-	return append(commands, fmt.Sprintf("ALTER QLOCAL('%s') BOQNAME('%s')", q["QUEUE"], target))
+	return append(commands, fmt.Sprintf("ALTER QLOCAL(%s) BOQNAME(%s)", cmdline.MQSC(q["QUEUE"]), cmdline.MQSC(target)))
 }
 
 // baseOf returns the queue that an alias points to. Any other name is its own base.
@@ -157,7 +158,7 @@ func (r *Report) aliasTargets(v *View, known []*cluster) {
 // defineLike returns a DEFINE command for a queue with the same MAXDEPTH and MAXMSGL as q. It avoids LIKE,
 // which would also advertise the new queue in the cluster.
 func defineLike(name string, q Row) string {
-	text := "DEFINE QLOCAL('" + name + "')"
+	text := "DEFINE QLOCAL(" + cmdline.MQSC(name) + ")"
 	for _, attr := range []string{"MAXDEPTH", "MAXMSGL"} {
 		if q[attr] != "" {
 			text += " " + attr + "(" + q[attr] + ")"

@@ -9,6 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/situations"
@@ -45,7 +46,7 @@ func (g *grant) missingFrom(held []string) []string {
 // command returns the MQSC command that grants rights on a profile.
 func command(objType, profile, grantee string, rights ...string) string {
 	if profile != "" {
-		profile = " PROFILE('" + profile + "')"
+		profile = " PROFILE(" + cmdline.MQSC(profile) + ")"
 	}
 	return "SET AUTHREC" + profile + " OBJTYPE(" + objType + ") " + grantee + " AUTHADD(" + strings.Join(rights, ",") + ")"
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/situationd/situationd/internal/tools/clusterfile"
 	"github.com/situationd/situationd/internal/tools/clusterlint"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -173,8 +174,8 @@ func (p *Plan) noteAddresses(known map[string]Record) {
 // noteRebuilt adds the notes on a queue manager that was deleted and created again.
 func (p *Plan) noteRebuilt(m Member, now Record) {
 	if len(now.Former) > 0 {
-		p.notef("The cluster still lists a former %s, which can attract messages. On a full repository, run: RESET CLUSTER('%s') ACTION(FORCEREMOVE) QMID('%s') QUEUES(YES)",
-			m.QMgr, now.Former[0].Cluster, now.Former[0].QMID)
+		p.notef("The cluster still lists a former %s, which can attract messages. On a full repository, run: RESET CLUSTER(%s) ACTION(FORCEREMOVE) QMID(%s) QUEUES(YES)",
+			m.QMgr, cmdline.MQSC(now.Former[0].Cluster), cmdline.MQSC(now.Former[0].QMID))
 	}
 	rebuilt := m.QMID != now.QMID && (m.QMID != "" || len(now.Former) > 0)
 	if rebuilt && len(now.Hosts) > 0 && !shareHost(m.Hosts, now.Hosts) {

@@ -25,3 +25,9 @@ func TestWithHost(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestMQSC_NameStaysOneString(t *testing.T) {
+	if got, want := MQSC("TO.a')\nDELETE QLOCAL('Q"), "'TO.a'') DELETE QLOCAL(''Q'"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
