@@ -481,3 +481,12 @@ func TestAlert_IsSentAgainWhenItsStepsChange(t *testing.T) {
 		}
 	}
 }
+
+func TestAlerts_HaveNoEscapeCodes(t *testing.T) {
+	t.Parallel()
+	red := map[string]string{nameLabel: "\x1b[31mred"}
+	send, _ := newAlertTable(nil).update(time.Unix(1, 0), []Alert{{Labels: red, Annotations: red}}, true)
+	if len(send) != 1 || send[0].Labels[nameLabel] != "red" || send[0].Annotations[nameLabel] != "red" {
+		t.Errorf("%+v", send)
+	}
+}

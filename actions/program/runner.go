@@ -13,6 +13,7 @@ import (
 
 	"github.com/situationd/situationd/internal/util/capture"
 	"github.com/situationd/situationd/internal/util/cmdline"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // Options configure a Runner.
@@ -199,11 +200,11 @@ func (l *tailWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// String returns the end of the output as valid UTF-8.
+// String returns the end of the output as valid UTF-8, without escape codes.
 func (l *tailWriter) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	s := strings.TrimSpace(strings.ToValidUTF8(string(l.buf), "?"))
+	s := strings.TrimSpace(wording.Printable(strings.ToValidUTF8(string(l.buf), "?")))
 	if l.truncated {
 		s = "..." + s
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/tools/report"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // ActionsView is the journal, newest attempt first.
@@ -244,7 +245,7 @@ func writeCSV(w http.ResponseWriter, list []Action) error {
 			string(a.Edge), a.MQSC, strconv.Itoa(a.Moved), strconv.Itoa(a.Remaining), strconv.FormatInt(a.DurationMS, 10), a.ID, strconv.Itoa(a.Attempt),
 		}
 		for i := range row {
-			row[i] = escapeFormula(row[i])
+			row[i] = escapeFormula(wording.Printable(row[i]))
 		}
 		if err := out.Write(row); err != nil {
 			return err

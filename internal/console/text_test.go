@@ -14,6 +14,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -99,7 +100,7 @@ func checkExports(t *testing.T, w *fakeDaemon, text string) {
 			t.Errorf("a spreadsheet would read %q as a formula", cell)
 		}
 	}
-	if got := rows[1][7]; strings.TrimPrefix(got, "'") != strings.ReplaceAll(valid(text), "\r\n", "\n") {
+	if got := rows[1][7]; strings.TrimPrefix(got, "'") != wording.Printable(valid(text)) {
 		t.Errorf("the table has %q for %q", got, text)
 	}
 	var doc struct{ Actions []struct{ Reason string } }

@@ -8,6 +8,8 @@ import (
 	"math"
 	"strconv"
 	"strings"
+
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // noValue is a cell whose value is unknown or does not apply.
@@ -107,6 +109,7 @@ func plain(n *int) string {
 // SpreadsheetText prefixes an apostrophe to a text that a spreadsheet would mistake for a formula or a
 // number, such as the queue name 007.
 func SpreadsheetText(s string) string {
+	s = wording.Printable(s)
 	trimmed := strings.TrimLeft(s, " \t\r\n")
 	looksLikeNumber := strings.Trim(s, "0123456789./%Ee") == "" && strings.ContainsAny(s, "0123456789")
 	looksLikeFormula := s != "" && strings.ContainsRune("=+-@", rune(s[0]))

@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"regexp"
 	"strings"
 	"unicode"
 )
@@ -10,6 +11,19 @@ import (
 // direction of writing, and invalid bytes become U+FFFD. Markup is left for HTML templates to escape.
 func Plain(text string, most int) string {
 	return strings.Map(plainRune, Clip(text, most))
+}
+
+// terminalCode matches the escape sequences for colours, the cursor, titles and links.
+var terminalCode = regexp.MustCompile(`\x1b(\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(\x07|\x1b\\)|\([0-B])`)
+
+// Printable is Plain for a text of any length that keeps its lines and tabs. It drops whole escape sequences.
+func Printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if r == '\n' || r == '\t' {
+			return r
+		}
+		return plainRune(r)
+	}, terminalCode.ReplaceAllString(text, ""))
 }
 
 func plainRune(r rune) rune {

@@ -16,3 +16,10 @@ func TestPlain_RemovesControlsAndClips(t *testing.T) {
 		}
 	}
 }
+
+func TestPrintable_DropsEscapeCodesAndKeepsLines(t *testing.T) {
+	got := Printable("\x1b[1;31mred\x1b(B\x1b[m\n\t\x1b]0;title\abell\a\r\u009b\x1b")
+	if want := "red\n\tbell\ufffd \ufffd\ufffd"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
