@@ -59,3 +59,41 @@ func TestNewClient_AcceptsEncodingsAndLineEndingsOfEditors(t *testing.T) {
 		}
 	}
 }
+
+// redirects is a server that records the key of each request, and redirects to the next of its addresses.
+type redirects struct {
+	next []string
+	keys string
+}
+
+func (s *redirects) RoundTrip(req *http.Request) (*http.Response, error) {
+	s.keys += "[" + req.Header.Get("Key") + "]"
+	w := httptest.NewRecorder()
+	if len(s.next) > 0 {
+		http.Redirect(w, req, s.next[0], http.StatusTemporaryRedirect)
+		s.next = s.next[1:]
+	}
+	resp := w.Result()
+	resp.Request = req
+	return resp, nil
+}
+
+func TestHeaders_StayWithTheirHost(t *testing.T) {
+	headers := &config.Headers{Headers: map[string]config.Header{"Key": {Values: []string{"k"}}}}
+	for chain, want := range map[string]string{
+		"https://A/b https://a:8443/": "[k][k][k]",
+		"https://b/ https://a/":       "[k][][]",
+		"https://b.a/ https://b.a/c":  "[k][][]",
+		"http://a/":                   "[k][]",
+	} {
+		server := &redirects{next: strings.Fields(chain)}
+		resp, err := (&http.Client{Transport: &headerTransport{headers, &files{}, server}}).Get("https://a/")
+		if err != nil {
+			t.Fatal(err)
+		}
+		resp.Body.Close()
+		if server.keys != want {
+			t.Errorf("%s got %s, want %s", chain, server.keys, want)
+		}
+	}
+}
