@@ -23,9 +23,9 @@ contents:
   # The files in /etc/situationd belong to the site. postinstall.sh creates them from the defaults in /usr/share.
   - {dst: /etc/situationd, type: dir, packager: deb, file_info: {mode: 0755}}
   # The packages up to 0.4.0 contained these files. Without the entries, an rpm upgrade would delete or rename them.
-  - {dst: /etc/situationd/situationd.yaml, type: ghost, file_info: {mode: 0644}}
-  - {dst: /etc/situationd/rules.yaml, type: ghost, file_info: {mode: 0644}}
-  - {dst: /etc/situationd/survey.yaml, type: ghost, file_info: {mode: 0644}}
+  - {dst: /etc/situationd/situationd.yaml, type: ghost, file_info: {mode: 0640}}
+  - {dst: /etc/situationd/rules.yaml, type: ghost, file_info: {mode: 0640}}
+  - {dst: /etc/situationd/survey.yaml, type: ghost, file_info: {mode: 0640}}
   - {dst: /etc/situationd/members.yaml, type: ghost, file_info: {mode: 0644}}
   - {dst: /etc/situationd/peer.password, type: ghost, file_info: {mode: 0640}}
   - {dst: /etc/situationd/web.yaml, type: ghost, file_info: {mode: 0640}}

@@ -112,8 +112,10 @@ func change(h *Host, r *Request, current *State) (next *State, err error) {
 		return nil, err
 	}
 	err = next.issueAll(h, r, &before)
+	// Every member's host has had the bundle, and with it the password of peer.
+	removesMember := slices.ContainsFunc(r.Without, func(qmgr string) bool { return before.Member(qmgr) != nil })
 	for _, user := range Users() {
-		if s.Hashes[user] == "" || slices.Contains(r.Passwords, user) {
+		if s.Hashes[user] == "" || slices.Contains(r.Passwords, user) || (user == Peer && removesMember) {
 			err = cmp.Or(err, next.newPassword(user, r.passwordCost))
 		}
 	}

@@ -38,7 +38,7 @@ func (s *State) kubernetesMembers() []*kubernetesMember {
 			switch {
 			case slices.Contains(d.startFiles(), f.name):
 				m.Config = append(m.Config, f.name)
-			case f.access == everyone:
+			case f.access == everyone, f.name == d.path("rules.yaml"), f.name == d.path("survey.yaml"):
 				m.Public = append(m.Public, f.name)
 			default:
 				m.Secret = append(m.Secret, f.name)

@@ -165,7 +165,7 @@ func TestPlan_SecretsStayWhereTheyBelong(t *testing.T) {
 	second.init(Request{From: first.bundle()})
 	for name, want := range map[string]fs.FileMode{
 		"../../site.tar": 0o600, stateFile: 0o600, historyFile: 0o600, "member.pem": 0o600, "admin.password": 0o600, "admin.yaml": 0o600,
-		"prometheus.password": 0o600, "peer.password": 0o640, "web.yaml": 0o640, "situationd.yaml": 0o644,
+		"prometheus.password": 0o600, "peer.password": 0o640, "web.yaml": 0o640, "situationd.yaml": 0o640, "rules.yaml": 0o640, "survey.yaml": 0o640,
 	} {
 		if info, err := os.Stat(first.path(name)); err != nil || info.Mode() != want {
 			t.Errorf("%s: %v, %v; want the mode %v", name, info, err, want)
@@ -201,6 +201,13 @@ func TestPlan_SecretsStayWhereTheyBelong(t *testing.T) {
 	second.init(Request{From: first.bundle()})
 	if second.read("member.pem") == texts["member.pem"] || strings.Contains(second.read("members.yaml"), "QM3") {
 		t.Error("the second host lacks the renewal or the removal")
+	}
+	password := first.read("peer.password")
+	if password == old.PeerPassword+"\n" || second.read("peer.password") != password {
+		t.Error("the removed member's password of peer is still in use")
+	}
+	if first.init(Request{Without: []string{"QM3"}}); first.read("peer.password") != password {
+		t.Error("--without changes the password again, although QM3 never had the new one")
 	}
 	second.refuses(Request{From: old}, "the bundle is older")
 	second.refuses(Request{From: someSite()}, "the bundle to another one")
