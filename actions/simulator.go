@@ -95,7 +95,7 @@ func (s *Simulator) reportHeld(tg *target, en *entry) {
 	}
 	s.out = append(s.out, situations.ActionOutcome{
 		Key: en.intent.Key, Edge: en.intent.Edge, Action: decide.DescribeAction(a, &en.intent.Row), Verb: a.Verb, Value: a.Value,
-		Result: string(journal.Blocked), Reason: reason,
+		Command: decide.WholeCommand(a, &en.intent.Row), Result: string(journal.Blocked), Reason: reason,
 	})
 }
 
@@ -141,10 +141,13 @@ func (s *Simulator) recordLine(line *journal.Entry) {
 	if line.Result == journal.Started || line.Result == journal.Blocked {
 		return // reportHeld reports the held actions
 	}
-	action := s.step.action()
+	action, row := s.step.action(), s.step.row
+	if row.Env == nil {
+		row = s.step.entry.intent.Row // as in the journal's line
+	}
 	o := situations.ActionOutcome{
 		Key: s.step.entry.intent.Key, Edge: line.Edge, Action: line.Action, Verb: action.Verb, Value: action.Value,
-		Result: string(line.Result), Reason: line.Reason, Moved: line.Moved,
+		Command: decide.WholeCommand(action, &row), Result: string(line.Result), Reason: line.Reason, Moved: line.Moved,
 	}
 	applied := s.step.decision.Changes
 	if i := slices.IndexFunc(applied, func(c decide.Change) bool { return c.Attr != decide.AttrUseQ }); i >= 0 && (line.Result == journal.Done || line.Result == journal.Would) {

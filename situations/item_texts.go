@@ -41,6 +41,18 @@ func (it *item) defaultSummary(k Key, row *Row) string {
 	return plainLine(k.Situation+" is open for "+placeOf(k)+": "+it.describeCondition(row), MaxSummaryLength)
 }
 
+// chatText is the summary of an edge for a chat service.
+func (it *item) chatText(k Key, edge Edge, row *Row) string {
+	own, place := "", ChatValue(placeOf(k))
+	if alert := it.situation.Alert; alert != nil {
+		own = plainLine(formula.ExpandChat(alert.Summary, row), MaxSummaryLength)
+	}
+	if edge == EdgeClear {
+		return "Cleared: " + cmp.Or(own, plainLine(k.Situation+" for "+place, MaxSummaryLength))
+	}
+	return cmp.Or(own, plainLine(k.Situation+" is open for "+place+": "+it.describeConditionWith(row, ChatValue), MaxSummaryLength))
+}
+
 func placeOf(k Key) string {
 	if name := k.Item(); name.Group != GroupQMgr {
 		return name.Name + " on " + k.QMgr
@@ -50,10 +62,14 @@ func placeOf(k Key) string {
 
 // describeCondition stands in for a summary. It returns the formula with its values.
 func (it *item) describeCondition(row *Row) string {
+	return it.describeConditionWith(row, func(value string) string { return value })
+}
+
+func (it *item) describeConditionWith(row *Row, escape func(value string) string) string {
 	s := it.situation
 	switch {
 	case (row == nil || row.Absent) && it.verdict != Unknown:
-		return plainLine(it.slot.name.Name+" does not exist", MaxSummaryLength)
+		return plainLine(escape(it.slot.name.Name)+" does not exist", MaxSummaryLength)
 	case s.IsPlanned() && s.During.String() != "":
 		return plainLine("its planned hours are "+s.During.String(), MaxSummaryLength)
 	case s.IsPlanned():
@@ -62,16 +78,16 @@ func (it *item) describeCondition(row *Row) string {
 		return plainLine(wording.Formula(s.Formula.String()), MaxSummaryLength)
 	}
 	text := plainLine(wording.Formula(s.Formula.String()), maxFormulaLength)
-	if values := describeValues(it.values(row)); values != "" {
+	if values := describeValues(it.values(row), escape); values != "" {
 		text += ", where " + values
 	}
 	return plainLine(text, MaxSummaryLength)
 }
 
-func describeValues(values map[string]any) string {
+func describeValues(values map[string]any, escape func(string) string) string {
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(values)) {
-		parts = append(parts, name+" is "+describeValue(values[name]))
+		parts = append(parts, name+" is "+escape(describeValue(values[name])))
 	}
 	return strings.Join(parts, ", ")
 }

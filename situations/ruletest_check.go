@@ -21,12 +21,12 @@ func (w *testCluster) checkExpectation(x *expectation) []string {
 		}
 	}
 	if x.actions != nil {
-		if got := w.actionOutcomes(x.item, (*ActionOutcome).happened); !slices.Equal(*x.actions, outcomeTexts(got)) {
+		if got := w.actionOutcomes(x.item, (*ActionOutcome).happened); !outcomesMatch(*x.actions, got) {
 			mismatch("actions", *x.actions, outcomeTexts(got))
 		}
 	}
 	if x.would != nil {
-		if got := w.actionOutcomes(x.item, (*ActionOutcome).simulated); !slices.Equal(*x.would, outcomeTexts(got)) {
+		if got := w.actionOutcomes(x.item, (*ActionOutcome).simulated); !outcomesMatch(*x.would, got) {
 			mismatch("would", *x.would, outcomeTexts(got))
 		}
 	}
@@ -123,16 +123,13 @@ var singular = strings.NewReplacer("(1 other instances ", "(1 other instance ")
 // skippedMatch reports whether the skipped actions match the expected ones. The reason in parentheses is
 // optional.
 func skippedMatch(want []string, got []ActionOutcome) bool {
-	if len(want) != len(got) {
-		return false
-	}
-	plain, full := outcomeTexts(got), withReasons(got)
-	for i := range want {
-		if want[i] != plain[i] && singular.Replace(want[i]) != full[i] {
-			return false
-		}
-	}
-	return true
+	return slices.EqualFunc(want, got, func(text string, o ActionOutcome) bool {
+		return o.matches(text, "") || o.matches(singular.Replace(text), " ("+o.Reason+")")
+	})
+}
+
+func outcomesMatch(want []string, got []ActionOutcome) bool {
+	return slices.EqualFunc(want, got, func(text string, o ActionOutcome) bool { return o.matches(text, "") })
 }
 
 func (w *testCluster) alerts(name string) []map[string]string {

@@ -13,14 +13,23 @@ import (
 // which could be mistaken for a period without problems.
 type replayCoverage struct {
 	unseen []*situations.Situation
+	// uncounted has the patterns of PROCESSES for which no sample has a number.
+	uncounted []string
 }
 
 func newReplayCoverage(rules *situations.RuleSet, qmgr string) *replayCoverage {
-	return &replayCoverage{slices.DeleteFunc(slices.Clone(rules.Situations), func(s *situations.Situation) bool { return !s.Runs(qmgr) })}
+	unseen := slices.DeleteFunc(slices.Clone(rules.Situations), func(s *situations.Situation) bool { return !s.Runs(qmgr) })
+	return &replayCoverage{unseen: unseen, uncounted: rules.Needs(qmgr).ProcessPatterns}
 }
 
 // add removes the rules that watch an item of the sample. It looks only at the rows that may have changed.
 func (c *replayCoverage) add(s *situations.Sampled, first bool) {
+	if around := s.Observation.Around; around != nil {
+		c.uncounted = slices.DeleteFunc(c.uncounted, func(pattern string) bool {
+			_, isCounted := around.Matched[pattern]
+			return isCounted || around.Processes != nil
+		})
+	}
 	if len(c.unseen) == 0 {
 		return
 	}
@@ -38,8 +47,11 @@ func (c *replayCoverage) add(s *situations.Sampled, first bool) {
 	}
 }
 
-// warn prints one line for each rule that matched no item.
+// warn prints one line for each rule that matched no item, and for each pattern without a number.
 func (c *replayCoverage) warn(w io.Writer) {
+	for _, pattern := range c.uncounted {
+		fmt.Fprintf(w, "warning: no recorded sample has PROCESSES(%q), so the replay treats it as unknown; load the rule with observe: true to record it\n", pattern)
+	}
 	last := ""
 	for _, s := range c.unseen {
 		if name := cmp.Or(s.Availability, s.Name); name != last {

@@ -26,6 +26,8 @@ var (
 	// value of an Authorization header, the login of curl, and a login before a host.
 	secretValue = regexp.MustCompile(`\$2[a-z]?\$\d\d\$|PRIVATE KEY-----|^\s*[A-Za-z0-9+/]{60,76}\s*$|\b(Bearer|Basic) [\w+/=.-]{8}|` +
 		`(^|[\s"'\[])(-u|--user)["',\s]+[^\s:]+:|(^|[\s"'\[,])[^\s"'/:@\[,]+:[^\s"'/@][^\s"'@]*@`)
+	// programLine matches a program with arguments, any of which may be a secret.
+	programLine = regexp.MustCompile(`\b(exec|command)["']?\s*:\s*(\[[^,\]]*,|[^\s\[{]+\s+[^\s#])`)
 	// leadingKey matches the key at the start of an entry.
 	leadingKey = regexp.MustCompile(`^[\s\[-]*["']?([\w.@\\-]+)["']?\s*:`)
 	// anyEntry matches a line with a key or an item of a list.
@@ -57,7 +59,7 @@ func (d *Document) hideSecrets(problems []Problem) {
 			}
 		}
 		if from < 0 {
-			if slices.Contains(d.secretLines, p.Line) {
+			if slices.Contains(d.secretLines, p.Line) || programLine.MatchString(p.Source) {
 				p.Source = ""
 			}
 			continue

@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -103,7 +104,8 @@ func Action(in *situations.Intent, index int, f *Facts) Decision {
 	case situations.VerbEvent:
 		return byGuards(in, a, f, KindEvent)
 	case situations.VerbExec, situations.VerbMQSC, situations.VerbWebhook:
-		if _, err := ExpandArguments(a, &f.Row); err != nil {
+		// An unsafe value fails the attempt, so that it raises an alert.
+		if _, err := ExpandArguments(a, &f.Row); err != nil && !errors.Is(err, situations.ErrUnsafeValue) {
 			return unknownDecision("%v", err)
 		}
 		return byGuards(in, a, f, KindNeutral)

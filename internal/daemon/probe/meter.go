@@ -13,6 +13,7 @@ import (
 
 	"github.com/situationd/situationd/actions/program"
 	"github.com/situationd/situationd/internal/util/redact"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -118,6 +119,7 @@ func (m *Meter) measure(h *host, n *situations.Needs, probes []situations.Probe,
 			m.opt.Logger.Warn("/proc hides the processes of other users, so rules about processes are unknown; remove ProtectProc= from the unit, or hidepid from the mount")
 		}
 	}
+	out.CountProcesses(slices.Concat(n.Watched, n.ProcessPatterns))
 	for _, name := range n.Watched {
 		rows = append(rows, processRow(m.opt.QMgr, name, out.Processes, now))
 	}
@@ -210,6 +212,9 @@ func (m *Meter) note(p *situations.Probe, now *result) {
 	defer m.mu.Unlock()
 	before := m.results[p.Name]
 	now.reason = redact.Echo(now.reason, strings.Join(p.Command, " ")) // a program may repeat an address in its arguments
+	if len(p.Command) > 0 {
+		now.reason = wording.Printable(redact.Arguments(now.reason, p.Command[1:]))
+	}
 	m.results[p.Name] = now
 	switch {
 	case !now.ok && before != nil && now.items == nil:

@@ -81,15 +81,25 @@ func (c *Comparison) Step(r *Record, replayed []situations.Decision) []Event {
 func withoutSecrets(actions []string) []string {
 	actions = slices.Clone(actions)
 	for i, a := range actions {
-		if verb, _, _ := strings.Cut(a, " "); verb == string(situations.VerbWebhook) || verb == string(situations.VerbExec) {
+		switch words := strings.SplitN(a, " ", 3); situations.Verb(words[0]) {
+		case situations.VerbWebhook:
 			actions[i] = redact.Text(a)
+		case situations.VerbExec:
+			actions[i] = (&situations.Action{Verb: situations.VerbExec, Args: words[1:]}).String()
+		default:
 		}
 	}
 	return actions
 }
 
 func equal(a, b *situations.Decision) bool {
-	return a.Key == b.Key && a.Edge == b.Edge && a.Held == b.Held && slices.Equal(a.Actions, b.Actions)
+	return a.Key == b.Key && a.Edge == b.Edge && a.Held == b.Held && slices.EqualFunc(a.Actions, b.Actions, sameAction)
+}
+
+// sameAction compares programs only by name, because no release has recorded all their arguments.
+func sameAction(a, b string) bool {
+	x, y := strings.Fields(a), strings.Fields(b)
+	return a == b || (len(x) > 1 && len(y) > 1 && x[0] == string(situations.VerbExec) && slices.Equal(x[:2], y[:2]))
 }
 
 func event(r *Record, change Found, d *situations.Decision) Event {

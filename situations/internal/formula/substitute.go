@@ -95,14 +95,14 @@ func Expand(text string, row *Row) string {
 }
 
 // ExpandArgs replaces the placeholders in each argument of a program separately, so that no value
-// can become several arguments or shell code. A name without a value is an error, because a program
-// must not run with incomplete arguments.
+// can become several arguments. A name without a value is an error, because a program
+// must not run with incomplete arguments. The error does not quote the argument, which may hold a secret.
 func ExpandArgs(args []string, row *Row) ([]string, error) {
 	out := make([]string, len(args))
 	for i, a := range args {
 		s, missing := expand(a, row)
 		if missing != "" {
-			return nil, fmt.Errorf("argument %d, %q: %s has no value in this sample", i, a, missing)
+			return nil, fmt.Errorf("argument %d: %s has no value in this sample", i+1, missing)
 		}
 		out[i] = s
 	}
@@ -129,7 +129,7 @@ func ExpandMQSC(text string, row *Row) (string, error) {
 }
 
 // ExpandAddress replaces the placeholders in a URL. Values are escaped, so they cannot change the
-// URL's structure. So are the blanks of the text itself.
+// URL's structure. So are the blanks of the text itself. A value that would lead to another path is an ErrUnsafeValue.
 func ExpandAddress(text string, row *Row) (string, error) {
 	query := strings.IndexByte(text, '?')
 	s, missing := expandWith(text, row, func(value string, at int) string {
@@ -139,7 +139,10 @@ func ExpandAddress(text string, row *Row) (string, error) {
 		return url.PathEscape(value)
 	})
 	if missing != "" {
-		return s, fmt.Errorf("%s: %s has no value in this sample", text, missing)
+		return s, fmt.Errorf("the address: %s has no value in this sample", missing)
+	}
+	if neutral, _ := expandWith(text, row, func(string, int) string { return "x" }); pathSteps(s) > pathSteps(neutral) {
+		return s, fmt.Errorf("%w: it is blank or has the segment . or .., and would change the path of the address; put it into the query, after the ?", ErrUnsafeValue)
 	}
 	return escapeSentence(s), nil
 }

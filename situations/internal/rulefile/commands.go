@@ -1,6 +1,7 @@
 package rulefile
 
 import (
+	"fmt"
 	"net/url"
 	"path"
 	"regexp"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/rule"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
@@ -22,7 +24,11 @@ func (l *loader) readProgram(n *yaml.Node, key string) []string {
 	if list.Kind != yaml.SequenceNode {
 		help := "write: " + key + ": [/opt/MQScripts/disable.sh, \"${QUEUE}\"]"
 		if list.Kind == yaml.ScalarNode && list.Value != "" {
-			help = "no shell reads it; write: " + key + ": [" + strings.Join(quoteArgs(strings.Fields(list.Value)), ", ") + "]"
+			program, _, hasArguments := strings.Cut(list.Value, " ") // the arguments may hold secrets
+			if hasArguments {
+				program += ", ARGUMENT, ..."
+			}
+			help = "no shell reads it; write: " + key + ": [" + program + "]"
 		}
 		l.Fail(l.At(n), "type", help, "%s is a list of a program and its arguments; this is %s", key, l.KindOf(list))
 		return nil
@@ -43,11 +49,26 @@ func (l *loader) readProgram(n *yaml.Node, key string) []string {
 		} else if i == 0 {
 			s = l.readProgramName(item, key)
 		} else {
+			l.MarkSecret(item)
 			s = l.readText(item, "argument")
+		}
+		if strings.HasPrefix(s, rule.HiddenArgument) {
+			l.Fail(l.At(item), "value", "copy the argument from the original file", "check --print has hidden this argument, because it may be a secret")
 		}
 		args = append(args, s)
 	}
+	l.noteValuesInCode(list, args)
 	return args
+}
+
+// noteValuesInCode reports the free texts in a script, because the action fails only when one of them is not plain.
+func (l *loader) noteValuesInCode(list *yaml.Node, args []string) {
+	for i, role := range formula.ArgumentRoles(args) {
+		if name := l.table.FirstFreeText(args[i]); name != "" && role == formula.Code {
+			l.Note(l.At(list.Content[i]), "value-in-script", fmt.Sprintf(formula.ScriptCure, name),
+				"this argument is read as code, so the action fails whenever %s is not a plain word", name)
+		}
+	}
 }
 
 // readProgramName reads the name of a program, which allows no substitutions. A relative path starts at
@@ -76,17 +97,6 @@ func ResolveProgram(dir, name string) string {
 		return path.Join(dir, name)
 	}
 	return "./" + path.Join(dir, name)
-}
-
-func quoteArgs(args []string) []string {
-	out := make([]string, len(args))
-	for i, a := range args {
-		out[i] = a
-		if strings.ContainsAny(a, "{}[],&*!#\"'%@`") {
-			out[i] = yamlfile.Quote(a)
-		}
-	}
-	return out
 }
 
 var mqscStart = regexp.MustCompile(`^[A-Za-z]+ +[A-Za-z]+`)
