@@ -129,6 +129,13 @@ func (r *rule) command(text string, opt *Options) error {
 	case strings.Contains(list[0], "/") && !path.IsAbs(list[0]):
 		return fmt.Errorf("%s is relative to the folder of Tivoli's agent; write its full path", list[0])
 	}
+	list = withParameters(list)
+	for i, isCode := range situations.CodeArguments(list) {
+		if isCode && marked.MatchString(list[i]) {
+			r.notef("%s is read as code, so the action fails unless its value is a plain word; pass it to a script of your own as an argument",
+				printMarks.Replace(marked.FindString(list[i])))
+		}
+	}
 	r.exec(list, opt)
 	return nil
 }

@@ -139,6 +139,11 @@ func TestImport_NothingIsGuessed(t *testing.T) {
 		{command("/bin/page # at night"), "it needs a shell (#)"},
 		{command(`/bin/page no\ reader`), `it needs a shell (\)`},
 		{command(`/bin/page to=a#b~ '~?'`), `exec: [/bin/page, "to=a#b~", "~?"]`},
+		{command(`sh -c 'echo "on &{Queue_Data.Queue_Name}" &{Queue_Data.Current_Depth} | logger'`), `exec: [sh, "-c", "echo \"on $1\" \"$2\" | logger", sh, "${QUEUE}", "${CURDEPTH}"]`},
+		{command(`/bin/ksh -ec "logger 'on &{Queue_Data.Queue_Name}'"`), `"logger 'on '\"$1\"''", sh, "${QUEUE}"]`},
+		{command(`sh -c 'echo &{Queue_Data.Queue_Name} | bash'`), "${QUEUE} is read as code"},
+		{command(`sh -c 'logger $1 &{Queue_Data.Queue_Name}'`), "${QUEUE} is read as code"},
+		{command(`ssh mq2 page &{Queue_Data.Queue_Name}`), "${QUEUE} is read as code"},
 		{command(`D:\mq\page.bat`), "a program of Windows"},
 	} {
 		rules, notes := imported(t, c[0], Options{})
