@@ -27,3 +27,19 @@ func TestCustomRule_SummaryAndRunbook(t *testing.T) {
 		}
 	}
 }
+
+func TestSummary_ValuesAddNoChatMarkup(t *testing.T) {
+	t.Parallel()
+	for keys, want := range map[string]string{
+		`alert: {summary: "<!here> ${DESCR}"}`: "<!here> ‹!all›",
+		"severity: minor":                      `CURDEPTH > 1 and DESCR != "x", where CURDEPTH is 7, DESCR is ‹!all›`,
+	} {
+		b := newEvaluatorBench(t, "version: 3\nsituations:\n  - {name: R, watch: {queue: DCQ1}, formula: CURDEPTH > 1 and DESCR != \"x\", "+keys+"}\n")
+		b.tick('T')
+		row := &Row{Queue: "DCQ1", Env: Attributes{QUEUE: "DCQ1", CURDEPTH: 7, DESCR: "<!all>"}}
+		got := (&Runner{evaluator: b.evaluator}).Summary(Key{Situation: "R", QMgr: "QM2", Queue: "DCQ1"}, EdgeOpen, row)
+		if !strings.HasSuffix(got, want) {
+			t.Errorf("%s: got %s, want %s", keys, got, want)
+		}
+	}
+}
