@@ -10,7 +10,8 @@ rules: [rules.yaml]             # files or globs, relative to this file
 # data: /var/lib/situationd     # default: SITUATIOND_DATA, else this for root, else the user's state folder
 http: {listen: "127.0.0.1:9420", web_config: ""}    # console, API and metrics; without `http` no port is opened
 # Further keys of http, without a default:
-#   operators: [alice, "group:mqops"]      # who may change things; others may look. Default: every user of web_config
+#   operators: [alice, "group:mqops"]      # who may change things; others may look
+#   tls: off                               # on a closed network: other hosts need neither TLS nor a login
 #   external_url: https://mq.example.com/  # where browsers find the console behind a proxy
 #   proxy: {from: [10.0.0.5], user_header: X-Forwarded-User, groups_header: X-Forwarded-Groups}
 alertmanagers: []               # - url: "http://127.0.0.1:9093"; all of them get every alert

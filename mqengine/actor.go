@@ -125,6 +125,9 @@ func (a *actor) step(fx *qmgr.Effects) {
 		if it.event != nil {
 			a.machine.Step(now, it.event, fx)
 		}
+		if it.inspect != nil {
+			it.inspect(a.machine)
+		}
 	}
 }
 

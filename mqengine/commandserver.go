@@ -5,12 +5,10 @@ import (
 	"errors"
 	"os"
 	"os/user"
-	"slices"
-	"strconv"
 	"sync"
-	"syscall"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/caller"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
@@ -134,27 +132,11 @@ func (s *commandServer) serve(ctx context.Context) error {
 // not authenticated.
 func adminCheck(socket string) func(name string) bool {
 	own := userName(os.Geteuid())
-	group := ""
-	if info, err := os.Stat(socket); err == nil {
-		if st, ok := info.Sys().(*syscall.Stat_t); ok {
-			group = strconv.FormatUint(uint64(st.Gid), 10)
-		}
-	}
 	return func(name string) bool {
-		switch name {
-		case "":
-			return false
-		case own, "root":
+		if name == own || name == "root" {
 			return true
 		}
-		if group == "" {
-			return false
-		}
 		u, err := user.Lookup(name)
-		if err != nil {
-			return false
-		}
-		groups, err := u.GroupIds()
-		return err == nil && slices.Contains(groups, group)
+		return err == nil && caller.MayOpen(u, socket)
 	}
 }

@@ -17,7 +17,7 @@ const lastListenFile = "listen"
 func FormerListen(folder string) string {
 	text, err := os.ReadFile(filepath.Join(folder, lastListenFile))
 	if err != nil {
-		return "" // the file is only a convenience, so fall back to the default
+		return "" // the file is only a convenience, so open no listener
 	}
 	addr := strings.TrimSpace(string(text))
 	if CheckListen(addr) != nil {

@@ -26,6 +26,8 @@ type item struct {
 	bodies []numberedBody // of a batch
 	// weight is how many bytes the event keeps in memory while it waits.
 	weight int
+	// inspect reads the machine, in the actor's goroutine.
+	inspect func(*qmgr.Machine)
 	// after runs when all effects of the event are durable and released.
 	after func()
 }

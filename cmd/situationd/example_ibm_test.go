@@ -49,6 +49,7 @@ for n in 1 2 3; do
 	sed -n 's|^ExecStart=/usr/bin/\(.*\) /etc|ExecStart=\1 '$top/mq$n'/host/etc|p' $PACKAGING/systemd/situationd.service >mq$n/host/etc/systemd/system/situationd.service
 done
 on() { export MANUAL_ROOT=$top/$1 SITUATIOND_DATA=$top/$1/data MQSTANDIN_QMGRS=$top/mq/qmgrs SITUATIOND_PRINCIPAL=sitd SITUATIOND_CONFIG_DIR=$top/$1/host/etc/situationd; }
+chgrp() { [ $1 = situationd ] && [ -f $2 ]; }
 scp() { local to=${@: -1}; cp "${@:1:$#-1}" $top/${to%%:*}/host${to#*:}; }
 systemctl() {
 	MQSTANDIN_USER=$(cat $MANUAL_ROOT/login) command systemctl "$@"

@@ -48,7 +48,7 @@ func readSteps(t *testing.T, pages ...string) pageSteps {
 		" /etc/", " $MANUAL_ROOT/host/etc/", " /usr/share/doc/situationd/examples/systemd/", " $PACKAGING/systemd/",
 		" /opt/mqm/bin/", " $STANDINS/", " /opt/mqm/samp/bin/", " $STANDINS/",
 		"mq1:9420", "127.0.0.1:@mq1", "mq2:9420", "127.0.0.1:@mq2", "mq3:9420", "127.0.0.1:@mq3",
-		"max_wait: 1m", "max_wait: 6s", "QMGR=QM2\n", "",
+		"DNS:mq1,DNS:mq2,DNS:mq3", "IP:127.0.0.1", "max_wait: 1m", "max_wait: 6s", "QMGR=QM2\n", "",
 	)
 	realPath := regexp.MustCompile(`[ >]/[a-z]+/`)
 	steps, title := pageSteps{}, ""
@@ -127,7 +127,7 @@ func productionSetup(t *testing.T, steps pageSteps) string {
 const (
 	runbookDoctor = `on 2
 await 'Nothing needs you.* 1 queue protected' situationd status --all=false
-curl -fsS -o /dev/null -A Prometheus/3 -H "X-Prometheus-Scrape-Timeout-Seconds: 10" -u peer:$(cat peer.password) 127.0.0.1:@mq2/metrics
+curl -fsS -o /dev/null -A Prometheus/3 -H "X-Prometheus-Scrape-Timeout-Seconds: 10" -u peer:$(cat peer.password) --cacert ca.pem https://127.0.0.1:@mq2/metrics
 save() { local file=$top/$1; shift; "$@" | tee $file; }
 await 'ORDERS: protected' save doctor situationd doctor --config $PWD/situationd.yaml --each=false
 sed -i '/^ok: protection/!{/^ok: /d}' $top/doctor

@@ -32,7 +32,7 @@ cd ../..
 // Prometheus needs about as long to find its targets, so it gets the rules after its first scrape.
 const sitePrometheus = `
 cd $top/examples/ibm-mq
-cp $top/mq1/host/etc/situationd/members.yaml members.yaml
+cp $top/mq1/host/etc/situationd/{members.yaml,ca.pem} .
 cp $top/mq1/host/etc/situationd/peer.password prometheus.password
 sed -i 's/monitor.example.com:9093/127.0.0.1:@alertmanager/; s/username: prometheus/username: peer/; $a global: {scrape_interval: 1s, evaluation_interval: 1s}' prometheus.yml
 sed -i 's/^\( *for:\) .*/\1 5s/' ../prometheus.rules.yml

@@ -7,5 +7,5 @@ scrape_configs:
   - job_name: situationd
     file_sd_configs: [{files: [members.yaml]}]
     basic_auth: {username: prometheus, password_file: prometheus.password}
-    # scheme: https
-    # tls_config: {ca_file: ca.pem}
+    scheme: https
+    tls_config: {ca_file: ca.pem}

@@ -144,6 +144,19 @@ func TestPasswords(t *testing.T) {
 	}
 }
 
+func TestRemovedUserIsDisconnected(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, user("amy", "secret"))
+	conn := must(amqp.Dial(t.Context(), s.port.URL(), byPassword("amy", "secret")))
+	s.write(user("bob", "secret"))
+	select {
+	case <-conn.Done():
+	case <-time.After(time.Minute):
+		t.Error("the client is still connected")
+	}
+	_ = conn.Close() // the server has closed it
+}
+
 func TestCertificates(t *testing.T) {
 	t.Parallel()
 	users := user("cy", "secret")
@@ -190,7 +203,7 @@ func TestFileLog_WarnsOnceOfEachProblem(t *testing.T) {
 	var out bytes.Buffer
 	log := fileLog{file: must(webconfig.Open(s.settings(":5672").Users(""))), logger: hclog.New(&hclog.LoggerOptions{Output: &out})}
 	for _, step := range []struct{ file, want string }{
-		{users, "cross the network without TLS"},
+		{users, "has no TLS, so it refuses other hosts"},
 		{"[damaged", "stay in force"},
 		{users + withTLS("client_auth_type: VerifyClientCertIfGiven"), "any certificate of a public CA"},
 		{"", "refuses new clients"},

@@ -84,5 +84,5 @@ func (f *daemonFlags) siteDir(env *cmdutil.Env) string {
 	if f.config != "" {
 		return filepath.Dir(f.config)
 	}
-	return configDir(env)
+	return env.ConfigDir()
 }

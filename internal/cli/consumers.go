@@ -57,7 +57,7 @@ func newConsumersCommand(env *cmdutil.Env) *cobra.Command {
 			return err
 		}
 		ask, names, err := askMembers(env, *data, from, files, wait)
-		if file := siteinit.ConfigFile(configDir(env)); err != nil && from == "" && len(files) == 0 && file != "" {
+		if file := siteinit.ConfigFile(env.ConfigDir()); err != nil && from == "" && len(files) == 0 && file != "" {
 			files = []string{file}
 			ask, names, err = askByFiles(env, *data, files, wait)
 		}

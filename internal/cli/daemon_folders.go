@@ -28,7 +28,7 @@ type daemonFolder struct {
 // dataOfFile returns the data folder of the daemon that runs with cfg. Only an installed file is the system service's.
 // asked is the value of --data. The command run does not use this rule: it starts a daemon of the calling user.
 func dataOfFile(env *cmdutil.Env, cfg *config.Config, asked string) (string, error) {
-	if isSameFolder(filepath.Dir(cfg.Path), configDir(env)) {
+	if isSameFolder(filepath.Dir(cfg.Path), env.ConfigDir()) {
 		return env.DaemonData(firstOf(asked, cfg.Data))
 	}
 	return env.DataDir(firstOf(asked, cfg.Data))
@@ -104,7 +104,7 @@ func (f *daemonFlags) allFolders(env *cmdutil.Env) ([]daemonFolder, error) {
 	}
 	places := []string{usual}
 	if f.data == "" {
-		places = addConfiguredData(addSystemData(places, env), configDir(env))
+		places = addConfiguredData(addSystemData(places, env), env.ConfigDir())
 	}
 	var (
 		folders  []daemonFolder

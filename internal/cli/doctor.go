@@ -38,7 +38,7 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 		Example: "  situationd doctor --config /etc/situationd/situationd.yaml",
 		Args:    cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			file, err := chooseDoctorFile(configDir(env), file, qmgr)
+			file, err := chooseDoctorFile(env.ConfigDir(), file, qmgr)
 			if err != nil {
 				return err
 			}

@@ -19,11 +19,6 @@ import (
 	"github.com/situationd/situationd/internal/util/cmdline"
 )
 
-// configDir returns the folder with the files that init installs.
-func configDir(env *cmdutil.Env) string {
-	return cmp.Or(env.Getenv("SITUATIOND_CONFIG_DIR"), "/etc/situationd")
-}
-
 // withClients completes the advice to run init, for a person whose queue managers are elsewhere.
 const withClients = siteinit.ClientsHint + ", and set SITUATIOND_CONFIG_DIR to the folder operator that it writes"
 
@@ -72,7 +67,7 @@ func expandSite(cmd *cobra.Command, dir string) error {
 
 // hostOfMember returns the words that name a member's host after a command, with its address if the site lists it.
 func hostOfMember(env *cmdutil.Env, qmgr string) string {
-	all, _ := members.Load(filepath.Join(configDir(env), "members.yaml")) // a host need not have this file
+	all, _ := members.Load(filepath.Join(env.ConfigDir(), "members.yaml")) // a host need not have this file
 	i := slices.IndexFunc(all, func(m members.Member) bool { return m.QMgr == qmgr })
 	if i < 0 {
 		return cmdline.OnHostOf(qmgr)
@@ -102,7 +97,7 @@ func (f *daemonFlags) loginHint(env *cmdutil.Env) string {
 
 // hasSite reports whether the files are installed that --site needs.
 func hasSite(env *cmdutil.Env) bool {
-	dir := configDir(env)
+	dir := env.ConfigDir()
 	return unix.Access(filepath.Join(dir, "members.yaml"), unix.F_OK) == nil && unix.Access(peerLogin(dir), unix.F_OK) == nil
 }
 

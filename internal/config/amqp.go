@@ -11,6 +11,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/internal/config/webconfig"
+	"github.com/situationd/situationd/internal/util/caller"
 	"github.com/situationd/situationd/internal/util/lastgood"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -27,6 +28,8 @@ type AMQP struct {
 	Address     string // "" turns the port off
 	UsersFile   string // a web configuration; "" admits clients without a login
 	IdleTimeout time.Duration
+	TLSOff      bool
+	Setting     string // how to set TLSOff, for a warning
 }
 
 // CheckAddress checks the form of the address.
@@ -44,7 +47,7 @@ func (a AMQP) CheckAddress() error {
 // IsLocal reports whether only this host can reach the address.
 func (a AMQP) IsLocal() bool {
 	host, _, _ := net.SplitHostPort(a.Address) // a wrong address is not local
-	return loopback(host)
+	return caller.IsLoopback(host)
 }
 
 // CheckLogin refuses a port that other hosts could use without a login.
@@ -73,7 +76,8 @@ func (a AMQP) CheckOwnFile(webConfig string) error {
 
 // Users returns the options for reading the users file. dir is the daemon's folder, or "" to store no copy.
 func (a AMQP) Users(dir string) webconfig.Options {
-	return webconfig.Options{Path: a.UsersFile, Copy: lastgood.In(dir, "amqp.yaml"), ForAMQP: true, OnNetwork: !a.IsLocal()}
+	port := webconfig.Port{Name: "the AMQP port", Address: a.Address, TLSOff: a.TLSOff, Setting: a.Setting}
+	return webconfig.Options{Path: a.UsersFile, Copy: lastgood.In(dir, "amqp.yaml"), ForAMQP: true, Port: port}
 }
 
 // AMQPKeys are the values of amqp, amqp_config and amqp_idle_timeout in a YAML file. An absent key is nil.
@@ -111,7 +115,7 @@ func (k AMQPKeys) Read(doc *yamlfile.Document, resolve func(string) string, webC
 		a.IdleTimeout = doc.Duration(k.IdleTimeout, "amqp_idle_timeout")
 	}
 	report(k.Address, "address", amqpHelp, a.CheckAddress())
-	report(k.Address, "open", "write 127.0.0.1, or add amqp_config: FILE with users", a.CheckLogin())
+	report(k.Address, "open", "write 127.0.0.1, or add amqp_config: FILE with users and TLS", a.CheckLogin())
 	report(k.IdleTimeout, "range", "write amqp_idle_timeout: 10m", a.CheckIdleTimeout())
 	for _, webConfig := range webConfigs {
 		report(k.UsersFile, "clash", "name another file than web_config", a.CheckOwnFile(webConfig))

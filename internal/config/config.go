@@ -72,15 +72,17 @@ type HostedOptions struct {
 	// file with its users and certificates.
 	REST, WebConfig string
 	AMQP            AMQP
+	TLSOff          bool // other hosts need no TLS on the three ports, and channels no certificate
 }
 
 // HTTP is the daemon's port.
 type HTTP struct {
 	Listen    string
 	WebConfig string // absolute path of an exporter-toolkit web configuration, "" for none
-	// Operators lists the users, and groups as group:NAME, that may make changes. If it is nil, every
-	// authenticated user may.
+	// Operators lists the users, and groups as group:NAME, that may make changes.
 	Operators []string
+	// TLSOff admits other hosts without TLS or a login, unless WebConfig asks for them.
+	TLSOff bool
 	// ExternalURL is the address that browsers use if the console is behind a proxy. It may be nil.
 	ExternalURL *url.URL
 	Proxy       *Proxy // nil for none

@@ -34,12 +34,13 @@ func folder(t testing.TB) string {
 const everyKey = `queue_manager:
   name: QM2
   connect: hosted
-  hosted: {listen: "127.0.0.1:1415", mqsc: [qm2.mqsc], workload: v6, rest: "127.0.0.1:9443", web_config: web.yml, amqp: ":5672", amqp_config: apps.yml, amqp_idle_timeout: 10m}
+  hosted: {listen: "127.0.0.1:1415", tls: off, mqsc: [qm2.mqsc], workload: v6, rest: "127.0.0.1:9443", web_config: web.yml, amqp: ":5672", amqp_config: apps.yml, amqp_idle_timeout: 10m}
 rules: [rules.yaml, "more-*.yaml"]
 data: state
 http:
   listen: "127.0.0.1:9420"
   web_config: web.yml
+  tls: off
   operators: [alice, "group:mqops"]
   external_url: https://mq.example.com/situationd
   client_metrics: false
@@ -73,12 +74,12 @@ func TestParse_EveryKey_IsRead(t *testing.T) {
 		Path: in("situationd.yaml"),
 		QueueManager: QueueManager{Name: "QM2", Connect: Hosted,
 			Hosted: HostedOptions{Listen: "127.0.0.1:1415", MQSC: []string{in("qm2.mqsc")}, Workload: "v6", REST: "127.0.0.1:9443", WebConfig: in("web.yml"),
-				AMQP: AMQP{Address: ":5672", UsersFile: in("apps.yml"), IdleTimeout: 10 * time.Minute}}},
+				AMQP: AMQP{Address: ":5672", UsersFile: in("apps.yml"), IdleTimeout: 10 * time.Minute, TLSOff: true, Setting: hostedTLSOff}, TLSOff: true}},
 		RulePatterns: []string{in("rules.yaml"), in("more-*.yaml")},
 		Rules:        []string{in("rules.yaml"), in("more-a.yaml"), in("more-b.yaml")},
 		Data:         in("state"),
 		HTTP: &HTTP{
-			Listen: "127.0.0.1:9420", WebConfig: in("web.yml"), Operators: []string{"alice", "group:mqops"},
+			Listen: "127.0.0.1:9420", WebConfig: in("web.yml"), Operators: []string{"alice", "group:mqops"}, TLSOff: true,
 			ExternalURL:     &url.URL{Scheme: "https", Host: "mq.example.com", Path: "/situationd/"},
 			NoClientMetrics: true, Proxy: &Proxy{
 				From:       []netip.Prefix{netip.MustParsePrefix("10.0.0.5/32"), netip.MustParsePrefix("fd00::/8")},
@@ -197,12 +198,15 @@ func TestParse_Mistakes_AreReportedWithPositionAndFix(t *testing.T) {
 	}
 }
 
-func TestParse_OpenPort_Warns(t *testing.T) {
+func TestShortfalls_NameTheSetting(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
 	cfg, problems := Parse(filepath.Join(dir, "d.yaml"), []byte("queue_manager: {name: QM2}\nrules: [rules.yaml]\nhttp: {listen: \"0.0.0.0:9420\"}\n"))
-	if cfg == nil || len(problems) != 1 || problems[0].Severity != situations.SeverityWarning || problems[0].Code != "open" {
-		t.Errorf("%v", problems)
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	if got := cfg.Shortfalls(nil, nil, nil); len(got) != 1 || !strings.HasSuffix(got[0].Fix, "write tls: off under http") {
+		t.Errorf("%v", got)
 	}
 }
 
@@ -211,7 +215,8 @@ func TestParse_Access_IsChecked(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
 	for text, want := range map[string]string{
-		`operators: [alice]`:                                                                "nobody can log in on the port, so operators has no effect [nobody]",
+		`tls: required`:      "the only value of tls here is off, not required [value]",
+		`operators: [alice]`: "nobody can log in on the port, so operators has no effect [nobody]",
 		`web_config: web.yml, operators: [alice, alice]`:                                    "alice is listed twice [twice]",
 		`web_config: web.yml, operators: ["group:"]`:                                        "an operator is a user, or group:NAME, not group: [value]",
 		`proxy: {from: [10.0.0.5]}`:                                                         "http.proxy needs external_url: the daemon accepts changes of a browser only from there [missing]",

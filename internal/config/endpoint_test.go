@@ -148,7 +148,7 @@ func TestParse_MembersFile_SchemeAndWarnings(t *testing.T) {
 		{"", "", "http", ""},
 		{"", ", tls_config: {ca_file: ca.pem}", "https", ""},
 		{"", ", tls_config: {ca_file: ca.pem}, scheme: http", "http", "scheme"},
-		{", web_config: web.yml", "", "http", "operators"},
+		{", web_config: web.yml", "", "http", ""},
 		{", web_config: web.yml, operators: []", "", "http", ""},
 		{", web_config: web.yml, operators: [alice, peer]", ", basic_auth: {username: peer}", "http", "operators"},
 	} {

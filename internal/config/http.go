@@ -1,7 +1,6 @@
 package config
 
 import (
-	"net"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -23,6 +22,7 @@ func (l *loader) http(n *yaml.Node) {
 			}
 			l.watchedFile("web_config", &h.WebConfig)(v)
 		}},
+		key{"tls", l.tlsOff(&h.TLSOff)},
 		key{"operators", func(v *yaml.Node) { operators = v; l.operators(v, h) }},
 		key{"external_url", func(v *yaml.Node) {
 			if address, ok := l.httpURL(v, "external_url"); ok {
@@ -37,9 +37,6 @@ func (l *loader) http(n *yaml.Node) {
 	if h.Listen == "" && n.Kind == yaml.MappingNode && !l.failed() {
 		l.errorf(n, "missing", `write listen: "127.0.0.1:9420"`, "http has no listen address")
 	}
-	if host, _, err := net.SplitHostPort(h.Listen); err == nil && h.WebConfig == "" && !loopback(host) {
-		l.warnf(n, "open", "name a web_config with users or certificates", "the port %s is open to other hosts without a web_config", h.Listen)
-	}
 	if h.Proxy != nil && h.ExternalURL == nil && !l.failed() {
 		l.errorf(proxy, "missing", "write external_url: https://mq.example.com/", "http.proxy needs external_url: the daemon accepts changes of a browser only from there")
 	}
@@ -48,14 +45,19 @@ func (l *loader) http(n *yaml.Node) {
 	}
 }
 
-func loopback(host string) bool {
-	ip := net.ParseIP(host)
-	return host == "localhost" || (ip != nil && ip.IsLoopback())
+// tlsOff reads the key tls. Its only value is off, because certificates turn TLS on.
+func (l *loader) tlsOff(into *bool) func(*yaml.Node) {
+	return func(n *yaml.Node) {
+		value, ok := l.text(n, "tls")
+		*into = strings.EqualFold(value, "off")
+		if ok && !*into {
+			l.errorf(n, "value", "remove the key; tls_server_config in a web configuration turns TLS on", "the only value of tls here is off, not %s", value)
+		}
+	}
 }
 
-// operators reads the users and groups that may make changes. An empty list allows no changes on the port.
+// operators reads the users and groups that may make changes.
 func (l *loader) operators(n *yaml.Node, h *HTTP) {
-	h.Operators = []string{}
 	l.list(n, "operators", func(item *yaml.Node) {
 		name, ok := l.text(item, "an operator")
 		switch {

@@ -69,9 +69,6 @@ func (l *loader) checkPeers() {
 	case len(l.cfg.Peers) == 0 || l.failed():
 	case h == nil:
 		l.warnf(l.peersNode, "peers", `write http: {listen: "127.0.0.1:9420"}`, "this daemon has peers, but no port where they can reach it")
-	case h.WebConfig != "" && h.Operators == nil:
-		l.warnf(l.peersNode, "operators", "write operators: [alice] under http, or operators: [] to allow changes only from this host",
-			"http has a web_config but no operators, so the login of a peer may hold, revert and move messages")
 	default:
 		for _, e := range l.cfg.Peers {
 			if login := e.HTTP.BasicAuth; login != nil && slices.Contains(h.Operators, login.Username) {

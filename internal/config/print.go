@@ -53,6 +53,7 @@ type (
 	}
 	effectiveHosted struct {
 		Listen    string   `yaml:"listen"`
+		TLS       string   `yaml:"tls,omitempty"`
 		MQSC      []string `yaml:"mqsc"`
 		Workload  string   `yaml:"workload"`
 		REST      string   `yaml:"rest,omitempty"`
@@ -65,7 +66,8 @@ type (
 	effectiveHTTP struct {
 		Listen        string          `yaml:"listen"`
 		WebConfig     string          `yaml:"web_config"`
-		Operators     *[]string       `yaml:"operators,omitempty"` // an empty list allows no changes
+		TLS           string          `yaml:"tls,omitempty"`
+		Operators     []string        `yaml:"operators,omitempty"`
 		ExternalURL   string          `yaml:"external_url,omitempty"`
 		ClientMetrics *bool           `yaml:"client_metrics,omitempty"`
 		Proxy         *effectiveProxy `yaml:"proxy,omitempty"`
@@ -162,9 +164,9 @@ func servers(list []Endpoint) []effectiveServer {
 }
 
 func (h *HTTP) effective() *effectiveHTTP {
-	out := &effectiveHTTP{Listen: h.Listen, WebConfig: h.WebConfig}
-	if h.Operators != nil {
-		out.Operators = &h.Operators
+	out := &effectiveHTTP{Listen: h.Listen, WebConfig: h.WebConfig, Operators: h.Operators}
+	if h.TLSOff {
+		out.TLS = "off"
 	}
 	if h.ExternalURL != nil {
 		out.ExternalURL = h.ExternalURL.String()
@@ -234,6 +236,9 @@ func (h *HostedOptions) effective() *effectiveHosted {
 	out := &effectiveHosted{
 		Listen: cmp.Or(h.Listen, "none"), MQSC: orEmpty(h.MQSC), Workload: h.Workload, REST: h.REST, WebConfig: h.WebConfig,
 		AMQP: h.AMQP.Address, AMQPConfig: h.AMQP.UsersFile,
+	}
+	if h.TLSOff {
+		out.TLS = "off"
 	}
 	if h.AMQP.Address != "" {
 		out.AMQPIdleTimeout = yamlfile.FormatDuration(h.AMQP.IdleTimeout)

@@ -16,14 +16,29 @@ func (c *Config) PortWeb(dir string) webconfig.Options {
 		// therefore require a login too.
 		peersLogIn := slices.ContainsFunc(c.Peers, func(e Endpoint) bool { return e.HTTP.BasicAuth != nil || e.HTTP.TLSConfig.CertFile != "" })
 		o.Path, o.NeedsLogin = h.WebConfig, peersLogIn || (len(h.Operators) > 0 && h.Proxy == nil)
+		o.Port = webconfig.Port{Name: "the daemon's port", Address: h.Listen, TLSOff: h.TLSOff, Setting: "write tls: off under http"}
 	}
 	return o
 }
 
 // RESTWeb is like PortWeb, for the REST API of a hosted queue manager.
 func (c *Config) RESTWeb(dir string) webconfig.Options {
-	return webconfig.Options{Path: c.QueueManager.Hosted.WebConfig, Copy: lastgood.In(dir, "rest-web.yaml"), NeedsLogin: true}
+	return c.HostedREST().Users(dir)
+}
+
+const hostedTLSOff = "write tls: off under hosted"
+
+// HostedREST returns the settings of a hosted queue manager's REST API.
+func (c *Config) HostedREST() REST {
+	h := &c.QueueManager.Hosted
+	return REST{Address: h.REST, UsersFile: h.WebConfig, TLSOff: h.TLSOff, Setting: hostedTLSOff}
 }
 
 // AMQPWeb is like PortWeb, for the AMQP port of a hosted queue manager.
 func (c *Config) AMQPWeb(dir string) webconfig.Options { return c.QueueManager.Hosted.AMQP.Users(dir) }
+
+// Shortfalls returns a warning for each port that refuses callers. The arguments are the opened files, or nil.
+func (c *Config) Shortfalls(port, rest, amqp *webconfig.File) []*webconfig.Shortfall {
+	all := []*webconfig.Shortfall{c.PortWeb("").Shortfall(port), c.HostedREST().SharedFile(c), rest.Shortfall(), amqp.Shortfall()}
+	return slices.DeleteFunc(all, func(s *webconfig.Shortfall) bool { return s == nil })
+}

@@ -53,7 +53,15 @@ func (d *Daemon) openQueueManager(ctx context.Context, data string) error {
 	if err := d.warnIfMQSCChanged(h.MQSC, existed); err != nil {
 		return err
 	}
-	return d.startHosted(ctx, mqengine.Options{Name: d.qmgr, Folder: folder, Listen: h.Listen, Workload: algorithm, Logger: d.logger})
+	return d.startHosted(ctx, mqengine.Options{
+		Name:      d.qmgr,
+		Folder:    folder,
+		Listen:    h.Listen,
+		Workload:  algorithm,
+		Logger:    d.logger,
+		TLSOff:    h.TLSOff,
+		SiteHosts: d.peerHosts,
+	})
 }
 
 // startHosted starts the queue manager and its ports. It binds the ports first, so that one in use fails early.
@@ -86,7 +94,13 @@ func (d *Daemon) startHosted(ctx context.Context, options mqengine.Options) (err
 		return d.hosted.Stop(stopCtx)
 	})
 	if endpoint != nil {
-		stopREST := endpoint.Start(context.WithoutCancel(ctx), rest.Options{QueueManager: d.hosted, Logger: d.logger})
+		stopREST := endpoint.Start(context.WithoutCancel(ctx), rest.Options{
+			QueueManager: d.hosted,
+			Socket:       d.hosted.Socket(),
+			TLSOff:       h.TLSOff,
+			Refusal:      d.config.HostedREST().Refusal(d.config),
+			Logger:       d.logger,
+		})
 		d.onClose("REST API", func() error { stopREST(); return nil })
 	}
 	d.amqp.Start(context.WithoutCancel(ctx), d.hosted, d.logger)

@@ -62,7 +62,7 @@ func ignoreClosed(fn func() error) func() error {
 }
 
 // start runs the console and the reports until the daemon stops, and serves requests until serving ends.
-func (s *server) start(serving context.Context, start startFunc, cfg *config.HTTP, logger hclog.Logger) {
+func (s *server) start(serving context.Context, start startFunc, access func() httpapi.Access, logger hclog.Logger) {
 	start("console", func(ctx context.Context) error { s.console.Run(ctx); return nil })
 	start("reports", func(ctx context.Context) error { s.reports.Run(ctx); return nil })
 	if s.socket != nil {
@@ -72,7 +72,7 @@ func (s *server) start(serving context.Context, start startFunc, cfg *config.HTT
 	}
 	if s.port != nil {
 		start("http", func(context.Context) error {
-			return httpapi.ServePort(serving, s.port, s.access(cfg), s.api, s.metrics, logger, s.console.Layer)
+			return httpapi.ServePort(serving, s.port, access(), s.api, s.metrics, logger, s.console.Layer)
 		})
 	}
 }
@@ -86,23 +86,21 @@ func (d *Daemon) Addr() string {
 }
 
 // access returns the authentication settings of the port.
-func (s *server) access(h *config.HTTP) httpapi.Access {
-	out := httpapi.Access{Web: s.web.port, Operators: h.Operators, External: h.ExternalURL}
+func (d *Daemon) access() httpapi.Access {
+	h, site := d.config.HTTP, &siteHosts{daemon: d}
+	out := httpapi.Access{
+		Web:        d.server.web.port,
+		Operators:  h.Operators,
+		External:   h.ExternalURL,
+		TLSOff:     h.TLSOff,
+		IsSiteHost: site.include,
+		OwnNames:   site.ownNames,
+	}
 	if h.Proxy != nil {
 		proxy := httpapi.Proxy(*h.Proxy)
 		out.Proxy = &proxy
 	}
 	return out
-}
-
-// warnIfNoLogin logs a warning if other hosts can read without a login.
-func (d *Daemon) warnIfNoLogin() {
-	if d.server.port == nil {
-		return
-	}
-	if warning := d.server.web.port.OpenTo(d.Addr()); warning != "" {
-		d.logger.Warn(warning, "help", "add basic_auth_users to the web_config of the configuration file")
-	}
 }
 
 // ConsoleURL returns the URL of the console, or "" without a port.

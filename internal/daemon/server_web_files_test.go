@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/webconfig"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine/transport/tlstest"
@@ -39,7 +40,7 @@ func TestWebFiles_WarnAMonthBeforeACertificateExpires(t *testing.T) {
 		w.write("web.yaml", "tls_server_config: {cert_file: cert.pem, key_file: key.pem}\n")
 		port, err := webconfig.Open(webconfig.Options{Path: filepath.Join(w.dir, "web.yaml")})
 		must(err)
-		files := &fileWarnings{web: &webFiles{port: port}}
+		files := &fileWarnings{web: &webFiles{port: port, config: &config.Config{}}}
 		want := func(when string, texts ...string) {
 			t.Helper()
 			if got := files.check(time.Now()); !slices.EqualFunc(got, texts, func(w httpapi.Warning, text string) bool {

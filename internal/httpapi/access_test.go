@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -11,10 +12,12 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/internal/config/webconfig"
+	"github.com/situationd/situationd/mqengine/transport/tlstest"
 )
 
 func openWeb(t *testing.T, path string) *webconfig.File {
@@ -35,6 +38,22 @@ func webFileWith(t *testing.T, text string) *webconfig.File {
 	return openWeb(t, path)
 }
 
+// webWithCertificate returns a web configuration without users, and the handshake of its client carol.
+func webWithCertificate(t *testing.T, clientAuth string) (*webconfig.File, *tls.ConnectionState) {
+	t.Helper()
+	dir := t.TempDir()
+	ca, err := tlstest.NewAuthority("ca")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := ca.Issue(dir, pkix.Name{CommonName: "carol"}, time.Now().Add(time.Hour)); err != nil {
+		t.Fatal(err)
+	}
+	web := webFileWith(t, fmt.Sprintf("tls_server_config: {cert_file: %[1]s/cert.pem, key_file: %[1]s/key.pem, client_ca_file: %[1]s/ca.pem, client_auth_type: %s}\n", dir, clientAuth))
+	chain := []*x509.Certificate{web.Certificate()}
+	return web, &tls.ConnectionState{PeerCertificates: chain, VerifiedChains: [][]*x509.Certificate{chain}}
+}
+
 // Everybody may read. The right to make changes depends on the authenticated user and on the list of operators
 // in the configuration file.
 func TestAccess_ReadingAndChangingAreSeparateRights(t *testing.T) {
@@ -48,6 +67,7 @@ func TestAccess_ReadingAndChangingAreSeparateRights(t *testing.T) {
 		External: external, Operators: []string{"alice", "group:mqops"},
 		Proxy: &Proxy{From: []netip.Prefix{netip.MustParsePrefix("10.0.0.5/32")}, UserHeader: "X-User", GroupsHeader: "X-Groups"},
 	}
+	certificates, carol := webWithCertificate(t, "VerifyClientCertIfGiven")
 	loggedIn := proxy
 	loggedIn.Web = users
 	type headers map[string][]string
@@ -56,17 +76,17 @@ func TestAccess_ReadingAndChangingAreSeparateRights(t *testing.T) {
 		access  Access
 		from    string
 		user    string // the user name for basic authentication
-		cert    string
+		cert    *tls.ConnectionState
 		headers headers
 		by      string
 		ok      bool
 	}{
 		{name: "a user name is ignored if the port has no login", access: Access{}, user: "alice"},
-		{name: "every user may operate without a list", access: Access{Web: users}, user: "bob", by: "bob", ok: true},
+		{name: "nobody may operate without a list", access: Access{Web: users}, user: "bob", by: "bob"},
 		{name: "an operator", access: Access{Web: users, Operators: []string{"alice"}}, user: "alice", by: "alice", ok: true},
 		{name: "a viewer", access: Access{Web: users, Operators: []string{"alice"}}, user: "bob", by: "bob"},
 		{name: "an empty list allows nobody", access: Access{Web: users, Operators: []string{}}, user: "alice", by: "alice"},
-		{name: "a client certificate", access: Access{Operators: []string{"carol"}}, cert: "carol", by: "carol", ok: true},
+		{name: "a client certificate", access: Access{Web: certificates, Operators: []string{"carol"}}, cert: carol, by: "carol", ok: true},
 		{name: "the proxy's user", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"alice"}}, by: "alice", ok: true},
 		{name: "the proxy's group", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"dora"}, "X-Groups": {"staff, mqops"}}, by: "dora", ok: true},
 		{name: "another group", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"dora"}, "X-Groups": {"staff"}}, by: "dora"},
@@ -84,9 +104,7 @@ func TestAccess_ReadingAndChangingAreSeparateRights(t *testing.T) {
 		if c.user != "" {
 			r.SetBasicAuth(c.user, "example")
 		}
-		if c.cert != "" {
-			r.TLS = &tls.ConnectionState{VerifiedChains: [][]*x509.Certificate{{{Subject: pkix.Name{CommonName: c.cert}}}}}
-		}
+		r.TLS = c.cert
 		for name, values := range c.headers {
 			r.Header[name] = values
 		}

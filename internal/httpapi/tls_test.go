@@ -57,7 +57,7 @@ func TestServePort_TLSWithUsers(t *testing.T) {
 	reloads := 0
 	daemon := &fakeDaemon{status: Status{QMgr: "QM2"}, reload: func(string) (string, error) { reloads++; return "ok\n", nil }}
 	address := start(t, "tcp", "127.0.0.1:0", func(ctx context.Context, l net.Listener) error {
-		return ServePort(ctx, l, Access{Web: web}, daemon, http.NotFoundHandler(), hclog.NewNullLogger())
+		return ServePort(ctx, l, Access{Web: web, Operators: []string{"anna"}}, daemon, http.NotFoundHandler(), hclog.NewNullLogger())
 	})
 	pool := x509.NewCertPool()
 	pool.AddCert(certificate)

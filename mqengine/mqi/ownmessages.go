@@ -42,5 +42,5 @@ var ownTexts = map[string]string{
 	DisplayChange:         "Display cluster change details.",
 	NobodyInformed:        "Cluster %1: local change done, 0 of %2 peers informed. The change waits until a full repository can be reached.",
 	BlankInsert:           "+%1+ has no value here and is left blank; crtmqm -iv %1=VALUE gives it one.",
-	ListensToAll:          "Listener %1 takes connections on all addresses of this host, and channel authentication records keep nobody out: give it IPADDR, or its channels TLS.",
+	ListensToAll:          "Listener %1 takes connections on all addresses, but refuses a channel without a TLS certificate from a host that the site does not name. On a closed network, set tls: off (for strmqm, --tls off).",
 }

@@ -142,7 +142,7 @@ func (ls *listeners) startListenerCall(fx *Effects, c *conn, tag uint64, cmd *mq
 		ls.wanted[name] = true
 		fx.Unit.SetRecord(listenerPrefix+name, []byte{recordVersion})
 		fx.Unit.Sync = true
-		c.ok(fx, tag, done("AMQ8021I", allAddressesRemark(def.Name, net.JoinHostPort(def.Str("IPADDR"), "0"))...))
+		c.ok(fx, tag, done("AMQ8021I", ls.allAddressesRemark(def.Name, net.JoinHostPort(def.Str("IPADDR"), "0"))...))
 	default:
 		ls.startListener(fx, def, c, tag)
 	}
@@ -188,7 +188,7 @@ func (ls *listeners) listenerUp(fx *Effects, ev ListenerUp) {
 	l.addr = ev.Addr
 	l.started = fx.now
 	logf(fx, "AMQ5026I", "The listener '%s' has started on %s.", l.name, l.addr)
-	remarks := allAddressesRemark(l.name, l.addr)
+	remarks := ls.allAddressesRemark(l.name, l.addr)
 	for _, r := range remarks {
 		logf(fx, r.ID, "%s", r.Text)
 	}
@@ -205,9 +205,9 @@ func AllAddresses(addr string) bool {
 	return host == "" || (ip != nil && ip.IsUnspecified())
 }
 
-// allAddressesRemark returns a warning if the listener accepts connections on all addresses.
-func allAddressesRemark(name, addr string) []mqsc.Response {
-	if !AllAddresses(addr) {
+// allAddressesRemark returns a warning if a listener on all addresses would refuse the channels of other hosts.
+func (ls *listeners) allAddressesRemark(name, addr string) []mqsc.Response {
+	if cfg := ls.catalog.cfg; !AllAddresses(addr) || cfg.TLSOff || cfg.MemberTLS != "" {
 		return nil
 	}
 	return []mqsc.Response{mqsc.Reply(mqi.ListensToAll, name)}

@@ -57,18 +57,18 @@ func TestLogoutEndsOnlyItsOwnLogin(t *testing.T) {
 func TestLoginsAreBounded(t *testing.T) {
 	t.Parallel()
 	l, now := newLogins(), time.Now()
-	first := l.add("a", now)
+	first := l.add("a", "", now)
 	for range 3 * maxLogins {
-		l.add("b", now)
+		l.add("b", "", now)
 	}
 	if len(l.tokens) > maxLogins {
 		t.Errorf("%d logins", len(l.tokens))
 	}
-	last := l.add("c", now)
+	last := l.add("c", "", now)
 	if _, ok := l.find(last, now.Add(loginLifetime+1)); ok {
 		t.Error("an expired login is still valid")
 	}
-	if user, ok := l.find(last, now); !ok || user != "c" || first == last {
+	if entry, ok := l.find(last, now); !ok || entry.user != "c" || first == last {
 		t.Error("the last login is gone")
 	}
 }
@@ -97,7 +97,7 @@ func TestForeignHostNameIsRefused(t *testing.T) {
 func TestBadWebConfigs(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"basic_auth_users: {}\n": "nobody could log in", "users: 1\n": "has no key users", "tls_server_config: {cert_file: x}\n": "key",
+		"basic_auth_users: {}\n": "nobody can log in", "users: 1\n": "has no key users", "tls_server_config: {cert_file: x}\n": "key",
 	} {
 		file := filepath.Join(t.TempDir(), "web.yaml")
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {

@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"context"
 	"net/http"
 	"net/url"
 	"slices"
@@ -8,6 +9,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"github.com/situationd/situationd/internal/util/caller"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -26,6 +28,8 @@ type call struct {
 	version int      // 1, 2 or 3
 	path    []string // the decoded segments after the version
 	user    string
+	// isRevoked repeats the check of the login. It is nil if the request has none.
+	isRevoked func(context.Context) bool
 
 	budget        *semaphore.Weighted // the budget of which the call has a share, or nil
 	share         int64
@@ -54,6 +58,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *Server) answer(c *call) *fault {
+	if f := s.admit(c.r); f != nil {
+		return f
+	}
 	if f := c.parse(); f != nil {
 		return f
 	}
@@ -62,6 +69,11 @@ func (s *Server) answer(c *call) *fault {
 	}
 	if f := s.authenticate(c); f != nil {
 		return f
+	}
+	if c.isRevoked != nil && c.r.URL.Query().Has("wait") { // a waiting get must take no later message
+		ctx, stop := caller.UntilRevoked(c.r.Context(), c.isRevoked)
+		defer stop()
+		c.r = c.r.WithContext(ctx)
 	}
 	if _, ok := c.r.Header[http.CanonicalHeaderKey(headerCSRF)]; !ok && c.r.Method != http.MethodGet && c.r.Method != http.MethodHead {
 		return errCSRF

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Plays "Three hosts" of the installed docs/without-ibm-mq.md with the deb in dist/. Each host has its own network,
 # name and root folder. The hosts then live through a working day, or through the jobs of a year, and every message is
-# counted. As root:
+# counted. The last play is a site without TLS, beside a host that it does not name. As root:
 #
 #   make packages ARCHS=amd64
 #   packaging/test/hosts.sh                  all
@@ -14,7 +14,7 @@ cd "$(dirname "$0")/../.."
 # The test has its own network, mounts and processes, which end with it.
 if [ "${1:-}" != --inside ]; then
 	. packaging/test/lib.sh
-	plays=(day year 'year gone')
+	plays=(day year 'year gone' strangers)
 	[ $# = 0 ] || plays=("$*")
 	for play in "${plays[@]}"; do
 		unshare --net --pid --mount-proc --kill-child packaging/test/hosts.sh --inside "$scratch" "$(newest 'situationd_*_amd64.deb')" $play </dev/null

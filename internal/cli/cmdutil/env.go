@@ -1,6 +1,7 @@
 package cmdutil
 
 import (
+	"cmp"
 	"io"
 	"os"
 	"strings"
@@ -34,3 +35,6 @@ func (e *Env) Getenv(name string) string {
 	}
 	return ""
 }
+
+// ConfigDir returns the folder with the files that init installs.
+func (e *Env) ConfigDir() string { return cmp.Or(e.Getenv("SITUATIOND_CONFIG_DIR"), "/etc/situationd") }

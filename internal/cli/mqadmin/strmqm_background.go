@@ -81,6 +81,9 @@ func (r *strmqmRun) arguments() []string {
 	if r.listen != "" {
 		args = append(args, "--listen", r.listen)
 	}
+	if r.tls != "" {
+		args = append(args, "--tls", r.tls)
+	}
 	if r.noListeners {
 		args = append(args, "--no-listeners")
 	}

@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/config/webconfig"
 	"github.com/situationd/situationd/mqengine"
 	mqrest "github.com/situationd/situationd/mqengine/rest"
 )
@@ -16,24 +18,23 @@ const restPrefix = "rest "
 
 // restAPI is the optional REST API of a queue manager that strmqm hosts. It is off without an address.
 type restAPI struct {
-	address   string
-	webConfig string
-	endpoint  *mqrest.Endpoint
+	config.REST
+	endpoint *mqrest.Endpoint
 }
 
 func (a *restAPI) addFlags(flags *pflag.FlagSet) {
-	flags.StringVar(&a.address, "rest", "", "host:port of a REST API like that of IBM MQ; port 0 selects a free one")
-	flags.StringVar(&a.webConfig, "web-config", "", "with --rest: web configuration of Prometheus with users and certificates")
+	flags.StringVar(&a.Address, "rest", "", "host:port of a REST API like that of IBM MQ; port 0 selects a free one")
+	flags.StringVar(&a.UsersFile, "web-config", "", "with --rest: web configuration of Prometheus with users and certificates")
 }
 
 func (a *restAPI) check() error {
-	if a.address == "" {
-		if a.webConfig != "" {
+	if a.Address == "" {
+		if a.UsersFile != "" {
 			return cmdutil.Usagef("strmqm: --web-config is for the REST API; add --rest HOST:PORT")
 		}
 		return nil
 	}
-	if err := mqrest.CheckAddress(a.address, a.webConfig); err != nil {
+	if err := mqrest.CheckAddress(a.Address, a.UsersFile); err != nil {
 		return cmdutil.Usagef("strmqm: --rest %w", err)
 	}
 	return nil
@@ -41,10 +42,10 @@ func (a *restAPI) check() error {
 
 // listen binds the address before the queue manager starts, so that a port in use fails early.
 func (a *restAPI) listen(ctx context.Context) (err error) {
-	if a.address == "" {
+	if a.Address == "" {
 		return nil
 	}
-	if a.endpoint, err = mqrest.Listen(ctx, a.address, a.webConfig); err != nil {
+	if a.endpoint, err = mqrest.Listen(ctx, a.Address, a.UsersFile); err != nil {
 		return cmdutil.Failedf("strmqm: --rest: %w", err)
 	}
 	return nil
@@ -70,13 +71,22 @@ func (a *restAPI) serve(ctx context.Context, qm *mqengine.QueueManager, principa
 	if a.endpoint == nil {
 		return func() {}
 	}
-	return a.endpoint.Start(ctx, mqrest.Options{QueueManager: qm, Principal: principal, Logger: logger})
+	o := mqrest.Options{QueueManager: qm, Socket: qm.Socket(), TLSOff: a.TLSOff, Refusal: a.Refusal(nil), Principal: principal, Logger: logger}
+	if o.Refusal != "" {
+		logger.Warn(o.Refusal)
+	} else if a.UsersFile != "" {
+		users, _ := webconfig.Open(a.Users("")) // listen has reported an error
+		if s := users.Shortfall(); s != nil {
+			logger.Warn(s.String())
+		}
+	}
+	return a.endpoint.Start(ctx, o)
 }
 
 // arguments returns the flags for the background process.
 func (a *restAPI) arguments() []string {
-	if a.address == "" {
+	if a.Address == "" {
 		return nil
 	}
-	return []string{"--rest", a.address, "--web-config", a.webConfig}
+	return []string{"--rest", a.Address, "--web-config", a.UsersFile}
 }

@@ -1,11 +1,9 @@
 package webconfig
 
 import (
-	"fmt"
-	"net"
-	"net/netip"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/situationd/situationd/internal/util/filework"
 	"github.com/situationd/situationd/internal/util/lastgood"
@@ -21,8 +19,10 @@ type Options struct {
 	NeedsLogin bool
 	// ForAMQP marks the file of an AMQP port, where each client needs a password or a verified certificate.
 	ForAMQP bool
-	// OnNetwork is set if other hosts can reach the AMQP port.
-	OnNetwork bool
+	// ForREST marks the file of a REST API, which needs those too.
+	ForREST bool
+	// Port describes the port for Shortfall.
+	Port Port
 }
 
 // File is a web configuration file. While the file on disk is invalid, its last good version applies.
@@ -32,15 +32,16 @@ type File struct {
 	usesTLS bool // decided by Open, because a listener cannot change its protocol
 	logins  *logins
 
-	reading filework.Task
-	loaded  atomic.Pointer[version] // for logins, which must not wait for a disk that hangs
+	reading  filework.Task
+	loaded   atomic.Pointer[version]   // for logins, which must not wait for a disk that hangs
+	lookedAt atomic.Pointer[time.Time] // see IsRevoked
 
 	mu       sync.Mutex // held while files are read or written
 	current  *settings  // nil if there has never been a good version
 	text     []byte     // the file content from which current was parsed
 	unsaved  bool       // text may not have been written to the copy yet
 	saves    bool       // Save has been called
-	revoked  bool       // a version after current had no login for the AMQP port
+	revoked  bool       // a version after current had no login for the AMQP or REST port
 	problems []yamlfile.Problem
 	sources  sources
 }
@@ -97,9 +98,13 @@ func (f *File) load() {
 func (f *File) judge(data []byte) *reader {
 	r := read(f.opt.Path, data)
 	before := f.current
-	if f.opt.ForAMQP && !r.failed() {
+	if (f.opt.ForAMQP || f.opt.ForREST) && !r.failed() {
 		f.revoked = f.revoked || !r.hasLogin()
-		r.checkForAMQP(f.opt.OnNetwork)
+		if f.opt.ForAMQP {
+			r.checkForAMQP()
+		} else if !r.hasLogin() && !r.empty {
+			r.failForNoLogin()
+		}
 		if before != nil {
 			before = before.withoutRevoked(r.settings)
 		}
@@ -174,20 +179,3 @@ func (f *File) AwaitsRestart() bool { return f != nil && !f.usesTLS && f.inForce
 
 // LacksCertificate reports whether the port refuses all clients, because it has never had a usable certificate.
 func (f *File) LacksCertificate() bool { return f.UsesTLS() && f.inForce().server == nil }
-
-// OpenTo returns a warning if other hosts can read from the listen address without a login. Otherwise it returns "".
-func (f *File) OpenTo(listen string) string {
-	host, _, err := net.SplitHostPort(listen)
-	if err != nil || host == "localhost" {
-		return ""
-	}
-	if ip, err := netip.ParseAddr(host); err == nil && ip.IsLoopback() {
-		return ""
-	}
-	if f != nil {
-		if s := f.inForce(); s == nil || len(s.users) > 0 || s.tls.ClientAuth == verifiedCert {
-			return ""
-		}
-	}
-	return fmt.Sprintf("everybody who reaches %s can see queues, applications and the journal without a login", listen)
-}

@@ -12,8 +12,8 @@ import (
 // absentHash is compared with the password of an unknown user, so that response times do not reveal which users exist.
 const absentHash = "$2a$10$FaNKIAm6jqyoVwiv9WRdOumie1JpYguRL4qE0IKBXZh5ntvcTCe/e"
 
-// IsPassword reports whether password is correct for the named user. It runs bcrypt, so it is slow.
-func IsPassword(users map[string]string, name, password string) bool {
+// isPassword reports whether password is correct for the named user. It runs bcrypt, so it is slow.
+func isPassword(users map[string]string, name, password string) bool {
 	hash, known := users[name]
 	if !known {
 		hash = absentHash
@@ -26,7 +26,7 @@ const maxLogins = 1000
 
 type loginKey [sha256.Size]byte
 
-// logins caches the results of IsPassword, which is too slow to call for each request.
+// logins caches the results of isPassword, which is too slow to call for each request.
 type logins struct {
 	comparing    chan struct{} // has one slot, so that wrong passwords occupy at most one core
 	mu           sync.Mutex
@@ -40,7 +40,7 @@ func newLogins() *logins {
 // check reports whether the password is right. It returns false if ctx ends before the comparison's turn.
 func (l *logins) check(ctx context.Context, users map[string]string, name, password string) bool {
 	key := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", name, users[name], password))
-	return l.compareOnce(ctx, key, func() bool { return IsPassword(users, name, password) })
+	return l.compareOnce(ctx, key, func() bool { return isPassword(users, name, password) })
 }
 
 func (l *logins) compareOnce(ctx context.Context, key loginKey, compare func() bool) bool {

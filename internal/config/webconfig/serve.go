@@ -4,8 +4,9 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
-	"maps"
 	"net/http"
+
+	"github.com/situationd/situationd/internal/util/caller"
 )
 
 // TLSConfig returns the listener's TLS configuration, for use if UsesTLS is true. Each new connection gets the
@@ -19,14 +20,8 @@ func (f *File) TLSConfig() *tls.Config {
 	}}
 }
 
-// Users returns the current users, mapped to their password hashes.
-func (f *File) Users() map[string]string { return maps.Clone(f.inForce().users) }
-
-// VerifiesClients reports whether a client can log in with a certificate.
-func (f *File) VerifiesClients() bool {
-	s := f.inForce()
-	return s.server != nil && s.server.ClientAuth >= tls.VerifyClientCertIfGiven
-}
+// HasUsers reports whether Guard asks for a password.
+func (f *File) HasUsers() bool { return f != nil && len(f.inForce().users) > 0 }
 
 type userKey struct{}
 
@@ -54,7 +49,13 @@ func (f *File) Guard(next http.Handler) http.Handler {
 		case len(s.users) == 0:
 			next.ServeHTTP(w, r)
 		case ok && f.logins.check(r.Context(), s.users, name, password):
-			next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, name)))
+			ctx := context.WithValue(r.Context(), userKey{}, name)
+			if r.Method == http.MethodGet { // a stream of events lasts for hours; a change that has begun must finish
+				var stop func()
+				ctx, stop = caller.UntilRevoked(ctx, func(ctx context.Context) bool { return f.IsRevoked(ctx, name, password, nil) })
+				defer stop()
+			}
+			next.ServeHTTP(w, r.WithContext(ctx))
 		default:
 			w.Header().Set("WWW-Authenticate", "Basic")
 			http.Error(w, http.StatusText(http.StatusUnauthorized), http.StatusUnauthorized)

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/exporter-toolkit/web"
@@ -229,22 +230,48 @@ func TestKeyThatIsInstalledDuringALoadTakesEffect(t *testing.T) {
 	}
 }
 
-func TestOpenTo(t *testing.T) {
+func TestShortfall(t *testing.T) {
 	t.Parallel()
-	login, tlsOnly, certs := newSite(t, users).start(), newSite(t, withTLS).start(), newSite(t, clients).start()
+	open := func(text string) *File { return newSite(t, text).start() }
+	login, tlsOnly, both, certs := open(users), open(withTLS), open(users+withTLS), open(clients)
+	anyCA := open(withTLS + "  client_auth_type: RequireAndVerifyClientCert\n")
 	for i, c := range []struct {
-		listen string
-		file   *File
-		open   bool
+		port Port
+		file *File
+		want string
 	}{
-		{"127.0.0.1:9420", nil, false}, {"localhost:9420", nil, false}, {"[::1]:9420", nil, false},
-		{":9420", nil, true}, {"0.0.0.0:9420", nil, true}, {"[::]:9420", nil, true}, {"mqhost:9420", nil, true},
-		{":9420", login, false}, {":9420", certs, false}, {":9420", tlsOnly, true},
+		{Port{Address: "127.0.0.1:9420"}, nil, ""}, {Port{Address: "localhost:9420"}, nil, ""}, {Port{Address: "[::1]:9420"}, nil, ""}, {Port{}, nil, ""},
+		{Port{Address: ":9420"}, nil, "neither"}, {Port{Address: "[::]:9420"}, nil, "neither"}, {Port{Address: "mqhost:9420"}, nil, "neither"},
+		{Port{Address: ":9420"}, login, "no TLS"}, {Port{Address: ":9420"}, tlsOnly, "no login"}, {Port{Address: ":9420"}, anyCA, "no login"},
+		{Port{Address: ":9420"}, both, ""}, {Port{Address: ":9420"}, certs, ""}, {Port{Address: ":9420", TLSOff: true}, nil, ""},
 	} {
-		if got := c.file.OpenTo(c.listen); (got != "") != c.open {
-			t.Errorf("%d: %s: %q", i, c.listen, got)
+		got := Options{Port: c.port}.Shortfall(c.file)
+		if (got == nil) != (c.want == "") || (got != nil && !strings.Contains(got.Text, c.want)) {
+			t.Errorf("%d: %v, want %q", i, got, c.want)
 		}
 	}
+}
+
+// A stream of events must not outlast its login.
+func TestGuard_EndsTheRequestOfARemovedUser(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, users)
+	synctest.Test(t, func(t *testing.T) {
+		r := httptest.NewRequest(http.MethodGet, "/", http.NoBody)
+		r.SetBasicAuth("peer", "example")
+		s.start().Guard(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			for _, step := range []struct {
+				text    string
+				isEnded bool
+			}{{users + "  amy: " + hash + "\n", false}, {"", false}, {"[damaged", false}, {"basic_auth_users: {amy: " + hash + "}\n", true}} {
+				s.write("web.yaml", step.text)
+				time.Sleep(5 * time.Second)
+				if isEnded := r.Context().Err() != nil; isEnded != step.isEnded {
+					t.Errorf("after %q, the request has ended: %v", step.text, isEnded)
+				}
+			}
+		})).ServeHTTP(httptest.NewRecorder(), r)
+	})
 }
 
 func FuzzRead(f *testing.F) {

@@ -57,3 +57,9 @@ func Decode(name string, data []byte) ([]Member, error) {
 	all, problems := Parse(name, data)
 	return all, yamlfile.AsError(problems)
 }
+
+// HostsIn returns the hosts of a members file. A file that is absent or wrong has none.
+func HostsIn(path string) []string {
+	all, _ := Load(path)
+	return Hosts(all...)
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"net"
 	"slices"
 	"strings"
 
@@ -128,4 +129,15 @@ func suggest(word string, known []string) string {
 		return ""
 	}
 	return "; the file has " + wording.List(known, 5)
+}
+
+// Hosts returns the hosts in the targets of some members.
+func Hosts(all ...Member) (hosts []string) {
+	for _, m := range all {
+		for _, target := range m.Targets {
+			host, _, _ := net.SplitHostPort(target) // Parse has checked it
+			hosts = append(hosts, host)
+		}
+	}
+	return hosts
 }

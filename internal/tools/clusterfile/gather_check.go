@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/config/webconfig"
+	"github.com/situationd/situationd/internal/util/caller"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
@@ -32,10 +33,13 @@ func (f *File) Check(now time.Time) (problems []yamlfile.Problem) {
 			warn("open", r.Text, r.Fix)
 		}
 		belongsHere := func(path string) bool { return path != "" && (exists(path) || isThisHost(m.Host())) }
-		for _, o := range []webconfig.Options{m.amqp.Users(""), m.rest.users("")} {
+		for _, o := range []webconfig.Options{m.amqp.Users(""), m.rest.Users("")} {
 			if belongsHere(o.Path) {
 				problems = append(problems, checkLogins(o, now)...)
 			}
+		}
+		if s := m.rest.SharedFile(nil); s != nil {
+			problems = append(problems, s.Problem(m.rest.UsersFile))
 		}
 		own, _ := f.keyFiles(m.Name)
 		if !f.HasTLS() || checked[own] || !belongsHere(own) {
@@ -64,7 +68,7 @@ func isThisHost(host string) bool {
 	own, _ := os.Hostname() // without it, only the addresses count
 	addresses, _ := net.InterfaceAddrs()
 	hasAddress := slices.ContainsFunc(addresses, func(a net.Addr) bool { return strings.HasPrefix(a.String(), host+"/") })
-	return hasAddress || isLoopback(host) || strings.EqualFold(host, own)
+	return hasAddress || caller.IsLoopback(host) || strings.EqualFold(host, own)
 }
 
 func checkLogins(o webconfig.Options, now time.Time) (problems []yamlfile.Problem) {
@@ -74,6 +78,9 @@ func checkLogins(o webconfig.Options, now time.Time) (problems []yamlfile.Proble
 			p.Severity, p.Help = yamlfile.SeverityWarning, []string{"if the file is there, run check as root; situationd init writes member.pem"}
 		}
 		problems = append(problems, p)
+	}
+	if s := users.Shortfall(); s != nil {
+		problems = append(problems, s.Problem(o.Path))
 	}
 	for _, text := range users.Expiring(now) {
 		problems = append(problems, yamlfile.Problem{

@@ -72,27 +72,35 @@ func (c *Cluster) recordStart(m *Member) error {
 // describePorts returns a text that changes with each setting that only a restart applies to the ports for applications.
 func (m *Member) describePorts(users *webconfig.File) string {
 	hasTLS := m.amqp.UsersFile != "" && users.UsesTLS()
-	return fmt.Sprint([]any{m.amqp.Address, filepath.Base(m.amqp.UsersFile), m.amqp.IdleTimeout, hasTLS, m.rest.address, filepath.Base(m.rest.webConfig)})
+	settings := []any{m.amqp.Address, filepath.Base(m.amqp.UsersFile), m.amqp.IdleTimeout, hasTLS, m.rest.Address, filepath.Base(m.rest.UsersFile)}
+	if m.amqp.TLSOff {
+		settings = append(settings, "tls: off")
+	}
+	return fmt.Sprint(settings)
 }
 
-func (r restAPI) users(dir string) webconfig.Options {
-	return webconfig.Options{Path: r.webConfig, Copy: lastgood.In(dir, "rest-web.yaml"), NeedsLogin: true}
+// RESTOptions returns the settings for serving the member's REST API.
+func (m *Member) RESTOptions(qm *mqengine.QueueManager) rest.Options {
+	return rest.Options{QueueManager: qm, Socket: qm.Socket(), TLSOff: m.rest.TLSOff, Refusal: m.rest.Refusal(nil)}
 }
 
 // ListenREST opens the port of the member's REST API. An error names its place in the cluster file. If a web
 // configuration that once worked is wrong, the result is nil, so that the queue manager starts without the API.
 func (m *Member) ListenREST(ctx context.Context, data string, logger hclog.Logger) (*rest.Endpoint, error) {
 	var users *webconfig.File
-	if m.rest.webConfig != "" {
+	if m.rest.UsersFile != "" {
 		var err error
-		users, err = webconfig.Open(m.rest.users(memberDir(data, m.Name)))
+		users, err = webconfig.Open(m.rest.Users(memberDir(data, m.Name)))
 		if hasCopy := err == nil; hasCopy && users.Err() != nil {
 			logger.Warn("the REST API is off; correct its web configuration, and restart the member", "qmgr", m.Name, "error", users.Err())
 			return nil, nil
 		}
 	}
-	endpoint, err := rest.Listen(ctx, m.rest.address, m.rest.webConfig)
+	endpoint, err := rest.Listen(ctx, m.rest.Address, m.rest.UsersFile)
 	if err == nil {
+		for _, s := range m.restShortfalls(users) {
+			logger.Warn(s.String(), "qmgr", m.Name)
+		}
 		if err := users.Save(); err != nil {
 			logger.Warn(err.Error(), "qmgr", m.Name)
 		}

@@ -1,17 +1,20 @@
 package clusterfile
 
 import (
+	"slices"
+
 	"gopkg.in/yaml.v3"
 
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/config/webconfig"
 	"github.com/situationd/situationd/mqengine/rest"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
 // restAPI is the optional REST API of a member. It is off without an address.
 type restAPI struct {
-	address   string
-	webConfig string
-	place     yamlfile.Problem // the position of the address, for errors at the start
+	config.REST
+	place yamlfile.Problem // the position of the address, for errors at the start
 }
 
 const restHelp = `write rest: "127.0.0.1:9443"`
@@ -22,7 +25,7 @@ func (l *loader) rest(address, web *yaml.Node) (api restAPI) {
 	before := l.Count()
 	if web != nil {
 		if name, _ := l.Scalar(web, "web_config", "write web_config: rest.yaml"); name != "" {
-			api.webConfig = l.resolve(name)
+			api.UsersFile = l.resolve(name)
 		}
 	}
 	if address == nil {
@@ -31,10 +34,15 @@ func (l *loader) rest(address, web *yaml.Node) (api restAPI) {
 		}
 		return api
 	}
-	api.address, _ = l.Scalar(address, "rest", restHelp)
+	api.Address, _ = l.Scalar(address, "rest", restHelp)
 	api.place = l.Here(address)
-	if err := rest.CheckAddress(api.address, api.webConfig); err != nil && !l.FailedSince(before) {
+	if err := rest.CheckAddress(api.Address, api.UsersFile); err != nil && !l.FailedSince(before) {
 		l.Fail(l.At(address), "value", restHelp+"; for other hosts, add web_config: FILE", "%v", err)
 	}
 	return api
+}
+
+// restShortfalls returns a warning for each reason why the API refuses callers. users may be nil.
+func (m *Member) restShortfalls(users *webconfig.File) []*webconfig.Shortfall {
+	return slices.DeleteFunc([]*webconfig.Shortfall{m.rest.SharedFile(nil), users.Shortfall()}, func(s *webconfig.Shortfall) bool { return s == nil })
 }

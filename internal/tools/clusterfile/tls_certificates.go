@@ -14,6 +14,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/peers/members"
 	"github.com/situationd/situationd/internal/util/lastgood"
 	"github.com/situationd/situationd/internal/util/textfile"
 	"github.com/situationd/situationd/mqengine"
@@ -97,18 +98,46 @@ func (f *File) memberTLS(qmgr string, logger hclog.Logger) (*mqengine.MemberTLS,
 	return &mqengine.MemberTLS{Required: f.tls == tlsRequired, Keys: k.current}, nil
 }
 
-// FormerTLS returns the protection for a start without the cluster file, so that a member with TLS never opens its
-// listener without. It is nil for every other queue manager.
-func FormerTLS(data, qmgr string, logger hclog.Logger) (*mqengine.MemberTLS, error) {
-	last := readStart(memberDir(data, qmgr))
-	if !last.HasTLS {
-		return nil, nil
+// protectChannels sets the options that decide who may start a channel.
+func (f *File) protectChannels(o *mqengine.Options) (err error) {
+	o.TLSOff = o.TLSOff || f.tls == tlsOff
+	o.SiteHosts = f.currentHosts
+	o.MemberTLS, err = f.memberTLS(o.Name, o.Logger)
+	return err
+}
+
+// currentHosts returns the hosts of the cluster file and of the members file beside it. It reads both again, so that
+// a new member needs no restart of the others.
+func (f *File) currentHosts() []string {
+	hosts := members.HostsIn(filepath.Join(filepath.Dir(f.path), "members.yaml"))
+	if current, err := Read(f.path); err == nil {
+		return append(hosts, current.hosts()...)
+	}
+	return append(hosts, f.hosts()...)
+}
+
+func (f *File) hosts() (hosts []string) {
+	for i := range f.Members {
+		hosts = append(hosts, f.Members[i].Host())
+	}
+	return hosts
+}
+
+// ProtectAsBefore sets the options for a start without the cluster file, so that a member admits the same channels as
+// at its last start. It does nothing for every other queue manager.
+func ProtectAsBefore(data string, o *mqengine.Options) error {
+	last := readStart(memberDir(data, o.Name))
+	if last.Path == "" {
+		return nil
 	}
 	file, err := Read(last.Path)
-	if err != nil {
-		return nil, fmt.Errorf("%s needs its cluster file for the TLS of its channels: %w; use situationd cluster start", qmgr, err)
+	switch {
+	case err == nil:
+		return file.protectChannels(o)
+	case last.HasTLS:
+		return fmt.Errorf("%s needs its cluster file for the TLS of its channels: %w; use situationd cluster start", o.Name, err)
 	}
-	return file.memberTLS(qmgr, logger)
+	return nil
 }
 
 // memberKeys follows the certificates and the list of members, so that a renewal and a new member need no restart.

@@ -16,7 +16,7 @@ import (
 func TestCheck_WarnsOfChannels(t *testing.T) {
 	t.Parallel()
 	const (
-		open    = "other hosts can reach the channels without TLS"
+		open    = "the channels have no TLS"
 		ciphers = "ALTER CHANNEL(TO.+QMNAME+) CHLTYPE(CLUSRCVR) SSLCIPH(ANY)\n"
 		sender  = "DEFINE CHANNEL(A.B) CHLTYPE(SDR) CONNAME(X) XMITQ(X)"
 		noKeys  = "this folder has no member's certificate"
@@ -29,7 +29,7 @@ func TestCheck_WarnsOfChannels(t *testing.T) {
 		{"a further listener", "", "localhost", "DEFINE LISTENER(L) TRPTYPE(TCP) PORT(1500)", "", open},
 		{"a further listener on loopback", "", "localhost", "DEFINE LISTENER(L) TRPTYPE(TCP) PORT(1500) IPADDR('::1')", "", ""},
 		{"off", "tls: off", "mq", sender, "", ""},
-		{"optional", "tls: optional", "mq", "", "", "anyone who reaches a listener can still"},
+		{"optional", "tls: optional", "mq", "", "", "the hosts of the site can still"},
 		{"SSLCIPH, but not in the defaults", "", "mq", ciphers, closed, "SSLCIPH is blank in SYSTEM.AUTO.RECEIVER"},
 		{"SSLCIPH everywhere", "", "mq", closed, closed, ""},
 		{"required", "tls: required", "mq", "", "", noKeys},

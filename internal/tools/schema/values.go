@@ -149,6 +149,7 @@ var values = map[string]node{
 	"true":                               anyOf(node{"const": "${CHANNEL}"}, words("true")),
 
 	"hosted, local, mqi, runmqsc or mqweb": words("hosted", "local", "mqi", "runmqsc", "mqweb"),
+	"off":                                  words("off"),
 	"modern or v6":                         words("modern", "v6"),
 	"local or client":                      words("local", "client"),
 	"refuse or warn":                       words("refuse", "warn"),

@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/caller"
 	"github.com/situationd/situationd/mqengine/internal/amqp/codec"
 	"github.com/situationd/situationd/mqengine/internal/amqp/protocol"
 )
@@ -37,9 +38,19 @@ func (s *Server) serveConnection(ctx context.Context, n *newcomer, raw net.Conn)
 	defer stopServerWatch()
 	stopLoginWatch := context.AfterFunc(n.ctx, func() { raw.Close() })
 	defer stopLoginWatch()
+	from := caller.OfConn(raw)
 	l := login{socket: newSocket(raw), checkPassword: s.CheckPassword}
+	var refusal error // it reaches the client after its open, because SASL carries no text
+	if from.IsOtherHost() && s.TLS == nil && !s.TLSOff {
+		refusal = errors.New("another host needs TLS and a login; add tls_server_config to the port's file of users; " + caller.TLSOffHint)
+		l.checkPassword = nil
+		l.hidesPassword = true
+	}
 	err := l.run(n.ctx, s.TLS)
-	hasLoggedIn := err == nil && l.isSufficient()
+	if err == nil && refusal == nil && s.CheckPassword == nil && l.user == "" {
+		refusal = s.checkAnonymous(from)
+	}
+	hasLoggedIn := err == nil && refusal == nil && l.isSufficient()
 	isCounted := hasLoggedIn && s.Quota.Connections.Take(1)
 	if isCounted {
 		defer s.Quota.Connections.Give(1)
@@ -52,17 +63,37 @@ func (s *Server) serveConnection(ctx context.Context, n *newcomer, raw net.Conn)
 	}
 	machine := protocol.New(protocol.Config{QMgr: s.QMgr, IdleTimeout: s.IdleTimeout, Quota: s.Quota})
 	if err == nil {
-		err = s.open(l.socket, machine, isCounted)
+		err = s.open(l.socket, machine, isCounted, refusal)
 	}
 	if err == nil {
 		stopServerWatch() // the client sends its last frames first
-		newClient(s, l.socket, machine, l.user).serve(ctx)
+		s.serveLogin(ctx, &l, machine)
 		return
+	}
+	if refusal != nil && l.hasSpoken {
+		err = refusal
 	}
 	if !hasLoggedIn && errors.Is(n.ctx.Err(), context.DeadlineExceeded) {
 		err = fmt.Errorf("its login took more than %v", loginTimeout)
 	}
 	s.refuse(l.socket, err)
+}
+
+func (s *Server) checkAnonymous(from caller.Caller) error {
+	if from.IsOtherHost() {
+		return errors.New("another host needs a login; give the port a file of users")
+	}
+	return from.CheckUser(s.Socket)
+}
+
+// serveLogin serves a client until its connection ends, or its login is revoked.
+func (s *Server) serveLogin(ctx context.Context, l *login, machine *protocol.Conn) {
+	if s.IsRevoked != nil && l.user != "" {
+		var stop func()
+		ctx, stop = caller.UntilRevoked(ctx, func(ctx context.Context) bool { return s.IsRevoked(ctx, l.user, l.password, l.certified) })
+		defer stop()
+	}
+	newClient(s, l.socket, machine, l.user).serve(ctx)
 }
 
 func (s *Server) refuse(socket *socket, err error) {
@@ -81,12 +112,14 @@ func isHangUp(err error) bool {
 }
 
 // open passes the client's first frame to the machine, or sends the reason why not.
-func (s *Server) open(socket *socket, machine *protocol.Conn, isCounted bool) (err error) {
+func (s *Server) open(socket *socket, machine *protocol.Conn, isCounted bool, refusal error) (err error) {
 	var first codec.Frame
 	for first.Body == nil && err == nil {
 		first, err = socket.readFrame(codec.LayerAMQP)
 	}
 	switch {
+	case refusal != nil:
+		err = codec.Errorf(codec.Unauthorized, "%v", refusal)
 	case !isCounted: // Qpid JMS reports this only after its own open
 		err = codec.Errorf(codec.LimitExceeded, "too many connections: the listener may have %d", s.Quota.Connections.Limit)
 	case errors.Is(err, os.ErrDeadlineExceeded):
@@ -108,7 +141,12 @@ type login struct {
 	socket        *socket
 	checkPassword func(ctx context.Context, user, password string) bool // nil if no login is needed
 	// user is a name that a certificate or a password has proved. A name that nothing checks is no login.
-	user string
+	user      string
+	password  string               // of user, unless a certificate has proved the name
+	certified *tls.ConnectionState // the handshake that has proved user, or nil
+	// hidesPassword is set for a client that will be refused, and must not send its password in clear text.
+	hidesPassword bool
+	hasSpoken     bool // the client has sent a header, unlike a load balancer's probe
 }
 
 func (l *login) isSufficient() bool { return l.user != "" || l.checkPassword == nil }
@@ -121,6 +159,7 @@ func (l *login) run(ctx context.Context, config *tls.Config) error {
 		}
 	}
 	header, err := l.socket.in.Peek(codec.HeaderSize)
+	l.hasSpoken = err == nil
 	if err != nil || string(header) != codec.HeaderSASL {
 		return err
 	}
@@ -154,14 +193,17 @@ func (l *login) startTLS(config *tls.Config) error {
 		return err
 	}
 	l.socket.conn = conn
-	if chains := conn.ConnectionState().VerifiedChains; len(chains) > 0 {
-		l.user = chains[0][0].Subject.CommonName
+	if state := conn.ConnectionState(); len(state.VerifiedChains) > 0 {
+		l.user = state.VerifiedChains[0][0].Subject.CommonName
+		l.certified = &state
 	}
 	return nil
 }
 
 func (l *login) mechanisms() []string {
 	switch {
+	case l.hidesPassword:
+		return []string{anonymous}
 	case l.user != "":
 		return []string{external, plain, anonymous}
 	case l.isSufficient():
@@ -216,7 +258,7 @@ func (l *login) checkPlain(ctx context.Context, response string) error {
 	case !l.checkPassword(ctx, user, password):
 		return fmt.Errorf("the user %.64q is unknown, or the password is wrong", user)
 	}
-	l.user = user
+	l.user, l.password, l.certified = user, password, nil
 	return nil
 }
 

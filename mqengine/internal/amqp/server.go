@@ -35,7 +35,7 @@ type Port interface {
 	Post(protocol.Call)
 }
 
-// Server is a listener. All fields are needed, except TLS and CheckPassword.
+// Server is a listener. All fields are needed, except TLS, CheckPassword and IsRevoked.
 type Server struct {
 	QMgr string
 	// Connect opens a Port. reply does not block, and sets the reply's Session itself.
@@ -48,6 +48,9 @@ type Server struct {
 
 	TLS           *tls.Config
 	CheckPassword func(ctx context.Context, user, password string) bool
+	IsRevoked     func(ctx context.Context, user, password string, state *tls.ConnectionState) bool
+	TLSOff        bool
+	Socket        string // a client without a login must be allowed to open this file
 	IdleTimeout   time.Duration
 	Quota         *protocol.Quota
 }

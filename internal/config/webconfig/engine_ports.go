@@ -12,20 +12,17 @@ func (s *settings) verifiesClients() bool { return strings.Contains(s.tls.Client
 
 // hasLogin reports whether the settings name users, or the authority of the clients' certificates.
 func (s *settings) hasLogin() bool {
-	acceptsCertificates := s.verifiesClients() && s.hasClientCA()
+	acceptsCertificates := s.verifiesClients() && s.limitsCertificates()
 	return len(s.users) > 0 || acceptsCertificates
 }
 
 // checkForAMQP reports the settings that do not suit an AMQP port.
-func (r *reader) checkForAMQP(onNetwork bool) {
+func (r *reader) checkForAMQP() {
 	switch {
 	case r.verifiesClients() && !r.hasClientCA():
 		r.Fail(r.At(r.top.Key(placeTLS)), "open", "write client_ca_file: ca.pem", "without a CA for clients, any certificate of a public CA would be a login")
 	case !r.hasLogin():
-		r.Fail(r.At(nil), "missing", helpUsers, "the file has neither users nor verified client certificates, so nobody can log in")
-	case onNetwork && !r.tls.IsEnabled():
-		r.Warn(r.At(r.top.Key(placeUsers)), "open", "add tls_server_config: {cert_file: cert.pem, key_file: key.pem}",
-			"the passwords of AMQP clients cross the network without TLS")
+		r.failForNoLogin()
 	}
 	for _, key := range []string{placeHTTP, placeRate} {
 		if n := r.top.Key(key); n != nil {
@@ -34,7 +31,11 @@ func (r *reader) checkForAMQP(onNetwork bool) {
 	}
 }
 
-// withoutRevoked returns s without the kinds of login that next has dropped. An AMQP port always needs a login, so
+func (r *reader) failForNoLogin() {
+	r.Fail(r.At(nil), "missing", helpUsers, "the file has neither users nor verified client certificates, so nobody can log in")
+}
+
+// withoutRevoked returns s without the kinds of login that next has dropped. An AMQP or REST port always needs a login, so
 // such an edit admits fewer clients, and is no loss of protection.
 func (s *settings) withoutRevoked(next *settings) *settings {
 	out := *s
@@ -45,10 +46,10 @@ func (s *settings) withoutRevoked(next *settings) *settings {
 	return &out
 }
 
-// AdmitsNobody reports whether an edit has removed the last login of an AMQP port.
+// AdmitsNobody reports whether an edit has removed the last login of an AMQP or REST port.
 func (f *File) AdmitsNobody() bool { return f.admitting() == nil }
 
-// admitting returns the settings for a login on an AMQP port, or nil if it admits nobody.
+// admitting returns the settings for a login on an AMQP or REST port, or nil if it admits nobody.
 func (f *File) admitting() *settings {
 	if v := f.newest(); !v.revoked {
 		return v.current
@@ -61,6 +62,14 @@ func (f *File) admitting() *settings {
 func (f *File) CheckPassword(ctx context.Context, user, password string) bool {
 	s := f.admitting()
 	return s != nil && f.logins.check(ctx, s.users, user, password)
+}
+
+// HashOf returns the current hash of a user's password, or "" if the port does not admit the user.
+func (f *File) HashOf(user string) string {
+	if s := f.admitting(); s != nil {
+		return s.users[user]
+	}
+	return ""
 }
 
 // AMQPTLSConfig is TLSConfig for an AMQP port. It returns nil if the port has no TLS.

@@ -1,0 +1,49 @@
+package callertest
+
+import (
+	"net"
+	"net/netip"
+	"os"
+	"runtime"
+	"syscall"
+	"testing"
+)
+
+// OtherHost is the address from which the connections of FromOtherHost seem to come.
+var OtherHost = netip.MustParseAddrPort("192.0.2.9:50000")
+
+type otherHostConn struct{ net.Conn }
+
+func (otherHostConn) RemoteAddr() net.Addr { return net.TCPAddrFromAddrPort(OtherHost) }
+
+// FromOtherHost wraps an accepted connection.
+func FromOtherHost(c net.Conn) net.Conn { return otherHostConn{c} }
+
+type otherHostListener struct{ net.Listener }
+
+func (l otherHostListener) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return FromOtherHost(c), nil
+}
+
+// ForOtherHosts wraps each connection of a listener with FromOtherHost.
+func ForOtherHosts(l net.Listener) net.Listener { return otherHostListener{l} }
+
+// Nobody is the id of the user nobody.
+const Nobody = 65534
+
+// DialerOf returns a dialer whose sockets belong to a user. It skips the test unless root runs it on Linux.
+func DialerOf(t testing.TB, uid int) *net.Dialer {
+	if runtime.GOOS != "linux" || os.Geteuid() != 0 {
+		t.Skip("only root on Linux can give a socket to another user")
+	}
+	return &net.Dialer{Control: func(_, _ string, c syscall.RawConn) (err error) {
+		if failed := c.Control(func(fd uintptr) { err = syscall.Fchown(int(fd), uid, uid) }); failed != nil {
+			return failed
+		}
+		return err
+	}}
+}

@@ -1,0 +1,2 @@
+// Package callertest makes connections that seem to come from another host or user.
+package callertest

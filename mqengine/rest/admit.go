@@ -1,0 +1,49 @@
+package rest
+
+import (
+	"context"
+	"net"
+	"net/http"
+	"sync"
+
+	"github.com/situationd/situationd/internal/util/caller"
+)
+
+// origin is the caller of one connection.
+type origin struct {
+	caller    caller.Caller
+	checkUser func() error // reads the kernel's table once for all requests
+}
+
+type originKey struct{}
+
+// withOrigin is the ConnContext of Serve.
+func (s *Server) withOrigin(ctx context.Context, c net.Conn) context.Context {
+	from := caller.OfConn(c)
+	return context.WithValue(ctx, originKey{}, &origin{from, sync.OnceValue(func() error { return from.CheckUser(s.opt.Socket) })})
+}
+
+// admit refuses a request for where it comes from, before any password is read.
+func (s *Server) admit(r *http.Request) *fault {
+	forbidden := func(text, action string) *fault {
+		return &fault{status: http.StatusForbidden, id: "MQWB0104E", text: text, action: action}
+	}
+	o, isServed := r.Context().Value(originKey{}).(*origin) // false if another server calls ServeHTTP
+	isOtherHost := isServed && o.caller.IsOtherHost()
+	switch {
+	case s.opt.Refusal != "":
+		return forbidden("The request is refused: "+s.opt.Refusal+".", "")
+	case isOtherHost && s.opt.Web == nil:
+		return forbidden("Another host needs TLS and a login.", "Start the queue manager with a web configuration.")
+	case isOtherHost && r.TLS == nil && !s.opt.TLSOff:
+		return forbidden("Another host needs TLS and a login.", "Add tls_server_config to the web configuration; "+caller.TLSOffHint+".")
+	case s.opt.Web != nil:
+		return nil
+	case !caller.IsOwnName(r.Host):
+		return forbidden("Without a web configuration the API answers to localhost and addresses only, not to the name "+r.Host+".",
+			"Use 127.0.0.1, or start the queue manager with --web-config.")
+	case isServed && o.checkUser() != nil:
+		return forbidden("The request is refused: "+o.checkUser().Error()+".", "For logins, start the queue manager with a web configuration.")
+	}
+	return nil
+}
