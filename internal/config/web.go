@@ -1,9 +1,12 @@
 package config
 
 import (
+	"bytes"
+	"net"
 	"slices"
 
 	"github.com/situationd/situationd/internal/config/webconfig"
+	"github.com/situationd/situationd/internal/util/caller"
 	"github.com/situationd/situationd/internal/util/lastgood"
 )
 
@@ -41,4 +44,21 @@ func (c *Config) AMQPWeb(dir string) webconfig.Options { return c.QueueManager.H
 func (c *Config) Shortfalls(port, rest, amqp *webconfig.File) []*webconfig.Shortfall {
 	all := []*webconfig.Shortfall{c.PortWeb("").Shortfall(port), c.HostedREST().SharedFile(c), rest.Shortfall(), amqp.Shortfall()}
 	return slices.DeleteFunc(all, func(s *webconfig.Shortfall) bool { return s == nil })
+}
+
+// ListenerShortfall returns the warning for a hosted listener that other hosts reach, unless its MQSC files set up TLS.
+// It is for check; a running queue manager reports that itself.
+func (c *Config) ListenerShortfall() *webconfig.Shortfall {
+	h := &c.QueueManager.Hosted
+	hasKeys := func(file string) bool {
+		text, _ := lastgood.Read(file) // the queue manager reports a file that it cannot read
+		return bytes.Contains(bytes.ToUpper(text), []byte("SSLKEYR"))
+	}
+	if host, _, err := net.SplitHostPort(h.Listen); err != nil || caller.IsLoopback(host) || h.TLSOff || slices.ContainsFunc(h.MQSC, hasKeys) {
+		return nil
+	}
+	return &webconfig.Shortfall{
+		Text: "the listener " + h.Listen + " refuses a channel without TLS from a host that the site does not name",
+		Fix:  "give the channels SSLCIPH; on a closed network, " + hostedTLSOff,
+	}
 }

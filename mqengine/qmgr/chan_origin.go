@@ -20,6 +20,7 @@ type Origin struct {
 
 const (
 	tlsOffHint = "on a closed network, set tls: off (for strmqm, --tls off)"
+	tlsAdvice  = "give the channels TLS, with tls in a cluster file or with SSLCIPH; " + tlsOffHint
 	// noHost is the record of a partner that has been checked since its first link.
 	noHost = "-"
 )
@@ -62,8 +63,21 @@ func (ch *channels) judgeOrigin(fx *Effects, r *receiver, name string, hello *ch
 func (ch *channels) uncertifiedPartner() string {
 	for _, key := range sortedReceivers(ch.receivers) {
 		if r := ch.receivers[key]; r.origin.IsOtherHost {
-			return fmt.Sprintf("%s admits the channel %s from %s by its address, without a TLS certificate; write tls: required in the cluster file, or set SSLCIPH; %s",
-				ch.catalog.name, key.channel, hostOf(r.remote), tlsOffHint)
+			return fmt.Sprintf("%s admits the channel %s from %s by its address, without a TLS certificate; %s",
+				ch.catalog.name, key.channel, hostOf(r.remote), tlsAdvice)
+		}
+	}
+	return ""
+}
+
+// withoutTLS describes a listener that other hosts can reach although no channel can have TLS, or returns "".
+func (ls *listeners) withoutTLS() string {
+	if cfg := ls.catalog.cfg; cfg.TLSOff || cfg.MemberTLS != "" || ls.catalog.qmgrObject().Str("SSLKEYR") != "" {
+		return ""
+	}
+	for _, l := range ls.sorted() {
+		if host, _, _ := net.SplitHostPort(l.addr); l.running && !net.ParseIP(host).IsLoopback() {
+			return fmt.Sprintf("the listener of %s on %s has no TLS, so it refuses the hosts that the site does not name; %s", ls.catalog.name, l.addr, tlsAdvice)
 		}
 	}
 	return ""

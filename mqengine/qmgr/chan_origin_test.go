@@ -84,6 +84,25 @@ func TestOrigin_HostThatIsNoLongerNamedIsRefused(t *testing.T) {
 	}
 }
 
+func TestOrigin_ListenerWithoutTLSIsReported(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		listen, memberTLS, keys string
+		tlsOff, want            bool
+	}{
+		{listen: "10.0.0.1:1414", want: true}, {listen: "[::]:1414", want: true}, {listen: "127.0.0.1:1414"},
+		{listen: "10.0.0.1:1414", tlsOff: true}, {listen: "10.0.0.1:1414", memberTLS: "REQUIRED"}, {listen: "10.0.0.1:1414", keys: "ssl"},
+	} {
+		r := newRig(t)
+		r.cfg.Listen, r.cfg.TLSOff, r.cfg.MemberTLS = c.listen, c.tlsOff, c.memberTLS
+		r.crash()
+		r.define("ALTER QMGR SSLKEYR('" + c.keys + "')")
+		if status := r.mqsc("DISPLAY QMSTATUS TLSERR"); strings.Contains(status, "tls: off") != c.want {
+			t.Errorf("%+v: %s", c, status)
+		}
+	}
+}
+
 func TestPartnerHosts(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
