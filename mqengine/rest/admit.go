@@ -31,19 +31,19 @@ func (s *Server) admit(r *http.Request) *fault {
 	o, isServed := r.Context().Value(originKey{}).(*origin) // false if another server calls ServeHTTP
 	isOtherHost := isServed && o.caller.IsOtherHost()
 	switch {
-	case s.opt.Refusal != "":
-		return forbidden("The request is refused: "+s.opt.Refusal+".", "")
 	case isOtherHost && s.opt.Web == nil:
 		return forbidden("Another host needs TLS and a login.", "Start the queue manager with a web configuration.")
 	case isOtherHost && r.TLS == nil && !s.opt.TLSOff:
 		return forbidden("Another host needs TLS and a login.", "Add tls_server_config to the web configuration; "+caller.TLSOffHint+".")
+	case s.opt.Refusal != "":
+		return forbidden("Forbidden: "+s.opt.Refusal+".", "")
 	case s.opt.Web != nil:
 		return nil
 	case !caller.IsOwnName(r.Host):
 		return forbidden("Without a web configuration the API answers to localhost and addresses only, not to the name "+r.Host+".",
 			"Use 127.0.0.1, or start the queue manager with --web-config.")
 	case isServed && o.checkUser() != nil:
-		return forbidden("The request is refused: "+o.checkUser().Error()+".", "For logins, start the queue manager with a web configuration.")
+		return forbidden("Forbidden: "+o.checkUser().Error()+".", "For logins, start the queue manager with a web configuration.")
 	}
 	return nil
 }
