@@ -78,6 +78,9 @@ func TestCheckUser_OwnUserWhileTheSocketIsOpen(t *testing.T) {
 			if err := from.CheckUser(""); err != nil {
 				t.Error(err)
 			}
+			if uid, _ := from.ownerInTables(); uid != strconv.Itoa(os.Geteuid()) {
+				t.Errorf("the tables have the user %q", uid)
+			}
 			check(client.Close())
 			if from.CheckUser("") == nil {
 				t.Error("a closed socket, which the table shows as root's, is admitted")
@@ -86,9 +89,22 @@ func TestCheckUser_OwnUserWhileTheSocketIsOpen(t *testing.T) {
 	}
 }
 
+// Asked for a connection that it does not have, the kernel returns a listener with the same port.
+func TestCheckUser_ListenerIsNoCaller(t *testing.T) {
+	t.Parallel()
+	if runtime.GOOS != "linux" {
+		t.Skip("other systems admit every user")
+	}
+	l := must(net.Listen("tcp", "127.0.0.1:0"))
+	defer l.Close()
+	if Of("127.0.0.1:1", l.Addr().String()).CheckUser("") == nil {
+		t.Error("the listener's user counts as the caller")
+	}
+}
+
 func TestCheckUser_OtherUsers(t *testing.T) {
 	t.Parallel()
-	for uid, want := range map[int]string{callertest.Nobody: "may not open qm.sock; add that user to the group", 54321: "54321 has no account"} {
+	for uid, want := range map[int]string{callertest.Nobody: "may not open qm.sock; run the queue manager with a group", 54321: "54321 has no account"} {
 		_, from := call(t, callertest.DialerOf(t, uid), "127.0.0.1:0", "127.0.0.1")
 		if err := from.CheckUser(""); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("user %d: %v", uid, err)

@@ -1,17 +1,13 @@
 package caller
 
 import (
-	"bufio"
-	"encoding/binary"
 	"fmt"
-	"net/netip"
 	"os"
 	"os/user"
 	"path/filepath"
 	"runtime"
 	"slices"
 	"strconv"
-	"strings"
 	"syscall"
 )
 
@@ -26,7 +22,7 @@ func (c Caller) CheckUser(socket string) error {
 	case !isListed && c.IsOtherHost():
 		return nil
 	case uid == "":
-		return fmt.Errorf("the user of the connection from %s is not in /proc/net/tcp; use a login", c.Remote)
+		return fmt.Errorf("the user of the connection from %s is unknown to the kernel; use a login", c.Remote)
 	case uid == "0" || uid == strconv.Itoa(os.Geteuid()):
 		return nil
 	}
@@ -34,10 +30,14 @@ func (c Caller) CheckUser(socket string) error {
 	if err != nil {
 		return fmt.Errorf("the user id %s has no account on this host; run the program as a user who may open qm.sock, or use a login", uid)
 	}
-	if !MayOpen(u, socket) {
-		return fmt.Errorf("the user %s may not open qm.sock; add that user to the group %s, or use a login", u.Username, groupOf(socket))
+	switch group := groupOf(socket); {
+	case MayOpen(u, socket):
+		return nil
+	case group == "root": // that group has far more rights
+		return fmt.Errorf("the user %s may not open qm.sock; run the queue manager with a group that the user has, or use a login", u.Username)
+	default:
+		return fmt.Errorf("the user %s may not open qm.sock; add that user to the group %s, or use a login", u.Username, group)
 	}
-	return nil
 }
 
 // The permission bits that a connection to a socket file needs.
@@ -89,50 +89,4 @@ func groupOf(socket string) string {
 		return g.Name
 	}
 	return gid
-}
-
-// tableReads limits the searches for one socket. The kernel may skip a line while other sockets open and close.
-const tableReads = 3
-
-// owner finds the caller's socket in the kernel's tables. uid is blank if the socket is closed already.
-// NETLINK_SOCK_DIAG would be quicker, but many containers and units lack it.
-func (c Caller) owner() (uid string, isListed bool) {
-	for range tableReads {
-		for _, table := range []string{"tcp", "tcp6"} {
-			if line := findLine("/proc/self/net/"+table, ": "+tableAddress(c.Remote, table)+" "+tableAddress(c.Local, table)+" "); line != "" {
-				const uidColumn, inodeColumn = 7, 9
-				if f := strings.Fields(line); len(f) > inodeColumn && f[inodeColumn] != "0" { // a closed socket shows the user 0
-					uid = f[uidColumn]
-				}
-				return uid, true
-			}
-		}
-	}
-	return "", false
-}
-
-func findLine(path, part string) string {
-	f, err := os.Open(path)
-	if err != nil {
-		return ""
-	}
-	defer f.Close()
-	for lines := bufio.NewScanner(f); lines.Scan(); {
-		if line := lines.Text(); strings.Contains(line, part) {
-			return line
-		}
-	}
-	return ""
-}
-
-// tableAddress writes an address as the table does: in words of 32 bits, in the machine's byte order.
-func tableAddress(a netip.AddrPort, table string) (text string) {
-	ip := a.Addr()
-	if table == "tcp6" {
-		ip = netip.AddrFrom16(ip.As16())
-	}
-	for word := range slices.Chunk(ip.AsSlice(), 4) {
-		text += fmt.Sprintf("%08X", binary.NativeEndian.Uint32(word))
-	}
-	return fmt.Sprintf("%s:%04X", text, a.Port())
 }

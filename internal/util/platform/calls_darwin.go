@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"net/netip"
 	"syscall"
 
 	"golang.org/x/sys/unix"
@@ -35,3 +36,6 @@ func ClockIsSynchronized() bool { return false }
 
 // NoNewPrivileges returns false, because only Linux has that restriction.
 func NoNewPrivileges() bool { return false }
+
+// TCPOwner returns false, because macOS does not show the users of other sockets.
+func TCPOwner(_, _ netip.AddrPort) (uid int, ok bool) { return 0, false }
