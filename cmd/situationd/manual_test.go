@@ -249,7 +249,7 @@ func (m *manual) install() {
 	host := filepath.Join(m.root, "host")
 	paths := strings.NewReplacer(
 		"/usr/bin", m.bin, "/etc/situationd", host+"/etc/situationd", "/var/lib/situationd", host+"/var/lib/situationd",
-		"${LISTEN}", "127.0.0.1:1414", " run ", " run --observe ",
+		"${LISTEN}", "127.0.0.1:1414", "${TLS}", "", " run ", " run --observe ",
 	)
 	put := func(from, to string, change *strings.Replacer) {
 		text, err := os.ReadFile(from)

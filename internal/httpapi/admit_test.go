@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"net/netip"
 	"net/url"
+	"strings"
 	"testing"
 )
 
@@ -52,5 +53,14 @@ func TestAdmit(t *testing.T) {
 		if refusal := c.access.refusal(r); (refusal == "") != c.want {
 			t.Errorf("%s: the refusal is %q", c.name, refusal)
 		}
+	}
+}
+
+func TestAdmit_CommandsCanReadTheCure(t *testing.T) {
+	t.Parallel()
+	w := httptest.NewRecorder()
+	new(Access).admit(nil).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/api/v1/status", http.NoBody))
+	if reason := ReadFailure(w.Body.Bytes()).Error; w.Code != http.StatusForbidden || !strings.Contains(reason, "tls: off") {
+		t.Errorf("%d: %s", w.Code, w.Body)
 	}
 }

@@ -40,7 +40,7 @@ func (ch *channels) judgeOrigin(fx *Effects, r *receiver, name string, hello *ch
 		reason = r.origin.UserRefusal + ", which for a channel is a TLS certificate"
 	case isStranger && !isKept:
 		reason = "the sender has no TLS certificate, and the site does not name its host; give the channel TLS, or add " + host +
-			" to the cluster file or the members file; " + tlsOffHint
+			" to the receiver's cluster file or /etc/situationd/members.yaml; " + tlsOffHint
 	}
 	if reason != "" {
 		ch.refusals.add(fx.now, host, fmt.Sprintf("%s has refused '%.48s' at %s: %s", ch.catalog.name, hello.QMgr, host, reason))

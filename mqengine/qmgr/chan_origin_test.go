@@ -44,7 +44,7 @@ func TestOrigin_DecidesOnALinkWithoutACertificate(t *testing.T) {
 	}{
 		{Origin{}, true, "TLSERR()"},
 		{namedHost, true, "admits the channel FROM.QM2 from 10.0.0.2 by its address"},
-		{stranger, false, "add 10.0.0.2 to the cluster file or the members file; on a closed network, set tls: off"},
+		{stranger, false, "add 10.0.0.2 to the receiver's cluster file or /etc/situationd/members.yaml; on a closed network, set tls: off"},
 		{Origin{UserRefusal: "the user nobody may not"}, false, "refused 'QM2' at 10.0.0.2: the user nobody may not"},
 	} {
 		r := newRig(t)

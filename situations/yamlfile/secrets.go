@@ -32,6 +32,8 @@ var (
 	leadingKey = regexp.MustCompile(`^[\s\[-]*["']?([\w.@\\-]+)["']?\s*:`)
 	// anyEntry matches a line with a key or an item of a list.
 	anyEntry = regexp.MustCompile(`:(\s|$)|["']:|^\s*(- |[\[{])`)
+	// placeholder matches the name of an attribute in a text, which is no secret.
+	placeholder = regexp.MustCompile(`\$\{[A-Z_]+\}`)
 	// word matches the parts of a secret that a message could quote.
 	word = regexp.MustCompile(`[^\s,{}\[\]"':;=()?/]+`)
 )
@@ -55,7 +57,7 @@ func (d *Document) hideSecrets(problems []Problem) {
 		if p.Line != line { // a file in JSON may be one long line
 			line, from = p.Line, d.secretStart(p.Source, d.isInSecret(p.Line))
 			if from >= 0 {
-				words = word.FindAllString(p.Source[from:], -1)
+				words = word.FindAllString(placeholder.ReplaceAllString(p.Source[from:], " "), -1)
 			}
 		}
 		if from < 0 {

@@ -36,21 +36,23 @@ type File struct {
 	loaded   atomic.Pointer[version]   // for logins, which must not wait for a disk that hangs
 	lookedAt atomic.Pointer[time.Time] // see IsRevoked
 
-	mu       sync.Mutex // held while files are read or written
-	current  *settings  // nil if there has never been a good version
-	text     []byte     // the file content from which current was parsed
-	unsaved  bool       // text may not have been written to the copy yet
-	saves    bool       // Save has been called
-	revoked  bool       // a version after current had no login for the AMQP or REST port
-	problems []yamlfile.Problem
-	sources  sources
+	mu        sync.Mutex // held while files are read or written
+	current   *settings  // nil if there has never been a good version
+	text      []byte     // the file content from which current was parsed
+	unsaved   bool       // text may not have been written to the copy yet
+	saves     bool       // Save has been called
+	revoked   bool       // a version after current had no login for the AMQP or REST port
+	isCleared bool       // that version had keys, so it was an edit and no emptied file
+	problems  []yamlfile.Problem
+	sources   sources
 }
 
 // version is the result of a load.
 type version struct {
-	current  *settings
-	revoked  bool
-	problems []yamlfile.Problem
+	current   *settings
+	revoked   bool
+	isCleared bool
+	problems  []yamlfile.Problem
 }
 
 // Open reads a file and its certificates, and writes nothing. If the file is invalid, Open uses the saved copy.
@@ -74,7 +76,7 @@ func Open(o Options) (*File, error) {
 
 // load reads the file, and makes it the current version if it is valid.
 func (f *File) load() {
-	defer func() { f.loaded.Store(&version{f.current, f.revoked, f.problems}) }()
+	defer func() { f.loaded.Store(&version{f.current, f.revoked, f.isCleared, f.problems}) }()
 	f.sources = sources{}
 	if data, err := f.sources.read(f.opt.Path); err != nil {
 		f.problems = []yamlfile.Problem{lastgood.Unreadable(f.opt.Path, err)}
@@ -82,7 +84,7 @@ func (f *File) load() {
 		f.current = r.settings
 		f.text = data
 		f.unsaved = true
-		f.revoked = false
+		f.revoked, f.isCleared = false, false
 		return
 	}
 	if f.current != nil && f.current.tls.IsEnabled() { // pick up renewed certificates even while the file is invalid
@@ -100,6 +102,7 @@ func (f *File) judge(data []byte) *reader {
 	before := f.current
 	if (f.opt.ForAMQP || f.opt.ForREST) && !r.failed() {
 		f.revoked = f.revoked || !r.hasLogin()
+		f.isCleared = f.isCleared || (!r.hasLogin() && len(r.top) > 0)
 		if f.opt.ForAMQP {
 			r.checkForAMQP()
 		} else if !r.hasLogin() && !r.empty {

@@ -51,12 +51,15 @@ func (s *settings) limitsCertificates() bool {
 const recentEnough = time.Second
 
 // IsRevoked reports whether an edit has ended the login of an open connection. state is the handshake if a
-// certificate was the login, and otherwise nil. A wrong file revokes nothing, because it may be half written.
+// certificate was the login, and otherwise nil. A damaged or blank file revokes nothing, because it may be half written.
 func (f *File) IsRevoked(ctx context.Context, user, password string, state *tls.ConnectionState) bool {
 	v := f.loaded.Load()
 	if last := f.lookedAt.Load(); last == nil || time.Since(*last) > recentEnough {
 		f.lookedAt.Store(new(time.Now()))
 		v = f.newest()
+	}
+	if v.isCleared {
+		return true
 	}
 	if state != nil {
 		return v.current.server != nil && !v.current.acceptsCertificate(state)

@@ -51,6 +51,8 @@ func (o Options) Shortfall(f *File) *Shortfall {
 		return nil
 	case s.tls.IsEnabled() && s.hasLogin():
 		return nil
+	case s.verifiesClients():
+		lacks, add = "no CA for its clients", "add client_ca_file to "+o.Path
 	case s.tls.IsEnabled():
 		lacks, add = "no login", "add basic_auth_users to "+o.Path
 	case s.hasLogin():

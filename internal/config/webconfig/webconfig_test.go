@@ -242,12 +242,25 @@ func TestShortfall(t *testing.T) {
 	}{
 		{Port{Address: "127.0.0.1:9420"}, nil, ""}, {Port{Address: "localhost:9420"}, nil, ""}, {Port{Address: "[::1]:9420"}, nil, ""}, {Port{}, nil, ""},
 		{Port{Address: ":9420"}, nil, "neither"}, {Port{Address: "[::]:9420"}, nil, "neither"}, {Port{Address: "mqhost:9420"}, nil, "neither"},
-		{Port{Address: ":9420"}, login, "no TLS"}, {Port{Address: ":9420"}, tlsOnly, "no login"}, {Port{Address: ":9420"}, anyCA, "no login"},
+		{Port{Address: ":9420"}, login, "no TLS"}, {Port{Address: ":9420"}, tlsOnly, "no login"}, {Port{Address: ":9420"}, anyCA, "client_ca_file"},
 		{Port{Address: ":9420"}, both, ""}, {Port{Address: ":9420"}, certs, ""}, {Port{Address: ":9420", TLSOff: true}, nil, ""},
 	} {
 		got := Options{Port: c.port}.Shortfall(c.file)
-		if (got == nil) != (c.want == "") || (got != nil && !strings.Contains(got.Text, c.want)) {
+		if (got == nil) != (c.want == "") || (got != nil && !strings.Contains(got.String(), c.want)) {
 			t.Errorf("%d: %v, want %q", i, got, c.want)
+		}
+	}
+}
+
+func TestIsRevoked_LastUserOfAnAMQPPort(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]bool{"basic_auth_users: {}\n": true, "basic_auth_users:\n": true, withTLS: true, "": false, "[damaged": false, users: false} {
+		s := newSite(t, users)
+		s.ForAMQP = true
+		f := s.start()
+		s.write("web.yaml", text)
+		if got := f.IsRevoked(t.Context(), "peer", "example", nil); got != want {
+			t.Errorf("%q: %v", text, got)
 		}
 	}
 }

@@ -63,7 +63,7 @@ func (f *File) readCertificates(qmgr string) (*certificates, error) {
 	return c, nil
 }
 
-const keysHelp = "delete a damaged file, and run situationd init, with --cert and --key for a company's certificate"
+const keysHelp = "run situationd init, with --cert and --key for a company's certificate; if a file is damaged, delete it first"
 
 // checkCertificates reports whether a member could start with its certificates, and the others would accept them.
 func (f *File) checkCertificates(qmgr string, now time.Time) error {

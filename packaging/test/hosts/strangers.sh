@@ -42,7 +42,7 @@ DEFINE CHANNEL(TO.QM3) CHLTYPE(CLUSRCVR) CONNAME('mq3(1414)') CLUSTER(C1)
 DEFINE CHANNEL(TO.QM1) CHLTYPE(CLUSSDR) CONNAME('mq1(1414)') CLUSTER(C1)
 END
 run mq3 QM3 strmqm QM3 --create --listen :1414 --mqsc qm3.mqsc
-eventually prints 'add 10.0.0.3 to the cluster file' mqsc 3 'DISPLAY CHSTATUS(TO.QM1) ALL'
+eventually prints 'add 10.0.0.3 to the receiver' mqsc 3 'DISPLAY CHSTATUS(TO.QM1) ALL'
 prints "refused 'QM3' at 10.0.0.3" mqsc 1 'DISPLAY QMSTATUS TLSERR'
 prints 'not found' mqsc 1 'DISPLAY CLUSQMGR(QM3)'
 
