@@ -47,7 +47,7 @@ prints "refused 'QM3' at 10.0.0.3" mqsc 1 'DISPLAY QMSTATUS TLSERR'
 prints 'not found' mqsc 1 'DISPLAY CLUSQMGR(QM3)'
 
 step "the daemon's port admits the site's hosts, and monitoring"
-echo 'version: 3' | write mq1 rules.yaml
+echo '{version: 3, situations: []}' | write mq1 rules.yaml
 daemon_file() { printf 'queue_manager: {name: QM1}\nrules: [rules.yaml]\nhttp: {listen: ":9420"%s}\n' "${1:-}" | write mq1 daemon.yaml; }
 daemon_file
 run mq1 daemon run --config daemon.yaml
