@@ -47,15 +47,40 @@ func (o ClockOffset) Finding(alertmanager string) string {
 // ClockFix is the remedy for a ClockOffset.
 const ClockFix = "check the time service of both hosts, for example with timedatectl"
 
+// clockLead is the most by which this host's clock can be ahead of an Alertmanager's, beyond the ClockOffset. An
+// Alertmanager ignores a resolution whose end is in its future, however slightly.
+type clockLead struct {
+	isKnown bool
+	most    time.Duration
+}
+
+// after returns the lead after a response that arrived at now. The header Date is rounded down, and older than the
+// response, so the result is never too small.
+func (l clockLead) after(header http.Header, now time.Time, offset ClockOffset) clockLead {
+	date, err := http.ParseTime(header.Get("Date"))
+	if err != nil {
+		return l
+	}
+	return clockLead{isKnown: true, most: max(now.Sub(date)+min(time.Duration(offset), 0), 0)}
+}
+
+// exceeds reports whether an earlier lead may have been too small. Two measurements of one lead differ by up to a second.
+func (l clockLead) exceeds(earlier clockLead) bool {
+	if !earlier.isKnown {
+		return l.most > 0
+	}
+	return l.most > earlier.most+time.Second
+}
+
 // correct returns the alerts with their times on the Alertmanager's clock. The header may come from a proxy
 // whose own clock is wrong. So an open alert never ends sooner, and a resolved one never later.
-func (o ClockOffset) correct(batch []apiAlert) []apiAlert {
+func (o ClockOffset) correct(batch []apiAlert, lead clockLead) []apiAlert {
 	offset := time.Duration(o)
 	out := make([]apiAlert, len(batch))
 	for i, a := range batch {
 		a.StartsAt = a.StartsAt.Add(offset)
 		if a.resolved {
-			a.EndsAt = a.EndsAt.Add(min(offset, 0))
+			a.EndsAt = a.EndsAt.Add(min(offset, 0) - lead.most)
 		} else {
 			a.EndsAt = a.EndsAt.Add(max(offset, 0))
 		}

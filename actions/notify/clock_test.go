@@ -97,6 +97,41 @@ func TestNotifier_WrongClock_PagesAndResolves(t *testing.T) {
 	}
 }
 
+func TestSender_AResolutionEndsInTheAlertmanagersPast(t *testing.T) {
+	t.Parallel()
+	const quarter = time.Second / 4
+	for name, c := range map[string]struct {
+		leads []time.Duration // of this host's clock at each post; the last post resolves the alert
+		posts int
+	}{
+		"slightly ahead":             {[]time.Duration{quarter, quarter}, 2},
+		"behind":                     {[]time.Duration{-quarter, -quarter}, 2},
+		"ahead within the tolerance": {[]time.Duration{20 * time.Second, 20 * time.Second}, 2},
+		"ahead of its correction":    {[]time.Duration{time.Hour, time.Hour + 9*time.Second, time.Hour + 9*time.Second}, 4},
+		"the first post":             {[]time.Duration{quarter}, 2},
+		"the clock jumps":            {[]time.Duration{0, 5 * time.Second}, 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				am := &datedAlertmanager{}
+				s := &sender{url: "http://am", client: &http.Client{Transport: am}, timeout: time.Second}
+				alert := apiAlert{Labels: map[string]string{"alertname": "Late"}, StartsAt: time.Now(), EndsAt: time.Now()}
+				for i, lead := range c.leads {
+					am.ahead.Store(int64(-lead))
+					alert.resolved = i == len(c.leads)-1
+					if _, err := s.post(t.Context(), []apiAlert{alert}); err != nil {
+						t.Fatal(err)
+					}
+				}
+				got, itsTime := am.last("Late"), time.Now().Add(time.Duration(am.ahead.Load()))
+				if early := itsTime.Sub(got.EndsAt); early < 0 || early > time.Second || got.EndsAt.Before(got.StartsAt) || am.count() != c.posts {
+					t.Errorf("after %d posts, the alert ends %v before the Alertmanager's time: %+v", am.count(), early, got)
+				}
+			})
+		})
+	}
+}
+
 func TestNotifier_SiteLabels(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
