@@ -64,6 +64,24 @@ func uneven(s *fixture) {
 	s.item.Service.UnevenSince = s.At.Add(-time.Minute)
 }
 
+func expiredUnread(s *fixture) {
+	*s.item = situations.ItemStatus{Key: s.item.Key, Verdict: situations.False, Wait: 9 * time.Second}
+	s.item.Service.ExpiringSince, s.item.Service.ExpiringAfter = s.At, 10*time.Second
+}
+
+func TestProblem_NamesTheLimitOfExpiringMessages(t *testing.T) {
+	t.Parallel()
+	s := newFixture(t, "")
+	s.item.Wait, s.item.Service.ExpiryLimit = 0, "messages expire after about 10s"
+	j := Judge(&s.Facts, nil)
+	if got := j.Problem(j.Items[0]).String(); !strings.HasSuffix(got, ". Messages expire after about 10s.") {
+		t.Errorf("the problem is %q", got)
+	}
+	if got := fmt.Sprint(ownIncidents(j)); !strings.Contains(got, "Messages expire after about 10s.") {
+		t.Errorf("the incidents are %s", got)
+	}
+}
+
 func emptiedWithoutMonitoring(s *fixture) {
 	s.Sample.Rows[0].Missing = []string{"MSGAGE"}
 	s.Actions.Jobs = []actions.Job{{Target: actions.Target{Queue: "PAY"}, EmptiedAt: s.At.Add(-9 * time.Second)}}
@@ -78,6 +96,7 @@ func TestAlerts(t *testing.T) {
 		text       string // in their annotations or labels
 	}{
 		{"late", "", nil, "MessagesLate:critical", "The oldest has waited 1m10s, and max_wait is 1m"},
+		{"expired unread", "", expiredUnread, "MessagesLate:critical", "Messages expire unread after about 10s"},
 		{"just in time", "", func(s *fixture) { s.item.Wait = time.Minute }, "", ""},
 		{"late, and the edge was not stored", "", func(s *fixture) { s.item.Phase, s.item.Reason = situations.Inactive, "" }, "MessagesLate:critical", incident.ReaderNone.Step("QM2")},
 		{"late, and a sample failed", "", func(s *fixture) { s.item.Verdict, s.Runner.SampleErr = situations.Unknown, "2059" }, "MessagesLate:critical", ""},

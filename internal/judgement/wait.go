@@ -33,6 +33,9 @@ func (j *Judgement) waitOnQueue(it *situations.ItemStatus) time.Duration {
 	return max(wait, 0)
 }
 
+// losesMessages reports whether messages have lately expired on the item's queue before a reader got them.
+func (it *Item) losesMessages() bool { return !it.Service.ExpiringSince.IsZero() }
+
 // LooksHung reports whether messages wait while connected readers get none. On a quiet queue, a sample looks
 // the same if the readers select other messages. Only their handles show the difference; see
 // Facts.ReadersAskedAt.

@@ -19,6 +19,7 @@
 //
 //  1. Read takes the values from a row (reading.go). DoubtsOf asks the sampler for evidence where they are ambiguous.
 //  2. Assess updates the Backlog, the ReaderPattern and the Stall, and finds the grade and its Reason (assessment.go).
+//     Messages that expire early shorten the limits (expiry.go), and page if they are lost (expiry_loss.go).
 //     The Tracker adds two faults that the ages do not show: a reader that passes its messages to the backout queue
 //     (rejects.go), and messages that readers hold without a commit (held.go).
 //  3. Tracker.Judge finds a problem if the instance is unserved, or is behind beside a better one (judge.go, compare.go).

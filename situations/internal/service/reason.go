@@ -55,6 +55,9 @@ func (a *Assessment) String() string {
 	if a.State == busy && a.Backlog.Wait > 0 {
 		text += "; the oldest message has waited " + formatAge(a.Backlog.Wait)
 	}
+	if limit := a.Backlog.Expiry.String(); limit != "" {
+		text += "; " + limit
+	}
 	if a.Backlog.Leftovers > 0 {
 		text += "; no reader asks for " + wording.Count(a.Backlog.Leftovers, "old message")
 	}

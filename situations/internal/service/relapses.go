@@ -21,6 +21,9 @@ func (r Relapses) isRecent(at time.Time, memory time.Duration) bool {
 	return !r.RestoredAt.IsZero() && at.Sub(r.RestoredAt) < memory
 }
 
+// isSeries reports whether the present lowering, or the one that is about to begin, is at least the third in a row.
+func (r Relapses) isSeries() bool { return r.Count > 1 || (r.Count == 1 && !r.RestoredAt.IsZero()) }
+
 // AfterLowering counts a lowering that follows a restore within the memory.
 func (r Relapses) AfterLowering(at time.Time, memory time.Duration) Relapses {
 	if r.isRecent(at, memory) {

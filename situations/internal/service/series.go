@@ -20,6 +20,7 @@ func (s *Series) keep(isScheduled bool) {
 		s.scheduled = s.Newest
 	} else {
 		s.scheduled.setFacts(s.Newest.StoredFacts())
+		s.scheduled.Backlog.Expiry = s.Newest.Backlog.Expiry
 	}
 }
 
@@ -41,7 +42,7 @@ func (a *Assessment) isStable(c change) bool {
 	isUnchanged := now.Readers == c.before.Readers && now.Depth == c.before.Depth
 	mayHaveGot := now.SinceGet == 0 || c.got()
 	switch {
-	case c.isFirst(), agesMatter, mayForgetFacts, wasRecentlyAbsent, mayHaveGot:
+	case c.isFirst(), a.Backlog.Expiry.Loss != Loss{}, agesMatter, mayForgetFacts, wasRecentlyAbsent, mayHaveGot:
 		return false
 	}
 	return isUnchanged

@@ -12,6 +12,7 @@ type StoredFacts struct {
 	Stalled          bool          `json:"stalled,omitempty"`
 	StalledInUnit    bool          `json:"held,omitempty"`
 	Leftovers        int           `json:"leftovers,omitempty"`
+	Loss             Loss          `json:"loss,omitzero"`
 	ToIdle           ToIdleState   `json:"outpacing,omitzero"`
 }
 
@@ -25,6 +26,7 @@ func (a *Assessment) StoredFacts() StoredFacts {
 		Stalled:          a.Stall.On,
 		StalledInUnit:    a.Stall.InUnit,
 		Leftovers:        a.Backlog.Leftovers,
+		Loss:             a.Backlog.Expiry.Loss,
 		ToIdle:           a.ToIdle,
 	}
 }
@@ -37,5 +39,6 @@ func (a *Assessment) setFacts(f StoredFacts) {
 	a.Stall.On = f.Stalled
 	a.Stall.InUnit = f.StalledInUnit
 	a.Backlog.Leftovers = f.Leftovers
+	a.Backlog.Expiry.Loss = f.Loss
 	a.ToIdle = f.ToIdle
 }

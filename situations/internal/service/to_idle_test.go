@@ -55,7 +55,7 @@ func (p *pacedInstance) sample(marks presence.IdleMarks, peers ...presence.Capac
 	}
 	p.Observe(s, &p.rule)
 	if p.Judge(s, &p.rule).Verdict == formula.True {
-		p.stage = p.NextStage(p.stage, s, &p.rule)
+		p.stage = p.NextStage(p.stage, Relapses{}, s, &p.rule)
 	} else {
 		p.stage = Stage{}
 	}

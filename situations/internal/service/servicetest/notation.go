@@ -56,9 +56,11 @@ func Words(series string) (words []string) {
 //	h  the handles were read, and no reader waited in MQGET
 //	w  a reader waited in MQGET
 //	S  other queues share the backout queue
+//	F  the browse for the expiry found fewer messages than the depth
 //
-// Three more parts may follow, in this order:
+// Four more parts may follow, in this order:
 //
+//	~L/T    waiting messages have a life of L seconds, and one expires in T tenths of a second
 //	@N      the age of the oldest message that a browse has found
 //	#N/A/C  N readers have had a unit of work for A seconds, and the last commit was C seconds ago; C is A by default
 //	+N      the backout queue has gained N messages; set its name in the Sample before the first
@@ -68,7 +70,8 @@ func (s *Sample) Next(text string) Sample {
 	text, rejects, _ := strings.Cut(text, "+")
 	text, units, _ := strings.Cut(text, "#")
 	text, browsedAge, isBrowsed := strings.Cut(text, "@")
-	figures := strings.TrimRight(text, "gGnmdtbuUfDERhwS")
+	text, expiry, expires := strings.Cut(text, "~")
+	figures := strings.TrimRight(text, "gGnmdtbuUfDERhwSF")
 	numbers, flags := parseNumbers(figures), flags(text[len(figures):])
 	next := Sample{At: Start}
 	if !s.At.IsZero() {
@@ -89,6 +92,11 @@ func (s *Sample) Next(text string) Sample {
 	if isBrowsed {
 		row.Evidence.OldestAvailable = time.Duration(parseNumbers(browsedAge)[0]) * time.Second
 	}
+	if expires {
+		times := parseNumbers(expiry)
+		row.Evidence.Life, row.Evidence.TimeLeft = time.Duration(times[0])*time.Second, time.Duration(times[1])*time.Second/10
+	}
+	row.Evidence.FoundFewer = flags.has("F")
 	row.Evidence.Units = parseUnits(units)
 	row.Backout = s.Row.Backout
 	row.Backout.Depth += parseNumbers(cmp.Or(rejects, "0"))[0]
