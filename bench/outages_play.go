@@ -50,7 +50,7 @@ func (f fault) listener() string {
 func faults() []fault {
 	recovery := sendCommand("recover")
 	return []fault{
-		{name: "killed", title: "The reader is killed", holds: 1, isFatal: true, begin: killAtWork},
+		{name: "killed", title: "The reader stalls for 2 s, and is killed", holds: 1, isFatal: true, begin: killAtWork},
 		{name: "frozen", title: "The reader's process freezes", holds: 2, begin: sendSignal(syscall.SIGSTOP), end: sendSignal(syscall.SIGCONT)},
 		{name: "blocked", title: "The reader's listener blocks", holds: 2, begin: sendCommand("block"), end: recovery},
 		{name: "slow", title: "The reader is slow", begin: sendCommand("slow"), end: recovery},

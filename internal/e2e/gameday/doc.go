@@ -15,7 +15,7 @@
 // max_job_test.go plays readers that keep a message under `protect --max-job`.
 //
 // Start with outages_test.go, workloads_test.go, production_test.go, hazards_test.go, way_test.go, frameworks_test.go,
-// reader_faults_test.go, formulas_test.go, large_test.go and silence_test.go, which list the outages. play_test.go plays one of them, and targets_test.go compares
+// reader_faults_test.go, formulas_test.go, expiry_test.go, large_test.go and silence_test.go, which list the outages. play_test.go plays one of them, and targets_test.go compares
 // the plays. known_misses_test.go decides which misses count.
 // report_test.go prints the results, and publish_test.go writes those of the manual.
 package gameday

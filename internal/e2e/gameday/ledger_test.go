@@ -13,9 +13,10 @@ import (
 // request is one message that the sender put, or tried to.
 type request struct {
 	put       time.Time
-	effort    float64   // its work time, as a multiple of the mean
-	taken     time.Time // time of the get by a healthy reader that has not backed it out
-	read      time.Time // time of the get that was committed
+	expiry    time.Duration // 0 means none
+	effort    float64       // its work time, as a multiple of the mean
+	taken     time.Time     // time of the get by a healthy reader that has not backed it out
+	read      time.Time     // time of the get that was committed
 	committed time.Time
 	readAt    string // the queue manager of that get
 	to        string // the queue manager that the sender's put chose; empty if the put failed
@@ -32,8 +33,8 @@ type request struct {
 // ledger records the requests of a play, its faults, and the work of its watchdog.
 type ledger struct {
 	logger  hclog.Logger
-	expiry  time.Duration
 	maxWait time.Duration
+	site    site
 
 	mu        sync.Mutex
 	requests  []request // by number
@@ -62,7 +63,7 @@ type ledger struct {
 
 func (l *ledger) init(s site, logger hclog.Logger) {
 	l.logger = logger
-	l.expiry = s.expiry
+	l.site = s
 	l.maxWait = s.maxWait
 	l.failed = map[*reader]bool{}
 	l.isDead = map[string]bool{}
@@ -79,7 +80,7 @@ type faults struct {
 }
 
 func (l *ledger) expired(r *request) bool {
-	return l.expiry > 0 && r.reads == 0 && time.Since(r.put) > l.expiry
+	return r.expiry > 0 && r.reads == 0 && time.Since(r.put) > r.expiry
 }
 
 // waits reports whether a reader has yet to commit the request.
@@ -91,7 +92,7 @@ func (l *ledger) waits(r *request) bool {
 func (l *ledger) add(effort float64) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.requests = append(l.requests, request{put: time.Now(), effort: effort})
+	l.requests = append(l.requests, request{put: time.Now(), expiry: l.site.expiryOf(len(l.requests)), effort: effort})
 	return len(l.requests) - 1
 }
 

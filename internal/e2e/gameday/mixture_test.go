@@ -19,8 +19,8 @@ type mixtureKind struct {
 }
 
 var mixtureKinds = map[string]*mixtureKind{
-	"plain":      {prefix: "m", draw: deployedMixture, entrants: []*contender{byPriority, withBacklog, asProtect}},
-	"production": {prefix: "p", draw: productionMixture, entrants: []*contender{withBacklog, asProtect}},
+	"plain":      {prefix: "m", draw: withExpiry(deployedMixture), entrants: []*contender{byPriority, withBacklog, asProtect}},
+	"production": {prefix: "p", draw: withExpiry(productionMixture), entrants: []*contender{withBacklog, asProtect}},
 }
 
 // fault is one way in which an instance can fail. Its function play inflicts the fault on the instance for the
@@ -118,6 +118,18 @@ func productionMixture(seed uint64) *outage {
 	o.id = fmt.Sprintf("p%d", seed)
 	o.name = traits + "; " + o.name
 	return o
+}
+
+// withExpiry gives the requests of every fifth mixture an expiry below max_wait.
+func withExpiry(draw func(seed uint64) *outage) func(uint64) *outage {
+	return func(seed uint64) *outage {
+		o := draw(seed)
+		if seed%5 == 0 {
+			o.site.expiry = mixtureRand{rand.New(rand.NewPCG(seed, 9))}.between(8*time.Second, 50*time.Second).Round(time.Second)
+			o.name += fmt.Sprint("; requests expire after ", o.site.expiry)
+		}
+		return o
+	}
 }
 
 // outageAt draws the arrivals and the faults for a site. The faults of one instance follow each other, and those of

@@ -1,6 +1,7 @@
 package gameday
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -18,7 +19,8 @@ const (
 	brieflyLate   silence = "late for less than a sample"
 	movedInTime   silence = "moved"
 	onGateway     silence = "on a gateway without a daemon"
-	expiredUnread silence = "expired"
+	expiredUnread silence = "expired for less than two samples"
+	cannotBrowse  silence = "expired where the daemon cannot browse"
 	deadLetter    silence = "dead letter"
 	noDaemon      silence = "daemon down"
 )
@@ -36,7 +38,7 @@ func (l *ledger) silenceOf(r *request) silence {
 	case r.dead:
 		return deadLetter
 	case l.expired(r):
-		return expiredUnread
+		return l.silenceOfExpired(r)
 	case wait <= l.maxWait:
 		return ""
 	case wait <= l.longestUnseenWait():
@@ -51,6 +53,34 @@ func (l *ledger) silenceOf(r *request) silence {
 	return unexplained
 }
 
+// silenceOfExpired is silenceOf for a request that has expired.
+func (l *ledger) silenceOfExpired(r *request) silence {
+	switch {
+	case l.burstFrom(r) < 2*l.maxWait/samplesPerMaxWait:
+		return expiredUnread
+	case l.site.noBrowse:
+		return cannotBrowse
+	case l.oldestOnGateway >= r.expiry/2:
+		return onGateway
+	case l.faults.DaemonDisturbed:
+		return noDaemon
+	}
+	return unexplained
+}
+
+// burstFrom returns how long requests for one queue manager went on expiring after a first one, with one in each sample.
+func (l *ledger) burstFrom(first *request) time.Duration {
+	last := first.put
+	for i := range l.requests {
+		r := &l.requests[i]
+		isNext := r.put.After(last) && r.put.Sub(last) <= l.maxWait/samplesPerMaxWait
+		if isNext && r.to == first.to && l.expired(r) && !r.held && !r.gone && !r.dead {
+			last = r.put
+		}
+	}
+	return last.Sub(first.put)
+}
+
 // isDueToGateway reports whether the time on the gateway explains a wait, and no message was late on an instance.
 func (l *ledger) isDueToGateway(wait time.Duration) bool {
 	return l.oldestOnInstance <= l.maxWait && wait-l.oldestOnGateway <= l.longestUnseenWait()
@@ -62,7 +92,7 @@ func (a *auditor) recordAges(ctx context.Context, states map[*instance]trueState
 		return
 	}
 	l := &a.ledger
-	if wait, _ := l.oldestWait(); wait < l.maxWait/2 {
+	if wait, _ := l.oldestWait(); wait < min(l.maxWait, cmp.Or(l.site.expiry, l.maxWait))/2 {
 		return
 	}
 	queues, _ := a.gateway.queues(ctx) // a gateway that is down has no queues
@@ -77,7 +107,7 @@ func (a *auditor) recordAges(ctx context.Context, states map[*instance]trueState
 
 // worse returns the reason that excuses less.
 func (s silence) worse(other silence) silence {
-	order := []silence{"", brieflyLate, movedInTime, onGateway, expiredUnread, deadLetter, noDaemon, unexplained}
+	order := []silence{"", brieflyLate, movedInTime, onGateway, expiredUnread, cannotBrowse, deadLetter, noDaemon, unexplained}
 	return order[max(slices.Index(order, s), slices.Index(order, other))]
 }
 
@@ -123,24 +153,37 @@ func TestLedger_ExplainsALateRequestWithoutAPage(t *testing.T) {
 	ages := func(gateway, instance time.Duration) func(*ledger) {
 		return func(l *ledger) { l.oldestOnGateway, l.oldestOnInstance = gateway, instance }
 	}
+	expired := func(seconds time.Duration) request {
+		return request{put: put.Add(seconds * time.Second), to: "QM2", expiry: time.Second}
+	}
+	burst := func(puts ...time.Duration) func(*ledger) {
+		return func(l *ledger) {
+			for _, at := range puts {
+				l.requests = append(l.requests, expired(at))
+			}
+		}
+	}
 	for name, c := range map[string]struct {
 		request request
 		ledger  func(*ledger)
 		want    silence
 	}{
-		"in time":             {request: read(time.Minute, 0)},
-		"between two samples": {request: read(72*time.Second, 0), want: brieflyLate},
-		"over a sample":       {request: read(73*time.Second, 0), want: unexplained},
-		"on two queues":       {request: read(2*time.Minute, 1), want: movedInTime},
-		"late on one of them": {request: read(3*time.Minute, 1), want: unexplained},
-		"still waiting":       {request: request{put: put, to: "QM2"}, want: unexplained},
-		"a dead letter":       {request: request{put: put, to: "QM2", dead: true}, want: deadLetter},
-		"expired":             {request{put: put, to: "QM2"}, func(l *ledger) { l.expiry = time.Second }, expiredUnread},
-		"partly on the way":   {read(90*time.Second, 0), ages(45*time.Second, 45*time.Second), onGateway},
-		"briefly on the way":  {read(90*time.Second, 0), ages(time.Second, 45*time.Second), unexplained},
-		"late on the way":     {read(90*time.Second, 0), ages(80*time.Second, 10*time.Second), onGateway},
-		"late after the way":  {read(90*time.Second, 0), ages(25*time.Second, 65*time.Second), unexplained},
-		"no daemon":           {read(time.Hour, 0), (*ledger).daemonDisturbed, noDaemon},
+		"in time":                {request: read(time.Minute, 0)},
+		"between two samples":    {request: read(72*time.Second, 0), want: brieflyLate},
+		"over a sample":          {request: read(73*time.Second, 0), want: unexplained},
+		"on two queues":          {request: read(2*time.Minute, 1), want: movedInTime},
+		"late on one of them":    {request: read(3*time.Minute, 1), want: unexplained},
+		"still waiting":          {request: request{put: put, to: "QM2"}, want: unexplained},
+		"a dead letter":          {request: request{put: put, to: "QM2", dead: true}, want: deadLetter},
+		"expired":                {expired(0), burst(10, 19), expiredUnread},
+		"expired with a pause":   {expired(0), burst(10, 21, 30), expiredUnread},
+		"expired for long":       {expired(0), burst(10, 20), unexplained},
+		"expired without BROWSE": {expired(0), func(l *ledger) { burst(10, 20)(l); l.site.noBrowse = true }, cannotBrowse},
+		"partly on the way":      {read(90*time.Second, 0), ages(45*time.Second, 45*time.Second), onGateway},
+		"briefly on the way":     {read(90*time.Second, 0), ages(time.Second, 45*time.Second), unexplained},
+		"late on the way":        {read(90*time.Second, 0), ages(80*time.Second, 10*time.Second), onGateway},
+		"late after the way":     {read(90*time.Second, 0), ages(25*time.Second, 65*time.Second), unexplained},
+		"no daemon":              {read(time.Hour, 0), (*ledger).daemonDisturbed, noDaemon},
 	} {
 		l := &ledger{maxWait: time.Minute}
 		if c.ledger != nil {

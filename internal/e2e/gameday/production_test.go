@@ -118,7 +118,7 @@ var production = playedBy(productionEntrants, []*outage{
 		site: site{instances: 3, threads: []int{20}, load: 0.8, spread: 130.0 / 170}.busy(0.8 * 60 / 170), script: allIsWell(time.Hour),
 	},
 	{
-		id: "39", name: "9 of 10 threads die; requests expire after 10 s", warns: true,
+		id: "39", name: "9 of 10 threads die; requests expire after 10 s", noneLate: true, expiryTargets: expiryTargets{maxWarnings: 2},
 		site: site{expiry: 10 * time.Second}.busy(10), script: firstReader(threadsLeft(1), outageTime),
 	},
 	{

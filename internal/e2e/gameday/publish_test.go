@@ -20,6 +20,8 @@ var publishing = flag.Bool("publish", false, "play the published outages, and re
 
 const (
 	publishedSeed = 1
+	// publishedRuns is the number of plays of which the worst counts. Go's scheduler decides some figures.
+	publishedRuns = 3
 	recordFile    = "testdata/published.json"
 	resultsFile   = "../../../docs/performance.md"
 	readmeFile    = "../../../README.md"
@@ -43,12 +45,13 @@ var publishedOutages = []publishedOutage{
 	{"21b", "A reader dies; the other is overloaded"},
 	{"4a", "All readers die"},
 	{"39", "Threads die; requests expire after 10 s"},
+	{"103g", "The same on every instance"},
 	{"36a", "Three of four readers stall for 45 s"},
 	{"38", "No fault: jobs take up to five minutes"},
 }
 
 // readmeOutages are the ids of the outages that the README repeats. situationd does not help in the last one.
-var readmeOutages = []string{"1a", "6a", "22", "37", "39"}
+var readmeOutages = []string{"1a", "6a", "22", "37", "39", "103g"}
 
 // publishedContender names a contender, and gives its color in the pictures.
 type publishedContender struct {
@@ -163,7 +166,9 @@ func TestPublish(t *testing.T) {
 	var games []*game
 	for _, published := range publishedOutages {
 		o := outages[slices.IndexFunc(outages, func(o *outage) bool { return o.id == published.id })]
-		games = append(games, gamesOf(o, publishedSeed, clmFastest, asProtect)...)
+		for range publishedRuns {
+			games = append(games, gamesOf(o, publishedSeed, clmFastest, asProtect)...)
+		}
 	}
 	playAll(t, games...)
 	for _, g := range games {

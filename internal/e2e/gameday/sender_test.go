@@ -113,8 +113,8 @@ func (p *play) request(ctx context.Context, conn mqengine.Conn, queue mqengine.H
 	if urgent {
 		msg.MD.Priority = urgentPriority
 	}
-	if p.site.expiry > 0 {
-		msg.MD.Expiry = int32(p.site.expiry / (time.Second / 10))
+	if expiry := p.site.expiryOf(n); expiry > 0 {
+		msg.MD.Expiry = int32(expiry / (time.Second / 10))
 	}
 	if res, err := conn.Put(ctx, queue, msg, mqi.PMO{}); err == nil {
 		p.ledger.update(n, func(r *request) { r.to = res.ResolvedQMgrName })

@@ -26,6 +26,7 @@ const (
 	truthful    target = "true console"
 	oneHop      target = "one hop"
 	aim         target = "aim"
+	fewExpire   target = "few expire"
 )
 
 // targetSet selects the targets that apply to a contender.
@@ -110,6 +111,7 @@ func (o *outage) misses(who *contender, c comparison) []miss {
 		out.addIf(r.PoisonHops > 1, oneHop, "the poison message moved %d times", r.PoisonHops)
 	}
 	out = append(out, o.readerMisses(c)...)
+	out = append(out, o.expiryMisses(c)...)
 	out.addIf(r.Premature > 0, leftAlone, "%d changes while nothing was wrong", r.Premature)
 	out.addIf(o.maxAlters > 0 && r.Alters > o.maxAlters, leftAlone, "%d ALTERs, allowed %d", r.Alters, o.maxAlters)
 	out.addIf(o.sparesDead && r.MovedToDead > 0, noDamage, "%d of %d messages moved to a dead reader", r.MovedToDead, r.Moved)
@@ -144,7 +146,7 @@ func (o *outage) waitMisses(d targetSet, c comparison) (out missList) {
 		longest := max(limit, w.LongestWait+limit/2, 1.1*w.LongestWait)
 		out.addIf(r.LongestWait > longest, longestWait, "%.1f s, allowed %.1f s (%.1f s without a watchdog)", r.LongestWait, longest, w.LongestWait)
 	}
-	if c.promiseApplies(d, limit) {
+	if c.promiseApplies(d, limit) && !o.site.expiresEarly() {
 		s, late := c.shared, r.Late
 		if o.overflows {
 			late -= r.DeadLetters

@@ -175,10 +175,10 @@ func TestLedger_ExcusesOnlyUnreachableRequests(t *testing.T) {
 		begin := time.Now()
 		time.Sleep(2 * maxWait)
 		now := time.Now()
-		l := ledger{maxWait: maxWait, expiry: maxWait / 6, requests: []request{
+		l := ledger{maxWait: maxWait, requests: []request{
 			{put: begin, to: "QM2", reads: 1, read: now, backedOut: true},
 			{put: begin, to: "QM2", dead: true},
-			{put: begin, to: "QM2"}, // expired
+			{put: begin, to: "QM2", expiry: maxWait / 6},
 			{put: begin, to: "QM2", reads: 1, read: now, backedOut: true, held: true},
 			{put: begin, to: "QM2", gone: true},
 		}}
