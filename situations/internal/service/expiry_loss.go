@@ -51,5 +51,5 @@ func (s *sighting) lostMessageUntil(now *Reading) bool {
 	elapsed := now.At.Sub(s.at)
 	hasEnded := s.timeLeft > 0 && s.timeLeft < elapsed
 	oldestIsGone := now.OldestAge+ageRounding < s.age+elapsed-ageRounding
-	return hasEnded || (s.isShort && oldestIsGone)
+	return hasEnded || (s.foundFewer && oldestIsGone)
 }

@@ -109,4 +109,8 @@ func TestHasBetterInstance_Expiry_NeedsHalfOfTheInstances(t *testing.T) {
 			t.Errorf("%s: two of four instances are not enough", state)
 		}
 	}
+	row.Instances[2].Put, row.Instances[3].Put = false, false
+	if !(localInstance{state: behind, onlyExpires: true}).hasBetterInstance(&row, formula.Lever{}) {
+		t.Error("instances that get no messages count")
+	}
 }
