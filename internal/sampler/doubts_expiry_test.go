@@ -2,6 +2,7 @@ package sampler
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/situationd/situationd/internal/backend/backendtest"
@@ -15,6 +16,7 @@ func (s *pulseSite) putExpiring(queue string, life time.Duration) {
 	md.Expiry = int32(life / expiryUnit)
 	_, err := s.admin.Put1(s.t.Context(), mqi.OD{ObjectName: queue}, &mqengine.Message{MD: md, Body: []byte("x")}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT})
 	s.must(err)
+	synctest.Wait()
 }
 
 func TestEvidence_BrowseFindsAShortLife(t *testing.T) {
