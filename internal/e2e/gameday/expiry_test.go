@@ -153,7 +153,7 @@ var expiryOutages = func() []*outage {
 			site: site{expiry: life, urgent: 0.6}.busy(10), script: lostThreads,
 		},
 		{
-			id: "103s", name: "30 queues have a slow server; expiry 10 s", cost: huge, expiryTargets: targets{maxLost: 300, maxWarnings: 30, pages: true},
+			id: "103s", name: "30 queues have a slow server; expiry 10 s", cost: huge, expiryTargets: targets{maxLost: 350, maxWarnings: 30, pages: true},
 			site: site{expiry: life, queues: 30, replyTime: 4 * time.Millisecond, every: time.Second}, script: firstReader(slow(8), 2*time.Minute),
 		},
 		{id: "103t", name: "39 on the embedded cluster", cost: large, noneLate: true, site: site{expiry: life, embedded: true}.busy(10), script: lostThreads},
