@@ -258,7 +258,8 @@ func (l *login) checkPlain(ctx context.Context, response string) error {
 	case !l.checkPassword(ctx, user, password):
 		return fmt.Errorf("the user %.64q is unknown, or the password is wrong", user)
 	}
-	l.user, l.password, l.certified = user, password, nil
+	l.user, l.password = user, password
+	l.certified = nil
 	return nil
 }
 
