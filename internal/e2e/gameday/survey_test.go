@@ -62,10 +62,15 @@ func TestSurveyChangesNothing(t *testing.T) {
 				t.Parallel()
 				instant := *c
 				instant.instantCommands = true
+				play := func(c *contender) result {
+					r := playAlone(t, o, c, phases[1], publishedSeed)
+					r.Commands = 0 // the survey has inquiries of its own
+					return r
+				}
 				var alone, beside []result
 				for range surveyRounds {
-					alone = append(alone, playAlone(t, o, &instant, phases[1], publishedSeed))
-					beside = append(beside, playAlone(t, o, withSurvey(&instant), phases[1], publishedSeed))
+					alone = append(alone, play(&instant))
+					beside = append(beside, play(withSurvey(&instant)))
 					if t.Failed() || shareResult(alone, beside) {
 						return
 					}
