@@ -63,7 +63,17 @@ func (c *waitClock) waitAt(at time.Time) time.Duration { return c.wait + at.Sub(
 func (c *waitClock) lateMessageMayReturn(a *Assessment, l *Limits) bool {
 	comesAndGoes := a.Pattern.LeftQuickly && a.Pattern.WasRecentlyAbsent()
 	isSameMessage := (a.Latest.OldestAge - c.waitAt(a.Latest.At)).Abs() <= ageRounding
-	return c.wait > l.MaxWait && comesAndGoes && isSameMessage
+	return c.waitBeforeGet(&a.Latest) > l.MaxWait && comesAndGoes && isSameMessage
+}
+
+// waitBeforeGet returns the least time for which the message of the last sample waited until a reader got it.
+// Only a lone reader with one message shows the time of that get.
+func (c *waitClock) waitBeforeGet(now *Reading) time.Duration {
+	gotAt := now.lastGetAt()
+	if now.Readers > 1 || now.Uncommitted > 1 || gotAt.IsZero() {
+		return c.wait
+	}
+	return max(c.wait, c.waitAt(gotAt)-ageRounding)
 }
 
 // Stranding records whether messages wait in an outage, because without MONQ a restarted daemon cannot see since when.

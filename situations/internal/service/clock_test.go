@@ -37,18 +37,23 @@ func TestWaitClock_MessageInHand(t *testing.T) {
 	t.Parallel()
 	const next = 5 * time.Second // the wait of the oldest available message
 	crashes := ReaderPattern{LeftQuickly: true, samplesUntilSteady: 2}
+	const s = time.Second
 	for name, c := range map[string]struct {
-		pattern              ReaderPattern
-		waited, inHand, want time.Duration
+		pattern                        ReaderPattern
+		readers                        int
+		waited, inHand, sinceGet, want time.Duration
 	}{
-		"a crash loop":           {crashes, 70 * time.Second, 80 * time.Second, 80 * time.Second},
-		"it was got in time":     {crashes, 55 * time.Second, 65 * time.Second, next},
-		"it was committed":       {crashes, 70 * time.Second, 20 * time.Second, next},
-		"the reader is back":     {ReaderPattern{samplesUntilSteady: 2}, 70 * time.Second, 80 * time.Second, next},
-		"the reader has settled": {ReaderPattern{LeftQuickly: true}, 70 * time.Second, 80 * time.Second, next},
+		"a crash loop":             {crashes, 1, 70 * s, 80 * s, 9 * s, 80 * s},
+		"it was got in time":       {crashes, 1, 55 * s, 65 * s, 5 * s, next},
+		"it was got late":          {crashes, 1, 55 * s, 65 * s, 3 * s, 65 * s},
+		"the get may be another's": {crashes, 2, 55 * s, 65 * s, 3 * s, next},
+		"the last get is unknown":  {crashes, 1, 55 * s, 65 * s, -1, next},
+		"it was committed":         {crashes, 1, 70 * s, 20 * s, 0, next},
+		"the reader is back":       {ReaderPattern{samplesUntilSteady: 2}, 1, 70 * s, 80 * s, 0, next},
+		"the reader has settled":   {ReaderPattern{LeftQuickly: true}, 1, 70 * s, 80 * s, 0, next},
 	} {
 		clock := waitClock{wait: c.waited, measuredAt: time.Unix(0, 0)}
-		reading := Reading{At: time.Unix(10, 0), Readers: 1, Depth: 1, Uncommitted: 1, Monitored: true, OldestAge: c.inHand}
+		reading := Reading{At: time.Unix(10, 0), Readers: c.readers, Depth: 1, Uncommitted: 1, Monitored: true, OldestAge: c.inHand, SinceGet: c.sinceGet}
 		a := Assessment{Latest: reading, Pattern: c.pattern, Backlog: Backlog{Count: 1, Wait: next}}
 		clock.advance(&a, &Limits{AgesCount: true, MaxWait: time.Minute}, true)
 		if clock.wait != c.want {
