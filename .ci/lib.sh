@@ -4,7 +4,7 @@ trap 'rm -rf "$logs"' EXIT
 trap 'exit 130' INT
 
 # With the detector in blowfish, a password comparison takes ten times as long, and first logins time out.
-# The detector of Go 1.26 can crash if two processors fire timers on virtual time: go.dev/issue/78156.
+# The detector can crash if two processors fire timers on virtual time: go.dev/issue/78156.
 race_flags=(-race -cpu=1 -vet=off -tags pebblegozstd -gcflags=golang.org/x/crypto/blowfish=-race=false)
 # By default the detector delays the exit of each process by a second.
 export GORACE=${GORACE:-atexit_sleep_ms=0}

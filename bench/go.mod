@@ -1,11 +1,11 @@
 module github.com/situationd/situationd/bench
 
-go 1.26.0
+go 1.27.0
 
 require (
-	github.com/nats-io/nats.go v1.55.0
-	github.com/rabbitmq/amqp091-go v1.16.0
-	github.com/redis/go-redis/v9 v9.23.0
+	github.com/nats-io/nats.go v1.56.0
+	github.com/rabbitmq/amqp091-go v1.17.0
+	github.com/redis/go-redis/v9 v9.24.1
 	github.com/situationd/situationd v0.0.0
 	golang.org/x/sync v0.25.0
 	golang.org/x/sys v0.51.0

@@ -19,7 +19,7 @@ case $way in
   mqweb) options="mqweb: {url: \"http://127.0.0.1:$port\"}" ;;
   runmqsc) ln -s situationd "$work/runmqsc"; options="runmqsc: {command: [$work/runmqsc, -e]}"; export SITUATIOND_DATA=$work/qm ;;
   mqi) options="mqi: {library: $work/lib64/libmqm_r.so}"; export SITUATIOND_DATA=$work/qm MQSTANDIN_COUNTS=$work/calls
-    mkdir "$work/lib64" && cc -std=gnu11 -O2 -shared -fPIC -o "$work/lib64/libmqm_r.so" ../ibmmq/mqi/mqitest/standin/*.c -lpthread
+    mkdir "$work/lib64" && cc -std=gnu23 -O2 -shared -fPIC -o "$work/lib64/libmqm_r.so" ../ibmmq/mqi/mqitest/standin/*.c -lpthread
     (cd .. && CGO_ENABLED=0 go build -o "$work/situationd-mqi" ./cmd/situationd-mqi) ;;
   *) echo "the way is mqweb, runmqsc or mqi, not $way" >&2; exit 2 ;;
 esac

@@ -13,7 +13,7 @@ mq=$work/root/opt/mqm
 mkdir -p "$mq/bin" "$mq/lib64"
 CGO_ENABLED=0 go build -o "$work/" ./cmd/situationd ./cmd/situationd-mqi
 (cd bench && CGO_ENABLED=0 go build -o "$work/" ./readers)
-cc -std=gnu11 -O2 -shared -fPIC -o "$mq/lib64/libmqm_r.so" ibmmq/mqi/mqitest/standin/*.c -lpthread
+cc -std=gnu23 -O2 -shared -fPIC -o "$mq/lib64/libmqm_r.so" ibmmq/mqi/mqitest/standin/*.c -lpthread
 cd "$work"
 export PATH=$work:$PATH SITUATIOND_DATA=$work/data MQSTANDIN_QMGRS=$work/data/qmgrs SITUATIOND_CONFIG_DIR=$work/root/etc/situationd
 ln -s "$work/situationd" "$mq/bin/runmqsc"

@@ -31,7 +31,7 @@ start() {
 	local dir=$work/$1
 	mkdir -p "$dir/lib64"
 	(cd "$2" && CGO_ENABLED=0 go build -o "$dir/" ./cmd/situationd ./cmd/situationd-mqi)
-	cc -std=gnu11 -O2 -shared -fPIC -o "$dir/lib64/libmqm_r.so" "$2"/ibmmq/mqi/mqitest/standin/*.c -lpthread
+	cc -std=gnu23 -O2 -shared -fPIC -o "$dir/lib64/libmqm_r.so" "$2"/ibmmq/mqi/mqitest/standin/*.c -lpthread
 	echo "${rules[$1]}" >"$dir/rules.yaml"
 	"$dir/situationd" strmqm QM1 --create --data "$dir/qm" --mqsc "$work/q.mqsc" --listen none --rest "127.0.0.1:${rest[$1]}" >"$dir/qm.out" 2>&1 &
 	ready grep -q '^ready' "$dir/qm.out"

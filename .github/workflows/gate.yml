@@ -10,24 +10,25 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 40
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # the gate compares with the released commits
           persist-credentials: false
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
-          go-version: "1.26" # go.mod names the first release, which lacks the security fixes
+          go-version: "1.27" # go.mod names the first release, which lacks the security fixes
           check-latest: true
+      - run: sudo update-alternatives --install /usr/bin/cc cc /usr/bin/gcc-14 100 # the runner's default compiler lacks C23
       - run: .ci/run
   advisories: # apart from the gate, because its answer changes without a commit
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
       - run: make advisories

@@ -9,16 +9,16 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 40
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
-          go-version: "1.26" # go.mod names the first release, which lacks the security fixes
+          go-version: "1.27" # go.mod names the first release, which lacks the security fixes
           check-latest: true
       - run: make advisories
       - run: .ci/release "$GITHUB_REF_NAME"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: situationd-${{ github.ref_name }}
           path: dist/${{ github.ref_name }}/

@@ -3,7 +3,7 @@
 ARG MQ_IMAGE=icr.io/ibm-messaging/mq:9.4.5.0-r2
 
 # Not Alpine: the helper would then ask for musl's loader, and IBM's image has glibc.
-FROM docker.io/library/golang:1.26 AS build
+FROM docker.io/library/golang:1.27 AS build
 WORKDIR /src
 COPY . .
 # The helper loads IBM's library when it runs, so the build needs neither cgo nor IBM's headers.

@@ -20,7 +20,7 @@ import (
 func TestWitnesses(t *testing.T) {
 	slowtest.Mark(t)
 	if proctest.RaceEnabled {
-		t.Skip("with this many timers in one bubble, the race detector of Go 1.26 can crash in its own runtime")
+		t.Skip("with this many timers in one bubble, the race detector can crash in its own runtime")
 	}
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

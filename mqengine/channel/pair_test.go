@@ -338,11 +338,11 @@ func (w *pair) exactlyOnce() {
 
 func defaults() (SenderParams, ReceiverParams) {
 	return SenderParams{
-			Name: "TO.QM2", Type: "CLUSSDR", Addrs: []string{"h(1)"}, BatchSz: 3, BatchLim: 5000, DiscInt: 6000, HBInt: 300,
-			ShortRty: 10, ShortTmr: 60, LongRty: 999999999, LongTmr: 1200, MaxMsgL: 4 << 20, NPMFast: true, QMgr: "QM1", QMID: "QM1_ID",
-		}, ReceiverParams{
-			Name: "TO.QM2", HBInt: 300, MRRty: 10, MRTmr: 1000, MaxMsgL: 4 << 20, QMgr: "QM2", QMID: "QM2_ID",
-		}
+		Name: "TO.QM2", Type: "CLUSSDR", Addrs: []string{"h(1)"}, BatchSz: 3, BatchLim: 5000, DiscInt: 6000, HBInt: 300,
+		ShortRty: 10, ShortTmr: 60, LongRty: 999999999, LongTmr: 1200, MaxMsgL: 4 << 20, NPMFast: true, QMgr: "QM1", QMID: "QM1_ID",
+	}, ReceiverParams{
+		Name: "TO.QM2", HBInt: 300, MRRty: 10, MRTmr: 1000, MaxMsgL: 4 << 20, QMgr: "QM2", QMID: "QM2_ID",
+	}
 }
 
 // Every message arrives once and in order, despite broken links, crashes at either end and the loss of unsynced

@@ -31,7 +31,7 @@ cp "$cache/$previous"/*.deb "$root/test/previous.deb"
 cp "$(newest 'situationd_*_amd64.deb')" "$root/test/new.deb"
 # The queue managers and the second host run a copy of the programs, which outlasts the package.
 dpkg-deb -x "$root/test/new.deb" "$root/opt/copy"
-cc -std=gnu11 -O1 -shared -fPIC -o "$root/opt/mqm/lib64/libmqm_r.so" ibmmq/mqi/mqitest/standin/*.c -lpthread
+cc -std=gnu23 -O1 -shared -fPIC -o "$root/opt/mqm/lib64/libmqm_r.so" ibmmq/mqi/mqitest/standin/*.c -lpthread
 CGO_ENABLED=0 go build -o "$root/test/amqp-client" ./examples/amqp
 chroot "$root" /test/prepare.sh
 mke2fs -q -t ext4 -d "$root" "$scratch/disk" 1500M

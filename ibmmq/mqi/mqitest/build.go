@@ -110,7 +110,7 @@ func compile(dir, out string, more ...string) error {
 		return err
 	}
 	// Optimization would double the compile time, which every test package pays.
-	args := append([]string{"-std=gnu11", "-pipe", "-shared", "-fPIC", "-o", out}, more...)
+	args := append([]string{"-std=gnu23", "-pipe", "-shared", "-fPIC", "-o", out}, more...)
 	return run(cc, append(append(args, files...), "-lpthread")...)
 }
 

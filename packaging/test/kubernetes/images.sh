@@ -58,7 +58,7 @@ build_qmgr_image() {
 
 build_images() {
 	mkdir -p ibm/opt/mqm/lib64
-	cc -std=gnu11 -O1 -shared -fPIC -o ibm/opt/mqm/lib64/libmqm_r.so "$repository"/ibmmq/mqi/mqitest/standin/*.c -lpthread
+	cc -std=gnu23 -O1 -shared -fPIC -o ibm/opt/mqm/lib64/libmqm_r.so "$repository"/ibmmq/mqi/mqitest/standin/*.c -lpthread
 	podman build -t $base_image -f - "$BASE_ROOT" <<-END
 		FROM scratch
 		COPY . /

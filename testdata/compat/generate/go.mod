@@ -1,5 +1,5 @@
 module example.com/situationd/generate
 
-go 1.26.0
+go 1.27.0
 
 require golang.org/x/tools v0.54.0

@@ -16,7 +16,7 @@ finish() {
 trap finish EXIT
 
 mkdir "$work/lib"
-cc -std=gnu11 -O1 -Wall -Wextra -Werror -shared -fPIC -o "$work/lib/libmqm_r.so" "$here"/../standin/*.c -lpthread
+cc -std=gnu23 -O1 -Wall -Wextra -Werror -shared -fPIC -o "$work/lib/libmqm_r.so" "$here"/../standin/*.c -lpthread
 (cd "$here" && CGO_ENABLED=0 go build -o "$work/situationd" github.com/situationd/situationd/cmd/situationd)
 
 # The package as it is published, without its bindings of the administration interface

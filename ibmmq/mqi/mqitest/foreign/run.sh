@@ -15,7 +15,7 @@ finish() {
 trap finish EXIT
 
 mkdir "$work/lib"
-cc -std=gnu11 -O1 -Wall -Wextra -Werror -shared -fPIC -o "$work/lib/libmqm_r.so" "$here"/../standin/*.c "$here"/*.c -lpthread
+cc -std=gnu23 -O1 -Wall -Wextra -Werror -shared -fPIC -o "$work/lib/libmqm_r.so" "$here"/../standin/*.c "$here"/*.c -lpthread
 (cd "$here" && CGO_ENABLED=0 go build -o "$work/situationd" github.com/situationd/situationd/cmd/situationd)
 printf 'DEFINE QLOCAL(%s)\n' DEV.QUEUE.1 TEST >"$work/create.mqsc"
 "$work/situationd" strmqm QM1 --create --data "$work/d" --listen 127.0.0.1:0 --mqsc "$work/create.mqsc" >"$work/out" &
