@@ -4,7 +4,7 @@
 #   bench/amqp.sh outages [-rows killed,slow] [-contenders max-job,artemis-1s] [-rounds 3] [-keep]
 #   bench/amqp.sh throughput [-rows send,memory] [-contenders read-ahead,artemis] [-rounds 5] [-scale 1]
 #
-# Needs a JDK 17 and Maven. SITUATIOND is a binary to measure instead of a new build,
+# Needs a JDK 25 and Maven 3.10. SITUATIOND is a binary to measure instead of a new build,
 # and BENCH_DIR a folder on the disk to measure. Tables go to stdout, progress to stderr.
 set -euo pipefail
 case ${1:-} in

@@ -18,9 +18,9 @@ import (
 
 // The OpenMQ that the tests run, and the plugin with which Maven fetches it.
 const (
-	openMQArtifact = "org.glassfish.mq:mq-distribution:6.5.0:zip"
-	openMQSum      = "f6ec74fa8a2423c28b5c994758cfac334fe714160840109c6cc63f3f95143bfa"
-	mavenCopy      = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy"
+	openMQArtifact = "org.glassfish.mq:mq-distribution:6.7.0:zip"
+	openMQSum      = "6589544812e227878687668225f56f32496c79c06869f1b2602e0be5f0ba4249"
+	mavenCopy      = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy"
 )
 
 var (

@@ -8,14 +8,14 @@
   <artifactId>artemis</artifactId>
   <dependencies>
     <dependency>
-      <groupId>org.apache.activemq</groupId>
+      <groupId>org.apache.artemis</groupId>
       <artifactId>artemis-server</artifactId>
-      <version>2.42.0</version>
+      <version>2.58.0</version>
     </dependency>
     <dependency>
-      <groupId>org.apache.activemq</groupId>
+      <groupId>org.apache.artemis</groupId>
       <artifactId>artemis-amqp-protocol</artifactId>
-      <version>2.42.0</version>
+      <version>2.58.0</version>
     </dependency>
   </dependencies>
 </project>
