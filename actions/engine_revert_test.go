@@ -2,6 +2,7 @@ package actions
 
 import (
 	"context"
+	"maps"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -38,9 +39,7 @@ func TestLowered_Revert(t *testing.T) {
 				w.programs.do = func() { w.setByPerson(attrPut, disabled) }
 			}, func(t *testing.T, w *world) {
 				before := map[string]string{}
-				for k, v := range w.values {
-					before[k] = v
-				}
+				maps.Copy(before, w.values)
 				w.runIntervals(2)
 				w.tick(w.intent("D", open, tc.actions...))
 				w.runIntervals(2)

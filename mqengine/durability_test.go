@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"strings"
 	"sync"
@@ -176,12 +177,8 @@ func (l *ledger) snapshot() *ledger {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	s := newLedger()
-	for id, answered := range l.put {
-		s.put[id] = answered
-	}
-	for id, answered := range l.got {
-		s.got[id] = answered
-	}
+	maps.Copy(s.put, l.put)
+	maps.Copy(s.got, l.got)
 	return s
 }
 

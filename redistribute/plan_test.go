@@ -2,6 +2,7 @@ package redistribute
 
 import (
 	"context"
+	"maps"
 	"testing"
 	"time"
 
@@ -39,9 +40,7 @@ func TestMoving(t *testing.T) {
 			base, held := q.units, q.readers > 0 || q.ready == 0
 			depth := len(q.here)
 			before := map[int]int{}
-			for id, n := range q.moves {
-				before[id] = n
-			}
+			maps.Copy(before, q.moves)
 			q.before = func(n int) {
 				if n-base == readerAt {
 					q.readers = 1

@@ -15,7 +15,7 @@ func depthVerdicts(t *testing.T, source string, interval time.Duration, series s
 		"version: 1\ndefaults: {sample: %s}\nsituations:\n  - {name: S, watch: {queue: Q}, formula: '%s', severity: minor}\n", interval, source)), time.Unix(0, 0))
 	at := time.Unix(1000, 0)
 	var out []string
-	for _, value := range strings.Fields(series) {
+	for value := range strings.FieldsSeq(series) {
 		extra := strings.TrimSuffix(value, "!") // a sample that was not due
 		ev.live[0].due, ev.live[0].extra = extra == value, extra != value
 		obs := &Observation{QMgr: "QM1", At: at, Complete: true, Repository: true}

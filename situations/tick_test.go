@@ -225,7 +225,7 @@ func openAfter(t *testing.T, rules string, samples ...string) string {
 	at := time.Unix(1000, 0)
 	for _, sample := range samples {
 		obs := &Observation{QMgr: "QM1", At: at, Complete: true, Repository: true}
-		for _, queue := range strings.Fields(sample) {
+		for queue := range strings.FieldsSeq(sample) {
 			env := Attributes{QUEUE: queue[:1]}
 			fmt.Sscan(queue[2:], &env.CURDEPTH)
 			obs.Rows = append(obs.Rows, Row{Queue: env.QUEUE, Base: env.QUEUE, Env: env})

@@ -160,7 +160,7 @@ func (x *Runner) lookUp(program string) (string, error) {
 	if strings.ContainsRune(program, filepath.Separator) {
 		return "", fmt.Errorf("exec %s: %w: write the whole path", program, ErrNotAllowed)
 	}
-	for _, dir := range strings.Split(x.path(), ":") {
+	for dir := range strings.SplitSeq(x.path(), ":") {
 		name := filepath.Join(dir, program)
 		if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && info.Mode().Perm()&0o111 != 0 {
 			return name, nil

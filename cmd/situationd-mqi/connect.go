@@ -180,8 +180,7 @@ func explain(err error, s *bridge.Setup, qmgr string) error {
 	default:
 		return err
 	}
-	var e *mqi.Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*mqi.Error](err); ok {
 		e.Object, e.Detail = strings.TrimSpace(qmgr), hint
 	}
 	return err

@@ -76,7 +76,7 @@ func TestArchFaults_EveryPatchNamesItsTest(t *testing.T) {
 		if m == nil {
 			continue
 		}
-		for _, pattern := range strings.Split(m[2], "|") {
+		for pattern := range strings.SplitSeq(m[2], "|") {
 			pattern, _, _ = strings.Cut(pattern, "/") // drop the name of a subtest
 			name, err := regexp.Compile(pattern)
 			if err != nil || !slices.ContainsFunc(tests[m[1]], name.MatchString) {

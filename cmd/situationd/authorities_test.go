@@ -99,7 +99,7 @@ func (s *authoritySite) start(name, commands string) *mqengine.QueueManager {
 	t.Cleanup(func() { _, _ = conn.Disconnect(ctx), qm.Stop(ctx) })
 	s.conn = conn
 	s.run("DEFINE CHANNEL(C1." + name + ") CHLTYPE(CLUSRCVR) CLUSTER(C1) CONNAME('" + conname(qm) + "')")
-	for _, command := range strings.Split(commands, "\n") {
+	for command := range strings.SplitSeq(commands, "\n") {
 		if result := s.run(command); result.Failed {
 			t.Fatalf("%s: %v", command, result.Err())
 		}

@@ -82,7 +82,7 @@ func newFakeCompose(t *testing.T) *fakeCompose {
 	r.check(err)
 	r.link(standIns+"/docker", "docker")
 	r.check(os.Mkdir(r.image, 0o755))
-	for _, program := range strings.Fields("runmqserver runmqdevserver chkmqready strmqm endmqm runmqsc runmqakm dspmqver amqsghac amqsputc situationd-mqi") {
+	for program := range strings.FieldsSeq("runmqserver runmqdevserver chkmqready strmqm endmqm runmqsc runmqakm dspmqver amqsghac amqsputc situationd-mqi") {
 		r.check(os.Symlink(standIns+"/image", filepath.Join(r.image, program)))
 	}
 

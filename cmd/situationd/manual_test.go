@@ -130,7 +130,7 @@ func (m *manual) script(documents ...string) string {
 	}
 	var b strings.Builder
 	unit := ""
-	for _, line := range strings.Split(printedOutput.ReplaceAllString(string(text), ""), "\n") {
+	for line := range strings.SplitSeq(printedOutput.ReplaceAllString(string(text), ""), "\n") {
 		code, isCode := strings.CutPrefix(line, "    ")
 		if found := unitName.FindStringSubmatch(line); found != nil && !isCode {
 			unit = found[1]

@@ -26,7 +26,7 @@ func exampleGrants() ([]exampleGrant, error) {
 	text, err := os.ReadFile("../../examples/ibm-mq-authorities.mqsc")
 	var grants []exampleGrant
 	var ways []string
-	for _, line := range strings.Split(string(text), "\n") {
+	for line := range strings.SplitSeq(string(text), "\n") {
 		if m := waysComment.FindStringSubmatch(line); m != nil {
 			ways = strings.Fields(m[1])
 		}

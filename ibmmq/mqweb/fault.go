@@ -156,8 +156,7 @@ func (r *Runner) noAPIError(err error) error {
 	if r.prefix != "" {
 		detail = "; the address has the path " + r.prefix + " as a prefix: remove it, unless a proxy needs it"
 	}
-	var e *httpError
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*httpError](err); ok {
 		detail = fmt.Sprintf(" (%s)%s", e.err.Detail, detail)
 	}
 	return r.errorf(mqi.MQRC_HOST_NOT_AVAILABLE, "there is no REST API at %s%s", r.base, detail)

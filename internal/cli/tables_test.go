@@ -33,7 +33,7 @@ func TestTables_Fit80Columns(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, line := range strings.Split(out.String(), "\n") {
+	for line := range strings.SplitSeq(out.String(), "\n") {
 		if uniseg.StringWidth(line) > 80 {
 			t.Errorf("%d columns: %s", uniseg.StringWidth(line), line)
 		}

@@ -65,7 +65,7 @@ func TestTiles_CountEachSendingChannelOnce(t *testing.T) {
 func TestTiles_FoldOnlyTheBestMembers(t *testing.T) {
 	t.Parallel()
 	var members []*mockMember
-	for _, name := range strings.Fields("A B C D E F Z") {
+	for name := range strings.FieldsSeq("A B C D E F Z") {
 		members = append(members, memberOf(shop(t, name, "")))
 	}
 	members[6].refuses = true

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -153,12 +154,7 @@ func (w *fixture) results(d *Daemon) []string {
 }
 
 func contains(list []string, text string) bool {
-	for _, s := range list {
-		if s == text {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(list, text)
 }
 
 // put returns the PUT attribute of Q, read over a separate connection.

@@ -124,7 +124,7 @@ func TestApp_PrometheusRules_UseOnlyExportedMetrics(t *testing.T) {
 			string(actions.HoldUnknown), string(actions.HoldJournal), string(actions.HoldLastInstance), string(actions.HoldBound),
 		}
 		for _, m := range promGuards.FindAllStringSubmatch(rule.Expr, -1) {
-			for _, guard := range strings.Split(m[1], "|") {
+			for guard := range strings.SplitSeq(m[1], "|") {
 				if !slices.Contains(guards, guard) {
 					t.Errorf("%s uses the unknown guard %q", rule.Alert, guard)
 				}

@@ -5,6 +5,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -105,9 +106,7 @@ func TestAccess_ReadingAndChangingAreSeparateRights(t *testing.T) {
 			r.SetBasicAuth(c.user, "example")
 		}
 		r.TLS = c.cert
-		for name, values := range c.headers {
-			r.Header[name] = values
-		}
+		maps.Copy(r.Header, c.headers)
 		by, ok := "refused", false
 		c.access.Web.Guard(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { by, ok = c.access.caller(r) })).ServeHTTP(httptest.NewRecorder(), r)
 		if by != c.by || ok != c.ok {

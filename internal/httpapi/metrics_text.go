@@ -108,7 +108,7 @@ func (m *metrics) write(w io.Writer) error {
 }
 
 func acceptsGzip(r *http.Request) bool {
-	for _, part := range strings.Split(r.Header.Get("Accept-Encoding"), ",") {
+	for part := range strings.SplitSeq(r.Header.Get("Accept-Encoding"), ",") {
 		name, quality, _ := strings.Cut(strings.TrimSpace(part), ";")
 		if name == "gzip" && strings.ReplaceAll(quality, " ", "") != "q=0" {
 			return true

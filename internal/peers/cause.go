@@ -40,8 +40,7 @@ func (e *wrongNameError) Error() string {
 // transportCause shortens the error of a request to its cause. The text must not depend on the path or on
 // the local port, so that all failures during one outage produce the same message.
 func transportCause(err error) error {
-	var request *url.Error
-	if errors.As(err, &request) {
+	if request, ok := errors.AsType[*url.Error](err); ok {
 		err = request.Err
 	}
 	var call *os.SyscallError

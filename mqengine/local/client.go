@@ -196,8 +196,7 @@ func CallError(op, object string, rep *Reply, err error) error {
 		}
 		return &mqi.Error{CompCode: rep.CompCode, Reason: rep.Reason, Op: op, Object: object, Detail: rep.Detail}
 	}
-	var lost *mqi.Error
-	if errors.As(err, &lost) {
+	if lost, ok := errors.AsType[*mqi.Error](err); ok {
 		e := *lost
 		e.Op, e.Object = op, object
 		return &e

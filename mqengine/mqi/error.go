@@ -59,8 +59,7 @@ func ReasonOf(err error) Reason {
 	if err == nil {
 		return MQRC_NONE
 	}
-	var r Reason
-	if errors.As(err, &r) {
+	if r, ok := errors.AsType[Reason](err); ok {
 		return r
 	}
 	return MQRC_UNEXPECTED_ERROR

@@ -88,8 +88,7 @@ func (p *parser) missing(valid []string, format string, args ...any) *Error {
 // badValue converts an *object.ValueError to a syntax error.
 func (p *parser) badValue(at word, a *object.Attr, err error) *Error {
 	id, value := idValue, at.text
-	var ve *object.ValueError
-	if errors.As(err, &ve) {
+	if ve, ok := errors.AsType[*object.ValueError](err); ok {
 		switch ve.Fault {
 		case object.FaultCount:
 			value = ve.Value

@@ -53,7 +53,7 @@ func (a *attr) param(f mqsc.Field) (p Param, ok bool) {
 		}
 		return p, true
 	case formBits:
-		for _, w := range strings.Split(value, ",") {
+		for w := range strings.SplitSeq(value, ",") {
 			v, _ := a.words.value(w)
 			p.Int |= v
 		}

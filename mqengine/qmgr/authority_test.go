@@ -19,7 +19,7 @@ func TestProfileMatches(t *testing.T) {
 		"A?.D*.Z":   "AB.D.Z AB.DEF.Z !A.D.Z !AB.D.E.Z",
 		"APP.ORDER": "APP.ORDER !APP.ORDERS !app.order",
 	} {
-		for _, name := range strings.Fields(names) {
+		for name := range strings.FieldsSeq(names) {
 			name, not := strings.CutPrefix(name, "!")
 			if profileMatches(profile, name) == not {
 				t.Errorf("%s on %s: %v", profile, name, not)

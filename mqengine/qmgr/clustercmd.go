@@ -1,6 +1,8 @@
 package qmgr
 
 import (
+	"slices"
+
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/repository"
 )
@@ -94,11 +96,8 @@ func (cc *clusterCommands) suspendQMgr(fx *Effects, cmd *mqsc.Command) mqsc.Resu
 func (cc *clusterCommands) endClusterReceivers(fx *Effects, cluster string) {
 	for _, k := range sortedReceivers(cc.channels.receivers) {
 		r := cc.channels.receivers[k]
-		for _, c := range cc.catalog.clustersOf(r.def) {
-			if c == cluster {
-				cc.channels.endReceiver(fx, r)
-				break
-			}
+		if slices.Contains(cc.catalog.clustersOf(r.def), cluster) {
+			cc.channels.endReceiver(fx, r)
 		}
 	}
 }

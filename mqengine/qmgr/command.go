@@ -122,8 +122,7 @@ func notFound(name string) mqsc.Result {
 
 // refused returns the result for invalid attribute values.
 func refused(err error) mqsc.Result {
-	var conflict *object.Conflict
-	if errors.As(err, &conflict) {
+	if conflict, ok := errors.AsType[*object.Conflict](err); ok {
 		return mqsc.Result{Failed: true, Responses: []mqsc.Response{{ID: conflict.ID, Text: conflict.Text}}}
 	}
 	return failed("AMQ8425E", err.Error())

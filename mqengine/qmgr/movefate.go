@@ -1,6 +1,7 @@
 package qmgr
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/situationd/situationd/mqengine/api"
@@ -56,12 +57,8 @@ func (r *moveRuns) report(run uint64) *MoveFate {
 	out.To = map[string]int{}
 	out.Why = map[string]int{}
 	out.Back = slices.Clone(f.Back)
-	for k, n := range f.To {
-		out.To[k] = n
-	}
-	for k, n := range f.Why {
-		out.Why[k] = n
-	}
+	maps.Copy(out.To, f.To)
+	maps.Copy(out.Why, f.Why)
 	return &out
 }
 

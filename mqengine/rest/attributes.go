@@ -155,7 +155,7 @@ func setPath(into map[string]any, path string, value any) {
 
 // selected reports whether a query such as attributes=general,storage.maximumDepth includes path.
 func selected(query, path string) bool {
-	for _, q := range strings.Split(query, ",") {
+	for q := range strings.SplitSeq(query, ",") {
 		isParent := q != "" && strings.HasPrefix(path, q+".")
 		if q == "*" || q == path || isParent {
 			return true

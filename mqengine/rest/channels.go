@@ -93,7 +93,7 @@ func channelObject(fields []mqsc.Field, kind string, status []mqsc.Field, attrib
 // connections splits CONNAME, a list of host(port).
 func connections(conname string) []any {
 	list := []any{}
-	for _, c := range strings.Split(conname, ",") {
+	for c := range strings.SplitSeq(conname, ",") {
 		host, port, ok := strings.Cut(strings.TrimSpace(c), "(")
 		switch {
 		case host == "":

@@ -78,8 +78,7 @@ func awaitPreface(ctx context.Context, opt Options, name string, nc net.Conn, de
 
 // cause unwraps a *net.OpError, since our own messages already name the operation and the address.
 func cause(err error) error {
-	var op *net.OpError
-	if errors.As(err, &op) {
+	if op, ok := errors.AsType[*net.OpError](err); ok {
 		return op.Err
 	}
 	return err

@@ -131,8 +131,7 @@ var parserErrorPattern = regexp.MustCompile(`^yaml: (?:line (\d+): )?(.*)$`)
 
 // reportParserError reports the parser's own message, when the scanner found no better explanation.
 func (d *Document) reportParserError(err error) {
-	var second *secondDocumentError
-	if errors.As(err, &second) {
+	if second, ok := errors.AsType[*secondDocumentError](err); ok {
 		line := second.line
 		for line > 1 && !strings.HasPrefix(d.line(line), "---") {
 			line--

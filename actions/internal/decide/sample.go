@@ -41,10 +41,8 @@ func ReaderCount(row *situations.Row) int {
 
 // SampledValue reads an attribute from a row. ok is false if the sample has no value.
 func SampledValue(row *situations.Row, attr string) (value string, ok bool) {
-	for _, m := range row.Missing {
-		if m == attr {
-			return "", false
-		}
+	if slices.Contains(row.Missing, attr) {
+		return "", false
 	}
 	switch env := row.Env.(type) {
 	case situations.Attributes:

@@ -10,7 +10,7 @@ import (
 // sharedQueue returns the queue Q of QM2. Each word is a queue manager and one cluster of its instance, as in QM3/C1.
 func sharedQueue(entries string) situations.Row {
 	row := situations.Row{Queue: "Q", InstancesKnown: true, Env: situations.Attributes{}}
-	for _, entry := range strings.Fields(entries) {
+	for entry := range strings.FieldsSeq(entries) {
 		qmgr, cluster, _ := strings.Cut(entry, "/")
 		in := situations.Instance{QMgr: qmgr, QMID: qmgr, Cluster: cluster, Local: qmgr == "QM2", Put: true, Reachable: true, ClwlRank: 5, ClwlPrty: 5}
 		if in.Local {

@@ -86,7 +86,7 @@ func queueManager(changes ...string) QueueManager {
 					}
 				}
 				row := map[string]string{}
-				for _, field := range strings.Fields(text) {
+				for field := range strings.FieldsSeq(text) {
 					key, value, _ := strings.Cut(field, "=")
 					row[key] = value
 				}

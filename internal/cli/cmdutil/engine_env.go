@@ -165,8 +165,7 @@ func Signalled(ctx context.Context, err error) error {
 
 // SignalExit returns an error with exit code 128 plus the signal's number if a signal cancelled ctx, or else nil.
 func SignalExit(ctx context.Context) error {
-	var interrupted Interrupted
-	if errors.As(context.Cause(ctx), &interrupted) {
+	if interrupted, ok := errors.AsType[Interrupted](context.Cause(ctx)); ok {
 		if s, ok := interrupted.Signal.(syscall.Signal); ok {
 			return ExitSilently(128 + int(s))
 		}

@@ -59,8 +59,7 @@ func ExitCode(err error) (code int, show bool) {
 	if err == nil {
 		return ExitOK, false
 	}
-	var exit *ExitError
-	if errors.As(err, &exit) {
+	if exit, ok := errors.AsType[*ExitError](err); ok {
 		return exit.Code, exit.Err != nil
 	}
 	return ExitFailed, true

@@ -179,7 +179,7 @@ func cut(text string, width int) string {
 func Wrapped(text string, width int) []string {
 	var lines []string
 	line := ""
-	for _, word := range strings.Fields(text) {
+	for word := range strings.FieldsSeq(text) {
 		if line != "" && uniseg.StringWidth(line)+1+uniseg.StringWidth(word) <= width {
 			line += " " + word
 			continue

@@ -154,7 +154,7 @@ func (o *qOptions) place(letter byte, value string) (bool, error) {
 
 // queueManager applies -m: one name, or two with a separator between them.
 func (o *qOptions) queueManager(value string) error {
-	for _, name := range strings.Split(strings.NewReplacer("#", ",", `\`, ",").Replace(value), ",") {
+	for name := range strings.SplitSeq(strings.NewReplacer("#", ",", `\`, ",").Replace(value), ",") {
 		if name == "" {
 			return fmt.Errorf("-m%s: the name of a queue manager is missing", value)
 		}

@@ -33,7 +33,7 @@ func TestNamed_MatchesWhatPsShows(t *testing.T) {
 			args = []string{tt.command}
 		}
 		p := processNames(tt.comm, args)
-		for _, name := range strings.Fields(tt.matches + " " + tt.not) {
+		for name := range strings.FieldsSeq(tt.matches + " " + tt.not) {
 			if want := slices.Contains(strings.Fields(tt.matches), name); p.Matches(name) != want {
 				t.Errorf("%s matches %q: %v, want %v; %+v", name, tt.command, !want, want, p)
 			}

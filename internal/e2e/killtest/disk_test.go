@@ -56,7 +56,7 @@ func putUntilRefused(t *testing.T, conn mqengine.Conn, h mqengine.Handle, name s
 	t.Helper()
 	filler := make([]byte, 64<<10)
 	_, _ = rand.Read(filler) // never fails; compressible bodies would need a gigabyte to fill the disk
-	for i := 0; i < 20_000; i++ {
+	for i := range 20_000 {
 		id := messageIDs(i, 1, name)[0]
 		err := put(conn, h, id, mqi.MQPMO_NO_SYNCPOINT, func(id string) []byte { return []byte(id + " " + string(filler)) })
 		if err != nil {

@@ -119,7 +119,7 @@ func foreignScene() scene {
 func scenes(t *testing.T) []scene {
 	t.Helper()
 	var full []alert
-	for _, queue := range strings.Split("ABCDEFGHIJKL", "") {
+	for queue := range strings.SplitSeq("ABCDEFGHIJKL", "") {
 		full = append(full, warning("Full", queue, texts{"summary": queue, "description": "Puts fail.", "done": "Did nothing.", "next_step": "Read " + queue}))
 	}
 	long := strings.Repeat("\nLine", 14)

@@ -35,7 +35,7 @@ func (p *Program) Command(tb testing.TB, data, name string, args ...string) *exe
 }
 
 func lookPath(name, path string) (string, error) {
-	for _, dir := range strings.Split(path, string(os.PathListSeparator)) {
+	for dir := range strings.SplitSeq(path, string(os.PathListSeparator)) {
 		if full, err := exec.LookPath(dir + "/" + name); err == nil {
 			return full, nil
 		}

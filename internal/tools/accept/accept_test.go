@@ -310,12 +310,7 @@ func dependsOn(step, failed string) bool {
 		"restoring":                   {"a daemon elsewhere restores", "a restarted queue manager"},
 		"a daemon elsewhere restores": {"a restarted queue manager"},
 	}
-	for _, name := range later[failed] {
-		if name == step {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(later[failed], step)
 }
 
 func TestLast_IsTheNewestForTheSameKindOfConnection(t *testing.T) {

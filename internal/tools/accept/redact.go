@@ -47,7 +47,7 @@ func Private(qmgrs ...*config.QueueManager) []string {
 	words := []string{host}
 	for _, q := range qmgrs {
 		words = append(words, q.MQI.User, q.MQWeb.User)
-		for _, address := range strings.Split(q.MQI.Host, ",") {
+		for address := range strings.SplitSeq(q.MQI.Host, ",") {
 			name, _, _ := strings.Cut(address, "(")
 			words = append(words, strings.TrimSpace(name))
 		}

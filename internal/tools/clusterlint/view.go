@@ -169,7 +169,7 @@ func (c *cluster) queues() []string {
 // Hosts reads the addresses of a CONNAME: host(1414),other(1414).
 func Hosts(conname string) []string {
 	var out []string
-	for _, part := range strings.Split(conname, ",") {
+	for part := range strings.SplitSeq(conname, ",") {
 		host, _, _ := strings.Cut(strings.TrimSpace(part), "(")
 		host = strings.ToLower(strings.TrimSpace(host))
 		if host != "" {

@@ -12,7 +12,7 @@ import (
 // decide builds decisions from words such as A+ (A opens) and A- (A clears).
 func decide(words string) []situations.Decision {
 	var out []situations.Decision
-	for _, w := range strings.Fields(words) {
+	for w := range strings.FieldsSeq(words) {
 		edge := situations.EdgeOpen
 		if w[1] == '-' {
 			edge = situations.EdgeClear

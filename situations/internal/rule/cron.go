@@ -170,7 +170,7 @@ func rewriteSundayAsZero(line string) (string, error) {
 		return line, nil
 	}
 	var days []string
-	for _, part := range strings.Split(fields[4], ",") {
+	for part := range strings.SplitSeq(fields[4], ",") {
 		span, step, stepped := strings.Cut(part, "/")
 		from, to, ranged := strings.Cut(span, "-")
 		first, last := weekdayNumber(from), weekdayNumber(to)

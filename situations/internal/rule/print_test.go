@@ -66,7 +66,7 @@ func TestPrint_ReadsBack(t *testing.T) {
 	second := string(rule.Print(mustLoad(t, first)))
 	stripOrigins := func(s string) string { // the "# from" comments have different line numbers
 		var out []string
-		for _, line := range strings.Split(s, "\n") {
+		for line := range strings.SplitSeq(s, "\n") {
 			if !strings.HasPrefix(line, "  # from") {
 				out = append(out, line)
 			}

@@ -162,12 +162,7 @@ func InWatchedCluster(w *Watch, row *formula.Row) bool {
 	if w.Cluster.Empty() || ClustersUnknown(row) {
 		return true
 	}
-	for _, c := range ClustersOf(row) {
-		if w.Cluster.Match(c) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(ClustersOf(row), w.Cluster.Match)
 }
 
 // ClustersUnknown reports whether an item could not be read and may be in any cluster.

@@ -24,7 +24,7 @@ var Start = time.Unix(2_000_000_000, 0).UTC()
 
 // Words splits a series at blanks, and repeats a word with the suffix xN N times.
 func Words(series string) (words []string) {
-	for _, field := range strings.Fields(series) {
+	for field := range strings.FieldsSeq(series) {
 		word, suffix, _ := strings.Cut(field, "x")
 		n, err := strconv.Atoi(suffix)
 		if err != nil {
