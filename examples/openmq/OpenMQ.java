@@ -54,7 +54,7 @@ public class OpenMQ {
                 Thread.sleep(1000 * Long.parseLong(args[4]));
             }
         } catch (Exception e) {
-            System.err.println(args[3] + " at " + args[0] + ": " + e.toString().replaceAll("\\s+", " "));
+            System.err.println("cannot use the broker at " + args[0] + ": " + e.toString().replaceAll("\\s+", " "));
             System.exit(1);
         }
     }
