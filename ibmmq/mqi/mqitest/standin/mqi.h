@@ -121,7 +121,7 @@ typedef struct {
 	MQLONG version, options, support, context, copy;
 } MQPD;
 
-#define LAYOUT(what) static_assert(what, "the layout of the MQI on 64-bit Linux")
+#define LAYOUT(what) _Static_assert(what, "the layout of the MQI on 64-bit Linux")
 LAYOUT(sizeof(MQMD) == 364 && offsetof(MQMD, msgid) == 48 && offsetof(MQMD, groupid) == 324);
 LAYOUT(sizeof(MQOD) == 424 && offsetof(MQOD, resolvedq) == 248 && offsetof(MQOD, selection) == 368);
 LAYOUT(sizeof(MQGMO) == 112 && offsetof(MQGMO, match) == 72 && offsetof(MQGMO, handle) == 104);
