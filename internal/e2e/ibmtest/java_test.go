@@ -20,8 +20,8 @@ import (
 
 // IBM's classes, and the plugin with which Maven fetches them.
 const (
-	javaArtifact = "com.ibm.mq:com.ibm.mq.allclient:10.0.1.0"
-	javaSum      = "0df5627b3a618bcfddaa89bbaaab4cfc01cff03bbc88b779be5235d4ad08566d"
+	javaArtifact = "com.ibm.mq:com.ibm.mq.allclient:9.4.3.0"
+	javaSum      = "1b8eb93dbcb168f34a4a7d954b77f9187370ab376827a061a32f819338a3e218"
 	mavenCopy    = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy"
 )
 
