@@ -26,11 +26,6 @@ type script struct {
 // run runs the commands up to END or the end of the input. It stops at the first error.
 func (s *script) run(ctx context.Context, in io.Reader) error {
 	r := mqsc.NewReader(in)
-	defer func() {
-		if n := r.Legacy(); n > 0 && s.remark != nil {
-			s.remark(&ScriptError{File: s.name, Line: n, Why: mqsc.LegacyText})
-		}
-	}()
 	for {
 		it, err := r.Next()
 		if errors.Is(err, io.EOF) || (err == nil && it.End) {

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -20,17 +19,10 @@ const (
 
 func isMarker(r *mqsc.Response) bool { return len(r.Fields) == 1 && r.Fields[0].Key == markerField }
 
-// parse parses the output of runmqsc. Text that is not UTF-8 is read as Latin-1, with one character
-// for each byte. That keeps the columns aligned, and object names are ASCII anyway.
+// parse parses the output of runmqsc. Each byte that is not UTF-8 becomes one replacement character. That
+// keeps the columns aligned, and object names are ASCII anyway.
 func parse(output string) []mqsc.Response {
-	if !utf8.ValidString(output) {
-		runes := make([]rune, len(output))
-		for i := range len(output) {
-			runes[i] = rune(output[i])
-		}
-		output = string(runes)
-	}
-	responses := mqsc.ParseResponses(output)
+	responses := mqsc.ParseResponses(strings.Map(func(r rune) rune { return r }, output))
 	for i := range responses {
 		responses[i].Fields = withoutFalseAttribute(responses[i].Fields)
 	}

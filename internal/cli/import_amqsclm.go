@@ -1,16 +1,15 @@
 package cli
 
 import (
-	"bytes"
 	"fmt"
-	"io"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/tools/importer/amqsclm"
-	"github.com/situationd/situationd/mqengine/mqsc"
+	"github.com/situationd/situationd/internal/util/textfile"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -47,12 +46,15 @@ func newImportAmqsclmCommand(env *cmdutil.Env) *cobra.Command {
 	}
 }
 
-// readMQText reads a text file in any of the encodings that editors use for MQ files.
+// readMQText reads a text file with any line ends.
 func readMQText(name string) (string, error) {
 	data, err := readFile(name)
 	if err != nil {
 		return "", err
 	}
-	text, err := io.ReadAll(mqsc.Text(bytes.NewReader(data)))
-	return string(bytes.TrimPrefix(text, []byte("\ufeff"))), err
+	text, err := textfile.Decode(data)
+	if err != nil {
+		return "", fmt.Errorf("read %s: %w", name, err)
+	}
+	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), nil
 }

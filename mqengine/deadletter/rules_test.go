@@ -76,7 +76,7 @@ func TestRules_Refused(t *testing.T) {
 		"ACTION(FWD) FWDQ(&DESTQM)":             "&DESTQ, &REPLYQ",
 		"ACTION(RETRY) REPLY(A)":                "REPLY is no keyword of a rule",
 		"ACTION(RETRY":                          "not closed",
-		"\x00\x01\x02\x03":                      "no text file",
+		"\x00\x01\x02\x03":                      "not UTF-8 text",
 	} {
 		if _, err := ParseRules(strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)

@@ -55,7 +55,7 @@ func FuzzReader(f *testing.F) {
 			for _, l := range it.Lines {
 				raw += len(l.Text)
 			}
-			if raw > 3*len(text) { // a byte of Windows-1252 takes up to three in UTF-8
+			if raw > 3*len(text) { // a byte of damaged UTF-16 takes up to three in UTF-8
 				t.Fatal("more is echoed than was read")
 			}
 		}

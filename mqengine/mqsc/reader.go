@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/situationd/situationd/internal/util/textfile"
 )
 
 // Line is one raw input line, for the echo. Number is the command's number, or 0 for a continuation, comment
@@ -36,20 +38,43 @@ type Reader struct {
 	rest   string // unread text after a semicolon
 	restAt int    // line number of rest
 	max    int
-	legacy int
+	file   io.ReadSeeker // the input, if it can be read twice and is not checked yet
 }
 
-// Legacy returns the number of the first line that was not UTF-8 and was read as Windows-1252, or 0.
-func (r *Reader) Legacy() int { return r.legacy }
-
-// NewReader returns a Reader for r. It never waits for input beyond the line that ends a command, so it works
-// on an interactive terminal.
+// NewReader returns a Reader for r. If r is a file, the first call of Next checks the encoding of all its
+// commands, so that a script is not half applied. A terminal or a pipe is read line by line, because
+// its writer may wait for each reply.
 func NewReader(r io.Reader) *Reader {
-	return &Reader{in: bufio.NewReader(&textReader{in: r}), max: MaxCommand}
+	file, _ := r.(io.ReadSeeker)
+	return &Reader{in: bufio.NewReader(&lineEndReader{in: textfile.NewReader(r)}), max: MaxCommand, file: file}
+}
+
+// checkFile reads the commands of a file once, and returns to their start.
+func checkFile(file io.ReadSeeker) error {
+	start, err := file.Seek(0, io.SeekCurrent)
+	if err != nil {
+		return nil //nolint:nilerr // a terminal or a pipe
+	}
+	r := NewReader(file)
+	r.file = nil
+	for it := (Item{}); err == nil && !it.End; {
+		it, err = r.Next()
+	}
+	if _, isNotText := errors.AsType[*NotTextError](err); isNotText {
+		return err
+	}
+	_, err = file.Seek(start, io.SeekStart)
+	return err
 }
 
 // Next returns the next item, or io.EOF at the end. Any other error comes from reading the input.
 func (r *Reader) Next() (Item, error) {
+	if file := r.file; file != nil {
+		r.file = nil
+		if err := checkFile(file); err != nil {
+			return Item{}, err
+		}
+	}
 	part := partialCommand{max: r.max}
 	if rest := strings.TrimLeft(r.rest, "; \t"); rest != "" {
 		r.rest = ""
@@ -138,19 +163,15 @@ func (r *Reader) readLine() (line string, long bool, err error) {
 		break
 	}
 	r.line++
-	if r.line == 1 {
-		buf = bytes.TrimPrefix(buf, []byte("\ufeff")) // a byte order mark of a Windows editor
-	}
 	buf = bytes.TrimSuffix(buf, []byte("\n"))
 	buf = bytes.TrimSuffix(buf, []byte("\x1a")) // DOS end-of-file marker
 	if long {
 		return string(buf), true, nil
 	}
-	buf, legacy, err := utf8Line(buf, r.line)
-	if legacy && r.legacy == 0 {
-		r.legacy = r.line
+	if line = string(buf); strings.HasPrefix(line, "*") { // a comment may be in any code page
+		line = strings.ToValidUTF8(line, "?")
 	}
-	return string(buf), false, err
+	return line, false, textfile.Check(line, r.line)
 }
 
 // partialCommand is a command whose lines are still being read.

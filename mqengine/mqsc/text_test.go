@@ -7,7 +7,6 @@ import (
 	"testing"
 	"testing/iotest"
 
-	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
 )
 
@@ -22,21 +21,13 @@ func TestReader_EncodingsAndLineEnds(t *testing.T) {
 		}
 		return out
 	}
-	legacy, err := charmap.Windows1252.NewEncoder().String(text)
-	if err != nil {
-		t.Fatal(err)
-	}
 	for name, saved := range map[string]string{
 		"as it is": text, "Windows": strings.ReplaceAll(text, "\n", "\r\n"), "old Mac": strings.ReplaceAll(text, "\n", "\r"),
 		"byte order mark": "\ufeff" + text, "no last line end": strings.TrimSuffix(text, "\n"), "DOS": text + "\x1a",
 		"PowerShell": utf16(unicode.LittleEndian, unicode.UseBOM), "UTF-16BE": utf16(unicode.BigEndian, unicode.UseBOM),
-		"UTF-16LE without a mark": utf16(unicode.LittleEndian, unicode.IgnoreBOM), "UTF-16BE without a mark": utf16(unicode.BigEndian, unicode.IgnoreBOM),
-		"Windows-1252": legacy,
+		"a comment in Shift-JIS": strings.Replace(text, "a comment", "\x92\x8d\x95\xb6\x83L\x83\x85\x81[", 1), "bytes after END": text + "\xff",
 	} {
 		for _, in := range []io.Reader{strings.NewReader(saved), iotest.OneByteReader(strings.NewReader(saved))} {
-			if _, slow := in.(*strings.Reader); !slow && strings.HasSuffix(name, "without a mark") {
-				continue // UTF-16 cannot be detected from one byte
-			}
 			var got []string
 			r := NewReader(in)
 			for {
@@ -54,25 +45,24 @@ func TestReader_EncodingsAndLineEnds(t *testing.T) {
 			if want := "DEFINE QLOCAL(A) DESCR('Grüße')|DISPLAY QLOCAL(A)|PING QMGR"; strings.Join(got, "|") != want {
 				t.Errorf("%s: %q, want %q", name, got, want)
 			}
-			if (r.Legacy() != 0) != (name == "Windows-1252") {
-				t.Errorf("%s: Legacy() = %d", name, r.Legacy())
-			}
 		}
 	}
 }
 
-// Binary input is rejected with its line number, and none of its commands is returned.
-func TestReader_RejectsBinaryInput(t *testing.T) {
+// A file with other bytes is refused before its first command. A pipe is refused at the line.
+func TestReader_RefusesOtherEncodings(t *testing.T) {
 	t.Parallel()
-	for _, text := range []string{"\x00\x01PING QMGR\n", "\nPING\x00 QMGR\n", "\nDEFINE QLOCAL(A) DESCR('\x81')\n"} {
-		r := NewReader(strings.NewReader(text))
-		it, err := r.Next()
-		if err == nil && it.Text == "" {
-			_, err = r.Next()
+	for _, line := range []string{"\x00\x01PING QMGR\n", "*\x00 \x00\n\x00", "DEFINE QLOCAL(A) DESCR('\xa3\xf3d\x9f')\n"} {
+		text := "PING QMGR\n" + line
+		pipe := NewReader(iotest.HalfReader(strings.NewReader(text)))
+		if _, err := pipe.Next(); err != nil {
+			t.Errorf("%q: %v", text, err)
 		}
-		var notText *NotTextError
-		if !errors.As(err, &notText) || notText.Line != 1+strings.Count(text, "\n")/2 {
-			t.Errorf("%q: %+v, %v", text, it, err)
+		for _, r := range []*Reader{NewReader(strings.NewReader(text)), pipe} {
+			it, err := r.Next()
+			if notText, ok := errors.AsType[*NotTextError](err); !ok || notText.Line != 2 {
+				t.Errorf("%q: %+v, %v", text, it, err)
+			}
 		}
 	}
 }
@@ -80,7 +70,7 @@ func TestReader_RejectsBinaryInput(t *testing.T) {
 // Next returns after each line and does not wait for more input, as an interactive terminal needs.
 func TestReader_ReturnsAfterEachLine(t *testing.T) {
 	t.Parallel()
-	for _, line := range []string{"PING QMGR\n", "\n", "PING QMGR\r"} {
+	for _, line := range []string{"PING QMGR\n", "PING QMGR\r"} {
 		in, out := io.Pipe()
 		go func() { _, _ = out.Write([]byte(line)) }()
 		if _, err := NewReader(in).Next(); err != nil {

@@ -5,8 +5,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	mathbits "math/bits"
-	"strings"
-	"unicode/utf8"
 
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -235,8 +233,8 @@ func (r *reader) bytes(n int) ([]byte, error) {
 	return v, nil
 }
 
-// text reads a string and removes its padding. Text that is not UTF-8 is read as ISO 8859-1. Every byte is
-// valid in that encoding, and names use only ASCII.
+// text reads a string and removes its padding. It converts nothing: a client gets its replies with
+// MQGMO_CONVERT, and the engine refuses a value that is not UTF-8.
 func (r *reader) text(n int, previous string) (string, error) {
 	b, err := r.bytes(n)
 	if err != nil {
@@ -252,15 +250,7 @@ func (r *reader) text(n int, previous string) (string, error) {
 	if string(b) == previous {
 		return previous, nil
 	}
-	s := string(b)
-	if utf8.ValidString(s) {
-		return s, nil
-	}
-	var out strings.Builder
-	for _, c := range []byte(s) {
-		out.WriteRune(rune(c))
-	}
-	return out.String(), nil
+	return string(b), nil
 }
 
 // String summarizes the message for logs and tests.

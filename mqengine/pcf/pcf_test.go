@@ -275,11 +275,11 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-func TestTextThatIsNotUTF8(t *testing.T) {
+func TestTextThatIsNotUTF8_IsNotGuessed(t *testing.T) {
 	t.Parallel()
 	m := Message{Type: TypeResponse, Command: 13, Sequence: 1, Last: true, Params: []Param{{Type: TypeString, ID: 2013, Text: "B\xfccher"}}}
 	res := transport(t, []Message{m})
-	if got := res.Responses[0].Fields[0].Values[0]; got != "Bücher" {
+	if got := res.Responses[0].Fields[0].Values[0]; got != "B\xfccher" {
 		t.Errorf("%q", got)
 	}
 }

@@ -10,6 +10,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/mqi"
 )
 
 const (
@@ -188,4 +191,26 @@ func TestPut_WithoutAuthorityIsNotRefusedForItsLength(t *testing.T) {
 	c.mqsc("SET AUTHREC OBJTYPE(QMGR) PRINCIPAL('app') AUTHADD(CONNECT)")
 	c.mqsc("ALTER QLOCAL(APP.IN) MAXMSGL(1000)")
 	c.wantError(c.putBytes(largeBody), http.StatusForbidden, "MQWB0103E")
+}
+
+// A body is converted only if its descriptor names ISO 8859-1.
+func TestGet_GuessesNoCharacterSet(t *testing.T) {
+	t.Parallel()
+	c := newClient(t, nil)
+	conn, err := c.qm.Connect(t.Context(), mqengine.Appl{Tag: "test"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Disconnect(t.Context())
+	for ccsid, want := range map[int32]string{819: "text/plain; charset=utf-8 £ó", 912: "text/plain \xa3\xf3"} {
+		msg := &mqengine.Message{MD: mqi.NewMD(), Body: []byte("\xa3\xf3")}
+		msg.MD.Format, msg.MD.CodedCharSetId = formatString, ccsid
+		if _, err := conn.Put1(t.Context(), mqi.OD{ObjectName: "APP.IN"}, msg, mqi.PMO{}); err != nil {
+			t.Fatal(err)
+		}
+		a := c.do("DELETE", "v1/messaging/qmgr/QM1/queue/APP.IN/message", "")
+		if got := a.Header.Get("Content-Type") + " " + a.body; got != want {
+			t.Errorf("CCSID %d: %q, want %q", ccsid, got, want)
+		}
+	}
 }

@@ -8,16 +8,21 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
 	"unicode/utf8"
 
 	"gopkg.in/yaml.v3"
+
+	"github.com/situationd/situationd/internal/util/textfile"
 )
 
 // readYAML fills d.Root, or reports why it cannot.
 func (d *Document) readYAML(data []byte) bool {
 	if len(data) > maxFileBytes {
 		d.Fail(Place{1, 1, 1}, "too-long", "", "the file has %d bytes; the maximum is %d", len(data), maxFileBytes)
+		return false
+	}
+	if e, ok := errors.AsType[*textfile.NotTextError](d.notText); ok {
+		d.Fail(Place{e.Line, e.Column, 1}, "encoding", "the file has another encoding; save it as UTF-8", "this is not UTF-8")
 		return false
 	}
 	if d.kind.OfPrometheus {
@@ -27,7 +32,7 @@ func (d *Document) readYAML(data []byte) bool {
 			return d.checkNodes(d.Root, 0)
 		}
 	}
-	if !d.checkEncoding() {
+	if !d.checkCharacters() {
 		return false
 	}
 	scan := scanYAML(d)
@@ -61,21 +66,14 @@ func (d *Document) readYAML(data []byte) bool {
 	return d.checkNodes(root, 0) && d.checkAliases()
 }
 
-// checkEncoding rejects invalid UTF-8, and characters that are invisible or would shift line numbers.
-func (d *Document) checkEncoding() bool {
+// checkCharacters rejects characters that are invisible or would shift line numbers.
+func (d *Document) checkCharacters() bool {
 	ok := true
 	for i, line := range d.lines {
-		if at := strings.IndexFunc(line, func(r rune) bool { return r > unicode.MaxASCII }); d.isWindows1252 && at >= 0 {
-			d.isWindows1252 = false
-			d.Warn(Place{i + 1, at + 1, 1}, "encoding", "save the file as UTF-8", "this file is not UTF-8; it was read as Windows-1252")
-		}
 		col := 0
-		for at, r := range line {
+		for _, r := range line {
 			col++
 			switch {
-			case r == utf8.RuneError && !utf8.ValidString(line[at:min(at+3, len(line))]) && !strings.HasPrefix(line[at:], "\ufffd"):
-				d.lines[i] = strings.ToValidUTF8(line, "?")
-				d.Fail(Place{i + 1, col, 1}, "encoding", "save the file as UTF-8", "this is not UTF-8")
 			case r == 0x85 || r == 0x2028 || r == 0x2029:
 				d.Fail(Place{i + 1, col, 1}, "encoding", "remove it", "an invisible character breaks the line here")
 			case r < ' ' && r != '\t', r == 0x7f, r == 0xfeff:

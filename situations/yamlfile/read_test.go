@@ -56,9 +56,6 @@ func TestRead_EncodingsAndLineEndings(t *testing.T) {
 		"old Macintosh":           strings.ReplaceAll(plain, "\n", "\r"),
 		"UTF-16 LE":               utf16File(plain, little, true),
 		"UTF-16 BE":               utf16File(plain, big, true),
-		"UTF-16 LE, no mark":      utf16File(plain, little, false),
-		"UTF-16 BE, no mark":      utf16File(plain, big, false),
-		"Windows-1252":            strings.ReplaceAll(plain, "ü", "\xfc"),
 		"DOS end of file":         plain + "\x1a",
 		"no last line end":        strings.TrimSuffix(plain, "\n"),
 		"blanks at the end":       strings.ReplaceAll(plain, "\n", "  \n"),
@@ -76,6 +73,14 @@ func TestRead_EncodingsAndLineEndings(t *testing.T) {
 		if diff := cmp.Diff(want, got); diff != "" || failed != "" {
 			t.Errorf("%s: %s\n%s", name, failed, diff)
 		}
+	}
+	for text, place := range map[string]string{utf16File(plain, little, false): "1:2", strings.ReplaceAll(plain, "ü", "\xfc"): "4:8"} {
+		if _, got := read(t, text); got != place+": error: this is not UTF-8 [encoding]" {
+			t.Errorf("%q: %s", text, got)
+		}
+	}
+	if d := Read(File{Data: []byte("[\"f\xfcr\"]")}, &Kind{OfPrometheus: true}); d.Root != nil {
+		t.Error("JSON in Windows-1252 was read")
 	}
 }
 

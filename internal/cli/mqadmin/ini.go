@@ -1,12 +1,12 @@
 package mqadmin
 
 import (
-	"bufio"
 	"fmt"
+	"io"
 	"os"
 	"strings"
 
-	"github.com/situationd/situationd/mqengine/mqsc"
+	"github.com/situationd/situationd/internal/util/textfile"
 )
 
 // autoCluster returns the name of the automatic cluster in an IBM MQ configuration file, or "". It
@@ -17,11 +17,18 @@ func autoCluster(name string) (string, error) {
 		return "", fmt.Errorf("configuration file: %w", err)
 	}
 	defer f.Close()
-	lines := bufio.NewScanner(mqsc.Text(f))
+	data, err := io.ReadAll(io.LimitReader(f, 1<<20)) // a device may have no end
+	if err != nil {
+		return "", fmt.Errorf("configuration file: %w", err)
+	}
+	text, err := textfile.Decode(data)
+	if err != nil {
+		return "", fmt.Errorf("configuration file %s: %w", name, err)
+	}
 	inside := false
 	cluster := ""
-	for lines.Scan() {
-		line := strings.TrimSpace(strings.TrimPrefix(lines.Text(), "\ufeff"))
+	for line := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '\r' || r == '\n' }) {
+		line = strings.TrimSpace(line)
 		if stanza, ok := strings.CutSuffix(line, ":"); ok {
 			inside = strings.EqualFold(stanza, "AutoCluster")
 			continue
@@ -30,9 +37,6 @@ func autoCluster(name string) (string, error) {
 		if inside && ok && strings.EqualFold(strings.TrimSpace(key), "ClusterName") {
 			cluster = strings.TrimSpace(value)
 		}
-	}
-	if err := lines.Err(); err != nil {
-		return "", fmt.Errorf("configuration file %s: %w", name, err)
 	}
 	return cluster, nil
 }

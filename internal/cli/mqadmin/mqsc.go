@@ -1,6 +1,7 @@
 package mqadmin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -146,18 +147,13 @@ func (r *mqscRun) connect(ctx context.Context) error {
 // commands runs the commands in order. It returns an error only if no further command can run.
 func (r *mqscRun) commands(ctx context.Context) error {
 	reader, inserts := mqsc.NewReader(r.in), mqsc.Inserts(r.qmgr, nil)
-	defer func() {
-		if n := reader.Legacy(); n > 0 {
-			fmt.Fprintf(r.env.Stderr, "mqsc: line %d: %s\n", n, mqsc.LegacyText)
-		}
-	}()
 	for {
 		it, err := reader.Next()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
 		if err != nil {
-			return err
+			return fmt.Errorf("read %s: %w", cmp.Or(r.file, "the standard input"), err)
 		}
 		r.printer.Echo(it)
 		switch {

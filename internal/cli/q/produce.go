@@ -12,9 +12,6 @@ import (
 	"os"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/util/textfile"
 	"github.com/situationd/situationd/mqengine"
@@ -46,7 +43,7 @@ func (r *qRun) produce(ctx context.Context) error {
 			return cmdutil.Usagef("q: %w", err)
 		}
 		defer f.Close()
-		return r.putLines(ctx, transform.NewReader(f, unicode.BOMOverride(transform.Nop)), false)
+		return r.putLines(ctx, textfile.NewReader(f), false)
 	}
 	return r.putLines(ctx, r.env.Stdin, cmdutil.IsTerminal(r.env.Stdin))
 }

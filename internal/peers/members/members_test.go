@@ -37,7 +37,6 @@ func TestDecode_AcceptsAllEncodingsAndSyntaxes(t *testing.T) {
 		"plain":          twoMembers,
 		"BOM and CRLF":   "\ufeff---\r\n" + strings.ReplaceAll(twoMembers, "\n", "\r\n"),
 		"UTF-16":         inUTF16(twoMembers),
-		"Windows-1252":   "# Z\xfcrich\n" + twoMembers,
 		"JSON":           asJSON,
 		"JSON with tabs": strings.ReplaceAll(asJSON, ",", ",\n\t"),
 		"JSON escapes":   strings.NewReplacer("zurich", `z\u0075rich`, "]}]", `]},{"labels":{"a":"\/ \ud83d\ude00"}}]`).Replace(asJSON),

@@ -26,7 +26,7 @@ func parseYAML(text string) *yaml.Node {
 // mergeText returns the edited file with init's change from base to next, and the values that both have changed. It
 // returns nil if the file needs no change.
 func mergeText(base, next string, edited []byte) (merged []byte, conflicts []string, err error) {
-	decoded, _ := textfile.Decode(edited)
+	decoded, _ := textfile.Decode(edited) // parseYAML refuses a wrong encoding
 	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(decoded)
 	root, nextRoot := parseYAML(text), parseYAML(next)
 	if root == nil || root.Kind != nextRoot.Kind {

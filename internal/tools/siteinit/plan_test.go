@@ -235,7 +235,10 @@ func TestPlan_ReplacesOnlyUneditedFiles(t *testing.T) {
 	}
 
 	const alice = "  alice: hash\n"
-	h.write("web.yaml", h.read("web.yaml")+alice)
+	web := h.read("web.yaml")
+	h.write("web.yaml", web+"  \xa3\xf3d\x9f: hash\n") // Windows-1250
+	h.refuses(Request{From: &site}, "save it as UTF-8")
+	h.write("web.yaml", web+alice)
 	h.write("situationd.yaml", "mine")
 	if p := h.init(Request{From: &site}); !p.Empty() {
 		t.Errorf("a second run writes %v", p.Writes)

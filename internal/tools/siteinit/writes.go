@@ -118,6 +118,9 @@ func (p *Plan) addFile(f file, earlier []string, force bool) error {
 	case len(written) == 0 && (len(earlier) == 0 || !hasHeading(old, f.text)):
 		w.needsForce = true
 	default:
+		if _, err := textfile.Decode(old); err != nil && !force && filepath.Ext(f.name) == ".yaml" {
+			return fmt.Errorf("read %s: %w", path, err)
+		}
 		w = p.changeEdited(w, f, earlier, force)
 	}
 	if w != nil {

@@ -2,85 +2,54 @@ package textfile
 
 import (
 	"bytes"
-	"encoding/binary"
+	"fmt"
+	"io"
 	"strings"
-	"unicode/utf16"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
-const byteOrderMark = "\ufeff"
+// NewReader removes a byte order mark, and converts UTF-16 that has one to UTF-8. It leaves other bytes
+// unchanged, so that a password or a message is not altered.
+func NewReader(in io.Reader) io.Reader {
+	return transform.NewReader(in, unicode.BOMOverride(transform.Nop))
+}
 
-// Unicode converts UTF-16, as PowerShell writes it, to UTF-8 and removes a byte order mark. It leaves other
-// bytes unchanged, so that a password is not altered.
+// Unicode is NewReader for a whole file.
 func Unicode(data []byte) []byte {
-	if littleEndian, ok := DetectUTF16(data); ok && len(data)%2 == 0 {
-		var order binary.ByteOrder = binary.BigEndian
-		if littleEndian {
-			order = binary.LittleEndian
-		}
-		units := make([]uint16, len(data)/2)
-		for i := range units {
-			units[i] = order.Uint16(data[2*i:])
-		}
-		data = []byte(string(utf16.Decode(units)))
-	}
-	return bytes.TrimPrefix(data, []byte(byteOrderMark))
+	text, _ := io.ReadAll(NewReader(bytes.NewReader(data))) // neither the source nor the conversion can fail
+	return text
 }
 
-// Decode returns the text of a file in UTF-8, UTF-16 or Windows-1252, which older editors use. legacy is true
-// for Windows-1252, which is only a guess because that encoding has no marker.
-func Decode(data []byte) (text string, legacy bool) {
-	data = bytes.TrimSuffix(Unicode(data), []byte("\x1a")) // the DOS end-of-file marker
-	if utf8.Valid(data) || !isLegacy(data) {
-		return string(data), false
-	}
-	var b strings.Builder
-	for _, c := range data {
-		if c >= 0x80 && c < 0xa0 {
-			b.WriteRune(windows1252[c-0x80])
-		} else {
-			b.WriteRune(rune(c))
-		}
-	}
-	return b.String(), true
+// Decode returns the text of a file, with the error of Check.
+func Decode(data []byte) (string, error) {
+	text := strings.TrimSuffix(string(Unicode(data)), "\x1a") // the DOS end-of-file marker
+	return text, Check(text, 1)
 }
 
-// DetectUTF16 recognizes UTF-16 and its byte order from the first bytes of a file: by the byte
-// order mark, or by the first characters, which are ASCII in every file that situationd reads.
-func DetectUTF16(b []byte) (littleEndian, ok bool) {
-	secondIsLittleEndian := len(b) < 4 || (b[2] != 0 && b[3] == 0)
-	secondIsBigEndian := len(b) < 4 || (b[2] == 0 && b[3] != 0)
-	switch {
-	case len(b) < 2:
-	case b[0] == 0xff && b[1] == 0xfe, b[0] != 0 && b[1] == 0 && secondIsLittleEndian:
-		return true, true
-	case b[0] == 0xfe && b[1] == 0xff, b[0] == 0 && b[1] != 0 && secondIsBigEndian:
-		return false, true
-	}
-	return false, false
+// NotTextError reports the first byte that is not UTF-8 text.
+type NotTextError struct {
+	Line, Column int
+	Byte         byte
 }
 
-// isLegacy reports whether bytes that are not valid UTF-8 can be Windows-1252. Text that contains any
-// well-formed multi-byte character counts as damaged UTF-8 instead.
-func isLegacy(data []byte) bool {
-	for len(data) > 0 {
-		r, size := utf8.DecodeRune(data)
-		if size > 1 {
-			return false
-		}
-		c := data[0]
-		isUnassigned := r == utf8.RuneError && c < 0xa0 && windows1252[c-0x80] == 0
-		isControl := c < ' ' && c != '\t' && c != '\n' && c != '\r'
-		if isUnassigned || isControl {
-			return false
-		}
-		data = data[size:]
-	}
-	return true
+func (e *NotTextError) Error() string {
+	return fmt.Sprintf("the file is not UTF-8 text: line %d holds the byte %#02x; save it as UTF-8", e.Line, e.Byte)
 }
 
-// windows1252 maps the bytes 0x80 to 0x9f to characters. Undefined bytes map to 0.
-var windows1252 = [32]rune{
-	'€', 0, '‚', 'ƒ', '„', '…', '†', '‡', 'ˆ', '‰', 'Š', '‹', 'Œ', 0, 'Ž', 0,
-	0, '‘', '’', '“', '”', '•', '–', '—', '˜', '™', 'š', '›', 'œ', 0, 'ž', 'Ÿ',
+// Check returns a *NotTextError if a text, which begins in the given line, is not UTF-8 or holds a zero byte.
+func Check(text string, line int) error {
+	column := 1
+	for i, r := range text {
+		switch {
+		case r == 0, r == utf8.RuneError && !strings.HasPrefix(text[i:], "\ufffd"):
+			return &NotTextError{line, column, text[i]}
+		case r == '\n', r == '\r' && !strings.HasPrefix(text[i:], "\r\n"):
+			line, column = line+1, 0
+		}
+		column++
+	}
+	return nil
 }

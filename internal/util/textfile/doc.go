@@ -1,4 +1,4 @@
-// Package textfile decodes text files as editors and shells save them: with a byte order mark,
-// in UTF-16 or in Windows-1252. Both the watchdog and the engine use it. It does no I/O and has
-// no goroutines.
+// Package textfile turns the bytes of a file into text: UTF-8, or UTF-16 with its byte order mark. It guesses
+// no encoding, because a wrong guess garbles the text without an error. Both the watchdog and the engine
+// use it. It opens no files and has no goroutines.
 package textfile

@@ -6,7 +6,7 @@ import "bytes"
 // start at the beginning of a line, as happens after a byte order mark, after indentation, or when files
 // without a final newline are concatenated.
 func PEM(data []byte) []byte {
-	data = bytes.ReplaceAll(Unicode(data), []byte(byteOrderMark), nil)
+	data = bytes.ReplaceAll(Unicode(data), []byte("\ufeff"), nil)
 	data = bytes.ReplaceAll(data, []byte("----------BEGIN "), []byte("-----\n-----BEGIN "))
 	var out []byte
 	for line := range bytes.FieldsFuncSeq(data, func(r rune) bool { return r == '\r' || r == '\n' }) {

@@ -95,12 +95,9 @@ func (s *source) field(name string) string {
 
 // sources finds the situations of a file. Notes are about the file as a whole.
 func sources(f File) (found []*source, notes []string, err error) {
-	text, remark, err := decode(f.Data)
+	text, err := decode(f.Data)
 	if err != nil {
 		return nil, nil, err
-	}
-	if remark != "" {
-		notes = append(notes, remark)
 	}
 	roots, err := parseXML(text)
 	if err != nil {

@@ -267,20 +267,23 @@ func TestImport_Encodings(t *testing.T) {
 	windows := strings.NewReplacer("ö", "\xf6", "ß", "\xdf", "€", "\x80").Replace(text)
 	latin9 := strings.NewReplacer("ö", "\xf6", "ß", "\xdf", "€", "\xa4").Replace(text)
 	for name, data := range map[string]string{
-		"UTF-8 with a BOM":         "\ufeff" + text,
-		"UTF-16, little-endian":    string(little),
-		"UTF-16, big-endian":       string(big),
-		"UTF-16 without a BOM":     string(little[2:]),
-		"Windows line ends":        strings.ReplaceAll(text, "><", ">\r\n<"),
-		"a declared code page":     `<?xml version="1.0" encoding="ISO-8859-15"?>` + latin9,
-		"an undeclared code page":  windows,
-		"a wrongly declared UTF-8": `<?xml version="1.0" encoding="UTF-8"?>` + windows,
-		"declared UTF-16":          string(little[:2]) + string(wide(`<?xml version="1.0" encoding="UTF-16"?>`)) + string(little[2:]),
-		"a DOS end-of-file byte":   text + "\x1a",
-		"tags in lower case":       strings.NewReplacer("TABLE", "table", "SITNAME", "SitName", "PDT", "pdt").Replace(text),
+		"UTF-8 with a BOM":       "\ufeff" + text,
+		"UTF-16, little-endian":  string(little),
+		"UTF-16, big-endian":     string(big),
+		"Windows line ends":      strings.ReplaceAll(text, "><", ">\r\n<"),
+		"a declared code page":   `<?xml version="1.0" encoding="ISO-8859-15"?>` + latin9,
+		"declared UTF-16":        string(little[:2]) + string(wide(`<?xml version="1.0" encoding="UTF-16"?>`)) + string(little[2:]),
+		"a DOS end-of-file byte": text + "\x1a",
+		"tags in lower case":     strings.NewReplacer("TABLE", "table", "SITNAME", "SitName", "PDT", "pdt").Replace(text),
 	} {
 		if got, notes := imported(t, data, Options{}); got != want {
 			t.Errorf("%s:\n%s\n%q", name, got, notes)
+		}
+	}
+	for _, data := range []string{string(little[2:]), windows, `<?xml version="1.0" encoding="UTF-8"?>` + windows} {
+		_, err := Import([]File{{"x.xml", []byte(data)}}, Options{})
+		if err == nil || !strings.Contains(err.Error(), "line 1") || !strings.Contains(err.Error(), "save it as UTF-8") {
+			t.Errorf("%.50q: %v", data, err)
 		}
 	}
 }

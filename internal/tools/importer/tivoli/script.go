@@ -36,7 +36,7 @@ var (
 // script translates the lines of a script into actions. The error names the first line that is not
 // understood; the rule then runs the script instead.
 func (r *rule) script(text string, args []string) ([]action, error) {
-	text, _, err := decode([]byte(text))
+	text, err := decode([]byte(text))
 	if err != nil {
 		return nil, err
 	}
