@@ -246,3 +246,36 @@ func TestHold_ThatCannotBeStored_IsNotInForce(t *testing.T) {
 		}
 	})
 }
+
+func TestRelease_ThatCannotBeStored_LeavesTheHold(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
+		must(t, w.engine.Hold("anna", queueName, "", time.Time{}))
+		w.store.setFailing(true)
+		if released, err := w.engine.Release("anna", queueName); err == nil || len(released) > 0 || len(w.engine.Holds()) != 1 {
+			t.Errorf("released %+v, error %v, holds %+v", released, err, w.engine.Holds())
+		}
+		w.store.setFailing(false)
+		w.runIntervals(1)
+		w.crash()
+		w.run()
+		if lines := w.journal.all(); len(lines) != 1 || len(w.engine.Holds()) != 1 {
+			t.Errorf("journal %+v, holds %+v", lines, w.engine.Holds())
+		}
+	})
+}
+
+func TestReleaseOne_LeavesTheOtherHolds(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
+		must(t, w.engine.Hold("anna", "*", "", time.Time{}))
+		w.runIntervals(1)
+		chosen, err := w.engine.SetHold(PersonHold{Queue: "*", By: "bruno"})
+		must(t, err)
+		_, err = w.engine.ReleaseOne("bruno", "*", chosen.Since)
+		must(t, err)
+		w.crash()
+		w.run()
+		if holds := w.engine.Holds(); len(holds) != 1 || holds[0].By != "anna" {
+			t.Errorf("holds %+v", holds)
+		}
+	})
+}
