@@ -57,7 +57,9 @@ func (f *File) Guard(next http.Handler) http.Handler {
 			}
 			next.ServeHTTP(w, r.WithContext(ctx))
 		default:
-			w.Header().Set("WWW-Authenticate", "Basic")
+			if r.Header.Get("X-Requested-With") != "fetch" { // a page that updates itself reports the refusal, instead of a dialog
+				w.Header().Set("WWW-Authenticate", "Basic")
+			}
 			http.Error(w, http.StatusText(http.StatusUnauthorized), http.StatusUnauthorized)
 		}
 	})
