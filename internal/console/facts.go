@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -50,36 +51,49 @@ type snapshot struct {
 	*judgement.Judgement
 	// revision is equal for snapshots with the same content.
 	revision string
+	// first is the earliest snapshot of the same judgement, or nil. It holds the values below for all of them.
+	first *snapshot
 
 	once      sync.Once
 	queueRows []searchableQueue // see allQueues
 
 	ownOnce sync.Once
 	own     judgement.SiteMember // see ownMember
+
+	siteMu sync.Mutex
+	site   *judgedSite // see siteOf
 }
 
-func newSnapshot(j *judgement.Judgement) *snapshot {
+// newSnapshot shares the derived values of the previous snapshot, which may be nil, if the judgement is the same.
+func newSnapshot(j *judgement.Judgement, previous *snapshot) *snapshot {
+	if previous != nil && j.Serial != 0 && j.Serial == previous.Serial {
+		return &snapshot{Judgement: j, revision: previous.revision, first: previous.shared()}
+	}
 	snap := &snapshot{Judgement: j}
 	snap.revision = snap.digest()
 	return snap
 }
 
-// snapshotTTL is how long requests share one snapshot.
+func (snap *snapshot) shared() *snapshot { return cmp.Or(snap.first, snap) }
+
+// snapshotTTL is how long requests share one snapshot after it has been built.
 const snapshotTTL = 300 * time.Millisecond
 
 // snapshotCache caches the newest snapshot for all requests. It builds one snapshot at a time.
 type snapshotCache struct {
 	source Source
 
-	mu   sync.Mutex
-	last *snapshot
+	mu      sync.Mutex
+	last    *snapshot
+	expires time.Time
 }
 
 func (cache *snapshotCache) current() *snapshot {
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
-	if cache.last == nil || time.Since(cache.last.At) > snapshotTTL {
-		cache.last = newSnapshot(cache.source.Judgement())
+	if time.Now().After(cache.expires) {
+		cache.last = newSnapshot(cache.source.Judgement(), cache.last)
+		cache.expires = time.Now().Add(snapshotTTL)
 	}
 	return cache.last
 }
@@ -88,4 +102,11 @@ func (cache *snapshotCache) current() *snapshot {
 func (cache *snapshotCache) rebuild() *snapshot {
 	cache.invalidate()
 	return cache.current()
+}
+
+// invalidate drops the cached snapshot.
+func (cache *snapshotCache) invalidate() {
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+	cache.expires = time.Time{}
 }

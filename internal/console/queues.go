@@ -65,6 +65,7 @@ type searchableQueue struct {
 
 // allQueues sums up every queue. It runs once per snapshot.
 func (snap *snapshot) allQueues() []searchableQueue {
+	snap = snap.shared()
 	snap.once.Do(func() {
 		states, watching := map[string]judgement.State{}, map[string][]string{}
 		for _, it := range snap.Items {

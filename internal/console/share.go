@@ -10,6 +10,7 @@ import (
 
 // ownMember returns the daemon's own report for the site. It is built once per snapshot.
 func (snap *snapshot) ownMember() judgement.SiteMember {
+	snap = snap.shared()
 	snap.ownOnce.Do(func() {
 		snap.own = judgement.OwnMember(snap.Judgement)
 		for i := range snap.own.Instances {

@@ -20,7 +20,7 @@ type consoleSource struct {
 var _ console.Source = consoleSource{}
 
 // Judgement returns the daemon's current state.
-func (s consoleSource) Judgement() *judgement.Judgement { return s.daemon.checks.judge.whole() }
+func (s consoleSource) Judgement() *judgement.Judgement { return s.daemon.checks.judge.forConsole() }
 
 // ReadJournalBackwards reads the journal backwards, from the newest line to the given time.
 func (s consoleSource) ReadJournalBackwards(until time.Time, yield func(line []byte) bool) error {

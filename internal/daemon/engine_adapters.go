@@ -29,6 +29,7 @@ func (s sink) Suppress(intents []situations.Intent) { s.daemon.engine.Suppress(i
 
 // Observe passes on a sample.
 func (s sink) Observe(obs *situations.Observation) {
+	s.daemon.checks.judge.samples.Add(1)
 	if obs.Woken { // the other receivers expect every queue
 		s.daemon.engine.Observe(obs)
 		s.daemon.sampling.lastReaders.Observe(obs)

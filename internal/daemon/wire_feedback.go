@@ -92,7 +92,7 @@ func (f *feedback) overdue() time.Time { return f.engine.Overdue() }
 
 func (f *feedback) currentDrain() *actions.Drain { return actions.DrainsOf(f.engine).Current() }
 
-func (f *feedback) drainHasLeftMessages() bool { return !f.judge.brief().IsDrainedAndEmpty() }
+func (f *feedback) drainHasLeftMessages() bool { return !f.judge.afresh().IsDrainedAndEmpty() }
 
 func (f *feedback) sampleSoon() { f.runner.SampleSoon() }
 

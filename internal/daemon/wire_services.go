@@ -64,7 +64,7 @@ func (d *Daemon) wireJudgement() {
 		qmgr:    d.qmgr,
 		path:    d.journalPath(),
 		journal: d.folder.recorder,
-		judge:   d.checks.judge.brief,
+		judge:   d.checks.judge.forJournal,
 		logger:  d.logger.Named("journal"),
 		sampled: make(chan struct{}, 1),
 	}
