@@ -105,12 +105,17 @@ func (c *course) describeOutcome() string {
 	case len(c.late) > max(c.toldLate, 1):
 		facts = append(facts, "late on "+atLeast+named(namesIn(c.late)))
 	case c.totals.Late, c.subject.Kind != KindReaders:
+	case c.missedSamples:
+		facts = append(facts, "messages may have been late while samples were missing")
 	case c.hasUnknownWait, c.isResumed:
 		facts = append(facts, "some waits unknown")
 	case c.totals.Moved > 0:
 		facts = append(facts, "none late")
 	default:
 		facts = append(facts, "no message late")
+	}
+	if c.missedSamples {
+		atLeast = "at least "
 	}
 	if wait := time.Duration(c.totals.LongestWaitS * float64(time.Second)); wait >= time.Second {
 		facts = append(facts, "longest wait "+atLeast+duration(wait))

@@ -24,6 +24,13 @@ func (s *story) play(seconds int, list ...Symptom) {
 	}
 }
 
+// pause plays a time without samples.
+func (s *story) pause(seconds int) {
+	s.view.IsCurrent = false
+	s.play(seconds)
+	s.view.IsCurrent = true
+}
+
 func (s *story) restart() {
 	s.events = append(s.events, s.tracker.Flush(&s.view)...)
 	s.tracker = Tracker{}
@@ -74,6 +81,15 @@ func TestTracker(t *testing.T) {
 		}},
 		"a restart after a move": {func(s *story) { s.play(4, moved); s.restart(); s.play(20, moved) }, []string{
 			began, "12:00:24 QM2 Reader back after 24s. Moved at least 5 messages; some waits unknown.",
+		}},
+		"the queue manager stops": {func(s *story) {
+			waiting := a
+			waiting.WaitS = new(11.0)
+			s.play(14, waiting)
+			s.pause(30)
+		}, []string{began, "12:00:44 QM2 Reader back after 44s. Messages may have been late while samples were missing; longest wait at least 11s."}},
+		"it stops after the return": {func(s *story) { s.play(4, a); s.play(4, back); s.pause(30) }, []string{
+			began, "12:00:04 QM2 Reader back after 4s. No message late.",
 		}},
 		"no sample": {func(s *story) { s.play(4, a); s.view.IsCurrent = false }, []string{began}},
 		"the rule is removed": {func(s *story) { s.play(4, a); s.view.IsOver = func(Subject) bool { return false } }, []string{
