@@ -85,13 +85,14 @@ func (snap *snapshot) situationRows() []SituationRow {
 			row := &rows[at]
 			row.Items++
 			row.Only = it.Key.Queue
-			switch {
-			case it.State == judgement.StateUnknown:
+			switch it.State { // as on the rule's own page
+			case judgement.StateUnknown:
 				row.Unknown++
-			case it.Phase == situations.Pending || it.Phase == situations.Recovering:
+			case judgement.StatePending:
 				row.Pending++
-			case it.Phase == situations.Open:
+			case judgement.StateFailed, judgement.StateHeld, judgement.StateOpen, judgement.StateHandled:
 				row.Open++
+			case judgement.StateNormal:
 			}
 		}
 	}

@@ -178,7 +178,7 @@ func (snap *snapshot) situation(q *query, name string) (*SituationView, error) {
 }
 
 func (snap *snapshot) itemRow(it *judgement.Item) ItemRow {
-	r := ItemRow{State: it.State, QMgr: it.Key.QMgr, Item: it.Key.Queue, Since: optionalTime(it.Since), Values: it.Values, WaitsFor: snap.describeWait(it)}
+	r := ItemRow{State: it.State, QMgr: it.Key.QMgr, Item: it.Key.Queue, Since: optionalTime(it.StateSince()), Values: it.Values, WaitsFor: snap.describeWait(it)}
 	if it.MessagesKnown {
 		r.Messages = &it.Messages
 	}
