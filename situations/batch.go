@@ -91,6 +91,11 @@ func (t *tickRun) addToBatch(it *item, before, after State, result stepResult, r
 		update.state = &st
 	}
 	t.out.updates = append(t.out.updates, update)
+	if after.isOpen() && !before.isOpen() && row != nil {
+		it.ensureHistory().openingRow = new(*row)
+	} else if !after.isOpen() && it.history != nil {
+		it.history.openingRow = nil
+	}
 	switch {
 	case update.state == nil && stored:
 		t.out.changes = append(t.out.changes, ItemChange{Key: k})

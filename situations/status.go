@@ -31,6 +31,8 @@ type ItemStatus struct {
 	Flapping bool
 	Acted    bool
 	Observe  bool // the rule only observes
+	// OpeningRow is from the sample that opened the item. It is nil if that was before the start of the runner.
+	OpeningRow *Row
 	// Alerting is set while the item has an open alert. That can begin later than the item opened.
 	Alerting bool
 	// LastActed is when an edge of the item was last dispatched, zero for never.

@@ -85,7 +85,11 @@ func historyKey(situation, item string) string { return situation + "\x00" + ite
 func (h *History) recordSample(active []situations.ItemStatus, sample *situations.Observation) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	now := sample.At
+	h.recordItems(active, sample.At)
+	h.recordLevels(sample)
+}
+
+func (h *History) recordItems(active []situations.ItemStatus, now time.Time) {
 	seen := map[string]bool{}
 	for i := range active {
 		it := &active[i]
@@ -105,25 +109,24 @@ func (h *History) recordSample(active []situations.ItemStatus, sample *situation
 			item = &ItemHistory{}
 			h.Items[key] = item
 		}
-		item.recordOpen(it, sample)
+		item.recordOpen(it, now)
 	}
 	for key, item := range h.Items {
 		if last := len(item.Open) - 1; last >= 0 && item.Open[last].To.IsZero() && !seen[key] {
 			item.Open[last].To = now
 		}
 	}
-	h.recordLevels(sample)
 	h.recordedAt = now
 }
 
 // recordOpen records that an item is open in a sample.
-func (item *ItemHistory) recordOpen(it *situations.ItemStatus, sample *situations.Observation) {
-	n, alerted := len(item.Open), sample.At
+func (item *ItemHistory) recordOpen(it *situations.ItemStatus, now time.Time) {
+	n, alerted := len(item.Open), now
 	if n > 0 && item.Open[n-1].To.IsZero() && it.Opened.After(item.Open[n-1].From) {
 		item.Open[n-1].To = it.Opened // the item cleared and opened again between two calls
 	}
 	if n == 0 || !item.Open[n-1].To.IsZero() {
-		item.Open = append(item.Open[max(0, n+1-maxPeriodsPerItem):], Period{From: it.Opened, Values: valuesAt(sample, it.Key.Queue)})
+		item.Open = append(item.Open[max(0, n+1-maxPeriodsPerItem):], Period{From: it.Opened, Values: openingValues(it)})
 		alerted = it.Opened
 	}
 	if last := &item.Open[len(item.Open)-1]; it.Alerting && last.Alerted.IsZero() {
@@ -150,21 +153,16 @@ func (h *History) recordVerdict(it *situations.ItemStatus, now time.Time) {
 	h.Runs[it.Key.Situation] = slices.Delete(runs, 0, max(0, len(runs)-maxResultsPerSituation))
 }
 
-// valuesAt returns the sampled values of an item that its page shows.
-func valuesAt(sample *situations.Observation, item string) map[string]any {
-	for _, rows := range [][]situations.Row{sample.Rows, sample.Others} {
-		for i := range rows {
-			if rows[i].Queue == item {
-				group := situations.ParseItem(item).Group
-				var names []string
-				for _, t := range attributeTitles[group] {
-					names = append(names, t[0])
-				}
-				return situations.ValuesOf(&rows[i], names...)
-			}
-		}
+// openingValues returns the values that an item's page shows, from the sample that opened it. It is nil if unknown.
+func openingValues(it *situations.ItemStatus) map[string]any {
+	if it.OpeningRow == nil {
+		return nil
 	}
-	return nil
+	var names []string
+	for _, t := range attributeTitles[it.Key.Item().Group] {
+		names = append(names, t[0])
+	}
+	return situations.ValuesOf(it.OpeningRow, names...)
 }
 
 // compact drops expired data.

@@ -65,13 +65,14 @@ func (h *History) recordLevels(sample *situations.Observation) {
 	}
 }
 
-// recordExtraSample records the daemon's own instances of the few queues in a sample that the pulse has requested.
-func (h *History) recordExtraSample(sample *situations.Observation) {
+// recordExtraSample records the active items, and the daemon's own instances in a sample that the pulse has requested.
+func (h *History) recordExtraSample(active []situations.ItemStatus, sample *situations.Observation) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if !sample.At.After(h.Sampled) {
 		return
 	}
+	h.recordItems(active, sample.At)
 	h.firstRow = nil // the next sample counts even if it equals the last
 	for i := range sample.Rows {
 		row := &sample.Rows[i]

@@ -1,12 +1,16 @@
 package console
 
 import (
+	"context"
 	"os"
+	"path/filepath"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
@@ -23,6 +27,7 @@ func TestHistory_RecordsOpenPeriods(t *testing.T) {
 		it := situations.ItemStatus{Key: situations.Key{Situation: "NoReader", QMgr: "QM2", Queue: "DCQ1"}, Verdict: situations.False, Since: at}
 		if readers == 0 {
 			it.Phase, it.Verdict, it.Opened, it.Alerting = situations.Open, situations.True, begin.Add(10*time.Minute), minute > 10
+			it.OpeningRow = &situations.Row{Queue: "DCQ1", Env: situations.Attributes{CURDEPTH: 30}} // of a sample in between
 		}
 		h.recordSample([]situations.ItemStatus{it}, &situations.Observation{At: at, Rows: []situations.Row{row}})
 	}
@@ -38,7 +43,7 @@ func TestHistory_RecordsOpenPeriods(t *testing.T) {
 		t.Fatal(err)
 	}
 	open := h.openPeriods("NoReader", "DCQ1", begin)
-	if len(open) != 1 || !open[0].From.Equal(begin.Add(10*time.Minute)) || !open[0].To.Equal(begin.Add(30*time.Minute)) || open[0].Values["CURDEPTH"] != 40.0 {
+	if len(open) != 1 || !open[0].From.Equal(begin.Add(10*time.Minute)) || !open[0].To.Equal(begin.Add(30*time.Minute)) || open[0].Values["CURDEPTH"] != 30.0 {
 		t.Errorf("open: %+v", open)
 	}
 	if got := open[0].Alerted; !got.Equal(begin.Add(11 * time.Minute)) {
@@ -162,6 +167,7 @@ func FuzzDecodeHistory(f *testing.F) {
 		if err != nil {
 			return
 		}
+		newHistory().adopt(h)
 		now := time.Now()
 		h.compact(now)
 		for queue := range h.Series {
@@ -204,12 +210,58 @@ func TestHistory_RecordsExtraSamples(t *testing.T) {
 	}
 	h, calm := newHistory(), []situations.Row{row("A", 1, 0), row("B", 1, 2)}
 	h.recordSample(nil, sample(0, calm...))
-	h.recordExtraSample(sample(5, row("A", 0, 6)))
+	h.recordExtraSample(nil, sample(5, row("A", 0, 6)))
 	h.recordSample(nil, sample(10, calm...))
-	h.recordExtraSample(sample(9, row("A", 0, 7))) // overtaken
+	h.recordExtraSample(nil, sample(9, row("A", 0, 7))) // overtaken
 	for queue, want := range map[string][]int{"A": {0, 6, 0}, "B": {2, 2, 2}} {
 		if got := depths(h, queue, begin, 15*time.Second, 3); !slices.Equal(got, want) {
 			t.Errorf("%s has the depths %v, want %v", queue, got, want)
+		}
+	}
+}
+
+// A second console reads the files while the first one runs, as it would after kill -9.
+func TestHistory_RunningIncidentSurvivesACrash(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w, file := lowered(t), filepath.Join(t.TempDir(), "console.json")
+		w.facts.Sample.At = time.Now()
+		for i := range w.facts.Runner.Items {
+			w.facts.Runner.Items[i].Opened = time.Now()
+		}
+		old := newHistory()
+		old.recordSample(nil, &situations.Observation{At: time.Now().Add(-time.Hour), Rows: []situations.Row{{Queue: "DCQ1", Env: situations.Attributes{CURDEPTH: 777}}}})
+		running := New(w, w, file, hclog.NewNullLogger())
+		running.writeHistory(file, old)
+		ctx, stop := context.WithCancel(t.Context())
+		go running.Run(ctx)
+		defer synctest.Wait()
+		defer stop()
+		time.Sleep(2 * time.Second)
+		want := running.history().pointsOf("DCQ1", "")
+		for _, start := range []string{"first", "second"} {
+			restarted := New(w, w, file, hclog.NewNullLogger())
+			restarted.loadHistory()
+			h := restarted.history()
+			if got := h.pointsOf("DCQ1", ""); len(got) != 2 || !slices.Equal(got, want) || len(h.openPeriods("NoReader", "DCQ1", time.Time{})) != 1 {
+				t.Errorf("the %s start has the points %v, want %v; its items are %v", start, got, want, h.Items)
+			}
+			_ = os.Remove(recentFile(file)) // the first start has saved its content
+		}
+	})
+}
+
+func TestHistory_RecentMinutesAreWrittenOnlyForAnIncident(t *testing.T) {
+	t.Parallel()
+	h, begin := newHistory(), time.Date(2026, 12, 24, 3, 0, 0, 0, time.UTC)
+	for _, step := range []struct {
+		minute, remotePriority int
+		want                   bool
+	}{{0, 5, false}, {30, 5, false}, {31, 0, true}, {40, 0, true}, {50, 0, false}} {
+		row := situations.Row{Queue: "Q", Env: situations.Attributes{CURDEPTH: step.minute}, Instances: []situations.Instance{{QMgr: "QM3", ClwlPrty: step.remotePriority}}}
+		h.recordSample(nil, &situations.Observation{At: begin.Add(time.Duration(step.minute) * time.Minute), Rows: []situations.Row{row}})
+		if got := h.recent() != nil; got != step.want {
+			t.Errorf("minute %d: written is %v", step.minute, got)
 		}
 	}
 }

@@ -2,20 +2,12 @@ package console
 
 import (
 	"context"
-	"errors"
-	"io/fs"
-	"os"
 	"time"
 
-	"github.com/situationd/situationd/internal/util/atomicfile"
-	"github.com/situationd/situationd/internal/util/filework"
 	"github.com/situationd/situationd/situations"
 )
 
-const (
-	progressInterval    = 500 * time.Millisecond
-	historySaveInterval = 10 * time.Minute
-)
+const progressInterval = 500 * time.Millisecond
 
 // Progress has the daemon's counters of its work. They are cheap to read, and change whenever the pages would change.
 type Progress struct {
@@ -30,20 +22,23 @@ func (c *Console) Run(ctx context.Context) {
 	defer c.rounds.Close()
 	defer c.broadcaster.closeAll()
 	c.loadHistory()
-	var saving filework.Task // it runs in the background, so that a hung disk does not stop the events
+	saver := &historySaver{wholeAt: time.Now()}
 	defer c.saveHistory()
-	defer saving.Wait()
+	defer saver.whole.Wait()
+	defer saver.recent.Wait()
 	tick := time.NewTicker(progressInterval)
 	defer tick.Stop()
-	savedAt := time.Now()
 	var last Progress
 	for {
+		c.saveWhenDue(saver)
 		select {
 		case <-ctx.Done():
 			return
 		case sample := <-c.extraSamples:
 			c.recordHistory(last, last) // a scheduled sample that is not recorded yet must come first
-			c.history().recordExtraSample(sample)
+			recorded, _ := c.history().lastTimes()
+			c.history().recordExtraSample(c.source.Active(recorded), sample)
+			saver.hasNews = true
 			continue
 		case <-tick.C:
 		}
@@ -52,14 +47,10 @@ func (c *Console) Run(ctx context.Context) {
 			continue
 		}
 		c.recordHistory(last, progress)
-		last = progress
+		last, saver.hasNews = progress, true
 		c.snapshots.invalidate() // the cached snapshot may be older than the change
 		if c.broadcaster.listeners() > 0 {
 			c.broadcaster.send(c.currentEvent())
-		}
-		if time.Since(savedAt) > historySaveInterval {
-			saving.Run(c.saveHistory)
-			savedAt = time.Now()
 		}
 	}
 }
@@ -86,49 +77,15 @@ func (c *Console) recordHistory(last, now Progress) {
 	if sample == nil {
 		return
 	}
-	if recorded := h.lastRecordedAt(); !sample.At.Equal(recorded) {
+	if recorded, sampled := h.lastTimes(); !sample.At.Equal(sampled) {
 		h.recordSample(c.source.Active(recorded), sample)
 	}
 	h.recordLowerings(c.source.Lowered(), time.Now())
 }
 
-func (h *History) lastRecordedAt() time.Time {
+// lastTimes returns the times of the last sample of any kind, and of the last sample of all queues.
+func (h *History) lastTimes() (recorded, sampled time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.recordedAt
-}
-
-func (c *Console) loadHistory() {
-	if c.file == "" {
-		return
-	}
-	text, err := os.ReadFile(c.file)
-	if errors.Is(err, fs.ErrNotExist) {
-		return
-	}
-	var h *History
-	if err == nil {
-		h, err = decodeHistory(text)
-	}
-	if err != nil {
-		c.logger.Warn("cannot read the console's history; starting an empty one", "file", c.file, "error", err)
-		return
-	}
-	h.interrupt() // the time in which the daemon was down is a gap
-	c.historyPtr.Store(h)
-}
-
-func (c *Console) saveHistory() {
-	if c.file == "" {
-		return
-	}
-	h := c.history()
-	h.compact(time.Now())
-	text, err := h.encode()
-	if err == nil {
-		err = atomicfile.Write(c.file, text, 0o640)
-	}
-	if err != nil {
-		c.logger.Warn("cannot write the console's history", "file", c.file, "error", err)
-	}
+	return h.recordedAt, h.Sampled
 }

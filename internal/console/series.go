@@ -99,7 +99,7 @@ type series struct {
 // add records the levels of a sample, and thins the series when it exceeds limit points.
 func (s *series) add(at int64, l levels, limit int) {
 	if n := len(s.Points); n > 0 && s.Points[n-1].At >= at { // the clock was set back
-		s.Points = s.Points[:sort.Search(n, func(i int) bool { return s.Points[i].At >= at })]
+		s.Points = s.Points[:s.firstFrom(at)]
 	}
 	if n := len(s.Points); n > 0 && s.Points[n-1].levels == l {
 		return
