@@ -38,8 +38,11 @@ type Member struct {
 	Status    string `json:"status"`  // the status of that channel; "" for the local queue manager
 	// Waiting is the number of messages that wait for the channel, or null if unknown.
 	Waiting *int `json:"waiting"`
-	// Daemon is "own" for this daemon's queue manager, "answers" if the member's daemon answers as a peer, or "".
+	// Daemon is "own" for this daemon's queue manager, "answers" if the member's daemon reports on it, "silent" if that
+	// report is missing, or "" if no daemon is known.
 	Daemon string `json:"situationd"`
+	// Silence is the reason why the report is missing.
+	Silence string `json:"silence,omitempty"`
 }
 
 // ChannelsOf lists the channels from one queue manager to the others.
@@ -105,6 +108,7 @@ func (s *site) cluster(snap *snapshot, q *query) (*ClusterView, error) {
 	v.Channels = append(v.Channels, ChannelsOf{From: snap.QMgr, Source: "own", To: channelsOf(v.Members)})
 	if !q.localOnly {
 		s.addPeerChannels(v, snap)
+		v.addReports(s.judgeSite(snap, false, commandPatience))
 	}
 	v.Advice = v.advice()
 	if len(v.Members) > maxMembers {
@@ -154,14 +158,30 @@ func channelsOf(members []Member) []ChannelState {
 	return out
 }
 
+// addReports marks the members that answer in the table of the site, and those that do not.
+func (v *ClusterView) addReports(whole *siteState) {
+	for i := range v.Members {
+		m := &v.Members[i]
+		switch reason, isAsked := whole.silenceOf(m.QMgr); {
+		case m.Local, !isAsked:
+		case reason != "":
+			m.Daemon, m.Silence = "silent", reason
+		default:
+			m.Daemon = "answers"
+		}
+	}
+}
+
+// maxMatrixSize limits the table of channels. A larger cluster shows its channels only in the table of members.
+const maxMatrixSize = 12
+
 // addPeerChannels adds the channels that the other daemons report.
 func (s *site) addPeerChannels(v *ClusterView, snap *snapshot) {
-	for _, p := range peerDocuments[ClusterView](s.Console, "/api/v1/cluster?first_hand=yes") {
-		for i := range v.Members {
-			if v.Members[i].QMgr == p.QMgr && !v.Members[i].Local {
-				v.Members[i].Daemon = "answers"
-			}
-		}
+	names := v.names()
+	if len(names) > maxMatrixSize {
+		names = nil
+	}
+	for _, p := range peerDocuments[ClusterView](s.Console, "/api/v1/cluster?first_hand=yes", names...) {
 		for _, c := range p.Channels {
 			c.Source, c.AgeS = "peer", max(0, snap.At.Sub(p.Now).Seconds())
 			v.Channels = append(v.Channels, c)
@@ -170,22 +190,32 @@ func (s *site) addPeerChannels(v *ClusterView, snap *snapshot) {
 	slices.SortStableFunc(v.Channels, func(x, y ChannelsOf) int { return strings.Compare(x.From, y.From) })
 }
 
+// IsBlocked reports whether the channel to the member cannot carry messages.
+func (m *Member) IsBlocked() bool { return slices.Contains(blockedChannelStates, m.Status) }
+
+// IsSeen reports whether the member's daemon or a running channel shows that it runs.
+func (m *Member) IsSeen() bool {
+	return m.Local || m.Daemon == "answers" || (m.Silence == "" && m.Status == "RUNNING")
+}
+
 // Troubled lists the members that the local queue manager cannot reach.
-func (v *ClusterView) Troubled() []string {
-	var out []string
-	for i := range v.Members {
-		if slices.Contains(blockedChannelStates, v.Members[i].Status) {
-			out = append(out, v.Members[i].QMgr)
-		}
-	}
-	return slices.Compact(out)
+func (v *ClusterView) Troubled() []string { return v.namesOf((*Member).IsBlocked) }
+
+// Silent lists the members from which status --site has no answer.
+func (v *ClusterView) Silent() []string {
+	return v.namesOf(func(m *Member) bool { return m.Silence != "" })
+}
+
+// Unseen lists the members without a known daemon whose channel is idle.
+func (v *ClusterView) Unseen() []string {
+	return v.namesOf(func(m *Member) bool { return !m.IsSeen() && !m.IsBlocked() && m.Silence == "" })
 }
 
 func (v *ClusterView) advice() []judgement.Text {
 	out := []judgement.Text{}
 	for i := range v.Members {
 		m := &v.Members[i]
-		if !slices.Contains(blockedChannelStates, m.Status) || len(out) >= 9 {
+		if !m.IsBlocked() || len(out) >= 9 {
 			continue
 		}
 		if m.Status == "STOPPED" {
@@ -204,7 +234,6 @@ func (v *ClusterView) advice() []judgement.Text {
 
 // Matrix returns the table of channels. The rows are the senders, and the columns the receivers.
 func (v *ClusterView) Matrix() (out []MatrixRow) {
-	const maxMatrixSize = 12 // a larger cluster shows its channels only in the table of members
 	names := v.names()
 	if len(names) > maxMatrixSize {
 		return nil
@@ -234,10 +263,13 @@ type MatrixRow struct {
 	Cells        []ChannelState
 }
 
-func (v *ClusterView) names() []string {
-	var names []string
+func (v *ClusterView) names() []string { return v.namesOf(func(*Member) bool { return true }) }
+
+func (v *ClusterView) namesOf(match func(*Member) bool) (names []string) {
 	for i := range v.Members {
-		names = append(names, v.Members[i].QMgr)
+		if match(&v.Members[i]) {
+			names = append(names, v.Members[i].QMgr)
+		}
 	}
 	slices.Sort(names)
 	return slices.Compact(names)

@@ -113,7 +113,7 @@ func (*fakeDaemon) Neighbours() []string { return nil }
 
 func (*fakeDaemon) Tests(string) []TestFile { return []TestFile{{"rules_test.yaml", 3}} }
 
-func (w *fakeDaemon) Peers(_ context.Context, path string) []PeerAnswer {
+func (w *fakeDaemon) Peers(_ context.Context, path string, _ ...string) []PeerAnswer {
 	if w.peer == nil {
 		return nil
 	}

@@ -24,8 +24,8 @@ type Inquirer interface {
 	Route(ctx context.Context, q RouteQuery) (*Route, error)
 	// Neighbours lists the other queue managers on this machine.
 	Neighbours() []string
-	// Peers requests a path from all other daemons of the cluster.
-	Peers(ctx context.Context, path string) []PeerAnswer
+	// Peers requests a path from the daemons that share a queue with this one, and from those of further members.
+	Peers(ctx context.Context, path string, members ...string) []PeerAnswer
 	// Members lists all members and peers.
 	Members() []estate.Member
 	// OwnReply returns this daemon's row for the table of members, or nil if Members lists its port.
@@ -153,10 +153,10 @@ func (c *Console) display(noun, name string, handles bool) ([]map[string]string,
 // maxPeerEntries limits a peer's document; see safejson.CheckEntries.
 const maxPeerEntries = 50_000
 
-// peerDocuments requests a document from all peers, and returns the valid responses.
-func peerDocuments[T any](c *Console, path string) []T {
-	answers, _ := cached(&c.answers, "peers\x00"+path, func(ctx context.Context) ([]PeerAnswer, error) {
-		return c.source.Peers(ctx, path), nil
+// peerDocuments requests a document as Inquirer.Peers does, and returns the valid responses.
+func peerDocuments[T any](c *Console, path string, members ...string) []T {
+	answers, _ := cached(&c.answers, fmt.Sprint("peers\x00", path, members), func(ctx context.Context) ([]PeerAnswer, error) {
+		return c.source.Peers(ctx, path, members...), nil
 	})
 	var out []T
 	for _, a := range answers {
@@ -178,7 +178,7 @@ func (c *Console) route(q RouteQuery, localOnly bool) (*Route, error) {
 	if err == nil || localOnly || !errors.Is(err, ErrElsewhere) {
 		return r, err
 	}
-	for _, v := range peerDocuments[RoutingView](c, "/api/v1/routing?"+q.forPeer()) {
+	for _, v := range peerDocuments[RoutingView](c, "/api/v1/routing?"+q.forPeer(), q.From) {
 		if v.Route != nil && v.Route.From == q.From {
 			return v.Route, nil
 		}

@@ -346,6 +346,9 @@ func (p *page) Age(s float64) string {
 // List joins names.
 func (p *page) List(names []string) string { return wording.Series(names) }
 
+// FewOf joins up to ten names, and counts the others.
+func (p *page) FewOf(names []string) string { return wording.List(names, 10) }
+
 // ResultShape returns the CSS class of a result.
 func (p *page) ResultShape(result string) string { return PartRow{Result: result}.IconClass(false) }
 

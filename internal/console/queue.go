@@ -46,6 +46,7 @@ type QueueView struct {
 	// Watchers lists the local rules that watch the queue.
 	Watchers []judgement.QueueRule `json:"watched_by"`
 
+	Silent       []string `json:"-"` // the members that have an instance, and do not answer
 	SummaryClass string   `json:"-"`
 	Buttons      []Button `json:"-"`
 	FirstHelps   bool     `json:"-"` // the first button is the one that helps
@@ -137,7 +138,7 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 		v.State = items[0].State
 		v.OnlyObserved = items[0].Group == judgement.GroupObserved
 	}
-	whole := s.judgeSite(snap, q.localOnly || len(row.Clusters) == 0, sitePatience).Site
+	whole := s.judgeSite(snap, q.localOnly || len(row.Clusters) == 0, sitePatience)
 	v.addBrief(snap, whole.BriefOn(snap.Judgement, name))
 	v.Instances = snap.instances(row, v.State)
 	v.Instances[0].Lowerings = s.history().loweringsOf(name)
@@ -155,6 +156,7 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 	if !q.localOnly && len(row.Clusters) > 0 {
 		s.addPeerData(snap, v)
 	}
+	v.addSilence(whole)
 	if !q.localOnly {
 		v.Past = s.history().queuePast(snap, name, q.span, v.Instances)
 	}

@@ -62,7 +62,8 @@ var routingView = &view{
 		switch route, err := s.route(RouteQuery{From: v.From, Queue: v.Queue, Bind: v.Bind, QMgr: q.toQMgr, Arriving: q.arriving}, q.localOnly); {
 		case err == nil:
 			v.Route = route
-			v.Answer = route.summary()
+			v.Answer = textIf(len(route.Unknown) > 0, "Estimate: ") + route.summary()
+			v.Answer += warnOfSilence(s.judgeSite(snap, q.localOnly, sitePatience).silentTargets(route))
 			v.Because = route.exclusionReasons(snap)
 		case snap.Rows[v.Queue] != nil && !strings.HasPrefix(r.URL.Path, "/api/"): // a queue's page links here, so show a page instead of an error
 			v.Answer = "The route is not known: " + httpapi.Text(err) + "."
@@ -170,7 +171,7 @@ func (r *Route) describeExclusion(snap *snapshot, s *RouteStep, c *RouteInstance
 		text = append(text, judgement.Plain(name+" is "+c.Value+", and another has a higher one."))
 	}
 	if lowering := snap.ownLowering(r.Queue, c.QMgr, stepLevers[s.Number]); lowering != nil {
-		text = append(text, judgement.Plain(" "), judgement.Link("situationd lowered it at "+lowering.At.Local().Format("15:04:05"), judgement.ItemPath(situations.Key{QMgr: c.QMgr, Queue: r.Queue})), judgement.Plain("."))
+		text = append(text, judgement.Plain(" "), judgement.Link("situationd lowered it at "+formatClock(lowering.At, snap.At), judgement.ItemPath(situations.Key{QMgr: c.QMgr, Queue: r.Queue})), judgement.Plain("."))
 	}
 	return text
 }
