@@ -50,7 +50,7 @@ func TestBrowser_BesideIBMMQ(t *testing.T) {
 				"/", "/queues", "/situations", "/queue/PAY.IN", "/queue/ORDERS.IN?range=24h", "/item/QM2/PAY.IN", "/situation/Payments.idle", "/actions",
 				"/routing?queue=PAY.IN", "/cluster", "/report", "/change/revert?queue=PAY.IN",
 			},
-			"sorted": []string{"/?all=queues"},
+			"sorted": []string{"/queues"},
 			"hold":   "*",
 		})
 	})

@@ -29,7 +29,7 @@ func mockDaemons(ts *testscript.TestScript, neg bool, args []string) {
 				<-r.Context().Done()
 				return
 			}
-			fmt.Fprintf(w, `{"qmgr":%q,"ready":true,"rules":{"revision":"a"},"attention":{},"lowered":[]}`, qmgr)
+			fmt.Fprintf(w, `{"protocol":6,"qmgr":%q,"ready":true,"rules":{"revision":"a"},"attention":{},"lowered":[]}`, qmgr)
 		}))
 		ts.Defer(server.Close)
 		fmt.Fprintf(&file, "- {targets: [%q], labels: {__qmgr: %s}}\n", server.Listener.Addr(), qmgr)

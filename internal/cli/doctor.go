@@ -130,7 +130,7 @@ func examineWithDaemon(ctx context.Context, env *cmdutil.Env, cfg *config.Config
 		err = client.get(ctx, "/api/v1/status", &status)
 	}
 	if err == nil {
-		_ = client.within(2*doctor.DiskTimeout+clientTimeout).get(ctx, httpapi.DoctorDiskPath, &disk) // earlier releases lack this test
+		_ = client.within(2*doctor.DiskTimeout+clientTimeout).get(ctx, httpapi.DoctorDiskPath, &disk) // the other checks report a daemon that does not answer
 	}
 	if len(disk.Findings) > 0 { // the other checks could hang too
 		return doctor.Of(cfg, &disk)
@@ -138,7 +138,7 @@ func examineWithDaemon(ctx context.Context, env *cmdutil.Env, cfg *config.Config
 	if report := doctor.FindHungQMgr(ctx, cfg, data); report != nil {
 		return report
 	}
-	// IBM MQ's authorities depend on the user, so let the daemon run the checks. Earlier releases cannot.
+	// IBM MQ's authorities depend on the user, so let the daemon run the checks.
 	if err == nil && cfg.QueueManager.Connect.IBM() {
 		var found httpapi.Examination
 		if client.within(httpapi.DoctorTimeout+clientTimeout).get(ctx, "/api/v1/doctor?digest="+cfg.Digest(), &found) == nil {

@@ -33,7 +33,7 @@ func TestDoctor_NamesAWriteThatHangsInTheDaemon(t *testing.T) {
 	t.Parallel()
 	data, dir, file := doctorsHost(t)
 	server := &http.Server{ReadHeaderTimeout: clientTimeout, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var answer any = httpapi.Status{QMgr: "QM1", Ready: true}
+		var answer any = httpapi.Status{Protocol: httpapi.CurrentProtocol, QMgr: "QM1", Ready: true}
 		if r.URL.Path == httpapi.DoctorDiskPath {
 			answer = httpapi.Examination{Findings: []httpapi.Check{{State: "missing", Check: "daemon", Text: "the daemon's disk hangs"}}}
 		}

@@ -20,12 +20,10 @@ const maxDrainNotes = 20
 type drainReport struct {
 	*httpapi.DrainState
 	DryRun bool `json:"dry_run"`
-	Safe   bool `json:"safe"` // that of the state, at the place where release 0.4.0 prints it
 }
 
 // print prints the state. With plan, it adds what a drain would do.
 func (r *drainReport) print(w io.Writer, format string, plan bool) error {
-	r.Safe = r.DrainState.Safe
 	if format == "json" {
 		return writeJSON(w, r)
 	}

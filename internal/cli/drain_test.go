@@ -62,7 +62,7 @@ func callDrain(t *testing.T, stdin io.Reader, drained bool, args ...string) (res
 		if drained || posts.Load() > 0 {
 			state = `"active":[],"drained":{"by":"anna","clusters":["C1"]},"resumed":["C1"]`
 		}
-		fmt.Fprintf(w, `{"qmgr":"QM2","ready":true,"remaining":[{"queue":"Q","depth":3,"why":"no application reads it"}],%s}`, state)
+		fmt.Fprintf(w, `{"protocol":6,"qmgr":"QM2","ready":true,"remaining":[{"queue":"Q","depth":3,"why":"no application reads it"}],%s}`, state)
 	}))
 	defer server.Close()
 	var stdout, stderr bytes.Buffer

@@ -31,9 +31,9 @@ func TestInitWithout_ObjectsToWaitingMessages(t *testing.T) {
 		"silent":          {depth: 5, silent: true, note: "unknown whether messages still wait on QM3"},
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			var answer any = httpapi.Status{QMgr: "QM3", Ready: true, StalledChannels: c.stalled}
+			var answer any = httpapi.Status{Protocol: httpapi.CurrentProtocol, QMgr: "QM3", Ready: true, StalledChannels: c.stalled}
 			if r.URL.Path == "/api/v1/peer" && r.URL.Query().Has("now") { // the last sample may be a minute old
-				answer = httpapi.PeerStatus{QMgr: "QM3", Queues: []httpapi.PeerQueue{{Queue: "ORDERS", CurDepth: c.depth}}}
+				answer = httpapi.PeerStatus{Protocol: httpapi.CurrentProtocol, QMgr: "QM3", Queues: []httpapi.PeerQueue{{Queue: "ORDERS", CurDepth: c.depth}}}
 			}
 			if c.silent {
 				w.WriteHeader(http.StatusServiceUnavailable)

@@ -36,7 +36,7 @@ type mockHost struct {
 
 const (
 	isStandby   = `,"standby":true`
-	isOld       = `,"attention":null`
+	isOld       = `,"protocol":5`
 	heldHere    = `{"queue":"*"}`
 	heldForAll  = `{"queue":"*","shared":true}`
 	anotherName = `,"qmgr":"OTHER"`
@@ -70,7 +70,7 @@ func (s *mockSite) write(name, text string) string {
 func (s *mockSite) handler(qmgr string, h mockHost) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodGet {
-			fmt.Fprintf(w, `{"qmgr":%q,"ready":true,"attention":{},"lowered":[]%s}`, qmgr, h.get)
+			fmt.Fprintf(w, `{"protocol":6,"qmgr":%q,"ready":true,"attention":{},"lowered":[]%s}`, qmgr, h.get)
 			return
 		}
 		s.mu.Lock()
@@ -115,7 +115,7 @@ func TestMembers_HoldReachesEveryDaemonThatCouldAct(t *testing.T) {
 	}{
 		"a standby reads the record":         {[]mockHost{{"b", isStandby, heldHere, 0}, {"a", "", heldForAll, 0}}, "a", `\Aheld on 1 of 1 queue manager\n\z`, 0},
 		"there is no record":                 {[]mockHost{{"b", isStandby, heldHere, 0}, {"a", "", heldHere, 0}}, "a b", `^held on 1 of 1`, 0},
-		"an old standby":                     {[]mockHost{{"b", isStandby + isOld, heldHere, 0}, {"a", "", heldForAll, 0}}, "a b", `^held on 1 of 1`, 0},
+		"a release before 0.10.0":            {[]mockHost{{"a", isOld, heldHere, 0}}, "", `^not held: QM1 .*older than 0.10.0.*upgrade that daemon`, 4},
 		"two daemons act":                    {[]mockHost{{"a", "", heldForAll, 0}, {"b", "", heldForAll, 0}}, "a b", `^held on 1 of 1`, 0},
 		"one daemon fails, with a record":    {[]mockHost{{"a", "", heldForAll, 0}, {"b", anotherName, "", 0}}, "a", `^note: QM1: .*answers as OTHER`, 0},
 		"one daemon fails, without a record": {[]mockHost{{"a", "", heldHere, 0}, {"b", anotherName, "", 0}}, "a", `^not held: QM1 \(.*only the other daemon has the hold$`, 4},
@@ -124,7 +124,7 @@ func TestMembers_HoldReachesEveryDaemonThatCouldAct(t *testing.T) {
 		"the user is not an operator":        {[]mockHost{{"a", "", `{"error":"peer may not"}`, 403}}, "a", `\): peer may not$`, 5},
 		"no confirmation":                    {[]mockHost{{"a", "", `{}`, 0}}, "a", `does not confirm`, 1},
 		"the answer is a web page":           {[]mockHost{{"a", "", `<html>`, 0}}, "a", `web page.*unknown whether`, 4},
-		"release c6d1481":                    {[]mockHost{{"a", isOld, `{"error":"json: unknown field \"allow_restore\""}`, 400}}, "a", `^not held: .*does not know --allow-restore`, 1},
+		"an unknown key":                     {[]mockHost{{"a", "", `{"error":"invalid request","unknown_key":"allow_restore"}`, 400}}, "a", `^not held: .*does not know --allow-restore`, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newMockSite(t, c.hosts)
@@ -138,11 +138,9 @@ func TestMembers_NothingChangesWithoutYes(t *testing.T) {
 	t.Parallel()
 	s := newMockSite(t,
 		[]mockHost{{get: `,"holds":[{"queue":"Q","by":"anna"}],"breaker":["S"],"items":[{}],"lowered":[{"queue":"Q","attribute":"CLWLPRTY","value":"0","before":"5"}]`}},
-		[]mockHost{{get: isOld + `,"holds":[{"queue":"*"}]`}})
-	s.want("hold Q", 0, `^QM1 +hold Q until it is released; replaces the hold of Q by anna`, `^note: QM2: no rule watches Q`, `^would hold on 2 of 2`, `add --yes`)
-	s.want("hold Q --for 1h", 1, `^would not hold: QM1 .*would replace the hold of Q by anna`)
+		[]mockHost{{get: `,"holds":[{"queue":"*"}]`}})
+	s.want("hold Q", 0, `^QM1 +hold Q until it is released$`, `^note: QM1: also on hold: Q by anna`, `^note: QM2: no rule watches Q`, `^would hold on 2 of 2`, `add --yes`)
 	s.want("release Q --reason other", 1, `has such a hold with the reason "other"`)
-	s.want("hold Q --allow-restore", 1, `^would not hold: QM2 .*does not know --allow-restore`)
 	s.want("release Q", 0, `^QM1 +release Q by anna`, `^note: QM2: Q stays on hold as \*$`)
 	s.want("release --situation S", 0, `^QM1 +close the breaker of S$`)
 	s.want("release q", 1, `none of these queue managers has a hold named q`)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
@@ -33,7 +34,7 @@ func TestMoveProgress_Bar(t *testing.T) {
 	p := newMoveProgress(&out, true, time.Now())
 	p.step(&httpapi.Redistribution{Queue: "DCQ1", State: "waiting to begin", Reason: "a sample"}, time.Now())
 	for !strings.Contains(out.String(), "50/190") { // the bar is redrawn only at intervals
-		p.step(&httpapi.Redistribution{Queue: "DCQ1", State: "moving", Moved: 50, Remaining: 150, Skipped: httpapi.SkipCounts{Addressed: 10}}, time.Now())
+		p.step(&httpapi.Redistribution{Queue: "DCQ1", State: "moving", Moved: 50, Remaining: 150, Left: journal.Left{Addressed: 10}}, time.Now())
 		if out.Len() > 1<<20 {
 			t.Fatal("the bar never shows 50/190")
 		}
@@ -51,7 +52,7 @@ func TestPrintRun(t *testing.T) {
 	r := httpapi.Redistribution{
 		Queue: "DCQ1", QMgr: "QM2", State: "reader", Reason: "a reader is back", Over: true, Start: 100, Arrived: 5, Moved: 60,
 		Expired: 2, Taken: 3, Remaining: 40, Uncommit: 4, To: map[string]int{"QM3": 20, "QM4": 40},
-		Skipped: httpapi.SkipCounts{Addressed: 1, Bound: 2, Grouped: 3, Poison: 4, Returned: 5}, Rate: 123.4, InDoubt: true,
+		Left: journal.Left{Addressed: 1, Bound: 2, Grouped: 3, Poison: 4, Returned: 5}, Rate: 123.4, InDoubt: true,
 	}
 	if err := printRun(&out, &r); err != nil {
 		t.Fatal(err)

@@ -36,7 +36,7 @@ func serveMovesByName(w http.ResponseWriter, r *http.Request) {
 	case ask.Queue == "HELD":
 		answer = `"state":"cancelled","reason":"held by anna"`
 	case ask.Queue == "BOUND":
-		answer = `"state":"left","remaining":3,"skipped":{"bound":3},"in_doubt":true`
+		answer = `"state":"left","remaining":3,"left":{"bound":3},"in_doubt":true`
 	}
 	fmt.Fprintf(w, `{"qmgr":"QM3","queue":%q,"over":true,%s}`, ask.Queue, answer)
 }

@@ -53,7 +53,7 @@ func (t *moveTotals) addRun(r *httpapi.Redistribution, hasError bool) {
 	if r.InDoubt {
 		t.remarks.Add(r.Queue, unitInDoubt)
 	}
-	leftMovable := r.Remaining > stay(r)+r.Uncommit
+	leftMovable := r.Remaining > r.Left.Unmovable()+r.Uncommit
 	if leftMovable && r.Reason != "" && !hasError {
 		t.remarks.Add(r.Queue, "ended: "+r.Reason)
 	}

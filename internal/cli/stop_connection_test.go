@@ -16,7 +16,6 @@ func TestStopConnection_ChoosesAsTheDaemonDoes(t *testing.T) {
 		`{"idle_s": 1, "idle_ms": 1500}`:                  true,
 		`{"idle_s": 2, "idle_ms": 2000, "waiting": true}`: false,
 		`{"idle_s": null, "idle_ms": null}`:               false, // IBM MQ
-		`{"idle_s": 2}`:                                   true,  // a daemon before 0.8.0
 	} {
 		var reader httpapi.QueueReader
 		if err := json.Unmarshal([]byte(answer), &reader); err != nil {

@@ -98,9 +98,6 @@ var actionParams = map[string]param{
 		return parseChoice("action", v, &q.actions.action, slices.Sorted(maps.Keys(actionChoices))...)
 	},
 	"result": func(q *query, v string) error {
-		if v == "held" { // the name in earlier releases
-			v = "blocked"
-		}
 		return parseChoice("result", v, &q.actions.result, resultChoices()...)
 	},
 	"idle":   func(q *query, v string) error { return parseChoice("idle", v, &q.actions.idle, "yes", "no") },

@@ -160,7 +160,7 @@ func TestBrowser_EveryView(t *testing.T) {
 			"/", "/situations", "/queues", "/queue/DCQ1", "/item/QM2/DCQ1", "/item/QM2/CHANNEL(TO.QM4)", "/situation/NoReader", "/actions",
 			"/routing?queue=DCQ1", "/cluster", "/change/revert?queue=DCQ1", "/change/hold?queue=DCQ1",
 		},
-		"sorted": []string{"/?all=queues", "/situation/NoReader"},
+		"sorted": []string{"/queues", "/situation/NoReader"},
 	})
 }
 

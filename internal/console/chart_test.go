@@ -69,7 +69,7 @@ func TestQueue_ChartShowsIncidentByDefault(t *testing.T) {
 }
 
 // The page shows the latest incident by default, and its JSON link requests the same range. Without a range, the
-// JSON route keeps the default of earlier releases, 24h.
+// JSON route has the default 24h.
 func TestItem_TimelineShowsIncidentByDefault(t *testing.T) {
 	t.Parallel()
 	w := nineMinuteOutage(t)

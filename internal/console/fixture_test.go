@@ -162,7 +162,7 @@ func (w *fakeDaemon) Foresee(_ context.Context, r httpapi.RedistributeRequest) (
 	if w.facts.OnIBM {
 		return ibmForecast(&r), nil
 	}
-	return httpapi.Forecast{Queue: r.Queue, Depth: 12, Move: 10, To: map[string]int{"QM3": 10}, Skipped: httpapi.SkipCounts{Bound: 2}}, nil
+	return httpapi.Forecast{Queue: r.Queue, Depth: 12, Move: 10, To: map[string]int{"QM3": 10}, Left: journal.Left{Bound: 2}}, nil
 }
 
 func (w *fakeDaemon) Redistribute(_ context.Context, by string, r httpapi.RedistributeRequest) (httpapi.Redistribution, error) {

@@ -101,7 +101,7 @@ type view struct {
 	nav      string
 	params   map[string]param
 	defaults query
-	// pageDefaults are default parameters for the HTML page only. The JSON route keeps the defaults of earlier releases.
+	// pageDefaults are default parameters for the HTML page only, not for the JSON route.
 	pageDefaults map[string]string
 	queriesLive  bool // the view queries the queue manager or peers, which may be slow
 	document     func(s *site, r *http.Request, snap *snapshot, q *query) (doc any, title string, err error)
@@ -140,14 +140,7 @@ func (s *site) serveRoot(w http.ResponseWriter, r *http.Request) {
 		s.next.ServeHTTP(w, r)
 		return
 	}
-	switch values := r.URL.Query(); { // releases up to 0.6.0 have the tables at these addresses
-	case values.Get("all") == "situations":
-		s.page(situationsView)(w, r)
-	case values.Get("all") == "queues", values.Get("watched") != "", values.Get("sort") != "":
-		s.page(queuesView)(w, r)
-	default:
-		s.page(overviewView)(w, r)
-	}
+	s.page(overviewView)(w, r)
 }
 
 // wantsPage reports whether the client is a browser.

@@ -34,9 +34,8 @@ type History struct {
 	Lowerings map[string][]Lowering   `json:"lowerings"` // by item, oldest first
 	Gaps      []Period                `json:"gaps"`      // the periods without samples
 	Sampled   time.Time               `json:"sampled"`   // the time of the last sample
-	// OldDepths holds the depths from a file of version 1. It is always written as an empty map, because daemons
-	// that know only version 1 ignore a file without this key.
-	OldDepths map[string]oldDepths `json:"depths"`
+	// OldDepths holds the depths from a file of version 1. It is only read.
+	OldDepths map[string]oldDepths `json:"depths,omitempty"`
 
 	recordedAt  time.Time
 	seriesCount int
@@ -75,7 +74,7 @@ type Run struct {
 func newHistory() *History {
 	return &History{
 		Version: historyVersion, Items: map[string]*ItemHistory{}, Runs: map[string][]Run{},
-		Series: map[string][]*series{}, Lowerings: map[string][]Lowering{}, OldDepths: map[string]oldDepths{},
+		Series: map[string][]*series{}, Lowerings: map[string][]Lowering{},
 	}
 }
 

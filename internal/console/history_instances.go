@@ -211,5 +211,5 @@ func (h *History) adoptOldDepths() {
 			s.add(p.At*1000+step.Milliseconds()-1, l, maxPointsPerSeries)
 		}
 	}
-	h.OldDepths = map[string]oldDepths{}
+	h.OldDepths = nil
 }

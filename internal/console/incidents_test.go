@@ -26,7 +26,7 @@ func TestOverview_TimelineHasTheLastFiveEventsOfTheSite(t *testing.T) {
 		for _, minute := range []int{1, 2, 3, 5, 6} {
 			other.events = append(other.events, eventOf("QM3", minute, fmt.Sprint("event-", minute)))
 		}
-		w := repository(t, memberOf(other), earlierMember(t, "QM4"))
+		w := repository(t, memberOf(other))
 		w.events = []incident.Event{eventOf("FR1", 4, "event-4")}
 		w.join(memberOf(w)) // the members file names this daemon too
 		var got []string
@@ -114,18 +114,6 @@ func TestGrid_FoldsManyMembersToThoseWithTrouble(t *testing.T) {
 			(&pageCase{name: path, has: []string{want}}).checkText(t, load(t, w.handler(""), path))
 		}
 	})
-}
-
-func TestTabs_AnswerAtTheirEarlierAddresses(t *testing.T) {
-	t.Parallel()
-	for path, table := range map[string]string{
-		"/queues": "queues", "/?all=queues": "queues", "/?watched=no": "queues", "/?sort=name": "queues",
-		"/situations": "situations", "/?all=situations": "situations", "/?all=site": "site",
-	} {
-		if page := load(t, shop(t, "QM2", "").handler(""), path); !strings.Contains(page, `<section id="`+table+`"`) {
-			t.Errorf("%s lacks the table %s", path, table)
-		}
-	}
 }
 
 func TestPages_CallNoInstanceLoweredWithoutAChangedLever(t *testing.T) {

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"net/http"
 	"net/http/httptest"
 	"slices"
 	"strings"
@@ -75,9 +74,6 @@ func TestPages_LeaveOutIdleAttempts(t *testing.T) {
 		if _, page := w.get(t, path); strings.Contains(page, idle) != shown || !strings.Contains(page, foreign) {
 			t.Errorf("%s: the idle attempt is shown: %v, the other one: %v", path, !shown, strings.Contains(page, foreign))
 		}
-	}
-	if code, _ := w.get(t, "/actions?result=held"); code != http.StatusOK {
-		t.Errorf("result=held, the name in earlier releases, got status %d", code)
 	}
 }
 

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
@@ -342,7 +341,6 @@ func (s *site) addPeerData(snap *snapshot, v *QueueView) {
 				local.Suspended = in.Suspended
 				local.Source = "peer"
 				local.AgeS += max(0, snap.At.Sub(p.Now).Seconds())
-				local.ServiceStatus = cmp.Or(local.ServiceStatus, in.ServiceStatus) // earlier releases do not report it
 				*in = local
 			}
 		}

@@ -88,12 +88,9 @@ func parseNameParam(paramName, v string, dst *string) error {
 	return nil
 }
 
-// forPeer returns the query string with which a peer is asked. It omits unused parameters, which earlier releases reject.
+// forPeer returns the query string with which a peer is asked.
 func (q *RouteQuery) forPeer() string {
-	values := url.Values{"from": {q.From}, "queue": {q.Queue}, "bind": {q.Bind}, "first_hand": {"yes"}}
-	if q.QMgr != "" {
-		values.Set("qmgr", q.QMgr)
-	}
+	values := url.Values{"from": {q.From}, "queue": {q.Queue}, "bind": {q.Bind}, "qmgr": {q.QMgr}, "first_hand": {"yes"}}
 	if q.Arriving {
 		values.Set("arriving", "yes")
 	}

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/judgement"
@@ -24,12 +26,10 @@ type mockMember struct {
 	instances []httpapi.GuardedInstance
 	senders   httpapi.Senders
 	lowered   []httpapi.LoweredItem
-	symptoms  *httpapi.Symptoms // nil for a release up to 0.6.0
-	// metrics is set for a daemon of release 0.4.0, which has no route for its instances.
-	metrics  string
-	hangs    bool
-	refuses  bool
-	requests atomic.Int32
+	symptoms  *httpapi.Symptoms // nil makes the request fail, as for a list that is too long
+	hangs     bool
+	refuses   bool
+	requests  atomic.Int32
 }
 
 func (m *mockMember) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -43,16 +43,15 @@ func (m *mockMember) RoundTrip(r *http.Request) (*http.Response, error) {
 	case m.refuses:
 		return nil, fmt.Errorf("connection refused")
 	case path == "/api/v1/status":
-		answer = m.status
+		status := m.status
+		status.Protocol = cmp.Or(status.Protocol, httpapi.CurrentProtocol)
+		answer = status
 	case path == "/api/v1/lowered":
 		answer = httpapi.Lowered{Lowered: append([]httpapi.LoweredItem{}, m.lowered...)}
-	case path == httpapi.InstancesPath && m.metrics == "":
+	case path == httpapi.InstancesPath:
 		answer = httpapi.Instances{Instances: append([]httpapi.GuardedInstance{}, m.instances...), Senders: m.senders}
 	case path == httpapi.SymptomsPath && m.symptoms != nil:
 		answer = m.symptoms
-	case path == "/metrics":
-		fmt.Fprint(w, m.metrics)
-		return w.Result(), nil
 	default:
 		w.WriteHeader(http.StatusNotFound)
 	}
@@ -131,33 +130,10 @@ func (w *fakeDaemon) loseReader(depth int, wait time.Duration) *fakeDaemon {
 	return w
 }
 
-// earlierMember answers as a daemon of release 0.4.0 on which messages of PAY are late.
-func earlierMember(t testing.TB, qmgr string) *mockMember {
-	t.Helper()
-	m := &mockMember{
-		lowered: []httpapi.LoweredItem{{Queue: "PAY", Attribute: "CLWLPRTY", Back: "clear"}},
-		metrics: strings.ReplaceAll(`# TYPE situationd_queue_wait_seconds gauge
-situationd_queue_wait_seconds{qmgr="QM",queue="ORDERS"} 4
-situationd_queue_wait_seconds{qmgr="QM",queue="PAY"} 95
-`, "QM", qmgr),
-	}
-	err := json.Unmarshal([]byte(strings.ReplaceAll(`{"qmgr":"QM","ready":true,
-"attention":{"good":false,"headline":"1 problem needs you","need_you":1,"problems":[{"qmgr":"QM","item":"PAY","note":"12 messages stranded (no rule moves them)",
- "problem":"Messages are late. No application reads the instance on QM. 12 messages wait.","did":"Lowered the priority to 0.","helps":"Start the reader on QM."}]},
-"protection":[{"queue":"ORDERS","state":"protected"},{"queue":"PAY","state":"protected"}],
-"items":[{"situation":"PAY.idle","queue":"PAY","state":"open","verdict":"true","service_state":"unserved"}],
-"queues":[{"queue":"ORDERS","qmgr":"QM","source":"own","CURDEPTH":2,"service_state":"busy"},{"queue":"PAY","qmgr":"QM","source":"own","CURDEPTH":12,"service_state":"unserved"}]}`,
-		"QM", qmgr)), &m.status)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return m
-}
-
 // stalledGateway answers as a gateway on whose transmission queue messages of ORDERS are late.
 func stalledGateway() *mockMember {
 	const problem = "337 messages for ORDERS wait for the channel C1.QM3 to QM3, which is STOPPED."
-	attention := &httpapi.Attention{NeedYou: 1, Problems: []httpapi.Concern{{QMgr: "GW1", Problem: problem + " Start it."}}}
+	attention := &httpapi.Attention{NeedYou: 1, Problems: []httpapi.Concern{{QMgr: "GW1", Code: health.LateOnTheWay, Problem: problem + " Start it."}}}
 	return &mockMember{status: httpapi.Status{QMgr: "GW1", Ready: true, Attention: attention, StalledChannels: []httpapi.StalledChannel{{
 		Channel: "C1.QM3", State: "STOPPED", Member: "QM3", Level: httpapi.StallLate,
 		Queues:  []httpapi.WaitingQueue{{Queue: "ORDERS", Messages: 337, WaitS: 170, MaxWaitS: 30, Late: true}},
@@ -186,6 +162,8 @@ func siteCases(t testing.TB) []pageCase {
 	well := func(qmgr string, others ...string) *mockMember { return memberOf(shop(t, qmgr, moves, others...)) }
 	silent, drained, bound := well("QM3"), well("QM4", "QM2", "QM3"), shop(t, "QM3", moves, "QM2")
 	silent.refuses = true
+	old := well("QM3", "QM2")
+	old.status.Protocol = 5
 	drained.status.Drained = &httpapi.Drained{By: "bruno", Since: time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)}
 	bound.facts.Protection[2] = httpapi.Protection{Queue: "STOCK", State: "unprotected", Gaps: []httpapi.Gap{
 		{Reason: "defbind", Level: "missing", Text: "DEFBIND(OPEN) binds messages to one instance, so none is moved", Fix: "use DEFBIND(NOTFIXED)"},
@@ -212,10 +190,8 @@ func siteCases(t testing.TB) []pageCase {
 		{name: "silent", daemon: repository(t, well("QM2", "QM3", "QM4"), silent, drained), class: "open",
 			has:   []string{"No answer from situationd on QM3", "– silent", "connection refused", "QM4: drained by bruno"},
 			table: []string{"QM3 silent –", "1s+", "ORDERS unknown unknown 30s –"}, lacks: []string{experiment}},
-		{name: "earlier", daemon: repository(t, well("QM2", "QM3"), earlierMember(t, "QM3")), class: "open",
-			has:   []string{"Start the reader on QM3.", "12 late, unserved, lowered", "Earlier release on QM3"},
-			table: []string{"PAY late protected 1m 1m35s on QM3 QM3 late, unserved, lowered 12", "QM3 busy 2"},
-			lacks: []string{experiment}},
+		{name: "too-old", daemon: repository(t, well("QM2", "QM3"), old), class: "open",
+			has: []string{"No answer from situationd on QM3", "older than 0.10.0", "upgrade that daemon"}, lacks: []string{experiment}},
 		{name: "stalled", daemon: repository(t, well("QM2", "QM3"), well("QM3", "QM2"), stalledGateway()), class: "open",
 			has:   []string{"Messages for QM3 wait on GW1", "ORDERS late, oldest 2m50s on GW1, for C1.QM3", "START CHANNEL", "Console of GW1"},
 			table: []string{"ORDERS late protected 30s 2m50s on GW1, for C1.QM3"}, lacks: []string{experiment}},

@@ -54,7 +54,7 @@ func TestPages_StaySmall(t *testing.T) {
 				w.blockAction(it.Key.Situation, it.Key.Queue, "put DISABLED", actions.Code(fmt.Sprint("guard ", i)), "no other instance of this queue could be chosen")
 			}
 		}
-		for _, path := range []string{"/", "/?state=normal", "/?state=need-you", "/?all=queues", "/?all=queues&page=4", "/?q=number", "/queues?q=number", "/?all=situations", "/situation/Situation0", "/situation/Situation0?page=2"} {
+		for _, path := range []string{"/", "/?state=normal", "/?state=need-you", "/queues", "/queues?page=4", "/?q=number", "/queues?q=number", "/situations", "/situation/Situation0", "/situation/Situation0?page=2"} {
 			code, text := w.get(t, path)
 			most = max(most, len(text))
 			if code != http.StatusOK || len(text) > maxPageBytes {

@@ -27,7 +27,7 @@ func memberWith(t *testing.T, rules string, has func() []string) *fixture {
 		if queues == nil {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
-		status := httpapi.PeerStatus{QMgr: "QM1", QMID: "1", Role: httpapi.PeerActs}
+		status := httpapi.PeerStatus{Protocol: httpapi.CurrentProtocol, QMgr: "QM1", QMID: "1", Role: httpapi.PeerActs}
 		for _, name := range queues {
 			if slices.Contains(asked, name) || slices.Contains(asked, httpapi.AllQueues) {
 				status.Queues = append(status.Queues, httpapi.PeerQueue{Queue: name, Cluster: "C1"})

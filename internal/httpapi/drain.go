@@ -137,7 +137,7 @@ type DrainState struct {
 	Risks []DrainNote `json:"risks"`
 	// Remaining lists the cluster queues and transmission queues that have messages of applications.
 	Remaining []DrainRemainder `json:"remaining"`
-	// Waiting lists the other reasons not to stop yet. Releases up to 0.4.0 leave it out, and have no verdict.
+	// Waiting lists the other reasons not to stop yet.
 	Waiting []DrainNote `json:"waiting"`
 	// Overridden lists the findings that do not count because of DrainRequest.Force.
 	Overridden []DrainNote `json:"overridden"`
@@ -147,7 +147,7 @@ type DrainState struct {
 	Senders []DrainNote `json:"senders"`
 	// Unchecked lists the members whose readers and channels are unknown.
 	Unchecked []DrainUnchecked `json:"unchecked"`
-	// Protocol numbers the abilities of the daemon's API. Releases up to 0.5.0 leave it out.
+	// Protocol numbers the abilities of the daemon's API.
 	Protocol Protocol `json:"protocol,omitempty"`
 }
 
@@ -235,7 +235,7 @@ type PeerDrainView struct {
 	Unreadable []string `json:"unreadable,omitempty"`
 	// SeesActive lists the clusters in which the member does not appear as suspended here.
 	SeesActive []string `json:"sees_active,omitempty"`
-	// InboundFrom lists the queue managers that are connected here by a channel outside the cluster. Releases up to 0.5.0 leave it out.
+	// InboundFrom lists the queue managers that are connected here by a channel outside the cluster.
 	InboundFrom []string `json:"inbound_from,omitempty"`
 	// AwaitsDrain is set if this daemon would take the member's silence for a failure.
 	AwaitsDrain bool `json:"awaits_drain"`

@@ -8,8 +8,7 @@ import (
 	"net/http"
 )
 
-// DryRunPath is the route of a dry run. It is not a parameter of /-/reload, because a daemon of an earlier release
-// would ignore the parameter and load the rules.
+// DryRunPath is the route of a dry run.
 const DryRunPath = "/-/reload/dry-run"
 
 // Draft is a rule file that is not installed yet.

@@ -74,8 +74,7 @@ type Held struct {
 	Shared bool `json:"shared,omitempty"`
 	// Note is a remark for the person who set the hold, or empty.
 	Note string `json:"note,omitempty"`
-	// AddsUp is set if the daemon keeps this hold when another is set on the same name. Earlier releases
-	// replace the hold.
+	// AddsUp is always set. Release 0.11.0 reads it.
 	AddsUp bool `json:"adds_up,omitempty"`
 }
 

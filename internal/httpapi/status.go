@@ -24,7 +24,7 @@ type Status struct {
 	SampleError string `json:"sample_error,omitempty"`
 	// Pulse is left out if no queue needs a pulse, the connection has none, or the daemon does not act.
 	Pulse *Pulse `json:"pulse,omitempty"`
-	// Scrapes is left out by releases up to 0.5.0.
+	// Scrapes describes the requests for the metrics.
 	Scrapes *Scrapes `json:"scrapes,omitempty"`
 	// Refusal is the reason why the caller may not make changes, or empty. It is set only in a filtered status.
 	Refusal string `json:"refusal,omitempty"`
@@ -46,7 +46,7 @@ type Status struct {
 	SilentPeers []SilentPeer `json:"silent_peers,omitempty"`
 	// StalledChannels lists the cluster channels for which messages have waited too long, worst first.
 	StalledChannels []StalledChannel `json:"stalled_channels,omitempty"`
-	// Attention summarizes the problems that need a person, regardless of the filter. Earlier releases leave it out.
+	// Attention summarizes the problems that need a person, regardless of the filter.
 	Attention *Attention `json:"attention,omitempty"`
 	// Checks are the findings of situationd doctor. The list is empty while the daemon works normally.
 	Checks []Check `json:"checks"`
@@ -61,7 +61,7 @@ type Status struct {
 	Items  []Item  `json:"items"`
 	Queues []Queue `json:"queues"`
 	Jobs   []Job   `json:"jobs"`
-	// Protocol numbers the abilities of the daemon's API. Releases up to 0.5.0 leave it out.
+	// Protocol numbers the abilities of the daemon's API.
 	Protocol Protocol `json:"protocol,omitempty"`
 }
 

@@ -33,8 +33,7 @@ func (f *StatusFilter) Picks(situation, item, state string) bool {
 	return matchesQueue && matchesSituation && matchesState
 }
 
-// status serves the whole status, or the items that match a filter. Daemons of the first release
-// request one queue this way before they lower an instance.
+// status serves the whole status, or the items that match a filter.
 func (a *api) status(w http.ResponseWriter, r *http.Request) {
 	values := r.URL.Query()
 	filter := StatusFilter{Queue: values.Get("queue"), Situation: values.Get("situation"), State: values.Get("state")}

@@ -13,7 +13,7 @@ var leavesUnserved = map[incident.Reader]bool{
 }
 
 // Unserved returns the member's queues that lack a working reader which a rule expects. The member's diagnosis decides.
-// The values decide for an earlier release, for a rule that observes, and for a fault that is not confirmed yet.
+// The values decide for a rule that observes, and for a fault that is not confirmed yet.
 func (m *SiteMember) Unserved() map[string]bool {
 	diagnosed := map[string]bool{}
 	for i := range m.Symptoms {

@@ -21,9 +21,8 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-// peerServer fakes the daemon of QM3 and records the requests. If old is set, it lacks /api/v1/peer.
+// peerServer fakes the daemon of QM3 and records the requests.
 type peerServer struct {
-	old  bool
 	mu   sync.Mutex
 	seen []string
 }
@@ -32,28 +31,9 @@ func (s *peerServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	s.seen = append(s.seen, r.URL.RequestURI())
 	s.mu.Unlock()
-	queues := r.URL.Query()["queue"]
-	if r.URL.Path == "/api/v1/peer" && !s.old {
-		answer := httpapi.PeerStatus{QMgr: "QM3", QMID: "QM3_1"}
-		for _, name := range queues {
-			answer.Queues = append(answer.Queues, httpapi.PeerQueue{Queue: name, IPProcs: 2, Put: "ENABLED", ClwlRank: 1})
-		}
-		_ = json.NewEncoder(w).Encode(answer)
-		return
-	}
-	if r.URL.Path != "/api/v1/status" {
-		http.NotFound(w, r)
-		return
-	}
-	n, put := 2, "ENABLED"
-	answer := httpapi.Status{QMgr: "QM3", QMID: "QM3_1", Queues: []httpapi.Queue{{Queue: "OTHER", Source: "repository"}}}
-	if len(queues) == 0 {
-		queues = []string{"A", "B", "C"}
-	}
-	for _, name := range queues {
-		answer.Queues = append(answer.Queues, httpapi.Queue{
-			Queue: name, Source: "own", IPProcs: &n, OPProcs: &n, CurDepth: &n, Put: &put, ClwlRank: &n, ClwlPrty: &n,
-		})
+	answer := httpapi.PeerStatus{Protocol: httpapi.CurrentProtocol, QMgr: "QM3", QMID: "QM3_1", Role: httpapi.PeerActs}
+	for _, name := range r.URL.Query()["queue"] {
+		answer.Queues = append(answer.Queues, httpapi.PeerQueue{Queue: name, IPProcs: 2, Put: "ENABLED", ClwlRank: 1, Service: "served"})
 	}
 	_ = json.NewEncoder(w).Encode(answer)
 }
@@ -165,25 +145,6 @@ func TestPeers_WithPassword(t *testing.T) {
 	at.HTTP.BasicAuth = &promconfig.BasicAuth{Username: "qm2", PasswordFile: write("pw", []byte("secret\n"))}
 	if look, err := peersAt(t, at).Look(t.Context(), "A"); err != nil || len(look.Instances) != 1 {
 		t.Errorf("with a password: %+v, %v", look, err)
-	}
-}
-
-// A daemon of an earlier release lacks /api/v1/peer, so the client reads /api/v1/status instead.
-func TestPeers_EarlierVersion(t *testing.T) {
-	t.Parallel()
-	s := &peerServer{old: true}
-	p := peersOf(t, s, "A", "B")
-	go p.Run(t.Context())
-	eventually(t, "readers of B", func() bool {
-		r, ok := p.Latest("B", "QM3", "", time.Now())
-		return ok && r.IPProcs == 2 && r.instance().IsServed()
-	})
-	look, err := p.Look(t.Context(), "A")
-	if err != nil || len(look.Instances) != 1 || look.Instances[0].QMID != "QM3_1" || look.Instances[0].ClwlRank != 2 {
-		t.Errorf("look %+v, %v", look, err)
-	}
-	if !slices.Contains(s.asked(), "/api/v1/status?queue=A") {
-		t.Errorf("asked: %s", s.asked())
 	}
 }
 

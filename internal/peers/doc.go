@@ -13,8 +13,8 @@
 //
 // A Reporter builds this daemon's own answers.
 //
-// Daemons of earlier releases can be peers, too. httpapi.Protocol numbers their abilities, and earlier.go converts the
-// answers of the first two. Each answer passes safejson.Decode, so its texts are safe to print.
+// A daemon of the last release can be a peer. One with an older httpapi.Protocol is refused, and counts as silent.
+// Each answer passes safejson.Decode, so its texts are safe to print.
 //
 // Run and each query start one goroutine for each peer that they ask, and wait for them. They bound the
 // concurrent requests.

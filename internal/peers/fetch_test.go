@@ -22,11 +22,12 @@ func (c *cannedPeer) RoundTrip(r *http.Request) (*http.Response, error) {
 func TestRequestReports_OddAnswers(t *testing.T) {
 	t.Parallel()
 	for want, answers := range map[string]cannedPeer{
-		"QM\ufffd[2J 3":   {{"200 OK", `{"qmgr":"QM\u001b[2J\n3"}`}},
+		"QM\ufffd[2J 3":   {{"200 OK", `{"protocol":6,"qmgr":"QM\u001b[2J\n3"}`}},
 		"500 \ufffd[2J":   {{"500 \x1b[2J", ""}},
 		"200,000 entries": {{"200 OK", `{"qmgr":"QM3","queues":[` + strings.Repeat("{},", maxEntries) + `{}]}`}},
-		// A proxy's 404 does not make a daemon one of the first release.
-		"QM3 acts": {{"404 Not Found", ""}, {"200 OK", `{"qmgr":"QM3","protocol":4}`}, {"200 OK", `{"qmgr":"QM3","role":"acts"}`}},
+		"not a daemon":    {{"404 Not Found", ""}},
+		"http://peer: the daemon's release is older than 0.10.0": {{"200 OK", `{"protocol":5,"qmgr":"QM3","role":"acts"}`}},
+		"QM3 acts <nil>": {{"200 OK", `{"protocol":7,"qmgr":"QM3","role":"acts"}`}},
 	} {
 		status, err := newPeer("http://peer", "", &http.Client{Transport: &answers}).requestReports(t.Context(), nil, fromSample)
 		if got := fmt.Sprintln(status.QMgr, status.Role, err); !strings.Contains(got, want) {

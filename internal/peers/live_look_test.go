@@ -30,7 +30,7 @@ func TestDescribeLive_ReplacesThePolledState(t *testing.T) {
 				return
 			}
 			tt.report.Queue = "Q"
-			if err := json.NewEncoder(w).Encode(httpapi.PeerStatus{QMgr: "QM3", QMID: "QM3_1", Role: httpapi.PeerActs, Queues: []httpapi.PeerQueue{*tt.report}}); err != nil {
+			if err := json.NewEncoder(w).Encode(httpapi.PeerStatus{Protocol: httpapi.CurrentProtocol, QMgr: "QM3", QMID: "QM3_1", Role: httpapi.PeerActs, Queues: []httpapi.PeerQueue{*tt.report}}); err != nil {
 				t.Error(err)
 			}
 		}))

@@ -20,20 +20,20 @@ func TestLooks_ConvertsPeerReportsToRooms(t *testing.T) {
 		report             httpapi.PeerQueue
 		unserved, ageKnown bool
 	}{
-		"keeps up":              {httpapi.PeerQueue{Service: "served", State: "keeps_up", Look: look}, false, true},
-		"polls, without MONQ":   {httpapi.PeerQueue{Service: "served", State: "busy", Polls: true, Look: &httpapi.PeerLook{AgeS: 0.5}}, false, false},
-		"leftovers":             {httpapi.PeerQueue{Service: "served", State: "keeps_up", Leftovers: 2, Look: look}, false, false},
-		"behind":                {httpapi.PeerQueue{Service: "behind", State: "behind", Look: look}, false, true},
-		"behind, and no look":   {httpapi.PeerQueue{Service: "behind", State: "behind"}, true, false},
-		"unserved":              {httpapi.PeerQueue{Service: "unserved", State: "unserved", Look: look}, true, true},
-		"of an earlier release": {httpapi.PeerQueue{Service: "served"}, false, false},
+		"keeps up":            {httpapi.PeerQueue{Service: "served", State: "keeps_up", Look: look}, false, true},
+		"polls, without MONQ": {httpapi.PeerQueue{Service: "served", State: "busy", Polls: true, Look: &httpapi.PeerLook{AgeS: 0.5}}, false, false},
+		"leftovers":           {httpapi.PeerQueue{Service: "served", State: "keeps_up", Leftovers: 2, Look: look}, false, false},
+		"behind":              {httpapi.PeerQueue{Service: "behind", State: "behind", Look: look}, false, true},
+		"behind, and no look": {httpapi.PeerQueue{Service: "behind", State: "behind"}, true, false},
+		"unserved":            {httpapi.PeerQueue{Service: "unserved", State: "unserved", Look: look}, true, true},
+		"without a look":      {httpapi.PeerQueue{Service: "served"}, false, false},
 	} {
 		tt.report.Queue, tt.report.MaxDepth, tt.report.CurDepth, tt.report.IPProcs = "Q", 100, 3, 2
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if r.URL.RawQuery != "queue=Q&now=true&look=true" { // an earlier release needs now=true
+			if r.URL.RawQuery != "queue=Q&now=true&look=true" {
 				t.Errorf("the request is %s", r.URL)
 			}
-			if err := json.NewEncoder(w).Encode(httpapi.PeerStatus{QMgr: "QM3", QMID: "QM3_1", Role: httpapi.PeerActs, Queues: []httpapi.PeerQueue{tt.report}}); err != nil {
+			if err := json.NewEncoder(w).Encode(httpapi.PeerStatus{Protocol: httpapi.CurrentProtocol, QMgr: "QM3", QMID: "QM3_1", Role: httpapi.PeerActs, Queues: []httpapi.PeerQueue{tt.report}}); err != nil {
 				t.Error(err)
 			}
 		}))
@@ -59,14 +59,14 @@ func TestLooks_PrefersTheFreshReadingBesideAStandby(t *testing.T) {
 		return config.NewEndpoint(server.URL)
 	}
 	standby := host(func(*http.Request) httpapi.PeerStatus {
-		return httpapi.PeerStatus{QMgr: "QM3", Role: httpapi.PeerWaits}
+		return httpapi.PeerStatus{Protocol: httpapi.CurrentProtocol, QMgr: "QM3", Role: httpapi.PeerWaits}
 	})
 	active := host(func(r *http.Request) httpapi.PeerStatus {
 		q := httpapi.PeerQueue{Queue: "Q", Service: "served", MaxDepth: 100}
 		if r.URL.Query().Has("now") {
 			q.AgeS, q.CurDepth, q.Look = 50, 30, &httpapi.PeerLook{} // its sample seems older than the polled one
 		}
-		return httpapi.PeerStatus{QMgr: "QM3", QMID: "QM3_1", Role: httpapi.PeerActs, Queues: []httpapi.PeerQueue{q}}
+		return httpapi.PeerStatus{Protocol: httpapi.CurrentProtocol, QMgr: "QM3", QMID: "QM3_1", Role: httpapi.PeerActs, Queues: []httpapi.PeerQueue{q}}
 	})
 	for _, hosts := range [][]config.Endpoint{{standby, active}, {active, standby}} {
 		c := peersAtAll(t, hosts, "Q")

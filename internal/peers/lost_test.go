@@ -66,10 +66,10 @@ func TestDescribe_MayBeLost(t *testing.T) {
 	t.Parallel()
 	var (
 		works        = replies(http.StatusOK, current(httpapi.PeerActs, "served", 0, 5))
-		lacksQueue   = replies(http.StatusOK, `{"qmgr":"QM3","qmid":"`+recordedQMID+`","role":"acts"}`)
-		disconnected = replies(http.StatusOK, `{"qmgr":"QM3","qmid":"`+recordedQMID+`","role":"acts","stale":true}`)
-		standsBy     = replies(http.StatusOK, `{"qmgr":"QM3","role":"waits"}`)
-		otherQMgr    = replies(http.StatusOK, `{"qmgr":"QM4","qmid":"QM4_1","role":"acts"}`)
+		lacksQueue   = replies(http.StatusOK, `{"protocol":6,"qmgr":"QM3","qmid":"`+qm3ID+`","role":"acts"}`)
+		disconnected = replies(http.StatusOK, `{"protocol":6,"qmgr":"QM3","qmid":"`+qm3ID+`","role":"acts","stale":true}`)
+		standsBy     = replies(http.StatusOK, `{"protocol":6,"qmgr":"QM3","role":"waits"}`)
+		otherQMgr    = replies(http.StatusOK, `{"protocol":6,"qmgr":"QM4","qmid":"QM4_1","role":"acts"}`)
 		refuses      = dialFails(syscall.ECONNREFUSED)
 	)
 	// A phase is a number of polls of the hosts a and b.
@@ -136,7 +136,7 @@ func TestDescribe_MayBeLost(t *testing.T) {
 						time.Sleep(client.opt.PollInterval())
 					}
 				}
-				in := situations.Instance{QMgr: "QM3", QMID: recordedQMID}
+				in := situations.Instance{QMgr: "QM3", QMID: qm3ID}
 				client.Describe("PAY", &in, time.Now())
 				if in.Peer.MayBeLost != c.want {
 					t.Errorf("may be lost: %v, want %v; %+v", in.Peer.MayBeLost, c.want, in.Peer)

@@ -56,7 +56,7 @@ func (s *site) RoundTrip(req *http.Request) (*http.Response, error) {
 		<-req.Context().Done()
 		return nil, req.Context().Err()
 	}
-	body := fmt.Sprintf(`{"qmgr":%q,"qmid":"1","role":"acts","queues":[{"queue":"PAY","PUT":"ENABLED","service":"served"}]}`, qmgr)
+	body := fmt.Sprintf(`{"protocol":6,"qmgr":%q,"qmid":"1","role":"acts","queues":[{"queue":"PAY","PUT":"ENABLED","service":"served"}]}`, qmgr)
 	if s.drained.Load() {
 		body = fmt.Sprintf(`{"drain":%q,`, httpapi.DrainInEffect) + body[1:]
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// stepWait extends the time of an open change, and asks for the daemon's progress. Release 0.5.0 rejects it.
+	// stepWait extends the time of an open change, and asks for the daemon's progress.
 	stepWait = "wait"
 	// looksPerLimit is the number of questions about the progress within one limit.
 	looksPerLimit = 4

@@ -18,7 +18,7 @@ import (
 type memberPort struct{ *Member }
 
 func (p memberPort) RoundTrip(r *http.Request) (*http.Response, error) {
-	var answer any = httpapi.Status{QMgr: p.host.QMgr}
+	var answer any = httpapi.Status{Protocol: httpapi.CurrentProtocol, QMgr: p.host.QMgr}
 	var step httpapi.ProtectRequest
 	if json.NewDecoder(r.Body).Decode(&step) == nil {
 		answer, _ = p.Protect(r.Context(), "alice", step) // an empty answer reports no progress

@@ -93,7 +93,7 @@ func newBacklogCluster(t *testing.T) *watchedCluster {
 	}
 	_, qmid := conn.QMgr()
 	peer := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, _ *http.Request) {
-		_ = json.NewEncoder(rw).Encode(httpapi.PeerStatus{QMgr: "QM3", QMID: qmid, Role: httpapi.PeerActs, Queues: []httpapi.PeerQueue{ // the daemon may be dead
+		_ = json.NewEncoder(rw).Encode(httpapi.PeerStatus{Protocol: httpapi.CurrentProtocol, QMgr: "QM3", QMID: qmid, Role: httpapi.PeerActs, Queues: []httpapi.PeerQueue{ // the daemon may be dead
 			{Queue: w.queue, IPProcs: 1, MaxDepth: 999_999, Put: "ENABLED", ClwlPrty: 5, Service: "served", State: "keeps_up"},
 		}})
 	}))

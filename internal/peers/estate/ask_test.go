@@ -52,7 +52,7 @@ func serve(code int, body string) http.HandlerFunc {
 // daemon returns a handler that answers every route with the same JSON: that of a healthy daemon, overridden by
 // the keys in more.
 func daemon(qmgr, more string) http.HandlerFunc {
-	return serve(http.StatusOK, fmt.Sprintf(`{"qmgr":%q,"ready":true,"rules":{"revision":"aaaaaaaaaaaaaaaa"},"attention":{},"lowered":[]%s}`, qmgr, more))
+	return serve(http.StatusOK, fmt.Sprintf(`{"protocol":6,"qmgr":%q,"ready":true,"rules":{"revision":"aaaaaaaaaaaaaaaa"},"attention":{},"lowered":[]%s}`, qmgr, more))
 }
 
 func TestAsk_200MembersOfWhich20Hang(t *testing.T) {

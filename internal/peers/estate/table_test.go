@@ -63,7 +63,7 @@ func TestTable_CountsEachProblemAndInstanceOnce(t *testing.T) {
 			`,"lowered":[{"queue":"A","attribute":"CLWLPRTY"},{"queue":"A","attribute":"CLWLUSEQ"},{"queue":"B"}]`),
 		"QM3": daemon("QM3", `,"observe":true,"rules":{"revision":"b"},"lowered":[{"queue":"A","back":"would"}]`),
 		"QM4": daemon("QM4", `,"attention":{"elsewhere":1,`+fmt.Sprintf(problem, "QM9")),
-		"QM5": daemon("QM5", `,"attention":null,"counts":[{"group":"need-you","items":1}],"problems":[{"item":"Q","situation":"S","state":"held"}]`),
+		"QM5": daemon("QM5", `,"protocol":5`),
 		"QM6": daemon("QM6", `,"attention":null,"lowered":null`),
 		"QM7": daemon("QM7", `,"holds":[{"queue":"*","allow_restore":true}]`),
 		"QM8": http.NotFound,
@@ -73,20 +73,20 @@ func TestTable_CountsEachProblemAndInstanceOnce(t *testing.T) {
 		members = append(members, net.member(name, name))
 	}
 	table := NewTable(Ask(t.Context(), members, Options{}, ReadFacts))
-	if diff := cmp.Diff([]string{"Rules aaaaaaaaaaaa: QM1, QM2, QM4, QM5, QM6, QM7", "Rules b: QM3"}, table.RevisionLines()); diff != "" {
+	if diff := cmp.Diff([]string{"Rules aaaaaaaaaaaa: QM1, QM2, QM4, QM6, QM7", "Rules b: QM3"}, table.RevisionLines()); diff != "" {
 		t.Error(diff)
 	}
 	const differ = "the rules differ from those of 1 other" // the majority may have the old rules
 	want := []string{
-		"7 of 8 queue managers answer. Among those, 3 need you, 2 instances are lowered, 1 only observes, rules in 2 revisions. 1 has a hold. The numbers of 1 are incomplete.",
+		"6 of 8 queue managers answer. Among those, 2 need you, 2 instances are lowered, 1 only observes, rules in 2 revisions. 1 has a hold. The numbers of 1 are incomplete.",
+		"QM5|no answer|-|-|QM5:9420: the daemon's release is older than 0.10.0, and cannot work beside this one; upgrade that daemon, and restart it",
 		"QM8|no answer|-|-|QM8:9420: the server is not a daemon: 404 Not Found",
 		"QM2|acts|2|2|PAY.IN: no witness (and 1 more); " + differ,
-		"QM5|acts|1|0|Q: S is blocked; " + differ,
 		"QM4|acts|1|0|PAY.IN on QM9: no witness; " + differ,
-		"QM6|acts|-|-|the daemon's release does not report all numbers; " + differ,
+		"QM6|acts|-|-|the daemon does not report all numbers; " + differ,
 		"QM7|acts|0|0|on hold: * (restoring is allowed); " + differ,
 		"QM1|acts|1|0|" + differ,
-		"QM3|observes|0|0|the rules differ from those of 6 others",
+		"QM3|observes|0|0|the rules differ from those of 5 others",
 	}
 	if diff := cmp.Diff(want, append([]string{table.Summary}, rowsOf(table)...)); diff != "" {
 		t.Error(diff)

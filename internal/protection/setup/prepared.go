@@ -32,7 +32,7 @@ type Prepared struct {
 	Instances map[string]Values `json:"instances"` // by queue manager
 	New       Values            `json:"new"`       // for an instance that is defined later
 	// Replaced has the priorities above 0 that protect has raised, by queue manager. The site's script sets them
-	// again. Release 0.5.0 rejects the key. Beside a reserve, only a rule of that release has nil; see replaced.
+	// again. Beside a reserve, only a rule that release 0.5.0 has stored has nil; see replaced.
 	Replaced map[string]int `json:"replaced,omitzero"`
 	// RaiseZero makes the daemons raise a priority of 0 even without a sign of a deployment.
 	RaiseZero bool      `json:"raise_zero,omitempty"`

@@ -66,8 +66,6 @@ try {
     if (await page.locator("#incidents summary, #site summary").count()) await refreshesAroundFold(page, name);
     if (await page.locator(".command").count()) await copies(page, name);
   }
-  await page.goto(pages[0].url + "#situations", { waitUntil: "commit" }); // the address in releases up to 0.6.0
-  await page.locator("#situations").waitFor();
 } finally {
   await browser.close();
 }
