@@ -37,7 +37,7 @@ start_readers() {
 	{ mq q -IORDERS -mQM$1 -w600000 </dev/null 2>/dev/null || true; } | stamp >>$top/read &
 	{ mq q -IREPLY.QM$1 -mQM$1 -w600000 </dev/null >/dev/null 2>&1 || true; } &
 }
-start_daemon() { background daemon$1 situationd run --config $top/d$1.yaml --data $top/mq$1; await '^QM' situationd status --data $top/mq$1; }
+start_daemon() { background daemon$1 situationd run --config $top/d$1.yaml --data $top/mq$1; await '^QM' situationd status --all --data $top/mq$1; }
 
 cat >rules.yaml <<END
 version: 2

@@ -126,15 +126,15 @@ func productionSetup(t *testing.T, steps pageSteps) string {
 // These scripts save the output that the runbook shows, once the daemons have settled.
 const (
 	runbookDoctor = `on 2
-await 'Nothing needs you.* 1 queue protected' situationd status --all=false
+await 'Nothing needs you.* 1 queue protected' situationd status
 curl -fsS -o /dev/null -A Prometheus/3 -H "X-Prometheus-Scrape-Timeout-Seconds: 10" -u peer:$(cat peer.password) --cacert ca.pem https://127.0.0.1:@mq2/metrics
 save() { local file=$top/$1; shift; "$@" | tee $file; }
-await 'ORDERS: protected' save doctor situationd doctor --config $PWD/situationd.yaml --each=false
+await 'ORDERS: protected' save doctor situationd doctor --config $PWD/situationd.yaml
 sed -i '/^ok: protection/!{/^ok: /d}' $top/doctor
 `
-	runbookStatus = `await 'Moved 1 message' situationd status --all=false
-await '1 queue without a spare reader' situationd status --all=false
-await ^HANDLED save status situationd status --all=false
+	runbookStatus = `await 'Moved 1 message' situationd status
+await '1 queue without a spare reader' situationd status
+await ^HANDLED save status situationd status
 `
 )
 

@@ -163,7 +163,7 @@ func daemonFaults(ts *testscript.TestScript, members []string) []string {
 		if lowered := string(ask("lowered")); !strings.Contains(lowered, "nothing is lowered") {
 			add("lowered: the daemon lists " + strings.Join(strings.Fields(lowered), " "))
 		}
-		for _, incident := range incidentLine.FindAll(ask("status"), -1) {
+		for _, incident := range incidentLine.FindAll(ask("status", "--all"), -1) {
 			add("status: " + string(incident))
 		}
 	}

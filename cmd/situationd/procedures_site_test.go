@@ -109,7 +109,7 @@ func siteCommand(ts *testscript.TestScript, neg bool, args []string) {
 	for _, n := range []string{"2", "3"} {
 		onCommand(ts, false, []string{n, "situationd", "init", "--yes", "--from", "../mq1/site.tar"})
 	}
-	waitUpToLimit(ts, `^3 of 3 `, "on", "1", "situationd", "status", "--site")
+	waitUpToLimit(ts, `^3 of 3 `, "on", "1", "situationd", "status", "--site", "--all")
 }
 
 // clusterCommand starts the members 1, 2 and 3, and a mock Alertmanager at $ALERTS that writes the file alerts.

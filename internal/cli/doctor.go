@@ -57,7 +57,7 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 			if format == "json" {
 				err = writeJSON(env.Stdout, report)
 			} else {
-				err = printFindings(env.Stdout, report, wantsSummary(cmd, env.Stdout))
+				err = printFindings(env.Stdout, report, wantsSummary(cmd))
 			}
 			if err != nil {
 				return cmdutil.Failedf("doctor: %w", err)

@@ -194,7 +194,7 @@ func TestMembers_ControlCharactersAreReplaced(t *testing.T) {
 			`"lowered":[{"queue":X,"before":X}],"actions":[{"time":X,"reason":X}]`, "X", evil),
 		post: `{"error":` + evil + `}`, code: 500,
 	}}, []mockHost{{get: `,"qmgr":` + evil}})
-	for _, command := range []string{"status", "lowered", "actions", "hold * --yes", "release --all", "revert --all", "revert --all --yes"} {
+	for _, command := range []string{"status --all", "lowered", "actions", "hold * --yes", "release --all", "revert --all", "revert --all --yes"} {
 		if output := s.want(command, 4, `a\?\[2J b\?\?`); strings.ContainsAny(output, "\x1b\u009b\u202e") {
 			t.Errorf("%s prints control characters: %q", command, output)
 		}

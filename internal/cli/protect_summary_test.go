@@ -20,29 +20,18 @@ func TestProtect_SummarizesAlikeQueues(t *testing.T) {
 	s := newRealSite(t, common.String()+single.String(), common.String()+"ALTER QLOCAL(APP.Q07) CLWLPRTY(4)\n")
 	onOneScreen := func(command string, patterns ...string) {
 		t.Helper()
-		if out := s.as(command+" --each=false", 0, patterns...); strings.Count(out, "\n") > 30 {
+		if out := s.as(command, 0, patterns...); strings.Count(out, "\n") > 30 {
 			t.Errorf("%s needs more than a screen:\n%s", command, out)
 		}
 	}
-	s.as("protect APP.* --dry-run", 0, `^APP.Q19 would be`, `^left out: APP.Q19.ONE has`)
+	s.as("protect APP.* --dry-run --each", 0, `^APP.Q19 would be`, `^left out: APP.Q19.ONE has`)
 	onOneScreen("protect APP.* --yes", `^left out: .* and 15 more: <queue> has one instance`, `^For all 20 queues:\n  Rule: `,
 		`^For 19 queues \(all except APP.Q07\):\n  On QM1 and QM2: ALTER QLOCAL\('<queue>'\)`, `^For APP.Q07:\n  On QM1: ALTER QLOCAL\('APP.Q07'\)`,
 		`^Each of the 20 queues is unprotected.*\nWhat helps`)
-	s.as("protect", 0, `^APP.Q19 `)
+	s.as("protect --each", 0, `^APP.Q19 `)
 	onOneScreen("protect", `^APP.Q00, APP.Q01 and 17 more `, `^APP.Q07 `)
-	s.as("unprotect APP.* --dry-run --each=false -o json", 0, `"remove the rule of APP.Q19"`)
+	s.as("unprotect APP.* --dry-run -o json", 0, `"remove the rule of APP.Q19"`)
 	onOneScreen("unprotect APP.* --yes", `^QM1 +remove the rules of 20 queues`, `for 19 queues \(all except APP.Q07\): on .*CLWLPRTY\(0\)`)
-}
-
-func TestWantsSummary_OnATerminal(t *testing.T) {
-	t.Parallel()
-	cmd, tty := newDoctorCommand(nil), terminal(t, "")
-	if !wantsSummary(cmd, tty) {
-		t.Error("no summary by default")
-	}
-	if err := cmd.ParseFlags([]string{"--each"}); err != nil || wantsSummary(cmd, tty) {
-		t.Errorf("a summary despite --each; error %v", err)
-	}
 }
 
 func TestUnprotect_SummaryNamesEveryQueueThatNeedsACommand(t *testing.T) {

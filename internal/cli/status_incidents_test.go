@@ -37,12 +37,21 @@ func TestStatus_QuotesTheProblemsOfAnEarlierRelease(t *testing.T) {
 	}
 }
 
-func TestIsRepeated_FindsAWarningByItsCode(t *testing.T) {
+func TestFullStatus_PrintsEachWarningOnce(t *testing.T) {
 	t.Parallel()
-	s := httpapi.Status{QMgr: "QM2", Warnings: []httpapi.Warning{{Code: health.NotPrepared}}}
-	for kind, want := range map[string]bool{health.NotPrepared: true, incident.KindHold: false} {
-		if line := (incident.Line{Kind: kind, Text: "Warning: freeze", QMgrs: []string{"QM2", "QM3"}}); isRepeated(&line, &s) != want {
-			t.Errorf("%s: want %t", kind, want)
+	s := httpapi.Status{QMgr: "QM2", Warnings: []httpapi.Warning{{Code: health.NotPrepared, Text: "A lacks 1"}, {Code: health.NotPrepared, Text: "B lacks 2"}}}
+	both := []string{"QM2", "QM3"}
+	s.Attention = &httpapi.Attention{Incidents: []incident.Incident{}, Standing: []incident.Line{
+		{Kind: health.NotPrepared, QMgrs: both, Text: "QM2 and QM3: A lacks 1.", Alike: []string{"QM2: B lacks 2.", "QM3: C lacks 3."}},
+		{Kind: incident.KindHold, QMgrs: both, Text: "freeze"},
+	}}
+	var b strings.Builder
+	if err := writeStatusTable(&b, &s, 0); err != nil {
+		t.Fatal(err)
+	}
+	for _, text := range []string{"A lacks 1", "B lacks 2", "C lacks 3", "freeze"} {
+		if strings.Count(b.String(), text) != 1 {
+			t.Errorf("%q must appear once:\n%s", text, &b)
 		}
 	}
 }

@@ -94,8 +94,10 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 		fmt.Fprintln(b, text)
 	}
 	if a := s.Attention; a != nil { // the first releases have none
-		line("%s", strings.TrimSpace(a.Headline+". "+a.More))
-		writeIncidents(b, incidentsOf(s), slices.DeleteFunc(slices.Clone(a.Standing), func(l incident.Line) bool { return isRepeated(&l, s) }), width)
+		if a.Headline != "" {
+			line("%s", strings.TrimSpace(a.Headline+". "+a.More))
+		}
+		writeIncidents(b, incidentsOf(s), standingNotListed(a.Standing, s), width)
 	}
 	if s.Drained != nil {
 		line("%s; %s ends the drain", s.Drained.Summary(), cmdline.For(s.QMgr, "drain", "--undo"))
@@ -140,13 +142,22 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 	}
 }
 
-// isRepeated reports whether the full status of a member has a standing condition in its own lines and tables.
-func isRepeated(l *incident.Line, s *httpapi.Status) bool {
-	hasNoOtherPlace := slices.Contains([]string{incident.KindRule, incident.KindUnknown, incident.KindSlowdown, health.Flapping}, l.Kind)
-	isWarning := slices.ContainsFunc(s.Warnings, func(w httpapi.Warning) bool { return w.Code == l.Kind })
-	isWarningHere := len(l.Alike) == 0 && isWarning
-	isSameHere := slices.Contains(l.QMgrs, s.QMgr) && (len(l.QMgrs) == 1 || isWarningHere)
-	return isSameHere && !hasNoOtherPlace
+// standingNotListed returns the standing conditions that the full status of a member lacks in its own lines and tables.
+func standingNotListed(standing []incident.Line, s *httpapi.Status) (out []incident.Line) {
+	for _, l := range standing {
+		hasNoOtherPlace := slices.Contains([]string{incident.KindRule, incident.KindUnknown, incident.KindSlowdown, health.Flapping}, l.Kind)
+		if slices.Contains(l.QMgrs, s.QMgr) && len(l.QMgrs) == 1 && !hasNoOtherPlace {
+			continue
+		}
+		texts := slices.DeleteFunc(append([]string{l.Text}, l.Alike...), func(text string) bool {
+			return slices.ContainsFunc(s.Warnings, func(w httpapi.Warning) bool { return w.Code == l.Kind && strings.Contains(text, w.Text) })
+		})
+		if len(texts) > 0 {
+			l.Text, l.Alike = texts[0], texts[1:]
+			out = append(out, l)
+		}
+	}
+	return out
 }
 
 // memberLine describes the daemon and its rules.
@@ -180,12 +191,18 @@ func findNothing(s *httpapi.Status) []string {
 		if s.Warnings[i].Code != health.WatchesNothing {
 			continue
 		}
-		has := slices.ContainsFunc(s.Items, func(i httpapi.Item) bool { return i.Situation == name || strings.HasPrefix(i.Situation, name+".") })
-		if name != "" && !has && !slices.Contains(out, name) {
+		if name != "" && !hasItem(s, name) && !slices.Contains(out, name) {
 			out = append(out, name)
 		}
 	}
 	return out
+}
+
+// hasItem reports whether the status has an item of a situation, or of one of its parts.
+func hasItem(s *httpapi.Status, situation string) bool {
+	return slices.ContainsFunc(s.Items, func(i httpapi.Item) bool {
+		return i.Situation == situation || strings.HasPrefix(i.Situation, situation+".")
+	})
 }
 
 // leftText lists how many messages did not reach another instance, by reason.

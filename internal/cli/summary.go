@@ -1,13 +1,11 @@
 package cli
 
 import (
-	"io"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -21,15 +19,12 @@ const (
 )
 
 func registerEach(cmd *cobra.Command) {
-	cmd.Flags().Bool("each", false, "print the lines of each queue, even if many are alike (default in a pipe or file)")
+	cmd.Flags().Bool("each", false, "print the lines of each queue, even if many are alike")
 }
 
-// wantsSummary reports whether lines that are alike may be merged. Scripts read the lines of each queue.
-func wantsSummary(cmd *cobra.Command, out io.Writer) bool {
-	if each := cmd.Flags().Lookup("each"); each.Changed {
-		return each.Value.String() == "false"
-	}
-	return cmdutil.IsTerminalWriter(out)
+// wantsSummary reports whether lines that are alike may be merged.
+func wantsSummary(cmd *cobra.Command) bool {
+	return cmd.Flags().Lookup("each").Value.String() == "false"
 }
 
 // paragraphs puts the texts that hold for the same queues under one heading. The exceptions come last, where they

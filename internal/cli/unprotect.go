@@ -34,7 +34,7 @@ func newUnprotectCommand(env *cmdutil.Env) *cobra.Command {
 			if err := checkProtectArgs(env, "unprotect", queues, which.members.yes, dryRun); err != nil {
 				return err
 			}
-			summarizes := format == "table" && wantsSummary(cmd, env.Stdout)
+			summarizes := format == "table" && wantsSummary(cmd)
 			return unprotect(cmd.Context(), env, &which, queues, format, !dryRun && !which.members.yes, summarizes)
 		},
 	}

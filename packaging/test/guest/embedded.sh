@@ -52,8 +52,8 @@ restore_on_a_new_disk() {
 
 embedded_site_returns() {
 	step "its units, rule and messages outlast the reboot"
-	eventually '^3 of 3 ' situationd status --site
-	eventually '^protected +ORDERS ' situationd status --config /etc/situationd/QM2.yaml
+	eventually '^3 of 3 ' situationd status --all --site
+	eventually '^protected +ORDERS ' situationd status --all --config /etc/situationd/QM2.yaml
 	expect '^before the reboot' situationd q -mQM2 -iCARTS
 	eventually 'IPPROCS\(1\)' sh -c "echo 'DISPLAY QSTATUS(ORDERS) IPPROCS' | situationd mqsc QM3"
 	systemctl stop orders@5673
@@ -72,7 +72,7 @@ embedded_site_returns() {
 	sed -n '/^## Backup and restore$/,/^## /s/^    //p' /usr/share/doc/situationd/site.md >/tmp/commands
 	. /tmp/commands
 	unset -f tar
-	eventually '^3 of 3 ' situationd status --site
+	eventually '^3 of 3 ' situationd status --all --site
 	expect '^before the reboot' situationd q -mQM2 -iCARTS
 
 	restart_recipe

@@ -60,7 +60,7 @@ first_day() {
 	situationd init --yes --member QM1=127.0.0.1:9420 --member QM2=127.0.0.1:9421
 	other_host init --yes --from site.tar >/dev/null
 	systemctl enable --now other-host
-	eventually '^2 of 2 ' situationd status --site
+	eventually '^2 of 2 ' situationd status --all --site
 	protect
 }
 
@@ -72,7 +72,7 @@ upgrade() {
 	site_files | diff /tmp/before -
 	[ "/proc/$(main_process situationd)/exe" -ef /usr/bin/situationd ]
 	expect '^situationd [0-9]+\.[1-9]' situationd version
-	eventually '^QM1: ready' situationd status
+	eventually '^QM1: ready' situationd status --all
 
 	step "after init, the service can write the queue manager's data outside /var/mqm"
 	situationd init --yes
@@ -92,25 +92,25 @@ readers_death() {
 
 drain_as_mqm() {
 	step "mqm finds the daemon without a variable, and drains"
-	expect 'usermod -aG situationd mqm' refused runuser -u mqm -- situationd status
+	expect 'usermod -aG situationd mqm' refused runuser -u mqm -- situationd status --all
 	usermod -aG situationd mqm
-	expect '^QM1: ready' runuser -u mqm -- situationd status
+	expect '^QM1: ready' runuser -u mqm -- situationd status --all
 	expect 'the daemon made these checks as situationd' runuser -u mqm -- situationd doctor
 	systemctl stop situationd
 	expect "^note: data folder: .* belongs to the service's user" refused runuser -u mqm -- situationd doctor
 	systemctl start situationd
-	eventually '^QM1: ready' situationd status
+	eventually '^QM1: ready' situationd status --all
 	runuser -u mqm -- situationd drain --yes --timeout 3m
 	eventually 'SUSPEND\(YES\)' suspension
 }
 
 undo() {
 	step "the drain outlasts the reboot, and --undo ends it"
-	eventually '^QM1: ready' situationd status
+	eventually '^QM1: ready' situationd status --all
 	eventually 'SUSPEND\(YES\)' suspension
 	situationd drain --undo --yes
 	eventually 'SUSPEND\(NO\)' suspension
-	eventually '^protected +ORDERS ' situationd status
+	eventually '^protected +ORDERS ' situationd status --all
 }
 
 second_queue_manager() {
@@ -120,7 +120,7 @@ second_queue_manager() {
 	eventually 'CLUSQMGR\(QM3\)' mqsc QM1 'DISPLAY CLUSQMGR(QM3)'
 	situationd init --yes --member QM3=127.0.0.1:9422
 	other_host init --yes --from site.tar >/dev/null
-	eventually '^3 of 3 ' situationd status --site
+	eventually '^3 of 3 ' situationd status --all --site
 	may_write situationd@QM3 QM3
 	systemctl reload situationd
 	systemctl reload situationd@QM3

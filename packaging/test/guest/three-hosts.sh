@@ -37,7 +37,7 @@ start_others() {
 		eventually '^ready ' cat /tmp/QM$n.log
 		ssh mq$n $as_service run --config /etc/situationd/situationd.yaml >/tmp/daemon-QM$n.log 2>&1 &
 	done
-	eventually '^3 of 3 ' situationd status --site
+	eventually '^3 of 3 ' situationd status --all --site
 }
 
 await_readers() {
@@ -62,6 +62,6 @@ three_hosts() {
 	systemctl restart situationd-cluster@QM1
 	echo 'second order' | $client put amqps://mq1:5671 ORDERS
 	eventually '^got: second order' cat /tmp/typed
-	eventually 'previous users .*amqp.yaml' sh -c 'situationd status | tr -s "\n " " "'
+	eventually 'previous users .*amqp.yaml' sh -c 'situationd status --all | tr -s "\n " " "'
 	expect 'CHLTLS\(REQUIRED\)' sh -c "echo 'DISPLAY QMSTATUS CHLTLS' | situationd mqsc QM1"
 }

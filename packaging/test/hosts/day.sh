@@ -69,4 +69,4 @@ eventually prints 'CHANNEL\(TO.QM4\)' mqsc 1 'DISPLAY CLUSQMGR(QM4)'
 members | diff /tmp/members -
 sed -i /QM4/d cluster.yaml
 eventually prints "ended for the certificate of 'CN=QM4'" cat /var/lib/situationd/qmgrs/QM1/errors/AMQERR01.LOG
-eventually prints "QM1 has refused .*'CN=QM4'" situationd status
+eventually prints "QM1 has refused .*'CN=QM4'" situationd status --all

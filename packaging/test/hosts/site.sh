@@ -45,7 +45,7 @@ end_traffic() {
 	echo "$(wc -l <"/tmp/sent") messages so far, each read once"
 }
 
-is_calm() { eventually prints "^Nothing needs you. ${1:-3} queue managers, 1 queue protected" situationd status --site; }
+is_calm() { eventually prints "^Nothing needs you. ${1:-3} queue managers, 1 queue protected" situationd status --all --site; }
 
 # pass_on installs the cluster's files and the bundle on the other hosts: pass_on [SED SCRIPT].
 pass_on() { . <(block 1 | sed -n '/^for /,$p' | sed "${1:-}") >/dev/null; }

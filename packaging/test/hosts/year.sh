@@ -37,7 +37,7 @@ import json, sys
 status = json.load(sys.stdin)
 if not status["ready"] or status.get("holds") or status.get("drained"):
     print("the daemon is not ready, or holds a queue, or is drained")' 2>&1
-		ssh "mq$n" situationd status | grep -E '^(NEEDS YOU|WARNING|PENDING|HANDLED)  '
+		ssh "mq$n" situationd status --all | grep -E '^(NEEDS YOU|WARNING|PENDING|HANDLED)  '
 		ssh "mq$n" situationd doctor >/tmp/doctor 2>&1 || echo "doctor fails on mq$n"
 		grep -E '^(missing|warning)' /tmp/doctor | grep -v 'Prometheus: no scrape' # this site has none
 	done
@@ -69,7 +69,7 @@ new_disk() {
 
 is_retrying() { eventually prints 'STATUS\(RETRYING\)' mqsc 1 "DISPLAY CLUSQMGR(QM$1) STATUS"; }
 is_in_doubt() { eventually prints 'INDOUBT\(YES\)' mqsc 1 "DISPLAY CHSTATUS(TO.QM$1) INDOUBT"; }
-site_status() { situationd status --site | tr -s '\n ' ' '; }
+site_status() { situationd status --all --site | tr -s '\n ' ' '; }
 
 # replace NUMBER runs the section's commands for that host.
 replace() {

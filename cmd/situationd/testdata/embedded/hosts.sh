@@ -17,7 +17,7 @@ done
 on mq2; systemctl enable orders@5673
 on mq3; systemctl enable orders@5674
 on mq1
-is_calm() { situationd status --site --all=false >status && grep -q '^Nothing needs you.*observed' status; }
+is_calm() { situationd status --site >status && grep -q '^Nothing needs you.*observed' status; }
 eventually is_calm
 if "$program" init --yes --without QM3 2>refusal; then false; fi
 grep 'QM3 is still in cluster.yaml' refusal

@@ -151,7 +151,7 @@ scene_freeze() {
 	leads 'No readers for 5 queues on QM2' new new-team
 	obey 2 'situationd release'
 	rescued
-	await INC77 on 2 situationd status
+	await INC77 on 2 situationd status --all
 }
 
 scene_drain() {
@@ -256,7 +256,7 @@ scene_earlier() {
 	outage
 	paged new 'APP.A.*APP.B.*APP.C.*Next: .*situationd release'
 	await $'^Late messages: [^\t]*QM2' cat new
-	await 'release' on 3 situationd status --all=false
+	await 'release' on 3 situationd status
 	on 2 "$PREVIOUS" release '*'
 	rescued
 }
