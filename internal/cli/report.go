@@ -20,6 +20,7 @@ type reportFlags struct {
 	since, until, format string
 	config               string
 	period               report.Period
+	queues               []string // the only queues to ask for; empty for all
 }
 
 func newReportCommand(env *cmdutil.Env) *cobra.Command {

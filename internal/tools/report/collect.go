@@ -20,6 +20,7 @@ const maxQueues = 50_000
 // samples.
 type collector struct {
 	rules     ruleIndex
+	only      []string // see Sources.Queues
 	assessor  situations.Assessor
 	timelines timelines
 	queues    map[string]*localQueue
@@ -157,6 +158,9 @@ func (c *collector) queueOf(row *situations.Row) *localQueue {
 	}
 	q := c.queues[row.Queue]
 	if q == nil {
+		if len(c.only) > 0 && !slices.Contains(c.only, row.Queue) {
+			return nil
+		}
 		if len(c.queues) >= maxQueues {
 			c.tooMany = true
 			return nil

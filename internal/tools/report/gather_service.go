@@ -15,6 +15,8 @@ const (
 	// abandonAfter is the time after which a job with no waiting request is cancelled, so that it does not
 	// delay the next job.
 	abandonAfter = 30 * time.Second
+	// abandonFewAfter applies to a job for some queues. Its client polls without a pause, or has given up.
+	abandonFewAfter = time.Second
 	// A part is cached for reuseFactor times as long as it took to build, so that a page that stays open
 	// costs little.
 	reuseFactor  = 20
@@ -32,6 +34,7 @@ var (
 type Request struct {
 	Key string
 	Period
+	Queues []string // see Sources
 }
 
 // Service builds the parts of a running daemon, one at a time. A job outlasts its request, so a client
@@ -88,11 +91,15 @@ func (s *Service) work(ctx context.Context, j *job) {
 	jobCtx, abandon := context.WithCancel(ctx)
 	defer abandon()
 	begun := time.Now()
-	part, err := Gather(jobCtx, s.sources(), j.Period, func(percent int) {
+	sources, patience := s.sources(), abandonAfter
+	if sources.Queues = j.Queues; len(j.Queues) > 0 {
+		patience = abandonFewAfter
+	}
+	part, err := Gather(jobCtx, sources, j.Period, func(percent int) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		j.percent = percent
-		if j.waiters == 0 && time.Since(j.asked) > abandonAfter {
+		if j.waiters == 0 && time.Since(j.asked) > patience {
 			abandon()
 		}
 	})

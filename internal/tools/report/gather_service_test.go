@@ -59,3 +59,20 @@ func TestService(t *testing.T) {
 		}
 	})
 }
+
+func TestService_ReportsOnlyTheRequestedQueues(t *testing.T) {
+	t.Parallel()
+	p := hours(2)
+	h := host{qmgr: "QM1", queues: weekQueues()}
+	sources := h.record(t, p)
+	s := NewService("QM1", func() *Sources { return sources })
+	ctx, stop := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	running.Go(func() { s.Run(ctx) })
+	defer running.Wait()
+	defer stop()
+	part, err := s.Part(ctx, Request{Period: p, Queues: []string{"PAY.IN", "MISSING"}})
+	if err != nil || len(part.Queues) != 1 || part.Queues[0].Name != "PAY.IN" {
+		t.Errorf("%+v, %v", part, err)
+	}
+}

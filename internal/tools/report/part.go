@@ -61,6 +61,14 @@ func (p *Part) Check() error {
 	return nil
 }
 
+// CheckFrom is Check for the answer of a known queue manager.
+func (p *Part) CheckFrom(qmgr string) error {
+	if err := p.Check(); err != nil || p.QMgr == qmgr {
+		return err
+	}
+	return fmt.Errorf("the report is that of %.48q", p.QMgr)
+}
+
 // PartQueue is a local queue. All times are Unix milliseconds.
 type PartQueue struct {
 	Name     string   `json:"queue"`
