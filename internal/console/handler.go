@@ -37,6 +37,7 @@ type Console struct {
 	broadcaster  broadcaster
 	renderSlots  chan struct{}
 	reportSlots  chan struct{}
+	lastReport   atomic.Pointer[siteReport]
 	file         string // the history's file; "" if it is not stored
 	historyPtr   atomic.Pointer[History]
 	extraSamples chan *situations.Observation // the samples that Run has not recorded yet

@@ -24,26 +24,26 @@ type column struct {
 	Numbers     bool
 }
 
-// Columns returns the headers of the table of queues.
-func (QueueList) Columns() []column {
+// Columns returns the headers of the table of queues. Each says whose number it has.
+func (QueueList) Columns(qmgr string) []column {
 	return []column{
-		{"name", "Queue", false}, {"state", "State", false}, {"instances", "Instances", true}, {"readers", "Readers", true},
-		{"messages", "Messages", true}, {"oldest", "Oldest", true}, {"", "New messages go to", false},
+		{"name", "Queue", false}, {"state", "State", false}, {"instances", "Instances", true}, {"readers", "Readers in all", true},
+		{"messages", "Messages in all", true}, {"oldest", "Oldest on " + qmgr, true}, {"", qmgr + " sends to", false},
 	}
 }
 
-// Caption explains that the table is shortened, and the meaning of a plus sign.
+// Caption explains the sums, and states that the table is shortened.
 func (l *QueueList) Caption() string {
-	text := ""
+	text := "Readers and messages are sums over all queue managers."
 	switch {
 	case l.Pages > 1:
-		text = "At most " + wording.Number(maxRows) + " on a page."
+		text += " At most " + wording.Number(maxRows) + " on a page."
 	case len(l.Rows) < l.Total:
-		text = "The first " + wording.Number(len(l.Rows)) + "."
+		text += " The first " + wording.Number(len(l.Rows)) + "."
 	}
 	for i := range l.Rows {
 		if l.Rows[i].PlusIfPartial() != "" {
-			return strings.TrimSpace(text + " A + means at least: not every instance is known here.")
+			return text + " A + means at least: not every instance is known here."
 		}
 	}
 	return text
@@ -76,6 +76,9 @@ func (r *SituationRow) Watches() string {
 func (r *SituationRow) Plan() string {
 	if len(r.Then) == 0 {
 		return "nothing"
+	}
+	if r.Observes {
+		return "only observes; would " + strings.Join(r.Then[:r.actions], ", ") + textIf(len(r.Then) > r.actions, "; alerts")
 	}
 	return strings.Join(r.Then, ", ")
 }

@@ -9,15 +9,17 @@ import (
 	"io"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/tools/report"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 const (
-	// reportPageWait is how long a page waits for the report before it shows the progress.
-	reportPageWait = 2 * time.Second
+	// reportPageWait is how long a page waits for its own part, and then for each member's, before it shows the progress.
+	reportPageWait = time.Second
 	// maxReportWait limits how long a request may wait for the finished report.
 	maxReportWait = time.Hour
 	// reportWriteTime is the time allowed for sending a report.
@@ -26,11 +28,16 @@ const (
 	reportRows      = 100 // on one page
 )
 
+var errUnfinished = fmt.Errorf("%w: the report is not finished; try again, or choose a shorter time", httpapi.ErrUnavailable)
+
 // reportQuery holds the parameters of the report.
 type reportQuery struct {
 	since, until, advice, format string
 	wait                         time.Duration
+	queues                       string // separated by commas; "" for all
 }
+
+func (q *reportQuery) key() string { return q.since + " " + q.until + " " + q.queues }
 
 func sinceParam(q *query, v string) error { q.report.since = v; return nil }
 func untilParam(q *query, v string) error { q.report.until = v; return nil }
@@ -38,6 +45,7 @@ func untilParam(q *query, v string) error { q.report.until = v; return nil }
 // partView defines the parameters of /api/v1/report.
 var partView = &view{params: map[string]param{
 	"since": sinceParam, "until": untilParam,
+	"queues": func(q *query, v string) error { q.report.queues = v; return nil },
 	"wait": func(q *query, v string) (err error) {
 		if q.report.wait, err = time.ParseDuration(v); err != nil || q.report.wait <= 0 || q.report.wait > maxReportWait {
 			return badQueryf("wait is a duration of at most 1h, such as 5s, not %q", v)
@@ -63,7 +71,7 @@ var reportView = &view{
 	},
 }
 
-// ReportView is the report from this daemon's samples.
+// ReportView is the report of the site.
 type ReportView struct {
 	Head
 	Progress    int            // in percent, while Report is nil
@@ -85,6 +93,18 @@ type AdviceCount struct {
 // HasPage reports whether a queue still exists, so that a link to its page works.
 func (v *ReportView) HasPage(queue string) bool { return v.sampled[queue] }
 
+// Missing names the members that gave no part, with the reason of the first. It is "" if there are none.
+func (v *ReportView) Missing() string {
+	var names []string
+	for _, s := range v.Report.Silent {
+		names = append(names, s.QMgr)
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return wording.List(names, maxSiteNotes) + " (" + v.Report.Silent[0].Reason + ")"
+}
+
 // part computes this daemon's share of the report. If that takes longer than wait, it returns an empty part
 // that shows the progress.
 func (c *Console) part(ctx context.Context, q *reportQuery, wait time.Duration) (*report.Part, error) {
@@ -95,7 +115,8 @@ func (c *Console) part(ctx context.Context, q *reportQuery, wait time.Duration) 
 	}
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	part, err := c.source.Report(ctx, report.Request{Key: q.since + " " + q.until, Period: period})
+	queues := strings.FieldsFunc(q.queues, func(r rune) bool { return r == ',' })
+	part, err := c.source.Report(ctx, report.Request{Key: q.key(), Period: period, Queues: queues})
 	if errors.Is(err, report.ErrBusy) || errors.Is(err, report.ErrEnded) {
 		return nil, fmt.Errorf("%w: %w", httpapi.ErrUnavailable, err)
 	}
@@ -115,7 +136,7 @@ func (c *Console) partForProgram(w http.ResponseWriter, r *http.Request, v *view
 	}
 	part, err := c.part(r.Context(), &q.report, wait)
 	if err == nil && part.Progress != nil && q.report.wait == 0 {
-		err = fmt.Errorf("%w: the report is not finished; choose a shorter time", httpapi.ErrUnavailable)
+		err = errUnfinished
 	}
 	return part, &q.report, err
 }
@@ -140,12 +161,6 @@ func (c *Console) acquireReportSlot(ctx context.Context) (release func()) {
 	}
 }
 
-func reportOf(part *report.Part) *report.Report {
-	merger := report.NewMerger(part.Period)
-	merger.Add(part)
-	return merger.Report(report.Scope{Asked: 1})
-}
-
 func reportDocument(s *site, r *http.Request, snap *snapshot, q *query) (any, string, error) {
 	part, err := s.part(r.Context(), &q.report, reportPageWait)
 	if err != nil {
@@ -159,8 +174,14 @@ func reportDocument(s *site, r *http.Request, snap *snapshot, q *query) (any, st
 		v.Progress = *part.Progress
 		return v, title, nil
 	}
+	defer s.acquireReportSlot(r.Context())()
+	whole := s.reportOfSite(r.Context(), part, &q.report, reportPageWait)
+	if whole.Report == nil {
+		v.Progress = whole.progress
+		return v, title, nil
+	}
 	defer s.acquireRenderSlot()()
-	v.Report, v.sampled = reportOf(part), map[string]bool{}
+	v.Report, v.sampled = whole.Report, map[string]bool{}
 	counts := map[report.Advice]int{}
 	for i := range v.Report.Queues {
 		row := &v.Report.Queues[i]
@@ -193,7 +214,11 @@ func (s *site) reportPage(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer s.acquireReportSlot(r.Context())()
-	whole := reportOf(part)
+	whole := s.reportOfSite(r.Context(), part, q, reportWriteTime/2).Report
+	if whole == nil {
+		s.failPage(w, r, errUnfinished)
+		return
+	}
 	file := map[string]struct {
 		suffix, contentType string
 		write               func(io.Writer) error

@@ -28,12 +28,21 @@ type SituationRow struct {
 	Pending   int      `json:"pending"`
 	Unknown   int      `json:"unknown"`
 	Then      []string `json:"then"`
+	// Observes is set if the rule or the daemon only observes, so that the actions in Then do not run.
+	Observes bool `json:"observes"`
 	// Benign is set if the situation is true in normal operation, so that being open is no problem.
 	Benign bool `json:"good_case"`
+
+	actions int // the entries of Then before the alert
 }
 
 // ShortFormula is the formula without the entries of large tables. The search and the rule's own page have them.
 func (r SituationRow) ShortFormula() string { return wording.Formula(r.Formula) }
+
+// onlyObserves reports whether a rule has actions that do not run. Its alert is sent anyway.
+func (snap *snapshot) onlyObserves(s *situations.Situation) bool {
+	return (s.Observe || snap.Observe) && len(judgement.ActionPhrases(s)) > 0
+}
 
 func wholeFormula(s *situations.Situation) string {
 	if s.Formula == nil {
@@ -73,7 +82,8 @@ func (snap *snapshot) situationRows() []SituationRow {
 		index[s.Name] = len(rows)
 		rows = append(rows, SituationRow{
 			Situation: s.Name, Formula: wholeFormula(s), Group: string(cmp.Or(s.Watch.Group, situations.GroupQueue)),
-			During: s.During.String(), Then: judgement.PlanPhrases(s), Benign: snap.Benign[s],
+			During: s.During.String(), Then: judgement.PlanPhrases(s), Benign: snap.Benign[s], Observes: snap.onlyObserves(s),
+			actions: len(judgement.ActionPhrases(s)),
 		})
 	}
 	for _, list := range [][]*judgement.Item{snap.Items, snap.BenignItems} {

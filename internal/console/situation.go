@@ -18,6 +18,7 @@ type SituationView struct {
 	Situation   string    `json:"situation"`
 	Description string    `json:"description"`
 	Benign      bool      `json:"good_case"`
+	Observes    bool      `json:"observes"` // the rule or the daemon only observes
 	Formula     string    `json:"formula"`
 	Recovery    string    `json:"recovery"` // "" if recovery is the opposite of the formula
 	Confirmed   string    `json:"confirmed_after"`
@@ -146,7 +147,7 @@ func (snap *snapshot) situation(q *query, name string) (*SituationView, error) {
 		Head: snap.head(q.user), Situation: name, Description: judgement.Sentence(s.Description), Benign: snap.Benign[s], Formula: wholeFormula(s),
 		Confirmed: formatPersistence(s.For), Cleared: formatPersistence(s.ClearFor), Group: string(cmp.Or(s.Watch.Group, situations.GroupQueue)),
 		Sample: formatSchedule(&s.Schedule), Watches: describeWatch(&s.Watch), Opens: judgement.ActionPhrases(s), Clears: []string{}, Limits: snap.limits(s), File: s.File, Line: s.Line,
-		Items: []ItemRow{}, Counts: []StateRow{}, Sort: q.sort,
+		Items: []ItemRow{}, Counts: []StateRow{}, Sort: q.sort, Observes: snap.onlyObserves(s),
 	}
 	if s.Recovery != nil {
 		v.Recovery = s.Recovery.String()
@@ -317,7 +318,7 @@ func (v *SituationView) Summary() string {
 	for _, c := range v.Counts {
 		parts = append(parts, wording.Number(c.Items)+" "+c.State.Word())
 	}
-	return strings.Join(parts, ", ") + "."
+	return strings.Join(parts, ", ") + " on " + v.QMgr + "."
 }
 
 // Columns returns the headers of the table of items.
