@@ -134,6 +134,7 @@ func scriptParams(dir string) testscript.Params {
 			"status":  exitStatus,
 			"hangup":  hangUp,
 			"remedy":  remedy,
+			"api":     callAPI,
 
 			"spawn":    spawn,
 			"feed":     feed,

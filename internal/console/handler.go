@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"embed"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -60,12 +59,13 @@ type site struct {
 	*Console
 	caller httpapi.Caller
 	next   *http.ServeMux
+	views  *http.ServeMux
 }
 
 // Layer wraps the routes of the API with the views.
 func (c *Console) Layer(next *http.ServeMux, caller httpapi.Caller) http.Handler {
-	s := &site{Console: c, caller: caller, next: next}
 	mux := http.NewServeMux()
+	s := &site{Console: c, caller: caller, next: next, views: mux}
 	mux.HandleFunc("GET /{$}", s.serveRoot)
 	mux.HandleFunc("GET /api/v1/overview", s.asJSON(overviewView))
 	mux.HandleFunc("GET /api/v1/attention", s.siteAttention)
@@ -267,7 +267,7 @@ func (s *site) json(w http.ResponseWriter, code int, value any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
 	w.WriteHeader(code)
-	if err := json.NewEncoder(w).Encode(value); err != nil {
+	if err := httpapi.Encode(w, value); err != nil {
 		s.logger.Debug("cannot write the HTTP response", "error", err)
 	}
 }
@@ -323,7 +323,13 @@ func (s *site) failPage(w http.ResponseWriter, r *http.Request, err error) {
 // serveOther passes requests that match no view to the API. A browser that requests an unknown path gets an
 // error page with navigation.
 func (s *site) serveOther(w http.ResponseWriter, r *http.Request) {
-	if _, pattern := s.next.Handler(r); pattern == "" && wantsPage(r) && (r.Method == http.MethodGet || r.Method == http.MethodHead) {
+	_, pattern := s.next.Handler(r)
+	if _, view := s.views.Handler(&http.Request{Method: http.MethodGet, URL: r.URL}); pattern == "" && strings.HasPrefix(view, "GET /api/") {
+		w.Header().Set("Allow", "GET, HEAD")
+		http.Error(w, "", http.StatusMethodNotAllowed)
+		return
+	}
+	if pattern == "" && wantsPage(r) && (r.Method == http.MethodGet || r.Method == http.MethodHead) {
 		s.failPage(w, r, notFound("there is no page %s", r.URL.Path))
 		return
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations"
 )
@@ -16,6 +17,8 @@ import (
 type Action struct {
 	journal.Entry
 	MQSC string `json:"mqsc"` // "" for none
+	// SeenBy is null if the attempt has no such list, as in the journal.
+	SeenBy httpapi.ListOrNull[string] `json:"seen_by"`
 }
 
 // Item returns the name of the action's item, as holds and pages use it.
@@ -71,7 +74,7 @@ func (j *journalReader) search(f *actionFilter, limit int) (found []Action, next
 			return true // a later line of this attempt was seen already
 		}
 		seen[k] = true
-		a := Action{Entry: e, MQSC: commandOf(&e, j.objectType)}
+		a := Action{Entry: e, SeenBy: e.SeenBy, MQSC: commandOf(&e, j.objectType)}
 		if a.Running() && !j.isRunning(a.Item()) {
 			return true // its result is on a newer page, or an in_doubt line will follow
 		}

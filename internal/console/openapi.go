@@ -43,7 +43,9 @@ var openapi = sync.OnceValues(func() ([]byte, error) {
 		}
 		path[strings.ToLower(e.method)] = e.operation(s)
 	}
-	s.out["Error"] = object{"type": "object", "description": "The error, in one sentence.", "properties": object{"error": object{"type": "string"}}, "required": []string{"error"}}
+	s.out["Error"] = object{"type": "object", "description": "The error, in one sentence.", "properties": object{
+		"error": object{"type": "string"}, "unknown_key": object{"type": "string", "description": "The key of the request's body that the daemon does not know."},
+	}, "required": []string{"error"}}
 	var b bytes.Buffer
 	out := json.NewEncoder(&b)
 	out.SetEscapeHTML(false)
@@ -87,9 +89,11 @@ func (e *endpoint) operation(s *schemas) object {
 		answer = object{"type": "object"}
 	}
 	responses := object{"200": object{"description": "done", "content": object{e.contentType(): object{"schema": answer}}}}
-	for code, description := range e.codes {
+	codes := map[int]string{401: "the login is missing or wrong", 403: "the daemon does not admit this request", 429: "the web configuration's rate_limit is exceeded"}
+	maps.Copy(codes, e.codes)
+	for code, description := range codes {
 		response := object{"description": description}
-		if e.contentType() == jsonType && code >= 400 {
+		if strings.HasPrefix(e.path, "/api/") && code >= 400 {
 			response["content"] = object{jsonType: object{"schema": object{"$ref": "#/components/schemas/Error"}}}
 		}
 		responses[strconv.Itoa(code)] = response
@@ -99,7 +103,9 @@ func (e *endpoint) operation(s *schemas) object {
 		op["parameters"] = params
 	}
 	if e.body != nil {
-		op["requestBody"] = object{"required": true, "content": object{jsonType: object{"schema": s.schemaFor(reflect.TypeOf(e.body))}}}
+		body := s.schemaFor(reflect.TypeOf(e.body))
+		s.out[filepath.Base(body["$ref"].(string))].(object)["required"] = append([]string{}, e.required...)
+		op["requestBody"] = object{"required": true, "content": object{jsonType: object{"schema": body}}}
 	}
 	if e.operator {
 		op["security"] = []object{{"user": []string{}}}
@@ -242,7 +248,7 @@ func (s *schemas) structRef(t reflect.Type) object {
 	return object{"$ref": "#/components/schemas/" + name}
 }
 
-// mayBeNull lists the slices that are null when their content is unknown.
+// mayBeNull lists the slices of the journal's lines that may be null.
 var mayBeNull = map[string]bool{"Entry.SeenBy": true}
 
 func (s *schemas) addFields(t reflect.Type, properties object, required *[]string) {
@@ -251,6 +257,9 @@ func (s *schemas) addFields(t reflect.Type, properties object, required *[]strin
 	for f := range t.Fields() {
 		tag, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 		switch {
+		case f.Anonymous && f.Type.Kind() == reflect.Pointer: // its keys may be absent
+			s.addFields(f.Type.Elem(), properties, new([]string))
+			continue
 		case f.Anonymous && tag == "":
 			s.addFields(f.Type, properties, required)
 			continue
@@ -260,7 +269,7 @@ func (s *schemas) addFields(t reflect.Type, properties object, required *[]strin
 			tag = f.Name
 		}
 		schema := s.schemaFor(f.Type)
-		if f.Type.Kind() == reflect.Slice && mayBeNull[t.Name()+"."+f.Name] {
+		if strings.Contains(f.Type.Name(), "OrNull") || mayBeNull[t.Name()+"."+f.Name] {
 			schema = orNull(schema)
 		}
 		if doc := s.docs[key+"."+f.Name]; doc != "" {
@@ -270,7 +279,7 @@ func (s *schemas) addFields(t reflect.Type, properties object, required *[]strin
 			schema["description"] = toDescription(doc, f.Name, tag)
 		}
 		properties[tag] = schema
-		if !strings.Contains(options, "omit") {
+		if !strings.Contains(options, "omit") && !slices.Contains(*required, tag) {
 			*required = append(*required, tag)
 		}
 	}

@@ -75,7 +75,7 @@ type Instance struct {
 	// PutBy is the party that disabled put, or "" if unknown.
 	PutBy string `json:"put_by"`
 	// Lowerings lists the periods in which the instance's own daemon had lowered it. It is null if unknown.
-	Lowerings []Lowering `json:"lowerings"`
+	Lowerings httpapi.ListOrNull[Lowering] `json:"lowerings"`
 	httpapi.ServiceStatus
 }
 

@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -224,7 +223,7 @@ func (s *site) reportPage(w http.ResponseWriter, r *http.Request) {
 		write               func(io.Writer) error
 	}{
 		"csv":   {".csv", "text/csv; charset=utf-8; header=present", whole.WriteCSV},
-		"json":  {".json", jsonType, func(w io.Writer) error { return json.NewEncoder(w).Encode(whole) }},
+		"json":  {".json", jsonType, func(w io.Writer) error { return httpapi.Encode(w, whole) }},
 		"rules": {".yaml", "application/yaml", whole.WriteRules},
 		"mqsc":  {".mqsc", "text/plain; charset=utf-8", whole.WriteMQSC},
 	}[q.format]

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
@@ -48,7 +49,7 @@ type SituationView struct {
 type ResultRow struct {
 	Run
 	// Now holds the values of the last sample. It is null if the item's result has since changed or the item is gone.
-	Now map[string]any `json:"values_now"`
+	Now httpapi.MapOrNull `json:"values_now"`
 }
 
 // resultRows adds the current values to the results that still apply.

@@ -52,6 +52,9 @@ func TestAccess_ChangingRoutesAreForOperators(t *testing.T) {
 	if err := json.Unmarshal([]byte(text), &doc); err != nil {
 		t.Fatal(err)
 	}
+	if code, text := do("nobody", "GET", "/api/v1/status", "", "", ""); code != http.StatusUnauthorized || !strings.HasPrefix(text, `{"error":"401`) {
+		t.Errorf("an unknown user: %d %s", code, text)
+	}
 	const form = "application/x-www-form-urlencoded"
 	refused := 0
 	for path, methods := range doc.Paths {

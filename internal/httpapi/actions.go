@@ -61,9 +61,6 @@ func (a *api) lines(w http.ResponseWriter, r *http.Request, values url.Values) {
 		a.fail(w, http.StatusInternalServerError, err)
 		return
 	}
-	if page.Actions == nil {
-		page.Actions = []json.RawMessage{}
-	}
 	a.json(w, http.StatusOK, page)
 }
 

@@ -1,12 +1,10 @@
 package httpapi
 
 import (
-	"encoding/json"
 	"fmt"
 	"net"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/situationd/situationd/internal/util/caller"
 )
@@ -18,16 +16,11 @@ var monitoringPaths = []string{"/metrics", "/-/healthy", "/-/ready"}
 // that would cross the network in clear text.
 func (a *Access) admit(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch reason := a.refusal(r); {
-		case reason == "":
-			next.ServeHTTP(w, r)
-		case strings.HasPrefix(r.URL.Path, "/api/"): // commands and peers show only such a reason
-			w.Header().Set("Content-Type", "application/json")
-			w.WriteHeader(http.StatusForbidden)
-			_ = json.NewEncoder(w).Encode(Failure{Error: reason}) // the client has gone
-		default:
+		if reason := a.refusal(r); reason != "" {
 			http.Error(w, reason, http.StatusForbidden)
+			return
 		}
+		next.ServeHTTP(w, r)
 	})
 }
 

@@ -59,7 +59,7 @@ func TestAdmit(t *testing.T) {
 func TestAdmit_CommandsCanReadTheCure(t *testing.T) {
 	t.Parallel()
 	w := httptest.NewRecorder()
-	new(Access).admit(nil).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/api/v1/status", http.NoBody))
+	errorsAsJSON(new(Access).admit(nil)).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/api/v1/status", http.NoBody))
 	if reason := ReadFailure(w.Body.Bytes()).Error; w.Code != http.StatusForbidden || !strings.Contains(reason, "tls: off") {
 		t.Errorf("%d: %s", w.Code, w.Body)
 	}

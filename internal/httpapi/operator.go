@@ -179,11 +179,7 @@ type ExplainHold struct {
 // operate adds the routes of an Operator.
 func (a *api) operate(mux *http.ServeMux) {
 	mux.HandleFunc("GET /api/v1/lowered", func(w http.ResponseWriter, _ *http.Request) {
-		answer := a.daemon.Lowered()
-		if answer.Lowered == nil {
-			answer.Lowered = []LoweredItem{}
-		}
-		a.json(w, http.StatusOK, answer)
+		a.json(w, http.StatusOK, a.daemon.Lowered())
 	})
 	mux.HandleFunc("GET /api/v1/explain/situation", func(w http.ResponseWriter, r *http.Request) {
 		list, err := a.daemon.Explain(r.URL.Query().Get("name"), r.URL.Query().Get("queue"))

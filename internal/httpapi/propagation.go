@@ -30,11 +30,5 @@ func (a *api) propagation(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	answer, err := a.daemon.Propagation(r.Context(), queue, values)
-	if answer.SeenBy == nil {
-		answer.SeenBy = []string{}
-	}
-	if answer.UnseenBy == nil {
-		answer.UnseenBy = []string{}
-	}
 	a.answer(w, answer, err)
 }

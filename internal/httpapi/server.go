@@ -29,7 +29,7 @@ type peerKey struct{}
 
 func newServer(handler http.Handler, logger hclog.Logger) *http.Server {
 	return &http.Server{
-		Handler:           serving(handler),
+		Handler:           errorsAsJSON(serving(handler)),
 		ConnContext:       withConn,
 		ReadHeaderTimeout: headerTimeout,
 		ReadTimeout:       readTimeout,

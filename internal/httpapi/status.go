@@ -199,49 +199,6 @@ type Job struct {
 	ByHand string `json:"by_hand,omitempty"`
 }
 
-// withLists replaces nil lists with empty ones, so that clients need not handle null.
-func (s Status) withLists() Status {
-	if s.Items == nil {
-		s.Items = []Item{}
-	}
-	for i := range s.Items {
-		if s.Items[i].Held == nil {
-			s.Items[i].Held = []string{}
-		}
-		if s.Items[i].Values == nil {
-			s.Items[i].Values = map[string]any{}
-		}
-	}
-	if s.Queues == nil {
-		s.Queues = []Queue{}
-	}
-	if s.Protection == nil {
-		s.Protection = []Protection{}
-	}
-	if s.Jobs == nil {
-		s.Jobs = []Job{}
-	}
-	if s.Holds == nil {
-		s.Holds = []Held{}
-	}
-	if s.Breaker == nil {
-		s.Breaker = []string{}
-	}
-	if s.DeadLetters == nil {
-		s.DeadLetters = []DeadLetters{}
-	}
-	if s.Checks == nil {
-		s.Checks = []Check{}
-	}
-	if s.Warnings == nil {
-		s.Warnings = []Warning{}
-	}
-	if s.Intents == nil {
-		s.Intents = []PlannedLowering{}
-	}
-	return s
-}
-
 // SilentPeer is a peer that gives no valid answer.
 type SilentPeer struct {
 	QMgr    string `json:"qmgr,omitempty"` // "" for a peer that is listed by URL and has never answered

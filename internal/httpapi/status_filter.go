@@ -3,7 +3,6 @@ package httpapi
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
@@ -42,7 +41,7 @@ func (a *api) status(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if filter != (StatusFilter{}) {
-		status := a.daemon.StatusOf(filter).withLists()
+		status := a.daemon.StatusOf(filter)
 		if by, ok := a.who(r); !ok {
 			status.Refusal = Refusal(by).Error()
 		}
@@ -94,7 +93,7 @@ func (s *shared) get(ctx context.Context) ([]byte, error) {
 		s.next = nil
 		s.mu.Unlock()
 		var body bytes.Buffer
-		answer.err = json.NewEncoder(&body).Encode(s.build())
+		answer.err = Encode(&body, s.build())
 		answer.body = body.Bytes()
 		close(answer.done)
 		<-s.turn
