@@ -158,7 +158,7 @@ func productionUse(freeze string) string {
 	return "on 1\n" + doctor + "on 3\n" + doctor + runbookDoctor +
 		"kill ${reader[2]}\necho stranded | $STANDINS/amqsput ORDERS QM2\nawait stranded cat $top/read3\n" +
 		"await 'redistribute +done +1 ' " + actions + actions + runbookStatus +
-		"on 1\n" + freeze + "situationd status --members members.yaml --http-config client.yaml\n"
+		"on 1\n" + freeze + "situationd status --all --members members.yaml --http-config client.yaml\n"
 }
 
 // A user who follows docs/by-hand.md with the packaged files gets a message moved and can freeze all daemons.
