@@ -61,7 +61,7 @@ type snapshot struct {
 	own     judgement.SiteMember // see ownMember
 
 	siteMu sync.Mutex
-	site   *judgedSite // see siteOf
+	sites  [2]judgedSite // without and with the answers of members; see siteOf
 }
 
 // newSnapshot shares the derived values of the previous snapshot, which may be nil, if the judgement is the same.
