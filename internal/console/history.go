@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -157,7 +158,7 @@ func openingValues(it *situations.ItemStatus) map[string]any {
 	if it.OpeningRow == nil {
 		return nil
 	}
-	var names []string
+	names := slices.Collect(maps.Keys(it.Values)) // those of the formula
 	for _, t := range attributeTitles[it.Key.Item().Group] {
 		names = append(names, t[0])
 	}

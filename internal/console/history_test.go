@@ -27,7 +27,8 @@ func TestHistory_RecordsOpenPeriods(t *testing.T) {
 		it := situations.ItemStatus{Key: situations.Key{Situation: "NoReader", QMgr: "QM2", Queue: "DCQ1"}, Verdict: situations.False, Since: at}
 		if readers == 0 {
 			it.Phase, it.Verdict, it.Opened, it.Alerting = situations.Open, situations.True, begin.Add(10*time.Minute), minute > 10
-			it.OpeningRow = &situations.Row{Queue: "DCQ1", Env: situations.Attributes{CURDEPTH: 30}} // of a sample in between
+			it.OpeningRow = &situations.Row{Queue: "DCQ1", Env: situations.Attributes{CURDEPTH: 30, QTIME: 7}} // of a sample in between
+			it.Values = map[string]any{"QTIME": 8}
 		}
 		h.recordSample([]situations.ItemStatus{it}, &situations.Observation{At: at, Rows: []situations.Row{row}})
 	}
@@ -43,7 +44,7 @@ func TestHistory_RecordsOpenPeriods(t *testing.T) {
 		t.Fatal(err)
 	}
 	open := h.openPeriods("NoReader", "DCQ1", begin)
-	if len(open) != 1 || !open[0].From.Equal(begin.Add(10*time.Minute)) || !open[0].To.Equal(begin.Add(30*time.Minute)) || open[0].Values["CURDEPTH"] != 30.0 {
+	if len(open) != 1 || !open[0].From.Equal(begin.Add(10*time.Minute)) || !open[0].To.Equal(begin.Add(30*time.Minute)) || open[0].Values["CURDEPTH"] != 30.0 || open[0].Values["QTIME"] != 7.0 {
 		t.Errorf("open: %+v", open)
 	}
 	if got := open[0].Alerted; !got.Equal(begin.Add(11 * time.Minute)) {
@@ -263,5 +264,15 @@ func TestHistory_RecentMinutesAreWrittenOnlyForAnIncident(t *testing.T) {
 		if got := h.recent() != nil; got != step.want {
 			t.Errorf("minute %d: written is %v", step.minute, got)
 		}
+	}
+}
+
+func TestSummary_AGapDoesNotBeginAnOutageAgain(t *testing.T) {
+	t.Parallel()
+	begin := time.Date(2026, 12, 24, 3, 0, 0, 0, time.UTC)
+	span := &TimeSpan{From: begin, To: begin.Add(4 * time.Minute)}
+	whole := newPlotter(span, span.To, []levels{{Readers: 1}, {}, {}, {}}, nil).summary()
+	if got := newPlotter(span, span.To, []levels{{Readers: 1}, {}, unknownLevels, {}}, nil).summary(); got != whole+" Part of the time is unknown." {
+		t.Errorf("%q, and without the gap %q", got, whole)
 	}
 }

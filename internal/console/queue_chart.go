@@ -125,8 +125,10 @@ func (p *plotter) summary() string {
 			holes = true
 			continue // missing data does not end an outage
 		}
-		if s.value == 0 {
-			unread, outages = s.Period, outages+oneIf(previous != 0)
+		if s.value == 0 && previous == 0 {
+			unread.To = s.To
+		} else if s.value == 0 {
+			unread, outages = s.Period, outages+1
 		}
 		previous = s.value
 	}
