@@ -154,3 +154,34 @@ func TestChange_AdvisedReleaseEndsOneHold(t *testing.T) {
 		t.Error(w.done)
 	}
 }
+
+func TestChange_AFormThatIsSentTwiceActsOnce(t *testing.T) {
+	t.Parallel()
+	w := lowered(t)
+	console := w.handler("alice")
+	for i, once := range []string{"first", "first", "second"} {
+		r := httptest.NewRequest(http.MethodPost, "/change/redistribute", strings.NewReader("queue=DCQ1&once="+once))
+		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+		answer := httptest.NewRecorder()
+		console.ServeHTTP(answer, r)
+		if want := []int{http.StatusSeeOther, http.StatusSeeOther, http.StatusConflict}[i]; answer.Code != want {
+			t.Errorf("request %d: status %d, want %d", i, answer.Code, want)
+		}
+		w.refuse = httpapi.ErrBusy
+	}
+}
+
+// A user whom a proxy or a certificate has identified has no password for the other members.
+func TestChange_WithoutAPassword_NamesTheMembersThatGoOnActing(t *testing.T) {
+	t.Parallel()
+	w := shop(t, "QM2", "", "QM3")
+	w.join(memberOf(shop(t, "QM3", "", "QM2")))
+	_, page := w.browse(t, "alice", http.MethodGet, "/change/hold?queue=PAY", nil)
+	if text := visibleText(page); strings.Contains(page, `name="scope"`) || !strings.Contains(text, "on QM3 goes on acting") || !strings.Contains(text, "hold PAY --site") {
+		t.Error(text)
+	}
+	_, page = w.browse(t, "alice", http.MethodPost, "/change/hold", url.Values{"queue": {"PAY"}, "scope": {scopeSite}})
+	if text := visibleText(page); !strings.Contains(text, "QM3 may go on acting: the console passes on only a login with a password") {
+		t.Error(text)
+	}
+}

@@ -151,7 +151,7 @@ func (w *fakeDaemon) Hold(by string, r httpapi.HoldRequest) (httpapi.Held, error
 }
 
 func (w *fakeDaemon) Release(by string, r httpapi.ReleaseRequest) (httpapi.Released, error) {
-	return httpapi.Released{}, w.note("%s releases %s%s%s", by, r.Queue, r.Situation, textIf(r.Reason != "", " for "+r.Reason))
+	return httpapi.Released{Holds: []httpapi.Held{{Queue: r.Queue}}}, w.note("%s releases %s%s%s", by, r.Queue, r.Situation, textIf(r.Reason != "", " for "+r.Reason))
 }
 
 func (w *fakeDaemon) Revert(_ context.Context, by string, r httpapi.RevertRequest) (httpapi.Reverted, error) {

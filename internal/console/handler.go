@@ -29,6 +29,7 @@ var assetFiles embed.FS
 type Console struct {
 	snapshots    snapshotCache
 	answers      answerCache
+	results      answerCache // of the forms
 	rounds       *estate.Rounds
 	source       Source
 	operations   Operations
@@ -46,6 +47,7 @@ type Console struct {
 func New(source Source, operations Operations, file string, logger hclog.Logger) *Console {
 	c := &Console{source: source, operations: operations, snapshots: snapshotCache{source: source}, file: file, logger: logger, renderSlots: make(chan struct{}, maxRenders)}
 	c.rounds = estate.NewRounds(source.Members, memberOptions)
+	c.results.ttl = resultTTL
 	c.reportSlots = make(chan struct{}, maxReports)
 	c.extraSamples = make(chan *situations.Observation, maxExtraSamples)
 	c.historyPtr.Store(newHistory())
@@ -258,7 +260,7 @@ func (s *site) render(w http.ResponseWriter, r *http.Request, code int, name str
 	h.Set("Referrer-Policy", "same-origin")
 	h.Set("Cache-Control", "no-store")
 	w.WriteHeader(code)
-	if _, err := b.WriteTo(w); err != nil {
+	if _, err := w.Write(withLocalTimes(b.Bytes(), p.Now)); err != nil {
 		s.logger.Debug("cannot write the HTTP response", "error", err)
 	}
 }
@@ -310,13 +312,15 @@ func notFound(format string, args ...any) error {
 // errorPage is the document of the error page.
 type errorPage struct {
 	Head
-	Text string
+	Text      string
+	Elsewhere *elsewhereError // set if other members have the queue
 }
 
 func (s *site) failPage(w http.ResponseWriter, r *http.Request, err error) {
 	q := &query{}
 	q.user.Name, q.user.Operator = s.caller(r)
 	doc := errorPage{Head: s.snapshots.current().head(q.user), Text: httpapi.Text(err)}
+	doc.Elsewhere, _ = errors.AsType[*elsewhereError](err)
 	s.render(w, r, httpStatusOf(err), "trouble", &page{Head: doc.Head, Doc: doc, Title: "situationd " + doc.QMgr, Query: q, JSON: "api/v1/overview"})
 }
 

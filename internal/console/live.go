@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -95,6 +96,8 @@ const (
 
 // answerCache lets concurrent pages share the answer to one query.
 type answerCache struct {
+	ttl time.Duration // 0 for answerTTL
+
 	mu      sync.Mutex
 	answers map[string]*answer
 }
@@ -129,7 +132,7 @@ func cachedWithin[T any](m *answerCache, key string, timeout time.Duration, fetc
 	m.mu.Unlock()
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if time.Since(a.at) > answerTTL {
+	if time.Since(a.at) > cmp.Or(m.ttl, answerTTL) {
 		ctx, cancel := context.WithTimeout(context.Background(), timeout)
 		defer cancel()
 		a.value, a.err = fetch(ctx)

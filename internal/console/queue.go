@@ -40,6 +40,8 @@ type QueueView struct {
 	// AppsKnown is set if the local queue manager has reported its open handles.
 	AppsKnown bool     `json:"applications_known"`
 	Hold      *HoldRow `json:"hold"`
+	// Holds lists the holds of all members that cover the queue. Hold is the strictest local one.
+	Holds []SiteHold `json:"holds"`
 	// Past is the history of the instances. It is null if the request has first_hand=yes.
 	Past *QueuePast `json:"history"`
 	// Watchers lists the local rules that watch the queue.
@@ -126,7 +128,7 @@ var queueView = &view{
 func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) {
 	row := snap.Rows[name]
 	if row == nil {
-		return nil, notFound("%s has no queue %s; names are case-sensitive", snap.QMgr, name)
+		return nil, s.missingQueue(snap, q, name)
 	}
 	v := &QueueView{Head: snap.head(q.user), Queue: name, Clusters: row.Clusters, Destinations: []Way{}, Applications: []Application{}, Hold: snap.activeHold(name)}
 	if v.Clusters == nil {
@@ -156,10 +158,33 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 		s.addPeerData(snap, v)
 	}
 	v.addSilence(whole)
+	v.Holds = whole.holdsOn(snap.At, name, row)
 	if !q.localOnly {
 		v.Past = s.history().queuePast(snap, name, q.span, v.Instances)
 	}
 	return v, nil
+}
+
+// elsewhereError is the error for a queue that only other members have.
+type elsewhereError struct {
+	error
+	Queue     string
+	Instances []judgement.SiteInstance
+	Holds     []SiteHold
+}
+
+func (e *elsewhereError) Unwrap() error { return e.error }
+
+// missingQueue returns the error for a queue without a local instance.
+func (s *site) missingQueue(snap *snapshot, q *query, name string) error {
+	whole := s.judgeSite(snap, q.localOnly, sitePatience)
+	if i := slices.IndexFunc(whole.Queues, func(row judgement.SiteQueue) bool { return row.Queue == name }); i >= 0 {
+		others := slices.DeleteFunc(slices.Clone(whole.Queues[i].Instances), func(in judgement.SiteInstance) bool { return in.Local })
+		if len(others) > 0 {
+			return &elsewhereError{notFound("%s has no queue %s", snap.QMgr, name), name, others, whole.holdsOn(snap.At, name, nil)}
+		}
+	}
+	return notFound("%s has no queue %s; names are case-sensitive", snap.QMgr, name)
 }
 
 // instances lists the local instance first, and then the known data of the others.

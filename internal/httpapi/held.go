@@ -2,9 +2,11 @@ package httpapi
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // Describe returns the hold on one line.
@@ -30,3 +32,11 @@ func HeldOf(h *actions.PersonHold) Held {
 	}
 	return out
 }
+
+// Scope returns the fields of the hold that decide which items it covers, and which release ends it.
+func (h *Held) Scope() *actions.PersonHold {
+	return &actions.PersonHold{Queue: h.Queue, Reason: h.Reason}
+}
+
+// IsUnwatched reports whether no rule watches the name of a new hold. Release 0.11.0 has only the note.
+func (h *Held) IsUnwatched() bool { return h.Unwatched || strings.HasPrefix(h.Note, wording.NoRuleOf) }

@@ -52,6 +52,8 @@ type ReleaseRequest struct {
 	Situation string `json:"situation"`
 	// Reason selects the holds with exactly this reason. Blank selects all.
 	Reason string `json:"reason,omitempty"`
+	// Since selects only the hold with exactly this name that began at this time.
+	Since *time.Time `json:"since,omitempty"`
 }
 
 // RevertRequest selects the queue to restore, or all queues.
@@ -74,6 +76,8 @@ type Held struct {
 	Shared bool `json:"shared,omitempty"`
 	// Note is a remark for the person who set the hold, or empty.
 	Note string `json:"note,omitempty"`
+	// Unwatched is set, for the person who set the hold, if no rule of the daemon watches the name.
+	Unwatched bool `json:"unwatched,omitempty"`
 	// AddsUp is always set. Release 0.11.0 reads it.
 	AddsUp bool `json:"adds_up,omitempty"`
 }

@@ -41,6 +41,7 @@ type Rounds struct {
 // round is one request to all members.
 type round struct {
 	began   time.Time
+	expired bool            // guarded by Rounds.mu
 	answers []Answer[Facts] // guarded by Rounds.mu; each is replaced when its member has answered
 	done    chan struct{}
 	cancel  context.CancelCauseFunc
@@ -67,6 +68,15 @@ func (r *Rounds) Answers(patience time.Duration) ([]Answer[Facts], time.Time) {
 	return slices.Clone(current.answers), current.began
 }
 
+// Expire makes the next round due as soon as the latest one has ended.
+func (r *Rounds) Expire() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.latest != nil {
+		r.latest.expired = true
+	}
+}
+
 // Close ends a running round and waits for it. Later rounds send nothing.
 func (r *Rounds) Close() {
 	r.mu.Lock()
@@ -87,11 +97,11 @@ func (r *Rounds) current() *round {
 	return r.latest
 }
 
-// isOver reports whether the round has ended, and began in an earlier interval.
+// isOver reports whether the round has ended, and has expired or began in an earlier interval.
 func (r *round) isOver(now time.Time) bool {
 	select {
 	case <-r.done:
-		return !now.Truncate(RoundInterval).Equal(r.began.Truncate(RoundInterval))
+		return r.expired || !now.Truncate(RoundInterval).Equal(r.began.Truncate(RoundInterval))
 	default:
 		return false
 	}
@@ -148,12 +158,16 @@ func (r *Rounds) standIns(members []Member, now time.Time) []Answer[Facts] {
 }
 
 // adoptName names a member that is known only by its URL.
-func (a *Answer[T]) adoptName() {
+func (a *Answer[T]) adoptName() { a.QMgr = a.Name() }
+
+// Name returns the member's name, or its address while that is unknown.
+func (a *Answer[T]) Name() string {
 	switch best := a.BestInformed(); {
 	case a.QMgr != "":
+		return a.QMgr
 	case best != nil:
-		a.QMgr = clip(best.Status.QMgr)
+		return clip(best.Status.QMgr)
 	default:
-		a.QMgr = a.Replies[0].Address()
+		return a.Replies[0].Address()
 	}
 }

@@ -1,0 +1,86 @@
+package console
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/situations"
+)
+
+// SiteHold is a hold with the members that have it. Each member keeps its own copy, and these are the first one's values.
+type SiteHold struct {
+	httpapi.Held
+	// On lists the queue managers that have the hold.
+	On []string `json:"qmgrs"`
+
+	starts []time.Time // of each member's copy
+}
+
+const (
+	// holdSkew is the most by which the times of one hold differ between members.
+	holdSkew = time.Minute
+	// maxListedHolds limits the holds on a page.
+	maxListedHolds = 100
+)
+
+// areCopies reports whether the holds of two daemons stem from one request.
+func areCopies(x, y *httpapi.Held) bool {
+	endOf := func(h *httpapi.Held) time.Time { return *cmp.Or(h.Until, &time.Time{}) }
+	haveSameTimes := x.Since.Sub(y.Since).Abs() < holdSkew && endOf(x).Sub(endOf(y)).Abs() < holdSkew
+	return x.Queue == y.Queue && x.By == y.By && x.Reason == y.Reason && x.AllowRestore == y.AllowRestore && haveSameTimes
+}
+
+// holds lists the members' holds that are in force and match, oldest first.
+func (s *siteState) holds(now time.Time, match func(*actions.PersonHold) bool) []SiteHold {
+	out := []SiteHold{}
+	for i := range s.members {
+		m := &s.members[i]
+		for _, h := range m.Holds {
+			if (h.Until != nil && !h.Until.After(now)) || !match(h.Scope()) {
+				continue
+			}
+			at := slices.IndexFunc(out, func(o SiteHold) bool { return areCopies(&o.Held, &h) && !slices.Contains(o.On, m.QMgr) })
+			if at >= 0 {
+				out[at].On, out[at].starts = append(out[at].On, m.QMgr), append(out[at].starts, h.Since)
+			} else if len(out) < maxListedHolds {
+				out = append(out, SiteHold{h, []string{m.QMgr}, []time.Time{h.Since}})
+			}
+		}
+	}
+	slices.SortStableFunc(out, func(x, y SiteHold) int { return x.Since.Compare(y.Since) })
+	return out
+}
+
+// holdsOn lists the members' holds that cover a queue. row is nil if the queue has no local instance.
+func (s *siteState) holdsOn(now time.Time, queue string, row *situations.Row) []SiteHold {
+	return s.holds(now, func(h *actions.PersonHold) bool { return h.Covers(queue, row) })
+}
+
+// ReleasePath returns the address of the form that ends this hold, or "" for the hold of a drain.
+func (h *SiteHold) ReleasePath() string {
+	if !h.Scope().EndedBy("*", "") {
+		return ""
+	}
+	return releasePathOf(h.Queue, h.Reason, h.Since)
+}
+
+func releasePathOf(name, reason string, since time.Time) string {
+	return judgement.ReleasePath(name, reason) + textIf(!since.IsZero(), "&since="+url.QueryEscape(since.UTC().Format(time.RFC3339Nano)))
+}
+
+// Unheld lists the members that report an instance of the queue, and have none of its holds.
+func (v *QueueView) Unheld() (qmgrs []string) {
+	for i := range v.Instances {
+		in := &v.Instances[i]
+		isHeld := slices.ContainsFunc(v.Holds, func(h SiteHold) bool { return slices.Contains(h.On, in.QMgr) })
+		if !isHeld && in.Source != "repository" && !slices.Contains(v.Silent, in.QMgr) {
+			qmgrs = append(qmgrs, in.QMgr)
+		}
+	}
+	return qmgrs
+}
