@@ -62,8 +62,7 @@ var routingView = &view{
 		switch route, err := s.route(RouteQuery{From: v.From, Queue: v.Queue, Bind: v.Bind, QMgr: q.toQMgr, Arriving: q.arriving}, q.localOnly); {
 		case err == nil:
 			v.Route = route
-			v.Answer = textIf(len(route.Unknown) > 0, "Estimate: ") + route.summary()
-			v.Answer += warnOfSilence(s.judgeSite(snap, q.localOnly, sitePatience).silentTargets(route))
+			v.Answer = s.judgeSite(snap, q.localOnly, sitePatience).headline(route)
 			v.Because = route.exclusionReasons(snap)
 		case snap.Rows[v.Queue] != nil && !strings.HasPrefix(r.URL.Path, "/api/"): // a queue's page links here, so show a page instead of an error
 			v.Answer = "The route is not known: " + httpapi.Text(err) + "."

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -23,8 +24,11 @@ func (s *siteState) silenceOf(qmgr string) (reason string, isAsked bool) {
 
 // silentTargets lists the queue managers that get messages of a route, and do not answer.
 func (s *siteState) silentTargets(r *Route) []string {
+	if r.Chosen == nil {
+		return nil
+	}
 	targets := slices.Sorted(maps.Keys(r.Share))
-	if len(targets) == 0 && r.Chosen != nil {
+	if len(targets) == 0 {
 		targets = []string{*r.Chosen}
 	}
 	return slices.DeleteFunc(targets, func(qmgr string) bool {
@@ -33,10 +37,13 @@ func (s *siteState) silentTargets(r *Route) []string {
 	})
 }
 
-// warnOfSilence returns a sentence about the silent targets of a route, with a leading blank, or "".
-func warnOfSilence(targets []string) string {
-	n := len(targets)
-	return textIf(n > 0, " But "+wording.Series(targets)+wording.Agree(n, " does", " do")+" not answer, so messages may wait on a transmission queue.")
+// headline states which instances get the messages of a route, and names a silent one first.
+func (s *siteState) headline(r *Route) string {
+	text := r.summary()
+	if silent := s.silentTargets(r); len(silent) > 0 {
+		text = "No answer from " + wording.Series(silent) + ", so messages may wait on a transmission queue. They are addressed to " + cmp.Or(r.formatShares(), *r.Chosen) + "."
+	}
+	return textIf(len(r.Unknown) > 0, "Estimate: ") + text
 }
 
 // addSilence warns of the members that have an instance of the queue, and do not answer.
