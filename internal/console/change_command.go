@@ -15,7 +15,7 @@ func releaseCommand(form url.Values, item string) []string {
 		return []string{"release", "--situation", form.Get("situation")}
 	case form.Get("reason") != "":
 		return []string{"release", item, "--reason", form.Get("reason")}
-	case form.Get("all") == "true":
+	case item == "*":
 		return []string{"release", "--all"}
 	}
 	return []string{"release", item}

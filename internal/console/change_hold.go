@@ -70,27 +70,21 @@ func doHold(ctx context.Context, s *site, r *http.Request, by, item string) ([]s
 	return warnings, err
 }
 
-// chooseHolds divides the holds of the site into those that a form ends, and the others. Unless the form ends all, it
-// ends one hold: the one with its start, or else the oldest with its name and reason, preferably a local one.
-func chooseHolds(snap *snapshot, whole *siteState, form url.Values) (ending, staying []SiteHold) {
-	isAll, name, reason := form.Get("all") == "true", form.Get("queue"), form.Get("reason")
-	isChosen := func(h *actions.PersonHold) bool {
-		return (isAll && h.EndedBy("*", "")) || (!isAll && h.Queue == name && h.Reason == reason)
-	}
-	ending = whole.holds(snap.At, isChosen)
-	staying = whole.holds(snap.At, func(h *actions.PersonHold) bool { return !isChosen(h) })
-	if isAll || len(ending) == 0 {
-		return ending, staying
-	}
-	at := max(0, slices.IndexFunc(ending, func(h SiteHold) bool { return slices.Contains(h.On, snap.QMgr) }))
+// chosenHold returns the one hold that a form names: by its start, or else by its name and reason, preferably a local one.
+// It returns nil if there is none.
+func chosenHold(snap *snapshot, whole *siteState, form url.Values) *SiteHold {
+	named := whole.holds(snap.At, func(h *actions.PersonHold) bool {
+		return h.Queue == form.Get("queue") && h.Reason == form.Get("reason")
+	})
+	at := max(0, slices.IndexFunc(named, func(h SiteHold) bool { return slices.Contains(h.On, snap.QMgr) }))
 	if form.Has("since") {
 		since, _ := time.Parse(time.RFC3339Nano, form.Get("since")) // a wrong time matches no hold
-		at = slices.IndexFunc(ending, func(h SiteHold) bool { return slices.ContainsFunc(h.starts, since.Equal) })
+		at = slices.IndexFunc(named, func(h SiteHold) bool { return slices.ContainsFunc(h.starts, since.Equal) })
 	}
-	if at < 0 {
-		return nil, nil
+	if at < 0 || len(named) == 0 {
+		return nil
 	}
-	return ending[at : at+1], slices.Concat(ending[:at], ending[at+1:], staying)
+	return &named[at]
 }
 
 func confirmRelease(s *site, r *http.Request, snap *snapshot, item string) (*Question, error) {
@@ -104,21 +98,30 @@ func confirmRelease(s *site, r *http.Request, snap *snapshot, item string) (*Que
 	}
 	s.rounds.Expire() // the hold may have just been set on another member
 	whole := s.judgeSite(snap, false, commandPatience)
-	ending, staying := chooseHolds(snap, whole, r.Form)
-	q := &Question{Title: "Release", Button: "Release", Hidden: url.Values{"all": {"true"}}}
-	if len(ending) == 0 {
+	reason := r.Form.Get("reason")
+	q := &Question{Title: "Release", Button: "Release", Hidden: url.Values{"reason": {reason}}}
+	ends := func(h *SiteHold) bool { return !r.Form.Has("since") && h.Scope().EndedBy(item, reason) }
+	if one := chosenHold(snap, whole, r.Form); one != nil && !r.Form.Has("all") {
+		q.Hidden.Set("since", one.Since.UTC().Format(time.RFC3339Nano))
+		ends = func(h *SiteHold) bool { return h.Since.Equal(one.Since) && areCopies(&h.Held, &one.Held) }
+	}
+	var staying []Fact
+	for _, h := range whole.holds(snap.At, func(h *actions.PersonHold) bool {
+		return item == "*" || h.Queue == item || h.Covers(item, snap.Rows[item])
+	}) {
+		text := judgement.Text{judgement.Name("the hold of " + h.Queue + " by " + h.By + " on " + wording.List(h.On, maxSiteNotes) + " since " + formatClock(h.Since, snap.At) + textIf(h.Reason != "", ": ") + h.Reason)}
+		if ends(&h) {
+			q.Facts = append(q.Facts, Fact{"Ends", text})
+		} else {
+			staying, q.NoCommand = append(staying, Fact{"Stays", text}), q.NoCommand || h.Scope().EndedBy(item, reason)
+		}
+	}
+	if len(q.Facts) == 0 {
 		q.Refused = judgement.Text{judgement.Plain("There is no such hold of "), judgement.Name(item), judgement.Plain(". It may have ended.")}
 		return q, nil
 	}
-	if h := &ending[0]; r.Form.Get("all") != "true" {
-		q.Hidden = url.Values{"reason": {h.Reason}, "since": {h.Since.UTC().Format(time.RFC3339Nano)}}
-	}
-	for i, h := range slices.Concat(ending, staying) {
-		text := "the hold of " + h.Queue + " by " + h.By + " on " + wording.List(h.On, maxSiteNotes) + " since " + formatClock(h.Since, snap.At) + textIf(h.Reason != "", ": ") + h.Reason
-		q.Facts = append(q.Facts, Fact{cmp.Or(textIf(i < len(ending), "Ends"), "Stays"), judgement.Text{judgement.Name(text)}})
-	}
+	q.Facts = append(q.Facts, staying...)
 	q.Facts = append(q.Facts, Fact{"Afterwards", judgement.Text{judgement.Plain("situationd decides again with a fresh sample, and may act at once")}})
-	q.NoCommand = slices.ContainsFunc(staying, func(h SiteHold) bool { return h.Scope().EndedBy(item, r.Form.Get("reason")) })
 	s.offerSite(q, r, whole, "keeps its holds", releaseCommand(r.Form, item))
 	return q, nil
 }
@@ -129,11 +132,12 @@ func doRelease(ctx context.Context, s *site, r *http.Request, by, item string) (
 		return nil, err
 	}
 	snap := s.snapshots.rebuild()
-	ending, _ := chooseHolds(snap, s.judgeSite(snap, false, commandPatience), r.PostForm)
+	chosen, reason := chosenHold(snap, s.judgeSite(snap, false, commandPatience), r.PostForm), r.PostForm.Get("reason")
 	released, warnings, err := sumUp(s.changeHolds(ctx, r, func(d holder, current []httpapi.Held) ([]httpapi.Held, error) {
-		request, ok := httpapi.ReleaseRequest{Queue: "*"}, slices.ContainsFunc(current, func(h httpapi.Held) bool { return h.Scope().EndedBy("*", "") })
-		if r.PostForm.Get("all") != "true" {
-			request, ok = releaseOfCopy(ending, current)
+		request := httpapi.ReleaseRequest{Queue: item, Reason: reason}
+		ok := slices.ContainsFunc(current, func(h httpapi.Held) bool { return h.Scope().EndedBy(item, reason) })
+		if r.PostForm.Has("since") {
+			request, ok = releaseOfCopy(chosen, current)
 		}
 		if !ok {
 			return nil, nil
@@ -148,12 +152,12 @@ func doRelease(ctx context.Context, s *site, r *http.Request, by, item string) (
 }
 
 // releaseOfCopy returns the request that ends only a daemon's copy of the chosen hold, if it has one.
-func releaseOfCopy(chosen []SiteHold, current []httpapi.Held) (request httpapi.ReleaseRequest, ok bool) {
-	copies := slices.DeleteFunc(slices.Clone(current), func(h httpapi.Held) bool { return len(chosen) == 0 || !areCopies(&h, &chosen[0].Held) })
+func releaseOfCopy(chosen *SiteHold, current []httpapi.Held) (request httpapi.ReleaseRequest, ok bool) {
+	copies := slices.DeleteFunc(slices.Clone(current), func(h httpapi.Held) bool { return chosen == nil || !areCopies(&h, &chosen.Held) })
 	if len(copies) == 0 {
 		return request, false
 	}
-	distance := func(h httpapi.Held) time.Duration { return h.Since.Sub(chosen[0].Since).Abs() }
+	distance := func(h httpapi.Held) time.Duration { return h.Since.Sub(chosen.Since).Abs() }
 	h := slices.MinFunc(copies, func(x, y httpapi.Held) int { return cmp.Compare(distance(x), distance(y)) })
 	request = httpapi.ReleaseRequest{Queue: h.Queue, Reason: h.Reason}
 	if slices.ContainsFunc(current, func(o httpapi.Held) bool { return !o.Since.Equal(h.Since) && o.Scope().EndedBy(h.Queue, h.Reason) }) {

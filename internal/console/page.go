@@ -235,6 +235,11 @@ func (p *page) NextSort(column, by string, numbers bool) string {
 // Value returns a parameter of the request, to fill a form's field.
 func (p *page) Value(name string) string { return p.Query.values.Get(name) }
 
+// IsFiltered reports whether the request filters the table of the site.
+func (p *page) IsFiltered() bool {
+	return p.Value("state")+p.Value("q")+p.Value("protected")+p.Value("watched") != ""
+}
+
 // Permissions describes the user's permissions, for the footer.
 func (p *page) Permissions() string {
 	switch {
@@ -290,10 +295,21 @@ func (p *page) GroupWord(g judgement.Group) string { return groupLabels[g] }
 func (p *page) Values(values map[string]any) string {
 	var out []string
 	for _, name := range slices.Sorted(maps.Keys(values)) {
-		out = append(out, name+" "+p.Measure(values[name], ""))
+		out = append(out, name+" "+p.Measure(values[name], unitsByName()[name]))
 	}
 	return strings.Join(out, ", ")
 }
+
+// unitsByName returns the units of the attributes of all groups.
+var unitsByName = sync.OnceValue(func() map[string]string {
+	units := map[string]string{}
+	for _, g := range situations.AllGroups() {
+		for _, a := range situations.AttributeTable(g) {
+			units[a.Name] = a.Unit
+		}
+	}
+	return units
+})
 
 // Measure formats a value with its unit.
 func (p *page) Measure(v any, unit string) string {
@@ -301,8 +317,13 @@ func (p *page) Measure(v any, unit string) string {
 	case nil:
 		return "–"
 	case int:
-		if unit == "seconds" {
+		switch micro := time.Duration(v) * time.Microsecond; {
+		case unit == "seconds":
 			return wording.Duration(time.Duration(v) * time.Second)
+		case unit == "microseconds" && micro < 10*time.Second:
+			return strconv.FormatFloat(float64(v)/1000, 'f', -1, 64) + " ms"
+		case unit == "microseconds":
+			return wording.Duration(micro)
 		}
 		return wording.Number(v)
 	case float64: // numbers in a peer's JSON have this type

@@ -19,7 +19,7 @@ type query struct {
 	sort                             string
 	page                             int
 	all                              string
-	watched                          string
+	watched, protected               string
 	actions                          actionFilter
 	queue, from, bind, cluster, span string
 	report                           reportQuery
@@ -81,8 +81,9 @@ func sortParam[T any](columns map[string]func(x, y *T) int) param {
 // overviewParams are the parameters of the overview.
 var overviewParams = map[string]param{
 	"state": stateParam, "q": findParam, "page": pageParam, "sort": sortParam(queueSorts), "first_hand": firstHandParam,
-	"all":     func(q *query, v string) error { return parseChoice("all", v, &q.all, "site", "queues", "situations") },
-	"watched": func(q *query, v string) error { return parseChoice("watched", v, &q.watched, "no") },
+	"all":       func(q *query, v string) error { return parseChoice("all", v, &q.all, "site", "queues", "situations") },
+	"watched":   func(q *query, v string) error { return parseChoice("watched", v, &q.watched, "no") },
+	"protected": func(q *query, v string) error { return parseChoice("protected", v, &q.protected, "no") },
 }
 
 func parseChoice(name, value string, dst *string, choices ...string) error {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
 )
@@ -92,5 +93,28 @@ func TestQueue_EveryReasonToStay_IsShown(t *testing.T) {
 		if _, page := w.get(t, "/queue/DCQ1"); !strings.Contains(page, "<dt>Will stay</dt><dd>7, ") {
 			t.Fatalf("the page lacks the count of %s:\n%s", reflect.TypeOf(skipped).Field(i).Name, page)
 		}
+	}
+}
+
+func TestQueues_FilterForUnprotected(t *testing.T) {
+	t.Parallel()
+	w := shop(t, "QM2", ", observe: true", "QM3")
+	w.facts.Protection[1] = httpapi.Protection{Queue: "PAY", State: "off", Gaps: []httpapi.Gap{{Reason: "observe", Level: "off"}}}
+	w.queue("UNWATCHED", nil)
+	_, page := w.get(t, "/queues?protected=no")
+	text := visibleText(page)
+	if !strings.Contains(page, `name="protected" value="no" checked`) || strings.Count(text, "PAY") != 2 || !strings.Contains(text, "UNWATCHED") || strings.Contains(text, "STOCK") {
+		t.Error(text)
+	}
+	if _, page = w.get(t, "/?protected=no"); !strings.Contains(page, `aria-current="true"><span class="st warn">1 unprotected`) || strings.Contains(page, "queue/STOCK") {
+		t.Error(page)
+	}
+}
+
+func TestPage_ValuesHaveUnits(t *testing.T) {
+	t.Parallel()
+	got := new(page).Values(map[string]any{"QTIME": 300_000, "XQTIME": 45_000_000, "MSGAGE": 12, "CURDEPTH": 1200})
+	if want := "CURDEPTH 1,200, MSGAGE 12 s, QTIME 300 ms, XQTIME 45 s"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

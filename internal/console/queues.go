@@ -92,11 +92,15 @@ func (snap *snapshot) allQueues() []searchableQueue {
 	return snap.queueRows
 }
 
-func (snap *snapshot) queues(q *query) QueueList {
+func (snap *snapshot) queues(q *query, whole *siteState) QueueList {
+	var hidden map[string]bool
+	if q.protected == "no" {
+		hidden = whole.protectedQueues()
+	}
 	all := snap.allQueues()
 	rows := make([]QueueRow, 0, len(all))
 	for i := range all {
-		if (q.watched != "no" || all[i].State == "") && q.matchesSearch(all[i].search...) {
+		if (q.watched != "no" || all[i].State == "") && !hidden[all[i].Queue] && q.matchesSearch(all[i].search...) {
 			rows = append(rows, all[i].QueueRow)
 		}
 	}

@@ -64,7 +64,7 @@ var routingView = &view{
 			v.Route = route
 			v.Answer = s.judgeSite(snap, q.localOnly, sitePatience).headline(route)
 			v.Because = route.exclusionReasons(snap)
-		case snap.Rows[v.Queue] != nil && !strings.HasPrefix(r.URL.Path, "/api/"): // a queue's page links here, so show a page instead of an error
+		case !strings.HasPrefix(r.URL.Path, "/api/"): // the page keeps its form
 			v.Answer = "The route is not known: " + httpapi.Text(err) + "."
 		default:
 			return nil, "", err

@@ -88,7 +88,7 @@ func describeLostReaders(list []*judgement.Item) judgement.Text {
 		}
 	}
 	subject := "All " + wording.NumberOf(len(list), "queue")
-	clock := func(t time.Time) string { return t.Local().Format("15:04:05") }
+	clock := func(t time.Time) string { return formatClock(t, time.Now()) }
 	switch {
 	case last.Sub(first) < time.Second:
 		return judgement.Text{judgement.Plain(subject + " lost them at " + clock(first) + ": look for one cause.")}
