@@ -52,7 +52,7 @@ func TestPendingLinks_IdleConnections_DoNotBlockClients(t *testing.T) {
 			t.Cleanup(func() { _ = nc.Close() })
 		}
 	}
-	hello := channel.AppendFrame(nil, &channel.Frame{Kind: channel.FrameHello, Version: 1, Channel: "NO.SUCH", Type: "CLUSSDR", QMgr: "QM2", QMID: "QM2_1"}, nil)
+	hello := channel.AppendFrame(nil, &channel.Frame{Kind: channel.FrameHello, Version: channel.ProtocolVersion, Channel: "NO.SUCH", Type: "CLUSSDR", QMgr: "QM2", QMID: "QM2_1"}, nil)
 	link, err := transport.TCP(channelLinks()).Dial(testContext(t), q.Addr())
 	if err != nil {
 		t.Fatal(err)

@@ -44,7 +44,7 @@ func (l *transitTracker) recordUnit(now time.Time, moved int, fate *Fate) {
 	if !l.tracksArrivals || moved == 0 {
 		return
 	}
-	if fate == nil && l.fate.settled() == 0 { // a queue manager of an earlier version
+	if fate == nil && l.fate.settled() == 0 { // the Queue reports no fates
 		l.tracksArrivals, l.nextSize = false, 0
 		return
 	}

@@ -23,7 +23,7 @@ type engineRoom struct {
 	isDiskLow  bool
 	isDiskSlow bool
 	memory     int    // percent
-	largest    string // the queue that uses most of it; blank with an earlier release
+	largest    string // the queue that uses most of it
 
 	refusedLogin atomic.Value // LSTREFUSED; any goroutine may read it
 }
@@ -36,7 +36,7 @@ func (r *engineRoom) warn(ctx context.Context, link *backend.Link, now time.Time
 		// Without an answer the warning about the disk stays, because a full disk may have ended the queue manager.
 		if rows, err := backend.Display(ctx, link, "QMSTATUS", ""); err == nil && len(rows) == 1 {
 			r.isDiskLow, r.memory = rows[0]["DISKLOW"] == "YES", backend.NumberOrZero(rows[0]["NPMUSE"])
-			r.isDiskSlow = int64(backend.NumberOrZero(rows[0]["SYNCTIME"])) >= qmgr.SlowSync.Milliseconds() // 0.9.0 lacks it
+			r.isDiskSlow = int64(backend.NumberOrZero(rows[0]["SYNCTIME"])) >= qmgr.SlowSync.Milliseconds()
 			r.largest, r.status = rows[0]["NPMQ"], rows[0]
 			r.refusedLogin.Store(rows[0]["LSTREFUSED"])
 		} else {

@@ -19,15 +19,14 @@ type QueueCounts struct {
 	LGet, LPut, Oldest int64
 	MonQ               bool // MONQ in force: without it LGet, LPut and Oldest are unknown
 	// Gets and Puts count messages since the queue manager started. They are valid if Counted
-	// is set; older queue managers do not send them.
+	// is set.
 	Gets, Puts uint64
 	Counted    bool
-	// QTime is the short-term average of QTIME, in microseconds. QTimeKnown is false without MONQ, before the
-	// first get, and from older queue managers.
+	// QTime is the short-term average of QTIME, in microseconds. QTimeKnown is false without MONQ, and before the
+	// first get.
 	QTime      int64
 	QTimeKnown bool
-	// Returning is empty from older queue managers.
-	Returning Returning
+	Returning  Returning
 }
 
 // Returning describes the messages that AMQP readers have released or backed out so often that they pause. It is the
@@ -59,7 +58,6 @@ type QueueAttributes struct {
 	TrigDepth                int
 	// Created is CRDATE and CRTIME of a local queue, blank if unknown.
 	Created string
-	// BoQName is blank from older queue managers.
 	BoQName string
 }
 

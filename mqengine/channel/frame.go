@@ -29,7 +29,7 @@ const (
 	FrameHeartbeat                      // either side; must be answered by HeartbeatAck
 	FrameHeartbeatAck
 	FrameClose // either side: orderly end with the reason
-	// FrameQuiesce asks the sender to finish its open batches and close the channel. It exists since version 2.
+	// FrameQuiesce asks the sender to finish its open batches and close the channel.
 	FrameQuiesce
 	// FrameQuery asks a cluster sender's repository for a name, and FrameAnswer carries one command of the reply. They
 	// pass the batches that wait at a paused receiver. The owners of the two state machines handle them.
@@ -60,10 +60,10 @@ type Frame struct {
 	Ping     bool // Hello: PING CHANNEL; the receiver answers and changes nothing
 	HBInt    int  // seconds; proposed in Hello, final in Accept
 	MaxMsgL  int
-	BatchSz  int    // Accept: BATCHSZ of the receiver, 0 if unknown; from version 2
+	BatchSz  int    // Accept: BATCHSZ of the receiver, 0 if unknown
 	Reason   string // Refuse, Close, Quiesce: text for the error log
 	Code     int    // Refuse, Close, Quiesce: 0 if an immediate retry may succeed
-	Fates    []Fate // Accept, Confirm: messages that did not reach their queue; since version 3
+	Fates    []Fate // Accept, Confirm: messages that did not reach their queue
 	Name     string // Query: the name of a queue or queue manager
 	Command  []byte // Answer: a repository command
 	Messages []Message

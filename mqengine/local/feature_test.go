@@ -2,19 +2,54 @@ package local
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
 // The port has no link, so the test also fails if anything is sent.
-func TestSend_ChangeLogWithoutFeature_RefusedByClient(t *testing.T) {
+func TestSend_RefusesAnOlderQueueManager(t *testing.T) {
 	t.Parallel()
-	var p SocketPort
-	err := p.send(1, api.CommandReq{Command: &mqsc.Command{Verb: "DISPLAY", Noun: "CLUSLOG", Name: "*"}}, nil)
-	if !errors.Is(err, mqi.MQRC_FUNCTION_NOT_SUPPORTED) {
-		t.Errorf("got %v", err)
+	const release9 = 1<<14 - 1
+	p := &SocketPort{features: release9, calls: NewCalls()}
+	p.bufs.New = func() any { return new([]byte) }
+	_, err := p.SampleSince(t.Context(), 0)
+	errs := []error{err}
+	for _, req := range []api.Request{api.InstancesReq{}, api.MoveReq{}, api.TransferReq{}, api.ReadersReq{}} {
+		errs = append(errs, p.send(1, req, nil))
+	}
+	for i, err := range errs {
+		if !errors.Is(err, mqi.MQRC_FUNCTION_NOT_SUPPORTED) || !strings.Contains(err.Error(), "restart it with this release") {
+			t.Errorf("call %d: %v", i, err)
+		}
+	}
+}
+
+func TestAllows_EveryCallOfTheLastRelease(t *testing.T) {
+	t.Parallel()
+	const release11 Feature = 1<<15 - 1
+	for k := KindHello; k <= KindReaders; k++ {
+		if !release11.Allows(k) {
+			t.Errorf("the kind %d is refused", k)
+		}
+	}
+	for _, k := range []Kind{KindPut, KindGet, KindCommand, KindEnd} {
+		if !Feature(0).Allows(k) {
+			t.Errorf("the kind %d needs a feature", k)
+		}
+	}
+}
+
+func TestHandshake_CarriesEveryFeature(t *testing.T) {
+	t.Parallel()
+	hello, err := DecodeHello((&Hello{Features: AllFeatures}).Encode())
+	if err != nil || hello.Features != AllFeatures {
+		t.Errorf("hello: %b, %v", hello.Features, err)
+	}
+	welcome, err := DecodeWelcome((&Welcome{Features: AllFeatures}).Encode())
+	if err != nil || welcome.Features != AllFeatures {
+		t.Errorf("welcome: %b, %v", welcome.Features, err)
 	}
 }

@@ -41,7 +41,7 @@ func appendTransfer(b []byte, q *api.TransferReq) []byte {
 	hasOwnBackouts := q.ListUndone || len(q.OwnBackouts) > 0
 	hasRuleKeys := q.KeepBackedOut || q.BesideReaders
 	hasBacklog := hasRuleKeys || hasOwnBackouts || hasRelease
-	if q.Step != api.TransferWhole || hasBacklog { // only to a helper with FeatureSteps
+	if q.Step != api.TransferWhole || hasBacklog {
 		b = append(b, byte(q.Step))
 	}
 	if hasBacklog {

@@ -9,7 +9,6 @@ const (
 	DefinitionChanged     = "SIT0004I"
 	DisplayDefinition     = "SIT0005I"
 	BlankInsert           = "SIT0006W"
-	ListensToAll          = "SIT0007W"
 	DisplayChange         = "SIT0020I"
 	NobodyInformed        = "SIT0021W"
 
@@ -42,5 +41,4 @@ var ownTexts = map[string]string{
 	DisplayChange:         "Display cluster change details.",
 	NobodyInformed:        "Cluster %1: local change done, 0 of %2 peers informed. The change waits until a full repository can be reached.",
 	BlankInsert:           "+%1+ has no value here and is left blank; crtmqm -iv %1=VALUE gives it one.",
-	ListensToAll:          "Listener %1 takes connections on all addresses, but refuses a channel without a TLS certificate from a host that the site does not name. On a closed network, set tls: off (for strmqm, --tls off).",
 }

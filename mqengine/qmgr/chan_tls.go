@@ -13,7 +13,7 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// The codes of a refused hello. Earlier releases send only the first, and ignore all.
+// The codes of a refused hello.
 const (
 	codeRefused     = 1
 	codeNeedsCipher = 2 // the link has no TLS, and the CLUSRCVR has SSLCIPH

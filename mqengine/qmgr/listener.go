@@ -92,7 +92,7 @@ func (m *Machine) YieldListen() bool {
 		return false
 	}
 	for _, def := range m.catalog.objectsOf(object.Listener) {
-		same := def.Str("IPADDR") == "" || def.Str("IPADDR") == host || AllAddresses(m.catalog.cfg.Listen)
+		same := def.Str("IPADDR") == "" || def.Str("IPADDR") == host || isAllAddresses(m.catalog.cfg.Listen)
 		starts := def.Str("CONTROL") != "MANUAL" || m.listeners.wanted[def.Name]
 		if starts && def.Name != OwnListener && same && strconv.Itoa(def.Int("PORT")) == port {
 			m.catalog.cfg.Listen = ""
@@ -142,7 +142,7 @@ func (ls *listeners) startListenerCall(fx *Effects, c *conn, tag uint64, cmd *mq
 		ls.wanted[name] = true
 		fx.Unit.SetRecord(listenerPrefix+name, []byte{recordVersion})
 		fx.Unit.Sync = true
-		c.ok(fx, tag, done("AMQ8021I", ls.allAddressesRemark(def.Name, net.JoinHostPort(def.Str("IPADDR"), "0"))...))
+		c.ok(fx, tag, done("AMQ8021I"))
 	default:
 		ls.startListener(fx, def, c, tag)
 	}
@@ -188,29 +188,17 @@ func (ls *listeners) listenerUp(fx *Effects, ev ListenerUp) {
 	l.addr = ev.Addr
 	l.started = fx.now
 	logf(fx, "AMQ5026I", "The listener '%s' has started on %s.", l.name, l.addr)
-	remarks := ls.allAddressesRemark(l.name, l.addr)
-	for _, r := range remarks {
-		logf(fx, r.ID, "%s", r.Text)
-	}
-	ls.answerStarter(fx, l, done("AMQ8021I", remarks...))
+	ls.answerStarter(fx, l, done("AMQ8021I"))
 }
 
-// AllAddresses reports whether a listener on addr, host:port, accepts connections on all addresses of the host.
-func AllAddresses(addr string) bool {
+// isAllAddresses reports whether a listener on addr, host:port, accepts connections on all addresses of the host.
+func isAllAddresses(addr string) bool {
 	host, _, err := net.SplitHostPort(addr)
 	if err != nil {
 		return false
 	}
 	ip := net.ParseIP(host)
 	return host == "" || (ip != nil && ip.IsUnspecified())
-}
-
-// allAddressesRemark returns a warning if a listener on all addresses would refuse the channels of other hosts.
-func (ls *listeners) allAddressesRemark(name, addr string) []mqsc.Response {
-	if cfg := ls.catalog.cfg; !AllAddresses(addr) || cfg.TLSOff || cfg.MemberTLS != "" {
-		return nil
-	}
-	return []mqsc.Response{mqsc.Reply(mqi.ListensToAll, name)}
 }
 
 // inUse returns the definition to display. For a running listener it contains the bound address.
