@@ -17,15 +17,10 @@ func isManualRevert(in *situations.Intent) bool {
 	return len(in.Actions) == 1 && in.Actions[0].Verb == situations.VerbRevert && in.Actions[0].All
 }
 
-// Revert restores the values that this daemon changed. queue is a name or a pattern; "" selects all
-// queues. Revert returns when the restores have succeeded or failed. If ctx ends first, it returns and
+// RevertFor restores the values that this daemon changed. queue is a name or a pattern; "" selects all
+// queues. RevertFor returns when the restores have succeeded or failed. If ctx ends first, it returns and
 // the work continues. With ErrEnding it returns the values that the next start will restore. Call
 // Lowered to see which values remain.
-func (e *Engine) Revert(ctx context.Context, by, queue string) ([]Standing, error) {
-	return e.RevertFor(ctx, by, "", queue)
-}
-
-// RevertFor is like Revert, but takes a reason for the journal.
 func (e *Engine) RevertFor(ctx context.Context, by, reason, queue string) ([]Standing, error) {
 	e.mu.Lock()
 	toRestore := e.revertibleValues()

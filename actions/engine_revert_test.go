@@ -105,7 +105,7 @@ func TestRevert_AtEveryCrash(t *testing.T) {
 				w.tick(w.intent("D", open, claimed(put(disabled)), moveAction))
 				w.runIntervals(2)
 				w.crasher.crashAt(n)
-				go func() { _, _ = w.engine.Revert(context.Background(), "anna", "") }()
+				go func() { _, _ = w.engine.RevertFor(context.Background(), "anna", "", "") }()
 				synctest.Wait()
 				w.runIntervals(2)
 				w.end()
@@ -181,7 +181,7 @@ func TestRevert_ThatCannotBeStored_DoesNotHappenLater(t *testing.T) {
 		w.tick(w.intent("D", open, claimed(put(disabled))))
 		w.runIntervals(1)
 		w.store.setFailing(true)
-		if _, err := w.engine.Revert(context.Background(), "anna", ""); err == nil {
+		if _, err := w.engine.RevertFor(context.Background(), "anna", "", ""); err == nil {
 			t.Error("the revert has succeeded")
 		}
 		w.store.setFailing(false)

@@ -96,7 +96,7 @@ func TestOverruledBeforeItBegins(t *testing.T) {
 						t.Errorf("run %+v", got)
 					}
 				}
-				_, _ = w.engine.Release("anna", queueName)
+				_, _ = w.engine.ReleaseOnly("anna", queueName, "")
 				w.runIntervals(3)
 				if n := done(); n > 0 != c.later {
 					t.Errorf("%d actions ran after the release", n)

@@ -79,7 +79,7 @@ func TestBlockedLineHasTheNextAttemptNumber(t *testing.T) {
 		w.programs.takes = 0
 		w.run()
 		w.runIntervals(2)
-		_, err := w.engine.Release("anna", queueName)
+		_, err := w.engine.ReleaseOnly("anna", queueName, "")
 		must(t, err)
 		w.runIntervals(2)
 		var got []string

@@ -25,7 +25,7 @@ func TestHold_BlocksAllActions(t *testing.T) {
 		w.run()
 		w.runIntervals(2)
 		w.want(attrPut, enabled)
-		gone, err := w.engine.Release("bert", queueName)
+		gone, err := w.engine.ReleaseOnly("bert", queueName, "")
 		must(t, err)
 		if len(gone) != 1 || gone[0].By != "anna" {
 			t.Errorf("released %+v", gone)
@@ -40,10 +40,10 @@ func TestHold_BlocksAllActions(t *testing.T) {
 		w.runIntervals(3)
 		w.want(attrPut, disabled) // a hold blocks raising, too
 		w.wantHeld("E", HoldPerson)
-		if _, err := w.engine.Release("anna", queueName); !errors.Is(err, ErrNothingHeld) || !strings.Contains(err.Error(), "DC*") {
+		if _, err := w.engine.ReleaseOnly("anna", queueName, ""); !errors.Is(err, ErrNothingHeld) || !strings.Contains(err.Error(), "DC*") {
 			t.Errorf("release by another name: %v", err)
 		}
-		_, err = w.engine.Release("anna", "*")
+		_, err = w.engine.ReleaseOnly("anna", "*", "")
 		must(t, err)
 		w.runIntervals(1)
 		w.want(attrPut, enabled)
@@ -96,7 +96,7 @@ func TestHold_BlocksTheLastInstanceGuard(t *testing.T) {
 		must(t, w.engine.Hold("anna", queueName, "", time.Time{}))
 		w.runIntervals(6)
 		w.want(attrPut, disabled)
-		_, err := w.engine.Release("anna", queueName)
+		_, err := w.engine.ReleaseOnly("anna", queueName, "")
 		must(t, err)
 		w.runIntervals(2)
 		w.want(attrPut, enabled)
@@ -169,7 +169,7 @@ func TestFreeze_AFullHoldWinsInAnyOrder(t *testing.T) {
 				w.tick(w.intent("D", closed, put(enabled)))
 				w.runIntervals(3)
 				w.want(attrPut, disabled)
-				_, err := w.engine.Release("bert", queueName)
+				_, err := w.engine.ReleaseOnly("bert", queueName, "")
 				must(t, err)
 				w.runIntervals(2)
 				w.want(attrPut, enabled)
@@ -251,7 +251,7 @@ func TestRelease_ThatCannotBeStored_LeavesTheHold(t *testing.T) {
 	withEngine(t, nil, func(t *testing.T, w *world) {
 		must(t, w.engine.Hold("anna", queueName, "", time.Time{}))
 		w.store.setFailing(true)
-		if released, err := w.engine.Release("anna", queueName); err == nil || len(released) > 0 || len(w.engine.Holds()) != 1 {
+		if released, err := w.engine.ReleaseOnly("anna", queueName, ""); err == nil || len(released) > 0 || len(w.engine.Holds()) != 1 {
 			t.Errorf("released %+v, error %v, holds %+v", released, err, w.engine.Holds())
 		}
 		w.store.setFailing(false)

@@ -108,7 +108,7 @@ func revertNow(t *testing.T, w *world, by string) {
 	t.Helper()
 	done := make(chan error, 1)
 	go func() {
-		_, err := w.engine.Revert(context.Background(), by, "")
+		_, err := w.engine.RevertFor(context.Background(), by, "", "")
 		done <- err
 	}()
 	synctest.Wait()
@@ -128,3 +128,19 @@ var (
 	channelItem = situations.ChannelItem("TO.QM2").String()
 	qmgrItem    = situations.QMgrItem("QM2").String()
 )
+
+// Adopt takes over recorded lowerings that the engine does not know yet, and returns them. Their rules
+// then restore the values. If the daemon shares its queue manager with other daemons, Reconcile adopts
+// the records instead.
+func (e *Engine) Adopt(lowered []Out) (adopted []Out) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for _, out := range lowered {
+		if e.own.lowerings.Get(out.Target, out.Attr) == nil && e.own.claims.Get(out.Target, out.Attr) == nil {
+			e.reconciler.adoptRecord(out)
+			adopted = append(adopted, *e.own.lowerings.Get(out.Target, out.Attr))
+		}
+	}
+	e.wakeLoop()
+	return adopted
+}

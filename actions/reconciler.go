@@ -237,19 +237,3 @@ func (e *Engine) RecordProblems() []RecordProblem {
 	defer e.mu.Unlock()
 	return slices.Clone(e.own.cache.problems)
 }
-
-// Adopt takes over recorded lowerings that the engine does not know yet, and returns them. Their rules
-// then restore the values. If the daemon shares its queue manager with other daemons, Reconcile adopts
-// the records instead.
-func (e *Engine) Adopt(lowered []Out) (adopted []Out) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	for _, out := range lowered {
-		if e.own.lowerings.Get(out.Target, out.Attr) == nil && e.own.claims.Get(out.Target, out.Attr) == nil {
-			e.reconciler.adoptRecord(out)
-			adopted = append(adopted, *e.own.lowerings.Get(out.Target, out.Attr))
-		}
-	}
-	e.wakeLoop()
-	return adopted
-}

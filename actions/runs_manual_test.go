@@ -244,7 +244,7 @@ func TestCancelledRuleMovesAgainAtItsNextEdge(t *testing.T) {
 				if err != nil || !slices.Equal(who, []string{"situation D"}) {
 					t.Fatalf("%v, %v", who, err)
 				}
-				_, _ = w.engine.Release("bert", queueName)
+				_, _ = w.engine.ReleaseOnly("bert", queueName, "")
 				w.runIntervals(2)
 				runs := w.mover.runs
 				w.mover.unmovable, w.mover.perSecond = 0, 0
@@ -386,7 +386,7 @@ func TestShutdown_EndsWaitingRunsAndRefusesRequests(t *testing.T) {
 		if _, err := w.engine.Redistribute(MoveRequest{By: "bert", Queue: "OTHER"}); !errors.Is(err, ErrEnding) {
 			t.Errorf("a run while the daemon ends: %v", err)
 		}
-		if _, err := w.engine.Revert(t.Context(), "bert", ""); !errors.Is(err, ErrEnding) {
+		if _, err := w.engine.RevertFor(t.Context(), "bert", "", ""); !errors.Is(err, ErrEnding) {
 			t.Errorf("revert while the daemon ends: %v", err)
 		}
 		for _, when := range []string{"while the program is waited for", "after the end"} {

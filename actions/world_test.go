@@ -414,6 +414,6 @@ func (w *world) hold(queue string) {
 
 func (w *world) release(queue string) {
 	w.t.Helper()
-	_, err := w.engine.Release("anna", queue)
+	_, err := w.engine.ReleaseOnly("anna", queue, "")
 	must(w.t, err)
 }

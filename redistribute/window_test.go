@@ -24,7 +24,7 @@ func playPace(steps ...paceStep) *paceBench {
 	b := &paceBench{Pace: NewPace(time.Minute), now: time.Unix(1_000_000, 0)}
 	for _, s := range steps {
 		if s.sent > 0 {
-			b.Sent(b.now, s.sent)
+			b.Sent(s.sent)
 			b.Arrived(b.now)
 		}
 		b.now = b.now.Add(time.Duration(s.after * float64(time.Second)))
@@ -78,7 +78,7 @@ func TestPace_LookBeforeTheArrival_ProvesNothing(t *testing.T) {
 	t.Parallel()
 	b := playPace(empty)
 	at := func(seconds time.Duration) time.Time { return b.now.Add(seconds * time.Second) }
-	b.Sent(at(0), 1)
+	b.Sent(1)
 	b.Observe(Look{At: at(1), AgeKnown: true})
 	if !b.InTransit() || b.Allowance() != 0 {
 		t.Errorf("in transit: %+v", b.Pace)
@@ -113,7 +113,7 @@ func TestPace_NextLook(t *testing.T) {
 		}
 	}
 	b := playPace(empty, paceStep{after: 1}, paceStep{after: 1})
-	b.Sent(b.now, 1)
+	b.Sent(1)
 	b.Arrived(b.now.Add(time.Second))
 	if got := b.NextLook().Sub(b.now); got != time.Second+QuickLook {
 		t.Errorf("an idle target is looked at %v after a message left that took a second to arrive", got)
@@ -158,7 +158,7 @@ func TestPace_ToLevel(t *testing.T) {
 		{100, 0, 0, 50}, {100, 20, 0, 40}, {100, 20, 30, 10}, {20, 100, 0, 0}, {3, 0, 0, 3}, {1, 3, 0, 0},
 	} {
 		b := playPace(paceStep{depth: tt.target})
-		b.Sent(b.now, tt.sent)
+		b.Sent(tt.sent)
 		if got := b.ToLevel(Look{Depth: tt.source}); got != tt.want {
 			t.Errorf("%+v: got %d", tt, got)
 		}

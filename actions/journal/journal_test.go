@@ -126,7 +126,7 @@ func TestJournalRotates(t *testing.T) {
 	if _, err := os.Stat(rotatedPath(path, filesKept+1)); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("a sixth old file: %v", err)
 	}
-	tail, err := Tail(path, 5)
+	tail, err := lastLines(path, 5)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -169,7 +169,7 @@ func TestJournalMissingFile(t *testing.T) {
 	if err != nil || page.Lines == nil || len(page.Lines) != 0 || page.Next != "" {
 		t.Errorf("%+v, %v", page, err)
 	}
-	if lines, err := Tail(path, 3); err != nil || len(lines) != 0 {
+	if lines, err := lastLines(path, 3); err != nil || len(lines) != 0 {
 		t.Errorf("%v, %v", lines, err)
 	}
 	if _, err := Open(filepath.Join(path, "no", "such")); err == nil || !strings.Contains(err.Error(), "journal") {
@@ -296,7 +296,7 @@ func TestJournal_EmptiedByOthers_KeepsLaterLines(t *testing.T) {
 		}
 	}
 	write(t, j, "last")
-	if tail, err := Tail(path, 1); err != nil || ids(t, tail)[0] != "last" {
+	if tail, err := lastLines(path, 1); err != nil || ids(t, tail)[0] != "last" {
 		t.Errorf("the last line: %s, %v", tail, err)
 	}
 }
@@ -323,4 +323,9 @@ func TestCounts_DoNotWaitForAWrite(t *testing.T) {
 			t.Errorf("%d lines, %d lost", j.Lines(), j.Lost())
 		}
 	})
+}
+
+func lastLines(path string, n int) ([]json.RawMessage, error) {
+	page, err := FindLast(path, "", n, Filter{})
+	return page.Lines, err
 }

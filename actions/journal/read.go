@@ -9,7 +9,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"slices"
 	"strconv"
 	"strings"
 )
@@ -56,24 +55,6 @@ func Read(path, after string, limit int) (Page, error) {
 		offset = 0
 	}
 	return page, nil
-}
-
-// Tail reads the last n lines.
-func Tail(path string, n int) ([]json.RawMessage, error) {
-	n = min(max(n, 1), MaxPage)
-	files, err := filesOf(path)
-	if err != nil {
-		return nil, err
-	}
-	out := []json.RawMessage{}
-	for i := len(files) - 1; i >= 0 && len(out) < n; i-- {
-		lines, err := tailLines(files[i].path, n-len(out))
-		if err != nil {
-			return nil, err
-		}
-		out = append(lines, out...)
-	}
-	return out, nil
 }
 
 // lineFile is one file of the journal. Its id is a hash of its first line, which identifies the file
@@ -166,42 +147,4 @@ func readLines(path string, offset int64, limit int, out *[]json.RawMessage) (ha
 			*out = append(*out, withoutSecrets(line[:len(line)-1]))
 		}
 	}
-}
-
-func tailLines(path string, n int) ([]json.RawMessage, error) {
-	f, err := os.Open(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("journal: %w", err)
-	}
-	defer f.Close()
-	end, err := f.Seek(0, io.SeekEnd)
-	if err != nil {
-		return nil, fmt.Errorf("journal: %w", err)
-	}
-	end, err = lastLineEnd(f, end)
-	if err != nil {
-		return nil, fmt.Errorf("journal: %w", err)
-	}
-	var out []json.RawMessage
-	for end > 0 && len(out) < n {
-		start, err := lastLineEnd(f, end-1)
-		if err != nil {
-			return nil, fmt.Errorf("journal: %w", err)
-		}
-		if size := end - start; size <= maxLine {
-			line := make([]byte, size-1)
-			if _, err := f.ReadAt(line, start); err != nil && !errors.Is(err, io.EOF) {
-				return nil, fmt.Errorf("journal: %w", err)
-			}
-			if json.Valid(line) {
-				out = append(out, withoutSecrets(line))
-			}
-		}
-		end = start
-	}
-	slices.Reverse(out)
-	return out, nil
 }

@@ -114,7 +114,7 @@ func TestPeers_LiveReportFallsBackToThePoll(t *testing.T) {
 	t.Cleanup(server.Close)
 	p := peersAt(t, config.NewEndpoint(server.URL), "A")
 	go p.Run(t.Context())
-	eventually(t, "a report on A", func() bool { return len(p.LiveReports(t.Context(), "A", nil)) == 1 })
+	eventually(t, "a report on A", func() bool { return len(p.liveReports(t.Context(), "A", nil, withDepths)) == 1 })
 }
 
 // The client can log in to a peer whose port requires a password and has a certificate from a private CA.

@@ -242,7 +242,7 @@ func TestMembers_DaemonWithWrongNameIsNotAWitness(t *testing.T) {
 		if look, err := c.Look(t.Context(), "PAY"); err != nil || len(look.Instances) > 0 || !slices.Equal(look.Absent, []string{cause}) {
 			t.Errorf("look: %+v, %v", look, err)
 		}
-		if rooms := c.LiveReports(t.Context(), "PAY", []string{"QM2", "QM3"}); len(rooms) > 0 {
+		if rooms := c.liveReports(t.Context(), "PAY", []string{"QM2", "QM3"}, withDepths); len(rooms) > 0 {
 			t.Errorf("reports: %+v", rooms)
 		}
 	})

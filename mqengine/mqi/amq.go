@@ -1,7 +1,6 @@
 package mqi
 
 import (
-	"slices"
 	"strings"
 )
 
@@ -24,24 +23,6 @@ func KnownAMQ(id string) bool {
 	_, ok := amqTexts[id]
 	_, own := ownTexts[id]
 	return ok || own
-}
-
-// AMQIDs lists the ids of the table in ascending order.
-func AMQIDs() []string {
-	ids := make([]string, 0, len(amqTexts))
-	for id := range amqTexts {
-		ids = append(ids, id)
-	}
-	slices.Sort(ids)
-	return ids
-}
-
-// AMQSeverity returns the severity letter of an id (I, W, E, S or T), or 0 if it has none.
-func AMQSeverity(id string) byte {
-	if len(id) == 8 && id[7] >= 'A' && id[7] <= 'Z' {
-		return id[7]
-	}
-	return 0
 }
 
 func expand(text string, inserts []string) string {

@@ -10,7 +10,7 @@ import (
 func TestAMQTable(t *testing.T) {
 	form := regexp.MustCompile(`^AMQ[5-9]\d{3}[IWEST]$`)
 	numbers := map[string]string{}
-	for _, id := range AMQIDs() {
+	for _, id := range amqIDs() {
 		if !form.MatchString(id) {
 			t.Errorf("%s is not AMQ, four digits and a severity", id)
 		}
@@ -22,12 +22,6 @@ func TestAMQTable(t *testing.T) {
 		if text == "" || strings.Contains(text, "%") {
 			t.Errorf("%s: text %q", id, text)
 		}
-		if got := AMQSeverity(id); got != id[7] {
-			t.Errorf("AMQSeverity(%s) = %c", id, got)
-		}
-	}
-	if !slices.IsSorted(AMQIDs()) {
-		t.Error("AMQIDs is not sorted")
 	}
 }
 
@@ -65,13 +59,20 @@ func TestAMQTexts(t *testing.T) {
 			t.Errorf("KnownAMQ(%s) = %v", tt.id, known)
 		}
 	}
-	if AMQSeverity("AMQ8409") != 0 {
-		t.Error("AMQSeverity is not 0 for an id without a severity letter")
-	}
 }
 
 func TestExpandKeepsLiteralPercentSigns(t *testing.T) {
 	if got := expand("100%, %1, %0, %", []string{"a%1b"}); got != "100%, a%1b, %0, %" {
 		t.Errorf("expand = %q", got)
 	}
+}
+
+// amqIDs lists the ids of the table in ascending order.
+func amqIDs() []string {
+	ids := make([]string, 0, len(amqTexts))
+	for id := range amqTexts {
+		ids = append(ids, id)
+	}
+	slices.Sort(ids)
+	return ids
 }

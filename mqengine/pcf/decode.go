@@ -21,7 +21,6 @@ const (
 	ReasonStringLength   mqi.Reason = 3011 // MQRCCF_CFST_STRING_LENGTH_ERR
 	ReasonStructure      mqi.Reason = 3013 // MQRCCF_STRUCTURE_TYPE_ERROR
 	ReasonIntegerParam   mqi.Reason = 3014 // MQRCCF_CFIN_PARM_ID_ERROR
-	ReasonStringParam    mqi.Reason = 3015 // MQRCCF_CFST_PARM_ID_ERROR
 	ReasonMessageLength  mqi.Reason = 3016 // MQRCCF_MSG_LENGTH_ERROR
 	ReasonTooFew         mqi.Reason = 3019 // MQRCCF_PARM_COUNT_TOO_SMALL
 	ReasonEscapeType     mqi.Reason = 3054 // MQRCCF_ESCAPE_TYPE_ERROR

@@ -86,7 +86,7 @@ func (ls *listeners) withoutTLS() string {
 // PartnerHosts returns the hosts in the CONNAMEs of the sender channels and of the cluster's members.
 func (m *Machine) PartnerHosts(now time.Time) (hosts []string) {
 	defs := append(m.catalog.objectsOf(object.Sender), m.catalog.objectsOf(object.ClusSdr)...)
-	for _, rec := range m.member.repo.QMgrs(now) {
+	for _, rec := range m.member.repo.QMgrs() {
 		defs = append(defs, rec.Object)
 	}
 	for _, def := range defs {

@@ -48,7 +48,7 @@ func (ch *channels) receiverMayRenumber(def *object.Object, qmid string) bool {
 // publishedAs returns the sequence number of the publication that defines the channel to another
 // queue manager, or 0 if there is none.
 func (ch *channels) publishedAs(now time.Time, name string) uint64 {
-	if rec := ch.member.repo.Channel(now, name); rec != nil {
+	if rec := ch.member.repo.Channel(name); rec != nil {
 		return rec.Seq
 	}
 	return 0

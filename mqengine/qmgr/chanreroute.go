@@ -246,7 +246,7 @@ func (b *backlog) withGroup(msg *message, ms int64) []*message {
 // messages of a channel that is no longer defined, and starts a channel that is defined again.
 func (ch *channels) rerouteOrphans(fx *Effects) {
 	for _, k := range ch.filled.ready() {
-		if ch.senders[k.channel] != nil && ch.member.repo.Channel(fx.now, k.channel) != nil {
+		if ch.senders[k.channel] != nil && ch.member.repo.Channel(k.channel) != nil {
 			continue // the usual case; avoid building the definition
 		}
 		b := ch.backlogs[k]

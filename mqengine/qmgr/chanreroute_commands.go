@@ -11,11 +11,11 @@ import (
 
 // detourOf returns another channel to the same member that can deliver, or "".
 func (ch *channels) detourOf(now time.Time, failed string) string {
-	host := ch.member.repo.Channel(now, failed)
+	host := ch.member.repo.Channel(failed)
 	if host == nil {
 		return ""
 	}
-	for _, other := range ch.member.repo.Hosts(now, host.Cluster, host.QMID) {
+	for _, other := range ch.member.repo.Hosts(host.Cluster, host.QMID) {
 		if other.Name != failed && !ch.cannotDeliver(now, other.Name) {
 			return other.Name
 		}

@@ -76,9 +76,9 @@ func (cc *clusterCommands) displayQCluster(now time.Time, cmd *mqsc.Command) mqs
 
 func (cc *clusterCommands) clusterQueueRows(now time.Time, cmd *mqsc.Command) []row {
 	var rows []row
-	records := cc.member.repo.Instances(now, cmd.Name)
+	records := cc.member.repo.Instances(cmd.Name)
 	if strings.HasSuffix(cmd.Name, "*") {
-		records = cc.member.repo.Queues(now)
+		records = cc.member.repo.Queues()
 	}
 	for _, rec := range records {
 		if !mqsc.Generic(cmd.Name, rec.Name) || !wants(cmd, "CLUSTER", rec.Cluster) {
@@ -107,7 +107,7 @@ func (cc *clusterCommands) displayClusQMgr(now time.Time, cmd *mqsc.Command) mqs
 
 func (cc *clusterCommands) clusQMgrRows(now time.Time) (rows []row) {
 	known := map[[2]string]bool{}
-	for _, rec := range cc.member.repo.QMgrs(now) {
+	for _, rec := range cc.member.repo.QMgrs() {
 		known[[2]string{rec.Cluster, rec.Name}] = true
 		rows = append(rows, cc.clusQMgrRow(now, rec))
 	}

@@ -81,7 +81,7 @@ func (mb *member) uninformedRemarks(now time.Time, before map[string]uint64) (re
 			continue
 		}
 		others := map[string]bool{}
-		for _, rec := range mb.repo.QMgrs(now) {
+		for _, rec := range mb.repo.QMgrs() {
 			if rec.Cluster == cluster && rec.QMID != mb.catalog.qmid {
 				others[rec.QMID] = true
 			}

@@ -96,7 +96,7 @@ func (mb *member) publishQueues(fx *Effects) {
 			if q.def.Kind() == object.QModel {
 				continue
 			}
-			if clusters := mb.catalog.clustersOf(q.def); len(clusters) > 0 || len(mb.repo.Instances(fx.now, q.name)) > 0 {
+			if clusters := mb.catalog.clustersOf(q.def); len(clusters) > 0 || len(mb.repo.Instances(q.name)) > 0 {
 				mb.repo.SetQueue(fx.now, q.name, q.def, clusters, rx)
 			}
 		}

@@ -70,8 +70,7 @@ func (msg *message) headerFlags(md *mqi.MD) uint64 {
 	return f
 }
 
-// appendHeader appends the message's stored form. The body reference comes first, so that
-// headerBodyID need not decode the rest.
+// appendHeader appends the message's stored form. The body reference comes first.
 func appendHeader(b []byte, msg *message) []byte {
 	var md mqi.MD
 	msg.md.unpackTo(&md)
@@ -266,15 +265,6 @@ func decodeProperties(r *wire.Reader, words *interner) []mqi.Property {
 		props[i] = mqi.Property{Name: words.intern(r.Bytes()), Type: r.Byte(), Value: r.Bytes()}
 	}
 	return props
-}
-
-// headerBodyID returns the id of the body that a header refers to, or 0 if there is none.
-func headerBodyID(header []byte) store.BodyID {
-	r := wire.NewReader(header)
-	if r.Byte() != headerVersion || r.Uint()&headerBody == 0 {
-		return 0
-	}
-	return store.BodyID(r.Uint())
 }
 
 // transmissionHeader returns the message's header as a channel sends it. It omits the body reference,

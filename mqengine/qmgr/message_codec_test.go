@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/mqengine/internal/wire"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/store"
 )
@@ -136,4 +137,13 @@ func FuzzDecodeHeader(f *testing.F) {
 			t.Fatal("headerBodyID and decodeHeader disagree")
 		}
 	})
+}
+
+// headerBodyID returns the id of the body that a header refers to, or 0 if there is none.
+func headerBodyID(header []byte) store.BodyID {
+	r := wire.NewReader(header)
+	if r.Byte() != headerVersion || r.Uint()&headerBody == 0 {
+		return 0
+	}
+	return store.BodyID(r.Uint())
 }

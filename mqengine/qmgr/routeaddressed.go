@@ -63,7 +63,7 @@ func (rs *resolver) routeAddressed(fx *Effects, rq routeRequest) routeResult {
 
 func (rs *resolver) qmgrCandidates(now time.Time, qmgr string) []workload.Candidate {
 	cands := rs.cands[:0]
-	for _, host := range rs.member.repo.QMgrNamed(now, qmgr) {
+	for _, host := range rs.member.repo.QMgrNamed(qmgr) {
 		if host.QMID != rs.catalog.qmid && rs.inCluster(host.Cluster) {
 			cands = rs.addCandidate(now, cands, host, host, (*resolver).qmgrCandidate)
 		}
@@ -74,11 +74,11 @@ func (rs *resolver) qmgrCandidates(now time.Time, qmgr string) []workload.Candid
 
 func (rs *resolver) gatewayCandidates(now time.Time, alias string) []workload.Candidate {
 	cands := rs.cands[:0]
-	for _, rec := range rs.member.repo.Instances(now, alias) {
+	for _, rec := range rs.member.repo.Instances(alias) {
 		if !rec.QMgrAlias() || rec.QMID == rs.catalog.qmid || !rs.inCluster(rec.Cluster) {
 			continue
 		}
-		for _, host := range rs.member.repo.Hosts(now, rec.Cluster, rec.QMID) {
+		for _, host := range rs.member.repo.Hosts(rec.Cluster, rec.QMID) {
 			cands = rs.addCandidate(now, cands, rec, host, (*resolver).qmgrCandidate)
 		}
 	}

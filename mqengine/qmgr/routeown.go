@@ -79,5 +79,5 @@ func (rs *resolver) lacksLocalBase(q *queue) bool {
 // lacksAnyBase reports whether q is an alias whose base queue exists neither locally nor in the cluster.
 // Messages that arrive for it are forwarded to another instance.
 func (rs *resolver) lacksAnyBase(now time.Time, q *queue) bool {
-	return rs.lacksLocalBase(q) && len(rs.member.repo.Instances(now, q.attr.target)) == 0
+	return rs.lacksLocalBase(q) && len(rs.member.repo.Instances(q.attr.target)) == 0
 }

@@ -73,7 +73,7 @@ func TestRolesOfOthers_AreKnownToAll(t *testing.T) {
 			if !in[n] {
 				continue
 			}
-			for _, rec := range w.nodes[n].repo.QMgrs(w.now) {
+			for _, rec := range w.nodes[n].repo.QMgrs() {
 				other := w.nodes[rec.QMgr]
 				if full := slices.Contains(other.member.Full, "C1"); !in[rec.QMgr] || rec.Full != full || rec.Suspended != other.repo.suspend["C1"] {
 					rt.Errorf("%s knows %s; of %s: member %v, full %v, suspended %v", n, w.nodes[n].qmgrs(), rec.QMgr, in[rec.QMgr], full, other.repo.suspend["C1"])

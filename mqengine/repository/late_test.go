@@ -50,7 +50,7 @@ func TestReceive_LateVersions_ChangeNothing(t *testing.T) {
 				if len(fx.Sets)+len(fx.Deletes) > 0 || fx.Workload {
 					t.Errorf("full %v: version %d after %d had an effect", full, late, newest)
 				}
-				got := n.repo.Instances(w.now, "Q")
+				got := n.repo.Instances("Q")
 				if all[newest].Deleted {
 					if len(got) != 0 {
 						t.Errorf("full %v: version %d came after the tombstone and is back", full, late)

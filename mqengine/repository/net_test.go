@@ -209,7 +209,7 @@ func (w *network) settle() {
 // sees lists the instances of a queue that the node knows, as QMgr:PUT.
 func (n *node) sees(name string) string {
 	var out []string
-	for _, rec := range n.repo.Instances(n.net.now, name) {
+	for _, rec := range n.repo.Instances(name) {
 		out = append(out, rec.QMgr+":"+rec.Object.Str("PUT"))
 	}
 	return strings.Join(out, " ")
@@ -218,7 +218,7 @@ func (n *node) sees(name string) string {
 // qmgrs lists the queue managers that the node knows. * marks a full repository and - a suspended one.
 func (n *node) qmgrs() string {
 	var out []string
-	for _, rec := range n.repo.QMgrs(n.net.now) {
+	for _, rec := range n.repo.QMgrs() {
 		s := rec.QMgr
 		if rec.Full {
 			s += "*"
@@ -299,7 +299,7 @@ func TestPartialRepositoryAsksOnFirstUse(t *testing.T) {
 	qm3.define(queue("NOSUCH", "C1"))
 	w.settle()
 	w.want(qm4, "NOSUCH", "QM3:ENABLED")
-	for _, rec := range qm4.repo.Instances(w.now, "DCQ1") {
+	for _, rec := range qm4.repo.Instances("DCQ1") {
 		if want := map[string]int{"QM2": 0, "QM3": 5}[rec.QMgr]; rec.Object.Int("CLWLRANK") != want {
 			t.Errorf("%s has rank %d", rec.QMgr, rec.Object.Int("CLWLRANK"))
 		}

@@ -168,8 +168,8 @@ func truthIn(w *network, cluster, name string) string {
 
 func viewIn(n *node, cluster, name string) string {
 	var out []string
-	for _, rec := range n.repo.Instances(n.now(), name) {
-		for _, host := range n.repo.Hosts(n.now(), rec.Cluster, rec.QMID) {
+	for _, rec := range n.repo.Instances(name) {
+		for _, host := range n.repo.Hosts(rec.Cluster, rec.QMID) {
 			if rec.Cluster == cluster {
 				out = append(out, fmt.Sprintf("%s %s %v", rec.QMgr, rec.Object.Str("PUT"), host.Suspended))
 			}

@@ -96,7 +96,7 @@ func TestTombstones_OfAHostGoWithItsQueues(t *testing.T) {
 	qm4.join("QM1", false)
 	qm4.ask("DCQ1")
 	w.settle()
-	late := Command{Op: OpPublish, Cluster: "C1", FromQMID: "QM3_ID", FromQMgr: "QM3", Records: qm3.repo.Instances(w.now, "DCQ1")[1:]}
+	late := Command{Op: OpPublish, Cluster: "C1", FromQMID: "QM3_ID", FromQMgr: "QM3", Records: qm3.repo.Instances("DCQ1")[1:]}
 	qm3.member.Channels = nil
 	qm3.update()
 	left := w.wires["QM3>TO.QM1"][0]

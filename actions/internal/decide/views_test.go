@@ -90,7 +90,7 @@ func TestSuspend_ConcernsOnlyItsCluster(t *testing.T) {
 func TestWitness_WithdrawnFromOneClusterCountsInTheOther(t *testing.T) {
 	t.Parallel()
 	row := sharedQueue("QM2/C1 QM2/C2 QM3/C1 QM3/C2")
-	reply := &PeerLook{Instances: []PeerInstance{{QMgr: "QM3", Put: true, ClwlRank: 5, Withdrawn: true, WithdrawnFrom: "C1"}}}
+	reply := &PeerLook{Instances: []PeerInstance{{QMgr: "QM3", Put: true, ClwlRank: 5, Withdrawn: true, WithdrawnFrom: []string{"C1"}}}}
 	for _, view := range row.SenderViews() {
 		result, why := ByWitnesses(&WitnessQuery{Row: view, Need: 1}, reply)
 		if (result == PeersAllow) != (view.View == "C2") {
