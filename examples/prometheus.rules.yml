@@ -31,7 +31,7 @@ groups:
             and on (job, instance) max_over_time(ibmmq_qmgr_status{job="situationd"}[1h]) > 0
 
       # The daemons that can act, or that send CannotAct themselves. An inhibition would not do: CannotAct
-      # ends before Prometheus sees that, and the person would get a second page. Earlier releases lack CannotAct.
+      # ends before Prometheus sees that, and the person would get a second page.
       - record: instance:situationd_disk_covered
         expr: |
           situationd_own_alerts{alertname="CannotAct"} == 0

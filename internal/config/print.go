@@ -34,7 +34,7 @@ type effective struct {
 	Exec          effectiveAllow     `yaml:"exec"`
 	MQSC          effectiveAllow     `yaml:"mqsc"`
 	Connections   effectiveStop      `yaml:"connections"`
-	Protect       *effectiveProtect  `yaml:"protect,omitempty"` // omitted unless allowed, so that Digest matches that of an earlier release
+	Protect       *effectiveProtect  `yaml:"protect,omitempty"` // omitted unless allowed, so that Digest matches that of the last release
 	Limits        effectiveLimits    `yaml:"limits"`
 	StartupGrace  string             `yaml:"startup_grace,omitempty"`
 	Log           effectiveLog       `yaml:"log"`

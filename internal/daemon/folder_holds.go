@@ -20,14 +20,11 @@ import (
 const (
 	holdsFileName   = "holds.json"
 	observeFileName = "observe.db"
-	// settingHolds is the list of holds that this version last wrote to the database. If the database's holds
-	// differ from it, an earlier version has changed them since.
-	settingHolds = "holds"
 )
 
 // stateFiles is the daemon's database, with the holds in a separate file. A hold is an operator's order, so it
 // must survive a switch between observe.db and state.db, and the removal of a database. The database has a
-// copy of the holds, which earlier versions read.
+// copy of the holds, which replaces a missing holds.json.
 type stateFiles struct {
 	*actions.DB
 	holdsPath string
@@ -61,11 +58,14 @@ func openState(dir string, observe bool, logger hclog.Logger) (*stateFiles, erro
 	if s.DB, err = actions.OpenDB(path); err != nil {
 		return nil, err
 	}
-	inDB, changed, err := s.applyChangesIn(s.DB, exists)
+	stored, err := s.DB.LoadActions()
 	if err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
-	if holds := s.holds; changed || !exists || !slices.Equal(inDB, holds) {
+	if !exists {
+		s.holds = append(s.holds, withoutHoldsIn(stored.Holds, s.holds)...)
+	}
+	if holds := s.holds; !exists || !slices.Equal(stored.Holds, holds) {
 		if err := s.SaveActions(actions.Update{Holds: &holds}); err != nil { // a full disk must not prevent the start
 			logger.Warn("cannot store the holds; they are in force nevertheless", "error", err)
 		}
@@ -97,7 +97,7 @@ func (s *stateFiles) readHoldsFile() (exists bool, err error) {
 	return true, nil
 }
 
-// importFrom adds the holds of the other mode's database, if it exists.
+// importFrom reads the holds of the other mode's database, if it exists.
 func (s *stateFiles) importFrom(path string) error {
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -106,34 +106,9 @@ func (s *stateFiles) importFrom(path string) error {
 	if err != nil {
 		return err
 	}
-	inDB, _, err := s.applyChangesIn(db, false)
-	if err == nil {
-		err = s.writeHoldsFile(s.holds)
-	}
-	if err == nil {
-		err = noteHolds(db, inDB) // otherwise a hold that is released later would return when that database is used again
-	}
-	return errors.Join(err, db.Close())
-}
-
-// applyChangesIn applies to s.holds the changes that an earlier version has made to the holds of a database.
-// If onlyChanges is false, it adds all holds of the database.
-func (s *stateFiles) applyChangesIn(db *actions.DB, onlyChanges bool) (inDB []actions.PersonHold, changed bool, err error) {
 	stored, err := db.LoadActions()
-	if err != nil {
-		return nil, false, err
-	}
-	text, err := db.Noted(settingHolds)
-	if err != nil {
-		return nil, false, err
-	}
-	var noted []actions.PersonHold
-	if !onlyChanges || json.Unmarshal([]byte(text), &noted) != nil {
-		noted = nil
-	}
-	s.holds = withoutHoldsIn(s.holds, withoutHoldsIn(noted, stored.Holds))
-	s.holds = append(s.holds, withoutHoldsIn(withoutHoldsIn(stored.Holds, noted), s.holds)...)
-	return stored.Holds, !slices.Equal(noted, stored.Holds), nil
+	s.holds = stored.Holds
+	return errors.Join(err, db.Close())
 }
 
 // withoutHoldsIn returns the holds of a list that another list lacks.
@@ -152,14 +127,6 @@ func (s *stateFiles) writeHoldsFile(holds []actions.PersonHold) error {
 		return fmt.Errorf("store the holds: %w", err)
 	}
 	return nil
-}
-
-func noteHolds(db *actions.DB, holds []actions.PersonHold) error {
-	text, err := json.Marshal(holds)
-	if err != nil {
-		return err
-	}
-	return db.Note(settingHolds, string(text))
 }
 
 // LoadActions returns the state of the database, with the holds of the file.
@@ -183,9 +150,5 @@ func (s *stateFiles) SaveActions(u actions.Update) error {
 		return err
 	}
 	s.holds = slices.Clone(*u.Holds)
-	if err := s.DB.SaveActions(u); err != nil {
-		return err
-	}
-	_ = noteHolds(s.DB, s.holds) // the update is stored; after a failure the next start applies this change once more
-	return nil
+	return s.DB.SaveActions(u)
 }

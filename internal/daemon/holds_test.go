@@ -118,10 +118,10 @@ func TestOpenState_KeepsHolds(t *testing.T) {
 	earlierVersion("observe.db", "B")
 	want("after an upgrade of an observer", false, "A B")
 	earlierVersion("state.db", "A C")
-	want("after a downgrade and an upgrade", false, "A C")
-	want("while observing", true, "A C")
+	want("the file wins over the copy", false, "A B")
+	want("while observing", true, "A B")
 	must(os.Remove(filepath.Join(dir, "state.db")))
-	want("without state.db", false, "A C")
+	want("without state.db", false, "A B")
 
 	// Later versions must read this form.
 	must(os.WriteFile(filepath.Join(dir, holdsFileName), []byte(`{"holds": [{"queue": "D", "by": "", "since": "0001-01-01T00:00:00Z"}]}`), 0o600))

@@ -74,6 +74,7 @@ func loadOutbox(tx *bolt.Tx, out *Stored) error {
 			if err := json.Unmarshal(p, &n.Progress); err != nil {
 				return fmt.Errorf("progress of %q: %w: %w", k, ErrDamaged, err)
 			}
+			n.Progress.migrate()
 		}
 		all = append(all, n)
 		return nil

@@ -91,6 +91,7 @@ func TestStateSurvivesReopening(t *testing.T) {
 	}
 	got, err := db.LoadActions()
 	must(t, err)
+	progress.Begun = []int{0, progress.Attempt} // the record has only Attempt, as those of the first releases
 	want := Stored{
 		Intents: []StoredIntent{{Intent: one, Progress: progress}, {Intent: two}},
 		Claims:  []decide.Claim{claim}, Raised: map[decide.Target]time.Time{localQueue: at}, Budget: []time.Time{at},

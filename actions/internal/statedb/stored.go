@@ -94,14 +94,23 @@ type Progress struct {
 }
 
 // BegunAttempts returns the number of attempts that an action has begun.
-func (p *Progress) BegunAttempts(index int) (n int) {
+func (p *Progress) BegunAttempts(index int) int {
 	if index < len(p.Begun) {
-		n = p.Begun[index]
+		return p.Begun[index]
 	}
-	if index == p.Next { // earlier versions stored only Attempt
-		n = max(n, p.Attempt)
+	return 0
+}
+
+// migrate fills Begun for a record that has only Attempt. It runs at each load, so that a start needs no write.
+func (p *Progress) migrate() {
+	const maxActions = 1 << 10 // a damaged record must not fill the memory
+	if p.Next < 0 || p.Next >= maxActions || p.Attempt <= p.BegunAttempts(p.Next) {
+		return
 	}
-	return n
+	for len(p.Begun) <= p.Next {
+		p.Begun = append(p.Begun, 0)
+	}
+	p.Begun[p.Next] = p.Attempt
 }
 
 // Failure counts the failed attempts of an action that must not be repeated at will.

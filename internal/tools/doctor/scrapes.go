@@ -12,7 +12,7 @@ import (
 const maxScrapePause = 150 * time.Second
 
 // AddScrapes reports whether anything would page for the loss of this host. The daemon works without Prometheus, so
-// nothing is missing. s is nil for a daemon of an earlier release.
+// nothing is missing. s may be nil.
 func (r *Report) AddScrapes(s *httpapi.Scrapes) {
 	if s == nil {
 		return

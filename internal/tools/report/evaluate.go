@@ -59,7 +59,7 @@ func evaluate(name string, group []*instance, period Span, whole bool) Queue {
 func describe(in *instance, s states, gaps spans, period Span) Instance {
 	known := s.served.length() + s.unserved.length()
 	out := Instance{QMgr: in.qmgr, Type: in.kind, FirstHand: in.own, Acts: in.acts, Definition: in.Definition, Sampled: percent(known, period.length())}
-	out.pattern, out.earlierRelease = patternOf(in, s, gaps, period), in.earlierRelease
+	out.pattern = patternOf(in, s, gaps, period)
 	if known > 0 {
 		out.Read = new(percent(s.served.length(), known))
 	}

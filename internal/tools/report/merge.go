@@ -39,8 +39,6 @@ type instance struct {
 	// measured is the time with MONQ, and late the part of it in which a message was late.
 	measured, late spans
 	longestWait    int64
-	// earlierRelease is set if a part has no waits.
-	earlierRelease bool
 }
 
 // NewMerger returns a Merger without parts.
@@ -103,7 +101,6 @@ func (in *instance) addOwn(q *PartQueue, newest bool) {
 
 func (in *instance) addWaits(w *PartWaits, sampled spans) {
 	if w == nil {
-		in.earlierRelease = true
 		return
 	}
 	in.measured = join(in.measured, sampled.without(union(w.Unknown)))

@@ -88,7 +88,7 @@ type PartQueue struct {
 	Moved   int     `json:"moved,omitempty"`
 	// InDoubt counts the messages whose move has no recorded outcome.
 	InDoubt int `json:"in_doubt,omitempty"`
-	// Waits describes the local instance. Earlier releases omit it.
+	// Waits describes the local instance.
 	Waits *PartWaits `json:"waits,omitempty"`
 	// LoweredBefore is set if the priority is 0 and the daemon had lowered the instance when the period began.
 	LoweredBefore bool `json:"lowered_before,omitempty"`

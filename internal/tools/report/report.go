@@ -86,7 +86,6 @@ type Instance struct {
 	Read    *float64 `json:"read_percent"`
 
 	pattern
-	earlierRelease bool // its daemon reports neither waits nor MONQ
 }
 
 // Scope describes the members that were asked for parts.
@@ -215,7 +214,7 @@ func (r *Report) unknownInstances(sampled map[string]spans) (out []string) {
 // queueNotes returns notes on unknown queues and waits, and on moves in doubt. explained are the queue managers
 // whose missing samples have a note already.
 func (r *Report) queueNotes(explained []string) (out []string) {
-	var seldom, noMonQ, earlier, inDoubt []string
+	var seldom, noMonQ, inDoubt []string
 	for i := range r.Queues {
 		q := &r.Queues[i]
 		if q.has(func(in *Instance) bool {
@@ -229,7 +228,6 @@ func (r *Report) queueNotes(explained []string) (out []string) {
 		if q.InDoubt > 0 {
 			inDoubt = append(inDoubt, fmt.Sprintf("%d of %s", q.InDoubt, q.Name))
 		}
-		earlier = append(earlier, q.where(func(in *Instance) bool { return in.earlierRelease })...)
 	}
 	add := func(format string, names []string) {
 		if len(names) > 0 {
@@ -238,7 +236,6 @@ func (r *Report) queueNotes(explained []string) (out []string) {
 	}
 	add("many samples have no values for %s; if status warns that the samples are stretched, observe fewer queues at a time", seldom)
 	add("MONQ is off for %s, so the report cannot tell a polling reader from none, and sees no waits; report -o mqsc prints the commands", noMonQ)
-	add("%s: an earlier release reports neither waits nor MONQ, and without MONQ a polling reader looks like none; upgrade the daemon", earlier)
 	add("MOVED leaves out messages whose move is in doubt: %s; each is on exactly one queue, and actions --message shows its target", inDoubt)
 	return out
 }

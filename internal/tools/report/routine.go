@@ -33,7 +33,7 @@ func patternOf(in *instance, s states, gaps spans, period Span) (p pattern) {
 	known := s.served.length() + s.unserved.length()
 	usual := usualPauses(s.unserved.bridged(s.served), period).and(s.unserved)
 	p.routine = percent(known-usual.length(), known) < enoughPercent || (len(s.served) == 0 && len(in.withMessages()) == 0)
-	p.unmeasured = !in.earlierRelease && percent(in.measured.length(), known) < enoughPercent
+	p.unmeasured = percent(in.measured.length(), known) < enoughPercent
 
 	gaps = gaps.bridged(s.served).withDepths(gaps)
 	stranding := slices.DeleteFunc(slices.Clone(gaps), func(gap Span) bool { return gap.Depth == 0 })

@@ -53,8 +53,6 @@ type Client struct {
 	Group            string   `json:"group,omitempty"`
 	Queues           []string `json:"queues"`
 	Grants           []string `json:"grants,omitempty"`
-	// NamesHolder is false for the members that release 0.6.0 has set up, whose daemons may not know the key grant_to.
-	NamesHolder bool `json:"names_holder,omitempty"`
 	// Heartbeat is HBINT. It is 0, for IBM's default, in a member that release 0.6.0 has added.
 	Heartbeat int `json:"heartbeat,omitempty"`
 }

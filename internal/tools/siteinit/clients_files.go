@@ -71,7 +71,7 @@ func (s *State) operatorFiles() []file {
 
 // memberFiles returns all that a daemon needs in /etc/situationd.
 func (s *State) memberFiles(d *Daemon) []file {
-	out := append(s.Site.sharedFiles(), s.Site.ruleFiles()...)
+	out := append(s.Site.sharedFiles(), ruleFiles()...)
 	for _, name := range d.Client.Copies {
 		out = append(out, file{name: d.own(name), text: s.copies[d.QMgr][name], access: serviceGroup, given: true})
 	}
@@ -126,9 +126,7 @@ func (d *Daemon) clientSettings() string {
 	if c.CertificateLabel != "" {
 		set("certificate_label", c.CertificateLabel)
 	}
-	if c.NamesHolder {
-		set("grant_to", c.holder())
-	}
+	set("grant_to", c.holder())
 	return b.String()
 }
 

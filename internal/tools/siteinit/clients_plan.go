@@ -61,9 +61,9 @@ func (s *State) takeClients(h *Host) error {
 				m.place, m.QMgr, memberCommand(&m.Member), s.Site.FirstHost)
 		}
 		d := h.qmgr(m.QMgr).Daemon
-		d.Client.Heartbeat, d.Client.NamesHolder = heartbeatSeconds, true
+		d.Client.Heartbeat = heartbeatSeconds
 		if was := h.History.daemon(m.QMgr); was != nil && was.Client != nil { // changed files would need a restart
-			d.Client.Heartbeat, d.Client.NamesHolder = was.Client.Heartbeat, was.Client.NamesHolder
+			d.Client.Heartbeat = was.Client.Heartbeat
 		}
 		s.Daemons = append(s.Daemons, d)
 		s.copies[m.QMgr] = m.copies

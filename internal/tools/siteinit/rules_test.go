@@ -33,7 +33,7 @@ func TestRules_NewSite(t *testing.T) {
 	}
 }
 
-// Release 0.6.0 refuses a file without an entry.
+// A site of release 0.6.0 keeps its rule files, and a new host gets the current default.
 func TestRules_OlderSite(t *testing.T) {
 	t.Parallel()
 	const release, added = "6bc51de5", "site/members/QM2/rules.yaml"
@@ -43,12 +43,12 @@ func TestRules_OlderSite(t *testing.T) {
 	first.has("rules.yaml", "version: 2")
 	joined := newTestHost(t, "QM7")
 	joined.init(Request{From: first.bundle(), Now: now})
-	takesARecipe(t, joined.read("rules.yaml"), 1)
+	takesARecipe(t, joined.read("rules.yaml"), 0)
 
 	clients := releasedClients(t, release, "kubernetes")
 	if err := os.Remove(clients.path(added)); err != nil {
 		t.Fatal(err)
 	}
 	clients.init(Request{Now: now})
-	takesARecipe(t, clients.read(added), 1)
+	takesARecipe(t, clients.read(added), 0)
 }

@@ -53,7 +53,7 @@ type Site struct {
 	AlertLabels   map[string]string `json:"alert_labels,omitempty"`
 	// Keys has the certificate and key that init has made for each member, in PEM. A host that has joined keeps only its own.
 	Keys map[string]string `json:"keys"`
-	// ReadsEmptyRules marks a site that began after release 0.6.0, so that its daemons accept an empty key situations.
+	// ReadsEmptyRules is only written. Without it, release 0.11.0 adds placeholderRule to the rule file of a new host.
 	ReadsEmptyRules bool `json:"reads_empty_rules,omitempty"`
 }
 
