@@ -22,7 +22,7 @@ import (
 func TestPaging_Scenes(t *testing.T) {
 	t.Parallel()
 	if *previousRelease == "" {
-		t.Skip("-script.previous names no program of 0.7.0; .ci/soak paging builds one")
+		t.Skip("-script.previous names no program of the last release; .ci/soak paging builds one")
 	}
 	library, helper, err := standIn.Make()
 	if err != nil {

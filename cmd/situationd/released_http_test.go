@@ -21,33 +21,23 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/e2e/snapshot"
 )
 
-// A running daemon responds to the requests in requests.txt as the released version did. Its OpenAPI document,
+// A running daemon responds to the requests in requests.txt as the last release did. Its OpenAPI document,
 // REST responses, webhooks and alerts still have the keys in http.txt.
 func TestReleased_HTTP(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
-	eachRelease(t, "requests.txt", func(t *testing.T, record string) {
-		d := startReleasedDaemon(t, record)
-		var today []string
-		for _, line := range recordedLines(t, record, "requests.txt") {
-			today = append(today, d.check(line)...)
-		}
-		today = slices.Concat(today, d.openAPIKeys(), d.postedKeys())
-		release := filepath.Base(record)
-		if release == *releasedWrite {
-			extendList(t, "http.txt", today)
-		}
-		for _, line := range linesUpTo(t, "http.txt", release) {
-			if !slices.Contains(today, line) {
-				t.Errorf("%s: this is gone or changed", line)
-			}
-		}
-	})
+	d := startReleasedDaemon(t)
+	var today []string
+	for _, line := range recordedLines(t, "requests.txt") {
+		today = append(today, d.check(line)...)
+	}
+	snapshot.Check(t, filepath.Join(snapshots, "http.txt"), slices.Concat(today, d.openAPIKeys(), d.postedKeys()))
 }
 
-// releasedDaemon is a daemon process that runs with the files in the folder "served" of a record.
+// releasedDaemon is a daemon process that runs with the files in the folder "served" of usersPrograms.
 type releasedDaemon struct {
 	t      *testing.T
 	socket *http.Client
@@ -56,7 +46,7 @@ type releasedDaemon struct {
 	posts  sync.Map // the first body that the daemon posted, by path
 }
 
-func startReleasedDaemon(t *testing.T, record string) *releasedDaemon {
+func startReleasedDaemon(t *testing.T) *releasedDaemon {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "sit") // short, for the sockets in it
 	if err != nil {
@@ -80,7 +70,7 @@ func startReleasedDaemon(t *testing.T, record string) *releasedDaemon {
 		}
 	}))
 	t.Cleanup(receiver.Close)
-	d.install(filepath.Join(record, "served"), dir, receiver.URL)
+	d.install(filepath.Join(usersPrograms, "served"), dir, receiver.URL)
 	d.spawn(dir)
 	d.await("the daemon has lowered ORDERS", func() bool {
 		page, err := fetch(d.socket, "http://daemon/api/v1/actions")

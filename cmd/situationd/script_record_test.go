@@ -30,7 +30,7 @@ func setRecordVariables(e *testscript.Env) error {
 			e.Setenv(key, value)
 		}
 	}
-	record, err := filepath.Abs(filepath.Join(releasedRecords, version))
+	record, err := filepath.Abs(filepath.Join("../../testdata/compat", version))
 	e.Setenv("RECORD", record)
 	return err
 }

@@ -109,9 +109,6 @@ func scriptParams(dir string) testscript.Params {
 			e.Setenv("EXAMPLES", examples)
 			e.Setenv("RELEASED", filepath.Join(filepath.Dir(examples), "testdata", "compat", "6e43e69"))
 			e.Setenv("PREVIOUS", *previousRelease)
-			if *previousRelease != "" {
-				e.Setenv("MQSTANDIN_LENIENT", "1")
-			}
 			newProcessSet(e)
 			if name := filepath.Base(e.WorkDir); strings.HasPrefix(name, "script-ibm_") && name != "script-ibm_options" {
 				return enforceAuthorities(e)
@@ -247,9 +244,6 @@ func scriptCommand(ts *testscript.TestScript, args []string) *exec.Cmd {
 	cmd.Dir, cmd.Env = ts.MkAbs("."), lightRuntimeEnv()
 	for _, name := range []string{"PATH", "HOME", "SITUATIOND_DATA", "SITUATIOND_CONFIG_DIR", "TMPDIR", "GORACE", "SITE", "PROGRAM", authoritiesVariable} {
 		cmd.Env = append(cmd.Env, name+"="+ts.Getenv(name))
-	}
-	if *previousRelease != "" {
-		cmd.Env = append(cmd.Env, "MQSTANDIN_LENIENT=1")
 	}
 	return cmd
 }

@@ -1,51 +1,17 @@
 package daemon
 
 import (
-	"flag"
-	"os"
-	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/e2e/snapshot"
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-var releasedWrite = flag.String("released.write", "", "add today's metrics to the list, below the heading of this new version")
-
-// Every metric of a released version still exists with the same type and labels, so dashboards and alerts keep
-// working.
+// Every metric of the last release still has its type and labels, so dashboards and alerts keep working.
 func TestReleased_MetricsAreThere(t *testing.T) {
 	t.Parallel()
-	today := metricLines(t)
-	name := filepath.Join(releasedRecords(t), "metrics.txt")
-	text, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	isComment := func(line string) bool { return line == "" || line[0] == '#' }
-	released := slices.DeleteFunc(strings.Split(string(text), "\n"), isComment)
-	if len(released) < 50 {
-		t.Errorf("%s has only %d lines", name, len(released))
-	}
-	for _, line := range released {
-		if !slices.Contains(today, line) {
-			t.Errorf("the released metric %s was removed or changed", line)
-		}
-	}
-	if *releasedWrite != "" {
-		for _, line := range today {
-			if !slices.Contains(released, line) {
-				text = append(text, line+"\n"...)
-			}
-		}
-		if err := os.WriteFile(name, text, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if t.Failed() {
-		t.Logf("today's metrics:\n%s", strings.Join(today, "\n"))
-	}
+	snapshot.Check(t, "../../testdata/compat/snapshot/metrics.txt", metricLines(t))
 }
 
 // metricLines lists the metrics that a daemon exports for an embedded queue manager, and for a release of IBM
@@ -66,20 +32,5 @@ func metricLines(t *testing.T) []string {
 		kind := [...]string{"gauge", "counter", "untyped"}[f.Kind]
 		lines = append(lines, strings.TrimSpace(f.Name+" "+kind+" "+strings.Join(f.Labels, ",")))
 	}
-	slices.Sort(lines)
-	return slices.Compact(lines)
-}
-
-// releasedRecords finds testdata/compat above this package.
-func releasedRecords(t *testing.T) string {
-	t.Helper()
-	dir, err := os.Getwd()
-	for ; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		records := filepath.Join(dir, "testdata", "compat")
-		if _, err := os.Stat(records); err == nil {
-			return records
-		}
-	}
-	t.Fatalf("there is no testdata/compat above this package: %v", err)
-	return ""
+	return lines
 }

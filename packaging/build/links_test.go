@@ -49,8 +49,8 @@ func TestManual_HasNoDeadLinks(t *testing.T) {
 	})
 }
 
-// Sites keep the alerts and example files of earlier releases, so the pages and sections that those name must stay.
-func TestManual_HasTheLinksOfAllReleases(t *testing.T) {
+// Sites keep the alerts and example files of the last release, so the pages and sections that those name must stay.
+func TestManual_HasTheLinksOfTheLastRelease(t *testing.T) {
 	_, links, _ := strings.Cut(string(read(t, os.DirFS("testdata"), "released-links.txt")), "\n")
 	t.Chdir("../..")
 	s := (&release{work: t.TempDir(), version: "1.0.0"}).newStage("amd64")
@@ -59,9 +59,9 @@ func TestManual_HasTheLinksOfAllReleases(t *testing.T) {
 	for link := range strings.FieldsSeq(links) {
 		name, anchor, _ := strings.Cut(link, "#")
 		if pages[name] == "" {
-			t.Errorf("a release names %s; add it to movedPages", name)
+			t.Errorf("the last release names %s, but there is no such page", name)
 		} else if anchor != "" && !hasAnchor(pages[name], anchor) {
-			t.Errorf("a release links to %s, but there is no such heading", link)
+			t.Errorf("the last release links to %s, but there is no such heading", link)
 		}
 	}
 }

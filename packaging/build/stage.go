@@ -66,7 +66,7 @@ func (r *release) stage(arch string) (*stage, error) {
 
 // documents stages the manual, the examples and the other files that need no compiler.
 func (s *stage) documents() error {
-	for _, step := range []func() error{s.copies, s.formerPages, s.news, s.links} {
+	for _, step := range []func() error{s.copies, s.news, s.links} {
 		if err := step(); err != nil {
 			return err
 		}
@@ -221,29 +221,6 @@ func (s *stage) copy(source, name string) error {
 		s.pages[name] = source
 	}
 	return s.write(name, mode, schemaLine.ReplaceAll(text, []byte("${1}/"+schemas+"/$2")))
-}
-
-// movedPages maps former pages of the manual to their successors, relative to the former page. The configuration files
-// of earlier releases name some of them, and an upgrade keeps those files.
-var movedPages = map[string]string{
-	"daemon-file.md":          "reference/daemon-file.md",
-	"http-api.md":             "reference/http-api.md",
-	"metrics.md":              "reference/metrics.md",
-	"from-sun-mq.md":          "engine/from-sun-mq.md",
-	"library.md":              "engine/library.md",
-	"production.md":           "by-hand.md",
-	"reference/containers.md": "../kubernetes.md",
-}
-
-// formerPages writes a link to each moved page at its former path.
-func (s *stage) formerPages() error {
-	for former, page := range movedPages {
-		link := fmt.Sprintf("See [%s](%s).\n", page, page)
-		if err := s.write(docs+"/"+former, 0o644, []byte(link)); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // template writes the systemd template unit for hosts with several queue managers: situationd@QM2 reads

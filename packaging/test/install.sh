@@ -10,7 +10,7 @@ cd "$(dirname "$0")/../.."
 . packaging/test/lib.sh
 deb=$(newest 'situationd_*_amd64.deb')
 rpm=$(newest 'situationd-*.x86_64.rpm')
-releases=(c6d1481 43831b95 179eb48c ca580154 6bc51de5 3cdfa9cd 47b85afb 6647a747 864bed4c 9e351816) # 0.1.0 had no packages
+releases=(c6d1481 179eb48c 9e351816) # the first with packages, the first with init, and the last
 
 step "lintian"
 lintian --allow-root --fail-on error "$deb"
@@ -184,13 +184,7 @@ for release in "${releases[@]}"; do
 	done
 done
 for format in deb rpm; do
-	upgrade $format 179eb48c initialized # the first release with init
-	upgrade $format ca580154 initialized
-	upgrade $format 6bc51de5 initialized
-	upgrade $format 3cdfa9cd initialized
-	upgrade $format 47b85afb initialized
-	upgrade $format 6647a747 initialized
-	upgrade $format 864bed4c initialized
+	upgrade $format 179eb48c initialized
 	upgrade $format 9e351816 initialized
 done
 rm -rf "$root/var/lib/rpm"

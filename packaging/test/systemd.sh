@@ -1,5 +1,5 @@
 #!/bin/bash
-# Boots a Debian with systemd and without a network, in which guest/test.sh upgrades release 0.4.0 to the deb
+# Boots a Debian with systemd and without a network, in which guest/test.sh upgrades the last release to the deb
 # in dist/, uses it and purges it. It then sets up a site without IBM MQ, and the first of three hosts. As root:
 #
 #   make packages ARCHS=amd64 && packaging/test/systemd.sh
@@ -8,7 +8,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . packaging/test/lib.sh
-previous=179eb48c
+previous=9e351816
 root=$scratch/root
 packages=systemd,systemd-sysv,udev,dbus,libpam-systemd,polkitd,linux-image-cloud-amd64,procps,curl,sudo,iproute2,openssl,apache2-utils,python3-qpid-proton,libsasl2-modules
 guest=$cache/guest-$(cksum <<<$packages | cut -d' ' -f1)

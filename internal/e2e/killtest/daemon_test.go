@@ -100,7 +100,6 @@ func (w *watchedCluster) startDaemon(t *testing.T) {
 	cmd := program.Command(t, w.qm[1].Data, "situationd", "run", "--config", w.config)
 	if w.executable != "" {
 		cmd.Path = w.executable
-		cmd.Env = append(cmd.Environ(), "MQSTANDIN_LENIENT=1")
 	}
 	w.daemon = proctest.Spawn(t, cmd)
 }

@@ -56,7 +56,7 @@ type build struct {
 }
 
 var (
-	lastRelease = build{name: "0.5.0", released: true, redistribute: "{backlog: true, early: true}"}
+	lastRelease = build{name: "the last release", released: true, redistribute: "{backlog: true, early: true}"}
 	thisBuild   = build{name: "this build", redistribute: "{backlog: true, early: true}"}
 	withToIdle  = build{name: "this build, to_idle", redistribute: "{backlog: true, early: true, to_idle: true}"}
 )

@@ -22,7 +22,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-var releaseFolder = flag.String("release", "", "absolute path of a folder with situationd and situationd-mqi of an earlier release")
+var releaseFolder = flag.String("release", "", "absolute path of a folder with situationd and situationd-mqi of the last release")
 
 // The members of a service's cluster.
 const (

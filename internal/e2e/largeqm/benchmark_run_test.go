@@ -21,9 +21,8 @@ const (
 	longCommand = 2 * time.Second
 
 	// A run gives up after these times.
-	rescueLimit        = 130 * time.Second
-	alertLimit         = 12 * time.Minute
-	releasedAlertLimit = 4 * time.Minute
+	rescueLimit = 130 * time.Second
+	alertLimit  = 12 * time.Minute
 )
 
 // measure plays the row. Its pauses are inputs: they place the deaths.
@@ -119,10 +118,6 @@ func (s *site) longCommand() (c Command, runs bool) {
 
 // fillQueues returns the delays of QueueFull. The queues are far apart, so a round of inquiries reaches one of them late.
 func (s *site) fillQueues() delays {
-	limit := alertLimit
-	if s.build.released {
-		limit = releasedAlertLimit
-	}
 	names := make([]string, s.row.shape.Queues)
 	for i := range names {
 		names[i] = Queue(i)
@@ -137,7 +132,7 @@ func (s *site) fillQueues() delays {
 		}
 		s.record("filled " + queue)
 		alerts.Go(func() {
-			out[i] = timeUntil(limit, func() bool { return s.happened("alert QueueFull " + queue) })
+			out[i] = timeUntil(alertLimit, func() bool { return s.happened("alert QueueFull " + queue) })
 		})
 	}
 	alerts.Wait()

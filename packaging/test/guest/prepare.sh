@@ -39,9 +39,9 @@ for n in 1 2 3; do
 	[ $n = 2 ] || printf 'QueueManager:\n   Name=QM%s\n   Prefix=/var/mqm\n   Directory=QM%s\n   DataPath=/MQHA/qmgrs/QM%s\n' $n $n $n >>/var/mqm/mqs.ini
 done
 
-# The stand-in for IBM's library finds the queue managers by this variable. Earlier releases need it to be lenient.
+# The stand-in for IBM's library finds the queue managers by this variable.
 mkdir /etc/systemd/system.conf.d
-printf '[Manager]\nDefaultEnvironment=MQSTANDIN_QMGRS=/MQHA/qmgrs MQSTANDIN_LENIENT=1\n' >/etc/systemd/system.conf.d/stand-in.conf
+printf '[Manager]\nDefaultEnvironment=MQSTANDIN_QMGRS=/MQHA/qmgrs\n' >/etc/systemd/system.conf.d/stand-in.conf
 systemctl -q enable qmgr@QM1 qmgr@QM2 reader@QM1 reader@QM2 guest-test
 # The guest boots in half the time without these.
 systemctl -q mask systemd-udevd.service systemd-udevd-control.socket systemd-udevd-kernel.socket systemd-udev-trigger.service \

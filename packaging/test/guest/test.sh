@@ -54,7 +54,7 @@ strand() {
 }
 
 first_day() {
-	step "0.4.0: install, init, protect"
+	step "the last release: install, init, protect"
 	dpkg -i /test/previous.deb >/dev/null
 	eventually 'CLUSQMGR\(QM2\)' mqsc QM1 'DISPLAY CLUSQMGR(QM2)'
 	situationd init --yes --member QM1=127.0.0.1:9420 --member QM2=127.0.0.1:9421
@@ -66,7 +66,7 @@ first_day() {
 
 upgrade() {
 	step "an unattended upgrade keeps the site's files, and restarts the daemon"
-	echo '# ours' >>/etc/situationd/rules.yaml # the package's version of this file has changed too
+	echo '# ours' >>/etc/situationd/rules.yaml
 	site_files >/tmp/before
 	dpkg -i /test/new.deb </dev/null
 	site_files | diff /tmp/before -
@@ -81,7 +81,7 @@ upgrade() {
 
 readers_death() {
 	step "a reader dies, and its messages move"
-	protect # again, as the changelog advises
+	protect
 	strand moved
 	eventually '^10$' grep -c moved- /var/mqm/QM2.read
 	eventually '"moved":[1-9]' situationd actions --result done -o jsonl

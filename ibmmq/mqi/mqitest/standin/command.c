@@ -68,7 +68,7 @@ static int listed(MQLONG parameter, MQLONG id) {
 	int ofchannel = (id > 1500 && id <= 2000) || (id > 3500 && id <= 4000); /* MQIACH_*, MQCACH_* */
 	if (id == 1009) return 1; /* MQIACF_ALL */
 	switch (parameter) {
-	case 1093: return contains(memberattrs, id) || (id == 3501 && getenv("MQSTANDIN_LENIENT"));
+	case 1093: return contains(memberattrs, id);
 	case 1026: return contains(queuestatusattrs, id);
 	case 1107: return contains(connectionattrs, id);
 	case 1002: case 1003: case 1004: return ofobject;             /* queue, process, namelist */
