@@ -240,6 +240,14 @@ func unknownFlag(response *estate.StatusError) string {
 	return strings.ReplaceAll(response.UnknownKey, "_", "-")
 }
 
+// refuseIfTooOld returns an error for a daemon whose answers this release would misread.
+func (c *daemonClient) refuseIfTooOld(p httpapi.Protocol) error {
+	if p.IsTooOld() {
+		return cmdutil.Failedf("ask the daemon %s: %w", c.name, httpapi.ErrOldDaemon)
+	}
+	return nil
+}
+
 func tooOldFor(flag string) string {
 	return "its release does not know --" + flag + "; upgrade the daemon, or leave out the flag"
 }

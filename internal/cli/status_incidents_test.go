@@ -26,17 +26,6 @@ func TestShortStatus_OfAHealthySiteHasTwoLines(t *testing.T) {
 	}
 }
 
-func TestStatus_QuotesTheProblemsOfAnEarlierRelease(t *testing.T) {
-	t.Parallel()
-	concern := httpapi.Concern{QMgr: "QM2", Item: "Q", Problem: "2 messages wait.", Did: "Nothing: the rule only observes.", Helps: "Start the reader."}
-	status := &httpapi.Status{QMgr: "QM2", Attention: &httpapi.Attention{NeedYou: 1, Problems: []httpapi.Concern{concern}}}
-	var b strings.Builder
-	const want = "  2 messages wait.\n  Nothing: the rule only observes.\n  Next: Start the reader.\n"
-	if err := (statusForm{format: "table"}).write(&b, status, &b); err != nil || !strings.Contains(b.String(), want) {
-		t.Errorf("got %q, %v", b.String(), err)
-	}
-}
-
 func TestFullStatus_PrintsEachWarningOnce(t *testing.T) {
 	t.Parallel()
 	s := httpapi.Status{QMgr: "QM2", Warnings: []httpapi.Warning{{Code: health.NotPrepared, Text: "A lacks 1"}, {Code: health.NotPrepared, Text: "B lacks 2"}}}

@@ -93,11 +93,11 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 		}
 		fmt.Fprintln(b, text)
 	}
-	if a := s.Attention; a != nil { // the first releases have none
+	if a := s.Attention; a != nil {
 		if a.Headline != "" {
 			line("%s", strings.TrimSpace(a.Headline+". "+a.More))
 		}
-		writeIncidents(b, incidentsOf(s), standingNotListed(a.Standing, s), width)
+		writeIncidents(b, a.Incidents, standingNotListed(a.Standing, s), width)
 	}
 	if s.Drained != nil {
 		line("%s; %s ends the drain", s.Drained.Summary(), cmdline.For(s.QMgr, "drain", "--undo"))

@@ -1,6 +1,6 @@
 package wording
 
-// A reader searches for these phrases, because the journals and the answers of earlier releases have no code for them.
+// A reader searches for these phrases, because the journals of earlier releases have no code for them.
 // The writers use the same constants. A changed phrase would no longer match the earlier texts.
 const (
 	// SetByOther begins the reason of an action that has left another person's value in place.
