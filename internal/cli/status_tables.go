@@ -109,7 +109,7 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 		line("accepted: %s", s.Accepted)
 	}
 	if s.Rules.Error != "" {
-		line("the last reload failed, the previous rules stay in force: %s", s.Rules.Error)
+		line("the rule files have errors: %s", s.Rules.Error)
 	}
 	for _, c := range s.Checks {
 		fix := ""

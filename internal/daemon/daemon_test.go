@@ -26,8 +26,8 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-const idleRules = `version: 1
-defaults: {sample: 100ms}
+const idleRules = `version: 3
+defaults: {sample: 100ms, for: 1 sample}
 situations:
   - name: Idle
     watch: {queue: Q}
@@ -339,7 +339,7 @@ func TestApp_Reload_InvalidFileKeepsActiveRules(t *testing.T) {
 	// A failed reload does not change the time of the last successful one.
 	loaded := d.Status().Rules.LoadedAt
 	_, at := d.reloads.last()
-	w.write("rules.yaml", "version: 1\n")
+	w.write("rules.yaml", "version: 3\ndefaults: {sample: 5m, for: 1 sample}\n")
 	if _, err = d.Reload(context.Background(), "test"); err == nil {
 		t.Fatal("a file without situations was loaded")
 	}
@@ -375,8 +375,8 @@ func TestNew_Failure_ReturnsErrorAndReleasesResources(t *testing.T) {
 		t.Errorf("a port in use: %v", err)
 	}
 	w.write("situationd.yaml", hostedFile)
-	w.write("rules.yaml", "version: 1\nsituations: 5\n")
-	if err := os.RemoveAll(filepath.Join(d.dir, "last-good")); err != nil {
+	w.write("rules.yaml", "version: 3\nsituations: 5\n")
+	if err := os.RemoveAll(d.dir); err != nil { // only a daemon that has never run fails for its rules
 		t.Fatal(err)
 	}
 	var rules *RulesError

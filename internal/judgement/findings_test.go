@@ -85,6 +85,7 @@ var causes = map[string]func(*fixture){
 	health.StateNotWritten:   func(s *fixture) { s.Runner.CommitErr = "no space left" },
 	health.JournalNotWritten: func(s *fixture) { s.Journal = false },
 	health.RepositoryStale:   withoutRepository(time.Hour),
+	health.RulesLeftOut:      func(s *fixture) { s.Reload, s.LeftOut = "r.yaml:1:1", []string{"r.yaml"} },
 	health.RulesNotLoaded:    func(s *fixture) { s.Reload = "r.yaml:1:1" },
 	health.Breaker:           func(s *fixture) { s.Tripped = []actions.Trip{{Situation: "PAY.idle"}} },
 	health.BadRecord:         func(s *fixture) { s.Records = []actions.RecordProblem{{Text: "edited"}} },
