@@ -241,7 +241,7 @@ func TestDrain_WaitingProgram_RunsOnlyAfterTheUndoAndItsPause(t *testing.T) {
 		w.engine.mu.Unlock()
 		w.sample()
 		must(t, w.request(time.Hour, suspendForDrain))
-		w.sample(w.intentV3(open, situations.Action{Verb: situations.VerbExec, Args: []string{"restart"}}))
+		w.sample(w.customIntent(open, situations.Action{Verb: situations.VerbExec, Args: []string{"restart"}}))
 		w.samples(10)
 		must(t, w.request(time.Hour, endDrain))
 		w.samples(2)

@@ -236,12 +236,12 @@ func TestEdits_AvailabilityRuleGainsAllowLast(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		load := func(more string) *situations.RuleSet {
-			text := "version: 1\nsituations: [{availability: {queue: DCQ1, by: put, sample: 1s" + more + "}}]\n"
+			text := "version: 3\ndefaults: {for: 1 sample}\nsituations: [{availability: {queue: DCQ1, by: put, sample: 1s" + more + "}}]\n"
 			rules, _ := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(text)})
 			return rules
 		}
 		w := newEditWorld(t)
-		w.others = nil
+		w.others, w.missing = nil, []string{"LGETAGE", "MSGAGE"}
 		w.startWith(load(""))
 		w.sleep(5 * time.Second)
 		w.want(attrPut, enabled)

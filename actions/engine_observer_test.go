@@ -121,7 +121,7 @@ func (p distantPeer) Look(ctx context.Context, _ string) (PeerLook, error) {
 	case <-ctx.Done():
 		return PeerLook{Absent: []string{"timeout"}}, nil
 	}
-	return PeerLook{Instances: []PeerInstance{{QMgr: "QM3", QMID: "QM3_C", Queue: queueName, Put: true}}}, nil
+	return PeerLook{Instances: []PeerInstance{{QMgr: "QM3", QMID: "QM3_C", Queue: queueName, Put: true, Service: situations.ServiceServed}}}, nil
 }
 
 func TestObserver_LeavesThePeersToActingRules(t *testing.T) {

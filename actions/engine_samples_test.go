@@ -38,7 +38,7 @@ func TestWokenSample_CountsOnlyForItsOwnQueues(t *testing.T) {
 
 func TestGrace_OnlyTheDefaultEndsForAReaderThatWasSeenLeaving(t *testing.T) {
 	t.Parallel()
-	in := situations.Intent{Version: 2, Interval: 10 * time.Second}
+	in := situations.Intent{Origin: situations.BuiltInRule, Interval: 10 * time.Second}
 	in.Row.Pulse.Deserted = true
 	for isDefault, want := range map[bool]time.Duration{true: 0, false: time.Minute} {
 		if got := (&Options{Grace: time.Minute, GraceIsDefault: isDefault}).graceOf(&in); got != want {
@@ -49,7 +49,7 @@ func TestGrace_OnlyTheDefaultEndsForAReaderThatWasSeenLeaving(t *testing.T) {
 
 func TestDeletedLastQueue_IsForgotten(t *testing.T) {
 	withEngine(t, failingPrograms, func(t *testing.T, w *world) {
-		w.tick(w.intentV3(open, claimed(put(disabled)), script))
+		w.tick(w.customIntent(open, claimed(put(disabled)), script))
 		w.wantRunsAndAlerts(1, 1)
 		for range samplesToProveDeletion {
 			obs := w.observation()

@@ -183,7 +183,7 @@ type Failure struct {
 	Since  time.Time
 	// Severity is that of the alert, or "" for its default.
 	Severity string
-	// AlertsAtOnce is set for a program or a channel start of version 3, and for an action with limited attempts.
+	// AlertsAtOnce is set for a program or a channel start of a custom rule, and for an action with limited attempts.
 	AlertsAtOnce bool
 }
 

@@ -122,7 +122,7 @@ func TestAlias_Move_TakesMessagesFromTheBase(t *testing.T) {
 	withEngine(t, func(w *world) { w.typ, w.depth = "QALIAS", 10 }, func(t *testing.T, w *world) {
 		b := &baseFollower{fakeMover: w.mover}
 		w.engine.opt.Mover, w.mover.inTransit = b, 3
-		w.tick(w.intent("S", open, moveAction))
+		w.tick(w.intent("S", open, situations.Action{Verb: situations.VerbRedistribute, Address: true}))
 		w.runIntervals(3)
 		if o := w.mover.orders; len(o) == 0 || o[0].Queue != "DCQ1" || o[0].Base != "DCQ1.BASE" || o[0].Type != "QALIAS" || b.asked != "DCQ1.BASE to DCQ1" {
 			t.Errorf("orders %+v, messages in transit from %s", o, b.asked)

@@ -35,6 +35,7 @@ func TestWaitingLowering_SurvivesItsRepeat(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			withEngine(t, withKeeper, func(t *testing.T, w *world) {
 				w.depth = 3
+				w.setPeerReport(situations.ServiceServed, 1)
 				free := w.fillChangeSlots()
 				w.tick(w.availabilityIntent(open, claimed(put(disabled))))
 				w.tick(w.availabilityIntent(situations.EdgeRepeat, claimed(put(disabled)), moveAction))
@@ -63,6 +64,7 @@ func TestWaitingLowering_SurvivesItsRepeat(t *testing.T) {
 func TestRun_YieldsToLowerings_ForAQuarterOfMaxWait(t *testing.T) {
 	withEngine(t, withKeeper, func(t *testing.T, w *world) {
 		w.depth = 3
+		w.setPeerReport(situations.ServiceServed, 1)
 		w.tick(w.availabilityIntent(open, put(disabled), moveAction))
 		for range longLine {
 			w.engine.workers.executor.changeLine.join(&waitingStep{place: time.Now()})

@@ -22,9 +22,9 @@ func (w *world) tickDown(status string, intents ...situations.Intent) {
 
 func TestWhileDown_ProgramsAndWebhooks(t *testing.T) {
 	for name, tc := range map[string]struct {
-		status, reason                                   string
-		noKey, stoodBy, drained, held, observe, version2 bool
-		runs, posts                                      int
+		status, reason                                      string
+		noKey, stoodBy, drained, held, observe, needsAnswer bool
+		runs, posts                                         int
 	}{
 		"down":           {status: "DOWN", runs: 1, posts: 1},
 		"ended":          {status: "ENDED", runs: 1, posts: 1},
@@ -35,7 +35,7 @@ func TestWhileDown_ProgramsAndWebhooks(t *testing.T) {
 		"refused":        {posts: 1, reason: "may be running"},
 		"hold":           {status: "DOWN", held: true, reason: "held by anna"},
 		"observe":        {status: "DOWN", observe: true},
-		"version 2":      {status: "DOWN", version2: true, reason: "waiting for a sample"},
+		"other rule":     {status: "DOWN", needsAnswer: true, reason: "waiting for a sample"},
 	} {
 		hooks := &fakeHooks{}
 		setup := func(w *world) {
@@ -53,7 +53,7 @@ func TestWhileDown_ProgramsAndWebhooks(t *testing.T) {
 					w.hold("*")
 				}
 				in := situations.Intent{
-					ID: "1", Key: situations.Key{Situation: "S", QMgr: "QM2", Queue: "PROCESS(app)"}, Edge: open, RunsWhileDown: !tc.version2,
+					ID: "1", Key: situations.Key{Situation: "S", QMgr: "QM2", Queue: "PROCESS(app)"}, Edge: open, RunsWhileDown: !tc.needsAnswer,
 					Actions: []situations.Action{
 						{Verb: situations.VerbExec, Args: []string{"/opt/fix"}, WhileDown: !tc.noKey},
 						{Verb: situations.VerbWebhook, Value: "http://127.0.0.1/hook"},
@@ -75,7 +75,7 @@ func TestWhileDown_ProgramsAndWebhooks(t *testing.T) {
 
 func TestWhileDown_WaitingProgramRunsAfterwardsWithoutSecondEvent(t *testing.T) {
 	withEngine(t, func(w *world) { w.item = qmgrItem }, func(t *testing.T, w *world) {
-		in := w.intentV3(open, situations.Action{Verb: situations.VerbExec, Args: []string{"fix"}}, situations.Action{Verb: situations.VerbEvent, Value: "x"})
+		in := w.customIntent(open, situations.Action{Verb: situations.VerbExec, Args: []string{"fix"}}, situations.Action{Verb: situations.VerbEvent, Value: "x"})
 		in.RunsWhileDown = true
 		w.tickDown("DOWN", in)
 		w.runIntervals(2)

@@ -133,21 +133,19 @@ func TestLastInstance_WithPeers_ComesBack(t *testing.T) {
 	leaves := func(w *world) { w.others = nil }
 	unserved := func(w *world) { w.setPeerReport(situations.ServiceUnserved, 0) }
 	for _, c := range []struct {
-		name    string
-		action  situations.Action
-		version int
-		lost    bool // the reply to the ALTER is lost
-		then    func(*world)
-		want    string
+		name   string
+		action situations.Action
+		lost   bool // the reply to the ALTER is lost
+		then   func(*world)
+		want   string
 	}{
-		{"the other leaves", claimed(put(disabled)), 1, false, leaves, enabled},
-		{"after a lost reply", claimed(put(disabled)), 1, true, leaves, enabled},
-		{"after a lost reply, unclaimed", put(disabled), 1, true, leaves, enabled},
-		{"allow_last", allowLast(put(disabled)), 2, false, leaves, disabled},
-		{"held by a person", put(disabled), 1, false, func(w *world) { w.hold(queueName); leaves(w) }, disabled},
-		{"none served, version 1", put(disabled), 1, false, unserved, disabled},
-		{"none served, version 2", put(disabled), 2, false, unserved, enabled},
-		{"no report, version 2", put(disabled), 2, false, func(*world) {}, disabled},
+		{"the other leaves", claimed(put(disabled)), false, leaves, enabled},
+		{"after a lost reply", claimed(put(disabled)), true, leaves, enabled},
+		{"after a lost reply, unclaimed", put(disabled), true, leaves, enabled},
+		{"allow_last", allowLast(put(disabled)), false, leaves, disabled},
+		{"held by a person", put(disabled), false, func(w *world) { w.hold(queueName); leaves(w) }, disabled},
+		{"none served", put(disabled), false, unserved, enabled},
+		{"no report", put(disabled), false, func(*world) {}, disabled},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			p := &fakePeers{rows: witnessOnQM3()}
@@ -156,7 +154,6 @@ func TestLastInstance_WithPeers_ComesBack(t *testing.T) {
 					w.lostSets = 1
 				}
 				in := w.intent("D", open, c.action)
-				in.Version = c.version
 				w.tick(in)
 				w.runIntervals(3)
 				w.want(attrPut, disabled)

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/internal/decide"
-	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/internal/util/sleep"
 	"github.com/situationd/situationd/situations"
 )
@@ -65,8 +64,8 @@ func (l *instanceLooks) record(looks []Look, at time.Time, isFilling bool) {
 	l.filled = moved
 }
 
-// mayFillTargets reports whether the entry's moves go on beyond half of MAXDEPTH: those by hand, and those of version 1.
-func (en *entry) mayFillTargets() bool { return !ruleversion.Of(en.intent.Version).WaitsForRoom }
+// mayFillTargets reports whether the entry's moves go on beyond half of MAXDEPTH, as those by hand do.
+func (en *entry) mayFillTargets() bool { return en.intent.Origin == situations.ByHand }
 
 // runLookout checks the lowerings until ctx ends. A silent peer must not delay the check of the channels, so each
 // check has its own goroutine.

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/internal/decide"
-	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -90,7 +89,7 @@ func (e *executor) askPeers(ctx context.Context, s *step, rows []*situations.Row
 		return decide.PeersWithdraw, "the peers cannot be asked: " + err.Error()
 	}
 	answers := decide.SplitByQueue(&reply, rows, queue)
-	q := decide.WitnessQuery{QMID: qmid, Lever: s.lever(e.opt.V6), ServedOnly: ruleversion.Of(s.entry.intent.Version).NeedsServedInstance}
+	q := decide.WitnessQuery{QMID: qmid, Lever: s.lever(e.opt.V6), ServedOnly: s.entry.intent.Origin != situations.ByHand}
 	for _, row := range rows {
 		q.Row, q.Need = row, decide.RequiredInstances(s.action(), &s.entry.intent.Guard, row, q.Lever)
 		if rowResult, reason := decide.ByWitnesses(&q, answers[row.Queue]); rowResult > result {

@@ -87,7 +87,7 @@ func TestPeers(t *testing.T) {
 		})
 	})
 	t.Run("the peer has lowered, but the repository does not show it yet", func(t *testing.T) {
-		p := &fakePeers{rows: []PeerInstance{{QMgr: "QM3", QMID: "QM3_C", Put: false}}}
+		p := &fakePeers{rows: []PeerInstance{{QMgr: "QM3", QMID: "QM3_C", Put: false, Service: situations.ServiceServed}}}
 		withEngine(t, func(w *world) { w.opt.Peers = p }, func(t *testing.T, w *world) {
 			w.tick(w.intent("D", open, put(disabled)))
 			w.runIntervals(2)

@@ -105,10 +105,10 @@ func TestRaisingIsNotHeld(t *testing.T) {
 }
 
 func TestGrace(t *testing.T) {
-	withEngine(t, func(w *world) { w.opt.Grace = 10 * time.Second }, func(_ *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.opt.Grace = 2 * time.Second }, func(_ *testing.T, w *world) {
 		w.tick(w.intent("S", open, script, put(disabled)))
 		w.wantHeld("S", HoldGrace)
-		w.sleep(2*time.Second - time.Millisecond) // the grace is two samples, because that is less than 10 s
+		w.sleep(2*time.Second - time.Millisecond)
 		w.tick()
 		w.wantHeld("S", HoldGrace)
 		w.sleep(time.Millisecond)
@@ -225,11 +225,9 @@ func TestFlapping_DoesNotHoldAvailability(t *testing.T) {
 	})
 }
 
-func TestGrace_Version2_IsTwoSamples(t *testing.T) {
+func TestGrace_DefaultIsTwoSamples(t *testing.T) {
 	withEngine(t, func(w *world) { w.opt.Grace, w.opt.GraceIsDefault, w.interval = 5*time.Minute, true, 10*time.Second }, func(_ *testing.T, w *world) {
-		in := w.intent("D", open, put(disabled))
-		in.Version = 2
-		w.tick(in)
+		w.tick(w.intent("D", open, put(disabled)))
 		w.runIntervals(1)
 		w.wantHeld("D", HoldGrace)
 		w.runIntervals(1)
@@ -237,20 +235,20 @@ func TestGrace_Version2_IsTwoSamples(t *testing.T) {
 	})
 }
 
-func TestBudget_DependsOnTheVersionUnlessStated(t *testing.T) {
+func TestBudget_SparesMovesUnlessStated(t *testing.T) {
 	t.Parallel()
 	down, now := put(disabled), time.Unix(0, 0)
 	for _, c := range []struct {
-		stated, version, want int
-		moves                 bool // redistribute is allowed after the budget is used up
-	}{{0, 0, 60, false}, {0, 2, 1000, true}, {7, 2, 7, false}} {
-		b, in := budget{configured: c.stated}, situations.Intent{Version: c.version}
+		stated, want int
+		moves        bool // redistribute is allowed after the budget is used up
+	}{{0, 1000, true}, {7, 7, false}} {
+		b := budget{configured: c.stated}
 		taken, written := 0, 0
-		for ; b.allows(&in, &down, now); taken++ {
+		for ; b.allows(&down, now); taken++ {
 			b.charge(now)
 			written += len(b.flush())
 		}
-		if taken != c.want || b.allows(&in, &moveAction, now) != c.moves || written > budgetStoreFraction*taken {
+		if taken != c.want || b.allows(&moveAction, now) != c.moves || written > budgetStoreFraction*taken {
 			t.Errorf("%+v: %d acts, %d times written", c, taken, written)
 		}
 	}

@@ -28,7 +28,7 @@ func (en *entry) failureOf(index int) *statedb.Failure {
 // ignores the actions that may be repeated at will. The lock is held.
 func (s *step) countFailure(e *executor, err error, interrupted bool) {
 	en, a := s.entry, s.action()
-	limit, once := a.AttemptLimit(en.intent.Version), a.OncePerEdge(en.intent.Version)
+	limit, once := a.AttemptLimit(en.intent.Origin), a.OncePerEdge(en.intent.Origin)
 	wasAttempted := s.kind != stepPutBack && !errors.As(err, new(notAttemptedError))
 	if !wasAttempted || (limit == 0 && !once) {
 		return
@@ -126,7 +126,7 @@ func (en *entry) reasonToSkip(index int, d *decide.Decision) string {
 	isSecondPass := en.intent.Reapplies || index < en.progress.Reached
 	mayRaise := decide.AltersAttributes(a) && !a.Lowest() && d.Kind != decide.KindLowering
 	switch {
-	case isSecondPass && a.OncePerEdge(en.intent.Version), failure != nil && failure.Final:
+	case isSecondPass && a.OncePerEdge(en.intent.Origin), failure != nil && failure.Final:
 		return "this action is not repeated for the same edge"
 	case en.progress.Notified && a.Notifies():
 		return "handled while the queue manager was down"

@@ -8,11 +8,11 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// intentV3 creates and stores an intent of the rule S, which has version 3 and the severity info.
-func (w *world) intentV3(edge situations.Edge, actions ...situations.Action) situations.Intent {
+// customIntent creates and stores an intent of the rule S, a custom rule with the severity info.
+func (w *world) customIntent(edge situations.Edge, actions ...situations.Action) situations.Intent {
 	in := w.intent("S", edge, actions...)
 	w.store.order = w.store.order[:len(w.store.order)-1]
-	in.Version, in.Severity = 3, "info"
+	in.Origin, in.Severity = situations.CustomRule, "info"
 	w.store.add(in)
 	return in
 }
@@ -53,13 +53,13 @@ func TestAttempts_LimitHoldsAcrossRestarts(t *testing.T) {
 			withEngine(t, failingPrograms, func(_ *testing.T, w *world) {
 				a := script
 				a.Retry, a.Attempts = tc.retry, tc.attempts
-				w.tick(w.intentV3(open, a))
+				w.tick(w.customIntent(open, a))
 				w.wantRunsAndAlerts(1, 1)
 				for range 10 {
 					w.restartBoth()
 				}
 				w.wantRunsAndAlerts(tc.want, 1)
-				w.tick(w.intentV3(closed))
+				w.tick(w.customIntent(closed))
 				w.restartBoth()
 				w.wantRunsAndAlerts(tc.want, 0)
 			})
@@ -70,7 +70,7 @@ func TestAttempts_LimitHoldsAcrossRestarts(t *testing.T) {
 func TestAttempts_ChannelStartsOnce(t *testing.T) {
 	withEngine(t, func(w *world) { w.item, w.setErrs = channelItem, 1 }, func(_ *testing.T, w *world) {
 		w.setByPerson(attrStatus, situations.Stopped)
-		w.tick(w.intentV3(open, situations.Action{Verb: situations.VerbStartChannel}))
+		w.tick(w.customIntent(open, situations.Action{Verb: situations.VerbStartChannel}))
 		w.restartBoth()
 		w.runIntervals(70)
 		w.want(attrStatus, situations.Stopped)
@@ -84,7 +84,7 @@ func TestAttempts_InterruptedProgramIsNotBegunAgain(t *testing.T) {
 			withEngine(t, func(w *world) { w.programs.takes = time.Minute }, func(_ *testing.T, w *world) {
 				a := script
 				a.Retry = time.Second
-				w.tick(w.intentV3(open, a))
+				w.tick(w.customIntent(open, a))
 				end(w)
 				w.run()
 				w.restartBoth()
@@ -99,7 +99,7 @@ func TestAttempts_CrashAtEveryWrite(t *testing.T) {
 		t.Run("", func(t *testing.T) {
 			withEngine(t, failingPrograms, func(_ *testing.T, w *world) {
 				w.crasher.crashAt(n)
-				w.tick(w.intentV3(open, script))
+				w.tick(w.customIntent(open, script))
 				w.runWithRestarts(5)
 				w.wantRunsAndAlerts(min(len(w.programs.runs), 1), 1)
 			})
@@ -110,7 +110,7 @@ func TestAttempts_CrashAtEveryWrite(t *testing.T) {
 func TestAttempts_OnlyNotificationsAndRaisingsFollowAFailure(t *testing.T) {
 	withEngine(t, failingPrograms, func(t *testing.T, w *world) {
 		w.depth = 5
-		w.tick(w.intentV3(open, script, script, put(disabled), moveAction, rank("5"), event))
+		w.tick(w.customIntent(open, script, script, put(disabled), moveAction, rank("5"), event))
 		w.runIntervals(5)
 		want := []string{
 			"exec /opt/fix DCQ1 started", "exec /opt/fix DCQ1 failed", "exec /opt/fix DCQ1 no_change", "put DISABLED no_change",
@@ -127,9 +127,9 @@ func TestAttempts_FailureAfterTheClearEdgeAlertsForAnHour(t *testing.T) {
 		t.Run(string(edge), func(t *testing.T) {
 			withEngine(t, failingPrograms, func(t *testing.T, w *world) {
 				w.programs.takes = time.Second
-				w.tick(w.intentV3(edge, script))
+				w.tick(w.customIntent(edge, script))
 				if edge == open {
-					w.tick(w.intentV3(closed))
+					w.tick(w.customIntent(closed))
 				}
 				w.restartBoth()
 				w.wantRunsAndAlerts(1, 1)
@@ -146,13 +146,13 @@ func TestAttempts_FailureAfterTheClearEdgeAlertsForAnHour(t *testing.T) {
 
 func TestAttempts_OnlyActAgainRepeatsAProgram(t *testing.T) {
 	withEngine(t, func(w *world) { w.programs.exit = []int{1} }, func(_ *testing.T, w *world) {
-		w.tick(w.intentV3(open, script))
-		reapplied := w.intentV3(situations.EdgeRepeat, script)
+		w.tick(w.customIntent(open, script))
+		reapplied := w.customIntent(situations.EdgeRepeat, script)
 		reapplied.Reapplies = true
 		w.tick(reapplied)
 		w.wantRunsAndAlerts(1, 1)
 		w.programs.takes = time.Second
-		w.tick(w.intentV3(situations.EdgeRepeat, script))
+		w.tick(w.customIntent(situations.EdgeRepeat, script))
 		w.wantRunsAndAlerts(2, 1)
 		w.runIntervals(2)
 		w.wantRunsAndAlerts(2, 0)
@@ -161,7 +161,7 @@ func TestAttempts_OnlyActAgainRepeatsAProgram(t *testing.T) {
 
 func TestAttempts_SecondLoweringDoesNotRepeatTheProgram(t *testing.T) {
 	withEngine(t, nil, func(_ *testing.T, w *world) {
-		w.tick(w.intentV3(open, put(disabled), script))
+		w.tick(w.customIntent(open, put(disabled), script))
 		w.others[0].Put = false
 		w.runIntervals(20)
 		w.want(attrPut, enabled)

@@ -57,7 +57,7 @@ func (d *deployment) settle() {
 // repeat runs the action of an availability rule again, as the second stage of an outage does.
 func (d *deployment) repeat() {
 	in := d.intent("D", situations.EdgeRepeat, lowerPriority())
-	in.Version, in.MaxWait = 2, time.Minute
+	in.Origin, in.MaxWait = situations.BuiltInRule, time.Minute
 	d.tick(in)
 }
 

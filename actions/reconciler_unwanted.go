@@ -25,7 +25,7 @@ func followsEdits(s *situations.Situation, tg *target) bool {
 	if s == nil || !s.Enabled {
 		return false
 	}
-	return !situations.ChecksService(s) && s.Observe == (tg.Observer != "")
+	return !s.IsAvailability() && s.Observe == (tg.Observer != "")
 }
 
 func (tg *target) keyOf(situation string) situations.Key {

@@ -9,7 +9,7 @@ import (
 
 func TestSnapshot_HasFinishedAndSkippedActions(t *testing.T) {
 	withEngine(t, nil, func(t *testing.T, w *world) {
-		in := w.intentV3(open, situations.Action{Verb: situations.VerbEvent, Value: "see ${QUEUE}"}, put("ENABLED"))
+		in := w.customIntent(open, situations.Action{Verb: situations.VerbEvent, Value: "see ${QUEUE}"}, put("ENABLED"))
 		w.tick(in)
 		want := []Finished{{Action: "event see " + in.Key.Queue}, {Action: "put ENABLED", Skipped: "PUT(ENABLED) already"}}
 		if got := w.engine.Snapshot().Finished[in.Key]; !slices.Equal(got, want) {

@@ -8,7 +8,6 @@ import (
 	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/program"
-	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -120,11 +119,7 @@ func (s *Simulator) useVirtualTime(tg *target, en *entry) {
 	clamp(&en.retryAt)
 	clamp(&en.moveNotBefore)
 	clamp(&en.freshAfter)
-	// Tests of version 1 rules may leave moved messages in their rows. An end in the future keeps
-	// those messages from moving twice. A run that a reader prevented has moved none.
-	if ruleversion.Of(en.intent.Version).TestRowsFollowMoves || en.move.last.Outcome == MoveReader {
-		clamp(&en.move.endedAt)
-	}
+	clamp(&en.move.endedAt)
 	if raisedAt := s.engine.engineFor(&en.intent).own.raisedAt; raisedAt[tg.Target].After(s.now) {
 		raisedAt[tg.Target] = s.now
 	}

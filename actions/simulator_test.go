@@ -11,7 +11,7 @@ import (
 func TestSimulatorChangesNothingForAnObservingRule(t *testing.T) {
 	t.Parallel()
 	// As acting rules, put and rank on one queue would be refused.
-	const rules = `version: 2
+	const rules = `version: 3
 situations:
   - availability: {name: trial, queue: Q, by: put, allow_last: true, observe: true}
   - availability: {name: acts, queue: Q, by: rank, allow_last: true, for: 3 samples, alert: never}
@@ -44,7 +44,8 @@ tests:
 // lowering waits until the situation has outlasted one of those cycles.
 func TestSimulatorHoldsLoweringWhileFlapping(t *testing.T) {
 	t.Parallel()
-	const rules = `version: 1
+	const rules = `version: 3
+defaults: {sample: 1m, for: 1 sample}
 situations:
   - name: idle
     sample: 1m

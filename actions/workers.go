@@ -258,7 +258,7 @@ func (e *workers) nextAction(tg *target, en *entry, index int, now time.Time) *s
 		s.kind = stepSkip
 	case decide.Act:
 		s.kind = stepAct
-		if !isRepeatRun && !e.opt.Observe && (d.Kind == decide.KindLowering || d.Kind == decide.KindNeutral) && e.guards.budget.appliesTo(&en.intent, a) {
+		if !isRepeatRun && !e.opt.Observe && (d.Kind == decide.KindLowering || d.Kind == decide.KindNeutral) && e.guards.budget.appliesTo(a) {
 			e.guards.budget.charge(now)
 			s.chargedAt = now
 		}

@@ -296,7 +296,7 @@ func (w *world) intent(situation string, edge situations.Edge, actions ...situat
 	w.intentCount++
 	in := situations.Intent{
 		ID: fmt.Sprintf("%s/%d", situation, w.intentCount), Edge: edge, At: time.Now(), Interval: w.interval, Actions: actions,
-		Key: situations.Key{Situation: situation, QMgr: localQueue.QMgr, Queue: w.item}, Row: w.itemRow(),
+		Key: situations.Key{Situation: situation, QMgr: localQueue.QMgr, Queue: w.item}, Row: w.itemRow(), Origin: situations.BuiltInRule,
 	}
 	w.store.add(in)
 	return in

@@ -24,7 +24,7 @@ case $way in
   *) echo "the way is mqweb, runmqsc or mqi, not $way" >&2; exit 2 ;;
 esac
 cat >"$work/rules.yaml" <<R
-version: 1
+version: 3
 defaults: {sample: ${every}s}
 situations:
   - availability: {queue: "APP.*", cluster: C1, by: priority}

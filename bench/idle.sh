@@ -14,8 +14,8 @@ one() { # QUEUES
   { echo "DEFINE CHANNEL(C1.QM1) CHLTYPE(CLUSRCVR) CONNAME('127.0.0.1(21417)') CLUSTER(C1)"; echo "ALTER QMGR REPOS(C1)"
     for i in $(seq "$1"); do echo "DEFINE QLOCAL(APP.Q$i) CLUSTER(C1) DEFBIND(NOTFIXED)"; done; } >"$d/q.mqsc"
   cat >"$d/rules.yaml" <<R
-version: 1
-defaults: {sample: 1s}
+version: 3
+defaults: {sample: 1s, for: 1 sample}
 situations:
   - name: Idle
     watch: {queue: "APP.*", cluster: C1}

@@ -25,7 +25,7 @@ mq QM2 21415 "ALTER QMGR REPOS(C1)" "$(rcvr QM2 21415)" "$(sdr QM1 21414)" "$que
 mq QM3 21416 "$(rcvr QM3 21416)" "$(sdr QM1 21414)" "$queue"
 # Not an availability rule, which would double its wait before the restore in every round.
 cat >"$work/rules.yaml" <<R
-version: 2
+version: 3
 defaults: {sample: {every: ${EVERY:-100ms}, on_change: ${ON_CHANGE:-true}}}
 situations:
   - name: NoReader

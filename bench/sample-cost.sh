@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
 # Compares the processor time of one sample of N clustered queues with that of an earlier commit,
 # for each way to connect to IBM MQ. The two builds run in turns, each with its own embedded queue
-# manager behind the REST API, runmqsc or the stand-in for IBM's library (needs cc). The earlier
-# build has a rule of version 1, the checkout one of version 2. The time is that of the daemon and
+# manager behind the REST API, runmqsc or the stand-in for IBM's library (needs cc). The time is that of the daemon and
 # its helper or runmqsc, and in brackets that of the daemon alone. Every queue has a reader, or with
 # READERS=0 none has: all situations are open then, and their actions are held.
 #
@@ -15,10 +14,7 @@ ways=("${@:3}")
 work=$(mktemp -d "${BENCH_DIR:-/tmp}/bench.XXXXXX")
 trap 'kill $(jobs -p) 2>/dev/null || true; wait 2>/dev/null || true; rm -rf "$work"' EXIT
 declare -A rest=([old]=$((port + 1)) [new]=$((port + 2)))
-declare -A rules=(
-	[old]='{version: 1, defaults: {sample: 2s}, situations: [availability: {queue: "APP.*", cluster: C1, by: priority}]}'
-	[new]='{version: 2, defaults: {sample: 2s}, situations: [availability: {queue: "APP.*", cluster: C1, by: priority}]}'
-)
+rules='{version: 3, defaults: {sample: 2s}, situations: [availability: {queue: "APP.*", cluster: C1, by: priority}]}'
 
 ready() {
 	for _ in {1..600}; do "$@" >/dev/null 2>&1 && return; sleep 0.1; done
@@ -32,7 +28,7 @@ start() {
 	mkdir -p "$dir/lib64"
 	(cd "$2" && CGO_ENABLED=0 go build -o "$dir/" ./cmd/situationd ./cmd/situationd-mqi)
 	cc -std=gnu23 -O2 -shared -fPIC -o "$dir/lib64/libmqm_r.so" "$2"/ibmmq/mqi/mqitest/standin/*.c -lpthread
-	echo "${rules[$1]}" >"$dir/rules.yaml"
+	echo "$rules" >"$dir/rules.yaml"
 	"$dir/situationd" strmqm QM1 --create --data "$dir/qm" --mqsc "$work/q.mqsc" --listen none --rest "127.0.0.1:${rest[$1]}" >"$dir/qm.out" 2>&1 &
 	ready grep -q '^ready' "$dir/qm.out"
 	[ "${READERS:-1}" != 0 ] || return 0

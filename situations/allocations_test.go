@@ -2,7 +2,6 @@ package situations
 
 import (
 	"runtime"
-	"strings"
 	"testing"
 	"time"
 )
@@ -10,7 +9,7 @@ import (
 // Each sample and each scrape repeats this work for every queue, so its garbage sets the daemon's peak memory.
 func TestAllocations_ForEachIdleQueue(t *testing.T) {
 	const queues = 10_000
-	rules := strings.Replace(ruleText([]string{"CURDEPTH > 99 and LGETAGE > 600"}), "version: 1", "version: 3", 1)
+	rules := ruleText([]string{"CURDEPTH > 99 and LGETAGE > 600"})
 	at := time.Unix(1000, 0)
 	r := Runner{evaluator: newEvaluator("QM1", mustLoad(t, rules), at)}
 	obs := &Observation{QMgr: "QM1", At: at, Complete: true, Rows: benchRows(queues)}

@@ -199,7 +199,7 @@ func (ev *evaluator) apply(out *batch) {
 		if a.state == nil || a.item.state == nil || a.state.Sequence != a.item.state.Sequence {
 			a.item.reapply = false
 		}
-		if a.item.situation.isIdleSituation() {
+		if a.item.situation.IsAvailability() {
 			ev.cachedStates = nil
 		}
 		a.item.state = a.state

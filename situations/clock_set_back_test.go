@@ -13,7 +13,7 @@ func TestClockSetBack_OutageGoesOn(t *testing.T) {
 		{"the trial", "", "1/0/0g 1/2/10 1/4/20 1/6/30 1/6/99", "1/6/99x12", "t"},
 	} {
 		for _, restarts := range []bool{false, true} {
-			b := newOutageBench(t, 2, c.keys)
+			b := newOutageBench(t, c.keys)
 			b.play(c.before)
 			b.last.At = b.last.At.Add(-time.Hour)
 			if restarts {
@@ -28,7 +28,7 @@ func TestClockSetBack_OutageGoesOn(t *testing.T) {
 
 func TestClockSetBack_ActAgainGoesOn(t *testing.T) {
 	t.Parallel()
-	b := newEvaluatorBench(t, "version: 1\nsituations:\n  - {name: S, watch: {queue: DCQ1}, formula: IPPROCS == 0, for: 1 sample, sample: 5m, act_again: {after: 15m}, actions: [{put: disabled}]}\n")
+	b := newEvaluatorBench(t, "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations:\n  - {name: S, watch: {queue: DCQ1}, formula: IPPROCS == 0, for: 1 sample, sample: 5m, act_again: {after: 15m}, actions: [{put: disabled}]}\n")
 	b.tick('T')
 	b.n -= 12 // an hour
 	for range 5 {
@@ -42,7 +42,7 @@ func TestClockSetBack_ActAgainGoesOn(t *testing.T) {
 func TestClockSetBack_CronLineRestsForTwoTimesAtMost(t *testing.T) {
 	t.Parallel()
 	for line, wantsRun := range map[string]bool{"*/5 * * * *": true, "0 3 * * *": false} {
-		b := newEvaluatorBench(t, "version: 1\ntimezone: UTC\nsituations:\n  - {name: S, watch: {queue: Q}, formula: IPPROCS == 0, sample: '"+line+"'}\n")
+		b := newEvaluatorBench(t, "version: 3\ndefaults: {sample: 5m, for: 1 sample}\ntimezone: UTC\nsituations:\n  - {name: S, watch: {queue: Q}, formula: IPPROCS == 0, sample: '"+line+"'}\n")
 		s := b.evaluator.live[0]
 		s.nextDue = s.Schedule.Next(benchStart, benchStart) // at 03:33
 		hasRun := false

@@ -12,7 +12,7 @@ const (
 // watchedBetweenTimes reports whether a cron rule is also evaluated between its times. It does not open then, but
 // until can end it, and its blank times are noticed.
 func (s *liveSituation) watchedBetweenTimes() bool {
-	return s.Schedule.Cron != "" && s.traits.CronNeedsOneSample
+	return s.IsCronRule()
 }
 
 // isOffSchedule reports whether this sample lies between the times of a cron line, and must not change the phase.
@@ -21,5 +21,5 @@ func (s *liveSituation) isOffSchedule(st *State) bool {
 	if s.Schedule.Cron == "" || s.due || s.onChange {
 		return false
 	}
-	return s.Availability == "" || (s.isIdleSituation() && !st.isOpen())
+	return !s.IsAvailability() || !st.isOpen()
 }

@@ -13,12 +13,12 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-func dailyRule(version, hour int) string {
-	return fmt.Sprintf(`version: %d
+func dailyRule(hour int) string {
+	return fmt.Sprintf(`version: 3
 timezone: Europe/Zurich
 situations:
   - {name: R, watch: {queue: DCQ1}, sample: "30 %d * * *", for: 1 sample, formula: IPPROCS == 0, actions: [{event: x}]}
-`, version, hour)
+`, hour)
 }
 
 // Each week has a change of daylight saving time. The daemon reloads, restarts and sees its clock jump.
@@ -33,7 +33,7 @@ func TestProperty_CronRule_ChangesOnlyAtItsTimes(t *testing.T) {
 	weeks := []time.Time{time.Date(2027, 3, 25, 0, 0, 0, 0, zurich), time.Date(2027, 10, 28, 0, 0, 0, 0, zurich)}
 	testseed.Check(t, func(rt *rapid.T) {
 		hour := rapid.IntRange(1, 6).Draw(rt, "hour")
-		b := newEvaluatorBench(t, dailyRule(rapid.IntRange(1, 3).Draw(rt, "version"), hour))
+		b := newEvaluatorBench(t, dailyRule(hour))
 		b.at = rapid.SampledFrom(weeks).Draw(rt, "week")
 		restart := func() {
 			b.restart()
@@ -83,7 +83,7 @@ func TestRunner_DailyRule_SamplesBetweenItsTimes(t *testing.T) {
 		f := newFakeQM()
 		f.readers = 0
 		begin := time.Now() // 01:00 in Zurich
-		startRules(t, f, dailyRule(3, 1))
+		startRules(t, f, dailyRule(1))
 		advance(time.Hour)
 		f.set(func(f *fakeQM) {
 			if !slices.EqualFunc(f.sentAt, []time.Time{begin.Add(30 * time.Minute)}, time.Time.Equal) {

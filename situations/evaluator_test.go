@@ -174,7 +174,8 @@ func (b *evaluatorBench) edges() string {
 	return strings.Join(s, ", ")
 }
 
-const idleRule = `version: 1
+const idleRule = `version: 3
+defaults: {sample: 5m, for: 1 sample}
 situations:
   - name: idle
     watch: {queue: DCQ1, cluster: C1}
@@ -288,7 +289,7 @@ func TestEvaluator_RemovedRule_RevertsOnce(t *testing.T) {
 	b := newEvaluatorBench(t, fmt.Sprintf(idleRule, 1, 1))
 	b.tick('F')
 	b.tick('T')
-	b.rules = mustLoad(t, "version: 1\nsituations: []\n")
+	b.rules = mustLoad(t, "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations: []\n")
 	b.evaluator.reload(b.rules, b.at)
 	b.tick('T')
 	b.tick('T')
@@ -308,7 +309,7 @@ func TestEvaluator_RemovedRule_RevertsOnce(t *testing.T) {
 func TestEvaluator_RemovedPlainRule_ClearsOpenItems(t *testing.T) {
 	t.Parallel()
 	plain := strings.Replace(fmt.Sprintf(idleRule, 1, 1), "    on_clear: revert\n", "", 1)
-	none := mustLoad(t, "version: 1\nsituations: []\n")
+	none := mustLoad(t, "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations: []\n")
 	for _, tt := range []struct{ name, walk, want string }{
 		{"open", "FT", "idle open, idle clear"},
 		{"already cleared", "FTF", "idle open, idle clear"},
@@ -341,7 +342,7 @@ func TestEvaluator_RuleRemovedWhileDown_Reverts(t *testing.T) {
 	t.Parallel()
 	b := newEvaluatorBench(t, fmt.Sprintf(idleRule, 1, 1))
 	b.tick('T')
-	b.rules = mustLoad(t, "version: 1\nsituations: []\n")
+	b.rules = mustLoad(t, "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations: []\n")
 	b.restart()
 	b.tick('T')
 	if got, want := b.edges(), "idle open, idle clear"; got != want {
@@ -413,16 +414,14 @@ func TestEvaluator_EditedFormula_RestartsTheCount(t *testing.T) {
 
 func TestEvaluator_AvailabilityRemoved_RevertsOnce(t *testing.T) {
 	t.Parallel()
-	b := newEvaluatorBench(t, "version: 1\nsituations:\n  - availability: {queue: DCQ1, cluster: C1, by: rank}\n")
-	for _, v := range "FTFT" {
-		b.tick(v)
-	}
+	b := newEvaluatorBench(t, "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations:\n  - availability: {queue: DCQ1, cluster: C1, by: rank}\n")
+	b.tick('T')
 	n := len(b.sent)
-	b.rules = mustLoad(t, "version: 1\nsituations: []\n")
+	b.rules = mustLoad(t, "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations: []\n")
 	b.evaluator.reload(b.rules, b.at)
 	b.tick('T')
 	if len(b.sent) != n+1 || b.sent[n].Actions[0].ClaimName != "DCQ1" || b.sent[n].Actions[0].Verb != VerbRevert {
-		t.Errorf("the removal gave %+v", b.sent[n:])
+		t.Errorf("the removal gave %+v after %s", b.sent[n:], b.edges())
 	}
 }
 
@@ -430,7 +429,8 @@ func TestEvaluator_AvailabilityRemoved_RevertsOnce(t *testing.T) {
 func TestEvaluator_QueueComesBack_ForAllSituations(t *testing.T) {
 	t.Parallel()
 	for _, openFast := range []bool{false, true} {
-		b := newEvaluatorBench(t, `version: 1
+		b := newEvaluatorBench(t, `version: 3
+defaults: {sample: 5m, for: 1 sample}
 situations:
   - {name: fast, watch: {queue: DCQ1}, formula: IPPROCS == 0, actions: [{event: x}]}
   - {name: slow, watch: {queue: DCQ1}, sample: 1h, formula: CURDEPTH == 7, actions: [{event: x}]}
@@ -459,7 +459,7 @@ situations:
 
 func TestEvaluator_ManyMissing_AreUnknownUntilConfirmed(t *testing.T) {
 	t.Parallel()
-	b := newEvaluatorBench(t, "version: 1\nsituations:\n  - name: idle\n    watch: {queue: 'Q*'}\n    formula: IPPROCS == 0\n    actions: [{put: DISABLED}]\n    on_clear: revert\n")
+	b := newEvaluatorBench(t, "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations:\n  - name: idle\n    watch: {queue: 'Q*'}\n    formula: IPPROCS == 0\n    actions: [{put: DISABLED}]\n    on_clear: revert\n")
 	all := func() *Observation {
 		return completeSample(b.at, queueRow("Q1", 0), queueRow("Q2", 0), queueRow("Q3", 0))
 	}
@@ -512,7 +512,7 @@ func TestEvaluator_ManyMissing_AreUnknownUntilConfirmed(t *testing.T) {
 
 func TestEvaluator_Verdicts(t *testing.T) {
 	t.Parallel()
-	rules := "version: 1\nsituations:\n  - name: idle\n    watch: {queue: 'Q*'}\n    formula: IPPROCS == 0\n    severity: minor\n"
+	rules := "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations:\n  - name: idle\n    watch: {queue: 'Q*'}\n    formula: IPPROCS == 0\n    severity: minor\n"
 	cases := []struct {
 		name string
 		obs  func(at time.Time) *Observation
@@ -561,7 +561,7 @@ func TestEvaluator_Verdicts(t *testing.T) {
 
 func TestEvaluator_FirstItem_OneEventAtATime(t *testing.T) {
 	t.Parallel()
-	b := newEvaluatorBench(t, "version: 1\nsituations:\n  - name: idle\n    watch: {queue: 'Q*'}\n    act_on: first_item\n    formula: IPPROCS == 0\n    actions: [{event: x}]\n")
+	b := newEvaluatorBench(t, "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations:\n  - name: idle\n    watch: {queue: 'Q*'}\n    act_on: first_item\n    formula: IPPROCS == 0\n    actions: [{event: x}]\n")
 	feed := func(readers ...int) {
 		b.n++
 		b.at = benchStart.Add(time.Duration(b.n) * 5 * time.Minute)
@@ -596,7 +596,8 @@ func TestEvaluator_FirstItem_OneEventAtATime(t *testing.T) {
 
 func TestEvaluator_NeverRedistribute_MarksTheIntent(t *testing.T) {
 	t.Parallel()
-	b := newEvaluatorBench(t, `version: 1
+	b := newEvaluatorBench(t, `version: 3
+defaults: {sample: 5m, for: 1 sample}
 situations:
   - name: idle
     watch: {queue: "DCQ*"}
@@ -663,17 +664,20 @@ func TestRunner_Reapply_ActsOnceMoreWhileOpen(t *testing.T) {
 	}
 }
 
-func TestRunner_Redo_OnlyForAvailabilityOfVersion2(t *testing.T) {
+func TestRunner_Redo_OnlyForAvailability(t *testing.T) {
 	t.Parallel()
-	for version, want := range map[int]bool{1: false, 2: true} {
-		b := newEvaluatorBench(t, fmt.Sprintf("version: %d\nsituations:\n  - availability: {queue: DCQ1, by: put, sample: 1s, for: 1 sample}\n", version))
+	for rule, want := range map[string]bool{
+		"availability: {queue: DCQ1, by: put}": true,
+		"{name: DCQ1, watch: {queue: DCQ1}, formula: IPPROCS == 0, actions: [{put: DISABLED}], on_clear: revert}": false,
+	} {
+		b := newEvaluatorBench(t, "version: 3\ndefaults: {sample: 1s, for: 1 sample}\nsituations:\n  - "+rule+"\n")
 		r := &Runner{evaluator: b.evaluator}
 		b.tick('T')
 		b.tick('T')
 		accepted := r.Redo("DCQ1", "DCQ1")
 		b.tick('T')
 		if accepted != want || strings.Contains(b.edges(), "repeat") != want {
-			t.Errorf("version %d: accepted %v, edges %q", version, accepted, b.edges())
+			t.Errorf("%s: accepted %v, edges %q", rule, accepted, b.edges())
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 )
 
 const exampleRules = `
-version: 2
+version: 3
 situations:
   - name: NoReader
     watch: {queue: "APP.*"}

@@ -12,7 +12,7 @@ import (
 func depthVerdicts(t *testing.T, source string, interval time.Duration, series string) string {
 	t.Helper()
 	ev := newEvaluator("QM1", mustLoad(t, fmt.Sprintf(
-		"version: 1\ndefaults: {sample: %s}\nsituations:\n  - {name: S, watch: {queue: Q}, formula: '%s', severity: minor}\n", interval, source)), time.Unix(0, 0))
+		"version: 3\ndefaults: {sample: %s, for: 1 sample}\nsituations:\n  - {name: S, watch: {queue: Q}, formula: '%s', severity: minor}\n", interval, source)), time.Unix(0, 0))
 	at := time.Unix(1000, 0)
 	var out []string
 	for value := range strings.FieldsSeq(series) {
@@ -67,7 +67,7 @@ func TestHistoryFunctions(t *testing.T) {
 // Explain and status show the values that the last sample was evaluated with.
 func TestHistoryFunctions_Explained(t *testing.T) {
 	t.Parallel()
-	ev := newEvaluator("QM1", mustLoad(t, "version: 1\ndefaults: {sample: 1m}\nsituations:\n  - {name: S, watch: {queue: Q}, formula: 'CURDEPTH > 5 and CHANGE(CURDEPTH) > 2', severity: minor}\n"), time.Unix(0, 0))
+	ev := newEvaluator("QM1", mustLoad(t, "version: 3\ndefaults: {sample: 1m, for: 1 sample}\nsituations:\n  - {name: S, watch: {queue: Q}, formula: 'CURDEPTH > 5 and CHANGE(CURDEPTH) > 2', severity: minor}\n"), time.Unix(0, 0))
 	at := time.Unix(1000, 0)
 	for _, depth := range []int{4, 9} {
 		ev.live[0].due = true

@@ -21,7 +21,7 @@ const (
 
 // drainEffectOn returns the effect of a drain that a situation would take for a fault.
 func drainEffectOn(rules *RuleSet, s *liveSituation) drainEffect {
-	if !s.traits.RespectsDrains || s.Availability != "" {
+	if s.IsAvailability() {
 		return noDrainEffect
 	}
 	group, info := rule.WatchedGroup(&s.Watch), formula.InfoOf(s.Formula)

@@ -23,25 +23,23 @@ func TestDrain_DelaysOnlyTheRulesThatItExplains(t *testing.T) {
 		return Row{Queue: "CHANNEL(C)", Env: ChannelAttributes{CHANNEL: "C", RQMNAME: to, STATUS: status, XQMSGSA: 1}}
 	}
 	for name, c := range map[string]struct {
-		version int
 		rule    string
 		row     Row
 		opensAt int
 	}{
-		"restart":           {3, idle + program, queue(0, 0), afterDrain},
-		"alert":             {3, idle, queue(0, 0), afterDrain},
-		"version 2":         {2, idle + program, queue(0, 0), asUsual},
-		"messages wait":     {3, idle + program, queue(1, 0), asUsual},
-		"lowering":          {3, idle + ", actions: [{put: DISABLED}], on_clear: revert", queue(0, 0), asUsual},
-		"too many readers":  {3, "watch: {queue: Q}, formula: IPPROCS > 1", queue(0, 2), asUsual},
-		"not about readers": {3, "watch: {queue: Q}, formula: OPPROCS == 0" + program, queue(0, 0), asUsual},
-		"queue manager":     {3, `watch: {qmgr: "*"}, formula: STATUS == "DOWN"`, downRow("QM2"), afterDrain},
-		"channel":           {3, retrying, channel("QM3", "RETRYING"), afterDrain},
-		"stopped channel":   {3, retrying, channel("QM3", "STOPPED"), asUsual},
-		"another member":    {3, retrying, channel("QM4", "RETRYING"), asUsual},
-		"channel's backlog": {3, retrying + " and XQMSGSA > 0", channel("QM3", "RETRYING"), asUsual},
+		"restart":           {idle + program, queue(0, 0), afterDrain},
+		"alert":             {idle, queue(0, 0), afterDrain},
+		"messages wait":     {idle + program, queue(1, 0), asUsual},
+		"lowering":          {idle + ", actions: [{put: DISABLED}], on_clear: revert", queue(0, 0), asUsual},
+		"too many readers":  {"watch: {queue: Q}, formula: IPPROCS > 1", queue(0, 2), asUsual},
+		"not about readers": {"watch: {queue: Q}, formula: OPPROCS == 0" + program, queue(0, 0), asUsual},
+		"queue manager":     {`watch: {qmgr: "*"}, formula: STATUS == "DOWN"`, downRow("QM2"), afterDrain},
+		"channel":           {retrying, channel("QM3", "RETRYING"), afterDrain},
+		"stopped channel":   {retrying, channel("QM3", "STOPPED"), asUsual},
+		"another member":    {retrying, channel("QM4", "RETRYING"), asUsual},
+		"channel's backlog": {retrying + " and XQMSGSA > 0", channel("QM3", "RETRYING"), asUsual},
 	} {
-		b := newEvaluatorBench(t, fmt.Sprintf("version: %d\nsituations:\n  - {name: R, sample: 10s, for: 3 samples, severity: major, %s}\n", c.version, c.rule))
+		b := newEvaluatorBench(t, fmt.Sprintf("version: 3\nsituations:\n  - {name: R, sample: 10s, for: 3 samples, severity: major, %s}\n", c.rule))
 		n := 0
 		for len(b.evaluator.alerts()) == 0 && n <= afterDrain {
 			n++

@@ -17,7 +17,7 @@ import (
 func drawRules(rt *rapid.T) string {
 	pick := func(what string, from ...string) string { return rapid.SampledFrom(from).Draw(rt, what) }
 	var b strings.Builder
-	b.WriteString("version: 1\n")
+	b.WriteString("version: 3\ndefaults: {sample: 5m, for: 1 sample}\n")
 	if pick("file", "rules", "rules", "rules", "rules", "none") == "none" {
 		return b.String() + "situations: []\n"
 	}
@@ -93,7 +93,8 @@ func TestProperty_ChangedRules_ReloadAndRestartAgree(t *testing.T) {
 	})
 }
 
-const firstItemRule = `version: 1
+const firstItemRule = `version: 3
+defaults: {sample: 5m, for: 1 sample}
 situations:
   - name: idle
     distribution: [%s]
@@ -149,7 +150,7 @@ func (b *evaluatorBench) change(rules string, down bool) {
 // An edit resets the count of samples, even if the edit is undone before a restart.
 func TestEvaluator_EditUndone_OldCountIsGone(t *testing.T) {
 	t.Parallel()
-	const text = `{version: 1, situations: [{name: idle, watch: {queue: A}, formula: %s, for: 2 samples, actions: [{put: DISABLED}]}]}`
+	const text = `{version: 3, defaults: {sample: 5m}, situations: [{name: idle, watch: {queue: A}, formula: %s, for: 2 samples, actions: [{put: DISABLED}]}]}`
 	first, edited := fmt.Sprintf(text, "IPPROCS == 0"), fmt.Sprintf(text, "IPPROCS < 1")
 	for _, restart := range []bool{false, true} {
 		b := newEvaluatorBench(t, first)
@@ -166,7 +167,8 @@ func TestEvaluator_EditUndone_OldCountIsGone(t *testing.T) {
 	}
 }
 
-const oldRule = `version: 1
+const oldRule = `version: 3
+defaults: {sample: 5m, for: 1 sample}
 situations:
   - name: %s
     watch: {queue: DCQ1}

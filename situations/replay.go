@@ -68,7 +68,7 @@ func (ev *evaluator) availabilityStates() func() []ItemRecord {
 	keys, states := make([]Key, 0, ev.lastStatesLen), make([]State, 0, ev.lastStatesLen)
 	for _, sl := range ev.slots {
 		for _, it := range sl.items {
-			if it.state != nil && it.situation.isIdleSituation() {
+			if it.state != nil && it.situation.IsAvailability() {
 				keys, states = append(keys, ev.key(it.situation, sl.queue)), append(states, *it.state)
 			}
 		}
@@ -145,7 +145,7 @@ func (r *Replay) Step(s *Sampled) ([]Decision, error) {
 func (r *Replay) initEvaluator(s *Sampled) error {
 	if r.evaluator == nil && s.Memory != nil {
 		for _, record := range s.Memory() {
-			if found, _ := r.rules.Known(record.Key.Situation); len(found) > 0 && rule.IsIdle(found[0]) {
+			if found, _ := r.rules.Known(record.Key.Situation); len(found) > 0 && found[0].IsAvailability() {
 				r.states[record.Key] = withObserver(record.Data, observerOf(found[0]))
 			}
 		}
@@ -175,7 +175,7 @@ func (s *liveSituation) dependsOnlyOnRow() bool {
 	if s.Schedule.Cron != "" || s.countsBlankAges || s.drainEffect != noDrainEffect || rule.DependsOnClock(s.Situation) {
 		return false
 	}
-	return !s.checksService() && s.historyCallCount == 0 && len(s.usedHostRefs) == 0 && len(s.refs) == 0 && !s.isReferenced && !s.endsAnother && s.endedBy == nil && s.Until.After == 0 &&
+	return !s.IsAvailability() && s.historyCallCount == 0 && len(s.usedHostRefs) == 0 && len(s.refs) == 0 && !s.isReferenced && !s.endsAnother && s.endedBy == nil && s.Until.After == 0 &&
 		s.ActAgain == (ActAgain{}) && len(s.Maintenance) == 0 && rule.AlwaysServed(&s.Served) && !s.FirstItem && len(s.Expect) == 0
 }
 

@@ -43,9 +43,9 @@ func (d *scriptedDay) Sample(context.Context) (*Observation, error) {
 	return completeSample(time.Now(), row, queueRow("OTHER", 1)), nil
 }
 
-const dayRules = `version: 1
+const dayRules = `version: 3
 timezone: UTC
-defaults: {sample: 1m}
+defaults: {sample: 1m, for: 1 sample}
 situations:
   - name: NoReader
     watch: {queue: DCQ1}
@@ -163,8 +163,8 @@ func TestReplay_MatchesLiveDecisions(t *testing.T) {
 	}
 }
 
-const steadyRules = `version: 1
-defaults: {sample: 1m}
+const steadyRules = `version: 3
+defaults: {sample: 1m, for: 1 sample}
 situations:
   - availability: {queue: "Q*", by: put, name: A}
   - {name: Deep, watch: {queue: "Q*"}, formula: CURDEPTH > 2, recovery: CURDEPTH == 0, for: 3 samples, actions: [{event: deep}]}
@@ -243,7 +243,8 @@ func TestReplay_CoarseSamples(t *testing.T) {
 		day := &scriptedDay{fakeQM: newFakeQM(), begun: time.Now()}
 		samples = recordLive(t, day, mustLoad(t, dayRules), 3*time.Hour, nil)
 	})
-	quick := mustLoad(t, `version: 1
+	quick := mustLoad(t, `version: 3
+defaults: {sample: 5m, for: 1 sample}
 situations:
   - {name: Quick, watch: {queue: DCQ1}, formula: IPPROCS == 0, sample: 1s, for: 2 samples, actions: [{put: DISABLED}]}
 `)

@@ -117,14 +117,11 @@ func sameSet(want, got []string) bool {
 	return slices.Equal(slices.Sorted(slices.Values(want)), slices.Sorted(slices.Values(got)))
 }
 
-// singular updates a reason that a test file has copied from an earlier release.
-var singular = strings.NewReplacer("(1 other instances ", "(1 other instance ")
-
 // skippedMatch reports whether the skipped actions match the expected ones. The reason in parentheses is
 // optional.
 func skippedMatch(want []string, got []ActionOutcome) bool {
 	return slices.EqualFunc(want, got, func(text string, o ActionOutcome) bool {
-		return o.matches(text, "") || o.matches(singular.Replace(text), " ("+o.Reason+")")
+		return o.matches(text, "") || o.matches(text, " ("+o.Reason+")")
 	})
 }
 
@@ -189,7 +186,7 @@ func (w *testCluster) checkService(x *expectation) (messages []string) {
 		}
 	}
 	if x.state != "" && x.state != got.State {
-		messages = append(messages, fmt.Sprintf("state: want [%s], got [%s]", x.state, cmp.Or(got.State, "none: no availability rule of version 2 has a sample of this item")))
+		messages = append(messages, fmt.Sprintf("state: want [%s], got [%s]", x.state, cmp.Or(got.State, "none: no availability rule has a sample of this item")))
 	}
 	if x.onTrial != nil && *x.onTrial != got.OnTrial {
 		messages = append(messages, fmt.Sprintf("on_trial: want [%t], got [%t]", *x.onTrial, got.OnTrial))

@@ -106,7 +106,7 @@ func (e testExplainer) explainItem(ev *evaluator, it *item) []string {
 	if !s.due && (!s.extra || s.Schedule.Cron != "") && !x.Next.IsZero() {
 		out = append(out, fmt.Sprintf("not evaluated at this time; it samples %s, next at %s", rule.DescribeInterval(&s.Schedule), e.elapsed(x.Next)))
 	}
-	if row := ev.rowOf(it); row != nil && x.Result == Unknown && !s.checksService() {
+	if row := ev.rowOf(it); row != nil && x.Result == Unknown && !s.IsAvailability() {
 		out = append(out, "the formula is unknown"+describeUnknown(it.values(row)))
 	}
 	for _, p := range x.Parts {
@@ -154,7 +154,7 @@ func (e testExplainer) explainState(it *item, x *Explained) []string {
 	if x.Maintained || it.muted {
 		out = append(out, "a maintenance window is open")
 	}
-	if x.Verdict == Hold && s.isIdleSituation() && !s.readersExpected {
+	if x.Verdict == Hold && s.IsAvailability() && !s.readersExpected {
 		out = append(out, "no reader is expected at this time, which is outside the hours of served")
 	} else if x.Verdict == Hold && !s.readersExpected {
 		out = append(out, e.describeHours("served", &s.Served))

@@ -16,7 +16,7 @@ var testKind = &yamlfile.Kind{Begin: "a rule-test file begins with: rule_files: 
 
 var testKeys = []KeyDoc{
 	rulefile.NewKey(placeTestFile, "rule_files", "list", "", "the rules under test, relative to this file"),
-	rulefile.NewKey(placeTestFile, "sample", "duration", "the rules' shortest interval; 1m for version 1", "time between two columns"),
+	rulefile.NewKey(placeTestFile, "sample", "duration", "the rules' shortest interval", "time between two columns"),
 	rulefile.NewKey(placeTestFile, "start", "date and time", "2000-01-01T00:00:00Z", "time of the first column"),
 	rulefile.NewKey(placeTestFile, "startup_grace", "duration", "0", "grace of the daemon, at the start of each test"),
 	rulefile.NewKey(placeTestFile, "pulse", "true or false", "false", "also simulate the pulse, half-full queues and short trials, as a daemon has them"),
@@ -37,7 +37,7 @@ var testKeys = []KeyDoc{
 	rulefile.NewKey(placeExpect, "skipped", "list", "", "blocked and failed actions at this time"),
 	rulefile.NewKey(placeExpect, "alerts", "list", "", "open alerts, by their labels; empty for none"),
 	rulefile.NewKey(placeExpect, "stale", "true or false", "", "whether the item is unknown"),
-	rulefile.NewKey(placeExpect, "state", "unserved, behind, busy or keeps_up", "", "state of the instance, as an availability rule of version 2 finds it"),
+	rulefile.NewKey(placeExpect, "state", "unserved, behind, busy or keeps_up", "", "state of the instance, as an availability rule finds it"),
 	rulefile.NewKey(placeExpect, "on_trial", "true or false", "", "whether the instance is on trial"),
 	rulefile.NewKey(placeExpect, "fails", "true or false", "", "whether the daemon warns that the instance's backout queue keeps growing"),
 	rulefile.NewKey(placeExpect, "held", "none, warns or pages", "", "the daemon's alert about messages that readers hold without a commit"),

@@ -3,8 +3,6 @@ package situations
 import (
 	"fmt"
 	"time"
-
-	"github.com/situationd/situationd/situations/internal/rule"
 )
 
 // The series of a rule test for the facts that a daemon reads from other objects than the queue.
@@ -38,7 +36,7 @@ func (w *testCluster) addReaderFacts(q *testQueue, row *Row) {
 		return
 	}
 	for _, s := range w.rules.Situations {
-		if rule.ChecksService(s) && s.Watch.Match(row) {
+		if s.IsAvailability() && s.Watch.Match(row) {
 			row.Evidence.Units = w.unitsOf(counts[:w.column+1], s.MaxWait)
 			return
 		}

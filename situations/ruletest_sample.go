@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations/internal/formula"
 )
 
@@ -72,13 +71,13 @@ func (w *testCluster) queueRow(q *testQueue) Row {
 	row.Env = a
 	w.addReaderFacts(q, &row)
 	w.addInstances(q, &row)
-	if slices.ContainsFunc(w.rules.Situations, watchesAllQueueTypes) { // earlier versions treat each queue of a test as local
+	if slices.ContainsFunc(w.rules.Situations, isCustomRule) { // availability rules treat each queue of a test as local
 		setQueueType(&row, &a)
 	}
 	return row
 }
 
-func watchesAllQueueTypes(s *Situation) bool { return ruleversion.Of(s.Version).WatchesAllQueueTypes }
+func isCustomRule(s *Situation) bool { return !s.IsAvailability() }
 
 // setQueueType makes the row that of an alias, a remote queue or a transmission queue, according to TYPE and USAGE.
 func setQueueType(row *Row, a *Attributes) {

@@ -71,7 +71,7 @@ func (ev *evaluator) explain(it *item, now time.Time) Explained {
 		out.Progress = "a drain explains this, so the situation neither opens nor acts again"
 	}
 	out.Sampled = ev.samples.at
-	if s.checksService() {
+	if s.IsAvailability() {
 		out.Parts = it.explainOutage()
 		out.Result = out.Parts[0].Result
 		return out

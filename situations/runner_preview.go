@@ -67,7 +67,7 @@ func preview(qmgr string, rules *RuleSet, records []ItemRecord, obs *Observation
 	for i := range p.Intents {
 		in := &p.Intents[i]
 		hasIntent[in.Key] = true
-		if it := ev.findItem(in.Key); it != nil && in.Edge == EdgeOpen && it.situation.checksService() && it.situation.serviceRule.Moves {
+		if it := ev.findItem(in.Key); it != nil && in.Edge == EdgeOpen && it.situation.IsAvailability() && it.situation.serviceRule.Moves {
 			in.Actions = ev.applyNeverRedistribute(it.situation.Actions, &in.Row) // with the second stage of the outage
 		}
 	}

@@ -133,7 +133,8 @@ func (f *fakeQM) edges() string {
 	return strings.Join(s, " ")
 }
 
-const runRule = `version: 1
+const runRule = `version: 3
+defaults: {sample: 5m, for: 1 sample}
 situations:
   - name: idle
     watch: {queue: DCQ1}
@@ -469,7 +470,7 @@ func TestRunner_Reload_BetweenTicks(t *testing.T) {
 				t.Errorf("%d samples in the minute after the interval became two", len(f.samples))
 			}
 		})
-		r.Reload(mustLoad(t, "version: 1\nsituations: []\n"))
+		r.Reload(mustLoad(t, "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations: []\n"))
 		synctest.Wait()
 		if got := f.edges(); got != "open clear" || len(f.records) != 0 || len(r.Alerts()) != 0 {
 			t.Errorf("without the rule: edges %q, records %v, alerts %v", got, f.records, r.Alerts())

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/situationd/situationd/situations/internal/rule"
 )
 
 // Waker is a Source that watches the readers of some queues between samples.
@@ -18,14 +16,11 @@ type Waker interface {
 	SampleWoken(ctx context.Context) (*Observation, error)
 }
 
-// ChecksService reports whether s is the situation of an availability rule of version 2 that judges the readers.
-func ChecksService(s *Situation) bool { return rule.ChecksService(s) }
-
-// AvailabilityOf returns a function that finds the acting availability rule of version 2 for a queue, or nil. It
+// AvailabilityOf returns a function that finds the acting availability rule for a queue, or nil. It
 // returns nil itself if the queue manager has no such rule.
 func AvailabilityOf(rules *RuleSet, qmgr string) func(*Row) *Situation {
 	selected := rules.Acting()
-	selected.Situations = slices.DeleteFunc(selected.Situations, func(s *Situation) bool { return !rule.ChecksService(s) || !s.Runs(qmgr) })
+	selected.Situations = slices.DeleteFunc(selected.Situations, func(s *Situation) bool { return !s.IsAvailability() || !s.Runs(qmgr) })
 	if len(selected.Situations) == 0 {
 		return nil
 	}

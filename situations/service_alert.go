@@ -14,7 +14,7 @@ func (it *item) isAlerting() bool {
 	if !hasAlert || !it.isOpen() {
 		return false
 	}
-	return it.state.outage.Alerts() || !s.checksService()
+	return it.state.outage.Alerts() || !s.IsAvailability()
 }
 
 // outageReason returns the reason why an instance is not served. It is blank for a served instance,

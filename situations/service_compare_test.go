@@ -48,7 +48,7 @@ func TestAvailability_ComparesInstances(t *testing.T) {
 		{StateKeepsUp, "behind: ignore", late, ". ."},
 		{StateKeepsUp, "", "1/9/30g 1/0/0gx2 1/9/30g 1/0/0gx2", "L! ! R L! ! R"}, // no relapse
 	} {
-		b := newOutageBench(t, 2, tc.keys)
+		b := newOutageBench(t, tc.keys)
 		if tc.other != "" {
 			b.other.Peer = reporting(tc.other)
 		}
@@ -59,7 +59,7 @@ func TestAvailability_ComparesInstances(t *testing.T) {
 func TestAvailability_BehindIsRestoredWhenNoOtherKeepsUp(t *testing.T) {
 	t.Parallel()
 	for _, sample := range []string{"1/9/40g", "1/5/20g"} {
-		b := newOutageBench(t, 2, "")
+		b := newOutageBench(t, "")
 		b.other.Peer = reporting(StateKeepsUp)
 		b.want("1/9/30g", "L!")
 		b.other.Peer = reporting(StateBusy)
@@ -71,7 +71,7 @@ func TestAvailability_BehindIsRestoredWhenNoOtherKeepsUp(t *testing.T) {
 // because that backlog would outlast the outage.
 func TestAvailability_UnservedBesideABacklog(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "alert: never")
+	b := newOutageBench(t, "alert: never")
 	b.other.Peer = reporting(StateBehind)
 	b.other.Peer.Wait = 30 * time.Second
 	b.want("1/0 0/0x6", ". . Ls sx3 .")
@@ -85,7 +85,7 @@ func TestAvailability_UnservedBesideABacklog(t *testing.T) {
 
 func TestAvailability_StallIsLoweredIfTheOtherIsEmpty(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "")
+	b := newOutageBench(t, "")
 	b.other.Peer = reporting(StateBusy)
 	b.other.Peer.CurDepth = 0
 	b.want("1/0/0g 1/2/10 1/4/20 1/6/30", ". . . L!")
@@ -98,7 +98,7 @@ func TestAvailability_StallIsLoweredIfTheOtherIsEmpty(t *testing.T) {
 func TestAvailability_StallBesideAPollingReader(t *testing.T) {
 	t.Parallel()
 	for readers, want := range []string{". . . L!", ". . . Ls!"} { // a connected reader may hang in its poll
-		b := newOutageBench(t, 2, "")
+		b := newOutageBench(t, "")
 		b.other.Peer = reporting(StateBusy)
 		b.other.Peer.Polls = true
 		b.other.Readers = readers
@@ -108,7 +108,7 @@ func TestAvailability_StallBesideAPollingReader(t *testing.T) {
 
 func TestAvailability_LoweredInstanceIsNotBetter(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "")
+	b := newOutageBench(t, "")
 	b.other.Peer, b.other.ClwlPrty = reporting(StateKeepsUp), 0
 	b.want("1/9/30g", ".")
 }
@@ -139,7 +139,7 @@ func TestAvailability_SamplesWhenABacklogIsDue(t *testing.T) {
 		{"redistribute: true, observe: true", "0/5/30", StateKeepsUp, 0},
 		{"", "0/5/30", StateKeepsUp, 0},
 	} {
-		b := newOutageBench(t, 2, tc.keys)
+		b := newOutageBench(t, tc.keys)
 		b.other.Peer = reporting(tc.other)
 		if b.play(tc.sample); b.evaluator.recheckAfter != tc.want {
 			t.Errorf("%s, %s beside %s: the next sample comes after %v, want %v", tc.keys, tc.sample, tc.other, b.evaluator.recheckAfter, tc.want)
@@ -149,7 +149,7 @@ func TestAvailability_SamplesWhenABacklogIsDue(t *testing.T) {
 
 func TestAvailability_CatchingUp(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "")
+	b := newOutageBench(t, "")
 	b.other.Peer = reporting(StateKeepsUp)
 	for _, step := range []struct {
 		samples string
@@ -171,8 +171,8 @@ func TestAvailability_CatchingUp(t *testing.T) {
 func TestAvailability_ByPut_SparesOnlyASharedStall(t *testing.T) {
 	t.Parallel()
 	for samples, want := range map[string]string{"1/0 0/1x2": "", "1/0/0g 1/2/10 1/4/20 1/6/30": service.SparedNoneServed} {
-		b := newOutageBench(t, 2, "")
-		b.evaluatorBench = newEvaluatorBench(t, "version: 2\nsituations:\n  - availability: {queue: Q, by: put}\n")
+		b := newOutageBench(t, "")
+		b.evaluatorBench = newEvaluatorBench(t, "version: 3\nsituations:\n  - availability: {queue: Q, by: put}\n")
 		b.other.Peer = reporting(StateUnserved)
 		b.play(samples)
 		if why := b.evaluator.spared(b.evaluator.key(b.evaluator.live[0], "Q")); why != want {
@@ -186,7 +186,7 @@ func TestAvailability_ByPut_SparesOnlyASharedStall(t *testing.T) {
 
 func TestAvailability_IgnoredAgesDoNotMakeBusy(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "behind: ignore")
+	b := newOutageBench(t, "behind: ignore")
 	if b.play("1/0/0"); b.evaluator.service("Q").State != StateKeepsUp {
 		t.Errorf("report: %+v", b.evaluator.service("Q"))
 	}
@@ -195,7 +195,7 @@ func TestAvailability_IgnoredAgesDoNotMakeBusy(t *testing.T) {
 func TestAvailability_ReportsAMisleadingAge(t *testing.T) {
 	t.Parallel()
 	for sample, want := range map[string]bool{"1/9/15Un": true, "1/9/14Un": false, "1/9/20g": false} {
-		b := newOutageBench(t, 2, "")
+		b := newOutageBench(t, "")
 		if b.play(sample); b.evaluator.service("Q").AgeMisleads != want {
 			t.Errorf("%s: %+v", sample, b.evaluator.service("Q"))
 		}
@@ -204,7 +204,7 @@ func TestAvailability_ReportsAMisleadingAge(t *testing.T) {
 
 func TestAvailability_LeftoversSurviveARestart(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "")
+	b := newOutageBench(t, "")
 	b.want("1/2/900/0g 1/2/910/0x5", ".x6")
 	b.restart()
 	b.want("1/3/999", ".")
@@ -239,7 +239,7 @@ func TestAvailability_StatusAndAlertNameTheState(t *testing.T) {
 			ServiceStatus{State: StateUnserved, OnTrial: true, Spared: service.SparedOnTrial},
 		},
 	} {
-		b := newOutageBench(t, 2, "")
+		b := newOutageBench(t, "")
 		b.other.Peer = reporting(tc.other)
 		b.play(tc.samples)
 		if got := b.evaluator.serviceStatus("Q"); got != tc.want {
@@ -258,7 +258,7 @@ func TestAvailability_StatusHasThePollingPeriod(t *testing.T) {
 		"0/0/0 0/0/0g 0/1/5 0/2/15 0/0/0g":                      false,
 		"0/0/0 0/0/0g 0/1/5 0/2/15 0/3/25 0/4/35 0/5/45 0/0/0g": true,
 	} {
-		b := newOutageBench(t, 2, "")
+		b := newOutageBench(t, "")
 		b.play(samples)
 		if got := b.evaluator.serviceStatus("Q"); !got.Polls || got.Period == 0 || got.PollsTooSeldom != tooSeldom {
 			t.Errorf("%s: %+v", samples, got)

@@ -21,7 +21,7 @@ func TestAvailability_Expiry(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
-			b := newOutageBench(t, 2, tc.keys)
+			b := newOutageBench(t, tc.keys)
 			b.other.Peer = reporting(tc.other)
 			b.want(tc.samples, tc.want)
 		})
@@ -30,7 +30,7 @@ func TestAvailability_Expiry(t *testing.T) {
 
 func TestAvailability_Expiry_LossIsStored(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "")
+	b := newOutageBench(t, "")
 	b.other.Peer = reporting(StateBusy)
 	b.play("1/9/9/9g~10/2x2")
 	since := b.last.At

@@ -10,7 +10,7 @@ import (
 )
 
 // ServiceHistory decides for each recorded sample of one instance whether it was served. It assesses samples as
-// a version 2 availability rule does, but needs no active rule and no stored state.
+// an availability rule does, but needs no active rule and no stored state.
 type ServiceHistory struct {
 	limits   service.Limits
 	interval time.Duration
@@ -25,10 +25,10 @@ type ServiceHistory struct {
 	monitored bool
 }
 
-// NewServiceHistory takes its times from a rule. If the rule is nil or is not an availability rule of version 2, the
+// NewServiceHistory takes its times from a rule. If the rule is nil or is not an availability rule, the
 // times are the defaults of such a rule.
 func NewServiceHistory(s *Situation) *ServiceHistory {
-	if s == nil || !rule.ChecksService(s) {
+	if s == nil || !s.IsAvailability() {
 		return &ServiceHistory{limits: service.LimitsOf(rule.DefaultMaxWait, false)}
 	}
 	h := &ServiceHistory{limits: service.LimitsOf(s.MaxWait, s.IgnoreBehind), interval: s.Schedule.Every, served: s.Served}

@@ -13,7 +13,7 @@ import (
 // which only the ages have changed.
 func TestServiceHistory_AgreesWithTheRule(t *testing.T) {
 	t.Parallel()
-	rules, problems := Load(File{Name: "r.yaml", Data: []byte("version: 2\nsituations:\n  - availability: {queue: Q, by: priority}\n")})
+	rules, problems := Load(File{Name: "r.yaml", Data: []byte("version: 3\nsituations:\n  - availability: {queue: Q, by: priority}\n")})
 	if rules == nil {
 		t.Fatal(problems)
 	}

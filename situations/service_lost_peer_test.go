@@ -5,7 +5,7 @@ import "testing"
 func TestAvailability_LostPeerEndsTheWaitOfAServedInstance(t *testing.T) {
 	t.Parallel()
 	for _, keys := range []string{"clear_for: 5m", "clear_for: 5m, redistribute: {backlog: true, early: true, to_idle: true}"} {
-		b := newOutageBench(t, 3, "alert: never, "+keys)
+		b := newOutageBench(t, "alert: never, "+keys)
 		b.play("1/0 0/0x5")
 		b.want("1/0x3", ".x3") // only the other daemon is down
 		b.other.Peer.MayBeLost = true
@@ -26,7 +26,7 @@ func TestAvailability_LostPeerChangesNoOtherDecision(t *testing.T) {
 		"a trial beside an overloaded peer": {"0/0/0x8", []Instance{overloaded}},
 	} {
 		play := func(mayBeLost bool) string {
-			b := newOutageBench(t, 2, "redistribute: true")
+			b := newOutageBench(t, "redistribute: true")
 			b.other.Peer.MayBeLost = mayBeLost
 			b.edit = func(row *Row) { row.Instances = append(row.Instances, tc.more...) }
 			return b.play(tc.samples)

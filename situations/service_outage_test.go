@@ -21,8 +21,8 @@ type outageBench struct {
 	edit  func(*Row)
 }
 
-func newOutageBench(t *testing.T, version int, keys string) *outageBench {
-	rules := fmt.Sprintf("version: %d\nsituations:\n  - availability: {queue: Q, by: priority, %s}\n", version, keys)
+func newOutageBench(t *testing.T, keys string) *outageBench {
+	rules := fmt.Sprintf("version: 3\nsituations:\n  - availability: {queue: Q, by: priority, %s}\n", keys)
 	return &outageBench{
 		evaluatorBench: newEvaluatorBench(t, rules), t: t,
 		other: Instance{QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5},
@@ -103,14 +103,14 @@ func TestAvailability_Stages(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
-			newOutageBench(t, 2, tc.keys).want(tc.samples, tc.want)
+			newOutageBench(t, tc.keys).want(tc.samples, tc.want)
 		})
 	}
 }
 
 func TestAvailability_IntentsAndService(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "max_wait: 1m, redistribute: {address: true, confirm: peer}")
+	b := newOutageBench(t, "max_wait: 1m, redistribute: {address: true, confirm: peer}")
 	if b.play("1/1/1g 1/2/1g"); b.evaluator.service("Q").Growing {
 		t.Error("one rise is no backlog")
 	}
@@ -126,7 +126,7 @@ func TestAvailability_IntentsAndService(t *testing.T) {
 	if !strings.HasPrefix(in.Reason, "the oldest message has waited 31s") {
 		t.Errorf("reason for the journal: %q", in.Reason)
 	}
-	if move := in.Actions[1]; in.Version != 2 || in.MaxWait != time.Minute || in.Interval != sampleGap || !move.Address || !move.Confirm || in.Actions[0].UseQ != "any" {
+	if move := in.Actions[1]; in.Origin != BuiltInRule || in.MaxWait != time.Minute || in.Interval != sampleGap || !move.Address || !move.Confirm || in.Actions[0].UseQ != "any" {
 		t.Errorf("intent: %+v", in)
 	}
 	if got := b.evaluator.explain(b.evaluator.slots[0].items[0], b.at).Parts[0].Values; got != "unserved: the oldest message has waited 31s, and no application reads" {
@@ -138,7 +138,7 @@ func TestAvailability_IntentsAndService(t *testing.T) {
 func TestAvailability_UnknownValuesDecideNothing(t *testing.T) {
 	t.Parallel()
 	for _, attribute := range []string{"IPPROCS", "CURDEPTH"} {
-		b := newOutageBench(t, 2, "alert: never")
+		b := newOutageBench(t, "alert: never")
 		hide := func(row *Row) { row.Missing = append(row.Missing, attribute) }
 		b.edit = hide
 		b.want("0/0x4", ".x4")
@@ -154,7 +154,7 @@ func TestAvailability_UnknownValuesDecideNothing(t *testing.T) {
 
 func TestAvailability_Alias(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "")
+	b := newOutageBench(t, "")
 	baseDisabled := false
 	b.edit = func(row *Row) {
 		env := row.Env.(Attributes)
@@ -168,7 +168,7 @@ func TestAvailability_Alias(t *testing.T) {
 
 func TestAvailability_RestartKeepsTheOutage(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "redistribute: true")
+	b := newOutageBench(t, "redistribute: true")
 	b.want("1/0 0/1 0/2", ". . L")
 	b.restart()
 	b.want("0/3", "LM!")
@@ -183,7 +183,7 @@ func TestAvailability_RestartKeepsTheOutage(t *testing.T) {
 		t.Errorf("the summary is %q", got)
 	}
 
-	polling := newOutageBench(t, 2, "")
+	polling := newOutageBench(t, "")
 	polling.want("0/0/0 0/0/0g", ". .")
 	polling.restart()
 	polling.want("0/0/0x9", ".x9")
@@ -191,7 +191,7 @@ func TestAvailability_RestartKeepsTheOutage(t *testing.T) {
 
 func TestAvailability_RelapsesDoubleTheWait(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "alert: never")
+	b := newOutageBench(t, "alert: never")
 	b.want("0/0x2 1/0x2", ". L . R")
 	b.want("0/0x2 1/0x4", ". L .x3 R")
 	b.want("0/0x2 1/0x3", ". L .x3")
@@ -206,19 +206,6 @@ func TestAvailability_RelapsesDoubleTheWait(t *testing.T) {
 	b.want("0/0x2 1/0x2", ". L . R")
 }
 
-func TestAvailability_Version1(t *testing.T) {
-	t.Parallel()
-	b := newOutageBench(t, 1, "sample: 10s, redistribute: never")
-	b.want("0/0 1/0", "LM R")
-	b.want("0/0 1/0x2", "LM . R")
-	b.want("0/0 1/0x4", "LM .x3 R")
-	b.want("0/0 1/0x7", "LM .x7")
-	if k := b.evaluator.key(b.evaluator.live[0], "Q"); b.evaluator.isFlapping(k) || !b.evaluator.findItem(k).state.Flapping {
-		t.Error("want the item marked as flapping, but its lowering not blocked")
-	}
-	newOutageBench(t, 1, "sample: 10s").want("0/5t 1/5t 0/0t", ".x3")
-}
-
 func TestAvailability_RelapseWaitEndsEarly(t *testing.T) {
 	t.Parallel()
 	report := func(r ServiceReport) func(*outageBench) {
@@ -231,28 +218,30 @@ func TestAvailability_RelapseWaitEndsEarly(t *testing.T) {
 		"the other is lowered":     func(b *outageBench) { b.other.ClwlPrty = 0 },
 		"the other is unreachable": func(b *outageBench) { b.other.Reachable = false },
 	} {
-		for version := 1; version <= 2; version++ {
-			b := newOutageBench(t, version, "sample: 10s, for: 1 sample")
-			b.play("0/0 1/0x2 0/0 1/0x4 0/0 1/0")
-			event(b)
-			if got := b.play("1/0"); got != "R" {
-				t.Errorf("%s, version %d: %s, want R", name, version, got)
-			}
+		b := newOutageBench(t, "sample: 10s, for: 1 sample")
+		b.play("0/0 1/0x2 0/0 1/0x4 0/0 1/0")
+		event(b)
+		if got := b.play("1/0"); got != "R" {
+			t.Errorf("%s: %s, want R", name, got)
 		}
 	}
 }
 
 func TestAvailability_UpgradeDuringAnOutage(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 1, "sample: 10s")
-	b.want("1/0 0/0", "R LM")
-	b.evaluator.reload(newOutageBench(t, 2, "").rules, b.at)
-	b.want("0/0 1/0x2", "RL . R") // removing Q.read restores the instance, and Q.idle lowers it again
+	const version1 = "version: 3\ndefaults: {for: 1 sample}\nsituations:\n" + // its situation NAME.idle had a formula
+		"  - {name: Q.idle, watch: {queue: Q}, formula: IPPROCS == 0, actions: [{priority: 0}]}\n"
+	b := newOutageBench(t, "")
+	rules := b.rules
+	b.evaluator.reload(mustLoad(t, version1), b.at)
+	b.want("1/0 0/0", ". L")
+	b.evaluator.reload(rules, b.at)
+	b.want("0/0 1/0x2", "L . R")
 }
 
 func TestAvailability_ChangedRuleAppliesDuringAnOutage(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "")
+	b := newOutageBench(t, "")
 	b.want("1/0 0/1x4", ". . L ! !")
 	for _, step := range []struct{ keys, want string }{
 		{"redistribute: true", "LM! !"},
@@ -260,7 +249,7 @@ func TestAvailability_ChangedRuleAppliesDuringAnOutage(t *testing.T) {
 		{"redistribute: {address: true}", "LM! !"},
 		{"redistribute: never", "L! !"},
 	} {
-		b.rules = newOutageBench(t, 2, step.keys).rules
+		b.rules = newOutageBench(t, step.keys).rules
 		b.evaluator.reload(b.rules, b.at)
 		b.want("0/1x2", step.want)
 		b.restart()
@@ -270,9 +259,9 @@ func TestAvailability_ChangedRuleAppliesDuringAnOutage(t *testing.T) {
 
 func TestAvailability_NewLeverRestoresTheOldOne(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "")
+	b := newOutageBench(t, "")
 	b.want("1/0 0/1x3", ". . L !")
-	b.evaluator.reload(newEvaluatorBench(t, "version: 2\nsituations:\n  - availability: {queue: Q, by: put}\n").evaluator.rules, b.at)
+	b.evaluator.reload(newEvaluatorBench(t, "version: 3\nsituations:\n  - availability: {queue: Q, by: put}\n").evaluator.rules, b.at)
 	b.want("0/1x3", "R . !")
 	if len(b.sent) != 1 || b.sent[0].Actions[0].Verb != VerbPut {
 		t.Errorf("intents: %+v", b.sent)
@@ -281,7 +270,7 @@ func TestAvailability_NewLeverRestoresTheOldOne(t *testing.T) {
 }
 
 func TestAvailability_QuietTickAllocatesNothingPerQueue(t *testing.T) {
-	ev := newEvaluator("QM1", mustLoad(t, "version: 2\nsituations:\n  - availability: {queue: \"*\", by: priority}\n"), benchStart)
+	ev := newEvaluator("QM1", mustLoad(t, "version: 3\nsituations:\n  - availability: {queue: \"*\", by: priority}\n"), benchStart)
 	obs := &Observation{QMgr: "QM1", At: benchStart, Complete: true, Rows: benchRows(200)}
 	ev.live[0].due = true
 	ev.tick(obs, obs.At)
@@ -311,7 +300,7 @@ func TestAvailability_Wait(t *testing.T) {
 		{"behind: ignore, and the old messages were moved", "behind: ignore", "1/9/600 0/9/610 0/9/620 0/2/5", 5},
 		{"outside the served hours", `served: ["Sat 08:00-12:00"]`, "0/9/600 0/9/610", 0},
 	} {
-		b := newOutageBench(t, 2, tc.keys)
+		b := newOutageBench(t, tc.keys)
 		b.play(tc.samples)
 		if got := b.evaluator.slots[0].items[0].longestWait(); got != time.Duration(tc.want)*time.Second {
 			t.Errorf("%s: the wait is %s, want %ds", tc.name, got, tc.want)

@@ -38,7 +38,7 @@ func TestAvailability_ActsOnHarm(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
-			b := newOutageBench(t, 2, tc.keys)
+			b := newOutageBench(t, tc.keys)
 			b.other.Peer = reporting(StateKeepsUp)
 			b.want(tc.samples, tc.want)
 		})
@@ -47,11 +47,11 @@ func TestAvailability_ActsOnHarm(t *testing.T) {
 
 func TestAvailability_QuickLowering_NeedsABetterInstance(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "")
+	b := newOutageBench(t, "")
 	b.other.Peer = reporting(StateUnserved)
 	b.want("1/0/0g 0/1/1D", ". Ls")
 
-	b = newOutageBench(t, 2, "")
+	b = newOutageBench(t, "")
 	b.other.Peer = reporting(StateKeepsUp)
 	b.other.Peer.CurDepth = 13
 	b.want("1/51/1gf 1/52/1gf", ". L!")
@@ -59,7 +59,7 @@ func TestAvailability_QuickLowering_NeedsABetterInstance(t *testing.T) {
 
 func TestAvailability_EarlyStageAndRestartsAreStored(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "redistribute: {early: true}")
+	b := newOutageBench(t, "redistribute: {early: true}")
 	b.want("1/0/0g 0/1/1gD", ". LM")
 	b.restart()
 	b.want("0/0/0m", ".") // without the stored stage, a new intent would end the move
@@ -73,7 +73,7 @@ func TestAvailability_EarlyStageAndRestartsAreStored(t *testing.T) {
 
 func TestAvailability_BackedOutOnce_WaitsUntilOverdue(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "redistribute: {early: true, backed_out: once}")
+	b := newOutageBench(t, "redistribute: {early: true, backed_out: once}")
 	b.want("1/0/0g 0/1/1gD", ". LM")
 	if b.sent[0].Actions[1].BackedOutOnce {
 		t.Error("backed-out messages move at once")
@@ -93,7 +93,7 @@ func TestAvailability_BackedOutOnce_WithToIdle_WaitsATwelfth(t *testing.T) {
 		"a steady reader": {"1/0/0g", "0/1/1gD", 0},
 		"a new reader":    {"1/0/0g 0/1/1g", "0/1/11", 4 * time.Second},
 	} {
-		b := newOutageBench(t, 2, "redistribute: {backlog: true, early: true, to_idle: true, backed_out: once}")
+		b := newOutageBench(t, "redistribute: {backlog: true, early: true, to_idle: true, backed_out: once}")
 		if b.play(c.before); b.evaluator.recheckAfter != c.recheck {
 			t.Errorf("%s: the second look comes after %v", name, b.evaluator.recheckAfter)
 		}
@@ -105,7 +105,7 @@ func TestAvailability_BackedOutOnce_WithToIdle_WaitsATwelfth(t *testing.T) {
 			t.Errorf("%s: backed-out messages wait for the alert", name)
 		}
 	}
-	b := newOutageBench(t, 2, "redistribute: {backlog: true, early: true, to_idle: true, backed_out: once}")
+	b := newOutageBench(t, "redistribute: {backlog: true, early: true, to_idle: true, backed_out: once}")
 	b.want("1/0/0g 0/1/3G", ". .") // the message came after the last get, so the reader may poll
 }
 
@@ -119,7 +119,7 @@ func TestAvailability_ReturningMessages(t *testing.T) {
 		"one message on a quiet queue":   {1, "1/1/10/9g 1/1/20/19g 1/1/30/29g 1/1/40/39g 1/1/50/49g 1/1/60/59g 1/1/70/69g", ".x7"},
 		"all messages, until none comes": {2, "1/2/10/0g 1/4/20/0g 1/6/30/0g 1/6/40/0g 1/6/50/0g 1/6/60/0g 1/6/70/0g", ". . L! ! ! ! R"},
 	} {
-		b := newOutageBench(t, 2, "")
+		b := newOutageBench(t, "")
 		b.other.Peer = reporting(StateKeepsUp)
 		b.edit = func(row *Row) {
 			env, back := row.Env.(Attributes), &row.Returning
@@ -136,7 +136,7 @@ func TestAvailability_ReturningMessages(t *testing.T) {
 
 func TestAvailability_SamplesFasterAtTheStartOfATrial(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "")
+	b := newOutageBench(t, "")
 	b.play("1/0/0g 1/2/10 1/4/20 1/6/30 1/6/99x6")
 	for _, want := range []time.Duration{2 * time.Second, 0} {
 		b.want("1/6/99", "t!")
@@ -159,7 +159,7 @@ func TestAvailability_UnevenBacklog(t *testing.T) {
 		{"the other is not empty", "1/50/9gx7", 6, false},
 		{"a fast queue", "1/50/1gx7", 0, false},
 	} {
-		b := newOutageBench(t, 2, "")
+		b := newOutageBench(t, "")
 		b.other.Peer = reporting(StateKeepsUp)
 		b.other.Peer.CurDepth = tc.otherDepth
 		b.play(tc.samples)
@@ -172,7 +172,7 @@ func TestAvailability_UnevenBacklog(t *testing.T) {
 // The instance has been without service since the reader hung, not since it was disconnected.
 func TestAvailability_BackedOutOnce_WithToIdle_CountsAHang(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "max_wait: 2m, redistribute: {backlog: true, early: true, to_idle: true, backed_out: once}")
+	b := newOutageBench(t, "max_wait: 2m, redistribute: {backlog: true, early: true, to_idle: true, backed_out: once}")
 	b.other.Peer = reporting(StateKeepsUp)
 	b.other.Peer.Capacity = presence.Idle
 	b.play("1/0/0g")

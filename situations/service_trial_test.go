@@ -43,14 +43,14 @@ func TestAvailability_Trials(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
-			newOutageBench(t, 2, tc.keys).want(tc.samples, tc.want)
+			newOutageBench(t, tc.keys).want(tc.samples, tc.want)
 		})
 	}
 }
 
 func TestAvailability_TrialSurvivesARestart(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "sample: 10s")
+	b := newOutageBench(t, "sample: 10s")
 	b.want("1/0/0g 1/2/10 1/4/20 1/6/30 1/6/99x3", ". . . L! !x3")
 	b.restart()
 	if why := b.evaluator.spared(b.evaluator.key(b.evaluator.live[0], "Q")); why != "" {
@@ -68,19 +68,19 @@ func TestAvailability_TrialSurvivesARestart(t *testing.T) {
 // its reader may poll too.
 func TestAvailability_BesideAPollingReader(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "redistribute: true")
+	b := newOutageBench(t, "redistribute: true")
 	b.other.Peer = reporting(StateBusy)
 	b.other.Peer.Polls = true
 	b.want("0/1/5 0/2/15 0/3/25 0/4/35 0/5/45", ". Lt t LMt! !")
 	b.want("0/0/0m 0/0/0x11", "!x11 t!")
 	b.want("0/1/65x40", "!x40") // no trial while messages wait
 
-	visited := newOutageBench(t, 2, "redistribute: true")
+	visited := newOutageBench(t, "redistribute: true")
 	visited.other = b.other
 	visited.play("0/1/30x9 1/1/9g 0/0/0g")
 	visited.want("0/1/9 0/2/19 0/3/29 0/4/39 0/5/49", ". Lt LMt! t! !") // the long absence before the first get is not a polling period
 
-	mixed := newOutageBench(t, 2, "redistribute: true")
+	mixed := newOutageBench(t, "redistribute: true")
 	mixed.other = b.other
 	mixed.edit = func(row *Row) { row.Instances = append(row.Instances, Instance{Peer: reporting(StateKeepsUp)}) }
 	mixed.want("0/1/5x2", ". L")
@@ -101,7 +101,7 @@ func TestAvailability_SteadyReaderDiesBesideAPollingOne(t *testing.T) {
 		{"a pulse has seen a reader since", "1/0/0gx7 0/0/0Dx3 0/0/0", true},
 		{"a sample has seen a reader since", "1/0/0gx7 0/0/0x3 1/0/0 0/0/0x2", true},
 	} {
-		b := newOutageBench(t, 2, "redistribute: true")
+		b := newOutageBench(t, "redistribute: true")
 		b.other.Peer = reporting(StateBusy)
 		b.other.Peer.Polls = true
 		got := b.play(tc.samples)
@@ -118,7 +118,7 @@ func TestAvailability_SteadyReaderDiesBesideAPollingOne(t *testing.T) {
 func TestAvailability_BesideAReaderThatHasJustConnected(t *testing.T) {
 	t.Parallel()
 	for growing, want := range map[bool]string{false: ". Lt t LMt!", true: ". L . LM!"} {
-		b := newOutageBench(t, 2, "redistribute: true")
+		b := newOutageBench(t, "redistribute: true")
 		b.other.Peer = reporting(StateBusy)
 		b.other.Peer.Unsteady, b.other.Peer.Growing = true, growing // a growing backlog alone also sets Unsteady
 		b.want("0/1/5 0/2/15 0/3/25 0/4/35", want)
@@ -128,7 +128,7 @@ func TestAvailability_BesideAReaderThatHasJustConnected(t *testing.T) {
 // A poll under load lasts long, so the other reader soon looks like a steady one.
 func TestAvailability_TrialForAPoll_OutlastsTheOthersReport(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "redistribute: true")
+	b := newOutageBench(t, "redistribute: true")
 	b.other.Peer = reporting(StateBusy)
 	b.other.Peer.Unsteady = true
 	b.want("0/1/5 0/2/15", ". Lt")
@@ -150,7 +150,7 @@ func TestAvailability_UnknownReader_IsTriedBesideAnOverloadedInstance(t *testing
 		{StateBusy, true, "0/0/0x12 0/1/5 1/2/9gx4 0/1/1gD 0/2/11D", ". Lt t LMt! t!x9 R .x5"},
 		{StateBehind, false, "1/0/0gx7 0/0/0x9", ".x8 L LM! !x6"},
 	} {
-		b := newOutageBench(t, 2, "redistribute: true")
+		b := newOutageBench(t, "redistribute: true")
 		b.other.Peer = reporting(tc.other)
 		b.other.Peer.Growing = tc.growing
 		b.want(tc.samples, tc.want)
@@ -171,7 +171,7 @@ func TestAvailability_TrialsWithoutAReader(t *testing.T) {
 		{"no trial without MONQ", moves, "0/0x40", ". L . LM! !x36"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			b := newOutageBench(t, 2, tc.keys)
+			b := newOutageBench(t, tc.keys)
 			b.other.Peer = reporting(StateBehind)
 			b.want(tc.samples, tc.want)
 		})
@@ -180,7 +180,7 @@ func TestAvailability_TrialsWithoutAReader(t *testing.T) {
 
 func TestAvailability_BesideASteadyReader(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "redistribute: true")
+	b := newOutageBench(t, "redistribute: true")
 	report := func(state ServiceState, wait time.Duration) {
 		b.other.Peer = reporting(state)
 		b.other.Peer.Stays = true
@@ -198,7 +198,7 @@ func TestAvailability_BesideASteadyReader(t *testing.T) {
 	report(StateKeepsUp, 0)
 	b.want("0/2/15", "!")
 
-	missedPoll := newOutageBench(t, 2, "redistribute: true")
+	missedPoll := newOutageBench(t, "redistribute: true")
 	missedPoll.other.Peer = reporting(StateKeepsUp)
 	missedPoll.want("0/0/0 0/0/0g 0/0/0x9 0/3/35 0/0/0m 0/0/0x20", ".x11 LM! !x21")
 }
@@ -212,7 +212,7 @@ func TestAvailability_ReportsAReaderThatStays(t *testing.T) {
 		"1/0/0gx7 0/0/0 1/0/0g": true,  // a restart
 		"0/9/20 1/9/20gx9":      false, // this may be one long poll
 	} {
-		b := newOutageBench(t, 2, "")
+		b := newOutageBench(t, "")
 		b.play(samples)
 		if got := b.evaluator.service("Q").Stays; got != want {
 			t.Errorf("%s: Stays is %v", samples, got)

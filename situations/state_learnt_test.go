@@ -15,7 +15,7 @@ import (
 
 func TestAvailability_StoresNoPeriodFromAClockThatWasSetBack(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "")
+	b := newOutageBench(t, "")
 	b.play("1/0/0n")
 	b.last.At = b.last.At.Add(-10 * time.Minute)
 	b.play("0/0/0n 1/0/0n")
@@ -40,7 +40,7 @@ func TestAvailability_StartsFromEveryStateThatItStores(t *testing.T) {
 		return rapid.SampledFrom(values).Draw(rt, name) * time.Second
 	}
 	testseed.Check(t, func(rt *rapid.T) {
-		b := newOutageBench(t, 2, "redistribute: true, max_wait: "+rapid.SampledFrom([]string{"6s", "1m"}).Draw(rt, "max_wait"))
+		b := newOutageBench(t, "redistribute: true, max_wait: "+rapid.SampledFrom([]string{"6s", "1m"}).Draw(rt, "max_wait"))
 		s, env := b.last.Next("0/0/0/0"), Attributes{QUEUE: "Q", GET: Enabled, LastGet: 1}
 		for range 60 {
 			s.At = s.At.Add(seconds(rt, "clock", 1, 1, 10, 10, 0, -1, -600, 600, -1e8, 1e8))
@@ -95,7 +95,7 @@ func TestNew_DropsALearntValueThatMakesNoSense(t *testing.T) {
 		`"trial":{"failures":99}`:       "failed trials 99",
 		`"trial":{"waiting":-1}`:        "messages at the start of the trial -1",
 	} {
-		b := newOutageBench(t, 2, "")
+		b := newOutageBench(t, "")
 		b.want("1/0 0/1 0/2 0/3", ". . L !")
 		key := Key{Situation: "Q.idle", QMgr: "QM2", Queue: "Q"}
 		b.store[key] = []byte(strings.TrimSuffix(string(b.store[key]), "}") + "," + wrong + "}")

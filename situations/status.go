@@ -42,15 +42,15 @@ type ItemStatus struct {
 	Disarmed bool
 	// Suppressed are the actions that a maintenance window suppresses.
 	Suppressed []Action
-	// Reason explains why the instance is not served. Only availability rules in version 2 rule files set it.
+	// Reason explains why the instance is not served. Only availability rules set it.
 	Reason string
 	// Doubtful is set if the instance counts as served, although messages have waited for about an interval and a
 	// recent sample had no reader. A reader that polls looks the same as one that has just died.
 	Doubtful bool
-	// Service has the state of the instance. Only availability rules in version 2 rule files set it.
+	// Service has the state of the instance. Only availability rules set it.
 	Service ServiceStatus
 	// Wait is how long the oldest message had waited for a reader at the last sample that showed it. Leftovers and
-	// the time outside the served hours do not count. Only availability rules in version 2 rule files set it.
+	// the time outside the served hours do not count. Only availability rules set it.
 	Wait time.Duration
 	// Summary is the summary of a custom rule, or else its formula with the values. It is empty for an inactive item.
 	Summary string

@@ -45,10 +45,6 @@ func (s *liveSituation) applyHours(v Verdict) Verdict {
 // from clearing. So an item that may open without a value also clears without it.
 func (it *item) evaluateFormulas(e *formula.Evaluation, refs []Verdict) Verdict {
 	s := it.situation
-	recoveryLacksValue := s.Recovery != nil && e.Lacks(formula.InfoOf(s.Recovery).RequiredAttrs)
-	if recoveryLacksValue && !s.traits.KnownSideDecides {
-		return Unknown
-	}
 	lacking := s.lackingAttrs(it.state)
 	formulaSeries, recoverySeries := it.historySeries()
 	e.Inputs = formula.Inputs{History: formulaSeries, Situations: refs, HostValues: s.hostValues}
@@ -69,7 +65,7 @@ func (it *item) evaluateFormulas(e *formula.Evaluation, refs []Verdict) Verdict 
 		return False
 	case recovered == False:
 		return Hold
-	case s.traits.KnownSideDecides && !it.isOpenNow(nil):
+	case !it.isOpenNow(nil):
 		return False // a closed item needs no recovery
 	}
 	return Unknown

@@ -61,7 +61,7 @@ func newAuthoritySite(t *testing.T, way string, all []exampleGrant) *authoritySi
 	for name, text := range map[string]string{
 		"password": "secret",
 		"d.yaml":   fmt.Sprintf("queue_manager: {name: QM2, connect: %s, %s}\nobserve: false\nrules: [r.yaml]\nhttp: {listen: '127.0.0.1:0'}\n%s\n", way, keys, more),
-		"r.yaml": "version: 2\nsituations:\n  - availability: {name: app, queue: 'APP.*', cluster: C1, by: priority, redistribute: " + move + "}\n" +
+		"r.yaml": "version: 3\nsituations:\n  - availability: {name: app, queue: 'APP.*', cluster: C1, by: priority, redistribute: " + move + "}\n" +
 			"  - {name: Busy, watch: {channel: C1.QM2}, formula: CLWLWGHT > 90, actions: [{weight: 1}]}\n",
 	} {
 		if err := os.WriteFile(filepath.Join(data, name), []byte(text), 0o600); err != nil {

@@ -36,7 +36,7 @@ func TestRun_AsFirstProcess(t *testing.T) {
 	if err := os.Symlink(self, program); err != nil {
 		t.Fatal(err)
 	}
-	const rules = "version: 1\nsituations:\n  - {name: Idle, watch: {queue: \"A.*\"}, sample: 200ms, formula: IPPROCS == 0, actions: [{exec: [%s/leave]}]}\n"
+	const rules = "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations:\n  - {name: Idle, watch: {queue: \"A.*\"}, sample: 200ms, formula: IPPROCS == 0, actions: [{exec: [%s/leave]}]}\n"
 	for name, text := range map[string]string{
 		"leave":      fmt.Sprintf("#!/bin/sh\n(sleep 0.2; echo ended >>%s/ended) >/dev/null 2>&1 &\n", dir),
 		"rules.yaml": fmt.Sprintf(rules, dir),

@@ -40,7 +40,7 @@ start_readers() {
 start_daemon() { background daemon$1 situationd run --config $top/d$1.yaml --data $top/mq$1; await '^QM' situationd status --all --data $top/mq$1; }
 
 cat >rules.yaml <<END
-version: 2
+version: 3
 situations:
   - availability: {queue: ORDERS, cluster: C1, by: priority, max_wait: 1m, redistribute: {backlog: true, early: true}}
 END

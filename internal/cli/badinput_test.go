@@ -118,7 +118,7 @@ func TestBadInput_OneLine(t *testing.T) {
 	if got := call(t, data, "dltmqm", "A"); got.code != 0 {
 		t.Error(got.stderr)
 	}
-	rules := write("rules.yaml", "version: 1\nsituations: []\n")
+	rules := write("rules.yaml", "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations: []\n")
 	for name, text := range map[string]string{
 		"too large a rule file": "queue_manager: {name: A}\nrules: [" + tooLarge + "]\n",
 		"no web configuration":  "queue_manager: {name: A}\nrules: [" + rules + "]\nhttp: {listen: '127.0.0.1:0', web_config: " + garbage + "}\n",

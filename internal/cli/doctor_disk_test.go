@@ -22,7 +22,7 @@ func doctorsHost(t *testing.T) (data, dir, file string) {
 	data = must(os.MkdirTemp("", "doctor")) // the path of t.TempDir is too long for a socket
 	t.Cleanup(func() { os.RemoveAll(data) })
 	dir, file = must(datadir.DaemonDir(data, "QM1")), filepath.Join(data, "situationd.yaml")
-	rulesErr := os.WriteFile(filepath.Join(data, "rules.yaml"), []byte("version: 2\nsituations: []\n"), 0o600)
+	rulesErr := os.WriteFile(filepath.Join(data, "rules.yaml"), []byte("version: 3\nsituations: []\n"), 0o600)
 	if err := errors.Join(rulesErr, os.MkdirAll(dir, 0o700), os.WriteFile(file, []byte("queue_manager: {name: QM1}\nrules: [rules.yaml]\n"), 0o600)); err != nil {
 		t.Fatal(err)
 	}

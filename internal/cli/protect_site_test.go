@@ -66,7 +66,7 @@ func newRealSite(t *testing.T, scripts ...string) *realSite {
 	s.write("web.yaml", fmt.Sprintf("tls_server_config: {cert_file: cert.pem, key_file: key.pem}\nbasic_auth_users: {alice: %s, peer: %[1]s}\n", hash))
 	s.write("password", "secret")
 	s.write("alice.yaml", "basic_auth: {username: alice, password_file: password}\n")
-	s.write("rules.yaml", "version: 2\nsituations:\n  - availability: {queue: RULED, by: priority}\n")
+	s.write("rules.yaml", "version: 3\nsituations:\n  - availability: {queue: RULED, by: priority}\n")
 	members, urls := "", make([]atomic.Value, len(scripts))
 	for i := range scripts {
 		relay := httptest.NewServer(s.relay(fmt.Sprint("QM", i+1), &urls[i]))

@@ -44,7 +44,7 @@ type Config struct {
 	AllowProtect bool
 	Limits       Limits
 	StartupGrace time.Duration
-	GraceSet     bool // the file sets startup_grace, so it applies to rules of every version
+	GraceSet     bool // the file sets startup_grace; otherwise the grace follows from each rule's interval
 	Log          Log
 }
 
@@ -136,7 +136,6 @@ func Default() Config {
 		Samples:      Samples{Keep: 7 * 24 * time.Hour, Size: 1e9},
 		MQSCAllow:    []string{},
 		Limits:       Limits{LedgerTTL: 10 * time.Minute},
-		StartupGrace: 10 * time.Second,
 		Log:          Log{Level: "info", Format: "text"},
 	}
 }

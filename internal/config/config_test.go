@@ -112,7 +112,7 @@ func TestParse_MinimalFile_GetsDefaults(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	if got.QueueManager.Connect != Local || got.HTTP != nil || got.GraceSet || got.StartupGrace != 10*time.Second {
+	if got.QueueManager.Connect != Local || got.HTTP != nil || got.GraceSet || got.StartupGrace != 0 {
 		t.Errorf("defaults: %+v", got)
 	}
 }

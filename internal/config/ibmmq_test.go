@@ -91,7 +91,7 @@ func TestParse_IBMMQ_HasCautiousDefaults(t *testing.T) {
 	dir := folder(t)
 	const head = "queue_manager: {name: QM2, connect: runmqsc}\nrules: [rules.yaml]\n"
 	for text, want := range map[string]Config{
-		"": {StartupGrace: 5 * time.Minute},
+		"": {},
 		"startup_grace: 1s\nlimits: {breaker: off}\nmqsc: {allow: [alter ql App.*, refresh security, suspend]}\n": {
 			StartupGrace: time.Second, MQSCAllow: []string{"ALTER QL App.*", "REFRESH SECURITY", "SUSPEND"},
 		},

@@ -20,7 +20,7 @@ import (
 // the availability rule, and depth is the number of messages on PAY.
 func outage(t *testing.T, keys string, depth int) *fakeDaemon {
 	t.Helper()
-	w := newFakeDaemon(t, "version: 2\nsituations:\n  - availability: {queue: PAY, by: priority, max_wait: 1m"+keys+"}\n")
+	w := newFakeDaemon(t, "version: 3\nsituations:\n  - availability: {queue: PAY, by: priority, max_wait: 1m"+keys+"}\n")
 	w.queue("PAY", func(a *situations.Attributes) { a.IPPROCS, a.CURDEPTH, a.CLWLUSEQ = 0, depth, "ANY" }, "QM3")
 	other := &w.facts.Sample.Rows[0].Instances[1]
 	other.ClwlPrty, other.Peer = 5, situations.PeerReport{Known: true, ServiceReport: situations.ServiceReport{Service: situations.ServiceServed}}

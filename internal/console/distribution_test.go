@@ -9,7 +9,8 @@ import (
 
 func TestSituationRows_ListsOnlyLocalEnabledSituations(t *testing.T) {
 	t.Parallel()
-	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte(`version: 1
+	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte(`version: 3
+defaults: {sample: 5m, for: 1 sample}
 situations:
   - {name: Here, distribution: [QM1], watch: {queue: Q}, formula: IPPROCS == 0, severity: minor}
   - {name: Elsewhere, distribution: [QM2], watch: {queue: Q}, formula: IPPROCS == 0, severity: minor}

@@ -174,8 +174,8 @@ func (w *fakeDaemon) CancelRedistribute(by string, r httpapi.CancelRequest) (htt
 }
 
 const testRules = `
-version: 1
-defaults: {sample: 30s}
+version: 3
+defaults: {sample: 30s, for: 1 sample}
 situations:
   - name: NoReader
     description: No application is ready to take messages from this queue

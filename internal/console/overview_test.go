@@ -93,7 +93,7 @@ func TestOverview_SuggestsNextSteps(t *testing.T) {
 
 func TestOverview_ExplainsWhyAQueueIsUnserved(t *testing.T) {
 	t.Parallel()
-	w := newFakeDaemon(t, "version: 2\nsituations:\n  - availability: {queue: PAY, by: priority, for: 1 sample}\n")
+	w := newFakeDaemon(t, "version: 3\nsituations:\n  - availability: {queue: PAY, by: priority, for: 1 sample}\n")
 	w.queue("PAY", func(a *situations.Attributes) { a.GET, a.CURDEPTH = "DISABLED", 12 }, "QM3")
 	w.judge()
 	it := &w.facts.Runner.Items[0]

@@ -72,7 +72,7 @@ func memberOf(w *fakeDaemon) *mockMember {
 // repository returns the daemon of FR1, a member without queues, in a site with the given members.
 func repository(t testing.TB, members ...*mockMember) *fakeDaemon {
 	t.Helper()
-	w := newFakeDaemon(t, "version: 1\nsituations: []")
+	w := newFakeDaemon(t, "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations: []")
 	w.facts.QMgr, w.facts.HasPeers = "FR1", true
 	w.join(members...)
 	return w
@@ -89,7 +89,7 @@ func (w *fakeDaemon) join(members ...*mockMember) {
 // instances too. keys is YAML to append to the rule of PAY.
 func shop(t testing.TB, qmgr, keys string, others ...string) *fakeDaemon {
 	t.Helper()
-	w := newFakeDaemon(t, `version: 2
+	w := newFakeDaemon(t, `version: 3
 situations:
   - availability: {queue: ORDERS, by: priority, max_wait: 30s, redistribute: true}
   - availability: {queue: PAY, by: priority, max_wait: 1m`+keys+`}

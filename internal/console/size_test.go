@@ -24,7 +24,7 @@ const maxPageBytes = 150 << 10
 func largeDaemon(t testing.TB, open int) *fakeDaemon {
 	t.Helper()
 	var rules strings.Builder
-	rules.WriteString("version: 1\ndefaults: {sample: 30s}\nsituations:\n")
+	rules.WriteString("version: 3\ndefaults: {sample: 30s, for: 1 sample}\nsituations:\n")
 	for i := range 6 {
 		fmt.Fprintf(&rules, "  - name: Situation%d\n    watch: {queue: \"*\"}\n    formula: IPPROCS == 0\n    alert: {severity: warning, summary: x}\n", i)
 	}

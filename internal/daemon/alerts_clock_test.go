@@ -20,7 +20,7 @@ func TestAlerts_SlowClock_Warns(t *testing.T) {
 		w.Header().Set("Date", time.Now().Add(time.Hour).UTC().Format(http.TimeFormat))
 	}))
 	t.Cleanup(alertmanager.Close)
-	const rules = "version: 1\nsituations:\n  - {name: Idle, watch: {queue: Q}, sample: 100ms, formula: IPPROCS == 0, severity: critical}\n"
+	const rules = "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations:\n  - {name: Idle, watch: {queue: Q}, sample: 100ms, formula: IPPROCS == 0, severity: critical}\n"
 	w := newFixture(t, hostedFile+"alertmanagers: [{url: '"+alertmanager.URL+"'}]\n", rules)
 	d := w.start(Options{})
 	w.eventually("a warning about the clock", func() bool {

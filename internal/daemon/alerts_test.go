@@ -30,7 +30,7 @@ func TestAlerts_LinkOpens(t *testing.T) {
 		}
 	}))
 	t.Cleanup(manager.Close)
-	const rules = "version: 1\nsituations:\n  - {name: Idle, watch: {queue: A/B}, sample: 100ms, formula: IPPROCS == 0, severity: warning}\n"
+	const rules = "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations:\n  - {name: Idle, watch: {queue: A/B}, sample: 100ms, formula: IPPROCS == 0, severity: warning}\n"
 	for external, want := range map[string]string{"": "http://127.0.0.1:", "https://mq.example/sd": "https://mq.example/sd/"} {
 		file := hostedFile + "alertmanagers: [{url: \"" + manager.URL + "\", basic_auth: {username: mq, password_file: pw}}]\n"
 		if external != "" {

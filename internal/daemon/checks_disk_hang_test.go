@@ -85,7 +85,7 @@ func newSickSite(t *testing.T) *sickSite {
 	const file = "queue_manager: {name: GW, connect: local}\nrules: [rules.yaml]\nalertmanagers: [{url: 'http://alerts.example'}]\nstartup_grace: 0s\n"
 	s := &sickSite{disk: &sickDisk{turn: make(chan struct{}, 1)}, log: &alertLog{firing: map[string]bool{}}, systemd: &fakeSystemd{}}
 	s.gatewaySite = &gatewaySite{
-		fixture: newFixture(t, file, "version: 2\nsituations:\n  - availability: {queue: ORDERS, cluster: C1, by: priority, max_wait: 1m}\n"),
+		fixture: newFixture(t, file, "version: 3\nsituations:\n  - availability: {queue: ORDERS, cluster: C1, by: priority, max_wait: 1m}\n"),
 		network: transport.NewMemory(transport.Options{Protocol: transport.ProtocolChannel}),
 		stores:  map[string]*store.Memory{}, running: map[string]*mqengine.QueueManager{},
 	}

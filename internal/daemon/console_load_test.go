@@ -133,7 +133,7 @@ func TestConsole_OpenPagesDelayNoSample(t *testing.T) {
 	t.Parallel()
 	const every = 200 * time.Millisecond
 	var rules, queues strings.Builder
-	fmt.Fprintf(&rules, "version: 1\ndefaults: {sample: %v}\nsituations:\n", every)
+	fmt.Fprintf(&rules, "version: 3\ndefaults: {sample: %v, for: 1 sample}\nsituations:\n", every)
 	for i := range 6 {
 		fmt.Fprintf(&rules, "  - {name: S%d, watch: {queue: \"APP.*\"}, formula: CURDEPTH > %d, alert: {severity: warning, summary: x}}\n", i, i)
 	}

@@ -274,7 +274,7 @@ func (s *sharedQMgr) start(host, rules string, observe bool) *runningDaemon {
 }
 
 const (
-	byPriority = "version: 2\nsituations:\n  - availability: {queue: Q, by: priority, max_wait: 1m}\n"
+	byPriority = "version: 3\nsituations:\n  - availability: {queue: Q, by: priority, max_wait: 1m}\n"
 	lowered    = "CLWLPRTY(0) CLWLUSEQ(ANY)"
 	restored   = "CLWLPRTY(5) CLWLUSEQ(QMGR)"
 )
@@ -282,7 +282,7 @@ const (
 // plainRules returns a version 1 rule file that watches Q. Each argument holds the other keys of one
 // situation.
 func plainRules(situations ...string) string {
-	text := "version: 1\ndefaults: {sample: 10s}\nsituations:\n"
+	text := "version: 3\ndefaults: {sample: 10s, for: 1 sample}\nsituations:\n"
 	for _, s := range situations {
 		text += "  - {watch: {queue: Q}, for: 1 sample, " + s + "}\n"
 	}
@@ -416,7 +416,7 @@ func TestSeveral_RuleWithoutRevert_IsRestoredOnlyOnceItIsRemoved(t *testing.T) {
 		b := s.start("b", rules, false)
 		s.wantAfter(5, "PUT(DISABLED)", 1)
 		b.stop()
-		s.start("c", "version: 1\nsituations:\n  - {name: Other, sample: 10s, watch: {queue: X}, formula: CURDEPTH > 1}\n", false)
+		s.start("c", "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations:\n  - {name: Other, sample: 10s, watch: {queue: X}, formula: CURDEPTH > 1}\n", false)
 		s.wantAfter(1, "PUT(ENABLED)", 0)
 	})
 }

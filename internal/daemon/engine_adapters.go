@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -101,7 +100,7 @@ func (i itemLookup) PauseAfterDrain(key situations.Key) (situations.Persistence,
 	rules := i.daemon.rules.Load()
 	for _, s := range rules.Situations {
 		if s.Name == key.Situation {
-			return s.For, ruleversion.Of(s.Version).RespectsDrains && rules.IsAboutReaders(s)
+			return s.For, !s.IsAvailability() && rules.IsAboutReaders(s)
 		}
 	}
 	return situations.Persistence{}, false

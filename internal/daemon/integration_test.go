@@ -27,8 +27,8 @@ import (
 // These tests run Debian's prometheus and prometheus-alertmanager on loopback. .ci/soak installs them. The
 // tests fail rather than skip if the programs are missing, because the build tag requests them explicitly.
 
-const alertRules = `version: 1
-defaults: {sample: 100ms}
+const alertRules = `version: 3
+defaults: {sample: 100ms, for: 1 sample}
 situations:
   - name: NobodyReads
     watch: {queue: Q}

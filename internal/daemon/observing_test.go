@@ -18,7 +18,7 @@ import (
 
 const (
 	observeAllRule = "  - availability: {name: survey, queue: \"*\", by: priority, observe: true}\n"
-	observeQRules  = "version: 2\nsituations:\n  - availability: {queue: Q, by: priority, max_wait: 1m, observe: true}\n"
+	observeQRules  = "version: 3\nsituations:\n  - availability: {queue: Q, by: priority, max_wait: 1m, observe: true}\n"
 )
 
 // journalLines returns the daemon's journal.
@@ -104,7 +104,7 @@ func TestObserving_JournalsWouldOnlyIfAnActingRuleWouldAct(t *testing.T) {
 
 // The week beside AMQSCLM in docs/migrate.md. Either program may be the first to notice a change.
 func TestObserving_BesideTheOldTool_JournalsWhatThePagePromises(t *testing.T) {
-	const imported = "version: 2\nsituations:\n  - availability: {queue: Q, by: priority, sample: 10s, for: 1 sample, clear_for: 1 sample}\n"
+	const imported = "version: 3\nsituations:\n  - availability: {queue: Q, by: priority, sample: 10s, for: 1 sample, clear_for: 1 sample}\n"
 	severalDaemons(t, func(s *sharedQMgr) {
 		page, err := os.ReadFile("../../docs/migrate.md")
 		s.must(err)
@@ -212,7 +212,7 @@ func TestObserving_ConfigFileOverrules(t *testing.T) {
 
 func TestSurvey_LeavesAQueueToItsActingRule(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
-		const surveyAlone = "version: 2\nsituations:\n" + observeAllRule
+		const surveyAlone = "version: 3\nsituations:\n" + observeAllRule
 		d := s.start("a", surveyAlone, false)
 		s.wantAfter(4, restored, 0)
 		s.edit(d, byPriority+observeAllRule+"  - availability: {name: trial, queue: Q, by: rank, observe: true}\n")
@@ -235,7 +235,7 @@ func TestSurvey_LeavesAQueueToItsActingRule(t *testing.T) {
 
 func TestSurvey_OnlyMeasuresBesideACustomRule(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
-		custom := strings.Replace(plainRules("name: S, on_clear: revert, "+disables), "version: 1", "version: 2", 1)
+		custom := plainRules("name: S, on_clear: revert, " + disables)
 		d := s.start("a", custom+observeAllRule, false)
 		s.wantAfter(6, "PUT(DISABLED)", 1)
 		if d.Daemon.runner.ServiceStatus("Q").State == "" {

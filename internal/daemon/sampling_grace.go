@@ -58,8 +58,8 @@ func (g *graceSampler) run(ctx context.Context) {
 // nextLength returns the shortest grace period that is longer than passed. It includes the periods of rules that
 // sample rarely, because a reload may still add one.
 func (g *graceSampler) nextLength(passed time.Duration) (length time.Duration, found bool) {
-	const version, rarely = 2, 24 * time.Hour
-	lengths := append(g.lengths(), g.length, actions.GraceFor(version, g.length, g.explicit, rarely))
+	const rarely = 24 * time.Hour
+	lengths := append(g.lengths(), actions.GraceFor(g.length, g.explicit, rarely))
 	lengths = slices.DeleteFunc(lengths, func(length time.Duration) bool { return length <= passed })
 	if len(lengths) == 0 {
 		return 0, false
@@ -72,7 +72,7 @@ func (g *graceSampler) lengths() []time.Duration {
 	var lengths []time.Duration
 	for _, s := range timingRules(g.rules(), g.qmgr) {
 		if s.Runs(g.qmgr) {
-			lengths = append(lengths, actions.GraceFor(s.Version, g.length, g.explicit, s.Schedule.Interval(time.Now())))
+			lengths = append(lengths, actions.GraceFor(g.length, g.explicit, s.Schedule.Interval(time.Now())))
 		}
 	}
 	return lengths

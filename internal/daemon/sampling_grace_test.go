@@ -16,7 +16,7 @@ func TestGraceSampler_DailyRuleOfAReload_GetsASampleAfterTwoMinutes(t *testing.T
 	synctest.Test(t, func(t *testing.T) {
 		var rules atomic.Pointer[situations.RuleSet]
 		load := func(sample string) {
-			text := "version: 2\nsituations: [{name: R, watch: {queue: Q}, formula: CURDEPTH > 0, severity: minor, sample: " + sample + "}]"
+			text := "version: 3\nsituations: [{name: R, watch: {queue: Q}, formula: CURDEPTH > 0, severity: minor, sample: " + sample + "}]"
 			set, _ := situations.Load(situations.File{Data: []byte(text)})
 			rules.Store(set)
 		}

@@ -36,7 +36,7 @@ func memberWith(t *testing.T, rules string, has func() []string) *fixture {
 		_ = json.NewEncoder(w).Encode(status) // the daemon may have ended
 	}))
 	t.Cleanup(member.Close)
-	w := newFixture(t, hostedFile+"peers: [{file: members.yaml}]\n", "version: 2\nsituations:\n"+rules)
+	w := newFixture(t, hostedFile+"peers: [{file: members.yaml}]\n", "version: 3\nsituations:\n"+rules)
 	w.write("members.yaml", "- {targets: ['"+member.Listener.Addr().String()+"'], labels: {__qmgr: QM1}}\n")
 	return w
 }

@@ -65,7 +65,7 @@ func TestWay_AnotherMembersAliasesPageLikeTheirQueue(t *testing.T) {
 		network.peer.Store(peer.API())
 		s.write("situationd.yaml", "queue_manager: {name: GW, connect: local}\nrules: [rules.yaml]\n"+
 			"alertmanagers: [{url: 'http://alerts.example'}]\npeers: [{url: 'http://fr.example'}]\n")
-		s.write("rules.yaml", "version: 2\nsituations:\n  - availability: {queue: INNER, cluster: C2, by: priority, max_wait: 1m}\n")
+		s.write("rules.yaml", "version: 3\nsituations:\n  - availability: {queue: INNER, cluster: C2, by: priority, max_wait: 1m}\n")
 		time.Sleep(time.Second)
 		s.startDaemon()
 		time.Sleep(time.Second)

@@ -42,7 +42,7 @@ func newGatewaySite(t *testing.T, alertmanager string, alerts http.RoundTripper)
 	t.Helper()
 	file := fmt.Sprintf("queue_manager: {name: GW, connect: local}\nrules: [rules.yaml]\nalertmanagers: [{url: %q}]\n", alertmanager)
 	s := &gatewaySite{
-		fixture: newFixture(t, file, "version: 2\nsituations:\n  - availability: {queue: PAY, cluster: C1, by: priority, max_wait: 1m}\n"),
+		fixture: newFixture(t, file, "version: 3\nsituations:\n  - availability: {queue: PAY, cluster: C1, by: priority, max_wait: 1m}\n"),
 		network: transport.NewMemory(transport.Options{Protocol: transport.ProtocolChannel}),
 		stores:  map[string]*store.Memory{}, running: map[string]*mqengine.QueueManager{}, alerts: alerts,
 	}

@@ -156,7 +156,7 @@ type Explanation struct {
 	// LastReader is left out if no sample showed a reader.
 	LastReader *LastReader `json:"last_reader,omitempty"`
 	ServiceStatus
-	// Others lists the other instances with which an availability rule of version 2 compares this one.
+	// Others lists the other instances with which an availability rule compares this one.
 	Others []InstanceService `json:"other_instances,omitempty"`
 }
 

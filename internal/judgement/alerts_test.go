@@ -23,7 +23,7 @@ type fixture struct {
 
 func newFixture(t *testing.T, keys string) *fixture {
 	t.Helper()
-	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte("version: 2\ntimezone: UTC\nsituations:\n  - availability: {queue: PAY, by: priority, " + keys + "}\n")})
+	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte("version: 3\ntimezone: UTC\nsituations:\n  - availability: {queue: PAY, by: priority, " + keys + "}\n")})
 	if rules == nil {
 		t.Fatal(problems)
 	}
@@ -179,7 +179,7 @@ func TestAlerts_LinkToTheManual(t *testing.T) {
 		{"an availability rule with a runbook", "", open("PAY.idle", map[string]string{"runbook_url": own}), own},
 		{"a custom rule", "", func(s *fixture) {
 			rules, _ := situations.Load(situations.File{Name: "r.yaml", Data: []byte(
-				"version: 2\nsituations:\n  - {name: Deep, watch: {queue: PAY}, formula: CURDEPTH > 1, alert: {severity: warning}}\n")})
+				"version: 3\nsituations:\n  - {name: Deep, watch: {queue: PAY}, formula: CURDEPTH > 1, alert: {severity: warning}}\n")})
 			if rules == nil {
 				t.Fatal("the custom rule does not load")
 			}

@@ -35,13 +35,13 @@ type StalledQueue struct {
 	suspended []xmitq.Suspended
 }
 
-// TimedRules returns the acting availability rules of version 2 on a queue manager.
+// TimedRules returns the acting availability rules on a queue manager.
 func TimedRules(rules *situations.RuleSet, qmgr string) (list []*situations.Situation) {
 	if rules == nil {
 		return nil
 	}
 	for _, s := range rules.Situations {
-		if situations.ChecksService(s) && !s.Observe && s.Runs(qmgr) {
+		if s.IsAvailability() && !s.Observe && s.Runs(qmgr) {
 			list = append(list, s)
 		}
 	}

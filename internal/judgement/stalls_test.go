@@ -60,7 +60,7 @@ func TestStalls(t *testing.T) {
 		"served for max_wait":   {keys: `served: "Mon-Sun 11:59-13:00"`, want: page},
 		"the rule observes":     {keys: "observe: true"},
 		"only a custom rule has max_wait": {change: func(s *fixture, _ *xmitq.Backlog) {
-			const text = "version: 2\nsituations:\n  - {name: Idle, watch: {queue: PAY}, formula: IPPROCS == 0, max_wait: 1m, severity: warning}\n"
+			const text = "version: 3\nsituations:\n  - {name: Idle, watch: {queue: PAY}, formula: IPPROCS == 0, max_wait: 1m, severity: warning}\n"
 			if s.Rules, _ = situations.Load(situations.File{Name: "r.yaml", Data: []byte(text)}); s.Rules == nil {
 				t.Fatal("the custom rule does not load")
 			}

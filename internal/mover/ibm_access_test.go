@@ -41,7 +41,7 @@ type accessSite struct {
 func onAccessSite(t *testing.T, queues int, test func(*accessSite)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		const text = "version: 2\nsituations:\n  - availability: {name: all, queue: 'Q*', by: priority, redistribute: true}\n"
+		const text = "version: 3\nsituations:\n  - availability: {name: all, queue: 'Q*', by: priority, redistribute: true}\n"
 		rules, _ := situations.Load(situations.File{Name: "r.yaml", Data: []byte(text)})
 		s := &accessSite{t: t, opened: map[string]bool{}, facts: protection.Facts{Config: &config.Config{}, Rules: rules, Sample: &situations.Observation{}}}
 		for i := range queues {

@@ -142,7 +142,7 @@ func TestMove_OneNarrowChannel_LongMessagesGoWhereTheyFit(t *testing.T) {
 		p.WaitForRemote(t, "the limit of QM4", func(in *qmgr.Instance) bool { return in.MaxMsgL == 60000 })
 		p.SetChannelLimit(t, 40000)
 		p.Lower(t)
-		m := move(t, p, func(o *actions.Order) { o.Version = 2 })
+		m := move(t, p, func(o *actions.Order) { o.Origin = situations.BuiltInRule })
 		if m.Moved != 8 || m.Left.Refused != 1 || !strings.Contains(m.TooLong.Why, "TO.QM4 has MAXMSGL(60000)") {
 			t.Errorf("result of the move: %+v", m)
 		}
@@ -164,7 +164,7 @@ func TestMove_ClosedWay_IsTriedOnlyIfThereIsNoOther(t *testing.T) {
 		p.EndChannel(t)
 		moveTo := func(want string) {
 			mover := New(p.Link, p.Ledger, Options{ClosedWays: func() map[string]string { return map[string]string{"TO.QM3": "no answer"} }})
-			o := actions.Order{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL", Version: 2, Limit: 6}
+			o := actions.Order{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL", Origin: situations.BuiltInRule, Limit: 6}
 			if m := mover.Move(t.Context(), o, func() error { return nil }, func(actions.Moved) {}); m.To[want] != 6 {
 				t.Errorf("want all on %s: %+v", want, m)
 			}

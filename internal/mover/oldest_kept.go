@@ -15,7 +15,7 @@ type oldestKept struct {
 }
 
 // needsOldestKept reports whether the run is that of a formula, which cannot measure the wait of such a message.
-func needsOldestKept(o *actions.Order) bool { return o.MaxWait == 0 && !o.ByHand && keepsBackedOut(o) }
+func needsOldestKept(o *actions.Order) bool { return o.MaxWait == 0 && !o.ByHand && !o.BackedOut }
 
 func (o *oldestKept) add(kept []api.MoveKey) {
 	o.mu.Lock()

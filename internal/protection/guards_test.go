@@ -59,7 +59,7 @@ func randomFixture(t *testing.T, random *rand.Rand) (w *fixture, rule string) {
 	pick := func(words ...string) string { return words[random.IntN(len(words))] }
 	rule = fmt.Sprintf("availability: {queue: %s, by: %s, redistribute: %s%s}", pick("Q", "'Q*', name: all"), pick("priority", "priority", "put", "rank"),
 		pick("true", "{address: true}", "{confirm: peer}"), pick("", "", ", guard: {min_available: 2}", ", guard: {min_available: 50%}"))
-	w = newFixture(t, 2, rule)
+	w = newFixture(t, rule)
 	w.Sample.Repository, w.row.Dynamic, w.row.InstancesKnown = !rarely(), rarely(), !rarely()
 	w.env.IPPROCS, w.env.MAXDEPTH = 1, 100
 	if rarely() {

@@ -31,7 +31,7 @@ func TestJudge_SlowHeartbeat(t *testing.T) {
 		"embedded, by plain MQSC": {within("1m"), "300", "AUTO", "C1", config.Local, "KAINT(2)", "for about 6 min"},
 		"embedded, by a file":     {within("1m"), "300", "2", "C1", config.Local, "", ""},
 	} {
-		w := newFixture(t, 2, c.rule)
+		w := newFixture(t, c.rule)
 		w.row.Env, w.Config.QueueManager.Connect = w.env, c.connect
 		w.Receivers = []map[string]string{{"CHANNEL": "TO.QM2", "CLUSTER": c.cluster, "HBINT": c.heartbeat, "KAINT": c.keepAlive}}
 		var got Gap

@@ -29,7 +29,7 @@ func TestJudge_AdvisesNoEditOfAStoredRule(t *testing.T) {
 		{UnknownTarget, moves, (*fixture).dropPeerReport, "run a daemon"},
 	} {
 		for file, isStored := range map[string]bool{"data/" + config.StoredRules: true, "rules.yaml": false} {
-			w := newFixture(t, 2, "availability: {queue: Q, by: priority, "+c.keys+"}")
+			w := newFixture(t, "availability: {queue: Q, by: priority, "+c.keys+"}")
 			w.Rules.Situations[0].File = file
 			c.change(w)
 			w.row.Env = w.env

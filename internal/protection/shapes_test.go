@@ -61,7 +61,7 @@ func TestJudge_Shapes(t *testing.T) {
 		{"a formula and bound senders", formula, func(w *fixture) { w.env.DEFBIND = "OPEN" }, Unprotected, "would refuse messages"},
 		{"the other instance binds", formula, func(w *fixture) { w.other.DefBind = "GROUP" }, Unprotected, "DEFBIND(NOTFIXED) on QM3"},
 	} {
-		w := newFixture(t, 3, c.rule)
+		w := newFixture(t, c.rule)
 		w.other.ReadersKnown, w.other.Readers = true, 1
 		c.change(w)
 		w.row.Env = w.env

@@ -25,7 +25,7 @@ func TestWays_AndTheGapOfAClosedOne(t *testing.T) {
 		"runmqsc":      {moves, (*fixture).useRunMQSC, "[]", false},
 		"no move":      {"availability: {queue: Q, by: priority, redistribute: never}", func(*fixture) {}, "[]", false},
 	} {
-		w := newFixture(t, 2, c.rule)
+		w := newFixture(t, c.rule)
 		w.row.Env, w.other.Channel, w.other.Cluster = w.env, "TO.QM3", "C1"
 		w.ClosedWays = map[string]string{"TO.QM3": "refused"}
 		c.change(w)

@@ -16,7 +16,7 @@ func TestLoad_IBMMQ(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, rule, daemon, want string }{
 		{"moving", "{watch: {queue: Q}, formula: IPPROCS == 0, actions: [{redistribute: true}]}", "", "warning: connect: runmqsc cannot move messages"},
-		{"moving by a pattern", "{watch: {queue: 'Q*'}, formula: IPPROCS == 0, actions: [{redistribute: true}]}", "mqi", "warning: on IBM MQ messages move only off queues that the rule names"},
+		{"moving by a pattern", "{watch: {queue: 'Q*'}, formula: IPPROCS == 0, actions: [{redistribute: true}]}", "mqi", ""},
 		{"moving by name", "{watch: {queue: Q}, formula: IPPROCS == 0, actions: [{redistribute: true}]}", "mqi", ""},
 		{"moving elsewhere", "{distribution: [QM3], watch: {queue: Q}, formula: IPPROCS == 0, actions: [{redistribute: true}]}", "", ""},
 		{"stopping", "{watch: {queue: Q}, formula: IPPROCS > 0, actions: [{stop_connection: {idle: 10m}}]}", "", "error: situation S uses stop_connection"},
@@ -34,7 +34,7 @@ func TestLoad_IBMMQ(t *testing.T) {
 		if c.daemon == "mqi" {
 			connect, c.daemon = "mqi", ""
 		}
-		text := "version: 1\nsituations: [" + strings.Replace(c.rule, "{", "{name: S, ", 1) + "]\n"
+		text := "version: 3\nsituations: [" + strings.Replace(c.rule, "{", "{name: S, ", 1) + "]\n"
 		for name, text := range map[string]string{
 			rules: text, daemon: "queue_manager: {name: QM2, connect: " + connect + "}\nrules: [r.yaml]\n" + c.daemon,
 		} {
@@ -65,7 +65,7 @@ func TestLoad_IBMMQ(t *testing.T) {
 
 func TestCheckStops_MaxJobNeedsPermissionOnlyByHand(t *testing.T) {
 	t.Parallel()
-	const text = "version: 2\nsituations:\n  - availability: {queue: Q, by: priority, redistribute: {backlog: true, early: true, to_idle: true, backed_out: once, max_job: 5s}}\n"
+	const text = "version: 3\nsituations:\n  - availability: {queue: Q, by: priority, redistribute: {backlog: true, early: true, to_idle: true, backed_out: once, max_job: 5s}}\n"
 	for _, c := range []struct {
 		file, want string
 		cfg        config.Config

@@ -71,7 +71,7 @@ func sourceObservingAll(t *testing.T, qm ibmmq.Runner) *Source {
 
 func sourceObserving(t *testing.T, qm ibmmq.Runner, selection string) *Source {
 	t.Helper()
-	rules, problems := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(`version: 2
+	rules, problems := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(`version: 3
 situations:
   - availability: {name: survey, ` + selection + `, by: priority, observe: true}
   - availability: {queue: ACTS, by: priority}

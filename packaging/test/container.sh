@@ -35,9 +35,9 @@ startup_grace: 0s
 exec: {allow: [/var/lib/situationd/daemon/QM1/bin, /usr/bin]}
 END
 cat >"$scratch/etc/rules.yaml" <<'END'
-version: 1
+version: 3
 timezone: Europe/Zurich
-defaults: {sample: 1s}
+defaults: {sample: 1s, for: 1 sample}
 situations:
   - name: Start
     watch: {qmgr: QM1}

@@ -6,9 +6,6 @@ import (
 	"slices"
 )
 
-// CodeVersion3 marks a note on a rule that version 3 would treat differently. Only `check` and `reload` print it.
-const CodeVersion3 = "version-3"
-
 // Note reports a trap in a valid file. It prints as a warning, but Count ignores it and it displaces no other
 // problem. A file with errors has no notes.
 func (d *Document) Note(at Place, code, help, format string, args ...any) {
@@ -42,9 +39,4 @@ func (d *Document) shownNotes() []Problem {
 		seen[p.Code]++
 	}
 	return shown
-}
-
-// WithoutVersionNotes returns the problems except those with CodeVersion3.
-func WithoutVersionNotes(problems []Problem) []Problem {
-	return slices.DeleteFunc(slices.Clone(problems), func(p Problem) bool { return p.IsNote && p.Code == CodeVersion3 })
 }

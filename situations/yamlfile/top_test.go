@@ -8,7 +8,7 @@ import (
 func TestTopKeys(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string][]string{
-		"version: 1\nsituations:\n  - name: A\n":      {"version", "situations"},
+		"version: 3\nsituations:\n  - name: A\n":      {"version", "situations"},
 		`{"queue_manager": {"name": "QM1"}}`:          {"queue_manager"},
 		"\ufeffqueue_manager:\r\n\tname: Q\r\nrules:": {"queue_manager", "rules"}, // a tab: YAML cannot read it
 		"- a\n": nil,

@@ -165,5 +165,5 @@ func AltersAttributes(a *situations.Action) bool {
 }
 
 // ByBuiltInRule reports whether an intent comes from an availability rule that measures waits. It is false for a
-// formula, for a person's request, and for the availability rules of version 1, which are formulas inside.
+// formula, and for a person's request.
 func ByBuiltInRule(in *situations.Intent) bool { return in.MaxWait > 0 }

@@ -70,9 +70,8 @@ func TestGuard_TriggeredQueues(t *testing.T) {
 		intent situations.Intent
 		held   [3]bool // for canFire, cannotFire and belowDepth
 	}{
-		"version 1":       {situations.Intent{}, [3]bool{true, true, true}},
-		"a formula":       {situations.Intent{Version: 2}, [3]bool{true, true, true}},
-		"an availability": {situations.Intent{Version: 2, MaxWait: time.Minute}, [3]bool{false, false, true}},
+		"a formula":       {situations.Intent{Origin: situations.CustomRule}, [3]bool{true, true, true}},
+		"an availability": {situations.Intent{Origin: situations.BuiltInRule, MaxWait: time.Minute}, [3]bool{false, false, true}},
 		"a person":        {situations.Intent{By: "anna"}, [3]bool{true, false, true}},
 	} {
 		for i, row := range []situations.Row{canFire, cannotFire, belowDepth} {
@@ -89,33 +88,15 @@ func TestGuard_TriggeredQueues(t *testing.T) {
 func TestGraceFor(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		version        int
 		stated         bool
 		interval, want time.Duration
 	}{
-		{0, false, 10 * time.Second, 5 * time.Minute},
-		{2, false, 10 * time.Second, 20 * time.Second},
-		{2, true, time.Second, 5 * time.Minute},
+		{false, 10 * time.Second, 20 * time.Second},
+		{false, time.Hour, 2 * time.Minute},
+		{true, time.Second, 5 * time.Minute},
 	} {
-		if got := GraceFor(c.version, 5*time.Minute, c.stated, c.interval); got != c.want {
+		if got := GraceFor(5*time.Minute, c.stated, c.interval); got != c.want {
 			t.Errorf("%+v: %s", c, got)
-		}
-	}
-}
-
-func TestGraceOfShortIntervals(t *testing.T) {
-	t.Parallel()
-	tests := []struct{ configured, interval, want time.Duration }{
-		{10 * time.Second, 5 * time.Minute, 10 * time.Second},
-		{10 * time.Second, 5 * time.Second, 10 * time.Second},
-		{10 * time.Second, time.Second, 2 * time.Second},
-		{10 * time.Second, 4900 * time.Millisecond, 9800 * time.Millisecond},
-		{time.Second, time.Second, time.Second},
-		{0, time.Second, 0},
-	}
-	for _, tc := range tests {
-		if got := Grace(tc.configured, tc.interval); got != tc.want {
-			t.Errorf("Grace(%s, %s) = %s, want %s", tc.configured, tc.interval, got, tc.want)
 		}
 	}
 }

@@ -32,7 +32,7 @@ func TestVerdict_DecidesTargetsAndShortage(t *testing.T) {
 		row := clusterQueue(queueName, true)
 		row.Instances[1].ClwlPrty, row.Instances[1].Peer = 5, tt.peer
 		move := situations.Action{Verb: situations.VerbRedistribute, Confirm: tt.confirm}
-		in := situations.Intent{Version: 2, MaxWait: tt.maxWait, Actions: []situations.Action{{Verb: situations.VerbPriority, Value: "0"}, move}}
+		in := situations.Intent{Origin: situations.BuiltInRule, MaxWait: tt.maxWait, Actions: []situations.Action{{Verb: situations.VerbPriority, Value: "0"}, move}}
 		if got := NoTargetReason(&in, &move, &row, false, false); got != tt.want || noneServed(&row) != tt.noneServed {
 			t.Errorf("%s: %q, none served: %t", name, got, noneServed(&row))
 		}

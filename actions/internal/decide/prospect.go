@@ -1,7 +1,6 @@
 package decide
 
 import (
-	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -58,7 +57,7 @@ func (p *Prospect) LoweringHolds() []Hold {
 	}
 	for _, view := range affectedViews(p.Row, lever, p.Row.Clusters) {
 		need := RequiredInstances(p.Lower, &p.Rule.Guard, view, lever)
-		q := &WitnessQuery{Row: view, Lever: lever, Need: need, ServedOnly: ruleversion.Of(in.Version).NeedsServedInstance}
+		q := &WitnessQuery{Row: view, Lever: lever, Need: need, ServedOnly: in.Origin != situations.ByHand}
 		if result, why := ByWitnesses(q, lookFromReports(view)); result != PeersAllow {
 			return []Hold{{Code: HoldPeers, Text: why}}
 		}
@@ -91,7 +90,7 @@ func lookFromReports(row *situations.Row) *PeerLook {
 // MoveRefusal returns the reason why the rule's move could never begin, or "". It is AliasNeedsAddress,
 // PatternNeedsNames or PatternSkipsReplies.
 func (p *Prospect) MoveRefusal() string {
-	return MoveRefusal(p.intent(), p.Move, p.Row, p.Careful)
+	return MoveRefusal(p.intent(), p.Move, p.Row)
 }
 
 // MoveLacksTarget reports whether, according to the peers' reports, no instance may get the messages.

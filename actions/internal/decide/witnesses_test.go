@@ -37,8 +37,8 @@ func TestByWitnesses(t *testing.T) {
 		{"two needed, lower rival", 2, false, PeerLook{Instances: reports(qm1, qm3), Intents: wants("QM1")}, PeersWithdraw, "QM1 lowers Q first"},
 		{"two needed, higher rival", 2, false, PeerLook{Instances: reports(qm1, qm3), Intents: wants("QM3")}, PeersWait, "QM3 also wants"},
 		{"one queue manager in two clusters", 2, false, PeerLook{Instances: reports(qm3)}, PeersWithdraw, "1 of 2"},
-		{"unserved in version 1", 1, false, PeerLook{Instances: reports(unserved)}, PeersAllow, ""},
-		{"unserved in version 2", 1, true, PeerLook{Instances: reports(unserved)}, PeersWithdraw, "reports on QM1"},
+		{"unserved, and any witness counts", 1, false, PeerLook{Instances: reports(unserved)}, PeersAllow, ""},
+		{"unserved", 1, true, PeerLook{Instances: reports(unserved)}, PeersWithdraw, "reports on QM1"},
 		{"none served", 1, true, PeerLook{Instances: reports(unserved, report("QM1", func(p *PeerInstance) { p.Service = "" }))}, PeersTooFew, "are served"},
 		{"suspended before the repository knows", 2, false, PeerLook{Instances: reports(qm1, withdrawn)}, PeersTooFew, ""},
 	} {

@@ -66,7 +66,7 @@ func moveResults(old, p *statedb.Progress, m *member, index int) {
 func (r *revision) failureOf(m *member, in *situations.Intent) (statedb.Failure, bool) {
 	f, failed := storedFailure(&r.old.Progress, m.from)
 	used := usedAttempts(r.old, m.from)
-	if m.stage == finished || used == 0 || m.action.AttemptLimit(in.Version) == 0 {
+	if m.stage == finished || used == 0 || m.action.AttemptLimit(in.Origin) == 0 {
 		return f, failed
 	}
 	if !failed { // the old text had no limit, so the engine has stored no failure
@@ -75,7 +75,7 @@ func (r *revision) failureOf(m *member, in *situations.Intent) (statedb.Failure,
 		f.At = in.At
 	}
 	f.Attempts = used
-	f.Final = f.Final || isUsedUp(&m.action, in.Version, used)
+	f.Final = f.Final || isUsedUp(&m.action, in.Origin, used)
 	return f, true
 }
 
@@ -91,7 +91,7 @@ func storedFailure(p *statedb.Progress, index int) (statedb.Failure, bool) {
 func usedAttempts(old *statedb.StoredIntent, index int) int {
 	p, a := &old.Progress, &old.Intent.Actions[index]
 	f, _ := storedFailure(p, index)
-	isCounted := a.AttemptLimit(old.Intent.Version) > 0 || a.OncePerEdge(old.Intent.Version)
+	isCounted := a.AttemptLimit(old.Intent.Origin) > 0 || a.OncePerEdge(old.Intent.Origin)
 	mayHaveSucceeded := index < p.Reached
 	if isCounted || mayHaveSucceeded {
 		return f.Attempts
@@ -99,7 +99,7 @@ func usedAttempts(old *statedb.StoredIntent, index int) int {
 	return p.BegunAttempts(index)
 }
 
-func isUsedUp(a *situations.Action, version, used int) bool {
-	limit := a.AttemptLimit(version)
+func isUsedUp(a *situations.Action, by situations.Origin, used int) bool {
+	limit := a.AttemptLimit(by)
 	return limit > 0 && used >= limit
 }

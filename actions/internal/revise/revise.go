@@ -80,7 +80,7 @@ func To(old *statedb.StoredIntent, text *situations.Intent, replacements []int) 
 		}
 		switch mustRun := slices.Contains(replacements, place); {
 		case m.from != decide.None:
-			r.succeed(m, mustRun, text.Version)
+			r.succeed(m, mustRun, text.Origin)
 		case mustRun:
 			r.replace(m)
 		case before == decide.None:
@@ -123,7 +123,7 @@ func (r *revision) replace(m member) {
 }
 
 // succeed gives an action of the new text the progress of its predecessor.
-func (r *revision) succeed(m member, mustRun bool, version int) {
+func (r *revision) succeed(m member, mustRun bool, by situations.Origin) {
 	p, before := &r.old.Progress, &r.old.Intent.Actions[m.from]
 	effect := decide.EffectOf(&m.action)
 	hasOtherEffect := effect != decide.EffectOf(before)
@@ -147,7 +147,7 @@ func (r *revision) succeed(m member, mustRun bool, version int) {
 	r.members = append(r.members, m)
 	switch {
 	case isSame(before, &m.action):
-	case r.hasWorkLeft(m.from) && !isUsedUp(&m.action, version, usedAttempts(r.old, m.from)):
+	case r.hasWorkLeft(m.from) && !isUsedUp(&m.action, by, usedAttempts(r.old, m.from)):
 		r.note(Changed, &m)
 	default:
 		r.note(Spent, &m)

@@ -60,7 +60,8 @@ func TestProbe_ProgramFails_IsFailed(t *testing.T) {
 // When a stream stops, its items become unknown. They are not treated as deleted.
 func TestProbe_StreamStops_ItemsAreUnknown(t *testing.T) {
 	t.Parallel()
-	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte(`version: 1
+	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte(`version: 3
+defaults: {sample: 5m, for: 1 sample}
 probes: [{name: p, command: [/opt/check], items: stream, timeout: 10s}]
 situations: [{name: S, watch: {probe: p}, formula: RESULT == "FAILED", severity: minor}]
 `)})

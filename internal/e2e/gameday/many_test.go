@@ -59,7 +59,7 @@ func onVirtualTime(b *testing.B, fn func(*testing.T)) {
 // and starts them again. It returns the processor time until every queue is lowered and
 // drained, and until every queue is restored.
 func serverOutage(t *testing.T, queues, messages int) (out, back time.Duration) {
-	text := "version: 2\nsituations:\n  - availability: {queue: \"PAY.*\", cluster: C1, by: priority, redistribute: %s}\n"
+	text := "version: 3\nsituations:\n  - availability: {queue: \"PAY.*\", cluster: C1, by: priority, redistribute: %s}\n"
 	rules := func(site) (string, error) {
 		if messages == 0 {
 			return fmt.Sprintf(text, "never"), nil

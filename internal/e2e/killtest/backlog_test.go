@@ -21,7 +21,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-const backlogRules = `version: 2
+const backlogRules = `version: 3
 situations:
   - availability: {queue: DCQ1, by: priority, max_wait: 2s, sample: 200ms, redistribute: {backlog: true, retry: 200ms, rate: 2000}}
 `

@@ -28,8 +28,8 @@ type watchedCluster struct {
 }
 
 // moveRules avoids an availability rule, which would double its wait for the reader in each round.
-const moveRules = `version: 1
-defaults: {sample: 300ms, distribution: [QM2]}
+const moveRules = `version: 3
+defaults: {sample: 300ms, distribution: [QM2], for: 1 sample}
 situations:
   - name: ByPut
     watch: {queue: DCQ1, cluster: C1}
@@ -39,8 +39,8 @@ situations:
 `
 
 // execRules call two scripts of two commands each.
-const execRules = `version: 1
-defaults: {sample: 300ms, distribution: [QM2]}
+const execRules = `version: 3
+defaults: {sample: 300ms, distribution: [QM2], for: 1 sample}
 situations:
   - name: MQQueueDisable
     watch: {queue: DCQ1, cluster: C1}

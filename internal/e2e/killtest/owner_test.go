@@ -58,7 +58,7 @@ func TestOwner_RootRevertsForADeadDaemon_FilesStayTheDaemons(t *testing.T) {
 		return path
 	}
 	write("qm.mqsc", "ALTER QMGR REPOS(C1)\nDEFINE CHANNEL(TO.QM9) CHLTYPE(CLUSRCVR) CONNAME('127.0.0.1(9)') CLUSTER(C1)\nDEFINE QLOCAL(Q) CLUSTER(C1)\n")
-	write("rules.yaml", "version: 1\ndefaults: {sample: 100ms}\nsituations:\n  - {name: S, watch: {queue: Q}, formula: IPPROCS == 0, actions: [{put: DISABLED, allow_last: true}]}\n")
+	write("rules.yaml", "version: 3\ndefaults: {sample: 100ms, for: 1 sample}\nsituations:\n  - {name: S, watch: {queue: Q}, formula: IPPROCS == 0, actions: [{put: DISABLED, allow_last: true}]}\n")
 	file := write("d.yaml", fmt.Sprintf("queue_manager: {name: QM9, connect: hosted, hosted: {listen: none, mqsc: [qm.mqsc]}}\nrules: [rules.yaml]\ndata: %q\nstartup_grace: 0s\n", data))
 	for _, dir := range []string{data, program.Bin(t)} {
 		if err := os.Chmod(dir, 0o755); err != nil {

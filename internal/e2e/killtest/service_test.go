@@ -77,7 +77,7 @@ func (s *service) addDaemon(t *testing.T, member int, setup daemonSetup, address
 		w.executable = filepath.Join(*releaseFolder, "situationd")
 		helper = filepath.Join(*releaseFolder, "situationd-mqi")
 	}
-	rules := fmt.Sprintf("version: 2\nsituations:\n  - availability: {queue: %q, cluster: C1, by: priority, max_wait: %v, redistribute: %s}\n",
+	rules := fmt.Sprintf("version: 3\nsituations:\n  - availability: {queue: %q, cluster: C1, by: priority, max_wait: %v, redistribute: %s}\n",
 		cmp.Or(setup.queue, "DCQ1"), setup.maxWait, setup.redistribute)
 	config := fmt.Sprintf("queue_manager: {name: %s, connect: mqi, mqi: {library: %q, helper: %q}}\n"+
 		"observe: false\nrules: [rules.yaml]\nhttp: {listen: %q}\npeers: [{url: %q}]\n%s",

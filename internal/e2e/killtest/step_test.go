@@ -112,7 +112,7 @@ func newStepEnv(t *testing.T, w ruleVariant) *stepEnv {
 	proctest.WaitFor(t, "QM3's instance known", func() (bool, error) {
 		return len(s.qm2.MQSC(t, "DISPLAY QUEUE(Q) TYPE(QCLUSTER)")) >= 2, nil
 	})
-	s.write(t, "rules.yaml", "version: 1\ndefaults: {sample: {every: 100ms, on_change: true}}\nsituations:\n"+w.rule)
+	s.write(t, "rules.yaml", "version: 3\ndefaults: {sample: {every: 100ms, on_change: true}, for: 1 sample}\nsituations:\n"+w.rule)
 	s.write(t, "idle.sh", idleScript)
 	s.write(t, "read.sh", readScript)
 	s.write(t, "d2.yaml", fmt.Sprintf("queue_manager: {name: QM2}\nrules: [rules.yaml]\ndata: %q\nexec: {allow: [.]}\nmqsc: {allow: [ALTER]}\n"+

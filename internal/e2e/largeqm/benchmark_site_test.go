@@ -160,7 +160,7 @@ func freeAddresses(t *testing.T) (pair [2]string) {
 func (s *site) startDaemon(qmgr string, r row, address, peer string) *proctest.Process {
 	dir := s.t.TempDir()
 	write := func(name, text string) { must(s.t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600)) }
-	rules := "version: 2\nsituations:\n"
+	rules := "version: 3\nsituations:\n"
 	for _, queue := range s.queues {
 		rules += fmt.Sprintf(protectRule, queue)
 	}

@@ -104,9 +104,9 @@ func (a *account) build() {
 		if w.chance(0.3) {
 			a.mqsc(h, "ALTER CHANNEL(TO.%s) CHLTYPE(CLUSRCVR) MAXMSGL(%d)", h.name, pick(w.rng, 300, 4000))
 		}
-		rules := "version: 1\nsituations:\n  - {name: None, watch: {queue: NONE}, formula: CURDEPTH > 0, severity: info}\n"
+		rules := "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations:\n  - {name: None, watch: {queue: NONE}, formula: CURDEPTH > 0, severity: info}\n"
 		if h == a.from {
-			rules = "version: 1\ndefaults: {sample: 1s}\nsituations:\n  - name: Stranded\n    watch: {queue: " + accountedQueue + ", cluster: C1}\n" +
+			rules = "version: 3\ndefaults: {sample: 1s, for: 1 sample}\nsituations:\n  - name: Stranded\n    watch: {queue: " + accountedQueue + ", cluster: C1}\n" +
 				"    formula: IPPROCS == 0\n    actions: [{put: DISABLED}, {redistribute: {retry: 3s}}]\n"
 		}
 		if err := writeFile(h.rules, rules); err != nil {

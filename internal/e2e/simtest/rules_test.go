@@ -90,15 +90,16 @@ func (w *world) rulesText(v variant) string {
 	var b strings.Builder
 	p := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
 	p("# %s", v.label)
-	p("version: 1")
+	p("version: 3")
 	p("defaults:")
 	p("  sample: {every: 1s, on_change: %v}", w.params.onChange)
+	p("  for: 1 sample")
 	p("situations:")
 	if v.without != queuePut {
-		p("  - availability: {name: A, queue: \"%s*\", cluster: C1, by: put, alert: {severity: critical}}", queuePut)
+		p("  - availability: {name: A, queue: \"%s*\", cluster: C1, by: put, redistribute: true, alert: {severity: critical}}", queuePut)
 	}
 	if v.without != queueRank {
-		p("  - availability: {queue: %s, cluster: C1, by: rank}", queueRank)
+		p("  - availability: {queue: %s, cluster: C1, by: rank, redistribute: true}", queueRank)
 	}
 	if w.params.conflict {
 		p("  - name: Deep\n    watch: {queue: %s}\n    formula: CURDEPTH > 3 and READERS(\"zz*\") == 0\n    actions:\n      - rank: 4\n    on_clear: revert", queueRank)
@@ -124,7 +125,7 @@ func (w *world) rulesText(v variant) string {
 		p("  - name: ProgUp\n    watch: {queue: %s, cluster: C1}\n    formula: IPPROCS > 0\n    actions:\n      - exec: [/opt/prog, \"PUT(ENABLED)\", \"${QUEUE}\"]", queueProg)
 	}
 	if v.without != queueFlap {
-		p("  - availability: {queue: %s, cluster: C1, by: put}", queueFlap)
+		p("  - availability: {queue: %s, cluster: C1, by: put, redistribute: true}", queueFlap)
 	}
 	text := b.String()
 	switch v.broken {

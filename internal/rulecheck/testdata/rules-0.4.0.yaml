@@ -11,5 +11,5 @@
 #   ALTER QLOCAL(ORDERS) CLWLPRTY(5) MONQ(MEDIUM)
 #
 # More examples: /usr/share/doc/situationd/examples
-version: 2
+version: 3
 situations: []

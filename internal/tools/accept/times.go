@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// The steps in this file check the time values that rules of version 2 rely on.
+// The steps in this file check the time values that availability rules rely on.
 
 // monitored returns a skip error if one of the queue managers has MONQ(NONE).
 func (r *run) monitored(ctx context.Context, sites ...*Site) error {

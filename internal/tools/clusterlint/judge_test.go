@@ -73,7 +73,7 @@ func addUnansweredSender(v *View, channel, address string) {
 
 func rules(t *testing.T, text string) *situations.RuleSet {
 	t.Helper()
-	out, problems := situations.Load(situations.File{Name: "r", Data: []byte("version: 1\nsituations:\n" + text)})
+	out, problems := situations.Load(situations.File{Name: "r", Data: []byte("version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations:\n" + text)})
 	if out == nil {
 		t.Fatal(problems)
 	}

@@ -45,7 +45,7 @@ func TestReadRules_WarnsOfRulesWithoutEffect(t *testing.T) {
 		dir := t.TempDir()
 		for name, text := range map[string]string{
 			"d.yaml": "queue_manager: {name: QM2}\nrules: [r.yaml]\n" + receivers,
-			"r.yaml": "version: 1\nsituations:\n  - availability: {queue: A, by: priority}\n" +
+			"r.yaml": "version: 3\nsituations:\n  - availability: {queue: A, by: priority, alert: never}\n" +
 				"  - {name: Full, watch: {queue: A}, formula: CURDEPTH / MAXDEPTH > 80, actions: [event: full]}\n",
 		} {
 			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
@@ -59,7 +59,7 @@ func TestReadRules_WarnsOfRulesWithoutEffect(t *testing.T) {
 		x := &examination{cfg: cfg, report: &Report{QMgr: "QM2", Connect: "local"}}
 		x.readRules()
 		got := x.report.Findings
-		if len(got) != 3 || !strings.HasSuffix(got[1].Text, "r.yaml:4: this formula is never true") || !strings.HasPrefix(got[2].Text, "A: no alert is sent") {
+		if len(got) != 2 || !strings.HasSuffix(got[1].Text, "r.yaml:4: this formula is never true") {
 			t.Errorf("with %q: %v", receivers, got)
 		}
 	}

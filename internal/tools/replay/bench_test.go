@@ -17,7 +17,7 @@ import (
 // on them. It scales the results to a week with one sample per second.
 func BenchmarkWeek(b *testing.B) {
 	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte(
-		"version: 1\ndefaults: {sample: 1s}\nsituations:\n  - availability: {queue: \"Q*\", by: put}\n")})
+		"version: 3\ndefaults: {sample: 1s, for: 1 sample}\nsituations:\n  - availability: {queue: \"Q*\", by: put}\n")})
 	if rules == nil {
 		b.Fatal(problems)
 	}

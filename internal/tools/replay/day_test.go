@@ -67,8 +67,8 @@ func (*fakeQMgr) Rename(_, _ situations.Key)                    {}
 func (*fakeQMgr) Suppress([]situations.Intent)                  {}
 func (*fakeQMgr) Observe(*situations.Observation)               {}
 
-const dayRules = `version: 1
-defaults: {sample: 1m}
+const dayRules = `version: 3
+defaults: {sample: 1m, for: 1 sample}
 situations:
   - availability: {queue: "*", by: put, name: Reader}
   - {name: Deep, watch: {queue: "*"}, formula: CURDEPTH > 30, sample: 5m, for: 10m, alert: {severity: minor, summary: deep}}
@@ -116,10 +116,7 @@ func count(list []Event) map[Found]int {
 func TestReplay_RecordedDays(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
-	version2 := strings.NewReplacer("version: 1", "version: 2", "name: Reader", "name: Reader, max_wait: 4m, redistribute: true")
-	for name, rules := range map[string]string{"version 1": dayRules, "version 2": version2.Replace(dayRules)} {
-		t.Run(name, func(t *testing.T) { replayDays(t, rules) })
-	}
+	replayDays(t, strings.Replace(dayRules, "name: Reader", "name: Reader, max_wait: 4m, redistribute: true", 1))
 }
 
 func replayDays(t *testing.T, dayRules string) {

@@ -31,7 +31,7 @@ func TestReport_Waits(t *testing.T) {
 		h := host{qmgr: "QM1", queues: oneOutage("QM1", 10, 20), peers: true}
 		h.queues["Q"].define = waitsFor(c.readers)
 		s := h.record(t, p)
-		s.Rules = rulesOf(t, "version: 2\ntimezone: UTC\nsituations:\n  - availability: {queue: Q, by: priority, "+c.keys+"}\n")
+		s.Rules = rulesOf(t, "version: 3\ntimezone: UTC\nsituations:\n  - availability: {queue: Q, by: priority, "+c.keys+"}\n")
 		if cells := merge(partOf(t, s, p)).Queues[0].Cells(); cells.Wait+" "+cells.Late != c.want {
 			t.Errorf("%s, %d readers: %+v, want %s", c.keys, c.readers, cells, c.want)
 		}

@@ -29,7 +29,7 @@ const (
 	day  = 24 * hour
 )
 
-const surveyRules = `version: 2
+const surveyRules = `version: 3
 situations:
   - availability: {name: survey, queue: "*", cluster: "*", by: priority, observe: true}
   - availability: {queue: FX.IN, by: priority, redistribute: true}

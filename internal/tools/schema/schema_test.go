@@ -51,7 +51,7 @@ func compile(t *testing.T, kind string) *jsonschema.Schema {
 	return s
 }
 
-const rulesUnderTest = `version: 1
+const rulesUnderTest = `version: 3
 situations:
   - {name: S, watch: {queue: Q}, formula: CURDEPTH > 0}
 `
@@ -141,13 +141,13 @@ type scaffold struct {
 	base string // the other keys of that map, as YAML
 }
 
-const ruleFile = "version: 2\nsituations: [{name: S, watch: {queue: Q}, formula: CURDEPTH > 0, "
+const ruleFile = "version: 3\nsituations: [{name: S, watch: {queue: Q}, formula: CURDEPTH > 0, "
 
 var scaffolds = map[string]scaffold{
-	"a rule file":     {"rules", "@", "{version: 1, situations: [{name: S, watch: {queue: Q}, formula: CURDEPTH > 0}]}"},
-	"defaults":        {"rules", "version: 2\ndefaults: @\nsituations: []", "{}"},
-	"a situation":     {"rules", "version: 1\nsituations: [@]", "{name: S, watch: {queue: Q}, formula: CURDEPTH > 0}"},
-	"watch":           {"rules", "version: 1\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{queue: Q}"},
+	"a rule file":     {"rules", "@", "{version: 3, situations: [{name: S, watch: {queue: Q}, formula: CURDEPTH > 0}]}"},
+	"defaults":        {"rules", "version: 3\ndefaults: @\nsituations: []", "{}"},
+	"a situation":     {"rules", "version: 3\nsituations: [@]", "{name: S, watch: {queue: Q}, formula: CURDEPTH > 0}"},
+	"watch":           {"rules", "version: 3\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{queue: Q}"},
 	"sample":          {"rules", ruleFile + "sample: @}]", "{every: 5m}"},
 	"act_again":       {"rules", ruleFile + "act_again: @}]", "{after: 5m}"},
 	"until":           {"rules", ruleFile + "until: @}]", "{after: 5m}"},
@@ -155,10 +155,10 @@ var scaffolds = map[string]scaffold{
 	"guard":           {"rules", ruleFile + "guard: @}]", "{}"},
 	"an action":       {"rules", ruleFile + "actions: [@]}]", "{priority: 1}"},
 	"redistribute":    {"rules", ruleFile + "actions: [{redistribute: @}]}]", "{}"},
-	"a probe":         {"rules", "version: 1\nprobes: [@]\nsituations: []", "{name: P}"},
+	"a probe":         {"rules", "version: 3\nprobes: [@]\nsituations: []", "{name: P}"},
 	"stop_connection": {"rules", ruleFile + "actions: [{stop_connection: @}]}]", "{idle: 5s}"},
 	"alert":           {"rules", ruleFile + "alert: @}]", "{}"},
-	"availability":    {"rules", "version: 2\nsituations: [{availability: @}]", "{queue: Q, by: put}"},
+	"availability":    {"rules", "version: 3\nsituations: [{availability: @}]", "{queue: Q, by: put}"},
 
 	"a rule-test file": {"tests", "@", "{rule_files: [r.yaml], tests: [{items: {QM1/Q: {CURDEPTH: 0 1}}, expect: []}]}"},
 	"a test":           {"tests", "{rule_files: [r.yaml], tests: [@]}", "{items: {QM1/Q: {CURDEPTH: 0 1}}, expect: [{at: 1m}]}"},
@@ -193,33 +193,33 @@ var scaffolds = map[string]scaffold{
 
 // keyScaffolds are for keys that need other surrounding keys than the scaffold of their place has.
 var keyScaffolds = map[string]scaffold{
-	"watch.channel":            {"rules", "version: 1\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{}"},
-	"watch.qmgr":               {"rules", "version: 1\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{}"},
+	"watch.channel":            {"rules", "version: 3\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{}"},
+	"watch.qmgr":               {"rules", "version: 3\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{}"},
 	"an action.allow_last":     {"rules", ruleFile + "actions: [@]}]", "{put: DISABLED}"},
 	"an action.weight":         {"rules", channelFile, "{}"},
 	"an action.start_channel":  {"rules", channelFile, "{}"},
 	"an action.stop_channel":   {"rules", channelFile, "{}"},
 	"an action.suspend":        {"rules", managerFile, "{}"},
 	"an action.resume":         {"rules", managerFile, "{}"},
-	"a probe.name":             {"rules", "version: 1\nprobes: [@]\nsituations: []", "{tcp: h:1}"},
-	"a probe.items":            {"rules", "version: 1\nprobes: [@]\nsituations: []", "{name: P, command: [x]}"},
-	"a probe.attributes":       {"rules", "version: 1\nprobes: [@]\nsituations: []", "{name: P, command: [x], items: once}"},
-	"watch.listener":           {"rules", "version: 1\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{}"},
-	"watch.process":            {"rules", "version: 1\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{}"},
-	"watch.host":               {"rules", "version: 1\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{}"},
-	"watch.probe":              {"rules", "version: 1\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{}"},
-	"watch.item":               {"rules", "version: 1\nprobes: [{name: P, command: [x], items: once}]\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{probe: P}"},
-	"a probe.every":            {"rules", "version: 1\nprobes: [@]\nsituations: []", "{name: P, tcp: h:1}"},
-	"a probe.timeout":          {"rules", "version: 1\nprobes: [@]\nsituations: []", "{name: P, tcp: h:1}"},
-	"defaults.max_wait":        {"rules", "version: 1\ndefaults: @\nsituations: []", "{}"},
-	"availability.clear_for":   {"rules", "version: 1\nsituations: [{availability: @}]", "{queue: Q, by: put}"},
-	"a situation.on_clear":     {"rules", "version: 1\nsituations: [@]", "{name: S, watch: {queue: Q}, formula: CURDEPTH > 0, actions: [{put: DISABLED}]}"},
-	"a situation.availability": {"rules", "version: 1\nsituations: [@]", "{}"},
+	"a probe.name":             {"rules", "version: 3\nprobes: [@]\nsituations: []", "{tcp: h:1}"},
+	"a probe.items":            {"rules", "version: 3\nprobes: [@]\nsituations: []", "{name: P, command: [x]}"},
+	"a probe.attributes":       {"rules", "version: 3\nprobes: [@]\nsituations: []", "{name: P, command: [x], items: once}"},
+	"watch.listener":           {"rules", "version: 3\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{}"},
+	"watch.process":            {"rules", "version: 3\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{}"},
+	"watch.host":               {"rules", "version: 3\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{}"},
+	"watch.probe":              {"rules", "version: 3\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{}"},
+	"watch.item":               {"rules", "version: 3\nprobes: [{name: P, command: [x], items: once}]\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{probe: P}"},
+	"a probe.every":            {"rules", "version: 3\nprobes: [@]\nsituations: []", "{name: P, tcp: h:1}"},
+	"a probe.timeout":          {"rules", "version: 3\nprobes: [@]\nsituations: []", "{name: P, tcp: h:1}"},
+	"defaults.max_wait":        {"rules", "version: 3\ndefaults: @\nsituations: []", "{}"},
+	"availability.clear_for":   {"rules", "version: 3\nsituations: [{availability: @}]", "{queue: Q, by: put}"},
+	"a situation.on_clear":     {"rules", "version: 3\nsituations: [@]", "{name: S, watch: {queue: Q}, formula: CURDEPTH > 0, actions: [{put: DISABLED}]}"},
+	"a situation.availability": {"rules", "version: 3\nsituations: [@]", "{}"},
 }
 
 const (
-	channelFile = "version: 1\nsituations: [{name: S, watch: {channel: C}, formula: CHANNEL != \"\", actions: [@]}]"
-	managerFile = "version: 1\nsituations: [{name: S, watch: {qmgr: Q}, formula: QMGR != \"\", actions: [@]}]"
+	channelFile = "version: 3\nsituations: [{name: S, watch: {channel: C}, formula: CHANNEL != \"\", actions: [@]}]"
+	managerFile = "version: 3\nsituations: [{name: S, watch: {qmgr: Q}, formula: QMGR != \"\", actions: [@]}]"
 )
 
 // scaffoldOf returns the scaffold in which a key is tried. An action's verb is tried without other keys.

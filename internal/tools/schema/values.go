@@ -168,7 +168,7 @@ var ownValues = map[string]node{
 	"a clients file.members":  nonEmptyList(refTo("a member")),
 	"a clients file.defaults": anyOf(node{"type": "null"}, refTo("the defaults")),
 
-	"a rule file.version":    {"enum": []any{3, 2, 1, "3", "2", "1"}},
+	"a rule file.version":    {"enum": []any{3, 2, "3", "2"}},
 	"a rule file.timezone":   matching("^[A-Za-z]"),
 	"a rule file.situations": anyOf(node{"type": "null"}, listOf(refTo("a situation"))),
 

@@ -6,7 +6,7 @@ rules_and_certificates_change_without_a_restart() {
 	local before daemon
 	before=$(generation situationd-qm3)
 	daemon=$(process_of "$(pod_of situationd-qm3)")
-	echo '{version: 2, situations: [{name: OwnRule, watch: {queue: APP.ORDERS}, formula: CURDEPTH > 1000}]}' >site/members/QM3/rules.yaml
+	echo '{version: 3, situations: [{name: OwnRule, watch: {queue: APP.ORDERS}, formula: CURDEPTH > 1000}]}' >site/members/QM3/rules.yaml
 	typed 'init --clients' --renew --new-password peer
 	openssl x509 -in site/members/QM3/member.pem -noout -pubkey >renewed.pem
 	not scrape situationd-qm3 --pinnedpubkey renewed.pem

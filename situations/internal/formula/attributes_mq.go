@@ -156,7 +156,7 @@ var QMgrTable = newTable(GroupQMgr, []Attribute{
 	qmgrText("CLUSTER", fromClusQMgr, "name of its cluster, empty if it is in none; the first of several", func(a *QMgrAttributes) string { return a.CLUSTER }),
 	qmgrText("DESCR", fromQMgr, "its description", func(a *QMgrAttributes) string { return a.DESCR }),
 
-	qmgrText("STATUS", fromQMStatus, "status; in version 3 also ENDED after an orderly end, and DOWN if it otherwise does not run or cannot be reached",
+	qmgrText("STATUS", fromQMStatus, "status; also ENDED after an orderly end, and DOWN if it otherwise does not run or cannot be reached",
 		func(a *QMgrAttributes) string { return a.STATUS }, "STARTING", "RUNNING", "QUIESCING", "STANDBY", "DOWN", "ENDED"),
 	qmgrText("CHINIT", fromQMStatus, "channel initiator", func(a *QMgrAttributes) string { return a.CHINIT }, "STOPPED", "STARTING", "RUNNING", "STOPPING"),
 	qmgrText("CMDSERV", fromQMStatus, "command server", func(a *QMgrAttributes) string { return a.CMDSERV }, "STOPPED", "STARTING", "RUNNING", "STOPPING"),

@@ -28,7 +28,6 @@ func collectInputs(root *term) Info {
 	})
 	info.UsesReaders = root.has(formReaders)
 	info.UsesReadersOrKnown = root.has(formReaders, formKnown)
-	info.Joins = root.has(formJunction)
 	info.mayBeSlow = root.spendsSteps()
 	return info
 }

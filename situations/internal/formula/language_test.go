@@ -15,8 +15,8 @@ import (
 func TestLanguage_UnknownValues(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		src                string
-		version2, version3 Verdict
+		src                 string
+		spreading, deciding Verdict
 	}{
 		{`(MSGAGE ?? 0) > 60`, False, False},
 		{`(MSGAGE ?? LGETAGE) > 60`, Unknown, Unknown},
@@ -59,7 +59,6 @@ func TestLanguage_UnknownValues(t *testing.T) {
 		{`floor(log2(CURDEPTH)) == 12`, True, True},
 		{`log2(OPPROCS) < 1`, Unknown, Unknown},
 		{`merge({DCQ1: 1, A: 2}, {DCQ1: CURDEPTH})[QUEUE] == 4100`, True, True},
-		{`let merge = CURDEPTH; let log2 = 5; merge > log2`, True, True}, // free names before expr 1.18
 		{`QUEUE?.[:2] == "DC"`, True, True},
 		{`(len(repeat("abcdefgh", CURDEPTH)) ?? 1) > 0`, Unknown, Unknown}, // out of steps
 	} {
@@ -69,8 +68,8 @@ func TestLanguage_UnknownValues(t *testing.T) {
 			continue
 		}
 		row := sampleRow()
-		if v2, v3 := f.Eval(&row), WithKnownSideDeciding(f).Eval(&row); v2 != c.version2 || v3 != c.version3 {
-			t.Errorf("%s: %s and %s, want %s and %s", c.src, v2, v3, c.version2, c.version3)
+		if v2, v3 := f.Eval(&row), WithKnownSideDeciding(f).Eval(&row); v2 != c.spreading || v3 != c.deciding {
+			t.Errorf("%s: %s and %s, want %s and %s", c.src, v2, v3, c.spreading, c.deciding)
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/situationd/situationd/situations/internal/formula"
 )
 
-// The times of an availability rule in a version 2 rule file. It samples SamplesPerWait times within max_wait,
+// The times of an availability rule. It samples SamplesPerWait times within max_wait,
 // and its interval stays between ShortestSample and LongestSample.
 const (
 	DefaultMaxWait = time.Minute
@@ -32,13 +32,6 @@ const DefaultFlapMemory = 30 * time.Minute
 
 // AssessedAttrs are the attributes by which the evaluator decides whether an instance is served.
 var AssessedAttrs = formula.QueueTable.Bits("IPPROCS", "CURDEPTH", "MAXDEPTH", "GET", "UNCOM", "MSGAGE", "LGETAGE", "QTIME")
-
-// IsIdle reports whether s is the situation NAME.idle of an availability rule.
-func IsIdle(s *Situation) bool { return s.FlapMemory > 0 }
-
-// ChecksService reports whether the situation tests if an instance is served, instead of
-// evaluating a formula. Availability rules in version 2 rule files do.
-func ChecksService(s *Situation) bool { return s.Version >= 2 && IsIdle(s) }
 
 // OverdueAfter returns how long an instance may be unserved before the rule sends its alert and moves the
 // messages.

@@ -29,9 +29,6 @@ func (rs *Set) Digests() Digests {
 // derivedTimes uncomments the times of a quick rule, so that it keeps the digest that release 0.4.0 has stored.
 var derivedTimes = strings.NewReplacer("\n# sample: ", "\nsample: ", "\n# for: ", "\nfor: ", "\n# clear_for: ", "\nclear_for: ")
 
-// lastVersionOutsideDigests is the last version of rule files whose stored digests do not cover the version.
-const lastVersionOutsideDigests = 2
-
 // Settings returns the printed lines of each situation and probe, under the names that Digests uses.
 func (rs *Set) Settings() map[string][]string {
 	out := make(map[string][]string, len(rs.Situations)+len(rs.Probes))
@@ -46,8 +43,8 @@ func (rs *Set) Settings() map[string][]string {
 	for _, s := range rs.Situations {
 		p := printer{b: &b, s: s}
 		p.printSituation()
-		if s.Version > lastVersionOutsideDigests {
-			p.printLine("version: %d", s.Version)
+		if !s.IsAvailability() { // as in stored digests
+			p.printLine("version: 3")
 		}
 		if zone := cmp.Or(s.Served.zone(), s.During.zone()); zone != "" {
 			p.printLine("timezone: %s", zone)

@@ -13,7 +13,7 @@ import (
 
 func TestNeeds_ListsOnlyUsedQueuesAndAttributes(t *testing.T) {
 	t.Parallel()
-	rules, problems := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(`version: 1
+	rules, problems := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(`version: 3
 situations:
   - name: Idle
     watch: {queue: [APP.*, "!APP.X"], cluster: C1}
@@ -34,9 +34,11 @@ situations:
 	want := rule.Needs{
 		Queues:          []string{"APP.*", "ONE"},
 		ClusterPatterns: []string{"APP.*"},
+Indirect: []string{"ONE"},
+AliasBases: []string{"ONE"},
 		Attributes:      []string{"QUEUE", "DESCR", "IPPROCS", "MAXDEPTH", "UNCOM", "DEFBIND", "MONQ"}, // UNCOM and MONQ show a reader that hangs
 		Readers:         true, Clustered: true, DisablesPut: true,
-		Observed: rule.ObservedNeeds{AlertQueues: []string{"ONE"}, AlertEvery: 5 * time.Minute},
+		Observed: rule.ObservedNeeds{AlertQueues: []string{"ONE"}, AlertEvery: 10 * time.Second},
 	}
 	if diff := cmp.Diff(want, rules.Needs("QM2")); diff != "" {
 		t.Error(diff)
@@ -45,7 +47,7 @@ situations:
 
 func TestNeeds_SuspendNeedsEveryQueue(t *testing.T) {
 	t.Parallel()
-	rules, problems := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(`version: 1
+	rules, problems := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(`version: 3
 situations:
   - name: Sick
     watch: {qmgr: QM2}

@@ -15,7 +15,7 @@ import (
 
 func TestPrint_KeepsTheTimeZone(t *testing.T) {
 	t.Parallel()
-	text := "version: 1\ntimezone: Asia/Tokyo\nsituations:\n  - {name: A, watch: {queue: A}, formula: IPPROCS == 0, severity: minor, maintenance: [{cron: 0 3 * * 7, for: 2h}]}\n"
+	text := "version: 3\ntimezone: Asia/Tokyo\nsituations:\n  - {name: A, watch: {queue: A}, formula: IPPROCS == 0, severity: minor, maintenance: [{cron: 0 3 * * 7, for: 2h}]}\n"
 	again := mustLoad(t, string(rule.Print(mustLoad(t, text))))
 	if got := again.Situations[0].Maintenance[0].Start; rule.CronZone(&got) != "Asia/Tokyo" || got.Cron != "0 3 * * 7" {
 		t.Errorf("the window begins at %s in %s", got.Cron, rule.CronZone(&got))
@@ -81,7 +81,7 @@ func TestPrint_ReadsBack(t *testing.T) {
 // The keys that control when a situation opens and clears also survive printing and loading.
 func TestPrint_KeepsConditions(t *testing.T) {
 	t.Parallel()
-	text := `version: 1
+	text := `version: 3
 situations:
   - name: Outage
     watch: {queue: "*"}

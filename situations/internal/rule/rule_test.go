@@ -21,7 +21,7 @@ func mustLoad(tb testing.TB, text string) *rule.Set {
 }
 
 // ruleHead is the first lines of a file with one situation; line 5 is free.
-const ruleHead = "version: 1\nsituations:\n  - name: idle\n    watch: {queue: DCQ1, cluster: C1}\n"
+const ruleHead = "version: 3\nsituations:\n  - name: idle\n    watch: {queue: DCQ1, cluster: C1}\n"
 
 const ruleTail = "    formula: IPPROCS == 0\n    severity: minor\n"
 
@@ -87,7 +87,7 @@ func TestGuardLimits(t *testing.T) {
 func TestWatch_ByGroup(t *testing.T) {
 	t.Parallel()
 	load := func(watch string) *rule.Watch {
-		rs := mustLoad(t, "version: 1\nsituations:\n  - name: A\n    watch: {"+watch+"}\n    formula: QMGR == \"QM2\"\n    severity: minor\n")
+		rs := mustLoad(t, "version: 3\nsituations:\n  - name: A\n    watch: {"+watch+"}\n    formula: QMGR == \"QM2\"\n    severity: minor\n")
 		return &rs.Situations[0].Watch
 	}
 	rows := []formula.Row{
@@ -110,7 +110,7 @@ func TestWatch_ByGroup(t *testing.T) {
 
 func TestProbesOf_EachQueueManager_GetsItsOwn(t *testing.T) {
 	t.Parallel()
-	rs := mustLoad(t, `version: 1
+	rs := mustLoad(t, `version: 3
 probes: [{name: one, command: [/opt/one.sh]}, {name: two, command: [/opt/two.sh]}, {name: unused, command: [/opt/unused.sh]}]
 situations:
   - {name: A, distribution: [QM1], watch: {probe: one}, formula: RESULT == "FAILED", severity: minor}

@@ -9,7 +9,7 @@ import (
 // Surveys reports whether the situation observes a queue only in passing. A rule that names the queue or has an
 // alert is there on purpose, for example to try another max_wait.
 func Surveys(s *Situation, queue string) bool {
-	return s.Observe && ChecksService(s) && s.Alert == nil && !s.Watch.Queue.Names(queue)
+	return s.Observe && s.IsAvailability() && s.Alert == nil && !s.Watch.Queue.Names(queue)
 }
 
 // ActsOnReaders reports whether the situation lowers an instance or moves its messages when its readers fail.

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations/internal/formula"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -229,10 +228,8 @@ func (f *itemFinder) whyNotWatched(row *formula.Row) string {
 	switch {
 	case !w.admitsType(row) && len(w.Types) > 0:
 		return hasType + ", but the rule watches the type " + yamlfile.OrList(w.Types)
-	case row.Indirect && f.s.Availability != "":
+	case row.Indirect && f.s.IsAvailability():
 		return hasType + "; an availability rule watches only local queues and their clustered aliases"
-	case !w.admitsType(row):
-		return hasType + "; a rule needs version: 3 to watch more than local queues and their clustered aliases"
 	case isSkipped && w.skipsAsReplyQueue(name):
 		return "the patterns of a rule that moves messages do not cover reply queues; name " + name + " exactly"
 	case isSkipped && w.allTypes && needsNaming:
@@ -290,7 +287,7 @@ func (s *Situation) mayFindNothing() bool {
 		return false
 	}
 	namesNothing := len(names.exact) == 0 && s.Watch.Cluster.Empty() && s.Watch.Group != formula.GroupProbe
-	return s.Observe || (namesNothing && ruleversion.Of(s.Version).AllMayBeNone)
+	return s.Observe || (namesNothing && !s.IsAvailability())
 }
 
 // SortedRows returns the rows sorted by name. It copies them only if the source did not sort them.

@@ -32,7 +32,7 @@ func TestUnfound(t *testing.T) {
 		{"{queue: 'PAY*'}", "SHOP has no such queue"},
 		{"{queue: DCQ1, cluster: C9}", "DCQ1 is in the cluster C1, but the rule watches cluster C9"},
 		{"{queue: 'ORDERS.*', cluster: C1}", "ORDERS.IN is in no cluster, but the rule watches cluster C1"},
-		{"{queue: 'X*'}", "patterns do not cover SYSTEM, dynamic and transmission queues; name XQ exactly"},
+		{"{queue: 'X*'}", "XQ has the type transmission; name it exactly, or write in watch: type: transmission"},
 		{"{channel: TO.QM2}", "SHOP has no channel TO.QM2; did you mean TO.QM1?"},
 		{"{qmgr: QM2}", "the daemon's queue manager is SHOP"},
 		{"{queue: [ORDERS.IN, ORDRES.OUT]}", "partly: SHOP has no queue ORDRES.OUT; did you mean ORDERS.OUT?"},
@@ -45,7 +45,7 @@ func TestUnfound(t *testing.T) {
 		} else if strings.Contains(c.watch, "qmgr") {
 			source = "CONNS > 5"
 		}
-		rules := mustLoad(t, "version: 1\nsituations:\n  - {name: S, watch: "+c.watch+", severity: minor, formula: '"+source+"'}\n")
+		rules := mustLoad(t, "version: 3\nsituations:\n  - {name: S, watch: "+c.watch+", severity: minor, formula: '"+source+"'}\n")
 		got := ""
 		for _, u := range rules.Unfound(unfoundObs()) {
 			got += u.Reason
@@ -62,12 +62,12 @@ func TestUnfound(t *testing.T) {
 // Unfound reports nothing for an incomplete sample, or for a situation that does not run on this queue manager.
 func TestUnfound_IgnoresIncompleteSamplesAndInactiveRules(t *testing.T) {
 	t.Parallel()
-	rules := mustLoad(t, "version: 1\nsituations:\n  - {name: S, watch: {queue: NONE}, distribution: QM9, severity: minor, formula: IPPROCS == 0}\n"+
+	rules := mustLoad(t, "version: 3\nsituations:\n  - {name: S, watch: {queue: NONE}, distribution: QM9, severity: minor, formula: IPPROCS == 0}\n"+
 		"  - {name: T, watch: {queue: NONE}, enabled: false, severity: minor, formula: IPPROCS == 0}\n")
 	if got := rules.Unfound(unfoundObs()); got != nil {
 		t.Errorf("situations that do not run here are reported: %v", got)
 	}
-	rules = mustLoad(t, "version: 1\nsituations:\n  - {name: S, watch: {queue: NONE}, severity: minor, formula: IPPROCS == 0}\n")
+	rules = mustLoad(t, "version: 3\nsituations:\n  - {name: S, watch: {queue: NONE}, severity: minor, formula: IPPROCS == 0}\n")
 	half := unfoundObs()
 	half.Complete = false
 	if got := rules.Unfound(half); got != nil {
@@ -77,7 +77,7 @@ func TestUnfound_IgnoresIncompleteSamplesAndInactiveRules(t *testing.T) {
 
 func TestSituation_WhyNot(t *testing.T) {
 	t.Parallel()
-	s := mustLoad(t, "version: 1\nsituations:\n  - {name: S, watch: {queue: 'DCQ*', cluster: C9}, severity: minor, formula: IPPROCS == 0}\n").Situations[0]
+	s := mustLoad(t, "version: 3\nsituations:\n  - {name: S, watch: {queue: 'DCQ*', cluster: C9}, severity: minor, formula: IPPROCS == 0}\n").Situations[0]
 	for item, want := range map[string]string{
 		"DCQ1":                                 "DCQ1 is in the cluster C1, but the rule watches cluster C9",
 		"dcq1":                                 "SHOP has no queue dcq1, but DCQ1; names are case-sensitive",
@@ -92,7 +92,7 @@ func TestSituation_WhyNot(t *testing.T) {
 
 func TestUnfound_ProbeWithoutItemsNamesTheCause(t *testing.T) {
 	t.Parallel()
-	rules := mustLoad(t, `version: 1
+	rules := mustLoad(t, `version: 3
 probes: [{name: broker, command: [/bin/list], items: once}]
 situations: [{name: Down, watch: {probe: broker}, formula: RESULT == "FAILED", severity: minor}]
 `)

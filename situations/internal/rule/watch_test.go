@@ -80,7 +80,7 @@ func TestWatch_ThePatternOfAMoveSkipsReplyQueues(t *testing.T) {
 		{"APP.REPLY", "APP.REPLY", move, true},
 		{"APP.*", "APP.REPLY", put, true},
 	} {
-		s := &Situation{Version: 3, Watch: Watch{Queue: NewNames(c.watch)}, Actions: []Action{c.action}}
+		s := &Situation{Watch: Watch{Queue: NewNames(c.watch)}, Actions: []Action{c.action}}
 		SelectTypes(s)
 		if got := s.Watch.Match(&formula.Row{Queue: c.queue}); got != c.want {
 			t.Errorf("%+v: %v", c, got)

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations/internal/formula"
 )
 
@@ -36,13 +35,13 @@ func TypeOf(row *formula.Row) string {
 // must be loaded.
 func SelectTypes(s *Situation) {
 	s.Watch.skipsReplies = movesByFormula(s) && s.Watch.Queue.Patterns()
-	if ruleversion.Of(s.Version).WatchesAllQueueTypes {
+	if !s.IsAvailability() {
 		s.Watch.allTypes = true
 		s.Watch.impliedTypes = ImpliedTypes(s)
 	}
 }
 
-// ImpliedTypes returns the types that the patterns of a situation without the key type gain in version 3. A type is
+// ImpliedTypes returns the types that the patterns of a situation without the key type gain. A type is
 // implied only if its own definition has every attribute that the rule needs. A rule on depths would otherwise be
 // unknown for a remote queue, and alert twice for a queue with an alias.
 func ImpliedTypes(s *Situation) (types []string) {

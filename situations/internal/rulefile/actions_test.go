@@ -9,26 +9,23 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-func fileWithAction(version int, condition, action string) yamlfile.File {
-	const text = "version: %d\nsituations:\n  - {name: S, watch: {queue: Q}, formula: '%s', actions: [{%s}]}\n"
-	return yamlfile.File{Name: "r.yaml", Data: fmt.Appendf(nil, text, version, condition, action)}
+func fileWithAction(condition, action string) yamlfile.File {
+	const text = "version: 3\nsituations:\n  - {name: S, watch: {queue: Q}, formula: '%s', actions: [{%s}]}\n"
+	return yamlfile.File{Name: "r.yaml", Data: fmt.Appendf(nil, text, condition, action)}
 }
 
-func TestActionKeysOfVersion3_OneFindingEach(t *testing.T) {
+func TestActionKeys_OneFindingEach(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {
-		version      int
 		action, want string
 	}{
-		{2, "exec: [/bin/true], attempts: 3", "needs version 3"},
-		{2, "exec: [/bin/true], while_down: true", "needs version 3"},
-		{3, "exec: [/bin/true], attempts: 0", "from 1 to 1000"},
-		{3, "exec: [/bin/true], attempts: 1001", "from 1 to 1000"},
-		{3, "redistribute: true, attempts: 3", "cannot be used beside redistribute"},
-		{3, "event: x, while_down: true", "error: while_down has no effect beside event"},
-		{3, "exec: [/bin/true], while_down: true", "warning: while_down has no effect"},
+		{"exec: [/bin/true], attempts: 0", "from 1 to 1000"},
+		{"exec: [/bin/true], attempts: 1001", "from 1 to 1000"},
+		{"redistribute: true, attempts: 3", "cannot be used beside redistribute"},
+		{"event: x, while_down: true", "error: while_down has no effect beside event"},
+		{"exec: [/bin/true], while_down: true", "warning: while_down has no effect"},
 	} {
-		_, problems := Load(fileWithAction(tc.version, "CURDEPTH > 1", tc.action))
+		_, problems := Load(fileWithAction("CURDEPTH > 1", tc.action))
 		if len(problems) != 1 || !strings.Contains(problems[0].String(), tc.want) {
 			t.Errorf("%s: %v, want %q", tc.action, problems, tc.want)
 		}
@@ -38,14 +35,12 @@ func TestActionKeysOfVersion3_OneFindingEach(t *testing.T) {
 func TestIntent_IgnoresTriggerOnlyWithoutReaders(t *testing.T) {
 	t.Parallel()
 	for condition, ignores := range map[string]bool{"CURDEPTH > 1": true, "IPPROCS == 0": false, `READERS("a*") == 0`: false} {
-		for _, version := range []int{2, 3} {
-			set, problems := Load(fileWithAction(version, condition, "event: x"))
-			if set == nil {
-				t.Fatal(problems)
-			}
-			if got := set.Situations[0].IntentFor(rule.Key{}).IgnoresTrigger; got != (ignores && version == 3) {
-				t.Errorf("version %d, %s: %t", version, condition, got)
-			}
+		set, problems := Load(fileWithAction(condition, "event: x"))
+		if set == nil {
+			t.Fatal(problems)
+		}
+		if got := set.Situations[0].IntentFor(rule.Key{}).IgnoresTrigger; got != ignores {
+			t.Errorf("%s: %t", condition, got)
 		}
 	}
 }

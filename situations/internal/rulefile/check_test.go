@@ -56,7 +56,7 @@ func TestCheck_ConstantFormulas(t *testing.T) {
 		{`CHANGE(CURDEPTH) < 0`, ""},
 		{`GETRATE > 3 and GETRATE < 4`, ""},
 	} {
-		text := "version: 1\nsituations:\n  - {name: S, watch: {queue: A}, severity: warning, formula: '" + c.formula + "'}\n"
+		text := "version: 3\nsituations:\n  - {name: S, watch: {queue: A}, severity: warning, formula: '" + c.formula + "'}\n"
 		_, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte(text)})
 		said := ""
 		for _, p := range problems {
@@ -85,7 +85,7 @@ func TestGroups_Warnings(t *testing.T) {
 		"watch: {channel: \"SYSTEM.*\"}\n    formula: STATUS == \"PAUSED\"\n    severity: minor":                                                   "system-pattern",
 		"watch: {channel: C}\n    formula: XQMSGSA > 5\n    max_wait: 1m\n    sample: {every: 5m, on_change: true}\n    severity: minor":           "max-wait on-change",
 	} {
-		rs, ps := Load(yamlfile.File{Name: "r.yaml", Data: []byte("version: 1\nsituations:\n  - name: A\n    " + keys + "\n")})
+		rs, ps := Load(yamlfile.File{Name: "r.yaml", Data: []byte("version: 3\nsituations:\n  - name: A\n    " + keys + "\n")})
 		var codes []string
 		for _, p := range ps {
 			codes = append(codes, p.Code)
@@ -111,7 +111,7 @@ func TestSituation_Mistakes(t *testing.T) {
 		situation("A", `situation("B")`) + situation("B", "CURDEPTH > 5"):              "the function is spelled SITUATION",
 		situation("A", `SITUATION("B") and CURDEPTH`) + situation("B", "CURDEPTH > 5"): "and joins conditions",
 	} {
-		rs, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte("version: 1\nsituations:\n" + rules)})
+		rs, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte("version: 3\nsituations:\n" + rules)})
 		if rs != nil || !strings.Contains(string(yamlfile.FormatText(problems)), want) {
 			t.Errorf("%s\n got %s\nwant %s", rules, yamlfile.FormatText(problems), want)
 		}
@@ -132,7 +132,7 @@ func TestDistribution_DecidesWarningsAboutPairs(t *testing.T) {
 		"until-never":       "formula: CURDEPTH > 5, until: {situation: Other}",
 	} {
 		for where, runs := range distributions {
-			rs, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte("version: 1\nsituations:\n" +
+			rs, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte("version: 3\nsituations:\n" +
 				"  - {name: S, distribution: [QM1], watch: {queue: Q}, severity: minor, " + first + "}\n" +
 				"  - {name: Other, " + where + ", watch: {queue: Q}, severity: minor, formula: IPPROCS > 0}\n")})
 			if warned := slices.ContainsFunc(problems, func(p yamlfile.Problem) bool { return p.Code == code }); rs == nil || warned == runs {
@@ -145,7 +145,7 @@ func TestDistribution_DecidesWarningsAboutPairs(t *testing.T) {
 func TestDistribution_TwoLevers_ConflictOnlyOnOneQueueManager(t *testing.T) {
 	t.Parallel()
 	for where, runs := range distributions {
-		_, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte("version: 1\nsituations:\n" +
+		_, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte("version: 3\nsituations:\n" +
 			"  - {name: Put, distribution: [QM1], watch: {queue: Q}, formula: IPPROCS == 0, actions: [{put: DISABLED}], on_clear: revert}\n" +
 			"  - {name: Rank, " + where + ", watch: {queue: Q}, formula: IPPROCS == 0, actions: [{rank: 0}], on_clear: revert}\n")})
 		if refused := slices.ContainsFunc(problems, func(p yamlfile.Problem) bool { return p.Code == "put-and-rank" }); refused != runs {

@@ -29,9 +29,8 @@ func (l *loader) readConditions(s *parsedSituation, entries yamlfile.Entries) {
 	if n := entries.Get("served"); n != nil {
 		s.Served = l.readHours(n, "served")
 	}
-	if i := slices.IndexFunc(entries, func(e yamlfile.Entry) bool { return e.Name == "during" }); i >= 0 {
-		l.reportIfTooNew(entries[i], placeSituation)
-		s.During = l.readHours(entries[i].Value, "during")
+	if n := entries.Get("during"); n != nil {
+		s.During = l.readHours(n, "during")
 	}
 	if n := entries.Get("until"); n != nil {
 		l.readUntil(s, n)

@@ -7,7 +7,6 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations/internal/formula"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -28,7 +27,7 @@ func (l *loader) readFormula(n *yaml.Node, name string, lever formula.Lever) *fo
 		return nil
 	}
 	f, mistakes := formula.Compile(l.table, s, lever)
-	if f != nil && ruleversion.Of(l.version).KnownSideDecides {
+	if f != nil && !l.isBuiltIn { // an availability rule's only_if needs all its values
 		f = formula.WithKnownSideDeciding(f)
 	}
 	l.used.addFormula(l.Document, n, s, f)

@@ -20,8 +20,8 @@ func seedRules(f *testing.F) {
 		}
 	}
 	for _, s := range []string{
-		"", "version: 1", "version: 1\nsituations: []\n", "- - - -", "[[[[[", "{a: {b: {c: *x}}}", "a: &x {b: *x}\n", "a: |\n  x\n b: >\n",
-		ruleHead + ruleTail, ruleHead + "    formula: \"IPPROCS \\u003d\\x3d 0\"\n", "\ufeffversion: 1\r\n", "%YAML 1.1\n---\na: b\n...\n",
+		"", "version: 3", "version: 3\nsituations: []\n", "- - - -", "[[[[[", "{a: {b: {c: *x}}}", "a: &x {b: *x}\n", "a: |\n  x\n b: >\n",
+		ruleHead + ruleTail, ruleHead + "    formula: \"IPPROCS \\u003d\\x3d 0\"\n", "\ufeffversion: 3\r\n", "%YAML 1.1\n---\na: b\n...\n",
 		ruleHead + "    formula: >-\n\n      IPPROCS\n\n      = 0\n", "? a\n: b\n", "a: 'x''y\n z'\n", "key: !tag *a &b\n",
 	} {
 		f.Add([]byte(s))

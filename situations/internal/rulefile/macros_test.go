@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-const macroRules = `version: 1
+const macroRules = `version: 3
 lists:
   critical: [DCQ1, "ORDERS.*"]
   closed: [DISABLED]

@@ -9,48 +9,39 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-func loadOne(version int, keys string) (*rule.Set, []yamlfile.Problem) {
-	text := fmt.Sprintf("version: %d\ndefaults: {for: 3 samples}\nsituations:\n  - {name: R, severity: minor, %s}\n", version, keys)
+func loadOne(keys string) (*rule.Set, []yamlfile.Problem) {
+	text := fmt.Sprintf("version: 3\ndefaults: {for: 3 samples}\nsituations:\n  - {name: R, severity: minor, %s}\n", keys)
 	return Load(yamlfile.File{Name: "r.yaml", Data: []byte(text)})
 }
 
 func TestNotes(t *testing.T) {
 	t.Parallel()
 	const queue, deep = `watch: {queue: "A*"}, `, `watch: {queue: "A*"}, formula: CURDEPTH > 1`
-	for _, c := range []struct{ keys, version2, version3 string }{
-		{deep + " and IPPROCS == 0", "", ""},
-		{deep + " and known(MSGAGE) and MSGAGE > 9", "", ""},
-		{deep + " or MSGAGE > 9", "version-3", ""},
-		{deep + ", recovery: MSGAGE < 9", "version-3", ""},
-		{queue + "formula: LGETAGE > 9", "version-3", ""},
-		{queue + `formula: PUT == "DISABLED"`, "version-3", ""},
-		{deep + ", actions: [{exec: [/bin/x]}]", "version-3", ""},
-		{deep + `, sample: "0 6 * * MON"`, "version-3", ""},
-		{"watch: {process: p}, formula: COUNT == 0", "version-3", ""},
-		{deep + `, sample: "0 6 1 * MON"`, "version-3 cron-days", "cron-days"},
-		{deep + `, maintenance: [{cron: "0 2 1-7 * SUN", for: 1h, suppress: notify}]`, "cron-days", "cron-days"},
-		{deep + ` and QUEUE == "B"`, "never-true", "never-true"},
-		{deep + ` and QUEUE != "B"`, "", ""},
-		{deep + ` and QUEUE == "AB"`, "", ""},
-		{deep + ` and DEFTYPE == "TEMPDYN"`, "never-true", "never-true"},
-		{`watch: {qmgr: "*"}, formula: CMDSERV != "RUNNING"`, "never-true", "never-true"},
-		{`watch: {qmgr: "*"}, formula: STATUS == "DOWN"`, "version-3 never-true", ""},
-		{queue + `during: "02:00-03:00"`, "version", ""},
+	for _, c := range []struct{ keys, want string }{
+		{deep + " and IPPROCS == 0", ""},
+		{deep + " and known(MSGAGE) and MSGAGE > 9", ""},
+		{deep + `, sample: "0 6 1 * MON"`, "cron-days"},
+		{deep + `, maintenance: [{cron: "0 2 1-7 * SUN", for: 1h, suppress: notify}]`, "cron-days"},
+		{deep + ` and QUEUE == "B"`, "never-true"},
+		{deep + ` and QUEUE != "B"`, ""},
+		{deep + ` and QUEUE == "AB"`, ""},
+		{deep + ` and DEFTYPE == "TEMPDYN"`, "never-true"},
+		{`watch: {qmgr: "*"}, formula: CMDSERV != "RUNNING"`, "never-true"},
+		{`watch: {qmgr: "*"}, formula: STATUS == "DOWN"`, ""},
+		{queue + `during: "02:00-03:00"`, ""},
 	} {
-		for version, want := range map[int]string{2: c.version2, 3: c.version3} {
-			_, problems := loadOne(version, c.keys)
-			var codes []string
-			for _, p := range problems {
-				codes = append(codes, p.Code)
-			}
-			if got := strings.Join(codes, " "); got != want {
-				t.Errorf("%s in version %d: %q, want %q", c.keys, version, got, want)
-			}
+		_, problems := loadOne(c.keys)
+		var codes []string
+		for _, p := range problems {
+			codes = append(codes, p.Code)
+		}
+		if got := strings.Join(codes, " "); got != c.want {
+			t.Errorf("%s: %q, want %q", c.keys, got, c.want)
 		}
 	}
 }
 
-func TestVersion3_ClockRules_NeedOneSample(t *testing.T) {
+func TestClockRules_NeedOneSample(t *testing.T) {
 	t.Parallel()
 	for keys, want := range map[string]int{
 		`formula: CURDEPTH > 1, sample: "@daily"`:                 1,
@@ -58,7 +49,7 @@ func TestVersion3_ClockRules_NeedOneSample(t *testing.T) {
 		`formula: CURDEPTH > 1, during: "02:00-03:00"`:            3,
 		`during: "02:00-03:00"`:                                   1,
 	} {
-		rules, _ := loadOne(3, "watch: {queue: A}, "+keys)
+		rules, _ := loadOne("watch: {queue: A}, " + keys)
 		if got := rules.Situations[0].For.Samples; got != want {
 			t.Errorf("%s: %d samples, want %d", keys, got, want)
 		}
@@ -91,7 +82,7 @@ func TestNotes_TrapsBesideTheRecipes(t *testing.T) {
 		{put + ` and TYPE == "QLOCAL" or CURDEPTH > 0`, ""},
 		{`watch: {queue: "A*", type: [local, alias]}, formula: PUT == "DISABLED" or GET == "DISABLED"`, ""},
 	} {
-		_, problems := loadOne(3, c.keys)
+		_, problems := loadOne(c.keys)
 		if len(problems) == 0 && c.want == "" {
 			continue
 		}

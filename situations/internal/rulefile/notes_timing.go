@@ -6,7 +6,6 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations/internal/formula"
 	"github.com/situationd/situationd/situations/internal/rule"
 	"github.com/situationd/situationd/situations/yamlfile"
@@ -33,7 +32,7 @@ func (l *loader) noteSteadyChange(s *parsedSituation, condition *formula.Formula
 
 // noteCronEnd reports a cron rule whose author seems to expect it to clear between the times of its line.
 func (l *loader) noteCronEnd(s *parsedSituation, entries yamlfile.Entries) {
-	hasEnd := s.Until.After > 0 && ruleversion.Of(s.Version).CronNeedsOneSample
+	hasEnd := s.Until.After > 0
 	if s.Schedule.Cron == "" || hasEnd || rule.RunsEveryHour(&s.Schedule) {
 		return
 	}
@@ -48,15 +47,7 @@ func (l *loader) noteCronEnd(s *parsedSituation, entries yamlfile.Entries) {
 	if n := entries.Get("sample"); n != nil {
 		at = n
 	}
-	l.Note(l.At(at), "cron-end", withVersion3(s, help), "%s also clears only at the times of its cron line, so it can stay open long after the fault has ended", s.Name)
-}
-
-// withVersion3 adds the step that a cure needs in a file of an older version.
-func withVersion3(s *parsedSituation, help string) string {
-	if s.Version < newestVersion {
-		return "begin the file with version: 3; " + help
-	}
-	return help
+	l.Note(l.At(at), "cron-end", help, "%s also clears only at the times of its cron line, so it can stay open long after the fault has ended", s.Name)
 }
 
 // alertsAfterHours reports whether a situation can open in a window that suppresses its alert, and then send the alert

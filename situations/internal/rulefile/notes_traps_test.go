@@ -15,7 +15,7 @@ func codesOfProblems(problems []yamlfile.Problem) string {
 	return strings.Join(codes, " ")
 }
 
-// wantWarnings checks that a file of version 3 loads, with the given codes.
+// wantWarnings checks that a file loads, with the given codes.
 func wantWarnings(t *testing.T, text, want string) {
 	t.Helper()
 	rules, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte("version: 3\n" + text + "\n")})
@@ -104,7 +104,7 @@ func TestSumOverQueues_PointsToPrometheus(t *testing.T) {
 		"sum(CURDEPTH)": true, "SUM(CURDEPTH)": true, `sum("A*", CURDEPTH)`: true, "sum(QUEUES, .CURDEPTH)": true,
 		"sum([CURDEPTH, UNCOM]) + DEPTH": false,
 	} {
-		rules, problems := loadOne(3, "watch: {queue: A}, formula: '"+sum+" > 9'")
+		rules, problems := loadOne("watch: {queue: A}, formula: '" + sum + " > 9'")
 		if text := string(yamlfile.FormatText(problems)); rules != nil || strings.Contains(text, "Prometheus") != want {
 			t.Errorf("%s gives\n%s", sum, text)
 		}

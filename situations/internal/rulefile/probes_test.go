@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-const hostAndProbeRules = `version: 1
-defaults: {sample: 1m}
+const hostAndProbeRules = `version: 3
+defaults: {sample: 1m, for: 1 sample}
 probes:
   - {name: health, http: "http://127.0.0.1:8080/health", every: 10s, timeout: 2s}
   - {name: port, tcp: "127.0.0.1:8080"}
@@ -44,8 +44,8 @@ func TestProbes_Mistakes(t *testing.T) {
 	}
 }
 
-const otherGroupRules = `version: 1
-defaults: {sample: 1m}
+const otherGroupRules = `version: 3
+defaults: {sample: 1m, for: 1 sample}
 probes:
   - {name: broker, command: [/opt/broker.sh], items: once, attributes: [IPPROCS, DEPTH, "OWNER:text"]}
   - {name: health, tcp: "127.0.0.1:8080"}
@@ -85,7 +85,7 @@ func TestOtherGroups_Mistakes(t *testing.T) {
 func TestLoad_ProbeOverTheLimitIsNotMissing(t *testing.T) {
 	t.Parallel()
 	var text strings.Builder
-	text.WriteString("version: 1\nprobes:\n")
+	text.WriteString("version: 3\nprobes:\n")
 	for i := range maxProbes + 5 {
 		fmt.Fprintf(&text, "  - {name: p%d, tcp: \"127.0.0.1:1\"}\n", i)
 	}

@@ -3,7 +3,6 @@ package rulefile
 import (
 	"slices"
 
-	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations/internal/formula"
 	"github.com/situationd/situationd/situations/internal/rule"
 	"github.com/situationd/situationd/situations/yamlfile"
@@ -53,9 +52,6 @@ func (l *loader) neverTrueForTypes(s *rule.Situation) (message, help string) {
 		return "", ""
 	}
 	help = "write in watch: type: " + types[0]
-	if !ruleversion.Of(s.Version).WatchesAllQueueTypes {
-		help = "begin the file with version: 3, and " + help
-	}
 	return "this formula is true only for queues of the type " + yamlfile.OrList(types) + ", and the rule watches none", help
 }
 
@@ -68,7 +64,7 @@ func mayWatch(s *rule.Situation, queueType string) bool {
 	case queueType == rule.TypeTransmission:
 		return hasExactName
 	case queueType == rule.TypeRemote:
-		return ruleversion.Of(s.Version).WatchesAllQueueTypes && (hasExactName || slices.Contains(rule.ImpliedTypes(s), queueType))
+		return hasExactName || slices.Contains(rule.ImpliedTypes(s), queueType)
 	}
 	return true
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/yamlfile"
 )
 
 // settle prints the rules and loads the text as the daemon would. It refuses each rule with an error and
@@ -22,7 +21,7 @@ func settle(rules []*rule) []byte {
 		text := p.file()
 		_, problems := situations.Load(situations.File{Name: "rules.yaml", Data: text})
 		if !situations.HasErrors(problems) {
-			for _, problem := range yamlfile.WithoutVersionNotes(problems) {
+			for _, problem := range problems {
 				if r := p.at(problem.Line); r != nil {
 					r.notef("%s", sentence(problem))
 				}
