@@ -20,10 +20,10 @@ func TestJudgementCache_ExpiresFromTheEndOfTheBuild(t *testing.T) {
 				})
 			}
 			first := get()
-			if time.Sleep(lifetime - 1); get() != first {
+			if time.Sleep(lifetime - time.Nanosecond); get() != first {
 				t.Errorf("a judgement that took %v has expired early", cost)
 			}
-			if time.Sleep(1); get() == first {
+			if time.Sleep(time.Nanosecond); get() == first {
 				t.Errorf("a judgement that took %v has not expired", cost)
 			}
 		})
