@@ -28,6 +28,7 @@ const (
 	NotCaughtUp        = "SIT0121W"
 	ChannelWithoutTLS  = "SIT0122W"
 	NonpersistentLost  = "SIT0123W"
+	OldClientRefused   = "SIT0124W"
 )
 
 // ownTexts are the texts of the messages that are used in replies. Log messages are not listed, because their
