@@ -94,6 +94,8 @@ func (c *changingDaemon) Judgement() *judgement.Judgement {
 	f := c.facts
 	f.At, f.Lines = time.Now(), c.lines
 	f.Runner.SampledAt, f.Next = f.At, f.At.Add(time.Minute)
+	f.Sample = new(*f.Sample)
+	f.Sample.At = f.At // a slow run must not age the fixture
 	return judgement.Judge(&f, judgement.BenignSituations(f.Rules))
 }
 
