@@ -206,6 +206,18 @@ func TestAvailability_RelapsesDoubleTheWait(t *testing.T) {
 	b.want("0/0x2 1/0x2", ". L . R")
 }
 
+func TestAvailability_IsLoweredWhileFlapping(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, "sample: 10s, for: 1 sample")
+	b.play("0/0")
+	key := b.evaluator.key(b.evaluator.live[0], "Q")
+	state := b.evaluator.findItem(key).state
+	state.Flapping, state.flaps.steadySamples = true, 0
+	if !state.delaysLowering() || b.evaluator.isFlapping(key) {
+		t.Error("want a state that would delay a custom rule, and a lowering that is not blocked")
+	}
+}
+
 func TestAvailability_RelapseWaitEndsEarly(t *testing.T) {
 	t.Parallel()
 	report := func(r ServiceReport) func(*outageBench) {

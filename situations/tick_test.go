@@ -216,8 +216,8 @@ situations:
 			t.Errorf("served %v: %v, want %v", served, it.evaluate(&e, nil), want)
 		}
 	}
-	if !strings.Contains(string(Print(rules)), `served: "Mon-Fri 06:00-20:00"`) {
-		t.Errorf("printed:\n%s", Print(rules))
+	if !strings.Contains(string(PrintRedacted(rules)), `served: "Mon-Fri 06:00-20:00"`) {
+		t.Errorf("printed:\n%s", PrintRedacted(rules))
 	}
 }
 

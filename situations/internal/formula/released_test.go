@@ -93,7 +93,7 @@ func releasedCase(t *testing.T, seed int) (source, results string) {
 		t.Fatalf("%s: %v", source, err)
 	}
 	sum := crc32.NewIEEE()
-	fmt.Fprint(sum, source, f.info.Calculates, f.info.Joins, f.info.UsesReadersOrKnown, len(f.info.Table.Select(f.info.RequiredAttrs)), len(Lint(f)))
+	fmt.Fprint(sum, source, f.info.Calculates, termsOf(f).has(formJunction), f.info.UsesReadersOrKnown, len(f.info.Table.Select(f.info.RequiredAttrs)), len(Lint(f)))
 	var e Evaluation
 	for range 10 {
 		loadRandomRow(&e, f, pick)
