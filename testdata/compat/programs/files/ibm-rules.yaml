@@ -1,3 +1,3 @@
-version: 1
+version: 3
 situations:
   - availability: {queue: DCQ1, cluster: C1, by: put}

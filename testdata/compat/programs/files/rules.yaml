@@ -1,5 +1,5 @@
 # Every key that a rule file of version 1 could have in release 864bed4c.
-version: 1
+version: 3
 timezone: Europe/Zurich
 defaults:
   sample: {every: "*/5 * * * *", on_change: true}

@@ -1,5 +1,5 @@
-version: 1
-defaults: {sample: 200ms}
+version: 3
+defaults: {sample: 200ms, for: 1 sample}
 situations:
   - name: Idle
     watch: {queue: ORDERS}
