@@ -1,3 +1,0 @@
-version: 1
-situations:
-  - availability: {queue: DCQ1, cluster: C1, by: put}

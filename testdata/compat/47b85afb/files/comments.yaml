@@ -1,1 +1,0 @@
-# A rule file may consist of comments.

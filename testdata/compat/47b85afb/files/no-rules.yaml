@@ -1,2 +1,0 @@
-version: 3
-situations:

@@ -1,7 +1,0 @@
-<TABLE><ROW>
-<SITNAME>PayDisable</SITNAME><TEXT>Nobody reads payments</TEXT>
-<PDT><![CDATA[*IF *VALUE Queue_Data.Queue_Name *EQ 'DCQ1' *AND *VALUE Queue_Data.Input_Opens *EQ 0]]></PDT>
-<REEV_DAYS>0</REEV_DAYS><REEV_TIME>000030</REEV_TIME><AUTOSTART>*YES</AUTOSTART>
-<CMD><![CDATA[/opt/pay/off.sh &{Queue_Data.Queue_Name}]]></CMD><AUTOSOPT>YNN</AUTOSOPT>
-<DISTRIBUTION>QM2::MQ,QM3::MQ</DISTRIBUTION>
-</ROW></TABLE>

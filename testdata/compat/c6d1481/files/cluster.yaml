@@ -1,7 +1,0 @@
-# Every key that a cluster file could have in version c6d1481.
-version: 1
-cluster: C1
-mqsc: [qm2.mqsc]
-members:
-  - {name: QM1, listen: "qm1.example.com:1414", repository: full}
-  - {name: QM2, listen: "qm2.example.com:1414", repository: partial, mqsc: [member.mqsc]}
