@@ -34,8 +34,8 @@ situations:
 	want := rule.Needs{
 		Queues:          []string{"APP.*", "ONE"},
 		ClusterPatterns: []string{"APP.*"},
-Indirect: []string{"ONE"},
-AliasBases: []string{"ONE"},
+		Indirect:        []string{"ONE"},
+		AliasBases:      []string{"ONE"},
 		Attributes:      []string{"QUEUE", "DESCR", "IPPROCS", "MAXDEPTH", "UNCOM", "DEFBIND", "MONQ"}, // UNCOM and MONQ show a reader that hangs
 		Readers:         true, Clustered: true, DisablesPut: true,
 		Observed: rule.ObservedNeeds{AlertQueues: []string{"ONE"}, AlertEvery: 10 * time.Second},
