@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/util/textfile"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -101,7 +102,9 @@ func (r *mqscRun) run(ctx context.Context) error {
 	}
 	r.printer.Header(r.qmgr)
 	broken := r.commands(ctx)
-	r.printer.Summary(r.verify)
+	if _, isNotText := errors.AsType[*textfile.NotTextError](broken); !isNotText { // it would say that all were processed
+		r.printer.Summary(r.verify)
+	}
 	switch {
 	case errors.Is(broken, mqengine.ErrNoResponse):
 		return &cmdutil.ExitError{Code: mqsc.ExitFailed, Err: fmt.Errorf("mqsc: %w; the commands after this one were not sent", broken)}
