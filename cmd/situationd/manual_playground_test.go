@@ -156,7 +156,7 @@ func TestPlayground_RoughVisitor(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
 	v := newVisitor(t, "--speed", "10")
-	if out := v.types(v.commands); !strings.Contains(out, "2 of 2 queue managers answer") {
+	if out := v.types(v.commands); !strings.Contains(out, ": QM2, QM3\n") {
 		t.Errorf("the commands do not show the site:\n%s", out)
 	}
 	v.sees("the reader dies", "the reader freezes", "the reader is restarted", "added InvoicesWait")

@@ -66,9 +66,10 @@ func TestProxy_ItsFailureNamesIt(t *testing.T) {
 			{"healthcheck", "--url", "http://mq2.invalid:9420"},
 			{"reload", "--url", "http://mq2.invalid:9420"},
 			{"lowered", "--url", "http://mq2.invalid:9420", "--http-config", client},
-			{"status", "--members", members, "--http-config", client},
+			{"status", "--all", "--members", members, "--http-config", client},
 		} {
 			out, code := callThrough(t, proxy.URL, args...)
+			out = strings.Join(strings.Fields(out), " ") // status folds its lines
 			isNamed := strings.Contains(out, "cannot reach mq2.invalid:9420 through the proxy "+proxy.URL+": ")
 			if !isNamed || !strings.Contains(out, "add mq2.invalid to NO_PROXY") || code == 0 {
 				t.Errorf("%v ends with %d: %s", args, code, out)

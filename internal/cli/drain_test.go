@@ -17,6 +17,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/httpapi"
 )
 
 // terminalWith returns a terminal on which a person has typed some text.
@@ -114,13 +115,14 @@ func TestDrain_Interrupted_StaysDrainedAndIsNotSafe(t *testing.T) {
 }
 
 // Exit code 0 makes a script stop the queue manager.
-func TestDrain_IsSafeOnlyAfterTwoEmptyReadings(t *testing.T) {
+func TestDrain_IsSafeOnlyWhenTheDaemonSaysSo(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
 	const (
 		empty   = `"drained":{}`
 		full    = empty + `,"remaining":[{"queue":"Q","depth":3}]`
 		atRisk  = empty + `,"risks":[{"queue":"Q","text":"it has no other instance"}]`
+		safe    = `,"safe":true`
 		resumed = empty + `,"active":["C1"]`
 	)
 	var cases sync.WaitGroup // they only wait, so all run at once
@@ -131,11 +133,12 @@ func TestDrain_IsSafeOnlyAfterTwoEmptyReadings(t *testing.T) {
 		code     int
 		want     string
 	}{
-		{"", []string{empty}, cmdutil.ExitOK, "drained, and safe to stop"},
-		{"", []string{full, empty, full}, cmdutil.ExitFailed, "Q has 3 messages; it stays drained"},
+		{"", []string{empty, empty + safe}, cmdutil.ExitOK, "drained, and safe to stop"},
+		{"", []string{empty}, cmdutil.ExitFailed, "is not safe to stop"},
+		{"", []string{full}, cmdutil.ExitFailed, "Q has 3 messages; it stays drained"},
 		{"", []string{empty, resumed}, cmdutil.ExitFailed, "was resumed meanwhile"},
 		{"", []string{empty, atRisk}, cmdutil.ExitFailed, "no other instance; it stays drained"},
-		{"--force", []string{atRisk}, cmdutil.ExitOK, "drained, and safe to stop"},
+		{"--force", []string{atRisk + safe}, cmdutil.ExitOK, "drained, and safe to stop"},
 	} {
 		cases.Go(func() {
 			var posts atomic.Int32
@@ -144,7 +147,7 @@ func TestDrain_IsSafeOnlyAfterTwoEmptyReadings(t *testing.T) {
 				if r.Method == http.MethodPost {
 					state = c.readings[min(int(posts.Add(1)), len(c.readings))-1]
 				}
-				fmt.Fprintf(w, `{"qmgr":"QM2",%s}`, state)
+				fmt.Fprintf(w, `{"qmgr":"QM2","protocol":%d,%s}`, httpapi.CurrentProtocol, state)
 			}))
 			defer server.Close()
 			var out bytes.Buffer

@@ -33,7 +33,7 @@ type ruleVariant struct {
 var ruleVariants = []ruleVariant{
 	{
 		name: "put", attr: "PUT", lowered: "DISABLED", original: "ENABLED", moves: true, alert: true,
-		rule:   "  - availability: {name: S, queue: Q, cluster: C1, by: put, alert: {severity: critical}}\n",
+		rule:   whenIdle("{put: DISABLED}, {redistribute: true}", "revert") + "    severity: critical\n",
 		onIdle: []string{"put DISABLED", "redistribute"}, onRead: []string{"revert"},
 	},
 	{
@@ -180,7 +180,8 @@ type cycle struct {
 	daemon   *proctest.Process
 	killedAt []point
 	expects  []expectation
-	posted   int // alerts posted before this cycle
+	finished []string // the programs whose work the test has done
+	posted   int      // alerts posted before this cycle
 }
 
 func (a *cycle) start(t *testing.T, n int) {
@@ -273,6 +274,11 @@ func (a *cycle) waitDone(t *testing.T, what string, doneActions []string, value 
 		}
 		for _, l := range lines {
 			i := slices.IndexFunc(left, func(begin string) bool { return strings.HasPrefix(l.Action, a.expand(begin)) })
+			if i >= 0 && strings.HasPrefix(l.Action, "exec") && (l.Result == "in_doubt" || l.Result == "no_change") {
+				a.finishByHand(t, l.Action)
+				left = slices.Delete(slices.Clone(left), i, i+1)
+				continue
+			}
 			// If all messages were moved before the kill, the retry has nothing to change.
 			if i >= 0 && (l.Result == "done" || l.Result == "no_change" && l.Action == "redistribute") {
 				left = slices.Delete(slices.Clone(left), i, i+1)
@@ -290,6 +296,21 @@ func (a *cycle) waitDone(t *testing.T, what string, doneActions []string, value 
 		got, err := a.value(t)
 		return got == value, err
 	})
+}
+
+// finishByHand does the work of a program that a kill has interrupted, because the daemon does not start it again.
+func (a *cycle) finishByHand(t *testing.T, action string) {
+	t.Helper()
+	if slices.Contains(a.finished, action) {
+		return
+	}
+	a.finished = append(a.finished, action)
+	if strings.Contains(action, "read.sh") {
+		a.qm2.MQSC(t, "ALTER QLOCAL(Q) PUT(ENABLED)")
+		return
+	}
+	a.qm2.MQSC(t, "ALTER QLOCAL(Q) PUT(DISABLED)")
+	proctest.Do(t, program.Command(t, a.qm2.Data, "q", "-IQ", "-mQM2", "-oQ", "-p1"), "")
 }
 
 func (a *cycle) value(t *testing.T) (string, error) {

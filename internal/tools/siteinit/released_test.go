@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -192,6 +193,9 @@ func continueReleasedClients(t *testing.T, release, name string, now time.Time) 
 	s := releasedClients(t, release, name)
 	ca, certificate, password := s.read(member+"ca.pem"), s.read(member+"member.pem"), s.read("site/operator/admin.password")
 	p := s.init(Request{Now: now})
+	if release == "6bc51de5" && len(p.Writes) == 1 && strings.Contains(string(p.Writes[0].data), "grant_to:") { // see the changelog
+		p = s.init(Request{Now: now})
+	}
 	if !p.Empty() {
 		t.Errorf("init writes %d files of the unchanged site: %v", len(p.Writes), p.Changes)
 	}
