@@ -80,6 +80,10 @@ upgrade() {
 	site_files >"$scratch/before"
 	"install_$1" "${!1}"
 	site_files | diff "$scratch/before" - || fail "the upgrade has changed the site's files"
+	if [ "$2" = c6d1481 ]; then # its rules.yaml has version 1
+		! as_user situationd check /etc/situationd/situationd.yaml || fail "version 1 is accepted"
+		sed -i 's/^version: 1/version: 3/' "$root/etc/situationd/rules.yaml"
+	fi
 	as_user situationd check /etc/situationd/situationd.yaml
 	[ "$3" != untouched ] || initialized # init replaces the defaults of an earlier release without --force
 	if [ "$1" = deb ]; then purged; else rpm --root "$root" -e --nodeps situationd; fi
