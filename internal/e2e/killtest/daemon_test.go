@@ -47,11 +47,13 @@ situations:
     formula: IPPROCS == 0
     actions:
       - exec: ["DIR/queueDisable.sh", "${QUEUE}", "${QMGR}"]
+        retry: 300ms
   - name: MQQueueEnable
     watch: {queue: DCQ1, cluster: C1}
     formula: IPPROCS > 0
     actions:
       - exec: ["DIR/queueEnable.sh", "${QUEUE}", "${QMGR}"]
+        retry: 300ms
 `
 
 const disableScript = `#!/bin/sh

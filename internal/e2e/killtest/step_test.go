@@ -298,19 +298,19 @@ func (a *cycle) waitDone(t *testing.T, what string, doneActions []string, value 
 	})
 }
 
-// finishByHand does the work of a program that a kill has interrupted, because the daemon does not start it again.
+// finishByHand sets the value of a program that a kill has interrupted, because the daemon does not start it again.
+// It moves no messages: that would open the queue for input, and clear the situation.
 func (a *cycle) finishByHand(t *testing.T, action string) {
 	t.Helper()
 	if slices.Contains(a.finished, action) {
 		return
 	}
 	a.finished = append(a.finished, action)
+	value := a.lowered
 	if strings.Contains(action, "read.sh") {
-		a.qm2.MQSC(t, "ALTER QLOCAL(Q) PUT(ENABLED)")
-		return
+		value = a.original
 	}
-	a.qm2.MQSC(t, "ALTER QLOCAL(Q) PUT(DISABLED)")
-	proctest.Do(t, program.Command(t, a.qm2.Data, "q", "-IQ", "-mQM2", "-oQ", "-p1"), "")
+	a.qm2.MQSC(t, "ALTER QLOCAL(Q) PUT("+value+")")
 }
 
 func (a *cycle) value(t *testing.T) (string, error) {
@@ -330,6 +330,9 @@ func (a *cycle) checkArrived(t *testing.T, ids []string) {
 		there = there[:0]
 		for _, b := range browseAll(t, a.qm3, "Q") {
 			there = append(there, string(b))
+		}
+		if len(a.finished) > 0 { // an interrupted program leaves the rest on QM2
+			return len(there)+len(browseAll(t, a.qm2, "Q")) >= len(ids), nil
 		}
 		return len(there) >= len(ids), nil
 	})

@@ -8,7 +8,6 @@ type counts struct {
 	UnknownMoves, LoweredWithoutReaders, QuietWithoutReaders     int
 	DaemonKilled, DaemonDiedWriting, DaemonStopped, HostsLost    int
 	QMgrCrashes, QMgrCrashesInRelease                            int
-	RefusedToStart                                               int
 	InDoubt, FoundAfterRestart, Superseded, NoChange, Failed     int
 	ReadersCame, ReadersWent, ReadersDied                        int
 	Reloads, BrokenReloads, PersonsChanges, PersonsKept          int

@@ -15,6 +15,7 @@ import (
 
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/daemon"
+	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
@@ -70,9 +71,8 @@ func (h *host) startDaemon() {
 		Config: &cfg, Data: d.data, Logger: d.logger(),
 		Outside: &daemon.Outside{Dial: d.dial, HTTP: transport{d}, Programs: programs{d}, Disk: d.disk.wrap, Samples: h.samples},
 	})
-	if errors.Is(err, daemon.ErrBadFiles) {
-		// The rule file is broken. Try again later, as an operator would.
-		w.counts.RefusedToStart++
+	if states, _ := datadir.FindStates(d.data); errors.Is(err, daemon.ErrBadFiles) && len(states) == 0 {
+		// Only a daemon that has never run ends for a broken rule file. Try again later, as an operator would.
 		d.disk.end()
 		cancel()
 		h.restartLater()

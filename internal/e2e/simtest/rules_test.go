@@ -95,11 +95,12 @@ func (w *world) rulesText(v variant) string {
 	p("  sample: {every: 1s, on_change: %v}", w.params.onChange)
 	p("  for: 1 sample")
 	p("situations:")
+	const moveAndDwell = "redistribute: true, guard: {dwell: 2 samples}" // the dwell of a custom rule, which the model checks
 	if v.without != queuePut {
-		p("  - availability: {name: A, queue: \"%s*\", cluster: C1, by: put, redistribute: true, alert: {severity: critical}}", queuePut)
+		p("  - availability: {name: A, queue: \"%s*\", cluster: C1, by: put, %s, alert: {severity: critical}}", queuePut, moveAndDwell)
 	}
 	if v.without != queueRank {
-		p("  - availability: {queue: %s, cluster: C1, by: rank, redistribute: true}", queueRank)
+		p("  - availability: {queue: %s, cluster: C1, by: rank, %s}", queueRank, moveAndDwell)
 	}
 	if w.params.conflict {
 		p("  - name: Deep\n    watch: {queue: %s}\n    formula: CURDEPTH > 3 and READERS(\"zz*\") == 0\n    actions:\n      - rank: 4\n    on_clear: revert", queueRank)
@@ -125,7 +126,7 @@ func (w *world) rulesText(v variant) string {
 		p("  - name: ProgUp\n    watch: {queue: %s, cluster: C1}\n    formula: IPPROCS > 0\n    actions:\n      - exec: [/opt/prog, \"PUT(ENABLED)\", \"${QUEUE}\"]", queueProg)
 	}
 	if v.without != queueFlap {
-		p("  - availability: {queue: %s, cluster: C1, by: put, redistribute: true}", queueFlap)
+		p("  - availability: {queue: %s, cluster: C1, by: put, %s}", queueFlap, moveAndDwell)
 	}
 	text := b.String()
 	switch v.broken {
