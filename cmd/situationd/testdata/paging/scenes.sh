@@ -131,7 +131,7 @@ obey() {
 rescued() {
 	all_have 2 'CURDEPTH\(0\)'
 	ended 'MessagesLate|NoReader' QM2
-	paged old '^Resolved: MessagesLate on QM2'
+	paged old 'No longer reported: .*APP.A .MessagesLate'
 }
 
 outage() {
@@ -146,7 +146,7 @@ scene_freeze() {
 	on 2 situationd hold '*' --allow-restore --for 4h --reason CHG12
 	on 2 situationd hold PAY --reason INC77
 	outage
-	paged old 'APP.A APP.B APP.C.*CHG12.*'"$NO_READER_QM2"
+	paged old 'APP.A, APP.B and APP.C.*CHG12.*'"$NO_READER_QM2"
 	paged new 'NEEDS YOU  No readers for 5 queues on QM2.*15 messages wait.*CHG12.*Next: '"$NO_READER_QM2"
 	leads 'No readers for 5 queues on QM2' new new-team
 	obey 2 'situationd release'
@@ -159,7 +159,7 @@ scene_drain() {
 	protect
 	on 3 situationd drain --yes --timeout 2m
 	outage
-	paged old 'APP.A APP.B APP.C.*QM3 is drained'
+	paged old 'APP.A, APP.B and APP.C.*QM3 is drained'
 	paged new 'No readers for 5 queues on QM2.*QM3 is drained.*Next: '"$NO_READER_QM2"
 	leads 'No readers for 5 queues on QM2' new new-team
 	obey 3 'situationd drain'
@@ -173,7 +173,7 @@ scene_channel() {
 	await RUNNING mqsc QM2 'DISPLAY CHSTATUS(C1.QM3)'
 	mqsc QM2 'STOP CHANNEL(C1.QM3)'
 	outage
-	paged old 'APP.A APP.B APP.C.*C1.QM3'
+	paged old 'APP.A, APP.B and APP.C.*C1.QM3'
 	paged new 'No readers for 5 queues on QM2.*C1.QM3.*Next: '"$NO_READER_QM2"
 	leads 'No readers for 5 queues on QM2' new new-team
 	obey 2 'START CHANNEL'
