@@ -221,7 +221,7 @@ func TestExample_Docker(t *testing.T) {
 		return
 	}
 	r.play(script, `APP.TRIAL is protected`, `ok: peer: .*is the daemon of QM2`,
-		`3 of 3 queue managers answer`, `safe to stop`, `passed: authorities`, `passed: a restarted queue manager`, `passed: moving: `)
+		`Rules \w+: QM1, QM2, QM3`, `safe to stop`, `passed: authorities`, `passed: a restarted queue manager`, `passed: moving: `)
 }
 
 // The script that the workflow for IBM MQ calls works on the same stand-ins, and keeps the report.

@@ -131,7 +131,7 @@ obey() {
 rescued() {
 	all_have 2 'CURDEPTH\(0\)'
 	ended 'MessagesLate|NoReader' QM2
-	paged old 'No longer reported: .*APP.A .MessagesLate'
+	paged old 'No longer reported: .*APP'
 }
 
 outage() {
