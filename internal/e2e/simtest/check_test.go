@@ -204,7 +204,7 @@ func (w *world) whyUnsettled(impatient bool) string {
 		for i := range s.Items {
 			items++
 			if it := &s.Items[i]; it.Intent != "" || (it.State == "open") != opensWithReader(it.Situation) {
-				if impatient && it.Intent == "" && (strings.HasSuffix(it.Situation, ".idle") || strings.HasSuffix(it.Situation, ".read")) {
+				if impatient && it.Intent == "" && strings.HasSuffix(it.Situation, ".idle") {
 					w.revert(d, httpapi.RevertRequest{Queue: it.Queue})
 				}
 				return fmt.Sprintf("%s: %s of %s is %s, wants %q, held %v", h.name, it.Situation, it.Queue, it.State, it.Intent, it.Held)
@@ -214,7 +214,7 @@ func (w *world) whyUnsettled(impatient bool) string {
 			return h.name + " has no items"
 		}
 		for _, l := range d.app.API().Lowered().Lowered {
-			if l.By != "other" && !h.raisedByRead(&l) {
+			if l.By != "other" {
 				return fmt.Sprintf("%s: %s of %s is still %s", h.name, l.Attribute, l.Queue, l.Value)
 			}
 		}
@@ -222,9 +222,9 @@ func (w *world) whyUnsettled(impatient bool) string {
 	return ""
 }
 
-// waitsWithoutLowering reports whether an availability rule is open for an instance that only a person has
-// lowered. A revert has nothing to restore there, so the rule waits out its delay after relapses.
-func (w *world) waitsWithoutLowering() bool {
+// waitsAfterRelapses reports whether an availability rule waits out its delay after relapses. Its item is then
+// recovering, or open for an instance that only a person has lowered, where a revert has nothing to restore.
+func (w *world) waitsAfterRelapses() bool {
 	for _, h := range w.hosts {
 		if h.daemon == nil {
 			continue
@@ -232,7 +232,12 @@ func (w *world) waitsWithoutLowering() bool {
 		items := h.daemon.app.Status().Items
 		for i := range items {
 			it := &items[i]
-			if in := h.queues[it.Queue]; in != nil && strings.HasSuffix(it.Situation, ".idle") && it.State != "inactive" && in.by[leverOf(it.Queue)] == byPerson {
+			in := h.queues[it.Queue]
+			if in == nil || !strings.HasSuffix(it.Situation, ".idle") || it.State == "inactive" {
+				continue
+			}
+			if it.State == "recovering" || in.by[leverOf(it.Queue)] == byPerson {
+				w.printf("%s: %s of %s is %s, and waits after relapses", h.name, it.Situation, it.Queue, it.State)
 				return true
 			}
 		}
@@ -240,14 +245,9 @@ func (w *world) waitsWithoutLowering() bool {
 	return false
 }
 
-// raisedByRead reports whether l is the high rank that availability by rank sets while there is a reader.
-func (h *host) raisedByRead(l *httpapi.LoweredItem) bool {
-	return l.Queue == queueRank && l.Value == "9"
-}
-
 // opensWithReader reports whether a situation is open while the queue has a reader.
 func opensWithReader(situation string) bool {
-	return strings.HasSuffix(situation, ".read") || strings.HasSuffix(situation, "Up")
+	return strings.HasSuffix(situation, "Up")
 }
 
 // checkFinalState checks the conditions that must hold after all faults have ended and the readers are back.
@@ -267,7 +267,7 @@ func (w *world) checkFinalState() {
 		w.upgraded.Store(true)
 		w.runFor(untilQuiet, settled)
 	}
-	if why != "" && w.waitsWithoutLowering() {
+	if why != "" && w.waitsAfterRelapses() {
 		w.runFor(longestRelapse, settled)
 	}
 	if w.failed() {
