@@ -214,7 +214,9 @@ func (w *world) whyUnsettled(impatient bool) string {
 			return h.name + " has no items"
 		}
 		for _, l := range d.app.API().Lowered().Lowered {
-			if l.By != "other" {
+			in := h.queues[l.Queue]
+			isPersons := in != nil && l.Action == "revert" && in.givenBack[l.Attribute] // it is listed under the rule that had raised it
+			if l.By != "other" && !isPersons {
 				return fmt.Sprintf("%s: %s of %s is still %s", h.name, l.Attribute, l.Queue, l.Value)
 			}
 		}
@@ -346,7 +348,7 @@ func (h *host) checkValues() {
 		value := in.values[attr]
 		low := value == "DISABLED" || value == "0"
 		switch by := in.by[attr]; {
-		case by == byPerson:
+		case by == byPerson, in.givenBack[attr]:
 			if low {
 				h.w.counts.PersonsKept++
 			}
