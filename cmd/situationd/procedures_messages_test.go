@@ -14,7 +14,7 @@ import (
 
 // readerCommand starts the application of DCQ1 on a member as the process readerN: reader N [QUEUE].
 // For another queue the process is readerN.QUEUE. Each reader appends its messages to a file in the folder received.
-// Use delivered before you slay a reader, or it may die between a get and the line for it.
+// Use delivered before you slay a reader, or its last gets may be backed out.
 func readerCommand(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 1 || len(args) > 2 {
 		ts.Fatalf("usage: reader n [queue]")
@@ -26,6 +26,7 @@ func readerCommand(ts *testscript.TestScript, neg bool, args []string) {
 		queue = args[1]
 	}
 	spawn(ts, false, []string{name, "sh", "-c", `exec q -m"$0" -I"$1" -w100000 >>"$2"`, qmgr, queue, "received/" + name})
+	procedureOf(ts).readers[name] = queueInstance{queue: queue, qmgr: qmgr}
 	waitUpToLimit(ts, `IPPROCS\([1-9]`, "sh", "-c", `echo "DISPLAY QSTATUS('$1') IPPROCS" | runmqsc "$0"`, qmgr, queue)
 }
 
@@ -54,12 +55,17 @@ func sendCommand(ts *testscript.TestScript, neg bool, args []string) {
 	editCommand(ts, false, []string{"sent", "append", "sending"})
 }
 
-// deliveredCommand waits until each numbered message has arrived once.
+// deliveredCommand waits until each numbered message has arrived once, and the running readers have committed.
 func deliveredCommand(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) > 0 {
 		ts.Fatalf("usage: delivered")
 	}
 	awaitNoFaults(ts, func() []string { return messageFaults(ts) })
+	for name, instance := range procedureOf(ts).readers {
+		if !processSetOf(ts).procs[name].hasExited() {
+			withProcedureLimit(committed)(ts, false, []string{instance.queue, instance.qmgr})
+		}
+	}
 }
 
 // messageFaults compares the file sent with the files in received.

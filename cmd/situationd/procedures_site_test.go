@@ -24,12 +24,17 @@ type procedure struct {
 	dir     string // $SITE, which has the hosts and the queue managers; the script's folder is too long for sockets
 	section string // the text of the chosen section
 	sent    int    // the number of the last message
+
+	readers map[string]queueInstance // by the name of the process
 }
+
+// queueInstance is a queue on one queue manager.
+type queueInstance struct{ queue, qmgr string }
 
 type procedureKey struct{}
 
 func newProcedure(e *testscript.Env) error {
-	p := &procedure{dir: e.Getenv("SITUATIOND_DATA")}
+	p := &procedure{dir: e.Getenv("SITUATIOND_DATA"), readers: map[string]queueInstance{}}
 	e.Values[procedureKey{}] = p
 	program, err := exec.LookPath("situationd")
 	if err != nil {

@@ -152,6 +152,7 @@ func scriptParams(dir string) testscript.Params {
 			"capture":   capture,
 			"bodies":    bodies,
 			"waitlines": waitLines,
+			"committed": committed,
 			"sameset":   sameSet,
 			"beyond":    beyond,
 			"issue":     issue,
@@ -170,6 +171,18 @@ func waitFor(ts *testscript.TestScript, neg bool, args []string) {
 	want, err := regexp.Compile("(?m)" + args[0])
 	ts.Check(err)
 	pollOutput(ts, end, args[1:], func(out []byte) bool { return want.Match(out) != neg })
+}
+
+// committed waits until a queue has no uncommitted get or put: committed [-TIMEOUT] QUEUE QMGR.
+// q writes a message before it commits the get. A script that kills q after that line needs this wait, or the
+// message may return to the queue.
+func committed(ts *testscript.TestScript, neg bool, args []string) {
+	end, args := deadline(ts, args, waitLimit)
+	if neg || len(args) != 2 {
+		ts.Fatalf("usage: committed [-timeout] queue qmgr")
+	}
+	display := []string{"sh", "-c", `echo "DISPLAY QSTATUS('$0') UNCOM" | runmqsc "$1"`, args[0], args[1]}
+	pollOutput(ts, end, display, func(out []byte) bool { return bytes.Contains(out, []byte("UNCOM(NO)")) })
 }
 
 // pollOutput repeats a command until accept takes its stdout, and returns that output.
