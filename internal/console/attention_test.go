@@ -161,6 +161,9 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"redistribute: never", ", redistribute: never", 1, nil, needsYou, "The messages stay: a rule sets redistribute: never."},
 		{"runmqsc", moves, 5, func(f *judgement.Facts) { f.CannotMove = "runmqsc" }, needsYou, "connect: runmqsc cannot move messages"},
 		{"no target", moves, 5, func(f *judgement.Facts) { f.Sample.Rows[0].Instances[1].Put = false }, needsYou, "no other instance can take them"},
+		{"the other instance has stopped", moves, 0, func(f *judgement.Facts) {
+			f.Sample.Rows[0].Instances[1].Reachable, f.Unreported = false, []string{"QM3"}
+		}, needsYou, "New messages still go to QM2"},
 		{"on hold", moves, 5, func(f *judgement.Facts) { f.Holds = []actions.PersonHold{{Queue: "P*"}} }, needsYou, "has put P* on hold"},
 		{"the daemon observes", moves, 5, func(f *judgement.Facts) { f.Observe = true }, needsYou, "situationd only observes"},
 		{"the rule observes", ", observe: true", 5, nil, needsYou, "the rule only observes"},
