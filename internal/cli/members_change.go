@@ -36,6 +36,8 @@ type outcome struct {
 	Address string `json:"address,omitempty"`
 	Error   string `json:"error,omitempty"`
 	code    int    // the exit code for Error
+	// unwatched is the name of a hold if no rule of the member watches it.
+	unwatched string
 }
 
 // fail records why the change is incomplete. Later reasons are appended to the first, each with its daemon's address.
@@ -169,6 +171,7 @@ func (c *memberChange) run(ctx context.Context, env *cmdutil.Env, which *daemonF
 		return o
 	})
 	end()
+	noteUnwatched(report.Members)
 	code, failed := cmdutil.ExitOK, []string(nil)
 	for i := range report.Members {
 		if o := &report.Members[i]; !o.OK {

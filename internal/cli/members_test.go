@@ -134,12 +134,23 @@ func TestMembers_HoldReachesEveryDaemonThatCouldAct(t *testing.T) {
 	}
 }
 
+// A gateway watches no instance, so only a name that no member watches may be mistyped.
+func TestMembers_HoldWarnsOfANameThatNoMemberWatches(t *testing.T) {
+	t.Parallel()
+	gateway := []mockHost{{post: `{"queue":"Q","unwatched":true}`}}
+	member := []mockHost{{get: `,"items":[{}]`, post: `{"queue":"Q"}`}}
+	for _, command := range []string{"hold Q", "hold Q --yes"} {
+		newMockSite(t, gateway, gateway).want(command, 0, `^note: .*no rule watches Q`)
+		newMockSite(t, gateway, member).want(command, 0, `on 2 of 2 queue managers\n(\z|nothing was changed)`)
+	}
+}
+
 func TestMembers_NothingChangesWithoutYes(t *testing.T) {
 	t.Parallel()
 	s := newMockSite(t,
 		[]mockHost{{get: `,"holds":[{"queue":"Q","by":"anna"}],"breaker":["S"],"items":[{}],"lowered":[{"queue":"Q","attribute":"CLWLPRTY","value":"0","before":"5"}]`}},
 		[]mockHost{{get: `,"holds":[{"queue":"*"}]`}})
-	s.want("hold Q", 0, `^QM1 +hold Q until it is released$`, `^note: QM1: also on hold: Q by anna`, `^note: QM2: no rule watches Q`, `^would hold on 2 of 2`, `add --yes`)
+	s.want("hold Q", 0, `^QM1 +hold Q until it is released$`, `^note: QM1: also on hold: Q by anna`, `^would hold on 2 of 2`, `add --yes`)
 	s.want("release Q --reason other", 1, `has such a hold with the reason "other"`)
 	s.want("release Q", 0, `^QM1 +release Q by anna`, `^note: QM2: Q stays on hold as \*$`)
 	s.want("release --situation S", 0, `^QM1 +close the breaker of S$`)
