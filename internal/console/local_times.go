@@ -2,31 +2,23 @@ package console
 
 import (
 	"bytes"
-	"regexp"
-	"sync"
 	"time"
+
+	"github.com/situationd/situationd/internal/incident"
 )
 
-// utcStamp matches the spellings of a time in the sentences of journals, alerts and other members.
-var utcStamp = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(` 2\d{3}-\d\d-\d\d(?:T\d\d:\d\d:\d\d(?:\.\d+)?Z| \d\d:\d\d UTC)`)
-})
-
-// withLocalTimes respells those times in a rendered page as formatClock does. It leaves attributes and commands as they are.
+// withLocalTimes respells the UTC times in a rendered page as formatClock does. It leaves attributes and commands as they are.
 func withLocalTimes(page []byte, now time.Time) []byte {
-	var out []byte
-	from := 0
-	for _, at := range utcStamp().FindAllIndex(page, -1) {
-		stamp := string(page[at[0]+1 : at[1]])
-		tag := page[max(0, bytes.LastIndexByte(page[:at[0]], '<')):at[0]]
-		t, err := time.Parse(time.RFC3339, stamp)
-		if err != nil {
-			t, err = time.Parse("2006-01-02 15:04 MST", stamp)
+	clock := func(at time.Time) string { return formatClock(at, now) }
+	out := make([]byte, 0, len(page))
+	for element := range bytes.SplitAfterSeq(page, []byte("<")) {
+		tag, text, hasText := bytes.Cut(element, []byte(">"))
+		if !hasText || bytes.HasPrefix(tag, []byte("code")) {
+			out = append(out, element...)
+			continue
 		}
-		if err == nil && bytes.Contains(tag, []byte(">")) && !bytes.HasPrefix(tag, []byte("<code")) {
-			out = append(append(out, page[from:at[0]+1]...), formatClock(t, now)...)
-			from = at[1]
-		}
+		out = append(out, element[:len(tag)+1]...)
+		out = append(out, incident.WithLocalTimes(string(text), clock)...)
 	}
-	return append(out, page[from:]...)
+	return out
 }

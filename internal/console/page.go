@@ -6,6 +6,7 @@ import (
 	"html"
 	"html/template"
 	"maps"
+	"math"
 	"net/url"
 	"slices"
 	"strconv"
@@ -312,7 +313,9 @@ var unitsByName = sync.OnceValue(func() map[string]string {
 })
 
 // Measure formats a value with its unit.
-func (p *page) Measure(v any, unit string) string {
+func (*page) Measure(v any, unit string) string { return withUnit(v, unit) }
+
+func withUnit(v any, unit string) string {
 	switch v := v.(type) {
 	case nil:
 		return "–"
@@ -327,7 +330,9 @@ func (p *page) Measure(v any, unit string) string {
 		}
 		return wording.Number(v)
 	case float64: // numbers in a peer's JSON have this type
-		return p.Measure(int(v), unit)
+		if v == math.Trunc(v) {
+			return withUnit(int(v), unit)
+		}
 	case string:
 		if v == "" {
 			return "–"

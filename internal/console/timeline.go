@@ -1,7 +1,6 @@
 package console
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -99,7 +98,7 @@ func valuesText(rule *situations.Situation, values map[string]any) string {
 	var out []string
 	for _, name := range names {
 		if v, ok := values[name]; ok && v != nil {
-			out = append(out, fmt.Sprintf("%s %v", name, v))
+			out = append(out, name+" "+withUnit(v, unitsByName()[name]))
 		}
 	}
 	return strings.Join(out, ", ")

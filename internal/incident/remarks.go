@@ -158,7 +158,7 @@ func (m *remarked) termsOfHold() (text string) {
 		text = " (" + m.Reason + ")"
 	}
 	if !m.Until.IsZero() {
-		text += " until " + m.Until.UTC().Format("2006-01-02 15:04 MST")
+		text += " until " + m.Until.UTC().Format(utcLayout)
 	}
 	return text
 }

@@ -218,6 +218,7 @@ func (sc Screen) fold(first, hanging, text string, phrases []string) (out []stri
 	for _, phrase := range phrases {
 		text = strings.ReplaceAll(text, phrase, strings.ReplaceAll(phrase, " ", glue))
 	}
+	text = localized(text, sc.Now) // after the phrases, which must stay as they are
 	line := first
 	for i, word := range strings.Fields(text) {
 		word = strings.ReplaceAll(word, glue, " ")
@@ -232,9 +233,4 @@ func (sc Screen) fold(first, hanging, text string, phrases []string) (out []stri
 		}
 	}
 	return append(out, line)
-}
-
-// Clock formats a time in the zone of now, with its date unless that is today.
-func Clock(at, now time.Time) string {
-	return strings.TrimPrefix(at.In(now.Location()).Format(time.DateTime), now.Format(time.DateOnly)+" ")
 }

@@ -172,4 +172,6 @@ func merge(events []Event) []Event {
 }
 
 // Line returns the event as the timeline prints it.
-func (e *Event) Line(now time.Time) string { return Clock(e.At, now) + " " + e.QMgr + " " + e.Text }
+func (e *Event) Line(now time.Time) string {
+	return Clock(e.At, now) + " " + e.QMgr + " " + localized(e.Text, now)
+}
