@@ -122,7 +122,7 @@ func confirmRelease(s *site, r *http.Request, snap *snapshot, item string) (*Que
 	}
 	q.Facts = append(q.Facts, staying...)
 	q.Facts = append(q.Facts, Fact{"Afterwards", judgement.Text{judgement.Plain("situationd decides again with a fresh sample, and may act at once")}})
-	s.offerSite(q, r, whole, "keeps its holds", releaseCommand(r.Form, item))
+	s.offerSite(q, r, whole, "keeps any hold that it has", releaseCommand(r.Form, item))
 	return q, nil
 }
 

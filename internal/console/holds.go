@@ -61,6 +61,14 @@ func (s *siteState) holdsOn(now time.Time, queue string, row *situations.Row) []
 	return s.holds(now, func(h *actions.PersonHold) bool { return h.Covers(queue, row) })
 }
 
+// membersOf lists the queue managers that have one of the holds.
+func membersOf(holds []SiteHold) (qmgrs []string) {
+	for i := range holds {
+		qmgrs = append(qmgrs, holds[i].On...)
+	}
+	return qmgrs
+}
+
 // ReleasePath returns the address of the form that ends this hold, or "" for the hold of a drain.
 func (h *SiteHold) ReleasePath() string {
 	if !h.Scope().EndedBy("*", "") {

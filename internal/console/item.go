@@ -57,6 +57,12 @@ type Reason struct {
 	Remarks []string `json:"remarks"`
 }
 
+// OpenedEarlier reports whether the situation is open since before its present result, as after a restart of the daemon.
+func (r *Reason) OpenedEarlier() bool {
+	isOpen := r.Opened != nil && r.State != judgement.StatePending && r.State != judgement.StateNormal
+	return isOpen && r.Since != nil && r.Opened.Before(*r.Since)
+}
+
 // PartRow is one comparison of a formula: its text, its values and its result.
 type PartRow struct {
 	Text   string `json:"condition"`

@@ -28,13 +28,13 @@ type column struct {
 func (QueueList) Columns(qmgr string) []column {
 	return []column{
 		{"name", "Queue", false}, {"state", "State", false}, {"instances", "Instances", true}, {"readers", "Readers in all", true},
-		{"messages", "Messages in all", true}, {"oldest", "Oldest on " + qmgr, true}, {"", qmgr + " sends to", false},
+		{"messages", "Messages in all", true}, {"oldest", "Oldest on " + qmgr, true}, {"", "Gateways send to", false},
 	}
 }
 
 // Caption explains the sums, and states that the table is shortened.
 func (l *QueueList) Caption() string {
-	text := "Readers and messages are sums over all queue managers."
+	text := "Readers and messages are sums over all queue managers. A gateway is a member without an instance."
 	switch {
 	case l.Pages > 1:
 		text += " At most " + wording.Number(maxRows) + " on a page."

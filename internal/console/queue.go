@@ -44,6 +44,8 @@ type QueueView struct {
 	Holds []SiteHold `json:"holds"`
 	// Past is the history of the instances. It is null if the request has first_hand=yes.
 	Past *QueuePast `json:"history"`
+	// Recorded is the history of the local instance, for the charts of other members. Only first_hand=yes has it.
+	Recorded *InstanceRecord `json:"recorded,omitempty"`
 	// Watchers lists the local rules that watch the queue.
 	Watchers []judgement.QueueRule `json:"watched_by"`
 
@@ -79,6 +81,8 @@ type Instance struct {
 	// Lowerings lists the periods in which the instance's own daemon had lowered it. It is null if unknown.
 	Lowerings httpapi.ListOrNull[Lowering] `json:"lowerings"`
 	httpapi.ServiceStatus
+
+	recorded *InstanceRecord // by the instance's own daemon; nil if that has not sent it
 }
 
 // Move is a run that moves messages off the local instance.
@@ -140,7 +144,8 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 		v.OnlyObserved = items[0].Group == judgement.GroupObserved
 	}
 	whole := s.judgeSite(snap, q.localOnly || len(row.Clusters) == 0, sitePatience)
-	v.addBrief(snap, whole.BriefOn(snap.Judgement, name))
+	v.Holds = whole.holdsOn(snap.At, name, row)
+	v.addBrief(snap, whole.BriefOn(snap.Judgement, name, membersOf(v.Holds)))
 	v.Instances = snap.instances(row, v.State)
 	v.Instances[0].Lowerings = s.history().loweringsOf(name)
 	if job := snap.Jobs[name]; job != nil && job.Moved+job.Remaining > 0 {
@@ -158,8 +163,10 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 		s.addPeerData(snap, v)
 	}
 	v.addSilence(whole)
-	v.Holds = whole.holdsOn(snap.At, name, row)
-	if !q.localOnly {
+	v.Instances[0].recorded = s.history().recordOf(snap, name, "")
+	if q.localOnly {
+		v.Recorded = v.Instances[0].recorded
+	} else {
 		v.Past = s.history().queuePast(snap, name, q.span, v.Instances)
 	}
 	return v, nil
@@ -365,6 +372,7 @@ func (s *site) addPeerData(snap *snapshot, v *QueueView) {
 				local.Channel = in.Channel
 				local.Suspended = in.Suspended
 				local.Source = "peer"
+				local.recorded = p.Recorded
 				local.AgeS += max(0, snap.At.Sub(p.Now).Seconds())
 				*in = local
 			}

@@ -20,7 +20,7 @@ type QueuePast struct {
 	Omitted   int            `json:"left_out"` // the number of instances that do not fit on the page
 }
 
-// InstancePast is the history of one instance, as this daemon sampled it.
+// InstancePast is the history of one instance, as its own daemon sampled it. Summary says if that history is missing.
 type InstancePast struct {
 	QMgr    string `json:"qmgr"`
 	Summary string `json:"summary"`
@@ -32,29 +32,45 @@ type InstancePast struct {
 	Chart     chart      `json:"-"`
 }
 
+// InstanceRecord holds the samples of one instance.
+type InstanceRecord struct {
+	// Points has an entry for each change, oldest first. A value of -1 is unknown.
+	Points []point `json:"points"`
+	// Gaps lists the periods without samples.
+	Gaps []Period `json:"gaps"`
+}
+
+// recordOf returns this daemon's samples of an instance. qmgr is "" for its own instance.
+func (h *History) recordOf(snap *snapshot, queue, qmgr string) *InstanceRecord {
+	return &InstanceRecord{Points: h.pointsOf(queue, qmgr), Gaps: h.gaps(snap.SampleIsLate())}
+}
+
 // queuePast builds the charts of a queue. instances begins with the local instance.
 func (h *History) queuePast(snap *snapshot, queue, rangeName string, instances []Instance) *QueuePast {
-	points, lowerings := make([][]point, len(instances)), make([][]Lowering, len(instances))
+	records, lowerings := make([]*InstanceRecord, len(instances)), make([][]Lowering, len(instances))
 	var troubles, lowered []Period
 	for i := range instances {
-		points[i], lowerings[i] = h.pointsOf(queue, textIf(i > 0, instances[i].QMgr)), instances[i].Lowerings
+		records[i], lowerings[i] = instances[i].recorded, instances[i].Lowerings
+		if records[i] == nil {
+			records[i] = h.recordOf(snap, queue, instances[i].QMgr)
+		}
 		if lowerings[i] == nil {
-			lowerings[i] = inferLowerings(points[i])
+			lowerings[i] = inferLowerings(records[i].Points)
 		}
 		lowered = append(lowered, periodsOf(lowerings[i])...)
-		troubles = append(troubles, withCauses(periodsOf(lowerings[i]), points[i])...)
+		troubles = append(troubles, withCauses(periodsOf(lowerings[i]), records[i].Points)...)
 	}
-	troubles = append(troubles, withCauses(h.troublesOf(snap, queue), points[0])...)
+	troubles = append(troubles, withCauses(h.troublesOf(snap, queue), records[0].Points)...)
 	past := &QueuePast{TimeSpan: chooseSpan(rangeName, snap.At, troubles, lowered)}
 
 	type row struct {
-		qmgr string
+		*Instance
 		*plotter
 	}
 	var rows []row
-	gaps := h.gaps(snap.SampleIsLate())
-	for i := range instances {
-		rows = append(rows, row{instances[i].QMgr, newPlotter(&past.TimeSpan, snap.At, resample(points[i], gaps, &past.TimeSpan, chartParts), lowerings[i])})
+	for i, record := range records {
+		parts := resample(record.Points, record.Gaps, &past.TimeSpan, chartParts)
+		rows = append(rows, row{&instances[i], newPlotter(&past.TimeSpan, snap.At, parts, lowerings[i])})
 	}
 	slices.SortStableFunc(rows[1:], func(x, y row) int { return min(len(y.lowerings), 1) - min(len(x.lowerings), 1) })
 	past.Omitted = max(0, len(rows)-maxChartedInstances)
@@ -64,8 +80,12 @@ func (h *History) queuePast(snap *snapshot, queue, rangeName string, instances [
 		top = max(top, r.peak())
 	}
 	for _, r := range rows {
+		summary := r.summary()
+		if r.recorded == nil && r.peak() >= 0 {
+			summary += " These are the samples of " + snap.QMgr + ", which can miss a short outage."
+		}
 		past.Instances = append(past.Instances, InstancePast{
-			QMgr: r.qmgr, Summary: r.summary(), Depths: r.column(depthOf), Readers: r.column(readersOf), Lowerings: append([]Lowering{}, r.lowerings...),
+			QMgr: r.QMgr, Summary: summary, Depths: r.column(depthOf), Readers: r.column(readersOf), Lowerings: append([]Lowering{}, r.lowerings...),
 			Chart: chart{Lanes: []lane{r.depthLane(top), r.readersLane()}, Ticks: past.ticks()},
 		})
 	}

@@ -66,10 +66,43 @@ func TestQueue_ShowsRemoteInstancesAsTheirDaemonsReportThem(t *testing.T) {
 	}
 }
 
+// Only an instance's own daemon samples it at the moment of a rescue, so every member draws that daemon's history.
+func TestQueue_ChartsARemoteInstanceAsItsDaemonSampledIt(t *testing.T) {
+	t.Parallel()
+	here, there := newFakeDaemon(t, testRules), newFakeDaemon(t, testRules)
+	here.queue("DCQ1", nil, "QM3")
+	here.facts.Sample.Rows[0].Instances[1].Peer = situations.PeerReport{Known: true, CurDepth: 6}
+	here.judge()
+	there.facts.QMgr = "QM3"
+	there.queue("DCQ1", func(a *situations.Attributes) { a.CURDEPTH = 31 })
+	there.judge()
+	for _, w := range []*fakeDaemon{here, there} {
+		w.history = newHistory()
+		w.history.recordSample(nil, w.facts.Sample)
+	}
+	summary := func() string {
+		var v QueueView
+		here.view(t, "/api/v1/queues/DCQ1?range=1h", &v)
+		return v.Past.Instances[1].Summary
+	}
+	if got := summary(); !strings.Contains(got, "At most 6 messages") || !strings.Contains(got, "samples of QM2") {
+		t.Errorf("without its daemon: %s", got)
+	}
+	here.peer = func(path string) json.RawMessage {
+		_, text := there.get(t, path)
+		return json.RawMessage(text)
+	}
+	if got := summary(); !strings.Contains(got, "At most 31 messages") || strings.Contains(got, "samples of") {
+		t.Errorf("with its daemon: %s", got)
+	}
+}
+
 // An invalid answer from a peer does not make a page fail.
 func TestQueue_InvalidPeerAnswer(t *testing.T) {
 	t.Parallel()
-	for _, text := range []string{"", "<html>", `{"instances":7}`, `{"qmgr":"QM3"}`, `{"qmgr":"QM3","instances":[{}]}`, "null"} {
+	for _, text := range []string{"", "<html>", `{"instances":7}`, `{"qmgr":"QM3"}`, `{"qmgr":"QM3","instances":[{}]}`, "null",
+		`{"qmgr":"QM3","instances":[{}],"recorded":{"points":[{"t":9000000000000000000},{"t":-5,"d":-7,"p":9}],"gaps":[{}]}}`,
+	} {
 		w := newFakeDaemon(t, testRules)
 		w.queue("DCQ1", nil, "QM3")
 		w.judge()

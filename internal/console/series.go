@@ -14,11 +14,11 @@ const unknown = -1
 
 // levels are the values of a queue instance that the charts show. Each is unknown or at least 0.
 type levels struct {
-	Depth    int32 `json:"d"`
-	Readers  int32 `json:"r"`
+	Depth    int32 `json:"d"` // CURDEPTH
+	Readers  int32 `json:"r"` // IPPROCS
 	Put      int8  `json:"p"` // 1 for ENABLED, 0 for DISABLED
-	Rank     int8  `json:"k"`
-	Priority int8  `json:"y"`
+	Rank     int8  `json:"k"` // CLWLRANK
+	Priority int8  `json:"y"` // CLWLPRTY
 }
 
 var unknownLevels = levels{unknown, unknown, unknown, unknown, unknown}

@@ -40,6 +40,7 @@ type memberState struct {
 var (
 	memberNormal   = memberState{0, "normal", "good"}
 	memberObserves = memberState{1, "only observes", "normal"}
+	memberObserved = memberState{1, "observed problem", "normal"} // under a rule that only observes
 	memberUnknown  = memberState{2, "unknown", "unknown"}
 	memberHandled  = memberState{3, "handled", "handled"}
 	memberDrained  = memberState{4, "drained", "held"}
@@ -53,7 +54,7 @@ var (
 	}
 	stateOfCondition = map[judgement.Condition]memberState{
 		judgement.ConditionLate: memberNeedsYou, judgement.ConditionNeedsYou: memberNeedsYou, judgement.ConditionUnknown: memberUnknown,
-		judgement.ConditionPending: memberPending, judgement.ConditionHandled: memberHandled, judgement.ConditionObserved: memberObserves,
+		judgement.ConditionPending: memberPending, judgement.ConditionHandled: memberHandled, judgement.ConditionObserved: memberObserved,
 	}
 )
 

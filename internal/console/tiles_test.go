@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/incident"
@@ -134,5 +135,16 @@ func TestOverview_NamesAStandingWarningAfterTheOutage(t *testing.T) {
 	w.facts.Reload = "r.yaml:1:1"
 	if got := glance(t, w); !regexp.MustCompile(`^Handled: No reader for PAY on QM3 .* Also: Rules not loaded on FR1\.`).MatchString(got) {
 		t.Error(got)
+	}
+}
+
+func TestTiles_OnlyAnObservingDaemonOnlyObserves(t *testing.T) {
+	t.Parallel()
+	for observes, want := range map[bool]string{false: "QM2 observed problem", true: "QM2 only observes"} {
+		w := shop(t, "QM2", ", observe: true", "QM3").loseReader(0, time.Minute)
+		w.facts.Observe = observes
+		if got := glance(t, w); !strings.Contains(got, want) {
+			t.Errorf("%s\nwant %s", got, want)
+		}
 	}
 }

@@ -64,7 +64,7 @@ func (p *peerReporter) PeerView(ctx context.Context, queue, qmgr string) (httpap
 	defer cancel()
 	rows, err := backend.Display(ctx, p.link, "QCLUSTER", queue)
 	if err != nil {
-		return view, err
+		return view, wrapQueryError(err)
 	}
 	for _, row := range rows {
 		if row["CLUSQMGR"] != qmgr {

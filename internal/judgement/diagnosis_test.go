@@ -114,7 +114,7 @@ func checkViewsAgree(t *testing.T, r *rand.Rand, fault string, queues int, obsta
 	if isBackedOut := slices.Contains(obstacles, "poison") || f.Actions.Jobs[0].Left.BackedOut > 0; isBackedOut && fault == "seldom" {
 		want.incident, want.problem, want.step = "disconnecting", "disconnecting", incident.ReaderCrashing.Step("QM2")
 	}
-	screen, page, brief := flatScreen(member), alerts[0].Annotations, JudgeSite(nil).BriefOn(j, "APP.PAY")
+	screen, page, brief := flatScreen(member), alerts[0].Annotations, JudgeSite(nil).BriefOn(j, "APP.PAY", nil)
 	require := func(holds bool, claim, text string) {
 		if !holds {
 			t.Errorf("%s on %d queues with %q: want %s in\n%s", fault, queues, obstacles, claim, text)

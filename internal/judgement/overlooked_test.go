@@ -35,7 +35,7 @@ func TestFormula_BesideAnOldMessage_IsNotNormal(t *testing.T) {
 		s.Protection = []httpapi.Protection{{Queue: "PAY", State: "protected", ByFormula: true}}
 		j := Judge(&s.Facts, nil)
 		site := JudgeSite([]SiteMember{OwnMember(j)})
-		brief := site.BriefOn(j, "PAY")
+		brief := site.BriefOn(j, "PAY", nil)
 		if site.Queues[0].Condition != c.want || brief.Condition != c.want {
 			t.Errorf("%s: the table has %q, and the page %q, want %q", name, site.Queues[0].Condition, brief.Condition, c.want)
 		}
@@ -115,7 +115,7 @@ func TestFormula_WithoutMonitoring_DoesNotLookHealthy(t *testing.T) {
 	if len(site.Standing) != 1 || !strings.HasSuffix(site.Standing[0].Text, fix) {
 		t.Errorf("the standing conditions are %+v", site.Standing)
 	}
-	if brief := site.BriefOn(j, "PAY"); site.Queues[0].Instances[0].Works || brief.Good {
+	if brief := site.BriefOn(j, "PAY", nil); site.Queues[0].Instances[0].Works || brief.Good {
 		t.Errorf("the instance is %+v, and its page has %q", site.Queues[0].Instances[0], brief.Summary)
 	}
 }
