@@ -128,6 +128,9 @@ obey() {
 	esac
 }
 
+# paged_as_late waits for MessagesLate. NoReader can page a sample sooner, and a rescue then leaves no page of APP.* to end.
+paged_as_late() { for file in new old; do await $'^Late messages: [^\t]*QM2' cat $file; done; }
+
 rescued() {
 	all_have 2 'CURDEPTH\(0\)'
 	ended 'MessagesLate|NoReader' QM2
@@ -149,6 +152,7 @@ scene_freeze() {
 	paged old 'APP.A, APP.B and APP.C.*CHG12.*'"$NO_READER_QM2"
 	paged new 'NEEDS YOU  No readers for 5 queues on QM2.*15 messages wait.*CHG12.*Next: '"$NO_READER_QM2"
 	leads 'No readers for 5 queues on QM2' new new-team
+	paged_as_late
 	obey 2 'situationd release'
 	rescued
 	await INC77 on 2 situationd status --all
@@ -162,6 +166,7 @@ scene_drain() {
 	paged old 'APP.A, APP.B and APP.C.*QM3 is drained'
 	paged new 'No readers for 5 queues on QM2.*QM3 is drained.*Next: '"$NO_READER_QM2"
 	leads 'No readers for 5 queues on QM2' new new-team
+	paged_as_late
 	obey 3 'situationd drain'
 	rescued
 }
@@ -176,6 +181,7 @@ scene_channel() {
 	paged old 'APP.A, APP.B and APP.C.*C1.QM3'
 	paged new 'No readers for 5 queues on QM2.*C1.QM3.*Next: '"$NO_READER_QM2"
 	leads 'No readers for 5 queues on QM2' new new-team
+	paged_as_late
 	obey 2 'START CHANNEL'
 	rescued
 }
@@ -255,8 +261,8 @@ scene_earlier() {
 	on 2 "$PREVIOUS" hold '*' --for 4h --reason CHG12
 	outage
 	paged new 'APP.A.*APP.B.*APP.C.*Next: .*situationd release'
-	await $'^Late messages: [^\t]*QM2' cat new
-	await 'release' on 3 situationd status
+	paged_as_late
+	await 'release' on 3 situationd status --all
 	on 2 "$PREVIOUS" release '*'
 	rescued
 }
