@@ -21,7 +21,8 @@ const (
 // testExplainer explains why an expectation is not met at the current sample.
 type testExplainer struct {
 	*testCluster
-	want *expectation
+	want     *expectation
+	allRules *RuleSet
 }
 
 // explain returns the reasons. Those that concern the expected situations come first.
@@ -85,7 +86,7 @@ func (e testExplainer) explainAbsent() []string {
 	case len(evaluated) == 0:
 		out = append(out, "no situation watches "+e.want.item)
 	}
-	for _, s := range e.rules.Situations {
+	for _, s := range e.allRules.Situations {
 		switch {
 		case !slices.Contains(e.wantedNames(), s.Name) || slices.Contains(evaluated, s.Name):
 		case !s.Enabled:

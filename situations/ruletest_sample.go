@@ -168,16 +168,20 @@ func (w *testCluster) addInstances(q *testQueue, row *Row) {
 	}
 }
 
+var (
+	defaultTestQueue  = Item{Group: GroupQueue, Name: "SYSTEM.DEFAULT.LOCAL.QUEUE"}
+	defaultTestSender = Item{Group: GroupChannel, Name: "SYSTEM.DEF.SENDER"}
+)
+
 // addDefaultObjects adds the default queue and channel that every queue manager has. A sample without any
 // queue or channel would count as unknown.
 func (w *testCluster) addDefaultObjects(obs *Observation, qmgr string) {
 	if len(obs.Rows) == 0 {
-		obs.Rows = append(obs.Rows, Row{Queue: "SYSTEM.DEFAULT.LOCAL.QUEUE", Type: "QLOCAL", System: true, Env: Attributes{QMGR: qmgr}})
+		obs.Rows = append(obs.Rows, Row{Queue: defaultTestQueue.Name, Type: "QLOCAL", System: true, Env: Attributes{QMGR: qmgr}})
 	}
 	slices.SortFunc(obs.Others, func(a, b Row) int { return formula.CompareItems(a.Item(), b.Item()) })
-	sender := Item{Group: GroupChannel, Name: "SYSTEM.DEF.SENDER"}
-	if i, found := slices.BinarySearchFunc(obs.Others, sender, func(r Row, item Item) int { return formula.CompareItems(r.Item(), item) }); !found {
-		row := Row{Queue: sender.String(), Type: "SDR", System: true, Env: ChannelAttributes{QMGR: qmgr, STATUS: "INACTIVE"}}
+	if i, found := slices.BinarySearchFunc(obs.Others, defaultTestSender, func(r Row, item Item) int { return formula.CompareItems(r.Item(), item) }); !found {
+		row := Row{Queue: defaultTestSender.String(), Type: "SDR", System: true, Env: ChannelAttributes{QMGR: qmgr, STATUS: "INACTIVE"}}
 		obs.Others = slices.Insert(obs.Others, i, row)
 	}
 }
