@@ -63,7 +63,7 @@ func (d *Document) readYAML(data []byte) bool {
 		return false
 	}
 	d.Root = root
-	return d.checkNodes(root, 0) && d.checkAliases()
+	return d.checkNodes(root, 0) && d.checkAliases() && (d.kind.KeepsMerges || (&merger{Document: d}).resolve(root))
 }
 
 // checkCharacters rejects characters that are invisible or would shift line numbers.
@@ -275,10 +275,6 @@ func (d *Document) checkKey(k, v *yaml.Node, section string) bool {
 		if !key.Later {
 			names = append(names, key.Name)
 		}
-	}
-	if k.Value == "<<" {
-		d.Fail(d.At(k), "yaml", "write the keys out, or use defaults", "maps are not merged here")
-		return false
 	}
 	if name, _, ok := strings.Cut(k.Value, ":"); ok && slices.Contains(names, name) {
 		d.Fail(d.At(k), "yaml", "write: "+name+": "+k.Value[len(name)+1:], "a space is missing after the colon behind %s", name)

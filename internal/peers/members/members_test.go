@@ -108,7 +108,7 @@ func TestMistakesHavePositionAndFix(t *testing.T) {
 		{"- {targets: 'a:1', labels: {__qmgr: A}}", `write targets: ["a:1"]`},
 		{"- {labels: {__qmgr: A}}", "no member has targets"},
 		{"- {target: [a:1], labels: {__qmgr: A}}", "did you mean targets?"},
-		{"- {targets: [a:1], labels: &l {<<: *l}}", "labels merges more than 16 maps"},
+		{"- {targets: [a:1], labels: &l {<<: *l}}", "cannot be merged into itself"},
 	} {
 		got, err := Decode("m.yaml", []byte(c.text))
 		if got != nil || err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "more)") {

@@ -15,7 +15,7 @@ var errNotMerged = errors.New("init cannot edit this YAML")
 
 // parseYAML returns the map or list at the top of a file, or nil if it has none.
 func parseYAML(text string) *yaml.Node {
-	root := yamlfile.Read(yamlfile.File{Data: []byte(text)}, &yamlfile.Kind{OfPrometheus: true}).Root
+	root := yamlfile.Read(yamlfile.File{Data: []byte(text)}, &yamlfile.Kind{OfPrometheus: true, KeepsMerges: true}).Root
 	var value any
 	if root == nil || root.Kind == yaml.ScalarNode || root.Decode(&value) != nil {
 		return nil
