@@ -53,10 +53,14 @@ func (it *item) withBlankAges(row *Row) *Row {
 	return it.history.blank.fill(row, 0)
 }
 
-// fill returns a copy of the row in which each blank time has its age, plus extra.
+// fill returns a copy of the row in which each blank time has its age, plus extra. QTIME averages the messages
+// that were got, so it stays 0 until the first get.
 func (b *blankAges) fill(row *Row, extra time.Duration) *Row {
 	return formula.WithAges(row, func(name string) (time.Duration, bool) {
 		since, found := b.since[name]
+		if name == "QTIME" {
+			return extra, found
+		}
 		return b.at.Sub(since) + extra, found
 	})
 }

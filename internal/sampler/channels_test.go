@@ -161,3 +161,19 @@ func TestManagerRow(t *testing.T) {
 		t.Errorf("in no cluster: %+v, missing %v", env, row.Missing)
 	}
 }
+
+func TestChannelRows_IdleMonitoredSenderHasTimesOfZero(t *testing.T) {
+	t.Parallel()
+	for channel, isKnown := range map[[3]string]bool{
+		{"SDR", "RUNNING", "LOW"}: true, {"SDR", "RUNNING", "OFF"}: false, {"SDR", "RETRYING", "LOW"}: false, {"RCVR", "RUNNING", "LOW"}: false,
+	} {
+		d := &displayResults{
+			channels: []fields{{"CHANNEL": "C", "CHLTYPE": channel[0], "MONCHL": "QMGR"}},
+			status:   []fields{{"CHANNEL": "C", "STATUS": channel[1], "MONCHL": channel[2], "XQTIME": " , ", "NETTIME": " , "}},
+		}
+		row, _ := channelOf(t, d.channelRows("QM2", depths(nil), time.Time{}), "C")
+		if missing(row, "XQTIME") == isKnown || missing(row, "NETTIME") == isKnown {
+			t.Errorf("%v lacks %v", channel, row.Missing)
+		}
+	}
+}

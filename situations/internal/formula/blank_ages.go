@@ -10,7 +10,7 @@ import (
 func BlankableAttrs(g Group) uint64 {
 	switch g {
 	case GroupQueue:
-		return QueueTable.Bits("LGETAGE", "LPUTAGE")
+		return QueueTable.Bits("LGETAGE", "LPUTAGE", "QTIME")
 	case GroupChannel:
 		return ChannelTable.Bits("LSTMSGAGE")
 	default:
@@ -21,13 +21,23 @@ func BlankableAttrs(g Group) uint64 {
 // BlankAges lists the ages that have no value although MQ collects them: the queue has MSGAGE, or the channel runs.
 func BlankAges(row *Row) []string {
 	has := func(name string) bool { return !slices.Contains(row.Missing, name) }
-	switch a := row.Env.(type) {
-	case Attributes, *Attributes:
+	ofQueue := func(depth int) []string {
+		if !has("MSGAGE") {
+			return nil
+		}
 		// A missing LGETTIME or LPUTTIME is not blank: its time zone is unknown.
 		isSet := func(age string) bool { return has(age) || !has(strings.TrimSuffix(age, "AGE")+"TIME") }
-		if has("MSGAGE") {
-			return slices.DeleteFunc([]string{"LGETAGE", "LPUTAGE"}, isSet)
+		blank := slices.DeleteFunc([]string{"LGETAGE", "LPUTAGE"}, isSet)
+		if !has("QTIME") && (depth == 0 || !isSet("LGETAGE")) { // otherwise it is unknown, as from an older member
+			blank = append(blank, "QTIME")
 		}
+		return blank
+	}
+	switch a := row.Env.(type) {
+	case Attributes:
+		return ofQueue(a.CURDEPTH)
+	case *Attributes:
+		return ofQueue(a.CURDEPTH)
 	case ChannelAttributes:
 		if a.STATUS == "RUNNING" && has("CHSTAAGE") && !has("LSTMSGAGE") {
 			return []string{"LSTMSGAGE"}
@@ -45,9 +55,9 @@ func WithAges(row *Row, ageOf func(name string) (time.Duration, bool)) *Row {
 	}
 	out := *row
 	out.Missing = slices.Clone(row.Missing)
-	fill := func(name string, seconds *int) {
+	fill := func(name string, value *int, unit time.Duration) {
 		if age, isKnown := ageOf(name); isKnown && slices.Contains(blank, name) {
-			*seconds = int(age / time.Second)
+			*value = int(age / unit)
 			out.Missing = slices.DeleteFunc(out.Missing, func(missing string) bool { return missing == name })
 		}
 	}
@@ -56,11 +66,15 @@ func WithAges(row *Row, ageOf func(name string) (time.Duration, bool)) *Row {
 	}
 	switch a := out.Env.(type) {
 	case Attributes:
-		fill("LGETAGE", &a.LGETAGE)
-		fill("LPUTAGE", &a.LPUTAGE)
+		fill("LGETAGE", &a.LGETAGE, time.Second)
+		fill("LPUTAGE", &a.LPUTAGE, time.Second)
+		fill("QTIME", &a.QTIME, time.Microsecond)
+		if a.CURDEPTH == 0 && slices.Contains(blank, "QTIME") {
+			a.QTIME = 0 // no message can be waiting
+		}
 		out.Env = a
 	case ChannelAttributes:
-		fill("LSTMSGAGE", &a.LSTMSGAGE)
+		fill("LSTMSGAGE", &a.LSTMSGAGE, time.Second)
 		out.Env = a
 	}
 	return &out

@@ -35,7 +35,7 @@ func unitOf(a *Attribute) string {
 	return a.Unit
 }
 
-// LackedBy returns the attributes of some formulas that have no value in a row.
+// LackedBy returns the attributes of some formulas that have no value in a row. BlankAges get one from the rule.
 func LackedBy(row *Row, formulas ...*Formula) (names []string) {
 	for _, f := range formulas {
 		termsOf(f).each(func(t *term) {
@@ -43,7 +43,7 @@ func LackedBy(row *Row, formulas ...*Formula) (names []string) {
 			if t.form == formHistory {
 				attr = t.history.attr
 			}
-			if attr != nil && slices.Contains(row.Missing, attr.Name) {
+			if attr != nil && slices.Contains(row.Missing, attr.Name) && !slices.Contains(BlankAges(row), attr.Name) {
 				names = append(names, attr.Name)
 			}
 		})
