@@ -1,6 +1,7 @@
 package yamlfile
 
 import (
+	"regexp"
 	"slices"
 
 	"gopkg.in/yaml.v3"
@@ -8,6 +9,11 @@ import (
 
 // maxMergedKeys limits the entries that all merges of a file copy. Nested merges copy an entry once for each level.
 const maxMergedKeys = 500_000
+
+// mergeKeyBefore matches the end of the text before an alias that << merges, within maxMergeListLength characters.
+var mergeKeyBefore = regexp.MustCompile(`<<:\s*(\[[^\]]*)?$`)
+
+const maxMergeListLength = 200
 
 // merger replaces each << of a file by the entries that it names, so that no reader has to know merges.
 // A merged entry keeps its nodes, and a problem points to the line where the entry is written.

@@ -392,7 +392,9 @@ func (s *yamlScanner) checkSpecialChars(raw string, from, to int) {
 	help := "write: " + s.withKey(Quote(raw))
 	switch raw[0] {
 	case '*':
-		if !s.anchors[raw[1:]] {
+		if !s.anchors[raw[1:]] && mergeKeyBefore.MatchString(string(s.runes[max(from-maxMergeListLength, 0):from])) {
+			s.reportDefinite(s.placeAt(from, to), "correct the name, or write &"+raw[1:]+" before the map to merge", "no earlier map is marked &"+raw[1:])
+		} else if !s.anchors[raw[1:]] {
 			s.reportDefinite(s.placeAt(from, to), help, "a bare * means something else to YAML; put the pattern in quotes")
 		}
 	case '!':

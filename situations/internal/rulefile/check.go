@@ -190,7 +190,7 @@ func checkUniqueNames(list []*parsedSituation) {
 		if other.File != s.File {
 			where += " of " + other.File
 		}
-		at := s.doc.At(s.nameNode)
+		at := s.placeOfName()
 		if s.Availability != "" {
 			s.doc.Fail(at, "twice", "give one of them a name of its own", "another situation is called %s already, %s", s.Name, where)
 			continue
