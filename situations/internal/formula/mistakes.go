@@ -194,6 +194,9 @@ func (r *reporter) reportUnknownFunction(n ast.Node, name string) *term {
 		}
 		return &term{}
 	}
+	if help := r.foreignFunctionHelp(n, name); help != "" {
+		return r.failAt(from, to, "unknown-function", help, "%s is not a function here", name)
+	}
 	names := slices.Clone(FunctionNames)
 	if i, ok := builtin.Index[strings.ToLower(name)]; ok && !builtin.Builtins[i].Predicate { // SUM and COUNT mean samples, not a list
 		names = append(names, builtin.Builtins[i].Name)

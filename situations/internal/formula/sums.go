@@ -18,6 +18,7 @@ func (r *reporter) explainSums(tree ast.Node) {
 	if len(r.errs) == 0 {
 		return
 	}
+	r.explainOtherObject(tree)
 	help := ""
 	walk(tree, func(n ast.Node) {
 		switch {

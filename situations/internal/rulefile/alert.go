@@ -47,7 +47,7 @@ func hasKey(m *yaml.Node, name string) bool {
 }
 
 func (l *loader) readAlertMap(a *rule.Alert, n *yaml.Node) {
-	entries := l.Mapping(n, placeAlert, "write: alert: {severity: critical}")
+	entries := l.readKeys(n, placeAlert, "write: alert: {severity: critical}")
 	for _, e := range entries {
 		switch e.Name {
 		case "severity":

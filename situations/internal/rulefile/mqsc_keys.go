@@ -1,6 +1,7 @@
 package rulefile
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,7 +15,16 @@ import (
 // leverKeys maps the MQSC names of the attributes that an action can set to the keys of that action.
 var leverKeys = map[string]string{formula.AttrRank: "rank", formula.AttrPriority: "priority", formula.AttrWeight: "weight", "CLWLUSEQ": "useq"}
 
-// withoutMQSCKeys reports the keys of a map that are names of MQSC, and returns the map without them.
+// keyCures has the cures for keys that authors know from other products, by place and key.
+var keyCures = map[[2]string]string{
+	{placeAlert, "after"}: "an alert fires when its rule opens; to alert later, write a second rule with the same formula and a longer for",
+	{placeAction, "body"}: helpWebhookBody,
+}
+
+const helpWebhookBody = "a webhook posts JSON with id, situation, queue, edge, values and text, and text is the alert's summary\n" +
+	"for a chat message, write it as alert: {summary: ...}; for another body, run a program such as curl with exec"
+
+// withoutMQSCKeys reports the keys of a map that are names of MQSC or are in keyCures, and returns the map without them.
 func (l *loader) withoutMQSCKeys(n *yaml.Node, place string) *yaml.Node {
 	m := yamlfile.Follow(n)
 	if m.Kind != yaml.MappingNode {
@@ -24,9 +34,13 @@ func (l *loader) withoutMQSCKeys(n *yaml.Node, place string) *yaml.Node {
 	rest.Content = nil
 	for pair := range slices.Chunk(m.Content, 2) {
 		key, value := pair[0], yamlfile.Follow(pair[1])
-		if help := l.mqscKeyHelp(place, strings.ToUpper(key.Value), value.Value); help != "" {
+		help := cmp.Or(keyCures[[2]string{place, key.Value}], l.mqscKeyHelp(place, strings.ToUpper(key.Value), value.Value))
+		switch {
+		case help != "":
 			l.Fail(l.At(key), "unknown-key", help, "%s has no key %s", place, key.Value)
-		} else {
+		case key.Value == "webhook" && value.Kind == yaml.MappingNode && hasKey(value, "body"):
+			l.Fail(l.At(key), "type", "write: webhook: https://...\n"+helpWebhookBody, "webhook is an address, and has no key body")
+		default:
 			rest.Content = append(rest.Content, pair...)
 		}
 	}
