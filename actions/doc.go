@@ -28,6 +28,7 @@
 //     calls Observe for samples that decide no edge, such as those at the start and after the grace.
 //   - The runner calls Engine.UseRules before its first sample and before each reload. The engine then revises the
 //     unfinished intents with package internal/revise, and restores the values that their rules no longer set.
+//     The runner sends the value changes and moves that an open item has gained, in an intent with ReasonGained.
 //   - Observation.At is the time of the request, not of the answer. A sample that was requested before
 //     one of the daemon's changes ended may not show that change.
 //

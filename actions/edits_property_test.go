@@ -188,6 +188,12 @@ func (h *editHistory) editList(list []string) []string {
 
 func (h *editHistory) beginEdge(in *situations.Intent) {
 	h.t.Log("  edge", in.Edge, in.Reason)
+	if in.Reason == situations.ReasonGained { // it allows no program to run again
+		if h.before.disabled { // only Runner.Preview predicts the actions of a rule that is enabled again
+			h.edges++
+		}
+		return
+	}
 	if in.Interval > 0 {
 		h.edges++
 	}

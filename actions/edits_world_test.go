@@ -81,6 +81,7 @@ func (w *editWorld) startWith(rules *situations.RuleSet) {
 	w.engine, err = New(Options{
 		QMgr: localQueue.QMgr, Manager: &fakeManager{w: w.world, g: g}, Journal: crashingJournal{w.journal, g}, Store: crashingDB{w.db, g},
 		Mover: w.mover, Programs: editPorts{w}, Commands: editPorts{w}, Hooks: editPorts{w}, Items: w, Drain: time.Millisecond,
+		Overruled: func(keys []situations.Key) { w.Overrule(keys) },
 	})
 	must(w.t, err)
 	w.Runner, err = situations.New(situations.Options{QMgr: localQueue.QMgr, Rules: rules, Source: editPorts{w}, Store: w.db, Sink: editSink{w.engine, w}})

@@ -56,6 +56,12 @@ func (e *Engine) PreviewEdits(before, after *situations.RuleSet, open []situatio
 	return p.effects
 }
 
+// gainingItems is an optional part of Items.
+type gainingItems interface {
+	// GainedActions returns the actions that an item would run at once if its rule had these.
+	GainedActions(situations.Key, []situations.Action) []situations.Action
+}
+
 // editPreview collects the result of PreviewEdits. The lock is held.
 type editPreview struct {
 	*reconciler
@@ -90,16 +96,23 @@ func (p *editPreview) addTarget(tg *target) {
 		if !onlyAlerted && (!en.live() || !p.after.Applies(&en.intent)) {
 			continue
 		}
-		var replacements []int
+		var replacements, gained []int
 		if i := slices.IndexFunc(values, func(u unwanted) bool { return u.key == en.intent.Key }); i >= 0 && en.isOpening() {
 			replacements = p.replacementsOf(tg, &values[i], &row)
+		}
+		if items, ok := p.opt.Items.(gainingItems); ok && en.isOpening() && followsEdits(s, tg) {
+			list := items.GainedActions(en.intent.Key, s.Actions)
+			if earlier := tg.entryOf(en.intent.Key, (*entry).hasGainedActions); earlier != nil { // it waits for a running step
+				list = append(list, earlier.intent.Actions...)
+			}
+			gained = p.placesOfGained(tg, s, list)
 		}
 		text := p.after.TextFor(en.stored())
 		if isUnwatched(s, &row) && en.isOpening() {
 			text.Actions = nil
 			p.addAbandoned(tg, en.intent.Key)
 		}
-		for _, n := range revise.To(en.stored(), &text, replacements).Notes {
+		for _, n := range revise.To(en.stored(), &text, replacements, gained...).Notes {
 			p.addNote(en, &n)
 		}
 	}
@@ -160,6 +173,8 @@ func (p *editPreview) addNote(en *entry, n *revise.Note) {
 		p.add(k, true, "%s replaces the action that waits", action)
 	case n.Fate == revise.Replacing:
 		p.add(k, true, "%s runs at once", action)
+	case n.Fate == revise.Following:
+		p.add(k, true, "%s runs once the actions before it have succeeded", action)
 	case n.Fate == revise.Spent:
 		p.add(k, false, "%s has had its turn, and is not repeated", action)
 	case en.intent.Edge == situations.EdgeClear:

@@ -59,7 +59,61 @@ var editStories = map[string]string{
 	"an alert restores the value": `
 		actions: [{put: DISABLED}], on_clear: revert => PUT=DISABLED
 		name: S => PUT=ENABLED # PUT(ENABLED) is restored
-		actions: [{put: DISABLED}], on_clear: revert => # put DISABLED waits for the next opening`,
+		actions: [{put: DISABLED}], on_clear: revert => PUT=DISABLED # put DISABLED runs at once
+		alone => PUT=ENABLED`,
+	"an alert gains actions": `
+		name: S =>
+		actions: [{exec: [/a]}, {mqsc: CLEAR QLOCAL(X)}, {webhook: "http://h/a"}, {rank: 0}], on_clear: revert => CLWLRANK=0 # exec /a waits for the next opening
+		actions: [{exec: [/a]}, {mqsc: CLEAR QLOCAL(X)}, {webhook: "http://h/a"}, {rank: 0}], on_clear: revert =>
+		reader => CLWLRANK=5`,
+	"actions return without their program": `
+		actions: [{priority: 0}, {exec: [/a]}], on_clear: [{priority: 5}] => CLWLPRTY=0 /a
+		name: S => CLWLPRTY=5
+		actions: [{priority: 0}, {exec: [/a]}], on_clear: [{priority: 5}] => CLWLPRTY=0`,
+	"a lowering gains useq": `
+		actions: [{rank: 0}], on_clear: revert => CLWLRANK=0
+		actions: [{rank: 0, useq: any}], on_clear: revert => CLWLUSEQ=ANY # runs at once
+		alone => CLWLRANK=5 CLWLUSEQ=QMGR`,
+	"a corrected only_if applies": `
+		actions: [{rank: 0, only_if: IPPROCS > 5}], on_clear: revert =>
+		actions: [{rank: 0, only_if: IPPROCS < 5}], on_clear: revert => CLWLRANK=0 # runs at once`,
+	"an added lowering obeys the guards": `
+		name: S =>
+		hold =>
+		actions: [{put: DISABLED}], on_clear: revert =>
+		alone =>
+		release =>
+		actions: [{put: DISABLED, allow_last: true}], on_clear: revert => PUT=DISABLED`,
+	"an added lowering waits for a maintenance window": `
+		name: S =>
+		actions: [{rank: 0}], on_clear: revert, maintenance: [{cron: "0 0 * * *", for: 12h}] =>
+		actions: [{rank: 0}], on_clear: revert => CLWLRANK=0`,
+	"an added lowering keeps the rule's order": `
+		actions: [{exec: [/bad], retry: 1h}] => /bad
+		actions: [{exec: [/bad], retry: 1h}, {put: DISABLED}], on_clear: revert => # runs once the actions before it have succeeded
+		actions: [{priority: 0}, {exec: [/bad], retry: 1h}, {put: DISABLED}], on_clear: revert => CLWLPRTY=0`,
+	"only an earlier failure rules out an added lowering": `
+		actions: [{exec: [/bad], attempts: 1}] => /bad
+		actions: [{exec: [/bad], attempts: 1}, {put: DISABLED}], on_clear: revert => # put DISABLED waits for the next opening
+		actions: [{rank: 0}, {exec: [/bad], attempts: 1}], on_clear: revert => CLWLRANK=0`,
+	"an unrelated edit repeats nothing": `
+		actions: [{rank: 0}], on_clear: [{rank: 5}] => CLWLRANK=0
+		rank 3 by hand =>
+		actions: [{rank: 0, retry: 9s}], on_clear: [{rank: 5}], formula: IPPROCS < 1 =>`,
+	"a revert holds for its outage": `
+		actions: [{put: DISABLED}], on_clear: revert => PUT=DISABLED
+		revert => PUT=ENABLED
+		name: S =>
+		actions: [{put: DISABLED}, {priority: 0}], on_clear: revert => # put DISABLED waits for the next opening
+		reader =>
+		name: S =>
+		no reader =>
+		actions: [{rank: 0}], on_clear: revert => CLWLRANK=0`,
+	"a revert holds for a disabled rule": `
+		actions: [{put: DISABLED}], on_clear: revert => PUT=DISABLED
+		enabled: false =>
+		revert => PUT=ENABLED
+		actions: [{rank: 0}], on_clear: revert =>`,
 	"an unclaimed value is restored": `
 		actions: [{rank: 0}], on_clear: [{rank: 9}] => CLWLRANK=0
 		formula: IPPROCS > 0 => CLWLRANK=5 # CLWLRANK(5) is restored`,
@@ -143,8 +197,13 @@ var editStories = map[string]string{
 }
 
 var editEvents = map[string]func(*editWorld){
-	"reader":         func(w *editWorld) { w.change(func() { w.readers = 1 }) },
-	"alone":          func(w *editWorld) { w.change(func() { w.others = nil }) },
+	"reader":    func(w *editWorld) { w.change(func() { w.readers = 1 }) },
+	"alone":     func(w *editWorld) { w.change(func() { w.others = nil }) },
+	"no reader": func(w *editWorld) { w.change(func() { w.readers = 0 }) },
+	"revert": func(w *editWorld) {
+		_, err := w.engine.RevertFor(w.t.Context(), "anna", "", queueName)
+		must(w.t, err)
+	},
 	"hold":           func(w *editWorld) { w.hold(queueName) },
 	"release":        func(w *editWorld) { w.release(queueName) },
 	"rank 3 by hand": func(w *editWorld) { w.setByPerson(attrRank, "3") },
@@ -228,6 +287,72 @@ func TestEdits_MoveFollowsItsText(t *testing.T) {
 		w.sleep(5 * time.Second)
 		if w.depth != depth {
 			t.Errorf("a deleted move took %d messages", depth-w.depth)
+		}
+	})
+}
+
+func TestEdits_AddedMoveRunsUntilCancelled(t *testing.T) {
+	t.Parallel()
+	const lowers, moves = "actions: [{rank: 0, allow_last: true}], on_clear: revert", "actions: [{rank: 0, allow_last: true}, {redistribute: {rate: 1}}], on_clear: revert"
+	for name, load := range map[string]func(*editWorld, *situations.RuleSet){"reload": (*editWorld).reloadWith, "restart": (*editWorld).crashAndStartWith} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := newEditWorld(t)
+				w.depth, w.mover.perSecond = 1000, 1
+				wantMove := func(keys string, want bool) {
+					t.Helper()
+					load(w, ruleFile(t, keys))
+					w.sleep(2 * time.Second)
+					depth := w.depth
+					w.sleep(5 * time.Second)
+					if got := w.depth < depth; got != want {
+						t.Fatalf("%s: moves is %t; journal %q", keys, got, w.results())
+					}
+				}
+				w.startWith(ruleFile(t, lowers))
+				wantMove(lowers, false)
+				wantMove(moves, true)
+				if lever := w.mover.orders[0].Lever; lever.Verb != situations.VerbRank {
+					t.Errorf("the move has the lever %+v", lever)
+				}
+				_, err := w.engine.CancelMove("anna", queueName)
+				must(t, err)
+				w.sleep(time.Second)
+				wantMove(lowers, false)
+				wantMove(moves, false)
+			})
+		})
+	}
+}
+
+func TestEdits_CronRuleGainsALoweringBetweenItsTimes(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const nightly = `sample: "1 0 * * *"`
+		w := newEditWorld(t)
+		w.startWith(ruleFile(t, nightly))
+		w.sleep(5 * time.Minute)
+		w.reloadWith(ruleFile(t, nightly+", actions: [{exec: [/a]}, {rank: 0}], on_clear: revert"))
+		w.sleep(time.Second)
+		if got := w.takeEffects(); !slices.Equal(got, []string{"CLWLRANK=0"}) {
+			t.Errorf("got %q; journal %q", got, w.results())
+		}
+	})
+}
+
+func TestEdits_AddedLoweringsTripTheBreaker(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newEditWorld(t)
+		w.startWith(ruleFile(t, "name: S"))
+		w.engine.guards.breaker.percent = 50
+		intents := w.fourIntents(situations.EdgeRepeat, situations.Action{Verb: situations.VerbPut, Value: disabled})
+		for i := range intents {
+			intents[i].Reason = situations.ReasonGained
+		}
+		w.engine.updateBreakers(intents, time.Now())
+		if len(w.engine.guards.breaker.tripped) != 1 {
+			t.Error("an edit lowers four queues at once, and the breaker stays closed")
 		}
 	})
 }

@@ -39,6 +39,7 @@ func (e *Engine) RevertFor(ctx context.Context, by, reason, queue string) ([]Sta
 	}
 	now := time.Now()
 	var entries []*entry
+	var keys []situations.Key
 	e.mu.Lock()
 	requested := map[Target]bool{}
 	for i := range toRestore {
@@ -48,9 +49,13 @@ func (e *Engine) RevertFor(ctx context.Context, by, reason, queue string) ([]Sta
 		}
 		requested[t] = true
 		entries = append(entries, e.admitRevert(t, by, reason, now))
+		keys = append(keys, situations.Key{QMgr: t.QMgr, Queue: t.Queue})
 	}
 	e.mu.Unlock()
 	err := e.trySave()
+	if err == nil {
+		e.opt.Overruled(keys)
+	}
 	e.mu.Lock()
 	for _, en := range entries {
 		if err != nil { // the restore must not happen after the person was told of a failure

@@ -29,9 +29,9 @@ func (en *entry) stored() *StoredIntent {
 }
 
 // revisedFor returns the entry's intent as the rules state it.
-func (en *entry) revisedFor(rules *revise.Rules, replacements []int) revise.Result {
+func (en *entry) revisedFor(rules *revise.Rules, replacements []int, gained ...int) revise.Result {
 	old := en.stored()
-	return revise.To(old, new(rules.TextFor(old)), replacements)
+	return revise.To(old, new(rules.TextFor(old)), replacements, gained...)
 }
 
 // rewrite replaces an entry's intent and progress. The entry is not running, and has no attempt in progress.
@@ -71,6 +71,12 @@ func (en *entry) placeInRule(index int) int {
 
 // restoresUnwanted reports whether the entry restores values that its rule no longer sets.
 func (en *entry) restoresUnwanted() bool { return en.live() && en.intent.Reason == reasonUnwanted }
+
+// hasGainedActions reports whether the entry has the actions that an edit has added. reviewValues passes them on to
+// the item's opening intent, so that the guards treat all its actions as one list.
+func (en *entry) hasGainedActions() bool {
+	return en.live() && en.intent.Reason == situations.ReasonGained
+}
 
 // isReplacing reports whether the entry's next action takes the place of such a value.
 func (en *entry) isReplacing() bool {

@@ -188,7 +188,7 @@ func (e *workers) nextStepOf(tg *target, en *entry, now time.Time) *step {
 			return nil
 		}
 		return &step{kind: stepRemove, index: en.progress.Next, endReason: en.unjournaledEndReason()}
-	case en.outdated, en.restoresUnwanted() && tg.awaitsReplacement(en, now):
+	case en.outdated, en.hasGainedActions() && e.rules != nil, en.restoresUnwanted() && tg.awaitsReplacement(en, now):
 		return nil
 	case e.stopping || now.Before(en.retryAt) || awaitsSample:
 		return nil

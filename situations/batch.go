@@ -36,6 +36,9 @@ func (b *batch) adaptAndStore(k Key, st *State, s *liveSituation) {
 	if st.Acted && st.Claim == "" { // the rule may have gained on_clear: revert
 		st.Claim = s.claimName
 	}
+	if st.Acted && !s.IsAvailability() { // forget the deleted actions, so that they run if they return
+		st.dispatched = digestsOf(slices.DeleteFunc(slices.Clone(s.Actions), st.lacks))
+	}
 	st.adaptToFormula(s.fingerprint)
 	if *st == before {
 		return
@@ -229,6 +232,8 @@ func (ev *evaluator) applyWithoutEdges(out *batch) {
 		after.LastActed = before.LastActed
 		after.Sequence = before.Sequence
 		after.Claim = before.Claim
+		after.dispatched = before.dispatched
+		after.overruled = before.overruled
 		if after.Acted { // the item may open again without an edge
 			after.Cluster = before.Cluster
 			after.Summary = before.Summary

@@ -269,6 +269,23 @@ func TestAvailability_ChangedRuleAppliesDuringAnOutage(t *testing.T) {
 	}
 }
 
+func TestAvailability_EditRepeatsNothingAfterAnOperator(t *testing.T) {
+	t.Parallel()
+	for _, keys := range []string{"by: priority, redistribute: true", "by: put"} {
+		b := newOutageBench(t, "")
+		b.want("1/0 0/1x3", ". . L !")
+		(&Runner{evaluator: b.evaluator}).Overrule([]Key{{QMgr: "QM2", Queue: "Q"}})
+		b.want("0/1", "!")
+		b.rules = mustLoad(t, "version: 3\nsituations:\n  - availability: {queue: Q, "+keys+"}\n")
+		b.restart()
+		b.want("0/1x3 1/0x2", "!x4 R")
+		b.play("0/1x3")
+		if st := b.evaluator.slots[0].items[0].state; !st.Acted || st.overruled {
+			t.Errorf("%s: the next outage has the state %+v", keys, st)
+		}
+	}
+}
+
 func TestAvailability_NewLeverRestoresTheOldOne(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, "")

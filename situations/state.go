@@ -47,6 +47,11 @@ type State struct {
 	observer string
 	// lacking names the attributes that have had no value since the formula became true, separated by blanks.
 	lacking string
+	// dispatched has the digests of the value changes and moves that this outage has had, and that the rule still has.
+	// It is blank in the states of earlier releases.
+	dispatched string
+	// overruled is set if an operator has restored the item's values or cancelled its move in this outage.
+	overruled bool
 
 	// Only the situation NAME.idle of an availability rule uses these fields.
 	relapses service.Relapses
@@ -115,6 +120,8 @@ type storedState struct {
 	Move         string              `json:"move,omitempty"`
 	Observer     string              `json:"observer,omitempty"`
 	Lacking      string              `json:"lacking,omitempty"`
+	Dispatched   string              `json:"dispatched,omitempty"`
+	Overruled    bool                `json:"overruled,omitempty"`
 }
 
 // encode returns the stored form.
@@ -128,7 +135,7 @@ func (s *State) encode() ([]byte, error) {
 		Restarts: s.restarts.Count, Restarted: toUnixNanos(s.restarts.LastAt), Early: s.outage.Early, Outpaced: s.outage.ToIdle, HalfFull: s.outage.HalfFull,
 		Marks: s.outage.Facts, Trial: s.outage.Trial, Served: toUnixNanos(s.outage.LastServedAt), Reader: s.outage.LastReader, Overdue: s.outage.Overdue,
 		Stranded: toUnixNanos(s.outage.Stranding.Since), NoneStranded: s.outage.Stranding.None, Backouts: s.outage.Backouts, Overran: s.outage.Overran,
-		Lever: s.outage.lever, Move: s.outage.move, Observer: s.observer, Lacking: s.lacking,
+		Lever: s.outage.lever, Move: s.outage.move, Observer: s.observer, Lacking: s.lacking, Dispatched: s.dispatched, Overruled: s.overruled,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("encode the state of an item: %w", err)
@@ -159,7 +166,7 @@ func decodeState(b []byte) (State, error) {
 		Opened: fromUnixNanos(s.Opened), Acted: s.Acted, LastActed: fromUnixNanos(s.LastActed), Epoch: s.Epoch, Sequence: s.Sequence,
 		Gone: s.Gone, History: s.History & (1<<flapWindow - 1), Flapping: s.Flapping, Disarmed: s.Disarmed, Claim: s.Claim,
 		Fingerprint: s.Fingerprint, Cluster: s.Cluster, Summary: s.Summary, Description: s.Description, observer: s.Observer,
-		lacking:  s.Lacking,
+		lacking: s.Lacking, dispatched: s.Dispatched, overruled: s.Overruled,
 		relapses: service.Relapses{Count: s.Relapses, RestoredAt: fromUnixNanos(s.Restored)},
 		restarts: service.Restarts{Count: s.Restarts, LastAt: fromUnixNanos(s.Restarted)},
 		outage: outage{

@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/hashicorp/go-hclog"
+
 	"github.com/situationd/situationd/situations"
 )
 
@@ -55,6 +57,22 @@ func (i itemLookup) Flapping(key situations.Key) bool { return i.daemon.runner.F
 
 // IsOpen reports whether an item exists and is open.
 func (i itemLookup) IsOpen(key situations.Key) bool { return i.daemon.runner.IsOpen(key) }
+
+// GainedActions returns the actions that an item would run at once if its rule had these.
+func (i itemLookup) GainedActions(key situations.Key, list []situations.Action) []situations.Action {
+	return i.daemon.runner.GainedActions(key, list)
+}
+
+func (i itemLookup) overrule(keys []situations.Key) { i.daemon.runner.Overrule(keys) }
+
+// overruleIn returns actions.Options.Overruled for a state that no runner uses.
+func overruleIn(state situations.StateStore, logger hclog.Logger) func([]situations.Key) {
+	return func(keys []situations.Key) {
+		if err := situations.OverruleStored(context.Background(), state, keys); err != nil {
+			logger.Warn("cannot record the revert; an edit of the rule may lower the values again", "error", err)
+		}
+	}
+}
 
 // Summary returns the sentence that a webhook sends.
 func (i itemLookup) Summary(key situations.Key, edge situations.Edge, row *situations.Row) string {

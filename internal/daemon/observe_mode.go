@@ -56,6 +56,7 @@ func (d *Daemon) wireLeftovers(keeper actions.Keeper, journal actions.Recorder) 
 		} else {
 			d.onClose("state of the acting daemon", state.Close)
 			opt.Store = withoutHolds{state}
+			opt.Overruled = overruleIn(state, d.logger)
 		}
 	}
 	var err error

@@ -21,7 +21,8 @@ const (
 	Changed               // its new form takes its place
 	Spent                 // it was changed, but has finished or has no attempt left
 	Added                 // it waits for the next edge
-	Replacing             // it runs at once, in place of a value that the rule had set
+	Replacing             // it runs at once, in place of a value that the rule had set, or because it was gained
+	Following             // it was gained, and runs once the actions before it have succeeded
 )
 
 // Note is the fate of one action.
@@ -69,8 +70,9 @@ type revision struct {
 }
 
 // To revises an intent. text is the intent that the edited rule would have made at the same edge. replacements are
-// the indexes of its actions that must run even though they were added.
-func To(old *statedb.StoredIntent, text *situations.Intent, replacements []int) Result {
+// the indexes of its actions that must run even though they were added. gained are such indexes too, but their actions
+// replace no value, and so keep the rule's order.
+func To(old *statedb.StoredIntent, text *situations.Intent, replacements []int, gained ...int) Result {
 	r := revision{old: old, history: historyOf(old), matched: make([]bool, len(old.Intent.Actions))}
 	listed := decide.List(text, text.Actions)
 	for place, before := range decide.Predecessors(r.history.Text, listed) {
@@ -79,6 +81,8 @@ func To(old *statedb.StoredIntent, text *situations.Intent, replacements []int) 
 			m.from = r.history.Text[before].Index
 		}
 		switch mustRun := slices.Contains(replacements, place); {
+		case !mustRun && slices.Contains(gained, place) && !r.isUnderWay(m.from):
+			r.gain(m)
 		case m.from != decide.None:
 			r.succeed(m, mustRun, text.Origin)
 		case mustRun:
@@ -120,6 +124,32 @@ func (r *revision) replace(m member) {
 	m.stage, m.from = replacing, decide.None
 	r.members = append(r.members, m)
 	r.note(Replacing, &m)
+}
+
+// isUnderWay reports whether an index is that of an old action with work left.
+func (r *revision) isUnderWay(index int) bool { return index != decide.None && r.hasWorkLeft(index) }
+
+// gain adds an action that runs in this outage. It may rely on the actions before it in the rule, so it waits for
+// them, and is skipped if one has failed. The actions after it have no such effect on a value change.
+func (r *revision) gain(m member) {
+	hasFailed := func(earlier member) bool {
+		f, _ := storedFailure(&r.old.Progress, earlier.from)
+		return f.Final
+	}
+	alters := decide.AltersAttributes(&m.action)
+	m.stage, m.from = waiting, decide.None
+	switch {
+	case slices.ContainsFunc(r.members, hasFailed) && (!alters || decide.Lowers(&m.action, &r.old.Intent.Row)):
+		r.note(Added, &m)
+	case slices.ContainsFunc(r.members, func(earlier member) bool { return earlier.stage > replacing }):
+		r.note(Following, &m)
+	case alters:
+		r.replace(m)
+		return
+	default:
+		r.note(Replacing, &m)
+	}
+	r.members = append(r.members, m)
 }
 
 // succeed gives an action of the new text the progress of its predecessor.
@@ -202,7 +232,7 @@ func (r *revision) result(text *situations.Intent, listed []decide.Listed) Resul
 	out.Intent.Actions = nil
 	for i := range r.members {
 		m := &r.members[i]
-		origin := statedb.Origin{Number: edited.NextNumber, Replaces: true}
+		origin := statedb.Origin{Number: edited.NextNumber, Replaces: m.stage == replacing}
 		if m.from == decide.None {
 			edited.NextNumber++
 		} else {

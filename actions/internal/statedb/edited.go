@@ -18,7 +18,7 @@ type Edited struct {
 type Origin struct {
 	// Number is the last part of the action's ID in the journal.
 	Number int `json:"number"`
-	// Replaces is set if the action takes the place of a value that the rule had set.
+	// Replaces is set if the action takes the place of a value that the rule had set, or is an added value change.
 	Replaces bool `json:"replaces,omitempty"`
 }
 
