@@ -86,12 +86,12 @@ var editStories = map[string]string{
 		actions: [{put: DISABLED, allow_last: true}], on_clear: revert => PUT=DISABLED`,
 	"an added lowering waits for a maintenance window": `
 		name: S =>
-		actions: [{rank: 0}], on_clear: revert, maintenance: [{cron: "0 0 * * *", for: 12h}] =>
+		actions: [{rank: 0}], on_clear: revert, maintenance: [{cron: "0 * * * *", for: 59m}] =>
 		actions: [{rank: 0}], on_clear: revert => CLWLRANK=0`,
 	"an added lowering keeps the rule's order": `
 		actions: [{exec: [/bad], retry: 1h}] => /bad
 		actions: [{exec: [/bad], retry: 1h}, {put: DISABLED}], on_clear: revert => # runs once the actions before it have succeeded
-		actions: [{priority: 0}, {exec: [/bad], retry: 1h}, {put: DISABLED}], on_clear: revert => CLWLPRTY=0`,
+		actions: [{priority: 0}, {exec: [/bad], retry: 1h}, {put: DISABLED}], on_clear: revert => CLWLPRTY=0 CLWLUSEQ=ANY`,
 	"only an earlier failure rules out an added lowering": `
 		actions: [{exec: [/bad], attempts: 1}] => /bad
 		actions: [{exec: [/bad], attempts: 1}, {put: DISABLED}], on_clear: revert => # put DISABLED waits for the next opening
@@ -126,8 +126,8 @@ var editStories = map[string]string{
 		name: S =>`,
 	"only the deleted value is restored": `
 		actions: [{priority: 0, useq: any}, {put: DISABLED}], on_clear: revert => CLWLPRTY=0 CLWLUSEQ=ANY PUT=DISABLED
-		actions: [{priority: 0}, {put: DISABLED}], on_clear: revert => CLWLUSEQ=QMGR
-		actions: [{priority: 0}], on_clear: revert => PUT=ENABLED
+		actions: [{priority: 0, useq: keep}, {put: DISABLED}], on_clear: revert => CLWLUSEQ=QMGR
+		actions: [{priority: 0, useq: keep}], on_clear: revert => PUT=ENABLED
 		reader => CLWLPRTY=5`,
 	"a new lever comes first": `
 		actions: [{put: DISABLED, allow_last: true}, {exec: [/a]}], on_clear: revert => PUT=DISABLED /a

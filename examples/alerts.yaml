@@ -24,7 +24,6 @@ situations:
   - name: DeadLettersArrive
     watch: {qmgr: "*"}
     formula: CHANGE(DEADQDEPTH) > 0
-    for: 1 sample
     clear_for: 15m
     alert: {summary: "Dead letters arrive on ${QMGR}; ${DEADQ} has ${DEADQDEPTH}",
       runbook: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#deadlettersarrive"}

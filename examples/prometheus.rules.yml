@@ -148,6 +148,7 @@ groups:
             unless (situationd_warnings{code="starved"} and on (job, instance) instance:situationd_sent{alertname="Starved"})
             unless (situationd_warnings{code=~"lowered-while-observing|lowered-by-disabled-rule"} and on (job, instance) instance:situationd_sent{alertname="StillLowered"})
             unless (situationd_warnings{code="rule-cannot-act"} and on (job, instance) instance:situationd_sent{alertname="RuleCannotAct"})
+            unless (situationd_warnings{code="rule-cannot-work"} and on (job, instance) instance:situationd_sent{alertname="RuleCannotWork"})
             unless (situationd_warnings{code="backout-queue"} and on (job, instance) instance:situationd_sent{alertname="BackoutQueue"})
             unless (situationd_warnings{code="disk-full"} and on (job, instance) instance:situationd_sent{alertname="DiskFull"})
             unless (situationd_warnings{code="memory-full"} and on (job, instance) instance:situationd_sent{alertname="MemoryFull"})

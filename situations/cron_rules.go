@@ -10,12 +10,12 @@ const (
 )
 
 // watchedBetweenTimes reports whether a cron rule is also evaluated between its times. It does not open then, but
-// until can end it, and its blank times are noticed.
+// it can clear, and its blank times are noticed.
 func (s *liveSituation) watchedBetweenTimes() bool {
 	return s.IsCronRule()
 }
 
-// isOffSchedule reports whether this sample lies between the times of a cron line, and must not change the phase.
+// isOffSchedule reports whether this sample lies between the times of a cron line, and must not open an item.
 // An availability rule follows its outage, and restores the instance, at any sample.
 func (s *liveSituation) isOffSchedule(st *State) bool {
 	if s.Schedule.Cron == "" || s.due || s.onChange {

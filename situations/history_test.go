@@ -50,7 +50,14 @@ func TestHistoryFunctions(t *testing.T) {
 		{"CHANGE(CURDEPTH) > 10", "5 9! 17! 17 17! 28!", "U F T T F T"},
 		// The comparison spans a short gap of failed samples. After a long gap the history starts again.
 		{"CHANGE(CURDEPTH) > 10", "5 _ 16 _ _ 30 _ _ _ 50 70", "U U T U U T U U U U T"},
-		{"PCTCHANGE(CURDEPTH) >= 50", "10 15 22 0 0 5 8", "U T F F F U T"},
+		{"PCTCHANGE(CURDEPTH) >= 50", "10 15 22 0 0 5 8", "U T F F F T T"},
+		{"(PCTCHANGE(CURDEPTH) ?? 0) >= 50", "0 5 8", "F F T"},
+		{`CHANGE(CURDEPTH, "3m") > 0`, "0 0 5 5 5 5 9 9", "U U U T T F T T"},
+		{`CHANGE(CURDEPTH, "2m") == 7`, "1 2 8 9! 9 15", "U U T T T T"},
+		{`PCTCHANGE(CURDEPTH, "2m") >= 50`, "10 12 15 17 0 0 1", "U U T F F F T"},
+		// A counter that has fallen starts its history again.
+		{"CHANGE(GETS) > 5", "10 20 3 13", "U T U T"},
+		{`CHANGE(GETS, "2m") > 5`, "10 20 30 3 40 50", "U U T U U T"},
 		{`MAX(CURDEPTH, "3m") > 9`, "1 10 1 1 1 1", "U U T T F F"},
 		{`MIN(CURDEPTH, "3m") > 9`, "10 11 12 13 1 10 10 10", "U U T T F F F T"},
 		{`AVG(CURDEPTH, "2m") > 10`, "10 11 9 12 12!", "U T F T T"},

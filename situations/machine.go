@@ -47,6 +47,10 @@ type machineSettings struct {
 	neverFlaps  bool
 	// rearmsOffSchedule is set if an item that until ends between the times of a cron line may open at the next one.
 	rearmsOffSchedule bool
+	// clearsOffSchedule is set if the formula may clear an item between the times of a cron line.
+	clearsOffSchedule bool
+	// returnsAfterOther is set if an item that another situation has ended opens again when that one clears.
+	returnsAfterOther bool
 }
 
 // machineInput is one sample of one item. If the queue manager was not queried, there is no input, and the state
@@ -108,9 +112,14 @@ func nextState(settings *machineSettings, s State, in machineInput) (State, step
 	return s, out
 }
 
-// nextStateOffSchedule is nextState between the times of a cron line, where the formula neither opens nor clears
-// an item. The item may still end by until, and repeat a change that was undone.
+// nextStateOffSchedule is nextState between the times of a cron line, where the formula opens no item. An open
+// one may clear, end by until, and repeat a change that was undone.
 func nextStateOffSchedule(settings *machineSettings, s State, in machineInput) (State, stepResult) {
+	if settings.clearsOffSchedule && s.isOpen() {
+		s.addElapsedTime(settings, in)
+		s.advancePhase(settings, in)
+		s.recordSampleTime(in)
+	}
 	ended := s.applyUntil(settings, in)
 	if ended && settings.rearmsOffSchedule {
 		s.Disarmed = false
@@ -194,7 +203,7 @@ func (s *State) advancePhase(settings *machineSettings, in machineInput) bool {
 }
 
 // applyUntil closes an open item when its until condition is met. The item cannot open again until its
-// formula has been false once; otherwise the next sample would reopen it.
+// formula has been false once; otherwise the next sample would reopen it. See also returnsAfterOther.
 func (s *State) applyUntil(settings *machineSettings, in machineInput) bool {
 	expired := settings.maxOpenTime > 0 && in.at.Sub(s.Opened) >= settings.maxOpenTime
 	if !s.isOpen() || (!in.endedByOther && !expired) {
@@ -202,7 +211,7 @@ func (s *State) applyUntil(settings *machineSettings, in machineInput) bool {
 	}
 	s.enter(Inactive)
 	s.Opened = time.Time{}
-	s.Disarmed = in.verdict != False
+	s.Disarmed = in.verdict != False && (expired || !settings.returnsAfterOther)
 	return true
 }
 

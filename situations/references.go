@@ -31,6 +31,7 @@ func linkRefs(live []*liveSituation) (levels int) {
 		for _, s := range live {
 			level := s.level
 			for _, other := range s.refs {
+				level = max(level, 1) // only deferred items get the verdicts of their references
 				if other != nil {
 					level = max(level, other.level+1)
 				}
@@ -85,7 +86,7 @@ func (it *item) isOpenNow(openThisTick map[*item]bool) bool {
 // is open for any item.
 func (it *item) appendRefs(into []Verdict, openThisTick map[*item]bool) []Verdict {
 	for _, other := range it.situation.refs {
-		v := Unknown
+		v := False // a situation that does not run here is not open
 		if other != nil {
 			if sameItem := it.slot.itemFor(other); sameItem != nil {
 				v = refVerdict(sameItem.isOpenNow(openThisTick), sameItem.verdict == Unknown || sameItem.verdictSince.IsZero())

@@ -52,6 +52,9 @@ func (it *item) evaluateFormulas(e *formula.Evaluation, refs []Verdict) Verdict 
 	if v == Unknown && lacking != 0 && e.EvalWithout(s.Formula, lacking, Unknown) == False {
 		v = False
 	}
+	if v == Unknown && rule.DecidesWithout(&s.Watch, e.Row) {
+		v = False
+	}
 	if v != False || s.Recovery == nil {
 		return v
 	}

@@ -45,8 +45,8 @@ func TestCurrent_InstalledFileIsNotCutOff(t *testing.T) {
 			h.must(read(head+"  # Orders\n"+rule).Save(cfg, h.dir))
 			windows := strings.ReplaceAll(head, "\n", "\r\n")
 			for _, text := range []string{head, windows, "\ufeff" + windows, strings.TrimSpace(head), head + "\n", head + "  \n", head + "  "} {
-				if v := read(text); v.Rules == nil || v.Findings(cfg) != "" {
-					t.Errorf("%s, saved as %q: %s", name, text, v.Findings(cfg))
+				if v := read(text); v.Rules == nil || v.Findings(cfg, false) != "" {
+					t.Errorf("%s, saved as %q: %s", name, text, v.Findings(cfg, false))
 				}
 			}
 			for _, text := range []string{head[:100], strings.TrimSuffix(head, "situations:\n"), head + "  # Ord"} {

@@ -98,7 +98,7 @@ func loadRemaining(cfg *config.Config, dir string, candidates []candidate) Fallb
 		if v.Rules != nil || len(files) == 0 {
 			return Fallback{Rules: v.Rules, LeftOut: leftOut}
 		}
-		faulty := owners[mostFaulty(files, v.Problems)]
+		faulty := owners[mostFaulty(files, v.Refusals)]
 		faulty.texts = faulty.texts[1:]
 	}
 }
@@ -109,7 +109,7 @@ func mostFaulty(files []situations.File, problems []situations.Problem) int {
 	found := len(files) - 1
 	for _, p := range slices.Backward(problems) {
 		i := slices.IndexFunc(files, func(f situations.File) bool { return f.Name == p.File })
-		if p.Severity != situations.SeverityError || i < 0 {
+		if i < 0 {
 			continue
 		}
 		if p.Code != "name" {

@@ -48,7 +48,7 @@ func (h host) findings(permission string) string {
 	cfg := h.config("rules: [rules/r.yaml]\n" + permission)
 	v, err := Current(cfg, "")
 	h.must(err)
-	return v.Findings(cfg)
+	return v.Findings(cfg, false)
 }
 
 func ruleWith(name, action string) string {

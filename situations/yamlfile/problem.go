@@ -31,8 +31,9 @@ type Problem struct {
 	Help     []string `json:"help"`
 	// Source is the line the problem is on, for the text form. It is empty if the line may hold a secret.
 	Source string `json:"-"`
-	// IsNote marks a warning from Document.Note.
-	IsNote bool `json:"-"`
+	// IsFlaw marks an error from Document.Flaw, and Rule names its rule.
+	IsFlaw bool   `json:"-"`
+	Rule   string `json:"-"`
 }
 
 // String returns the first line of the text form, in the file:line:column format that editors understand.

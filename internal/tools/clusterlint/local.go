@@ -198,7 +198,7 @@ func (r *Report) levers(v *View) {
 }
 
 func lowersWithoutUseQ(a situations.Action) bool {
-	return a.Verb == situations.VerbPriority && a.UseQ == "" && a.Lowest()
+	return a.Verb == situations.VerbPriority && a.UseQ == "" && !a.KeepsUseQ && a.Lowest()
 }
 
 // clustersOf returns the clusters of a local queue, from CLUSTER or else from its instances.

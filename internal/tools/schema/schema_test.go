@@ -85,7 +85,7 @@ var unresolvedName = regexp.MustCompile("^no (situation|probe) is called |is not
 func agree(s *jsonschema.Schema, value any, problems []yamlfile.Problem) error {
 	bad := s.Validate(value)
 	formal := slices.IndexFunc(problems, func(p yamlfile.Problem) bool {
-		return !slices.Contains(semanticCodes, p.Code) && !unresolvedName.MatchString(p.Message)
+		return !p.IsFlaw && !slices.Contains(semanticCodes, p.Code) && !unresolvedName.MatchString(p.Message)
 	})
 	switch {
 	case bad != nil && len(problems) == 0:

@@ -142,7 +142,7 @@ var values = map[string]node{
 	"none, warns or pages":               words("none", "warns", "pages"),
 	"never or map":                       anyOf(words("never"), refTo("alert")),
 	"date and time":                      matching(`^[0-9]{4}-[0-9]{2}-[0-9]{2}([T ][0-9]{2}:[0-9]{2}.*)?$`),
-	"any":                                words("any"),
+	"any or keep":                        words("any", "keep"),
 	"true, never or map":                 anyOf(words("true", "never"), refTo("redistribute")),
 	"true, cluster or list":              refTo("clusters"),
 	"true, QUIESCE, FORCE or TERMINATE":  anyOf(node{"const": "${CHANNEL}"}, words("true", "QUIESCE", "FORCE", "TERMINATE")),

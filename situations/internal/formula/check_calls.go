@@ -153,22 +153,19 @@ func (c *checker) checkSituationRef(n *ast.CallNode) *term {
 
 // checkHistoryCall checks CHANGE(CURDEPTH) or AVG(CURDEPTH, "5m").
 func (c *checker) checkHistoryCall(n *ast.CallNode, name string) *term {
-	windowed, example := historyFunctions[name], "for example: "+name+"(CURDEPTH) > 0"
-	if windowed {
-		example = "for example: " + name + `(CURDEPTH, "5m") > 100`
-	}
+	example := "for example: " + name + `(CURDEPTH, "5m") > 100`
 	if c.table.Group != GroupQueue {
 		example = ""
 	}
 	if name == "MIN" || name == "MAX" {
 		example = strings.TrimSpace(example + "\nto choose among numbers, write " + strings.ToLower(name))
 	}
-	wantArgs := map[bool]int{false: 1, true: 2}[windowed]
-	if len(n.Arguments) != wantArgs {
-		if windowed {
-			return c.fail(n, "type", example, "%s needs an attribute and a time, in quotes", name)
-		}
-		return c.fail(n, "type", example, "%s needs one attribute", name)
+	windowed := len(n.Arguments) == 2
+	switch {
+	case historyFunctions[name] && !windowed:
+		return c.fail(n, "type", example, "%s needs an attribute and a time, in quotes", name)
+	case len(n.Arguments) != 1 && !windowed:
+		return c.fail(n, "type", example, "%s needs one attribute, and may have a time, in quotes", name)
 	}
 	id, ok := n.Arguments[0].(*ast.IdentifierNode)
 	if !ok || c.variables[id.Value] != nil {
@@ -177,6 +174,9 @@ func (c *checker) checkHistoryCall(n *ast.CallNode, name string) *term {
 	t := c.check(id)
 	if t.kind == kindInvalid {
 		return t
+	}
+	if counter := rateNames[id.Value]; t.form == formHistory {
+		return c.fail(n, "type", "for the messages of a period, write: CHANGE("+counter+`, "5m")`, "%s needs an attribute; %s is calculated", name, id.Value)
 	}
 	if t.kind != kindInt {
 		return c.fail(n, "type", example, "%s needs a number; %s is %s", name, id.Value, t.kind)

@@ -156,7 +156,7 @@ func (g *generator) branch(t *term, v []ast.Node) ast.Node {
 	case !slices.ContainsFunc(v, mayBeUnknown):
 		return binary(t.name, v[0], v[1])
 	}
-	j := junction{t.args[0].attrs, t.args[1].attrs, t.name == "or" || t.name == "||"}
+	j := junction{t.args[0].attrs, t.args[1].attrs, t.isOr()}
 	return g.bind(v[0], func(left ast.Node) ast.Node {
 		undecided := g.bind(v[1], func(right ast.Node) ast.Node {
 			return choose(isUnknown(left), through(j.withoutLeft, right), orElse(right, through(j.withoutRight, left)))

@@ -1,6 +1,7 @@
 package formula
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 
@@ -22,9 +23,9 @@ func (g *generator) operation(t *term, v []ast.Node) ast.Node {
 	case formTextTest:
 		return g.textTest(t, v[0], v[1])
 	case formArithmetic:
-		return g.arithmetic(t.name, v[0], v[1])
+		return g.arithmetic(t, v[0], v[1])
 	case formPercent:
-		return g.arithmetic("/", binary("*", constant(100.0), v[0]), v[1])
+		return g.arithmetic(t, binary("*", constant(100.0), v[0]), v[1])
 	case formAsCondition:
 		return through((*Evaluation).requireCondition, v[0])
 	case formIn, formInLiterals:
@@ -63,13 +64,26 @@ func tableOf(keysAndValues []ast.Node) ast.Node {
 	return table
 }
 
-func (g *generator) arithmetic(operator string, left, right ast.Node) ast.Node {
-	if operator != "%" {
+// arithmetic builds an arithmetic operator, or the division of percent.
+func (g *generator) arithmetic(t *term, left, right ast.Node) ast.Node {
+	operator := cmp.Or(t.name, "/")
+	if operator != "%" && operator != "/" {
 		return paid(binary(operator, left, right))
 	}
-	return g.bind(right, func(divisor ast.Node) ast.Node {
-		return choose(binary("==", divisor, constant(0)), constant(nil), binary("%", left, divisor))
+	return g.bindAll([]ast.Node{left, right}, func(v []ast.Node) ast.Node {
+		byZero := constant(nil)
+		if operator == "/" && !t.hasDefault {
+			byZero = call(func(n any) any { return dividedByZero(runtime.ToFloat64(n)) }, v[0])
+		}
+		return choose(binary("==", v[1], constant(0)), byZero, paid(binary(operator, v[0], v[1])))
 	})
+}
+
+// dividedByZero returns a number beyond any limit, with the sign of n. So CURDEPTH / IPPROCS > 100 is true when the last
+// reader has left messages behind. The number is finite, so that further arithmetic works.
+func dividedByZero(n float64) float64 {
+	const beyondAnyLimit = 1e15
+	return beyondAnyLimit * float64(cmp.Compare(n, 0))
 }
 
 // textTest pays for a search, unless the size of the formula already bounds its cost.

@@ -38,7 +38,7 @@ func TestHistoryCall_Errors(t *testing.T) {
 		"CHANGE(CURDEPTH * 2) > 0":           "CHANGE looks at one attribute, not at a calculation",
 		"CHANGE(PUT) > 0":                    "CHANGE needs a number; PUT is a text",
 		"CHANGE(CURDEPT) > 0":                "CURDEPT is not an attribute of a queue; did you mean CURDEPTH?",
-		`CHANGE(CURDEPTH, "5m") > 0`:         "CHANGE needs one attribute",
+		`CHANGE(CURDEPTH, "5m", 1) > 0`:      "CHANGE needs one attribute",
 		"AVG(CURDEPTH) > 0":                  "AVG needs an attribute and a time, in quotes",
 		`AVG(CURDEPTH, "soon") > 0`:          "soon is not a duration",
 		`MAX(CURDEPTH, "0s") > 0`:            "at most 31 days",

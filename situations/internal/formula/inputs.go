@@ -13,6 +13,7 @@ func collectInputs(root *term) Info {
 			info.RequiredAttrs &^= t.attrs
 		case formFallback, formNilTest:
 			info.RequiredAttrs &^= t.args[0].attrs
+			t.args[0].markDefault()
 		case formHistory:
 			t.input = len(info.HistoryCalls)
 			info.HistoryCalls = append(info.HistoryCalls, *t.history)
@@ -43,6 +44,7 @@ func readerOf(t *term) func(*Evaluation) any {
 	name := t.name
 	k := t.kind
 	i := t.input
+	hasDefault := t.hasDefault
 	switch t.form {
 	case formKnown:
 		return func(e *Evaluation) any { return !e.Lacks(attrs) }
@@ -55,7 +57,7 @@ func readerOf(t *term) func(*Evaluation) any {
 		}
 	case formHistory:
 		return func(e *Evaluation) any {
-			if i >= len(e.History) || e.History[i].unknown {
+			if i >= len(e.History) || e.History[i].unknown || (hasDefault && e.History[i].isFromZero) {
 				return nil
 			}
 			return k.convert(e.History[i].result)

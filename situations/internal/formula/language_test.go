@@ -41,7 +41,7 @@ func TestLanguage_UnknownValues(t *testing.T) {
 		{`max(MSGAGE, 1) > 0`, Unknown, Unknown},
 		{`any([MSGAGE, CURDEPTH], # > 1)`, Unknown, Unknown},
 		{`any([0, 1], CURDEPTH / # > 1)`, True, True},
-		{`all([0, 1], CURDEPTH / # > 1)`, Unknown, Unknown},
+		{`all([0, 1], CURDEPTH % # < 1)`, Unknown, Unknown},
 		{`count([1, 2], MSGAGE > #) == 0`, Unknown, Unknown},
 		{`map([1, 2], findLast([1, 4, 2], # > 2)) == [4, 4]`, True, True},
 		{`(reduce(["a", "b"], #acc + string(MSGAGE), "") ?? "x") == "x"`, True, True},

@@ -10,11 +10,11 @@ import (
 // nameAttributes are the texts that cannot contain * or ?, because they are names of MQ objects.
 var nameAttributes = []string{"QUEUE", "QMGR", "CLUSTER", "CHANNEL", "LISTENER", "XMITQ", "RQMNAME", "DEADQ", "DEFXMITQ", "REPOS"}
 
-// lintPatterns warns about a generic name, such as PAY.*, where a test takes a plain text or a regular expression.
+// lintPatterns reports a generic name, such as PAY.*, where a test takes a plain text or a regular expression.
 func (l *formulaLinter) lintPatterns(t *term) {
 	switch {
 	case t.form == formTextTest && t.name == "matches":
-		l.lintRegexp(t.args[1])
+		l.lintRegexp(t.args[0], t.args[1])
 	case t.form == formTextTest:
 		l.lintWildcards(t.name, t.args[0], t.args[1])
 	case t.form == formComparison && (t.name == "==" || t.name == "!="):
@@ -22,18 +22,28 @@ func (l *formulaLinter) lintPatterns(t *term) {
 		l.lintWildcards(t.name, t.args[1], t.args[0])
 	case t.form == formInLiterals:
 		l.lintWildcards(t.name, t.args[0], t.args[1:]...)
-	case t.form == formIn && !t.args[1].has(formTable): // lintKeys reports the keys of a table
+	case t.form == formIn:
 		l.lintWildcards(t.name, t.args[0], t.args[1].members()...)
+	case t.form == formLookup:
+		l.lintWildcards(t.name, t.args[1], t.args[0].members()...)
 	}
 }
 
-// lintWildcards warns about the first pattern that a name is compared with.
-func (l *formulaLinter) lintWildcards(operator string, name *term, texts ...*term) {
-	if name.form == formFunction && (name.name == "upper" || name.name == "lower") {
-		name = name.args[0]
+// mqNameIn returns the attribute of a term that is the name of an MQ object, or nil.
+func mqNameIn(t *term) *Attribute {
+	if t.form == formFunction && (t.name == "upper" || t.name == "lower") {
+		t = t.args[0]
 	}
-	a := name.attr
-	if a == nil || a.Group == GroupProbe || !slices.Contains(nameAttributes, a.Name) {
+	if t.attr == nil || t.attr.Group == GroupProbe || !slices.Contains(nameAttributes, t.attr.Name) {
+		return nil
+	}
+	return t.attr
+}
+
+// lintWildcards reports the first pattern that a name is compared with.
+func (l *formulaLinter) lintWildcards(operator string, name *term, texts ...*term) {
+	a := mqNameIn(name)
+	if a == nil {
 		return
 	}
 	result := "never"
@@ -43,12 +53,24 @@ func (l *formulaLinter) lintWildcards(operator string, name *term, texts ...*ter
 	for _, text := range texts {
 		for _, origin := range text.origins() {
 			if value, _ := origin.literal.(string); IsPattern(value) {
-				l.fail(origin.node, "constant", "use startsWith, endsWith or contains without *, or put the pattern into watch",
+				l.report(true, origin.node, "constant", wildcardHelp(operator, a.Name, value),
 					"* and ? are no wildcards here, so a comparison of %s with %q is %s true", a.Name, value, result)
 				return
 			}
 		}
 	}
+}
+
+// wildcardHelp returns the test that matches a generic name.
+func wildcardHelp(operator, name, pattern string) string {
+	test := fmt.Sprintf("%s matches %q", name, regexpOf(pattern))
+	if prefix, isPrefix := strings.CutSuffix(pattern, "*"); isPrefix && !IsPattern(prefix) {
+		test = fmt.Sprintf("%s startsWith %q", name, prefix)
+	}
+	if operator == "get" {
+		return "choose its value with a condition, as in: (" + test + " ? 50 : 1000)"
+	}
+	return "the test for such a name is " + test + "; or put the pattern into watch"
 }
 
 var (
@@ -59,16 +81,17 @@ var (
 	genericName = regexp.MustCompile(`^[\w./%*?]+$`)
 )
 
-// lintRegexp warns about a regular expression that was probably meant as a generic name.
-func (l *formulaLinter) lintRegexp(pattern *term) {
+// lintRegexp reports a regular expression that was probably meant as a generic name.
+func (l *formulaLinter) lintRegexp(subject, pattern *term) {
 	text, _ := pattern.literal.(string)
 	hasOpenPrefix := slices.ContainsFunc(strings.Split(text, "|"), openPrefix.MatchString) && !strings.Contains(text, "(")
+	isFlaw := mqNameIn(subject) != nil && genericName.MatchString(strings.ReplaceAll(text, "|", ""))
 	switch {
 	case repeatedCharacter.MatchString(text):
-		l.fail(pattern.node, "generic-name", regexpHelp(text),
+		l.report(isFlaw, pattern.node, "generic-name", regexpHelp(text),
 			"matches takes a regular expression, in which * stands for any number of the character before it, even none")
 	case hasOpenPrefix:
-		l.fail(pattern.node, "generic-name", regexpHelp(text), "matches takes a regular expression, and finds it anywhere in the text")
+		l.report(isFlaw, pattern.node, "generic-name", regexpHelp(text), "matches takes a regular expression, and finds it anywhere in the text")
 	}
 }
 
@@ -77,7 +100,11 @@ func regexpHelp(text string) string {
 	if !genericName.MatchString(text) {
 		return `^ is the start of the text, $ its end, and .* any characters, as in "^(DL|PAY[.])"`
 	}
-	translated := "^" + strings.NewReplacer(".", "[.]", "*", ".*", "?", ".").Replace(text) + "$"
-	translated = strings.TrimSuffix(strings.TrimPrefix(translated, "^.*"), ".*$")
-	return fmt.Sprintf("for the generic name %s, write %q", text, translated)
+	return fmt.Sprintf("for the generic name %s, write %q", text, regexpOf(text))
+}
+
+// regexpOf translates a generic name.
+func regexpOf(pattern string) string {
+	translated := "^" + strings.NewReplacer(".", "[.]", "*", ".*", "?", ".").Replace(pattern) + "$"
+	return strings.TrimSuffix(strings.TrimPrefix(translated, "^.*"), ".*$")
 }

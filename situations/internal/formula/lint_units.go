@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// lintMicroseconds warns about a limit for a time in microseconds that looks like seconds or milliseconds.
+// lintMicroseconds reports a limit for a time in microseconds that looks like seconds or milliseconds.
 func (l *formulaLinter) lintMicroseconds(t *term) {
 	if t.form != formComparison && t.form != formInRange {
 		return
@@ -15,13 +15,13 @@ func (l *formulaLinter) lintMicroseconds(t *term) {
 		if a == nil || a.Unit != "microseconds" {
 			continue
 		}
-		leastLimit := 1000.0
+		leastPossible, leastUsual := 100.0, 1000.0
 		if a.Name == "QTIME" {
-			leastLimit = 100_000 // it is rounded up to this
+			leastPossible, leastUsual = 100_000, 100_000 // it is rounded up to this
 		}
 		for _, limit := range constantsIn(l.table, t.args) {
-			if n := l.table.rangeOf(limit.node).low; 0 < n && n < leastLimit {
-				l.fail(limit.node, "unit", microsecondsHelp(n), "%s counts microseconds", a.Name)
+			if n := l.table.rangeOf(limit.node).low; 0 < n && n < leastUsual {
+				l.report(n < leastPossible, limit.node, "unit", microsecondsHelp(n), "%s counts microseconds", a.Name)
 				return
 			}
 		}

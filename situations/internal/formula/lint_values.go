@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/expr-lang/expr/ast"
 )
 
 // maxCombinations bounds how many combinations of values a check tries.
@@ -35,17 +37,17 @@ func NewTestValues(formulas ...*Formula) *TestValues {
 			return nil
 		}
 		uses |= f.info.UsedAttrs
-		for _, t := range Scan(f.source) {
-			switch t.Kind {
-			case TokenNumber:
-				if n, err := strconv.ParseFloat(t.Text, 64); err == nil && n < 1e12 {
-					numbers = append(numbers, int(n))
-				}
-			case TokenString:
-				texts = append(texts, t.Text[1:len(t.Text)-1])
-			case TokenSpace, TokenWord, TokenOperator:
+		root, _ := parseFormula(f.source) // it has compiled
+		walk(root, func(node ast.Node) {
+			switch n := node.(type) {
+			case *ast.IntegerNode:
+				numbers = append(numbers, n.Value, -n.Value)
+			case *ast.FloatNode:
+				numbers = append(numbers, int(min(n.Value, 1e18)), -int(min(n.Value, 1e18)))
+			case *ast.StringNode:
+				texts = append(texts, n.Value)
 			}
-		}
+		})
 	}
 	// Attributes may be compared with each other, so use as many neighbours as there are attributes. For
 	// example, IPPROCS > OPPROCS and OPPROCS > 5 is first true at 7 and 6.
@@ -90,8 +92,8 @@ func testValuesFor(a *Attribute, numbers []int, texts []string, neighbours int) 
 	}
 	slices.Sort(out)
 	out = slices.DeleteFunc(slices.Compact(out), func(n int) bool {
-		isPercentage := a.Group == GroupQueue && a.bit&(readyBit|readersBit) != 0
-		return n < 0 || (isPercentage && n > 100)
+		countsInstances := a.Group == GroupQueue && a.bit == readyBit
+		return (n < 0 && a.Group != GroupProbe) || (countsInstances && n > 100)
 	})
 	list := make([]string, len(out))
 	for i, n := range out {

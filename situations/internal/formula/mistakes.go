@@ -21,6 +21,8 @@ type Mistake struct {
 	Code     string
 	Message  string
 	Help     []string
+	// IsFlaw is set by the lints if the rule can never do what the text says. Their other findings are warnings.
+	IsFlaw bool
 	// correctedFormula is the whole formula with this mistake corrected. replacement is only the new text.
 	// Both are empty if no correction is known.
 	correctedFormula, replacement string

@@ -254,6 +254,9 @@ func (t *Table) TextErrors(text string, allowed ...string) []Mistake {
 				e.Message += "; did you mean ${" + near + "}?"
 			}
 			e.Help = []string{"list them: situationd attributes " + string(t.Group)}
+			if strings.ContainsAny(s.name, "+-*/(") {
+				e.Help = []string{"a text cannot calculate; write a fixed value, or pass the attribute to a program with exec"}
+			}
 		case len(allowed) > 0 && !slices.Contains(allowed, s.attr.Name):
 			e.Code = "label"
 			e.Message = fmt.Sprintf("%s changes from sample to sample, and a label that changes makes a new alert each time", s.attr.Name)
@@ -285,7 +288,7 @@ var otherNames = map[string]string{
 	"CHANNELNAME": "CHANNEL", "DEPTH": "CURDEPTH", "CURRENTDEPTH": "CURDEPTH", "INPUTOPENS": "IPPROCS",
 }
 
-// LintPlaceholders warns about placeholders in the syntax of other tools, which would be sent as they are.
+// LintPlaceholders reports placeholders in the syntax of other tools, which would be sent as they are.
 // An argument of a program may be a script, whose variables are its own.
 func (t *Table) LintPlaceholders(text string, isArgument bool) []Mistake {
 	var out []Mistake
@@ -293,6 +296,7 @@ func (t *Table) LintPlaceholders(text string, isArgument bool) []Mistake {
 		found := text[at[0]:at[1]]
 		from := utf8.RuneCountInString(text[:at[0]])
 		e := Mistake{From: from, To: from + utf8.RuneCountInString(found), Code: "template"}
+		e.IsFlaw = !isArgument || !strings.HasPrefix(found, "{{.") // a program such as docker reads those itself
 		a := t.attributeNamedIn(found)
 		if a != nil {
 			e.Help = []string{"write: ${" + a.Name + "}"}

@@ -121,7 +121,9 @@ type term struct {
 	pattern    *pattern
 	history    *HistoryCall
 	host       *HostRef
-	input      int // the index in its list of Inputs; set by collectInputs
+	// These two are set by collectInputs.
+	input      int  // the index in its list of Inputs
+	hasDefault bool // ?? or a test for nil provides for an unknown value
 }
 
 // newTerm returns a term with operands. It is invalid if one of them is.
@@ -147,6 +149,25 @@ func (t *term) each(visit func(*term)) {
 // has reports whether a term or one of its operands has one of the forms.
 func (t *term) has(forms ...form) bool {
 	return slices.Contains(forms, t.form) || slices.ContainsFunc(t.args, func(arg *term) bool { return arg.has(forms...) })
+}
+
+func (t *term) isOr() bool { return t.form == formJunction && (t.name == "or" || t.name == "||") }
+
+// callsHistory reports whether a term or one of its operands is a certain history function or rate.
+func (t *term) callsHistory(name string) bool {
+	return (t.history != nil && t.history.Name == name) || slices.ContainsFunc(t.args, func(arg *term) bool { return arg.callsHistory(name) })
+}
+
+// markDefault sets hasDefault in a term, its operands and the definitions of its variables.
+func (t *term) markDefault() {
+	if t == nil || t.hasDefault {
+		return
+	}
+	t.hasDefault = true
+	t.definition.markDefault()
+	for _, arg := range t.args {
+		arg.markDefault()
+	}
 }
 
 // spendsSteps reports whether a term has a function, a list or a calculated text. Others cannot run out of steps.

@@ -52,14 +52,18 @@ func LackedBy(row *Row, formulas ...*Formula) (names []string) {
 }
 
 // unit returns the unit of the call's result.
-func (c *HistoryCall) unit(interval string) string {
-	switch {
-	case rateNames[c.Name] != "":
-		return "messages a second"
-	case c.Name == "PCTCHANGE":
-		return "percent since the last sample, taken " + interval
-	case c.Name == "CHANGE":
-		return cmp.Or(c.attr.Unit, "steps") + " since the last sample, taken " + interval
+func (r *HistoryCall) unit(interval string) string {
+	period := " since the last sample, taken " + interval
+	if r.window > 0 {
+		period = " in that period"
 	}
-	return unitOf(c.attr)
+	switch {
+	case rateNames[r.Name] != "":
+		return "messages a second"
+	case r.Name == "PCTCHANGE":
+		return "percent" + period
+	case r.Name == "CHANGE":
+		return cmp.Or(r.attr.Unit, "steps") + period
+	}
+	return unitOf(r.attr)
 }

@@ -25,17 +25,17 @@ type cronTimes struct {
 
 // The values of a parsed field of a cron line, as bits.
 const (
-	everyMinute  = 1<<60 - 1
-	everyHour    = 1<<24 - 1
-	everyDay     = 1<<32 - 2
-	everyMonth   = 1<<13 - 2
-	everyWeekday = 1<<7 - 1
+	everyMinute = 1<<60 - 1
+	everyHour   = 1<<24 - 1
+	oneWeek     = 1<<7 - 1
+	// star is the parser's mark of an unrestricted field. With it, a day must match both fields, and not just one.
+	star = 1 << 63
 )
 
 // Errors for the days that other schedulers write with L, W and #.
 var (
 	ErrMonthEnd   = errors.New("a cron line cannot name the last day of a month")
-	ErrNthWeekday = errors.New("a cron line cannot name the first, last or nearest weekday of a month")
+	ErrNthWeekday = errors.New("a cron line has no #, L or W")
 )
 
 var (
@@ -75,6 +75,9 @@ func newCronTimes(line string, loc *time.Location) (*cronTimes, error) {
 		return nil, errors.New("this is not a cron line")
 	}
 	spec.Location = time.UTC
+	if isNthWeekday := spec.Dom>>bits.TrailingZeros64(spec.Dom) == oneWeek && bits.OnesCount64(spec.Dow) == 1; isNthWeekday {
+		spec.Dom |= star
+	}
 	return &cronTimes{spec: spec, hourly: spec.Hour&everyHour == everyHour, loc: loc}, nil
 }
 
@@ -83,7 +86,7 @@ func (c *cronTimes) nextAfter(t time.Time) time.Time {
 	if c.hourly {
 		return c.nextAfterHourly(t)
 	}
-	wall := c.spec.Next(c.latestWallTime(t))
+	wall := c.spec.Next(latestWallTime(t, c.loc))
 	if wall.IsZero() {
 		return wall
 	}
@@ -113,13 +116,13 @@ func (c *cronTimes) nextAfterHourly(t time.Time) time.Time {
 
 // latestWallTime returns the latest wall clock time reached up to t, expressed as UTC. During the second
 // pass of a repeated hour, that is the end of the first pass.
-func (c *cronTimes) latestWallTime(t time.Time) time.Time {
-	wall := wallAt(t, c.loc)
-	start, _ := t.In(c.loc).ZoneBounds()
+func latestWallTime(t time.Time, loc *time.Location) time.Time {
+	wall := wallAt(t, loc)
+	start, _ := t.In(loc).ZoneBounds()
 	if start.IsZero() {
 		return wall
 	}
-	if before := wallAt(start.Add(-time.Nanosecond), c.loc); before.After(wall) {
+	if before := wallAt(start.Add(-time.Nanosecond), loc); before.After(wall) {
 		return before
 	}
 	return wall
@@ -210,20 +213,10 @@ func weekdayNumber(s string) int {
 
 // HasBothDayFields reports whether a cron line restricts both the day of the month and the weekday.
 func HasBothDayFields(s *Schedule) bool {
-	const star = 1 << 63 // the parser's mark of an unrestricted field
 	return s.cronTimes != nil && (s.cronTimes.spec.Dom|s.cronTimes.spec.Dow)&star == 0
 }
 
-// RunsEveryHour reports whether a cron line has a time in each hour of the year.
-func RunsEveryHour(s *Schedule) bool {
-	spec := s.cronTimes.spec
-	hasAllDays := spec.Dom&everyDay == everyDay && spec.Dow&everyWeekday == everyWeekday
-	return s.cronTimes.hourly && hasAllDays && spec.Month&everyMonth == everyMonth
-}
-
-// LooksLikeHours reports whether a cron line covers a stretch of the day: it has several times in an hour, or in each of
-// three hours in a row.
-func LooksLikeHours(s *Schedule) bool {
-	minutes, hours := s.cronTimes.spec.Minute&everyMinute, s.cronTimes.spec.Hour&everyHour
-	return bits.OnesCount64(minutes) > 1 || hours&(hours>>1)&(hours>>2) != 0
+// IsDailyOrRarer reports whether a schedule is a cron line with one time of day.
+func IsDailyOrRarer(s *Schedule) bool {
+	return s.cronTimes != nil && bits.OnesCount64(s.cronTimes.spec.Minute&everyMinute)+bits.OnesCount64(s.cronTimes.spec.Hour&everyHour) == 2
 }

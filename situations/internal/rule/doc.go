@@ -13,7 +13,7 @@
 //	rule.go                   Set and Situation
 //	action.go intent.go       actions, intents and the limits of guards
 //	availability.go           the situations that an availability rule becomes
-//	watch.go probe.go         watched items, and probes
+//	watch*.go probe.go        watched items, and probes
 //	schedule.go cron.go       the times of samples
 //	served.go maintenance.go  the hours in which readers are expected, and maintenance windows
 //	needs.go                  the data that a sample must have

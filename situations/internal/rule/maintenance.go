@@ -32,42 +32,51 @@ func (w *Window) toYAML() string {
 }
 
 // MaintenanceAt reports whether a maintenance window suppresses the situation's actions at t. alertsMutedSince
-// is the start of a window that suppresses its alerts, or zero.
+// is the time since which it has had no moment to send a new alert, or zero. That spans windows that follow each
+// other, and the hours outside of Served after a window.
 func MaintenanceAt(s *Situation, t time.Time) (actionsSuppressed bool, alertsMutedSince time.Time) {
-	for i := range s.Maintenance {
-		w := &s.Maintenance[i]
-		start := w.startIfOpen(t)
-		switch {
-		case start.IsZero():
-		case !w.Notify:
-			actionsSuppressed = true
-		case alertsMutedSince.IsZero() || start.Before(alertsMutedSince):
-			alertsMutedSince = start
+	if len(s.Maintenance) == 0 {
+		return false, time.Time{}
+	}
+	actionsSuppressed = !s.windowStart(t, false).IsZero()
+	const maxChainedWindows = 32
+	for range maxChainedWindows {
+		start := s.windowStart(s.Served.lastExpected(t), true)
+		if start.IsZero() {
+			break
 		}
+		alertsMutedSince, t = start, start.Add(-time.Nanosecond)
 	}
 	return actionsSuppressed, alertsMutedSince
 }
 
-// ExampleStarts returns some starts of a window. They are enough for a yearly one to fall on each day of the week.
-func ExampleStarts(w *Window) []time.Time {
-	const count = 12
-	var starts []time.Time
-	for at := w.Start.Next(referenceTime, time.Time{}); !at.IsZero() && len(starts) < count; at = w.Start.Next(at, time.Time{}) {
-		starts = append(starts, at)
+// windowStart returns the earliest start of the windows that are open at t, or zero. notify selects those that
+// suppress alerts, or else those that suppress actions.
+func (s *Situation) windowStart(t time.Time, notify bool) (earliest time.Time) {
+	for i := range s.Maintenance {
+		if w := &s.Maintenance[i]; w.Notify == notify {
+			if start := w.startIfOpen(t); !start.IsZero() && (earliest.IsZero() || start.Before(earliest)) {
+				earliest = start
+			}
+		}
 	}
-	return starts
+	return earliest
 }
 
-// NeverCloses reports whether each window starts before the previous one ends, so that the maintenance
-// never ends. It checks 20 consecutive windows.
+// NeverCloses reports whether each window starts before the previous one ends, so that the maintenance never ends.
+// All days of a cron line have the same times. So it checks those of one day, and then the first of each for a year.
 func NeverCloses(w *Window) bool {
-	at := w.Start.Next(referenceTime, time.Time{})
-	for range 20 {
-		next := w.Start.Next(at, time.Time{})
-		if next.IsZero() || next.Sub(at) > w.For {
+	const day, days = 24 * time.Hour, 366
+	spec := w.Start.cronTimes.spec // it has no changes of the clock, whose one short gap would not help
+	first := spec.Next(referenceTime)
+	for at := first; at.Sub(first) < days*day; {
+		if at.Sub(first) > day {
+			at = at.Truncate(day).Add(day - time.Second)
+		}
+		at = spec.Next(at)
+		if isOpenBefore := spec.Next(at.Add(-w.For - time.Second)).Before(at); !isOpenBefore {
 			return false
 		}
-		at = next
 	}
 	return true
 }

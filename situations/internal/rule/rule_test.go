@@ -53,8 +53,8 @@ func TestWindow_Edges(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if held, _ := rule.MaintenanceAt(s, at); held != tc.want {
-			t.Errorf("%s: %v", tc.at, held)
+		if _, since := rule.MaintenanceAt(s, at); since.IsZero() == tc.want {
+			t.Errorf("%s: muted since %v", tc.at, since)
 		}
 	}
 }

@@ -115,6 +115,9 @@ func (s *Schedule) Interval(t time.Time) time.Duration {
 	return b.Sub(a)
 }
 
+// UsualInterval returns the interval, or the first one of a cron line in a fixed year.
+func UsualInterval(s *Schedule) time.Duration { return s.Interval(referenceTime) }
+
 // CountDue counts the samples that were due in (from, to]. It stops counting at limit.
 func CountDue(s *Schedule, from, to, anchor time.Time, limit int) int {
 	n := 0

@@ -309,6 +309,23 @@ type Unmeasured struct {
 	Reason               string // includes the command that fixes it, if there is one
 }
 
+// IsStuckOn reports whether a situation can never open, or never clear, with the attributes of a kind of connection.
+func (s *Situation) IsStuckOn(connect string) bool {
+	return slices.ContainsFunc([]*formula.Formula{s.Formula, s.Recovery}, func(f *formula.Formula) bool {
+		if f == nil {
+			return false
+		}
+		var without formula.Assumption
+		info := formula.InfoOf(f)
+		for _, a := range info.Table.Select(info.RequiredAttrs) {
+			if !slices.Contains(a.Connect, connect) {
+				without.Deciding |= info.Table.Bits(a.Name)
+			}
+		}
+		return without.Deciding != 0 && without.Forces(f, false)
+	})
+}
+
 // maxMonitoringChecks limits the items of a situation that are checked for disabled monitoring.
 const maxMonitoringChecks = 100
 

@@ -20,7 +20,11 @@ type Watch struct {
 
 	allTypes     bool     // exact names also select Row.Indirect queues
 	skipsReplies bool     // see movesByFormula
-	impliedTypes []string // see ImpliedTypes
+	impliedTypes []string // see SelectTypes
+	// systemNames has the patterns that also match SYSTEM objects; see SystemPatterns.
+	systemNames []string
+	// lacksOnRemotes is set if the formula decides a remote queue without the attributes that such a queue lacks.
+	lacksOnRemotes bool
 }
 
 // Names is a list of names and patterns. An entry with a leading ! excludes. In a pattern, *
@@ -138,8 +142,8 @@ func WatchedNames(w *Watch) *Names {
 	}
 }
 
-// Match reports whether the watch selects an item. Patterns skip SYSTEM.* objects and dynamic queues, and match
-// transmission queues only with the key type.
+// Match reports whether the watch selects an item. Most patterns skip SYSTEM.* objects, dynamic queues and
+// transmission queues; see SelectTypes.
 func (w *Watch) Match(row *formula.Row) bool {
 	item := row.Item()
 	name := item.Name

@@ -31,24 +31,34 @@ func TypeOf(row *formula.Row) string {
 	return TypeLocal
 }
 
-// SelectTypes decides which remote queues, aliases and reply queues a situation watches. Its conditions and actions
-// must be loaded.
+// SelectTypes decides which remote queues, aliases, reply queues and SYSTEM objects a situation watches. Its conditions
+// and actions must be loaded. Only a rule without actions gains objects from its formula or from SystemPatterns: an
+// action such as CLEAR QLOCAL must reach no object that its author has not named.
 func SelectTypes(s *Situation) {
-	s.Watch.skipsReplies = movesByFormula(s) && s.Watch.Queue.Patterns()
-	if !s.IsAvailability() {
-		s.Watch.allTypes = true
-		s.Watch.impliedTypes = ImpliedTypes(s)
+	w := &s.Watch
+	w.skipsReplies = movesByFormula(s) && w.Queue.Patterns()
+	if s.IsAvailability() {
+		return
 	}
+	w.allTypes = true
+	w.impliedTypes = typesWithAllAttrs(s)
+	if !s.Acts() {
+		w.systemNames = SystemPatterns(w)
+		w.impliedTypes = append(w.impliedTypes, SoughtTypes(s)...)
+	}
+	w.lacksOnRemotes = w.patternsCover(TypeRemote) && s.Formula != nil && LackedByRemotes(s.Formula) != 0 && MayHoldFor(s.Formula, TypeRemote)
 }
 
-// ImpliedTypes returns the types that the patterns of a situation without the key type gain. A type is
-// implied only if its own definition has every attribute that the rule needs. A rule on depths would otherwise be
-// unknown for a remote queue, and alert twice for a queue with an alias.
-func ImpliedTypes(s *Situation) (types []string) {
-	used := AttrsThatChooseTypes(s)
-	if used == 0 || slices.ContainsFunc(conditionsOf(s), needsLocalQueue) {
+// typesWithAllAttrs returns the types that the patterns of a situation gain because their own definition has every
+// attribute that the rule needs. A rule on depths would be unknown for a remote queue, and alert twice for a queue
+// with an alias.
+func typesWithAllAttrs(s *Situation) (types []string) {
+	used := attributesInConditions(s)
+	mayChangeMQ := slices.ContainsFunc(slices.Concat(s.Actions, s.OnClear), changesMQ)
+	if !hasPlainPattern(&s.Watch) || used == 0 || mayChangeMQ || slices.ContainsFunc(conditionsOf(s), needsLocalQueue) {
 		return nil
 	}
+	used |= attributesInActions(s)
 	if used&^formula.AliasAttrs == 0 {
 		types = append(types, TypeAlias)
 	}
@@ -58,18 +68,9 @@ func ImpliedTypes(s *Situation) (types []string) {
 	return types
 }
 
-// AttrsThatChooseTypes returns the attributes that an implied type must have, or 0 if the watch or the actions of the
-// situation allow no implied type.
-func AttrsThatChooseTypes(s *Situation) uint64 {
-	w := &s.Watch
-	hasPlainPattern := WatchedGroup(w) == formula.GroupQueue && w.Queue.Patterns() && len(w.Types) == 0
-	if !hasPlainPattern || s.Availability != "" || attributesInConditions(s) == 0 {
-		return 0
-	}
-	if slices.ContainsFunc(slices.Concat(s.Actions, s.OnClear), changesMQ) {
-		return 0
-	}
-	return attributesInConditions(s) | attributesInActions(s)
+// hasPlainPattern reports whether a watch has a pattern of queues, and lacks the key type.
+func hasPlainPattern(w *Watch) bool {
+	return WatchedGroup(w) == formula.GroupQueue && w.Queue.Patterns() && len(w.Types) == 0
 }
 
 // needsLocalQueue reports whether a formula has inputs other than attributes that only a local queue may supply.
@@ -96,6 +97,8 @@ const lockQueue = "SITD.DAEMON"
 // needsExactName reports whether the patterns of the watch skip an item.
 func (w *Watch) needsExactName(row *formula.Row, name string) bool {
 	switch {
+	case w.seeksSystemObject(name) && !row.Indirect:
+		return false
 	case row.Transmission: // the cluster creates its transmission queues as dynamic SYSTEM queues
 		return !w.patternsCover(TypeTransmission)
 	case row.System, row.Dynamic, strings.HasPrefix(name, "SYSTEM."), w.allTypes && name == lockQueue, w.skipsAsReplyQueue(name):

@@ -23,7 +23,7 @@ func TestActionKeys_OneFindingEach(t *testing.T) {
 		{"exec: [/bin/true], attempts: 1001", "from 1 to 1000"},
 		{"redistribute: true, attempts: 3", "cannot be used beside redistribute"},
 		{"event: x, while_down: true", "error: while_down has no effect beside event"},
-		{"exec: [/bin/true], while_down: true", "warning: while_down has no effect"},
+		{"exec: [/bin/true], while_down: true", "error: while_down has no effect"},
 	} {
 		_, problems := Load(fileWithAction("CURDEPTH > 1", tc.action))
 		if len(problems) != 1 || !strings.Contains(problems[0].String(), tc.want) {

@@ -9,10 +9,10 @@ import (
 )
 
 // checkAcrossSituations checks the situations of a rule set against each other.
-func checkAcrossSituations(list []*parsedSituation, probes []rule.Probe, budget int, used *loadTotals) {
+func checkAcrossSituations(list []*parsedSituation, probes []rule.Probe, budget int) {
 	checkUniqueNames(list)
 	w := &checkBudget{remaining: budget}
-	w.checkUntil(list, used)
+	w.checkUntil(list)
 	w.checkRefs(list)
 	checkEffects(list)
 	checkProbes(list, probes)
@@ -21,6 +21,7 @@ func checkAcrossSituations(list []*parsedSituation, probes []rule.Probe, budget 
 	undoers := indexWatches(list, func(s *parsedSituation) bool {
 		return !s.Observe && (mayUndoLowering(s.Actions) || mayUndoLowering(s.OnClear))
 	})
+	w.checkMovesFollowLowering(list)
 	for i, s := range list {
 		if !s.Enabled || s.doc.GaveUp() {
 			continue

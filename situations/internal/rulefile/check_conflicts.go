@@ -139,6 +139,8 @@ func (w *checkBudget) valuesWhereBothRun(a *parsedSituation, x *rule.Action, b *
 // the warning for rules that lack it.
 var undoHints = map[formula.Verb][2]string{
 	formula.VerbPut:         {"put: ENABLED", "nothing enables the queue again when an application comes back"},
+	formula.VerbRank:        {"the usual rank", "nothing raises the rank again"},
+	formula.VerbPriority:    {"the usual priority", "nothing raises the priority again"},
 	formula.VerbSuspend:     {"resume: true", "nothing resumes the queue manager again"},
 	formula.VerbStopChannel: {"start_channel: true", "nothing starts the channel again"},
 }
@@ -164,7 +166,32 @@ func (w *checkBudget) checkLoweringIsUndone(list []*parsedSituation, undoers *wa
 	}
 }
 
-// mayUndoLowering reports whether one of the actions may undo a lowering: put: ENABLED, resume or
+// checkMovesFollowLowering reports a move from an instance that its own rule has not lowered. That is a flaw unless
+// another rule or a person may have done so.
+func (w *checkBudget) checkMovesFollowLowering(list []*parsedSituation) {
+	isMove := func(a rule.Action) bool { return a.Verb == formula.VerbRedistribute && !a.Never }
+	isLowering := func(a rule.Action) bool { return a.Verb.Attr() != "" && a.Value != formula.Enabled }
+	mayLower := func(a rule.Action) bool {
+		return isLowering(a) || a.Verb == formula.VerbExec || a.Verb == formula.VerbMQSC
+	}
+	levers := formula.QueueTable.Bits(formula.AttrPut, formula.AttrRank, formula.AttrPriority)
+	for _, s := range list {
+		i := slices.IndexFunc(s.Actions, isMove)
+		if i < 0 || s.IsAvailability() || s.hasErrors || s.Formula == nil || slices.ContainsFunc(s.Actions[:i], isLowering) {
+			continue
+		}
+		move := &s.Actions[i]
+		testsLever := rule.UsedAttrs(s.Situation)&levers != 0 || (move.OnlyIf != nil && formula.InfoOf(move.OnlyIf).UsedAttrs&levers != 0)
+		isLowered := testsLever || move.Address || slices.ContainsFunc(list, func(other *parsedSituation) bool {
+			mayConcern := rule.WatchedGroup(&other.Watch) != formula.GroupQueue || w.remaining <= 0 || w.situationsOverlap(other, s)
+			return mayConcern && (other.hasErrors || slices.ContainsFunc(other.Actions, mayLower))
+		})
+		s.report(!isLowered, verbPlace(s.doc, s.actionNodes[i]), "redistribute-alone", "write before it: - priority: 0, and add on_clear: revert",
+			"this rule does not lower the instance first, and no message leaves one that is not lowered")
+	}
+}
+
+// mayUndoLowering reports whether one of the actions may undo a lowering: a raised value, resume or
 // start_channel. exec and mqsc count too, because their effect is unknown.
 func mayUndoLowering(list []rule.Action) bool {
 	return slices.ContainsFunc(list, func(a rule.Action) bool {

@@ -1,6 +1,7 @@
 package rulefile
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -54,7 +55,7 @@ func (w *checkBudget) checkRefs(list []*parsedSituation) {
 				continue
 			}
 			if !other.Enabled || !w.namesOverlap(&other.Distribution, &s.Distribution) {
-				s.doc.Warn(at, "situation-unknown", "", "%s does not run where %s does, so the formula is unknown", name, s.Name)
+				s.doc.Warn(at, "situation-unknown", "", "%s does not run where %s does, so it is never open there", name, s.Name)
 			}
 		}
 	}
@@ -107,7 +108,7 @@ func findRefChain(from, to *parsedSituation, byName map[string]*parsedSituation,
 
 // checkUntil rejects an until that names an unknown situation or forms a cycle. A cycle would have
 // no valid evaluation order.
-func (w *checkBudget) checkUntil(list []*parsedSituation, used *loadTotals) {
+func (w *checkBudget) checkUntil(list []*parsedSituation) {
 	byName := map[string]*parsedSituation{}
 	for _, s := range list {
 		byName[s.Name] = s
@@ -135,11 +136,10 @@ func (w *checkBudget) checkUntil(list []*parsedSituation, used *loadTotals) {
 			s.doc.Fail(at, "loop", "", "until leads back to %s: %s", s.Name, loop)
 			continue
 		}
-		if !other.Enabled || !w.situationsOverlap(other, s) {
-			s.doc.Warn(at, "until-never", "", "%s is never open for an item that %s watches, so it ends nothing", name, s.Name)
-			continue
+		if overlaps := w.situationsOverlap(other, s); !overlaps || !other.Enabled {
+			s.report(!overlaps && !s.hasErrors && !other.hasErrors, at, "until-never", fmt.Sprintf("remove until, and add to the formula: and not SITUATION(%q)", name),
+				"%s is never open for an item that %s watches, so it ends nothing", name, s.Name)
 		}
-		noteUntil(s, other, used)
 	}
 }
 

@@ -82,7 +82,7 @@ func TestGroups_Warnings(t *testing.T) {
 		"watch: {channel: C}\n    formula: STATUS == \"PAUSED\"\n    actions: [{weight: 1}]\n    on_clear: revert":                                 "",
 		"watch: {channel: C}\n    sample: {every: 1h, on_change: true}\n    formula: STATUS == \"PAUSED\"\n    severity: minor":                    "on-change",
 		"watch: {channel: C}\n    formula: STATUS == \"PAUSED\" and STATUS == \"RUNNING\"\n    severity: minor":                                    "constant",
-		"watch: {channel: \"SYSTEM.*\"}\n    formula: STATUS == \"PAUSED\"\n    severity: minor":                                                   "system-pattern",
+		"watch: {channel: \"SYSTEM.*\"}\n    formula: STATUS == \"PAUSED\"\n    actions: [event: x]":                                               "system-pattern",
 		"watch: {channel: C}\n    formula: XQMSGSA > 5\n    max_wait: 1m\n    sample: {every: 5m, on_change: true}\n    severity: minor":           "max-wait on-change",
 	} {
 		rs, ps := Load(yamlfile.File{Name: "r.yaml", Data: []byte("version: 3\nsituations:\n  - name: A\n    " + keys + "\n")})

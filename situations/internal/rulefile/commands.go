@@ -57,15 +57,15 @@ func (l *loader) readProgram(n *yaml.Node, key string) []string {
 		}
 		args = append(args, s)
 	}
-	l.noteValuesInCode(list, args)
+	l.lintValuesInCode(list, args)
 	return args
 }
 
-// noteValuesInCode reports the free texts in a script, because the action fails only when one of them is not plain.
-func (l *loader) noteValuesInCode(list *yaml.Node, args []string) {
+// lintValuesInCode warns of the free texts in a script, because the action fails only when one of them is not plain.
+func (l *loader) lintValuesInCode(list *yaml.Node, args []string) {
 	for i, role := range formula.ArgumentRoles(args) {
 		if name := l.table.FirstFreeText(args[i]); name != "" && role == formula.Code {
-			l.Note(l.At(list.Content[i]), "value-in-script", fmt.Sprintf(formula.ScriptCure, name),
+			l.Warn(l.At(list.Content[i]), "value-in-script", fmt.Sprintf(formula.ScriptCure, name),
 				"this argument is read as code, so the action fails whenever %s is not a plain word", name)
 		}
 	}

@@ -78,13 +78,14 @@ func (l *loader) readMaintenance(s *parsedSituation, n *yaml.Node) {
 		return
 	}
 	for _, item := range list.Content {
-		if w, ok := l.readWindow(item); ok {
+		if w, ok := l.readWindow(item, s.Acts()); ok {
 			s.Maintenance = append(s.Maintenance, w)
 		}
 	}
 }
 
-func (l *loader) readWindow(n *yaml.Node) (w rule.Window, ok bool) {
+// readWindow reads a window. By default it suppresses the actions, or the alert of a rule that has none.
+func (l *loader) readWindow(n *yaml.Node, ruleActs bool) (w rule.Window, ok bool) {
 	entries := l.Mapping(n, placeMaintenance, `write: - {cron: "0 3 * * 0", for: 2h}`)
 	if entries == nil {
 		return w, false
@@ -100,8 +101,7 @@ func (l *loader) readWindow(n *yaml.Node) (w rule.Window, ok bool) {
 		case start.Cron == "":
 			l.Fail(l.At(v), "cron", `write: cron: "0 3 * * 0"`, "a window begins at a time of day, not at intervals")
 		}
-		l.noteCronDays(v, &start)
-		l.noteCronSteps(v, &start)
+		l.lintCron(v, &start)
 		w.Start = start
 	}
 	if v := entries.Get("for"); v == nil {
@@ -114,12 +114,14 @@ func (l *loader) readWindow(n *yaml.Node) (w rule.Window, ok bool) {
 			l.Fail(l.At(v), "duration", "write: for: 2h", "a window must be longer than that")
 		}
 	}
+	w.Notify = !ruleActs
 	if v := entries.Get("suppress"); v != nil {
 		w.Notify = l.OneOf(v, "suppress", []string{"act", "notify"}) == "notify"
 	}
 	ok = l.Count() == problemsBefore
 	if ok && rule.NeverCloses(&w) {
-		l.Warn(l.At(n), "constant", "", "this window never closes: it begins again before it ends")
+		l.flaw(l.At(n), "constant", "make for shorter than the time between two starts; to stop the rule, write enabled: false",
+			"this window never closes: it begins again before it ends")
 	}
 	return w, ok
 }

@@ -3,6 +3,9 @@
 // Load first reads each file on its own, and then checks all situations against each other. Limits bound the time
 // and memory that any input can take. The package is pure: the caller supplies the content of the files.
 //
+// A flaw is an error in a rule that is valid, but can never do what it says. Load returns such rules too, and package
+// rulecheck decides whether a daemon runs them.
+//
 // Files:
 //
 //	load.go keys.go limits.go   a file and its version, the table of keys, and the limits of all files together
@@ -13,6 +16,6 @@
 //	conditions.go               until, maintenance, guard, expect and served
 //	actions.go commands.go      actions; their programs, MQSC commands and webhooks
 //	alert.go probes.go          alerts and probes
-//	lint.go                     warnings about one situation
+//	lint*.go                    flaws and warnings of one situation
 //	check*.go                   checks across situations
 package rulefile

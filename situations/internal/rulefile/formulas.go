@@ -31,9 +31,8 @@ func (l *loader) readFormula(n *yaml.Node, name string, lever formula.Lever) *fo
 		f = formula.WithKnownSideDeciding(f)
 	}
 	l.used.addFormula(l.Document, n, s, f)
-	report := l.Fail
 	if f != nil {
-		report, mistakes = l.Warn, formula.Lint(f)
+		mistakes = formula.Lint(f)
 		l.warned[f] = len(mistakes) > 0
 	}
 	for _, e := range mistakes {
@@ -46,23 +45,17 @@ func (l *loader) readFormula(n *yaml.Node, name string, lever formula.Lever) *fo
 		if e.Code == "syntax" && isCutByComment(m) {
 			e.Help = append(e.Help, "YAML reads # as the start of a comment; put the formula in single quotes")
 		}
-		report(l.Stretch(m, e.From, e.To), e.Code, strings.Join(e.Help, "\n"), "%s", e.Message)
-	}
-	if f != nil && !l.warned[f] && mayDivide(s) {
-		for _, e := range formula.UnguardedDivisions(f) {
-			from, to := toSourceRange(expansions, e.From, e.To)
-			l.Note(l.Stretch(m, from, to), e.Code, strings.Join(e.Help, "\n"), "%s", e.Message)
+		at, help := l.Stretch(m, e.From, e.To), strings.Join(e.Help, "\n")
+		if f == nil {
+			l.Fail(at, e.Code, help, "%s", e.Message)
+		} else {
+			l.report(e.IsFlaw, at, e.Code, help, "%s", e.Message)
 		}
 	}
 	return f
 }
 
-// mayDivide saves most formulas another parse.
-func mayDivide(source string) bool {
-	return strings.ContainsAny(source, "/%") || strings.Contains(source, "percent")
-}
-
-// warnSwallowedLines warns about a // comment that runs on over the next line of the file, and reports whether there is one.
+// warnSwallowedLines reports a // comment that runs on over the next line of the file, and returns whether there is one.
 func (l *loader) warnSwallowedLines(n *yaml.Node, key string) bool {
 	if n.Style&yaml.LiteralStyle != 0 || !strings.Contains(n.Value, "//") || len(n.Value) > formula.MaxLength {
 		return false
@@ -72,7 +65,7 @@ func (l *loader) warnSwallowedLines(n *yaml.Node, key string) bool {
 	for _, t := range comments[:min(len(comments), maxComments)] {
 		end := t.From + utf8.RuneCountInString(strings.TrimSpace(t.Text))
 		if at := l.Stretch(n, t.From, end); at.Line != l.Stretch(n, end-1, end).Line {
-			l.Warn(at, "joined-comment", "write "+key+": | and the lines below it, without quotes",
+			l.flaw(at, "joined-comment", "write "+key+": | and the lines below it, without quotes",
 				"YAML joins these lines, so this comment swallows the next line too")
 			return true
 		}
@@ -134,7 +127,7 @@ func (l *loader) readText(n *yaml.Node, name string, allowed ...string) string {
 	}
 	if l.used.firstVisit(yamlfile.Follow(n)) {
 		for _, e := range l.table.LintPlaceholders(s, name == "argument") {
-			l.Warn(l.Stretch(yamlfile.Follow(n), e.From, e.To), e.Code, strings.Join(e.Help, "\n"), "%s", e.Message)
+			l.report(e.IsFlaw, l.Stretch(yamlfile.Follow(n), e.From, e.To), e.Code, strings.Join(e.Help, "\n"), "%s", e.Message)
 		}
 	}
 	return s

@@ -17,8 +17,9 @@ var leverKeys = map[string]string{formula.AttrRank: "rank", formula.AttrPriority
 
 // keyCures has the cures for keys that authors know from other products, by place and key.
 var keyCures = map[[2]string]string{
-	{placeAlert, "after"}: "an alert fires when its rule opens; to alert later, write a second rule with the same formula and a longer for",
-	{placeAction, "body"}: helpWebhookBody,
+	{placeAlert, "after"}:     "an alert fires when its rule opens; to alert later, write a second rule with the same formula and a longer for",
+	{placeRedistribute, "to"}: "a move goes only to other instances of the same cluster queue; for another queue, run a program with exec",
+	{placeAction, "body"}:     helpWebhookBody,
 }
 
 const helpWebhookBody = "a webhook posts JSON with id, situation, queue, edge, values and text, and text is the alert's summary\n" +

@@ -21,6 +21,7 @@ var queuesOfEachType = []formula.Row{
 	{Queue: "LOCAL", Type: "QLOCAL"},
 	{Queue: "REMOTE", Type: "QREMOTE", Indirect: true, IndirectClusters: []string{"C1"}},
 	{Queue: "SYSTEM.CLUSTER.TRANSMIT.A", Type: "QLOCAL", System: true, Dynamic: true, Transmission: true},
+	{Queue: "SYSTEM.DEAD.LETTER.QUEUE", Type: "QLOCAL", System: true},
 	{Queue: "SYSTEM.DEFAULT.REMOTE.QUEUE", Type: "QREMOTE", System: true, Indirect: true},
 	{Queue: "XMIT", Type: "QLOCAL", Transmission: true},
 }
@@ -28,6 +29,7 @@ var queuesOfEachType = []formula.Row{
 func TestWatch_QueueTypes_Match(t *testing.T) {
 	t.Parallel()
 	const all, put, depth = `queue: "*"`, `PUT == "DISABLED"`, "CURDEPTH > 0"
+	const acts = ", actions: [exec: [/bin/true]]"
 	for _, c := range []struct {
 		watch, rest, want, unfound string
 	}{
@@ -36,6 +38,17 @@ func TestWatch_QueueTypes_Match(t *testing.T) {
 		{all, `GET == "DISABLED"`, "ALIAS CLUSTERED LOCAL", ""},
 		{all, depth, "CLUSTERED LOCAL", ""},
 		{all, put + ", recovery: " + depth, "CLUSTERED LOCAL", ""},
+		{all, put + " or " + depth, "CLUSTERED LOCAL REMOTE", ""},
+		{all, put + " or not known(MSGAGE)", "CLUSTERED LOCAL", ""},
+		{all, `USAGE == "XMITQ" and CHANGE(CURDEPTH) > 0`, "CLUSTERED LOCAL SYSTEM.CLUSTER.TRANSMIT.A XMIT", ""},
+		{all, `USAGE != "XMITQ" and ` + depth, "CLUSTERED LOCAL", ""},
+		{all, `TYPE == "QALIAS" and ` + depth, "ALIAS CLUSTERED LOCAL", ""},
+		{`queue: "SYSTEM.*"`, depth, "SYSTEM.CLUSTER.TRANSMIT.A SYSTEM.DEAD.LETTER.QUEUE", ""},
+		{`queue: "*DEAD*"`, depth, "SYSTEM.DEAD.LETTER.QUEUE", ""},
+		// A rule with actions gains no object.
+		{all, put + " or " + depth + acts, "CLUSTERED LOCAL", ""},
+		{all, `USAGE == "XMITQ"` + acts, "CLUSTERED LOCAL", ""},
+		{`queue: [LOCAL, "SYSTEM.*", "*DEAD*"]`, depth + acts, "LOCAL", ""},
 		{all, put + ` and READERS("a") == 0`, "CLUSTERED LOCAL", ""},
 		{all, put + ", actions: [put: ENABLED]", "CLUSTERED LOCAL", ""},
 		{"queue: [ALIAS, XMIT]", depth, "ALIAS XMIT", ""},
@@ -85,7 +98,9 @@ func TestWatch_QueueTypes_Problems(t *testing.T) {
 		{"queue: A, type: remot", "CURDEPTH > 0", "did you mean remote?"},
 		{"channel: A, type: remote", "MSGS > 0", "no effect beside channel"},
 		{`queue: "*", type: remote`, "CURDEPTH > 0", "a remote queue has no CURDEPTH"},
-		{`queue: "*"`, `USAGE == "XMITQ" and CURDEPTH > 0`, "type: transmission"},
+		{`queue: "*"`, `USAGE == "XMITQ" and CHANGE(CURDEPTH) * 2 > 0, actions: [event: x]`, "type: transmission"},
+		{`queue: "*"`, `USAGE == "XMITQ" and CURDEPTH > 0`, ""},
+		{`queue: "*", type: remote`, `PUT == "DISABLED" or CURDEPTH > 0`, ""},
 		{`queue: "*", type: local`, `TYPE == "QALIAS"`, "type: alias"},
 		{`queue: "*"`, `TYPE == "QREMOTE"`, ""},
 		{"queue: A", `USAGE == "XMITQ"`, ""},

@@ -2,7 +2,6 @@ package rulefile
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/situationd/situationd/situations/internal/rule"
@@ -14,28 +13,25 @@ func loadOne(keys string) (*rule.Set, []yamlfile.Problem) {
 	return Load(yamlfile.File{Name: "r.yaml", Data: []byte(text)})
 }
 
-func TestNotes(t *testing.T) {
+func TestLint_ObjectsAndDays(t *testing.T) {
 	t.Parallel()
 	const queue, deep = `watch: {queue: "A*"}, `, `watch: {queue: "A*"}, formula: CURDEPTH > 1`
 	for _, c := range []struct{ keys, want string }{
 		{deep + " and IPPROCS == 0", ""},
 		{deep + " and known(MSGAGE) and MSGAGE > 9", ""},
 		{deep + `, sample: "0 6 1 * MON"`, "cron-days"},
-		{deep + `, maintenance: [{cron: "0 2 1-7 * SUN", for: 1h, suppress: notify}]`, "cron-days"},
-		{deep + ` and QUEUE == "B"`, "never-true"},
+		{deep + `, maintenance: [{cron: "0 2 1-7 * SUN", for: 1h, suppress: notify}]`, ""},
+		{deep + ` and QUEUE == "B"`, "never-true!"},
+		{`watch: {queue: "*"}, formula: QUEUE == "SYSTEM.DEAD.LETTER.QUEUE"`, "never-true!"},
 		{deep + ` and QUEUE != "B"`, ""},
 		{deep + ` and QUEUE == "AB"`, ""},
-		{deep + ` and DEFTYPE == "TEMPDYN"`, "never-true"},
+		{deep + ` and DEFTYPE == "TEMPDYN"`, "never-true!"},
 		{`watch: {qmgr: "*"}, formula: CMDSERV != "RUNNING"`, "never-true"},
 		{`watch: {qmgr: "*"}, formula: STATUS == "DOWN"`, ""},
 		{queue + `during: "02:00-03:00"`, ""},
 	} {
 		_, problems := loadOne(c.keys)
-		var codes []string
-		for _, p := range problems {
-			codes = append(codes, p.Code)
-		}
-		if got := strings.Join(codes, " "); got != c.want {
+		if got := codesOfProblems(problems); got != c.want {
 			t.Errorf("%s: %q, want %q", c.keys, got, c.want)
 		}
 	}
@@ -56,7 +52,7 @@ func TestClockRules_NeedOneSample(t *testing.T) {
 	}
 }
 
-func TestNotes_TrapsBesideTheRecipes(t *testing.T) {
+func TestLint_TrapsBesideTheRecipes(t *testing.T) {
 	t.Parallel()
 	const (
 		queue   = `watch: {queue: "A*"}, formula: `
@@ -69,15 +65,11 @@ func TestNotes_TrapsBesideTheRecipes(t *testing.T) {
 		{restart + ", act_again: {after: 5m}", "attempts-again"},
 		{restart + ", act_again: every_sample", "attempts-again"},
 		{restart + ", act_again: {after: 5m}, until: {after: 14m}", ""},
-		{until + "CURDEPTH > 90", "until-stays-closed"},
-		{until + "CURDEPTH * 2 > MAXDEPTH", "until-stays-closed"},
-		{until + "CURDEPTH > 80, for: 1h", ""},
-		{until + "CURDEPTH == 0", ""},
+		{restart + ", sample: '@daily'", ""},
+		{until + "CURDEPTH > 90", ""},
 		{put, ""},
-		{put + ` or GET == "DISABLED"`, "skips-remote"},
-		{put + " or known(MSGAGE) and MSGAGE > 9", "skips-remote"},
-		{put + ", recovery: IPPROCS > 0", "skips-remote"},
-		{put + `, actions: [{event: "${CURDEPTH}"}]`, "skips-remote"},
+		{put + ` or GET == "DISABLED"`, ""},
+		{put + ` or GET == "DISABLED", actions: [{event: x}]`, "skips-type"},
 		{put + " and CURDEPTH > 0", ""},
 		{put + ` and TYPE == "QLOCAL" or CURDEPTH > 0`, ""},
 		{`watch: {queue: "A*", type: [local, alias]}, formula: PUT == "DISABLED" or GET == "DISABLED"`, ""},
@@ -86,8 +78,8 @@ func TestNotes_TrapsBesideTheRecipes(t *testing.T) {
 		if len(problems) == 0 && c.want == "" {
 			continue
 		}
-		if len(problems) != 1 || problems[0].Code != c.want || !problems[0].IsNote {
-			t.Errorf("%s: %v, want the note %q", c.keys, problems, c.want)
+		if len(problems) != 1 || problems[0].Code != c.want {
+			t.Errorf("%s: %v, want the warning %q", c.keys, problems, c.want)
 		}
 	}
 }

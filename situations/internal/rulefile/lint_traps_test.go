@@ -7,10 +7,11 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
+// codesOfProblems marks the code of a flaw with a !.
 func codesOfProblems(problems []yamlfile.Problem) string {
 	var codes []string
 	for _, p := range problems {
-		codes = append(codes, p.Code)
+		codes = append(codes, p.Code+map[bool]string{true: "!"}[p.IsFlaw])
 	}
 	return strings.Join(codes, " ")
 }
@@ -39,7 +40,7 @@ func TestTraps_CommentInJoinedLines(t *testing.T) {
 		lines, "'" + lines + "'", `"` + lines + `"`, ">" + next + lines, ">-" + next + lines, next + lines, "&f " + lines,
 		"CURDEPTH > 2\n    recovery: " + lines, "$m\nmacros:\n  m: >" + next + lines,
 	} {
-		wantWarnings(t, alertOn+source, "joined-comment")
+		wantWarnings(t, alertOn+source, "joined-comment!")
 	}
 	for _, source := range []string{
 		"|" + next + lines, "CURDEPTH > 1 // deep", ">" + next + "CURDEPTH > 1" + next + "and IPPROCS == 0 // idle",
@@ -50,29 +51,23 @@ func TestTraps_CommentInJoinedLines(t *testing.T) {
 	}
 }
 
-func TestTraps_DivisorCanBeZero(t *testing.T) {
+func TestTraps_WindowNeverCloses(t *testing.T) {
 	t.Parallel()
-	const load = "CURDEPTH / IPPROCS > 9"
-	for _, source := range []string{
-		load, "IPPROCS < 5 and " + load, "OPPROCS > 0 and " + load, "CURDEPTH % IPPROCS == 1", "CURDEPTH / GETRATE > 60",
-		"percent(UNCOM, CURDEPTH) > 50", `CURDEPTH / (2 * READERS("a*")) > 9`, "let n = IPPROCS; CURDEPTH / n > 9",
+	for want, windows := range map[string][]string{
+		"constant!": {"'0 3 * * *', for: 24h", "'* * * * *', for: 1m", "'0 0 * * MON', for: 7d", "'0 6 * * 1-5', for: 3d"},
+		"":          {"'0 3 * * *', for: 23h", "'0 0 * 12 *', for: 24h", "'*/5 2-5 * * *', for: 10m", "'0 * * * SAT,SUN', for: 1h", "'0 0 1-30 * *', for: 24h"},
 	} {
-		wantWarnings(t, alertOn+"'"+source+"'", "zero-divisor")
-	}
-	for _, source := range []string{
-		"IPPROCS > 0 and " + load, "IPPROCS == 0 or " + load, "IPPROCS == 0 ? CURDEPTH > 0 : " + load,
-		"CURDEPTH / max(IPPROCS, 1) > 9", "CURDEPTH / (IPPROCS + 1) > 9", "((CURDEPTH / IPPROCS) ?? 99) > 9",
-		"CURDEPTH / MAXDEPTH > 0.8", "percent(CURDEPTH, MAXDEPTH) > 80", "MSGAGE / 60 > 9",
-	} {
-		wantWarnings(t, alertOn+"'"+source+"'", "")
+		for _, window := range windows {
+			wantWarnings(t, "timezone: Europe/Berlin\n"+alertOn+"CURDEPTH > 1\n    maintenance: [{cron: "+window+"}]", want)
+		}
 	}
 }
 
 func TestTraps_CronSteps(t *testing.T) {
 	t.Parallel()
 	for want, lines := range map[string][]string{
-		"cron-step": {"*/90 * * * *", "*/45 * * * *", "0-59/90 * * * *", "0 */36 * * *", "0 0 */45 * *", "0 0 * * */14"},
-		"":          {"*/15 * * * *", "*/60 * * * *", "0 */12 * * *", "0 0 */2 * *", "0 6-22/16 * * *", "@daily"},
+		"cron-step!": {"*/90 * * * *", "*/45 * * * *", "0-59/90 * * * *", "0 */36 * * *", "0 0 */45 * *", "0 0 * * */14"},
+		"":           {"*/15 * * * *", "*/60 * * * *", "0 */12 * * *", "0 0 */2 * *", "0 6-22/16 * * *", "@daily"},
 	} {
 		for _, line := range lines {
 			wantWarnings(t, alertOn+"CURDEPTH > 1\n    sample: '"+line+"'", want)
@@ -84,8 +79,10 @@ func TestTraps_CronSteps(t *testing.T) {
 func TestTraps_WindowSuppressesNothing(t *testing.T) {
 	t.Parallel()
 	const window = bareRule + "formula: CURDEPTH > 1\n    maintenance: [{cron: '@daily', for: 1h"
-	wantWarnings(t, window+"}]\n    severity: minor", "idle-window")
-	wantWarnings(t, window+", suppress: notify}]\n    actions: [{event: x}]", "idle-window")
+	wantWarnings(t, window+"}]\n    severity: minor", "")
+	wantWarnings(t, window+", suppress: act}]\n    severity: minor", "idle-window!")
+	wantWarnings(t, window+", suppress: act}, {cron: '@daily', for: 1h, suppress: notify}]\n    severity: minor", "")
+	wantWarnings(t, window+", suppress: notify}]\n    actions: [{event: x}]", "idle-window!")
 	wantWarnings(t, window+"}]\n    severity: minor\n    actions: [{event: x}]", "")
 }
 
