@@ -169,6 +169,8 @@ func (p *editPreview) addNote(en *entry, n *revise.Note) {
 		p.add(k, false, "%s has begun, and is not tried again", en.intent.Actions[n.From].String())
 	case n.Fate == revise.Dropped, n.Fate == revise.Changed && n.Action.Never:
 		p.add(k, false, "%s is dropped", action)
+	case n.Action.Verb == situations.VerbRedistribute && en.progress.Cancelled != "":
+		p.add(k, false, "%s was cancelled, and waits for the next opening", action)
 	case n.Fate == revise.Changed:
 		p.add(k, true, "%s replaces the action that waits", action)
 	case n.Fate == revise.Replacing:

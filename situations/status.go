@@ -40,6 +40,8 @@ type ItemStatus struct {
 	// Disarmed is set if the rule's until key ended the item. It reopens only after its formula has been
 	// false.
 	Disarmed bool
+	// Overruled is set if an operator has restored the item's values or cancelled its move in this outage.
+	Overruled bool
 	// Suppressed are the actions that a maintenance window suppresses.
 	Suppressed []Action
 	// Reason explains why the instance is not served. Only availability rules set it.
