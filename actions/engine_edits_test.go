@@ -28,7 +28,7 @@ var editStories = map[string]string{
 	"a blocked lowering gets another lever": `
 		alone =>
 		actions: [{put: DISABLED}, {exec: [/a]}], on_clear: revert =>
-		actions: [{priority: 1}, {exec: [/a]}], on_clear: revert => CLWLPRTY=1 /a`,
+		actions: [{priority: 1}, {exec: [/a]}], on_clear: revert => CLWLPRTY=1 CLWLUSEQ=ANY /a`,
 	"reordering repeats nothing": `
 		actions: [{exec: [/a]}, {exec: [/bad], retry: 9s}, {exec: [/c]}] => /a /bad
 		actions: [{exec: [/c]}, {exec: [/bad], retry: 9s}, {exec: [/a]}, {exec: [/a]}] => /c

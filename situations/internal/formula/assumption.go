@@ -2,6 +2,7 @@ package formula
 
 import (
 	"maps"
+	"math"
 	"slices"
 	"time"
 )
@@ -53,7 +54,7 @@ func alternatives(t *term) []*term {
 	return []*term{t}
 }
 
-// prover decides the terms of one formula under an assumption. It remembers the results for variables, which
+// prover decides the terms of one formula under an assumption. It remembers the results for variables and tables, which
 // bounds its work.
 type prover struct {
 	Assumption
@@ -105,6 +106,9 @@ func (p *prover) forces(t *term, result bool) bool {
 
 // compare returns the result of a comparison, or Unknown.
 func (p *prover) compare(t *term) Verdict {
+	if t.form == formInRange && p.rangeOf(t.args[0]).compare("<", p.rangeOf(t.args[1])) == True {
+		return False
+	}
 	if t.form != formComparison && t.form != formInLiterals {
 		return Unknown
 	}
@@ -145,8 +149,21 @@ func (p *prover) rangeOf(t *term) valueRange {
 		return p.rangeOf(t.args[0]).apply(t.name, p.rangeOf(t.args[1]))
 	case formPercent:
 		return p.rangeOf(t.args[0]).percentOf(p.rangeOf(t.args[1]))
-	case formUnary, formFunction, formFallback:
-		keepsZero := t.form != formFunction || slices.Contains([]string{"abs", "int", "float", "round", "floor", "ceil"}, t.name)
+	case formConditional:
+		return p.rangeOfAny(t.args[1:])
+	case formLookup:
+		if _, isKnown := p.ranges[t]; !isKnown {
+			p.ranges[t] = p.rangeOfAny(t.args[0].valuesAt(t.args[1]))
+		}
+		return p.ranges[t]
+	case formFallback:
+		first := p.rangeOf(t.args[0])
+		if first.isZero() && t.args[0].form != formLookup { // the assumption has given it a value
+			return first
+		}
+		return first.union(p.rangeOf(t.args[1]))
+	case formUnary, formFunction:
+		keepsZero := t.form == formUnary || slices.Contains([]string{"abs", "int", "float", "round", "floor", "ceil"}, t.name)
 		if keepsZero && p.rangeOf(t.args[0]).isZero() {
 			return valueRange{}
 		}
@@ -155,12 +172,24 @@ func (p *prover) rangeOf(t *term) valueRange {
 	return anyNumber
 }
 
+// rangeOfAny returns the range of a choice among terms. An empty list stands for unknown choices.
+func (p *prover) rangeOfAny(choices []*term) valueRange {
+	if len(choices) == 0 {
+		return anyNumber
+	}
+	r := p.rangeOf(choices[0])
+	for _, choice := range choices[1:] {
+		r = r.union(p.rangeOf(choice))
+	}
+	return r
+}
+
 func (p *prover) rangeOfAttribute(a *Attribute) valueRange {
 	if n, isFixed := p.Values[a.Name].(int); isFixed {
 		return valueRange{low: float64(n), high: float64(n)}
 	}
-	if a.Name == "CURDEPTH" && p.Level == 0 { // it may exceed a lowered MAXDEPTH
-		return notNegative
+	if p.Values["CURDEPTH"] != nil && (a.Name == "MAXDEPTH" || a.Name == "QDEPTHHI") { // 0 would be useless
+		return valueRange{low: 1, high: math.Inf(1)}
 	}
 	return attributeRange(a)
 }
@@ -169,7 +198,7 @@ func (p *prover) rangeOfHistory(call *HistoryCall) valueRange {
 	_, isFixed := p.Values[call.attr.Name]
 	isLevel := isFixed || (call.attr.bit&p.Level != 0 && call.window <= p.LevelFor)
 	switch {
-	case rateNames[call.Name] != "" && !p.ratesAreZero:
+	case rateNames[call.Name] != "" && !p.ratesAreZero && !isFixed:
 		return notNegative
 	case rateNames[call.Name] != "", call.isChange() && isLevel:
 		return valueRange{}

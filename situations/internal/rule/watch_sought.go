@@ -20,7 +20,7 @@ var soughtSystemQueues = map[string][]string{
 func SystemPatterns(w *Watch) (sought []string) {
 	names := WatchedNames(w)
 	for _, pattern := range names.patterns {
-		if strings.HasPrefix(pattern, "SYSTEM.") {
+		if strings.HasPrefix(pattern, "SYSTEM.") || pattern == "SYSTEM*" {
 			sought = append(sought, pattern)
 			continue
 		}

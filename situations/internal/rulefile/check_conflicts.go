@@ -151,7 +151,8 @@ func (w *checkBudget) checkLoweringIsUndone(list []*parsedSituation, undoers *wa
 	for k := range s.Actions {
 		a := &s.Actions[k]
 		hint, known := undoHints[a.Verb]
-		if !known || raises(a) || a.Claim || mayUndoLowering(s.OnClear) {
+		isUndoneAtOnce := slices.ContainsFunc(s.Actions[k:], func(later rule.Action) bool { return a.Opposes(&later) })
+		if !known || raises(a) || a.Claim || isUndoneAtOnce || mayUndoLowering(s.OnClear) {
 			continue
 		}
 		for _, j := range undoers.candidates(s, len(list), w) {

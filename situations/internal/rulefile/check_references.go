@@ -56,9 +56,17 @@ func (w *checkBudget) checkRefs(list []*parsedSituation) {
 			}
 			if !other.Enabled || !w.namesOverlap(&other.Distribution, &s.Distribution) {
 				s.doc.Warn(at, "situation-unknown", "", "%s does not run where %s does, so it is never open there", name, s.Name)
+			} else if watchesSeveral(s, formula.GroupQueue) && watchesSeveral(other, formula.GroupChannel) {
+				s.doc.Warn(at, "situation-any", "to pair each channel with its transmission queue, watch the channels, and test STATUS and XQMSGSA",
+					"%s counts as open for every queue of %s as soon as it is open for one channel", name, s.Name)
 			}
 		}
 	}
+}
+
+func watchesSeveral(s *parsedSituation, g formula.Group) bool {
+	names := rule.WatchedNames(&s.Watch)
+	return rule.WatchedGroup(&s.Watch) == g && (names.Patterns() || len(rule.ExactNames(names)) > 1)
 }
 
 // loopEnds returns at least one situation of each cycle of references. It visits each reference once.

@@ -1,6 +1,7 @@
 package rulefile
 
 import (
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -103,36 +104,40 @@ func undoneAttributes(s *rule.Situation) (undone []string) {
 // actionResult is the sample that an action leaves behind, and the recovery that it does not satisfy.
 type actionResult struct {
 	before, after formula.Assumption
-	// ignored has the attributes that are the fault itself. An overflow is really over once its messages have moved.
-	ignored      uint64
-	change, cure string
+	ignored       uint64 // see formula.EndsBranch
+	change, cure  string
 }
 
-// resultOf returns the result of an action on the attributes of its own object. change is "" if it has none.
-func (l *loader) resultOf(s *rule.Situation, a *rule.Action, undone []string) (r actionResult) {
+// loadAttrs describe a queue and its load, but not its readers. An overload is really over once an action has ended it.
+var loadAttrs = formula.RemoteAttrs |
+	formula.QueueTable.Bits("CURDEPTH", "MAXDEPTH", "QDEPTHHI", "QDEPTHLO", "PUTS", "READY_ELSEWHERE", "READERS_ELSEWHERE", "USAGE")
+
+// resultsOf returns the results of an action for its own object.
+func (l *loader) resultsOf(s *rule.Situation, a *rule.Action, undone []string) (results []actionResult) {
 	const waitForReader = "write when the fault is over, such as recovery: IPPROCS > 0"
-	attrs := ownAttributes(s, a)
-	r.after = leverValues(s)
-	switch {
-	case (a.Verb == formula.VerbRedistribute && !a.Never) || slices.Contains(attrs, "CURDEPTH"):
-		r.before = r.before.With("IPPROCS", 0)
-		r.after = r.after.With("IPPROCS", 0).With("CURDEPTH", 0).With("MSGAGE", 0)
-		r.ignored = formula.QueueTable.Bits("CURDEPTH", "MAXDEPTH", "QDEPTHHI", "QDEPTHLO", "READY_ELSEWHERE", "READERS_ELSEWHERE", "USAGE") |
-			formula.RemoteAttrs
-		r.change, r.cure = "empties the queue", waitForReader
-		return r
-	case a.Verb == formula.VerbStopConnection:
-		r.after = r.after.With("IPPROCS", 0).With("UNCOM", 0)
-		r.change, r.cure = "ends the readers", waitForReader
-		return r
-	}
+	attrs, set := ownAttributes(s, a), leverValues(s)
 	for _, attr := range l.table.Select(rule.UsedAttrs(s)) {
 		if slices.Contains(attrs, attr.Name) && slices.Contains(undone, attr.Name) {
-			r.after.Deciding |= l.table.Bits(attr.Name)
-			r.change, r.cure = "changes "+attr.Name, "give the rule a recovery that does not use "+attr.Name
+			after := formula.Assumption{Values: set.Values, Deciding: l.table.Bits(attr.Name)}
+			results = append(results, actionResult{after: after, change: "changes " + attr.Name, cure: "give the rule a recovery that does not use " + attr.Name})
 		}
 	}
-	return r
+	if l.group != formula.GroupQueue {
+		return results
+	}
+	unread := actionResult{before: formula.Assumption{}.With("IPPROCS", 0), after: set.With("IPPROCS", 0), ignored: loadAttrs, cure: waitForReader}
+	switch {
+	case (a.Verb == formula.VerbRedistribute && !a.Never) || slices.Contains(attrs, "CURDEPTH"):
+		unread.after, unread.change = unread.after.With("CURDEPTH", 0).With("MSGAGE", 0), "empties the queue"
+	case a.Lowest() && slices.Contains(undone, a.Verb.Attr()):
+		unread.after, unread.change = unread.after.With("PUTS", 0).With("LPUTAGE", math.MaxInt32), "stops new messages"
+		unread.after.Level, unread.after.LevelFor = l.table.Bits("CURDEPTH"), math.MaxInt64
+	case a.Verb == formula.VerbStopConnection:
+		unread.before, unread.after, unread.change = formula.Assumption{}, unread.after.With("UNCOM", 0), "ends the readers"
+	default:
+		return results
+	}
+	return append(results, unread)
 }
 
 // leverValues returns the values that the actions of a situation set.
@@ -165,10 +170,12 @@ func (l *loader) lintSelfClearing(s *parsedSituation) {
 		return
 	}
 	for i := range s.Actions {
-		if r := l.resultOf(s.Situation, &s.Actions[i], undone); r.change != "" && r.clears(s.Situation) {
-			l.flaw(verbPlace(l.Document, s.actionNodes[i]), "self-clearing", r.cure,
-				"this action %s, which clears %s while the fault lasts; on_clear then sets %s back", r.change, s.Name, undone[0])
-			return
+		for _, r := range l.resultsOf(s.Situation, &s.Actions[i], undone) {
+			if r.clears(s.Situation) {
+				l.flaw(verbPlace(l.Document, s.actionNodes[i]), "self-clearing", r.cure,
+					"this action %s, which clears %s while the fault lasts; on_clear then sets %s back", r.change, s.Name, undone[0])
+				return
+			}
 		}
 	}
 }

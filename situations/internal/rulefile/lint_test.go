@@ -126,6 +126,9 @@ func TestLint_RulesThatCannotWork(t *testing.T) {
 	)
 	wantForRules(t, map[string][]string{
 		"negative!":           {room + `CHANGE(CURDEPTH, "5m") * 5 < 30'`, room + `(CHANGE(CURDEPTH, "5m") / 5) < 30'`, room + "(PUTRATE - GETRATE) <= 900'"},
+		"period!":             {deep + "sample: '0 6 * * *', for: 5m"},
+		"never-true!":         {deep + "during: '23:58-00:03', for: 10m", deep + "served: 'Mon-Fri 08:00-18:00', sample: '0 9 * * SUN'"},
+		"situation-any":       {`watch: {queue: "*"}, formula: not SITUATION("O")}, {name: O, watch: {channel: "TO.*"}, formula: MSGS > 0`},
 		"attempts!":           {start + ", attempts: 3}]"},
 		"constant!":           {deep + "recovery: CURDEPTH > 200", full + "recovery: 'percent(CURDEPTH, MAXDEPTH) > 90'"},
 		"constant":            {deep + "recovery: false, until: {after: 1h}", deep + "recovery: CURDEPTH > 200, enabled: false"},
@@ -140,6 +143,9 @@ func TestLint_RulesThatCannotWork(t *testing.T) {
 		"": {
 			deep + "recovery: CURDEPTH < 50", full + "recovery: 'percent(CURDEPTH, MAXDEPTH) < 90'", start + "}]",
 			room + "CHANGE(CURDEPTH) < 30 and CHANGE(CURDEPTH) > 0'", room + "max(CHANGE(CURDEPTH), 1) < 30'", room + "PUTRATE < 30'",
+			`watch: {queue: "*"}, formula: not SITUATION("O")}, {name: O, watch: {channel: TO.A}, formula: MSGS > 0`,
+			"watch: {channel: A}, formula: RETRIES > 3, actions: [{stop_channel: true}, {start_channel: true}]",
+			deep + "during: 'Mon-Fri 00:00-24:00', for: 2d", deep + "during: 'Sun 08:00-18:00', sample: '0 9 1 1 *'", deep + "sample: '@daily', for: 2d",
 			deep + "on_clear: revert, actions: [{priority: 1}, {redistribute: true}]",
 		},
 	})
@@ -188,6 +194,7 @@ func TestTraps_ActionClearsItsOwnRule(t *testing.T) {
 		queue   = "watch: {queue: A}, formula: "
 		dead    = queue + "IPPROCS == 0 and CURDEPTH > 0"
 		move    = ", actions: [{priority: 0}, {redistribute: true}], on_clear: revert"
+		lower   = ", actions: [{put: DISABLED}], on_clear: revert"
 		full    = "watch: {queue: A}, formula: 'percent(CURDEPTH, MAXDEPTH) > 90', "
 		enlarge = "actions: [{mqsc: 'ALTER QLOCAL(A) MAXDEPTH(50000)'}]"
 		shrink  = ", on_clear: [{mqsc: 'ALTER QLOCAL(A) MAXDEPTH(5000)'}]"
@@ -197,6 +204,9 @@ func TestTraps_ActionClearsItsOwnRule(t *testing.T) {
 	}
 	wantForRules(t, map[string][]string{
 		"self-clearing!": {
+			queue + `'IPPROCS == 0 and CURDEPTH > ({A: 5}[QUEUE] ?? (OPPROCS > 1 ? 9 : 20))'` + move, queue + "IPPROCS == 0 and CURDEPTH in 1..500" + move,
+			queue + "IPPROCS == 0 and CURDEPTH >= MAXDEPTH" + move, dead + move + ", recovery: CURDEPTH < MAXDEPTH / 2",
+			queue + "IPPROCS == 0 and CHANGE(CURDEPTH) > 0" + lower, queue + "PUTRATE > 0 and GETRATE == 0" + lower, queue + "IPPROCS == 0 and LPUTAGE < 60" + lower,
 			dead + move, dead + move + ", recovery: CURDEPTH == 0", dead + move + ", recovery: IPPROCS > 0 or CURDEPTH < 5",
 			dead + ` or GET == "DISABLED"` + move, queue + "MSGAGE > 60" + move, queue + `'READERS("a*") == 0 and (MSGAGE ?? 0) > 9'` + move,
 			queue + `'PROCESSES("a") == 0 and percent(CURDEPTH, MAXDEPTH) > 5'` + move,
@@ -213,7 +223,8 @@ func TestTraps_ActionClearsItsOwnRule(t *testing.T) {
 		"": {
 			dead + move + ", recovery: IPPROCS > 0", dead + move + ", recovery: IPPROCS > 0 and CURDEPTH == 0", queue + "IPPROCS == 0" + move,
 			queue + "IPPROCS == 0 or MSGAGE > 60" + move, queue + "CURDEPTH > 1000" + move, queue + `PROCESSES("a") == 0 or CURDEPTH > 1000` + move,
-			dead + ", actions: [{put: DISABLED}], on_clear: revert",
+			dead + lower, queue + "PUTRATE > 1000" + lower, queue + "IPPROCS == 0 and PUTRATE > 0, recovery: IPPROCS > 0" + lower,
+			queue + "CURDEPTH > 0 and CHANGE(CURDEPTH) >= 0 and IPPROCS == 0" + lower,
 			queue + `IPPROCS == 0 and (CURDEPTH > 0 or PUT == "DISABLED"), actions: [{put: DISABLED}, {redistribute: true}], on_clear: revert`,
 			queue + `IPPROCS == 0, recovery: IPPROCS > 0 and PUT == "DISABLED", actions: [{put: DISABLED}], on_clear: revert`,
 			full + enlarge, full + enlarge + shrink + ", recovery: CURDEPTH < 2500", other("(A)", "(B)"),

@@ -24,6 +24,15 @@ func (l *loader) lintTimes(s *parsedSituation, entries yamlfile.Entries, setting
 	if s.MaxWait > 0 {
 		l.lintMaxWait(s, l.At(settings.maxWaitNode), entries.Key("max_wait") != nil)
 	}
+	if n := entries.Get("for"); n != nil && rule.IsDailyOrRarer(&s.Schedule) && s.For.Duration > 0 && s.For.Duration < 24*time.Hour {
+		l.flaw(l.At(n), "period", "leave out for; or write an interval in sample, and the hours in during",
+			"a cron rule counts only its own times, so %s would open at the next one, a day or more later", s.Name)
+	}
+	for key, hours := range map[string]*rule.Served{"during": &s.During, "served": &s.Served} {
+		if !s.hasErrors && !hours.Fits(&s.Schedule, s.For.Duration) {
+			l.flaw(l.At(entries.Get(key)), "never-true", "widen the hours, or change sample and for", "with its sample and for, %s can never open within these hours", s.Name)
+		}
+	}
 	if settings.actAgainNode != nil {
 		l.lintAttempts(s)
 	}
