@@ -157,9 +157,11 @@ func leverValues(s *rule.Situation) (set formula.Assumption) {
 
 // clears reports whether the result ends a situation.
 func (r *actionResult) clears(s *rule.Situation) bool {
+	if s.Recovery != nil && !r.after.Forces(s.Recovery, true) {
+		return false
+	}
 	fixed := formula.Assumption{Values: r.after.Values}
-	ends := formula.EndsBranch(s.Formula, r.before, r.after, r.ignored) && !fixed.Forces(s.Formula, true)
-	return ends && (s.Recovery == nil || r.after.Forces(s.Recovery, true))
+	return formula.EndsBranch(s.Formula, r.before, r.after, r.ignored) && !fixed.Forces(s.Formula, true)
 }
 
 // lintSelfClearing reports an action that clears its own situation while the fault lasts, if on_clear then undoes a
