@@ -328,7 +328,7 @@ func TestEdits_AddedMoveRunsUntilCancelled(t *testing.T) {
 func TestEdits_CronRuleGainsALoweringBetweenItsTimes(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		const nightly = `sample: "1 0 * * *"`
+		nightly := time.Now().Add(time.Minute).Format(`sample: "4 15 * * *"`) // in the host's zone
 		w := newEditWorld(t)
 		w.startWith(ruleFile(t, nightly))
 		w.sleep(5 * time.Minute)

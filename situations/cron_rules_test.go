@@ -22,7 +22,7 @@ situations:
 }
 
 // Each week has a change of daylight saving time. The daemon reloads, restarts and sees its clock jump.
-func TestProperty_CronRule_ChangesOnlyAtItsTimes(t *testing.T) {
+func TestProperty_CronRule_OpensOnlyAtItsTimes(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
 	const step = 30 * time.Minute
@@ -46,11 +46,12 @@ func TestProperty_CronRule_ChangesOnlyAtItsTimes(t *testing.T) {
 			out := b.evaluator.tick(b.observation(letter), b.at)
 			b.commit(&out)
 			b.evaluator.apply(&out)
-			changes := isItsTime && isOpen != (letter == 'T')
-			if changes != (len(out.intents) > 0) {
+			staysOpen := letter == 'T' && (isOpen || isItsTime)
+			repeats := isOpen && staysOpen && isItsTime
+			if (staysOpen != isOpen || repeats) != (len(out.intents) > 0) {
 				rt.Fatalf("at %s: %d edges; open %t, formula %c", b.at, len(out.intents), isOpen, letter)
 			}
-			isOpen = isOpen != changes
+			isOpen = staysOpen
 		}
 		restart()
 		lastDay := 0
