@@ -54,8 +54,7 @@ func alternatives(t *term) []*term {
 	return []*term{t}
 }
 
-// prover decides the terms of one formula under an assumption. It remembers the results for variables and tables, which
-// bounds its work.
+// prover decides the terms of one formula under an assumption. It remembers its results, which bounds its work.
 type prover struct {
 	Assumption
 	claims map[claim]bool
@@ -75,17 +74,21 @@ func (a Assumption) prover() *prover {
 }
 
 func (p *prover) forces(t *term, result bool) bool {
+	c := claim{t, result}
+	if _, isDecided := p.claims[c]; !isDecided {
+		p.claims[c] = p.prove(t, result)
+	}
+	return p.claims[c]
+}
+
+func (p *prover) prove(t *term, result bool) bool {
 	switch t.form {
 	case formLiteral:
 		return t.literal == result
 	case formLet:
 		return p.forces(t.args[1], result)
 	case formVariable:
-		c := claim{t.definition, result}
-		if _, isDecided := p.claims[c]; !isDecided {
-			p.claims[c] = p.forces(t.definition, result)
-		}
-		return p.claims[c]
+		return p.forces(t.definition, result)
 	case formUnary:
 		return p.forces(t.args[0], !result)
 	case formJunction:

@@ -152,6 +152,16 @@ func TestLint_RulesThatCannotWork(t *testing.T) {
 	wantWarnings(t, "defaults: {max_wait: 1m}\n"+alertOn+"CURDEPTH > 1\n    for: 10m", "max-wait")
 }
 
+// Each level of the formula asks twice about the next, so the check would never end without its memory.
+func TestLint_NestedChoicesAreDecidedOnce(t *testing.T) {
+	t.Parallel()
+	source := "CHANGE(CURDEPTH) > 0"
+	for range 100 {
+		source = "(" + source + " ? true : false)"
+	}
+	wantWarnings(t, alertOn+"'"+source+"'", "")
+}
+
 func TestLoad_OneErrorHidesNoOtherFinding(t *testing.T) {
 	t.Parallel()
 	_, problems := loadOne("watch: {queue: A}, formula: QTIME > 2, colour: red, sample: '0 6 1 * MON'")
