@@ -44,9 +44,9 @@ func TestWishes_DoWhatTheySay(t *testing.T) {
 			map[string]string{"2h": "active: [R], alerts: []", "17h": "alerts: []", "74h": "alerts: []", "95h": "alerts: []", "96h": paged},
 		},
 		{
-			"a daily check after a holiday", noReader + "sample: '0 9 * * MON-FRI', maintenance: [{cron: '0 0 24 12 *', for: 24h}]",
-			"start: 2027-12-24T08:00:00, sample: 1h, items: {M/A: {IPPROCS: 0x80}}",
-			map[string]string{"2h": "active: [R], alerts: []", "17h": "alerts: []", "72h": "alerts: []", "73h": paged},
+			"a nightly check pages after the quiet hours", noReader + "sample: '0 2 * * *', maintenance: [{cron: '0 22 * * *', for: 9h}]",
+			"start: 2027-01-05T01:00:00, sample: 1h, items: {M/A: {IPPROCS: 0x9}}",
+			map[string]string{"2h": "active: [R], alerts: []", "7h": paged},
 		},
 		{
 			"a window does not end an alert that was sent", noReader + "sample: 1h, served: '08:00-18:00', maintenance: [{cron: '0 17 * * *', for: 2h}]",

@@ -33,7 +33,7 @@ func (w *Window) toYAML() string {
 
 // MaintenanceAt reports whether a maintenance window suppresses the situation's actions at t. alertsMutedSince
 // is the time since which it has had no moment to send a new alert, or zero. That spans windows that follow each
-// other, and the time after a window until the next hour of Served or the next time of a cron line.
+// other, and the hours outside of Served after a window.
 func MaintenanceAt(s *Situation, t time.Time) (actionsSuppressed bool, alertsMutedSince time.Time) {
 	if len(s.Maintenance) == 0 {
 		return false, time.Time{}
@@ -41,7 +41,7 @@ func MaintenanceAt(s *Situation, t time.Time) (actionsSuppressed bool, alertsMut
 	actionsSuppressed = !s.windowStart(t, false).IsZero()
 	const maxChainedWindows = 32
 	for range maxChainedWindows {
-		start := s.windowStart(s.Schedule.lastCronTime(s.Served.lastExpected(t)), true)
+		start := s.windowStart(s.Served.lastExpected(t), true)
 		if start.IsZero() {
 			break
 		}

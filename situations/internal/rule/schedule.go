@@ -115,22 +115,6 @@ func (s *Schedule) Interval(t time.Time) time.Duration {
 	return b.Sub(a)
 }
 
-// lastCronTime returns the last time of a cron line up to t. For an interval it returns t.
-func (s *Schedule) lastCronTime(t time.Time) time.Time {
-	const longestGap = 8 * 366 * 24 * time.Hour // between two leap days
-	for span := time.Minute; s.cronTimes != nil && span < 2*longestGap; span *= 2 {
-		last := s.Next(t.Add(-span), time.Time{})
-		if last.IsZero() || last.After(t) {
-			continue
-		}
-		for next := last; !next.IsZero() && !next.After(t); next = s.Next(next, time.Time{}) {
-			last = next
-		}
-		return last
-	}
-	return t
-}
-
 // UsualInterval returns the interval, or the first one of a cron line in a fixed year.
 func UsualInterval(s *Schedule) time.Duration { return s.Interval(referenceTime) }
 
