@@ -48,10 +48,10 @@ type jobs struct {
 	unitsReading Reading
 }
 
-// followJobs updates the verdict on the readers' uncommitted gets.
-func (t *Tracker) followJobs(s *Sample, r *Rule) {
-	j, now := &t.jobs, &s.Reading
-	if endedShortJob(change{before: &t.scheduled.Latest, now: now}, &r.Limits) {
+// follow adds a sample, and returns the verdict on the readers' uncommitted gets.
+func (j *jobs) follow(lastScheduled *Reading, s *Sample, r *Rule) HeldGets {
+	now := &s.Reading
+	if endedShortJob(change{before: lastScheduled, now: now}, &r.Limits) {
 		j.sawShort = true
 	}
 	lacksUnits := !now.Units.Read && now.mayHoldLong(&r.Limits)
@@ -59,12 +59,12 @@ func (t *Tracker) followJobs(s *Sample, r *Rule) {
 		j.compareUnits(change{before: &j.unitsReading, now: now}, &r.Limits)
 		j.unitsReading = *now
 	}
-	t.Newest.HeldGets = HeldGets{}
-	if r.AgesCount && s.ReadersExpected {
-		held := j.heldGets(&r.Limits)
-		held.Overran = r.MaxJob > 0 && held.For > r.MaxJob+r.MaxWait/2 // the rule has had time to disconnect the reader
-		t.Newest.HeldGets = held
+	if !r.AgesCount || !s.ReadersExpected {
+		return HeldGets{}
 	}
+	held := j.heldGets(&r.Limits)
+	held.Overran = r.MaxJob > 0 && held.For > r.MaxJob+r.MaxWait/2 // the rule has had time to disconnect the reader
+	return held
 }
 
 // mayHoldLong reports whether a reader may have held an uncommitted message for longer than a short job takes.

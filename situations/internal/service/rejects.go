@@ -49,19 +49,14 @@ type rejects struct {
 	failure    Failure
 }
 
-// followRejects updates the verdict on the reader's rejects. Only scheduled samples count, so that the rates of all
-// instances have the same unit.
-func (t *Tracker) followRejects(s *Sample, r *Rule) {
+// follow adds a sample, and returns the verdict on the reader's rejects. Only scheduled samples count, so that the rates
+// of all instances have the same unit.
+func (r *rejects) follow(lastScheduled *Reading, s *Sample, l *Limits) (Failure, formula.RejectRate) {
 	if s.Scheduled {
-		t.rejects.add(change{before: &t.scheduled.Latest, now: &s.Reading}, &r.Limits)
-		t.rejects.compare(s)
+		r.add(change{before: lastScheduled, now: &s.Reading}, l)
+		r.compare(s)
 	}
-	a := &t.Newest
-	a.Failure = t.rejects.failure
-	a.rejectRate = t.rejects.rate()
-	if a.Failure.IsCertain() && a.State == keepsUp {
-		a.State = busy
-	}
+	return r.failure, r.rate()
 }
 
 func (r *rejects) add(c change, l *Limits) {

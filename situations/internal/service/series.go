@@ -11,9 +11,6 @@ type Series struct {
 	scheduled Assessment
 }
 
-// assess finds the newest assessment. A call of keep must follow.
-func (s *Series) assess(reading *Reading, l *Limits) { s.Newest = Assess(&s.scheduled, reading, l) }
-
 // keep makes the newest assessment the base of the next one, as far as the kind of its sample allows.
 func (s *Series) keep(isScheduled bool) {
 	if isScheduled || s.ScheduledAt().IsZero() {
@@ -28,7 +25,7 @@ func (s *Series) keep(isScheduled bool) {
 // would have the same result, so Repeat can stand for it.
 func (s *Series) Add(reading *Reading, isScheduled bool, l *Limits) (isStable bool) {
 	before := s.scheduled.Latest
-	s.assess(reading, l)
+	s.Newest = Assess(&s.scheduled, reading, l)
 	s.keep(isScheduled)
 	return isScheduled && s.Newest.isStable(change{before: &before, now: reading})
 }

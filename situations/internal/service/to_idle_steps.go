@@ -6,9 +6,26 @@ import (
 	"github.com/situationd/situationd/internal/presence"
 )
 
-// This file decides when a lowering by `to_idle` or `max_job` begins and ends. That happens before the Tracker assesses a
-// sample. So t.Newest is still the assessment of the previous sample, and t.scheduled that of the last scheduled one,
-// from which the new assessment starts.
+// This file decides when a lowering by `to_idle` or `max_job` begins and ends.
+
+// toIdlePast is all that nextToIdle needs from the earlier samples.
+type toIdlePast struct {
+	mayLower bool
+	// readerGot is set if a reader has got a message since the last sample, scheduled or not. The shorter that time is,
+	// the less likely a move has hidden the get.
+	readerGot      bool
+	showsFault     bool // the reader stalls, or its backlog is old
+	hasPassedTrial bool
+	hasFailedTrial bool
+	checkedAt      time.Time // see Tracker.idleCheckedAt
+}
+
+// toIdleStep is the result of nextToIdle.
+type toIdleStep struct {
+	state       ToIdleState
+	checkedAt   time.Time // see Tracker.idleCheckedAt
+	readerHangs bool      // the lowering has ended with a hanging reader
+}
 
 // Interest returns what the rule needs from the idle checks, which read the handles of the local readers after each pulse.
 func (t *Tracker) Interest(readersExpected bool, r *Rule) presence.Interest {
@@ -26,42 +43,56 @@ func (t *Tracker) Interest(readersExpected bool, r *Rule) presence.Interest {
 	return presence.NoInterest
 }
 
-// nextToIdle begins, continues or ends a lowering by `to_idle` or `max_job`. It returns the state for this sample.
-func (t *Tracker) nextToIdle(s *Sample, r *Rule) ToIdleState {
-	st := t.scheduled.ToIdle.updateMaxJobBudget(&s.Reading, &r.Limits)
+// pastBefore summarizes the earlier samples for a sample that is not assessed yet.
+func (t *Tracker) pastBefore(s *Sample, r *Rule) toIdlePast {
+	last := &t.Newest
+	readerGot := change{before: &last.Latest, now: &s.Reading}.got()
+	hadNoMessage := last.Backlog.Count == 0 && t.Trial.age(s.At) >= r.MaxWait
+	return toIdlePast{
+		mayLower:       t.Interest(s.ReadersExpected, r) == presence.MayLowerToIdle,
+		readerGot:      readerGot,
+		showsFault:     t.scheduled.Stall.On || last.Backlog.isOld(&r.Limits),
+		hasPassedTrial: t.Trial.On && (readerGot || hadNoMessage),
+		hasFailedTrial: t.Trial.Failures > 0,
+		checkedAt:      t.idleCheckedAt,
+	}
+}
+
+// nextToIdle begins, continues or ends a lowering by `to_idle` or `max_job`.
+func nextToIdle(st ToIdleState, past toIdlePast, s *Sample, r *Rule) toIdleStep {
+	st = st.updateMaxJobBudget(&s.Reading, &r.Limits)
 	seesWaits := s.Monitored && r.AgesCount
 	mayReconnect := st.Overran && st.age(s.At) < r.UnseenConnection // max_job has just disconnected the reader
 	applies := seesWaits && s.ReadersExpected && (s.hasReader() || mayReconnect)
-	mayLower := t.Interest(s.ReadersExpected, r) == presence.MayLowerToIdle
-	isMessageDue := mayLower && s.Idle.Due && s.Depth > 0
+	isMessageDue := past.mayLower && s.Idle.Due && s.Depth > 0
 	isJobTooLong := st.actsOnOverrun(s, r)
 	readerWorks := s.knowsLastGet() && s.SinceGet < presence.IdleWait(r.MaxWait)
 	switch {
 	case st.IsOn() && applies:
-		return t.continueToIdle(st, s, r)
+		return continueToIdle(st, past, s, r)
 	case st.IsOn(): // the rest of the rule takes over, as when the reader has died
-		return st.end(s.At, &r.Limits)
+		st = st.end(s.At, &r.Limits)
 	case (isMessageDue || isJobTooLong) && applies && targetsOf(s.Row, r.Lever).canTakeOver(readerWorks):
-		t.idleCheckedAt = s.At
 		st = st.begin(&s.Reading, &r.Limits)
 		if isJobTooLong {
 			st = st.withOverrun(&s.Reading)
 		}
 	case st.sinceEnd(s.At) >= r.BudgetRenewal: // neither key has lowered for that long, so both budgets are renewed
-		return ToIdleState{}
+		st = ToIdleState{}
 	}
-	return st
+	return toIdleStep{state: st, checkedAt: s.At}
 }
 
 // continueToIdle adds a sample to the current lowering. The lowering ends once a local reader was idle and MinLength has
 // passed, or a trial has succeeded. It is given up if it does not help, or if the idle checks have stopped.
-func (t *Tracker) continueToIdle(st ToIdleState, s *Sample, r *Rule) ToIdleState {
+func continueToIdle(st ToIdleState, past toIdlePast, s *Sample, r *Rule) toIdleStep {
 	others := targetsOf(s.Row, r.Lever)
 	areAllChecked := s.Idle.Looked && others.areKnown()
-	if areAllChecked || t.idleCheckedAt.IsZero() { // a restarted daemon has had no time for a check
-		t.idleCheckedAt = s.At
+	checkedAt := past.checkedAt
+	if areAllChecked || checkedAt.IsZero() { // a restarted daemon has had no time for a check
+		checkedAt = s.At
 	}
-	if t.Trial.Failures > 0 {
+	if past.hasFailedTrial {
 		st.UncommittedAtStart = 0
 	}
 	if s.Idle.ReaderIdle {
@@ -76,64 +107,45 @@ func (t *Tracker) continueToIdle(st ToIdleState, s *Sample, r *Rule) ToIdleState
 		st.TargetsCannotCope = true
 	}
 	hasRecovered := st.SawIdleReader && st.age(s.At) >= min(st.MinLength, r.LongestLowering)
-	checksHaveStopped := s.At.Sub(t.idleCheckedAt) >= r.IdleCheckTimeout
+	checksHaveStopped := s.At.Sub(checkedAt) >= r.IdleCheckTimeout
+	var ends, hangs bool
 	switch {
 	case mustDisconnect && !st.TargetsCannotCope: // other threads may be idle, but a restore would delay the disconnect
-		return st
-	case hasRecovered, t.hasPassedTrial(s, r):
-		return st.end(s.At, &r.Limits)
+	case hasRecovered, past.hasPassedTrial:
+		ends = true
 	case st.TargetsCannotCope, !r.MovesToIdle, checksHaveStopped:
-		return t.endOnceReaderIsJudged(st, s, r)
+		ends, hangs = st.judgeReader(past, s, r)
 	}
-	return st
+	if ends {
+		st = st.end(s.At, &r.Limits)
+	}
+	return toIdleStep{state: st, checkedAt: checkedAt, readerHangs: hangs}
 }
 
-// gotSinceLastSample reports whether a reader has got a message since the last sample, scheduled or not. The shorter
-// that time is, the less likely a move has hidden the get.
-func (t *Tracker) gotSinceLastSample(s *Sample) bool {
-	return change{before: &t.Newest.Latest, now: &s.Reading}.got()
-}
-
-func (t *Tracker) hasPassedTrial(s *Sample, r *Rule) bool {
-	hadNoMessage := t.Newest.Backlog.Count == 0 && t.Trial.age(s.At) >= r.MaxWait
-	return t.Trial.On && (t.gotSinceLastSample(s) || hadNoMessage)
-}
-
-// endOnceReaderIsJudged gives up a lowering, but only once it is known whether the reader works or hangs. The move has
-// emptied the queue, so the rest of the rule would otherwise take a hanging reader for a healthy one.
-func (t *Tracker) endOnceReaderIsJudged(st ToIdleState, s *Sample, r *Rule) ToIdleState {
-	works := st.hasFinishedJob(&s.Reading) || t.gotSinceLastSample(s)
-	samplesShowFault := t.scheduled.Stall.On || t.Newest.Backlog.isOld(&r.Limits)
+// judgeReader reports whether the reader's condition is known, and whether only the lowering shows that it hangs. A
+// lowering is not given up before that is known: the move has emptied the queue, so a hanging reader would look healthy.
+func (st ToIdleState) judgeReader(past toIdlePast, s *Sample, r *Rule) (isKnown, hangs bool) {
+	works := st.hasFinishedJob(&s.Reading) || past.readerGot
+	if works || past.showsFault {
+		return true, false
+	}
 	gotRecently := s.knowsLastGet() && s.SinceGet < r.Busy // the mover's gets may hide those of a reader
-	switch {
-	case works, samplesShowFault:
-		return st.end(s.At, &r.Limits)
-	case st.isAlertDue(&s.Reading, &r.Limits) && !gotRecently:
-		t.recordHang(st, s, r)
-		return st.end(s.At, &r.Limits)
-	}
-	return st
-}
-
-// recordHang passes a hanging reader on to the rest of the rule, as a stall since the first moved message arrived.
-func (t *Tracker) recordHang(st ToIdleState, s *Sample, r *Rule) {
-	t.scheduled.Stall.On = true
-	t.scheduled.Stall.InUnit = s.Uncommitted > 0
-	t.LastServedAt = time.Unix(0, st.Since).Add(-presence.IdleWait(r.MaxWait))
+	hangs = st.isAlertDue(&s.Reading, &r.Limits) && !gotRecently
+	return hangs, hangs
 }
 
 // toIdleTrialDelay reports whether the wait for a trial runs at this sample, and how long that wait is.
 //
 // A reader that does not wait in MQGET never looks idle, so only a trial can show that it is free. If it may be free,
 // it gets one early trial. For any other trial, the wait begins with the alert.
-func (t *Tracker) toIdleTrialDelay(s *Sample, r *Rule) (delay time.Duration, isWaiting bool) {
-	st := t.Newest.ToIdle
+func (a *Assessment) toIdleTrialDelay(failures int, s *Sample, r *Rule) (delay time.Duration, isWaiting bool) {
+	st := a.ToIdle
 	mayHaveNoJob := s.Uncommitted == 0 || st.hasFinishedJob(&s.Reading)
-	mayBeIdle := mayHaveNoJob && t.Newest.Backlog.Count == 0
+	mayBeIdle := mayHaveNoJob && a.Backlog.Count == 0
 	switch {
 	case st.SawIdleReader, st.TargetsCannotCope: // the lowering ends without a trial
 		return 0, false
-	case mayBeIdle && t.Trial.Failures == 0: // the early trial
+	case mayBeIdle && failures == 0: // the early trial
 		return 0, st.age(s.At) >= st.firstTrialAfter(&s.Reading, &r.Limits)
 	case st.untilAlert(s.At, &r.Limits) > 0:
 		return 0, false
