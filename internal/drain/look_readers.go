@@ -3,7 +3,6 @@ package drain
 import (
 	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	"github.com/situationd/situationd/internal/backend"
@@ -35,20 +34,25 @@ func (lk *looker) verdicts(ctx context.Context, rows []situations.Row, wanted fu
 			doubtful = append(doubtful, row)
 		}
 	}
-	findsReader := func(row *situations.Row) bool {
-		look, ok := lk.LookAt(ctx, cmp.Or(row.Base, row.Queue), rows)
-		if ok && look.At.After(readAt) {
-			verdicts[row.Queue] = situations.AfterLook(sampled[row.Queue], backend.ServiceLook(look, row))
-		}
-		return !verdicts[row.Queue].Unread
-	}
-	isOver := func() bool { return ctx.Err() != nil || time.Since(readAt) > readerPatience }
 	for len(doubtful) > 0 {
 		select {
 		case <-ctx.Done():
 		case <-time.After(readerInterval):
 		}
-		doubtful = slices.DeleteFunc(doubtful, func(row *situations.Row) bool { return isOver() || findsReader(row) })
+		var stillUnread []*situations.Row
+		for _, row := range doubtful {
+			if ctx.Err() != nil || time.Since(readAt) > readerPatience {
+				return verdicts
+			}
+			look, ok := lk.LookAt(ctx, cmp.Or(row.Base, row.Queue), rows)
+			if ok && look.At.After(readAt) {
+				verdicts[row.Queue] = situations.AfterLook(sampled[row.Queue], backend.ServiceLook(look, row))
+			}
+			if verdicts[row.Queue].Unread {
+				stillUnread = append(stillUnread, row)
+			}
+		}
+		doubtful = stillUnread
 	}
 	return verdicts
 }
