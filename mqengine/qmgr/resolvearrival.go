@@ -18,21 +18,24 @@ func (rs *resolver) resolveArrival(r resolving, msg *message) (routeResult, mqi.
 		d, reason := rs.resolveRemote(r, destination{name: msg.targetQ(), qmgr: qmgr}, xmitQ)
 		return d.fixedRoute(rs.catalog.name), reason
 	}
-	fixed := qmgr == rs.catalog.name
+	namesThisQMgr := qmgr == rs.catalog.name
 	q := rs.catalog.queues[msg.targetQ()]
-	switch {
-	case q == nil:
-	case !fixed && q.attr.clustered() && q.def.Kind() != object.QRemote:
-	case q.def.Kind() == object.QLocal:
-		return routeResult{Status: routeLocal, Queue: q}, mqi.MQRC_NONE
-	default:
-		return rs.resolveThrough(r, msg, q)
+	if !namesThisQMgr && needsClusterChoice(q) {
+		r.moved = msg.moved != nil
+		return rs.routeArrival(r, msg.targetQ(), msg.fromCluster)
 	}
-	if fixed {
+	if q == nil {
 		return routeResult{}, mqi.MQRC_UNKNOWN_OBJECT_NAME
 	}
-	r.moved = msg.moved != nil
-	return rs.routeArrival(r, msg.targetQ(), msg.fromCluster)
+	if q.def.Kind() == object.QLocal {
+		return routeResult{Status: routeLocal, Queue: q}, mqi.MQRC_NONE
+	}
+	return rs.resolveThrough(r, msg, q)
+}
+
+// needsClusterChoice reports whether the cluster chooses the instance for a name. q is the name's local definition, or nil.
+func needsClusterChoice(q *queue) bool {
+	return q == nil || (q.attr.clustered() && q.def.Kind() != object.QRemote)
 }
 
 // resolveThrough resolves an arrived message through an alias or a definition of a remote queue.
