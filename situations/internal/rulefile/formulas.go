@@ -14,7 +14,8 @@ import (
 // readFormula compiles a formula and reports its mistakes at their positions in the file.
 func (l *loader) readFormula(n *yaml.Node, name string, lever formula.Lever) *formula.Formula {
 	m := yamlfile.Follow(n)
-	if m.Kind == yaml.ScalarNode && (m.Tag == "!!bool" || m.Tag == "!!int" || m.Tag == "!!float") && m.Value == "" {
+	isBoolOrNumber := m.Tag == "!!bool" || m.Tag == "!!int" || m.Tag == "!!float"
+	if m.Kind == yaml.ScalarNode && isBoolOrNumber && m.Value == "" {
 		return nil
 	}
 	s, ok := l.Scalar(n, name, "write: "+name+": "+formula.ExampleFormula(l.group))
@@ -27,32 +28,34 @@ func (l *loader) readFormula(n *yaml.Node, name string, lever formula.Lever) *fo
 		return nil
 	}
 	f, mistakes := formula.Compile(l.table, s, lever)
-	if f != nil && !l.isBuiltIn { // an availability rule's only_if needs all its values
+	l.used.addFormula(l.Document, n, s, f)
+	if f == nil {
+		l.reportCompileErrors(m, s, expansions, mistakes)
+		return nil
+	}
+	if !l.isBuiltIn { // an availability rule's only_if needs all its values
 		f = formula.WithKnownSideDeciding(f)
 	}
-	l.used.addFormula(l.Document, n, s, f)
-	if f != nil {
-		mistakes = formula.Lint(f)
-		l.warned[f] = len(mistakes) > 0
-	}
-	for _, e := range mistakes {
-		if len(expansions) > 0 {
-			e.From, e.To = toSourceRange(expansions, e.From, e.To)
-		}
-		if len(expansions) > 0 && f == nil { // a suggestion would show lists and macros expanded
-			e.Help = []string{"with its lists and macros the formula is " + formula.OneLine(s)}
-		}
-		if e.Code == "syntax" && isCutByComment(m) {
-			e.Help = append(e.Help, "YAML reads # as the start of a comment; put the formula in single quotes")
-		}
-		at, help := l.Stretch(m, e.From, e.To), strings.Join(e.Help, "\n")
-		if f == nil {
-			l.Fail(at, e.Code, help, "%s", e.Message)
-		} else {
-			l.report(e.IsFlaw, at, e.Code, help, "%s", e.Message)
-		}
+	for _, e := range formula.Lint(f) {
+		l.warned[f] = true
+		from, to := toSourceRange(expansions, e.From, e.To)
+		l.report(e.IsFlaw, l.Stretch(m, from, to), e.Code, strings.Join(e.Help, "\n"), "%s", e.Message)
 	}
 	return f
+}
+
+// reportCompileErrors reports why the formula in n does not compile. expanded is its text with lists and macros expanded.
+func (l *loader) reportCompileErrors(n *yaml.Node, expanded string, expansions []expansion, mistakes []formula.Mistake) {
+	for _, e := range mistakes {
+		if len(expansions) > 0 { // a suggestion would show lists and macros expanded
+			e.Help = []string{"with its lists and macros the formula is " + formula.OneLine(expanded)}
+		}
+		if e.Code == "syntax" && isCutByComment(n) {
+			e.Help = append(e.Help, "YAML reads # as the start of a comment; put the formula in single quotes")
+		}
+		from, to := toSourceRange(expansions, e.From, e.To)
+		l.Fail(l.Stretch(n, from, to), e.Code, strings.Join(e.Help, "\n"), "%s", e.Message)
+	}
 }
 
 // warnSwallowedLines reports a // comment that runs on over the next line of the file, and returns whether there is one.
