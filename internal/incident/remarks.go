@@ -93,7 +93,7 @@ func mergeRemarks(list symptoms) (out []*remarked) {
 		for _, r := range s.Remarks {
 			k := key{Remark: r}
 			k.Count, k.Detail = 0, ""
-			if strings.Contains(r.Code.words().next, "$M") {
+			if strings.Contains(r.Code.words().next, "${qmgr}") {
 				k.qmgr = s.QMgr
 			}
 			switch m := index[k]; {
@@ -122,35 +122,33 @@ func (m *remarked) add(s *Symptom, r *Remark) {
 }
 
 // value returns the text for a placeholder of the table.
-func (m *remarked) value(placeholder byte) string {
+func (m *remarked) value(placeholder, command string) string {
 	switch placeholder {
-	case 'M':
+	case "command":
+		return command
+	case "qmgr":
 		return m.on[0].QMgr
-	case 'N':
+	case "name", "action":
 		return m.Name
-	case 'P':
+	case "other_qmgr":
 		return m.Member
-	case 'D':
+	case "detail":
 		return m.Detail
-	case 'B':
+	case "holder":
 		return cmp.Or(m.By, "somebody")
-	case 'R':
+	case "reason_and_end":
 		return m.termsOfHold()
-	case 'K':
-		return m.number()
-	case 'C':
-		return m.number() + wording.Agree(m.Count, " message", " messages")
-	case 'I':
-		return m.number() + wording.Agree(m.Count, " is", " are")
+	case "count":
+		if m.Count == 0 {
+			return "some"
+		}
+		return wording.Number(m.Count)
+	case "message|messages":
+		return wording.Agree(m.Count, "message", "messages")
+	case "is|are":
+		return wording.Agree(m.Count, "is", "are")
 	}
 	return ""
-}
-
-func (m *remarked) number() string {
-	if m.Count == 0 {
-		return "some"
-	}
-	return wording.Number(m.Count)
 }
 
 func (m *remarked) termsOfHold() (text string) {
@@ -165,25 +163,25 @@ func (m *remarked) termsOfHold() (text string) {
 
 // fill replaces the placeholders of a sentence of the table. It never searches their values.
 func (m *remarked) fill(sentence, command string) string {
+	if command == "" { // the commands stand below the sentence
+		sentence = strings.Replace(sentence, " ${command}", "", 1)
+	}
 	var b strings.Builder
 	b.Grow(2*len(sentence) + len(command))
 	for {
-		before, after, found := strings.Cut(sentence, "$")
+		before, after, found := strings.Cut(sentence, "${")
 		b.WriteString(before)
-		switch {
-		case !found:
+		if !found {
 			return b.String()
-		case after[0] == 'X' && command != "":
-			b.WriteString(" " + command)
-		default:
-			b.WriteString(m.value(after[0]))
 		}
-		sentence = after[1:]
+		placeholder, rest, _ := strings.Cut(after, "}")
+		b.WriteString(m.value(placeholder, command))
+		sentence = rest
 	}
 }
 
 // placesDetail reports whether the statement is incomplete without the Detail.
-func (w *remarkWords) placesDetail() bool { return strings.Contains(w.now, "$D") }
+func (w *remarkWords) placesDetail() bool { return strings.Contains(w.now, "${detail}") }
 
 // clause returns the reason that follows the statement.
 func (m *remarked) clause() string { return joinNonEmpty("; ", m.fill(m.words.why, ""), m.Detail) }

@@ -24,14 +24,15 @@ func foldedAt(width int, list []Symptom) string {
 
 func TestRemarkTable_IsWellFormed(t *testing.T) {
 	t.Parallel()
-	unknownPlaceholder := regexp.MustCompile(`\$([^MNPDBRKCIX]|$)`)
+	placeholder := regexp.MustCompile(`\$\{(qmgr|other_qmgr|name|action|detail|holder|reason_and_end|count|message\|messages|is\|are|command)\}`)
+	hasUnknownPlaceholder := func(text string) bool { return strings.Contains(placeholder.ReplaceAllString(text, ""), "$") }
 	for i, w := range remarkTable {
 		switch {
 		case remarkRanks[w.code] != i:
 			t.Errorf("%s has two rows", w.code)
-		case slices.ContainsFunc([]string{w.now, w.why, w.next}, unknownPlaceholder.MatchString):
+		case slices.ContainsFunc([]string{w.now, w.why, w.next}, hasUnknownPlaceholder):
 			t.Errorf("%s has an unknown placeholder", w.code)
-		case strings.Contains(w.next, "$X") != (w.command != nil):
+		case strings.Contains(w.next, " ${command}") != (w.command != nil):
 			t.Errorf("%s needs both a command and its place", w.code)
 		case !strings.Contains(cmp.Or(w.next, w.now), w.link.Words):
 			t.Errorf("%s lacks the words of its link", w.code)
@@ -41,7 +42,7 @@ func TestRemarkTable_IsWellFormed(t *testing.T) {
 
 func TestRemarks_OfAPeerAreBoundedText(t *testing.T) {
 	t.Parallel()
-	long := strings.Repeat("$X$\x1b[2J\r\nBcc: \u202e", 1000)
+	long := strings.Repeat("${command}${\x1b[2J\r\nBcc: \u202e", 1000)
 	for _, w := range append(slices.Clone(remarkTable), remarkWords{code: Code(long)}) {
 		for _, text := range []string{"", long} {
 			r := Remark{Code: w.code, Name: text, Member: text, By: text, Reason: text, Detail: text, Count: math.MinInt}
