@@ -211,3 +211,25 @@ func unprotectedQueues(f *Facts) (out []*httpapi.Protection) {
 	}
 	return out
 }
+
+// QueueNote is the daemon's report to its peers on the state of one instance.
+type QueueNote struct {
+	Need    string // the reason why the instance needs a person, or ""
+	Waiting int    // see Item
+}
+
+// QueueNotes returns a note for each queue that needs a person or has waiting messages.
+func (j *Judgement) QueueNotes() map[string]QueueNote {
+	notes := map[string]QueueNote{}
+	for _, it := range slices.Backward(j.Items) { // the worst item of a queue comes last
+		note := notes[it.Key.Queue]
+		note.Waiting = max(note.Waiting, it.Waiting)
+		if it.Group == GroupNeedsYou {
+			note.Need = it.Note()
+		}
+		if note != (QueueNote{}) {
+			notes[it.Key.Queue] = note
+		}
+	}
+	return notes
+}
