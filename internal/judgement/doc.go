@@ -11,7 +11,8 @@
 // codes. Package incident has their sentences, and groups the results of symptoms.go for people.
 //
 // JudgeSite combines the reports of all members into the table of the site: instances.go has one daemon's report,
-// site_queues.go the rows, and site_headline.go the conclusion. queue_brief.go has the top of a queue's page.
+// site_queues.go the rows, site_queues_text.go their words, and site_headline.go the conclusion. queue_brief.go has
+// the top of a queue's page.
 //
 // Package protection answers a different question: what would happen if a reader failed now?
 //

@@ -3,14 +3,9 @@ package judgement
 import (
 	"cmp"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
-	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/yamlfile"
 )
 
 // SiteQueue is one row of the table of the site. Unknown values are null.
@@ -137,13 +132,12 @@ func (t *queueTable) addInstance(m *SiteMember, in *httpapi.GuardedInstance, isU
 	row.isOneOut = row.isOneOut || in.Lowered || m.isDrained()
 	row.ByFormula = row.ByFormula || in.ByFormula
 	row.addWait(in.WaitS, "on "+clipName(m.QMgr))
-	gap := in.Gap
 	if m.Observes {
-		gap = &httpapi.Gap{Reason: string(protection.Observe), Level: string(protection.Off), Text: "the daemon only observes"}
-	} else {
-		row.reports = append(row.reports, instanceReport{m.QMgr, in})
+		row.addProtection(protection.TurnedOff, &gapOfObserver, m.QMgr)
+		return
 	}
-	row.addProtection(protectionOf(m, in), gap, m.QMgr)
+	row.addProtection(protectionOf(m, in), in.Gap, m.QMgr)
+	row.reports = append(row.reports, instanceReport{m.QMgr, in})
 }
 
 // protectionOf returns the protection of an instance. A daemon that observes has no acting rule that could fail.
@@ -155,29 +149,6 @@ func protectionOf(m *SiteMember, in *httpapi.GuardedInstance) protection.State {
 		return state
 	}
 	return protection.Unknown
-}
-
-// describeInstance returns the state of an instance in a few words.
-func describeInstance(m *SiteMember, in *httpapi.GuardedInstance, condition Condition) string {
-	service := situations.ServiceState(in.Service)
-	isServed := situations.IsServed(service)
-	isTroubled := service == situations.StateUnserved || service == situations.StateBehind
-	serviceWord := strings.ReplaceAll(in.Service, "_", " ")
-	words := []string{condition.Word()}
-	switch {
-	case condition == ConditionUnknown:
-	case condition == ConditionLate && isTroubled:
-		words = append(words, serviceWord)
-	case isTroubled, isServed && condition.Group() != GroupNeedsYou: // a reader that fails every message keeps up too
-		words = []string{serviceWord}
-	}
-	if in.Lowered {
-		words = append(words, "lowered")
-	}
-	if m.Drained != nil {
-		words = append(words, "drained")
-	}
-	return strings.Join(words, ", ")
 }
 
 // addChannel counts the waits on a transmission queue.
@@ -195,8 +166,6 @@ func (t *queueTable) addChannel(c *SiteChannel) {
 	}
 }
 
-const stateNoRule = "no rule"
-
 // addUnreported adds the instances that only other members know.
 func (t *queueTable) addUnreported(row *SiteQueue, named map[string]bool) {
 	if len(row.Instances) == 0 {
@@ -206,28 +175,19 @@ func (t *queueTable) addUnreported(row *SiteQueue, named map[string]bool) {
 		delete(named, row.Instances[i].QMgr)
 	}
 	for qmgr := range named {
+		row.WaitIsPartial = true
 		m := t.members[qmgr]
 		if m == nil { // its daemon is not among the chosen members, or there is none
-			row.Instances = append(row.Instances, SiteInstance{Place: Place{QMgr: clipName(qmgr)}, Condition: ConditionUnknown, State: "not asked"})
-			row.WaitIsPartial = true
+			row.Instances = append(row.Instances, SiteInstance{Place: Place{QMgr: clipName(qmgr)}, Condition: ConditionUnknown, State: stateNotAsked})
 			continue
 		}
-		in := SiteInstance{Place: m.place(), Condition: ConditionUnknown, State: "silent", Drained: m.isDrained()}
-		switch {
-		case m.answers():
-			in.State = stateNoRule
+		row.add(SiteInstance{Place: m.place(), Condition: ConditionUnknown, State: describeUnreported(m), Drained: m.isDrained()})
+		if m.answers() {
 			row.lacksRule = true
-		case m.isDrained():
-			in.State = "drained"
-		case m.Awaited:
-			in.State = "no answer yet"
+			continue
 		}
-		row.add(in)
-		row.WaitIsPartial = true
-		if !m.answers() {
-			row.isOneOut, row.isOneSilent = true, true
-			row.addProtection(protection.Unknown, nil, "")
-		}
+		row.isOneOut, row.isOneSilent = true, true
+		row.addProtection(protection.Unknown, nil, "")
 	}
 }
 
@@ -308,17 +268,6 @@ func (q *SiteQueue) overrun() float64 {
 	return *q.WaitS / *q.MaxWaitS
 }
 
-// ProtectionWord returns the protection as tables show it.
-func (q *SiteQueue) ProtectionWord() string {
-	if q.OnlyObserved() {
-		return "only observed"
-	}
-	if q.IsProtectedByFormula() {
-		return "by a formula"
-	}
-	return string(q.Protection)
-}
-
 // IsProtectedByFormula reports whether the queue's rules can work, but are only formulas on some member.
 func (q *SiteQueue) IsProtectedByFormula() bool {
 	return q.ByFormula && q.Protection == protection.Protected
@@ -327,64 +276,7 @@ func (q *SiteQueue) IsProtectedByFormula() bool {
 // LacksSpare reports whether the queue is unprotected only because its other instances have an outage.
 func (q *SiteQueue) LacksSpare() bool { return isUnprotected(q) && q.lacksFallback() }
 
-// Reason explains a protection that is not complete, or returns "".
-func (q *SiteQueue) Reason() string {
-	switch {
-	case q.Gap == nil, q.OnlyObserved():
-		return ""
-	case q.lacksFallback():
-		return q.GapOn + " has no fallback: " + q.Gap.Text
-	}
-	return "on " + q.GapOn + ": " + q.Gap.Text
-}
-
-// Fix returns the step that closes the gap, or "". The outage of another instance has its own advice.
-func (q *SiteQueue) Fix() string {
-	if q.Gap == nil || q.lacksFallback() {
-		return ""
-	}
-	return q.Gap.Fix
-}
-
 func (q *SiteQueue) lacksFallback() bool { return followsOutage(q.Gap, q.isOneOut) }
-
-// MaxWait formats max_wait as a rule states it.
-func (q *SiteQueue) MaxWait() string { return formatSeconds(q.MaxWaitS, time.Millisecond) }
-
-// LongestWait formats the longest wait like max_wait. A plus sign means "at least".
-func (q *SiteQueue) LongestWait() string {
-	text := formatSeconds(q.WaitS, time.Second)
-	switch {
-	case q.WaitS == nil, !q.WaitIsPartial:
-		return text
-	case *q.WaitS < 1: // "at least nothing" would read as no wait
-		return ""
-	}
-	return text + "+"
-}
-
-func formatSeconds(s *float64, unit time.Duration) string {
-	if s == nil {
-		return ""
-	}
-	return yamlfile.FormatDuration(time.Duration(*s * float64(time.Second)).Round(unit))
-}
-
-// maxShownInstances limits the instances that a row shows.
-const maxShownInstances = 8
-
-// Shown returns the worst instances, as many as fit a row.
-func (q *SiteQueue) Shown() []SiteInstance {
-	return q.Instances[:min(len(q.Instances), maxShownInstances)]
-}
-
-// Rest counts the instances that Shown leaves out, or returns "".
-func (q *SiteQueue) Rest() string {
-	if n := len(q.Instances) - maxShownInstances; n > 0 {
-		return "and " + wording.Number(n) + " more"
-	}
-	return ""
-}
 
 // UnprotectedOn lists the queues of a member whose acting rules cannot work.
 func UnprotectedOn(m *SiteMember) (queues []string) {
