@@ -21,6 +21,7 @@ import (
 type editWorld struct {
 	*world
 	*situations.Runner
+	defaultItems
 	rules    *situations.RuleSet
 	stopBoth func()
 	effects  []string // guarded by world.mu
@@ -29,6 +30,9 @@ type editWorld struct {
 	onEffect func(effect string)
 	onEdge   func(*situations.Intent)
 }
+
+// defaultItems embeds NoItems one level deeper than the Runner, whose methods therefore win.
+type defaultItems struct{ NoItems }
 
 func newEditWorld(t *testing.T) *editWorld {
 	t.Helper()
@@ -119,8 +123,6 @@ func (w *editWorld) takeEffects() (list []string) {
 	w.change(func() { list, w.effects = w.effects, nil })
 	return list
 }
-
-func (*editWorld) NeverRedistribute(string, *situations.Row) bool { return false }
 
 func (w *editWorld) IsDisabled(name string) (is bool) {
 	w.change(func() {

@@ -35,6 +35,8 @@ func (d *onDisk) Set(_ context.Context, _, _ string, values []Value) error {
 	return nil
 }
 
+func (*onDisk) Started(context.Context, string, string) error { return nil }
+
 func (d *onDisk) ReadBack(context.Context, string, string, []string) ([]Value, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

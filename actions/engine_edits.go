@@ -56,12 +56,6 @@ func (e *Engine) PreviewEdits(before, after *situations.RuleSet, open []situatio
 	return p.effects
 }
 
-// gainingItems is an optional part of Items.
-type gainingItems interface {
-	// GainedActions returns the actions that an item would run at once if its rule had these.
-	GainedActions(situations.Key, []situations.Action) []situations.Action
-}
-
 // editPreview collects the result of PreviewEdits. The lock is held.
 type editPreview struct {
 	*reconciler
@@ -100,8 +94,8 @@ func (p *editPreview) addTarget(tg *target) {
 		if i := slices.IndexFunc(values, func(u unwanted) bool { return u.key == en.intent.Key }); i >= 0 && en.isOpening() {
 			replacements = p.replacementsOf(tg, &values[i], &row)
 		}
-		if items, ok := p.opt.Items.(gainingItems); ok && en.isOpening() && followsEdits(s, tg) {
-			list := items.GainedActions(en.intent.Key, s.Actions)
+		if en.isOpening() && followsEdits(s, tg) {
+			list := p.opt.Items.GainedActions(en.intent.Key, s.Actions)
 			if earlier := tg.entryOf(en.intent.Key, (*entry).hasGainedActions); earlier != nil { // it waits for a running step
 				list = append(list, earlier.intent.Actions...)
 			}

@@ -69,6 +69,8 @@ func (q *oneQueue) Set(_ context.Context, queue, typ string, values []actions.Va
 	return nil
 }
 
+func (*oneQueue) Started(context.Context, string, string) error { return nil }
+
 func (q *oneQueue) ReadBack(context.Context, string, string, []string) ([]actions.Value, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -86,7 +88,10 @@ func (q *oneQueue) Sample(context.Context) (*situations.Observation, error) {
 }
 
 // printer is a Recorder that prints the first finished action. journal.Open returns one that writes a file.
-type printer struct{ done func() }
+type printer struct {
+	actions.WriteOnly
+	done func()
+}
 
 func (printer) Ready() bool { return true }
 

@@ -137,8 +137,8 @@ func (e *executor) writeEvent(s *step) {
 // a move does not start, but a raising does.
 func (e *executor) beginAttempt(s *step, flight *Flight, updateClaims func()) error {
 	recordRequired := s.needsStartLine()
-	if finder, ok := e.opt.Journal.(startFinder); ok && recordRequired {
-		flight.Journal = finder.FileID()
+	if recordRequired {
+		flight.Journal = e.opt.Journal.FileID()
 	}
 	e.mu.Lock()
 	s.entry.countAttempt(s.index)

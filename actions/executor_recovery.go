@@ -169,12 +169,6 @@ func (e *executor) journaledResult(s *step) journal.Result {
 // readJournaledResults reads the results of attempts from the journal, if any attempt was unfinished
 // at startup.
 func (e *executor) readJournaledResults() {
-	reader, ok := e.opt.Journal.(interface {
-		Ends() map[string]journal.Result
-	})
-	if !ok {
-		return
-	}
 	e.mu.Lock()
 	interrupted := false
 	for _, en := range e.outbox.entries {
@@ -182,7 +176,7 @@ func (e *executor) readJournaledResults() {
 	}
 	e.mu.Unlock()
 	if interrupted {
-		e.journaledResults = reader.Ends()
+		e.journaledResults = e.opt.Journal.Ends()
 	}
 }
 

@@ -5,12 +5,6 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 )
 
-// startFinder is a Recorder that can prove that an attempt has no start line. See journal.Journal.
-type startFinder interface {
-	FileID() string
-	Unstarted(fileIDs map[string]string) []string
-}
-
 // dropUnsentAttempts ends the stored attempts that never acted, according to the journal. New calls it before the
 // first sample, which would take a person's change to the same value for the daemon's own.
 func (e *executor) dropUnsentAttempts() {
@@ -29,11 +23,10 @@ func (e *executor) dropUnsentAttempts() {
 			fileIDs[s.attempt()] = flight.Journal
 		}
 	}
-	finder, ok := e.opt.Journal.(startFinder)
-	if !ok || len(steps) == 0 {
+	if len(steps) == 0 {
 		return
 	}
-	for _, attempt := range finder.Unstarted(fileIDs) {
+	for _, attempt := range e.opt.Journal.Unstarted(fileIDs) {
 		s := steps[attempt]
 		s.entry.uncountAttempt(s.index)
 		e.dropAttempt(s)

@@ -7,25 +7,17 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// readerRules is an optional part of Items.
-type readerRules interface {
-	// PauseAfterDrain returns the `for` of a rule whose programs must not restart the readers of a drained queue
-	// manager. For any other rule it returns false.
-	PauseAfterDrain(key situations.Key) (situations.Persistence, bool)
-}
-
 // drainDelay returns why a program must wait for a drain, or "". Its rule does not open during a drain, but an
 // earlier edge may have attempts left. The lock is held.
 func (st *state) drainDelay(in *situations.Intent, a *situations.Action, f *Facts) string {
-	rules, ok := st.opt.Items.(readerRules)
-	if !ok || a.Verb != situations.VerbExec {
+	if a.Verb != situations.VerbExec {
 		return ""
 	}
 	queue, isQueue := f.Row.Env.(situations.Attributes)
 	if !isQueue || queue.CURDEPTH > 0 || slices.Contains(f.Row.Missing, "CURDEPTH") {
 		return ""
 	}
-	wait, applies := rules.PauseAfterDrain(in.Key)
+	wait, applies := st.opt.Items.PauseAfterDrain(in.Key)
 	pause := max(wait.Duration, time.Duration(wait.Samples-1)*in.Interval)
 	switch {
 	case !applies:

@@ -91,6 +91,8 @@ func (s *clusterNode) Set(_ context.Context, _, _ string, values []Value) error 
 	return nil
 }
 
+func (*clusterNode) Started(context.Context, string, string) error { return nil }
+
 func (s *clusterNode) ReadBack(context.Context, string, string, []string) ([]Value, error) {
 	s.d.mu.Lock()
 	defer s.d.mu.Unlock()

@@ -102,11 +102,10 @@ func (en *entry) reportedFailure(now time.Time) *statedb.Failure {
 // endFailuresIfClosed ends the report of an item that has closed without a clear edge, for example because its probe
 // has stopped listing it. The lock is held.
 func (st *state) endFailuresIfClosed(en *entry, now time.Time) {
-	items, ok := st.opt.Items.(OpenItems)
 	for i := range en.progress.Failures {
 		f := &en.progress.Failures[i]
 		awaitsClearEdge := f.Until.IsZero() && en.intent.Edge != situations.EdgeClear
-		if ok && awaitsClearEdge && !items.IsOpen(en.intent.Key) {
+		if awaitsClearEdge && !st.opt.Items.IsOpen(en.intent.Key) {
 			f.Until = now
 		}
 	}

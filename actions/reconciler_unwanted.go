@@ -34,10 +34,9 @@ func (tg *target) keyOf(situation string) situations.Key {
 
 // isOpen reports whether an item is open. During a rename, the runner may know it by either name.
 func (st *state) isOpen(s *situations.Situation, k situations.Key) bool {
-	items, ok := st.opt.Items.(OpenItems)
 	renamed := k
 	renamed.Situation = s.Name
-	return ok && (items.IsOpen(k) || items.IsOpen(renamed))
+	return st.opt.Items.IsOpen(k) || st.opt.Items.IsOpen(renamed)
 }
 
 // unwantedValues lists the values of a target that their rules no longer set. It changes nothing.

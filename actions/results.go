@@ -64,7 +64,5 @@ func (r results) forgetValue(k situations.Key, v *Out) {
 
 // dropClosed forgets the items that have closed.
 func (r results) dropClosed(items Items) {
-	if open, ok := items.(OpenItems); ok {
-		maps.DeleteFunc(r, func(k situations.Key, _ []Finished) bool { return !open.IsOpen(k) })
-	}
+	maps.DeleteFunc(r, func(k situations.Key, _ []Finished) bool { return !items.IsOpen(k) })
 }

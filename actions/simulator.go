@@ -39,8 +39,8 @@ func NewSimulator(qmgr string, grace time.Duration, move MoveSimulation) (*Simul
 	var err error
 	s.engine, err = New(Options{
 		QMgr: qmgr, Manager: simulatedManager{s}, Mover: simulatedMover{s}, Programs: noEffects{},
-		Commands: noEffects{}, Hooks: noEffects{}, Connections: simulatedConnections{s}, Journal: simulatedJournal{s},
-		Store: noEffects{}, Items: simulatedItems{s}, Grace: grace,
+		Commands: noEffects{}, Hooks: noEffects{}, Connections: simulatedConnections{s}, Journal: simulatedJournal{Simulator: s},
+		Store: noEffects{}, Items: simulatedItems{Simulator: s}, Grace: grace,
 	})
 	if err != nil {
 		return nil, err
@@ -154,29 +154,21 @@ func (s *Simulator) recordLine(line *journal.Entry) {
 	s.out = append(s.out, o)
 }
 
-// simulatedItems implements Items with the items of the test.
-type simulatedItems struct{ *Simulator }
+// simulatedItems implements Items with the items of the test. A test has no breaker and never reloads its rules, so
+// NoItems supplies the other methods.
+type simulatedItems struct {
+	*Simulator
+	NoItems
+}
 
 // Flapping asks the state machine of the test.
 func (i simulatedItems) Flapping(k situations.Key) bool { return i.items.Flapping(k) }
 
 // Spared asks the rules of the test.
-func (i simulatedItems) Spared(k situations.Key) string {
-	if items, ok := i.items.(SparingItems); ok {
-		return items.Spared(k)
-	}
-	return ""
-}
+func (i simulatedItems) Spared(k situations.Key) string { return i.items.Spared(k) }
 
 // Maintained checks the maintenance windows of the rules.
 func (i simulatedItems) Maintained(k situations.Key) bool { return i.items.Maintained(k) }
-
-// Count is only used by the breaker, which is off in tests.
-func (simulatedItems) Count(string) int { return 0 }
-
-// NeverRedistribute returns false. A test never reloads its rules, so its intents already carry this
-// setting.
-func (simulatedItems) NeverRedistribute(string, *situations.Row) bool { return false }
 
 // noEffects implements programs, commands, webhooks and the store by doing nothing.
 type noEffects struct{}
@@ -186,6 +178,9 @@ type simulatedManager struct{ *Simulator }
 
 // Set does nothing. The test applies the change from the outcome.
 func (simulatedManager) Set(context.Context, string, string, []Value) error { return nil }
+
+// Started reports that every channel starts.
+func (simulatedManager) Started(context.Context, string, string) error { return nil }
 
 // ReadBack returns the values that the running step has set.
 func (m simulatedManager) ReadBack(_ context.Context, _, _ string, attrs []string) ([]Value, error) {
@@ -213,7 +208,10 @@ func (noEffects) LoadActions() (Stored, error) { return Stored{}, nil }
 func (noEffects) SaveActions(Update) error { return nil }
 
 // simulatedJournal passes each line to the Simulator.
-type simulatedJournal struct{ *Simulator }
+type simulatedJournal struct {
+	*Simulator
+	WriteOnly
+}
 
 func (j simulatedJournal) Append(e journal.Entry, _ bool) error {
 	j.recordLine(&e)
@@ -250,3 +248,11 @@ func (m simulatedMover) Move(_ context.Context, o Order, started func() error, _
 	}
 	return moved
 }
+
+// Landed knows no run, because a simulated run leaves no message in transit.
+func (simulatedMover) Landed(context.Context, string, *Landing) (Landing, bool) {
+	return Landing{}, false
+}
+
+// Preview finds no obstacle.
+func (simulatedMover) Preview(context.Context, Order, bool) (Moved, bool) { return Moved{}, true }

@@ -34,7 +34,7 @@ import (
 // sickDisk serves the writes of the state and the journal one at a time, on virtual time.
 type sickDisk struct {
 	State
-	Recorder
+	actions.Recorder
 	turn  chan struct{}
 	delay atomic.Int64 // of each write
 }
@@ -98,7 +98,7 @@ func newSickSite(t *testing.T) *sickSite {
 	s.startReader()
 	s.daemon = s.start(Options{
 		Systemd: &Systemd{Send: s.systemd.record, Watchdog: 3 * time.Minute},
-		Outside: &Outside{Dial: s.running["GW"].Connect, HTTP: s.log, Disk: func(state State, r Recorder) (State, Recorder) {
+		Outside: &Outside{Dial: s.running["GW"].Connect, HTTP: s.log, Disk: func(state State, r actions.Recorder) (State, actions.Recorder) {
 			s.disk.State = state
 			s.disk.Recorder = r
 			return s.disk, s.disk

@@ -8,17 +8,18 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
 )
 
 // loggedJournal repeats each line of the journal in the log, for `journal: {log: true}`.
 type loggedJournal struct {
-	Recorder
+	actions.Recorder
 	logger hclog.Logger
 }
 
 // logJournal returns a journal that also logs. Its lines appear at every log level.
-func logJournal(r Recorder, logger hclog.Logger) Recorder {
+func logJournal(r actions.Recorder, logger hclog.Logger) actions.Recorder {
 	if !logger.IsInfo() {
 		logger.SetLevel(hclog.Info)
 	}

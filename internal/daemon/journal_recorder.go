@@ -5,6 +5,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
 )
 
@@ -23,7 +24,7 @@ type recorder struct {
 	unwritten []journal.Entry
 }
 
-var _ Recorder = (*recorder)(nil)
+var _ actions.Recorder = (*recorder)(nil)
 
 // Append writes the buffered lines and then e. A failed line with sync is not buffered unless on_failure is
 // warn, because its action does not run.

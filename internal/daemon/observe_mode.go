@@ -41,12 +41,10 @@ func (d *Daemon) wireLeftovers(keeper actions.Keeper, journal actions.Recorder) 
 		Journal:  journal,
 		Store:    noState{},
 		Items:    itemLookup{d},
+		Keeper:   keeper, // no HoldsKeeper: holds belong to the daemon's main engine
 		Manual:   true,
 		Inactive: l.inactiveReason,
 		Logger:   d.logger.Named("actions"),
-	}
-	if keeper != nil {
-		opt.Keeper = struct{ actions.Keeper }{keeper} // hides the keeper's optional methods for operator holds
 	}
 	path := filepath.Join(d.dir, "state.db")
 	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {

@@ -32,7 +32,7 @@ func (o *Offline) Release(ctx context.Context, by string, r httpapi.ReleaseReque
 		return out, err
 	}
 	p := offlineParts{link: o.newLink(o.dial)}
-	release := func(keeper actions.Keeper) error {
+	release := func(keeper *backend.Keeper) error {
 		return o.withEngine(keeper, func(e *actions.Engine) (err error) {
 			out, err = releaseIn(e, false, by, r)
 			return err
@@ -49,20 +49,24 @@ func (o *Offline) Release(ctx context.Context, by string, r httpapi.ReleaseReque
 }
 
 // withEngine passes an engine with the stored state to use. The engine does not run, so it starts no action.
-func (o *Offline) withEngine(keeper actions.Keeper, use func(*actions.Engine) error) error {
+func (o *Offline) withEngine(keeper *backend.Keeper, use func(*actions.Engine) error) error {
 	lines, err := o.openJournal()
 	if err != nil {
 		return err
 	}
-	e, err := actions.New(actions.Options{
+	opt := actions.Options{
 		QMgr:    o.qmgr,
 		Manager: backend.NewManager(o.newLink(o.dial)),
 		Store:   o.state,
 		Journal: lines,
-		Keeper:  keeper,
 		Manual:  true,
 		Logger:  o.logger,
-	})
+	}
+	if keeper != nil {
+		opt.Keeper = keeper
+		opt.HoldsKeeper = keeper
+	}
+	e, err := actions.New(opt)
 	if err == nil {
 		err = use(e)
 	}

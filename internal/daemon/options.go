@@ -7,7 +7,6 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/notify"
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/ibmmq/mqi"
@@ -54,7 +53,7 @@ type Outside struct {
 	// Programs runs the programs of rules.
 	Programs actions.Programs
 	// Disk wraps the state and the journal, for example to inject faults. It may be nil.
-	Disk func(State, Recorder) (State, Recorder)
+	Disk func(State, actions.Recorder) (State, actions.Recorder)
 	// Samples is the folder of the sample log. If it is "", no samples are recorded.
 	Samples string
 }
@@ -67,16 +66,6 @@ type State interface {
 	redistribute.LedgerStore
 	// Check returns the reason why the state cannot be written, or nil. It waits for a running write.
 	Check() error
-}
-
-// Recorder is the journal as the daemon writes it.
-type Recorder interface {
-	actions.Recorder
-	// Ends returns the results of the finished attempts in the journal.
-	Ends() map[string]journal.Result
-	// FileID and Unstarted find the attempts that a crash ended before their start line.
-	FileID() string
-	Unstarted(fileIDs map[string]string) []string
 }
 
 func (o *Options) setDefaults() {

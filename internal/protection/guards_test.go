@@ -112,6 +112,7 @@ func addRandomReport(in *situations.Instance, random *rand.Rand, rarely func() b
 // fakeSystem fakes the queue manager, the peers and the storage for a runner and an engine.
 type fakeSystem struct {
 	*situations.Runner
+	defaults
 	w     *fixture
 	start time.Time
 
@@ -187,6 +188,8 @@ func (s *fakeSystem) Set(_ context.Context, _, _ string, values []actions.Value)
 	return nil
 }
 
+func (*fakeSystem) Started(context.Context, string, string) error { return nil }
+
 func (s *fakeSystem) ReadBack(context.Context, string, string, []string) ([]actions.Value, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -199,6 +202,14 @@ func (s *fakeSystem) Move(_ context.Context, _ actions.Order, started func() err
 	defer s.mu.Unlock()
 	s.moved = err == nil
 	return actions.Moved{Outcome: actions.MoveEmpty, Start: 5, Moved: 5}
+}
+
+func (*fakeSystem) Landed(context.Context, string, *actions.Landing) (actions.Landing, bool) {
+	return actions.Landing{}, false
+}
+
+func (*fakeSystem) Preview(context.Context, actions.Order, bool) (actions.Moved, bool) {
+	return actions.Moved{}, true
 }
 
 func (s *fakeSystem) Look(context.Context, string) (look actions.PeerLook, err error) {
@@ -219,11 +230,16 @@ func (s *fakeSystem) Append(e journal.Entry, _ bool) error {
 	return nil
 }
 
-func (*fakeSystem) Ready() bool                                    { return true }
-func (*fakeSystem) NeverRedistribute(string, *situations.Row) bool { return false }
-func (*fakeSystem) LoadActions() (actions.Stored, error)           { return actions.Stored{}, nil }
-func (*fakeSystem) SaveActions(actions.Update) error               { return nil }
-func (*fakeSystem) Load() ([]situations.ItemRecord, error)         { return nil, nil }
+func (*fakeSystem) Ready() bool                            { return true }
+func (*fakeSystem) LoadActions() (actions.Stored, error)   { return actions.Stored{}, nil }
+func (*fakeSystem) SaveActions(actions.Update) error       { return nil }
+func (*fakeSystem) Load() ([]situations.ItemRecord, error) { return nil, nil }
 func (*fakeSystem) Commit(context.Context, []situations.ItemChange, []situations.Intent) error {
 	return nil
+}
+
+// defaults embeds NoItems one level deeper than the Runner, whose methods therefore win.
+type defaults struct {
+	actions.NoItems
+	actions.WriteOnly
 }

@@ -35,7 +35,7 @@ type disk struct {
 
 	mu       sync.Mutex
 	state    daemon.State
-	recorder daemon.Recorder
+	recorder actions.Recorder
 	synced   int64                    // length of the journal that survives a power failure
 	full     bool                     // the journal cannot be written
 	ended    bool                     // the files have been copied for the next life
@@ -48,7 +48,7 @@ func newDisk(d *simDaemon) *disk {
 	return &disk{d: d, open: map[string]journal.Entry{}, flights: map[string]*actions.Flight{}}
 }
 
-func (k *disk) wrap(s daemon.State, r daemon.Recorder) (daemon.State, daemon.Recorder) {
+func (k *disk) wrap(s daemon.State, r actions.Recorder) (daemon.State, actions.Recorder) {
 	k.state = readback.Wrap(s, func(err error) { k.d.h.w.fail("%s: %v", k.d.h.name, err) })
 	k.recorder = r
 	k.synced = k.length()
