@@ -62,6 +62,7 @@ func (p printer) Dispatch(_ context.Context, intents []situations.Intent) {
 }
 
 func (printer) Rename(_, _ situations.Key)      {}
+func (printer) UseRules(*situations.RuleSet)    {}
 func (printer) Suppress([]situations.Intent)    {}
 func (printer) Observe(*situations.Observation) {}
 

@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/situations/internal/rule"
 )
 
-// pacer is a Source that shares out the time of a slow queue manager.
-type pacer interface {
+// Pacer shares out the time of a slow queue manager.
+type Pacer interface {
 	// Prepare makes the inquiries that are too long for a sample, within its own time limits. awaited returns the names
 	// and patterns of the queues whose values this sample needs most, in that order.
 	Prepare(ctx context.Context, awaited func() []string)
@@ -19,15 +19,14 @@ type pacer interface {
 
 // rest takes only woken samples for a while.
 func (r *Runner) rest(ctx context.Context, d time.Duration) {
-	waker, canWake := r.opts.Source.(Waker)
-	if !canWake || d <= 0 {
+	if r.opts.Waker == nil || d <= 0 {
 		return
 	}
 	end := time.After(d)
 	for {
 		select {
-		case <-waker.WakeUps():
-			r.sampleWoken(ctx, waker)
+		case <-r.opts.Waker.WakeUps():
+			r.sampleWoken(ctx)
 		case <-r.pings:
 		case <-end:
 			return

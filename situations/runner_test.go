@@ -58,7 +58,7 @@ func (f *fakeQM) Sample(ctx context.Context) (*Observation, error) {
 	return o, nil
 }
 
-func (f *fakeQM) Changes() <-chan struct{} { return f.changes }
+func (*fakeQM) UseRules(*RuleSet) {}
 
 func (f *fakeQM) Load() ([]ItemRecord, error) {
 	f.mu.Lock()
@@ -152,7 +152,7 @@ func startRunner(t *testing.T, f *fakeQM, sample string) *Runner {
 
 func startRules(t *testing.T, f *fakeQM, rules string) *Runner {
 	t.Helper()
-	r, err := New(Options{QMgr: "QM2", Source: f, Store: f, Sink: f, Rules: mustLoad(t, rules)})
+	r, err := New(Options{QMgr: "QM2", Source: f, Changes: f.changes, Store: f, Sink: f, Rules: mustLoad(t, rules)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -484,7 +484,7 @@ func TestRunner_SampleSoon_IsExtra(t *testing.T) {
 		f := newFakeQM()
 		f.readers = 0
 		rules := strings.Replace(strings.Replace(runRule, "SAMPLE", "10s", 1), "    formula", "    for: 2 samples\n    formula", 1)
-		r, err := New(Options{QMgr: "QM2", Source: f, Store: f, Sink: f, Rules: mustLoad(t, rules)})
+		r, err := New(Options{QMgr: "QM2", Source: f, Changes: f.changes, Store: f, Sink: f, Rules: mustLoad(t, rules)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -534,7 +534,7 @@ func TestNew_RefusesAStateItCannotRead(t *testing.T) {
 	t.Parallel()
 	f := newFakeQM()
 	f.records[Key{Situation: "idle", QMgr: "QM2", Queue: "DCQ1"}] = []byte(`{"v":9}`)
-	_, err := New(Options{QMgr: "QM2", Source: f, Store: f, Sink: f, Rules: mustLoad(t, strings.Replace(runRule, "SAMPLE", "10s", 1))})
+	_, err := New(Options{QMgr: "QM2", Source: f, Changes: f.changes, Store: f, Sink: f, Rules: mustLoad(t, strings.Replace(runRule, "SAMPLE", "10s", 1))})
 	if err == nil || !strings.Contains(err.Error(), "version 9") || !errors.Is(err, errUnreadableState) {
 		t.Errorf("error %v", err)
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Waker is a Source that watches the readers of some queues between samples.
+// Waker watches the readers of some queues between samples.
 type Waker interface {
 	// WakeUps signals that some queues need a sample now. Several requests may share one signal.
 	WakeUps() <-chan struct{}
@@ -35,10 +35,10 @@ func AvailabilityOf(rules *RuleSet, qmgr string) func(*Row) *Situation {
 
 // sampleWoken takes a sample of the queues that the source has asked for, and processes it. A failure makes no item
 // unknown, because the scheduled samples report it.
-func (r *Runner) sampleWoken(ctx context.Context, waker Waker) {
+func (r *Runner) sampleWoken(ctx context.Context) {
 	sampleCtx, cancel := context.WithTimeout(ctx, r.sampleTimeout())
 	defer cancel()
-	obs, err := waker.SampleWoken(sampleCtx)
+	obs, err := r.opts.Waker.SampleWoken(sampleCtx)
 	switch {
 	case err != nil:
 		r.log.Debug("cannot sample the queues whose readers have changed", "qmgr", r.opts.QMgr, "error", err)

@@ -64,6 +64,7 @@ func (d *fakeQMgr) Commit(_ context.Context, changes []situations.ItemChange, _ 
 
 func (*fakeQMgr) Dispatch(context.Context, []situations.Intent) {}
 func (*fakeQMgr) Rename(_, _ situations.Key)                    {}
+func (*fakeQMgr) UseRules(*situations.RuleSet)                  {}
 func (*fakeQMgr) Suppress([]situations.Intent)                  {}
 func (*fakeQMgr) Observe(*situations.Observation)               {}
 
