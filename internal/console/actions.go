@@ -130,7 +130,7 @@ func parseTimeParam(name, v string, dst *time.Time) error {
 
 var actionsView = &view{
 	name: "actions", nav: "actions", params: actionParams, pageDefaults: map[string]string{"idle": "no"},
-	document: func(s *site, _ *http.Request, snap *snapshot, q *query) (any, string, error) {
+	document: func(s *site, _ *http.Request, snap *snapshot, q *query) (hasHead, string, error) {
 		limit := maxRows
 		if q.actions.limit > 0 {
 			limit = min(limit, q.actions.limit)

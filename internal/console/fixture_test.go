@@ -126,6 +126,8 @@ func (w *fakeDaemon) Progress() Progress { return Progress{Sampled: w.facts.Samp
 
 func (w *fakeDaemon) Lowered() []actions.Standing { return w.facts.Lowered }
 
+func (w *fakeDaemon) CheckDisk() error { return nil }
+
 func (w *fakeDaemon) Sample() *situations.Observation { return w.facts.Sample }
 
 func (w *fakeDaemon) Active(after time.Time) []situations.ItemStatus {

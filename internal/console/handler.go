@@ -107,7 +107,7 @@ type view struct {
 	// pageDefaults are default parameters for the HTML page only, not for the JSON route.
 	pageDefaults map[string]string
 	queriesLive  bool // the view queries the queue manager or peers, which may be slow
-	document     func(s *site, r *http.Request, snap *snapshot, q *query) (doc any, title string, err error)
+	document     func(s *site, r *http.Request, snap *snapshot, q *query) (doc hasHead, title string, err error)
 }
 
 // The overview and its two tabs show parts of one document.
@@ -120,7 +120,7 @@ var (
 func overviewPart(name, titlePrefix string, pageDefaults map[string]string) *view {
 	return &view{
 		name: name, nav: name, params: overviewParams, defaults: query{sort: "-messages", page: 1}, pageDefaults: pageDefaults, queriesLive: true,
-		document: func(s *site, _ *http.Request, snap *snapshot, q *query) (any, string, error) {
+		document: func(s *site, _ *http.Request, snap *snapshot, q *query) (hasHead, string, error) {
 			whole := s.judgeSite(snap, q.localOnly, sitePatience)
 			defer s.acquireRenderSlot()()
 			recent, err := s.latestActions(snap, "", recentActionRows)
@@ -160,7 +160,7 @@ func (s *site) asJSON(v *view) http.HandlerFunc {
 	}
 }
 
-func (s *site) build(v *view, r *http.Request) (doc any, title string, q *query, err error) {
+func (s *site) build(v *view, r *http.Request) (doc hasHead, title string, q *query, err error) {
 	checked := v.defaults
 	q = &checked
 	q.user.Name, q.user.Operator = s.caller(r)
@@ -193,7 +193,7 @@ func (s *site) page(v *view) http.HandlerFunc {
 			return
 		}
 		s.render(w, r, http.StatusOK, v.name, &page{
-			Head: doc.(hasHead).header(), Doc: doc, View: v.nav, Title: title, Query: q, JSON: jsonPath(r),
+			Head: doc.header(), Doc: doc, View: v.nav, Title: title, Query: q, JSON: jsonPath(r),
 		})
 	}
 }

@@ -129,7 +129,7 @@ var groupNouns = map[situations.Group]string{
 var itemView = &view{
 	name: "item", nav: "queues", defaults: query{page: 1, span: "24h"},
 	params: map[string]param{"range": rangeParam}, pageDefaults: map[string]string{"range": incidentRange},
-	document: func(s *site, r *http.Request, snap *snapshot, q *query) (any, string, error) {
+	document: func(s *site, r *http.Request, snap *snapshot, q *query) (hasHead, string, error) {
 		qmgr, item := r.PathValue("qmgr"), r.PathValue("item")
 		v, err := snap.buildItemView(q, s.source, qmgr, item)
 		if err != nil {

@@ -46,7 +46,7 @@ func (c *Console) daemons(qmgr string) *Daemons {
 
 // clusterDocument builds the cluster page. The table of members does not depend on the local queue manager, so
 // it is also shown on a standby host.
-func clusterDocument(s *site, _ *http.Request, snap *snapshot, q *query) (any, string, error) {
+func clusterDocument(s *site, _ *http.Request, snap *snapshot, q *query) (hasHead, string, error) {
 	var (
 		daemons *Daemons
 		asking  sync.WaitGroup

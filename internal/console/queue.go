@@ -122,7 +122,7 @@ type Application struct {
 var queueView = &view{
 	name: "queue", nav: "queues", queriesLive: true, defaults: query{span: incidentRange},
 	params: map[string]param{"first_hand": firstHandParam, "range": rangeParam},
-	document: func(s *site, r *http.Request, snap *snapshot, q *query) (any, string, error) {
+	document: func(s *site, r *http.Request, snap *snapshot, q *query) (hasHead, string, error) {
 		name := r.PathValue("queue")
 		v, err := s.queue(snap, q, name)
 		return v, bidiIsolate(name) + ", situationd " + snap.QMgr, err

@@ -160,7 +160,7 @@ func (c *Console) acquireReportSlot(ctx context.Context) (release func()) {
 	}
 }
 
-func reportDocument(s *site, r *http.Request, snap *snapshot, q *query) (any, string, error) {
+func reportDocument(s *site, r *http.Request, snap *snapshot, q *query) (hasHead, string, error) {
 	part, err := s.part(r.Context(), &q.report, reportPageWait)
 	if err != nil {
 		return nil, "", err

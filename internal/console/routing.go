@@ -48,7 +48,7 @@ var routingView = &view{
 		},
 		"first_hand": firstHandParam,
 	},
-	document: func(s *site, r *http.Request, snap *snapshot, q *query) (any, string, error) {
+	document: func(s *site, r *http.Request, snap *snapshot, q *query) (hasHead, string, error) {
 		v := &RoutingView{Head: snap.head(q.user), Queue: q.queue, From: q.from, Bind: q.bind, Because: []judgement.Text{}, Senders: []string{snap.QMgr}, lowered: snap.LoweredOn[q.queue]}
 		if v.From == "" {
 			v.From = snap.QMgr

@@ -121,7 +121,7 @@ var situationView = &view{
 	params: map[string]param{
 		"state": stateParam, "q": findParam, "page": pageParam, "sort": sortParam(itemSorts),
 	},
-	document: func(s *site, r *http.Request, snap *snapshot, q *query) (any, string, error) {
+	document: func(s *site, r *http.Request, snap *snapshot, q *query) (hasHead, string, error) {
 		name := r.PathValue("name")
 		v, err := snap.situation(q, name)
 		if err != nil {

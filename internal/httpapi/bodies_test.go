@@ -16,7 +16,7 @@ func TestChange_BoundsTheEntriesOfABody(t *testing.T) {
 		`"unknown_key":"to_idle"`:   `{"to_idle":true}`,
 		"kkk…":                      `{"` + strings.Repeat("k", maxBody) + `":true}`,
 	} {
-		a := &api{who: func(*http.Request) (string, bool) { return "alice", true }, decoding: make(chan struct{}, 1)}
+		a := &api{daemon: &fakeDaemon{}, who: func(*http.Request) (string, bool) { return "alice", true }, decoding: make(chan struct{}, 1)}
 		w, r := httptest.NewRecorder(), httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/api/v1/protect", strings.NewReader(body))
 		change(a, w, r, func(_ string, q ProtectRequest) (int, error) { return len(q.Queues), nil })
 		if !strings.Contains(w.Body.String(), want) {

@@ -13,7 +13,7 @@ const DoctorTimeout = 2 * time.Minute
 // DoctorDiskPath is the route that tests whether the daemon's disk hangs.
 const DoctorDiskPath = "/api/v1/doctor/disk"
 
-// Examiner is a Daemon that can run the checks of situationd doctor in its own process, and so with its own user,
+// Examiner runs the checks of situationd doctor in the daemon's process, and so with its user,
 // environment and restrictions.
 type Examiner interface {
 	// Examine returns the findings. If digest is not "", it must match the digest of the daemon's settings.
@@ -31,16 +31,12 @@ type Examination struct {
 
 // examine adds the routes of doctor. Only operators may call them, because they connect to the queue manager or write.
 func (a *api) examine(mux *http.ServeMux) {
-	examiner, ok := a.daemon.(Examiner)
-	if !ok {
-		return
-	}
 	mux.HandleFunc("GET /api/v1/doctor/disk", func(w http.ResponseWriter, r *http.Request) {
 		if by, ok := a.who(r); !ok {
 			a.fail(w, http.StatusForbidden, Refusal(by))
 			return
 		}
-		a.json(w, http.StatusOK, examiner.ExamineDisk())
+		a.json(w, http.StatusOK, a.daemon.ExamineDisk())
 	})
 	examining := make(chan struct{}, 1)
 	mux.HandleFunc("GET /api/v1/doctor", func(w http.ResponseWriter, r *http.Request) {
@@ -58,7 +54,7 @@ func (a *api) examine(mux *http.ServeMux) {
 			a.fail(w, http.StatusServiceUnavailable, errors.New("another examination is under way"))
 			return
 		}
-		if result, err := examiner.Examine(ctx, r.URL.Query().Get("digest")); err != nil {
+		if result, err := a.daemon.Examine(ctx, r.URL.Query().Get("digest")); err != nil {
 			a.fail(w, http.StatusConflict, err)
 		} else {
 			a.json(w, http.StatusOK, result)

@@ -18,7 +18,7 @@ import (
 // DrainTimeout limits one request about a drain. No request waits for queues to become empty.
 const DrainTimeout = 90 * time.Second
 
-// Drainer is a Daemon that can take its queue manager out of the clusters before a stop.
+// Drainer takes the daemon's queue manager out of the clusters before a stop.
 type Drainer interface {
 	// DrainState reads the queue manager, asks the peers, and changes nothing.
 	DrainState(ctx context.Context, r DrainRequest) (DrainState, error)
@@ -261,10 +261,6 @@ const (
 
 // drain adds the routes of a Drainer.
 func (a *api) drain(mux *http.ServeMux) {
-	drainer, ok := a.daemon.(Drainer)
-	if !ok {
-		return
-	}
 	patient := func(serve http.HandlerFunc) http.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) {
 			ctx, cancel := context.WithTimeout(r.Context(), DrainTimeout)
@@ -283,16 +279,16 @@ func (a *api) drain(mux *http.ServeMux) {
 			a.answer(w, nil, err)
 			return
 		}
-		state, err := drainer.DrainState(r.Context(), request)
+		state, err := a.daemon.DrainState(r.Context(), request)
 		a.answer(w, state, err)
 	}))
 	mux.HandleFunc("GET /api/v1/peer/drain", patient(func(w http.ResponseWriter, r *http.Request) {
-		view, err := drainer.PeerDrain(r.Context(), r.URL.Query().Get("qmgr"), r.URL.Query()["queue"])
+		view, err := a.daemon.PeerDrain(r.Context(), r.URL.Query().Get("qmgr"), r.URL.Query()["queue"])
 		a.answer(w, view, err)
 	}))
-	mux.HandleFunc("POST /api/v1/drain", patient(drainChange(a, drainer.BeginDrain)))
-	mux.HandleFunc("POST /api/v1/drain/move", patient(drainChange(a, drainer.ContinueDrain)))
-	mux.HandleFunc("POST /api/v1/drain/undo", patient(drainChange(a, drainer.UndoDrain)))
+	mux.HandleFunc("POST /api/v1/drain", patient(drainChange(a, a.daemon.BeginDrain)))
+	mux.HandleFunc("POST /api/v1/drain/move", patient(drainChange(a, a.daemon.ContinueDrain)))
+	mux.HandleFunc("POST /api/v1/drain/undo", patient(drainChange(a, a.daemon.UndoDrain)))
 }
 
 func drainChange[A any](a *api, do func(context.Context, string, DrainRequest) (A, error)) http.HandlerFunc {

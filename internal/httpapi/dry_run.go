@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"io"
@@ -22,18 +21,7 @@ type DryRunRequest struct {
 	Files []Draft `json:"files"`
 }
 
-// DryRunner is a Daemon that can preview a reload.
-type DryRunner interface {
-	// DryRun returns the changes and the actions that a reload would cause, or the errors in the files.
-	DryRun(ctx context.Context, drafts []Draft) (text string, err error)
-}
-
 func (a *api) dryRun(w http.ResponseWriter, r *http.Request) {
-	daemon, able := a.daemon.(DryRunner)
-	if !able {
-		http.NotFound(w, r)
-		return
-	}
 	if by, ok := a.who(r); !ok {
 		a.text(w, http.StatusForbidden, "reload: "+Refusal(by).Error()+"\n")
 		return
@@ -43,6 +31,6 @@ func (a *api) dryRun(w http.ResponseWriter, r *http.Request) {
 		a.text(w, http.StatusBadRequest, `reload: expected no body, or at most 8 MiB of {"files": [{"name": NAME, "data": BASE64}]}: `+err.Error()+"\n")
 		return
 	}
-	text, err := daemon.DryRun(r.Context(), request.Files)
+	text, err := a.daemon.DryRun(r.Context(), request.Files)
 	a.reloadResult(w, text, err)
 }

@@ -220,20 +220,12 @@ func change[Q, A any](a *api, w http.ResponseWriter, r *http.Request, do func(by
 		a.json(w, http.StatusBadRequest, Failure{Error: "invalid request: " + text, UnknownKey: unknownKeyIn(text)})
 		return
 	}
-	if err := CheckDisk(a.daemon); err != nil {
+	if err := a.daemon.CheckDisk(); err != nil {
 		a.answer(w, nil, err)
 		return
 	}
 	answer, err := do(by, q)
 	a.answer(w, answer, err)
-}
-
-// CheckDisk returns an error if a daemon's disk hangs. A change would then take effect after its client has given up.
-func CheckDisk(daemon any) error {
-	if disk, ok := daemon.(interface{ CheckDisk() error }); ok {
-		return disk.CheckDisk()
-	}
-	return nil
 }
 
 // readRequest decodes a body that holds exactly one JSON object. It rejects further text, which would

@@ -19,7 +19,7 @@ const (
 	WayNotTested = "not_tested"
 )
 
-// WayTester is a Daemon that can ping the channels over which it would move messages.
+// WayTester pings the channels over which the daemon would move messages.
 type WayTester interface {
 	TestWays(ctx context.Context, q WayTestRequest) WayTests
 }
@@ -49,12 +49,8 @@ func (w *WayTest) DescribeUntested(from string) string {
 }
 
 func (a *api) testWays(mux *http.ServeMux) {
-	tester, ok := a.daemon.(WayTester)
-	if !ok {
-		return
-	}
 	mux.HandleFunc("POST /api/v1/channels/test", func(w http.ResponseWriter, r *http.Request) {
 		allowSlowAnswer(w)
-		change(a, w, r, func(_ string, q WayTestRequest) (WayTests, error) { return tester.TestWays(r.Context(), q), nil })
+		change(a, w, r, func(_ string, q WayTestRequest) (WayTests, error) { return a.daemon.TestWays(r.Context(), q), nil })
 	})
 }
