@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Authors is implemented by a Runner that can report which users changed queues.
+// Authors reports which users changed queues.
 type Authors interface {
 	// Changes returns the changes since the last call, oldest first.
 	Changes(ctx context.Context) ([]Change, error)
@@ -17,8 +17,8 @@ type Change struct{ Queue, User string }
 // markAutomatedChanges marks the queues that were last changed by a user in Need.Automation. A change event may
 // be read before a sample shows the change, so each event applies to two samples.
 func (c *Conn) markAutomatedChanges(ctx context.Context, need *Need, out *Sample) {
-	source, ok := c.runner.(Authors)
-	if !ok || len(need.Automation) == 0 {
+	source := c.runner.Abilities().Authors
+	if source == nil || len(need.Automation) == 0 {
 		return
 	}
 	changes, err := source.Changes(ctx)

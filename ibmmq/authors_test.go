@@ -14,6 +14,8 @@ type changeReporter struct {
 	fails   error
 }
 
+func (a *changeReporter) Abilities() Abilities { return Abilities{Authors: a} }
+
 func (a *changeReporter) Changes(context.Context) ([]Change, error) {
 	if a.fails != nil || len(a.changes) == 0 {
 		return nil, a.fails

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 )
 
 // Carrier is a separate connection that moves messages, one unit of work at a time. After an error
@@ -20,13 +21,12 @@ type Library interface {
 	Carrier(ctx context.Context) (Carrier, error)
 	// Protected reports whether a security policy signs or encrypts the messages of a queue.
 	Protected(ctx context.Context, queue string) (bool, error)
+	// WithMQI runs fn with the connection, while no command uses it. fn must close the handles that it opens.
+	WithMQI(ctx context.Context, fn func(local.Conn) error) error
 }
 
 // Library returns the connection's Runner if it uses IBM's MQ library, else nil.
-func (c *Conn) Library() Library {
-	l, _ := c.runner.(Library) // runmqsc and mqweb only run commands
-	return l
-}
+func (c *Conn) Library() Library { return c.runner.Abilities().Library }
 
 // Look takes an extra sample of a few queues. It does not replace the stored previous sample, so the next
 // call of Sample is not affected.

@@ -90,7 +90,7 @@ func (c *Conn) listNames(ctx context.Context, generic string) *nameList {
 
 // inquireNames is QueueNames with an error for a refusal.
 func (c *Conn) inquireNames(ctx context.Context, generic string) ([]string, error) {
-	if _, ok := c.runner.(Namer); !ok {
+	if c.runner.Abilities().Namer == nil {
 		return nil, errNoNamer
 	}
 	for _, name := range slices.Compact([]string{generic, "*"}) { // every queue manager has some queues

@@ -21,6 +21,10 @@ type failing struct {
 	other   error   // result of Subscribe and Close
 }
 
+func (f *failing) Abilities() Abilities { return Abilities{Locker: f, Subscriber: f} }
+
+func (*failing) Unlock(context.Context) error { return nil }
+
 func (f *failing) Run(ctx context.Context, cmds []*mqsc.Command) ([]mqsc.Result, error) {
 	for _, cmd := range cmds {
 		if f.command != "" && strings.HasPrefix(cmd.Text, f.command) {

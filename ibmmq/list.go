@@ -62,17 +62,17 @@ func (c *Conn) ListClusterQueues(ctx context.Context, patterns []string) (Listin
 	return list, failed
 }
 
-// Namer is implemented by a Runner that can get the names of many queues in one reply. MQSC has no such command.
+// Namer gets the names of many queues in one reply. MQSC has no such command.
 type Namer interface {
 	// QueueNames returns the names of the queues of all types that match a generic name. It returns none if the queue
 	// manager refuses the inquiry.
 	QueueNames(ctx context.Context, generic string) ([]string, error)
 }
 
-// QueueNames returns the sorted names of the queues that some patterns may match, or none if the Runner is no Namer.
+// QueueNames returns the sorted names of the queues that some patterns may match, or none if the Runner has no Namer.
 func (c *Conn) QueueNames(ctx context.Context, patterns []string) ([]string, error) {
-	namer, ok := c.runner.(Namer)
-	if !ok {
+	namer := c.runner.Abilities().Namer
+	if namer == nil {
 		return nil, nil
 	}
 	var all []string

@@ -10,10 +10,10 @@ import (
 )
 
 // Prefixes returns generic names for Need.Prefixes that cost the command server less than the given names. It returns
-// none if the Runner is no Namer.
+// none if the Runner has no Namer.
 func (c *Conn) Prefixes(ctx context.Context, names []string) ([]string, error) {
 	wanted := Generic(names, len(names))
-	if _, ok := c.runner.(Namer); !ok || len(wanted) < 2 {
+	if c.runner.Abilities().Namer == nil || len(wanted) < 2 {
 		return nil, nil
 	}
 	known, err := c.catalogOfOthers(ctx, wanted, Generic(wanted, 1))

@@ -30,6 +30,8 @@ func newNamelists(t *testing.T) (*namelists, *Conn) {
 
 func (n *namelists) Close(context.Context) error { return nil }
 
+func (*namelists) Abilities() Abilities { return Abilities{} }
+
 func (n *namelists) Run(_ context.Context, cmds []*mqsc.Command) (results []mqsc.Result, _ error) {
 	for _, cmd := range cmds {
 		results = append(results, n.run(cmd))

@@ -129,15 +129,11 @@ func (c *Conn) CreateTurn(ctx context.Context, t Turn) (created bool, err error)
 	return false, err
 }
 
-// Locker is a Runner that can hold a lock in the queue manager. The queue manager frees the lock
+// Locker holds a lock in the queue manager. The queue manager frees the lock
 // when the connection ends for any reason.
 type Locker interface {
 	// Lock opens a queue exclusively. held is false while another program has it open.
 	Lock(ctx context.Context, queue string) (held bool, err error)
-}
-
-// Unlocker is a Locker that can free its lock and stay connected.
-type Unlocker interface {
 	// Unlock closes the queue that Lock opened, if any.
 	Unlock(ctx context.Context) error
 }
@@ -145,8 +141,8 @@ type Unlocker interface {
 // Lock takes the acting daemon's lock by opening a queue with the same name as the lease record. It defines
 // the queue if necessary. supported is false if the connection does not support locks.
 func (c *Conn) Lock(ctx context.Context) (held, supported bool, err error) {
-	l, ok := c.runner.(Locker)
-	if !ok {
+	l := c.runner.Abilities().Locker
+	if l == nil {
 		return false, false, nil
 	}
 	held, err = l.Lock(ctx, leaseName)
@@ -168,7 +164,7 @@ func (c *Conn) Lock(ctx context.Context) (held, supported bool, err error) {
 
 // Unlock frees the lock, if the connection holds it.
 func (c *Conn) Unlock(ctx context.Context) error {
-	if l, ok := c.runner.(Unlocker); ok {
+	if l := c.runner.Abilities().Locker; l != nil {
 		return l.Unlock(ctx)
 	}
 	return nil

@@ -25,6 +25,8 @@ type script struct {
 	asked   [][]string
 }
 
+func (*script) Abilities() Abilities { return Abilities{} }
+
 func (s *script) Run(_ context.Context, cmds []*mqsc.Command) ([]mqsc.Result, error) {
 	if s.err != nil {
 		return nil, s.err
@@ -278,6 +280,8 @@ type subscribingRunner struct {
 	opened []string
 }
 
+func (o *subscribingRunner) Abilities() Abilities { return Abilities{Subscriber: o} }
+
 func (o *subscribingRunner) Subscribe(_ context.Context, queue string) error {
 	o.opened = append(o.opened, queue)
 	return nil
@@ -313,6 +317,8 @@ func TestSample_QueueWithoutOtherInstances_IsKnownAfterAWhile(t *testing.T) {
 
 // hanging is a Runner that never answers, as if its queue manager were down.
 type hanging struct{ asked int }
+
+func (*hanging) Abilities() Abilities { return Abilities{} }
 
 func (h *hanging) Run(ctx context.Context, _ []*mqsc.Command) ([]mqsc.Result, error) {
 	h.asked++

@@ -16,14 +16,14 @@ import (
 // one at a time. Callers that wait with the same question therefore share one inquiry with a generic name. No answer
 // is cached: the inquiry begins after each of its callers has asked.
 
-// costMeter is a Runner that measures how many replies take as long as an inquiry about one object.
-type costMeter interface{ RepliesPerCommand() int }
+// CostMeter measures how many replies take as long as an inquiry about one object.
+type CostMeter interface{ RepliesPerCommand() int }
 
-// usualRepliesPerCommand applies until a costMeter has a figure.
+// usualRepliesPerCommand applies until a CostMeter has a figure.
 const usualRepliesPerCommand = 4
 
 func (c *Conn) repliesPerCommand() int {
-	if meter, ok := c.runner.(costMeter); ok {
+	if meter := c.runner.Abilities().CostMeter; meter != nil {
 		return cmp.Or(meter.RepliesPerCommand(), usualRepliesPerCommand)
 	}
 	return usualRepliesPerCommand

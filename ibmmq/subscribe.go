@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Subscriber is a Runner that can open a cluster queue, as an application does before its first
+// Subscriber opens a cluster queue, as an application does before its first
 // put. Only then does a partial repository receive the queue's other instances.
 type Subscriber interface {
 	Subscribe(ctx context.Context, queue string) error
@@ -35,8 +35,8 @@ func (c *Conn) repositoriesHadTimeToReply(queue string, at time.Time) bool {
 // subscribe opens the cluster queues whose other instances are not known yet. The next
 // sample has the result. A partial repository learns of a namesake in another cluster only in this way.
 func (c *Conn) subscribe(ctx context.Context, out *Sample, mayHaveNamesakes map[string]bool) {
-	s, ok := c.runner.(Subscriber)
-	if !ok {
+	s := c.runner.Abilities().Subscriber
+	if s == nil {
 		return
 	}
 	opened := 0

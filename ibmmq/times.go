@@ -17,7 +17,7 @@ type Stamp struct {
 	At         time.Time
 }
 
-// Stamper is a Runner that knows one Stamp, which reveals the queue manager's time zone.
+// Stamper knows one Stamp, which reveals the queue manager's time zone.
 type Stamper interface {
 	Stamp() (Stamp, bool)
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/prometheus/common/config"
 
+	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/config/httpconfig"
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -104,6 +105,9 @@ func (r *Runner) Close(context.Context) error {
 	r.client.CloseIdleConnections()
 	return nil
 }
+
+// Abilities returns none, because mqweb only runs commands.
+func (*Runner) Abilities() ibmmq.Abilities { return ibmmq.Abilities{} }
 
 // Run implements ibmmq.Runner. Consecutive DISPLAY commands run in parallel. Any other command
 // waits for the commands before it.

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/util/capture"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -85,6 +86,9 @@ func environment(base []string) []string {
 
 // Close does nothing, because every process ends with its call.
 func (r *Runner) Close(context.Context) error { return nil }
+
+// Abilities returns none, because runmqsc only runs commands.
+func (*Runner) Abilities() ibmmq.Abilities { return ibmmq.Abilities{} }
 
 // Run implements ibmmq.Runner.
 func (r *Runner) Run(ctx context.Context, cmds []*mqsc.Command) ([]mqsc.Result, error) {

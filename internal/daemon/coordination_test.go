@@ -161,6 +161,8 @@ type commandRunner struct {
 
 func (r *commandRunner) Close(ctx context.Context) error { return r.conn.Disconnect(ctx) }
 
+func (*commandRunner) Abilities() ibmmq.Abilities { return ibmmq.Abilities{} }
+
 func (r *commandRunner) Run(ctx context.Context, cmds []*mqsc.Command) ([]mqsc.Result, error) {
 	time.Sleep(10 * time.Millisecond)
 	var isBusy bool
@@ -203,6 +205,8 @@ type lockingRunner struct {
 	lock mqengine.Handle
 	held bool
 }
+
+func (r *lockingRunner) Abilities() ibmmq.Abilities { return ibmmq.Abilities{Locker: r} }
 
 func (r *lockingRunner) Lock(ctx context.Context, queue string) (held bool, err error) {
 	if !r.held {

@@ -37,6 +37,8 @@ func (p *partialRepository) Subscribe(_ context.Context, queue string) error {
 	return nil
 }
 
+func (p *partialRepository) Abilities() ibmmq.Abilities { return ibmmq.Abilities{Subscriber: p} }
+
 func (p *partialRepository) Run(ctx context.Context, cmds []*mqsc.Command) ([]mqsc.Result, error) {
 	results := make([]mqsc.Result, len(cmds))
 	for i, cmd := range cmds {
@@ -216,6 +218,8 @@ func (s *slowServer) QueueNames(_ context.Context, generic string) ([]string, er
 	s.reply(1)
 	return s.covered(generic), s.namesErr
 }
+
+func (s *slowServer) Abilities() ibmmq.Abilities { return ibmmq.Abilities{Namer: s, Subscriber: s} }
 
 func (s *slowServer) Run(ctx context.Context, cmds []*mqsc.Command) ([]mqsc.Result, error) {
 	results, err := s.partialRepository.Run(ctx, cmds)

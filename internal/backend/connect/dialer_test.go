@@ -22,6 +22,8 @@ type fakeLibrary struct {
 	closed  int
 }
 
+func (*fakeLibrary) Abilities() ibmmq.Abilities { return ibmmq.Abilities{} }
+
 func (l *fakeLibrary) Run(_ context.Context, cmds []*mqsc.Command) ([]mqsc.Result, error) {
 	answer := mqsc.Result{Responses: mqsc.ParseResponses("AMQ8408I: Details.\n   QMNAME(" + l.name + ")")}
 	return slices.Repeat([]mqsc.Result{answer}, len(cmds)), nil

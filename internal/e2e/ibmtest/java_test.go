@@ -46,6 +46,8 @@ type recorder struct{ commands []*mqsc.Command }
 
 func (r *recorder) Close(context.Context) error { return nil }
 
+func (*recorder) Abilities() ibmmq.Abilities { return ibmmq.Abilities{} }
+
 func (r *recorder) Run(_ context.Context, cmds []*mqsc.Command) ([]mqsc.Result, error) {
 	r.commands = append(r.commands, cmds...)
 	results := make([]mqsc.Result, len(cmds))
