@@ -111,12 +111,11 @@ func (q *QueueManager) release(t *turn, err error) {
 // offer queues a frame without blocking. The last frame of a series is written from this goroutine, which is
 // faster than waking the link's writer.
 func offer(link transport.Link, last bool, frame ...[]byte) error {
-	b, ok := link.(transport.Batcher)
-	if !ok || !last {
+	if !last {
 		return link.Offer(frame...)
 	}
-	defer b.Flush()
-	return b.Queue(frame...)
+	defer link.Flush()
+	return link.Queue(frame...)
 }
 
 // disconnect breaks the connections that a command has stopped. Their replies were already delivered.

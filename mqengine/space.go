@@ -55,14 +55,6 @@ func (g *spaceGauge) report(now time.Time, m *qmgr.Machine, fx *qmgr.Effects) {
 
 // watchStore monitors the free disk space. It also ends the queue manager if the store fails in the background.
 func (q *QueueManager) watchStore() {
-	cause := func() error { return nil }
-	var failed <-chan struct{}
-	if p, ok := q.store.(interface {
-		Failed() <-chan struct{}
-		Err() error
-	}); ok {
-		failed, cause = p.Failed(), p.Err
-	}
 	tick := time.NewTicker(spaceEvery)
 	defer tick.Stop()
 	q.checkDisk()
@@ -70,8 +62,8 @@ func (q *QueueManager) watchStore() {
 		select {
 		case <-q.ending:
 			return
-		case <-failed:
-			q.end(cause())
+		case <-q.store.Failed():
+			q.end(q.store.Err())
 			return
 		case <-tick.C:
 			q.errorLog.flushSummaries()
@@ -94,12 +86,8 @@ func (q *QueueManager) checkDisk() {
 	if unknown {
 		return
 	}
-	if s, ok := q.store.(interface{ Room() int64 }); ok {
-		q.actor.space.room.Store(s.Room())
-	}
-	if s, ok := q.store.(interface{ Used() int }); ok {
-		q.actor.space.used.Store(int32(s.Used()))
-	}
+	q.actor.space.room.Store(q.store.Room())
+	q.actor.space.used.Store(int32(q.store.Used()))
 	if low != q.actor.space.low.Swap(low) {
 		q.logSpaceChange(low, err)
 		q.mailbox.post(item{}) // trigger a turn, which reports the change to the machine

@@ -99,8 +99,8 @@ func unsupported(op string) error {
 	return mqi.Errorf(op, "", mqi.MQRC_FUNCTION_NOT_SUPPORTED, "IBM MQ has no such request")
 }
 
-// Conn is a connection that offers the MQI calls. Command, Sample, Instances, Move, Explain and
-// Watch exist only on the embedded queue manager, and fail here with reason 2298.
+// Conn is a connection that offers the MQI calls. Command, Sample, Instances, Move, Explain,
+// Readers and Watch exist only on the embedded queue manager, and fail here with reason 2298.
 type Conn struct {
 	local.Conn
 	helperPort local.Port

@@ -43,8 +43,7 @@ func (a *answers) fetch(ctx context.Context, c *Call) {
 	if !a.reading.CompareAndSwap(false, true) {
 		return
 	}
-	link, ok := a.link.(transport.Awaiter)
-	if ok && len(c.done) == 0 && link.Await(ctx) && !a.read() {
+	if len(c.done) == 0 && a.link.Await(ctx) && !a.read() {
 		return
 	}
 	if a.keepTurn() {

@@ -43,6 +43,9 @@ type Conn interface {
 	// Explain reports where a message for a queue would go now, and why. It puts nothing and
 	// does not change the next choice.
 	Explain(ctx context.Context, req api.ExplainReq) (*api.Explanation, error)
+	// Readers lists the applications that have a local queue open for input, and ends the connections that req
+	// selects.
+	Readers(ctx context.Context, req api.ReadersReq) (*api.ReadersResult, error)
 	// Sample returns the status of every local queue that changed after revision since, or of all queues if
 	// since is 0. It reads published counters and does not wait for other calls.
 	Sample(ctx context.Context, since uint64) (*Sample, error)

@@ -184,6 +184,18 @@ func (m *Memory) Bodies(id BodyID, next, size int) ([]Body, error) {
 	return list, nil
 }
 
+// Room returns 0, because there is no disk.
+func (*Memory) Room() int64 { return 0 }
+
+// Used returns 0, because there is no disk.
+func (*Memory) Used() int { return 0 }
+
+// Failed returns nil, because no work runs in the background.
+func (*Memory) Failed() <-chan struct{} { return nil }
+
+// Err returns nil. See Failed.
+func (*Memory) Err() error { return nil }
+
 // Space returns ErrLowSpace after SetLow(true).
 func (m *Memory) Space() error {
 	m.mu.Lock()

@@ -110,7 +110,7 @@ type Body struct {
 }
 
 // Store is the durable store of one queue manager. Only one goroutine at a time may call Apply; any
-// goroutine may call Body, Bodies, Space and Close. After Apply fails, the store accepts no more units and
+// goroutine may call the methods that follow it. After Apply fails, the store accepts no more units and
 // every later Apply returns the same error.
 type Store interface {
 	// Load visits the stored data and must be called before the first Apply. No body number above maxBody was
@@ -127,6 +127,13 @@ type Store interface {
 	Bodies(id BodyID, next, size int) ([]Body, error)
 	// Space returns nil, or ErrLowSpace while puts must be refused with reason 2056.
 	Space() error
+	// Room returns the bytes that could be written before Space returns ErrLowSpace, or 0 if that is unknown.
+	Room() int64
+	// Used returns the percentage of the disk that is in use, or 0 if that is unknown.
+	Used() int
+	// Failed returns a channel that is closed if the store fails in the background. Err then returns the reason.
+	Failed() <-chan struct{}
+	Err() error
 	// Close closes the store. Units that were applied without Sync may be lost.
 	Close() error
 }

@@ -6,14 +6,6 @@ import (
 	"time"
 )
 
-// Awaiter is a Link that supports a cancellable wait for the next frame.
-type Awaiter interface {
-	// Await waits until a frame begins to arrive, or the link or ctx ends. It reports whether a whole frame
-	// is buffered, so that Receive will not block. It consumes nothing, and must not run concurrently with
-	// Receive.
-	Await(ctx context.Context) bool
-}
-
 func (c *conn) Await(ctx context.Context) bool {
 	if c.server {
 		return false // the preface comes first

@@ -15,6 +15,17 @@ type Link interface {
 	Send(frame ...[]byte) error
 	// Offer is like Send but never blocks. If the queue is full it returns ErrFull, and the link stays usable.
 	Offer(frame ...[]byte) error
+	// Queue is Offer, but the frame may wait for the next Flush.
+	Queue(frame ...[]byte) error
+	// Flush starts to write the queued frames. It never blocks.
+	Flush()
+	// Await waits until a frame begins to arrive, or the link or ctx ends. It reports whether a whole frame
+	// is buffered, so that Receive will not block. It consumes nothing, and must not run concurrently with
+	// Receive.
+	Await(ctx context.Context) bool
+	// OnProgress sets a function that Receive calls whenever a part of a frame has arrived. It must not run
+	// concurrently with Receive.
+	OnProgress(f func())
 	// Receive returns the next frame, which the caller may keep. io.EOF means that the other side closed the
 	// link normally. On an accepted link, the first Receive also checks the preface.
 	Receive() ([]byte, error)
@@ -29,15 +40,6 @@ type Link interface {
 	TLS() *tls.ConnectionState
 	// Peer is the process at the other end, if the system reports it (Unix sockets).
 	Peer() (Peer, bool)
-}
-
-// Batcher is a Link whose user decides when frames are written. Links over a stream are Batchers.
-type Batcher interface {
-	Link
-	// Queue is Offer, but the frame may wait for the next Flush.
-	Queue(frame ...[]byte) error
-	// Flush starts to write the queued frames. It never blocks.
-	Flush()
 }
 
 // Peer is the process at the other end of a Unix socket, as reported by the kernel.

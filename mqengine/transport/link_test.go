@@ -142,11 +142,7 @@ func testOrder(t *testing.T, n network) {
 }
 
 func testFlush(t *testing.T, n network) {
-	near, far := n.pair(t, options)
-	link, ok := near.(transport.Batcher)
-	if !ok {
-		t.Fatalf("%T is no Batcher", near)
-	}
+	link, far := n.pair(t, options)
 	for _, size := range []int{10, 100 << 10} { // Flush leaves long frames to the writer
 		if err := errors.Join(link.Queue(make([]byte, size)), link.Queue(make([]byte, size+1))); err != nil {
 			t.Fatal(err)

@@ -9,8 +9,6 @@ import (
 // would keep a long message off a slow link for ever.
 const stepBytes = 256 << 10
 
-// OnProgress sets a function that Receive calls whenever a part of a frame has arrived. It must not run concurrently
-// with Receive.
 func (c *conn) OnProgress(f func()) { c.onProgress = f }
 
 // longFrame reads a frame that is not buffered whole.

@@ -91,6 +91,12 @@ func (l *cabledLink) Offer(frame ...[]byte) error {
 	}
 }
 
+// Queue takes the cable too.
+func (l *cabledLink) Queue(frame ...[]byte) error { return l.Offer(frame...) }
+
+// OnProgress does nothing, because a cut cable must show no sign of life.
+func (*cabledLink) OnProgress(func()) {}
+
 func (l *cabledLink) carry() {
 	for {
 		select {

@@ -256,6 +256,9 @@ func (l *simConn) Get(context.Context, mqengine.Handle, mqi.MD, mqi.GMO) (*mqeng
 }
 func (l *simConn) Commit(context.Context) error { return errUnused }
 func (l *simConn) Back(context.Context) error   { return errUnused }
+func (l *simConn) Readers(context.Context, qmgr.ReadersReq) (*qmgr.ReadersResult, error) {
+	return nil, errUnused
+}
 func (l *simConn) Explain(context.Context, qmgr.ExplainReq) (*qmgr.Explanation, error) {
 	return nil, errUnused
 }

@@ -152,9 +152,7 @@ func (m *member) holds(queue, want string) {
 
 // stopHung does what the action stop_connection does, and returns the number of stopped readers.
 func (m *member) stopHung(queue string, idle time.Duration) (stopped int) {
-	conn := m.local().(interface {
-		Readers(context.Context, api.ReadersReq) (*api.ReadersResult, error)
-	})
+	conn := m.local()
 	for _, r := range must(conn.Readers(m.t.Context(), api.ReadersReq{Queue: queue, Stop: true, Idle: idle.Milliseconds()})).Readers {
 		if r.Stopped {
 			stopped++
