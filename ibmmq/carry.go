@@ -14,6 +14,14 @@ type Carrier interface {
 	Disconnect(ctx context.Context) error
 }
 
+// HelperConn is a connection through a helper process of its own.
+type HelperConn interface {
+	local.Conn
+	Carrier
+	// Kill ends the helper at once. The caller must still call Disconnect.
+	Kill() error
+}
+
 // Library is a Runner that uses IBM's MQ library, and so can do more than run commands.
 type Library interface {
 	Runner

@@ -146,6 +146,9 @@ func (s *testSite) site() *accept.Site {
 	if s.qmgr.Features().Messages {
 		site.Connect = s.dialer.DialApplication
 	}
+	if s.qmgr.Features().Helper {
+		site.Kill = connect.KillHelper
+	}
 	return site
 }
 

@@ -53,7 +53,7 @@ var (
 // Access finds out whether IBM MQ would admit a move. Samples cannot show that, because their connection outlives
 // a password or a certificate. It learns from tries and from moves, and never prevents a move.
 type Access struct {
-	dial         func(context.Context) (mqengine.Conn, error)
+	dial         func(context.Context) (ibmmq.HelperConn, error)
 	passwordFile string
 	turn         chan struct{} // a semaphore: one try at a time
 
@@ -81,7 +81,7 @@ type openState struct {
 }
 
 // NewAccess returns an Access. dial must connect as a move does, but outside the moves' pauses: a try must not start one.
-func NewAccess(dial func(context.Context) (mqengine.Conn, error), passwordFile string) *Access {
+func NewAccess(dial func(context.Context) (ibmmq.HelperConn, error), passwordFile string) *Access {
 	return &Access{dial: dial, passwordFile: passwordFile, turn: make(chan struct{}, 1), opens: map[protection.Open]*openState{}}
 }
 
@@ -139,10 +139,8 @@ func (a *Access) Try(ctx context.Context, f *protection.Facts, urgency Urgency) 
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Disconnect(ctx) }() // the helper ends in any case
-	if helper, ok := conn.(interface{ Kill() error }); ok {
-		defer context.AfterFunc(ctx, func() { _ = helper.Kill() })() // an MQOPEN cannot be cancelled
-	}
+	defer func() { _ = conn.Disconnect(ctx) }()                // the helper ends in any case
+	defer context.AfterFunc(ctx, func() { _ = conn.Kill() })() // an MQOPEN cannot be cancelled
 	for _, o := range opens {
 		failure := a.open(ctx, conn, o)
 		err = cmp.Or(err, failure, ctx.Err())
@@ -282,9 +280,7 @@ func (a *Access) connect(ctx context.Context, lib ibmmq.Library) (ibmmq.Carrier,
 	a.mu.Unlock()
 	switch {
 	case isRepeated && isRepaired:
-		var conn mqengine.Conn
-		conn, err = a.dial(ctx)
-		carrier, _ = conn.(ibmmq.Carrier) // every connection of connect: mqi is one
+		carrier, err = a.dial(ctx)
 	case isRepeated:
 		return nil, err
 	}

@@ -58,7 +58,7 @@ func (s *accessSite) addQueue(name string) {
 	s.facts.Sample.Rows = append(s.facts.Sample.Rows, situations.Row{Queue: name, Type: "QLOCAL", Clusters: []string{"C1"}, Env: situations.Attributes{}})
 }
 
-func (s *accessSite) dial(ctx context.Context) (mqengine.Conn, error) {
+func (s *accessSite) dial(ctx context.Context) (ibmmq.HelperConn, error) {
 	s.logins++
 	if s.hangs {
 		<-ctx.Done()
@@ -83,6 +83,7 @@ func (s *accessSite) Open(_ context.Context, od mqi.OD, options int32) (local.Ha
 }
 
 func (s *accessSite) Close(context.Context, local.Handle, int32) error { s.handles--; return nil }
+func (s *accessSite) Kill() error                                      { return nil }
 func (s *accessSite) Disconnect(context.Context) error                 { return nil }
 
 func (s *accessSite) Transfer(context.Context, api.TransferReq) (*api.TransferResult, error) {

@@ -85,15 +85,23 @@ func (d *Dialer) DialApplication(ctx context.Context) (mqengine.Conn, error) {
 	case config.Hosted, config.Local:
 		return d.dialEngine(ctx)
 	case config.MQI:
-		conn, err := mqi.Dial(ctx, d.libraryOptions())
-		if err != nil {
-			return nil, err
-		}
-		return conn, nil
+		return d.DialHelper(ctx)
 	case config.RunMQSC, config.MQWeb:
 	}
 	return nil, ErrNoMessages
 }
+
+// DialHelper is DialApplication for connect: mqi.
+func (d *Dialer) DialHelper(ctx context.Context) (ibmmq.HelperConn, error) {
+	conn, err := mqi.Dial(ctx, d.libraryOptions())
+	if err != nil {
+		return nil, err // a nil *mqi.Conn would make a non-nil HelperConn
+	}
+	return conn, nil
+}
+
+// KillHelper kills the process behind a connection from DialHelper.
+func KillHelper(conn mqengine.Conn) error { return conn.(*mqi.Conn).Kill() }
 
 // Timeout returns the time limit for one attempt to connect.
 func (d *Dialer) Timeout() time.Duration {

@@ -98,6 +98,7 @@ func (s *testCluster) site(name string) *Site {
 	return &Site{
 		Name: name, Command: func(_ context.Context, text string) ([]map[string]string, error) { return s.command(name, text) },
 		Connect: func(context.Context) (mqengine.Conn, error) { return &quirkyConn{Conn: s.connect(name), s: s}, nil },
+		Kill:    func(c mqengine.Conn) error { return c.(*quirkyConn).Kill() },
 	}
 }
 

@@ -66,9 +66,6 @@ func (r handles) awaitState(ctx context.Context, want, reader, consequence strin
 // longestLinger allows for a queue manager that looks for ended processes every ten seconds.
 const longestLinger = 15 * time.Second
 
-// killable is a connection that has a process of its own.
-type killable interface{ Kill() error }
-
 // killedReader kills a process that has a message in hand, and measures how long IPPROCS still counts its handle.
 func (r handles) killedReader(ctx context.Context) (string, error) {
 	if r.Site.Connect == nil {
@@ -77,8 +74,7 @@ func (r handles) killedReader(ctx context.Context) (string, error) {
 	var lingered time.Duration
 	queue := object{r.Site, "QLOCAL", statusQueue}
 	err := monitoring(r).withReader(ctx, func(conn mqengine.Conn, h mqengine.Handle) error {
-		process, ok := conn.(killable)
-		if !ok {
+		if r.Site.Kill == nil {
 			return skip("the test's reader is a process of its own only with connect: mqi")
 		}
 		if err := put(ctx, conn, statusQueue, persistent("in hand")); err != nil {
@@ -91,7 +87,7 @@ func (r handles) killedReader(ctx context.Context) (string, error) {
 			return err
 		}
 		killedAt := time.Now()
-		if err := process.Kill(); err != nil {
+		if err := r.Site.Kill(conn); err != nil {
 			return err
 		}
 		err := r.until(ctx, "gone", queue.hasReaders(ctx, "0"))

@@ -18,6 +18,8 @@ type Site struct {
 	Command func(ctx context.Context, text string) ([]map[string]string, error)
 	// Connect opens a connection for puts and gets. It is nil if the connect mode cannot put and get.
 	Connect func(ctx context.Context) (mqengine.Conn, error)
+	// Kill kills the process behind a connection from Connect. It is nil if a connection has no process of its own.
+	Kill func(mqengine.Conn) error
 	// ParsesRFH2 is set if a get turns an RFH2 into properties, unless it asks for the header.
 	ParsesRFH2 bool
 }

@@ -35,7 +35,7 @@ func (x *examination) tryMoves(ctx context.Context, dialer *connect.Dialer, f *F
 		return
 	}
 	if x.try == nil {
-		access := mover.NewAccess(dialer.DialApplication, q.MQI.PasswordFile)
+		access := mover.NewAccess(dialer.DialHelper, q.MQI.PasswordFile)
 		err := access.Try(ctx, &f.Facts, mover.Always)
 		x.try = &Try{access.Refusals(f.grantee()), err}
 	}
