@@ -2,7 +2,10 @@ package main
 
 import (
 	"go/ast"
+	"go/types"
+	"path"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -128,4 +131,103 @@ func TestArch_ResolverDoesNotCallItself(t *testing.T) {
 	for name := range calls {
 		visit([]string{name})
 	}
+}
+
+// allowedAssertions lists the assertions to an interface that shipped code may make, by file name and type.
+var allowedAssertions = map[string]string{
+	"backend.go mqengine.Conn":                "chooses the backend, and refuses all other connections",
+	"driver.go mqengine.Conn":                 "chooses the driver for a connection that the backend has accepted",
+	"commit.go syncFile":                      "finds an os.File",
+	"socket.go interface{CloseWrite() error}": "finds a net.TCPConn or a tls.Conn",
+}
+
+// A method that is found by type assertion can be renamed, or hidden by a wrapper, without a build error. The guard
+// that needs the method is then off.
+func TestArch_NoInterfaceIsOptional(t *testing.T) {
+	t.Parallel()
+	files := slices.DeleteFunc(slices.Clone(sourceFiles(t)), func(f sourceFile) bool { return f.test || isForTests(f.pkg) })
+	interfaces := interfacesOf(files)
+	used := map[string]bool{}
+	for _, file := range files {
+		for _, typ := range assertedTypes(file.syntax) {
+			_, isAnonymous := typ.(*ast.InterfaceType)
+			if !isAnonymous && !interfaces[qualifiedName(&file, typ)] {
+				continue
+			}
+			key := path.Base(file.path) + " " + types.ExprString(typ)
+			used[key] = true
+			if allowedAssertions[key] == "" {
+				t.Errorf("%s: assertion to the interface %s; require its methods, or add a field that the wiring sets",
+					file.fset.Position(typ.Pos()), types.ExprString(typ))
+			}
+		}
+	}
+	for key := range allowedAssertions {
+		if !used[key] {
+			t.Errorf("allowedAssertions has %q, which no file needs", key)
+		}
+	}
+}
+
+// interfacesOf returns the qualified names of the interfaces that some files declare, and of their aliases.
+func interfacesOf(files []sourceFile) map[string]bool {
+	interfaces := map[string]bool{}
+	definitions := map[string]string{}
+	for _, file := range files {
+		for n := range ast.Preorder(file.syntax) {
+			if spec, ok := n.(*ast.TypeSpec); ok {
+				name := qualifiedName(&file, spec.Name)
+				_, interfaces[name] = spec.Type.(*ast.InterfaceType)
+				definitions[name] = qualifiedName(&file, spec.Type)
+			}
+		}
+	}
+	for name, next := range definitions {
+		for ; next != "" && !interfaces[name]; next = definitions[next] {
+			interfaces[name] = interfaces[next]
+		}
+	}
+	return interfaces
+}
+
+// qualifiedName returns a type's import path and name, or "" for a type without a name.
+func qualifiedName(file *sourceFile, typ ast.Expr) string {
+	switch typ := typ.(type) {
+	case *ast.Ident:
+		return path.Join(modulePath, file.pkg) + "." + typ.Name
+	case *ast.IndexExpr: // a generic type
+		return qualifiedName(file, typ.X)
+	case *ast.SelectorExpr:
+		for i, imp := range file.syntax.Imports {
+			name := path.Base(file.imports[i])
+			if imp.Name != nil {
+				name = imp.Name.Name
+			}
+			if name == types.ExprString(typ.X) {
+				return file.imports[i] + "." + typ.Sel.Name
+			}
+		}
+	}
+	return ""
+}
+
+// assertedTypes returns the types in a file's type assertions, type switches and calls of errors.AsType.
+func assertedTypes(file *ast.File) (list []ast.Expr) {
+	for n := range ast.Preorder(file) {
+		switch n := n.(type) {
+		case *ast.TypeAssertExpr:
+			if n.Type != nil {
+				list = append(list, n.Type)
+			}
+		case *ast.TypeSwitchStmt:
+			for _, clause := range n.Body.List {
+				list = append(list, clause.(*ast.CaseClause).List...)
+			}
+		case *ast.IndexExpr:
+			if strings.HasSuffix(types.ExprString(n.X), ".AsType") {
+				list = append(list, n.Index)
+			}
+		}
+	}
+	return list
 }
