@@ -4,7 +4,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/situations"
 )
 

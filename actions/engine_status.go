@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/situations"
 )
 

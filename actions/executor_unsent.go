@@ -1,7 +1,7 @@
 package actions
 
 import (
-	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 )
 

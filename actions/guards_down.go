@@ -1,8 +1,8 @@
 package actions
 
 import (
-	"github.com/situationd/situationd/actions/internal/decide"
-	"github.com/situationd/situationd/actions/internal/revise"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/actions/revise"
 	"github.com/situationd/situationd/situations"
 )
 

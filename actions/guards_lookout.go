@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/util/sleep"
 	"github.com/situationd/situationd/situations"
 )

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/actions/notify"
 	"github.com/situationd/situationd/actions/program"
+	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/situations"
 )
 

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/actions/internal/decide"
-	"github.com/situationd/situationd/actions/internal/revise"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/actions/revise"
 	"github.com/situationd/situationd/situations"
 )
 

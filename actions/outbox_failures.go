@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/actions/internal/decide"
-	"github.com/situationd/situationd/actions/internal/statedb"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/util/walltime"
 	"github.com/situationd/situationd/situations"
 )

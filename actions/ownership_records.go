@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/actions/internal/decide"
-	"github.com/situationd/situationd/actions/internal/statedb"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/actions/statedb"
 )
 
 // Keeper records lowered values in the queue manager itself, so that a daemon on another host

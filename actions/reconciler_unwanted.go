@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/situationd/situationd/actions/internal/decide"
-	"github.com/situationd/situationd/actions/internal/revise"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/actions/revise"
 	"github.com/situationd/situationd/situations"
 )
 

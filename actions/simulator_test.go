@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/yamlfile"
 )
 
 func TestSimulatorChangesNothingForAnObservingRule(t *testing.T) {

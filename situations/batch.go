@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/situations/yamlfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 // batch is the result of a tick or reload. It is stored first and applied afterwards.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // blankAges tracks the times that MQ leaves blank from its start until the first get, put or message.

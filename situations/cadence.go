@@ -3,7 +3,7 @@ package situations
 import (
 	"time"
 
-	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const (

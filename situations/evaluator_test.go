@@ -13,7 +13,7 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // evaluatorBench is an evaluator with an in-memory store, for tests that check the stored state and the intents.

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // The longest texts of a rule that views and alerts show, in characters. Rule files may have longer ones.

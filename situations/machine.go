@@ -3,7 +3,7 @@ package situations
 import (
 	"time"
 
-	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // Phase is the state of an item: how far its condition is confirmed.

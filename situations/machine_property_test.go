@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // drawSettings draws random settings for a state machine.

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/internal/formula"
-	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // minute is the interval of the machines under test.

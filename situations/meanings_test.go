@@ -3,7 +3,7 @@ package situations
 import (
 	"testing"
 
-	"github.com/situationd/situationd/situations/yamlfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 // Each case is a wish as an operator would type it, with a rule test of its meaning.

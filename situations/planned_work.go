@@ -3,8 +3,8 @@ package situations
 import (
 	"slices"
 
-	"github.com/situationd/situationd/situations/internal/formula"
-	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // drainEffect is an expected effect of a drain. While it lasts, a true formula gets the verdict Hold: the item neither

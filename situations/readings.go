@@ -3,7 +3,7 @@ package situations
 import (
 	"time"
 
-	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // maxServiceReadingAge is the age beyond which a reading shows nothing about the readers of a queue.

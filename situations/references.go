@@ -3,8 +3,8 @@ package situations
 import (
 	"slices"
 
-	"github.com/situationd/situationd/situations/internal/formula"
-	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // linkRefs resolves the references of each situation and sets its level. A level is evaluated after

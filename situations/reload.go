@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // loadRecords loads the stored records. It drops the records of situations that are no longer in the rules.

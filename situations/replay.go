@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // SampleKind selects the situations that a sample is evaluated for.

@@ -3,7 +3,7 @@ package situations
 import (
 	"slices"
 
-	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // addRowsWhileDown gives a failed sample the rows that a daemon has without its queue manager.

@@ -1,8 +1,8 @@
 package situations
 
 import (
-	"github.com/situationd/situationd/situations/internal/rulefile"
-	"github.com/situationd/situationd/situations/yamlfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // The sections of a rule-test file, as error messages name them.

@@ -3,7 +3,7 @@ package situations
 import (
 	"gopkg.in/yaml.v3"
 
-	"github.com/situationd/situationd/situations/yamlfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 // Limits of one rule-test file. 0x9999 stands for 9,999 values, so a short file can describe a huge test.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/internal/presence"
+	"github.com/situationd/situationd/situations/presence"
 )
 
 // testPulseInterval is the time between two pulses of a rule test.

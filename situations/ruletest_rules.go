@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // testRules selects the rules that can affect a test. With all rules, each sample of each test would visit every one.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // observe builds the sample that a queue manager would give now.

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/situations/internal/formula"
-	"github.com/situationd/situationd/situations/internal/rule"
-	"github.com/situationd/situationd/situations/yamlfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Explained describes why one item is in its current state.

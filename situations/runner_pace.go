@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Pacer shares out the time of a slow queue manager.

@@ -3,8 +3,8 @@ package situations
 import (
 	"strings"
 
-	"github.com/situationd/situationd/situations/internal/formula"
-	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // isAlerting reports whether an item has an open alert.

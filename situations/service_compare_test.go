@@ -5,12 +5,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/internal/service"
+	"github.com/situationd/situationd/situations/availability"
 )
 
 func reporting(state ServiceState) PeerReport {
-	a := service.Assessment{State: state}
-	return PeerReport{ServiceReport: ServiceReport{Service: a.Service(new(service.LimitsOf(0, true))), State: state}, Known: true, CurDepth: 1}
+	a := availability.Assessment{State: state}
+	return PeerReport{ServiceReport: ServiceReport{Service: a.Service(new(availability.LimitsOf(0, true))), State: state}, Known: true, CurDepth: 1}
 }
 
 // An instance is lowered only while another one is clearly better. See servicetest for the notation of the
@@ -161,7 +161,7 @@ func TestAvailability_CatchingUp(t *testing.T) {
 	}
 	b.other.Peer = reporting(StateBusy)
 	b.want("1/9/60g", "Lk!")
-	if got := b.evaluator.explain(b.evaluator.slots[0].items[0], b.at).Parts[0].Values; !strings.HasSuffix(got, service.SparedNoneKeepsUp) {
+	if got := b.evaluator.explain(b.evaluator.slots[0].items[0], b.at).Parts[0].Values; !strings.HasSuffix(got, availability.SparedNoneKeepsUp) {
 		t.Errorf("explanation: %s", got)
 	}
 	b.other.Peer = reporting(StateKeepsUp)
@@ -170,7 +170,7 @@ func TestAvailability_CatchingUp(t *testing.T) {
 
 func TestAvailability_ByPut_SparesOnlyASharedStall(t *testing.T) {
 	t.Parallel()
-	for samples, want := range map[string]string{"1/0 0/1x2": "", "1/0/0g 1/2/10 1/4/20 1/6/30": service.SparedNoneServed} {
+	for samples, want := range map[string]string{"1/0 0/1x2": "", "1/0/0g 1/2/10 1/4/20 1/6/30": availability.SparedNoneServed} {
 		b := newOutageBench(t, "")
 		b.evaluatorBench = newEvaluatorBench(t, "version: 3\nsituations:\n  - availability: {queue: Q, by: put}\n")
 		b.other.Peer = reporting(StateUnserved)
@@ -232,11 +232,11 @@ func TestAvailability_StatusAndAlertNameTheState(t *testing.T) {
 		{StateKeepsUp, "1/9/30g", "is behind", ServiceStatus{State: StateBehind}},
 		{StateKeepsUp, "1/9/30g 1/5/20g", "is catching up", ServiceStatus{State: StateBusy, CatchingUp: true}},
 		{StateKeepsUp, "1/9/30g 1/0/0g", "is served again", ServiceStatus{State: StateKeepsUp}},
-		{StateBusy, "1/5/50g 1/9/60g", "is behind", ServiceStatus{State: StateBehind, Spared: service.SparedNoneKeepsUp}},
-		{StateUnserved, "1/0 0/1x3", "is not served", ServiceStatus{State: StateUnserved, Spared: service.SparedNoneServed}},
+		{StateBusy, "1/5/50g 1/9/60g", "is behind", ServiceStatus{State: StateBehind, Spared: availability.SparedNoneKeepsUp}},
+		{StateUnserved, "1/0 0/1x3", "is not served", ServiceStatus{State: StateUnserved, Spared: availability.SparedNoneServed}},
 		{
 			StateKeepsUp, "1/0/0g 1/1/10 1/1/20 1/1/30 1/1/40 1/1/50 1/1/60 1/1/70 1/1/80 1/1/90 1/1/100", "is not served",
-			ServiceStatus{State: StateUnserved, OnTrial: true, Spared: service.SparedOnTrial},
+			ServiceStatus{State: StateUnserved, OnTrial: true, Spared: availability.SparedOnTrial},
 		},
 	} {
 		b := newOutageBench(t, "")

@@ -4,17 +4,17 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/situationd/situationd/situations/internal/formula"
-	"github.com/situationd/situationd/situations/internal/rule"
-	"github.com/situationd/situationd/situations/internal/service"
+	"github.com/situationd/situationd/situations/availability"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // ServiceHistory decides for each recorded sample of one instance whether it was served. It assesses samples as
 // an availability rule does, but needs no active rule and no stored state.
 type ServiceHistory struct {
-	limits   service.Limits
+	limits   availability.Limits
 	interval time.Duration
-	series   service.Series
+	series   availability.Series
 	// settled is set if a next sample that differs only in its ages would have the same result.
 	settled bool
 
@@ -29,11 +29,11 @@ type ServiceHistory struct {
 // times are the defaults of such a rule.
 func NewServiceHistory(s *Situation) *ServiceHistory {
 	if s == nil || !s.IsAvailability() {
-		return &ServiceHistory{limits: service.LimitsOf(rule.DefaultMaxWait, false)}
+		return &ServiceHistory{limits: availability.LimitsOf(rule.DefaultMaxWait, false)}
 	}
-	h := &ServiceHistory{limits: service.LimitsOf(s.MaxWait, s.IgnoreBehind), interval: s.Schedule.Every, served: s.Served}
+	h := &ServiceHistory{limits: availability.LimitsOf(s.MaxWait, s.IgnoreBehind), interval: s.Schedule.Every, served: s.Served}
 	if s.IgnoreBehind {
-		h.aged = &ServiceHistory{limits: service.LimitsOf(s.MaxWait, false), interval: h.interval}
+		h.aged = &ServiceHistory{limits: availability.LimitsOf(s.MaxWait, false), interval: h.interval}
 	}
 	return h
 }
@@ -85,7 +85,7 @@ func (a *Assessor) Skip(h *ServiceHistory) bool {
 // Assess returns the service and the depth of a row.
 func (a *Assessor) Assess(h *ServiceHistory, row *Row) (result Service, depth int) {
 	a.eval.Load(row, 0)
-	reading, ok := service.Read(&a.eval, a.at)
+	reading, ok := availability.Read(&a.eval, a.at)
 	if !ok {
 		h.Interrupt()
 		return ServiceUnknown, 0
@@ -98,7 +98,7 @@ func (a *Assessor) Assess(h *ServiceHistory, row *Row) (result Service, depth in
 }
 
 // advance adds a reading to a history.
-func (a *Assessor) advance(h *ServiceHistory, reading *service.Reading) {
+func (a *Assessor) advance(h *ServiceHistory, reading *availability.Reading) {
 	h.settled = h.series.Add(reading, a.isDue(h), &h.limits)
 	h.monitored = reading.Monitored
 }

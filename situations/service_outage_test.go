@@ -6,17 +6,17 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/internal/service"
-	"github.com/situationd/situationd/situations/internal/service/servicetest"
+	"github.com/situationd/situationd/situations/availability"
+	"github.com/situationd/situationd/situations/availability/availabilitytest"
 )
 
-const sampleGap = servicetest.Interval
+const sampleGap = availabilitytest.Interval
 
 // outageBench plays samples of one queue, ten seconds apart, against an availability rule.
 type outageBench struct {
 	*evaluatorBench
 	t     *testing.T
-	last  servicetest.Sample
+	last  availabilitytest.Sample
 	other Instance
 	edit  func(*Row)
 }
@@ -30,7 +30,7 @@ func newOutageBench(t *testing.T, keys string) *outageBench {
 }
 
 // row adds the cluster to a sample.
-func (b *outageBench) row(sample *servicetest.Sample) Row {
+func (b *outageBench) row(sample *availabilitytest.Sample) Row {
 	row := sample.Row
 	row.Clusters = []string{"C1"}
 	row.InstancesKnown = true
@@ -64,7 +64,7 @@ func (b *outageBench) play(samples string) string {
 			}
 		}
 		if it := b.evaluator.slots[0].items[0]; it.verdict == True && it.state.isOpen() {
-			word += map[string]string{service.SparedOnTrial: "t", service.SparedNoneServed: "s", service.SparedNoneKeepsUp: "k"}[b.evaluator.spared(b.evaluator.key(it.situation, "Q"))]
+			word += map[string]string{availability.SparedOnTrial: "t", availability.SparedNoneServed: "s", availability.SparedNoneKeepsUp: "k"}[b.evaluator.spared(b.evaluator.key(it.situation, "Q"))]
 		}
 		if len(b.evaluator.alerts()) > 0 {
 			word += "!"

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/internal/presence"
+	"github.com/situationd/situationd/situations/presence"
 )
 
 // See servicetest for the notation of the samples, and outageBench.play for that of the results.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // slot contains the items of one queue, channel or queue manager: one for each situation that watches it. The

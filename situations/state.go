@@ -7,7 +7,7 @@ import (
 	"hash/fnv"
 	"time"
 
-	"github.com/situationd/situationd/situations/internal/service"
+	"github.com/situationd/situationd/situations/availability"
 )
 
 // State is the data about an item that persists between samples. The zero value is an item without
@@ -54,8 +54,8 @@ type State struct {
 	overruled bool
 
 	// Only the situation NAME.idle of an availability rule uses these fields.
-	relapses service.Relapses
-	restarts service.Restarts
+	relapses availability.Relapses
+	restarts availability.Restarts
 	outage   outage
 }
 
@@ -63,7 +63,7 @@ type State struct {
 // matter, because the next one is always greater.
 func (s *State) isDiscardable() bool {
 	return s.Phase == Inactive && !s.Acted && s.History == 0 && !s.Flapping && !s.Disarmed && s.Gone == 0 && s.Claim == "" &&
-		s.relapses == service.Relapses{} && s.restarts == service.Restarts{} && s.outage == outage{}
+		s.relapses == availability.Relapses{} && s.restarts == availability.Restarts{} && s.outage == outage{}
 }
 
 // worthStoring reports whether a change must be stored at once. History changes with every sample,
@@ -81,47 +81,47 @@ const stateVersion = 1
 // storedState is the stored form of a State. Times are in nanoseconds, so that the same state
 // always encodes to the same bytes.
 type storedState struct {
-	Version      int                 `json:"v"`
-	Phase        Phase               `json:"phase,omitempty"`
-	Count        int                 `json:"count,omitempty"`
-	Held         int64               `json:"held,omitempty"`
-	LastGood     int64               `json:"good,omitempty"`
-	Opened       int64               `json:"opened,omitempty"`
-	Acted        bool                `json:"acted,omitempty"`
-	LastActed    int64               `json:"acted_at,omitempty"`
-	Epoch        int64               `json:"epoch,omitempty"`
-	Sequence     int                 `json:"seq,omitempty"`
-	Gone         int                 `json:"gone,omitempty"`
-	History      uint32              `json:"hist,omitempty"`
-	Flapping     bool                `json:"flap,omitempty"`
-	Disarmed     bool                `json:"disarmed,omitempty"`
-	Claim        string              `json:"claim,omitempty"`
-	Fingerprint  uint64              `json:"fp,omitempty"`
-	Cluster      string              `json:"cluster,omitempty"`
-	Summary      string              `json:"summary,omitempty"`
-	Description  string              `json:"descr,omitempty"`
-	Relapses     int                 `json:"relapses,omitempty"`
-	Restored     int64               `json:"restored,omitempty"`
-	Restarts     int                 `json:"restarts,omitempty"`
-	Restarted    int64               `json:"restarted,omitempty"`
-	Marks        service.StoredFacts `json:"marks,omitzero"`
-	Trial        service.Trial       `json:"trial,omitzero"`
-	Served       int64               `json:"served,omitempty"`
-	Stranded     int64               `json:"stranded,omitempty"`
-	NoneStranded bool                `json:"none_stranded,omitempty"`
-	Reader       Reader              `json:"reader,omitzero"`
-	Early        bool                `json:"early,omitempty"`
-	Outpaced     bool                `json:"outpaced,omitempty"`
-	Backouts     bool                `json:"backouts,omitempty"`
-	Overran      bool                `json:"overran,omitempty"`
-	HalfFull     bool                `json:"half_full,omitempty"`
-	Overdue      bool                `json:"overdue,omitempty"`
-	Lever        Verb                `json:"lever,omitempty"`
-	Move         string              `json:"move,omitempty"`
-	Observer     string              `json:"observer,omitempty"`
-	Lacking      string              `json:"lacking,omitempty"`
-	Dispatched   string              `json:"dispatched,omitempty"`
-	Overruled    bool                `json:"overruled,omitempty"`
+	Version      int                      `json:"v"`
+	Phase        Phase                    `json:"phase,omitempty"`
+	Count        int                      `json:"count,omitempty"`
+	Held         int64                    `json:"held,omitempty"`
+	LastGood     int64                    `json:"good,omitempty"`
+	Opened       int64                    `json:"opened,omitempty"`
+	Acted        bool                     `json:"acted,omitempty"`
+	LastActed    int64                    `json:"acted_at,omitempty"`
+	Epoch        int64                    `json:"epoch,omitempty"`
+	Sequence     int                      `json:"seq,omitempty"`
+	Gone         int                      `json:"gone,omitempty"`
+	History      uint32                   `json:"hist,omitempty"`
+	Flapping     bool                     `json:"flap,omitempty"`
+	Disarmed     bool                     `json:"disarmed,omitempty"`
+	Claim        string                   `json:"claim,omitempty"`
+	Fingerprint  uint64                   `json:"fp,omitempty"`
+	Cluster      string                   `json:"cluster,omitempty"`
+	Summary      string                   `json:"summary,omitempty"`
+	Description  string                   `json:"descr,omitempty"`
+	Relapses     int                      `json:"relapses,omitempty"`
+	Restored     int64                    `json:"restored,omitempty"`
+	Restarts     int                      `json:"restarts,omitempty"`
+	Restarted    int64                    `json:"restarted,omitempty"`
+	Marks        availability.StoredFacts `json:"marks,omitzero"`
+	Trial        availability.Trial       `json:"trial,omitzero"`
+	Served       int64                    `json:"served,omitempty"`
+	Stranded     int64                    `json:"stranded,omitempty"`
+	NoneStranded bool                     `json:"none_stranded,omitempty"`
+	Reader       Reader                   `json:"reader,omitzero"`
+	Early        bool                     `json:"early,omitempty"`
+	Outpaced     bool                     `json:"outpaced,omitempty"`
+	Backouts     bool                     `json:"backouts,omitempty"`
+	Overran      bool                     `json:"overran,omitempty"`
+	HalfFull     bool                     `json:"half_full,omitempty"`
+	Overdue      bool                     `json:"overdue,omitempty"`
+	Lever        Verb                     `json:"lever,omitempty"`
+	Move         string                   `json:"move,omitempty"`
+	Observer     string                   `json:"observer,omitempty"`
+	Lacking      string                   `json:"lacking,omitempty"`
+	Dispatched   string                   `json:"dispatched,omitempty"`
+	Overruled    bool                     `json:"overruled,omitempty"`
 }
 
 // encode returns the stored form.
@@ -167,14 +167,14 @@ func decodeState(b []byte) (State, error) {
 		Gone: s.Gone, History: s.History & (1<<flapWindow - 1), Flapping: s.Flapping, Disarmed: s.Disarmed, Claim: s.Claim,
 		Fingerprint: s.Fingerprint, Cluster: s.Cluster, Summary: s.Summary, Description: s.Description, observer: s.Observer,
 		lacking: s.Lacking, dispatched: s.Dispatched, overruled: s.Overruled,
-		relapses: service.Relapses{Count: s.Relapses, RestoredAt: fromUnixNanos(s.Restored)},
-		restarts: service.Restarts{Count: s.Restarts, LastAt: fromUnixNanos(s.Restarted)},
+		relapses: availability.Relapses{Count: s.Relapses, RestoredAt: fromUnixNanos(s.Restored)},
+		restarts: availability.Restarts{Count: s.Restarts, LastAt: fromUnixNanos(s.Restarted)},
 		outage: outage{
-			Memory: service.Memory{
+			Memory: availability.Memory{
 				Facts: s.Marks, Trial: s.Trial, LastServedAt: fromUnixNanos(s.Served), LastReader: s.Reader,
-				Stranding: service.Stranding{Since: fromUnixNanos(s.Stranded), None: s.NoneStranded},
+				Stranding: availability.Stranding{Since: fromUnixNanos(s.Stranded), None: s.NoneStranded},
 			},
-			Stage: service.Stage{Early: s.Early, ToIdle: s.Outpaced, Backouts: s.Backouts, Overran: s.Overran, HalfFull: s.HalfFull, Overdue: s.Overdue},
+			Stage: availability.Stage{Early: s.Early, ToIdle: s.Outpaced, Backouts: s.Backouts, Overran: s.Overran, HalfFull: s.HalfFull, Overdue: s.Overdue},
 			lever: s.Lever, move: s.Move,
 		},
 	}, nil
@@ -215,7 +215,7 @@ func (s *State) adaptToFormula(fingerprint uint64) {
 	s.Fingerprint = fingerprint
 	s.cancelConfirmation()
 	s.LastGood = time.Time{}
-	s.relapses = service.Relapses{}
-	s.restarts = service.Restarts{}
+	s.relapses = availability.Relapses{}
+	s.restarts = availability.Restarts{}
 	s.outage = outage{}
 }

@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/situationd/situationd/situations/internal/service"
+	"github.com/situationd/situationd/situations/availability"
 )
 
 // droppedValue is a stored, learnt value that made no sense.
@@ -29,12 +29,12 @@ func (s *State) dropSenselessValues() (dropped []string) {
 		}
 	}
 	checkCount("leftovers", &facts.Leftovers, math.MaxInt)
-	checkCount("lowerings of to_idle", &facts.ToIdle.BudgetUsed, service.LoweringBudget)
-	checkCount("lowerings of max_job", &facts.ToIdle.MaxJobBudgetUsed, service.LoweringBudget)
-	checkCount("pending lowerings of max_job", &facts.ToIdle.MaxJobPendingCost, service.LoweringBudget)
-	checkCount("relapses", &s.relapses.Count, service.MaxDoublings)
-	checkCount("restarts", &s.restarts.Count, service.MaxRestarts)
-	checkCount("failed trials", &s.outage.Trial.Failures, service.MaxDoublings)
+	checkCount("lowerings of to_idle", &facts.ToIdle.BudgetUsed, availability.LoweringBudget)
+	checkCount("lowerings of max_job", &facts.ToIdle.MaxJobBudgetUsed, availability.LoweringBudget)
+	checkCount("pending lowerings of max_job", &facts.ToIdle.MaxJobPendingCost, availability.LoweringBudget)
+	checkCount("relapses", &s.relapses.Count, availability.MaxDoublings)
+	checkCount("restarts", &s.restarts.Count, availability.MaxRestarts)
+	checkCount("failed trials", &s.outage.Trial.Failures, availability.MaxDoublings)
 	checkCount("messages at the start of the trial", &s.outage.Trial.Waiting, math.MaxInt)
 	return dropped
 }

@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/situations/internal/service/servicetest"
+	"github.com/situationd/situationd/situations/availability/availabilitytest"
 )
 
 func TestAvailability_StoresNoPeriodFromAClockThatWasSetBack(t *testing.T) {
@@ -67,7 +67,7 @@ func TestAvailability_StartsFromEveryStateThatItStores(t *testing.T) {
 }
 
 // storeSample runs one scheduled sample, and stores its changes.
-func (b *outageBench) storeSample(sample *servicetest.Sample) {
+func (b *outageBench) storeSample(sample *availabilitytest.Sample) {
 	b.at = sample.At
 	for _, s := range b.evaluator.live {
 		s.due = true

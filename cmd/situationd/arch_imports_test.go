@@ -30,7 +30,7 @@ func (s packageSet) has(pkg string) bool {
 	return false
 }
 
-// watchdog leaves out situations/yamlfile, which reads the files of all packages.
+// watchdog leaves out internal/util/yamlfile, which reads the files of all packages.
 const watchdog packageSet = "situations situations/internal/... actions/... redistribute"
 
 // borders are the dependencies that must not exist, even through other packages.

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/internal/incident"
+	"github.com/situationd/situationd/internal/alerting/incident"
 )
 
 // Each scene pages its cause through a real Alertmanager, and the page's advice ends it. Each receiver is notified once

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/util/walltime"
-	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/situations"

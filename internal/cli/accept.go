@@ -12,10 +12,10 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/daemon"
-	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/tools/accept"
+	"github.com/situationd/situationd/internal/ops/accept"
 )
 
 func newAcceptCommand(env *cmdutil.Env) *cobra.Command {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/tools/clusterlint"
+	"github.com/situationd/situationd/internal/ops/clusterlint"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/tools/clusterfile"
+	"github.com/situationd/situationd/internal/ops/clusterfile"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 

@@ -15,12 +15,12 @@ import (
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/ops/channelcheck"
+	"github.com/situationd/situationd/internal/ops/doctor"
+	"github.com/situationd/situationd/internal/ops/siteinit"
 	"github.com/situationd/situationd/internal/protection"
-	"github.com/situationd/situationd/internal/tools/doctor"
-	"github.com/situationd/situationd/internal/tools/siteinit"
-	"github.com/situationd/situationd/internal/ways"
 )
 
 func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
@@ -148,7 +148,7 @@ func examineWithDaemon(ctx context.Context, env *cmdutil.Env, cfg *config.Config
 		}
 	}
 	dialer := connect.NewDialer(&cfg.QueueManager, connect.Options{Data: data})
-	wayTest := ways.New(dialer, "", hclog.NewNullLogger()).Test
+	wayTest := channelcheck.New(dialer, "", hclog.NewNullLogger()).Test
 	if err == nil {
 		wayTest = testByDaemon(client, wayTest)
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/filework/fileworktest"

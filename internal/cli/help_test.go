@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/cli/mqadmin"
 	"github.com/situationd/situationd/internal/cli/q"
-	"github.com/situationd/situationd/internal/tools/importer/amqsclm"
+	"github.com/situationd/situationd/internal/ops/importer/amqsclm"
 )
 
 func rootWithHelp() *cobra.Command {

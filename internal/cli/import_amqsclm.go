@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/tools/importer/amqsclm"
+	"github.com/situationd/situationd/internal/ops/importer/amqsclm"
 	"github.com/situationd/situationd/internal/util/textfile"
 	"github.com/situationd/situationd/situations"
 )

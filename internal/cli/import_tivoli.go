@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/tools/importer/tivoli"
+	"github.com/situationd/situationd/internal/ops/importer/tivoli"
 )
 
 func newImportTivoliCommand(env *cmdutil.Env) *cobra.Command {

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/tools/siteinit"
+	"github.com/situationd/situationd/internal/ops/siteinit"
 )
 
 const clientsHelp = "For containers, appliances, Windows and AIX, list the members in a file, and run init --clients anywhere.\n" +

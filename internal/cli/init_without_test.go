@@ -13,7 +13,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/tools/siteinit"
+	"github.com/situationd/situationd/internal/ops/siteinit"
 )
 
 func TestInitWithout_ObjectsToWaitingMessages(t *testing.T) {

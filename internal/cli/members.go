@@ -20,7 +20,7 @@ import (
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/peers/members"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/yamlfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 // memberFlags select the queue managers of a members file.

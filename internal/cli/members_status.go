@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/incident"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -27,7 +27,7 @@ func statusOfMembers(cmd *cobra.Command, env *cmdutil.Env, which *daemonFlags, f
 		return err
 	}
 	table := estate.NewTable(answers)
-	table.Site = judgement.JudgeSite(estate.SiteMembers(answers))
+	table.Site = triage.JudgeSite(estate.SiteMembers(answers))
 	switch {
 	case form.isShort():
 		width, rows := cmdutil.TerminalSize(env.Stdout)

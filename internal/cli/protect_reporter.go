@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/ops/protect"
 	"github.com/situationd/situationd/internal/peers/estate"
-	"github.com/situationd/situationd/internal/protect"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 

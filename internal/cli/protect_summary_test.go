@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/internal/protect"
-	"github.com/situationd/situationd/internal/tools/report"
+	"github.com/situationd/situationd/internal/ops/protect"
+	"github.com/situationd/situationd/internal/ops/report"
 )
 
 func TestProtect_SummarizesAlikeQueues(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/protect"
+	"github.com/situationd/situationd/internal/ops/protect"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 

@@ -104,5 +104,5 @@ func TestRemedies_NoCommandIsPartOfALiteral(t *testing.T) {
 				t.Errorf("%s: build %q with package cmdline", at, match[0])
 			}
 		}
-	}, "internal/judgement", "internal/tools/doctor")
+	}, "internal/alerting/triage", "internal/ops/doctor")
 }

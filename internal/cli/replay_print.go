@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/tools/replay"
+	"github.com/situationd/situationd/internal/ops/replay"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/tools/report"
+	"github.com/situationd/situationd/internal/ops/report"
 )
 
 // reportFlags are the flags of the command report.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/ops/report"
 	"github.com/situationd/situationd/internal/peers/estate"
-	"github.com/situationd/situationd/internal/tools/report"
 )
 
 func TestPollPart_AsksForAllQueuesOnlyIfTheDaemonHasNoFilter(t *testing.T) {

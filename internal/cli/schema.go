@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/tools/schema"
+	"github.com/situationd/situationd/internal/ops/schema"
 )
 
 func newSchemaCommand(env *cmdutil.Env) *cobra.Command {

@@ -14,8 +14,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/ops/siteinit"
 	"github.com/situationd/situationd/internal/peers/members"
-	"github.com/situationd/situationd/internal/tools/siteinit"
 	"github.com/situationd/situationd/internal/util/cmdline"
 )
 

@@ -5,20 +5,20 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/alerting/catalog"
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/incident"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers/estate"
 )
 
 func TestShortStatus_OfAHealthySiteHasTwoLines(t *testing.T) {
 	t.Parallel()
-	member := judgement.SiteMember{QMgr: "QM2", Attention: &httpapi.Attention{Good: true}}
+	member := triage.SiteMember{QMgr: "QM2", Attention: &httpapi.Attention{Good: true}}
 	for i := range 1000 {
 		member.Instances = append(member.Instances, httpapi.GuardedInstance{Queue: fmt.Sprint("Q", i), Condition: "normal", Protection: "protected"})
 	}
-	table := &estate.Table{Site: judgement.JudgeSite([]judgement.SiteMember{member}), Members: []estate.Row{{QMgr: "QM2", Answers: true, Rules: "abc"}}}
+	table := &estate.Table{Site: triage.JudgeSite([]triage.SiteMember{member}), Members: []estate.Row{{QMgr: "QM2", Answers: true, Rules: "abc"}}}
 	var b strings.Builder
 	const want = "Nothing needs you. 1 queue manager, 1,000 queues protected.\nRules abc: QM2\n"
 	if err := shortSiteStatus(table).write(&b, 80, 24); err != nil || b.String() != want {
@@ -28,10 +28,10 @@ func TestShortStatus_OfAHealthySiteHasTwoLines(t *testing.T) {
 
 func TestFullStatus_PrintsEachWarningOnce(t *testing.T) {
 	t.Parallel()
-	s := httpapi.Status{QMgr: "QM2", Warnings: []httpapi.Warning{{Code: health.NotPrepared, Text: "A lacks 1"}, {Code: health.NotPrepared, Text: "B lacks 2"}}}
+	s := httpapi.Status{QMgr: "QM2", Warnings: []httpapi.Warning{{Code: catalog.NotPrepared, Text: "A lacks 1"}, {Code: catalog.NotPrepared, Text: "B lacks 2"}}}
 	both := []string{"QM2", "QM3"}
 	s.Attention = &httpapi.Attention{Incidents: []incident.Incident{}, Standing: []incident.Line{
-		{Kind: health.NotPrepared, QMgrs: both, Text: "QM2 and QM3: A lacks 1.", Alike: []string{"QM2: B lacks 2.", "QM3: C lacks 3."}},
+		{Kind: catalog.NotPrepared, QMgrs: both, Text: "QM2 and QM3: A lacks 1.", Alike: []string{"QM2: B lacks 2.", "QM3: C lacks 3."}},
 		{Kind: incident.KindHold, QMgrs: both, Text: "freeze"},
 	}}
 	var b strings.Builder

@@ -5,14 +5,14 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // writeSite prints the headline and the tables of the site, and then its incidents.
 // Silent and drained members stand in the table of members, which follows.
-func writeSite(b *bytes.Buffer, site *judgement.Site, width int) {
+func writeSite(b *bytes.Buffer, site *triage.Site, width int) {
 	line := func(text string) { b.WriteString(cmdutil.Folded(cmdutil.OneLine(strings.TrimSpace(text))+"\n", width)) }
 	line(site.Headline.Text + ". " + site.Headline.More)
 	writeSiteQueues(b, site.Queues, width)
@@ -25,7 +25,7 @@ func writeSite(b *bytes.Buffer, site *judgement.Site, width int) {
 	b.WriteByte('\n')
 }
 
-func writeSiteQueues(b *bytes.Buffer, queues []judgement.SiteQueue, width int) {
+func writeSiteQueues(b *bytes.Buffer, queues []triage.SiteQueue, width int) {
 	if len(queues) == 0 {
 		return
 	}
@@ -45,8 +45,8 @@ func writeSiteQueues(b *bytes.Buffer, queues []judgement.SiteQueue, width int) {
 }
 
 // writeSiteGaps prints why queues are not fully protected. Queues with the same reason share a row.
-func writeSiteGaps(b *bytes.Buffer, queues []judgement.SiteQueue, width int) {
-	var first []*judgement.SiteQueue // of each reason
+func writeSiteGaps(b *bytes.Buffer, queues []triage.SiteQueue, width int) {
+	var first []*triage.SiteQueue // of each reason
 	named := map[string][]string{}
 	for i := range queues {
 		q := &queues[i]
@@ -69,7 +69,7 @@ func writeSiteGaps(b *bytes.Buffer, queues []judgement.SiteQueue, width int) {
 	_ = t.Write(b, width) // writing to a buffer cannot fail
 }
 
-func writeStalledChannels(b *bytes.Buffer, channels []judgement.SiteChannel, width int) {
+func writeStalledChannels(b *bytes.Buffer, channels []triage.SiteChannel, width int) {
 	if len(channels) == 0 {
 		return
 	}

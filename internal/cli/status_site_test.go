@@ -8,13 +8,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/judgement"
 )
 
 // siteWith returns a site in which a peer sends the given text wherever it can.
-func siteWith(text string) *judgement.Site {
-	return judgement.JudgeSite([]judgement.SiteMember{{
+func siteWith(text string) *triage.Site {
+	return triage.JudgeSite([]triage.SiteMember{{
 		QMgr:      "QM2",
 		Attention: &httpapi.Attention{NeedYou: 1, Problems: []httpapi.Concern{{QMgr: "QM2", Item: text, Problem: text, Helps: text}}},
 		Instances: []httpapi.GuardedInstance{{

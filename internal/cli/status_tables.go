@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/alerting/catalog"
+	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -125,7 +125,7 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 		switch w := &s.Warnings[i]; {
 		case w.Situation != "":
 			line("warning: %s: %s", w.Situation, w.Text)
-		case w.Code == health.UnseenChange:
+		case w.Code == catalog.UnseenChange:
 			line("warning: for %s, %s", time.Since(w.Since).Truncate(time.Second), w.Text)
 		default:
 			line("warning: %s", w.Text)
@@ -145,7 +145,7 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 // standingNotListed returns the standing conditions that the full status of a member lacks in its own lines and tables.
 func standingNotListed(standing []incident.Line, s *httpapi.Status) (out []incident.Line) {
 	for _, l := range standing {
-		hasNoOtherPlace := slices.Contains([]string{incident.KindRule, incident.KindUnknown, incident.KindSlowdown, health.Flapping}, l.Kind)
+		hasNoOtherPlace := slices.Contains([]string{incident.KindRule, incident.KindUnknown, incident.KindSlowdown, catalog.Flapping}, l.Kind)
 		if slices.Contains(l.QMgrs, s.QMgr) && len(l.QMgrs) == 1 && !hasNoOtherPlace {
 			continue
 		}
@@ -188,7 +188,7 @@ func findNothing(s *httpapi.Status) []string {
 	var out []string
 	for i := range s.Warnings {
 		name := s.Warnings[i].Situation
-		if s.Warnings[i].Code != health.WatchesNothing {
+		if s.Warnings[i].Code != catalog.WatchesNothing {
 			continue
 		}
 		if name != "" && !hasItem(s, name) && !slices.Contains(out, name) {

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/situations/yamlfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 // synonyms lists for each verb the words that other tools use for it.

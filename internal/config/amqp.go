@@ -13,7 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/config/webconfig"
 	"github.com/situationd/situationd/internal/util/caller"
 	"github.com/situationd/situationd/internal/util/lastgood"
-	"github.com/situationd/situationd/situations/yamlfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 // The default and the range of AMQP.IdleTimeout.

@@ -7,7 +7,7 @@ import (
 
 	promconfig "github.com/prometheus/common/config"
 
-	"github.com/situationd/situationd/situations/yamlfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 // placeClientFile is the name that error messages use for the top level of a file for --http-config.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/situationd/situationd/internal/config/httpconfig"
 	"github.com/situationd/situationd/internal/util/redact"
-	"github.com/situationd/situationd/situations/yamlfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 // Endpoint is an HTTP server that the daemon calls, with the settings of the client.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -39,7 +39,7 @@ func (a *Action) IconClass() string { return outcomes[string(a.Result)].iconClas
 
 // Words returns the action as a heading, such as "Disable put".
 func (a *Action) Words() string {
-	text := judgement.PhraseOf(a.Action).Infinitive
+	text := triage.PhraseOf(a.Action).Infinitive
 	if text == "" {
 		return ""
 	}
@@ -47,7 +47,7 @@ func (a *Action) Words() string {
 }
 
 // Change describes the changed value or the moved messages, or reports "no change".
-func (a *Action) Change() judgement.Text {
+func (a *Action) Change() triage.Text {
 	verb, _, _ := strings.Cut(a.Action, " ")
 	switch {
 	case a.countsMessages():
@@ -58,9 +58,9 @@ func (a *Action) Change() judgement.Text {
 		if a.Remaining > 0 {
 			text += ", " + wording.Number(a.Remaining) + " left"
 		}
-		return judgement.Text{judgement.Plain(text)}
+		return triage.Text{triage.Plain(text)}
 	case a.hadNoEffect():
-		return judgement.Text{judgement.Plain("no change")}
+		return triage.Text{triage.Plain("no change")}
 	case a.Rules != nil, a.Before == nil || a.After == nil || *a.Before == *a.After:
 		return nil
 	}
@@ -72,10 +72,10 @@ func (a *Action) Change() judgement.Text {
 	for _, v := range splitValues(attribute, *a.Before) {
 		before[v.Attr] = v.Value
 	}
-	var out judgement.Text
+	var out triage.Text
 	for _, v := range splitValues(attribute, *a.After) {
 		if old, known := before[v.Attr]; old != v.Value {
-			out = append(out, judgement.Plain(textIf(out != nil, ", ")+textIf(v.Attr != "", v.Attr+": ")+textIf(known, old+" → ")), judgement.Strong(v.Value))
+			out = append(out, triage.Plain(textIf(out != nil, ", ")+textIf(v.Attr != "", v.Attr+": ")+textIf(known, old+" → ")), triage.Strong(v.Value))
 		}
 	}
 	return out

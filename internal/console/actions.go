@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/judgement"
-	"github.com/situationd/situationd/internal/tools/report"
+	"github.com/situationd/situationd/internal/ops/report"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -144,7 +144,7 @@ func (s *site) journalReader(snap *snapshot) *journalReader {
 	return &journalReader{
 		source: s.source,
 		isRunning: func(item string) bool {
-			return snap.Jobs[item] != nil || slices.ContainsFunc(snap.Find(func(it *judgement.Item) bool { return it.Key.Queue == item }), func(it *judgement.Item) bool { return it.Action.Running })
+			return snap.Jobs[item] != nil || slices.ContainsFunc(snap.Find(func(it *triage.Item) bool { return it.Key.Queue == item }), func(it *triage.Item) bool { return it.Action.Running })
 		},
 		objectType: func(item string) string {
 			if row := snap.Rows[item]; row != nil {

@@ -9,10 +9,10 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/alerting/catalog"
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/incident"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -36,8 +36,8 @@ func outage(t *testing.T, keys string, depth int) *fakeDaemon {
 }
 
 // withRun adds a redistribution run on PAY whose state is newer than the last sample.
-func withRun(job actions.Job) func(*judgement.Facts) {
-	return func(f *judgement.Facts) {
+func withRun(job actions.Job) func(*triage.Facts) {
+	return func(f *triage.Facts) {
 		job.Target, job.At = actions.Target{QMgr: "QM2", Queue: "PAY"}, f.At
 		f.Actions.Jobs = []actions.Job{job}
 	}
@@ -52,8 +52,8 @@ var (
 )
 
 // withService sets the service status of the outage's item. If the instance is spared, it is not lowered.
-func withService(status situations.ServiceStatus) func(*judgement.Facts) {
-	return func(f *judgement.Facts) {
+func withService(status situations.ServiceStatus) func(*triage.Facts) {
+	return func(f *triage.Facts) {
 		it := &f.Runner.Items[0]
 		if it.Service, it.Reason = status, "the rule's reason"; status.CatchingUp {
 			it.Verdict, it.Reason = situations.Hold, ""
@@ -66,26 +66,26 @@ func withService(status situations.ServiceStatus) func(*judgement.Facts) {
 }
 
 // withReader is like withService, for an instance whose reader has the queue open.
-func withReader(status situations.ServiceStatus) func(*judgement.Facts) {
-	return func(f *judgement.Facts) {
+func withReader(status situations.ServiceStatus) func(*triage.Facts) {
+	return func(f *triage.Facts) {
 		withService(status)(f)
-		env, _ := judgement.EnvOf(&f.Sample.Rows[0])
+		env, _ := triage.EnvOf(&f.Sample.Rows[0])
 		env.IPPROCS = 1
 		f.Sample.Rows[0].Env, f.Runner.Items[0].Values = env, map[string]any{"IPPROCS": 1}
 	}
 }
 
 // late applies change, and makes the oldest message older than max_wait.
-func late(change func(*judgement.Facts)) func(*judgement.Facts) {
-	return func(f *judgement.Facts) {
+func late(change func(*triage.Facts)) func(*triage.Facts) {
+	return func(f *triage.Facts) {
 		change(f)
 		f.Runner.Items[0].Wait, f.ReadersAskedAt = 70*time.Second, map[string]time.Time{"PAY": {}}
 	}
 }
 
-func peer(state judgement.PeerState) func(*judgement.Facts) {
-	return func(f *judgement.Facts) {
-		f.Unreported, f.Peers = []string{"QM3"}, []judgement.Peer{{QMgr: "QM3", State: state}}
+func peer(state triage.PeerState) func(*triage.Facts) {
+	return func(f *triage.Facts) {
+		f.Unreported, f.Peers = []string{"QM3"}, []triage.Peer{{QMgr: "QM3", State: state}}
 	}
 }
 
@@ -113,7 +113,7 @@ var inIncidentWords = map[string]string{
 	"a silent peer":              "The state of QM3 and its queues is unknown.",
 	"no verdict":                 "PAY on QM2: The state is unknown.",
 	"late without an open item":  "Messages are late (oldest 1m10s).",
-	"the disk is full":           "No space left. Next " + health.KindOf(health.CannotAct).Next,
+	"the disk is full":           "No space left. Next " + catalog.KindOf(catalog.CannotAct).Next,
 	"an instance without a peer": "QM3: The instances are unknown here",
 }
 
@@ -126,10 +126,10 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		waiting  = "5 messages wait for a reader"
 		needsYou = "1 problem needs you"
 	)
-	act := func(state actions.ItemState) func(*judgement.Facts) {
-		return func(f *judgement.Facts) { f.Actions.Items[f.Runner.Items[0].Key] = state }
+	act := func(state actions.ItemState) func(*triage.Facts) {
+		return func(f *triage.Facts) { f.Actions.Items[f.Runner.Items[0].Key] = state }
 	}
-	inactive := func(f *judgement.Facts) {
+	inactive := func(f *triage.Facts) {
 		f.Runner.Items[0].Phase, f.Runner.Items[0].Verdict = situations.Inactive, situations.False
 	}
 	guard := func(code actions.Code) actions.ItemState {
@@ -138,14 +138,14 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 	for _, c := range []struct {
 		name, keys string
 		depth      int
-		change     func(*judgement.Facts)
+		change     func(*triage.Facts)
 		headline   string
 		text       string // must appear in the JSON, on the page and in the status
 	}{
 		{"lowered and empty", moves, 0, nil, good, "No reader for PAY on QM2"},
 		{"before the move", moves, 5, nil, waiting, ""},
-		{"not confirmed", "", 5, func(f *judgement.Facts) { f.Runner.Items[0].Phase = situations.Pending }, waiting, ""},
-		{"a reader may poll", moves, 5, func(f *judgement.Facts) {
+		{"not confirmed", "", 5, func(f *triage.Facts) { f.Runner.Items[0].Phase = situations.Pending }, waiting, ""},
+		{"a reader may poll", moves, 5, func(f *triage.Facts) {
 			it := &f.Runner.Items[0]
 			it.Phase, it.Verdict, it.Doubtful = situations.Inactive, situations.False, true
 		}, waiting, ""},
@@ -156,33 +156,33 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"unmovable", moves, 5, withRun(actions.Job{State: "left", Progressed: true, Left: journal.Left{Poison: 5}}), needsYou, "BOTHRESH"},
 		{"cancelled", moves, 5, withRun(actions.Job{State: "cancelled"}), needsYou, "their move was stopped"},
 		{"dead letters", moves, 0, withRun(actions.Job{State: "empty", Left: journal.Left{DeadLetter: 2}}), needsYou, "moved 2 messages that did not arrive"},
-		{"the move never began", moves, 5, func(f *judgement.Facts) { f.Runner.Items[0].Opened = f.At.Add(-time.Minute) }, needsYou, "has not begun"},
+		{"the move never began", moves, 5, func(f *triage.Facts) { f.Runner.Items[0].Opened = f.At.Add(-time.Minute) }, needsYou, "has not begun"},
 		{"no move in the rule", "", 5, nil, needsYou, "situationd has set CLWLPRTY(0). New messages go to QM3, the only instance left. The messages stay: no rule moves them."},
 		{"redistribute: never", ", redistribute: never", 1, nil, needsYou, "The messages stay: a rule sets redistribute: never."},
-		{"runmqsc", moves, 5, func(f *judgement.Facts) { f.CannotMove = "runmqsc" }, needsYou, "connect: runmqsc cannot move messages"},
-		{"no target", moves, 5, func(f *judgement.Facts) { f.Sample.Rows[0].Instances[1].Put = false }, needsYou, "no other instance can take them"},
-		{"the other instance has stopped", moves, 0, func(f *judgement.Facts) {
+		{"runmqsc", moves, 5, func(f *triage.Facts) { f.CannotMove = "runmqsc" }, needsYou, "connect: runmqsc cannot move messages"},
+		{"no target", moves, 5, func(f *triage.Facts) { f.Sample.Rows[0].Instances[1].Put = false }, needsYou, "no other instance can take them"},
+		{"the other instance has stopped", moves, 0, func(f *triage.Facts) {
 			f.Sample.Rows[0].Instances[1].Reachable, f.Unreported = false, []string{"QM3"}
 		}, needsYou, "New messages still go to QM2"},
-		{"on hold", moves, 5, func(f *judgement.Facts) { f.Holds = []actions.PersonHold{{Queue: "P*"}} }, needsYou, "has put P* on hold"},
-		{"the daemon observes", moves, 5, func(f *judgement.Facts) { f.Observe = true }, needsYou, "situationd only observes"},
+		{"on hold", moves, 5, func(f *triage.Facts) { f.Holds = []actions.PersonHold{{Queue: "P*"}} }, needsYou, "has put P* on hold"},
+		{"the daemon observes", moves, 5, func(f *triage.Facts) { f.Observe = true }, needsYou, "situationd only observes"},
 		{"the rule observes", ", observe: true", 5, nil, needsYou, "the rule only observes"},
 		{"the rule observes an empty queue", ", observe: true", 0, nil, good, "the rule only observes"},
-		{"an action is on hold", moves, 0, func(f *judgement.Facts) {
+		{"an action is on hold", moves, 0, func(f *triage.Facts) {
 			act(guard(actions.HoldPerson))(f)
 			f.Holds = []actions.PersonHold{{Queue: "PAY"}}
 		}, needsYou, "situationd release PAY"},
 		{"an action waits for the grace period", moves, 0, act(guard(actions.HoldGrace)), good, "the guard's reason"},
-		{"restoring fails", moves, 0, func(f *judgement.Facts) {
+		{"restoring fails", moves, 0, func(f *triage.Facts) {
 			f.Runner.Items[0].Phase, f.Runner.Items[0].Verdict = situations.Inactive, situations.False
 			act(actions.ItemState{Intent: "revert", Failure: "not authorized"})(f)
 		}, needsYou, "not authorized"},
-		{"the breaker is open", moves, 0, func(f *judgement.Facts) { f.Tripped = []actions.Trip{{Situation: "PAY.idle"}} }, needsYou, "wait for a person"},
-		{"the journal is full", moves, 0, func(f *judgement.Facts) { f.Journal = false }, needsYou, "Make room"},
-		{"marooned", moves, 0, func(f *judgement.Facts) {
-			f.Warnings = []httpapi.Warning{{Code: health.Marooned, Text: "7 are on QM4"}}
+		{"the breaker is open", moves, 0, func(f *triage.Facts) { f.Tripped = []actions.Trip{{Situation: "PAY.idle"}} }, needsYou, "wait for a person"},
+		{"the journal is full", moves, 0, func(f *triage.Facts) { f.Journal = false }, needsYou, "Make room"},
+		{"marooned", moves, 0, func(f *triage.Facts) {
+			f.Warnings = []httpapi.Warning{{Code: catalog.Marooned, Text: "7 are on QM4"}}
 		}, needsYou, "7 are on QM4."},
-		{"another instance", moves, 0, func(f *judgement.Facts) {
+		{"another instance", moves, 0, func(f *triage.Facts) {
 			f.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Problem: "Its messages are stranded."}}
 		}, needsYou, "Its messages are stranded."},
 		{"no other instance is served", moves, 0, withService(noneServed), needsYou, incident.Remark{Code: incident.Spared}.Step("QM2").Text[1:]},
@@ -192,12 +192,12 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"messages wait in a trial", backlog, 5, withReader(onTrial), waiting, ""},
 		{"a reader hangs", moves, 5, withReader(hangs), needsYou, "redistribute: {backlog: true}"},
 		{"a reader hangs, with backlog", backlog, 5, withReader(hangs), waiting, ""},
-		{"the move is too slow", moves, 5, func(f *judgement.Facts) {
+		{"the move is too slow", moves, 5, func(f *triage.Facts) {
 			late(withService(hangs))(f)
 			withRun(actions.Job{State: actions.RunMoving})(f)
 		}, needsYou, "only as fast as other instances take them"},
 		{"the reader may hold the late message", backlog, 5, late(withReader(hangs)), needsYou, "the reader may hold the oldest one"},
-		{"exclusive input prevents moving the backlog", backlog, 5, func(f *judgement.Facts) {
+		{"exclusive input prevents moving the backlog", backlog, 5, func(f *triage.Facts) {
 			withReader(hangs)(f)
 			withRun(actions.Job{State: "reader", Reason: "exclusive input"})(f)
 		}, needsYou, "The messages stay: exclusive input."},
@@ -205,20 +205,20 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"behind and late", moves, 5, late(withReader(situations.ServiceStatus{State: situations.StateBehind})), needsYou, "is slow"},
 		{"the reader has got the late message", moves, 0, late(withReader(situations.ServiceStatus{State: situations.StateBehind})), needsYou, "is slow"},
 		{"catching up", moves, 5, withReader(catchingUp), good, "is recovering"},
-		{"a silent peer", moves, 0, peer(judgement.PeerSilent), "The daemon of QM3 does not answer", "on QM3 is unknown here"},
-		{"a peer cannot reach its queue manager", moves, 0, peer(judgement.PeerBlind), "QM3 does not answer its daemon", ""},
-		{"a peer observes", moves, 0, peer(judgement.PeerObserves), "The daemon of QM3 only observes", ""},
-		{"messages wait elsewhere", moves, 0, func(f *judgement.Facts) { f.WaitingOn = []string{"QM3"} }, "Messages wait for a reader on QM3", ""},
-		{"the daemon observes a healthy queue", moves, 0, func(f *judgement.Facts) { inactive(f); f.Observe = true }, "situationd only observes", ""},
-		{"no verdict", moves, 0, func(f *judgement.Facts) { inactive(f); f.Runner.Items[0].Verdict = situations.Unknown }, "Not everything is known", "1 object is unknown"},
+		{"a silent peer", moves, 0, peer(triage.PeerSilent), "The daemon of QM3 does not answer", "on QM3 is unknown here"},
+		{"a peer cannot reach its queue manager", moves, 0, peer(triage.PeerBlind), "QM3 does not answer its daemon", ""},
+		{"a peer observes", moves, 0, peer(triage.PeerObserves), "The daemon of QM3 only observes", ""},
+		{"messages wait elsewhere", moves, 0, func(f *triage.Facts) { f.WaitingOn = []string{"QM3"} }, "Messages wait for a reader on QM3", ""},
+		{"the daemon observes a healthy queue", moves, 0, func(f *triage.Facts) { inactive(f); f.Observe = true }, "situationd only observes", ""},
+		{"no verdict", moves, 0, func(f *triage.Facts) { inactive(f); f.Runner.Items[0].Verdict = situations.Unknown }, "Not everything is known", "1 object is unknown"},
 		{"late without an open item", moves, 5, late(inactive), needsYou, "Messages are late. The oldest has waited 1m10s, and max_wait is 1m."},
-		{"the disk is full", moves, 0, func(f *judgement.Facts) { f.Storage.Text = "no space left" }, needsYou, "No space left. Make room"},
-		{"an instance without a peer", moves, 0, func(f *judgement.Facts) {
+		{"the disk is full", moves, 0, func(f *triage.Facts) { f.Storage.Text = "no space left" }, needsYou, "No space left. Make room"},
+		{"an instance without a peer", moves, 0, func(f *triage.Facts) {
 			f.Unreported, f.Protection = []string{"QM3"}, []httpapi.Protection{{Queue: "PAY", State: "protected"}}
 		}, good, "on QM3 is unknown here"},
-		{"a sample hangs", moves, 0, func(f *judgement.Facts) { f.Next = f.At.Add(-time.Minute) }, "QM2 does not answer", "has not answered since"},
-		{"standby", "", 5, func(f *judgement.Facts) { f.Standby, f.Runner.SampleErr = true, "standby" }, "QM2 is active on another host", "stands by"},
-		{"no items", moves, 0, func(f *judgement.Facts) { f.Runner.Items = nil }, "Nothing is watched", ""},
+		{"a sample hangs", moves, 0, func(f *triage.Facts) { f.Next = f.At.Add(-time.Minute) }, "QM2 does not answer", "has not answered since"},
+		{"standby", "", 5, func(f *triage.Facts) { f.Standby, f.Runner.SampleErr = true, "standby" }, "QM2 is active on another host", "stands by"},
+		{"no items", moves, 0, func(f *triage.Facts) { f.Runner.Items = nil }, "Nothing is watched", ""},
 	} {
 		w := outage(t, c.keys, c.depth)
 		if c.change != nil {
@@ -283,12 +283,12 @@ func TestQueue_IsNotNormalWhileAnotherInstanceNeedsAPerson(t *testing.T) {
 	w.facts.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Problem: "QM3 has stranded messages."}}
 	var v QueueView
 	w.view(t, "/api/v1/queues/PAY", &v)
-	if v.State != judgement.StateOpen || v.Instances[0].State != judgement.StateNormal || v.Problem.String() != "QM3 has stranded messages." {
+	if v.State != triage.StateOpen || v.Instances[0].State != triage.StateNormal || v.Problem.String() != "QM3 has stranded messages." {
 		t.Errorf("the queue is %s, its local instance %s: %s", v.State, v.Instances[0].State, v.Problem)
 	}
 	var o Overview
 	w.view(t, "/api/v1/overview", &o)
-	if o.Queues.Rows[0].State != judgement.StateOpen || o.Counts[0].Items != 1 {
+	if o.Queues.Rows[0].State != triage.StateOpen || o.Counts[0].Items != 1 {
 		t.Errorf("%+v, %+v", o.Queues.Rows, o.Counts)
 	}
 }
@@ -312,10 +312,10 @@ func TestOverview_UnreachablePeerMakesSharedQueuesUnknown(t *testing.T) {
 	w.queue("LOCAL", nil)
 	w.queue("PAY", nil, "QM3")
 	w.judge()
-	peer(judgement.PeerSilent)(&w.facts)
+	peer(triage.PeerSilent)(&w.facts)
 	var o Overview
 	w.view(t, "/api/v1/overview", &o)
-	if rows := o.Queues.Rows; o.NothingHappened || rows[1].Queue != "PAY" || rows[1].State != judgement.StateUnknown || rows[0].State != judgement.StateNormal {
+	if rows := o.Queues.Rows; o.NothingHappened || rows[1].Queue != "PAY" || rows[1].State != triage.StateUnknown || rows[0].State != triage.StateNormal {
 		t.Errorf("NothingHappened = %v, queues: %+v", o.NothingHappened, rows)
 	}
 }

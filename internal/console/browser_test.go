@@ -22,8 +22,8 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/internal/incident"
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -88,7 +88,7 @@ type changingDaemon struct {
 	lines uint64
 }
 
-func (c *changingDaemon) Judgement() *judgement.Judgement {
+func (c *changingDaemon) Judgement() *triage.Judgement {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f := c.facts
@@ -96,7 +96,7 @@ func (c *changingDaemon) Judgement() *judgement.Judgement {
 	f.Runner.SampledAt, f.Next = f.At, f.At.Add(time.Minute)
 	f.Sample = new(*f.Sample)
 	f.Sample.At = f.At // a slow run must not age the fixture
-	return judgement.Judge(&f, judgement.BenignSituations(f.Rules))
+	return triage.Judge(&f, triage.BenignSituations(f.Rules))
 }
 
 func (c *changingDaemon) Progress() Progress {

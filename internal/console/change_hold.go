@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -29,10 +29,10 @@ func (s *site) offerSite(q *Question, r *http.Request, whole *siteState, consequ
 	case hasOwnPassword(r, by):
 		q.Others = "situationd on " + wording.List(others, maxSiteNotes) + " " + consequence
 	default:
-		q.Warn = append(q.Warn, judgement.Text{
-			judgement.Name("situationd on " + wording.List(others, maxSiteNotes) + " " + consequence),
-			judgement.Plain(", because your login has no password that the console could use there. For the whole site, run "),
-			judgement.Code(cmdline.Own(append(command, "--site")...)), judgement.Plain("."),
+		q.Warn = append(q.Warn, triage.Text{
+			triage.Name("situationd on " + wording.List(others, maxSiteNotes) + " " + consequence),
+			triage.Plain(", because your login has no password that the console could use there. For the whole site, run "),
+			triage.Code(cmdline.Own(append(command, "--site")...)), triage.Plain("."),
 		})
 	}
 }
@@ -40,12 +40,12 @@ func (s *site) offerSite(q *Question, r *http.Request, whole *siteState, consequ
 func confirmHold(s *site, r *http.Request, snap *snapshot, item string) (*Question, error) {
 	q := &Question{Title: "Hold", Button: "Hold", For: true, Reason: true, Pattern: true}
 	q.Facts = []Fact{
-		{"Changes", judgement.Text{judgement.Plain("no queue. Where the hold is set, situationd takes no action until it ends.")}},
-		{"Moving messages", judgement.Text{judgement.Plain("stops after the unit of work that is under way")}},
-		{"Afterwards", judgement.Text{judgement.Plain("situationd decides again with a fresh sample")}},
+		{"Changes", triage.Text{triage.Plain("no queue. Where the hold is set, situationd takes no action until it ends.")}},
+		{"Moving messages", triage.Text{triage.Plain("stops after the unit of work that is under way")}},
+		{"Afterwards", triage.Text{triage.Plain("situationd decides again with a fresh sample")}},
 	}
 	if h := snap.activeHold(item); item != "" && h != nil {
-		q.Warn = []judgement.Text{{judgement.Plain("It is on hold already, set by " + h.By + ". That hold stays: holds add up.")}}
+		q.Warn = []triage.Text{{triage.Plain("It is on hold already, set by " + h.By + ". That hold stays: holds add up.")}}
 	}
 	s.offerSite(q, r, s.judgeSite(snap, false, sitePatience), "goes on acting", holdCommand(r.Form, item))
 	return q, nil
@@ -65,7 +65,7 @@ func doHold(ctx context.Context, s *site, r *http.Request, by, item string) ([]s
 	case !slices.ContainsFunc(held, func(h httpapi.Held) bool { return !h.IsUnwatched() }):
 		warnings = append(warnings, "No rule watches "+item+" where the hold is set; names are case-sensitive.")
 	case len(held) == 1 && !held[0].Shared && held[0].Note != "":
-		warnings = append(warnings, judgement.Sentence(held[0].Note))
+		warnings = append(warnings, triage.Sentence(held[0].Note))
 	}
 	return warnings, err
 }
@@ -90,9 +90,9 @@ func chosenHold(snap *snapshot, whole *siteState, form url.Values) *SiteHold {
 func confirmRelease(s *site, r *http.Request, snap *snapshot, item string) (*Question, error) {
 	if name := r.Form.Get("situation"); name != "" {
 		q := &Question{Title: "Continue the actions of " + name, Button: "Continue", Hidden: url.Values{"situation": {name}}}
-		q.Facts = []Fact{{"Starts", judgement.Text{judgement.Plain("the actions that wait because too many objects opened at once")}}}
+		q.Facts = []Fact{{"Starts", triage.Text{triage.Plain("the actions that wait because too many objects opened at once")}}}
 		if !slices.ContainsFunc(snap.Tripped, func(t actions.Trip) bool { return t.Situation == name }) {
-			q.Refused = judgement.Text{judgement.Plain("The breaker does not block the actions of this situation.")}
+			q.Refused = triage.Text{triage.Plain("The breaker does not block the actions of this situation.")}
 		}
 		return q, nil
 	}
@@ -109,7 +109,7 @@ func confirmRelease(s *site, r *http.Request, snap *snapshot, item string) (*Que
 	for _, h := range whole.holds(snap.At, func(h *actions.PersonHold) bool {
 		return item == "*" || h.Queue == item || h.Covers(item, snap.Rows[item])
 	}) {
-		text := judgement.Text{judgement.Name("the hold of " + h.Queue + " by " + h.By + " on " + wording.List(h.On, maxSiteNotes) + " since " + formatClock(h.Since, snap.At) + textIf(h.Reason != "", ": ") + h.Reason)}
+		text := triage.Text{triage.Name("the hold of " + h.Queue + " by " + h.By + " on " + wording.List(h.On, maxSiteNotes) + " since " + formatClock(h.Since, snap.At) + textIf(h.Reason != "", ": ") + h.Reason)}
 		if ends(&h) {
 			q.Facts = append(q.Facts, Fact{"Ends", text})
 		} else {
@@ -117,11 +117,11 @@ func confirmRelease(s *site, r *http.Request, snap *snapshot, item string) (*Que
 		}
 	}
 	if len(q.Facts) == 0 {
-		q.Refused = judgement.Text{judgement.Plain("There is no such hold of "), judgement.Name(item), judgement.Plain(". It may have ended.")}
+		q.Refused = triage.Text{triage.Plain("There is no such hold of "), triage.Name(item), triage.Plain(". It may have ended.")}
 		return q, nil
 	}
 	q.Facts = append(q.Facts, staying...)
-	q.Facts = append(q.Facts, Fact{"Afterwards", judgement.Text{judgement.Plain("situationd decides again with a fresh sample, and may act at once")}})
+	q.Facts = append(q.Facts, Fact{"Afterwards", triage.Text{triage.Plain("situationd decides again with a fresh sample, and may act at once")}})
 	s.offerSite(q, r, whole, "keeps any hold that it has", releaseCommand(r.Form, item))
 	return q, nil
 }

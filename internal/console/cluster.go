@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -17,9 +17,9 @@ type ClusterView struct {
 	Repository string   `json:"repository"` // reachable or stale; "" if unknown
 	Members    []Member `json:"members"`
 	// Channels lists the sending channels of each queue manager, as that queue manager reports them.
-	Channels []ChannelsOf     `json:"channels"`
-	Advice   []judgement.Text `json:"helps"`
-	Omitted  int              `json:"left_out"` // the number of members that do not fit on the page
+	Channels []ChannelsOf  `json:"channels"`
+	Advice   []triage.Text `json:"helps"`
+	Omitted  int           `json:"left_out"` // the number of members that do not fit on the page
 	// Daemons is the state of the daemons of all members and peers. It is left out if there are none.
 	Daemons *Daemons `json:"daemons,omitempty"`
 	// Unavailable is the reason why the queue manager could not be queried. The lists above are then empty.
@@ -75,7 +75,7 @@ var clusterView = &view{
 }
 
 func (s *site) cluster(snap *snapshot, q *query) (*ClusterView, error) {
-	v := &ClusterView{Head: snap.head(q.user), Clusters: []string{}, Members: []Member{}, Channels: []ChannelsOf{}, Advice: []judgement.Text{}}
+	v := &ClusterView{Head: snap.head(q.user), Clusters: []string{}, Members: []Member{}, Channels: []ChannelsOf{}, Advice: []triage.Text{}}
 	if snap.Sample != nil {
 		v.Repository = "stale"
 		if snap.Sample.Repository {
@@ -211,23 +211,23 @@ func (v *ClusterView) Unseen() []string {
 	return v.namesOf(func(m *Member) bool { return !m.IsSeen() && !m.IsBlocked() && m.Silence == "" })
 }
 
-func (v *ClusterView) advice() []judgement.Text {
-	out := []judgement.Text{}
+func (v *ClusterView) advice() []triage.Text {
+	out := []triage.Text{}
 	for i := range v.Members {
 		m := &v.Members[i]
 		if !m.IsBlocked() || len(out) >= 9 {
 			continue
 		}
 		if m.Status == "STOPPED" {
-			out = append(out, judgement.Text{judgement.Plain("Unless the channel to "), judgement.Name(m.QMgr), judgement.Plain(" was stopped on purpose, start it: "), judgement.Code("START CHANNEL(" + mqsc.Quote(m.Channel) + ")"), judgement.Plain(" on " + v.QMgr + ".")})
+			out = append(out, triage.Text{triage.Plain("Unless the channel to "), triage.Name(m.QMgr), triage.Plain(" was stopped on purpose, start it: "), triage.Code("START CHANNEL(" + mqsc.Quote(m.Channel) + ")"), triage.Plain(" on " + v.QMgr + ".")})
 			continue
 		}
 		out = append(out,
-			judgement.Text{judgement.Plain("Check that "), judgement.Name(m.QMgr), judgement.Plain(" and its listener run at "), judgement.Name(m.Address), judgement.Plain(".")},
-			judgement.Text{judgement.Plain("If it runs, read why the channel fails: "), judgement.Code("DISPLAY CHSTATUS(" + mqsc.Quote(m.Channel) + ") ALL"), judgement.Plain(" on " + v.QMgr + ", and the error log there.")})
+			triage.Text{triage.Plain("Check that "), triage.Name(m.QMgr), triage.Plain(" and its listener run at "), triage.Name(m.Address), triage.Plain(".")},
+			triage.Text{triage.Plain("If it runs, read why the channel fails: "), triage.Code("DISPLAY CHSTATUS(" + mqsc.Quote(m.Channel) + ") ALL"), triage.Plain(" on " + v.QMgr + ", and the error log there.")})
 	}
 	if len(out) > 0 {
-		out = append(out, judgement.Text{judgement.Plain("A retrying channel resumes by itself, and then delivers the waiting messages.")})
+		out = append(out, triage.Text{triage.Plain("A retrying channel resumes by itself, and then delivers the waiting messages.")})
 	}
 	return out
 }

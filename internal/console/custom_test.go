@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -43,7 +43,7 @@ func TestSiteView_CountsObservedQueuesApart(t *testing.T) {
 		{Queue: "SEEN", Protection: "off", Gap: &httpapi.Gap{Reason: "observe"}},
 	}
 	for _, silence := range []string{"", "no answer"} {
-		site := judgement.JudgeSite([]judgement.SiteMember{{QMgr: "QM2", Instances: instances}, {QMgr: "QM3", Instances: instances, Silence: silence}})
+		site := triage.JudgeSite([]triage.SiteMember{{QMgr: "QM2", Instances: instances}, {QMgr: "QM3", Instances: instances, Silence: silence}})
 		if v := newSiteView(&siteState{Site: site}, &query{}); v.Protected != 1 || v.Observed != 1 {
 			t.Errorf("silence %q: %d protected and %d observed, want one of each", silence, v.Protected, v.Observed)
 		}

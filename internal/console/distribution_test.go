@@ -3,7 +3,7 @@ package console
 import (
 	"testing"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -19,7 +19,7 @@ situations:
 	if rules == nil {
 		t.Fatal(problems)
 	}
-	snap := &snapshot{Judgement: &judgement.Judgement{Facts: judgement.Facts{QMgr: "QM1", Rules: rules}}}
+	snap := &snapshot{Judgement: &triage.Judgement{Facts: triage.Facts{QMgr: "QM1", Rules: rules}}}
 	if rows := snap.situationRows(); len(rows) != 1 || rows[0].Situation != "Here" {
 		t.Errorf("rows %+v", rows)
 	}

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/internal/incident"
-	"github.com/situationd/situationd/internal/judgement"
-	"github.com/situationd/situationd/internal/tools/report"
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/alerting/triage"
+	"github.com/situationd/situationd/internal/ops/report"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -17,7 +17,7 @@ import (
 type Source interface {
 	Inquirer
 	// Judgement returns the daemon's current state, with all items.
-	Judgement() *judgement.Judgement
+	Judgement() *triage.Judgement
 	// Tests counts the rule tests that name a situation, by file.
 	Tests(situation string) []TestFile
 	// ReadJournalBackwards yields the lines of the journal backwards from until, or from the end if until is zero. It
@@ -48,7 +48,7 @@ type TestFile struct {
 
 // snapshot is the evaluated state of the daemon at one moment. Concurrent requests share it.
 type snapshot struct {
-	*judgement.Judgement
+	*triage.Judgement
 	// revision is equal for snapshots with the same content.
 	revision string
 	// first is the earliest snapshot of the same judgement, or nil. It holds the values below for all of them.
@@ -58,14 +58,14 @@ type snapshot struct {
 	queueRows []searchableQueue // see allQueues
 
 	ownOnce sync.Once
-	own     judgement.SiteMember // see ownMember
+	own     triage.SiteMember // see ownMember
 
 	siteMu sync.Mutex
 	sites  [2]judgedSite // without and with the answers of members; see siteOf
 }
 
 // newSnapshot shares the derived values of the previous snapshot, which may be nil, if the judgement is the same.
-func newSnapshot(j *judgement.Judgement, previous *snapshot) *snapshot {
+func newSnapshot(j *triage.Judgement, previous *snapshot) *snapshot {
 	if previous != nil && j.Serial != 0 && j.Serial == previous.Serial {
 		return &snapshot{Judgement: j, revision: previous.revision, first: previous.shared()}
 	}

@@ -16,9 +16,9 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/incident"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/situations"
 )
@@ -26,7 +26,7 @@ import (
 // fakeDaemon is a daemon in a known state. Its rules are real, and its verdicts come from evaluating their formulas
 // on its rows.
 type fakeDaemon struct {
-	facts  judgement.Facts
+	facts  triage.Facts
 	lines  []json.RawMessage
 	events []incident.Event
 	// displays holds the queue manager's answers by noun. The noun is followed by " HANDLE" for open handles.
@@ -40,8 +40,8 @@ type fakeDaemon struct {
 
 var _ Source = (*fakeDaemon)(nil)
 
-func (w *fakeDaemon) Judgement() *judgement.Judgement {
-	return judgement.Judge(&w.facts, judgement.BenignSituations(w.facts.Rules))
+func (w *fakeDaemon) Judgement() *triage.Judgement {
+	return triage.Judge(&w.facts, triage.BenignSituations(w.facts.Rules))
 }
 
 func (w *fakeDaemon) ReadJournalBackwards(until time.Time, yield func([]byte) bool) error {
@@ -132,7 +132,7 @@ func (w *fakeDaemon) Sample() *situations.Observation { return w.facts.Sample }
 
 func (w *fakeDaemon) Active(after time.Time) []situations.ItemStatus {
 	return slices.DeleteFunc(slices.Clone(w.facts.Runner.Items), func(i situations.ItemStatus) bool {
-		return i.Phase == situations.Inactive && !i.Since.After(after) || judgement.IsBenign(w.rule(i.Key.Situation))
+		return i.Phase == situations.Inactive && !i.Since.After(after) || triage.IsBenign(w.rule(i.Key.Situation))
 	})
 }
 
@@ -204,7 +204,7 @@ func newFakeDaemon(t testing.TB, rules string) *fakeDaemon {
 		t.Fatalf("the rules are wrong: %v", problems)
 	}
 	now := time.Now().Truncate(time.Second)
-	return &fakeDaemon{facts: judgement.Facts{
+	return &fakeDaemon{facts: triage.Facts{
 		At: now, Started: now.Add(-time.Hour), QMgr: "QM2", Version: "1.2.3", Rules: set, Journal: true, Alertmanagers: 1,
 		Runner:  situations.Status{QMgr: "QM2", Revision: set.Revision, LoadedAt: now.Add(-time.Hour), SampledAt: now.Add(-4 * time.Second)},
 		Next:    now.Add(26 * time.Second),

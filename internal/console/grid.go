@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -18,27 +18,27 @@ const (
 
 // grid shows one page of the site's queues by members.
 type grid struct {
-	Members []judgement.Place
+	Members []triage.Place
 	// Others is the heading of the column that sums up the remaining members, or "".
 	Others string
 	Rows   []gridRow
 }
 
 type gridRow struct {
-	judgement.SiteQueue
+	triage.SiteQueue
 	Cells []gridCell
 }
 
 // gridCell is an instance, or the sum of several. It is zero if the member has none.
 type gridCell struct {
-	judgement.SiteInstance
+	triage.SiteInstance
 	isPartial bool
 }
 
 // Symbol returns the CSS classes of the cell's symbol.
 func (c gridCell) Symbol() string {
 	switch {
-	case c.Drained && (c.Condition == judgement.ConditionNormal || c.Condition == judgement.ConditionUnknown):
+	case c.Drained && (c.Condition == triage.ConditionNormal || c.Condition == triage.ConditionUnknown):
 		return memberDrained.Class // a phone hides the words
 	case c.Works:
 		return "good"
@@ -48,11 +48,11 @@ func (c gridCell) Symbol() string {
 
 // Grid lays out the queues. Of many members, only those with trouble or a searched name have their own columns.
 func (v *SiteView) Grid() *grid {
-	g := &grid{Members: membersWith(v.Queues, func(*judgement.SiteInstance) bool { return true })}
+	g := &grid{Members: membersWith(v.Queues, func(*triage.SiteInstance) bool { return true })}
 	if total := len(g.Members); total > maxGridColumns {
-		g.Members = membersWith(v.Queues, func(in *judgement.SiteInstance) bool { return v.query.search != "" && v.query.matchesSearch(in.QMgr) })
+		g.Members = membersWith(v.Queues, func(in *triage.SiteInstance) bool { return v.query.search != "" && v.query.matchesSearch(in.QMgr) })
 		if len(g.Members) == 0 {
-			g.Members = membersWith(v.Queues, func(in *judgement.SiteInstance) bool { return in.Condition != judgement.ConditionNormal })
+			g.Members = membersWith(v.Queues, func(in *triage.SiteInstance) bool { return in.Condition != triage.ConditionNormal })
 		}
 		g.Members = g.Members[:min(len(g.Members), maxGridColumns-1)]
 		g.Others = wording.NumberOf(total-len(g.Members), "other")
@@ -60,7 +60,7 @@ func (v *SiteView) Grid() *grid {
 			g.Others = wording.NumberOf(total, "member")
 		}
 	}
-	slices.SortFunc(g.Members, func(x, y judgement.Place) int { return cmp.Compare(x.QMgr, y.QMgr) })
+	slices.SortFunc(g.Members, func(x, y triage.Place) int { return cmp.Compare(x.QMgr, y.QMgr) })
 	for i := range v.Queues {
 		g.Rows = append(g.Rows, gridRow{v.Queues[i], g.cells(&v.Queues[i])})
 	}
@@ -68,7 +68,7 @@ func (v *SiteView) Grid() *grid {
 }
 
 // membersWith lists the members with a matching instance, in the order of the rows.
-func membersWith(rows []judgement.SiteQueue, match func(*judgement.SiteInstance) bool) (members []judgement.Place) {
+func membersWith(rows []triage.SiteQueue, match func(*triage.SiteInstance) bool) (members []triage.Place) {
 	seen := map[string]bool{}
 	for i := range rows {
 		for _, in := range rows[i].Instances {
@@ -81,13 +81,13 @@ func membersWith(rows []judgement.SiteQueue, match func(*judgement.SiteInstance)
 	return members
 }
 
-func (g *grid) cells(q *judgement.SiteQueue) []gridCell {
+func (g *grid) cells(q *triage.SiteQueue) []gridCell {
 	cells := make([]gridCell, len(g.Members))
 	var others []gridCell
 	for _, in := range q.Instances {
 		cell := gridCell{SiteInstance: in}
 		cell.State += textIf(in.Note != "", ", "+in.Note)
-		if i := slices.IndexFunc(g.Members, func(at judgement.Place) bool { return at.QMgr == in.QMgr }); i >= 0 {
+		if i := slices.IndexFunc(g.Members, func(at triage.Place) bool { return at.QMgr == in.QMgr }); i >= 0 {
 			cells[i] = cell
 		} else {
 			others = append(others, cell)
@@ -136,10 +136,10 @@ func (c gridCell) Messages() string {
 
 // Remark returns the fact about a queue that its cells lack, or "".
 func (r *gridRow) Remark() string {
-	isTroubled := r.Condition.Group() == judgement.GroupNeedsYou || r.Condition == judgement.ConditionPending
+	isTroubled := r.Condition.Group() == triage.GroupNeedsYou || r.Condition == triage.ConditionPending
 	switch {
 	case isTroubled && r.WaitsAt != "":
-		return textIf(r.Condition == judgement.ConditionLate, "late, ") + "oldest " + r.LongestWait() + " " + r.WaitsAt
+		return textIf(r.Condition == triage.ConditionLate, "late, ") + "oldest " + r.LongestWait() + " " + r.WaitsAt
 	case r.OnlyObserved():
 		return r.ProtectionWord()
 	case r.Protection == protection.TurnedOff:
@@ -154,18 +154,18 @@ func (r *gridRow) Remark() string {
 
 // tally counts the queues of one group. It is a filter of the grid.
 type tally struct {
-	Condition judgement.Condition
+	Condition triage.Condition
 	Text      string
 }
 
 // Tallies counts all queues of the site, whatever the filter.
 func (v *SiteView) Tallies() (out []tally) {
-	counts := map[judgement.Group]int{}
+	counts := map[triage.Group]int{}
 	for i := range v.whole.Queues {
 		counts[v.whole.Queues[i].Condition.Group()]++
 	}
-	for _, g := range judgement.Groups {
-		if n, c := counts[g], judgement.Condition(g); n > 0 {
+	for _, g := range triage.Groups {
+		if n, c := counts[g], triage.Condition(g); n > 0 {
 			out = append(out, tally{c, wording.Number(n) + " " + wording.Agree(n, c.Word(), groupLabels[g])})
 		}
 	}

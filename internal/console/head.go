@@ -3,7 +3,7 @@ package console
 import (
 	"time"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 )
 
 // Head is the first part of every view. It identifies the daemon, the user and the age of the data.
@@ -15,11 +15,11 @@ type Head struct {
 	// Sampled is the time of the last successful sample, or null before the first.
 	Sampled *time.Time `json:"sampled"`
 	// Next is when the next sample is due, or null if none is scheduled.
-	Next    *time.Time         `json:"next_sample"`
-	Observe bool               `json:"observe"`
-	Rules   RulesHead          `json:"rules"`
-	User    User               `json:"user"`
-	Notices []judgement.Notice `json:"notices"`
+	Next    *time.Time      `json:"next_sample"`
+	Observe bool            `json:"observe"`
+	Rules   RulesHead       `json:"rules"`
+	User    User            `json:"user"`
+	Notices []triage.Notice `json:"notices"`
 	// Revision matches the revision in the event stream. Pages with the same revision show the same content.
 	Revision string `json:"revision"`
 }

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -78,7 +78,7 @@ func (h *SiteHold) ReleasePath() string {
 }
 
 func releasePathOf(name, reason string, since time.Time) string {
-	return judgement.ReleasePath(name, reason) + textIf(!since.IsZero(), "&since="+url.QueryEscape(since.UTC().Format(time.RFC3339Nano)))
+	return triage.ReleasePath(name, reason) + textIf(!since.IsZero(), "&since="+url.QueryEscape(since.UTC().Format(time.RFC3339Nano)))
 }
 
 // Unheld lists the members that report an instance of the queue, and have none of its holds.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/internal/health"
-	"github.com/situationd/situationd/internal/incident"
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/catalog"
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
@@ -18,7 +18,7 @@ import (
 
 // verdict is the headline of the overview.
 type verdict struct {
-	judgement.Headline
+	triage.Headline
 	Class string
 	// Next is the first step of the incident in the headline, or nil. The cards are below the first screen.
 	Next *incident.Line
@@ -47,7 +47,7 @@ func (o *Overview) Verdict() verdict {
 	titles := incident.Summary(whole.Incidents)
 	others := textIf(len(titles) > 1, "Also: "+strings.Join(titles[1:], ". ")+". ")
 	lead = textIf(worst.Late, "Messages are late. ") + lead + others + coverage
-	headline := judgement.Headline{NeedYou: urgent, Text: titles[0], More: lead}
+	headline := triage.Headline{NeedYou: urgent, Text: titles[0], More: lead}
 	return verdict{Headline: headline, Class: worst.Class(), Next: firstStep(&o.Site.Incidents[0])}
 }
 
@@ -79,7 +79,7 @@ func countIncidents(levels map[incident.Level]int) string {
 }
 
 // Banner returns the notices above a page. The overview has most of them as incidents or standing conditions.
-func (p *page) Banner() []judgement.Notice {
+func (p *page) Banner() []triage.Notice {
 	o, ok := p.Doc.(*Overview)
 	if !ok || p.View != "overview" || !o.Site.whole.places[p.QMgr].Local { // a standby shows the report of the active host
 		return p.Notices
@@ -88,15 +88,15 @@ func (p *page) Banner() []judgement.Notice {
 }
 
 // repeats reports whether an incident or a standing condition has the content of a notice.
-func (v *SiteView) repeats(n judgement.Notice) bool {
+func (v *SiteView) repeats(n triage.Notice) bool {
 	kind := n.Code
 	switch n.Code {
-	case health.PeerSilent, health.Stalled:
+	case catalog.PeerSilent, catalog.Stalled:
 		return true
-	case health.AllOnHold:
+	case catalog.AllOnHold:
 		kind = incident.KindHold
-	case health.PeerDrained:
-		kind = health.Drained
+	case catalog.PeerDrained:
+		kind = catalog.Drained
 	}
 	return n.NeedsYou || slices.ContainsFunc(v.Standing, func(l incident.Line) bool { return l.Kind == kind })
 }
@@ -169,7 +169,7 @@ func objectNoun(in *incident.Incident) string {
 	return "queue"
 }
 
-func (p *page) objectLink(in *incident.Incident, o incident.Object, at judgement.Place) template.HTML {
+func (p *page) objectLink(in *incident.Incident, o incident.Object, at triage.Place) template.HTML {
 	name := nameOf(o.Item)
 	if isPlaceClear := len(in.Objects) > 1 && slices.Equal(in.QMgrs, []string{o.QMgr}); !isPlaceClear && name != o.QMgr {
 		name += " on " + o.QMgr
@@ -178,7 +178,7 @@ func (p *page) objectLink(in *incident.Incident, o incident.Object, at judgement
 	if isWatched := kind == incident.KindReaders || kind == incident.KindRule; !isWatched {
 		at.Console = "" // a stalled channel has a page only if a rule watches it
 	}
-	return p.linkAt(at, judgement.ItemPath(situations.Key{QMgr: o.QMgr, Queue: o.Item}), name)
+	return p.linkAt(at, triage.ItemPath(situations.Key{QMgr: o.QMgr, Queue: o.Item}), name)
 }
 
 // foldID returns an HTML id, by which the script keeps a list open over updates.
@@ -200,25 +200,25 @@ var figure = regexp.MustCompile(`\b\d[\w,.:]*`)
 
 // Line marks up the commands and the link of a line.
 func (p *page) Line(l incident.Line) shownLine {
-	marks := judgement.Text{judgement.Link(l.Link, l.Link)}
+	marks := triage.Text{triage.Link(l.Link, l.Link)}
 	for _, command := range l.Commands {
-		marks = append(marks, judgement.Code(command))
+		marks = append(marks, triage.Code(command))
 	}
 	// A command may be the start of another, such as its dry run.
-	slices.SortStableFunc(marks, func(x, y judgement.Span) int { return len(y.Text) - len(x.Text) })
+	slices.SortStableFunc(marks, func(x, y triage.Span) int { return len(y.Text) - len(x.Text) })
 	return shownLine{Line: l, Markup: p.Text(markUp(l.Text, marks)), FoldID: foldID(l.Kind + figure.ReplaceAllString(l.Text, ""))}
 }
 
 // markUp replaces the first occurrence of each mark in the plain parts of a text.
-func markUp(plain string, marks judgement.Text) judgement.Text {
-	text := judgement.Text{judgement.Plain(plain)}
+func markUp(plain string, marks triage.Text) triage.Text {
+	text := triage.Text{triage.Plain(plain)}
 	for _, mark := range marks {
-		i := slices.IndexFunc(text, func(s judgement.Span) bool {
-			return s.Kind == judgement.PlainSpan && strings.Contains(s.Text, mark.Text)
+		i := slices.IndexFunc(text, func(s triage.Span) bool {
+			return s.Kind == triage.PlainSpan && strings.Contains(s.Text, mark.Text)
 		})
 		if i >= 0 && mark.Text != "" {
 			before, after, _ := strings.Cut(text[i].Text, mark.Text)
-			text = slices.Replace(text, i, i+1, judgement.Plain(before), mark, judgement.Plain(after))
+			text = slices.Replace(text, i, i+1, triage.Plain(before), mark, triage.Plain(after))
 		}
 	}
 	return text

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/internal/incident"
+	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )

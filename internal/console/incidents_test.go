@@ -9,10 +9,10 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/incident"
-	"github.com/situationd/situationd/internal/judgement"
 )
 
 func eventOf(qmgr string, minute int, text string) incident.Event {
@@ -43,14 +43,14 @@ func TestOverview_TimelineHasTheLastFiveEventsOfTheSite(t *testing.T) {
 
 func TestOverview_StatesEachFactOnce(t *testing.T) {
 	t.Parallel()
-	for fact, change := range map[string]func(*judgement.Facts){
-		"No reader for PAY":  func(*judgement.Facts) {},
-		"cannot be written":  func(f *judgement.Facts) { f.Journal = false },
-		"changes nothing":    func(f *judgement.Facts) { f.Observe = true },
-		"change freeze":      func(f *judgement.Facts) { f.Holds = []actions.PersonHold{{Queue: "*", Reason: "change freeze"}} },
-		"the sample's error": func(f *judgement.Facts) { f.Runner.SampleErr = "the sample's error" },
-		"grant it":           func(f *judgement.Facts) { f.Checks = []httpapi.Check{{State: "missing", Fix: "grant it"}} },
-		"install it": func(f *judgement.Facts) {
+	for fact, change := range map[string]func(*triage.Facts){
+		"No reader for PAY":  func(*triage.Facts) {},
+		"cannot be written":  func(f *triage.Facts) { f.Journal = false },
+		"changes nothing":    func(f *triage.Facts) { f.Observe = true },
+		"change freeze":      func(f *triage.Facts) { f.Holds = []actions.PersonHold{{Queue: "*", Reason: "change freeze"}} },
+		"the sample's error": func(f *triage.Facts) { f.Runner.SampleErr = "the sample's error" },
+		"grant it":           func(f *triage.Facts) { f.Checks = []httpapi.Check{{State: "missing", Fix: "grant it"}} },
+		"install it": func(f *triage.Facts) {
 			f.Runner.SampledAt, f.Checks = time.Time{}, []httpapi.Check{{State: "missing", Fix: "install it"}}
 		},
 	} {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -16,14 +16,14 @@ import (
 // and its history.
 type ItemView struct {
 	Head
-	Item        string          `json:"item"`
-	On          string          `json:"on"` // the queue manager
-	Kind        string          `json:"kind"`
-	Descr       string          `json:"description"` // the DESCR attribute of its definition
-	State       judgement.State `json:"state"`       // the worst state among its situations
-	Problem     judgement.Text  `json:"problem"`
-	ActionTaken judgement.Text  `json:"did"`
-	Advice      judgement.Text  `json:"helps"`
+	Item        string       `json:"item"`
+	On          string       `json:"on"` // the queue manager
+	Kind        string       `json:"kind"`
+	Descr       string       `json:"description"` // the DESCR attribute of its definition
+	State       triage.State `json:"state"`       // the worst state among its situations
+	Problem     triage.Text  `json:"problem"`
+	ActionTaken triage.Text  `json:"did"`
+	Advice      triage.Text  `json:"helps"`
 	// Others describes the other rules that are not normal for the item.
 	Others []Problem `json:"other_problems,omitempty"`
 	// Why has an entry for each situation that watches the item.
@@ -44,22 +44,22 @@ type ItemView struct {
 
 // Reason explains the state of one situation for the item.
 type Reason struct {
-	Situation string          `json:"situation"`
-	State     judgement.State `json:"state"`
-	Benign    bool            `json:"good_case"`
-	Since     *time.Time      `json:"since"`
-	Opened    *time.Time      `json:"opened"`
-	Result    string          `json:"result"` // true, false, hold, unknown, gone
-	Parts     []PartRow       `json:"conditions"`
-	Progress  string          `json:"progress"` // the time or the samples still needed for the state to change
-	WaitsFor  judgement.Text  `json:"waits_for"`
+	Situation string       `json:"situation"`
+	State     triage.State `json:"state"`
+	Benign    bool         `json:"good_case"`
+	Since     *time.Time   `json:"since"`
+	Opened    *time.Time   `json:"opened"`
+	Result    string       `json:"result"` // true, false, hold, unknown, gone
+	Parts     []PartRow    `json:"conditions"`
+	Progress  string       `json:"progress"` // the time or the samples still needed for the state to change
+	WaitsFor  triage.Text  `json:"waits_for"`
 	// Remarks list other influences, such as flapping or a maintenance window.
 	Remarks []string `json:"remarks"`
 }
 
 // OpenedEarlier reports whether the situation is open since before its present result, as after a restart of the daemon.
 func (r *Reason) OpenedEarlier() bool {
-	isOpen := r.Opened != nil && r.State != judgement.StatePending && r.State != judgement.StateNormal
+	isOpen := r.Opened != nil && r.State != triage.StatePending && r.State != triage.StateNormal
 	return isOpen && r.Since != nil && r.Opened.Before(*r.Since)
 }
 
@@ -170,12 +170,12 @@ func (snap *snapshot) buildItemView(q *query, source Source, qmgr, item string) 
 		Head: snap.head(q.user), Item: item, On: qmgr, Kind: groupNouns[group], Why: []Reason{}, Values: []ValueRow{}, Lowered: []LoweredRow{},
 		IsQueue: group == situations.GroupQueue, IsQMgr: group == situations.GroupQMgr,
 	}
-	var worst *judgement.Item
-	for _, it := range snap.Find(func(it *judgement.Item) bool { return it.Key.Queue == item }) {
+	var worst *triage.Item
+	for _, it := range snap.Find(func(it *triage.Item) bool { return it.Key.Queue == item }) {
 		v.Why = append(v.Why, snap.explainSituation(source, it))
 		if worst == nil {
 			worst = it
-		} else if it.State != judgement.StateNormal && !it.Benign {
+		} else if it.State != triage.StateNormal && !it.Benign {
 			v.Others = append(v.Others, snap.problemOf(it))
 		}
 	}
@@ -185,7 +185,7 @@ func (snap *snapshot) buildItemView(q *query, source Source, qmgr, item string) 
 	}
 	if worst != nil {
 		v.State = worst.State
-		if worst.State != judgement.StateNormal {
+		if worst.State != triage.StateNormal {
 			v.Problem = snap.Problem(worst)
 			v.ActionTaken = snap.Response(worst)
 			v.Advice = snap.Advice(worst)
@@ -207,7 +207,7 @@ func (snap *snapshot) buildItemView(q *query, source Source, qmgr, item string) 
 }
 
 // explainSituation explains one situation with the values of the last sample.
-func (snap *snapshot) explainSituation(source Source, it *judgement.Item) Reason {
+func (snap *snapshot) explainSituation(source Source, it *triage.Item) Reason {
 	r := Reason{
 		Situation: it.Key.Situation, State: it.State, Benign: it.Benign, Since: optionalTime(it.Since), Opened: optionalTime(it.Opened),
 		Result: it.Verdict.String(), Parts: []PartRow{}, WaitsFor: snap.describeWait(it), Remarks: []string{},
@@ -247,7 +247,7 @@ func valueOf(row *situations.Row, name string) any {
 }
 
 // valuesOf lists the attributes of an item. Those that its formula uses come first.
-func (snap *snapshot) valuesOf(group situations.Group, row *situations.Row, it *judgement.Item) []ValueRow {
+func (snap *snapshot) valuesOf(group situations.Group, row *situations.Row, it *triage.Item) []ValueRow {
 	units, names := map[string]string{}, map[string]string{}
 	for _, a := range situations.AttributeTable(group) {
 		units[a.Name] = a.Unit

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -42,7 +42,7 @@ func hasPage(snap *snapshot, user User, to string) bool {
 	case "queue":
 		return snap.Rows[name] != nil
 	case "item":
-		named := func(it *judgement.Item) bool { return it.Key.Queue == name }
+		named := func(it *triage.Item) bool { return it.Key.Queue == name }
 		return len(parts) == 3 && parts[1] == snap.QMgr &&
 			(snap.Rows[name] != nil || slices.ContainsFunc(snap.Items, named) || slices.ContainsFunc(snap.BenignItems, named))
 	}
@@ -51,12 +51,12 @@ func hasPage(snap *snapshot, user User, to string) bool {
 
 // QueueLink formats a queue's name, with a link if the queue has a page.
 func (p *page) QueueLink(name string) template.HTML {
-	return p.anchor(judgement.QueuePath(name), p.Name(name))
+	return p.anchor(triage.QueuePath(name), p.Name(name))
 }
 
 // SituationLink formats a situation's name, with a link if the rule is loaded.
 func (p *page) SituationLink(name string) template.HTML {
-	return p.anchor(judgement.SituationPath(name), p.Name(name))
+	return p.anchor(triage.SituationPath(name), p.Name(name))
 }
 
 // Address returns the URL of an item's page below root. For the zero Key it returns the overview.
@@ -64,5 +64,5 @@ func Address(root string, k situations.Key) string {
 	if k.Queue == "" {
 		return root
 	}
-	return root + judgement.ItemPath(k)
+	return root + triage.ItemPath(k)
 }

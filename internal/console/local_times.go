@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"time"
 
-	"github.com/situationd/situationd/internal/incident"
+	"github.com/situationd/situationd/internal/alerting/incident"
 )
 
 // withLocalTimes respells the UTC times in a rendered page as formatClock does. It leaves attributes and commands as they are.

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers/estate"
 )
 
@@ -57,8 +57,8 @@ func clusterDocument(s *site, _ *http.Request, snap *snapshot, q *query) (hasHea
 	v, err := s.cluster(snap, q)
 	asking.Wait()
 	if daemons != nil && errors.Is(err, httpapi.ErrUnavailable) {
-		v = &ClusterView{Head: snap.head(q.user), Clusters: []string{}, Members: []Member{}, Channels: []ChannelsOf{}, Advice: []judgement.Text{}}
-		v.Unavailable, err = judgement.Sentence(httpapi.Text(err)), nil
+		v = &ClusterView{Head: snap.head(q.user), Clusters: []string{}, Members: []Member{}, Channels: []ChannelsOf{}, Advice: []triage.Text{}}
+		v.Unavailable, err = triage.Sentence(httpapi.Text(err)), nil
 	}
 	if err != nil {
 		return nil, "", err

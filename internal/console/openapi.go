@@ -16,7 +16,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 )
 
 // fieldDocs holds the Go comments of the response types, keyed by Type and Type.Field. Reflection
@@ -172,7 +172,7 @@ type schemas struct {
 
 var (
 	timeType = reflect.TypeFor[time.Time]()
-	textType = reflect.TypeFor[judgement.Text]()
+	textType = reflect.TypeFor[triage.Text]()
 )
 
 func (s *schemas) schemaFor(t reflect.Type) object {
@@ -292,7 +292,7 @@ func toDescription(doc, name, tag string) string {
 	} else if rest, ok := strings.CutPrefix(doc, name+" "); ok {
 		doc = tag + " " + rest
 	}
-	return judgement.Sentence(doc)
+	return triage.Sentence(doc)
 }
 
 // openapiDocument serves the OpenAPI document.

@@ -97,7 +97,7 @@ func TestOpenAPI_Builds(t *testing.T) {
 func comments(t *testing.T) map[string]string {
 	t.Helper()
 	docs := map[string]string{}
-	for _, dir := range []string{"../mover/trail", "../mover/hops", "../../actions", "../../actions/journal", "../httpapi", "../incident", "../judgement", "../peers/estate", "../protection/setup", "../tools/report", "."} {
+	for _, dir := range []string{"../mover/trail", "../mover/hops", "../../actions", "../../actions/journal", "../httpapi", "../alerting/incident", "../alerting/triage", "../peers/estate", "../protection/setup", "../ops/report", "."} {
 		files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(files) == 0 {
 			t.Fatalf("%s has no Go files; has the package moved? %v", dir, err)

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/internal/incident"
+	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/situations"
 )
 

@@ -3,19 +3,19 @@ package console
 import (
 	"strings"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // groupLabels has the label of each group in a filter.
-var groupLabels = map[judgement.Group]string{
-	judgement.GroupNeedsYou: "need you",
-	judgement.GroupHandled:  "handled",
-	judgement.GroupPending:  "pending",
-	judgement.GroupObserved: "only observed",
-	judgement.GroupNoted:    "for information",
-	judgement.GroupUnknown:  "unknown",
-	judgement.GroupNormal:   "normal",
+var groupLabels = map[triage.Group]string{
+	triage.GroupNeedsYou: "need you",
+	triage.GroupHandled:  "handled",
+	triage.GroupPending:  "pending",
+	triage.GroupObserved: "only observed",
+	triage.GroupNoted:    "for information",
+	triage.GroupUnknown:  "unknown",
+	triage.GroupNormal:   "normal",
 }
 
 // column is the header of a sortable column.

@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -74,20 +74,20 @@ func (p *page) Name(s string) template.HTML {
 }
 
 // Text formats a sentence as HTML.
-func (p *page) Text(t judgement.Text) template.HTML {
+func (p *page) Text(t triage.Text) template.HTML {
 	var b strings.Builder
 	for _, s := range t {
 		safe := html.EscapeString(strings.ToValidUTF8(s.Text, "\uFFFD"))
 		switch s.Kind {
-		case judgement.StrongSpan:
+		case triage.StrongSpan:
 			b.WriteString("<b>" + safe + "</b>")
-		case judgement.CodeSpan:
+		case triage.CodeSpan:
 			b.WriteString("<code>" + safe + "</code>")
-		case judgement.NameSpan:
+		case triage.NameSpan:
 			b.WriteString(string(p.Name(s.Text)))
-		case judgement.LinkSpan:
+		case triage.LinkSpan:
 			b.WriteString(string(p.anchor(s.To, template.HTML(safe))))
-		case judgement.PlainSpan:
+		case triage.PlainSpan:
 			b.WriteString(safe)
 		}
 	}
@@ -97,7 +97,7 @@ func (p *page) Text(t judgement.Text) template.HTML {
 // Item formats an item with a link to its page, such as "DCQ1 on QM2".
 func (p *page) Item(qmgr, item string) template.HTML {
 	named := situations.ParseItem(item)
-	to := judgement.ItemPath(situations.Key{QMgr: qmgr, Queue: item})
+	to := triage.ItemPath(situations.Key{QMgr: qmgr, Queue: item})
 	a := p.anchor(to, p.Name(named.Name))
 	if named.Group == situations.GroupQMgr {
 		return a
@@ -106,8 +106,8 @@ func (p *page) Item(qmgr, item string) template.HTML {
 }
 
 // Queue and Situation return the addresses of their pages.
-func (p *page) Queue(name string) string     { return p.Link(judgement.QueuePath(name)) }
-func (p *page) Situation(name string) string { return p.Link(judgement.SituationPath(name)) }
+func (p *page) Queue(name string) string     { return p.Link(triage.QueuePath(name)) }
+func (p *page) Situation(name string) string { return p.Link(triage.SituationPath(name)) }
 
 // ItemName returns an item's name without its group.
 func (p *page) ItemName(item string) string {
@@ -253,7 +253,7 @@ func (p *page) Permissions() string {
 }
 
 // Badge formats a state. The word carries the meaning, and the CSS class adds an icon and a colour.
-func (p *page) Badge(s judgement.State) template.HTML {
+func (p *page) Badge(s triage.State) template.HTML {
 	if s == "" {
 		return `<span class="na">not watched</span>`
 	}
@@ -271,7 +271,7 @@ func (p *page) Of(list any) partialArg { return partialArg{p, list} }
 
 // ItemLink returns the address of an item's page.
 func (p *page) ItemLink(qmgr, item string) string {
-	return p.Link(judgement.ItemPath(situations.Key{QMgr: qmgr, Queue: item}))
+	return p.Link(triage.ItemPath(situations.Key{QMgr: qmgr, Queue: item}))
 }
 
 // pager holds the links to the previous and the next page.
@@ -289,8 +289,8 @@ func (p *page) Pager(at, pages int, fragment string) pager {
 func (p *page) Ordinal(i int) int { return i + 1 }
 
 // Groups and GroupWord fill the state filter.
-func (p *page) Groups() []judgement.Group          { return judgement.Groups }
-func (p *page) GroupWord(g judgement.Group) string { return groupLabels[g] }
+func (p *page) Groups() []triage.Group          { return triage.Groups }
+func (p *page) GroupWord(g triage.Group) string { return groupLabels[g] }
 
 // Values formats the values of a formula, such as "CURDEPTH 12, IPPROCS 0".
 func (p *page) Values(values map[string]any) string {

@@ -8,13 +8,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 )
 
 // query holds the validated parameters of a request.
 type query struct {
 	user                             User
-	state                            judgement.Group
+	state                            triage.Group
 	search                           string // in lower case
 	sort                             string
 	page                             int
@@ -44,10 +44,10 @@ type param func(q *query, value string) error
 // Parameters that several views share.
 var (
 	stateParam = param(func(q *query, v string) error {
-		if !slices.Contains(judgement.Groups, judgement.Group(v)) {
-			return badQueryf("state is one of %s, not %q", joinWords(judgement.Groups), v)
+		if !slices.Contains(triage.Groups, triage.Group(v)) {
+			return badQueryf("state is one of %s, not %q", joinWords(triage.Groups), v)
 		}
-		q.state = judgement.Group(v)
+		q.state = triage.Group(v)
 		return nil
 	})
 	findParam = param(func(q *query, v string) error {

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -18,20 +18,20 @@ import (
 // QueueView is a queue with all its instances.
 type QueueView struct {
 	Head
-	Queue    string          `json:"queue"`
-	Descr    string          `json:"description"`
-	Clusters []string        `json:"clusters"`
-	State    judgement.State `json:"state"`
+	Queue    string       `json:"queue"`
+	Descr    string       `json:"description"`
+	Clusters []string     `json:"clusters"`
+	State    triage.State `json:"state"`
 	// Summary is one short sentence. Problem, did and helps give the details.
-	Summary     string         `json:"summary"`
-	Problem     judgement.Text `json:"problem"`
-	ActionTaken judgement.Text `json:"did"`
-	Advice      judgement.Text `json:"helps"`
+	Summary     string      `json:"summary"`
+	Problem     triage.Text `json:"problem"`
+	ActionTaken triage.Text `json:"did"`
+	Advice      triage.Text `json:"helps"`
 	// Instances lists all instances, each with its source: own, peer (another daemon) or repository. A
 	// repository reports neither readers nor depths. Unknown values are null.
 	Instances []Instance `json:"instances"`
 	Move      *Move      `json:"moving"` // null if no messages were moved recently
-	judgement.Flow
+	triage.Flow
 	// Destinations lists the destination of a new message, for each queue manager that reports it.
 	Destinations []Way         `json:"new_messages"`
 	Applications []Application `json:"applications"`
@@ -47,7 +47,7 @@ type QueueView struct {
 	// Recorded is the history of the local instance, for the charts of other members. Only first_hand=yes has it.
 	Recorded *InstanceRecord `json:"recorded,omitempty"`
 	// Watchers lists the local rules that watch the queue.
-	Watchers []judgement.QueueRule `json:"watched_by"`
+	Watchers []triage.QueueRule `json:"watched_by"`
 
 	Silent       []string `json:"-"` // the members that have an instance, and do not answer
 	SummaryClass string   `json:"-"`
@@ -58,20 +58,20 @@ type QueueView struct {
 
 // Instance is one instance of a queue.
 type Instance struct {
-	QMgr      string          `json:"qmgr"`
-	Cluster   string          `json:"cluster"`
-	State     judgement.State `json:"state"` // "" if this daemon does not evaluate the instance
-	Readers   *int            `json:"IPPROCS"`
-	OwnOpen   int             `json:"situationd_handles"` // situationd's own input handles, which IPPROCS does not count
-	Writers   *int            `json:"OPPROCS"`
-	Messages  *int            `json:"CURDEPTH"`
-	MaxDepth  *int            `json:"MAXDEPTH"`
-	OldestS   *int            `json:"MSGAGE"`
-	Put       *string         `json:"PUT"`
-	Get       *string         `json:"GET"`
-	Rank      *int            `json:"CLWLRANK"`
-	Priority  *int            `json:"CLWLPRTY"`
-	Suspended *bool           `json:"SUSPEND"`
+	QMgr      string       `json:"qmgr"`
+	Cluster   string       `json:"cluster"`
+	State     triage.State `json:"state"` // "" if this daemon does not evaluate the instance
+	Readers   *int         `json:"IPPROCS"`
+	OwnOpen   int          `json:"situationd_handles"` // situationd's own input handles, which IPPROCS does not count
+	Writers   *int         `json:"OPPROCS"`
+	Messages  *int         `json:"CURDEPTH"`
+	MaxDepth  *int         `json:"MAXDEPTH"`
+	OldestS   *int         `json:"MSGAGE"`
+	Put       *string      `json:"PUT"`
+	Get       *string      `json:"GET"`
+	Rank      *int         `json:"CLWLRANK"`
+	Priority  *int         `json:"CLWLPRTY"`
+	Suspended *bool        `json:"SUSPEND"`
 	// Channel is the state of the channel from the local queue manager; "" for the local instance.
 	Channel string  `json:"channel_status"`
 	Source  string  `json:"source"`
@@ -99,10 +99,10 @@ type Move struct {
 
 // Way is the destination of a message that is put on one queue manager.
 type Way struct {
-	From    string         `json:"from"`
-	To      string         `json:"to"` // "" if there is no destination, or if it is unknown
-	Known   bool           `json:"known"`
-	Because judgement.Text `json:"because"`
+	From    string      `json:"from"`
+	To      string      `json:"to"` // "" if there is no destination, or if it is unknown
+	Known   bool        `json:"known"`
+	Because triage.Text `json:"because"`
 }
 
 // Application is a program that has the queue open.
@@ -139,9 +139,9 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 		v.Clusters = []string{}
 	}
 	v.Descr, _ = valueOf(row, "DESCR").(string)
-	if items := snap.Find(func(it *judgement.Item) bool { return it.Key.Queue == name }); len(items) > 0 {
+	if items := snap.Find(func(it *triage.Item) bool { return it.Key.Queue == name }); len(items) > 0 {
 		v.State = items[0].State
-		v.OnlyObserved = items[0].Group == judgement.GroupObserved
+		v.OnlyObserved = items[0].Group == triage.GroupObserved
 	}
 	whole := s.judgeSite(snap, q.localOnly || len(row.Clusters) == 0, sitePatience)
 	v.Holds = whole.holdsOn(snap.At, name, row)
@@ -176,7 +176,7 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 type elsewhereError struct {
 	error
 	Queue     string
-	Instances []judgement.SiteInstance
+	Instances []triage.SiteInstance
 	Holds     []SiteHold
 }
 
@@ -185,8 +185,8 @@ func (e *elsewhereError) Unwrap() error { return e.error }
 // missingQueue returns the error for a queue without a local instance.
 func (s *site) missingQueue(snap *snapshot, q *query, name string) error {
 	whole := s.judgeSite(snap, q.localOnly, sitePatience)
-	if i := slices.IndexFunc(whole.Queues, func(row judgement.SiteQueue) bool { return row.Queue == name }); i >= 0 {
-		others := slices.DeleteFunc(slices.Clone(whole.Queues[i].Instances), func(in judgement.SiteInstance) bool { return in.Local })
+	if i := slices.IndexFunc(whole.Queues, func(row triage.SiteQueue) bool { return row.Queue == name }); i >= 0 {
+		others := slices.DeleteFunc(slices.Clone(whole.Queues[i].Instances), func(in triage.SiteInstance) bool { return in.Local })
 		if len(others) > 0 {
 			return &elsewhereError{notFound("%s has no queue %s", snap.QMgr, name), name, others, whole.holdsOn(snap.At, name, nil)}
 		}
@@ -195,9 +195,9 @@ func (s *site) missingQueue(snap *snapshot, q *query, name string) error {
 }
 
 // instances lists the local instance first, and then the known data of the others.
-func (snap *snapshot) instances(row *situations.Row, state judgement.State) []Instance {
+func (snap *snapshot) instances(row *situations.Row, state triage.State) []Instance {
 	local := Instance{QMgr: snap.QMgr, State: state, Source: "own", AgeS: snap.At.Sub(snap.Sample.At).Seconds()}
-	if env, ok := judgement.EnvOf(row); ok {
+	if env, ok := triage.EnvOf(row); ok {
 		local.Cluster = env.CLUSTER
 		local.Readers = httpapi.Sampled(row, "IPPROCS", env.IPPROCS)
 		local.Writers = httpapi.Sampled(row, "OPPROCS", env.OPPROCS)
@@ -331,9 +331,9 @@ func (i *Instance) countOwnHandles(apps []Application) {
 func (s *site) destinationFrom(snap *snapshot, from, queue string, localOnly bool) Way {
 	r, err := s.route(RouteQuery{From: from, Queue: queue, Bind: "notfixed"}, localOnly)
 	if err != nil {
-		return Way{From: from, Because: judgement.Text{judgement.Plain("Not known: "), judgement.Name(httpapi.Text(err)), judgement.Plain(".")}}
+		return Way{From: from, Because: triage.Text{triage.Plain("Not known: "), triage.Name(httpapi.Text(err)), triage.Plain(".")}}
 	}
-	w := Way{From: from, Known: true, Because: judgement.Text{}}
+	w := Way{From: from, Known: true, Because: triage.Text{}}
 	if r.Chosen != nil {
 		w.To = r.formatShares()
 		if len(r.Share) <= 1 {
@@ -343,17 +343,17 @@ func (s *site) destinationFrom(snap *snapshot, from, queue string, localOnly boo
 	for _, s := range r.Steps {
 		for _, c := range s.Candidates {
 			if !c.Kept && s.Number != lastStep {
-				w.Because = append(append(w.Because, r.describeExclusion(snap, &s, &c)...), judgement.Plain(" "))
+				w.Because = append(append(w.Because, r.describeExclusion(snap, &s, &c)...), triage.Plain(" "))
 			}
 		}
 	}
 	switch {
 	case r.Chosen == nil:
-		w.Because = append(w.Because, judgement.Plain("A put fails with "+r.Reason+"."))
+		w.Because = append(w.Because, triage.Plain("A put fails with "+r.Reason+"."))
 	case len(r.Steps) == 0 && len(r.Path) > 0:
-		w.Because = judgement.Text{judgement.Plain("The name resolves through "), judgement.Name(strings.Join(r.Path, " and ")), judgement.Plain(".")}
+		w.Because = triage.Text{triage.Plain("The name resolves through "), triage.Name(strings.Join(r.Path, " and ")), triage.Plain(".")}
 	case len(r.Steps) > 0 && len(r.Steps[0].Candidates) == 1:
-		w.Because = judgement.Text{judgement.Plain(from + " knows no other instance.")}
+		w.Because = triage.Text{triage.Plain(from + " knows no other instance.")}
 	}
 	return w
 }
@@ -392,7 +392,7 @@ func (s *site) addPeerData(snap *snapshot, v *QueueView) {
 	for i := range v.Instances {
 		if in := &v.Instances[i]; !known[in.QMgr] {
 			known[in.QMgr] = true
-			v.Destinations = append(v.Destinations, Way{From: in.QMgr, Because: judgement.Text{judgement.Plain("Not known here. Ask on " + in.QMgr + ".")}})
+			v.Destinations = append(v.Destinations, Way{From: in.QMgr, Because: triage.Text{triage.Plain("Not known here. Ask on " + in.QMgr + ".")}})
 		}
 	}
 	slices.SortStableFunc(v.Destinations, func(x, y Way) int { return strings.Compare(x.From, y.From) })
@@ -457,11 +457,11 @@ func (v *QueueView) HasServiceStates() bool {
 }
 
 // addBrief fills in the top of the page.
-func (v *QueueView) addBrief(snap *snapshot, b judgement.QueueBrief) {
+func (v *QueueView) addBrief(snap *snapshot, b triage.QueueBrief) {
 	v.Summary, v.SummaryClass = b.Summary, b.Class()
 	v.Problem = b.Problem
 	v.ActionTaken = b.Did
 	v.Advice = b.Helps
 	v.Buttons, v.FirstHelps = queueButtons(snap, v.Queue, b.Step, v.User)
-	v.Watchers = judgement.RulesOf(snap.Judgement, v.Queue)
+	v.Watchers = triage.RulesOf(snap.Judgement, v.Queue)
 }

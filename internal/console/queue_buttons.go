@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -16,11 +16,11 @@ const (
 
 // queueButtons returns the buttons of a queue's page. If one helps, it is the first, and helps is set. Otherwise the
 // first one changes nothing.
-func queueButtons(snap *snapshot, queue string, step judgement.Step, user User) (buttons []Button, helps bool) {
+func queueButtons(snap *snapshot, queue string, step triage.Step, user User) (buttons []Button, helps bool) {
 	changes := snap.buttons(queue, user)
 	routing := Button{"Explain routing", "routing?queue=" + url.QueryEscape(queue)}
-	if step.Kind == judgement.StepChange && !user.Operator {
-		step.Kind = judgement.StepReaders
+	if step.Kind == triage.StepChange && !user.Operator {
+		step.Kind = triage.StepReaders
 	}
 	first := helpfulButton(snap.QMgr, queue, step)
 	if first.To == "" {
@@ -31,17 +31,17 @@ func queueButtons(snap *snapshot, queue string, step judgement.Step, user User) 
 }
 
 // helpfulButton returns the button of a step. It has no address if there is none.
-func helpfulButton(qmgr, queue string, step judgement.Step) Button {
+func helpfulButton(qmgr, queue string, step triage.Step) Button {
 	switch step.Kind {
-	case judgement.StepChange:
+	case triage.StepChange:
 		return Button{changeLabel(step.To), step.To}
-	case judgement.StepReaders:
-		return Button{"Show the readers", judgement.QueuePath(queue) + "#apps"}
-	case judgement.StepCause:
-		return Button{"Show the cause", judgement.ItemPath(situations.Key{QMgr: qmgr, Queue: queue})}
-	case judgement.StepElsewhere:
+	case triage.StepReaders:
+		return Button{"Show the readers", triage.QueuePath(queue) + "#apps"}
+	case triage.StepCause:
+		return Button{"Show the cause", triage.ItemPath(situations.Key{QMgr: qmgr, Queue: queue})}
+	case triage.StepElsewhere:
 		return Button{"Open the console of " + step.At.QMgr, addressAt(step.At, step.To)}
-	case judgement.StepNone:
+	case triage.StepNone:
 	}
 	return Button{}
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -101,9 +101,9 @@ func periodsOf(lowerings []Lowering) (out []Period) {
 
 // troublesOf returns the periods in which a situation was open for an item, or is about to open.
 func (h *History) troublesOf(snap *snapshot, item string) (out []Period) {
-	for _, it := range snap.Find(func(it *judgement.Item) bool { return it.Key.Queue == item && !it.Benign }) {
+	for _, it := range snap.Find(func(it *triage.Item) bool { return it.Key.Queue == item && !it.Benign }) {
 		out = append(out, h.openPeriods(it.Key.Situation, item, time.Time{})...)
-		if it.State != judgement.StateNormal && it.State != judgement.StateUnknown && !it.Since.IsZero() {
+		if it.State != triage.StateNormal && it.State != triage.StateUnknown && !it.Since.IsZero() {
 			out = append(out, Period{From: it.Since})
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/judgement"
 )
 
 // QueueList is one page of the queue manager's queues.
@@ -20,23 +20,23 @@ type QueueList struct {
 
 // QueueRow sums up the instances of a queue. A value is null if it is unknown for all instances.
 type QueueRow struct {
-	Queue     string          `json:"queue"`
-	Cluster   string          `json:"cluster"`
-	State     judgement.State `json:"state"` // the worst state among its items, or open if another instance needs a person; "" if no rule watches it
-	Instances int             `json:"instances"`
+	Queue     string       `json:"queue"`
+	Cluster   string       `json:"cluster"`
+	State     triage.State `json:"state"` // the worst state among its items, or open if another instance needs a person; "" if no rule watches it
+	Instances int          `json:"instances"`
 	// Known is the number of instances that the sums cover.
 	Known    int  `json:"known"`
 	Readers  *int `json:"readers"`
 	Messages *int `json:"messages"`
 	OldestS  *int `json:"oldest_s"` // the age of the oldest message on the local instance
-	judgement.Flow
+	triage.Flow
 }
 
 // queueSorts maps the values of the parameter sort to comparison functions.
 var queueSorts = map[string]func(x, y *QueueRow) int{
 	"name": func(x, y *QueueRow) int { return 0 },
 	"state": func(x, y *QueueRow) int {
-		return cmp.Compare(judgement.StateRank(x.State), judgement.StateRank(y.State))
+		return cmp.Compare(triage.StateRank(x.State), triage.StateRank(y.State))
 	},
 	"instances": func(x, y *QueueRow) int { return cmp.Compare(x.Instances, y.Instances) },
 	"readers":   func(x, y *QueueRow) int { return compareOptional(x.Readers, y.Readers) },
@@ -67,9 +67,9 @@ type searchableQueue struct {
 func (snap *snapshot) allQueues() []searchableQueue {
 	snap = snap.shared()
 	snap.once.Do(func() {
-		states, watching := map[string]judgement.State{}, map[string][]string{}
+		states, watching := map[string]triage.State{}, map[string][]string{}
 		for _, it := range snap.Items {
-			if old, ok := states[it.Key.Queue]; !ok || judgement.StateRank(it.State) < judgement.StateRank(old) {
+			if old, ok := states[it.Key.Queue]; !ok || triage.StateRank(it.State) < triage.StateRank(old) {
 				states[it.Key.Queue] = it.State
 			}
 			watching[it.Key.Queue] = append(watching[it.Key.Queue], it.Key.Situation)
@@ -127,7 +127,7 @@ func (snap *snapshot) queueRow(instances []httpapi.Queue) QueueRow {
 		}
 	}
 	local := snap.Rows[row.Queue]
-	if env, ok := judgement.EnvOf(local); ok {
+	if env, ok := triage.EnvOf(local); ok {
 		if env.CURDEPTH > 0 && !slices.Contains(local.Missing, "MSGAGE") {
 			row.OldestS = &env.MSGAGE
 		}

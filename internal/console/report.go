@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/tools/report"
+	"github.com/situationd/situationd/internal/ops/report"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 

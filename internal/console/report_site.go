@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/situationd/situationd/internal/ops/report"
 	"github.com/situationd/situationd/internal/peers/estate"
-	"github.com/situationd/situationd/internal/tools/report"
 )
 
 // Limits of the report of the site. A part may have many megabytes, and an open page asks again after each sample.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/ops/report"
 	"github.com/situationd/situationd/internal/peers/estate"
-	"github.com/situationd/situationd/internal/tools/report"
 )
 
 // reportingMember is a member that has moved 7 messages off DCQ1 in one gap.

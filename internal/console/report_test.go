@@ -12,7 +12,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/situationd/situationd/internal/tools/report"
+	"github.com/situationd/situationd/internal/ops/report"
 )
 
 // Report returns a report with one gap each for DCQ1 and for a queue whose name contains markup. If the period is

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -22,10 +22,10 @@ type RoutingView struct {
 	From  string `json:"from"`
 	Bind  string `json:"bind"`
 	// Senders lists the queue managers whose routing this daemon can show.
-	Senders []string         `json:"putters"`
-	Route   *Route           `json:"route"` // null if no queue is given
-	Answer  string           `json:"answer"`
-	Because []judgement.Text `json:"because"`
+	Senders []string      `json:"putters"`
+	Route   *Route        `json:"route"` // null if no queue is given
+	Answer  string        `json:"answer"`
+	Because []triage.Text `json:"because"`
 	lowered []*actions.Standing
 }
 
@@ -49,7 +49,7 @@ var routingView = &view{
 		"first_hand": firstHandParam,
 	},
 	document: func(s *site, r *http.Request, snap *snapshot, q *query) (hasHead, string, error) {
-		v := &RoutingView{Head: snap.head(q.user), Queue: q.queue, From: q.from, Bind: q.bind, Because: []judgement.Text{}, Senders: []string{snap.QMgr}, lowered: snap.LoweredOn[q.queue]}
+		v := &RoutingView{Head: snap.head(q.user), Queue: q.queue, From: q.from, Bind: q.bind, Because: []triage.Text{}, Senders: []string{snap.QMgr}, lowered: snap.LoweredOn[q.queue]}
 		if v.From == "" {
 			v.From = snap.QMgr
 		}
@@ -128,8 +128,8 @@ func (r *Route) formatShares() string {
 const lastStep = 15
 
 // exclusionReasons lists each excluded instance with the reason, followed by the queue manager's notes.
-func (r *Route) exclusionReasons(snap *snapshot) []judgement.Text {
-	out := []judgement.Text{}
+func (r *Route) exclusionReasons(snap *snapshot) []triage.Text {
+	out := []triage.Text{}
 	for _, s := range r.Steps {
 		for _, c := range s.Candidates {
 			if !c.Kept && s.Number != lastStep {
@@ -139,7 +139,7 @@ func (r *Route) exclusionReasons(snap *snapshot) []judgement.Text {
 	}
 	for _, note := range r.Notes {
 		note = strings.TrimPrefix(note, "warning: ")
-		out = append(out, judgement.Text{judgement.Plain(judgement.Sentence(note))})
+		out = append(out, triage.Text{triage.Plain(triage.Sentence(note))})
 	}
 	return out
 }
@@ -147,27 +147,27 @@ func (r *Route) exclusionReasons(snap *snapshot) []judgement.Text {
 // stepLevers maps the steps of the algorithm to the queue attributes that they compare.
 var stepLevers = map[int]string{4: "CLWLRANK", 5: situations.AttrPut, 13: "CLWLPRTY"}
 
-func (r *Route) describeExclusion(snap *snapshot, s *RouteStep, c *RouteInstance) judgement.Text {
-	text := judgement.Text{judgement.Name(c.QMgr), judgement.Plain(" is out: ")}
+func (r *Route) describeExclusion(snap *snapshot, s *RouteStep, c *RouteInstance) triage.Text {
+	text := triage.Text{triage.Name(c.QMgr), triage.Plain(" is out: ")}
 	switch s.Number {
 	case 5:
-		text = append(text, judgement.Plain("put is disabled."))
+		text = append(text, triage.Plain("put is disabled."))
 	case 6:
-		text = append(text, judgement.Plain("a local instance wins, CLWLUSEQ(LOCAL)."))
+		text = append(text, triage.Plain("a local instance wins, CLWLUSEQ(LOCAL)."))
 	case 9:
-		text = append(text, judgement.Plain("its queue manager is suspended from the cluster."))
+		text = append(text, triage.Plain("its queue manager is suspended from the cluster."))
 	case 10:
-		text = append(text, judgement.Plain("the "), judgement.Link("channel from "+r.From, "cluster"), judgement.Plain(" is "+c.Value+"."))
+		text = append(text, triage.Plain("the "), triage.Link("channel from "+r.From, "cluster"), triage.Plain(" is "+c.Value+"."))
 	case 14:
-		text = append(text, judgement.Plain("other channels were used more recently, CLWLMRUC."))
+		text = append(text, triage.Plain("other channels were used more recently, CLWLMRUC."))
 	case 16:
-		text = append(text, judgement.Plain("it confirms late, so it gets one batch at a time."))
+		text = append(text, triage.Plain("it confirms late, so it gets one batch at a time."))
 	default:
 		name, _, _ := strings.Cut(s.Rule, ":")
-		text = append(text, judgement.Plain(name+" is "+c.Value+", and another has a higher one."))
+		text = append(text, triage.Plain(name+" is "+c.Value+", and another has a higher one."))
 	}
 	if lowering := snap.ownLowering(r.Queue, c.QMgr, stepLevers[s.Number]); lowering != nil {
-		text = append(text, judgement.Plain(" "), judgement.Link("situationd lowered it at "+formatClock(lowering.At, snap.At), judgement.ItemPath(situations.Key{QMgr: c.QMgr, Queue: r.Queue})), judgement.Plain("."))
+		text = append(text, triage.Plain(" "), triage.Link("situationd lowered it at "+formatClock(lowering.At, snap.At), triage.ItemPath(situations.Key{QMgr: c.QMgr, Queue: r.Queue})), triage.Plain("."))
 	}
 	return text
 }
@@ -236,7 +236,7 @@ func (v *RoutingView) Rows() []TableRow {
 	var out []TableRow
 	for _, s := range v.Route.Steps {
 		_, rule, _ := strings.Cut(s.Rule, ":")
-		row := TableRow{Number: s.Number, Name: stepNames[s.Number], Rule: judgement.Sentence(rule), Same: true, Cells: make([]TableCell, len(columns))}
+		row := TableRow{Number: s.Number, Name: stepNames[s.Number], Rule: triage.Sentence(rule), Same: true, Cells: make([]TableCell, len(columns))}
 		for i := range s.Candidates {
 			c := &s.Candidates[i]
 			at := slices.Index(columns, c.label())

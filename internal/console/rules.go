@@ -3,7 +3,7 @@ package console
 import (
 	"cmp"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -41,7 +41,7 @@ func (r SituationRow) ShortFormula() string { return wording.Formula(r.Formula) 
 
 // onlyObserves reports whether a rule has actions that do not run. Its alert is sent anyway.
 func (snap *snapshot) onlyObserves(s *situations.Situation) bool {
-	return (s.Observe || snap.Observe) && len(judgement.ActionPhrases(s)) > 0
+	return (s.Observe || snap.Observe) && len(triage.ActionPhrases(s)) > 0
 }
 
 func wholeFormula(s *situations.Situation) string {
@@ -82,11 +82,11 @@ func (snap *snapshot) situationRows() []SituationRow {
 		index[s.Name] = len(rows)
 		rows = append(rows, SituationRow{
 			Situation: s.Name, Formula: wholeFormula(s), Group: string(cmp.Or(s.Watch.Group, situations.GroupQueue)),
-			During: s.During.String(), Then: judgement.PlanPhrases(s), Benign: snap.Benign[s], Observes: snap.onlyObserves(s),
-			actions: len(judgement.ActionPhrases(s)),
+			During: s.During.String(), Then: triage.PlanPhrases(s), Benign: snap.Benign[s], Observes: snap.onlyObserves(s),
+			actions: len(triage.ActionPhrases(s)),
 		})
 	}
-	for _, list := range [][]*judgement.Item{snap.Items, snap.BenignItems} {
+	for _, list := range [][]*triage.Item{snap.Items, snap.BenignItems} {
 		for _, it := range list {
 			at, ok := index[it.Key.Situation]
 			if !ok {
@@ -96,13 +96,13 @@ func (snap *snapshot) situationRows() []SituationRow {
 			row.Items++
 			row.Only = it.Key.Queue
 			switch it.State { // as on the rule's own page
-			case judgement.StateUnknown:
+			case triage.StateUnknown:
 				row.Unknown++
-			case judgement.StatePending:
+			case triage.StatePending:
 				row.Pending++
-			case judgement.StateFailed, judgement.StateHeld, judgement.StateOpen, judgement.StateHandled:
+			case triage.StateFailed, triage.StateHeld, triage.StateOpen, triage.StateHandled:
 				row.Open++
-			case judgement.StateNormal:
+			case triage.StateNormal:
 			}
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"sort"
 	"time"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -25,7 +25,7 @@ var unknownLevels = levels{unknown, unknown, unknown, unknown, unknown}
 
 // localLevels returns the levels of the daemon's own instance, or false if the row gets no chart.
 func localLevels(row *situations.Row) (levels, bool) {
-	env, ok := judgement.EnvOf(row)
+	env, ok := triage.EnvOf(row)
 	if !ok || row.Absent || row.Dynamic {
 		return unknownLevels, false
 	}

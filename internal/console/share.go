@@ -3,20 +3,20 @@ package console
 import (
 	"slices"
 
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
 
 // ownMember returns the daemon's own report for the site. It is built once per snapshot.
-func (snap *snapshot) ownMember() judgement.SiteMember {
+func (snap *snapshot) ownMember() triage.SiteMember {
 	snap = snap.shared()
 	snap.ownOnce.Do(func() {
-		snap.own = judgement.OwnMember(snap.Judgement)
+		snap.own = triage.OwnMember(snap.Judgement)
 		for i := range snap.own.Instances {
 			in := &snap.own.Instances[i]
 			row := snap.Rows[in.Queue]
-			if env, ok := judgement.EnvOf(row); ok {
+			if env, ok := triage.EnvOf(row); ok {
 				in.Readers = httpapi.Sampled(row, "IPPROCS", env.IPPROCS)
 			}
 		}

@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/alerting/catalog"
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/incident"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/situations"
 )
@@ -61,7 +61,7 @@ func (m *mockMember) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // memberOf returns a mock that answers as a fake daemon does.
 func memberOf(w *fakeDaemon) *mockMember {
-	snap := &snapshot{Judgement: judgement.Judge(&w.facts, nil)}
+	snap := &snapshot{Judgement: triage.Judge(&w.facts, nil)}
 	own := snap.ownMember()
 	return &mockMember{
 		status: httpapi.Status{QMgr: own.QMgr, Ready: true, Attention: own.Attention, Drained: own.Drained}, instances: own.Instances,
@@ -120,7 +120,7 @@ situations:
 // loseReader makes PAY unserved and lowered, with messages of which the oldest has the given age.
 func (w *fakeDaemon) loseReader(depth int, wait time.Duration) *fakeDaemon {
 	row, it := &w.facts.Sample.Rows[1], &w.facts.Runner.Items[1]
-	env, _ := judgement.EnvOf(row)
+	env, _ := triage.EnvOf(row)
 	env.IPPROCS, env.CURDEPTH, env.CLWLPRTY, env.MSGAGE = 0, depth, 0, int(wait.Seconds())
 	row.Env, row.Instances[0].ClwlPrty = env, 0
 	it.Verdict, it.Phase, it.Opened, it.Wait = situations.True, situations.Open, w.facts.At.Add(-3*time.Minute), wait
@@ -133,7 +133,7 @@ func (w *fakeDaemon) loseReader(depth int, wait time.Duration) *fakeDaemon {
 // stalledGateway answers as a gateway on whose transmission queue messages of ORDERS are late.
 func stalledGateway() *mockMember {
 	const problem = "337 messages for ORDERS wait for the channel C1.QM3 to QM3, which is STOPPED."
-	attention := &httpapi.Attention{NeedYou: 1, Problems: []httpapi.Concern{{QMgr: "GW1", Code: health.LateOnTheWay, Problem: problem + " Start it."}}}
+	attention := &httpapi.Attention{NeedYou: 1, Problems: []httpapi.Concern{{QMgr: "GW1", Code: catalog.LateOnTheWay, Problem: problem + " Start it."}}}
 	return &mockMember{status: httpapi.Status{QMgr: "GW1", Ready: true, Attention: attention, StalledChannels: []httpapi.StalledChannel{{
 		Channel: "C1.QM3", State: "STOPPED", Member: "QM3", Level: httpapi.StallLate,
 		Queues:  []httpapi.WaitingQueue{{Queue: "ORDERS", Messages: 337, WaitS: 170, MaxWaitS: 30, Late: true}},

@@ -4,13 +4,13 @@ import (
 	"html"
 	"html/template"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/situations"
 )
 
 // addressAt returns the address of a page on a member's console, or "". Only the path may contain a peer's text, and
 // it is escaped.
-func addressAt(at judgement.Place, path string) string {
+func addressAt(at triage.Place, path string) string {
 	if at.Console == "" {
 		return ""
 	}
@@ -18,7 +18,7 @@ func addressAt(at judgement.Place, path string) string {
 }
 
 // linkAt links a name to a page on a member's console.
-func (p *page) linkAt(at judgement.Place, path, name string) template.HTML {
+func (p *page) linkAt(at triage.Place, path, name string) template.HTML {
 	address := p.addressOn(at, path)
 	if address == "" {
 		return p.Name(name)
@@ -27,7 +27,7 @@ func (p *page) linkAt(at judgement.Place, path, name string) template.HTML {
 }
 
 // addressOn is addressAt for any member, also the local one.
-func (p *page) addressOn(at judgement.Place, path string) string {
+func (p *page) addressOn(at triage.Place, path string) string {
 	if at.Local && path != "" && hasPage(p.snap, p.User, path) {
 		return p.Link(path)
 	}
@@ -35,28 +35,28 @@ func (p *page) addressOn(at judgement.Place, path string) string {
 }
 
 // InstanceAddress returns the address of an item's page on its member's console, or "".
-func (p *page) InstanceAddress(at judgement.Place, item string) string {
-	return p.addressOn(at, judgement.ItemPath(situations.Key{QMgr: at.QMgr, Queue: item}))
+func (p *page) InstanceAddress(at triage.Place, item string) string {
+	return p.addressOn(at, triage.ItemPath(situations.Key{QMgr: at.QMgr, Queue: item}))
 }
 
 // MemberLink formats a queue manager's name, with a link to the page of a queue on its console. For any other item
 // the link leads to the overview.
-func (p *page) MemberLink(at judgement.Place, item string) template.HTML {
+func (p *page) MemberLink(at triage.Place, item string) template.HTML {
 	path := ""
 	if queue := situations.ParseItem(item).Queue(); queue != "" {
-		path = judgement.QueuePath(queue)
+		path = triage.QueuePath(queue)
 	}
 	return p.linkAt(at, path, at.QMgr)
 }
 
 // SiteQueueLink formats a queue's name, with a link to its page here, or else beside its worst instance.
-func (p *page) SiteQueueLink(row judgement.SiteQueue) template.HTML {
+func (p *page) SiteQueueLink(row triage.SiteQueue) template.HTML {
 	if p.snap.Rows[row.Queue] != nil {
 		return p.QueueLink(row.Queue)
 	}
 	for _, in := range row.Instances {
 		if in.Console != "" {
-			return p.linkAt(in.Place, judgement.QueuePath(row.Queue), row.Queue)
+			return p.linkAt(in.Place, triage.QueuePath(row.Queue), row.Queue)
 		}
 	}
 	return p.Name(row.Queue)

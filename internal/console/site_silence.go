@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -15,7 +15,7 @@ const maxSilenceLength = 300
 // silenceOf returns the reason why status --site has no answer from a member, or "". isAsked is false for a queue manager
 // without a known daemon. An idle channel stays INACTIVE when its partner stops, so only the daemon can show a stop.
 func (s *siteState) silenceOf(qmgr string) (reason string, isAsked bool) {
-	i := slices.IndexFunc(s.members, func(m judgement.SiteMember) bool { return m.QMgr == qmgr })
+	i := slices.IndexFunc(s.members, func(m triage.SiteMember) bool { return m.QMgr == qmgr })
 	if i < 0 {
 		return "", false
 	}

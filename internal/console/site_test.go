@@ -13,8 +13,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/incident"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/situations"
 )

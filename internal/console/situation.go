@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -53,8 +53,8 @@ type ResultRow struct {
 }
 
 // resultRows adds the current values to the results that still apply.
-func resultRows(runs []Run, items []*judgement.Item) []ResultRow {
-	byName := make(map[string]*judgement.Item, len(items))
+func resultRows(runs []Run, items []*triage.Item) []ResultRow {
+	byName := make(map[string]*triage.Item, len(items))
 	for _, it := range items {
 		byName[it.Key.Queue] = it
 	}
@@ -77,25 +77,25 @@ type AlertRow struct {
 
 // StateRow counts the items in a state.
 type StateRow struct {
-	State judgement.State `json:"state"`
-	Items int             `json:"items"`
+	State triage.State `json:"state"`
+	Items int          `json:"items"`
 }
 
 // ItemRow is one item of a situation.
 type ItemRow struct {
-	State    judgement.State `json:"state"`
-	QMgr     string          `json:"qmgr"`
-	Item     string          `json:"item"`
-	Since    *time.Time      `json:"since"`
-	Values   map[string]any  `json:"values"`
-	WaitsFor judgement.Text  `json:"waits_for"`
-	Messages *int            `json:"messages"`
+	State    triage.State   `json:"state"`
+	QMgr     string         `json:"qmgr"`
+	Item     string         `json:"item"`
+	Since    *time.Time     `json:"since"`
+	Values   map[string]any `json:"values"`
+	WaitsFor triage.Text    `json:"waits_for"`
+	Messages *int           `json:"messages"`
 }
 
 var itemSorts = map[string]func(x, y *ItemRow) int{
 	"name": func(_, _ *ItemRow) int { return 0 },
 	"state": func(x, y *ItemRow) int {
-		return cmp.Compare(judgement.StateRank(x.State), judgement.StateRank(y.State))
+		return cmp.Compare(triage.StateRank(x.State), triage.StateRank(y.State))
 	},
 	"since":    func(x, y *ItemRow) int { return compareOptionalTimes(x.Since, y.Since) },
 	"messages": func(x, y *ItemRow) int { return compareOptional(x.Messages, y.Messages) },
@@ -127,7 +127,7 @@ var situationView = &view{
 		if err != nil {
 			return nil, "", err
 		}
-		v.Results = resultRows(s.history().recentResults(name), snap.Find(func(it *judgement.Item) bool { return it.Key.Situation == name }))
+		v.Results = resultRows(s.history().recentResults(name), snap.Find(func(it *triage.Item) bool { return it.Key.Situation == name }))
 		v.Tests = append([]TestFile{}, s.source.Tests(name)...)
 		return v, bidiIsolate(name) + ", situationd " + snap.QMgr, nil
 	},
@@ -145,30 +145,30 @@ func (snap *snapshot) situation(q *query, name string) (*SituationView, error) {
 		return nil, notFound("no situation is called %s%s", name, suggestion)
 	}
 	v := &SituationView{
-		Head: snap.head(q.user), Situation: name, Description: judgement.Sentence(s.Description), Benign: snap.Benign[s], Formula: wholeFormula(s),
+		Head: snap.head(q.user), Situation: name, Description: triage.Sentence(s.Description), Benign: snap.Benign[s], Formula: wholeFormula(s),
 		Confirmed: formatPersistence(s.For), Cleared: formatPersistence(s.ClearFor), Group: string(cmp.Or(s.Watch.Group, situations.GroupQueue)),
-		Sample: formatSchedule(&s.Schedule), Watches: describeWatch(&s.Watch), Opens: judgement.ActionPhrases(s), Clears: []string{}, Limits: snap.limits(s), File: s.File, Line: s.Line,
+		Sample: formatSchedule(&s.Schedule), Watches: describeWatch(&s.Watch), Opens: triage.ActionPhrases(s), Clears: []string{}, Limits: snap.limits(s), File: s.File, Line: s.Line,
 		Items: []ItemRow{}, Counts: []StateRow{}, Sort: q.sort, Observes: snap.onlyObserves(s),
 	}
 	if s.Recovery != nil {
 		v.Recovery = s.Recovery.String()
 	}
 	for i := range s.OnClear {
-		v.Clears = append(v.Clears, judgement.PhraseOf(s.OnClear[i].String()).Infinitive)
+		v.Clears = append(v.Clears, triage.PhraseOf(s.OnClear[i].String()).Infinitive)
 	}
 	if s.Alert != nil {
 		v.Alert = &AlertRow{s.Alert.Severity, wording.Plain(s.Alert.Summary, situations.MaxSummaryLength), wording.Plain(s.Alert.Runbook, situations.MaxRunbookLength)}
 	}
-	counts := map[judgement.State]int{}
+	counts := map[triage.State]int{}
 	var rows []ItemRow
-	for _, it := range snap.Find(func(it *judgement.Item) bool { return it.Key.Situation == name }) {
+	for _, it := range snap.Find(func(it *triage.Item) bool { return it.Key.Situation == name }) {
 		counts[it.State]++
 		if (q.state != "" && it.Group != q.state) || !q.matchesSearch(it.Key.Queue) {
 			continue
 		}
 		rows = append(rows, snap.itemRow(it))
 	}
-	for _, state := range judgement.States {
+	for _, state := range triage.States {
 		if counts[state] > 0 {
 			v.Counts = append(v.Counts, StateRow{state, counts[state]})
 		}
@@ -179,7 +179,7 @@ func (snap *snapshot) situation(q *query, name string) (*SituationView, error) {
 	return v, nil
 }
 
-func (snap *snapshot) itemRow(it *judgement.Item) ItemRow {
+func (snap *snapshot) itemRow(it *triage.Item) ItemRow {
 	r := ItemRow{State: it.State, QMgr: it.Key.QMgr, Item: it.Key.Queue, Since: optionalTime(it.StateSince()), Values: it.Values, WaitsFor: snap.describeWait(it)}
 	if it.MessagesKnown {
 		r.Messages = &it.Messages
@@ -188,25 +188,25 @@ func (snap *snapshot) itemRow(it *judgement.Item) ItemRow {
 }
 
 // describeWait describes the event that an item waits for, or returns nil if its state is normal.
-func (snap *snapshot) describeWait(it *judgement.Item) judgement.Text {
+func (snap *snapshot) describeWait(it *triage.Item) triage.Text {
 	switch {
-	case it.State == judgement.StateNormal || it.Benign:
+	case it.State == triage.StateNormal || it.Benign:
 		return nil
 	case len(it.Action.Holds) > 0:
 		if text, ok := guardWaitTexts[it.Action.Holds[0].Code]; ok {
-			return judgement.Text{judgement.Plain(text)}
+			return triage.Text{triage.Plain(text)}
 		}
-		return judgement.Text{judgement.Plain(it.Action.Holds[0].Text)}
-	case it.State == judgement.StateUnknown:
-		return judgement.Text{judgement.Plain("a value")}
+		return triage.Text{triage.Plain(it.Action.Holds[0].Text)}
+	case it.State == triage.StateUnknown:
+		return triage.Text{triage.Plain("a value")}
 	case it.Phase == situations.Pending, it.Phase == situations.Recovering:
-		return judgement.Text{judgement.Plain("confirmation by the next samples")}
-	case it.State == judgement.StateFailed && !it.Action.GaveUp:
-		return judgement.Text{judgement.Plain("the next attempt")}
+		return triage.Text{triage.Plain("confirmation by the next samples")}
+	case it.State == triage.StateFailed && !it.Action.GaveUp:
+		return triage.Text{triage.Plain("the next attempt")}
 	case it.HasNoReader():
-		return judgement.Text{judgement.Plain("a reader")}
+		return triage.Text{triage.Plain("a reader")}
 	}
-	return judgement.Text{judgement.Plain("the condition to end")}
+	return triage.Text{triage.Plain("the condition to end")}
 }
 
 // formatPersistence formats how long a condition must be true, such as "2 samples and 90 s".
@@ -277,8 +277,8 @@ func (snap *snapshot) limits(s *situations.Situation) []string {
 	if d := s.Guard.DwellTime(s.ActionInterval(s.Schedule.Interval(snap.At))); d > 0 {
 		out = append(out, "At least "+wording.Duration(d)+" between opposite changes.")
 	}
-	for _, remark := range judgement.MoveRemarks(s) {
-		out = append(out, judgement.Sentence(remark))
+	for _, remark := range triage.MoveRemarks(s) {
+		out = append(out, triage.Sentence(remark))
 	}
 	return out
 }

@@ -5,17 +5,17 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/internal/incident"
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 
 // Step is a recommended first step that helps many items at once.
 type Step struct {
-	Do    string         `json:"do"`
-	Why   judgement.Text `json:"why"`
-	Items int            `json:"items"` // the number of items that wait for this step
+	Do    string      `json:"do"`
+	Why   triage.Text `json:"why"`
+	Items int         `json:"items"` // the number of items that wait for this step
 }
 
 // firstSteps returns the steps that many items wait for, most important first. A step that helps only a few
@@ -27,9 +27,9 @@ func (snap *snapshot) firstSteps() []Step {
 		text string
 	}
 	guards := map[guardStep]int{}
-	var readerless []*judgement.Item
+	var readerless []*triage.Item
 	for _, it := range snap.Items {
-		if it.Group != judgement.GroupNeedsYou {
+		if it.Group != triage.GroupNeedsYou {
 			continue
 		}
 		if it.HasNoReader() {
@@ -46,9 +46,9 @@ func (snap *snapshot) firstSteps() []Step {
 		if n < minMerged {
 			continue
 		}
-		step := Step{Do: guard.text, Items: n, Why: judgement.Text{judgement.Plain(wording.NumberOf(n, "action") + " wait for it.")}}
+		step := Step{Do: guard.text, Items: n, Why: triage.Text{triage.Plain(wording.NumberOf(n, "action") + " wait for it.")}}
 		if guard.code == actions.HoldRepository {
-			step.Why = append(append(step.Why, snap.describeLostRepositories()...), judgement.Plain(" See the "), judgement.Link("cluster", "cluster"), judgement.Plain("."))
+			step.Why = append(append(step.Why, snap.describeLostRepositories()...), triage.Plain(" See the "), triage.Link("cluster", "cluster"), triage.Plain("."))
 		}
 		out = append(out, step)
 	}
@@ -61,15 +61,15 @@ func (snap *snapshot) firstSteps() []Step {
 
 // describeLostRepositories names the full repositories that do not answer. It finds them only if a rule watches
 // channels.
-func (snap *snapshot) describeLostRepositories() judgement.Text {
-	var out judgement.Text
+func (snap *snapshot) describeLostRepositories() triage.Text {
+	var out triage.Text
 	if snap.Sample == nil {
 		return nil
 	}
 	for i := range snap.Sample.Others {
 		env, ok := snap.Sample.Others[i].Env.(situations.ChannelAttributes)
 		if ok && env.QMTYPE == "REPOS" && slices.Contains(blockedChannelStates, env.STATUS) && env.RQMNAME != "" {
-			out = append(out, judgement.Plain(" "), judgement.Name(env.RQMNAME), judgement.Plain(" at "), judgement.Name(env.CONNAME), judgement.Plain(" does not answer: check that it and its listener run."))
+			out = append(out, triage.Plain(" "), triage.Name(env.RQMNAME), triage.Plain(" at "), triage.Name(env.CONNAME), triage.Plain(" does not answer: check that it and its listener run."))
 		}
 	}
 	return out
@@ -77,7 +77,7 @@ func (snap *snapshot) describeLostRepositories() judgement.Text {
 
 // describeLostReaders reports when the queues lost their readers. If they did so together, there is probably
 // one cause.
-func describeLostReaders(list []*judgement.Item) judgement.Text {
+func describeLostReaders(list []*triage.Item) triage.Text {
 	first, last := list[0].Since, list[0].Since
 	for _, it := range list {
 		if it.Since.Before(first) {
@@ -91,11 +91,11 @@ func describeLostReaders(list []*judgement.Item) judgement.Text {
 	clock := func(t time.Time) string { return formatClock(t, time.Now()) }
 	switch {
 	case last.Sub(first) < time.Second:
-		return judgement.Text{judgement.Plain(subject + " lost them at " + clock(first) + ": look for one cause.")}
+		return triage.Text{triage.Plain(subject + " lost them at " + clock(first) + ": look for one cause.")}
 	case last.Sub(first) < time.Minute:
-		return judgement.Text{judgement.Plain(subject + " lost them between " + clock(first) + " and " + clock(last) + ": look for one cause.")}
+		return triage.Text{triage.Plain(subject + " lost them between " + clock(first) + " and " + clock(last) + ": look for one cause.")}
 	}
-	return judgement.Text{judgement.Plain(subject + " have none.")}
+	return triage.Text{triage.Plain(subject + " have none.")}
 }
 
 // Unwatched summarizes what the rules do not cover, to explain why a queue is not listed.
@@ -112,7 +112,7 @@ func (snap *snapshot) unwatched() Unwatched {
 		return u
 	}
 	watched := map[string]bool{}
-	for _, list := range [][]*judgement.Item{snap.Items, snap.BenignItems} {
+	for _, list := range [][]*triage.Item{snap.Items, snap.BenignItems} {
 		for _, it := range list {
 			watched[it.Key.Queue] = true
 		}

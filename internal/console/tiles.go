@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/incident"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -21,7 +21,7 @@ const (
 
 // tile sums up one member.
 type tile struct {
-	judgement.Place
+	triage.Place
 	State memberState
 	Facts []tileFact
 }
@@ -52,9 +52,9 @@ var (
 	stateOfLevel = map[incident.Level]memberState{
 		incident.NeedsYou: memberNeedsYou, incident.Warning: memberWarning, incident.Pending: memberPending, incident.Handled: memberHandled,
 	}
-	stateOfCondition = map[judgement.Condition]memberState{
-		judgement.ConditionLate: memberNeedsYou, judgement.ConditionNeedsYou: memberNeedsYou, judgement.ConditionUnknown: memberUnknown,
-		judgement.ConditionPending: memberPending, judgement.ConditionHandled: memberHandled, judgement.ConditionObserved: memberObserved,
+	stateOfCondition = map[triage.Condition]memberState{
+		triage.ConditionLate: memberNeedsYou, triage.ConditionNeedsYou: memberNeedsYou, triage.ConditionUnknown: memberUnknown,
+		triage.ConditionPending: memberPending, triage.ConditionHandled: memberHandled, triage.ConditionObserved: memberObserved,
 	}
 )
 
@@ -127,7 +127,7 @@ func troubledBy(in *incident.Incident) (qmgrs []string) {
 }
 
 // reportedState returns the state that a member's own report shows, or its lack.
-func reportedState(m *judgement.SiteMember) (worst memberState) {
+func reportedState(m *triage.SiteMember) (worst memberState) {
 	switch {
 	case m.Awaited, m.Standby:
 		return memberUnknown
@@ -137,14 +137,14 @@ func reportedState(m *judgement.SiteMember) (worst memberState) {
 		worst = memberObserves
 	}
 	for i := range m.Instances {
-		if state := stateOfCondition[judgement.Condition(m.Instances[i].Condition)]; state.rank > worst.rank {
+		if state := stateOfCondition[triage.Condition(m.Instances[i].Condition)]; state.rank > worst.rank {
 			worst = state
 		}
 	}
 	return worst
 }
 
-func tileFacts(m *judgement.SiteMember, senders httpapi.Senders) []tileFact {
+func tileFacts(m *triage.SiteMember, senders httpapi.Senders) []tileFact {
 	if m.Awaited || m.Silence != "" {
 		return []tileFact{{Text: "readers, messages and channels unknown"}}
 	}
@@ -190,12 +190,12 @@ func readersFact(instances []httpapi.GuardedInstance, unserved int) tileFact {
 }
 
 // waitingFact counts the messages on the protected queues, and those behind stalled channels.
-func waitingFact(m *judgement.SiteMember, senders httpapi.Senders) tileFact {
+func waitingFact(m *triage.SiteMember, senders httpapi.Senders) tileFact {
 	var waiting total
 	isLate := false
 	for i := range m.Instances {
 		waiting.add(m.Instances[i].Depth)
-		isLate = isLate || judgement.Condition(m.Instances[i].Condition) == judgement.ConditionLate
+		isLate = isLate || triage.Condition(m.Instances[i].Condition) == triage.ConditionLate
 	}
 	for i := range m.Stalled {
 		c := &m.Stalled[i]

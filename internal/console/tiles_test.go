@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/incident"
-	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/situations"
 )
 

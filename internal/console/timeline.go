@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -37,9 +37,9 @@ type Opened struct {
 
 // Event is a line of the item's history.
 type Event struct {
-	Time    time.Time      `json:"time"`
-	What    judgement.Text `json:"what"`
-	Details judgement.Text `json:"details"`
+	Time    time.Time   `json:"time"`
+	What    triage.Text `json:"what"`
+	Details triage.Text `json:"details"`
 }
 
 // buildPast combines the history and the journal of an item.
@@ -52,9 +52,9 @@ func (s *site) buildPast(snap *snapshot, item, name string, watching []string, a
 		rule := snap.RuleNamed[situation]
 		for _, open := range h.openPeriods(situation, item, p.From) {
 			p.Opened = append(p.Opened, Opened{Situation: situation, Alert: rule != nil && rule.Alert != nil, Period: open})
-			p.add(open.From, judgement.Text{judgement.Link(situation, judgement.SituationPath(situation)), judgement.Plain(" opened")}, judgement.Text{judgement.Plain(valuesText(rule, open.Values))})
+			p.add(open.From, triage.Text{triage.Link(situation, triage.SituationPath(situation)), triage.Plain(" opened")}, triage.Text{triage.Plain(valuesText(rule, open.Values))})
 			if !open.To.IsZero() {
-				p.add(open.To, judgement.Text{judgement.Link(situation, judgement.SituationPath(situation)), judgement.Plain(" cleared")}, judgement.Text{judgement.Plain("open for " + wording.Duration(open.To.Sub(open.From)))})
+				p.add(open.To, triage.Text{triage.Link(situation, triage.SituationPath(situation)), triage.Plain(" cleared")}, triage.Text{triage.Plain("open for " + wording.Duration(open.To.Sub(open.From)))})
 			}
 		}
 	}
@@ -71,7 +71,7 @@ func (s *site) buildPast(snap *snapshot, item, name string, watching []string, a
 	return p
 }
 
-func (p *Past) add(at time.Time, what, details judgement.Text) {
+func (p *Past) add(at time.Time, what, details triage.Text) {
 	if !at.Before(p.From) {
 		p.Events = append(p.Events, Event{at.UTC(), what, details})
 	}
@@ -105,29 +105,29 @@ func valuesText(rule *situations.Situation, values map[string]any) string {
 }
 
 // describe describes an action for the history, such as "situationd disabled put".
-func (a *Action) describe() judgement.Text {
-	actor := judgement.Text{judgement.Plain("situationd ")}
+func (a *Action) describe() triage.Text {
+	actor := triage.Text{triage.Plain("situationd ")}
 	if a.By != "rule" && a.By != "" {
-		actor = judgement.Text{judgement.Name(a.By), judgement.Plain(" ")}
+		actor = triage.Text{triage.Name(a.By), triage.Plain(" ")}
 	}
-	words := judgement.PhraseOf(a.Action)
+	words := triage.PhraseOf(a.Action)
 	switch a.Result {
 	case journal.Done:
-		return append(actor, judgement.Plain(lowerFirst(words.Past)))
+		return append(actor, triage.Plain(lowerFirst(words.Past)))
 	case journal.Started:
-		return append(actor, judgement.Plain("began to "+words.Infinitive))
+		return append(actor, triage.Plain("began to "+words.Infinitive))
 	case journal.Blocked:
-		return append(actor, judgement.Plain("wanted to "+words.Infinitive+", but was blocked"))
+		return append(actor, triage.Plain("wanted to "+words.Infinitive+", but was blocked"))
 	case journal.Failed:
-		return append(actor, judgement.Plain("could not "+words.Infinitive))
+		return append(actor, triage.Plain("could not "+words.Infinitive))
 	case journal.Would:
-		return append(actor, judgement.Plain("would "+words.Infinitive))
+		return append(actor, triage.Plain("would "+words.Infinitive))
 	case journal.InDoubt:
-		return append(actor, judgement.Plain("tried to "+words.Infinitive+"; the result is in doubt"))
+		return append(actor, triage.Plain("tried to "+words.Infinitive+"; the result is in doubt"))
 	case journal.InTransit:
-		return append(actor, judgement.Plain(lowerFirst(words.Past)+"; not all of them have arrived yet"))
+		return append(actor, triage.Plain(lowerFirst(words.Past)+"; not all of them have arrived yet"))
 	default:
-		return append(actor, judgement.Plain("did not need to "+words.Infinitive))
+		return append(actor, triage.Plain("did not need to "+words.Infinitive))
 	}
 }
 
@@ -138,19 +138,19 @@ func lowerFirst(s string) string {
 	return strings.ToLower(s[:1]) + s[1:]
 }
 
-func (a *Action) details() judgement.Text {
-	var out judgement.Text
+func (a *Action) details() triage.Text {
+	var out triage.Text
 	if a.MQSC != "" {
-		out = append(out, judgement.Code(a.MQSC))
+		out = append(out, triage.Code(a.MQSC))
 	}
 	if a.MQSC == "" && !a.hadNoEffect() {
 		out = append(out, a.Change()...)
 	}
 	if a.Reason != "" {
 		if len(out) > 0 {
-			out = append(out, judgement.Plain(". Reason: "))
+			out = append(out, triage.Plain(". Reason: "))
 		}
-		out = append(out, judgement.Name(a.Reason))
+		out = append(out, triage.Name(a.Reason))
 	}
 	return out
 }

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 )
 
 // incidentRange selects the span of the latest incident.
@@ -136,7 +136,7 @@ func (s *TimeSpan) Words(now time.Time) string {
 	if s.endsNow {
 		return "From " + formatClock(s.From, now) + " until now."
 	}
-	return judgement.Sentence(describePeriod(Period{From: s.From, To: s.To}, now))
+	return triage.Sentence(describePeriod(Period{From: s.From, To: s.To}, now))
 }
 
 // describePeriod describes a period, such as "since 10:02:11".

@@ -16,9 +16,9 @@ import (
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/tools/accept"
+	"github.com/situationd/situationd/internal/ops/accept"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/situationd/situationd/internal/tools/accept"
+	"github.com/situationd/situationd/internal/ops/accept"
 )
 
 // The test is not parallel, because it changes the user of the whole process.

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/alerting/catalog"
+	"github.com/situationd/situationd/internal/alerting/notify"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/console"
-	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -27,13 +27,13 @@ type alerts struct {
 	hung     *hungReaders
 	lost     *lostMoves
 	way      *wayWatch
-	judge    func() *judgement.Judgement
+	judge    func() *triage.Judgement
 	itemLink func(situations.Key) string
 	// kick makes the notifier check the alerts now. It does nothing without a notifier.
 	kick      func()
 	standbyAt atomic.Pointer[time.Time] // when the daemon was last seen on standby
 
-	firing atomic.Pointer[judgement.AlertFacts] // see judgement.FactsOfFiring
+	firing atomic.Pointer[triage.AlertFacts] // see triage.FactsOfFiring
 }
 
 // resume remembers the stored alerts without the labels that the notifier has added.
@@ -46,7 +46,7 @@ func (a *alerts) resume(sent []notify.SentAlert, added map[string]string) {
 			open = append(open, notify.Alert{Labels: labels, Annotations: s.Annotations, StartsAt: s.StartsAt})
 		}
 	}
-	a.firing.Store(judgement.FactsOfFiring(open))
+	a.firing.Store(triage.FactsOfFiring(open))
 }
 
 // isPaused reports whether the daemon is on standby. The daemon on the active host then sends the alerts.
@@ -69,8 +69,8 @@ func (a *alerts) send(ctx context.Context, notifier *notify.Notifier) error {
 	}
 }
 
-func (a *alerts) facts() *judgement.AlertFacts {
-	f := *cmp.Or(a.firing.Load(), &judgement.AlertFacts{})
+func (a *alerts) facts() *triage.AlertFacts {
+	f := *cmp.Or(a.firing.Load(), &triage.AlertFacts{})
 	f.Open = a.runner.Alerts()
 	f.Failing = a.engine.Failing()
 	if at := a.standbyAt.Load(); at != nil {
@@ -86,13 +86,13 @@ func (a *alerts) OpenAlerts(time.Time) (open []notify.Alert, known bool) {
 	known = known && a.way.ready() && a.lost.ready()
 	f, j := a.facts(), a.judge()
 	own := j.OwnAlerts(f, a.itemLink)
-	firing := judgement.FactsOfFiring(own)
+	firing := triage.FactsOfFiring(own)
 	if !known { // the notifier keeps these alerts open
 		maps.Copy(firing.FiringLongWaits, f.FiringLongWaits)
 	}
 	a.firing.Store(firing)
 	open = append(j.RuleAlerts(f, a.itemLink), own...)
-	judgement.AddIncidents(j, open)
+	triage.AddIncidents(j, open)
 	return open, known
 }
 
@@ -137,7 +137,7 @@ func (a *alerts) families() []httpapi.Family {
 
 // waitFamily returns the longest wait of each instance that an availability rule measures. An acting rule
 // takes precedence over an observing one.
-func waitFamily(j *judgement.Judgement, items []situations.ItemStatus) httpapi.Family {
+func waitFamily(j *triage.Judgement, items []situations.ItemStatus) httpapi.Family {
 	f := httpapi.Family{Name: "situationd_queue_wait_seconds", Help: "How long the oldest message of the instance has waited for a reader.", Labels: []string{"qmgr", "queue"}}
 	seen := map[string]bool{}
 	for _, observes := range []bool{false, true} {
@@ -163,15 +163,15 @@ func alertmanagerWarnings(notifier *notify.Notifier, now time.Time, add addWarni
 	managers := notifier.Stats()
 	for _, m := range managers {
 		if m.ClockOffset != 0 {
-			add(health.ClockDiffers, "", "%s; fix: %s", m.ClockOffset.Finding(m.URL), notify.ClockFix)
+			add(catalog.ClockDiffers, "", "%s; fix: %s", m.ClockOffset.Finding(m.URL), notify.ClockFix)
 		}
 		if !m.FailingSince.IsZero() && now.Sub(m.FailingSince) >= deliveryPatience {
 			failing = append(failing, m.URL)
 		}
 	}
-	code := health.AlertmanagerDown
+	code := catalog.AlertmanagerDown
 	if len(failing) == len(managers) {
-		code = health.AlertsNotSent
+		code = catalog.AlertsNotSent
 	}
 	if len(failing) > 0 {
 		add(code, "", "alerts do not reach %s; the daemon's log has the reason", wording.Series(failing))

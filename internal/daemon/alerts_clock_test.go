@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
@@ -25,7 +25,7 @@ func TestAlerts_SlowClock_Warns(t *testing.T) {
 	d := w.start(Options{})
 	w.eventually("a warning about the clock", func() bool {
 		return slices.ContainsFunc(d.checks.warnings.current(), func(w httpapi.Warning) bool {
-			return w.Code == health.ClockDiffers && strings.Contains(w.Text, "behind that of the Alertmanager "+alertmanager.URL)
+			return w.Code == catalog.ClockDiffers && strings.Contains(w.Text, "behind that of the Alertmanager "+alertmanager.URL)
 		})
 	})
 }

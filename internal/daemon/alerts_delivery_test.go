@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
@@ -32,7 +32,7 @@ func TestAlerts_UndeliveredOnesNeedAPerson(t *testing.T) {
 			t.Helper()
 			time.Sleep(after)
 			problems := s.daemon.Status().Attention.Problems
-			if slices.ContainsFunc(problems, func(c httpapi.Concern) bool { return c.Code == health.AlertsNotSent }) != want {
+			if slices.ContainsFunc(problems, func(c httpapi.Concern) bool { return c.Code == catalog.AlertsNotSent }) != want {
 				t.Errorf("want %t, got %+v", want, problems)
 			}
 		}

@@ -8,9 +8,9 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/mover"
 )
 
@@ -30,7 +30,7 @@ type lostMoves struct {
 	changed func()
 	logger  hclog.Logger
 
-	found     atomic.Pointer[[]judgement.LostMove]
+	found     atomic.Pointer[[]triage.LostMove]
 	isSettled atomic.Bool // the connections of the first inquiry are judged
 
 	// Only the goroutine of run uses these:
@@ -69,7 +69,7 @@ func newLostMoves(d *Daemon) *lostMoves {
 	return l
 }
 
-func (l *lostMoves) current() []judgement.LostMove {
+func (l *lostMoves) current() []triage.LostMove {
 	if found := l.found.Load(); found != nil {
 		return *found
 	}
@@ -114,7 +114,7 @@ func (l *lostMoves) check(ctx context.Context, occasion lossOccasion) {
 		l.isSettled.Store(true) // a lasting failure must not keep other alerts open
 		return
 	}
-	var found []judgement.LostMove
+	var found []triage.LostMove
 	seen, isSettled := map[mover.Connection]sighting{}, true
 	for _, c := range connections {
 		s, isKnown := l.seen[c]
@@ -125,13 +125,13 @@ func (l *lostMoves) check(ctx context.Context, occasion lossOccasion) {
 			l.logger.Warn("the queue manager has kept a connection that was lost during a move", "queue", c.Queue, "connection", c.ID)
 		}
 		if s.isLost {
-			found = append(found, judgement.LostMove{Connection: c.ID, Queue: c.Queue, HoldsMessages: c.Unit != "", Since: s.since})
+			found = append(found, triage.LostMove{Connection: c.ID, Queue: c.Queue, HoldsMessages: c.Unit != "", Since: s.since})
 		} else if s.isAtStart {
 			isSettled = false
 		}
 		seen[c] = s
 	}
-	slices.SortStableFunc(found, func(a, b judgement.LostMove) int { return a.Since.Compare(b.Since) })
+	slices.SortStableFunc(found, func(a, b triage.LostMove) int { return a.Since.Compare(b.Since) })
 	l.seen, l.checked = seen, occasion
 	l.found.Store(&found)
 	l.isSettled.Store(isSettled)

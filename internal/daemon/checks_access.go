@@ -4,11 +4,11 @@ import (
 	"context"
 	"time"
 
+	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/backend/connect"
-	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/mover"
+	"github.com/situationd/situationd/internal/ops/doctor"
 	"github.com/situationd/situationd/internal/protection"
-	"github.com/situationd/situationd/internal/tools/doctor"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -60,5 +60,5 @@ func warnOfRefusals(refusals protection.Refusals, add addWarning) {
 	if len(gaps) > 1 {
 		more = "; situationd doctor shows " + wording.Count(len(gaps)-1, "more refusal")
 	}
-	add(health.MoveRefused, "", "%s; fix: %s%s", gaps[0].Text, gaps[0].Fix, more)
+	add(catalog.MoveRefused, "", "%s; fix: %s%s", gaps[0].Text, gaps[0].Fix, more)
 }

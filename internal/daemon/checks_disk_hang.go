@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/tools/doctor"
+	"github.com/situationd/situationd/internal/ops/doctor"
 )
 
 const (
@@ -117,7 +117,7 @@ func (d *Daemon) ExamineDisk() httpapi.Examination {
 	}
 	found := httpapi.Examination{User: doctor.ProcessUser(), Findings: []httpapi.Check{}}
 	if err != nil {
-		found.Findings = toChecks([]doctor.Finding{{State: doctor.Missing, Check: health.CheckDaemon, Text: err.Error(), Fix: health.HungDiskFix}})
+		found.Findings = toChecks([]doctor.Finding{{State: doctor.Missing, Check: catalog.CheckDaemon, Text: err.Error(), Fix: catalog.HungDiskFix}})
 	}
 	return found
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/tools/doctor"
+	"github.com/situationd/situationd/internal/ops/doctor"
 )
 
 // doctorChecks runs the checks of `situationd doctor` while the daemon has no connection, and keeps their

@@ -5,9 +5,9 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/console"
-	"github.com/situationd/situationd/internal/incident"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -20,7 +20,7 @@ type consoleSource struct {
 var _ console.Source = consoleSource{}
 
 // Judgement returns the daemon's current state.
-func (s consoleSource) Judgement() *judgement.Judgement { return s.daemon.checks.judge.forConsole() }
+func (s consoleSource) Judgement() *triage.Judgement { return s.daemon.checks.judge.forConsole() }
 
 // ReadJournalBackwards reads the journal backwards, from the newest line to the given time.
 func (s consoleSource) ReadJournalBackwards(until time.Time, yield func(line []byte) bool) error {

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/peers"
 )
 
@@ -16,12 +16,12 @@ func TestAbsentPeers(t *testing.T) {
 	silent := func(qmgr string, since time.Time) peers.State {
 		return peers.State{QMgr: qmgr, Err: "refused", Since: since}
 	}
-	silentSince := func(since time.Time) []judgement.Peer {
-		return []judgement.Peer{{QMgr: "QM3", State: judgement.PeerSilent, Fault: judgement.Fault{Text: "refused", Since: since}}}
+	silentSince := func(since time.Time) []triage.Peer {
+		return []triage.Peer{{QMgr: "QM3", State: triage.PeerSilent, Fault: triage.Fault{Text: "refused", Since: since}}}
 	}
 	for name, c := range map[string]struct {
 		states []peers.State
-		want   []judgement.Peer
+		want   []triage.Peer
 	}{
 		"no peer":                       {[]peers.State{silent("QM4", early)}, nil},
 		"it watches other queues":       {[]peers.State{works}, nil},
@@ -29,7 +29,7 @@ func TestAbsentPeers(t *testing.T) {
 		"only the standby answers":      {[]peers.State{standby, silent("QM3", early)}, silentSince(early)},
 		"both are silent":               {[]peers.State{silent("QM3", late), silent("QM3", early)}, silentSince(late)},
 		"a url that has never answered": {[]peers.State{silent("", early)}, silentSince(early)},
-		"its queue manager is down":     {[]peers.State{standby}, []judgement.Peer{{QMgr: "QM3", State: judgement.PeerBlind}}},
+		"its queue manager is down":     {[]peers.State{standby}, []triage.Peer{{QMgr: "QM3", State: triage.PeerBlind}}},
 	} {
 		if got := absentPeers([]string{"QM3"}, c.states); !slices.Equal(got, c.want) {
 			t.Errorf("%s: %+v, want %+v", name, got, c.want)

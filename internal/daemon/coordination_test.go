@@ -14,12 +14,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/situationd/situationd/actions/notify"
 	"github.com/situationd/situationd/ibmmq"
 	ibmmqi "github.com/situationd/situationd/ibmmq/mqi"
+	"github.com/situationd/situationd/internal/alerting/catalog"
+	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
@@ -306,7 +306,7 @@ func (s *sharedQMgr) loweredBy(host string) *runningDaemon {
 func (d *runningDaemon) reportsBadRecord() bool {
 	open, _ := d.checks.alerts.OpenAlerts(time.Now())
 	alerted := slices.ContainsFunc(open, func(a notify.Alert) bool { return a.Labels["alertname"] == notify.AlertRecord })
-	return alerted && slices.ContainsFunc(d.Status().Warnings, func(w httpapi.Warning) bool { return w.Code == health.BadRecord })
+	return alerted && slices.ContainsFunc(d.Status().Warnings, func(w httpapi.Warning) bool { return w.Code == catalog.BadRecord })
 }
 
 func TestSeveral_OneOutage_WritesOneRecordAndDeletesIt(t *testing.T) {
@@ -621,7 +621,7 @@ func TestSeveral_Observer_ShowsAndRevertsOnlyIfNoDaemonActs(t *testing.T) {
 		a.stop()
 		s.read("app")
 		s.wantAfter(6, lowered, 1)
-		warned := slices.ContainsFunc(b.Status().Warnings, func(w httpapi.Warning) bool { return w.Code == health.LoweredWhileObserving })
+		warned := slices.ContainsFunc(b.Status().Warnings, func(w httpapi.Warning) bool { return w.Code == catalog.LoweredWhileObserving })
 		if shown := b.Lowered().Lowered; len(shown) != 2 || !warned || len(s.changed("b: ")) > 0 {
 			s.t.Errorf("shown %v, warned %v, changes %q", shown, warned, s.changed("b: "))
 		}

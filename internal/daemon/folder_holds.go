@@ -13,7 +13,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/util/atomicfile"
 )
 

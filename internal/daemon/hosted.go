@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/internal/amqpport"
+	"github.com/situationd/situationd/internal/backend/amqpport"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/rest"

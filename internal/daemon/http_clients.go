@@ -4,7 +4,7 @@ import (
 	"net/http"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/config"
 )
 

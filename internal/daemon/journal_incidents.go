@@ -11,8 +11,8 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/internal/incident"
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/sleep"
 )
 
@@ -30,7 +30,7 @@ type incidentJournal struct {
 	qmgr    string
 	path    string
 	journal actions.Recorder
-	judge   func() *judgement.Judgement
+	judge   func() *triage.Judgement
 	logger  hclog.Logger
 	sampled chan struct{}
 
@@ -63,7 +63,7 @@ func (j *incidentJournal) run(ctx context.Context) {
 	j.resume()
 	var last *incident.View
 	for j.wait(ctx) {
-		view := judgement.IncidentView(j.judge())
+		view := triage.IncidentView(j.judge())
 		if ctx.Err() != nil { // the parts are stopping, which is no fault
 			break
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/internal/incident"
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -25,9 +25,9 @@ func TestIncidentJournal_ContinuesAfterARestart(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer file.Close()
-			judge := func() *judgement.Judgement {
+			judge := func() *triage.Judgement {
 				runner := situations.Status{SampledAt: time.Now(), SampleErr: sampleError}
-				return judgement.Judge(&judgement.Facts{At: time.Now(), QMgr: "QM2", Journal: true, Runner: runner}, nil)
+				return triage.Judge(&triage.Facts{At: time.Now(), QMgr: "QM2", Journal: true, Runner: runner}, nil)
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), d)
 			defer cancel()

@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -24,11 +24,11 @@ type judgeInputs struct {
 	sample              *situations.Observation
 	rules               *situations.RuleSet
 	isLate, drainCounts bool
-	rest                judgement.Facts
+	rest                triage.Facts
 }
 
 // inputsOf takes the facts without items, and removes the values that differ at each reading.
-func inputsOf(f judgement.Facts, samples uint64) *judgeInputs {
+func inputsOf(f triage.Facts, samples uint64) *judgeInputs {
 	in := &judgeInputs{samples: samples, sample: f.Sample, rules: f.Rules, isLate: f.SampleIsLate(), drainCounts: f.DrainCounts != nil}
 	f.At, f.Next, f.Sample, f.Rules, f.LastReader, f.DrainCounts = time.Time{}, time.Time{}, nil, nil, nil, nil
 	for i := range f.Blocked {
@@ -44,7 +44,7 @@ func (in *judgeInputs) equal(other *judgeInputs) bool {
 
 // sharedJudgement is a judgement with the inputs from which it was made.
 type sharedJudgement struct {
-	*judgement.Judgement
+	*triage.Judgement
 	attention func() *httpapi.Attention // computes its result once
 	inputs    *judgeInputs
 	expires   time.Time

@@ -4,13 +4,13 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/situations"
 )
 
 func TestOtherInstances_OldQMID_IsNotUnreported(t *testing.T) {
 	t.Parallel()
-	f := judgement.Facts{Sample: &situations.Observation{Rows: []situations.Row{{Queue: "Q", InstancesKnown: true, Instances: []situations.Instance{
+	f := triage.Facts{Sample: &situations.Observation{Rows: []situations.Row{{Queue: "Q", InstancesKnown: true, Instances: []situations.Instance{
 		{QMgr: "QM2", QMID: "QM2_2027", Local: true}, {QMgr: "QM2", QMID: "QM2_2026"}, {QMgr: "QM3", QMID: "QM3_2026"}, {QMgr: "QM3", QMID: "QM3_2027"},
 	}}}}}
 	addOtherInstances(&f, nil)

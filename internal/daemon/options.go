@@ -7,9 +7,9 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/actions/notify"
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/ibmmq/mqi"
+	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/qmgr"

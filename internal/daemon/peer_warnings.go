@@ -1,7 +1,7 @@
 package daemon
 
 import (
-	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 )
@@ -19,11 +19,11 @@ func memberWarnings(client *peers.Client, add addWarning) {
 		}
 		wrong++
 		if wrong <= maxWrongPeers {
-			add(health.WrongPeer, "", "%s, so it cannot confirm actions; correct the members file", s.Err)
+			add(catalog.WrongPeer, "", "%s, so it cannot confirm actions; correct the members file", s.Err)
 		}
 	}
 	if wrong > maxWrongPeers {
-		add(health.WrongPeer, "", "%d more members answer under another name", wrong-maxWrongPeers)
+		add(catalog.WrongPeer, "", "%d more members answer under another name", wrong-maxWrongPeers)
 	}
 }
 

@@ -8,9 +8,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/tools/replay"
+	"github.com/situationd/situationd/internal/ops/replay"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/situations"
@@ -72,7 +72,7 @@ func TestPulse_WithCommandEvents_OneWarningAndTheSamplesAct(t *testing.T) {
 		d := s.start("a", byPriority, false)
 		s.waitSamples(6)
 		status := d.Status()
-		warnings := slices.DeleteFunc(status.Warnings, func(w httpapi.Warning) bool { return w.Code != health.NoPulse })
+		warnings := slices.DeleteFunc(status.Warnings, func(w httpapi.Warning) bool { return w.Code != catalog.NoPulse })
 		if len(warnings) != 1 || status.Pulse.Running {
 			s.t.Errorf("warnings %+v, pulse %+v", warnings, status.Pulse)
 		}

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/sampler"
-	"github.com/situationd/situationd/internal/xmitq"
 )
 
 // repositoryErrors finds out why an embedded queue manager reaches no full repository.

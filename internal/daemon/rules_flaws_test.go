@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/alerting/notify"
+	"github.com/situationd/situationd/internal/ops/rulecheck"
 	"github.com/situationd/situationd/internal/protection/setup"
-	"github.com/situationd/situationd/internal/rulecheck"
 )
 
 func TestRules_AFlawIsRefusedOnlyInANewOrEditedRule(t *testing.T) {

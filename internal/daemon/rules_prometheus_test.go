@@ -10,9 +10,9 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/actions/notify"
-	"github.com/situationd/situationd/internal/health"
-	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/alerting/catalog"
+	"github.com/situationd/situationd/internal/alerting/notify"
+	"github.com/situationd/situationd/internal/alerting/triage"
 )
 
 const (
@@ -179,7 +179,7 @@ func TestApp_PrometheusRules_RepeatNoWarningWithAnAlert(t *testing.T) {
 	t.Parallel()
 	rules := alertingRules(t)
 	expr := rules[slices.IndexFunc(rules, func(r alertingRule) bool { return r.Alert == "SituationdWarning" })].Expr
-	for _, kind := range health.Kinds() {
+	for _, kind := range catalog.Kinds() {
 		exception := regexp.MustCompile(`unless .*["|]` + kind.Code + `["|].*"` + kind.Alert + `"`)
 		if kind.IsWarning && kind.Alert != "" && !exception.MatchString(expr) {
 			t.Errorf("SituationdWarning repeats %s; add a line for %s to it in %s", kind.Alert, kind.Code, prometheusRules)
@@ -189,13 +189,13 @@ func TestApp_PrometheusRules_RepeatNoWarningWithAnAlert(t *testing.T) {
 
 func TestAlerts_EveryLinkHasItsHeading(t *testing.T) {
 	t.Parallel()
-	headings := append(notify.OwnAlertNames(), judgement.UnservedHeading)
+	headings := append(notify.OwnAlertNames(), triage.UnservedHeading)
 	for _, rule := range alertingRules(t) {
 		if rule.Record != "" {
 			continue
 		}
 		headings = append(headings, rule.Alert)
-		if got, want := rule.Annotations[notify.AnnotationRunbook], judgement.AlertSectionURL(rule.Alert); got != want {
+		if got, want := rule.Annotations[notify.AnnotationRunbook], triage.AlertSectionURL(rule.Alert); got != want {
 			t.Errorf("%s links to %q, want %q", rule.Alert, got, want)
 		}
 	}
@@ -208,7 +208,7 @@ func TestAlerts_EveryLinkHasItsHeading(t *testing.T) {
 	readYAML(t, "../../examples/alerts.yaml", &shipped)
 	for _, rule := range shipped.Situations {
 		headings = append(headings, rule.Name)
-		if want := judgement.AlertSectionURL(rule.Name); rule.Alert.Runbook != want {
+		if want := triage.AlertSectionURL(rule.Name); rule.Alert.Runbook != want {
 			t.Errorf("%s links to %q, want %q", rule.Name, rule.Alert.Runbook, want)
 		}
 	}
@@ -220,10 +220,10 @@ func TestAlerts_EveryLinkHasItsHeading(t *testing.T) {
 	}
 	var sections []string
 	for _, m := range regexp.MustCompile("(?m)^#+ `?(.+?)`?$").FindAllStringSubmatch(string(page), -1) {
-		sections = append(sections, judgement.AlertSectionURL(m[1]))
+		sections = append(sections, triage.AlertSectionURL(m[1]))
 	}
 	for _, heading := range headings {
-		link := judgement.AlertSectionURL(heading)
+		link := triage.AlertSectionURL(heading)
 		if !strings.HasPrefix(link, pkg.Homepage+"/blob/main/docs/alerts.md#") || !slices.Contains(sections, link) {
 			t.Errorf("%s is not a section of docs/alerts.md at the package's homepage", link)
 		}

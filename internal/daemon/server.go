@@ -11,11 +11,11 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/console"
-	"github.com/situationd/situationd/internal/datadir"
-	"github.com/situationd/situationd/internal/drain"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/tools/report"
+	"github.com/situationd/situationd/internal/ops/drain"
+	"github.com/situationd/situationd/internal/ops/report"
 )
 
 // server holds the socket and the port, and the parts that serve their requests.

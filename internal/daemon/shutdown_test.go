@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/internal/config/datadir"
 )
 
 // During shutdown the daemon waits for a running exec action, and still serves its socket and its port. It

@@ -12,7 +12,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/situations"
@@ -66,7 +66,7 @@ func TestWarnings_SharedRules_OnlyMistakesCount(t *testing.T) {
 			var got []string
 			for _, warning := range fresh.current() {
 				switch warning.Code {
-				case health.WatchesNothing:
+				case catalog.WatchesNothing:
 					got = append(got, warning.Situation)
 				case "runs-nowhere":
 					got = append(got, warning.Code)

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/alerting/notify"
 )
 
 func TestBackoutQueue_WarnsWhileItHasMessages(t *testing.T) {

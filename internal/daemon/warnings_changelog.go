@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -38,7 +38,7 @@ func (u *unseenChanges) find(ctx context.Context, link *backend.Link, now time.T
 			continue
 		}
 		list = append(list, httpapi.Warning{
-			Code:  health.UnseenChange,
+			Code:  catalog.UnseenChange,
 			Since: since,
 			Text: fmt.Sprintf(
 				"change %s of cluster %s, %s(%s) on %s, has not reached %s; see DISPLAY CHSTATUS(*)",

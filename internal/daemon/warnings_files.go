@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/ops/clusterfile"
 	"github.com/situationd/situationd/internal/peers"
-	"github.com/situationd/situationd/internal/tools/clusterfile"
 	"github.com/situationd/situationd/internal/util/filework"
 )
 
@@ -41,16 +41,16 @@ func (f *fileWarnings) read(now time.Time) fileFindings {
 	member := f.web.readMember()
 	webErrs, memberErrs := f.web.addWarnings(add, member, now), f.peers.FileErrors()
 	if member.Err != nil {
-		add(health.BadClusterFile, "", "%v", member.Err)
+		add(catalog.BadClusterFile, "", "%v", member.Err)
 	}
 	if member.PortsNote != "" {
-		add(health.RestartNeeded, "", "%s", member.PortsNote)
+		add(catalog.RestartNeeded, "", "%s", member.PortsNote)
 	}
 	for _, err := range memberErrs {
-		add(health.BadMembers, "", "the previous members stay in force: %v", err)
+		add(catalog.BadMembers, "", "the previous members stay in force: %v", err)
 	}
 	if err := f.peers.SaveFiles(); err != nil {
-		add(health.BadMembers, "", "%v", err)
+		add(catalog.BadMembers, "", "%v", err)
 	}
 	return fileFindings{list: list, member: member, hasErrors: len(webErrs)+len(memberErrs) > 0}
 }
@@ -64,14 +64,14 @@ func (f *fileWarnings) areValid(now time.Time) bool {
 // warnOfTLS adds the warnings about the TLS of an embedded queue manager's channels. status is its QMSTATUS, or nil.
 func (f *fileWarnings) warnOfTLS(status map[string]string, add addWarning) {
 	if text := status["TLSERR"]; text != "" {
-		add(health.ChannelTLS, "", "%s", text)
+		add(catalog.ChannelTLS, "", "%s", text)
 	}
 	member := f.found.Last().member
 	if member == nil {
 		return
 	}
 	if text := member.AwaitedRestart(status); text != "" {
-		add(health.ChannelTLS, "", "%s", text)
+		add(catalog.ChannelTLS, "", "%s", text)
 	}
 }
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/internal/health"
+	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
@@ -27,7 +27,7 @@ func warnOfPausedMaxJob(rules *situations.RuleSet, latest *sampler.Latest, statu
 		}
 	}
 	for _, until := range slices.SortedFunc(maps.Keys(queues), time.Time.Compare) {
-		add(health.MaxJobPaused, "", "max_job pauses for %s until %s, because it has disconnected readers too often; a hung reader keeps its message meanwhile",
+		add(catalog.MaxJobPaused, "", "max_job pauses for %s until %s, because it has disconnected readers too often; a hung reader keeps its message meanwhile",
 			wording.List(queues[until], maxNamed), until.Format("2006-01-02 15:04 MST"))
 	}
 }

@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
@@ -46,16 +46,16 @@ func (r *engineRoom) warn(ctx context.Context, link *backend.Link, now time.Time
 		r.queriedAt = now
 	}
 	if r.isDiskLow {
-		add(health.DiskFull, "", "the queue manager's disk has reached its reserve, so puts fail with 2056, and channels bring no persistent messages")
+		add(catalog.DiskFull, "", "the queue manager's disk has reached its reserve, so puts fail with 2056, and channels bring no persistent messages")
 	}
 	if r.isDiskSlow {
-		add(health.DiskSlow, "", "the queue manager's disk is slow: each sync takes %d ms or more, and readers and channels wait for it", qmgr.SlowSync.Milliseconds())
+		add(catalog.DiskSlow, "", "the queue manager's disk is slow: each sync takes %d ms or more, and readers and channels wait for it", qmgr.SlowSync.Milliseconds())
 	}
 	if r.memory >= memoryNearlyFull {
 		where := ""
 		if r.largest != "" {
 			where = ", and queue " + r.largest + " holds the largest part"
 		}
-		add(health.MemoryFull, "", "nonpersistent messages and large properties use at least %d %% of their memory%s; at the limit their puts fail with 2056, and inbound channels pause", memoryNearlyFull, where)
+		add(catalog.MemoryFull, "", "nonpersistent messages and large properties use at least %d %% of their memory%s; at the limit their puts fail with 2056, and inbound channels pause", memoryNearlyFull, where)
 	}
 }

@@ -16,11 +16,11 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/util/atomicfile"
 	"github.com/situationd/situationd/internal/util/filework"
-	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/situations"
 )
 

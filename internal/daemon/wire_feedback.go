@@ -5,13 +5,13 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/daemon/lease"
 	"github.com/situationd/situationd/internal/peers"
-	"github.com/situationd/situationd/internal/presence"
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/presence"
 )
 
 // feedback carries the calls from a part to one that is built after it. For example, the runner takes its samples from

@@ -6,17 +6,17 @@ import (
 	"path/filepath"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/console"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/mover"
+	"github.com/situationd/situationd/internal/ops/doctor"
+	"github.com/situationd/situationd/internal/ops/protect"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/peers/estate"
-	"github.com/situationd/situationd/internal/protect"
-	"github.com/situationd/situationd/internal/tools/doctor"
 )
 
 // wireProtect builds d.checks.member, which stores the rules of the command protect, and prepares their queues.

@@ -1,6 +1,6 @@
 package httpapi
 
-import "github.com/situationd/situationd/internal/incident"
+import "github.com/situationd/situationd/internal/alerting/incident"
 
 // Attention summarizes whether a person needs to intervene. The console's headline shows the same summary.
 type Attention struct {

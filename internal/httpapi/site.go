@@ -1,6 +1,6 @@
 package httpapi
 
-import "github.com/situationd/situationd/internal/incident"
+import "github.com/situationd/situationd/internal/alerting/incident"
 
 // The routes that the views of the site use.
 const (

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/ibmmq/transfer"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/internal/mover/transfer"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"

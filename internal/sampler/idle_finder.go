@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/internal/presence"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/situations/presence"
 )
 
 // idleFinder looks for idle readers, for rules with `to_idle`. It decides when a look may follow a pulse.

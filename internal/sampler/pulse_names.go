@@ -9,8 +9,8 @@ import (
 
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/internal/presence"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/presence"
 )
 
 const (

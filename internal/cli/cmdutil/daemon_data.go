@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"os"
 
-	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/mqengine"
 )
 

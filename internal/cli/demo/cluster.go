@@ -16,7 +16,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/examples"
-	"github.com/situationd/situationd/internal/amqpport"
+	"github.com/situationd/situationd/internal/backend/amqpport"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/mqengine"

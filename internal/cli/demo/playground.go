@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/daemon"
-	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -208,7 +208,7 @@ func (p *playground) rulesFault() string {
 // rulesWarning returns the warning about a rule that watches nothing, or "". The usual cause is a misspelt name.
 func (p *playground) rulesWarning() string {
 	for _, w := range p.cluster.daemons[deadQM].Status().Warnings {
-		if w.Code == health.WatchesNothing {
+		if w.Code == catalog.WatchesNothing {
 			return w.Text
 		}
 	}

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/situationd/situationd/internal/amqpport"
+	"github.com/situationd/situationd/internal/backend/amqpport"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/util/wording"
 )

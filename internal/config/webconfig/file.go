@@ -7,7 +7,7 @@ import (
 
 	"github.com/situationd/situationd/internal/util/filework"
 	"github.com/situationd/situationd/internal/util/lastgood"
-	"github.com/situationd/situationd/situations/yamlfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 // Options configure a File.

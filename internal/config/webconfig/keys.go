@@ -3,7 +3,7 @@ package webconfig
 import (
 	"slices"
 
-	"github.com/situationd/situationd/situations/yamlfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 // The sections of the file in which keys can appear.

@@ -5,7 +5,7 @@ import (
 	"net"
 
 	"github.com/situationd/situationd/internal/util/caller"
-	"github.com/situationd/situationd/situations/yamlfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 // Port describes the port that a file protects.

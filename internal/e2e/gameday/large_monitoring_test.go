@@ -13,7 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/largeqm"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/tools/replay"
+	"github.com/situationd/situationd/internal/ops/replay"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/situations"

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/internal/health"
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -198,7 +198,7 @@ func (j *jobPlay) reconnectBlocked(ctx context.Context, t *thread) error {
 // pauseWarning returns the text of the first instance's warning that max_job pauses, or "".
 func (j *jobPlay) pauseWarning() string {
 	for _, w := range j.first.hosts[0].api.Load().Status().Warnings {
-		if w.Code == health.MaxJobPaused {
+		if w.Code == catalog.MaxJobPaused {
 			return w.Text
 		}
 	}

@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/transport"
@@ -57,7 +57,7 @@ type shapeResult struct {
 	journeys []journey
 	// verdicts has the findings of each daemon before the outage. flow is the status of the first one during it.
 	verdicts map[string]httpapi.Protection
-	flow     judgement.Flow
+	flow     triage.Flow
 	changed  []string // attributes that were not restored
 }
 

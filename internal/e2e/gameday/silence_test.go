@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/mqengine"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/internal/tools/replay"
+	"github.com/situationd/situationd/internal/ops/replay"
 	"github.com/situationd/situationd/situations"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/internal/incident"
+	"github.com/situationd/situationd/internal/alerting/incident"
 )
 
 type texts = map[string]string

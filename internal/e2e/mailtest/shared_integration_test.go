@@ -15,8 +15,8 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/examples"
+	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/e2e/proctest"
-	"github.com/situationd/situationd/internal/health"
 )
 
 // The company has a receiver with the name of a shipped one, and a route that would take every page.
@@ -73,7 +73,7 @@ func (s sharedSetup) ownAlerts(t *testing.T) (list []texts) {
 	t.Helper()
 	var recipes struct{ Situations []struct{ Name string } }
 	decodeYAML(t, readFile(t, "../../../examples/alerts.yaml"), &recipes)
-	names := append(health.AlertNames(), "ORDERS.idle", "SituationdTest")
+	names := append(catalog.AlertNames(), "ORDERS.idle", "SituationdTest")
 	for _, rule := range recipes.Situations {
 		names = append(names, rule.Name)
 	}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/situationd/situationd/examples"
 	"github.com/situationd/situationd/internal/e2e/manualtest"
-	"github.com/situationd/situationd/situations/yamlfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 type alertList []alert

@@ -16,7 +16,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/internal/e2e/readback"
 	"github.com/situationd/situationd/redistribute"

@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/internal/tools/replay"
+	"github.com/situationd/situationd/internal/ops/replay"
 	"github.com/situationd/situationd/situations"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -25,7 +25,7 @@ type Table struct {
 	// Members is sorted worst first: unreachable queue managers at the top, normal ones at the end.
 	Members []Row `json:"members"`
 	// Site has the protected queues of all members. Only the command status sets it.
-	Site *judgement.Site `json:"site,omitempty"`
+	Site *triage.Site `json:"site,omitempty"`
 }
 
 // NewTable builds the table from the answers to ReadFacts.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/situationd/situationd/internal/util/lastgood"
-	"github.com/situationd/situationd/situations/yamlfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 // Version is the content of a members file at one time.

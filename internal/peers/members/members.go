@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/yamlfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 // QMgrLabel is the label with the name of the queue manager. Prometheus drops labels that begin with __.

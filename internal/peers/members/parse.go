@@ -11,8 +11,8 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/internal/util/textfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/mqengine/object"
-	"github.com/situationd/situationd/situations/yamlfile"
 )
 
 // Bounds of a file. With YAML's aliases, a small file could otherwise describe a huge list.

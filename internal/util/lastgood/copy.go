@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 
 	"github.com/situationd/situationd/internal/util/atomicfile"
-	"github.com/situationd/situationd/situations/yamlfile"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 // maxBytes is the size in UTF-16 of the longest text that package yamlfile accepts.

@@ -1,0 +1,36 @@
+package triage
+
+import (
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/alerting/notify"
+	"github.com/situationd/situationd/internal/util/wording"
+)
+
+// hasFailingReader reports whether the backout queue of an item keeps growing, while that of another instance does not.
+func (it *Item) hasFailingReader() bool { return it.Service.Failure.IsOn() && !it.observes() }
+
+func describeFailingReader(it *Item) hiddenFault {
+	failure := it.Service.Failure
+	growth := Text{
+		Plain(" Its backout queue "), Name(failure.Queue),
+		Plain(" has gained " + wording.NumberOf(failure.Rejects, "message") + ", unlike that of another instance."),
+	}
+	d := hiddenFault{
+		note:     "the reader fails its messages",
+		summary:  "The reader of " + notify.Place(it.Key) + " fails its messages",
+		problem:  append(Text{Plain("The reader on " + it.Key.QMgr + " fails its messages.")}, growth...),
+		response: incident.Avoided,
+		remedy: Text{
+			Plain("Read the log of the reader on " + it.Key.QMgr + ", and repair or stop it. Then put back the messages on "),
+			Name(failure.Queue), Plain("."),
+		},
+	}
+	if failure.Shared {
+		d.note = "the backout queue grows"
+		d.summary = "The backout queue of " + notify.Place(it.Key) + " keeps growing"
+		d.problem = append(Text{Plain("The reader on " + it.Key.QMgr + " may fail its messages.")}, growth...)
+		d.response = incident.SharedBackout
+		d.remedy = Text{Plain("Find out which reader puts the messages to "), Name(failure.Queue), Plain(", and give each queue a BOQNAME of its own.")}
+	}
+	return d
+}

@@ -1,0 +1,64 @@
+package triage
+
+import (
+	"net/url"
+	"strings"
+
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/situations"
+)
+
+// manual is the address of the manual's folder.
+const manual = "https://github.com/situationd/situationd/blob/main/docs/"
+
+// alertsPage is the page of the manual that explains the alerts.
+const alertsPage = manual + "alerts.md"
+
+// UnservedHeading is the section for the alerts of availability rules, whose names the user chooses.
+// The section of any other alert has the alert's name.
+const UnservedHeading = "A queue is not served"
+
+// AlertSectionURL returns the address of the manual's section with this heading.
+func AlertSectionURL(heading string) string {
+	return alertsPage + "#" + strings.ReplaceAll(strings.ToLower(heading), " ", "-")
+}
+
+// ItemPath returns the address of an item's page, relative to the console's root.
+func ItemPath(k situations.Key) string {
+	return "item/" + url.PathEscape(k.QMgr) + "/" + url.PathEscape(k.Queue)
+}
+
+// QueuePath returns the address of a queue's page.
+func QueuePath(queue string) string { return "queue/" + url.PathEscape(queue) }
+
+// SituationPath returns the address of a situation's page.
+func SituationPath(name string) string { return "situation/" + url.PathEscape(name) }
+
+// ReleasePath returns the address of the console's form that ends the holds with a name and a reason.
+func ReleasePath(pattern, reason string) string {
+	path := "change/release?queue=" + url.QueryEscape(pattern)
+	if reason != "" {
+		path += "&reason=" + url.QueryEscape(reason)
+	}
+	return path
+}
+
+// pathOf returns the address to which a remark on an item links.
+func pathOf(j *Judgement, item string, page incident.Page, r *remark) string {
+	switch page {
+	case incident.PageQueue:
+		if queueOf(item) != "" {
+			return QueuePath(item)
+		}
+	case incident.PageCluster:
+		return "cluster"
+	case incident.PageRelease:
+		return ReleasePath(r.Name, r.Reason)
+	case incident.PageBreaker:
+		return "change/release?situation=" + url.QueryEscape(r.Name)
+	case incident.PageMove:
+		return MovePath(new(j.MoveRequest(item)))
+	case incident.PageItem, incident.PageNone:
+	}
+	return ItemPath(situations.Key{QMgr: j.QMgr, Queue: item})
+}

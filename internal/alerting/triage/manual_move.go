@@ -1,0 +1,112 @@
+package triage
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/cmdline"
+	"github.com/situationd/situationd/situations"
+)
+
+// ManualMove returns the request with the options that the messages of a queue need. row and lastRun may be nil.
+func ManualMove(queue string, row *situations.Row, lastRun *actions.Job, onIBM bool) httpapi.RedistributeRequest {
+	r := httpapi.RedistributeRequest{Queue: queue}
+	if env, ok := EnvOf(row); ok && onIBM {
+		r.EvenIfBound = env.DEFBIND == "OPEN" || env.DEFBIND == "GROUP"
+		r.Nonpersistent = env.DEFPSIST == "NO"
+		r.Address = row.Type == "QALIAS"
+	}
+	if lastRun != nil { // senders can override the queue's defaults, which only a run shows
+		r.EvenIfBound = r.EvenIfBound || lastRun.Left.Bound > 0
+		r.Nonpersistent = r.Nonpersistent || lastRun.Left.Nonpersistent > 0
+	}
+	return r
+}
+
+// MoveRequest is ManualMove for a queue of this daemon.
+func (j *Judgement) MoveRequest(queue string) httpapi.RedistributeRequest {
+	return ManualMove(queue, j.Rows[queue], j.Jobs[queue], j.OnIBM)
+}
+
+// MoveCommand returns the command that moves the messages of a queue by hand.
+func (j *Judgement) MoveCommand(queue string) string {
+	r := j.MoveRequest(queue)
+	return cmdline.For(j.QMgr, r.Command()...)
+}
+
+// MovePath returns the address of the console's form for a move.
+func MovePath(r *httpapi.RedistributeRequest) string {
+	return "change/redistribute?" + r.Query().Encode()
+}
+
+// adviceWithoutMover returns the way to move the messages of a queue whose rules move none, or nil.
+func (j *Judgement) adviceWithoutMover(it *Item) []remark {
+	env, _ := EnvOf(it.Row)
+	isStored := it.Rule != nil && config.IsStoredRules(it.Rule.File)
+	if env.IPPROCS > 0 && isStored { // only a rule moves messages from behind a reader
+		return []remark{{Code: incident.ProtectMove}}
+	}
+	if job := j.lastRun(it); job != nil && leftForGood(job)+job.Left.BackedOut >= it.Waiting { // backed-out ones have their own step
+		return nil
+	}
+	return j.manualMoveAdvice(it)
+}
+
+// leftForGood counts the messages that a run left, and that no flag of redistribute moves.
+func leftForGood(job *actions.Job) int {
+	return job.Left.Unmovable() - job.Left.Bound - job.Left.Nonpersistent - job.Left.BackedOut - job.Left.Deferred
+}
+
+// manualMoveGetsFurther reports whether a flag moves messages that the rule's last run left. Backed-out messages have
+// a note of their own, which names their risk.
+func (j *Judgement) manualMoveGetsFurther(it *Item, move *situations.Action, job *actions.Job) bool {
+	if actions.Outcome(job.State) != actions.MoveRefused {
+		return job.Left.Bound+job.Left.Nonpersistent > 0
+	}
+	needed := j.MoveRequest(it.Key.Queue)
+	lacksBound := needed.EvenIfBound && !move.EvenIfBound
+	lacksAddress := needed.Address && !move.Address
+	return lacksBound || lacksAddress
+}
+
+// manualMoveAdvice returns the advice to move an item's messages by hand, or nil if the sample shows that
+// redistribute would refuse.
+func (j *Judgement) manualMoveAdvice(it *Item) []remark {
+	if !j.allowsManualMove(it.Row) {
+		return nil
+	}
+	r := j.MoveRequest(it.Key.Queue)
+	if !r.Address && j.mayReturn(it.Row) {
+		return []remark{{Code: incident.ByHandDry}}
+	}
+	costs := []string{"their order changes"}
+	if r.EvenIfBound {
+		costs = append(costs, "bound ones leave their instance")
+	}
+	if r.Nonpersistent {
+		costs = append(costs, "a failing channel may lose nonpersistent ones")
+	}
+	return []remark{{Code: incident.ByHand, Name: strings.Join(costs, "; ")}}
+}
+
+func (j *Judgement) allowsManualMove(row *situations.Row) bool {
+	env, ok := EnvOf(row)
+	switch {
+	case !ok, !IsClusterQueue(row), row.CanTrigger():
+		return false
+	case env.IPPROCS > 0, row.GetDisabled():
+		return false
+	}
+	return !row.InstancesKnown || actions.ReadyElsewhere(*row, actions.LeverOf(nil, j.V6)) > 0
+}
+
+// mayReturn reports whether the cluster may choose the local instance for a moved message.
+func (j *Judgement) mayReturn(row *situations.Row) bool {
+	flow := j.FlowOf(row)
+	isChosen := flow.LocalStays || slices.Contains(flow.To, j.QMgr)
+	return isChosen || !flow.Determined
+}

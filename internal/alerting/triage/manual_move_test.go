@@ -1,0 +1,64 @@
+package triage
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/situations"
+)
+
+func TestRemedy_AdvisesOnlyMovesThatCanWork(t *testing.T) {
+	t.Parallel()
+	type attributes = situations.Attributes
+	ran := func(outcome actions.Outcome, left journal.Left) func(*fixture, *attributes) {
+		return func(s *fixture, _ *attributes) {
+			s.Actions.Jobs = []actions.Job{{Target: actions.Target{Queue: "PAY"}, State: string(outcome), Left: left}}
+		}
+	}
+	const both = "redistribute PAY --even-if-bound --nonpersistent --qmgr QM2"
+	for _, c := range []struct {
+		name, keys string
+		change     func(*fixture, *attributes)
+		want       string // the advised command, or "" for none
+	}{
+		{"IBM's defaults", "", func(*fixture, *attributes) {}, both + " on"},
+		{"persistent", "", func(_ *fixture, a *attributes) { a.DEFPSIST = "YES" }, "redistribute PAY --even-if-bound --qmgr"},
+		{"not bound", "", func(_ *fixture, a *attributes) { a.DEFBIND = "NOTFIXED" }, "redistribute PAY --nonpersistent --qmgr"},
+		{"embedded", "", func(s *fixture, _ *attributes) { s.OnIBM = false }, "redistribute PAY --qmgr"},
+		{"they would return", "", func(_ *fixture, a *attributes) { a.CLWLUSEQ = "LOCAL" }, both + " --dry-run"},
+		{"the rule lacks even_if_bound", "redistribute: true", ran(actions.MoveRefused, journal.Left{}), both},
+		{"another refusal", "redistribute: {even_if_bound: true}", ran(actions.MoveRefused, journal.Left{}), ""},
+		{"no flag moves them", "", ran(actions.MoveLeft, journal.Left{Poison: 5}), ""},
+		{"no target", "", func(s *fixture, _ *attributes) { s.Sample.Rows[0].Instances[1].Put = false }, ""},
+		{"a reader", "", func(_ *fixture, a *attributes) { a.IPPROCS = 1 }, ""},
+		{"a reader, and a stored rule", "", func(s *fixture, a *attributes) {
+			a.IPPROCS = 1
+			s.Rules.Situations[0].File = config.StoredRules
+		}, "protect PAY --move"},
+	} {
+		s := newFixture(t, c.keys)
+		s.OnIBM = true
+		row := &s.Sample.Rows[0]
+		row.InstancesKnown = true
+		row.Instances = []situations.Instance{{QMgr: "QM2", Local: true, Put: true, Reachable: true}, {QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5}}
+		env := attributes{CURDEPTH: 5, CLWLUSEQ: "ANY", DEFBIND: "OPEN", DEFPSIST: "NO"}
+		c.change(s, &env)
+		row.Env = env
+		j := Judge(&s.Facts, nil)
+		remedy := j.Remedy(j.Items[0]).String()
+		if strings.Contains(remedy, "situationd "+c.want) != (c.want != "") {
+			t.Errorf("%s: the remedy is %q, want the command %q", c.name, remedy, c.want)
+		}
+	}
+}
+
+func TestRemedy_QuotesNamesInMQSC(t *testing.T) {
+	t.Parallel()
+	advice := channelAdvice(&situations.ChannelAttributes{CHANNEL: "to.qm1", STATUS: "STOPPED"}, "QM2").String()
+	if !strings.Contains(advice, "START CHANNEL('to.qm1')") {
+		t.Errorf("runmqsc would fold the name in %q", advice)
+	}
+}

@@ -1,0 +1,144 @@
+package triage
+
+import (
+	"path/filepath"
+	"strings"
+
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations"
+)
+
+// Phrase is an action in words: as an infinitive, and in the past tense.
+type Phrase struct{ Infinitive, Past string }
+
+// PhraseOf returns the phrase for an action in the journal's spelling, such as "put DISABLED".
+func PhraseOf(action string) Phrase {
+	verb, rest, _ := strings.Cut(action, " ")
+	switch situations.Verb(verb) {
+	case situations.VerbPut:
+		if rest == situations.Enabled {
+			return Phrase{"enable put", "Enabled put"}
+		}
+		return Phrase{"disable put", "Disabled put"}
+	case situations.VerbRank:
+		return settingPhrase("rank", rest)
+	case situations.VerbPriority:
+		return settingPhrase("priority", rest)
+	case situations.VerbWeight:
+		return settingPhrase("weight", rest)
+	case situations.VerbRedistribute:
+		return Phrase{"move the messages", "Moved messages"}
+	case situations.VerbExec:
+		program, _, _ := strings.Cut(rest, " ")
+		return Phrase{"run " + filepath.Base(program), "Ran " + filepath.Base(program)}
+	case situations.VerbMQSC:
+		return Phrase{"run " + rest, "Ran " + rest}
+	case situations.VerbWebhook:
+		return Phrase{"call " + rest, "Called " + rest}
+	case situations.VerbEvent:
+		return Phrase{"send an event", "Sent an event"}
+	case situations.VerbStartChannel:
+		return Phrase{"start the channel", "Started the channel"}
+	case situations.VerbStopChannel:
+		return Phrase{"stop the channel", "Stopped the channel"}
+	case situations.VerbSuspend:
+		return Phrase{"suspend the queue manager", "Suspended the queue manager"}
+	case situations.VerbResume:
+		return Phrase{"resume the queue manager", "Resumed the queue manager"}
+	case situations.VerbStopConnection:
+		return Phrase{"end the connections of readers that hang", "Ended the connections of readers that hang"}
+	case situations.VerbRevert:
+		return Phrase{"restore the lowered values", "Restored the lowered values"}
+	}
+	switch verb {
+	case "hold":
+		return Phrase{"set a hold", "Set a hold"}
+	case "release":
+		return Phrase{"release the hold", "Released the hold"}
+	case "load":
+		return Phrase{"load the rules", "Loaded the rules"}
+	case "cancel":
+		return Phrase{"stop moving messages", "Stopped moving messages"}
+	}
+	return Phrase{action, action}
+}
+
+// settingPhrase avoids the verb "set", whose past tense would read as an order to the operator.
+func settingPhrase(noun, value string) Phrase {
+	if value == "0" {
+		return Phrase{"lower the " + noun + " to 0", "Lowered the " + noun + " to 0"}
+	}
+	return Phrase{"change the " + noun + " to " + value, "Changed the " + noun + " to " + value}
+}
+
+// Word returns a state as the pages show it. StateHeld is shown as "blocked"; JSON keeps "held" for
+// compatibility.
+func (s State) Word() string {
+	if s == StateHeld {
+		return "blocked"
+	}
+	return string(s)
+}
+
+// PlanPhrases lists the rule's actions in words, such as "disable put, move the messages, alert".
+func PlanPhrases(s *situations.Situation) []string {
+	var out []string
+	for i := range s.Actions {
+		if !s.Actions[i].Never {
+			out = append(out, PhraseOf(s.Actions[i].String()).Infinitive)
+		}
+	}
+	if s.Alert != nil {
+		out = append(out, "alert")
+	}
+	return out
+}
+
+// ActionPhrases lists the rule's actions without the alert.
+func ActionPhrases(s *situations.Situation) []string {
+	if s == nil {
+		return nil
+	}
+	withoutAlert := *s
+	withoutAlert.Alert = nil
+	return PlanPhrases(&withoutAlert)
+}
+
+// MoveRemarks describes the keys `early`, `to_idle`, `max_job` and `backed_out: once` of a rule.
+func MoveRemarks(s *situations.Situation) []string {
+	var out []string
+	for i := range s.Actions {
+		if s.Actions[i].Early && s.Quick {
+			out = append(out, "with early, messages move as soon as a steady reader has left, not after a third to a half of max_wait")
+		}
+		if s.Actions[i].ToIdle && s.Quick {
+			out = append(out, "with to_idle, messages move after a twelfth of max_wait if another instance has idle readers")
+		}
+		if job := s.Actions[i].MaxJob; job > 0 && s.Quick {
+			out = append(out, "with max_job, a reader that keeps a message for "+yamlfile.FormatDuration(job)+" while another instance is idle is disconnected, and its messages move at once")
+		}
+		if s.Actions[i].BackedOutOnce {
+			out = append(out, "with backed_out: once, a backed-out message moves to another instance "+whenBackoutsMove(s, &s.Actions[i])+", but not a second time; "+
+				"it stays while another instance is unserved, or its daemon is silent")
+		}
+	}
+	return out
+}
+
+// verbOf returns the verb of an action in the journal's spelling.
+func verbOf(action string) situations.Verb {
+	verb, _, _ := strings.Cut(action, " ")
+	return situations.Verb(verb)
+}
+
+func whenBackoutsMove(s *situations.Situation, a *situations.Action) string {
+	switch {
+	case s.MaxWait == 0:
+		return "at once"
+	case a.MaxJob > 0 && s.Quick:
+		return "after a twelfth of max_wait at the latest"
+	case a.ToIdle && s.Quick:
+		return "after a twelfth of max_wait"
+	}
+	return "after half of max_wait"
+}

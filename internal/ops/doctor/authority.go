@@ -1,0 +1,359 @@
+package doctor
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/internal/backend/connect"
+	"github.com/situationd/situationd/internal/backend/xmitq"
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/util/cmdline"
+	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+// Object is an object of the queue manager, as authority records name it.
+type Object struct{ Type, Name string }
+
+// self is the queue manager itself.
+var self = Object{Type: "QMGR"}
+
+// lockQueue is the queue that the acting daemon keeps open.
+const lockQueue = "SITD.DAEMON"
+
+// toSuspend is the purpose of a grant that is not known to suffice on IBM MQ.
+const toSuspend = "suspend it"
+
+// grant is a set of rights that the daemon needs, as in examples/ibm-mq-authorities.mqsc.
+type grant struct {
+	// object is the object to check. For a generic profile, it represents all objects that the profile
+	// matches.
+	object  Object
+	profile string
+	rights  []string
+	purpose string
+	// state is the result if a right is lacking.
+	state State
+}
+
+func (g *grant) missingFrom(held []string) []string {
+	return slices.DeleteFunc(slices.Clone(g.rights), func(r string) bool { return slices.Contains(held, r) })
+}
+
+// command returns the MQSC command that grants rights on a profile.
+func command(objType, profile, grantee string, rights ...string) string {
+	if profile != "" {
+		profile = " PROFILE(" + cmdline.MQSC(profile) + ")"
+	}
+	return "SET AUTHREC" + profile + " OBJTYPE(" + objType + ") " + grantee + " AUTHADD(" + strings.Join(rights, ",") + ")"
+}
+
+func (f *Facts) grantee() string { return connect.Grantee(&f.Config.QueueManager, f.User) }
+
+var grantedGroup = regexp.MustCompile(`SET AUTHREC .*?GROUP\('([^']*)'\)`)
+
+// explainGroup adds a note on the group that the findings' commands name.
+func (r *Report) explainGroup() {
+	for _, f := range r.Findings {
+		if m := grantedGroup.FindStringSubmatch(f.Fix + " " + f.Text); m != nil {
+			r.Add(Note, "group", "", "the commands name the group %s, because a grant to a principal goes to its whole primary group. "+
+				"The daemon's user must be its only member on the queue manager's host. "+
+				"Write PRINCIPAL instead where qm.ini has SecurityPolicy=user or UserExternal, as in IBM's container image", m[1])
+			return
+		}
+	}
+}
+
+// grantList collects grants with one state.
+type grantList struct {
+	list  []grant
+	state State
+}
+
+func (l *grantList) exact(objType, name, rights, purpose string) {
+	l.generic(objType, name, name, rights, purpose)
+}
+
+func (l *grantList) generic(objType, profile, name, rights, purpose string) {
+	l.list = append(l.list, grant{Object{objType, name}, profile, strings.Split(rights, ","), purpose, l.state})
+}
+
+func (l *grantList) transmissionQueues(rights, purpose string) {
+	l.generic("QUEUE", xmitq.Prefix+"**", xmitq.Shared, rights, purpose)
+}
+
+// grants lists the authorities that the daemon needs beyond those that the connection has proved.
+func (f *Facts) grants() []grant {
+	l := &grantList{}
+	f.watchGrants(l)
+	l.state = Missing
+	if f.Observe {
+		l.state = Warning // needed only once the daemon acts
+	}
+	f.actGrants(l)
+	if f.Config.QueueManager.Connect == config.MQI {
+		f.moveGrants(l)
+	}
+	f.wayGrants(l)
+	return l.list
+}
+
+func (f *Facts) watchGrants(l *grantList) {
+	q := &f.Config.QueueManager
+	l.state = Missing
+	for _, name := range f.absent() {
+		l.exact("QUEUE", name, "DSP", "watch it")
+	}
+	// A generic answer omits hidden queues without an error, so a pattern that finds nothing may lack the authority.
+	for _, pattern := range f.Rules.Needs(f.Sample.QMgr).Queues {
+		stem, generic := strings.CutSuffix(pattern, ".*")
+		if generic && !strings.ContainsAny(stem, "*?") &&
+			!slices.ContainsFunc(f.Sample.Rows, func(r situations.Row) bool { return strings.HasPrefix(r.Queue, stem+".") }) {
+			l.exact("QUEUE", stem+".**", "DSP", "watch its queues")
+		}
+	}
+	if q.Repository != "" && len(f.Unreadable) > 0 {
+		l.exact("RQMNAME", q.Repository, "PUT", "ask the full repository")
+		if q.Connect == config.RunMQSC {
+			l.exact("QUEUE", "SYSTEM.MQSC.REPLY.QUEUE", "GET,DSP", "ask the full repository")
+		}
+	}
+	if q.Connect == config.MQI && len(f.Config.Automation) > 0 {
+		l.exact("QUEUE", "SYSTEM.ADMIN.CONFIG.EVENT", "BROWSE", "recognize automation")
+	}
+	if q.Connect == config.RunMQSC {
+		l.exact("QMGR", "", "INQ", "start runmqsc")
+	}
+	// These are only warnings: a rule that needs one of them has already made the sample fail. Metrics need
+	// them all.
+	l.state = Warning
+	if f.Config.HTTP != nil || len(f.Unreadable) > 0 {
+		l.generic("CHANNEL", "**", "SYSTEM.DEF.SENDER", "DSP", "show all channels")
+		l.generic("CLNTCONN", "**", "SYSTEM.DEF.CLNTCONN", "DSP", "show all channels")
+		l.generic("LISTENER", "**", "SYSTEM.DEFAULT.LISTENER.TCP", "DSP", "show all listeners")
+		l.transmissionQueues("INQ", "show cluster senders")
+	}
+	for i := range f.Sample.Rows {
+		const purpose = "check that a trigger can fire"
+		row := &f.Sample.Rows[i]
+		if row.ForbiddenInitQ != "" {
+			l.exact("QUEUE", row.ForbiddenInitQ, "DSP", purpose)
+		}
+		if row.ForbiddenProcess != "" {
+			l.exact("PROCESS", row.ForbiddenProcess, "DSP", purpose)
+		}
+	}
+}
+
+func (f *Facts) actGrants(l *grantList) {
+	library, acts := f.Config.QueueManager.Connect == config.MQI, false
+	for _, s := range f.running() {
+		if s.Observe {
+			continue
+		}
+		acts = acts || len(s.Actions)+len(s.OnClear) > 0
+		sets := uses(s, situations.VerbPut, situations.VerbRank, situations.VerbPriority, situations.VerbWeight)
+		controls, suspends := uses(s, situations.VerbStartChannel, situations.VerbStopChannel), uses(s, situations.VerbSuspend, situations.VerbResume)
+		for _, row := range f.rowsOf(s) {
+			switch item := row.Item(); {
+			case item.Group == situations.GroupQueue && sets:
+				l.exact("QUEUE", item.Name, "DSP,CHG", "lower it")
+				if library && len(row.Clusters) > 0 {
+					l.exact("QUEUE", item.Name, "PUT", "learn of its other instances")
+				}
+			case item.Group == situations.GroupChannel && sets:
+				l.exact("CHANNEL", item.Name, "DSP,CHG", "lower it")
+			case item.Group == situations.GroupQMgr && suspends:
+				l.exact("QMGR", "", "CHG", toSuspend)
+			}
+			if item := row.Item(); item.Group == situations.GroupChannel && controls {
+				l.exact("CHANNEL", item.Name, "DSP,CTRL", "start and stop it")
+			}
+		}
+	}
+	if !acts {
+		return
+	}
+	const records = "record what it lowers"
+	l.generic("NAMELIST", "**", "SYSTEM.DEFAULT.NAMELIST", "DSP", records)
+	l.generic("NAMELIST", "@class", "SYSTEM.DEFAULT.NAMELIST", "CRT", records)
+	l.exact("NAMELIST", "SITD.**", "DSP,CHG,DLT", records)
+	if library && !f.NoLockQueue {
+		l.exact("QUEUE", lockQueue, "GET", "be the one daemon that acts")
+	}
+}
+
+func (f *Facts) moveGrants(l *grantList) {
+	const purpose = "move messages"
+	rows := protection.MoveSources(f.Rules, f.Sample)
+	for _, row := range rows {
+		l.exact("QUEUE", cmp.Or(row.Base, row.Queue), "DSP,GET,BROWSE,INQ", purpose)
+		l.exact("QUEUE", row.Queue, "DSP,PUT,PASSALL", purpose)
+	}
+	if len(rows) == 0 {
+		return
+	}
+	l.transmissionQueues("DSP,INQ", "follow moved messages")
+	for _, name := range f.OwnTransmissionQueues {
+		l.exact("QUEUE", name, "DSP,INQ", "follow moved messages")
+	}
+	if f.QMgr["SPLCAP"] == "ENABLED" {
+		l.exact("QUEUE", "SYSTEM.PROTECTION.POLICY.QUEUE", "BROWSE", "check security policies before a move")
+	}
+}
+
+// QMgrRights returns the rights on the queue manager with which the daemon's commands run, or none if they are unknown.
+func (r *Report) QMgrRights() (rights []string, isAdministrator bool) {
+	return r.qmgrRights, administrator(r.qmgrRights)
+}
+
+// administrator reports whether the rights on the queue manager are those of the group mqm.
+func administrator(rights []string) bool {
+	hasAdminRights := slices.Contains(rights, "CHG") && slices.Contains(rights, "SET") && slices.Contains(rights, "ALTUSR")
+	return slices.Contains(rights, "ALL") || hasAdminRights
+}
+
+// isRestricted reports whether the authority records of User are known to limit the daemon.
+func (f *Facts) isRestricted() bool {
+	own := f.Rights[self]
+	return !administrator(own) && slices.Contains(own, "CONNECT")
+}
+
+// authorities reports every authority that the daemon's user lacks, with the command that grants it.
+func (j *judge) authorities() {
+	const example = "compare with examples/ibm-mq-authorities.mqsc"
+	own, answered := j.Rights[self]
+	switch {
+	case !j.Config.QueueManager.Features().Careful: // the embedded engine does not check the daemon
+	case j.User == "":
+		j.Add(Unknown, "authority", example, "the user of the connection is unknown")
+	case !answered:
+		j.Add(Unknown, "authority", example, "the queue manager does not show the authorities of %s", j.User)
+	case administrator(own):
+		j.qmgrRights = own
+		j.Add(OK, "authority", "", "%s is an administrator", j.User)
+	case !slices.Contains(own, "CONNECT"):
+		j.Add(Unknown, "authority", example, "%s may not connect, so the commands run as another user, through MCAUSER or the role MQWebAdmin", j.User)
+	default:
+		j.qmgrRights = own
+		before := len(j.Findings)
+		j.lockQueue()
+		if unasked := j.lacking(j.grants()); unasked > 0 {
+			j.Add(Unknown, "authority", example, "the authorities of %s on %s were not checked", j.User, wording.Count(unasked, "object"))
+		}
+		if slices.ContainsFunc(j.grants(), func(g grant) bool { return g.purpose == toSuspend }) {
+			j.Add(Unknown, "authority", "run accept with --suspend on a test system",
+				"SUSPEND QMGR and RESUME QMGR may need the group mqm rather than CHG, and with either %s can get every other authority", j.User)
+		}
+		if len(j.Findings) == before && len(j.Refusals.Opens) == 0 {
+			j.Add(OK, "authority", "", "%s has all that the rules need", j.User)
+		}
+	}
+}
+
+func (j *judge) lockQueue() {
+	if !j.NoLockQueue || !slices.ContainsFunc(j.running(), func(s *situations.Situation) bool { return len(s.Actions) > 0 && !s.Observe }) {
+		return
+	}
+	state := Missing
+	if j.Observe {
+		state = Warning
+	}
+	j.Add(state, "authority", "DEFINE QLOCAL('"+lockQueue+"')", "the acting daemon keeps the queue %s open, which does not exist", lockQueue)
+	j.Add(state, "authority", command("QUEUE", lockQueue, j.grantee(), "GET"), "%s needs GET on the new queue", j.User)
+}
+
+// lacking adds one finding for each profile on which a right is missing. It returns the number of profiles
+// whose rights are unknown.
+func (j *judge) lacking(grants []grant) (unasked int) {
+	var order []Object
+	byProfile := map[Object][]grant{}
+	for _, g := range grants {
+		key := Object{g.object.Type, g.profile}
+		if byProfile[key] == nil {
+			order = append(order, key)
+		}
+		byProfile[key] = append(byProfile[key], g)
+	}
+	for _, key := range order {
+		if held, ok := j.Rights[byProfile[key][0].object]; ok {
+			j.compare(byProfile[key], held)
+		} else {
+			unasked++
+		}
+	}
+	return unasked
+}
+
+// compare checks the grants of one profile. IBM MQ uses only the most specific authority record of an object,
+// so the command for an exact name must repeat the rights that a generic record currently grants.
+func (j *judge) compare(grants []grant, held []string) {
+	var wanted, lacking, purposes []string
+	state, first := Warning, &grants[0]
+	for _, g := range grants {
+		wanted = append(wanted, g.rights...)
+		if lack := g.missingFrom(held); len(lack) > 0 {
+			lacking, purposes = append(lacking, lack...), append(purposes, g.purpose)
+			if g.state == Missing {
+				state = Missing
+			}
+		}
+	}
+	if len(lacking) == 0 {
+		return
+	}
+	if first.profile == first.object.Name && first.object != self {
+		wanted = append(wanted, slices.DeleteFunc(slices.Clone(held), func(r string) bool { return r == "NONE" || r == "CRT" })...)
+	}
+	j.Add(state, "authority", command(first.object.Type, first.profile, j.grantee(), distinct(wanted)...), "%s lacks %s on %s %s, to %s",
+		j.User, strings.Join(distinct(lacking), ","), first.object.Type, cmp.Or(first.profile, j.Sample.QMgr), strings.Join(distinct(purposes), " and to "))
+	if first.object.Type == "QUEUE" && !strings.Contains(first.profile, "*") {
+		j.Findings[len(j.Findings)-1].Queues = []string{first.profile}
+	}
+}
+
+func distinct(words []string) []string { return slices.Compact(slices.Sorted(slices.Values(words))) }
+
+// grantsByQueue returns the authorities that the acting rules need for each queue.
+func (f *Facts) grantsByQueue() map[string][]grant {
+	if f.Observe {
+		return nil
+	}
+	out := map[string][]grant{}
+	watchers := f.Rules.Watchers(f.Sample.QMgr)
+	one := *f
+	one.NoLockQueue = true // a daemon without the lock reports that it is inactive
+	for i := range f.Sample.Rows {
+		row := &f.Sample.Rows[i]
+		one.Rules = &situations.RuleSet{Situations: watchers(row)}
+		one.Sample = &situations.Observation{QMgr: f.Sample.QMgr, Rows: f.Sample.Rows[i : i+1]}
+		l := &grantList{state: Missing}
+		one.actGrants(l)
+		if f.Config.QueueManager.Connect == config.MQI && !f.Rules.NeverRedistribute(f.Sample.QMgr, row) {
+			one.moveGrants(l)
+		}
+		if len(l.list) > 0 {
+			out[row.Queue] = l.list
+		}
+	}
+	return out
+}
+
+// authorityGaps returns protection.Facts.Unauthorized. Unknown rights make no gap.
+func (f *Facts) authorityGaps(needed map[string][]grant) map[string][]protection.Gap {
+	if !f.isRestricted() {
+		return nil
+	}
+	gaps := map[string][]protection.Gap{}
+	for queue, grants := range needed {
+		j := &judge{Report: &Report{}, Facts: f}
+		j.lacking(grants)
+		for _, found := range j.Findings {
+			gaps[queue] = append(gaps[queue], protection.Gap{Code: protection.NoAuthority, Level: protection.Missing, Text: found.Text, Fix: found.Fix})
+		}
+	}
+	return gaps
+}

@@ -1,0 +1,52 @@
+package doctor
+
+import (
+	"errors"
+	"io/fs"
+	"time"
+
+	"github.com/situationd/situationd/internal/config/datadir"
+	"github.com/situationd/situationd/internal/config/webconfig"
+	"github.com/situationd/situationd/internal/util/lastgood"
+)
+
+// daemonDir returns the folder with the last good versions of the daemon's files.
+func (x *examination) daemonDir() string {
+	dir, _ := datadir.DaemonDir(x.data, x.report.QMgr) // package config has checked the name
+	return dir
+}
+
+// web checks the web configurations, the ports' certificates, and whether a port refuses callers.
+func (x *examination) web() {
+	port := x.readWeb(x.cfg.PortWeb(x.daemonDir()))
+	amqp := x.readWeb(x.cfg.AMQPWeb(x.daemonDir()))
+	for _, text := range append(x.member.Expiring(port, time.Now()), amqp.Expiring(time.Now())...) {
+		x.report.Add(Warning, "certificate", "", "%s", text)
+	}
+	var rest *webconfig.File
+	if o := x.cfg.RESTWeb(x.daemonDir()); o.Path != x.cfg.PortWeb("").Path {
+		rest = x.readWeb(o)
+	}
+	for _, s := range append(x.cfg.Shortfalls(port, rest, amqp), x.member.Shortfalls...) {
+		x.report.Add(Warning, "port", s.Fix, "%s", s.Text)
+	}
+}
+
+// readWeb reports the problems of a web configuration. It returns nil if the configuration file names none.
+func (x *examination) readWeb(o webconfig.Options) *webconfig.File {
+	if o.Path == "" {
+		return nil
+	}
+	f, _ := webconfig.Open(o) // Err returns the error too
+	switch _, err := lastgood.Read(o.Path); {
+	case errors.Is(err, fs.ErrPermission):
+		x.report.Add(Unknown, "web_config", "run doctor as the daemon's user", "%v", err)
+	case f.Err() != nil:
+		x.report.Add(Missing, "web_config", "", "%v", f.Err())
+	default:
+		for _, p := range f.Problems() {
+			x.report.Add(Warning, "web_config", "", "%s", p.Brief())
+		}
+	}
+	return f
+}

@@ -1,0 +1,66 @@
+package drain
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/situationd/situationd/internal/alerting/triage"
+	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/situations"
+)
+
+// A reader that one look has missed is looked for at this interval, for this long.
+const (
+	readerInterval = 250 * time.Millisecond
+	readerPatience = 2 * time.Second
+)
+
+// verdicts corrects the daemon's verdicts on the wanted cluster queues by fresh rows.
+func (lk *looker) verdicts(ctx context.Context, rows []situations.Row, wanted func(queue string) bool) map[string]situations.ServiceReport {
+	readAt := time.Now()
+	sampled := map[string]situations.ServiceReport{}
+	verdicts := map[string]situations.ServiceReport{}
+	var doubtful []*situations.Row
+	for i := range rows {
+		row := &rows[i]
+		look, ok := situations.LookOf(row)
+		if !ok || !triage.IsClusterQueue(row) || !wanted(row.Queue) {
+			continue
+		}
+		sampled[row.Queue] = lk.Reporter.Service(row.Queue)
+		verdicts[row.Queue] = situations.AfterLook(sampled[row.Queue], look)
+		if situations.MayHideReader(sampled[row.Queue], row) {
+			doubtful = append(doubtful, row)
+		}
+	}
+	for len(doubtful) > 0 {
+		select {
+		case <-ctx.Done():
+		case <-time.After(readerInterval):
+		}
+		var stillUnread []*situations.Row
+		for _, row := range doubtful {
+			if ctx.Err() != nil || time.Since(readAt) > readerPatience {
+				return verdicts
+			}
+			look, ok := lk.LookAt(ctx, cmp.Or(row.Base, row.Queue), rows)
+			if ok && look.At.After(readAt) {
+				verdicts[row.Queue] = situations.AfterLook(sampled[row.Queue], backend.ServiceLook(look, row))
+			}
+			if verdicts[row.Queue].Unread {
+				stillUnread = append(stillUnread, row)
+			}
+		}
+		doubtful = stillUnread
+	}
+	return verdicts
+}
+
+// isUnread reports whether a fresh row leaves no doubt that nobody reads the local instance. It takes no further
+// looks, because the depths of the same rows would become old meanwhile.
+func (lk *looker) isUnread(row *situations.Row) bool {
+	sampled := lk.Reporter.Service(row.Queue)
+	look, ok := situations.LookOf(row)
+	return ok && situations.AfterLook(sampled, look).Unread && !situations.MayHideReader(sampled, row)
+}

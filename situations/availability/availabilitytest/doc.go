@@ -1,0 +1,2 @@
+// Package availabilitytest has a short notation for the samples of one instance, for tables of tests.
+package availabilitytest

@@ -1,0 +1,34 @@
+// Package availability makes the decisions of an availability rule about the local instance of a queue: whether it is served,
+// and when it is lowered, emptied and restored. It is pure. Limits names each threshold that follows from max_wait.
+//
+// Each sample grades the instance: it keeps up, is busy, is behind or is unserved. The first two count as served. The
+// grades move the instance between these states:
+//
+//	                   behind or              confirmed            only new messages
+//	                   unserved                                    can show a recovery
+//	in the balancing ────────────► suspected ──────────► lowered ──────────────────────► on trial
+//	       ▲                           │                  │   ▲                           │    │
+//	       │                           │                  │   └─── no reader gets them ───┘    │
+//	       └────── served again ───────┴──────────────────┴─────── a reader gets one ──────────┘
+//
+// To lower an instance is to change its CLWLPRTY, CLWLRANK or PUT, so that the cluster sends it no messages. A trial sets
+// that value back for a while. An instance with a confirmed problem is spared, which means not lowered, while no other
+// instance is better.
+//
+// Each sample passes four steps:
+//
+//  1. Read takes the values from a row (reading.go). DoubtsOf asks the sampler for evidence where they are ambiguous.
+//  2. Assess updates the Backlog, the ReaderPattern and the Stall, and finds the grade and its Reason (assessment.go).
+//     Messages that expire early shorten the limits (expiry.go), and page if they are lost (expiry_loss.go).
+//     The Tracker adds two faults that the ages do not show: a reader that passes its messages to the backout queue
+//     (rejects.go), and messages that readers hold without a commit (held.go).
+//  3. Tracker.Judge finds a problem if the instance is unserved, or is behind beside a better one (judge.go, compare.go).
+//  4. Package situations confirms the problem, by default with a second sample, and lowers the instance. stage.go
+//     decides when one sample is enough, when messages move, and when the alert fires. trial.go decides on trials.
+//
+// Between samples, the pulse asks each second for the queues without a reader. It requests a sample when a steady reader
+// has left or returned, and marks the row. The keys `to_idle` and `max_job` add marks of their own (to_idle.go, max_job.go).
+//
+// No other package derives a verdict on the local instance. Callers without a Tracker use AssessRow, and callers with
+// newer values than the sample's use AfterLook (verdict.go).
+package availability

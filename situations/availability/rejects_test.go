@@ -1,0 +1,157 @@
+package availability
+
+import (
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/situationd/situationd/situations/availability/availabilitytest"
+	"github.com/situationd/situationd/situations/formula"
+)
+
+// trackerBench passes samples to a Tracker, beside one other instance.
+type trackerBench struct {
+	*Tracker
+	rule  Rule
+	last  availabilitytest.Sample
+	other formula.PeerReport
+}
+
+func newTrackerBench(other formula.RejectRate) *trackerBench {
+	b := &trackerBench{Tracker: NewTracker(Memory{}), rule: Rule{Limits: minute}, other: reporting(keepsUp)}
+	b.other.RejectRate = other
+	b.last.Row.Backout.Queue = "Q.FAILED"
+	return b
+}
+
+func (b *trackerBench) observe(text string) {
+	b.last = b.last.Next(text)
+	row := &b.last.Row
+	row.Instances = []formula.Instance{{QMgr: "QM2", Local: true}, {QMgr: "QM3", Peer: b.other}}
+	var e formula.Evaluation
+	e.Load(row, 0)
+	reading, _ := Read(&e, b.last.At)
+	b.Observe(&Sample{Reading: reading, Row: row, Scheduled: true, DueAt: b.last.At, Interval: availabilitytest.Interval, ReadersExpected: true}, &b.rule)
+}
+
+// play checks the word that result returns after each sample.
+func (b *trackerBench) play(t *testing.T, name, samples, want string, result func(*trackerBench) string) {
+	t.Helper()
+	var got []string
+	for _, text := range availabilitytest.Words(samples) {
+		b.observe(text)
+		got = append(got, result(b))
+	}
+	if got, want := strings.Join(got, " "), strings.Join(availabilitytest.Words(want), " "); got != want {
+		t.Errorf("%s:\n got %s\nwant %s", name, got, want)
+	}
+}
+
+// failureWord returns F if the peers are told that the reader fails, and ! if the daemon warns.
+func failureWord(b *trackerBench) string {
+	word := ""
+	if report := b.Newest.Report(&minute); report.Fails && report.State != keepsUp {
+		word = "F"
+	}
+	if b.LastingFailure(&minute).IsOn() {
+		word += "!"
+	}
+	if word == "" {
+		return "."
+	}
+	return word
+}
+
+func TestRejects(t *testing.T) {
+	t.Parallel()
+	clean := formula.RejectRate{Samples: 60}
+	for _, tc := range []struct {
+		name          string
+		other         formula.RejectRate
+		samples, want string
+	}{
+		{"a steady failure", clean, "1/0/0g 1/0/0g+3x6", ". . Fx3 F!x2"},
+		{"one burst, then silence", clean, "1/0/0g 1/0/0g+30 1/0/0x60", ". Fx3 F!x57 ."},
+		{"one message now and then", clean, "1/0/0g" + strings.Repeat(" 1/0/0g+1 1/0/0x5", 5), ".x25 Fx3 F!x3"},
+		{"it backs out twice before each reject", clean, "1/0/0g" + strings.Repeat(" 1/0/0g+1 1/0/0gx2", 5), ".x13 Fx3"},
+		{"it is repaired", clean, "1/0/0g 1/0/0g+9x4 1/0/0gx3", ". Fx3 F!x3 ."},
+		{"it is stopped", clean, "1/0/0g 1/0/0g+9x4 0/0/0", ". Fx3 F! F"},
+		{"without MONQ", clean, "1/0 1/0+9", ". F"},
+		{"one poison message", clean, "1/0/0g 1/0/0g+1 1/0/0gx9", ".x11"},
+		{"poison messages among good ones", clean, "1/0/0g" + strings.Repeat(" 1/0/0g+1 1/0/0gx3", 9), ".x37"},
+		{"old rejects at the start", clean, "1/0/0g+500 1/0/0gx2", ".x3"},
+		{"the backout queue is emptied", clean, "1/0/0g+500 1/0/0g+-500 1/0/0g", ".x3"},
+		{"the peer rejects as many", formula.RejectRate{Rejects: 120, Samples: 60}, "1/0/0g 1/0/0g+3x9", ".x10"},
+		{"the peer had a poison message", formula.RejectRate{Rejects: 1, Samples: 60}, "1/0/0g 1/0/0g+5", ". F"},
+		{"the peer reports no rate", formula.RejectRate{}, "1/0/0g 1/0/0g+9x9", ".x10"},
+		{"a shared backout queue", clean, "1/0/0gS 1/0/0gS+9x5", ".x4 !x2"},
+		{"a shared one grows beside an idle queue", clean, "1/0/0gS 1/0/0S+9x5", ".x6"},
+	} {
+		newTrackerBench(tc.other).play(t, tc.name, tc.samples, tc.want, failureWord)
+	}
+}
+
+func TestRejects_FollowThePeer(t *testing.T) {
+	t.Parallel()
+	b := newTrackerBench(formula.RejectRate{Samples: 60})
+	b.play(t, "the peer works", "1/0/0g 1/0/0g+9", ". F", failureWord)
+	b.other = formula.PeerReport{}
+	b.play(t, "the peer is silent", "1/0/0g+9", "F", failureWord)
+	b.other.RejectRate = formula.RejectRate{Rejects: 60, Samples: 60}
+	b.play(t, "the peer fails too", "1/0/0g+9x4", ".x4", failureWord)
+}
+
+func TestRejects_ARepairedFailureIsNotReportedAsATrickle(t *testing.T) {
+	t.Parallel()
+	b := newTrackerBench(formula.RejectRate{Samples: 60})
+	b.play(t, "repaired", "1/0/0g 1/0/0g+90 1/0/0gx3", ". Fx3 .", failureWord)
+	if rate := b.Newest.Report(&minute).RejectRate; rate.Rejects != 0 || rate.Samples == 0 {
+		t.Errorf("the peers get %+v", rate)
+	}
+}
+
+// Each play is a day of samples.
+func TestRejects_TheSameRandomTrickleIsNoFailure(t *testing.T) {
+	t.Parallel()
+	for _, chance := range []float64{0.02, 0.05, 0.1, 0.3, 0.9} {
+		random := rand.New(rand.NewPCG(1, 2))
+		pair := [2]*trackerBench{newTrackerBench(formula.RejectRate{}), newTrackerBench(formula.RejectRate{})}
+		for n := range 2 * 8640 {
+			b, text := pair[n%2], "1/0/0g"
+			if random.Float64() < chance {
+				text += "+1"
+			}
+			b.other.ServiceReport = pair[1-n%2].Newest.Report(&minute)
+			b.observe(text)
+			if b.Newest.Failure.IsOn() {
+				t.Fatalf("a reject at %.0f %% of the samples is a failure after %d samples", 100*chance, n/2)
+			}
+		}
+	}
+}
+
+func TestStanding_BesideAFailingReader(t *testing.T) {
+	t.Parallel()
+	fails := reporting(busy)
+	fails.Fails = true
+	dead, slow := localInstance{state: unserved}, localInstance{state: behind}
+	for _, tc := range []struct {
+		name   string
+		local  localInstance
+		others []formula.PeerReport
+		want   bool
+	}{
+		{"it takes over from a dead reader", dead, []formula.PeerReport{fails}, true},
+		{"it does not relieve a slow one", slow, []formula.PeerReport{fails}, false},
+		{"it would share the load with a working one", slow, []formula.PeerReport{fails, reporting(keepsUp)}, false},
+		{"a busy one would not", slow, []formula.PeerReport{reporting(busy), reporting(keepsUp)}, true},
+	} {
+		row := formula.Row{Instances: []formula.Instance{{QMgr: "QM2", Local: true, Put: true}}}
+		for i, report := range tc.others {
+			row.Instances = append(row.Instances, formula.Instance{QMgr: string(rune('A' + i)), Put: true, Reachable: true, Peer: report})
+		}
+		if got := tc.local.hasBetterInstance(&row, formula.Lever{}); got != tc.want {
+			t.Errorf("%s: a better instance is %t", tc.name, got)
+		}
+	}
+}

@@ -1,0 +1,239 @@
+package formula
+
+import (
+	"slices"
+
+	"github.com/situationd/situationd/internal/util/yamlfile"
+)
+
+// Attribute is one name that a formula may use. The table of attributes drives
+// check, evaluation, `situationd attributes` and docs/reference/rule-file.md.
+type Attribute struct {
+	Name string `json:"name"`
+	// Type is "number" or "text".
+	Type string `json:"type"`
+	// Unit is the unit of a number, such as messages, seconds or bytes. It may be empty.
+	Unit string `json:"unit"`
+	// Values lists the possible values of a text; empty if any text is possible.
+	Values []string `json:"values"`
+	// Command is the MQSC command that returns the attribute.
+	Command string `json:"command"`
+	// Monitoring is set if the attribute has a value only while MONQ or MONCHL is on.
+	Monitoring bool   `json:"monitoring"`
+	Doc        string `json:"doc"`
+	Group      Group  `json:"group"`
+	// Connect lists the kinds of connection that provide the attribute; see Ways.
+	Connect []string `json:"connect"`
+
+	number func(*Evaluation) int
+	text   func(*Evaluation) string
+	bit    uint64
+}
+
+// counters are the attributes that only grow, until a restart sets them back.
+var counters = []string{"GETS", "PUTS", "MSGS", "BATCHES", "BYTSSENT", "BYTSRCVD"}
+
+func (a *Attribute) isCounter() bool {
+	return a.Group != GroupProbe && slices.Contains(counters, a.Name)
+}
+
+// Gauges returns the bits of the attributes that are no counters.
+func (t *Table) Gauges() (bits uint64) {
+	for i := range t.List {
+		if !t.List[i].isCounter() {
+			bits |= t.List[i].bit
+		}
+	}
+	return bits
+}
+
+// Table lists the attributes of one group.
+type Table struct {
+	keywordBits uint64 // bits of the attributes whose text is one of a few values
+	Group       Group
+	List        []Attribute
+	index       map[string]*Attribute
+	// usesValues is set if the group has no attribute struct of its own, so that Row.Env has the type Values.
+	usesValues bool
+}
+
+// TableOf returns the table of a group. The zero Group means queues.
+func TableOf(g Group) *Table {
+	switch g {
+	case GroupChannel:
+		return ChannelTable
+	case GroupQMgr:
+		return QMgrTable
+	case GroupListener:
+		return listenerTable
+	case GroupProcess:
+		return processTable
+	case GroupProbe:
+		return ProbeTable
+	case GroupHost:
+		return hostTable
+	case GroupQueue:
+	}
+	return QueueTable
+}
+
+// newTable builds a table. Each attribute gets one bit of a uint64, so a table has at most 64 attributes.
+func newTable(g Group, list []Attribute) *Table {
+	t := &Table{Group: g, List: list, index: make(map[string]*Attribute, len(list))}
+	for i := range list {
+		list[i].Group, list[i].bit = g, 1<<i
+		if list[i].Values == nil {
+			list[i].Values = []string{}
+		}
+		if list[i].Connect == nil {
+			list[i].Connect = Ways()
+		}
+		if list[i].text != nil && len(list[i].Values) > 0 {
+			t.keywordBits |= list[i].bit
+		}
+		t.index[list[i].Name] = &list[i]
+	}
+	return t
+}
+
+// The values of Attribute.Type.
+const (
+	TypeNumber = "number"
+	TypeText   = "text"
+)
+
+// The values of Attribute.Command for queues.
+const (
+	fromQueue   = "DISPLAY QUEUE"
+	fromStatus  = "DISPLAY QSTATUS TYPE(QUEUE)"
+	fromHandles = "DISPLAY QSTATUS TYPE(HANDLE)"
+	fromCluster = "DISPLAY QCLUSTER"
+	fromPeers   = "the other daemons"
+	fromEngine  = "the embedded engine"
+)
+
+// AttributeTable lists every name that a formula over a group may use, in the
+// order of the documentation. The caller owns the slice.
+func AttributeTable(g Group) []Attribute { return slices.Clone(TableOf(g).List) }
+
+// Lookup returns the attribute with a name, or nil.
+func (t *Table) Lookup(name string) *Attribute { return t.index[name] }
+
+// attributesWithValue returns the attributes whose list of possible values contains the given one.
+func (t *Table) attributesWithValue(value string) []*Attribute {
+	var out []*Attribute
+	for i := range t.List {
+		if slices.Contains(t.List[i].Values, value) {
+			out = append(out, &t.List[i])
+		}
+	}
+	return out
+}
+
+// Names returns the names of all attributes, in the order of the table.
+func (t *Table) Names() []string {
+	out := make([]string, len(t.List))
+	for i := range t.List {
+		out[i] = t.List[i].Name
+	}
+	return out
+}
+
+// otherGroupWith returns another group that has an attribute of this name, for error messages.
+func (t *Table) otherGroupWith(name string) (Group, bool) {
+	for _, g := range AllGroups() {
+		if g != t.Group && TableOf(g).Lookup(name) != nil {
+			return g, true
+		}
+	}
+	return "", false
+}
+
+// UnknownNameError returns the error message for a name that is not in the table, with a suggestion.
+// upperName is the same name in capitals; the suggestion is based on it.
+func (t *Table) UnknownNameError(upperName, name string) (message, help string) {
+	message = name + " is not an attribute of " + Noun(t.Group)
+	if g, ok := t.otherGroupWith(upperName); ok && upperName == name {
+		message += "; it is one of " + Noun(g)
+	} else if n := yamlfile.Nearest(upperName, t.Names()); n != "" {
+		message += "; did you mean " + n + "?"
+	}
+	return message, "list them: situationd attributes " + string(t.Group)
+}
+
+// Select returns the attributes whose bits are set in a mask, in the order of the table.
+func (t *Table) Select(mask uint64) []*Attribute {
+	var out []*Attribute
+	for i := range t.List {
+		if mask&t.List[i].bit != 0 {
+			out = append(out, &t.List[i])
+		}
+	}
+	return out
+}
+
+// Bits returns the bit mask of the named attributes.
+func (t *Table) Bits(names ...string) (uses uint64) {
+	for _, name := range names {
+		uses |= t.Lookup(name).bit
+	}
+	return uses
+}
+
+// Ways lists the ways to connect to a queue manager: the values of the key connect in the configuration file. The
+// first two are for the embedded engine, the others for IBM MQ.
+func Ways() []string { return []string{"hosted", "local", "mqi", "runmqsc", "mqweb"} }
+
+// embeddedConnections lists the values of connect for the embedded engine.
+var embeddedConnections = Ways()[:2]
+
+// ibmConnections lists the values of connect for IBM MQ.
+var ibmConnections = Ways()[2:]
+
+// AvailableOnIBMMQ reports whether IBM MQ provides an attribute, and not only the embedded engine.
+func AvailableOnIBMMQ(a *Attribute) bool { return slices.Contains(a.Connect, ibmConnections[0]) }
+
+const fromSamples = "earlier samples"
+
+// functions describes the functions of formulas, for the documentation.
+var functions = []struct {
+	Attribute
+	groups []Group // nil for all
+}{
+	{Attribute{Name: `READERS("PATTERN")`, Unit: "handles", Command: fromHandles, Doc: "applications that have it open for input and whose APPLTAG matches"}, []Group{GroupQueue}},
+	{Attribute{Name: "percent(PART, WHOLE)", Unit: "percent", Command: "the formula", Doc: "the first in percent of the second"}, nil},
+	{Attribute{Name: "known(NAME)", Type: "condition", Command: "the formula", Doc: "whether an attribute has a value"}, nil},
+	{Attribute{Name: `SITUATION("NAME")`, Type: "condition", Command: "the daemon", Doc: "whether that situation is open, for the same item if it watches it"}, nil},
+	{Attribute{Name: "HOST.CPU, HOST.MEMORY, HOST.DISK", Unit: "percent", Command: "the daemon's host", Doc: "in use: processors, memory, and the disk of situationd's own folder"}, AllGroups()[:6]}, // a host item has these as attributes
+	{Attribute{Name: `PROCESSES("PATTERN")`, Unit: "processes", Command: "the daemon's host", Doc: "processes whose program or command line matches"}, nil},
+	{Attribute{Name: `PROBE("NAME")`, Type: "condition", Command: "the daemon", Doc: "whether a probe of the rule file succeeded last"}, nil},
+	{Attribute{Name: "CHANGE(NAME)", Command: fromSamples, Doc: "difference from the sample before"}, nil},
+	{Attribute{Name: `CHANGE(NAME, "10m")`, Command: fromSamples, Doc: "difference from the value of that long ago"}, nil},
+	{Attribute{Name: "PCTCHANGE(NAME)", Unit: "percent", Command: fromSamples, Doc: "CHANGE in percent of the earlier value; it takes a time too"}, nil},
+	{Attribute{Name: "GETRATE", Unit: "messages a second", Command: fromSamples, Connect: embeddedConnections, Doc: "messages got since the sample before"}, []Group{GroupQueue}},
+	{Attribute{Name: "PUTRATE", Unit: "messages a second", Command: fromSamples, Connect: embeddedConnections, Doc: "messages put since the sample before"}, []Group{GroupQueue}},
+	{Attribute{Name: `AVG(NAME, "5m")`, Command: fromSamples, Doc: "mean of the samples of that time"}, nil},
+	{Attribute{Name: `MIN(NAME, "5m")`, Command: fromSamples, Doc: "least of the samples of that time"}, nil},
+	{Attribute{Name: `MAX(NAME, "5m")`, Command: fromSamples, Doc: "greatest of the samples of that time"}, nil},
+}
+
+// FunctionTable lists the functions of formulas over a group, described like attributes:
+// the name is an example call. The caller owns the slice.
+func FunctionTable(g Group) []Attribute {
+	var out []Attribute
+	for _, f := range functions {
+		if f.groups != nil && !slices.Contains(f.groups, g) {
+			continue
+		}
+		a := f.Attribute
+		a.Group, a.Values = g, []string{}
+		if a.Type == "" {
+			a.Type = TypeNumber
+		}
+		if a.Connect == nil {
+			a.Connect = Ways()
+		}
+		out = append(out, a)
+	}
+	return out
+}

@@ -1,2 +1,0 @@
-// Package servicetest has a short notation for the samples of one instance, for tables of tests.
-package servicetest

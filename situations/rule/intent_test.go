@@ -1,0 +1,55 @@
+package rule
+
+import (
+	"encoding/json"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/situationd/situationd/situations/formula"
+)
+
+func sampleRow() formula.Row {
+	return formula.Row{
+		Queue: "DCQ1", Clusters: []string{"C1"}, InstancesKnown: true, Missing: []string{"MSGAGE", "LGETAGE", "LPUTAGE"},
+		Env: formula.Attributes{
+			QUEUE: "DCQ1", QMGR: "QM2", CLUSTER: "C1", TYPE: "QLOCAL", IPPROCS: 2, OPPROCS: 0, CURDEPTH: 4100, MAXDEPTH: 5000,
+			PUT: "ENABLED", GET: "ENABLED", CLWLRANK: 9, CLWLUSEQ: "QMGR", DEFBIND: "NOTFIXED", TRIGGER: "", MONQ: "OFF",
+		},
+		Readers: []formula.Reader{{ApplTag: "ORDERS"}, {ApplTag: "ORDERS.BATCH"}},
+		Instances: []formula.Instance{
+			{QMgr: "QM2", Local: true, Put: true, Reachable: true},
+			{QMgr: "QM3", Put: true, Reachable: true, Readers: 3, ReadersKnown: true},
+		},
+	}
+}
+
+func TestIntent_SurvivesJSON(t *testing.T) {
+	t.Parallel()
+	f, err := formula.New("READY_ELSEWHERE > 0", formula.Lever{Verb: formula.VerbRank, Value: 3})
+	if err != nil {
+		t.Fatal(err)
+	}
+	in := Intent{
+		ID: "QM2:DCQ1:idle:1.1", Key: Key{"idle", "QM2", "DCQ1"}, Edge: EdgeOpen, At: time.Unix(2_000_000_000, 0).UTC(),
+		Actions: []Action{{Verb: formula.VerbRank, Value: "3", Claim: true, ClaimName: "DCQ1"}, {Verb: formula.VerbRedistribute, OnlyIf: f}},
+		Row:     sampleRow(), Interval: time.Minute,
+	}
+	b, err := json.Marshal(in)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got Intent
+	if err := json.Unmarshal(b, &got); err != nil {
+		t.Fatal(err)
+	}
+	if d := cmp.Diff(in, got, cmp.Comparer(func(a, b *formula.Formula) bool {
+		return a == nil && b == nil || a != nil && b != nil && a.String() == b.String() && formula.InfoOf(a).Lever == formula.InfoOf(b).Lever
+	})); d != "" {
+		t.Errorf("(-want +got)\n%s", d)
+	}
+	if got.Actions[1].OnlyIf.Eval(&got.Row) != in.Actions[1].OnlyIf.Eval(&in.Row) {
+		t.Error("the decoded formula gives a different verdict")
+	}
+}

@@ -1,0 +1,233 @@
+package rulefile
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
+)
+
+// Limits of a situation's conditions.
+const (
+	maxWindows      = 50
+	maxWindowLength = 7 * 24 * time.Hour
+	MaxAvailable    = 1000
+)
+
+// readConditions reads the keys other than formula that decide when a situation opens, clears and acts.
+func (l *loader) readConditions(s *parsedSituation, entries yamlfile.Entries) {
+	if n := entries.Get("recovery"); n != nil {
+		s.Recovery = l.readFormula(n, "recovery", s.lever)
+		s.recoveryNode = yamlfile.Follow(n)
+	}
+	if n := entries.Get("served"); n != nil {
+		s.Served = l.readHours(n, "served")
+	}
+	if n := entries.Get("during"); n != nil {
+		s.During = l.readHours(n, "during")
+	}
+	if n := entries.Get("until"); n != nil {
+		l.readUntil(s, n)
+	}
+	if n := entries.Get("maintenance"); n != nil {
+		l.readMaintenance(s, n)
+	}
+	if n := entries.Get("guard"); n != nil {
+		l.readGuard(s, n)
+	}
+	if n := entries.Get("expect"); n != nil {
+		l.readExpect(s, n)
+	}
+	if n := entries.Get("renamed_from"); n != nil {
+		s.RenamedFrom = l.readSituationName(n)
+		s.renamedNode = yamlfile.Follow(n)
+	}
+}
+
+func (l *loader) readUntil(s *parsedSituation, n *yaml.Node) {
+	entries := l.Mapping(n, placeUntil, "write: until: {after: 1h}")
+	if entries == nil {
+		return
+	}
+	if v := entries.Get("situation"); v != nil {
+		s.Until.Situation = l.readSituationName(v)
+		s.untilNode = yamlfile.Follow(v)
+	}
+	if v := entries.Get("after"); v != nil {
+		s.Until.After = l.Duration(v, "after")
+	}
+	if len(entries) == 0 && len(yamlfile.Follow(n).Content) == 0 {
+		l.Fail(l.At(n), "missing", "write: until: {after: 1h}, or until: {situation: Other}", "until has no condition")
+	}
+}
+
+func (l *loader) readMaintenance(s *parsedSituation, n *yaml.Node) {
+	list := yamlfile.Follow(n)
+	if list.Kind != yaml.SequenceNode {
+		l.Fail(l.At(n), "type", `write: - {cron: "0 3 * * 0", for: 2h, suppress: act} for each`, "maintenance is a list of windows; this is %s", l.KindOf(list))
+		return
+	}
+	if len(list.Content) > maxWindows {
+		l.Fail(l.At(n), "too-long", "", "there are more than %d windows", maxWindows)
+		return
+	}
+	for _, item := range list.Content {
+		if w, ok := l.readWindow(item, s.Acts()); ok {
+			s.Maintenance = append(s.Maintenance, w)
+		}
+	}
+}
+
+// readWindow reads a window. By default it suppresses the actions, or the alert of a rule that has none.
+func (l *loader) readWindow(n *yaml.Node, ruleActs bool) (w rule.Window, ok bool) {
+	entries := l.Mapping(n, placeMaintenance, `write: - {cron: "0 3 * * 0", for: 2h}`)
+	if entries == nil {
+		return w, false
+	}
+	problemsBefore := l.Count()
+	if v := entries.Get("cron"); v == nil {
+		l.Fail(l.At(n), "missing", `write: cron: "0 3 * * 0"`, "a window has no cron, the time when it begins")
+	} else if text, isScalar := l.Scalar(v, "cron", `write: cron: "0 3 * * 0"`); isScalar {
+		start, err := rule.ParseCron(text, l.loc)
+		switch {
+		case err != nil:
+			l.Fail(l.At(v), "cron", cronHelp(err, `write: cron: "0 3 * * 0"`), "%s: %s", text, err)
+		case start.Cron == "":
+			l.Fail(l.At(v), "cron", `write: cron: "0 3 * * 0"`, "a window begins at a time of day, not at intervals")
+		}
+		l.lintCron(v, &start)
+		w.Start = start
+	}
+	if v := entries.Get("for"); v == nil {
+		l.Fail(l.At(n), "missing", "write: for: 2h", "a window has no for, its length")
+	} else {
+		w.For = l.Duration(v, "for")
+		if w.For > maxWindowLength {
+			l.Fail(l.At(v), "duration", "", "a window lasts at most %s", yamlfile.FormatDuration(maxWindowLength))
+		} else if w.For <= 0 && l.Count() == problemsBefore {
+			l.Fail(l.At(v), "duration", "write: for: 2h", "a window must be longer than that")
+		}
+	}
+	w.Notify = !ruleActs
+	if v := entries.Get("suppress"); v != nil {
+		w.Notify = l.OneOf(v, "suppress", []string{"act", "notify"}) == "notify"
+	}
+	ok = l.Count() == problemsBefore
+	if ok && rule.NeverCloses(&w) {
+		l.flaw(l.At(n), "constant", "make for shorter than the time between two starts; to stop the rule, write enabled: false",
+			"this window never closes: it begins again before it ends")
+	}
+	return w, ok
+}
+
+func (l *loader) readGuard(s *parsedSituation, n *yaml.Node) {
+	entries := l.Mapping(n, placeGuard, "write: guard: {min_available: 1, dwell: 2 samples}")
+	if v := entries.Get("min_available"); v != nil {
+		l.readMinAvailable(&s.Guard, v)
+	}
+	v := entries.Get("dwell")
+	if v == nil {
+		return
+	}
+	text, ok := l.Scalar(v, "dwell", "write: dwell: 2 samples")
+	if !ok {
+		return
+	}
+	text = strings.TrimSpace(text)
+	switch text {
+	case "0", "0 samples":
+		s.Guard.DwellSet = true
+	default:
+		p, mistake := parsePersistence(text)
+		if mistake != nil {
+			l.Fail(l.At(v), "duration", mistake.Help, "%s", mistake.Message)
+			return
+		}
+		if p.Duration > 0 || !samplesPattern.MatchString(text) {
+			p.Samples = 0 // only the duration counts
+		}
+		s.Guard.Dwell, s.Guard.DwellSet = p, true
+	}
+}
+
+// readMinAvailable reads a number of instances, or a share of them.
+func (l *loader) readMinAvailable(g *rule.GuardLimits, n *yaml.Node) {
+	text, ok := l.Scalar(n, "min_available", "write: min_available: 1")
+	if !ok {
+		return
+	}
+	digits, percent := strings.CutSuffix(strings.TrimSpace(text), "%")
+	number, err := strconv.Atoi(digits)
+	maxValue := MaxAvailable
+	if percent {
+		maxValue = 100
+	}
+	if err != nil || number < 0 || number > maxValue || digits != strconv.Itoa(number) {
+		l.Fail(l.At(n), "value", "write: min_available: 1, or 30%", "min_available is a number of instances, or a share of them in percent, not %s", text)
+		return
+	}
+	g.Available = number
+	g.Percent = percent
+	g.AvailableSet = true
+}
+
+// readExpect reads the names that must exist. The situation must watch each of them.
+func (l *loader) readExpect(s *parsedSituation, n *yaml.Node) {
+	if l.group != formula.GroupQueue && l.group != formula.GroupChannel {
+		l.Fail(l.At(n), "value", "", "expect is about queues and channels, not about %s", formula.Noun(l.group))
+		return
+	}
+	nodes := l.List(n, "expect")
+	if len(nodes) > maxListItems {
+		l.Fail(l.At(n), "too-long", "", "expect lists more than %d names", maxListItems)
+		return
+	}
+	for _, item := range nodes {
+		name, ok := l.Scalar(item, "expect", "")
+		switch {
+		case !ok:
+		case !formula.IsMQName(name):
+			l.Fail(l.invalidCharPosition(item, name), "name", "name each "+string(l.group)+" that must exist", "%q is not the name of one %s", name, l.group)
+		case len(name) > maxMQName:
+			l.Fail(l.At(item), "name", "", "%s has %d characters; an MQ name has at most %d", name, len(name), maxMQName)
+		case !rule.WatchedNames(&s.Watch).Match(name):
+			l.Fail(l.At(item), "not-watched", "add it to watch: {"+string(l.group)+": ...}", "%s is expected, but it is not among the watched %ss", name, l.group)
+		case slices.Contains(s.Expect, name):
+			l.Fail(l.At(item), "twice", "", "%s is listed twice", name)
+		default:
+			s.Expect = append(s.Expect, name)
+		}
+	}
+}
+
+// maxTimeRanges limits the time ranges of one situation.
+const maxTimeRanges = 32
+
+// readHours reads the key served or during: one time range, or a list of them.
+func (l *loader) readHours(n *yaml.Node, key string) rule.Served {
+	var ranges []rule.TimeRange
+	nodes := l.List(n, key)
+	if len(nodes) > maxTimeRanges {
+		l.Fail(l.At(n), "too-long", "", "%s has more than %d times", key, maxTimeRanges)
+		return rule.Served{}
+	}
+	for _, item := range nodes {
+		text, ok := l.Scalar(item, key, "write: "+key+`: "Mon-Fri 06:00-20:00"`)
+		if !ok {
+			continue
+		}
+		s, mistake := rule.ParseTimeRange(text)
+		if mistake != nil {
+			l.Fail(l.At(item), key, mistake.Help, "%s", mistake.Message)
+			continue
+		}
+		ranges = append(ranges, s)
+	}
+	return rule.NewServed(ranges, l.loc)
+}
