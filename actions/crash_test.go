@@ -7,8 +7,9 @@ import (
 	"testing/synctest"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // TestCrashAtEveryEffect kills the daemon at each of its side effects in turn: each transaction, journal line
@@ -40,7 +41,7 @@ func killAtEach(t *testing.T, least int, scenario func(t *testing.T, n int) (kil
 func (w *world) openFiles(dir string) {
 	w.t.Helper()
 	var err error
-	w.db, err = OpenDB(filepath.Join(dir, "state.db"))
+	w.db, err = statedb.Open(filepath.Join(dir, "state.db"))
 	must(w.t, err)
 	w.file, err = journal.Open(filepath.Join(dir, "actions.jsonl"))
 	must(w.t, err)
@@ -133,11 +134,11 @@ func checkJournal(t *testing.T, path string, w *world) {
 
 // crashingDB writes to a state file until the daemon crashes.
 type crashingDB struct {
-	*DB
+	*statedb.DB
 	g *crashSwitch
 }
 
-func (s crashingDB) SaveActions(u Update) error {
+func (s crashingDB) SaveActions(u statedb.Update) error {
 	if err := s.g.check(); err != nil {
 		return err
 	}
@@ -183,7 +184,7 @@ func crashItemAt(t *testing.T, kind ruleKind, n int) bool {
 	}
 	d.checkAttemptsEnded()
 	for _, l := range w.journal.all() {
-		if l.Queue != "" || l.Channel != situations.ParseItem(w.item).Channel() {
+		if l.Queue != "" || l.Channel != formula.ParseItem(w.item).Channel() {
 			t.Errorf("a line is of queue %q, channel %q", l.Queue, l.Channel)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 type switchedItems struct {
@@ -31,7 +31,7 @@ func TestDisabledRule_ProgramWaitsUntilItIsEnabled(t *testing.T) {
 		w.tick(in)
 		w.runIntervals(3)
 		w.wantHeld("S", decide.HoldDisabled)
-		if got := w.engine.Preview(w.engine.guards.view.latest, []situations.Intent{in}); got[0].Result != "would" {
+		if got := w.engine.Preview(w.engine.guards.view.latest, []rule.Intent{in}); got[0].Result != "would" {
 			t.Errorf("a dry run that enables the rule shows %+v", got)
 		}
 		off.Store(false)

@@ -5,12 +5,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // reloadOutcome is the result of a reload, once its actions have ended.
 type reloadOutcome struct {
-	before, after *situations.RuleSet
+	before, after *rule.Set
 	effects       []string
 	// hasEdge is set if the item has opened or cleared. Runner.Preview predicts that.
 	hasEdge bool
@@ -18,7 +20,7 @@ type reloadOutcome struct {
 }
 
 // reloadAsPredicted reloads, and compares the dry run's prediction with the effects that follow.
-func (h *editHistory) reloadAsPredicted(rules *situations.RuleSet) {
+func (h *editHistory) reloadAsPredicted(rules *rule.Set) {
 	h.sleep(1100 * time.Millisecond) // the next sample has the last event
 	predicted := h.predict(rules)
 	h.t.Logf("  predicted %+v", predicted)
@@ -56,16 +58,16 @@ func (h *editHistory) settle() {
 func (h *editHistory) hasWork() bool {
 	h.engine.mu.Lock()
 	defer h.engine.mu.Unlock()
-	tg := h.engine.outbox.targets[Target{QMgr: localQueue.QMgr, Queue: queueName}]
+	tg := h.engine.outbox.targets[decide.Target{QMgr: localQueue.QMgr, Queue: queueName}]
 	return tg != nil && (tg.hasWorker || slices.ContainsFunc(tg.entries, func(en *entry) bool { return en.live() && en.action() != nil }))
 }
 
-func hasEffect(a *situations.Action, effect string) bool {
+func hasEffect(a *rule.Action, effect string) bool {
 	attr, value, _ := strings.Cut(effect, "=")
 	return a.Sets(attr, value) || a.Value+strings.Join(a.Args, " ") == effect
 }
 
-func actionsOf(sets ...*situations.RuleSet) (list []situations.Action) {
+func actionsOf(sets ...*rule.Set) (list []rule.Action) {
 	for _, set := range sets {
 		for _, s := range set.Situations {
 			list = slices.Concat(list, s.Actions, s.OnClear)
@@ -75,7 +77,7 @@ func actionsOf(sets ...*situations.RuleSet) (list []situations.Action) {
 }
 
 // subjectOf returns the action that a prediction is about, or nil for a restore.
-func (o *reloadOutcome) subjectOf(p *EditEffect) *situations.Action {
+func (o *reloadOutcome) subjectOf(p *EditEffect) *rule.Action {
 	for _, a := range actionsOf(o.after, o.before) {
 		if strings.HasPrefix(p.Text, a.String()+" ") {
 			return &a
@@ -99,7 +101,7 @@ func (h *editHistory) checkPrediction(p *EditEffect, o *reloadOutcome) {
 	hasRun := slices.ContainsFunc(o.effects, func(effect string) bool { return hasEffect(a, effect) })
 	switch attr := a.Verb.Attr(); {
 	case strings.Contains(p.Text, "only a retry"):
-	case a.Verb == situations.VerbRevert:
+	case a.Verb == formula.VerbRevert:
 		for attr, found := range foundValues {
 			if p.Acts && h.get(attr) != found {
 				h.t.Errorf("%q, but it has left %s(%s)", p.Text, attr, h.get(attr))
@@ -125,6 +127,6 @@ func (h *editHistory) isExplained(effect string, predicted []EditEffect, o *relo
 			return true
 		}
 	}
-	isOld := slices.ContainsFunc(actionsOf(o.before), func(a situations.Action) bool { return hasEffect(&a, effect) })
+	isOld := slices.ContainsFunc(actionsOf(o.before), func(a rule.Action) bool { return hasEffect(&a, effect) })
 	return o.hadWork && (isOld || value != "" && value == foundValues[attr])
 }

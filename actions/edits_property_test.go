@@ -14,6 +14,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 var editRounds = flag.Int("edits.rounds", 50, "number of random histories in TestEdits_OnlyTheTextInForceActs")
@@ -81,9 +83,9 @@ type editHistory struct {
 	edges         int // without those that end an item which is no longer watched
 	isHeld        bool
 	// Since the last edge:
-	runs     map[string]int          // by effect
-	allowed  map[situations.Verb]int // successes that are left
-	isRewind bool                    // the guard may have undone the lowering, which repeats webhooks and commands
+	runs     map[string]int       // by effect
+	allowed  map[formula.Verb]int // successes that are left
+	isRewind bool                 // the guard may have undone the lowering, which repeats webhooks and commands
 }
 
 func (h *editHistory) play() {
@@ -105,7 +107,7 @@ func (h *editHistory) play() {
 		default:
 			h.edit()
 			h.t.Log("load", event%4)
-			h.load([]func(*situations.RuleSet){h.reloadWith, h.startWith, h.crashAndStartWith, h.reloadAsPredicted}[event%4])
+			h.load([]func(*rule.Set){h.reloadWith, h.startWith, h.crashAndStartWith, h.reloadAsPredicted}[event%4])
 		}
 	}
 	h.setHold(false)
@@ -120,7 +122,7 @@ func (h *editHistory) play() {
 	h.checkValues(func(string) bool { return false })
 }
 
-func (h *editHistory) load(how func(*situations.RuleSet)) {
+func (h *editHistory) load(how func(*rule.Set)) {
 	h.t.Log("rule", h.draft.keys(h.name))
 	how(ruleFile(h.t, h.draft.keys(h.name)))
 }
@@ -186,7 +188,7 @@ func (h *editHistory) editList(list []string) []string {
 	return list
 }
 
-func (h *editHistory) beginEdge(in *situations.Intent) {
+func (h *editHistory) beginEdge(in *rule.Intent) {
 	h.t.Log("  edge", in.Edge, in.Reason)
 	if in.Reason == situations.ReasonGained { // it allows no program to run again
 		if h.before.disabled { // only Runner.Preview predicts the actions of a rule that is enabled again
@@ -197,14 +199,14 @@ func (h *editHistory) beginEdge(in *situations.Intent) {
 	if in.Interval > 0 {
 		h.edges++
 	}
-	h.runs, h.allowed, h.isRewind = map[string]int{}, map[situations.Verb]int{}, len(h.others) == 0
+	h.runs, h.allowed, h.isRewind = map[string]int{}, map[formula.Verb]int{}, len(h.others) == 0
 	for i := range in.Actions {
 		h.allowed[in.Actions[i].Verb]++
 	}
 }
 
 // verbInForce returns the verb with which the rule in force has an effect, or "".
-func (h *editHistory) verbInForce(effect string) situations.Verb {
+func (h *editHistory) verbInForce(effect string) formula.Verb {
 	for _, s := range h.rules.Situations {
 		for _, a := range slices.Concat(s.Actions, s.OnClear) {
 			if hasEffect(&a, effect) && s.Enabled && s.Watch.Queue.Match(queueName) {
@@ -226,7 +228,7 @@ func (h *editHistory) checkEffect(effect string) {
 	case isChange && value == foundValues[attr]:
 	case verb == "":
 		h.t.Errorf("%s is not in force", effect)
-	case isChange, h.isRewind && verb != situations.VerbExec:
+	case isChange, h.isRewind && verb != formula.VerbExec:
 	case strings.Contains(effect, "bad"):
 		if h.runs[effect] > draftAttempts {
 			h.t.Errorf("%s has had too many attempts", effect)

@@ -13,7 +13,11 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/program"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // editWorld is a world with a real runner and state file, whose rule file can be edited. The queue starts with rank
@@ -22,13 +26,13 @@ type editWorld struct {
 	*world
 	*situations.Runner
 	defaultItems
-	rules    *situations.RuleSet
+	rules    *rule.Set
 	stopBoth func()
 	effects  []string // guarded by world.mu
 	lastBody string   // of a webhook; guarded too
 	// onEffect and onEdge, if set, run under that lock.
 	onEffect func(effect string)
-	onEdge   func(*situations.Intent)
+	onEdge   func(*rule.Intent)
 }
 
 // defaultItems embeds NoItems one level deeper than the Runner, whose methods therefore win.
@@ -51,7 +55,7 @@ func newEditWorld(t *testing.T) *editWorld {
 
 // ruleFile returns rules with one situation that is open without a reader. keys completes or overrides its keys.
 // Without keys, there is no situation.
-func ruleFile(t testing.TB, keys string) *situations.RuleSet {
+func ruleFile(t testing.TB, keys string) *rule.Set {
 	t.Helper()
 	if keys != "" {
 		for _, standard := range []string{"name: S", "watch: {queue: DCQ1}", "formula: IPPROCS == 0", "sample: 1s", "for: 1 sample", "alert: {severity: warning}"} {
@@ -61,7 +65,7 @@ func ruleFile(t testing.TB, keys string) *situations.RuleSet {
 		}
 		keys = "{" + keys + "}"
 	}
-	rules, problems := situations.Load(situations.File{Name: "rules.yaml", Data: []byte("version: 3\nsituations: [" + keys + "]\n")})
+	rules, problems := rulefile.Load(yamlfile.File{Name: "rules.yaml", Data: []byte("version: 3\nsituations: [" + keys + "]\n")})
 	if rules == nil {
 		t.Fatalf("%s: %v", keys, problems)
 	}
@@ -75,7 +79,7 @@ func (w *editWorld) change(do func()) {
 }
 
 // startWith ends the daemon if it runs, and starts it with these rules.
-func (w *editWorld) startWith(rules *situations.RuleSet) {
+func (w *editWorld) startWith(rules *rule.Set) {
 	if w.stopBoth != nil {
 		w.stopBoth()
 	}
@@ -85,7 +89,7 @@ func (w *editWorld) startWith(rules *situations.RuleSet) {
 	w.engine, err = New(Options{
 		QMgr: localQueue.QMgr, Manager: &fakeManager{w: w.world, g: g}, Journal: crashingJournal{w.journal, g}, Store: crashingDB{w.db, g},
 		Mover: w.mover, Programs: editPorts{w}, Commands: editPorts{w}, Hooks: editPorts{w}, Items: w, Drain: time.Millisecond,
-		Overruled: func(keys []situations.Key) { w.Overrule(keys) },
+		Overruled: func(keys []rule.Key) { w.Overrule(keys) },
 	})
 	must(w.t, err)
 	w.Runner, err = situations.New(situations.Options{QMgr: localQueue.QMgr, Rules: rules, Source: editPorts{w}, Store: w.db, Sink: editSink{w.engine, w}})
@@ -101,12 +105,12 @@ func (w *editWorld) startWith(rules *situations.RuleSet) {
 	synctest.Wait()
 }
 
-func (w *editWorld) crashAndStartWith(rules *situations.RuleSet) {
+func (w *editWorld) crashAndStartWith(rules *rule.Set) {
 	w.crasher.kill()
 	w.startWith(rules)
 }
 
-func (w *editWorld) reloadWith(rules *situations.RuleSet) {
+func (w *editWorld) reloadWith(rules *rule.Set) {
 	w.change(func() { w.rules = rules })
 	w.Reload(rules)
 	synctest.Wait()
@@ -126,7 +130,7 @@ func (w *editWorld) takeEffects() (list []string) {
 
 func (w *editWorld) IsDisabled(name string) (is bool) {
 	w.change(func() {
-		is = slices.ContainsFunc(w.rules.Situations, func(s *situations.Situation) bool { return s.Name == name && !s.Enabled })
+		is = slices.ContainsFunc(w.rules.Situations, func(s *rule.Situation) bool { return s.Name == name && !s.Enabled })
 	})
 	return is
 }
@@ -136,7 +140,7 @@ type editSink struct {
 	w *editWorld
 }
 
-func (s editSink) Dispatch(ctx context.Context, intents []situations.Intent) {
+func (s editSink) Dispatch(ctx context.Context, intents []rule.Intent) {
 	for i := range intents {
 		if s.w.onEdge != nil {
 			s.w.change(func() { s.w.onEdge(&intents[i]) })
@@ -147,7 +151,7 @@ func (s editSink) Dispatch(ctx context.Context, intents []situations.Intent) {
 
 type editPorts struct{ w *editWorld }
 
-func (p editPorts) Sample(context.Context) (*situations.Observation, error) {
+func (p editPorts) Sample(context.Context) (*formula.Observation, error) {
 	return p.w.observation(), nil
 }
 

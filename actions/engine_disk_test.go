@@ -14,9 +14,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/program"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // onDisk runs an engine with real files and programs. It is also the engine's fake queue manager.
@@ -28,7 +30,7 @@ type onDisk struct {
 	put  string
 }
 
-func (d *onDisk) Set(_ context.Context, _, _ string, values []Value) error {
+func (d *onDisk) Set(_ context.Context, _, _ string, values []decide.Value) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.put = values[0].Value
@@ -37,28 +39,28 @@ func (d *onDisk) Set(_ context.Context, _, _ string, values []Value) error {
 
 func (*onDisk) Started(context.Context, string, string) error { return nil }
 
-func (d *onDisk) ReadBack(context.Context, string, string, []string) ([]Value, error) {
+func (d *onDisk) ReadBack(context.Context, string, string, []string) ([]decide.Value, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return []Value{{Attr: attrPut, Value: d.put}}, nil
+	return []decide.Value{{Attr: attrPut, Value: d.put}}, nil
 }
 
-func (d *onDisk) observation() *situations.Observation {
+func (d *onDisk) observation() *formula.Observation {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return &situations.Observation{
+	return &formula.Observation{
 		QMgr: localQueue.QMgr, QMID: "QM2_B", At: time.Now(), Complete: true, Repository: true,
-		Rows: []situations.Row{{
+		Rows: []formula.Row{{
 			Queue: queueName, Base: queueName, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
-			Env:       situations.Attributes{QUEUE: queueName, PUT: d.put, CLWLUSEQ: "QMGR"},
-			Instances: []situations.Instance{{QMgr: "QM3", Put: true, Reachable: true}},
+			Env:       formula.Attributes{QUEUE: queueName, PUT: d.put, CLWLUSEQ: "QMGR"},
+			Instances: []formula.Instance{{QMgr: "QM3", Put: true, Reachable: true}},
 		}},
 	}
 }
 
 // runUntil opens the files, starts an engine, and commits and dispatches the intents. It then passes samples to
 // the engine until done returns true.
-func (d *onDisk) runUntil(intents []situations.Intent, done func(*Engine) bool) {
+func (d *onDisk) runUntil(intents []rule.Intent, done func(*Engine) bool) {
 	d.t.Helper()
 	db := openTestDB(d.t, filepath.Join(d.dir, "state.db"))
 	defer db.Close()
@@ -93,8 +95,8 @@ func TestOnDisk(t *testing.T) {
 	}
 	in := storedIntentNamed("one", time.Now())
 	in.Interval = time.Minute
-	in.Actions = []situations.Action{claimed(put(disabled)), {Verb: situations.VerbExec, Args: []string{path, "${QUEUE}"}}}
-	d.runUntil([]situations.Intent{in}, func(*Engine) bool { return runs() == 1 })
+	in.Actions = []rule.Action{claimed(put(disabled)), {Verb: formula.VerbExec, Args: []string{path, "${QUEUE}"}}}
+	d.runUntil([]rule.Intent{in}, func(*Engine) bool { return runs() == 1 })
 	must(t, os.WriteFile(filepath.Join(dir, "go"), nil, 0o644))
 	d.runUntil(nil, func(e *Engine) bool {
 		return runs() == 2 && e.Stats().Waiting == 1 && e.Stats().Running == 0 && e.Snapshot().Items[in.Key].Intent == ""
@@ -103,9 +105,9 @@ func TestOnDisk(t *testing.T) {
 		t.Errorf("PUT(%s) after the restart", d.put)
 	}
 	back := storedIntentNamed("two", time.Now())
-	back.Edge, back.Actions = closed, []situations.Action{revert}
+	back.Edge, back.Actions = closed, []rule.Action{revert}
 	back.Actions[0].ClaimName = in.Actions[0].ClaimName
-	d.runUntil([]situations.Intent{back}, func(e *Engine) bool { return e.Stats().Waiting == 0 })
+	d.runUntil([]rule.Intent{back}, func(e *Engine) bool { return e.Stats().Waiting == 0 })
 	if d.put != enabled {
 		t.Errorf("PUT(%s) after the situation cleared", d.put)
 	}

@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const (
@@ -39,15 +40,15 @@ func (dr Drains) Lower(by, reason string, queues []string) (obstacles map[string
 		case en != nil:
 			obstacles[queue] = en.failure
 		case e.drainHold() != nil:
-			e.admitForDrain(Target{QMgr: e.opt.QMgr, Queue: queue}, by, reason, drainLowering())
+			e.admitForDrain(decide.Target{QMgr: e.opt.QMgr, Queue: queue}, by, reason, drainLowering())
 		}
 	}
 	e.mu.Unlock()
 	return obstacles, e.trySave()
 }
 
-func drainLowering() situations.Action {
-	return situations.Action{Verb: situations.VerbPriority, Value: "0", UseQ: "any", Claim: true, AllowLast: true}
+func drainLowering() rule.Action {
+	return rule.Action{Verb: formula.VerbPriority, Value: "0", UseQ: "any", Claim: true, AllowLast: true}
 }
 
 // Share makes the drain a holder of the lowerings that rules have made on some queues. A rule whose reader is back
@@ -57,8 +58,8 @@ func (dr Drains) Share(queues []string) error {
 	e.mu.Lock()
 	if e.drainHold() != nil {
 		for _, queue := range queues {
-			t := Target{QMgr: e.opt.QMgr, Queue: queue}
-			e.own.claims.AddHolder(t, situations.AttrPriority, DrainName, time.Now().UTC())
+			t := decide.Target{QMgr: e.opt.QMgr, Queue: queue}
+			e.own.claims.AddHolder(t, formula.AttrPriority, DrainName, time.Now().UTC())
 			e.own.claims.AddHolder(t, decide.AttrUseQ, DrainName, time.Now().UTC())
 		}
 	}
@@ -67,8 +68,8 @@ func (dr Drains) Share(queues []string) error {
 }
 
 // drainKeeps reports whether a drain is in effect, and has lowered a queue. The lock is held.
-func (st *state) drainKeeps(t Target) bool {
-	if st.drainHold() == nil || t.Item().Group != situations.GroupQueue {
+func (st *state) drainKeeps(t decide.Target) bool {
+	if st.drainHold() == nil || t.Item().Group != formula.GroupQueue {
 		return false
 	}
 	return st.own.isDrains(t) && st.currentDrain().InEffect()
@@ -76,7 +77,7 @@ func (st *state) drainKeeps(t Target) bool {
 
 // lowerAgainForDrain repeats a lowering of the drain that a deployment has undone. The claims store that fact, so the
 // work outlasts a hold on the queue and a restart of the daemon. The lock is held.
-func (e *reconciler) lowerAgainForDrain(tg *target, obs *situations.Observation) {
+func (e *reconciler) lowerAgainForDrain(tg *target, obs *formula.Observation) {
 	mayAct := e.ownsRecords() && !e.opt.Manual && e.undoing == 0
 	if !mayAct || !tg.comparedAt.Equal(obs.At) || !e.drainKeeps(tg.Target) {
 		return
@@ -86,7 +87,7 @@ func (e *reconciler) lowerAgainForDrain(tg *target, obs *situations.Observation)
 		cl := e.own.claims.Get(tg.Target, attr)
 		return cl != nil && cl.Undone && !cl.Foreign && cl.Set != lowered
 	}
-	isDue := isReset(situations.AttrPriority, lower.Value) || isReset(decide.AttrUseQ, decide.UseQAny)
+	isDue := isReset(formula.AttrPriority, lower.Value) || isReset(decide.AttrUseQ, decide.UseQAny)
 	isPending := slices.ContainsFunc(tg.entries, func(en *entry) bool { return en.intent.Key.Situation == DrainName && en.willChange() })
 	if !isDue || isPending || e.guards.holdOn(tg.Queue, time.Now()) != nil {
 		return
@@ -114,8 +115,8 @@ func (dr Drains) Lowering() (queues []string) {
 // drainLowerings lists the drain's intents on queues. The lock is held.
 func (st *state) drainLowerings() (list []*entry) {
 	for _, en := range st.outbox.entries {
-		isOnQueue := en.target.Item().Group == situations.GroupQueue
-		if isOnQueue && en.intent.Key.Situation == DrainName && en.intent.Edge == situations.EdgeManual {
+		isOnQueue := en.target.Item().Group == formula.GroupQueue
+		if isOnQueue && en.intent.Key.Situation == DrainName && en.intent.Edge == rule.EdgeManual {
 			list = append(list, en)
 		}
 	}
@@ -123,26 +124,26 @@ func (st *state) drainLowerings() (list []*entry) {
 }
 
 // drainValues lists the values of queues that belong to the drain. The lock is held.
-func (st *state) drainValues() (list []Standing) {
-	seen := map[Target]bool{}
+func (st *state) drainValues() (list []decide.Standing) {
+	seen := map[decide.Target]bool{}
 	for t := range st.own.targets {
-		if !seen[t] && t.Item().Group == situations.GroupQueue && st.own.isDrains(t) {
+		if !seen[t] && t.Item().Group == formula.GroupQueue && st.own.isDrains(t) {
 			seen[t] = true
 			list = append(list, decide.MergeChangedValues(st.own.copyOf(t))...)
 		}
 	}
-	return decide.SortChangedValues(slices.DeleteFunc(list, func(s Standing) bool { return !slices.Contains(s.Rules, DrainName) }))
+	return decide.SortChangedValues(slices.DeleteFunc(list, func(s decide.Standing) bool { return !slices.Contains(s.Rules, DrainName) }))
 }
 
 // isDrains reports whether the drain has changed a value of a queue. After a loss of the state it has no claim.
-func (o *ownership) isDrains(t Target) bool {
-	out := o.lowerings.Get(t, situations.AttrPriority)
+func (o *ownership) isDrains(t decide.Target) bool {
+	out := o.lowerings.Get(t, formula.AttrPriority)
 	return (out != nil && out.Situation == DrainName) || len(o.claims.ClaimedBy(t, DrainName)) > 0
 }
 
 // staysLowered reports whether a drain forbids rules to raise the priority of a target. The lock is held.
-func (st *state) staysLowered(t Target) bool {
-	return t.Item().Group == situations.GroupQueue && (st.currentDrain().InEffect() || st.own.isDrains(t))
+func (st *state) staysLowered(t decide.Target) bool {
+	return t.Item().Group == formula.GroupQueue && (st.currentDrain().InEffect() || st.own.isDrains(t))
 }
 
 // handOver makes the drain's lowerings those of their rules, which restore them once the queues are served. ruleOf
@@ -159,7 +160,7 @@ func (st *state) handOver(ruleOf func(queue string) string) {
 		st.outbox.targetOf(out.Target)
 	}
 	for _, t := range slices.Collect(st.own.targets) {
-		if t.Item().Group != situations.GroupQueue {
+		if t.Item().Group != formula.GroupQueue {
 			continue
 		}
 		for _, cl := range st.own.claims.ClaimedBy(t, DrainName) { // also those that a person has overruled

@@ -8,12 +8,14 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/revise"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/statedb"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // UseRules makes the unfinished intents and the changed values follow the rules in force. No action begins in an
 // older form once it has returned. A situations.Runner calls it at its start and at each reload. It does not block.
-func (e *Engine) UseRules(set *situations.RuleSet) {
+func (e *Engine) UseRules(set *rule.Set) {
 	rules := revise.NewRules(e.opt.QMgr, set)
 	for _, part := range []*Engine{e, e.observer} {
 		part.mu.Lock()
@@ -25,7 +27,7 @@ func (e *Engine) UseRules(set *situations.RuleSet) {
 
 // EditEffect is one effect of an edited rule on an item that is open, or has work left.
 type EditEffect struct {
-	Key  situations.Key // with the situation's new name
+	Key  rule.Key // with the situation's new name
 	Text string
 	// Acts is set if an action will run because of the edit.
 	Acts bool
@@ -33,11 +35,11 @@ type EditEffect struct {
 
 // PreviewEdits returns the effects that UseRules would have, sorted by situation and item. open lists the items that
 // have acted under the rules before. It changes nothing, and ignores observing rules.
-func (e *Engine) PreviewEdits(before, after *situations.RuleSet, open []situations.Key) []EditEffect {
+func (e *Engine) PreviewEdits(before, after *rule.Set, open []rule.Key) []EditEffect {
 	p := editPreview{reconciler: &e.reconciler, before: revise.NewRules(e.opt.QMgr, before), after: revise.NewRules(e.opt.QMgr, after)}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	finished := map[Target][]*entry{}
+	finished := map[decide.Target][]*entry{}
 	for _, k := range open {
 		if en := p.finishedEntry(k); en != nil {
 			finished[en.target] = append(finished[en.target], en)
@@ -64,18 +66,18 @@ type editPreview struct {
 }
 
 // finishedEntry rebuilds the entry of an open item whose actions have all finished. It returns nil for other items.
-func (p *editPreview) finishedEntry(k situations.Key) *entry {
-	t, s := Target{QMgr: k.QMgr, Queue: k.Queue}, p.before.Named(k.Situation)
+func (p *editPreview) finishedEntry(k rule.Key) *entry {
+	t, s := decide.Target{QMgr: k.QMgr, Queue: k.Queue}, p.before.Named(k.Situation)
 	tg := cmp.Or(p.outbox.targets[t], &target{Target: t})
 	if !followsEdits(s, tg) || tg.entryOf(k, (*entry).isOpening) != nil {
 		return nil
 	}
-	en := &entry{intent: s.IntentFor(k), target: t, progress: Progress{Next: len(s.Actions)}}
-	en.intent.Edge, en.intent.Row = situations.EdgeOpen, p.newestRow(tg)
+	en := &entry{intent: s.IntentFor(k), target: t, progress: statedb.Progress{Next: len(s.Actions)}}
+	en.intent.Edge, en.intent.Row = rule.EdgeOpen, p.newestRow(tg)
 	return en
 }
 
-func (p *editPreview) add(k situations.Key, acts bool, format string, args ...any) {
+func (p *editPreview) add(k rule.Key, acts bool, format string, args ...any) {
 	if s := p.after.Named(k.Situation); s != nil {
 		k.Situation = s.Name
 	}
@@ -119,7 +121,7 @@ func (p *editPreview) addTarget(tg *target) {
 	p.addUnrestored(tg)
 }
 
-func isUnwatched(s *situations.Situation, row *situations.Row) bool {
+func isUnwatched(s *rule.Situation, row *formula.Row) bool {
 	if s == nil {
 		return true
 	}
@@ -139,7 +141,7 @@ func (p *editPreview) disabledOwners(tg *target) (names []string) {
 }
 
 // addDisabled reports the effects on a disabled rule's item that has no entry left.
-func (p *editPreview) addDisabled(tg *target, k situations.Key, values []unwanted, row *situations.Row) {
+func (p *editPreview) addDisabled(tg *target, k rule.Key, values []unwanted, row *formula.Row) {
 	s, i := p.after.Named(k.Situation), slices.IndexFunc(values, func(u unwanted) bool { return u.key == k })
 	switch {
 	case tg.entryOf(k, (*entry).isOpening) != nil, s != nil && !s.Enabled:
@@ -163,7 +165,7 @@ func (p *editPreview) addNote(en *entry, n *revise.Note) {
 		p.add(k, false, "%s has begun, and is not tried again", en.intent.Actions[n.From].String())
 	case n.Fate == revise.Dropped, n.Fate == revise.Changed && n.Action.Never:
 		p.add(k, false, "%s is dropped", action)
-	case n.Action.Verb == situations.VerbRedistribute && en.progress.Cancelled != "":
+	case n.Action.Verb == formula.VerbRedistribute && en.progress.Cancelled != "":
 		p.add(k, false, "%s was cancelled, and waits for the next opening", action)
 	case n.Fate == revise.Changed:
 		p.add(k, true, "%s replaces the action that waits", action)
@@ -173,7 +175,7 @@ func (p *editPreview) addNote(en *entry, n *revise.Note) {
 		p.add(k, true, "%s runs once the actions before it have succeeded", action)
 	case n.Fate == revise.Spent:
 		p.add(k, false, "%s has had its turn, and is not repeated", action)
-	case en.intent.Edge == situations.EdgeClear:
+	case en.intent.Edge == rule.EdgeClear:
 		p.add(k, false, "%s waits for the next clearing", action)
 	default:
 		p.add(k, false, "%s waits for the next opening", action)
@@ -183,14 +185,14 @@ func (p *editPreview) addNote(en *entry, n *revise.Note) {
 func (p *editPreview) addRestores(tg *target, u *unwanted) {
 	isOpen := p.isOpen(u.rule, u.key) || slices.Contains(p.disabledOwners(tg), u.key.Situation)
 	for _, v := range u.values {
-		setsAnother := slices.ContainsFunc(u.rule.Actions, func(a situations.Action) bool { return a.Verb.Attr() == v.Attr })
+		setsAnother := slices.ContainsFunc(u.rule.Actions, func(a rule.Action) bool { return a.Verb.Attr() == v.Attr })
 		if !setsAnother || !isOpen {
 			p.addRestore(u.key, &v)
 		}
 	}
 }
 
-func (p *editPreview) addRestore(k situations.Key, v *Out) {
+func (p *editPreview) addRestore(k rule.Key, v *decide.Out) {
 	switch cl := p.own.claims.Get(v.Target, v.Attr); {
 	case cl != nil && cl.Foreign:
 	case cl != nil && len(cl.Holders) > 1:
@@ -201,7 +203,7 @@ func (p *editPreview) addRestore(k situations.Key, v *Out) {
 }
 
 // addAbandoned reports the values of an item that its rule no longer watches.
-func (p *editPreview) addAbandoned(tg *target, k situations.Key) {
+func (p *editPreview) addAbandoned(tg *target, k rule.Key) {
 	for _, v := range p.valuesLeftBy(tg, k.Situation, p.after) {
 		p.addRestore(k, &v)
 	}
@@ -210,9 +212,9 @@ func (p *editPreview) addAbandoned(tg *target, k situations.Key) {
 // addUnrestored reports the values that a rule still sets, but no longer undoes when it clears.
 func (p *editPreview) addUnrestored(tg *target) {
 	for _, v := range decide.MergeChangedValues(p.own.copyOf(tg.Target)) {
-		sets := func(a situations.Action) bool { return a.Sets(v.Attr, v.After) }
-		undoes := func(a situations.Action) bool {
-			return a.Verb == situations.VerbRevert || a.Verb.Attr() == decide.BaseAttr(v.Attr)
+		sets := func(a rule.Action) bool { return a.Sets(v.Attr, v.After) }
+		undoes := func(a rule.Action) bool {
+			return a.Verb == formula.VerbRevert || a.Verb.Attr() == decide.BaseAttr(v.Attr)
 		}
 		for _, name := range v.Rules {
 			old, s := p.before.Named(name), p.after.Named(name)

@@ -8,7 +8,11 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // editStories has one step on each line: an event or the rule's new keys, "=>", and the effects of the next 3.5 s.
@@ -216,7 +220,7 @@ func TestEdits_ByRestart(t *testing.T) {
 	playEditStories(t, (*editWorld).crashAndStartWith)
 }
 
-func playEditStories(t *testing.T, load func(*editWorld, *situations.RuleSet)) {
+func playEditStories(t *testing.T, load func(*editWorld, *rule.Set)) {
 	t.Parallel()
 	for name, story := range editStories {
 		t.Run(name, func(t *testing.T) {
@@ -232,7 +236,7 @@ func playEditStories(t *testing.T, load func(*editWorld, *situations.RuleSet)) {
 	}
 }
 
-func (w *editWorld) playLine(line string, load func(*editWorld, *situations.RuleSet)) {
+func (w *editWorld) playLine(line string, load func(*editWorld, *rule.Set)) {
 	do, want, _ := strings.Cut(line, "=>")
 	want, announced, _ := strings.Cut(want, "#")
 	if do = strings.TrimSpace(do); editEvents[do] != nil {
@@ -251,9 +255,9 @@ func (w *editWorld) playLine(line string, load func(*editWorld, *situations.Rule
 }
 
 // predict previews a reload as the daemon does.
-func (w *editWorld) predict(rules *situations.RuleSet) []EditEffect {
-	var keys []situations.Key
-	for _, it := range w.Changes(time.Now(), func(s *situations.Situation) bool { return !s.Observe }) {
+func (w *editWorld) predict(rules *rule.Set) []EditEffect {
+	var keys []rule.Key
+	for _, it := range w.Changes(time.Now(), func(s *rule.Situation) bool { return !s.Observe }) {
 		if it.Acted {
 			keys = append(keys, it.Key)
 		}
@@ -261,7 +265,7 @@ func (w *editWorld) predict(rules *situations.RuleSet) []EditEffect {
 	return w.engine.PreviewEdits(w.rules, rules, keys)
 }
 
-func (w *editWorld) previewOf(rules *situations.RuleSet) string {
+func (w *editWorld) previewOf(rules *rule.Set) string {
 	var texts []string
 	for _, effect := range w.predict(rules) {
 		texts = append(texts, effect.Text)
@@ -279,7 +283,7 @@ func TestEdits_MoveFollowsItsText(t *testing.T) {
 		w.reloadWith(ruleFile(t, "actions: [{rank: 0}, {redistribute: {rate: 7}}], on_clear: revert"))
 		w.sleep(3 * time.Second)
 		w.want(attrPut, enabled)
-		if last := w.mover.orders[len(w.mover.orders)-1]; last.Rate != 7 || last.Lever.Verb != situations.VerbRank {
+		if last := w.mover.orders[len(w.mover.orders)-1]; last.Rate != 7 || last.Lever.Verb != formula.VerbRank {
 			t.Errorf("the last run has the order %+v", last)
 		}
 		w.reloadWith(ruleFile(t, "actions: [{rank: 0}], on_clear: revert"))
@@ -294,7 +298,7 @@ func TestEdits_MoveFollowsItsText(t *testing.T) {
 func TestEdits_AddedMoveRunsUntilCancelled(t *testing.T) {
 	t.Parallel()
 	const lowers, moves = "actions: [{rank: 0, allow_last: true}], on_clear: revert", "actions: [{rank: 0, allow_last: true}, {redistribute: {rate: 1}}], on_clear: revert"
-	for name, load := range map[string]func(*editWorld, *situations.RuleSet){"reload": (*editWorld).reloadWith, "restart": (*editWorld).crashAndStartWith} {
+	for name, load := range map[string]func(*editWorld, *rule.Set){"reload": (*editWorld).reloadWith, "restart": (*editWorld).crashAndStartWith} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				w := newEditWorld(t)
@@ -312,7 +316,7 @@ func TestEdits_AddedMoveRunsUntilCancelled(t *testing.T) {
 				w.startWith(ruleFile(t, lowers))
 				wantMove(lowers, false)
 				wantMove(moves, true)
-				if lever := w.mover.orders[0].Lever; lever.Verb != situations.VerbRank {
+				if lever := w.mover.orders[0].Lever; lever.Verb != formula.VerbRank {
 					t.Errorf("the move has the lever %+v", lever)
 				}
 				_, err := w.engine.CancelMove("anna", queueName)
@@ -346,7 +350,7 @@ func TestEdits_AddedLoweringsTripTheBreaker(t *testing.T) {
 		w := newEditWorld(t)
 		w.startWith(ruleFile(t, "name: S"))
 		w.engine.guards.breaker.percent = 50
-		intents := w.fourIntents(situations.EdgeRepeat, situations.Action{Verb: situations.VerbPut, Value: disabled})
+		intents := w.fourIntents(rule.EdgeRepeat, rule.Action{Verb: formula.VerbPut, Value: disabled})
 		for i := range intents {
 			intents[i].Reason = situations.ReasonGained
 		}
@@ -360,9 +364,9 @@ func TestEdits_AddedLoweringsTripTheBreaker(t *testing.T) {
 func TestEdits_AvailabilityRuleGainsAllowLast(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		load := func(more string) *situations.RuleSet {
+		load := func(more string) *rule.Set {
 			text := "version: 3\ndefaults: {for: 1 sample}\nsituations: [{availability: {queue: DCQ1, by: put, sample: 1s" + more + "}}]\n"
-			rules, _ := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(text)})
+			rules, _ := rulefile.Load(yamlfile.File{Name: "rules.yaml", Data: []byte(text)})
 			return rules
 		}
 		w := newEditWorld(t)

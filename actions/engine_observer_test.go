@@ -9,8 +9,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/redistribute"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 func TestObserveChangesNothing(t *testing.T) {
@@ -89,8 +92,8 @@ func (p *previewer) Preview(context.Context, Order, bool) (Moved, bool) {
 func TestObserve_WritesWouldOnlyIfARunWouldBegin(t *testing.T) {
 	for want, end := range map[string]Moved{
 		"redistribute would":     {},
-		"redistribute blocked":   {Outcome: MoveRefused, Reason: "DEFBIND(OPEN)"},
-		"redistribute no_change": {Outcome: MoveEmpty},
+		"redistribute blocked":   {Outcome: redistribute.Refused, Reason: "DEFBIND(OPEN)"},
+		"redistribute no_change": {Outcome: redistribute.Empty},
 	} {
 		observe := func(w *world) { w.opt.Observe, w.opt.Mover = true, &previewer{Mover: w.mover, end: end} }
 		t.Run(want, func(t *testing.T) {
@@ -109,25 +112,25 @@ func TestObserve_WritesWouldOnlyIfARunWouldBegin(t *testing.T) {
 // distantPeer has the limits of package peers: eight requests at a time, and two seconds for each.
 type distantPeer struct{ slots chan struct{} }
 
-func (p distantPeer) Look(ctx context.Context, _ string) (PeerLook, error) {
+func (p distantPeer) Look(ctx context.Context, _ string) (decide.PeerLook, error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	if !acquire(ctx, p.slots) {
-		return PeerLook{Absent: []string{"timeout"}}, nil
+		return decide.PeerLook{Absent: []string{"timeout"}}, nil
 	}
 	defer func() { <-p.slots }()
 	select {
 	case <-time.After(100 * time.Millisecond): // the round trip, in the bubble's time
 	case <-ctx.Done():
-		return PeerLook{Absent: []string{"timeout"}}, nil
+		return decide.PeerLook{Absent: []string{"timeout"}}, nil
 	}
-	return PeerLook{Instances: []PeerInstance{{QMgr: "QM3", QMID: "QM3_C", Queue: queueName, Put: true, Service: situations.ServiceServed}}}, nil
+	return decide.PeerLook{Instances: []decide.PeerInstance{{QMgr: "QM3", QMID: "QM3_C", Queue: queueName, Put: true, Service: formula.ServiceServed}}}, nil
 }
 
 func TestObserver_LeavesThePeersToActingRules(t *testing.T) {
 	const observing = 300
 	withEngine(t, func(w *world) { w.opt.Peers = distantPeer{make(chan struct{}, 8)} }, func(t *testing.T, w *world) {
-		var intents []situations.Intent
+		var intents []rule.Intent
 		for i := range observing {
 			in := w.intent(fmt.Sprint("O", i), open, put(disabled))
 			in.Observer = in.Key.Situation

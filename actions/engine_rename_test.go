@@ -4,7 +4,9 @@ import (
 	"context"
 	"testing"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // A blocked intent and a claim continue under the situation's new name.
@@ -12,16 +14,16 @@ func TestRename_KeepsIntentsAndClaims(t *testing.T) {
 	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.items.set(func(f *fakeItems) { f.flapping = true })
 		w.tick(w.intent("Old", open, claimed(rank("0")), claimed(put(disabled))))
-		from := situations.Key{Situation: "Old", QMgr: localQueue.QMgr, Queue: queueName}
+		from := rule.Key{Situation: "Old", QMgr: localQueue.QMgr, Queue: queueName}
 		to := from
 		to.Situation = "New"
 		w.engine.Rename(from, to)
-		w.wantHeld("New", HoldFlapping)
+		w.wantHeld("New", decide.HoldFlapping)
 		w.items.set(func(f *fakeItems) { f.flapping = false })
 		w.runIntervals(2)
 		w.want(attrPut, disabled)
 		to.Situation = "Newest"
-		w.engine.Rename(situations.Key{Situation: "New", QMgr: localQueue.QMgr, Queue: queueName}, to)
+		w.engine.Rename(rule.Key{Situation: "New", QMgr: localQueue.QMgr, Queue: queueName}, to)
 		w.tick(w.intent("Newest", closed, revert))
 		w.want(attrPut, enabled)
 		if c := w.engine.Claims(); len(c) != 0 {
@@ -40,8 +42,8 @@ func (f commandFunc) Command(context.Context, string) error {
 
 // The renames continue while the attempt ends, so that the race detector can see a conflict.
 func TestRename_WhileACommandRuns_FreesItsSlot(t *testing.T) {
-	from := situations.Key{Situation: "Old", QMgr: localQueue.QMgr, Queue: queueName}
-	to := situations.Key{Situation: "New", QMgr: localQueue.QMgr, Queue: queueName}
+	from := rule.Key{Situation: "Old", QMgr: localQueue.QMgr, Queue: queueName}
+	to := rule.Key{Situation: "New", QMgr: localQueue.QMgr, Queue: queueName}
 	renamed := make(chan struct{}, 1)
 	withEngine(t, func(w *world) {
 		w.opt.Commands = commandFunc(func() {
@@ -57,7 +59,7 @@ func TestRename_WhileACommandRuns_FreesItsSlot(t *testing.T) {
 			<-begun
 		})
 	}, func(t *testing.T, w *world) {
-		w.tick(w.intent("Old", open, situations.Action{Verb: situations.VerbMQSC, Value: "PING QMGR"}))
+		w.tick(w.intent("Old", open, rule.Action{Verb: formula.VerbMQSC, Value: "PING QMGR"}))
 		w.runIntervals(2)
 		if taken := w.engine.executor.slots.inUse; len(renamed) == 0 || len(taken) > 0 {
 			t.Errorf("%d commands ran; slots still in use: %v", len(renamed), taken)
@@ -66,15 +68,15 @@ func TestRename_WhileACommandRuns_FreesItsSlot(t *testing.T) {
 }
 
 func TestRename_WhileACommandWaits_FreesItsSlot(t *testing.T) {
-	from := situations.Key{Situation: "Old", QMgr: localQueue.QMgr, Queue: queueName}
-	to := situations.Key{Situation: "New", QMgr: localQueue.QMgr, Queue: queueName}
+	from := rule.Key{Situation: "Old", QMgr: localQueue.QMgr, Queue: queueName}
+	to := rule.Key{Situation: "New", QMgr: localQueue.QMgr, Queue: queueName}
 	ran := 0
 	withEngine(t, func(w *world) { w.opt.Commands = commandFunc(func() { ran++ }) }, func(t *testing.T, w *world) {
 		slots := w.engine.executor.slots
 		for range slotsPerAction {
 			slots.acquire(t.Context(), "Old.0")
 		}
-		if w.tick(w.intent("Old", open, situations.Action{Verb: situations.VerbMQSC, Value: "PING QMGR"})); ran > 0 {
+		if w.tick(w.intent("Old", open, rule.Action{Verb: formula.VerbMQSC, Value: "PING QMGR"})); ran > 0 {
 			t.Fatal("the command did not wait")
 		}
 		w.engine.Rename(from, to)

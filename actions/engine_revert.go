@@ -8,20 +8,21 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/statedb"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // isManualRevert reports whether an intent is a person's revert. Such an intent supersedes all others on
 // the queue.
-func isManualRevert(in *situations.Intent) bool {
-	return len(in.Actions) == 1 && in.Actions[0].Verb == situations.VerbRevert && in.Actions[0].All
+func isManualRevert(in *rule.Intent) bool {
+	return len(in.Actions) == 1 && in.Actions[0].Verb == formula.VerbRevert && in.Actions[0].All
 }
 
 // RevertFor restores the values that this daemon changed. queue is a name or a pattern; "" selects all
 // queues. RevertFor returns when the restores have succeeded or failed. If ctx ends first, it returns and
 // the work continues. With ErrEnding it returns the values that the next start will restore. Call
 // Lowered to see which values remain.
-func (e *Engine) RevertFor(ctx context.Context, by, reason, queue string) ([]Standing, error) {
+func (e *Engine) RevertFor(ctx context.Context, by, reason, queue string) ([]decide.Standing, error) {
 	e.mu.Lock()
 	toRestore := e.revertibleValues()
 	ending := e.stopping
@@ -34,14 +35,14 @@ func (e *Engine) RevertFor(ctx context.Context, by, reason, queue string) ([]Sta
 		return nil, refusal
 	}
 	if queue != "" {
-		names := situations.NewNames(queue)
-		toRestore = slices.DeleteFunc(toRestore, func(s Standing) bool { return !names.Match(s.Target.Queue) })
+		names := rule.NewNames(queue)
+		toRestore = slices.DeleteFunc(toRestore, func(s decide.Standing) bool { return !names.Match(s.Target.Queue) })
 	}
 	now := time.Now()
 	var entries []*entry
-	var keys []situations.Key
+	var keys []rule.Key
 	e.mu.Lock()
-	requested := map[Target]bool{}
+	requested := map[decide.Target]bool{}
 	for i := range toRestore {
 		t := toRestore[i].Target
 		if requested[t] {
@@ -49,7 +50,7 @@ func (e *Engine) RevertFor(ctx context.Context, by, reason, queue string) ([]Sta
 		}
 		requested[t] = true
 		entries = append(entries, e.admitRevert(t, by, reason, now))
-		keys = append(keys, situations.Key{QMgr: t.QMgr, Queue: t.Queue})
+		keys = append(keys, rule.Key{QMgr: t.QMgr, Queue: t.Queue})
 	}
 	e.mu.Unlock()
 	err := e.trySave()
@@ -81,11 +82,11 @@ func (e *Engine) RevertFor(ctx context.Context, by, reason, queue string) ([]Sta
 }
 
 // admitRevert creates the intent of a person's revert. The lock is held.
-func (e *Engine) admitRevert(t Target, by, reason string, now time.Time) *entry {
-	in := situations.Intent{
+func (e *Engine) admitRevert(t decide.Target, by, reason string, now time.Time) *entry {
+	in := rule.Intent{
 		ID:  fmt.Sprintf("%s:%s:revert:%d.1", t.QMgr, t.Queue, now.UnixNano()),
-		Key: situations.Key{QMgr: t.QMgr, Queue: t.Queue}, Edge: situations.EdgeManual, At: now.UTC(), By: by, Reason: reason,
-		Actions: []situations.Action{{Verb: situations.VerbRevert, All: true}}, Row: situations.Row{Queue: t.Queue},
+		Key: rule.Key{QMgr: t.QMgr, Queue: t.Queue}, Edge: rule.EdgeManual, At: now.UTC(), By: by, Reason: reason,
+		Actions: []rule.Action{{Verb: formula.VerbRevert, All: true}}, Row: formula.Row{Queue: t.Queue},
 	}
 	en := &entry{intent: in, afterSample: e.guards.view.sampleCount, removed: make(chan struct{})}
 	e.outbox.unsavedIntents = append(e.outbox.unsavedIntents, in)
@@ -95,7 +96,7 @@ func (e *Engine) admitRevert(t Target, by, reason string, now time.Time) *entry 
 
 // revertibleValues lists the values that revert restores. With Options.Manual it includes the
 // lowerings of interrupted attempts, which a running daemon would resolve itself. The lock is held.
-func (st *state) revertibleValues() []Standing {
+func (st *state) revertibleValues() []decide.Standing {
 	if !st.opt.Manual {
 		return decide.MergeChangedValues(st.own.claims.All(), st.own.lowerings)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // A person's revert restores the previous values after every kind of lowering. The queue is not lowered again
@@ -21,16 +21,16 @@ func TestLowered_Revert(t *testing.T) {
 	lowerPriority.UseQ = "any"
 	for _, tc := range []struct {
 		name    string
-		actions []situations.Action
+		actions []rule.Action
 		attrs   string
 		claimed bool
 	}{
-		{"plain", []situations.Action{put(disabled)}, "PUT", false},
-		{"allow_last", []situations.Action{allowLast(put(disabled))}, "PUT", false},
-		{"claimed", []situations.Action{claimed(put(disabled))}, "PUT", true},
-		{"rank", []situations.Action{rank("0")}, "CLWLRANK", false},
-		{"priority with useq", []situations.Action{lowerPriority}, "CLWLPRTY CLWLUSEQ", false},
-		{"program", []situations.Action{script}, "PUT", false},
+		{"plain", []rule.Action{put(disabled)}, "PUT", false},
+		{"allow_last", []rule.Action{allowLast(put(disabled))}, "PUT", false},
+		{"claimed", []rule.Action{claimed(put(disabled))}, "PUT", true},
+		{"rank", []rule.Action{rank("0")}, "CLWLRANK", false},
+		{"priority with useq", []rule.Action{lowerPriority}, "CLWLPRTY CLWLUSEQ", false},
+		{"program", []rule.Action{script}, "PUT", false},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			withEngine(t, func(w *world) {
@@ -67,7 +67,7 @@ func TestLowered_Revert(t *testing.T) {
 					t.Errorf("still lowered: %+v", left)
 				}
 				lines := w.journal.all()
-				if l := lines[len(lines)-1]; l.By != "anna" || l.Edge != situations.EdgeManual || l.Action != "revert" || l.Result != journal.Done {
+				if l := lines[len(lines)-1]; l.By != "anna" || l.Edge != rule.EdgeManual || l.Action != "revert" || l.Result != journal.Done {
 					t.Errorf("last line %+v", l)
 				}
 				w.runIntervals(5)

@@ -5,7 +5,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // wake passes a woken sample to the engine. Its only row has the given name.
@@ -14,7 +15,7 @@ func (w *world) wake(queue string) {
 	obs := *w.observation()
 	row := w.row()
 	row.Queue, row.Base = queue, queue
-	obs.Woken, obs.Complete, obs.Rows, obs.Others = true, false, []situations.Row{row}, nil
+	obs.Woken, obs.Complete, obs.Rows, obs.Others = true, false, []formula.Row{row}, nil
 	w.engine.Observe(&obs)
 	synctest.Wait()
 }
@@ -22,7 +23,7 @@ func (w *world) wake(queue string) {
 func TestWokenSample_CountsOnlyForItsOwnQueues(t *testing.T) {
 	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.tick()
-		w.engine.Dispatch(t.Context(), []situations.Intent{w.intent("S", open, put(disabled))})
+		w.engine.Dispatch(t.Context(), []rule.Intent{w.intent("S", open, put(disabled))})
 		for range samplesToProveDeletion + 1 {
 			w.wake("OTHER")
 		}
@@ -38,7 +39,7 @@ func TestWokenSample_CountsOnlyForItsOwnQueues(t *testing.T) {
 
 func TestGrace_OnlyTheDefaultEndsForAReaderThatWasSeenLeaving(t *testing.T) {
 	t.Parallel()
-	in := situations.Intent{Origin: situations.BuiltInRule, Interval: 10 * time.Second}
+	in := rule.Intent{Origin: rule.BuiltInRule, Interval: 10 * time.Second}
 	in.Row.Pulse.Deserted = true
 	for isDefault, want := range map[bool]time.Duration{true: 0, false: time.Minute} {
 		if got := (&Options{Grace: time.Minute, GraceIsDefault: isDefault}).graceOf(&in); got != want {

@@ -11,12 +11,13 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/notify"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Count is the number of attempts with one verb and result.
 type Count struct {
-	Verb   situations.Verb
+	Verb   formula.Verb
 	Result journal.Result
 	N      uint64
 }
@@ -39,13 +40,13 @@ type counters struct {
 }
 
 type countKey struct {
-	verb   situations.Verb
+	verb   formula.Verb
 	result journal.Result
 }
 
 func newCounters() counters { return counters{counts: map[countKey]uint64{}} }
 
-func (c *counters) add(v situations.Verb, r journal.Result) { c.counts[countKey{v, r}]++ }
+func (c *counters) add(v formula.Verb, r journal.Result) { c.counts[countKey{v, r}]++ }
 
 // Stats returns a copy of the counters. Observing rules add only their `would` results and their store errors.
 func (e *Engine) Stats() Stats {
@@ -82,7 +83,7 @@ func (e *Engine) Stats() Stats {
 type ItemState struct {
 	Intent  string   // the current action; "" if there is none
 	Held    []string // the codes of Holds
-	Holds   []Hold
+	Holds   []decide.Hold
 	Reason  string // the holds or the last failure, in words
 	Failure string // error of the last attempt; "" after a success
 	Running bool
@@ -92,20 +93,20 @@ type ItemState struct {
 
 // Snapshot is the engine's part of the status.
 type Snapshot struct {
-	Items   map[situations.Key]ItemState
+	Items   map[rule.Key]ItemState
 	Jobs    []Job // sorted by queue manager and queue
-	Publish []PeerIntent
+	Publish []decide.PeerIntent
 	// Changed has the last change of each item, at least until a sample shows it.
 	Changed map[string]Change
 	// Finished has the actions of each open item of a custom rule that have ended since the daemon started, in the rule's
 	// order. The other actions have the zero value. Jobs has the moves.
-	Finished map[situations.Key][]Finished
+	Finished map[rule.Key][]Finished
 }
 
 // Change is the result of the last action on an item, and of earlier ones that no sample had shown by then.
 type Change struct {
 	At     time.Time
-	Values []Value
+	Values []decide.Value
 }
 
 // Snapshot returns a copy of the engine's current work. Only its Items include observing rules.
@@ -122,7 +123,7 @@ func (e *Engine) Snapshot() Snapshot {
 func (st *state) snapshot() Snapshot {
 	st.mu.Lock()
 	defer st.mu.Unlock()
-	snap := Snapshot{Items: make(map[situations.Key]ItemState, len(st.outbox.entries)), Changed: map[string]Change{}}
+	snap := Snapshot{Items: make(map[rule.Key]ItemState, len(st.outbox.entries)), Changed: map[string]Change{}}
 	now := time.Now()
 	for _, tg := range st.outbox.targets {
 		if len(tg.readBack) > 0 {
@@ -168,7 +169,7 @@ func (en *entry) itemState(now time.Time) (ItemState, bool) {
 }
 
 // Claims lists the values that this daemon has changed and will restore.
-func (e *Engine) Claims() []Claim {
+func (e *Engine) Claims() []decide.Claim {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.own.claims.All()
@@ -176,7 +177,7 @@ func (e *Engine) Claims() []Claim {
 
 // Failure is an action whose last attempt failed.
 type Failure struct {
-	Key    situations.Key
+	Key    rule.Key
 	Action string
 	Reason string
 	Tries  int // consecutive failures
@@ -217,7 +218,7 @@ func (e *Engine) Failing() []Failure {
 }
 
 // Lowered lists the values that this daemon changed and would restore, by queue and attribute.
-func (e *Engine) Lowered() []Standing {
+func (e *Engine) Lowered() []decide.Standing {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return decide.SortChangedValues(append(decide.MergeChangedValues(e.own.claims.All(), e.own.lowerings), e.recordedByOthers()...))
@@ -228,7 +229,7 @@ func (e *Engine) Lowered() []Standing {
 func (e *Engine) Touched(queue string) time.Time {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	tg := e.outbox.targets[Target{QMgr: e.opt.QMgr, Queue: queue}]
+	tg := e.outbox.targets[decide.Target{QMgr: e.opt.QMgr, Queue: queue}]
 	switch {
 	case tg == nil:
 		return time.Time{}
@@ -276,7 +277,7 @@ func BlockedAlerts(blocked []Blocked) []notify.Alert {
 
 // Blocked is an action that guards have held for more than an interval.
 type Blocked struct {
-	Key      situations.Key
+	Key      rule.Key
 	Action   string
 	Reason   string
 	Conflict bool // another rule claims the same attribute
@@ -287,7 +288,7 @@ type Blocked struct {
 
 // expectedHoldCodes lists the holds that raise no alert, because they are intended, end soon, or have
 // their own alert.
-var expectedHoldCodes = []Code{HoldUnknown, HoldGrace, HoldPerson, HoldMaintenance, HoldDwell, HoldFlapping, HoldSpared, HoldReader, HoldDown, HoldDisabled}
+var expectedHoldCodes = []decide.Code{decide.HoldUnknown, decide.HoldGrace, decide.HoldPerson, decide.HoldMaintenance, decide.HoldDwell, decide.HoldFlapping, decide.HoldSpared, decide.HoldReader, decide.HoldDown, decide.HoldDisabled}
 
 // unexpectedHolds describes the holds of an intent that deserve an alert. The zero value means none.
 type unexpectedHolds struct {
@@ -300,9 +301,9 @@ type unexpectedHolds struct {
 
 // followPut updates putSince with a decision. The built-in rule pages for late messages by itself, so there only a put
 // that cannot steer counts.
-func (en *entry) followPut(a *situations.Action, f *Facts) {
+func (en *entry) followPut(a *rule.Action, f *decide.Facts) {
 	u := &en.unexpectedHolds
-	counts := decide.HasHold(en.holds, HoldBound) || !decide.ByBuiltInRule(&en.intent)
+	counts := decide.HasHold(en.holds, decide.HoldBound) || !decide.ByBuiltInRule(&en.intent)
 	switch {
 	case !f.Sampled:
 	case u.since.IsZero(), !decide.DisablesPut(a), !counts, decide.DepthOf(&f.Row) == 0:
@@ -314,17 +315,17 @@ func (en *entry) followPut(a *situations.Action, f *Facts) {
 
 // setHolds replaces the holds of an intent, and records when the first unexpected hold began. The lock is
 // held.
-func (en *entry) setHolds(holds []Hold, now time.Time) {
+func (en *entry) setHolds(holds []decide.Hold, now time.Time) {
 	en.holds = holds
-	unexpected := slices.ContainsFunc(holds, func(h Hold) bool { return !slices.Contains(expectedHoldCodes, h.Code) })
-	unknown := slices.ContainsFunc(holds, func(h Hold) bool { return h.Code == HoldUnknown })
+	unexpected := slices.ContainsFunc(holds, func(h decide.Hold) bool { return !slices.Contains(expectedHoldCodes, h.Code) })
+	unknown := slices.ContainsFunc(holds, func(h decide.Hold) bool { return h.Code == decide.HoldUnknown })
 	switch {
 	case unexpected:
 		if en.unexpectedHolds.since.IsZero() {
 			en.unexpectedHolds.since = now
 		}
 		en.unexpectedHolds.reason = decide.DescribeHolds(holds)
-		en.unexpectedHolds.conflict = slices.ContainsFunc(holds, func(h Hold) bool { return h.Code == HoldConflict })
+		en.unexpectedHolds.conflict = slices.ContainsFunc(holds, func(h decide.Hold) bool { return h.Code == decide.HoldConflict })
 	case !unexpected && !unknown: // a missed sample does not prove that the guards have cleared
 		en.unexpectedHolds = unexpectedHolds{}
 	}

@@ -9,9 +9,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/e2e/testzone"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Two instances lose their readers at the same moment, and both daemons lower. Neither may move its messages to
@@ -84,10 +86,10 @@ func TestUnknownValueBlocksActions(t *testing.T) {
 		w.tick(w.intent("S", open, put(disabled), script))
 		w.runIntervals(3)
 		w.want(attrPut, enabled)
-		w.wantHeld("S", HoldUnknown)
+		w.wantHeld("S", decide.HoldUnknown)
 		w.sampleOK, w.missing = true, []string{"PUT"}
 		w.runIntervals(1)
-		w.wantHeld("S", HoldUnknown)
+		w.wantHeld("S", decide.HoldUnknown)
 		w.missing = nil
 		w.runIntervals(1)
 		w.want(attrPut, disabled)
@@ -240,7 +242,7 @@ func TestWaitsForAnInstanceElsewhere(t *testing.T) {
 		if w.depth != 5 {
 			t.Fatal("messages moved without another instance")
 		}
-		w.others = []situations.Instance{{QMgr: "QM3", QMID: "QM3_C", Cluster: "C1", Put: true, Reachable: true}}
+		w.others = []formula.Instance{{QMgr: "QM3", QMID: "QM3_C", Cluster: "C1", Put: true, Reachable: true}}
 		w.runIntervals(2)
 		if w.depth != 0 {
 			t.Errorf("depth %d after an instance became ready", w.depth)
@@ -286,7 +288,7 @@ func TestRepeatDoesNotPileUp(t *testing.T) {
 		w.tick(w.intent("S", open, script))
 		for range 11 {
 			w.sleep(w.interval)
-			w.tick(w.intent("S", situations.EdgeRepeat, script))
+			w.tick(w.intent("S", rule.EdgeRepeat, script))
 		}
 		if n := w.programs.count(); n != 2 {
 			t.Errorf("%d runs, want 2", n)
@@ -301,8 +303,8 @@ func TestRepeatDoesNotPileUp(t *testing.T) {
 func TestRepeatOfAnAvailabilityReplacesItsWaitingActions(t *testing.T) {
 	t.Parallel()
 	b := newOutbox()
-	old := &entry{intent: situations.Intent{ID: "1", Edge: open, MaxWait: time.Minute, Actions: []situations.Action{put(disabled), moveAction}}}
-	repeat := &entry{intent: situations.Intent{ID: "2", Edge: situations.EdgeRepeat, MaxWait: time.Minute, Actions: old.intent.Actions[:1]}}
+	old := &entry{intent: rule.Intent{ID: "1", Edge: open, MaxWait: time.Minute, Actions: []rule.Action{put(disabled), moveAction}}}
+	repeat := &entry{intent: rule.Intent{ID: "2", Edge: rule.EdgeRepeat, MaxWait: time.Minute, Actions: old.intent.Actions[:1]}}
 	b.runs = &runs{}
 	b.admit(old)
 	b.admit(repeat)
@@ -332,7 +334,7 @@ func TestEvent(t *testing.T) {
 		if diff := cmp.Diff([]string{"event nobody reads DCQ1 done"}, w.results()); diff != "" {
 			t.Error(diff)
 		}
-		want := []Count{{Verb: situations.VerbEvent, Result: journal.Done, N: 1}}
+		want := []Count{{Verb: formula.VerbEvent, Result: journal.Done, N: 1}}
 		if diff := cmp.Diff(want, w.engine.Stats().Counts); diff != "" {
 			t.Error(diff)
 		}
@@ -340,7 +342,7 @@ func TestEvent(t *testing.T) {
 }
 
 func TestOnlyIf(t *testing.T) {
-	ready, err := situations.NewFormula("READY_ELSEWHERE > 0", situations.Lever{Verb: situations.VerbPut})
+	ready, err := formula.New("READY_ELSEWHERE > 0", formula.Lever{Verb: formula.VerbPut})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -367,7 +369,7 @@ func TestSampleBeforeRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		w.newEngine()
-		w.engine.Dispatch(t.Context(), []situations.Intent{w.intent("S", open, put(disabled))})
+		w.engine.Dispatch(t.Context(), []rule.Intent{w.intent("S", open, put(disabled))})
 		w.engine.Observe(w.observation())
 		w.want(attrPut, enabled)
 		w.start()
@@ -380,25 +382,25 @@ func TestViewCountsGraceFromTheLatestStart(t *testing.T) {
 	t.Parallel()
 	at := func(s int) time.Time { return time.Date(2026, 11, 30, 10, 0, s, 0, time.UTC) }
 	v := sampleView{graceFrom: at(0)}
-	step := func(obs *situations.Observation, restarted bool, from time.Time) {
+	step := func(obs *formula.Observation, restarted bool, from time.Time) {
 		t.Helper()
 		if got := v.addSample(obs); got != restarted || !v.graceFrom.Equal(from) {
 			t.Errorf("sample at %s: restarted %v, grace from %s; want %v, %s", obs.At, got, v.graceFrom, restarted, from)
 		}
 	}
-	step(&situations.Observation{At: at(10), Started: at(5), Connected: at(8)}, false, at(8))
-	step(&situations.Observation{At: at(11), Err: errCrashed}, false, at(8))
-	step(&situations.Observation{At: at(20), Started: at(15), Connected: at(18)}, true, at(18))
-	step(&situations.Observation{At: at(30), Started: at(15), Connected: at(29)}, false, at(29))
+	step(&formula.Observation{At: at(10), Started: at(5), Connected: at(8)}, false, at(8))
+	step(&formula.Observation{At: at(11), Err: errCrashed}, false, at(8))
+	step(&formula.Observation{At: at(20), Started: at(15), Connected: at(18)}, true, at(18))
+	step(&formula.Observation{At: at(30), Started: at(15), Connected: at(29)}, false, at(29))
 	// The reported start time is impossible, so the grace begins at the time of the sample.
-	step(&situations.Observation{At: at(40), Started: at(59), Connected: at(29)}, true, at(40))
-	step(&situations.Observation{At: at(50), Started: at(1), Connected: at(29)}, true, at(50))
-	step(&situations.Observation{At: at(60), Started: at(1), Connected: at(29)}, false, at(50))
+	step(&formula.Observation{At: at(40), Started: at(59), Connected: at(29)}, true, at(40))
+	step(&formula.Observation{At: at(50), Started: at(1), Connected: at(29)}, true, at(50))
+	step(&formula.Observation{At: at(60), Started: at(1), Connected: at(29)}, false, at(50))
 }
 
 func TestActionAlerts_ThirdFailureInARow(t *testing.T) {
 	t.Parallel()
-	key, at := situations.Key{Situation: "S", QMgr: "QM2", Queue: "Q"}, time.Now()
+	key, at := rule.Key{Situation: "S", QMgr: "QM2", Queue: "Q"}, time.Now()
 	failing := []Failure{{Key: key, Action: "put DISABLED", Reason: "2035", Tries: 2}, {Key: key, Action: "put DISABLED", Reason: "2035", Tries: 3, Since: at}}
 	alerts := ActionAlerts(failing)
 	if len(alerts) != 1 || alerts[0].Labels["alertname"] != "ActionFailed" || alerts[0].Annotations["description"] != "2035" {
@@ -416,7 +418,7 @@ func TestTimes_AnyZone_AreUTC(t *testing.T) {
 		w.runIntervals(3)
 		lowered := w.engine.Lowered()
 		revertNow(t, w, "anna")
-		hold := PersonHold{Since: time.Now(), Until: time.Now()}
+		hold := decide.PersonHold{Since: time.Now(), Until: time.Now()}
 		for _, value := range []any{w.journal.all(), lowered, hold.Sentence()} {
 			text, err := json.Marshal(value)
 			must(t, err)

@@ -10,8 +10,13 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/actions/statedb"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 const exampleRules = `
@@ -32,16 +37,16 @@ func Example() {
 	dir, err := os.MkdirTemp("", "example")
 	check(err)
 	defer os.RemoveAll(dir)
-	db, err := actions.OpenDB(filepath.Join(dir, "state.db"))
+	db, err := statedb.Open(filepath.Join(dir, "state.db"))
 	check(err)
 	defer db.Close()
 
 	ctx, stop := context.WithCancel(context.Background())
-	qm2 := &oneQueue{put: situations.Enabled}
+	qm2 := &oneQueue{put: formula.Enabled}
 	engine, err := actions.New(actions.Options{QMgr: "QM2", Manager: qm2, Store: db, Journal: printer{done: stop}})
 	check(err)
 
-	rules, _ := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(exampleRules)})
+	rules, _ := rulefile.Load(yamlfile.File{Name: "rules.yaml", Data: []byte(exampleRules)})
 	runner, err := situations.New(situations.Options{QMgr: "QM2", Rules: rules, Source: qm2, Store: db, Sink: engine})
 	check(err)
 
@@ -61,7 +66,7 @@ type oneQueue struct {
 	put string
 }
 
-func (q *oneQueue) Set(_ context.Context, queue, typ string, values []actions.Value) error {
+func (q *oneQueue) Set(_ context.Context, queue, typ string, values []decide.Value) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.put = values[0].Value
@@ -71,20 +76,20 @@ func (q *oneQueue) Set(_ context.Context, queue, typ string, values []actions.Va
 
 func (*oneQueue) Started(context.Context, string, string) error { return nil }
 
-func (q *oneQueue) ReadBack(context.Context, string, string, []string) ([]actions.Value, error) {
+func (q *oneQueue) ReadBack(context.Context, string, string, []string) ([]decide.Value, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return []actions.Value{{Attr: situations.AttrPut, Value: q.put}}, nil
+	return []decide.Value{{Attr: formula.AttrPut, Value: q.put}}, nil
 }
 
-func (q *oneQueue) Sample(context.Context) (*situations.Observation, error) {
+func (q *oneQueue) Sample(context.Context) (*formula.Observation, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	orders := situations.Row{
-		Queue: "ORDERS", Type: "QLOCAL", Clusters: []string{"C1"}, Env: situations.Attributes{IPPROCS: 0, PUT: q.put},
-		InstancesKnown: true, Instances: []situations.Instance{{QMgr: "QM3", Cluster: "C1", Put: true, Reachable: true}},
+	orders := formula.Row{
+		Queue: "ORDERS", Type: "QLOCAL", Clusters: []string{"C1"}, Env: formula.Attributes{IPPROCS: 0, PUT: q.put},
+		InstancesKnown: true, Instances: []formula.Instance{{QMgr: "QM3", Cluster: "C1", Put: true, Reachable: true}},
 	}
-	return &situations.Observation{QMgr: "QM2", At: time.Now(), Complete: true, Repository: true, Rows: []situations.Row{orders}}, nil
+	return &formula.Observation{QMgr: "QM2", At: time.Now(), Complete: true, Repository: true, Rows: []formula.Row{orders}}, nil
 }
 
 // printer is a Recorder that prints the first finished action. journal.Open returns one that writes a file.

@@ -9,7 +9,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/statedb"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // executor carries out the steps that the workers decide. It records the start of an attempt, acts
@@ -65,17 +66,17 @@ func (e *executor) perform(s *step) {
 			return
 		}
 		switch s.action().Verb {
-		case situations.VerbRedistribute:
+		case formula.VerbRedistribute:
 			e.redistribute(s)
-		case situations.VerbExec:
+		case formula.VerbExec:
 			e.runProgram(s)
-		case situations.VerbMQSC:
+		case formula.VerbMQSC:
 			e.runCommand(s)
-		case situations.VerbWebhook:
+		case formula.VerbWebhook:
 			e.callWebhook(s)
-		case situations.VerbEvent:
+		case formula.VerbEvent:
 			e.writeEvent(s)
-		case situations.VerbStopConnection:
+		case formula.VerbStopConnection:
 			e.stopConnections(s)
 		default:
 			e.setAttributes(s)
@@ -117,7 +118,7 @@ func (e *executor) skipAction(s *step) {
 
 // writeEvent carries out the action "event" (a universal message), which only writes a line to the journal.
 func (e *executor) writeEvent(s *step) {
-	text := situations.Expand(s.action().Value, &s.row)
+	text := formula.Expand(s.action().Value, &s.row)
 	line := s.journalEntry(journal.Done, "")
 	if err := e.opt.Journal.Append(line, true); err != nil {
 		e.recordFailure(s, fmt.Errorf("journal: %w", err))
@@ -125,7 +126,7 @@ func (e *executor) writeEvent(s *step) {
 	}
 	e.log.Info("universal message", "situation", s.entry.key().Situation, "queue", s.target.Queue, "message", text)
 	e.mu.Lock()
-	e.stats.add(situations.VerbEvent, journal.Done)
+	e.stats.add(formula.VerbEvent, journal.Done)
 	e.results.add(s, &line)
 	s.entry.advance()
 	e.mu.Unlock()
@@ -135,7 +136,7 @@ func (e *executor) writeEvent(s *step) {
 // beginAttempt stores flight as the attempt in progress and writes its "started" line. Both are on disk before
 // the attempt acts. updateClaims, if set, runs under the lock. If either write fails, a lowering, a program or
 // a move does not start, but a raising does.
-func (e *executor) beginAttempt(s *step, flight *Flight, updateClaims func()) error {
+func (e *executor) beginAttempt(s *step, flight *statedb.Flight, updateClaims func()) error {
 	recordRequired := s.needsStartLine()
 	if recordRequired {
 		flight.Journal = e.opt.Journal.FileID()
@@ -165,7 +166,7 @@ func (e *executor) beginAttempt(s *step, flight *Flight, updateClaims func()) er
 	e.mu.Lock()
 	s.entry.uncountAttempt(s.index)
 	e.dropAttempt(s)
-	s.entry.setHolds([]Hold{{Code: HoldJournal, Text: err.Error()}}, time.Now())
+	s.entry.setHolds([]decide.Hold{{Code: decide.HoldJournal, Text: err.Error()}}, time.Now())
 	s.entry.retryAt = time.Now().Add(backoffFirst)
 	e.guards.refund(s)
 	e.mu.Unlock()
@@ -268,7 +269,7 @@ func (e *executor) overruleReason(s *step) string {
 		return s.entry.endReason
 	case s.entry.outdated:
 		return reasonEdited
-	case s.entry.progress.Parting && s.action().Verb == situations.VerbStopConnection:
+	case s.entry.progress.Parting && s.action().Verb == formula.VerbStopConnection:
 		return situationCleared
 	case f.Down != "":
 		return f.Down

@@ -8,7 +8,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/actions/statedb"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // recordingManager records the object of each attribute that is set or read back.
@@ -24,14 +27,14 @@ func (m *recordingManager) record(verb, queue, typ, attr string) {
 	m.calls = append(m.calls, verb+" "+typ+"("+queue+") "+attr)
 }
 
-func (m *recordingManager) Set(ctx context.Context, queue, typ string, values []Value) error {
+func (m *recordingManager) Set(ctx context.Context, queue, typ string, values []decide.Value) error {
 	for _, v := range values {
 		m.record("ALTER", queue, typ, v.Attr)
 	}
 	return m.QueueManager.Set(ctx, queue, typ, values)
 }
 
-func (m *recordingManager) ReadBack(ctx context.Context, queue, typ string, attrs []string) ([]Value, error) {
+func (m *recordingManager) ReadBack(ctx context.Context, queue, typ string, attrs []string) ([]decide.Value, error) {
 	for _, attr := range attrs {
 		m.record("DISPLAY", queue, typ, attr)
 	}
@@ -45,7 +48,7 @@ func TestAlias_Priority_ChangesOnlyTheAlias(t *testing.T) {
 	down.UseQ = "any"
 	once := []string{"ALTER QALIAS(DCQ1) CLWLPRTY", "DISPLAY QALIAS(DCQ1) CLWLPRTY"}
 	for name, tt := range map[string]struct {
-		down situations.Action
+		down rule.Action
 		back func(*testing.T, *world)
 	}{
 		"another rule": {down, func(_ *testing.T, w *world) { w.tick(w.intent("D", closed), w.intent("E", open, priority("1"))) }},
@@ -73,7 +76,7 @@ func TestAlias_Priority_ChangesOnlyTheAlias(t *testing.T) {
 func TestAlias_UseQOfAnEarlierRelease_IsRestoredOnTheBase(t *testing.T) {
 	withEngine(t, func(w *world) {
 		w.typ, w.values[attrUseQ] = "QALIAS", useAny
-		cl := Claim{Target: localQueue, Attr: attrUseQ, Baseline: "QMGR", Set: useAny, Holders: []Holder{{Owner: "D", Value: useAny}}}
+		cl := decide.Claim{Target: localQueue, Attr: attrUseQ, Baseline: "QMGR", Set: useAny, Holders: []decide.Holder{{Owner: "D", Value: useAny}}}
 		w.store.claims[keyOf(cl.Target, cl.Attr)] = cl
 	}, func(t *testing.T, w *world) {
 		m := &recordingManager{QueueManager: w.engine.opt.Manager, w: w}
@@ -113,7 +116,7 @@ type baseFollower struct {
 	asked string
 }
 
-func (b *baseFollower) Landed(ctx context.Context, queue string, l *Landing) (Landing, bool) {
+func (b *baseFollower) Landed(ctx context.Context, queue string, l *statedb.Landing) (statedb.Landing, bool) {
 	b.asked = l.Base + " to " + queue
 	return b.fakeMover.Landed(ctx, queue, l)
 }
@@ -122,7 +125,7 @@ func TestAlias_Move_TakesMessagesFromTheBase(t *testing.T) {
 	withEngine(t, func(w *world) { w.typ, w.depth = "QALIAS", 10 }, func(t *testing.T, w *world) {
 		b := &baseFollower{fakeMover: w.mover}
 		w.engine.opt.Mover, w.mover.inTransit = b, 3
-		w.tick(w.intent("S", open, situations.Action{Verb: situations.VerbRedistribute, Address: true}))
+		w.tick(w.intent("S", open, rule.Action{Verb: formula.VerbRedistribute, Address: true}))
 		w.runIntervals(3)
 		if o := w.mover.orders; len(o) == 0 || o[0].Queue != "DCQ1" || o[0].Base != "DCQ1.BASE" || o[0].Type != "QALIAS" || b.asked != "DCQ1.BASE to DCQ1" {
 			t.Errorf("orders %+v, messages in transit from %s", o, b.asked)

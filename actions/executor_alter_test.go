@@ -6,14 +6,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 )
 
 // fakeWitness reports that QM3 sees a change at once, and that QM1 misses it during the first unseenFor calls.
 type fakeWitness struct{ unseenFor, calls int }
 
-func (s *fakeWitness) SeenBy(_ context.Context, queue string, values []Value) (seen, notYet []string) {
-	if queue != "DCQ1" || len(values) != 1 || values[0] != (Value{Attr: attrPut, Value: disabled}) {
+func (s *fakeWitness) SeenBy(_ context.Context, queue string, values []decide.Value) (seen, notYet []string) {
+	if queue != "DCQ1" || len(values) != 1 || values[0] != (decide.Value{Attr: attrPut, Value: disabled}) {
 		panic(fmt.Sprint(queue, values))
 	}
 	if s.calls++; s.calls <= s.unseenFor {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // IBM MQ accepts SUSPEND, RESUME, START CHANNEL and STOP CHANNEL at once, and carries them out later.
@@ -26,31 +26,33 @@ const (
 // awaitedChange is a command that the queue manager has accepted, and whose effect was not seen yet. Meanwhile a sample
 // with the old values proves nothing, so the target is neither compared nor changed. The zero value awaits nothing.
 type awaitedChange struct {
-	values []Value
+	values []decide.Value
 	until  time.Time
 }
 
 // isPending reports whether a row, sampled at a time, may still lack the change.
-func (c *awaitedChange) isPending(row *situations.Row, at time.Time) bool {
-	lacks := func(v Value) bool { return !decide.ShowsChange(row, decide.Change{Attr: v.Attr, After: v.Value}) }
+func (c *awaitedChange) isPending(row *formula.Row, at time.Time) bool {
+	lacks := func(v decide.Value) bool {
+		return !decide.ShowsChange(row, decide.Change{Attr: v.Attr, After: v.Value})
+	}
 	return at.Before(c.until) && slices.ContainsFunc(c.values, lacks)
 }
 
 // takesEffectLater reports whether the change of an attribute may follow the answer to its command.
 func takesEffectLater(attr string) bool {
-	return attr == situations.AttrStatus || decide.ClusterIn(attr) != ""
+	return attr == formula.AttrStatus || decide.ClusterIn(attr) != ""
 }
 
 // awaitAfterRestart awaits an unconfirmed change, because the daemon may have ended just after its command.
-func (tg *target) awaitAfterRestart(cl *Claim, now time.Time) {
+func (tg *target) awaitAfterRestart(cl *decide.Claim, now time.Time) {
 	if cl.Doubt && takesEffectLater(cl.Attr) {
-		tg.awaited.values = append(tg.awaited.values, Value{Attr: cl.Attr, Value: cl.Set})
+		tg.awaited.values = append(tg.awaited.values, decide.Value{Attr: cl.Attr, Value: cl.Set})
 		tg.awaited.until = now.Add(effectTimeout)
 	}
 }
 
 // setAndAwait sends changes that take effect later, and reads back until they show.
-func (e *executor) setAndAwait(ctx context.Context, s *step, attrs []string, want []Value) error {
+func (e *executor) setAndAwait(ctx context.Context, s *step, attrs []string, want []decide.Value) error {
 	for i := range want { // one at a time, to know which were accepted
 		err := e.opt.Manager.Set(ctx, s.target.Queue, s.row.Type, slices.Concat(want[i:i+1], s.stopMode()))
 		if isUnavailable(err) { // only the answer may be lost

@@ -9,8 +9,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // fakeConnections implements Connections for the readers of the world's queue.
@@ -79,8 +81,8 @@ func (w *world) wantDepth(n int) {
 	}
 }
 
-func stopConnection(idle time.Duration) situations.Action {
-	return situations.Action{Verb: situations.VerbStopConnection, Idle: idle}
+func stopConnection(idle time.Duration) rule.Action {
+	return rule.Action{Verb: formula.VerbStopConnection, Idle: idle}
 }
 
 func withReader(h *fakeConnections) func(*world) {
@@ -99,7 +101,7 @@ func TestStopConnection_MessagesMoveAfterTheSituationCleared(t *testing.T) {
 	withEngine(t, withReader(h), func(t *testing.T, w *world) {
 		w.sleep(2 * time.Second)
 		w.tick(w.intent("Hung", open, stopConnection(5*time.Second), moveAction))
-		w.wantHeld("Hung", HoldReader)
+		w.wantHeld("Hung", decide.HoldReader)
 		w.sleep(2900 * time.Millisecond)
 		if w.readers != 1 || len(w.results()) != 0 {
 			t.Fatalf("after 4.9 s: %d readers, journal %v", w.readers, w.results())

@@ -7,7 +7,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // journalEntry builds the journal entry for a step.
@@ -32,9 +33,9 @@ func (s *step) journalEntry(r journal.Result, reason string) journal.Entry {
 	}
 	switch {
 	case s.kind == stepPutBack:
-		line.Edge = situations.EdgeGuard
+		line.Edge = rule.EdgeGuard
 	case s.isRepeatRun || en.progress.Tries > 0:
-		line.Edge = situations.EdgeRetry
+		line.Edge = rule.EdgeRetry
 	}
 	changes := s.decision.Changes
 	if s.kind == stepPutBack {
@@ -55,10 +56,10 @@ func (s *step) journalEntry(r journal.Result, reason string) journal.Entry {
 }
 
 // describeUndo describes, for the journal, the raising with which a guard undoes a lowering.
-func describeUndo(a *situations.Action, c decide.Change) string {
+func describeUndo(a *rule.Action, c decide.Change) string {
 	switch decide.BaseAttr(c.Attr) {
-	case situations.AttrStatus, situations.AttrSuspend:
-		undo := situations.Action{Verb: decide.VerbOf(c.Attr, c.After), Clusters: a.Clusters}
+	case formula.AttrStatus, formula.AttrSuspend:
+		undo := rule.Action{Verb: decide.VerbOf(c.Attr, c.After), Clusters: a.Clusters}
 		return undo.String()
 	}
 	return string(a.Verb) + " " + c.After
@@ -92,7 +93,7 @@ func subjectOf(e *journal.Entry) (kind, name string) {
 }
 
 // writeJournal appends a line to the journal without waiting for a sync, counts it, and logs it.
-func (st *state) writeJournal(line journal.Entry, verb situations.Verb) {
+func (st *state) writeJournal(line journal.Entry, verb formula.Verb) {
 	if err := st.opt.Journal.Append(line, false); err != nil {
 		st.log.Error("journal not writable", "error", err)
 	}
@@ -138,7 +139,7 @@ func (st *state) journalDropped(en *entry) {
 func (st *state) journalRequest(action, by, queue, reason string, now time.Time) {
 	line := journal.Entry{
 		Time: now, ID: fmt.Sprintf("%s:%s:%s:%d", st.opt.QMgr, queue, action, now.UnixNano()), Attempt: 1,
-		QMgr: st.opt.QMgr, Queue: situations.ParseItem(queue).Queue(), Channel: situations.ParseItem(queue).Channel(), Item: situations.ParseItem(queue).Other(), Edge: situations.EdgeManual, Action: action, By: by, Result: journal.Done, Reason: reason,
+		QMgr: st.opt.QMgr, Queue: formula.ParseItem(queue).Queue(), Channel: formula.ParseItem(queue).Channel(), Item: formula.ParseItem(queue).Other(), Edge: rule.EdgeManual, Action: action, By: by, Result: journal.Done, Reason: reason,
 	}
 	if err := st.opt.Journal.Append(line, true); err != nil {
 		st.log.Error("journal not writable", "error", err)

@@ -7,10 +7,12 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/statedb"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
-func withKeeper(w *world) { w.opt.Keeper = &fakeKeeper{records: map[Target][]Out{}} }
+func withKeeper(w *world) { w.opt.Keeper = &fakeKeeper{records: map[decide.Target][]decide.Out{}} }
 
 // fillChangeSlots makes every change wait until free is called.
 func (w *world) fillChangeSlots() (free func()) {
@@ -24,7 +26,7 @@ func (w *world) fillChangeSlots() (free func()) {
 	}
 }
 
-func (w *world) availabilityIntent(edge situations.Edge, actions ...situations.Action) situations.Intent {
+func (w *world) availabilityIntent(edge rule.Edge, actions ...rule.Action) rule.Intent {
 	in := w.intent("D", edge, actions...)
 	in.MaxWait = time.Minute
 	return in
@@ -35,10 +37,10 @@ func TestWaitingLowering_SurvivesItsRepeat(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			withEngine(t, withKeeper, func(t *testing.T, w *world) {
 				w.depth = 3
-				w.setPeerReport(situations.ServiceServed, 1)
+				w.setPeerReport(formula.ServiceServed, 1)
 				free := w.fillChangeSlots()
 				w.tick(w.availabilityIntent(open, claimed(put(disabled))))
-				w.tick(w.availabilityIntent(situations.EdgeRepeat, claimed(put(disabled)), moveAction))
+				w.tick(w.availabilityIntent(rule.EdgeRepeat, claimed(put(disabled)), moveAction))
 				if clears {
 					w.tick(w.availabilityIntent(closed, revert))
 				}
@@ -64,7 +66,7 @@ func TestWaitingLowering_SurvivesItsRepeat(t *testing.T) {
 func TestRun_YieldsToLowerings_ForAQuarterOfMaxWait(t *testing.T) {
 	withEngine(t, withKeeper, func(t *testing.T, w *world) {
 		w.depth = 3
-		w.setPeerReport(situations.ServiceServed, 1)
+		w.setPeerReport(formula.ServiceServed, 1)
 		w.tick(w.availabilityIntent(open, put(disabled), moveAction))
 		for range longLine {
 			w.engine.workers.executor.changeLine.join(&waitingStep{place: time.Now()})
@@ -77,16 +79,16 @@ func TestRun_YieldsToLowerings_ForAQuarterOfMaxWait(t *testing.T) {
 }
 
 func TestPlaceInLine_OldMessagesFirst_EmptyRestoresLast(t *testing.T) {
-	en, now := &entry{intent: situations.Intent{MaxWait: time.Minute}}, time.Now()
-	place := func(kind decide.Kind, queue situations.Attributes) time.Time {
-		s := step{entry: en, at: now, decision: decide.Decision{Kind: kind}, row: situations.Row{Env: queue}}
+	en, now := &entry{intent: rule.Intent{MaxWait: time.Minute}}, time.Now()
+	place := func(kind decide.Kind, queue formula.Attributes) time.Time {
+		s := step{entry: en, at: now, decision: decide.Decision{Kind: kind}, row: formula.Row{Env: queue}}
 		return s.placeInLine()
 	}
 	places := []time.Time{
-		place(decide.KindRaising, situations.Attributes{CURDEPTH: 1, MSGAGE: 9}),
-		place(decide.KindLowering, situations.Attributes{CURDEPTH: 5, MSGAGE: 1}),
-		place(decide.KindLowering, situations.Attributes{}),
-		place(decide.KindRaising, situations.Attributes{}),
+		place(decide.KindRaising, formula.Attributes{CURDEPTH: 1, MSGAGE: 9}),
+		place(decide.KindLowering, formula.Attributes{CURDEPTH: 5, MSGAGE: 1}),
+		place(decide.KindLowering, formula.Attributes{}),
+		place(decide.KindRaising, formula.Attributes{}),
 	}
 	for i := range len(places) - 1 {
 		if !places[i].Before(places[i+1]) {
@@ -101,16 +103,16 @@ type countingStore struct {
 	sizes []int
 }
 
-func (s *countingStore) SaveActions(u Update) error {
+func (s *countingStore) SaveActions(u statedb.Update) error {
 	s.sizes = append(s.sizes, len(u.Progress))
 	return nil
 }
 
 func TestSave_WaitingWorkersShareATransaction(t *testing.T) {
 	store := new(countingStore)
-	st := newState(&Options{Store: store}, new(Stored))
+	st := newState(&Options{Store: store}, new(statedb.Stored))
 	st.saving.Lock() // an earlier transaction
-	entries := []*entry{{intent: situations.Intent{ID: "a"}}, {intent: situations.Intent{ID: "b"}}}
+	entries := []*entry{{intent: rule.Intent{ID: "a"}}, {intent: rule.Intent{ID: "b"}}}
 	for _, en := range entries {
 		st.outbox.add(en)
 	}

@@ -11,12 +11,15 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/redistribute"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // decideStep passes a sample to the engine, and returns the next step without performing it.
-func (w *world) decideStep(intents ...situations.Intent) *step {
+func (w *world) decideStep(intents ...rule.Intent) *step {
 	w.t.Helper()
 	e := w.engine
 	e.mu.Lock()
@@ -44,13 +47,13 @@ func TestOverruledBeforeItBegins(t *testing.T) {
 	reversed := func(w *world) { w.tick(w.intent("D", closed, revert)) }
 	for _, c := range []struct {
 		name     string
-		action   situations.Action // the zero value means a manual run
+		action   rule.Action // the zero value means a manual run
 		overrule func(*world)
 		line     string // the expected journal line
 		later    bool   // the action runs after the hold is released
 	}{
-		{"a hold, a person's run", situations.Action{}, hold, "redistribute blocked: held by anna", false},
-		{"a cancel, a person's run", situations.Action{}, cancel, "redistribute superseded: cancelled by anna", false},
+		{"a hold, a person's run", rule.Action{}, hold, "redistribute blocked: held by anna", false},
+		{"a cancel, a person's run", rule.Action{}, cancel, "redistribute superseded: cancelled by anna", false},
 		{"a hold, a rule's run", moveAction, hold, "redistribute blocked: held by anna", true},
 		{"a cancel, a rule's run", moveAction, cancel, "redistribute no_change: cancelled by anna", false},
 		{"a hold, a program", script, hold, "exec /opt/fix DCQ1 blocked: held by anna", true},
@@ -133,7 +136,7 @@ func TestManualRun_EndedWhileWaitingForASlot(t *testing.T) {
 				synctest.Wait()
 				w.runIntervals(2)
 				got := w.runOf(run.ID)
-				if !got.Over || got.State != string(MoveCancelled) || !strings.Contains(got.Report.Reason, c.reason) {
+				if !got.Over || got.State != string(redistribute.Cancelled) || !strings.Contains(got.Report.Reason, c.reason) {
 					t.Errorf("run %+v", got)
 				}
 				var lines []journal.Entry
@@ -156,12 +159,12 @@ func TestManualRun_EndedWhileWaitingForASlot(t *testing.T) {
 // An action counts as blocked from its first hold until it starts, even if the reason changes from the journal to
 // the state file.
 func TestBlockedUntilItBegins(t *testing.T) {
-	for name, in := range map[string]func(*world) situations.Intent{
-		"a program": func(w *world) situations.Intent {
+	for name, in := range map[string]func(*world) rule.Intent{
+		"a program": func(w *world) rule.Intent {
 			w.programs.takes = time.Hour
 			return w.intent("S", open, script)
 		},
-		"a change": func(w *world) situations.Intent {
+		"a change": func(w *world) rule.Intent {
 			w.setTakes = 20 * time.Second
 			return w.intent("S", open, put(disabled))
 		},
@@ -202,7 +205,7 @@ const slowWrite = 3500 * time.Millisecond
 // slowKeeper takes slowWrite to record a lowering.
 type slowKeeper struct{ *fakeKeeper }
 
-func (k slowKeeper) Keep(ctx context.Context, t Target, lowered []Out) error {
+func (k slowKeeper) Keep(ctx context.Context, t decide.Target, lowered []decide.Out) error {
 	if len(lowered) > 0 {
 		time.Sleep(slowWrite)
 	}
@@ -215,7 +218,7 @@ func TestSlowStart_ReaderIsBack_NothingIsLowered(t *testing.T) {
 	t.Parallel()
 	for _, slow := range []string{"journal", "keeper"} {
 		t.Run(slow, func(t *testing.T) {
-			keeper := &fakeKeeper{records: map[Target][]Out{}}
+			keeper := &fakeKeeper{records: map[decide.Target][]decide.Out{}}
 			withEngine(t, func(w *world) {
 				if w.opt.Keeper = (slowKeeper{keeper}); slow == "journal" {
 					w.opt.Keeper, w.journal.syncTakes = keeper, slowWrite
@@ -250,7 +253,7 @@ func TestSlowStart_ReaderStaysAway_IsLowered(t *testing.T) {
 
 func TestSlowStart_SituationCleared_NoActionRuns(t *testing.T) {
 	t.Parallel()
-	for _, a := range []situations.Action{script, {Verb: situations.VerbMQSC, Value: "PING QMGR"}, stopConnection(time.Second)} {
+	for _, a := range []rule.Action{script, {Verb: formula.VerbMQSC, Value: "PING QMGR"}, stopConnection(time.Second)} {
 		t.Run(string(a.Verb), func(t *testing.T) {
 			commands := 0
 			withEngine(t, func(w *world) {

@@ -8,21 +8,22 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/statedb"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // flightOf returns the stored form of a step's attempt in progress, so that the step can be finished after a
 // restart.
-func flightOf(s *step) *Flight {
-	return &Flight{
+func flightOf(s *step) *statedb.Flight {
+	return &statedb.Flight{
 		At: time.Now().UTC(), Kind: s.decision.Kind, Owner: s.decision.Owner, Changes: s.decision.Changes,
 		Drop: s.decision.Drop, Release: s.decision.Release, Guard: s.kind == stepPutBack,
-		Moving: s.action().Verb == situations.VerbRedistribute, Index: s.index,
+		Moving: s.action().Verb == formula.VerbRedistribute, Index: s.index,
 	}
 }
 
 // decisionOf rebuilds the decision that started an attempt in progress.
-func decisionOf(f *Flight) decide.Decision {
+func decisionOf(f *statedb.Flight) decide.Decision {
 	return decide.Decision{Result: decide.Act, Kind: f.Kind, Owner: f.Owner, Changes: f.Changes, Drop: f.Drop, Release: f.Release}
 }
 
@@ -50,7 +51,7 @@ func (e *executor) closeInterruptedAttempts() {
 		reason := "the daemon ended while messages were moved"
 		if !flight.Moving {
 			reason = "the daemon ended while " + describeRunning(s.action().Verb)
-			if s.action().Verb == situations.VerbExec && e.opt.Programs != nil {
+			if s.action().Verb == formula.VerbExec && e.opt.Programs != nil {
 				e.opt.Programs.End(s.attempt(), flight.Program)
 			}
 			e.mu.Lock()

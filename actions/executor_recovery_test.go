@@ -10,8 +10,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 func TestResumeFindsTheChangeMade(t *testing.T) {
@@ -141,7 +142,7 @@ func TestStateThatCannotBeStoredHoldsLowering(t *testing.T) {
 		w.tick(in)
 		w.runIntervals(3)
 		w.want(attrPut, enabled)
-		w.wantHeld("S", HoldJournal)
+		w.wantHeld("S", decide.HoldJournal)
 		w.store.setFailing(false)
 		w.runIntervals(3)
 		w.want(attrPut, disabled)
@@ -151,7 +152,7 @@ func TestStateThatCannotBeStoredHoldsLowering(t *testing.T) {
 func TestStoredIntentsSupersedeEachOtherAfterACrash(t *testing.T) {
 	withEngine(t, func(w *world) { w.others[0].Put = false }, func(_ *testing.T, w *world) {
 		w.tick(w.intent("D", open, put(disabled)))
-		w.wantHeld("D", HoldLastInstance)
+		w.wantHeld("D", decide.HoldLastInstance)
 		// The tick with the opposite edge was committed, but never dispatched.
 		w.intent("D", closed)
 		w.crash()
@@ -338,9 +339,9 @@ func TestRestoreOnAFullDisk_NextEdgeLowers(t *testing.T) {
 // The dwell time after a raising survives a restart.
 func TestDwell_SurvivesARestart(t *testing.T) {
 	withEngine(t, nil, func(t *testing.T, w *world) {
-		lower := func() situations.Intent {
+		lower := func() rule.Intent {
 			in := w.intent("D", open, put(disabled))
-			in.Guard = situations.GuardLimits{DwellSet: true, Dwell: situations.Persistence{Duration: time.Minute}}
+			in.Guard = rule.GuardLimits{DwellSet: true, Dwell: rule.Persistence{Duration: time.Minute}}
 			return in
 		}
 		w.tick(lower())
@@ -355,7 +356,7 @@ func TestDwell_SurvivesARestart(t *testing.T) {
 		w.tick(w.intent("E", closed), lower())
 		w.runIntervals(40)
 		w.want(attrPut, enabled)
-		w.wantHeld("D", HoldDwell)
+		w.wantHeld("D", decide.HoldDwell)
 		w.runIntervals(10)
 		w.want(attrPut, disabled)
 	})

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/actions/statedb"
 )
 
 // withJournalFile runs a test with a running engine. Like a daemon's, its journal begins with a line about the rules.
@@ -92,7 +93,7 @@ func TestUnsent_ClaimIsNeverStoredWithoutItsAttempt(t *testing.T) {
 	withEngine(t, nil, func(t *testing.T, w *world) {
 		in := w.intent("S", open, claimed(put(disabled)))
 		s := w.decideStep(in)
-		var next Update
+		var next statedb.Update
 		must(t, w.engine.executor.beginAttempt(s, flightOf(s), func() { w.engine.outbox.flush(&next) }))
 		if next.Progress[in.ID].Flight == nil {
 			t.Error("the transaction that gets the claims lacks the attempt")

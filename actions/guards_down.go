@@ -3,7 +3,9 @@ package actions
 import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/revise"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/statedb"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // usesFailedSample reports whether the newest sample has failed, and the entry is decided on it all the same. The
@@ -15,7 +17,7 @@ func (st *state) usesFailedSample(en *entry) bool {
 
 // addFactsWhileDown completes the facts from a failed sample. The lease lives in the queue manager, so the
 // daemon's last known role takes its place. The lock is held.
-func (st *state) addFactsWhileDown(f *Facts, en *entry, a *situations.Action) {
+func (st *state) addFactsWhileDown(f *decide.Facts, en *entry, a *rule.Action) {
 	view := &st.guards.view
 	f.Row, f.Present = decide.RowOf(view.latest, en.target.Queue)
 	f.Sampled = view.isFresh(view.latest, en, f.Now) && !decide.AltersAttributes(a)
@@ -24,14 +26,14 @@ func (st *state) addFactsWhileDown(f *Facts, en *entry, a *situations.Action) {
 }
 
 // obstacleWhileDown returns why an action must wait until the queue manager answers, or "". The lock is held.
-func (st *state) obstacleWhileDown(a *situations.Action) string {
+func (st *state) obstacleWhileDown(a *rule.Action) string {
 	qmgr := st.opt.QMgr
 	row, _ := decide.RowOf(st.guards.view.latest, st.qmgrTarget().Queue)
-	manager, _ := row.Env.(situations.QMgrAttributes)
+	manager, _ := row.Env.(formula.QMgrAttributes)
 	switch {
 	case a.Notifies():
 		return ""
-	case a.Verb != situations.VerbExec:
+	case a.Verb != formula.VerbExec:
 		return qmgr + " does not answer"
 	case manager.STATUS == "STANDBY":
 		return qmgr + " is active on another host, and no program runs on a standby"
@@ -67,7 +69,7 @@ func (b *outbox) splitOffNotifications(en *entry) {
 	en.progress.Notified = true
 	b.unsavedProgress[en] = true
 	b.unsavedIntents = append(b.unsavedIntents, in)
-	split := &entry{intent: in, afterSample: en.afterSample, progress: Progress{Edited: revise.Subset(en.stored(), indexes)}}
+	split := &entry{intent: in, afterSample: en.afterSample, progress: statedb.Progress{Edited: revise.Subset(en.stored(), indexes)}}
 	b.unsavedProgress[split] = true
 	b.add(split)
 }

@@ -4,16 +4,18 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // drainDelay returns why a program must wait for a drain, or "". Its rule does not open during a drain, but an
 // earlier edge may have attempts left. The lock is held.
-func (st *state) drainDelay(in *situations.Intent, a *situations.Action, f *Facts) string {
-	if a.Verb != situations.VerbExec {
+func (st *state) drainDelay(in *rule.Intent, a *rule.Action, f *decide.Facts) string {
+	if a.Verb != formula.VerbExec {
 		return ""
 	}
-	queue, isQueue := f.Row.Env.(situations.Attributes)
+	queue, isQueue := f.Row.Env.(formula.Attributes)
 	if !isQueue || queue.CURDEPTH > 0 || slices.Contains(f.Row.Missing, "CURDEPTH") {
 		return ""
 	}

@@ -9,8 +9,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // A hold blocks lowering, raising and programs. After its release, the actions that are still wanted run.
@@ -20,7 +22,7 @@ func TestHold_BlocksAllActions(t *testing.T) {
 		w.tick(w.intent("D", open, put(disabled), script))
 		w.runIntervals(5)
 		w.want(attrPut, enabled)
-		w.wantHeld("D", HoldPerson)
+		w.wantHeld("D", decide.HoldPerson)
 		w.crash() // the hold survives a restart
 		w.run()
 		w.runIntervals(2)
@@ -39,7 +41,7 @@ func TestHold_BlocksAllActions(t *testing.T) {
 		w.tick(w.intent("D", closed), w.intent("E", open, put(enabled)))
 		w.runIntervals(3)
 		w.want(attrPut, disabled) // a hold blocks raising, too
-		w.wantHeld("E", HoldPerson)
+		w.wantHeld("E", decide.HoldPerson)
 		if _, err := w.engine.ReleaseOnly("anna", queueName, ""); !errors.Is(err, ErrNothingHeld) || !strings.Contains(err.Error(), "DC*") {
 			t.Errorf("release by another name: %v", err)
 		}
@@ -51,7 +53,7 @@ func TestHold_BlocksAllActions(t *testing.T) {
 		for _, l := range w.journal.all() {
 			if l.Action == "hold" || l.Action == "release" {
 				by = append(by, l.Action+" "+l.Queue+" by "+l.By)
-				if l.Edge != situations.EdgeManual || l.Result != journal.Done {
+				if l.Edge != rule.EdgeManual || l.Result != journal.Done {
 					t.Errorf("line %+v", l)
 				}
 			}
@@ -109,14 +111,14 @@ func TestMaintenance_BlocksEarlierIntents(t *testing.T) {
 		w.tick(w.intent("D", open, put(disabled), event))
 		w.runIntervals(3)
 		w.want(attrPut, enabled)
-		w.wantHeld("D", HoldMaintenance)
+		w.wantHeld("D", decide.HoldMaintenance)
 		w.items.set(func(f *fakeItems) { f.window = false })
 		w.runIntervals(1)
 		w.want(attrPut, disabled)
 		if got := w.results(); got[0] != "put DISABLED blocked" || len(got) != 4 {
 			t.Errorf("journal %v", got)
 		}
-		w.engine.Suppress([]situations.Intent{w.intent("X", open, put(disabled))})
+		w.engine.Suppress([]rule.Intent{w.intent("X", open, put(disabled))})
 		lines := w.journal.all()
 		if l := lines[len(lines)-1]; l.Result != journal.Blocked || l.Situation != "X" || !strings.Contains(l.Reason, "maintenance") {
 			t.Errorf("line %+v", l)
@@ -126,7 +128,7 @@ func TestMaintenance_BlocksEarlierIntents(t *testing.T) {
 
 func freeze(t *testing.T, w *world) {
 	t.Helper()
-	_, err := w.engine.SetHold(PersonHold{Queue: "*", By: "anna", AllowRestore: true})
+	_, err := w.engine.SetHold(decide.PersonHold{Queue: "*", By: "anna", AllowRestore: true})
 	must(t, err)
 }
 
@@ -140,14 +142,14 @@ func TestFreeze_RestoresAndDoesNothingElse(t *testing.T) {
 		w.tick(w.intent("D", closed, put(enabled), script))
 		w.runIntervals(2)
 		w.want(attrPut, enabled)
-		w.wantHeld("D", HoldPerson)
+		w.wantHeld("D", decide.HoldPerson)
 
 		w.depth = 10
 		w.tick(w.intent("E", open, put(disabled)), w.intent("F", open, disableAll[1]))
 		w.runIntervals(30)
 		w.want(attrPut, enabled)
-		w.wantHeld("E", HoldPerson)
-		w.wantHeld("F", HoldPerson)
+		w.wantHeld("E", decide.HoldPerson)
+		w.wantHeld("F", decide.HoldPerson)
 		if w.programs.count() != 0 || w.depth != 10 {
 			t.Errorf("%d programs ran, and %d of 10 messages are left", w.programs.count(), w.depth)
 		}
@@ -189,22 +191,22 @@ func TestFreeze_TheLastInstanceGuardStillRestores(t *testing.T) {
 }
 
 func TestFreeze_RaisesOnlyWhatIsLowered(t *testing.T) {
-	priority := func(value string) situations.Action {
-		return situations.Action{Verb: situations.VerbPriority, Value: value}
+	priority := func(value string) rule.Action {
+		return rule.Action{Verb: formula.VerbPriority, Value: value}
 	}
-	start, stop := situations.Action{Verb: situations.VerbStartChannel}, situations.Action{Verb: situations.VerbStopChannel, AllowLast: true}
-	channel := situations.ChannelItem("TO.QM2").String()
+	start, stop := rule.Action{Verb: formula.VerbStartChannel}, rule.Action{Verb: formula.VerbStopChannel, AllowLast: true}
+	channel := formula.ChannelItem("TO.QM2").String()
 	for name, c := range map[string]struct {
 		item, attr, value string
-		before            []situations.Action
-		raise             situations.Action
+		before            []rule.Action
+		raise             rule.Action
 		want              string
 	}{
 		"a promotion":                 {queueName, attrPriority, "5", nil, priority("9"), "5"},
-		"a queue that a rule lowered": {queueName, attrPriority, "5", []situations.Action{priority("2")}, priority("5"), "5"},
+		"a queue that a rule lowered": {queueName, attrPriority, "5", []rule.Action{priority("2")}, priority("5"), "5"},
 		"a queue that was found at 0": {queueName, attrPriority, "0", nil, priority("1"), "1"},
-		"a channel stopped by hand":   {channel, attrStatus, situations.Stopped, nil, start, situations.Stopped},
-		"a channel stopped by a rule": {channel, attrStatus, situations.Started, []situations.Action{stop}, start, situations.Started},
+		"a channel stopped by hand":   {channel, attrStatus, formula.Stopped, nil, start, formula.Stopped},
+		"a channel stopped by a rule": {channel, attrStatus, formula.Started, []rule.Action{stop}, start, formula.Started},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withEngine(t, func(w *world) { w.item, w.values[c.attr] = c.item, c.value }, func(t *testing.T, w *world) {
@@ -268,7 +270,7 @@ func TestReleaseOne_LeavesTheOtherHolds(t *testing.T) {
 	withEngine(t, nil, func(t *testing.T, w *world) {
 		must(t, w.engine.Hold("anna", "*", "", time.Time{}))
 		w.runIntervals(1)
-		chosen, err := w.engine.SetHold(PersonHold{Queue: "*", By: "bruno"})
+		chosen, err := w.engine.SetHold(decide.PersonHold{Queue: "*", By: "bruno"})
 		must(t, err)
 		_, err = w.engine.ReleaseOne("bruno", "*", chosen.Since)
 		must(t, err)

@@ -7,7 +7,9 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/statedb"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // lowerBoth disables the instance on QM3 at the moment when the local one is disabled.
@@ -38,15 +40,15 @@ func TestTwoDaemonsLowerAtOnce(t *testing.T) {
 				w.want(attrPut, disabled)
 				w.runIntervals(1)
 				w.want(attrPut, enabled)
-				w.wantHeld("D", HoldDwell, HoldLastInstance)
+				w.wantHeld("D", decide.HoldDwell, decide.HoldLastInstance)
 				lines := w.journal.all()
 				guard := lines[len(lines)-2]
-				if guard.Edge != situations.EdgeGuard || guard.Action != "put ENABLED" || guard.Result != journal.Done {
+				if guard.Edge != rule.EdgeGuard || guard.Action != "put ENABLED" || guard.Result != journal.Done {
 					t.Errorf("line %+v", guard)
 				}
 				w.runIntervals(5)
 				w.want(attrPut, enabled)
-				w.wantHeld("D", HoldLastInstance)
+				w.wantHeld("D", decide.HoldLastInstance)
 				w.mu.Lock()
 				w.onSet, w.others[0].Put = nil, true
 				w.mu.Unlock()
@@ -84,17 +86,17 @@ func TestPutBackGivesUpAClaim(t *testing.T) {
 }
 
 // setPeerReport sets the peer's report on the other instance.
-func (w *world) setPeerReport(service situations.Service, depth int) {
+func (w *world) setPeerReport(service formula.Service, depth int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.others[0].Peer = situations.PeerReport{ServiceReport: situations.ServiceReport{Service: service}, Known: true, CurDepth: depth, MaxDepth: 100}
+	w.others[0].Peer = formula.PeerReport{ServiceReport: formula.ServiceReport{Service: service}, Known: true, CurDepth: depth, MaxDepth: 100}
 }
 
 func (w *world) wantLastReason(part string) {
 	w.t.Helper()
 	lines := w.journal.all()
 	for i := len(lines) - 1; i >= 0; i-- {
-		if lines[i].Edge == situations.EdgeGuard {
+		if lines[i].Edge == rule.EdgeGuard {
 			if !strings.Contains(lines[i].Reason, part) {
 				w.t.Errorf("the guard's reason is %q, want %q", lines[i].Reason, part)
 			}
@@ -108,21 +110,21 @@ func TestPriority_OthersHalfFull_IsNotKeptLowered(t *testing.T) {
 	withEngine(t, func(w *world) { w.opt.Peers, w.values[attrPriority], w.maxDepth = &fakePeers{}, "5", 100 }, func(_ *testing.T, w *world) {
 		down := claimed(priority("0"))
 		down.UseQ = "any"
-		w.setPeerReport(situations.ServiceServed, 49)
+		w.setPeerReport(formula.ServiceServed, 49)
 		w.tick(w.intent("D", open, down))
 		w.want(attrPriority, "0")
-		w.setPeerReport(situations.ServiceServed, 54) // moves alone fill it to half
+		w.setPeerReport(formula.ServiceServed, 54) // moves alone fill it to half
 		w.runIntervals(1)
 		w.want(attrPriority, "0")
-		w.setPeerReport(situations.ServiceServed, 55)
+		w.setPeerReport(formula.ServiceServed, 55)
 		w.runIntervals(1)
 		w.want(attrPriority, "5")
 		w.want(attrUseQ, "QMGR")
 		w.wantLastReason("half full")
-		w.setPeerReport(situations.ServiceServed, 50)
+		w.setPeerReport(formula.ServiceServed, 50)
 		w.runIntervals(4)
-		w.wantHeld("D", HoldLastInstance)
-		w.others[0].Peer = situations.PeerReport{} // a missing report does not block the lowering
+		w.wantHeld("D", decide.HoldLastInstance)
+		w.others[0].Peer = formula.PeerReport{} // a missing report does not block the lowering
 		w.runIntervals(1)
 		w.want(attrPriority, "0")
 	})
@@ -131,10 +133,10 @@ func TestPriority_OthersHalfFull_IsNotKeptLowered(t *testing.T) {
 func TestLastInstance_WithPeers_ComesBack(t *testing.T) {
 	t.Parallel()
 	leaves := func(w *world) { w.others = nil }
-	unserved := func(w *world) { w.setPeerReport(situations.ServiceUnserved, 0) }
+	unserved := func(w *world) { w.setPeerReport(formula.ServiceUnserved, 0) }
 	for _, c := range []struct {
 		name   string
-		action situations.Action
+		action rule.Action
 		lost   bool // the reply to the ALTER is lost
 		then   func(*world)
 		want   string
@@ -196,7 +198,7 @@ func TestLastInstance_ValueOfAPersonAfterAFailure_Stays(t *testing.T) {
 func TestPruneLowered_ForgetsAFailedAttemptOnlyAfterIt(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
-	row := situations.Row{Env: situations.Attributes{PUT: disabled}}
+	row := formula.Row{Env: formula.Attributes{PUT: disabled}}
 	for name, c := range map[string]struct {
 		back, want time.Time
 	}{
@@ -204,7 +206,7 @@ func TestPruneLowered_ForgetsAFailedAttemptOnlyAfterIt(t *testing.T) {
 		"an earlier sample": {back: now.Add(time.Second), want: now.Add(time.Second)},
 		"a later sample":    {back: now.Add(-time.Second)},
 	} {
-		en := &entry{progress: Progress{Lowered: []Lowered{{Changes: []decide.Change{{Attr: attrPut, Before: enabled, After: disabled}}, Back: c.back}}}}
+		en := &entry{progress: statedb.Progress{Lowered: []statedb.Lowered{{Changes: []decide.Change{{Attr: attrPut, Before: enabled, After: disabled}}, Back: c.back}}}}
 		changed := en.pruneLowered(&row, now)
 		if got := en.progress.Lowered[0].Back; !got.Equal(c.want) || changed == c.back.Equal(c.want) {
 			t.Errorf("%s: Back is %s; must be stored: %v", name, got, changed)

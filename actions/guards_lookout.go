@@ -10,7 +10,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/util/sleep"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // A lowering can begin to harm messages between two samples. The engine therefore checks the channels and the other
@@ -31,7 +32,7 @@ const (
 
 // instanceLooks are the last readings of the other instances of a target.
 type instanceLooks struct {
-	list []Look
+	list []decide.Look
 	at   time.Time
 	// filled has the depths that filling moves have caused, and fillEnded is the end of the last one; see mayFillTargets.
 	filled    map[string]int
@@ -39,7 +40,7 @@ type instanceLooks struct {
 }
 
 // addTo returns the row with the looks.
-func (l *instanceLooks) addTo(row *situations.Row, now time.Time) situations.Row {
+func (l *instanceLooks) addTo(row *formula.Row, now time.Time) formula.Row {
 	looks := l.list
 	if now.Sub(l.at) >= lookValidity {
 		looks = slices.Clone(looks)
@@ -51,7 +52,7 @@ func (l *instanceLooks) addTo(row *situations.Row, now time.Time) situations.Row
 }
 
 // record stores the looks that were requested at the given time.
-func (l *instanceLooks) record(looks []Look, at time.Time, isFilling bool) {
+func (l *instanceLooks) record(looks []decide.Look, at time.Time, isFilling bool) {
 	moved := map[string]int{}
 	for _, look := range looks {
 		moved[look.QMgr] = min(look.Depth, l.filled[look.QMgr])
@@ -65,7 +66,7 @@ func (l *instanceLooks) record(looks []Look, at time.Time, isFilling bool) {
 }
 
 // mayFillTargets reports whether the entry's moves go on beyond half of MAXDEPTH, as those by hand do.
-func (en *entry) mayFillTargets() bool { return en.intent.Origin == situations.ByHand }
+func (en *entry) mayFillTargets() bool { return en.intent.Origin == rule.ByHand }
 
 // runLookout checks the lowerings until ctx ends. A silent peer must not delay the check of the channels, so each
 // check has its own goroutine.
@@ -88,7 +89,7 @@ func (e *Engine) runLookout(ctx context.Context) {
 }
 
 // guardedActions returns the actions whose lowering is in force, and that their rule allows the guards to undo.
-func (en *entry) guardedActions() (list []*situations.Action) {
+func (en *entry) guardedActions() (list []*rule.Action) {
 	for _, l := range en.progress.Lowered {
 		if a := &en.intent.Actions[l.Action]; en.live() && !en.intent.Guard.AllowsLast(a) {
 			list = append(list, a)
@@ -139,7 +140,7 @@ func (e *Engine) checkChannels(ctx context.Context) {
 }
 
 // testPauses adds a reading of the paused channels to the test of one entry. The lock is held.
-func (e *Engine) testPauses(en *entry, pauses []Pause, at time.Time) {
+func (e *Engine) testPauses(en *entry, pauses []decide.Pause, at time.Time) {
 	tg := e.outbox.targetOf(en.target)
 	switch {
 	case en.hasDisabledPut():
@@ -167,7 +168,7 @@ func (e *Engine) testPauses(en *entry, pauses []Pause, at time.Time) {
 // needsLooks reports whether an entry has a guarded lowering of a queue, or waits to repeat one that was undone.
 func (en *entry) needsLooks() bool {
 	wasUndone := en.live() && en.progress.Reached > en.progress.Next
-	return en.target.Item().Group == situations.GroupQueue && (wasUndone || len(en.guardedActions()) > 0)
+	return en.target.Item().Group == formula.GroupQueue && (wasUndone || len(en.guardedActions()) > 0)
 }
 
 // checkInstances undoes the lowerings whose messages the other instances cannot take any more.
@@ -205,17 +206,17 @@ func (e *Engine) targetsToLookAt() (targets []*target) {
 }
 
 // sampledRow returns the row of a target in the last sample that has read it. The lock is held.
-func (e *Engine) sampledRow(tg *target) (situations.Row, *situations.Observation) {
+func (e *Engine) sampledRow(tg *target) (formula.Row, *formula.Observation) {
 	obs := e.guards.view.sampleOf(tg.Queue)
 	if obs == nil {
-		return situations.Row{}, nil
+		return formula.Row{}, nil
 	}
 	row, _ := decide.RowOf(obs, tg.Queue)
 	return row, obs
 }
 
 // recordLooks stores the looks at the other instances of a target, and decides on them.
-func (e *Engine) recordLooks(tg *target, looks []Look, at time.Time) {
+func (e *Engine) recordLooks(tg *target, looks []decide.Look, at time.Time) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	tg.looks.record(looks, at, slices.ContainsFunc(tg.entries, func(en *entry) bool { return en.isMoving() && en.mayFillTargets() }))

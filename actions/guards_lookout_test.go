@@ -6,14 +6,16 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // fakeLookout has a channel that pauses, and one other instance.
 type fakeLookout struct {
 	mu       sync.Mutex
 	isPaused func() bool
-	look     Look
+	look     decide.Look
 	calls    int
 }
 
@@ -23,35 +25,35 @@ func (l *fakeLookout) change(do func()) {
 	do()
 }
 
-func (l *fakeLookout) PausedChannels(context.Context) (pauses []Pause, _ error) {
+func (l *fakeLookout) PausedChannels(context.Context) (pauses []decide.Pause, _ error) {
 	l.change(func() {
 		l.calls++
 		if l.isPaused != nil && l.isPaused() {
-			pauses = []Pause{{Channel: "TO.QM2", Retry: time.Second}}
+			pauses = []decide.Pause{{Channel: "TO.QM2", Retry: time.Second}}
 		}
 	})
 	return pauses, nil
 }
 
-func (l *fakeLookout) LookAtInstances(context.Context, string, []string) (looks []Look) {
+func (l *fakeLookout) LookAtInstances(context.Context, string, []string) (looks []decide.Look) {
 	l.change(func() {
 		l.calls++
-		looks = []Look{l.look}
+		looks = []decide.Look{l.look}
 	})
 	return looks
 }
 
 // withLookout runs a test in which samples come each minute, so that only the lookout can end a lowering in time.
-func withLookout(t *testing.T, lower situations.Action, test func(*world, *fakeLookout)) {
+func withLookout(t *testing.T, lower rule.Action, test func(*world, *fakeLookout)) {
 	t.Helper()
-	l := &fakeLookout{look: Look{QMgr: "QM3", MaxDepth: 100}}
+	l := &fakeLookout{look: decide.Look{QMgr: "QM3", MaxDepth: 100}}
 	setup := func(w *world) {
 		w.opt.Lookout = l
 		w.interval = time.Minute
 		w.maxDepth = 100
 		w.values[attrRank] = "5"
 		w.others[0].ClwlRank = 5
-		w.setPeerReport(situations.ServiceServed, 0)
+		w.setPeerReport(formula.ServiceServed, 0)
 	}
 	withEngine(t, setup, func(t *testing.T, w *world) {
 		w.runIntervals(1)
@@ -78,7 +80,7 @@ func TestLookout_APutThatHoldsUpAChannelEnds(t *testing.T) {
 		w.run()
 		w.runIntervals(3)
 		w.want(attrPut, enabled)
-		w.wantHeld("D", HoldBound)
+		w.wantHeld("D", decide.HoldBound)
 	})
 }
 
@@ -106,15 +108,15 @@ func TestLookout_AllowLastAcceptsAPause(t *testing.T) {
 
 func TestLookout_ALoweringEndsWhenTheOtherInstanceCannotCope(t *testing.T) {
 	for name, c := range map[string]struct {
-		lower        situations.Action
-		look         Look
+		lower        rule.Action
+		look         decide.Look
 		attr, want   string
 		partOfReason string
 	}{
-		"filled by moves":  {put(disabled), Look{Depth: 54}, attrPut, disabled, ""},
-		"put":              {put(disabled), Look{Depth: 55}, attrPut, enabled, "half full"},
-		"rank":             {rank("0"), Look{Depth: 55}, attrRank, "5", "half full"},
-		"a failing reader": {rank("0"), Look{SetsAside: true}, attrRank, "5", "backout queue"},
+		"filled by moves":  {put(disabled), decide.Look{Depth: 54}, attrPut, disabled, ""},
+		"put":              {put(disabled), decide.Look{Depth: 55}, attrPut, enabled, "half full"},
+		"rank":             {rank("0"), decide.Look{Depth: 55}, attrRank, "5", "half full"},
+		"a failing reader": {rank("0"), decide.Look{SetsAside: true}, attrRank, "5", "backout queue"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withLookout(t, c.lower, func(w *world, l *fakeLookout) {
@@ -133,7 +135,7 @@ func TestPut_WaitsWhileSendersMayBeBound(t *testing.T) {
 	evenIfBound := put(disabled)
 	evenIfBound.EvenIfBound = true
 	for name, c := range map[string]struct {
-		lower situations.Action
+		lower rule.Action
 		want  string
 	}{"by default": {put(disabled), enabled}, "even_if_bound": {evenIfBound, disabled}, "allow_last": {allowLast(put(disabled)), disabled}} {
 		t.Run(name, func(t *testing.T) {

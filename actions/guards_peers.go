@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/statedb"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // peersTimeout limits the total time of the two requests to the peers about one lowering.
@@ -66,14 +68,14 @@ func (e *executor) agreeWithPeers(s *step) bool {
 // keepRefusalOfPeers drops the holds of an action that the local guards allow. A refusal by the peers stands until they
 // have been asked again, or else a blocked lowering would look begun at each sample. The lock is held.
 func (en *entry) keepRefusalOfPeers(kind decide.Kind) {
-	wasRefused := len(en.holds) == 1 && (en.holds[0].Code == HoldPeers || en.holds[0].Code == HoldLastInstance)
+	wasRefused := len(en.holds) == 1 && (en.holds[0].Code == decide.HoldPeers || en.holds[0].Code == decide.HoldLastInstance)
 	if !wasRefused || kind != decide.KindLowering || en.peersRefusedSample == 0 {
 		en.holds = nil
 	}
 }
 
 // askPeers queries the peers, and returns the strictest decision among the given instances.
-func (e *executor) askPeers(ctx context.Context, s *step, rows []*situations.Row, qmid string) (result decide.PeerResult, why string) {
+func (e *executor) askPeers(ctx context.Context, s *step, rows []*formula.Row, qmid string) (result decide.PeerResult, why string) {
 	if len(rows) == 0 {
 		return decide.PeersAllow, ""
 	}
@@ -89,7 +91,7 @@ func (e *executor) askPeers(ctx context.Context, s *step, rows []*situations.Row
 		return decide.PeersWithdraw, "the peers cannot be asked: " + err.Error()
 	}
 	answers := decide.SplitByQueue(&reply, rows, queue)
-	q := decide.WitnessQuery{QMID: qmid, Lever: s.lever(e.opt.V6), ServedOnly: s.entry.intent.Origin != situations.ByHand}
+	q := decide.WitnessQuery{QMID: qmid, Lever: s.lever(e.opt.V6), ServedOnly: s.entry.intent.Origin != rule.ByHand}
 	for _, row := range rows {
 		q.Row, q.Need = row, decide.RequiredInstances(s.action(), &s.entry.intent.Guard, row, q.Lever)
 		if rowResult, reason := decide.ByWitnesses(&q, answers[row.Queue]); rowResult > result {
@@ -102,15 +104,15 @@ func (e *executor) askPeers(ctx context.Context, s *step, rows []*situations.Row
 // waitForPeers delays a step until the next sample. It writes a journal line if the code of the hold
 // has changed.
 func (e *executor) waitForPeers(s *step, result decide.PeerResult, why string) {
-	code := HoldPeers
+	code := decide.HoldPeers
 	if result == decide.PeersTooFew {
-		code = HoldLastInstance
+		code = decide.HoldLastInstance
 	}
 	e.mu.Lock()
 	if result != decide.PeersWait {
 		e.guards.unpublish(s.target.Target)
 	}
-	s.entry.setHolds([]Hold{{Code: code, Text: why}}, time.Now())
+	s.entry.setHolds([]decide.Hold{{Code: code, Text: why}}, time.Now())
 	s.entry.peersRefusedSample = e.guards.view.sampleCount
 	e.guards.refund(s)
 	isNew := s.entry.reportedHolds != string(code)
@@ -133,18 +135,18 @@ type publication struct {
 }
 
 // publications maps each target to its publication. The engine's lock guards it.
-type publications map[Target]*publication
+type publications map[decide.Target]*publication
 
 // newPublications publishes the lowerings that were under way or had failed when the daemon ended.
 // The queue manager may still carry them out.
-func newPublications(stored []StoredIntent, now time.Time) publications {
+func newPublications(stored []statedb.StoredIntent, now time.Time) publications {
 	ps := publications{}
 	for i := range stored {
 		in := &stored[i].Intent
 		t := decide.TargetOf(in)
 		if a, changes := possibleLowering(&stored[i]); a != nil && !decide.IsQueuePriority(decide.LeverOn(t, a, changes, false)) {
 			until := now.Add(in.Interval)
-			ps[t] = &publication{queues: map[string]bool{}, all: t.Item().Group != situations.GroupQueue, until: until, sampleAfter: until}
+			ps[t] = &publication{queues: map[string]bool{}, all: t.Item().Group != formula.GroupQueue, until: until, sampleAfter: until}
 			if !ps[t].all {
 				ps[t].queues[t.Queue] = true
 			}
@@ -155,7 +157,7 @@ func newPublications(stored []StoredIntent, now time.Time) publications {
 
 // possibleLowering returns the action of a stored intent whose last attempt may yet lower an instance, or nil.
 // The direction of an attempt is not stored once it has ended, so every unfinished change counts.
-func possibleLowering(stored *StoredIntent) (*situations.Action, []decide.Change) {
+func possibleLowering(stored *statedb.StoredIntent) (*rule.Action, []decide.Change) {
 	p, actions := &stored.Progress, stored.Intent.Actions
 	switch f := p.Flight; {
 	case f != nil && f.Kind == decide.KindLowering && f.Index < len(actions):
@@ -166,11 +168,11 @@ func possibleLowering(stored *StoredIntent) (*situations.Action, []decide.Change
 	return nil, nil
 }
 
-func (ps publications) isPlanned(t Target) bool { return ps[t] != nil && ps[t].planned }
+func (ps publications) isPlanned(t decide.Target) bool { return ps[t] != nil && ps[t].planned }
 
 // publish announces to the peers that lowering a target will take these instances out of the
 // balancing.
-func (ps publications) publish(t Target, rows []*situations.Row) {
+func (ps publications) publish(t decide.Target, rows []*formula.Row) {
 	p := ps[t]
 	if p == nil {
 		p = &publication{queues: map[string]bool{}}
@@ -184,7 +186,7 @@ func (ps publications) publish(t Target, rows []*situations.Row) {
 
 // recordAttempt records the end of an attempt to lower a target. A command without a reply may still wait
 // in the queue manager, so only a sample that begins an interval later shows its result.
-func (ps publications) recordAttempt(t Target, now time.Time, interval time.Duration, confirmed bool) {
+func (ps publications) recordAttempt(t decide.Target, now time.Time, interval time.Duration, confirmed bool) {
 	if !ps.isPlanned(t) {
 		return
 	}
@@ -199,7 +201,7 @@ func (ps publications) recordAttempt(t Target, now time.Time, interval time.Dura
 
 // withdraw cancels the plan to lower a target. An earlier attempt stays published until a sample shows
 // its result.
-func (ps publications) withdraw(t Target) {
+func (ps publications) withdraw(t decide.Target) {
 	if p := ps[t]; p != nil {
 		p.planned = false
 		if p.until.IsZero() {
@@ -209,21 +211,21 @@ func (ps publications) withdraw(t Target) {
 }
 
 // obsolete reports whether the publication is no longer needed, given the last successful sample.
-func (p *publication) obsolete(now time.Time, good *situations.Observation) bool {
+func (p *publication) obsolete(now time.Time, good *formula.Observation) bool {
 	return !p.planned && now.After(p.until) && good != nil && good.At.After(p.sampleAfter)
 }
 
 // Publishing lists the lowerings that this daemon plans, and the attempted lowerings whose result no
 // sample has shown yet. The peers read the list in this daemon's status.
-func (e *Engine) Publishing() []PeerIntent {
+func (e *Engine) Publishing() []decide.PeerIntent {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.publishedIntents()
 }
 
-func (st *state) publishedIntents() []PeerIntent {
+func (st *state) publishedIntents() []decide.PeerIntent {
 	now := time.Now()
-	var out []PeerIntent
+	var out []decide.PeerIntent
 	for t, p := range st.guards.published {
 		if p.obsolete(now, st.guards.view.lastGood) {
 			delete(st.guards.published, t)
@@ -235,9 +237,9 @@ func (st *state) publishedIntents() []PeerIntent {
 			}
 		}
 		for queue := range p.queues {
-			out = append(out, PeerIntent{QMgr: st.opt.QMgr, QMID: st.guards.qmid(), Queue: queue})
+			out = append(out, decide.PeerIntent{QMgr: st.opt.QMgr, QMID: st.guards.qmid(), Queue: queue})
 		}
 	}
-	slices.SortFunc(out, func(a, b PeerIntent) int { return strings.Compare(a.Queue, b.Queue) })
+	slices.SortFunc(out, func(a, b decide.PeerIntent) int { return strings.Compare(a.Queue, b.Queue) })
 	return slices.Compact(out)
 }

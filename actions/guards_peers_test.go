@@ -7,35 +7,36 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // fakePeers returns the configured answer of the other daemons.
 type fakePeers struct {
-	intents []PeerIntent
-	rows    []PeerInstance
+	intents []decide.PeerIntent
+	rows    []decide.PeerInstance
 	err     error
 	asked   int
 	onAsk   func()
 }
 
-func (p *fakePeers) Look(context.Context, string) (PeerLook, error) {
+func (p *fakePeers) Look(context.Context, string) (decide.PeerLook, error) {
 	p.asked++
 	if p.onAsk != nil {
 		p.onAsk()
 	}
-	return PeerLook{Intents: p.intents, Instances: p.rows}, p.err
+	return decide.PeerLook{Intents: p.intents, Instances: p.rows}, p.err
 }
 
 // witnessOnQM3 returns a peer's report that makes it a witness for the other instance of the world's queue.
-func witnessOnQM3() []PeerInstance {
-	return []PeerInstance{{QMgr: "QM3", Put: true, ClwlRank: 9, ClwlPrty: 9, Service: situations.ServiceServed}}
+func witnessOnQM3() []decide.PeerInstance {
+	return []decide.PeerInstance{{QMgr: "QM3", Put: true, ClwlRank: 9, ClwlPrty: 9, Service: formula.ServiceServed}}
 }
 
 func TestPeers(t *testing.T) {
 	t.Parallel()
-	other := func(qmid string) []PeerIntent {
-		return []PeerIntent{{QMgr: "QM3", QMID: qmid, Queue: queueName}}
+	other := func(qmid string) []decide.PeerIntent {
+		return []decide.PeerIntent{{QMgr: "QM3", QMID: qmid, Queue: queueName}}
 	}
 	t.Run("no rival", func(t *testing.T) {
 		p := &fakePeers{rows: witnessOnQM3()}
@@ -64,7 +65,7 @@ func TestPeers(t *testing.T) {
 			w.tick(w.intent("D", open, put(disabled)))
 			w.runIntervals(3)
 			w.want(attrPut, enabled)
-			w.wantHeld("D", HoldPeers)
+			w.wantHeld("D", decide.HoldPeers)
 			if n := len(w.engine.Publishing()); n != 0 {
 				t.Error("still published while the other goes first")
 			}
@@ -87,12 +88,12 @@ func TestPeers(t *testing.T) {
 		})
 	})
 	t.Run("the peer has lowered, but the repository does not show it yet", func(t *testing.T) {
-		p := &fakePeers{rows: []PeerInstance{{QMgr: "QM3", QMID: "QM3_C", Put: false, Service: situations.ServiceServed}}}
+		p := &fakePeers{rows: []decide.PeerInstance{{QMgr: "QM3", QMID: "QM3_C", Put: false, Service: formula.ServiceServed}}}
 		withEngine(t, func(w *world) { w.opt.Peers = p }, func(t *testing.T, w *world) {
 			w.tick(w.intent("D", open, put(disabled)))
 			w.runIntervals(2)
 			w.want(attrPut, enabled)
-			w.wantHeld("D", HoldLastInstance)
+			w.wantHeld("D", decide.HoldLastInstance)
 			if n := len(w.engine.Publishing()); n != 0 {
 				t.Error("still published, so the other would wait for it")
 			}
@@ -112,7 +113,7 @@ func TestPeers(t *testing.T) {
 			w.tick(w.intent("D", open, put(disabled)))
 			w.runIntervals(1)
 			w.want(attrPut, enabled)
-			w.wantHeld("D", HoldPeers)
+			w.wantHeld("D", decide.HoldPeers)
 			if n := len(w.engine.Publishing()); n != 0 {
 				t.Error("still published, so all other daemons would wait for it")
 			}
@@ -127,7 +128,7 @@ func TestPeers(t *testing.T) {
 			w.tick(w.intent("D", open, put(disabled)))
 			w.runIntervals(3)
 			w.want(attrPut, enabled)
-			w.wantHeld("D", HoldPeers)
+			w.wantHeld("D", decide.HoldPeers)
 			w.tick(w.intent("D", closed), w.intent("A", open, allowLast(put(disabled))))
 			w.want(attrPut, disabled) // allow_last needs no witness
 			w.runIntervals(1)
@@ -138,11 +139,11 @@ func TestPeers(t *testing.T) {
 }
 
 // clusterQueue returns a queue of QM2 in C1 with a second instance on QM3. otherTakesPuts is that instance's PUT.
-func clusterQueue(name string, otherTakesPuts bool) situations.Row {
-	return situations.Row{
+func clusterQueue(name string, otherTakesPuts bool) formula.Row {
+	return formula.Row{
 		Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
-		Env: situations.Attributes{QUEUE: name, CLUSTER: "C1", PUT: enabled},
-		Instances: []situations.Instance{
+		Env: formula.Attributes{QUEUE: name, CLUSTER: "C1", PUT: enabled},
+		Instances: []formula.Instance{
 			{QMgr: "QM2", Cluster: "C1", Local: true, Put: true, Reachable: true},
 			{QMgr: "QM3", Cluster: "C1", Put: otherTakesPuts, Reachable: true},
 		},
@@ -154,26 +155,28 @@ func TestAskPeers_SeveralQueuesInOneRequest(t *testing.T) {
 	t.Parallel()
 	a, b := clusterQueue("A", true), clusterQueue("B", true)
 	a.Instances[1].QMID, b.Instances[1].QMID = "QM3", "QM3"
-	intent := func(qmid, queue string) PeerIntent { return PeerIntent{QMgr: qmid, QMID: qmid, Queue: queue} }
-	both := []PeerInstance{{QMgr: "QM3", QMID: "QM3", Queue: "A", Put: true}, {QMgr: "QM3", QMID: "QM3", Queue: "B", Put: true}}
+	intent := func(qmid, queue string) decide.PeerIntent {
+		return decide.PeerIntent{QMgr: qmid, QMID: qmid, Queue: queue}
+	}
+	both := []decide.PeerInstance{{QMgr: "QM3", QMID: "QM3", Queue: "A", Put: true}, {QMgr: "QM3", QMID: "QM3", Queue: "B", Put: true}}
 	for _, c := range []struct {
 		name string
 		qmid string
-		look PeerLook
+		look decide.PeerLook
 		want decide.PeerResult
 	}{
-		{"a witness for both", "QM2", PeerLook{Instances: both}, decide.PeersAllow},
-		{"a witness for the first only", "QM2", PeerLook{Instances: both[:1]}, decide.PeersWithdraw},
-		{"a lower QMID wants the second", "QM4", PeerLook{Instances: both, Intents: []PeerIntent{intent("QM3", "B")}}, decide.PeersWithdraw},
-		{"a higher QMID wants the second", "QM2", PeerLook{Instances: both, Intents: []PeerIntent{intent("QM3", "B")}}, decide.PeersWait},
-		{"another queue", "QM2", PeerLook{Instances: both, Intents: []PeerIntent{intent("QM3", "C")}}, decide.PeersAllow},
-		{"the second is down there", "QM2", PeerLook{Instances: []PeerInstance{both[0], {QMgr: "QM3", QMID: "QM3", Queue: "B"}}}, decide.PeersTooFew},
+		{"a witness for both", "QM2", decide.PeerLook{Instances: both}, decide.PeersAllow},
+		{"a witness for the first only", "QM2", decide.PeerLook{Instances: both[:1]}, decide.PeersWithdraw},
+		{"a lower QMID wants the second", "QM4", decide.PeerLook{Instances: both, Intents: []decide.PeerIntent{intent("QM3", "B")}}, decide.PeersWithdraw},
+		{"a higher QMID wants the second", "QM2", decide.PeerLook{Instances: both, Intents: []decide.PeerIntent{intent("QM3", "B")}}, decide.PeersWait},
+		{"another queue", "QM2", decide.PeerLook{Instances: both, Intents: []decide.PeerIntent{intent("QM3", "C")}}, decide.PeersAllow},
+		{"the second is down there", "QM2", decide.PeerLook{Instances: []decide.PeerInstance{both[0], {QMgr: "QM3", QMID: "QM3", Queue: "B"}}}, decide.PeersTooFew},
 	} {
 		p := &recordingPeers{look: c.look}
 		e := &executor{state: &state{opt: Options{Peers: p}}}
-		in := situations.Intent{Actions: []situations.Action{{Verb: situations.VerbSuspend}}}
-		s := &step{target: &target{Target: Target{QMgr: "QM2", Queue: qmgrItem}}, entry: &entry{intent: in}}
-		got, why := e.askPeers(t.Context(), s, []*situations.Row{&a, &b}, c.qmid)
+		in := rule.Intent{Actions: []rule.Action{{Verb: formula.VerbSuspend}}}
+		s := &step{target: &target{Target: decide.Target{QMgr: "QM2", Queue: qmgrItem}}, entry: &entry{intent: in}}
+		got, why := e.askPeers(t.Context(), s, []*formula.Row{&a, &b}, c.qmid)
 		if got != c.want || !slices.Equal(p.asked, []string{""}) {
 			t.Errorf("%s: %d (%s); asked %q", c.name, got, why, p.asked)
 		}
@@ -182,11 +185,11 @@ func TestAskPeers_SeveralQueuesInOneRequest(t *testing.T) {
 
 // recordingPeers returns a fixed answer, and records the queues that it was asked about.
 type recordingPeers struct {
-	look  PeerLook
+	look  decide.PeerLook
 	asked []string
 }
 
-func (p *recordingPeers) Look(_ context.Context, queue string) (PeerLook, error) {
+func (p *recordingPeers) Look(_ context.Context, queue string) (decide.PeerLook, error) {
 	p.asked = append(p.asked, queue)
 	return p.look, nil
 }

@@ -8,8 +8,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/statedb"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // The journal gets one line while the other instances are unknown, and one more when they become known.
@@ -38,20 +41,20 @@ func TestGuardsHoldLowering(t *testing.T) {
 		name string
 		set  func(*world)
 		free func(*world) // removes the cause
-		code Code
-		act  situations.Action
+		code decide.Code
+		act  rule.Action
 	}{
-		{"last instance", func(w *world) { w.others[0].Put = false }, func(w *world) { w.others[0].Put = true }, HoldLastInstance, put(disabled)},
-		{"suspended", func(w *world) { w.others[0].Suspended = true }, func(w *world) { w.others[0].Suspended = false }, HoldLastInstance, put(disabled)},
-		{"channel down", func(w *world) { w.others[0].Reachable = false }, func(w *world) { w.others[0].Reachable = true }, HoldLastInstance, put(disabled)},
-		{"lower rank", func(w *world) { w.values[attrRank] = "3" }, func(w *world) { w.others[0].ClwlRank = 3 }, HoldLastInstance, put(disabled)},
-		{"not known", func(w *world) { w.known = false }, func(w *world) { w.known = true }, HoldLastInstance, put(disabled)},
-		{"same rank", func(w *world) { w.values[attrRank], w.others[0].ClwlRank = "9", 0 }, func(w *world) { w.others[0].ClwlRank = 9 }, HoldLastInstance, rank("0")},
-		{"stale repository", func(w *world) { w.stale = true }, func(w *world) { w.stale = false }, HoldRepository, allowLast(put(disabled))},
-		{"trigger queue", func(w *world) { w.trigger = true }, func(w *world) { w.trigger = false }, HoldTrigger, put(disabled)},
-		{"dynamic queue", func(w *world) { w.dynamic = true }, func(w *world) { w.dynamic = false }, HoldDynamic, put(disabled)},
-		{"flapping", func(w *world) { w.items.flapping = true }, func(w *world) { w.items.flapping = false }, HoldFlapping, put(disabled)},
-		{"journal", func(w *world) { w.journal.setFailing(true) }, func(w *world) { w.journal.setFailing(false) }, HoldJournal, put(disabled)},
+		{"last instance", func(w *world) { w.others[0].Put = false }, func(w *world) { w.others[0].Put = true }, decide.HoldLastInstance, put(disabled)},
+		{"suspended", func(w *world) { w.others[0].Suspended = true }, func(w *world) { w.others[0].Suspended = false }, decide.HoldLastInstance, put(disabled)},
+		{"channel down", func(w *world) { w.others[0].Reachable = false }, func(w *world) { w.others[0].Reachable = true }, decide.HoldLastInstance, put(disabled)},
+		{"lower rank", func(w *world) { w.values[attrRank] = "3" }, func(w *world) { w.others[0].ClwlRank = 3 }, decide.HoldLastInstance, put(disabled)},
+		{"not known", func(w *world) { w.known = false }, func(w *world) { w.known = true }, decide.HoldLastInstance, put(disabled)},
+		{"same rank", func(w *world) { w.values[attrRank], w.others[0].ClwlRank = "9", 0 }, func(w *world) { w.others[0].ClwlRank = 9 }, decide.HoldLastInstance, rank("0")},
+		{"stale repository", func(w *world) { w.stale = true }, func(w *world) { w.stale = false }, decide.HoldRepository, allowLast(put(disabled))},
+		{"trigger queue", func(w *world) { w.trigger = true }, func(w *world) { w.trigger = false }, decide.HoldTrigger, put(disabled)},
+		{"dynamic queue", func(w *world) { w.dynamic = true }, func(w *world) { w.dynamic = false }, decide.HoldDynamic, put(disabled)},
+		{"flapping", func(w *world) { w.items.flapping = true }, func(w *world) { w.items.flapping = false }, decide.HoldFlapping, put(disabled)},
+		{"journal", func(w *world) { w.journal.setFailing(true) }, func(w *world) { w.journal.setFailing(false) }, decide.HoldJournal, put(disabled)},
 	}
 	for _, tc := range tests {
 		t.Run(tc.name, func(t *testing.T) {
@@ -73,7 +76,7 @@ func TestGuardsHoldLowering(t *testing.T) {
 						blocked++
 					}
 				}
-				if want := 1; blocked != want && tc.code != HoldJournal {
+				if want := 1; blocked != want && tc.code != decide.HoldJournal {
 					t.Errorf("%d blocked lines, want %d", blocked, want)
 				}
 			})
@@ -107,10 +110,10 @@ func TestRaisingIsNotHeld(t *testing.T) {
 func TestGrace(t *testing.T) {
 	withEngine(t, func(w *world) { w.opt.Grace = 2 * time.Second }, func(_ *testing.T, w *world) {
 		w.tick(w.intent("S", open, script, put(disabled)))
-		w.wantHeld("S", HoldGrace)
+		w.wantHeld("S", decide.HoldGrace)
 		w.sleep(2*time.Second - time.Millisecond)
 		w.tick()
-		w.wantHeld("S", HoldGrace)
+		w.wantHeld("S", decide.HoldGrace)
 		w.sleep(time.Millisecond)
 		w.tick()
 		w.runIntervals(1) // a sample after the program
@@ -120,14 +123,14 @@ func TestGrace(t *testing.T) {
 		w.runIntervals(1)
 		w.started, w.connect = time.Now(), time.Now()
 		w.tick(w.intent("S", open, put(disabled)))
-		w.wantHeld("S", HoldGrace, HoldDwell)
+		w.wantHeld("S", decide.HoldGrace, decide.HoldDwell)
 		w.runIntervals(2)
 		w.want(attrPut, disabled)
 		w.tick(w.intent("S", closed, put(enabled)))
 		w.runIntervals(3)
 		w.connect = time.Now() // a reconnect also begins another grace
 		w.tick(w.intent("S", open, put(disabled)))
-		w.wantHeld("S", HoldGrace)
+		w.wantHeld("S", decide.HoldGrace)
 	})
 }
 
@@ -137,7 +140,7 @@ func TestDwell(t *testing.T) {
 		w.want(attrPut, enabled)
 		w.sleep(w.interval)
 		w.tick(w.intent("E", closed), w.intent("D", open, put(disabled)))
-		w.wantHeld("D", HoldDwell)
+		w.wantHeld("D", decide.HoldDwell)
 		// The reversed edge supersedes the blocked lowering. The raising changes nothing, so it starts no new dwell time.
 		w.tick(w.intent("D", closed), w.intent("E", open, put(enabled)))
 		w.want(attrPut, enabled)
@@ -155,7 +158,7 @@ func TestBudget(t *testing.T) {
 		if n := w.programs.count(); n != 2 {
 			t.Fatalf("%d programs ran, want 2", n)
 		}
-		w.wantHeld("C", HoldBudget)
+		w.wantHeld("C", decide.HoldBudget)
 		w.runIntervals(58)
 		if n := w.programs.count(); n != 2 {
 			t.Fatalf("%d programs ran within a minute, want 2", n)
@@ -194,7 +197,7 @@ func TestPriority_NeedsNoWitness(t *testing.T) {
 		"the other is lower":   func(w *world) { w.others[0].ClwlPrty = 0 },
 		"no other instance":    func(w *world) { w.others = nil },
 		"no full repository":   func(w *world) { w.stale, w.known = true, false },
-		"the other is emptier": func(w *world) { w.opt.Peers, w.depth = &fakePeers{}, 55; w.setPeerReport(situations.ServiceServed, 50) },
+		"the other is emptier": func(w *world) { w.opt.Peers, w.depth = &fakePeers{}, 55; w.setPeerReport(formula.ServiceServed, 50) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			withEngine(t, func(w *world) { w.values[attrPriority], w.others[0].ClwlPrty, w.maxDepth = "5", 5, 100; setup(w) }, func(t *testing.T, w *world) {
@@ -212,9 +215,9 @@ func TestPriority_NeedsNoWitness(t *testing.T) {
 func TestPriority_StatedMinAvailable_Counts(t *testing.T) {
 	withEngine(t, func(w *world) { w.values[attrPriority] = "5" }, func(_ *testing.T, w *world) {
 		in := w.intent("D", open, priority("0"))
-		in.Guard = situations.GuardLimits{Available: 1, AvailableSet: true}
+		in.Guard = rule.GuardLimits{Available: 1, AvailableSet: true}
 		w.tick(in)
-		w.wantHeld("D", HoldLastInstance)
+		w.wantHeld("D", decide.HoldLastInstance)
 	})
 }
 
@@ -229,7 +232,7 @@ func TestGrace_DefaultIsTwoSamples(t *testing.T) {
 	withEngine(t, func(w *world) { w.opt.Grace, w.opt.GraceIsDefault, w.interval = 5*time.Minute, true, 10*time.Second }, func(_ *testing.T, w *world) {
 		w.tick(w.intent("D", open, put(disabled)))
 		w.runIntervals(1)
-		w.wantHeld("D", HoldGrace)
+		w.wantHeld("D", decide.HoldGrace)
 		w.runIntervals(1)
 		w.want(attrPut, disabled)
 	})
@@ -255,7 +258,7 @@ func TestBudget_SparesMovesUnlessStated(t *testing.T) {
 }
 
 // fourIntents returns the same intent for four queues of one situation.
-func (w *world) fourIntents(edge situations.Edge, actions ...situations.Action) (intents []situations.Intent) {
+func (w *world) fourIntents(edge rule.Edge, actions ...rule.Action) (intents []rule.Intent) {
 	for _, queue := range []string{queueName, "Q2", "Q3", "Q4"} {
 		in := w.intent("D", edge, actions...)
 		in.Key.Queue, in.ID = queue, in.ID+queue
@@ -266,7 +269,7 @@ func (w *world) fourIntents(edge situations.Edge, actions ...situations.Action) 
 
 func TestBreaker_CountsOnlyLowerings(t *testing.T) {
 	withEngine(t, func(w *world) { w.opt.Breaker, w.items.count = 30, 10 }, func(t *testing.T, w *world) {
-		w.tick(w.fourIntents(open, revert, priority("1"), situations.Action{Verb: situations.VerbEvent, Value: "x"})...)
+		w.tick(w.fourIntents(open, revert, priority("1"), rule.Action{Verb: formula.VerbEvent, Value: "x"})...)
 		if trips := w.engine.Tripped(); len(trips) != 0 {
 			t.Errorf("trips %+v", trips)
 		}
@@ -279,7 +282,7 @@ func TestBreaker_ResetsWhenAllItemsClear(t *testing.T) {
 		cleared := w.fourIntents(closed)
 		w.tick(cleared[1:]...)
 		w.runIntervals(2)
-		w.wantHeld("D", HoldBreaker)
+		w.wantHeld("D", decide.HoldBreaker)
 		w.tick(cleared[0])
 		if trips := w.engine.Tripped(); len(trips) != 0 || len(w.store.tripped) != 0 {
 			t.Errorf("trips %+v, stored %+v", trips, w.store.tripped)
@@ -291,7 +294,7 @@ func TestBreaker_ResetsWhenAllItemsClear(t *testing.T) {
 
 // Release c6d1481 had a breaker by default on IBM MQ. A trip that it stored must not outlive the upgrade.
 func TestBreaker_TurnedOff_ClosesStoredTrips(t *testing.T) {
-	withEngine(t, func(w *world) { w.store.tripped = []Trip{{Situation: "D", Opened: 3, Items: 6}} }, func(_ *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.store.tripped = []statedb.Trip{{Situation: "D", Opened: 3, Items: 6}} }, func(_ *testing.T, w *world) {
 		w.tick(w.intent("D", open, put(disabled)))
 		w.want(attrPut, disabled)
 	})
@@ -311,7 +314,7 @@ func TestBreaker_IgnoresItemsThatOpenOneByOne(t *testing.T) {
 
 func TestBreaker(t *testing.T) {
 	withEngine(t, func(w *world) { w.opt.Breaker = 30; w.items.count = 10 }, func(t *testing.T, w *world) {
-		var many []situations.Intent
+		var many []rule.Intent
 		for _, queue := range []string{queueName, "Q2", "Q3", "Q4"} {
 			in := w.intent("D", open, allowLast(put(disabled)))
 			in.Key.Queue, in.ID = queue, in.ID+queue
@@ -319,7 +322,7 @@ func TestBreaker(t *testing.T) {
 		}
 		w.tick(many...)
 		w.want(attrPut, enabled)
-		w.wantHeld("D", HoldBreaker)
+		w.wantHeld("D", decide.HoldBreaker)
 		if trips := w.engine.Tripped(); len(trips) != 1 || trips[0].Opened != 4 || trips[0].Items != 10 {
 			t.Errorf("trips %+v", trips)
 		}
@@ -341,13 +344,13 @@ func TestGuardOfARule(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {
 		name  string
-		guard situations.GuardLimits
+		guard rule.GuardLimits
 		want  string
 	}{
-		{"two must be left", situations.GuardLimits{Available: 2, AvailableSet: true}, enabled},
-		{"half of two", situations.GuardLimits{Available: 50, Percent: true, AvailableSet: true}, disabled},
-		{"more than half of two", situations.GuardLimits{Available: 51, Percent: true, AvailableSet: true}, enabled},
-		{"none", situations.GuardLimits{AvailableSet: true}, disabled},
+		{"two must be left", rule.GuardLimits{Available: 2, AvailableSet: true}, enabled},
+		{"half of two", rule.GuardLimits{Available: 50, Percent: true, AvailableSet: true}, disabled},
+		{"more than half of two", rule.GuardLimits{Available: 51, Percent: true, AvailableSet: true}, enabled},
+		{"none", rule.GuardLimits{AvailableSet: true}, disabled},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			withEngine(t, nil, func(_ *testing.T, w *world) {
@@ -363,11 +366,11 @@ func TestGuardOfARule(t *testing.T) {
 			w.setByPerson(attrPut, disabled)
 			w.tick(w.intent("E", open, put(enabled)))
 			in := w.intent("D", open, put(disabled))
-			in.Guard = situations.GuardLimits{Dwell: situations.Persistence{Samples: 5}, DwellSet: true}
+			in.Guard = rule.GuardLimits{Dwell: rule.Persistence{Samples: 5}, DwellSet: true}
 			w.tick(in)
 			w.runIntervals(4)
 			w.want(attrPut, enabled)
-			w.wantHeld("D", HoldDwell)
+			w.wantHeld("D", decide.HoldDwell)
 			w.runIntervals(2)
 			w.want(attrPut, disabled)
 		})
@@ -383,7 +386,7 @@ func TestConflict(t *testing.T) {
 		w.tick(w.intent("B", open, claimed(allowLast(rank("3")))))
 		w.runIntervals(2)
 		w.want(attrRank, "0")
-		w.wantHeld("B", HoldConflict)
+		w.wantHeld("B", decide.HoldConflict)
 		w.tick(w.intent("A", closed, revert))
 		w.runIntervals(3)
 		w.want(attrRank, "3")

@@ -9,7 +9,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // twoDaemons is a cluster of two queue managers, each with one instance and one daemon. A change reaches the
@@ -34,7 +36,7 @@ type clusterNode struct {
 	// suspend is set if the rule suspends the queue manager instead of disabling the queue.
 	suspend bool
 	put     []putChange // history of the local instance, newest last; suspended counts as disabled
-	seen    *situations.Observation
+	seen    *formula.Observation
 	store   *memStore
 	stop    context.CancelFunc
 	ended   chan error
@@ -68,7 +70,7 @@ func (d *twoDaemons) upTo(limit time.Duration) time.Duration {
 }
 
 // Set changes the local instance after a random delay.
-func (s *clusterNode) Set(_ context.Context, _, _ string, values []Value) error {
+func (s *clusterNode) Set(_ context.Context, _, _ string, values []decide.Value) error {
 	time.Sleep(s.d.upTo(20 * time.Millisecond))
 	d := s.d
 	d.mu.Lock()
@@ -76,7 +78,7 @@ func (s *clusterNode) Set(_ context.Context, _, _ string, values []Value) error 
 	now := time.Now()
 	value := values[0].Value
 	if s.suspend {
-		value = map[string]string{situations.Yes: disabled, situations.No: enabled}[value]
+		value = map[string]string{formula.Yes: disabled, formula.No: enabled}[value]
 	}
 	s.put = append(s.put, putChange{now, value})
 	down := d.nodes[0].value() == disabled && d.nodes[1].value() == disabled
@@ -93,19 +95,19 @@ func (s *clusterNode) Set(_ context.Context, _, _ string, values []Value) error 
 
 func (*clusterNode) Started(context.Context, string, string) error { return nil }
 
-func (s *clusterNode) ReadBack(context.Context, string, string, []string) ([]Value, error) {
+func (s *clusterNode) ReadBack(context.Context, string, string, []string) ([]decide.Value, error) {
 	s.d.mu.Lock()
 	defer s.d.mu.Unlock()
 	if s.suspend {
-		return []Value{{Attr: suspendIn("C1"), Value: s.suspended()}}, nil
+		return []decide.Value{{Attr: suspendIn("C1"), Value: s.suspended()}}, nil
 	}
-	return []Value{{Attr: attrPut, Value: s.value()}}, nil
+	return []decide.Value{{Attr: attrPut, Value: s.value()}}, nil
 }
 
 // item returns the item that the rule acts on.
 func (s *clusterNode) item() string {
 	if s.suspend {
-		return situations.QMgrItem(nodeNames[s.n]).String()
+		return formula.QMgrItem(nodeNames[s.n]).String()
 	}
 	return queueName
 }
@@ -113,9 +115,9 @@ func (s *clusterNode) item() string {
 // suspended returns SUSPEND of a node whose rule suspends.
 func (s *clusterNode) suspended() string {
 	if s.value() == disabled {
-		return situations.Yes
+		return formula.Yes
 	}
-	return situations.No
+	return formula.No
 }
 
 // putValue returns PUT of the local instance. Suspending does not change it.
@@ -127,27 +129,27 @@ func (s *clusterNode) putValue() string {
 }
 
 // action returns the rule's action.
-func (s *clusterNode) action() situations.Action {
+func (s *clusterNode) action() rule.Action {
 	if s.suspend {
-		return situations.Action{Verb: situations.VerbSuspend}
+		return rule.Action{Verb: formula.VerbSuspend}
 	}
 	return put(disabled)
 }
 
 // Look returns the status of the other daemon after a random delay.
-func (s *clusterNode) Look(ctx context.Context, queue string) (PeerLook, error) {
+func (s *clusterNode) Look(ctx context.Context, queue string) (decide.PeerLook, error) {
 	select {
 	case <-time.After(s.d.upTo(30 * time.Millisecond)):
 	case <-ctx.Done():
-		return PeerLook{}, errors.New("nothing came")
+		return decide.PeerLook{}, errors.New("nothing came")
 	}
 	other := s.d.nodes[1-s.n]
-	look := PeerLook{Intents: other.engine.Publishing()}
+	look := decide.PeerLook{Intents: other.engine.Publishing()}
 	s.d.mu.Lock()
 	defer s.d.mu.Unlock()
 	if other.seen != nil {
-		env := other.seen.Rows[0].Env.(situations.Attributes)
-		look.Instances = []PeerInstance{{QMgr: nodeNames[other.n], QMID: nodeNames[other.n], Put: env.PUT == enabled}}
+		env := other.seen.Rows[0].Env.(formula.Attributes)
+		look.Instances = []decide.PeerInstance{{QMgr: nodeNames[other.n], QMID: nodeNames[other.n], Put: env.PUT == enabled}}
 	}
 	return look, nil
 }
@@ -156,29 +158,29 @@ func (s *clusterNode) sample() {
 	d := s.d
 	d.mu.Lock()
 	now := time.Now()
-	row := situations.Row{
+	row := formula.Row{
 		Queue: queueName, Base: queueName, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
-		Env: situations.Attributes{QUEUE: queueName, QMGR: nodeNames[s.n], CLUSTER: "C1", PUT: s.putValue(), CLWLUSEQ: "ANY", TRIGGER: "NO"},
+		Env: formula.Attributes{QUEUE: queueName, QMGR: nodeNames[s.n], CLUSTER: "C1", PUT: s.putValue(), CLWLUSEQ: "ANY", TRIGGER: "NO"},
 	}
 	for i, other := range d.nodes {
 		value := other.value()
 		if i != s.n {
 			value = other.propagatedValue(now)
 		}
-		row.Instances = append(row.Instances, situations.Instance{
+		row.Instances = append(row.Instances, formula.Instance{
 			QMgr: nodeNames[i], QMID: nodeNames[i], Cluster: "C1", Local: i == s.n, Put: value == enabled || other.suspend,
 			Suspended: other.suspend && value == disabled, Reachable: true,
 		})
 	}
-	obs := &situations.Observation{
-		QMgr: nodeNames[s.n], QMID: nodeNames[s.n], At: now, Complete: true, Repository: true, Rows: []situations.Row{row},
+	obs := &formula.Observation{
+		QMgr: nodeNames[s.n], QMID: nodeNames[s.n], At: now, Complete: true, Repository: true, Rows: []formula.Row{row},
 	}
 	if s.suspend {
-		row := situations.Row{Queue: s.item(), Clusters: []string{"C1"}, Env: situations.QMgrAttributes{QMGR: nodeNames[s.n], SUSPEND: s.suspended()}}
+		row := formula.Row{Queue: s.item(), Clusters: []string{"C1"}, Env: formula.QMgrAttributes{QMGR: nodeNames[s.n], SUSPEND: s.suspended()}}
 		if s.value() == disabled {
 			row.Suspended = row.Clusters
 		}
-		obs.Others = []situations.Row{row}
+		obs.Others = []formula.Row{row}
 	}
 	s.seen = obs
 	d.mu.Unlock()
@@ -213,12 +215,12 @@ func (d *twoDaemons) run(interval time.Duration, intervals int) {
 		phase := d.upTo(interval)
 		wait.Go(func() {
 			time.Sleep(phase)
-			in := situations.Intent{
-				ID: nodeNames[s.n] + "/1", Edge: situations.EdgeOpen, At: time.Now(), Interval: interval, Actions: []situations.Action{s.action()},
-				Key: situations.Key{Situation: "D", QMgr: nodeNames[s.n], Queue: s.item()},
+			in := rule.Intent{
+				ID: nodeNames[s.n] + "/1", Edge: rule.EdgeOpen, At: time.Now(), Interval: interval, Actions: []rule.Action{s.action()},
+				Key: rule.Key{Situation: "D", QMgr: nodeNames[s.n], Queue: s.item()},
 			}
 			s.store.add(in)
-			s.engine.Dispatch(ctx, []situations.Intent{in})
+			s.engine.Dispatch(ctx, []rule.Intent{in})
 			for range intervals {
 				s.sample()
 				time.Sleep(interval)

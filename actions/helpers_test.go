@@ -6,24 +6,28 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/program"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 var (
-	_ situations.StateStore = (*DB)(nil)
+	_ situations.StateStore = (*statedb.DB)(nil)
 	_ situations.Sink       = (*Engine)(nil)
-	_ Store                 = (*DB)(nil)
-	_ notify.Store          = (*DB)(nil)
+	_ Store                 = (*statedb.DB)(nil)
+	_ notify.Store          = (*statedb.DB)(nil)
 	_ Programs              = (*program.Runner)(nil)
 	_ Recorder              = (*journal.Journal)(nil)
 )
 
-func openTestDB(t *testing.T, path string) *DB {
+func openTestDB(t *testing.T, path string) *statedb.DB {
 	t.Helper()
-	db, err := OpenDB(path)
+	db, err := statedb.Open(path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -38,54 +42,54 @@ func must(t testing.TB, err error) {
 	}
 }
 
-func storedIntentNamed(id string, at time.Time) situations.Intent {
-	return situations.Intent{
-		ID: id, Key: situations.Key{Situation: "S", QMgr: "QM2", Queue: "DCQ1"}, Edge: situations.EdgeOpen, At: at,
+func storedIntentNamed(id string, at time.Time) rule.Intent {
+	return rule.Intent{
+		ID: id, Key: rule.Key{Situation: "S", QMgr: "QM2", Queue: "DCQ1"}, Edge: rule.EdgeOpen, At: at,
 		Interval: time.Second,
-		Actions: []situations.Action{
-			{Verb: situations.VerbPut, Value: disabled, Claim: true, ClaimName: "Q"},
-			{Verb: situations.VerbExec, Args: []string{"/opt/fix", "${QUEUE}"}, Timeout: time.Minute},
+		Actions: []rule.Action{
+			{Verb: formula.VerbPut, Value: disabled, Claim: true, ClaimName: "Q"},
+			{Verb: formula.VerbExec, Args: []string{"/opt/fix", "${QUEUE}"}, Timeout: time.Minute},
 		},
-		Row: situations.Row{Queue: "DCQ1", Clusters: []string{"C1"}, Env: situations.Attributes{QUEUE: "DCQ1", CURDEPTH: 7}},
+		Row: formula.Row{Queue: "DCQ1", Clusters: []string{"C1"}, Env: formula.Attributes{QUEUE: "DCQ1", CURDEPTH: 7}},
 	}
 }
 
 const (
-	open   = situations.EdgeOpen
-	closed = situations.EdgeClear
+	open   = rule.EdgeOpen
+	closed = rule.EdgeClear
 )
 
-func put(value string) situations.Action {
-	return situations.Action{Verb: situations.VerbPut, Value: value}
+func put(value string) rule.Action {
+	return rule.Action{Verb: formula.VerbPut, Value: value}
 }
 
-func claimed(a situations.Action) situations.Action {
+func claimed(a rule.Action) rule.Action {
 	a.Claim = true
 	return a
 }
 
-func allowLast(a situations.Action) situations.Action {
+func allowLast(a rule.Action) rule.Action {
 	a.AllowLast = true
 	return a
 }
 
 // availability turns an action into that of an availability rule, whose idle and read situations share a claim.
-func availability(name string, a situations.Action) situations.Action {
+func availability(name string, a rule.Action) rule.Action {
 	a.Claim, a.ClaimName = true, name
-	if a.Verb == situations.VerbRevert {
+	if a.Verb == formula.VerbRevert {
 		a.Claim = false
 	}
 	return a
 }
 
 var (
-	revert     = situations.Action{Verb: situations.VerbRevert}
-	moveAction = situations.Action{Verb: situations.VerbRedistribute}
-	script     = situations.Action{Verb: situations.VerbExec, Args: []string{"/opt/fix", "${QUEUE}"}}
-	event      = situations.Action{Verb: situations.VerbEvent, Value: "nobody reads ${QUEUE}"}
-	priority   = func(v string) situations.Action { return situations.Action{Verb: situations.VerbPriority, Value: v} }
-	rank       = func(v string) situations.Action { return situations.Action{Verb: situations.VerbRank, Value: v} }
-	disableAll = []situations.Action{put(disabled), moveAction}
+	revert     = rule.Action{Verb: formula.VerbRevert}
+	moveAction = rule.Action{Verb: formula.VerbRedistribute}
+	script     = rule.Action{Verb: formula.VerbExec, Args: []string{"/opt/fix", "${QUEUE}"}}
+	event      = rule.Action{Verb: formula.VerbEvent, Value: "nobody reads ${QUEUE}"}
+	priority   = func(v string) rule.Action { return rule.Action{Verb: formula.VerbPriority, Value: v} }
+	rank       = func(v string) rule.Action { return rule.Action{Verb: formula.VerbRank, Value: v} }
+	disableAll = []rule.Action{put(disabled), moveAction}
 )
 
 // withEngine runs a test in a synctest bubble, with a running engine. setup may change the world before the start.
@@ -122,17 +126,17 @@ func revertNow(t *testing.T, w *world, by string) {
 }
 
 // suspendIn returns the attribute for SUSPEND in one cluster.
-func suspendIn(cluster string) string { return situations.AttrSuspend + "(" + cluster + ")" }
+func suspendIn(cluster string) string { return formula.AttrSuspend + "(" + cluster + ")" }
 
 var (
-	channelItem = situations.ChannelItem("TO.QM2").String()
-	qmgrItem    = situations.QMgrItem("QM2").String()
+	channelItem = formula.ChannelItem("TO.QM2").String()
+	qmgrItem    = formula.QMgrItem("QM2").String()
 )
 
 // Adopt takes over recorded lowerings that the engine does not know yet, and returns them. Their rules
 // then restore the values. If the daemon shares its queue manager with other daemons, Reconcile adopts
 // the records instead.
-func (e *Engine) Adopt(lowered []Out) (adopted []Out) {
+func (e *Engine) Adopt(lowered []decide.Out) (adopted []decide.Out) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for _, out := range lowered {

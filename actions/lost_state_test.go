@@ -11,10 +11,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // diskDaemon is a world with files on disk, whose state file can be deleted between two runs.
@@ -40,7 +42,7 @@ func (l *diskDaemon) shutDown(deleteState bool) {
 	}
 }
 
-func (l *diskDaemon) send(in situations.Intent) {
+func (l *diskDaemon) send(in rule.Intent) {
 	l.t.Helper()
 	l.world.send(in)
 	l.runIntervals(4)
@@ -49,29 +51,29 @@ func (l *diskDaemon) send(in situations.Intent) {
 // The state file is deleted while a value is lowered. The daemon rebuilds the lowering from the journal, lists it,
 // and restores it as it would have with the state.
 func TestLostState_LoweringsAreRebuiltFromTheJournal(t *testing.T) {
-	priority := situations.Action{Verb: situations.VerbPriority, Value: "0", UseQ: "any", Claim: true}
+	priority := rule.Action{Verb: formula.VerbPriority, Value: "0", UseQ: "any", Claim: true}
 	byPerson := func(t *testing.T, l *diskDaemon) { revertNow(t, l.world, "anna") }
 	type lostCase struct {
 		name, attr, found, low string
-		lower                  []situations.Action
+		lower                  []rule.Action
 		back                   func(t *testing.T, l *diskDaemon)
 		listed                 int
 		item                   string
 	}
 	cases := []lostCase{
-		{"the rule finds it idle again, and then served", attrPut, enabled, disabled, []situations.Action{claimed(put(disabled))}, func(t *testing.T, l *diskDaemon) {
+		{"the rule finds it idle again, and then served", attrPut, enabled, disabled, []rule.Action{claimed(put(disabled))}, func(t *testing.T, l *diskDaemon) {
 			l.send(l.intent("S", open, claimed(put(disabled))))
 			if c := l.engine.Claims(); len(c) != 1 || c[0].Baseline != enabled || c[0].Set != disabled {
 				t.Errorf("claims %+v", c)
 			}
 			l.send(l.intent("S", closed, revert))
 		}, 1, queueName},
-		{"the rule finds it idle in the first sample", attrPut, enabled, disabled, []situations.Action{claimed(put(disabled))}, nil, 1, queueName},
-		{"an availability finds it served", attrPut, enabled, disabled, []situations.Action{availability("S", put(disabled))}, func(t *testing.T, l *diskDaemon) {
+		{"the rule finds it idle in the first sample", attrPut, enabled, disabled, []rule.Action{claimed(put(disabled))}, nil, 1, queueName},
+		{"an availability finds it served", attrPut, enabled, disabled, []rule.Action{availability("S", put(disabled))}, func(t *testing.T, l *diskDaemon) {
 			l.send(l.intent("S.read", open, availability("S", revert)))
 		}, 1, queueName},
-		{"a person", attrPut, enabled, disabled, []situations.Action{claimed(put(disabled))}, byPerson, 1, queueName},
-		{"priority and useq", attrPriority, "5", "0", []situations.Action{priority}, func(t *testing.T, l *diskDaemon) {
+		{"a person", attrPut, enabled, disabled, []rule.Action{claimed(put(disabled))}, byPerson, 1, queueName},
+		{"priority and useq", attrPriority, "5", "0", []rule.Action{priority}, func(t *testing.T, l *diskDaemon) {
 			l.send(l.intent("S", open, priority))
 			l.send(l.intent("S", closed, revert))
 			l.want(attrUseQ, "QMGR")
@@ -88,8 +90,8 @@ func TestLostState_LoweringsAreRebuiltFromTheJournal(t *testing.T) {
 			l.send(l.intent("S", closed, revert))
 		}
 		cases = append(cases,
-			lostCase{lower.String() + ", the rule", attr, found, low, []situations.Action{lower}, again, 1, kind.item()},
-			lostCase{lower.String() + ", a person", attr, found, low, []situations.Action{lower}, byPerson, 1, kind.item()})
+			lostCase{lower.String() + ", the rule", attr, found, low, []rule.Action{lower}, again, 1, kind.item()},
+			lostCase{lower.String() + ", a person", attr, found, low, []rule.Action{lower}, byPerson, 1, kind.item()})
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
@@ -257,9 +259,9 @@ func TestLostState_NothingElseComesFromTheJournal(t *testing.T) {
 // yield the engine's lowerings.
 func TestLostState_ReplayMatchesTheEngine(t *testing.T) {
 	t.Parallel()
-	lever := func(v situations.Verb, value string, claim bool) situations.Action {
-		a := situations.Action{Verb: v, Value: value, AllowLast: true, Claim: claim}
-		if v == situations.VerbPriority {
+	lever := func(v formula.Verb, value string, claim bool) rule.Action {
+		a := rule.Action{Verb: v, Value: value, AllowLast: true, Claim: claim}
+		if v == formula.VerbPriority {
 			a.UseQ = "any"
 		}
 		return a
@@ -267,10 +269,10 @@ func TestLostState_ReplayMatchesTheEngine(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		testseed.Check(struct{ testing.TB }{t}, func(rt *rapid.T) {
 			w := newWorld(rapidReporter{t, rt})
-			verbs := []situations.Verb{situations.VerbRank, situations.VerbPriority}
+			verbs := []formula.Verb{formula.VerbRank, formula.VerbPriority}
 			if rapid.Bool().Draw(rt, "channel") {
 				w.item = channelItem
-				verbs = append(verbs, situations.VerbWeight)
+				verbs = append(verbs, formula.VerbWeight)
 			}
 			for _, attr := range []string{attrRank, attrPriority, attrWeight} {
 				w.values[attr] = rapid.SampledFrom([]string{"0", "5"}).Draw(rt, "found") // equal values are the hardest to distinguish
@@ -295,7 +297,7 @@ func TestLostState_ReplayMatchesTheEngine(t *testing.T) {
 				for out := range w.engine.own.lowerings.All {
 					want[out.Attr] = out.After + " for " + out.Before
 				}
-				if c := w.engine.own.claims.Get(Target{QMgr: localQueue.QMgr, Queue: w.item}, attrUseQ); c != nil {
+				if c := w.engine.own.claims.Get(decide.Target{QMgr: localQueue.QMgr, Queue: w.item}, attrUseQ); c != nil {
 					want[attrUseQ] = c.Set + " for " + c.Baseline
 				}
 				r := statedb.NewReplay(localQueue.QMgr)

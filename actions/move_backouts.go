@@ -5,7 +5,7 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // backoutHistory is the part of a moveHistory that decides when backed-out messages move once.
@@ -38,7 +38,7 @@ func (h *backoutHistory) needsRun(plan decide.Backouts) (mayMove, isNew bool) {
 
 // sortBackouts corrects the counts of a Mover, which reports each failed message as deferred, and each suspect as
 // backed out. It returns the number of messages that the action could move once.
-func sortBackouts(left *journal.Left, a *situations.Action, plan decide.Backouts) (mayMove int) {
+func sortBackouts(left *journal.Left, a *rule.Action, plan decide.Backouts) (mayMove int) {
 	all := left.BackedOut + left.Deferred
 	mayMove = left.Deferred
 	if a.BackedOutOnce || a.OnceLater {

@@ -3,7 +3,7 @@ package actions
 import (
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // poisonMemory is how long a message at BOTHRESH is taken for the suspect of an earlier run. Runs do not identify it.
@@ -19,13 +19,13 @@ type suspect struct {
 }
 
 // follow adds the final report of a rule's run. A run that met no suspect may only have ended early.
-func (s *suspect) follow(m *Moved, in *situations.Intent, now time.Time) {
+func (s *suspect) follow(m *Moved, in *rule.Intent, now time.Time) {
 	hasSuspect := m.Left.BackedOut > 0 && m.OldestBackedOut != ""
 	reachedThreshold := m.Left.Poison > 0 && now.Sub(s.seenAt) < poisonMemory
 	switch {
 	case reachedThreshold, hasSuspect && m.OldestBackedOut == s.id:
 		s.seenAt = now
-		s.hasOutlasted = s.hasOutlasted || (in.Edge == situations.EdgeOpen && in.ID != s.outage)
+		s.hasOutlasted = s.hasOutlasted || (in.Edge == rule.EdgeOpen && in.ID != s.outage)
 	case hasSuspect:
 		*s = suspect{id: m.OldestBackedOut, since: now, seenAt: now, outage: in.ID}
 	}

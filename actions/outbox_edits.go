@@ -7,7 +7,10 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/revise"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Reasons in the journal for the effects of an edit.
@@ -20,12 +23,12 @@ const (
 // droppedAction is the journal line of an action that an edit has deleted.
 type droppedAction struct {
 	line journal.Entry
-	verb situations.Verb
+	verb formula.Verb
 }
 
 // stored returns the entry's intent and progress. They share their lists with the entry.
-func (en *entry) stored() *StoredIntent {
-	return &StoredIntent{Intent: en.intent, Progress: en.progress}
+func (en *entry) stored() *statedb.StoredIntent {
+	return &statedb.StoredIntent{Intent: en.intent, Progress: en.progress}
 }
 
 // revisedFor returns the entry's intent as the rules state it.
@@ -43,14 +46,14 @@ func (b *outbox) rewrite(en *entry, r *revise.Result, now time.Time) {
 			line.Attempt = en.nextAttempt(n.From)
 			en.dropped = append(en.dropped, droppedAction{line, n.Action.Verb})
 		}
-		if n.Action.Verb == situations.VerbRedistribute {
+		if n.Action.Verb == formula.VerbRedistribute {
 			en.move = moveHistory{}
 		}
 	}
 	en.intent, en.progress = r.Intent, r.Progress
 	en.mustPutBack = false // the next sample decides that again
 	for i := range en.progress.Failures {
-		if f := &en.progress.Failures[i]; f.Final && f.Until.IsZero() && en.intent.Edge == situations.EdgeClear {
+		if f := &en.progress.Failures[i]; f.Final && f.Until.IsZero() && en.intent.Edge == rule.EdgeClear {
 			f.Until = now.Add(lateFailureAlert).UTC()
 		}
 	}
@@ -84,7 +87,7 @@ func (en *entry) isReplacing() bool {
 }
 
 // entryOf returns the target's first entry of an item that matches, or nil.
-func (tg *target) entryOf(k situations.Key, matches func(*entry) bool) *entry {
+func (tg *target) entryOf(k rule.Key, matches func(*entry) bool) *entry {
 	for _, en := range tg.entries {
 		if en.intent.Key == k && matches(en) {
 			return en
@@ -95,7 +98,7 @@ func (tg *target) entryOf(k situations.Key, matches func(*entry) bool) *entry {
 
 // isOpening reports whether the entry has the actions of an open item.
 func (en *entry) isOpening() bool {
-	return en.live() && en.intent.By == "" && !en.intent.SplitOff && en.intent.Edge != situations.EdgeClear
+	return en.live() && en.intent.By == "" && !en.intent.SplitOff && en.intent.Edge != rule.EdgeClear
 }
 
 // replacementIntervals is how long an old value outlasts a replacement that is blocked or fails. No guard watches
@@ -108,11 +111,11 @@ func (tg *target) awaitsReplacement(restore *entry, now time.Time) bool {
 	if en == nil {
 		return false
 	}
-	if decide.HasHold(en.holds, HoldGrace) { // other holds are usual right after a start
+	if decide.HasHold(en.holds, decide.HoldGrace) { // other holds are usual right after a start
 		return true
 	}
 	stuckSince := en.unexpectedHolds.since
-	hasUnknownCondition := en.action().OnlyIf != nil && decide.HasHold(en.holds, HoldUnknown)
+	hasUnknownCondition := en.action().OnlyIf != nil && decide.HasHold(en.holds, decide.HoldUnknown)
 	if en.failure != "" || hasUnknownCondition {
 		stuckSince = restore.intent.At
 	}

@@ -8,7 +8,8 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/util/walltime"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // lateFailureAlert is how long a failure is reported if its situation has cleared already. No edge would end it.
@@ -42,12 +43,12 @@ func (s *step) countFailure(e *executor, err error, interrupted bool) {
 	f.At = time.Now().UTC()
 	f.Attempts++
 	isUsedUp := limit > 0 && f.Attempts >= limit
-	mayBeHalfDone := interrupted && a.Verb == situations.VerbExec
+	mayBeHalfDone := interrupted && a.Verb == formula.VerbExec
 	f.Final = isUsedUp || mayBeHalfDone || !en.live()
 	if !f.Final {
 		return
 	}
-	if en.intent.Edge == situations.EdgeClear || !en.live() {
+	if en.intent.Edge == rule.EdgeClear || !en.live() {
 		f.Until = f.At.Add(lateFailureAlert)
 	}
 	if en.unconfirmed != nil { // the last-instance guard watches it until a sample shows that it had no effect
@@ -104,7 +105,7 @@ func (en *entry) reportedFailure(now time.Time) *statedb.Failure {
 func (st *state) endFailuresIfClosed(en *entry, now time.Time) {
 	for i := range en.progress.Failures {
 		f := &en.progress.Failures[i]
-		awaitsClearEdge := f.Until.IsZero() && en.intent.Edge != situations.EdgeClear
+		awaitsClearEdge := f.Until.IsZero() && en.intent.Edge != rule.EdgeClear
 		if awaitsClearEdge && !st.opt.Items.IsOpen(en.intent.Key) {
 			f.Until = now
 		}

@@ -5,14 +5,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // customIntent creates and stores an intent of the rule S, a custom rule with the severity info.
-func (w *world) customIntent(edge situations.Edge, actions ...situations.Action) situations.Intent {
+func (w *world) customIntent(edge rule.Edge, actions ...rule.Action) rule.Intent {
 	in := w.intent("S", edge, actions...)
 	w.store.order = w.store.order[:len(w.store.order)-1]
-	in.Origin, in.Severity = situations.CustomRule, "info"
+	in.Origin, in.Severity = rule.CustomRule, "info"
 	w.store.add(in)
 	return in
 }
@@ -69,11 +70,11 @@ func TestAttempts_LimitHoldsAcrossRestarts(t *testing.T) {
 
 func TestAttempts_ChannelStartsOnce(t *testing.T) {
 	withEngine(t, func(w *world) { w.item, w.setErrs = channelItem, 1 }, func(_ *testing.T, w *world) {
-		w.setByPerson(attrStatus, situations.Stopped)
-		w.tick(w.customIntent(open, situations.Action{Verb: situations.VerbStartChannel}))
+		w.setByPerson(attrStatus, formula.Stopped)
+		w.tick(w.customIntent(open, rule.Action{Verb: formula.VerbStartChannel}))
 		w.restartBoth()
 		w.runIntervals(70)
-		w.want(attrStatus, situations.Stopped)
+		w.want(attrStatus, formula.Stopped)
 		w.wantRunsAndAlerts(0, 1)
 	})
 }
@@ -123,7 +124,7 @@ func TestAttempts_OnlyNotificationsAndRaisingsFollowAFailure(t *testing.T) {
 }
 
 func TestAttempts_FailureAfterTheClearEdgeAlertsForAnHour(t *testing.T) {
-	for _, edge := range []situations.Edge{open, closed} {
+	for _, edge := range []rule.Edge{open, closed} {
 		t.Run(string(edge), func(t *testing.T) {
 			withEngine(t, failingPrograms, func(t *testing.T, w *world) {
 				w.programs.takes = time.Second
@@ -147,12 +148,12 @@ func TestAttempts_FailureAfterTheClearEdgeAlertsForAnHour(t *testing.T) {
 func TestAttempts_OnlyActAgainRepeatsAProgram(t *testing.T) {
 	withEngine(t, func(w *world) { w.programs.exit = []int{1} }, func(_ *testing.T, w *world) {
 		w.tick(w.customIntent(open, script))
-		reapplied := w.customIntent(situations.EdgeRepeat, script)
+		reapplied := w.customIntent(rule.EdgeRepeat, script)
 		reapplied.Reapplies = true
 		w.tick(reapplied)
 		w.wantRunsAndAlerts(1, 1)
 		w.programs.takes = time.Second
-		w.tick(w.customIntent(situations.EdgeRepeat, script))
+		w.tick(w.customIntent(rule.EdgeRepeat, script))
 		w.wantRunsAndAlerts(2, 1)
 		w.runIntervals(2)
 		w.wantRunsAndAlerts(2, 0)

@@ -13,7 +13,7 @@ import (
 // can restore them.
 type Keeper interface {
 	// Keep replaces the record of one item. If lowered is empty, Keep deletes the record.
-	Keep(ctx context.Context, t Target, lowered []Out) error
+	Keep(ctx context.Context, t decide.Target, lowered []decide.Out) error
 }
 
 const (
@@ -24,7 +24,7 @@ const (
 
 // record is the engine's copy of one target's record in the queue manager.
 type record struct {
-	lowered []Out // the lowered values, sorted by attribute; empty if there is no record
+	lowered []decide.Out // the lowered values, sorted by attribute; empty if there is no record
 	// unknown is set if the record is damaged, or if the last write failed.
 	unknown        bool
 	writing        chan struct{} // closed when the current write ends; nil if no write is running
@@ -34,8 +34,8 @@ type record struct {
 
 // recordCache is the engine's copy of all records in the queue manager. The engine's lock guards it.
 type recordCache struct {
-	records map[Target]*record
-	stale   map[Target]bool // targets whose record may have to be written
+	records map[decide.Target]*record
+	stale   map[decide.Target]bool // targets whose record may have to be written
 	wake    chan struct{}
 
 	role          Role // this daemon's role at the last sample
@@ -48,11 +48,11 @@ type recordCache struct {
 }
 
 func newRecordCache() recordCache {
-	return recordCache{records: map[Target]*record{}, stale: map[Target]bool{}, wake: make(chan struct{}, 1)}
+	return recordCache{records: map[decide.Target]*record{}, stale: map[decide.Target]bool{}, wake: make(chan struct{}, 1)}
 }
 
 // markStale marks the record of a target as stale.
-func (k *recordCache) markStale(t Target) {
+func (k *recordCache) markStale(t decide.Target) {
 	k.stale[t] = true
 	k.wakeWriter()
 }
@@ -66,8 +66,8 @@ func (k *recordCache) wakeWriter() {
 
 // markRecordsStale marks the records that a transaction makes stale. It skips the targets that are
 // being changed, because their workers write the records. The lock is held.
-func (st *state) markRecordsStale(u *Update) {
-	mark := func(t Target) {
+func (st *state) markRecordsStale(u *statedb.Update) {
+	mark := func(t decide.Target) {
 		if tg := st.outbox.targets[t]; tg == nil || !tg.isBeingChanged() {
 			st.own.cache.markStale(t)
 		}
@@ -81,7 +81,7 @@ func (st *state) markRecordsStale(u *Update) {
 }
 
 // recordOf returns the copy of a target's record, and creates it if necessary.
-func (k *recordCache) recordOf(t Target) *record {
+func (k *recordCache) recordOf(t decide.Target) *record {
 	r := k.records[t]
 	if r == nil {
 		r = &record{unknown: !k.reconciled}
@@ -91,18 +91,18 @@ func (k *recordCache) recordOf(t Target) *record {
 }
 
 // matches reports whether the record is known to contain exactly these values.
-func (r *record) matches(lowered []Out) bool {
-	return !r.unknown && slices.EqualFunc(r.lowered, lowered, func(a, b Out) bool {
+func (r *record) matches(lowered []decide.Out) bool {
+	return !r.unknown && slices.EqualFunc(r.lowered, lowered, func(a, b decide.Out) bool {
 		return a.Attr == b.Attr && a.Before == b.Before && a.After == b.After && a.Situation == b.Situation
 	})
 }
 
 // wantedRecord returns the values that a target's record must have: those that are lowered, and
 // those that are being lowered or restored. The lock is held.
-func (st *state) wantedRecord(t Target) []Out {
+func (st *state) wantedRecord(t decide.Target) []decide.Out {
 	claims, lowered := st.own.copyOf(t)
 	for out := range lowered.All {
-		if out.Record == RecordMissing {
+		if out.Record == decide.RecordMissing {
 			lowered.Drop(t, out.Attr)
 		}
 	}
@@ -117,11 +117,11 @@ func (st *state) wantedRecord(t Target) []Out {
 		}
 	}
 	values := decide.MergeChangedValues(claims, lowered)
-	list := make([]Out, len(values))
+	list := make([]decide.Out, len(values))
 	for i := range values {
 		list[i] = values[i].Out
 		// CLWLUSEQ has only a claim. It belongs to the situation that lowered the lever.
-		lever := slices.IndexFunc(values, func(s Standing) bool {
+		lever := slices.IndexFunc(values, func(s decide.Standing) bool {
 			return s.Attr != decide.AttrUseQ && slices.Contains(s.Rules, list[i].Situation)
 		})
 		if list[i].Attr == decide.AttrUseQ && lever >= 0 {
@@ -133,7 +133,7 @@ func (st *state) wantedRecord(t Target) []Out {
 
 // writeRecord brings the record of a target up to date. It writes nothing if the record is right
 // already, because every DEFINE is an event in the site's audit trail.
-func (st *state) writeRecord(ctx context.Context, t Target) error {
+func (st *state) writeRecord(ctx context.Context, t decide.Target) error {
 	if st.opt.Keeper == nil || st.recheckInactive(ctx) != "" {
 		return nil // the acting daemon compares the record at its next sample
 	}
@@ -176,10 +176,10 @@ func (st *state) writeRecord(ctx context.Context, t Target) error {
 }
 
 // markWritten sets RecordWritten on the lowerings that the record contains. The lock is held.
-func (st *state) markWritten(t Target, r *record) {
+func (st *state) markWritten(t decide.Target, r *record) {
 	for _, out := range r.lowered {
 		if !r.unknown {
-			st.own.lowerings.SetRecordState(t, out.Attr, RecordWritten)
+			st.own.lowerings.SetRecordState(t, out.Attr, decide.RecordWritten)
 		}
 	}
 }
@@ -217,13 +217,13 @@ func (e *executor) writeRecordAfter(s *step) {
 }
 
 // recordWithChanges adds the changes of a step to the last known record of its target.
-func (e *executor) recordWithChanges(s *step) []Out {
+func (e *executor) recordWithChanges(s *step) []decide.Out {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	list := slices.Clone(e.own.cache.recordOf(s.target.Target).lowered)
 	for _, c := range s.decision.Changes {
-		if decide.NeedsRestore(c) && !slices.ContainsFunc(list, func(o Out) bool { return o.Attr == c.Attr }) {
-			list = append(list, Out{Target: s.target.Target, Attr: c.Attr, Before: c.Before, After: c.After, Situation: s.entry.intent.Key.Situation, At: s.at.UTC()})
+		if decide.NeedsRestore(c) && !slices.ContainsFunc(list, func(o decide.Out) bool { return o.Attr == c.Attr }) {
+			list = append(list, decide.Out{Target: s.target.Target, Attr: c.Attr, Before: c.Before, After: c.After, Situation: s.entry.intent.Key.Situation, At: s.at.UTC()})
 		}
 	}
 	return list
@@ -268,13 +268,13 @@ func (e *Engine) writeStaleRecords(ctx context.Context) {
 }
 
 // staleRecords lists the stale records that no worker is about to write.
-func (e *Engine) staleRecords() []Target {
+func (e *Engine) staleRecords() []decide.Target {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.inactiveReason() != "" || time.Since(e.own.cache.refusedAt) < recordRetry {
 		return nil
 	}
-	var list []Target
+	var list []decide.Target
 	for t := range e.own.cache.stale {
 		if tg := e.outbox.targets[t]; tg == nil || !tg.isBeingChanged() {
 			list = append(list, t)

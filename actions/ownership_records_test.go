@@ -9,17 +9,19 @@ import (
 	"testing/synctest"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/situationd/situationd/actions/decide"
 )
 
 // fakeKeeper is a Keeper that stores the records in memory.
 type fakeKeeper struct {
 	mu      sync.Mutex
-	records map[Target][]Out
+	records map[decide.Target][]decide.Out
 	wrote   []string // attributes of each record, in order
 	broken  bool
 }
 
-func (k *fakeKeeper) Keep(_ context.Context, t Target, lowered []Out) error {
+func (k *fakeKeeper) Keep(_ context.Context, t decide.Target, lowered []decide.Out) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.broken {
@@ -42,7 +44,7 @@ func (k *fakeKeeper) Keep(_ context.Context, t Target, lowered []Out) error {
 // deletes the record.
 func TestKeeper_AnotherDaemonRestores(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		keeper := &fakeKeeper{records: map[Target][]Out{}}
+		keeper := &fakeKeeper{records: map[decide.Target][]decide.Out{}}
 		w := newWorld(t)
 		w.opt.Keeper = keeper
 		w.run()
@@ -78,7 +80,7 @@ func TestKeeper_AnotherDaemonRestores(t *testing.T) {
 func TestKeeper_WriteFails_ActionsContinue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
-		w.opt.Keeper = &fakeKeeper{records: map[Target][]Out{}, broken: true}
+		w.opt.Keeper = &fakeKeeper{records: map[decide.Target][]decide.Out{}, broken: true}
 		w.run()
 		w.tick(w.intent("S", open, claimed(put(disabled))))
 		w.runIntervals(2)

@@ -1,6 +1,10 @@
 package actions
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/situationd/situationd/actions/decide"
+)
 
 func TestRevertRestoresTheOriginalValue(t *testing.T) {
 	withEngine(t, func(w *world) { w.values[attrRank], w.others[0].ClwlRank = "4", 9 }, func(t *testing.T, w *world) {
@@ -194,7 +198,7 @@ func TestUseQIsSetAndRestoredWithTheLever(t *testing.T) {
 func TestLastEdgeWins(t *testing.T) {
 	withEngine(t, func(w *world) { w.others[0].Put = false }, func(t *testing.T, w *world) {
 		w.tick(w.intent("D", open, put(disabled)))
-		w.wantHeld("D", HoldLastInstance)
+		w.wantHeld("D", decide.HoldLastInstance)
 		w.runIntervals(1)
 		w.tick(w.intent("E", open, put(enabled))) // D stays open, as overlapping rules may
 		w.others[0].Put = true

@@ -17,9 +17,11 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // ruleKind is one way to write the rule for a queue without readers.
@@ -42,9 +44,9 @@ const (
 func (k ruleKind) item() string {
 	switch k {
 	case weightRevert, stopRevert:
-		return situations.ChannelItem("TO.QM2").String()
+		return formula.ChannelItem("TO.QM2").String()
 	case suspendRevert, suspendResume:
-		return situations.QMgrItem("QM2").String()
+		return formula.QMgrItem("QM2").String()
 	default:
 		return queueName
 	}
@@ -63,9 +65,9 @@ func (k ruleKind) values() (attr, idle, read string) {
 	case weightRevert:
 		return attrWeight, "1", "50"
 	case stopRevert:
-		return attrStatus, situations.Stopped, situations.Started
+		return attrStatus, formula.Stopped, formula.Started
 	case suspendRevert, suspendResume:
-		return suspendIn("C1"), situations.Yes, situations.No
+		return suspendIn("C1"), formula.Yes, formula.No
 	default:
 		return attrPut, disabled, enabled
 	}
@@ -75,13 +77,13 @@ func (k ruleKind) values() (attr, idle, read string) {
 type driver struct {
 	*world
 	kind  ruleKind
-	extra []situations.Action // actions that follow the lowering
-	state string              // the state of the last edge: "", idle or read
+	extra []rule.Action // actions that follow the lowering
+	state string        // the state of the last edge: "", idle or read
 	edges int
 	// allowLast sets allow_last on the lowering.
 	allowLast bool
 	// seen is the last good sample that the engine was given.
-	seen *situations.Observation
+	seen *formula.Observation
 	// person and everPerson are set once a person has changed the value. everPerson is also set if a change of the
 	// daemon may look like a person's. edgeSince is set if an edge followed the person's last change.
 	edgeSince, person, everPerson bool
@@ -93,7 +95,7 @@ type driver struct {
 	peers       *lossyPeers // nil for a daemon without peers
 }
 
-func (d *driver) lowering() situations.Action {
+func (d *driver) lowering() rule.Action {
 	a := put(disabled)
 	switch d.kind {
 	case withRevert:
@@ -103,13 +105,13 @@ func (d *driver) lowering() situations.Action {
 	case availabilityRank:
 		a = availability("Q", rank("0"))
 	case weightRevert:
-		a = claimed(situations.Action{Verb: situations.VerbWeight, Value: "1"})
+		a = claimed(rule.Action{Verb: formula.VerbWeight, Value: "1"})
 	case stopRevert:
-		a = claimed(situations.Action{Verb: situations.VerbStopChannel})
+		a = claimed(rule.Action{Verb: formula.VerbStopChannel})
 	case suspendRevert:
-		a = claimed(situations.Action{Verb: situations.VerbSuspend, Clusters: []string{"C1"}})
+		a = claimed(rule.Action{Verb: formula.VerbSuspend, Clusters: []string{"C1"}})
 	case suspendResume:
-		a = situations.Action{Verb: situations.VerbSuspend}
+		a = rule.Action{Verb: formula.VerbSuspend}
 	}
 	a.AllowLast = d.allowLast
 	return a
@@ -117,7 +119,7 @@ func (d *driver) lowering() situations.Action {
 
 func (d *driver) step() {
 	obs := d.observation()
-	var intents []situations.Intent
+	var intents []rule.Intent
 	if obs.Err == nil {
 		d.seen = obs
 		now := "read"
@@ -147,14 +149,14 @@ type lossyPeers struct {
 	err      error // result of the last request
 }
 
-func (p *lossyPeers) Look(context.Context, string) (PeerLook, error) {
+func (p *lossyPeers) Look(context.Context, string) (decide.PeerLook, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.requests++
 	if p.err = nil; p.lost[p.requests%20] {
 		p.err = errors.New("connection refused")
 	}
-	return PeerLook{Instances: witnessOnQM3()}, p.err
+	return decide.PeerLook{Instances: witnessOnQM3()}, p.err
 }
 
 // checkPublications checks that a lowering is withdrawn after a failed request. The peers would otherwise wait
@@ -174,17 +176,17 @@ func (d *driver) checkPublications() {
 	}
 }
 
-func (d *driver) edge(now string) []situations.Intent {
-	lower := append([]situations.Action{d.lowering()}, d.extra...)
+func (d *driver) edge(now string) []rule.Intent {
+	lower := append([]rule.Action{d.lowering()}, d.extra...)
 	first := d.state == ""
 	if now == "idle" {
-		var out []situations.Intent
+		var out []rule.Intent
 		if !first && !d.kind.reverts() {
 			out = append(out, d.intent("Q.read", closed))
 		}
 		return append(out, d.intent("Q.idle", open, lower...))
 	}
-	var out []situations.Intent
+	var out []rule.Intent
 	if d.kind.reverts() {
 		if !first {
 			out = append(out, d.intent("Q.idle", closed, revert))
@@ -201,7 +203,7 @@ func (d *driver) edge(now string) []situations.Intent {
 	case availabilityRank:
 		raise = availability("Q", rank("9"))
 	case suspendResume:
-		raise = situations.Action{Verb: situations.VerbResume}
+		raise = rule.Action{Verb: formula.VerbResume}
 	}
 	return append(out, d.intent("Q.read", open, raise))
 }
@@ -221,8 +223,8 @@ func (d *driver) check(c setCall) {
 		return
 	}
 	row, _ := decide.RowOf(d.seen, queueName)
-	lever := decide.LeverOn(Target{QMgr: localQueue.QMgr, Queue: d.item}, &situations.Action{Verb: decide.VerbOf(main.Attr, main.Value), Value: main.Value}, nil, false)
-	if !d.allowLast && ReadyElsewhere(row, lever) == 0 {
+	lever := decide.LeverOn(decide.Target{QMgr: localQueue.QMgr, Queue: d.item}, &rule.Action{Verb: decide.VerbOf(main.Attr, main.Value), Value: main.Value}, nil, false)
+	if !d.allowLast && decide.ReadyElsewhere(row, lever) == 0 {
 		d.t.Errorf("lowered the last instance: %v", c.values)
 	}
 	if !d.seen.Repository {
@@ -244,7 +246,7 @@ func (d *driver) checkBudget(at time.Time, span time.Duration, most int) {
 	n := 1
 	for _, s := range d.sets {
 		v := s.values[0]
-		if at.Sub(s.at) < span && slices.Contains([]string{disabled, "0", "1", situations.Stopped, situations.Yes}, v.Value) {
+		if at.Sub(s.at) < span && slices.Contains([]string{disabled, "0", "1", formula.Stopped, formula.Yes}, v.Value) {
 			n++
 		}
 	}
@@ -283,7 +285,7 @@ func runRandomScenario(t *testing.T, rt *rapid.T) {
 	}
 	w.item = d.kind.item()
 	if w.item == queueName && rapid.Bool().Draw(rt, "more actions") {
-		d.extra = []situations.Action{moveAction, script}
+		d.extra = []rule.Action{moveAction, script}
 	}
 	w.readers = rapid.IntRange(0, 1).Draw(rt, "readers")
 	w.onSet = d.check
@@ -332,7 +334,7 @@ func (d *driver) storesUndoneLowering() bool {
 	stored, err := d.store.LoadActions()
 	must(d.t, err)
 	attr, idle, _ := d.kind.values()
-	return d.get(attr) != idle && slices.ContainsFunc(stored.Intents, func(in StoredIntent) bool { return len(in.Progress.Lowered) > 0 })
+	return d.get(attr) != idle && slices.ContainsFunc(stored.Intents, func(in statedb.StoredIntent) bool { return len(in.Progress.Lowered) > 0 })
 }
 
 // checkStored checks that the store has the whole state of an engine that has ended.
@@ -344,20 +346,20 @@ func (d *driver) checkStored() {
 	stored, err := d.store.LoadActions()
 	must(d.t, err)
 	e := d.engine
-	known := Stored{
+	known := statedb.Stored{
 		Claims: e.own.claims.All(), Raised: e.own.raisedAt, Budget: e.guards.budget.chargedAt, Holds: e.guards.holds.list, Tripped: stored.Tripped,
 	}
 	for out := range e.own.lowerings.All {
 		known.Out = append(known.Out, *out)
 	}
 	for _, en := range e.outbox.entries {
-		known.Intents = append(known.Intents, StoredIntent{Intent: en.intent, Progress: en.progress})
+		known.Intents = append(known.Intents, statedb.StoredIntent{Intent: en.intent, Progress: en.progress})
 	}
-	byID := func(a, b StoredIntent) int { return strings.Compare(a.Intent.ID, b.Intent.ID) }
+	byID := func(a, b statedb.StoredIntent) int { return strings.Compare(a.Intent.ID, b.Intent.ID) }
 	slices.SortFunc(known.Intents, byID)
 	slices.SortFunc(stored.Intents, byID)
 	// Tries only lengthens the wait before the next attempt.
-	ignored := []cmp.Option{cmpopts.EquateEmpty(), cmpopts.IgnoreFields(StoredIntent{}, "Intent"), cmpopts.IgnoreFields(Progress{}, "Tries")}
+	ignored := []cmp.Option{cmpopts.EquateEmpty(), cmpopts.IgnoreFields(statedb.StoredIntent{}, "Intent"), cmpopts.IgnoreFields(statedb.Progress{}, "Tries")}
 	if diff := cmp.Diff(known, stored, ignored...); diff != "" {
 		d.t.Errorf("the engine's state (-) differs from the stored state (+):\n%s", diff)
 	}

@@ -9,13 +9,14 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Records are the daemons' records in one sample of the queue manager.
 type Records struct {
-	Lowered []Out // the lowered values
-	Holds   []PersonHold
+	Lowered []decide.Out // the lowered values
+	Holds   []decide.PersonHold
 	// HoldsToRepair lists the patterns for HoldsKeeper.RepairHolds.
 	HoldsToRepair []string
 	Damaged       []DamagedRecord
@@ -25,14 +26,14 @@ type Records struct {
 
 // DamagedRecord is a record that a person has edited, so that it cannot be read.
 type DamagedRecord struct {
-	Name   string // name of the MQ object
-	Target Target // Queue is blank if the record does not show its item
-	Hold   bool   // set for the record of a hold
+	Name   string        // name of the MQ object
+	Target decide.Target // Queue is blank if the record does not show its item
+	Hold   bool          // set for the record of a hold
 }
 
 // RecordProblem describes a record that a person must repair.
 type RecordProblem struct {
-	Target Target
+	Target decide.Target
 	Text   string
 	Since  time.Time
 }
@@ -42,7 +43,7 @@ type RecordProblem struct {
 // does not know, and a waiting daemon forgets its own lowerings.
 //
 // It returns the items whose lowerings it adopted, which were open when they were lowered.
-func (e *Engine) Reconcile(obs *situations.Observation, r *Records, role Role) (opened []situations.Key) {
+func (e *Engine) Reconcile(obs *formula.Observation, r *Records, role Role) (opened []rule.Key) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	k := &e.own.cache
@@ -79,8 +80,8 @@ type reconciler struct{ *state }
 
 // refresh copies the records of a sample that began at the given time. It returns the targets
 // whose records the sample shows.
-func (k *recordCache) refresh(at time.Time, r *Records) (recorded []Target) {
-	found := map[Target][]Out{}
+func (k *recordCache) refresh(at time.Time, r *Records) (recorded []decide.Target) {
+	found := map[decide.Target][]decide.Out{}
 	for i := range r.Lowered {
 		found[r.Lowered[i].Target] = append(found[r.Lowered[i].Target], r.Lowered[i])
 	}
@@ -97,19 +98,19 @@ func (k *recordCache) refresh(at time.Time, r *Records) (recorded []Target) {
 		switch {
 		case rec.writing != nil || !at.After(rec.wroteAt):
 		case exists:
-			slices.SortFunc(lowered, func(a, b Out) int { return strings.Compare(a.Attr, b.Attr) })
+			slices.SortFunc(lowered, func(a, b decide.Out) int { return strings.Compare(a.Attr, b.Attr) })
 			rec.lowered, rec.unknown = lowered, lowered == nil
 			recorded = append(recorded, t)
 		case !r.Partial:
 			delete(k.records, t)
 		}
 	}
-	slices.SortFunc(recorded, func(a, b Target) int { return strings.Compare(a.Queue, b.Queue) })
+	slices.SortFunc(recorded, func(a, b decide.Target) int { return strings.Compare(a.Queue, b.Queue) })
 	return recorded
 }
 
 // reconcile compares one record with the engine's state and with the item's values.
-func (e *reconciler) reconcile(t Target, obs *situations.Observation, takeover bool) (opened []situations.Key) {
+func (e *reconciler) reconcile(t decide.Target, obs *formula.Observation, takeover bool) (opened []rule.Key) {
 	k := &e.own.cache
 	rec := k.records[t]
 	if rec.unknown { // damaged: rewrite it from the state, or else collectProblems reports it
@@ -140,16 +141,16 @@ func (e *reconciler) reconcile(t Target, obs *situations.Observation, takeover b
 	own := e.wantedRecord(t)
 	// At a takeover the state may be older than the record. Equal times show that both describe the
 	// same lowering.
-	trusted := !takeover || slices.ContainsFunc(own, func(o Out) bool { return o.At.Unix() == rec.lowered[0].At.Unix() })
+	trusted := !takeover || slices.ContainsFunc(own, func(o decide.Out) bool { return o.At.Unix() == rec.lowered[0].At.Unix() })
 	complete := true
 	for _, out := range rec.lowered {
 		value, known := decide.SampledValue(&row, out.Attr)
 		complete = complete && known
-		i := slices.IndexFunc(own, func(o Out) bool { return o.Attr == out.Attr })
+		i := slices.IndexFunc(own, func(o decide.Out) bool { return o.Attr == out.Attr })
 		switch {
 		case !known:
 		case i >= 0 && own[i].After == value && (trusted || own[i].Before == out.Before):
-			e.own.lowerings.SetRecordState(t, out.Attr, RecordWritten)
+			e.own.lowerings.SetRecordState(t, out.Attr, decide.RecordWritten)
 		case value == out.After:
 			opened = append(opened, e.adoptRecord(out))
 		}
@@ -164,19 +165,19 @@ func (e *reconciler) reconcile(t Target, obs *situations.Observation, takeover b
 
 // leftAllClusters reports whether a queue manager has left every cluster for which the record lists a
 // SUSPEND.
-func (r *record) leftAllClusters(row *situations.Row) bool {
-	return !slices.ContainsFunc(r.lowered, func(o Out) bool {
+func (r *record) leftAllClusters(row *formula.Row) bool {
+	return !slices.ContainsFunc(r.lowered, func(o decide.Out) bool {
 		return decide.ClusterIn(o.Attr) == "" || len(row.Missing) > 0 || slices.Contains(row.Clusters, decide.ClusterIn(o.Attr))
 	})
 }
 
 // adoptRecord makes a recorded lowering the engine's own, as if its rule had made it here.
-func (e *reconciler) adoptRecord(out Out) situations.Key {
+func (e *reconciler) adoptRecord(out decide.Out) rule.Key {
 	t := out.Target
 	cause := e.causeOf(&out, out.Situation)
 	out.Situation = cmp.Or(cause.Rule, out.Situation)
 	out.Restored = true
-	out.Record = RecordWritten
+	out.Record = decide.RecordWritten
 	e.own.claims.Drop(t, out.Attr)
 	e.own.lowerings.Put(&out)
 	if cause.Claim != "" || out.Attr == decide.AttrUseQ {
@@ -185,7 +186,7 @@ func (e *reconciler) adoptRecord(out Out) situations.Key {
 	e.outbox.targetOf(t) // so that samples show changes by others
 	e.log.Info("adopted the record of a lowering; its rule or `situationd revert` restores the value",
 		itemKind(t.Queue), t.Queue, "attribute", out.Attr, "value", out.After, "before", out.Before, "situation", out.Situation)
-	return situations.Key{Situation: out.Situation, QMgr: t.QMgr, Queue: t.Queue}
+	return rule.Key{Situation: out.Situation, QMgr: t.QMgr, Queue: t.Queue}
 }
 
 // findUnrecorded looks for lowerings without a record. The engine writes the record again,
@@ -194,8 +195,8 @@ func (e *reconciler) findUnrecorded(takeover bool) {
 	k := &e.own.cache
 	for out := range e.own.lowerings.All {
 		switch {
-		case k.records[out.Target] != nil, out.Record == RecordMissing:
-		case takeover && out.Record == RecordWritten:
+		case k.records[out.Target] != nil, out.Record == decide.RecordMissing:
+		case takeover && out.Record == decide.RecordWritten:
 			e.own.markRecordMissing(out.Target)
 		default:
 			k.markStale(out.Target)
@@ -207,7 +208,7 @@ func (e *reconciler) findUnrecorded(takeover bool) {
 func (e *reconciler) collectProblems(now time.Time, damaged []DamagedRecord) {
 	k := &e.own.cache
 	var list []RecordProblem
-	add := func(t Target, format string, args ...any) {
+	add := func(t decide.Target, format string, args ...any) {
 		p := RecordProblem{Target: t, Text: fmt.Sprintf(format, args...), Since: now}
 		if i := slices.IndexFunc(k.problems, func(old RecordProblem) bool { return old.Text == p.Text }); i >= 0 {
 			p.Since = k.problems[i].Since
@@ -222,7 +223,7 @@ func (e *reconciler) collectProblems(now time.Time, damaged []DamagedRecord) {
 		}
 	}
 	for out := range e.own.lowerings.All {
-		if tg := e.outbox.targets[out.Target]; out.Record == RecordMissing && out.Attr != decide.AttrUseQ && tg != nil && tg.sampledValues[out.Attr] == out.After {
+		if tg := e.outbox.targets[out.Target]; out.Record == decide.RecordMissing && out.Attr != decide.AttrUseQ && tg != nil && tg.sampledValues[out.Attr] == out.After {
 			add(out.Target, "%s has %s(%s) as this daemon once set it, but its namelist in the queue manager is gone, so a person may want it; "+
 				"%[5]s restores %[2]s(%[4]s)", out.Target.Queue, out.Attr, out.After, out.Before, cmdline.For(out.Target.QMgr, "revert", out.Target.Queue))
 		}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // deployment is a world whose rule D has lowered the priority of a queue that had CLWLPRTY(5) and CLWLUSEQ(QMGR).
@@ -15,7 +15,7 @@ type deployment struct {
 	asked   bool
 }
 
-func lowerPriority() situations.Action {
+func lowerPriority() rule.Action {
 	a := claimed(priority("0"))
 	a.UseQ = "any"
 	return a
@@ -56,8 +56,8 @@ func (d *deployment) settle() {
 
 // repeat runs the action of an availability rule again, as the second stage of an outage does.
 func (d *deployment) repeat() {
-	in := d.intent("D", situations.EdgeRepeat, lowerPriority())
-	in.Origin, in.MaxWait = situations.BuiltInRule, time.Minute
+	in := d.intent("D", rule.EdgeRepeat, lowerPriority())
+	in.Origin, in.MaxWait = rule.BuiltInRule, time.Minute
 	d.tick(in)
 }
 
@@ -123,7 +123,7 @@ func TestDeployment_InSeveralSteps(t *testing.T) {
 		"another kind of rule sets CLWLUSEQ again": func(_ *testing.T, d *deployment) {
 			d.define("Monday", "0", "LOCAL")
 			d.settle()
-			d.tick(d.intent("D", situations.EdgeRepeat, lowerPriority()))
+			d.tick(d.intent("D", rule.EdgeRepeat, lowerPriority()))
 			d.settle()
 			d.wantValues("0", useAny)
 		},
@@ -337,7 +337,7 @@ func TestReapply_SurvivesARestartOfTheDaemon(t *testing.T) {
 		w.runIntervals(1)
 		restartAndWant(1)
 
-		w.tick(w.intent("D", situations.EdgeRepeat, lower))
+		w.tick(w.intent("D", rule.EdgeRepeat, lower))
 		w.runIntervals(3)
 		w.want(attrPut, disabled)
 		restartAndWant(0)
@@ -379,7 +379,7 @@ func TestReapply_LeavesALaterChangeByAPerson(t *testing.T) {
 				w.setByPerson(attrPut, disabled)
 				w.run()
 				w.runIntervals(3)
-				w.tick(w.intent("D", situations.EdgeRepeat, lower))
+				w.tick(w.intent("D", rule.EdgeRepeat, lower))
 				w.runIntervals(3)
 				w.tick(w.intent("D", closed, revert))
 				w.runIntervals(2)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // Role describes whether this daemon or another one acts for the queue manager, as of one sample.
@@ -76,9 +76,9 @@ func (e *reconciler) yieldToActingDaemon() {
 // handles it. Otherwise it returns nil. A waiting daemon evaluates the same rules as the acting one.
 // It keeps an action only until the acting daemon has had time to do it, so that a takeover neither
 // repeats nor loses an action. The lock is held.
-func (e *workers) skipIfOtherActs(en *entry, f *Facts) *step {
+func (e *workers) skipIfOtherActs(en *entry, f *decide.Facts) *step {
 	role, a := &e.own.cache.role, en.action()
-	if !f.Sampled || en.intent.By != "" || en.progress.Attempt > 0 || a.Verb == situations.VerbEvent {
+	if !f.Sampled || en.intent.By != "" || en.progress.Attempt > 0 || a.Verb == formula.VerbEvent {
 		return nil
 	}
 	if len(decide.OperatorHolds(f)) > 0 { // the same holds delay the acting daemon
@@ -92,7 +92,7 @@ func (e *workers) skipIfOtherActs(en *entry, f *Facts) *step {
 	otherHadTime := role.OtherAlive.After(due.Add(2 * en.intent.Interval))
 	skip := false
 	switch {
-	case a.Verb == situations.VerbRevert, a.Verb == situations.VerbRedistribute:
+	case a.Verb == formula.VerbRevert, a.Verb == formula.VerbRedistribute:
 		skip = e.otherDaemonActs() // after a takeover, restoreIfCauseGone and nextRepeatRun catch up
 	case !decide.AltersAttributes(a):
 		skip = otherHadTime
@@ -126,7 +126,7 @@ func (e *Engine) Overdue() time.Time {
 			pending = pending || (en.willChange() && e.guards.holdOn(en.target.Queue, time.Now()) == nil)
 		}
 		for t, rec := range k.records {
-			pending = pending || (slices.ContainsFunc(rec.lowered, func(o Out) bool { return e.causeOf(&o, o.Situation).Gone }) &&
+			pending = pending || (slices.ContainsFunc(rec.lowered, func(o decide.Out) bool { return e.causeOf(&o, o.Situation).Gone }) &&
 				!decide.HoldBlocks(e.guards.holdOn(t.Queue, time.Now()), decide.KindRaising))
 		}
 	}
@@ -140,15 +140,15 @@ func (e *Engine) Overdue() time.Time {
 
 // recordedByOthers lists the recorded values that are not among the engine's own. A daemon that
 // does not act shows them without owning them. The lock is held.
-func (st *state) recordedByOthers() []Standing {
+func (st *state) recordedByOthers() []decide.Standing {
 	if st.ownsRecords() || st.opt.Observe {
 		return nil
 	}
-	var list []Standing
+	var list []decide.Standing
 	for t, rec := range st.own.cache.records {
 		for _, out := range rec.lowered {
 			if st.own.lowerings.Get(t, out.Attr) == nil && st.own.claims.Get(t, out.Attr) == nil {
-				list = append(list, Standing{Out: out, Claimed: st.causeOf(&out, out.Situation).Claim != "", Rules: []string{out.Situation}})
+				list = append(list, decide.Standing{Out: out, Claimed: st.causeOf(&out, out.Situation).Claim != "", Rules: []string{out.Situation}})
 			}
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 	"testing/synctest"
+
+	"github.com/situationd/situationd/actions/decide"
 )
 
 // reconcile passes a sample with the keeper's records to a daemon that acts in the given term. If the inquiry is
@@ -27,7 +29,7 @@ func TestReconcile_RecordVanishedBeforeATakeover_TheValueStays(t *testing.T) {
 	for name, refused := range map[string]bool{"records read at once": false, "first inquiry refused": true} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				keeper := &fakeKeeper{records: map[Target][]Out{}}
+				keeper := &fakeKeeper{records: map[decide.Target][]decide.Out{}}
 				w := newWorld(t)
 				w.opt.Keeper = keeper
 				w.run()
@@ -55,7 +57,7 @@ func TestReconcile_RecordVanishedBeforeATakeover_TheValueStays(t *testing.T) {
 func TestReconcile_RecordOfAnotherDaemon_IsAdoptedOnlyWhileItIsTrue(t *testing.T) {
 	for value, want := range map[string]int{"0": 1, "3": 0} {
 		synctest.Test(t, func(t *testing.T) {
-			keeper := &fakeKeeper{records: map[Target][]Out{localQueue: {{Target: localQueue, Attr: attrPriority, Before: "5", After: "0", Situation: "S"}}}}
+			keeper := &fakeKeeper{records: map[decide.Target][]decide.Out{localQueue: {{Target: localQueue, Attr: attrPriority, Before: "5", After: "0", Situation: "S"}}}}
 			w := newWorld(t)
 			w.opt.Keeper = keeper
 			w.setByPerson(attrPriority, value)

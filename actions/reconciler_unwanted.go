@@ -7,33 +7,34 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/revise"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // unwanted has the values of one item that its rule has set, and no longer sets.
 type unwanted struct {
-	rule   *situations.Situation
-	key    situations.Key
+	rule   *rule.Situation
+	key    rule.Key
 	owner  string // the name under which the values are claimed
-	values []Out
+	values []decide.Out
 }
 
 // followsEdits reports whether the engine restores the unwanted values of a situation, which may be nil. A disabled
 // rule keeps its values. The runner restores those of a removed rule, of a rule whose mode has changed, and of an
 // availability rule with a new lever.
-func followsEdits(s *situations.Situation, tg *target) bool {
+func followsEdits(s *rule.Situation, tg *target) bool {
 	if s == nil || !s.Enabled {
 		return false
 	}
 	return !s.IsAvailability() && s.Observe == (tg.Observer != "")
 }
 
-func (tg *target) keyOf(situation string) situations.Key {
-	return situations.Key{Situation: situation, QMgr: tg.QMgr, Queue: tg.Queue}
+func (tg *target) keyOf(situation string) rule.Key {
+	return rule.Key{Situation: situation, QMgr: tg.QMgr, Queue: tg.Queue}
 }
 
 // isOpen reports whether an item is open. During a rename, the runner may know it by either name.
-func (st *state) isOpen(s *situations.Situation, k situations.Key) bool {
+func (st *state) isOpen(s *rule.Situation, k rule.Key) bool {
 	renamed := k
 	renamed.Situation = s.Name
 	return st.opt.Items.IsOpen(k) || st.opt.Items.IsOpen(renamed)
@@ -41,7 +42,7 @@ func (st *state) isOpen(s *situations.Situation, k situations.Key) bool {
 
 // unwantedValues lists the values of a target that their rules no longer set. It changes nothing.
 func (e *reconciler) unwantedValues(tg *target, rules *revise.Rules) (list []unwanted) {
-	add := func(s *situations.Situation, owner string, value Out) {
+	add := func(s *rule.Situation, owner string, value decide.Out) {
 		i := slices.IndexFunc(list, func(u unwanted) bool { return u.owner == owner })
 		if i < 0 {
 			i = len(list)
@@ -57,9 +58,9 @@ func (e *reconciler) unwantedValues(tg *target, rules *revise.Rules) (list []unw
 			continue
 		}
 		for _, h := range cl.Holders {
-			sets := func(a situations.Action) bool { return a.Sets(cl.Attr, h.Value) || a.Sets(cl.Attr, cl.Set) }
+			sets := func(a rule.Action) bool { return a.Sets(cl.Attr, h.Value) || a.Sets(cl.Attr, cl.Set) }
 			if s := rules.OwnerOf(h.Owner); followsEdits(s, tg) && !rules.Has(s, sets) {
-				add(s, h.Owner, Out{Target: tg.Target, Attr: cl.Attr, Before: cl.Baseline, After: cl.Set})
+				add(s, h.Owner, decide.Out{Target: tg.Target, Attr: cl.Attr, Before: cl.Baseline, After: cl.Set})
 			}
 		}
 	}
@@ -72,14 +73,14 @@ func (e *reconciler) unwantedValues(tg *target, rules *revise.Rules) (list []unw
 }
 
 // unclaimedValues lists the values that rules without `on_clear: revert` have lowered by their own actions.
-func (e *reconciler) unclaimedValues(tg *target) (list []*Out) {
+func (e *reconciler) unclaimedValues(tg *target) (list []*decide.Out) {
 	for _, attr := range decide.AttributesOf(tg.Target, nil, nil, e.own.lowerings) {
 		out := e.own.lowerings.Get(tg.Target, attr)
 		if out == nil || e.own.claims.Get(tg.Target, attr) != nil {
 			continue
 		}
-		isByRule := !out.Program && out.Action != string(situations.VerbRevert) && out.Action != actionHandedOver
-		if isByRule && out.Record != RecordMissing {
+		isByRule := !out.Program && out.Action != string(formula.VerbRevert) && out.Action != actionHandedOver
+		if isByRule && out.Record != decide.RecordMissing {
 			list = append(list, out)
 		}
 	}
@@ -87,13 +88,13 @@ func (e *reconciler) unclaimedValues(tg *target) (list []*Out) {
 }
 
 // isUnwanted reports whether an unclaimed value must be restored.
-func (e *reconciler) isUnwanted(tg *target, out *Out, rules *revise.Rules) bool {
+func (e *reconciler) isUnwanted(tg *target, out *decide.Out, rules *revise.Rules) bool {
 	s := rules.Named(out.Situation)
 	if !followsEdits(s, tg) || s.Availability != "" {
 		return false
 	}
 	// Another rule may have raised the value part of the way. A record does not name the action.
-	madeIt := func(a situations.Action) bool {
+	madeIt := func(a rule.Action) bool {
 		mayBeRaised := out.Restored && a.Verb.Attr() == out.Attr
 		return a.Sets(out.Attr, out.After) || a.String() == out.Action || mayBeRaised
 	}
@@ -108,7 +109,7 @@ func (e *reconciler) isUnwanted(tg *target, out *Out, rules *revise.Rules) bool 
 }
 
 // heirOf returns another open rule that sets a value too, or nil.
-func (e *reconciler) heirOf(tg *target, out *Out, rules *revise.Rules) *situations.Situation {
+func (e *reconciler) heirOf(tg *target, out *decide.Out, rules *revise.Rules) *rule.Situation {
 	for _, other := range rules.Setters(out.Attr, out.After) {
 		if other.Name != out.Situation && e.isOpen(other, tg.keyOf(other.Name)) {
 			return other
@@ -133,21 +134,21 @@ func (e *reconciler) passToHeirs(tg *target, removed string) {
 }
 
 // valuesLeftBy lists the values that a rule has set, claimed or not.
-func (e *reconciler) valuesLeftBy(tg *target, situation string, rules *revise.Rules) (values []Out) {
+func (e *reconciler) valuesLeftBy(tg *target, situation string, rules *revise.Rules) (values []decide.Out) {
 	for _, out := range e.unclaimedValues(tg) {
 		if out.Situation == situation && e.heirOf(tg, out, rules) == nil {
 			values = append(values, *out)
 		}
 	}
 	for _, cl := range e.own.claims.ClaimedBy(tg.Target, situation) {
-		values = append(values, Out{Target: tg.Target, Attr: cl.Attr, Before: cl.Baseline, After: cl.Set})
+		values = append(values, decide.Out{Target: tg.Target, Attr: cl.Attr, Before: cl.Baseline, After: cl.Set})
 	}
 	return values
 }
 
 // isOfOutage reports whether a value was set at an opening. If that is not stored, the item must still be open, or
 // still have to change a value back.
-func (e *reconciler) isOfOutage(tg *target, s *situations.Situation, out *Out) bool {
+func (e *reconciler) isOfOutage(tg *target, s *rule.Situation, out *decide.Out) bool {
 	k := tg.keyOf(out.Situation)
 	return out.AtOpening || e.isOpen(s, k) || tg.entryOf(k, (*entry).willChange) != nil
 }
@@ -168,7 +169,7 @@ func (e *reconciler) claimForEdit(tg *target) {
 
 // claimForRestore claims the values of a revised entry that will be undone by a restore instead of an on_clear list.
 func (e *reconciler) claimForRestore(tg *target, en *entry) {
-	claims := slices.ContainsFunc(en.intent.Actions, func(a situations.Action) bool { return a.Claim && a.ClaimName == "" })
+	claims := slices.ContainsFunc(en.intent.Actions, func(a rule.Action) bool { return a.Claim && a.ClaimName == "" })
 	for _, out := range e.unclaimedValues(tg) {
 		isByEntry := strings.HasPrefix(out.ID, en.intent.ID+".")
 		restoresOther := en.willRestore() && !isByEntry
@@ -182,8 +183,8 @@ func (e *reconciler) claimForRestore(tg *target, en *entry) {
 
 // replacementsOf returns the indexes of the rule's actions that take the place of unwanted values, one for each at
 // most. That is the action with another value for the attribute, or else a lowering that is not in force.
-func (e *reconciler) replacementsOf(tg *target, u *unwanted, row *situations.Row) (places []int) {
-	take := func(matches func(*situations.Action) bool) bool {
+func (e *reconciler) replacementsOf(tg *target, u *unwanted, row *formula.Row) (places []int) {
+	take := func(matches func(*rule.Action) bool) bool {
 		for i := range u.rule.Actions {
 			if !slices.Contains(places, i) && matches(&u.rule.Actions[i]) {
 				places = append(places, i)
@@ -197,21 +198,21 @@ func (e *reconciler) replacementsOf(tg *target, u *unwanted, row *situations.Row
 		if cl := e.own.claims.Get(tg.Target, v.Attr); cl != nil && cl.Foreign {
 			continue // a person has overruled the rule
 		}
-		isReplaced := take(func(a *situations.Action) bool { return a.Verb.Attr() == decide.BaseAttr(v.Attr) })
+		isReplaced := take(func(a *rule.Action) bool { return a.Verb.Attr() == decide.BaseAttr(v.Attr) })
 		if !isReplaced && decide.DirectionOf(v.Attr, v.Before, v.After) == decide.Down {
 			unreplaced++
 		}
 	}
 	for range unreplaced {
-		take(func(a *situations.Action) bool { return decide.Lowers(a, row) && !e.hasSet(tg, u.owner, a) })
+		take(func(a *rule.Action) bool { return decide.Lowers(a, row) && !e.hasSet(tg, u.owner, a) })
 	}
 	return places
 }
 
 // hasSet reports whether a rule has set the value of an action already.
-func (e *reconciler) hasSet(tg *target, owner string, a *situations.Action) bool {
-	isClaimed := slices.ContainsFunc(e.own.claims.ClaimedBy(tg.Target, owner), func(cl *Claim) bool {
+func (e *reconciler) hasSet(tg *target, owner string, a *rule.Action) bool {
+	isClaimed := slices.ContainsFunc(e.own.claims.ClaimedBy(tg.Target, owner), func(cl *decide.Claim) bool {
 		return cl.Attr != decide.AttrUseQ && a.Sets(cl.Attr, cl.Set)
 	})
-	return isClaimed || slices.ContainsFunc(e.unclaimedValues(tg), func(out *Out) bool { return a.Sets(out.Attr, out.After) })
+	return isClaimed || slices.ContainsFunc(e.unclaimedValues(tg), func(out *decide.Out) bool { return a.Sets(out.Attr, out.After) })
 }

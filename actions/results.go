@@ -7,7 +7,7 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Finished is an action that has run, or had nothing to do.
@@ -19,13 +19,13 @@ type Finished struct {
 
 // results has the finished actions of each open item of a custom rule, by their index in the rule. It is not stored.
 // Snapshots share the lists, so they are never modified. The engine's lock guards the map.
-type results map[situations.Key][]Finished
+type results map[rule.Key][]Finished
 
 // add records the journal line that ends an action.
 func (r results) add(s *step, line *journal.Entry) {
 	in := &s.entry.intent
 	isOfCustomRule := !decide.ByBuiltInRule(in) && in.By == ""
-	if !isOfCustomRule || in.Edge == situations.EdgeClear || s.kind == stepPutBack {
+	if !isOfCustomRule || in.Edge == rule.EdgeClear || s.kind == stepPutBack {
 		return
 	}
 	done := Finished{Action: line.Action}
@@ -51,7 +51,7 @@ func (r results) add(s *step, line *journal.Entry) {
 const maxEditedResults = 64
 
 // forgetValue removes the action that has set a value, because the value is being restored.
-func (r results) forgetValue(k situations.Key, v *Out) {
+func (r results) forgetValue(k rule.Key, v *decide.Out) {
 	verb := string(decide.VerbOf(v.Attr, v.After))
 	list := slices.Clone(r[k])
 	for i := range list {
@@ -64,5 +64,5 @@ func (r results) forgetValue(k situations.Key, v *Out) {
 
 // dropClosed forgets the items that have closed.
 func (r results) dropClosed(items Items) {
-	maps.DeleteFunc(r, func(k situations.Key, _ []Finished) bool { return !items.IsOpen(k) })
+	maps.DeleteFunc(r, func(k rule.Key, _ []Finished) bool { return !items.IsOpen(k) })
 }

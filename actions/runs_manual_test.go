@@ -10,8 +10,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/redistribute"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // move requests a manual run, and fails the test if the request is refused.
@@ -58,11 +60,11 @@ func TestManualRun_MovesOnce(t *testing.T) {
 		}
 		w.tick()
 		got := w.runOf(run.ID)
-		if !got.Over || got.State != string(MoveEmpty) || got.Report.Moved != 40 {
+		if !got.Over || got.State != string(redistribute.Empty) || got.Report.Moved != 40 {
 			t.Errorf("%+v", got)
 		}
 		want := []Order{{
-			Queue: queueName, Base: queueName, Type: "QLOCAL", Lever: LeverOf([]situations.Action{moveAction}, false),
+			Queue: queueName, Base: queueName, Type: "QLOCAL", Lever: decide.LeverOf([]rule.Action{moveAction}, false),
 			ByHand: true, EvenIfBound: true, Rate: 7, Limit: 50, Timeout: time.Minute, ID: "QM2:DCQ1:redistribute:946684800000000000.0",
 		}}
 		if diff := cmp.Diff(want, w.mover.orders); diff != "" {
@@ -77,7 +79,7 @@ func TestManualRun_MovesOnce(t *testing.T) {
 		if diff := cmp.Diff([]string{"redistribute started", "redistribute done"}, w.results()); diff != "" {
 			t.Fatal(diff)
 		}
-		if l := lines[1]; l.Edge != situations.EdgeManual || l.By != "anna" || l.Moved != 40 || l.Situation != "" {
+		if l := lines[1]; l.Edge != rule.EdgeManual || l.By != "anna" || l.Moved != 40 || l.Situation != "" {
 			t.Errorf("line %+v", l)
 		}
 	})
@@ -155,7 +157,7 @@ func TestManualRun_Cancel(t *testing.T) {
 		}
 		w.runIntervals(2)
 		got := w.runOf(run.ID)
-		if !got.Over || got.State != string(MoveCancelled) || got.Report.Reason != "cancelled by bert, at the end of a unit of work" {
+		if !got.Over || got.State != string(redistribute.Cancelled) || got.Report.Reason != "cancelled by bert, at the end of a unit of work" {
 			t.Errorf("%+v", got)
 		}
 		if got.Report.Moved == 0 || got.Report.Moved+w.depth != 40 {
@@ -184,7 +186,7 @@ func TestManualRun_CancelBeforeStart(t *testing.T) {
 		}
 		w.runIntervals(3)
 		got := w.runOf(run.ID)
-		if !got.Over || got.State != string(MoveCancelled) || got.Report.Reason != "cancelled by bert" {
+		if !got.Over || got.State != string(redistribute.Cancelled) || got.Report.Reason != "cancelled by bert" {
 			t.Errorf("%+v", got)
 		}
 		if w.mover.runs != 0 || w.depth != 40 || w.store.pending() != 0 {
@@ -203,7 +205,7 @@ func TestManualRun_CancelWhileAProgramRuns(t *testing.T) {
 		if _, err := w.engine.CancelMove("bert", queueName); err != nil {
 			t.Fatal(err)
 		}
-		if got := w.runOf(run.ID); !got.Over || got.State != string(MoveCancelled) || got.Report.Reason != "cancelled by bert" {
+		if got := w.runOf(run.ID); !got.Over || got.State != string(redistribute.Cancelled) || got.Report.Reason != "cancelled by bert" {
 			t.Errorf("%+v", got)
 		}
 		if _, err := w.engine.CancelMove("bert", queueName); !errors.Is(err, ErrNothingMoves) {
@@ -349,7 +351,7 @@ func TestManualRun_EndedByAHold(t *testing.T) {
 		must(w.t, w.engine.Hold("bert", queueName, "patching", time.Time{}))
 		w.runIntervals(3)
 		got := w.runOf(run.ID)
-		if !got.Over || got.State != string(MoveCancelled) || !strings.HasPrefix(got.Report.Reason, "held by bert") || got.Report.Moved == 0 {
+		if !got.Over || got.State != string(redistribute.Cancelled) || !strings.HasPrefix(got.Report.Reason, "held by bert") || got.Report.Moved == 0 {
 			t.Errorf("%+v", got)
 		}
 		if n := w.store.pending(); n != 0 {
@@ -447,7 +449,7 @@ func TestJob_RemembersBackedOutMessagesDuringARulesNextRun(t *testing.T) {
 		{Job{State: RunMoving, Remaining: 5}, 2},
 		{Job{State: RunMoving, Remaining: 1}, 1},
 		{Job{State: RunMoving, Remaining: 5, By: "anna"}, 0},
-		{Job{State: string(MoveLeft), Remaining: 5}, 0},
+		{Job{State: string(redistribute.Left), Remaining: 5}, 0},
 	} {
 		c.next.inherit(&Job{Left: journal.Left{BackedOut: 2}})
 		if c.next.Left.BackedOut != c.want {

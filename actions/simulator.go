@@ -8,7 +8,11 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/program"
+	"github.com/situationd/situationd/actions/statedb"
+	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Simulator is an engine without a queue manager, for the tests of rules. It runs its steps in the
@@ -27,7 +31,7 @@ var _ situations.Actor = (*Simulator)(nil)
 
 // MoveSimulation returns the result that a run would have. The messages that it reports as moved count
 // as gone.
-type MoveSimulation func(row *situations.Row, o Order) Moved
+type MoveSimulation func(row *formula.Row, o Order) Moved
 
 // maxSimulatedSteps limits the steps per sample, so that two intents that undo each other cannot hang
 // a test.
@@ -50,7 +54,7 @@ func NewSimulator(qmgr string, grace time.Duration, move MoveSimulation) (*Simul
 }
 
 // Simulate processes a sample and its intents. It returns every action that is done, unnecessary or held.
-func (s *Simulator) Simulate(now time.Time, obs *situations.Observation, intents []situations.Intent, items situations.ActorItems) []situations.ActionOutcome {
+func (s *Simulator) Simulate(now time.Time, obs *formula.Observation, intents []rule.Intent, items situations.ActorItems) []situations.ActionOutcome {
 	s.now = now
 	s.out = nil
 	s.items = items
@@ -162,13 +166,13 @@ type simulatedItems struct {
 }
 
 // Flapping asks the state machine of the test.
-func (i simulatedItems) Flapping(k situations.Key) bool { return i.items.Flapping(k) }
+func (i simulatedItems) Flapping(k rule.Key) bool { return i.items.Flapping(k) }
 
 // Spared asks the rules of the test.
-func (i simulatedItems) Spared(k situations.Key) string { return i.items.Spared(k) }
+func (i simulatedItems) Spared(k rule.Key) string { return i.items.Spared(k) }
 
 // Maintained checks the maintenance windows of the rules.
-func (i simulatedItems) Maintained(k situations.Key) bool { return i.items.Maintained(k) }
+func (i simulatedItems) Maintained(k rule.Key) bool { return i.items.Maintained(k) }
 
 // noEffects implements programs, commands, webhooks and the store by doing nothing.
 type noEffects struct{}
@@ -177,17 +181,17 @@ type noEffects struct{}
 type simulatedManager struct{ *Simulator }
 
 // Set does nothing. The test applies the change from the outcome.
-func (simulatedManager) Set(context.Context, string, string, []Value) error { return nil }
+func (simulatedManager) Set(context.Context, string, string, []decide.Value) error { return nil }
 
 // Started reports that every channel starts.
 func (simulatedManager) Started(context.Context, string, string) error { return nil }
 
 // ReadBack returns the values that the running step has set.
-func (m simulatedManager) ReadBack(_ context.Context, _, _ string, attrs []string) ([]Value, error) {
-	var values []Value
+func (m simulatedManager) ReadBack(_ context.Context, _, _ string, attrs []string) ([]decide.Value, error) {
+	var values []decide.Value
 	for _, c := range m.step.decision.Changes {
 		if slices.Contains(attrs, c.Attr) {
-			values = append(values, Value{Attr: c.Attr, Value: c.After})
+			values = append(values, decide.Value{Attr: c.Attr, Value: c.After})
 		}
 	}
 	return values, nil
@@ -203,9 +207,9 @@ func (noEffects) Command(context.Context, string) error { return nil }
 
 func (noEffects) Post(context.Context, string, string, []byte) error { return nil }
 
-func (noEffects) LoadActions() (Stored, error) { return Stored{}, nil }
+func (noEffects) LoadActions() (statedb.Stored, error) { return statedb.Stored{}, nil }
 
-func (noEffects) SaveActions(Update) error { return nil }
+func (noEffects) SaveActions(statedb.Update) error { return nil }
 
 // simulatedJournal passes each line to the Simulator.
 type simulatedJournal struct {
@@ -243,15 +247,15 @@ func (m simulatedMover) Move(_ context.Context, o Order, started func() error, _
 	moved := m.move(&m.step.row, o)
 	if moved.Moved > 0 {
 		if err := started(); err != nil {
-			return Moved{Outcome: MoveFailed, Err: err}
+			return Moved{Outcome: redistribute.Failed, Err: err}
 		}
 	}
 	return moved
 }
 
 // Landed knows no run, because a simulated run leaves no message in transit.
-func (simulatedMover) Landed(context.Context, string, *Landing) (Landing, bool) {
-	return Landing{}, false
+func (simulatedMover) Landed(context.Context, string, *statedb.Landing) (statedb.Landing, bool) {
+	return statedb.Landing{}, false
 }
 
 // Preview finds no obstacle.

@@ -5,7 +5,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 func TestSimulatorChangesNothingForAnObservingRule(t *testing.T) {
@@ -27,7 +29,7 @@ tests:
       - {at: 60s, item: QM2/Q, active: [trial.idle, acts.idle], alerts: []}
       - {at: 70s, item: QM2/Q, actions: [rank 5], would: [put ENABLED]}
 `
-	report, problems := situations.RunTests(situations.File{Name: "t.yaml", Data: []byte(tests)}, situations.TestOptions{
+	report, problems := situations.RunTests(yamlfile.File{Name: "t.yaml", Data: []byte(tests)}, situations.TestOptions{
 		Read: func(string) ([]byte, error) { return []byte(rules), nil },
 		Actor: func(qmgr string, grace time.Duration) situations.Actor {
 			s, err := NewSimulator(qmgr, grace, nil)
@@ -66,15 +68,15 @@ tests:
       - {at: 9m, item: QM2/DCQ1, actions: [put DISABLED], skipped: []}
       - {at: 26m, item: QM2/DCQ1, actions: [], skipped: []}
 `
-	report, problems := situations.RunTests(situations.File{Name: "t.yaml", Data: []byte(tests)}, situations.TestOptions{
+	report, problems := situations.RunTests(yamlfile.File{Name: "t.yaml", Data: []byte(tests)}, situations.TestOptions{
 		Read: func(string) ([]byte, error) { return []byte(rules), nil },
 		Actor: func(qmgr string, grace time.Duration) situations.Actor {
-			s, err := NewSimulator(qmgr, grace, func(*situations.Row, Order) Moved { return Moved{Outcome: MoveEmpty} })
+			s, err := NewSimulator(qmgr, grace, func(*formula.Row, Order) Moved { return Moved{Outcome: redistribute.Empty} })
 			must(t, err)
 			return s
 		},
 	})
-	if situations.HasErrors(problems) || report == nil || len(report.Tests) != 1 || report.Tests[0].Checked != 4 {
+	if yamlfile.HasErrors(problems) || report == nil || len(report.Tests) != 1 || report.Tests[0].Checked != 4 {
 		t.Fatalf("got %+v\n%s", report, yamlfile.FormatText(problems))
 	}
 	for _, f := range report.Tests[0].Failures {

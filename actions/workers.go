@@ -10,7 +10,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // workers chooses the next step on each target and passes it to the executor. Each busy target has one
@@ -222,7 +223,7 @@ func (e *workers) nextAction(tg *target, en *entry, index int, now time.Time) *s
 	} else if s := e.skipIfOtherActs(en, f); s != nil {
 		return s
 	}
-	if a.Verb == situations.VerbRedistribute && (now.Before(en.move.due) || now.Before(en.moveNotBefore)) {
+	if a.Verb == formula.VerbRedistribute && (now.Before(en.move.due) || now.Before(en.moveNotBefore)) {
 		return nil
 	}
 	d := decide.Action(&en.intent, index, f)
@@ -305,7 +306,7 @@ type step struct {
 	index       int  // of the action in the intent
 	isRepeatRun bool // a finished redistribute runs again for new messages
 	decision    decide.Decision
-	row         situations.Row
+	row         formula.Row
 	journaled   bool      // the journal already has the result
 	endReason   string    // the reason why the intent is superseded
 	reason      string    // for the "started" line
@@ -320,10 +321,10 @@ func (s *step) attempt() string {
 	return journal.AttemptKey(s.entry.id(s.index), max(s.entry.progress.Attempt, 1))
 }
 
-func (s *step) action() *situations.Action { return &s.entry.intent.Actions[s.index] }
+func (s *step) action() *rule.Action { return &s.entry.intent.Actions[s.index] }
 
 // lever returns the lever that the step lowers.
-func (s *step) lever(v6 bool) Lever {
+func (s *step) lever(v6 bool) decide.Lever {
 	return decide.LeverOn(s.target.Target, s.action(), s.decision.Changes, v6)
 }
 

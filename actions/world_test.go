@@ -12,7 +12,9 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/statedb"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // world is the engine's environment, in memory: a queue manager QM2 with one queue in cluster C1, a second
@@ -34,7 +36,7 @@ type world struct {
 	maxDepth int
 	uncom    int
 	gets     string // GET
-	others   []situations.Instance
+	others   []formula.Instance
 	known    bool
 	stale    bool // no full repository
 	missing  []string
@@ -62,7 +64,7 @@ type world struct {
 	mover       *fakeMover
 	items       *fakeItems
 	crasher     *crashSwitch
-	db          *DB              // if set, replaces store
+	db          *statedb.DB      // if set, replaces store
 	file        *journal.Journal // if set, gets the same lines as journal
 	engine      *Engine
 	stop        context.CancelFunc
@@ -73,7 +75,7 @@ type world struct {
 
 type setCall struct {
 	at     time.Time
-	values []Value
+	values []decide.Value
 }
 
 // crashSwitch simulates a crash: from a chosen side effect on, all side effects of the daemon fail.
@@ -130,18 +132,18 @@ const queueName = "DCQ1"
 
 // Short names of attributes and values.
 const (
-	attrPut      = situations.AttrPut
-	attrRank     = situations.AttrRank
-	attrPriority = situations.AttrPriority
-	attrWeight   = situations.AttrWeight
-	attrStatus   = situations.AttrStatus
+	attrPut      = formula.AttrPut
+	attrRank     = formula.AttrRank
+	attrPriority = formula.AttrPriority
+	attrWeight   = formula.AttrWeight
+	attrStatus   = formula.AttrStatus
 	attrUseQ     = decide.AttrUseQ
-	enabled      = situations.Enabled
-	disabled     = situations.Disabled
+	enabled      = formula.Enabled
+	disabled     = formula.Disabled
 	useAny       = decide.UseQAny
 )
 
-var localQueue = Target{QMgr: "QM2", Queue: queueName}
+var localQueue = decide.Target{QMgr: "QM2", Queue: queueName}
 
 func newWorld(t testing.TB) *world {
 	w := &world{
@@ -149,9 +151,9 @@ func newWorld(t testing.TB) *world {
 		item: queueName,
 		values: map[string]string{
 			attrPut: enabled, attrRank: "0", attrPriority: "0", attrUseQ: "QMGR",
-			attrWeight: "50", attrStatus: situations.Started, suspendIn("C1"): situations.No,
+			attrWeight: "50", attrStatus: formula.Started, suspendIn("C1"): formula.No,
 		},
-		others: []situations.Instance{{
+		others: []formula.Instance{{
 			QMgr: "QM3", QMID: "QM3_C", Cluster: "C1", Put: true, Reachable: true, DefBind: "NOTFIXED",
 		}},
 		journal: &memJournal{}, store: newMemStore(), programs: &fakePrograms{}, items: &fakeItems{},
@@ -217,10 +219,10 @@ func (w *world) crash() {
 }
 
 // observation returns a sample of the world's present state.
-func (w *world) observation() *situations.Observation {
+func (w *world) observation() *formula.Observation {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	obs := &situations.Observation{
+	obs := &formula.Observation{
 		QMgr: localQueue.QMgr, QMID: w.qmid, At: time.Now(), Started: w.started, Connected: w.connect,
 		Complete: true, Repository: !w.stale,
 	}
@@ -228,34 +230,34 @@ func (w *world) observation() *situations.Observation {
 		obs.Err = errors.New("2059")
 		return obs
 	}
-	obs.Rows = []situations.Row{{Queue: "ANOTHER", Type: "QLOCAL", Env: situations.Attributes{QUEUE: "ANOTHER"}}}
+	obs.Rows = []formula.Row{{Queue: "ANOTHER", Type: "QLOCAL", Env: formula.Attributes{QUEUE: "ANOTHER"}}}
 	if !w.gone {
 		obs.Rows = append(obs.Rows, w.row())
 	}
 	if w.item != queueName {
-		system := situations.Row{Queue: situations.ChannelItem("A").String(), Env: situations.ChannelAttributes{CHANNEL: "A", STATUS: "INACTIVE"}}
+		system := formula.Row{Queue: formula.ChannelItem("A").String(), Env: formula.ChannelAttributes{CHANNEL: "A", STATUS: "INACTIVE"}}
 		obs.Others = append(obs.Others, system, w.itemRow())
 	}
 	return obs
 }
 
 // itemRow returns the row of the item that the rules act on.
-func (w *world) itemRow() situations.Row {
-	item := situations.ParseItem(w.item)
-	if item.Group == situations.GroupQueue {
+func (w *world) itemRow() formula.Row {
+	item := formula.ParseItem(w.item)
+	if item.Group == formula.GroupQueue {
 		return w.row()
 	}
-	r := situations.Row{Queue: w.item, Clusters: []string{"C1"}}
-	if item.Group == situations.GroupQMgr {
-		env := situations.QMgrAttributes{QMGR: item.Name, CLUSTER: "C1", SUSPEND: w.values[suspendIn("C1")]}
-		if env.SUSPEND == situations.Yes {
+	r := formula.Row{Queue: w.item, Clusters: []string{"C1"}}
+	if item.Group == formula.GroupQMgr {
+		env := formula.QMgrAttributes{QMGR: item.Name, CLUSTER: "C1", SUSPEND: w.values[suspendIn("C1")]}
+		if env.SUSPEND == formula.Yes {
 			r.Suspended = []string{"C1"}
 		}
 		r.Env = env
 		return r
 	}
-	env := situations.ChannelAttributes{CHANNEL: item.Name, QMGR: localQueue.QMgr, CLUSTER: "C1", CHLTYPE: "CLUSRCVR", STATUS: "RUNNING"}
-	if w.values[attrStatus] == situations.Stopped {
+	env := formula.ChannelAttributes{CHANNEL: item.Name, QMGR: localQueue.QMgr, CLUSTER: "C1", CHLTYPE: "CLUSRCVR", STATUS: "RUNNING"}
+	if w.values[attrStatus] == formula.Stopped {
 		env.STATUS = "STOPPED"
 	}
 	fmt.Sscan(w.values[attrWeight], &env.CLWLWGHT)
@@ -265,8 +267,8 @@ func (w *world) itemRow() situations.Row {
 	return r
 }
 
-func (w *world) row() situations.Row {
-	env := situations.Attributes{
+func (w *world) row() formula.Row {
+	env := formula.Attributes{
 		QUEUE: queueName, QMGR: localQueue.QMgr, CLUSTER: "C1", TYPE: w.typ, IPPROCS: w.readers, CURDEPTH: w.depth, MAXDEPTH: w.maxDepth, UNCOM: w.uncom,
 		PUT: w.values[attrPut], GET: w.gets, CLWLUSEQ: w.values[attrUseQ], TRIGGER: "NO",
 	}
@@ -275,7 +277,7 @@ func (w *world) row() situations.Row {
 	}
 	fmt.Sscan(w.values[attrRank], &env.CLWLRANK)
 	fmt.Sscan(w.values[attrPriority], &env.CLWLPRTY)
-	r := situations.Row{
+	r := formula.Row{
 		Queue: queueName, Base: queueName, Type: w.typ, Clusters: []string{"C1"}, Env: env, Missing: w.missing,
 		InstancesKnown: w.known, Dynamic: w.dynamic, Created: w.created,
 	}
@@ -283,7 +285,7 @@ func (w *world) row() situations.Row {
 		r.Base = "DCQ1.BASE"
 	}
 	if w.known {
-		r.Instances = append([]situations.Instance{{
+		r.Instances = append([]formula.Instance{{
 			QMgr: localQueue.QMgr, QMID: w.qmid, Cluster: "C1", Local: true, Reachable: true,
 			Put: env.PUT == enabled, ClwlRank: env.CLWLRANK, ClwlPrty: env.CLWLPRTY,
 		}}, w.others...)
@@ -292,25 +294,25 @@ func (w *world) row() situations.Row {
 }
 
 // intent creates and stores an intent, as the runner does.
-func (w *world) intent(situation string, edge situations.Edge, actions ...situations.Action) situations.Intent {
+func (w *world) intent(situation string, edge rule.Edge, actions ...rule.Action) rule.Intent {
 	w.intentCount++
-	in := situations.Intent{
+	in := rule.Intent{
 		ID: fmt.Sprintf("%s/%d", situation, w.intentCount), Edge: edge, At: time.Now(), Interval: w.interval, Actions: actions,
-		Key: situations.Key{Situation: situation, QMgr: localQueue.QMgr, Queue: w.item}, Row: w.itemRow(), Origin: situations.BuiltInRule,
+		Key: rule.Key{Situation: situation, QMgr: localQueue.QMgr, Queue: w.item}, Row: w.itemRow(), Origin: rule.BuiltInRule,
 	}
 	w.store.add(in)
 	return in
 }
 
 // send commits an intent to the state file, and passes it to the engine with a sample.
-func (w *world) send(in situations.Intent) {
+func (w *world) send(in rule.Intent) {
 	w.t.Helper()
-	must(w.t, w.db.Commit(context.Background(), nil, []situations.Intent{in}))
+	must(w.t, w.db.Commit(context.Background(), nil, []rule.Intent{in}))
 	w.tick(in)
 }
 
 // tick passes intents and a sample to the engine, and waits until the engine is idle.
-func (w *world) tick(intents ...situations.Intent) {
+func (w *world) tick(intents ...rule.Intent) {
 	obs := w.observation()
 	if len(intents) > 0 {
 		w.engine.Dispatch(context.Background(), intents)
@@ -372,10 +374,10 @@ func (w *world) want(attr, value string) {
 
 // held returns the codes of the holds on the situation's item.
 func (w *world) held(situation string) []string {
-	return w.engine.Snapshot().Items[situations.Key{Situation: situation, QMgr: localQueue.QMgr, Queue: w.item}].Held
+	return w.engine.Snapshot().Items[rule.Key{Situation: situation, QMgr: localQueue.QMgr, Queue: w.item}].Held
 }
 
-func (w *world) wantHeld(situation string, codes ...Code) {
+func (w *world) wantHeld(situation string, codes ...decide.Code) {
 	w.t.Helper()
 	got := fmt.Sprint(w.held(situation))
 	if want := fmt.Sprint(codes); got != want {

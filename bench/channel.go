@@ -17,8 +17,9 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // transfer is a running setup that moves messages from one queue to another: exactly once, or at least once
@@ -224,7 +225,7 @@ func (s *suite) channelPair(ctx context.Context, dir string) (*transfer, error) 
 			p.kill()
 		}
 	}}
-	conns := map[string]mqengine.Conn{}
+	conns := map[string]local.Conn{}
 	folders := map[string]string{}
 	for _, name := range []string{"A", "B"} {
 		script, listen := filepath.Join(dir, name+".mqsc"), "none"
@@ -242,7 +243,7 @@ func (s *suite) channelPair(ctx context.Context, dir string) (*transfer, error) 
 		}
 		folders[name] = filepath.Join(dir, "qmgrs", name)
 		if err == nil {
-			conns[name], err = mqengine.Dial(ctx, folders[name], "", qmgr.Appl{Tag: "bench"})
+			conns[name], err = mqengine.Dial(ctx, folders[name], "", api.Appl{Tag: "bench"})
 		}
 		if err != nil {
 			m.end()
@@ -272,7 +273,7 @@ func (s *suite) channelPair(ctx context.Context, dir string) (*transfer, error) 
 	return m, nil
 }
 
-func curDepth(ctx context.Context, conn mqengine.Conn, queue string) (int, error) {
+func curDepth(ctx context.Context, conn local.Conn, queue string) (int, error) {
 	all, err := conn.Sample(ctx, 0)
 	if err != nil {
 		return 0, err

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -135,7 +136,7 @@ func growQueues(ctx context.Context, o options, m *meter) error {
 }
 
 func growMessages(ctx context.Context, o options, m *meter) error {
-	each := func(call func(mqengine.Conn, mqengine.Handle) error) func(*mqengine.QueueManager) error {
+	each := func(call func(local.Conn, local.Handle) error) func(*mqengine.QueueManager) error {
 		return func(*mqengine.QueueManager) error {
 			conn, h, end, err := openQueue(ctx, o, mqi.MQOO_OUTPUT|mqi.MQOO_INPUT_SHARED)
 			if err != nil {
@@ -145,8 +146,8 @@ func growMessages(ctx context.Context, o options, m *meter) error {
 			return repeat(o, func(int) error { return call(conn, h) })
 		}
 	}
-	put := func(c mqengine.Conn, h mqengine.Handle) error { return putOne(ctx, c, h, randomBody(o.size)) }
-	get := func(c mqengine.Conn, h mqengine.Handle) error {
+	put := func(c local.Conn, h local.Handle) error { return putOne(ctx, c, h, randomBody(o.size)) }
+	get := func(c local.Conn, h local.Handle) error {
 		_, err := c.Get(ctx, h, mqi.MD{}, mqi.GMO{Options: mqi.MQGMO_NO_SYNCPOINT, MaxLength: -1})
 		return err
 	}

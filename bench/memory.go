@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // liveHeap returns the heap size after garbage collection.
@@ -68,7 +68,7 @@ func heap(ctx context.Context, o options) error {
 }
 
 func heapHosted(ctx context.Context, o options, qm *mqengine.QueueManager) error {
-	conn, err := qm.Connect(ctx, qmgr.Appl{Tag: "bench"})
+	conn, err := qm.Connect(ctx, api.Appl{Tag: "bench"})
 	if err != nil {
 		return err
 	}

@@ -7,8 +7,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // warmUp is the number of initial rounds that are not counted.
@@ -17,12 +18,12 @@ const warmUp = 5
 // reaction measures the time from the last reader closing a cluster queue until the putter's queue manager
 // stops routing to that instance. A daemon with `on_change` must be watching the reader's queue manager.
 func reaction(ctx context.Context, o options) error {
-	reader, err := mqengine.Dial(ctx, o.socket, "", qmgr.Appl{Tag: "bench.reader"})
+	reader, err := mqengine.Dial(ctx, o.socket, "", api.Appl{Tag: "bench.reader"})
 	if err != nil {
 		return err
 	}
 	defer func() { _ = reader.Disconnect(context.WithoutCancel(ctx)) }() // the measurement is complete by then
-	watcher, err := mqengine.Dial(ctx, o.remote, "", qmgr.Appl{Tag: "bench.putter"})
+	watcher, err := mqengine.Dial(ctx, o.remote, "", api.Appl{Tag: "bench.putter"})
 	if err != nil {
 		return err
 	}
@@ -62,10 +63,10 @@ func reaction(ctx context.Context, o options) error {
 }
 
 // waitRoute waits until the putter's queue manager sees o.host's instance in the given put state.
-func waitRoute(ctx context.Context, conn mqengine.Conn, changes <-chan mqengine.Change, o options, enabled bool) error {
+func waitRoute(ctx context.Context, conn local.Conn, changes <-chan local.Change, o options, enabled bool) error {
 	deadline := time.After(30 * time.Second)
 	for {
-		res, err := conn.Instances(ctx, qmgr.InstancesReq{Queues: []string{o.queue}, Subscribe: true})
+		res, err := conn.Instances(ctx, api.InstancesReq{Queues: []string{o.queue}, Subscribe: true})
 		if err != nil {
 			return err
 		}

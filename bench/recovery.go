@@ -14,8 +14,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // fill puts o.count messages over o.clients connections, with o.window puts outstanding on each. It prints
@@ -54,13 +55,13 @@ func fill(ctx context.Context, o options) error {
 func depth(ctx context.Context, o options) error {
 	ctx, cancel := context.WithTimeout(ctx, setUpMax)
 	defer cancel()
-	conn, err := mqengine.Dial(ctx, o.socket, "", qmgr.Appl{Tag: "bench"})
+	conn, err := mqengine.Dial(ctx, o.socket, "", api.Appl{Tag: "bench"})
 	if err != nil {
 		return err
 	}
 	all, err := conn.Sample(ctx, 0)
 	if err == nil {
-		at := slices.IndexFunc(all.Queues, func(q mqengine.QueueStatus) bool { return q.Name == o.queue })
+		at := slices.IndexFunc(all.Queues, func(q local.QueueStatus) bool { return q.Name == o.queue })
 		if at < 0 {
 			err = mqi.Errorf("SAMPLE", o.queue, mqi.MQRC_UNKNOWN_OBJECT_NAME, "")
 		} else {

@@ -12,15 +12,16 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // stranded starts a cluster of two queue managers, A and B, each with an instance of one queue. Messages are
 // put on A's instance and moved to B's as an operator would do it: with `situationd redistribute`, without
 // a daemon, and including the ledger and the journal.
 func (s *suite) stranded(ctx context.Context, dir string) (*transfer, error) {
-	c := &strandedCluster{suite: s, dir: dir, conns: map[string]mqengine.Conn{}}
+	c := &strandedCluster{suite: s, dir: dir, conns: map[string]local.Conn{}}
 	if err := c.start(ctx); err != nil {
 		c.end()
 		return nil, err
@@ -58,7 +59,7 @@ type strandedCluster struct {
 	*suite
 	dir          string
 	processes    map[string]*process
-	conns        map[string]mqengine.Conn
+	conns        map[string]local.Conn
 	redistribute *exec.Cmd
 	output       bytes.Buffer
 }
@@ -90,7 +91,7 @@ func (c *strandedCluster) start(ctx context.Context) error {
 		if err := p.until(ctx, "situationd", func() bool { return p.out.contains("ready " + name) }); err != nil {
 			return err
 		}
-		if c.conns[name], err = mqengine.Dial(ctx, filepath.Join(c.dir, "qmgrs", name), "", qmgr.Appl{Tag: "bench"}); err != nil {
+		if c.conns[name], err = mqengine.Dial(ctx, filepath.Join(c.dir, "qmgrs", name), "", api.Appl{Tag: "bench"}); err != nil {
 			return err
 		}
 	}
@@ -102,7 +103,7 @@ func (c *strandedCluster) awaitInstance(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	for {
-		all, err := c.conns["A"].Instances(ctx, qmgr.InstancesReq{Queues: []string{"BENCH.Q"}, Subscribe: true})
+		all, err := c.conns["A"].Instances(ctx, api.InstancesReq{Queues: []string{"BENCH.Q"}, Subscribe: true})
 		if err != nil {
 			return err
 		}

@@ -11,7 +11,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/mqengine"
-	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 )
 
 // sampleEvery is the sampling interval during the puts, a tenth of the interval in the shipped rules.
@@ -29,7 +30,7 @@ func sample(ctx context.Context, o options) error {
 }
 
 func sampleHosted(ctx context.Context, o options, qm *mqengine.QueueManager) error {
-	conn, err := qm.Connect(ctx, qmgr.Appl{Tag: "bench.sampler"})
+	conn, err := qm.Connect(ctx, api.Appl{Tag: "bench.sampler"})
 	if err != nil {
 		return err
 	}
@@ -80,7 +81,7 @@ func underLoad(ctx context.Context, o options, putters []putter, latencies *[]ti
 }
 
 // sampleAll times a full sample and an incremental sample on every tick.
-func sampleAll(ctx context.Context, conn mqengine.Conn, full, changed *[]time.Duration, seen *int) error {
+func sampleAll(ctx context.Context, conn local.Conn, full, changed *[]time.Duration, seen *int) error {
 	tick := time.NewTicker(sampleEvery)
 	defer tick.Stop()
 	for {

@@ -5,14 +5,15 @@ import (
 	"sync/atomic"
 
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // openQueue connects through the queue manager's socket and opens the queue. It uses the same client as
 // `situationd q`.
-func openQueue(ctx context.Context, o options, how int32) (mqengine.Conn, mqengine.Handle, func(), error) {
-	conn, err := mqengine.Dial(ctx, o.socket, "", qmgr.Appl{Tag: "bench"})
+func openQueue(ctx context.Context, o options, how int32) (local.Conn, local.Handle, func(), error) {
+	conn, err := mqengine.Dial(ctx, o.socket, "", api.Appl{Tag: "bench"})
 	if err != nil {
 		return nil, 0, nil, err
 	}
@@ -39,10 +40,10 @@ func situationdPutter(ctx context.Context, o options) (putter, error) {
 	return putter{put: put, end: end}, nil
 }
 
-func putOne(ctx context.Context, conn mqengine.Conn, h mqengine.Handle, body []byte) error {
+func putOne(ctx context.Context, conn local.Conn, h local.Handle, body []byte) error {
 	md := mqi.NewMD()
 	md.Persistence = mqi.MQPER_PERSISTENT
-	_, err := conn.Put(ctx, h, &mqengine.Message{MD: md, Body: body}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT})
+	_, err := conn.Put(ctx, h, &local.Message{MD: md, Body: body}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT})
 	return err
 }
 

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -27,7 +28,7 @@ func benchmarkSelector(b *testing.B, depth int) {
 	run(b, c, "ALTER QMGR CUSTOM('NPMEMORY(1024)')")
 	run(b, c, "DEFINE QLOCAL(DEEP) MAXDEPTH(999999999)")
 	run(b, c, "DEFINE QLOCAL(OTHER)")
-	order := &Message{MD: mqi.NewMD(), Props: []mqi.Property{{Name: "region", Type: 's', Value: []byte("US")}}}
+	order := &local.Message{MD: mqi.NewMD(), Props: []mqi.Property{{Name: "region", Type: 's', Value: []byte("US")}}}
 	out := open(b, c, "DEEP", mqi.MQOO_OUTPUT)
 	for range depth {
 		if _, err := c.Put(ctx, out, order, mqi.PMO{}); err != nil {
@@ -69,7 +70,7 @@ func roundTripsDuring(b *testing.B, qm *QueueManager, work func()) (trips []time
 	client.Go(func() {
 		for len(trips) == 0 || !isDone.Load() {
 			start := time.Now()
-			_, putErr := c.Put(ctx, h, &Message{MD: mqi.NewMD()}, mqi.PMO{})
+			_, putErr := c.Put(ctx, h, &local.Message{MD: mqi.NewMD()}, mqi.PMO{})
 			_, getErr := c.Get(ctx, h, mqi.MD{}, mqi.GMO{MaxLength: -1})
 			trips = append(trips, time.Since(start))
 			if err := errors.Join(putErr, getErr); err != nil {

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/internal/samples"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -36,12 +37,12 @@ func benchmarkPut(b *testing.B, clients, window int) {
 	counted, folder := startCounted(b, data)
 	admin := dialTo(b, folder)
 	run(b, admin, "ALTER QMGR MAXMSGL(4194304)")
-	var conns []Conn
-	var handles []Handle
+	var conns []local.Conn
+	var handles []local.Handle
 	for i := range clients {
 		queue := fmt.Sprintf("Q%d", i)
 		run(b, admin, "DEFINE QLOCAL("+queue+") MAXDEPTH(999999999)")
-		c, err := Dial(context.Background(), folder, "QM1", qmgr.Appl{Tag: "bench"})
+		c, err := Dial(context.Background(), folder, "QM1", api.Appl{Tag: "bench"})
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -109,12 +110,12 @@ func startCounted(b *testing.B, data string) (*countingStore, string) {
 // BenchmarkSample50k samples a table of 50,000 queues, in full and incrementally after 100 have changed.
 func BenchmarkSample50k(b *testing.B) {
 	table := samples.NewTable(time.Now())
-	attrs := &qmgr.QueueAttributes{Put: true, Get: true, Share: true, MaxDepth: 5000, DefType: "PREDEFINED", Cluster: "C1", Clusters: []string{"C1"}}
+	attrs := &api.QueueAttributes{Put: true, Get: true, Share: true, MaxDepth: 5000, DefType: "PREDEFINED", Cluster: "C1", Clusters: []string{"C1"}}
 	rows := make([]*samples.Row, 50_000)
 	for i := range rows {
 		rows[i] = &samples.Row{QueueStatus: qmgr.QueueStatus{
 			Number: uint32(i), Name: fmt.Sprintf("APP.QUEUE.%05d", i), Type: "QLOCAL", Attributes: attrs,
-			Counts: qmgr.QueueCounts{CurDepth: i, Readers: []qmgr.Reader{{Tag: "app"}}},
+			Counts: api.QueueCounts{CurDepth: i, Readers: []api.Reader{{Tag: "app"}}},
 		}}
 	}
 	table.Publish(rows, make([]*samples.Row, len(rows)))

@@ -14,19 +14,19 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
 // startWithShortSendWait starts a queue manager that has a queue Q and disconnects stalled clients after two
 // seconds. The returned connection is in this process, so that limit does not apply to it.
-func startWithShortSendWait(t *testing.T) (c Conn, folder string) {
+func startWithShortSendWait(t *testing.T) (c local.Conn, folder string) {
 	t.Helper()
 	_, folder = startFolder(t, dataFolder(t))
-	if err := End(testContext(t), folder, "QM1", EndMode{}); err != nil {
+	if err := End(testContext(t), folder, "QM1", local.EndMode{}); err != nil {
 		t.Fatal(err)
 	}
 	q, err := Start(testContext(t), Options{Name: "QM1", Folder: folder, sendWait: 2 * time.Second})
@@ -34,7 +34,7 @@ func startWithShortSendWait(t *testing.T) (c Conn, folder string) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = q.Stop(testContext(t)) })
-	if c, err = q.Connect(testContext(t), qmgr.Appl{Tag: "test"}); err != nil {
+	if c, err = q.Connect(testContext(t), api.Appl{Tag: "test"}); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = c.Disconnect(context.Background()) })
@@ -50,7 +50,7 @@ func rawSocket(t *testing.T, folder string) net.Conn {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = nc.Close() })
-	h := local.Hello{Version: ProtocolVersion, Tag: "bad"}
+	h := local.Hello{Version: local.ProtocolVersion, Tag: "bad"}
 	frame := h.Encode()
 	if _, err := nc.Write(append(binary.BigEndian.AppendUint32([]byte("SITDL\x00\x00\x01"), uint32(len(frame))), frame...)); err != nil {
 		t.Fatal(err)
@@ -58,7 +58,7 @@ func rawSocket(t *testing.T, folder string) net.Conn {
 	return nc
 }
 
-func sendFrame(t *testing.T, w io.Writer, tag uint64, req qmgr.Request, body []byte) {
+func sendFrame(t *testing.T, w io.Writer, tag uint64, req api.Request, body []byte) {
 	t.Helper()
 	b, err := local.AppendRequest(nil, tag, req)
 	if err != nil {
@@ -88,8 +88,8 @@ func TestClient_EndsInAFrame_BackedOut(t *testing.T) {
 	c := dialTo(t, folder)
 	run(t, c, "DEFINE QLOCAL(Q)")
 	nc := rawSocket(t, folder)
-	sendFrame(t, nc, 1, qmgr.OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: outputAndInput}, nil)
-	sendFrame(t, nc, 2, &qmgr.PutReq{Handle: 1, MD: mqi.NewMD(), PMO: mqi.PMO{Options: mqi.MQPMO_SYNCPOINT}}, []byte("mine"))
+	sendFrame(t, nc, 1, api.OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: outputAndInput}, nil)
+	sendFrame(t, nc, 2, &api.PutReq{Handle: 1, MD: mqi.NewMD(), PMO: mqi.PMO{Options: mqi.MQPMO_SYNCPOINT}}, []byte("mine"))
 	eventually(t, "the client's put is uncommitted", func() bool { st, _ := statusOf(t, c, "Q"); return st.Uncom == 1 })
 	if _, err := nc.Write(binary.BigEndian.AppendUint32(nil, 50<<20)); err != nil {
 		t.Fatal(err)
@@ -116,7 +116,7 @@ func TestClient_StallsInAFrame_Ended(t *testing.T) {
 	t.Parallel()
 	c, folder := startWithShortSendWait(t)
 	nc := rawSocket(t, folder)
-	sendFrame(t, nc, 1, qmgr.OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: mqi.MQOO_INPUT_SHARED}, nil)
+	sendFrame(t, nc, 1, api.OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: mqi.MQOO_INPUT_SHARED}, nil)
 	eventually(t, "the client has the queue open", func() bool { st, _ := statusOf(t, c, "Q"); return len(st.Readers) == 1 })
 	if _, err := nc.Write(binary.BigEndian.AppendUint32(nil, 20_000)); err != nil {
 		t.Fatal(err)
@@ -137,9 +137,9 @@ func TestClient_StopsReading_EndedInTime(t *testing.T) {
 		put(t, c, h, strings.Repeat("x", 1<<20), 0)
 	}
 	nc := rawSocket(t, folder)
-	sendFrame(t, nc, 1, qmgr.OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: mqi.MQOO_INPUT_SHARED}, nil)
+	sendFrame(t, nc, 1, api.OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: mqi.MQOO_INPUT_SHARED}, nil)
 	for tag := range uint64(8) {
-		sendFrame(t, nc, tag+2, &qmgr.GetReq{Handle: 1, MD: mqi.NewMD(), GMO: mqi.GMO{Options: mqi.MQGMO_SYNCPOINT, MaxLength: -1}}, nil)
+		sendFrame(t, nc, tag+2, &api.GetReq{Handle: 1, MD: mqi.NewMD(), GMO: mqi.GMO{Options: mqi.MQGMO_SYNCPOINT, MaxLength: -1}}, nil)
 	}
 	eventually(t, "the client has got messages", func() bool { st, _ := statusOf(t, c, "Q"); return st.Gets > 0 })
 	put(t, c, h, "others go on", 0)
@@ -175,7 +175,7 @@ func TestClient_Floods_OthersAreServed(t *testing.T) {
 		}
 	}()
 	go func() {
-		b, err := local.AppendRequest(nil, 1, qmgr.BackReq{})
+		b, err := local.AppendRequest(nil, 1, api.BackReq{})
 		if err != nil {
 			t.Error(err)
 		}
@@ -242,13 +242,13 @@ func validFrames(t *testing.T) (frames [][]byte) {
 	if bad != nil {
 		t.Fatal(bad)
 	}
-	for _, req := range []qmgr.Request{
-		&qmgr.PutReq{OD: mqi.OD{ObjectName: "Q"}, MD: mqi.NewMD()}, &qmgr.GetReq{Handle: 1, MD: mqi.NewMD()},
-		&qmgr.PutReq{Handle: 1, MD: mqi.NewMD(), Props: []mqi.Property{{Name: "p", Type: 'i', Value: make([]byte, 8)}}},
-		qmgr.OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: mqi.MQOO_BROWSE, Selection: "p > 1"}, qmgr.CloseReq{Handle: 1, Options: 2},
-		qmgr.CommitReq{}, qmgr.BackReq{}, qmgr.CancelReq{Tag: 3}, qmgr.CommandReq{Command: command},
-		qmgr.MoveReq{From: "Q", Skip: make([]qmgr.MoveKey, 1)}, qmgr.InstancesReq{Queues: []string{"Q"}},
-		qmgr.ExplainReq{Queue: "Q", QMgr: "QM2", Arriving: true},
+	for _, req := range []api.Request{
+		&api.PutReq{OD: mqi.OD{ObjectName: "Q"}, MD: mqi.NewMD()}, &api.GetReq{Handle: 1, MD: mqi.NewMD()},
+		&api.PutReq{Handle: 1, MD: mqi.NewMD(), Props: []mqi.Property{{Name: "p", Type: 'i', Value: make([]byte, 8)}}},
+		api.OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: mqi.MQOO_BROWSE, Selection: "p > 1"}, api.CloseReq{Handle: 1, Options: 2},
+		api.CommitReq{}, api.BackReq{}, api.CancelReq{Tag: 3}, api.CommandReq{Command: command},
+		api.MoveReq{From: "Q", Skip: make([]api.MoveKey, 1)}, api.InstancesReq{Queues: []string{"Q"}},
+		api.ExplainReq{Queue: "Q", QMgr: "QM2", Arriving: true},
 	} {
 		b, err := local.AppendRequest(nil, 3, req)
 		if err != nil {

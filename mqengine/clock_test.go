@@ -5,6 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
@@ -73,15 +74,15 @@ func TestActor_SystemClockIsBehind_EventsHaveTheClocksTime(t *testing.T) {
 	a.clock.shown = ahead
 	od := mqi.OD{ObjectName: "SYSTEM.DEFAULT.LOCAL.QUEUE"}
 	a.items = []item{
-		{event: qmgr.Connect{Conn: 1, Appl: qmgr.Appl{Tag: "test"}}},
-		{event: qmgr.Call{Conn: 1, Tag: 1, Request: qmgr.PutReq{OD: od, MD: mqi.NewMD()}}},
+		{event: qmgr.Connect{Conn: 1, Appl: api.Appl{Tag: "test"}}},
+		{event: qmgr.Call{Conn: 1, Tag: 1, Request: api.PutReq{OD: od, MD: mqi.NewMD()}}},
 	}
 	fx.Reset()
 	a.step(&fx)
 	if len(fx.Replies) != 1 {
 		t.Fatalf("%d replies", len(fx.Replies))
 	}
-	put, ok := fx.Replies[0].Result.(qmgr.PutResult)
+	put, ok := fx.Replies[0].Result.(api.PutResult)
 	if !ok || put.PutDateTime < ahead.UnixMilli() {
 		t.Errorf("put %+v, %v: the clock had shown %d before", put, fx.Replies[0].Reason, ahead.UnixMilli())
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/transport"
 )
@@ -90,7 +91,7 @@ const settlePoll = 2 * time.Millisecond
 
 // Settle waits until every running queue manager knows the current definitions of the cluster's queues.
 func (c *Cluster) Settle(ctx context.Context) error {
-	var conns []Conn
+	var conns []local.Conn
 	defer func() {
 		for _, conn := range conns {
 			_ = conn.Disconnect(context.WithoutCancel(ctx)) // there is nothing to commit
@@ -100,7 +101,7 @@ func (c *Cluster) Settle(ctx context.Context) error {
 		if q.ended() {
 			continue
 		}
-		conn, err := q.Connect(ctx, Appl{Tag: "settle"})
+		conn, err := q.Connect(ctx, api.Appl{Tag: "settle"})
 		if err != nil {
 			return err
 		}
@@ -129,7 +130,7 @@ type instanceState struct {
 }
 
 // settled reports whether all running members have the same view of the cluster's queues.
-func (c *Cluster) settled(ctx context.Context, conns []Conn) (bool, error) {
+func (c *Cluster) settled(ctx context.Context, conns []local.Conn) (bool, error) {
 	queues, err := c.queues(ctx, conns)
 	if err != nil {
 		return false, err
@@ -161,7 +162,7 @@ func (c *Cluster) settled(ctx context.Context, conns []Conn) (bool, error) {
 }
 
 // queues returns the names of all cluster queues that any member knows.
-func (c *Cluster) queues(ctx context.Context, conns []Conn) ([]string, error) {
+func (c *Cluster) queues(ctx context.Context, conns []local.Conn) ([]string, error) {
 	show, err := mqsc.ParseCommand("DISPLAY QCLUSTER(*) CLUSTER")
 	if err != nil {
 		return nil, err

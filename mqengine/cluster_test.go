@@ -9,13 +9,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/store"
 )
 
 // startMember starts an in-memory queue manager with the given listener address. A nil s creates a new store.
-func startMember(t *testing.T, name, listen string, s *store.Memory) (*QueueManager, Conn) {
+func startMember(t *testing.T, name, listen string, s *store.Memory) (*QueueManager, local.Conn) {
 	t.Helper()
 	if s == nil {
 		s = store.NewMemory()
@@ -33,7 +34,7 @@ func startMember(t *testing.T, name, listen string, s *store.Memory) (*QueueMana
 }
 
 // join makes a queue manager a member of cluster C1 whose full repository is at connname.
-func join(t *testing.T, q *QueueManager, c Conn, repos string, connname string) {
+func join(t *testing.T, q *QueueManager, c local.Conn, repos string, connname string) {
 	t.Helper()
 	if repos == q.Name() {
 		run(t, c, "ALTER QMGR REPOS(C1)")
@@ -57,7 +58,7 @@ func TestCluster_TwoQueueManagers_OverTCP(t *testing.T) {
 	join(t, q1, c1, "QM1", "")
 	join(t, q2, c2, "QM1", connName(q1.Addr()))
 	run(t, c2, "DEFINE QLOCAL(DCQ1) CLUSTER(C1) DEFBIND(NOTFIXED) DEFPSIST(YES)")
-	var h Handle
+	var h local.Handle
 	eventually(t, "QM1 knows the queue", func() bool {
 		var err error
 		h, _, err = c1.Open(testContext(t), mqi.OD{ObjectName: "DCQ1"}, mqi.MQOO_OUTPUT)
@@ -88,7 +89,7 @@ func TestCluster_TwoQueueManagers_OverTCP(t *testing.T) {
 		}
 	}
 	wantEmpty(t, c2, in)
-	res2, err := c1.Instances(testContext(t), qmgr.InstancesReq{Queues: []string{"DCQ1"}})
+	res2, err := c1.Instances(testContext(t), api.InstancesReq{Queues: []string{"DCQ1"}})
 	if err != nil || len(res2.Instances) != 1 || res2.Instances[0].QMgr != "QM2" {
 		t.Errorf("instances %+v, %v", res2, err)
 	}
@@ -107,10 +108,10 @@ func TestCluster_Watch_ReportsNewInstance(t *testing.T) {
 	join(t, q2, c2, "QM1", connName(q1.Addr()))
 	run(t, c2, "DEFINE QLOCAL(DCQ1) CLUSTER(C1)")
 	for c := range changes {
-		if c.Kind&ClusterChanged == 0 {
+		if c.Kind&local.ClusterChanged == 0 {
 			continue
 		}
-		res, err := c1.Instances(testContext(t), qmgr.InstancesReq{Queues: []string{"DCQ1"}})
+		res, err := c1.Instances(testContext(t), api.InstancesReq{Queues: []string{"DCQ1"}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -125,7 +126,7 @@ func TestCluster_Watch_ReportsNewInstance(t *testing.T) {
 func TestLinks_InvalidData_Refused(t *testing.T) {
 	t.Parallel()
 	_, folder := startFolder(t, dataFolder(t))
-	if err := End(testContext(t), folder, "QM1", EndMode{}); err != nil {
+	if err := End(testContext(t), folder, "QM1", local.EndMode{}); err != nil {
 		t.Fatal(err)
 	}
 	q, err := Start(testContext(t), Options{Name: "QM1", Folder: folder, Listen: "127.0.0.1:0"})

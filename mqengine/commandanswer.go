@@ -7,15 +7,15 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/pcf"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // answer executes one command message and puts the responses to its reply-to queue.
-func (s *commandServer) answer(ctx context.Context, msg *Message) error {
+func (s *commandServer) answer(ctx context.Context, msg *local.Message) error {
 	if msg.MD.MsgType != mqi.MQMT_REQUEST || msg.MD.ReplyToQ == "" {
 		s.qm.logf("AMQ8507E", "Command server: a message of user '%s' is no request with a reply-to queue; it is discarded.", msg.MD.UserIdentifier)
 		return nil
@@ -32,7 +32,7 @@ func (s *commandServer) answer(ctx context.Context, msg *Message) error {
 }
 
 // respond executes a command and returns the response messages.
-func (s *commandServer) respond(ctx context.Context, msg *Message) []pcf.Message {
+func (s *commandServer) respond(ctx context.Context, msg *local.Message) []pcf.Message {
 	m, err := pcf.Decode(msg.Body, msg.MD.Encoding)
 	refuse := func(reason mqi.Reason) []pcf.Message { return []pcf.Message{pcf.Refusal(m, reason)} }
 	text := ""
@@ -77,7 +77,7 @@ func (s *commandServer) respond(ctx context.Context, msg *Message) []pcf.Message
 
 // listQueues runs the DISPLAY behind Inquire Queue Names. As on IBM MQ, the user needs DSP on the queue manager, but
 // no authority on the queues.
-func (s *commandServer) listQueues(ctx context.Context, msg *Message, cmd *mqsc.Command) (mqsc.Result, mqi.Reason) {
+func (s *commandServer) listQueues(ctx context.Context, msg *local.Message, cmd *mqsc.Command) (mqsc.Result, mqi.Reason) {
 	res, reason := s.command(ctx, msg, &mqsc.Command{Verb: "DISPLAY", Noun: "QMGR"})
 	if reason != mqi.MQRC_NONE {
 		return res, reason
@@ -88,7 +88,7 @@ func (s *commandServer) listQueues(ctx context.Context, msg *Message, cmd *mqsc.
 
 // escape executes the MQSC text of a PCF Escape command. As in MQ, the responses carry the ID of the
 // embedded command, and there is one message for each object.
-func (s *commandServer) escape(ctx context.Context, msg *Message, text string) []pcf.Message {
+func (s *commandServer) escape(ctx context.Context, msg *local.Message, text string) []pcf.Message {
 	var res mqsc.Result
 	var command int32
 	reason := mqi.MQRCCF_COMMAND_FAILED
@@ -110,7 +110,7 @@ func (s *commandServer) escape(ctx context.Context, msg *Message, text string) [
 
 // command runs a command as the message's user, and logs it unless it is a DISPLAY. The reason is
 // MQRCCF_COMMAND_FAILED if the cause of the failure is in the result.
-func (s *commandServer) command(ctx context.Context, msg *Message, cmd *mqsc.Command) (mqsc.Result, mqi.Reason) {
+func (s *commandServer) command(ctx context.Context, msg *local.Message, cmd *mqsc.Command) (mqsc.Result, mqi.Reason) {
 	failed := func(reason mqi.Reason, r mqsc.Response) (mqsc.Result, mqi.Reason) {
 		return mqsc.Result{Failed: true, Responses: []mqsc.Response{r}}, reason
 	}
@@ -140,7 +140,7 @@ func (s *commandServer) commandAs(ctx context.Context, user string, cmd *mqsc.Co
 	if user == "" {
 		return mqsc.Result{}, mqi.MQRC_NOT_AUTHORIZED
 	}
-	conn, err := s.qm.Connect(ctx, qmgr.Appl{Tag: commandServerTag, PID: os.Getpid(), Principal: user})
+	conn, err := s.qm.Connect(ctx, api.Appl{Tag: commandServerTag, PID: os.Getpid(), Principal: user})
 	if err != nil {
 		return mqsc.Result{}, err
 	}
@@ -172,7 +172,7 @@ func renderParts(responses []mqsc.Response) []string {
 
 // reply puts one response message. It expires after replyExpiry, and is discarded rather than dead-lettered if
 // it cannot be delivered.
-func (s *commandServer) reply(ctx context.Context, od mqi.OD, to *Message, body []byte) error {
+func (s *commandServer) reply(ctx context.Context, od mqi.OD, to *local.Message, body []byte) error {
 	md := mqi.NewMD()
 	md.MsgType = mqi.MQMT_REPLY
 	md.Format = pcf.Format
@@ -181,6 +181,6 @@ func (s *commandServer) reply(ctx context.Context, od mqi.OD, to *Message, body 
 	md.Persistence = mqi.MQPER_NOT_PERSISTENT
 	md.Report = mqi.MQRO_DISCARD_MSG
 	md.Expiry = int32(replyExpiry / (100 * time.Millisecond))
-	_, err := s.conn.Put1(ctx, od, &Message{MD: md, Body: body}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT | mqi.MQPMO_FAIL_IF_QUIESCING})
+	_, err := s.conn.Put1(ctx, od, &local.Message{MD: md, Body: body}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT | mqi.MQPMO_FAIL_IF_QUIESCING})
 	return err
 }

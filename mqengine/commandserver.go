@@ -9,8 +9,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/caller"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // commandQueue receives PCF commands from local applications and, through channels, from other queue managers.
@@ -31,7 +32,7 @@ const (
 // It connects like any other in-process application. Its goroutine ends with the queue manager.
 type commandServer struct {
 	qm         *QueueManager
-	conn       Conn
+	conn       local.Conn
 	isAdmin    func(user string) bool
 	lastReason mqi.Reason // the last failure to read the queue, so that it is logged only once
 	wg         sync.WaitGroup
@@ -78,7 +79,7 @@ func (s *commandServer) wait() {
 // run serves commands until the queue manager ends. It reconnects after a get fails or its connection is
 // stopped.
 func (s *commandServer) run(ctx context.Context) {
-	appl := qmgr.Appl{Tag: commandServerTag, PID: os.Getpid(), UserID: userName(os.Geteuid())}
+	appl := api.Appl{Tag: commandServerTag, PID: os.Getpid(), UserID: userName(os.Geteuid())}
 	for {
 		conn, err := s.qm.Connect(ctx, appl)
 		if err == nil {

@@ -8,9 +8,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/local/conntest"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // Every test of Conn runs both in-process and over the socket, since the two must behave identically.
@@ -29,17 +30,17 @@ func TestConn(t *testing.T) {
 		t.Run("in process/"+tt.Name, func(t *testing.T) {
 			t.Parallel()
 			q := startMemory(t, newMemoryStore(t))
-			tt.Run(t, func() Conn { return connectTo(t, q) })
+			tt.Run(t, func() local.Conn { return connectTo(t, q) })
 		})
 		t.Run("socket/"+tt.Name, func(t *testing.T) {
 			t.Parallel()
 			_, folder := startFolder(t, dataFolder(t))
-			tt.Run(t, func() Conn { return dialTo(t, folder) })
+			tt.Run(t, func() local.Conn { return dialTo(t, folder) })
 		})
 	}
 }
 
-func testReaders(t *testing.T, connect func() Conn) {
+func testReaders(t *testing.T, connect func() local.Conn) {
 	a, b := connect(), connect()
 	run(t, a, "DEFINE QLOCAL(Q)")
 	h := open(t, b, "Q", mqi.MQOO_INPUT_SHARED|mqi.MQOO_OUTPUT)
@@ -57,15 +58,15 @@ func testReaders(t *testing.T, connect func() Conn) {
 
 // changedSince returns a sample without the command queue, whose status the command server changes
 // asynchronously.
-func changedSince(t *testing.T, c Conn, revision uint64) (*Sample, error) {
+func changedSince(t *testing.T, c local.Conn, revision uint64) (*local.Sample, error) {
 	s, err := c.Sample(testContext(t), revision)
 	if err == nil {
-		s.Queues = slices.DeleteFunc(s.Queues, func(q QueueStatus) bool { return q.Name == "SYSTEM.ADMIN.COMMAND.QUEUE" })
+		s.Queues = slices.DeleteFunc(s.Queues, func(q local.QueueStatus) bool { return q.Name == "SYSTEM.ADMIN.COMMAND.QUEUE" })
 	}
 	return s, err
 }
 
-func testSampleSince(t *testing.T, connect func() Conn) {
+func testSampleSince(t *testing.T, connect func() local.Conn) {
 	c := connect()
 	run(t, c, "DEFINE QLOCAL(ONE)")
 	run(t, c, "DEFINE QLOCAL(TWO) MAXDEPTH(10)")
@@ -101,7 +102,7 @@ func testSampleSince(t *testing.T, connect func() Conn) {
 }
 
 // A watch that begins while its connection ends is refused, or ends with it.
-func testWatchDuringDisconnect(t *testing.T, connect func() Conn) {
+func testWatchDuringDisconnect(t *testing.T, connect func() local.Conn) {
 	for range 50 {
 		c, left := connect(), make(chan error)
 		go func() { left <- c.Disconnect(t.Context()) }()
@@ -119,7 +120,7 @@ func testWatchDuringDisconnect(t *testing.T, connect func() Conn) {
 	}
 }
 
-func testWatch(t *testing.T, connect func() Conn) {
+func testWatch(t *testing.T, connect func() local.Conn) {
 	c, w := connect(), connect()
 	run(t, c, "DEFINE QLOCAL(Q) MAXDEPTH(10) QDEPTHHI(20) QDEPTHLO(10)")
 	ctx, cancel := context.WithCancel(testContext(t))
@@ -128,7 +129,7 @@ func testWatch(t *testing.T, connect func() Conn) {
 		t.Fatal(err)
 	}
 	queue := "Q"
-	expect := func(what string, kind ChangeKind) {
+	expect := func(what string, kind local.ChangeKind) {
 		t.Helper()
 		timeout := time.NewTimer(testTimeout)
 		defer timeout.Stop()
@@ -147,37 +148,37 @@ func testWatch(t *testing.T, connect func() Conn) {
 		}
 	}
 	h := open(t, c, "Q", outputAndInput)
-	expect("an open for input", ReadersChanged)
+	expect("an open for input", local.ReadersChanged)
 	run(t, c, "ALTER QLOCAL(Q) PUT(ENABLED) CLWLRANK(3)")
-	expect("an alter", AttributesChanged)
+	expect("an alter", local.AttributesChanged)
 	put(t, c, h, "1", 0)
 	put(t, c, h, "2", 0)
-	expect("depth up", DepthHigh)
+	expect("depth up", local.DepthHigh)
 	wantGet(t, c, h, "1", 0)
-	expect("depth down", DepthLow)
+	expect("depth down", local.DepthLow)
 	if err := c.Close(testContext(t), h, 0); err != nil {
 		t.Fatal(err)
 	}
-	expect("a close", ReadersChanged)
+	expect("a close", local.ReadersChanged)
 	queue = "FULL"
 	run(t, c, "DEFINE QLOCAL(FULL) MAXDEPTH(2) QDEPTHHI(50)")
-	expect("a definition", AttributesChanged)
+	expect("a definition", local.AttributesChanged)
 	h = open(t, c, "FULL", mqi.MQOO_OUTPUT)
 	put(t, c, h, "1", 0)
-	expect("half full", DepthHigh)
+	expect("half full", local.DepthHigh)
 	put(t, c, h, "2", 0)
-	expect("full", DepthHigh)
+	expect("full", local.DepthHigh)
 	cancel()
 	for range changes { //nolint:revive // the watch ends by closing its channel
 	}
 }
 
-func testMove(t *testing.T, connect func() Conn) {
+func testMove(t *testing.T, connect func() local.Conn) {
 	c := connect()
 	run(t, c, "DEFINE QLOCAL(Q)")
 	put(t, c, open(t, c, "Q", mqi.MQOO_OUTPUT), "stays", 0)
 	// The queue has no other instance, so nothing moves.
-	res, err := c.Move(testContext(t), qmgr.MoveReq{From: "Q", To: "Q", Max: 50})
+	res, err := c.Move(testContext(t), api.MoveReq{From: "Q", To: "Q", Max: 50})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -186,9 +187,9 @@ func testMove(t *testing.T, connect func() Conn) {
 	}
 }
 
-func testInstances(t *testing.T, connect func() Conn) {
+func testInstances(t *testing.T, connect func() local.Conn) {
 	c := connect()
-	res, err := c.Instances(testContext(t), qmgr.InstancesReq{Queues: []string{"A", "B"}})
+	res, err := c.Instances(testContext(t), api.InstancesReq{Queues: []string{"A", "B"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -197,20 +198,20 @@ func testInstances(t *testing.T, connect func() Conn) {
 	}
 }
 
-func testExplain(t *testing.T, connect func() Conn) {
+func testExplain(t *testing.T, connect func() local.Conn) {
 	c := connect()
 	run(t, c, "DEFINE QLOCAL(Q)")
-	e, err := c.Explain(testContext(t), qmgr.ExplainReq{Queue: "Q"})
+	e, err := c.Explain(testContext(t), api.ExplainReq{Queue: "Q"})
 	if err != nil || e.Chosen == nil || *e.Chosen != "QM1" || e.From != "QM1" || e.Steps == nil || e.Share["QM1"] != 1 {
 		t.Errorf("%+v, %v", e, err)
 	}
-	_, err = c.Explain(testContext(t), qmgr.ExplainReq{Queue: "NONE"})
+	_, err = c.Explain(testContext(t), api.ExplainReq{Queue: "NONE"})
 	var failed *mqi.Error
 	if !errors.As(err, &failed) || failed.Reason != mqi.MQRC_UNKNOWN_OBJECT_NAME || !strings.Contains(failed.Detail, "QM1 has no queue NONE") {
 		t.Errorf("unknown queue: %v", err)
 	}
 	run(t, c, "ALTER QLOCAL(Q) PUT(DISABLED)")
-	if e, err = c.Explain(testContext(t), qmgr.ExplainReq{Queue: "Q"}); err != nil || e.Chosen != nil || e.Reason != mqi.MQRC_PUT_INHIBITED.Error() {
+	if e, err = c.Explain(testContext(t), api.ExplainReq{Queue: "Q"}); err != nil || e.Chosen != nil || e.Reason != mqi.MQRC_PUT_INHIBITED.Error() {
 		t.Errorf("disabled: %+v, %v", e, err)
 	}
 }

@@ -12,6 +12,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/internal/util/atomicfile"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/object"
 	"github.com/situationd/situationd/mqengine/qmgr"
@@ -203,7 +205,7 @@ func runScripts(ctx context.Context, inner string, o CreateOptions, files script
 	if err != nil {
 		return err
 	}
-	conn, err := q.Connect(ctx, qmgr.Appl{Tag: "crtmqm", PID: os.Getpid()})
+	conn, err := q.Connect(ctx, api.Appl{Tag: "crtmqm", PID: os.Getpid()})
 	if err == nil {
 		err = o.script(conn, "options").run(ctx, strings.NewReader(strings.Join(o.Commands, "\n")))
 		for _, f := range files {
@@ -217,7 +219,7 @@ func runScripts(ctx context.Context, inner string, o CreateOptions, files script
 }
 
 // script returns the runner for one MQSC file.
-func (o *CreateOptions) script(conn Conn, name string) *script {
+func (o *CreateOptions) script(conn local.Conn, name string) *script {
 	return &script{
 		conn: conn, name: name, inserts: mqsc.Inserts(o.Name, o.Inserts),
 		refused: func(e *ScriptError) error { o.Refused(e); return nil }, remark: o.Remark,

@@ -17,8 +17,9 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/store"
 )
 
@@ -105,7 +106,7 @@ func (l *ledger) note(commits map[string]bool, ids []string, answered bool) {
 
 // work runs random units of puts or gets, for the given number of rounds or until the first error. Each message
 // that it gets is put to LOG in the same unit.
-func (l *ledger) work(c Conn, name string, r *rand.Rand, rounds int) error {
+func (l *ledger) work(c local.Conn, name string, r *rand.Rand, rounds int) error {
 	ctx := context.Background()
 	q, _, err := c.Open(ctx, mqi.OD{ObjectName: "Q"}, outputAndInput)
 	if err != nil {
@@ -122,7 +123,7 @@ func (l *ledger) work(c Conn, name string, r *rand.Rand, rounds int) error {
 	return err
 }
 
-func (l *ledger) puts(ctx context.Context, c Conn, q Handle, name string, r *rand.Rand) error {
+func (l *ledger) puts(ctx context.Context, c local.Conn, q local.Handle, name string, r *rand.Rand) error {
 	var ids []string
 	for i := range 1 + r.IntN(3) {
 		id := fmt.Sprintf("%s.%d", name, i)
@@ -145,7 +146,7 @@ func (l *ledger) puts(ctx context.Context, c Conn, q Handle, name string, r *ran
 	return err
 }
 
-func (l *ledger) gets(ctx context.Context, c Conn, q, log Handle, r *rand.Rand) error {
+func (l *ledger) gets(ctx context.Context, c local.Conn, q, log local.Handle, r *rand.Rand) error {
 	var ids []string
 	for range 1 + r.IntN(3) {
 		m, err := c.Get(ctx, q, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_SYNCPOINT, MaxLength: -1})
@@ -228,7 +229,7 @@ func (l *ledger) verify(t *testing.T, what string, mem *vfs.MemFS, all *ledger) 
 }
 
 // drain empties a queue and counts how often each body occurs.
-func drain(t *testing.T, c Conn, queue string) map[string]int {
+func drain(t *testing.T, c local.Conn, queue string) map[string]int {
 	t.Helper()
 	h := open(t, c, queue, mqi.MQOO_INPUT_SHARED)
 	seen := map[string]int{}
@@ -333,8 +334,8 @@ func (d *disk) oneFault(t *testing.T, n int64) (ended bool, l *ledger) {
 	what := fmt.Sprint("write ", n)
 	switch {
 	case err == nil:
-		var c Conn
-		if c, err = q.Connect(testContext(t), qmgr.Appl{Tag: "worker"}); err == nil {
+		var c local.Conn
+		if c, err = q.Connect(testContext(t), api.Appl{Tag: "worker"}); err == nil {
 			err = l.work(c, "w", rand.New(rand.NewPCG(uint64(n), 8)), 25)
 		}
 		if err != nil {

@@ -5,10 +5,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/local/conntest"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/store"
 )
 
@@ -62,9 +63,9 @@ func restartFolder(t testing.TB, folder string) *QueueManager {
 	return q
 }
 
-func connectTo(t testing.TB, q *QueueManager) Conn {
+func connectTo(t testing.TB, q *QueueManager) local.Conn {
 	t.Helper()
-	c, err := q.Connect(testContext(t), qmgr.Appl{Tag: "test", Owner: "owner"})
+	c, err := q.Connect(testContext(t), api.Appl{Tag: "test", Owner: "owner"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,9 +73,9 @@ func connectTo(t testing.TB, q *QueueManager) Conn {
 	return c
 }
 
-func dialTo(t testing.TB, folder string) Conn {
+func dialTo(t testing.TB, folder string) local.Conn {
 	t.Helper()
-	c, err := Dial(testContext(t), folder, "QM1", qmgr.Appl{Tag: "test", Owner: "owner"})
+	c, err := Dial(testContext(t), folder, "QM1", api.Appl{Tag: "test", Owner: "owner"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,37 +88,37 @@ const outputAndInput = conntest.OutputAndInput
 // Short names for the helpers in conntest.
 func testContext(t testing.TB) context.Context { return conntest.Context(t) }
 
-func run(t testing.TB, c Conn, text string) mqsc.Result {
+func run(t testing.TB, c local.Conn, text string) mqsc.Result {
 	t.Helper()
 	return conntest.Command(t, c, text)
 }
 
-func open(t testing.TB, c Conn, queue string, options int32) Handle {
+func open(t testing.TB, c local.Conn, queue string, options int32) local.Handle {
 	t.Helper()
 	return conntest.Open(t, c, queue, options)
 }
 
-func message(body string) *Message { return conntest.Message(body) }
+func message(body string) *local.Message { return conntest.Message(body) }
 
-func put(t testing.TB, c Conn, h Handle, body string, options int32) qmgr.PutResult {
+func put(t testing.TB, c local.Conn, h local.Handle, body string, options int32) api.PutResult {
 	t.Helper()
 	return conntest.Put(t, c, h, body, options)
 }
 
-func get(t testing.TB, c Conn, h Handle, options int32) (string, mqi.Reason) {
+func get(t testing.TB, c local.Conn, h local.Handle, options int32) (string, mqi.Reason) {
 	t.Helper()
 	return conntest.Get(t, c, h, options)
 }
 
-func wantGet(t testing.TB, c Conn, h Handle, want string, options int32) {
+func wantGet(t testing.TB, c local.Conn, h local.Handle, want string, options int32) {
 	t.Helper()
 	conntest.WantGet(t, c, h, want, options)
 }
 
-func wantEmpty(t testing.TB, c Conn, h Handle) { t.Helper(); conntest.WantEmpty(t, c, h) }
+func wantEmpty(t testing.TB, c local.Conn, h local.Handle) { t.Helper(); conntest.WantEmpty(t, c, h) }
 
 // statusOf samples one queue. It returns false if the queue does not exist.
-func statusOf(t testing.TB, c Conn, queue string) (QueueStatus, bool) {
+func statusOf(t testing.TB, c local.Conn, queue string) (local.QueueStatus, bool) {
 	t.Helper()
 	s, err := c.Sample(testContext(t), 0)
 	if err != nil {
@@ -128,7 +129,7 @@ func statusOf(t testing.TB, c Conn, queue string) (QueueStatus, bool) {
 			return q, true
 		}
 	}
-	return QueueStatus{}, false
+	return local.QueueStatus{}, false
 }
 
 // eventually polls a condition until it holds.

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // hungWriteTime is the length of a write from which the disk counts as hung.
@@ -15,7 +15,7 @@ const hungWriteTime = 10 * time.Second
 
 // refuseIfHung returns the failed reply to a daemon's inquiry while the disk hangs. Replies wait for all earlier writes, so
 // the daemon would otherwise learn only that its time ran out. Applications, which have no owner, wait for the disk.
-func (q *QueueManager) refuseIfHung(owner string, tag uint64, req qmgr.Request) (rep local.Reply, isRefused bool) {
+func (q *QueueManager) refuseIfHung(owner string, tag uint64, req api.Request) (rep local.Reply, isRefused bool) {
 	if owner == "" || !isInquiry(req) || q.committer.WriteTime() < hungWriteTime {
 		return local.Reply{}, false
 	}
@@ -23,11 +23,11 @@ func (q *QueueManager) refuseIfHung(owner string, tag uint64, req qmgr.Request) 
 	return local.Reply{Tag: tag, CompCode: mqi.MQCC_FAILED, Reason: mqi.MQRC_RESOURCE_PROBLEM, Detail: detail}, true
 }
 
-func isInquiry(req qmgr.Request) bool {
+func isInquiry(req api.Request) bool {
 	switch req := req.(type) {
-	case qmgr.CommandReq:
+	case api.CommandReq:
 		return req.Command.Verb == "DISPLAY"
-	case qmgr.InstancesReq, qmgr.ExplainReq:
+	case api.InstancesReq, api.ExplainReq:
 		return true
 	}
 	return false

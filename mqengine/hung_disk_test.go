@@ -9,9 +9,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/store"
 )
 
@@ -38,7 +38,7 @@ func TestHungDisk_DaemonIsToldAndApplicationsWait(t *testing.T) {
 		}
 		defer func() { _ = q.Stop(ctx) }()
 		command := func(owner, text string) error {
-			conn, err := q.Connect(ctx, qmgr.Appl{Owner: owner})
+			conn, err := q.Connect(ctx, api.Appl{Owner: owner})
 			if err != nil {
 				return err
 			}

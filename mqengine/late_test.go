@@ -11,8 +11,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
@@ -78,17 +79,17 @@ func (tr traffic) play(t *testing.T, attributes string) *delivery {
 func (tr traffic) put(ctx context.Context, s *cabledSite) {
 	body := make([]byte, max(tr.bytes, 8))
 	binary.BigEndian.PutUint64(body, uint64(time.Now().UnixNano()))
-	conn, err := s.members[1].Connect(ctx, qmgr.Appl{Tag: "producer"})
+	conn, err := s.members[1].Connect(ctx, api.Appl{Tag: "producer"})
 	s.check(err)
 	defer conn.Disconnect(context.Background())
 	out, _, err := conn.Open(ctx, mqi.OD{ObjectName: "ORDERS"}, mqi.MQOO_OUTPUT)
 	s.check(err)
-	_, err = conn.Put(ctx, out, &Message{MD: mqi.NewMD(), Body: body}, mqi.PMO{})
+	_, err = conn.Put(ctx, out, &local.Message{MD: mqi.NewMD(), Body: body}, mqi.PMO{})
 	s.check(err)
 }
 
 func (tr traffic) read(ctx context.Context, s *cabledSite, n int, d *delivery) {
-	conn, err := s.members[n].Connect(ctx, qmgr.Appl{Tag: "reader"})
+	conn, err := s.members[n].Connect(ctx, api.Appl{Tag: "reader"})
 	s.check(err)
 	defer conn.Disconnect(context.Background())
 	in := open(s.t, conn, "ORDERS", mqi.MQOO_INPUT_SHARED)
@@ -195,7 +196,7 @@ func TestAvoidance_IsNoWorseThanNone(t *testing.T) {
 // explain returns the step for late members, or nil.
 func (s *cabledSite) explain() *workload.Step {
 	s.t.Helper()
-	x, err := s.conns[1].Explain(s.t.Context(), qmgr.ExplainReq{Queue: "ORDERS"})
+	x, err := s.conns[1].Explain(s.t.Context(), api.ExplainReq{Queue: "ORDERS"})
 	s.check(err)
 	if i := slices.IndexFunc(x.Steps, func(step workload.Step) bool { return step.Step == workload.StepConfirmations }); i >= 0 {
 		return &x.Steps[i]

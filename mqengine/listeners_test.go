@@ -7,11 +7,12 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
 // firstField returns a field of the first response to a DISPLAY command.
-func firstField(t *testing.T, c Conn, text, key string) string {
+func firstField(t *testing.T, c local.Conn, text, key string) string {
 	t.Helper()
 	for _, f := range run(t, c, text).Responses[0].Fields {
 		if f.Key == key && len(f.Values) > 0 {

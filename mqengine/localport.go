@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/qmgr"
@@ -31,7 +32,7 @@ var (
 
 // Connect is MQCONN for a program in this process. The caller must disconnect the connection. It breaks when
 // the queue manager ends.
-func (q *QueueManager) Connect(_ context.Context, appl qmgr.Appl) (Conn, error) {
+func (q *QueueManager) Connect(_ context.Context, appl api.Appl) (local.Conn, error) {
 	if q.quiescing() {
 		return nil, mqi.Errorf("MQCONN", q.name, mqi.MQRC_Q_MGR_QUIESCING, "the queue manager is ending")
 	}
@@ -48,7 +49,7 @@ func (q *QueueManager) Connect(_ context.Context, appl qmgr.Appl) (Conn, error) 
 	return local.NewClient(p), nil
 }
 
-func (p *localPort) RoundTrip(ctx context.Context, req qmgr.Request, body []byte) (local.Reply, error) {
+func (p *localPort) RoundTrip(ctx context.Context, req api.Request, body []byte) (local.Reply, error) {
 	if refusal, isRefused := p.qm.refuseIfHung(p.owner, 0, req); isRefused {
 		return refusal, nil
 	}
@@ -58,7 +59,7 @@ func (p *localPort) RoundTrip(ctx context.Context, req qmgr.Request, body []byte
 	}
 	it := item{}
 	switch r := req.(type) {
-	case *qmgr.PutReq:
+	case *api.PutReq:
 		put := *r
 		put.Body.Len = len(body)
 		if len(body) > 0 {
@@ -67,7 +68,7 @@ func (p *localPort) RoundTrip(ctx context.Context, req qmgr.Request, body []byte
 			put.Body.ID = it.body.id
 		}
 		req = put
-	case *qmgr.GetReq:
+	case *api.GetReq:
 		req = *r
 	}
 	it.event = qmgr.Call{Conn: p.id, Tag: tag, Request: req}
@@ -80,26 +81,26 @@ func (p *localPort) RoundTrip(ctx context.Context, req qmgr.Request, body []byte
 }
 
 // canceller returns a function that cancels a waiting call, or nil if the request never waits.
-func (p *localPort) canceller(req qmgr.Request, tag uint64) func() error {
+func (p *localPort) canceller(req api.Request, tag uint64) func() error {
 	if !local.MayWait(req) {
 		return nil
 	}
 	return func() error {
-		if !p.qm.mailbox.post(item{event: qmgr.Call{Conn: p.id, Request: qmgr.CancelReq{Tag: tag}}}) {
+		if !p.qm.mailbox.post(item{event: qmgr.Call{Conn: p.id, Request: api.CancelReq{Tag: tag}}}) {
 			return local.ConnectionBroken("the queue manager has ended")
 		}
 		return nil
 	}
 }
 
-func (p *localPort) SampleSince(_ context.Context, since uint64) (*Sample, error) {
+func (p *localPort) SampleSince(_ context.Context, since uint64) (*local.Sample, error) {
 	if p.ctx.Err() != nil {
 		return nil, local.ConnectionBroken("the connection has ended")
 	}
 	return &sampleSince(p.qm.samples, since).Sample, nil
 }
 
-func (p *localPort) Subscribe(ctx context.Context) (<-chan Change, error) {
+func (p *localPort) Subscribe(ctx context.Context) (<-chan local.Change, error) {
 	p.watchMu.Lock()
 	defer p.watchMu.Unlock()
 	w := p.qm.watches.Subscribe()
@@ -109,7 +110,7 @@ func (p *localPort) Subscribe(ctx context.Context) (<-chan Change, error) {
 		}
 		return nil, local.ConnectionBroken("the connection has ended")
 	}
-	out := make(chan Change)
+	out := make(chan local.Change)
 	ctx, cancel := context.WithCancel(ctx)
 	stop := context.AfterFunc(p.ctx, cancel)
 	p.wg.Go(func() {

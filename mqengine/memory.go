@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/store"
@@ -44,8 +46,8 @@ func (q *QueueManager) Close() error { return q.Stop(context.Background()) }
 // Put puts a message to a local, alias, remote or cluster queue. Connect gives access to
 // message descriptors, units of work and the rest of the MQI.
 func (q *QueueManager) Put(ctx context.Context, queue string, body []byte) error {
-	return q.withConn(ctx, func(c Conn) error {
-		_, err := c.Put1(ctx, mqi.OD{ObjectName: queue}, &Message{Body: body}, mqi.PMO{})
+	return q.withConn(ctx, func(c local.Conn) error {
+		_, err := c.Put1(ctx, mqi.OD{ObjectName: queue}, &local.Message{Body: body}, mqi.PMO{})
 		return err
 	})
 }
@@ -55,9 +57,9 @@ const getWait = 10 * time.Second
 
 // Get removes and returns the next message of a queue. It waits until ctx ends, but at most ten seconds. After
 // ten seconds the error is [mqi.MQRC_NO_MSG_AVAILABLE].
-func (q *QueueManager) Get(ctx context.Context, queue string) (*Message, error) {
-	var m *Message
-	err := q.withConn(ctx, func(c Conn) error {
+func (q *QueueManager) Get(ctx context.Context, queue string) (*local.Message, error) {
+	var m *local.Message
+	err := q.withConn(ctx, func(c local.Conn) error {
 		h, _, err := c.Open(ctx, mqi.OD{ObjectName: queue}, mqi.MQOO_INPUT_SHARED)
 		if err != nil {
 			return err
@@ -72,7 +74,7 @@ func (q *QueueManager) Get(ctx context.Context, queue string) (*Message, error) 
 // for runmqsc. Command stops at the first refused command, and the error quotes that command and the response.
 func (q *QueueManager) Command(ctx context.Context, commands ...string) ([]mqsc.Response, error) {
 	var answers []mqsc.Response
-	err := q.withConn(ctx, func(c Conn) error {
+	err := q.withConn(ctx, func(c local.Conn) error {
 		for _, text := range commands {
 			err := (&script{
 				conn: c, refused: func(e *ScriptError) error { return e },
@@ -91,8 +93,8 @@ func (q *QueueManager) Command(ctx context.Context, commands ...string) ([]mqsc.
 }
 
 // withConn calls do with a temporary connection.
-func (q *QueueManager) withConn(ctx context.Context, do func(Conn) error) error {
-	c, err := q.Connect(ctx, Appl{Tag: filepath.Base(os.Args[0]), PID: os.Getpid()})
+func (q *QueueManager) withConn(ctx context.Context, do func(local.Conn) error) error {
+	c, err := q.Connect(ctx, api.Appl{Tag: filepath.Base(os.Args[0]), PID: os.Getpid()})
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/store"
@@ -66,11 +68,11 @@ func TestQueueManager_BodiesBeyondBudget_ReadBack(t *testing.T) {
 		t.Cleanup(func() { _ = q.Stop(context.Background()) })
 		return q
 	}
-	first, err := Dial(testContext(t), folder, "QM1", qmgr.Appl{Tag: "end"})
+	first, err := Dial(testContext(t), folder, "QM1", api.Appl{Tag: "end"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(first.Disconnect(testContext(t)), End(testContext(t), folder, "QM1", EndMode{})); err != nil {
+	if err := errors.Join(first.Disconnect(testContext(t)), End(testContext(t), folder, "QM1", local.EndMode{})); err != nil {
 		t.Fatal(err)
 	}
 	q := start()
@@ -150,7 +152,7 @@ func TestQueueManager_StoreFails_Ends(t *testing.T) {
 	if _, err := c.Put(testContext(t), h, message("x"), mqi.PMO{}); !errors.Is(err, mqi.MQRC_CONNECTION_BROKEN) {
 		t.Errorf("a later put gives %v", err)
 	}
-	if _, err := q.Connect(testContext(t), qmgr.Appl{Tag: "late"}); !errors.Is(err, mqi.MQRC_CONNECTION_BROKEN) {
+	if _, err := q.Connect(testContext(t), api.Appl{Tag: "late"}); !errors.Is(err, mqi.MQRC_CONNECTION_BROKEN) {
 		t.Errorf("a later connect gives %v", err)
 	}
 }
@@ -206,7 +208,7 @@ func TestQueueManager_Stop_Restart(t *testing.T) {
 	if _, err := os.Lstat(SocketPath(folder)); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("the socket is still there: %v", err)
 	}
-	if _, err := Dial(testContext(t), folder, "QM1", qmgr.Appl{Tag: "late"}); !errors.Is(err, mqi.MQRC_Q_MGR_NOT_AVAILABLE) {
+	if _, err := Dial(testContext(t), folder, "QM1", api.Appl{Tag: "late"}); !errors.Is(err, mqi.MQRC_Q_MGR_NOT_AVAILABLE) {
 		t.Errorf("a dial gives %v", err)
 	}
 	again := restartFolder(t, folder)
@@ -255,7 +257,7 @@ func TestStart_PortInUse_OneLine(t *testing.T) {
 	t.Parallel()
 	data := dataFolder(t)
 	_, folder := startFolder(t, data)
-	if err := End(testContext(t), folder, "QM1", EndMode{}); err != nil {
+	if err := End(testContext(t), folder, "QM1", local.EndMode{}); err != nil {
 		t.Fatal(err)
 	}
 	first, err := Start(testContext(t), Options{Name: "QM1", Folder: folder, Listen: "127.0.0.1:0"})
@@ -321,7 +323,7 @@ func TestQueueManager_LongPath(t *testing.T) {
 	c := dialTo(t, folder)
 	run(t, c, "DEFINE QLOCAL(Q)")
 	put(t, c, open(t, c, "Q", mqi.MQOO_OUTPUT), "x", 0)
-	if err := End(testContext(t), folder, "QM1", EndMode{}); err != nil {
+	if err := End(testContext(t), folder, "QM1", local.EndMode{}); err != nil {
 		t.Fatal(err)
 	}
 	if err := Delete(data, "QM1"); err != nil {

@@ -144,11 +144,11 @@ func (q *QueueManager) publish(t *turn) {
 			name = t.old[i].Name
 		}
 		if kind := changeOf(t.old[i], now); kind != 0 {
-			q.changes = append(q.changes, Change{Queue: name, Kind: kind})
+			q.changes = append(q.changes, local.Change{Queue: name, Kind: kind})
 		}
 	}
 	if t.fx.ClusterChanged {
-		q.changes = append(q.changes, Change{Kind: ClusterChanged})
+		q.changes = append(q.changes, local.Change{Kind: local.ClusterChanged})
 	}
 	q.watches.Tell(q.changes)
 }

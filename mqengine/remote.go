@@ -27,11 +27,11 @@ var ErrNoResponse = errors.New("the command server did not answer in time")
 // Remote runs MQSC commands on another queue manager. Commands and responses travel as messages to and from its
 // command server, through the cluster or over channels.
 type Remote struct {
-	conn    Conn
+	conn    local.Conn
 	qmgr    string
 	wait    time.Duration
-	command Handle
-	replies Handle
+	command local.Handle
+	replies local.Handle
 	replyTo string
 }
 
@@ -43,7 +43,7 @@ type RemoteResult struct {
 
 // OpenRemote opens the queues for sending commands to the named queue manager. wait is the timeout for each
 // part of a response. The queues are closed with the connection.
-func OpenRemote(ctx context.Context, conn Conn, qmgr string, wait time.Duration) (*Remote, error) {
+func OpenRemote(ctx context.Context, conn local.Conn, qmgr string, wait time.Duration) (*Remote, error) {
 	r := &Remote{conn: conn, qmgr: qmgr, wait: wait}
 	var err error
 	od := mqi.OD{ObjectName: commandQueue, ObjectQMgrName: qmgr}
@@ -73,7 +73,7 @@ func (r *Remote) Command(ctx context.Context, cmd *mqsc.Command) (RemoteResult, 
 	if cmd.Verb == "DISPLAY" { // a late answer is useless, so do not queue behind a channel that is down
 		md.Expiry = int32(max(1, r.wait/(100*time.Millisecond)))
 	}
-	put, err := r.conn.Put(ctx, r.command, &Message{MD: md, Body: pcf.Escape(text).Append(nil)}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT | mqi.MQPMO_FAIL_IF_QUIESCING})
+	put, err := r.conn.Put(ctx, r.command, &local.Message{MD: md, Body: pcf.Escape(text).Append(nil)}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT | mqi.MQPMO_FAIL_IF_QUIESCING})
 	if err != nil {
 		return RemoteResult{}, fmt.Errorf("command queue of %s: %w", r.qmgr, err)
 	}

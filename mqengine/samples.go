@@ -1,39 +1,39 @@
 package mqengine
 
 import (
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/internal/samples"
 	"github.com/situationd/situationd/mqengine/local"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // sampleSince returns the rows that changed after revision since. Every row has its attributes, and Known
 // marks the rows whose attributes have not changed since then.
 func sampleSince(table *samples.Table, since uint64) *local.SampleRows {
 	s := table.Since(since)
-	out := &local.SampleRows{Sample: Sample{Revision: s.Revision, Full: s.Full, Started: s.Started, Deleted: s.Deleted}}
+	out := &local.SampleRows{Sample: local.Sample{Revision: s.Revision, Full: s.Full, Started: s.Started, Deleted: s.Deleted}}
 	if len(s.Rows) == 0 {
 		return out
 	}
-	out.Queues, out.Known = make([]QueueStatus, len(s.Rows)), make([]bool, len(s.Rows))
+	out.Queues, out.Known = make([]local.QueueStatus, len(s.Rows)), make([]bool, len(s.Rows))
 	for i, r := range s.Rows {
-		out.Queues[i] = QueueStatus{Name: r.Name, Type: r.Type, Base: r.Base, Attributes: r.Attributes, QueueCounts: r.Counts}
+		out.Queues[i] = local.QueueStatus{Name: r.Name, Type: r.Type, Base: r.Base, Attributes: r.Attributes, QueueCounts: r.Counts}
 		out.Known[i] = s.Known(r)
 	}
 	return out
 }
 
 // changeOf returns the kinds of change between two published states of a queue.
-func changeOf(old, now *samples.Row) ChangeKind {
+func changeOf(old, now *samples.Row) local.ChangeKind {
 	if old == nil || now.Gone {
-		return ReadersChanged | AttributesChanged
+		return local.ReadersChanged | local.AttributesChanged
 	}
-	var kind ChangeKind
+	var kind local.ChangeKind
 	a, b := &old.QueueStatus, &now.QueueStatus
 	if !sameReaders(a.Counts.Readers, b.Counts.Readers) {
-		kind |= ReadersChanged
+		kind |= local.ReadersChanged
 	}
 	if a.Attributes != b.Attributes {
-		kind |= AttributesChanged
+		kind |= local.AttributesChanged
 	}
 	if b.Attributes != nil {
 		high := b.Attributes.MaxDepth * b.Attributes.QDepthHi / 100
@@ -42,16 +42,16 @@ func changeOf(old, now *samples.Row) ChangeKind {
 		becameHigh := a.Counts.CurDepth < high && b.Counts.CurDepth >= high
 		becameFull := a.Counts.CurDepth < full && b.Counts.CurDepth >= full
 		if becameHigh || becameFull {
-			kind |= DepthHigh
+			kind |= local.DepthHigh
 		}
 		if a.Counts.CurDepth > low && b.Counts.CurDepth <= low {
-			kind |= DepthLow
+			kind |= local.DepthLow
 		}
 	}
 	return kind
 }
 
-func sameReaders(a, b []qmgr.Reader) bool {
+func sameReaders(a, b []api.Reader) bool {
 	if len(a) != len(b) {
 		return false
 	}

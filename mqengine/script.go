@@ -7,12 +7,13 @@ import (
 	"io"
 	"strings"
 
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
 // script runs the MQSC commands of an input in order.
 type script struct {
-	conn    Conn
+	conn    local.Conn
 	name    string // file name; blank if the input is not a file
 	inserts mqsc.Insertions
 	// refused is called for each refused command. If it returns an error, the script ends.

@@ -9,19 +9,20 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/store"
 )
 
 // cabledSite has a producer on QM1, and the queue ORDERS on QM2 and QM3. It runs on virtual time.
 type cabledSite struct {
 	t         *testing.T
-	conns     [4]Conn // by the number in the name
+	conns     [4]local.Conn // by the number in the name
 	members   [4]*QueueManager
 	cables    [4]*cable
 	syncTimes [4]atomic.Int64
-	out       Handle
+	out       local.Handle
 	sent      int
 	// wasAvoided is set if QM1 has ranked its channel to QM2 as retrying during send.
 	wasAvoided bool
@@ -55,7 +56,7 @@ func runCabledSite(t *testing.T, attributes string, play func(*cabledSite)) {
 			defer q.Stop(context.Background())
 			s.members[n] = q
 			s.cables[n] = network.to(name + ":1414")
-			s.conns[n], err = q.Connect(t.Context(), qmgr.Appl{Tag: "test"})
+			s.conns[n], err = q.Connect(t.Context(), api.Appl{Tag: "test"})
 			s.check(err)
 			defer s.conns[n].Disconnect(context.Background())
 			run(t, s.conns[n], fmt.Sprintf("DEFINE CHANNEL(TO.%s) CHLTYPE(CLUSRCVR) CLUSTER(C1) CONNAME(%[1]s) %s", name, attributes))
@@ -81,7 +82,7 @@ func (s *cabledSite) check(err error) {
 
 func (s *cabledSite) put(body []byte, options int32) {
 	s.t.Helper()
-	_, err := s.conns[1].Put(s.t.Context(), s.out, &Message{MD: mqi.NewMD(), Body: body}, mqi.PMO{Options: options})
+	_, err := s.conns[1].Put(s.t.Context(), s.out, &local.Message{MD: mqi.NewMD(), Body: body}, mqi.PMO{Options: options})
 	s.check(err)
 	s.sent++
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/transport/tlstest"
@@ -20,7 +21,7 @@ import (
 type tlsPair struct {
 	folders  [2]string
 	managers [2]*QueueManager
-	conns    [2]Conn
+	conns    [2]local.Conn
 }
 
 func newTLSPair(t *testing.T) *tlsPair {
@@ -78,7 +79,7 @@ func authority(t *testing.T) *tlstest.Authority {
 }
 
 // command runs an MQSC command that may be refused.
-func command(t *testing.T, c Conn, text string) mqsc.Result {
+func command(t *testing.T, c local.Conn, text string) mqsc.Result {
 	t.Helper()
 	cmd, bad := mqsc.Parse(text)
 	if bad != nil {
@@ -92,7 +93,7 @@ func command(t *testing.T, c Conn, text string) mqsc.Result {
 }
 
 // value returns the first attribute named key in the responses to a DISPLAY command, or "".
-func value(t *testing.T, c Conn, text, key string) string {
+func value(t *testing.T, c local.Conn, text, key string) string {
 	t.Helper()
 	for _, r := range command(t, c, text).Responses {
 		for _, f := range r.Fields {

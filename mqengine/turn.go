@@ -3,6 +3,7 @@ package mqengine
 import (
 	"fmt"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/channel"
 	"github.com/situationd/situationd/mqengine/internal/samples"
 	"github.com/situationd/situationd/mqengine/local"
@@ -99,7 +100,7 @@ func (t *turn) finish(m *qmgr.Machine, bodies *bodyTable) error {
 
 // replyBody returns the body for an MQGET reply, truncated to the getter's buffer.
 func replyBody(rep *qmgr.Reply, bodies *bodyTable) ([]byte, error) {
-	res, ok := rep.Result.(*qmgr.GetResult)
+	res, ok := rep.Result.(*api.GetResult)
 	if !ok || res == nil {
 		return nil, nil
 	}

@@ -4,6 +4,8 @@ import (
 	"runtime"
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // Each sample and each scrape repeats this work for every queue, so its garbage sets the daemon's peak memory.
@@ -12,7 +14,7 @@ func TestAllocations_ForEachIdleQueue(t *testing.T) {
 	rules := ruleText([]string{"CURDEPTH > 99 and LGETAGE > 600"})
 	at := time.Unix(1000, 0)
 	r := Runner{evaluator: newEvaluator("QM1", mustLoad(t, rules), at)}
-	obs := &Observation{QMgr: "QM1", At: at, Complete: true, Rows: benchRows(queues)}
+	obs := &formula.Observation{QMgr: "QM1", At: at, Complete: true, Rows: benchRows(queues)}
 	for i := range obs.Rows {
 		obs.Rows[i].Missing = []string{"LGETAGE", "LPUTAGE"}
 	}

@@ -7,18 +7,20 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // batch is the result of a tick or reload. It is stored first and applied afterwards.
 type batch struct {
 	changes []ItemChange
-	intents []Intent
+	intents []rule.Intent
 	updates []stateUpdate
 	// suppressed lists the edges that a maintenance window began to suppress at this tick.
-	suppressed     []Intent
+	suppressed     []rule.Intent
 	decisions      []Decision
-	revertedClaims map[Key]bool // claims that this batch already reverts
-	at             time.Time    // time of the sample
+	revertedClaims map[rule.Key]bool // claims that this batch already reverts
+	at             time.Time         // time of the sample
 }
 
 // stateUpdate is a new state that takes effect once it is stored.
@@ -31,7 +33,7 @@ type stateUpdate struct {
 
 // adaptAndStore adapts a state to an edited situation and stores the result. Otherwise the old count would
 // come back if the edit were undone before a restart.
-func (b *batch) adaptAndStore(k Key, st *State, s *liveSituation) {
+func (b *batch) adaptAndStore(k rule.Key, st *State, s *liveSituation) {
 	before := *st
 	if st.Acted && st.Claim == "" { // the rule may have gained on_clear: revert
 		st.Claim = s.claimName
@@ -50,25 +52,25 @@ func (b *batch) adaptAndStore(k Key, st *State, s *liveSituation) {
 
 // drop removes an item that its situation no longer watches. Values that its actions claimed are
 // restored. Its waiting, retried and running actions end, even if they claimed nothing.
-func (b *batch) drop(k Key, st *State, now time.Time, reason string) {
+func (b *batch) drop(k rule.Key, st *State, now time.Time, reason string) {
 	b.changes = append(b.changes, ItemChange{Key: k})
 	if st.isOpen() {
-		b.decisions = append(b.decisions, Decision{Key: k, Edge: EdgeClear, Observe: st.observer != ""})
+		b.decisions = append(b.decisions, Decision{Key: k, Edge: rule.EdgeClear, Observe: st.observer != ""})
 	}
-	intent := Intent{
-		ID: intentID(k, st.Epoch, st.Sequence+1), Key: k, Edge: EdgeClear, At: now,
-		Row: Row{Queue: k.Queue}, Reason: reason,
+	intent := rule.Intent{
+		ID: intentID(k, st.Epoch, st.Sequence+1), Key: k, Edge: rule.EdgeClear, At: now,
+		Row: formula.Row{Queue: k.Queue}, Reason: reason,
 	}
-	claim := Key{Situation: st.Claim, QMgr: k.QMgr, Queue: k.Queue}
+	claim := rule.Key{Situation: st.Claim, QMgr: k.QMgr, Queue: k.Queue}
 	switch {
 	case st.observer != "":
 		intent.Observer, intent.Forget = st.observer, true
 	case st.Claim != "" && !b.revertedClaims[claim]:
 		if b.revertedClaims == nil {
-			b.revertedClaims = map[Key]bool{}
+			b.revertedClaims = map[rule.Key]bool{}
 		}
 		b.revertedClaims[claim] = true
-		intent.Actions = []Action{{Verb: VerbRevert, ClaimName: st.Claim}}
+		intent.Actions = []rule.Action{{Verb: formula.VerbRevert, ClaimName: st.Claim}}
 	case !st.Acted:
 		return
 	}
@@ -77,12 +79,12 @@ func (b *batch) drop(k Key, st *State, now time.Time, reason string) {
 
 // intentID returns an id that never repeats: an epoch is never used twice, and the names of queue
 // managers and queues contain no colon.
-func intentID(k Key, epoch int64, sequence int) string {
+func intentID(k rule.Key, epoch int64, sequence int) string {
 	return fmt.Sprintf("%s:%s:%s:%d.%d", k.QMgr, k.Queue, k.Situation, epoch, sequence)
 }
 
 // addToBatch adds an item's new state, its decision and its intent to the batch.
-func (t *tickRun) addToBatch(it *item, before, after State, result stepResult, row *Row) {
+func (t *tickRun) addToBatch(it *item, before, after State, result stepResult, row *formula.Row) {
 	stored := it.state != nil
 	if before == after && stored && !result.removed {
 		return
@@ -115,12 +117,12 @@ func (t *tickRun) addToBatch(it *item, before, after State, result stepResult, r
 		t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, result.edge, intent.Actions, false))
 	case result.suppressed != "" || before.isOpen() == after.isOpen(): // recordSuppressed handles a suppressed edge
 	case after.isOpen():
-		t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, EdgeOpen, nil, false))
+		t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, rule.EdgeOpen, nil, false))
 	default: // an item that opened in a maintenance window has nothing to undo
-		t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, EdgeClear, nil, false))
+		t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, rule.EdgeClear, nil, false))
 	}
 	if ok {
-		intent.Reapplies = result.edge == EdgeRepeat && it.reapply
+		intent.Reapplies = result.edge == rule.EdgeRepeat && it.reapply
 		intent.Reason = it.outageReason()
 		if result.endedByUntil {
 			intent.Reason = untilReason(&it.situation.Until, result.endedByOther)
@@ -133,12 +135,12 @@ func (t *tickRun) addToBatch(it *item, before, after State, result stepResult, r
 }
 
 // recordSuppressed records an edge that a maintenance window suppresses, once.
-func (t *tickRun) recordSuppressed(it *item, st *State, edge Edge, row *Row) {
+func (t *tickRun) recordSuppressed(it *item, st *State, edge rule.Edge, row *formula.Row) {
 	if edge == it.suppressedEdge() {
 		return
 	}
 	it.ensureHistory().suppressed = edge
-	if edge == "" || edge == EdgeRepeat {
+	if edge == "" || edge == rule.EdgeRepeat {
 		return
 	}
 	next := *st
@@ -152,17 +154,17 @@ func (t *tickRun) recordSuppressed(it *item, st *State, edge Edge, row *Row) {
 }
 
 // buildIntent builds the intent for an edge. It returns false if there is none.
-func (t *tickRun) buildIntent(k Key, s *liveSituation, st *State, edge Edge, row *Row) (Intent, bool) {
+func (t *tickRun) buildIntent(k rule.Key, s *liveSituation, st *State, edge rule.Edge, row *formula.Row) (rule.Intent, bool) {
 	actions := s.actionsAt(st.outage.Stage)
 	switch edge {
 	case "":
-		return Intent{}, false
-	case EdgeClear:
+		return rule.Intent{}, false
+	case rule.EdgeClear:
 		actions = s.OnClear
-	case EdgeOpen, EdgeRepeat, EdgeRetry, EdgeManual, EdgeGuard:
+	case rule.EdgeOpen, rule.EdgeRepeat, rule.EdgeRetry, rule.EdgeManual, rule.EdgeGuard:
 	}
 	if len(s.Actions) == 0 && len(s.OnClear) == 0 {
-		return Intent{}, false // an alert only
+		return rule.Intent{}, false // an alert only
 	}
 	intent := s.IntentFor(k)
 	intent.ID = intentID(k, st.Epoch, st.Sequence)
@@ -180,14 +182,14 @@ func (t *tickRun) buildIntent(k Key, s *liveSituation, st *State, edge Edge, row
 }
 
 // applyNeverRedistribute disables the redistribute actions if any rule sets redistribute: never for the queue.
-func (ev *evaluator) applyNeverRedistribute(actions []Action, row *Row) []Action {
-	moves := func(a Action) bool { return a.Verb == VerbRedistribute && !a.Never }
+func (ev *evaluator) applyNeverRedistribute(actions []rule.Action, row *formula.Row) []rule.Action {
+	moves := func(a rule.Action) bool { return a.Verb == formula.VerbRedistribute && !a.Never }
 	if !slices.ContainsFunc(actions, moves) || !ev.rules.NeverRedistribute(ev.qmgr, row) {
 		return actions
 	}
 	out := slices.Clone(actions)
 	for i := range out {
-		out[i].Never = out[i].Never || out[i].Verb == VerbRedistribute
+		out[i].Never = out[i].Never || out[i].Verb == formula.VerbRedistribute
 	}
 	return out
 }
@@ -261,7 +263,7 @@ func (ev *evaluator) dropRemovedItems() {
 }
 
 // untilReason returns the journal's text for a clear edge that Until caused.
-func untilReason(u *Until, endedByOther bool) string {
+func untilReason(u *rule.Until, endedByOther bool) string {
 	if endedByOther {
 		return "until " + u.Situation + " is open"
 	}

@@ -18,7 +18,7 @@ type blankAges struct {
 const longAgo = 50 * 365 * 24 * time.Hour
 
 // trackBlankAges records the blank times of a row, and reports whether the item counts any.
-func (it *item) trackBlankAges(row *Row, at, qmgrStarted time.Time) bool {
+func (it *item) trackBlankAges(row *formula.Row, at, qmgrStarted time.Time) bool {
 	if !it.situation.countsBlankAges {
 		return false
 	}
@@ -46,7 +46,7 @@ func (it *item) trackBlankAges(row *Row, at, qmgrStarted time.Time) bool {
 }
 
 // withBlankAges returns the row as the item's formulas see it. row may be nil.
-func (it *item) withBlankAges(row *Row) *Row {
+func (it *item) withBlankAges(row *formula.Row) *formula.Row {
 	if row == nil || it.history == nil || it.history.blank == nil {
 		return row
 	}
@@ -55,7 +55,7 @@ func (it *item) withBlankAges(row *Row) *Row {
 
 // fill returns a copy of the row in which each blank time has its age, plus extra. QTIME averages the messages
 // that were got, so it stays 0 until the first get.
-func (b *blankAges) fill(row *Row, extra time.Duration) *Row {
+func (b *blankAges) fill(row *formula.Row, extra time.Duration) *formula.Row {
 	return formula.WithAges(row, func(name string) (time.Duration, bool) {
 		since, found := b.since[name]
 		if name == "QTIME" {
@@ -67,17 +67,17 @@ func (b *blankAges) fill(row *Row, extra time.Duration) *Row {
 
 // evaluateWithBlankAges is evaluateItem for a row with blank times. Their ages begin again at each restart, which
 // is no sign of a get or put. So an open item clears only if it would also clear with very high ages.
-func (t *tickRun) evaluateWithBlankAges(it *item, row *Row, refs []Verdict) {
+func (t *tickRun) evaluateWithBlankAges(it *item, row *formula.Row, refs []formula.Verdict) {
 	used := t.usedAttrs[formula.GroupIndex(it.slot.name.Group)]
 	defer t.eval.Load(row, used) // for the other items of this row
 	filled := it.withBlankAges(row)
 	t.eval.Load(filled, used)
 	t.updateHistory(it)
 	v := it.evaluate(&t.eval, refs)
-	if v == False && it.isOpenNow(nil) {
+	if v == formula.False && it.isOpenNow(nil) {
 		t.eval.Load(it.history.blank.fill(row, longAgo), used)
-		if it.evaluate(&t.eval, refs) != False {
-			v = Hold
+		if it.evaluate(&t.eval, refs) != formula.False {
+			v = formula.Hold
 		}
 	}
 	t.applyVerdict(it.slot, it, v, filled)

@@ -6,7 +6,11 @@ import (
 	"log"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 const exampleRules = `
@@ -23,8 +27,8 @@ situations:
 
 // A runner samples two queues, and asks to disable the one whose messages have no reader.
 func Example() {
-	rules, problems := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(exampleRules)})
-	if situations.HasErrors(problems) {
+	rules, problems := rulefile.Load(yamlfile.File{Name: "rules.yaml", Data: []byte(exampleRules)})
+	if yamlfile.HasErrors(problems) {
 		log.Fatal(problems)
 	}
 	ctx, stop := context.WithCancel(context.Background())
@@ -44,33 +48,33 @@ func Example() {
 // twoQueues is a Source. A real one asks the queue manager.
 type twoQueues struct{}
 
-func (twoQueues) Sample(context.Context) (*situations.Observation, error) {
-	return &situations.Observation{QMgr: "QM2", At: time.Now(), Complete: true, Rows: []situations.Row{
-		{Queue: "APP.INVOICES", Type: "QLOCAL", Env: situations.Attributes{IPPROCS: 1, CURDEPTH: 3}},
-		{Queue: "APP.ORDERS", Type: "QLOCAL", Env: situations.Attributes{IPPROCS: 0, CURDEPTH: 50}},
+func (twoQueues) Sample(context.Context) (*formula.Observation, error) {
+	return &formula.Observation{QMgr: "QM2", At: time.Now(), Complete: true, Rows: []formula.Row{
+		{Queue: "APP.INVOICES", Type: "QLOCAL", Env: formula.Attributes{IPPROCS: 1, CURDEPTH: 3}},
+		{Queue: "APP.ORDERS", Type: "QLOCAL", Env: formula.Attributes{IPPROCS: 0, CURDEPTH: 50}},
 	}}, nil
 }
 
 // printer is a Sink that prints the first intents. actions.Engine would carry them out.
 type printer struct{ done func() }
 
-func (p printer) Dispatch(_ context.Context, intents []situations.Intent) {
+func (p printer) Dispatch(_ context.Context, intents []rule.Intent) {
 	for _, in := range intents {
 		fmt.Printf("%s %s for %s on %s: %s\n", in.Edge, in.Key.Situation, in.Key.Queue, in.Key.QMgr, &in.Actions[0])
 		p.done()
 	}
 }
 
-func (printer) Rename(_, _ situations.Key)      {}
-func (printer) UseRules(*situations.RuleSet)    {}
-func (printer) Suppress([]situations.Intent)    {}
-func (printer) Observe(*situations.Observation) {}
+func (printer) Rename(_, _ rule.Key)         {}
+func (printer) UseRules(*rule.Set)           {}
+func (printer) Suppress([]rule.Intent)       {}
+func (printer) Observe(*formula.Observation) {}
 
-// noStore is a StateStore that stores nothing. actions.OpenDB returns one that survives a restart.
+// noStore is a StateStore that stores nothing. statedb.Open returns one that survives a restart.
 type noStore struct{}
 
 func (noStore) Load() ([]situations.ItemRecord, error) { return nil, nil }
 
-func (noStore) Commit(context.Context, []situations.ItemChange, []situations.Intent) error {
+func (noStore) Commit(context.Context, []situations.ItemChange, []rule.Intent) error {
 	return nil
 }

@@ -1,6 +1,10 @@
 package situations
 
-import "math/bits"
+import (
+	"math/bits"
+
+	"github.com/situationd/situationd/situations/formula"
+)
 
 // The limits of flapping, in samples.
 const (
@@ -16,7 +20,7 @@ type flapMemory struct {
 }
 
 // trackFlapping records whether this sample confirmed a change, and updates Flapping.
-func (s *State) trackFlapping(changed bool, v Verdict) {
+func (s *State) trackFlapping(changed bool, v formula.Verdict) {
 	s.flaps.olderChanges = s.flaps.olderChanges<<1 | s.History>>(flapWindow-1)
 	s.History = s.History << 1 & (1<<flapWindow - 1)
 	if changed {
@@ -29,7 +33,7 @@ func (s *State) trackFlapping(changed bool, v Verdict) {
 	case n <= flapEndChanges:
 		s.Flapping = false
 	}
-	confirmsPhase := s.isOpen() == (v == True)
+	confirmsPhase := s.isOpen() == (v == formula.True)
 	switch {
 	case !s.Flapping:
 		s.flaps = flapMemory{}

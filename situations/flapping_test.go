@@ -7,10 +7,11 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 func walkThrough(verdicts string) *machineWalk {
-	w := newWalk(machineSettings{openAfter: Persistence{Samples: 2}})
+	w := newWalk(machineSettings{openAfter: rule.Persistence{Samples: 2}})
 	for _, letter := range verdicts {
 		w.sample(letter)
 	}

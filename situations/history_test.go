@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // depthVerdicts evaluates a formula over a series of CURDEPTH values, and returns T, F or U (unknown) for each.
@@ -18,17 +20,17 @@ func depthVerdicts(t *testing.T, source string, interval time.Duration, series s
 	for value := range strings.FieldsSeq(series) {
 		extra := strings.TrimSuffix(value, "!") // a sample that was not due
 		ev.live[0].due, ev.live[0].extra = extra == value, extra != value
-		obs := &Observation{QMgr: "QM1", At: at, Complete: true, Repository: true}
-		env := Attributes{QUEUE: "Q"}
+		obs := &formula.Observation{QMgr: "QM1", At: at, Complete: true, Repository: true}
+		env := formula.Attributes{QUEUE: "Q"}
 		if _, err := fmt.Sscan(extra, &env.CURDEPTH); err == nil {
 			env.GETS = env.CURDEPTH
-			obs.Rows = []Row{{Queue: "Q", Base: "Q", Env: env}}
+			obs.Rows = []formula.Row{{Queue: "Q", Base: "Q", Env: env}}
 		} else {
 			obs.Err = fmt.Errorf("no answer")
 		}
 		tick := ev.tick(obs, at)
 		ev.apply(&tick)
-		verdict := Unknown
+		verdict := formula.Unknown
 		if len(ev.slots) > 0 {
 			verdict = ev.slots[0].items[0].verdict
 		}
@@ -78,12 +80,12 @@ func TestHistoryFunctions_Explained(t *testing.T) {
 	at := time.Unix(1000, 0)
 	for _, depth := range []int{4, 9} {
 		ev.live[0].due = true
-		out := ev.tick(&Observation{QMgr: "QM1", At: at, Complete: true, Rows: []Row{{Queue: "Q", Env: Attributes{QUEUE: "Q", CURDEPTH: depth}}}}, at)
+		out := ev.tick(&formula.Observation{QMgr: "QM1", At: at, Complete: true, Rows: []formula.Row{{Queue: "Q", Env: formula.Attributes{QUEUE: "Q", CURDEPTH: depth}}}}, at)
 		ev.apply(&out)
 		at = at.Add(time.Minute)
 	}
 	x := ev.explain(ev.slots[0].items[0], at)
-	if x.Result != True || len(x.Parts) != 2 || x.Parts[1].String() != "CHANGE(CURDEPTH) > 2 (5 > 2) -> true" {
+	if x.Result != formula.True || len(x.Parts) != 2 || x.Parts[1].String() != "CHANGE(CURDEPTH) > 2 (5 > 2) -> true" {
 		t.Errorf("%v %v", x.Result, x.Parts)
 	}
 	if got := fmt.Sprint(x.Values); got != "map[CHANGE(CURDEPTH):5 CURDEPTH:9]" {
@@ -95,7 +97,7 @@ func TestHistoryFunctions_Explained(t *testing.T) {
 func TestTick_HistoryFunctions_AllocateNothing(t *testing.T) {
 	ev := newEvaluator("QM1", mustLoad(t, ruleText([]string{"CHANGE(CURDEPTH) > 10", `MAX(CURDEPTH, "1h") > 1000 or PCTCHANGE(CURDEPTH) > 90`})), time.Unix(0, 0))
 	at := time.Unix(1000, 0)
-	obs := &Observation{QMgr: "QM1", Complete: true, Repository: true, Rows: benchRows(200)}
+	obs := &formula.Observation{QMgr: "QM1", Complete: true, Repository: true, Rows: benchRows(200)}
 	tick := func() {
 		at = at.Add(5 * time.Minute)
 		for _, s := range ev.live {

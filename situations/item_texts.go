@@ -11,6 +11,7 @@ import (
 
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // The longest texts of a rule that views and alerts show, in characters. Rule files may have longer ones.
@@ -26,49 +27,49 @@ func plainLine(text string, most int) string {
 }
 
 // summary returns the rule's summary for an item that has a state, or "". row is nil without a sample of it.
-func (it *item) summary(row *Row) string {
+func (it *item) summary(row *formula.Row) string {
 	switch {
 	case it.situation.Alert == nil:
 		return ""
 	case row == nil:
 		return plainLine(it.state.Summary, MaxSummaryLength)
 	}
-	return plainLine(Expand(it.situation.Alert.Summary, row), MaxSummaryLength)
+	return plainLine(formula.Expand(it.situation.Alert.Summary, row), MaxSummaryLength)
 }
 
 // defaultSummary is the summary of an open item whose rule has none.
-func (it *item) defaultSummary(k Key, row *Row) string {
+func (it *item) defaultSummary(k rule.Key, row *formula.Row) string {
 	return plainLine(k.Situation+" is open for "+placeOf(k)+": "+it.describeCondition(row), MaxSummaryLength)
 }
 
 // chatText is the summary of an edge for a chat service.
-func (it *item) chatText(k Key, edge Edge, row *Row) string {
-	own, place := "", ChatValue(placeOf(k))
+func (it *item) chatText(k rule.Key, edge rule.Edge, row *formula.Row) string {
+	own, place := "", formula.ChatValue(placeOf(k))
 	if alert := it.situation.Alert; alert != nil {
 		own = plainLine(formula.ExpandChat(alert.Summary, row), MaxSummaryLength)
 	}
-	if edge == EdgeClear {
+	if edge == rule.EdgeClear {
 		return "Cleared: " + cmp.Or(own, plainLine(k.Situation+" for "+place, MaxSummaryLength))
 	}
-	return cmp.Or(own, plainLine(k.Situation+" is open for "+place+": "+it.describeConditionWith(row, ChatValue), MaxSummaryLength))
+	return cmp.Or(own, plainLine(k.Situation+" is open for "+place+": "+it.describeConditionWith(row, formula.ChatValue), MaxSummaryLength))
 }
 
-func placeOf(k Key) string {
-	if name := k.Item(); name.Group != GroupQMgr {
+func placeOf(k rule.Key) string {
+	if name := k.Item(); name.Group != formula.GroupQMgr {
 		return name.Name + " on " + k.QMgr
 	}
 	return k.QMgr
 }
 
 // describeCondition stands in for a summary. It returns the formula with its values.
-func (it *item) describeCondition(row *Row) string {
+func (it *item) describeCondition(row *formula.Row) string {
 	return it.describeConditionWith(row, func(value string) string { return value })
 }
 
-func (it *item) describeConditionWith(row *Row, escape func(value string) string) string {
+func (it *item) describeConditionWith(row *formula.Row, escape func(value string) string) string {
 	s := it.situation
 	switch {
-	case (row == nil || row.Absent) && it.verdict != Unknown:
+	case (row == nil || row.Absent) && it.verdict != formula.Unknown:
 		return plainLine(escape(it.slot.name.Name)+" does not exist", MaxSummaryLength)
 	case s.IsPlanned() && s.During.String() != "":
 		return plainLine("its planned hours are "+s.During.String(), MaxSummaryLength)
@@ -103,26 +104,26 @@ func describeValue(value any) string {
 }
 
 // RunbookOf returns the address of a rule's runbook for an item, or "". row may be nil.
-func RunbookOf(s *Situation, k Key, row *Row) string {
+func RunbookOf(s *rule.Situation, k rule.Key, row *formula.Row) string {
 	if s == nil || s.Alert == nil || s.Alert.Runbook == "" {
 		return ""
 	}
 	if row == nil || row.Absent {
 		row = new(identityOf(k, ""))
 	}
-	return plainLine(Expand(s.Alert.Runbook, row), MaxRunbookLength)
+	return plainLine(formula.Expand(s.Alert.Runbook, row), MaxRunbookLength)
 }
 
 // identityOf returns a row with only those values of an item that never change.
-func identityOf(k Key, cluster string) Row {
-	name, identity := k.Item(), Row{Queue: k.Queue}
+func identityOf(k rule.Key, cluster string) formula.Row {
+	name, identity := k.Item(), formula.Row{Queue: k.Queue}
 	switch name.Group {
-	case GroupChannel:
-		identity.Env = ChannelAttributes{CHANNEL: name.Name, QMGR: k.QMgr, CLUSTER: cluster}
-	case GroupQMgr:
-		identity.Env = QMgrAttributes{QMGR: k.QMgr, CLUSTER: cluster}
-	case GroupQueue:
-		identity.Env = Attributes{QUEUE: name.Name, QMGR: k.QMgr, CLUSTER: cluster}
+	case formula.GroupChannel:
+		identity.Env = formula.ChannelAttributes{CHANNEL: name.Name, QMGR: k.QMgr, CLUSTER: cluster}
+	case formula.GroupQMgr:
+		identity.Env = formula.QMgrAttributes{QMGR: k.QMgr, CLUSTER: cluster}
+	case formula.GroupQueue:
+		identity.Env = formula.Attributes{QUEUE: name.Name, QMGR: k.QMgr, CLUSTER: cluster}
 	default:
 		ownerName, part := formula.SplitProbeItem(name)
 		values := map[string]any{formula.StableAttributes(name.Group)[0]: ownerName, "ITEM": part, "QMGR": k.QMgr}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Phase is the state of an item: how far its condition is confirmed.
@@ -39,9 +40,9 @@ const (
 
 // machineSettings contains the settings of a situation that the state machine needs.
 type machineSettings struct {
-	openAfter   Persistence
-	clearAfter  Persistence
-	actAgain    ActAgain
+	openAfter   rule.Persistence
+	clearAfter  rule.Persistence
+	actAgain    rule.ActAgain
 	maxOpenTime time.Duration // the item ends after being open this long; 0 for no limit
 	interval    time.Duration
 	neverFlaps  bool
@@ -56,7 +57,7 @@ type machineSettings struct {
 // machineInput is one sample of one item. If the queue manager was not queried, there is no input, and the state
 // does not change.
 type machineInput struct {
-	verdict Verdict
+	verdict formula.Verdict
 	at      time.Time
 	// scheduled is set if the sample was due. Extra samples (at start, at the end of grace, on a
 	// change) can cause an edge, but do not count toward a required number of samples.
@@ -78,25 +79,25 @@ type machineInput struct {
 
 // stepResult is the result of nextState, apart from the new state.
 type stepResult struct {
-	edge Edge // empty for none
+	edge rule.Edge // empty for none
 	// removed is set if the queue is gone, so the item is dropped.
 	removed bool
 	// endedByUntil is set if the rule's until key closed the item although its condition is true.
 	// endedByOther is set if another situation caused that, and not the time limit.
 	endedByUntil, endedByOther bool
 	// suppressed is the edge that a maintenance window suppresses.
-	suppressed Edge
+	suppressed rule.Edge
 }
 
 // nextState advances an item by one sample. It returns an edge whenever the confirmed condition differs from the
 // last edge that was acted on. So an edge is never lost or doubled, whatever happened in between.
 func nextState(settings *machineSettings, s State, in machineInput) (State, stepResult) {
 	switch in.verdict {
-	case Unknown:
+	case formula.Unknown:
 		return s, stepResult{}
-	case Gone:
+	case formula.Gone:
 		return nextStateIfAbsent(s, in)
-	case True, False, Hold:
+	case formula.True, formula.False, formula.Hold:
 	}
 	s.Gone = 0
 	if in.offSchedule {
@@ -129,7 +130,7 @@ func nextStateOffSchedule(settings *machineSettings, s State, in machineInput) (
 	case s.Acted && (!s.isOpen() || in.reapply):
 		out = s.nextEdge(settings, in)
 	case !s.Acted && s.isOpen() && in.inMaintenance:
-		out.suppressed = EdgeOpen
+		out.suppressed = rule.EdgeOpen
 	}
 	out.endedByUntil, out.endedByOther = ended, ended && in.endedByOther
 	return s, out
@@ -165,11 +166,11 @@ func (s *State) addElapsedTime(settings *machineSettings, in machineInput) {
 
 // advancePhase updates the phase, and reports whether a change of the condition was confirmed.
 func (s *State) advancePhase(settings *machineSettings, in machineInput) bool {
-	if in.verdict == False {
+	if in.verdict == formula.False {
 		s.Disarmed = false
 	}
 	switch in.verdict {
-	case True:
+	case formula.True:
 		if (s.Disarmed || in.endedByOther) && !s.isOpen() {
 			s.cancelConfirmation()
 			return false
@@ -184,9 +185,9 @@ func (s *State) advancePhase(settings *machineSettings, in machineInput) bool {
 			s.enter(Open)
 		case Open:
 		}
-	case Hold:
+	case formula.Hold:
 		s.cancelConfirmation()
-	case False:
+	case formula.False:
 		switch s.Phase {
 		case Pending:
 			s.enter(Inactive)
@@ -197,7 +198,7 @@ func (s *State) advancePhase(settings *machineSettings, in machineInput) bool {
 			return s.countSample(settings.clearAfter, in, Inactive)
 		case Inactive:
 		}
-	case Unknown, Gone:
+	case formula.Unknown, formula.Gone:
 	}
 	return false
 }
@@ -211,7 +212,7 @@ func (s *State) applyUntil(settings *machineSettings, in machineInput) bool {
 	}
 	s.enter(Inactive)
 	s.Opened = time.Time{}
-	s.Disarmed = in.verdict != False && (expired || !settings.returnsAfterOther)
+	s.Disarmed = in.verdict != formula.False && (expired || !settings.returnsAfterOther)
 	return true
 }
 
@@ -227,7 +228,7 @@ func (s *State) cancelConfirmation() {
 }
 
 // countSample counts a sample toward the next phase, and enters that phase once p is satisfied.
-func (s *State) countSample(p Persistence, in machineInput, next Phase) bool {
+func (s *State) countSample(p rule.Persistence, in machineInput, next Phase) bool {
 	if in.scheduled {
 		s.Count++
 	}
@@ -255,14 +256,14 @@ func (s *State) recordSampleTime(in machineInput) {
 // nextEdge returns the edge that is needed to bring the actions in line with the phase.
 func (s *State) nextEdge(settings *machineSettings, in machineInput) stepResult {
 	isOpen := s.isOpen()
-	edge := Edge("")
+	edge := rule.Edge("")
 	switch {
 	case isOpen && !s.Acted:
-		edge = EdgeOpen
+		edge = rule.EdgeOpen
 	case !isOpen && s.Acted:
-		edge = EdgeClear
-	case isOpen && in.verdict == True && s.mustActAgain(settings, in):
-		edge = EdgeRepeat
+		edge = rule.EdgeClear
+	case isOpen && in.verdict == formula.True && s.mustActAgain(settings, in):
+		edge = rule.EdgeRepeat
 	}
 	if s.Epoch == 0 && s.Phase != Inactive {
 		s.Epoch = in.epoch

@@ -10,13 +10,14 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // drawSettings draws random settings for a state machine.
 func drawSettings(t *rapid.T) machineSettings {
 	l := machineSettings{
-		openAfter:  Persistence{Samples: rapid.IntRange(1, 4).Draw(t, "open")},
-		clearAfter: Persistence{Samples: rapid.IntRange(1, 4).Draw(t, "clear")},
+		openAfter:  rule.Persistence{Samples: rapid.IntRange(1, 4).Draw(t, "open")},
+		clearAfter: rule.Persistence{Samples: rapid.IntRange(1, 4).Draw(t, "clear")},
 	}
 	switch rapid.IntRange(0, 3).Draw(t, "again") {
 	case 0:
@@ -41,7 +42,7 @@ func drawWalk(t *rapid.T, letters string) []rune {
 
 type firedEdge struct {
 	index int
-	edge  Edge
+	edge  rule.Edge
 	id    string
 }
 
@@ -51,7 +52,7 @@ func run(l machineSettings, walk []rune) []firedEdge {
 	var out []firedEdge
 	for i, v := range walk {
 		if o := w.sample(v); o.edge != "" {
-			out = append(out, firedEdge{i, o.edge, intentID(Key{}, w.state.Epoch, w.state.Sequence)})
+			out = append(out, firedEdge{i, o.edge, intentID(rule.Key{}, w.state.Epoch, w.state.Sequence)})
 		}
 	}
 	return out
@@ -68,7 +69,7 @@ func TestProperty_OpenAndClearAlternate(t *testing.T) {
 		for _, v := range drawWalk(t, "TFHUGtf") {
 			o := w.sample(v)
 			if o.edge != "" {
-				id := intentID(Key{}, w.state.Epoch, w.state.Sequence)
+				id := intentID(rule.Key{}, w.state.Epoch, w.state.Sequence)
 				if seen[id] {
 					t.Fatalf("the id %s came twice", id)
 				}
@@ -77,11 +78,11 @@ func TestProperty_OpenAndClearAlternate(t *testing.T) {
 			switch {
 			case o.removed:
 				open = false
-			case o.edge == EdgeOpen && open, o.edge == EdgeClear && !open, o.edge == EdgeRepeat && !open:
+			case o.edge == rule.EdgeOpen && open, o.edge == rule.EdgeClear && !open, o.edge == rule.EdgeRepeat && !open:
 				t.Fatalf("edge %s while open is %v", o.edge, open)
-			case o.edge == EdgeOpen:
+			case o.edge == rule.EdgeOpen:
 				open = true
-			case o.edge == EdgeClear:
+			case o.edge == rule.EdgeClear:
 				open = false
 			}
 			if w.state.Acted != open {
@@ -121,7 +122,7 @@ func TestProperty_EdgeAtTheNthSample(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
 		l := drawSettings(t)
-		l.actAgain = ActAgain{}
+		l.actAgain = rule.ActAgain{}
 		walk := drawWalk(t, "TFH")
 		got := run(l, walk)
 		var want []firedEdge
@@ -136,9 +137,9 @@ func TestProperty_EdgeAtTheNthSample(t *testing.T) {
 			streak++
 			switch {
 			case !open && streak == l.openAfter.Samples:
-				want, open, streak = append(want, firedEdge{i, EdgeOpen, ""}), true, 0
+				want, open, streak = append(want, firedEdge{i, rule.EdgeOpen, ""}), true, 0
 			case open && streak == l.clearAfter.Samples:
-				want, open, streak = append(want, firedEdge{i, EdgeClear, ""}), false, 0
+				want, open, streak = append(want, firedEdge{i, rule.EdgeClear, ""}), false, 0
 			}
 		}
 		same := slices.EqualFunc(got, want, func(a, b firedEdge) bool { return a.index == b.index && a.edge == b.edge })
@@ -165,9 +166,9 @@ func TestProperty_ConstantConditionSettles(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
 		l := drawSettings(t)
-		l.actAgain = ActAgain{}
+		l.actAgain = rule.ActAgain{}
 		w := newWalk(l)
-		last := Edge("")
+		last := rule.Edge("")
 		feed := func(v rune) {
 			if o := w.sample(v); o.edge != "" {
 				last = o.edge
@@ -183,7 +184,7 @@ func TestProperty_ConstantConditionSettles(t *testing.T) {
 		if w.state.Acted != (final == 'T') || w.state.isOpen() != (final == 'T') || w.state.Flapping {
 			t.Fatalf("after a long run of %c: %+v", final, w.state)
 		}
-		if final == 'T' && last != EdgeOpen || final == 'F' && last == EdgeOpen {
+		if final == 'T' && last != rule.EdgeOpen || final == 'F' && last == rule.EdgeOpen {
 			t.Fatalf("after a long run of %c the last edge is %q", final, last)
 		}
 	})
@@ -210,7 +211,7 @@ func TestProperty_GoneNeverActs(t *testing.T) {
 					t.Fatalf("a missing sample changed %+v to %+v", before, after)
 				}
 			}
-			if first && o.edge != "" && o.edge != EdgeOpen {
+			if first && o.edge != "" && o.edge != rule.EdgeOpen {
 				t.Fatalf("the first edge after a removal is %s", o.edge)
 			}
 			first = o.removed || first && o.edge == ""
@@ -239,7 +240,7 @@ func TestProperty_UntilAlternates(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
 		l := drawSettings(t)
-		l.actAgain = ActAgain{}
+		l.actAgain = rule.ActAgain{}
 		l.maxOpenTime = time.Duration(rapid.IntRange(0, 5).Draw(t, "until")) * minute
 		word := string(drawWalk(t, "TFHU"))
 		from := rapid.IntRange(0, len(word)).Draw(t, "from")

@@ -26,7 +26,7 @@ func newWalk(l machineSettings) *machineWalk {
 	return &machineWalk{l: l, at: time.Unix(1_000_000, 0).UTC()}
 }
 
-var verdictLetters = map[rune]Verdict{'T': True, 'F': False, 'H': Hold, 'U': Unknown, 'G': Gone}
+var verdictLetters = map[rune]formula.Verdict{'T': formula.True, 'F': formula.False, 'H': formula.Hold, 'U': formula.Unknown, 'G': formula.Gone}
 
 // sample feeds one verdict to the machine. A lowercase letter is an extra sample, half a minute later.
 func (w *machineWalk) sample(letter rune) stepResult {
@@ -40,7 +40,7 @@ func (w *machineWalk) sample(letter rune) stepResult {
 	}
 	ticks := 0
 	if !w.state.LastGood.IsZero() {
-		s := Schedule{Every: minute}
+		s := rule.Schedule{Every: minute}
 		ticks = rule.CountDue(&s, w.state.LastGood, w.at, time.Unix(1_000_000, 0), formula.MaxGapIntervals+1)
 	}
 	var out stepResult
@@ -52,11 +52,11 @@ func edgeLetter(o stepResult) byte {
 	switch {
 	case o.removed:
 		return 'x'
-	case o.edge == EdgeOpen:
+	case o.edge == rule.EdgeOpen:
 		return 'O'
-	case o.edge == EdgeClear:
+	case o.edge == rule.EdgeClear:
 		return 'C'
-	case o.edge == EdgeRepeat:
+	case o.edge == rule.EdgeRepeat:
 		return 'R'
 	}
 	return '.'
@@ -70,8 +70,8 @@ func phaseLetter(p Phase) byte { return "ipor"[p] }
 //   - edges: O open, C clear, R repeat, x removed, "." none.
 func TestMachine_Walks(t *testing.T) {
 	t.Parallel()
-	two := Persistence{Samples: 2}
-	three := Persistence{Samples: 3}
+	two := rule.Persistence{Samples: 2}
+	three := rule.Persistence{Samples: 3}
 	cases := []struct {
 		name     string
 		l        machineSettings
@@ -98,16 +98,16 @@ func TestMachine_Walks(t *testing.T) {
 		{"two samples without the queue remove the item without a clear edge", machineSettings{}, "TGGT", "ooio", "O.xO"},
 		{"missing samples must be consecutive", machineSettings{}, "TGTGTGG", "oooooOi", "O.....x"},
 		{"a pending item is removed", machineSettings{openAfter: two}, "TGGF", "ppii", "..x."},
-		{"act again at every sample", machineSettings{actAgain: ActAgain{EverySample: true}}, "TTUTHTF", "ooooooi", "OR.R.RC"},
-		{"act again after two minutes", machineSettings{actAgain: ActAgain{After: 2 * minute}}, "TTTTTF", "oooooi", "O.R.RC"},
+		{"act again at every sample", machineSettings{actAgain: rule.ActAgain{EverySample: true}}, "TTUTHTF", "ooooooi", "OR.R.RC"},
+		{"act again after two minutes", machineSettings{actAgain: rule.ActAgain{After: 2 * minute}}, "TTTTTF", "oooooi", "O.R.RC"},
 		{"extra samples do not count", machineSettings{openAfter: two}, "TtttT", "ppppo", "....O"},
 		{"an extra sample opens if one sample is enough", machineSettings{}, "Ftt", "ioo", ".O."},
 		{"an extra sample resets the count", machineSettings{openAfter: two}, "TfTT", "pipo", "...O"},
 		{"an extra sample clears", machineSettings{}, "Tff", "oii", "OC."},
-		{"an extra sample does not repeat", machineSettings{actAgain: ActAgain{EverySample: true}}, "TttT", "oooo", "O..R"},
+		{"an extra sample does not repeat", machineSettings{actAgain: rule.ActAgain{EverySample: true}}, "TttT", "oooo", "O..R"},
 		{"an extra sample does not make a queue gone", machineSettings{}, "TgggT", "ooooo", "O...."},
-		{"for ninety seconds", machineSettings{openAfter: Persistence{Duration: 90 * time.Second}}, "TTTF", "ppoi", "..OC"},
-		{"time in a gap does not count in full", machineSettings{openAfter: Persistence{Duration: 3 * minute}}, "TUUTTTT", "pppppoo", ".....O."},
+		{"for ninety seconds", machineSettings{openAfter: rule.Persistence{Duration: 90 * time.Second}}, "TTTF", "ppoi", "..OC"},
+		{"time in a gap does not count in full", machineSettings{openAfter: rule.Persistence{Duration: 3 * minute}}, "TUUTTTT", "pppppoo", ".....O."},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
@@ -164,7 +164,7 @@ func walkEdges(l machineSettings, word string, stopped, held func(i int) bool) s
 		w.at = time.Unix(1_000_000, 0).UTC().Add(time.Duration(w.now) * minute)
 		ticks := 0
 		if !w.state.LastGood.IsZero() {
-			ticks = rule.CountDue((&Schedule{Every: minute}), w.state.LastGood, w.at, time.Unix(1_000_000, 0), formula.MaxGapIntervals+1)
+			ticks = rule.CountDue((&rule.Schedule{Every: minute}), w.state.LastGood, w.at, time.Unix(1_000_000, 0), formula.MaxGapIntervals+1)
 		}
 		in := machineInput{verdict: verdictLetters[v], at: w.at, scheduled: true, samplesDue: ticks, epoch: int64(i + 1)}
 		in.endedByOther, in.inMaintenance = stopped != nil && stopped(i), held != nil && held(i)
@@ -226,7 +226,7 @@ func TestMachine_Maintenance(t *testing.T) {
 	if got := walkEdges(machineSettings{}, "TFFFTF", nil, between(1, 3)); got != "OssCOC" {
 		t.Errorf("a clear in the window: %s", got)
 	}
-	if got := walkEdges(machineSettings{actAgain: ActAgain{EverySample: true}}, "TTTTT", nil, between(1, 3)); got != "OssRR" {
+	if got := walkEdges(machineSettings{actAgain: rule.ActAgain{EverySample: true}}, "TTTTT", nil, between(1, 3)); got != "OssRR" {
 		t.Errorf("repeats in the window: %s", got)
 	}
 }

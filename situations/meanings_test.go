@@ -78,7 +78,7 @@ func TestWishes_DoWhatTheySay(t *testing.T) {
 		read := func(string) ([]byte, error) {
 			return []byte("version: 3\ntimezone: Europe/Berlin\nsituations: [{name: R, " + c.rules + "}]"), nil
 		}
-		report, problems := RunTests(File{Name: "t.yaml", Data: []byte(test + "]}")}, TestOptions{Read: read, Actor: newPlainActor})
+		report, problems := RunTests(yamlfile.File{Name: "t.yaml", Data: []byte(test + "]}")}, TestOptions{Read: read, Actor: newPlainActor})
 		if report == nil {
 			t.Fatalf("%s: %s", c.name, yamlfile.FormatText(problems))
 		}

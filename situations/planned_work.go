@@ -20,18 +20,18 @@ const (
 )
 
 // drainEffectOn returns the effect of a drain that a situation would take for a fault.
-func drainEffectOn(rules *RuleSet, s *liveSituation) drainEffect {
+func drainEffectOn(rules *rule.Set, s *liveSituation) drainEffect {
 	if s.IsAvailability() {
 		return noDrainEffect
 	}
 	group, info := rule.WatchedGroup(&s.Watch), formula.InfoOf(s.Formula)
 	uses := func(name string) bool { return info.UsedAttrs&formula.TableOf(group).Bits(name) != 0 }
-	isProgram := func(a Action) bool { return a.Verb == VerbExec }
-	mayReroute := func(a Action) bool { return !a.Notifies() && a.Verb != VerbStartChannel }
+	isProgram := func(a rule.Action) bool { return a.Verb == formula.VerbExec }
+	mayReroute := func(a rule.Action) bool { return !a.Notifies() && a.Verb != formula.VerbStartChannel }
 	switch {
-	case group == GroupQMgr && uses(AttrStatus):
+	case group == formula.GroupQMgr && uses(formula.AttrStatus):
 		return stoppedQMgr
-	case group == GroupChannel && uses(AttrStatus) && !uses("XQMSGSA") && !slices.ContainsFunc(s.Actions, mayReroute):
+	case group == formula.GroupChannel && uses(formula.AttrStatus) && !uses("XQMSGSA") && !slices.ContainsFunc(s.Actions, mayReroute):
 		return stoppedPeer
 	case !rules.IsAboutReaders(s.Situation):
 	case slices.ContainsFunc(s.Actions, isProgram):
@@ -43,7 +43,7 @@ func drainEffectOn(rules *RuleSet, s *liveSituation) drainEffect {
 }
 
 // drainExplains reports whether a row shows the situation's drainEffect. row may be nil.
-func (ev *evaluator) drainExplains(s *liveSituation, row *Row) bool {
+func (ev *evaluator) drainExplains(s *liveSituation, row *formula.Row) bool {
 	if row == nil || row.Absent {
 		return false
 	}
@@ -52,13 +52,13 @@ func (ev *evaluator) drainExplains(s *liveSituation, row *Row) bool {
 		if !ev.planned.Drained {
 			return false
 		}
-		queue, ok := envOf[Attributes](row)
+		queue, ok := envOf[formula.Attributes](row)
 		isEmpty := ok && queue.CURDEPTH == 0 && !slices.Contains(row.Missing, "CURDEPTH")
 		return isEmpty && (s.drainEffect == emptiedQueue || queue.IPPROCS == 0)
 	case stoppedQMgr:
 		return ev.planned.Stopped
 	case stoppedPeer:
-		channel, _ := envOf[ChannelAttributes](row)
+		channel, _ := envOf[formula.ChannelAttributes](row)
 		hasOtherCause := channel.STATUS == "STOPPED" || channel.STATUS == "RUNNING"
 		return !hasOtherCause && slices.Contains(ev.planned.Peers, channel.RQMNAME)
 	case noDrainEffect:
@@ -67,7 +67,7 @@ func (ev *evaluator) drainExplains(s *liveSituation, row *Row) bool {
 }
 
 // envOf returns the attributes of a row. A replayed row has a pointer to them.
-func envOf[T any](row *Row) (T, bool) {
+func envOf[T any](row *formula.Row) (T, bool) {
 	if env, ok := row.Env.(*T); ok {
 		return *env, true
 	}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/situations/formula"
 )
 
 func TestDrain_DelaysOnlyTheRulesThatItExplains(t *testing.T) {
@@ -16,15 +18,15 @@ func TestDrain_DelaysOnlyTheRulesThatItExplains(t *testing.T) {
 		// The drain lasts from sample 2 to 6, and a rule needs three samples.
 		asUsual, afterDrain = 3, 9
 	)
-	queue := func(depth, readers int) Row {
-		return Row{Queue: "Q", Type: "QLOCAL", Env: Attributes{QUEUE: "Q", CURDEPTH: depth, IPPROCS: readers}}
+	queue := func(depth, readers int) formula.Row {
+		return formula.Row{Queue: "Q", Type: "QLOCAL", Env: formula.Attributes{QUEUE: "Q", CURDEPTH: depth, IPPROCS: readers}}
 	}
-	channel := func(to, status string) Row {
-		return Row{Queue: "CHANNEL(C)", Env: ChannelAttributes{CHANNEL: "C", RQMNAME: to, STATUS: status, XQMSGSA: 1}}
+	channel := func(to, status string) formula.Row {
+		return formula.Row{Queue: "CHANNEL(C)", Env: formula.ChannelAttributes{CHANNEL: "C", RQMNAME: to, STATUS: status, XQMSGSA: 1}}
 	}
 	for name, c := range map[string]struct {
 		rule    string
-		row     Row
+		row     formula.Row
 		opensAt int
 	}{
 		"restart":           {idle + program, queue(0, 0), afterDrain},
@@ -45,10 +47,10 @@ func TestDrain_DelaysOnlyTheRulesThatItExplains(t *testing.T) {
 			n++
 			b.at = b.at.Add(10 * time.Second)
 			obs := completeSample(b.at, c.row)
-			if b.group != GroupQueue {
+			if b.group != formula.GroupQueue {
 				obs.Rows, obs.Others = nil, obs.Rows
 			}
-			if b.group == GroupQMgr {
+			if b.group == formula.GroupQMgr {
 				obs.Err = errors.New("2059")
 			}
 			if n >= 2 && n <= 6 {

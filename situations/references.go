@@ -66,7 +66,7 @@ func (ev *evaluator) countReferencedItems(openThisTick map[*item]bool) {
 			}
 			if it.isOpenNow(openThisTick) {
 				it.situation.counts.open++
-			} else if it.verdict == Unknown || it.verdictSince.IsZero() {
+			} else if it.verdict == formula.Unknown || it.verdictSince.IsZero() {
 				it.situation.counts.unknown++
 			}
 		}
@@ -84,12 +84,12 @@ func (it *item) isOpenNow(openThisTick map[*item]bool) bool {
 // appendRefs appends the verdict of each situation that the item's formulas refer to. If the referenced
 // situation watches the same queue, only its state for that queue counts. Otherwise the verdict is true if it
 // is open for any item.
-func (it *item) appendRefs(into []Verdict, openThisTick map[*item]bool) []Verdict {
+func (it *item) appendRefs(into []formula.Verdict, openThisTick map[*item]bool) []formula.Verdict {
 	for _, other := range it.situation.refs {
-		v := False // a situation that does not run here is not open
+		v := formula.False // a situation that does not run here is not open
 		if other != nil {
 			if sameItem := it.slot.itemFor(other); sameItem != nil {
-				v = refVerdict(sameItem.isOpenNow(openThisTick), sameItem.verdict == Unknown || sameItem.verdictSince.IsZero())
+				v = refVerdict(sameItem.isOpenNow(openThisTick), sameItem.verdict == formula.Unknown || sameItem.verdictSince.IsZero())
 			} else {
 				v = refVerdict(other.counts.open > 0, other.counts.unknown > 0)
 			}
@@ -99,21 +99,21 @@ func (it *item) appendRefs(into []Verdict, openThisTick map[*item]bool) []Verdic
 	return into
 }
 
-func refVerdict(open, unknown bool) Verdict {
+func refVerdict(open, unknown bool) formula.Verdict {
 	switch {
 	case open:
-		return True
+		return formula.True
 	case unknown:
-		return Unknown
+		return formula.Unknown
 	}
-	return False
+	return formula.False
 }
 
 // deferredItem is an item that must wait until the situations that it refers to are evaluated.
 type deferredItem struct {
 	slot *slot
 	item *item
-	row  *Row
+	row  *formula.Row
 }
 
 // evaluateDeferred evaluates the items that refer to other situations, level by level.

@@ -62,7 +62,7 @@ func (ev *evaluator) loadRecords(records []ItemRecord) error {
 
 // reload activates new rules. Each state moves to the situation of the same name. Reloading the
 // same rules changes nothing.
-func (ev *evaluator) reload(rules *RuleSet, now time.Time) {
+func (ev *evaluator) reload(rules *rule.Set, now time.Time) {
 	previous := ev.live
 	ev.slotsAligned, ev.cachedStates = false, nil
 	renamed := renamedSituations(rules)
@@ -152,7 +152,7 @@ func (ev *evaluator) moveItems(sl *slot, successors []*liveSituation, renamed ma
 // reviewDisabledStates reactivates the states of situations that are enabled again, and drops the states of
 // removed situations.
 func (ev *evaluator) reviewDisabledStates(byName map[string]*liveSituation, renamed map[string]string, enabled map[string]bool, now time.Time) {
-	keys := make([]Key, 0, len(ev.disabledStates))
+	keys := make([]rule.Key, 0, len(ev.disabledStates))
 	for k := range ev.disabledStates {
 		keys = append(keys, k)
 	}
@@ -183,7 +183,7 @@ func (ev *evaluator) reviewDisabledStates(byName map[string]*liveSituation, rena
 }
 
 // renamedSituations maps the old names of situations to their new names. A rename to the same name is ignored.
-func renamedSituations(rules *RuleSet) map[string]string {
+func renamedSituations(rules *rule.Set) map[string]string {
 	var out map[string]string
 	for _, s := range rules.Situations {
 		if s.RenamedFrom == "" || s.RenamedFrom == s.Name {
@@ -207,7 +207,7 @@ func currentName(renamed map[string]string, name string) string {
 
 // rename moves an item to a new situation name: its record, and the data that its actions stored
 // under the old name.
-func (b *batch) rename(k *Key, st *State, name string) error {
+func (b *batch) rename(k *rule.Key, st *State, name string) error {
 	from := *k
 	if st.Claim == from.Situation {
 		st.Claim = name
@@ -223,7 +223,7 @@ func (b *batch) rename(k *Key, st *State, name string) error {
 
 // renameLoadedState renames an item whose state is already in memory. Encoding such a state cannot fail,
 // because it was already decoded or encoded.
-func (ev *evaluator) renameLoadedState(k *Key, st *State, name string) {
+func (ev *evaluator) renameLoadedState(k *rule.Key, st *State, name string) {
 	if err := ev.unstored.rename(k, st, name); err != nil {
 		k.Situation = name
 	}

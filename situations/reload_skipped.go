@@ -3,6 +3,9 @@ package situations
 import (
 	"fmt"
 	"slices"
+
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // SkippedClear names the on_clear actions that will not run, because new rules drop open items of a situation.
@@ -13,15 +16,15 @@ type SkippedClear struct {
 
 // SkippedClears compares two sets of rules. It reads the stored state, so it also works before Run, for rules that
 // were edited while no runner existed.
-func (r *Runner) SkippedClears(before, after *RuleSet) ([]SkippedClear, error) {
-	if !slices.ContainsFunc(before.Situations, func(s *Situation) bool { return len(ownClearActions(s)) > 0 }) {
+func (r *Runner) SkippedClears(before, after *rule.Set) ([]SkippedClear, error) {
+	if !slices.ContainsFunc(before.Situations, func(s *rule.Situation) bool { return len(ownClearActions(s)) > 0 }) {
 		return nil, nil
 	}
 	open, err := storedOpenItems(r.opts.Store, r.opts.QMgr)
 	if err != nil {
 		return nil, fmt.Errorf("load the state of %s: %w", r.opts.QMgr, err)
 	}
-	successors := map[string]*Situation{}
+	successors := map[string]*rule.Situation{}
 	for _, s := range after.Situations {
 		successors[s.Name] = s
 	}
@@ -29,7 +32,7 @@ func (r *Runner) SkippedClears(before, after *RuleSet) ([]SkippedClear, error) {
 	var out []SkippedClear
 	for _, s := range before.Situations {
 		next := successors[currentName(renamed, s.Name)]
-		dropped := slices.DeleteFunc(open[s.Name], func(item string) bool { return keepsItem(next, r.opts.QMgr, ParseItem(item)) })
+		dropped := slices.DeleteFunc(open[s.Name], func(item string) bool { return keepsItem(next, r.opts.QMgr, formula.ParseItem(item)) })
 		if actions := ownClearActions(s); len(dropped) > 0 && len(actions) > 0 {
 			slices.Sort(dropped)
 			out = append(out, SkippedClear{Situation: s.Name, Items: dropped, Actions: actions})
@@ -58,7 +61,7 @@ func storedOpenItems(store StateStore, qmgr string) (map[string][]string, error)
 }
 
 // keepsItem reports whether a situation, which may be nil, takes over the state of an item. A disabled one does.
-func keepsItem(s *Situation, qmgr string, item Item) bool {
+func keepsItem(s *rule.Situation, qmgr string, item formula.Item) bool {
 	switch {
 	case s == nil:
 		return false
@@ -66,18 +69,18 @@ func keepsItem(s *Situation, qmgr string, item Item) bool {
 		return true
 	case !s.Runs(qmgr):
 		return false
-	case item.Group == GroupQueue:
+	case item.Group == formula.GroupQueue:
 		return s.Watch.Queue.Match(item.Name)
-	case item.Group == GroupChannel:
+	case item.Group == formula.GroupChannel:
 		return s.Watch.Channel.Match(item.Name)
 	}
 	return true
 }
 
 // ownClearActions returns the on_clear actions except restores, which also run for a removed situation.
-func ownClearActions(s *Situation) (actions []string) {
+func ownClearActions(s *rule.Situation) (actions []string) {
 	for i := range s.OnClear {
-		if a := &s.OnClear[i]; s.Availability == "" && a.Verb != VerbRevert {
+		if a := &s.OnClear[i]; s.Availability == "" && a.Verb != formula.VerbRevert {
 			actions = append(actions, a.String())
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // drawRules draws a rule file with up to two situations over the queues A, B and C.
@@ -42,7 +43,7 @@ func drawRules(rt *rapid.T) string {
 func (b *evaluatorBench) tickIdle(idle string) {
 	b.n++
 	b.at = benchStart.Add(time.Duration(b.n) * 5 * time.Minute)
-	var rows []Row
+	var rows []formula.Row
 	for _, name := range []string{"A", "B", "C"} {
 		readers := 1
 		if strings.Contains(idle, name) {

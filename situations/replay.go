@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 )
 
@@ -21,9 +22,9 @@ const (
 
 // Decision is an edge of an item, with the actions that it requested.
 type Decision struct {
-	Key     Key      `json:"key"`
-	Edge    Edge     `json:"edge"`
-	Actions []string `json:"actions,omitempty"` // as the journal shows them
+	Key     rule.Key  `json:"key"`
+	Edge    rule.Edge `json:"edge"`
+	Actions []string  `json:"actions,omitempty"` // as the journal shows them
 	// Held is set if a maintenance window suppressed the actions.
 	Held bool `json:"held,omitempty"`
 	// Observe is set if the rule only observed.
@@ -31,7 +32,7 @@ type Decision struct {
 }
 
 // newDecision returns a decision of the situation.
-func (s *liveSituation) newDecision(k Key, edge Edge, actions []Action, suppressed bool) Decision {
+func (s *liveSituation) newDecision(k rule.Key, edge rule.Edge, actions []rule.Action, suppressed bool) Decision {
 	d := Decision{Key: k, Edge: edge, Held: suppressed, Observe: s.Observe}
 	for i := range actions {
 		d.Actions = append(d.Actions, actions[i].String())
@@ -42,7 +43,7 @@ func (s *liveSituation) newDecision(k Key, edge Edge, actions []Action, suppress
 // Sampled is the record of one evaluated sample, with the resulting decisions. It has everything that a
 // Replay needs to reach the same decisions.
 type Sampled struct {
-	Observation *Observation
+	Observation *formula.Observation
 	Kind        SampleKind
 	Now         time.Time     // when the runner evaluated it
 	Due         time.Time     // when the runner checked which situations were due
@@ -65,7 +66,7 @@ func (ev *evaluator) availabilityStates() func() []ItemRecord {
 	if ev.cachedStates != nil {
 		return ev.cachedStates
 	}
-	keys, states := make([]Key, 0, ev.lastStatesLen), make([]State, 0, ev.lastStatesLen)
+	keys, states := make([]rule.Key, 0, ev.lastStatesLen), make([]State, 0, ev.lastStatesLen)
 	for _, sl := range ev.slots {
 		for _, it := range sl.items {
 			if it.state != nil && it.situation.IsAvailability() {
@@ -88,16 +89,16 @@ func (ev *evaluator) availabilityStates() func() []ItemRecord {
 // Replay evaluates rules on recorded samples, with the code and the state of a runner.
 type Replay struct {
 	qmgr      string
-	rules     *RuleSet
+	rules     *rule.Set
 	evaluator *evaluator
-	states    map[Key][]byte // the records that a runner would have stored
+	states    map[rule.Key][]byte // the records that a runner would have stored
 	anchor    time.Time
 	every     time.Duration
 }
 
 // NewReplay prepares a replay of rules on the samples of one queue manager.
-func NewReplay(qmgr string, rules *RuleSet) *Replay {
-	return &Replay{qmgr: qmgr, rules: rules, states: map[Key][]byte{}}
+func NewReplay(qmgr string, rules *rule.Set) *Replay {
+	return &Replay{qmgr: qmgr, rules: rules, states: map[rule.Key][]byte{}}
 }
 
 // Step evaluates the next sample. Rules that sample more often than the recorded ones did are
@@ -176,7 +177,7 @@ func (s *liveSituation) dependsOnlyOnRow() bool {
 		return false
 	}
 	return !s.IsAvailability() && s.historyCallCount == 0 && len(s.usedHostRefs) == 0 && len(s.refs) == 0 && !s.isReferenced && !s.endsAnother && s.endedBy == nil && s.Until.After == 0 &&
-		s.ActAgain == (ActAgain{}) && len(s.Maintenance) == 0 && rule.AlwaysServed(&s.Served) && !s.FirstItem && len(s.Expect) == 0
+		s.ActAgain == (rule.ActAgain{}) && len(s.Maintenance) == 0 && rule.AlwaysServed(&s.Served) && !s.FirstItem && len(s.Expect) == 0
 }
 
 // dependsOnlyOnRow reports whether the item's verdict and state currently depend only on its row. After a recent
@@ -189,7 +190,7 @@ func (it *item) dependsOnlyOnRow() bool {
 // an evaluation that changed nothing.
 func (s *slot) isSettled() bool {
 	for _, it := range s.items {
-		if !it.dependsOnlyOnRow() || !it.situation.evaluatedNow() || it.verdict == Unknown || it.ended || it.reapply {
+		if !it.dependsOnlyOnRow() || !it.situation.evaluatedNow() || it.verdict == formula.Unknown || it.ended || it.reapply {
 			return false
 		}
 	}
@@ -197,7 +198,7 @@ func (s *slot) isSettled() bool {
 }
 
 // replayRow evaluates a row of a replayed sample, unless it cannot change anything.
-func (t *tickRun) replayRow(sl *slot, row *Row, changed bool) {
+func (t *tickRun) replayRow(sl *slot, row *formula.Row, changed bool) {
 	if sl.settled && !changed {
 		return
 	}
@@ -207,27 +208,27 @@ func (t *tickRun) replayRow(sl *slot, row *Row, changed bool) {
 }
 
 // replayAlignedRows is a faster evaluateRows for a sample whose rows match the slots one to one.
-func (t *tickRun) replayAlignedRows(rows []Row) {
+func (t *tickRun) replayAlignedRows(rows []formula.Row) {
 	for i := range rows {
 		t.replayRow(t.slots[i], &rows[i], t.rowChanged[i])
 	}
 }
 
 // slotsMatchRows reports whether the slots match the rows one to one.
-func (ev *evaluator) slotsMatchRows(rows []Row) bool {
-	return slices.EqualFunc(ev.slots, rows, func(s *slot, r Row) bool { return s.present && s.queue == r.Queue })
+func (ev *evaluator) slotsMatchRows(rows []formula.Row) bool {
+	return slices.EqualFunc(ev.slots, rows, func(s *slot, r formula.Row) bool { return s.present && s.queue == r.Queue })
 }
 
-func sameSlice(a, b []Row) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }
+func sameSlice(a, b []formula.Row) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }
 
 // withMinInterval returns a copy of the rules in which no interval, as of start, is shorter than minInterval.
 // Tests and replays have only one sample in that time.
-func withMinInterval(rs *RuleSet, minInterval time.Duration, start time.Time) *RuleSet {
-	out := &RuleSet{Files: rs.Files, Revision: rs.Revision, Probes: rs.Probes}
+func withMinInterval(rs *rule.Set, minInterval time.Duration, start time.Time) *rule.Set {
+	out := &rule.Set{Files: rs.Files, Revision: rs.Revision, Probes: rs.Probes}
 	for _, s := range rs.Situations {
 		c := *s
 		if s.Schedule.Interval(start) < minInterval {
-			c.Schedule = Schedule{Every: minInterval}
+			c.Schedule = rule.Schedule{Every: minInterval}
 		}
 		out.Situations = append(out.Situations, &c)
 	}

@@ -5,21 +5,24 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // plainActor is a minimal Actor for testing the rule-test runner. The real command uses the decision logic of
 // package actions instead.
 type plainActor struct {
-	waiting []Intent
-	base    map[Key]string // the original value of each claimed attribute
+	waiting []rule.Intent
+	base    map[rule.Key]string // the original value of each claimed attribute
 }
 
-func newPlainActor(string, time.Duration) Actor { return &plainActor{base: map[Key]string{}} }
+func newPlainActor(string, time.Duration) Actor { return &plainActor{base: map[rule.Key]string{}} }
 
-func (p *plainActor) Simulate(_ time.Time, obs *Observation, intents []Intent, _ ActorItems) []ActionOutcome {
+func (p *plainActor) Simulate(_ time.Time, obs *formula.Observation, intents []rule.Intent, _ ActorItems) []ActionOutcome {
 	var out []ActionOutcome
 	for _, in := range intents {
-		p.waiting = slices.DeleteFunc(p.waiting, func(w Intent) bool { return w.Key == in.Key })
+		p.waiting = slices.DeleteFunc(p.waiting, func(w rule.Intent) bool { return w.Key == in.Key })
 	}
 	queue := slices.Concat(p.waiting, intents)
 	p.waiting = nil
@@ -41,8 +44,8 @@ func (p *plainActor) Simulate(_ time.Time, obs *Observation, intents []Intent, _
 			if o.Result == "blocked" && (a.Verb.Attr() != "") {
 				held = true
 			}
-			attrs, _ := row.Env.(Attributes)
-			if a.Verb == VerbPut && o.Result == "done" {
+			attrs, _ := row.Env.(formula.Attributes)
+			if a.Verb == formula.VerbPut && o.Result == "done" {
 				attrs.PUT = a.Value
 				row.Env = attrs
 			}
@@ -54,40 +57,40 @@ func (p *plainActor) Simulate(_ time.Time, obs *Observation, intents []Intent, _
 	return out
 }
 
-func (p *plainActor) act(k Key, edge Edge, a *Action, row *Row) ActionOutcome {
+func (p *plainActor) act(k rule.Key, edge rule.Edge, a *rule.Action, row *formula.Row) ActionOutcome {
 	o := ActionOutcome{Key: k, Edge: edge, Verb: a.Verb, Value: a.Value, Action: fmt.Sprintf("%s %s", a.Verb, a.Value), Result: "done"}
-	attrs, _ := row.Env.(Attributes)
-	now := map[Verb]string{VerbPut: attrs.PUT, VerbRank: strconv.Itoa(attrs.CLWLRANK), VerbPriority: strconv.Itoa(attrs.CLWLPRTY)}[a.Verb]
+	attrs, _ := row.Env.(formula.Attributes)
+	now := map[formula.Verb]string{formula.VerbPut: attrs.PUT, formula.VerbRank: strconv.Itoa(attrs.CLWLRANK), formula.VerbPriority: strconv.Itoa(attrs.CLWLPRTY)}[a.Verb]
 	block := func(reason string) ActionOutcome {
 		o.Result, o.Reason = "blocked", reason
 		return o
 	}
-	if a.OnlyIf != nil && a.OnlyIf.Eval(row) != True {
-		if a.Verb == VerbRedistribute {
+	if a.OnlyIf != nil && a.OnlyIf.Eval(row) != formula.True {
+		if a.Verb == formula.VerbRedistribute {
 			o.Action = "redistribute"
 		}
 		return block("only_if: " + a.OnlyIf.Explain(row)[0].String())
 	}
 	switch a.Verb {
-	case VerbRevert:
+	case formula.VerbRevert:
 		base, ok := p.base[a.ClaimKey(k)]
 		if !ok {
 			o.Result, o.Action = "no_change", "revert"
 			return o
 		}
 		delete(p.base, a.ClaimKey(k))
-		o.Verb, o.Value, o.Action = VerbPut, base, "put "+base
-	case VerbRedistribute:
+		o.Verb, o.Value, o.Action = formula.VerbPut, base, "put "+base
+	case formula.VerbRedistribute:
 		o.Action = "redistribute"
 		if o.Moved = attrs.CURDEPTH; o.Moved == 0 {
 			o.Result = "no_change"
 		}
-	case VerbPut, VerbRank, VerbPriority:
+	case formula.VerbPut, formula.VerbRank, formula.VerbPriority:
 		if now == a.Value {
 			o.Result = "no_change"
 			return o
 		}
-		if a.Value < now && !a.AllowLast && a.Value != "ENABLED" && ReadyElsewhere(row, Lever{Verb: VerbPut}) == 0 {
+		if a.Value < now && !a.AllowLast && a.Value != "ENABLED" && formula.ReadyElsewhere(row, formula.Lever{Verb: formula.VerbPut}) == 0 {
 			return block("last enabled instance")
 		}
 		if a.Claim {
@@ -95,9 +98,9 @@ func (p *plainActor) act(k Key, edge Edge, a *Action, row *Row) ActionOutcome {
 				p.base[a.ClaimKey(k)] = now
 			}
 		}
-	case VerbExec:
+	case formula.VerbExec:
 		o.Action = "exec"
-	case VerbEvent:
+	case formula.VerbEvent:
 	}
 	return o
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // checkExpectation returns a message for each key of an expectation that is not met now.
@@ -78,7 +80,7 @@ func (w *testCluster) isStale(name string) bool {
 	known, hasItem := false, false
 	w.forEachItem(name, func(_ *testDaemon, it *item) {
 		hasItem = true
-		known = known || it.verdict != Unknown
+		known = known || it.verdict != formula.Unknown
 	})
 	return hasItem && !known
 }

@@ -7,13 +7,13 @@ import (
 )
 
 // addRowsWhileDown gives a failed sample the rows that a daemon has without its queue manager.
-func (w *testCluster) addRowsWhileDown(obs *Observation) {
+func (w *testCluster) addRowsWhileDown(obs *formula.Observation) {
 	obs.Others, obs.Around = nil, w.surroundings(obs.QMgr)
 	for _, q := range w.queues {
-		isOutsideMQ := slices.Contains([]Group{GroupProcess, GroupProbe, GroupHost}, q.item.Group)
+		isOutsideMQ := slices.Contains([]formula.Group{formula.GroupProcess, formula.GroupProbe, formula.GroupHost}, q.item.Group)
 		switch {
 		case q.qmgr != obs.QMgr:
-		case q.item.Group == GroupQMgr:
+		case q.item.Group == formula.GroupQMgr:
 			obs.Others = append(obs.Others, downRow(q.qmgr))
 		case isOutsideMQ && !w.isAbsent(q) && !w.hasNoAnswer(q):
 			obs.Others = append(obs.Others, w.nonMQRow(q))
@@ -21,10 +21,10 @@ func (w *testCluster) addRowsWhileDown(obs *Observation) {
 	}
 }
 
-func downRow(qmgr string) Row {
-	isKnown := func(name string) bool { return name == "QMGR" || name == AttrStatus }
-	return Row{
-		Queue: QMgrItem(qmgr).String(), Env: QMgrAttributes{QMGR: qmgr, STATUS: "DOWN"},
+func downRow(qmgr string) formula.Row {
+	isKnown := func(name string) bool { return name == "QMGR" || name == formula.AttrStatus }
+	return formula.Row{
+		Queue: formula.QMgrItem(qmgr).String(), Env: formula.QMgrAttributes{QMGR: qmgr, STATUS: "DOWN"},
 		Missing: slices.DeleteFunc(slices.Clone(formula.QMgrTable.Names()), isKnown),
 	}
 }

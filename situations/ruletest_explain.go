@@ -9,6 +9,7 @@ import (
 
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 )
 
@@ -22,7 +23,7 @@ const (
 type testExplainer struct {
 	*testCluster
 	want     *expectation
-	allRules *RuleSet
+	allRules *rule.Set
 }
 
 // explain returns the reasons. Those that concern the expected situations come first.
@@ -107,7 +108,7 @@ func (e testExplainer) explainItem(ev *evaluator, it *item) []string {
 	if !s.due && (!s.extra || s.Schedule.Cron != "") && !x.Next.IsZero() {
 		out = append(out, fmt.Sprintf("not evaluated at this time; it samples %s, next at %s", rule.DescribeInterval(&s.Schedule), e.elapsed(x.Next)))
 	}
-	if row := ev.rowOf(it); row != nil && x.Result == Unknown && !s.IsAvailability() {
+	if row := ev.rowOf(it); row != nil && x.Result == formula.Unknown && !s.IsAvailability() {
 		out = append(out, "the formula is unknown"+describeUnknown(it.values(row)))
 	}
 	for _, p := range x.Parts {
@@ -145,7 +146,7 @@ func (e testExplainer) explainState(it *item, x *Explained) []string {
 			out = append(out, x.Progress)
 		}
 	case Inactive:
-		if s.FirstItem && s.openItem != nil && x.Result == True {
+		if s.FirstItem && s.openItem != nil && x.Result == formula.True {
 			out = append(out, "act_on: first_item, and "+s.openItem.slot.queue+" is open")
 		}
 	}
@@ -155,9 +156,9 @@ func (e testExplainer) explainState(it *item, x *Explained) []string {
 	if x.Maintained || it.muted {
 		out = append(out, "a maintenance window is open")
 	}
-	if x.Verdict == Hold && s.IsAvailability() && !s.readersExpected {
+	if x.Verdict == formula.Hold && s.IsAvailability() && !s.readersExpected {
 		out = append(out, "no reader is expected at this time, which is outside the hours of served")
-	} else if x.Verdict == Hold && !s.readersExpected {
+	} else if x.Verdict == formula.Hold && !s.readersExpected {
 		out = append(out, e.describeHours("served", &s.Served))
 	}
 	if s.outsideHours {
@@ -167,13 +168,13 @@ func (e testExplainer) explainState(it *item, x *Explained) []string {
 }
 
 // describeHours explains that the test's time is outside the hours of a key.
-func (e testExplainer) describeHours(key string, hours *Served) string {
+func (e testExplainer) describeHours(key string, hours *rule.Served) string {
 	now := rule.InZoneOf(hours, e.now).Format("Mon 15:04 MST")
 	return fmt.Sprintf("it is %s, outside the hours of %s (%s); the test's key start sets the time", now, key, hours)
 }
 
 // describeWait returns the progress toward the value of the key for or clear_for.
-func describeWait(st *State, key string, p Persistence) string {
+func describeWait(st *State, key string, p rule.Persistence) string {
 	if p.Duration > 0 {
 		return fmt.Sprintf("%s of %s have passed (%s)", yamlfile.FormatDuration(st.Held.Round(time.Millisecond)), yamlfile.FormatDuration(p.Duration), key)
 	}

@@ -14,7 +14,7 @@ const (
 
 var testKind = &yamlfile.Kind{Begin: "a rule-test file begins with: rule_files: [rules.yaml]", Keys: testKeys}
 
-var testKeys = []KeyDoc{
+var testKeys = []yamlfile.Key{
 	rulefile.NewKey(placeTestFile, "rule_files", "list", "", "the rules under test, relative to this file"),
 	rulefile.NewKey(placeTestFile, "sample", "duration", "the rules' shortest interval", "time between two columns"),
 	rulefile.NewKey(placeTestFile, "start", "date and time", "2000-01-01T00:00:00Z", "time of the first column"),
@@ -43,3 +43,6 @@ var testKeys = []KeyDoc{
 	rulefile.NewKey(placeExpect, "held", "none, warns or pages", "", "the daemon's alert about messages that readers hold without a commit"),
 	rulefile.NewKey(placeExpect, "note", "text", "", "for people"),
 }
+
+// Keys lists every key, in the order of the documentation.
+func Keys() []yamlfile.Key { return append(rulefile.Keys(), testKeys...) }

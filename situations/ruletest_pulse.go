@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/presence"
 )
 
@@ -19,10 +20,10 @@ func (t *ruleTest) addPulseInterval() {
 }
 
 // sendPulse simulates a daemon's pulse, and reports whether the daemon samples now. If so, it marks the rows.
-func (w *testCluster) sendPulse(d *testDaemon, obs *Observation) (samples bool) {
+func (w *testCluster) sendPulse(d *testDaemon, obs *formula.Observation) (samples bool) {
 	isPulseTime := w.now.Sub(w.test.start)%testPulseInterval == 0
 	isWoken := false
-	var pulsed []*Row
+	var pulsed []*formula.Row
 	for i := range obs.Rows {
 		row := &obs.Rows[i]
 		maxWait, isPulsed := d.pulsedMaxWait(row)
@@ -44,13 +45,13 @@ func (w *testCluster) sendPulse(d *testDaemon, obs *Observation) (samples bool) 
 	}
 	for _, row := range pulsed {
 		reader := &w.findQueue(d.qmgr, row.Queue).reader
-		row.Pulse = PulseMarks(reader.Sample(len(row.Readers) > 0))
+		row.Pulse = formula.PulseMarks(reader.Sample(len(row.Readers) > 0))
 	}
 	return true
 }
 
 // pulsedMaxWait returns the max_wait of the rule for which the daemon sends pulses to a queue.
-func (d *testDaemon) pulsedMaxWait(row *Row) (time.Duration, bool) {
+func (d *testDaemon) pulsedMaxWait(row *formula.Row) (time.Duration, bool) {
 	if row.System || row.CanTrigger() {
 		return 0, false
 	}
@@ -64,14 +65,14 @@ func (d *testDaemon) pulsedMaxWait(row *Row) (time.Duration, bool) {
 }
 
 // addPulse records a pulse, and reports whether it wakes the sampler. A reader is exclusive if its queue has NOSHARE.
-func (q *testQueue) addPulse(row *Row, at time.Time, maxWait time.Duration) bool {
-	env, ok := row.Env.(Attributes)
+func (q *testQueue) addPulse(row *formula.Row, at time.Time, maxWait time.Duration) bool {
+	env, ok := row.Env.(formula.Attributes)
 	if !ok || slices.Contains(row.Missing, "IPPROCS") {
 		return false
 	}
 	if q.reader.WantsInput(maxWait) {
 		input := presence.Shared
-		if env.SHARE == No {
+		if env.SHARE == formula.No {
 			input = presence.NotShared
 		}
 		q.reader.SetInput(input)

@@ -5,12 +5,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 )
 
 // testRules selects the rules that can affect a test. With all rules, each sample of each test would visit every one.
 type testRules struct {
-	all       *RuleSet
+	all       *rule.Set
 	positions map[string]int // in all.Situations, by name
 	always    []int          // the rules that affect a test without watching its items
 }
@@ -23,7 +24,7 @@ type samplingKind struct {
 	enabled, isAvailability, quick, observe, runsWhileDown bool
 }
 
-func newTestRules(all *RuleSet) *testRules {
+func newTestRules(all *rule.Set) *testRules {
 	r := &testRules{all: all, positions: map[string]int{}}
 	for i, s := range all.Situations {
 		r.positions[s.Name] = i
@@ -48,13 +49,13 @@ func newTestRules(all *RuleSet) *testRules {
 }
 
 // forItems returns the rules that a test with these items needs, in the order of the files.
-func (r *testRules) forItems(items []testItem) *RuleSet {
+func (r *testRules) forItems(items []testItem) *rule.Set {
 	needed := map[int]bool{}
 	for _, i := range r.always {
 		r.addWithDependencies(needed, i)
 	}
 	for _, it := range items {
-		item := ParseItem(it.queue)
+		item := formula.ParseItem(it.queue)
 		for i, s := range r.all.Situations {
 			if watchesName(s, item) {
 				r.addWithDependencies(needed, i)
@@ -82,11 +83,11 @@ func (r *testRules) addWithDependencies(needed map[int]bool, position int) {
 }
 
 // dependenciesOf returns the names in a rule's SITUATION calls and in its until.
-func dependenciesOf(s *Situation) []string {
+func dependenciesOf(s *rule.Situation) []string {
 	return append(slices.Clone(rule.ReferencedSituations(s)), s.Until.Situation)
 }
 
 // watchesName reports whether a rule's names match an item, whatever its type and cluster.
-func watchesName(s *Situation, item Item) bool {
+func watchesName(s *rule.Situation, item formula.Item) bool {
 	return rule.WatchedGroup(&s.Watch) == item.Group && rule.WatchedNames(&s.Watch).Match(item.Name)
 }

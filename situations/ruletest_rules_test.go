@@ -38,11 +38,11 @@ tests:
     expect: [{at: 1m, item: M/A.Q, active: [Deep, Other]}, {at: 1m, alerts: []}, {at: 3m, alerts: []}]
 `
 	l := testLoader{
-		Document: yamlfile.Read(File{Name: "t.yaml", Data: []byte(tests)}, testKind),
+		Document: yamlfile.Read(yamlfile.File{Name: "t.yaml", Data: []byte(tests)}, testKind),
 		opts:     TestOptions{Read: func(string) ([]byte, error) { return []byte(rules), nil }, Actor: newPlainActor},
 	}
 	l.readFile()
-	if problems := append(l.ruleProblems, l.Problems()...); HasErrors(problems) {
+	if problems := append(l.ruleProblems, l.Problems()...); yamlfile.HasErrors(problems) {
 		t.Fatalf("%s", yamlfile.FormatText(problems))
 	}
 	test := &l.tests[0]

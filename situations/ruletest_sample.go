@@ -9,11 +9,12 @@ import (
 	"strconv"
 
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // observe builds the sample that a queue manager would give now.
-func (w *testCluster) observe(qmgr string) *Observation {
-	obs := &Observation{QMgr: qmgr, QMID: qmgr, At: w.now, Started: w.test.start, Connected: w.test.start, Complete: true, Repository: true}
+func (w *testCluster) observe(qmgr string) *formula.Observation {
+	obs := &formula.Observation{QMgr: qmgr, QMID: qmgr, At: w.now, Started: w.test.start, Connected: w.test.start, Complete: true, Repository: true}
 	for _, q := range w.queues {
 		if q.qmgr != qmgr {
 			continue
@@ -26,7 +27,7 @@ func (w *testCluster) observe(qmgr string) *Observation {
 		}
 		switch {
 		case w.isAbsent(q):
-		case q.item.Group == GroupQueue:
+		case q.item.Group == formula.GroupQueue:
 			obs.Rows = append(obs.Rows, w.queueRow(q))
 		default:
 			obs.Others = append(obs.Others, w.nonQueueRow(q))
@@ -48,15 +49,15 @@ func (w *testCluster) isAbsent(q *testQueue) bool {
 }
 
 // queueRow returns the row of a queue. Attributes that the test does not set have MQ's defaults.
-func (w *testCluster) queueRow(q *testQueue) Row {
-	a := Attributes{
+func (w *testCluster) queueRow(q *testQueue) formula.Row {
+	a := formula.Attributes{
 		QUEUE: q.queue, QMGR: q.qmgr, CLUSTER: q.cluster, TYPE: "QLOCAL",
 		MAXDEPTH: 5000, MAXMSGL: 4194304, QDEPTHHI: 80, QDEPTHLO: 20,
 		PUT: q.current["PUT"], GET: "ENABLED", TRIGGER: "NO", SHARE: "YES", CLWLUSEQ: q.current[attrUseQ], DEFBIND: "NOTFIXED",
 		DEFPSIST: "NO", USAGE: "NORMAL", DEFTYPE: "PREDEFINED", MONQ: "QMGR",
 		CLWLRANK: intOrZero(q.current["CLWLRANK"]), CLWLPRTY: intOrZero(q.current["CLWLPRTY"]),
 	}
-	row := Row{Queue: q.queue, Base: q.queue, Type: "QLOCAL", InstancesKnown: true, Moved: q.movedAt}
+	row := formula.Row{Queue: q.queue, Base: q.queue, Type: "QLOCAL", InstancesKnown: true, Moved: q.movedAt}
 	if q.cluster != "" {
 		row.Clusters = []string{q.cluster}
 	}
@@ -66,7 +67,7 @@ func (w *testCluster) queueRow(q *testQueue) Row {
 		tag = s[w.column]
 	}
 	for range min(a.IPPROCS, 1000) {
-		row.Readers = append(row.Readers, Reader{ApplTag: tag})
+		row.Readers = append(row.Readers, formula.Reader{ApplTag: tag})
 	}
 	row.Env = a
 	w.addReaderFacts(q, &row)
@@ -77,10 +78,10 @@ func (w *testCluster) queueRow(q *testQueue) Row {
 	return row
 }
 
-func isCustomRule(s *Situation) bool { return !s.IsAvailability() }
+func isCustomRule(s *rule.Situation) bool { return !s.IsAvailability() }
 
 // setQueueType makes the row that of an alias, a remote queue or a transmission queue, according to TYPE and USAGE.
-func setQueueType(row *Row, a *Attributes) {
+func setQueueType(row *formula.Row, a *formula.Attributes) {
 	row.Type = a.TYPE
 	row.Transmission = a.TYPE == "QLOCAL" && a.USAGE == "XMITQ"
 	row.Indirect = a.TYPE == "QREMOTE" || (a.TYPE == "QALIAS" && len(row.Clusters) == 0)
@@ -95,13 +96,13 @@ func setQueueType(row *Row, a *Attributes) {
 
 // fillRow copies the values of the current column into the row. It skips attributes that are
 // counted from other instances.
-func (w *testCluster) fillRow(q *testQueue, row *Row, v reflect.Value) {
+func (w *testCluster) fillRow(q *testQueue, row *formula.Row, v reflect.Value) {
 	table := formula.TableOf(q.item.Group)
 	for i := range table.List {
 		attr := &table.List[i]
 		s, given := q.series[attr.Name]
 		isTracked := given && slices.Contains(q.trackedAttributes(), attr.Name) && s[w.column] != noValue
-		countsInstances := q.item.Group == GroupQueue && attr.Unit == "instances"
+		countsInstances := q.item.Group == formula.GroupQueue && attr.Unit == "instances"
 		switch {
 		case !given && (attr.Monitoring || attr.Name == "LSTMSGAGE"):
 			row.Missing = append(row.Missing, attr.Name)
@@ -127,12 +128,12 @@ func intOrZero(s string) int {
 
 // addInstances fills in the row's instances: the test's queues of the same name, and extra ones for
 // counts that the test sets directly.
-func (w *testCluster) addInstances(q *testQueue, row *Row) {
+func (w *testCluster) addInstances(q *testQueue, row *formula.Row) {
 	for _, other := range w.queues {
 		if other.queue != q.queue || w.isAbsent(other) {
 			continue
 		}
-		in := Instance{
+		in := formula.Instance{
 			QMgr: other.qmgr, QMID: other.qmgr, Cluster: other.cluster, Local: other == q, DefBind: "NOTFIXED",
 			Put: other.current["PUT"] == "ENABLED", ClwlRank: intOrZero(other.current["CLWLRANK"]), ClwlPrty: intOrZero(other.current["CLWLPRTY"]),
 			Reachable: true, ReadersKnown: true,
@@ -144,19 +145,19 @@ func (w *testCluster) addInstances(q *testQueue, row *Row) {
 			in.Readers, in.ReadersKnown = intOrZero(s[w.column]), s[w.column] != noAnswer && s[w.column] != noValue
 		}
 		if i := slices.IndexFunc(w.daemons, func(d *testDaemon) bool { return d.qmgr == other.qmgr }); other != q && in.ReadersKnown {
-			in.Peer = PeerReport{ServiceReport: w.daemons[i].evaluator.service(other.queue), Known: true}
+			in.Peer = formula.PeerReport{ServiceReport: w.daemons[i].evaluator.service(other.queue), Known: true}
 			in.Peer.CurDepth = w.reportedDepth(other)
 		}
 		row.Instances = append(row.Instances, in)
 	}
 	ready, given := q.series["READY_ELSEWHERE"]
 	if given {
-		row.Instances = slices.DeleteFunc(row.Instances, func(i Instance) bool { return !i.Local })
+		row.Instances = slices.DeleteFunc(row.Instances, func(i formula.Instance) bool { return !i.Local })
 		row.InstancesKnown = ready[w.column] != noValue
 		for i := range intOrZero(ready[w.column]) {
-			row.Instances = append(row.Instances, Instance{
+			row.Instances = append(row.Instances, formula.Instance{
 				QMgr: fmt.Sprintf("OTHER%d", i+1), Put: true, Reachable: true, ClwlRank: 9, ClwlPrty: 9, ReadersKnown: true,
-				Peer: PeerReport{ServiceReport: ServiceReport{Service: ServiceServed}, Known: true},
+				Peer: formula.PeerReport{ServiceReport: formula.ServiceReport{Service: formula.ServiceServed}, Known: true},
 			})
 		}
 	}
@@ -164,57 +165,57 @@ func (w *testCluster) addInstances(q *testQueue, row *Row) {
 		for i := range row.Instances {
 			row.Instances[i].Readers = 0
 		}
-		row.Instances = append(row.Instances, Instance{QMgr: "OTHER", Readers: intOrZero(readers[w.column]), ReadersKnown: readers[w.column] != noValue})
+		row.Instances = append(row.Instances, formula.Instance{QMgr: "OTHER", Readers: intOrZero(readers[w.column]), ReadersKnown: readers[w.column] != noValue})
 	}
 }
 
 var (
-	defaultTestQueue  = Item{Group: GroupQueue, Name: "SYSTEM.DEFAULT.LOCAL.QUEUE"}
-	defaultTestSender = Item{Group: GroupChannel, Name: "SYSTEM.DEF.SENDER"}
+	defaultTestQueue  = formula.Item{Group: formula.GroupQueue, Name: "SYSTEM.DEFAULT.LOCAL.QUEUE"}
+	defaultTestSender = formula.Item{Group: formula.GroupChannel, Name: "SYSTEM.DEF.SENDER"}
 )
 
 // addDefaultObjects adds the default queue and channel that every queue manager has. A sample without any
 // queue or channel would count as unknown.
-func (w *testCluster) addDefaultObjects(obs *Observation, qmgr string) {
+func (w *testCluster) addDefaultObjects(obs *formula.Observation, qmgr string) {
 	if len(obs.Rows) == 0 {
-		obs.Rows = append(obs.Rows, Row{Queue: defaultTestQueue.Name, Type: "QLOCAL", System: true, Env: Attributes{QMGR: qmgr}})
+		obs.Rows = append(obs.Rows, formula.Row{Queue: defaultTestQueue.Name, Type: "QLOCAL", System: true, Env: formula.Attributes{QMGR: qmgr}})
 	}
-	slices.SortFunc(obs.Others, func(a, b Row) int { return formula.CompareItems(a.Item(), b.Item()) })
-	if i, found := slices.BinarySearchFunc(obs.Others, defaultTestSender, func(r Row, item Item) int { return formula.CompareItems(r.Item(), item) }); !found {
-		row := Row{Queue: defaultTestSender.String(), Type: "SDR", System: true, Env: ChannelAttributes{QMGR: qmgr, STATUS: "INACTIVE"}}
+	slices.SortFunc(obs.Others, func(a, b formula.Row) int { return formula.CompareItems(a.Item(), b.Item()) })
+	if i, found := slices.BinarySearchFunc(obs.Others, defaultTestSender, func(r formula.Row, item formula.Item) int { return formula.CompareItems(r.Item(), item) }); !found {
+		row := formula.Row{Queue: defaultTestSender.String(), Type: "SDR", System: true, Env: formula.ChannelAttributes{QMGR: qmgr, STATUS: "INACTIVE"}}
 		obs.Others = slices.Insert(obs.Others, i, row)
 	}
 }
 
 // nonQueueRow returns the row of an item that is not a queue. Attributes that the test does not set
 // have MQ's defaults.
-func (w *testCluster) nonQueueRow(q *testQueue) Row {
+func (w *testCluster) nonQueueRow(q *testQueue) formula.Row {
 	if q.item.Other() != "" {
 		return w.nonMQRow(q)
 	}
-	row := Row{Queue: q.queue}
+	row := formula.Row{Queue: q.queue}
 	if q.cluster != "" {
 		row.Clusters = []string{q.cluster}
 	}
-	if q.item.Group == GroupChannel {
+	if q.item.Group == formula.GroupChannel {
 		a := w.channelDefaults(q)
 		row.Type = a.CHLTYPE
 		w.fillRow(q, &row, reflect.ValueOf(&a).Elem())
-		a.STATUS = q.current[AttrStatus]
-		a.CLWLWGHT = intOrZero(q.current[AttrWeight])
-		a.CLWLRANK = intOrZero(q.current[AttrRank])
-		a.CLWLPRTY = intOrZero(q.current[AttrPriority])
+		a.STATUS = q.current[formula.AttrStatus]
+		a.CLWLWGHT = intOrZero(q.current[formula.AttrWeight])
+		a.CLWLRANK = intOrZero(q.current[formula.AttrRank])
+		a.CLWLPRTY = intOrZero(q.current[formula.AttrPriority])
 		row.Type, row.Env = a.CHLTYPE, a
 		return row
 	}
-	a := QMgrAttributes{
+	a := formula.QMgrAttributes{
 		QMGR: q.qmgr, QMID: q.qmgr, CLUSTER: q.cluster, STATUS: "RUNNING", CHINIT: "RUNNING", CMDSERV: "RUNNING", CONNS: 1,
 		QMTYPE: "NORMAL", REPOSITORY: "REACHABLE", CLWLUSEQ: "LOCAL", CLWLMRUC: 999999999, MAXMSGL: 4194304,
 		MONQ: "OFF", MONCHL: "OFF", PERFMEV: "DISABLED",
 	}
 	w.fillRow(q, &row, reflect.ValueOf(&a).Elem())
-	a.SUSPEND = q.current[AttrSuspend]
-	if a.SUSPEND == Yes {
+	a.SUSPEND = q.current[formula.AttrSuspend]
+	if a.SUSPEND == formula.Yes {
 		row.Suspended = row.Clusters
 	}
 	row.Env = a
@@ -223,9 +224,9 @@ func (w *testCluster) nonQueueRow(q *testQueue) Row {
 
 // channelDefaults returns the default attributes of a channel: an automatically defined cluster
 // sender in a cluster, else a plain sender.
-func (w *testCluster) channelDefaults(q *testQueue) ChannelAttributes {
-	a := ChannelAttributes{
-		CHANNEL: q.item.Name, QMGR: q.qmgr, CLUSTER: q.cluster, CHLTYPE: "SDR", INDOUBT: No, INSTANCES: 1,
+func (w *testCluster) channelDefaults(q *testQueue) formula.ChannelAttributes {
+	a := formula.ChannelAttributes{
+		CHANNEL: q.item.Name, QMGR: q.qmgr, CLUSTER: q.cluster, CHLTYPE: "SDR", INDOUBT: formula.No, INSTANCES: 1,
 		BATCHSZ: 50, SHORTRTY: 10, LONGRTY: 999999999, DISCINT: 6000, SHORTRTS: 10, LONGRTS: 999999999, MONCHL: "QMGR", MAXINST: 999999999,
 	}
 	if q.cluster == "" {
@@ -234,17 +235,17 @@ func (w *testCluster) channelDefaults(q *testQueue) ChannelAttributes {
 	a.CHLTYPE = "CLUSSDR"
 	a.DEFTYPE = "CLUSSDRA"
 	a.QMTYPE = "NORMAL"
-	a.SUSPEND = No
+	a.SUSPEND = formula.No
 	a.XMITQ = "SYSTEM.CLUSTER.TRANSMIT.QUEUE"
 	return a
 }
 
 // nonMQRow builds the row of a listener, process, probe or host from the test's current column.
-func (w *testCluster) nonMQRow(q *testQueue) Row {
+func (w *testCluster) nonMQRow(q *testQueue) formula.Row {
 	table := (&testLoader{rules: w.rules}).tableOf(q.item)
 	name, part := formula.SplitProbeItem(q.item)
 	values := map[string]any{table.List[0].Name: name, "QMGR": q.qmgr}
-	if q.item.Group == GroupProbe {
+	if q.item.Group == formula.GroupProbe {
 		values["ITEM"], values["RESULT"] = part, "OK"
 	}
 	for i := range table.List {
@@ -280,8 +281,8 @@ func parseHostRef(name string) *formula.HostRef {
 }
 
 // surroundings builds the host and probe values of a queue manager from the series of its items.
-func (w *testCluster) surroundings(qmgr string) *Surroundings {
-	out := &Surroundings{}
+func (w *testCluster) surroundings(qmgr string) *formula.Surroundings {
+	out := &formula.Surroundings{}
 	for _, q := range w.queues {
 		if q.qmgr != qmgr {
 			continue
@@ -295,21 +296,21 @@ func (w *testCluster) surroundings(qmgr string) *Surroundings {
 			switch m.Kind {
 			case "HOST":
 				if out.Host == nil {
-					out.Host = &Host{}
+					out.Host = &formula.Host{}
 				}
 				*map[string]*float64{"CPU": &out.Host.CPU, "MEMORY": &out.Host.Memory, "DISK": &out.Host.Disk}[m.Arg] = value
 			case "PROCESSES":
 				if out.Processes == nil {
-					out.Processes = []Process{}
+					out.Processes = []formula.Process{}
 				}
 				for range int(min(value, 1000)) { // name the processes like the pattern, so that the rule matches them
-					out.Processes = append(out.Processes, Process{Name: m.Arg})
+					out.Processes = append(out.Processes, formula.Process{Name: m.Arg})
 				}
 			case "PROBE":
 				if out.Probes == nil {
-					out.Probes = map[string]ProbeResult{}
+					out.Probes = map[string]formula.ProbeResult{}
 				}
-				out.Probes[m.Arg] = ProbeResult{OK: value != 0}
+				out.Probes[m.Arg] = formula.ProbeResult{OK: value != 0}
 			}
 		}
 	}

@@ -3,6 +3,9 @@ package situations
 import (
 	"slices"
 	"strings"
+
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Cause describes whether the active rules still need a value that a rule once set.
@@ -34,7 +37,7 @@ func (r *Runner) Cause(ruleName, item, attr, value string) Cause {
 
 func (ev *evaluator) cause(ruleName, name, attr, value string) Cause {
 	var items []*item
-	i, sampled := ev.search(ParseItem(name))
+	i, sampled := ev.search(formula.ParseItem(name))
 	sampled = sampled && ev.slots[i].present
 	if sampled {
 		items = ev.slots[i].items
@@ -52,7 +55,7 @@ func (ev *evaluator) cause(ruleName, name, attr, value string) Cause {
 		if s.Observe {
 			continue
 		}
-		if !it.isSettledFalse() && slices.ContainsFunc(s.Actions, func(a Action) bool { return a.Sets(attr, value) }) {
+		if !it.isSettledFalse() && slices.ContainsFunc(s.Actions, func(a rule.Action) bool { return a.Sets(attr, value) }) {
 			needed = true
 			if isOpen && s.claimName != "" {
 				c.Holders = append(c.Holders, s.claimName)
@@ -62,7 +65,7 @@ func (ev *evaluator) cause(ruleName, name, attr, value string) Cause {
 		switch {
 		case s.inMaintenance:
 		case s.restoresClaim(s.Actions, c.Claim):
-			cleared = cleared || (isOpen && it.verdict == True)
+			cleared = cleared || (isOpen && it.verdict == formula.True)
 		case s.restoresClaim(s.OnClear, c.Claim):
 			cleared = cleared || it.isSettledFalse()
 		}
@@ -75,18 +78,18 @@ func (ev *evaluator) cause(ruleName, name, attr, value string) Cause {
 
 // findRecordedRule finds the situation that a record names. It searches the given items first, because
 // there may be thousands of rules.
-func (ev *evaluator) findRecordedRule(name string, items []*item) *Situation {
+func (ev *evaluator) findRecordedRule(name string, items []*item) *rule.Situation {
 	for _, it := range items {
 		if it.situation.Name == name {
 			return it.situation.Situation
 		}
 	}
-	hasOtherName := func(s *Situation) bool {
+	hasOtherName := func(s *rule.Situation) bool {
 		isFormerName := name != "" && (s.RenamedFrom == name || s.Claims() == name)
 		isTruncatedName := len(name) == truncatedNameLength && strings.HasPrefix(s.Name, name)
 		return isFormerName || isTruncatedName
 	}
-	for _, matches := range []func(*Situation) bool{func(s *Situation) bool { return s.Name == name }, hasOtherName} {
+	for _, matches := range []func(*rule.Situation) bool{func(s *rule.Situation) bool { return s.Name == name }, hasOtherName} {
 		if i := slices.IndexFunc(items, func(it *item) bool { return matches(it.situation.Situation) }); i >= 0 {
 			return items[i].situation.Situation
 		}
@@ -102,14 +105,14 @@ func (it *item) isSettledFalse() bool {
 	if st := it.state; st != nil && (st.Phase != Inactive || st.Acted) {
 		return false
 	}
-	isFalse := !it.verdictSince.IsZero() && it.verdict == False
+	isFalse := !it.verdictSince.IsZero() && it.verdict == formula.False
 	isDisarmed := it.state != nil && it.state.Disarmed
 	return isFalse || isDisarmed
 }
 
 // restoresClaim reports whether one of the situation's actions restores the values of a claim.
-func (s *liveSituation) restoresClaim(actions []Action, claim string) bool {
-	return claim != "" && slices.ContainsFunc(actions, func(a Action) bool {
-		return a.Verb == VerbRevert && a.ClaimKey(Key{Situation: s.Name}).Situation == claim
+func (s *liveSituation) restoresClaim(actions []rule.Action, claim string) bool {
+	return claim != "" && slices.ContainsFunc(actions, func(a rule.Action) bool {
+		return a.Verb == formula.VerbRevert && a.ClaimKey(rule.Key{Situation: s.Name}).Situation == claim
 	})
 }

@@ -16,19 +16,19 @@ type Explained struct {
 	ItemStatus
 	Sampled time.Time // when the sample that Parts shows was requested; zero without one
 	Next    time.Time // when the situation is next evaluated; zero if that is not scheduled
-	Formula *Formula
-	Parts   []Part
+	Formula *formula.Formula
+	Parts   []formula.Part
 	// Result and RecoveryResult are the results of the two conditions.
-	Result, RecoveryResult Verdict
-	Recovery               *Formula // nil if the situation clears when the formula is false
+	Result, RecoveryResult formula.Verdict
+	Recovery               *formula.Formula // nil if the situation clears when the formula is false
 	// RecoveryParts are the comparisons of the recovery formula.
-	RecoveryParts []Part
+	RecoveryParts []formula.Part
 	// Progress describes the progress toward the next phase, such as "1 of 2 samples". It is empty if
 	// no change is pending.
 	Progress string
 	// Maintained is set if a maintenance window suppresses the situation's actions.
 	Maintained bool
-	Until      Until
+	Until      rule.Until
 	Expected   bool // the queue must exist
 }
 
@@ -67,7 +67,7 @@ func (ev *evaluator) explain(it *item, now time.Time) Explained {
 	if row == nil {
 		return out
 	}
-	if it.verdict == Hold && ev.drainExplains(s, row) {
+	if it.verdict == formula.Hold && ev.drainExplains(s, row) {
 		out.Progress = "a drain explains this, so the situation neither opens nor acts again"
 	}
 	out.Sampled = ev.samples.at
@@ -91,7 +91,7 @@ func (ev *evaluator) explain(it *item, now time.Time) Explained {
 
 // describeProgress describes the progress toward the next phase.
 func (s *liveSituation) describeProgress(it *item) string {
-	if it.verdict == Unknown && it.isCollectingSamples() {
+	if it.verdict == formula.Unknown && it.isCollectingSamples() {
 		return "AVG, MIN and MAX have a value once the samples span their period"
 	}
 	st := it.state
@@ -110,7 +110,7 @@ func (s *liveSituation) describeProgress(it *item) string {
 		if it.serviceStatus().CatchingUp {
 			return "the instance is catching up, and returns when it keeps up or no other instance does"
 		}
-		if it.verdict == Hold && it.history != nil && it.history.blank != nil {
+		if it.verdict == formula.Hold && it.history != nil && it.history.blank != nil {
 			return "MQ shows a blank time since its start, and a counted age does not clear the situation"
 		}
 		return s.describeNextStage(st)
@@ -134,7 +134,7 @@ func (s *liveSituation) describeClosed(it *item) string {
 		return "it stays closed outside the hours of during"
 	case !s.readersExpected && !it.verdictSince.IsZero():
 		return "it stays closed outside the hours of served"
-	case s.Schedule.Cron != "" && it.verdict == True:
+	case s.Schedule.Cron != "" && it.verdict == formula.True:
 		return "it opens only at the times of its cron line"
 	}
 	return ""

@@ -9,6 +9,9 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // fakeQM is a queue manager, a store and a sink of intents in one.
@@ -20,19 +23,19 @@ type fakeQM struct {
 	late     []time.Duration // delay of each successive sample; the list repeats
 	samples  []time.Time
 	changes  chan struct{}
-	records  map[Key][]byte
+	records  map[rule.Key][]byte
 	storeErr error
 	commits  int
-	sent     []Intent
+	sent     []rule.Intent
 	sentAt   []time.Time
 	order    []string
 }
 
 func newFakeQM() *fakeQM {
-	return &fakeQM{readers: 1, changes: make(chan struct{}, 1), records: map[Key][]byte{}}
+	return &fakeQM{readers: 1, changes: make(chan struct{}, 1), records: map[rule.Key][]byte{}}
 }
 
-func (f *fakeQM) Sample(ctx context.Context) (*Observation, error) {
+func (f *fakeQM) Sample(ctx context.Context) (*formula.Observation, error) {
 	f.mu.Lock()
 	slow := f.slow
 	if n := len(f.late); n > 0 {
@@ -58,7 +61,7 @@ func (f *fakeQM) Sample(ctx context.Context) (*Observation, error) {
 	return o, nil
 }
 
-func (*fakeQM) UseRules(*RuleSet) {}
+func (*fakeQM) UseRules(*rule.Set) {}
 
 func (f *fakeQM) Load() ([]ItemRecord, error) {
 	f.mu.Lock()
@@ -70,7 +73,7 @@ func (f *fakeQM) Load() ([]ItemRecord, error) {
 	return out, nil
 }
 
-func (f *fakeQM) Commit(_ context.Context, changes []ItemChange, intents []Intent) error {
+func (f *fakeQM) Commit(_ context.Context, changes []ItemChange, intents []rule.Intent) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.storeErr != nil {
@@ -88,7 +91,7 @@ func (f *fakeQM) Commit(_ context.Context, changes []ItemChange, intents []Inten
 	return nil
 }
 
-func (f *fakeQM) Dispatch(_ context.Context, intents []Intent) {
+func (f *fakeQM) Dispatch(_ context.Context, intents []rule.Intent) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.order = append(f.order, "dispatch")
@@ -97,13 +100,13 @@ func (f *fakeQM) Dispatch(_ context.Context, intents []Intent) {
 	}
 }
 
-func (f *fakeQM) Rename(from, to Key) {
+func (f *fakeQM) Rename(from, to rule.Key) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.order = append(f.order, "rename "+from.Situation+" "+to.Situation)
 }
 
-func (f *fakeQM) Suppress(intents []Intent) {
+func (f *fakeQM) Suppress(intents []rule.Intent) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, in := range intents {
@@ -111,7 +114,7 @@ func (f *fakeQM) Suppress(intents []Intent) {
 	}
 }
 
-func (f *fakeQM) Observe(*Observation) {
+func (f *fakeQM) Observe(*formula.Observation) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.order = append(f.order, "observe")
@@ -372,7 +375,7 @@ func TestRunner_SlowSample_IsUnknownAndMissedOnesAreSkipped(t *testing.T) {
 		f.set(func(f *fakeQM) { f.slow, f.readers = time.Hour, 0 })
 		advance(25 * time.Second) // due at 10s, times out at 20s
 		st := r.Snapshot()
-		if st.SampleErr == "" || st.Items[0].Verdict != Unknown || f.edges() != "" {
+		if st.SampleErr == "" || st.Items[0].Verdict != formula.Unknown || f.edges() != "" {
 			t.Errorf("status %+v, edges %q", st, f.edges())
 		}
 		f.set(func(f *fakeQM) { f.slow, f.samples = 0, nil })
@@ -438,7 +441,7 @@ func TestRunner_Alerts_KeepTheirIdentity(t *testing.T) {
 		if len(b) != 1 || !b[0].Blind || b[0].Annotations["summary"] != "DCQ1 has 7 messages" || len(b[0].Labels) != len(want) {
 			t.Errorf("while unknown: %+v", b)
 		}
-		if blind := r.Blind(); len(blind) != 1 || blind[0].Key != (Key{QMgr: "QM2"}) {
+		if blind := r.Blind(); len(blind) != 1 || blind[0].Key != (rule.Key{QMgr: "QM2"}) {
 			t.Errorf("blind %+v", blind)
 		}
 		f.set(func(f *fakeQM) { f.err, f.readers = nil, 1 })
@@ -533,7 +536,7 @@ situations:
 func TestNew_RefusesAStateItCannotRead(t *testing.T) {
 	t.Parallel()
 	f := newFakeQM()
-	f.records[Key{Situation: "idle", QMgr: "QM2", Queue: "DCQ1"}] = []byte(`{"v":9}`)
+	f.records[rule.Key{Situation: "idle", QMgr: "QM2", Queue: "DCQ1"}] = []byte(`{"v":9}`)
 	_, err := New(Options{QMgr: "QM2", Source: f, Changes: f.changes, Store: f, Sink: f, Rules: mustLoad(t, strings.Replace(runRule, "SAMPLE", "10s", 1))})
 	if err == nil || !strings.Contains(err.Error(), "version 9") || !errors.Is(err, errUnreadableState) {
 		t.Errorf("error %v", err)
@@ -576,7 +579,7 @@ func TestRunner_Changes_HaveValuesOnlyForNewVerdicts(t *testing.T) {
 		r := startRunner(t, f, "10s")
 		f.set(func(f *fakeQM) { f.readers = 0 })
 		advance(35 * time.Second)
-		all := func(*Situation) bool { return true }
+		all := func(*rule.Situation) bool { return true }
 		for name, c := range map[string]struct {
 			items  []ItemStatus
 			values bool

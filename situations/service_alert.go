@@ -21,7 +21,7 @@ func (it *item) isAlerting() bool {
 // and for a situation with a formula.
 func (it *item) outageReason() string {
 	tracker := it.conclusiveTracker()
-	if tracker == nil || it.verdict != True {
+	if tracker == nil || it.verdict != formula.True {
 		return ""
 	}
 	return tracker.Newest.String()
@@ -32,7 +32,7 @@ func (it *item) annotateOutage(annotations map[string]string) {
 	if reason := it.outageReason(); reason != "" {
 		annotations["reason"] = reason
 	}
-	if reader := it.state.outage.LastReader; reader != (Reader{}) {
+	if reader := it.state.outage.LastReader; reader != (formula.Reader{}) {
 		annotations["last_reader"] = reader.String()
 		if it.situation.Alert.Summary == rule.OutageSummary {
 			annotations["summary"] += "; last reader: " + reader.String()
@@ -48,7 +48,7 @@ func (it *item) correctAlertTexts(annotations map[string]string) {
 	}
 	var summary, description string
 	switch status := it.serviceStatus(); {
-	case status.State == StateBehind:
+	case status.State == formula.StateBehind:
 		summary, description = "is behind", "the instance is behind: its readers do not take the messages in time"
 	case status.CatchingUp:
 		summary, description = "is catching up", "the instance is catching up: it stays lowered until its readers keep up"

@@ -20,14 +20,14 @@ type ServiceHistory struct {
 
 	// aged is a second history that measures the waits if the rule ignores ages.
 	aged   *ServiceHistory
-	served Served
+	served rule.Served
 	// monitored is set if the last assessed sample had ages, and no gap has followed it.
 	monitored bool
 }
 
 // NewServiceHistory takes its times from a rule. If the rule is nil or is not an availability rule, the
 // times are the defaults of such a rule.
-func NewServiceHistory(s *Situation) *ServiceHistory {
+func NewServiceHistory(s *rule.Situation) *ServiceHistory {
 	if s == nil || !s.IsAvailability() {
 		return &ServiceHistory{limits: availability.LimitsOf(rule.DefaultMaxWait, false)}
 	}
@@ -52,7 +52,7 @@ type Assessor struct {
 func (a *Assessor) Begin(s *Sampled) (continues bool) {
 	at := s.Observation.At
 	gap := at.Sub(a.at)
-	continues = !a.at.IsZero() && gap >= 0 && gap <= (formula.MaxGapIntervals+1)*max(s.Every, MinSample)
+	continues = !a.at.IsZero() && gap >= 0 && gap <= (formula.MaxGapIntervals+1)*max(s.Every, rule.MinSample)
 	a.at, a.step = at, 0
 	if !continues {
 		a.lastScheduled = time.Time{}
@@ -83,12 +83,12 @@ func (a *Assessor) Skip(h *ServiceHistory) bool {
 }
 
 // Assess returns the service and the depth of a row.
-func (a *Assessor) Assess(h *ServiceHistory, row *Row) (result Service, depth int) {
+func (a *Assessor) Assess(h *ServiceHistory, row *formula.Row) (result formula.Service, depth int) {
 	a.eval.Load(row, 0)
 	reading, ok := availability.Read(&a.eval, a.at)
 	if !ok {
 		h.Interrupt()
-		return ServiceUnknown, 0
+		return formula.ServiceUnknown, 0
 	}
 	if h.aged != nil {
 		a.advance(h.aged, &reading)

@@ -7,21 +7,24 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // A ServiceHistory yields the same result as the running rule at every sample, even when it skips a row in
 // which only the ages have changed.
 func TestServiceHistory_AgreesWithTheRule(t *testing.T) {
 	t.Parallel()
-	rules, problems := Load(File{Name: "r.yaml", Data: []byte("version: 3\nsituations:\n  - availability: {queue: Q, by: priority}\n")})
+	rules, problems := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte("version: 3\nsituations:\n  - availability: {queue: Q, by: priority}\n")})
 	if rules == nil {
 		t.Fatal(problems)
 	}
 	testseed.Check(t, func(t *rapid.T) {
 		var assessor Assessor
-		var got Service
+		var got formula.Service
 		replay, history, anchor := NewReplay("QM1", rules), NewServiceHistory(rules.Situations[0]), time.Unix(1_700_000_000, 0)
-		env, missing := Attributes{QUEUE: "Q", GET: Enabled, LGETAGE: 100, LastGet: 1}, rapid.SampledFrom([][]string{nil, {"MSGAGE", "LGETAGE"}}).Draw(t, "missing")
+		env, missing := formula.Attributes{QUEUE: "Q", GET: formula.Enabled, LGETAGE: 100, LastGet: 1}, rapid.SampledFrom([][]string{nil, {"MSGAGE", "LGETAGE"}}).Draw(t, "missing")
 		for n := range 40 {
 			if env.LGETAGE += 10; env.CURDEPTH > 0 {
 				env.MSGAGE += 10
@@ -37,7 +40,7 @@ func TestServiceHistory_AgreesWithTheRule(t *testing.T) {
 				env.MSGAGE *= min(env.CURDEPTH, 1)
 			}
 			at := anchor.Add(time.Duration(n) * 10 * time.Second)
-			obs := &Observation{QMgr: "QM1", At: at, Complete: true, Rows: []Row{{Queue: "Q", Type: "QLOCAL", Env: env, Missing: missing}}}
+			obs := &formula.Observation{QMgr: "QM1", At: at, Complete: true, Rows: []formula.Row{{Queue: "Q", Type: "QLOCAL", Env: env, Missing: missing}}}
 			s := &Sampled{Observation: obs, Now: at, Due: at, Anchor: anchor, Every: 10 * time.Second}
 			if _, err := replay.Step(s); err != nil {
 				t.Fatal(err)

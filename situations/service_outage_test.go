@@ -8,6 +8,8 @@ import (
 
 	"github.com/situationd/situationd/situations/availability"
 	"github.com/situationd/situationd/situations/availability/availabilitytest"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const sampleGap = availabilitytest.Interval
@@ -17,24 +19,24 @@ type outageBench struct {
 	*evaluatorBench
 	t     *testing.T
 	last  availabilitytest.Sample
-	other Instance
-	edit  func(*Row)
+	other formula.Instance
+	edit  func(*formula.Row)
 }
 
 func newOutageBench(t *testing.T, keys string) *outageBench {
 	rules := fmt.Sprintf("version: 3\nsituations:\n  - availability: {queue: Q, by: priority, %s}\n", keys)
 	return &outageBench{
 		evaluatorBench: newEvaluatorBench(t, rules), t: t,
-		other: Instance{QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5},
+		other: formula.Instance{QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5},
 	}
 }
 
 // row adds the cluster to a sample.
-func (b *outageBench) row(sample *availabilitytest.Sample) Row {
+func (b *outageBench) row(sample *availabilitytest.Sample) formula.Row {
 	row := sample.Row
 	row.Clusters = []string{"C1"}
 	row.InstancesKnown = true
-	row.Instances = []Instance{{QMgr: "QM2", Local: true, Put: true, Reachable: true, ClwlPrty: 5}, b.other}
+	row.Instances = []formula.Instance{{QMgr: "QM2", Local: true, Put: true, Reachable: true, ClwlPrty: 5}, b.other}
 	if b.edit != nil {
 		b.edit(&row)
 	}
@@ -63,7 +65,7 @@ func (b *outageBench) play(samples string) string {
 				word += map[string]string{"priority 0": "L", "redistribute": "M", "revert": "R", "priority 1": "R"}[a.String()]
 			}
 		}
-		if it := b.evaluator.slots[0].items[0]; it.verdict == True && it.state.isOpen() {
+		if it := b.evaluator.slots[0].items[0]; it.verdict == formula.True && it.state.isOpen() {
 			word += map[string]string{availability.SparedOnTrial: "t", availability.SparedNoneServed: "s", availability.SparedNoneKeepsUp: "k"}[b.evaluator.spared(b.evaluator.key(it.situation, "Q"))]
 		}
 		if len(b.evaluator.alerts()) > 0 {
@@ -115,18 +117,18 @@ func TestAvailability_IntentsAndService(t *testing.T) {
 		t.Error("one rise is no backlog")
 	}
 	b.play("1/3/1g")
-	if got := b.evaluator.service("Q"); got != (ServiceReport{Service: ServiceServed, State: StateKeepsUp, Growing: true, Unsteady: true}) {
+	if got := b.evaluator.service("Q"); got != (formula.ServiceReport{Service: formula.ServiceServed, State: formula.StateKeepsUp, Growing: true, Unsteady: true}) {
 		t.Errorf("a growing queue: %+v", got)
 	}
 	b.play("0/3/31")
-	if got := b.evaluator.service("Q"); got != (ServiceReport{Service: ServiceBehind, State: StateUnserved, Unsteady: true, Unread: true}) {
+	if got := b.evaluator.service("Q"); got != (formula.ServiceReport{Service: formula.ServiceBehind, State: formula.StateUnserved, Unsteady: true, Unread: true}) {
 		t.Errorf("an abandoned queue: %+v", got)
 	}
 	in := b.sent[0]
 	if !strings.HasPrefix(in.Reason, "the oldest message has waited 31s") {
 		t.Errorf("reason for the journal: %q", in.Reason)
 	}
-	if move := in.Actions[1]; in.Origin != BuiltInRule || in.MaxWait != time.Minute || in.Interval != sampleGap || !move.Address || !move.Confirm || in.Actions[0].UseQ != "any" {
+	if move := in.Actions[1]; in.Origin != rule.BuiltInRule || in.MaxWait != time.Minute || in.Interval != sampleGap || !move.Address || !move.Confirm || in.Actions[0].UseQ != "any" {
 		t.Errorf("intent: %+v", in)
 	}
 	if got := b.evaluator.explain(b.evaluator.slots[0].items[0], b.at).Parts[0].Values; got != "unserved: the oldest message has waited 31s, and no application reads" {
@@ -139,14 +141,14 @@ func TestAvailability_UnknownValuesDecideNothing(t *testing.T) {
 	t.Parallel()
 	for _, attribute := range []string{"IPPROCS", "CURDEPTH"} {
 		b := newOutageBench(t, "alert: never")
-		hide := func(row *Row) { row.Missing = append(row.Missing, attribute) }
+		hide := func(row *formula.Row) { row.Missing = append(row.Missing, attribute) }
 		b.edit = hide
 		b.want("0/0x4", ".x4")
 		b.edit = nil
 		b.want("0/0x2", ". L")
 		b.edit = hide
 		b.want("1/0x4", ".x4")
-		if got := b.evaluator.service("Q"); got.State != "" || got.Service != ServiceUnknown {
+		if got := b.evaluator.service("Q"); got.State != "" || got.Service != formula.ServiceUnknown {
 			t.Errorf("without %s the report is %+v", attribute, got)
 		}
 	}
@@ -156,9 +158,9 @@ func TestAvailability_Alias(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, "")
 	baseDisabled := false
-	b.edit = func(row *Row) {
-		env := row.Env.(Attributes)
-		env.GET = Disabled // the alias is for putters only
+	b.edit = func(row *formula.Row) {
+		env := row.Env.(formula.Attributes)
+		env.GET = formula.Disabled // the alias is for putters only
 		row.Env, row.Type, row.Base, row.BaseGetDisabled = env, "QALIAS", "BASE", baseDisabled
 	}
 	b.want("1/0x3", ".x3")
@@ -220,13 +222,13 @@ func TestAvailability_IsLoweredWhileFlapping(t *testing.T) {
 
 func TestAvailability_RelapseWaitEndsEarly(t *testing.T) {
 	t.Parallel()
-	report := func(r ServiceReport) func(*outageBench) {
-		return func(b *outageBench) { b.other.Peer = PeerReport{ServiceReport: r, Known: true} }
+	report := func(r formula.ServiceReport) func(*outageBench) {
+		return func(b *outageBench) { b.other.Peer = formula.PeerReport{ServiceReport: r, Known: true} }
 	}
 	for name, event := range map[string]func(*outageBench){
 		"revert":                   func(b *outageBench) { b.evaluator.markReverted("Q") },
-		"the other is unserved":    report(ServiceReport{Service: ServiceUnserved}),
-		"the other has a backlog":  report(ServiceReport{Service: ServiceServed, Growing: true}),
+		"the other is unserved":    report(formula.ServiceReport{Service: formula.ServiceUnserved}),
+		"the other has a backlog":  report(formula.ServiceReport{Service: formula.ServiceServed, Growing: true}),
 		"the other is lowered":     func(b *outageBench) { b.other.ClwlPrty = 0 },
 		"the other is unreachable": func(b *outageBench) { b.other.Reachable = false },
 	} {
@@ -274,7 +276,7 @@ func TestAvailability_EditRepeatsNothingAfterAnOperator(t *testing.T) {
 	for _, keys := range []string{"by: priority, redistribute: true", "by: put"} {
 		b := newOutageBench(t, "")
 		b.want("1/0 0/1x3", ". . L !")
-		(&Runner{evaluator: b.evaluator}).Overrule([]Key{{QMgr: "QM2", Queue: "Q"}})
+		(&Runner{evaluator: b.evaluator}).Overrule([]rule.Key{{QMgr: "QM2", Queue: "Q"}})
 		b.want("0/1", "!")
 		b.rules = mustLoad(t, "version: 3\nsituations:\n  - availability: {queue: Q, "+keys+"}\n")
 		b.restart()
@@ -292,7 +294,7 @@ func TestAvailability_NewLeverRestoresTheOldOne(t *testing.T) {
 	b.want("1/0 0/1x3", ". . L !")
 	b.evaluator.reload(newEvaluatorBench(t, "version: 3\nsituations:\n  - availability: {queue: Q, by: put}\n").evaluator.rules, b.at)
 	b.want("0/1x3", "R . !")
-	if len(b.sent) != 1 || b.sent[0].Actions[0].Verb != VerbPut {
+	if len(b.sent) != 1 || b.sent[0].Actions[0].Verb != formula.VerbPut {
 		t.Errorf("intents: %+v", b.sent)
 	}
 	b.want("1/0x2", "! R") // the change of lever does not count as a relapse
@@ -300,7 +302,7 @@ func TestAvailability_NewLeverRestoresTheOldOne(t *testing.T) {
 
 func TestAvailability_QuietTickAllocatesNothingPerQueue(t *testing.T) {
 	ev := newEvaluator("QM1", mustLoad(t, "version: 3\nsituations:\n  - availability: {queue: \"*\", by: priority}\n"), benchStart)
-	obs := &Observation{QMgr: "QM1", At: benchStart, Complete: true, Rows: benchRows(200)}
+	obs := &formula.Observation{QMgr: "QM1", At: benchStart, Complete: true, Rows: benchRows(200)}
 	ev.live[0].due = true
 	ev.tick(obs, obs.At)
 	if n := testing.AllocsPerRun(20, func() { obs.At = obs.At.Add(sampleGap); ev.tick(obs, obs.At) }); n > 5 {

@@ -6,10 +6,12 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // shippedAlertsOn returns the names of the shipped alerts that are open after 12 minutes of the same sample.
-func shippedAlertsOn(t *testing.T, obs Observation) string {
+func shippedAlertsOn(t *testing.T, obs formula.Observation) string {
 	t.Helper()
 	b := newEvaluatorBench(t, readDoc(t, "examples/alerts.yaml"))
 	for ; b.at.Sub(benchStart) < 12*time.Minute; b.at = b.at.Add(10 * time.Second) {
@@ -30,8 +32,8 @@ func TestShippedAlerts_SkipQueuesThatNeedNoReader(t *testing.T) {
 		"NoGet OldMessage QueueFull": "PAY PAY.BOOKING DEADLINE.IN TURBO PAY.BACKOUTS",
 	} {
 		for name := range strings.FieldsSeq(names) {
-			row := Row{Queue: name, Type: "QLOCAL", Env: Attributes{QUEUE: name, CURDEPTH: 9, MAXDEPTH: 10, MSGAGE: 9000}}
-			if got := shippedAlertsOn(t, Observation{Rows: []Row{row}}); got != want {
+			row := formula.Row{Queue: name, Type: "QLOCAL", Env: formula.Attributes{QUEUE: name, CURDEPTH: 9, MAXDEPTH: 10, MSGAGE: 9000}}
+			if got := shippedAlertsOn(t, formula.Observation{Rows: []formula.Row{row}}); got != want {
 				t.Errorf("%s raises %q, want %q", name, got, want)
 			}
 		}
@@ -41,12 +43,12 @@ func TestShippedAlerts_SkipQueuesThatNeedNoReader(t *testing.T) {
 func TestShippedAlerts_UnknownStatus_PagesOnlyWithoutAnAnswer(t *testing.T) {
 	t.Parallel()
 	row := downRow("QM2")
-	row.Missing = append(row.Missing, AttrStatus)
-	if got := shippedAlertsOn(t, Observation{Err: errors.New("timeout"), Others: []Row{row}}); got != "QueueManagerNotRunning" {
+	row.Missing = append(row.Missing, formula.AttrStatus)
+	if got := shippedAlertsOn(t, formula.Observation{Err: errors.New("timeout"), Others: []formula.Row{row}}); got != "QueueManagerNotRunning" {
 		t.Errorf("silence raises %q", got)
 	}
-	row.Missing = []string{AttrStatus} // z/OS has no DISPLAY QMSTATUS
-	if got := shippedAlertsOn(t, Observation{Others: []Row{row}}); got != "" {
+	row.Missing = []string{formula.AttrStatus} // z/OS has no DISPLAY QMSTATUS
+	if got := shippedAlertsOn(t, formula.Observation{Others: []formula.Row{row}}); got != "" {
 		t.Errorf("an answer without STATUS raises %q", got)
 	}
 }
@@ -58,7 +60,7 @@ func TestChange_FirstAnswerAfterAnOutage_IsNotBlind(t *testing.T) {
 	for _, letter := range "FFUUUUF" {
 		b.tick(letter)
 	}
-	if it := b.evaluator.slots[0].items[0]; it.verdict != Unknown || it.unknownSamples >= unknownSamplesToBlind {
+	if it := b.evaluator.slots[0].items[0]; it.verdict != formula.Unknown || it.unknownSamples >= unknownSamplesToBlind {
 		t.Errorf("%v for %d samples", it.verdict, it.unknownSamples)
 	}
 }

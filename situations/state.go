@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations/availability"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // State is the data about an item that persists between samples. The zero value is an item without
@@ -109,14 +111,14 @@ type storedState struct {
 	Served       int64                    `json:"served,omitempty"`
 	Stranded     int64                    `json:"stranded,omitempty"`
 	NoneStranded bool                     `json:"none_stranded,omitempty"`
-	Reader       Reader                   `json:"reader,omitzero"`
+	Reader       formula.Reader           `json:"reader,omitzero"`
 	Early        bool                     `json:"early,omitempty"`
 	Outpaced     bool                     `json:"outpaced,omitempty"`
 	Backouts     bool                     `json:"backouts,omitempty"`
 	Overran      bool                     `json:"overran,omitempty"`
 	HalfFull     bool                     `json:"half_full,omitempty"`
 	Overdue      bool                     `json:"overdue,omitempty"`
-	Lever        Verb                     `json:"lever,omitempty"`
+	Lever        formula.Verb             `json:"lever,omitempty"`
 	Move         string                   `json:"move,omitempty"`
 	Observer     string                   `json:"observer,omitempty"`
 	Lacking      string                   `json:"lacking,omitempty"`
@@ -195,9 +197,9 @@ func fromUnixNanos(n int64) time.Time {
 }
 
 // fingerprintOf hashes the formulas, so that a count that began with one formula is not completed with another.
-func fingerprintOf(s *Situation) uint64 {
+func fingerprintOf(s *rule.Situation) uint64 {
 	h := fnv.New64a()
-	for _, f := range []*Formula{s.Formula, s.Recovery} {
+	for _, f := range []*formula.Formula{s.Formula, s.Recovery} {
 		if f != nil {
 			fmt.Fprint(h, f.String())
 		}

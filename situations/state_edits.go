@@ -7,6 +7,9 @@ import (
 	"hash/fnv"
 	"slices"
 	"strings"
+
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // A value change or a move describes how things must be while an item is open. So it applies at once if an edit adds
@@ -16,8 +19,8 @@ import (
 const ReasonGained = "an edit has added the action"
 
 // digestOf identifies a value change or a move by its effect. It returns "" for other actions.
-func digestOf(a *Action) string {
-	if a.Verb.Attr() == "" && (a.Verb != VerbRedistribute || a.Never) {
+func digestOf(a *rule.Action) string {
+	if a.Verb.Attr() == "" && (a.Verb != formula.VerbRedistribute || a.Never) {
 		return ""
 	}
 	h := fnv.New64a()
@@ -29,7 +32,7 @@ func digestOf(a *Action) string {
 }
 
 // digestsOf returns State.dispatched for a list of actions. It is never blank, which would mean unknown.
-func digestsOf(actions []Action) string {
+func digestsOf(actions []rule.Action) string {
 	list := "+"
 	for i := range actions {
 		if digest := digestOf(&actions[i]); digest != "" {
@@ -39,20 +42,20 @@ func digestsOf(actions []Action) string {
 	return list
 }
 
-func (s *State) lacks(a Action) bool {
+func (s *State) lacks(a rule.Action) bool {
 	return s.dispatched != "" && !strings.Contains(s.dispatched, digestOf(&a))
 }
 
 // gainedActions returns the actions of a rule that an open item must still run because of an edit.
-func (s *State) gainedActions(actions []Action) []Action {
+func (s *State) gainedActions(actions []rule.Action) []rule.Action {
 	if s.overruled || s.Phase != Open {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(actions), func(a Action) bool { return !s.lacks(a) })
+	return slices.DeleteFunc(slices.Clone(actions), func(a rule.Action) bool { return !s.lacks(a) })
 }
 
 // GainedActions returns the actions that an item would run at once if its rule had these.
-func (r *Runner) GainedActions(k Key, actions []Action) []Action {
+func (r *Runner) GainedActions(k rule.Key, actions []rule.Action) []rule.Action {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if it := r.evaluator.findItem(k); it != nil && it.state != nil {
@@ -62,9 +65,9 @@ func (r *Runner) GainedActions(k Key, actions []Action) []Action {
 }
 
 // dispatchGained updates State.dispatched after the state machine has run, and adds the intent for an edit.
-func (t *tickRun) dispatchGained(it *item, st *State, edge Edge, row *Row) {
+func (t *tickRun) dispatchGained(it *item, st *State, edge rule.Edge, row *formula.Row) {
 	s := it.situation
-	isStillTrue := row != nil && st.Phase == Open && (it.verdict == True || it.verdict == Hold)
+	isStillTrue := row != nil && st.Phase == Open && (it.verdict == formula.True || it.verdict == formula.Hold)
 	switch {
 	case !st.Acted:
 		st.dispatched, st.overruled = "", false
@@ -75,7 +78,7 @@ func (t *tickRun) dispatchGained(it *item, st *State, edge Edge, row *Row) {
 	case st.dispatched != s.digests && isStillTrue && !s.inMaintenance && !it.reapply && !it.onlyMeasures:
 		if gained := st.gainedActions(s.Actions); len(gained) > 0 {
 			st.Sequence++
-			in, _ := t.buildIntent(t.key(s, it.slot.queue), s, st, EdgeRepeat, row)
+			in, _ := t.buildIntent(t.key(s, it.slot.queue), s, st, rule.EdgeRepeat, row)
 			in.Actions, in.Reason, in.SplitOff = t.applyNeverRedistribute(gained, row), ReasonGained, true
 			t.out.intents = append(t.out.intents, in)
 		}
@@ -85,7 +88,7 @@ func (t *tickRun) dispatchGained(it *item, st *State, edge Edge, row *Row) {
 
 // Overrule records that an operator has restored the values of some items, or cancelled their moves. A key without a
 // situation stands for all rules. The next sample stores the mark.
-func (r *Runner) Overrule(keys []Key) {
+func (r *Runner) Overrule(keys []rule.Key) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, k := range keys {
@@ -111,7 +114,7 @@ func (it *item) isOverruled(st *State) bool {
 }
 
 // OverruleStored is Overrule for a store that no runner uses.
-func OverruleStored(ctx context.Context, store StateStore, keys []Key) error {
+func OverruleStored(ctx context.Context, store StateStore, keys []rule.Key) error {
 	records, err := store.Load()
 	if err != nil {
 		return err
@@ -126,8 +129,8 @@ func OverruleStored(ctx context.Context, store StateStore, keys []Key) error {
 }
 
 // overrule marks and stores a state that no sample updates, if keys has its item.
-func (b *batch) overrule(k Key, st *State, keys []Key) {
-	if st.Acted && (slices.Contains(keys, k) || slices.Contains(keys, Key{QMgr: k.QMgr, Queue: k.Queue})) {
+func (b *batch) overrule(k rule.Key, st *State, keys []rule.Key) {
+	if st.Acted && (slices.Contains(keys, k) || slices.Contains(keys, rule.Key{QMgr: k.QMgr, Queue: k.Queue})) {
 		st.overruled = true
 		data, _ := st.encode() // plain fields only: cannot fail
 		b.changes = append(b.changes, ItemChange{Key: k, Data: data})

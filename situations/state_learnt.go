@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations/availability"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // droppedValue is a stored, learnt value that made no sense.
 type droppedValue struct {
-	key  Key
+	key  rule.Key
 	text string // the name and the value
 }
 

@@ -11,6 +11,8 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/situations/availability/availabilitytest"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 func TestAvailability_StoresNoPeriodFromAClockThatWasSetBack(t *testing.T) {
@@ -25,7 +27,7 @@ func TestAvailability_StoresNoPeriodFromAClockThatWasSetBack(t *testing.T) {
 }
 
 // startFromRecords returns the log and the error of a runner's start.
-func startFromRecords(rules *RuleSet, records map[Key][]byte) (string, error) {
+func startFromRecords(rules *rule.Set, records map[rule.Key][]byte) (string, error) {
 	var log strings.Builder
 	f := newFakeQM()
 	f.records = records
@@ -41,7 +43,7 @@ func TestAvailability_StartsFromEveryStateThatItStores(t *testing.T) {
 	}
 	testseed.Check(t, func(rt *rapid.T) {
 		b := newOutageBench(t, "redistribute: true, max_wait: "+rapid.SampledFrom([]string{"6s", "1m"}).Draw(rt, "max_wait"))
-		s, env := b.last.Next("0/0/0/0"), Attributes{QUEUE: "Q", GET: Enabled, LastGet: 1}
+		s, env := b.last.Next("0/0/0/0"), formula.Attributes{QUEUE: "Q", GET: formula.Enabled, LastGet: 1}
 		for range 60 {
 			s.At = s.At.Add(seconds(rt, "clock", 1, 1, 10, 10, 0, -1, -600, 600, -1e8, 1e8))
 			env.IPPROCS = rapid.IntRange(0, 1).Draw(rt, "readers")
@@ -97,7 +99,7 @@ func TestNew_DropsALearntValueThatMakesNoSense(t *testing.T) {
 	} {
 		b := newOutageBench(t, "")
 		b.want("1/0 0/1 0/2 0/3", ". . L !")
-		key := Key{Situation: "Q.idle", QMgr: "QM2", Queue: "Q"}
+		key := rule.Key{Situation: "Q.idle", QMgr: "QM2", Queue: "Q"}
 		b.store[key] = []byte(strings.TrimSuffix(string(b.store[key]), "}") + "," + wrong + "}")
 		log, err := startFromRecords(b.rules, b.store)
 		if err != nil || strings.Count(log, "[WARN]") != 1 || !strings.Contains(log, name) {

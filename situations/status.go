@@ -1,6 +1,11 @@
 package situations
 
-import "time"
+import (
+	"time"
+
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
+)
 
 // Status is a copy of the runner's data for the API and the command line.
 type Status struct {
@@ -21,9 +26,9 @@ type Status struct {
 
 // ItemStatus is one item of one situation.
 type ItemStatus struct {
-	Key      Key
+	Key      rule.Key
 	Phase    Phase
-	Verdict  Verdict
+	Verdict  formula.Verdict
 	Since    time.Time      // time of the last change of the verdict
 	Opened   time.Time      // when the item opened; zero if it is not open
 	Values   map[string]any // attributes in the formula; nil for an unknown value
@@ -32,7 +37,7 @@ type ItemStatus struct {
 	Acted    bool
 	Observe  bool // the rule only observes
 	// OpeningRow is from the sample that opened the item. It is nil if that was before the start of the runner.
-	OpeningRow *Row
+	OpeningRow *formula.Row
 	// Alerting is set while the item has an open alert. That can begin later than the item opened.
 	Alerting bool
 	// LastActed is when an edge of the item was last dispatched, zero for never.
@@ -43,7 +48,7 @@ type ItemStatus struct {
 	// Overruled is set if an operator has restored the item's values or cancelled its move in this outage.
 	Overruled bool
 	// Suppressed are the actions that a maintenance window suppresses.
-	Suppressed []Action
+	Suppressed []rule.Action
 	// Reason explains why the instance is not served. Only availability rules set it.
 	Reason string
 	// Doubtful is set if the instance counts as served, although messages have waited for about an interval and a
@@ -61,24 +66,24 @@ type ItemStatus struct {
 // OpenAlert is an open item of a situation with an alert, as it is sent to Alertmanager. It is
 // listed as long as it is open, even while its verdict is unknown.
 type OpenAlert struct {
-	Key         Key
+	Key         rule.Key
 	Labels      map[string]string // identity: alertname, severity, qmgr, queue or channel, cluster and the rule's own
 	Annotations map[string]string // summary, description, runbook_url, with names replaced
 	StartsAt    time.Time
-	Verdict     Verdict
+	Verdict     formula.Verdict
 	Blind       bool
 	Flapping    bool
 }
 
 // FlappingItem is an item whose condition changes too often.
 type FlappingItem struct {
-	Key   Key
+	Key   rule.Key
 	Since time.Time
 }
 
 // BlindItem is an item that has been unknown for three samples or more. If the whole queue manager
 // does not answer, there is a single BlindItem without situation and queue.
 type BlindItem struct {
-	Key   Key
+	Key   rule.Key
 	Since time.Time
 }

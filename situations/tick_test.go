@@ -11,7 +11,10 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // The letters T, F, U and G in this file stand for samples; see evaluatorBench.observation.
@@ -40,11 +43,11 @@ func TestProperty_ComplementaryNeverBoth(t *testing.T) {
 		b := newEvaluatorBench(t, rules)
 		for _, letter := range drawWalk(rt, "TFUG") {
 			b.tick(letter)
-			idle, read := b.evaluator.findItem(Key{Situation: "idle", QMgr: "QM2", Queue: name}), b.evaluator.findItem(Key{Situation: "read", QMgr: "QM2", Queue: name})
+			idle, read := b.evaluator.findItem(rule.Key{Situation: "idle", QMgr: "QM2", Queue: name}), b.evaluator.findItem(rule.Key{Situation: "read", QMgr: "QM2", Queue: name})
 			if idle == nil || read == nil {
 				continue
 			}
-			if idle.verdict == True && read.verdict == True || (idle.verdict == Unknown) != (read.verdict == Unknown) {
+			if idle.verdict == formula.True && read.verdict == formula.True || (idle.verdict == formula.Unknown) != (read.verdict == formula.Unknown) {
 				rt.Fatalf("idle is %s and read is %s", idle.verdict, read.verdict)
 			}
 			open := func(it *item) bool { return it.state != nil && it.state.isOpen() }
@@ -74,7 +77,7 @@ situations:
 		for _, letter := range drawWalk(rt, "TFUG") {
 			b.tick(letter)
 		}
-		it := b.evaluator.findItem(Key{Situation: "idle", QMgr: "QM2", Queue: name})
+		it := b.evaluator.findItem(rule.Key{Situation: "idle", QMgr: "QM2", Queue: name})
 		acted := it != nil && it.state != nil && it.state.Acted
 		before := len(b.sent)
 		b.rules = mustLoad(t, "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations: []\n")
@@ -89,7 +92,7 @@ situations:
 			rt.Fatalf("left: %d records, %d alerts", len(b.store), len(b.evaluator.alerts()))
 		}
 		ends := b.sent[before:]
-		if acted != (len(ends) == 1) || acted && (ends[0].Edge != EdgeClear || len(ends[0].Actions) != 1 || ends[0].Actions[0].Verb != VerbRevert) {
+		if acted != (len(ends) == 1) || acted && (ends[0].Edge != rule.EdgeClear || len(ends[0].Actions) != 1 || ends[0].Actions[0].Verb != formula.VerbRevert) {
 			rt.Fatalf("acted %v, and the removal sent %+v", acted, ends)
 		}
 	})
@@ -165,27 +168,27 @@ situations:
 	for _, tc := range []struct {
 		depth int
 		age   int // -1: no value
-		want  Verdict
+		want  formula.Verdict
 		edges string
 	}{
-		{50, 0, Hold, ""},
-		{101, 0, True, "deep open"},
-		{50, 0, Hold, "deep open"},
-		{9, 90, Hold, "deep open"},
-		{9, -1, Unknown, "deep open"},
-		{9, 0, False, "deep open, deep clear"},
-		{50, 0, Hold, "deep open, deep clear"},
+		{50, 0, formula.Hold, ""},
+		{101, 0, formula.True, "deep open"},
+		{50, 0, formula.Hold, "deep open"},
+		{9, 90, formula.Hold, "deep open"},
+		{9, -1, formula.Unknown, "deep open"},
+		{9, 0, formula.False, "deep open, deep clear"},
+		{50, 0, formula.Hold, "deep open, deep clear"},
 	} {
 		b.n++
 		b.at = benchStart.Add(time.Duration(b.n) * 5 * minute)
-		row := Row{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL", Env: Attributes{QUEUE: "DCQ1", CURDEPTH: tc.depth, MSGAGE: tc.age}}
+		row := formula.Row{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL", Env: formula.Attributes{QUEUE: "DCQ1", CURDEPTH: tc.depth, MSGAGE: tc.age}}
 		if tc.age < 0 {
 			row.Missing = []string{"MSGAGE"}
 		}
 		out := b.evaluate(completeSample(b.at, row))
 		b.commit(&out)
 		b.evaluator.apply(&out)
-		if it := b.evaluator.findItem(Key{Situation: "deep", QMgr: "QM2", Queue: "DCQ1"}); it.verdict != tc.want || b.edges() != tc.edges {
+		if it := b.evaluator.findItem(rule.Key{Situation: "deep", QMgr: "QM2", Queue: "DCQ1"}); it.verdict != tc.want || b.edges() != tc.edges {
 			t.Errorf("depth %d, age %d: %s, edges %q; want %s, %q", tc.depth, tc.age, it.verdict, b.edges(), tc.want, tc.edges)
 		}
 	}
@@ -194,7 +197,7 @@ situations:
 // Outside its served hours a situation does not open, and an open one stays open.
 func TestServed_DecidesWhatOpens(t *testing.T) {
 	t.Parallel()
-	rules, problems := Load(File{Name: "r.yaml", Data: []byte(`version: 3
+	rules, problems := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(`version: 3
 timezone: UTC
 defaults: {sample: 1h, for: 1 sample}
 situations:
@@ -208,16 +211,16 @@ situations:
 	}
 	s := &liveSituation{Situation: rules.Situations[0]}
 	var e formula.Evaluation
-	row := Row{Queue: "Q", Env: Attributes{QUEUE: "Q"}}
+	row := formula.Row{Queue: "Q", Env: formula.Attributes{QUEUE: "Q"}}
 	e.Load(&row, ^uint64(0))
-	for served, want := range map[bool]Verdict{true: True, false: Hold} {
+	for served, want := range map[bool]formula.Verdict{true: formula.True, false: formula.Hold} {
 		it := &item{situation: s}
 		if s.readersExpected = served; it.evaluate(&e, nil) != want {
 			t.Errorf("served %v: %v, want %v", served, it.evaluate(&e, nil), want)
 		}
 	}
-	if !strings.Contains(string(PrintRedacted(rules)), `served: "Mon-Fri 06:00-20:00"`) {
-		t.Errorf("printed:\n%s", PrintRedacted(rules))
+	if !strings.Contains(string(rule.PrintRedacted(rules)), `served: "Mon-Fri 06:00-20:00"`) {
+		t.Errorf("printed:\n%s", rule.PrintRedacted(rules))
 	}
 }
 
@@ -228,11 +231,11 @@ func openAfter(t *testing.T, rules string, samples ...string) string {
 	ev := newEvaluator("QM1", mustLoad(t, "version: 3\ndefaults: {sample: 1m, for: 1 sample}\nsituations:\n"+rules), time.Unix(0, 0))
 	at := time.Unix(1000, 0)
 	for _, sample := range samples {
-		obs := &Observation{QMgr: "QM1", At: at, Complete: true, Repository: true}
+		obs := &formula.Observation{QMgr: "QM1", At: at, Complete: true, Repository: true}
 		for queue := range strings.FieldsSeq(sample) {
-			env := Attributes{QUEUE: queue[:1]}
+			env := formula.Attributes{QUEUE: queue[:1]}
 			fmt.Sscan(queue[2:], &env.CURDEPTH)
-			obs.Rows = append(obs.Rows, Row{Queue: env.QUEUE, Base: env.QUEUE, Env: env})
+			obs.Rows = append(obs.Rows, formula.Row{Queue: env.QUEUE, Base: env.QUEUE, Env: env})
 		}
 		for _, s := range ev.live {
 			s.due = true
@@ -281,16 +284,16 @@ func drawNames(t *rapid.T, label string) []string {
 // selector reports whether any situation does.
 func TestWatchers_FindAllThatMatch(t *testing.T) {
 	t.Parallel()
-	deep, err := NewFormula("CURDEPTH > 5", Lever{})
+	deep, err := formula.New("CURDEPTH > 5", formula.Lever{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	testseed.Check(t, func(t *rapid.T) {
-		rules := &RuleSet{}
+		rules := &rule.Set{}
 		for i := range rapid.IntRange(0, 8).Draw(t, "situations") {
-			s := &Situation{Name: fmt.Sprint("S", i), Enabled: true, Distribution: NewNames("all"), Formula: deep, Watch: Watch{Queue: NewNames(drawNames(t, "names")...)}}
+			s := &rule.Situation{Name: fmt.Sprint("S", i), Enabled: true, Distribution: rule.NewNames("all"), Formula: deep, Watch: rule.Watch{Queue: rule.NewNames(drawNames(t, "names")...)}}
 			if rapid.Bool().Draw(t, "cluster") {
-				s.Watch.Cluster = NewNames("C1")
+				s.Watch.Cluster = rule.NewNames("C1")
 			}
 			rules.Situations = append(rules.Situations, s)
 		}
@@ -298,7 +301,7 @@ func TestWatchers_FindAllThatMatch(t *testing.T) {
 		selects := rules.Selector("QM1")
 		for range 4 {
 			name := rapid.SampledFrom([]string{"A", "B", "AB", "SYSTEM.X"}).Draw(t, "queue")
-			row := Row{Queue: name, System: name == "SYSTEM.X", Env: Attributes{QUEUE: name}}
+			row := formula.Row{Queue: name, System: name == "SYSTEM.X", Env: formula.Attributes{QUEUE: name}}
 			if rapid.Bool().Draw(t, "clustered") {
 				row.Clusters = []string{"C1"}
 			}
@@ -329,24 +332,24 @@ func TestDistribution_DecidesEveryEffect(t *testing.T) {
 		probes = "probes: [{name: check, command: [/opt/check.sh]}]\n"
 		idle   = "watch: {queue: Q}, formula: IPPROCS == 0"
 	)
-	row := &Row{Queue: "Q", Base: "Q", Clusters: []string{"C1"}}
-	probed := func(rs *RuleSet) bool { return len(rs.ProbesOf("QM1")) > 0 }
-	selected := func(rs *RuleSet) bool { return rs.Selector("QM1")(row) }
+	row := &formula.Row{Queue: "Q", Base: "Q", Clusters: []string{"C1"}}
+	probed := func(rs *rule.Set) bool { return len(rs.ProbesOf("QM1")) > 0 }
+	selected := func(rs *rule.Set) bool { return rs.Selector("QM1")(row) }
 	for name, tt := range map[string]struct {
 		keys   string
-		effect func(*RuleSet) bool
+		effect func(*rule.Set) bool
 	}{
 		"a watched probe":      {`watch: {probe: check}, formula: RESULT == "FAILED"`, probed},
 		"a probe in a formula": {`watch: {queue: Q}, formula: 'not PROBE("check")'`, probed},
 		"a selected queue":     {idle, selected},
 		"a queue's lever":      {"watch: {qmgr: QM1}, formula: CONNS == 0, actions: [{suspend: all}]", selected},
-		"needs":                {idle, func(rs *RuleSet) bool { return !reflect.DeepEqual(rs.Needs("QM1"), Needs{}) }},
-		"a watched group":      {idle, func(rs *RuleSet) bool { return rs.Watches("QM1", GroupQueue) }},
-		"evaluation":           {idle, func(rs *RuleSet) bool { return len(newEvaluator("QM1", rs, time.Unix(0, 0)).live) > 0 }},
-		"a missing queue":      {idle, func(rs *RuleSet) bool { return len(rs.Unfound(&Observation{QMgr: "QM1", Complete: true})) > 0 }},
-		"redistribute: never":  {idle + ", actions: [{redistribute: never}]", func(rs *RuleSet) bool { return rs.NeverRedistribute("QM1", row) }},
-		"monitoring that is off": {"watch: {queue: Q}, formula: MSGAGE > 5", func(rs *RuleSet) bool {
-			return len(rs.Unmeasured("QM1", "mqi", &Observation{Rows: []Row{{Queue: "Q", Missing: []string{"MSGAGE"}}}})) > 0
+		"needs":                {idle, func(rs *rule.Set) bool { return !reflect.DeepEqual(rs.Needs("QM1"), rule.Needs{}) }},
+		"a watched group":      {idle, func(rs *rule.Set) bool { return rs.Watches("QM1", formula.GroupQueue) }},
+		"evaluation":           {idle, func(rs *rule.Set) bool { return len(newEvaluator("QM1", rs, time.Unix(0, 0)).live) > 0 }},
+		"a missing queue":      {idle, func(rs *rule.Set) bool { return len(rs.Unfound(&formula.Observation{QMgr: "QM1", Complete: true})) > 0 }},
+		"redistribute: never":  {idle + ", actions: [{redistribute: never}]", func(rs *rule.Set) bool { return rs.NeverRedistribute("QM1", row) }},
+		"monitoring that is off": {"watch: {queue: Q}, formula: MSGAGE > 5", func(rs *rule.Set) bool {
+			return len(rs.Unmeasured("QM1", "mqi", &formula.Observation{Rows: []formula.Row{{Queue: "Q", Missing: []string{"MSGAGE"}}}})) > 0
 		}},
 	} {
 		for where, runs := range distributions {

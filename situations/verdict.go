@@ -8,7 +8,7 @@ import (
 )
 
 // evaluateItem evaluates the formulas of an item on the loaded row, and applies the verdict.
-func (t *tickRun) evaluateItem(it *item, row *Row, refs []Verdict) {
+func (t *tickRun) evaluateItem(it *item, row *formula.Row, refs []formula.Verdict) {
 	if it.situation.goesByReadings(it, row) {
 		t.evaluateReading(it, row, refs)
 		return
@@ -16,7 +16,7 @@ func (t *tickRun) evaluateItem(it *item, row *Row, refs []Verdict) {
 	t.evaluateValues(it, row, refs)
 }
 
-func (t *tickRun) evaluateValues(it *item, row *Row, refs []Verdict) {
+func (t *tickRun) evaluateValues(it *item, row *formula.Row, refs []formula.Verdict) {
 	if it.trackBlankAges(row, t.at, t.qmgrStarted) {
 		t.evaluateWithBlankAges(it, row, refs)
 		return
@@ -26,52 +26,52 @@ func (t *tickRun) evaluateValues(it *item, row *Row, refs []Verdict) {
 }
 
 // evaluate combines the formula, the recovery and the hours into one verdict.
-func (it *item) evaluate(e *formula.Evaluation, refs []Verdict) Verdict {
+func (it *item) evaluate(e *formula.Evaluation, refs []formula.Verdict) formula.Verdict {
 	return it.situation.applyHours(it.evaluateFormulas(e, refs))
 }
 
 // applyHours applies the keys during and served to a verdict.
-func (s *liveSituation) applyHours(v Verdict) Verdict {
+func (s *liveSituation) applyHours(v formula.Verdict) formula.Verdict {
 	switch {
 	case s.outsideHours:
-		return False
-	case v == True && !s.readersExpected:
-		return Hold // an open item stays open, and a closed one does not open
+		return formula.False
+	case v == formula.True && !s.readersExpected:
+		return formula.Hold // an open item stays open, and a closed one does not open
 	}
 	return v
 }
 
 // evaluateFormulas combines the formula and the recovery. An item must not open if a missing value would keep it
 // from clearing. So an item that may open without a value also clears without it.
-func (it *item) evaluateFormulas(e *formula.Evaluation, refs []Verdict) Verdict {
+func (it *item) evaluateFormulas(e *formula.Evaluation, refs []formula.Verdict) formula.Verdict {
 	s := it.situation
 	lacking := s.lackingAttrs(it.state)
 	formulaSeries, recoverySeries := it.historySeries()
 	e.Inputs = formula.Inputs{History: formulaSeries, Situations: refs, HostValues: s.hostValues}
 	v := e.Eval(s.Formula)
-	if v == Unknown && lacking != 0 && e.EvalWithout(s.Formula, lacking, Unknown) == False {
-		v = False
+	if v == formula.Unknown && lacking != 0 && e.EvalWithout(s.Formula, lacking, formula.Unknown) == formula.False {
+		v = formula.False
 	}
-	if v == Unknown && rule.DecidesWithout(&s.Watch, e.Row) {
-		v = False
+	if v == formula.Unknown && rule.DecidesWithout(&s.Watch, e.Row) {
+		v = formula.False
 	}
-	if v != False || s.Recovery == nil {
+	if v != formula.False || s.Recovery == nil {
 		return v
 	}
 	e.Inputs = s.recoveryInputs(recoverySeries, refs)
 	recovered := e.Eval(s.Recovery)
-	if recovered == Unknown && lacking != 0 {
-		recovered = e.EvalWithout(s.Recovery, lacking, True)
+	if recovered == formula.Unknown && lacking != 0 {
+		recovered = e.EvalWithout(s.Recovery, lacking, formula.True)
 	}
 	switch {
-	case recovered == True:
-		return False
-	case recovered == False:
-		return Hold
+	case recovered == formula.True:
+		return formula.False
+	case recovered == formula.False:
+		return formula.Hold
 	case !it.isOpenNow(nil):
-		return False // a closed item needs no recovery
+		return formula.False // a closed item needs no recovery
 	}
-	return Unknown
+	return formula.Unknown
 }
 
 // lackingAttrs returns the bits of State.lacking. st may be nil.
@@ -90,9 +90,9 @@ func (s *liveSituation) lackingAttrs(st *State) uint64 {
 }
 
 // stillLacking returns the next value of State.lacking, after the loaded row got the verdict v.
-func (t *tickRun) stillLacking(s *liveSituation, before *State, v Verdict) string {
+func (t *tickRun) stillLacking(s *liveSituation, before *State, v formula.Verdict) string {
 	candidates := s.lackingAttrs(before)
-	if v == True && !before.isOpen() {
+	if v == formula.True && !before.isOpen() {
 		candidates = rule.UsedAttrs(s.Situation)
 	}
 	var names []string
@@ -104,7 +104,7 @@ func (t *tickRun) stillLacking(s *liveSituation, before *State, v Verdict) strin
 
 // recoveryInputs returns the inputs of the recovery formula. In refs and s.hostValues, its entries follow those of
 // the formula.
-func (s *liveSituation) recoveryInputs(history []formula.Series, refs []Verdict) formula.Inputs {
+func (s *liveSituation) recoveryInputs(history []formula.Series, refs []formula.Verdict) formula.Inputs {
 	first := formula.InfoOf(s.Formula)
 	return formula.Inputs{
 		History:    history,

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // playRule runs a rule test with one column a minute from Saturday 00:00. open has a letter for each column: x if the
@@ -20,7 +22,7 @@ func playRule(t *testing.T, keys, items, open string) string {
 		text += fmt.Sprintf("      - {at: %dm, item: %s, active: [%s]}\n", i, item, map[rune]string{'x': "R"}[letter])
 	}
 	read := func(string) ([]byte, error) { return []byte(rules), nil }
-	report, problems := RunTests(File{Name: "t.yaml", Data: []byte(text)}, TestOptions{Read: read, Actor: newPlainActor})
+	report, problems := RunTests(yamlfile.File{Name: "t.yaml", Data: []byte(text)}, TestOptions{Read: read, Actor: newPlainActor})
 	if report == nil {
 		t.Fatal(yamlfile.FormatText(problems))
 	}
@@ -111,8 +113,8 @@ situations:
 		for range unknownSamplesToBlind {
 			b.tick(letter)
 		}
-		status := b.evaluator.statusWithoutValues(b.evaluator.findItem(Key{Situation: "R", QMgr: "QM2", Queue: "DCQ1"}))
-		if status.Verdict != Unknown || status.Blind != (letter == 'U') {
+		status := b.evaluator.statusWithoutValues(b.evaluator.findItem(rule.Key{Situation: "R", QMgr: "QM2", Queue: "DCQ1"}))
+		if status.Verdict != formula.Unknown || status.Blind != (letter == 'U') {
 			t.Errorf("after samples %c: verdict %s, blind %t", letter, status.Verdict, status.Blind)
 		}
 	}

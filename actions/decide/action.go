@@ -6,7 +6,8 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Result is the next thing to do with an action: wait, skip it or act.
@@ -53,7 +54,7 @@ func unknownDecision(format string, args ...any) Decision {
 }
 
 // Action returns the decision on the action of an intent with the given index.
-func Action(in *situations.Intent, index int, f *Facts) Decision {
+func Action(in *rule.Intent, index int, f *Facts) Decision {
 	a := &in.Actions[index]
 	if f.Down != "" {
 		return holdDecision(Hold{Code: HoldDown, Text: f.Down})
@@ -65,15 +66,15 @@ func Action(in *situations.Intent, index int, f *Facts) Decision {
 		return unknownDecision("waiting for a sample")
 	}
 	if !f.Present {
-		if !in.Row.Absent || AltersAttributes(a) || a.Verb == situations.VerbRedistribute {
+		if !in.Row.Absent || AltersAttributes(a) || a.Verb == formula.VerbRedistribute {
 			return unknownDecision("the sample has no row of %s", f.Target.Queue)
 		}
 		f.Row = in.Row // the situation is about the missing item
 	}
-	if f.Inactive != "" && a.Verb != situations.VerbEvent {
+	if f.Inactive != "" && a.Verb != formula.VerbEvent {
 		return holdDecision(Hold{Code: HoldInactive, Text: f.Inactive})
 	}
-	if holds := OperatorHolds(f); len(holds) > 0 && in.By == "" && (a.Verb != situations.VerbEvent || f.Maintained) {
+	if holds := OperatorHolds(f); len(holds) > 0 && in.By == "" && (a.Verb != formula.VerbEvent || f.Maintained) {
 		return holdDecision(holds...)
 	}
 	if a.OnlyIf != nil {
@@ -82,16 +83,16 @@ func Action(in *situations.Intent, index int, f *Facts) Decision {
 		}
 	}
 	switch a.Verb {
-	case situations.VerbPut, situations.VerbRank, situations.VerbPriority:
+	case formula.VerbPut, formula.VerbRank, formula.VerbPriority:
 		return unlessDrained(in, f, setOnQueue(in, a, f))
-	case situations.VerbWeight, situations.VerbStartChannel, situations.VerbStopChannel, situations.VerbSuspend, situations.VerbResume:
+	case formula.VerbWeight, formula.VerbStartChannel, formula.VerbStopChannel, formula.VerbSuspend, formula.VerbResume:
 		return setOnChannelOrQMgr(in, a, f)
-	case situations.VerbRevert:
+	case formula.VerbRevert:
 		if a.All {
 			return revertAll(in, f)
 		}
 		return unlessDrained(in, f, revertClaims(in, a, f))
-	case situations.VerbRedistribute:
+	case formula.VerbRedistribute:
 		switch {
 		case a.Never || f.NeverMove:
 			return Decision{Result: NoChange, Reason: "a rule sets redistribute: never for this queue"}
@@ -101,11 +102,11 @@ func Action(in *situations.Intent, index int, f *Facts) Decision {
 			return holdDecision(OperatorHolds(f)...)
 		}
 		return byGuards(in, a, f, KindNeutral)
-	case situations.VerbEvent:
+	case formula.VerbEvent:
 		return byGuards(in, a, f, KindEvent)
-	case situations.VerbExec, situations.VerbMQSC, situations.VerbWebhook:
+	case formula.VerbExec, formula.VerbMQSC, formula.VerbWebhook:
 		// An unsafe value fails the attempt, so that it raises an alert.
-		if _, err := ExpandArguments(a, &f.Row); err != nil && !errors.Is(err, situations.ErrUnsafeValue) {
+		if _, err := ExpandArguments(a, &f.Row); err != nil && !errors.Is(err, formula.ErrUnsafeValue) {
 			return unknownDecision("%v", err)
 		}
 		return byGuards(in, a, f, KindNeutral)
@@ -116,7 +117,7 @@ func Action(in *situations.Intent, index int, f *Facts) Decision {
 
 // restoreOnHold decides an action under a hold with AllowRestore, and reports whether that hold permits it. The
 // action must be decided first, because only the decision shows whether it raises or lowers.
-func restoreOnHold(in *situations.Intent, index int, f *Facts) (Decision, bool) {
+func restoreOnHold(in *rule.Intent, index int, f *Facts) (Decision, bool) {
 	if f.Person == nil || !f.Person.AllowRestore || !AltersAttributes(&in.Actions[index]) {
 		return Decision{}, false
 	}
@@ -129,22 +130,22 @@ func restoreOnHold(in *situations.Intent, index int, f *Facts) (Decision, bool) 
 
 // endsLowering reports whether a raising ends a lowering. Other raisings are new changes, such as promoting a
 // reserve instance or starting a channel that a person has stopped.
-func endsLowering(in *situations.Intent, a *situations.Action, d *Decision, f *Facts) bool {
-	isQueue := f.Target.Item().Group == situations.GroupQueue
-	return a.Verb == situations.VerbRevert || in.Edge == situations.EdgeClear || slices.ContainsFunc(d.Changes, func(c Change) bool {
+func endsLowering(in *rule.Intent, a *rule.Action, d *Decision, f *Facts) bool {
+	isQueue := f.Target.Item().Group == formula.GroupQueue
+	return a.Verb == formula.VerbRevert || in.Edge == rule.EdgeClear || slices.ContainsFunc(d.Changes, func(c Change) bool {
 		isRecorded := f.Outs.Get(f.Target, c.Attr) != nil || f.Claims.get(f.Target, c.Attr) != nil
-		wasLowest := c.Before == "0" || c.Before == situations.Disabled
+		wasLowest := c.Before == "0" || c.Before == formula.Disabled
 		return isRecorded || (isQueue && wasLowest)
 	})
 }
 
 // checkOnlyIf reports whether an action's only_if is true. If not, it returns the decision. The condition
 // is evaluated when the action is due, and again before each further run that moves messages.
-func checkOnlyIf(a *situations.Action, f *Facts) (Decision, bool) {
+func checkOnlyIf(a *rule.Action, f *Facts) (Decision, bool) {
 	switch a.OnlyIf.Eval(&f.Row) {
-	case situations.True:
+	case formula.True:
 		return Decision{}, true
-	case situations.Unknown:
+	case formula.Unknown:
 		return unknownDecision("only_if %s is unknown", wording.Formula(a.OnlyIf.String())), false
 	default:
 		return Decision{Result: NoChange, Reason: fmt.Sprintf("only_if %s is false", wording.Formula(a.OnlyIf.String()))}, false
@@ -152,7 +153,7 @@ func checkOnlyIf(a *situations.Action, f *Facts) (Decision, bool) {
 }
 
 // byGuards decides an action that changes no attribute, so that only the guards can stop it.
-func byGuards(in *situations.Intent, a *situations.Action, f *Facts, k Kind) Decision {
+func byGuards(in *rule.Intent, a *rule.Action, f *Facts, k Kind) Decision {
 	if holds := guardHolds(f, k, a, Lever{}, in); len(holds) > 0 {
 		return holdDecision(holds...)
 	}
@@ -160,10 +161,10 @@ func byGuards(in *situations.Intent, a *situations.Action, f *Facts, k Kind) Dec
 }
 
 // AltersAttributes reports whether an action alters attributes, and so depends on their sampled values.
-func AltersAttributes(a *situations.Action) bool {
-	return a.Verb.Attr() != "" || a.Verb == situations.VerbRevert
+func AltersAttributes(a *rule.Action) bool {
+	return a.Verb.Attr() != "" || a.Verb == formula.VerbRevert
 }
 
 // ByBuiltInRule reports whether an intent comes from an availability rule that measures waits. It is false for a
 // formula, and for a person's request.
-func ByBuiltInRule(in *situations.Intent) bool { return in.MaxWait > 0 }
+func ByBuiltInRule(in *rule.Intent) bool { return in.MaxWait > 0 }

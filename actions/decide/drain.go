@@ -3,7 +3,8 @@ package decide
 import (
 	"slices"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // DrainName marks the data of a drain: it is the reason of its hold, and the owner of its changes. A rule's
@@ -12,11 +13,11 @@ const DrainName = "situationd drain"
 
 // IsDrainHold reports whether a hold is the one that marks its queue manager as drained.
 func IsDrainHold(h *PersonHold) bool {
-	return h.Reason == DrainName && situations.ParseItem(h.Queue).Group == situations.GroupQMgr
+	return h.Reason == DrainName && formula.ParseItem(h.Queue).Group == formula.GroupQMgr
 }
 
 // unlessDrained makes a rule wait with raising the priority of a drained instance, which would attract local senders.
-func unlessDrained(in *situations.Intent, f *Facts, d Decision) Decision {
+func unlessDrained(in *rule.Intent, f *Facts, d Decision) Decision {
 	steers := func(c Change) bool { return c.Attr == attrPriority || c.Attr == AttrUseQ }
 	raises := d.Result == Act && d.Kind == KindRaising && slices.ContainsFunc(d.Changes, steers)
 	if raises && f.Drained && in.By == "" {

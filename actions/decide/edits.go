@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // None is the index of an action that a list lacks.
@@ -14,7 +15,7 @@ const None = -1
 
 // Listed is one action of a rule's text, reduced to the facts that identify it after an edit.
 type Listed struct {
-	Verb situations.Verb `json:"verb"`
+	Verb formula.Verb `json:"verb"`
 	// Effect is a digest of the verb and its arguments, without options such as retry.
 	Effect string `json:"effect"`
 	// Steers is set for a lowering at an opening, and for its undoing at a clearing.
@@ -24,12 +25,12 @@ type Listed struct {
 }
 
 // List describes a rule's actions for the edge of an intent. Each Index is the action's place in the list.
-func List(in *situations.Intent, actions []situations.Action) []Listed {
+func List(in *rule.Intent, actions []rule.Action) []Listed {
 	out := make([]Listed, len(actions))
 	for i := range actions {
 		a := &actions[i]
 		out[i] = Listed{Verb: a.Verb, Effect: EffectOf(a), Steers: Lowers(a, &in.Row), Index: i}
-		if in.Edge == situations.EdgeClear {
+		if in.Edge == rule.EdgeClear {
 			out[i].Steers = AltersAttributes(a) && !a.Lowest()
 		}
 	}
@@ -37,13 +38,13 @@ func List(in *situations.Intent, actions []situations.Action) []Listed {
 }
 
 // EffectOf returns Listed.Effect.
-func EffectOf(a *situations.Action) string {
+func EffectOf(a *rule.Action) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s %q %q %q", a.Verb, a.Value, a.Args, a.Clusters))
 	return hex.EncodeToString(sum[:8])
 }
 
 // Lowers reports whether an action sets its attribute to the lowest value, or below the value in the row.
-func Lowers(a *situations.Action, row *situations.Row) bool {
+func Lowers(a *rule.Action, row *formula.Row) bool {
 	value, known := SampledValue(row, a.Verb.Attr())
 	return a.Lowest() || (known && DirectionOf(a.Verb.Attr(), value, a.Wanted()) == Down)
 }

@@ -6,29 +6,30 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // With Careful, PUT(DISABLED) needs a report from the daemon of every other instance. Lowering the priority does
 // not, because it never makes a put fail.
 func TestDecide_Careful_PutNeedsEveryOtherDaemon(t *testing.T) {
 	t.Parallel()
-	row := func(known bool) situations.Row {
-		return situations.Row{
+	row := func(known bool) formula.Row {
+		return formula.Row{
 			Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
-			Env: situations.Attributes{QUEUE: "DCQ1", PUT: enabled, CLWLPRTY: 5, CLWLUSEQ: UseQAny, CLUSTER: "C1"},
-			Instances: []situations.Instance{
+			Env: formula.Attributes{QUEUE: "DCQ1", PUT: enabled, CLWLPRTY: 5, CLWLUSEQ: UseQAny, CLUSTER: "C1"},
+			Instances: []formula.Instance{
 				{QMgr: "QM2", Local: true, Put: true, ClwlPrty: 5, Reachable: true},
 				{QMgr: "QM3", Put: true, ClwlPrty: 5, Reachable: true, ReadersKnown: known},
 			},
 		}
 	}
-	put := situations.Action{Verb: situations.VerbPut, Value: disabled}
+	put := rule.Action{Verb: formula.VerbPut, Value: disabled}
 	last := put
 	last.AllowLast = true
 	for _, c := range []struct {
 		name     string
-		a        situations.Action
+		a        rule.Action
 		known    bool
 		embedded bool
 		want     string
@@ -36,7 +37,7 @@ func TestDecide_Careful_PutNeedsEveryOtherDaemon(t *testing.T) {
 		{name: "QM3 is not a peer", a: put, want: "held peers: the daemon of QM3 is not among the peers"},
 		{name: "QM3 is a peer", a: put, known: true, want: "PUT ENABLED->DISABLED"},
 		{name: "allow_last", a: last, want: "PUT ENABLED->DISABLED"},
-		{name: "priority", a: situations.Action{Verb: situations.VerbPriority, Value: "0", UseQ: "any"}, want: "CLWLPRTY 5->0"},
+		{name: "priority", a: rule.Action{Verb: formula.VerbPriority, Value: "0", UseQ: "any"}, want: "CLWLPRTY 5->0"},
 		{name: "the embedded engine", a: put, embedded: true, want: "PUT ENABLED->DISABLED"},
 	} {
 		f := factsOf(row(c.known))
@@ -49,33 +50,33 @@ func TestDecide_Careful_PutNeedsEveryOtherDaemon(t *testing.T) {
 
 func TestDecide_Inactive_HoldsEverythingButEvents(t *testing.T) {
 	t.Parallel()
-	f := factsOf(situations.Row{Queue: "Q", Type: "QLOCAL", Env: situations.Attributes{QUEUE: "Q", PUT: disabled}})
+	f := factsOf(formula.Row{Queue: "Q", Type: "QLOCAL", Env: formula.Attributes{QUEUE: "Q", PUT: disabled}})
 	f.Inactive = "the daemon on host7 acts for QM2"
-	for _, a := range []situations.Action{{Verb: situations.VerbPut, Value: enabled}, {Verb: situations.VerbExec, Args: []string{"x"}}, {Verb: situations.VerbRevert}} {
+	for _, a := range []rule.Action{{Verb: formula.VerbPut, Value: enabled}, {Verb: formula.VerbExec, Args: []string{"x"}}, {Verb: formula.VerbRevert}} {
 		if got := summary(decideOne(f, a)); got != "held inactive: the daemon on host7 acts for QM2" {
 			t.Errorf("%s: %s", a.Verb, got)
 		}
 	}
-	if got := decideOne(f, situations.Action{Verb: situations.VerbEvent}); got.Result != Act {
+	if got := decideOne(f, rule.Action{Verb: formula.VerbEvent}); got.Result != Act {
 		t.Errorf("an event: %s", summary(got))
 	}
 }
 
 func TestGuard_TriggeredQueues(t *testing.T) {
 	t.Parallel()
-	canFire := situations.Row{OnDemand: true}
-	cannotFire := situations.Row{OnDemand: true, TriggerFault: "it has no INITQ"}
-	belowDepth := situations.Row{OnDemand: true, BelowTriggerDepth: true}
+	canFire := formula.Row{OnDemand: true}
+	cannotFire := formula.Row{OnDemand: true, TriggerFault: "it has no INITQ"}
+	belowDepth := formula.Row{OnDemand: true, BelowTriggerDepth: true}
 	for name, c := range map[string]struct {
-		intent situations.Intent
+		intent rule.Intent
 		held   [3]bool // for canFire, cannotFire and belowDepth
 	}{
-		"a formula":       {situations.Intent{Origin: situations.CustomRule}, [3]bool{true, true, true}},
-		"an availability": {situations.Intent{Origin: situations.BuiltInRule, MaxWait: time.Minute}, [3]bool{false, false, true}},
-		"a person":        {situations.Intent{By: "anna"}, [3]bool{true, false, true}},
+		"a formula":       {rule.Intent{Origin: rule.CustomRule}, [3]bool{true, true, true}},
+		"an availability": {rule.Intent{Origin: rule.BuiltInRule, MaxWait: time.Minute}, [3]bool{false, false, true}},
+		"a person":        {rule.Intent{By: "anna"}, [3]bool{true, false, true}},
 	} {
-		for i, row := range []situations.Row{canFire, cannotFire, belowDepth} {
-			for k, a := range map[Kind]situations.Action{KindLowering: put(disabled), KindNeutral: moving} {
+		for i, row := range []formula.Row{canFire, cannotFire, belowDepth} {
+			for k, a := range map[Kind]rule.Action{KindLowering: put(disabled), KindNeutral: moving} {
 				codes := Codes(guardHolds(&Facts{Row: row}, k, &a, Lever{}, &c.intent))
 				if slices.Contains(codes, string(HoldTrigger)) != c.held[i] {
 					t.Errorf("%s, %s of %+v: held by %v", name, a.Verb, row, codes)
@@ -102,11 +103,11 @@ func TestGraceFor(t *testing.T) {
 }
 
 // overlapping returns a row with instances on QM1, QM2 and QM3, each in two clusters. QM2 is the local one.
-func overlapping() *situations.Row {
-	row := &situations.Row{Queue: queueName, Clusters: []string{"C1", "C2"}, InstancesKnown: true}
+func overlapping() *formula.Row {
+	row := &formula.Row{Queue: queueName, Clusters: []string{"C1", "C2"}, InstancesKnown: true}
 	for _, cluster := range row.Clusters {
 		for _, qmgr := range []string{"QM1", "QM2", "QM3"} {
-			row.Instances = append(row.Instances, situations.Instance{
+			row.Instances = append(row.Instances, formula.Instance{
 				QMgr: qmgr, Cluster: cluster, Local: qmgr == "QM2", Put: true, Reachable: true, Readers: 1, ReadersKnown: true,
 			})
 		}
@@ -118,7 +119,7 @@ func TestGuards_OverlappingClusters_CountEachInstanceOnce(t *testing.T) {
 	t.Parallel()
 	row, lower := overlapping(), put(disabled)
 	lever := leverOf(&lower, false)
-	half := situations.GuardLimits{AvailableSet: true, Available: 50, Percent: true}
+	half := rule.GuardLimits{AvailableSet: true, Available: 50, Percent: true}
 	if need := RequiredInstances(&lower, &half, row, lever); need != 2 {
 		t.Errorf("half of three instances are %d", need)
 	}

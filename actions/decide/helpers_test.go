@@ -4,7 +4,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const queueName = "DCQ1"
@@ -12,31 +13,31 @@ const queueName = "DCQ1"
 var localQueue = Target{QMgr: "QM2", Queue: queueName}
 
 const (
-	open   = situations.EdgeOpen
-	closed = situations.EdgeClear
+	open   = rule.EdgeOpen
+	closed = rule.EdgeClear
 )
 
-var moving = situations.Action{Verb: situations.VerbRedistribute}
+var moving = rule.Action{Verb: formula.VerbRedistribute}
 
-func rank(value string) situations.Action {
-	return situations.Action{Verb: situations.VerbRank, Value: value}
+func rank(value string) rule.Action {
+	return rule.Action{Verb: formula.VerbRank, Value: value}
 }
 
-func put(value string) situations.Action {
-	return situations.Action{Verb: situations.VerbPut, Value: value}
+func put(value string) rule.Action {
+	return rule.Action{Verb: formula.VerbPut, Value: value}
 }
 
 var (
-	channelItem = situations.ChannelItem("TO.QM2").String()
-	qmgrItem    = situations.QMgrItem("QM2").String()
+	channelItem = formula.ChannelItem("TO.QM2").String()
+	qmgrItem    = formula.QMgrItem("QM2").String()
 )
 
 // clusterQueue returns a queue of QM2 in C1 with a second instance on QM3. otherTakesPuts is that instance's PUT.
-func clusterQueue(name string, otherTakesPuts bool) situations.Row {
-	return situations.Row{
+func clusterQueue(name string, otherTakesPuts bool) formula.Row {
+	return formula.Row{
 		Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
-		Env: situations.Attributes{QUEUE: name, CLUSTER: "C1", PUT: enabled},
-		Instances: []situations.Instance{
+		Env: formula.Attributes{QUEUE: name, CLUSTER: "C1", PUT: enabled},
+		Instances: []formula.Instance{
 			{QMgr: "QM2", Cluster: "C1", Local: true, Put: true, Reachable: true},
 			{QMgr: "QM3", Cluster: "C1", Put: otherTakesPuts, Reachable: true},
 		},
@@ -44,30 +45,30 @@ func clusterQueue(name string, otherTakesPuts bool) situations.Row {
 }
 
 // channelFacts returns the facts for a channel with the given type and status.
-func channelFacts(chlType, status string, queues ...situations.Row) *Facts {
-	return factsOf(situations.Row{
+func channelFacts(chlType, status string, queues ...formula.Row) *Facts {
+	return factsOf(formula.Row{
 		Queue: channelItem, Type: chlType, Clusters: []string{"C1"},
-		Env: situations.ChannelAttributes{CHANNEL: "TO.QM2", CHLTYPE: chlType, STATUS: status, CLWLWGHT: 50, CLUSTER: "C1"},
+		Env: formula.ChannelAttributes{CHANNEL: "TO.QM2", CHLTYPE: chlType, STATUS: status, CLWLWGHT: 50, CLUSTER: "C1"},
 	}, queues...)
 }
 
-func managerFacts(clusters, suspended []string, queues ...situations.Row) *Facts {
-	env := situations.QMgrAttributes{QMGR: "QM2", SUSPEND: situations.No}
+func managerFacts(clusters, suspended []string, queues ...formula.Row) *Facts {
+	env := formula.QMgrAttributes{QMGR: "QM2", SUSPEND: formula.No}
 	if len(suspended) > 0 {
-		env.SUSPEND = situations.Yes
+		env.SUSPEND = formula.Yes
 	}
-	return factsOf(situations.Row{Queue: qmgrItem, Clusters: clusters, Suspended: suspended, Env: env}, queues...)
+	return factsOf(formula.Row{Queue: qmgrItem, Clusters: clusters, Suspended: suspended, Env: env}, queues...)
 }
 
-func factsOf(row situations.Row, queues ...situations.Row) *Facts {
+func factsOf(row formula.Row, queues ...formula.Row) *Facts {
 	return &Facts{
 		Now: time.Unix(1000, 0), Target: Target{QMgr: "QM2", Queue: row.Queue}, Sampled: true, Present: true, Row: row,
 		Queues: queues, Repository: true, JournalOK: true, BudgetFree: true, Claims: NewClaims(nil), Outs: NewLowerings(nil),
 	}
 }
 
-func decideOne(f *Facts, a situations.Action) Decision {
-	in := situations.Intent{Key: situations.Key{Situation: "S", QMgr: "QM2", Queue: f.Target.Queue}, Edge: open, Interval: time.Second, Actions: []situations.Action{a}}
+func decideOne(f *Facts, a rule.Action) Decision {
+	in := rule.Intent{Key: rule.Key{Situation: "S", QMgr: "QM2", Queue: f.Target.Queue}, Edge: open, Interval: time.Second, Actions: []rule.Action{a}}
 	return Action(&in, 0, f)
 }
 

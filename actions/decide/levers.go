@@ -5,20 +5,21 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // The attributes that levers change.
 const (
-	attrPut      = situations.AttrPut
-	attrRank     = situations.AttrRank
-	attrPriority = situations.AttrPriority
-	attrWeight   = situations.AttrWeight
-	attrStatus   = situations.AttrStatus
-	attrSuspend  = situations.AttrSuspend // of one cluster: SUSPEND(C1)
+	attrPut      = formula.AttrPut
+	attrRank     = formula.AttrRank
+	attrPriority = formula.AttrPriority
+	attrWeight   = formula.AttrWeight
+	attrStatus   = formula.AttrStatus
+	attrSuspend  = formula.AttrSuspend // of one cluster: SUSPEND(C1)
 
-	enabled  = situations.Enabled
-	disabled = situations.Disabled
+	enabled  = formula.Enabled
+	disabled = formula.Disabled
 )
 
 // CLWLUSEQ(ANY) is set together with a lever, so that local applications stop preferring the local instance.
@@ -30,7 +31,7 @@ const (
 // Lever is the attribute that a rule lowers to take an instance out of the workload balancing,
 // together with the version of the workload algorithm.
 type Lever struct {
-	situations.Lever
+	formula.Lever
 	// V6 selects the algorithm of releases before MQ 8, which drops put-disabled instances before it
 	// compares ranks.
 	V6 bool
@@ -38,7 +39,7 @@ type Lever struct {
 
 // LeverOf returns the lever of the first action that has one. Without a lever, all other instances
 // that could be chosen count as ready.
-func LeverOf(actions []situations.Action, v6 bool) Lever {
+func LeverOf(actions []rule.Action, v6 bool) Lever {
 	for i := range actions {
 		if actions[i].Verb.Attr() != "" {
 			return leverOf(&actions[i], v6)
@@ -47,8 +48,8 @@ func LeverOf(actions []situations.Action, v6 bool) Lever {
 	return Lever{V6: v6}
 }
 
-func leverOf(a *situations.Action, v6 bool) Lever {
-	l := Lever{Lever: situations.Lever{Verb: a.Verb}, V6: v6}
+func leverOf(a *rule.Action, v6 bool) Lever {
+	l := Lever{Lever: formula.Lever{Verb: a.Verb}, V6: v6}
 	if n, err := strconv.Atoi(a.Value); err == nil {
 		l.Value = n // put has no number
 	}
@@ -58,10 +59,10 @@ func leverOf(a *situations.Action, v6 bool) Lever {
 
 // loweringLever returns the lever that an action lowers. For a revert, it is the lever of the first
 // attribute that goes down.
-func loweringLever(a *situations.Action, changes []Change, v6 bool) Lever {
+func loweringLever(a *rule.Action, changes []Change, v6 bool) Lever {
 	for _, c := range changes {
-		if a.Verb == situations.VerbRevert && DirectionOf(c.Attr, c.Before, c.After) == Down {
-			lever := leverOf(&situations.Action{Verb: VerbOf(c.Attr, c.After), Value: c.After}, v6)
+		if a.Verb == formula.VerbRevert && DirectionOf(c.Attr, c.Before, c.After) == Down {
+			lever := leverOf(&rule.Action{Verb: VerbOf(c.Attr, c.After), Value: c.After}, v6)
 			// Another instance at the same value is enough. If that instance had to be higher, the
 			// last of several daemons could never restore its value.
 			lever.Value--
@@ -72,26 +73,26 @@ func loweringLever(a *situations.Action, changes []Change, v6 bool) Lever {
 }
 
 // LeverOn returns the lever that the changes of an action lower, as it affects the instances of a target.
-func LeverOn(t Target, a *situations.Action, changes []Change, v6 bool) Lever {
+func LeverOn(t Target, a *rule.Action, changes []Change, v6 bool) Lever {
 	return loweringLever(a, changes, v6).forTarget(t)
 }
 
 // IsQueuePriority reports whether the lever is the priority of a queue. IBM MQ compares it after PUT
 // and the state of channels, so lowering the priority never makes a put fail, and needs no agreement
 // of the peers.
-func IsQueuePriority(l Lever) bool { return l.Verb == situations.VerbPriority && !l.Channel }
+func IsQueuePriority(l Lever) bool { return l.Verb == formula.VerbPriority && !l.Channel }
 
 // AltersBaseQueue reports whether an attribute of an alias is altered on its base queue.
-func AltersBaseQueue(row *situations.Row, attr string) bool {
+func AltersBaseQueue(row *formula.Row, attr string) bool {
 	return attr == AttrUseQ && row.Type == "QALIAS" && row.Base != row.Queue
 }
 
 // ReadyElsewhere counts the other instances that the
 // workload algorithm could choose once the lever is down. For rank and priority these must be strictly
 // above the local instance. Readers play no part. The result is valid only if row.InstancesKnown.
-func ReadyElsewhere(row situations.Row, lever Lever) int {
+func ReadyElsewhere(row formula.Row, lever Lever) int {
 	row.V6 = row.V6 || lever.V6
-	return situations.ReadyElsewhere(&row, lever.Lever)
+	return formula.ReadyElsewhere(&row, lever.Lever)
 }
 
 // BaseAttr strips the cluster from an attribute: SUSPEND(C1) becomes SUSPEND.
@@ -115,11 +116,11 @@ func ClusterIn(attr string) string {
 // AttributesOf lists the attributes that levers can set on a target. row may be nil. A queue manager
 // has a SUSPEND attribute for each cluster, including clusters that it has left while a claim or
 // lowering remains.
-func AttributesOf(t Target, row *situations.Row, c *Claims, o *Lowerings) []string {
+func AttributesOf(t Target, row *formula.Row, c *Claims, o *Lowerings) []string {
 	switch t.Item().Group {
-	case situations.GroupChannel:
+	case formula.GroupChannel:
 		return []string{attrWeight, attrRank, attrPriority, attrStatus}
-	case situations.GroupQMgr:
+	case formula.GroupQMgr:
 		var out []string
 		if row != nil {
 			for _, cluster := range row.Clusters {
@@ -134,7 +135,7 @@ func AttributesOf(t Target, row *situations.Row, c *Claims, o *Lowerings) []stri
 		}
 		slices.Sort(out)
 		return slices.Compact(out)
-	case situations.GroupQueue:
+	case formula.GroupQueue:
 		return []string{attrPut, attrRank, attrPriority, AttrUseQ}
 	default:
 		return nil
@@ -168,7 +169,7 @@ func DirectionOf(attr, from, to string) Direction {
 	}
 	switch BaseAttr(attr) {
 	case attrPut, attrStatus, attrSuspend:
-		if to == disabled || to == situations.Stopped || to == situations.Yes {
+		if to == disabled || to == formula.Stopped || to == formula.Yes {
 			return Down
 		}
 		return Up
@@ -189,37 +190,37 @@ func DirectionOf(attr, from, to string) Direction {
 // PUT(DISABLED), whatever the ranks are.
 func (l Lever) forTarget(t Target) Lever {
 	g := t.Item().Group
-	if g == situations.GroupQueue {
+	if g == formula.GroupQueue {
 		return l
 	}
-	if l.Verb != situations.VerbRank && l.Verb != situations.VerbPriority {
-		return Lever{Lever: situations.Lever{Verb: situations.VerbPut}, V6: l.V6}
+	if l.Verb != formula.VerbRank && l.Verb != formula.VerbPriority {
+		return Lever{Lever: formula.Lever{Verb: formula.VerbPut}, V6: l.V6}
 	}
 	l.Channel = true
 	return l
 }
 
 // VerbOf returns the verb that sets an attribute to a value.
-func VerbOf(attr, value string) situations.Verb {
+func VerbOf(attr, value string) formula.Verb {
 	switch BaseAttr(attr) {
 	case attrWeight:
-		return situations.VerbWeight
+		return formula.VerbWeight
 	case attrStatus:
-		if value == situations.Stopped {
-			return situations.VerbStopChannel
+		if value == formula.Stopped {
+			return formula.VerbStopChannel
 		}
-		return situations.VerbStartChannel
+		return formula.VerbStartChannel
 	case attrSuspend:
-		if value == situations.Yes {
-			return situations.VerbSuspend
+		if value == formula.Yes {
+			return formula.VerbSuspend
 		}
-		return situations.VerbResume
+		return formula.VerbResume
 	case attrRank:
-		return situations.VerbRank
+		return formula.VerbRank
 	case attrPriority:
-		return situations.VerbPriority
+		return formula.VerbPriority
 	default:
-		return situations.VerbPut
+		return formula.VerbPut
 	}
 }
 
@@ -230,10 +231,10 @@ func NeedsRestore(c Change) bool {
 }
 
 // AssumePrepared replaces each priority of 0 with the one that situationd protect would set.
-func AssumePrepared(row *situations.Row) {
+func AssumePrepared(row *formula.Row) {
 	const usual, reserve = 5, 1
 	assumed := usual
-	if slices.ContainsFunc(row.Instances, func(in situations.Instance) bool { return in.ClwlPrty > 0 }) {
+	if slices.ContainsFunc(row.Instances, func(in formula.Instance) bool { return in.ClwlPrty > 0 }) {
 		assumed = reserve
 	}
 	row.Instances = slices.Clone(row.Instances)

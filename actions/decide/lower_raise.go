@@ -4,13 +4,14 @@ import (
 	"fmt"
 
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // setOnQueue decides a change of PUT, CLWLRANK or CLWLPRTY. It leaves a claimed value alone if a person or
 // another program has changed it (Claim.Foreign).
-func setOnQueue(in *situations.Intent, a *situations.Action, f *Facts) Decision {
-	if f.Target.Item().Group != situations.GroupQueue {
+func setOnQueue(in *rule.Intent, a *rule.Action, f *Facts) Decision {
+	if f.Target.Item().Group != formula.GroupQueue {
 		return setOnChannelOrQMgr(in, a, f)
 	}
 	attr, owner := a.Verb.Attr(), a.ClaimKey(in.Key).Situation
@@ -26,7 +27,7 @@ func setOnQueue(in *situations.Intent, a *situations.Action, f *Facts) Decision 
 	}
 	if a.Claim && cl != nil && cl.Foreign {
 		d := Decision{Result: NoChange, Reason: fmt.Sprintf(wording.SetByOther+"%s(%s), which stays", attr, cur)}
-		if in.Edge != situations.EdgeRepeat {
+		if in.Edge != rule.EdgeRepeat {
 			d.Drop = []string{attr}
 		}
 		return d
@@ -72,7 +73,7 @@ func setOnQueue(in *situations.Intent, a *situations.Action, f *Facts) Decision 
 //
 // Only local queues have CLWLUSEQ, and a base queue's value has no effect on its alias. Earlier
 // releases set the attribute on the base queue anyway, so such a claim is still restored.
-func useQChange(in *situations.Intent, a *situations.Action, f *Facts, dir Direction) (d Decision, problem string) {
+func useQChange(in *rule.Intent, a *rule.Action, f *Facts, dir Direction) (d Decision, problem string) {
 	cl := f.Claims.get(f.Target, AttrUseQ)
 	goesDown := dir == Down || (dir == Unchanged && a.Lowest())
 	if f.Replaces && !goesDown { // 1 in place of 0 is still a lowering
@@ -103,7 +104,7 @@ func useQChange(in *situations.Intent, a *situations.Action, f *Facts, dir Direc
 
 // setOnChannelOrQMgr decides a change of a channel or of the queue manager. SUSPEND has one value for
 // each cluster, so one action may change several attributes.
-func setOnChannelOrQMgr(in *situations.Intent, a *situations.Action, f *Facts) Decision {
+func setOnChannelOrQMgr(in *rule.Intent, a *rule.Action, f *Facts) Decision {
 	attrs, hold := attributesSetBy(a, f)
 	if hold != nil {
 		return holdDecision(*hold)
@@ -123,13 +124,13 @@ func setOnChannelOrQMgr(in *situations.Intent, a *situations.Action, f *Facts) D
 		}
 		if a.Claim && cl != nil && cl.Foreign {
 			noChangeReason = fmt.Sprintf(wording.SetByOther+"%s(%s), which stays", attr, cur)
-			if in.Edge != situations.EdgeRepeat {
+			if in.Edge != rule.EdgeRepeat {
 				d.Drop = append(d.Drop, attr)
 			}
 			continue
 		}
 		before := cur
-		if a.Verb == situations.VerbStartChannel {
+		if a.Verb == formula.VerbStartChannel {
 			before = statusBeforeStart(&f.Row, cur)
 			if before == a.Wanted() && !ChannelIsUp(&f.Row) {
 				return unknownDecision("%s is %s", f.Target.Queue, displayValue(&f.Row, attr, cur)) // the start may still fail
@@ -163,13 +164,13 @@ func setOnChannelOrQMgr(in *situations.Intent, a *situations.Action, f *Facts) D
 }
 
 // attributesSetBy returns the attributes that an action sets, or a hold if it cannot set any.
-func attributesSetBy(a *situations.Action, f *Facts) ([]string, *Hold) {
+func attributesSetBy(a *rule.Action, f *Facts) ([]string, *Hold) {
 	attr := a.Verb.Attr()
 	switch {
 	case attr == attrStatus:
 		return []string{attr}, nil
 	case attr != attrSuspend:
-		if env, ok := f.Row.Env.(situations.ChannelAttributes); ok && !isClusterReceiver(&f.Row) {
+		if env, ok := f.Row.Env.(formula.ChannelAttributes); ok && !isClusterReceiver(&f.Row) {
 			return nil, &Hold{Code: HoldChannelType, Text: fmt.Sprintf("%s is a %s: the %s that counts is that of the CLUSRCVR, at the queue manager that it leads to", f.Target.Queue, env.CHLTYPE, a.Verb)}
 		}
 		return []string{attr}, nil
@@ -191,17 +192,17 @@ func attributesSetBy(a *situations.Action, f *Facts) ([]string, *Hold) {
 // statusBeforeStart returns the actual status of a channel that is not stopped, running or starting.
 // That status differs from the wanted value, so the channel gets a START. For every other channel it
 // returns cur, the result of SampledValue.
-func statusBeforeStart(row *situations.Row, cur string) string {
-	env, ok := row.Env.(situations.ChannelAttributes)
-	if !ok || cur == situations.Stopped || runningOrStarting(env.STATUS) {
+func statusBeforeStart(row *formula.Row, cur string) string {
+	env, ok := row.Env.(formula.ChannelAttributes)
+	if !ok || cur == formula.Stopped || runningOrStarting(env.STATUS) {
 		return cur
 	}
 	return env.STATUS
 }
 
 // displayValue returns a value as DISPLAY shows it.
-func displayValue(row *situations.Row, attr, cur string) string {
-	if env, ok := row.Env.(situations.ChannelAttributes); ok && attr == attrStatus {
+func displayValue(row *formula.Row, attr, cur string) string {
+	if env, ok := row.Env.(formula.ChannelAttributes); ok && attr == attrStatus {
 		return env.STATUS
 	}
 	return cur

@@ -1,7 +1,8 @@
 package decide
 
 import (
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Confirmation selects the instances that may get moved messages.
@@ -33,15 +34,15 @@ const PatternSkipsReplies = "the name suggests replies, which must not leave the
 
 // RequiredConfirmation returns which peer reports a move requires about its target instances. ibmAlias
 // is set for a clustered alias on IBM MQ.
-func RequiredConfirmation(in *situations.Intent, a *situations.Action, ibmAlias bool) Confirmation {
+func RequiredConfirmation(in *rule.Intent, a *rule.Action, ibmAlias bool) Confirmation {
 	switch {
 	case a.Confirm:
 		return ConfirmServed
-	case in.Origin == situations.ByHand && (!ibmAlias || !a.Address):
+	case in.Origin == rule.ByHand && (!ibmAlias || !a.Address):
 		return ConfirmNone
-	case in.Origin == situations.ByHand:
+	case in.Origin == rule.ByHand:
 		return ConfirmServed
-	case LeverOf(in.Actions, false).Verb == situations.VerbPriority:
+	case LeverOf(in.Actions, false).Verb == formula.VerbPriority:
 		return ConfirmUnlessUnserved // no report is needed: if a target were unserved, its own daemon would have lowered its priority
 	case !ByBuiltInRule(in):
 		return ConfirmUnlessUnserved // a situation without max_wait states its own conditions in only_if
@@ -50,11 +51,11 @@ func RequiredConfirmation(in *situations.Intent, a *situations.Action, ibmAlias 
 }
 
 // MoveRefusal returns the reason why a rule never moves the messages of a queue, or "".
-func MoveRefusal(in *situations.Intent, a *situations.Action, row *situations.Row) string {
+func MoveRefusal(in *rule.Intent, a *rule.Action, row *formula.Row) string {
 	switch {
-	case !in.Named && situations.SuggestsReplies(row.Queue):
+	case !in.Named && rule.SuggestsReplies(row.Queue):
 		return PatternSkipsReplies
-	case in.Origin != situations.ByHand && row.Type == "QALIAS" && !a.Address:
+	case in.Origin != rule.ByHand && row.Type == "QALIAS" && !a.Address:
 		return AliasNeedsAddress
 	}
 	return ""
@@ -62,7 +63,7 @@ func MoveRefusal(in *situations.Intent, a *situations.Action, row *situations.Ro
 
 // NoTargetReason returns the reason why no other instance may get a rule's messages, or "" if
 // one may. The mover itself reports instances that the cluster would not choose.
-func NoTargetReason(in *situations.Intent, a *situations.Action, row *situations.Row, v6, careful bool) string {
+func NoTargetReason(in *rule.Intent, a *rule.Action, row *formula.Row, v6, careful bool) string {
 	confirm := RequiredConfirmation(in, a, false)
 	if confirm == ConfirmNone {
 		if careful && ReadersElsewhere(row) == 0 {
@@ -74,14 +75,14 @@ func NoTargetReason(in *situations.Intent, a *situations.Action, row *situations
 	if !row.InstancesKnown || ReadyElsewhere(*row, lever) == 0 {
 		return ""
 	}
-	isTarget := func(x *situations.Instance) bool {
+	isTarget := func(x *formula.Instance) bool {
 		isConfirmed := confirm != ConfirmServed || x.HasReport()
 		return isConfirmed && x.MayGetMoved(ByBuiltInRule(in))
 	}
 	ranked := *row
 	ranked.V6 = row.V6 || lever.V6
 	switch {
-	case situations.ReadyAmong(&ranked, lever.Lever, isTarget) > 0:
+	case formula.ReadyAmong(&ranked, lever.Lever, isTarget) > 0:
 		return ""
 	case confirm == ConfirmServed:
 		return noReaders
@@ -90,7 +91,7 @@ func NoTargetReason(in *situations.Intent, a *situations.Action, row *situations
 }
 
 // ReadersElsewhere counts the readers that serve other instances, according to the peers.
-func ReadersElsewhere(row *situations.Row) int {
+func ReadersElsewhere(row *formula.Row) int {
 	total := 0
 	for in := range row.OtherInstances() {
 		if in.IsServed() {

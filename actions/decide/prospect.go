@@ -1,25 +1,26 @@
 package decide
 
 import (
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Prospect predicts what the guards would decide if the readers of an instance failed now. Its methods are pure,
 // and call the functions that decide real actions. They skip the guards that expire with time, and those that
 // depend on the daemon's state instead of the cluster.
 type Prospect struct {
-	Rule *situations.Situation
+	Rule *rule.Situation
 	// Lower and Move are the rule's actions that lower the instance and move its messages. Either may be nil.
-	Lower, Move *situations.Action
-	Sample      *situations.Observation
-	Row         *situations.Row
+	Lower, Move *rule.Action
+	Sample      *formula.Observation
+	Row         *formula.Row
 	V6          bool // see actions.Options
 	Careful     bool
 	Peers       bool // the daemon has peers
 }
 
-func (p *Prospect) intent() *situations.Intent {
-	in := p.Rule.IntentFor(situations.Key{Situation: p.Rule.Name, QMgr: p.Sample.QMgr, Queue: p.Row.Queue})
+func (p *Prospect) intent() *rule.Intent {
+	in := p.Rule.IntentFor(rule.Key{Situation: p.Rule.Name, QMgr: p.Sample.QMgr, Queue: p.Row.Queue})
 	return &in
 }
 
@@ -57,7 +58,7 @@ func (p *Prospect) LoweringHolds() []Hold {
 	}
 	for _, view := range affectedViews(p.Row, lever, p.Row.Clusters) {
 		need := RequiredInstances(p.Lower, &p.Rule.Guard, view, lever)
-		q := &WitnessQuery{Row: view, Lever: lever, Need: need, ServedOnly: in.Origin != situations.ByHand}
+		q := &WitnessQuery{Row: view, Lever: lever, Need: need, ServedOnly: in.Origin != rule.ByHand}
 		if result, why := ByWitnesses(q, lookFromReports(view)); result != PeersAllow {
 			return []Hold{{Code: HoldPeers, Text: why}}
 		}
@@ -74,7 +75,7 @@ func (p *Prospect) PutObstacles() []PutObstacle {
 }
 
 // lookFromReports returns the answers that the peers would give, going by their reports in a sample.
-func lookFromReports(row *situations.Row) *PeerLook {
+func lookFromReports(row *formula.Row) *PeerLook {
 	look := &PeerLook{}
 	for in := range row.OtherInstances() {
 		if in.HasReport() && !in.Peer.NoWitness {

@@ -5,12 +5,12 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // revertClaims decides how to restore the values that one rule has claimed. It leaves a value alone if a
 // person or another program has changed it (Claim.Foreign).
-func revertClaims(in *situations.Intent, a *situations.Action, f *Facts) Decision {
+func revertClaims(in *rule.Intent, a *rule.Action, f *Facts) Decision {
 	owner := a.ClaimKey(in.Key).Situation
 	d := Decision{Owner: owner, Kind: KindRaising}
 	claims := f.Claims.claimedBy(f.Target, owner)
@@ -59,7 +59,7 @@ func revertClaims(in *situations.Intent, a *situations.Action, f *Facts) Decisio
 
 // revertAll restores every value that the daemon changed on a queue, for any rule. No guard
 // applies, because a person requested it.
-func revertAll(in *situations.Intent, f *Facts) Decision {
+func revertAll(in *rule.Intent, f *Facts) Decision {
 	d := Decision{Kind: KindRaising, Owner: in.Key.Situation}
 	for _, attr := range AttributesOf(f.Target, &f.Row, f.Claims, f.Outs) {
 		cl, out := f.Claims.get(f.Target, attr), f.Outs.Get(f.Target, attr)

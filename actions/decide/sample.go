@@ -5,25 +5,25 @@ import (
 	"sort"
 	"strconv"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // RowOf returns the row of an item in a sample.
-func RowOf(obs *situations.Observation, queue string) (situations.Row, bool) {
+func RowOf(obs *formula.Observation, queue string) (formula.Row, bool) {
 	rows := obs.Rows
-	if situations.ParseItem(queue).Group != situations.GroupQueue {
+	if formula.ParseItem(queue).Group != formula.GroupQueue {
 		rows = obs.Others
 	}
 	i := sort.Search(len(rows), func(i int) bool { return rows[i].Queue >= queue }) // BinarySearchFunc would copy each row
 	if i == len(rows) || rows[i].Queue != queue {
-		return situations.Row{}, false
+		return formula.Row{}, false
 	}
 	return rows[i], true
 }
 
 // DepthOf returns the CURDEPTH of a queue, or 0 for another item.
-func DepthOf(row *situations.Row) int {
-	env, ok := row.Env.(situations.Attributes)
+func DepthOf(row *formula.Row) int {
+	env, ok := row.Env.(formula.Attributes)
 	if !ok {
 		return 0
 	}
@@ -31,8 +31,8 @@ func DepthOf(row *situations.Row) int {
 }
 
 // ReaderCount returns the IPPROCS of a queue, or 0 for another item.
-func ReaderCount(row *situations.Row) int {
-	env, ok := row.Env.(situations.Attributes)
+func ReaderCount(row *formula.Row) int {
+	env, ok := row.Env.(formula.Attributes)
 	if !ok {
 		return 0
 	}
@@ -40,22 +40,22 @@ func ReaderCount(row *situations.Row) int {
 }
 
 // SampledValue reads an attribute from a row. ok is false if the sample has no value.
-func SampledValue(row *situations.Row, attr string) (value string, ok bool) {
+func SampledValue(row *formula.Row, attr string) (value string, ok bool) {
 	if slices.Contains(row.Missing, attr) {
 		return "", false
 	}
 	switch env := row.Env.(type) {
-	case situations.Attributes:
+	case formula.Attributes:
 		value = queueValue(&env, attr)
-	case situations.ChannelAttributes:
+	case formula.ChannelAttributes:
 		value = channelValue(&env, attr)
-	case situations.QMgrAttributes:
+	case formula.QMgrAttributes:
 		value = qmgrValue(row, &env, attr)
 	}
 	return value, value != ""
 }
 
-func queueValue(env *situations.Attributes, attr string) (value string) {
+func queueValue(env *formula.Attributes, attr string) (value string) {
 	switch attr {
 	case attrPut:
 		value = env.PUT
@@ -71,7 +71,7 @@ func queueValue(env *situations.Attributes, attr string) (value string) {
 
 // channelValue reduces STATUS to stopped or started, because a channel's other states change by
 // themselves.
-func channelValue(env *situations.ChannelAttributes, attr string) string {
+func channelValue(env *formula.ChannelAttributes, attr string) string {
 	switch attr {
 	case attrWeight:
 		return strconv.Itoa(env.CLWLWGHT)
@@ -84,14 +84,14 @@ func channelValue(env *situations.ChannelAttributes, attr string) string {
 		case "":
 			return ""
 		case "STOPPED", "STOPPING":
-			return situations.Stopped
+			return formula.Stopped
 		}
-		return situations.Started
+		return formula.Started
 	}
 	return ""
 }
 
-func qmgrValue(row *situations.Row, env *situations.QMgrAttributes, attr string) string {
+func qmgrValue(row *formula.Row, env *formula.QMgrAttributes, attr string) string {
 	cluster := ClusterIn(attr)
 	switch {
 	case env.SUSPEND == "" || (cluster != "" && !slices.Contains(row.Clusters, cluster)):
@@ -99,9 +99,9 @@ func qmgrValue(row *situations.Row, env *situations.QMgrAttributes, attr string)
 	case cluster == "":
 		return env.SUSPEND
 	case slices.Contains(row.Suspended, cluster):
-		return situations.Yes
+		return formula.Yes
 	}
-	return situations.No
+	return formula.No
 }
 
 // runningOrStarting reports whether a channel runs or is starting, so that START would change nothing.
@@ -115,8 +115,8 @@ func runningOrStarting(status string) bool {
 
 // ChannelIsUp reports whether a started channel works. A receiving channel may also be inactive, because
 // it waits for its partner.
-func ChannelIsUp(row *situations.Row) bool {
-	env, ok := row.Env.(situations.ChannelAttributes)
+func ChannelIsUp(row *formula.Row) bool {
+	env, ok := row.Env.(formula.ChannelAttributes)
 	awaitsPartner := env.STATUS == "INACTIVE" && startedByPartner(row.Type)
 	return ok && (env.STATUS == "RUNNING" || awaitsPartner)
 }
@@ -128,9 +128,9 @@ func startedByPartner(typ string) bool {
 
 // ShowsChange reports whether the sample shows a change. START of a channel that was not stopped
 // counts as done once the status differs.
-func ShowsChange(row *situations.Row, c Change) bool {
-	if env, ok := row.Env.(situations.ChannelAttributes); ok && c.Attr == attrStatus && c.After == situations.Started && c.Before != situations.Stopped {
-		return env.STATUS != c.Before && channelValue(&env, attrStatus) == situations.Started
+func ShowsChange(row *formula.Row, c Change) bool {
+	if env, ok := row.Env.(formula.ChannelAttributes); ok && c.Attr == attrStatus && c.After == formula.Started && c.Before != formula.Stopped {
+		return env.STATUS != c.Before && channelValue(&env, attrStatus) == formula.Started
 	}
 	value, ok := SampledValue(row, c.Attr)
 	return ok && value == c.After
@@ -142,23 +142,23 @@ func ShowsChange(row *situations.Row, c Change) bool {
 type Value struct{ Attr, Value string }
 
 // OverlayValues updates a row with values that were read back after the sample was taken.
-func OverlayValues(row *situations.Row, known []Value) {
+func OverlayValues(row *formula.Row, known []Value) {
 	if len(known) == 0 {
 		return
 	}
 	switch env := row.Env.(type) {
-	case situations.Attributes:
+	case formula.Attributes:
 		overlayQueue(row, env, known)
-	case situations.ChannelAttributes:
+	case formula.ChannelAttributes:
 		overlayChannel(row, env, known)
-	case situations.QMgrAttributes:
+	case formula.QMgrAttributes:
 		overlayQMgr(row, env, known)
 	}
 }
 
-func overlayQueue(row *situations.Row, env situations.Attributes, known []Value) {
+func overlayQueue(row *formula.Row, env formula.Attributes, known []Value) {
 	row.Instances = slices.Clone(row.Instances)
-	updateLocal := func(set func(*situations.Instance)) {
+	updateLocal := func(set func(*formula.Instance)) {
 		for i := range row.Instances {
 			if row.Instances[i].Local {
 				set(&row.Instances[i])
@@ -170,29 +170,29 @@ func overlayQueue(row *situations.Row, env situations.Attributes, known []Value)
 		switch v.Attr {
 		case attrPut:
 			env.PUT = v.Value
-			updateLocal(func(i *situations.Instance) { i.Put = v.Value == enabled })
+			updateLocal(func(i *formula.Instance) { i.Put = v.Value == enabled })
 		case AttrUseQ:
 			env.CLWLUSEQ = v.Value
 		case attrRank:
 			if err == nil {
 				env.CLWLRANK = n
-				updateLocal(func(i *situations.Instance) { i.ClwlRank = n })
+				updateLocal(func(i *formula.Instance) { i.ClwlRank = n })
 			}
 		case attrPriority:
 			if err == nil {
 				env.CLWLPRTY = n
-				updateLocal(func(i *situations.Instance) { i.ClwlPrty = n })
+				updateLocal(func(i *formula.Instance) { i.ClwlPrty = n })
 			}
 		}
 	}
 	row.Env = env
 }
 
-func overlayChannel(row *situations.Row, env situations.ChannelAttributes, known []Value) {
+func overlayChannel(row *formula.Row, env formula.ChannelAttributes, known []Value) {
 	for _, v := range known {
 		n, err := strconv.Atoi(v.Value)
 		switch {
-		case v.Attr == attrStatus && v.Value == situations.Stopped:
+		case v.Attr == attrStatus && v.Value == formula.Stopped:
 			env.STATUS = "STOPPED"
 		case v.Attr == attrStatus && !runningOrStarting(env.STATUS):
 			env.STATUS = "STARTING"
@@ -208,18 +208,18 @@ func overlayChannel(row *situations.Row, env situations.ChannelAttributes, known
 	row.Env = env
 }
 
-func overlayQMgr(row *situations.Row, env situations.QMgrAttributes, known []Value) {
+func overlayQMgr(row *formula.Row, env formula.QMgrAttributes, known []Value) {
 	row.Suspended = slices.Clone(row.Suspended)
 	for _, v := range known {
 		cluster := ClusterIn(v.Attr)
 		row.Suspended = slices.DeleteFunc(row.Suspended, func(c string) bool { return c == cluster })
-		if v.Value == situations.Yes {
+		if v.Value == formula.Yes {
 			row.Suspended = append(row.Suspended, cluster)
 		}
 	}
-	env.SUSPEND = situations.No
+	env.SUSPEND = formula.No
 	if len(row.Suspended) > 0 {
-		env.SUSPEND = situations.Yes
+		env.SUSPEND = formula.Yes
 	}
 	row.Env = env
 }

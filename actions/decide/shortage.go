@@ -5,7 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Shortage is a reason to undo a lowering. The zero value means no shortage.
@@ -17,20 +18,20 @@ type Shortage struct {
 
 // LoweringCheck decides whether a lowering that is in force must be undone.
 type LoweringCheck struct {
-	Intent *situations.Intent
+	Intent *rule.Intent
 	// Index is that of the action that has made the Changes.
 	Index   int
 	Changes []Change
 	// Row is the row of the intent's item in Sample, with the newest looks at the other instances.
-	Row    *situations.Row
-	Sample *situations.Observation
+	Row    *formula.Row
+	Sample *formula.Observation
 	V6     bool
 	// Filled has, by queue manager, the depth that moves have caused which do not stop at half of MAXDEPTH.
 	Filled map[string]int
 }
 
 // views returns the lever, and the instances that it takes out of the balancing. There are none with allow_last.
-func (c LoweringCheck) views() (Lever, []*situations.Row) {
+func (c LoweringCheck) views() (Lever, []*formula.Row) {
 	a, t := &c.Intent.Actions[c.Index], TargetOf(c.Intent)
 	if c.Intent.Guard.AllowsLast(a) {
 		return Lever{}, nil
@@ -46,7 +47,7 @@ func (c LoweringCheck) Harm() string {
 	}
 	lever, views := c.views()
 	for _, view := range views {
-		if TargetOf(c.Intent).Item().Group == situations.GroupQueue {
+		if TargetOf(c.Intent).Item().Group == formula.GroupQueue {
 			view = beforeChanges(view, c.Changes)
 		}
 		if harm := whyOthersSuffer(view, c.Sample.Rows, lever, roomCheck{restoreMargin, c.Filled}); harm != "" {
@@ -67,7 +68,7 @@ func (c LoweringCheck) Shortage() Shortage {
 		switch {
 		case tooFewInstances(r, lever, RequiredInstances(&in.Actions[c.Index], &in.Guard, r, lever)):
 			return Shortage{Reason: NoOtherInstance + r.InView(), Turn: putBackTurn(r, c.Sample.QMID)}
-		case !IsQueuePriority(lever) && in.Origin != situations.ByHand && noneServed(r):
+		case !IsQueuePriority(lever) && in.Origin != rule.ByHand && noneServed(r):
 			return Shortage{Reason: "no other instance of the queue is served" + r.InView()}
 		}
 	}
@@ -79,12 +80,12 @@ const NoOtherInstance = "no other instance of the queue could be chosen"
 
 // tooFewInstances reports whether fewer instances could be chosen than a lowering requires. Other
 // instances may have failed since, or daemons without peers may have lowered at the same moment.
-func tooFewInstances(row *situations.Row, lever Lever, need int) bool {
+func tooFewInstances(row *formula.Row, lever Lever, need int) bool {
 	return len(row.Clusters) > 0 && row.InstancesKnown && ReadyElsewhere(*row, lever) < need
 }
 
 // allOthers reports whether at least one other instance takes puts, and every such instance matches.
-func allOthers(row *situations.Row, matches func(*situations.Instance) bool) bool {
+func allOthers(row *formula.Row, matches func(*formula.Instance) bool) bool {
 	found := false
 	for i := range row.Instances {
 		if in := &row.Instances[i]; takesPuts(in) {
@@ -98,21 +99,21 @@ func allOthers(row *situations.Row, matches func(*situations.Instance) bool) boo
 }
 
 // noneServed reports whether there is evidence against every other instance.
-func noneServed(row *situations.Row) bool {
-	return allOthers(row, func(in *situations.Instance) bool {
-		return in.Health().Basis != situations.BasisNone && !in.IsServed()
+func noneServed(row *formula.Row) bool {
+	return allOthers(row, func(in *formula.Instance) bool {
+		return in.Health().Basis != formula.BasisNone && !in.IsServed()
 	})
 }
 
 // whyOthersSuffer returns the reason why a lowering would turn new messages into dead letters or make puts fail, although
 // enough instances could be chosen, or "". view has the values from before the lowering.
-func whyOthersSuffer(view *situations.Row, queues []situations.Row, lever Lever, room roomCheck) string {
+func whyOthersSuffer(view *formula.Row, queues []formula.Row, lever Lever, room roomCheck) string {
 	return cmp.Or(room.whyNoRoom(view, queues, lever), whyOnlyFailing(view, room.margin > 0), whyFeedsFaulty(view, lever), whyNamesakeFailsPuts(view, lever))
 }
 
 // putBackTurn counts the instances on queue managers with a lower QMID. All daemons compute the same
 // order, so they undo their lowerings one after the other.
-func putBackTurn(row *situations.Row, qmid string) int {
+func putBackTurn(row *formula.Row, qmid string) int {
 	var lower []string
 	for i := range row.Instances {
 		if id := row.Instances[i].QMID; id < qmid && !slices.Contains(lower, id) {

@@ -6,7 +6,8 @@ import (
 
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // RefusedSenders is a kind of sender whose messages PUT(DISABLED) would refuse, instead of steering them elsewhere.
@@ -35,7 +36,7 @@ const maxNamed = 5
 
 // PutObstacles returns the obstacles to an action on a cluster queue. Only put: DISABLED has any, unless its rule
 // accepts refused messages.
-func PutObstacles(a *situations.Action, g *situations.GuardLimits, row *situations.Row) (out []PutObstacle) {
+func PutObstacles(a *rule.Action, g *rule.GuardLimits, row *formula.Row) (out []PutObstacle) {
 	if !DisablesPut(a) || a.EvenIfBound || g.AllowsLast(a) || len(row.Clusters) == 0 {
 		return nil
 	}
@@ -50,7 +51,7 @@ func PutObstacles(a *situations.Action, g *situations.GuardLimits, row *situatio
 	if row.Type == "QALIAS" {
 		out = append(out, PutObstacle{Senders: LocalSenders, Text: "programs on the same queue manager cannot put to a disabled alias"})
 	}
-	env, _ := row.Env.(situations.Attributes)
+	env, _ := row.Env.(formula.Attributes)
 	mayHaveLocalSender := env.OPPROCS > 0 || slices.Contains(row.Missing, "OPPROCS")
 	for _, e := range row.Entrances {
 		switch {
@@ -73,19 +74,19 @@ func PutObstacles(a *situations.Action, g *situations.GuardLimits, row *situatio
 }
 
 // DisablesPut reports whether an action is put: DISABLED.
-func DisablesPut(a *situations.Action) bool { return a.Verb == situations.VerbPut && a.Lowest() }
+func DisablesPut(a *rule.Action) bool { return a.Verb == formula.VerbPut && a.Lowest() }
 
 // binds reports whether a DEFBIND is known to bind senders.
 func binds(defBind string) bool { return defBind != "" && defBind != "NOTFIXED" }
 
 // bindingQMgrs returns the sorted queue managers whose instance binds senders. MQ takes the DEFBIND of any instance.
-func bindingQMgrs(row *situations.Row) (qmgrs []string) {
+func bindingQMgrs(row *formula.Row) (qmgrs []string) {
 	for i := range row.Instances {
 		if in := &row.Instances[i]; binds(in.DefBind) {
 			qmgrs = append(qmgrs, in.QMgr)
 		}
 	}
-	if env, _ := row.Env.(situations.Attributes); binds(env.DEFBIND) {
+	if env, _ := row.Env.(formula.Attributes); binds(env.DEFBIND) {
 		qmgrs = append(qmgrs, env.QMGR)
 	}
 	slices.Sort(qmgrs)
@@ -93,7 +94,7 @@ func bindingQMgrs(row *situations.Row) (qmgrs []string) {
 }
 
 // usePriority returns the cure that always works.
-func usePriority(in *situations.Intent) string {
+func usePriority(in *rule.Intent) string {
 	if ByBuiltInRule(in) {
 		return "give all instances CLWLPRTY(5), and steer by priority instead of put"
 	}
@@ -101,7 +102,7 @@ func usePriority(in *situations.Intent) string {
 }
 
 // steeringHolds returns the holds on a lowering that would refuse messages.
-func steeringHolds(f *Facts, a *situations.Action, in *situations.Intent) (holds []Hold) {
+func steeringHolds(f *Facts, a *rule.Action, in *rule.Intent) (holds []Hold) {
 	for _, o := range PutObstacles(a, &in.Guard, &f.Row) {
 		hold := Hold{Code: HoldBound, Text: o.Text, Cure: usePriority(in)}
 		if o.Cure != "" {

@@ -3,29 +3,30 @@ package decide
 import (
 	"slices"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Target is the object of an action: a queue, a channel or the queue manager itself. Queue is the
-// item's name (see situations.Group). A target has one worker, so its actions never overlap.
+// item's name (see formula.Group). A target has one worker, so its actions never overlap.
 type Target struct {
 	QMgr, Queue string
 	// Observer is set for the simulated copy of an item that observing rules work on. See
-	// situations.Intent.Observer.
+	// rule.Intent.Observer.
 	Observer string `json:",omitempty"`
 }
 
 // Item returns the target's group and name.
-func (t Target) Item() situations.Item { return situations.ParseItem(t.Queue) }
+func (t Target) Item() formula.Item { return formula.ParseItem(t.Queue) }
 
 // TargetOf returns the target of an intent's actions.
-func TargetOf(in *situations.Intent) Target {
+func TargetOf(in *rule.Intent) Target {
 	return Target{QMgr: in.Key.QMgr, Queue: in.Key.Queue, Observer: in.Observer}
 }
 
 // isClusterReceiver reports whether a row is a cluster-receiver channel.
-func isClusterReceiver(row *situations.Row) bool {
-	env, ok := row.Env.(situations.ChannelAttributes)
+func isClusterReceiver(row *formula.Row) bool {
+	env, ok := row.Env.(formula.ChannelAttributes)
 	return ok && env.CHLTYPE == "CLUSRCVR"
 }
 
@@ -34,11 +35,11 @@ func isClusterReceiver(row *situations.Row) bool {
 // queue in the given clusters, watched or not. If neither the caller nor the action names clusters,
 // all clusters of the item count. Other channels affect no local instance. A queue in several clusters
 // has a row for each one whose senders are affected.
-func AffectedInstances(t Target, a *situations.Action, lever Lever, row *situations.Row, queues []situations.Row, clusters []string) []*situations.Row {
+func AffectedInstances(t Target, a *rule.Action, lever Lever, row *formula.Row, queues []formula.Row, clusters []string) []*formula.Row {
 	switch t.Item().Group {
-	case situations.GroupQueue:
+	case formula.GroupQueue:
 		return affectedViews(row, lever, row.Clusters)
-	case situations.GroupChannel:
+	case formula.GroupChannel:
 		if !isClusterReceiver(row) {
 			return nil
 		}
@@ -50,7 +51,7 @@ func AffectedInstances(t Target, a *situations.Action, lever Lever, row *situati
 	if len(clusters) == 0 {
 		clusters = row.Clusters
 	}
-	var out []*situations.Row
+	var out []*formula.Row
 	for i := range queues {
 		q := &queues[i]
 		if !q.System && !q.Transmission && slices.ContainsFunc(q.Clusters, func(c string) bool { return slices.Contains(clusters, c) }) {
@@ -62,18 +63,18 @@ func AffectedInstances(t Target, a *situations.Action, lever Lever, row *situati
 
 // affectedViews returns the views of the senders whose routes a lowering in some clusters changes. A rank or a priority
 // changes none in a cluster without another instance.
-func affectedViews(row *situations.Row, lever Lever, clusters []string) []*situations.Row {
+func affectedViews(row *formula.Row, lever Lever, clusters []string) []*formula.Row {
 	all := row.SenderViews()
 	if all[0] == row {
 		return all
 	}
-	views := slices.DeleteFunc(slices.Clone(all), func(view *situations.Row) bool { return !slices.Contains(clusters, view.View) })
+	views := slices.DeleteFunc(slices.Clone(all), func(view *formula.Row) bool { return !slices.Contains(clusters, view.View) })
 	if len(views) == len(all) {
 		views = slices.Insert(views, 0, row) // for the senders in all of them, such as the local ones
 	}
-	isOnlyInstance := func(view *situations.Row) bool { return view.InstanceCount() == 1 }
+	isOnlyInstance := func(view *formula.Row) bool { return view.InstanceCount() == 1 }
 	shared := slices.DeleteFunc(slices.Clone(views), isOnlyInstance)
-	if lever.Verb == situations.VerbPut || len(shared) == 0 {
+	if lever.Verb == formula.VerbPut || len(shared) == 0 {
 		return views
 	}
 	return shared

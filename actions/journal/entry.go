@@ -3,7 +3,7 @@ package journal
 import (
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Entry is one line of the journal. The keys channel, item, attribute, left, unseen_by, observe, rules and incident are
@@ -18,18 +18,18 @@ type Entry struct {
 	Queue     string    `json:"queue"`
 	Channel   string    `json:"channel,omitempty"`
 	// Item names any other kind of item, such as PROCESS(orders) or PROBE(NAME/ITEM).
-	Item       string          `json:"item,omitempty"`
-	Edge       situations.Edge `json:"edge"`
-	Action     string          `json:"action"`
-	By         string          `json:"by"`
-	Before     *string         `json:"before"`
-	After      *string         `json:"after"`
-	Result     Result          `json:"result"`
-	Reason     string          `json:"reason"`
-	SeenBy     []string        `json:"seen_by"`
-	Moved      int             `json:"moved"`
-	Remaining  int             `json:"remaining"`
-	DurationMS int64           `json:"duration_ms"`
+	Item       string    `json:"item,omitempty"`
+	Edge       rule.Edge `json:"edge"`
+	Action     string    `json:"action"`
+	By         string    `json:"by"`
+	Before     *string   `json:"before"`
+	After      *string   `json:"after"`
+	Result     Result    `json:"result"`
+	Reason     string    `json:"reason"`
+	SeenBy     []string  `json:"seen_by"`
+	Moved      int       `json:"moved"`
+	Remaining  int       `json:"remaining"`
+	DurationMS int64     `json:"duration_ms"`
 	// Attribute is the attribute that the first value in Before and After belongs to. It is empty if
 	// the action implies the attribute.
 	Attribute string `json:"attribute,omitempty"`

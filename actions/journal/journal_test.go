@@ -11,14 +11,15 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
 	"github.com/situationd/situationd/internal/util/filework/fileworktest"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 func entryNamed(id string) Entry {
 	return Entry{
 		Time: time.Date(2026, 11, 30, 10, 5, 3, 0, time.UTC), ID: id, Attempt: 1, Situation: "S", QMgr: "QM2",
-		Queue: "DCQ1", Edge: situations.EdgeOpen, Action: "put DISABLED", By: "rule", Result: Started,
+		Queue: "DCQ1", Edge: rule.EdgeOpen, Action: "put DISABLED", By: "rule", Result: Started,
 	}
 }
 

@@ -1,9 +1,9 @@
 package journal
 
-import "github.com/situationd/situationd/situations"
+import "github.com/situationd/situationd/situations/rule"
 
 // EdgeLoad is the edge of the line that records a load of rules.
-const EdgeLoad situations.Edge = "load"
+const EdgeLoad rule.Edge = "load"
 
 // ActionLoad is the action of the line that records a load of rules.
 const ActionLoad = "load rules"

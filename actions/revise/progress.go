@@ -5,11 +5,11 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/statedb"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // progress moves the old progress to the members' new indexes.
-func (r *revision) progress(in *situations.Intent) statedb.Progress {
+func (r *revision) progress(in *rule.Intent) statedb.Progress {
 	old := &r.old.Progress
 	p := *old
 	p.Next = 0
@@ -63,7 +63,7 @@ func moveResults(old, p *statedb.Progress, m *member, index int) {
 }
 
 // failureOf returns a member's failure under the limit of the new text.
-func (r *revision) failureOf(m *member, in *situations.Intent) (statedb.Failure, bool) {
+func (r *revision) failureOf(m *member, in *rule.Intent) (statedb.Failure, bool) {
 	f, failed := storedFailure(&r.old.Progress, m.from)
 	used := usedAttempts(r.old, m.from)
 	if m.stage == finished || used == 0 || m.action.AttemptLimit(in.Origin) == 0 {
@@ -99,7 +99,7 @@ func usedAttempts(old *statedb.StoredIntent, index int) int {
 	return p.BegunAttempts(index)
 }
 
-func isUsedUp(a *situations.Action, by situations.Origin, used int) bool {
+func isUsedUp(a *rule.Action, by rule.Origin, used int) bool {
 	limit := a.AttemptLimit(by)
 	return limit > 0 && used >= limit
 }

@@ -9,7 +9,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/statedb"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Fate is the effect of an edit on one action.
@@ -28,8 +29,8 @@ const (
 // Note is the fate of one action.
 type Note struct {
 	Fate   Fate
-	Action situations.Action // the new form, unless it is dropped
-	From   int               // its index in the old intent, or decide.None
+	Action rule.Action // the new form, unless it is dropped
+	From   int         // its index in the old intent, or decide.None
 }
 
 // Result is a revised intent.
@@ -54,7 +55,7 @@ const (
 
 // member is an action of the revised intent.
 type member struct {
-	action situations.Action
+	action rule.Action
 	stage  stage
 	from   int // index in the old intent, or decide.None
 	place  int // index in the new text, or decide.None
@@ -72,7 +73,7 @@ type revision struct {
 // To revises an intent. text is the intent that the edited rule would have made at the same edge. replacements are
 // the indexes of its actions that must run even though they were added. gained are such indexes too, but their actions
 // replace no value, and so keep the rule's order.
-func To(old *statedb.StoredIntent, text *situations.Intent, replacements []int, gained ...int) Result {
+func To(old *statedb.StoredIntent, text *rule.Intent, replacements []int, gained ...int) Result {
 	r := revision{old: old, history: historyOf(old), matched: make([]bool, len(old.Intent.Actions))}
 	listed := decide.List(text, text.Actions)
 	for place, before := range decide.Predecessors(r.history.Text, listed) {
@@ -153,7 +154,7 @@ func (r *revision) gain(m member) {
 }
 
 // succeed gives an action of the new text the progress of its predecessor.
-func (r *revision) succeed(m member, mustRun bool, by situations.Origin) {
+func (r *revision) succeed(m member, mustRun bool, by rule.Origin) {
 	p, before := &r.old.Progress, &r.old.Intent.Actions[m.from]
 	effect := decide.EffectOf(&m.action)
 	hasOtherEffect := effect != decide.EffectOf(before)
@@ -199,7 +200,7 @@ func stageOf(p *statedb.Progress, index int) stage {
 // hasWorkLeft reports whether an action of the old intent is still to run. A move runs again for new messages.
 func (r *revision) hasWorkLeft(index int) bool {
 	a := &r.old.Intent.Actions[index]
-	return index >= r.old.Progress.Next || (a.Verb == situations.VerbRedistribute && !a.Never)
+	return index >= r.old.Progress.Next || (a.Verb == formula.VerbRedistribute && !a.Never)
 }
 
 // dropUnmatched handles the old actions without a successor. A move with messages in transit stays in the intent,
@@ -221,7 +222,7 @@ func (r *revision) dropUnmatched() {
 }
 
 // result builds the intent from the sorted members.
-func (r *revision) result(text *situations.Intent, listed []decide.Listed) Result {
+func (r *revision) result(text *rule.Intent, listed []decide.Listed) Result {
 	edited := r.history
 	edited.Text = listed
 	for i := range listed {

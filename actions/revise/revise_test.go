@@ -4,12 +4,16 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions/statedb"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 func load(t *testing.T, situation string) *Rules {
 	t.Helper()
-	set, problems := situations.Load(situations.File{Name: "rules.yaml", Data: []byte("version: 3\nsituations: [" + situation + "]\n")})
+	set, problems := rulefile.Load(yamlfile.File{Name: "rules.yaml", Data: []byte("version: 3\nsituations: [" + situation + "]\n")})
 	if set == nil {
 		t.Fatal(problems)
 	}
@@ -18,8 +22,8 @@ func load(t *testing.T, situation string) *Rules {
 
 func opening(r *Rules) *statedb.StoredIntent {
 	s := r.set.Situations[0]
-	in := s.IntentFor(situations.Key{Situation: s.Name, QMgr: "QM1", Queue: "Q"})
-	in.Edge, in.Interval = situations.EdgeOpen, s.Schedule.Every
+	in := s.IntentFor(rule.Key{Situation: s.Name, QMgr: "QM1", Queue: "Q"})
+	in.Edge, in.Interval = rule.EdgeOpen, s.Schedule.Every
 	return &statedb.StoredIntent{Intent: in}
 }
 
@@ -61,9 +65,9 @@ func TestSplitOffNotification_MatchesItsOwnPlace(t *testing.T) {
 func TestRestoreOfAnObservingRule_GainsNoWebhook(t *testing.T) {
 	r := load(t, `{name: S, watch: {queue: Q}, formula: IPPROCS == 0, observe: true, on_clear: [{put: ENABLED}, {webhook: "http://127.0.0.1/back"}]}`)
 	old := opening(r)
-	old.Intent.Edge, old.Intent.Reason, old.Intent.Observer = situations.EdgeClear, situations.ReasonObserves, ""
+	old.Intent.Edge, old.Intent.Reason, old.Intent.Observer = rule.EdgeClear, situations.ReasonObserves, ""
 	old.Intent.Actions = r.set.Situations[0].OnClear[:1]
-	if got := r.TextFor(old).Actions; len(got) != 1 || got[0].Verb != situations.VerbPut {
+	if got := r.TextFor(old).Actions; len(got) != 1 || got[0].Verb != formula.VerbPut {
 		t.Errorf("got %+v", got)
 	}
 }

@@ -7,18 +7,20 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Rules finds the situations of a rule set under the names that intents and claims use.
 type Rules struct {
 	qmgr   string
-	set    *situations.RuleSet
-	byName map[string]*situations.Situation
+	set    *rule.Set
+	byName map[string]*rule.Situation
 }
 
 // NewRules indexes the situations that run on a queue manager, and the disabled ones.
-func NewRules(qmgr string, set *situations.RuleSet) *Rules {
-	r := &Rules{qmgr: qmgr, set: set, byName: make(map[string]*situations.Situation, len(set.Situations))}
+func NewRules(qmgr string, set *rule.Set) *Rules {
+	r := &Rules{qmgr: qmgr, set: set, byName: make(map[string]*rule.Situation, len(set.Situations))}
 	for _, s := range set.Situations {
 		if s.Enabled && !s.Runs(qmgr) {
 			continue
@@ -32,10 +34,10 @@ func NewRules(qmgr string, set *situations.RuleSet) *Rules {
 }
 
 // Named returns the situation with this present or former name, or nil.
-func (r *Rules) Named(name string) *situations.Situation { return r.byName[name] }
+func (r *Rules) Named(name string) *rule.Situation { return r.byName[name] }
 
 // OwnerOf returns the situation that lowers under a claim's name, or nil.
-func (r *Rules) OwnerOf(claim string) *situations.Situation {
+func (r *Rules) OwnerOf(claim string) *rule.Situation {
 	if s := r.byName[claim+".idle"]; s != nil && s.Availability == claim {
 		return s
 	}
@@ -43,14 +45,14 @@ func (r *Rules) OwnerOf(claim string) *situations.Situation {
 }
 
 // Has reports whether any action of a rule matches.
-func (r *Rules) Has(s *situations.Situation, matches func(situations.Action) bool) bool {
+func (r *Rules) Has(s *rule.Situation, matches func(rule.Action) bool) bool {
 	return slices.ContainsFunc(s.Actions, matches) || slices.ContainsFunc(s.OnClear, matches)
 }
 
 // Setters returns the acting situations that set a value when they open.
-func (r *Rules) Setters(attr, value string) (out []*situations.Situation) {
+func (r *Rules) Setters(attr, value string) (out []*rule.Situation) {
 	for _, s := range r.set.Situations {
-		if !s.Observe && slices.ContainsFunc(s.Actions, func(a situations.Action) bool { return a.Sets(attr, value) }) {
+		if !s.Observe && slices.ContainsFunc(s.Actions, func(a rule.Action) bool { return a.Sets(attr, value) }) {
 			out = append(out, s)
 		}
 	}
@@ -59,18 +61,18 @@ func (r *Rules) Setters(attr, value string) (out []*situations.Situation) {
 
 // Applies reports whether an intent must follow the rules. The requests of people have no rule. A restore belongs to
 // the value that it undoes. The actions of a disabled rule wait, so they follow its text once it is enabled.
-func (r *Rules) Applies(in *situations.Intent) bool {
+func (r *Rules) Applies(in *rule.Intent) bool {
 	isRequest := in.By != "" || in.Key.Situation == decide.DrainName
-	onlyRestores := !slices.ContainsFunc(in.Actions, func(a situations.Action) bool { return !isRevert(a) })
+	onlyRestores := !slices.ContainsFunc(in.Actions, func(a rule.Action) bool { return !isRevert(a) })
 	s := r.Named(in.Key.Situation)
 	isDisabled := s != nil && !s.Enabled
 	return !isRequest && !onlyRestores && !isDisabled
 }
 
-func isRevert(a situations.Action) bool { return a.Verb == situations.VerbRevert }
+func isRevert(a rule.Action) bool { return a.Verb == formula.VerbRevert }
 
 // TextFor returns the intent that the rules would have made at the edge of an older one.
-func (r *Rules) TextFor(old *statedb.StoredIntent) situations.Intent {
+func (r *Rules) TextFor(old *statedb.StoredIntent) rule.Intent {
 	in := old.Intent
 	s := r.Named(in.Key.Situation)
 	if !stillActs(s, &in) {
@@ -88,7 +90,7 @@ func (r *Rules) TextFor(old *statedb.StoredIntent) situations.Intent {
 	text.Reapplies = in.Reapplies
 	text.Interval = s.ActionInterval(s.Schedule.Interval(in.At))
 	switch {
-	case in.Edge == situations.EdgeClear:
+	case in.Edge == rule.EdgeClear:
 		text.Actions = s.OnClear
 		if i := slices.IndexFunc(in.Actions, isRevert); i >= 0 && !slices.ContainsFunc(s.OnClear, isRevert) {
 			text.Actions = slices.Concat(in.Actions[i:i+1], s.OnClear)
@@ -98,17 +100,17 @@ func (r *Rules) TextFor(old *statedb.StoredIntent) situations.Intent {
 	}
 	text.Actions = slices.Clone(text.Actions)
 	if in.Reason == situations.ReasonObserves { // the runner has left out the actions that restore nothing
-		text.Actions = slices.DeleteFunc(text.Actions, func(a situations.Action) bool {
-			return !decide.AltersAttributes(&a) && a.Verb != situations.VerbMQSC
+		text.Actions = slices.DeleteFunc(text.Actions, func(a rule.Action) bool {
+			return !decide.AltersAttributes(&a) && a.Verb != formula.VerbMQSC
 		})
 	}
 	if in.SplitOff && old.Progress.Edited == nil {
 		text.Actions = onlyUnchanged(text.Actions, in.Actions)
 	}
-	wasForbidden := slices.ContainsFunc(in.Actions, func(a situations.Action) bool { return a.Never })
+	wasForbidden := slices.ContainsFunc(in.Actions, func(a rule.Action) bool { return a.Never })
 	if wasForbidden && r.set.NeverRedistribute(r.qmgr, &in.Row) {
 		for i := range text.Actions {
-			text.Actions[i].Never = text.Actions[i].Verb == situations.VerbRedistribute
+			text.Actions[i].Never = text.Actions[i].Verb == formula.VerbRedistribute
 		}
 	}
 	return text
@@ -116,7 +118,7 @@ func (r *Rules) TextFor(old *statedb.StoredIntent) situations.Intent {
 
 // stillActs reports whether a situation, which may be nil, is still responsible for an intent. If it stops watching
 // an open item, the runner ends that intent at the next sample. A cleared item has no state there.
-func stillActs(s *situations.Situation, in *situations.Intent) bool {
+func stillActs(s *rule.Situation, in *rule.Intent) bool {
 	if s == nil {
 		return false
 	}
@@ -124,30 +126,30 @@ func stillActs(s *situations.Situation, in *situations.Intent) bool {
 	if hasOtherMode && in.Reason != situations.ReasonObserves {
 		return false
 	}
-	hasWholeRow := in.Row.Env != nil && !in.Row.Absent && in.Key.Item().Group != situations.GroupQMgr
+	hasWholeRow := in.Row.Env != nil && !in.Row.Absent && in.Key.Item().Group != formula.GroupQMgr
 	isExpected := slices.Contains(s.Expect, in.Key.Item().Name)
-	return in.Edge != situations.EdgeClear || !hasWholeRow || isExpected || s.Watch.Match(&in.Row)
+	return in.Edge != rule.EdgeClear || !hasWholeRow || isExpected || s.Watch.Match(&in.Row)
 }
 
 // restoreInPlaceOf returns the text for an intent whose rule is gone: a restore if the intent was about to undo a
 // lowering, and otherwise nothing.
-func restoreInPlaceOf(old *statedb.StoredIntent) []situations.Action {
+func restoreInPlaceOf(old *statedb.StoredIntent) []rule.Action {
 	in := &old.Intent
 	rest := in.Actions[min(old.Progress.Next, len(in.Actions)):]
-	if in.Edge == situations.EdgeClear && slices.ContainsFunc(decide.List(in, rest), func(l decide.Listed) bool { return l.Steers }) {
-		return []situations.Action{{Verb: situations.VerbRevert}}
+	if in.Edge == rule.EdgeClear && slices.ContainsFunc(decide.List(in, rest), func(l decide.Listed) bool { return l.Steers }) {
+		return []rule.Action{{Verb: formula.VerbRevert}}
 	}
 	return nil
 }
 
 // atSameStage returns the actions of an availability rule for the stage of the outage that an intent has reached. The
 // runner adds a move and changes the lever by new edges, so the list keeps its length.
-func atSameStage(old *statedb.StoredIntent, text []situations.Action) []situations.Action {
+func atSameStage(old *statedb.StoredIntent, text []rule.Action) []rule.Action {
 	out := slices.Clone(old.Intent.Actions)
 	isLowered := old.Progress.Next > 0 || len(old.Progress.Lowered) > 0
 	for i, before := range old.Intent.Actions {
 		switch {
-		case before.Verb != situations.VerbRedistribute:
+		case before.Verb != formula.VerbRedistribute:
 			if before.Verb == text[0].Verb || !isLowered {
 				out[i] = text[0]
 			}
@@ -168,8 +170,8 @@ func atSameStage(old *statedb.StoredIntent, text []situations.Action) []situatio
 
 // onlyUnchanged limits a text to the given actions. Earlier releases did not store the place of a split-off
 // notification in its rule, so a match by verb could repeat a finished one.
-func onlyUnchanged(text, actions []situations.Action) []situations.Action {
-	return slices.DeleteFunc(text, func(a situations.Action) bool {
-		return !slices.ContainsFunc(actions, func(b situations.Action) bool { return decide.EffectOf(&a) == decide.EffectOf(&b) })
+func onlyUnchanged(text, actions []rule.Action) []rule.Action {
+	return slices.DeleteFunc(text, func(a rule.Action) bool {
+		return !slices.ContainsFunc(actions, func(b rule.Action) bool { return decide.EffectOf(&a) == decide.EffectOf(&b) })
 	})
 }

@@ -15,14 +15,16 @@ import (
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const (
 	queueName = "DCQ1"
-	attrPut   = situations.AttrPut
-	attrRank  = situations.AttrRank
-	enabled   = situations.Enabled
-	disabled  = situations.Disabled
+	attrPut   = formula.AttrPut
+	attrRank  = formula.AttrRank
+	enabled   = formula.Enabled
+	disabled  = formula.Disabled
 )
 
 var localQueue = decide.Target{QMgr: "QM2", Queue: queueName}
@@ -44,15 +46,15 @@ func openTestDB(t *testing.T, path string) *DB {
 	return db
 }
 
-func storedIntentNamed(id string, at time.Time) situations.Intent {
-	return situations.Intent{
-		ID: id, Key: situations.Key{Situation: "S", QMgr: "QM2", Queue: "DCQ1"}, Edge: situations.EdgeOpen, At: at,
+func storedIntentNamed(id string, at time.Time) rule.Intent {
+	return rule.Intent{
+		ID: id, Key: rule.Key{Situation: "S", QMgr: "QM2", Queue: "DCQ1"}, Edge: rule.EdgeOpen, At: at,
 		Interval: time.Second,
-		Actions: []situations.Action{
-			{Verb: situations.VerbPut, Value: disabled, Claim: true, ClaimName: "Q"},
-			{Verb: situations.VerbExec, Args: []string{"/opt/fix", "${QUEUE}"}, Timeout: time.Minute},
+		Actions: []rule.Action{
+			{Verb: formula.VerbPut, Value: disabled, Claim: true, ClaimName: "Q"},
+			{Verb: formula.VerbExec, Args: []string{"/opt/fix", "${QUEUE}"}, Timeout: time.Minute},
 		},
-		Row: situations.Row{Queue: "DCQ1", Clusters: []string{"C1"}, Env: situations.Attributes{QUEUE: "DCQ1", CURDEPTH: 7}},
+		Row: formula.Row{Queue: "DCQ1", Clusters: []string{"C1"}, Env: formula.Attributes{QUEUE: "DCQ1", CURDEPTH: 7}},
 	}
 }
 
@@ -61,12 +63,12 @@ func TestStateSurvivesReopening(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "state.db")
 	db := openTestDB(t, path)
 	at := time.Date(2026, 11, 30, 10, 0, 0, 5, time.UTC)
-	key := situations.Key{Situation: "S", QMgr: "QM2", Queue: "DCQ1"}
-	other := situations.Key{Situation: "S", QMgr: "QM2", Queue: "DCQ2"}
+	key := rule.Key{Situation: "S", QMgr: "QM2", Queue: "DCQ1"}
+	other := rule.Key{Situation: "S", QMgr: "QM2", Queue: "DCQ2"}
 	// The IDs sort in another order than the intents are stored.
 	one, two := storedIntentNamed("z1", at), storedIntentNamed("a2", at)
-	must(t, db.Commit(t.Context(), []situations.ItemChange{{Key: key, Data: []byte("x")}, {Key: other, Data: []byte("y")}}, []situations.Intent{one}))
-	must(t, db.Commit(t.Context(), []situations.ItemChange{{Key: other}}, []situations.Intent{two, storedIntentNamed("m3", at)}))
+	must(t, db.Commit(t.Context(), []situations.ItemChange{{Key: key, Data: []byte("x")}, {Key: other, Data: []byte("y")}}, []rule.Intent{one}))
+	must(t, db.Commit(t.Context(), []situations.ItemChange{{Key: other}}, []rule.Intent{two, storedIntentNamed("m3", at)}))
 	progress := Progress{
 		Next: 1, Attempt: 2, Tries: 1, Moved: 9, Flight: &Flight{At: at, Index: 1, Kind: decide.KindLowering, Program: &program.Process{PID: 7, Started: 8}},
 		Lowered: []Lowered{{Action: 0, Changes: []decide.Change{{Attr: attrPut, Before: enabled, After: disabled}}, At: at}},
@@ -121,7 +123,7 @@ func TestStateSurvivesReopening(t *testing.T) {
 func TestIntentOfAnOlderVersion(t *testing.T) {
 	t.Parallel()
 	want := storedIntentNamed("one", time.Date(2026, 11, 30, 10, 0, 0, 5, time.UTC))
-	env, ok := want.Row.Env.(situations.Attributes)
+	env, ok := want.Row.Env.(formula.Attributes)
 	if !ok {
 		t.Fatalf("attributes %T", want.Row.Env)
 	}
@@ -167,7 +169,7 @@ func TestRename_InTheStore(t *testing.T) {
 	db := openTestDB(t, filepath.Join(t.TempDir(), "state.db"))
 	at := time.Date(2026, 11, 30, 10, 0, 0, 0, time.UTC)
 	in := storedIntentNamed("one", at)
-	must(t, db.Commit(t.Context(), nil, []situations.Intent{in, storedIntentNamed("two", at)}))
+	must(t, db.Commit(t.Context(), nil, []rule.Intent{in, storedIntentNamed("two", at)}))
 	must(t, db.SaveActions(Update{
 		Progress: map[string]Progress{"one": {Attempt: 1, Flight: &Flight{At: at, Owner: "S"}}},
 		Claims:   []decide.Claim{{Target: localQueue, Attr: attrPut, Holders: []decide.Holder{{Owner: "S"}, {Owner: "T"}}}},

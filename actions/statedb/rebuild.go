@@ -14,7 +14,7 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // Restore rebuilds the lowerings from the journal after state.db was deleted or damaged, because the
@@ -138,10 +138,10 @@ func (r *Replay) applyChanges(e *journal.Entry) {
 // of a SUSPEND nor the first attribute of a revert.
 func changesIn(e *journal.Entry) (list []decide.Change) {
 	verb, _, _ := strings.Cut(e.Action, " ")
-	first := cmp.Or(e.Attribute, situations.Verb(verb).Attr())
+	first := cmp.Or(e.Attribute, formula.Verb(verb).Attr())
 	before := attributesIn(first, *e.Before)
 	for attr, value := range attributesIn(first, *e.After) {
-		if attr != "" && attr != situations.AttrSuspend && before[attr] != value {
+		if attr != "" && attr != formula.AttrSuspend && before[attr] != value {
 			list = append(list, decide.Change{Attr: attr, Before: before[attr], After: value})
 		}
 	}
@@ -171,11 +171,11 @@ func targetOf(e *journal.Entry) decide.Target {
 	item := e.Queue
 	switch {
 	case e.Channel != "":
-		item = situations.ChannelItem(e.Channel).String()
+		item = formula.ChannelItem(e.Channel).String()
 	case e.Item != "":
 		item = e.Item
 	case item == "":
-		item = situations.QMgrItem(e.QMgr).String()
+		item = formula.QMgrItem(e.QMgr).String()
 	}
 	return decide.Target{QMgr: e.QMgr, Queue: item}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/program"
 	"github.com/situationd/situationd/internal/util/walltime"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Stored is the state that the engine loads at startup.
@@ -34,7 +34,7 @@ func (s *Stored) AnchorTimes(now time.Time) {
 
 // StoredIntent is an intent of the outbox with its progress.
 type StoredIntent struct {
-	Intent   situations.Intent
+	Intent   rule.Intent
 	Progress Progress
 }
 
@@ -47,7 +47,7 @@ type Update struct {
 	Raised    map[decide.Target]time.Time // a zero time deletes the entry
 	Budget    []time.Time                 // nil: unchanged
 	// Intents are the intents that the engine has made or revised. A revised one keeps its place in the order.
-	Intents []situations.Intent
+	Intents []rule.Intent
 	Holds   *[]decide.PersonHold // nil: unchanged
 	Tripped *[]Trip              // nil: unchanged
 	Out     []decide.Out         // the lowered values to store
@@ -212,7 +212,7 @@ func (s *Stored) Lowered() []decide.Standing {
 }
 
 // AddInFlight adds the lowerings of the attempt in progress to o, if there is one.
-func AddInFlight(o *decide.Lowerings, t decide.Target, in *situations.Intent, p *Progress) {
+func AddInFlight(o *decide.Lowerings, t decide.Target, in *rule.Intent, p *Progress) {
 	f := p.Flight
 	if f == nil || f.Index >= len(in.Actions) {
 		return

@@ -13,6 +13,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Load returns the records of all items.
@@ -25,7 +27,7 @@ func (db *DB) Load() ([]situations.ItemRecord, error) {
 				return fmt.Errorf("item %q: %w", k, ErrDamaged)
 			}
 			out = append(out, situations.ItemRecord{
-				Key:  situations.Key{Situation: parts[0], QMgr: parts[1], Queue: parts[2]},
+				Key:  rule.Key{Situation: parts[0], QMgr: parts[1], Queue: parts[2]},
 				Data: slices.Clone(v),
 			})
 			return nil
@@ -35,7 +37,7 @@ func (db *DB) Load() ([]situations.ItemRecord, error) {
 }
 
 // Commit stores the changed items and the new intents of one tick.
-func (db *DB) Commit(_ context.Context, changes []situations.ItemChange, intents []situations.Intent) error {
+func (db *DB) Commit(_ context.Context, changes []situations.ItemChange, intents []rule.Intent) error {
 	return db.update("record a tick", func(tx *bolt.Tx) error {
 		items, outbox := tx.Bucket(bucketItems), tx.Bucket(bucketOutbox)
 		for _, c := range changes {
@@ -52,7 +54,7 @@ func (db *DB) Commit(_ context.Context, changes []situations.ItemChange, intents
 }
 
 // putIntents appends intents to the outbox, in order. An intent that is stored already keeps its place.
-func putIntents(outbox *bolt.Bucket, intents []situations.Intent) error {
+func putIntents(outbox *bolt.Bucket, intents []rule.Intent) error {
 	for i := range intents {
 		data, err := encodeIntent(&intents[i])
 		if err != nil {
@@ -74,13 +76,13 @@ func putIntents(outbox *bolt.Bucket, intents []situations.Intent) error {
 
 // storedIntent is the stored form of an intent.
 type storedIntent struct {
-	Intent situations.Intent
+	Intent rule.Intent
 	// Env contains the queue's attributes in files of the first release. Later releases store them in
 	// the row.
-	Env *situations.Attributes `json:",omitempty"`
+	Env *formula.Attributes `json:",omitempty"`
 }
 
-func encodeIntent(in *situations.Intent) ([]byte, error) {
+func encodeIntent(in *rule.Intent) ([]byte, error) {
 	s := storedIntent{Intent: *in}
 	// Instances and readers are not stored, because decisions use the newest sample.
 	s.Intent.Row.Instances, s.Intent.Row.Readers = nil, nil
@@ -88,10 +90,10 @@ func encodeIntent(in *situations.Intent) ([]byte, error) {
 	return json.Marshal(s)
 }
 
-func decodeIntent(data []byte) (situations.Intent, error) {
+func decodeIntent(data []byte) (rule.Intent, error) {
 	var s storedIntent
 	if err := json.Unmarshal(data, &s); err != nil {
-		return situations.Intent{}, err
+		return rule.Intent{}, err
 	}
 	if s.Env != nil {
 		s.Intent.Row.Env = *s.Env
@@ -101,10 +103,10 @@ func decodeIntent(data []byte) (situations.Intent, error) {
 
 // renameStored updates the stored intents, progress and claims of items whose situation was renamed.
 func renameStored(tx *bolt.Tx, changes []situations.ItemChange) error {
-	renames := map[situations.Key]situations.Key{} // from old key to new key
+	renames := map[rule.Key]rule.Key{} // from old key to new key
 	for _, c := range changes {
 		if c.Was != "" {
-			renames[situations.Key{Situation: c.Was, QMgr: c.Key.QMgr, Queue: c.Key.Queue}] = c.Key
+			renames[rule.Key{Situation: c.Was, QMgr: c.Key.QMgr, Queue: c.Key.Queue}] = c.Key
 		}
 	}
 	if len(renames) == 0 {
@@ -135,11 +137,11 @@ func renameStored(tx *bolt.Tx, changes []situations.ItemChange) error {
 	return nil
 }
 
-func renameIntents(tx *bolt.Tx, renames map[situations.Key]situations.Key) error {
+func renameIntents(tx *bolt.Tx, renames map[rule.Key]rule.Key) error {
 	outbox, progress := tx.Bucket(bucketOutbox), tx.Bucket(bucketProgress)
 	type renamed struct {
 		id, data []byte
-		from, to situations.Key
+		from, to rule.Key
 	}
 	var list []renamed // bbolt forbids changes during an iteration
 	err := outbox.ForEach(func(k, v []byte) error {

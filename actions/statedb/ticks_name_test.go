@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // A rule may name a process with any characters, such as "a\0b" in YAML.
@@ -15,7 +16,7 @@ func TestLoad_ReadsAnItemWhoseNameHasTheSeparator(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer db.Close()
-	key := situations.Key{Situation: "Gone", QMgr: "QM1", Queue: "PROCESS(a\x00b)"}
+	key := rule.Key{Situation: "Gone", QMgr: "QM1", Queue: "PROCESS(a\x00b)"}
 	if err := db.Commit(t.Context(), []situations.ItemChange{{Key: key, Data: []byte("{}")}}, nil); err != nil {
 		t.Fatal(err)
 	}

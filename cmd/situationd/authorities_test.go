@@ -18,6 +18,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/rest"
 )
@@ -28,7 +29,7 @@ type authoritySite struct {
 	t       *testing.T
 	data    string
 	file    string // the configuration file
-	conn    mqengine.Conn
+	conn    local.Conn
 	granted []string // the SET commands that have run on QM2
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/local/conntest"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -145,7 +146,7 @@ func TestRunner_CommandServerStopped(t *testing.T) {
 	}
 }
 
-func dialEmbedded(t testing.TB, data string) mqengine.Conn {
+func dialEmbedded(t testing.TB, data string) local.Conn {
 	t.Helper()
 	folder, err := mqengine.Folder(data, "QM1")
 	if err != nil {
@@ -172,7 +173,7 @@ func TestRunner_ControlledEnd_NotDelayed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := mqengine.End(conntest.Context(t), folder, "QM1", mqengine.EndMode{Controlled: true}); err != nil {
+	if err := mqengine.End(conntest.Context(t), folder, "QM1", local.EndMode{Controlled: true}); err != nil {
 		t.Fatal(err)
 	}
 	_, err = r.Run(conntest.Context(t), commands(t, "DISPLAY QMGR"))
@@ -235,7 +236,7 @@ func TestRunner_Changes(t *testing.T) {
 	}
 	defer func() { _ = conn.Disconnect(ctx) }()
 	put := func(body []byte) {
-		msg := mqengine.Message{MD: mqi.NewMD(), Body: body}
+		msg := local.Message{MD: mqi.NewMD(), Body: body}
 		if _, err := conn.Put1(ctx, mqi.OD{ObjectName: eventQueue}, &msg, mqi.PMO{}); err != nil {
 			t.Fatal(err)
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/rest"
 )
 
@@ -71,7 +71,7 @@ DEFINE QALIAS(APP.B) TARGET(APP.A)
 DEFINE NAMELIST(N) NAMES(X,Y)
 DEFINE CHANNEL(C) CHLTYPE(SVRCONN)
 `)
-	conn, err := q.Connect(t.Context(), qmgr.Appl{Tag: "test"})
+	conn, err := q.Connect(t.Context(), api.Appl{Tag: "test"})
 	if err != nil {
 		t.Fatal(err)
 	}

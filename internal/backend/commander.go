@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/actions/program"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // Commander runs the MQSC commands of rules that mqsc.allow permits.
@@ -67,9 +67,9 @@ func parseRuleCommand(text string, asWritten bool) (*mqsc.Command, error) {
 
 // CheckCommand validates the command of a rule, with short sample values in place of its variables.
 // asWritten is for IBM MQ; see parseRuleCommand.
-func CheckCommand(group situations.Group, text string, asWritten bool) (*mqsc.Command, error) {
-	row := situations.Sample(group, "Q")
-	expanded, err := situations.ExpandMQSC(text, &row)
+func CheckCommand(group formula.Group, text string, asWritten bool) (*mqsc.Command, error) {
+	row := formula.Sample(group, "Q")
+	expanded, err := formula.ExpandMQSC(text, &row)
 	if err != nil {
 		return nil, err
 	}

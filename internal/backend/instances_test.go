@@ -4,13 +4,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/mqengine/qmgr"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 func TestToInstances_SetsNamesakesApart(t *testing.T) {
 	t.Parallel()
-	names := func(list []situations.Instance) (text string) {
+	names := func(list []formula.Instance) (text string) {
 		for i := range list {
 			text += " " + list[i].QMgr + "/" + list[i].Cluster
 		}
@@ -20,7 +20,7 @@ func TestToInstances_SetsNamesakesApart(t *testing.T) {
 		"TO.QM2": {"QM2/C1 QM3/C1 QM3/C2", "QM5/C2"},
 		"":       {"QM2/C1 QM3/C1 QM3/C1 QM5/C1", ""}, // the list of an earlier embedded queue manager
 	} {
-		instances, namesakes := ToInstances([]qmgr.Instance{
+		instances, namesakes := ToInstances([]api.Instance{
 			{QMgr: "QM2", QMID: "2", Cluster: "C1", Local: true, Channel: receiver},
 			{QMgr: "QM3", QMID: "3", Cluster: "C1"}, {QMgr: "QM3", QMID: "3", Cluster: "C2"}, {QMgr: "QM5", QMID: "5", Cluster: "C2"},
 		})

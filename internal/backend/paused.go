@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
@@ -13,14 +13,14 @@ const defaultMessageRetry = time.Second
 
 // PausedChannels returns the receiving channels that retry the put of a message. After a refusal, it returns those that
 // the daemon may display, and the error.
-func PausedChannels(ctx context.Context, link *Link) ([]actions.Pause, error) {
+func PausedChannels(ctx context.Context, link *Link) ([]decide.Pause, error) {
 	conn, _, err := link.Conn()
 	if err != nil {
 		return nil, err
 	}
 	isPaused := &mqsc.Where{Keyword: "STATUS", Op: "EQ", Value: "PAUSED"}
 	rows, err := QueryFiltered(ctx, conn, InquiryOf("CHSTATUS", "*", isPaused, "RQMNAME", "MSGS", "CURSEQNO"))
-	var pauses []actions.Pause
+	var pauses []decide.Pause
 	retries := map[string]time.Duration{}
 	for _, row := range rows {
 		name := row["CHANNEL"]
@@ -30,7 +30,7 @@ func PausedChannels(ctx context.Context, link *Link) ([]actions.Pause, error) {
 		if retries[name] == 0 {
 			retries[name] = messageRetry(ctx, conn, name)
 		}
-		pauses = append(pauses, actions.Pause{
+		pauses = append(pauses, decide.Pause{
 			Channel: name, Partner: row["RQMNAME"] + " " + row["CONNAME"], Position: row["MSGS"] + " " + row["CURSEQNO"], Retry: retries[name],
 		})
 	}

@@ -9,9 +9,9 @@ import (
 
 	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/util/walltime"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // NumberOrZero reads a number, and returns 0 for any other text.
@@ -52,7 +52,7 @@ func UnconfirmedIn(status map[string]string) int {
 }
 
 // toInstance converts an instance of a cluster queue to the form that rules use.
-func toInstance(in *qmgr.Instance) situations.Instance {
+func toInstance(in *api.Instance) formula.Instance {
 	reachable := true
 	if !in.Local {
 		switch in.Status {
@@ -61,7 +61,7 @@ func toInstance(in *qmgr.Instance) situations.Instance {
 		default:
 		}
 	}
-	return situations.Instance{
+	return formula.Instance{
 		QMgr: in.QMgr, QMID: in.QMID, Cluster: in.Cluster, Local: in.Local, Channel: in.Channel,
 		Put: in.Put, ClwlRank: in.Rank, ClwlPrty: in.Prty, ChannelRank: in.ChlRank, ChannelPrty: in.ChlPrty,
 		DefBind: in.DefBind, Suspended: in.Suspended, Reachable: reachable, Running: !in.Local && in.Status == mqi.MQCHS_RUNNING,
@@ -69,7 +69,7 @@ func toInstance(in *qmgr.Instance) situations.Instance {
 }
 
 // ToInstances converts the instances of one queue, and sets its namesakes apart.
-func ToInstances(list []qmgr.Instance) (instances, namesakes []situations.Instance) {
+func ToInstances(list []api.Instance) (instances, namesakes []formula.Instance) {
 	var clusters []string // those in which senders reach the local instance
 	for i := range list {
 		if in := &list[i]; in.Local && in.Channel != "" {
@@ -81,7 +81,7 @@ func ToInstances(list []qmgr.Instance) (instances, namesakes []situations.Instan
 	}
 	for i := range list {
 		in := &list[i]
-		isShared := func(entry qmgr.Instance) bool {
+		isShared := func(entry api.Instance) bool {
 			return entry.QMID == in.QMID && slices.Contains(clusters, entry.Cluster)
 		}
 		switch {
@@ -97,8 +97,8 @@ func ToInstances(list []qmgr.Instance) (instances, namesakes []situations.Instan
 
 // asOneCluster converts a list whose local instance names no cluster receiver, as from an embedded queue manager before
 // release 0.11.0. Such a list may have an instance under only one of its clusters, so all count as being in the same one.
-func asOneCluster(list []qmgr.Instance) (instances []situations.Instance) {
-	local := slices.IndexFunc(list, func(in qmgr.Instance) bool { return in.Local })
+func asOneCluster(list []api.Instance) (instances []formula.Instance) {
+	local := slices.IndexFunc(list, func(in api.Instance) bool { return in.Local })
 	for i := range list {
 		in := toInstance(&list[i])
 		if local >= 0 {

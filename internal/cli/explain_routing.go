@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
@@ -72,7 +73,7 @@ func bindOptionOf(word string) (int32, error) {
 	return 0, cmdutil.Usagef("explain routing: --bind is open, notfixed, group or asqdef, not %q", word)
 }
 
-func writeRouting(e *cmdutil.Env, res *qmgr.Explanation, format string) error {
+func writeRouting(e *cmdutil.Env, res *api.Explanation, format string) error {
 	if format == "table" {
 		return printRouting(e.Stdout, res)
 	}
@@ -94,7 +95,7 @@ func writeRouting(e *cmdutil.Env, res *qmgr.Explanation, format string) error {
 const routingColumns = 6
 
 // printRouting prints the elimination table.
-func printRouting(w io.Writer, x *qmgr.Explanation) error {
+func printRouting(w io.Writer, x *api.Explanation) error {
 	var b strings.Builder
 	binds := map[string]string{"open": "bind on open", "notfixed": "bind not fixed", "group": "bind on group"}
 	how := "put on"
@@ -151,7 +152,7 @@ func (w candidate) String() string {
 }
 
 // routingTable returns the columns: the instances that the algorithm starts with.
-func routingTable(x *qmgr.Explanation) []candidate {
+func routingTable(x *api.Explanation) []candidate {
 	if len(x.Steps) == 0 {
 		return nil
 	}
@@ -163,7 +164,7 @@ func routingTable(x *qmgr.Explanation) []candidate {
 }
 
 // columnsOf formats the elimination table with a column for each instance.
-func columnsOf(x *qmgr.Explanation, columns []candidate) string {
+func columnsOf(x *api.Explanation, columns []candidate) string {
 	rows := [][]string{{"step"}}
 	for _, c := range columns {
 		rows[0] = append(rows[0], c.String())
@@ -216,7 +217,7 @@ func verdictWord(number int, kept bool) string {
 const lastStep = 15
 
 // exclusions lists, for each step, the number of remaining instances and the excluded ones.
-func exclusions(x *qmgr.Explanation) string {
+func exclusions(x *api.Explanation) string {
 	var b strings.Builder
 	for _, s := range x.Steps {
 		kept := 0

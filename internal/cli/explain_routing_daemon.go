@@ -8,20 +8,20 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config/datadir"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
 // routingQuestion is the input of explain routing.
 type routingQuestion struct {
-	qmgr.ExplainReq
+	api.ExplainReq
 	from, bind string
 	daemon     daemonFlags
 }
 
 // ask gets the explanation from the embedded queue manager if it runs on this host, and otherwise from a daemon.
-func (q *routingQuestion) ask(ctx context.Context, env *cmdutil.Env) (*qmgr.Explanation, error) {
+func (q *routingQuestion) ask(ctx context.Context, env *cmdutil.Env) (*api.Explanation, error) {
 	if q.daemon.url != "" {
 		return q.askDaemon(ctx, env)
 	}
@@ -60,7 +60,7 @@ func daemonForRouting(dir, from string) string {
 	return running[0]
 }
 
-func (q *routingQuestion) askDaemon(ctx context.Context, env *cmdutil.Env) (*qmgr.Explanation, error) {
+func (q *routingQuestion) askDaemon(ctx context.Context, env *cmdutil.Env) (*api.Explanation, error) {
 	client, err := q.daemon.find(env)
 	if err != nil {
 		return nil, err
@@ -76,7 +76,7 @@ func (q *routingQuestion) askDaemon(ctx context.Context, env *cmdutil.Env) (*qmg
 		query.Set("arriving", "yes")
 	}
 	var answer struct {
-		Route *qmgr.Explanation `json:"route"`
+		Route *api.Explanation `json:"route"`
 	}
 	if err := client.get(ctx, "/api/v1/routing?"+query.Encode(), &answer); err != nil {
 		return nil, err

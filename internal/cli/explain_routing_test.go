@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
@@ -15,7 +15,7 @@ func routingOutput(t *testing.T, cands []workload.Candidate) string {
 	t.Helper()
 	var tr workload.Trace
 	winner, _ := workload.Choose(&workload.Request{}, cands, &tr)
-	x := &qmgr.Explanation{Queue: "Q", From: "QM1", Bind: "group", Workload: "v6", Steps: tr.Steps, Share: map[string]float64{}}
+	x := &api.Explanation{Queue: "Q", From: "QM1", Bind: "group", Workload: "v6", Steps: tr.Steps, Share: map[string]float64{}}
 	for i, s := range tr.Shares {
 		if s > 0 {
 			x.Share[cands[i].QMgr] += s

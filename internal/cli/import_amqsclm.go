@@ -10,7 +10,8 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/ops/importer/amqsclm"
 	"github.com/situationd/situationd/internal/util/textfile"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 func newImportAmqsclmCommand(env *cmdutil.Env) *cobra.Command {
@@ -32,7 +33,7 @@ func newImportAmqsclmCommand(env *cmdutil.Env) *cobra.Command {
 				return cmdutil.Usagef("import amqsclm: %w", err)
 			}
 			rules, notes := amqsclm.Rules(commands)
-			if _, problems := situations.Load(situations.File{Name: "rules.yaml", Data: rules}); situations.HasErrors(problems) {
+			if _, problems := rulefile.Load(yamlfile.File{Name: "rules.yaml", Data: rules}); yamlfile.HasErrors(problems) {
 				return cmdutil.Failedf("import amqsclm: the rules would not be valid: %s", problems[0].Message)
 			}
 			if _, err := env.Stdout.Write(rules); err != nil {

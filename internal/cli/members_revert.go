@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // revertMembers restores lowered values on all chosen queue managers.
@@ -51,7 +51,7 @@ func (r memberRevert) applyTo(ctx context.Context, d *estate.Daemon, o *outcome)
 	}
 	var answer httpapi.Reverted
 	var others []string
-	names := situations.NewNames(r.Queue)
+	names := rule.NewNames(r.Queue)
 	for _, l := range lowered {
 		switch {
 		case l.Back == httpapi.BackWould:

@@ -7,18 +7,20 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // replayCoverage finds the rules that match no item in any recorded sample. Replaying such a rule shows no events,
 // which could be mistaken for a period without problems.
 type replayCoverage struct {
-	unseen []*situations.Situation
+	unseen []*rule.Situation
 	// uncounted has the patterns of PROCESSES for which no sample has a number.
 	uncounted []string
 }
 
-func newReplayCoverage(rules *situations.RuleSet, qmgr string) *replayCoverage {
-	unseen := slices.DeleteFunc(slices.Clone(rules.Situations), func(s *situations.Situation) bool { return !s.Runs(qmgr) })
+func newReplayCoverage(rules *rule.Set, qmgr string) *replayCoverage {
+	unseen := slices.DeleteFunc(slices.Clone(rules.Situations), func(s *rule.Situation) bool { return !s.Runs(qmgr) })
 	return &replayCoverage{unseen: unseen, uncounted: rules.Needs(qmgr).ProcessPatterns}
 }
 
@@ -33,8 +35,8 @@ func (c *replayCoverage) add(s *situations.Sampled, first bool) {
 	if len(c.unseen) == 0 {
 		return
 	}
-	match := func(row *situations.Row) {
-		c.unseen = slices.DeleteFunc(c.unseen, func(rule *situations.Situation) bool { return rule.Watch.Match(row) })
+	match := func(row *formula.Row) {
+		c.unseen = slices.DeleteFunc(c.unseen, func(rule *rule.Situation) bool { return rule.Watch.Match(row) })
 	}
 	obs := s.Observation
 	for i := range obs.Rows {
@@ -57,7 +59,7 @@ func (c *replayCoverage) warn(w io.Writer) {
 		if name := cmp.Or(s.Availability, s.Name); name != last {
 			last = name
 			fmt.Fprintf(w, "warning: %s: no recorded sample has a %s that it watches, so the replay shows nothing about it; "+
-				"check the names, or load the rule with observe: true to record them\n", name, cmp.Or(s.Watch.Group, situations.GroupQueue))
+				"check the names, or load the rule with observe: true to record them\n", name, cmp.Or(s.Watch.Group, formula.GroupQueue))
 		}
 	}
 }

@@ -10,10 +10,10 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/ops/replay"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
-func printReplay(env *cmdutil.Env, format string, rules *situations.RuleSet, qmgr string, events []replay.Event) error {
+func printReplay(env *cmdutil.Env, format string, rules *rule.Set, qmgr string, events []replay.Event) error {
 	switch format {
 	case "jsonl":
 		return nil // the events were printed as they came
@@ -75,7 +75,7 @@ type (
 	}
 )
 
-func writeJUnit(w io.Writer, rules *situations.RuleSet, qmgr string, events []replay.Event) error {
+func writeJUnit(w io.Writer, rules *rule.Set, qmgr string, events []replay.Event) error {
 	suite := junitSuite{Name: "replay " + qmgr}
 	places := map[string]int{}
 	place := func(name string) *junitCase {

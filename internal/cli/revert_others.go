@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // leftOnOthers returns a line for each other daemon of this host on which the same revert has work to do, or may have.
@@ -39,7 +39,7 @@ func leftOnOthers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, don
 
 // countRestorable returns the number of values that the request would restore.
 func countRestorable(list []httpapi.LoweredItem, ask httpapi.RevertRequest) int {
-	names, n := situations.NewNames(ask.Queue), 0
+	names, n := rule.NewNames(ask.Queue), 0
 	for i := range list {
 		l := &list[i]
 		changedByDaemon := l.Before != nil && l.Back != httpapi.BackWould

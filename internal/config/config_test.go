@@ -16,7 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	promconfig "github.com/prometheus/common/config"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 // folder creates a temporary folder with the files that the tests' configuration files refer to.
@@ -313,7 +313,7 @@ func FuzzParse(f *testing.F) {
 		cfg, problems := Parse("d.yaml", text)
 		failed := false
 		for _, p := range problems {
-			failed = failed || p.Severity == situations.SeverityError
+			failed = failed || p.Severity == yamlfile.SeverityError
 			if p.Line < 1 || p.Column < 1 || p.Message == "" {
 				t.Errorf("problem without position or text: %+v", p)
 			}

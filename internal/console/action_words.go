@@ -5,11 +5,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // outcomes maps each result of the journal to its wording on the pages, and to the CSS class of its icon.
@@ -66,7 +67,7 @@ func (a *Action) Change() triage.Text {
 	}
 	attribute := a.Attribute
 	if attribute == "" {
-		attribute = situations.Verb(verb).Attr()
+		attribute = formula.Verb(verb).Attr()
 	}
 	before := map[string]string{}
 	for _, v := range splitValues(attribute, *a.Before) {
@@ -82,13 +83,13 @@ func (a *Action) Change() triage.Text {
 }
 
 // splitValues splits a journal value such as `0 CLWLUSEQ(ANY)`, in which the first attribute has no name.
-func splitValues(first, text string) (out []actions.Value) {
+func splitValues(first, text string) (out []decide.Value) {
 	for i, field := range strings.Fields(text) {
 		switch open := strings.LastIndexByte(field, '('); {
 		case i == 0:
-			out = append(out, actions.Value{Attr: first, Value: field})
+			out = append(out, decide.Value{Attr: first, Value: field})
 		case open > 0:
-			out = append(out, actions.Value{Attr: field[:open], Value: strings.TrimSuffix(field[open+1:], ")")})
+			out = append(out, decide.Value{Attr: field[:open], Value: strings.TrimSuffix(field[open+1:], ")")})
 		}
 	}
 	return out
@@ -96,7 +97,7 @@ func splitValues(first, text string) (out []actions.Value) {
 
 func (a *Action) countsMessages() bool {
 	verb, _, _ := strings.Cut(a.Action, " ")
-	return verb == string(situations.VerbRedistribute) && (a.Result != journal.Blocked || a.Moved > 0)
+	return verb == string(formula.VerbRedistribute) && (a.Result != journal.Blocked || a.Moved > 0)
 }
 
 func (a *Action) hadNoEffect() bool {
@@ -110,7 +111,7 @@ func (a *Action) isIdle() bool {
 	case journal.NoChange, journal.Superseded:
 		return a.Moved == 0 && !strings.HasPrefix(a.Reason, wording.SetByOther)
 	case journal.Done:
-		return strings.HasPrefix(a.Action, string(situations.VerbRedistribute)) && a.By == "rule" && a.Moved+a.Remaining == 0 && a.Reason == ""
+		return strings.HasPrefix(a.Action, string(formula.VerbRedistribute)) && a.By == "rule" && a.Moved+a.Remaining == 0 && a.Reason == ""
 	default:
 		return false
 	}
@@ -119,13 +120,13 @@ func (a *Action) isIdle() bool {
 // Cause describes the edge that caused the action, such as "opened" or "cleared".
 func (a *Action) Cause() string {
 	switch a.Edge {
-	case situations.EdgeOpen, situations.EdgeRepeat, situations.EdgeRetry:
+	case rule.EdgeOpen, rule.EdgeRepeat, rule.EdgeRetry:
 		return "opened"
-	case situations.EdgeClear:
+	case rule.EdgeClear:
 		return "cleared"
-	case situations.EdgeGuard:
+	case rule.EdgeGuard:
 		return "left no instance"
-	case situations.EdgeManual:
+	case rule.EdgeManual:
 	}
 	return ""
 }

@@ -8,12 +8,15 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // outage returns a daemon on which PAY lost its reader ten seconds ago and is lowered. keys is YAML to append to
@@ -21,16 +24,16 @@ import (
 func outage(t *testing.T, keys string, depth int) *fakeDaemon {
 	t.Helper()
 	w := newFakeDaemon(t, "version: 3\nsituations:\n  - availability: {queue: PAY, by: priority, max_wait: 1m"+keys+"}\n")
-	w.queue("PAY", func(a *situations.Attributes) { a.IPPROCS, a.CURDEPTH, a.CLWLUSEQ = 0, depth, "ANY" }, "QM3")
+	w.queue("PAY", func(a *formula.Attributes) { a.IPPROCS, a.CURDEPTH, a.CLWLUSEQ = 0, depth, "ANY" }, "QM3")
 	other := &w.facts.Sample.Rows[0].Instances[1]
-	other.ClwlPrty, other.Peer = 5, situations.PeerReport{Known: true, ServiceReport: situations.ServiceReport{Service: situations.ServiceServed}}
+	other.ClwlPrty, other.Peer = 5, formula.PeerReport{Known: true, ServiceReport: formula.ServiceReport{Service: formula.ServiceServed}}
 	w.judge()
 	it := &w.facts.Runner.Items[0]
-	it.Verdict, it.Phase, it.Opened, it.Values = situations.True, situations.Open, w.facts.At.Add(-10*time.Second), map[string]any{"IPPROCS": 0}
-	target := actions.Target{QMgr: "QM2", Queue: "PAY"}
-	w.facts.Lowered = []actions.Standing{
-		{Out: actions.Out{Target: target, Attr: "CLWLPRTY", Before: "5", After: "0", Action: "priority 0", At: it.Opened}, Claimed: true},
-		{Out: actions.Out{Target: target, Attr: "CLWLUSEQ", Before: "QMGR", After: "ANY", At: it.Opened}, Claimed: true},
+	it.Verdict, it.Phase, it.Opened, it.Values = formula.True, situations.Open, w.facts.At.Add(-10*time.Second), map[string]any{"IPPROCS": 0}
+	target := decide.Target{QMgr: "QM2", Queue: "PAY"}
+	w.facts.Lowered = []decide.Standing{
+		{Out: decide.Out{Target: target, Attr: "CLWLPRTY", Before: "5", After: "0", Action: "priority 0", At: it.Opened}, Claimed: true},
+		{Out: decide.Out{Target: target, Attr: "CLWLUSEQ", Before: "QMGR", After: "ANY", At: it.Opened}, Claimed: true},
 	}
 	return w
 }
@@ -38,17 +41,17 @@ func outage(t *testing.T, keys string, depth int) *fakeDaemon {
 // withRun adds a redistribution run on PAY whose state is newer than the last sample.
 func withRun(job actions.Job) func(*triage.Facts) {
 	return func(f *triage.Facts) {
-		job.Target, job.At = actions.Target{QMgr: "QM2", Queue: "PAY"}, f.At
+		job.Target, job.At = decide.Target{QMgr: "QM2", Queue: "PAY"}, f.At
 		f.Actions.Jobs = []actions.Job{job}
 	}
 }
 
 var (
-	hangs       = situations.ServiceStatus{State: situations.StateUnserved}
-	noneServed  = situations.ServiceStatus{State: situations.StateUnserved, Spared: "no other instance is served"}
-	noneKeepsUp = situations.ServiceStatus{State: situations.StateBehind, Spared: "no other instance keeps up"}
-	onTrial     = situations.ServiceStatus{State: situations.StateUnserved, OnTrial: true, Spared: "the instance is on trial"}
-	catchingUp  = situations.ServiceStatus{State: situations.StateBusy, CatchingUp: true}
+	hangs       = situations.ServiceStatus{State: formula.StateUnserved}
+	noneServed  = situations.ServiceStatus{State: formula.StateUnserved, Spared: "no other instance is served"}
+	noneKeepsUp = situations.ServiceStatus{State: formula.StateBehind, Spared: "no other instance keeps up"}
+	onTrial     = situations.ServiceStatus{State: formula.StateUnserved, OnTrial: true, Spared: "the instance is on trial"}
+	catchingUp  = situations.ServiceStatus{State: formula.StateBusy, CatchingUp: true}
 )
 
 // withService sets the service status of the outage's item. If the instance is spared, it is not lowered.
@@ -56,11 +59,11 @@ func withService(status situations.ServiceStatus) func(*triage.Facts) {
 	return func(f *triage.Facts) {
 		it := &f.Runner.Items[0]
 		if it.Service, it.Reason = status, "the rule's reason"; status.CatchingUp {
-			it.Verdict, it.Reason = situations.Hold, ""
+			it.Verdict, it.Reason = formula.Hold, ""
 		}
 		if status.Spared != "" {
 			f.Lowered = nil
-			f.Actions.Items[it.Key] = actions.ItemState{Intent: "priority 0", Held: []string{"spared"}, Holds: []actions.Hold{{Code: actions.HoldSpared, Text: status.Spared}}}
+			f.Actions.Items[it.Key] = actions.ItemState{Intent: "priority 0", Held: []string{"spared"}, Holds: []decide.Hold{{Code: decide.HoldSpared, Text: status.Spared}}}
 		}
 	}
 }
@@ -93,7 +96,7 @@ func TestQueue_ShowsTheStatesOfItsInstances(t *testing.T) {
 	t.Parallel()
 	for want, status := range map[string]situations.ServiceStatus{
 		"The trial ends when a message is got": onTrial, "unserved, on trial": onTrial, "The reader on QM2 is recovering.": catchingUp,
-		"busy, polls every 45s, 2 leftovers": {State: situations.StateBusy, Polls: true, Period: 45 * time.Second, Leftovers: 2},
+		"busy, polls every 45s, 2 leftovers": {State: formula.StateBusy, Polls: true, Period: 45 * time.Second, Leftovers: 2},
 	} {
 		w := outage(t, ", redistribute: true", 0)
 		withReader(status)(&w.facts)
@@ -130,10 +133,10 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		return func(f *triage.Facts) { f.Actions.Items[f.Runner.Items[0].Key] = state }
 	}
 	inactive := func(f *triage.Facts) {
-		f.Runner.Items[0].Phase, f.Runner.Items[0].Verdict = situations.Inactive, situations.False
+		f.Runner.Items[0].Phase, f.Runner.Items[0].Verdict = situations.Inactive, formula.False
 	}
-	guard := func(code actions.Code) actions.ItemState {
-		return actions.ItemState{Intent: "priority 0", Held: []string{string(code)}, Holds: []actions.Hold{{Code: code, Text: "the guard's reason"}}}
+	guard := func(code decide.Code) actions.ItemState {
+		return actions.ItemState{Intent: "priority 0", Held: []string{string(code)}, Holds: []decide.Hold{{Code: code, Text: "the guard's reason"}}}
 	}
 	for _, c := range []struct {
 		name, keys string
@@ -147,7 +150,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"not confirmed", "", 5, func(f *triage.Facts) { f.Runner.Items[0].Phase = situations.Pending }, waiting, ""},
 		{"a reader may poll", moves, 5, func(f *triage.Facts) {
 			it := &f.Runner.Items[0]
-			it.Phase, it.Verdict, it.Doubtful = situations.Inactive, situations.False, true
+			it.Phase, it.Verdict, it.Doubtful = situations.Inactive, formula.False, true
 		}, waiting, ""},
 		{"moving", moves, 5, withRun(actions.Job{State: actions.RunMoving, Remaining: 5}), waiting, ""},
 		{"moved since the sample", moves, 5, withRun(actions.Job{State: "empty", Moved: 5}), good, ""},
@@ -164,20 +167,20 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"the other instance has stopped", moves, 0, func(f *triage.Facts) {
 			f.Sample.Rows[0].Instances[1].Reachable, f.Unreported = false, []string{"QM3"}
 		}, needsYou, "New messages still go to QM2"},
-		{"on hold", moves, 5, func(f *triage.Facts) { f.Holds = []actions.PersonHold{{Queue: "P*"}} }, needsYou, "has put P* on hold"},
+		{"on hold", moves, 5, func(f *triage.Facts) { f.Holds = []decide.PersonHold{{Queue: "P*"}} }, needsYou, "has put P* on hold"},
 		{"the daemon observes", moves, 5, func(f *triage.Facts) { f.Observe = true }, needsYou, "situationd only observes"},
 		{"the rule observes", ", observe: true", 5, nil, needsYou, "the rule only observes"},
 		{"the rule observes an empty queue", ", observe: true", 0, nil, good, "the rule only observes"},
 		{"an action is on hold", moves, 0, func(f *triage.Facts) {
-			act(guard(actions.HoldPerson))(f)
-			f.Holds = []actions.PersonHold{{Queue: "PAY"}}
+			act(guard(decide.HoldPerson))(f)
+			f.Holds = []decide.PersonHold{{Queue: "PAY"}}
 		}, needsYou, "situationd release PAY"},
-		{"an action waits for the grace period", moves, 0, act(guard(actions.HoldGrace)), good, "the guard's reason"},
+		{"an action waits for the grace period", moves, 0, act(guard(decide.HoldGrace)), good, "the guard's reason"},
 		{"restoring fails", moves, 0, func(f *triage.Facts) {
-			f.Runner.Items[0].Phase, f.Runner.Items[0].Verdict = situations.Inactive, situations.False
+			f.Runner.Items[0].Phase, f.Runner.Items[0].Verdict = situations.Inactive, formula.False
 			act(actions.ItemState{Intent: "revert", Failure: "not authorized"})(f)
 		}, needsYou, "not authorized"},
-		{"the breaker is open", moves, 0, func(f *triage.Facts) { f.Tripped = []actions.Trip{{Situation: "PAY.idle"}} }, needsYou, "wait for a person"},
+		{"the breaker is open", moves, 0, func(f *triage.Facts) { f.Tripped = []statedb.Trip{{Situation: "PAY.idle"}} }, needsYou, "wait for a person"},
 		{"the journal is full", moves, 0, func(f *triage.Facts) { f.Journal = false }, needsYou, "Make room"},
 		{"marooned", moves, 0, func(f *triage.Facts) {
 			f.Warnings = []httpapi.Warning{{Code: catalog.Marooned, Text: "7 are on QM4"}}
@@ -201,16 +204,16 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 			withReader(hangs)(f)
 			withRun(actions.Job{State: "reader", Reason: "exclusive input"})(f)
 		}, needsYou, "The messages stay: exclusive input."},
-		{"behind", moves, 5, withReader(situations.ServiceStatus{State: situations.StateBehind}), waiting, ""},
-		{"behind and late", moves, 5, late(withReader(situations.ServiceStatus{State: situations.StateBehind})), needsYou, "is slow"},
-		{"the reader has got the late message", moves, 0, late(withReader(situations.ServiceStatus{State: situations.StateBehind})), needsYou, "is slow"},
+		{"behind", moves, 5, withReader(situations.ServiceStatus{State: formula.StateBehind}), waiting, ""},
+		{"behind and late", moves, 5, late(withReader(situations.ServiceStatus{State: formula.StateBehind})), needsYou, "is slow"},
+		{"the reader has got the late message", moves, 0, late(withReader(situations.ServiceStatus{State: formula.StateBehind})), needsYou, "is slow"},
 		{"catching up", moves, 5, withReader(catchingUp), good, "is recovering"},
 		{"a silent peer", moves, 0, peer(triage.PeerSilent), "The daemon of QM3 does not answer", "on QM3 is unknown here"},
 		{"a peer cannot reach its queue manager", moves, 0, peer(triage.PeerBlind), "QM3 does not answer its daemon", ""},
 		{"a peer observes", moves, 0, peer(triage.PeerObserves), "The daemon of QM3 only observes", ""},
 		{"messages wait elsewhere", moves, 0, func(f *triage.Facts) { f.WaitingOn = []string{"QM3"} }, "Messages wait for a reader on QM3", ""},
 		{"the daemon observes a healthy queue", moves, 0, func(f *triage.Facts) { inactive(f); f.Observe = true }, "situationd only observes", ""},
-		{"no verdict", moves, 0, func(f *triage.Facts) { inactive(f); f.Runner.Items[0].Verdict = situations.Unknown }, "Not everything is known", "1 object is unknown"},
+		{"no verdict", moves, 0, func(f *triage.Facts) { inactive(f); f.Runner.Items[0].Verdict = formula.Unknown }, "Not everything is known", "1 object is unknown"},
 		{"late without an open item", moves, 5, late(inactive), needsYou, "Messages are late. The oldest has waited 1m10s, and max_wait is 1m."},
 		{"the disk is full", moves, 0, func(f *triage.Facts) { f.Storage.Text = "no space left" }, needsYou, "No space left. Make room"},
 		{"an instance without a peer", moves, 0, func(f *triage.Facts) {

@@ -21,10 +21,11 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // browserTime is the timeout for the browser. The test takes half a minute on an idle machine, and over two minutes
@@ -38,30 +39,30 @@ var shotsFolder = flag.String("shots", "", "an absolute path of a folder for pic
 func largeIncident(t testing.TB) *fakeDaemon {
 	t.Helper()
 	w := newFakeDaemon(t, testRules)
-	idle := func(depth int) func(*situations.Attributes) {
-		return func(a *situations.Attributes) { a.IPPROCS, a.CURDEPTH, a.DESCR = 0, depth, "<b>bold</b> =1+1" }
+	idle := func(depth int) func(*formula.Attributes) {
+		return func(a *formula.Attributes) { a.IPPROCS, a.CURDEPTH, a.DESCR = 0, depth, "<b>bold</b> =1+1" }
 	}
 	w.queue("PAYMENTS.INSTANT.CREDIT.TRANSFER.REQUEST.IN.V02", idle(1204))
 	for i := range 38 {
 		w.queue(fmt.Sprintf("SHOP.ORDERS.%02d", i), idle(17*i%301), "QM3")
 	}
-	w.queue("DCQ1", func(a *situations.Attributes) {
+	w.queue("DCQ1", func(a *formula.Attributes) {
 		a.IPPROCS, a.CURDEPTH, a.MAXDEPTH, a.MSGAGE, a.PUT = 0, 6210, 100000, 1265, "DISABLED"
 	}, "QM3", "QM4")
 	w.facts.Sample.Rows[len(w.facts.Sample.Rows)-1].Instances[2].Reachable = false // QM4 is behind the retrying channel below
 	for i := range 300 {
-		w.queue(fmt.Sprintf("QUIET.%03d", i), func(a *situations.Attributes) { a.IPPROCS, a.CURDEPTH = 1+i%5, i%7 }, "QM3")
+		w.queue(fmt.Sprintf("QUIET.%03d", i), func(a *formula.Attributes) { a.IPPROCS, a.CURDEPTH = 1+i%5, i%7 }, "QM3")
 	}
-	w.facts.Sample.Others = []situations.Row{{Queue: "CHANNEL(TO.QM4)", Env: situations.ChannelAttributes{
+	w.facts.Sample.Others = []formula.Row{{Queue: "CHANNEL(TO.QM4)", Env: formula.ChannelAttributes{
 		CHANNEL: "TO.QM4", QMGR: "QM2", STATUS: "RETRYING", CONNAME: "10.4.0.14(1414)", RQMNAME: "QM4", QMTYPE: "REPOS", XQMSGSA: 27,
 	}}}
 	w.judge()
-	w.blockAction("NoReader", "PAYMENTS.INSTANT.CREDIT.TRANSFER.REQUEST.IN.V02", "put DISABLED", actions.HoldLastInstance, "no other instance could be chosen")
+	w.blockAction("NoReader", "PAYMENTS.INSTANT.CREDIT.TRANSFER.REQUEST.IN.V02", "put DISABLED", decide.HoldLastInstance, "no other instance could be chosen")
 	for i := range 38 {
-		w.blockAction("NoReader", fmt.Sprintf("SHOP.ORDERS.%02d", i), "put DISABLED", actions.HoldRepository, "no full repository can be reached")
+		w.blockAction("NoReader", fmt.Sprintf("SHOP.ORDERS.%02d", i), "put DISABLED", decide.HoldRepository, "no full repository can be reached")
 	}
-	target := actions.Target{QMgr: "QM2", Queue: "DCQ1"}
-	w.facts.Lowered = []actions.Standing{{Claimed: true, Rules: []string{"NoReader"}, Out: actions.Out{
+	target := decide.Target{QMgr: "QM2", Queue: "DCQ1"}
+	w.facts.Lowered = []decide.Standing{{Claimed: true, Rules: []string{"NoReader"}, Out: decide.Out{
 		Target: target, Attr: "PUT", Before: "ENABLED", After: "DISABLED", Situation: "NoReader", Action: "put DISABLED", At: w.facts.At.Add(-20 * time.Minute),
 	}}}
 	w.facts.Actions.Jobs = []actions.Job{{Target: target, Moved: 42000, Remaining: 6210, Rate: 50, State: actions.RunMoving}}
@@ -197,7 +198,7 @@ func withShippedAlerts(t testing.TB) *fakeDaemon {
 		t.Fatal(err)
 	}
 	w := newFakeDaemon(t, string(rules))
-	w.queue("PAY", func(a *situations.Attributes) { a.IPPROCS, a.CURDEPTH = 0, 12 }, "QM3")
+	w.queue("PAY", func(a *formula.Attributes) { a.IPPROCS, a.CURDEPTH = 0, 12 }, "QM3")
 	w.judge()
 	return w
 }

@@ -8,7 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
@@ -73,7 +74,7 @@ func doHold(ctx context.Context, s *site, r *http.Request, by, item string) ([]s
 // chosenHold returns the one hold that a form names: by its start, or else by its name and reason, preferably a local one.
 // It returns nil if there is none.
 func chosenHold(snap *snapshot, whole *siteState, form url.Values) *SiteHold {
-	named := whole.holds(snap.At, func(h *actions.PersonHold) bool {
+	named := whole.holds(snap.At, func(h *decide.PersonHold) bool {
 		return h.Queue == form.Get("queue") && h.Reason == form.Get("reason")
 	})
 	at := max(0, slices.IndexFunc(named, func(h SiteHold) bool { return slices.Contains(h.On, snap.QMgr) }))
@@ -91,7 +92,7 @@ func confirmRelease(s *site, r *http.Request, snap *snapshot, item string) (*Que
 	if name := r.Form.Get("situation"); name != "" {
 		q := &Question{Title: "Continue the actions of " + name, Button: "Continue", Hidden: url.Values{"situation": {name}}}
 		q.Facts = []Fact{{"Starts", triage.Text{triage.Plain("the actions that wait because too many objects opened at once")}}}
-		if !slices.ContainsFunc(snap.Tripped, func(t actions.Trip) bool { return t.Situation == name }) {
+		if !slices.ContainsFunc(snap.Tripped, func(t statedb.Trip) bool { return t.Situation == name }) {
 			q.Refused = triage.Text{triage.Plain("The breaker does not block the actions of this situation.")}
 		}
 		return q, nil
@@ -106,7 +107,7 @@ func confirmRelease(s *site, r *http.Request, snap *snapshot, item string) (*Que
 		ends = func(h *SiteHold) bool { return h.Since.Equal(one.Since) && areCopies(&h.Held, &one.Held) }
 	}
 	var staying []Fact
-	for _, h := range whole.holds(snap.At, func(h *actions.PersonHold) bool {
+	for _, h := range whole.holds(snap.At, func(h *decide.PersonHold) bool {
 		return item == "*" || h.Queue == item || h.Covers(item, snap.Rows[item])
 	}) {
 		text := triage.Text{triage.Name("the hold of " + h.Queue + " by " + h.By + " on " + wording.List(h.On, maxSiteNotes) + " since " + formatClock(h.Since, snap.At) + textIf(h.Reason != "", ": ") + h.Reason)}

@@ -11,22 +11,23 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // lowered returns a daemon that has disabled DCQ1 and is moving its messages.
 func lowered(t *testing.T) *fakeDaemon {
 	t.Helper()
 	w := newFakeDaemon(t, testRules)
-	w.queue("DCQ1", func(a *situations.Attributes) { a.IPPROCS, a.CURDEPTH, a.PUT = 0, 12, "DISABLED" }, "QM3")
+	w.queue("DCQ1", func(a *formula.Attributes) { a.IPPROCS, a.CURDEPTH, a.PUT = 0, 12, "DISABLED" }, "QM3")
 	w.judge()
-	target := actions.Target{QMgr: "QM2", Queue: "DCQ1"}
-	w.facts.Lowered = []actions.Standing{{Claimed: true, Rules: []string{"NoReader"}, Out: actions.Out{
+	target := decide.Target{QMgr: "QM2", Queue: "DCQ1"}
+	w.facts.Lowered = []decide.Standing{{Claimed: true, Rules: []string{"NoReader"}, Out: decide.Out{
 		Target: target, Attr: "PUT", Before: "ENABLED", After: "DISABLED", Situation: "NoReader", Action: "put DISABLED", At: w.facts.At.Add(-time.Minute),
 	}}}
 	w.facts.Actions.Jobs = []actions.Job{{Target: target, Moved: 30, Remaining: 12, Rate: 3, State: actions.RunMoving}}
-	w.facts.Holds = []actions.PersonHold{{Queue: "ORDERS.*", By: "bob", Since: w.facts.At}}
+	w.facts.Holds = []decide.PersonHold{{Queue: "ORDERS.*", By: "bob", Since: w.facts.At}}
 	return w
 }
 
@@ -118,7 +119,7 @@ func ibmForecast(r *httpapi.RedistributeRequest) httpapi.Forecast {
 func TestChange_ARefusedMoveLeadsToItsOptions(t *testing.T) {
 	t.Parallel()
 	w := newFakeDaemon(t, testRules)
-	w.queue("DCQ1", func(a *situations.Attributes) { a.DEFBIND, a.DEFPSIST = "OPEN", "NO" }, "QM3")
+	w.queue("DCQ1", func(a *formula.Attributes) { a.DEFBIND, a.DEFPSIST = "OPEN", "NO" }, "QM3")
 	w.judge()
 	w.facts.OnIBM = true
 	const options = "even_if_bound=true&nonpersistent=true&queue=DCQ1"
@@ -139,7 +140,7 @@ func TestChange_ARefusedMoveLeadsToItsOptions(t *testing.T) {
 func TestChange_AdvisedReleaseEndsOneHold(t *testing.T) {
 	t.Parallel()
 	w := outage(t, "", 5)
-	w.facts.Holds = []actions.PersonHold{{Queue: "*", By: "ops", Reason: "CHG12"}, {Queue: "OTHER", By: "bob"}}
+	w.facts.Holds = []decide.PersonHold{{Queue: "*", By: "ops", Reason: "CHG12"}, {Queue: "OTHER", By: "bob"}}
 	const path = "change/release?queue=%2A&reason=CHG12"
 	_, page := w.browse(t, "alice", http.MethodGet, "/queue/PAY", nil)
 	if n := strings.Count(page, strings.Replace(path, "&", "&amp;", 1)); n < 2 || n != strings.Count(page, "change/release") {

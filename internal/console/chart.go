@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // chartParts is the number of equal parts into which a chart divides its span.
@@ -135,20 +135,20 @@ type lever struct {
 }
 
 var levers = []lever{
-	{situations.AttrPriority, "Priority", func(l levels) int { return int(l.Priority) }},
-	{situations.AttrRank, "Rank", func(l levels) int { return int(l.Rank) }},
-	{situations.AttrPut, "Put", func(l levels) int { return int(l.Put) }},
+	{formula.AttrPriority, "Priority", func(l levels) int { return int(l.Priority) }},
+	{formula.AttrRank, "Rank", func(l levels) int { return int(l.Rank) }},
+	{formula.AttrPut, "Put", func(l levels) int { return int(l.Put) }},
 }
 
 // spell returns a level in MQSC's spelling.
 func (v lever) spell(level int) string {
 	switch {
-	case v.attribute != situations.AttrPut:
+	case v.attribute != formula.AttrPut:
 		return strconv.Itoa(level)
 	case level == 0:
-		return situations.Disabled
+		return formula.Disabled
 	}
-	return situations.Enabled
+	return formula.Enabled
 }
 
 // leverLane shows the sampled values of a lever, and marks those that situationd set.
@@ -173,7 +173,7 @@ func (p *plotter) leverLane(v lever) lane {
 
 // words describes a lowering, such as "priority 5 → 0".
 func (l *Lowering) words() string {
-	if l.Attribute == situations.AttrPut {
+	if l.Attribute == formula.AttrPut {
 		return "put disabled"
 	}
 	name := l.Attribute

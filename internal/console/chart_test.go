@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // nineMinuteOutage returns a daemon on which the reader of DCQ1 died nine minutes ago. The priority was lowered two
@@ -20,23 +20,23 @@ func nineMinuteOutage(t *testing.T) *fakeDaemon {
 	w.history = newHistory()
 	now := w.facts.At
 	for ago := time.Hour; ago >= 0; ago -= 10 * time.Second {
-		w.facts.Sample, w.facts.Queues = &situations.Observation{QMgr: "QM2", At: now.Add(-ago), Repository: true}, nil
-		w.queue("DCQ1", func(a *situations.Attributes) {
+		w.facts.Sample, w.facts.Queues = &formula.Observation{QMgr: "QM2", At: now.Add(-ago), Repository: true}, nil
+		w.queue("DCQ1", func(a *formula.Attributes) {
 			a.CLWLPRTY = 5 * oneIf(ago > 7*time.Minute)
 			if ago <= 9*time.Minute {
 				a.IPPROCS, a.CURDEPTH = 0, 125
 			}
 		}, "QM3", "QM4")
 		if peer := &w.facts.Sample.Rows[0].Instances[1]; ago > 5*time.Minute {
-			peer.Readers, peer.ReadersKnown, peer.Peer = 2, true, situations.PeerReport{Known: true, CurDepth: 3}
+			peer.Readers, peer.ReadersKnown, peer.Peer = 2, true, formula.PeerReport{Known: true, CurDepth: 3}
 		}
 		w.history.recordSample(nil, w.facts.Sample)
 	}
-	out := actions.Out{Target: actions.Target{QMgr: "QM2", Queue: "DCQ1"}, Situation: "NoReader", Action: "priority 0", At: now.Add(-7 * time.Minute)}
+	out := decide.Out{Target: decide.Target{QMgr: "QM2", Queue: "DCQ1"}, Situation: "NoReader", Action: "priority 0", At: now.Add(-7 * time.Minute)}
 	priority, useQ := out, out
 	priority.Attr, priority.Before, priority.After = "CLWLPRTY", "5", "0"
 	useQ.Attr, useQ.Before, useQ.After = "CLWLUSEQ", "QMGR", "ANY"
-	w.facts.Lowered = []actions.Standing{{Out: priority, Claimed: true}, {Out: useQ, Claimed: true}}
+	w.facts.Lowered = []decide.Standing{{Out: priority, Claimed: true}, {Out: useQ, Claimed: true}}
 	w.history.recordLowerings(w.facts.Lowered, now)
 	return w
 }

@@ -4,12 +4,13 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 func TestSituationRows_ListsOnlyLocalEnabledSituations(t *testing.T) {
 	t.Parallel()
-	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte(`version: 3
+	rules, problems := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(`version: 3
 defaults: {sample: 5m, for: 1 sample}
 situations:
   - {name: Here, distribution: [QM1], watch: {queue: Q}, formula: IPPROCS == 0, severity: minor}

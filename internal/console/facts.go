@@ -6,11 +6,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/ops/report"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // Source provides the daemon's data to the console.
@@ -28,12 +29,12 @@ type Source interface {
 	// Progress returns a value that changes whenever the result of Judgement changes.
 	Progress() Progress
 	// Sample returns the last successful sample, or nil.
-	Sample() *situations.Observation
+	Sample() *formula.Observation
 	// Active lists the items that are not inactive, or whose verdict changed after the given time. It leaves out
 	// benign situations. Items with an older verdict may lack Values.
 	Active(after time.Time) []situations.ItemStatus
 	// Lowered lists the values that are lowered on the queue manager. It leaves out simulated ones.
-	Lowered() []actions.Standing
+	Lowered() []decide.Standing
 	// Report returns this daemon's share of a report. If ctx ends first, the result has only the progress so far.
 	Report(ctx context.Context, r report.Request) (*report.Part, error)
 	// Explain returns the reasons for the state of an item in a situation.

@@ -15,12 +15,17 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // fakeDaemon is a daemon in a known state. Its rules are real, and its verdicts come from evaluating their formulas
@@ -69,7 +74,7 @@ func (w *fakeDaemon) Explain(situation, item string) []situations.Explained {
 		}
 		found, _ := w.facts.Rules.Known(situation)
 		x := situations.Explained{ItemStatus: *it, Formula: found[0].Formula}
-		for _, list := range [][]situations.Row{w.facts.Sample.Rows, w.facts.Sample.Others} {
+		for _, list := range [][]formula.Row{w.facts.Sample.Rows, w.facts.Sample.Others} {
 			for j := range list {
 				if list[j].Queue == item {
 					x.Parts, x.Result = found[0].Formula.Explain(&list[j]), it.Verdict
@@ -124,11 +129,11 @@ func (w *fakeDaemon) Timeline() []incident.Event { return incident.Latest(w.even
 
 func (w *fakeDaemon) Progress() Progress { return Progress{Sampled: w.facts.Sample.At} }
 
-func (w *fakeDaemon) Lowered() []actions.Standing { return w.facts.Lowered }
+func (w *fakeDaemon) Lowered() []decide.Standing { return w.facts.Lowered }
 
 func (w *fakeDaemon) CheckDisk() error { return nil }
 
-func (w *fakeDaemon) Sample() *situations.Observation { return w.facts.Sample }
+func (w *fakeDaemon) Sample() *formula.Observation { return w.facts.Sample }
 
 func (w *fakeDaemon) Active(after time.Time) []situations.ItemStatus {
 	return slices.DeleteFunc(slices.Clone(w.facts.Runner.Items), func(i situations.ItemStatus) bool {
@@ -136,7 +141,7 @@ func (w *fakeDaemon) Active(after time.Time) []situations.ItemStatus {
 	})
 }
 
-func (w *fakeDaemon) rule(name string) *situations.Situation {
+func (w *fakeDaemon) rule(name string) *rule.Situation {
 	found, _ := w.facts.Rules.Known(name)
 	return found[0]
 }
@@ -199,7 +204,7 @@ situations:
 // newFakeDaemon returns a daemon without queues.
 func newFakeDaemon(t testing.TB, rules string) *fakeDaemon {
 	t.Helper()
-	set, problems := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(rules)})
+	set, problems := rulefile.Load(yamlfile.File{Name: "rules.yaml", Data: []byte(rules)})
 	if set == nil {
 		t.Fatalf("the rules are wrong: %v", problems)
 	}
@@ -208,25 +213,25 @@ func newFakeDaemon(t testing.TB, rules string) *fakeDaemon {
 		At: now, Started: now.Add(-time.Hour), QMgr: "QM2", Version: "1.2.3", Rules: set, Journal: true, Alertmanagers: 1,
 		Runner:  situations.Status{QMgr: "QM2", Revision: set.Revision, LoadedAt: now.Add(-time.Hour), SampledAt: now.Add(-4 * time.Second)},
 		Next:    now.Add(26 * time.Second),
-		Actions: actions.Snapshot{Items: map[situations.Key]actions.ItemState{}},
-		Sample:  &situations.Observation{QMgr: "QM2", At: now.Add(-4 * time.Second), Repository: true, Complete: true},
+		Actions: actions.Snapshot{Items: map[rule.Key]actions.ItemState{}},
+		Sample:  &formula.Observation{QMgr: "QM2", At: now.Add(-4 * time.Second), Repository: true, Complete: true},
 	}}
 }
 
 // queue adds a local queue, with an instance on each queue manager in elsewhere.
-func (w *fakeDaemon) queue(name string, change func(*situations.Attributes), elsewhere ...string) {
-	env := situations.Attributes{
+func (w *fakeDaemon) queue(name string, change func(*formula.Attributes), elsewhere ...string) {
+	env := formula.Attributes{
 		QUEUE: name, QMGR: "QM2", CLUSTER: "C1", TYPE: "QLOCAL", IPPROCS: 1, MAXDEPTH: 5000, PUT: "ENABLED", GET: "ENABLED", DEFBIND: "NOTFIXED",
 	}
 	if change != nil {
 		change(&env)
 	}
-	row := situations.Row{
+	row := formula.Row{
 		Queue: name, Base: name, Type: env.TYPE, Clusters: []string{"C1"}, InstancesKnown: true,
-		Instances: []situations.Instance{{QMgr: "QM2", Cluster: "C1", Local: true, Put: env.PUT == "ENABLED", Reachable: true}},
+		Instances: []formula.Instance{{QMgr: "QM2", Cluster: "C1", Local: true, Put: env.PUT == "ENABLED", Reachable: true}},
 	}
 	for _, qmgr := range elsewhere {
-		row.Instances = append(row.Instances, situations.Instance{QMgr: qmgr, Cluster: "C1", Put: true, Reachable: true})
+		row.Instances = append(row.Instances, formula.Instance{QMgr: qmgr, Cluster: "C1", Put: true, Reachable: true})
 	}
 	row.Env = env
 	w.facts.Sample.Rows = append(w.facts.Sample.Rows, row)
@@ -253,10 +258,10 @@ func (w *fakeDaemon) judge() {
 				continue
 			}
 			it := situations.ItemStatus{
-				Key:     situations.Key{Situation: s.Name, QMgr: f.QMgr, Queue: rows[i].Queue},
+				Key:     rule.Key{Situation: s.Name, QMgr: f.QMgr, Queue: rows[i].Queue},
 				Verdict: s.Formula.Eval(&rows[i]), Values: s.Formula.Values(&rows[i]), Since: f.At.Add(-20 * time.Minute),
 			}
-			if it.Verdict == situations.True {
+			if it.Verdict == formula.True {
 				it.Phase, it.Opened, it.Acted = situations.Open, it.Since, true
 			}
 			f.Runner.Items = append(f.Runner.Items, it)
@@ -265,10 +270,10 @@ func (w *fakeDaemon) judge() {
 }
 
 // blockAction marks an item's action as blocked by a guard, for long enough to raise an alert.
-func (w *fakeDaemon) blockAction(situation, item, action string, code actions.Code, text string) {
-	key := situations.Key{Situation: situation, QMgr: "QM2", Queue: item}
+func (w *fakeDaemon) blockAction(situation, item, action string, code decide.Code, text string) {
+	key := rule.Key{Situation: situation, QMgr: "QM2", Queue: item}
 	w.facts.Actions.Items[key] = actions.ItemState{
-		Intent: action, Held: []string{string(code)}, Holds: []actions.Hold{{Code: code, Text: text}},
+		Intent: action, Held: []string{string(code)}, Holds: []decide.Hold{{Code: code, Text: text}},
 	}
 	w.facts.Blocked = append(w.facts.Blocked, actions.Blocked{Key: key, Action: action, Reason: text})
 }

@@ -5,9 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // Limits of the instances' history. All series share maxPoints, so each keeps more detail if there are few queues.
@@ -28,7 +29,7 @@ type Lowering struct {
 }
 
 // recordLevels records all queue instances of a sample.
-func (h *History) recordLevels(sample *situations.Observation) {
+func (h *History) recordLevels(sample *formula.Observation) {
 	if n := len(h.Gaps); n > 0 && h.Gaps[n-1].To.IsZero() {
 		h.Gaps[n-1].To = sample.At
 	}
@@ -66,7 +67,7 @@ func (h *History) recordLevels(sample *situations.Observation) {
 }
 
 // recordExtraSample records the active items, and the daemon's own instances in a sample that the pulse has requested.
-func (h *History) recordExtraSample(active []situations.ItemStatus, sample *situations.Observation) {
+func (h *History) recordExtraSample(active []situations.ItemStatus, sample *formula.Observation) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if !sample.At.After(h.Sampled) {
@@ -115,7 +116,7 @@ func (h *History) interrupt() {
 }
 
 // recordLowerings starts a period for each new lowering, and ends those that were restored.
-func (h *History) recordLowerings(standing []actions.Standing, now time.Time) {
+func (h *History) recordLowerings(standing []decide.Standing, now time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	type key struct{ item, attribute, value string }

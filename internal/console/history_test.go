@@ -14,6 +14,8 @@ import (
 
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // The history records when an item was open and with which values, and survives a restart of the daemon.
@@ -23,14 +25,14 @@ func TestHistory_RecordsOpenPeriods(t *testing.T) {
 	h := newHistory()
 	sample := func(minute, readers, depth int) {
 		at := begin.Add(time.Duration(minute) * time.Minute)
-		row := situations.Row{Queue: "DCQ1", Env: situations.Attributes{QUEUE: "DCQ1", IPPROCS: readers, CURDEPTH: depth, PUT: "ENABLED"}}
-		it := situations.ItemStatus{Key: situations.Key{Situation: "NoReader", QMgr: "QM2", Queue: "DCQ1"}, Verdict: situations.False, Since: at}
+		row := formula.Row{Queue: "DCQ1", Env: formula.Attributes{QUEUE: "DCQ1", IPPROCS: readers, CURDEPTH: depth, PUT: "ENABLED"}}
+		it := situations.ItemStatus{Key: rule.Key{Situation: "NoReader", QMgr: "QM2", Queue: "DCQ1"}, Verdict: formula.False, Since: at}
 		if readers == 0 {
-			it.Phase, it.Verdict, it.Opened, it.Alerting = situations.Open, situations.True, begin.Add(10*time.Minute), minute > 10
-			it.OpeningRow = &situations.Row{Queue: "DCQ1", Env: situations.Attributes{CURDEPTH: 30, QTIME: 7}} // of a sample in between
+			it.Phase, it.Verdict, it.Opened, it.Alerting = situations.Open, formula.True, begin.Add(10*time.Minute), minute > 10
+			it.OpeningRow = &formula.Row{Queue: "DCQ1", Env: formula.Attributes{CURDEPTH: 30, QTIME: 7}} // of a sample in between
 			it.Values = map[string]any{"QTIME": 8}
 		}
-		h.recordSample([]situations.ItemStatus{it}, &situations.Observation{At: at, Rows: []situations.Row{row}})
+		h.recordSample([]situations.ItemStatus{it}, &formula.Observation{At: at, Rows: []formula.Row{row}})
 	}
 	sample(0, 1, 0)
 	sample(10, 0, 40)
@@ -73,8 +75,8 @@ func TestHistory_ReopenedItemHasSeparatePeriods(t *testing.T) {
 	for i := range 3 {
 		at := begin.Add(time.Duration(i) * time.Minute)
 		h.recordSample([]situations.ItemStatus{{
-			Key: situations.Key{Situation: "S", QMgr: "QM2", Queue: "Q"}, Phase: situations.Open, Verdict: situations.True, Opened: at,
-		}}, &situations.Observation{At: at.Add(time.Second)})
+			Key: rule.Key{Situation: "S", QMgr: "QM2", Queue: "Q"}, Phase: situations.Open, Verdict: formula.True, Opened: at,
+		}}, &formula.Observation{At: at.Add(time.Second)})
 	}
 	if got := h.openPeriods("S", "Q", begin); len(got) != 3 || !got[0].To.Equal(got[1].From) || !got[2].To.IsZero() {
 		t.Errorf("%+v", got)
@@ -92,14 +94,14 @@ func TestHistory_UnknownValuesLeaveGaps(t *testing.T) {
 	t.Parallel()
 	begin := time.Date(2026, 12, 24, 3, 0, 0, 0, time.UTC)
 	h := newHistory()
-	sample := func(minute int, rows ...situations.Row) {
-		h.recordSample(nil, &situations.Observation{At: begin.Add(time.Duration(minute) * time.Minute), Rows: rows})
+	sample := func(minute int, rows ...formula.Row) {
+		h.recordSample(nil, &formula.Observation{At: begin.Add(time.Duration(minute) * time.Minute), Rows: rows})
 	}
-	row := situations.Row{Queue: "Q", Env: situations.Attributes{CURDEPTH: 7}}
+	row := formula.Row{Queue: "Q", Env: formula.Attributes{CURDEPTH: 7}}
 	sample(1, row)
 	h.interrupt()
 	sample(3, row)
-	sample(4, situations.Row{Queue: "Q", Env: situations.Attributes{}, Missing: []string{"CURDEPTH"}})
+	sample(4, formula.Row{Queue: "Q", Env: formula.Attributes{}, Missing: []string{"CURDEPTH"}})
 	sample(5, row)
 	sample(6)
 	sample(7, row)
@@ -186,7 +188,7 @@ func BenchmarkHistory_5000Queues(b *testing.B) {
 	h, sample := newHistory(), *w.facts.Sample
 	for n := 0; b.Loop(); n++ {
 		sample.At, sample.Rows = sample.At.Add(10*time.Second), slices.Clone(sample.Rows)
-		var env any = situations.Attributes{CURDEPTH: n % 7, IPPROCS: 1}
+		var env any = formula.Attributes{CURDEPTH: n % 7, IPPROCS: 1}
 		for i := range sample.Rows {
 			sample.Rows[i].Env = env
 		}
@@ -203,13 +205,13 @@ func BenchmarkHistory_5000Queues(b *testing.B) {
 func TestHistory_RecordsExtraSamples(t *testing.T) {
 	t.Parallel()
 	begin := time.Date(2026, 12, 24, 3, 0, 0, 0, time.UTC)
-	row := func(queue string, readers, depth int) situations.Row {
-		return situations.Row{Queue: queue, Env: situations.Attributes{QUEUE: queue, IPPROCS: readers, CURDEPTH: depth}}
+	row := func(queue string, readers, depth int) formula.Row {
+		return formula.Row{Queue: queue, Env: formula.Attributes{QUEUE: queue, IPPROCS: readers, CURDEPTH: depth}}
 	}
-	sample := func(second int, rows ...situations.Row) *situations.Observation {
-		return &situations.Observation{At: begin.Add(time.Duration(second) * time.Second), Rows: rows}
+	sample := func(second int, rows ...formula.Row) *formula.Observation {
+		return &formula.Observation{At: begin.Add(time.Duration(second) * time.Second), Rows: rows}
 	}
-	h, calm := newHistory(), []situations.Row{row("A", 1, 0), row("B", 1, 2)}
+	h, calm := newHistory(), []formula.Row{row("A", 1, 0), row("B", 1, 2)}
 	h.recordSample(nil, sample(0, calm...))
 	h.recordExtraSample(nil, sample(5, row("A", 0, 6)))
 	h.recordSample(nil, sample(10, calm...))
@@ -231,7 +233,7 @@ func TestHistory_RunningIncidentSurvivesACrash(t *testing.T) {
 			w.facts.Runner.Items[i].Opened = time.Now()
 		}
 		old := newHistory()
-		old.recordSample(nil, &situations.Observation{At: time.Now().Add(-time.Hour), Rows: []situations.Row{{Queue: "DCQ1", Env: situations.Attributes{CURDEPTH: 777}}}})
+		old.recordSample(nil, &formula.Observation{At: time.Now().Add(-time.Hour), Rows: []formula.Row{{Queue: "DCQ1", Env: formula.Attributes{CURDEPTH: 777}}}})
 		running := New(w, w, file, hclog.NewNullLogger())
 		running.writeHistory(file, old)
 		ctx, stop := context.WithCancel(t.Context())
@@ -259,8 +261,8 @@ func TestHistory_RecentMinutesAreWrittenOnlyForAnIncident(t *testing.T) {
 		minute, remotePriority int
 		want                   bool
 	}{{0, 5, false}, {30, 5, false}, {31, 0, true}, {40, 0, true}, {50, 0, false}} {
-		row := situations.Row{Queue: "Q", Env: situations.Attributes{CURDEPTH: step.minute}, Instances: []situations.Instance{{QMgr: "QM3", ClwlPrty: step.remotePriority}}}
-		h.recordSample(nil, &situations.Observation{At: begin.Add(time.Duration(step.minute) * time.Minute), Rows: []situations.Row{row}})
+		row := formula.Row{Queue: "Q", Env: formula.Attributes{CURDEPTH: step.minute}, Instances: []formula.Instance{{QMgr: "QM3", ClwlPrty: step.remotePriority}}}
+		h.recordSample(nil, &formula.Observation{At: begin.Add(time.Duration(step.minute) * time.Minute), Rows: []formula.Row{row}})
 		if got := h.recent() != nil; got != step.want {
 			t.Errorf("minute %d: written is %v", step.minute, got)
 		}

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // SiteHold is a hold with the members that have it. Each member keeps its own copy, and these are the first one's values.
@@ -36,7 +36,7 @@ func areCopies(x, y *httpapi.Held) bool {
 }
 
 // holds lists the members' holds that are in force and match, oldest first.
-func (s *siteState) holds(now time.Time, match func(*actions.PersonHold) bool) []SiteHold {
+func (s *siteState) holds(now time.Time, match func(*decide.PersonHold) bool) []SiteHold {
 	out := []SiteHold{}
 	for i := range s.members {
 		m := &s.members[i]
@@ -57,8 +57,8 @@ func (s *siteState) holds(now time.Time, match func(*actions.PersonHold) bool) [
 }
 
 // holdsOn lists the members' holds that cover a queue. row is nil if the queue has no local instance.
-func (s *siteState) holdsOn(now time.Time, queue string, row *situations.Row) []SiteHold {
-	return s.holds(now, func(h *actions.PersonHold) bool { return h.Covers(queue, row) })
+func (s *siteState) holdsOn(now time.Time, queue string, row *formula.Row) []SiteHold {
+	return s.holds(now, func(h *decide.PersonHold) bool { return h.Covers(queue, row) })
 }
 
 // membersOf lists the queue managers that have one of the holds.

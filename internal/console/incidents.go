@@ -13,7 +13,8 @@ import (
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // verdict is the headline of the overview.
@@ -161,7 +162,7 @@ func (p *page) Cards(v *SiteView) (cards []incidentCard) {
 
 func objectNoun(in *incident.Incident) string {
 	switch {
-	case slices.ContainsFunc(in.Objects, func(o incident.Object) bool { return situations.ParseItem(o.Item).Queue() == "" }):
+	case slices.ContainsFunc(in.Objects, func(o incident.Object) bool { return formula.ParseItem(o.Item).Queue() == "" }):
 		return "object"
 	case len(in.QMgrs) > 1:
 		return "instance"
@@ -178,7 +179,7 @@ func (p *page) objectLink(in *incident.Incident, o incident.Object, at triage.Pl
 	if isWatched := kind == incident.KindReaders || kind == incident.KindRule; !isWatched {
 		at.Console = "" // a stalled channel has a page only if a rule watches it
 	}
-	return p.linkAt(at, triage.ItemPath(situations.Key{QMgr: o.QMgr, Queue: o.Item}), name)
+	return p.linkAt(at, triage.ItemPath(rule.Key{QMgr: o.QMgr, Queue: o.Item}), name)
 }
 
 // foldID returns an HTML id, by which the script keeps a list open over updates.

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/triage"
@@ -47,7 +47,7 @@ func TestOverview_StatesEachFactOnce(t *testing.T) {
 		"No reader for PAY":  func(*triage.Facts) {},
 		"cannot be written":  func(f *triage.Facts) { f.Journal = false },
 		"changes nothing":    func(f *triage.Facts) { f.Observe = true },
-		"change freeze":      func(f *triage.Facts) { f.Holds = []actions.PersonHold{{Queue: "*", Reason: "change freeze"}} },
+		"change freeze":      func(f *triage.Facts) { f.Holds = []decide.PersonHold{{Queue: "*", Reason: "change freeze"}} },
 		"the sample's error": func(f *triage.Facts) { f.Runner.SampleErr = "the sample's error" },
 		"grant it":           func(f *triage.Facts) { f.Checks = []httpapi.Check{{State: "missing", Fix: "grant it"}} },
 		"install it": func(f *triage.Facts) {
@@ -119,7 +119,7 @@ func TestGrid_FoldsManyMembersToThoseWithTrouble(t *testing.T) {
 func TestPages_CallNoInstanceLoweredWithoutAChangedLever(t *testing.T) {
 	t.Parallel()
 	w := shop(t, "QM2", "", "QM3").loseReader(0, 0)
-	w.facts.Lowered[0].Out = actions.Out{Target: w.facts.Lowered[0].Target, Attr: "CLWLUSEQ", Before: "QMGR", After: "ANY"}
+	w.facts.Lowered[0].Out = decide.Out{Target: w.facts.Lowered[0].Target, Attr: "CLWLUSEQ", Before: "QMGR", After: "ANY"}
 	for _, path := range []string{"/", "/queues", "/queue/PAY", "/item/QM2/PAY"} {
 		(&pageCase{name: path, lacks: []string{"situationd lowered", "has lowered", ", lowered", "has set"}}).checkText(t, load(t, w.handler(""), path))
 	}

@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // ItemView shows one queue instance, channel or queue manager: the reasons for its state, its values
@@ -102,28 +104,28 @@ type HoldRow struct {
 }
 
 // attributeTitles lists the attributes that an item's page shows first, each with its display name.
-var attributeTitles = map[situations.Group][][2]string{
-	situations.GroupQueue: {
+var attributeTitles = map[formula.Group][][2]string{
+	formula.GroupQueue: {
 		{"IPPROCS", "Readers"}, {"CURDEPTH", "Messages"}, {"MAXDEPTH", "Maximum depth"}, {"MSGAGE", "Oldest message"}, {"PUT", "Put"}, {"GET", "Get"},
 		{"OPPROCS", "Writers"}, {"CLWLRANK", "Rank"}, {"CLWLPRTY", "Priority"}, {"UNCOM", "Not committed"}, {"LGETAGE", "Last get"}, {"LPUTAGE", "Last put"},
 	},
-	situations.GroupChannel: {
+	formula.GroupChannel: {
 		{"STATUS", "Status"}, {"XQMSGSA", "Waiting messages"}, {"CONNAME", "Address"}, {"RQMNAME", "Leads to"}, {"INDOUBT", "In doubt"},
 		{"RETRIES", "Retries"}, {"LSTMSGAGE", "Last message"}, {"MSGS", "Messages sent"}, {"CLWLRANK", "Rank"}, {"CLWLPRTY", "Priority"}, {"CLWLWGHT", "Weight"},
 	},
-	situations.GroupQMgr: {
+	formula.GroupQMgr: {
 		{"STATUS", "Status"}, {"CHINIT", "Channel initiator"}, {"CMDSERV", "Command server"}, {"REPOSITORY", "Repository"}, {"SUSPEND", "Suspended"},
 		{"CONNS", "Connections"}, {"CHANNELS", "Running channels"}, {"RETRYING", "Retrying channels"}, {"DEADQDEPTH", "Dead letters"}, {"UPTIME", "Up for"},
 	},
-	situations.GroupListener: {{"STATUS", "Status"}, {"PORT", "Port"}, {"IPADDR", "Address"}, {"CONTROL", "Control"}},
-	situations.GroupProcess:  {{"COUNT", "Running"}, {"UPTIME", "Up for"}, {"MEMORY", "Memory in MB"}},
-	situations.GroupProbe:    {{"RESULT", "Result"}, {"TIME", "Took ms"}},
-	situations.GroupHost:     {{"CPU", "Processors in %"}, {"MEMORY", "Memory in %"}, {"DISK", "Disk in %"}},
+	formula.GroupListener: {{"STATUS", "Status"}, {"PORT", "Port"}, {"IPADDR", "Address"}, {"CONTROL", "Control"}},
+	formula.GroupProcess:  {{"COUNT", "Running"}, {"UPTIME", "Up for"}, {"MEMORY", "Memory in MB"}},
+	formula.GroupProbe:    {{"RESULT", "Result"}, {"TIME", "Took ms"}},
+	formula.GroupHost:     {{"CPU", "Processors in %"}, {"MEMORY", "Memory in %"}, {"DISK", "Disk in %"}},
 }
 
-var groupNouns = map[situations.Group]string{
-	situations.GroupQueue: "queue", situations.GroupChannel: "channel", situations.GroupQMgr: "queue manager",
-	situations.GroupListener: "listener", situations.GroupProcess: "process", situations.GroupProbe: "probe", situations.GroupHost: "host",
+var groupNouns = map[formula.Group]string{
+	formula.GroupQueue: "queue", formula.GroupChannel: "channel", formula.GroupQMgr: "queue manager",
+	formula.GroupListener: "listener", formula.GroupProcess: "process", formula.GroupProbe: "probe", formula.GroupHost: "host",
 }
 
 var itemView = &view{
@@ -154,7 +156,7 @@ var itemView = &view{
 const maxItemActions = 100
 
 func nameOf(item string) string {
-	name := situations.ParseItem(item).Name
+	name := formula.ParseItem(item).Name
 	return name
 }
 
@@ -165,10 +167,10 @@ func (snap *snapshot) buildItemView(q *query, source Source, qmgr, item string) 
 	if qmgr != snap.QMgr {
 		return nil, notFound("this daemon watches %s; ask the daemon of %s", snap.QMgr, qmgr)
 	}
-	group := situations.ParseItem(item).Group
+	group := formula.ParseItem(item).Group
 	v := &ItemView{
 		Head: snap.head(q.user), Item: item, On: qmgr, Kind: groupNouns[group], Why: []Reason{}, Values: []ValueRow{}, Lowered: []LoweredRow{},
-		IsQueue: group == situations.GroupQueue, IsQMgr: group == situations.GroupQMgr,
+		IsQueue: group == formula.GroupQueue, IsQMgr: group == formula.GroupQMgr,
 	}
 	var worst *triage.Item
 	for _, it := range snap.Find(func(it *triage.Item) bool { return it.Key.Queue == item }) {
@@ -239,17 +241,17 @@ func remarks(x *situations.Explained) []string {
 	return out
 }
 
-func valueOf(row *situations.Row, name string) any {
+func valueOf(row *formula.Row, name string) any {
 	if row == nil {
 		return nil
 	}
-	return situations.ValuesOf(row, name)[name]
+	return formula.ValuesOf(row, name)[name]
 }
 
 // valuesOf lists the attributes of an item. Those that its formula uses come first.
-func (snap *snapshot) valuesOf(group situations.Group, row *situations.Row, it *triage.Item) []ValueRow {
+func (snap *snapshot) valuesOf(group formula.Group, row *formula.Row, it *triage.Item) []ValueRow {
 	units, names := map[string]string{}, map[string]string{}
-	for _, a := range situations.AttributeTable(group) {
+	for _, a := range formula.AttributeTable(group) {
 		units[a.Name] = a.Unit
 	}
 	var order []string
@@ -284,7 +286,7 @@ func (snap *snapshot) valuesOf(group situations.Group, row *situations.Row, it *
 }
 
 func (snap *snapshot) activeHold(item string) *HoldRow {
-	h := actions.StrictestHold(snap.Holds, item, snap.Rows[item], snap.At)
+	h := decide.StrictestHold(snap.Holds, item, snap.Rows[item], snap.At)
 	if h == nil {
 		return nil
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // anchor wraps markup in a link to an address. It returns the markup without a link if the user would get no
@@ -60,7 +60,7 @@ func (p *page) SituationLink(name string) template.HTML {
 }
 
 // Address returns the URL of an item's page below root. For the zero Key it returns the overview.
-func Address(root string, k situations.Key) string {
+func Address(root string, k rule.Key) string {
 	if k.Queue == "" {
 		return root
 	}

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // No page links to a page that the user cannot open. The journal can name deleted items and removed rules, and
@@ -18,10 +18,10 @@ import (
 func TestPages_HaveNoDeadLink(t *testing.T) {
 	t.Parallel()
 	w := nineMinuteOutage(t)
-	w.queue("A/B%", func(a *situations.Attributes) { a.IPPROCS = 0 })
+	w.queue("A/B%", func(a *formula.Attributes) { a.IPPROCS = 0 })
 	w.judge()
-	w.facts.Holds = []actions.PersonHold{{Queue: "A/*", By: "bob", Since: w.facts.At}}
-	w.blockAction("NoReader", "A/B%", "put DISABLED", actions.HoldPerson, "held by bob")
+	w.facts.Holds = []decide.PersonHold{{Queue: "A/*", By: "bob", Since: w.facts.At}}
+	w.blockAction("NoReader", "A/B%", "put DISABLED", decide.HoldPerson, "held by bob")
 	for i, e := range []journal.Entry{
 		{Queue: "DELETED", Situation: "Removed", Action: "put DISABLED"}, {Queue: "DCQ1", Situation: "Removed", Action: "priority 0"},
 		{Queue: "A/*", Action: "hold", By: "bob"}, {Action: "load rules"}, {Channel: "TO.QM9", Action: "start_channel"},
@@ -92,7 +92,7 @@ func TestQueue_UnsampledValuesAreNull(t *testing.T) {
 func TestSituation_LastResultsHaveTheCurrentValues(t *testing.T) {
 	t.Parallel()
 	w := newFakeDaemon(t, testRules)
-	w.queue("DCQ1", func(a *situations.Attributes) { a.IPPROCS = 4 })
+	w.queue("DCQ1", func(a *formula.Attributes) { a.IPPROCS = 4 })
 	w.judge()
 	w.history = newHistory()
 	for _, item := range []string{"DELETED", "DCQ1"} {

@@ -8,9 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // document is the overview's JSON, as a client would decode it.
@@ -52,8 +53,8 @@ func (w *fakeDaemon) overview(t *testing.T, address string) (doc document) {
 func TestOverview_SuggestsNextSteps(t *testing.T) {
 	t.Parallel()
 	w := newFakeDaemon(t, testRules)
-	idle := func(depth int) func(*situations.Attributes) {
-		return func(a *situations.Attributes) { a.IPPROCS, a.CURDEPTH = 0, depth }
+	idle := func(depth int) func(*formula.Attributes) {
+		return func(a *formula.Attributes) { a.IPPROCS, a.CURDEPTH = 0, depth }
 	}
 	w.queue("ALONE", idle(1204))
 	for i := range 7 {
@@ -61,9 +62,9 @@ func TestOverview_SuggestsNextSteps(t *testing.T) {
 	}
 	w.queue("SERVED", nil, "QM3")
 	w.judge()
-	w.blockAction("NoReader", "ALONE", "put DISABLED", actions.HoldLastInstance, "no other instance of ALONE could be chosen")
+	w.blockAction("NoReader", "ALONE", "put DISABLED", decide.HoldLastInstance, "no other instance of ALONE could be chosen")
 	for i := range 7 {
-		w.blockAction("NoReader", fmt.Sprintf("MANY%d", i), "put DISABLED", actions.HoldRepository, "no full repository can be reached")
+		w.blockAction("NoReader", fmt.Sprintf("MANY%d", i), "put DISABLED", decide.HoldRepository, "no full repository can be reached")
 	}
 	doc := w.overview(t, "/api/v1/overview")
 	if doc.Headline.Text != "8 problems need you" {
@@ -94,10 +95,10 @@ func TestOverview_SuggestsNextSteps(t *testing.T) {
 func TestOverview_ExplainsWhyAQueueIsUnserved(t *testing.T) {
 	t.Parallel()
 	w := newFakeDaemon(t, "version: 3\nsituations:\n  - availability: {queue: PAY, by: priority, for: 1 sample}\n")
-	w.queue("PAY", func(a *situations.Attributes) { a.GET, a.CURDEPTH = "DISABLED", 12 }, "QM3")
+	w.queue("PAY", func(a *formula.Attributes) { a.GET, a.CURDEPTH = "DISABLED", 12 }, "QM3")
 	w.judge()
 	it := &w.facts.Runner.Items[0]
-	it.Verdict, it.Phase, it.Reason = situations.True, situations.Open, "GET is disabled"
+	it.Verdict, it.Phase, it.Reason = formula.True, situations.Open, "GET is disabled"
 	if _, text := w.get(t, "/api/v1/overview"); !strings.Contains(text, "GET is disabled. 12 messages wait") {
 		t.Errorf("overview: %s", text)
 	}

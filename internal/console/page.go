@@ -16,7 +16,8 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 //go:embed pages
@@ -96,10 +97,10 @@ func (p *page) Text(t triage.Text) template.HTML {
 
 // Item formats an item with a link to its page, such as "DCQ1 on QM2".
 func (p *page) Item(qmgr, item string) template.HTML {
-	named := situations.ParseItem(item)
-	to := triage.ItemPath(situations.Key{QMgr: qmgr, Queue: item})
+	named := formula.ParseItem(item)
+	to := triage.ItemPath(rule.Key{QMgr: qmgr, Queue: item})
 	a := p.anchor(to, p.Name(named.Name))
-	if named.Group == situations.GroupQMgr {
+	if named.Group == formula.GroupQMgr {
 		return a
 	}
 	return a + template.HTML(" on "+html.EscapeString(qmgr))
@@ -111,7 +112,7 @@ func (p *page) Situation(name string) string { return p.Link(triage.SituationPat
 
 // ItemName returns an item's name without its group.
 func (p *page) ItemName(item string) string {
-	return situations.ParseItem(item).Name
+	return formula.ParseItem(item).Name
 }
 
 // local converts a time to the zone that the footer shows.
@@ -271,7 +272,7 @@ func (p *page) Of(list any) partialArg { return partialArg{p, list} }
 
 // ItemLink returns the address of an item's page.
 func (p *page) ItemLink(qmgr, item string) string {
-	return p.Link(triage.ItemPath(situations.Key{QMgr: qmgr, Queue: item}))
+	return p.Link(triage.ItemPath(rule.Key{QMgr: qmgr, Queue: item}))
 }
 
 // pager holds the links to the previous and the next page.
@@ -304,8 +305,8 @@ func (p *page) Values(values map[string]any) string {
 // unitsByName returns the units of the attributes of all groups.
 var unitsByName = sync.OnceValue(func() map[string]string {
 	units := map[string]string{}
-	for _, g := range situations.AllGroups() {
-		for _, a := range situations.AttributeTable(g) {
+	for _, g := range formula.AllGroups() {
+		for _, a := range formula.AttributeTable(g) {
 			units[a.Name] = a.Unit
 		}
 	}

@@ -12,7 +12,8 @@ import (
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/redistribute"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // QueueView is a queue with all its instances.
@@ -195,7 +196,7 @@ func (s *site) missingQueue(snap *snapshot, q *query, name string) error {
 }
 
 // instances lists the local instance first, and then the known data of the others.
-func (snap *snapshot) instances(row *situations.Row, state triage.State) []Instance {
+func (snap *snapshot) instances(row *formula.Row, state triage.State) []Instance {
 	local := Instance{QMgr: snap.QMgr, State: state, Source: "own", AgeS: snap.At.Sub(snap.Sample.At).Seconds()}
 	if env, ok := triage.EnvOf(row); ok {
 		local.Cluster = env.CLUSTER
@@ -207,9 +208,9 @@ func (snap *snapshot) instances(row *situations.Row, state triage.State) []Insta
 		if env.CURDEPTH > 0 && !slices.Contains(row.Missing, "MSGAGE") {
 			local.OldestS = &env.MSGAGE
 		}
-		if local.Put != nil && env.PUT == situations.Disabled {
+		if local.Put != nil && env.PUT == formula.Disabled {
 			local.PutBy = "somebody else"
-			if s := snap.ownLowering(row.Queue, snap.QMgr, situations.AttrPut); s != nil {
+			if s := snap.ownLowering(row.Queue, snap.QMgr, formula.AttrPut); s != nil {
 				local.PutBy = "situationd"
 			}
 		}
@@ -257,16 +258,16 @@ func moveOf(j *actions.Job) *Move {
 
 // Ending describes the state of a run that is not moving.
 func (m *Move) Ending() string {
-	return map[actions.Outcome]string{
-		actions.RunWaiting:    "The move has not begun.",
-		actions.MoveEmpty:     "The move emptied the queue.",
-		actions.MoveLeft:      "The other messages cannot move, or arrived later.",
-		actions.MoveReader:    "The move stopped, because an application reads the queue.",
-		actions.MoveWaiting:   "No other instance is ready for the messages.",
-		actions.MoveRefused:   "The move was refused.",
-		actions.MoveCancelled: "The move was stopped.",
-		actions.MoveFailed:    "The move failed.",
-	}[actions.Outcome(m.State)]
+	return map[redistribute.Outcome]string{
+		actions.RunWaiting:     "The move has not begun.",
+		redistribute.Empty:     "The move emptied the queue.",
+		redistribute.Left:      "The other messages cannot move, or arrived later.",
+		redistribute.Reader:    "The move stopped, because an application reads the queue.",
+		redistribute.Waiting:   "No other instance is ready for the messages.",
+		redistribute.Refused:   "The move was refused.",
+		redistribute.Cancelled: "The move was stopped.",
+		redistribute.Failed:    "The move failed.",
+	}[redistribute.Outcome(m.State)]
 }
 
 // Percent returns the progress of a run.
@@ -286,7 +287,7 @@ func (m *Move) TimeLeft() string {
 }
 
 // applications lists the programs that have the queue open, and reports whether the query worked.
-func (s *site) applications(snap *snapshot, row *situations.Row) ([]Application, bool) {
+func (s *site) applications(snap *snapshot, row *formula.Row) ([]Application, bool) {
 	handles, err := s.display("QSTATUS", row.Base, true)
 	if err != nil {
 		s.logger.Debug("cannot ask for the open handles", "queue", row.Base, "error", err)

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const (
@@ -38,7 +38,7 @@ func helpfulButton(qmgr, queue string, step triage.Step) Button {
 	case triage.StepReaders:
 		return Button{"Show the readers", triage.QueuePath(queue) + "#apps"}
 	case triage.StepCause:
-		return Button{"Show the cause", triage.ItemPath(situations.Key{QMgr: qmgr, Queue: queue})}
+		return Button{"Show the cause", triage.ItemPath(rule.Key{QMgr: qmgr, Queue: queue})}
 	case triage.StepElsewhere:
 		return Button{"Open the console of " + step.At.QMgr, addressAt(step.At, step.To)}
 	case triage.StepNone:

@@ -8,11 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // RoutingView shows where a message would go if it were put now.
@@ -26,7 +27,7 @@ type RoutingView struct {
 	Route   *Route        `json:"route"` // null if no queue is given
 	Answer  string        `json:"answer"`
 	Because []triage.Text `json:"because"`
-	lowered []*actions.Standing
+	lowered []*decide.Standing
 }
 
 var binds = map[string]string{"notfixed": "not fixed", "open": "on open", "group": "on group", "asqdef": "as the queue says"}
@@ -145,7 +146,7 @@ func (r *Route) exclusionReasons(snap *snapshot) []triage.Text {
 }
 
 // stepLevers maps the steps of the algorithm to the queue attributes that they compare.
-var stepLevers = map[int]string{4: "CLWLRANK", 5: situations.AttrPut, 13: "CLWLPRTY"}
+var stepLevers = map[int]string{4: "CLWLRANK", 5: formula.AttrPut, 13: "CLWLPRTY"}
 
 func (r *Route) describeExclusion(snap *snapshot, s *RouteStep, c *RouteInstance) triage.Text {
 	text := triage.Text{triage.Name(c.QMgr), triage.Plain(" is out: ")}
@@ -167,13 +168,13 @@ func (r *Route) describeExclusion(snap *snapshot, s *RouteStep, c *RouteInstance
 		text = append(text, triage.Plain(name+" is "+c.Value+", and another has a higher one."))
 	}
 	if lowering := snap.ownLowering(r.Queue, c.QMgr, stepLevers[s.Number]); lowering != nil {
-		text = append(text, triage.Plain(" "), triage.Link("situationd lowered it at "+formatClock(lowering.At, snap.At), triage.ItemPath(situations.Key{QMgr: c.QMgr, Queue: r.Queue})), triage.Plain("."))
+		text = append(text, triage.Plain(" "), triage.Link("situationd lowered it at "+formatClock(lowering.At, snap.At), triage.ItemPath(rule.Key{QMgr: c.QMgr, Queue: r.Queue})), triage.Plain("."))
 	}
 	return text
 }
 
 // ownLowering returns this daemon's lowering of an attribute, or nil if there is none.
-func (snap *snapshot) ownLowering(queue, qmgr, attribute string) *actions.Standing {
+func (snap *snapshot) ownLowering(queue, qmgr, attribute string) *decide.Standing {
 	if qmgr != snap.QMgr || snap.Observe {
 		return nil
 	}

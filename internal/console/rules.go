@@ -5,7 +5,8 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // SituationList is one page of the situations that run on the queue manager.
@@ -40,11 +41,11 @@ type SituationRow struct {
 func (r SituationRow) ShortFormula() string { return wording.Formula(r.Formula) }
 
 // onlyObserves reports whether a rule has actions that do not run. Its alert is sent anyway.
-func (snap *snapshot) onlyObserves(s *situations.Situation) bool {
+func (snap *snapshot) onlyObserves(s *rule.Situation) bool {
 	return (s.Observe || snap.Observe) && len(triage.ActionPhrases(s)) > 0
 }
 
-func wholeFormula(s *situations.Situation) string {
+func wholeFormula(s *rule.Situation) string {
 	if s.Formula == nil {
 		return ""
 	}
@@ -81,7 +82,7 @@ func (snap *snapshot) situationRows() []SituationRow {
 		}
 		index[s.Name] = len(rows)
 		rows = append(rows, SituationRow{
-			Situation: s.Name, Formula: wholeFormula(s), Group: string(cmp.Or(s.Watch.Group, situations.GroupQueue)),
+			Situation: s.Name, Formula: wholeFormula(s), Group: string(cmp.Or(s.Watch.Group, formula.GroupQueue)),
 			During: s.During.String(), Then: triage.PlanPhrases(s), Benign: snap.Benign[s], Observes: snap.onlyObserves(s),
 			actions: len(triage.ActionPhrases(s)),
 		})

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 func TestSituations_ListAndPageAgreeDuringClearFor(t *testing.T) {
@@ -13,7 +15,7 @@ func TestSituations_ListAndPageAgreeDuringClearFor(t *testing.T) {
 	w.queue("Q", nil)
 	opened := w.facts.At.Add(-time.Hour)
 	w.facts.Runner.Items = []situations.ItemStatus{{
-		Key: situations.Key{Situation: "Deep", QMgr: w.facts.QMgr, Queue: "Q"}, Phase: situations.Recovering, Verdict: situations.False,
+		Key: rule.Key{Situation: "Deep", QMgr: w.facts.QMgr, Queue: "Q"}, Phase: situations.Recovering, Verdict: formula.False,
 		Opened: opened, Since: w.facts.At.Add(-time.Minute), Alerting: true,
 	}}
 	snap := newSnapshot(w.Judgement(), nil)

@@ -11,13 +11,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // mockMember answers as the daemon of another member. It is an http.RoundTripper, so it needs no network.
@@ -97,13 +98,13 @@ situations:
 `)
 	w.facts.QMgr = qmgr
 	for i, name := range []string{"ORDERS", "PAY", "STOCK"} {
-		w.queue(name, func(a *situations.Attributes) { a.CURDEPTH, a.CLWLPRTY, a.CLWLUSEQ = 3*i, 5, "ANY" }, others...)
+		w.queue(name, func(a *formula.Attributes) { a.CURDEPTH, a.CLWLPRTY, a.CLWLUSEQ = 3*i, 5, "ANY" }, others...)
 		row := &w.facts.Sample.Rows[i]
 		row.Instances[0].QMgr = qmgr
 		for k := range row.Instances {
 			row.Instances[k].ClwlPrty = 5
 			if k > 0 {
-				row.Instances[k].Peer = situations.PeerReport{Known: true, ServiceReport: situations.ServiceReport{Service: situations.ServiceServed}}
+				row.Instances[k].Peer = formula.PeerReport{Known: true, ServiceReport: formula.ServiceReport{Service: formula.ServiceServed}}
 			}
 		}
 		w.facts.Protection = append(w.facts.Protection, httpapi.Protection{Queue: name, State: "protected"})
@@ -111,8 +112,8 @@ situations:
 	w.judge()
 	for i := range w.facts.Runner.Items {
 		it := &w.facts.Runner.Items[i]
-		it.Verdict, it.Phase, it.Wait = situations.False, situations.Inactive, time.Duration(i)*time.Second
-		it.Service.State = situations.StateKeepsUp
+		it.Verdict, it.Phase, it.Wait = formula.False, situations.Inactive, time.Duration(i)*time.Second
+		it.Service.State = formula.StateKeepsUp
 	}
 	return w
 }
@@ -123,10 +124,10 @@ func (w *fakeDaemon) loseReader(depth int, wait time.Duration) *fakeDaemon {
 	env, _ := triage.EnvOf(row)
 	env.IPPROCS, env.CURDEPTH, env.CLWLPRTY, env.MSGAGE = 0, depth, 0, int(wait.Seconds())
 	row.Env, row.Instances[0].ClwlPrty = env, 0
-	it.Verdict, it.Phase, it.Opened, it.Wait = situations.True, situations.Open, w.facts.At.Add(-3*time.Minute), wait
-	it.Values, it.Reason, it.Service.State = map[string]any{"IPPROCS": 0}, "no application has the queue open for input", situations.StateUnserved
-	target := actions.Target{QMgr: w.facts.QMgr, Queue: "PAY"}
-	w.facts.Lowered = []actions.Standing{{Claimed: true, Out: actions.Out{Target: target, Attr: "CLWLPRTY", Before: "5", After: "0", Action: "priority 0", At: it.Opened}}}
+	it.Verdict, it.Phase, it.Opened, it.Wait = formula.True, situations.Open, w.facts.At.Add(-3*time.Minute), wait
+	it.Values, it.Reason, it.Service.State = map[string]any{"IPPROCS": 0}, "no application has the queue open for input", formula.StateUnserved
+	target := decide.Target{QMgr: w.facts.QMgr, Queue: "PAY"}
+	w.facts.Lowered = []decide.Standing{{Claimed: true, Out: decide.Out{Target: target, Attr: "CLWLPRTY", Before: "5", After: "0", Action: "priority 0", At: it.Opened}}}
 	return w
 }
 
@@ -206,7 +207,7 @@ func queueCases(t testing.TB) []pageCase {
 	t.Helper()
 	const moves = ", redistribute: true"
 	held := shop(t, "QM2", moves, "QM3").loseReader(40, 20*time.Second)
-	held.facts.Holds = []actions.PersonHold{{Queue: "PAY", By: "bruno", Reason: "reader update"}}
+	held.facts.Holds = []decide.PersonHold{{Queue: "PAY", By: "bruno", Reason: "reader update"}}
 	uneven := shop(t, "QM2", moves, "QM3")
 	uneven.facts.Runner.Items[1].Service.UnevenSince = uneven.facts.At.Add(-2 * time.Minute)
 	observed := shop(t, "QM2", moves+", observe: true", "QM3").loseReader(0, 0)

@@ -5,7 +5,8 @@ import (
 	"html/template"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // addressAt returns the address of a page on a member's console, or "". Only the path may contain a peer's text, and
@@ -36,14 +37,14 @@ func (p *page) addressOn(at triage.Place, path string) string {
 
 // InstanceAddress returns the address of an item's page on its member's console, or "".
 func (p *page) InstanceAddress(at triage.Place, item string) string {
-	return p.addressOn(at, triage.ItemPath(situations.Key{QMgr: at.QMgr, Queue: item}))
+	return p.addressOn(at, triage.ItemPath(rule.Key{QMgr: at.QMgr, Queue: item}))
 }
 
 // MemberLink formats a queue manager's name, with a link to the page of a queue on its console. For any other item
 // the link leads to the overview.
 func (p *page) MemberLink(at triage.Place, item string) template.HTML {
 	path := ""
-	if queue := situations.ParseItem(item).Queue(); queue != "" {
+	if queue := formula.ParseItem(item).Queue(); queue != "" {
 		path = triage.QueuePath(queue)
 	}
 	return p.linkAt(at, path, at.QMgr)

@@ -6,11 +6,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // SituationView shows one rule and the states of its items.
@@ -146,7 +148,7 @@ func (snap *snapshot) situation(q *query, name string) (*SituationView, error) {
 	}
 	v := &SituationView{
 		Head: snap.head(q.user), Situation: name, Description: triage.Sentence(s.Description), Benign: snap.Benign[s], Formula: wholeFormula(s),
-		Confirmed: formatPersistence(s.For), Cleared: formatPersistence(s.ClearFor), Group: string(cmp.Or(s.Watch.Group, situations.GroupQueue)),
+		Confirmed: formatPersistence(s.For), Cleared: formatPersistence(s.ClearFor), Group: string(cmp.Or(s.Watch.Group, formula.GroupQueue)),
 		Sample: formatSchedule(&s.Schedule), Watches: describeWatch(&s.Watch), Opens: triage.ActionPhrases(s), Clears: []string{}, Limits: snap.limits(s), File: s.File, Line: s.Line,
 		Items: []ItemRow{}, Counts: []StateRow{}, Sort: q.sort, Observes: snap.onlyObserves(s),
 	}
@@ -210,7 +212,7 @@ func (snap *snapshot) describeWait(it *triage.Item) triage.Text {
 }
 
 // formatPersistence formats how long a condition must be true, such as "2 samples and 90 s".
-func formatPersistence(p situations.Persistence) string {
+func formatPersistence(p rule.Persistence) string {
 	var parts []string
 	if p.Samples > 1 || p.Duration == 0 {
 		parts = append(parts, wording.NumberOf(max(1, p.Samples), "sample"))
@@ -222,7 +224,7 @@ func formatPersistence(p situations.Persistence) string {
 }
 
 // formatSchedule describes when a situation is sampled, such as "every 30 s and after each change".
-func formatSchedule(s *situations.Schedule) string {
+func formatSchedule(s *rule.Schedule) string {
 	text := "every " + wording.Duration(s.Every)
 	if s.Every < time.Second {
 		text = "every " + s.Every.String()
@@ -237,15 +239,15 @@ func formatSchedule(s *situations.Schedule) string {
 }
 
 // describeWatch describes the items that a situation watches.
-func describeWatch(w *situations.Watch) string {
+func describeWatch(w *rule.Watch) string {
 	names := w.Queue
 	noun := "queue"
 	switch w.Group {
-	case situations.GroupChannel:
+	case formula.GroupChannel:
 		names, noun = w.Channel, "channel"
-	case situations.GroupQMgr:
+	case formula.GroupQMgr:
 		names, noun = w.QMgr, "queue manager"
-	case situations.GroupQueue, "":
+	case formula.GroupQueue, "":
 	default:
 		names, noun = w.Other, string(w.Group)
 	}
@@ -263,7 +265,7 @@ func describeWatch(w *situations.Watch) string {
 }
 
 // limits describes the guards that the rule sets, and when it moves messages.
-func (snap *snapshot) limits(s *situations.Situation) []string {
+func (snap *snapshot) limits(s *rule.Situation) []string {
 	out := []string{}
 	if hours := s.During.String(); hours != "" {
 		out = append(out, "Open only during "+hours+".")
@@ -284,27 +286,27 @@ func (snap *snapshot) limits(s *situations.Situation) []string {
 }
 
 // guardWaitTexts holds a short description of the event that each guard waits for.
-var guardWaitTexts = map[actions.Code]string{
-	actions.HoldUnknown:      "a fresh sample",
-	actions.HoldGrace:        "the end of the grace period after a start or a drain",
-	actions.HoldJournal:      "a journal that can be written",
-	actions.HoldPerson:       "the end of a hold",
-	actions.HoldMaintenance:  "the end of a maintenance window",
-	actions.HoldBudget:       "the next minute: the budget of actions is used up",
-	actions.HoldBreaker:      "its objects to clear, or a person: too many opened at once",
-	actions.HoldConflict:     "another rule that wants a different value",
-	actions.HoldTrigger:      "a person: a trigger queue is left alone",
-	actions.HoldDynamic:      "nothing: a dynamic queue is left alone",
-	actions.HoldChannelType:  "a change of the rule: the channel has no such value",
-	actions.HoldFlapping:     "a condition that lasts",
-	actions.HoldDwell:        "the minimum interval between opposite changes",
-	actions.HoldRepository:   "a full repository",
-	actions.HoldLastInstance: "another instance that could be chosen",
-	actions.HoldPeers:        "confirmation from other daemons of the cluster",
-	actions.HoldReader:       "a reader that is idle for long enough",
-	actions.HoldDown:         "the connection: the queue manager does not answer",
-	actions.HoldDisabled:     "its rule, which has enabled: false",
-	actions.HoldInactive:     "the lease: this daemon does not act for the queue manager",
+var guardWaitTexts = map[decide.Code]string{
+	decide.HoldUnknown:      "a fresh sample",
+	decide.HoldGrace:        "the end of the grace period after a start or a drain",
+	decide.HoldJournal:      "a journal that can be written",
+	decide.HoldPerson:       "the end of a hold",
+	decide.HoldMaintenance:  "the end of a maintenance window",
+	decide.HoldBudget:       "the next minute: the budget of actions is used up",
+	decide.HoldBreaker:      "its objects to clear, or a person: too many opened at once",
+	decide.HoldConflict:     "another rule that wants a different value",
+	decide.HoldTrigger:      "a person: a trigger queue is left alone",
+	decide.HoldDynamic:      "nothing: a dynamic queue is left alone",
+	decide.HoldChannelType:  "a change of the rule: the channel has no such value",
+	decide.HoldFlapping:     "a condition that lasts",
+	decide.HoldDwell:        "the minimum interval between opposite changes",
+	decide.HoldRepository:   "a full repository",
+	decide.HoldLastInstance: "another instance that could be chosen",
+	decide.HoldPeers:        "confirmation from other daemons of the cluster",
+	decide.HoldReader:       "a reader that is idle for long enough",
+	decide.HoldDown:         "the connection: the queue manager does not answer",
+	decide.HoldDisabled:     "its rule, which has enabled: false",
+	decide.HoldInactive:     "the lease: this daemon does not act for the queue manager",
 }
 
 // Summary counts the items by state in a sentence.

@@ -12,9 +12,9 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // maxPageBytes limits the size of a page, so that it loads quickly on a mobile connection.
@@ -30,7 +30,7 @@ func largeDaemon(t testing.TB, open int) *fakeDaemon {
 	}
 	w := newFakeDaemon(t, rules.String())
 	for i := range 1000 {
-		w.queue(fmt.Sprintf("DEPARTMENT.APPLICATION.QUEUE.NUMBER.%04d", i), func(a *situations.Attributes) {
+		w.queue(fmt.Sprintf("DEPARTMENT.APPLICATION.QUEUE.NUMBER.%04d", i), func(a *formula.Attributes) {
 			a.CURDEPTH = i
 			if i < open {
 				a.IPPROCS = 0
@@ -51,7 +51,7 @@ func TestPages_StaySmall(t *testing.T) {
 		if open == 1000 { // each item has its own guard, so no rows are merged
 			for i := range w.facts.Runner.Items {
 				it := &w.facts.Runner.Items[i]
-				w.blockAction(it.Key.Situation, it.Key.Queue, "put DISABLED", actions.Code(fmt.Sprint("guard ", i)), "no other instance of this queue could be chosen")
+				w.blockAction(it.Key.Situation, it.Key.Queue, "put DISABLED", decide.Code(fmt.Sprint("guard ", i)), "no other instance of this queue could be chosen")
 			}
 		}
 		for _, path := range []string{"/", "/?state=normal", "/?state=need-you", "/queues", "/queues?page=4", "/?q=number", "/queues?q=number", "/situations", "/situation/Situation0", "/situation/Situation0?page=2"} {

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // Step is a recommended first step that helps many items at once.
@@ -23,7 +23,7 @@ type Step struct {
 func (snap *snapshot) firstSteps() []Step {
 	out := []Step{}
 	type guardStep struct {
-		code actions.Code
+		code decide.Code
 		text string
 	}
 	guards := map[guardStep]int{}
@@ -47,7 +47,7 @@ func (snap *snapshot) firstSteps() []Step {
 			continue
 		}
 		step := Step{Do: guard.text, Items: n, Why: triage.Text{triage.Plain(wording.NumberOf(n, "action") + " wait for it.")}}
-		if guard.code == actions.HoldRepository {
+		if guard.code == decide.HoldRepository {
 			step.Why = append(append(step.Why, snap.describeLostRepositories()...), triage.Plain(" See the "), triage.Link("cluster", "cluster"), triage.Plain("."))
 		}
 		out = append(out, step)
@@ -67,7 +67,7 @@ func (snap *snapshot) describeLostRepositories() triage.Text {
 		return nil
 	}
 	for i := range snap.Sample.Others {
-		env, ok := snap.Sample.Others[i].Env.(situations.ChannelAttributes)
+		env, ok := snap.Sample.Others[i].Env.(formula.ChannelAttributes)
 		if ok && env.QMTYPE == "REPOS" && slices.Contains(blockedChannelStates, env.STATUS) && env.RQMNAME != "" {
 			out = append(out, triage.Plain(" "), triage.Name(env.RQMNAME), triage.Plain(" at "), triage.Name(env.CONNAME), triage.Plain(" does not answer: check that it and its listener run."))
 		}

@@ -12,10 +12,10 @@ import (
 
 	"golang.org/x/net/html"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // hostile lists strings that a queue manager may hold, and that have a special meaning in HTML, in a spreadsheet
@@ -30,14 +30,14 @@ func TestViews_TextIsEscaped(t *testing.T) {
 	t.Parallel()
 	for _, text := range hostile {
 		w := newFakeDaemon(t, testRules)
-		w.queue("DCQ1", func(a *situations.Attributes) { a.IPPROCS, a.DESCR = 0, text }, "QM3")
+		w.queue("DCQ1", func(a *formula.Attributes) { a.IPPROCS, a.DESCR = 0, text }, "QM3")
 		w.judge()
 		w.displays = map[string][]map[string]string{
 			"QSTATUS HANDLE": {{"APPLTAG": text, "USERID": text, "CONNAME": text, "CHANNEL": text, "INPUT": "SHARED"}},
 			"CLUSQMGR":       {{"CLUSQMGR": text, "CLUSTER": "C1", "STATUS": "RETRYING", "CONNAME": text, "CHANNEL": text}},
 		}
-		w.blockAction("NoReader", "DCQ1", "put DISABLED", actions.HoldLastInstance, text)
-		w.facts.Holds = []actions.PersonHold{{Queue: "DCQ1", By: text, Reason: text, Since: w.facts.At}}
+		w.blockAction("NoReader", "DCQ1", "put DISABLED", decide.HoldLastInstance, text)
+		w.facts.Holds = []decide.PersonHold{{Queue: "DCQ1", By: text, Reason: text, Since: w.facts.At}}
 		w.journal(t, &journal.Entry{ID: "1", Attempt: 1, QMgr: "QM2", Queue: "DCQ1", Action: "exec /bin/" + text, By: text, Result: "failed", Reason: text, Situation: text})
 		for _, path := range []string{
 			"/", "/queues", "/situations", "/?q=" + url.QueryEscape(text), "/queue/DCQ1", "/item/QM2/DCQ1", "/situation/NoReader", "/situation/" + url.PathEscape(text), "/actions",

@@ -17,6 +17,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // alerts collects the facts from which package judgement derives the alerts.
@@ -28,7 +29,7 @@ type alerts struct {
 	lost     *lostMoves
 	way      *wayWatch
 	judge    func() *triage.Judgement
-	itemLink func(situations.Key) string
+	itemLink func(rule.Key) string
 	// kick makes the notifier check the alerts now. It does nothing without a notifier.
 	kick      func()
 	standbyAt atomic.Pointer[time.Time] // when the daemon was last seen on standby
@@ -98,16 +99,16 @@ func (a *alerts) OpenAlerts(time.Time) (open []notify.Alert, known bool) {
 
 // needsNoSample reports whether an alert belongs to a rule that goes on while the queue manager is down. Such an
 // alert can end before the first successful sample.
-func needsNoSample(rules *situations.RuleSet, labels map[string]string) bool {
+func needsNoSample(rules *rule.Set, labels map[string]string) bool {
 	name := labels["alertname"]
 	if name == notify.AlertFailed {
 		name = labels["situation"]
 	}
-	return slices.ContainsFunc(rules.Situations, func(s *situations.Situation) bool { return s.Name == name && s.RunsWhileDown() })
+	return slices.ContainsFunc(rules.Situations, func(s *rule.Situation) bool { return s.Name == name && s.RunsWhileDown() })
 }
 
 // itemLink returns the URL of an item's page in the console, or "" without a port.
-func (d *Daemon) itemLink(k situations.Key) string {
+func (d *Daemon) itemLink(k rule.Key) string {
 	if d.server.port == nil {
 		return ""
 	}

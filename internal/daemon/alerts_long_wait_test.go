@@ -10,9 +10,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // longWaitCounter is an Alertmanager that counts the posts of LongWait.
@@ -39,7 +39,7 @@ func (c *longWaitCounter) RoundTrip(r *http.Request) (*http.Response, error) {
 // startDaemonWithLateSample fails the daemon's first connection, so that it collects its alerts before its first sample.
 func (s *gatewaySite) startDaemonWithLateSample() {
 	var hasFailed atomic.Bool
-	dial := func(ctx context.Context, appl qmgr.Appl) (mqengine.Conn, error) {
+	dial := func(ctx context.Context, appl api.Appl) (local.Conn, error) {
 		if !hasFailed.Swap(true) {
 			return nil, mqi.MQRC_Q_MGR_NOT_AVAILABLE
 		}
@@ -56,7 +56,7 @@ func TestLongWait_OutlastsARestartOfTheDaemon(t *testing.T) {
 		s.must(s.daemon.stop())
 		s.write("rules.yaml", "version: 3\nsituations: [{name: R, watch: {queue: HERE}, formula: IPPROCS == 0, sample: 5s, actions: [{put: DISABLED}]}]\n")
 		s.mqsc("GW", "DEFINE QLOCAL(HERE) MONQ(MEDIUM)")
-		hung, err := s.running["GW"].Connect(t.Context(), qmgr.Appl{Tag: "hung"})
+		hung, err := s.running["GW"].Connect(t.Context(), api.Appl{Tag: "hung"})
 		s.must(err)
 		_, _, err = hung.Open(t.Context(), mqi.OD{ObjectName: "HERE"}, mqi.MQOO_INPUT_SHARED)
 		s.must(err)

@@ -19,16 +19,19 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/filework/fileworktest"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/store"
 	"github.com/situationd/situationd/mqengine/transport"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // sickDisk serves the writes of the state and the journal one at a time, on virtual time.
@@ -55,11 +58,11 @@ func (k *sickDisk) Check() error {
 	return k.State.Check()
 }
 
-func (k *sickDisk) Commit(ctx context.Context, changes []situations.ItemChange, intents []situations.Intent) error {
+func (k *sickDisk) Commit(ctx context.Context, changes []situations.ItemChange, intents []rule.Intent) error {
 	return k.write(func() error { return k.State.Commit(ctx, changes, intents) })
 }
 
-func (k *sickDisk) SaveActions(u actions.Update) error {
+func (k *sickDisk) SaveActions(u statedb.Update) error {
 	return k.write(func() error { return k.State.SaveActions(u) })
 }
 
@@ -77,7 +80,7 @@ type sickSite struct {
 	disk    *sickDisk
 	log     *alertLog
 	systemd *fakeSystemd
-	reader  mqengine.Conn
+	reader  local.Conn
 }
 
 func newSickSite(t *testing.T) *sickSite {
@@ -110,7 +113,7 @@ func newSickSite(t *testing.T) *sickSite {
 
 func (s *sickSite) startReader() {
 	var err error
-	s.reader, err = s.running["GW"].Connect(s.t.Context(), qmgr.Appl{Tag: "reader"})
+	s.reader, err = s.running["GW"].Connect(s.t.Context(), api.Appl{Tag: "reader"})
 	s.must(err)
 	_, _, err = s.reader.Open(s.t.Context(), mqi.OD{ObjectName: "ORDERS"}, mqi.MQOO_INPUT_SHARED)
 	s.must(err)
@@ -189,11 +192,11 @@ func TestHungDisk_DecisionThatIsStoredTooLateIsUndone(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := newSickSite(t)
-		state, key := s.daemon.folder.state, situations.Key{Situation: "Other", QMgr: "GW", Queue: "Q"}
-		sampling := &samplingStore{state: s.disk, disk: s.daemon.checks.disk, turn: make(chan struct{}, 1), records: map[situations.Key][]byte{}}
+		state, key := s.daemon.folder.state, rule.Key{Situation: "Other", QMgr: "GW", Queue: "Q"}
+		sampling := &samplingStore{state: s.disk, disk: s.daemon.checks.disk, turn: make(chan struct{}, 1), records: map[rule.Key][]byte{}}
 		s.must(sampling.Commit(t.Context(), []situations.ItemChange{{Key: key, Data: []byte("before")}}, nil))
 		s.disk.freeze()
-		err := sampling.Commit(t.Context(), []situations.ItemChange{{Key: key, Data: []byte("after")}}, []situations.Intent{{ID: "late", Key: key}})
+		err := sampling.Commit(t.Context(), []situations.ItemChange{{Key: key, Data: []byte("after")}}, []rule.Intent{{ID: "late", Key: key}})
 		s.disk.thaw()
 		sampling.wait()
 		items, itemsErr := state.Load()

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/peers"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // inputModesPause is the least time between two inquiries for the handles of new readers.
@@ -20,7 +20,7 @@ type inputModes struct {
 }
 
 // reset selects the queues, and makes an inquiry due for each.
-func (m *inputModes) reset(queues []*situations.Row) {
+func (m *inputModes) reset(queues []*formula.Row) {
 	m.askedAt = time.Time{}
 	m.isAsked = make(map[string]bool, len(queues))
 	for _, row := range queues {
@@ -29,10 +29,10 @@ func (m *inputModes) reset(queues []*situations.Row) {
 }
 
 // update adds a sample. A queue without a reader keeps the mode of its last one.
-func (m *inputModes) update(rows []situations.Row, read func([]*situations.Row) (map[string]bool, error)) error {
+func (m *inputModes) update(rows []formula.Row, read func([]*formula.Row) (map[string]bool, error)) error {
 	known, exclusive := m.current(), map[string]bool{}
 	defer m.exclusive.Store(&exclusive)
-	var due []*situations.Row
+	var due []*formula.Row
 	for queue, isAsked := range m.isAsked {
 		row := peers.RowNamed(rows, queue)
 		if row == nil {

@@ -5,21 +5,21 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 func TestInputModes_AskOnceForEachReader(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var m inputModes
-		m.reset([]*situations.Row{{Queue: "Q"}})
+		m.reset([]*formula.Row{{Queue: "Q"}})
 		for i, step := range []struct {
 			readers         int
 			exclusive, asks bool
 		}{{0, false, false}, {1, true, true}, {1, true, false}, {0, true, false}, {1, false, true}, {2, false, false}} {
 			asked := false
-			rows := []situations.Row{{Queue: "Q", Readers: make([]situations.Reader, step.readers)}}
-			err := m.update(rows, func([]*situations.Row) (map[string]bool, error) {
+			rows := []formula.Row{{Queue: "Q", Readers: make([]formula.Reader, step.readers)}}
+			err := m.update(rows, func([]*formula.Row) (map[string]bool, error) {
 				asked = true
 				return map[string]bool{"Q": step.exclusive}, nil
 			})

@@ -6,8 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // The formula's samples show the reader before the built-in rule has judged it.
@@ -25,7 +25,7 @@ situations:
 		s.startDaemon()
 		s.send("HERE")
 		time.Sleep(2*time.Minute + 1500*time.Millisecond)
-		reader, err := s.running["GW"].Connect(t.Context(), qmgr.Appl{Tag: "back"})
+		reader, err := s.running["GW"].Connect(t.Context(), api.Appl{Tag: "back"})
 		s.must(err)
 		_, _, err = reader.Open(t.Context(), mqi.OD{ObjectName: "HERE"}, mqi.MQOO_INPUT_SHARED)
 		s.must(err)

@@ -3,12 +3,14 @@ package daemon
 import (
 	"time"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/console"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // consoleSource implements console.Source.
@@ -46,7 +48,7 @@ func (s consoleSource) Progress() console.Progress {
 }
 
 // Sample returns the last successful sample, or nil.
-func (s consoleSource) Sample() *situations.Observation {
+func (s consoleSource) Sample() *formula.Observation {
 	if latest := s.daemon.source.Latest(); latest != nil {
 		return latest.Observation
 	}
@@ -54,7 +56,7 @@ func (s consoleSource) Sample() *situations.Observation {
 }
 
 // Lowered lists the lowered values, or nothing if the daemon only simulates its actions.
-func (s consoleSource) Lowered() []actions.Standing {
+func (s consoleSource) Lowered() []decide.Standing {
 	if s.daemon.observe {
 		return nil
 	}
@@ -65,5 +67,5 @@ func (s consoleSource) Lowered() []actions.Standing {
 // time.
 func (s consoleSource) Active(after time.Time) []situations.ItemStatus {
 	benign := s.daemon.checks.judge.benignSituations(s.daemon.rules.Load())
-	return s.daemon.runner.Changes(after, func(rule *situations.Situation) bool { return !benign[rule] })
+	return s.daemon.runner.Changes(after, func(rule *rule.Situation) bool { return !benign[rule] })
 }

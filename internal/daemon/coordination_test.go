@@ -23,6 +23,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/object"
@@ -39,7 +40,7 @@ const sampleInterval = 10 * time.Second
 type sharedQMgr struct {
 	t       *testing.T
 	qm      *mqengine.QueueManager
-	admin   mqengine.Conn
+	admin   local.Conn
 	dir     string
 	locks   bool
 	samples string            // the folder of the sample log, if any
@@ -156,7 +157,7 @@ func (s *sharedQMgr) changed(containing string) (list []string) {
 type commandRunner struct {
 	shared *sharedQMgr
 	host   string
-	conn   mqengine.Conn
+	conn   local.Conn
 }
 
 func (r *commandRunner) Close(ctx context.Context) error { return r.conn.Disconnect(ctx) }
@@ -202,7 +203,7 @@ func (r *commandRunner) Run(ctx context.Context, cmds []*mqsc.Command) ([]mqsc.R
 // lockingRunner is a connection that supports locks, like one through IBM's MQI library.
 type lockingRunner struct {
 	*commandRunner
-	lock mqengine.Handle
+	lock local.Handle
 	held bool
 }
 

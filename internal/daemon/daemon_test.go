@@ -21,9 +21,9 @@ import (
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 const idleRules = `version: 3
@@ -161,7 +161,7 @@ func contains(list []string, text string) bool {
 func (w *fixture) put(qm *mqengine.QueueManager) string {
 	w.t.Helper()
 	ctx := context.Background()
-	conn, err := qm.Connect(ctx, qmgr.Appl{Tag: "person"})
+	conn, err := qm.Connect(ctx, api.Appl{Tag: "person"})
 	if err != nil {
 		w.t.Fatal(err)
 	}

@@ -7,6 +7,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // sink passes the runner's results to the engine. After each sample it also wakes the checks.
@@ -15,21 +17,21 @@ type sink struct{ daemon *Daemon }
 var _ situations.Sink = sink{}
 
 // Dispatch passes on confirmed intents.
-func (s sink) Dispatch(ctx context.Context, intents []situations.Intent) {
+func (s sink) Dispatch(ctx context.Context, intents []rule.Intent) {
 	s.daemon.engine.Dispatch(ctx, intents)
 }
 
 // UseRules passes on the rules in force.
-func (s sink) UseRules(rules *situations.RuleSet) { s.daemon.engine.UseRules(rules) }
+func (s sink) UseRules(rules *rule.Set) { s.daemon.engine.UseRules(rules) }
 
 // Rename passes on the new name of a situation.
-func (s sink) Rename(from, to situations.Key) { s.daemon.engine.Rename(from, to) }
+func (s sink) Rename(from, to rule.Key) { s.daemon.engine.Rename(from, to) }
 
 // Suppress passes on the intents that a maintenance window suppresses.
-func (s sink) Suppress(intents []situations.Intent) { s.daemon.engine.Suppress(intents) }
+func (s sink) Suppress(intents []rule.Intent) { s.daemon.engine.Suppress(intents) }
 
 // Observe passes on a sample.
-func (s sink) Observe(obs *situations.Observation) {
+func (s sink) Observe(obs *formula.Observation) {
 	s.daemon.checks.judge.samples.Add(1)
 	if obs.Woken { // the other receivers expect every queue
 		s.daemon.engine.Observe(obs)
@@ -53,21 +55,21 @@ func (s sink) Observe(obs *situations.Observation) {
 type itemLookup struct{ daemon *Daemon }
 
 // Flapping reports whether an item changed too often recently.
-func (i itemLookup) Flapping(key situations.Key) bool { return i.daemon.runner.Flapping(key) }
+func (i itemLookup) Flapping(key rule.Key) bool { return i.daemon.runner.Flapping(key) }
 
 // IsOpen reports whether an item exists and is open.
-func (i itemLookup) IsOpen(key situations.Key) bool { return i.daemon.runner.IsOpen(key) }
+func (i itemLookup) IsOpen(key rule.Key) bool { return i.daemon.runner.IsOpen(key) }
 
 // GainedActions returns the actions that an item would run at once if its rule had these.
-func (i itemLookup) GainedActions(key situations.Key, list []situations.Action) []situations.Action {
+func (i itemLookup) GainedActions(key rule.Key, list []rule.Action) []rule.Action {
 	return i.daemon.runner.GainedActions(key, list)
 }
 
-func (i itemLookup) overrule(keys []situations.Key) { i.daemon.runner.Overrule(keys) }
+func (i itemLookup) overrule(keys []rule.Key) { i.daemon.runner.Overrule(keys) }
 
 // overruleIn returns actions.Options.Overruled for a state that no runner uses.
-func overruleIn(state situations.StateStore, logger hclog.Logger) func([]situations.Key) {
-	return func(keys []situations.Key) {
+func overruleIn(state situations.StateStore, logger hclog.Logger) func([]rule.Key) {
+	return func(keys []rule.Key) {
 		if err := situations.OverruleStored(context.Background(), state, keys); err != nil {
 			logger.Warn("cannot record the revert; an edit of the rule may lower the values again", "error", err)
 		}
@@ -75,31 +77,31 @@ func overruleIn(state situations.StateStore, logger hclog.Logger) func([]situati
 }
 
 // Summary returns the sentence that a webhook sends.
-func (i itemLookup) Summary(key situations.Key, edge situations.Edge, row *situations.Row) string {
+func (i itemLookup) Summary(key rule.Key, edge rule.Edge, row *formula.Row) string {
 	return i.daemon.runner.Summary(key, edge, row)
 }
 
 // Spared returns the reason why an availability rule does not lower its instance despite a problem, or "".
-func (i itemLookup) Spared(key situations.Key) string { return i.daemon.runner.Spared(key) }
+func (i itemLookup) Spared(key rule.Key) string { return i.daemon.runner.Spared(key) }
 
 // ServiceState returns the state of an item's instance at the last sample.
-func (i itemLookup) ServiceState(key situations.Key) situations.ServiceState {
+func (i itemLookup) ServiceState(key rule.Key) formula.ServiceState {
 	return i.daemon.runner.ServiceStatus(key.Queue).State
 }
 
 // Maintained reports whether a maintenance window of the item's situation is open.
-func (i itemLookup) Maintained(key situations.Key) bool { return i.daemon.runner.Maintained(key) }
+func (i itemLookup) Maintained(key rule.Key) bool { return i.daemon.runner.Maintained(key) }
 
 // IsDisabled reports whether a situation has enabled: false.
 func (i itemLookup) IsDisabled(situation string) bool {
-	return slices.ContainsFunc(i.daemon.rules.Load().Situations, func(s *situations.Situation) bool { return !s.Enabled && s.Name == situation })
+	return slices.ContainsFunc(i.daemon.rules.Load().Situations, func(s *rule.Situation) bool { return !s.Enabled && s.Name == situation })
 }
 
 // Count returns the number of items of a situation.
 func (i itemLookup) Count(situation string) int { return i.daemon.runner.Count(situation) }
 
 // NeverRedistribute reports whether a rule forbids moving messages off the queue.
-func (i itemLookup) NeverRedistribute(qmgr string, row *situations.Row) bool {
+func (i itemLookup) NeverRedistribute(qmgr string, row *formula.Row) bool {
 	return i.daemon.rules.Load().NeverRedistribute(qmgr, row)
 }
 
@@ -114,12 +116,12 @@ func (i itemLookup) Cause(rule, item, attr, value string) situations.Cause {
 }
 
 // PauseAfterDrain returns the `for` of an item's rule, and whether a drain delays that rule's programs.
-func (i itemLookup) PauseAfterDrain(key situations.Key) (situations.Persistence, bool) {
+func (i itemLookup) PauseAfterDrain(key rule.Key) (rule.Persistence, bool) {
 	rules := i.daemon.rules.Load()
 	for _, s := range rules.Situations {
 		if s.Name == key.Situation {
 			return s.For, !s.IsAvailability() && rules.IsAboutReaders(s)
 		}
 	}
-	return situations.Persistence{}, false
+	return rule.Persistence{}, false
 }

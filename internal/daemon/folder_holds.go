@@ -12,7 +12,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/util/atomicfile"
 )
@@ -26,16 +27,16 @@ const (
 // must survive a switch between observe.db and state.db, and the removal of a database. The database has a
 // copy of the holds, which replaces a missing holds.json.
 type stateFiles struct {
-	*actions.DB
+	*statedb.DB
 	holdsPath string
 
 	mu    sync.Mutex
-	holds []actions.PersonHold
+	holds []decide.PersonHold
 }
 
 // holdsFile is the content of holds.json.
 type holdsFile struct {
-	Holds *[]actions.PersonHold `json:"holds"`
+	Holds *[]decide.PersonHold `json:"holds"`
 }
 
 // openState opens the state in a locked folder. Observe mode has its own database, so that simulated changes never mix
@@ -55,7 +56,7 @@ func openState(dir string, observe bool, logger hclog.Logger) (*stateFiles, erro
 			logger.Warn("cannot read the holds of the daemon's last run; situationd status lists those in force", "error", err)
 		}
 	}
-	if s.DB, err = actions.OpenDB(path); err != nil {
+	if s.DB, err = statedb.Open(path); err != nil {
 		return nil, err
 	}
 	stored, err := s.DB.LoadActions()
@@ -66,7 +67,7 @@ func openState(dir string, observe bool, logger hclog.Logger) (*stateFiles, erro
 		s.holds = append(s.holds, withoutHoldsIn(stored.Holds, s.holds)...)
 	}
 	if holds := s.holds; !exists || !slices.Equal(stored.Holds, holds) {
-		if err := s.SaveActions(actions.Update{Holds: &holds}); err != nil { // a full disk must not prevent the start
+		if err := s.SaveActions(statedb.Update{Holds: &holds}); err != nil { // a full disk must not prevent the start
 			logger.Warn("cannot store the holds; they are in force nevertheless", "error", err)
 		}
 	}
@@ -90,7 +91,7 @@ func (s *stateFiles) readHoldsFile() (exists bool, err error) {
 		return false, fmt.Errorf("read the holds: %w", err)
 	}
 	var file holdsFile
-	if json.Unmarshal(data, &file) != nil || file.Holds == nil || slices.ContainsFunc(*file.Holds, func(h actions.PersonHold) bool { return h.Queue == "" }) {
+	if json.Unmarshal(data, &file) != nil || file.Holds == nil || slices.ContainsFunc(*file.Holds, func(h decide.PersonHold) bool { return h.Queue == "" }) {
 		return false, fmt.Errorf("read the holds: %s is damaged; move it away, and the daemon takes the holds from its state", s.holdsPath)
 	}
 	s.holds = *file.Holds
@@ -102,7 +103,7 @@ func (s *stateFiles) importFrom(path string) error {
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	db, err := actions.OpenDB(path)
+	db, err := statedb.Open(path)
 	if err != nil {
 		return err
 	}
@@ -112,14 +113,14 @@ func (s *stateFiles) importFrom(path string) error {
 }
 
 // withoutHoldsIn returns the holds of a list that another list lacks.
-func withoutHoldsIn(list, other []actions.PersonHold) []actions.PersonHold {
-	return slices.DeleteFunc(slices.Clone(list), func(h actions.PersonHold) bool {
-		return slices.ContainsFunc(other, func(o actions.PersonHold) bool { return o.Same(&h) })
+func withoutHoldsIn(list, other []decide.PersonHold) []decide.PersonHold {
+	return slices.DeleteFunc(slices.Clone(list), func(h decide.PersonHold) bool {
+		return slices.ContainsFunc(other, func(o decide.PersonHold) bool { return o.Same(&h) })
 	})
 }
 
-func (s *stateFiles) writeHoldsFile(holds []actions.PersonHold) error {
-	data, err := json.MarshalIndent(holdsFile{Holds: new(append([]actions.PersonHold{}, holds...))}, "", "  ")
+func (s *stateFiles) writeHoldsFile(holds []decide.PersonHold) error {
+	data, err := json.MarshalIndent(holdsFile{Holds: new(append([]decide.PersonHold{}, holds...))}, "", "  ")
 	if err == nil {
 		err = atomicfile.Write(s.holdsPath, append(data, '\n'), 0o640)
 	}
@@ -130,7 +131,7 @@ func (s *stateFiles) writeHoldsFile(holds []actions.PersonHold) error {
 }
 
 // LoadActions returns the state of the database, with the holds of the file.
-func (s *stateFiles) LoadActions() (actions.Stored, error) {
+func (s *stateFiles) LoadActions() (statedb.Stored, error) {
 	stored, err := s.DB.LoadActions()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -140,7 +141,7 @@ func (s *stateFiles) LoadActions() (actions.Stored, error) {
 
 // SaveActions stores an update. It writes the holds file first, so that the next start finds the new holds
 // after a crash at any point.
-func (s *stateFiles) SaveActions(u actions.Update) error {
+func (s *stateFiles) SaveActions(u statedb.Update) error {
 	if u.Holds == nil {
 		return s.DB.SaveActions(u)
 	}

@@ -5,9 +5,10 @@ import (
 	"errors"
 	"sync/atomic"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/util/filework"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // samplingStore is the state as the runner's loop writes it. Its writes fail once the disk hangs, so that samples, alerts
@@ -17,16 +18,16 @@ type samplingStore struct {
 	state State
 	disk  *diskWatch
 
-	turn    chan struct{}             // held until a write has ended, even if its caller has given up
-	records map[situations.Key][]byte // the items that the runner knows to be stored
-	waits   atomic.Bool               // the runner's loop waits for a write
-	gaveUp  atomic.Bool               // the last commit has failed because of a hang
+	turn    chan struct{}       // held until a write has ended, even if its caller has given up
+	records map[rule.Key][]byte // the items that the runner knows to be stored
+	waits   atomic.Bool         // the runner's loop waits for a write
+	gaveUp  atomic.Bool         // the last commit has failed because of a hang
 }
 
 // Load implements situations.StateStore.
 func (s *samplingStore) Load() ([]situations.ItemRecord, error) {
 	records, err := s.state.Load()
-	s.records = map[situations.Key][]byte{}
+	s.records = map[rule.Key][]byte{}
 	for _, r := range records {
 		s.records[r.Key] = r.Data
 	}
@@ -35,9 +36,9 @@ func (s *samplingStore) Load() ([]situations.ItemRecord, error) {
 
 // Commit implements situations.StateStore. A transaction that ends after Commit has failed is undone, or a restart would
 // run its outdated intents.
-func (s *samplingStore) Commit(ctx context.Context, changes []situations.ItemChange, intents []situations.Intent) error {
+func (s *samplingStore) Commit(ctx context.Context, changes []situations.ItemChange, intents []rule.Intent) error {
 	var before []situations.ItemChange
-	var added actions.Update
+	var added statedb.Update
 	for _, c := range changes {
 		before = append(before, situations.ItemChange{Key: c.Key, Data: s.records[c.Key]})
 	}

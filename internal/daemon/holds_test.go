@@ -10,6 +10,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
@@ -85,18 +87,18 @@ func TestOpenState_KeepsHolds(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	holds := func(names string) *[]actions.PersonHold {
-		list := []actions.PersonHold{}
+	holds := func(names string) *[]decide.PersonHold {
+		list := []decide.PersonHold{}
 		for name := range strings.FieldsSeq(names) {
-			list = append(list, actions.PersonHold{Queue: name})
+			list = append(list, decide.PersonHold{Queue: name})
 		}
 		return &list
 	}
 	// earlierVersion stores holds as earlier versions did: only in their database.
 	earlierVersion := func(file, names string) {
-		db, err := actions.OpenDB(filepath.Join(dir, file))
+		db, err := statedb.Open(filepath.Join(dir, file))
 		must(err)
-		must(db.SaveActions(actions.Update{Holds: holds(names)}))
+		must(db.SaveActions(statedb.Update{Holds: holds(names)}))
 		must(db.Close())
 		clock = clock.Add(time.Second)
 		must(os.Chtimes(filepath.Join(dir, file), clock, clock))

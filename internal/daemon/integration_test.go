@@ -20,8 +20,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // These tests run Debian's prometheus and prometheus-alertmanager on loopback. .ci/soak installs them. The
@@ -152,10 +153,10 @@ func alertsOf(t *testing.T, base string) []apiAlert {
 	return list
 }
 
-func (w *fixture) openReader(qm *mqengine.QueueManager) mqengine.Conn {
+func (w *fixture) openReader(qm *mqengine.QueueManager) local.Conn {
 	w.t.Helper()
 	ctx := context.Background()
-	conn, err := qm.Connect(ctx, qmgr.Appl{Tag: "reader"})
+	conn, err := qm.Connect(ctx, api.Appl{Tag: "reader"})
 	if err != nil {
 		w.t.Fatal(err)
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Limits on how often peers are polled, and on the age of their answers.
@@ -20,23 +20,23 @@ const (
 // intervals derives the daemon's own intervals from the schedules of the active rules.
 type intervals struct {
 	qmgr  string
-	rules func() *situations.RuleSet
+	rules func() *rule.Set
 	// schedules is a cache, because every report on every queue needs the intervals.
 	schedules atomic.Pointer[timingSchedules]
 }
 
 // timingSchedules has the schedules of the timing rules. A fixed interval is listed only once.
 type timingSchedules struct {
-	rules *situations.RuleSet
-	list  []*situations.Schedule
+	rules *rule.Set
+	list  []*rule.Schedule
 }
 
-func (iv *intervals) timing() []*situations.Schedule {
+func (iv *intervals) timing() []*rule.Schedule {
 	rules := iv.rules()
 	if cached := iv.schedules.Load(); cached != nil && cached.rules == rules {
 		return cached.list
 	}
-	var list []*situations.Schedule
+	var list []*rule.Schedule
 	listed := map[time.Duration]bool{}
 	for _, s := range timingRules(rules, iv.qmgr) {
 		if every := s.Schedule.Every; s.Runs(iv.qmgr) && !listed[every] {
@@ -60,8 +60,8 @@ func (iv *intervals) shortest() (shortest time.Duration) {
 
 // timingRules returns the situations from which the daemon derives its own times. Observing rules count only if
 // no other rule runs, because they must not change how the others act.
-func timingRules(rules *situations.RuleSet, qmgr string) []*situations.Situation {
-	acts := func(s *situations.Situation) bool { return !s.Observe && s.Runs(qmgr) }
+func timingRules(rules *rule.Set, qmgr string) []*rule.Situation {
+	acts := func(s *rule.Situation) bool { return !s.Observe && s.Runs(qmgr) }
 	if !slices.ContainsFunc(rules.Situations, acts) {
 		return rules.Situations
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/util/atomicfile"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const (
@@ -29,9 +29,9 @@ const (
 
 // loadedRules is the content of loadedRulesFile.
 type loadedRules struct {
-	Version  int                `json:"version"`
-	Revision string             `json:"revision"`
-	Digests  situations.Digests `json:"digests"`
+	Version  int          `json:"version"`
+	Revision string       `json:"revision"`
+	Digests  rule.Digests `json:"digests"`
 }
 
 // rulesJournal writes a journal line for each load of rules. It remembers the last rules in a file, so that
@@ -72,7 +72,7 @@ func readLoadedRules(path string) (loadedRules, error) {
 
 // record writes the line for a load, and returns the changes as text. If the journal cannot be written, the rules
 // still take effect; journal.on_failure decides about their actions. The warnings go into the line and the log.
-func (j *rulesJournal) record(rules *situations.RuleSet, by string, warnings []string) string {
+func (j *rulesJournal) record(rules *rule.Set, by string, warnings []string) string {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	old, next := j.last, loadedRules{Version: loadedRulesVersion, Revision: rules.Revision, Digests: rules.Digests()}
@@ -121,7 +121,7 @@ func (j *rulesJournal) save() error {
 	return atomicfile.Write(j.path, data, 0o640)
 }
 
-func listChanges(c *situations.Changes) *journal.RulesLoad {
+func listChanges(c *rule.Changes) *journal.RulesLoad {
 	load := &journal.RulesLoad{}
 	limit := func(names []string) []string {
 		n := min(len(names), maxListedChanges)
@@ -140,7 +140,7 @@ func listChanges(c *situations.Changes) *journal.RulesLoad {
 const nothingChanged = "nothing changed"
 
 // describeChanges describes the step from one revision to another on one line.
-func describeChanges(from, to string, c *situations.Changes) string {
+func describeChanges(from, to string, c *rule.Changes) string {
 	if from == to && len(c.Changed) == 0 {
 		return nothingChanged
 	}

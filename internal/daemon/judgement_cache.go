@@ -8,7 +8,8 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // A judgement also depends on the time, on the peers' depths and on the checks of protection. So it expires even
@@ -21,8 +22,8 @@ const (
 // judgeInputs holds the facts that are cheap to read. The items change only with a sample.
 type judgeInputs struct {
 	samples             uint64 // the number of evaluated samples
-	sample              *situations.Observation
-	rules               *situations.RuleSet
+	sample              *formula.Observation
+	rules               *rule.Set
 	isLate, drainCounts bool
 	rest                triage.Facts
 }

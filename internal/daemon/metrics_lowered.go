@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // loweredFamily reports for each local cluster queue whether a daemon has lowered it. It has no series without a
@@ -18,7 +18,7 @@ func (d *Daemon) loweredFamily() httpapi.Family {
 	if latest == nil || latest.Stale {
 		return f
 	}
-	var values []actions.Standing
+	var values []decide.Standing
 	if !d.observe {
 		values = d.engine.Lowered()
 	} else if d.acting.leftovers != nil { // the engine of an observing daemon has only simulated values
@@ -36,14 +36,14 @@ func (d *Daemon) loweredFamily() httpapi.Family {
 }
 
 // loweredPlaces returns the lowered queues, and the clusters in which a receiver is lowered by priority or rank.
-func loweredPlaces(values []actions.Standing, others []situations.Row) (queues, clusters map[string]bool) {
+func loweredPlaces(values []decide.Standing, others []formula.Row) (queues, clusters map[string]bool) {
 	queues, clusters = map[string]bool{}, map[string]bool{}
 	for i := range values {
 		value := &values[i]
 		if !divertsMessages(value) {
 			continue
 		}
-		if value.Target.Item().Group == situations.GroupQueue {
+		if value.Target.Item().Group == formula.GroupQueue {
 			queues[value.Target.Queue] = true
 		} else if channel := peers.RowNamed(others, value.Target.Queue); channel != nil {
 			for _, cluster := range channel.Clusters {
@@ -55,9 +55,9 @@ func loweredPlaces(values []actions.Standing, others []situations.Row) (queues, 
 }
 
 // divertsMessages reports whether a changed value is a disabled PUT, or a lower priority or rank. A rule may raise them too.
-func divertsMessages(value *actions.Standing) bool {
-	if value.Attr != situations.AttrPriority && value.Attr != situations.AttrRank {
-		return value.Attr == situations.AttrPut && value.After == situations.Disabled
+func divertsMessages(value *decide.Standing) bool {
+	if value.Attr != formula.AttrPriority && value.Attr != formula.AttrRank {
+		return value.Attr == formula.AttrPut && value.After == formula.Disabled
 	}
 	before, _ := strconv.Atoi(value.Before) // both attributes are digits
 	after, _ := strconv.Atoi(value.After)

@@ -5,14 +5,14 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 func TestLoweredPlaces_CountsOnlyValuesThatDivertMessages(t *testing.T) {
 	t.Parallel()
-	receiver := situations.ChannelItem("TO.QM1").String()
+	receiver := formula.ChannelItem("TO.QM1").String()
 	for _, c := range []struct{ item, attr, before, after, want string }{
 		{"Q", "CLWLPRTY", "5", "0", "map[Q:true] map[]"},
 		{"Q", "CLWLRANK", "5", "4", "map[Q:true] map[]"},
@@ -23,8 +23,8 @@ func TestLoweredPlaces_CountsOnlyValuesThatDivertMessages(t *testing.T) {
 		{"Q", "PUT", "DISABLED", "ENABLED", "map[] map[]"},
 		{"Q", "CLWLUSEQ", "QMGR", "ANY", "map[] map[]"},
 	} {
-		value := actions.Standing{Out: actions.Out{Target: actions.Target{Queue: c.item}, Attr: c.attr, Before: c.before, After: c.after}}
-		got := fmt.Sprint(loweredPlaces([]actions.Standing{value}, []situations.Row{{Queue: receiver, Clusters: []string{"C1"}}}))
+		value := decide.Standing{Out: decide.Out{Target: decide.Target{Queue: c.item}, Attr: c.attr, Before: c.before, After: c.after}}
+		got := fmt.Sprint(loweredPlaces([]decide.Standing{value}, []formula.Row{{Queue: receiver, Clusters: []string{"C1"}}}))
 		if got != c.want {
 			t.Errorf("%+v: %s", c, got)
 		}

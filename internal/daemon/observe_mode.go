@@ -10,11 +10,12 @@ import (
 	"sync"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/daemon/lease"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // leftovers tracks the lowered values that exist while the daemon is in observe mode. An earlier run of
@@ -48,7 +49,7 @@ func (d *Daemon) wireLeftovers(keeper actions.Keeper, journal actions.Recorder) 
 	}
 	path := filepath.Join(d.dir, "state.db")
 	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
-		state, err := actions.OpenDB(path)
+		state, err := statedb.Open(path)
 		if err != nil {
 			d.logger.Warn("cannot read which values this daemon lowered when it last acted", "error", err)
 		} else {
@@ -67,7 +68,7 @@ func (d *Daemon) wireLeftovers(keeper actions.Keeper, journal actions.Recorder) 
 type withoutHolds struct{ actions.Store }
 
 // SaveActions stores an update without its holds.
-func (s withoutHolds) SaveActions(u actions.Update) error {
+func (s withoutHolds) SaveActions(u statedb.Update) error {
 	u.Holds = nil
 	return s.Store.SaveActions(u)
 }
@@ -76,10 +77,10 @@ func (s withoutHolds) SaveActions(u actions.Update) error {
 type noState struct{}
 
 // LoadActions returns an empty state.
-func (noState) LoadActions() (actions.Stored, error) { return actions.Stored{}, nil }
+func (noState) LoadActions() (statedb.Stored, error) { return statedb.Stored{}, nil }
 
 // SaveActions discards the update.
-func (noState) SaveActions(actions.Update) error { return nil }
+func (noState) SaveActions(statedb.Update) error { return nil }
 
 func (l *leftovers) inactiveReason() string {
 	l.mu.Lock()
@@ -91,7 +92,7 @@ func (l *leftovers) inactiveReason() string {
 }
 
 // reconcile passes the records of a sample to the engine.
-func (l *leftovers) reconcile(obs *situations.Observation, r *actions.Records) {
+func (l *leftovers) reconcile(obs *formula.Observation, r *actions.Records) {
 	l.mu.Lock()
 	role, adopted := l.role, l.adopted
 	l.adopted = nil

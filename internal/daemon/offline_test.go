@@ -13,12 +13,13 @@ import (
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
 // slowConn blocks each ALTER until release is closed.
 type slowConn struct {
-	mqengine.Conn
+	local.Conn
 	altering, release, gone chan struct{}
 }
 
@@ -75,7 +76,7 @@ func interruptRevert(t *testing.T, dir string) {
 			if err != nil {
 				return nil, err
 			}
-			slow.Conn = conn.(mqengine.Conn)
+			slow.Conn = conn.(local.Conn)
 			return slow, nil
 		}, journal, "anna", httpapi.RevertRequest{All: true})
 		ended <- err

@@ -9,9 +9,11 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // Readers lists the applications that read a queue.
@@ -38,7 +40,7 @@ func (op *operator) StopReaders(ctx context.Context, by string, r httpapi.StopRe
 	case len(r.Reason) > maxReasonLength:
 		return httpapi.Readers{}, badRequest("the reason has more than %d characters", maxReasonLength)
 	case r.Idle != "":
-		d, err := situations.ParseDuration(r.Idle)
+		d, err := rulefile.ParseDuration(r.Idle)
 		if err != nil || d <= 0 {
 			return httpapi.Readers{}, badRequest("idle is a duration such as 60s, not %s", r.Idle)
 		}
@@ -78,11 +80,11 @@ func (op *operator) StopReaders(ctx context.Context, by string, r httpapi.StopRe
 // refuseIfHeld returns an error if an alias of a queue is on hold. The engine knows only the queues in the samples.
 func (op *operator) refuseIfHeld(ctx context.Context, queue, base string) error {
 	holds := op.engine.Holds()
-	rows, err := op.source.WithOtherNames(ctx, []situations.Row{{Queue: queue, Base: base}}, actions.HeldNames(holds))
+	rows, err := op.source.WithOtherNames(ctx, []formula.Row{{Queue: queue, Base: base}}, actions.HeldNames(holds))
 	if err != nil {
 		return wrapQueryError(err)
 	}
-	if h := actions.StrictestHold(holds, queue, &rows[0], time.Now()); h != nil {
+	if h := decide.StrictestHold(holds, queue, &rows[0], time.Now()); h != nil {
 		return fmt.Errorf("%w: %w: %s", httpapi.ErrRefused, actions.ErrHeldQueue, h.SentenceFor(queue))
 	}
 	return nil

@@ -11,8 +11,8 @@ import (
 	"github.com/situationd/situationd/ibmmq/mqi"
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/mqengine"
-	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
 )
@@ -45,7 +45,7 @@ type Options struct {
 // so such a daemon opens none, and the test calls its methods directly.
 type Outside struct {
 	// Dial connects to an embedded queue manager.
-	Dial func(context.Context, qmgr.Appl) (mqengine.Conn, error)
+	Dial func(context.Context, api.Appl) (local.Conn, error)
 	// OpenLibrary replaces mqi.Open for connect: mqi.
 	OpenLibrary func(context.Context, mqi.Options) (ibmmq.Runner, error)
 	// HTTP carries the requests to peers and Alertmanagers.

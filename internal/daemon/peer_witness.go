@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
@@ -26,7 +27,7 @@ var _ actions.Witness = (*witness)(nil)
 
 // SeenBy lists the queue managers that know the given values, and those that do not yet.
 // A peer's report takes precedence, because the peer reads the values at its own queue manager.
-func (w *witness) SeenBy(ctx context.Context, queue string, values []actions.Value) (seen, pending []string) {
+func (w *witness) SeenBy(ctx context.Context, queue string, values []decide.Value) (seen, pending []string) {
 	sentTo, waiting, err := w.link.Propagation(ctx, queue)
 	if err != nil {
 		w.logger.Debug("cannot determine which queue managers know of a change", "queue", queue, "error", err)
@@ -39,7 +40,7 @@ func (w *witness) SeenBy(ctx context.Context, queue string, values []actions.Val
 		hasSeen[name] = false
 	}
 	for _, view := range w.peers.Views(ctx, queue, w.qmgr) {
-		hasSeen[view.QMgr] = !slices.ContainsFunc(values, func(v actions.Value) bool { return viewedValue(view, v.Attr) != v.Value })
+		hasSeen[view.QMgr] = !slices.ContainsFunc(values, func(v decide.Value) bool { return viewedValue(view, v.Attr) != v.Value })
 	}
 	for name, ok := range hasSeen {
 		if ok {
@@ -84,9 +85,9 @@ func (p *peerReporter) PeerView(ctx context.Context, queue, qmgr string) (httpap
 func (p *peerReporter) Propagation(ctx context.Context, queue string, values map[string]string) (httpapi.Propagation, error) {
 	ctx, cancel := context.WithTimeout(ctx, peerQueryTimeout)
 	defer cancel()
-	var list []actions.Value
+	var list []decide.Value
 	for attr, value := range values {
-		list = append(list, actions.Value{Attr: attr, Value: value})
+		list = append(list, decide.Value{Attr: attr, Value: value})
 	}
 	seen, pending := p.witness.SeenBy(ctx, queue, list)
 	return httpapi.Propagation{Queue: queue, SeenBy: seen, UnseenBy: pending}, nil

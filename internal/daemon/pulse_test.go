@@ -11,13 +11,15 @@ import (
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/ops/replay"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 func (s *sharedQMgr) putOne() {
-	_, err := s.admin.Put1(s.t.Context(), mqi.OD{ObjectName: "Q"}, &mqengine.Message{MD: mqi.NewMD()}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT})
+	_, err := s.admin.Put1(s.t.Context(), mqi.OD{ObjectName: "Q"}, &local.Message{MD: mqi.NewMD()}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT})
 	s.must(err)
 }
 
@@ -44,7 +46,7 @@ func TestPulse_LowersAndRestoresBetweenTwoSamples_AndReplays(t *testing.T) {
 		s.wantLines(d, "Q.idle", "priority 0 done, revert done")
 		d.stop()
 
-		set, _ := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(rules)})
+		set, _ := rulefile.Load(yamlfile.File{Name: "rules.yaml", Data: []byte(rules)})
 		replayer := situations.NewReplay("QM1", set)
 		var edges []string
 		s.must(replay.Read(s.samples, "QM1", began, time.Now(), func(r *replay.Record) error {

@@ -8,16 +8,18 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // disabledRules maps the present and former names of the rules with enabled: false to their present names. Such a
 // rule never clears, so its values stay until a person restores them.
 type disabledRules map[string]string
 
-func findDisabledRules(rules *situations.RuleSet) disabledRules {
+func findDisabledRules(rules *rule.Set) disabledRules {
 	disabled := disabledRules{}
 	for _, s := range rules.Situations {
 		if s.Enabled {
@@ -32,13 +34,13 @@ func findDisabledRules(rules *situations.RuleSet) disabledRules {
 }
 
 // holdAlone reports whether only disabled rules hold a value. A revert would be wrong while another rule needs it.
-func (d disabledRules) holdAlone(value *actions.Standing) bool {
+func (d disabledRules) holdAlone(value *decide.Standing) bool {
 	return len(value.Rules) > 0 && !slices.ContainsFunc(value.Rules, func(name string) bool { return d[name] == "" })
 }
 
 // describe returns a sentence for each object on which disabled rules leave values. lowered is sorted by object.
-func (d disabledRules) describe(lowered []actions.Standing) (texts []string) {
-	left := slices.DeleteFunc(lowered, func(value actions.Standing) bool { return !d.holdAlone(&value) })
+func (d disabledRules) describe(lowered []decide.Standing) (texts []string) {
+	left := slices.DeleteFunc(lowered, func(value decide.Standing) bool { return !d.holdAlone(&value) })
 	for len(left) > 0 && len(texts) < maxLeftoverWarnings {
 		target, rule := left[0].Target, d[left[0].Rules[0]]
 		var present, saved []string
@@ -56,13 +58,13 @@ func (d disabledRules) describe(lowered []actions.Standing) (texts []string) {
 }
 
 // describeOmittedValues counts the lowered values that get no warning of their own.
-func describeOmittedValues(omitted []actions.Standing) string {
+func describeOmittedValues(omitted []decide.Standing) string {
 	return wording.CountAs(len(omitted), "more value is", "more values are") + " lowered; " + cmdline.For(omitted[0].Target.QMgr, "lowered") + " lists all"
 }
 
 // describeDisabledValues describes the values that stay changed under these rules. The engine of an observing daemon
 // has changed none.
-func describeDisabledValues(rules *situations.RuleSet, engine *actions.Engine, observes bool) []string {
+func describeDisabledValues(rules *rule.Set, engine *actions.Engine, observes bool) []string {
 	disabled := findDisabledRules(rules)
 	if observes || len(disabled) == 0 {
 		return nil

@@ -6,16 +6,17 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 func TestDisabledRules_DescribeOnlyTheirOwnValues(t *testing.T) {
 	t.Parallel()
-	disabled := findDisabledRules(&situations.RuleSet{Situations: []*situations.Situation{{Name: "On", Enabled: true}, {Name: "Off", RenamedFrom: "Old"}}})
-	value := func(item, attr string, rules ...string) actions.Standing {
-		return actions.Standing{Out: actions.Out{Target: actions.Target{QMgr: "QM1", Queue: item}, Attr: attr, Before: "5", After: "0"}, Rules: rules}
+	disabled := findDisabledRules(&rule.Set{Situations: []*rule.Situation{{Name: "On", Enabled: true}, {Name: "Off", RenamedFrom: "Old"}}})
+	value := func(item, attr string, rules ...string) decide.Standing {
+		return decide.Standing{Out: decide.Out{Target: decide.Target{QMgr: "QM1", Queue: item}, Attr: attr, Before: "5", After: "0"}, Rules: rules}
 	}
-	got := disabled.describe([]actions.Standing{
+	got := disabled.describe([]decide.Standing{
 		value("A", "CLWLPRTY", "On"), value("B", "CLWLPRTY", "Off", "On"), value("C", "CLWLPRTY", "Off", actions.DrainName),
 		value("CHANNEL(X)", "CLWLPRTY", "Old"), value("CHANNEL(X)", "CLWLRANK", "Off"), value("D", "CLWLPRTY"),
 	})
@@ -24,7 +25,7 @@ func TestDisabledRules_DescribeOnlyTheirOwnValues(t *testing.T) {
 	if !slices.Equal(got, []string{want}) {
 		t.Errorf("got %q", got)
 	}
-	var many []actions.Standing
+	var many []decide.Standing
 	for i := range maxLeftoverWarnings + 3 {
 		many = append(many, value(fmt.Sprint("Q", i), "CLWLPRTY", "Off"))
 	}

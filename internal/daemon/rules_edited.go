@@ -8,6 +8,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // maxEditEffects limits the sentences of describeEditEffects.
@@ -15,12 +16,12 @@ const maxEditEffects = 50
 
 // previewEdits returns the effects of edited rules on open items and unfinished actions. It must be called before the
 // runner uses the rules. before may be nil.
-func previewEdits(runner *situations.Runner, engine *actions.Engine, before, after *situations.RuleSet) []actions.EditEffect {
+func previewEdits(runner *situations.Runner, engine *actions.Engine, before, after *rule.Set) []actions.EditEffect {
 	if before == nil || before.Revision == after.Revision {
 		return nil
 	}
-	var open []situations.Key
-	items := runner.Changes(time.Now(), func(s *situations.Situation) bool { return !s.Observe })
+	var open []rule.Key
+	items := runner.Changes(time.Now(), func(s *rule.Situation) bool { return !s.Observe })
 	for i := range items {
 		if items[i].Acted {
 			open = append(open, items[i].Key)
@@ -54,10 +55,10 @@ func describeEditEffects(effects []actions.EditEffect) (sentences []string) {
 }
 
 // withoutActing removes the items on which an edit causes an action.
-func withoutActing(items []situations.Key, effects []actions.EditEffect) []situations.Key {
-	acts := map[situations.Key]bool{}
+func withoutActing(items []rule.Key, effects []actions.EditEffect) []rule.Key {
+	acts := map[rule.Key]bool{}
 	for _, e := range effects {
 		acts[e.Key] = acts[e.Key] || e.Acts
 	}
-	return slices.DeleteFunc(items, func(k situations.Key) bool { return acts[k] })
+	return slices.DeleteFunc(items, func(k rule.Key) bool { return acts[k] })
 }

@@ -9,7 +9,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/alerting/triage"
@@ -120,8 +120,8 @@ func TestApp_PrometheusRules_UseOnlyExportedMetrics(t *testing.T) {
 			}
 		}
 		guards := []string{
-			string(actions.HoldBreaker), string(actions.HoldConflict), string(actions.HoldPeers), string(actions.HoldRepository),
-			string(actions.HoldUnknown), string(actions.HoldJournal), string(actions.HoldLastInstance), string(actions.HoldBound),
+			string(decide.HoldBreaker), string(decide.HoldConflict), string(decide.HoldPeers), string(decide.HoldRepository),
+			string(decide.HoldUnknown), string(decide.HoldJournal), string(decide.HoldLastInstance), string(decide.HoldBound),
 		}
 		for _, m := range promGuards.FindAllStringSubmatch(rule.Expr, -1) {
 			for guard := range strings.SplitSeq(m[1], "|") {

@@ -6,11 +6,12 @@ import (
 
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // describeSkippedClears returns a sentence for each open situation whose on_clear actions will not run under the new
 // rules. It must be called before the runner uses them. before may be nil.
-func describeSkippedClears(runner *situations.Runner, before, after *situations.RuleSet) []string {
+func describeSkippedClears(runner *situations.Runner, before, after *rule.Set) []string {
 	if before == nil {
 		return nil
 	}

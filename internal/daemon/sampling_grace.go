@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // graceSampler requests extra samples: one after each new connection, and one at the end of each startup
@@ -16,7 +16,7 @@ type graceSampler struct {
 	qmgr          string
 	length        time.Duration // startup_grace
 	explicit      bool          // the configuration file sets startup_grace
-	rules         func() *situations.RuleSet
+	rules         func() *rule.Set
 	sampleSoon    func()
 	newConnection chan struct{} // capacity 1
 }
@@ -59,7 +59,7 @@ func (g *graceSampler) run(ctx context.Context) {
 // sample rarely, because a reload may still add one.
 func (g *graceSampler) nextLength(passed time.Duration) (length time.Duration, found bool) {
 	const rarely = 24 * time.Hour
-	lengths := append(g.lengths(), actions.GraceFor(g.length, g.explicit, rarely))
+	lengths := append(g.lengths(), decide.GraceFor(g.length, g.explicit, rarely))
 	lengths = slices.DeleteFunc(lengths, func(length time.Duration) bool { return length <= passed })
 	if len(lengths) == 0 {
 		return 0, false
@@ -72,7 +72,7 @@ func (g *graceSampler) lengths() []time.Duration {
 	var lengths []time.Duration
 	for _, s := range timingRules(g.rules(), g.qmgr) {
 		if s.Runs(g.qmgr) {
-			lengths = append(lengths, actions.GraceFor(g.length, g.explicit, s.Schedule.Interval(time.Now())))
+			lengths = append(lengths, decide.GraceFor(g.length, g.explicit, s.Schedule.Interval(time.Now())))
 		}
 	}
 	return lengths

@@ -8,16 +8,18 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 func TestGraceSampler_DailyRuleOfAReload_GetsASampleAfterTwoMinutes(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		var rules atomic.Pointer[situations.RuleSet]
+		var rules atomic.Pointer[rule.Set]
 		load := func(sample string) {
 			text := "version: 3\nsituations: [{name: R, watch: {queue: Q}, formula: CURDEPTH > 0, severity: minor, sample: " + sample + "}]"
-			set, _ := situations.Load(situations.File{Data: []byte(text)})
+			set, _ := rulefile.Load(yamlfile.File{Data: []byte(text)})
 			rules.Store(set)
 		}
 		load("10s")

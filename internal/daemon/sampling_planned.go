@@ -10,6 +10,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 const (
@@ -53,7 +54,7 @@ func (s *plannedSource) load() error {
 }
 
 // Sample implements situations.Source.
-func (s *plannedSource) Sample(ctx context.Context) (*situations.Observation, error) {
+func (s *plannedSource) Sample(ctx context.Context) (*formula.Observation, error) {
 	obs, err := s.source.Sample(ctx)
 	drain, now := s.drain(), time.Now()
 	answers := err == nil && obs.Err == nil

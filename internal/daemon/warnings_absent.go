@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/peers"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // A census asks every member which queues it has, so it runs rarely. While no member has a queue, the pause
@@ -26,8 +26,8 @@ type absentQueues struct {
 }
 
 // mistakes returns the rules of unfound for which no other member has a queue.
-func (a *absentQueues) mistakes(ctx context.Context, unfound []situations.Unfound, now time.Time) []situations.Unfound {
-	if names := situations.AbsentQueues(unfound); !slices.Equal(names, a.names) {
+func (a *absentQueues) mistakes(ctx context.Context, unfound []rule.Unfound, now time.Time) []rule.Unfound {
+	if names := rule.AbsentQueues(unfound); !slices.Equal(names, a.names) {
 		a.names = names
 		a.next = now
 		a.pause = minCensusPause
@@ -38,10 +38,10 @@ func (a *absentQueues) mistakes(ctx context.Context, unfound []situations.Unfoun
 		defer cancel()
 		a.census.Take(ctx, a.names)
 	}
-	left := slices.DeleteFunc(slices.Clone(unfound), func(u situations.Unfound) bool { return a.census.Has(u.WatchesElsewhere) })
+	left := slices.DeleteFunc(slices.Clone(unfound), func(u rule.Unfound) bool { return a.census.Has(u.WatchesElsewhere) })
 	switch {
 	case !due:
-	case len(situations.AbsentQueues(left)) == 0:
+	case len(rule.AbsentQueues(left)) == 0:
 		a.next, a.pause = now.Add(maxCensusPause), minCensusPause
 	default:
 		a.next, a.pause = now.Add(a.pause), min(2*a.pause, maxCensusPause)
@@ -50,9 +50,9 @@ func (a *absentQueues) mistakes(ctx context.Context, unfound []situations.Unfoun
 }
 
 // runsOnAPeer reports whether a rule is distributed to the queue manager of another daemon.
-func runsOnAPeer(rules *situations.RuleSet, client *peers.Client) bool {
+func runsOnAPeer(rules *rule.Set, client *peers.Client) bool {
 	runs := func(qmgr string) bool {
-		return qmgr != "" && slices.ContainsFunc(rules.Situations, func(s *situations.Situation) bool { return s.Runs(qmgr) })
+		return qmgr != "" && slices.ContainsFunc(rules.Situations, func(s *rule.Situation) bool { return s.Runs(qmgr) })
 	}
 	return slices.ContainsFunc(client.Members(), func(m peers.Member) bool { return runs(m.QMgr) }) ||
 		slices.ContainsFunc(client.States(), func(s peers.State) bool { return runs(s.QMgr) })

@@ -10,14 +10,15 @@ import (
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // guardingRules returns the rules whose queues get the warning about a backout queue. They act on readers, and lack
 // `alert: never`.
-func guardingRules(rules *situations.RuleSet) *situations.RuleSet {
+func guardingRules(rules *rule.Set) *rule.Set {
 	guarding := rules.Acting()
-	guarding.Situations = slices.DeleteFunc(guarding.Situations, func(s *situations.Situation) bool {
+	guarding.Situations = slices.DeleteFunc(guarding.Situations, func(s *rule.Situation) bool {
 		wantsNoAlert := s.Availability != "" && s.Alert == nil
 		return wantsNoAlert || !s.HasRemedy() || !rules.IsAboutReaders(s)
 	})
@@ -25,12 +26,12 @@ func guardingRules(rules *situations.RuleSet) *situations.RuleSet {
 }
 
 // backoutWarnings has a warning for each backout queue with messages. The text has no depth, because a new text is a new warning.
-func backoutWarnings(cfg *config.Config, rules *situations.RuleSet, latest *sampler.Latest) (list []httpapi.Warning) {
+func backoutWarnings(cfg *config.Config, rules *rule.Set, latest *sampler.Latest) (list []httpapi.Warning) {
 	const maxNamed = 3
 	if latest == nil {
 		return nil
 	}
-	var isGuarded func(*situations.Row) bool
+	var isGuarded func(*formula.Row) bool
 	users := map[string][]string{} // by backout queue
 	isShared := map[string]bool{}
 	for i := range latest.Observation.Rows {

@@ -9,11 +9,12 @@ import (
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // warnOfPausedMaxJob warns of the queues that have used up the lowerings of max_job. Queues whose pauses end in the
 // same minute share a warning, because one hung database affects many.
-func warnOfPausedMaxJob(rules *situations.RuleSet, latest *sampler.Latest, statusOf func(queue string) situations.ServiceStatus, add addWarning) {
+func warnOfPausedMaxJob(rules *rule.Set, latest *sampler.Latest, statusOf func(queue string) situations.ServiceStatus, add addWarning) {
 	const maxNamed = 3
 	if latest == nil || !slices.ContainsFunc(rules.Situations, limitsJobs) {
 		return
@@ -32,7 +33,7 @@ func warnOfPausedMaxJob(rules *situations.RuleSet, latest *sampler.Latest, statu
 	}
 }
 
-func limitsJobs(s *situations.Situation) bool {
+func limitsJobs(s *rule.Situation) bool {
 	move := sampler.MoveToIdle(s)
 	return move != nil && move.MaxJob > 0
 }

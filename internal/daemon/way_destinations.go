@@ -21,7 +21,7 @@ import (
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/util/atomicfile"
 	"github.com/situationd/situationd/internal/util/filework"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 const (
@@ -202,7 +202,7 @@ func withOwnReport(member xmitq.Suspended, queue string, answers []httpapi.PeerS
 	for i := range answers {
 		if status := &answers[i]; status.QMgr == member.QMgr && status.Role != httpapi.PeerWaits {
 			member.IsDrained = status.Drain != ""
-			member.IsUnserved = peers.StateIn(status, queue) == situations.StateUnserved
+			member.IsUnserved = peers.StateIn(status, queue) == formula.StateUnserved
 		}
 	}
 	return member

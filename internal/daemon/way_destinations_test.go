@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/notify"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -54,8 +54,8 @@ func TestWay_AnotherMembersAliasesPageLikeTheirQueue(t *testing.T) {
 			for _, queue := range []string{"ALIAS", "REMOTE", "UNPROTECTED"} {
 				s.send(queue)
 			}
-			s.session("GW", func(conn mqengine.Conn) error {
-				_, err := conn.Put1(t.Context(), mqi.OD{ObjectName: "INNER", ObjectQMgrName: "ANY.C2"}, &mqengine.Message{MD: mqi.NewMD()}, mqi.PMO{})
+			s.session("GW", func(conn local.Conn) error {
+				_, err := conn.Put1(t.Context(), mqi.OD{ObjectName: "INNER", ObjectQMgrName: "ANY.C2"}, &local.Message{MD: mqi.NewMD()}, mqi.PMO{})
 				return err
 			})
 		}

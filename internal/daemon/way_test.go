@@ -19,6 +19,8 @@ import (
 	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/object"
@@ -90,9 +92,9 @@ func (s *gatewaySite) startDaemon() {
 	s.daemon = s.start(Options{Outside: &Outside{Dial: s.running["GW"].Connect, HTTP: s.alerts}})
 }
 
-func (s *gatewaySite) session(name string, do func(mqengine.Conn) error) {
+func (s *gatewaySite) session(name string, do func(local.Conn) error) {
 	s.t.Helper()
-	conn, err := s.running[name].Connect(s.t.Context(), qmgr.Appl{Tag: "test"})
+	conn, err := s.running[name].Connect(s.t.Context(), api.Appl{Tag: "test"})
 	s.must(err)
 	s.must(errors.Join(do(conn), conn.Disconnect(s.t.Context())))
 }
@@ -100,7 +102,7 @@ func (s *gatewaySite) session(name string, do func(mqengine.Conn) error) {
 func (s *gatewaySite) mqsc(name string, commands ...string) {
 	s.t.Helper()
 	for _, text := range commands {
-		s.session(name, func(conn mqengine.Conn) error {
+		s.session(name, func(conn local.Conn) error {
 			cmd, err := mqsc.ParseCommand(text)
 			s.must(err)
 			result, err := conn.Command(s.t.Context(), cmd)
@@ -111,8 +113,8 @@ func (s *gatewaySite) mqsc(name string, commands ...string) {
 
 func (s *gatewaySite) send(queue string) {
 	s.t.Helper()
-	s.session("GW", func(conn mqengine.Conn) error {
-		_, err := conn.Put1(s.t.Context(), mqi.OD{ObjectName: queue}, &mqengine.Message{MD: mqi.NewMD()}, mqi.PMO{})
+	s.session("GW", func(conn local.Conn) error {
+		_, err := conn.Put1(s.t.Context(), mqi.OD{ObjectName: queue}, &local.Message{MD: mqi.NewMD()}, mqi.PMO{})
 		return err
 	})
 }
@@ -123,7 +125,7 @@ func (s *gatewaySite) loseRepositoryForAnHour() {
 	time.Sleep(time.Second)
 	s.mqsc("GW", "DEFINE QLOCAL(NEW) CLUSTER(C1)")
 	time.Sleep(time.Hour)
-	waits := func(q mqengine.QueueStatus) bool { return q.Name == xmitq.Shared && q.CurDepth > 0 }
+	waits := func(q local.QueueStatus) bool { return q.Name == xmitq.Shared && q.CurDepth > 0 }
 	if !slices.ContainsFunc(s.daemon.source.Latest().Queues, waits) {
 		s.t.Fatal("no message of the cluster waits")
 	}
@@ -227,7 +229,7 @@ func TestWay_ARestartDoesNotResolveThePageOfARunningChannel(t *testing.T) {
 
 // noStatusConn fails the inquiry with which a look begins.
 type noStatusConn struct {
-	mqengine.Conn
+	local.Conn
 	fails *atomic.Bool
 }
 
@@ -245,7 +247,7 @@ func TestWay_LooksThatKeepFailingWarn(t *testing.T) {
 		s.must(s.daemon.stop())
 		var fails atomic.Bool
 		fails.Store(true)
-		dial := func(ctx context.Context, appl qmgr.Appl) (mqengine.Conn, error) {
+		dial := func(ctx context.Context, appl api.Appl) (local.Conn, error) {
 			conn, err := s.running["GW"].Connect(ctx, appl)
 			return noStatusConn{conn, &fails}, err
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/presence"
 )
 
@@ -54,7 +55,7 @@ func (f *feedback) connected() {
 }
 
 // latestRows returns the rows of the last sample, or nil.
-func (f *feedback) latestRows() []situations.Row {
+func (f *feedback) latestRows() []formula.Row {
 	if latest := f.source.Latest(); latest != nil {
 		return latest.Observation.Rows
 	}
@@ -68,7 +69,7 @@ func (f *feedback) queuesSharedWith(qmgr, qmid string) []string {
 	if latest == nil {
 		return nil
 	}
-	isThere := func(in situations.Instance) bool { return !in.Local && peers.SameQMgr(in.QMgr, in.QMID, qmgr, qmid) }
+	isThere := func(in formula.Instance) bool { return !in.Local && peers.SameQMgr(in.QMgr, in.QMID, qmgr, qmid) }
 	var out []string
 	for i := range latest.Observation.Rows {
 		row := &latest.Observation.Rows[i]

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // ActionsQuery selects lines of the journal.
@@ -101,7 +101,7 @@ func Moment(text string, now time.Time) (time.Time, error) {
 	if at, err := time.Parse(time.RFC3339, text); err == nil {
 		return at, nil
 	}
-	d, err := situations.ParseDuration(text)
+	d, err := rulefile.ParseDuration(text)
 	if err != nil || d <= 0 {
 		return time.Time{}, fmt.Errorf("%q is neither a duration such as 2h nor a time such as 2026-01-31T08:00:00Z", text)
 	}

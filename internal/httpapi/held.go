@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -25,7 +25,7 @@ func (h *Held) Describe() string {
 }
 
 // HeldOf converts a hold for the API.
-func HeldOf(h *actions.PersonHold) Held {
+func HeldOf(h *decide.PersonHold) Held {
 	out := Held{Queue: h.Queue, By: h.By, Reason: h.Reason, Since: h.Since, AllowRestore: h.AllowRestore, Shared: h.Shared, AddsUp: true}
 	if !h.Until.IsZero() {
 		out.Until = &h.Until
@@ -34,8 +34,8 @@ func HeldOf(h *actions.PersonHold) Held {
 }
 
 // Scope returns the fields of the hold that decide which items it covers, and which release ends it.
-func (h *Held) Scope() *actions.PersonHold {
-	return &actions.PersonHold{Queue: h.Queue, Reason: h.Reason}
+func (h *Held) Scope() *decide.PersonHold {
+	return &decide.PersonHold{Queue: h.Queue, Reason: h.Reason}
 }
 
 // IsUnwatched reports whether no rule watches the name of a new hold. Release 0.11.0 has only the note.

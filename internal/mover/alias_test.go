@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/backend/backendtest"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/redistribute"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // A move of an alias reads the depth, the readers, GET and CLWLUSEQ from the base queue. It reads DEFBIND and
@@ -66,12 +67,12 @@ func TestMove_Alias_FromItsBaseToTheOtherInstance(t *testing.T) {
 	backendtest.MQSC(t, p.C2, "DEFINE QALIAS(DCQ1) TARGET(BASE) CLUSTER(C1) DEFBIND(NOTFIXED) GET(DISABLED)")
 	putMessages(t, p, 3, nil)
 	backendtest.MQSC(t, p.C2, "ALTER QALIAS(DCQ1) PUT(DISABLED)")
-	p.WaitForRemote(t, "another instance", func(in *qmgr.Instance) bool { return in.Usable })
+	p.WaitForRemote(t, "another instance", func(in *api.Instance) bool { return in.Usable })
 	<-p.Link.Tried()
 	alias := func(o *actions.Order) { o.Base, o.Type = "BASE", "QALIAS" }
 	reader := backendtest.ConnectApp(t, p.QM2, "")
 	h := backendtest.Open(t, reader, "BASE", mqi.MQOO_INPUT_SHARED)
-	if m := move(t, p, alias); m.Outcome != actions.MoveReader {
+	if m := move(t, p, alias); m.Outcome != redistribute.Reader {
 		t.Errorf("with a reader of the base queue: %+v", m)
 	}
 	if err := reader.Close(t.Context(), h, 0); err != nil {
@@ -96,15 +97,15 @@ func TestMove_AliasLoweredByPriority(t *testing.T) {
 			backendtest.MQSC(t, p.C2, "DELETE QLOCAL(DCQ1)")
 			backendtest.MQSC(t, p.C2, "DEFINE QALIAS(DCQ1) TARGET(BASE) CLUSTER(C1) DEFBIND(NOTFIXED) CLWLPRTY(0)")
 			putMessages(t, p, 3, nil)
-			p.WaitForRemote(t, "another instance", func(in *qmgr.Instance) bool { return in.Usable })
+			p.WaitForRemote(t, "another instance", func(in *api.Instance) bool { return in.Usable })
 			<-p.Link.Tried()
 			order := func(address bool) func(*actions.Order) {
 				return func(o *actions.Order) {
-					o.Base, o.Type, o.Address, o.Lever.Verb = "BASE", "QALIAS", address, situations.VerbPriority
+					o.Base, o.Type, o.Address, o.Lever.Verb = "BASE", "QALIAS", address, formula.VerbPriority
 				}
 			}
 			if name == "library" {
-				if m := move(t, p, order(false)); m.Outcome != actions.MoveRefused || m.Reason != actions.AliasNeedsAddress {
+				if m := move(t, p, order(false)); m.Outcome != redistribute.Refused || m.Reason != decide.AliasNeedsAddress {
 					t.Errorf("without address: %+v", m)
 				}
 			}

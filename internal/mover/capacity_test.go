@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // The daemon of QM2 reports once, and is silent for the rest of the run.
@@ -16,14 +17,14 @@ func TestCapacity_VerdictOfASilentDaemon(t *testing.T) {
 	const memory = time.Minute
 	for name, tt := range map[string]struct {
 		report       Room
-		confirm      actions.Confirmation
+		confirm      decide.Confirmation
 		first, later int // free space
 	}{
-		"served":                   {Room{Free: 7}, actions.ConfirmUnlessUnserved, 7, 7},
-		"unserved":                 {Room{Free: 7, Unserved: true}, actions.ConfirmUnlessUnserved, 0, unlimited},
-		"remembered":               {Room{Unserved: true, Remembered: true}, actions.ConfirmUnlessUnserved, 0, unlimited},
-		"remembered, must confirm": {Room{Unserved: true, Remembered: true}, actions.ConfirmServed, 0, 0},
-		"remembered, a manual run": {Room{Unserved: true, Remembered: true}, actions.ConfirmNone, unlimited, unlimited},
+		"served":                   {Room{Free: 7}, decide.ConfirmUnlessUnserved, 7, 7},
+		"unserved":                 {Room{Free: 7, Unserved: true}, decide.ConfirmUnlessUnserved, 0, unlimited},
+		"remembered":               {Room{Unserved: true, Remembered: true}, decide.ConfirmUnlessUnserved, 0, unlimited},
+		"remembered, must confirm": {Room{Unserved: true, Remembered: true}, decide.ConfirmServed, 0, 0},
+		"remembered, a manual run": {Room{Unserved: true, Remembered: true}, decide.ConfirmNone, unlimited, unlimited},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			tt.report.QMgr = "QM2"
@@ -33,7 +34,7 @@ func TestCapacity_VerdictOfASilentDaemon(t *testing.T) {
 			answer := []Room{tt.report}
 			mover := &Mover{rooms: func(context.Context, string, []string) []Room { return answer }}
 			c := mover.newCapacity(&actions.Order{Confirm: tt.confirm})
-			c.setInstances(&situations.Row{Instances: []situations.Instance{{QMgr: "QM2", Put: true, Reachable: true}}}, actions.Lever{})
+			c.setInstances(&formula.Row{Instances: []formula.Instance{{QMgr: "QM2", Put: true, Reachable: true}}}, decide.Lever{})
 			freeAfter := func(d time.Duration) int {
 				time.Sleep(d)
 				return c.targets(t.Context(), []string{"QM2"}, 1)[0].free
@@ -51,7 +52,7 @@ func TestCapacity_AFailingReaderTakesOverOnlyFromADeadOne(t *testing.T) {
 	t.Parallel()
 	for readerWorks, want := range map[bool]int{false: 7, true: 0} {
 		mover := &Mover{rooms: func(context.Context, string, []string) []Room { return []Room{{QMgr: "QM2", Free: 7, Fails: true}} }}
-		c := mover.newCapacity(&actions.Order{Confirm: actions.ConfirmUnlessUnserved, ReaderWorks: readerWorks})
+		c := mover.newCapacity(&actions.Order{Confirm: decide.ConfirmUnlessUnserved, ReaderWorks: readerWorks})
 		if got := c.targets(t.Context(), []string{"QM2"}, 1)[0].free; got != want {
 			t.Errorf("the reader here works is %t: room for %d messages, want %d", readerWorks, got, want)
 		}

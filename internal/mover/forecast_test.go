@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/backend/backendtest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/redistribute"
 )
@@ -108,7 +108,7 @@ func TestForesee_ReportsWhyARunIsPrevented(t *testing.T) {
 	p := backendtest.NewPair(t, "")
 	h := backendtest.Open(t, p.C2, "DCQ1", mqi.MQOO_OUTPUT|mqi.MQOO_BIND_NOT_FIXED)
 	for i := range 7 {
-		m := &mqengine.Message{MD: mqi.NewMD(), Body: []byte{byte(i)}}
+		m := &local.Message{MD: mqi.NewMD(), Body: []byte{byte(i)}}
 		if _, err := p.C2.Put(t.Context(), h, m, mqi.PMO{}); err != nil {
 			t.Fatal(err)
 		}

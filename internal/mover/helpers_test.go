@@ -5,10 +5,12 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/backend/backendtest"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // move runs one move as a rule with "put: DISABLED" would, and checks that the report adds up.
@@ -16,7 +18,7 @@ func move(t *testing.T, p *backendtest.Pair, change func(*actions.Order)) action
 	t.Helper()
 	o := actions.Order{
 		Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL",
-		Lever: actions.LeverOf([]situations.Action{{Verb: situations.VerbPut, Value: "DISABLED"}}, false),
+		Lever: decide.LeverOf([]rule.Action{{Verb: formula.VerbPut, Value: "DISABLED"}}, false),
 	}
 	if change != nil {
 		change(&o)
@@ -29,12 +31,12 @@ func move(t *testing.T, p *backendtest.Pair, change func(*actions.Order)) action
 }
 
 // browseAll returns all messages on a queue without removing them.
-func browseAll(t *testing.T, conn mqengine.Conn, queue string) []*mqengine.Message {
+func browseAll(t *testing.T, conn local.Conn, queue string) []*local.Message {
 	t.Helper()
 	ctx := context.Background()
 	h := backendtest.Open(t, conn, queue, mqi.MQOO_BROWSE)
 	defer func() { _ = conn.Close(ctx, h, 0) }()
-	var out []*mqengine.Message
+	var out []*local.Message
 	for {
 		m, err := conn.Get(ctx, h, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_BROWSE_NEXT, MaxLength: -1})
 		if err != nil {

@@ -16,8 +16,8 @@ import (
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/ibmmq/transfer"
 	"github.com/situationd/situationd/internal/protection"
-	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -217,7 +217,7 @@ func share(first, second []protection.Open, limit int) []protection.Open {
 
 // open opens and closes one queue. The handle is not bound, so the cluster chooses no instance. Only an open
 // that names a queue manager counts in the balancing, like one message.
-func (a *Access) open(ctx context.Context, conn mqengine.Conn, o protection.Open) error {
+func (a *Access) open(ctx context.Context, conn local.Conn, o protection.Open) error {
 	a.mu.Lock()
 	state := a.opens[o]
 	state.round, state.isOpen = a.round, true

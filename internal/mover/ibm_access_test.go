@@ -14,16 +14,17 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/protection"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // accessSite is a queue manager, and each connection to it.
 type accessSite struct {
-	mqengine.Conn
+	local.Conn
 	t      *testing.T
 	access *Access
 	mover  Mover
@@ -42,8 +43,8 @@ func onAccessSite(t *testing.T, queues int, test func(*accessSite)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		const text = "version: 3\nsituations:\n  - availability: {name: all, queue: 'Q*', by: priority, redistribute: true}\n"
-		rules, _ := situations.Load(situations.File{Name: "r.yaml", Data: []byte(text)})
-		s := &accessSite{t: t, opened: map[string]bool{}, facts: protection.Facts{Config: &config.Config{}, Rules: rules, Sample: &situations.Observation{}}}
+		rules, _ := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(text)})
+		s := &accessSite{t: t, opened: map[string]bool{}, facts: protection.Facts{Config: &config.Config{}, Rules: rules, Sample: &formula.Observation{}}}
 		for i := range queues {
 			s.addQueue(fmt.Sprint("Q", i))
 		}
@@ -55,7 +56,7 @@ func onAccessSite(t *testing.T, queues int, test func(*accessSite)) {
 }
 
 func (s *accessSite) addQueue(name string) {
-	s.facts.Sample.Rows = append(s.facts.Sample.Rows, situations.Row{Queue: name, Type: "QLOCAL", Clusters: []string{"C1"}, Env: situations.Attributes{}})
+	s.facts.Sample.Rows = append(s.facts.Sample.Rows, formula.Row{Queue: name, Type: "QLOCAL", Clusters: []string{"C1"}, Env: formula.Attributes{}})
 }
 
 func (s *accessSite) dial(ctx context.Context) (ibmmq.HelperConn, error) {

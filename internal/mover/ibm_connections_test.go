@@ -6,8 +6,8 @@ import (
 
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/backend/backendtest"
-	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -17,7 +17,7 @@ func TestReadConnections_FindsAMoveUntilItsCommit(t *testing.T) {
 		p := backendtest.NewPair(t, "").UseLibrary(t, environ...)
 		md := mqi.NewMD()
 		md.Persistence = mqi.MQPER_PERSISTENT
-		p.PutCopies(t, []*mqengine.Message{{MD: md}})
+		p.PutCopies(t, []*local.Message{{MD: md}})
 		p.Lower(t)
 		backendtest.Open(t, backendtest.ConnectApp(t, p.QM2, ""), "DCQ1", mqi.MQOO_INPUT_SHARED|mqi.MQOO_SAVE_ALL_CONTEXT|mqi.MQOO_BROWSE|mqi.MQOO_INQUIRE)
 		conn, _, _ := p.Link.Conn()

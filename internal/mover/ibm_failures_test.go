@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/backendtest"
@@ -37,14 +39,14 @@ func TestIBM_CallFails_ErrorIsClassified(t *testing.T) {
 		refusalFails bool // a rejected command must also return an error
 	}{
 		"record a lowering": {"DEFINE NAMELIST", func(l *backend.Link) error {
-			return backend.NewKeeper(l).Keep(ctx, actions.Target{Queue: "PAY"}, []actions.Out{{Attr: "PUT", Before: "ENABLED", After: "DISABLED"}})
+			return backend.NewKeeper(l).Keep(ctx, decide.Target{Queue: "PAY"}, []decide.Out{{Attr: "PUT", Before: "ENABLED", After: "DISABLED"}})
 		}, true},
 		"take the lease": {"DEFINE NAMELIST", func(l *backend.Link) error { return backend.NewKeeper(l).TakeTurn(ctx, ibmmq.Turn{Owner: "A"}) }, true},
 		"a rule's command": {"CLEAR", func(l *backend.Link) error {
 			return backend.NewCommander(l, []string{"CLEAR"}).Command(ctx, "CLEAR QLOCAL(BASE)")
 		}, true},
 		"set": {"ALTER", func(l *backend.Link) error {
-			return backend.NewManager(l).Set(ctx, "PAY", "QALIAS", []actions.Value{{Attr: "PUT", Value: "DISABLED"}})
+			return backend.NewManager(l).Set(ctx, "PAY", "QALIAS", []decide.Value{{Attr: "PUT", Value: "DISABLED"}})
 		}, true},
 		"read back": {"DISPLAY", func(l *backend.Link) error {
 			return errorOf(backend.NewManager(l).ReadBack(ctx, "PAY", "QALIAS", []string{"PUT"}))
@@ -126,7 +128,7 @@ func TestLanded_InquiryFails_MessagesStayInTransit(t *testing.T) {
 	f, link := backendtest.NewFakeIBM(t)
 	m := New(link, nil, Options{})
 	m.ibm.trackRun(7, "BASE", &transit{flows: map[string]*flow{"QM3": {sent: 5}}})
-	was := actions.Landing{Run: 7}
+	was := statedb.Landing{Run: 7}
 	was.Left.InTransit = 5
 	f.Failing, f.Err = "DISPLAY", context.DeadlineExceeded
 	if now, known := m.Landed(t.Context(), "PAY", &was); !known || now.Moved != 0 || now.Left.InTransit != 5 {

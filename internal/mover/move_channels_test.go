@@ -7,18 +7,20 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/backend/backendtest"
 	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/redistribute"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
-func ofLength(n int) func(*mqengine.Message) {
-	return func(m *mqengine.Message) { m.Body = make([]byte, n) }
+func ofLength(n int) func(*local.Message) {
+	return func(m *local.Message) { m.Body = make([]byte, n) }
 }
 
 func TestMove_MessageTooLongForTheWay_StaysAndTheOthersMove(t *testing.T) {
@@ -28,7 +30,7 @@ func TestMove_MessageTooLongForTheWay_StaysAndTheOthersMove(t *testing.T) {
 	channel := func(t *testing.T, p *backendtest.Pair) {
 		t.Helper()
 		backendtest.MQSC(t, p.C3, "ALTER CHANNEL(TO.QM3) CHLTYPE(CLUSRCVR) MAXMSGL(40000)")
-		p.WaitForRemote(t, "the new limit", func(in *qmgr.Instance) bool { return in.MaxMsgL == limit })
+		p.WaitForRemote(t, "the new limit", func(in *api.Instance) bool { return in.MaxMsgL == limit })
 	}
 	here := func(object string) func(*testing.T, *backendtest.Pair) {
 		return func(t *testing.T, p *backendtest.Pair) {
@@ -36,14 +38,14 @@ func TestMove_MessageTooLongForTheWay_StaysAndTheOthersMove(t *testing.T) {
 			backendtest.MQSC(t, p.C2, "ALTER "+object+" MAXMSGL(40000)")
 		}
 	}
-	withProperty := func(m *mqengine.Message) {
+	withProperty := func(m *local.Message) {
 		m.Body = make([]byte, fits)
 		m.Props = []mqi.Property{{Name: "colour", Type: 's', Value: []byte("red")}}
 	}
 	for name, c := range map[string]struct {
 		onIBM  bool
 		narrow func(*testing.T, *backendtest.Pair)
-		long   func(*mqengine.Message)
+		long   func(*local.Message)
 	}{
 		"IBM MQ, channel":            {true, channel, ofLength(fits + 1)},
 		"IBM MQ, properties":         {true, channel, withProperty},
@@ -85,7 +87,7 @@ func TestMove_StoppedChannel_IsNamed(t *testing.T) {
 	putMessages(t, p, 1, nil)
 	p.Lower(t)
 	backendtest.MQSC(t, p.C2, "STOP CHANNEL(TO.QM3) MODE(FORCE)")
-	p.WaitForRemote(t, "the stop", func(in *qmgr.Instance) bool { return in.Status == mqi.MQCHS_STOPPED })
+	p.WaitForRemote(t, "the stop", func(in *api.Instance) bool { return in.Status == mqi.MQCHS_STOPPED })
 	for _, m := range []actions.Moved{move(t, p, nil), move(t, p.UseLibrary(t), nil)} {
 		if m.Reason != "no other instance is ready; the channel TO.QM3 does not run" {
 			t.Errorf("result of the move: %+v", m)
@@ -139,10 +141,10 @@ func TestMove_OneNarrowChannel_LongMessagesGoWhereTheyFit(t *testing.T) {
 		putMessages(t, p, 4, nil)
 		c4 := p.AddQM4(t)
 		backendtest.MQSC(t, c4, "ALTER CHANNEL(TO.QM4) CHLTYPE(CLUSRCVR) MAXMSGL(60000)")
-		p.WaitForRemote(t, "the limit of QM4", func(in *qmgr.Instance) bool { return in.MaxMsgL == 60000 })
+		p.WaitForRemote(t, "the limit of QM4", func(in *api.Instance) bool { return in.MaxMsgL == 60000 })
 		p.SetChannelLimit(t, 40000)
 		p.Lower(t)
-		m := move(t, p, func(o *actions.Order) { o.Origin = situations.BuiltInRule })
+		m := move(t, p, func(o *actions.Order) { o.Origin = rule.BuiltInRule })
 		if m.Moved != 8 || m.Left.Refused != 1 || !strings.Contains(m.TooLong.Why, "TO.QM4 has MAXMSGL(60000)") {
 			t.Errorf("result of the move: %+v", m)
 		}
@@ -164,14 +166,14 @@ func TestMove_ClosedWay_IsTriedOnlyIfThereIsNoOther(t *testing.T) {
 		p.EndChannel(t)
 		moveTo := func(want string) {
 			mover := New(p.Link, p.Ledger, Options{ClosedWays: func() map[string]string { return map[string]string{"TO.QM3": "no answer"} }})
-			o := actions.Order{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL", Origin: situations.BuiltInRule, Limit: 6}
+			o := actions.Order{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL", Origin: rule.BuiltInRule, Limit: 6}
 			if m := mover.Move(t.Context(), o, func() error { return nil }, func(actions.Moved) {}); m.To[want] != 6 {
 				t.Errorf("want all on %s: %+v", want, m)
 			}
 		}
 		moveTo("QM4")
 		backendtest.MQSC(t, c4, "ALTER QLOCAL(DCQ1) PUT(DISABLED)")
-		p.WaitForRemote(t, "the change", func(in *qmgr.Instance) bool { return !in.Put })
+		p.WaitForRemote(t, "the change", func(in *api.Instance) bool { return !in.Put })
 		moveTo("QM3")
 	})
 }
@@ -180,7 +182,7 @@ func TestMove_ChannelFailsToStart_MessageIsNotMovedAndMayMoveAgain(t *testing.T)
 	t.Parallel()
 	onBothPairs(t, "CLWLPRTY(5)", func(t *testing.T, p *backendtest.Pair) {
 		t.Helper()
-		db, err := actions.OpenDB(filepath.Join(t.TempDir(), "state.db"))
+		db, err := statedb.Open(filepath.Join(t.TempDir(), "state.db"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -190,7 +192,7 @@ func TestMove_ChannelFailsToStart_MessageIsNotMovedAndMayMoveAgain(t *testing.T)
 		backendtest.MQSC(t, p.C2, "ALTER QLOCAL(DCQ1) CLWLPRTY(0) CLWLUSEQ(ANY)")
 		p.EndChannel(t)
 		backendtest.MQSC(t, p.C3, "STOP CHANNEL(TO.QM3)")
-		m := move(t, p, func(o *actions.Order) { o.Lever.Verb = situations.VerbPriority })
+		m := move(t, p, func(o *actions.Order) { o.Lever.Verb = formula.VerbPriority })
 		if m.Moved != 0 || m.Remaining != 3 || !strings.Contains(m.Reason, "1 message could not be sent and is back") {
 			t.Errorf("result of the move: %+v", m)
 		}

@@ -49,7 +49,7 @@ func TestMove_Once_GivesEachMessageOneHop(t *testing.T) {
 		if m := moveOnce(t, p, first, peerWith(second), 1); m.Moved != 1 {
 			t.Fatalf("with a limit: %+v", m)
 		}
-		if m := moveOnce(t, p, first, peerWith(second), 0); m.Moved != 2 || m.Outcome != actions.MoveEmpty {
+		if m := moveOnce(t, p, first, peerWith(second), 0); m.Moved != 2 || m.Outcome != redistribute.Empty {
 			t.Fatalf("the message that the limit left has lost its hop: %+v", m)
 		}
 		for i, got := range browseAll(t, p.C3, "DCQ1") {

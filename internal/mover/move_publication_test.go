@@ -5,10 +5,13 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/backendtest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/redistribute"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Until the repository has the lowering, the cluster routes every second moved message back, and its backout makes
@@ -24,10 +27,10 @@ func TestMove_OverLibrary_WaitsUntilTheLoweringTakesEffect(t *testing.T) {
 	putMessages(t, p, 20, nil)
 	backendtest.MQSC(t, p.C2, "ALTER QLOCAL(DCQ1) CLWLPRTY(0) CLWLUSEQ(ANY)")
 	m := move(t, p, func(o *actions.Order) {
-		o.Lever = actions.LeverOf([]situations.Action{{Verb: situations.VerbPriority, Value: "0"}}, false)
+		o.Lever = decide.LeverOf([]rule.Action{{Verb: formula.VerbPriority, Value: "0"}}, false)
 		o.Rate = 100_000
 	})
-	if m.Outcome != actions.MoveEmpty || m.Moved != 20 {
+	if m.Outcome != redistribute.Empty || m.Moved != 20 {
 		t.Errorf("result of the move: %+v", m)
 	}
 }

@@ -7,13 +7,13 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/routing"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // ReadyElsewhere is a fast approximation of the workload algorithm. If it counts any instances, the algorithm
@@ -24,8 +24,8 @@ func TestReadyElsewhere_AgreesWithWorkloadChoose(t *testing.T) {
 	statuses := []mqi.ChannelStatus{mqi.MQCHS_RUNNING, mqi.MQCHS_RUNNING, mqi.MQCHS_INACTIVE, mqi.MQCHS_RETRYING, mqi.MQCHS_STOPPED}
 	testseed.Check(t, func(t *rapid.T) {
 		level, often := rapid.SampledFrom([]int{0, 1, 1, 1, 2}), rapid.SampledFrom([]bool{true, true, true, false})
-		lever := actions.Lever{V6: rapid.Bool().Draw(t, "v6")}
-		lever.Verb = rapid.SampledFrom([]situations.Verb{situations.VerbPut, situations.VerbRank, situations.VerbPriority}).Draw(t, "lever")
+		lever := decide.Lever{V6: rapid.Bool().Draw(t, "v6")}
+		lever.Verb = rapid.SampledFrom([]formula.Verb{formula.VerbPut, formula.VerbRank, formula.VerbPriority}).Draw(t, "lever")
 		instances := make([]api.Instance, rapid.IntRange(2, 5).Draw(t, "instances"))
 		for i := range instances {
 			name := fmt.Sprint("QM", i)
@@ -35,21 +35,21 @@ func TestReadyElsewhere_AgreesWithWorkloadChoose(t *testing.T) {
 				Status: rapid.SampledFrom(statuses).Draw(t, "status"),
 			}
 		}
-		var row situations.Row
+		var row formula.Row
 		for i := range instances {
 			converted, _ := backend.ToInstances(instances[i : i+1])
 			row.Instances = append(row.Instances, converted...)
 		}
 		switch own := &instances[0]; lever.Verb {
-		case situations.VerbRank:
+		case formula.VerbRank:
 			own.Rank = 0
-		case situations.VerbPriority:
+		case formula.VerbPriority:
 			own.Prty = 0
 		default:
 			own.Put = false
 		}
 		ready := readyInstances(&row, lever)
-		if n := actions.ReadyElsewhere(row, lever); n != len(ready) {
+		if n := decide.ReadyElsewhere(row, lever); n != len(ready) {
 			t.Fatalf("ReadyElsewhere counts %d, but %v are ready", n, ready)
 		}
 		shares, reason := routing.Shares(routing.Candidates(instances, nil), true, lever.V6)
@@ -57,7 +57,7 @@ func TestReadyElsewhere_AgreesWithWorkloadChoose(t *testing.T) {
 			t.Fatalf("%v are ready, but a put fails: %s", ready, reason)
 		}
 		for _, in := range row.Instances {
-			healthy := lever.Verb == situations.VerbPut && in.Reachable && !in.Suspended
+			healthy := lever.Verb == formula.VerbPut && in.Reachable && !in.Suspended
 			if shares[in.QMgr] > 0 && (len(ready) > 0 || healthy) && !slices.Contains(ready, in.QMgr) {
 				t.Fatalf("the algorithm chooses %s, but %v are ready", in.QMgr, ready)
 			}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/mqengine/api"
 )
 
@@ -24,7 +25,7 @@ func TestRejects_AFailingReaderGetsOnlyTheProbe(t *testing.T) {
 			run = mover.newCapacity(o)
 			return run.targets(t.Context(), []string{"QM2"}, 1)[0].free
 		}
-		byRule := &actions.Order{Confirm: actions.ConfirmServed}
+		byRule := &actions.Order{Confirm: decide.ConfirmServed}
 		if got := freeInNewRun(byRule); got != probeSize {
 			t.Errorf("the first run may send %d messages", got)
 		}

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Census finds the members that have queues which this queue manager lacks. All hosts usually share the same
@@ -31,7 +31,7 @@ func (c *Census) Take(ctx context.Context, names []string) {
 		return
 	}
 	questions := [][]string{names}
-	if all := situations.NewNames(names...); all.Patterns() {
+	if all := rule.NewNames(names...); all.Patterns() {
 		questions = append(questions, []string{httpapi.AllQueues})
 	}
 	own := c.Client.opt.QMgr

@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // TestWitnesses injects random faults into clusters of 2 to 6 daemons. The daemons must never leave fewer than
@@ -60,7 +60,7 @@ func drawCluster(t *rapid.T) *cluster {
 	members := rapid.IntRange(max(2, (daemons+1)/2), daemons).Draw(t, "queue managers")
 	c := &cluster{
 		need:    rapid.IntRange(1, members-1).Draw(t, "min_available"),
-		origin:  rapid.SampledFrom([]situations.Origin{situations.ByHand, situations.ByHand, situations.BuiltInRule}).Draw(t, "origin"),
+		origin:  rapid.SampledFrom([]rule.Origin{rule.ByHand, rule.ByHand, rule.BuiltInRule}).Draw(t, "origin"),
 		latency: rapid.SampledFrom([]time.Duration{interval / 10, interval / 200}).Draw(t, "latency"),
 		lag:     rapid.SampledFrom([]time.Duration{4 * interval, interval / 10}).Draw(t, "lag"),
 		rng:     rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 1)),

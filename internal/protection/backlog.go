@@ -3,7 +3,7 @@ package protection
 import "slices"
 
 // checkBacklog checks that a rule with backlog: true can meet max_wait when a reader hangs or is too slow.
-func (c *checker) checkBacklog(r *rule) {
+func (c *checker) checkBacklog(r *coveringRule) {
 	if !r.move.Backlog {
 		return
 	}

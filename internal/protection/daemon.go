@@ -4,20 +4,21 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Inaction returns the reason why the daemon would not act for a queue at all, or "". The daemon sends it to
 // its peers.
-func Inaction(f *Facts, row *situations.Row) string {
+func Inaction(f *Facts, row *formula.Row) string {
 	c, ok := newChecker(f, row)
 	if !ok {
 		return ""
 	}
 	rules := c.readerRules()
-	rules = slices.DeleteFunc(rules, func(r rule) bool { return r.Observe })
+	rules = slices.DeleteFunc(rules, func(r coveringRule) bool { return r.Observe })
 	if len(rules) == 0 {
 		return noLever
 	}
@@ -29,7 +30,7 @@ func Inaction(f *Facts, row *situations.Row) string {
 }
 
 // checkDaemon records the reasons why the daemon would not act at all.
-func (c *checker) checkDaemon(rules []rule) {
+func (c *checker) checkDaemon(rules []coveringRule) {
 	switch {
 	case c.Observe:
 		c.addGap(Observe, Off, "write observe: false in the configuration file, and start without --observe", "the daemon only observes")
@@ -43,7 +44,7 @@ func (c *checker) checkDaemon(rules []rule) {
 		fix := cmp.Or(c.StorageFix, "make room on the daemon's disk, or check the directory and its owner")
 		c.addGap(CannotWrite, Missing, fix, "%s", c.Storage)
 	}
-	for _, h := range actions.HoldsOn(c.Holds, c.Name, c.row, c.Sample.At) {
+	for _, h := range decide.HoldsOn(c.Holds, c.Name, c.row, c.Sample.At) {
 		c.addGap(Held, Off, c.releaseFix("", &h), "%s", h.SentenceFor(c.Name))
 	}
 	for i := range rules {
@@ -55,7 +56,7 @@ func (c *checker) checkDaemon(rules []rule) {
 			c.addGap(SlowSamples, Unsure, "check the command server and the network to it, or raise the rule's max_wait or sample",
 				"each sample takes longer than %s, so %s decides nothing", limit, name)
 		}
-		if c.Maintained != nil && len(rules[i].Maintenance) > 0 && c.Maintained(situations.Key{Situation: name, QMgr: c.Sample.QMgr, Queue: c.Name}) {
+		if c.Maintained != nil && len(rules[i].Maintenance) > 0 && c.Maintained(rule.Key{Situation: name, QMgr: c.Sample.QMgr, Queue: c.Name}) {
 			c.addGap(Maintenance, Off, "wait for its end, or take it out of the rule", "a maintenance window of %s is open", name)
 		}
 	}
@@ -74,7 +75,7 @@ func (c *checker) checkOtherDaemons() {
 		}
 	}
 	for _, reason := range reasons {
-		qmgrs := c.otherQMgrs(func(in *situations.Instance) bool { return in.Peer.Inaction == reason })
+		qmgrs := c.otherQMgrs(func(in *formula.Instance) bool { return in.Peer.Inaction == reason })
 		c.addGap(PeerInactive, Limit, cmdline.For(qmgrs[0], "status")+" on its host shows the remedy", "on %s: %s", joinNames(qmgrs), reason)
 	}
 }

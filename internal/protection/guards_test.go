@@ -12,10 +12,15 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // If Judge calls a queue protected, a real runner and engine must lower the instance and move its messages after
@@ -69,11 +74,11 @@ func randomFixture(t *testing.T, random *rand.Rand) (w *fixture, rule string) {
 		w.Config.Peers = nil
 	}
 	if random.IntN(5) == 0 {
-		w.Holds = []actions.PersonHold{{Queue: pick("Q", "Q*", "BASE", "OTHER"), AllowRestore: random.IntN(2) == 0}}
+		w.Holds = []decide.PersonHold{{Queue: pick("Q", "Q*", "BASE", "OTHER"), AllowRestore: random.IntN(2) == 0}}
 	}
 	w.row.Instances = w.row.Instances[:1]
 	for i := range 1 + random.IntN(3) {
-		in := situations.Instance{QMgr: fmt.Sprint("QM", 3+i), QMID: fmt.Sprint("ID", 3+i), Put: !rarely(), Reachable: !rarely(), Suspended: rarely(), ClwlPrty: 5, ClwlRank: 5}
+		in := formula.Instance{QMgr: fmt.Sprint("QM", 3+i), QMID: fmt.Sprint("ID", 3+i), Put: !rarely(), Reachable: !rarely(), Suspended: rarely(), ClwlPrty: 5, ClwlRank: 5}
 		if rarely() {
 			in.ClwlPrty, in.ClwlRank = random.IntN(10), random.IntN(10)
 		}
@@ -92,17 +97,17 @@ func randomFixture(t *testing.T, random *rand.Rand) (w *fixture, rule string) {
 	return w, rule
 }
 
-func addRandomReport(in *situations.Instance, random *rand.Rand, rarely func() bool) {
+func addRandomReport(in *formula.Instance, random *rand.Rand, rarely func() bool) {
 	p := &in.Peer
 	in.Readers, in.ReadersKnown = 1, true
-	p.Known, p.Service, p.State, p.MaxDepth, p.Withdrawn = true, situations.ServiceServed, situations.StateKeepsUp, 100, rarely()
+	p.Known, p.Service, p.State, p.MaxDepth, p.Withdrawn = true, formula.ServiceServed, formula.StateKeepsUp, 100, rarely()
 	switch random.IntN(12) {
 	case 0:
-		in.Readers, p.Service, p.State = 0, situations.ServiceUnserved, situations.StateUnserved
+		in.Readers, p.Service, p.State = 0, formula.ServiceUnserved, formula.StateUnserved
 	case 1:
-		p.Service, p.State, p.Wait = situations.ServiceBehind, situations.StateBehind, time.Duration(30+random.IntN(300))*time.Second
+		p.Service, p.State, p.Wait = formula.ServiceBehind, formula.StateBehind, time.Duration(30+random.IntN(300))*time.Second
 	case 2, 3:
-		p.State, p.CurDepth = situations.StateBusy, random.IntN(100)
+		p.State, p.CurDepth = formula.StateBusy, random.IntN(100)
 	}
 	if rarely() {
 		p.NoWitness, p.Inaction = true, "the daemon only observes"
@@ -117,7 +122,7 @@ type fakeSystem struct {
 	start time.Time
 
 	mu             sync.Mutex
-	values         []actions.Value
+	values         []decide.Value
 	lowered, moved bool
 	lastReason     string
 }
@@ -152,7 +157,7 @@ func loseReader(t *testing.T, w *fixture) *fakeSystem {
 	return s
 }
 
-func (s *fakeSystem) Sample(context.Context) (*situations.Observation, error) {
+func (s *fakeSystem) Sample(context.Context) (*formula.Observation, error) {
 	time.Sleep(time.Millisecond) // a sample must begin after the change that it confirms
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -174,14 +179,14 @@ func (s *fakeSystem) Sample(context.Context) (*situations.Observation, error) {
 	}
 	for i := range row.Instances {
 		if in := &row.Instances[i]; in.Local {
-			in.Put, in.ClwlRank, in.ClwlPrty = env.PUT == situations.Enabled, env.CLWLRANK, env.CLWLPRTY
+			in.Put, in.ClwlRank, in.ClwlPrty = env.PUT == formula.Enabled, env.CLWLRANK, env.CLWLPRTY
 		}
 	}
 	row.Env = env
-	return &situations.Observation{QMgr: "QM2", QMID: "ID2", At: time.Now(), Complete: true, Repository: s.w.Sample.Repository, Rows: []situations.Row{row}}, nil
+	return &formula.Observation{QMgr: "QM2", QMID: "ID2", At: time.Now(), Complete: true, Repository: s.w.Sample.Repository, Rows: []formula.Row{row}}, nil
 }
 
-func (s *fakeSystem) Set(_ context.Context, _, _ string, values []actions.Value) error {
+func (s *fakeSystem) Set(_ context.Context, _, _ string, values []decide.Value) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.values, s.lowered = values, true
@@ -190,7 +195,7 @@ func (s *fakeSystem) Set(_ context.Context, _, _ string, values []actions.Value)
 
 func (*fakeSystem) Started(context.Context, string, string) error { return nil }
 
-func (s *fakeSystem) ReadBack(context.Context, string, string, []string) ([]actions.Value, error) {
+func (s *fakeSystem) ReadBack(context.Context, string, string, []string) ([]decide.Value, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.values, nil
@@ -201,21 +206,21 @@ func (s *fakeSystem) Move(_ context.Context, _ actions.Order, started func() err
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.moved = err == nil
-	return actions.Moved{Outcome: actions.MoveEmpty, Start: 5, Moved: 5}
+	return actions.Moved{Outcome: redistribute.Empty, Start: 5, Moved: 5}
 }
 
-func (*fakeSystem) Landed(context.Context, string, *actions.Landing) (actions.Landing, bool) {
-	return actions.Landing{}, false
+func (*fakeSystem) Landed(context.Context, string, *statedb.Landing) (statedb.Landing, bool) {
+	return statedb.Landing{}, false
 }
 
 func (*fakeSystem) Preview(context.Context, actions.Order, bool) (actions.Moved, bool) {
 	return actions.Moved{}, true
 }
 
-func (s *fakeSystem) Look(context.Context, string) (look actions.PeerLook, err error) {
+func (s *fakeSystem) Look(context.Context, string) (look decide.PeerLook, err error) {
 	for in := range s.w.row.OtherInstances() {
 		if p := &in.Peer; p.Known && !p.NoWitness {
-			look.Instances = append(look.Instances, actions.PeerInstance{
+			look.Instances = append(look.Instances, decide.PeerInstance{
 				QMgr: in.QMgr, QMID: in.QMID, Put: in.Put, ClwlRank: in.ClwlRank, ClwlPrty: in.ClwlPrty, Service: p.Service, Withdrawn: p.Withdrawn,
 			})
 		}
@@ -231,10 +236,10 @@ func (s *fakeSystem) Append(e journal.Entry, _ bool) error {
 }
 
 func (*fakeSystem) Ready() bool                            { return true }
-func (*fakeSystem) LoadActions() (actions.Stored, error)   { return actions.Stored{}, nil }
-func (*fakeSystem) SaveActions(actions.Update) error       { return nil }
+func (*fakeSystem) LoadActions() (statedb.Stored, error)   { return statedb.Stored{}, nil }
+func (*fakeSystem) SaveActions(statedb.Update) error       { return nil }
 func (*fakeSystem) Load() ([]situations.ItemRecord, error) { return nil, nil }
-func (*fakeSystem) Commit(context.Context, []situations.ItemChange, []situations.Intent) error {
+func (*fakeSystem) Commit(context.Context, []situations.ItemChange, []rule.Intent) error {
 	return nil
 }
 

@@ -32,9 +32,9 @@ func (c *checker) receivers() (list []setup.Receiver) {
 }
 
 // checkHeartbeat gives advice if senders would notice the loss of this host only after max_wait.
-func (c *checker) checkHeartbeat(rules []rule) {
+func (c *checker) checkHeartbeat(rules []coveringRule) {
 	maxWait := formulaMaxWait
-	if i := slices.IndexFunc(rules, func(r rule) bool { return r.isAvailabilityRule() }); i >= 0 {
+	if i := slices.IndexFunc(rules, func(r coveringRule) bool { return r.isAvailabilityRule() }); i >= 0 {
 		maxWait = cmp.Or(rules[i].MaxWait, maxWait)
 	}
 	for _, r := range c.receivers() {

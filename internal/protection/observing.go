@@ -13,7 +13,7 @@ func Preview(f *Facts) []Queue {
 		}
 		if rules := c.readerRules(); len(rules) > 0 && !slices.ContainsFunc(rules, acts) {
 			c.checkAll(rules)
-			if slices.ContainsFunc(rules, func(r rule) bool { return r.isStored() }) {
+			if slices.ContainsFunc(rules, func(r coveringRule) bool { return r.isStored() }) {
 				c.Gaps = slices.DeleteFunc(c.Gaps, isClosedByProtect)
 			}
 			out = append(out, c.Queue)
@@ -27,13 +27,13 @@ func isClosedByProtect(g Gap) bool {
 	return slices.Contains([]Code{LeverAtZero, ReserveTooLow, Starved, DefBind}, g.Code)
 }
 
-func acts(r rule) bool { return !r.Observe }
+func acts(r coveringRule) bool { return !r.Observe }
 
 // checkActing is checkAll for the rules that act. An observing rule protects nothing, and its limits are not gaps.
-func (c *checker) checkActing(rules []rule) {
+func (c *checker) checkActing(rules []coveringRule) {
 	if len(rules) > 0 && !slices.ContainsFunc(rules, acts) {
 		c.addGap(Observe, Off, c.actFix(rules), "its rules only observe")
 		return
 	}
-	c.checkAll(slices.DeleteFunc(rules, func(r rule) bool { return r.Observe }))
+	c.checkAll(slices.DeleteFunc(rules, func(r coveringRule) bool { return r.Observe }))
 }

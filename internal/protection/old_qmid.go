@@ -2,12 +2,12 @@ package protection
 
 import (
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // CurrentInstance returns in, or its successor if the queue manager was rebuilt since. A QMID ends with the time of
 // creation, so the later one is the greater.
-func CurrentInstance(row *situations.Row, in *situations.Instance) *situations.Instance {
+func CurrentInstance(row *formula.Row, in *formula.Instance) *formula.Instance {
 	if in.Local || in.QMID == "" || in.HasReport() {
 		return in
 	}
@@ -20,7 +20,7 @@ func CurrentInstance(row *situations.Row, in *situations.Instance) *situations.I
 }
 
 // lacksDaemon reports whether an instance exists, and no daemon reports on it.
-func (c *checker) lacksDaemon(in *situations.Instance) bool {
+func (c *checker) lacksDaemon(in *formula.Instance) bool {
 	return lacksReport(in) && !in.Peer.Gateway && CurrentInstance(c.row, in) == in
 }
 

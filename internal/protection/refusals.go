@@ -36,7 +36,7 @@ func Opens(f *Facts) map[Open]string {
 			continue
 		}
 		rules, _ := c.actingRules()
-		for _, r := range slices.DeleteFunc(rules, func(r rule) bool { return r.move == nil || r.Observe }) {
+		for _, r := range slices.DeleteFunc(rules, func(r coveringRule) bool { return r.move == nil || r.Observe }) {
 			for _, o := range c.opensOf(&r) {
 				opens[o] = c.Name
 			}
@@ -45,7 +45,7 @@ func Opens(f *Facts) map[Open]string {
 	return opens
 }
 
-func (c *checker) opensOf(r *rule) []Open {
+func (c *checker) opensOf(r *coveringRule) []Open {
 	isAlias := c.row.Type == "QALIAS"
 	if len(c.row.Clusters) == 0 || (isAlias && !r.move.Address) {
 		return nil
@@ -61,7 +61,7 @@ func (c *checker) opensOf(r *rule) []Open {
 }
 
 // checkRefusals records a gap for each refused step of a rule's move.
-func (c *checker) checkRefusals(r *rule) {
+func (c *checker) checkRefusals(r *coveringRule) {
 	opens := c.opensOf(r)
 	if len(c.Unauthorized[c.Name]) > 0 { // those gaps name the exact rights on the queue
 		opens = slices.DeleteFunc(opens, func(o Open) bool { return o.QMgr == "" })

@@ -3,12 +3,12 @@ package protection
 import (
 	"cmp"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/util/cmdline"
 )
 
 // CanEndAlone reports whether a release with the name and the reason of a hold ends no other hold.
-func CanEndAlone(h *actions.PersonHold, all []actions.PersonHold) bool {
+func CanEndAlone(h *decide.PersonHold, all []decide.PersonHold) bool {
 	for i := range all {
 		if other := &all[i]; other.EndedBy(h.Queue, h.Reason) && !other.Same(h) {
 			return false
@@ -18,7 +18,7 @@ func CanEndAlone(h *actions.PersonHold, all []actions.PersonHold) bool {
 }
 
 // releaseFix returns the step that ends only this hold. lead precedes a command.
-func (c *checker) releaseFix(lead string, h *actions.PersonHold) string {
+func (c *checker) releaseFix(lead string, h *decide.PersonHold) string {
 	if !CanEndAlone(h, c.Holds) {
 		return "ask " + cmp.Or(h.By, "its owner") + ", because a release of " + h.Queue + " would end other holds too"
 	}

@@ -8,10 +8,10 @@ import (
 )
 
 // isStored reports whether protect has stored the rule. Advice to edit such a rule is a dead end.
-func (r *rule) isStored() bool { return config.IsStoredRules(r.File) }
+func (r *coveringRule) isStored() bool { return config.IsStoredRules(r.File) }
 
 // ruleFix returns the fix that changes a rule: edit for a hand-written one, and protect with flags for a stored one.
-func (c *checker) ruleFix(r *rule, edit string, flags ...string) string {
+func (c *checker) ruleFix(r *coveringRule, edit string, flags ...string) string {
 	if r.isStored() {
 		return cmdline.RunProtect(c.Name, flags...)
 	}
@@ -19,12 +19,12 @@ func (c *checker) ruleFix(r *rule, edit string, flags ...string) string {
 }
 
 // stopMovingFix returns the fix after which the rule moves no messages.
-func (c *checker) stopMovingFix(r *rule) string {
+func (c *checker) stopMovingFix(r *coveringRule) string {
 	return c.ruleFix(r, "write redistribute: never", "--move=false")
 }
 
 // actFix returns the fix for a queue whose rules only observe.
-func (c *checker) actFix(rules []rule) string {
+func (c *checker) actFix(rules []coveringRule) string {
 	for i := range rules {
 		switch r := &rules[i]; {
 		case r.isStored(): // without the flag, protect keeps the stored option

@@ -4,12 +4,12 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // checkViews repeats checkInstances for the senders of each cluster, who know only the instances there. It reports
 // whether the rule can still lower the instance.
-func (c *checker) checkViews(r *rule) (canLower bool) {
+func (c *checker) checkViews(r *coveringRule) (canLower bool) {
 	canLower = true
 	verb := r.lever().Verb
 	for _, view := range c.row.SenderViews() {
@@ -17,7 +17,7 @@ func (c *checker) checkViews(r *rule) (canLower bool) {
 			continue
 		}
 		isOnlyInstance := view.InstanceCount() == 1
-		isHarmless := verb == situations.VerbPriority || (verb == situations.VerbRank && isOnlyInstance)
+		isHarmless := verb == formula.VerbPriority || (verb == formula.VerbRank && isOnlyInstance)
 		level := Missing
 		if isHarmless || r.Guard.AllowsLast(r.lower) {
 			level = Limit
@@ -34,7 +34,7 @@ func (c *checker) checkViews(r *rule) (canLower bool) {
 	return canLower
 }
 
-func (c *checker) gapsOfView(r *rule, view *situations.Row) []Gap {
+func (c *checker) gapsOfView(r *coveringRule, view *formula.Row) []Gap {
 	inView, _ := newChecker(c.Facts, view)
 	ruleInView := *r
 	ruleInView.guards.Row = view
@@ -42,13 +42,13 @@ func (c *checker) gapsOfView(r *rule, view *situations.Row) []Gap {
 	return inView.Gaps
 }
 
-func (c *checker) onlyInstanceGap(r *rule, cluster string, level Level) Gap {
+func (c *checker) onlyInstanceGap(r *coveringRule, cluster string, level Level) Gap {
 	gap := Gap{Code: NoOtherInstance, Text: "there is no other instance, so ", Fix: "share another instance in " + cluster}
 	switch {
 	case level == Missing:
 		gap.Text += "the rule does not disable this one"
 		gap.Fix += ", or " + c.ruleFix(r, "use priority", "--by", "priority")
-	case r.lever().Verb == situations.VerbPut:
+	case r.lever().Verb == formula.VerbPut:
 		gap.Text += "puts fail while this one is disabled"
 	default:
 		gap.Text += "its senders go on sending here"
@@ -59,14 +59,14 @@ func (c *checker) onlyInstanceGap(r *rule, cluster string, level Level) Gap {
 // checkFaults records the instances to which the cluster sends messages that do not reach their readers.
 func (c *checker) checkFaults() {
 	level := Limit
-	if c.countReady(situations.Lever{}, anyInstance) == 0 {
+	if c.countReady(formula.Lever{}, anyInstance) == 0 {
 		level = Missing
 	}
-	if fault := c.row.LocalFault(); fault != "" && c.env.PUT == situations.Enabled && !c.IsLowered(c.Name) {
+	if fault := c.row.LocalFault(); fault != "" && c.env.PUT == formula.Enabled && !c.IsLowered(c.Name) {
 		c.addFaultGap(c.Sample.QMgr, fault, Limit)
 	}
 	for in := range c.row.OtherInstances() {
-		isOnlyLowered := in.Peer.Fault == situations.FaultForwards && in.Peer.Lowered
+		isOnlyLowered := in.Peer.Fault == formula.FaultForwards && in.Peer.Lowered
 		if in.Peer.Fault != "" && in.Put && !isOnlyLowered {
 			c.addFaultGap(in.QMgr, in.Peer.Fault, level)
 		}
@@ -74,16 +74,16 @@ func (c *checker) checkFaults() {
 }
 
 // checkGateways records the instances that pass their messages on to a cluster queue elsewhere.
-func (c *checker) checkGateways(r *rule) {
-	gateways := c.otherQMgrs(func(in *situations.Instance) bool { return in.Peer.Gateway })
+func (c *checker) checkGateways(r *coveringRule) {
+	gateways := c.otherQMgrs(func(in *formula.Instance) bool { return in.Peer.Gateway })
 	if len(gateways) == 0 {
 		return
 	}
 	const fix = "give the queue an instance with readers on another queue manager"
 	lever := r.lever()
-	hasFault := slices.ContainsFunc(c.row.Instances, func(in situations.Instance) bool { return in.Peer.Fault != "" })
+	hasFault := slices.ContainsFunc(c.row.Instances, func(in formula.Instance) bool { return in.Peer.Fault != "" })
 	namesTarget := c.row.Type == "QALIAS" || len(c.row.Namesakes) > 0 || hasFault
-	hasOtherTarget := slices.ContainsFunc(c.row.Chosen(&lever), func(in situations.Instance) bool { return !in.Local && !in.Peer.Gateway })
+	hasOtherTarget := slices.ContainsFunc(c.row.Chosen(&lever), func(in formula.Instance) bool { return !in.Local && !in.Peer.Gateway })
 	if r.move != nil && c.Config.QueueManager.Features().Careful && namesTarget && !hasOtherTarget {
 		c.addGap(Gateway, Missing, fix, "the instance on %s is an alias of a queue elsewhere; a move from here must name its target, so no message can move there", joinNames(gateways))
 		return
@@ -96,7 +96,7 @@ func (c *checker) checkGateways(r *rule) {
 func AliasesWithoutBase(f *Facts) (out []Queue) {
 	for i := range f.Sample.Rows {
 		c, _ := newChecker(f, &f.Sample.Rows[i])
-		if c.row.BaseFault == situations.FaultBaseMissing && c.env.PUT == situations.Enabled {
+		if c.row.BaseFault == formula.FaultBaseMissing && c.env.PUT == formula.Enabled {
 			c.addFaultGap(f.Sample.QMgr, c.row.BaseFault, Missing)
 			out = append(out, c.Queue)
 		}
@@ -104,16 +104,16 @@ func AliasesWithoutBase(f *Facts) (out []Queue) {
 	return out
 }
 
-func (c *checker) addFaultGap(qmgr string, fault situations.InstanceFault, level Level) {
+func (c *checker) addFaultGap(qmgr string, fault formula.InstanceFault, level Level) {
 	code, harm := AliasBase, "; messages that the cluster sends there can become dead letters"
 	fix := "on " + qmgr + ", enable put on that queue, or ALTER QALIAS(" + cmdline.MQSC(c.Name) + ") PUT(DISABLED)"
 	switch fault {
-	case situations.FaultBaseMissing:
+	case formula.FaultBaseMissing:
 		fix = "on " + qmgr + ", define that queue, or ALTER QALIAS(" + cmdline.MQSC(c.Name) + ") PUT(DISABLED)"
-	case situations.FaultGatewayBinds:
+	case formula.FaultGatewayBinds:
 		code = Gateway
 		fix = "on " + qmgr + ": ALTER QALIAS(" + cmdline.MQSC(c.Name) + ") DEFBIND(NOTFIXED)"
-	case situations.FaultForwards:
+	case formula.FaultForwards:
 		code, harm = Namesake, ", so nothing moves there"
 		fix = "give the queues of this name, and their cluster receivers, the same CLWLRANK in all clusters of " + qmgr
 	default:
@@ -122,7 +122,7 @@ func (c *checker) addFaultGap(qmgr string, fault situations.InstanceFault, level
 }
 
 // checkNamesakes records the queues of the same name in other clusters.
-func (c *checker) checkNamesakes(r *rule) {
+func (c *checker) checkNamesakes(r *coveringRule) {
 	if len(c.row.Namesakes) == 0 {
 		return
 	}
@@ -142,17 +142,17 @@ func (c *checker) checkNamesakes(r *rule) {
 
 // namesakesStopMove reports whether the namesakes alone keep a rule's messages from moving. On IBM MQ, a move reaches only
 // the instances that the cluster chooses, unless it names the queue manager. READY_ELSEWHERE compares their ranks too.
-func (c *checker) namesakesStopMove(r *rule) bool {
+func (c *checker) namesakesStopMove(r *coveringRule) bool {
 	lever, all := r.lever(), c.row.WithNamesakes()
 	if c.countReady(lever, anyInstance) == 0 {
 		return false
 	}
-	isOwn := func(in situations.Instance) bool { return !in.Local && slices.Contains(c.row.Instances, in) }
+	isOwn := func(in formula.Instance) bool { return !in.Local && slices.Contains(c.row.Instances, in) }
 	followsCluster := c.Config.QueueManager.Features().Careful && c.row.Type != "QALIAS"
 	if followsCluster && !slices.ContainsFunc(all.Chosen(&lever), isOwn) {
 		return true
 	}
-	return r.isAvailabilityRule() && situations.ReadyElsewhere(all, lever) == 0
+	return r.isAvailabilityRule() && formula.ReadyElsewhere(all, lever) == 0
 }
 
 func sortedSet(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // shareInC2 shares the first instances in a second cluster too. The local one comes first.
@@ -23,18 +23,18 @@ func (w *fixture) shareInC2(instances int) {
 func TestJudge_Shapes(t *testing.T) {
 	t.Parallel()
 	const (
-		priority = "availability: {queue: Q, by: priority, redistribute: {address: true}}"
-		put      = "availability: {queue: Q, by: put, redistribute: {address: true}}"
-		formula  = "{name: S, watch: {queue: Q}, formula: IPPROCS == 0, on_clear: revert, actions: [{put: DISABLED}]}"
+		priority    = "availability: {queue: Q, by: priority, redistribute: {address: true}}"
+		put         = "availability: {queue: Q, by: put, redistribute: {address: true}}"
+		formulaRule = "{name: S, watch: {queue: Q}, formula: IPPROCS == 0, on_clear: revert, actions: [{put: DISABLED}]}"
 	)
 	namesake := func(priority int) func(*fixture) {
 		return func(w *fixture) {
-			w.row.Namesakes = []situations.Instance{{QMgr: "QM5", Cluster: "C2", Put: true, Reachable: true, ClwlRank: 5, ClwlPrty: priority}}
+			w.row.Namesakes = []formula.Instance{{QMgr: "QM5", Cluster: "C2", Put: true, Reachable: true, ClwlRank: 5, ClwlPrty: priority}}
 		}
 	}
 	entrance := func(isClustered bool) func(*fixture) {
 		return func(w *fixture) {
-			w.row.Entrances = []situations.Entrance{{Name: "IN", Type: "QALIAS", Clustered: isClustered, DefBind: "NOTFIXED"}}
+			w.row.Entrances = []formula.Entrance{{Name: "IN", Type: "QALIAS", Clustered: isClustered, DefBind: "NOTFIXED"}}
 		}
 	}
 	for _, c := range []struct {
@@ -49,17 +49,17 @@ func TestJudge_Shapes(t *testing.T) {
 		{"put, the other member is suspended in C2", put, func(w *fixture) { w.shareInC2(2); w.row.Instances[3].Suspended = true }, Unprotected, "in the cluster C2"},
 		{"a namesake", priority, namesake(5), Partly, "QM5 has a queue of this name in another cluster, C2"},
 		{"a preferred namesake", priority, namesake(7), Unprotected, "no message can move"},
-		{"the other alias is broken", priority, func(w *fixture) { w.other.Peer.Fault = situations.FaultBaseMissing }, Unprotected, "QM3 is an alias whose queue is missing"},
-		{"a broken alias is disabled, as advised", priority, func(w *fixture) { w.row.BaseFault, w.env.PUT = situations.FaultBaseDisabled, "DISABLED" }, Protected, ""},
-		{"this alias is broken", priority, func(w *fixture) { w.row.BaseFault = situations.FaultBaseDisabled }, Partly, "QM2 is an alias whose queue is put-disabled"},
+		{"the other alias is broken", priority, func(w *fixture) { w.other.Peer.Fault = formula.FaultBaseMissing }, Unprotected, "QM3 is an alias whose queue is missing"},
+		{"a broken alias is disabled, as advised", priority, func(w *fixture) { w.row.BaseFault, w.env.PUT = formula.FaultBaseDisabled, "DISABLED" }, Protected, ""},
+		{"this alias is broken", priority, func(w *fixture) { w.row.BaseFault = formula.FaultBaseDisabled }, Partly, "QM2 is an alias whose queue is put-disabled"},
 		{"put on an alias", put, func(w *fixture) { w.row.Type = "QALIAS" }, Unprotected, "cannot put to a disabled alias"},
 		{"put behind a clustered alias", put, entrance(true), Unprotected, "the clustered alias IN"},
 		{"put behind a local alias", put, entrance(false), Protected, ""},
 		{"priority behind a clustered alias", priority, entrance(true), Protected, ""},
 		{"the other instance is a gateway", priority, func(w *fixture) { w.other.Peer.Gateway = true }, Partly, "QM3 is an alias of a queue elsewhere"},
-		{"a formula", formula, func(*fixture) {}, Protected, ""},
-		{"a formula and bound senders", formula, func(w *fixture) { w.env.DEFBIND = "OPEN" }, Unprotected, "would refuse messages"},
-		{"the other instance binds", formula, func(w *fixture) { w.other.DefBind = "GROUP" }, Unprotected, "DEFBIND(NOTFIXED) on QM3"},
+		{"a formula", formulaRule, func(*fixture) {}, Protected, ""},
+		{"a formula and bound senders", formulaRule, func(w *fixture) { w.env.DEFBIND = "OPEN" }, Unprotected, "would refuse messages"},
+		{"the other instance binds", formulaRule, func(w *fixture) { w.other.DefBind = "GROUP" }, Unprotected, "DEFBIND(NOTFIXED) on QM3"},
 	} {
 		w := newFixture(t, c.rule)
 		w.other.ReadersKnown, w.other.Readers = true, 1

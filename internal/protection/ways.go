@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // Way is the cluster channel over which messages would move to another member.
@@ -20,14 +20,14 @@ func Ways(f *Facts) []Way {
 	if !f.Config.QueueManager.Features().Messages {
 		return nil
 	}
-	byChannel, isReported := map[string]*situations.Instance{}, map[string]bool{}
+	byChannel, isReported := map[string]*formula.Instance{}, map[string]bool{}
 	for i := range f.Sample.Rows {
 		c, ok := newChecker(f, &f.Sample.Rows[i])
 		if !ok {
 			continue
 		}
 		rules, _ := c.actingRules()
-		for _, r := range slices.DeleteFunc(rules, func(r rule) bool { return r.move == nil || r.Observe }) {
+		for _, r := range slices.DeleteFunc(rules, func(r coveringRule) bool { return r.move == nil || r.Observe }) {
 			for _, in := range c.moveTargets(&r) {
 				byChannel[in.Channel] = in
 				isReported[in.QMgr] = isReported[in.QMgr] || in.HasReport()
@@ -45,17 +45,17 @@ func Ways(f *Facts) []Way {
 
 // moveTargets returns the instances to which a rule may move messages, including those whose priority is lowered or
 // whose channel has failed.
-func (c *checker) moveTargets(r *rule) (targets []*situations.Instance) {
+func (c *checker) moveTargets(r *coveringRule) (targets []*formula.Instance) {
 	lever := r.lever()
-	if lever.Verb == situations.VerbPriority {
-		lever = situations.Lever{}
+	if lever.Verb == formula.VerbPriority {
+		lever = formula.Lever{}
 	}
 	for i := range c.row.Instances {
 		in := &c.row.Instances[i]
 		if in.Local || in.Channel == "" {
 			continue
 		}
-		if !in.Reachable || c.countReady(lever, func(x *situations.Instance) bool { return x == in }) > 0 {
+		if !in.Reachable || c.countReady(lever, func(x *formula.Instance) bool { return x == in }) > 0 {
 			targets = append(targets, in)
 		}
 	}
@@ -63,7 +63,7 @@ func (c *checker) moveTargets(r *rule) (targets []*situations.Instance) {
 }
 
 // checkWays records a gap for each target whose channel has failed its last ping.
-func (c *checker) checkWays(r *rule) {
+func (c *checker) checkWays(r *coveringRule) {
 	if len(c.ClosedWays) == 0 {
 		return
 	}
@@ -71,7 +71,7 @@ func (c *checker) checkWays(r *rule) {
 		if fault := c.ClosedWays[in.Channel]; fault != "" && !in.Running {
 			fix := "check the firewall, the listener, TLS and CHLAUTH; then repeat the ping with situationd doctor on the host of " + c.Sample.QMgr
 			level, effect := Missing, "cannot move"
-			isOpenWay := func(x *situations.Instance) bool {
+			isOpenWay := func(x *formula.Instance) bool {
 				return x.QMgr == in.QMgr && x.Reachable && (c.ClosedWays[x.Channel] == "" || x.Running)
 			}
 			if len(c.otherQMgrs(isOpenWay)) > 0 {
@@ -83,7 +83,7 @@ func (c *checker) checkWays(r *rule) {
 }
 
 // failedChannels names the channels to the unreachable instances of a queue, in brackets that end a sentence.
-func failedChannels(row *situations.Row) string {
+func failedChannels(row *formula.Row) string {
 	var names []string
 	for in := range row.OtherInstances() {
 		if !in.Reachable && in.Channel != "" {

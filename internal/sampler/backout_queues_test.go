@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
-func (s *pulseSite) wantBackout(queue string, want situations.Backout) {
+func (s *pulseSite) wantBackout(queue string, want formula.Backout) {
 	s.t.Helper()
 	if r, _ := row(s.t, sample(s.t, s.source), queue); r.Backout != want {
 		s.t.Errorf("backout queue of %s: %+v, want %+v", queue, r.Backout, want)
@@ -21,13 +21,13 @@ func TestBackout_DepthAndUsers(t *testing.T) {
 		s.mqsc("DEFINE QLOCAL(FAILED) LIKE(Q)")
 		s.start(SourceOptions{}, "queue: Q")
 		s.put("FAILED", 0)
-		s.wantBackout("Q", situations.Backout{Queue: "FAILED", Depth: 1})
+		s.wantBackout("Q", formula.Backout{Queue: "FAILED", Depth: 1})
 		s.mqsc("DEFINE QLOCAL(UNWATCHED) BOQNAME(FAILED)")
 		s.during(definitionsPause + time.Second)
 		s.put("FAILED", 0)
-		s.wantBackout("Q", situations.Backout{Queue: "FAILED", Depth: 2, Shared: true})
+		s.wantBackout("Q", formula.Backout{Queue: "FAILED", Depth: 2, Shared: true})
 		s.mqsc("ALTER QLOCAL(Q) BOQNAME(Q)")
-		s.wantBackout("Q", situations.Backout{})
+		s.wantBackout("Q", formula.Backout{})
 	})
 }
 
@@ -39,7 +39,7 @@ func TestBackout_BehindAnAlias(t *testing.T) {
 		s.start(SourceOptions{}, "queue: Q")
 		sample(s.t, s.source)
 		s.put("STORE", 0)
-		s.wantBackout("Q", situations.Backout{Queue: "FAILED", Depth: 1})
+		s.wantBackout("Q", formula.Backout{Queue: "FAILED", Depth: 1})
 	})
 }
 
@@ -61,7 +61,7 @@ func TestBackout_SharedUnderAnotherName(t *testing.T) {
 				s.start(SourceOptions{}, "queue: Q")
 				sample(s.t, s.source)
 				s.put("STORE", 0)
-				s.wantBackout("Q", situations.Backout{Queue: "FAILED", Depth: 1, Shared: true})
+				s.wantBackout("Q", formula.Backout{Queue: "FAILED", Depth: 1, Shared: true})
 			})
 		})
 	}
@@ -79,6 +79,6 @@ func TestBackout_Cost(t *testing.T) {
 		if got := s.commandsOfSample("FAILED"); !slices.Equal(got, []string{"DISPLAY QLOCAL(FAILED.B) CURDEPTH"}) {
 			s.t.Errorf("a healthy sample sends %q", got)
 		}
-		s.wantBackout("Q.D", situations.Backout{})
+		s.wantBackout("Q.D", formula.Backout{})
 	})
 }

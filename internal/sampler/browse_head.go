@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -17,7 +17,7 @@ func BrowseHead(ctx context.Context, l *backend.Link, queue string, visit func(*
 	if err != nil {
 		return false, err
 	}
-	err = c.withBrowseConn(ctx, queue, func(conn mqengine.Conn) error {
+	err = c.withBrowseConn(ctx, queue, func(conn local.Conn) error {
 		sawAll, err = browseDescriptors(ctx, conn, queue, time.Now().Add(timeLimit), func(md *mqi.MD) bool {
 			visit(md)
 			return true

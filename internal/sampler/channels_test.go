@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 type fields = map[string]string
@@ -15,16 +15,16 @@ func depths(m map[string]int) func(string) (int, bool) {
 }
 
 // channelOf returns the row and the attributes of one channel.
-func channelOf(t *testing.T, rows []situations.Row, name string) (situations.Row, situations.ChannelAttributes) {
+func channelOf(t *testing.T, rows []formula.Row, name string) (formula.Row, formula.ChannelAttributes) {
 	t.Helper()
-	i := slices.IndexFunc(rows, func(r situations.Row) bool { return r.Queue == situations.ChannelItem(name).String() })
+	i := slices.IndexFunc(rows, func(r formula.Row) bool { return r.Queue == formula.ChannelItem(name).String() })
 	if i < 0 {
 		t.Fatalf("no row of %s in %d", name, len(rows))
 	}
-	return rows[i], rows[i].Env.(situations.ChannelAttributes)
+	return rows[i], rows[i].Env.(formula.ChannelAttributes)
 }
 
-func missing(r situations.Row, names ...string) bool {
+func missing(r formula.Row, names ...string) bool {
 	return !slices.ContainsFunc(names, func(n string) bool { return !slices.Contains(r.Missing, n) })
 }
 
@@ -58,7 +58,7 @@ func TestChannelRows(t *testing.T) {
 		status: []fields{status("TO.QM1", "RUNNING"), received, other, status("UNKNOWN", "RUNNING")},
 	}
 	rows := d.channelRows("QM2", depths(map[string]int{"XQ": 12, "SYSTEM.CLUSTER.TRANSMIT.QUEUE": 3}), at)
-	if !slices.IsSortedFunc(rows, func(a, b situations.Row) int { return slices.Compare([]string{a.Queue}, []string{b.Queue}) }) || len(rows) != 5 {
+	if !slices.IsSortedFunc(rows, func(a, b formula.Row) int { return slices.Compare([]string{a.Queue}, []string{b.Queue}) }) || len(rows) != 5 {
 		t.Fatalf("%d rows, or not in order", len(rows))
 	}
 
@@ -144,7 +144,7 @@ func TestManagerRow(t *testing.T) {
 		status: []fields{{"STATUS": "RUNNING"}, {"STATUS": "RETRYING", "INDOUBT": "YES"}, {"STATUS": "STOPPED"}},
 	}
 	row := d.managerRow("QM2", false, depths(map[string]int{"DLQ": 5}), at)
-	env := row.Env.(situations.QMgrAttributes)
+	env := row.Env.(formula.QMgrAttributes)
 	if !slices.Equal(row.Clusters, []string{"C1", "C2"}) || !slices.Equal(row.Suspended, []string{"C2"}) || env.SUSPEND != "YES" || env.QMTYPE != "REPOS" {
 		t.Errorf("clusters %v, suspended %v, %+v", row.Clusters, row.Suspended, env)
 	}
@@ -156,7 +156,7 @@ func TestManagerRow(t *testing.T) {
 	}
 	d.cluster, d.qmgr["DEADQ"], d.qmgrStatus["CONNS"] = nil, "GONE", ""
 	row = d.managerRow("QM2", false, depths(nil), at)
-	env = row.Env.(situations.QMgrAttributes)
+	env = row.Env.(formula.QMgrAttributes)
 	if env.SUSPEND != "NO" || env.REPOSITORY != "REACHABLE" || len(row.Clusters) > 0 || !missing(row, "DEADQDEPTH", "CONNS") {
 		t.Errorf("in no cluster: %+v, missing %v", env, row.Missing)
 	}

@@ -6,15 +6,15 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/backend/backendtest"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 func (s *pulseSite) putExpiring(queue string, life time.Duration) {
 	md := mqi.NewMD()
 	md.Expiry = int32(life / expiryUnit)
-	_, err := s.admin.Put1(s.t.Context(), mqi.OD{ObjectName: queue}, &mqengine.Message{MD: md, Body: []byte("x")}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT})
+	_, err := s.admin.Put1(s.t.Context(), mqi.OD{ObjectName: queue}, &local.Message{MD: md, Body: []byte("x")}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT})
 	s.must(err)
 	synctest.Wait()
 }
@@ -26,11 +26,11 @@ func TestEvidence_BrowseFindsAShortLife(t *testing.T) {
 		s.start(SourceOptions{}, "queue: Q")
 		s.putExpiring("Q", 10*time.Second)
 		time.Sleep(time.Second)
-		s.wantEvidence("Q", situations.Evidence{})
+		s.wantEvidence("Q", formula.Evidence{})
 		time.Sleep(3 * time.Second)
-		s.wantEvidence("Q", situations.Evidence{HandlesRead: true, Life: 10 * time.Second, TimeLeft: 6 * time.Second})
+		s.wantEvidence("Q", formula.Evidence{HandlesRead: true, Life: 10 * time.Second, TimeLeft: 6 * time.Second})
 		time.Sleep(7 * time.Second)
-		s.wantEvidence("Q", situations.Evidence{HandlesRead: true, FoundFewer: true})
+		s.wantEvidence("Q", formula.Evidence{HandlesRead: true, FoundFewer: true})
 	})
 }
 

@@ -4,13 +4,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // hold puts a message, and takes it in hand.
-func (s *pulseSite) hold(queue string) mqengine.Conn {
+func (s *pulseSite) hold(queue string) local.Conn {
 	s.put(queue, 0)
 	return s.takeInHand(queue)
 }
@@ -18,7 +18,7 @@ func (s *pulseSite) hold(queue string) mqengine.Conn {
 func (s *pulseSite) wantUnitsAfter(d time.Duration, open, overdue int, longest, sinceCommit time.Duration) {
 	s.t.Helper()
 	s.during(d)
-	want := situations.Units{Read: true, Open: open, Overdue: overdue, Longest: longest * time.Second, SinceCommit: sinceCommit * time.Second}
+	want := formula.Units{Read: true, Open: open, Overdue: overdue, Longest: longest * time.Second, SinceCommit: sinceCommit * time.Second}
 	if r, _ := row(s.t, sample(s.t, s.source), "Q"); r.Evidence.Units != want {
 		s.t.Errorf("units: %+v, want %+v", r.Evidence.Units, want)
 	}

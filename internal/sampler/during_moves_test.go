@@ -7,19 +7,20 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/backendtest"
-	"github.com/situationd/situationd/mqengine"
-	"github.com/situationd/situationd/mqengine/qmgr"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 func TestSource_RowsHaveTheTimeOfTheLastMove(t *testing.T) {
 	t.Parallel()
 	source := &Source{lastMoveTimes: func() map[string]time.Time { return map[string]time.Time{"BASE": time.UnixMilli(7)} }}
-	rows := source.withMoveTimes([]situations.Row{{Queue: "OTHER", Base: "OTHER"}, {Queue: "PAY", Base: "BASE"}})
+	rows := source.withMoveTimes([]formula.Row{{Queue: "OTHER", Base: "OTHER"}, {Queue: "PAY", Base: "BASE"}})
 	if rows[0].Moved != 0 || rows[1].Moved != 7 {
 		t.Errorf("moved at %d and %d", rows[0].Moved, rows[1].Moved)
 	}
@@ -30,8 +31,8 @@ func isTheirs(t *ibmmq.Turn) bool { return t.Owner == "theirs" }
 func TestSource_WaitingDaemon_SeesNoGetsOnLoweredQueues(t *testing.T) {
 	t.Parallel()
 	source := &Source{isForeign: isTheirs, records: &backend.Records{}}
-	source.table.rebuild([]mqengine.QueueStatus{{Name: "A"}, {Name: "B"}}, time.Now(), source.queueRow)
-	source.records.Lowered = []actions.Out{{Target: actions.Target{Queue: "B"}}}
+	source.table.rebuild([]local.QueueStatus{{Name: "A"}, {Name: "B"}}, time.Now(), source.queueRow)
+	source.records.Lowered = []decide.Out{{Target: decide.Target{Queue: "B"}}}
 	for acting, want := range map[string]bool{"ours": false, "theirs": true} {
 		source.records.Turn.Owner = acting
 		if rows := source.withMoveTimes(source.table.rows); rows[0].Moved != 0 || (rows[1].Moved != 0) != want {
@@ -46,9 +47,9 @@ func TestSource_WaitingDaemon_IgnoresAHandleThatHasClosed(t *testing.T) {
 	t.Parallel()
 	f, link := backendtest.NewFakeIBM(t)
 	f.Objects["DISPLAY QLOCAL(SEEN)"] = "QUEUE(SEEN) TYPE(QLOCAL) CURDEPTH(0) IPPROCS(1)"
-	needs := situations.Needs{Queues: []string{"BASE", "SEEN"}, Observed: situations.ObservedNeeds{Queues: []string{"SEEN"}}}
+	needs := rule.Needs{Queues: []string{"BASE", "SEEN"}, Observed: rule.ObservedNeeds{Queues: []string{"SEEN"}}}
 	source := NewSource(link, SourceOptions{
-		QMgr: "QM2", IsForeign: isTheirs, Wants: Wants{Needs: func() situations.Needs { return needs }}, OnRecords: func(*situations.Observation, *backend.Records) {},
+		QMgr: "QM2", IsForeign: isTheirs, Wants: Wants{Needs: func() rule.Needs { return needs }}, OnRecords: func(*formula.Observation, *backend.Records) {},
 	})
 	for _, step := range []struct {
 		what, acting, handle string
@@ -72,8 +73,8 @@ func TestSource_WaitingDaemon_IgnoresAHandleThatHasClosed(t *testing.T) {
 
 func TestSource_MoverHandle_IsNotAReader(t *testing.T) {
 	t.Parallel()
-	unknown, app, ours := qmgr.Reader{}, qmgr.Reader{Tag: "app"}, qmgr.Reader{Tag: "situationd", Owner: "owner"}
-	for _, c := range [][2][]qmgr.Reader{
+	unknown, app, ours := api.Reader{}, api.Reader{Tag: "app"}, api.Reader{Tag: "situationd", Owner: "owner"}
+	for _, c := range [][2][]api.Reader{
 		{{unknown}, {}},
 		{{unknown, unknown}, {unknown}},
 		{{app}, {app}},
@@ -92,7 +93,7 @@ func TestSource_Alias_MoverHandleIsNotAReader(t *testing.T) {
 		_, link := backendtest.NewFakeIBM(t)
 		s := NewSource(link, SourceOptions{
 			QMgr:        "QM2",
-			Wants:       Wants{Needs: func() situations.Needs { return situations.Needs{Queues: []string{"PAY"}} }},
+			Wants:       Wants{Needs: func() rule.Needs { return rule.Needs{Queues: []string{"PAY"}} }},
 			OpenedSince: func(queue string, _ time.Time) bool { return queue == reading },
 		})
 		obs, err := s.Sample(t.Context())

@@ -7,13 +7,14 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/backendtest"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // startQMgr starts an in-process queue manager and runs the given MQSC commands on it.
@@ -48,11 +49,11 @@ func startQMgr(t *testing.T, commands string) *mqengine.QueueManager {
 func connectedLink(t *testing.T, qm *mqengine.QueueManager) *backend.Link {
 	t.Helper()
 	return backendtest.NewLink(t, func(ctx context.Context) (backend.Conn, error) {
-		return qm.Connect(ctx, qmgr.Appl{Tag: "situationd", Owner: backendtest.Token})
+		return qm.Connect(ctx, api.Appl{Tag: "situationd", Owner: backendtest.Token})
 	})
 }
 
-func sample(t *testing.T, s *Source) *situations.Observation {
+func sample(t *testing.T, s *Source) *formula.Observation {
 	t.Helper()
 	obs, err := s.Sample(context.Background())
 	if err != nil {
@@ -61,15 +62,15 @@ func sample(t *testing.T, s *Source) *situations.Observation {
 	return obs
 }
 
-func row(t *testing.T, obs *situations.Observation, queue string) (situations.Row, situations.Attributes) {
+func row(t *testing.T, obs *formula.Observation, queue string) (formula.Row, formula.Attributes) {
 	t.Helper()
 	for _, r := range obs.Rows {
 		if r.Queue == queue {
-			return r, r.Env.(situations.Attributes)
+			return r, r.Env.(formula.Attributes)
 		}
 	}
 	t.Fatalf("no row of %s in %d rows", queue, len(obs.Rows))
-	return situations.Row{}, situations.Attributes{}
+	return formula.Row{}, formula.Attributes{}
 }
 
 func TestSource_OwnHandles_AreNotSeenByFormulas(t *testing.T) {
@@ -99,7 +100,7 @@ func TestSource_Unmonitored_AgesAreMissing(t *testing.T) {
 		t.Errorf("missing without MONQ: %v", off.Missing)
 	}
 	conn := backendtest.ConnectApp(t, qm, "")
-	_, err := conn.Put1(context.Background(), mqi.OD{ObjectName: "ON"}, &mqengine.Message{MD: mqi.NewMD()}, mqi.PMO{})
+	_, err := conn.Put1(context.Background(), mqi.OD{ObjectName: "ON"}, &local.Message{MD: mqi.NewMD()}, mqi.PMO{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -120,7 +121,7 @@ func TestSource_Changes_LeaveOldObservationsAlone(t *testing.T) {
 		t.Errorf("first observation: %+v", first)
 	}
 	ctx := context.Background()
-	if err := manager.Set(ctx, "A", "QLOCAL", []actions.Value{{Attr: "PUT", Value: "DISABLED"}, {Attr: "CLWLRANK", Value: "3"}}); err != nil {
+	if err := manager.Set(ctx, "A", "QLOCAL", []decide.Value{{Attr: "PUT", Value: "DISABLED"}, {Attr: "CLWLRANK", Value: "3"}}); err != nil {
 		t.Fatal(err)
 	}
 	backendtest.MQSC(t, backendtest.ConnectApp(t, qm, ""), "DELETE QLOCAL(B)")
@@ -137,10 +138,10 @@ func TestSource_Changes_LeaveOldObservationsAlone(t *testing.T) {
 		}
 	}
 	got, err := manager.ReadBack(ctx, "A", "QLOCAL", []string{"CLWLRANK", "PUT"})
-	if err != nil || len(got) != 2 || got[0] != (actions.Value{Attr: "CLWLRANK", Value: "3"}) || got[1].Value != "DISABLED" {
+	if err != nil || len(got) != 2 || got[0] != (decide.Value{Attr: "CLWLRANK", Value: "3"}) || got[1].Value != "DISABLED" {
 		t.Errorf("read back %v, %v", got, err)
 	}
-	if err := manager.Set(ctx, "NONE", "QLOCAL", []actions.Value{{Attr: "PUT", Value: "DISABLED"}}); err == nil {
+	if err := manager.Set(ctx, "NONE", "QLOCAL", []decide.Value{{Attr: "PUT", Value: "DISABLED"}}); err == nil {
 		t.Error("a queue that does not exist was altered")
 	}
 }

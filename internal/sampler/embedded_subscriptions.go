@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
-	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 )
 
 // resubscribeInterval is how often the subscriptions to watched cluster queues are renewed.
@@ -27,10 +27,10 @@ type subscriptions struct {
 func (s *subscriptions) expire() { s.renewedAt = time.Time{} }
 
 // readInstances subscribes to the watched cluster queues, and reads their instances from the repository into a table.
-func (s *subscriptions) readInstances(ctx context.Context, conn mqengine.Conn, t *table, wants *Wants, at time.Time) (reposReachable bool, _ error) {
+func (s *subscriptions) readInstances(ctx context.Context, conn local.Conn, t *table, wants *Wants, at time.Time) (reposReachable bool, _ error) {
 	names, observed := s.watchedQueues(t, wants)
 	changed := !slices.Equal(names, s.subscribed)
-	req := qmgr.InstancesReq{Queues: names, Since: s.revision}
+	req := api.InstancesReq{Queues: names, Since: s.revision}
 	if changed || !slices.Equal(observed, s.observed) {
 		req.Since = 0
 	}
@@ -52,7 +52,7 @@ func (s *subscriptions) readInstances(ctx context.Context, conn mqengine.Conn, t
 	addInstances(byQueue, names, result)
 	s.observed = observed
 	if len(observed) > 0 {
-		if result, err = conn.Instances(ctx, qmgr.InstancesReq{Queues: observed}); err != nil {
+		if result, err = conn.Instances(ctx, api.InstancesReq{Queues: observed}); err != nil {
 			return false, fmt.Errorf("instances of observed cluster queues: %w", err)
 		}
 		addInstances(byQueue, observed, result)
@@ -62,7 +62,7 @@ func (s *subscriptions) readInstances(ctx context.Context, conn mqengine.Conn, t
 }
 
 // addInstances adds the answer about the named queues to byQueue.
-func addInstances(byQueue map[string]instances, names []string, result *qmgr.InstancesResult) {
+func addInstances(byQueue map[string]instances, names []string, result *api.InstancesResult) {
 	for i, name := range names {
 		byQueue[name] = instances{known: i < len(result.Known) && result.Known[i]}
 	}

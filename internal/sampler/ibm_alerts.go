@@ -9,7 +9,8 @@ import (
 
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/util/nameset"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const (
@@ -66,7 +67,7 @@ type alertRound struct {
 func (r *alertRound) isOver() bool { return r.done == len(r.slices) }
 
 // update follows the rules. It runs before each sample.
-func (a *alertQueues) update(ctx context.Context, conn *ibmmq.Conn, n *situations.Needs, patience time.Duration) {
+func (a *alertQueues) update(ctx context.Context, conn *ibmmq.Conn, n *rule.Needs, patience time.Duration) {
 	if len(n.Observed.AlertQueues) == 0 {
 		*a = alertQueues{}
 		return
@@ -131,7 +132,7 @@ func (a *alertQueues) isStillReading() bool {
 func (a *alertQueues) isSampled(name string) bool { return a.sampled.Covers(name) }
 
 // withoutAlerts returns the needs without the names that only alerting rules have.
-func withoutAlerts(n *situations.Needs) *situations.Needs {
+func withoutAlerts(n *rule.Needs) *rule.Needs {
 	rest, o := *n, &n.Observed
 	rest.Queues = slices.DeleteFunc(slices.Clone(n.Queues), func(name string) bool {
 		_, onlyAlerts := slices.BinarySearch(o.AlertQueues, name)
@@ -322,7 +323,7 @@ func (a *alertQueues) addTo(sample *ibmmq.Sample, readAt map[string]time.Time) {
 }
 
 // stamp marks the rows that were read before their sample, so that the rules count each reading once.
-func (a *alertQueues) stamp(rows []situations.Row, readAt map[string]time.Time) {
+func (a *alertQueues) stamp(rows []formula.Row, readAt map[string]time.Time) {
 	every := a.interval().Round(a.every) // each change of it enlarges the recorded samples
 	for i := range rows {
 		if at, isEarlier := readAt[rows[i].Queue]; isEarlier {

@@ -8,7 +8,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 const (
@@ -18,15 +21,15 @@ const (
 
 func wantsOfRules(t *testing.T, list string) Wants {
 	t.Helper()
-	rules, problems := situations.Load(situations.File{Name: "rules.yaml", Data: []byte("version: 3\nsituations:\n" + list)})
+	rules, problems := rulefile.Load(yamlfile.File{Name: "rules.yaml", Data: []byte("version: 3\nsituations:\n" + list)})
 	if rules == nil {
 		t.Fatal(problems)
 	}
-	return Wants{Needs: func() situations.Needs { return rules.Needs("QM2") }}
+	return Wants{Needs: func() rule.Needs { return rules.Needs("QM2") }}
 }
 
 // sampleFor takes a sample every ten seconds, reads slices between them, and returns the samples.
-func sampleFor(t *testing.T, source *Source, d time.Duration) (samples []*situations.Observation) {
+func sampleFor(t *testing.T, source *Source, d time.Duration) (samples []*formula.Observation) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), d)
 	defer cancel()
@@ -74,14 +77,14 @@ func TestAlertQueues_AreNotDeletedWithTheirActingRule(t *testing.T) {
 				sampleFor(t, source, time.Minute)
 				source.SetWants(after)
 				if duringSample {
-					source.SetWants(Wants{Needs: func() situations.Needs {
+					source.SetWants(Wants{Needs: func() rule.Needs {
 						source.SetWants(after)
 						return before.Needs()
 					}})
 				}
 				samples := sampleFor(t, source, time.Minute)
 				for i, obs := range samples {
-					hasQueue := slices.ContainsFunc(obs.Rows, func(r situations.Row) bool { return r.Queue == "APP.77" })
+					hasQueue := slices.ContainsFunc(obs.Rows, func(r formula.Row) bool { return r.Queue == "APP.77" })
 					if !hasQueue && (obs.Complete || !obs.StillReading) {
 						t.Errorf("sample %d lacks APP.77; complete: %t, still reading: %t", i, obs.Complete, obs.StillReading)
 					}

@@ -9,7 +9,8 @@ import (
 
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const (
@@ -45,7 +46,7 @@ type channelAnswer struct {
 }
 
 // want sets the inquiries that the rules and the metrics need.
-func (c *channelAnswers) want(n *situations.Needs, metrics bool) {
+func (c *channelAnswers) want(n *rule.Needs, metrics bool) {
 	before := c.wanted
 	c.wanted = nil
 	add := func(d ibmmq.Display) *channelAnswer {
@@ -268,7 +269,7 @@ func (c *channelAnswers) statusTime(channel string, isClient bool) (earlier *cha
 }
 
 // stamp marks a row with the time of its channel's status, or marks some attributes as missing.
-func (c *channelAnswers) stamp(row *situations.Row, channel string, isClient bool, attributes []string) {
+func (c *channelAnswers) stamp(row *formula.Row, channel string, isClient bool, attributes []string) {
 	earlier, isKnown := c.statusTime(channel, isClient)
 	if !isKnown {
 		row.Missing = append(row.Missing, attributes...)

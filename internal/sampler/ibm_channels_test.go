@@ -4,7 +4,8 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/ibmmq"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 func TestChannels_AllClientsAreReadOnlyIfNeeded(t *testing.T) {
@@ -25,7 +26,7 @@ func TestChannels_AllClientsAreReadOnlyIfNeeded(t *testing.T) {
 		{rule: `watch: {qmgr: "*"}, formula: CHANNELS > 100`, want: true},
 	} {
 		text := "version: 3\nsituations:\n  - {name: A, severity: warning, " + c.rule + "}\n"
-		rules, problems := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(text)})
+		rules, problems := rulefile.Load(yamlfile.File{Name: "rules.yaml", Data: []byte(text)})
 		if rules == nil {
 			t.Fatal(problems)
 		}

@@ -15,8 +15,10 @@ import (
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // partialRepository fakes a queue manager that knows no other instance of its queues. An acting rule watches
@@ -73,7 +75,7 @@ func sourceObservingAll(t *testing.T, qm ibmmq.Runner) *Source {
 
 func sourceObserving(t *testing.T, qm ibmmq.Runner, selection string) *Source {
 	t.Helper()
-	rules, problems := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(`version: 3
+	rules, problems := rulefile.Load(yamlfile.File{Name: "rules.yaml", Data: []byte(`version: 3
 situations:
   - availability: {name: survey, ` + selection + `, by: priority, observe: true}
   - availability: {queue: ACTS, by: priority}
@@ -90,7 +92,7 @@ situations:
 	go link.Run(t.Context())
 	<-link.Tried()
 	return NewSource(link, SourceOptions{QMgr: "QM2", Wants: Wants{
-		Observe: rules.Observing().Selector("QM2"), Needs: func() situations.Needs { return rules.Needs("QM2") },
+		Observe: rules.Observing().Selector("QM2"), Needs: func() rule.Needs { return rules.Needs("QM2") },
 	}})
 }
 

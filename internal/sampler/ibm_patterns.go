@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // clusterListAge is the longest time until the samples notice that an existing queue has joined a cluster.
@@ -29,7 +30,7 @@ type expansion struct {
 }
 
 // expand returns the needs for the next sample. rows are those of the last one, or empty.
-func (p *patterns) expand(ctx context.Context, conn *ibmmq.Conn, n situations.Needs, rows []situations.Row) situations.Needs {
+func (p *patterns) expand(ctx context.Context, conn *ibmmq.Conn, n rule.Needs, rows []formula.Row) rule.Needs {
 	if time.Now().Before(p.retryAt) {
 		return n
 	}
@@ -65,13 +66,13 @@ func (p *patterns) expand(ctx context.Context, conn *ibmmq.Conn, n situations.Ne
 func genericOf(pattern string) string { return ibmmq.Generic([]string{pattern}, 1)[0] }
 
 // mayBeWide reports whether the generic name for a pattern can cover queues that its rules do not watch.
-func mayBeWide(pattern string, n *situations.Needs) bool {
+func mayBeWide(pattern string, n *rule.Needs) bool {
 	return isPattern(pattern) && (genericOf(pattern) != pattern || slices.Contains(n.ClusterPatterns, pattern))
 }
 
 // countUnwatched counts those queues among sorted rows.
-func countUnwatched(rows []situations.Row, pattern string, n *situations.Needs) (count int) {
-	stem, names := strings.TrimSuffix(genericOf(pattern), "*"), situations.NewNames(pattern)
+func countUnwatched(rows []formula.Row, pattern string, n *rule.Needs) (count int) {
+	stem, names := strings.TrimSuffix(genericOf(pattern), "*"), rule.NewNames(pattern)
 	needsCluster := slices.Contains(n.ClusterPatterns, pattern)
 	for i := searchRows(rows, stem); i < len(rows) && strings.HasPrefix(rows[i].Queue, stem); i++ {
 		lacksCluster := needsCluster && len(rows[i].Clusters) == 0
@@ -84,14 +85,14 @@ func countUnwatched(rows []situations.Row, pattern string, n *situations.Needs) 
 
 // list expands those of some patterns whose prefix has over maxListed other queues. It runs before each sample, so that
 // a new queue is watched at once.
-func (p *patterns) list(ctx context.Context, conn *ibmmq.Conn, wide []string, n *situations.Needs) error {
+func (p *patterns) list(ctx context.Context, conn *ibmmq.Conn, wide []string, n *rule.Needs) error {
 	all, err := conn.QueueNames(ctx, wide)
 	if err != nil {
 		return err
 	}
 	expanded := map[string]*expansion{}
 	for _, pattern := range wide {
-		generic, names := genericOf(pattern), situations.NewNames(pattern)
+		generic, names := genericOf(pattern), rule.NewNames(pattern)
 		covered := slices.DeleteFunc(slices.Clone(all), func(name string) bool { return !ibmmq.Covers(generic, name) })
 		if len(covered) <= maxListed {
 			continue

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/situations/presence"
 )
 
@@ -42,7 +42,7 @@ type sentPulse struct {
 
 // queueBrowser runs a browse, unless the queue is known to forbid it.
 type queueBrowser interface {
-	browseQueue(ctx context.Context, c connection, queue string, browse func(mqengine.Conn) error)
+	browseQueue(ctx context.Context, c connection, queue string, browse func(local.Conn) error)
 }
 
 // lookAfter takes the look that follows a pulse, if the pulses have left time for it. It returns the local queues that

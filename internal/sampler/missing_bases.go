@@ -9,10 +9,10 @@ import (
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/protection/setup"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // requestedNames are the queues about which peers have asked, and that have no row of a local queue. An alias without its
@@ -71,7 +71,7 @@ func (s *Source) markAliasTargets(ctx context.Context, c driver) error {
 		}
 		row.Gateway = q.targets[row.Base] == targetElsewhere
 		if q.targets[row.Base] == targetMissing {
-			row.BaseFault = situations.FaultBaseMissing
+			row.BaseFault = formula.FaultBaseMissing
 		}
 	}
 	return nil
@@ -95,7 +95,7 @@ func (s *Source) findTarget(ctx context.Context, c driver, name string) (aliasTa
 
 // isUnknownToCluster opens a name, because a partial repository lists a cluster queue only after that.
 func isUnknownToCluster(ctx context.Context, c driver, name string) bool {
-	err := c.withMQI(ctx, func(conn mqengine.Conn) error {
+	err := c.withMQI(ctx, func(conn local.Conn) error {
 		h, _, err := conn.Open(ctx, mqi.OD{ObjectName: name}, mqi.MQOO_OUTPUT|mqi.MQOO_BIND_NOT_FIXED|mqi.MQOO_FAIL_IF_QUIESCING)
 		if err != nil {
 			return err

@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // applications is a site on which each application has a cluster queue with a reader, and other queues beside it.
@@ -160,9 +160,9 @@ func TestNames_FollowTheQueueManager(t *testing.T) {
 	})
 }
 
-func withQueue(needs situations.Needs, queue string) func() situations.Needs {
+func withQueue(needs rule.Needs, queue string) func() rule.Needs {
 	needs.Queues = append(needs.Queues, queue)
-	return func() situations.Needs { return needs }
+	return func() rule.Needs { return needs }
 }
 
 func TestNames_PatternFindsLaterQueues(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // slowdowns lists the values that are read less often than the rules ask.
@@ -78,8 +78,8 @@ func roughly(d time.Duration) string {
 
 // Burden is the part of the samples that costs most.
 type Burden struct {
-	Group situations.Group // of queues or channels; blank if unknown
-	Name  string           // exact or generic
+	Group formula.Group // of queues or channels; blank if unknown
+	Name  string        // exact or generic
 	// Timeout is set if the queue manager answers short commands, but the samples exceed this limit.
 	Timeout time.Duration
 }
@@ -93,14 +93,14 @@ func (s *Source) Burden() Burden {
 }
 
 // groupOfNoun has the inquiries whose answers grow with the queue manager.
-var groupOfNoun = map[string]situations.Group{
-	"QLOCAL": situations.GroupQueue, "QALIAS": situations.GroupQueue, "QSTATUS": situations.GroupQueue, "QCLUSTER": situations.GroupQueue,
-	"CHANNEL": situations.GroupChannel, "CHSTATUS": situations.GroupChannel,
+var groupOfNoun = map[string]formula.Group{
+	"QLOCAL": formula.GroupQueue, "QALIAS": formula.GroupQueue, "QSTATUS": formula.GroupQueue, "QCLUSTER": formula.GroupQueue,
+	"CHANNEL": formula.GroupChannel, "CHSTATUS": formula.GroupChannel,
 }
 
 func timeForQueues(sample *ibmmq.Sample) (sum time.Duration) {
 	for d, took := range sample.Took {
-		if groupOfNoun[d.Noun] == situations.GroupQueue {
+		if groupOfNoun[d.Noun] == formula.GroupQueue {
 			sum += took
 		}
 	}
@@ -123,7 +123,7 @@ func burdenOf(sample *ibmmq.Sample, urgent []string) *Burden {
 		}
 	}
 	for _, name := range ibmmq.Generic(urgent, ibmmq.MaxNames) {
-		if most.Group == situations.GroupQueue && 2*countCovered(sample.Queues, name) > len(sample.Queues) {
+		if most.Group == formula.GroupQueue && 2*countCovered(sample.Queues, name) > len(sample.Queues) {
 			most.Name = name
 		}
 	}
@@ -147,11 +147,11 @@ func (s *Source) likelyBurden(need *ibmmq.Need) Burden {
 	}
 	var candidates []Burden
 	for _, name := range ibmmq.Generic(queues, ibmmq.MaxNames) {
-		candidates = append(candidates, Burden{Group: situations.GroupQueue, Name: name})
+		candidates = append(candidates, Burden{Group: formula.GroupQueue, Name: name})
 	}
 	for _, d := range need.Displays {
 		if d.Noun == allChannelStatus.Noun && (d.Name != "*" || !need.NoClients) {
-			candidates = append(candidates, Burden{Group: situations.GroupChannel, Name: d.Name})
+			candidates = append(candidates, Burden{Group: formula.GroupChannel, Name: d.Name})
 		}
 	}
 	narrowness := func(b Burden) int {

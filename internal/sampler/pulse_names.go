@@ -9,8 +9,8 @@ import (
 
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/presence"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const (
@@ -35,8 +35,8 @@ type pulseChoice struct {
 
 // pulseLimit returns the number of names beyond which the pulse considers prefixes: one for each name or pattern of the
 // rules, and at most maxPulseNames.
-func pulseLimit(rules map[string]*situations.Situation) int {
-	seen, patterns := map[*situations.Situation]bool{}, map[string]bool{}
+func pulseLimit(rules map[string]*rule.Situation) int {
+	seen, patterns := map[*rule.Situation]bool{}, map[string]bool{}
 	for _, rule := range rules {
 		if seen[rule] {
 			continue

@@ -5,21 +5,21 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/walltime"
-	"github.com/situationd/situationd/mqengine"
-	"github.com/situationd/situationd/mqengine/qmgr"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // queueRow converts a queue to the form that formulas use.
-func (s *Source) queueRow(q mqengine.QueueStatus, at time.Time) situations.Row {
-	row := situations.Row{
+func (s *Source) queueRow(q local.QueueStatus, at time.Time) formula.Row {
+	row := formula.Row{
 		Queue: q.Name, Base: q.Base, Type: q.Type, Host: s.host,
 		System: strings.HasPrefix(q.Name, "SYSTEM."),
 	}
 	if row.Base == "" {
 		row.Base = q.Name
 	}
-	env := situations.Attributes{
+	env := formula.Attributes{
 		QUEUE: q.Name, QMGR: s.qmgr, TYPE: q.Type,
 		CURDEPTH: q.CurDepth, UNCOM: q.Uncom, OPPROCS: q.OpProcs,
 	}
@@ -28,7 +28,7 @@ func (s *Source) queueRow(q mqengine.QueueStatus, at time.Time) situations.Row {
 			continue
 		}
 		env.IPPROCS++
-		row.Readers = append(row.Readers, situations.Reader{ApplTag: r.Tag, User: r.User, Host: r.Host})
+		row.Readers = append(row.Readers, formula.Reader{ApplTag: r.Tag, User: r.User, Host: r.Host})
 	}
 	for _, w := range q.OwnOut {
 		if s.isOwnToken(w.Owner) {
@@ -56,7 +56,7 @@ func (s *Source) queueRow(q mqengine.QueueStatus, at time.Time) situations.Row {
 func (s *Source) isOwnToken(owner string) bool { return owner != "" && owner == s.owner }
 
 // copyDefinition copies the attributes of a queue's definition.
-func copyDefinition(env *situations.Attributes, a *qmgr.QueueAttributes) {
+func copyDefinition(env *formula.Attributes, a *api.QueueAttributes) {
 	env.CLUSTER, env.DESCR = a.Cluster, a.Descr
 	if env.CLUSTER == "" && len(a.Clusters) > 0 {
 		env.CLUSTER = a.Clusters[0]
@@ -83,7 +83,7 @@ func copyDefinition(env *situations.Attributes, a *qmgr.QueueAttributes) {
 const queueTimeStep = 100_000
 
 // fillAges fills in the attributes that need MONQ, and returns the names of those without a value.
-func fillAges(env *situations.Attributes, q *mqengine.QueueStatus, at time.Time) []string {
+func fillAges(env *formula.Attributes, q *local.QueueStatus, at time.Time) []string {
 	if !q.MonQ {
 		return []string{"MSGAGE", "LGETAGE", "LPUTAGE", "QTIME"}
 	}
@@ -108,7 +108,7 @@ func fillAges(env *situations.Attributes, q *mqengine.QueueStatus, at time.Time)
 	return missing
 }
 
-func fillReturning(row *situations.Row, q *mqengine.QueueStatus, at time.Time) {
+func fillReturning(row *formula.Row, q *local.QueueStatus, at time.Time) {
 	from, to := &q.Returning, &row.Returning
 	if from.Oldest == 0 {
 		return

@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/deadletter"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -17,7 +19,7 @@ import (
 type fixture struct {
 	t    *testing.T
 	q    *mqengine.QueueManager
-	conn mqengine.Conn
+	conn local.Conn
 	log  []string
 }
 
@@ -32,7 +34,7 @@ func newFixture(t *testing.T, commands ...string) *fixture {
 			t.Error(err)
 		}
 	})
-	conn, err := q.Connect(t.Context(), mqengine.Appl{Tag: "test"})
+	conn, err := q.Connect(t.Context(), api.Appl{Tag: "test"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +63,7 @@ func (s *fixture) putDeadLetter(body, dest string, reason mqi.Reason) {
 	md.Format, md.Encoding, md.CodedCharSetId = mqi.MQFMT_DEAD_LETTER_HEADER, 273, 819
 	md.MsgId, md.CorrelId, md.Persistence, md.Priority = mqi.MsgId{1, 2, 3}, mqi.MsgId{4}, mqi.MQPER_PERSISTENT, 7
 	md.ReplyToQ, md.UserIdentifier, md.PutApplName, md.PutApplType = "REPLY", "somebody", "their program", 11
-	msg := &mqengine.Message{MD: md, Body: append(h, body...), Props: []mqi.Property{{Name: "colour", Type: 's', Value: []byte("red")}}}
+	msg := &local.Message{MD: md, Body: append(h, body...), Props: []mqi.Property{{Name: "colour", Type: 's', Value: []byte("red")}}}
 	if _, err := s.conn.Put1(s.t.Context(), mqi.OD{ObjectName: "DEAD"}, msg, mqi.PMO{Options: mqi.MQPMO_SET_ALL_CONTEXT}); err != nil {
 		s.t.Fatal(err)
 	}
@@ -109,7 +111,7 @@ func TestHandler_AttemptsFail_NextRule(t *testing.T) {
 	s := newFixture(t, "DEFINE QLOCAL(SHUT) PUT(DISABLED)", "DEFINE QLOCAL(ASIDE)")
 	s.putDeadLetter("one", "SHUT", mqi.MQRC_PUT_INHIBITED)
 	s.putDeadLetter("two", "DEAD", mqi.MQRC_Q_FULL) // a retry to the dead-letter queue itself would loop forever
-	if _, err := s.conn.Put1(t.Context(), mqi.OD{ObjectName: "DEAD"}, &mqengine.Message{Body: []byte("no header")}, mqi.PMO{}); err != nil {
+	if _, err := s.conn.Put1(t.Context(), mqi.OD{ObjectName: "DEAD"}, &local.Message{Body: []byte("no header")}, mqi.PMO{}); err != nil {
 		t.Fatal(err)
 	}
 	counts := s.handle(t.Context(), "WAIT(NO) RETRYINT(1)\nACTION(RETRY) RETRY(2)\nDESTQ(SHUT) ACTION(FWD) FWDQ(ASIDE)")
@@ -135,7 +137,7 @@ func TestHandler_Waits(t *testing.T) {
 	go func() { done <- s.handle(ctx, "RETRYINT(3600)\nACTION(FWD) FWDQ(&DESTQ) HEADER(NO)") }()
 	other := &fixture{t: t, q: s.q}
 	var err error
-	if other.conn, err = s.q.Connect(t.Context(), mqengine.Appl{Tag: "other"}); err != nil {
+	if other.conn, err = s.q.Connect(t.Context(), api.Appl{Tag: "other"}); err != nil {
 		t.Fatal(err)
 	}
 	for _, body := range []string{"first", "second"} {

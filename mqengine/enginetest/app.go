@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/qmgr"
@@ -62,14 +63,14 @@ func (a *app) connect() {
 	a.n.lastConn++
 	a.conn = a.n.lastConn
 	a.n.conns[a.conn] = a
-	a.n.step(qmgr.Connect{Conn: a.conn, Appl: qmgr.Appl{Tag: a.name, PID: 1000 + a.number, UserID: "sim"}})
+	a.n.step(qmgr.Connect{Conn: a.conn, Appl: api.Appl{Tag: a.name, PID: 1000 + a.number, UserID: "sim"}})
 	if a.conn != 0 { // the queue manager may have crashed during Connect
 		a.behaviour.connected(a)
 	}
 }
 
 // call sends a request and passes the answer to then, unless the queue manager crashes first.
-func (a *app) call(req qmgr.Request, then func(answer)) {
+func (a *app) call(req api.Request, then func(answer)) {
 	if a.waiting {
 		panic("enginetest: " + a.name + " calls while it waits")
 	}
@@ -114,9 +115,9 @@ func (a *app) checkChoice(queue string, allowed permitted) {
 	r, _ := a.reply()
 	var chosen string
 	switch res := r.Result.(type) {
-	case qmgr.OpenResult:
+	case api.OpenResult:
 		chosen = res.ResolvedQMgrName
-	case qmgr.PutResult:
+	case api.PutResult:
 		chosen = res.ResolvedQMgrName
 	}
 	inhibited := r.Reason == mqi.MQRC_CLUSTER_PUT_INHIBITED || r.Reason == mqi.MQRC_PUT_INHIBITED
@@ -139,7 +140,7 @@ func (a *app) checkChoice(queue string, allowed permitted) {
 }
 
 func isOpen(result any) bool {
-	_, ok := result.(qmgr.OpenResult)
+	_, ok := result.(api.OpenResult)
 	return ok
 }
 
@@ -176,7 +177,7 @@ func (a *app) command(text string, then func(mqsc.Result)) {
 		a.s.fail("%s: %v", text, err)
 		return
 	}
-	a.call(qmgr.CommandReq{Command: cmd}, func(ans answer) {
+	a.call(api.CommandReq{Command: cmd}, func(ans answer) {
 		res, _ := ans.Result.(mqsc.Result)
 		then(res)
 	})
@@ -184,13 +185,13 @@ func (a *app) command(text string, then func(mqsc.Result)) {
 
 // open opens a queue, retrying until it succeeds.
 func (a *app) open(queue string, options int32, then func(handle uint32)) {
-	a.call(qmgr.OpenReq{OD: mqi.OD{ObjectName: queue}, Options: options}, func(ans answer) {
+	a.call(api.OpenReq{OD: mqi.OD{ObjectName: queue}, Options: options}, func(ans answer) {
 		if ans.CompCode == mqi.MQCC_FAILED {
 			a.s.printf("%s: open %s: %v", a.name, queue, ans.Reason)
 			a.later(a.s.between(100*time.Millisecond, time.Second), func() { a.open(queue, options, then) })
 			return
 		}
-		then(ans.Result.(qmgr.OpenResult).Handle)
+		then(ans.Result.(api.OpenResult).Handle)
 	})
 }
 

@@ -1,8 +1,8 @@
 package enginetest
 
 import (
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // checkDepths checks that no new message entered a full queue. A message that returns
@@ -28,10 +28,10 @@ func (l *ledger) took(from place, result any) {
 	if l.taken[from] == nil {
 		l.taken[from] = map[mqi.MsgId]bool{}
 	}
-	if res, ok := result.(*qmgr.GetResult); ok && res != nil {
+	if res, ok := result.(*api.GetResult); ok && res != nil {
 		l.taken[from][res.MD.MsgId] = true
 	}
-	if res, ok := result.(*qmgr.MoveResult); ok && res != nil {
+	if res, ok := result.(*api.MoveResult); ok && res != nil {
 		for i := range res.Moved {
 			l.taken[from][res.Moved[i].Key.MsgId] = true
 		}

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // With this seed, three moved messages are refused and return to a queue that has filled up again.
@@ -30,9 +30,9 @@ func TestLedger_OnlyUnreadMessagesOfTheSameQueueMayHaveReturned(t *testing.T) {
 	got, moved, read := mqi.MsgId{1}, mqi.MsgId{2}, mqi.MsgId{3}
 	l.byID[got], l.byID[moved], l.byID[read] = &message{}, &message{}, &message{read: 1}
 	for range 2 { // a message counts once, however often it is backed out
-		l.took(here, &qmgr.GetResult{MD: mqi.MD{MsgId: got}})
+		l.took(here, &api.GetResult{MD: mqi.MD{MsgId: got}})
 	}
-	l.took(here, &qmgr.MoveResult{Moved: []qmgr.Moved{{Key: qmgr.MoveKey{MsgId: moved}}, {Key: qmgr.MoveKey{MsgId: read}}}})
+	l.took(here, &api.MoveResult{Moved: []api.Moved{{Key: api.MoveKey{MsgId: moved}}, {Key: api.MoveKey{MsgId: read}}}})
 	if a, b := l.mayHaveReturned(here), l.mayHaveReturned(there); a != 2 || b != 0 {
 		t.Errorf("%d messages may have returned here and %d there, want 2 and 0", a, b)
 	}

@@ -3,6 +3,7 @@ package enginetest
 import (
 	"strings"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
@@ -17,14 +18,14 @@ func (n *node) display(text string) []map[string]string {
 	if cmd == nil {
 		return nil
 	}
-	res, _ := n.peek(qmgr.CommandReq{Command: cmd}).(mqsc.Result)
+	res, _ := n.peek(api.CommandReq{Command: cmd}).(mqsc.Result)
 	return rowsOf(res)
 }
 
 // peek makes one call in zero simulated time, and returns its result or nil.
-func (n *node) peek(request qmgr.Request) (result any) {
+func (n *node) peek(request api.Request) (result any) {
 	before := len(n.fx.Replies)
-	n.m.Step(n.now(), qmgr.Connect{Conn: peekConn, Appl: qmgr.Appl{Tag: "peek"}}, &n.fx)
+	n.m.Step(n.now(), qmgr.Connect{Conn: peekConn, Appl: api.Appl{Tag: "peek"}}, &n.fx)
 	n.m.Step(n.now(), qmgr.Call{Conn: peekConn, Tag: 1, Request: request}, &n.fx)
 	n.m.Step(n.now(), qmgr.Disconnect{Conn: peekConn}, &n.fx)
 	kept := n.fx.Replies[:before]

@@ -8,7 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/qmgr"
@@ -176,7 +177,7 @@ func (a *Answer) Err(op, object string) error {
 
 // Connect opens a session. It returns nil if the queue manager is down or crashes during the connect. On a
 // later crash, the pending calls fail first and then lost is called.
-func (m *Member) Connect(appl qmgr.Appl, lost func()) *Session {
+func (m *Member) Connect(appl api.Appl, lost func()) *Session {
 	n := m.n
 	if !n.up {
 		return nil
@@ -193,7 +194,7 @@ func (m *Member) Connect(appl qmgr.Appl, lost func()) *Session {
 }
 
 // Call sends a request and passes the answer, which may be marked Lost, to then.
-func (c *Session) Call(req qmgr.Request, then func(Answer)) {
+func (c *Session) Call(req api.Request, then func(Answer)) {
 	if c.conn == 0 {
 		then(Answer{Lost: true})
 		return
@@ -204,7 +205,7 @@ func (c *Session) Call(req qmgr.Request, then func(Answer)) {
 }
 
 // Put is Call for a put with a body.
-func (c *Session) Put(req qmgr.PutReq, body string, then func(Answer)) {
+func (c *Session) Put(req api.PutReq, body string, then func(Answer)) {
 	if c.conn != 0 {
 		req.Body = c.n.newBody([]byte(body))
 	}
@@ -218,7 +219,7 @@ func (c *Session) Command(text string, then func(mqsc.Result, Answer)) {
 		then(mqsc.Result{Failed: true}, Answer{Lost: true})
 		return
 	}
-	c.Call(qmgr.CommandReq{Command: cmd}, func(ans Answer) {
+	c.Call(api.CommandReq{Command: cmd}, func(ans Answer) {
 		res, _ := ans.Result.(mqsc.Result)
 		then(res, ans)
 	})
@@ -275,7 +276,7 @@ func (c *Session) died() {
 func (c *Session) Watch(notify func()) { c.watch = notify }
 
 // Sample returns the durable state of the queues that changed after revision since. Pass 0 for all queues.
-func (c *Session) Sample(since uint64) *mqengine.Sample { return c.n.sample(since) }
+func (c *Session) Sample(since uint64) *local.Sample { return c.n.sample(since) }
 
 // QMID returns the queue manager's QMID.
 func (c *Session) QMID() string {

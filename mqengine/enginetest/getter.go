@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // getter reads a local queue, with or without syncpoint. The queue has a reader while the getter's handle is
@@ -39,7 +39,7 @@ func (g *getter) next(a *app) {
 		if g.drains {
 			a.later(time.Second, func() { g.next(a) })
 		} else { // leave the queue to the draining getters
-			a.call(qmgr.CloseReq{Handle: g.handle}, func(answer) {})
+			a.call(api.CloseReq{Handle: g.handle}, func(answer) {})
 		}
 		return
 	}
@@ -56,7 +56,7 @@ func (g *getter) get(a *app, left int) {
 	if left > 0 {
 		gmo.Options = mqi.MQGMO_WAIT | mqi.MQGMO_SYNCPOINT
 	}
-	a.call(qmgr.GetReq{Handle: g.handle, GMO: gmo}, func(ans answer) { g.got(a, left, ans) })
+	a.call(api.GetReq{Handle: g.handle, GMO: gmo}, func(ans answer) { g.got(a, left, ans) })
 }
 
 // dlhLength is the length of the MQDLH in front of a dead letter.
@@ -136,7 +136,7 @@ func (g *getter) finish(a *app) {
 		for _, m := range unit {
 			m.holder = nil
 		}
-		a.call(qmgr.BackReq{}, func(answer) { g.pause(a) })
+		a.call(api.BackReq{}, func(answer) { g.pause(a) })
 	case choice == 1 && !a.s.faultsOff:
 		a.s.counts.Backouts++
 		g.releaseUnit(0)
@@ -145,7 +145,7 @@ func (g *getter) finish(a *app) {
 	default:
 		g.commit, g.done = true, false
 		a.s.printf("%s at %s commits %d gets", a.name, a.n.name, len(g.unit))
-		a.call(qmgr.CommitReq{}, func(answer) {
+		a.call(api.CommitReq{}, func(answer) {
 			g.commit = false
 			for _, m := range g.unit {
 				m.holder = nil
@@ -189,7 +189,7 @@ func (g *getter) unsent(a *app, ans answer) {
 		g.done = true
 		return
 	}
-	res, ok := ans.Result.(*qmgr.GetResult)
+	res, ok := ans.Result.(*api.GetResult)
 	if !ok || res == nil || len(g.unit) > 0 {
 		return
 	}

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // putState is the outcome of a put, as far as the putter knows it.
@@ -114,7 +114,7 @@ func (l *ledger) crashed(n *node) {
 
 // checkDelivery checks a message that a get returned, and records the delivery.
 func (l *ledger) checkDelivery(a *app, queue string, ans answer, dead bool) *message {
-	m, md := l.messages[string(ans.body)], &ans.Result.(*qmgr.GetResult).MD
+	m, md := l.messages[string(ans.body)], &ans.Result.(*api.GetResult).MD
 	if m == nil {
 		l.s.fail("%s at %s got %q, which nobody put", a.name, a.n.name, ans.body)
 		return nil
@@ -196,7 +196,7 @@ func (l *ledger) checkExpiry(a *app, m *message, made time.Time) {
 }
 
 // moved records messages that were moved by a move request.
-func (l *ledger) moved(all []qmgr.Moved) {
+func (l *ledger) moved(all []api.Moved) {
 	for i := range all {
 		if m := l.byID[all[i].Key.MsgId]; m != nil {
 			m.moved = true

@@ -1,8 +1,8 @@
 package enginetest
 
 import (
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // mover moves messages away while its instance is put-inhibited, as the daemon does.
@@ -25,11 +25,11 @@ func (v *mover) next(a *app) {
 // tryMove picks a queue and moves its messages if the local instance is put-inhibited.
 func (v *mover) tryMove(a *app) {
 	queue := pick(a.s.rng, a.s.queues...).name
-	a.call(qmgr.InstancesReq{Queues: []string{queue}}, func(ans answer) {
-		res := ans.Result.(*qmgr.InstancesResult)
+	a.call(api.InstancesReq{Queues: []string{queue}}, func(ans answer) {
+		res := ans.Result.(*api.InstancesResult)
 		for _, in := range res.Instances {
 			if in.Local && !in.Put {
-				v.move(a, qmgr.MoveReq{From: queue, To: queue, Max: 1 + a.s.rng.IntN(50), Group: a.s.rng.IntN(100)})
+				v.move(a, api.MoveReq{From: queue, To: queue, Max: 1 + a.s.rng.IntN(50), Group: a.s.rng.IntN(100)})
 				return
 			}
 		}
@@ -37,10 +37,10 @@ func (v *mover) tryMove(a *app) {
 	})
 }
 
-func (v *mover) move(a *app, req qmgr.MoveReq) {
+func (v *mover) move(a *app, req api.MoveReq) {
 	v.queue = req.From
 	a.call(req, func(ans answer) {
-		res, ok := ans.Result.(*qmgr.MoveResult)
+		res, ok := ans.Result.(*api.MoveResult)
 		if ans.CompCode == mqi.MQCC_FAILED || !ok {
 			a.s.printf("%s at %s: move: %v", a.name, a.n.name, ans.Reason)
 			v.next(a)

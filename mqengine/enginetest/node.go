@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/channel"
 	"github.com/situationd/situationd/mqengine/internal/samples"
 	"github.com/situationd/situationd/mqengine/object"
@@ -240,7 +241,7 @@ func (n *node) flush() {
 	}
 	for i, r := range n.fx.Replies {
 		a := answer{Reply: r, made: n.made[i]}
-		if got, ok := r.Result.(*qmgr.GetResult); ok && got != nil {
+		if got, ok := r.Result.(*api.GetResult); ok && got != nil {
 			var err error
 			if a.body, err = got.Whole(func(ref qmgr.BodyRef) ([]byte, error) { return n.body(ref), nil }); err != nil {
 				n.s.fail("%s: %v", n.name, err)

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // putter puts messages with unique bodies, with or without syncpoint. It has one queue open at a time.
@@ -65,14 +65,14 @@ func (p *putter) open(a *app) {
 	if check {
 		allowed = a.n.permit(to.queue)
 	}
-	a.call(qmgr.OpenReq{OD: mqi.OD{ObjectName: to.queue, ObjectQMgrName: to.qmgr}, Options: mqi.MQOO_OUTPUT | to.bind}, func(ans answer) {
+	a.call(api.OpenReq{OD: mqi.OD{ObjectName: to.queue, ObjectQMgrName: to.qmgr}, Options: mqi.MQOO_OUTPUT | to.bind}, func(ans answer) {
 		if ans.CompCode == mqi.MQCC_FAILED {
 			a.s.printf("%s: open %s: %v", a.name, to.queue, ans.Reason)
 			p.refused(a, ans.Reason)
 			a.later(a.s.between(100*time.Millisecond, time.Second), func() { p.open(a) })
 			return
 		}
-		res := ans.Result.(qmgr.OpenResult)
+		res := ans.Result.(api.OpenResult)
 		p.handle, p.to = res.Handle, to
 		if to.bind == mqi.MQOO_BIND_ON_OPEN {
 			p.to.fixed = res.ResolvedQMgrName
@@ -145,7 +145,7 @@ func (p *putter) put(a *app, left int) {
 	if check {
 		allowed = a.n.permit(p.to.queue)
 	}
-	a.call(qmgr.PutReq{Handle: p.handle, MD: md, PMO: pmo, Body: a.n.newBody([]byte(m.text))}, func(ans answer) {
+	a.call(api.PutReq{Handle: p.handle, MD: md, PMO: pmo, Body: a.n.newBody([]byte(m.text))}, func(ans answer) {
 		p.one = nil
 		p.answered(a, m, left, ans)
 	})
@@ -181,7 +181,7 @@ func (p *putter) message(a *app, md *mqi.MD) *message {
 }
 
 func (p *putter) answered(a *app, m *message, left int, ans answer) {
-	if res, ok := ans.Result.(qmgr.PutResult); ok {
+	if res, ok := ans.Result.(api.PutResult); ok {
 		m.to = res.ResolvedQMgrName
 		a.s.ledger.byID[res.MsgId] = m
 	}
@@ -240,13 +240,13 @@ func (p *putter) finish(a *app) {
 			m.state = putSending
 		}
 		a.s.printf("%s commits %d puts", a.name, len(p.unit))
-		a.call(qmgr.CommitReq{}, func(ans answer) { p.ended(a, putDone, ans) })
+		a.call(api.CommitReq{}, func(ans answer) { p.ended(a, putDone, ans) })
 	}
 }
 
 func (p *putter) back(a *app) {
 	p.end, p.made = putFailed, false
-	a.call(qmgr.BackReq{}, func(ans answer) { p.ended(a, putFailed, ans) })
+	a.call(api.BackReq{}, func(ans answer) { p.ended(a, putFailed, ans) })
 }
 
 func (p *putter) ended(a *app, state putState, ans answer) {
@@ -269,7 +269,7 @@ func (p *putter) again(a *app) {
 		a.disconnect(false)
 		a.later(a.s.between(time.Second, 10*time.Second), a.connect)
 	case 1, 2, 3, 4:
-		a.call(qmgr.CloseReq{Handle: p.handle}, func(answer) { p.open(a) })
+		a.call(api.CloseReq{Handle: p.handle}, func(answer) { p.open(a) })
 	default:
 		p.next(a)
 	}

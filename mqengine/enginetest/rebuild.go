@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/object"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // rebuildQueue has no readers, so the disks show where each message has arrived.
@@ -110,9 +110,9 @@ func (r *rebuilding) silence(others []*node, host *node) {
 
 // put sends persistent messages, each of which chooses its instance.
 func (r *rebuilding) put(n *node, messages int) {
-	c := (&Member{n}).Connect(qmgr.Appl{Tag: "rebuild"}, nil)
-	c.Call(qmgr.OpenReq{OD: mqi.OD{ObjectName: rebuildQueue}, Options: mqi.MQOO_OUTPUT | mqi.MQOO_BIND_NOT_FIXED}, func(ans Answer) {
-		opened, ok := ans.Result.(qmgr.OpenResult)
+	c := (&Member{n}).Connect(api.Appl{Tag: "rebuild"}, nil)
+	c.Call(api.OpenReq{OD: mqi.OD{ObjectName: rebuildQueue}, Options: mqi.MQOO_OUTPUT | mqi.MQOO_BIND_NOT_FIXED}, func(ans Answer) {
+		opened, ok := ans.Result.(api.OpenResult)
 		if !ok {
 			return // the sender has crashed
 		}
@@ -121,7 +121,7 @@ func (r *rebuilding) put(n *node, messages int) {
 			text := fmt.Sprintf("<rebuild %d>", r.puts)
 			md := mqi.NewMD()
 			md.Persistence = mqi.MQPER_PERSISTENT
-			c.Put(qmgr.PutReq{Handle: opened.Handle, MD: md}, text, func(ans Answer) { r.acknowledged[text] = ans.Err("put", rebuildQueue) == nil })
+			c.Put(api.PutReq{Handle: opened.Handle, MD: md}, text, func(ans Answer) { r.acknowledged[text] = ans.Err("put", rebuildQueue) == nil })
 		}
 	})
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/api"
 )
 
 // view is a queue manager's view of one cluster, with one line per instance and per member.
@@ -128,7 +128,7 @@ func (subscriber) connected(a *app) {
 			names = append(names, q.name)
 		}
 	}
-	a.call(qmgr.InstancesReq{Queues: names, Subscribe: true}, func(answer) { a.disconnect(false) })
+	a.call(api.InstancesReq{Queues: names, Subscribe: true}, func(answer) { a.disconnect(false) })
 }
 func (subscriber) died(*app)           {}
 func (subscriber) unsent(*app, answer) {}

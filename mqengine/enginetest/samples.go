@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/internal/samples"
+	"github.com/situationd/situationd/mqengine/local"
 )
 
 // collectSamples stores the turn's queue changes in t, to be published once the turn is durable.
@@ -31,11 +31,11 @@ func (n *node) publishSamples(t *turn) {
 }
 
 // sample returns the queues that changed after revision since.
-func (n *node) sample(since uint64) *mqengine.Sample {
+func (n *node) sample(since uint64) *local.Sample {
 	s := n.sampleData.Since(since)
-	out := &mqengine.Sample{Revision: s.Revision, Started: s.Started, Full: s.Full, Deleted: s.Deleted}
+	out := &local.Sample{Revision: s.Revision, Started: s.Started, Full: s.Full, Deleted: s.Deleted}
 	for _, r := range s.Rows {
-		out.Queues = append(out.Queues, mqengine.QueueStatus{Name: r.Name, Type: r.Type, Base: r.Base, Attributes: r.Attributes, QueueCounts: r.Counts})
+		out.Queues = append(out.Queues, local.QueueStatus{Name: r.Name, Type: r.Type, Base: r.Base, Attributes: r.Attributes, QueueCounts: r.Counts})
 	}
 	return out
 }

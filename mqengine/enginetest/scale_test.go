@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/workload"
 )
@@ -80,7 +81,7 @@ func (c *largeCluster) define(n *node, i, members, queues int) {
 type hotSubscriber struct{}
 
 func (hotSubscriber) connected(a *app) {
-	a.call(qmgr.InstancesReq{Queues: []string{"HOT"}, Subscribe: true}, func(answer) { a.disconnect(false) })
+	a.call(api.InstancesReq{Queues: []string{"HOT"}, Subscribe: true}, func(answer) { a.disconnect(false) })
 }
 func (hotSubscriber) died(*app)           {}
 func (hotSubscriber) unsent(*app, answer) {}

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // simDriver runs scenarios on the simulator, on virtual time and without random faults.
@@ -62,7 +62,7 @@ func (d *simDriver) member(name string) *node {
 }
 
 // call sends a request to a member and runs the simulation until the answer arrives.
-func (d *simDriver) call(name string, req qmgr.Request) (out answer) {
+func (d *simDriver) call(name string, req api.Request) (out answer) {
 	d.tb.Helper()
 	n := d.member(name)
 	a := d.callers[name]
@@ -94,31 +94,31 @@ func (d *simDriver) Command(name, text string) mqsc.Result {
 	d.tb.Helper()
 	cmd := d.s.parsed(text)
 	d.check()
-	res, _ := d.call(name, qmgr.CommandReq{Command: cmd}).Result.(mqsc.Result)
+	res, _ := d.call(name, api.CommandReq{Command: cmd}).Result.(mqsc.Result)
 	return res
 }
 
 func (d *simDriver) Put(name string, od mqi.OD, bind int32, md mqi.MD, body string) mqi.Reason {
 	d.tb.Helper()
-	ans := d.call(name, qmgr.OpenReq{OD: od, Options: mqi.MQOO_OUTPUT | bind})
+	ans := d.call(name, api.OpenReq{OD: od, Options: mqi.MQOO_OUTPUT | bind})
 	if ans.CompCode == mqi.MQCC_FAILED {
 		return ans.Reason
 	}
-	h := ans.Result.(qmgr.OpenResult).Handle
-	ans = d.call(name, qmgr.PutReq{Handle: h, MD: md, Body: d.member(name).newBody([]byte(body))})
-	d.call(name, qmgr.CloseReq{Handle: h})
+	h := ans.Result.(api.OpenResult).Handle
+	ans = d.call(name, api.PutReq{Handle: h, MD: md, Body: d.member(name).newBody([]byte(body))})
+	d.call(name, api.CloseReq{Handle: h})
 	return ans.Reason
 }
 
 func (d *simDriver) Get(name, queue string) (string, mqi.Reason) {
 	d.tb.Helper()
-	ans := d.call(name, qmgr.OpenReq{OD: mqi.OD{ObjectName: queue}, Options: mqi.MQOO_INPUT_SHARED})
+	ans := d.call(name, api.OpenReq{OD: mqi.OD{ObjectName: queue}, Options: mqi.MQOO_INPUT_SHARED})
 	if ans.CompCode == mqi.MQCC_FAILED {
 		return "", ans.Reason
 	}
-	h := ans.Result.(qmgr.OpenResult).Handle
-	ans = d.call(name, qmgr.GetReq{Handle: h, GMO: mqi.GMO{Options: mqi.MQGMO_NO_SYNCPOINT, MaxLength: -1}})
-	d.call(name, qmgr.CloseReq{Handle: h})
+	h := ans.Result.(api.OpenResult).Handle
+	ans = d.call(name, api.GetReq{Handle: h, GMO: mqi.GMO{Options: mqi.MQGMO_NO_SYNCPOINT, MaxLength: -1}})
+	d.call(name, api.CloseReq{Handle: h})
 	return Letter(string(ans.body)), ans.Reason
 }
 

@@ -3,8 +3,8 @@ package enginetest
 import (
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
@@ -47,7 +47,7 @@ func (s *sim) checkAvoidance() {
 			if !n.up || len(n.display("DISPLAY QCLUSTER("+q.name+")")) < 2 {
 				continue // an explanation would subscribe to the queue
 			}
-			explanation, isKnown := n.peek(qmgr.ExplainReq{Queue: q.name, Bind: mqi.MQOO_BIND_NOT_FIXED}).(*qmgr.Explanation)
+			explanation, isKnown := n.peek(api.ExplainReq{Queue: q.name, Bind: mqi.MQOO_BIND_NOT_FIXED}).(*api.Explanation)
 			n.stepped()
 			if isKnown {
 				s.checkLateStep(n, explanation.Steps)

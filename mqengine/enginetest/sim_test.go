@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
@@ -112,7 +113,7 @@ func TestAnswer_SlowDisk_HasTheTimeOfItsStep(t *testing.T) {
 	var want []time.Time
 	for range 2 {
 		want = append(want, s.now)
-		n.step(qmgr.Call{Conn: 1, Request: qmgr.GetReq{}})
+		n.step(qmgr.Call{Conn: 1, Request: api.GetReq{}})
 		s.now = s.now.Add(time.Second)
 	}
 	n.flush()

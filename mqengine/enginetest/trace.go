@@ -3,6 +3,7 @@ package enginetest
 import (
 	"fmt"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
@@ -80,21 +81,21 @@ func (s *sim) noteReply(r *qmgr.Reply) {
 	s.note(nil, "reply", uint64(r.Conn), r.Tag, uint64(r.CompCode), uint64(r.Reason))
 	s.noteText(r.Detail)
 	switch res := r.Result.(type) {
-	case qmgr.OpenResult:
+	case api.OpenResult:
 		s.note(nil, res.ResolvedQName+res.ResolvedQMgrName, uint64(res.Handle))
-	case qmgr.PutResult:
+	case api.PutResult:
 		s.note(nil, res.ResolvedQName+res.ResolvedQMgrName, uint64(res.PutDateTime))
 		s.noteBytes(res.MsgId[:])
 		s.noteBytes(res.CorrelId[:])
-	case *qmgr.GetResult:
+	case *api.GetResult:
 		if res != nil {
 			s.noteText(fmt.Sprintf("%+v", *res))
 		}
-	case *qmgr.MoveResult:
+	case *api.MoveResult:
 		if res != nil {
 			s.noteText(fmt.Sprintf("%+v", *res))
 		}
-	case *qmgr.InstancesResult:
+	case *api.InstancesResult:
 		if res != nil {
 			s.noteText(fmt.Sprintf("%+v", *res))
 		}

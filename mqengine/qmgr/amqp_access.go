@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/internal/amqp/call"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/object"
@@ -47,7 +48,7 @@ func (k *catalog) isReserved(name, qmgr string) bool {
 }
 
 // checkAMQPOpen checks that an AMQP client may open a queue.
-func (k *catalog) checkAMQPOpen(c *conn, req *OpenReq) mqi.Reason {
+func (k *catalog) checkAMQPOpen(c *conn, req *api.OpenReq) mqi.Reason {
 	name, qmgr := req.OD.ObjectName, req.OD.ObjectQMgrName
 	if k.isReserved(name, qmgr) {
 		return mqi.MQRC_NOT_AUTHORIZED

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/internal/amqp/call"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/object"
@@ -70,7 +71,7 @@ func (ss *sessions) refuseReader(fx *Effects, c *conn, tag uint64, req *call.Ope
 		return
 	}
 	var hosts []string
-	for _, instance := range ss.resolver.instances(fx, InstancesReq{Queues: []string{name}}).Instances {
+	for _, instance := range ss.resolver.instances(fx, api.InstancesReq{Queues: []string{name}}).Instances {
 		hosts = append(hosts, instance.QMgr)
 	}
 	slices.Sort(hosts)

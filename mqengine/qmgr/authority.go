@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/object"
 )
@@ -159,15 +160,15 @@ func (a *authority) allowsOpen(od *mqi.OD, options int32) bool {
 
 // allowsCall checks an MQI call. Commands are checked when they run, and a call with a
 // handle was checked when the handle was opened.
-func (a *authority) allowsCall(req Request) bool {
+func (a *authority) allowsCall(req api.Request) bool {
 	switch req := req.(type) {
-	case OpenReq:
+	case api.OpenReq:
 		return a.allowsOpen(&req.OD, req.Options)
-	case PutReq:
+	case api.PutReq:
 		return a.allowsCall(&req)
-	case *PutReq:
+	case *api.PutReq:
 		return req.Handle != 0 || a.allowsOpen(&req.OD, mqi.MQOO_OUTPUT|impliedOpenOptions(req.PMO.Options))
-	case MoveReq:
+	case api.MoveReq:
 		return a.allows(authQueue, req.From, "GET") && a.allows(authQueue, req.To, "PUT", "PASSALL")
 	}
 	return true

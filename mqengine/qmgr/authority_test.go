@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -35,7 +36,7 @@ func asApp(r *rig, grants ...string) ConnID {
 		f := strings.Fields(g)
 		r.define(fmt.Sprintf("SET AUTHREC PROFILE('%s') OBJTYPE(%s) GROUP('app') AUTHADD(%s)", f[1], f[0], f[2]))
 	}
-	r.step(Connect{Conn: 1, Appl: Appl{Tag: "app", UserID: "amy", Principal: "app"}})
+	r.step(Connect{Conn: 1, Appl: api.Appl{Tag: "app", UserID: "amy", Principal: "app"}})
 	return 1
 }
 
@@ -67,20 +68,20 @@ func TestAuthority_Calls(t *testing.T) {
 			want = mqi.MQRC_NONE
 		}
 		od := mqi.OD{ObjectName: tt.queue, ObjectQMgrName: tt.qmgr}
-		if got := r.call(c, OpenReq{OD: od, Options: tt.options}).Reason; got != want {
+		if got := r.call(c, api.OpenReq{OD: od, Options: tt.options}).Reason; got != want {
 			t.Errorf("open %+v: %v", tt, got)
 		}
 		if tt.options == mqi.MQOO_OUTPUT {
-			if got := r.call(c, r.putReq(0, "text", func(p *PutReq) { p.OD = od })).Reason; got != want {
+			if got := r.call(c, r.putReq(0, "text", func(p *api.PutReq) { p.OD = od })).Reason; got != want {
 				t.Errorf("put1 %+v: %v", tt, got)
 			}
 		}
 	}
-	made := r.must(c, OpenReq{OD: mqi.OD{ObjectName: "M.ONE"}, Options: mqi.MQOO_INPUT_SHARED}).Result.(OpenResult)
+	made := r.must(c, api.OpenReq{OD: mqi.OD{ObjectName: "M.ONE"}, Options: mqi.MQOO_INPUT_SHARED}).Result.(api.OpenResult)
 	r.open(c, made.ResolvedQName, mqi.MQOO_OUTPUT) // the creator of a dynamic queue has all rights on it
 
-	r.step(Connect{Conn: 2, Appl: Appl{Principal: "stranger"}})
-	if got := r.call(2, CommitReq{}).Reason; got != mqi.MQRC_NOT_AUTHORIZED {
+	r.step(Connect{Conn: 2, Appl: api.Appl{Principal: "stranger"}})
+	if got := r.call(2, api.CommitReq{}).Reason; got != mqi.MQRC_NOT_AUTHORIZED {
 		t.Errorf("a principal without records: %v", got)
 	}
 }
@@ -109,7 +110,7 @@ func TestAuthority_Commands(t *testing.T) {
 			t.Fatal(err)
 		}
 		var words []string
-		for _, reply := range r.must(c, CommandReq{Command: cmd}).Result.(mqsc.Result).Responses {
+		for _, reply := range r.must(c, api.CommandReq{Command: cmd}).Result.(mqsc.Result).Responses {
 			words = append(words, reply.ID)
 			for _, f := range reply.Fields {
 				if f.Key == "QUEUE" || f.Key == "AUTHLIST" {

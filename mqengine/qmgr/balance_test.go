@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
@@ -27,7 +28,7 @@ func sendInTurn(t *testing.T, byQueue bool, setup, between func(qm1, qm2 *netNod
 		between(qm1, qm2)
 	}
 	w.pass(time.Second)
-	e, _ := qm1.explain(ExplainReq{Queue: "DCQ1"})
+	e, _ := qm1.explain(api.ExplainReq{Queue: "DCQ1"})
 	return depths("DCQ1", qm2, qm3) + ", " + depths("DCQ2", qm2, qm3), strings.Join(e.Notes, "\n")
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/store"
 )
@@ -16,7 +17,7 @@ func benchMachine(b *testing.B, persistence int32, depth int) (*rig, func(i int)
 	r.connect(1, "bench")
 	r.open(1, "Q", inOut)
 	fx, body := &r.fx, store.BodyID(1<<30)
-	put := PutReq{Handle: 1, MD: mqi.NewMD()}
+	put := api.PutReq{Handle: 1, MD: mqi.NewMD()}
 	put.MD.Persistence = persistence
 	put.MD.Format = "MQSTR"
 	var get Event = Call{Conn: 1, Request: getReq(1, 0)}
@@ -65,7 +66,7 @@ func BenchmarkGetByCorrelId(b *testing.B) {
 	r.connect(1, "bench")
 	r.open(1, "Q", inOut)
 	const depth = 10_000
-	put, get := PutReq{Handle: 1, MD: mqi.NewMD()}, getReq(1, 0)
+	put, get := api.PutReq{Handle: 1, MD: mqi.NewMD()}, getReq(1, 0)
 	get.GMO.MatchOptions = mqi.MQMO_MATCH_CORREL_ID
 	n := uint32(0)
 	one := func() {

@@ -3,6 +3,7 @@ package qmgr
 import (
 	"testing"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -21,7 +22,7 @@ func TestBindOnGroup_AGroupGoesOneWay(t *testing.T) {
 			if i == 2 {
 				md.MsgFlags = mqi.MQMF_LAST_MSG_IN_GROUP
 			}
-			res := qm1.call(PutReq{Handle: h, MD: md, PMO: mqi.PMO{Options: mqi.MQPMO_LOGICAL_ORDER}}).Result.(PutResult)
+			res := qm1.call(api.PutReq{Handle: h, MD: md, PMO: mqi.PMO{Options: mqi.MQPMO_LOGICAL_ORDER}}).Result.(api.PutResult)
 			if i == 0 {
 				first = res.ResolvedQMgrName
 				groupsAt[first]++

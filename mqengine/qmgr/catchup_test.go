@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/repository"
 )
@@ -14,16 +15,16 @@ import (
 // putAtOnce starts an MQPUT1 before any frame is delivered. The returned function reports the chosen
 // queue manager, or "waits".
 func (n *netNode) putAtOnce(queue string) func() string {
-	n.step(Connect{Conn: 2, Appl: Appl{Tag: "early"}})
+	n.step(Connect{Conn: 2, Appl: api.Appl{Tag: "early"}})
 	n.tag++
 	tag := n.tag
-	n.step(Call{Conn: 2, Tag: tag, Request: PutReq{OD: mqi.OD{ObjectName: queue}, MD: mqi.NewMD()}})
+	n.step(Call{Conn: 2, Tag: tag, Request: api.PutReq{OD: mqi.OD{ObjectName: queue}, MD: mqi.NewMD()}})
 	return func() string {
 		r, ok := n.replies[tag]
 		if !ok {
 			return "waits"
 		}
-		if res, ok := r.Result.(PutResult); ok {
+		if res, ok := r.Result.(api.PutResult); ok {
 			return res.ResolvedQMgrName
 		}
 		return r.Reason.String()
@@ -32,7 +33,7 @@ func (n *netNode) putAtOnce(queue string) func() string {
 
 // upToDate reports whether the repository is up to date, which the watchdog requires before it lowers an instance.
 func (n *netNode) upToDate() bool {
-	return n.m.resolver.instances(&Effects{now: n.net.now}, InstancesReq{Queues: []string{"DCQ1"}}).Repository
+	return n.m.resolver.instances(&Effects{now: n.net.now}, api.InstancesReq{Queues: []string{"DCQ1"}}).Repository
 }
 
 // withPutter adds QM4, a partial repository that knows DCQ1 and prefers QM2's instance.

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/channel"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -142,7 +143,7 @@ func TestGateway_FirstMessageGetsItsArrivalReport(t *testing.T) {
 	w := newFirstUseNet(t, 0, "DEFINE QLOCAL(ORDERS) CLUSTER(C1)")
 	md := mqi.NewMD()
 	md.Report, md.ReplyToQ, md.ReplyToQMgr = mqi.MQRO_COA, "BACK", "HOST"
-	w.full.call(PutReq{Handle: w.full.openNotFixed("ORDERS"), MD: md})
+	w.full.call(api.PutReq{Handle: w.full.openNotFixed("ORDERS"), MD: md})
 	w.pass(2 * time.Second)
 	w.expect([]string{""})
 }
@@ -154,7 +155,7 @@ func TestMove_FirstRefusedMessagesReturnWithoutRetries(t *testing.T) {
 	w.host.putMany(w.host.openNotFixed("WORK"), "m", 2)
 	w.gateway.ok("DEFINE QALIAS(ORDERS) TARGET(WORK) CLUSTER(C1) DEFBIND(NOTFIXED)")
 	w.host.openNotFixed("ORDERS")
-	w.host.moveAll(MoveReq{From: "WORK", To: "ORDERS", Run: 1})
+	w.host.moveAll(api.MoveReq{From: "WORK", To: "ORDERS", Run: 1})
 	w.pass(time.Second)
 	if got := w.host.texts("WORK"); len(got) != 2 || w.host.fate("WORK", 1).Refused != 2 {
 		t.Errorf("WORK has %v after %+v", got, w.host.fate("WORK", 1))

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -35,12 +36,12 @@ func boundToQM3(t *testing.T, qm1, qm3 *netNode) uint32 {
 }
 
 // putRequest returns a persistent put, for tests that need options or must not deliver frames.
-func (n *netNode) putRequest(h uint32, text string, options int32) PutReq {
+func (n *netNode) putRequest(h uint32, text string, options int32) api.PutReq {
 	n.lastBody++
 	n.bodies[n.lastBody] = []byte(text)
 	md := mqi.NewMD()
 	md.Persistence = mqi.MQPER_PERSISTENT
-	return PutReq{Handle: h, MD: md, PMO: mqi.PMO{Options: options}, Body: BodyRef{ID: n.lastBody, Len: len(text)}}
+	return api.PutReq{Handle: h, MD: md, PMO: mqi.PMO{Options: options}, Body: BodyRef{ID: n.lastBody, Len: len(text)}}
 }
 
 func TestSwitch_FollowsTheDefinitionsAtTheNextStart(t *testing.T) {
@@ -80,7 +81,7 @@ func TestSwitch_MovesWaitingAndUncommittedMessagesInOrder(t *testing.T) {
 	qm1.call(qm1.putRequest(h, "2", mqi.MQPMO_SYNCPOINT))
 	qm1.ok("START CHANNEL(TO.QM3)")
 	qm1.call(qm1.putRequest(h, "3", mqi.MQPMO_SYNCPOINT))
-	qm1.call(CommitReq{})
+	qm1.call(api.CommitReq{})
 	qm1.wantTexts(ownXmitQOfQM3, "1", "2", "3")
 	qm1.wantTexts(sharedTransmitQ)
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -138,7 +139,7 @@ func inDoubt(t *testing.T, taken bool) (w *clusterNet, qm1, qm3 *netNode) {
 	md := mqi.NewMD()
 	md.Persistence = mqi.MQPER_PERSISTENT
 	qm1.tag++
-	qm1.step(Call{Conn: 1, Tag: qm1.tag, Request: PutReq{Handle: h, MD: md, Body: BodyRef{ID: qm1.lastBody, Len: 5}}})
+	qm1.step(Call{Conn: 1, Tag: qm1.tag, Request: api.PutReq{Handle: h, MD: md, Body: BodyRef{ID: qm1.lastBody, Len: 5}}})
 	if taken {
 		for _, end := range w.ends() {
 			if end.node == qm3 {
@@ -293,7 +294,7 @@ func TestStartWakesChannels(t *testing.T) {
 	w, qm1, _, qm3 := threeMembers(t)
 	qm1.ok("STOP CHANNEL(TO.QM3) MODE(FORCE) STATUS(INACTIVE)")
 	w.cut["QM1>QM3"] = true
-	if reply := qm1.call(PutReq{OD: mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM3"}, MD: persistentMD()}); reply.Reason != mqi.MQRC_NONE {
+	if reply := qm1.call(api.PutReq{OD: mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM3"}, MD: persistentMD()}); reply.Reason != mqi.MQRC_NONE {
 		t.Fatal(reply.Reason)
 	}
 	qm1.ok("STOP CHANNEL(TO.QM3) MODE(FORCE) STATUS(INACTIVE)")
@@ -330,7 +331,7 @@ func TestSenderFollowsItsTransmissionQueue(t *testing.T) {
 			t.Fatal(reason)
 		}
 		a.put(h, "over "+remote, true)
-		a.call(CloseReq{Handle: h})
+		a.call(api.CloseReq{Handle: h})
 		w.settle()
 	}
 	a.ok("START CHANNEL(A.B)")

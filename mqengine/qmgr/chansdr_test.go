@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -150,7 +151,7 @@ func TestNonpersistentSpeed(t *testing.T) {
 		a.bodies[a.lastBody] = []byte("under way")
 		md := mqi.NewMD()
 		md.Persistence = mqi.MQPER_NOT_PERSISTENT
-		a.step(Call{Conn: 1, Tag: 1 << 20, Request: PutReq{Handle: h, MD: md, Body: BodyRef{ID: a.lastBody, Len: 9}}})
+		a.step(Call{Conn: 1, Tag: 1 << 20, Request: api.PutReq{Handle: h, MD: md, Body: BodyRef{ID: a.lastBody, Len: 9}}})
 		a.cutLinks()
 		w.pass(time.Minute)
 		if got := b.texts("Q"); len(got) != tc.want {
@@ -172,7 +173,7 @@ func TestOrderlyEndOfChannels(t *testing.T) {
 			md := mqi.NewMD()
 			md.Persistence = persistence
 			a.tag++
-			a.step(Call{Conn: 1, Tag: a.tag, Request: PutReq{Handle: h, MD: md, Body: BodyRef{ID: a.lastBody, Len: len(text)}}})
+			a.step(Call{Conn: 1, Tag: a.tag, Request: api.PutReq{Handle: h, MD: md, Body: BodyRef{ID: a.lastBody, Len: len(text)}}})
 		}
 		send("fast", mqi.MQPER_NOT_PERSISTENT)
 		send("sure", mqi.MQPER_PERSISTENT)

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -49,7 +50,7 @@ func TestRestart_ChannelInDoubtIsNotKnownAfterRefresh_MessagesStayInDoubt(t *tes
 	qm1.bodies[qm1.lastBody] = []byte("once")
 	md := mqi.NewMD()
 	md.Persistence = mqi.MQPER_PERSISTENT
-	qm1.step(Call{Conn: 1, Tag: 1 << 20, Request: PutReq{Handle: h, MD: md, Body: BodyRef{ID: qm1.lastBody, Len: 4}}})
+	qm1.step(Call{Conn: 1, Tag: 1 << 20, Request: api.PutReq{Handle: h, MD: md, Body: BodyRef{ID: qm1.lastBody, Len: 4}}})
 	// QM3 receives the message, but its confirmation is lost.
 	for range 1000 {
 		for _, end := range w.ends() {
@@ -71,7 +72,7 @@ func TestRestart_ChannelInDoubtIsNotKnownAfterRefresh_MessagesStayInDoubt(t *tes
 	w.pass(time.Second)
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(ENABLED)")
 	cmd, _ := mqsc.Parse("REFRESH CLUSTER(C1) REPOS(NO)")
-	qm1.step(Call{Conn: 1, Tag: 1<<20 + 1, Request: CommandReq{Command: cmd}})
+	qm1.step(Call{Conn: 1, Tag: 1<<20 + 1, Request: api.CommandReq{Command: cmd}})
 	qm1.crash()
 	qm2.crash()
 	qm1.start()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -26,7 +27,7 @@ type chaos struct {
 func (c *chaos) node() *netNode { return rapid.SampledFrom(c.w.nodes).Draw(c.t, "node") }
 
 // request makes a call without delivering any frames. It returns false if there is no immediate reply.
-func (c *chaos) request(n *netNode, req Request) (Reply, bool) {
+func (c *chaos) request(n *netNode, req api.Request) (Reply, bool) {
 	if n.m.sessions.conns[1] == nil {
 		n.connect()
 	}
@@ -41,15 +42,15 @@ func (c *chaos) putOne(n *netNode) {
 		return
 	}
 	if c.handles[n] == 0 {
-		r, ok := c.request(n, OpenReq{OD: mqi.OD{ObjectName: "DCQ1"}, Options: putNotFixed})
+		r, ok := c.request(n, api.OpenReq{OD: mqi.OD{ObjectName: "DCQ1"}, Options: putNotFixed})
 		if !ok {
-			c.request(n, CancelReq{Tag: n.tag})
+			c.request(n, api.CancelReq{Tag: n.tag})
 			return
 		}
 		if r.Reason != mqi.MQRC_NONE {
 			return
 		}
-		c.handles[n] = r.Result.(OpenResult).Handle
+		c.handles[n] = r.Result.(api.OpenResult).Handle
 	}
 	c.tried++
 	text := fmt.Sprintf("%s-%d", n.name, c.tried)
@@ -57,7 +58,7 @@ func (c *chaos) putOne(n *netNode) {
 	n.bodies[n.lastBody] = []byte(text)
 	md := mqi.NewMD()
 	md.Persistence = mqi.MQPER_PERSISTENT
-	r, ok := c.request(n, PutReq{Handle: c.handles[n], MD: md, Body: BodyRef{ID: n.lastBody, Len: len(text)}})
+	r, ok := c.request(n, api.PutReq{Handle: c.handles[n], MD: md, Body: BodyRef{ID: n.lastBody, Len: len(text)}})
 	switch {
 	case !ok:
 		c.t.Fatal("a put got no reply")
@@ -76,7 +77,7 @@ func (c *chaos) command(n *netNode, text string) {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	c.request(n, CommandReq{Command: cmd})
+	c.request(n, api.CommandReq{Command: cmd})
 }
 
 func (c *chaos) crash(n *netNode) {

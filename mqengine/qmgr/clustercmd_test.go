@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/channel"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -86,11 +87,11 @@ func TestAddressedPut(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	qm3.connect()
 	qm2.ok("DEFINE QLOCAL(PRIVATE)")
-	r := qm3.call(OpenReq{OD: mqi.OD{ObjectName: "PRIVATE", ObjectQMgrName: "QM2"}, Options: mqi.MQOO_OUTPUT})
+	r := qm3.call(api.OpenReq{OD: mqi.OD{ObjectName: "PRIVATE", ObjectQMgrName: "QM2"}, Options: mqi.MQOO_OUTPUT})
 	if r.Reason != mqi.MQRC_NONE {
 		t.Fatal(r.Reason)
 	}
-	qm3.put(r.Result.(OpenResult).Handle, "direct", true)
+	qm3.put(r.Result.(api.OpenResult).Handle, "direct", true)
 	w.settle()
 	if got := qm2.texts("PRIVATE"); !slices.Equal(got, []string{"direct"}) {
 		t.Errorf("QM2 has %v", got)
@@ -100,22 +101,22 @@ func TestAddressedPut(t *testing.T) {
 	qm4.joinCluster(qm1, false)
 	w.pass(time.Second)
 	qm4.connect()
-	if r := qm4.call(OpenReq{OD: mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM3"}, Options: mqi.MQOO_OUTPUT}); r.Reason != mqi.MQRC_NONE {
+	if r := qm4.call(api.OpenReq{OD: mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM3"}, Options: mqi.MQOO_OUTPUT}); r.Reason != mqi.MQRC_NONE {
 		t.Fatal(r.Reason)
 	} else {
-		qm4.put(r.Result.(OpenResult).Handle, "to QM3", true)
+		qm4.put(r.Result.(api.OpenResult).Handle, "to QM3", true)
 	}
 	w.settle()
 	if got := qm3.texts("DCQ1"); !slices.Equal(got, []string{"to QM3"}) {
 		t.Errorf("QM3 has %v", got)
 	}
-	if r := qm4.call(OpenReq{OD: mqi.OD{ObjectName: "X", ObjectQMgrName: "NOWHERE"}, Options: mqi.MQOO_OUTPUT}); r.Reason != mqi.MQRC_UNKNOWN_REMOTE_Q_MGR {
+	if r := qm4.call(api.OpenReq{OD: mqi.OD{ObjectName: "X", ObjectQMgrName: "NOWHERE"}, Options: mqi.MQOO_OUTPUT}); r.Reason != mqi.MQRC_UNKNOWN_REMOTE_Q_MGR {
 		t.Errorf("unknown queue manager: %v", r.Reason)
 	}
 	// A message addressed to a queue manager is not forwarded, even if the queue is put-inhibited.
 	qm3.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
-	if r := qm4.call(OpenReq{OD: mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM3"}, Options: mqi.MQOO_OUTPUT}); r.Reason == mqi.MQRC_NONE {
-		qm4.put(r.Result.(OpenResult).Handle, "late", true)
+	if r := qm4.call(api.OpenReq{OD: mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM3"}, Options: mqi.MQOO_OUTPUT}); r.Reason == mqi.MQRC_NONE {
+		qm4.put(r.Result.(api.OpenResult).Handle, "late", true)
 	}
 	w.pass(15 * time.Second)
 	if got := qm3.texts("SYSTEM.DEAD.LETTER.QUEUE"); !slices.Equal(got, []string{"late"}) {
@@ -154,12 +155,12 @@ func TestLocalInstanceAndUseQ(t *testing.T) {
 func TestInstances(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	qm3.connect()
-	ask := func(n *netNode, since uint64, subscribe bool, queues ...string) *InstancesResult {
+	ask := func(n *netNode, since uint64, subscribe bool, queues ...string) *api.InstancesResult {
 		t.Helper()
 		if n.m.sessions.conns[1] == nil {
 			n.connect()
 		}
-		return n.call(InstancesReq{Queues: queues, Since: since, Subscribe: subscribe}).Result.(*InstancesResult)
+		return n.call(api.InstancesReq{Queues: queues, Since: since, Subscribe: subscribe}).Result.(*api.InstancesResult)
 	}
 	res := ask(qm3, 0, true, "DCQ1", "OTHER")
 	if !res.Known[0] || res.Known[1] || !res.Repository {
@@ -170,7 +171,7 @@ func TestInstances(t *testing.T) {
 	if !res.Known[1] || len(res.Instances) != 2 {
 		t.Errorf("second answer %+v", res)
 	}
-	describe := func(res *InstancesResult) string {
+	describe := func(res *api.InstancesResult) string {
 		var out []string
 		for _, in := range res.Instances {
 			s := in.QMgr
@@ -220,11 +221,11 @@ func TestQueueManagerAliasThroughTheCluster(t *testing.T) {
 	qm2.ok("DEFINE QLOCAL(OUT.XMIT) USAGE(XMITQ)", "DEFINE CHANNEL(QM2.OUT) CHLTYPE(SDR) CONNAME('"+conname(out.addr)+"') XMITQ(OUT.XMIT)",
 		"DEFINE QREMOTE(OUT) RNAME(' ') RQMNAME(OUT) XMITQ(OUT.XMIT) CLUSTER(C1)", "START CHANNEL(QM2.OUT)")
 	qm1.connect()
-	r := qm1.call(OpenReq{OD: mqi.OD{ObjectName: "Q", ObjectQMgrName: "OUT"}, Options: mqi.MQOO_OUTPUT})
+	r := qm1.call(api.OpenReq{OD: mqi.OD{ObjectName: "Q", ObjectQMgrName: "OUT"}, Options: mqi.MQOO_OUTPUT})
 	if r.Reason != mqi.MQRC_NONE {
 		t.Fatal(r.Reason)
 	}
-	qm1.put(r.Result.(OpenResult).Handle, "far", true)
+	qm1.put(r.Result.(api.OpenResult).Handle, "far", true)
 	w.settle()
 	if got := out.texts("Q"); !slices.Equal(got, []string{"far"}) {
 		t.Errorf("OUT has %v; QM2 %v %q", got, qm2.texts("OUT.XMIT"), qm2.log)
@@ -280,8 +281,8 @@ func TestBoundMessagesOfAQueueManagerThatLeft(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	qm1.ok("STOP CHANNEL(TO.QM3)")
 	qm1.connect()
-	r := qm1.call(OpenReq{OD: mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM3"}, Options: mqi.MQOO_OUTPUT})
-	qm1.put(r.Result.(OpenResult).Handle, "bound", true)
+	r := qm1.call(api.OpenReq{OD: mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM3"}, Options: mqi.MQOO_OUTPUT})
+	qm1.put(r.Result.(api.OpenResult).Handle, "bound", true)
 	qm3.ok("ALTER CHANNEL(TO.QM3) CHLTYPE(CLUSRCVR) CLUSTER(' ')")
 	w.pass(time.Second)
 	if got := qm1.texts("SYSTEM.DEAD.LETTER.QUEUE"); !slices.Equal(got, []string{"bound"}) {

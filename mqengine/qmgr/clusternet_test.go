@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/channel"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -357,7 +358,7 @@ func (n *netNode) cutLinks() {
 	}
 }
 
-func (n *netNode) call(req Request) Reply {
+func (n *netNode) call(req api.Request) Reply {
 	n.net.t.Helper()
 	n.tag++
 	tag := n.tag
@@ -373,7 +374,7 @@ func (n *netNode) call(req Request) Reply {
 	return r
 }
 
-func (n *netNode) connect() { n.step(Connect{Conn: 1, Appl: Appl{Tag: "test"}}) }
+func (n *netNode) connect() { n.step(Connect{Conn: 1, Appl: api.Appl{Tag: "test"}}) }
 
 // mqsc runs commands and returns the result of the last one.
 func (n *netNode) mqsc(commands ...string) mqsc.Result {
@@ -387,7 +388,7 @@ func (n *netNode) mqsc(commands ...string) mqsc.Result {
 		if perr != nil {
 			n.net.t.Fatalf("%s: %v", text, perr)
 		}
-		res = n.call(CommandReq{Command: cmd}).Result.(mqsc.Result)
+		res = n.call(api.CommandReq{Command: cmd}).Result.(mqsc.Result)
 	}
 	return res
 }
@@ -426,14 +427,14 @@ func (n *netNode) open(q string, options int32) (uint32, mqi.Reason) {
 	if n.m.sessions.conns[1] == nil {
 		n.connect()
 	}
-	r := n.call(OpenReq{OD: mqi.OD{ObjectName: q}, Options: options})
+	r := n.call(api.OpenReq{OD: mqi.OD{ObjectName: q}, Options: options})
 	if r.Reason != mqi.MQRC_NONE {
 		return 0, r.Reason
 	}
-	return r.Result.(OpenResult).Handle, mqi.MQRC_NONE
+	return r.Result.(api.OpenResult).Handle, mqi.MQRC_NONE
 }
 
-func (n *netNode) put(h uint32, text string, persistent bool) (PutResult, mqi.Reason) {
+func (n *netNode) put(h uint32, text string, persistent bool) (api.PutResult, mqi.Reason) {
 	n.net.t.Helper()
 	n.lastBody++
 	n.bodies[n.lastBody] = []byte(text)
@@ -442,11 +443,11 @@ func (n *netNode) put(h uint32, text string, persistent bool) (PutResult, mqi.Re
 	if persistent {
 		md.Persistence = mqi.MQPER_PERSISTENT
 	}
-	r := n.call(PutReq{Handle: h, MD: md, Body: BodyRef{ID: n.lastBody, Len: len(text)}})
+	r := n.call(api.PutReq{Handle: h, MD: md, Body: BodyRef{ID: n.lastBody, Len: len(text)}})
 	if r.Reason != mqi.MQRC_NONE {
-		return PutResult{}, r.Reason
+		return api.PutResult{}, r.Reason
 	}
-	return r.Result.(PutResult), mqi.MQRC_NONE
+	return r.Result.(api.PutResult), mqi.MQRC_NONE
 }
 
 // texts returns the bodies on a local queue, in order, without getting them.

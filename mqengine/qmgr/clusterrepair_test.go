@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -26,12 +27,12 @@ func TestRefreshKeepsWaitingMessages(t *testing.T) {
 		qm4.putMany(fixed, "free", 3)
 		qm4.lastBody++
 		qm4.bodies[qm4.lastBody] = []byte("unit")
-		if r := qm4.call(PutReq{Handle: bound, MD: mqi.NewMD(), PMO: mqi.PMO{Options: mqi.MQPMO_SYNCPOINT}, Body: BodyRef{ID: qm4.lastBody, Len: 4}}); r.Reason != mqi.MQRC_NONE {
+		if r := qm4.call(api.PutReq{Handle: bound, MD: mqi.NewMD(), PMO: mqi.PMO{Options: mqi.MQPMO_SYNCPOINT}, Body: BodyRef{ID: qm4.lastBody, Len: 4}}); r.Reason != mqi.MQRC_NONE {
 			t.Fatal(r.Reason)
 		}
 		qm4.ok("REFRESH CLUSTER(C1) REPOS(" + repos + ")")
 		w.pass(time.Second)
-		if r := qm4.call(CommitReq{}); r.Reason != mqi.MQRC_NONE {
+		if r := qm4.call(api.CommitReq{}); r.Reason != mqi.MQRC_NONE {
 			t.Fatal(r.Reason)
 		}
 		qm4.ok("START CHANNEL(TO.QM3)")

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/object"
 	"github.com/situationd/situationd/mqengine/workload"
@@ -20,11 +21,11 @@ func (n *netNode) openAt(q, qmgr string, options int32) uint32 {
 	if n.m.sessions.conns[1] == nil {
 		n.connect()
 	}
-	r := n.call(OpenReq{OD: mqi.OD{ObjectName: q, ObjectQMgrName: qmgr}, Options: options})
+	r := n.call(api.OpenReq{OD: mqi.OD{ObjectName: q, ObjectQMgrName: qmgr}, Options: options})
 	if r.Reason != mqi.MQRC_NONE {
 		n.net.t.Fatalf("%s: open %s at %s: %v", n.name, q, qmgr, r.Reason)
 	}
-	return r.Result.(OpenResult).Handle
+	return r.Result.(api.OpenResult).Handle
 }
 
 // putMany puts count persistent messages with the texts prefix0, prefix1 and so on.
@@ -182,14 +183,14 @@ func TestCluster_ReplyToADynamicQueueByQueueManagerName(t *testing.T) {
 	qm4.joinCluster(qm1, false)
 	w.pass(time.Second)
 	qm4.connect()
-	r := qm4.call(OpenReq{OD: mqi.OD{ObjectName: "SYSTEM.DEFAULT.MODEL.QUEUE", DynamicQName: "REPLY.*"}, Options: mqi.MQOO_INPUT_SHARED})
+	r := qm4.call(api.OpenReq{OD: mqi.OD{ObjectName: "SYSTEM.DEFAULT.MODEL.QUEUE", DynamicQName: "REPLY.*"}, Options: mqi.MQOO_INPUT_SHARED})
 	if r.Reason != mqi.MQRC_NONE {
 		t.Fatal(r.Reason)
 	}
-	replyQ := r.Result.(OpenResult).ResolvedQName
+	replyQ := r.Result.(api.OpenResult).ResolvedQName
 	md := mqi.NewMD()
 	md.MsgType, md.ReplyToQ, md.Persistence = mqi.MQMT_REQUEST, replyQ, mqi.MQPER_NOT_PERSISTENT
-	if r := qm4.call(PutReq{Handle: qm4.openAt("DCQ1", "QM3", mqi.MQOO_OUTPUT), MD: md}); r.Reason != mqi.MQRC_NONE {
+	if r := qm4.call(api.PutReq{Handle: qm4.openAt("DCQ1", "QM3", mqi.MQOO_OUTPUT), MD: md}); r.Reason != mqi.MQRC_NONE {
 		t.Fatal(r.Reason)
 	}
 	w.settle()

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
@@ -50,7 +51,7 @@ func FuzzCommands(f *testing.F) {
 			if it.Err != nil || bad != nil || cmd.Verb == "PING" && cmd.Noun == "CHANNEL" {
 				continue // a ping has no immediate reply
 			}
-			tag := r.send(9999, CommandReq{Command: cmd})
+			tag := r.send(9999, api.CommandReq{Command: cmd})
 			reply, ok := r.replies[tag]
 			if !ok {
 				t.Fatalf("%s got no reply", cmd)

@@ -3,6 +3,7 @@ package qmgr
 import (
 	"encoding/binary"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/store"
 )
@@ -98,7 +99,7 @@ func appendField(b []byte, s string, length int) []byte {
 }
 
 // cut truncates a result to the length of the application's buffer. A negative length means no limit.
-func cut(r *GetResult, length int) {
+func cut(r *api.GetResult, length int) {
 	if length < 0 {
 		return
 	}

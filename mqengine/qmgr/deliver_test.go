@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -86,7 +87,7 @@ func TestDeadLetterQueue(t *testing.T) {
 	c := r.connect(1, "app")
 	h := r.open(c, "SYSTEM.DEAD.LETTER.QUEUE", in)
 	tag := r.send(c, getReq(h, 0))
-	text, res := r.texts[tag], r.replies[tag].Result.(*GetResult)
+	text, res := r.texts[tag], r.replies[tag].Result.(*api.GetResult)
 	equal(t, "length", len(text), 172+len("arrived"))
 	check(t, "reported length", res.Length, len(text))
 	check(t, "format", res.MD.Format, "MQDEAD")

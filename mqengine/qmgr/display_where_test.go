@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/object"
@@ -48,7 +49,7 @@ func busyMember(t *testing.T) *netNode {
 	if perr != nil {
 		t.Fatal(perr)
 	}
-	qm1.step(Call{Conn: 1, Tag: 1 << 40, Request: CommandReq{Command: start}})
+	qm1.step(Call{Conn: 1, Tag: 1 << 40, Request: api.CommandReq{Command: start}})
 	qm1.step(ListenerUp{Name: "L1", Addr: "0.0.0.0:1500"})
 	w.pass(time.Second)
 	return qm1

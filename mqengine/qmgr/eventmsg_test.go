@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -38,14 +39,14 @@ func readEvent(t *testing.T, b string) string {
 func (r *rig) events(t *testing.T, c ConnID, queue string) string {
 	t.Helper()
 	h := r.open(c, queue, in)
-	defer r.must(c, CloseReq{Handle: h})
+	defer r.must(c, api.CloseReq{Handle: h})
 	var out []string
 	for {
 		tag := r.send(c, getReq(h, 0))
 		if r.answer(tag) == "2033" {
 			return strings.Join(out, "\n")
 		}
-		md := r.replies[tag].Result.(*GetResult).MD
+		md := r.replies[tag].Result.(*api.GetResult).MD
 		check(t, "format", md.Format, "MQEVENT")
 		check(t, "PutApplName", md.PutApplName, "QM1")
 		out = append(out, readEvent(t, r.texts[tag]))
@@ -68,7 +69,7 @@ func TestDepthEvents(t *testing.T) {
 		for range n {
 			r.get(c, h, mqi.MQGMO_SYNCPOINT)
 		}
-		r.must(c, CommitReq{})
+		r.must(c, api.CommitReq{})
 	}
 	r.after(7 * time.Second)
 	put(4)

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -27,7 +28,7 @@ func TestExpiry_ToTheMillisecond(t *testing.T) {
 			r.define("DEFINE QLOCAL(Q)")
 			c := r.connect(1, "app")
 			h := r.open(c, "Q", inOut|mqi.MQOO_BROWSE)
-			r.put(c, h, "short", persistent, func(req *PutReq) { req.MD.Expiry, req.MD.CorrelId = 20, mqi.MsgId{7} })
+			r.put(c, h, "short", persistent, func(req *api.PutReq) { req.MD.Expiry, req.MD.CorrelId = 20, mqi.MsgId{7} })
 			r.now = r.now.Add(life - early) // no Tick, so the get itself must notice the expiry
 			want := "2033"
 			if early > 0 {

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -12,16 +13,16 @@ func TestExpiryIsKeptAcrossAMove(t *testing.T) {
 	t.Parallel()
 	w, qm2, qm3 := stranded(t, 0, "")
 	h := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_NOT_FIXED)
-	qm2.mustPut(h, "short", func(p *PutReq) { p.MD.Expiry = 300 })
-	qm2.mustPut(h, "long", func(p *PutReq) { p.MD.Expiry = 6000 })
+	qm2.mustPut(h, "short", func(p *api.PutReq) { p.MD.Expiry = 300 })
+	qm2.mustPut(h, "long", func(p *api.PutReq) { p.MD.Expiry = 6000 })
 	w.pass(20 * time.Second)
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.pass(time.Second)
-	check(t, "moved", len(qm2.move(MoveReq{}).Moved), 2)
+	check(t, "moved", len(qm2.move(api.MoveReq{}).Moved), 2)
 	w.pass(4 * time.Second)
 	g := qm3.mustOpen("DCQ1", mqi.MQOO_BROWSE)
 	left := func(option int32) int32 {
-		res, ok := qm3.call(getReq(g, option)).Result.(*GetResult)
+		res, ok := qm3.call(getReq(g, option)).Result.(*api.GetResult)
 		if !ok {
 			return 0
 		}

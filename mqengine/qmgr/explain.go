@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
-func (ss *sessions) explain(fx *Effects, c *conn, tag uint64, req *ExplainReq, last bool) {
+func (ss *sessions) explain(fx *Effects, c *conn, tag uint64, req *api.ExplainReq, last bool) {
 	x := &choice{}
 	r := resolving{fx: fx, last: last, choice: x}
 	to, d, reason := ss.resolveExplained(r, req)
@@ -29,7 +29,7 @@ func (ss *sessions) explain(fx *Effects, c *conn, tag uint64, req *ExplainReq, l
 	case reason == mqi.MQRC_NONE:
 		reason = ss.queues.admits(to.XmitQ, new(message))
 	}
-	e := &Explanation{
+	e := &api.Explanation{
 		Queue: req.Queue, From: ss.catalog.name, Bind: bindWord(d.bind), Workload: orderWord(ss.catalog.cfg.Order), QMgr: req.QMgr, Arriving: req.Arriving,
 		Steps: x.trace.Steps, Share: map[string]float64{}, Path: ss.path(req, &d),
 	}
@@ -47,7 +47,7 @@ func (ss *sessions) explain(fx *Effects, c *conn, tag uint64, req *ExplainReq, l
 }
 
 // lengthLimits returns the value of Explanation.Limits.
-func (ss *sessions) lengthLimits(c *conn, req *ExplainReq, to *routeResult) []api.PutLimit {
+func (ss *sessions) lengthLimits(c *conn, req *api.ExplainReq, to *routeResult) []api.PutLimit {
 	q, od := cmp.Or(to.Queue, to.XmitQ), mqi.OD{ObjectName: req.Queue, ObjectQMgrName: req.QMgr}
 	if q == nil || (c.appl.Principal != "" && !ss.catalog.authorityOf(c.appl.Principal).allowsOpen(&od, mqi.MQOO_OUTPUT)) {
 		return nil
@@ -56,7 +56,7 @@ func (ss *sessions) lengthLimits(c *conn, req *ExplainReq, to *routeResult) []ap
 }
 
 // resolveExplained resolves the name as MQOPEN and MQPUT would, or as for a message that arrives or is moved.
-func (ss *sessions) resolveExplained(r resolving, req *ExplainReq) (to routeResult, d destination, reason mqi.Reason) {
+func (ss *sessions) resolveExplained(r resolving, req *api.ExplainReq) (to routeResult, d destination, reason mqi.Reason) {
 	r.moving = req.Moving
 	if r.moving {
 		to, reason = ss.resolver.routeArrival(r, req.Queue, false)
@@ -77,7 +77,7 @@ func (ss *sessions) resolveExplained(r resolving, req *ExplainReq) (to routeResu
 }
 
 // choose records in e the queue manager that gets the message: the workload winner, or the only destination.
-func choose(e *Explanation, x *choice, to *routeResult) {
+func choose(e *api.Explanation, x *choice, to *routeResult) {
 	if len(x.cands) == 0 {
 		chosen := to.TargetQMgr
 		if chosen == "" { // an ordinary transmission queue that stands for a queue manager
@@ -123,7 +123,7 @@ func orderWord(o workload.Order) string {
 }
 
 // path returns the definitions through which the name resolves, in MQSC notation.
-func (ss *sessions) path(req *ExplainReq, d *destination) []string {
+func (ss *sessions) path(req *api.ExplainReq, d *destination) []string {
 	var out []string
 	for _, q := range d.path {
 		if q == nil {
@@ -154,7 +154,7 @@ func orBlank(s string) string {
 }
 
 // remedy returns advice for a name that cannot be resolved.
-func (ss *sessions) remedy(req *ExplainReq, d *destination, reason mqi.Reason) string {
+func (ss *sessions) remedy(req *api.ExplainReq, d *destination, reason mqi.Reason) string {
 	where := "it is in no cluster"
 	if clusters := ss.member.repo.Clusters(); len(clusters) > 0 {
 		where = "no full repository knows it in " + strings.Join(clusters, ", ")

@@ -10,18 +10,19 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
 // explain returns the explanation of where a message would go.
-func (n *netNode) explain(req ExplainReq) (*Explanation, Reply) {
+func (n *netNode) explain(req api.ExplainReq) (*api.Explanation, Reply) {
 	n.net.t.Helper()
 	if n.m.sessions.conns[1] == nil {
 		n.connect()
 	}
 	r := n.call(req)
-	e, _ := r.Result.(*Explanation)
+	e, _ := r.Result.(*api.Explanation)
 	return e, r
 }
 
@@ -99,7 +100,7 @@ func TestExplainIsTheNextChoice(t *testing.T) {
 			for range 500 {
 				did = append(did, randomChange(w, rnd))
 				from := w.nodes[rnd.IntN(len(w.nodes))]
-				req := ExplainReq{Queue: [...]string{"Q", "Q", "A"}[rnd.IntN(3)]}
+				req := api.ExplainReq{Queue: [...]string{"Q", "Q", "A"}[rnd.IntN(3)]}
 				options := mqi.MQOO_OUTPUT
 				if rnd.IntN(3) == 0 {
 					req.Bind = mqi.MQOO_BIND_ON_OPEN
@@ -110,7 +111,7 @@ func TestExplainIsTheNextChoice(t *testing.T) {
 					t.Fatalf("asked twice: %s\nafter %v", diff, did)
 				}
 				h, reason := from.open(req.Queue, options|req.Bind)
-				var put PutResult
+				var put api.PutResult
 				if reason == mqi.MQRC_NONE {
 					put, reason = from.put(h, "x", false)
 				}
@@ -123,7 +124,7 @@ func TestExplainIsTheNextChoice(t *testing.T) {
 				checkExplanation(t, e)
 				outcomes[reason.Error()+" "+put.ResolvedQMgrName]++
 				if h != 0 {
-					from.call(CloseReq{Handle: h})
+					from.call(api.CloseReq{Handle: h})
 				}
 				w.settle()
 			}
@@ -137,7 +138,7 @@ func TestExplainIsTheNextChoice(t *testing.T) {
 
 // checkExplanation checks that each step starts with the candidates that the previous one kept,
 // that the chosen queue manager has a share, and that the shares add up to one.
-func checkExplanation(t *testing.T, e *Explanation) {
+func checkExplanation(t *testing.T, e *api.Explanation) {
 	t.Helper()
 	var kept []string
 	for i, s := range e.Steps {
@@ -176,19 +177,19 @@ func TestExplainAsksTheRepository(t *testing.T) {
 	}
 	w.pass(time.Second)
 	before := w.now
-	if e, r := qm4.explain(ExplainReq{Queue: "DCQ1"}); r.Reason != mqi.MQRC_NONE || len(e.Share) != 2 {
+	if e, r := qm4.explain(api.ExplainReq{Queue: "DCQ1"}); r.Reason != mqi.MQRC_NONE || len(e.Share) != 2 {
 		t.Errorf("first explanation: %+v %v", e, r.Reason)
 	}
-	if e, r := qm4.explain(ExplainReq{Queue: "ANY", QMgr: "QM3"}); r.Reason != mqi.MQRC_NONE || *e.Chosen != "QM3" || e.Bind != "open" {
+	if e, r := qm4.explain(api.ExplainReq{Queue: "ANY", QMgr: "QM3"}); r.Reason != mqi.MQRC_NONE || *e.Chosen != "QM3" || e.Bind != "open" {
 		t.Errorf("addressed: %+v %v %s", e, r.Reason, r.Detail)
 	}
-	if e, r := qm4.explain(ExplainReq{Queue: "ANY", QMgr: "QM5"}); r.Reason != mqi.MQRC_NONE || *e.Chosen != "QM5" {
+	if e, r := qm4.explain(api.ExplainReq{Queue: "ANY", QMgr: "QM5"}); r.Reason != mqi.MQRC_NONE || *e.Chosen != "QM5" {
 		t.Errorf("addressed to one that was not known: %+v %v %s", e, r.Reason, r.Detail)
 	}
-	if r := qm4.call(OpenReq{OD: mqi.OD{ObjectName: "ANY", ObjectQMgrName: "QM6"}, Options: mqi.MQOO_OUTPUT}); r.Reason != mqi.MQRC_NONE {
+	if r := qm4.call(api.OpenReq{OD: mqi.OD{ObjectName: "ANY", ObjectQMgrName: "QM6"}, Options: mqi.MQOO_OUTPUT}); r.Reason != mqi.MQRC_NONE {
 		t.Errorf("open at a queue manager that was not known: %v", r.Reason)
 	}
-	if r := qm4.call(PutReq{OD: mqi.OD{ObjectName: "ANY", ObjectQMgrName: "QM7"}, MD: mqi.NewMD()}); r.Reason != mqi.MQRC_NONE {
+	if r := qm4.call(api.PutReq{OD: mqi.OD{ObjectName: "ANY", ObjectQMgrName: "QM7"}, MD: mqi.NewMD()}); r.Reason != mqi.MQRC_NONE {
 		t.Errorf("put to a queue manager that was not known: %v", r.Reason)
 	}
 	if !w.now.Equal(before) {
@@ -199,13 +200,13 @@ func TestExplainAsksTheRepository(t *testing.T) {
 	}
 	w.pass(time.Second)
 	before = w.now
-	if _, r := qm4.explain(ExplainReq{Queue: "OTHER"}); r.Reason != mqi.MQRC_CLUSTER_RESOLUTION_ERROR || r.Detail == "" {
+	if _, r := qm4.explain(api.ExplainReq{Queue: "OTHER"}); r.Reason != mqi.MQRC_CLUSTER_RESOLUTION_ERROR || r.Detail == "" {
 		t.Errorf("without a reachable repository: %v %q", r.Reason, r.Detail)
 	}
 	if waited := w.now.Sub(before); waited < repositoryWait {
 		t.Errorf("gave up after %v", waited)
 	}
-	if e, _ := qm4.explain(ExplainReq{Queue: "DCQ1"}); !strings.Contains(strings.Join(e.Notes, " "), "no full repository can be reached") {
+	if e, _ := qm4.explain(api.ExplainReq{Queue: "DCQ1"}); !strings.Contains(strings.Join(e.Notes, " "), "no full repository can be reached") {
 		t.Errorf("notes %q", e.Notes)
 	}
 }
@@ -219,7 +220,7 @@ func TestExplainReportsBoundHandles(t *testing.T) {
 			t.Fatal(reason)
 		}
 	}
-	e, _ := qm1.explain(ExplainReq{Queue: "DCQ1"})
+	e, _ := qm1.explain(api.ExplainReq{Queue: "DCQ1"})
 	if !strings.Contains(strings.Join(e.Notes, " "), "2 open handles on QM1 are bound") {
 		t.Errorf("notes %q", e.Notes)
 	}

@@ -7,12 +7,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
 // notes returns the warnings about a choice, and the changes that would alter it.
-func (ss *sessions) notes(now time.Time, req *ExplainReq, d *destination, x *choice, to *routeResult, reason mqi.Reason) []string {
+func (ss *sessions) notes(now time.Time, req *api.ExplainReq, d *destination, x *choice, to *routeResult, reason mqi.Reason) []string {
 	if len(x.cands) == 0 {
 		return nil
 	}

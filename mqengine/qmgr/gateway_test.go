@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -39,7 +40,7 @@ func TestGateway_LocalQueueManagerAlias(t *testing.T) {
 	}
 	// The alias is not clustered, so other queue managers do not know it.
 	qm2.connect()
-	if r := qm2.call(OpenReq{OD: mqi.OD{ObjectName: "Q", ObjectQMgrName: "YORK"}, Options: mqi.MQOO_OUTPUT}); r.Reason != mqi.MQRC_UNKNOWN_REMOTE_Q_MGR {
+	if r := qm2.call(api.OpenReq{OD: mqi.OD{ObjectName: "Q", ObjectQMgrName: "YORK"}, Options: mqi.MQOO_OUTPUT}); r.Reason != mqi.MQRC_UNKNOWN_REMOTE_Q_MGR {
 		t.Errorf("YORK at QM2: %v", r.Reason)
 	}
 }
@@ -137,14 +138,14 @@ func (n *netNode) putReply(h uint32, text string) {
 func request(t *testing.T, w *clusterNet, qm2, qm3 *netNode) string {
 	t.Helper()
 	qm2.connect()
-	r := qm2.call(OpenReq{OD: mqi.OD{ObjectName: "SYSTEM.DEFAULT.MODEL.QUEUE", DynamicQName: "RQ.*"}, Options: mqi.MQOO_INPUT_SHARED})
+	r := qm2.call(api.OpenReq{OD: mqi.OD{ObjectName: "SYSTEM.DEFAULT.MODEL.QUEUE", DynamicQName: "RQ.*"}, Options: mqi.MQOO_INPUT_SHARED})
 	if r.Reason != mqi.MQRC_NONE {
 		t.Fatal(r.Reason)
 	}
 	md := mqi.NewMD()
-	md.MsgType, md.ReplyToQ = mqi.MQMT_REQUEST, r.Result.(OpenResult).ResolvedQName
+	md.MsgType, md.ReplyToQ = mqi.MQMT_REQUEST, r.Result.(api.OpenResult).ResolvedQName
 	// SERVER is not a cluster queue, so it is opened through the alias of its queue manager.
-	if r := qm2.call(PutReq{Handle: qm2.openAt("SERVER", "QM3", mqi.MQOO_OUTPUT|mqi.MQOO_BIND_NOT_FIXED), MD: md}); r.Reason != mqi.MQRC_NONE {
+	if r := qm2.call(api.PutReq{Handle: qm2.openAt("SERVER", "QM3", mqi.MQOO_OUTPUT|mqi.MQOO_BIND_NOT_FIXED), MD: md}); r.Reason != mqi.MQRC_NONE {
 		t.Fatal(r.Reason)
 	}
 	w.pass(time.Second)

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -55,13 +56,13 @@ func TestGetByIdentifier(t *testing.T) {
 			r.put(c, h, "other")
 		}
 		red, blue := mqi.MsgId{1}, mqi.MsgId{2}
-		correl := func(id mqi.MsgId) func(*PutReq) { return func(p *PutReq) { p.MD.CorrelId = id } }
+		correl := func(id mqi.MsgId) func(*api.PutReq) { return func(p *api.PutReq) { p.MD.CorrelId = id } }
 		r.put(c, h, "blue1", correl(blue))
 		r.put(c, h, "red1", correl(red))
 		r.put(c, h, "red9", correl(red), priority(9))
 		first := r.put(c, h, "blue2", correl(blue))
 		want := func(match int32, md mqi.MD) string {
-			return r.getWith(c, GetReq{Handle: h, MD: md, GMO: mqi.GMO{MatchOptions: match, MaxLength: -1}})
+			return r.getWith(c, api.GetReq{Handle: h, MD: md, GMO: mqi.GMO{MatchOptions: match, MaxLength: -1}})
 		}
 		check(t, "by CorrelId, higher priority first", want(mqi.MQMO_MATCH_CORREL_ID, mqi.MD{CorrelId: red}), "red9")
 		check(t, "by MsgId", want(mqi.MQMO_MATCH_MSG_ID, mqi.MD{MsgId: first.MsgId}), "blue2")
@@ -92,7 +93,7 @@ func TestWaitingGetsAreServedInOrder(t *testing.T) {
 	check(t, "unlimited waits", r.answer(b), "waiting")
 	r.put(putter, h, "unit", inUnit)
 	check(t, "uncommitted is not seen", r.answer(b), "waiting")
-	r.must(putter, CommitReq{})
+	r.must(putter, api.CommitReq{})
 	check(t, "second waiter", r.answer(b), "unit")
 }
 
@@ -105,7 +106,7 @@ func TestWaitCanBeCancelledAndInhibited(t *testing.T) {
 	req := getReq(h, mqi.MQGMO_WAIT)
 	req.GMO.WaitInterval = mqi.MQWI_UNLIMITED
 	tag := r.send(c, req)
-	r.send(c, CancelReq{Tag: tag})
+	r.send(c, api.CancelReq{Tag: tag})
 	check(t, "cancelled", r.answer(tag), "2033")
 	tag = r.send(c, req)
 	r.define("ALTER QLOCAL(Q) GET(DISABLED)")
@@ -113,7 +114,7 @@ func TestWaitCanBeCancelledAndInhibited(t *testing.T) {
 	check(t, "next get", r.get(c, h, 0), "2016")
 	r.define("ALTER QLOCAL(Q) GET(ENABLED)")
 	tag = r.send(c, req)
-	r.must(c, CloseReq{Handle: h})
+	r.must(c, api.CloseReq{Handle: h})
 	check(t, "closed", r.answer(tag), "2019")
 }
 
@@ -129,7 +130,7 @@ func TestTruncation(t *testing.T) {
 	reply := r.call(c, req)
 	check(t, "reason", reply.Reason, mqi.MQRC_TRUNCATED_MSG_FAILED)
 	check(t, "completion", reply.CompCode, mqi.MQCC_WARNING)
-	check(t, "whole length", reply.Result.(*GetResult).Length, 10)
+	check(t, "whole length", reply.Result.(*api.GetResult).Length, 10)
 	check(t, "stays", r.counts("Q"), "1/0")
 	req.GMO.Options = mqi.MQGMO_ACCEPT_TRUNCATED_MSG
 	tag := r.send(c, req)
@@ -213,15 +214,15 @@ func TestExpiry(t *testing.T) {
 	r.define("DEFINE QLOCAL(Q)")
 	c := r.connect(1, "app")
 	h := r.open(c, "Q", inOut)
-	expiry := func(tenths int32) func(*PutReq) { return func(p *PutReq) { p.MD.Expiry = tenths } }
+	expiry := func(tenths int32) func(*api.PutReq) { return func(p *api.PutReq) { p.MD.Expiry = tenths } }
 	r.put(c, h, "short", expiry(10), persistent)
 	r.put(c, h, "long", expiry(100), persistent)
 	check(t, "depth", r.counts("Q"), "2/0")
 	r.after(2 * time.Second)
 	check(t, "expired still counts", r.counts("Q"), "2/0")
 	reply := r.must(c, getReq(h, mqi.MQGMO_SYNCPOINT))
-	check(t, "remaining expiry", reply.Result.(*GetResult).MD.Expiry, 80)
-	r.must(c, BackReq{})
+	check(t, "remaining expiry", reply.Result.(*api.GetResult).MD.Expiry, 80)
+	r.must(c, api.BackReq{})
 	check(t, "the short one is gone", r.counts("Q"), "1/0")
 	r.crash()
 	check(t, "after a restart", r.counts("Q"), "1/0")
@@ -241,7 +242,7 @@ func TestSweepIsBounded(t *testing.T) {
 	c := r.connect(1, "app")
 	h := r.open(c, "Q", out)
 	for range 3 * sweepStep {
-		r.put(c, h, "", func(p *PutReq) { p.MD.Expiry = 1 })
+		r.put(c, h, "", func(p *api.PutReq) { p.MD.Expiry = 1 })
 	}
 	r.now = r.m.NextDeadline()
 	r.step(Tick{})

@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -26,13 +27,13 @@ const (
 )
 
 // withFlags sets the message flags and puts in logical order.
-func withFlags(flags int32) func(*PutReq) {
-	return func(p *PutReq) { p.MD.MsgFlags, p.PMO.Options = flags, p.PMO.Options|mqi.MQPMO_LOGICAL_ORDER }
+func withFlags(flags int32) func(*api.PutReq) {
+	return func(p *api.PutReq) { p.MD.MsgFlags, p.PMO.Options = flags, p.PMO.Options|mqi.MQPMO_LOGICAL_ORDER }
 }
 
 // groupAt sets the group id, sequence number, offset and flags, so that messages can be put in any order.
-func groupAt(id byte, number, offset, flags int32) func(*PutReq) {
-	return func(p *PutReq) {
+func groupAt(id byte, number, offset, flags int32) func(*api.PutReq) {
+	return func(p *api.PutReq) {
 		p.MD.GroupId, p.MD.MsgSeqNumber, p.MD.Offset, p.MD.MsgFlags = mqi.MsgId{id}, number, offset, flags
 	}
 }
@@ -50,13 +51,13 @@ func TestLogicalOrder(t *testing.T) {
 	r, c, h := groupRig(t)
 	for _, x := range []struct {
 		text string
-		f    func(*PutReq)
+		f    func(*api.PutReq)
 	}{
 		{"a2", groupAt(1, 2, 0, inGroup)}, {"b1", groupAt(2, 1, 0, inGroup)}, {"single", nil}, {"a1", groupAt(1, 1, 0, inGroup)},
 		{"b2", groupAt(2, 2, 0, lastIn)}, {"a3", groupAt(1, 3, 0, lastIn)},
 	} {
 		if x.f == nil {
-			x.f = func(*PutReq) {}
+			x.f = func(*api.PutReq) {}
 		}
 		r.put(c, h, x.text, x.f)
 	}
@@ -85,7 +86,7 @@ func TestGroupIsWaitedFor(t *testing.T) {
 	req.GMO.WaitInterval = mqi.MQWI_UNLIMITED
 	tag := r.send(c, req)
 	check(t, "waits", r.answer(tag), "waiting")
-	r.put(c, h, "again", func(*PutReq) {})
+	r.put(c, h, "again", func(*api.PutReq) {})
 	check(t, "still waits", r.answer(tag), "waiting")
 	r.put(c, h, "a2", groupAt(1, 2, 0, inGroup))
 	check(t, "second message arrives", r.answer(tag), "a2")
@@ -105,7 +106,7 @@ func TestAllMessagesAvailable(t *testing.T) {
 	check(t, "incomplete", r.answer(tag), "waiting")
 	r.put(c, h, "g2-uncommitted", groupAt(1, 2, 0, inGroup), inUnit)
 	check(t, "uncommitted", r.answer(tag), "waiting")
-	r.must(c, CommitReq{})
+	r.must(c, api.CommitReq{})
 	check(t, "complete", r.answer(tag), "g1")
 	// The remaining messages are returned although the group is no longer complete.
 	check(t, "second", r.get(c, h, logical|allMsgs), "g2-uncommitted")
@@ -135,14 +136,14 @@ func TestSegmentsArePutTogether(t *testing.T) {
 	req.GMO.MaxLength = 6
 	tag := r.send(c, req)
 	check(t, "too long", r.answer(tag), "2080")
-	check(t, "the length", r.replies[tag].Result.(*GetResult).Length, 13)
+	check(t, "the length", r.replies[tag].Result.(*api.GetResult).Length, 13)
 	check(t, "truncated text", r.texts[tag], "one-tw")
 	tag = r.send(c, getReq(h, complete|mqi.MQGMO_SYNCPOINT))
 	check(t, "got", r.answer(tag), "one-two-three")
-	md := r.replies[tag].Result.(*GetResult).MD
+	md := r.replies[tag].Result.(*api.GetResult).MD
 	check(t, "no segment any more", fmt.Sprint(md.MsgFlags, md.Offset), "0 0")
 	check(t, "in the unit", r.counts("Q"), "0/3")
-	r.must(c, BackReq{})
+	r.must(c, api.BackReq{})
 	check(t, "back", r.counts("Q"), "3/0")
 	check(t, "browse the second", r.get(c, h, browse1st)+r.get(c, h, browseNxt), "one-two-")
 	check(t, "cursor is not on a first segment", r.get(c, h, mqi.MQGMO_MSG_UNDER_CURSOR|complete), "2034")
@@ -158,7 +159,7 @@ func TestQueueManagerSplitsIntoSegments(t *testing.T) {
 	c := r.connect(1, "app")
 	h := r.open(c, "Q", inOut)
 	long := strings.Repeat("0123456789", 9)
-	may := func(p *PutReq) { p.MD.MsgFlags |= mqi.MQMF_SEGMENTATION_ALLOWED }
+	may := func(p *api.PutReq) { p.MD.MsgFlags |= mqi.MQMF_SEGMENTATION_ALLOWED }
 	check(t, "segmentation not allowed", r.call(c, r.putReq(h, long)).Reason, mqi.MQRC_MSG_TOO_BIG_FOR_Q)
 	r.put(c, h, long, may, persistent)
 	check(t, "three of 32 bytes", r.counts("Q"), "3/0")
@@ -168,7 +169,7 @@ func TestQueueManagerSplitsIntoSegments(t *testing.T) {
 	h = r.open(c, "Q", inOut)
 	check(t, "whole", r.get(c, h, complete), long)
 	r.put(c, h, long, may, persistent, inUnit)
-	r.must(c, BackReq{})
+	r.must(c, api.BackReq{})
 	r.put(c, h, long, may)
 	check(t, "one", r.get(c, h, 0), long[:32])
 	check(t, "two", r.get(c, h, 0), long[32:64])
@@ -186,7 +187,7 @@ func TestSegmentsAreAUnitOfWork(t *testing.T) {
 	h := r.open(c, "Q", inOut)
 	may := withFlags(mqi.MQMF_SEGMENTATION_ALLOWED)
 	long := strings.Repeat("0123456789abcdef", 3)
-	for what, unit := range map[string]func(*PutReq){"outside": func(*PutReq) {}, "inside": inUnit} {
+	for what, unit := range map[string]func(*api.PutReq){"outside": func(*api.PutReq) {}, "inside": inUnit} {
 		check(t, what+" a unit", r.call(c, r.putReq(h, long, may, unit)).Reason, mqi.MQRC_SYNCPOINT_LIMIT_REACHED)
 	}
 	check(t, "no segment remains", r.counts("Q"), "0/0")
@@ -198,7 +199,7 @@ func TestSegmentsAreAUnitOfWork(t *testing.T) {
 func TestLogicalOrderViolations(t *testing.T) {
 	t.Parallel()
 	r, c, h := groupRig(t)
-	put := func(change ...func(*PutReq)) string {
+	put := func(change ...func(*api.PutReq)) string {
 		reply := r.call(c, r.putReq(h, "xx", change...))
 		return fmt.Sprint(reply.CompCode, int(reply.Reason))
 	}
@@ -215,7 +216,7 @@ func TestLogicalOrderViolations(t *testing.T) {
 	check(t, "group abandoned", put(), warned+" 2241")
 	check(t, "after leaving logical order", put(), fmt.Sprint(mqi.MQCC_OK, 0))
 	r.put(c, h, "g", withFlags(inGroup))
-	reply := r.call(c, CloseReq{Handle: h})
+	reply := r.call(c, api.CloseReq{Handle: h})
 	check(t, "closed in the middle", fmt.Sprint(reply.CompCode, int(reply.Reason)), warned+" 2241")
 	check(t, "closed", r.get(c, h, 0), "2019")
 
@@ -224,19 +225,19 @@ func TestLogicalOrderViolations(t *testing.T) {
 	check(t, "another unit", r.get(c, h, logical), "2245")
 	tag := r.send(c, getReq(h, mqi.MQGMO_SYNCPOINT))
 	check(t, "after leaving logical order", fmt.Sprint(r.replies[tag].CompCode, int(r.replies[tag].Reason), r.texts[tag]), warned+" 2241g")
-	r.must(c, BackReq{})
+	r.must(c, api.BackReq{})
 	check(t, "browse", r.get(c, h, browse1st|logical), "g")
 	check(t, "browse without logical order", r.get(c, h, browseNxt), "2259")
-	check(t, "no handle", r.call(c, PutReq{OD: mqi.OD{ObjectName: "Q"}, MD: mqi.NewMD(), PMO: mqi.PMO{Options: mqi.MQPMO_LOGICAL_ORDER}}).Reason, mqi.MQRC_OPTIONS_ERROR)
-	for want, change := range map[string]func(*PutReq){
-		"2249": func(p *PutReq) { p.MD.MsgFlags = 1 << 7 },
-		"2250": func(p *PutReq) { p.MD.MsgSeqNumber = 0 },
-		"2251": func(p *PutReq) { p.MD.Offset = 5 },
-		"2252": func(p *PutReq) { p.MD.OriginalLength, p.MD.MsgFlags, p.MD.MsgType = -7, segment, mqi.MQMT_REPORT },
-		"2253": func(p *PutReq) { p.MD.MsgFlags, p.Body = segment, BodyRef{} },
-		"2029": func(p *PutReq) { p.MD.MsgType = 77 },
-		"2061": func(p *PutReq) { p.MD.Report = 0x00040000 },
-		"2027": func(p *PutReq) { p.MD.Report = mqi.MQRO_COA },
+	check(t, "no handle", r.call(c, api.PutReq{OD: mqi.OD{ObjectName: "Q"}, MD: mqi.NewMD(), PMO: mqi.PMO{Options: mqi.MQPMO_LOGICAL_ORDER}}).Reason, mqi.MQRC_OPTIONS_ERROR)
+	for want, change := range map[string]func(*api.PutReq){
+		"2249": func(p *api.PutReq) { p.MD.MsgFlags = 1 << 7 },
+		"2250": func(p *api.PutReq) { p.MD.MsgSeqNumber = 0 },
+		"2251": func(p *api.PutReq) { p.MD.Offset = 5 },
+		"2252": func(p *api.PutReq) { p.MD.OriginalLength, p.MD.MsgFlags, p.MD.MsgType = -7, segment, mqi.MQMT_REPORT },
+		"2253": func(p *api.PutReq) { p.MD.MsgFlags, p.Body = segment, BodyRef{} },
+		"2029": func(p *api.PutReq) { p.MD.MsgType = 77 },
+		"2061": func(p *api.PutReq) { p.MD.Report = 0x00040000 },
+		"2027": func(p *api.PutReq) { p.MD.Report = mqi.MQRO_COA },
 	} {
 		check(t, "put", put(change), failed+" "+want)
 	}
@@ -251,18 +252,18 @@ func TestBackoutRestoresGroupPosition(t *testing.T) {
 	}
 	const sync = logical | mqi.MQGMO_SYNCPOINT
 	check(t, "one", r.get(c, h, sync), "g1")
-	r.must(c, CommitReq{})
+	r.must(c, api.CommitReq{})
 	check(t, "two", r.get(c, h, sync), "g2")
 	check(t, "three", r.get(c, h, sync), "g3")
-	r.must(c, BackReq{})
+	r.must(c, api.BackReq{})
 	check(t, "two again", r.get(c, h, sync), "g2")
-	r.must(c, BackReq{})
-	put := func(flags int32) PutResult { return r.put(c, h, "p", withFlags(flags), inUnit) }
+	r.must(c, api.BackReq{})
+	put := func(flags int32) api.PutResult { return r.put(c, h, "p", withFlags(flags), inUnit) }
 	first := put(inGroup)
-	r.must(c, CommitReq{})
+	r.must(c, api.CommitReq{})
 	check(t, "second", put(inGroup).MsgSeqNumber, 2)
 	check(t, "third", put(inGroup).MsgSeqNumber, 3)
-	r.must(c, BackReq{})
+	r.must(c, api.BackReq{})
 	again := put(lastIn)
 	check(t, "second again", again.MsgSeqNumber, 2)
 	check(t, "the same group", again.GroupId, first.GroupId)
@@ -329,7 +330,7 @@ func TestLogicalOrderForAnyArrivalOrder(t *testing.T) {
 			if text == "2033" {
 				break
 			}
-			g := int(r.replies[tag].Result.(*GetResult).MD.GroupId[0])
+			g := int(r.replies[tag].Result.(*api.GetResult).MD.GroupId[0])
 			if len(got[g]) > 0 && last != g {
 				rt.Fatalf("group %d was interleaved with another", g)
 			}
@@ -361,11 +362,11 @@ func TestBrowseLock(t *testing.T) {
 	check(t, "invisible to a browse", r.get(d, g, browse1st), "two")
 	check(t, "invisible to a get", r.get(d, g, mqi.MQGMO_SYNCPOINT), "two")
 	check(t, "nothing else", r.get(d, g, 0), "2033")
-	r.must(d, BackReq{})
+	r.must(d, api.BackReq{})
 	check(t, "visible to its handle", r.get(c, h, mqi.MQGMO_BROWSE_MSG_UNDER_CURSOR|lock), "one")
 	check(t, "the lock follows the cursor", r.get(c, h, browseNxt|lock), "two")
 	check(t, "free again", r.get(d, g, browse1st), "one")
-	r.must(c, GetReq{Handle: h, GMO: mqi.GMO{Options: mqi.MQGMO_UNLOCK, MaxLength: -1}})
+	r.must(c, api.GetReq{Handle: h, GMO: mqi.GMO{Options: mqi.MQGMO_UNLOCK, MaxLength: -1}})
 	check(t, "unlocked", r.get(d, g, browseNxt), "two")
 	check(t, "no lock any more", r.get(c, h, mqi.MQGMO_UNLOCK), "2209")
 
@@ -375,7 +376,7 @@ func TestBrowseLock(t *testing.T) {
 	check(t, "the other", r.get(d, g, 0), "two")
 	tag := r.send(d, req)
 	check(t, "waits for the lock", r.answer(tag), "waiting")
-	r.must(c, CloseReq{Handle: h})
+	r.must(c, api.CloseReq{Handle: h})
 	check(t, "closing unlocks", r.answer(tag), "one")
 
 	h = r.open(c, "Q", inOut|mqi.MQOO_BROWSE)
@@ -393,16 +394,16 @@ func TestBrowseLock(t *testing.T) {
 func TestSelection(t *testing.T) {
 	t.Parallel()
 	r, c, h := groupRig(t)
-	colour := func(v string) func(*PutReq) {
-		return func(p *PutReq) {
+	colour := func(v string) func(*api.PutReq) {
+		return func(p *api.PutReq) {
 			p.Props = append(p.Props, mqi.Property{Name: "colour", Type: 's', Value: []byte(v)},
 				mqi.Property{Name: "usr.weight", Type: 'i', Value: []byte{0, 0, 0, 0, 0, 0, 0, byte(len(v))}})
 		}
 	}
 	open := func(text string, options int32) Reply {
-		return r.call(c, OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: options, Selection: text})
+		return r.call(c, api.OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: options, Selection: text})
 	}
-	red := open("colour = 'red' AND weight = 3", in|mqi.MQOO_BROWSE).Result.(OpenResult).Handle
+	red := open("colour = 'red' AND weight = 3", in|mqi.MQOO_BROWSE).Result.(api.OpenResult).Handle
 	req := getReq(red, mqi.MQGMO_WAIT)
 	req.GMO.WaitInterval = mqi.MQWI_UNLIMITED
 	tag := r.send(c, req)
@@ -416,11 +417,11 @@ func TestSelection(t *testing.T) {
 	check(t, "browsed", r.get(c, red, browse1st)+r.get(c, red, browseNxt)+r.get(c, red, browseNxt), "red2red32033")
 	r.crash()
 	c = r.connect(1, "app")
-	red = open("usr.colour LIKE 'r%' AND Root.MQMD.Priority < 5 AND Root.MQMD.Persistence = 1", in).Result.(OpenResult).Handle
+	red = open("usr.colour LIKE 'r%' AND Root.MQMD.Priority < 5 AND Root.MQMD.Persistence = 1", in).Result.(api.OpenResult).Handle
 	check(t, "by the descriptor", r.get(c, red, 0), "red3")
 	check(t, "no more", r.get(c, red, 0), "2033")
 	id := r.put(c, r.open(c, "Q", out), "id").MsgId
-	one := open(fmt.Sprintf(`Root.MQMD.MsgId = "0x%x" AND JMSPriority = 0 AND JMSDeliveryMode = 'NON_PERSISTENT' AND Root.MQMD.PutDate = '20260504'`, id), in).Result.(OpenResult).Handle
+	one := open(fmt.Sprintf(`Root.MQMD.MsgId = "0x%x" AND JMSPriority = 0 AND JMSDeliveryMode = 'NON_PERSISTENT' AND Root.MQMD.PutDate = '20260504'`, id), in).Result.(api.OpenResult).Handle
 	check(t, "by the identifier", r.get(c, one, 0), "id")
 	check(t, "invalid selector", open("colour == 1", in).Reason, mqi.MQRC_SELECTOR_SYNTAX_ERROR)
 	check(t, "too long", open(strings.Repeat("x", 10241), in).Reason, mqi.MQRC_SELECTION_STRING_ERROR)
@@ -434,7 +435,7 @@ func TestExpiredGroupIsNotComplete(t *testing.T) {
 	t.Parallel()
 	r, c, h := groupRig(t)
 	r.put(c, h, "g1", groupAt(1, 1, 0, inGroup))
-	r.put(c, h, "g2", groupAt(1, 2, 0, lastIn), func(p *PutReq) { p.MD.Expiry = 10 })
+	r.put(c, h, "g2", groupAt(1, 2, 0, lastIn), func(p *api.PutReq) { p.MD.Expiry = 10 })
 	check(t, "complete", r.get(c, h, browse1st|allMsgs), "g1")
 	r.after(2 * time.Second)
 	check(t, "incomplete", r.get(c, h, browse1st|allMsgs), "2033")

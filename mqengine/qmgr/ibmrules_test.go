@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -84,7 +85,7 @@ func TestWaitingGets_SpecificBeforeGeneral(t *testing.T) {
 		return r.send(c, req)
 	}
 	general, specific := wait(mqi.MsgId{}), wait(id)
-	r.put(c, r.open(c, "Q", out), "reply", func(p *PutReq) { p.MD.CorrelId = id })
+	r.put(c, r.open(c, "Q", out), "reply", func(p *api.PutReq) { p.MD.CorrelId = id })
 	check(t, "specific", r.answer(specific), "reply")
 	check(t, "general", r.answer(general), "waiting")
 }
@@ -133,7 +134,7 @@ func TestDefaults_AreThoseAtTheTimeOfThePut(t *testing.T) {
 		h := r.open(c, name, out)
 		r.define("ALTER " + noun + "(" + name + ") DEFPSIST(YES) DEFPRTY(7)")
 		r.put(c, h, "x")
-		md := r.must(c, getReq(r.open(c, "Q", in), 0)).Result.(*GetResult).MD
+		md := r.must(c, getReq(r.open(c, "Q", in), 0)).Result.(*api.GetResult).MD
 		check(t, name+": persistence", md.Persistence, mqi.MQPER_PERSISTENT)
 		check(t, name+": priority", md.Priority, 7)
 	}
@@ -143,6 +144,6 @@ func TestPut1_IsNotFixed(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.define("DEFINE QLOCAL(Q) CLUSTER(C1) DEFBIND(OPEN)")
-	r.put(r.connect(1, "app"), 0, "x", func(p *PutReq) { p.OD.ObjectName = "Q" })
+	r.put(r.connect(1, "app"), 0, "x", func(p *api.PutReq) { p.OD.ObjectName = "Q" })
 	check(t, "binding", r.m.catalog.localQueue("Q").next(headOfQueue).bind, bindNotFixed)
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/object"
@@ -161,7 +162,7 @@ func TestCapExpry(t *testing.T) {
 	c := r.connect(1, "app")
 	expiry := func(name string, asked int32) int32 {
 		h := r.open(c, name, out)
-		r.put(c, h, "m", func(p *PutReq) {
+		r.put(c, h, "m", func(p *api.PutReq) {
 			if asked != 0 {
 				p.MD.Expiry = asked
 			}
@@ -172,8 +173,8 @@ func TestCapExpry(t *testing.T) {
 		}
 		g := r.open(c, base, in)
 		reply := r.must(c, getReq(g, 0))
-		r.must(c, CloseReq{Handle: g})
-		return reply.Result.(*GetResult).MD.Expiry
+		r.must(c, api.CloseReq{Handle: g})
+		return reply.Result.(*api.GetResult).MD.Expiry
 	}
 	check(t, "unlimited becomes the cap", expiry("Q", 0), 100)
 	check(t, "longer becomes the cap", expiry("Q", 5000), 100)

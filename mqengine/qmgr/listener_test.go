@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -25,7 +26,7 @@ func (r *rig) sendCommand(text string) uint64 {
 	if r.m.sessions.conns[9999] == nil {
 		r.connect(9999, "mqsc")
 	}
-	return r.send(9999, CommandReq{Command: cmd})
+	return r.send(9999, api.CommandReq{Command: cmd})
 }
 
 func (r *rig) result(tag uint64) string {

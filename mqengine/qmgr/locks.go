@@ -1,6 +1,7 @@
 package qmgr
 
 import (
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -38,7 +39,7 @@ func (qs *queues) unlockCall(fx *Effects, c *conn, tag uint64, h *handle, gmo *m
 	case !qs.unlock(fx, h):
 		c.fail(fx, tag, mqi.MQRC_NO_MSG_LOCKED)
 	default:
-		c.ok(fx, tag, &GetResult{MD: mqi.NewMD(), ResolvedQName: h.queue.name})
+		c.ok(fx, tag, &api.GetResult{MD: mqi.NewMD(), ResolvedQName: h.queue.name})
 	}
 }
 

@@ -4,11 +4,12 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/internal/amqp/call"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-var openTemporary = &call.Open{OpenReq: OpenReq{Options: mqi.MQOO_INPUT_AS_Q_DEF}, Temporary: true}
+var openTemporary = &call.Open{OpenReq: api.OpenReq{Options: mqi.MQOO_INPUT_AS_Q_DEF}, Temporary: true}
 
 func TestTemporaryQueue_SortsNoQueues(t *testing.T) {
 	t.Parallel()
@@ -26,7 +27,7 @@ func TestReaderList_GrowsInPlaceAndKeepsOldSamples(t *testing.T) {
 	r := newRig(t)
 	r.define("DEFINE QLOCAL(Q)")
 	q := r.m.catalog.queues["Q"]
-	arrays := map[*Reader]bool{}
+	arrays := map[*api.Reader]bool{}
 	for c := range ConnID(64) {
 		r.open(r.connect(c+1, fmt.Sprint(c+1)), "Q", out)
 		r.open(c+1, "Q", in)
@@ -50,7 +51,7 @@ func TestReaderList_GrowsInPlaceAndKeepsOldSamples(t *testing.T) {
 
 // BenchmarkManyHandles measures one open and its close among many.
 func BenchmarkManyHandles(b *testing.B) {
-	for name, open := range map[string]Request{"temporary": openTemporary, "readers": OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: in}} {
+	for name, open := range map[string]api.Request{"temporary": openTemporary, "readers": api.OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: in}} {
 		for _, count := range []ConnID{512, 4096} {
 			b.Run(fmt.Sprint(name, "=", count), func(b *testing.B) {
 				r := newRig(b)

@@ -5,11 +5,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-func correlated(text string) func(*PutReq) {
-	return func(req *PutReq) {
+func correlated(text string) func(*api.PutReq) {
+	return func(req *api.PutReq) {
 		copy(req.MD.CorrelId[:], text)
 		req.Props = []mqi.Property{{Name: correlationProperty, Type: 's', Value: []byte(text)}}
 	}
@@ -24,10 +25,10 @@ func TestSelection_FindsACorrelationIDWithoutAScan(t *testing.T) {
 		r.put(1, 1, "old", correlated(fmt.Sprint(jmsPrefix, i)))
 	}
 	plain := mqi.MsgId{'o', 'k'}
-	inDescriptor := func(req *PutReq) { req.MD.CorrelId = plain }
+	inDescriptor := func(req *api.PutReq) { req.MD.CorrelId = plain }
 	for _, tt := range []struct {
 		selector string
-		change   func(*PutReq)
+		change   func(*api.PutReq)
 	}{
 		{"JMSCorrelationID = '" + jmsPrefix + "new'", correlated(jmsPrefix + "new")},
 		{"JMSPriority >= 0 AND ('short' = JMSCorrelationID)", correlated("short")},
@@ -47,7 +48,7 @@ func TestSelection_ScansWhereTheIndexDoesNotHelp(t *testing.T) {
 	for range 2 * maxIndexSteps {
 		r.put(1, 1, "a", correlated("a"))
 	}
-	r.put(1, 1, "urgent", correlated("a"), func(req *PutReq) { req.MD.MsgType = mqi.MQMT_REPLY })
+	r.put(1, 1, "urgent", correlated("a"), func(req *api.PutReq) { req.MD.MsgType = mqi.MQMT_REPLY })
 	r.put(1, 1, "b", correlated("b"))
 	browser, seen := r.reader("JMSCorrelationID = 'a'"), ""
 	for range 2*maxIndexSteps + 2 {

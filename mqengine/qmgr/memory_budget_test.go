@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -14,7 +15,7 @@ const oneMiB = "ALTER QMGR CUSTOM('NPMEMORY(1)')"
 // tenth returns a text of which ten fit in oneMiB.
 func tenth(n int) string { return fmt.Sprintf("%100000d", n) }
 
-func nonpersistent(req *PutReq) { req.MD.Persistence = mqi.MQPER_NOT_PERSISTENT }
+func nonpersistent(req *api.PutReq) { req.MD.Persistence = mqi.MQPER_NOT_PERSISTENT }
 
 func wantRefusal(t *testing.T, got Reply, reason mqi.Reason, limit string) {
 	t.Helper()
@@ -35,15 +36,15 @@ func TestMemory_PutsAreRefusedAtTheBudget(t *testing.T) {
 		r.put(c, h, tenth(i), inUnit)
 	}
 	wantRefusal(t, r.call(c, r.putReq(h, tenth(0))), mqi.MQRC_Q_SPACE_NOT_AVAILABLE, "1 MiB")
-	inProperty := func(req *PutReq) { req.Props = []mqi.Property{{Name: "p", Value: []byte(tenth(0))}} }
+	inProperty := func(req *api.PutReq) { req.Props = []mqi.Property{{Name: "p", Value: []byte(tenth(0))}} }
 	wantRefusal(t, r.call(c, r.putReq(h, "x", inProperty)), mqi.MQRC_Q_SPACE_NOT_AVAILABLE, "1 MiB")
 	r.put(c, h, tenth(0), persistent)
 	r.must(c, getReq(h, 0))
 	r.put(c, h, tenth(0))
 	r.define("ALTER QMGR CUSTOM('NPMEMORY(2)')")
 	r.put(c, h, tenth(0))
-	r.must(c, BackReq{})
-	r.must(c, CloseReq{Handle: h})
+	r.must(c, api.BackReq{})
+	r.must(c, api.CloseReq{Handle: h})
 	r.define("DELETE QLOCAL(Q) PURGE")
 	check(t, "memory in use", r.m.queues.memory, 0)
 	for _, bad := range []string{"0", "-1", "1GB", "", "99999999999999999999"} {
@@ -57,7 +58,7 @@ func TestMemory_CountsLargePropertiesOfPersistentMessages(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.define("DEFINE QLOCAL(Q)", oneMiB)
-	inProperty := func(req *PutReq) { req.Props = []mqi.Property{{Name: "p", Value: []byte(tenth(0))}} }
+	inProperty := func(req *api.PutReq) { req.Props = []mqi.Property{{Name: "p", Value: []byte(tenth(0))}} }
 	c := r.connect(7, "app")
 	h := r.open(c, "Q", in|out)
 	for range 10 {
@@ -85,7 +86,7 @@ func TestPut_RefusalNamesItsLimit(t *testing.T) {
 	wantRefusal(t, r.call(c, r.putReq(h, tenth(0))), mqi.MQRC_MSG_TOO_BIG_FOR_Q_MGR, "MAXMSGL(60000)")
 	wantRefusal(t, r.call(c, r.putReq(h, longText())), mqi.MQRC_MSG_TOO_BIG_FOR_Q, "MAXMSGL(1000)")
 	r.step(Space{Room: 10_000})
-	inSegments := func(req *PutReq) { req.MD.MsgFlags = mqi.MQMF_SEGMENTATION_ALLOWED }
+	inSegments := func(req *api.PutReq) { req.MD.MsgFlags = mqi.MQMF_SEGMENTATION_ALLOWED }
 	wantRefusal(t, r.call(c, r.putReq(h, longText(), persistent, inSegments)), mqi.MQRC_Q_SPACE_NOT_AVAILABLE, "reserve")
 	r.define("ALTER QLOCAL(Q) MAXDEPTH(1)")
 	wantRefusal(t, r.call(c, r.putReq(h, "x")), mqi.MQRC_Q_FULL, "MAXDEPTH(1)")
@@ -144,7 +145,7 @@ func TestMemory_MoveLeavesAFullMemberAndReturnsFromOne(t *testing.T) {
 	}
 	qm2.ok(oneMiB, "ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	qm3.ok(oneMiB)
-	check(t, "moved", len(qm2.move(MoveReq{}).Moved), 30)
+	check(t, "moved", len(qm2.move(api.MoveReq{}).Moved), 30)
 	w.pass(time.Minute)
 	check(t, "depths", depths("DCQ1", qm2, qm3), "19 11")
 }

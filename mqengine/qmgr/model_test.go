@@ -10,6 +10,7 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -303,7 +304,7 @@ func (x *modelRun) doGet(t *rapid.T) {
 		return
 	}
 	reply := x.replies[tag]
-	if x.answer(tag) != want.text || reply.Result.(*GetResult).MD.BackoutCount != want.backouts {
+	if x.answer(tag) != want.text || reply.Result.(*api.GetResult).MD.BackoutCount != want.backouts {
 		t.Fatalf("%s: got %s, want %s with %d backouts", how, x.answer(tag), want.text, want.backouts)
 	}
 	switch how {
@@ -340,13 +341,13 @@ func TestMachineAgainstModel(t *testing.T) {
 			"time": func(*rapid.T) { x.advanceSecond() },
 			"commit": func(rt *rapid.T) {
 				c, _ := x.drawWhere(rt)
-				x.must(c, CommitReq{})
+				x.must(c, api.CommitReq{})
 				x.commit(c)
 				x.advanceSecond()
 			},
 			"back": func(rt *rapid.T) {
 				c, _ := x.drawWhere(rt)
-				x.must(c, BackReq{})
+				x.must(c, api.BackReq{})
 				x.backout(c)
 				x.advanceSecond()
 			},

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/internal/amqp/call"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -30,7 +31,7 @@ func (n *netNode) putTo(queue string) mqi.Reason {
 	h, reason := n.open(queue, mqi.MQOO_OUTPUT)
 	if reason == mqi.MQRC_NONE {
 		_, reason = n.put(h, "text", true)
-		n.call(CloseReq{Handle: h})
+		n.call(api.CloseReq{Handle: h})
 	}
 	return reason
 }

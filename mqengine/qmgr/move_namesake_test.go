@@ -3,6 +3,8 @@ package qmgr
 import (
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/mqengine/api"
 )
 
 // A moved message is routed again if its channel fails, and if its target is disabled before it arrives. Neither time may
@@ -22,7 +24,7 @@ func TestMove_NeverReachesANamesake(t *testing.T) {
 		}
 		w.pass(time.Second)
 		qm2.ok("STOP CHANNEL(TO.QM3)")
-		if res := qm2.moveAll(MoveReq{From: "DCQ1", Run: 7}); res.Fate.Transit != 4 {
+		if res := qm2.moveAll(api.MoveReq{From: "DCQ1", Run: 7}); res.Fate.Transit != 4 {
 			t.Fatalf("%s: moved %+v", fault, res)
 		}
 		if fault == "the target is disabled" {

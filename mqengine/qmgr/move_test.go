@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -38,11 +39,11 @@ func (n *netNode) mustOpen(q string, options int32) uint32 {
 	return h
 }
 
-func (n *netNode) mustPut(h uint32, text string, change func(*PutReq)) PutResult {
+func (n *netNode) mustPut(h uint32, text string, change func(*api.PutReq)) api.PutResult {
 	n.net.t.Helper()
 	n.lastBody++
 	n.bodies[n.lastBody] = []byte(text)
-	req := PutReq{Handle: h, MD: mqi.NewMD(), Body: BodyRef{ID: n.lastBody, Len: len(text)}}
+	req := api.PutReq{Handle: h, MD: mqi.NewMD(), Body: BodyRef{ID: n.lastBody, Len: len(text)}}
 	if change != nil {
 		change(&req)
 	}
@@ -50,10 +51,10 @@ func (n *netNode) mustPut(h uint32, text string, change func(*PutReq)) PutResult
 	if r.Reason != mqi.MQRC_NONE {
 		n.net.t.Fatalf("put %s: %v", text, r.Reason)
 	}
-	return r.Result.(PutResult)
+	return r.Result.(api.PutResult)
 }
 
-func (n *netNode) move(req MoveReq) *MoveResult {
+func (n *netNode) move(req api.MoveReq) *api.MoveResult {
 	n.net.t.Helper()
 	if req.From == "" {
 		req.From = "DCQ1"
@@ -65,13 +66,13 @@ func (n *netNode) move(req MoveReq) *MoveResult {
 	if r.Reason != mqi.MQRC_NONE {
 		n.net.t.Fatalf("move: %v", r.Reason)
 	}
-	return r.Result.(*MoveResult)
+	return r.Result.(*api.MoveResult)
 }
 
 func TestMoveEmptiesTheQueueExactlyOnce(t *testing.T) {
 	t.Parallel()
 	w, qm2, qm3 := stranded(t, 120, "PUT(DISABLED)")
-	var req MoveReq
+	var req api.MoveReq
 	var units []int
 	for more := true; more; {
 		res := qm2.move(req)
@@ -104,15 +105,15 @@ func TestMoveKeepsTheMessage(t *testing.T) {
 	t.Parallel()
 	w, qm2, qm3 := stranded(t, 0, "")
 	h := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_NOT_FIXED)
-	put := qm2.mustPut(h, "x", func(p *PutReq) {
+	put := qm2.mustPut(h, "x", func(p *api.PutReq) {
 		p.MD.Priority, p.MD.Expiry, p.MD.CorrelId, p.MD.ReplyToQ = 7, 1000, mqi.MsgId{9}, "ANSWERS"
 		p.Props = []mqi.Property{{Name: "colour", Type: 's', Value: []byte("red")}}
 	})
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.pass(10 * time.Second)
-	qm2.move(MoveReq{})
+	qm2.move(api.MoveReq{})
 	w.pass(0)
-	got := qm3.call(getReq(qm3.mustOpen("DCQ1", in), 0)).Result.(*GetResult)
+	got := qm3.call(getReq(qm3.mustOpen("DCQ1", in), 0)).Result.(*api.GetResult)
 	check(t, "MsgId", got.MD.MsgId, put.MsgId)
 	check(t, "CorrelId", got.MD.CorrelId, mqi.MsgId{9})
 	check(t, "put time", got.MD.PutDateTime, put.PutDateTime)
@@ -132,22 +133,22 @@ func TestMoveSkipsUnmovableMessages(t *testing.T) {
 	get := qm2.mustOpen("DCQ1", in)
 	poison := qm2.mustPut(free, "poison", nil)
 	qm2.call(getReq(get, mqi.MQGMO_SYNCPOINT))
-	qm2.call(BackReq{})
+	qm2.call(api.BackReq{})
 	qm2.mustPut(bound, "bound", nil)
-	addressed := qm2.call(PutReq{OD: mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM2"}, MD: mqi.NewMD()})
+	addressed := qm2.call(api.PutReq{OD: mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM2"}, MD: mqi.NewMD()})
 	check(t, "addressed put", addressed.Reason, mqi.MQRC_NONE)
 	returned := qm2.mustPut(free, "returned", nil)
-	qm2.mustPut(free, "segment", func(p *PutReq) { p.MD.MsgFlags = mqi.MQMF_SEGMENT })
-	qm2.mustPut(free, "half a group", func(p *PutReq) { p.MD.MsgFlags = mqi.MQMF_MSG_IN_GROUP })
+	qm2.mustPut(free, "segment", func(p *api.PutReq) { p.MD.MsgFlags = mqi.MQMF_SEGMENT })
+	qm2.mustPut(free, "half a group", func(p *api.PutReq) { p.MD.MsgFlags = mqi.MQMF_MSG_IN_GROUP })
 	qm2.mustPut(free, "goes", nil)
 	qm2.mustPut(free, "uncommitted", inUnit)
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.pass(time.Second)
-	key := MoveKey{MsgId: returned.MsgId, CorrelId: returned.CorrelId, PutDateTime: returned.PutDateTime}
-	dry := qm2.move(MoveReq{Skip: []MoveKey{key}, DryRun: true})
+	key := api.MoveKey{MsgId: returned.MsgId, CorrelId: returned.CorrelId, PutDateTime: returned.PutDateTime}
+	dry := qm2.move(api.MoveReq{Skip: []api.MoveKey{key}, DryRun: true})
 	check(t, "planned", len(dry.Moved), 1)
 	check(t, "depth after a dry run", dry.Depth, 8)
-	res := qm2.move(MoveReq{Skip: []MoveKey{key}})
+	res := qm2.move(api.MoveReq{Skip: []api.MoveKey{key}})
 	check(t, "moved", len(res.Moved), 1)
 	check(t, "poison", res.Poison, 1)
 	check(t, "bound", res.Bound, 1)
@@ -161,7 +162,7 @@ func TestMoveSkipsUnmovableMessages(t *testing.T) {
 	w.pass(time.Second)
 	check(t, "arrived", fmt.Sprint(qm3.texts("DCQ1")), "[goes]")
 	check(t, "poison stays", poison.MsgId, qm2.m.catalog.localQueue("DCQ1").next(headOfQueue).md.MsgId)
-	even := qm2.move(MoveReq{Skip: []MoveKey{key}, EvenIfBound: true})
+	even := qm2.move(api.MoveReq{Skip: []api.MoveKey{key}, EvenIfBound: true})
 	check(t, "even if bound", len(even.Moved), 1)
 	w.pass(time.Second)
 	check(t, "arrived", fmt.Sprint(qm3.texts("DCQ1")), "[goes bound]")
@@ -172,16 +173,16 @@ func TestMoveTakesWholeGroups(t *testing.T) {
 	w, qm2, qm3 := stranded(t, 3, "")
 	h, other := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_NOT_FIXED), qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_NOT_FIXED)
 	for i, flags := range []int32{mqi.MQMF_MSG_IN_GROUP, mqi.MQMF_MSG_IN_GROUP, mqi.MQMF_LAST_MSG_IN_GROUP} {
-		qm2.mustPut(h, fmt.Sprint("g", i+1), func(p *PutReq) { p.MD.MsgFlags, p.PMO.Options = flags, mqi.MQPMO_LOGICAL_ORDER })
+		qm2.mustPut(h, fmt.Sprint("g", i+1), func(p *api.PutReq) { p.MD.MsgFlags, p.PMO.Options = flags, mqi.MQPMO_LOGICAL_ORDER })
 		qm2.mustPut(other, fmt.Sprint("between", i), nil)
 	}
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.pass(time.Second)
-	res := qm2.move(MoveReq{Max: 5})
+	res := qm2.move(api.MoveReq{Max: 5})
 	check(t, "the group does not fit any more", len(res.Moved), 3)
-	res = qm2.move(MoveReq{Max: 5, After: res.Next, Until: res.Horizon})
+	res = qm2.move(api.MoveReq{Max: 5, After: res.Next, Until: res.Horizon})
 	check(t, "the group and the messages between its members", len(res.Moved), 5)
-	res = qm2.move(MoveReq{Max: 5, After: res.Next, Until: res.Horizon})
+	res = qm2.move(api.MoveReq{Max: 5, After: res.Next, Until: res.Horizon})
 	check(t, "the rest", len(res.Moved), 1)
 	w.pass(time.Second)
 	check(t, "left", len(qm2.texts("DCQ1")), 0)
@@ -191,7 +192,7 @@ func TestMoveTakesWholeGroups(t *testing.T) {
 func TestMoveStopsIfTheLocalInstanceIsChosen(t *testing.T) {
 	t.Parallel()
 	w, qm2, _ := stranded(t, 10, "")
-	res := qm2.move(MoveReq{})
+	res := qm2.move(api.MoveReq{})
 	check(t, "the local instance is preferred", res.Stopped, stoppedLanded)
 	check(t, "nothing moved", len(res.Moved), 0)
 	check(t, "cursor unchanged", res.Next.Valid, false)
@@ -203,11 +204,11 @@ func TestMoveStopsIfTheLocalInstanceIsChosen(t *testing.T) {
 		qm2.mustPut(h, fmt.Sprint("both ", i), nil)
 	}
 	before := len(qm2.texts("DCQ1"))
-	res = qm2.move(MoveReq{})
+	res = qm2.move(api.MoveReq{})
 	check(t, "equally good instances", res.Stopped, stoppedLanded)
 	check(t, "the whole unit is backed out", len(res.Moved)+before-res.Depth, 0)
 	qm2.ok("ALTER QLOCAL(DCQ1) GET(DISABLED) PUT(DISABLED)")
-	check(t, "get inhibited", qm2.move(MoveReq{}).Reason, mqi.MQRC_GET_INHIBITED)
+	check(t, "get inhibited", qm2.move(api.MoveReq{}).Reason, mqi.MQRC_GET_INHIBITED)
 }
 
 func TestMoveWithoutAnInstance(t *testing.T) {
@@ -215,21 +216,21 @@ func TestMoveWithoutAnInstance(t *testing.T) {
 	w, qm2, qm3 := stranded(t, 10, "PUT(DISABLED)")
 	qm3.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.pass(time.Second)
-	res := qm2.move(MoveReq{})
+	res := qm2.move(api.MoveReq{})
 	check(t, "stopped", res.Stopped, stoppedNoInstance)
 	check(t, "reason", res.Reason, mqi.MQRC_CLUSTER_PUT_INHIBITED)
 	check(t, "depth", res.Depth, 10)
 	qm2.ok("DEFINE QLOCAL(PRIVATE)")
-	check(t, "not in a cluster", qm2.move(MoveReq{From: "PRIVATE"}).Stopped, stoppedNoInstance)
-	check(t, "no such queue", qm2.call(MoveReq{From: "NONE", Max: 1}).Reason, mqi.MQRC_UNKNOWN_OBJECT_NAME)
-	for _, req := range []MoveReq{
+	check(t, "not in a cluster", qm2.move(api.MoveReq{From: "PRIVATE"}).Stopped, stoppedNoInstance)
+	check(t, "no such queue", qm2.call(api.MoveReq{From: "NONE", Max: 1}).Reason, mqi.MQRC_UNKNOWN_OBJECT_NAME)
+	for _, req := range []api.MoveReq{
 		{Max: 0}, {Max: -1}, {Max: maxMoveUnit + 1},
 		{Max: 1, Group: -1}, {Max: 1, Group: maxMoveUnit + 1}, {Max: 1, Group: math.MaxInt32, DryRun: true},
 	} {
 		req.From = "DCQ1"
 		check(t, fmt.Sprint(req.Max, " and ", req.Group), qm2.call(req).Reason, mqi.MQRC_OPTIONS_ERROR)
 	}
-	check(t, "maximum sizes", qm2.call(MoveReq{From: "DCQ1", Max: maxMoveUnit, Group: maxMoveUnit}).Reason, mqi.MQRC_NONE)
+	check(t, "maximum sizes", qm2.call(api.MoveReq{From: "DCQ1", Max: maxMoveUnit, Group: maxMoveUnit}).Reason, mqi.MQRC_NONE)
 }
 
 func TestMoveStopsAtAFullTransmissionQueue(t *testing.T) {
@@ -239,7 +240,7 @@ func TestMoveStopsAtAFullTransmissionQueue(t *testing.T) {
 	w.pass(time.Second)
 	qm2.ok("ALTER QLOCAL(SYSTEM.CLUSTER.TRANSMIT.QUEUE) MAXDEPTH(8)")
 	free := 8 - qm2.m.catalog.localQueue(sharedTransmitQ).depth
-	res := qm2.move(MoveReq{})
+	res := qm2.move(api.MoveReq{})
 	check(t, "reason", res.Reason, mqi.MQRC_Q_FULL)
 	check(t, "moved", len(res.Moved), free)
 	check(t, "depth", res.Depth, 20-free)
@@ -247,7 +248,7 @@ func TestMoveStopsAtAFullTransmissionQueue(t *testing.T) {
 	qm2.ok("ALTER QLOCAL(SYSTEM.CLUSTER.TRANSMIT.QUEUE) MAXDEPTH(1000)")
 	qm3.start()
 	w.pass(5 * time.Minute)
-	res = qm2.move(MoveReq{After: res.Next, Until: res.Horizon})
+	res = qm2.move(api.MoveReq{After: res.Next, Until: res.Horizon})
 	check(t, "the rest", len(res.Moved), 20-free)
 	w.pass(time.Minute)
 	check(t, "arrived", len(qm3.texts("DCQ1")), 20)
@@ -258,14 +259,14 @@ func TestMoveIsBounded(t *testing.T) {
 	w, qm2, _ := stranded(t, 0, "MAXDEPTH(100000)")
 	h := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_ON_OPEN)
 	for range moveScan + 10 {
-		qm2.mustPut(h, "", func(p *PutReq) { p.MD.Persistence, p.Body = mqi.MQPER_NOT_PERSISTENT, BodyRef{} })
+		qm2.mustPut(h, "", func(p *api.PutReq) { p.MD.Persistence, p.Body = mqi.MQPER_NOT_PERSISTENT, BodyRef{} })
 	}
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.pass(time.Second)
-	res := qm2.move(MoveReq{})
+	res := qm2.move(api.MoveReq{})
 	check(t, "scanned", res.Bound, moveScan)
 	check(t, "more", res.More, true)
-	res = qm2.move(MoveReq{After: res.Next, Until: res.Horizon})
+	res = qm2.move(api.MoveReq{After: res.Next, Until: res.Horizon})
 	check(t, "the rest", res.Bound, 10)
 	check(t, "more", res.More, false)
 }
@@ -285,7 +286,7 @@ func TestMoveGeneratesNoReports(t *testing.T) {
 	w, qm2, qm3 := stranded(t, 0, "")
 	qm2.ok("DEFINE QLOCAL(ANSWERS)")
 	h := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_NOT_FIXED)
-	qm2.mustPut(h, "x", func(p *PutReq) {
+	qm2.mustPut(h, "x", func(p *api.PutReq) {
 		p.MD.Report, p.MD.ReplyToQ = mqi.MQRO_COA|mqi.MQRO_COD, "ANSWERS"
 	})
 	feedback := func() string {
@@ -299,7 +300,7 @@ func TestMoveGeneratesNoReports(t *testing.T) {
 	check(t, "at QM2", feedback(), fmt.Sprint([]int32{mqi.MQFB_COA}))
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.pass(time.Second)
-	check(t, "moved", len(qm2.move(MoveReq{}).Moved), 1)
+	check(t, "moved", len(qm2.move(api.MoveReq{}).Moved), 1)
 	w.pass(time.Second)
 	check(t, "at QM3", feedback(), fmt.Sprint([]int32{mqi.MQFB_COA}))
 	qm3.call(getReq(qm3.mustOpen("DCQ1", in), 0))
@@ -322,7 +323,7 @@ func TestMoveCountsSkippedMessagesOnce(t *testing.T) {
 	w.pass(time.Second)
 	waiting := qm2.m.catalog.localQueue(sharedTransmitQ).depth
 	bound, moved := 0, 0
-	req := MoveReq{}
+	req := api.MoveReq{}
 	for room := 1; room < 20 && (req.Until == 0 || moved < 6); room++ {
 		qm2.ok(fmt.Sprintf("ALTER QLOCAL(SYSTEM.CLUSTER.TRANSMIT.QUEUE) MAXDEPTH(%d)", waiting+room))
 		res := qm2.move(req)
@@ -345,7 +346,7 @@ func TestMovedMessageIsNotFixed(t *testing.T) {
 	qm3.cutLinks()
 	w.pass(2 * time.Second)
 	qm3.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
-	res := qm2.move(MoveReq{})
+	res := qm2.move(api.MoveReq{})
 	check(t, "moved", len(res.Moved), 5)
 	w.pass(10 * time.Second)
 	delete(w.cut, "QM3>QM2")

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -27,14 +28,14 @@ func TestMove_GroupArrivesWholeOrReturns(t *testing.T) {
 			w, _, qm2, qm3 := threeMembers(t)
 			h := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_NOT_FIXED)
 			for i, flags := range []int32{mqi.MQMF_MSG_IN_GROUP, mqi.MQMF_MSG_IN_GROUP, mqi.MQMF_LAST_MSG_IN_GROUP} {
-				qm2.mustPut(h, test.texts[i], func(p *PutReq) {
+				qm2.mustPut(h, test.texts[i], func(p *api.PutReq) {
 					p.MD.MsgFlags, p.MD.Persistence, p.PMO.Options = flags, mqi.MQPER_PERSISTENT, mqi.MQPMO_LOGICAL_ORDER
 				})
 			}
 			qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 			w.pass(time.Second)
 			qm2.ok("STOP CHANNEL(TO.QM3)") // so that QM3 changes while the messages are in transit
-			check(t, "in transit", qm2.moveAll(MoveReq{From: "DCQ1", Run: 7}).Fate.Transit, 3)
+			check(t, "in transit", qm2.moveAll(api.MoveReq{From: "DCQ1", Run: 7}).Fate.Transit, 3)
 			qm3.ok("ALTER QLOCAL(DCQ1) " + test.target)
 			qm2.ok("START CHANNEL(TO.QM3)")
 			w.pass(time.Second)
@@ -45,7 +46,7 @@ func TestMove_GroupArrivesWholeOrReturns(t *testing.T) {
 			// An earlier refusal does not affect the next attempt.
 			qm3.ok("ALTER QLOCAL(DCQ1) MAXDEPTH(10) MAXMSGL(10000)", "DISPLAY CHSTATUS(*) SAVED")
 			w.pass(time.Second)
-			qm2.moveAll(MoveReq{From: "DCQ1", Run: 8})
+			qm2.moveAll(api.MoveReq{From: "DCQ1", Run: 8})
 			w.pass(time.Second)
 			check(t, "at the target in the end", len(qm3.texts("DCQ1")), 3)
 		})
@@ -56,7 +57,7 @@ func TestMove_LeavesTheLastTenthOfTheTarget(t *testing.T) {
 	t.Parallel()
 	w, qm2, qm3 := stranded(t, 25, "PUT(DISABLED)")
 	qm3.mqsc("ALTER QLOCAL(DCQ1) MAXDEPTH(20)")
-	qm2.move(MoveReq{})
+	qm2.move(api.MoveReq{})
 	w.pass(time.Minute)
 	check(t, "depths", depths("DCQ1", qm2, qm3), "7 18")
 }

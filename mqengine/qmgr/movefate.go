@@ -25,12 +25,12 @@ const (
 
 // moveRuns holds the outcome counters of recent redistributions. order lists their ids, oldest first.
 type moveRuns struct {
-	byID  map[uint64]*MoveFate
+	byID  map[uint64]*api.MoveFate
 	order []uint64
 }
 
 // of returns the counters of a run, or nil if it is not tracked. With create it starts tracking the run.
-func (r *moveRuns) of(run uint64, create bool) *MoveFate {
+func (r *moveRuns) of(run uint64, create bool) *api.MoveFate {
 	if f := r.byID[run]; f != nil || run == 0 || !create {
 		return f
 	}
@@ -39,16 +39,16 @@ func (r *moveRuns) of(run uint64, create bool) *MoveFate {
 		r.order = append(r.order[:0], r.order[1:]...)
 	}
 	if r.byID == nil {
-		r.byID = map[uint64]*MoveFate{}
+		r.byID = map[uint64]*api.MoveFate{}
 	}
-	f := &MoveFate{To: map[string]int{}, Why: map[string]int{}}
+	f := &api.MoveFate{To: map[string]int{}, Why: map[string]int{}}
 	r.byID[run] = f
 	r.order = append(r.order, run)
 	return f
 }
 
 // report returns a copy of a run's counters, because other goroutines read the reply while they change.
-func (r *moveRuns) report(run uint64) *MoveFate {
+func (r *moveRuns) report(run uint64) *api.MoveFate {
 	f := r.of(run, false)
 	if f == nil {
 		return nil
@@ -63,7 +63,7 @@ func (r *moveRuns) report(run uint64) *MoveFate {
 }
 
 // moveFate returns the counters of the run that moved msg, or nil if this queue manager does not track it.
-func (qs *queues) moveFate(msg *message) *MoveFate {
+func (qs *queues) moveFate(msg *message) *api.MoveFate {
 	if msg.moved == nil || msg.moved.qmgr != qs.catalog.name {
 		return nil
 	}
@@ -88,13 +88,13 @@ func leastLimit(a, b int) int {
 
 // moveRoom tracks the remaining capacity of the target instances during one unit of a redistribution.
 type moveRoom struct {
-	left     map[string]*MoveRoom // remaining capacity by QMID
-	full     bool                 // an instance was skipped because it is full
-	oversize api.Oversize         // has the highest limit for which an instance was skipped
+	left     map[string]*api.MoveRoom // remaining capacity by QMID
+	full     bool                     // an instance was skipped because it is full
+	oversize api.Oversize             // has the highest limit for which an instance was skipped
 }
 
-func newMoveRoom(rooms []MoveRoom) *moveRoom {
-	r := &moveRoom{left: make(map[string]*MoveRoom, len(rooms))}
+func newMoveRoom(rooms []api.MoveRoom) *moveRoom {
+	r := &moveRoom{left: make(map[string]*api.MoveRoom, len(rooms))}
 	for _, x := range rooms {
 		r.left[x.QMID] = &x
 	}

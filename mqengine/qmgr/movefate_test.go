@@ -7,11 +7,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
 // moveAll repeats a MoveReq until the scan ends or stops, and returns the last result.
-func (n *netNode) moveAll(req MoveReq) *MoveResult {
+func (n *netNode) moveAll(req api.MoveReq) *api.MoveResult {
 	n.net.t.Helper()
 	req.Max = 50
 	for {
@@ -19,7 +20,7 @@ func (n *netNode) moveAll(req MoveReq) *MoveResult {
 		if r.Reason != mqi.MQRC_NONE {
 			n.net.t.Fatalf("%s: move: %v", n.name, r.Reason)
 		}
-		res := r.Result.(*MoveResult)
+		res := r.Result.(*api.MoveResult)
 		req.After, req.Until = res.Next, res.Horizon
 		if !res.More || res.Stopped != "" {
 			return res
@@ -28,16 +29,16 @@ func (n *netNode) moveAll(req MoveReq) *MoveResult {
 }
 
 // fate returns the outcome counters of a run, without moving anything.
-func (n *netNode) fate(from string, run uint64) MoveFate {
+func (n *netNode) fate(from string, run uint64) api.MoveFate {
 	n.net.t.Helper()
-	f := n.moveAll(MoveReq{From: from, Run: run, DryRun: true}).Fate
+	f := n.moveAll(api.MoveReq{From: from, Run: run, DryRun: true}).Fate
 	if f == nil {
 		n.net.t.Fatalf("%s does not know run %d", n.name, run)
 	}
 	return *f
 }
 
-func shortFate(f MoveFate) string {
+func shortFate(f api.MoveFate) string {
 	var why []string
 	for k, v := range f.Why {
 		why = append(why, fmt.Sprint(k, " ", v))
@@ -96,7 +97,7 @@ func TestMove_RefusedMessagesReturn(t *testing.T) {
 					w.pass(time.Second)
 					other := qm2.openNotFixed("OTHER")
 					qm2.ok("STOP CHANNEL(TO.QM3)") // so that QM3 changes while the messages are in transit
-					if res := qm2.moveAll(MoveReq{From: "DCQ1", Run: 7}); res.Stopped != "" || res.Fate.Transit != len(test.texts) {
+					if res := qm2.moveAll(api.MoveReq{From: "DCQ1", Run: 7}); res.Stopped != "" || res.Fate.Transit != len(test.texts) {
 						t.Fatalf("moved: %+v", res)
 					}
 					qm3.ok("ALTER QLOCAL(DCQ1) " + test.target)
@@ -121,7 +122,7 @@ func TestMove_RefusedMessagesReturn(t *testing.T) {
 						t.Errorf("%d messages count as new ones", n-arrived)
 					}
 					// Returned messages can be moved again later.
-					if res := qm2.moveAll(MoveReq{From: "DCQ1", DryRun: true}); res.Bound+res.Addressed != 0 {
+					if res := qm2.moveAll(api.MoveReq{From: "DCQ1", DryRun: true}); res.Bound+res.Addressed != 0 {
 						t.Errorf("%d messages are bound now", res.Bound+res.Addressed)
 					}
 					_ = qm1
@@ -137,7 +138,7 @@ func TestMove_RefusedMessagesReturnToAFullQueue(t *testing.T) {
 	t.Parallel()
 	w, _, qm2, qm3 := strandedTexts(t, true, numbered(3)...)
 	qm2.ok("STOP CHANNEL(TO.QM3)")
-	check(t, "in transit", qm2.moveAll(MoveReq{From: "DCQ1", Run: 7}).Fate.Transit, 3)
+	check(t, "in transit", qm2.moveAll(api.MoveReq{From: "DCQ1", Run: 7}).Fate.Transit, 3)
 	qm3.ok("ALTER QLOCAL(DCQ1) MAXDEPTH(0)")
 	qm2.ok("ALTER QLOCAL(DCQ1) MAXDEPTH(1)")
 	qm2.ok("START CHANNEL(TO.QM3)")
@@ -155,7 +156,7 @@ func TestMove_TooLongForTheChannel(t *testing.T) {
 	long := strings.Repeat("x", 5000)
 	w, _, qm2, qm3 := strandedTexts(t, true, "a", long, "b")
 	qm2.ok("STOP CHANNEL(TO.QM3)")
-	qm2.moveAll(MoveReq{From: "DCQ1", Run: 1})
+	qm2.moveAll(api.MoveReq{From: "DCQ1", Run: 1})
 	qm3.ok("ALTER CHANNEL(TO.QM3) CHLTYPE(CLUSRCVR) MAXMSGL(4000)")
 	w.pass(time.Minute)
 	qm2.ok("START CHANNEL(TO.QM3)")
@@ -163,11 +164,11 @@ func TestMove_TooLongForTheChannel(t *testing.T) {
 	if got, want := shortFate(qm2.fate("DCQ1", 1)), "arrived 2 transit 0 refused 1 dead 0 expired 0 unknown 0 MQRC_MSG_TOO_BIG_FOR_CHANNEL 1"; got != want {
 		t.Errorf("the outcome is %q, want %q", got, want)
 	}
-	res := qm2.moveAll(MoveReq{From: "DCQ1", Run: 2})
+	res := qm2.moveAll(api.MoveReq{From: "DCQ1", Run: 2})
 	if res.TooLong != 1 || len(res.Moved) != 0 || len(qm2.texts("DCQ1")) != 1 {
 		t.Errorf("with the new definition known: %+v", res)
 	}
-	for _, in := range qm2.call(InstancesReq{Queues: []string{"DCQ1"}}).Result.(*InstancesResult).Instances {
+	for _, in := range qm2.call(api.InstancesReq{Queues: []string{"DCQ1"}}).Result.(*api.InstancesResult).Instances {
 		if want := map[string]int{"QM3": 4000}[in.QMgr]; in.MaxMsgL != want {
 			t.Errorf("%s takes %d bytes, want %d", in.QMgr, in.MaxMsgL, want)
 		}
@@ -180,10 +181,10 @@ func TestMove_TooLongToReturn(t *testing.T) {
 	t.Parallel()
 	_, _, qm2, _ := strandedTexts(t, true, "a", strings.Repeat("x", 5000))
 	qm2.ok("ALTER CHANNEL(TO.QM2) CHLTYPE(CLUSRCVR) MAXMSGL(4000)")
-	if res := qm2.moveAll(MoveReq{From: "DCQ1", Run: 1}); res.TooLong != 1 || len(res.Moved) != 1 {
+	if res := qm2.moveAll(api.MoveReq{From: "DCQ1", Run: 1}); res.TooLong != 1 || len(res.Moved) != 1 {
 		t.Errorf("%+v", res)
 	}
-	res := qm2.moveAll(MoveReq{From: "DCQ1", Run: 2})
+	res := qm2.moveAll(api.MoveReq{From: "DCQ1", Run: 2})
 	equal(t, "the limit", res.Oversize.Limit.Of, "the channel TO.QM2")
 }
 
@@ -191,7 +192,7 @@ func TestMove_ReceiverInNoCluster_SetsNoLimit(t *testing.T) {
 	t.Parallel()
 	_, _, qm2, _ := strandedTexts(t, true, strings.Repeat("x", 5000))
 	qm2.ok("ALTER CHANNEL(SYSTEM.DEF.CLUSRCVR) CHLTYPE(CLUSRCVR) MAXMSGL(4000)", "DEFINE CHANNEL(SPARE) CHLTYPE(CLUSRCVR) CONNAME(HOST)")
-	if res := qm2.moveAll(MoveReq{From: "DCQ1", Run: 1}); len(res.Moved) != 1 {
+	if res := qm2.moveAll(api.MoveReq{From: "DCQ1", Run: 1}); len(res.Moved) != 1 {
 		t.Errorf("%+v", res)
 	}
 }
@@ -200,14 +201,14 @@ func TestMove_ReceiverInNoCluster_SetsNoLimit(t *testing.T) {
 func TestMove_RespectsTargetCapacity(t *testing.T) {
 	t.Parallel()
 	_, _, qm2, qm3 := strandedTexts(t, true, numbered(20)...)
-	res := qm2.moveAll(MoveReq{From: "DCQ1", Run: 1, Room: []MoveRoom{{QMID: qm3.m.catalog.qmid, Messages: 8}}})
+	res := qm2.moveAll(api.MoveReq{From: "DCQ1", Run: 1, Room: []api.MoveRoom{{QMID: qm3.m.catalog.qmid, Messages: 8}}})
 	if res.NoRoom != 1 || res.Stopped != "no instance" || res.Reason != mqi.MQRC_Q_FULL || len(res.Moved) != 8 {
 		t.Errorf("%+v", res)
 	}
 	if got := depths("DCQ1", qm2, qm3); got != "12 8" {
 		t.Errorf("depths %s", got)
 	}
-	res = qm2.moveAll(MoveReq{From: "DCQ1", Run: 1, Room: []MoveRoom{{QMID: qm3.m.catalog.qmid, Messages: 50, MaxMsgL: 2}}})
+	res = qm2.moveAll(api.MoveReq{From: "DCQ1", Run: 1, Room: []api.MoveRoom{{QMID: qm3.m.catalog.qmid, Messages: 50, MaxMsgL: 2}}})
 	if res.TooLong != 10 || len(res.Moved) != 2 { // m8 and m9 have two bytes
 		t.Errorf("%+v", res)
 	}
@@ -221,7 +222,7 @@ func TestMove_CountsAfterALostConfirmation(t *testing.T) {
 	t.Parallel()
 	w, _, qm2, qm3 := strandedTexts(t, true, numbered(20)...)
 	qm3.ok("ALTER QLOCAL(DCQ1) MAXDEPTH(7)")
-	qm2.step(Call{Conn: 1, Tag: 1 << 40, Request: MoveReq{From: "DCQ1", Max: 50, Run: 3}})
+	qm2.step(Call{Conn: 1, Tag: 1 << 40, Request: api.MoveReq{From: "DCQ1", Max: 50, Run: 3}})
 	for len(qm3.texts("DCQ1")) == 0 {
 		w.deliver(netEnd{qm3, qm3.inboundLink(qm2)})
 	}

@@ -6,16 +6,17 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
 // groupMember marks a put as message number of group n.
-func groupMember(n byte, number int, last bool, more ...func(*PutReq)) func(*PutReq) {
+func groupMember(n byte, number int, last bool, more ...func(*api.PutReq)) func(*api.PutReq) {
 	flags := inGroup
 	if last {
 		flags |= lastIn
 	}
-	return func(p *PutReq) {
+	return func(p *api.PutReq) {
 		groupAt(n, int32(number), 0, flags)(p)
 		for _, change := range more {
 			change(p)
@@ -32,19 +33,19 @@ func TestMoveLeavesGroupsThatPassTheHorizon(t *testing.T) {
 	qm2.mustPut(h, "before 1", groupMember(1, 1, false))
 	qm2.mustPut(h, "whole 1", groupMember(2, 1, false))
 	qm2.mustPut(h, "whole 2", groupMember(2, 2, true))
-	horizon := qm2.move(MoveReq{Max: 1, DryRun: true}).Horizon
+	horizon := qm2.move(api.MoveReq{Max: 1, DryRun: true}).Horizon
 	qm2.mustPut(h, "after 2", groupMember(1, 2, true))
 	qm2.mustPut(h, "late 1", groupMember(3, 1, true))
 	qm2.mustPut(h, "late", nil)
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.pass(time.Second)
-	res := qm2.move(MoveReq{Until: horizon})
+	res := qm2.move(api.MoveReq{Until: horizon})
 	check(t, "moved", len(res.Moved), 2)
 	check(t, "grouped", res.Grouped, 1)
 	check(t, "nothing more up to the horizon", res.More, false)
 	w.pass(time.Second)
 	check(t, "arrived", fmt.Sprint(qm3.texts("DCQ1")), "[whole 1 whole 2]")
-	res = qm2.move(MoveReq{})
+	res = qm2.move(api.MoveReq{})
 	check(t, "the next run", len(res.Moved), 4)
 	w.pass(time.Second)
 	check(t, "left", len(qm2.texts("DCQ1")), 0)
@@ -58,19 +59,19 @@ func TestMoveFindsScatteredGroups(t *testing.T) {
 	w, qm2, qm3 := stranded(t, 0, "MAXDEPTH(100000)")
 	h := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_NOT_FIXED)
 	fixed := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_ON_OPEN)
-	priority := func(n int32) func(*PutReq) { return func(p *PutReq) { p.MD.Priority = n } }
+	priority := func(n int32) func(*api.PutReq) { return func(p *api.PutReq) { p.MD.Priority = n } }
 	qm2.mustPut(h, "a3", groupMember(1, 3, true, priority(9)))
 	qm2.mustPut(h, "a1", groupMember(1, 1, false, priority(0)))
 	for range moveScan + 100 {
-		qm2.mustPut(fixed, "", func(p *PutReq) { p.MD.Persistence, p.MD.Priority, p.Body = mqi.MQPER_NOT_PERSISTENT, 5, BodyRef{} })
+		qm2.mustPut(fixed, "", func(p *api.PutReq) { p.MD.Persistence, p.MD.Priority, p.Body = mqi.MQPER_NOT_PERSISTENT, 5, BodyRef{} })
 	}
 	qm2.mustPut(h, "a2", groupMember(1, 2, false, priority(5)))
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.pass(time.Second)
-	res := qm2.move(MoveReq{Max: 2, Group: 2})
+	res := qm2.move(api.MoveReq{Max: 2, Group: 2})
 	check(t, "group exceeds the limit", len(res.Moved), 0)
 	check(t, "grouped", res.Grouped, 1) // the other members are beyond moveScan
-	res = qm2.move(MoveReq{})
+	res = qm2.move(api.MoveReq{})
 	check(t, "moved", len(res.Moved), 3)
 	check(t, "grouped", res.Grouped, 0)
 	w.pass(time.Second)
@@ -93,7 +94,7 @@ func TestMoveTakesAGroupThatIsLongerThanAUnit(t *testing.T) {
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.pass(time.Second)
 	var units []int
-	req := MoveReq{Group: 1000}
+	req := api.MoveReq{Group: 1000}
 	for more := true; more; {
 		res := qm2.move(req)
 		units = append(units, len(res.Moved))
@@ -116,7 +117,7 @@ func TestMoveTakesWholeMessagesInSegments(t *testing.T) {
 	qm2.mustPut(h, "end", groupAt(3, 1, 4, lastSeg))
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.pass(time.Second)
-	res := qm2.move(MoveReq{})
+	res := qm2.move(api.MoveReq{})
 	check(t, "moved", len(res.Moved), 2)
 	check(t, "grouped", res.Grouped, 3)
 	w.pass(time.Second)
@@ -134,17 +135,17 @@ func TestMovePoisonBeginsAtTheThreshold(t *testing.T) {
 			req := getReq(get, mqi.MQGMO_SYNCPOINT)
 			req.MD.MsgId, req.GMO.MatchOptions = put.MsgId, mqi.MQMO_MATCH_MSG_ID
 			check(t, "get", qm2.call(req).Reason, mqi.MQRC_NONE)
-			qm2.call(BackReq{})
+			qm2.call(api.BackReq{})
 		}
 	}
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.pass(time.Second)
-	res := qm2.move(MoveReq{})
+	res := qm2.move(api.MoveReq{})
 	check(t, "poison", res.Poison, 2)
 	w.pass(time.Second)
 	check(t, "arrived", fmt.Sprint(qm3.texts("DCQ1")), "[0 times 1 times 2 times]")
 	qm2.ok("ALTER QLOCAL(DCQ1) BOTHRESH(0)")
-	check(t, "no poison without a threshold", len(qm2.move(MoveReq{}).Moved), 2)
+	check(t, "no poison without a threshold", len(qm2.move(api.MoveReq{}).Moved), 2)
 }
 
 // A dry run over several units lists each message of a group once.
@@ -158,8 +159,8 @@ func TestDryRunListsAGroupOnce(t *testing.T) {
 	}
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.pass(time.Second)
-	seen := map[MoveKey]int{}
-	req := MoveReq{Max: 2, Group: 10, DryRun: true}
+	seen := map[api.MoveKey]int{}
+	req := api.MoveReq{Max: 2, Group: 10, DryRun: true}
 	for units, more := 0, true; more; units++ {
 		if units > 20 {
 			t.Fatal("the dry run does not end")
@@ -189,14 +190,14 @@ func TestMoveOfAGroupThatDoesNotFit(t *testing.T) {
 	qm3.crash()
 	w.pass(time.Second)
 	qm2.ok(fmt.Sprintf("ALTER QLOCAL(SYSTEM.CLUSTER.TRANSMIT.QUEUE) MAXDEPTH(%d)", qm2.m.catalog.localQueue(sharedTransmitQ).depth+5))
-	res := qm2.move(MoveReq{})
+	res := qm2.move(api.MoveReq{})
 	check(t, "moved", len(res.Moved), 2)
 	check(t, "reason", res.Reason, mqi.MQRC_Q_FULL)
 	check(t, "left", res.Depth, 6)
 	qm2.ok("ALTER QLOCAL(SYSTEM.CLUSTER.TRANSMIT.QUEUE) MAXDEPTH(1000)")
 	qm3.start()
 	w.pass(5 * time.Minute)
-	check(t, "the group", len(qm2.move(MoveReq{After: res.Next, Until: res.Horizon}).Moved), 6)
+	check(t, "the group", len(qm2.move(api.MoveReq{After: res.Next, Until: res.Horizon}).Moved), 6)
 	w.pass(time.Minute)
 	check(t, "arrived", len(qm3.texts("DCQ1")), 8)
 }
@@ -217,10 +218,10 @@ func TestMoveLeavesAGroupOfWhichOneMustStay(t *testing.T) {
 				w, qm2, qm3 := stranded(t, 0, "BOTHRESH(1)")
 				free, fixed := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_NOT_FIXED), qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_ON_OPEN)
 				get := qm2.mustOpen("DCQ1", in)
-				var skip []MoveKey
+				var skip []api.MoveKey
 				for i := range 3 {
 					affected := i == which
-					put := groupMember(1, i+1, i == 2, func(p *PutReq) {
+					put := groupMember(1, i+1, i == 2, func(p *api.PutReq) {
 						switch {
 						case !affected:
 						case m.addressed:
@@ -235,20 +236,20 @@ func TestMoveLeavesAGroupOfWhichOneMustStay(t *testing.T) {
 					})
 					res := qm2.mustPut(free, fmt.Sprint(i), put)
 					if affected && m.returned {
-						skip = []MoveKey{{MsgId: res.MsgId, CorrelId: res.CorrelId, PutDateTime: res.PutDateTime}}
+						skip = []api.MoveKey{{MsgId: res.MsgId, CorrelId: res.CorrelId, PutDateTime: res.PutDateTime}}
 					}
 					if affected && (m.poison || m.gotten) {
 						req := getReq(get, mqi.MQGMO_SYNCPOINT)
 						req.MD.MsgId, req.GMO.MatchOptions = res.MsgId, mqi.MQMO_MATCH_MSG_ID
 						check(t, "get", qm2.call(req).Reason, mqi.MQRC_NONE)
 						if m.poison {
-							qm2.call(BackReq{})
+							qm2.call(api.BackReq{})
 						}
 					}
 				}
 				qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 				w.pass(time.Second)
-				res := qm2.move(MoveReq{Skip: skip})
+				res := qm2.move(api.MoveReq{Skip: skip})
 				check(t, "moved", len(res.Moved), 0)
 				check(t, "grouped", res.Grouped, 2)
 				w.pass(time.Second)
@@ -264,7 +265,7 @@ func TestMoveLeavesMalformedGroups(t *testing.T) {
 	t.Parallel()
 	type put struct {
 		text   string
-		change func(*PutReq)
+		change func(*api.PutReq)
 	}
 	for name, puts := range map[string][]put{
 		"duplicate message":           {{"a", groupAt(1, 1, 0, inGroup)}, {"b", groupAt(1, 2, 0, inGroup|lastIn)}, {"b", groupAt(1, 2, 0, inGroup|lastIn)}},
@@ -289,7 +290,7 @@ func TestMoveLeavesMalformedGroups(t *testing.T) {
 			}
 			qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 			w.pass(time.Second)
-			for _, req := range []MoveReq{{}, {DryRun: true}, {Max: 1, Group: 10}} {
+			for _, req := range []api.MoveReq{{}, {DryRun: true}, {Max: 1, Group: 10}} {
 				res := qm2.move(req)
 				check(t, "moved", len(res.Moved), 0)
 				check(t, "grouped", res.Grouped, len(puts))
@@ -307,10 +308,10 @@ func TestMove_KeepBackedOut_LeavesTheWholeGroup(t *testing.T) {
 	req := getReq(qm2.mustOpen("DCQ1", in), mqi.MQGMO_SYNCPOINT)
 	req.MD.MsgId, req.GMO.MatchOptions = last.MsgId, mqi.MQMO_MATCH_MSG_ID
 	check(t, "get", qm2.call(req).Reason, mqi.MQRC_NONE)
-	qm2.call(BackReq{})
+	qm2.call(api.BackReq{})
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.pass(time.Second)
-	res := qm2.move(MoveReq{KeepBackedOut: true})
+	res := qm2.move(api.MoveReq{KeepBackedOut: true})
 	check(t, "moved, grouped, backed out", [3]int{len(res.Moved), res.Grouped, res.KeptBackedOut}, [3]int{0, 1, 1})
-	check(t, "moved without KeepBackedOut", len(qm2.move(MoveReq{}).Moved), 2)
+	check(t, "moved without KeepBackedOut", len(qm2.move(api.MoveReq{}).Moved), 2)
 }

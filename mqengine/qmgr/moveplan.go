@@ -56,7 +56,7 @@ func (ss *sessions) exceededLimit(v *move, host *repository.Record, length int) 
 // findListed returns the index of a group in the unused part of MoveReq.Only, or -1.
 func (v *move) findListed(group []*message) int {
 	for at := v.onlyUsed; at+len(group) <= len(v.req.Only); at++ {
-		if slices.EqualFunc(v.req.Only[at:at+len(group)], group, func(m Moved, msg *message) bool { return m.Key == keyOf(msg) }) {
+		if slices.EqualFunc(v.req.Only[at:at+len(group)], group, func(m api.Moved, msg *message) bool { return m.Key == keyOf(msg) }) {
 			return at
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -37,7 +38,7 @@ func TestNPMClass_HighOutlastsAnOrderlyRestart(t *testing.T) {
 		r.crash()
 	}
 	c := r.connect(1, "app")
-	first := r.must(c, getReq(r.open(c, "HIGH", mqi.MQOO_BROWSE), mqi.MQGMO_BROWSE_FIRST)).Result.(*GetResult)
+	first := r.must(c, getReq(r.open(c, "HIGH", mqi.MQOO_BROWSE), mqi.MQGMO_BROWSE_FIRST)).Result.(*api.GetResult)
 	check(t, "the persistence", first.MD.Persistence, mqi.MQPER_NOT_PERSISTENT)
 	check(t, "HIGH", r.drainQueue("HIGH"), "got persistent waiting")
 	check(t, "NORMAL", r.drainQueue("NORMAL"), "persistent")

@@ -4,12 +4,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
 func (r *rig) openReason(c ConnID, name, qmgr string, options int32) mqi.Reason {
 	r.t.Helper()
-	return r.call(c, OpenReq{OD: mqi.OD{ObjectName: name, ObjectQMgrName: qmgr}, Options: options}).Reason
+	return r.call(c, api.OpenReq{OD: mqi.OD{ObjectName: name, ObjectQMgrName: qmgr}, Options: options}).Reason
 }
 
 func TestSharingRules(t *testing.T) {
@@ -42,7 +43,7 @@ func TestSharingRules(t *testing.T) {
 			if x.want == mqi.MQRC_NONE {
 				return
 			}
-			r.must(one, CloseReq{Handle: h})
+			r.must(one, api.CloseReq{Handle: h})
 			check(t, "after the close", r.openReason(two, "Q", "", x.second), mqi.MQRC_NONE)
 		})
 	}
@@ -52,10 +53,10 @@ func TestCountsOfHandles(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.define("DEFINE QLOCAL(BASE)", "DEFINE QALIAS(ALIAS) TARGET(BASE)")
-	r.step(Connect{Conn: 1, Appl: Appl{Tag: "reader", Owner: "token"}})
+	r.step(Connect{Conn: 1, Appl: api.Appl{Tag: "reader", Owner: "token"}})
 	c := r.connect(2, "other")
 	base := r.m.catalog.localQueue("BASE").number
-	counts := func() QueueCounts {
+	counts := func() api.QueueCounts {
 		s, _ := r.m.Status(base)
 		return s.Counts
 	}
@@ -67,7 +68,7 @@ func TestCountsOfHandles(t *testing.T) {
 	r.open(c, "BASE", mqi.MQOO_BROWSE|in)
 	now := counts()
 	check(t, "readers through the alias", len(before.Readers), 1)
-	check(t, "reader", before.Readers[0], Reader{Tag: "reader", Owner: "token"})
+	check(t, "reader", before.Readers[0], api.Reader{Tag: "reader", Owner: "token"})
 	check(t, "readers; browse only does not count", len(now.Readers), 2)
 	check(t, "the earlier list is unchanged", len(before.Readers), 1)
 	check(t, "output", now.OpProcs, 2)
@@ -114,9 +115,9 @@ func TestNamesThatDoNotResolve(t *testing.T) {
 	} {
 		check(t, x.name+"@"+x.qmgr, r.openReason(c, x.name, x.qmgr, x.options), x.want)
 	}
-	check(t, "object type", r.call(c, OpenReq{OD: mqi.OD{ObjectType: 3}, Options: out}).Reason, mqi.MQRC_OBJECT_TYPE_ERROR)
-	check(t, "queue manager", r.call(c, OpenReq{OD: mqi.OD{ObjectType: 5}, Options: mqi.MQOO_INQUIRE}).Reason, mqi.MQRC_NONE)
-	check(t, "queue manager", r.call(c, OpenReq{OD: mqi.OD{ObjectType: 5}, Options: out}).Reason, mqi.MQRC_OPTION_NOT_VALID_FOR_TYPE)
+	check(t, "object type", r.call(c, api.OpenReq{OD: mqi.OD{ObjectType: 3}, Options: out}).Reason, mqi.MQRC_OBJECT_TYPE_ERROR)
+	check(t, "queue manager", r.call(c, api.OpenReq{OD: mqi.OD{ObjectType: 5}, Options: mqi.MQOO_INQUIRE}).Reason, mqi.MQRC_NONE)
+	check(t, "queue manager", r.call(c, api.OpenReq{OD: mqi.OD{ObjectType: 5}, Options: out}).Reason, mqi.MQRC_OPTION_NOT_VALID_FOR_TYPE)
 }
 
 func TestTransmissionQueues(t *testing.T) {
@@ -128,12 +129,12 @@ func TestTransmissionQueues(t *testing.T) {
 	result := r.put(c, r.open(c, "ORDERS", out), "one")
 	check(t, "resolved", result.ResolvedQName+"@"+result.ResolvedQMgrName, "IN@QM9")
 	check(t, "persistence of the definition", result.Persistence, mqi.MQPER_PERSISTENT)
-	r.must(c, PutReq{OD: mqi.OD{ObjectName: "IN2", ObjectQMgrName: "OTHER"}, MD: mqi.NewMD(), Body: r.newBody("two")})
+	r.must(c, api.PutReq{OD: mqi.OD{ObjectName: "IN2", ObjectQMgrName: "OTHER"}, MD: mqi.NewMD(), Body: r.newBody("two")})
 	check(t, "both on the queue named like the queue manager", r.counts("QM9"), "2/0")
-	check(t, "unknown", r.call(c, PutReq{OD: mqi.OD{ObjectName: "Q", ObjectQMgrName: "QM8"}, MD: mqi.NewMD()}).Reason,
+	check(t, "unknown", r.call(c, api.PutReq{OD: mqi.OD{ObjectName: "Q", ObjectQMgrName: "QM8"}, MD: mqi.NewMD()}).Reason,
 		mqi.MQRC_UNKNOWN_REMOTE_Q_MGR)
 	r.define("ALTER QMGR DEFXMITQ(DEF)")
-	r.must(c, PutReq{OD: mqi.OD{ObjectName: "Q", ObjectQMgrName: "QM8"}, MD: mqi.NewMD()})
+	r.must(c, api.PutReq{OD: mqi.OD{ObjectName: "Q", ObjectQMgrName: "QM8"}, MD: mqi.NewMD()})
 	check(t, "default transmission queue", r.counts("DEF"), "1/0")
 	for _, x := range []struct {
 		queue, target string
@@ -161,7 +162,7 @@ func TestChangesUnderOpenHandles(t *testing.T) {
 	check(t, "refused", strings.TrimSpace(r.mqsc("ALTER QALIAS(X) TARGET(B)")), "AMQ8148E: IBM MQ object in use.")
 	r.define("ALTER QALIAS(X) TARGET(B) FORCE")
 	check(t, "forced", r.call(c, r.putReq(h, "two")).Reason, mqi.MQRC_OBJECT_CHANGED)
-	r.must(c, CloseReq{Handle: h})
+	r.must(c, api.CloseReq{Handle: h})
 	r.put(c, r.open(c, "X", out), "three")
 	check(t, "a", r.counts("A"), "1/0")
 	check(t, "b", r.counts("B"), "1/0")
@@ -177,7 +178,7 @@ func TestHandleAndConnectionLimits(t *testing.T) {
 	r.open(c, "Q", out)
 	h := r.open(c, "Q", out)
 	check(t, "third handle", r.openReason(c, "Q", "", out), mqi.MQRC_HANDLE_NOT_AVAILABLE)
-	r.must(c, CloseReq{Handle: h})
+	r.must(c, api.CloseReq{Handle: h})
 	r.open(c, "Q", out)
 	r.connect(3, "too many")
 	check(t, "third connection", r.openReason(3, "Q", "", out), mqi.MQRC_MAX_CONNS_LIMIT_REACHED)
@@ -193,7 +194,7 @@ func TestDynamicQueues(t *testing.T) {
 	r := newRig(t)
 	r.define("DEFINE QMODEL(TEMP) DEFTYPE(TEMPDYN) MAXDEPTH(7) SHARE DEFSOPT(SHARED)", "DEFINE QMODEL(PERM) DEFTYPE(PERMDYN) DEFPSIST(YES)")
 	c, other := r.connect(1, "app"), r.connect(2, "other")
-	opened := r.must(c, OpenReq{OD: mqi.OD{ObjectName: "TEMP", DynamicQName: "REPLY.*"}, Options: inOut}).Result.(OpenResult)
+	opened := r.must(c, api.OpenReq{OD: mqi.OD{ObjectName: "TEMP", DynamicQName: "REPLY.*"}, Options: inOut}).Result.(api.OpenResult)
 	name := opened.ResolvedQName
 	check(t, "name", strings.HasPrefix(name, "REPLY.") && len(name) > 10, true)
 	check(t, "attributes of the model", strings.Contains(r.mqsc("DISPLAY QLOCAL("+name+") MAXDEPTH DEFTYPE"), "DEFTYPE(TEMPDYN) MAXDEPTH(7)"), true)
@@ -202,19 +203,19 @@ func TestDynamicQueues(t *testing.T) {
 	r.put(other, h, "answer")
 	check(t, "get", r.get(c, opened.Handle, 0), "answer")
 	r.put(other, h, "uncommitted", inUnit)
-	r.must(c, CloseReq{Handle: opened.Handle})
+	r.must(c, api.CloseReq{Handle: opened.Handle})
 	check(t, "gone with its creator", r.get(other, h, 0), "2052")
-	r.must(other, CommitReq{})
+	r.must(other, api.CommitReq{})
 	check(t, "nothing left", len(r.bodies), 0)
 
-	perm := r.must(c, OpenReq{OD: mqi.OD{ObjectName: "PERM", DynamicQName: "KEEP"}, Options: inOut}).Result.(OpenResult)
+	perm := r.must(c, api.OpenReq{OD: mqi.OD{ObjectName: "PERM", DynamicQName: "KEEP"}, Options: inOut}).Result.(api.OpenResult)
 	r.put(c, perm.Handle, "kept")
-	check(t, "twice", r.call(c, OpenReq{OD: mqi.OD{ObjectName: "PERM", DynamicQName: "KEEP"}, Options: out}).Reason, mqi.MQRC_OBJECT_ALREADY_EXISTS)
-	check(t, "not empty", r.call(c, CloseReq{Handle: perm.Handle, Options: mqi.MQCO_DELETE}).Reason, mqi.MQRC_Q_NOT_EMPTY)
+	check(t, "twice", r.call(c, api.OpenReq{OD: mqi.OD{ObjectName: "PERM", DynamicQName: "KEEP"}, Options: out}).Reason, mqi.MQRC_OBJECT_ALREADY_EXISTS)
+	check(t, "not empty", r.call(c, api.CloseReq{Handle: perm.Handle, Options: mqi.MQCO_DELETE}).Reason, mqi.MQRC_Q_NOT_EMPTY)
 	r.crash()
 	check(t, "permanent", r.counts("KEEP"), "1/0")
 	c = r.connect(1, "app")
-	r.must(c, CloseReq{Handle: r.open(c, "KEEP", in), Options: mqi.MQCO_DELETE_PURGE})
+	r.must(c, api.CloseReq{Handle: r.open(c, "KEEP", in), Options: mqi.MQCO_DELETE_PURGE})
 	check(t, "purged", r.openReason(c, "KEEP", "", in), mqi.MQRC_UNKNOWN_OBJECT_NAME)
 }
 
@@ -227,11 +228,11 @@ func TestCloseDeletesDynamicQueues(t *testing.T) {
 		"DEFINE QLOCAL(FIXED)", "DEFINE QALIAS(ALIAS) TARGET(KEEP)")
 	c, other := r.connect(1, "app"), r.connect(2, "other")
 	closeWith := func(c ConnID, h uint32, options int32) mqi.Reason {
-		return r.call(c, CloseReq{Handle: h, Options: options}).Reason
+		return r.call(c, api.CloseReq{Handle: h, Options: options}).Reason
 	}
 	for _, options := range []int32{mqi.MQCO_DELETE, mqi.MQCO_DELETE_PURGE} {
 		check(t, "a predefined queue", closeWith(c, r.open(c, "FIXED", in), options), mqi.MQRC_OPTION_NOT_VALID_FOR_TYPE)
-		temp := r.must(c, OpenReq{OD: mqi.OD{ObjectName: "TEMP"}, Options: inOut}).Result.(OpenResult)
+		temp := r.must(c, api.OpenReq{OD: mqi.OD{ObjectName: "TEMP"}, Options: inOut}).Result.(api.OpenResult)
 		theirs := r.open(other, temp.ResolvedQName, inOut)
 		r.put(other, theirs, "x")
 		check(t, "another handle's temporary queue", closeWith(other, theirs, options), mqi.MQRC_OPTION_NOT_VALID_FOR_TYPE)
@@ -239,13 +240,13 @@ func TestCloseDeletesDynamicQueues(t *testing.T) {
 		check(t, "get after the deletion", r.get(other, theirs, 0), "2052")
 		check(t, "close after the deletion", closeWith(other, theirs, 0), mqi.MQRC_NONE)
 
-		perm := r.must(c, OpenReq{OD: mqi.OD{ObjectName: "PERM", DynamicQName: "KEEP"}, Options: inOut}).Result.(OpenResult)
+		perm := r.must(c, api.OpenReq{OD: mqi.OD{ObjectName: "PERM", DynamicQName: "KEEP"}, Options: inOut}).Result.(api.OpenResult)
 		theirs = r.open(other, "KEEP", inOut)
 		r.put(other, theirs, "x", inUnit)
 		check(t, "an uncommitted message", closeWith(c, perm.Handle, options), mqi.MQRC_Q_NOT_EMPTY)
-		r.must(other, BackReq{})
+		r.must(other, api.BackReq{})
 		check(t, "through an alias", closeWith(c, r.open(c, "ALIAS", in), options), mqi.MQRC_OPTION_NOT_VALID_FOR_TYPE)
-		waiting := r.send(other, GetReq{Handle: theirs, GMO: mqi.GMO{Options: mqi.MQGMO_WAIT, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}})
+		waiting := r.send(other, api.GetReq{Handle: theirs, GMO: mqi.GMO{Options: mqi.MQGMO_WAIT, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}})
 		check(t, "empty", closeWith(c, perm.Handle, options), mqi.MQRC_NONE)
 		check(t, "waiting get", r.answer(waiting), "2052")
 		check(t, "open after the deletion", r.openReason(c, "KEEP", "", in), mqi.MQRC_UNKNOWN_OBJECT_NAME)
@@ -271,7 +272,7 @@ func TestReplyToAlias(t *testing.T) {
 		req := r.putReq(h, "x")
 		req.MD.ReplyToQ, req.MD.ReplyToQMgr = asked[0], asked[1]
 		r.must(c, req)
-		res := r.must(c, GetReq{Handle: h, GMO: mqi.GMO{MaxLength: -1}}).Result.(*GetResult)
+		res := r.must(c, api.GetReq{Handle: h, GMO: mqi.GMO{MaxLength: -1}}).Result.(*api.GetResult)
 		check(t, asked[0]+" at "+asked[1], [2]string{res.MD.ReplyToQ, res.MD.ReplyToQMgr}, want)
 	}
 	check(t, "the alias as a queue", r.openReason(c, "REPLY.QM", "", out), mqi.MQRC_REMOTE_Q_NAME_ERROR)

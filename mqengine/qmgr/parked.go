@@ -3,6 +3,7 @@ package qmgr
 import (
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/internal/amqp/call"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -16,13 +17,13 @@ type parked struct {
 	sessions *sessions
 	conn     *conn
 	tag      uint64
-	req      Request
+	req      api.Request
 	name     string
 	timer    timer
 }
 
 // park suspends a call. After repositoryWait the call runs with last set, so that it cannot wait again.
-func (ss *sessions) park(now time.Time, c *conn, tag uint64, req Request, name string) {
+func (ss *sessions) park(now time.Time, c *conn, tag uint64, req api.Request, name string) {
 	p := &parked{sessions: ss, conn: c, tag: tag, req: req, name: name}
 	p.timer.handler = p
 	c.parked = p
@@ -38,9 +39,9 @@ func (ss *sessions) unpark(p *parked) {
 }
 
 // cancelledReason returns the reason of a parked or queued call that was cancelled.
-func cancelledReason(req Request) mqi.Reason {
+func cancelledReason(req api.Request) mqi.Reason {
 	switch req.(type) {
-	case GetReq, *call.Get:
+	case api.GetReq, *call.Get:
 		return mqi.MQRC_NO_MSG_AVAILABLE
 	}
 	return mqi.MQRC_CLUSTER_RESOLUTION_ERROR

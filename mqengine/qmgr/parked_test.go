@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -19,9 +20,9 @@ func TestOpenWaitsForTheRepository(t *testing.T) {
 	t.Parallel()
 	r := isolatedRig(t)
 	c := r.connect(1, "app")
-	tag := r.send(c, OpenReq{OD: mqi.OD{ObjectName: "FAR"}, Options: out})
+	tag := r.send(c, api.OpenReq{OD: mqi.OD{ObjectName: "FAR"}, Options: out})
 	check(t, "at once", r.answer(tag), "waiting")
-	behind := r.send(c, OpenReq{OD: mqi.OD{ObjectName: "L"}, Options: inOut})
+	behind := r.send(c, api.OpenReq{OD: mqi.OD{ObjectName: "L"}, Options: inOut})
 	check(t, "calls run in order", r.answer(behind), "waiting")
 	r.after(9 * time.Second)
 	check(t, "after nine seconds", r.answer(tag), "waiting")
@@ -36,13 +37,13 @@ func TestPut1WaitsAndTheCommitBehindIt(t *testing.T) {
 	c, other := r.connect(1, "app"), r.connect(2, "other")
 	h := r.open(c, "L", out)
 	r.put(c, h, "x", inUnit)
-	tag := r.send(c, PutReq{OD: mqi.OD{ObjectName: "FAR"}, MD: mqi.NewMD(), Body: r.newBody("y"), PMO: mqi.PMO{Options: mqi.MQPMO_SYNCPOINT}})
-	commit := r.send(c, CommitReq{})
+	tag := r.send(c, api.PutReq{OD: mqi.OD{ObjectName: "FAR"}, MD: mqi.NewMD(), Body: r.newBody("y"), PMO: mqi.PMO{Options: mqi.MQPMO_SYNCPOINT}})
+	commit := r.send(c, api.CommitReq{})
 	check(t, "the put", r.answer(tag), "waiting")
 	check(t, "the commit does not overtake it", r.answer(commit), "waiting")
 	g := r.open(other, "L", in)
 	check(t, "other connections continue", r.get(other, g, 0), "2033")
-	r.send(c, CancelReq{Tag: tag})
+	r.send(c, api.CancelReq{Tag: tag})
 	check(t, "cancelled", r.answer(tag), "2189")
 	check(t, "committed", r.replies[commit].Reason, mqi.MQRC_NONE)
 	check(t, "committed", r.get(other, g, 0), "x")
@@ -53,8 +54,8 @@ func TestDeathOfAWaitingApplication(t *testing.T) {
 	t.Parallel()
 	r := isolatedRig(t)
 	c := r.connect(1, "app")
-	r.send(c, PutReq{OD: mqi.OD{ObjectName: "FAR"}, MD: mqi.NewMD(), Body: r.newBody("y")})
-	r.send(c, PutReq{OD: mqi.OD{ObjectName: "FAR"}, MD: mqi.NewMD(), Body: r.newBody("z")})
+	r.send(c, api.PutReq{OD: mqi.OD{ObjectName: "FAR"}, MD: mqi.NewMD(), Body: r.newBody("y")})
+	r.send(c, api.PutReq{OD: mqi.OD{ObjectName: "FAR"}, MD: mqi.NewMD(), Body: r.newBody("z")})
 	r.step(Disconnect{Conn: c, Abrupt: true})
 	r.after(time.Minute)
 	check(t, "nothing waits any more", len(r.m.sessions.waiting), 0)

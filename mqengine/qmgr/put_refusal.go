@@ -15,7 +15,7 @@ type refusal struct {
 }
 
 // refusePut fails a put and drops its body.
-func (ss *sessions) refusePut(fx *Effects, c *conn, tag uint64, req *PutReq, r refusal) {
+func (ss *sessions) refusePut(fx *Effects, c *conn, tag uint64, req *api.PutReq, r refusal) {
 	if r.reason == mqi.MQRC_MSG_TOO_BIG_FOR_Q_MGR {
 		r.limit = ss.catalog.lengthLimit().Describe(req.Body.Len)
 	}

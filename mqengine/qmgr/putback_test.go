@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -16,8 +17,8 @@ func TestUndeliverableBoundMessageStays(t *testing.T) {
 	qm1.ok("STOP CHANNEL(TO.QM3)")
 	qm1.ok("ALTER QMGR DEADQ(' ')")
 	qm1.connect()
-	r := qm1.call(OpenReq{OD: mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM3"}, Options: mqi.MQOO_OUTPUT})
-	qm1.put(r.Result.(OpenResult).Handle, "bound", true)
+	r := qm1.call(api.OpenReq{OD: mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM3"}, Options: mqi.MQOO_OUTPUT})
+	qm1.put(r.Result.(api.OpenResult).Handle, "bound", true)
 	qm1.ok("ALTER QLOCAL(" + sharedTransmitQ + ") PUT(DISABLED)")
 	qm1.step(Space{Low: true})
 	qm3.ok("ALTER CHANNEL(TO.QM3) CHLTYPE(CLUSRCVR) CLUSTER(' ')")
@@ -37,7 +38,7 @@ func TestMoveWorksBelowTheDiskReserve(t *testing.T) {
 	t.Parallel()
 	w, qm2, qm3 := stranded(t, 10, "PUT(DISABLED)")
 	qm2.step(Space{Low: true})
-	check(t, "moved", len(qm2.move(MoveReq{}).Moved), 10)
+	check(t, "moved", len(qm2.move(api.MoveReq{}).Moved), 10)
 	w.pass(time.Second)
 	check(t, "arrived", len(qm3.texts("DCQ1")), 10)
 }

@@ -1,6 +1,7 @@
 package qmgr
 
 import (
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -50,7 +51,7 @@ func checkGroup(md *mqi.MD, length int) mqi.Reason {
 
 // inOrder numbers a message that is put in logical order, and checks that it continues the current group
 // or logical message. next is the handle's group position if the put succeeds.
-func (ss *sessions) inOrder(h *handle, req *PutReq) (next groupPosition, warning, reason mqi.Reason) {
+func (ss *sessions) inOrder(h *handle, req *api.PutReq) (next groupPosition, warning, reason mqi.Reason) {
 	current, md := h.putting, &req.MD
 	if req.PMO.Options&mqi.MQPMO_LOGICAL_ORDER == 0 {
 		return groupPosition{}, current.incomplete(), mqi.MQRC_NONE

@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/object"
 )
 
@@ -72,8 +73,8 @@ type queue struct {
 	handles         []*handle    // every handle open on the queue, in order of opening
 	selections      []*selection // of those handles
 	inputs, outputs int
-	exclusive       bool     // the one input handle is exclusive
-	readers, ownOut []Reader // samples share the elements, so they never change
+	exclusive       bool         // the one input handle is exclusive
+	readers, ownOut []api.Reader // samples share the elements, so they never change
 
 	lastGet, lastPut    int64  // Unix milliseconds
 	taken               uint64 // messages that applications got since the queue manager started

@@ -4,13 +4,14 @@ import (
 	"reflect"
 	"strings"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/object"
 )
 
 // queueAttr is a queue's definition, parsed for fast access by puts and gets.
 // It is immutable: a change of the definition creates a new one.
 type queueAttr struct {
-	public      *QueueAttributes
+	public      *api.QueueAttributes
 	put, get    bool
 	xmit        bool // USAGE(XMITQ)
 	share       bool
@@ -72,7 +73,7 @@ func attributesOf(o *object.Object, names func(namelist string) []string) *queue
 	if n := o.CapExpiry(); n > 0 {
 		a.capExpiry = int64(n) * 100
 	}
-	p := &QueueAttributes{
+	p := &api.QueueAttributes{
 		Put: a.put, Get: true, DefPrty: int(a.defPriority), DefPsist: o.Str("DEFPSIST"), Descr: o.Str("DESCR"),
 	}
 	a.public = p

@@ -3,6 +3,7 @@ package qmgr
 import (
 	"strings"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -33,17 +34,17 @@ func (ss *sessions) quiesce(fx *Effects) {
 }
 
 // failsIfQuiescing reports whether a call must fail during a controlled shutdown.
-func failsIfQuiescing(req Request) bool {
+func failsIfQuiescing(req api.Request) bool {
 	switch req := req.(type) {
-	case OpenReq:
+	case api.OpenReq:
 		return req.Options&failIfQuiescing != 0
-	case PutReq:
+	case api.PutReq:
 		return req.PMO.Options&failIfQuiescing != 0
-	case *PutReq:
+	case *api.PutReq:
 		return req.PMO.Options&failIfQuiescing != 0
-	case GetReq:
+	case api.GetReq:
 		return req.GMO.Options&failIfQuiescing != 0
-	case MoveReq:
+	case api.MoveReq:
 		return true
 	}
 	return false

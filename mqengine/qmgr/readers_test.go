@@ -10,13 +10,14 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
 // readersOf sends a ReadersReq and formats each reader: tag, idle time, state and unit of work.
-func (r *rig) readersOf(c ConnID, req ReadersReq) string {
+func (r *rig) readersOf(c ConnID, req api.ReadersReq) string {
 	r.t.Helper()
-	res, ok := r.call(c, req).Result.(*ReadersResult)
+	res, ok := r.call(c, req).Result.(*api.ReadersResult)
 	if !ok {
 		r.t.Fatalf("the reply has no ReadersResult")
 	}
@@ -55,27 +56,27 @@ func TestReaders(t *testing.T) {
 	r.put(putter, to, "one")
 	check(t, "the first get", r.get(hung, hungQ, mqi.MQGMO_SYNCPOINT), "one")
 	r.open(daemon, "Q", in)
-	waiting := r.send(waits, GetReq{Handle: r.open(waits, "Q", in), GMO: mqi.GMO{Options: mqi.MQGMO_WAIT, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}})
+	waiting := r.send(waits, api.GetReq{Handle: r.open(waits, "Q", in), GMO: mqi.GMO{Options: mqi.MQGMO_WAIT, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}})
 	r.open(r.connect(7, "elsewhere"), "OTHER", in)
 	r.after(70 * time.Second)
 	check(t, "a get that finds nothing", r.get(polls, pollsQ, 0), "2033")
 	r.after(5 * time.Second)
 
-	check(t, "all readers", r.readersOf(admin, ReadersReq{Queue: "Q"}),
+	check(t, "all readers", r.readersOf(admin, api.ReadersReq{Queue: "Q"}),
 		"hung 75s unit 1/75s; waits 75s waits; polls 5s; daemon 75s")
-	check(t, "another connection is named", r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true, Conns: []string{"00000000000000FF"}}),
+	check(t, "another connection is named", r.readersOf(admin, api.ReadersReq{Queue: "Q", Stop: true, Conns: []string{"00000000000000FF"}}),
 		"hung 75s unit 1/75s; waits 75s waits; polls 5s; daemon 75s")
-	check(t, "a longer idle time", r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true, Idle: 76_000, Owner: "token"}),
+	check(t, "a longer idle time", r.readersOf(admin, api.ReadersReq{Queue: "Q", Stop: true, Idle: 76_000, Owner: "token"}),
 		"hung 75s unit 1/75s; waits 75s waits; polls 5s; daemon 75s")
-	check(t, "the hung one", r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true, Idle: 60_000, Owner: "token"}),
+	check(t, "the hung one", r.readersOf(admin, api.ReadersReq{Queue: "Q", Stop: true, Idle: 60_000, Owner: "token"}),
 		"hung 75s unit 1/75s stopped; waits 75s waits; polls 5s; daemon 75s")
 	check(t, "Effects.Stopped", fmt.Sprint(r.stopped), fmt.Sprint([]ConnID{hung}))
 	r.after(reservationTime)
 	check(t, "its message goes to the reader that waits", r.answer(waiting), "one")
-	check(t, "stop by name, although active", r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true, Conns: []string{"0000000000000003"}}),
+	check(t, "stop by name, although active", r.readersOf(admin, api.ReadersReq{Queue: "Q", Stop: true, Conns: []string{"0000000000000003"}}),
 		"waits 0s stopped; polls 9s; daemon 79s")
-	check(t, "remaining readers", r.readersOf(admin, ReadersReq{Queue: "Q"}), "polls 9s; daemon 79s")
-	check(t, "no queue", r.call(admin, ReadersReq{Queue: "NONE"}).Reason, mqi.MQRC_UNKNOWN_OBJECT_NAME)
+	check(t, "remaining readers", r.readersOf(admin, api.ReadersReq{Queue: "Q"}), "polls 9s; daemon 79s")
+	check(t, "no queue", r.call(admin, api.ReadersReq{Queue: "NONE"}).Reason, mqi.MQRC_UNKNOWN_OBJECT_NAME)
 }
 
 func TestReaders_StopByJob(t *testing.T) {
@@ -84,12 +85,12 @@ func TestReaders_StopByJob(t *testing.T) {
 	r.define("DEFINE QLOCAL(Q)", "DEFINE QLOCAL(OTHER)")
 	admin := r.connect(1, "admin")
 	to := r.open(admin, "Q", out)
-	take := func(id ConnID, tag string) (ConnID, GetReq) {
+	take := func(id ConnID, tag string) (ConnID, api.GetReq) {
 		c := r.connect(id, tag)
 		h := r.open(c, "Q", in)
 		r.put(admin, to, tag)
 		check(t, "the get", r.get(c, h, mqi.MQGMO_SYNCPOINT), tag)
-		return c, GetReq{Handle: h, GMO: mqi.GMO{Options: mqi.MQGMO_WAIT | mqi.MQGMO_SYNCPOINT, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}}
+		return c, api.GetReq{Handle: h, GMO: mqi.GMO{Options: mqi.MQGMO_WAIT | mqi.MQGMO_SYNCPOINT, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}}
 	}
 	take(2, "blocked")
 	retries, retry := take(3, "retries")
@@ -105,7 +106,7 @@ func TestReaders_StopByJob(t *testing.T) {
 	take(7, "young")
 	r.send(waits, wait)
 	r.after(5 * time.Second)
-	got := r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true, ByJob: true, Idle: 10_000})
+	got := r.readersOf(admin, api.ReadersReq{Queue: "Q", Stop: true, ByJob: true, Idle: 10_000})
 	check(t, "the readers", got, "blocked 10s unit 1/10s stopped; retries 10s unit 2/10s; empty 10s; waits 5s waits unit 1/10s; young 5s unit 1/5s; both 10s unit 2/10s")
 }
 
@@ -134,7 +135,7 @@ func TestReaders_HaveNoJobWhoseMessageCannotMove(t *testing.T) {
 		msg.bind = bindNotFixed
 		tt.change(msg)
 		check(t, name+": the get", r.get(c, h, mqi.MQGMO_SYNCPOINT), "job")
-		reader := r.must(c, ReadersReq{Queue: "Q"}).Result.(*ReadersResult).Readers[0]
+		reader := r.must(c, api.ReadersReq{Queue: "Q"}).Result.(*api.ReadersResult).Readers[0]
 		check(t, name, fmt.Sprintf("job %t, bound %t", reader.JobSince != 0, reader.JobIsBound), tt.want)
 	}
 }
@@ -146,10 +147,10 @@ func TestReaders_WaitThatWasRefused(t *testing.T) {
 	r.define("DEFINE QLOCAL(Q)")
 	admin, app := r.connect(1, "admin"), r.connect(2, "app")
 	h := r.open(app, "Q", in)
-	r.send(app, GetReq{Handle: h, GMO: mqi.GMO{Options: mqi.MQGMO_WAIT, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}})
+	r.send(app, api.GetReq{Handle: h, GMO: mqi.GMO{Options: mqi.MQGMO_WAIT, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}})
 	r.after(time.Hour)
 	r.define("ALTER QLOCAL(Q) GET(DISABLED)")
-	check(t, "just refused", r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true, Idle: 1000}), "app 0s")
+	check(t, "just refused", r.readersOf(admin, api.ReadersReq{Queue: "Q", Stop: true, Idle: 1000}), "app 0s")
 }
 
 // IPPROCS and the list of handles match the open input handles, after any sequence of crashes and reconnects.
@@ -166,19 +167,19 @@ func TestProperty_ReadersAreOpenHandles(t *testing.T) {
 			}
 			switch what := rapid.SampledFrom([]string{"Q", "A", "close", "killed", "output", "exclusive", "ends", "crash"}).Draw(rt, "step"); what {
 			case "Q", "A", "exclusive":
-				req := OpenReq{OD: mqi.OD{ObjectName: what}, Options: mqi.MQOO_INPUT_SHARED}
+				req := api.OpenReq{OD: mqi.OD{ObjectName: what}, Options: mqi.MQOO_INPUT_SHARED}
 				if what == "exclusive" {
 					req.OD.ObjectName, req.Options = "Q", mqi.MQOO_INPUT_EXCLUSIVE
 				}
-				if res, ok := r.call(c, req).Result.(OpenResult); ok {
+				if res, ok := r.call(c, req).Result.(api.OpenResult); ok {
 					open[c] = append(open[c], res.Handle)
 				}
 			case "output":
 				r.open(c, "Q", out|mqi.MQOO_BROWSE)
 			case "close":
 				if len(open[c]) > 0 {
-					r.must(c, CloseReq{Handle: open[c][0]})
-					r.call(c, CloseReq{Handle: open[c][0]}) // a second close must not count again
+					r.must(c, api.CloseReq{Handle: open[c][0]})
+					r.call(c, api.CloseReq{Handle: open[c][0]}) // a second close must not count again
 					open[c] = open[c][1:]
 				}
 			case "killed", "ends":

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -193,7 +194,7 @@ func TestReallocation_ForceAndTerminateInterruptReallocation(t *testing.T) {
 			n := qm1
 			n.lastBody++
 			n.bodies[n.lastBody] = []byte("m")
-			n.step(Call{Conn: 1, Tag: 1 << 40, Request: PutReq{Handle: h, MD: mqi.NewMD(), Body: BodyRef{ID: n.lastBody, Len: 1}}})
+			n.step(Call{Conn: 1, Tag: 1 << 40, Request: api.PutReq{Handle: h, MD: mqi.NewMD(), Body: BodyRef{ID: n.lastBody, Len: 1}}})
 		}
 		qm2.ok("ALTER QLOCAL(DCQ1) PUT(ENABLED)")
 		qm3.up = true
@@ -204,7 +205,7 @@ func TestReallocation_ForceAndTerminateInterruptReallocation(t *testing.T) {
 				w.deliver(end)
 			}
 		}
-		qm1.step(Call{Conn: 1, Tag: 1 << 41, Request: CommandReq{Command: parsed(t, "STOP CHANNEL(TO.QM3) MODE("+mode+")")}})
+		qm1.step(Call{Conn: 1, Tag: 1 << 41, Request: api.CommandReq{Command: parsed(t, "STOP CHANNEL(TO.QM3) MODE("+mode+")")}})
 		w.pass(time.Minute)
 		moved, left := len(qm2.texts("DCQ1")), len(qm1.texts(sharedTransmitQ))
 		switch {

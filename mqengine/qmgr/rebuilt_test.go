@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/store"
 )
@@ -26,7 +27,7 @@ func (n *netNode) rebuild(to *netNode, full bool) {
 }
 
 // callUnconfirmed runs a request on qm1, and breaks its links before qm3 gets the batch.
-func callUnconfirmed(w *clusterNet, qm1 *netNode, req Request) {
+func callUnconfirmed(w *clusterNet, qm1 *netNode, req api.Request) {
 	w.cut["QM1>QM3"] = true
 	qm1.tag++
 	qm1.step(Call{Conn: 1, Tag: qm1.tag, Request: req})
@@ -42,7 +43,7 @@ func messageInDoubt(t *testing.T) (w *clusterNet, qm1, qm2, qm3 *netNode) {
 	h := qm1.openNotFixed("DCQ1")
 	qm1.lastBody++
 	qm1.bodies[qm1.lastBody] = []byte("doubt")
-	callUnconfirmed(w, qm1, PutReq{Handle: h, MD: mqi.NewMD(), Body: BodyRef{ID: qm1.lastBody, Len: 5}})
+	callUnconfirmed(w, qm1, api.PutReq{Handle: h, MD: mqi.NewMD(), Body: BodyRef{ID: qm1.lastBody, Len: 5}})
 	return w, qm1, qm2, qm3
 }
 
@@ -53,7 +54,7 @@ func (n *netNode) doubtWithQM3() string {
 func TestRebuilt_OnlyClusterRecordsInDoubt_RejoinsByItself(t *testing.T) {
 	t.Parallel()
 	w, qm1, _, qm3 := threeMembers(t)
-	callUnconfirmed(w, qm1, CommandReq{Command: parsed(t, "DEFINE QLOCAL(DCQ1) CLUSTER(C1)")})
+	callUnconfirmed(w, qm1, api.CommandReq{Command: parsed(t, "DEFINE QLOCAL(DCQ1) CLUSTER(C1)")})
 	if got := qm1.doubtWithQM3(); got != "YES RETRYING" {
 		t.Fatalf("before the rebuild: %s", got)
 	}
@@ -116,8 +117,8 @@ func TestRebuilt_OwnOldInstance_IsListedAndGetsNothing(t *testing.T) {
 	if got := depths("DCQ1", qm2, qm3); got != "2 2" {
 		t.Errorf("QM2 and QM3 get %s, want 2 2", got)
 	}
-	listed := qm3.call(InstancesReq{Queues: []string{"DCQ1"}}).Result.(*InstancesResult).Instances
-	if !slices.ContainsFunc(listed, func(in Instance) bool { return in.QMgr == "QM3" && !in.Local && !reachable(in.Status) }) {
+	listed := qm3.call(api.InstancesReq{Queues: []string{"DCQ1"}}).Result.(*api.InstancesResult).Instances
+	if !slices.ContainsFunc(listed, func(in api.Instance) bool { return in.QMgr == "QM3" && !in.Local && !reachable(in.Status) }) {
 		t.Errorf("no unreachable old instance in %+v", listed)
 	}
 }

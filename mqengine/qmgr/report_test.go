@@ -6,12 +6,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
 // withReports requests reports, with REPLY as the reply-to queue.
-func withReports(options int32) func(*PutReq) {
-	return func(p *PutReq) { p.MD.Report, p.MD.ReplyToQ = options, "REPLY" }
+func withReports(options int32) func(*api.PutReq) {
+	return func(p *api.PutReq) { p.MD.Report, p.MD.ReplyToQ = options, "REPLY" }
 }
 
 // nextReport gets a message from the reply-to queue. It returns the message type, feedback and body
@@ -22,7 +23,7 @@ func (r *rig) nextReport(c ConnID, h uint32) (string, mqi.MD) {
 	if text := r.answer(tag); text == "2033" {
 		return text, mqi.MD{}
 	}
-	md := r.replies[tag].Result.(*GetResult).MD
+	md := r.replies[tag].Result.(*api.GetResult).MD
 	return fmt.Sprintf("%d %d %s", md.MsgType, md.Feedback, r.texts[tag]), md
 }
 
@@ -37,10 +38,10 @@ func reportRig(t *testing.T) (r *rig, c ConnID, h, reply uint32) {
 func TestConfirmations(t *testing.T) {
 	t.Parallel()
 	r, c, h, reply := reportRig(t)
-	sent := r.put(c, h, "hello", withReports(mqi.MQRO_COA|mqi.MQRO_COD), inUnit, persistent, func(p *PutReq) { p.MD.Format = "MQSTR" })
+	sent := r.put(c, h, "hello", withReports(mqi.MQRO_COA|mqi.MQRO_COD), inUnit, persistent, func(p *api.PutReq) { p.MD.Format = "MQSTR" })
 	none, _ := r.nextReport(c, reply)
 	check(t, "not committed", none, "2033")
-	r.must(c, CommitReq{})
+	r.must(c, api.CommitReq{})
 	got, md := r.nextReport(c, reply)
 	check(t, "arrival", got, "4 259 ")
 	check(t, "correlation", md.CorrelId, sent.MsgId)
@@ -51,11 +52,11 @@ func TestConfirmations(t *testing.T) {
 	check(t, "length of the message", md.OriginalLength, 5)
 	check(t, "browsed", r.get(c, r.open(c, "Q", mqi.MQOO_BROWSE), mqi.MQGMO_BROWSE_FIRST), "hello")
 	check(t, "got", r.get(c, h, mqi.MQGMO_SYNCPOINT), "hello")
-	r.must(c, BackReq{})
+	r.must(c, api.BackReq{})
 	none, _ = r.nextReport(c, reply)
 	check(t, "backed out", none, "2033")
 	check(t, "got", r.get(c, h, mqi.MQGMO_SYNCPOINT), "hello")
-	r.must(c, CommitReq{})
+	r.must(c, api.CommitReq{})
 	r.crash()
 	c = r.connect(1, "app")
 	got, md = r.nextReport(c, r.open(c, "REPLY", in))
@@ -69,7 +70,7 @@ func TestReportsWithData(t *testing.T) {
 	r, c, h, _ := reportRig(t)
 	long := strings.Repeat("x", 150)
 	id, correl := mqi.MsgId{1}, mqi.MsgId{2}
-	ids := func(p *PutReq) { p.MD.MsgId, p.MD.CorrelId = id, correl }
+	ids := func(p *api.PutReq) { p.MD.MsgId, p.MD.CorrelId = id, correl }
 	r.put(c, h, long, withReports(mqi.MQRO_COD_WITH_DATA|mqi.MQRO_PASS_CORREL_ID|mqi.MQRO_PASS_MSG_ID), ids, persistent)
 	r.put(c, h, long, withReports(mqi.MQRO_COD_WITH_FULL_DATA), ids)
 	check(t, "got", r.drain(c, h), long+" "+long)
@@ -95,7 +96,7 @@ func TestReportsWithData(t *testing.T) {
 func TestExpirationReports(t *testing.T) {
 	t.Parallel()
 	r, c, h, reply := reportRig(t)
-	short := func(p *PutReq) { p.MD.Expiry = 10 }
+	short := func(p *api.PutReq) { p.MD.Expiry = 10 }
 	r.put(c, h, "first", withReports(mqi.MQRO_EXPIRATION_WITH_DATA), short, persistent)
 	r.after(2 * time.Second)
 	check(t, "expired", r.get(c, h, 0), "2033")
@@ -153,12 +154,12 @@ func TestReportInheritsDiscardAndExpiry(t *testing.T) {
 	t.Parallel()
 	r, c, h, reply := reportRig(t)
 	const options = mqi.MQRO_COA | mqi.MQRO_PASS_DISCARD_AND_EXPIRY | mqi.MQRO_DISCARD_MSG
-	r.put(c, h, "x", withReports(options), func(p *PutReq) { p.MD.Expiry = 50 })
+	r.put(c, h, "x", withReports(options), func(p *api.PutReq) { p.MD.Expiry = 50 })
 	r.after(time.Second)
 	_, md := r.nextReport(c, reply)
 	check(t, "remaining expiry", md.Expiry, 40)
 	check(t, "discard", md.Report, mqi.MQRO_DISCARD_MSG)
-	r.put(c, h, "x", withReports(options), func(p *PutReq) { p.MD.ReplyToQ = "NOWHERE" })
+	r.put(c, h, "x", withReports(options), func(p *api.PutReq) { p.MD.ReplyToQ = "NOWHERE" })
 	check(t, "no dead letter", r.counts("SYSTEM.DEAD.LETTER.QUEUE"), "0/0")
 }
 
@@ -166,7 +167,7 @@ func TestReportInheritsDiscardAndExpiry(t *testing.T) {
 func TestReportThatCannotBePut(t *testing.T) {
 	t.Parallel()
 	r, c, h, _ := reportRig(t)
-	nowhere := func(p *PutReq) { p.MD.Report, p.MD.ReplyToQ = mqi.MQRO_COA_WITH_DATA, "NOWHERE" }
+	nowhere := func(p *api.PutReq) { p.MD.Report, p.MD.ReplyToQ = mqi.MQRO_COA_WITH_DATA, "NOWHERE" }
 	r.put(c, h, "x", nowhere)
 	check(t, "dead letter", r.counts("SYSTEM.DEAD.LETTER.QUEUE"), "1/0")
 	r.define("ALTER QMGR DEADQ('')")
@@ -183,7 +184,7 @@ func TestReportCrossesTheCluster(t *testing.T) {
 	qm3.ok("DEFINE QLOCAL(REPLY)")
 	w.pass(time.Second)
 	h := qm2.mustOpen("DCQ1", inOut)
-	qm2.mustPut(h, "asks", func(p *PutReq) {
+	qm2.mustPut(h, "asks", func(p *api.PutReq) {
 		p.MD.Report, p.MD.ReplyToQ, p.MD.ReplyToQMgr = mqi.MQRO_COD_WITH_FULL_DATA, "REPLY", "QM3"
 	})
 	w.pass(time.Second)

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -134,7 +135,7 @@ func TestWaitingMessages_MovedOnes(t *testing.T) {
 			w, qm1, qm2, qm3 := threeMembers(t)
 			h := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_NOT_FIXED)
 			for i := range 6 {
-				qm2.mustPut(h, fmt.Sprint(i), func(p *PutReq) {
+				qm2.mustPut(h, fmt.Sprint(i), func(p *api.PutReq) {
 					p.MD.Persistence = mqi.MQPER_PERSISTENT
 					if i >= 3 {
 						p.MD.GroupId, p.MD.MsgSeqNumber, p.MD.MsgFlags = mqi.MsgId{1}, int32(i-2), mqi.MQMF_MSG_IN_GROUP
@@ -148,7 +149,7 @@ func TestWaitingMessages_MovedOnes(t *testing.T) {
 			w.settle()
 			qm3.crash()
 			w.pass(5 * time.Second)
-			if res := qm2.moveAll(MoveReq{From: "DCQ1", Run: 5}); len(res.Moved) != 6 {
+			if res := qm2.moveAll(api.MoveReq{From: "DCQ1", Run: 5}); len(res.Moved) != 6 {
 				t.Fatalf("%+v", res)
 			}
 			w.pass(time.Minute)

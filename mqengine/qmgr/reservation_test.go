@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -15,7 +16,7 @@ func stopReaderOf(r *rig, options int32) {
 	r.put(admin, to, "freed")
 	r.put(admin, to, "next")
 	check(r.t, "the first get", r.get(hung, r.open(hung, "Q", options), mqi.MQGMO_SYNCPOINT), "freed")
-	r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true})
+	r.readersOf(admin, api.ReadersReq{Queue: "Q", Stop: true})
 }
 
 func TestReservation_HidesTheMessageFromEveryKindOfGet(t *testing.T) {
@@ -30,7 +31,7 @@ func TestReservation_HidesTheMessageFromEveryKindOfGet(t *testing.T) {
 		check(t, name+": the first get", r.get(c, h, options), "next")
 		r.after(reservationTime - time.Millisecond)
 		check(t, name+": just before the end", r.get(c, h, options), "2033")
-		waiting := r.send(c, GetReq{Handle: h, GMO: mqi.GMO{Options: options | mqi.MQGMO_WAIT, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}})
+		waiting := r.send(c, api.GetReq{Handle: h, GMO: mqi.GMO{Options: options | mqi.MQGMO_WAIT, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}})
 		r.after(time.Millisecond)
 		check(t, name+": without a move", r.answer(waiting), "freed")
 	}
@@ -44,7 +45,7 @@ func TestReservation_AnswersAWaitingBrowseAtItsEnd(t *testing.T) {
 	h := r.open(c, "Q", mqi.MQOO_INPUT_SHARED|mqi.MQOO_BROWSE)
 	check(t, "the first get", r.get(c, h, 0), "next")
 	const lockFirst = mqi.MQGMO_BROWSE_FIRST | mqi.MQGMO_LOCK | mqi.MQGMO_WAIT
-	waiting := r.send(c, GetReq{Handle: h, GMO: mqi.GMO{Options: lockFirst, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}})
+	waiting := r.send(c, api.GetReq{Handle: h, GMO: mqi.GMO{Options: lockFirst, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}})
 	check(t, "while it is reserved", r.answer(waiting), "waiting")
 	r.after(reservationTime)
 	check(t, "afterwards", r.answer(waiting), "freed")

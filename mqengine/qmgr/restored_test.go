@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -120,5 +121,5 @@ func (n *netNode) putUnconfirmed(h uint32, text string) {
 	md := mqi.NewMD()
 	md.Persistence = mqi.MQPER_PERSISTENT
 	n.tag++
-	n.step(Call{Conn: 1, Tag: n.tag, Request: PutReq{Handle: h, MD: md, Body: BodyRef{ID: n.lastBody, Len: len(text)}}})
+	n.step(Call{Conn: 1, Tag: n.tag, Request: api.PutReq{Handle: h, MD: md, Body: BodyRef{ID: n.lastBody, Len: len(text)}}})
 }

@@ -3,6 +3,8 @@ package qmgr
 import (
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/mqengine/api"
 )
 
 func TestCluster_ReturnedMemberGetsItsShare(t *testing.T) {
@@ -79,7 +81,7 @@ func TestCluster_EligibleInstanceGetsItsShare(t *testing.T) {
 		send := func(from *netNode, n int) {
 			h := from.openNotFixed("DCQ1")
 			from.putMany(h, "m", n)
-			from.call(CloseReq{Handle: h})
+			from.call(api.CloseReq{Handle: h})
 			w.pass(time.Second)
 		}
 		qm3.ok("ALTER QMGR CLWLUSEQ(ANY)")

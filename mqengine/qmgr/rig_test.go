@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/object"
@@ -101,7 +102,7 @@ func (r *rig) settle() {
 		r.allBodies = append(r.allBodies, c.To)
 	}
 	for _, reply := range fx.Replies {
-		if got, ok := reply.Result.(*GetResult); ok {
+		if got, ok := reply.Result.(*api.GetResult); ok {
 			whole, err := got.Whole(func(ref BodyRef) ([]byte, error) { return []byte(r.body(ref)), nil })
 			if err != nil {
 				r.t.Fatal(err)
@@ -175,12 +176,12 @@ func (r *rig) after(d time.Duration) {
 }
 
 func (r *rig) connect(id ConnID, tag string) ConnID {
-	r.step(Connect{Conn: id, Appl: Appl{Tag: tag, PID: int(id) + 100, UserID: "amy"}})
+	r.step(Connect{Conn: id, Appl: api.Appl{Tag: tag, PID: int(id) + 100, UserID: "amy"}})
 	return id
 }
 
 // send makes a call and returns its tag.
-func (r *rig) send(c ConnID, req Request) uint64 {
+func (r *rig) send(c ConnID, req api.Request) uint64 {
 	r.tag++
 	tag := r.tag
 	r.step(Call{Conn: c, Tag: tag, Request: req})
@@ -188,7 +189,7 @@ func (r *rig) send(c ConnID, req Request) uint64 {
 }
 
 // call makes a call that must get an immediate reply.
-func (r *rig) call(c ConnID, req Request) Reply {
+func (r *rig) call(c ConnID, req api.Request) Reply {
 	r.t.Helper()
 	tag := r.send(c, req)
 	reply, ok := r.replies[tag]
@@ -199,7 +200,7 @@ func (r *rig) call(c ConnID, req Request) Reply {
 }
 
 // must makes a call that must succeed.
-func (r *rig) must(c ConnID, req Request) Reply {
+func (r *rig) must(c ConnID, req api.Request) Reply {
 	r.t.Helper()
 	reply := r.call(c, req)
 	if reply.CompCode != mqi.MQCC_OK {
@@ -210,7 +211,7 @@ func (r *rig) must(c ConnID, req Request) Reply {
 
 func (r *rig) open(c ConnID, name string, options int32) uint32 {
 	r.t.Helper()
-	return r.must(c, OpenReq{OD: mqi.OD{ObjectName: name}, Options: options}).Result.(OpenResult).Handle
+	return r.must(c, api.OpenReq{OD: mqi.OD{ObjectName: name}, Options: options}).Result.(api.OpenResult).Handle
 }
 
 // newBody registers a message body and returns a reference to it.
@@ -225,28 +226,28 @@ func (r *rig) newBody(text string) BodyRef {
 }
 
 // putReq returns a request to put text, modified by the change functions.
-func (r *rig) putReq(h uint32, text string, change ...func(*PutReq)) PutReq {
-	req := PutReq{Handle: h, MD: mqi.NewMD(), Body: r.newBody(text)}
+func (r *rig) putReq(h uint32, text string, change ...func(*api.PutReq)) api.PutReq {
+	req := api.PutReq{Handle: h, MD: mqi.NewMD(), Body: r.newBody(text)}
 	for _, f := range change {
 		f(&req)
 	}
 	return req
 }
 
-func (r *rig) put(c ConnID, h uint32, text string, change ...func(*PutReq)) PutResult {
+func (r *rig) put(c ConnID, h uint32, text string, change ...func(*api.PutReq)) api.PutResult {
 	r.t.Helper()
-	return r.must(c, r.putReq(h, text, change...)).Result.(PutResult)
+	return r.must(c, r.putReq(h, text, change...)).Result.(api.PutResult)
 }
 
-func persistent(req *PutReq) { req.MD.Persistence = mqi.MQPER_PERSISTENT }
-func inUnit(req *PutReq)     { req.PMO.Options |= mqi.MQPMO_SYNCPOINT }
-func priority(p int32) func(*PutReq) {
-	return func(req *PutReq) { req.MD.Priority = p }
+func persistent(req *api.PutReq) { req.MD.Persistence = mqi.MQPER_PERSISTENT }
+func inUnit(req *api.PutReq)     { req.PMO.Options |= mqi.MQPMO_SYNCPOINT }
+func priority(p int32) func(*api.PutReq) {
+	return func(req *api.PutReq) { req.MD.Priority = p }
 }
 
 // getReq returns a request to get any message.
-func getReq(h uint32, options int32) GetReq {
-	return GetReq{Handle: h, GMO: mqi.GMO{Options: options, MaxLength: -1}}
+func getReq(h uint32, options int32) api.GetReq {
+	return api.GetReq{Handle: h, GMO: mqi.GMO{Options: options, MaxLength: -1}}
 }
 
 // get returns the text of the next message, or the reason code as a number.
@@ -255,7 +256,7 @@ func (r *rig) get(c ConnID, h uint32, options int32) string {
 	return r.getWith(c, getReq(h, options))
 }
 
-func (r *rig) getWith(c ConnID, req GetReq) string {
+func (r *rig) getWith(c ConnID, req api.GetReq) string {
 	r.t.Helper()
 	return r.answer(r.send(c, req))
 }
@@ -294,7 +295,7 @@ func (r *rig) mqsc(text string) string {
 	if r.m.sessions.conns[9999] == nil {
 		r.connect(9999, "mqsc")
 	}
-	res := r.must(9999, CommandReq{Command: cmd}).Result.(mqsc.Result)
+	res := r.must(9999, api.CommandReq{Command: cmd}).Result.(mqsc.Result)
 	var b strings.Builder
 	for _, resp := range res.Responses {
 		b.WriteString(resp.ID + ": " + strings.TrimRight(resp.Text, "\n"))

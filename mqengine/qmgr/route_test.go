@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/store"
 )
@@ -23,7 +24,7 @@ func BenchmarkClusterPut(b *testing.B) {
 		qm1.fx.Reset()
 		for range 50 {
 			qm1.lastBody++
-			qm1.m.Step(w.now, Call{Conn: 1, Tag: uint64(i), Request: PutReq{Handle: h, MD: md, Body: BodyRef{ID: qm1.lastBody, Len: 1024}}}, &qm1.fx)
+			qm1.m.Step(w.now, Call{Conn: 1, Tag: uint64(i), Request: api.PutReq{Handle: h, MD: md, Body: BodyRef{ID: qm1.lastBody, Len: 1024}}}, &qm1.fx)
 		}
 		frames := qm1.fx.Frames
 		for _, fo := range frames {

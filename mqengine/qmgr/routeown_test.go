@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -60,7 +61,7 @@ func TestClusteredAliasOfAClusterQueue(t *testing.T) {
 	if len(qm2.texts("DCQ1")) < 4 || len(qm3.texts("DCQ1")) < 4 {
 		t.Errorf("not balanced: %v and %v", qm2.texts("DCQ1"), qm3.texts("DCQ1"))
 	}
-	if e, r := gate.explain(ExplainReq{Queue: "SECOND"}); r.Reason != mqi.MQRC_NONE || len(e.Share) != 2 || len(e.Path) != 1 {
+	if e, r := gate.explain(api.ExplainReq{Queue: "SECOND"}); r.Reason != mqi.MQRC_NONE || len(e.Share) != 2 || len(e.Path) != 1 {
 		t.Errorf("explained %+v %v", e, r)
 	}
 }
@@ -113,7 +114,7 @@ func TestCircularNames(t *testing.T) {
 	w.pass(time.Second)
 	for _, name := range []string{"SELF", "RSELF", "R1", "R2", "A1", "A2", "AR", "RA"} {
 		for _, n := range []*netNode{qm1, qm2} {
-			e, r := n.explain(ExplainReq{Queue: name})
+			e, r := n.explain(api.ExplainReq{Queue: name})
 			h, reason := n.open(name, putNotFixed)
 			if reason == mqi.MQRC_NONE {
 				_, reason = n.put(h, "x", true)

@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/mqengine/api"
 )
 
 func (n *netNode) seenBy(queue string) string {
-	res := n.call(InstancesReq{Queues: []string{queue}, Heard: true}).Result.(*InstancesResult)
+	res := n.call(api.InstancesReq{Queues: []string{queue}, Heard: true}).Result.(*api.InstancesResult)
 	return fmt.Sprintf("seen by %s, not yet by %s", res.SeenBy, res.NotYet)
 }
 

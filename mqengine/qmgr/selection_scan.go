@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/internal/amqp/call"
 	"github.com/situationd/situationd/mqengine/mqi"
 	sel "github.com/situationd/situationd/mqengine/selector"
@@ -135,7 +136,7 @@ func (q *queue) scanOn(fx *Effects, w *matcher, p position) *message {
 }
 
 // parkScan suspends a get whose scan is unfinished. The connection's later calls wait behind it.
-func (ss *sessions) parkScan(now time.Time, c *conn, tag uint64, req *GetReq, part call.Part) {
+func (ss *sessions) parkScan(now time.Time, c *conn, tag uint64, req *api.GetReq, part call.Part) {
 	c.parked = &parked{sessions: ss, conn: c, tag: tag, req: *req}
 	if c.isAMQP {
 		c.parked.req = &call.Get{GetReq: *req, Part: part}

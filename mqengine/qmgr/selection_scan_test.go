@@ -8,6 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -17,8 +18,8 @@ const (
 	longScan = 3 * maxScanCost
 )
 
-func region(name string) func(*PutReq) {
-	return func(req *PutReq) { req.Props = []mqi.Property{{Name: "region", Type: 's', Value: []byte(name)}} }
+func region(name string) func(*api.PutReq) {
+	return func(req *api.PutReq) { req.Props = []mqi.Property{{Name: "region", Type: 's', Value: []byte(name)}} }
 }
 
 // scanRig has the queue Q, which connection 1 has open as handle 1.
@@ -44,7 +45,7 @@ func (r *scanRig) fill(name string, count int) {
 func (r *scanRig) reader(selector string) ConnID {
 	r.lastConn++
 	c := r.connect(r.lastConn, "reader")
-	r.must(c, OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: in | mqi.MQOO_BROWSE, Selection: selector})
+	r.must(c, api.OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: in | mqi.MQOO_BROWSE, Selection: selector})
 	return c
 }
 
@@ -64,7 +65,7 @@ func TestSelection_LongScanHoldsUpOnlyItsConnection(t *testing.T) {
 	r.fill("US", longScan)
 	r.fill("EU", 1)
 	c := r.reader(selectEU)
-	get, commit := r.send(c, getReq(1, mqi.MQGMO_SYNCPOINT)), r.send(c, CommitReq{})
+	get, commit := r.send(c, getReq(1, mqi.MQGMO_SYNCPOINT)), r.send(c, api.CommitReq{})
 	r.after(scanPause)
 	check(t, "get and commit", r.answer(get)+" "+r.answer(commit), "waiting waiting")
 	check(t, "a short scan", r.get(r.reader("region = 'ASIA'"), 1, 0), "first")
@@ -97,8 +98,8 @@ func TestSelection_ParkedGetEndsLikeAWaitingOne(t *testing.T) {
 	r.fill("EU", 1)
 	c := r.reader(selectEU)
 	parked, queued := r.send(c, getReq(1, 0)), r.send(c, getReq(1, 0))
-	r.send(c, CancelReq{Tag: queued})
-	r.send(c, CancelReq{Tag: parked})
+	r.send(c, api.CancelReq{Tag: queued})
+	r.send(c, api.CancelReq{Tag: parked})
 	check(t, "cancelled", r.answer(parked)+" "+r.answer(queued), "2033 2033")
 	r.send(c, getReq(1, 0))
 	r.step(Disconnect{Conn: c})
@@ -125,8 +126,8 @@ func TestSelection_ExaminesNoMessageTwice(t *testing.T) {
 	check(t, "get", r.get(c, 1, mqi.MQGMO_SYNCPOINT), "EU0")
 	check(t, "first scan", r.getSlowly(c, 0), "2033")
 	check(t, "empty get beside held matches", r.get(c, 1, 0), "2033")
-	r.must(c, BackReq{})
-	r.must(1, CommitReq{})
+	r.must(c, api.BackReq{})
+	r.must(1, api.CommitReq{})
 	r.put(1, 1, "urgent", region("EU"), priority(9))
 	check(t, "changed message", r.get(retries, 1, mqi.MQGMO_BROWSE_FIRST), "EU0")
 	check(t, "gets", r.drain(c, 1), "urgent uncommitted EU0")
@@ -145,7 +146,7 @@ func TestSelection_RemembersFewMatchesAndMissesNone(t *testing.T) {
 			equal(t, "is bounded", len(lane.matches) <= maxMatches, true)
 		}
 		equal(t, "end", r.get(c, 1, options), "2033")
-		r.must(c, BackReq{})
+		r.must(c, api.BackReq{})
 	}
 }
 
@@ -160,7 +161,7 @@ func TestSelection_AgreesWithAPlainScan(t *testing.T) {
 			for _, c := range readers {
 				r.step(Disconnect{Conn: c})
 			}
-			r.must(1, BackReq{})
+			r.must(1, api.BackReq{})
 			r.drain(1, 1)
 		}()
 		for i := range 100 {
@@ -172,7 +173,7 @@ func TestSelection_AgreesWithAPlainScan(t *testing.T) {
 				req.PMO.Options = rapid.SampledFrom([]int32{0, mqi.MQPMO_SYNCPOINT}).Draw(t, "syncpoint")
 				r.must(1, req)
 			case 2:
-				r.must(rapid.SampledFrom([]ConnID{1, c}).Draw(t, "unit"), rapid.SampledFrom([]Request{BackReq{}, CommitReq{}}).Draw(t, "end"))
+				r.must(rapid.SampledFrom([]ConnID{1, c}).Draw(t, "unit"), rapid.SampledFrom([]api.Request{api.BackReq{}, api.CommitReq{}}).Draw(t, "end"))
 			default:
 				h, o := r.m.sessions.conns[c].handles[0], rapid.SampledFrom(options).Draw(t, "options")
 				from, want := headOfQueue, "2033"

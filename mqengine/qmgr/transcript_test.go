@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/rogpeppe/go-internal/txtar"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -87,7 +88,7 @@ var optionWords = map[string]int32{
 func (r *rig) appStep(conn string, words []string) string {
 	c := ConnID(conn[0] - '0')
 	if r.m.sessions.conns[c] == nil {
-		r.step(Connect{Conn: c, Appl: Appl{Tag: "app" + conn, PID: 4000 + int(c), UserID: "amy"}})
+		r.step(Connect{Conn: c, Appl: api.Appl{Tag: "app" + conn, PID: 4000 + int(c), UserID: "amy"}})
 	}
 	options, text := int32(0), ""
 	for _, w := range words[min(2, len(words)):] {
@@ -104,21 +105,21 @@ func (r *rig) appStep(conn string, words []string) string {
 	switch words[0] {
 	case "open":
 		name, qmgr, _ := strings.Cut(words[1], "@")
-		reply := r.call(c, OpenReq{OD: mqi.OD{ObjectName: name, ObjectQMgrName: qmgr}, Options: options})
+		reply := r.call(c, api.OpenReq{OD: mqi.OD{ObjectName: name, ObjectQMgrName: qmgr}, Options: options})
 		if reply.CompCode != mqi.MQCC_OK {
 			return reply.Reason.Error()
 		}
-		return fmt.Sprint("handle ", reply.Result.(OpenResult).Handle)
+		return fmt.Sprint("handle ", reply.Result.(api.OpenResult).Handle)
 	case "put":
-		return r.call(c, r.putReq(handle, text, func(p *PutReq) { p.PMO.Options = options })).Reason.Error()
+		return r.call(c, r.putReq(handle, text, func(p *api.PutReq) { p.PMO.Options = options })).Reason.Error()
 	case "get":
 		return r.get(c, handle, options)
 	case "close":
-		return r.call(c, CloseReq{Handle: handle}).Reason.Error()
+		return r.call(c, api.CloseReq{Handle: handle}).Reason.Error()
 	case "commit":
-		return r.call(c, CommitReq{}).Reason.Error()
+		return r.call(c, api.CommitReq{}).Reason.Error()
 	case "back":
-		return r.call(c, BackReq{}).Reason.Error()
+		return r.call(c, api.BackReq{}).Reason.Error()
 	case "die":
 		r.step(Disconnect{Conn: c, Abrupt: true})
 		return "died"

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/mqengine/api"
 )
 
 // monitor is a trigger monitor: it reads the initiation queue and reports which queues triggered.
@@ -46,7 +48,7 @@ func TestTriggerMessage(t *testing.T) {
 	x := newMonitor(r)
 	r.put(c, h, "work")
 	tag := r.send(x.c, getReq(x.h, 0))
-	text, md := r.texts[tag], r.replies[tag].Result.(*GetResult).MD
+	text, md := r.texts[tag], r.replies[tag].Result.(*api.GetResult).MD
 	equal(t, "length", len(text), 684)
 	check(t, "format", md.Format, "MQTRIG")
 	check(t, "context", fmt.Sprint(md.PutApplType, md.PutApplName), "7QM1")
@@ -71,7 +73,7 @@ func TestTriggerFirst(t *testing.T) {
 	r.put(c, h, "uncommitted", priority(2), inUnit)
 	check(t, "uncommitted", x.triggered(), "")
 	r.put(c, h, "uncommitted", priority(2), inUnit)
-	r.must(c, CommitReq{})
+	r.must(c, api.CommitReq{})
 	check(t, "committed", x.triggered(), "Q")
 	r.put(c, h, "more", priority(2))
 	check(t, "not the first", x.triggered(), "")
@@ -80,7 +82,7 @@ func TestTriggerFirst(t *testing.T) {
 	r.drain(reader, g)
 	r.put(c, h, "served", priority(2))
 	check(t, "a reader is active", x.triggered(), "")
-	r.must(reader, CloseReq{Handle: g})
+	r.must(reader, api.CloseReq{Handle: g})
 	check(t, "the reader leaves work behind", x.triggered(), "Q")
 	r.define("ALTER QMGR TRIGINT(5000)")
 	r.put(c, h, "soon", priority(2))

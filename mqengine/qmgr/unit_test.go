@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -21,13 +22,13 @@ func TestUnitOfWorkOverTwoQueues(t *testing.T) {
 	check(t, "a", r.counts("A"), "1/1")
 	check(t, "b counts the uncommitted put", r.counts("B"), "1/1")
 	check(t, "invisible to other connections", r.get(other, seen, 0), "2033")
-	r.must(c, BackReq{})
+	r.must(c, api.BackReq{})
 	check(t, "a", r.counts("A"), "2/0")
 	check(t, "b", r.counts("B"), "0/0")
-	reply := r.must(c, getReq(a, mqi.MQGMO_SYNCPOINT)).Result.(*GetResult)
+	reply := r.must(c, getReq(a, mqi.MQGMO_SYNCPOINT)).Result.(*api.GetResult)
 	check(t, "backout count", reply.MD.BackoutCount, 1)
 	r.put(c, b, "reply", persistent, inUnit)
-	r.must(c, CommitReq{})
+	r.must(c, api.CommitReq{})
 	check(t, "a", r.counts("A"), "1/0")
 	check(t, "committed", r.get(other, seen, 0), "reply")
 }
@@ -46,7 +47,7 @@ func TestCommittedUnitSurvivesWhole(t *testing.T) {
 	for _, name := range []string{"A", "B", "FAR"} {
 		r.put(c, r.open(c, name, out), "to "+name, persistent, inUnit)
 	}
-	r.must(c, CommitReq{})
+	r.must(c, api.CommitReq{})
 	r.crash()
 	check(t, "local and alias", r.counts("A"), "2/0")
 	check(t, "transmission queue", r.counts("QM2"), "1/0")
@@ -65,7 +66,7 @@ func TestBackoutRestoresMessageOrder(t *testing.T) {
 	check(t, "one", r.get(one, h1, mqi.MQGMO_SYNCPOINT), "a")
 	check(t, "two", r.get(two, h2, mqi.MQGMO_SYNCPOINT), "b")
 	check(t, "one", r.get(one, h1, mqi.MQGMO_SYNCPOINT), "c")
-	r.must(two, BackReq{})
+	r.must(two, api.BackReq{})
 	check(t, "b is back in front of d", r.get(two, h2, 0), "b")
 	r.step(Disconnect{Conn: one, Abrupt: true})
 	check(t, "an abrupt disconnect backs out", r.drain(two, h2), "a c d e")
@@ -81,10 +82,10 @@ func TestWaitingGetJoinsTheNextUnit(t *testing.T) {
 	req.GMO.WaitInterval = mqi.MQWI_UNLIMITED
 	tag := r.send(c, req)
 	r.put(c, h, "own", inUnit)
-	r.must(c, CommitReq{})
+	r.must(c, api.CommitReq{})
 	check(t, "the commit serves the connection's own wait", r.answer(tag), "own")
 	check(t, "in the next unit", r.counts("Q"), "0/1")
-	r.must(c, BackReq{})
+	r.must(c, api.BackReq{})
 	check(t, "backed out", r.counts("Q"), "1/0")
 }
 
@@ -99,7 +100,7 @@ func TestCommitOffersHighestPriorityFirst(t *testing.T) {
 	tag := r.send(other, req)
 	r.put(c, h, "low", inUnit, priority(1))
 	r.put(c, h, "high", inUnit, priority(5))
-	r.must(c, CommitReq{})
+	r.must(c, api.CommitReq{})
 	check(t, "waiting get", r.answer(tag), "high")
 }
 
@@ -116,7 +117,7 @@ func TestSyncpointLimit(t *testing.T) {
 	check(t, "put", r.call(c, r.putReq(h, "4", inUnit)).Reason, mqi.MQRC_SYNCPOINT_LIMIT_REACHED)
 	check(t, "get", r.get(c, h, mqi.MQGMO_SYNCPOINT), "2024")
 	r.put(c, h, "outside")
-	r.must(c, CommitReq{})
+	r.must(c, api.CommitReq{})
 	check(t, "rest", r.drain(c, h), "1 2 outside")
 	check(t, "no body is left behind", len(r.bodies), 0)
 }
@@ -131,7 +132,7 @@ func TestSyncpointIfPersistent(t *testing.T) {
 	r.put(c, h, "n")
 	r.get(c, h, mqi.MQGMO_SYNCPOINT_IF_PERSISTENT)
 	r.get(c, h, mqi.MQGMO_SYNCPOINT_IF_PERSISTENT)
-	r.must(c, BackReq{})
+	r.must(c, api.BackReq{})
 	check(t, "only the persistent one comes back", r.drain(c, h), "p")
 }
 
@@ -141,7 +142,7 @@ func TestWhatSurvivesACrash(t *testing.T) {
 	r.define("DEFINE QLOCAL(Q) DEFPSIST(YES)", "DEFINE QLOCAL(N)")
 	c := r.connect(1, "app")
 	h, n := r.open(c, "Q", inOut), r.open(c, "N", inOut)
-	result := r.put(c, h, "kept", func(p *PutReq) {
+	result := r.put(c, h, "kept", func(p *api.PutReq) {
 		p.Props = []mqi.Property{{Name: "colour", Type: 's', Value: []byte("red")}}
 		p.MD.ReplyToQ, p.MD.Format, p.MD.Report = "REPLIES", "MQSTR", 1024
 	})
@@ -157,7 +158,7 @@ func TestWhatSurvivesACrash(t *testing.T) {
 	c = r.connect(1, "app")
 	h = r.open(c, "Q", inOut)
 	tag := r.send(c, getReq(h, mqi.MQGMO_SYNCPOINT))
-	got := r.replies[tag].Result.(*GetResult)
+	got := r.replies[tag].Result.(*api.GetResult)
 	check(t, "text", r.texts[tag], "kept")
 	check(t, "id", got.MD.MsgId, result.MsgId)
 	check(t, "put time", got.MD.PutDateTime, result.PutDateTime)
@@ -190,12 +191,12 @@ func TestBackoutCountIsHardened(t *testing.T) {
 		r.put(c, h, "poison")
 		for range 2 {
 			r.get(c, h, mqi.MQGMO_SYNCPOINT)
-			r.must(c, BackReq{})
+			r.must(c, api.BackReq{})
 		}
 		r.crash()
 		c = r.connect(1, "app")
 		h = r.open(c, x.queue, in)
-		check(t, x.queue, r.must(c, getReq(h, 0)).Result.(*GetResult).MD.BackoutCount, x.want)
+		check(t, x.queue, r.must(c, getReq(h, 0)).Result.(*api.GetResult).MD.BackoutCount, x.want)
 	}
 }
 
@@ -217,10 +218,10 @@ func TestSyncsOnlyForPersistentChanges(t *testing.T) {
 	count("browse", 0, func() { r.get(c, h, mqi.MQGMO_BROWSE_NEXT) })
 	count("persistent get", 1, func() { r.get(c, h, 0) })
 	count("puts in a unit", 0, func() { r.put(c, h, "p", persistent, inUnit); r.put(c, h, "p", persistent, inUnit) })
-	count("its commit", 1, func() { r.must(c, CommitReq{}) })
+	count("its commit", 1, func() { r.must(c, api.CommitReq{}) })
 	count("gets in a unit", 0, func() { r.get(c, h, mqi.MQGMO_SYNCPOINT) })
-	count("an empty commit after it", 1, func() { r.must(c, CommitReq{}) })
-	count("an empty commit", 0, func() { r.must(c, CommitReq{}) })
+	count("an empty commit after it", 1, func() { r.must(c, api.CommitReq{}) })
+	count("an empty commit", 0, func() { r.must(c, api.CommitReq{}) })
 }
 
 // stored counts the headers and bodies in the store.
@@ -251,7 +252,7 @@ func TestUnitsOfWorkAreBoundedInBytes(t *testing.T) {
 	r.define("DEFINE QLOCAL(Q)")
 	c, other := r.connect(1, "app"), r.connect(2, "other")
 	h, g := r.open(c, "Q", inOut), r.open(other, "Q", inOut)
-	put := func(c ConnID, h uint32, bytes int, change ...func(*PutReq)) mqi.Reason {
+	put := func(c ConnID, h uint32, bytes int, change ...func(*api.PutReq)) mqi.Reason {
 		return r.call(c, r.putReq(h, strings.Repeat("x", bytes), change...)).Reason
 	}
 	check(t, "the first", put(c, h, 60, inUnit), mqi.MQRC_NONE)
@@ -259,12 +260,12 @@ func TestUnitsOfWorkAreBoundedInBytes(t *testing.T) {
 	check(t, "too much with another's", put(other, g, 41, inUnit), mqi.MQRC_RESOURCE_PROBLEM)
 	check(t, "exactly at the limit", put(other, g, 40, inUnit), mqi.MQRC_NONE)
 	check(t, "outside syncpoint", put(c, h, 500), mqi.MQRC_NONE)
-	r.must(c, CommitReq{})
+	r.must(c, api.CommitReq{})
 	check(t, "committed bytes do not count", put(c, h, 60, inUnit), mqi.MQRC_NONE)
-	r.must(c, BackReq{})
+	r.must(c, api.BackReq{})
 	r.step(Disconnect{Conn: other, Abrupt: true})
 	check(t, "backed-out bytes do not count", put(c, h, 100, inUnit), mqi.MQRC_NONE)
-	r.must(c, BackReq{})
+	r.must(c, api.BackReq{})
 	check(t, "the refused ones left nothing", r.counts("Q"), "2/0")
 
 	r.step(Space{Room: 100})
@@ -272,7 +273,7 @@ func TestUnitsOfWorkAreBoundedInBytes(t *testing.T) {
 	check(t, "more", put(c, h, 1, inUnit, persistent), mqi.MQRC_Q_SPACE_NOT_AVAILABLE)
 	check(t, "nonpersistent put", put(c, h, 50, inUnit), mqi.MQRC_NONE)
 	check(t, "outside syncpoint", put(c, h, 60, persistent), mqi.MQRC_NONE)
-	r.must(c, CommitReq{})
+	r.must(c, api.CommitReq{})
 	r.step(Space{})
 	check(t, "unknown disk space", put(c, h, 100, inUnit, persistent), mqi.MQRC_NONE)
 	check(t, "bodies of refused puts are released", len(r.bodies), 6)

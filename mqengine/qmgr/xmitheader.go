@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -15,7 +16,7 @@ import (
 const xmitHeaderLen = 428 // MQXQH_LENGTH_1
 
 // wrapForTransmission turns the result of a browse into the message as it lies on a cluster transmission queue.
-func wrapForTransmission(r *GetResult, msg *message, qmgr string, arrived int64) {
+func wrapForTransmission(r *api.GetResult, msg *message, qmgr string, arrived int64) {
 	r.Head = append(encodeXmitHeader(msg, &r.MD), r.Head...)
 	r.Length += xmitHeaderLen
 	md := &r.MD

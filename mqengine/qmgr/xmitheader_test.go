@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -24,10 +25,10 @@ func TestBrowse_ShowsTheHeaderAndTheChannelOfAWaitingMessage(t *testing.T) {
 	w.pass(time.Minute)
 
 	h, _ := qm1.open(sharedTransmitQ, mqi.MQOO_BROWSE)
-	req := GetReq{Handle: h, MD: mqi.NewMD(), GMO: mqi.GMO{Options: mqi.MQGMO_BROWSE_NEXT, MatchOptions: mqi.MQMO_MATCH_CORREL_ID, MaxLength: -1}}
+	req := api.GetReq{Handle: h, MD: mqi.NewMD(), GMO: mqi.GMO{Options: mqi.MQGMO_BROWSE_NEXT, MatchOptions: mqi.MQMO_MATCH_CORREL_ID, MaxLength: -1}}
 	copy(req.MD.CorrelId[:], "TO.QM3"+strings.Repeat(" ", 18))
 	for range 2 {
-		r := qm1.call(req).Result.(*GetResult)
+		r := qm1.call(req).Result.(*api.GetResult)
 		equal(t, "format", r.MD.Format, mqi.MQFMT_XMIT_Q_HEADER)
 		equal(t, "CorrelId", r.MD.CorrelId, req.MD.CorrelId)
 		equal(t, "put time", r.MD.PutDateTime, putAt.UnixMilli())
@@ -39,5 +40,5 @@ func TestBrowse_ShowsTheHeaderAndTheChannelOfAWaitingMessage(t *testing.T) {
 
 	req.Handle, _ = qm1.open(sharedTransmitQ, mqi.MQOO_INPUT_SHARED)
 	req.GMO = mqi.GMO{MaxLength: -1}
-	equal(t, "length in a destructive get", qm1.call(req).Result.(*GetResult).Length, len("two"))
+	equal(t, "length in a destructive get", qm1.call(req).Result.(*api.GetResult).Length, len("two"))
 }

@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -66,7 +66,7 @@ var errNoRoom = &fault{
 }
 
 // readMessage reads the body of a put. A large body is read only if its destination allows its length, and the budget has room.
-func (s *Server) readMessage(ctx context.Context, c *call, conn mqengine.Conn) ([]byte, *fault) {
+func (s *Server) readMessage(ctx context.Context, c *call, conn local.Conn) ([]byte, *fault) {
 	size, isChunked := int(c.r.ContentLength), c.r.ContentLength < 0
 	var head []byte
 	if size <= smallBody {
@@ -113,7 +113,7 @@ func (s *Server) readMessage(ctx context.Context, c *call, conn mqengine.Conn) (
 }
 
 // lengthLimits returns the limits for the length of a put. There are none if the put fails for another reason.
-func (c *call) lengthLimits(ctx context.Context, conn mqengine.Conn) []api.PutLimit {
+func (c *call) lengthLimits(ctx context.Context, conn local.Conn) []api.PutLimit {
 	route, err := conn.Explain(ctx, api.ExplainReq{Queue: c.path[4], Bind: mqi.MQOO_BIND_NOT_FIXED})
 	if err != nil {
 		return nil

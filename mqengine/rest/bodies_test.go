@@ -11,7 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -197,13 +198,13 @@ func TestPut_WithoutAuthorityIsNotRefusedForItsLength(t *testing.T) {
 func TestGet_GuessesNoCharacterSet(t *testing.T) {
 	t.Parallel()
 	c := newClient(t, nil)
-	conn, err := c.qm.Connect(t.Context(), mqengine.Appl{Tag: "test"})
+	conn, err := c.qm.Connect(t.Context(), api.Appl{Tag: "test"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Disconnect(t.Context())
 	for ccsid, want := range map[int32]string{819: "text/plain; charset=utf-8 £ó", 912: "text/plain \xa3\xf3"} {
-		msg := &mqengine.Message{MD: mqi.NewMD(), Body: []byte("\xa3\xf3")}
+		msg := &local.Message{MD: mqi.NewMD(), Body: []byte("\xa3\xf3")}
 		msg.MD.Format, msg.MD.CodedCharSetId = formatString, ccsid
 		if _, err := conn.Put1(t.Context(), mqi.OD{ObjectName: "APP.IN"}, msg, mqi.PMO{}); err != nil {
 			t.Fatal(err)

@@ -16,8 +16,8 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 const definitions = `DEFINE QLOCAL(APP.IN) MAXDEPTH(7) DESCR('orders') MONQ(MEDIUM)
@@ -173,7 +173,7 @@ func (c *client) wantError(a answer, status int, id string) {
 // mqsc runs a command directly, bypassing the API.
 func (c *client) mqsc(text string) mqsc.Result {
 	c.t.Helper()
-	conn, err := c.qm.Connect(c.t.Context(), qmgr.Appl{Tag: "test"})
+	conn, err := c.qm.Connect(c.t.Context(), api.Appl{Tag: "test"})
 	if err != nil {
 		c.t.Fatal(err)
 	}

@@ -8,9 +8,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 func conformsMessages(t *testing.T, c *client) {
@@ -71,12 +71,12 @@ func TestMessageProperties(t *testing.T) {
 func TestBinaryMessageStays(t *testing.T) {
 	t.Parallel()
 	c := newClient(t, nil)
-	conn, err := c.qm.Connect(t.Context(), qmgr.Appl{Tag: "test"})
+	conn, err := c.qm.Connect(t.Context(), api.Appl{Tag: "test"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = conn.Disconnect(context.Background()) }()
-	if _, err := conn.Put1(t.Context(), mqi.OD{ObjectName: "APP.IN"}, &mqengine.Message{MD: mqi.NewMD(), Body: []byte{0, 1}}, mqi.PMO{}); err != nil {
+	if _, err := conn.Put1(t.Context(), mqi.OD{ObjectName: "APP.IN"}, &local.Message{MD: mqi.NewMD(), Body: []byte{0, 1}}, mqi.PMO{}); err != nil {
 		t.Fatal(err)
 	}
 	const path = "v3/messaging/qmgr/QM1/queue/APP.IN/message"

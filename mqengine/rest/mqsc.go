@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -142,7 +143,7 @@ func (s *Server) run(c *call, name string, cmd *mqsc.Command) (mqsc.Result, *fau
 
 // checkCommandQueues rejects a principal without authority for the queues that IBM's mqweb uses for commands
 // and replies.
-func (s *Server) checkCommandQueues(ctx context.Context, conn mqengine.Conn) *fault {
+func (s *Server) checkCommandQueues(ctx context.Context, conn local.Conn) *fault {
 	if s.opt.Principal == "" {
 		return nil
 	}
@@ -164,7 +165,7 @@ func (s *Server) checkCommandQueues(ctx context.Context, conn mqengine.Conn) *fa
 }
 
 // runRemote sends a command to the command server of another queue manager.
-func runRemote(ctx context.Context, conn mqengine.Conn, name string, cmd *mqsc.Command) (res mqsc.Result, err error) {
+func runRemote(ctx context.Context, conn local.Conn, name string, cmd *mqsc.Command) (res mqsc.Result, err error) {
 	remote, err := mqengine.OpenRemote(ctx, conn, name, remoteWait)
 	if err != nil {
 		return res, err

@@ -122,3 +122,11 @@ func afterScript(args []string, script int) int {
 func isUnknownScript(args []string) bool {
 	return len(args) > 1 && slices.Contains([]string{"-c", "-ec", "-lc", "--command", "--eval"}, args[0]) && strings.ContainsAny(args[1], " \n")
 }
+
+// CodeArguments reports for each word of a command whether a shell or an interpreter may read it as code.
+func CodeArguments(command []string) (isCode []bool) {
+	for _, role := range ArgumentRoles(command) {
+		isCode = append(isCode, role == Code)
+	}
+	return isCode
+}

@@ -11,6 +11,8 @@ import (
 	"github.com/situationd/situationd/internal/util/alertlabel"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Alert is an alert that is firing. Its labels are its identity, so a value that changes between
@@ -71,7 +73,7 @@ const (
 
 // SituationAlerts converts the open alerts of situations. link returns the URL of an item's page, and
 // may be nil.
-func SituationAlerts(open []situations.OpenAlert, link func(situations.Key) string) []Alert {
+func SituationAlerts(open []situations.OpenAlert, link func(rule.Key) string) []Alert {
 	out := make([]Alert, 0, len(open))
 	for i := range open {
 		o := &open[i]
@@ -265,7 +267,7 @@ func (t *alertTable) endsAtHandOver(labels map[string]string) bool {
 		return true
 	}
 	needsNoSample := t.alwaysKnown != nil && t.alwaysKnown(labels)
-	mayFireElsewhere := labels[string(situations.GroupProcess)] != "" || labels[string(situations.GroupProbe)] != ""
+	mayFireElsewhere := labels[string(formula.GroupProcess)] != "" || labels[string(formula.GroupProbe)] != ""
 	return needsNoSample && !mayFireElsewhere
 }
 

@@ -17,9 +17,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/common/config"
+	"pgregory.net/rapid"
+
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/situations"
-	"pgregory.net/rapid"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // fakeAlertmanager is an http.RoundTripper that accepts posts as Alertmanager's API does.
@@ -452,10 +454,10 @@ func TestSourcesOfAlerts(t *testing.T) {
 	t.Parallel()
 	at := time.Now()
 	open := []situations.OpenAlert{{
-		Key: situations.Key{Situation: "S", QMgr: "QM2", Queue: "Q"}, Labels: map[string]string{"alertname": "S"},
+		Key: rule.Key{Situation: "S", QMgr: "QM2", Queue: "Q"}, Labels: map[string]string{"alertname": "S"},
 		StartsAt: at, Blind: true, Flapping: true,
 	}}
-	got := SituationAlerts(open, func(k situations.Key) string { return "http://x/" + k.Queue })
+	got := SituationAlerts(open, func(k rule.Key) string { return "http://x/" + k.Queue })
 	if got[0].Annotations["blind"] == "" || got[0].Annotations["flapping"] == "" || got[0].GeneratorURL != "http://x/Q" || got[0].Labels["alertname"] != "S" {
 		t.Errorf("%+v", got[0])
 	}

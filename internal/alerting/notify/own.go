@@ -4,7 +4,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // The names of alerts about the daemon itself; OwnAlertNames has all. An inhibition rule can use them to separate
@@ -40,7 +41,7 @@ func OwnAlertNames() []string { return catalog.AlertNames() }
 
 // OwnAlert returns an alert about an item. A Key without an item stands for a queue manager that
 // cannot be sampled.
-func OwnAlert(name string, k situations.Key, since time.Time, summary, description string) Alert {
+func OwnAlert(name string, k rule.Key, since time.Time, summary, description string) Alert {
 	a := Alert{
 		Labels:      map[string]string{nameLabel: name, severityLabel: catalog.SeverityOf(name), "qmgr": k.QMgr},
 		Annotations: map[string]string{"summary": summary}, StartsAt: since,
@@ -59,8 +60,8 @@ func OwnAlert(name string, k situations.Key, since time.Time, summary, descripti
 }
 
 // Place formats an item for a sentence, such as "DCQ1 on QM2", "CHANNEL(TO.QM1) on QM2" or "QM2".
-func Place(k situations.Key) string {
-	if k.Item().Group == situations.GroupQMgr || k.Queue == "" {
+func Place(k rule.Key) string {
+	if k.Item().Group == formula.GroupQMgr || k.Queue == "" {
 		return k.QMgr
 	}
 	return k.Queue + " on " + k.QMgr

@@ -10,6 +10,8 @@ import (
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // AlertFacts holds the additional facts that only alerts need.
@@ -21,12 +23,12 @@ type AlertFacts struct {
 	// FiringBlinds are the alerts named Blind that were last sent.
 	FiringBlinds []notify.Alert
 	// FiringLongWaits has the items whose alert LongWait was last sent.
-	FiringLongWaits map[situations.Key]bool
+	FiringLongWaits map[rule.Key]bool
 }
 
 // FactsOfFiring returns the facts that the alerts which were last sent add to the next ones.
 func FactsOfFiring(firing []notify.Alert) *AlertFacts {
-	f := &AlertFacts{FiringLongWaits: map[situations.Key]bool{}}
+	f := &AlertFacts{FiringLongWaits: map[rule.Key]bool{}}
 	for _, alert := range firing {
 		switch alert.Name() {
 		case notify.AlertBlind:
@@ -41,12 +43,12 @@ func FactsOfFiring(firing []notify.Alert) *AlertFacts {
 
 // outdates reports whether the queue manager has run on another host since a sample, which may be nil. The
 // states of the items are then history.
-func (f *AlertFacts) outdates(sample *situations.Observation) bool {
+func (f *AlertFacts) outdates(sample *formula.Observation) bool {
 	return !f.StandbyAt.IsZero() && (sample == nil || sample.At.Before(f.StandbyAt))
 }
 
 // RuleAlerts returns the alerts that rules define. link returns the URL of an item's page.
-func (j *Judgement) RuleAlerts(f *AlertFacts, link func(situations.Key) string) []notify.Alert {
+func (j *Judgement) RuleAlerts(f *AlertFacts, link func(rule.Key) string) []notify.Alert {
 	items := j.itemsByKey()
 	current := slices.DeleteFunc(slices.Clone(f.Open), func(a situations.OpenAlert) bool {
 		isOutdated := f.outdates(j.Sample) && !goesOnWhileDown(j, a.Key)
@@ -63,11 +65,11 @@ func (j *Judgement) RuleAlerts(f *AlertFacts, link func(situations.Key) string) 
 			linkManual(&out[i], UnservedHeading)
 		}
 	}
-	return j.withoutExcused(out, func(i int) situations.Key { return current[i].Key })
+	return j.withoutExcused(out, func(i int) rule.Key { return current[i].Key })
 }
 
 // OwnAlerts returns the alerts that the daemon adds to those of the rules. On standby there are none.
-func (j *Judgement) OwnAlerts(f *AlertFacts, link func(situations.Key) string) []notify.Alert {
+func (j *Judgement) OwnAlerts(f *AlertFacts, link func(rule.Key) string) []notify.Alert {
 	if j.Standby {
 		return nil
 	}
@@ -96,7 +98,7 @@ func (j *Judgement) OwnAlerts(f *AlertFacts, link func(situations.Key) string) [
 		}
 		linkManual(&out[i], out[i].Name())
 	}
-	out = j.withoutExcused(out, func(i int) situations.Key { return itemOfAlert(&out[i]) })
+	out = j.withoutExcused(out, func(i int) rule.Key { return itemOfAlert(&out[i]) })
 	return append(out, stalls...)
 }
 
@@ -165,9 +167,9 @@ func withRuleLabels(alert notify.Alert, it *Item) notify.Alert {
 	if env, _ := EnvOf(it.Row); env.CLUSTER != "" {
 		alert.Labels["cluster"] = env.CLUSTER
 	}
-	for _, label := range cmp.Or(it.Rule.Alert, &situations.Alert{}).Labels {
+	for _, label := range cmp.Or(it.Rule.Alert, &rule.Alert{}).Labels {
 		if alert.Labels[label.Name] == "" {
-			alert.Labels[label.Name] = situations.Expand(label.Value, it.Row)
+			alert.Labels[label.Name] = formula.Expand(label.Value, it.Row)
 		}
 	}
 	if address := RunbookURL(it); address != "" {
@@ -197,8 +199,8 @@ func (j *Judgement) addSteps(alert *notify.Alert, it *Item) {
 	*alert = withSteps(*alert, done, next)
 }
 
-func (j *Judgement) itemsByKey() map[situations.Key]*Item {
-	items := make(map[situations.Key]*Item, len(j.Items)+len(j.BenignItems))
+func (j *Judgement) itemsByKey() map[rule.Key]*Item {
+	items := make(map[rule.Key]*Item, len(j.Items)+len(j.BenignItems))
 	for _, it := range slices.Concat(j.Items, j.BenignItems) {
 		items[it.Key] = it
 	}
@@ -206,17 +208,17 @@ func (j *Judgement) itemsByKey() map[situations.Key]*Item {
 }
 
 // itemOfAlert returns the item that the labels of an alert name.
-func itemOfAlert(alert *notify.Alert) situations.Key {
-	k := situations.Key{Situation: alert.Labels["situation"], QMgr: alert.Labels["qmgr"], Queue: alert.Labels["queue"]}
-	for _, group := range []situations.Group{
-		situations.GroupChannel, situations.GroupListener, situations.GroupProcess, situations.GroupProbe, situations.GroupHost,
+func itemOfAlert(alert *notify.Alert) rule.Key {
+	k := rule.Key{Situation: alert.Labels["situation"], QMgr: alert.Labels["qmgr"], Queue: alert.Labels["queue"]}
+	for _, group := range []formula.Group{
+		formula.GroupChannel, formula.GroupListener, formula.GroupProcess, formula.GroupProbe, formula.GroupHost,
 	} {
 		if name := alert.Labels[string(group)]; name != "" && k.Queue == "" {
-			k.Queue = situations.Item{Group: group, Name: name}.String()
+			k.Queue = formula.Item{Group: group, Name: name}.String()
 		}
 	}
 	if k.Queue == "" && k.Situation != "" {
-		k.Queue = situations.QMgrItem(k.QMgr).String()
+		k.Queue = formula.QMgrItem(k.QMgr).String()
 	}
 	return k
 }

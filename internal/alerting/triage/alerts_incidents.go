@@ -8,7 +8,8 @@ import (
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/util/alertlabel"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // AddIncidents annotates each alert with its incident, as far as this daemon sees it. It changes no label.
@@ -85,7 +86,7 @@ func notesOf(j *Judgement) map[incident.Subject]incident.Note {
 }
 
 // teamOf returns the labels of a rule's alert as a suffix of an incident's ID, or "".
-func teamOf(rule *situations.Situation) string {
+func teamOf(rule *rule.Situation) string {
 	if rule == nil || rule.Alert == nil || len(rule.Alert.Labels) == 0 {
 		return ""
 	}
@@ -102,7 +103,7 @@ func subjectOfAlert(j *Judgement, alert *notify.Alert) incident.Subject {
 	destination, isOfChannel := alert.Annotations[annotationDestination]
 	switch {
 	case isOfChannel:
-		return incident.Subject{Kind: incident.KindChannel, QMgr: destination, Item: situations.ChannelItem(alert.Labels["channel"]).String()}
+		return incident.Subject{Kind: incident.KindChannel, QMgr: destination, Item: formula.ChannelItem(alert.Labels["channel"]).String()}
 	case alert.Labels["peer_qmgr"] != "":
 		return incident.Subject{Kind: incident.KindDaemon, QMgr: alert.Labels["peer_qmgr"]}
 	case rule == nil && alert.Name() == notify.AlertBlind && alert.Labels[labelCause] == "":

@@ -8,10 +8,15 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/notify"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // fixture holds the facts for PAY on QM2, which has no reader and whose oldest message has waited 70 s.
@@ -23,16 +28,16 @@ type fixture struct {
 
 func newFixture(t *testing.T, keys string) *fixture {
 	t.Helper()
-	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte("version: 3\ntimezone: UTC\nsituations:\n  - availability: {queue: PAY, by: priority, " + keys + "}\n")})
+	rules, problems := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte("version: 3\ntimezone: UTC\nsituations:\n  - availability: {queue: PAY, by: priority, " + keys + "}\n")})
 	if rules == nil {
 		t.Fatal(problems)
 	}
 	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
-	row := situations.Row{Queue: "PAY", Clusters: []string{"C1"}, Env: situations.Attributes{QUEUE: "PAY", CLUSTER: "C1", CURDEPTH: 5}}
+	row := formula.Row{Queue: "PAY", Clusters: []string{"C1"}, Env: formula.Attributes{QUEUE: "PAY", CLUSTER: "C1", CURDEPTH: 5}}
 	s := &fixture{Facts: Facts{
-		At: now, QMgr: "QM2", Rules: rules, Journal: true, Sample: &situations.Observation{At: now, Repository: true, Rows: []situations.Row{row}},
+		At: now, QMgr: "QM2", Rules: rules, Journal: true, Sample: &formula.Observation{At: now, Repository: true, Rows: []formula.Row{row}},
 		Runner: situations.Status{SampledAt: now, Items: []situations.ItemStatus{{
-			Key: situations.Key{Situation: "PAY.idle", QMgr: "QM2", Queue: "PAY"}, Phase: situations.Open, Verdict: situations.True,
+			Key: rule.Key{Situation: "PAY.idle", QMgr: "QM2", Queue: "PAY"}, Phase: situations.Open, Verdict: formula.True,
 			Reason: "no reader", Values: map[string]any{"IPPROCS": 0}, Wait: 70 * time.Second,
 		}}},
 	}}
@@ -54,18 +59,18 @@ func silentFor(d time.Duration) func(*fixture) {
 // looksHung adds a reader that gets no messages. askedAt becomes Facts.ReadersAskedAt.
 func looksHung(askedAt map[string]time.Time) func(*fixture) {
 	return func(s *fixture) {
-		s.Sample.Rows[0].Env, s.item.Service.State, s.ReadersAskedAt = situations.Attributes{IPPROCS: 1, CURDEPTH: 5}, situations.StateUnserved, askedAt
+		s.Sample.Rows[0].Env, s.item.Service.State, s.ReadersAskedAt = formula.Attributes{IPPROCS: 1, CURDEPTH: 5}, formula.StateUnserved, askedAt
 		s.item.Values = map[string]any{"IPPROCS": 1}
 	}
 }
 
 func uneven(s *fixture) {
-	*s.item = situations.ItemStatus{Key: s.item.Key, Verdict: situations.False, Wait: 9 * time.Second}
+	*s.item = situations.ItemStatus{Key: s.item.Key, Verdict: formula.False, Wait: 9 * time.Second}
 	s.item.Service.UnevenSince = s.At.Add(-time.Minute)
 }
 
 func expiredUnread(s *fixture) {
-	*s.item = situations.ItemStatus{Key: s.item.Key, Verdict: situations.False, Wait: 9 * time.Second}
+	*s.item = situations.ItemStatus{Key: s.item.Key, Verdict: formula.False, Wait: 9 * time.Second}
 	s.item.Service.ExpiringSince, s.item.Service.ExpiringAfter = s.At, 10*time.Second
 }
 
@@ -84,7 +89,7 @@ func TestProblem_NamesTheLimitOfExpiringMessages(t *testing.T) {
 
 func emptiedWithoutMonitoring(s *fixture) {
 	s.Sample.Rows[0].Missing = []string{"MSGAGE"}
-	s.Actions.Jobs = []actions.Job{{Target: actions.Target{Queue: "PAY"}, EmptiedAt: s.At.Add(-9 * time.Second)}}
+	s.Actions.Jobs = []actions.Job{{Target: decide.Target{Queue: "PAY"}, EmptiedAt: s.At.Add(-9 * time.Second)}}
 }
 
 func TestAlerts(t *testing.T) {
@@ -99,8 +104,8 @@ func TestAlerts(t *testing.T) {
 		{"expired unread", "", expiredUnread, "MessagesLate:critical", "Messages expire unread after about 10s"},
 		{"just in time", "", func(s *fixture) { s.item.Wait = time.Minute }, "", ""},
 		{"late, and the edge was not stored", "", func(s *fixture) { s.item.Phase, s.item.Reason = situations.Inactive, "" }, "MessagesLate:critical", incident.ReaderNone.Step("QM2")},
-		{"late, and a sample failed", "", func(s *fixture) { s.item.Verdict, s.Runner.SampleErr = situations.Unknown, "2059" }, "MessagesLate:critical", ""},
-		{"late on hold", "", func(s *fixture) { s.Holds = []actions.PersonHold{{Queue: "*"}} }, "MessagesLate:critical", "situationd release '*'"},
+		{"late, and a sample failed", "", func(s *fixture) { s.item.Verdict, s.Runner.SampleErr = formula.Unknown, "2059" }, "MessagesLate:critical", ""},
+		{"late on hold", "", func(s *fixture) { s.Holds = []decide.PersonHold{{Queue: "*"}} }, "MessagesLate:critical", "situationd release '*'"},
 		{"the rule's labels", "alert: {labels: {team: 'of-${QUEUE}'}, runbook: 'https://example.com/${QUEUE}'}", nil, "MessagesLate:critical", "team:of-PAY"},
 		{"alert: never", "alert: never", nil, "", ""},
 		{"the rule observes", "observe: true", nil, "", ""},
@@ -109,7 +114,7 @@ func TestAlerts(t *testing.T) {
 		{"late before a failover", "", func(s *fixture) {
 			s.more.StandbyAt = s.At.Add(time.Hour)
 			s.more.Open = []situations.OpenAlert{{Key: s.item.Key, Labels: map[string]string{"alertname": "PAY.idle"}}}
-			s.Runner.SampleErr, s.Blind = "reason 2059", []situations.BlindItem{{Key: situations.Key{QMgr: "QM2"}}}
+			s.Runner.SampleErr, s.Blind = "reason 2059", []situations.BlindItem{{Key: rule.Key{QMgr: "QM2"}}}
 		}, "Blind:warning", ""},
 		{"late after a failback", "", func(s *fixture) { s.more.StandbyAt = s.At.Add(-time.Second) }, "MessagesLate:critical", ""},
 		{"moved between the samples", "", emptiedWithoutMonitoring, "", ""},
@@ -125,16 +130,16 @@ func TestAlerts(t *testing.T) {
 		{"a silent peer, and a short max_wait", "max_wait: 6s", silentFor(12 * time.Second), "PeerSilent:warning", "connection refused"},
 		{"a silent peer, and a long max_wait", "max_wait: 1h", silentFor(2 * time.Minute), "PeerSilent:warning", ""},
 		{"the queue manager is down", "", func(s *fixture) {
-			s.item.Wait, s.Runner.SampleErr, s.Blind = 0, "reason 2059", []situations.BlindItem{{Key: situations.Key{QMgr: "QM2"}}}
+			s.item.Wait, s.Runner.SampleErr, s.Blind = 0, "reason 2059", []situations.BlindItem{{Key: rule.Key{QMgr: "QM2"}}}
 		}, "Blind:warning", "reason 2059"},
 		{"a handled outage", "", func(s *fixture) {
 			s.item.Wait, s.more.Open = 0, []situations.OpenAlert{{Key: s.item.Key, Labels: map[string]string{"alertname": "PAY.idle", "severity": "warning"}}}
-			s.Lowered = []actions.Standing{{Out: actions.Out{Target: actions.Target{Queue: "PAY"}, Action: "priority 0"}}}
-			s.Actions.Items = map[situations.Key]actions.ItemState{s.item.Key: {Intent: "priority 0"}}
+			s.Lowered = []decide.Standing{{Out: decide.Out{Target: decide.Target{Queue: "PAY"}, Action: "priority 0"}}}
+			s.Actions.Items = map[rule.Key]actions.ItemState{s.item.Key: {Intent: "priority 0"}}
 		}, "PAY.idle:warning", "done:Lowered the priority to 0. The messages stay: no rule moves them."},
 		{"an action fails", "", func(s *fixture) {
 			s.item.Wait, s.more.Failing = 0, []actions.Failure{{Key: s.item.Key, Tries: 3}}
-			s.Actions.Items = map[situations.Key]actions.ItemState{s.item.Key: {Intent: "priority 0", Failure: "not authorized"}}
+			s.Actions.Items = map[rule.Key]actions.ItemState{s.item.Key: {Intent: "priority 0", Failure: "not authorized"}}
 		}, "ActionFailed:critical", "done:situationd has failed to lower the priority to 0, and tries again: not authorized."},
 	} {
 		s := newFixture(t, c.keys)
@@ -162,7 +167,7 @@ func TestAlerts_LinkToTheManual(t *testing.T) {
 	t.Parallel()
 	open := func(situation string, annotations map[string]string) func(*fixture) {
 		return func(s *fixture) {
-			key := situations.Key{Situation: situation, QMgr: "QM2", Queue: "PAY"}
+			key := rule.Key{Situation: situation, QMgr: "QM2", Queue: "PAY"}
 			s.item.Wait, s.more.Open = 0, []situations.OpenAlert{{Key: key, Annotations: annotations}}
 		}
 	}
@@ -178,7 +183,7 @@ func TestAlerts_LinkToTheManual(t *testing.T) {
 		{"an availability rule", "", open("PAY.idle", nil), alertsPage + "#a-queue-is-not-served"},
 		{"an availability rule with a runbook", "", open("PAY.idle", map[string]string{"runbook_url": own}), own},
 		{"a custom rule", "", func(s *fixture) {
-			rules, _ := situations.Load(situations.File{Name: "r.yaml", Data: []byte(
+			rules, _ := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(
 				"version: 3\nsituations:\n  - {name: Deep, watch: {queue: PAY}, formula: CURDEPTH > 1, alert: {severity: warning}}\n")})
 			if rules == nil {
 				t.Fatal("the custom rule does not load")
@@ -199,12 +204,12 @@ func TestAlerts_MentionBackedOutMessages(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	alert := func(queue string, startsAt time.Time) situations.OpenAlert {
-		return situations.OpenAlert{Key: situations.Key{Queue: queue}, StartsAt: startsAt, Annotations: map[string]string{"summary": "not served"}}
+		return situations.OpenAlert{Key: rule.Key{Queue: queue}, StartsAt: startsAt, Annotations: map[string]string{"summary": "not served"}}
 	}
 	before := now.Add(-time.Minute)
 	s := fixture{Facts: Facts{QMgr: "QM2"}, more: AlertFacts{Open: []situations.OpenAlert{alert("Q", before), alert("Q", now.Add(time.Minute)), alert("R", before)}}}
 	s.Actions.Jobs = []actions.Job{
-		{Target: actions.Target{Queue: "Q"}, At: now, Left: journal.Left{BackedOut: 2}}, {Target: actions.Target{Queue: "R"}, At: now},
+		{Target: decide.Target{Queue: "Q"}, At: now, Left: journal.Left{BackedOut: 2}}, {Target: decide.Target{Queue: "R"}, At: now},
 	}
 	open := s.alerts()
 	if note := open[0].Annotations["backed_out"]; !strings.HasPrefix(note, "on the host of QM2: 2 messages stay on Q") || !strings.HasSuffix(note, "situationd redistribute Q --qmgr QM2 --backed-out") || open[0].Annotations["summary"] == "" {

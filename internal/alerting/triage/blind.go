@@ -10,6 +10,8 @@ import (
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // labelCause is the label of a Blind that stands for several items.
@@ -25,13 +27,13 @@ const (
 
 // Burden is sampler.Burden.
 type Burden struct {
-	Group   situations.Group
+	Group   formula.Group
 	Name    string
 	Timeout time.Duration
 }
 
 // slowRules returns the rules that decide nothing because the samples take too long, and the time that they all exceed.
-func slowRules(f *Facts) (rules []*situations.Situation, limit time.Duration) {
+func slowRules(f *Facts) (rules []*rule.Situation, limit time.Duration) {
 	hasFailed := f.Runner.SampleErr != ""
 	if (hasFailed && f.Burden.Timeout == 0) || f.Rules == nil {
 		return nil, 0
@@ -52,7 +54,7 @@ func (j *Judgement) isTooSlowFor(rule string) bool {
 	return isSlow && j.RuleNamed[rule] != nil && !j.RuleNamed[rule].Observe
 }
 
-func describeSlowSamples(j *Judgement, rules []*situations.Situation, limit time.Duration) string {
+func describeSlowSamples(j *Judgement, rules []*rule.Situation, limit time.Duration) string {
 	names := ruleNames(rules)
 	effect := wording.List(names, maxNamedQueues) + wording.Agree(len(names), " decides", " decide") + " nothing"
 	if !j.Observe && slices.ContainsFunc(rules, protects) {
@@ -61,13 +63,13 @@ func describeSlowSamples(j *Judgement, rules []*situations.Situation, limit time
 	return "Each sample takes longer than " + wording.Duration(limit) + ", so " + effect + "." + describeBurden(j)
 }
 
-func protects(s *situations.Situation) bool {
-	return s.Availability != "" || slices.ContainsFunc(s.Actions, func(a situations.Action) bool {
-		return a.Verb.Attr() != "" || a.Verb == situations.VerbRedistribute
+func protects(s *rule.Situation) bool {
+	return s.Availability != "" || slices.ContainsFunc(s.Actions, func(a rule.Action) bool {
+		return a.Verb.Attr() != "" || a.Verb == formula.VerbRedistribute
 	})
 }
 
-func ruleNames(rules []*situations.Situation) (names []string) {
+func ruleNames(rules []*rule.Situation) (names []string) {
 	for _, s := range rules {
 		names = append(names, cmp.Or(s.Availability, s.Name))
 	}
@@ -80,10 +82,10 @@ func describeBurden(j *Judgement) string {
 	if b.Name == "" {
 		return ""
 	}
-	var askers, covered []*situations.Situation
+	var askers, covered []*rule.Situation
 	for _, s := range j.Rules.Acting().Situations {
 		names := s.Watch.Queue.Included()
-		if b.Group == situations.GroupChannel {
+		if b.Group == formula.GroupChannel {
 			names = s.Watch.Channel.Included()
 		}
 		isCovered := func(name string) bool { return strings.HasPrefix(name, strings.TrimSuffix(b.Name, "*")) }
@@ -98,7 +100,7 @@ func describeBurden(j *Judgement) string {
 	if len(askers) == 0 {
 		askers = covered
 	}
-	slices.SortStableFunc(askers, func(x, y *situations.Situation) int { return len(y.Actions) - len(x.Actions) })
+	slices.SortStableFunc(askers, func(x, y *rule.Situation) int { return len(y.Actions) - len(x.Actions) })
 	text := " The inquiry of " + strings.ToUpper(string(b.Group)) + "(" + b.Name + ") costs most"
 	if names := ruleNames(askers); len(names) > 0 {
 		text += "; " + wording.List(names, maxNamedQueues) + wording.Agree(len(names), " needs", " need") + " it"
@@ -109,7 +111,7 @@ func describeBurden(j *Judgement) string {
 // unknownSince returns when the last of the unknown items became so.
 func unknownSince(f *Facts) (since time.Time) {
 	for i := range f.Runner.Items {
-		if it := &f.Runner.Items[i]; it.Verdict == situations.Unknown && it.Since.After(since) {
+		if it := &f.Runner.Items[i]; it.Verdict == formula.Unknown && it.Since.After(since) {
 			since = it.Since
 		}
 	}
@@ -123,7 +125,7 @@ func earliest(items []situations.BlindItem) time.Time {
 // blindCause is the reason why some items are unknown. rule is blank if that is the same for all rules.
 type blindCause struct{ label, rule string }
 
-func causeOf(j *Judgement, key situations.Key, it *Item) blindCause {
+func causeOf(j *Judgement, key rule.Key, it *Item) blindCause {
 	if _, isSlow := j.SlowSamples[key.Situation]; isSlow {
 		return blindCause{causeSlow, key.Situation}
 	}
@@ -167,7 +169,7 @@ func blindAlert(b situations.BlindItem) notify.Alert {
 }
 
 // widen makes the alert of one item stand for all.
-func widen(alert *notify.Alert, list []situations.BlindItem, shared situations.Key, cause string) {
+func widen(alert *notify.Alert, list []situations.BlindItem, shared rule.Key, cause string) {
 	rules, objects := map[string]bool{}, map[string]bool{}
 	for _, b := range list {
 		rules[b.Key.Situation], objects[b.Key.Queue] = true, true

@@ -6,6 +6,8 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // The labels of an alert are its identity: with other labels, it would resolve. So a firing Blind keeps its labels for as
@@ -13,13 +15,13 @@ import (
 
 // blindScope has the labels of a Blind. A blank one covers every value.
 type blindScope struct {
-	key   situations.Key
+	key   rule.Key
 	cause string
 }
 
 func scopeOf(alert *notify.Alert) blindScope {
 	scope := blindScope{itemOfAlert(alert), alert.Labels[labelCause]}
-	if scope.cause != "" && scope.key.Item().Group == situations.GroupQMgr { // that item has no label
+	if scope.cause != "" && scope.key.Item().Group == formula.GroupQMgr { // that item has no label
 		scope.key.Queue = ""
 	}
 	return scope
@@ -42,7 +44,7 @@ func (g *blindGroups) add(scope blindScope, items ...situations.BlindItem) {
 }
 
 // groupBlindItems returns the items of the firing alerts, and one new group for each cause of the other blind items.
-func groupBlindItems(j *Judgement, firing map[blindScope]bool, items map[situations.Key]*Item) blindGroups {
+func groupBlindItems(j *Judgement, firing map[blindScope]bool, items map[rule.Key]*Item) blindGroups {
 	groups := blindGroups{items: map[blindScope][]situations.BlindItem{}}
 	fresh := blindGroups{items: map[blindScope][]situations.BlindItem{}}
 	hasAlert := map[blindScope]bool{}
@@ -53,7 +55,7 @@ func groupBlindItems(j *Judgement, firing map[blindScope]bool, items map[situati
 			continue
 		}
 		cause := causeOf(j, b.Key, it)
-		widest := blindScope{situations.Key{Situation: cause.rule, QMgr: b.Key.QMgr}, cause.label}
+		widest := blindScope{rule.Key{Situation: cause.rule, QMgr: b.Key.QMgr}, cause.label}
 		if scope, isCovered := narrowestOf(firing, b.Key, cause.label); isCovered {
 			groups.add(scope, b)
 			hasAlert[widest] = true
@@ -77,7 +79,7 @@ func nearlyBlindItems(j *Judgement) (list []situations.BlindItem) {
 		it := &j.Runner.Items[i]
 		rule := j.RuleNamed[it.Key.Situation]
 		isSilent := rule == nil || (rule.Observe && rule.Alert == nil)
-		if it.Verdict == situations.Unknown && !it.Blind && !isSilent {
+		if it.Verdict == formula.Unknown && !it.Blind && !isSilent {
 			list = append(list, situations.BlindItem{Key: it.Key, Since: it.Since})
 		}
 	}
@@ -85,12 +87,12 @@ func nearlyBlindItems(j *Judgement) (list []situations.BlindItem) {
 }
 
 // narrowestOf returns the firing alert that covers an item.
-func narrowestOf(firing map[blindScope]bool, key situations.Key, cause string) (blindScope, bool) {
+func narrowestOf(firing map[blindScope]bool, key rule.Key, cause string) (blindScope, bool) {
 	for _, scope := range []blindScope{
 		{key: key},
-		{situations.Key{QMgr: key.QMgr, Queue: key.Queue}, cause},
-		{situations.Key{QMgr: key.QMgr, Situation: key.Situation}, cause},
-		{situations.Key{QMgr: key.QMgr}, cause},
+		{rule.Key{QMgr: key.QMgr, Queue: key.Queue}, cause},
+		{rule.Key{QMgr: key.QMgr, Situation: key.Situation}, cause},
+		{rule.Key{QMgr: key.QMgr}, cause},
 	} {
 		if firing[scope] && !scope.isSlowSpell() {
 			return scope, true

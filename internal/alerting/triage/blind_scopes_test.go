@@ -8,6 +8,8 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 func TestBlind_ResolvesOnlyWithItsCause(t *testing.T) {
@@ -21,20 +23,20 @@ func TestBlind_ResolvesOnlyWithItsCause(t *testing.T) {
 	} {
 		var firing []notify.Alert
 		for i, step := range steps {
-			j := &Judgement{RuleNamed: map[string]*situations.Situation{"R": {}}}
-			j.QMgr, j.Sample = "QM1", &situations.Observation{}
+			j := &Judgement{RuleNamed: map[string]*rule.Situation{"R": {}}}
+			j.QMgr, j.Sample = "QM1", &formula.Observation{}
 			j.Runner.SampledAt = time.Unix(1, 0)
 			for word := range strings.FieldsSeq(step[0]) {
-				switch key := (situations.Key{Situation: "R", QMgr: "QM1", Queue: strings.ToUpper(word)}); word {
+				switch key := (rule.Key{Situation: "R", QMgr: "QM1", Queue: strings.ToUpper(word)}); word {
 				case "fail":
 					j.Runner.SampleErr = "2059"
 				case key.Queue:
 					j.Blind = append(j.Blind, situations.BlindItem{Key: key})
 				default:
-					j.Runner.Items = append(j.Runner.Items, situations.ItemStatus{Key: key, Verdict: situations.Unknown})
+					j.Runner.Items = append(j.Runner.Items, situations.ItemStatus{Key: key, Verdict: formula.Unknown})
 				}
 			}
-			firing = j.OwnAlerts(&AlertFacts{FiringBlinds: firing}, func(situations.Key) string { return "" })
+			firing = j.OwnAlerts(&AlertFacts{FiringBlinds: firing}, func(rule.Key) string { return "" })
 			var got []string
 			for _, alert := range firing {
 				got = append(got, alert.Labels["situation"]+"/"+alert.Labels["queue"])

@@ -6,6 +6,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // The rule clears at once if no other instance keeps up, although the reader has not been connected for long.
@@ -17,8 +18,8 @@ func TestComeback_FirstReaderAfterAllHadDied(t *testing.T) {
 	job := &s.facts["QM2"].Actions.Jobs[0]
 	job.State, job.Remaining = actions.RunMoving, 45
 	back := s.fail("QM3", 0, 1, 55)
-	*back = situations.ItemStatus{Key: back.Key, Verdict: situations.False, Doubtful: true}
-	back.Service = situations.ServiceStatus{State: situations.StateBusy, WorksOff: true}
+	*back = situations.ItemStatus{Key: back.Key, Verdict: formula.False, Doubtful: true}
+	back.Service = situations.ServiceStatus{State: formula.StateBusy, WorksOff: true}
 
 	screen := s.screen(0)
 	for text, wanted := range map[string]bool{"recovering on QM3": true, "A move is running": true, "cannot help": false, "wait for a reader": false} {

@@ -10,6 +10,8 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // IsCustom reports whether the item's rule has a formula of its own, unlike an availability rule.
@@ -49,7 +51,7 @@ func (it *Item) callsForPerson() bool {
 func customProblem(j *Judgement, it *Item) Text {
 	name := Name(it.Key.Situation)
 	switch {
-	case it.Phase == situations.Inactive && it.Verdict == situations.Unknown:
+	case it.Phase == situations.Inactive && it.Verdict == formula.Unknown:
 		return slices.Concat(Text{name, Plain(" has no result: ")}, j.describeUnknown(it))
 	case it.fault == incident.FaultOverlooked:
 		return describeOverlookedWait(it)
@@ -60,7 +62,7 @@ func customProblem(j *Judgement, it *Item) Text {
 	}
 	out := describeRuleState(it)
 	switch {
-	case it.Verdict == situations.Unknown:
+	case it.Verdict == formula.Unknown:
 		return slices.Concat(out, Text{Plain(" ")}, j.describeUnknown(it))
 	case it.cannotBeRead() && !it.onlyInforms():
 		return slices.Concat(out, Text{Plain(" ")}, j.describeCondition(it))
@@ -77,14 +79,14 @@ func (it *Item) summary() string {
 	return strings.TrimRight(cmp.Or(it.Summary, FormulaOf(it.Rule)), ".!")
 }
 
-func movesMessages(s *situations.Situation) bool {
-	return slices.ContainsFunc(s.Actions, func(a situations.Action) bool { return a.Verb == situations.VerbRedistribute && !a.Never })
+func movesMessages(s *rule.Situation) bool {
+	return slices.ContainsFunc(s.Actions, func(a rule.Action) bool { return a.Verb == formula.VerbRedistribute && !a.Never })
 }
 
 // actionPhrases lists the rule's actions in words, with the item's values.
 func (it *Item) actionPhrases() string {
-	row := cmp.Or(it.Row, &situations.Row{Queue: it.Key.Queue})
-	return situations.Expand(strings.Join(ActionPhrases(it.Rule), ", "), row)
+	row := cmp.Or(it.Row, &formula.Row{Queue: it.Key.Queue})
+	return formula.Expand(strings.Join(ActionPhrases(it.Rule), ", "), row)
 }
 
 // customRemedy returns the advice for an item that shows no missing reader, or nil if its runbook knows more.
@@ -93,7 +95,7 @@ func customRemedy(j *Judgement, it *Item) Text {
 	switch {
 	case it.Runbook() != "" && !strings.HasPrefix(it.Runbook(), alertsPage): // the manual is less specific than the advice below
 		return nil
-	case j.Runner.SampleErr != "" && it.Key.Item().Group == situations.GroupQMgr:
+	case j.Runner.SampleErr != "" && it.Key.Item().Group == formula.GroupQMgr:
 		return j.diagnosisAdvice(it)
 	case it.stoppedChannel() != nil:
 		return channelAdvice(it.stoppedChannel(), it.Key.QMgr)
@@ -106,11 +108,11 @@ func customRemedy(j *Judgement, it *Item) Text {
 }
 
 // stoppedChannel returns the item's channel if the rule looks at its status, and the channel does not run. Else it returns nil.
-func (it *Item) stoppedChannel() *situations.ChannelAttributes {
+func (it *Item) stoppedChannel() *formula.ChannelAttributes {
 	if _, inFormula := it.Values["STATUS"]; !inFormula || it.Row == nil {
 		return nil
 	}
-	env, ok := it.Row.Env.(situations.ChannelAttributes)
+	env, ok := it.Row.Env.(formula.ChannelAttributes)
 	if !ok || env.STATUS == "RUNNING" {
 		return nil
 	}
@@ -119,7 +121,7 @@ func (it *Item) stoppedChannel() *situations.ChannelAttributes {
 
 // Runbook returns the address of the rule's runbook for the item, or "".
 func (it *Item) Runbook() string {
-	var key situations.Key
+	var key rule.Key
 	if it.ItemStatus != nil { // the item of a stalled channel has only a rule and a row
 		key = it.Key
 	}

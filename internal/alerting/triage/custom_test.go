@@ -6,24 +6,30 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/e2e/manualtest"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // newCustom returns the facts of the open rule R on PAY, which has five messages and no reader.
 func newCustom(t *testing.T, keys string) *fixture {
 	t.Helper()
 	s := newFixture(t, "")
-	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte("version: 3\ntimezone: UTC\nsituations:\n  - {name: R, watch: {queue: PAY}, " + keys + "}\n")})
+	rules, problems := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte("version: 3\ntimezone: UTC\nsituations:\n  - {name: R, watch: {queue: PAY}, " + keys + "}\n")})
 	if rules == nil {
 		t.Fatal(problems)
 	}
 	s.Rules = rules
 	*s.item = situations.ItemStatus{
-		Key: situations.Key{Situation: "R", QMgr: "QM2", Queue: "PAY"}, Phase: situations.Open, Verdict: situations.True,
+		Key: rule.Key{Situation: "R", QMgr: "QM2", Queue: "PAY"}, Phase: situations.Open, Verdict: formula.True,
 		Summary: "its summary", Acted: true, Alerting: rules.Situations[0].Alert != nil,
 	}
 	return s
@@ -38,12 +44,12 @@ func TestCustomRule_IsReportedInItsOwnWords(t *testing.T) {
 		needsYou, nothing = "1 problem needs you", "Nothing needs you"
 	)
 	finished := func(done actions.Finished) func(*fixture) {
-		return func(s *fixture) { s.Actions.Finished = map[situations.Key][]actions.Finished{s.item.Key: {done}} }
+		return func(s *fixture) { s.Actions.Finished = map[rule.Key][]actions.Finished{s.item.Key: {done}} }
 	}
 	ofReaders := regexp.MustCompile("reader|application")
-	lastInstance := actions.ItemState{Intent: "put DISABLED", Held: []string{"last_instance"}, Holds: []actions.Hold{{Code: actions.HoldLastInstance}}}
+	lastInstance := actions.ItemState{Intent: "put DISABLED", Held: []string{"last_instance"}, Holds: []decide.Hold{{Code: decide.HoldLastInstance}}}
 	loweredByAnother := func(s *fixture) {
-		s.Lowered = []actions.Standing{{Out: actions.Out{Target: actions.Target{Queue: "PAY"}, Action: "priority 0"}, Rules: []string{"Other"}}}
+		s.Lowered = []decide.Standing{{Out: decide.Out{Target: decide.Target{Queue: "PAY"}, Action: "priority 0"}, Rules: []string{"Other"}}}
 	}
 	for _, c := range []struct {
 		name, keys     string
@@ -53,12 +59,12 @@ func TestCustomRule_IsReportedInItsOwnWords(t *testing.T) {
 		{"dead letters", deep + `alert: {runbook: "https://wiki/${QUEUE}"}`, nil, needsYou, "Follow the runbook: https://wiki/PAY"},
 		{"old messages", "formula: MSGAGE > 9, severity: minor", nil, needsYou, "explain situation R"},
 		{"drained", deep + "severity: minor", func(s *fixture) { s.Drain = &actions.Drain{} }, needsYou, ""},
-		{"recovering", deep + "severity: minor", inPhase(situations.Recovering, situations.False), needsYou, "R is recovering"},
+		{"recovering", deep + "severity: minor", inPhase(situations.Recovering, formula.False), needsYou, "R is recovering"},
 		{"acted", deep + clears + "severity: critical", finished(actions.Finished{Action: "exec /a/b.sh"}), needsYou, "Ran b.sh."},
 		{"skipped", deep + clears, finished(actions.Finished{Action: "exec b.sh", Skipped: "only_if"}), nothing, "Did not run b.sh: only_if."},
 		{"restarted", deep + clears, func(s *fixture) { s.Started = s.At }, nothing, "attempts to run CLEAR QLOCAL(PAY)"},
 		{"observing", deep + clears + "observe: true", nil, nothing, "would run CLEAR QLOCAL(PAY)"},
-		{"nothing moved", deep + "actions: [{put: DISABLED}, {redistribute: true}]", afterRun(actions.MoveReader, journal.Left{}), nothing, "Moved no message"},
+		{"nothing moved", deep + "actions: [{put: DISABLED}, {redistribute: true}]", afterRun(redistribute.Reader, journal.Left{}), nothing, "Moved no message"},
 		{"blocked", deep + "severity: minor, actions: [{put: DISABLED}]", withAction(lastInstance), needsYou, "allow_last"},
 		{"another rule has acted", deep + "severity: minor", loweredByAnother, needsYou, "The rule has no action"},
 		{"a window", `during: "11:00-13:00", actions: [{event: x}]`, nil, nothing, "Nothing to do"},
@@ -95,7 +101,7 @@ func TestCustomRule_AppearsAsInTheManual(t *testing.T) {
 	t.Parallel()
 	s := newCustom(t, `formula: CURDEPTH > 0, actions: [{exec: [/bin/true]}], alert: {severity: critical, runbook: "https://wiki.example.com/${QUEUE}"}`)
 	s.Rules.Situations[0].Name, s.item.Key.Situation, s.item.Summary = "Deep", "Deep", "Payments are piling up"
-	s.Actions.Finished = map[situations.Key][]actions.Finished{s.item.Key: {{Action: "exec scale.sh"}}}
+	s.Actions.Finished = map[rule.Key][]actions.Finished{s.item.Key: {{Action: "exec scale.sh"}}}
 	site := JudgeSite([]SiteMember{OwnMember(Judge(&s.Facts, nil))})
 	lines := incident.Screen{Now: s.At, Width: 80, Rows: 22}.Lines(site.Incidents, nil)
 	manualtest.Shows(t, "../../../docs/rules.md", "status", strings.TrimSpace(strings.Join(lines, "\n"))+"\n")
@@ -103,7 +109,7 @@ func TestCustomRule_AppearsAsInTheManual(t *testing.T) {
 
 func TestAttentionOn_ReportsOtherMembers(t *testing.T) {
 	t.Parallel()
-	s := newOutage(t, "", inPhase(situations.Inactive, situations.False))
+	s := newOutage(t, "", inPhase(situations.Inactive, formula.False))
 	other := servedOn("QM3")
 	attention := func() *httpapi.Attention {
 		j := Judge(&s.Facts, nil)
@@ -123,7 +129,7 @@ func TestAttentionOn_ReportsOtherMembers(t *testing.T) {
 func TestCustomRule_WhoseRestoreWaitsForTheDisk_NeedsYou(t *testing.T) {
 	t.Parallel()
 	s := newCustom(t, "formula: IPPROCS == 0, actions: [{put: DISABLED}], on_clear: revert")
-	inPhase(situations.Inactive, situations.False)(s)
+	inPhase(situations.Inactive, formula.False)(s)
 	withQueue(1, 0)(s)
 	s.item.Acted, s.Runner.CommitErr = true, "no space left"
 	j := Judge(&s.Facts, nil)

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
 )
 
@@ -40,7 +41,7 @@ func diagnose(j *Judgement, it *Item) *diagnosis {
 		s.Moved = job.Moved
 		s.BackedOut = min(job.Left.BackedOut, it.Waiting)
 	}
-	r := remarker{j: j, it: it, s: &s, holds: actions.HoldsOn(j.Holds, it.Key.Queue, it.Row, j.At)}
+	r := remarker{j: j, it: it, s: &s, holds: decide.HoldsOn(j.Holds, it.Key.Queue, it.Row, j.At)}
 	s.Movable = s.BackedOut > 0 && len(r.holds) == 0 && mayMoveBackedOut(j, it)
 	r.addWork()
 	r.addObstaclesToAction()

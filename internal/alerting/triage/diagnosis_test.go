@@ -12,12 +12,17 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // namedFaults has the words by which each view must name a fault, by readerCase.
@@ -35,7 +40,7 @@ var namedFaults = map[string]struct{ incident, problem, step string }{
 
 func (s *stage) useRules(t *testing.T, list string) {
 	t.Helper()
-	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte("version: 3\nsituations: [" + list + "]")})
+	rules, problems := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte("version: 3\nsituations: [" + list + "]")})
 	if rules == nil {
 		t.Fatal(problems)
 	}
@@ -99,7 +104,7 @@ func checkViewsAgree(t *testing.T, r *rand.Rand, fault string, queues int, obsta
 	if isUndoneByHand := r.IntN(4) == 0; len(f.Lowered) > 0 && !isUndoneByHand {
 		priority = 0
 	}
-	f.Actions.Finished = map[situations.Key][]actions.Finished{}
+	f.Actions.Finished = map[rule.Key][]actions.Finished{}
 	for i := range f.Sample.Rows {
 		row := &f.Sample.Rows[i]
 		env, _ := EnvOf(row)
@@ -236,7 +241,7 @@ func TestDiagnosis_FormulaRecoversOnlyWithAReader(t *testing.T) {
 	t.Parallel()
 	s := stageOutage(t, "formula", 1)
 	f := s.facts["QM2"]
-	f.Runner.Items[0].Phase, f.Runner.Items[0].Verdict = situations.Recovering, situations.False
+	f.Runner.Items[0].Phase, f.Runner.Items[0].Verdict = situations.Recovering, formula.False
 	wantTexts(t, s.screenOf("QM2"), "No reader for APP.PAY")
 	f.Sample.Rows[0].Env = stageQueue("APP.PAY", 1, 0)
 	wantTexts(t, s.screenOf("QM2"), "The reader of APP.PAY is recovering")
@@ -250,7 +255,7 @@ func TestDiagnosis_FullQueueIsOneIncident(t *testing.T) {
   {name: MaxDepthTooLow, watch: {queue: "APP.*"}, formula: CURDEPTH >= MAXDEPTH, severity: critical}`)
 		scenes["channel-stopped"](s)
 		s.fail("QM3", 1, 0, 10)
-		s.facts["QM3"].Sample.Rows[1].Env = situations.Attributes{CURDEPTH: 10, MAXDEPTH: 10}
+		s.facts["QM3"].Sample.Rows[1].Env = formula.Attributes{CURDEPTH: 10, MAXDEPTH: 10}
 		if keys == "observe: true" {
 			s.openCustom("QM3", 1)
 		}
@@ -285,7 +290,7 @@ func TestDiagnosis_HeldRestoreBlamesNoReader(t *testing.T) {
 	t.Parallel()
 	s := stageOutage(t, "hung", 1, "freeze")
 	it := &s.facts["QM2"].Runner.Items[0]
-	*it = situations.ItemStatus{Key: it.Key, Verdict: situations.False}
+	*it = situations.ItemStatus{Key: it.Key, Verdict: formula.False}
 	wantTexts(t, s.screenOf("QM2"), "An action for APP.PAY has not finished", "Next: If ops agrees", "!application")
 }
 
@@ -293,7 +298,7 @@ func TestDiagnosis_AClaimIsNoChangeYet(t *testing.T) {
 	t.Parallel()
 	s := stageOutage(t, "formula", 1, "connect")
 	f := s.facts["QM2"]
-	f.Lowered[0].Out = actions.Out{Target: f.Lowered[0].Target, Attr: "PUT", After: "DISABLED", At: s.now}
+	f.Lowered[0].Out = decide.Out{Target: f.Lowered[0].Target, Attr: "PUT", After: "DISABLED", At: s.now}
 	f.Actions.Items[f.Runner.Items[0].Key] = actions.ItemState{Intent: "put DISABLED", Running: true}
 	wantTexts(t, s.screenOf("QM2"), "trying to disable put", "!has set")
 }

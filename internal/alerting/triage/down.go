@@ -3,22 +3,23 @@ package triage
 import (
 	"slices"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // goesOnWhileDown reports whether an item's state is current although the queue manager does not answer.
-func goesOnWhileDown(j *Judgement, k situations.Key) bool {
+func goesOnWhileDown(j *Judgement, k rule.Key) bool {
 	rule := j.RuleNamed[k.Situation]
 	return rule != nil && rule.RunsWhileDown() && !j.Standby
 }
 
 func anyRuleGoesOn(j *Judgement) bool {
-	goesOn := func(s *situations.Situation) bool { return s.RunsWhileDown() && s.Runs(j.QMgr) }
+	goesOn := func(s *rule.Situation) bool { return s.RunsWhileDown() && s.Runs(j.QMgr) }
 	return j.Rules != nil && slices.ContainsFunc(j.Rules.Situations, goesOn)
 }
 
@@ -43,7 +44,7 @@ func connectionOf(j *Judgement) incident.Subject {
 }
 
 // isOutdated reports whether an item's state is from before the queue manager stopped answering.
-func isOutdated(j *Judgement, k situations.Key) bool {
+func isOutdated(j *Judgement, k rule.Key) bool {
 	return j.Runner.SampleErr != "" && k.Queue != "" && !goesOnWhileDown(j, k)
 }
 
@@ -89,5 +90,5 @@ func escalateNoAnswer(own []notify.Alert) {
 
 // waitsForUnplannedStop reports whether an item's action waits for a queue manager that is down without a drain.
 func waitsForUnplannedStop(j *Judgement, it *Item) bool {
-	return j.Drain == nil && slices.Contains(it.Action.Held, string(actions.HoldDown))
+	return j.Drain == nil && slices.Contains(it.Action.Held, string(decide.HoldDown))
 }

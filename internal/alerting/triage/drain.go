@@ -9,15 +9,17 @@ import (
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // IsClusterQueue reports whether a row is a cluster queue of applications.
-func IsClusterQueue(row *situations.Row) bool {
+func IsClusterQueue(row *formula.Row) bool {
 	return len(row.Clusters) > 0 && !row.System && !row.Transmission
 }
 
 // MustDrain reports whether a queue must be empty before its queue manager stops.
-func MustDrain(row *situations.Row) bool { return IsClusterQueue(row) || row.Transmission }
+func MustDrain(row *formula.Row) bool { return IsClusterQueue(row) || row.Transmission }
 
 // WhyRunLeft returns the reason why a finished run left messages on its queue.
 func WhyRunLeft(job *actions.Job) string {
@@ -31,7 +33,7 @@ func WhyRunLeft(job *actions.Job) string {
 // stranded messages, and actions that fail, still need a person.
 func (j *Judgement) drainExcuses(it *Item) bool {
 	switch {
-	case !j.Drain.InEffect(), it.Key.Item().Group != situations.GroupQueue, it.Phase == situations.Inactive:
+	case !j.Drain.InEffect(), it.Key.Item().Group != formula.GroupQueue, it.Phase == situations.Inactive:
 		return false
 	case it.Late, it.stranded != nil, it.stray > 0, it.Action.Failure != "":
 		return false
@@ -53,7 +55,7 @@ func (j *Judgement) IsDrainedAndEmpty() bool {
 	if !j.Drain.InEffect() || slices.ContainsFunc(j.LostMoves, func(m LostMove) bool { return m.HoldsMessages }) {
 		return false
 	}
-	return j.Sample == nil || !slices.ContainsFunc(j.Sample.Rows, func(row situations.Row) bool {
+	return j.Sample == nil || !slices.ContainsFunc(j.Sample.Rows, func(row formula.Row) bool {
 		n, _ := WaitingMessages(&row)
 		if j.DrainCounts != nil {
 			return n > 0 && j.DrainCounts(row.Queue)
@@ -63,7 +65,7 @@ func (j *Judgement) IsDrainedAndEmpty() bool {
 }
 
 // withoutExcused removes the alerts that a drain explains.
-func (j *Judgement) withoutExcused(alerts []notify.Alert, keyOf func(int) situations.Key) []notify.Alert {
+func (j *Judgement) withoutExcused(alerts []notify.Alert, keyOf func(int) rule.Key) []notify.Alert {
 	if !j.Drain.InEffect() {
 		return alerts
 	}

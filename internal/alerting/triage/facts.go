@@ -4,9 +4,13 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Facts is the daemon's state at one moment. It must not be modified.
@@ -31,7 +35,7 @@ type Facts struct {
 	// OmittedItems is the number of items that are certainly normal, and that Runner leaves out.
 	OmittedItems int
 	Next         time.Time // when the next sample is due; zero if none is scheduled
-	Rules        *situations.RuleSet
+	Rules        *rule.Set
 	Reload       string // the error of the last reload, or ""
 	// ReloadSince is when the rule files began to have errors.
 	ReloadSince time.Time
@@ -49,11 +53,11 @@ type Facts struct {
 	Actions actions.Snapshot
 	Blocked []actions.Blocked
 	Records []actions.RecordProblem
-	Holds   []actions.PersonHold
-	Drain   *actions.Drain     // nil unless a person has drained the queue manager
-	Tripped []actions.Trip     // the tripped breakers: situations whose actions wait because too many items opened at once
-	Lowered []actions.Standing // the values that the daemon has changed and not restored yet
-	Journal bool               // the journal is writable
+	Holds   []decide.PersonHold
+	Drain   *actions.Drain    // nil unless a person has drained the queue manager
+	Tripped []statedb.Trip    // the tripped breakers: situations whose actions wait because too many items opened at once
+	Lowered []decide.Standing // the values that the daemon has changed and not restored yet
+	Journal bool              // the journal is writable
 	// Storage is the reason why the daemon cannot write a file that it needs in order to act.
 	Storage       Fault
 	DiskHangs     bool   // the cause of Storage
@@ -70,7 +74,7 @@ type Facts struct {
 	Protection []httpapi.Protection
 
 	// Sample is the last successful sample, or nil.
-	Sample *situations.Observation
+	Sample *formula.Observation
 	Queues []httpapi.Queue // every known instance, with its source and age
 	// NoRepositorySince is when LacksRepository became true.
 	NoRepositorySince time.Time

@@ -3,6 +3,7 @@ package triage
 import (
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // faultOf returns the first fault that applies. It alone decides the fault, so that all screens and alerts name the same
@@ -11,7 +12,7 @@ func faultOf(j *Judgement, it *Item) incident.Fault {
 	isQuiet := it.Phase == situations.Inactive && !it.Late
 	lacksService := it.Late || it.isUnserved() || it.showsNoReader()
 	switch {
-	case it.Blind, it.Verdict == situations.Unknown:
+	case it.Blind, it.Verdict == formula.Unknown:
 		return incident.FaultUnknown
 	case lacksService && it.Row != nil && it.Row.GetDisabled():
 		return incident.FaultGetDisabled
@@ -63,7 +64,7 @@ func faultOf(j *Judgement, it *Item) incident.Fault {
 // move has emptied the queue.
 func (it *Item) showsNoReader() bool {
 	awaitsRecovery := it.IsCustom() && it.hasOpened()
-	isFound := it.Verdict == situations.True || awaitsRecovery
+	isFound := it.Verdict == formula.True || awaitsRecovery
 	return isFound && it.aboutReaders && it.Values["IPPROCS"] == 0
 }
 
@@ -75,7 +76,7 @@ func (it *Item) hasReaderAgain() bool {
 
 // isServedAgain reports whether an availability rule has become false, although its item has not begun to clear yet.
 func (it *Item) isServedAgain() bool {
-	return !it.IsCustom() && it.Phase == situations.Open && it.Verdict == situations.False
+	return !it.IsCustom() && it.Phase == situations.Open && it.Verdict == formula.False
 }
 
 func (it *Item) hasOpened() bool {
@@ -101,7 +102,7 @@ func (it *Item) triggerFault() string {
 }
 
 // isFull reports whether the sample shows that an application's queue takes no further message.
-func isFull(row *situations.Row) bool {
+func isFull(row *formula.Row) bool {
 	env, ok := EnvOf(row)
 	return ok && !row.Transmission && env.MAXDEPTH > 0 && env.CURDEPTH >= env.MAXDEPTH
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // finding is a problem that no item has. Its kind decides who learns of it.
@@ -57,7 +57,7 @@ func (f *finder) add(code string, text ...Span) *finding {
 
 // occasion holds the parts of an alert that its kind leaves open.
 type occasion struct {
-	key     situations.Key // zero for the whole queue manager
+	key     rule.Key // zero for the whole queue manager
 	since   time.Time
 	summary string // replaces that of the kind
 	detail  string

@@ -5,7 +5,7 @@ import (
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 func (f *finder) checkSampling() {
@@ -131,7 +131,7 @@ func (f *finder) checkRecords() {
 	}
 	found := f.add(catalog.BadRecord, firstWarning(f.Records[0].Text, len(f.Records))...)
 	for _, p := range f.Records {
-		key := situations.Key{QMgr: f.QMgr, Queue: p.Target.Queue}
+		key := rule.Key{QMgr: f.QMgr, Queue: p.Target.Queue}
 		summary := "the daemon's namelist for " + notify.Place(key) + " was edited or deleted"
 		f.alert(found, occasion{key: key, since: p.Since, summary: summary, detail: p.Text})
 	}

@@ -7,18 +7,23 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/availability"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const allWell = "Nothing needs you"
 
 func newHealthy(t *testing.T) *fixture {
 	t.Helper()
-	s := newOutage(t, "", inPhase(situations.Inactive, situations.False), withQueue(1, 0), waited(0))
+	s := newOutage(t, "", inPhase(situations.Inactive, formula.False), withQueue(1, 0), waited(0))
 	s.item.Reason = ""
 	if h := Judge(&s.Facts, nil).Headline(); h.Text != allWell || len(s.alerts()) > 0 {
 		t.Fatalf("the healthy fixture has %q and %v", h.Text, s.alerts())
@@ -55,19 +60,19 @@ var causes = map[string]func(*fixture){
 	catalog.Late: waited(time.Hour),
 	catalog.ActionFailed: func(s *fixture) {
 		s.more.Failing = []actions.Failure{{Key: s.item.Key, Tries: 3}}
-		s.Actions.Items = map[situations.Key]actions.ItemState{s.item.Key: {Intent: "priority 0", Failure: "2035"}}
+		s.Actions.Items = map[rule.Key]actions.ItemState{s.item.Key: {Intent: "priority 0", Failure: "2035"}}
 	},
 	catalog.ActionBlocked: func(s *fixture) { s.Blocked = []actions.Blocked{{Key: s.item.Key}} },
 	catalog.Conflict:      func(s *fixture) { s.Blocked = []actions.Blocked{{Key: s.item.Key, Conflict: true}} },
 	catalog.NotEvaluated:  func(s *fixture) { s.item.Blind, s.Blind = true, []situations.BlindItem{{Key: s.item.Key}} },
-	catalog.MessagesHeld:  func(s *fixture) { s.item.Service.Held = situations.HeldGets{Connections: 8, For: time.Hour} },
+	catalog.MessagesHeld:  func(s *fixture) { s.item.Service.Held = availability.HeldGets{Connections: 8, For: time.Hour} },
 	catalog.ReaderFailing: func(s *fixture) {
-		s.item.Service.Failure = situations.ReaderFailure{Since: s.At, Queue: "B", Rejects: 30}
+		s.item.Service.Failure = availability.Failure{Since: s.At, Queue: "B", Rejects: 30}
 	},
 	catalog.Uneven:   uneven,
 	catalog.LongWait: hungUnderAFormula(2 * time.Minute),
 	catalog.Open: func(s *fixture) {
-		inPhase(situations.Open, situations.True)(s)
+		inPhase(situations.Open, formula.True)(s)
 		withQueue(0, 5)(s)
 		s.item.Reason = "no reader"
 	},
@@ -87,13 +92,13 @@ var causes = map[string]func(*fixture){
 	catalog.RepositoryStale:   withoutRepository(time.Hour),
 	catalog.RulesLeftOut:      func(s *fixture) { s.Reload, s.LeftOut = "r.yaml:1:1", []string{"r.yaml"} },
 	catalog.RulesNotLoaded:    func(s *fixture) { s.Reload = "r.yaml:1:1" },
-	catalog.Breaker:           func(s *fixture) { s.Tripped = []actions.Trip{{Situation: "PAY.idle"}} },
+	catalog.Breaker:           func(s *fixture) { s.Tripped = []statedb.Trip{{Situation: "PAY.idle"}} },
 	catalog.BadRecord:         func(s *fixture) { s.Records = []actions.RecordProblem{{Text: "edited"}} },
 	catalog.PeerSilent:        silentFor(time.Hour),
 
 	catalog.Standby:         func(s *fixture) { s.Standby = true },
 	catalog.Observing:       func(s *fixture) { s.Observe = true },
-	catalog.AllOnHold:       func(s *fixture) { s.Holds = []actions.PersonHold{{Queue: "*"}} },
+	catalog.AllOnHold:       func(s *fixture) { s.Holds = []decide.PersonHold{{Queue: "*"}} },
 	catalog.Drained:         func(s *fixture) { s.Drain = &actions.Drain{} },
 	catalog.DrainIncomplete: func(s *fixture) { s.Drain = &actions.Drain{Active: []string{"C1"}} },
 	catalog.PeerDrained:     func(s *fixture) { s.Peers = []Peer{{QMgr: "QM3", State: PeerDrained}} },

@@ -7,7 +7,7 @@ import (
 
 	"github.com/situationd/situationd/internal/backend/routing"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // Flow describes where new messages go when they are put on a cluster member without an instance of the
@@ -32,12 +32,12 @@ type Flow struct {
 }
 
 // FlowOf applies the workload algorithm to the instances of a queue.
-func (j *Judgement) FlowOf(row *situations.Row) Flow {
+func (j *Judgement) FlowOf(row *formula.Row) Flow {
 	env, ok := EnvOf(row)
 	switch {
 	case !ok || slices.Contains(row.Missing, "PUT") || j.Standby || j.Runner.SampleErr != "" || j.SampleIsLate():
 		return Flow{To: []string{}}
-	case len(row.Clusters) == 0 && env.PUT == situations.Enabled:
+	case len(row.Clusters) == 0 && env.PUT == formula.Enabled:
 		return Flow{Determined: true, To: []string{j.QMgr}}
 	case len(row.Clusters) == 0:
 		return Flow{Determined: true, To: []string{}}
@@ -55,7 +55,7 @@ func (j *Judgement) FlowOf(row *situations.Row) Flow {
 
 // isAvoided reports whether the cluster avoids the local instance of an alias, as when a rule has lowered that too.
 func (j *Judgement) isAvoided(alias string) bool {
-	i, found := slices.BinarySearchFunc(j.Sample.Rows, alias, func(r situations.Row, name string) int { return strings.Compare(r.Queue, name) })
+	i, found := slices.BinarySearchFunc(j.Sample.Rows, alias, func(r formula.Row, name string) int { return strings.Compare(r.Queue, name) })
 	if !found || j.Sample.Rows[i].Type != "QALIAS" {
 		return false
 	}
@@ -64,7 +64,7 @@ func (j *Judgement) isAvoided(alias string) bool {
 }
 
 // chosenNamesakes returns the sorted queue managers of the namesakes that get messages.
-func chosenNamesakes(row *situations.Row) (qmgrs []string) {
+func chosenNamesakes(row *formula.Row) (qmgrs []string) {
 	if len(row.Namesakes) == 0 {
 		return nil
 	}
@@ -78,13 +78,13 @@ func chosenNamesakes(row *situations.Row) (qmgrs []string) {
 }
 
 // hasBoundSenders reports whether senders may go on using an instance that the algorithm no longer chooses.
-func hasBoundSenders(row *situations.Row, to []string) bool {
-	return slices.ContainsFunc(row.Instances, func(in situations.Instance) bool { return in.DefBind == "OPEN" }) &&
-		slices.ContainsFunc(row.Instances, func(in situations.Instance) bool { return !slices.Contains(to, in.QMgr) })
+func hasBoundSenders(row *formula.Row, to []string) bool {
+	return slices.ContainsFunc(row.Instances, func(in formula.Instance) bool { return in.DefBind == "OPEN" }) &&
+		slices.ContainsFunc(row.Instances, func(in formula.Instance) bool { return !slices.Contains(to, in.QMgr) })
 }
 
 // afterChange returns the row with the values that the daemon has set since the sample.
-func (j *Judgement) afterChange(row *situations.Row, env situations.Attributes) *situations.Row {
+func (j *Judgement) afterChange(row *formula.Row, env formula.Attributes) *formula.Row {
 	change := j.Actions.Changed[row.Queue]
 	if j.Observe || change.At.Before(j.Sample.At) {
 		return row
@@ -96,8 +96,8 @@ func (j *Judgement) afterChange(row *situations.Row, env situations.Attributes) 
 		for i := range out.Instances {
 			switch in := &out.Instances[i]; {
 			case !in.Local:
-			case s.Attr == situations.AttrPut:
-				in.Put = s.Value == situations.Enabled
+			case s.Attr == formula.AttrPut:
+				in.Put = s.Value == formula.Enabled
 			case s.Attr == "CLWLRANK":
 				in.ClwlRank = n
 			case s.Attr == "CLWLPRTY":
@@ -113,11 +113,11 @@ func (j *Judgement) afterChange(row *situations.Row, env situations.Attributes) 
 
 // receiversStopped reports whether all cluster-receiver channels that lead to a queue are stopped. A sample
 // includes channels only if a rule watches them.
-func receiversStopped(sample *situations.Observation, queue *situations.Row) bool {
+func receiversStopped(sample *formula.Observation, queue *formula.Row) bool {
 	stopped := false
 	for i := range sample.Others {
 		row := &sample.Others[i]
-		env, ok := row.Env.(situations.ChannelAttributes)
+		env, ok := row.Env.(formula.ChannelAttributes)
 		if !ok || env.CHLTYPE != "CLUSRCVR" || !slices.ContainsFunc(row.Clusters, func(c string) bool { return slices.Contains(queue.Clusters, c) }) {
 			continue
 		}

@@ -6,26 +6,27 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 func TestFlow_NamesTheAliasesThatStillLeadHere(t *testing.T) {
 	t.Parallel()
-	row := func(name, kind string, priority int) situations.Row {
-		return situations.Row{
+	row := func(name, kind string, priority int) formula.Row {
+		return formula.Row{
 			Queue: name, Type: kind, Clusters: []string{"C1"}, InstancesKnown: true,
-			Env: situations.Attributes{PUT: situations.Enabled, CLWLPRTY: priority, CLWLUSEQ: "ANY"},
-			Instances: []situations.Instance{
+			Env: formula.Attributes{PUT: formula.Enabled, CLWLPRTY: priority, CLWLUSEQ: "ANY"},
+			Instances: []formula.Instance{
 				{QMgr: "QM2", Cluster: "C1", Local: true, Put: true, Reachable: true, ClwlPrty: priority},
 				{QMgr: "QM3", Cluster: "C1", Put: true, Reachable: true, ClwlPrty: 5},
 			},
 		}
 	}
 	s := newHealthy(t)
-	s.Sample.Rows = []situations.Row{row("LOWERED", "QALIAS", 0), row("OPEN", "QALIAS", 5), row("Q", "QLOCAL", 0)}
+	s.Sample.Rows = []formula.Row{row("LOWERED", "QALIAS", 0), row("OPEN", "QALIAS", 5), row("Q", "QLOCAL", 0)}
 	queue := &s.Sample.Rows[2]
 	for _, name := range []string{"LOWERED", "OPEN", "UNWATCHED"} {
-		queue.Entrances = append(queue.Entrances, situations.Entrance{Name: name, Type: "QALIAS", Clustered: true})
+		queue.Entrances = append(queue.Entrances, formula.Entrance{Name: name, Type: "QALIAS", Clustered: true})
 	}
 	if got := Judge(&s.Facts, nil).FlowOf(queue).Bypasses; !slices.Equal(got, []string{"OPEN", "UNWATCHED"}) {
 		t.Errorf("messages for %v still arrive", got)
@@ -42,10 +43,10 @@ func TestFlow_IncludesAChangeSinceTheSample(t *testing.T) {
 	}{{5, "0", time.Second, "QM3"}, {0, "5", time.Second, "QM2 and QM3"}, {0, "5", -time.Second, "QM3"}} {
 		s := newFixture(t, "")
 		row := &s.Sample.Rows[0]
-		row.InstancesKnown, row.Instances = true, []situations.Instance{
+		row.InstancesKnown, row.Instances = true, []formula.Instance{
 			{QMgr: "QM2", Local: true, Put: true, Reachable: true, ClwlPrty: c.sampled}, {QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5},
 		}
-		s.Actions.Changed = map[string]actions.Change{"PAY": {At: s.At.Add(c.after), Values: []actions.Value{{Attr: "CLWLPRTY", Value: c.set}}}}
+		s.Actions.Changed = map[string]actions.Change{"PAY": {At: s.At.Add(c.after), Values: []decide.Value{{Attr: "CLWLPRTY", Value: c.set}}}}
 		if got := Judge(&s.Facts, nil).FlowOf(row).Targets(); got != c.want {
 			t.Errorf("%+v: new messages go to %s", c, got)
 		}

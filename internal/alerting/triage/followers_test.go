@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 )
@@ -31,7 +32,7 @@ func TestFollower_PagesTheObstacleOfItsLeader(t *testing.T) {
 	t.Parallel()
 	for _, labels := range []string{"", "team: night"} {
 		s := newFollowed(t, labels)
-		withAction(actions.ItemState{Intent: "put DISABLED", Held: []string{"peers"}, Holds: []actions.Hold{{Code: actions.HoldPeers, Text: "QM3 is silent"}}})(s)
+		withAction(actions.ItemState{Intent: "put DISABLED", Held: []string{"peers"}, Holds: []decide.Hold{{Code: decide.HoldPeers, Text: "QM3 is silent"}}})(s)
 		j, alerts := Judge(&s.Facts, nil), s.alerts()
 		AddIncidents(j, alerts)
 		page := alerts[0].Annotations["incident_text"]

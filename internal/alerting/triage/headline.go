@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Headline states whether anything needs a person.
@@ -148,7 +148,7 @@ func (j *Judgement) absentQueues() []string {
 	if j.Rules == nil {
 		return nil
 	}
-	return situations.AbsentQueues(j.Rules.Unfound(j.Sample))
+	return rule.AbsentQueues(j.Rules.Unfound(j.Sample))
 }
 
 // doubt returns the reason why the daemon cannot be sure that there is no problem, or "".

@@ -10,18 +10,20 @@ import (
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/availability"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 func TestReaderFaults(t *testing.T) {
 	t.Parallel()
 	fails := func(shared bool) func(*fixture) {
 		return func(s *fixture) {
-			s.item.Service.Failure = situations.ReaderFailure{Since: s.At.Add(-time.Minute), Queue: "PAY.FAILED", Rejects: 30, Shared: shared}
+			s.item.Service.Failure = availability.Failure{Since: s.At.Add(-time.Minute), Queue: "PAY.FAILED", Rejects: 30, Shared: shared}
 		}
 	}
 	holds := func(shortJobs bool) func(*fixture) {
 		return func(s *fixture) {
-			s.item.Service.Held = situations.HeldGets{Connections: 8, For: 70 * time.Second, Host: "10.0.0.7", ShortJobs: shortJobs}
+			s.item.Service.Held = availability.HeldGets{Connections: 8, For: 70 * time.Second, Host: "10.0.0.7", ShortJobs: shortJobs}
 			if shortJobs {
 				s.item.Wait = 70 * time.Second
 			}
@@ -41,7 +43,7 @@ func TestReaderFaults(t *testing.T) {
 		{"failing, without alerts", "alert: never", fails(false), "", ""},
 		{"dead, without alerts", "alert: never", holds(true), "", ""},
 	} {
-		s := newOutage(t, c.keys, inPhase(situations.Inactive, situations.False), withQueue(8, 0), waited(0), c.change)
+		s := newOutage(t, c.keys, inPhase(situations.Inactive, formula.False), withQueue(8, 0), waited(0), c.change)
 		s.item.Reason, s.OnIBM = "", true
 		var names []string
 		text := ""
@@ -60,8 +62,8 @@ func TestReaderFaults(t *testing.T) {
 
 func TestHeldGets_OfAnAMQPClient_PointAtTheApplication(t *testing.T) {
 	t.Parallel()
-	s := newOutage(t, "", inPhase(situations.Inactive, situations.False), withQueue(1, 0), waited(0))
-	s.item.Service.Held = situations.HeldGets{Connections: 1, For: 70 * time.Second, Host: "10.0.0.7"}
+	s := newOutage(t, "", inPhase(situations.Inactive, formula.False), withQueue(1, 0), waited(0))
+	s.item.Service.Held = availability.HeldGets{Connections: 1, For: 70 * time.Second, Host: "10.0.0.7"}
 	notes := s.alerts()[0].Annotations
 	text := notes["description"] + notes["next_step"]
 	if !strings.Contains(text, "application on 10.0.0.7 waits for") || regexp.MustCompile("HBINT|dead").MatchString(text) {

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // Condition is the state of an instance or a queue in the table of the site: a Group, or ConditionLate.
@@ -104,7 +104,7 @@ func GuardedInstances(j *Judgement) []httpapi.GuardedInstance {
 	return out
 }
 
-func guardedInstance(j *Judgement, p *httpapi.Protection, row *situations.Row, items []*Item) httpapi.GuardedInstance {
+func guardedInstance(j *Judgement, p *httpapi.Protection, row *formula.Row, items []*Item) httpapi.GuardedInstance {
 	in := httpapi.GuardedInstance{Queue: p.Queue, Protection: p.State, ByFormula: p.ByFormula, Gap: mainGap(p), Others: otherQMgrs(row)}
 	in.Lowered = j.IsLowered(p.Queue)
 	if i := slices.IndexFunc(p.Gaps, isNoMonQ); i >= 0 && p.ByFormula {
@@ -133,7 +133,7 @@ func isNoMonQ(g httpapi.Gap) bool { return g.Reason == string(protection.NoMonQ)
 
 // IsLowered reports whether the daemon has changed a lever of an item.
 func (j *Judgement) IsLowered(item string) bool {
-	return !j.Observe && slices.ContainsFunc(j.LoweredOn[item], func(s *actions.Standing) bool { return protection.IsLever(s.Attr) })
+	return !j.Observe && slices.ContainsFunc(j.LoweredOn[item], func(s *decide.Standing) bool { return protection.IsLever(s.Attr) })
 }
 
 // measuringItem returns the item whose rule has the strictest max_wait, or nil. An acting rule takes precedence over an
@@ -159,7 +159,7 @@ func falseFirst(x, y bool) int {
 }
 
 // oldestAge returns MSGAGE, for a queue whose rules measure no wait.
-func oldestAge(row *situations.Row) *float64 {
+func oldestAge(row *formula.Row) *float64 {
 	env, _ := EnvOf(row)
 	if depth, known := WaitingMessages(row); known && depth == 0 {
 		return new(0.0)
@@ -171,7 +171,7 @@ func seconds(d time.Duration) *float64 { return new(d.Seconds()) }
 
 // otherQMgrs names the queue managers of the other instances. Those without a report come first, because the table may
 // have no other source for them.
-func otherQMgrs(row *situations.Row) []string {
+func otherQMgrs(row *formula.Row) []string {
 	var unreported, reported []string
 	for in := range row.OtherInstances() {
 		if in.HasReport() {

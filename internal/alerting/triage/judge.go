@@ -7,8 +7,12 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // State is the state of an item as people see it.
@@ -48,8 +52,8 @@ var Groups = []Group{GroupNeedsYou, GroupHandled, GroupPending, GroupObserved, G
 // Item is one item of one situation with its state.
 type Item struct {
 	*situations.ItemStatus
-	Rule          *situations.Situation
-	Row           *situations.Row   // from the last successful sample; nil if the item was not in it
+	Rule          *rule.Situation
+	Row           *formula.Row      // from the last successful sample; nil if the item was not in it
 	Action        actions.ItemState // the current action; its Intent is "" if there is none
 	State         State
 	Group         Group
@@ -88,24 +92,24 @@ type Judgement struct {
 	Items       []*Item // the items of all situations except benign ones, worst first
 	BenignItems []*Item // the items of benign situations, and those that the item of an acting rule covers
 	Counts      map[Group]int
-	Benign      map[*situations.Situation]bool
-	RuleNamed   map[string]*situations.Situation
-	Rows        map[string]*situations.Row
-	LoweredOn   map[string][]*actions.Standing // by item
-	Jobs        map[string]*actions.Job        // by queue
-	Stalls      []*Stall                       // worst first
+	Benign      map[*rule.Situation]bool
+	RuleNamed   map[string]*rule.Situation
+	Rows        map[string]*formula.Row
+	LoweredOn   map[string][]*decide.Standing // by item
+	Jobs        map[string]*actions.Job       // by queue
+	Stalls      []*Stall                      // worst first
 
 	followers            []*Item // see findLeader; they are among BenignItems
 	findings             []*finding
-	blocked              map[situations.Key]*actions.Blocked
+	blocked              map[rule.Key]*actions.Blocked
 	needsPersonElsewhere map[string]bool // by queue
 }
 
 // Judge determines the state of each item. benign holds the result of IsBenign for each situation.
-func Judge(f *Facts, benign map[*situations.Situation]bool) *Judgement {
+func Judge(f *Facts, benign map[*rule.Situation]bool) *Judgement {
 	j := &Judgement{
-		Facts: *f, Benign: benign, Counts: map[Group]int{}, RuleNamed: map[string]*situations.Situation{}, Rows: map[string]*situations.Row{},
-		blocked: map[situations.Key]*actions.Blocked{}, LoweredOn: map[string][]*actions.Standing{}, Jobs: map[string]*actions.Job{},
+		Facts: *f, Benign: benign, Counts: map[Group]int{}, RuleNamed: map[string]*rule.Situation{}, Rows: map[string]*formula.Row{},
+		blocked: map[rule.Key]*actions.Blocked{}, LoweredOn: map[string][]*decide.Standing{}, Jobs: map[string]*actions.Job{},
 	}
 	if f.Rules != nil {
 		for _, s := range f.Rules.Situations {
@@ -113,7 +117,7 @@ func Judge(f *Facts, benign map[*situations.Situation]bool) *Judgement {
 		}
 	}
 	if f.Sample != nil {
-		for _, list := range [][]situations.Row{f.Sample.Rows, f.Sample.Others} {
+		for _, list := range [][]formula.Row{f.Sample.Rows, f.Sample.Others} {
 			for i := range list {
 				j.Rows[list[i].Queue] = &list[i]
 			}
@@ -213,7 +217,7 @@ func (j *Judgement) sortItems(all []Item) {
 }
 
 // availabilityFor returns situations.AvailabilityOf, or nil if no item needs it.
-func (j *Judgement) availabilityFor(items []Item) func(*situations.Row) *situations.Situation {
+func (j *Judgement) availabilityFor(items []Item) func(*formula.Row) *rule.Situation {
 	for i := range items {
 		if items[i].isPendingAlert() {
 			return situations.AvailabilityOf(j.Rules, j.QMgr)
@@ -239,7 +243,7 @@ func (j *Judgement) judgeMessages(it *Item, active []*Item) {
 	it.Waiting = it.Messages
 	if it.Late && !it.losesMessages() {
 		it.Waiting = max(it.Waiting, 1) // CURDEPTH omits a message that a reader keeps getting and backing out
-	} else if job := j.lastRun(it); job != nil && job.At.After(j.Sample.At) && actions.Outcome(job.State) == actions.MoveEmpty {
+	} else if job := j.lastRun(it); job != nil && job.At.After(j.Sample.At) && redistribute.Outcome(job.State) == redistribute.Empty {
 		it.Waiting, it.Messages = 0, 0 // the run is newer than the sample
 	}
 	areAllInHand := it.hasHeldGets() && it.Messages == 0
@@ -262,8 +266,8 @@ func hasActingRule(j *Judgement, it *Item, active []*Item) bool {
 	return slices.ContainsFunc(active, func(o *Item) bool { return !o.observes() && o.isUnserved() }) || j.hasActingAvailability(it.Row)
 }
 
-func (j *Judgement) hasActingAvailability(row *situations.Row) bool {
-	return slices.ContainsFunc(j.Rules.Situations, func(s *situations.Situation) bool {
+func (j *Judgement) hasActingAvailability(row *formula.Row) bool {
+	return slices.ContainsFunc(j.Rules.Situations, func(s *rule.Situation) bool {
 		return s.Availability != "" && !s.Observe && s.Runs(j.QMgr) && s.Watch.Match(row)
 	})
 }
@@ -323,7 +327,7 @@ func (j *Judgement) classify(it *Item) (State, Group) {
 		return StateOpen, GroupNeedsYou
 	case it.Phase == situations.Pending, it.Phase == situations.Recovering, it.Doubtful && it.Waiting > 0:
 		return StatePending, GroupPending
-	case it.Phase == situations.Inactive && it.Verdict == situations.Unknown:
+	case it.Phase == situations.Inactive && it.Verdict == formula.Unknown:
 		return StateUnknown, GroupUnknown
 	case it.overlookedWait > 0:
 		return StateOpen, GroupNeedsYou
@@ -350,12 +354,12 @@ func (j *Judgement) classify(it *Item) (State, Group) {
 // waitsForPerson reports whether a guard blocks the item's action until a person releases it. A hold needs nobody once
 // the problem is over, because a person has asked for it.
 func (it *Item) waitsForPerson() bool {
-	has := func(code actions.Code) bool { return actions.HasHold(it.Action.Holds, code) }
+	has := func(code decide.Code) bool { return decide.HasHold(it.Action.Holds, code) }
 	isOver := it.fault == incident.FaultOver || it.fault == incident.FaultRecovering
-	return has(actions.HoldBreaker) || (has(actions.HoldPerson) && !isOver)
+	return has(decide.HoldBreaker) || (has(decide.HoldPerson) && !isOver)
 }
 
-func hasRemedy(s *situations.Situation) bool { return s != nil && s.HasRemedy() }
+func hasRemedy(s *rule.Situation) bool { return s != nil && s.HasRemedy() }
 
 // noneAvailable reports whether no instance of the item's queue accepts messages, in one of its clusters. The problem then
 // does not count as handled, whatever the daemon did.
@@ -363,8 +367,8 @@ func noneAvailable(it *Item) bool {
 	if it.Row == nil || !it.Row.InstancesKnown || len(it.Row.Instances) == 0 {
 		return false
 	}
-	return slices.ContainsFunc(it.Row.SenderViews(), func(view *situations.Row) bool {
-		return !slices.ContainsFunc(view.Instances, func(x situations.Instance) bool { return x.TakesPuts() && x.Reachable })
+	return slices.ContainsFunc(it.Row.SenderViews(), func(view *formula.Row) bool {
+		return !slices.ContainsFunc(view.Instances, func(x formula.Instance) bool { return x.TakesPuts() && x.Reachable })
 	})
 }
 
@@ -379,8 +383,8 @@ func (j *Judgement) isRevertedUnserved(it *Item) bool {
 }
 
 // BenignSituations returns IsBenign for each situation. rules may be nil.
-func BenignSituations(rules *situations.RuleSet) map[*situations.Situation]bool {
-	set := map[*situations.Situation]bool{}
+func BenignSituations(rules *rule.Set) map[*rule.Situation]bool {
+	set := map[*rule.Situation]bool{}
 	if rules != nil {
 		for _, s := range rules.Situations {
 			set[s] = IsBenign(s)
@@ -391,48 +395,48 @@ func BenignSituations(rules *situations.RuleSet) map[*situations.Situation]bool 
 
 // IsBenign reports whether a situation is true in normal operation, so that being open is no problem. A
 // situation is benign if it only raises values, or if its formula is true when the queue has readers.
-func IsBenign(s *situations.Situation) bool {
+func IsBenign(s *rule.Situation) bool {
 	if s.Alert != nil || len(s.Actions) == 0 {
 		return false
 	}
-	raises := !slices.ContainsFunc(s.Actions, func(a situations.Action) bool {
+	raises := !slices.ContainsFunc(s.Actions, func(a rule.Action) bool {
 		switch a.Verb {
-		case situations.VerbRevert, situations.VerbResume:
+		case formula.VerbRevert, formula.VerbResume:
 			return false
-		case situations.VerbPut, situations.VerbRank, situations.VerbPriority, situations.VerbWeight:
+		case formula.VerbPut, formula.VerbRank, formula.VerbPriority, formula.VerbWeight:
 			return a.Lowest()
 		default:
 			return true
 		}
 	})
-	watchesQueues := s.Watch.Group != situations.GroupChannel && s.Watch.Group != situations.GroupQMgr
+	watchesQueues := s.Watch.Group != formula.GroupChannel && s.Watch.Group != formula.GroupQMgr
 	return raises || (watchesQueues && isTrueWithReaders(s.Formula))
 }
 
 // isTrueWithReaders reports whether a formula is false without readers and true with some.
-func isTrueWithReaders(f *situations.Formula) bool {
-	row := situations.Sample(situations.GroupQueue, "Q")
-	env, ok := row.Env.(situations.Attributes)
+func isTrueWithReaders(f *formula.Formula) bool {
+	row := formula.Sample(formula.GroupQueue, "Q")
+	env, ok := row.Env.(formula.Attributes)
 	if !ok || f == nil {
 		return false
 	}
-	verdict := func(readers int) situations.Verdict {
+	verdict := func(readers int) formula.Verdict {
 		env.IPPROCS = readers
 		row.Env = env
 		return f.Eval(&row)
 	}
-	return verdict(0) == situations.False && verdict(3) == situations.True
+	return verdict(0) == formula.False && verdict(3) == formula.True
 }
 
 // WaitingMessages returns the number of messages on a queue or waiting for a channel, and whether it is known.
-func WaitingMessages(row *situations.Row) (int, bool) {
+func WaitingMessages(row *formula.Row) (int, bool) {
 	if row == nil {
 		return 0, false
 	}
 	switch env := row.Env.(type) {
-	case situations.Attributes:
+	case formula.Attributes:
 		return env.CURDEPTH, !slices.Contains(row.Missing, "CURDEPTH")
-	case situations.ChannelAttributes:
+	case formula.ChannelAttributes:
 		return env.XQMSGSA, !slices.Contains(row.Missing, "XQMSGSA")
 	}
 	return 0, false

@@ -6,9 +6,13 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // newOutage returns the facts of an outage that opened ten seconds ago, with five messages and a healthy peer.
@@ -25,11 +29,11 @@ func newOutage(t *testing.T, keys string, changes ...func(*fixture)) *fixture {
 
 func withQueue(readers, depth int) func(*fixture) {
 	return func(s *fixture) {
-		s.Sample.Rows[0].Env = situations.Attributes{QUEUE: "PAY", CLUSTER: "C1", IPPROCS: readers, CURDEPTH: depth}
+		s.Sample.Rows[0].Env = formula.Attributes{QUEUE: "PAY", CLUSTER: "C1", IPPROCS: readers, CURDEPTH: depth}
 	}
 }
 
-func inPhase(phase situations.Phase, verdict situations.Verdict) func(*fixture) {
+func inPhase(phase situations.Phase, verdict formula.Verdict) func(*fixture) {
 	return func(s *fixture) {
 		s.item.Phase = phase
 		s.item.Verdict = verdict
@@ -37,13 +41,13 @@ func inPhase(phase situations.Phase, verdict situations.Verdict) func(*fixture) 
 }
 
 func withAction(state actions.ItemState) func(*fixture) {
-	return func(s *fixture) { s.Actions.Items = map[situations.Key]actions.ItemState{s.item.Key: state} }
+	return func(s *fixture) { s.Actions.Items = map[rule.Key]actions.ItemState{s.item.Key: state} }
 }
 
 // afterRun adds a move that ended just before the sample.
-func afterRun(outcome actions.Outcome, left journal.Left) func(*fixture) {
+func afterRun(outcome redistribute.Outcome, left journal.Left) func(*fixture) {
 	return func(s *fixture) {
-		s.Actions.Jobs = []actions.Job{{Target: actions.Target{QMgr: "QM2", Queue: "PAY"}, At: s.At.Add(-time.Second), State: string(outcome), Left: left}}
+		s.Actions.Jobs = []actions.Job{{Target: decide.Target{QMgr: "QM2", Queue: "PAY"}, At: s.At.Add(-time.Second), State: string(outcome), Left: left}}
 	}
 }
 
@@ -57,12 +61,12 @@ func TestJudge_States(t *testing.T) {
 	blind := func(s *fixture) { s.item.Blind = true }
 	drained := func(s *fixture) { s.Drain = &actions.Drain{} }
 	spared := func(s *fixture) {
-		s.item.Service.State = situations.StateUnserved
+		s.item.Service.State = formula.StateUnserved
 		s.item.Service.Spared = "no other instance is served"
 	}
 	noInstanceTakesPuts := func(s *fixture) {
 		s.Sample.Rows[0].InstancesKnown = true
-		s.Sample.Rows[0].Instances = []situations.Instance{{QMgr: "QM2", Reachable: true}, {QMgr: "QM3", Put: true}}
+		s.Sample.Rows[0].Instances = []formula.Instance{{QMgr: "QM2", Reachable: true}, {QMgr: "QM3", Put: true}}
 	}
 	empty := withQueue(0, 0)
 	for _, c := range []struct {
@@ -72,23 +76,23 @@ func TestJudge_States(t *testing.T) {
 		group      Group
 		note       string // if a person is needed
 	}{
-		{"served", moves, changes{inPhase(situations.Inactive, situations.False), withQueue(1, 5)}, StateNormal, GroupNormal, ""},
-		{"no verdict", moves, changes{inPhase(situations.Inactive, situations.Unknown)}, StateUnknown, GroupUnknown, ""},
-		{"not confirmed", moves, changes{inPhase(situations.Pending, situations.True)}, StatePending, GroupPending, ""},
-		{"recovering", moves, changes{inPhase(situations.Recovering, situations.False)}, StatePending, GroupPending, ""},
+		{"served", moves, changes{inPhase(situations.Inactive, formula.False), withQueue(1, 5)}, StateNormal, GroupNormal, ""},
+		{"no verdict", moves, changes{inPhase(situations.Inactive, formula.Unknown)}, StateUnknown, GroupUnknown, ""},
+		{"not confirmed", moves, changes{inPhase(situations.Pending, formula.True)}, StatePending, GroupPending, ""},
+		{"recovering", moves, changes{inPhase(situations.Recovering, formula.False)}, StatePending, GroupPending, ""},
 		{"lowered and empty", "", changes{empty}, StateHandled, GroupHandled, ""},
 		{"the move is to come", moves, nil, StatePending, GroupPending, ""},
 		{"the move runs", moves, changes{withAction(actions.ItemState{Intent: "redistribute", Running: true})}, StateHandled, GroupHandled, ""},
 		{"nothing moves them", "", nil, StateOpen, GroupNeedsYou, "5 messages stranded (no rule moves them)"},
-		{"late beside a working reader", moves, changes{inPhase(situations.Inactive, situations.False), waited(61 * time.Second)}, StateOpen, GroupNeedsYou, "messages are late"},
+		{"late beside a working reader", moves, changes{inPhase(situations.Inactive, formula.False), waited(61 * time.Second)}, StateOpen, GroupNeedsYou, "messages are late"},
 		{"late, with the only message in a reader's hand", moves, changes{empty, waited(61 * time.Second)}, StateOpen, GroupNeedsYou, "1 message stranded"},
 		{"the action failed", moves, changes{withAction(actions.ItemState{Intent: "priority 0", Failure: "not authorized"})}, StateFailed, GroupNeedsYou, "cannot lower"},
 		{"the action is tried again", moves, changes{withAction(actions.ItemState{Intent: "priority 0", Failure: "timeout", Running: true})}, StateHandled, GroupHandled, ""},
 		{"no instance is better", moves, changes{spared}, StateHeld, GroupNeedsYou, "unserved, and no other instance is better"},
 		{"on trial", moves, changes{spared, func(s *fixture) { s.item.Service.OnTrial = true }}, StatePending, GroupPending, ""},
 		{"no instance takes puts", moves, changes{empty, noInstanceTakesPuts}, StateOpen, GroupNeedsYou, "unserved"},
-		{"moved messages became dead letters", moves, changes{empty, afterRun(actions.MoveEmpty, journal.Left{DeadLetter: 2})}, StateOpen, GroupNeedsYou, "2 moved messages did not arrive"},
-		{"moved messages are on their way", moves, changes{empty, afterRun(actions.MoveEmpty, journal.Left{InTransit: 2})}, StateHandled, GroupHandled, ""},
+		{"moved messages became dead letters", moves, changes{empty, afterRun(redistribute.Empty, journal.Left{DeadLetter: 2})}, StateOpen, GroupNeedsYou, "2 moved messages did not arrive"},
+		{"moved messages are on their way", moves, changes{empty, afterRun(redistribute.Empty, journal.Left{InTransit: 2})}, StateHandled, GroupHandled, ""},
 		{"the item is blind", moves, changes{blind}, StateUnknown, GroupNeedsYou, "cannot be evaluated"},
 		{"the queue manager does not answer", moves, changes{blind, func(s *fixture) { s.Runner.SampleErr = "2059" }}, StateUnknown, GroupUnknown, ""},
 		{"on standby", moves, changes{waited(time.Hour), func(s *fixture) { s.Standby = true }}, StateUnknown, GroupUnknown, ""},
@@ -131,11 +135,11 @@ func TestJudge_WhyMessagesStay(t *testing.T) {
 	openFor := func(d time.Duration) func(*fixture) { return func(s *fixture) { s.item.Opened = s.At.Add(-d) } }
 	alone := func(s *fixture) {
 		s.Sample.Rows[0].InstancesKnown = true
-		s.Sample.Rows[0].Instances = []situations.Instance{{QMgr: "QM2", Put: true, Reachable: true, Local: true}}
+		s.Sample.Rows[0].Instances = []formula.Instance{{QMgr: "QM2", Put: true, Reachable: true, Local: true}}
 	}
 	besideAPeer := func(s *fixture) {
 		alone(s)
-		s.Sample.Rows[0].Instances = append(s.Sample.Rows[0].Instances, situations.Instance{QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5})
+		s.Sample.Rows[0].Instances = append(s.Sample.Rows[0].Instances, formula.Instance{QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5})
 	}
 	for _, c := range []struct {
 		name, keys string
@@ -147,18 +151,18 @@ func TestJudge_WhyMessagesStay(t *testing.T) {
 		{"the instances are unknown", moves, changes{openFor(51 * time.Second)}, "the move's condition READY_ELSEWHERE > 0 is not true"},
 		{"no rule", "", nil, "no rule moves them"},
 		{"a ban", "redistribute: never", nil, "a rule sets redistribute: never"},
-		{"a hold", moves, changes{func(s *fixture) { s.Holds = []actions.PersonHold{{Queue: "PAY"}} }}, "the queue is on hold"},
-		{"a hold of another queue", moves, changes{func(s *fixture) { s.Holds = []actions.PersonHold{{Queue: "OTHER"}} }}, ""},
+		{"a hold", moves, changes{func(s *fixture) { s.Holds = []decide.PersonHold{{Queue: "PAY"}} }}, "the queue is on hold"},
+		{"a hold of another queue", moves, changes{func(s *fixture) { s.Holds = []decide.PersonHold{{Queue: "OTHER"}} }}, ""},
 		{"runmqsc", moves, changes{func(s *fixture) { s.CannotMove = "runmqsc" }}, "connect: runmqsc cannot move messages"},
 		{"an observing daemon", moves, changes{func(s *fixture) { s.Observe = true }}, "the daemon only observes"},
 		{"a hanging reader", moves, changes{withQueue(1, 5)}, "the rule moves none while an application has the queue open for input"},
 		{"a hanging reader, with backlog", "redistribute: {backlog: true}", changes{withQueue(1, 5)}, ""},
 		{"the only instance", moves, changes{alone}, "no other instance can take them"},
-		{"the last run emptied the queue", moves, changes{afterRun(actions.MoveEmpty, journal.Left{})}, ""},
-		{"the last run left some", moves, changes{afterRun(actions.MoveLeft, journal.Left{BackedOut: 5})}, "the last run left 5 behind"},
-		{"the last run was stopped", moves, changes{afterRun(actions.MoveCancelled, journal.Left{})}, "their move was stopped"},
-		{"the last run failed", moves, changes{afterRun(actions.MoveFailed, journal.Left{})}, "the last run moved none of them"},
-		{"a run of an earlier outage", moves, changes{afterRun(actions.MoveFailed, journal.Left{}), openFor(0)}, ""},
+		{"the last run emptied the queue", moves, changes{afterRun(redistribute.Empty, journal.Left{})}, ""},
+		{"the last run left some", moves, changes{afterRun(redistribute.Left, journal.Left{BackedOut: 5})}, "the last run left 5 behind"},
+		{"the last run was stopped", moves, changes{afterRun(redistribute.Cancelled, journal.Left{})}, "their move was stopped"},
+		{"the last run failed", moves, changes{afterRun(redistribute.Failed, journal.Left{})}, "the last run moved none of them"},
+		{"a run of an earlier outage", moves, changes{afterRun(redistribute.Failed, journal.Left{}), openFor(0)}, ""},
 		{"the move is too slow", moves, changes{waited(61 * time.Second)}, "can move only as fast as other instances take them"},
 	} {
 		s := newOutage(t, c.keys, c.changes...)
@@ -173,15 +177,15 @@ func TestJudge_ObstacleOnTheWay_IsInResponseAndRemedy(t *testing.T) {
 	t.Parallel()
 	closed := func(s *fixture) {
 		s.Sample.Rows[0].Clusters = []string{"C1"}
-		s.Lowered = []actions.Standing{{Out: actions.Out{Target: actions.Target{Queue: "PAY"}, Action: "priority 0"}}}
+		s.Lowered = []decide.Standing{{Out: decide.Out{Target: decide.Target{Queue: "PAY"}, Action: "priority 0"}}}
 		s.Sample.Rows[0].InstancesKnown = true
-		s.Sample.Rows[0].Instances = []situations.Instance{
+		s.Sample.Rows[0].Instances = []formula.Instance{
 			{QMgr: "QM2", Put: true, Reachable: true, Local: true},
-			{QMgr: "QM3", Put: true, ClwlPrty: 5, Channel: "TO.QM3", Peer: situations.PeerReport{Known: true}},
+			{QMgr: "QM3", Put: true, ClwlPrty: 5, Channel: "TO.QM3", Peer: formula.PeerReport{Known: true}},
 		}
 	}
 	tooLong := func(s *fixture) {
-		afterRun(actions.MoveLeft, journal.Left{Refused: 5})(s)
+		afterRun(redistribute.Left, journal.Left{Refused: 5})(s)
 		s.Actions.Jobs[0].TooLong = actions.TooLong{Count: 5, Why: "the limit", Remedy: "raise it"}
 	}
 	for _, c := range []struct {

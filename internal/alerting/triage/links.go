@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/alerting/incident"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // manual is the address of the manual's folder.
@@ -24,7 +24,7 @@ func AlertSectionURL(heading string) string {
 }
 
 // ItemPath returns the address of an item's page, relative to the console's root.
-func ItemPath(k situations.Key) string {
+func ItemPath(k rule.Key) string {
 	return "item/" + url.PathEscape(k.QMgr) + "/" + url.PathEscape(k.Queue)
 }
 
@@ -60,5 +60,5 @@ func pathOf(j *Judgement, item string, page incident.Page, r *remark) string {
 		return MovePath(new(j.MoveRequest(item)))
 	case incident.PageItem, incident.PageNone:
 	}
-	return ItemPath(situations.Key{QMgr: j.QMgr, Queue: item})
+	return ItemPath(rule.Key{QMgr: j.QMgr, Queue: item})
 }

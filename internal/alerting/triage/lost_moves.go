@@ -8,7 +8,8 @@ import (
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // LostMove is a connection that a daemon lost during a move, and that still has a local queue open.
@@ -19,7 +20,7 @@ type LostMove struct {
 }
 
 // waitInLostMoves returns how long lost connections have held messages of a row, which may be nil.
-func (j *Judgement) waitInLostMoves(row *situations.Row) (wait time.Duration) {
+func (j *Judgement) waitInLostMoves(row *formula.Row) (wait time.Duration) {
 	for _, m := range j.LostMoves {
 		if m.HoldsMessages && row != nil && row.Base == m.Queue {
 			wait = max(wait, j.At.Sub(m.Since))
@@ -60,7 +61,7 @@ func (f *finder) checkLostMoves() {
 		found := f.add(catalog.LostMove, Plain("A connection that situationd lost during a move still "+effect))
 		found.next = stopAdvice(f.QMgr, lost)
 		summary := found.kind.Title + ": " + queue + " on " + f.QMgr
-		alert := f.alert(found, occasion{key: situations.Key{Queue: queue}, since: lost[0].Since, summary: summary, detail: found.text.String()})
+		alert := f.alert(found, occasion{key: rule.Key{Queue: queue}, since: lost[0].Since, summary: summary, detail: found.text.String()})
 		if len(items) > 0 {
 			withRuleLabels(alert, items[0])
 		}

@@ -5,15 +5,18 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/redistribute"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // ManualMove returns the request with the options that the messages of a queue need. row and lastRun may be nil.
-func ManualMove(queue string, row *situations.Row, lastRun *actions.Job, onIBM bool) httpapi.RedistributeRequest {
+func ManualMove(queue string, row *formula.Row, lastRun *actions.Job, onIBM bool) httpapi.RedistributeRequest {
 	r := httpapi.RedistributeRequest{Queue: queue}
 	if env, ok := EnvOf(row); ok && onIBM {
 		r.EvenIfBound = env.DEFBIND == "OPEN" || env.DEFBIND == "GROUP"
@@ -63,8 +66,8 @@ func leftForGood(job *actions.Job) int {
 
 // manualMoveGetsFurther reports whether a flag moves messages that the rule's last run left. Backed-out messages have
 // a note of their own, which names their risk.
-func (j *Judgement) manualMoveGetsFurther(it *Item, move *situations.Action, job *actions.Job) bool {
-	if actions.Outcome(job.State) != actions.MoveRefused {
+func (j *Judgement) manualMoveGetsFurther(it *Item, move *rule.Action, job *actions.Job) bool {
+	if redistribute.Outcome(job.State) != redistribute.Refused {
 		return job.Left.Bound+job.Left.Nonpersistent > 0
 	}
 	needed := j.MoveRequest(it.Key.Queue)
@@ -93,7 +96,7 @@ func (j *Judgement) manualMoveAdvice(it *Item) []remark {
 	return []remark{{Code: incident.ByHand, Name: strings.Join(costs, "; ")}}
 }
 
-func (j *Judgement) allowsManualMove(row *situations.Row) bool {
+func (j *Judgement) allowsManualMove(row *formula.Row) bool {
 	env, ok := EnvOf(row)
 	switch {
 	case !ok, !IsClusterQueue(row), row.CanTrigger():
@@ -101,11 +104,11 @@ func (j *Judgement) allowsManualMove(row *situations.Row) bool {
 	case env.IPPROCS > 0, row.GetDisabled():
 		return false
 	}
-	return !row.InstancesKnown || actions.ReadyElsewhere(*row, actions.LeverOf(nil, j.V6)) > 0
+	return !row.InstancesKnown || decide.ReadyElsewhere(*row, decide.LeverOf(nil, j.V6)) > 0
 }
 
 // mayReturn reports whether the cluster may choose the local instance for a moved message.
-func (j *Judgement) mayReturn(row *situations.Row) bool {
+func (j *Judgement) mayReturn(row *formula.Row) bool {
 	flow := j.FlowOf(row)
 	isChosen := flow.LocalStays || slices.Contains(flow.To, j.QMgr)
 	return isChosen || !flow.Determined

@@ -5,17 +5,19 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/redistribute"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 func TestRemedy_AdvisesOnlyMovesThatCanWork(t *testing.T) {
 	t.Parallel()
-	type attributes = situations.Attributes
-	ran := func(outcome actions.Outcome, left journal.Left) func(*fixture, *attributes) {
+	type attributes = formula.Attributes
+	ran := func(outcome redistribute.Outcome, left journal.Left) func(*fixture, *attributes) {
 		return func(s *fixture, _ *attributes) {
-			s.Actions.Jobs = []actions.Job{{Target: actions.Target{Queue: "PAY"}, State: string(outcome), Left: left}}
+			s.Actions.Jobs = []actions.Job{{Target: decide.Target{Queue: "PAY"}, State: string(outcome), Left: left}}
 		}
 	}
 	const both = "redistribute PAY --even-if-bound --nonpersistent --qmgr QM2"
@@ -29,9 +31,9 @@ func TestRemedy_AdvisesOnlyMovesThatCanWork(t *testing.T) {
 		{"not bound", "", func(_ *fixture, a *attributes) { a.DEFBIND = "NOTFIXED" }, "redistribute PAY --nonpersistent --qmgr"},
 		{"embedded", "", func(s *fixture, _ *attributes) { s.OnIBM = false }, "redistribute PAY --qmgr"},
 		{"they would return", "", func(_ *fixture, a *attributes) { a.CLWLUSEQ = "LOCAL" }, both + " --dry-run"},
-		{"the rule lacks even_if_bound", "redistribute: true", ran(actions.MoveRefused, journal.Left{}), both},
-		{"another refusal", "redistribute: {even_if_bound: true}", ran(actions.MoveRefused, journal.Left{}), ""},
-		{"no flag moves them", "", ran(actions.MoveLeft, journal.Left{Poison: 5}), ""},
+		{"the rule lacks even_if_bound", "redistribute: true", ran(redistribute.Refused, journal.Left{}), both},
+		{"another refusal", "redistribute: {even_if_bound: true}", ran(redistribute.Refused, journal.Left{}), ""},
+		{"no flag moves them", "", ran(redistribute.Left, journal.Left{Poison: 5}), ""},
 		{"no target", "", func(s *fixture, _ *attributes) { s.Sample.Rows[0].Instances[1].Put = false }, ""},
 		{"a reader", "", func(_ *fixture, a *attributes) { a.IPPROCS = 1 }, ""},
 		{"a reader, and a stored rule", "", func(s *fixture, a *attributes) {
@@ -43,7 +45,7 @@ func TestRemedy_AdvisesOnlyMovesThatCanWork(t *testing.T) {
 		s.OnIBM = true
 		row := &s.Sample.Rows[0]
 		row.InstancesKnown = true
-		row.Instances = []situations.Instance{{QMgr: "QM2", Local: true, Put: true, Reachable: true}, {QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5}}
+		row.Instances = []formula.Instance{{QMgr: "QM2", Local: true, Put: true, Reachable: true}, {QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5}}
 		env := attributes{CURDEPTH: 5, CLWLUSEQ: "ANY", DEFBIND: "OPEN", DEFPSIST: "NO"}
 		c.change(s, &env)
 		row.Env = env
@@ -57,7 +59,7 @@ func TestRemedy_AdvisesOnlyMovesThatCanWork(t *testing.T) {
 
 func TestRemedy_QuotesNamesInMQSC(t *testing.T) {
 	t.Parallel()
-	advice := channelAdvice(&situations.ChannelAttributes{CHANNEL: "to.qm1", STATUS: "STOPPED"}, "QM2").String()
+	advice := channelAdvice(&formula.ChannelAttributes{CHANNEL: "to.qm1", STATUS: "STOPPED"}, "QM2").String()
 	if !strings.Contains(advice, "START CHANNEL('to.qm1')") {
 		t.Errorf("runmqsc would fold the name in %q", advice)
 	}

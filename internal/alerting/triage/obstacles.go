@@ -5,12 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // addObstaclesToAction adds the reasons why the item's next action does not run, or else its progress.
@@ -34,7 +35,7 @@ func (r *remarker) addObstaclesToAction() {
 		r.add(remark{Code: code, Detail: "it would " + it.actionPhrases()})
 	default:
 		before := len(r.s.Remarks)
-		isStuck := j.DiskHangs && (it.Action.Intent != "" || it.Service.State == situations.StateUnserved)
+		isStuck := j.DiskHangs && (it.Action.Intent != "" || it.Service.State == formula.StateUnserved)
 		if isStuck || (j.Storage.Text != "" && it.Late) || j.waitsForDisk(it) {
 			r.add(j.diskRemark())
 		}
@@ -83,7 +84,7 @@ func (r *remarker) addFailure() {
 
 // intent returns the item's current action in words that do not name its object.
 func (it *Item) intent() string {
-	if verbOf(it.Action.Intent) == situations.VerbMQSC {
+	if verbOf(it.Action.Intent) == formula.VerbMQSC {
 		return "run its MQSC command"
 	}
 	return PhraseOf(it.Action.Intent).Infinitive
@@ -94,7 +95,7 @@ const maxNamedHolds = 3
 
 // addHolds adds the holds that stop an action or a move.
 func (r *remarker) addHolds() {
-	stopsAction := slices.ContainsFunc(r.it.Action.Holds, func(h actions.Hold) bool { return h.Code == actions.HoldPerson })
+	stopsAction := slices.ContainsFunc(r.it.Action.Holds, func(h decide.Hold) bool { return h.Code == decide.HoldPerson })
 	stopsMove := r.it.stranded != nil && !r.it.isRecovering()
 	if stopsAction || stopsMove {
 		for i := range min(len(r.holds), maxNamedHolds) {
@@ -104,7 +105,7 @@ func (r *remarker) addHolds() {
 }
 
 // holdRemark offers a release only if that ends no other hold, and no drain.
-func holdRemark(j *Judgement, h *actions.PersonHold) remark {
+func holdRemark(j *Judgement, h *decide.PersonHold) remark {
 	if isOfDrain := !h.EndedBy("*", ""); isOfDrain {
 		return remark{Code: incident.Drained, Member: j.QMgr}
 	}
@@ -153,37 +154,37 @@ func (r *remarker) addSparing() {
 }
 
 // guardRemarks has the code of each guard that lasts. isQuoted is set if the guard's text says more than that code.
-var guardRemarks = map[actions.Code]struct {
+var guardRemarks = map[decide.Code]struct {
 	code     incident.Code
 	isQuoted bool
 }{
-	actions.HoldJournal:      {incident.Journal, false},
-	actions.HoldMaintenance:  {incident.Maintenance, false},
-	actions.HoldDisabled:     {incident.Disabled, false},
-	actions.HoldBreaker:      {incident.Breaker, true},
-	actions.HoldConflict:     {incident.Conflict, true},
-	actions.HoldTrigger:      {incident.TriggerQueue, false},
-	actions.HoldDynamic:      {incident.DynamicQueue, false},
-	actions.HoldChannelType:  {incident.ChannelType, true},
-	actions.HoldFlapping:     {incident.Flapping, false},
-	actions.HoldRepository:   {incident.NoRepository, false},
-	actions.HoldLastInstance: {incident.LastInstance, true},
-	actions.HoldBound:        {incident.WouldRefuse, true},
-	actions.HoldSpared:       {incident.Spared, true},
-	actions.HoldPeers:        {incident.NoConsent, true},
-	actions.HoldDown:         {incident.Down, false},
+	decide.HoldJournal:      {incident.Journal, false},
+	decide.HoldMaintenance:  {incident.Maintenance, false},
+	decide.HoldDisabled:     {incident.Disabled, false},
+	decide.HoldBreaker:      {incident.Breaker, true},
+	decide.HoldConflict:     {incident.Conflict, true},
+	decide.HoldTrigger:      {incident.TriggerQueue, false},
+	decide.HoldDynamic:      {incident.DynamicQueue, false},
+	decide.HoldChannelType:  {incident.ChannelType, true},
+	decide.HoldFlapping:     {incident.Flapping, false},
+	decide.HoldRepository:   {incident.NoRepository, false},
+	decide.HoldLastInstance: {incident.LastInstance, true},
+	decide.HoldBound:        {incident.WouldRefuse, true},
+	decide.HoldSpared:       {incident.Spared, true},
+	decide.HoldPeers:        {incident.NoConsent, true},
+	decide.HoldDown:         {incident.Down, false},
 }
 
-func guardRemark(it *Item, h actions.Hold) remark {
+func guardRemark(it *Item, h decide.Hold) remark {
 	known, lasts := guardRemarks[h.Code]
 	guard := remark{Code: cmp.Or(known.code, incident.Blocked), Name: it.intent()}
 	if known.isQuoted || !lasts {
 		guard.Detail = h.Text
 	}
 	switch {
-	case h.Code == actions.HoldBreaker:
+	case h.Code == decide.HoldBreaker:
 		guard.Name = it.Key.Situation
-	case h.Code != actions.HoldLastInstance:
+	case h.Code != decide.HoldLastInstance:
 	case !it.aboutReaders:
 		guard.Code = incident.AllowLast
 	case it.Row != nil && it.Row.InstancesKnown && it.Row.InstanceCount() == 1:
@@ -195,7 +196,7 @@ func guardRemark(it *Item, h actions.Hold) remark {
 }
 
 // GuardStep returns the step that removes a guard of the item, or "".
-func (it *Item) GuardStep(h actions.Hold) string {
+func (it *Item) GuardStep(h decide.Hold) string {
 	if h.Cure != "" {
 		return remark{Code: incident.MakeItSteer, Detail: h.Cure}.Step(it.Key.QMgr).Text
 	}
@@ -205,7 +206,7 @@ func (it *Item) GuardStep(h actions.Hold) string {
 // addProgress describes an item whose actions nothing hinders.
 func (r *remarker) addProgress() {
 	j, it := r.j, r.it
-	isMoving := it.Action.Running && verbOf(it.Action.Intent) == situations.VerbRedistribute
+	isMoving := it.Action.Running && verbOf(it.Action.Intent) == formula.VerbRedistribute
 	hasResult := len(r.s.Remarks) > 0 || r.s.Moved > 0
 	switch {
 	case it.Action.Intent != "" && !isMoving && !j.hasLowered(it, it.Action.Intent):
@@ -302,7 +303,7 @@ func (r *remarker) lacksTarget() bool {
 	if stranded := r.it.stranded; stranded != nil && stranded.why.Code == incident.NoTarget {
 		return true
 	}
-	return actions.ReadyElsewhere(*r.it.Row, actions.LeverOf(nil, r.j.V6)) == 0
+	return decide.ReadyElsewhere(*r.it.Row, decide.LeverOf(nil, r.j.V6)) == 0
 }
 
 // addPoison warns of a message that may have ended the reader, and would end it again. Only a move reads the backout

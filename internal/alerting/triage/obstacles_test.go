@@ -9,16 +9,19 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // hindrance changes the facts of QM2, where the reader of queue i has gone and five messages wait.
 type hindrance func(s *stage, f *Facts, it *situations.ItemStatus, i int)
 
-func blockedBy(code actions.Code) hindrance {
+func blockedBy(code decide.Code) hindrance {
 	return func(s *stage, f *Facts, it *situations.ItemStatus, i int) {
-		hold := actions.Hold{Code: code, Text: "<guard text on " + s.queues[i] + ">"}
-		f.Actions.Items[it.Key] = actions.ItemState{Intent: "priority 0", Held: []string{string(code)}, Holds: []actions.Hold{hold}}
+		hold := decide.Hold{Code: code, Text: "<guard text on " + s.queues[i] + ">"}
+		f.Actions.Items[it.Key] = actions.ItemState{Intent: "priority 0", Held: []string{string(code)}, Holds: []decide.Hold{hold}}
 		f.Blocked = append(f.Blocked, actions.Blocked{Key: it.Key})
 	}
 }
@@ -26,7 +29,7 @@ func blockedBy(code actions.Code) hindrance {
 func leftBy(set func(*actions.Job)) hindrance {
 	return func(s *stage, f *Facts, _ *situations.ItemStatus, i int) {
 		s.rescue("QM2", i, 2, 0)
-		f.Actions.Jobs[i].State, f.Actions.Jobs[i].Remaining = string(actions.MoveLeft), 5
+		f.Actions.Jobs[i].State, f.Actions.Jobs[i].Remaining = string(redistribute.Left), 5
 		set(&f.Actions.Jobs[i])
 	}
 }
@@ -41,7 +44,7 @@ func hindrances() map[string]hindrance {
 			f.CannotMove = "runmqsc"
 		},
 		"not-begun": func(*stage, *Facts, *item, int) {},
-		"window":    func(_ *stage, _ *Facts, it *item, _ int) { it.Suppressed = make([]situations.Action, 1) },
+		"window":    func(_ *stage, _ *Facts, it *item, _ int) { it.Suppressed = make([]rule.Action, 1) },
 		"blind":     func(_ *stage, _ *Facts, it *item, _ int) { it.Blind = true },
 		"spared":    func(_ *stage, _ *Facts, it *item, _ int) { it.Service.Spared = "no other instance is served" },
 		"trial":     func(_ *stage, _ *Facts, it *item, _ int) { it.Service.Spared, it.Service.OnTrial = "on trial", true },
@@ -52,12 +55,12 @@ func hindrances() map[string]hindrance {
 			f.Actions.Items[it.Key] = actions.ItemState{Intent: "priority 0", Failure: "2035", Attempt: 3, GaveUp: true}
 		},
 		"freeze": func(s *stage, f *Facts, it *item, i int) {
-			blockedBy(actions.HoldPerson)(s, f, it, i)
-			f.Holds = []actions.PersonHold{{Queue: "*", By: "ops", Reason: "CHG12", Until: s.now.Add(4 * time.Hour)}, {Queue: "OTHER", By: "dba"}}
+			blockedBy(decide.HoldPerson)(s, f, it, i)
+			f.Holds = []decide.PersonHold{{Queue: "*", By: "ops", Reason: "CHG12", Until: s.now.Add(4 * time.Hour)}, {Queue: "OTHER", By: "dba"}}
 		},
 		"freeze-without-reason": func(s *stage, f *Facts, it *item, i int) {
-			blockedBy(actions.HoldPerson)(s, f, it, i)
-			f.Holds = []actions.PersonHold{{Queue: "*", By: "ops"}, {Queue: "OTHER", By: "dba"}}
+			blockedBy(decide.HoldPerson)(s, f, it, i)
+			f.Holds = []decide.PersonHold{{Queue: "*", By: "ops"}, {Queue: "OTHER", By: "dba"}}
 		},
 		"drained": func(s *stage, f *Facts, _ *item, i int) {
 			s.rescue("QM2", i, 0, 0)
@@ -83,14 +86,14 @@ func hindrances() map[string]hindrance {
 		"too-long": leftBy(func(job *actions.Job) {
 			job.TooLong = actions.TooLong{Count: 5, Why: "<limit>", Remedy: "raise <limit>"}
 		}),
-		"cancelled": leftBy(func(job *actions.Job) { job.State = string(actions.MoveCancelled) }),
-		"refused":   leftBy(func(job *actions.Job) { job.State, job.Reason = string(actions.MoveRefused), "<refusal>" }),
+		"cancelled": leftBy(func(job *actions.Job) { job.State = string(redistribute.Cancelled) }),
+		"refused":   leftBy(func(job *actions.Job) { job.State, job.Reason = string(redistribute.Refused), "<refusal>" }),
 		"moving":    leftBy(func(job *actions.Job) { job.State, job.Rate = actions.RunMoving, 1 }),
 	}
-	for _, code := range []actions.Code{
-		actions.HoldUnknown, actions.HoldGrace, actions.HoldJournal, actions.HoldMaintenance, actions.HoldBudget, actions.HoldBreaker,
-		actions.HoldConflict, actions.HoldTrigger, actions.HoldDynamic, actions.HoldChannelType, actions.HoldFlapping, actions.HoldDwell,
-		actions.HoldRepository, actions.HoldLastInstance, actions.HoldPeers, actions.HoldDown, actions.HoldDisabled, actions.HoldInactive, actions.HoldReader,
+	for _, code := range []decide.Code{
+		decide.HoldUnknown, decide.HoldGrace, decide.HoldJournal, decide.HoldMaintenance, decide.HoldBudget, decide.HoldBreaker,
+		decide.HoldConflict, decide.HoldTrigger, decide.HoldDynamic, decide.HoldChannelType, decide.HoldFlapping, decide.HoldDwell,
+		decide.HoldRepository, decide.HoldLastInstance, decide.HoldPeers, decide.HoldDown, decide.HoldDisabled, decide.HoldInactive, decide.HoldReader,
 	} {
 		all["guard "+string(code)] = blockedBy(code)
 	}

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // otherInstances counts the instances on other queue managers, by the reports of their daemons.
@@ -16,8 +16,8 @@ type otherInstances struct {
 	out      int // lowered or withdrawn
 }
 
-func surveyOthers(row *situations.Row) (o otherInstances) {
-	for in := range cmp.Or(row, &situations.Row{}).OtherInstances() {
+func surveyOthers(row *formula.Row) (o otherInstances) {
+	for in := range cmp.Or(row, &formula.Row{}).OtherInstances() {
 		o.total++
 		if in.HasReport() {
 			o.reported++
@@ -25,7 +25,7 @@ func surveyOthers(row *situations.Row) (o otherInstances) {
 		if in.Peer.Lowered || in.Peer.Withdrawn {
 			o.out++
 		}
-		if state := in.ServiceState(); state != situations.StateUnserved && state != situations.StateBehind {
+		if state := in.ServiceState(); state != formula.StateUnserved && state != formula.StateBehind {
 			continue
 		}
 		o.unserved++

@@ -9,13 +9,15 @@ import (
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // maxNormalAge is the MSGAGE above which a queue that only a formula protects is not normal.
 const maxNormalAge = time.Minute
 
 // QueuesWithOldMessages returns the MSGAGE of each queue on which it is known to exceed maxNormalAge.
-func QueuesWithOldMessages(sample *situations.Observation) map[string]time.Duration {
+func QueuesWithOldMessages(sample *formula.Observation) map[string]time.Duration {
 	if sample == nil {
 		return nil
 	}
@@ -41,7 +43,7 @@ func (it *Item) isSurvey() bool {
 func (j *Judgement) coverSurveys(all []Item) map[string]time.Duration {
 	hasFormula, lateWaits := map[string]bool{}, map[string]time.Duration{}
 	for i := range all {
-		if it := &all[i]; it.isProtectingFormula() && it.Verdict != situations.Unknown && j.isOnDuty(it) {
+		if it := &all[i]; it.isProtectingFormula() && it.Verdict != formula.Unknown && j.isOnDuty(it) {
 			hasFormula[it.Key.Queue] = true
 		}
 	}
@@ -77,7 +79,7 @@ func (j *Judgement) markOverlookedWaits(all []Item, active map[string][]*Item, a
 	for i := range all {
 		it := &all[i]
 		queue := it.Key.Queue
-		isQuiet := it.Phase == situations.Inactive && it.Verdict != situations.Unknown && it.Action.Intent == ""
+		isQuiet := it.Phase == situations.Inactive && it.Verdict != formula.Unknown && it.Action.Intent == ""
 		if ages[queue] == 0 || !isQuiet || !it.isProtectingFormula() {
 			continue
 		}
@@ -126,7 +128,7 @@ const (
 
 // longWaitAlerts returns LongWait for each lasting wait that a formula overlooks. An alert that fires already gets no
 // new grace, so that it outlasts a restart of the daemon.
-func longWaitAlerts(j *Judgement, firing map[situations.Key]bool) (out []notify.Alert) {
+func longWaitAlerts(j *Judgement, firing map[rule.Key]bool) (out []notify.Alert) {
 	for _, it := range j.Items {
 		if it.overlookedWait == 0 || it.Late || j.Observe {
 			continue

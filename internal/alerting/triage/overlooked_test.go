@@ -7,7 +7,11 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 func TestFormula_BesideAnOldMessage_IsNotNormal(t *testing.T) {
@@ -27,10 +31,10 @@ func TestFormula_BesideAnOldMessage_IsNotNormal(t *testing.T) {
 		"built-in rule": {toggle + "}\n  - availability: {queue: PAY, by: priority, max_wait: 1h", 61, nil, ConditionNormal},
 	} {
 		s := newCustom(t, c.keys)
-		inPhase(situations.Inactive, situations.False)(s)
+		inPhase(situations.Inactive, formula.False)(s)
 		s.item.Alerting = false
 		row := &s.Sample.Rows[0]
-		row.Env = situations.Attributes{QUEUE: "PAY", PUT: situations.Enabled, IPPROCS: 1, CURDEPTH: 5, MSGAGE: c.age}
+		row.Env = formula.Attributes{QUEUE: "PAY", PUT: formula.Enabled, IPPROCS: 1, CURDEPTH: 5, MSGAGE: c.age}
 		row.Missing = c.missing
 		s.Protection = []httpapi.Protection{{Queue: "PAY", State: "protected", ByFormula: true}}
 		j := Judge(&s.Facts, nil)
@@ -52,10 +56,10 @@ func TestFormula_BesideAnOldMessage_IsNotNormal(t *testing.T) {
 func hungUnderAFormula(age time.Duration) func(*fixture) {
 	return func(s *fixture) {
 		text := "version: 3\nsituations: [{name: R, watch: {queue: PAY}, formula: IPPROCS == 0, actions: [{put: DISABLED}, {redistribute: true}]}]"
-		s.Rules, _ = situations.Load(situations.File{Name: "r.yaml", Data: []byte(text)})
-		*s.item = situations.ItemStatus{Key: situations.Key{Situation: "R", QMgr: "QM2", Queue: "PAY"}, Verdict: situations.False, Since: s.At.Add(-time.Hour)}
+		s.Rules, _ = rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(text)})
+		*s.item = situations.ItemStatus{Key: rule.Key{Situation: "R", QMgr: "QM2", Queue: "PAY"}, Verdict: formula.False, Since: s.At.Add(-time.Hour)}
 		row := &s.Sample.Rows[0]
-		row.Env = situations.Attributes{QUEUE: "PAY", PUT: situations.Enabled, IPPROCS: 1, CURDEPTH: 5, MSGAGE: int(age.Seconds())}
+		row.Env = formula.Attributes{QUEUE: "PAY", PUT: formula.Enabled, IPPROCS: 1, CURDEPTH: 5, MSGAGE: int(age.Seconds())}
 		row.Missing = nil
 	}
 }
@@ -123,11 +127,11 @@ func TestFormula_WithoutMonitoring_DoesNotLookHealthy(t *testing.T) {
 func TestFormula_BesideALateSurvey_IsNoSecondProblem(t *testing.T) {
 	t.Parallel()
 	s := newCustom(t, "formula: IPPROCS == 0, actions: [{put: DISABLED}]}\n  - availability: {name: S, queue: PAY, by: priority, observe: true")
-	inPhase(situations.Inactive, situations.False)(s)
-	s.Sample.Rows[0].Env = situations.Attributes{QUEUE: "PAY", IPPROCS: 1, CURDEPTH: 5, MSGAGE: 120}
+	inPhase(situations.Inactive, formula.False)(s)
+	s.Sample.Rows[0].Env = formula.Attributes{QUEUE: "PAY", IPPROCS: 1, CURDEPTH: 5, MSGAGE: 120}
 	s.Sample.Rows[0].Missing = nil
 	s.Runner.Items = append(s.Runner.Items, situations.ItemStatus{
-		Key: situations.Key{Situation: "S.idle", QMgr: "QM2", Queue: "PAY"}, Phase: situations.Open, Verdict: situations.True, Wait: 2 * time.Minute,
+		Key: rule.Key{Situation: "S.idle", QMgr: "QM2", Queue: "PAY"}, Phase: situations.Open, Verdict: formula.True, Wait: 2 * time.Minute,
 	})
 	if n := Judge(&s.Facts, nil).Counts[GroupNeedsYou]; n != 1 {
 		t.Errorf("%d problems, want one", n)
@@ -146,11 +150,11 @@ func TestSurvey_LeavesAQueueToItsFormula(t *testing.T) {
 		"the readers work again":       {situations.Recovering, 0, ""},
 	} {
 		s := newCustom(t, togglePut+"}\n  - availability: {name: S, queue: \"*\", by: priority, observe: true")
-		inPhase(situations.Inactive, situations.False)(s)
+		inPhase(situations.Inactive, formula.False)(s)
 		s.item.Alerting = false
 		withQueue(1, 5)(s)
 		s.Runner.Items = append(s.Runner.Items, situations.ItemStatus{
-			Key: situations.Key{Situation: "S.idle", QMgr: "QM2", Queue: "PAY"}, Phase: c.phase, Verdict: situations.True, Wait: c.wait, Observe: true,
+			Key: rule.Key{Situation: "S.idle", QMgr: "QM2", Queue: "PAY"}, Phase: c.phase, Verdict: formula.True, Wait: c.wait, Observe: true,
 		})
 		j := Judge(&s.Facts, nil)
 		list := j.Symptoms()

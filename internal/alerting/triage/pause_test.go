@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/availability"
 )
 
 func TestPause_IsNamedInsteadOfTheApplication(t *testing.T) {
@@ -18,7 +18,7 @@ func TestPause_IsNamedInsteadOfTheApplication(t *testing.T) {
 		"a slow reader":    {scenes["slow-reader"], true},
 		"a stalled reader": {func(s *stage) { s.fail("QM2", 0, 1, 5) }, true},
 		"a reader that holds messages": {func(s *stage) {
-			s.fail("QM2", 0, 1, 5).Service.Held = situations.HeldGets{Connections: 1, For: time.Minute, Host: "10.0.0.7", ShortJobs: true}
+			s.fail("QM2", 0, 1, 5).Service.Held = availability.HeldGets{Connections: 1, For: time.Minute, Host: "10.0.0.7", ShortJobs: true}
 		}, true},
 		"a dead reader": {scenes["reader-dead"], false},
 	} {

@@ -5,7 +5,8 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Phrase is an action in words: as an infinitive, and in the past tense.
@@ -14,40 +15,40 @@ type Phrase struct{ Infinitive, Past string }
 // PhraseOf returns the phrase for an action in the journal's spelling, such as "put DISABLED".
 func PhraseOf(action string) Phrase {
 	verb, rest, _ := strings.Cut(action, " ")
-	switch situations.Verb(verb) {
-	case situations.VerbPut:
-		if rest == situations.Enabled {
+	switch formula.Verb(verb) {
+	case formula.VerbPut:
+		if rest == formula.Enabled {
 			return Phrase{"enable put", "Enabled put"}
 		}
 		return Phrase{"disable put", "Disabled put"}
-	case situations.VerbRank:
+	case formula.VerbRank:
 		return settingPhrase("rank", rest)
-	case situations.VerbPriority:
+	case formula.VerbPriority:
 		return settingPhrase("priority", rest)
-	case situations.VerbWeight:
+	case formula.VerbWeight:
 		return settingPhrase("weight", rest)
-	case situations.VerbRedistribute:
+	case formula.VerbRedistribute:
 		return Phrase{"move the messages", "Moved messages"}
-	case situations.VerbExec:
+	case formula.VerbExec:
 		program, _, _ := strings.Cut(rest, " ")
 		return Phrase{"run " + filepath.Base(program), "Ran " + filepath.Base(program)}
-	case situations.VerbMQSC:
+	case formula.VerbMQSC:
 		return Phrase{"run " + rest, "Ran " + rest}
-	case situations.VerbWebhook:
+	case formula.VerbWebhook:
 		return Phrase{"call " + rest, "Called " + rest}
-	case situations.VerbEvent:
+	case formula.VerbEvent:
 		return Phrase{"send an event", "Sent an event"}
-	case situations.VerbStartChannel:
+	case formula.VerbStartChannel:
 		return Phrase{"start the channel", "Started the channel"}
-	case situations.VerbStopChannel:
+	case formula.VerbStopChannel:
 		return Phrase{"stop the channel", "Stopped the channel"}
-	case situations.VerbSuspend:
+	case formula.VerbSuspend:
 		return Phrase{"suspend the queue manager", "Suspended the queue manager"}
-	case situations.VerbResume:
+	case formula.VerbResume:
 		return Phrase{"resume the queue manager", "Resumed the queue manager"}
-	case situations.VerbStopConnection:
+	case formula.VerbStopConnection:
 		return Phrase{"end the connections of readers that hang", "Ended the connections of readers that hang"}
-	case situations.VerbRevert:
+	case formula.VerbRevert:
 		return Phrase{"restore the lowered values", "Restored the lowered values"}
 	}
 	switch verb {
@@ -81,7 +82,7 @@ func (s State) Word() string {
 }
 
 // PlanPhrases lists the rule's actions in words, such as "disable put, move the messages, alert".
-func PlanPhrases(s *situations.Situation) []string {
+func PlanPhrases(s *rule.Situation) []string {
 	var out []string
 	for i := range s.Actions {
 		if !s.Actions[i].Never {
@@ -95,7 +96,7 @@ func PlanPhrases(s *situations.Situation) []string {
 }
 
 // ActionPhrases lists the rule's actions without the alert.
-func ActionPhrases(s *situations.Situation) []string {
+func ActionPhrases(s *rule.Situation) []string {
 	if s == nil {
 		return nil
 	}
@@ -105,7 +106,7 @@ func ActionPhrases(s *situations.Situation) []string {
 }
 
 // MoveRemarks describes the keys `early`, `to_idle`, `max_job` and `backed_out: once` of a rule.
-func MoveRemarks(s *situations.Situation) []string {
+func MoveRemarks(s *rule.Situation) []string {
 	var out []string
 	for i := range s.Actions {
 		if s.Actions[i].Early && s.Quick {
@@ -126,12 +127,12 @@ func MoveRemarks(s *situations.Situation) []string {
 }
 
 // verbOf returns the verb of an action in the journal's spelling.
-func verbOf(action string) situations.Verb {
+func verbOf(action string) formula.Verb {
 	verb, _, _ := strings.Cut(action, " ")
-	return situations.Verb(verb)
+	return formula.Verb(verb)
 }
 
-func whenBackoutsMove(s *situations.Situation, a *situations.Action) string {
+func whenBackoutsMove(s *rule.Situation, a *rule.Action) string {
 	switch {
 	case s.MaxWait == 0:
 		return "at once"

@@ -13,7 +13,8 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Problem describes the problem of an item.
@@ -131,12 +132,12 @@ func describeNoReader(it *Item) Text {
 	return Text{Plain("No application reads this queue.")}
 }
 
-func isRemote(in situations.Instance) bool { return !in.Local }
+func isRemote(in formula.Instance) bool { return !in.Local }
 
 // describeReadersElsewhere names the other instances that their daemons report as served.
-func describeReadersElsewhere(row *situations.Row) Text {
+func describeReadersElsewhere(row *formula.Row) Text {
 	var names []string
-	for in := range cmp.Or(row, &situations.Row{}).OtherInstances() {
+	for in := range cmp.Or(row, &formula.Row{}).OtherInstances() {
 		if in.IsServed() && in.Peer.Fault == "" {
 			names = append(names, in.QMgr)
 		}
@@ -149,7 +150,7 @@ func describeReadersElsewhere(row *situations.Row) Text {
 }
 
 // FormulaOf returns a situation's formula for display, without the entries of large tables, or "".
-func FormulaOf(s *situations.Situation) string {
+func FormulaOf(s *rule.Situation) string {
 	if s == nil || s.Formula == nil {
 		return ""
 	}
@@ -203,11 +204,11 @@ func (j *Judgement) describeBacklog(it *Item) Text {
 }
 
 // EnvOf returns the attributes of a queue, or false for any other row.
-func EnvOf(row *situations.Row) (situations.Attributes, bool) {
+func EnvOf(row *formula.Row) (formula.Attributes, bool) {
 	if row == nil {
-		return situations.Attributes{}, false
+		return formula.Attributes{}, false
 	}
-	env, ok := row.Env.(situations.Attributes)
+	env, ok := row.Env.(formula.Attributes)
 	return env, ok
 }
 

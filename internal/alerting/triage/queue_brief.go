@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // QueueBrief is the top of a queue's page.
@@ -128,7 +128,7 @@ func summarizeCondition(it *Item) string {
 // briefOfNormalQueue describes a queue whose local items are all normal.
 func briefOfNormalQueue(j *Judgement, items []*Item, row *SiteQueue, heldOn []string) QueueBrief {
 	b := QueueBrief{Condition: ConditionNormal}
-	hold := actions.StrictestHold(j.Holds, row.Queue, j.Rows[row.Queue], j.At)
+	hold := decide.StrictestHold(j.Holds, row.Queue, j.Rows[row.Queue], j.At)
 	switch {
 	case !seesQueueManager(j):
 		b.Condition = ConditionUnknown
@@ -312,7 +312,7 @@ func RulesOf(j *Judgement, queue string) []QueueRule {
 	return out
 }
 
-func describeEffect(rule *situations.Situation, observes bool) string {
+func describeEffect(rule *rule.Situation, observes bool) string {
 	plan := wording.Series(PlanPhrases(rule))
 	when := "When its condition is true"
 	switch {

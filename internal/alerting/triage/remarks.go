@@ -7,10 +7,12 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // remarker adds the remarks to the symptom of one item.
@@ -18,7 +20,7 @@ type remarker struct {
 	j     *Judgement
 	it    *Item
 	s     *incident.Symptom
-	holds []actions.PersonHold // on the item
+	holds []decide.PersonHold // on the item
 }
 
 func (r *remarker) add(list ...remark) { r.s.Remarks = append(r.s.Remarks, list...) }
@@ -111,10 +113,10 @@ func describeTimeLeft(job *actions.Job) string {
 
 // addLevers adds the lowered values, and where new messages go.
 func (r *remarker) addLevers() {
-	levers := slices.DeleteFunc(loweredBy(r.j, r.it), func(s *actions.Standing) bool { return !protection.IsLever(s.Attr) || r.isOnlyClaimed(s) })
+	levers := slices.DeleteFunc(loweredBy(r.j, r.it), func(s *decide.Standing) bool { return !protection.IsLever(s.Attr) || r.isOnlyClaimed(s) })
 	for _, s := range levers {
 		switch value := presentValue(r.j, r.it.Row, s.Attr); {
-		case !slices.Contains(queueLevers, s.Attr) || r.it.Key.Item().Group != situations.GroupQueue:
+		case !slices.Contains(queueLevers, s.Attr) || r.it.Key.Item().Group != formula.GroupQueue:
 			r.add(remark{Code: incident.Ran, Name: s.Attr, Detail: cmp.Or(PhraseOf(s.Action).Past, "Changed "+s.Attr)})
 		case value != "" && value != s.After && s.At.Before(r.j.Sample.At):
 			r.add(remark{Code: incident.Present, Name: s.Attr + "(" + value + ")"})
@@ -131,7 +133,7 @@ func (r *remarker) addLevers() {
 }
 
 // isOnlyClaimed reports whether a value is listed although its change has not succeeded yet. The claim is stored first.
-func (r *remarker) isOnlyClaimed(s *actions.Standing) bool {
+func (r *remarker) isOnlyClaimed(s *decide.Standing) bool {
 	isUnderWay := s.Action == "" && verbOf(r.it.Action.Intent).Attr() == s.Attr
 	return isUnderWay && presentValue(r.j, r.it.Row, s.Attr) != s.After
 }
@@ -145,7 +147,7 @@ func (r *remarker) addFlow() {
 		r.s.To, r.s.Bound = flow.To, flow.Bound
 		r.s.Bypasses = flow.Bypasses
 	}
-	for in := range cmp.Or(r.it.Row, &situations.Row{}).OtherInstances() {
+	for in := range cmp.Or(r.it.Row, &formula.Row{}).OtherInstances() {
 		if in.Peer.Fault != "" && slices.Contains(flow.To, in.QMgr) {
 			r.add(faultRemark(in))
 		}
@@ -159,7 +161,7 @@ func (r *remarker) addFlow() {
 	}
 }
 
-func faultRemark(in *situations.Instance) remark {
+func faultRemark(in *formula.Instance) remark {
 	return remark{Code: incident.Faulty, Member: in.QMgr, Name: in.Peer.Fault.Clause()}
 }
 
@@ -170,7 +172,7 @@ func (r *remarker) addFinished(place string, done actions.Finished) {
 		return
 	}
 	attr, phrase := verbOf(done.Action).Attr(), PhraseOf(done.Action)
-	wasLowering := func(a situations.Action) bool { return a.String() == done.Action && (a.Lowest() || a.Claim) }
+	wasLowering := func(a rule.Action) bool { return a.String() == done.Action && (a.Lowest() || a.Claim) }
 	switch value := presentValue(r.j, r.it.Row, attr); {
 	case done.Skipped != "":
 		r.add(remark{Code: incident.Ran, Name: place, Detail: "Did not " + phrase.Infinitive + ": " + done.Skipped})
@@ -181,22 +183,22 @@ func (r *remarker) addFinished(place string, done actions.Finished) {
 	}
 }
 
-var queueLevers = []string{situations.AttrPut, "CLWLRANK", "CLWLPRTY"}
+var queueLevers = []string{formula.AttrPut, "CLWLRANK", "CLWLPRTY"}
 
 // presentValue returns the newest known value of a queue's lever, or "".
-func presentValue(j *Judgement, row *situations.Row, attr string) string {
+func presentValue(j *Judgement, row *formula.Row, attr string) string {
 	env, isQueue := EnvOf(row)
 	if !isQueue || slices.Contains(row.Missing, attr) {
 		return ""
 	}
 	if change := j.Actions.Changed[row.Queue]; !change.At.Before(j.Sample.At) {
-		if i := slices.IndexFunc(change.Values, func(v actions.Value) bool { return v.Attr == attr }); i >= 0 {
+		if i := slices.IndexFunc(change.Values, func(v decide.Value) bool { return v.Attr == attr }); i >= 0 {
 			return change.Values[i].Value
 		}
 		return "" // an earlier change since the sample may have set it
 	}
 	switch attr {
-	case situations.AttrPut:
+	case formula.AttrPut:
 		return env.PUT
 	case "CLWLRANK":
 		return strconv.Itoa(env.CLWLRANK)
@@ -215,13 +217,13 @@ func ownRun(j *Judgement, it *Item) *actions.Job {
 }
 
 // loweredBy returns the lowered values of an item. A custom rule does not report the work of other rules.
-func loweredBy(j *Judgement, it *Item) []*actions.Standing {
-	isOfOthers := func(s *actions.Standing) bool { return it.IsCustom() && !slices.Contains(s.Rules, it.Key.Situation) }
+func loweredBy(j *Judgement, it *Item) []*decide.Standing {
+	isOfOthers := func(s *decide.Standing) bool { return it.IsCustom() && !slices.Contains(s.Rules, it.Key.Situation) }
 	return slices.DeleteFunc(slices.Clone(j.LoweredOn[it.Key.Queue]), isOfOthers)
 }
 
 // hasLowered reports whether an action's value is already set. The second stage of an outage repeats that
 // action.
 func (j *Judgement) hasLowered(it *Item, action string) bool {
-	return slices.ContainsFunc(loweredBy(j, it), func(s *actions.Standing) bool { return s.Action == action })
+	return slices.ContainsFunc(loweredBy(j, it), func(s *decide.Standing) bool { return s.Action == action })
 }

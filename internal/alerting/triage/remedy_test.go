@@ -5,24 +5,26 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/redistribute"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 func TestRemedy_LateMessages_PageAndStatusAgree(t *testing.T) {
 	t.Parallel()
 	suspended := func(readers int, drained ...string) func(*fixture) {
 		return func(s *fixture) {
-			s.Sample.Rows[0].Instances = []situations.Instance{{QMgr: "QM3", Cluster: "C1", Suspended: true, ReadersKnown: true, Readers: readers}}
+			s.Sample.Rows[0].Instances = []formula.Instance{{QMgr: "QM3", Cluster: "C1", Suspended: true, ReadersKnown: true, Readers: readers}}
 			s.DrainedPeers = map[string][]string{"PAY": drained}
 		}
 	}
-	afterRun := func(state actions.Outcome, left journal.Left) func(*fixture) {
+	afterRun := func(state redistribute.Outcome, left journal.Left) func(*fixture) {
 		return func(s *fixture) {
 			s.LastReader = func(string) *httpapi.LastReader { return &httpapi.LastReader{} }
-			s.Actions.Jobs = []actions.Job{{Target: actions.Target{Queue: "PAY"}, State: string(state), Left: left}}
+			s.Actions.Jobs = []actions.Job{{Target: decide.Target{Queue: "PAY"}, State: string(state), Left: left}}
 		}
 	}
 	mayBePoison := adviceOf(incident.Remark{Code: incident.MayBePoison})
@@ -30,19 +32,19 @@ func TestRemedy_LateMessages_PageAndStatusAgree(t *testing.T) {
 		change     func(*fixture)
 		has, lacks string
 	}{
-		"a command":         {func(s *fixture) { s.Holds = []actions.PersonHold{{Queue: "*"}} }, "--qmgr QM2 on QM2's host.", "QM3"},
+		"a command":         {func(s *fixture) { s.Holds = []decide.PersonHold{{Queue: "*"}} }, "--qmgr QM2 on QM2's host.", "QM3"},
 		"drained":           {suspended(1, "QM3"), "drain --undo --qmgr QM3 on its host.", "RESUME"},
 		"suspended":         {suspended(1), "RESUME QMGR CLUSTER(C1) on QM3", "drain"},
 		"suspended, unread": {suspended(0), incident.ReaderNone.Step("QM2"), "QM3"},
-		"backed out":        {afterRun(actions.MoveLeft, journal.Left{BackedOut: 1}), "situationd redistribute PAY", mayBePoison},
+		"backed out":        {afterRun(redistribute.Left, journal.Left{BackedOut: 1}), "situationd redistribute PAY", mayBePoison},
 		"a put-only alias": {func(s *fixture) {
 			row := &s.Sample.Rows[0]
 			row.Type, row.Base, row.BaseGetDisabled = "QALIAS", "BASE", true
 		}, "Enable get for the base queue BASE", incident.ReaderNone.Step("QM2")},
-		"beyond BOTHRESH":    {afterRun(actions.MoveLeft, journal.Left{Poison: 2}), adviceOf(incident.Remark{Code: incident.Poison, Count: 2}), mayBePoison},
-		"none is backed out": {afterRun(actions.MoveLeft, journal.Left{Grouped: 5}), incident.ReaderNone.Step("QM2"), "poison"},
-		"backouts unknown":   {afterRun(actions.MoveRefused, journal.Left{}), mayBePoison, "backed out"},
-		"a run ended early":  {afterRun(actions.MoveLeft, journal.Left{}), mayBePoison, "backed out"},
+		"beyond BOTHRESH":    {afterRun(redistribute.Left, journal.Left{Poison: 2}), adviceOf(incident.Remark{Code: incident.Poison, Count: 2}), mayBePoison},
+		"none is backed out": {afterRun(redistribute.Left, journal.Left{Grouped: 5}), incident.ReaderNone.Step("QM2"), "poison"},
+		"backouts unknown":   {afterRun(redistribute.Refused, journal.Left{}), mayBePoison, "backed out"},
+		"a run ended early":  {afterRun(redistribute.Left, journal.Left{}), mayBePoison, "backed out"},
 	} {
 		s := newFixture(t, "redistribute: true")
 		c.change(s)

@@ -3,14 +3,15 @@ package triage
 import (
 	"testing"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 func TestRuleAlerts_LeaveOutAnUnusedReserve(t *testing.T) {
 	t.Parallel()
-	type row = situations.Row
+	type row = formula.Row
 	lastReader := func(string) *httpapi.LastReader { return &httpapi.LastReader{} }
 	for name, c := range map[string]struct {
 		change func(*fixture, *row)
@@ -20,21 +21,21 @@ func TestRuleAlerts_LeaveOutAnUnusedReserve(t *testing.T) {
 		"it is not lowered":         {func(s *fixture, _ *row) { s.Lowered = nil }, 0},
 		"a reserve by rank":         {func(s *fixture, r *row) { s.Lowered[0].Before, r.Instances[1].ClwlRank = "5", 1 }, 0},
 		"only the mover has got":    {func(_ *fixture, r *row) { r.Missing, r.Moved = nil, 1 }, 0},
-		"a sample has failed":       {func(s *fixture, _ *row) { s.item.Verdict = situations.Unknown }, 0},
+		"a sample has failed":       {func(s *fixture, _ *row) { s.item.Verdict = formula.Unknown }, 0},
 		"it is only lowered":        {func(s *fixture, _ *row) { s.Lowered[0].Before = "5" }, 1},
-		"it has a message":          {func(_ *fixture, r *row) { r.Env = situations.Attributes{CURDEPTH: 1} }, 1},
+		"it has a message":          {func(_ *fixture, r *row) { r.Env = formula.Attributes{CURDEPTH: 1} }, 1},
 		"a reader was seen":         {func(s *fixture, _ *row) { s.LastReader = lastReader }, 1},
 		"a message was got":         {func(_ *fixture, r *row) { r.Missing = nil }, 1},
-		"the other one is unserved": {func(_ *fixture, r *row) { r.Instances[1].Peer.State = situations.StateUnserved }, 1},
+		"the other one is unserved": {func(_ *fixture, r *row) { r.Instances[1].Peer.State = formula.StateUnserved }, 1},
 		"the other one is down":     {func(_ *fixture, r *row) { r.Instances[1].Reachable = false }, 1},
 	} {
 		s := newFixture(t, "")
 		s.more.Open = []situations.OpenAlert{{Key: s.item.Key, Labels: map[string]string{}, Annotations: map[string]string{}}}
-		s.Lowered = []actions.Standing{{Out: actions.Out{Target: actions.Target{Queue: "PAY"}, Attr: "CLWLPRTY", Before: "1"}}}
+		s.Lowered = []decide.Standing{{Out: decide.Out{Target: decide.Target{Queue: "PAY"}, Attr: "CLWLPRTY", Before: "1"}}}
 		r := &s.Sample.Rows[0]
-		r.Env = situations.Attributes{}
+		r.Env = formula.Attributes{}
 		r.Missing = []string{"LGETAGE"}
-		r.Instances = []situations.Instance{{QMgr: "QM2", Local: true, Put: true}, {QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5}}
+		r.Instances = []formula.Instance{{QMgr: "QM2", Local: true, Put: true}, {QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5}}
 		c.change(s, r)
 		if got := Judge(&s.Facts, nil).RuleAlerts(&s.more, ItemPath); len(got) != c.alerts {
 			t.Errorf("%s: %d alerts, want %d", name, len(got), c.alerts)

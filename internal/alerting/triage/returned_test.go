@@ -6,10 +6,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/notify"
+	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 func TestFormula_ThatLeavesASuspect_Pages(t *testing.T) {
@@ -32,10 +34,10 @@ func TestFormula_ThatLeavesASuspect_Pages(t *testing.T) {
 	} {
 		s := newCustom(t, c.keys)
 		s.item.Opened = s.At.Add(-c.open)
-		afterRun(actions.MoveLeft, c.left)(s)
+		afterRun(redistribute.Left, c.left)(s)
 		if len(s.Rules.Situations) > 1 {
 			s.Runner.Items = append(s.Runner.Items, situations.ItemStatus{
-				Key: situations.Key{Situation: "NoReader", QMgr: "QM2", Queue: "PAY"}, Phase: situations.Open, Verdict: situations.True,
+				Key: rule.Key{Situation: "NoReader", QMgr: "QM2", Queue: "PAY"}, Phase: situations.Open, Verdict: formula.True,
 			})
 		}
 		alerts := s.alerts()
@@ -64,7 +66,7 @@ func TestFormula_BesideAMessageThatKeepsComingBack_Pages(t *testing.T) {
 		"protect is in charge": {toggle + "}\n  - {availability: {queue: PAY, cluster: C1, by: priority}", 61 * time.Second, false},
 	} {
 		s := newCustom(t, c.keys)
-		s.item.Phase, s.item.Verdict, s.item.Acted, s.item.Alerting = situations.Inactive, situations.False, false, false
+		s.item.Phase, s.item.Verdict, s.item.Acted, s.item.Alerting = situations.Inactive, formula.False, false, false
 		back := &s.Sample.Rows[0].Returning
 		back.IsOn, back.Age, back.For = true, time.Hour, c.time
 		if !QueuesWithLoops(s.Sample, nil)["PAY"] {
@@ -83,17 +85,17 @@ func TestSuspectLoopTime_WhileTheRuleFlaps(t *testing.T) {
 	now := time.Unix(1000, 0)
 	for name, c := range map[string]struct {
 		flaps   bool
-		env     situations.Attributes
+		env     formula.Attributes
 		missing []string
 		want    time.Duration
 	}{
-		"the message is still there": {true, situations.Attributes{CURDEPTH: 1, MSGAGE: 100}, nil, 100 * time.Second},
-		"without MONQ":               {true, situations.Attributes{UNCOM: 1}, []string{"MSGAGE"}, 100 * time.Second},
-		"only younger messages wait": {true, situations.Attributes{CURDEPTH: 1, MSGAGE: 90}, nil, 0},
-		"the queue is empty":         {true, situations.Attributes{}, []string{"MSGAGE"}, 0},
-		"the reader has settled":     {false, situations.Attributes{CURDEPTH: 1, MSGAGE: 100}, nil, 0},
+		"the message is still there": {true, formula.Attributes{CURDEPTH: 1, MSGAGE: 100}, nil, 100 * time.Second},
+		"without MONQ":               {true, formula.Attributes{UNCOM: 1}, []string{"MSGAGE"}, 100 * time.Second},
+		"only younger messages wait": {true, formula.Attributes{CURDEPTH: 1, MSGAGE: 90}, nil, 0},
+		"the queue is empty":         {true, formula.Attributes{}, []string{"MSGAGE"}, 0},
+		"the reader has settled":     {false, formula.Attributes{CURDEPTH: 1, MSGAGE: 100}, nil, 0},
 	} {
-		it := &Item{ItemStatus: &situations.ItemStatus{Flapping: c.flaps}, Row: &situations.Row{Env: c.env, Missing: c.missing}}
+		it := &Item{ItemStatus: &situations.ItemStatus{Flapping: c.flaps}, Row: &formula.Row{Env: c.env, Missing: c.missing}}
 		if got := suspectLoopTime(it, now.Add(-100*time.Second), now.Add(-80*time.Second), now); got != c.want {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
 		}
@@ -102,7 +104,7 @@ func TestSuspectLoopTime_WhileTheRuleFlaps(t *testing.T) {
 
 func TestSuspectLoopTime_ForgetsAnOldSuspect(t *testing.T) {
 	t.Parallel()
-	row := &situations.Row{Env: situations.Attributes{CURDEPTH: 1}, Missing: []string{"MSGAGE"}}
+	row := &formula.Row{Env: formula.Attributes{CURDEPTH: 1}, Missing: []string{"MSGAGE"}}
 	it := &Item{ItemStatus: &situations.ItemStatus{Flapping: true}, Row: row}
 	seenAt := time.Unix(1000, 0)
 	if got := suspectLoopTime(it, seenAt.Add(-time.Minute), seenAt, seenAt.Add(24*time.Hour)); got != 0 {

@@ -8,9 +8,15 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // stage is a site on which QM1 sends, and QM2 and QM3 have 30 protected queues.
@@ -33,7 +39,7 @@ situations:
 
 func newStage(t testing.TB) *stage {
 	t.Helper()
-	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte(stageRules)})
+	rules, problems := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(stageRules)})
 	if rules == nil {
 		t.Fatal(problems)
 	}
@@ -59,8 +65,8 @@ func otherOf(qmgr string) string { return map[string]string{"QM2": "QM3", "QM3":
 func (s *stage) heal() {
 	s.killed = map[string]bool{}
 	for qmgr, f := range s.facts {
-		*f = Facts{QMgr: qmgr, Rules: f.Rules, Journal: true, OnIBM: true, Alertmanagers: 1, ConfigFile: "d.yaml", Sample: &situations.Observation{Repository: true}}
-		f.Actions.Items = map[situations.Key]actions.ItemState{}
+		*f = Facts{QMgr: qmgr, Rules: f.Rules, Journal: true, OnIBM: true, Alertmanagers: 1, ConfigFile: "d.yaml", Sample: &formula.Observation{Repository: true}}
+		f.Actions.Items = map[rule.Key]actions.ItemState{}
 		if qmgr != "QM1" {
 			s.addQueues(f)
 		}
@@ -70,23 +76,23 @@ func (s *stage) heal() {
 
 func (s *stage) addQueues(f *Facts) {
 	for _, queue := range s.queues {
-		local := situations.Instance{QMgr: f.QMgr, Cluster: "C1", Local: true, Put: true, Reachable: true, ClwlPrty: 5, Readers: 1, ReadersKnown: true}
+		local := formula.Instance{QMgr: f.QMgr, Cluster: "C1", Local: true, Put: true, Reachable: true, ClwlPrty: 5, Readers: 1, ReadersKnown: true}
 		other := local
 		other.QMgr, other.Local = otherOf(f.QMgr), false
 		other.Peer.Known = true
-		f.Sample.Rows = append(f.Sample.Rows, situations.Row{
-			Queue: queue, Clusters: []string{"C1"}, Env: stageQueue(queue, 1, 0), InstancesKnown: true, Instances: []situations.Instance{local, other},
+		f.Sample.Rows = append(f.Sample.Rows, formula.Row{
+			Queue: queue, Clusters: []string{"C1"}, Env: stageQueue(queue, 1, 0), InstancesKnown: true, Instances: []formula.Instance{local, other},
 		})
-		item := situations.ItemStatus{Key: situations.Key{Situation: f.Rules.Situations[0].Name, QMgr: f.QMgr, Queue: queue}, Verdict: situations.False}
-		item.Service.State = situations.StateKeepsUp
+		item := situations.ItemStatus{Key: rule.Key{Situation: f.Rules.Situations[0].Name, QMgr: f.QMgr, Queue: queue}, Verdict: formula.False}
+		item.Service.State = formula.StateKeepsUp
 		f.Runner.Items = append(f.Runner.Items, item)
 		f.Protection = append(f.Protection, httpapi.Protection{Queue: queue, State: "protected"})
-		f.Actions.Jobs = append(f.Actions.Jobs, actions.Job{Target: actions.Target{QMgr: f.QMgr, Queue: queue}})
+		f.Actions.Jobs = append(f.Actions.Jobs, actions.Job{Target: decide.Target{QMgr: f.QMgr, Queue: queue}})
 	}
 }
 
-func stageQueue(queue string, readers, depth int) situations.Attributes {
-	return situations.Attributes{QUEUE: queue, CLUSTER: "C1", PUT: situations.Enabled, CLWLUSEQ: "ANY", IPPROCS: readers, CURDEPTH: depth}
+func stageQueue(queue string, readers, depth int) formula.Attributes {
+	return formula.Attributes{QUEUE: queue, CLUSTER: "C1", PUT: formula.Enabled, CLWLUSEQ: "ANY", IPPROCS: readers, CURDEPTH: depth}
 }
 
 // advance lets time pass, in which the messages of unserved instances wait.
@@ -118,12 +124,12 @@ func (s *stage) fail(qmgr string, i, readers, depth int) *situations.ItemStatus 
 	f.ReadersAskedAt[s.queues[i]] = time.Time{}
 	it := &f.Runner.Items[i]
 	*it = situations.ItemStatus{
-		Key: it.Key, Phase: situations.Open, Verdict: situations.True, Since: s.now, Opened: s.now, Alerting: true,
+		Key: it.Key, Phase: situations.Open, Verdict: formula.True, Since: s.now, Opened: s.now, Alerting: true,
 		Reason: "no reader takes the messages", Values: map[string]any{"IPPROCS": readers},
 	}
-	it.Service.State = situations.StateUnserved
+	it.Service.State = formula.StateUnserved
 	seen := &peer.Sample.Rows[i].Instances[1]
-	seen.Readers, seen.Peer.State = readers, situations.StateUnserved
+	seen.Readers, seen.Peer.State = readers, formula.StateUnserved
 	peer.Protection[i].State = "unprotected"
 	peer.Protection[i].Gaps = []httpapi.Gap{{Reason: "none_served", Level: "missing", Text: "the instance on " + qmgr + " is not served"}}
 	return it
@@ -134,11 +140,11 @@ func (s *stage) rescue(qmgr string, i, moved, backedOut int) {
 	f := s.facts[qmgr]
 	f.Sample.Rows[i].Instances[0].ClwlPrty = 0
 	job := &f.Actions.Jobs[i]
-	job.At, job.Moved, job.Left.BackedOut, job.State = s.now, moved, backedOut, string(actions.MoveEmpty)
+	job.At, job.Moved, job.Left.BackedOut, job.State = s.now, moved, backedOut, string(redistribute.Empty)
 	if backedOut > 0 {
-		job.State = string(actions.MoveLeft)
+		job.State = string(redistribute.Left)
 	}
-	var value actions.Standing
+	var value decide.Standing
 	value.Target, value.Attr, value.Before, value.After, value.Action = job.Target, "CLWLPRTY", "5", "0", "priority 0"
 	value.Rules = []string{f.Runner.Items[i].Key.Situation}
 	if n := len(f.Lowered); n == 0 || f.Lowered[n-1].Target != value.Target {
@@ -149,7 +155,7 @@ func (s *stage) rescue(qmgr string, i, moved, backedOut int) {
 func (s *stage) openCustom(qmgr string, i int) {
 	f := s.facts[qmgr]
 	f.Runner.Items = append(f.Runner.Items, situations.ItemStatus{
-		Key: situations.Key{Situation: "MaxDepthTooLow", QMgr: qmgr, Queue: s.queues[i]}, Phase: situations.Open, Verdict: situations.True,
+		Key: rule.Key{Situation: "MaxDepthTooLow", QMgr: qmgr, Queue: s.queues[i]}, Phase: situations.Open, Verdict: formula.True,
 		Opened: s.now, Alerting: true, Summary: s.queues[i] + " on " + qmgr + " has MAXDEPTH(900)",
 	})
 }

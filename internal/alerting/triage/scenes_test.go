@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
@@ -23,6 +24,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/availability"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 var updateScenes = flag.Bool("update", false, "rewrite the files in testdata")
@@ -46,15 +49,15 @@ var scenes = map[string]func(*stage){
 		for i := range 2 * len(s.queues) {
 			it := s.fail(stageMembers[1+i%2], i/2, 3, 10)
 			it.Service.Spared = "no other instance is served"
-			it.Service.Held = situations.HeldGets{Connections: 3, For: time.Minute, Host: "10.0.0.7", ShortJobs: true}
+			it.Service.Held = availability.HeldGets{Connections: 3, For: time.Minute, Host: "10.0.0.7", ShortJobs: true}
 		}
 	},
 	"crash-loop": func(s *stage) {
-		s.fail("QM2", 0, 0, 1).Service = situations.ServiceStatus{State: situations.StateBehind, Polls: true, Period: 15 * time.Second}
+		s.fail("QM2", 0, 0, 1).Service = situations.ServiceStatus{State: formula.StateBehind, Polls: true, Period: 15 * time.Second}
 		s.rescue("QM2", 0, 15, 1)
 	},
 	"slow-reader": func(s *stage) {
-		s.fail("QM2", 0, 1, 0).Service.State = situations.StateBehind
+		s.fail("QM2", 0, 1, 0).Service.State = formula.StateBehind
 		s.rescue("QM2", 0, 60, 0)
 	},
 	"failed-messages": func(s *stage) {
@@ -119,7 +122,7 @@ var scenes = map[string]func(*stage){
 		killServer(s, 1)
 		s.fail("QM3", 0, 1, 0)
 		s.rescue("QM3", 0, 4, 0)
-		s.facts["QM1"].Holds = []actions.PersonHold{{Queue: "OTHER", By: "anna", Since: s.now}}
+		s.facts["QM1"].Holds = []decide.PersonHold{{Queue: "OTHER", By: "anna", Since: s.now}}
 	},
 	"unknown-wait": func(s *stage) {
 		row := &s.facts["QM2"].Sample.Rows[0]

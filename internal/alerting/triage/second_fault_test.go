@@ -13,6 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/alertlabel"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // standingWarnings each give QM2 a warning, by the title of its incident.
@@ -81,7 +82,7 @@ func TestFaultThatPages_ComesBeforeAHandledOutage(t *testing.T) {
 
 func stopQueueManager(f *Facts) {
 	f.Runner.SampleErr = "MQCONN: MQRC_Q_MGR_NOT_AVAILABLE (2059)"
-	f.Blind = []situations.BlindItem{{Key: situations.Key{QMgr: f.QMgr}, Since: f.At}}
+	f.Blind = []situations.BlindItem{{Key: rule.Key{QMgr: f.QMgr}, Since: f.At}}
 }
 
 func TestStoppedQueueManager_ReplacesTheCauseOfAnOpenPage(t *testing.T) {

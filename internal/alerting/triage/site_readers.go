@@ -3,7 +3,7 @@ package triage
 import (
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // leavesUnserved has the states of readers that decide whether an instance is served.
@@ -27,7 +27,7 @@ func (m *SiteMember) Unserved() map[string]bool {
 		in := &m.Instances[i]
 		is, isDiagnosed := diagnosed[in.Queue]
 		if !isDiagnosed {
-			is = situations.ServiceState(in.Service) == situations.StateUnserved || (in.Service == "" && lacksReader(in))
+			is = formula.ServiceState(in.Service) == formula.StateUnserved || (in.Service == "" && lacksReader(in))
 		}
 		if c := Condition(in.Condition); is && c != ConditionNormal && c != ConditionUnknown {
 			out[in.Queue] = true
@@ -38,9 +38,9 @@ func (m *SiteMember) Unserved() map[string]bool {
 
 // describeReading adds the state of the readers to an instance whose condition is known.
 func (s *SiteInstance) describeReading(in *httpapi.GuardedInstance, isUnserved bool) {
-	service := situations.ServiceState(in.Service)
+	service := formula.ServiceState(in.Service)
 	hasUnjudgedReaders := service == "" && in.Readers != nil
-	isRead := situations.IsServed(service) || hasUnjudgedReaders
+	isRead := formula.IsServed(service) || hasUnjudgedReaders
 	// A rule also calls an empty instance without readers normal.
 	seemsToWork := s.Condition == ConditionNormal && isRead && !lacksReader(in)
 	s.mayHang = seemsToWork && hasUnknownWait(in)

@@ -10,6 +10,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 func TestSlowDisk_IsNamedWhereItExplainsTheFault(t *testing.T) {
@@ -23,7 +24,7 @@ func TestSlowDisk_IsNamedWhereItExplainsTheFault(t *testing.T) {
 		"a dead reader":    {scenes["reader-dead"], false},
 		"samples time out": {func(s *stage) {
 			s.facts["QM2"].Runner.SampleErr = "context deadline exceeded"
-			s.facts["QM2"].Blind = []situations.BlindItem{{Key: situations.Key{QMgr: "QM2"}, Since: s.now}}
+			s.facts["QM2"].Blind = []situations.BlindItem{{Key: rule.Key{QMgr: "QM2"}, Since: s.now}}
 		}, true},
 	} {
 		for _, isSlow := range []bool{false, true} {
@@ -48,7 +49,7 @@ func TestHungDiskOfAMember_IsNamedWithItsStep(t *testing.T) {
 	t.Parallel()
 	s := newStage(t)
 	s.facts["QM2"].Runner.SampleErr = "INSTANCES: MQRC_RESOURCE_PROBLEM (2102): QM2" + wording.DiskHangs
-	s.facts["QM2"].Blind = []situations.BlindItem{{Key: situations.Key{QMgr: "QM2"}, Since: s.now}}
+	s.facts["QM2"].Blind = []situations.BlindItem{{Key: rule.Key{QMgr: "QM2"}, Since: s.now}}
 	s.advance(70 * time.Second)
 	for view, text := range map[string]string{"status": s.screen(0), "alerts": fmt.Sprint(alertsOf(Judge(s.facts["QM2"], nil)))} {
 		if !strings.Contains(text, wording.DiskHangs) || !hasWords(text, adviceOnHungDisk("QM2")) {

@@ -8,6 +8,8 @@ import (
 	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Stall is a cluster channel for which messages have waited too long.
@@ -26,8 +28,8 @@ type Stall struct {
 
 // StalledQueue describes the messages of one protected queue that wait for a channel.
 type StalledQueue struct {
-	Rule     *situations.Situation
-	Row      *situations.Row // has only the queue's name, its clusters and this queue manager
+	Rule     *rule.Situation
+	Row      *formula.Row // has only the queue's name, its clusters and this queue manager
 	Messages int
 	Wait     time.Duration
 	Late     bool
@@ -36,7 +38,7 @@ type StalledQueue struct {
 }
 
 // TimedRules returns the acting availability rules on a queue manager.
-func TimedRules(rules *situations.RuleSet, qmgr string) (list []*situations.Situation) {
+func TimedRules(rules *rule.Set, qmgr string) (list []*rule.Situation) {
 	if rules == nil {
 		return nil
 	}
@@ -49,7 +51,7 @@ func TimedRules(rules *situations.RuleSet, qmgr string) (list []*situations.Situ
 }
 
 // ShortestMaxWait returns 0 without rules.
-func ShortestMaxWait(rules []*situations.Situation) (shortest time.Duration) {
+func ShortestMaxWait(rules []*rule.Situation) (shortest time.Duration) {
 	for _, s := range rules {
 		shortest = min(cmp.Or(shortest, s.MaxWait), s.MaxWait)
 	}
@@ -85,7 +87,7 @@ func Stalls(f *Facts) (list []*Stall) {
 }
 
 // aliasesByBase returns the names of the sampled aliases of each local queue.
-func aliasesByBase(sample *situations.Observation) map[string][]string {
+func aliasesByBase(sample *formula.Observation) map[string][]string {
 	if sample == nil {
 		return nil
 	}
@@ -103,7 +105,7 @@ type stallJudge struct {
 	qmgr         string
 	at           time.Time
 	limit        time.Duration // for messages without a rule
-	ruleOf       func(*situations.Row) *situations.Situation
+	ruleOf       func(*formula.Row) *rule.Situation
 	aliases      map[string][]string
 	destinations xmitq.Destinations
 }
@@ -136,33 +138,33 @@ func (j *stallJudge) stallOf(b *xmitq.Backlog) *Stall {
 
 // namesOf returns a row for each name of a destination. A gateway has no instance, so the channel's clusters stand
 // for those of the queue.
-func (j *stallJudge) namesOf(b *xmitq.Backlog, w *xmitq.Waiting) (rows []*situations.Row) {
+func (j *stallJudge) namesOf(b *xmitq.Backlog, w *xmitq.Waiting) (rows []*formula.Row) {
 	names := []string{w.Queue}
 	if w.Target != "" {
 		names = append(names, w.Target)
 	}
 	names = append(names, j.aliases[cmp.Or(w.Target, w.Queue)]...)
 	for _, name := range names {
-		row := &situations.Row{Queue: name, Base: name, Clusters: b.Clusters}
+		row := &formula.Row{Queue: name, Base: name, Clusters: b.Clusters}
 		if len(b.Clusters) == 0 { // such a row matches the rules of all clusters
 			row.Missing = []string{"CLUSTER", "CURDEPTH"}
 		}
 		rows = append(rows, row)
 	}
 	if target, isAlias := j.destinations.Aliases[b.Member].TargetOf(w); isAlias {
-		rows = append(rows, &situations.Row{Queue: target.Queue, Base: target.Queue, Clusters: target.Clusters})
+		rows = append(rows, &formula.Row{Queue: target.Queue, Base: target.Queue, Clusters: target.Clusters})
 	}
 	return rows
 }
 
 // protection returns the rule that protects a destination under any of its names, or nil.
-func (j *stallJudge) protection(b *xmitq.Backlog, w *xmitq.Waiting) (*situations.Situation, *situations.Row) {
+func (j *stallJudge) protection(b *xmitq.Backlog, w *xmitq.Waiting) (*rule.Situation, *formula.Row) {
 	for _, row := range j.namesOf(b, w) {
 		rule := j.ruleOf(row)
 		if rule == nil {
 			continue
 		}
-		env := situations.Attributes{QUEUE: row.Queue, QMGR: j.qmgr}
+		env := formula.Attributes{QUEUE: row.Queue, QMGR: j.qmgr}
 		if i := slices.IndexFunc(row.Clusters, rule.Watch.Cluster.Match); i >= 0 {
 			env.CLUSTER = row.Clusters[i]
 		}
@@ -174,7 +176,7 @@ func (j *stallJudge) protection(b *xmitq.Backlog, w *xmitq.Waiting) (*situations
 
 // wasServedForMaxWait reports whether the rule has expected readers during the whole last max_wait. Its hours have
 // whole minutes.
-func wasServedForMaxWait(rule *situations.Situation, now time.Time) bool {
+func wasServedForMaxWait(rule *rule.Situation, now time.Time) bool {
 	for at := now.Add(-rule.MaxWait); at.Before(now); at = at.Add(time.Minute) {
 		if !rule.Served.Expects(at) {
 			return false

@@ -5,7 +5,7 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // The annotations of an alert about a channel. They can change while it fires, so they are no labels.
@@ -16,11 +16,11 @@ const (
 
 // stallAlerts returns MessagesLate for each protected queue and channel with late messages, and ChannelStalled for
 // each other stall. A drain excuses neither.
-func stallAlerts(j *Judgement, link func(situations.Key) string) (out []notify.Alert) {
+func stallAlerts(j *Judgement, link func(rule.Key) string) (out []notify.Alert) {
 	if len(j.Stalls) == 0 {
 		return nil
 	}
-	alertsNow := func(s *situations.Situation) bool { return s.Alert != nil && s.Served.Expects(j.Way.At) }
+	alertsNow := func(s *rule.Situation) bool { return s.Alert != nil && s.Served.Expects(j.Way.At) }
 	mayWarn := slices.ContainsFunc(TimedRules(j.Rules, j.QMgr), alertsNow)
 	for _, s := range j.Stalls {
 		alerts := s.lateAlerts(j.QMgr)
@@ -32,7 +32,7 @@ func stallAlerts(j *Judgement, link func(situations.Key) string) (out []notify.A
 			alert.Labels["channel"] = s.Channel
 			alert.Annotations[annotationState] = s.State
 			alert.Annotations[annotationDestination] = s.Member
-			alert.GeneratorURL = link(situations.Key{QMgr: j.QMgr})
+			alert.GeneratorURL = link(rule.Key{QMgr: j.QMgr})
 			linkManual(&alert, alert.Name())
 			out = append(out, withSteps(alert, "situationd neither starts channels nor takes messages off transmission queues.", s.remedy(&j.Facts).String()))
 		}
@@ -45,7 +45,7 @@ func (s *Stall) lateAlerts(qmgr string) (out []notify.Alert) {
 		if q.Rule.Alert == nil {
 			continue
 		}
-		key := situations.Key{Situation: q.Rule.Name, QMgr: qmgr, Queue: q.Row.Queue}
+		key := rule.Key{Situation: q.Rule.Name, QMgr: qmgr, Queue: q.Row.Queue}
 		summary := "Messages for " + key.Queue + " are late on " + qmgr + ". They wait " + s.place() + "."
 		alert := notify.OwnAlert(notify.AlertLate, key, s.at.Add(q.Rule.MaxWait-q.Wait), summary, s.describe([]StalledQueue{q})+s.cause())
 		out = append(out, withRuleLabels(alert, &Item{Rule: q.Rule, Row: q.Row}))
@@ -62,7 +62,7 @@ func (s *Stall) warning(qmgr string) notify.Alert {
 	if s.Level == httpapi.StallUnknown {
 		summary += " It is unknown whether they are late."
 	}
-	key := situations.Key{QMgr: qmgr}
+	key := rule.Key{QMgr: qmgr}
 	if s.Channel == "" {
 		key.Queue = s.XmitQ
 	}

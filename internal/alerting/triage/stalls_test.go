@@ -8,7 +8,9 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend/xmitq"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // newGateway returns the facts of QM2 without an instance. Three messages for PAY have waited 70 s for a channel.
@@ -61,7 +63,7 @@ func TestStalls(t *testing.T) {
 		"the rule observes":     {keys: "observe: true"},
 		"only a custom rule has max_wait": {change: func(s *fixture, _ *xmitq.Backlog) {
 			const text = "version: 3\nsituations:\n  - {name: Idle, watch: {queue: PAY}, formula: IPPROCS == 0, max_wait: 1m, severity: warning}\n"
-			if s.Rules, _ = situations.Load(situations.File{Name: "r.yaml", Data: []byte(text)}); s.Rules == nil {
+			if s.Rules, _ = rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(text)}); s.Rules == nil {
 				t.Fatal("the custom rule does not load")
 			}
 		}},
@@ -77,7 +79,7 @@ func TestStalls(t *testing.T) {
 		"no library":              {change: gap(xmitq.CannotBrowse, time.Hour), want: warning},
 		"the base of a protected alias": {want: page, change: func(s *fixture, b *xmitq.Backlog) {
 			b.Waiting[0].Queue = "BASE"
-			s.Sample.Rows = []situations.Row{{Queue: "PAY", Base: "BASE"}}
+			s.Sample.Rows = []formula.Row{{Queue: "PAY", Base: "BASE"}}
 		}},
 	} {
 		s, b := newGateway(t, c.keys)

@@ -10,13 +10,16 @@ import (
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/availability"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // readerCase is a state of the readers of one instance, as its rule reports it.
 type readerCase struct {
 	name    string
 	phase   situations.Phase
-	verdict situations.Verdict
+	verdict formula.Verdict
 	reason  string
 	readers int
 	service situations.ServiceStatus
@@ -27,7 +30,7 @@ type readerCase struct {
 
 func readerCases() (all []readerCase) {
 	type service = situations.ServiceStatus
-	const unserved, behind, busy = situations.StateUnserved, situations.StateBehind, situations.StateBusy
+	const unserved, behind, busy = formula.StateUnserved, formula.StateBehind, formula.StateBusy
 	for _, c := range []readerCase{
 		{name: "gone", reason: "the reader has left", service: service{State: unserved}},
 		{name: "hung", reason: "the reader hangs", readers: 1, service: service{State: unserved}},
@@ -39,19 +42,19 @@ func readerCases() (all []readerCase) {
 		{name: "seldom", reason: "the reader polls too seldom", service: service{State: behind, Polls: true, PollsTooSeldom: true, Period: 40 * time.Second}},
 		{name: "crash", reason: "the reader does not keep up", service: service{State: behind, Polls: true, Period: 2 * time.Second}},
 	} {
-		c.verdict = situations.True
+		c.verdict = formula.True
 		for _, c.phase = range []situations.Phase{situations.Pending, situations.Open} {
 			all = append(all, c)
 		}
 	}
 	return append(all, []readerCase{
-		{name: "unknown", phase: situations.Open, verdict: situations.Unknown},
-		{name: "catch-up", phase: situations.Open, verdict: situations.True, reason: "the queue is open", readers: 1, service: service{State: busy, CatchingUp: true}},
-		{name: "works-off", phase: situations.Open, verdict: situations.True, reason: "the reader does not keep up", readers: 1, service: service{State: behind, WorksOff: true}},
-		{name: "back", phase: situations.Recovering, verdict: situations.False, readers: 1, service: service{State: situations.StateKeepsUp}},
-		{name: "doubt", verdict: situations.False, service: service{State: busy}, isDoubtful: true},
-		{name: "uneven", verdict: situations.False, readers: 1, service: service{State: busy, UnevenSince: time.Unix(1, 0)}},
-		{name: "well", verdict: situations.False, readers: 1, service: service{State: situations.StateKeepsUp}},
+		{name: "unknown", phase: situations.Open, verdict: formula.Unknown},
+		{name: "catch-up", phase: situations.Open, verdict: formula.True, reason: "the queue is open", readers: 1, service: service{State: busy, CatchingUp: true}},
+		{name: "works-off", phase: situations.Open, verdict: formula.True, reason: "the reader does not keep up", readers: 1, service: service{State: behind, WorksOff: true}},
+		{name: "back", phase: situations.Recovering, verdict: formula.False, readers: 1, service: service{State: formula.StateKeepsUp}},
+		{name: "doubt", verdict: formula.False, service: service{State: busy}, isDoubtful: true},
+		{name: "uneven", verdict: formula.False, readers: 1, service: service{State: busy, UnevenSince: time.Unix(1, 0)}},
+		{name: "well", verdict: formula.False, readers: 1, service: service{State: formula.StateKeepsUp}},
 	}...)
 }
 
@@ -65,7 +68,7 @@ func (c *readerCase) apply(s *stage, i, depth int) *situations.ItemStatus {
 	row := &s.facts["QM2"].Sample.Rows[i]
 	row.TriggerFault = c.triggerFault
 	if env, _ := EnvOf(row); c.isGetDisabled {
-		env.GET = situations.Disabled
+		env.GET = formula.Disabled
 		row.Env = env
 	}
 	return it
@@ -75,10 +78,10 @@ func (c *readerCase) apply(s *stage, i, depth int) *situations.ItemStatus {
 func (c *readerCase) complicate(it *situations.ItemStatus, finding string) bool {
 	switch finding {
 	case "held":
-		it.Service.Held = situations.HeldGets{Connections: 1, For: time.Minute}
+		it.Service.Held = availability.HeldGets{Connections: 1, For: time.Minute}
 		return c.readers > 0
 	case "failing":
-		it.Service.Failure = situations.ReaderFailure{Queue: "BOQ", Rejects: 9, Since: it.Since}
+		it.Service.Failure = availability.Failure{Queue: "BOQ", Rejects: 9, Since: it.Since}
 	case "spared", "trial":
 		it.Service.Spared = "no other instance is served"
 		it.Service.OnTrial = finding == "trial"
@@ -88,7 +91,7 @@ func (c *readerCase) complicate(it *situations.ItemStatus, finding string) bool 
 }
 
 // viewsOf returns the words of each view about one item.
-func viewsOf(j *Judgement, key situations.Key) []string {
+func viewsOf(j *Judgement, key rule.Key) []string {
 	it := j.itemsByKey()[key]
 	reader := "-"
 	for _, s := range j.Symptoms() {
@@ -150,7 +153,7 @@ func TestReaderState_OpenButServedAgainIsBack(t *testing.T) {
 	s := newStage(t)
 	s.resize(1)
 	s.heal()
-	justBack := readerCase{phase: situations.Open, verdict: situations.False, readers: 1, service: situations.ServiceStatus{State: situations.StateBusy}}
+	justBack := readerCase{phase: situations.Open, verdict: formula.False, readers: 1, service: situations.ServiceStatus{State: formula.StateBusy}}
 	justBack.apply(s, 0, 0)
 	s.rescue("QM2", 0, 0, 0)
 	symptoms := Judge(s.facts["QM2"], nil).Symptoms()

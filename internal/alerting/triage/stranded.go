@@ -6,9 +6,14 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/availability"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // stranding is the reason why the messages of an unserved instance stay until a person acts.
@@ -39,12 +44,12 @@ func (it *Item) isUnserved() bool { return it.aboutReaders && it.lacksReader() }
 func (it *Item) lacksReader() bool {
 	_, ok := EnvOf(it.Row)
 	switch {
-	case !ok || it.Phase == situations.Inactive || it.Verdict == situations.False || it.Verdict == situations.Gone:
+	case !ok || it.Phase == situations.Inactive || it.Verdict == formula.False || it.Verdict == formula.Gone:
 		return false
 	case it.Reason != "":
 		return true
 	}
-	return situations.AssessRow(it.Row).Unread
+	return availability.AssessRow(it.Row).Unread
 }
 
 // lastRun returns the newest run on the item's queue since the item opened, or nil.
@@ -86,7 +91,7 @@ func (o moveOutlook) obstacleToMove() *stranding {
 	case it.observes():
 		return strandedBy(incident.RuleObserves)
 	}
-	if hold := actions.StrictestHold(j.Holds, it.Key.Queue, j.Rows[it.Key.Queue], j.At); hold != nil {
+	if hold := decide.StrictestHold(j.Holds, it.Key.Queue, j.Rows[it.Key.Queue], j.At); hold != nil {
 		return strandedFor("the queue is on hold")
 	}
 	mover, move := o.mover()
@@ -104,9 +109,9 @@ func (o moveOutlook) obstacleToMove() *stranding {
 		return readerObstacle(mover.Rule)
 	case it.Service.OnTrial && !it.Late:
 		return nil
-	case env.IPPROCS > 0 && job != nil && actions.Outcome(job.State) == actions.MoveReader:
+	case env.IPPROCS > 0 && job != nil && redistribute.Outcome(job.State) == redistribute.Reader:
 		return strandedFor(cmp.Or(job.Reason, "the last run could not get them from behind the reader"))
-	case it.Row.InstancesKnown && actions.ReadyElsewhere(*it.Row, actions.LeverOf(mover.Rule.Actions, j.V6)) == 0:
+	case it.Row.InstancesKnown && decide.ReadyElsewhere(*it.Row, decide.LeverOf(mover.Rule.Actions, j.V6)) == 0:
 		return strandedBy(incident.NoTarget)
 	case mover.Overruled && (job == nil || runObstacle(job) == nil):
 		return strandedBy(incident.MoveStopped)
@@ -118,14 +123,14 @@ func (o moveOutlook) obstacleToMove() *stranding {
 		return out
 	case mover.Phase != situations.Open || !o.overdue(mover):
 		return nil
-	case move.OnlyIf != nil && move.OnlyIf.Eval(it.Row) != situations.True:
+	case move.OnlyIf != nil && move.OnlyIf.Eval(it.Row) != formula.True:
 		return &stranding{why: remark{Code: incident.OnlyIf, Name: wording.Formula(move.OnlyIf.String())}}
 	}
 	return strandedBy(incident.NotBegun)
 }
 
 // readerObstacle is the reason why messages stay behind a connected reader under a rule without backlog: true.
-func readerObstacle(rule *situations.Situation) *stranding {
+func readerObstacle(rule *rule.Situation) *stranding {
 	if rule.MaxWait > 0 && !rule.IgnoreBehind {
 		return strandedBy(incident.NoBacklog)
 	}
@@ -133,12 +138,12 @@ func readerObstacle(rule *situations.Situation) *stranding {
 }
 
 // mover returns an active item of the queue whose rule moves messages, with that action.
-func (o moveOutlook) mover() (*Item, *situations.Action) {
+func (o moveOutlook) mover() (*Item, *rule.Action) {
 	for _, it := range o.active {
 		if it.Rule == nil || it.observes() {
 			continue
 		}
-		i := slices.IndexFunc(it.Rule.Actions, func(a situations.Action) bool { return a.Verb == situations.VerbRedistribute && !a.Never })
+		i := slices.IndexFunc(it.Rule.Actions, func(a rule.Action) bool { return a.Verb == formula.VerbRedistribute && !a.Never })
 		if i >= 0 && !o.j.Rules.NeverRedistribute(o.j.QMgr, it.Row) {
 			return it, &it.Rule.Actions[i]
 		}
@@ -159,10 +164,10 @@ func (o moveOutlook) overdue(mover *Item) bool {
 // runObstacle returns the reason why a finished run left messages behind. It returns nil if the next run is
 // expected to move them.
 func runObstacle(job *actions.Job) *stranding {
-	switch actions.Outcome(job.State) {
-	case actions.MoveEmpty, actions.MoveReader:
+	switch redistribute.Outcome(job.State) {
+	case redistribute.Empty, redistribute.Reader:
 		return nil
-	case actions.MoveLeft:
+	case redistribute.Left:
 		if long := job.TooLong; long.Count > 0 {
 			why := remark{Code: incident.TooLong, Count: long.Count, Detail: long.Why}
 			return &stranding{why: why, ways: []remark{{Code: incident.RaiseLength, Detail: long.Remedy}}}
@@ -177,9 +182,9 @@ func runObstacle(job *actions.Job) *stranding {
 		if job.Progressed || job.Left.Deferred > 0 {
 			return nil
 		}
-	case actions.MoveCancelled:
+	case redistribute.Cancelled:
 		return strandedBy(incident.MoveStopped)
-	case actions.MoveRefused, actions.MoveWaiting, actions.MoveFailed:
+	case redistribute.Refused, redistribute.Waiting, redistribute.Failed:
 	}
 	if job.Reason == "" {
 		return strandedFor("the last run moved none of them")

@@ -10,6 +10,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // Symptoms lists all faults that the daemon sees, whether or not they need a person.
@@ -24,7 +25,7 @@ func (j *Judgement) Symptoms() []incident.Symptom {
 	for _, it := range j.withFollowers() {
 		isUnsampled := j.Runner.SampledAt.IsZero() && !goesOnWhileDown(j, it.Key)
 		level := levelOf(j, it)
-		hasFinding := it.Verdict == situations.Unknown && j.isTooSlowFor(it.Key.Situation)
+		hasFinding := it.Verdict == formula.Unknown && j.isTooSlowFor(it.Key.Situation)
 		if level == "" || isUnsampled || isOutdated(j, it.Key) || hasFinding {
 			continue
 		}
@@ -122,7 +123,7 @@ func describeCustom(j *Judgement, it *Item, s *incident.Symptom) {
 	switch {
 	case it.isOfReaders():
 		s.Problem = describeRuleState(it).String()
-	case it.Phase == situations.Open && it.Verdict != situations.Unknown: // the title has the rule and its state
+	case it.Phase == situations.Open && it.Verdict != formula.Unknown: // the title has the rule and its state
 		s.Problem = it.summary() + "."
 	default:
 		s.Problem = j.Problem(it).String()
@@ -140,7 +141,7 @@ func describeCustom(j *Judgement, it *Item, s *incident.Symptom) {
 	if channel := it.stoppedChannel(); channel != nil {
 		s.Partner, s.State = channel.RQMNAME, channel.STATUS
 	}
-	if it.Key.Item().Group == situations.GroupQMgr {
+	if it.Key.Item().Group == formula.GroupQMgr {
 		s.Partner = j.QMgr
 	}
 }
@@ -244,7 +245,7 @@ func channelSymptoms(sender string, stalled []httpapi.StalledChannel) (out []inc
 			Late: c.Level == httpapi.StallLate, Problem: c.Problem, Helps: c.Helps, Commands: c.Commands,
 		}
 		if c.Channel != "" {
-			s.Item = situations.ChannelItem(c.Channel).String()
+			s.Item = formula.ChannelItem(c.Channel).String()
 		}
 		if c.Member != "" {
 			s.QMgr = c.Member
@@ -293,7 +294,7 @@ func isOver(j *Judgement, s incident.Subject, it *Item) bool {
 	return true
 }
 
-func isWatchedForReaders(j *Judgement, row *situations.Row) bool {
+func isWatchedForReaders(j *Judgement, row *formula.Row) bool {
 	ruleOf := situations.AvailabilityOf(j.Rules, j.QMgr)
 	if ruleOf == nil { // the last such rule has been removed
 		return false

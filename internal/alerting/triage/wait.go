@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // LongestWait returns how long the oldest message of an item has waited for a reader.
@@ -39,9 +40,9 @@ func (it *Item) losesMessages() bool { return !it.Service.ExpiringSince.IsZero()
 // LooksHung reports whether messages wait while connected readers get none. On a quiet queue, a sample looks
 // the same if the readers select other messages. Only their handles show the difference; see
 // Facts.ReadersAskedAt.
-func LooksHung(it *situations.ItemStatus, row *situations.Row) bool {
+func LooksHung(it *situations.ItemStatus, row *formula.Row) bool {
 	env, _ := EnvOf(row)
-	isUnserved := it.Service.State == situations.StateUnserved && !it.Service.WorksOff
+	isUnserved := it.Service.State == formula.StateUnserved && !it.Service.WorksOff
 	return !it.Observe && it.Wait > 0 && isUnserved && env.IPPROCS > 0
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 )
 
 // Dial opens a connection.
@@ -49,7 +49,7 @@ func ConnectOnce(t testing.TB, dial Dial) *backend.Link {
 }
 
 // StubConn has the methods that a Link itself calls. A fake of the engine embeds it, and adds those under test.
-type StubConn struct{ mqengine.Conn }
+type StubConn struct{ local.Conn }
 
-func (StubConn) Watch(context.Context) (<-chan mqengine.Change, error) { return nil, nil }
-func (StubConn) Disconnect(context.Context) error                      { return nil }
+func (StubConn) Watch(context.Context) (<-chan local.Change, error) { return nil, nil }
+func (StubConn) Disconnect(context.Context) error                   { return nil }

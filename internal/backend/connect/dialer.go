@@ -14,6 +14,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 )
 
 // Tag is the application name (APPLTAG) of the daemon's connections to the embedded engine.
@@ -42,7 +43,7 @@ type Options struct {
 	ActiveAt func(context.Context) string
 	// OpenEngine connects to an embedded queue manager in this process. If it is nil, the
 	// Dialer uses the queue manager's socket.
-	OpenEngine func(context.Context, api.Appl) (mqengine.Conn, error)
+	OpenEngine func(context.Context, api.Appl) (local.Conn, error)
 	// OpenLibrary replaces mqi.Open, so that a test can run connect: mqi without a helper process.
 	OpenLibrary func(context.Context, mqi.Options) (ibmmq.Runner, error)
 }
@@ -80,7 +81,7 @@ func (d *Dialer) Dial(ctx context.Context) (backend.Conn, error) {
 var ErrNoMessages = errors.New("this kind of connection cannot put or get messages")
 
 // DialApplication opens a connection that puts and gets messages, as an application does.
-func (d *Dialer) DialApplication(ctx context.Context) (mqengine.Conn, error) {
+func (d *Dialer) DialApplication(ctx context.Context) (local.Conn, error) {
 	switch d.qmgr.Connect {
 	case config.Hosted, config.Local:
 		return d.dialEngine(ctx)
@@ -101,7 +102,7 @@ func (d *Dialer) DialHelper(ctx context.Context) (ibmmq.HelperConn, error) {
 }
 
 // KillHelper kills the process behind a connection from DialHelper.
-func KillHelper(conn mqengine.Conn) error { return conn.(*mqi.Conn).Kill() }
+func KillHelper(conn local.Conn) error { return conn.(*mqi.Conn).Kill() }
 
 // Timeout returns the time limit for one attempt to connect.
 func (d *Dialer) Timeout() time.Duration {
@@ -125,7 +126,7 @@ func (d *Dialer) EndedInOrder() bool {
 	return err == nil && (info.Status == mqengine.StatusQuiescing || info.Status == mqengine.StatusEnded)
 }
 
-func (d *Dialer) dialEngine(ctx context.Context) (mqengine.Conn, error) {
+func (d *Dialer) dialEngine(ctx context.Context) (local.Conn, error) {
 	appl := d.appl()
 	if d.opt.OpenEngine != nil {
 		return d.opt.OpenEngine(ctx, appl)
@@ -143,7 +144,7 @@ func (d *Dialer) appl() api.Appl {
 func Appl() api.Appl { return api.Appl{Tag: Tag, PID: os.Getpid()} }
 
 // Embedded connects to the socket of an embedded queue manager under the data folder.
-func Embedded(ctx context.Context, data, qmgr string, appl api.Appl) (mqengine.Conn, error) {
+func Embedded(ctx context.Context, data, qmgr string, appl api.Appl) (local.Conn, error) {
 	folder, err := mqengine.Folder(data, qmgr)
 	if err != nil {
 		return nil, err

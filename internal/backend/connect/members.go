@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
@@ -70,7 +71,7 @@ func HostedMember(qm *mqengine.QueueManager) AskMember {
 }
 
 // runAndDisconnect runs the commands in order and then disconnects, also after an error.
-func runAndDisconnect(ctx context.Context, conn mqengine.Conn,
+func runAndDisconnect(ctx context.Context, conn local.Conn,
 	run func(context.Context, *mqsc.Command) (mqsc.Result, error), cmds []*mqsc.Command,
 ) (results []mqsc.Result, err error) {
 	defer func() { err = errors.Join(err, conn.Disconnect(context.WithoutCancel(ctx))) }()

@@ -14,8 +14,9 @@ import (
 
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
@@ -57,8 +58,8 @@ func (e *Env) OwnDataDir(asked string) (string, error) {
 }
 
 // Appl returns the identity of this process for a queue manager.
-func (e *Env) Appl(program string) qmgr.Appl {
-	a := qmgr.Appl{Tag: e.Getenv(envApplName), Owner: e.Getenv(envOwner), Principal: e.Principal(), PID: os.Getpid()}
+func (e *Env) Appl(program string) api.Appl {
+	a := api.Appl{Tag: e.Getenv(envApplName), Owner: e.Getenv(envOwner), Principal: e.Principal(), PID: os.Getpid()}
 	if a.Tag == "" {
 		a.Tag = program
 	}
@@ -94,7 +95,7 @@ func OnlyQMgr(data string) (string, error) {
 }
 
 // Connect connects to the named queue manager, or to the only running one.
-func (e *Env) Connect(ctx context.Context, data, name, program string) (mqengine.Conn, error) {
+func (e *Env) Connect(ctx context.Context, data, name, program string) (local.Conn, error) {
 	if name == "" {
 		var err error
 		if name, err = OnlyQMgr(data); err != nil {

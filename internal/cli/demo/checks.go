@@ -8,7 +8,7 @@ import (
 
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // failedCheck is an error that states an expectation which did not hold.
@@ -86,7 +86,7 @@ func tallyOf(q *playedQueue, entries []*journal.Entry, diedAt time.Time) (t tall
 			interrupted = false
 		case q.isRestoredBy(e):
 			t.restored++
-			interrupted = isTrial(e) || e.Edge == situations.EdgeGuard
+			interrupted = isTrial(e) || e.Edge == rule.EdgeGuard
 		default:
 			t.moved += e.Moved
 		}

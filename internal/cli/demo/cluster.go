@@ -20,8 +20,9 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // cluster holds the demo's queue managers: one that only puts, and two that are each hosted by a daemon.
@@ -277,17 +278,17 @@ func (c *cluster) failure() error {
 }
 
 // connect connects to a queue manager through its socket, as an application would.
-func (c *cluster) connect(ctx context.Context, name, tag string) (mqengine.Conn, error) {
+func (c *cluster) connect(ctx context.Context, name, tag string) (local.Conn, error) {
 	folder, err := mqengine.Folder(c.dir, name)
 	if err != nil {
 		return nil, err
 	}
-	return mqengine.Dial(ctx, folder, name, qmgr.Appl{Tag: tag})
+	return mqengine.Dial(ctx, folder, name, api.Appl{Tag: tag})
 }
 
 // byMember runs a DISPLAY and returns one attribute of each answer, by the queue manager
 // that the answer is about.
-func byMember(ctx context.Context, conn mqengine.Conn, display, attribute string) (map[string]string, error) {
+func byMember(ctx context.Context, conn local.Conn, display, attribute string) (map[string]string, error) {
 	cmd, bad := mqsc.Parse(display + " " + attribute)
 	if bad != nil {
 		return nil, bad

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 )
 
 // ErrFailed means that a check failed. The failed check has been printed.
@@ -31,7 +31,7 @@ type scenario struct {
 	narrator       *narrator
 	alerts         *alertPrinter
 	cluster        *cluster
-	admin          mqengine.Conn // displays putterQM's view of the cluster
+	admin          local.Conn // displays putterQM's view of the cluster
 	sender         *sender
 	readers        map[string]application
 	journals       map[string]*follower

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // normalLevel is the CLWLPRTY or CLWLRANK with which the demo defines both instances.
@@ -30,7 +30,7 @@ type lever struct {
 func putLever() lever { return lever{putAttribute, "ENABLED", "DISABLED"} }
 
 // leverOf returns the lever that an action lowers, if any.
-func leverOf(a *situations.Action) (lever, bool) {
+func leverOf(a *rule.Action) (lever, bool) {
 	normal := strconv.Itoa(normalLevel)
 	switch attribute := attributeOf(a.String()); attribute {
 	case putAttribute:

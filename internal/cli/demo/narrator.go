@@ -10,7 +10,7 @@ import (
 
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // narrator prints journal lines and alerts as the steps of a rescue. It is safe for concurrent use.
@@ -73,7 +73,7 @@ func (n *narrator) printAlert(q *playedQueue, a alert) {
 
 func (n *narrator) printEntry(qmgr string, e *journal.Entry) {
 	playing, q := n.inPlayground(e.Time), n.queueOf(e.Situation, e.Queue)
-	if q != nil && e.Edge == situations.EdgeOpen && e.Result == journal.Started {
+	if q != nil && e.Edge == rule.EdgeOpen && e.Result == journal.Started {
 		n.printCause(qmgr, q)
 	}
 	alters := q != nil && alteration(e) != ""

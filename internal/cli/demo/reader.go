@@ -5,13 +5,13 @@ import (
 	"errors"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
 // reader reads one queue on one queue manager.
 type reader struct {
-	conn   mqengine.Conn
+	conn   local.Conn
 	cancel context.CancelFunc
 	done   chan struct{} // closed after its last get
 	err    error         // set if a get failed before the reader was stopped
@@ -39,7 +39,7 @@ func startReader(ctx context.Context, c *cluster, qmgr, queue string, record fun
 }
 
 // read gets messages one at a time, each in its own unit of work. It records a body only after the commit.
-func read(ctx context.Context, conn mqengine.Conn, handle mqengine.Handle, record func(body string, at time.Time)) error {
+func read(ctx context.Context, conn local.Conn, handle local.Handle, record func(body string, at time.Time)) error {
 	gmo := mqi.GMO{
 		Options:      mqi.MQGMO_WAIT | mqi.MQGMO_SYNCPOINT | mqi.MQGMO_FAIL_IF_QUIESCING,
 		WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1,

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -16,11 +16,11 @@ const requestsInARow = 2
 
 // sender is the application that puts requests on putterQM at a steady rate.
 type sender struct {
-	conn    mqengine.Conn
-	handles []mqengine.Handle // of the played queues
-	gap     time.Duration     // between two requests
-	due     time.Time         // of the next request
-	sent    int               // in both outages
+	conn    local.Conn
+	handles []local.Handle // of the played queues
+	gap     time.Duration  // between two requests
+	due     time.Time      // of the next request
+	sent    int            // in both outages
 }
 
 // openSender opens the queues without a binding, so the cluster routes each request separately.
@@ -73,7 +73,7 @@ func (s *sender) nextBody() string {
 func (s *sender) turn() int { return (s.sent - 1) / requestsInARow % len(s.handles) }
 
 func (s *sender) put(ctx context.Context, body string) error {
-	msg := &mqengine.Message{MD: mqi.NewMD(), Body: []byte(body)}
+	msg := &local.Message{MD: mqi.NewMD(), Body: []byte(body)}
 	_, err := s.conn.Put(ctx, s.handles[s.turn()], msg, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT})
 	return err
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/object"
 	"github.com/situationd/situationd/mqengine/qmgr"
@@ -159,7 +159,7 @@ func (r *dmpmqcfgRun) run(ctx context.Context, data string) error {
 }
 
 // dump writes the definitions of one type whose names match a pattern.
-func (r *dmpmqcfgRun) dump(ctx context.Context, conn mqengine.Conn, p dumpPart, pattern string, out *dumpWriter) error {
+func (r *dmpmqcfgRun) dump(ctx context.Context, conn local.Conn, p dumpPart, pattern string, out *dumpWriter) error {
 	text := "DISPLAY " + p.noun
 	switch {
 	case p.noun == "QMGR" && pattern != "*":

@@ -11,6 +11,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 )
 
 // Time limits of endmqm.
@@ -76,7 +77,7 @@ func NewEndmqmCommand(env *cmdutil.Env) *cobra.Command {
 }
 
 // mode returns the kind of shutdown, and how long endmqm waits for it. 0 means no limit.
-func (r *endmqmRun) mode(cmd *cobra.Command) (mqengine.EndMode, time.Duration, error) {
+func (r *endmqmRun) mode(cmd *cobra.Command) (local.EndMode, time.Duration, error) {
 	asked := cmd.Flags().Changed("target")
 	modes := 0
 	for _, given := range []bool{r.controlled, r.wait, r.immediate, r.preemptive} {
@@ -86,13 +87,13 @@ func (r *endmqmRun) mode(cmd *cobra.Command) (mqengine.EndMode, time.Duration, e
 	}
 	switch {
 	case modes > 1:
-		return mqengine.EndMode{}, 0, cmdutil.Usagef("endmqm: -c, -w, -i and -p exclude each other")
+		return local.EndMode{}, 0, cmdutil.Usagef("endmqm: -c, -w, -i and -p exclude each other")
 	case asked && (r.seconds < 1 || r.seconds > endmqmSecondsMax):
-		return mqengine.EndMode{}, 0, cmdutil.Usagef("endmqm: -t takes a number of seconds from 1 to %d, not %d", endmqmSecondsMax, r.seconds)
+		return local.EndMode{}, 0, cmdutil.Usagef("endmqm: -t takes a number of seconds from 1 to %d, not %d", endmqmSecondsMax, r.seconds)
 	case r.timeout < 0:
-		return mqengine.EndMode{}, 0, cmdutil.Usagef("endmqm: --timeout is a duration above zero, not %v", r.timeout)
+		return local.EndMode{}, 0, cmdutil.Usagef("endmqm: --timeout is a duration above zero, not %v", r.timeout)
 	}
-	mode := mqengine.EndMode{Controlled: !r.immediate && !r.preemptive}
+	mode := local.EndMode{Controlled: !r.immediate && !r.preemptive}
 	if asked && !mode.Controlled {
 		fmt.Fprintln(r.env.Stderr, "endmqm: -t has no meaning with -i and -p: they do not wait for applications")
 	}

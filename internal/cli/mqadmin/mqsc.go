@@ -13,6 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/util/textfile"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -27,7 +28,7 @@ type mqscRun struct {
 	verify  bool
 	wait    int    // in seconds; 0 runs the commands on the connected queue manager
 	local   string // with wait: the queue manager to connect to
-	conn    mqengine.Conn
+	conn    local.Conn
 	remote  *mqengine.Remote
 	in      io.Reader
 	printer *mqsc.Printer

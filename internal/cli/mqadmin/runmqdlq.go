@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/deadletter"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
@@ -103,7 +103,7 @@ func report(e *cmdutil.Env, format string, args ...any) {
 }
 
 // deadQueue returns the name of the queue manager's dead-letter queue.
-func deadQueue(ctx context.Context, conn mqengine.Conn) (string, error) {
+func deadQueue(ctx context.Context, conn local.Conn) (string, error) {
 	cmd, err := mqsc.ParseCommand("DISPLAY QMGR DEADQ")
 	if err != nil {
 		return "", err

@@ -9,7 +9,7 @@ import (
 	"syscall"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 )
 
 // fileBatch is the number of messages that share one sync of the output file and one commit.
@@ -53,7 +53,7 @@ func (r *qRun) protectGets() {
 
 // getInBatch is get1, but it commits the open batch before a wait, a signal or an error.
 // A written message therefore neither stays uncommitted nor returns to the queue.
-func (r *qRun) getInBatch(ctx context.Context, options, wait, most int32) (*mqengine.Message, error) {
+func (r *qRun) getInBatch(ctx context.Context, options, wait, most int32) (*local.Message, error) {
 	if r.batch && r.unit > 0 {
 		if ctx.Err() == nil {
 			// A cancelled get might take a message that the commit would then remove unwritten.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/mqengine"
-	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/api"
 )
 
 // fakeOutput is a pipe, or with isFile a regular file. It has room for a number of messages.
@@ -67,12 +67,12 @@ func runOnQueue(ctx context.Context, t *testing.T, line string, out io.Writer, c
 	}
 	options, err := Parse(strings.Fields(line))
 	check(err)
-	conn, err := qm.Connect(t.Context(), qmgr.Appl{})
+	conn, err := qm.Connect(t.Context(), api.Appl{})
 	check(err)
 	r := &qRun{qOptions: options, env: &cmdutil.Env{Stdout: out, Stderr: io.Discard}, conn: conn, to: conn, qmgr: "QM1"}
 	runErr = r.run(ctx)
 	r.from = "Q"
-	r.conn, err = qm.Connect(t.Context(), qmgr.Appl{})
+	r.conn, err = qm.Connect(t.Context(), api.Appl{})
 	check(err)
 	depth, err = r.depth(t.Context())
 	check(errors.Join(err, r.conn.Disconnect(t.Context())))

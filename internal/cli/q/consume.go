@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -38,7 +38,7 @@ func (r *qRun) consume(ctx context.Context) error {
 }
 
 // write prints a message, or appends it to the file of -F.
-func (r *qRun) write(msg *mqengine.Message) error {
+func (r *qRun) write(msg *local.Message) error {
 	if r.sink == nil {
 		return r.print(msg)
 	}
@@ -47,13 +47,13 @@ func (r *qRun) write(msg *mqengine.Message) error {
 }
 
 // next gets or browses a message. It returns nil when there are no more.
-func (r *qRun) next(ctx context.Context) (*mqengine.Message, error) {
+func (r *qRun) next(ctx context.Context) (*local.Message, error) {
 	if r.sleep > 0 {
 		if err := r.pause(ctx, time.Duration(r.sleep)*time.Millisecond); err != nil {
 			return nil, err
 		}
 	}
-	var msg *mqengine.Message
+	var msg *local.Message
 	var err error
 	if r.filter != "" {
 		msg, err = r.search(ctx)
@@ -74,7 +74,7 @@ func (r *qRun) next(ctx context.Context) (*mqengine.Message, error) {
 }
 
 // get1 makes one MQGET on the input queue.
-func (r *qRun) get1(ctx context.Context, options, wait, most int32) (*mqengine.Message, error) {
+func (r *qRun) get1(ctx context.Context, options, wait, most int32) (*local.Message, error) {
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}

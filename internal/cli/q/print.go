@@ -9,7 +9,7 @@ import (
 	"strconv"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -17,7 +17,7 @@ import (
 const qSeparator = "--------------------------------------------------------------------------------\n"
 
 // print writes one message, with the details of -d and -v2, in a single write.
-func (r *qRun) print(msg *mqengine.Message) error {
+func (r *qRun) print(msg *local.Message) error {
 	if r.quiet {
 		return nil
 	}

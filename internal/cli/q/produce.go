@@ -14,7 +14,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/util/textfile"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -248,7 +248,7 @@ func (r *qRun) putBody(ctx context.Context, body []byte) error {
 	if r.put.msg == nil {
 		options = mqi.MQPMO_NEW_MSG_ID
 	}
-	res, err := r.putAll(ctx, &mqengine.Message{MD: md, Props: r.properties, Body: body}, options)
+	res, err := r.putAll(ctx, &local.Message{MD: md, Props: r.properties, Body: body}, options)
 	if err != nil {
 		return err
 	}

@@ -5,9 +5,9 @@ import (
 	"fmt"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // openOutputs opens the queues of -o and -O. For MQPUT1 it only records their names.
@@ -30,8 +30,8 @@ func (r *qRun) openOutputs(ctx context.Context) error {
 }
 
 // putAll puts a message to every output queue.
-func (r *qRun) putAll(ctx context.Context, msg *mqengine.Message, options int32) (qmgr.PutResult, error) {
-	var res qmgr.PutResult
+func (r *qRun) putAll(ctx context.Context, msg *local.Message, options int32) (api.PutResult, error) {
+	var res api.PutResult
 	for i := range r.outs {
 		pmo := mqi.PMO{
 			Options: options | r.quiescing(mqi.MQPMO_FAIL_IF_QUIESCING) | r.putSyncpoint(msg.MD.Persistence) | r.putContext(),
@@ -53,11 +53,11 @@ func (r *qRun) putAll(ctx context.Context, msg *mqengine.Message, options int32)
 	return res, nil
 }
 
-func (r *qRun) putOne(ctx context.Context, out *qOutput, msg *mqengine.Message, pmo mqi.PMO) (qmgr.PutResult, error) {
+func (r *qRun) putOne(ctx context.Context, out *qOutput, msg *local.Message, pmo mqi.PMO) (api.PutResult, error) {
 	if ctx.Err() != nil {
-		return qmgr.PutResult{}, ctx.Err()
+		return api.PutResult{}, ctx.Err()
 	}
-	var res qmgr.PutResult
+	var res api.PutResult
 	var err error
 	if r.put1 {
 		res, err = r.to.Put1(ctx, out.od, msg, pmo)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -20,17 +20,17 @@ import (
 type qRun struct {
 	*qOptions
 	env  *cmdutil.Env
-	conn mqengine.Conn // the connection for the input, or the only one
-	to   mqengine.Conn // the connection for the output; may be conn
-	qmgr string        // the name of conn's queue manager
-	in   mqengine.Handle
+	conn local.Conn // the connection for the input, or the only one
+	to   local.Conn // the connection for the output; may be conn
+	qmgr string     // the name of conn's queue manager
+	in   local.Handle
 	from string // resolved name of the input queue
 	outs []qOutput
 	sink io.Writer // the file of -F when getting
 	disk syncFile  // the regular file that receives the got messages, if any
 
-	replies    mqengine.Handle // -r+
-	replyQ     string          // the reply queue that messages name
+	replies    local.Handle // -r+
+	replyQ     string       // the reply queue that messages name
 	replyQMgr  string
 	properties []mqi.Property // the properties for new messages, from #p
 
@@ -47,7 +47,7 @@ type qRun struct {
 // qOutput is one output queue.
 type qOutput struct {
 	od     mqi.OD
-	handle mqengine.Handle
+	handle local.Handle
 	same   bool // it has the name of the input queue
 }
 
@@ -177,11 +177,11 @@ func (r *qRun) connect(ctx context.Context) error {
 
 // conns returns the connections, output first. The output commits first, so a crash between the two commits
 // duplicates a message instead of losing it.
-func (r *qRun) conns() []mqengine.Conn {
+func (r *qRun) conns() []local.Conn {
 	if r.to != r.conn {
-		return []mqengine.Conn{r.to, r.conn}
+		return []local.Conn{r.to, r.conn}
 	}
-	return []mqengine.Conn{r.conn}
+	return []local.Conn{r.conn}
 }
 
 func (r *qRun) work(ctx context.Context) error {

@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // qReplyWait is how long -r+ waits for a reply without -w, in milliseconds.
@@ -40,7 +40,7 @@ func (r *qRun) openReplyQueue(ctx context.Context) error {
 
 // await waits for the reply to a request, and prints it. It commits the request first, because no
 // server can see it before that.
-func (r *qRun) await(ctx context.Context, put qmgr.PutResult) error {
+func (r *qRun) await(ctx context.Context, put api.PutResult) error {
 	if err := r.flush(ctx); err != nil {
 		return err
 	}
@@ -69,12 +69,12 @@ func (r *qRun) await(ctx context.Context, put qmgr.PutResult) error {
 }
 
 // reply implements -e. It sends the message to its reply queue, in the same unit of work.
-func (r *qRun) reply(ctx context.Context, msg *mqengine.Message) error {
+func (r *qRun) reply(ctx context.Context, msg *local.Message) error {
 	if msg.MD.ReplyToQ == "" {
 		r.verbosef(1, "message %X names no reply queue", msg.MD.MsgId[:])
 		return nil
 	}
-	answer := &mqengine.Message{MD: msg.MD, Props: msg.Props, Body: msg.Body}
+	answer := &local.Message{MD: msg.MD, Props: msg.Props, Body: msg.Body}
 	md := &answer.MD
 	if r.echoQMgr {
 		md.ReplyToQ, md.ReplyToQMgr = "", r.qmgr

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -23,7 +23,7 @@ type qScan struct {
 }
 
 // search implements next for -h. It browses, and gets only the messages that contain the text.
-func (r *qRun) search(ctx context.Context) (*mqengine.Message, error) {
+func (r *qRun) search(ctx context.Context) (*local.Message, error) {
 	r.scan.newestAt = time.Now()
 	for {
 		msg, err := r.browseOn(ctx)
@@ -45,7 +45,7 @@ func (r *qRun) search(ctx context.Context) (*mqengine.Message, error) {
 }
 
 // browseOn browses the next message. A search that gets messages begins again at the end of the queue, until the wait is over.
-func (r *qRun) browseOn(ctx context.Context) (*mqengine.Message, error) {
+func (r *qRun) browseOn(ctx context.Context) (*local.Message, error) {
 	s := &r.scan
 	for {
 		options := mqi.MQGMO_BROWSE_NEXT

@@ -9,6 +9,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -26,7 +27,7 @@ func TestSearch_FindsAMessageThatReturnsBeforeItsCursor(t *testing.T) {
 		defer qm.Close()
 		check(qm.Put(ctx, "Q", []byte("order")))
 		check(qm.Put(ctx, "Q", []byte("other")))
-		holder, err := qm.Connect(ctx, mqengine.Appl{})
+		holder, err := qm.Connect(ctx, api.Appl{})
 		check(err)
 		h, _, err := holder.Open(ctx, mqi.OD{ObjectName: "Q"}, mqi.MQOO_INPUT_SHARED)
 		check(err)
@@ -36,7 +37,7 @@ func TestSearch_FindsAMessageThatReturnsBeforeItsCursor(t *testing.T) {
 
 		options, err := Parse(strings.Fields("-IQ -horder -w60"))
 		check(err)
-		conn, err := qm.Connect(ctx, mqengine.Appl{})
+		conn, err := qm.Connect(ctx, api.Appl{})
 		check(err)
 		began, foundAfter := time.Now(), time.Duration(0)
 		out := &fakeOutput{room: 9, onWrite: func() { foundAfter = time.Since(began) }}

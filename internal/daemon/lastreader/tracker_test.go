@@ -7,34 +7,34 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 var (
-	billing = situations.Reader{ApplTag: "billing", User: "pay", Host: "10.0.0.7"}
+	billing = formula.Reader{ApplTag: "billing", User: "pay", Host: "10.0.0.7"}
 	start   = time.Date(2026, 12, 1, 8, 0, 0, 0, time.UTC)
 )
 
-func sample(second int, rows ...situations.Row) *situations.Observation {
-	return &situations.Observation{At: start.Add(time.Duration(second) * time.Second), Complete: true, Rows: rows}
+func sample(second int, rows ...formula.Row) *formula.Observation {
+	return &formula.Observation{At: start.Add(time.Duration(second) * time.Second), Complete: true, Rows: rows}
 }
 
-func readBy(readers ...situations.Reader) situations.Row {
-	return situations.Row{Queue: "PAY", Readers: readers}
+func readBy(readers ...formula.Reader) formula.Row {
+	return formula.Row{Queue: "PAY", Readers: readers}
 }
 
 func TestTracker_FollowsSamples(t *testing.T) {
 	t.Parallel()
-	tracker, unnamed := New(), situations.Reader{}
+	tracker, unnamed := New(), formula.Reader{}
 	for second, step := range []struct {
-		row    situations.Row
-		reader situations.Reader
+		row    formula.Row
+		reader formula.Reader
 		seenAt int
 		open   bool
 	}{
 		{readBy(billing), billing, 0, true},
 		{readBy(unnamed), billing, 1, true}, // most samples of IBM MQ do not name the readers
-		{situations.Row{Queue: "PAY", Missing: []string{"IPPROCS"}}, billing, 1, true},
+		{formula.Row{Queue: "PAY", Missing: []string{"IPPROCS"}}, billing, 1, true},
 		{readBy(), billing, 1, false},
 		{readBy(), billing, 1, false},
 		{readBy(unnamed), unnamed, 5, true}, // this may be another application

@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // With hidepid=invisible the folder of process 1 is missing; with noaccess its files cannot be read.
@@ -22,7 +22,7 @@ func TestProcesses_HiddenOnesAreUnknown(t *testing.T) {
 		if err := os.Mkdir(filepath.Join(m.host.procRoot, folder), 0o755); err != nil {
 			t.Fatal(err)
 		}
-		m.Want(situations.Needs{Processes: true, Watched: []string{"reader"}}, nil)
+		m.Want(rule.Needs{Processes: true, Watched: []string{"reader"}}, nil)
 		for range 2 {
 			if s, _ := m.Measure(time.Now()); s.Processes != nil {
 				t.Errorf("%s: the processes are %v, want unknown", mode, s.Processes)

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/program"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Limits on a program's output.
@@ -131,7 +131,7 @@ func (r *itemReader) end() {
 }
 
 // once runs a program whose whole output is one sample.
-func (m *Meter) once(ctx context.Context, p *situations.Probe) ([]item, error) {
+func (m *Meter) once(ctx context.Context, p *rule.Probe) ([]item, error) {
 	var (
 		items []item
 		bad   error
@@ -154,7 +154,7 @@ func (m *Meter) once(ctx context.Context, p *situations.Probe) ([]item, error) {
 
 // stream runs a program that prints samples continuously, until it exits. If no sample arrives
 // within the timeout, every item becomes unknown and the program is restarted.
-func (m *Meter) stream(ctx context.Context, p *situations.Probe) error {
+func (m *Meter) stream(ctx context.Context, p *rule.Probe) error {
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	late := time.AfterFunc(p.Timeout, stop)
@@ -178,7 +178,7 @@ func (m *Meter) stream(ctx context.Context, p *situations.Probe) error {
 
 // run runs a probe's program and returns an error unless it exits with 0. The output goes to items,
 // unless that is nil.
-func (m *Meter) run(ctx context.Context, p *situations.Probe, limit time.Duration, items *itemReader) error {
+func (m *Meter) run(ctx context.Context, p *rule.Probe, limit time.Duration, items *itemReader) error {
 	what := program.Program{Args: p.Command, Timeout: limit, Attempt: "probe " + p.Name}
 	if items != nil {
 		what.Stdout = items

@@ -14,7 +14,8 @@ import (
 	"github.com/situationd/situationd/actions/program"
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Options of a Meter.
@@ -39,8 +40,8 @@ type Meter struct {
 	changed chan struct{}
 
 	mu      sync.Mutex
-	needs   situations.Needs
-	probes  []situations.Probe
+	needs   rule.Needs
+	probes  []rule.Probe
 	results map[string]*result
 	host    host
 	// draftHost serves MeasureDraft, so that a dry run does not change the period over which host measures the CPU.
@@ -62,7 +63,7 @@ func New(opt Options) *Meter {
 }
 
 // Want sets the measurements and probes that the active rules need.
-func (m *Meter) Want(needs situations.Needs, probes []situations.Probe) {
+func (m *Meter) Want(needs rule.Needs, probes []rule.Probe) {
 	m.mu.Lock()
 	m.needs, m.probes = needs, probes
 	m.mu.Unlock()
@@ -74,7 +75,7 @@ func (m *Meter) Want(needs situations.Needs, probes []situations.Probe) {
 
 // Measure returns the current measurements, and the rows of the hosts, processes and probes that
 // rules watch. It returns nil if no rule needs any.
-func (m *Meter) Measure(now time.Time) (*situations.Surroundings, []situations.Row) {
+func (m *Meter) Measure(now time.Time) (*formula.Surroundings, []formula.Row) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.measure(&m.host, &m.needs, m.probes, now)
@@ -82,7 +83,7 @@ func (m *Meter) Measure(now time.Time) (*situations.Surroundings, []situations.R
 
 // MeasureDraft is Measure for rules that are not loaded. It runs no probe, so only the probes that run already, with
 // the same settings, have a result. For the host's CPU it takes a second.
-func (m *Meter) MeasureDraft(ctx context.Context, needs *situations.Needs, probes []situations.Probe) (*situations.Surroundings, []situations.Row) {
+func (m *Meter) MeasureDraft(ctx context.Context, needs *rule.Needs, probes []rule.Probe) (*formula.Surroundings, []formula.Row) {
 	if needs.Host {
 		m.mu.Lock()
 		m.draftHost.restart(time.Now())
@@ -94,18 +95,18 @@ func (m *Meter) MeasureDraft(ctx context.Context, needs *situations.Needs, probe
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	running := slices.DeleteFunc(slices.Clone(probes), func(draft situations.Probe) bool {
-		return !slices.ContainsFunc(m.probes, func(p situations.Probe) bool { return same(&p, &draft) })
+	running := slices.DeleteFunc(slices.Clone(probes), func(draft rule.Probe) bool {
+		return !slices.ContainsFunc(m.probes, func(p rule.Probe) bool { return same(&p, &draft) })
 	})
 	return m.measure(&m.draftHost, needs, running, time.Now())
 }
 
-func (m *Meter) measure(h *host, n *situations.Needs, probes []situations.Probe, now time.Time) (*situations.Surroundings, []situations.Row) {
+func (m *Meter) measure(h *host, n *rule.Needs, probes []rule.Probe, now time.Time) (*formula.Surroundings, []formula.Row) {
 	if !n.Host && !n.Processes && len(probes) == 0 {
 		return nil, nil
 	}
-	out := &situations.Surroundings{Probes: map[string]situations.ProbeResult{}}
-	var rows []situations.Row
+	out := &formula.Surroundings{Probes: map[string]formula.ProbeResult{}}
+	var rows []formula.Row
 	if n.Host {
 		out.Host = h.use(now, m.opt.Folder)
 	}
@@ -126,7 +127,7 @@ func (m *Meter) measure(h *host, n *situations.Needs, probes []situations.Probe,
 	for i := range probes {
 		p := &probes[i]
 		if r := m.results[p.Name]; r != nil {
-			out.Probes[p.Name] = situations.ProbeResult{OK: r.ok, Reason: r.reason}
+			out.Probes[p.Name] = formula.ProbeResult{OK: r.ok, Reason: r.reason}
 			rows = append(rows, m.probeRows(p, r)...)
 		}
 	}
@@ -143,7 +144,7 @@ func (m *Meter) Run(ctx context.Context) {
 		wanted := m.probes
 		m.mu.Unlock()
 		for name, r := range running {
-			if !slices.ContainsFunc(wanted, func(p situations.Probe) bool { return same(&p, &r.probe) }) {
+			if !slices.ContainsFunc(wanted, func(p rule.Probe) bool { return same(&p, &r.probe) }) {
 				r.stop()
 				<-r.over
 				delete(running, name)
@@ -173,21 +174,21 @@ func (m *Meter) Run(ctx context.Context) {
 
 // running is a probe whose goroutine has been started.
 type running struct {
-	probe situations.Probe
+	probe rule.Probe
 	stop  context.CancelFunc
 	over  chan struct{}
 }
 
-func newRunning(p situations.Probe, stop context.CancelFunc) running {
+func newRunning(p rule.Probe, stop context.CancelFunc) running {
 	return running{probe: p, stop: stop, over: make(chan struct{})}
 }
 
-func same(a, b *situations.Probe) bool {
+func same(a, b *rule.Probe) bool {
 	return a.Name == b.Name && a.HTTP == b.HTTP && a.TCP == b.TCP && slices.Equal(a.Command, b.Command) && a.Items == b.Items && a.Every == b.Every && a.Timeout == b.Timeout
 }
 
 // repeat runs one probe at its interval.
-func (m *Meter) repeat(ctx context.Context, p *situations.Probe) {
+func (m *Meter) repeat(ctx context.Context, p *rule.Probe) {
 	tick := time.NewTicker(p.Every)
 	defer tick.Stop()
 	for {
@@ -207,7 +208,7 @@ func (m *Meter) repeat(ctx context.Context, p *situations.Probe) {
 }
 
 // note stores the result of a probe, and logs when it starts to fail or recovers.
-func (m *Meter) note(p *situations.Probe, now *result) {
+func (m *Meter) note(p *rule.Probe, now *result) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	before := m.results[p.Name]

@@ -19,7 +19,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions/program"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // programs is a fake program runner. The first argument of a program determines its output or exit status.
@@ -44,7 +45,7 @@ func (programs) Run(_ context.Context, p program.Program, _ func(program.Process
 }
 
 // measured polls Measure until its result satisfies ok, and returns that result.
-func measured(t *testing.T, m *Meter, ok func(*situations.Surroundings) bool) *situations.Surroundings {
+func measured(t *testing.T, m *Meter, ok func(*formula.Surroundings) bool) *formula.Surroundings {
 	t.Helper()
 	deadline := time.After(20 * time.Second)
 	tick := time.NewTicker(5 * time.Millisecond)
@@ -84,18 +85,18 @@ func TestMeter_Probes(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	over := make(chan struct{})
 	go func() { defer close(over); m.Run(ctx) }()
-	probe := func(name string, p situations.Probe) situations.Probe {
+	probe := func(name string, p rule.Probe) rule.Probe {
 		p.Name, p.Every, p.Timeout = name, 10*time.Millisecond, time.Minute
 		return p
 	}
-	all := []situations.Probe{
-		probe("http", situations.Probe{HTTP: server.URL + "/health"}),
-		probe("open", situations.Probe{TCP: port.Addr().String()}), probe("closed", situations.Probe{TCP: client.LocalAddr().String()}),
-		probe("good", situations.Probe{Command: []string{"check", "works"}}), probe("bad", situations.Probe{Command: []string{"check", "fails"}}),
-		probe("forbidden", situations.Probe{Command: []string{"forbidden", ""}}),
+	all := []rule.Probe{
+		probe("http", rule.Probe{HTTP: server.URL + "/health"}),
+		probe("open", rule.Probe{TCP: port.Addr().String()}), probe("closed", rule.Probe{TCP: client.LocalAddr().String()}),
+		probe("good", rule.Probe{Command: []string{"check", "works"}}), probe("bad", rule.Probe{Command: []string{"check", "fails"}}),
+		probe("forbidden", rule.Probe{Command: []string{"forbidden", ""}}),
 	}
-	m.Want(situations.Needs{}, all)
-	s := measured(t, m, func(s *situations.Surroundings) bool { return len(s.Probes) == 5 })
+	m.Want(rule.Needs{}, all)
+	s := measured(t, m, func(s *formula.Surroundings) bool { return len(s.Probes) == 5 })
 	for name, ok := range map[string]bool{"http": true, "open": true, "closed": false, "good": true, "bad": false} {
 		if s.Probes[name].OK != ok {
 			t.Errorf("%s: %+v", name, s.Probes[name])
@@ -105,14 +106,14 @@ func TestMeter_Probes(t *testing.T) {
 		t.Errorf("a program that fails: %q", reason)
 	}
 	code.Store(http.StatusFound) // a redirection to a login
-	s = measured(t, m, func(s *situations.Surroundings) bool { return !s.Probes["http"].OK })
+	s = measured(t, m, func(s *formula.Surroundings) bool { return !s.Probes["http"].OK })
 	if reason := s.Probes["http"].Reason; !strings.Contains(reason, "302") {
 		t.Errorf("a redirection: %q", reason)
 	}
 	// After the rules change, the results of probes that are no longer needed are dropped.
-	m.Want(situations.Needs{}, all[1:2])
-	measured(t, m, func(s *situations.Surroundings) bool { return len(s.Probes) == 1 })
-	m.Want(situations.Needs{}, nil)
+	m.Want(rule.Needs{}, all[1:2])
+	measured(t, m, func(s *formula.Surroundings) bool { return len(s.Probes) == 1 })
+	m.Want(rule.Needs{}, nil)
 	stop()
 	<-over
 	if s, rows := m.Measure(time.Now()); s != nil || rows != nil {
@@ -127,7 +128,7 @@ func TestMeter_Host(t *testing.T) {
 	}
 	m := New(Options{Folder: t.TempDir(), Logger: hclog.NewNullLogger()})
 	m.host.ownPID = -1 // the program below is a child of this test
-	m.Want(situations.Needs{Host: true, Processes: true}, nil)
+	m.Want(rule.Needs{Host: true, Processes: true}, nil)
 	name := filepath.Join(t.TempDir(), "orders-reader")
 	sleep, err := exec.LookPath("sleep")
 	if err != nil {
@@ -140,7 +141,7 @@ func TestMeter_Host(t *testing.T) {
 	if err := app.Start(); err != nil {
 		t.Fatal(err)
 	}
-	count := func(s *situations.Surroundings) (n int) {
+	count := func(s *formula.Surroundings) (n int) {
 		for _, p := range s.Processes {
 			if p.Name == "orders-reader" && p.Command == name+" 1000" {
 				n++
@@ -148,14 +149,14 @@ func TestMeter_Host(t *testing.T) {
 		}
 		return n
 	}
-	s := measured(t, m, func(s *situations.Surroundings) bool { return s.Host != nil && count(s) == 1 })
+	s := measured(t, m, func(s *formula.Surroundings) bool { return s.Host != nil && count(s) == 1 })
 	if h := s.Host; h.CPU < 0 || h.CPU > 100 || h.Memory <= 0 || h.Memory >= 100 || h.Disk < 0 || h.Disk > 100 {
 		t.Errorf("host %+v", h)
 	}
 	if err := app.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	measured(t, m, func(s *situations.Surroundings) bool { return count(s) == 0 }) // a zombie process does not count
+	measured(t, m, func(s *formula.Surroundings) bool { return count(s) == 0 }) // a zombie process does not count
 	_ = app.Wait()
 }
 
@@ -173,7 +174,7 @@ func TestItems(t *testing.T) {
 		`{"item":"` + strings.Repeat("x", maxLine) + "\"}\n": "a line is longer than 65536 bytes",
 	} {
 		m := New(Options{Programs: programs{}, Logger: hclog.NewNullLogger()})
-		items, err := m.once(t.Context(), &situations.Probe{Name: "p", Command: []string{"print", text}, Timeout: time.Second})
+		items, err := m.once(t.Context(), &rule.Probe{Name: "p", Command: []string{"print", text}, Timeout: time.Second})
 		got := []string{}
 		for _, i := range items {
 			depth := ""

@@ -11,7 +11,7 @@ import (
 
 	"github.com/situationd/situationd/internal/config/httpconfig"
 	"github.com/situationd/situationd/internal/util/redact"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // maxBody limits how much of a response body is read. The body is read only to detect a truncated response.
@@ -33,7 +33,7 @@ func newResult(err error, items []item, took time.Duration) *result {
 }
 
 // make runs a probe once. It returns nil if the probe could not run, or if its result is already stored.
-func (m *Meter) make(ctx context.Context, p *situations.Probe) *result {
+func (m *Meter) make(ctx context.Context, p *rule.Probe) *result {
 	began := time.Now()
 	var (
 		items []item
@@ -107,7 +107,7 @@ func connect(ctx context.Context, address string) error {
 }
 
 // refused logs once why a program may not be run.
-func (m *Meter) refused(p *situations.Probe, err error) {
+func (m *Meter) refused(p *rule.Probe, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if text := err.Error(); m.refusals[p.Name] != text {

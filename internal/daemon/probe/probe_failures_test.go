@@ -14,7 +14,9 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions/program"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // fakeProgram prints one valid sample and then returns Ended. If hangs is set, it first waits for ctx to end.
@@ -49,7 +51,7 @@ func TestProbe_ProgramFails_IsFailed(t *testing.T) {
 	} {
 		for _, items := range []string{"", "once", "stream"} {
 			m := New(Options{Programs: fakeProgram{Ended: ended}, Logger: hclog.NewNullLogger()})
-			r := m.make(t.Context(), &situations.Probe{Name: "p", Command: []string{"check"}, Items: items, Timeout: time.Hour})
+			r := m.make(t.Context(), &rule.Probe{Name: "p", Command: []string{"check"}, Items: items, Timeout: time.Hour})
 			if r == nil || r.ok || len(r.items) > 0 || !strings.Contains(r.reason, want) {
 				t.Errorf("items %q: %+v, want %q", items, r, want)
 			}
@@ -60,7 +62,7 @@ func TestProbe_ProgramFails_IsFailed(t *testing.T) {
 // When a stream stops, its items become unknown. They are not treated as deleted.
 func TestProbe_StreamStops_ItemsAreUnknown(t *testing.T) {
 	t.Parallel()
-	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte(`version: 3
+	rules, problems := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(`version: 3
 defaults: {sample: 5m, for: 1 sample}
 probes: [{name: p, command: [/opt/check], items: stream, timeout: 10s}]
 situations: [{name: S, watch: {probe: p}, formula: RESULT == "FAILED", severity: minor}]
@@ -71,7 +73,7 @@ situations: [{name: S, watch: {probe: p}, formula: RESULT == "FAILED", severity:
 	synctest.Test(t, func(t *testing.T) {
 		for want, e := range map[string]fakeProgram{"the program ended": {}, "no sample within 10s": {Ended: program.Ended{Killed: true}, hangs: true}} {
 			m, p := New(Options{Programs: e, Logger: hclog.NewNullLogger()}), &rules.Probes[0]
-			m.Want(situations.Needs{}, rules.Probes)
+			m.Want(rule.Needs{}, rules.Probes)
 			m.note(p, m.make(t.Context(), p))
 			s, rows := m.Measure(time.Now())
 			if r := s.Probes["p"]; r.OK || r.Reason != want || len(rows) != 1 || rows[0].Env != nil {
@@ -102,7 +104,7 @@ func TestProbe_HTTPFails_IsFailed(t *testing.T) {
 	for path, want := range map[string]string{
 		"/closed": "EOF", "/cut": "unexpected EOF", "/moved": "302", "/sick": "503", "/%zz": "invalid URL", "/silent": "no answer within 1ms",
 	} {
-		p := &situations.Probe{Name: "p", HTTP: server.URL + path, Timeout: time.Minute}
+		p := &rule.Probe{Name: "p", HTTP: server.URL + path, Timeout: time.Minute}
 		if path == "/silent" {
 			p.Timeout = time.Millisecond
 		}
@@ -117,7 +119,7 @@ func TestProbe_HTTPFails_IsFailed(t *testing.T) {
 func TestProbe_ServerAcceptsNoMoreClients_IsFailed(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer server.Close()
-	m, p := New(Options{Logger: hclog.NewNullLogger()}), &situations.Probe{Name: "p", HTTP: server.URL + "/health?key=SECRET", Timeout: time.Minute}
+	m, p := New(Options{Logger: hclog.NewNullLogger()}), &rule.Probe{Name: "p", HTTP: server.URL + "/health?key=SECRET", Timeout: time.Minute}
 	if r := m.make(t.Context(), p); !r.ok {
 		t.Fatal(r.reason)
 	}

@@ -5,11 +5,12 @@ import (
 	"os"
 	"time"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // hostRow returns the row for the daemon's host.
-func hostRow(qmgr string, use *situations.Host) situations.Row {
+func hostRow(qmgr string, use *formula.Host) formula.Row {
 	name, err := os.Hostname()
 	if err != nil || name == "" {
 		name = "localhost"
@@ -20,14 +21,14 @@ func hostRow(qmgr string, use *situations.Host) situations.Row {
 		values["MEMORY"] = use.Memory
 		values["DISK"] = use.Disk
 	}
-	return situations.NewRow(situations.GroupHost, name, values)
+	return formula.NewRow(formula.GroupHost, name, values)
 }
 
 // processRow returns one row for all processes that match a name or pattern.
-func processRow(qmgr, name string, all []situations.Process, now time.Time) situations.Row {
+func processRow(qmgr, name string, all []formula.Process, now time.Time) formula.Row {
 	values := map[string]any{"PROCESS": name, "QMGR": qmgr}
 	if all == nil {
-		return situations.NewRow(situations.GroupProcess, name, values)
+		return formula.NewRow(formula.GroupProcess, name, values)
 	}
 	count := 0
 	var memory int64
@@ -45,19 +46,19 @@ func processRow(qmgr, name string, all []situations.Process, now time.Time) situ
 	if count > 0 {
 		values["UPTIME"] = max(0, int(now.Sub(youngest).Seconds()))
 	}
-	return situations.NewRow(situations.GroupProcess, name, values)
+	return formula.NewRow(formula.GroupProcess, name, values)
 }
 
 // probeRows returns a row for each item of a probe, or a single row for a probe without items.
-func (m *Meter) probeRows(p *situations.Probe, r *result) []situations.Row {
+func (m *Meter) probeRows(p *rule.Probe, r *result) []formula.Row {
 	own := map[string]any{"PROBE": p.Name, "QMGR": m.opt.QMgr, "ITEM": "", "RESULT": "FAILED", "TIME": int(r.took.Milliseconds())}
 	if r.ok {
 		own["RESULT"] = "OK"
 	}
 	if p.Items == "" {
-		return []situations.Row{p.Row("", own)}
+		return []formula.Row{p.Row("", own)}
 	}
-	rows := make([]situations.Row, 0, len(r.items))
+	rows := make([]formula.Row, 0, len(r.items))
 	for _, it := range r.items {
 		if !r.ok { // the last printed values are out of date
 			row := p.Row(it.name, nil)

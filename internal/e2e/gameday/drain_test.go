@@ -18,7 +18,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/ops/drain"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -117,7 +117,7 @@ func (p *play) sendLocally(ctx context.Context, in *instance, options int32) {
 	calls := context.WithoutCancel(ctx)
 	ctx, cancel := in.whileUp(ctx)
 	defer cancel()
-	_ = in.session(calls, "local", func(conn mqengine.Conn) error { // it ends with its queue manager
+	_ = in.session(calls, "local", func(conn local.Conn) error { // it ends with its queue manager
 		h, _, err := conn.Open(calls, mqi.OD{ObjectName: p.site.queue(0)}, mqi.MQOO_OUTPUT|options)
 		for err == nil && pause(ctx, time.Second+7*time.Millisecond) {
 			p.request(calls, conn, h)
@@ -287,7 +287,7 @@ func TestDrain_SafeToStopIsTrue(t *testing.T) {
 
 // leversOf returns SUSPEND of an instance, and CLWLPRTY and CLWLUSEQ of its first queue.
 func (p *play) leversOf(in *instance) (values string) {
-	p.check(in.session(p.ctx, "runmqsc", func(conn mqengine.Conn) error {
+	p.check(in.session(p.ctx, "runmqsc", func(conn local.Conn) error {
 		member, err := command(p.ctx, conn, "DISPLAY CLUSQMGR(%s) SUSPEND", in.name)
 		if err != nil {
 			return err

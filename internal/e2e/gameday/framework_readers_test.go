@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -35,7 +35,7 @@ var (
 )
 
 // receive gets a message under syncpoint. It returns nil if none comes in time.
-func (in input) receive(ctx context.Context, wait time.Duration) (*mqengine.Message, error) {
+func (in input) receive(ctx context.Context, wait time.Duration) (*local.Message, error) {
 	options := mqi.GMO{Options: mqi.MQGMO_SYNCPOINT | mqi.MQGMO_WAIT, WaitInterval: int32(wait.Milliseconds()), MaxLength: -1}
 	msg, err := in.conn.Get(ctx, in.handle, mqi.NewMD(), options)
 	if errors.Is(err, mqi.MQRC_NO_MSG_AVAILABLE) {
@@ -133,7 +133,7 @@ func takeBatches(ctx context.Context, t *thread) error {
 
 // takeBatch waits for one message, and commits it together with those that wait behind it.
 func (t *thread) takeBatch(ctx context.Context, in input) error {
-	var batch []*mqengine.Message
+	var batch []*local.Message
 	for wait := 2 * time.Second; len(batch) < largestBatch; wait = 0 {
 		msg, err := in.receive(ctx, wait)
 		if msg == nil && len(batch) == 0 {

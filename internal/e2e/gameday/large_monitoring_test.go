@@ -14,9 +14,11 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/ops/replay"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // slowReply makes a queue manager as slow as one of five times its size, for a fifth of the processor time.
@@ -50,9 +52,9 @@ func (m monitored) metrics() string {
 }
 
 func (m monitored) fill(queue string, n int) {
-	m.check(m.in.session(m.ctx, "filler", func(conn mqengine.Conn) (err error) {
+	m.check(m.in.session(m.ctx, "filler", func(conn local.Conn) (err error) {
 		for i := 0; i < n && err == nil; i++ {
-			_, err = conn.Put1(m.ctx, mqi.OD{ObjectName: queue}, &mqengine.Message{MD: mqi.NewMD()}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT})
+			_, err = conn.Put1(m.ctx, mqi.OD{ObjectName: queue}, &local.Message{MD: mqi.NewMD()}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT})
 		}
 		return err
 	}))
@@ -181,7 +183,7 @@ func TestLarge_EachReadingCountsOnce(t *testing.T) {
 		m.wantOnlyShortCommands()
 	})
 	own, _ := asProtect.rules(site{}.withDefaults())
-	set, _ := situations.Load(situations.File{Name: "more.yaml", Data: []byte(text)}, situations.File{Name: "rules.yaml", Data: []byte(own)})
+	set, _ := rulefile.Load(yamlfile.File{Name: "more.yaml", Data: []byte(text)}, yamlfile.File{Name: "rules.yaml", Data: []byte(own)})
 	replayer, decided := situations.NewReplay("QM2", set), 0
 	err := replay.Read(dir, "QM2", time.Unix(0, 0), time.Now(), func(r *replay.Record) error {
 		decisions, err := replayer.Step(&r.Sampled)
@@ -303,7 +305,7 @@ func TestLarge_ManyWritersDelayNoRescue(t *testing.T) {
 	slowtest.Mark(t)
 	onLargeSite(t, largeqm.Shape{ReplyTime: largeqm.ReplyTime}, monitoring{}, func(m monitored) {
 		m.check(m.in.run(m.ctx, "ALTER QMGR MAXHANDS(9999)"))
-		m.putLocally(m.in, 1, func(conn mqengine.Conn, _ mqengine.Handle) {
+		m.putLocally(m.in, 1, func(conn local.Conn, _ local.Handle) {
 			for range 2000 {
 				_, _, err := conn.Open(m.ctx, mqi.OD{ObjectName: m.site.queue(0), ObjectQMgrName: m.in.name}, mqi.MQOO_OUTPUT)
 				m.check(err)

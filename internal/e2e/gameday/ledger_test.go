@@ -7,7 +7,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 )
 
 // request is one message that the sender put, or tried to.
@@ -97,7 +97,7 @@ func (l *ledger) add(effort float64) int {
 }
 
 // preload records a message that is not a request, unless no reader asks for it.
-func (l *ledger) preload(msg *mqengine.Message, qmgr string) {
+func (l *ledger) preload(msg *local.Message, qmgr string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if msg.MD.CorrelId == requestID {
@@ -121,14 +121,14 @@ func (l *ledger) update(n int, change func(*request)) {
 }
 
 // mark applies change to the record of a request. It ignores preloaded messages, which are not requests.
-func (l *ledger) mark(msg *mqengine.Message, change func(*request)) {
+func (l *ledger) mark(msg *local.Message, change func(*request)) {
 	if n, isRequest := requestNumber(msg); isRequest {
 		l.update(n, change)
 	}
 }
 
 // take records a get, and returns the effort of the message.
-func (l *ledger) take(msg *mqengine.Message, byHealthyReader bool) float64 {
+func (l *ledger) take(msg *local.Message, byHealthyReader bool) float64 {
 	effort := 1.0
 	l.mark(msg, func(r *request) {
 		effort = r.effort
@@ -140,21 +140,21 @@ func (l *ledger) take(msg *mqengine.Message, byHealthyReader bool) float64 {
 }
 
 // hold records that a reader hangs with a message in its hand.
-func (l *ledger) hold(msg *mqengine.Message) {
+func (l *ledger) hold(msg *local.Message) {
 	l.mark(msg, func(r *request) {
 		r.held = true
 		r.taken = time.Time{}
 	})
 }
 
-func (l *ledger) backOut(msg *mqengine.Message) {
+func (l *ledger) backOut(msg *local.Message) {
 	l.mark(msg, func(r *request) {
 		r.backedOut = true
 		r.taken = time.Time{}
 	})
 }
 
-func (l *ledger) read(msg *mqengine.Message, got time.Time, qmgr string) {
+func (l *ledger) read(msg *local.Message, got time.Time, qmgr string) {
 	if _, isRequest := requestNumber(msg); !isRequest {
 		l.readPreloaded()
 	}

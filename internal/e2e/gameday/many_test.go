@@ -11,7 +11,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -84,8 +85,8 @@ func serverOutage(t *testing.T, queues, messages int) (out, back time.Duration) 
 }
 
 // openAll opens every queue of an instance for input, and puts messages that it never gets.
-func (p *play) openAll(in *instance, messages int) mqengine.Conn {
-	conn, err := in.connect(p.ctx, mqengine.Appl{Tag: "server", PID: 1})
+func (p *play) openAll(in *instance, messages int) local.Conn {
+	conn, err := in.connect(p.ctx, api.Appl{Tag: "server", PID: 1})
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -94,7 +95,7 @@ func (p *play) openAll(in *instance, messages int) mqengine.Conn {
 		_, _, err := conn.Open(p.ctx, od, mqi.MQOO_INPUT_SHARED)
 		p.check(err)
 		for range messages {
-			msg := &mqengine.Message{MD: mqi.NewMD(), Body: []byte("request")}
+			msg := &local.Message{MD: mqi.NewMD(), Body: []byte("request")}
 			msg.MD.Persistence = mqi.MQPER_PERSISTENT
 			_, err := conn.Put1(p.ctx, od, msg, mqi.PMO{})
 			p.check(err)

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/redistribute"
@@ -51,7 +51,7 @@ func amqsclm(interval time.Duration) func(context.Context, *play, *instance) {
 	return func(ctx context.Context, p *play, at *instance) {
 		for pause(ctx, clmStartDelay) {
 			// An error means that the queue manager is down.
-			_ = at.session(ctx, "amqsclm", func(conn mqengine.Conn) error {
+			_ = at.session(ctx, "amqsclm", func(conn local.Conn) error {
 				tick := time.NewTicker(interval)
 				defer tick.Stop()
 				for {
@@ -71,7 +71,7 @@ func amqsclm(interval time.Duration) func(context.Context, *play, *instance) {
 	}
 }
 
-func clmPoll(ctx context.Context, p *play, at *instance, conn mqengine.Conn) error {
+func clmPoll(ctx context.Context, p *play, at *instance, conn local.Conn) error {
 	queues, err := at.queues(ctx)
 	if err != nil || p.site.alias { // it looks at local queues only
 		return err
@@ -105,7 +105,7 @@ func clmPoll(ctx context.Context, p *play, at *instance, conn mqengine.Conn) err
 }
 
 // clmMove moves messages if another instance has a priority above 0.
-func clmMove(ctx context.Context, p *play, at *instance, conn mqengine.Conn, queue string, depth int) error {
+func clmMove(ctx context.Context, p *play, at *instance, conn local.Conn, queue string, depth int) error {
 	instances, err := command(ctx, conn, "DISPLAY QCLUSTER(%s) CLWLPRTY CLUSQMGR", queue)
 	active := func(r mqsc.Response) bool { return r.Value("CLUSQMGR") != at.name && number(r, "CLWLPRTY") > 0 }
 	if !slices.ContainsFunc(instances, active) {
@@ -127,12 +127,12 @@ func watchIdeally(ctx context.Context, p *play, at *instance) {
 		if !slices.Contains(lowered, true) && !slices.ContainsFunc(at.readers, func(r *reader) bool { return !r.healthy() }) {
 			continue
 		}
-		queues := map[*instance]map[string]mqengine.QueueStatus{}
+		queues := map[*instance]map[string]local.QueueStatus{}
 		for _, in := range p.instances {
 			queues[in], _ = in.queues(ctx) // a queue manager that is down has no queues
 		}
 		// An error means that the queue manager is down.
-		_ = at.session(ctx, "ideal", func(conn mqengine.Conn) (err error) {
+		_ = at.session(ctx, "ideal", func(conn local.Conn) (err error) {
 			for i, r := range at.readers {
 				target := slices.IndexFunc(p.instances, func(in *instance) bool {
 					q, up := queues[in][r.queue]
@@ -158,7 +158,7 @@ func watchIdeally(ctx context.Context, p *play, at *instance) {
 	}
 }
 
-func (p *play) setPriority(ctx context.Context, conn mqengine.Conn, queue, priority int) error {
+func (p *play) setPriority(ctx context.Context, conn local.Conn, queue, priority int) error {
 	useQ := "CLWLUSEQ(QMGR)"
 	if p.site.alias {
 		useQ = ""
@@ -177,7 +177,7 @@ type moveCost struct{ message, commit time.Duration }
 
 // requeue gets up to limit messages and puts them to the queue to. It stops at the first message that would be
 // routed back to this queue manager.
-func (p *play) requeue(ctx context.Context, conn mqengine.Conn, from string, to mqi.OD, limit int, cost moveCost) error {
+func (p *play) requeue(ctx context.Context, conn local.Conn, from string, to mqi.OD, limit int, cost moveCost) error {
 	in, _, err := conn.Open(ctx, mqi.OD{ObjectName: from}, mqi.MQOO_INPUT_SHARED)
 	if err != nil {
 		return err

@@ -13,7 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -116,7 +116,7 @@ func (d *day) sendAndReopen(ctx context.Context, p *play) {
 		from = p.instances[0].member
 	}
 	for pause(ctx, 2*p.site.every+time.Microsecond) { // never at the instant of an event
-		_ = from.session(calls, "sender", func(conn mqengine.Conn) error {
+		_ = from.session(calls, "sender", func(conn local.Conn) error {
 			h, _, _ := conn.Open(calls, mqi.OD{ObjectName: p.site.queue(0)}, mqi.MQOO_OUTPUT) // the put then fails too
 			p.request(calls, conn, h)
 			return nil
@@ -169,7 +169,7 @@ func (d *day) look(p *play) look {
 }
 
 func (p *play) hasStoppedChannel(m *member) (found bool) {
-	_ = m.session(p.ctx, "observer", func(conn mqengine.Conn) error { // a member that is down has no channels
+	_ = m.session(p.ctx, "observer", func(conn local.Conn) error { // a member that is down has no channels
 		rows, err := command(p.ctx, conn, "DISPLAY CHSTATUS(*)")
 		for _, row := range rows {
 			found = found || slices.Contains([]string{"STOPPED", "PAUSED"}, row.Value("STATUS"))

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -24,14 +24,14 @@ const (
 // requestID is the CorrelId of all requests. Readers select by it, so they never get any other message.
 var requestID = mqi.MsgId{'P', 'A', 'Y'}
 
-func newMessage(correlID mqi.MsgId, body string) *mqengine.Message {
+func newMessage(correlID mqi.MsgId, body string) *local.Message {
 	md := mqi.NewMD()
 	md.CorrelId, md.Persistence = correlID, mqi.MQPER_PERSISTENT
-	return &mqengine.Message{MD: md, Body: []byte(body)}
+	return &local.Message{MD: md, Body: []byte(body)}
 }
 
 // requestNumber returns the number at the end of a request, which may follow a dead-letter header.
-func requestNumber(msg *mqengine.Message) (n int, isRequest bool) {
+func requestNumber(msg *local.Message) (n int, isRequest bool) {
 	n, err := strconv.Atoi(string(msg.Body[bytes.LastIndexByte(msg.Body, '#')+1:]))
 	return n, err == nil
 }
@@ -61,12 +61,12 @@ func (p *play) send(ctx context.Context) {
 	// A put is never cancelled: its result must be known.
 	calls, s := context.WithoutCancel(ctx), &p.sender
 	next := time.Now().Add(time.Duration(s.random.Int64N(int64(p.site.every))))
-	p.check(p.gateway.session(ctx, "sender", func(conn mqengine.Conn) error {
+	p.check(p.gateway.session(ctx, "sender", func(conn local.Conn) error {
 		options := mqi.MQOO_OUTPUT
 		if p.site.bound {
 			options |= mqi.MQOO_BIND_ON_OPEN
 		}
-		handles := make([]mqengine.Handle, p.site.queues)
+		handles := make([]local.Handle, p.site.queues)
 		for i := range handles {
 			var err error
 			if handles[i], _, err = conn.Open(calls, mqi.OD{ObjectName: p.site.queue(i)}, options); err != nil {
@@ -106,7 +106,7 @@ func (p *play) awaitArrival(ctx context.Context, due time.Time) bool {
 }
 
 // request puts one request and records it. A put that fails is not repeated.
-func (p *play) request(ctx context.Context, conn mqengine.Conn, queue mqengine.Handle) {
+func (p *play) request(ctx context.Context, conn local.Conn, queue local.Handle) {
 	effort, urgent := p.sender.drawTraits(p.site)
 	n := p.ledger.add(effort)
 	msg := newMessage(requestID, "#"+strconv.Itoa(n))

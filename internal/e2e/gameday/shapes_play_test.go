@@ -10,7 +10,7 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/transport"
 )
@@ -224,8 +224,8 @@ func (p *shapePlay) sendRound(ph phase) {
 
 func (p *shapePlay) put(ph phase, from string) {
 	j := journey{phase: ph, from: from}
-	p.check(p.byName[from].session(p.ctx, "sender", func(conn mqengine.Conn) error {
-		var h mqengine.Handle
+	p.check(p.byName[from].session(p.ctx, "sender", func(conn local.Conn) error {
+		var h local.Handle
 		h, _, j.failure = conn.Open(p.ctx, mqi.OD{ObjectName: shapeQueue}, mqi.MQOO_OUTPUT)
 		p.putThrough(conn, h, j)
 		return nil
@@ -234,7 +234,7 @@ func (p *shapePlay) put(ph phase, from string) {
 }
 
 // putThrough records a journey, and puts its message unless the open has failed.
-func (p *shapePlay) putThrough(conn mqengine.Conn, h mqengine.Handle, j journey) { //nolint:gocritic // it stores a copy
+func (p *shapePlay) putThrough(conn local.Conn, h local.Handle, j journey) { //nolint:gocritic // it stores a copy
 	j.put = time.Now()
 	p.mu.Lock()
 	msg := newMessage(requestID, fmt.Sprint("#", len(p.journeys)))
@@ -252,7 +252,7 @@ func (p *shapePlay) putThrough(conn mqengine.Conn, h mqengine.Handle, j journey)
 	}
 }
 
-func (p *shapePlay) note(msg *mqengine.Message, change func(*journey)) {
+func (p *shapePlay) note(msg *local.Message, change func(*journey)) {
 	if n, isRequest := requestNumber(msg); isRequest {
 		p.mu.Lock()
 		defer p.mu.Unlock()
@@ -262,10 +262,10 @@ func (p *shapePlay) note(msg *mqengine.Message, change func(*journey)) {
 
 // each passes the messages of a queue to a function, until ctx ends or a get without MQGMO_WAIT finds none.
 func (p *shapePlay) each(ctx context.Context, qmgr, queue string, open, get int32, change func(*journey)) {
-	err := p.byName[qmgr].session(ctx, "payments", func(conn mqengine.Conn) error {
+	err := p.byName[qmgr].session(ctx, "payments", func(conn local.Conn) error {
 		h, _, err := conn.Open(ctx, mqi.OD{ObjectName: queue}, open)
 		for err == nil {
-			var msg *mqengine.Message
+			var msg *local.Message
 			if msg, err = conn.Get(ctx, h, mqi.NewMD(), mqi.GMO{Options: get, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}); err == nil {
 				p.note(msg, change)
 			}

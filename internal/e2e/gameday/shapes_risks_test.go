@@ -8,7 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -115,8 +116,8 @@ func (s *shape) repository() string { return "FR" + strings.TrimPrefix(s.hosts[0
 // routedSender is the sender of risks.route.
 type routedSender struct {
 	qmgr    string
-	conn    mqengine.Conn
-	handles []mqengine.Handle
+	conn    local.Conn
+	handles []local.Handle
 }
 
 // openRoute opens the queue often enough that a handle is bound to each instance.
@@ -139,7 +140,7 @@ func (p *shapePlay) openRoute() {
 	case reopens, keepsOpen:
 	}
 	var err error
-	s.conn, err = p.byName[s.qmgr].connect(p.ctx, mqengine.Appl{Tag: "sender", PID: 2})
+	s.conn, err = p.byName[s.qmgr].connect(p.ctx, api.Appl{Tag: "sender", PID: 2})
 	p.check(err)
 	for range count {
 		if h, _, err := s.conn.Open(p.ctx, od, options); err == nil { // it fails if no instance takes puts
@@ -160,7 +161,7 @@ func (p *shapePlay) putRouted(ph phase) {
 // putMany puts messages in one instant, through one handle.
 func (p *shapePlay) putMany(ph phase, count int) {
 	from := p.repository()
-	p.check(p.byName[from].session(p.ctx, "sender", func(conn mqengine.Conn) error {
+	p.check(p.byName[from].session(p.ctx, "sender", func(conn local.Conn) error {
 		h, _, err := conn.Open(p.ctx, mqi.OD{ObjectName: shapeQueue}, mqi.MQOO_OUTPUT|mqi.MQOO_BIND_NOT_FIXED)
 		for i := 0; i < count && err == nil; i++ {
 			p.putThrough(conn, h, journey{phase: ph, from: from})
@@ -237,7 +238,7 @@ func (p *shapePlay) floodSize() int {
 
 // fill puts messages on the instance of a host, whatever the cluster would choose.
 func (p *shapePlay) fill(m *shapeMember, count int) {
-	p.check(p.byName[m.name].session(p.ctx, "sender", func(conn mqengine.Conn) error {
+	p.check(p.byName[m.name].session(p.ctx, "sender", func(conn local.Conn) error {
 		h, _, err := conn.Open(p.ctx, mqi.OD{ObjectName: m.localQueue()}, mqi.MQOO_OUTPUT|mqi.MQOO_BROWSE|mqi.MQOO_BIND_NOT_FIXED)
 		for i := 0; i < count && err == nil; i++ {
 			p.putThrough(conn, h, journey{phase: piledUp, from: m.name})
@@ -252,7 +253,7 @@ func (p *shapePlay) block(m *shapeMember) {
 		return
 	}
 	p.readers[m.name].start(p.ctx, func(ctx context.Context) {
-		p.check(p.byName[m.name].session(p.ctx, "payments", func(conn mqengine.Conn) error {
+		p.check(p.byName[m.name].session(p.ctx, "payments", func(conn local.Conn) error {
 			_, _, err := conn.Open(p.ctx, mqi.OD{ObjectName: m.localQueue()}, mqi.MQOO_INPUT_SHARED)
 			<-ctx.Done()
 			return err
@@ -262,7 +263,7 @@ func (p *shapePlay) block(m *shapeMember) {
 
 // failAll passes every message to the backout queue.
 func (p *shapePlay) failAll(ctx context.Context, m *shapeMember) {
-	p.check(p.byName[m.name].session(p.ctx, "payments", func(conn mqengine.Conn) error {
+	p.check(p.byName[m.name].session(p.ctx, "payments", func(conn local.Conn) error {
 		h, _, err := conn.Open(p.ctx, mqi.OD{ObjectName: shapeBackout}, mqi.MQOO_OUTPUT)
 		if err != nil {
 			return fmt.Errorf("open the backout queue: %w", err)

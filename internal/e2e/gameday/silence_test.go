@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/notify"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 )
 
 const (
@@ -98,7 +98,7 @@ func (p *play) messagesInDoubt(in *instance) (n int) {
 	if p.contender == sharedQueue {
 		return 0
 	}
-	p.check(p.gateway.session(p.ctx, "observer", func(conn mqengine.Conn) error {
+	p.check(p.gateway.session(p.ctx, "observer", func(conn local.Conn) error {
 		rows, err := command(p.ctx, conn, "DISPLAY CHSTATUS(TO.%s) CURMSGS", in.name)
 		if err == nil {
 			n, err = strconv.Atoi(rows[0].Value("CURMSGS"))

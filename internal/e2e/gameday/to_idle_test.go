@@ -9,7 +9,9 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/ops/replay"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // idleWait is the cost of a hanging or slow reader under `to_idle`.
@@ -183,7 +185,7 @@ func TestToIdle_ReplayDecidesTheSame(t *testing.T) {
 		p.fail(in, slow(10), 2*time.Minute)
 	}}, toIdle, phases[0], 1)
 	text, _ := toIdle.rules(site{}.withDefaults())
-	rules, _ := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(text)})
+	rules, _ := rulefile.Load(yamlfile.File{Name: "rules.yaml", Data: []byte(text)})
 	replayer, woken := situations.NewReplay("QM2", rules), 0
 	err := replay.Read(dir, "QM2", time.Unix(0, 0), time.Now(), func(r *replay.Record) error {
 		decisions, err := replayer.Step(&r.Sampled)

@@ -13,7 +13,7 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -40,7 +40,7 @@ func neverRestore(ctx context.Context, p *play, at *instance) {
 	calls := context.WithoutCancel(ctx)
 	lastPoll := p.begin.Add(outageTime / 2)
 	for pause(ctx, sampleInterval) && time.Now().Before(lastPoll) {
-		p.check(at.session(calls, "wrong", func(conn mqengine.Conn) error { return clmPoll(calls, p, at, conn) }))
+		p.check(at.session(calls, "wrong", func(conn local.Conn) error { return clmPoll(calls, p, at, conn) }))
 	}
 }
 

@@ -17,7 +17,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -35,7 +35,7 @@ func TestKill_MovesBesideAReader_NothingLostOrReadTwice(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	show := func(conn mqengine.Conn, keyword string) int {
+	show := func(conn local.Conn, keyword string) int {
 		text, err := proctest.Show(t.Context(), conn, "DISPLAY QLOCAL(DCQ1) "+keyword, keyword)
 		n, parseErr := strconv.Atoi(text)
 		if err != nil || parseErr != nil {
@@ -108,7 +108,7 @@ func newBacklogCluster(t *testing.T) *watchedCluster {
 
 // putOnInstance puts messages on the instance of the connection's queue manager, even while it is lowered, and returns
 // their ids.
-func putOnInstance(t *testing.T, conn mqengine.Conn, ids []string) []string {
+func putOnInstance(t *testing.T, conn local.Conn, ids []string) []string {
 	t.Helper()
 	qmgr, _ := conn.QMgr()
 	h, _, err := conn.Open(t.Context(), mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: qmgr}, mqi.MQOO_OUTPUT)

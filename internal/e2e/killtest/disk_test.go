@@ -11,7 +11,7 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -52,7 +52,7 @@ func fillDisk(t *testing.T, dir string) string {
 }
 
 // putUntilRefused puts numbered messages outside syncpoint until a put fails.
-func putUntilRefused(t *testing.T, conn mqengine.Conn, h mqengine.Handle, name string) (answered []string, refused error) {
+func putUntilRefused(t *testing.T, conn local.Conn, h local.Handle, name string) (answered []string, refused error) {
 	t.Helper()
 	filler := make([]byte, 64<<10)
 	_, _ = rand.Read(filler) // never fails; compressible bodies would need a gigabyte to fill the disk

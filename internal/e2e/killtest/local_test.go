@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -42,7 +42,7 @@ func (s *singleQMgr) startLoad(t *testing.T, r *rand.Rand, round int) *appGroup 
 		if g := (&getter{appGroup: c, m: s.qm, queue: "UNITS", r: rand.New(rand.NewPCG(r.Uint64(), 3))}); i%2 == 0 {
 			c.runOnce(s.qm, fmt.Sprintf("g%d", i), g.session)
 		} else {
-			c.runOnce(s.qm, fmt.Sprintf("g%d", i), func(conn mqengine.Conn) error { return s.plainGets(c, conn) })
+			c.runOnce(s.qm, fmt.Sprintf("g%d", i), func(conn local.Conn) error { return s.plainGets(c, conn) })
 		}
 	}
 	return c
@@ -50,7 +50,7 @@ func (s *singleQMgr) startLoad(t *testing.T, r *rand.Rand, round int) *appGroup 
 
 // plainGets gets messages outside syncpoint. Each get that is in progress when the queue manager dies may lose
 // one message.
-func (s *singleQMgr) plainGets(c *appGroup, conn mqengine.Conn) error {
+func (s *singleQMgr) plainGets(c *appGroup, conn local.Conn) error {
 	in, _, err := conn.Open(c.callCtx, mqi.OD{ObjectName: "PLAIN"}, mqi.MQOO_INPUT_SHARED)
 	for err == nil && c.ctx.Err() == nil {
 		u := s.got.addPut(true, "")

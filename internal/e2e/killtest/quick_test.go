@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -95,7 +95,7 @@ func killDuringQuickMoves(t *testing.T, fault quickFault) {
 // quickOutage is a service whose reader on QM2 has failed.
 type quickOutage struct {
 	*service
-	sender mqengine.Conn
+	sender local.Conn
 	sent   []string
 }
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/enginetest"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -63,7 +63,7 @@ func (p *processDriver) member(name string) *proctest.QMgr {
 }
 
 // withConn runs call on a new connection and returns its reason code.
-func (p *processDriver) withConn(name string, call func(context.Context, mqengine.Conn) error) mqi.Reason {
+func (p *processDriver) withConn(name string, call func(context.Context, local.Conn) error) mqi.Reason {
 	p.t.Helper()
 	ctx, cancel := context.WithTimeout(p.t.Context(), proctest.Timeout)
 	defer cancel()
@@ -85,7 +85,7 @@ func (p *processDriver) withConn(name string, call func(context.Context, mqengin
 
 func (p *processDriver) Command(name, text string) (res mqsc.Result) {
 	p.t.Helper()
-	p.withConn(name, func(ctx context.Context, conn mqengine.Conn) error {
+	p.withConn(name, func(ctx context.Context, conn local.Conn) error {
 		cmd, bad := mqsc.Parse(text)
 		if bad != nil {
 			p.t.Fatalf("%s: %v", text, bad)
@@ -99,19 +99,19 @@ func (p *processDriver) Command(name, text string) (res mqsc.Result) {
 
 func (p *processDriver) Put(name string, od mqi.OD, bind int32, md mqi.MD, body string) mqi.Reason {
 	p.t.Helper()
-	return p.withConn(name, func(ctx context.Context, conn mqengine.Conn) error {
+	return p.withConn(name, func(ctx context.Context, conn local.Conn) error {
 		h, _, err := conn.Open(ctx, od, mqi.MQOO_OUTPUT|bind)
 		if err != nil {
 			return err
 		}
-		_, err = conn.Put(ctx, h, &mqengine.Message{MD: md, Body: []byte(body)}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT})
+		_, err = conn.Put(ctx, h, &local.Message{MD: md, Body: []byte(body)}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT})
 		return err
 	})
 }
 
 func (p *processDriver) Get(name, queue string) (body string, reason mqi.Reason) {
 	p.t.Helper()
-	reason = p.withConn(name, func(ctx context.Context, conn mqengine.Conn) error {
+	reason = p.withConn(name, func(ctx context.Context, conn local.Conn) error {
 		h, _, err := conn.Open(ctx, mqi.OD{ObjectName: queue}, mqi.MQOO_INPUT_SHARED)
 		if err != nil {
 			return err

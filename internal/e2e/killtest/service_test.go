@@ -18,7 +18,7 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -48,7 +48,7 @@ type daemonSetup struct {
 type service struct {
 	*cluster
 	// These are indexed by member, and empty for QM1.
-	watchers [3]mqengine.Conn
+	watchers [3]local.Conn
 	watched  [3]*watchedCluster
 
 	queues      []string // those of the sender and the readers
@@ -96,7 +96,7 @@ func (s *service) sendRequests(t *testing.T, perSecond int) (stop func() map[str
 	t.Helper()
 	const largestUnit = 100
 	conn, calls := s.dial(t, onQM1), context.WithoutCancel(t.Context())
-	var handles []mqengine.Handle
+	var handles []local.Handle
 	for _, queue := range s.queues {
 		h, _, err := conn.Open(calls, mqi.OD{ObjectName: queue}, mqi.MQOO_OUTPUT)
 		if err != nil {
@@ -167,7 +167,7 @@ func (s *service) readWithThreads(t *testing.T, member, threads int, work func(i
 }
 
 // serve gets and commits messages until the reader dies.
-func (s *service) serve(alive context.Context, conn mqengine.Conn, h mqengine.Handle, work func(id string) bool) error {
+func (s *service) serve(alive context.Context, conn local.Conn, h local.Handle, work func(id string) bool) error {
 	for {
 		msg, err := conn.Get(alive, h, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_SYNCPOINT | mqi.MQGMO_WAIT, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1})
 		switch {
@@ -279,7 +279,7 @@ func (s *service) depth(t *testing.T, member int) int {
 	return depth
 }
 
-func (s *service) dial(t *testing.T, member int) mqengine.Conn {
+func (s *service) dial(t *testing.T, member int) local.Conn {
 	t.Helper()
 	conn, err := s.qm[member].Dial(t.Context(), "payments")
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/e2e/proctest"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -205,7 +205,7 @@ func (a *cycle) restartIfKilled(t *testing.T) {
 }
 
 // openReader opens QM2's instance for input. The connection never gets a message.
-func (a *cycle) openReader(t *testing.T) mqengine.Conn {
+func (a *cycle) openReader(t *testing.T) local.Conn {
 	t.Helper()
 	conn, err := a.qm2.Dial(t.Context(), "lazy")
 	if err == nil {

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -59,7 +59,7 @@ func isQMgrDown(err error) bool {
 
 // runReconnecting runs an application until stop, and reconnects whenever the queue manager is killed.
 // session does the work of one connection.
-func (c *appGroup) runReconnecting(m *proctest.QMgr, tag string, session func(mqengine.Conn) error) {
+func (c *appGroup) runReconnecting(m *proctest.QMgr, tag string, session func(local.Conn) error) {
 	c.wg.Go(func() {
 		again := time.NewTicker(5 * time.Millisecond)
 		defer again.Stop()
@@ -73,7 +73,7 @@ func (c *appGroup) runReconnecting(m *proctest.QMgr, tag string, session func(mq
 	})
 }
 
-func (c *appGroup) connected(m *proctest.QMgr, tag string, session func(mqengine.Conn) error) error {
+func (c *appGroup) connected(m *proctest.QMgr, tag string, session func(local.Conn) error) error {
 	conn, err := m.Dial(c.callCtx, tag)
 	if err != nil {
 		return err
@@ -82,7 +82,7 @@ func (c *appGroup) connected(m *proctest.QMgr, tag string, session func(mqengine
 }
 
 // runOnce runs an application until stop or until its queue manager is killed.
-func (c *appGroup) runOnce(m *proctest.QMgr, tag string, session func(mqengine.Conn) error) {
+func (c *appGroup) runOnce(m *proctest.QMgr, tag string, session func(local.Conn) error) {
 	c.wg.Go(func() {
 		if err := c.connected(m, tag, session); err != nil && !isQMgrDown(err) {
 			c.t.Errorf("%s: %v", tag, err)
@@ -124,7 +124,7 @@ func (p *putter) next() string {
 	return fmt.Sprintf("%s-%06d", p.name, p.n)
 }
 
-func (p *putter) session(conn mqengine.Conn) error {
+func (p *putter) session(conn local.Conn) error {
 	out, _, err := conn.Open(p.callCtx, mqi.OD{ObjectName: p.queue}, mqi.MQOO_OUTPUT)
 	if err != nil {
 		return err
@@ -142,7 +142,7 @@ func (p *putter) session(conn mqengine.Conn) error {
 }
 
 // putSeveral makes several concurrent puts on one connection.
-func (p *putter) putSeveral(conn mqengine.Conn, out mqengine.Handle) error {
+func (p *putter) putSeveral(conn local.Conn, out local.Handle) error {
 	errs := make(chan error)
 	n := 1 + p.r.IntN(6)
 	for range n {
@@ -164,7 +164,7 @@ func (p *putter) putSeveral(conn mqengine.Conn, out mqengine.Handle) error {
 }
 
 // putUnit puts each body to the queue and its id to the log, in one unit of work.
-func (p *putter) putUnit(conn mqengine.Conn, out, log mqengine.Handle) error {
+func (p *putter) putUnit(conn local.Conn, out, log local.Handle) error {
 	u := p.ledger.addPut(false)
 	p.ledger.setOutcome(u, undone) // until the commit is requested
 	for range 1 + p.r.IntN(8) {
@@ -191,10 +191,10 @@ func (p *putter) putUnit(conn mqengine.Conn, out, log mqengine.Handle) error {
 
 func bareID(id string) []byte { return []byte(id) }
 
-func put(conn mqengine.Conn, h mqengine.Handle, id string, sync int32, body func(string) []byte) error {
+func put(conn local.Conn, h local.Handle, id string, sync int32, body func(string) []byte) error {
 	md := mqi.NewMD()
 	md.Persistence = mqi.MQPER_PERSISTENT
-	_, err := conn.Put(context.Background(), h, &mqengine.Message{MD: md, Body: body(id)}, mqi.PMO{Options: sync | mqi.MQPMO_NEW_MSG_ID})
+	_, err := conn.Put(context.Background(), h, &local.Message{MD: md, Body: body(id)}, mqi.PMO{Options: sync | mqi.MQPMO_NEW_MSG_ID})
 	return err
 }
 
@@ -207,7 +207,7 @@ type getter struct {
 	r     *rand.Rand
 }
 
-func (g *getter) session(conn mqengine.Conn) error {
+func (g *getter) session(conn local.Conn) error {
 	in, _, err := conn.Open(g.callCtx, mqi.OD{ObjectName: g.queue}, mqi.MQOO_INPUT_SHARED)
 	if err != nil {
 		return err
@@ -219,7 +219,7 @@ func (g *getter) session(conn mqengine.Conn) error {
 	return err
 }
 
-func (g *getter) getUnit(conn mqengine.Conn, in, log mqengine.Handle) error {
+func (g *getter) getUnit(conn local.Conn, in, log local.Handle) error {
 	var ids []string
 	for n := 1 + g.r.IntN(8); len(ids) < n; {
 		id, err := getOne(conn, in, mqi.MQGMO_SYNCPOINT, 50)
@@ -250,7 +250,7 @@ func (g *getter) getUnit(conn mqengine.Conn, in, log mqengine.Handle) error {
 }
 
 // getOne gets one body and checks it.
-func getOne(conn mqengine.Conn, in mqengine.Handle, sync, wait int32) (string, error) {
+func getOne(conn local.Conn, in local.Handle, sync, wait int32) (string, error) {
 	msg, err := conn.Get(context.Background(), in, mqi.NewMD(), mqi.GMO{Options: sync | mqi.MQGMO_WAIT, WaitInterval: wait, MaxLength: -1})
 	if err != nil {
 		return "", err
@@ -267,7 +267,7 @@ func browseAll(t *testing.T, m *proctest.QMgr, queue string) (bodies [][]byte) {
 	return bodies
 }
 
-func browseMessages(t *testing.T, m *proctest.QMgr, queue string) (messages []*mqengine.Message) {
+func browseMessages(t *testing.T, m *proctest.QMgr, queue string) (messages []*local.Message) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), proctest.Timeout)
 	defer cancel()
@@ -278,7 +278,7 @@ func browseMessages(t *testing.T, m *proctest.QMgr, queue string) (messages []*m
 	defer conn.Disconnect(ctx)
 	h, _, err := conn.Open(ctx, mqi.OD{ObjectName: queue}, mqi.MQOO_BROWSE)
 	for err == nil {
-		var msg *mqengine.Message
+		var msg *local.Message
 		if msg, err = conn.Get(ctx, h, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_BROWSE_NEXT, MaxLength: -1}); err == nil {
 			messages = append(messages, msg)
 		}

@@ -16,7 +16,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/transport"
 )
@@ -117,7 +118,7 @@ func (s *site) join(network *transport.Memory, name string, shape Shape) *QMgr {
 func (s *site) addInstance(q *QMgr, queue string) (killReader func()) {
 	alive, die := context.WithCancel(s.t.Context())
 	must(s.t, q.Run(alive, "DEFINE QLOCAL("+queue+") CLUSTER(C1) DEFPSIST(YES) CLWLPRTY(5) MONQ(MEDIUM) DEFBIND(NOTFIXED)"))
-	conn, err := q.engine.Connect(alive, mqengine.Appl{Tag: "payments", PID: 1})
+	conn, err := q.engine.Connect(alive, api.Appl{Tag: "payments", PID: 1})
 	must(s.t, err)
 	h, _, err := conn.Open(alive, mqi.OD{ObjectName: queue}, mqi.MQOO_INPUT_SHARED)
 	must(s.t, err)
@@ -139,7 +140,7 @@ func (s *site) addInstance(q *QMgr, queue string) (killReader func()) {
 }
 
 func (s *site) put(q *QMgr, queue, body string) {
-	msg := &mqengine.Message{MD: mqi.NewMD(), Body: []byte(body)}
+	msg := &local.Message{MD: mqi.NewMD(), Body: []byte(body)}
 	if _, err := q.admin.Put1(context.Background(), mqi.OD{ObjectName: queue}, msg, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT}); err != nil {
 		s.t.Error(err)
 	}

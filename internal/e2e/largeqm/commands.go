@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/pcf"
@@ -54,7 +54,7 @@ func (q *QMgr) BusyShare(since time.Time) float64 {
 
 // request is a message on the command queue.
 type request struct {
-	from    mqengine.Conn // its authorities apply
+	from    local.Conn // its authorities apply
 	replyTo *replyQueue
 	id      mqi.MsgId
 	putAt   time.Time

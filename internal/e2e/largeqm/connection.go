@@ -5,7 +5,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -15,7 +14,7 @@ import (
 // connection forwards all calls to the engine, except the put of a PCF command and the gets of its replies.
 type connection struct {
 	local.Port
-	direct  mqengine.Conn
+	direct  local.Conn
 	qmgr    *QMgr
 	replies replyQueue
 
@@ -26,9 +25,9 @@ type connection struct {
 
 // Attach returns a connection that has the shape's distance, and whose PCF commands go to the slow command server.
 // conn must come from the engine's Connect.
-func (q *QMgr) Attach(conn mqengine.Conn) mqengine.Conn { return local.NewClient(q.attach(conn)) }
+func (q *QMgr) Attach(conn local.Conn) local.Conn { return local.NewClient(q.attach(conn)) }
 
-func (q *QMgr) attach(conn mqengine.Conn) *connection {
+func (q *QMgr) attach(conn local.Conn) *connection {
 	port, _ := conn.(local.Port) // each connection of the engine is one
 	return &connection{Port: port, direct: conn, qmgr: q, names: map[local.Handle]string{}, replies: replyQueue{added: make(chan struct{}, 1)}}
 }

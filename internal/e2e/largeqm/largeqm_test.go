@@ -17,6 +17,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/object"
@@ -88,7 +90,7 @@ func serve(t *testing.T, q *QMgr, folder string) {
 func inquire(t *testing.T, q *QMgr, text string) (collect func() mqsc.Result) {
 	t.Helper()
 	ctx := t.Context()
-	conn, err := q.engine.Connect(ctx, mqengine.Appl{Tag: "test"})
+	conn, err := q.engine.Connect(ctx, api.Appl{Tag: "test"})
 	must(t, err)
 	conn = q.Attach(conn)
 	h, opened, err := conn.Open(ctx, mqi.OD{ObjectName: "SYSTEM.DEFAULT.LOCAL.QUEUE"}, mqi.MQOO_INPUT_SHARED)
@@ -99,7 +101,7 @@ func inquire(t *testing.T, q *QMgr, text string) (collect func() mqsc.Result) {
 	must(t, err)
 	md := mqi.NewMD()
 	md.Format, md.ReplyToQ = pcf.Format, opened.ResolvedQName
-	_, err = conn.Put1(ctx, mqi.OD{ObjectName: "SYSTEM.ADMIN.COMMAND.QUEUE"}, &mqengine.Message{MD: md, Body: m.Append(nil)}, mqi.PMO{})
+	_, err = conn.Put1(ctx, mqi.OD{ObjectName: "SYSTEM.ADMIN.COMMAND.QUEUE"}, &local.Message{MD: md, Body: m.Append(nil)}, mqi.PMO{})
 	must(t, err)
 	return func() mqsc.Result {
 		var answer pcf.Answer

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -40,7 +42,7 @@ func Queue(i int) string { return fmt.Sprintf("APP.Q%d", i+1) }
 type QMgr struct {
 	shape    Shape
 	engine   *mqengine.QueueManager
-	admin    mqengine.Conn
+	admin    local.Conn
 	started  time.Time
 	requests chan request
 
@@ -51,7 +53,7 @@ type QMgr struct {
 
 // Start adds the objects and connections of the shape. They and the command server end with the queue manager.
 func Start(ctx context.Context, engine *mqengine.QueueManager, shape Shape) (*QMgr, error) {
-	admin, err := engine.Connect(ctx, mqengine.Appl{Tag: "amqpcsea"})
+	admin, err := engine.Connect(ctx, api.Appl{Tag: "amqpcsea"})
 	if err != nil {
 		return nil, err
 	}
@@ -92,7 +94,7 @@ func (q *QMgr) Run(ctx context.Context, commands ...string) error {
 }
 
 func (q *QMgr) connectClient(ctx context.Context, i int, queue string) error {
-	conn, err := q.engine.Connect(ctx, mqengine.Appl{Tag: "client", UserID: "app", PID: 2, Conn: clientAddress(i)})
+	conn, err := q.engine.Connect(ctx, api.Appl{Tag: "client", UserID: "app", PID: 2, Conn: clientAddress(i)})
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,6 @@ import (
 	"net"
 	"sync"
 
-	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/transport"
@@ -42,7 +41,7 @@ func (q *QMgr) serveLink(ctx context.Context, link transport.Link) error {
 		return err
 	}
 	peer, _ := link.Peer()
-	conn, err := q.engine.Connect(ctx, mqengine.Appl{Tag: hello.Tag, PID: peer.PID, UserID: "mqm", Owner: hello.Owner, Principal: hello.Principal})
+	conn, err := q.engine.Connect(ctx, api.Appl{Tag: hello.Tag, PID: peer.PID, UserID: "mqm", Owner: hello.Owner, Principal: hello.Principal})
 	if err != nil {
 		return err
 	}

@@ -15,8 +15,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // Timeout limits every wait. It is long enough for a busy machine.
@@ -151,8 +152,8 @@ func (m *QMgr) Stop(tb testing.TB) {
 }
 
 // Dial connects an application.
-func (m *QMgr) Dial(ctx context.Context, tag string) (mqengine.Conn, error) {
-	return mqengine.Dial(ctx, m.Folder(), m.Name, qmgr.Appl{Tag: tag})
+func (m *QMgr) Dial(ctx context.Context, tag string) (local.Conn, error) {
+	return mqengine.Dial(ctx, m.Folder(), m.Name, api.Appl{Tag: tag})
 }
 
 // MQSC runs one command and returns the responses. If the command fails, so does the test.
@@ -175,7 +176,7 @@ func (m *QMgr) MQSC(tb testing.TB, text string) []mqsc.Response {
 	return res.Responses
 }
 
-func command(ctx context.Context, conn mqengine.Conn, text string) (mqsc.Result, error) {
+func command(ctx context.Context, conn local.Conn, text string) (mqsc.Result, error) {
 	cmd, err := mqsc.ParseCommand(text)
 	if err != nil {
 		return mqsc.Result{}, err
@@ -184,7 +185,7 @@ func command(ctx context.Context, conn mqengine.Conn, text string) (mqsc.Result,
 }
 
 // Show runs a DISPLAY command and returns the first value of the given attribute, or "" if no response has it.
-func Show(ctx context.Context, conn mqengine.Conn, display, keyword string) (string, error) {
+func Show(ctx context.Context, conn local.Conn, display, keyword string) (string, error) {
 	res, err := command(ctx, conn, display)
 	if err != nil {
 		return "", err

@@ -10,10 +10,11 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // recordsPerWrite limits the average cost of a write. A database with more records is not loaded in full after
@@ -32,7 +33,7 @@ func Wrap(s daemon.State, fail func(error)) daemon.State {
 }
 
 // Commit stores and checks a tick.
-func (s *state) Commit(ctx context.Context, changes []situations.ItemChange, intents []situations.Intent) error {
+func (s *state) Commit(ctx context.Context, changes []situations.ItemChange, intents []rule.Intent) error {
 	if err := s.State.Commit(ctx, changes, intents); err != nil {
 		return err
 	}
@@ -47,7 +48,7 @@ func (s *state) Commit(ctx context.Context, changes []situations.ItemChange, int
 }
 
 // SaveActions stores and checks an update.
-func (s *state) SaveActions(u actions.Update) error {
+func (s *state) SaveActions(u statedb.Update) error {
 	if err := s.State.SaveActions(u); err != nil {
 		return err
 	}
@@ -112,7 +113,7 @@ func startFrom(records []situations.ItemRecord) error {
 	var warnings strings.Builder
 	ports := idlePorts{records: records}
 	_, err := situations.New(situations.Options{
-		QMgr: records[0].Key.QMgr, Source: ports, Store: ports, Sink: ports, Rules: &situations.RuleSet{},
+		QMgr: records[0].Key.QMgr, Source: ports, Store: ports, Sink: ports, Rules: &rule.Set{},
 		Logger: hclog.New(&hclog.LoggerOptions{Output: &warnings, Level: hclog.Warn}),
 	})
 	if err == nil && warnings.Len() > 0 {

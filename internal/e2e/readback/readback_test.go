@@ -4,18 +4,19 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 func TestWrap_ReportsValuesThatAStartRefusesOrDrops(t *testing.T) {
 	t.Parallel()
-	db, err := actions.OpenDB(filepath.Join(t.TempDir(), "state.db"))
+	db, err := statedb.Open(filepath.Join(t.TempDir(), "state.db"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer db.Close()
-	key := situations.Key{Situation: "Q.idle", QMgr: "QM1", Queue: "Q"}
+	key := rule.Key{Situation: "Q.idle", QMgr: "QM1", Queue: "Q"}
 	for data, wrong := range map[string]bool{
 		`{"v":1,"marks":{"period":5}}`:  false,
 		`{"v":1,"marks":{"period":-5}}`: true,

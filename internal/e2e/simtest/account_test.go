@@ -13,9 +13,9 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/enginetest"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // accountedQueue is the queue whose messages are counted.
@@ -134,7 +134,7 @@ func (a *account) build() {
 
 // fill puts n messages of mixed length, persistence and addressing.
 func (a *account) fill(h *host, n int) {
-	c := h.m.Connect(qmgr.Appl{Tag: "putter", PID: 100 + h.number, UserID: "sim"}, nil)
+	c := h.m.Connect(api.Appl{Tag: "putter", PID: 100 + h.number, UserID: "sim"}, nil)
 	for i := range n {
 		od, md := mqi.OD{ObjectName: accountedQueue}, mqi.NewMD()
 		md.Persistence = mqi.MQPER_PERSISTENT
@@ -148,7 +148,7 @@ func (a *account) fill(h *host, n int) {
 		if h == a.from {
 			length = pick(a.w.rng, 10, 10, 200, 2000)
 		}
-		c.Put(qmgr.PutReq{OD: od, MD: md, PMO: mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT}}, strings.Repeat("x", length), func(ans enginetest.Answer) {
+		c.Put(api.PutReq{OD: od, MD: md, PMO: mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT}}, strings.Repeat("x", length), func(ans enginetest.Answer) {
 			if err := ans.Err("MQPUT", accountedQueue); err != nil && h == a.from {
 				a.w.fail("put %d at %s: %v", i, h.name, err)
 			}

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/enginetest"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // message is one message of the run.
@@ -53,7 +53,7 @@ func (l *ledger) check() {
 // bound on open, which affects whether they may be moved.
 func (w *world) putSomething() {
 	h, queue := pick(w.rng, w.hosts...), pick(w.rng, queues...)
-	c := h.m.Connect(qmgr.Appl{Tag: "putter", PID: 100 + h.number, UserID: "sim"}, nil)
+	c := h.m.Connect(api.Appl{Tag: "putter", PID: 100 + h.number, UserID: "sim"}, nil)
 	if c == nil {
 		return
 	}
@@ -74,20 +74,20 @@ func (w *world) putSomething() {
 	case 0: // to one queue manager
 		od.ObjectQMgrName = pick(w.rng, w.hosts...).name
 		w.counts.Addressed++
-		c.Put(qmgr.PutReq{OD: od, MD: md, PMO: mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT}}, m.text, done)
+		c.Put(api.PutReq{OD: od, MD: md, PMO: mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT}}, m.text, done)
 	case 1: // bound when the queue is opened
 		w.counts.Bound++
 		bound = true
-		c.Call(qmgr.OpenReq{OD: od, Options: mqi.MQOO_OUTPUT | mqi.MQOO_BIND_ON_OPEN}, func(ans enginetest.Answer) {
+		c.Call(api.OpenReq{OD: od, Options: mqi.MQOO_OUTPUT | mqi.MQOO_BIND_ON_OPEN}, func(ans enginetest.Answer) {
 			if ans.Lost || ans.CompCode == mqi.MQCC_FAILED {
 				c.Close(false)
 				return
 			}
-			res, _ := ans.Result.(qmgr.OpenResult)
-			c.Put(qmgr.PutReq{Handle: res.Handle, MD: md, PMO: mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT}}, m.text, done)
+			res, _ := ans.Result.(api.OpenResult)
+			c.Put(api.PutReq{Handle: res.Handle, MD: md, PMO: mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT}}, m.text, done)
 		})
 	default:
-		c.Put(qmgr.PutReq{OD: od, MD: md, PMO: mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT}}, m.text, done)
+		c.Put(api.PutReq{OD: od, MD: md, PMO: mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT}}, m.text, done)
 	}
 }
 
@@ -141,14 +141,14 @@ func (r *reader) later(d time.Duration, do func()) {
 
 func (r *reader) connect() {
 	r.life++
-	r.sess = r.h.m.Connect(qmgr.Appl{Tag: "reader", PID: 500 + r.h.number, UserID: "sim"}, r.onQMgrDied)
+	r.sess = r.h.m.Connect(api.Appl{Tag: "reader", PID: 500 + r.h.number, UserID: "sim"}, r.onQMgrDied)
 	if r.sess == nil {
 		r.life++ // cancel the retry that onQMgrDied may have scheduled
 		r.later(300*time.Millisecond, r.connect)
 		return
 	}
 	sess := r.sess
-	r.sess.Call(qmgr.OpenReq{OD: mqi.OD{ObjectName: r.queue}, Options: mqi.MQOO_INPUT_SHARED}, func(ans enginetest.Answer) {
+	r.sess.Call(api.OpenReq{OD: mqi.OD{ObjectName: r.queue}, Options: mqi.MQOO_INPUT_SHARED}, func(ans enginetest.Answer) {
 		if ans.Lost || sess != r.sess {
 			return
 		}
@@ -156,7 +156,7 @@ func (r *reader) connect() {
 			r.reconnect()
 			return
 		}
-		res, _ := ans.Result.(qmgr.OpenResult)
+		res, _ := ans.Result.(api.OpenResult)
 		r.handle = res.Handle
 		r.get()
 	})
@@ -218,7 +218,7 @@ func (r *reader) onQMgrDied() {
 func (r *reader) get() {
 	sess := r.sess
 	gmo := mqi.GMO{Options: mqi.MQGMO_WAIT | mqi.MQGMO_SYNCPOINT, WaitInterval: 700, MaxLength: -1}
-	sess.Call(qmgr.GetReq{Handle: r.handle, GMO: gmo}, func(ans enginetest.Answer) {
+	sess.Call(api.GetReq{Handle: r.handle, GMO: gmo}, func(ans enginetest.Answer) {
 		if ans.Lost || sess != r.sess {
 			return
 		}
@@ -259,7 +259,7 @@ func (r *reader) finishUnit() {
 	sess := r.sess
 	if r.w.chance(0.05) && !r.w.faultsOff {
 		r.unit = nil
-		sess.Call(qmgr.BackReq{}, func(ans enginetest.Answer) {
+		sess.Call(api.BackReq{}, func(ans enginetest.Answer) {
 			if !ans.Lost && sess == r.sess {
 				r.later(r.w.between(0, 100*time.Millisecond), r.get)
 			}
@@ -268,7 +268,7 @@ func (r *reader) finishUnit() {
 	}
 	r.commit = true
 	unit := r.unit
-	sess.Call(qmgr.CommitReq{}, func(ans enginetest.Answer) {
+	sess.Call(api.CommitReq{}, func(ans enginetest.Answer) {
 		if ans.Lost || sess != r.sess {
 			return
 		}

@@ -7,11 +7,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/enginetest"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // simConn is a daemon's connection to its queue manager. Requests and replies are delayed but stay in order.
@@ -22,7 +22,7 @@ type simConn struct {
 	qmid           string
 	broken         chan struct{}
 	once           sync.Once
-	change         chan mqengine.Change
+	change         chan local.Change
 	ending         chan struct{} // closed by Disconnect
 	disconnectOnce sync.Once
 
@@ -32,7 +32,7 @@ type simConn struct {
 	sampling atomic.Pointer[time.Time]
 }
 
-var _ mqengine.Conn = (*simConn)(nil)
+var _ local.Conn = (*simConn)(nil)
 
 var errUnused = errors.New("a daemon does not do this")
 
@@ -41,8 +41,8 @@ func broken(what string) error {
 }
 
 // dial connects to the queue manager, or returns an error if it is down.
-func (d *simDaemon) dial(ctx context.Context, appl qmgr.Appl) (mqengine.Conn, error) {
-	l := &simConn{d: d, broken: make(chan struct{}), ending: make(chan struct{}), change: make(chan mqengine.Change, 1)}
+func (d *simDaemon) dial(ctx context.Context, appl api.Appl) (local.Conn, error) {
+	l := &simConn{d: d, broken: make(chan struct{}), ending: make(chan struct{}), change: make(chan local.Change, 1)}
 	done := make(chan error, 1)
 	d.onDriver("connect", func() {
 		l.sess = d.h.m.Connect(appl, func() {
@@ -91,7 +91,7 @@ func (l *simConn) breakOff() {
 // notifyChange signals a change to the watcher, unless a signal is already pending.
 func (l *simConn) notifyChange() {
 	select {
-	case l.change <- mqengine.Change{}:
+	case l.change <- local.Change{}:
 		l.d.h.w.touched = true
 	default:
 	}
@@ -142,7 +142,7 @@ func (l *simConn) call(ctx context.Context, what string, do func(then func(any, 
 }
 
 // request sends req to the queue manager and waits for the reply.
-func (l *simConn) request(ctx context.Context, what, object string, req qmgr.Request) (any, error) {
+func (l *simConn) request(ctx context.Context, what, object string, req api.Request) (any, error) {
 	return l.call(ctx, what+object, func(then func(any, error)) {
 		l.d.h.beforeRequest(req)
 		l.sess.Call(req, func(ans enginetest.Answer) {
@@ -154,33 +154,33 @@ func (l *simConn) request(ctx context.Context, what, object string, req qmgr.Req
 }
 
 func (l *simConn) Command(ctx context.Context, cmd *mqsc.Command) (mqsc.Result, error) {
-	res, err := l.request(ctx, "MQSC", cmd.Name, qmgr.CommandReq{Command: cmd})
+	res, err := l.request(ctx, "MQSC", cmd.Name, api.CommandReq{Command: cmd})
 	result, _ := res.(mqsc.Result)
 	return result, err
 }
 
-func (l *simConn) Move(ctx context.Context, req qmgr.MoveReq) (*qmgr.MoveResult, error) {
+func (l *simConn) Move(ctx context.Context, req api.MoveReq) (*api.MoveResult, error) {
 	l.d.moves.onRequest(&req)
 	res, err := l.request(ctx, "MOVE", req.From, req)
-	result, _ := res.(*qmgr.MoveResult)
+	result, _ := res.(*api.MoveResult)
 	l.d.moves.onReply(&req, result, err)
 	return result, err
 }
 
-func (l *simConn) Instances(ctx context.Context, req qmgr.InstancesReq) (*qmgr.InstancesResult, error) {
+func (l *simConn) Instances(ctx context.Context, req api.InstancesReq) (*api.InstancesResult, error) {
 	res, err := l.request(ctx, "INSTANCES", "", req)
 	l.endSample(err)
 	if err != nil {
 		return nil, err
 	}
-	result, ok := res.(*qmgr.InstancesResult)
+	result, ok := res.(*api.InstancesResult)
 	if !ok {
 		return nil, errUnused
 	}
 	return result, nil
 }
 
-func (l *simConn) Sample(ctx context.Context, since uint64) (*mqengine.Sample, error) {
+func (l *simConn) Sample(ctx context.Context, since uint64) (*local.Sample, error) {
 	res, err := l.call(ctx, "SAMPLE", func(then func(any, error)) {
 		s := l.sess.Sample(since)
 		now := time.Now()
@@ -191,7 +191,7 @@ func (l *simConn) Sample(ctx context.Context, since uint64) (*mqengine.Sample, e
 	if err != nil {
 		l.endSample(err)
 	}
-	sample, _ := res.(*mqengine.Sample)
+	sample, _ := res.(*local.Sample)
 	return sample, err
 }
 
@@ -203,8 +203,8 @@ func (l *simConn) endSample(err error) {
 	}
 }
 
-func (l *simConn) Watch(context.Context) (<-chan mqengine.Change, error) {
-	out := make(chan mqengine.Change)
+func (l *simConn) Watch(context.Context) (<-chan local.Change, error) {
+	out := make(chan local.Change)
 	l.d.h.w.goroutines.Go(func() {
 		defer close(out)
 		for {
@@ -241,24 +241,24 @@ func (l *simConn) Disconnect(context.Context) error {
 	return nil
 }
 
-func (l *simConn) Open(context.Context, mqi.OD, int32) (mqengine.Handle, qmgr.OpenResult, error) {
-	return 0, qmgr.OpenResult{}, errUnused
+func (l *simConn) Open(context.Context, mqi.OD, int32) (local.Handle, api.OpenResult, error) {
+	return 0, api.OpenResult{}, errUnused
 }
-func (l *simConn) Close(context.Context, mqengine.Handle, int32) error { return errUnused }
-func (l *simConn) Put(context.Context, mqengine.Handle, *mqengine.Message, mqi.PMO) (qmgr.PutResult, error) {
-	return qmgr.PutResult{}, errUnused
+func (l *simConn) Close(context.Context, local.Handle, int32) error { return errUnused }
+func (l *simConn) Put(context.Context, local.Handle, *local.Message, mqi.PMO) (api.PutResult, error) {
+	return api.PutResult{}, errUnused
 }
-func (l *simConn) Put1(context.Context, mqi.OD, *mqengine.Message, mqi.PMO) (qmgr.PutResult, error) {
-	return qmgr.PutResult{}, errUnused
+func (l *simConn) Put1(context.Context, mqi.OD, *local.Message, mqi.PMO) (api.PutResult, error) {
+	return api.PutResult{}, errUnused
 }
-func (l *simConn) Get(context.Context, mqengine.Handle, mqi.MD, mqi.GMO) (*mqengine.Message, error) {
+func (l *simConn) Get(context.Context, local.Handle, mqi.MD, mqi.GMO) (*local.Message, error) {
 	return nil, errUnused
 }
 func (l *simConn) Commit(context.Context) error { return errUnused }
 func (l *simConn) Back(context.Context) error   { return errUnused }
-func (l *simConn) Readers(context.Context, qmgr.ReadersReq) (*qmgr.ReadersResult, error) {
+func (l *simConn) Readers(context.Context, api.ReadersReq) (*api.ReadersResult, error) {
 	return nil, errUnused
 }
-func (l *simConn) Explain(context.Context, qmgr.ExplainReq) (*qmgr.Explanation, error) {
+func (l *simConn) Explain(context.Context, api.ExplainReq) (*api.Explanation, error) {
 	return nil, errUnused
 }

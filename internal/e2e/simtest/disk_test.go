@@ -16,11 +16,13 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/internal/e2e/readback"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 var (
@@ -41,11 +43,11 @@ type disk struct {
 	ended    bool                     // the files have been copied for the next life
 	open     map[string]journal.Entry // by queue: the attempt that the journal shows as in progress
 	// flights are the attempts that the state records as started, by intent.
-	flights map[string]*actions.Flight
+	flights map[string]*statedb.Flight
 }
 
 func newDisk(d *simDaemon) *disk {
-	return &disk{d: d, open: map[string]journal.Entry{}, flights: map[string]*actions.Flight{}}
+	return &disk{d: d, open: map[string]journal.Entry{}, flights: map[string]*statedb.Flight{}}
 }
 
 func (k *disk) wrap(s daemon.State, r actions.Recorder) (daemon.State, actions.Recorder) {
@@ -277,11 +279,11 @@ func (k *disk) inProgress(queue string) (journal.Entry, bool) {
 
 func (k *disk) Load() ([]situations.ItemRecord, error) { return k.state.Load() }
 
-func (k *disk) Commit(ctx context.Context, changes []situations.ItemChange, intents []situations.Intent) error {
+func (k *disk) Commit(ctx context.Context, changes []situations.ItemChange, intents []rule.Intent) error {
 	return k.write("commit", func() error { return k.state.Commit(ctx, changes, intents) })
 }
 
-func (k *disk) LoadActions() (actions.Stored, error) {
+func (k *disk) LoadActions() (statedb.Stored, error) {
 	stored, err := k.state.LoadActions()
 	for i := range stored.Intents {
 		k.flights[stored.Intents[i].Intent.ID] = stored.Intents[i].Progress.Flight
@@ -289,7 +291,7 @@ func (k *disk) LoadActions() (actions.Stored, error) {
 	return stored, err
 }
 
-func (k *disk) SaveActions(u actions.Update) error {
+func (k *disk) SaveActions(u statedb.Update) error {
 	return k.write("save "+keyOf(&u), func() error {
 		if err := k.state.SaveActions(u); err != nil {
 			return err
@@ -305,7 +307,7 @@ func (k *disk) SaveActions(u actions.Update) error {
 }
 
 // pendingFlights returns the attempts on a queue whose result the daemon has not stored.
-func (k *disk) pendingFlights(queue string) (flights []*actions.Flight) {
+func (k *disk) pendingFlights(queue string) (flights []*statedb.Flight) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for id, f := range k.flights {
@@ -318,7 +320,7 @@ func (k *disk) pendingFlights(queue string) (flights []*actions.Flight) {
 }
 
 // keyOf returns a key that identifies a transaction of the action engine.
-func keyOf(u *actions.Update) string {
+func keyOf(u *statedb.Update) string {
 	ids := slices.Sorted(maps.Keys(u.Progress))
 	return strings.Join(append(ids, u.Finished...), " ")
 }

@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/enginetest"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // actor identifies who changed an attribute.
@@ -73,7 +73,7 @@ type loweringAction struct {
 // view is the list of a queue's instances that the repository reported to a daemon.
 type view struct {
 	at        time.Time
-	instances []qmgr.Instance
+	instances []api.Instance
 }
 
 // leverOf returns the attribute by which the rules of a queue lower it.
@@ -333,10 +333,10 @@ func (h *host) checkOthers(d *simDaemon, queue, attr, after string) {
 
 // hasOtherInstance reports whether messages can go to another instance once the local one has the new value.
 // It follows the workload algorithm of MQ 8 and later.
-func hasOtherInstance(list []qmgr.Instance, attr, after string) bool {
+func hasOtherInstance(list []api.Instance, attr, after string) bool {
 	number, _ := strconv.Atoi(after)
 	rank := -1
-	var all []qmgr.Instance
+	var all []api.Instance
 	for _, in := range list {
 		if in.Local {
 			switch attr {
@@ -349,15 +349,15 @@ func hasOtherInstance(list []qmgr.Instance, attr, after string) bool {
 		rank = max(rank, 10*in.ChlRank+in.Rank)
 		all = append(all, in)
 	}
-	return slices.ContainsFunc(all, func(in qmgr.Instance) bool {
+	return slices.ContainsFunc(all, func(in api.Instance) bool {
 		bad := in.Suspended || in.Status == mqi.MQCHS_RETRYING || in.Status == mqi.MQCHS_PAUSED || in.Status == mqi.MQCHS_STOPPED
 		return 10*in.ChlRank+in.Rank == rank && in.Put && !in.Local && !bad
 	})
 }
 
 // beforeRequest runs before the queue manager executes a daemon's request.
-func (h *host) beforeRequest(req qmgr.Request) {
-	if c, ok := req.(qmgr.CommandReq); ok && c.Command.Verb == "ALTER" {
+func (h *host) beforeRequest(req api.Request) {
+	if c, ok := req.(api.CommandReq); ok && c.Command.Verb == "ALTER" {
 		h.snapshot(c.Command.Name)
 		h.recordChanges(c.Command.Name, byNobody, nil)
 		h.snapshot(c.Command.Name)
@@ -365,8 +365,8 @@ func (h *host) beforeRequest(req qmgr.Request) {
 }
 
 // afterRequest runs after the queue manager has executed a daemon's request, and before it replies.
-func (h *host) afterRequest(d *simDaemon, req qmgr.Request) {
-	if c, ok := req.(qmgr.CommandReq); ok && c.Command.Verb == "ALTER" {
+func (h *host) afterRequest(d *simDaemon, req api.Request) {
+	if c, ok := req.(api.CommandReq); ok && c.Command.Verb == "ALTER" {
 		h.recordChanges(c.Command.Name, byDaemon, d)
 		h.recordOverwrites(c.Command)
 	}
@@ -408,11 +408,11 @@ func (h *host) snapshot(queue string) {
 }
 
 // onReply runs when the queue manager sends a reply to a daemon.
-func (h *host) onReply(d *simDaemon, req qmgr.Request, ans *enginetest.Answer) {
+func (h *host) onReply(d *simDaemon, req api.Request, ans *enginetest.Answer) {
 	now := h.w.cluster.Now()
 	switch res := ans.Result.(type) {
-	case *qmgr.InstancesResult:
-		asked, ok := req.(qmgr.InstancesReq)
+	case *api.InstancesResult:
+		asked, ok := req.(api.InstancesReq)
 		if !ok || res == nil {
 			return
 		}
@@ -428,8 +428,8 @@ func (h *host) onReply(d *simDaemon, req qmgr.Request, ans *enginetest.Answer) {
 			}
 			d.views[q] = append(d.views[q], v)
 		}
-	case *qmgr.MoveResult:
-		if asked, ok := req.(qmgr.MoveReq); ok && res != nil && !asked.DryRun {
+	case *api.MoveResult:
+		if asked, ok := req.(api.MoveReq); ok && res != nil && !asked.DryRun {
 			h.w.counts.Moved += len(res.Moved)
 			h.w.counts.LeftAddressed += res.Addressed
 			h.w.counts.LeftBound += res.Bound
@@ -438,7 +438,7 @@ func (h *host) onReply(d *simDaemon, req qmgr.Request, ans *enginetest.Answer) {
 }
 
 // onSample records the values that a sample shows to a daemon.
-func (h *host) onSample(s *mqengine.Sample) {
+func (h *host) onSample(s *local.Sample) {
 	h.w.counts.Samples++
 	for i := range s.Queues {
 		q := &s.Queues[i]
@@ -516,7 +516,7 @@ func (h *host) onSampleLost(at time.Time) {
 // adminSession returns the operators' connection on this host, or nil while the queue manager is down.
 func (h *host) adminSession() *enginetest.Session {
 	if h.admin == nil {
-		h.admin = h.m.Connect(qmgr.Appl{Tag: "runmqsc", UserID: "mqm"}, func() { h.admin = nil })
+		h.admin = h.m.Connect(api.Appl{Tag: "runmqsc", UserID: "mqm"}, func() { h.admin = nil })
 	}
 	return h.admin
 }

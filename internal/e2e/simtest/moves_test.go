@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/api"
 )
 
 // moveTracker tracks the messages that a daemon moves, to compare them with its journal.
@@ -18,9 +18,9 @@ type moveTracker struct {
 // moveRun is the state of the redistribution of one queue.
 type moveRun struct {
 	moved, depth, replies int
-	fate                  *qmgr.MoveFate // from the last reply about a run
-	lost                  bool           // a reply was lost, so the true counts are unknown
-	readers               int            // from the last reply
+	fate                  *api.MoveFate // from the last reply about a run
+	lost                  bool          // a reply was lost, so the true counts are unknown
+	readers               int           // from the last reply
 	since                 time.Time
 	begun                 string // id of the action whose run started last
 }
@@ -40,7 +40,7 @@ func (m *moveTracker) runOf(queue string) *moveRun {
 
 // onRequest runs before each move request. Local readers take precedence: a daemon that has been notified of one
 // must stop moving messages.
-func (m *moveTracker) onRequest(req *qmgr.MoveReq) {
+func (m *moveTracker) onRequest(req *api.MoveReq) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	r := m.runOf(req.To)
@@ -50,7 +50,7 @@ func (m *moveTracker) onRequest(req *qmgr.MoveReq) {
 }
 
 // onReply records each reply to a move request.
-func (m *moveTracker) onReply(req *qmgr.MoveReq, res *qmgr.MoveResult, err error) {
+func (m *moveTracker) onReply(req *api.MoveReq, res *api.MoveResult, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	r := m.runOf(req.To)

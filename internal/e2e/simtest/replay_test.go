@@ -13,7 +13,9 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/ops/replay"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 var (
@@ -91,7 +93,7 @@ func record(t *testing.T) (w *world) {
 // replayed replays a host's samples with the given rules, and returns the events ordered by time and situation.
 func replayed(t *testing.T, h *host, text string) (events []replay.Event) {
 	t.Helper()
-	rules, problems := situations.Load(situations.File{Name: h.rules, Data: []byte(text)})
+	rules, problems := rulefile.Load(yamlfile.File{Name: h.rules, Data: []byte(text)})
 	if rules == nil {
 		t.Fatal(problems)
 	}

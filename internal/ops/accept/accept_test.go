@@ -19,8 +19,8 @@ import (
 
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/datadir"
-	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -31,7 +31,7 @@ type fakeSystem struct {
 
 	mu            sync.Mutex
 	queues        map[string]map[string]map[string]string // attributes, by queue manager and queue
-	messages      map[string]map[string][]*mqengine.Message
+	messages      map[string]map[string][]*local.Message
 	readers       int
 	next          byte
 	knowsLowering bool // the daemon knows that it lowered the queue, from its state or from a record
@@ -44,7 +44,7 @@ var attribute = regexp.MustCompile(`([A-Z]+)\('?([^')]*)'?\)`)
 func (w *fakeSystem) site(name string) *Site {
 	return &Site{
 		Name: name, Command: func(_ context.Context, text string) ([]map[string]string, error) { return w.command(name, text) },
-		Connect: func(context.Context) (mqengine.Conn, error) { return &conn{w: w, site: name}, nil },
+		Connect: func(context.Context) (local.Conn, error) { return &conn{w: w, site: name}, nil },
 	}
 }
 
@@ -170,7 +170,7 @@ func (w *fakeSystem) Move(_ context.Context, queue string) (Moved, error) {
 	if w.broken != "age" {
 		w.since = time.Now()
 	}
-	var stay []*mqengine.Message
+	var stay []*local.Message
 	for i, m := range here[queue] {
 		switch {
 		case m.MD.Persistence == mqi.MQPER_NOT_PERSISTENT && w.broken != "kinds" || m.MD.MsgType == mqi.MQMT_REPLY:
@@ -191,9 +191,9 @@ func (w *fakeSystem) Move(_ context.Context, queue string) (Moved, error) {
 	return Moved{Remaining: len(stay)}, nil
 }
 
-// conn implements the part of mqengine.Conn that the steps use.
+// conn implements the part of local.Conn that the steps use.
 type conn struct {
-	mqengine.Conn
+	local.Conn
 	w      *fakeSystem
 	site   string
 	queue  string
@@ -201,7 +201,7 @@ type conn struct {
 	at     int
 }
 
-func (c *conn) Put1(_ context.Context, od mqi.OD, msg *mqengine.Message, _ mqi.PMO) (api.PutResult, error) {
+func (c *conn) Put1(_ context.Context, od mqi.OD, msg *local.Message, _ mqi.PMO) (api.PutResult, error) {
 	c.w.mu.Lock()
 	defer c.w.mu.Unlock()
 	c.w.next++
@@ -212,7 +212,7 @@ func (c *conn) Put1(_ context.Context, od mqi.OD, msg *mqengine.Message, _ mqi.P
 	return api.PutResult{MsgId: own.MD.MsgId}, nil
 }
 
-func (c *conn) Open(_ context.Context, od mqi.OD, options int32) (mqengine.Handle, api.OpenResult, error) {
+func (c *conn) Open(_ context.Context, od mqi.OD, options int32) (local.Handle, api.OpenResult, error) {
 	c.w.mu.Lock()
 	defer c.w.mu.Unlock()
 	c.queue, c.browse, c.at = od.ObjectName, options == mqi.MQOO_BROWSE, 0
@@ -222,7 +222,7 @@ func (c *conn) Open(_ context.Context, od mqi.OD, options int32) (mqengine.Handl
 	return 1, api.OpenResult{}, nil
 }
 
-func (c *conn) Get(context.Context, mqengine.Handle, mqi.MD, mqi.GMO) (*mqengine.Message, error) {
+func (c *conn) Get(context.Context, local.Handle, mqi.MD, mqi.GMO) (*local.Message, error) {
 	c.w.mu.Lock()
 	defer c.w.mu.Unlock()
 	list := c.w.messages[c.site][c.queue]
@@ -238,7 +238,7 @@ func (c *conn) Get(context.Context, mqengine.Handle, mqi.MD, mqi.GMO) (*mqengine
 	return &msg, nil
 }
 
-func (c *conn) Close(context.Context, mqengine.Handle, int32) error {
+func (c *conn) Close(context.Context, local.Handle, int32) error {
 	c.w.mu.Lock()
 	defer c.w.mu.Unlock()
 	if !c.browse {
@@ -276,9 +276,9 @@ func TestRun_PlantedFault_FailsItsStep(t *testing.T) {
 		t.Run(c.broken, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				w := &fakeSystem{broken: c.broken, queues: map[string]map[string]map[string]string{}, messages: map[string]map[string][]*mqengine.Message{}}
+				w := &fakeSystem{broken: c.broken, queues: map[string]map[string]map[string]string{}, messages: map[string]map[string][]*local.Message{}}
 				for _, name := range []string{"QM2", "QM3"} {
-					w.queues[name], w.messages[name] = map[string]map[string]string{}, map[string][]*mqengine.Message{}
+					w.queues[name], w.messages[name] = map[string]map[string]string{}, map[string][]*local.Message{}
 				}
 				steps := runChecks(t.Context(), Options{
 					Site: w.site("QM2"), Other: w.site("QM3"), Daemon: w, Moves: true, Strict: true, Records: true, Helper: true, Queues: 3,

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 )
 
 // This file has the quirks of testCluster that concern monitoring, handles and suspension.
@@ -40,7 +40,7 @@ func (s *testCluster) distortMonitoring(status map[string]string) {
 }
 
 // forcedTarget returns the queue manager that gets all messages of a new handle, or "" if the cluster chooses.
-func (s *testCluster) forcedTarget(conn mqengine.Conn, queue string) string {
+func (s *testCluster) forcedTarget(conn local.Conn, queue string) string {
 	from, _ := conn.QMgr()
 	switch {
 	case queue != routeQueue:

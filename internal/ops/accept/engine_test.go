@@ -12,6 +12,7 @@ import (
 
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -69,8 +70,8 @@ func (s *testCluster) run(ctx context.Context, names ...string) []Step {
 	return runChecks(ctx, o, slices.DeleteFunc(slices.Clone(checks), func(c check) bool { return !slices.Contains(names, c.name) }))
 }
 
-func (s *testCluster) connect(qmgr string) mqengine.Conn {
-	conn, err := s.cluster.QMgr(qmgr).Connect(s.t.Context(), mqengine.Appl{Tag: "test"})
+func (s *testCluster) connect(qmgr string) local.Conn {
+	conn, err := s.cluster.QMgr(qmgr).Connect(s.t.Context(), api.Appl{Tag: "test"})
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -97,8 +98,8 @@ func (s *testCluster) must(qmgr, text string) []map[string]string {
 func (s *testCluster) site(name string) *Site {
 	return &Site{
 		Name: name, Command: func(_ context.Context, text string) ([]map[string]string, error) { return s.command(name, text) },
-		Connect: func(context.Context) (mqengine.Conn, error) { return &quirkyConn{Conn: s.connect(name), s: s}, nil },
-		Kill:    func(c mqengine.Conn) error { return c.(*quirkyConn).Kill() },
+		Connect: func(context.Context) (local.Conn, error) { return &quirkyConn{Conn: s.connect(name), s: s}, nil },
+		Kill:    func(c local.Conn) error { return c.(*quirkyConn).Kill() },
 	}
 }
 
@@ -184,12 +185,12 @@ func (r secondDaemon) Inactive() string {
 }
 
 type quirkyConn struct {
-	mqengine.Conn
+	local.Conn
 	s      *testCluster
 	killed bool
 }
 
-func (c *quirkyConn) Open(ctx context.Context, od mqi.OD, options int32) (mqengine.Handle, api.OpenResult, error) {
+func (c *quirkyConn) Open(ctx context.Context, od mqi.OD, options int32) (local.Handle, api.OpenResult, error) {
 	bound := options&mqi.MQOO_BIND_ON_OPEN != 0
 	if c.s.quirk == "same binding" && bound ||
 		c.s.quirk == "CLWLUSEQ is read at the open" && c.s.must("QM2", "DISPLAY QLOCAL("+routeQueue+") CLWLUSEQ")[0]["CLWLUSEQ"] == "LOCAL" {

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -19,7 +19,7 @@ func (r handles) waitingReader(ctx context.Context) (string, error) {
 		return "", errNoMessages
 	}
 	var idle, working string
-	err := monitoring(r).withReader(ctx, func(conn mqengine.Conn, h mqengine.Handle) (err error) {
+	err := monitoring(r).withReader(ctx, func(conn local.Conn, h local.Handle) (err error) {
 		if _, err := r.awaitState(ctx, "INACTIVE", "a reader that makes no call", "a hanging reader may raise no critical alert"); err != nil {
 			return err
 		}
@@ -29,7 +29,7 @@ func (r handles) waitingReader(ctx context.Context) (string, error) {
 			got <- err
 		}()
 		idle, err = r.awaitState(ctx, "ACTIVE", "a reader in an MQGET", "leftovers would raise a critical alert")
-		woken := withConn(ctx, r.Site, func(other mqengine.Conn) error { return put(ctx, other, statusQueue, persistent("awaited")) })
+		woken := withConn(ctx, r.Site, func(other local.Conn) error { return put(ctx, other, statusQueue, persistent("awaited")) })
 		if err := errors.Join(err, woken, <-got); err != nil {
 			return err
 		}
@@ -73,7 +73,7 @@ func (r handles) killedReader(ctx context.Context) (string, error) {
 	}
 	var lingered time.Duration
 	queue := object{r.Site, "QLOCAL", statusQueue}
-	err := monitoring(r).withReader(ctx, func(conn mqengine.Conn, h mqengine.Handle) error {
+	err := monitoring(r).withReader(ctx, func(conn local.Conn, h local.Handle) error {
 		if r.Site.Kill == nil {
 			return skip("the test's reader is a process of its own only with connect: mqi")
 		}

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -38,7 +38,7 @@ type rfh2 struct {
 }
 
 // jmsRequest returns a TextMessage as IBM's classes for JMS put it.
-func jmsRequest(replyQMgr string) *mqengine.Message {
+func jmsRequest(replyQMgr string) *local.Message {
 	msg := persistent("Gr\xfc\xdfe")
 	md := &msg.MD
 	md.MsgType = mqi.MQMT_REQUEST
@@ -57,7 +57,7 @@ func jmsRequest(replyQMgr string) *mqengine.Message {
 }
 
 // prependRFH2 puts a header with some folders in front of a message's body.
-func prependRFH2(msg *mqengine.Message, encoding int32, folders ...string) {
+func prependRFH2(msg *local.Message, encoding int32, folders ...string) {
 	order := byteOrder(encoding)
 	var data []byte
 	for _, folder := range folders {
@@ -88,7 +88,7 @@ var errRFH2Length = errors.New("its lengths do not fit the message")
 
 // jmsValues returns the values that a JMS application gets from a message, by name. IBM MQ builds the RFH2 of a moved
 // message anew, so they do not depend on the number of headers, their byte order, or the layout of their folders.
-func jmsValues(msg *mqengine.Message) (map[string]string, error) {
+func jmsValues(msg *local.Message) (map[string]string, error) {
 	md := msg.MD
 	body := msg.Body
 	values := map[string]string{}
@@ -154,7 +154,7 @@ func addFolders(values map[string]string, data []byte, order binary.ByteOrder) e
 }
 
 // compareJMS returns an error that lists the lost and changed values. The queue manager may add properties.
-func compareJMS(sent, arrived *mqengine.Message) error {
+func compareJMS(sent, arrived *local.Message) error {
 	want, sentErr := jmsValues(sent)
 	have, arrivedErr := jmsValues(arrived)
 	if err := errors.Join(sentErr, arrivedErr); err != nil {
@@ -183,7 +183,7 @@ func (r jms) movedMessage(ctx context.Context) (string, error) {
 	}
 	defer end()
 	sent := jmsRequest(r.Site.Name)
-	if err := r.fill(ctx, p, []*mqengine.Message{sent}); err != nil {
+	if err := r.fill(ctx, p, []*local.Message{sent}); err != nil {
 		return "", err
 	}
 	if err := r.empty(ctx, 0); err != nil {
@@ -201,7 +201,7 @@ func (r jms) movedMessage(ctx context.Context) (string, error) {
 }
 
 // awaitMessage empties the other instance of the move queue until it has got one message.
-func (r jms) awaitMessage(ctx context.Context, there mqengine.Conn, id mqi.MsgId) (arrived *mqengine.Message, err error) {
+func (r jms) awaitMessage(ctx context.Context, there local.Conn, id mqi.MsgId) (arrived *local.Message, err error) {
 	options := mqi.MQGMO_NO_SYNCPOINT
 	if r.Other.ParsesRFH2 {
 		options |= propertiesInRFH2

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 )
 
 func TestCompareJMS_RebuiltHeader_IsNoChange(t *testing.T) {
@@ -27,10 +27,10 @@ func TestCompareJMS_RebuiltHeader_IsNoChange(t *testing.T) {
 
 func TestCompareJMS_NamesEachChange(t *testing.T) {
 	t.Parallel()
-	replace := func(from, to string) func(*mqengine.Message) {
-		return func(m *mqengine.Message) { m.Body = bytes.ReplaceAll(m.Body, []byte(from), []byte(to)) }
+	replace := func(from, to string) func(*local.Message) {
+		return func(m *local.Message) { m.Body = bytes.ReplaceAll(m.Body, []byte(from), []byte(to)) }
 	}
-	for want, change := range map[string]func(*mqengine.Message){
+	for want, change := range map[string]func(*local.Message){
 		"Msd in mcd is lost":        replace("mcd>", "usr>"),
 		`Cid in jms is "order-18"`:  replace("-17", "-18"),
 		`items in usr is "3 as i8"`: replace("i4", "i8"),
@@ -39,10 +39,10 @@ func TestCompareJMS_NamesEachChange(t *testing.T) {
 		`Encoding is "546"`:         replace("\x01\x11", "\x02\x22"),
 		`the body is "Gr??e"`:       replace("\xfc\xdf", "??"),
 		"damaged: XML":              replace("&amp;", "&    "),
-		"damaged: its lengths":      func(m *mqengine.Message) { m.Body = m.Body[:50] },
-		"lengths do not fit":        func(m *mqengine.Message) { m.Body[36] = 0xff },
-		`ReplyToQ is ""`:            func(m *mqengine.Message) { m.MD.ReplyToQ = "" },
-		`ReplyToQMgr is "QM3"`:      func(m *mqengine.Message) { m.MD.ReplyToQMgr = "QM3" },
+		"damaged: its lengths":      func(m *local.Message) { m.Body = m.Body[:50] },
+		"lengths do not fit":        func(m *local.Message) { m.Body[36] = 0xff },
+		`ReplyToQ is ""`:            func(m *local.Message) { m.MD.ReplyToQ = "" },
+		`ReplyToQMgr is "QM3"`:      func(m *local.Message) { m.MD.ReplyToQMgr = "QM3" },
 	} {
 		msg := jmsRequest("QM2")
 		change(msg)

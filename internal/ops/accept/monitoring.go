@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -17,8 +17,8 @@ import (
 type monitoring struct{ *run }
 
 // withReader runs a function with a handle for input on the status queue, and leaves the queue empty.
-func (r monitoring) withReader(ctx context.Context, use func(mqengine.Conn, mqengine.Handle) error) error {
-	err := withConn(ctx, r.Site, func(conn mqengine.Conn) error {
+func (r monitoring) withReader(ctx context.Context, use func(local.Conn, local.Handle) error) error {
+	err := withConn(ctx, r.Site, func(conn local.Conn) error {
 		h, _, err := conn.Open(ctx, mqi.OD{ObjectName: statusQueue}, mqi.MQOO_INPUT_SHARED)
 		if err != nil {
 			return err
@@ -36,7 +36,7 @@ func (r *run) canMonitor(ctx context.Context) error {
 	return r.monitored(ctx, r.Site)
 }
 
-func getOne(ctx context.Context, conn mqengine.Conn, h mqengine.Handle, options int32) error {
+func getOne(ctx context.Context, conn local.Conn, h local.Handle, options int32) error {
 	_, err := conn.Get(ctx, h, mqi.MD{}, mqi.GMO{Options: options, MaxLength: -1})
 	return err
 }
@@ -52,7 +52,7 @@ func (r monitoring) underReader(ctx context.Context) (string, error) {
 	if err := setMonQ("OFF"); err != nil {
 		return "", err
 	}
-	err := r.withReader(ctx, func(conn mqengine.Conn, h mqengine.Handle) error {
+	err := r.withReader(ctx, func(conn local.Conn, h local.Handle) error {
 		if err := setMonQ("MEDIUM"); err != nil {
 			return err
 		}
@@ -65,7 +65,7 @@ func (r monitoring) underReader(ctx context.Context) (string, error) {
 }
 
 // showsAgeAndGet checks that the status shows the age of a new message, and then its get through a handle.
-func (r monitoring) showsAgeAndGet(ctx context.Context, conn mqengine.Conn, h mqengine.Handle) error {
+func (r monitoring) showsAgeAndGet(ctx context.Context, conn local.Conn, h local.Handle) error {
 	if err := put(ctx, conn, statusQueue, persistent("monitored")); err != nil {
 		return err
 	}
@@ -92,7 +92,7 @@ func (r monitoring) showsAgeAndGet(ctx context.Context, conn mqengine.Conn, h mq
 
 // messageInHand checks that MSGAGE goes on counting a message that a reader has got and not committed.
 func (r monitoring) messageInHand(ctx context.Context) (string, error) {
-	c, err := r.observeStatus(ctx, []*mqengine.Message{persistent("in hand")}, mqi.MQPMO_NO_SYNCPOINT, func(conn mqengine.Conn) error {
+	c, err := r.observeStatus(ctx, []*local.Message{persistent("in hand")}, mqi.MQPMO_NO_SYNCPOINT, func(conn local.Conn) error {
 		h, _, err := conn.Open(ctx, mqi.OD{ObjectName: statusQueue}, mqi.MQOO_INPUT_SHARED)
 		if err != nil {
 			return err
@@ -122,7 +122,7 @@ func (r monitoring) queueTimeWeight(ctx context.Context) (string, error) {
 		return "", err
 	}
 	var before, after time.Duration
-	err := r.withReader(ctx, func(conn mqengine.Conn, h mqengine.Handle) (err error) {
+	err := r.withReader(ctx, func(conn local.Conn, h local.Handle) (err error) {
 		for range quickMessages {
 			if err := passThrough(ctx, conn, h, quickStay); err != nil {
 				return err
@@ -150,8 +150,8 @@ func (r monitoring) queueTimeWeight(ctx context.Context) (string, error) {
 }
 
 // passThrough puts a message to the status queue, and gets it after a time.
-func passThrough(ctx context.Context, conn mqengine.Conn, h mqengine.Handle, stay time.Duration) error {
-	if err := put(ctx, conn, statusQueue, &mqengine.Message{MD: mqi.NewMD()}); err != nil {
+func passThrough(ctx context.Context, conn local.Conn, h local.Handle, stay time.Duration) error {
+	if err := put(ctx, conn, statusQueue, &local.Message{MD: mqi.NewMD()}); err != nil {
 		return err
 	}
 	if err := pause(ctx, stay); err != nil {

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -19,18 +19,18 @@ type kind struct {
 	name   string
 	stays  bool // stays on every kind of queue manager
 	strict bool // stays if Options.Strict is set
-	set    func(*mqengine.Message)
+	set    func(*local.Message)
 }
 
 var kinds = []kind{
-	{name: "plain", set: func(m *mqengine.Message) { m.MD.Priority = 7 }},
-	{name: "with properties", set: func(m *mqengine.Message) {
+	{name: "plain", set: func(m *local.Message) { m.MD.Priority = 7 }},
+	{name: "with properties", set: func(m *local.Message) {
 		m.Props = []mqi.Property{{Name: "shop", Type: 's', Value: []byte("Berlin")}}
 	}},
-	{name: "with an expiry", set: func(m *mqengine.Message) { m.MD.Expiry = 36000 }},
-	{name: "empty", set: func(m *mqengine.Message) { m.Body = nil }},
-	{name: "not persistent", strict: true, set: func(m *mqengine.Message) { m.MD.Persistence = mqi.MQPER_NOT_PERSISTENT }},
-	{name: "a reply", strict: true, set: func(m *mqengine.Message) { m.MD.MsgType = mqi.MQMT_REPLY }},
+	{name: "with an expiry", set: func(m *local.Message) { m.MD.Expiry = 36000 }},
+	{name: "empty", set: func(m *local.Message) { m.Body = nil }},
+	{name: "not persistent", strict: true, set: func(m *local.Message) { m.MD.Persistence = mqi.MQPER_NOT_PERSISTENT }},
+	{name: "a reply", strict: true, set: func(m *local.Message) { m.MD.MsgType = mqi.MQMT_REPLY }},
 }
 
 // canMove returns the reason for skipping the steps that send messages through the cluster, or nil.
@@ -47,7 +47,7 @@ func (r *run) canMove() error {
 }
 
 // pair holds a connection to each of the two queue managers.
-type pair struct{ here, there mqengine.Conn }
+type pair struct{ here, there local.Conn }
 
 func (r *run) connect(ctx context.Context) (p pair, end func(), err error) {
 	if err := r.canMove(); err != nil {
@@ -80,7 +80,7 @@ func (r *run) moving(ctx context.Context) (string, error) {
 		return "", err
 	}
 	defer end()
-	sent, messages := map[mqi.MsgId]*mqengine.Message{}, make([]*mqengine.Message, len(kinds))
+	sent, messages := map[mqi.MsgId]*local.Message{}, make([]*local.Message, len(kinds))
 	for i := range kinds {
 		messages[i] = persistent(kinds[i].name)
 		copy(messages[i].MD.CorrelId[:], kinds[i].name)
@@ -118,12 +118,12 @@ func (r *run) moving(ctx context.Context) (string, error) {
 }
 
 // compare lists the kinds of messages that were lost, duplicated, changed or wrongly moved.
-func (r *run) compare(sent map[mqi.MsgId]*mqengine.Message, here, there []*mqengine.Message) []string {
+func (r *run) compare(sent map[mqi.MsgId]*local.Message, here, there []*local.Message) []string {
 	var wrong []string
 	for i := range kinds {
 		k := &kinds[i]
-		which := func(list []*mqengine.Message) *mqengine.Message {
-			at := slices.IndexFunc(list, func(m *mqengine.Message) bool {
+		which := func(list []*local.Message) *local.Message {
+			at := slices.IndexFunc(list, func(m *local.Message) bool {
 				was := sent[m.MD.MsgId]
 				return was != nil && bytes.HasPrefix(was.MD.CorrelId[:], []byte(k.name+"\x00"))
 			})
@@ -163,7 +163,7 @@ func (r *run) staying() []string {
 }
 
 // changed returns the name of the first field that the move should have preserved but changed, or "".
-func changed(was, is *mqengine.Message) string {
+func changed(was, is *local.Message) string {
 	switch {
 	case !bytes.Equal(was.Body, is.Body):
 		return "body"
@@ -192,14 +192,14 @@ func changed(was, is *mqengine.Message) string {
 
 // persistent returns a persistent message that never becomes a dead letter, even if an interrupted test
 // deletes its queue while the message is in transit.
-func persistent(body string) *mqengine.Message {
-	msg := &mqengine.Message{MD: mqi.NewMD(), Body: []byte(body)}
+func persistent(body string) *local.Message {
+	msg := &local.Message{MD: mqi.NewMD(), Body: []byte(body)}
 	msg.MD.Persistence, msg.MD.Report = mqi.MQPER_PERSISTENT, mqi.MQRO_DISCARD_MSG
 	return msg
 }
 
 // fill puts messages to the local instance of the move queue, and then takes it out of the balancing.
-func (r *run) fill(ctx context.Context, p pair, messages []*mqengine.Message) error {
+func (r *run) fill(ctx context.Context, p pair, messages []*local.Message) error {
 	if err := errors.Join(r.awaitInstance(ctx, moveQueue), r.setPut(ctx, "ENABLED")); err != nil {
 		return err
 	}
@@ -212,7 +212,7 @@ func (r *run) fill(ctx context.Context, p pair, messages []*mqengine.Message) er
 }
 
 // put puts a message, and stores its new id in it.
-func put(ctx context.Context, conn mqengine.Conn, queue string, msg *mqengine.Message) error {
+func put(ctx context.Context, conn local.Conn, queue string, msg *local.Message) error {
 	res, err := conn.Put1(ctx, mqi.OD{ObjectName: queue}, msg, mqi.PMO{Options: mqi.MQPMO_NEW_MSG_ID | mqi.MQPMO_NO_SYNCPOINT})
 	msg.MD.MsgId = res.MsgId
 	return err
@@ -241,7 +241,7 @@ func (r *run) empty(ctx context.Context, stay int) error {
 
 // drain gets all messages from both instances. It returns fewer than total if some do not arrive in
 // time.
-func (r *run) drain(ctx context.Context, p pair, queue string, total int) (here, there []*mqengine.Message, err error) {
+func (r *run) drain(ctx context.Context, p pair, queue string, total int) (here, there []*local.Message, err error) {
 	late := r.until(ctx, "there", func() (bool, string) {
 		a, errHere := takeAll(ctx, p.here, queue)
 		b, errThere := takeAll(ctx, p.there, queue)
@@ -255,15 +255,15 @@ func (r *run) drain(ctx context.Context, p pair, queue string, total int) (here,
 	return here, there, err
 }
 
-func takeAll(ctx context.Context, conn mqengine.Conn, queue string) ([]*mqengine.Message, error) {
+func takeAll(ctx context.Context, conn local.Conn, queue string) ([]*local.Message, error) {
 	return read(ctx, conn, queue, mqi.MQOO_INPUT_SHARED, mqi.MQGMO_NO_SYNCPOINT)
 }
 
-func browse(ctx context.Context, conn mqengine.Conn, queue string) ([]*mqengine.Message, error) {
+func browse(ctx context.Context, conn local.Conn, queue string) ([]*local.Message, error) {
 	return read(ctx, conn, queue, mqi.MQOO_BROWSE, mqi.MQGMO_BROWSE_NEXT)
 }
 
-func read(ctx context.Context, conn mqengine.Conn, queue string, open, get int32) (list []*mqengine.Message, err error) {
+func read(ctx context.Context, conn local.Conn, queue string, open, get int32) (list []*local.Message, err error) {
 	h, _, err := conn.Open(ctx, mqi.OD{ObjectName: queue}, open)
 	if err != nil {
 		return nil, err
@@ -334,7 +334,7 @@ func (r *run) killed(ctx context.Context) (string, error) {
 		return "", err
 	}
 	defer end()
-	sent, messages := map[mqi.MsgId]int{}, make([]*mqengine.Message, many)
+	sent, messages := map[mqi.MsgId]int{}, make([]*local.Message, many)
 	for i := range messages {
 		messages[i] = persistent(strconv.Itoa(i))
 	}

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 )
 
 // Names of the test's objects. mark is their DESCR, which distinguishes them from a user's.
@@ -113,7 +113,7 @@ func (o object) purge(ctx context.Context) error {
 	case o.site.Connect == nil:
 		return fmt.Errorf("%s on %s is open and has messages, which this way to connect cannot get; end the program or channel that has it open", o.name, o.site.Name)
 	}
-	err = withConn(ctx, o.site, func(conn mqengine.Conn) error {
+	err = withConn(ctx, o.site, func(conn local.Conn) error {
 		_, err := takeAll(ctx, conn, o.name)
 		return err
 	})

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -27,11 +27,11 @@ var (
 
 // sender is an application that keeps a cluster queue open, without a binding.
 type sender struct {
-	conn   mqengine.Conn
-	handle mqengine.Handle
+	conn   local.Conn
+	handle local.Handle
 }
 
-func openSender(ctx context.Context, conn mqengine.Conn, queue string) (sender, error) {
+func openSender(ctx context.Context, conn local.Conn, queue string) (sender, error) {
 	h, _, err := conn.Open(ctx, mqi.OD{ObjectName: queue}, mqi.MQOO_OUTPUT|mqi.MQOO_BIND_NOT_FIXED)
 	return sender{conn, h}, err
 }

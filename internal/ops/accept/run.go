@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 )
 
 // Site is a queue manager of the test.
@@ -17,9 +17,9 @@ type Site struct {
 	// object is no error.
 	Command func(ctx context.Context, text string) ([]map[string]string, error)
 	// Connect opens a connection for puts and gets. It is nil if the connect mode cannot put and get.
-	Connect func(ctx context.Context) (mqengine.Conn, error)
+	Connect func(ctx context.Context) (local.Conn, error)
 	// Kill kills the process behind a connection from Connect. It is nil if a connection has no process of its own.
-	Kill func(mqengine.Conn) error
+	Kill func(local.Conn) error
 	// ParsesRFH2 is set if a get turns an RFH2 into properties, unless it asks for the header.
 	ParsesRFH2 bool
 }
@@ -245,7 +245,7 @@ func pause(ctx context.Context, d time.Duration) error {
 }
 
 // withConn runs a function on a connection of its own.
-func withConn(ctx context.Context, site *Site, use func(mqengine.Conn) error) error {
+func withConn(ctx context.Context, site *Site, use func(local.Conn) error) error {
 	conn, err := site.Connect(ctx)
 	if err != nil {
 		return err

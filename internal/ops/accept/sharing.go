@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -54,7 +54,7 @@ func (r *run) lockIsHeld(ctx context.Context) (text string, err error) {
 	if r.Site.Connect == nil {
 		return text, nil
 	}
-	err = withConn(ctx, r.Site, func(conn mqengine.Conn) error {
+	err = withConn(ctx, r.Site, func(conn local.Conn) error {
 		_, _, err := conn.Open(ctx, mqi.OD{ObjectName: lockQueue}, mqi.MQOO_INPUT_EXCLUSIVE)
 		switch reason := mqi.ReasonOf(err); {
 		case err == nil:
@@ -80,19 +80,19 @@ func (r *run) movingBeside(ctx context.Context) (string, error) {
 		return "", err
 	}
 	defer end()
-	messages := make([]*mqengine.Message, 1+behind)
+	messages := make([]*local.Message, 1+behind)
 	for i := range messages {
 		messages[i] = persistent(strconv.Itoa(i))
 	}
 	if err := r.fill(ctx, p, messages); err != nil {
 		return "", err
 	}
-	err = withConn(ctx, r.Site, func(reader mqengine.Conn) error { return r.moveBehind(ctx, reader, p.there, behind) })
+	err = withConn(ctx, r.Site, func(reader local.Conn) error { return r.moveBehind(ctx, reader, p.there, behind) })
 	_, stale := takeAll(ctx, p.here, moveQueue) // messages left by a failure would confuse the next steps
 	return fmt.Sprintf("%d messages moved, and the reader kept the one in hand", behind), errors.Join(err, stale)
 }
 
-func (r *run) moveBehind(ctx context.Context, reader, there mqengine.Conn, behind int) error {
+func (r *run) moveBehind(ctx context.Context, reader, there local.Conn, behind int) error {
 	h, _, err := reader.Open(ctx, mqi.OD{ObjectName: moveQueue}, mqi.MQOO_INPUT_SHARED)
 	if err != nil {
 		return err

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -53,11 +53,11 @@ type statusChange struct{ before, aged, after queueStatus }
 
 // observeStatus puts messages to the status queue, waits for visibleAge, and runs action. It leaves the queue
 // empty.
-func (r *run) observeStatus(ctx context.Context, messages []*mqengine.Message, options int32, action func(mqengine.Conn) error) (c statusChange, err error) {
+func (r *run) observeStatus(ctx context.Context, messages []*local.Message, options int32, action func(local.Conn) error) (c statusChange, err error) {
 	if err := r.canMonitor(ctx); err != nil {
 		return c, err
 	}
-	err = withConn(ctx, r.Site, func(conn mqengine.Conn) (err error) {
+	err = withConn(ctx, r.Site, func(conn local.Conn) (err error) {
 		if c.before, err = r.status(ctx); err != nil {
 			return err
 		}
@@ -97,8 +97,8 @@ func (c *statusChange) ageText() string {
 // uncommittedPuts checks that CURDEPTH and UNCOM both count uncommitted puts, and that their backout does not
 // count as a get.
 func (r *run) uncommittedPuts(ctx context.Context) (string, error) {
-	c, err := r.observeStatus(ctx, []*mqengine.Message{persistent("1"), persistent("2")}, mqi.MQPMO_SYNCPOINT,
-		func(conn mqengine.Conn) error { return conn.Back(ctx) })
+	c, err := r.observeStatus(ctx, []*local.Message{persistent("1"), persistent("2")}, mqi.MQPMO_SYNCPOINT,
+		func(conn local.Conn) error { return conn.Back(ctx) })
 	switch {
 	case err != nil:
 		return "", err
@@ -118,7 +118,7 @@ func (r *run) uncommittedPuts(ctx context.Context) (string, error) {
 
 // browsing checks that a browse does not count as a get, and does not reset MSGAGE.
 func (r *run) browsing(ctx context.Context) (string, error) {
-	c, err := r.observeStatus(ctx, []*mqengine.Message{persistent("browsed")}, mqi.MQPMO_NO_SYNCPOINT, func(conn mqengine.Conn) error {
+	c, err := r.observeStatus(ctx, []*local.Message{persistent("browsed")}, mqi.MQPMO_NO_SYNCPOINT, func(conn local.Conn) error {
 		_, err := browse(ctx, conn, statusQueue)
 		return err
 	})
@@ -138,7 +138,7 @@ func (r *run) browsing(ctx context.Context) (string, error) {
 func (r *run) expiry(ctx context.Context) (string, error) {
 	msg := persistent("expired")
 	msg.MD.Expiry = 5 // tenths of a second
-	c, err := r.observeStatus(ctx, []*mqengine.Message{msg}, mqi.MQPMO_NO_SYNCPOINT, func(conn mqengine.Conn) error {
+	c, err := r.observeStatus(ctx, []*local.Message{msg}, mqi.MQPMO_NO_SYNCPOINT, func(conn local.Conn) error {
 		_, err := browse(ctx, conn, statusQueue)
 		return err
 	})

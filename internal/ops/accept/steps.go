@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -151,7 +151,7 @@ func (r *run) reading(ctx context.Context) (string, error) {
 	}
 	defer func() { _ = conn.Disconnect(context.WithoutCancel(ctx)) }() // the queue manager cleans up
 	for i := range 3 {
-		msg := mqengine.Message{MD: mqi.NewMD(), Body: []byte(strconv.Itoa(i))}
+		msg := local.Message{MD: mqi.NewMD(), Body: []byte(strconv.Itoa(i))}
 		if _, err := conn.Put1(ctx, mqi.OD{ObjectName: lowerQueue}, &msg, mqi.PMO{}); err != nil {
 			return "", err
 		}

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -34,8 +34,8 @@ func (r *run) timeOfGet(ctx context.Context) (string, error) {
 		return "", err
 	}
 	begin := time.Now()
-	err := withConn(ctx, r.Site, func(conn mqengine.Conn) error {
-		if err := put(ctx, conn, lowerQueue, &mqengine.Message{MD: mqi.NewMD()}); err != nil {
+	err := withConn(ctx, r.Site, func(conn local.Conn) error {
+		if err := put(ctx, conn, lowerQueue, &local.Message{MD: mqi.NewMD()}); err != nil {
 			return err
 		}
 		_, err := takeAll(ctx, conn, lowerQueue)
@@ -69,7 +69,7 @@ func (r *run) movedAge(ctx context.Context) (string, error) {
 	if err := r.monitored(ctx, r.Site, r.Other); err != nil {
 		return "", err
 	}
-	if err := r.fill(ctx, p, []*mqengine.Message{persistent("old")}); err != nil {
+	if err := r.fill(ctx, p, []*local.Message{persistent("old")}); err != nil {
 		return "", err
 	}
 	before, err := r.age(ctx, r.Site, oldEnough)

@@ -5,8 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // healthyCluster returns each member's view of a cluster without findings. It has two full repositories without
@@ -71,9 +73,9 @@ func addUnansweredSender(v *View, channel, address string) {
 	v.Members = append(v.Members, Row{"CLUSQMGR": "SYSTEM.TEMPUUID." + address, "CLUSTER": "C1", "CHANNEL": channel, "CONNAME": address, "DEFTYPE": "CLUSSDR", "QMTYPE": "REPOS"})
 }
 
-func rules(t *testing.T, text string) *situations.RuleSet {
+func rules(t *testing.T, text string) *rule.Set {
 	t.Helper()
-	out, problems := situations.Load(situations.File{Name: "r", Data: []byte("version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations:\n" + text)})
+	out, problems := rulefile.Load(yamlfile.File{Name: "r", Data: []byte("version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations:\n" + text)})
 	if out == nil {
 		t.Fatal(problems)
 	}

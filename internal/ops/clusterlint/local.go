@@ -6,7 +6,8 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // deadLetters checks that the queue manager has a dead-letter queue.
@@ -181,7 +182,7 @@ func (r *Report) levers(v *View) {
 		if use != "LOCAL" || q["CLUSTER"]+q["CLUSNL"] == "" {
 			continue
 		}
-		row := situations.Row{Queue: q["QUEUE"], Clusters: v.clustersOf(q)}
+		row := formula.Row{Queue: q["QUEUE"], Clusters: v.clustersOf(q)}
 		for _, s := range v.Rules.Situations {
 			if !s.Runs(v.QMgr) || !s.Watch.Match(&row) || !slices.ContainsFunc(s.Actions, lowersWithoutUseQ) {
 				continue
@@ -197,8 +198,8 @@ func (r *Report) levers(v *View) {
 	}
 }
 
-func lowersWithoutUseQ(a situations.Action) bool {
-	return a.Verb == situations.VerbPriority && a.UseQ == "" && !a.KeepsUseQ && a.Lowest()
+func lowersWithoutUseQ(a rule.Action) bool {
+	return a.Verb == formula.VerbPriority && a.UseQ == "" && !a.KeepsUseQ && a.Lowest()
 }
 
 // clustersOf returns the clusters of a local queue, from CLUSTER or else from its instances.

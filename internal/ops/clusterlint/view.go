@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/ibmmq"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Row holds the attributes of one displayed object, keyed by MQSC keyword.
@@ -29,7 +29,7 @@ type View struct {
 	Refused                       []string
 	QueuesHidden, NamelistsHidden bool
 	// Rules holds the rules of the queue manager's daemon, or nil if there is none.
-	Rules *situations.RuleSet
+	Rules *rule.Set
 }
 
 // lacks reports whether the queue manager is known to have no local queue with this name.

@@ -12,7 +12,8 @@ import (
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Object is an object of the queue manager, as authority records name it.
@@ -111,7 +112,7 @@ func (f *Facts) watchGrants(l *grantList) {
 	for _, pattern := range f.Rules.Needs(f.Sample.QMgr).Queues {
 		stem, generic := strings.CutSuffix(pattern, ".*")
 		if generic && !strings.ContainsAny(stem, "*?") &&
-			!slices.ContainsFunc(f.Sample.Rows, func(r situations.Row) bool { return strings.HasPrefix(r.Queue, stem+".") }) {
+			!slices.ContainsFunc(f.Sample.Rows, func(r formula.Row) bool { return strings.HasPrefix(r.Queue, stem+".") }) {
 			l.exact("QUEUE", stem+".**", "DSP", "watch its queues")
 		}
 	}
@@ -155,21 +156,21 @@ func (f *Facts) actGrants(l *grantList) {
 			continue
 		}
 		acts = acts || len(s.Actions)+len(s.OnClear) > 0
-		sets := uses(s, situations.VerbPut, situations.VerbRank, situations.VerbPriority, situations.VerbWeight)
-		controls, suspends := uses(s, situations.VerbStartChannel, situations.VerbStopChannel), uses(s, situations.VerbSuspend, situations.VerbResume)
+		sets := uses(s, formula.VerbPut, formula.VerbRank, formula.VerbPriority, formula.VerbWeight)
+		controls, suspends := uses(s, formula.VerbStartChannel, formula.VerbStopChannel), uses(s, formula.VerbSuspend, formula.VerbResume)
 		for _, row := range f.rowsOf(s) {
 			switch item := row.Item(); {
-			case item.Group == situations.GroupQueue && sets:
+			case item.Group == formula.GroupQueue && sets:
 				l.exact("QUEUE", item.Name, "DSP,CHG", "lower it")
 				if library && len(row.Clusters) > 0 {
 					l.exact("QUEUE", item.Name, "PUT", "learn of its other instances")
 				}
-			case item.Group == situations.GroupChannel && sets:
+			case item.Group == formula.GroupChannel && sets:
 				l.exact("CHANNEL", item.Name, "DSP,CHG", "lower it")
-			case item.Group == situations.GroupQMgr && suspends:
+			case item.Group == formula.GroupQMgr && suspends:
 				l.exact("QMGR", "", "CHG", toSuspend)
 			}
-			if item := row.Item(); item.Group == situations.GroupChannel && controls {
+			if item := row.Item(); item.Group == formula.GroupChannel && controls {
 				l.exact("CHANNEL", item.Name, "DSP,CTRL", "start and stop it")
 			}
 		}
@@ -255,7 +256,7 @@ func (j *judge) authorities() {
 }
 
 func (j *judge) lockQueue() {
-	if !j.NoLockQueue || !slices.ContainsFunc(j.running(), func(s *situations.Situation) bool { return len(s.Actions) > 0 && !s.Observe }) {
+	if !j.NoLockQueue || !slices.ContainsFunc(j.running(), func(s *rule.Situation) bool { return len(s.Actions) > 0 && !s.Observe }) {
 		return
 	}
 	state := Missing
@@ -328,8 +329,8 @@ func (f *Facts) grantsByQueue() map[string][]grant {
 	one.NoLockQueue = true // a daemon without the lock reports that it is inactive
 	for i := range f.Sample.Rows {
 		row := &f.Sample.Rows[i]
-		one.Rules = &situations.RuleSet{Situations: watchers(row)}
-		one.Sample = &situations.Observation{QMgr: f.Sample.QMgr, Rows: f.Sample.Rows[i : i+1]}
+		one.Rules = &rule.Set{Situations: watchers(row)}
+		one.Sample = &formula.Observation{QMgr: f.Sample.QMgr, Rows: f.Sample.Rows[i : i+1]}
 		l := &grantList{state: Missing}
 		one.actGrants(l)
 		if f.Config.QueueManager.Connect == config.MQI && !f.Rules.NeverRedistribute(f.Sample.QMgr, row) {

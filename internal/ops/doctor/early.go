@@ -5,7 +5,8 @@ import (
 
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // earlyMoves proposes `early: true` for the rules on which it would have an effect. It is only a note, because
@@ -34,6 +35,6 @@ func (j *judge) earlyMoves() {
 const lateMoveText = queuesMark + ": a dead reader's messages wait for a third to a half of max_wait; with early: true they move within seconds, " +
 	"but a short restart can then change their order"
 
-func movesLate(a situations.Action) bool {
-	return a.Verb == situations.VerbRedistribute && !a.Never && !a.Early
+func movesLate(a rule.Action) bool {
+	return a.Verb == formula.VerbRedistribute && !a.Never && !a.Early
 }

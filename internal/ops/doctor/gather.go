@@ -17,7 +17,7 @@ import (
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // askTimeout limits requests to other servers, and the wait for the repositories.
@@ -31,7 +31,7 @@ type examination struct {
 	cfg    *config.Config
 	data   string
 	tag    string // the application name of its connections
-	rules  *situations.RuleSet
+	rules  *rule.Set
 	report *Report
 	peers  *peers.Client // nil without peers
 	moves  bool          // a rule moves messages, and the connect mode supports moves
@@ -51,7 +51,7 @@ func Examine(ctx context.Context, cfg *config.Config, data string) *Report {
 // best finding for a queue is "would be protected". If wayTest is nil, no channel gets a ping.
 // If try is nil, doctor makes its own.
 func ExamineWith(ctx context.Context, cfg *config.Config, data string, running *httpapi.Status, wayTest WayTest, try *Try) *Report {
-	x := &examination{running: running, wayTest: wayTest, try: try, cfg: cfg, data: data, tag: ownTag, rules: &situations.RuleSet{}, report: newReport(cfg)}
+	x := &examination{running: running, wayTest: wayTest, try: try, cfg: cfg, data: data, tag: ownTag, rules: &rule.Set{}, report: newReport(cfg)}
 	x.readRules()
 	x.host()
 	x.member = clusterfile.Watch(cfg, data, time.Now())

@@ -9,7 +9,8 @@ import (
 
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // askPeers reads the members files, and queries each peer URL once. askMembers queries the members later,
@@ -47,12 +48,12 @@ func (x *examination) askPeers(ctx context.Context) {
 }
 
 // askMembers asks the members that share a queue in the sample, and adds their reports to it.
-func (x *examination) askMembers(ctx context.Context, obs *situations.Observation) {
+func (x *examination) askMembers(ctx context.Context, obs *formula.Observation) {
 	if x.peers == nil {
 		return
 	}
 	defer x.peers.CloseIdle()
-	neighbours := peers.Neighbours{Rows: func() []situations.Row { return obs.Rows }}
+	neighbours := peers.Neighbours{Rows: func() []formula.Row { return obs.Rows }}
 	x.addAnswers(x.peers.RefreshMembers(ctx, neighbours.Of("")))
 	now := time.Now()
 	for i := range obs.Rows {
@@ -76,7 +77,7 @@ func (x *examination) findElsewhere(ctx context.Context, f *Facts) {
 	census := peers.Census{Client: x.peers}
 	absent := f.absent()
 	unfound := f.Rules.Unfound(f.Sample)
-	census.Take(ctx, slices.Concat(absent, situations.AbsentQueues(unfound)))
+	census.Take(ctx, slices.Concat(absent, rule.AbsentQueues(unfound)))
 	f.LacksAnswers = !census.IsComplete()
 	f.Elsewhere, f.RulesElsewhere = map[string]bool{}, map[string]bool{}
 	for _, name := range absent {

@@ -25,6 +25,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // queueManager connects to the queue manager and inspects it.
@@ -151,7 +153,7 @@ func (x *examination) sample(ctx context.Context, link *backend.Link, f *Facts) 
 	needs.Attributes = slices.Concat(needs.Attributes, judged)
 	opt := sampler.SourceOptions{QMgr: qmgr, Wants: sampler.Wants{
 		Watch: watched, Observe: x.rules.Observing().Selector(qmgr), Availability: situations.AvailabilityOf(x.rules, qmgr),
-		Needs: func() situations.Needs { return needs }, Groups: func(g situations.Group) bool { return x.rules.Watches(qmgr, g) },
+		Needs: func() rule.Needs { return needs }, Groups: func(g formula.Group) bool { return x.rules.Watches(qmgr, g) },
 	}}
 	opt.Once = true
 	if x.peers != nil {
@@ -177,7 +179,7 @@ func (x *examination) sample(ctx context.Context, link *backend.Link, f *Facts) 
 		f.PartlySurveyed = latest.PartlySurveyed
 		f.SlowSamples = rulesTooQuickFor(x.rules, time.Since(obs.At))
 		x.report.addSlowdowns(latest.Slowdowns)
-		waiting := needs.Clustered && slices.ContainsFunc(obs.Rows, func(r situations.Row) bool { return len(r.Clusters) > 0 && watched(&r) && !r.InstancesKnown })
+		waiting := needs.Clustered && slices.ContainsFunc(obs.Rows, func(r formula.Row) bool { return len(r.Clusters) > 0 && watched(&r) && !r.InstancesKnown })
 		if !waiting || !features.Subscribes || !obs.Repository || len(f.Unreadable) > 0 || time.Now().After(until) {
 			break
 		}
@@ -196,7 +198,7 @@ func (x *examination) sample(ctx context.Context, link *backend.Link, f *Facts) 
 const minSlowSample = 5 * time.Second
 
 // rulesTooQuickFor returns situations.Runner.SlowSamples for a daemon whose samples all take a given time.
-func rulesTooQuickFor(rules *situations.RuleSet, took time.Duration) map[string]time.Duration {
+func rulesTooQuickFor(rules *rule.Set, took time.Duration) map[string]time.Duration {
 	limits := map[string]time.Duration{}
 	for _, s := range rules.Situations {
 		if limit := s.MaxSampleAge(s.Schedule.Interval(time.Now())); took > max(limit, minSlowSample) {

@@ -12,7 +12,8 @@ import (
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Facts are the answers of the queue manager.
@@ -82,14 +83,14 @@ type judge struct {
 }
 
 // running returns the situations that run on the queue manager.
-func (f *Facts) running() []*situations.Situation {
-	return slices.DeleteFunc(slices.Clone(f.Rules.Situations), func(s *situations.Situation) bool { return !s.Runs(f.Sample.QMgr) })
+func (f *Facts) running() []*rule.Situation {
+	return slices.DeleteFunc(slices.Clone(f.Rules.Situations), func(s *rule.Situation) bool { return !s.Runs(f.Sample.QMgr) })
 }
 
 // rowsOf returns the items of the sample that a situation watches.
-func (f *Facts) rowsOf(s *situations.Situation) []*situations.Row {
-	var out []*situations.Row
-	for _, rows := range [][]situations.Row{f.Sample.Rows, f.Sample.Others} {
+func (f *Facts) rowsOf(s *rule.Situation) []*formula.Row {
+	var out []*formula.Row
+	for _, rows := range [][]formula.Row{f.Sample.Rows, f.Sample.Others} {
 		for i := range rows {
 			if s.Watch.Match(&rows[i]) {
 				out = append(out, &rows[i])
@@ -100,8 +101,8 @@ func (f *Facts) rowsOf(s *situations.Situation) []*situations.Row {
 }
 
 // uses reports whether a situation has an action with one of the verbs.
-func uses(s *situations.Situation, verbs ...situations.Verb) bool {
-	return slices.ContainsFunc(slices.Concat(s.Actions, s.OnClear), func(a situations.Action) bool { return slices.Contains(verbs, a.Verb) })
+func uses(s *rule.Situation, verbs ...formula.Verb) bool {
+	return slices.ContainsFunc(slices.Concat(s.Actions, s.OnClear), func(a rule.Action) bool { return slices.Contains(verbs, a.Verb) })
 }
 
 func (j *judge) platform() {
@@ -140,7 +141,7 @@ func (j *judge) replies() {
 
 // pulse reports whether a daemon that acts finds a dead reader between its samples.
 func (j *judge) pulse() {
-	isQuick := func(s *situations.Situation) bool { return s.Quick && !s.Observe }
+	isQuick := func(s *rule.Situation) bool { return s.Quick && !s.Observe }
 	q := &j.Config.QueueManager
 	switch {
 	case !q.Features().Pulse && slices.ContainsFunc(j.running(), isQuick):

@@ -10,7 +10,8 @@ import (
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const silentMember = "a member that does not answer may have one"
@@ -45,7 +46,7 @@ func (j *judge) watched() {
 	}
 	for _, s := range j.running() {
 		for _, row := range j.rowsOf(s) {
-			if row.Item().Group == situations.GroupQueue {
+			if row.Item().Group == formula.GroupQueue {
 				found[row.Queue] = true
 			}
 		}
@@ -90,19 +91,19 @@ func (j *judge) loggedRefusals() {
 // absent returns the queues that rules name exactly and that the sample lacks.
 func (f *Facts) absent() []string {
 	return slices.DeleteFunc(f.Rules.Needs(f.Sample.QMgr).Queues, func(name string) bool {
-		_, found := slices.BinarySearchFunc(f.Sample.Rows, name, func(r situations.Row, q string) int { return strings.Compare(r.Queue, q) })
+		_, found := slices.BinarySearchFunc(f.Sample.Rows, name, func(r formula.Row, q string) int { return strings.Compare(r.Queue, q) })
 		return found || f.Sample.StillReading || strings.ContainsAny(name, "*?")
 	})
 }
 
 // unmatched reports the rules that match no object of the queue manager, and no queue of another member.
 func (j *judge) unmatched() {
-	sampled := []situations.Group{"", situations.GroupQueue, situations.GroupChannel, situations.GroupListener}
-	rules := situations.RuleSet{Situations: slices.DeleteFunc(j.running(), func(s *situations.Situation) bool {
+	sampled := []formula.Group{"", formula.GroupQueue, formula.GroupChannel, formula.GroupListener}
+	rules := rule.Set{Situations: slices.DeleteFunc(j.running(), func(s *rule.Situation) bool {
 		return !slices.Contains(sampled, s.Watch.Group) || j.RulesElsewhere[cmp.Or(s.Availability, s.Name)]
 	})}
 	for _, u := range rules.Unfound(j.Sample) {
-		if j.LacksAnswers && len(situations.AbsentQueues([]situations.Unfound{u})) > 0 {
+		if j.LacksAnswers && len(rule.AbsentQueues([]rule.Unfound{u})) > 0 {
 			j.Add(Unknown, "queues", "", "%s finds no %s here, and %s", u.Situation, u.Names, silentMember)
 			continue
 		}
@@ -135,7 +136,7 @@ func (j *judge) patterns() {
 			continue
 		}
 		var names []string
-		for _, row := range protection.MoveSources(&situations.RuleSet{Situations: []*situations.Situation{s}}, j.Sample) {
+		for _, row := range protection.MoveSources(&rule.Set{Situations: []*rule.Situation{s}}, j.Sample) {
 			if !j.Rules.NeverRedistribute(j.Sample.QMgr, row) {
 				names = append(names, row.Queue)
 			}
@@ -183,8 +184,8 @@ func (j *judge) monitoring() {
 	off.addTo(j.Report)
 }
 
-func (j *judge) monitoredAttributes(s *situations.Situation) []string {
-	one := situations.RuleSet{Situations: []*situations.Situation{s}}
+func (j *judge) monitoredAttributes(s *rule.Situation) []string {
+	one := rule.Set{Situations: []*rule.Situation{s}}
 	needed := one.Needs(j.Sample.QMgr).Attributes
 	impliesAge := slices.Contains(needed, "LGETAGE") || slices.Contains(needed, "LPUTAGE") // the rule may not name MSGAGE
 	return slices.DeleteFunc(needed, func(a string) bool { return !slices.Contains(monitored, a) || (a == "MSGAGE" && impliesAge) })

@@ -7,7 +7,8 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/sampler"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 func TestToIdle_NamesTheObstacle(t *testing.T) {
@@ -28,7 +29,7 @@ func TestToIdle_NamesTheObstacle(t *testing.T) {
 		"on QM3, no acting rule has to_idle: give the":    func(f *Facts) { f.IdlePeers["QM3"]["Q"] = sampler.IdleReport{Obstacle: sampler.IdleLacksKey} },
 	} {
 		f := facts(t, lowerByPriority, nil)
-		f.Rules, _ = situations.Load(situations.File{Name: "r.yaml", Data: []byte(rule)})
+		f.Rules, _ = rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(rule)})
 		f.IdleObstacles = map[string]string{"Q": ""}
 		f.IdlePeers = sampler.IdleReports{"QM3": {"Q": {}}}
 		change(f)

@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Each of these times takes at most half of the command's timeout.
@@ -90,12 +91,12 @@ func (d *decision) hasWaited(length time.Duration) bool {
 
 // matching returns a test for some names and patterns. Unlike the list of a rule, an empty one matches nothing.
 func matching(patterns []string) func(name string) bool {
-	names := situations.NewNames(patterns...)
+	names := rule.NewNames(patterns...)
 	return func(name string) bool { return len(patterns) > 0 && names.Match(name) }
 }
 
 // isExcepted reports whether --except names a queue, its base queue, or an alias of it.
-func (d *decision) isExcepted(row *situations.Row) bool { return row.AnyName(d.except) }
+func (d *decision) isExcepted(row *formula.Row) bool { return row.AnyName(d.except) }
 
 // clusterQueues returns the cluster queues that --except does not name.
 func (d *decision) clusterQueues() (list []*Queue) {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
@@ -19,7 +20,8 @@ import (
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const (
@@ -44,11 +46,11 @@ type Options struct {
 	Engine   *actions.Engine
 	Peers    *peers.Client
 	Reporter *peers.Reporter
-	Rules    func() *situations.RuleSet
+	Rules    func() *rule.Set
 	// ClosedWays returns the fault of each channel that has failed its last ping.
 	ClosedWays func() map[string]string
 	// LookAt reads the status of a local queue. rows has the queues that may be asked for next.
-	LookAt func(ctx context.Context, queue string, rows []situations.Row) (backend.Look, bool)
+	LookAt func(ctx context.Context, queue string, rows []formula.Row) (backend.Look, bool)
 	// SampleSoon asks for one sample, and KeepSampling for one after another until ctx ends.
 	SampleSoon   func()
 	KeepSampling func(ctx context.Context)
@@ -319,9 +321,9 @@ func (d *Drainer) awaitingTakeover(err error) error {
 }
 
 // checkResumed returns an error for a suspension of the drain that is still there, unless a rule wants it too.
-func (d *Drainer) checkResumed(drain *actions.Drain, manager *situations.Row) error {
+func (d *Drainer) checkResumed(drain *actions.Drain, manager *formula.Row) error {
 	for _, cluster := range drain.Clusters {
-		isRules := func(s actions.Standing) bool { return s.Attr == situations.AttrSuspend+"("+cluster+")" }
+		isRules := func(s decide.Standing) bool { return s.Attr == formula.AttrSuspend+"("+cluster+")" }
 		if slices.Contains(manager.Suspended, cluster) && !slices.ContainsFunc(d.Engine.Lowered(), isRules) {
 			return fmt.Errorf("the drain has ended, but %s is suspended in %s again; unless a person did that, run RESUME QMGR CLUSTER(%s)", d.QMgr, cluster, cmdline.MQSC(cluster))
 		}

@@ -13,7 +13,8 @@ import (
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // addInbound adds the channels that bring messages from outside the cluster, and the queues that those may reach.
@@ -64,14 +65,14 @@ func (lk *looker) readInbound(ctx context.Context) (channels []Inbound, refusal 
 // addQuietTimes takes a sample, because only a sample allows for the queue manager's time zone. A channel whose last
 // message has no known time counts as active.
 func (lk *looker) addQuietTimes(ctx context.Context, channels []Inbound) {
-	obs, _, err := lk.peek(ctx, situations.Needs{Channels: true, Times: true})
+	obs, _, err := lk.peek(ctx, rule.Needs{Channels: true, Times: true})
 	if err != nil {
 		return
 	}
 	quiet := map[string]time.Duration{}
 	for i := range obs.Others {
 		row := &obs.Others[i]
-		if env, ok := row.Env.(situations.ChannelAttributes); ok && !slices.Contains(row.Missing, "LSTMSGAGE") {
+		if env, ok := row.Env.(formula.ChannelAttributes); ok && !slices.Contains(row.Missing, "LSTMSGAGE") {
 			quiet[env.CHANNEL] = time.Duration(env.LSTMSGAGE) * time.Second
 		}
 	}

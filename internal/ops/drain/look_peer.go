@@ -14,7 +14,7 @@ import (
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const (
@@ -65,7 +65,7 @@ func (d *Drainer) PeerDrain(ctx context.Context, qmgr string, queues []string) (
 
 // view describes the local instances of some queues, and the ways from here to a member and around it.
 func (lk *looker) view(ctx context.Context, qmgr string, queues []string) (view httpapi.PeerDrainView, err error) {
-	obs, _, err := lk.peek(ctx, situations.Needs{Queues: []string{"*"}, Attributes: []string{"GET", "MSGAGE", "LGETAGE"}, Triggers: true})
+	obs, _, err := lk.peek(ctx, rule.Needs{Queues: []string{"*"}, Attributes: []string{"GET", "MSGAGE", "LGETAGE"}, Triggers: true})
 	if err != nil {
 		return view, err
 	}

@@ -7,7 +7,8 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/availability"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // A reader that one look has missed is looked for at this interval, for this long.
@@ -17,20 +18,20 @@ const (
 )
 
 // verdicts corrects the daemon's verdicts on the wanted cluster queues by fresh rows.
-func (lk *looker) verdicts(ctx context.Context, rows []situations.Row, wanted func(queue string) bool) map[string]situations.ServiceReport {
+func (lk *looker) verdicts(ctx context.Context, rows []formula.Row, wanted func(queue string) bool) map[string]formula.ServiceReport {
 	readAt := time.Now()
-	sampled := map[string]situations.ServiceReport{}
-	verdicts := map[string]situations.ServiceReport{}
-	var doubtful []*situations.Row
+	sampled := map[string]formula.ServiceReport{}
+	verdicts := map[string]formula.ServiceReport{}
+	var doubtful []*formula.Row
 	for i := range rows {
 		row := &rows[i]
-		look, ok := situations.LookOf(row)
+		look, ok := availability.LookOf(row)
 		if !ok || !triage.IsClusterQueue(row) || !wanted(row.Queue) {
 			continue
 		}
 		sampled[row.Queue] = lk.Reporter.Service(row.Queue)
-		verdicts[row.Queue] = situations.AfterLook(sampled[row.Queue], look)
-		if situations.MayHideReader(sampled[row.Queue], row) {
+		verdicts[row.Queue] = availability.AfterLook(sampled[row.Queue], look)
+		if availability.MayHideReader(sampled[row.Queue], row) {
 			doubtful = append(doubtful, row)
 		}
 	}
@@ -39,14 +40,14 @@ func (lk *looker) verdicts(ctx context.Context, rows []situations.Row, wanted fu
 		case <-ctx.Done():
 		case <-time.After(readerInterval):
 		}
-		var stillUnread []*situations.Row
+		var stillUnread []*formula.Row
 		for _, row := range doubtful {
 			if ctx.Err() != nil || time.Since(readAt) > readerPatience {
 				return verdicts
 			}
 			look, ok := lk.LookAt(ctx, cmp.Or(row.Base, row.Queue), rows)
 			if ok && look.At.After(readAt) {
-				verdicts[row.Queue] = situations.AfterLook(sampled[row.Queue], backend.ServiceLook(look, row))
+				verdicts[row.Queue] = availability.AfterLook(sampled[row.Queue], backend.ServiceLook(look, row))
 			}
 			if verdicts[row.Queue].Unread {
 				stillUnread = append(stillUnread, row)
@@ -59,8 +60,8 @@ func (lk *looker) verdicts(ctx context.Context, rows []situations.Row, wanted fu
 
 // isUnread reports whether a fresh row leaves no doubt that nobody reads the local instance. It takes no further
 // looks, because the depths of the same rows would become old meanwhile.
-func (lk *looker) isUnread(row *situations.Row) bool {
+func (lk *looker) isUnread(row *formula.Row) bool {
 	sampled := lk.Reporter.Service(row.Queue)
-	look, ok := situations.LookOf(row)
-	return ok && situations.AfterLook(sampled, look).Unread && !situations.MayHideReader(sampled, row)
+	look, ok := availability.LookOf(row)
+	return ok && availability.AfterLook(sampled, look).Unread && !availability.MayHideReader(sampled, row)
 }

@@ -6,17 +6,17 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/protection/setup"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // origin is the person behind a change, and its reason. by is "" for the daemon's own changes.
 type origin struct{ by, reason string }
 
 // read returns the present values for the changes of one object, in their order.
-func (h *Host) read(ctx context.Context, changes []setup.Change) ([]actions.Value, error) {
+func (h *Host) read(ctx context.Context, changes []setup.Change) ([]decide.Value, error) {
 	attrs := make([]string, len(changes))
 	for i, c := range changes {
 		attrs[i] = c.Attr
@@ -39,7 +39,7 @@ func (h *Host) verify(ctx context.Context, changes []setup.Change) error {
 }
 
 // stillNeeded returns the changes whose attributes have the value From.
-func stillNeeded(changes []setup.Change, present []actions.Value) (needed []setup.Change) {
+func stillNeeded(changes []setup.Change, present []decide.Value) (needed []setup.Change) {
 	for i, c := range changes {
 		if present[i].Value == c.From && c.From != c.To {
 			needed = append(needed, c)
@@ -54,7 +54,7 @@ func (h *Host) alter(ctx context.Context, changes []setup.Change, o origin) erro
 		return nil
 	}
 	var lines []journal.Entry
-	var values []actions.Value
+	var values []decide.Value
 	for i, c := range changes {
 		line := h.journalLine(c.Name, c.Attr, c.String(), o)
 		line.Reason += "; it was " + c.From
@@ -63,7 +63,7 @@ func (h *Host) alter(ctx context.Context, changes []setup.Change, o origin) erro
 			return err
 		}
 		lines = append(lines, line)
-		values = append(values, actions.Value{Attr: c.Attr, Value: c.To})
+		values = append(values, decide.Value{Attr: c.Attr, Value: c.To})
 	}
 	err := h.Manager.Set(ctx, changes[0].Name, changes[0].Type, values)
 	for _, line := range lines {
@@ -77,7 +77,7 @@ func (h *Host) journalLine(queue, attr, action string, o origin) journal.Entry {
 	now := time.Now().UTC()
 	return journal.Entry{
 		Time: now, ID: fmt.Sprintf("%s:%s:protect:%d.%s", h.QMgr, queue, now.UnixNano(), attr), Attempt: 1, QMgr: h.QMgr, Queue: queue,
-		Edge: situations.EdgeManual, Action: action, By: cmp.Or(o.by, "situationd"), Result: journal.Started, Reason: o.reason,
+		Edge: rule.EdgeManual, Action: action, By: cmp.Or(o.by, "situationd"), Result: journal.Started, Reason: o.reason,
 	}
 }
 

@@ -12,7 +12,8 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/protection/setup"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const (
@@ -62,7 +63,7 @@ func newKeeper(host *Host) *keeper {
 func (k *keeper) lastSteps() map[string]keptStep { return *k.steps.Load() }
 
 // run decides about every instance, and acts. It reports whether an instance waits for the report of a peer.
-func (k *keeper) run(ctx context.Context, rules *loadedRules, obs *situations.Observation) (waits bool) {
+func (k *keeper) run(ctx context.Context, rules *loadedRules, obs *formula.Observation) (waits bool) {
 	isIdle := len(rules.byQueue) == 0 && len(k.memory) == 0
 	if isIdle || obs.At.Before(k.notBefore) || obs.At.Before(rules.at) {
 		return false
@@ -205,7 +206,7 @@ func (k *keeper) prepare(ctx context.Context, in *setup.Local, step *setup.Step,
 	ctx, cancel := context.WithTimeout(ctx, alterTimeout)
 	defer cancel()
 	if step.Restore > 0 || step.LowerAgain {
-		key := situations.Key{Situation: setup.SituationOf(in.Queue), QMgr: in.QMgr, Queue: in.Queue}
+		key := rule.Key{Situation: setup.SituationOf(in.Queue), QMgr: in.QMgr, Queue: in.Queue}
 		priority, ok := k.host.AdoptReset(actions.Reset{Key: key, Claim: in.Queue, Priority: step.Restore, SampledAt: sampledAt})
 		if !ok {
 			return errOutdated

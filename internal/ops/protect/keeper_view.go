@@ -6,10 +6,13 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // view turns a sample and the daemon's state into the input of setup.Decide.
@@ -25,12 +28,12 @@ type view struct {
 	changing map[string]bool
 }
 
-func newView(host *Host, obs *situations.Observation) *view {
+func newView(host *Host, obs *formula.Observation) *view {
 	v := &view{
 		Facts: host.Facts(obs), host: host, madeAt: time.Now(),
 		open: map[string]bool{}, lowered: map[string]bool{}, claimsUseQ: map[string]bool{}, changing: map[string]bool{}, putUndone: map[string]bool{},
 	}
-	isOutage := func(k situations.Key, phase situations.Phase) bool {
+	isOutage := func(k rule.Key, phase situations.Phase) bool {
 		return (phase == situations.Open || phase == situations.Recovering) && k.Situation == setup.SituationOf(k.Queue)
 	}
 	for _, item := range host.Runner.SnapshotOf(isOutage).Items {
@@ -42,7 +45,7 @@ func newView(host *Host, obs *situations.Observation) *view {
 		}
 	}
 	for _, claim := range host.Engine.Claims() {
-		if claim.Attr == situations.AttrPut && claim.Foreign {
+		if claim.Attr == formula.AttrPut && claim.Foreign {
 			v.putUndone[claim.Target.Queue] = true
 		}
 		if claim.Doubt {
@@ -60,14 +63,14 @@ func (v *view) isOutdated(queue string) bool {
 	return v.changing[queue] || !v.Sample.At.After(v.host.Engine.Touched(queue))
 }
 
-func (v *view) row(queue string) *situations.Row { return peers.RowNamed(v.Sample.Rows, queue) }
+func (v *view) row(queue string) *formula.Row { return peers.RowNamed(v.Sample.Rows, queue) }
 
 // attributes returns the attributes of a row, and false unless the sample has read the named ones.
-func attributes(row *situations.Row, names ...string) (situations.Attributes, bool) {
+func attributes(row *formula.Row, names ...string) (formula.Attributes, bool) {
 	if row == nil || slices.ContainsFunc(row.Missing, func(name string) bool { return slices.Contains(names, name) }) {
-		return situations.Attributes{}, false
+		return formula.Attributes{}, false
 	}
-	env, ok := row.Env.(situations.Attributes)
+	env, ok := row.Env.(formula.Attributes)
 	return env, ok
 }
 
@@ -90,20 +93,20 @@ func (v *view) local(r *setup.Rule) (in *setup.Local, isAbsent bool) {
 		QMgr: v.host.QMgr, Queue: r.Queue, Type: row.Type, Base: base,
 		Values: setup.Values{Priority: env.CLWLPRTY, MonQ: baseEnv.MONQ, DefBind: env.DEFBIND}, UseQ: env.CLWLUSEQ, Created: row.Created,
 		Lowered: v.lowered[r.Queue], ClaimsUseQ: v.claimsUseQ[r.Queue], PutUndone: v.putUndone[r.Queue],
-		State: v.host.Runner.ServiceStatus(r.Queue).State, Held: actions.StrictestHold(v.Holds, r.Queue, row, time.Now()) != nil,
+		State: v.host.Runner.ServiceStatus(r.Queue).State, Held: decide.StrictestHold(v.Holds, r.Queue, row, time.Now()) != nil,
 		Place: v.place(r.Queue), Paused: !v.mayAct() || v.forbidsRestore(r.Queue, v.Holds),
 	}, false
 }
 
 func (v *view) mayAct() bool { return !v.Observe && cmp.Or(v.Inactive, v.Unproven, v.Storage) == "" }
 
-func (v *view) forbidsRestore(queue string, holds []actions.PersonHold) bool {
-	hold := actions.StrictestHold(holds, queue, v.row(queue), time.Now())
+func (v *view) forbidsRestore(queue string, holds []decide.PersonHold) bool {
+	hold := decide.StrictestHold(holds, queue, v.row(queue), time.Now())
 	return hold != nil && !hold.AllowRestore
 }
 
 func (v *view) isDrained() bool {
-	return slices.ContainsFunc(v.Holds, func(h actions.PersonHold) bool { return h.Reason == actions.DrainName })
+	return slices.ContainsFunc(v.Holds, func(h decide.PersonHold) bool { return h.Reason == actions.DrainName })
 }
 
 func (v *view) place(queue string) setup.Place {
@@ -114,7 +117,7 @@ func (v *view) place(queue string) setup.Place {
 		return setup.Outside
 	case v.isDrained(): // a raise would attract local senders
 		return setup.Undecided
-	case status.State != situations.StateUnserved, status.OnTrial:
+	case status.State != formula.StateUnserved, status.OnTrial:
 		return setup.Inside
 	}
 	return setup.Undecided

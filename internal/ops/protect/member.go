@@ -17,6 +17,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
@@ -26,6 +27,8 @@ import (
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/util/atomicfile"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const (
@@ -52,7 +55,7 @@ type Host struct {
 	Journal actions.Recorder
 	Peers   *peers.Client // nil without peers
 	Resets  ResetRecord   // nil if no other daemon can act for the queue manager
-	Rules   func() *situations.RuleSet
+	Rules   func() *rule.Set
 	Members func() []estate.Member
 	// Refusal returns the reason why the daemon accepts no rules, or "".
 	Refusal func() string
@@ -61,9 +64,9 @@ type Host struct {
 	// Reload activates the rule files.
 	Reload func(ctx context.Context, by string) (string, error)
 	// Peek takes an extra sample for rules that are not in force.
-	Peek func(context.Context, *situations.RuleSet) (protection.Facts, error)
+	Peek func(context.Context, *rule.Set) (protection.Facts, error)
 	// Facts returns the daemon's state beside one of its samples.
-	Facts func(*situations.Observation) protection.Facts
+	Facts func(*formula.Observation) protection.Facts
 	// Verdicts judges the selected queues, as the status does. With fresh, it first reads their definitions again.
 	Verdicts func(ctx context.Context, include func(queue string) bool, fresh bool) []httpapi.Protection
 	// AdoptReset is actions.AdoptReset for the daemon's engine.
@@ -74,9 +77,9 @@ type Host struct {
 
 // Engine is the part of actions.Engine that a Member uses.
 type Engine interface {
-	Holds() []actions.PersonHold
-	Lowered() []actions.Standing
-	Claims() []actions.Claim
+	Holds() []decide.PersonHold
+	Lowered() []decide.Standing
+	Claims() []decide.Claim
 	Touched(queue string) time.Time
 }
 
@@ -91,7 +94,7 @@ type Member struct {
 	keeper   *keeper
 	findings *findings
 	// sample is the last one that the rules have evaluated.
-	sample atomic.Pointer[situations.Observation]
+	sample atomic.Pointer[formula.Observation]
 	// outcomes maps ids to outcomes. Peers read it without waiting for work.
 	outcomes   atomic.Pointer[map[string]string]
 	unfinished atomic.Pointer[httpapi.UnfinishedProtect]
@@ -125,7 +128,7 @@ func NewMember(host *Host) *Member {
 }
 
 // Observe accepts a sample that the rules have evaluated. It does not block.
-func (m *Member) Observe(obs *situations.Observation) {
+func (m *Member) Observe(obs *formula.Observation) {
 	m.sample.Store(obs)
 	m.wakeUp()
 }
@@ -138,7 +141,7 @@ func (m *Member) wakeUp() {
 }
 
 // goodSample returns the last sample, or nil if it failed.
-func (m *Member) goodSample() *situations.Observation {
+func (m *Member) goodSample() *formula.Observation {
 	if obs := m.sample.Load(); obs != nil && obs.Err == nil {
 		return obs
 	}

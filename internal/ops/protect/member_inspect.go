@@ -16,7 +16,9 @@ import (
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/internal/util/ruletext"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // Inspect judges a new sample under a trial rule for the queues.
@@ -25,7 +27,7 @@ func (m *Member) Inspect(ctx context.Context, queues []string) (out httpapi.Insp
 		return out, badRequest("name a queue or a pattern")
 	}
 	text := "version: 3\nsituations:\n  - availability: {name: trial, queue: " + ruletext.List(queues) + ", by: priority, redistribute: true}\n"
-	rules, problems := situations.Load(situations.File{Name: "queue", Data: []byte(text)})
+	rules, problems := rulefile.Load(yamlfile.File{Name: "queue", Data: []byte(text)})
 	if rules == nil {
 		return out, badRequest("%s", rulecheck.FirstError(problems))
 	}
@@ -43,7 +45,7 @@ func (m *Member) Inspect(ctx context.Context, queues []string) (out httpapi.Insp
 	return out, nil
 }
 
-func (m *Member) inspect(ctx context.Context, rules *situations.RuleSet) (out httpapi.Inspection, err error) {
+func (m *Member) inspect(ctx context.Context, rules *rule.Set) (out httpapi.Inspection, err error) {
 	f, err := m.host.Peek(ctx, rules)
 	if err != nil {
 		return out, err
@@ -67,7 +69,7 @@ func (m *Member) inspect(ctx context.Context, rules *situations.RuleSet) (out ht
 	f.ReadAhead = defined.ReadAhead
 	f.Receivers = receivers
 	byHand := *m.host.Rules()
-	byHand.Situations = slices.DeleteFunc(slices.Clone(byHand.Situations), func(s *situations.Situation) bool { return filepath.Base(s.File) == rulecheck.StoredFile })
+	byHand.Situations = slices.DeleteFunc(slices.Clone(byHand.Situations), func(s *rule.Situation) bool { return filepath.Base(s.File) == rulecheck.StoredFile })
 	out.Instances = protection.Instances(&f, &byHand)
 	for i := range out.Instances {
 		in := &out.Instances[i]

@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
@@ -97,7 +98,7 @@ func newHost(t *testing.T) *Host {
 
 type fakeQueue map[string]string
 
-func (q fakeQueue) Set(_ context.Context, _, _ string, values []actions.Value) error {
+func (q fakeQueue) Set(_ context.Context, _, _ string, values []decide.Value) error {
 	for _, v := range values {
 		q[v.Attr] = v.Value
 	}
@@ -106,16 +107,16 @@ func (q fakeQueue) Set(_ context.Context, _, _ string, values []actions.Value) e
 
 func (fakeQueue) Started(context.Context, string, string) error { return nil }
 
-func (q fakeQueue) ReadBack(_ context.Context, _, _ string, attrs []string) (values []actions.Value, _ error) {
+func (q fakeQueue) ReadBack(_ context.Context, _, _ string, attrs []string) (values []decide.Value, _ error) {
 	for _, attr := range attrs {
-		values = append(values, actions.Value{Attr: attr, Value: q[attr]})
+		values = append(values, decide.Value{Attr: attr, Value: q[attr]})
 	}
 	return values, nil
 }
 
 type idleEngine struct{ Engine }
 
-func (idleEngine) Lowered() []actions.Standing { return nil }
+func (idleEngine) Lowered() []decide.Standing { return nil }
 
 type noJournal struct{ actions.Recorder }
 

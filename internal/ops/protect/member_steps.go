@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection/setup"
@@ -137,7 +137,7 @@ func (m *Member) begin(ctx context.Context, by string, r *httpapi.ProtectRequest
 		return err
 	}
 	for i := range rules {
-		if holds := actions.HoldsOn(m.host.Engine.Holds(), rules[i].Queue, nil, time.Now()); len(holds) > 0 {
+		if holds := decide.HoldsOn(m.host.Engine.Holds(), rules[i].Queue, nil, time.Now()); len(holds) > 0 {
 			return fmt.Errorf("%w: %s is %s; release it first", httpapi.ErrRefused, rules[i].Queue, holds[0].Sentence())
 		}
 	}
@@ -188,7 +188,7 @@ func (m *Member) instances(ctx context.Context, rules []setup.Rule) ([]setup.Ins
 
 // read returns the present values for the changes of one object. It fails for the priority of a lowered instance,
 // which belongs to its rule.
-func (m *Member) read(ctx context.Context, changes []setup.Change, lowered map[string]bool) ([]actions.Value, error) {
+func (m *Member) read(ctx context.Context, changes []setup.Change, lowered map[string]bool) ([]decide.Value, error) {
 	for _, c := range changes {
 		if c.Attr == setup.AttrPriority && lowered[c.Name] {
 			return nil, fmt.Errorf("%w: %s is lowered; try again when it is restored", httpapi.ErrBusy, c.Name)

@@ -11,7 +11,9 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/ops/rulecheck"
 	"github.com/situationd/situationd/internal/protection/setup"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // LoadRules reads the stored rules. The daemon calls it whenever it activates its rule files.
@@ -34,7 +36,7 @@ func (m *Member) AwaitsReader(situation, queue string) bool {
 	}
 	// An observing rule, such as the survey, also recognizes a reader that hangs.
 	state := cmp.Or(m.host.Runner.ServiceStatus(queue).State, m.host.Runner.Service(queue).State)
-	return !situations.IsServed(state)
+	return !formula.IsServed(state)
 }
 
 // describe adds the stored rules of some queues, the open change, and the reason for a refusal.
@@ -46,7 +48,7 @@ func (m *Member) describe(out *httpapi.Inspection, queues []string) {
 	}
 	out.Keeps = true
 	out.Damaged = stored.Fault != nil
-	names := situations.NewNames(queues...)
+	names := rule.NewNames(queues...)
 	out.Stored = slices.DeleteFunc(stored.Rules, func(r setup.Rule) bool { return !names.Match(r.Queue) })
 }
 
@@ -77,7 +79,7 @@ func checkWithRuleFiles(cfg *config.Config, dir string, rules []setup.Rule) erro
 		return err
 	}
 	if len(rules) > 0 {
-		files = append(files, situations.File{Name: rulecheck.StoredFile, Data: setup.Render(rules)})
+		files = append(files, yamlfile.File{Name: rulecheck.StoredFile, Data: setup.Render(rules)})
 	}
 	if v := rulecheck.NewVersion(cfg, dir, files); v.Rules == nil {
 		return badRequest("%s", rulecheck.FirstError(v.Refusals))
@@ -118,7 +120,7 @@ func (m *Member) Unprotect(ctx context.Context, by string, r httpapi.UnprotectRe
 		return out, m.busyError()
 	}
 	stored, err := m.rules.read()
-	names := situations.NewNames(r.Queues...)
+	names := rule.NewNames(r.Queues...)
 	rules := slices.DeleteFunc(stored.Rules, func(rule setup.Rule) bool {
 		if names.Match(rule.Queue) {
 			out.Removed = append(out.Removed, rule.Queue)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/situationd/situationd/internal/ops/rulecheck"
 	"github.com/situationd/situationd/internal/protection/setup"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // ruleStore reads and writes the stored rules of one daemon.
@@ -78,7 +78,7 @@ func (s *ruleStore) isLost(h *Host, situation, queue string) bool {
 	if _, removed := s.removed.Load(queue); removed || s.current().byQueue[queue] != nil {
 		return false
 	}
-	return !slices.ContainsFunc(h.Rules().Situations, func(r *situations.Situation) bool { return r.Name == situation })
+	return !slices.ContainsFunc(h.Rules().Situations, func(r *rule.Situation) bool { return r.Name == situation })
 }
 
 // lostQueues returns the sorted queues that are lowered by a lost rule.

@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/protection/setup"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // maxInspections limits the wait for an unfinished protect, which is checked once a second.
@@ -189,7 +189,7 @@ func (s *Site) add(a *estate.Answer[httpapi.Inspection]) {
 func (s *Site) Plans(queues []string, o *setup.Options, leftOut func([]QueueText)) (plans []*setup.Plan, err error) {
 	found := slices.Sorted(maps.Keys(s.byQueue))
 	for _, q := range queues {
-		switch names := situations.NewNames(q); {
+		switch names := rule.NewNames(q); {
 		case slices.ContainsFunc(found, names.Match):
 		case len(s.silent) > 0:
 			return nil, fmt.Errorf("protect: no member that answers has a queue %s; nothing was changed", q)

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
 )
@@ -65,10 +65,10 @@ type slowEngine struct {
 	restoredAt map[string]time.Time
 }
 
-func (e slowEngine) Lowered() (list []actions.Standing) {
+func (e slowEngine) Lowered() (list []decide.Standing) {
 	for queue, at := range e.restoredAt {
 		if time.Now().Before(at) {
-			list = append(list, actions.Standing{Out: actions.Out{Target: actions.Target{Queue: queue}}})
+			list = append(list, decide.Standing{Out: decide.Out{Target: decide.Target{Queue: queue}}})
 		}
 	}
 	return list

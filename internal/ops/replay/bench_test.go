@@ -10,20 +10,23 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"golang.org/x/sys/unix"
 
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // BenchmarkWeek records 1,000 queues, a tenth of which change with every sample, and replays one availability rule
 // on them. It scales the results to a week with one sample per second.
 func BenchmarkWeek(b *testing.B) {
-	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte(
+	rules, problems := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(
 		"version: 3\ndefaults: {sample: 1s, for: 1 sample}\nsituations:\n  - availability: {queue: \"Q*\", by: put}\n")})
 	if rules == nil {
 		b.Fatal(problems)
 	}
 	dir, random := b.TempDir(), rand.New(rand.NewPCG(1, 2))
 	l := NewLog(Options{Dir: dir, QMgr: "QM1", Keep: time.Hour, Size: 1e9, Logger: hclog.NewNullLogger()})
-	rows := make([]situations.Row, 1000)
+	rows := make([]formula.Row, 1000)
 	for i := range rows {
 		rows[i] = queueRow(fmt.Sprintf("Q%04d", i), 0, 0)
 	}
@@ -34,13 +37,13 @@ func BenchmarkWeek(b *testing.B) {
 		rows = slices.Clone(rows)
 		for range 100 {
 			row := &rows[random.IntN(len(rows))]
-			env := row.Env.(situations.Attributes)
+			env := row.Env.(formula.Attributes)
 			env.CURDEPTH, env.IPPROCS = random.IntN(200), 1
 			env.GETS, env.PUTS = env.GETS+random.IntN(100), env.PUTS+random.IntN(100)
 			row.Env = env
 		}
 		at := begun.Add(time.Duration(n) * time.Second)
-		obs := &situations.Observation{QMgr: "QM1", At: at, Complete: true, Rows: rows}
+		obs := &formula.Observation{QMgr: "QM1", At: at, Complete: true, Rows: rows}
 		if err := l.write(&situations.Sampled{Observation: obs, Now: at, Due: at, Anchor: begun, Every: time.Second}); err != nil {
 			b.Fatal(err)
 		}

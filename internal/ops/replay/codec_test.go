@@ -17,25 +17,27 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
-func queueRow(name string, depth, age int) situations.Row {
-	return situations.Row{Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, Env: situations.Attributes{
+func queueRow(name string, depth, age int) formula.Row {
+	return formula.Row{Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, Env: formula.Attributes{
 		QUEUE: name, QMGR: "QM1", CLUSTER: "C1", TYPE: "QLOCAL", CURDEPTH: depth, LGETAGE: age, MAXDEPTH: 5000, PUT: "ENABLED", GET: "ENABLED",
 	}}
 }
 
 // drawRecord generates a random sample. Queues appear, disappear and change, and so do channels, hosts and processes.
 func drawRecord(t *rapid.T, at time.Time) *Record {
-	obs := &situations.Observation{QMgr: "QM1", QMID: "QM1_1", At: at, Complete: true, Started: time.Unix(5, 0)}
+	obs := &formula.Observation{QMgr: "QM1", QMID: "QM1_1", At: at, Complete: true, Started: time.Unix(5, 0)}
 	if rapid.Bool().Draw(t, "drained") {
 		obs.Planned.Drained, obs.Planned.Stopped, obs.Planned.Peers = true, true, []string{"QM3"}
 	}
 	if rapid.IntRange(0, 9).Draw(t, "fails") == 0 {
 		obs.Err = errors.New("no answer")
-		obs.Others = []situations.Row{
-			situations.NewRow(situations.GroupProcess, "app", map[string]any{"PROCESS": "app", "COUNT": 2}),
-			{Queue: "QMGR(QM1)", Env: situations.QMgrAttributes{QMGR: "QM1", STATUS: "DOWN"}, Missing: []string{"CONNS"}},
+		obs.Others = []formula.Row{
+			formula.NewRow(formula.GroupProcess, "app", map[string]any{"PROCESS": "app", "COUNT": 2}),
+			{Queue: "QMGR(QM1)", Env: formula.QMgrAttributes{QMGR: "QM1", STATUS: "DOWN"}, Missing: []string{"CONNS"}},
 		}
 	}
 	for i := range 6 {
@@ -44,7 +46,7 @@ func drawRecord(t *rapid.T, at time.Time) *Record {
 		}
 		row := queueRow(fmt.Sprint("Q", i), rapid.IntRange(0, 3).Draw(t, "depth"), rapid.IntRange(0, 3).Draw(t, "age"))
 		if rapid.Bool().Draw(t, "reader") {
-			row.Readers = []situations.Reader{{ApplTag: rapid.StringN(1, 9, 28).Draw(t, "tag"), User: "app1"}}
+			row.Readers = []formula.Reader{{ApplTag: rapid.StringN(1, 9, 28).Draw(t, "tag"), User: "app1"}}
 		}
 		switch rapid.IntRange(0, 7).Draw(t, "detail") {
 		case 0:
@@ -55,7 +57,7 @@ func drawRecord(t *rapid.T, at time.Time) *Record {
 		case 2:
 			row.Moved = at.UnixMilli()
 		case 3:
-			env := row.Env.(situations.Attributes)
+			env := row.Env.(formula.Attributes)
 			env.LastGet = int(at.UnixMilli())
 			row.Env = env
 		}
@@ -63,41 +65,41 @@ func drawRecord(t *rapid.T, at time.Time) *Record {
 			row.ReadAt, row.ReadEvery = at.Truncate(time.Minute).UnixMilli(), time.Minute
 		}
 		if i < 3 { // the last one has more instances than there are columns
-			row.Instances = make([]situations.Instance, 1+i*peerColumns/2)
+			row.Instances = make([]formula.Instance, 1+i*peerColumns/2)
 			peer := &row.Instances[len(row.Instances)-1].Peer
 			n := rapid.IntRange(0, 17).Draw(t, "report")
 			peer.CurDepth, peer.Growing, peer.Unsteady, peer.Known = n/4*300, n&1 != 0, n&2 != 0, n < 16
-			peer.State = rapid.SampledFrom([]situations.ServiceState{"", situations.StateBusy, situations.StateKeepsUp, "of a later release"}).Draw(t, "state")
+			peer.State = rapid.SampledFrom([]formula.ServiceState{"", formula.StateBusy, formula.StateKeepsUp, "of a later release"}).Draw(t, "state")
 			peer.Polls = n%3 == 0
 			peer.MayBeLost = n == 17
 		}
 		obs.Rows = append(obs.Rows, row)
 	}
 	if obs.Err == nil {
-		obs.Others = []situations.Row{
-			{Queue: "CHANNEL(TO.QM2)", Env: situations.ChannelAttributes{CHANNEL: "TO.QM2", MSGS: rapid.IntRange(0, 9).Draw(t, "msgs")}},
-			situations.NewRow(situations.GroupHost, "h", map[string]any{"HOST": "h", "QMGR": "QM1", "CPU": rapid.IntRange(0, 2).Draw(t, "cpu")}),
+		obs.Others = []formula.Row{
+			{Queue: "CHANNEL(TO.QM2)", Env: formula.ChannelAttributes{CHANNEL: "TO.QM2", MSGS: rapid.IntRange(0, 9).Draw(t, "msgs")}},
+			formula.NewRow(formula.GroupHost, "h", map[string]any{"HOST": "h", "QMGR": "QM1", "CPU": rapid.IntRange(0, 2).Draw(t, "cpu")}),
 		}
 	}
 	if n := rapid.IntRange(-2, 2).Draw(t, "processes"); n > -2 {
-		obs.Around = &situations.Surroundings{Host: &situations.Host{CPU: 1.5}, Probes: map[string]situations.ProbeResult{"p": {OK: true}}}
+		obs.Around = &formula.Surroundings{Host: &formula.Host{CPU: 1.5}, Probes: map[string]formula.ProbeResult{"p": {OK: true}}}
 		if n >= 0 {
 			obs.Around.Matched = map[string]int{"orders": n}
 		}
 	}
-	key := situations.Key{Situation: "S", QMgr: "QM1", Queue: "Q1"}
-	return &Record{Open: []situations.Key{key}, Sampled: situations.Sampled{
+	key := rule.Key{Situation: "S", QMgr: "QM1", Queue: "Q1"}
+	return &Record{Open: []rule.Key{key}, Sampled: situations.Sampled{
 		Observation: obs, Kind: situations.ExtraSample, Now: at.Add(time.Millisecond), Due: at, Anchor: time.Unix(7, 0), Every: time.Minute,
-		Decisions: []situations.Decision{{Key: key, Edge: situations.EdgeOpen, Actions: []string{"put DISABLED"}}},
+		Decisions: []situations.Decision{{Key: key, Edge: rule.EdgeOpen, Actions: []string{"put DISABLED"}}},
 	}}
 }
 
 // plain is a Row under another type, so that cmp does not apply the transformer again.
-type plain situations.Row
+type plain formula.Row
 
 // plainRow dereferences Env, which is a pointer in a decoded row.
-func plainRow(row situations.Row) plain {
-	if a, ok := row.Env.(*situations.Attributes); ok {
+func plainRow(row formula.Row) plain {
+	if a, ok := row.Env.(*formula.Attributes); ok {
 		row.Env = *a
 	}
 	return plain(row)
@@ -109,9 +111,9 @@ var cmpOptions = cmp.Options{
 	cmp.Comparer(func(a, b error) bool { return (a == nil) == (b == nil) && (a == nil || a.Error() == b.Error()) }),
 	cmp.Transformer("Env", plainRow),
 	// cmp is slow on a row's many fields, so identical rows are skipped.
-	cmp.FilterValues(func(a, b situations.Row) bool { return reflect.DeepEqual(plainRow(a), plainRow(b)) }, cmp.Ignore()),
-	cmp.Comparer(func(a, b situations.Values) bool {
-		none := situations.Row{}
+	cmp.FilterValues(func(a, b formula.Row) bool { return reflect.DeepEqual(plainRow(a), plainRow(b)) }, cmp.Ignore()),
+	cmp.Comparer(func(a, b formula.Values) bool {
+		none := formula.Row{}
 		return cmp.Equal(a.Map(&none), b.Map(&none))
 	}),
 }
@@ -123,7 +125,7 @@ func TestCodec_RoundTrip(t *testing.T) {
 	testseed.Check(t, func(t *rapid.T) {
 		e := NewEncoder()
 		d := testDecoder(t)
-		var last, written []situations.Row
+		var last, written []formula.Row
 		at := time.Unix(1_700_000_000, 0)
 		for range rapid.IntRange(1, 12).Draw(t, "samples") {
 			at = at.Add(time.Duration(rapid.Int64Range(0, 5e9).Draw(t, "later")))
@@ -146,7 +148,7 @@ func TestCodec_RoundTrip(t *testing.T) {
 				checkFresh(t, last, got)
 				got.Fresh, got.Changed, last = nil, nil, slices.Clone(got.Observation.Rows)
 				for i := range last {
-					last[i].Env = *last[i].Env.(*situations.Attributes) // copied, because decoding the next sample modifies it
+					last[i].Env = *last[i].Env.(*formula.Attributes) // copied, because decoding the next sample modifies it
 					last[i].Instances = slices.Clone(last[i].Instances)
 				}
 			}
@@ -159,9 +161,9 @@ func TestCodec_RoundTrip(t *testing.T) {
 
 func TestCodec_StoresMatchesInsteadOfProcesses(t *testing.T) {
 	t.Parallel()
-	around := &situations.Surroundings{Processes: []situations.Process{{Name: "java", Command: "java -jar pay.jar --password TOKEN", Script: "TOKEN"}}}
+	around := &formula.Surroundings{Processes: []formula.Process{{Name: "java", Command: "java -jar pay.jar --password TOKEN", Script: "TOKEN"}}}
 	around.CountProcesses([]string{"*pay.jar*", "gone"})
-	data, err := NewEncoder().Append(nil, &Record{Sampled: situations.Sampled{Observation: &situations.Observation{Around: around}}})
+	data, err := NewEncoder().Append(nil, &Record{Sampled: situations.Sampled{Observation: &formula.Observation{Around: around}}})
 	if err != nil || strings.Contains(string(data), "TOKEN") {
 		t.Fatalf("%q, %v", data, err)
 	}
@@ -169,7 +171,7 @@ func TestCodec_StoresMatchesInsteadOfProcesses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(&situations.Surroundings{Matched: map[string]int{"*pay.jar*": 1, "gone": 0}}, got.Observation.Around); diff != "" {
+	if diff := cmp.Diff(&formula.Surroundings{Matched: map[string]int{"*pay.jar*": 1, "gone": 0}}, got.Observation.Around); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -180,7 +182,7 @@ func TestCodec_ReadsTheProcessesOfEarlierReleases(t *testing.T) {
 	d := testDecoder(t)
 	for _, text := range []string{`{"around":true,"processes":{"known":true,"list":[{"n":"payd","c":"payd -v"}]}}`, `{"around":true}`} {
 		got, err := d.Decode(append([]byte{byte(len(text))}, text+noChanges...))
-		if err != nil || !slices.Equal(got.Observation.Around.Processes, []situations.Process{{Name: "payd", Command: "payd -v"}}) {
+		if err != nil || !slices.Equal(got.Observation.Around.Processes, []formula.Process{{Name: "payd", Command: "payd -v"}}) {
 			t.Errorf("%s: %+v, %v", text, got, err)
 		}
 	}
@@ -189,7 +191,7 @@ func TestCodec_ReadsTheProcessesOfEarlierReleases(t *testing.T) {
 func TestComparison_EarlierRecordOfAProgramIsTheSame(t *testing.T) {
 	t.Parallel()
 	earlier := &Record{Sampled: situations.Sampled{
-		Observation: &situations.Observation{},
+		Observation: &formula.Observation{},
 		Decisions:   []situations.Decision{{Actions: []string{"exec /bin/page -u TOKEN http://h/***"}}, {Actions: []string{"exec /bin/gone TOKEN ${QUEUE}"}}},
 	}}
 	events := new(Comparison).Step(earlier, []situations.Decision{{Actions: []string{"exec /bin/page ${QUEUE}"}}})
@@ -199,13 +201,13 @@ func TestComparison_EarlierRecordOfAProgramIsTheSame(t *testing.T) {
 }
 
 // checkFresh fails if a row has changed but is not marked in Fresh or Changed.
-func checkFresh(t *rapid.T, last []situations.Row, r *Record) {
+func checkFresh(t *rapid.T, last []formula.Row, r *Record) {
 	for i, row := range r.Observation.Rows {
-		old := slices.IndexFunc(last, func(o situations.Row) bool { return o.Queue == row.Queue })
+		old := slices.IndexFunc(last, func(o formula.Row) bool { return o.Queue == row.Queue })
 		if !r.Fresh[i] && (old < 0 || !cmp.Equal(last[old], row, cmpOptions)) {
 			t.Fatalf("%s changed", row.Queue)
 		}
-		if !r.Changed[i] && (old < 0 || !cmp.Equal(last[old], row, cmpOptions, cmpopts.IgnoreFields(situations.Attributes{}, "LGETAGE"))) {
+		if !r.Changed[i] && (old < 0 || !cmp.Equal(last[old], row, cmpOptions, cmpopts.IgnoreFields(formula.Attributes{}, "LGETAGE"))) {
 			t.Fatalf("more than the age of %s changed", row.Queue)
 		}
 	}
@@ -230,7 +232,7 @@ func TestCodec_OnlyChangesAreWritten(t *testing.T) {
 	e := NewEncoder()
 	at := time.Unix(1_700_000_000, 0)
 	for step := range 4 {
-		obs := &situations.Observation{At: at.Add(time.Duration(step) * time.Second)}
+		obs := &formula.Observation{At: at.Add(time.Duration(step) * time.Second)}
 		for i := range 1000 {
 			depth, elsewhere := 5, 5
 			if step >= 2 && i%20 == 0 {
@@ -239,9 +241,9 @@ func TestCodec_OnlyChangesAreWritten(t *testing.T) {
 				elsewhere = 6
 			}
 			row := queueRow(fmt.Sprintf("Q%04d", i), depth, 100+step)
-			row.Instances = []situations.Instance{{Local: true}, {QMgr: "QM2", Peer: situations.PeerReport{Known: true, CurDepth: elsewhere}}}
-			if row.Instances[1].Peer.State = situations.StateKeepsUp; step == 3 && i%10 == 5 {
-				row.Instances[1].Peer.State = situations.StateBusy
+			row.Instances = []formula.Instance{{Local: true}, {QMgr: "QM2", Peer: formula.PeerReport{Known: true, CurDepth: elsewhere}}}
+			if row.Instances[1].Peer.State = formula.StateKeepsUp; step == 3 && i%10 == 5 {
+				row.Instances[1].Peer.State = formula.StateBusy
 			}
 			obs.Rows = append(obs.Rows, row)
 		}
@@ -274,7 +276,7 @@ func TestCodec_OtherColumns(t *testing.T) {
 	d := newDecoder(h)
 	e := NewEncoder()
 	for depth := range 2 {
-		obs := &situations.Observation{At: time.Unix(1, 0), Rows: []situations.Row{queueRow("Q", depth, 0)}}
+		obs := &formula.Observation{At: time.Unix(1, 0), Rows: []formula.Row{queueRow("Q", depth, 0)}}
 		data, err := e.Append(nil, &Record{Sampled: situations.Sampled{Observation: obs}})
 		if err != nil {
 			t.Fatal(err)
@@ -283,7 +285,7 @@ func TestCodec_OtherColumns(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if row := r.Observation.Rows[0]; !cmp.Equal(row.Missing, []string{"CURDEPTH"}) || row.Env.(*situations.Attributes).CURDEPTH != 0 {
+		if row := r.Observation.Rows[0]; !cmp.Equal(row.Missing, []string{"CURDEPTH"}) || row.Env.(*formula.Attributes).CURDEPTH != 0 {
 			t.Errorf("missing %v, %+v", row.Missing, row.Env)
 		}
 	}
@@ -293,7 +295,7 @@ func TestCodec_OtherColumns(t *testing.T) {
 func FuzzDecode(f *testing.F) {
 	e := NewEncoder()
 	for i := range 3 {
-		obs := &situations.Observation{At: time.Unix(int64(i), 0), Rows: []situations.Row{queueRow("A", i, 1), queueRow("B", 1, 1)}[i/2:]}
+		obs := &formula.Observation{At: time.Unix(int64(i), 0), Rows: []formula.Row{queueRow("A", i, 1), queueRow("B", 1, 1)}[i/2:]}
 		data, err := e.Append(nil, &Record{Sampled: situations.Sampled{Observation: obs}})
 		if err != nil {
 			f.Fatal(err)
@@ -321,9 +323,9 @@ func TestCodec_WokenSample(t *testing.T) {
 	deserted, doubted := queueRow("B", 6, 103), queueRow("B", 5, 110)
 	deserted.Pulse.Deserted, doubted.Evidence.HandlesRead = true, true
 	for _, want := range []situations.Sampled{
-		{Observation: &situations.Observation{At: at, Rows: []situations.Row{queueRow("A", 5, 100), queueRow("B", 5, 100)}}},
-		{Observation: &situations.Observation{At: at.Add(3 * time.Second), Woken: true, Rows: []situations.Row{deserted}}, Kind: situations.WokenSample},
-		{Observation: &situations.Observation{At: at.Add(10 * time.Second), Rows: []situations.Row{queueRow("A", 5, 110), doubted}}},
+		{Observation: &formula.Observation{At: at, Rows: []formula.Row{queueRow("A", 5, 100), queueRow("B", 5, 100)}}},
+		{Observation: &formula.Observation{At: at.Add(3 * time.Second), Woken: true, Rows: []formula.Row{deserted}}, Kind: situations.WokenSample},
+		{Observation: &formula.Observation{At: at.Add(10 * time.Second), Rows: []formula.Row{queueRow("A", 5, 110), doubted}}},
 	} {
 		data, err := e.Append(nil, &Record{Sampled: want})
 		if err != nil {

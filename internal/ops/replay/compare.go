@@ -7,6 +7,8 @@ import (
 
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Found records whether an edge occurred live, in the replay, or in both.
@@ -21,14 +23,14 @@ const (
 
 // Event is one edge of the timeline.
 type Event struct {
-	Time      time.Time       `json:"time"`
-	Change    Found           `json:"change"`
-	Situation string          `json:"situation"`
-	QMgr      string          `json:"qmgr"`
-	Queue     string          `json:"queue"` // the item's text form
-	Edge      situations.Edge `json:"edge"`
-	Actions   []string        `json:"actions"`
-	Held      bool            `json:"held"` // by a maintenance window
+	Time      time.Time `json:"time"`
+	Change    Found     `json:"change"`
+	Situation string    `json:"situation"`
+	QMgr      string    `json:"qmgr"`
+	Queue     string    `json:"queue"` // the item's text form
+	Edge      rule.Edge `json:"edge"`
+	Actions   []string  `json:"actions"`
+	Held      bool      `json:"held"` // by a maintenance window
 	// Observe is set if the rule only observes, so that its actions do not run.
 	Observe bool `json:"observe,omitempty"`
 }
@@ -36,13 +38,13 @@ type Event struct {
 // Comparison compares the decisions of a replay with the live ones, sample by sample.
 type Comparison struct {
 	begun  bool
-	before map[situations.Key]bool // items that have been open in the live run since before the first sample
+	before map[rule.Key]bool // items that have been open in the live run since before the first sample
 }
 
 // Step returns the edges of one sample, in the order Same, Removed, Added.
 func (c *Comparison) Step(r *Record, replayed []situations.Decision) []Event {
 	if !c.begun {
-		c.begun, c.before = true, map[situations.Key]bool{}
+		c.begun, c.before = true, map[rule.Key]bool{}
 		for _, k := range r.Open {
 			c.before[k] = true
 		}
@@ -59,7 +61,7 @@ func (c *Comparison) Step(r *Record, replayed []situations.Decision) []Event {
 		case at >= 0:
 			live = slices.Delete(live, at, at+1)
 			out = append(out, event(r, Same, &d))
-		case c.before[d.Key] && d.Edge == situations.EdgeOpen:
+		case c.before[d.Key] && d.Edge == rule.EdgeOpen:
 			// The item was already open in the live run, so this edge is not a difference.
 		default:
 			added = append(added, d)
@@ -81,11 +83,11 @@ func (c *Comparison) Step(r *Record, replayed []situations.Decision) []Event {
 func withoutSecrets(actions []string) []string {
 	actions = slices.Clone(actions)
 	for i, a := range actions {
-		switch words := strings.SplitN(a, " ", 3); situations.Verb(words[0]) {
-		case situations.VerbWebhook:
+		switch words := strings.SplitN(a, " ", 3); formula.Verb(words[0]) {
+		case formula.VerbWebhook:
 			actions[i] = redact.Text(a)
-		case situations.VerbExec:
-			actions[i] = (&situations.Action{Verb: situations.VerbExec, Args: words[1:]}).String()
+		case formula.VerbExec:
+			actions[i] = (&rule.Action{Verb: formula.VerbExec, Args: words[1:]}).String()
 		default:
 		}
 	}
@@ -99,7 +101,7 @@ func equal(a, b *situations.Decision) bool {
 // sameAction compares programs only by name, because no release has recorded all their arguments.
 func sameAction(a, b string) bool {
 	x, y := strings.Fields(a), strings.Fields(b)
-	return a == b || (len(x) > 1 && len(y) > 1 && x[0] == string(situations.VerbExec) && slices.Equal(x[:2], y[:2]))
+	return a == b || (len(x) > 1 && len(y) > 1 && x[0] == string(formula.VerbExec) && slices.Equal(x[:2], y[:2]))
 }
 
 func event(r *Record, change Found, d *situations.Decision) Event {

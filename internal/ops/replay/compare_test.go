@@ -7,17 +7,19 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // decide builds decisions from words such as A+ (A opens) and A- (A clears).
 func decide(words string) []situations.Decision {
 	var out []situations.Decision
 	for w := range strings.FieldsSeq(words) {
-		edge := situations.EdgeOpen
+		edge := rule.EdgeOpen
 		if w[1] == '-' {
-			edge = situations.EdgeClear
+			edge = rule.EdgeClear
 		}
-		out = append(out, situations.Decision{Key: situations.Key{Situation: w[:1]}, Edge: edge, Actions: strings.Fields(w[2:])})
+		out = append(out, situations.Decision{Key: rule.Key{Situation: w[:1]}, Edge: edge, Actions: strings.Fields(w[2:])})
 	}
 	return out
 }
@@ -35,8 +37,8 @@ func TestComparison(t *testing.T) {
 		{"D-", "", "removed D clear"}, // it was open only in the live run
 		{"", "D+", "added D open"},
 	} {
-		r := &Record{Sampled: situations.Sampled{Observation: &situations.Observation{At: time.Unix(int64(i), 0)}, Decisions: decide(step.live)}}
-		r.Open = []situations.Key{{Situation: "A"}, {Situation: "D"}}
+		r := &Record{Sampled: situations.Sampled{Observation: &formula.Observation{At: time.Unix(int64(i), 0)}, Decisions: decide(step.live)}}
+		r.Open = []rule.Key{{Situation: "A"}, {Situation: "D"}}
 		var got []string
 		for _, e := range c.Step(r, decide(step.replayed)) {
 			got = append(got, fmt.Sprint(e.Change, " ", e.Situation, " ", e.Edge))

@@ -12,28 +12,32 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // fakeQMgr is a queue manager whose readers and messages depend on the time. It is also the runner's store
 // and sink.
 type fakeQMgr struct {
 	begun time.Time
-	state map[situations.Key][]byte
+	state map[rule.Key][]byte
 }
 
-func (d *fakeQMgr) Sample(context.Context) (*situations.Observation, error) {
+func (d *fakeQMgr) Sample(context.Context) (*formula.Observation, error) {
 	minute := int(time.Since(d.begun) / time.Minute)
 	if minute%211 == 60 {
 		return nil, errors.New("no answer")
 	}
-	obs := &situations.Observation{QMgr: "QM1", At: time.Now(), Complete: true}
+	obs := &formula.Observation{QMgr: "QM1", At: time.Now(), Complete: true}
 	for i, name := range []string{"A", "B", "C"} {
 		if name == "C" && minute/90%2 == 1 {
 			continue // C is deleted and recreated periodically
 		}
 		row := queueRow(name, (minute+20*i)%50, minute%9)
-		env := row.Env.(situations.Attributes)
+		env := row.Env.(formula.Attributes)
 		if (minute+50*i)%170 < 150 && minute%(23+i) != 4 {
 			env.IPPROCS = 1
 		}
@@ -53,7 +57,7 @@ func (d *fakeQMgr) Load() (out []situations.ItemRecord, err error) {
 	return out, nil
 }
 
-func (d *fakeQMgr) Commit(_ context.Context, changes []situations.ItemChange, _ []situations.Intent) error {
+func (d *fakeQMgr) Commit(_ context.Context, changes []situations.ItemChange, _ []rule.Intent) error {
 	for _, c := range changes {
 		if d.state[c.Key] = c.Data; c.Data == nil {
 			delete(d.state, c.Key)
@@ -62,11 +66,11 @@ func (d *fakeQMgr) Commit(_ context.Context, changes []situations.ItemChange, _ 
 	return nil
 }
 
-func (*fakeQMgr) Dispatch(context.Context, []situations.Intent) {}
-func (*fakeQMgr) Rename(_, _ situations.Key)                    {}
-func (*fakeQMgr) UseRules(*situations.RuleSet)                  {}
-func (*fakeQMgr) Suppress([]situations.Intent)                  {}
-func (*fakeQMgr) Observe(*situations.Observation)               {}
+func (*fakeQMgr) Dispatch(context.Context, []rule.Intent) {}
+func (*fakeQMgr) Rename(_, _ rule.Key)                    {}
+func (*fakeQMgr) UseRules(*rule.Set)                      {}
+func (*fakeQMgr) Suppress([]rule.Intent)                  {}
+func (*fakeQMgr) Observe(*formula.Observation)            {}
 
 const dayRules = `version: 3
 defaults: {sample: 1m, for: 1 sample}
@@ -76,9 +80,9 @@ situations:
   - {name: Rising, watch: {queue: B}, formula: 'AVG(CURDEPTH, "10m") > 25', for: 3 samples, actions: [{event: rising}]}
 `
 
-func rulesOf(t *testing.T, text string) *situations.RuleSet {
+func rulesOf(t *testing.T, text string) *rule.Set {
 	t.Helper()
-	rules, problems := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(text)})
+	rules, problems := rulefile.Load(yamlfile.File{Name: "rules.yaml", Data: []byte(text)})
 	if rules == nil {
 		t.Fatal(problems)
 	}
@@ -125,7 +129,7 @@ func replayDays(t *testing.T, dayRules string) {
 	dir := t.TempDir()
 	var begun time.Time
 	synctest.Test(t, func(t *testing.T) {
-		d := &fakeQMgr{begun: time.Now(), state: map[situations.Key][]byte{}}
+		d := &fakeQMgr{begun: time.Now(), state: map[rule.Key][]byte{}}
 		begun = d.begun
 		for range 2 {
 			l := NewLog(Options{Dir: dir, QMgr: "QM1", Keep: 7 * 24 * time.Hour, Size: 1e9, Logger: hclog.NewNullLogger()})
@@ -135,7 +139,7 @@ func replayDays(t *testing.T, dayRules string) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			var open []situations.Key
+			var open []rule.Key
 			for _, item := range runner.Snapshot().Items {
 				if item.Phase == situations.Open || item.Phase == situations.Recovering {
 					open = append(open, item.Key)

@@ -22,6 +22,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const (
@@ -51,7 +52,7 @@ type Log struct {
 	dropped atomic.Uint64
 	written atomic.Uint64
 	bytes   atomic.Int64
-	open    map[situations.Key]bool
+	open    map[rule.Key]bool
 
 	// Only the goroutine of Run uses these fields:
 	file    *file
@@ -70,7 +71,7 @@ type closedFile struct {
 
 // NewLog prepares a log. Nothing is written before Run.
 func NewLog(o Options) *Log {
-	return &Log{opt: o, queue: make(chan *situations.Sampled, queueSize), open: map[situations.Key]bool{}, limit: o.Size, free: freeSpace}
+	return &Log{opt: o, queue: make(chan *situations.Sampled, queueSize), open: map[rule.Key]bool{}, limit: o.Size, free: freeSpace}
 }
 
 // freeSpace returns the free bytes on the disk of a folder.
@@ -83,7 +84,7 @@ func freeSpace(dir string) int64 {
 }
 
 // Opened records the items that are open before the first sample. Call it before Run.
-func (l *Log) Opened(keys []situations.Key) {
+func (l *Log) Opened(keys []rule.Key) {
 	if l == nil {
 		return
 	}
@@ -179,9 +180,9 @@ func (l *Log) take(s *situations.Sampled) {
 // note tracks the open items, for the first record of the next file.
 func (l *Log) note(decisions []situations.Decision) {
 	for i := range decisions {
-		if d := &decisions[i]; d.Edge == situations.EdgeOpen {
+		if d := &decisions[i]; d.Edge == rule.EdgeOpen {
 			l.open[d.Key] = true
-		} else if d.Edge == situations.EdgeClear {
+		} else if d.Edge == rule.EdgeClear {
 			delete(l.open, d.Key)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/ops/replay"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Sources are the files and settings of one daemon.
@@ -19,8 +20,8 @@ type Sources struct {
 	QMgr    string
 	Samples string // the folder of the sample log
 	Journal string
-	Moves   string              // the file of moved messages
-	Rules   *situations.RuleSet // nil if they are unknown
+	Moves   string    // the file of moved messages
+	Rules   *rule.Set // nil if they are unknown
 	Observe bool
 	Queues  []string // the only queues to report; empty for all
 	// Keep and Size are the limits of the sample log. Size is 0 if the daemon records nothing, and Keep is 0

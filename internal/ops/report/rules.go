@@ -4,24 +4,25 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // ruleIndex finds the rule that is responsible for a queue.
 type ruleIndex struct {
 	qmgr    string
-	observe bool                    // the whole daemon only observes
-	list    []*situations.Situation // the rules that lower instances or move messages
+	observe bool              // the whole daemon only observes
+	list    []*rule.Situation // the rules that lower instances or move messages
 }
 
 // newRuleIndex accepts nil rules.
-func newRuleIndex(qmgr string, rules *situations.RuleSet, observe bool) ruleIndex {
+func newRuleIndex(qmgr string, rules *rule.Set, observe bool) ruleIndex {
 	index := ruleIndex{qmgr: qmgr, observe: observe}
 	if rules == nil {
 		return index
 	}
 	for _, s := range rules.Situations {
-		if s.Runs(qmgr) && slices.ContainsFunc(s.Actions, func(a situations.Action) bool { return protects(&a) }) {
+		if s.Runs(qmgr) && slices.ContainsFunc(s.Actions, func(a rule.Action) bool { return protects(&a) }) {
 			index.list = append(index.list, s)
 		}
 	}
@@ -29,11 +30,11 @@ func newRuleIndex(qmgr string, rules *situations.RuleSet, observe bool) ruleInde
 }
 
 // protects reports whether an action lowers an instance or moves its messages.
-func protects(a *situations.Action) bool {
+func protects(a *rule.Action) bool {
 	switch a.Verb {
-	case situations.VerbPut, situations.VerbRank, situations.VerbPriority:
+	case formula.VerbPut, formula.VerbRank, formula.VerbPriority:
 		return a.Lowest() || a.Claim
-	case situations.VerbRedistribute:
+	case formula.VerbRedistribute:
 		return !a.Never
 	default:
 		return false
@@ -41,7 +42,7 @@ func protects(a *situations.Action) bool {
 }
 
 // of returns the rule of a queue, or nil. Among equal rules, the first counts.
-func (x *ruleIndex) of(row *situations.Row) (best *situations.Situation) {
+func (x *ruleIndex) of(row *formula.Row) (best *rule.Situation) {
 	for _, s := range x.list {
 		if s.Watch.Match(row) && (best == nil || takesPrecedence(s, best, row.Queue)) {
 			best = s
@@ -52,7 +53,7 @@ func (x *ruleIndex) of(row *situations.Row) (best *situations.Situation) {
 
 // takesPrecedence reports whether rule a comes before rule b for a queue that both watch. An acting rule comes before
 // an observing one. Next, a rule that names the queue comes before a pattern, and any pattern before "*".
-func takesPrecedence(a, b *situations.Situation, queue string) bool {
+func takesPrecedence(a, b *rule.Situation, queue string) bool {
 	if a.Observe != b.Observe {
 		return !a.Observe
 	}
@@ -63,10 +64,10 @@ func takesPrecedence(a, b *situations.Situation, queue string) bool {
 	return !watchesAll(a) && watchesAll(b)
 }
 
-func watchesAll(s *situations.Situation) bool { return s.Watch.Queue.String() == "*" }
+func watchesAll(s *rule.Situation) bool { return s.Watch.Queue.String() == "*" }
 
 // describe returns the name of a queue's rule, and whether it acts.
-func (x *ruleIndex) describe(row *situations.Row) (name string, acts bool) {
+func (x *ruleIndex) describe(row *formula.Row) (name string, acts bool) {
 	s := x.of(row)
 	if s == nil {
 		return "", false

@@ -10,8 +10,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // servedPart returns a part of QM1 whose queues were always served there and on QM2.
@@ -50,19 +52,19 @@ func TestWriteRules(t *testing.T) {
 	ready := Definition{Priority: 5}
 	part := servedPart(ready, ready, slices.Concat(names, invalidNames, []string{"all"})...)
 	part.Notes = []string{"one\nversion: 3"}
-	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte(written(t, merge(part).WriteRules))})
+	rules, problems := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(written(t, merge(part).WriteRules))})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
 	index := newRuleIndex("QM1", rules, false)
 	for _, name := range append(names, "OTHER") {
-		rule := index.of(&situations.Row{Queue: name, Clusters: []string{"C1"}})
+		rule := index.of(&formula.Row{Queue: name, Clusters: []string{"C1"}})
 		if (rule == nil) != (name == "OTHER") || rule != nil && (!rule.Observe || len(rule.Actions) != 1) {
 			t.Fatalf("%s has the rule %+v", name, rule)
 		}
 	}
 	for _, name := range oddNames[:4] {
-		if rule, _ := index.describe(&situations.Row{Queue: name, Clusters: []string{"C1"}}); rule != name {
+		if rule, _ := index.describe(&formula.Row{Queue: name, Clusters: []string{"C1"}}); rule != name {
 			t.Errorf("%s has the rule %s", name, rule)
 		}
 	}

@@ -10,26 +10,27 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Commands checks the MQSC commands of rules: their syntax, and their verbs against allow unless
 // that is nil.
-func Commands(rules *situations.RuleSet, allow *[]string) []situations.Problem {
+func Commands(rules *rule.Set, allow *[]string) []yamlfile.Problem {
 	return checkCommands(rules, allow, false)
 }
 
-func commandsOf(s *situations.Situation) (texts []string) {
+func commandsOf(s *rule.Situation) (texts []string) {
 	for _, a := range slices.Concat(s.Actions, s.OnClear) {
-		if a.Verb == situations.VerbMQSC {
+		if a.Verb == formula.VerbMQSC {
 			texts = append(texts, a.Value)
 		}
 	}
 	return texts
 }
 
-func checkCommands(rules *situations.RuleSet, allow *[]string, ibm bool) []situations.Problem {
-	var invalid, refused []situations.Problem
+func checkCommands(rules *rule.Set, allow *[]string, ibm bool) []yamlfile.Problem {
+	var invalid, refused []yamlfile.Problem
 	var missing []string
 	for _, s := range rules.Situations {
 		for _, text := range commandsOf(s) {
@@ -58,8 +59,8 @@ func checkCommands(rules *situations.RuleSet, allow *[]string, ibm bool) []situa
 }
 
 // checkCommandObjects finds commands with placeholders whose verb is allowed, but not for the watched objects.
-func checkCommandObjects(cfg *config.Config, rules *situations.RuleSet) []situations.Problem {
-	var out []situations.Problem
+func checkCommandObjects(cfg *config.Config, rules *rule.Set) []yamlfile.Problem {
+	var out []yamlfile.Problem
 	var all []string
 	for _, s := range rules.Situations {
 		if !s.Runs(cfg.QueueManager.Name) {
@@ -84,14 +85,14 @@ func checkCommandObjects(cfg *config.Config, rules *situations.RuleSet) []situat
 
 // commandTargets returns the verb, type and name of a valid command, once for each name or pattern that it can
 // address. A placeholder other than the item's own name counts as *.
-func commandTargets(s *situations.Situation, text string) []*mqsc.Command {
+func commandTargets(s *rule.Situation, text string) []*mqsc.Command {
 	const ownName, anyValue = "%1%", "%2%" // valid in MQ names, so they pass the parser
 	placeholder, watched := "${QUEUE}", s.Watch.Queue
-	if s.Watch.Group == situations.GroupChannel {
+	if s.Watch.Group == formula.GroupChannel {
 		placeholder, watched = "${CHANNEL}", s.Watch.Channel
 	}
-	row := situations.Sample(s.Watch.Group, anyValue)
-	text, err := situations.ExpandMQSC(strings.ReplaceAll(text, placeholder, ownName), &row)
+	row := formula.Sample(s.Watch.Group, anyValue)
+	text, err := formula.ExpandMQSC(strings.ReplaceAll(text, placeholder, ownName), &row)
 	if err != nil {
 		return nil // checkCommands reports invalid commands
 	}

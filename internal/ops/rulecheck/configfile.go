@@ -8,12 +8,12 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Daemon checks a configuration file and its rules together. It finds rules that never run here, alerts
 // without a receiver, and all Obstacles.
-func Daemon(cfg *config.Config, rules *situations.RuleSet) []yamlfile.Problem {
+func Daemon(cfg *config.Config, rules *rule.Set) []yamlfile.Problem {
 	if rules == nil {
 		return nil
 	}
@@ -33,12 +33,12 @@ func Daemon(cfg *config.Config, rules *situations.RuleSet) []yamlfile.Problem {
 	return append(out, Obstacles(cfg, rules)...)
 }
 
-func ruleProblem(s *situations.Situation, severity yamlfile.Severity, code, message string, help ...string) yamlfile.Problem {
+func ruleProblem(s *rule.Situation, severity yamlfile.Severity, code, message string, help ...string) yamlfile.Problem {
 	return yamlfile.Problem{File: s.File, Line: s.Line, Column: s.Column, Length: 1, Code: code, Severity: severity, Message: message, Help: help}
 }
 
 // Alerting returns the names of the situations that run on qmgr and have an alert.
-func Alerting(rules *situations.RuleSet, qmgr string) []string {
+func Alerting(rules *rule.Set, qmgr string) []string {
 	var names []string
 	for _, s := range rules.Situations {
 		if s.Alert != nil && s.Runs(qmgr) {
@@ -54,7 +54,7 @@ func AlertsNobody(names []string) string {
 }
 
 // RunsNowhere returns a warning if every situation is distributed to other queue managers, or "".
-func RunsNowhere(rules *situations.RuleSet, qmgr string) string {
+func RunsNowhere(rules *rule.Set, qmgr string) string {
 	var elsewhere []string
 	for _, s := range rules.Situations {
 		switch {

@@ -5,13 +5,15 @@ import (
 
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Load reads and checks rule files for a configuration file, whose queue manager selects the defaults. An
 // action that the connection cannot carry out is a warning.
-func Load(cfg *config.Config, files []string) (*situations.RuleSet, []situations.Problem, error) {
+func Load(cfg *config.Config, files []string) (*rule.Set, []yamlfile.Problem, error) {
 	list, err := ReadFiles(files)
 	if err != nil {
 		return nil, nil, err
@@ -21,7 +23,7 @@ func Load(cfg *config.Config, files []string) (*situations.RuleSet, []situations
 }
 
 // loadFiles is like Load, for files that have already been read.
-func loadFiles(cfg *config.Config, files []situations.File) (*situations.RuleSet, []situations.Problem) {
+func loadFiles(cfg *config.Config, files []yamlfile.File) (*rule.Set, []yamlfile.Problem) {
 	rules, problems := compileRules(files, cfg.MQSCAllow, cfg.QueueManager.Features().Careful)
 	if rules == nil {
 		return nil, problems
@@ -31,20 +33,20 @@ func loadFiles(cfg *config.Config, files []situations.File) (*situations.RuleSet
 	if len(refusals(problems)) > 0 {
 		return nil, problems
 	}
-	rules.Flaws = append(rules.Flaws, slices.DeleteFunc(unmeasured, func(p situations.Problem) bool { return !p.IsFlaw })...)
+	rules.Flaws = append(rules.Flaws, slices.DeleteFunc(unmeasured, func(p yamlfile.Problem) bool { return !p.IsFlaw })...)
 	return rules, problems
 }
 
 // checkAttributes reports the attributes of formulas that the connection does not provide. That is a flaw if the rule can
 // never open or clear without them.
-func checkAttributes(rules *situations.RuleSet, cfg *config.Config) (out []situations.Problem) {
+func checkAttributes(rules *rule.Set, cfg *config.Config) (out []yamlfile.Problem) {
 	q := &cfg.QueueManager
 	for _, u := range rules.Unmeasured(q.Name, string(q.Connect), nil) {
 		found, _ := rules.Known(u.Situation)
 		p := warning(found[0], "connection", "use another attribute, or run the rule elsewhere with distribution; list the attributes: situationd attributes",
 			"situation "+u.Situation+" needs "+u.Attribute+", which connect: "+string(q.Connect)+" does not provide")
 		if found[0].IsStuckOn(string(q.Connect)) {
-			p.Severity, p.IsFlaw, p.Rule = situations.SeverityError, true, u.Situation
+			p.Severity, p.IsFlaw, p.Rule = yamlfile.SeverityError, true, u.Situation
 		}
 		out = append(out, p)
 	}
@@ -53,27 +55,27 @@ func checkAttributes(rules *situations.RuleSet, cfg *config.Config) (out []situa
 
 // checkConnection warns of actions that the connection to IBM MQ does not support. It rejects
 // suspend and resume unless the configuration file allows them.
-func checkConnection(rules *situations.RuleSet, cfg *config.Config) []situations.Problem {
+func checkConnection(rules *rule.Set, cfg *config.Config) []yamlfile.Problem {
 	q := &cfg.QueueManager
 	if !q.Features().Careful {
 		return nil
 	}
-	var out []situations.Problem
+	var out []yamlfile.Problem
 	for _, s := range rules.Situations {
 		if !s.Runs(q.Name) {
 			continue
 		}
-		verbs := map[situations.Verb]bool{}
+		verbs := map[formula.Verb]bool{}
 		for _, a := range slices.Concat(s.Actions, s.OnClear) {
 			verbs[a.Verb] = verbs[a.Verb] || !a.Never
 		}
-		for verb, command := range map[situations.Verb]string{situations.VerbSuspend: "SUSPEND", situations.VerbResume: "RESUME"} {
+		for verb, command := range map[formula.Verb]string{formula.VerbSuspend: "SUSPEND", formula.VerbResume: "RESUME"} {
 			if verbs[verb] && !backend.Allows(cfg.MQSCAllow, &mqsc.Command{Verb: command, Noun: "QMGR"}, true) {
 				message := "situation " + s.Name + " uses " + string(verb) + ", which the configuration file has to allow on IBM MQ"
-				out = append(out, ruleProblem(s, situations.SeverityError, "mqsc", message, allowHelp("mqsc", cfg.MQSCAllow, []string{"SUSPEND", "RESUME"})...))
+				out = append(out, ruleProblem(s, yamlfile.SeverityError, "mqsc", message, allowHelp("mqsc", cfg.MQSCAllow, []string{"SUSPEND", "RESUME"})...))
 			}
 		}
-		if verbs[situations.VerbRedistribute] && q.Connect != config.MQI {
+		if verbs[formula.VerbRedistribute] && q.Connect != config.MQI {
 			out = append(out, warning(s, "connection", "use connect: mqi, or write redistribute: never",
 				"connect: "+string(q.Connect)+" cannot move messages; they wait until a reader comes back"))
 		}
@@ -82,8 +84,8 @@ func checkConnection(rules *situations.RuleSet, cfg *config.Config) []situations
 }
 
 // checkStops refuses rules that end connections where the configuration file does not allow it.
-func checkStops(rules *situations.RuleSet, cfg *config.Config) []situations.Problem {
-	var out []situations.Problem
+func checkStops(rules *rule.Set, cfg *config.Config) []yamlfile.Problem {
+	var out []yamlfile.Problem
 	for _, s := range rules.Situations {
 		key := stoppingKey(s)
 		if cfg.StopConnections || !s.Runs(cfg.QueueManager.Name) || key == "" {
@@ -96,17 +98,17 @@ func checkStops(rules *situations.RuleSet, cfg *config.Config) []situations.Prob
 				help = []string{"leave out max_job; to_idle still moves the messages that wait behind the reader"}
 			}
 		}
-		out = append(out, ruleProblem(s, situations.SeverityError, "connection", "situation "+s.Name+" uses "+key+", "+why, help...))
+		out = append(out, ruleProblem(s, yamlfile.SeverityError, "connection", "situation "+s.Name+" uses "+key+", "+why, help...))
 	}
 	return out
 }
 
 // stoppingKey returns the key with which a rule ends connections, or "" if it needs no permission. The user of protect may
 // end connections by hand anyway. A member on IBM MQ stores those rules too, but ends none.
-func stoppingKey(s *situations.Situation) string {
+func stoppingKey(s *rule.Situation) string {
 	for _, a := range slices.Concat(s.Actions, s.OnClear) {
 		switch {
-		case a.Verb == situations.VerbStopConnection:
+		case a.Verb == formula.VerbStopConnection:
 			return "stop_connection"
 		case a.MaxJob > 0 && !config.IsStoredRules(s.File):
 			return "max_job"
@@ -115,6 +117,6 @@ func stoppingKey(s *situations.Situation) string {
 	return ""
 }
 
-func warning(s *situations.Situation, code, help, message string) situations.Problem {
-	return ruleProblem(s, situations.SeverityWarning, code, message, help)
+func warning(s *rule.Situation, code, help, message string) yamlfile.Problem {
+	return ruleProblem(s, yamlfile.SeverityWarning, code, message, help)
 }

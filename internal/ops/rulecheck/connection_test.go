@@ -8,7 +8,8 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // The actions that a rule may use depend on the connection and the permissions in the configuration file.
@@ -76,7 +77,7 @@ func TestCheckStops_MaxJobNeedsPermissionOnlyByHand(t *testing.T) {
 		{config.StoredRules, "", config.Config{QueueManager: config.QueueManager{Connect: config.Local}}},
 		{config.StoredRules, "", config.Config{QueueManager: config.QueueManager{Connect: config.MQI}}}, // a gateway stores every rule
 	} {
-		rules, problems := situations.Load(situations.File{Name: c.file, Data: []byte(text)})
+		rules, problems := rulefile.Load(yamlfile.File{Name: c.file, Data: []byte(text)})
 		if rules == nil {
 			t.Fatal(problems)
 		}

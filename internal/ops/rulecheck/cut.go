@@ -9,12 +9,11 @@ import (
 	"github.com/situationd/situationd/internal/util/textfile"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/packaging"
-	"github.com/situationd/situationd/situations"
 )
 
 // checkCutOff returns an error for each file that has lost all its rules, and is the beginning of its last good
 // version. An interrupted save leaves such a file, and loading it would restore every value that its rules lowered.
-func checkCutOff(dir string, files []situations.File) (problems []situations.Problem) {
+func checkCutOff(dir string, files []yamlfile.File) (problems []yamlfile.Problem) {
 	good := readCopy(dir)
 	if good == nil {
 		return nil
@@ -25,39 +24,39 @@ func checkCutOff(dir string, files []situations.File) (problems []situations.Pro
 		if i < 0 || !isCutOff(f.Data, good.Files[i].Data) {
 			continue
 		}
-		problems = append(problems, cutProblem(f, situations.SeverityError))
+		problems = append(problems, cutProblem(f, yamlfile.SeverityError))
 	}
 	return problems
 }
 
 // MayBeCutOff returns a warning for each valid file that has no rules, and does not state that with an empty list.
 // Without a last good version, nothing shows whether it is complete. The files that situationd writes are.
-func MayBeCutOff(files ...situations.File) (problems []situations.Problem) {
+func MayBeCutOff(files ...yamlfile.File) (problems []yamlfile.Problem) {
 	for _, f := range files {
 		isOurs := filepath.Base(f.Name) == StoredFile || isAsInstalled(f.Data)
 		if isEmpty, isStated := inspectRuleList(f.Data); isEmpty && !isStated && !isOurs {
-			problems = append(problems, cutProblem(f, situations.SeverityWarning))
+			problems = append(problems, cutProblem(f, yamlfile.SeverityWarning))
 		}
 	}
 	return problems
 }
 
 // MayBeCutOff is the function of that name for the files of a valid version.
-func (v Version) MayBeCutOff() []situations.Problem {
+func (v Version) MayBeCutOff() []yamlfile.Problem {
 	if v.Rules == nil {
 		return nil
 	}
 	return MayBeCutOff(v.files...)
 }
 
-func cutProblem(f situations.File, severity yamlfile.Severity) situations.Problem {
-	return situations.Problem{
+func cutProblem(f yamlfile.File, severity yamlfile.Severity) yamlfile.Problem {
+	return yamlfile.Problem{
 		File: f.Name, Line: 1 + strings.Count(plainText(f.Data), "\n"), Column: 1, Length: 1, Code: "cut", Severity: severity,
 		Message: "the file ends before its first rule, and may be cut off; save it again, or for no rules write situations: []",
 	}
 }
 
-func absolutePath(f situations.File) string { return filepath.Join(f.Dir, filepath.Base(f.Name)) }
+func absolutePath(f yamlfile.File) string { return filepath.Join(f.Dir, filepath.Base(f.Name)) }
 
 // isCutOff reports whether data is a beginning of good that lacks all its rules. The loader refuses blank and invalid files.
 func isCutOff(data, good []byte) bool {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 func TestMayBeCutOff_WarnsUnlessNoRulesAreMeant(t *testing.T) {
@@ -18,7 +18,7 @@ func TestMayBeCutOff_WarnsUnlessNoRulesAreMeant(t *testing.T) {
 		"# Our ru": 1, "version: 3\nsituations:": 1, "version: 3\nsituations:\n  # The first": 1,
 		"version: 3\nsituations: []": 0, string(packaged): 0, ruleWith("A", "{event: x}"): 0,
 	} {
-		if got := MayBeCutOff(situations.File{Name: "r.yaml", Data: []byte(text)}); len(got) != want || situations.HasErrors(got) {
+		if got := MayBeCutOff(yamlfile.File{Name: "r.yaml", Data: []byte(text)}); len(got) != want || yamlfile.HasErrors(got) {
 			t.Errorf("%q gives %v, want %d warnings", text, got, want)
 		}
 	}

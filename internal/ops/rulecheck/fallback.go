@@ -6,13 +6,14 @@ import (
 
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/datadir"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Fallback is what a daemon starts with while its rule files are wrong.
 type Fallback struct {
 	// Rules is nil if the daemon has never run. It has lowered nothing then, and does not start.
-	Rules *situations.RuleSet
+	Rules *rule.Set
 	// LeftOut names the files of which no text loads. Their rules count as removed.
 	LeftOut []string
 }
@@ -33,7 +34,7 @@ func FallbackOf(cfg *config.Config, dir string) Fallback {
 // candidate is a rule file with the texts that have not failed yet: the present one, and then its last good one.
 type candidate struct {
 	name  string
-	texts []situations.File
+	texts []yamlfile.File
 }
 
 // readCandidates reads each rule file that it can. good may be nil. The stored rules come first, because a conflict
@@ -52,7 +53,7 @@ func readCandidates(cfg *config.Config, dir string, good *filesCopy) (list []can
 		}
 		texts, _ := ReadFiles([]string{path}) // an unreadable file has no present text
 		if good != nil {
-			isOther := func(f situations.File) bool { return absolutePath(f) != path }
+			isOther := func(f yamlfile.File) bool { return absolutePath(f) != path }
 			texts = append(texts, slices.DeleteFunc(good.ruleFiles(), isOther)...)
 		}
 		list = append(list, candidate{name: DisplayName(path), texts: texts})
@@ -84,7 +85,7 @@ func pathsOf(pattern string, good *filesCopy) []string {
 // loadRemaining drops one faulty text after another, until the rest loads. An empty rest always does.
 func loadRemaining(cfg *config.Config, dir string, candidates []candidate) Fallback {
 	for {
-		var files []situations.File
+		var files []yamlfile.File
 		var owners []*candidate
 		var leftOut []string
 		for i := range candidates {
@@ -105,10 +106,10 @@ func loadRemaining(cfg *config.Config, dir string, candidates []candidate) Fallb
 
 // mostFaulty returns the index of the file to drop next. A file that refers to a faulty one has an unknown name, which
 // the other's last good text may have. So every other error goes first.
-func mostFaulty(files []situations.File, problems []situations.Problem) int {
+func mostFaulty(files []yamlfile.File, problems []yamlfile.Problem) int {
 	found := len(files) - 1
 	for _, p := range slices.Backward(problems) {
-		i := slices.IndexFunc(files, func(f situations.File) bool { return f.Name == p.File })
+		i := slices.IndexFunc(files, func(f yamlfile.File) bool { return f.Name == p.File })
 		if i < 0 {
 			continue
 		}

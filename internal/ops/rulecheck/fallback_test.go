@@ -8,7 +8,7 @@ import (
 
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/protection/setup"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 // describeFallback returns the situations of a fallback, and after a bar the files that it leaves out.
@@ -51,7 +51,7 @@ func TestFallback_HasTheFilesThatLoad(t *testing.T) {
 		cfg := h.config("rules: [a.yaml, b.yaml, old.yaml]")
 		var good Version
 		for file, text := range map[string]string{"a.yaml": a, "b.yaml": b, "old.yaml": refused} {
-			good.files = append(good.files, situations.File{Name: file, Dir: h.dir, Data: []byte(text)})
+			good.files = append(good.files, yamlfile.File{Name: file, Dir: h.dir, Data: []byte(text)})
 		}
 		h.must(good.Save(cfg, h.dir))
 		for file, text := range map[string]string{"a.yaml": c.a, "b.yaml": c.b, "old.yaml": refused} {

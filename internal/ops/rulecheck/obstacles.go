@@ -13,12 +13,13 @@ import (
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/util/ruletext"
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // Obstacles finds the programs and commands of loaded rules that the daemon would refuse to run. It uses the
 // same functions as the actions. No obstacle prevents a load, and each message includes its fix.
-func Obstacles(cfg *config.Config, rules *situations.RuleSet) []yamlfile.Problem {
+func Obstacles(cfg *config.Config, rules *rule.Set) []yamlfile.Problem {
 	return slices.Concat(checkPrograms(cfg, rules), checkCommandObjects(cfg, rules))
 }
 
@@ -37,14 +38,14 @@ func allowHelp(key string, present, missing []string) []string {
 
 // programUse is the first use of a program by a situation or its probe.
 type programUse struct {
-	situation  *situations.Situation
+	situation  *rule.Situation
 	user, name string
 }
 
-func programUses(rules *situations.RuleSet, qmgr string) []programUse {
+func programUses(rules *rule.Set, qmgr string) []programUse {
 	var uses []programUse
 	seen := map[string]bool{}
-	add := func(s *situations.Situation, user string, args []string) {
+	add := func(s *rule.Situation, user string, args []string) {
 		if len(args) > 0 && !seen[args[0]] {
 			seen[args[0]] = true
 			uses = append(uses, programUse{s, user, args[0]})
@@ -55,11 +56,11 @@ func programUses(rules *situations.RuleSet, qmgr string) []programUse {
 			continue
 		}
 		for _, a := range slices.Concat(s.Actions, s.OnClear) {
-			if a.Verb == situations.VerbExec {
+			if a.Verb == formula.VerbExec {
 				add(s, "situation "+s.Name, a.Args)
 			}
 		}
-		alone := situations.RuleSet{Situations: rules.Situations[i : i+1], Probes: rules.Probes}
+		alone := rule.Set{Situations: rules.Situations[i : i+1], Probes: rules.Probes}
 		for _, p := range alone.ProbesOf(qmgr) {
 			add(s, "probe "+p.Name, p.Command)
 		}
@@ -68,7 +69,7 @@ func programUses(rules *situations.RuleSet, qmgr string) []programUse {
 }
 
 // checkPrograms returns one problem for each program that cannot run.
-func checkPrograms(cfg *config.Config, rules *situations.RuleSet) []yamlfile.Problem {
+func checkPrograms(cfg *config.Config, rules *rule.Set) []yamlfile.Problem {
 	var unlisted, others []yamlfile.Problem
 	var missing []string
 	for _, use := range programUses(rules, cfg.QueueManager.Name) {

@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/protection/setup"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // maxRuleFile limits the size of a rule file, in bytes.
@@ -17,7 +19,7 @@ const maxRuleFile = 4 << 20
 // LoadAlone reads and checks rule files without a configuration file. If they are invalid, it returns nil rules and
 // the problems. It returns an error only if a file cannot be read. allow lists the permitted MQSC verbs, in
 // upper case.
-func LoadAlone(files, allow []string) (*situations.RuleSet, []situations.Problem, error) {
+func LoadAlone(files, allow []string) (*rule.Set, []yamlfile.Problem, error) {
 	list, err := ReadFiles(files)
 	if err != nil {
 		return nil, nil, err
@@ -30,8 +32,8 @@ func LoadAlone(files, allow []string) (*situations.RuleSet, []situations.Problem
 }
 
 // ReadFiles reads the content of rule files.
-func ReadFiles(files []string) ([]situations.File, error) {
-	var list []situations.File
+func ReadFiles(files []string) ([]yamlfile.File, error) {
+	var list []yamlfile.File
 	for _, name := range files {
 		text, err := ReadFile(name)
 		if err == nil && filepath.Base(name) == StoredFile {
@@ -46,15 +48,15 @@ func ReadFiles(files []string) ([]situations.File, error) {
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, situations.File{Name: DisplayName(name), Data: text, Dir: filepath.Dir(whole)})
+		list = append(list, yamlfile.File{Name: DisplayName(name), Data: text, Dir: filepath.Dir(whole)})
 	}
 	return list, nil
 }
 
 // compileRules checks the content of rule files for the embedded engine or, with ibm, for IBM MQ. It also returns rules
 // whose commands have errors, so that the caller can find their other problems.
-func compileRules(list []situations.File, allow []string, ibm bool) (*situations.RuleSet, []situations.Problem) {
-	rules, problems := situations.Load(list...)
+func compileRules(list []yamlfile.File, allow []string, ibm bool) (*rule.Set, []yamlfile.Problem) {
+	rules, problems := rulefile.Load(list...)
 	if rules == nil {
 		return nil, problems
 	}
@@ -93,8 +95,8 @@ func readUpTo(name string, limit int64) ([]byte, error) {
 
 // FirstError returns the first error among problems, on one line. A misspelt key also makes the right key missing,
 // so an unknown key that follows is the better report.
-func FirstError(problems []situations.Problem) string {
-	errs := slices.DeleteFunc(slices.Clone(problems), func(p situations.Problem) bool { return p.Severity != situations.SeverityError })
+func FirstError(problems []yamlfile.Problem) string {
+	errs := slices.DeleteFunc(slices.Clone(problems), func(p yamlfile.Problem) bool { return p.Severity != yamlfile.SeverityError })
 	isMisspelt := len(errs) > 1 && errs[0].Code == "missing" && errs[1].Code == "unknown-key"
 	switch {
 	case isMisspelt:

@@ -14,7 +14,7 @@ import (
 	"github.com/situationd/situationd/internal/util/atomicfile"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/lastgood"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
 )
 
 // StoredFile is the rule file that situationd protect keeps in a daemon's folder.
@@ -146,7 +146,7 @@ func checkStored(name string, text []byte) ([]setup.Rule, error) {
 
 // assumePrepared marks the observing rules of protect. It prepares their instances only when they begin to act, and
 // the journal should show what they would do then.
-func assumePrepared(rules *situations.RuleSet) {
+func assumePrepared(rules *rule.Set) {
 	for _, s := range rules.Situations {
 		if !s.Observe || !config.IsStoredRules(s.File) {
 			continue

@@ -9,7 +9,8 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/util/lastgood"
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 const (
@@ -21,11 +22,11 @@ const (
 
 // Version is one reading of a daemon's rule files and stored rules.
 type Version struct {
-	Rules    *situations.RuleSet  // nil if there are Refusals
-	Problems []situations.Problem // as check reports them
+	Rules    *rule.Set          // nil if there are Refusals
+	Problems []yamlfile.Problem // as check reports them
 	// Refusals are the errors that keep a daemon from loading the version. They lack the flaws that it tolerates.
-	Refusals []situations.Problem
-	files    []situations.File
+	Refusals []yamlfile.Problem
+	files    []yamlfile.File
 }
 
 // filesCopy is the content of copyName. It lacks the stored rules, which have their own copy.
@@ -55,7 +56,7 @@ func Current(cfg *config.Config, dir string) (Version, error) {
 }
 
 // NewVersion checks files that have already been read, also against their last good version in the daemon's folder dir.
-func NewVersion(cfg *config.Config, dir string, files []situations.File) Version {
+func NewVersion(cfg *config.Config, dir string, files []yamlfile.File) Version {
 	if cut := checkCutOff(dir, files); len(cut) > 0 {
 		return Version{Problems: cut, Refusals: cut, files: files}
 	}
@@ -121,16 +122,16 @@ func readCopy(dir string) *filesCopy {
 }
 
 // ruleFiles returns the files under their own names and folders, so that the revision and relative programs stay the same.
-func (c *filesCopy) ruleFiles() (files []situations.File) {
+func (c *filesCopy) ruleFiles() (files []yamlfile.File) {
 	for _, f := range c.Files {
-		files = append(files, situations.File{Name: DisplayName(f.Path), Data: f.Data, Dir: filepath.Dir(f.Path)})
+		files = append(files, yamlfile.File{Name: DisplayName(f.Path), Data: f.Data, Dir: filepath.Dir(f.Path)})
 	}
 	return files
 }
 
 // lastGood returns the last good version of the files that cfg still names, with the present stored rules. It returns
 // nil if there is none, or if cfg no longer permits its actions.
-func lastGood(cfg *config.Config, dir string) *situations.RuleSet {
+func lastGood(cfg *config.Config, dir string) *rule.Set {
 	content := readCopy(dir)
 	if content == nil {
 		return nil
@@ -155,14 +156,14 @@ func lastGood(cfg *config.Config, dir string) *situations.RuleSet {
 
 // Predecessor returns the rules of the last good files, if v has edited or dropped one of them, or else nil. It checks no
 // permissions, so the rules serve only for comparison.
-func (v Version) Predecessor(cfg *config.Config, dir string) *situations.RuleSet {
+func (v Version) Predecessor(cfg *config.Config, dir string) *rule.Set {
 	content := readCopy(dir)
 	isGone := func(old copiedFile) bool {
-		return !slices.ContainsFunc(v.files, func(f situations.File) bool { return slices.Equal(f.Data, old.Data) })
+		return !slices.ContainsFunc(v.files, func(f yamlfile.File) bool { return slices.Equal(f.Data, old.Data) })
 	}
 	if content == nil || !slices.ContainsFunc(content.Files, isGone) {
 		return nil
 	}
-	rules, _ := situations.Load(content.ruleFiles()...) // nil is the answer for an invalid copy
+	rules, _ := rulefile.Load(content.ruleFiles()...) // nil is the answer for an invalid copy
 	return rules
 }

@@ -21,6 +21,9 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // semanticCodes are the codes of mistakes that a schema cannot detect: wrong names, problems with other files, and
@@ -59,16 +62,16 @@ situations:
 // noActor is an Actor that does nothing. The results of rule tests do not matter here.
 type noActor struct{}
 
-func (noActor) Simulate(time.Time, *situations.Observation, []situations.Intent, situations.ActorItems) []situations.ActionOutcome {
+func (noActor) Simulate(time.Time, *formula.Observation, []rule.Intent, situations.ActorItems) []situations.ActionOutcome {
 	return nil
 }
 
 // load returns the errors that the loader for this kind of file reports.
 func load(kind, name string, text []byte, read func(string) ([]byte, error)) []yamlfile.Problem {
 	var problems []yamlfile.Problem
-	switch f := (situations.File{Name: name, Data: text}); kind {
+	switch f := (yamlfile.File{Name: name, Data: text}); kind {
 	case "rules":
-		_, problems = situations.Load(f)
+		_, problems = rulefile.Load(f)
 	case "tests":
 		_, problems = situations.RunTests(f, situations.TestOptions{Read: read, Actor: func(string, time.Duration) situations.Actor { return noActor{} }})
 	case "config":
@@ -228,7 +231,7 @@ func scaffoldOf(key yamlfile.Key) scaffold {
 		return s
 	}
 	s := scaffolds[key.Place]
-	if key.Place == "an action" && slices.Contains(situations.ActionVerbs(), key.Name) {
+	if key.Place == "an action" && slices.Contains(rulefile.ActionVerbs(), key.Name) {
 		s.base = "{}"
 	}
 	return s

@@ -1,6 +1,6 @@
 package schema
 
-import "github.com/situationd/situationd/situations"
+import "github.com/situationd/situationd/situations/rulefile"
 
 func required(names ...string) node {
 	list := make([]any, len(names))
@@ -54,7 +54,7 @@ var shapes = map[string]node{
 		when(required("even_if_bound"), with("by", words("put"))),
 	),
 	"an action": allOf(
-		exactlyOne(situations.ActionVerbs()...),
+		exactlyOne(rulefile.ActionVerbs()...),
 		when(required("redistribute"), node{"maxProperties": 1}),
 		with("redistribute", node{"not": node{"type": "object", "anyOf": anyRequired("backlog", "early", "to_idle", "max_job")["anyOf"]}}), // only in an availability rule
 		when(required("allow_last"), anyRequired("put", "rank", "priority", "weight", "stop_channel", "suspend")),

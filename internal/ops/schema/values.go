@@ -6,7 +6,7 @@ import (
 	"unicode"
 
 	"github.com/situationd/situationd/internal/util/alertlabel"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // anyOf matches a value that has at least one of the forms.
@@ -197,8 +197,8 @@ var ownValues = map[string]node{
 	"an action.exec":     nonEmptyList(refTo("text")),
 	"an action.attempts": integer(1, 1000),
 	"an action.webhook":  matching(`^[Hh][Tt][Tt][Pp][Ss]?://[^/@$&]+(/.*)?$`),
-	"redistribute.rate":  integer(1, situations.MaxRate),
-	"redistribute.limit": integer(1, situations.MaxLimit),
+	"redistribute.rate":  integer(1, rulefile.MaxRate),
+	"redistribute.limit": integer(1, rulefile.MaxLimit),
 	"alert.runbook":      matching(`^([A-Za-z][A-Za-z0-9+.-]*:.*)?$`),
 	"alert.labels":       refTo("labels"),
 

@@ -4,7 +4,8 @@ import (
 	"os"
 	"testing"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // takesARecipe checks that a rule file has this many entries, and that a recipe of version 3 can follow them.
@@ -12,7 +13,7 @@ func takesARecipe(t *testing.T, text string, entries int) {
 	t.Helper()
 	const recipe = "  - name: Full\n    watch: {queue: \"*\", type: local}\n    formula: CURDEPTH > 9\n    severity: minor\n"
 	for added, data := range []string{text, text + recipe} {
-		rules, problems := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(data)})
+		rules, problems := rulefile.Load(yamlfile.File{Name: "rules.yaml", Data: []byte(data)})
 		if len(problems) > 0 || len(rules.Situations) != entries+added {
 			t.Errorf("want %d rules, and got the problems %v in:\n%s", entries+added, problems, data)
 		}

@@ -3,12 +3,12 @@ package setup
 import (
 	"testing"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 func TestDecide_RaisesALoneZeroOnlyForAnOutage(t *testing.T) {
-	const works, dead = situations.StateKeepsUp, situations.StateUnserved
-	other := func(state situations.ServiceState, priority int, keeping Keeping) Other {
+	const works, dead = formula.StateKeepsUp, formula.StateUnserved
+	other := func(state formula.ServiceState, priority int, keeping Keeping) Other {
 		return Other{QMgr: "QM2", State: state, Priority: priority, Keeping: keeping}
 	}
 	outage, recovery := beside(other(dead, 5, Keeps)), beside(other(works, 5, Keeps))

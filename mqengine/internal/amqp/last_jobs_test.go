@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/internal/amqp/codec"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -81,7 +81,7 @@ func TestClose_FinishesTheJobThatASelectorHasGotMeanwhile(t *testing.T) {
 		p.stayOpen(time.Second)
 		md := mqi.NewMD()
 		copy(md.CorrelId[:], "mine")
-		must(m.local().Put1(t.Context(), mqi.OD{ObjectName: "REPLIES"}, &mqengine.Message{MD: md, Body: []byte("reply")}, mqi.PMO{}))
+		must(m.local().Put1(t.Context(), mqi.OD{ObjectName: "REPLIES"}, &local.Message{MD: md, Body: []byte("reply")}, mqi.PMO{}))
 		p.gets("reply")
 		p.answer(2, accepted)
 		p.answer(1, accepted)

@@ -6,8 +6,8 @@ import (
 
 	goamqp "github.com/Azure/go-amqp"
 
-	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/internal/amqp/codec"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -38,7 +38,7 @@ func TestLateReply_CommitsOnTheRequestersMember(t *testing.T) {
 		m.shows("QSTATUS(IN)", "CURDEPTH(0) UNCOM(NO)")
 
 		check(a.send("", &goamqp.Message{Properties: &goamqp.MessageProperties{To: new(temporary.Address())}}))
-		must(m.local().Put1(t.Context(), mqi.OD{ObjectName: name}, &mqengine.Message{MD: mqi.NewMD()}, mqi.PMO{}))
+		must(m.local().Put1(t.Context(), mqi.OD{ObjectName: name}, &local.Message{MD: mqi.NewMD()}, mqi.PMO{}))
 		m.shows("QMSTATUS", "LATEMSGS(5)")
 
 		_, err := a.NewReceiver(t.Context(), temporary.Address(), nil)
@@ -67,7 +67,7 @@ func TestLateReply_IncludesReports(t *testing.T) {
 		md := mqi.NewMD()
 		md.Report = mqi.MQRO_COA
 		md.ReplyToQ, md.ReplyToQMgr, _ = strings.Cut(m.app(nil).goneAddress(), "@")
-		must(m.local().Put1(t.Context(), mqi.OD{ObjectName: "IN"}, &mqengine.Message{MD: md}, mqi.PMO{}))
+		must(m.local().Put1(t.Context(), mqi.OD{ObjectName: "IN"}, &local.Message{MD: md}, mqi.PMO{}))
 		m.holds("SYSTEM.DEAD.LETTER.QUEUE", "")
 		m.shows("QMSTATUS", "LATEMSGS(1)")
 	})

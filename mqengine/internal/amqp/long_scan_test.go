@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/internal/amqp/codec"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -14,7 +14,7 @@ import (
 var slowSelector = "urgent" + strings.Repeat(" ", 10_000) + "IS NOT NULL"
 
 func (m *member) putUrgent(text string) {
-	msg := &mqengine.Message{MD: mqi.NewMD(), Props: []mqi.Property{{Name: "urgent", Type: 's'}}, Body: []byte(text)}
+	msg := &local.Message{MD: mqi.NewMD(), Props: []mqi.Property{{Name: "urgent", Type: 's'}}, Body: []byte(text)}
 	must(m.local().Put1(m.t.Context(), mqi.OD{ObjectName: "IN"}, msg, mqi.PMO{}))
 }
 

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/internal/amqp/codec"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -82,7 +82,7 @@ func forwardDespite(commands ...string) func(*member) {
 	}
 }
 
-func localReader(maxLength int32, then func(conn mqengine.Conn, get func())) func(*member) {
+func localReader(maxLength int32, then func(conn local.Conn, get func())) func(*member) {
 	return func(m *member) {
 		ctx, conn := m.t.Context(), m.local()
 		h, _, err := conn.Open(ctx, mqi.OD{ObjectName: "IN"}, mqi.MQOO_INPUT_SHARED)
@@ -98,7 +98,7 @@ func localReader(maxLength int32, then func(conn mqengine.Conn, get func())) fun
 // Each row of the policy in docs/protect.md. IN has three messages.
 func TestReturns_Classes(t *testing.T) {
 	const readAhead = "ALTER QLOCAL(IN) DEFREADA(YES)"
-	backOut := func(conn mqengine.Conn) { check(conn.Back(context.Background())) }
+	backOut := func(conn local.Conn) { check(conn.Back(context.Background())) }
 	for name, c := range map[string]struct {
 		want string
 		play func(m *member)
@@ -135,7 +135,7 @@ func TestReturns_Classes(t *testing.T) {
 			p.declare()
 			p.closes()
 		}},
-		"MQBACK, then a get": {"0:failed 1 2", localReader(-1, func(conn mqengine.Conn, get func()) { backOut(conn); get() })},
+		"MQBACK, then a get": {"0:failed 1 2", localReader(-1, func(conn local.Conn, get func()) { backOut(conn); get() })},
 
 		"rolled back, then closes": {"0:suspect 1 2", func(m *member) { p := m.jms(); p.rollBack(p.working()); p.closes() }},
 		"modified":                 {"0:suspect 1 2", func(m *member) { m.peer().holding("0").answerLast(0, modified) }},
@@ -148,7 +148,7 @@ func TestReturns_Classes(t *testing.T) {
 			}
 		}},
 		"failed, then ends a reader": {"0:suspect 1 2", func(m *member) {
-			localReader(-1, func(conn mqengine.Conn, get func()) { backOut(conn); get() })(m)
+			localReader(-1, func(conn local.Conn, get func()) { backOut(conn); get() })(m)
 			m.peer().holding("0").conn.Close()
 		}},
 		"the oldest after a release": {"0 1:suspect 2", func(m *member) {
@@ -161,8 +161,8 @@ func TestReturns_Classes(t *testing.T) {
 		}},
 		"Qpid JMS dies":            {"0:suspect 1 2", func(m *member) { m.jms().holding("0").conn.Close() }},
 		"a reader of batches dies": {"0:suspect 1:suspect 2:suspect", func(m *member) { m.mqsc(readAhead); m.peer().holding("0 1 2").conn.Close() }},
-		"MQBACK, then MQDISC":      {"0:suspect 1 2", localReader(-1, func(conn mqengine.Conn, _ func()) { backOut(conn) })},
-		"a short buffer":           {"0:suspect 1 2", localReader(0, func(_ mqengine.Conn, get func()) { get() })},
+		"MQBACK, then MQDISC":      {"0:suspect 1 2", localReader(-1, func(conn local.Conn, _ func()) { backOut(conn) })},
+		"a short buffer":           {"0:suspect 1 2", localReader(0, func(_ local.Conn, get func()) { get() })},
 	} {
 		t.Run(name, func(t *testing.T) {
 			onMember(t, func(t *testing.T, m *member) {
@@ -196,7 +196,7 @@ func TestReturns_ExpiredIsNoDeadLetter(t *testing.T) {
 func (m *member) returning() api.Returning {
 	settle()
 	sample := must(m.local().Sample(m.t.Context(), 0))
-	return sample.Queues[slices.IndexFunc(sample.Queues, func(q mqengine.QueueStatus) bool { return q.Name == "IN" })].Returning
+	return sample.Queues[slices.IndexFunc(sample.Queues, func(q local.QueueStatus) bool { return q.Name == "IN" })].Returning
 }
 
 // A reader with read-ahead gives back all that it holds after each failure, each in a frame of its own.

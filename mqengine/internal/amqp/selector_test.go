@@ -7,8 +7,8 @@ import (
 
 	goamqp "github.com/Azure/go-amqp"
 
-	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/internal/amqp/codec"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -25,7 +25,7 @@ func TestSelector_FindsTheFieldsOfJMS(t *testing.T) {
 		check(m.app(nil).send("IN", &goamqp.Message{Value: "brief", Header: &goamqp.MessageHeader{Priority: 4, TTL: time.Minute}}))
 		md := mqi.NewMD()
 		copy(md.CorrelId[:], "order-42") // as REST puts it
-		must(m.local().Put1(t.Context(), mqi.OD{ObjectName: "IN"}, &mqengine.Message{MD: md, Body: []byte("reply")}, mqi.PMO{Options: mqi.MQPMO_NO_CONTEXT}))
+		must(m.local().Put1(t.Context(), mqi.OD{ObjectName: "IN"}, &local.Message{MD: md, Body: []byte("reply")}, mqi.PMO{Options: mqi.MQPMO_NO_CONTEXT}))
 
 		now := time.Now().UnixMilli()
 		for _, c := range []struct{ selector, want string }{

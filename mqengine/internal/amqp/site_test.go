@@ -16,6 +16,7 @@ import (
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/internal/amqp/codec"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -119,11 +120,11 @@ func (m *member) shows(what, words string) {
 	}
 }
 
-func (m *member) local() mqengine.Conn {
-	return must(m.qm.Connect(m.t.Context(), mqengine.Appl{Tag: "test"}))
+func (m *member) local() local.Conn {
+	return must(m.qm.Connect(m.t.Context(), api.Appl{Tag: "test"}))
 }
 
-func (m *member) browse(queue string) (all []*mqengine.Message) {
+func (m *member) browse(queue string) (all []*local.Message) {
 	settle()
 	ctx, conn := m.t.Context(), m.local()
 	defer conn.Disconnect(ctx)

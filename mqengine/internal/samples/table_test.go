@@ -8,11 +8,12 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 func rowOf(number uint32, name string, depth int) *Row {
-	return &Row{QueueStatus: qmgr.QueueStatus{Number: number, Name: name, Type: "QLOCAL", Counts: qmgr.QueueCounts{CurDepth: depth}}}
+	return &Row{QueueStatus: qmgr.QueueStatus{Number: number, Name: name, Type: "QLOCAL", Counts: api.QueueCounts{CurDepth: depth}}}
 }
 
 func gone(number uint32) *Row {

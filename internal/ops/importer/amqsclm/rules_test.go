@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 func read(name string) (string, error) {
@@ -34,7 +34,7 @@ func TestRules_MatchTheCommandLine(t *testing.T) {
 			continue
 		}
 		rules, notes := Rules(commands)
-		if _, problems := situations.Load(situations.File{Name: "r", Data: rules}); len(problems) > 0 {
+		if _, problems := rulefile.Load(yamlfile.File{Name: "r", Data: rules}); len(problems) > 0 {
 			t.Errorf("%s: %s", args, yamlfile.FormatText(problems))
 		}
 		if moves := strings.Contains(string(rules), "redistribute"); moves != strings.Contains(args, " -t") {

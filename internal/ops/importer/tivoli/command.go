@@ -9,12 +9,12 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // action is one item of a rule's actions.
 type action struct {
-	verb  situations.Verb
+	verb  formula.Verb
 	value string
 	args  []string // of exec
 	useq  bool
@@ -24,11 +24,11 @@ type action struct {
 // counts only if it is 0, because the queue's current value is unknown.
 func (a *action) lowers() bool {
 	switch a.verb {
-	case situations.VerbPut:
+	case formula.VerbPut:
 		return a.value == "DISABLED"
-	case situations.VerbRank, situations.VerbPriority:
+	case formula.VerbRank, formula.VerbPriority:
 		return a.value == "0"
-	case situations.VerbSuspend, situations.VerbStopChannel:
+	case formula.VerbSuspend, formula.VerbStopChannel:
 		return true
 	default:
 		return false
@@ -73,7 +73,7 @@ func (r *rule) substitute(text string, names *regexp.Regexp) (string, error) {
 		case name == "Host_Name":
 			r.notef("%s became ${HOST}, the daemon's host; over a client connection that is not the queue manager's", found)
 			return mark("HOST")
-		case name == "Percent_Full" && r.group == situations.GroupQueue:
+		case name == "Percent_Full" && r.group == formula.GroupQueue:
 			return mark("PERCENT_FULL")
 		}
 		a := attributes[r.group][name]
@@ -104,7 +104,7 @@ func (r *rule) command(text string, opt *Options) error {
 		if qmgr == "" {
 			r.notef("runmqsc without a name means the host's default queue manager; the rule acts on the queue manager of the item")
 		}
-		if a.verb == situations.VerbMQSC {
+		if a.verb == formula.VerbMQSC {
 			verb, _, _ := strings.Cut(strings.TrimSpace(name), " ")
 			r.notef("add %s to mqsc.allow in the configuration file", verb)
 		} else {
@@ -130,7 +130,7 @@ func (r *rule) command(text string, opt *Options) error {
 		return fmt.Errorf("%s is relative to the folder of Tivoli's agent; write its full path", list[0])
 	}
 	list = withParameters(list)
-	for i, isCode := range situations.CodeArguments(list) {
+	for i, isCode := range formula.CodeArguments(list) {
 		if isCode && marked.MatchString(list[i]) {
 			r.notef("%s is read as code, so the action fails unless its value is a plain word; pass it to a script of your own as an argument",
 				printMarks.Replace(marked.FindString(list[i])))
@@ -173,7 +173,7 @@ func (r *rule) exec(args []string, opt *Options) {
 		r.notef("%s became %s", base, strings.Join(verbs, " and "))
 		return
 	}
-	r.actions = []action{{verb: situations.VerbExec, args: args}}
+	r.actions = []action{{verb: formula.VerbExec, args: args}}
 	r.notef("%s", note)
 }
 
@@ -195,7 +195,7 @@ func (r *rule) own(name, attribute string) bool {
 	if name == placeholder(attribute) || name == mark(attribute) {
 		return true
 	}
-	if attribute == "QMGR" && r.group != situations.GroupQMgr {
+	if attribute == "QMGR" && r.group != formula.GroupQMgr {
 		return len(r.distribution) == 1 && r.distribution[0] == name
 	}
 	return ownName[r.group] == attribute && len(r.watch) == 1 && r.watch[0] == name
@@ -215,25 +215,25 @@ func (r *rule) mqsc(text, qmgr string) (action, string, error) {
 	}
 	head := c.Verb + " " + c.Noun
 	switch {
-	case head == "ALTER QLOCAL" && r.group == situations.GroupQueue && r.own(c.Name, "QUEUE"):
+	case head == "ALTER QLOCAL" && r.group == formula.GroupQueue && r.own(c.Name, "QUEUE"):
 		if a, name, ok := lever(c.Params); ok {
 			return a, head + " " + name, nil
 		}
-	case head == "START CHANNEL" && len(c.Params) == 0 && r.group == situations.GroupChannel && r.own(c.Name, "CHANNEL"):
-		return action{verb: situations.VerbStartChannel, value: "true"}, head, nil
-	case head == "STOP CHANNEL" && r.group == situations.GroupChannel && r.own(c.Name, "CHANNEL"):
+	case head == "START CHANNEL" && len(c.Params) == 0 && r.group == formula.GroupChannel && r.own(c.Name, "CHANNEL"):
+		return action{verb: formula.VerbStartChannel, value: "true"}, head, nil
+	case head == "STOP CHANNEL" && r.group == formula.GroupChannel && r.own(c.Name, "CHANNEL"):
 		if len(c.Params) == 0 {
-			return action{verb: situations.VerbStopChannel, value: "true"}, head, nil
+			return action{verb: formula.VerbStopChannel, value: "true"}, head, nil
 		}
 		if p := c.Params[0]; len(c.Params) == 1 && p.Keyword == "MODE" && len(p.Values) == 1 {
-			return action{verb: situations.VerbStopChannel, value: p.Values[0]}, head, nil
+			return action{verb: formula.VerbStopChannel, value: p.Values[0]}, head, nil
 		}
-	case (head == "SUSPEND QMGR" || head == "RESUME QMGR") && r.group == situations.GroupQMgr:
+	case (head == "SUSPEND QMGR" || head == "RESUME QMGR") && r.group == formula.GroupQMgr:
 		if p, ok := c.Param("CLUSTER"); ok && len(c.Params) == 1 && len(p.Values) == 1 {
-			return action{verb: situations.Verb(strings.ToLower(c.Verb)), value: p.Values[0]}, head, nil
+			return action{verb: formula.Verb(strings.ToLower(c.Verb)), value: p.Values[0]}, head, nil
 		}
 	}
-	return action{verb: situations.VerbMQSC, value: text}, head, nil
+	return action{verb: formula.VerbMQSC, value: text}, head, nil
 }
 
 // lever translates the attributes of an ALTER if a single put, rank or priority action can set them.
@@ -244,8 +244,8 @@ func lever(params []mqsc.Param) (action, string, bool) {
 		if len(p.Values) != 1 {
 			return a, "", false
 		}
-		verb, known := map[string]situations.Verb{
-			"PUT": situations.VerbPut, "CLWLRANK": situations.VerbRank, "CLWLPRTY": situations.VerbPriority,
+		verb, known := map[string]formula.Verb{
+			"PUT": formula.VerbPut, "CLWLRANK": formula.VerbRank, "CLWLPRTY": formula.VerbPriority,
 		}[p.Keyword]
 		switch {
 		case known && a.verb == "":
@@ -258,10 +258,10 @@ func lever(params []mqsc.Param) (action, string, bool) {
 			return a, "", false
 		}
 	}
-	if a.useq && a.verb == situations.VerbPut { // put has no useq, so the command stays MQSC
+	if a.useq && a.verb == formula.VerbPut { // put has no useq, so the command stays MQSC
 		return a, "", false
 	}
-	a.useq = a.useq || (a.verb == situations.VerbPriority && a.value == "0")
+	a.useq = a.useq || (a.verb == formula.VerbPriority && a.value == "0")
 	return a, name, a.verb != ""
 }
 

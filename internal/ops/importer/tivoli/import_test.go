@@ -8,7 +8,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // export writes a situation as bulkExportSit does, on one line.
@@ -313,7 +313,7 @@ func FuzzImport(f *testing.F) {
 		if r.Rules == nil {
 			return
 		}
-		if _, problems := situations.Load(situations.File{Name: "r", Data: r.Rules}); situations.HasErrors(problems) {
+		if _, problems := rulefile.Load(yamlfile.File{Name: "r", Data: r.Rules}); yamlfile.HasErrors(problems) {
 			t.Fatalf("%s\n%s", yamlfile.FormatText(problems), r.Rules)
 		}
 	})

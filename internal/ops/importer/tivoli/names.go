@@ -3,7 +3,7 @@ package tivoli
 import (
 	"strings"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // unsupported maps the functions that rules cannot express to the reason.
@@ -25,12 +25,12 @@ type attribute struct {
 }
 
 // groups are the attribute groups with one row for each queue, channel or queue manager.
-var groups = map[string]situations.Group{
-	"Queue_Data": situations.GroupQueue, "Queue_Statistics": situations.GroupQueue,
-	"Queue_Status": situations.GroupQueue, "Queue_Definitions": situations.GroupQueue,
-	"Channel_Status": situations.GroupChannel, "Channel_Statistics": situations.GroupChannel,
-	"Channel_Definitions": situations.GroupChannel,
-	"Managers":            situations.GroupQMgr, "Current_Queue_Manager_Status": situations.GroupQMgr,
+var groups = map[string]formula.Group{
+	"Queue_Data": formula.GroupQueue, "Queue_Statistics": formula.GroupQueue,
+	"Queue_Status": formula.GroupQueue, "Queue_Definitions": formula.GroupQueue,
+	"Channel_Status": formula.GroupChannel, "Channel_Statistics": formula.GroupChannel,
+	"Channel_Definitions": formula.GroupChannel,
+	"Managers":            formula.GroupQMgr, "Current_Queue_Manager_Status": formula.GroupQMgr,
 }
 
 // otherGroups are groups of the MQ agent without a counterpart; a name may end in *.
@@ -66,8 +66,8 @@ var (
 )
 
 // attributes maps Tivoli's attribute names to ours, by kind of item.
-var attributes = map[situations.Group]map[string]attribute{
-	situations.GroupQueue: {
+var attributes = map[formula.Group]map[string]attribute{
+	formula.GroupQueue: {
 		"Queue_Name": {ours: "QUEUE"}, "MQ_Manager_Name": {ours: "QMGR"}, "Cluster": {ours: "CLUSTER"},
 		"Queue_Type":  {ours: "TYPE", words: map[string]string{"LOCAL": "QLOCAL", "ALIAS": "QALIAS", "REMOTE": "QREMOTE"}},
 		"Input_Opens": {ours: "IPPROCS"}, "Output_Opens": {ours: "OPPROCS"}, "Total_Opens": {ours: "IPPROCS + OPPROCS"},
@@ -78,7 +78,7 @@ var attributes = map[situations.Group]map[string]attribute{
 		"Oldest_Message_Age": {ours: "MSGAGE"}, "Uncommitted_Messages": {ours: "UNCOM"},
 		"High_Depth_Threshold_Percent": {ours: "QDEPTHHI"},
 	},
-	situations.GroupChannel: {
+	formula.GroupChannel: {
 		"Channel_Name": {ours: "CHANNEL"}, "MQ_Manager_Name": {ours: "QMGR"},
 		"Channel_Type": {ours: "CHLTYPE", words: channelType}, "Channel_Status": {ours: "STATUS", words: channelStatus},
 		"Connection_Name": {ours: "CONNAME"}, "In-Doubt_Status": {ours: "INDOUBT"},
@@ -86,23 +86,23 @@ var attributes = map[situations.Group]map[string]attribute{
 		"Message_Count": {ours: "MSGS"}, "Long_Retries": {ours: "LONGRTS"}, "Cluster_Qmgr_Suspend": {ours: "SUSPEND"},
 		"Cluster_Channel_Definition_Type": {ours: "DEFTYPE"},
 	},
-	situations.GroupQMgr: {
+	formula.GroupQMgr: {
 		"MQ_Manager_Name": {ours: "QMGR"}, "DLQ_Depth": {ours: "DEADQDEPTH"}, "Indoubt_Channels": {ours: "INDOUBT"},
 		"Channel_Initiator_Status": {ours: "CHINIT"}, "Connection_Count": {ours: "CONNS"},
 	},
 }
 
 // ownName is the attribute that names the item itself.
-var ownName = map[situations.Group]string{
-	situations.GroupQueue: "QUEUE", situations.GroupChannel: "CHANNEL", situations.GroupQMgr: "QMGR",
+var ownName = map[formula.Group]string{
+	formula.GroupQueue: "QUEUE", formula.GroupChannel: "CHANNEL", formula.GroupQMgr: "QMGR",
 }
 
 // ourAttributes describes the attributes of our formulas, by kind of item.
-var ourAttributes = func() map[situations.Group]map[string]situations.Attribute {
-	out := map[situations.Group]map[string]situations.Attribute{}
-	for _, g := range situations.Groups() {
-		out[g] = map[string]situations.Attribute{}
-		for _, a := range situations.AttributeTable(g) {
+var ourAttributes = func() map[formula.Group]map[string]formula.Attribute {
+	out := map[formula.Group]map[string]formula.Attribute{}
+	for _, g := range formula.Groups() {
+		out[g] = map[string]formula.Attribute{}
+		for _, a := range formula.AttributeTable(g) {
 			out[g][a.Name] = a
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 var (
@@ -25,7 +25,7 @@ func withParameters(args []string) []string {
 	last := len(args) - 1
 	script, names := args[last], marked.FindAllString(args[last], -1)
 	words := strings.FieldsFunc(script, func(r rune) bool { return strings.ContainsRune(" \t\n;|&()'\"", r) })
-	startsInterpreter := slices.Contains(situations.CodeArguments(append(words, "-")), true) // the last word may read a pipe
+	startsInterpreter := slices.Contains(formula.CodeArguments(append(words, "-")), true) // the last word may read a pipe
 	if !endsInShell.MatchString(strings.Join(args[:last], " ")) || len(names) == 0 || len(names) > maxParameters || hidesValue.MatchString(script) || startsInterpreter {
 		return args
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/util/ruletext"
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/formula"
 )
 
 // printer writes a rule file and remembers where each rule begins.
@@ -104,10 +104,10 @@ func (p *printer) until(r *rule) {
 
 func (p *printer) action(a *action) {
 	switch a.verb {
-	case situations.VerbRedistribute:
+	case formula.VerbRedistribute:
 		p.line("      - redistribute: {only_if: READY_ELSEWHERE > 0}")
 		return
-	case situations.VerbExec:
+	case formula.VerbExec:
 		args := make([]string, len(a.args))
 		for i, arg := range a.args {
 			args[i] = printMarks.Replace(arg)
@@ -127,7 +127,7 @@ func (p *printer) action(a *action) {
 // value formats the value of an action. Numbers and true stay unquoted.
 func value(a *action) string {
 	switch a.verb {
-	case situations.VerbRank, situations.VerbPriority, situations.VerbStartChannel, situations.VerbStopChannel:
+	case formula.VerbRank, formula.VerbPriority, formula.VerbStartChannel, formula.VerbStopChannel:
 		return a.value
 	default:
 		return ruletext.Value(printMarks.Replace(a.value))

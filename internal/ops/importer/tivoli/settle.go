@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/rulefile"
 )
 
 // settle prints the rules and loads the text as the daemon would. It refuses each rule with an error and
@@ -19,8 +21,8 @@ func settle(rules []*rule) []byte {
 		}
 		p := newPrinter(left)
 		text := p.file()
-		_, problems := situations.Load(situations.File{Name: "rules.yaml", Data: text})
-		if !situations.HasErrors(problems) {
+		_, problems := rulefile.Load(yamlfile.File{Name: "rules.yaml", Data: text})
+		if !yamlfile.HasErrors(problems) {
 			for _, problem := range problems {
 				if r := p.at(problem.Line); r != nil {
 					r.notef("%s", sentence(problem))
@@ -34,7 +36,7 @@ func settle(rules []*rule) []byte {
 		refused := false
 		for _, problem := range problems {
 			r := p.at(problem.Line)
-			if problem.Severity != situations.SeverityError || r == nil || r.refused != "" {
+			if problem.Severity != yamlfile.SeverityError || r == nil || r.refused != "" {
 				continue
 			}
 			r.refused = "its rule would not be valid: " + sentence(problem)
@@ -48,8 +50,8 @@ func settle(rules []*rule) []byte {
 	}
 }
 
-func sentence(p situations.Problem) string {
-	if len(p.Help) > 0 && p.Severity != situations.SeverityError {
+func sentence(p yamlfile.Problem) string {
+	if len(p.Help) > 0 && p.Severity != yamlfile.SeverityError {
 		return p.Message + "; " + p.Help[0]
 	}
 	return p.Message
@@ -65,7 +67,7 @@ func (r *rule) settled(all []*rule) {
 		}
 	}
 	for _, a := range r.actions {
-		isLever := a.verb == situations.VerbPut || a.verb == situations.VerbRank || a.verb == situations.VerbPriority
+		isLever := a.verb == formula.VerbPut || a.verb == formula.VerbRank || a.verb == formula.VerbPriority
 		if !isLever || !a.lowers() {
 			continue
 		}
@@ -75,7 +77,7 @@ func (r *rule) settled(all []*rule) {
 	}
 }
 
-func (r *rule) raises(verb situations.Verb) bool {
+func (r *rule) raises(verb formula.Verb) bool {
 	return slices.ContainsFunc(r.actions, func(a action) bool { return a.verb == verb && !a.lowers() })
 }
 
