@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // TestCrashAtEveryEffect kills the daemon at each of its side effects in turn: each transaction, journal line
@@ -184,7 +184,7 @@ func crashItemAt(t *testing.T, kind ruleKind, n int) bool {
 	}
 	d.checkAttemptsEnded()
 	for _, l := range w.journal.all() {
-		if l.Queue != "" || l.Channel != formula.ParseItem(w.item).Channel() {
+		if l.Queue != "" || l.Channel != sample.ParseItem(w.item).Channel() {
 			t.Errorf("a line is of queue %q, channel %q", l.Queue, l.Channel)
 		}
 	}

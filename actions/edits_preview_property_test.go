@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // reloadOutcome is the result of a reload, once its actions have ended.
@@ -101,7 +101,7 @@ func (h *editHistory) checkPrediction(p *EditEffect, o *reloadOutcome) {
 	hasRun := slices.ContainsFunc(o.effects, func(effect string) bool { return hasEffect(a, effect) })
 	switch attr := a.Verb.Attr(); {
 	case strings.Contains(p.Text, "only a retry"):
-	case a.Verb == formula.VerbRevert:
+	case a.Verb == sample.VerbRevert:
 		for attr, found := range foundValues {
 			if p.Acts && h.get(attr) != found {
 				h.t.Errorf("%q, but it has left %s(%s)", p.Text, attr, h.get(attr))

@@ -14,8 +14,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 var editRounds = flag.Int("edits.rounds", 50, "number of random histories in TestEdits_OnlyTheTextInForceActs")
@@ -83,9 +83,9 @@ type editHistory struct {
 	edges         int // without those that end an item which is no longer watched
 	isHeld        bool
 	// Since the last edge:
-	runs     map[string]int       // by effect
-	allowed  map[formula.Verb]int // successes that are left
-	isRewind bool                 // the guard may have undone the lowering, which repeats webhooks and commands
+	runs     map[string]int      // by effect
+	allowed  map[sample.Verb]int // successes that are left
+	isRewind bool                // the guard may have undone the lowering, which repeats webhooks and commands
 }
 
 func (h *editHistory) play() {
@@ -199,14 +199,14 @@ func (h *editHistory) beginEdge(in *rule.Intent) {
 	if in.Interval > 0 {
 		h.edges++
 	}
-	h.runs, h.allowed, h.isRewind = map[string]int{}, map[formula.Verb]int{}, len(h.others) == 0
+	h.runs, h.allowed, h.isRewind = map[string]int{}, map[sample.Verb]int{}, len(h.others) == 0
 	for i := range in.Actions {
 		h.allowed[in.Actions[i].Verb]++
 	}
 }
 
 // verbInForce returns the verb with which the rule in force has an effect, or "".
-func (h *editHistory) verbInForce(effect string) formula.Verb {
+func (h *editHistory) verbInForce(effect string) sample.Verb {
 	for _, s := range h.rules.Situations {
 		for _, a := range slices.Concat(s.Actions, s.OnClear) {
 			if hasEffect(&a, effect) && s.Enabled && s.Watch.Queue.Match(queueName) {
@@ -228,7 +228,7 @@ func (h *editHistory) checkEffect(effect string) {
 	case isChange && value == foundValues[attr]:
 	case verb == "":
 		h.t.Errorf("%s is not in force", effect)
-	case isChange, h.isRewind && verb != formula.VerbExec:
+	case isChange, h.isRewind && verb != sample.VerbExec:
 	case strings.Contains(effect, "bad"):
 		if h.runs[effect] > draftAttempts {
 			h.t.Errorf("%s has had too many attempts", effect)

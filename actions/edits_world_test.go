@@ -15,9 +15,9 @@ import (
 	"github.com/situationd/situationd/actions/program"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // editWorld is a world with a real runner and state file, whose rule file can be edited. The queue starts with rank
@@ -151,7 +151,7 @@ func (s editSink) Dispatch(ctx context.Context, intents []rule.Intent) {
 
 type editPorts struct{ w *editWorld }
 
-func (p editPorts) Sample(context.Context) (*formula.Observation, error) {
+func (p editPorts) Sample(context.Context) (*sample.Observation, error) {
 	return p.w.observation(), nil
 }
 

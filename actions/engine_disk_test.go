@@ -17,8 +17,8 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/program"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // onDisk runs an engine with real files and programs. It is also the engine's fake queue manager.
@@ -45,15 +45,15 @@ func (d *onDisk) ReadBack(context.Context, string, string, []string) ([]decide.V
 	return []decide.Value{{Attr: attrPut, Value: d.put}}, nil
 }
 
-func (d *onDisk) observation() *formula.Observation {
+func (d *onDisk) observation() *sample.Observation {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return &formula.Observation{
+	return &sample.Observation{
 		QMgr: localQueue.QMgr, QMID: "QM2_B", At: time.Now(), Complete: true, Repository: true,
-		Rows: []formula.Row{{
+		Rows: []sample.Row{{
 			Queue: queueName, Base: queueName, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
-			Env:       formula.Attributes{QUEUE: queueName, PUT: d.put, CLWLUSEQ: "QMGR"},
-			Instances: []formula.Instance{{QMgr: "QM3", Put: true, Reachable: true}},
+			Env:       sample.Attributes{QUEUE: queueName, PUT: d.put, CLWLUSEQ: "QMGR"},
+			Instances: []sample.Instance{{QMgr: "QM3", Put: true, Reachable: true}},
 		}},
 	}
 }
@@ -95,7 +95,7 @@ func TestOnDisk(t *testing.T) {
 	}
 	in := storedIntentNamed("one", time.Now())
 	in.Interval = time.Minute
-	in.Actions = []rule.Action{claimed(put(disabled)), {Verb: formula.VerbExec, Args: []string{path, "${QUEUE}"}}}
+	in.Actions = []rule.Action{claimed(put(disabled)), {Verb: sample.VerbExec, Args: []string{path, "${QUEUE}"}}}
 	d.runUntil([]rule.Intent{in}, func(*Engine) bool { return runs() == 1 })
 	must(t, os.WriteFile(filepath.Join(dir, "go"), nil, 0o644))
 	d.runUntil(nil, func(e *Engine) bool {

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
@@ -48,7 +48,7 @@ func (dr Drains) Lower(by, reason string, queues []string) (obstacles map[string
 }
 
 func drainLowering() rule.Action {
-	return rule.Action{Verb: formula.VerbPriority, Value: "0", UseQ: "any", Claim: true, AllowLast: true}
+	return rule.Action{Verb: sample.VerbPriority, Value: "0", UseQ: "any", Claim: true, AllowLast: true}
 }
 
 // Share makes the drain a holder of the lowerings that rules have made on some queues. A rule whose reader is back
@@ -59,7 +59,7 @@ func (dr Drains) Share(queues []string) error {
 	if e.drainHold() != nil {
 		for _, queue := range queues {
 			t := decide.Target{QMgr: e.opt.QMgr, Queue: queue}
-			e.own.claims.AddHolder(t, formula.AttrPriority, DrainName, time.Now().UTC())
+			e.own.claims.AddHolder(t, sample.AttrPriority, DrainName, time.Now().UTC())
 			e.own.claims.AddHolder(t, decide.AttrUseQ, DrainName, time.Now().UTC())
 		}
 	}
@@ -69,7 +69,7 @@ func (dr Drains) Share(queues []string) error {
 
 // drainKeeps reports whether a drain is in effect, and has lowered a queue. The lock is held.
 func (st *state) drainKeeps(t decide.Target) bool {
-	if st.drainHold() == nil || t.Item().Group != formula.GroupQueue {
+	if st.drainHold() == nil || t.Item().Group != sample.GroupQueue {
 		return false
 	}
 	return st.own.isDrains(t) && st.currentDrain().InEffect()
@@ -77,7 +77,7 @@ func (st *state) drainKeeps(t decide.Target) bool {
 
 // lowerAgainForDrain repeats a lowering of the drain that a deployment has undone. The claims store that fact, so the
 // work outlasts a hold on the queue and a restart of the daemon. The lock is held.
-func (e *reconciler) lowerAgainForDrain(tg *target, obs *formula.Observation) {
+func (e *reconciler) lowerAgainForDrain(tg *target, obs *sample.Observation) {
 	mayAct := e.ownsRecords() && !e.opt.Manual && e.undoing == 0
 	if !mayAct || !tg.comparedAt.Equal(obs.At) || !e.drainKeeps(tg.Target) {
 		return
@@ -87,7 +87,7 @@ func (e *reconciler) lowerAgainForDrain(tg *target, obs *formula.Observation) {
 		cl := e.own.claims.Get(tg.Target, attr)
 		return cl != nil && cl.Undone && !cl.Foreign && cl.Set != lowered
 	}
-	isDue := isReset(formula.AttrPriority, lower.Value) || isReset(decide.AttrUseQ, decide.UseQAny)
+	isDue := isReset(sample.AttrPriority, lower.Value) || isReset(decide.AttrUseQ, decide.UseQAny)
 	isPending := slices.ContainsFunc(tg.entries, func(en *entry) bool { return en.intent.Key.Situation == DrainName && en.willChange() })
 	if !isDue || isPending || e.guards.holdOn(tg.Queue, time.Now()) != nil {
 		return
@@ -115,7 +115,7 @@ func (dr Drains) Lowering() (queues []string) {
 // drainLowerings lists the drain's intents on queues. The lock is held.
 func (st *state) drainLowerings() (list []*entry) {
 	for _, en := range st.outbox.entries {
-		isOnQueue := en.target.Item().Group == formula.GroupQueue
+		isOnQueue := en.target.Item().Group == sample.GroupQueue
 		if isOnQueue && en.intent.Key.Situation == DrainName && en.intent.Edge == rule.EdgeManual {
 			list = append(list, en)
 		}
@@ -127,7 +127,7 @@ func (st *state) drainLowerings() (list []*entry) {
 func (st *state) drainValues() (list []decide.Standing) {
 	seen := map[decide.Target]bool{}
 	for t := range st.own.targets {
-		if !seen[t] && t.Item().Group == formula.GroupQueue && st.own.isDrains(t) {
+		if !seen[t] && t.Item().Group == sample.GroupQueue && st.own.isDrains(t) {
 			seen[t] = true
 			list = append(list, decide.MergeChangedValues(st.own.copyOf(t))...)
 		}
@@ -137,13 +137,13 @@ func (st *state) drainValues() (list []decide.Standing) {
 
 // isDrains reports whether the drain has changed a value of a queue. After a loss of the state it has no claim.
 func (o *ownership) isDrains(t decide.Target) bool {
-	out := o.lowerings.Get(t, formula.AttrPriority)
+	out := o.lowerings.Get(t, sample.AttrPriority)
 	return (out != nil && out.Situation == DrainName) || len(o.claims.ClaimedBy(t, DrainName)) > 0
 }
 
 // staysLowered reports whether a drain forbids rules to raise the priority of a target. The lock is held.
 func (st *state) staysLowered(t decide.Target) bool {
-	return t.Item().Group == formula.GroupQueue && (st.currentDrain().InEffect() || st.own.isDrains(t))
+	return t.Item().Group == sample.GroupQueue && (st.currentDrain().InEffect() || st.own.isDrains(t))
 }
 
 // handOver makes the drain's lowerings those of their rules, which restore them once the queues are served. ruleOf
@@ -160,7 +160,7 @@ func (st *state) handOver(ruleOf func(queue string) string) {
 		st.outbox.targetOf(out.Target)
 	}
 	for _, t := range slices.Collect(st.own.targets) {
-		if t.Item().Group != formula.GroupQueue {
+		if t.Item().Group != sample.GroupQueue {
 			continue
 		}
 		for _, cl := range st.own.claims.ClaimedBy(t, DrainName) { // also those that a person has overruled

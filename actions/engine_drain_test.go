@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A trial would attract messages to a queue manager that is about to stop. Once a person has resumed the queue
@@ -21,8 +21,8 @@ func TestDrain_PreventsTrialsWhileSuspended(t *testing.T) {
 			for range 3 {
 				w.sleep(w.interval)
 				obs := w.observation()
-				obs.Others = []formula.Row{{
-					Queue: formula.QMgrItem("QM2").String(), Clusters: []string{"C1"}, Suspended: suspended, Env: formula.QMgrAttributes{QMGR: "QM2"},
+				obs.Others = []sample.Row{{
+					Queue: sample.QMgrItem("QM2").String(), Clusters: []string{"C1"}, Suspended: suspended, Env: sample.QMgrAttributes{QMGR: "QM2"},
 				}}
 				w.engine.Observe(obs)
 			}
@@ -52,11 +52,11 @@ type drainWorld struct{ *world }
 func (w drainWorld) sample(intents ...rule.Intent) {
 	w.sleep(w.interval)
 	obs := w.observation()
-	row := formula.Row{Queue: formula.QMgrItem("QM2").String(), Clusters: []string{"C1"}, Env: formula.QMgrAttributes{QMGR: "QM2", SUSPEND: w.get(suspendIn("C1"))}}
-	if w.get(suspendIn("C1")) == formula.Yes {
+	row := sample.Row{Queue: sample.QMgrItem("QM2").String(), Clusters: []string{"C1"}, Env: sample.QMgrAttributes{QMGR: "QM2", SUSPEND: w.get(suspendIn("C1"))}}
+	if w.get(suspendIn("C1")) == sample.Yes {
 		row.Suspended = []string{"C1"}
 	}
-	obs.Others = []formula.Row{row}
+	obs.Others = []sample.Row{row}
 	w.engine.Dispatch(context.Background(), intents)
 	w.engine.Observe(obs)
 	w.sleep(0)
@@ -114,7 +114,7 @@ func TestDrain_LateSuspension_IsResumedByTheUndo(t *testing.T) {
 				}
 				must(t, w.request(2*time.Minute, endDrain))
 				for range 60 {
-					w.want(suspendIn("C1"), formula.No)
+					w.want(suspendIn("C1"), sample.No)
 					w.sample()
 				}
 				if d := DrainsOf(w.engine).Current(); d != nil || len(w.sets) != 2 {
@@ -213,14 +213,14 @@ func TestDrain_EndedElsewhere_LeavesNoClaim(t *testing.T) {
 		w.mu.Lock()
 		w.values[attrPriority] = "5"
 		w.values[attrUseQ] = "QMGR"
-		w.values[suspendIn("C1")] = formula.No
+		w.values[suspendIn("C1")] = sample.No
 		w.mu.Unlock()
 		w.samples(2)
 		if n := claimsAfterSample(); n != 3 {
 			t.Errorf("a drain that has its hold has %d claims, want 3", n)
 		}
 
-		_, err = w.engine.ReleaseOnly("bob", formula.QMgrItem("QM2").String(), DrainName)
+		_, err = w.engine.ReleaseOnly("bob", sample.QMgrItem("QM2").String(), DrainName)
 		must(t, err)
 		if n := claimsAfterSample(); n != 0 {
 			t.Errorf("the ended drain has left %d claims", n)
@@ -243,7 +243,7 @@ func TestDrain_WaitingProgram_RunsOnlyAfterTheUndoAndItsPause(t *testing.T) {
 		w.engine.mu.Unlock()
 		w.sample()
 		must(t, w.request(time.Hour, suspendForDrain))
-		w.sample(w.customIntent(open, rule.Action{Verb: formula.VerbExec, Args: []string{"restart"}}))
+		w.sample(w.customIntent(open, rule.Action{Verb: sample.VerbExec, Args: []string{"restart"}}))
 		w.samples(10)
 		must(t, w.request(time.Hour, endDrain))
 		w.samples(2)

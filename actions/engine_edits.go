@@ -9,8 +9,8 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/revise"
 	"github.com/situationd/situationd/actions/statedb"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // UseRules makes the unfinished intents and the changed values follow the rules in force. No action begins in an
@@ -121,7 +121,7 @@ func (p *editPreview) addTarget(tg *target) {
 	p.addUnrestored(tg)
 }
 
-func isUnwatched(s *rule.Situation, row *formula.Row) bool {
+func isUnwatched(s *rule.Situation, row *sample.Row) bool {
 	if s == nil {
 		return true
 	}
@@ -141,7 +141,7 @@ func (p *editPreview) disabledOwners(tg *target) (names []string) {
 }
 
 // addDisabled reports the effects on a disabled rule's item that has no entry left.
-func (p *editPreview) addDisabled(tg *target, k rule.Key, values []unwanted, row *formula.Row) {
+func (p *editPreview) addDisabled(tg *target, k rule.Key, values []unwanted, row *sample.Row) {
 	s, i := p.after.Named(k.Situation), slices.IndexFunc(values, func(u unwanted) bool { return u.key == k })
 	switch {
 	case tg.entryOf(k, (*entry).isOpening) != nil, s != nil && !s.Enabled:
@@ -165,7 +165,7 @@ func (p *editPreview) addNote(en *entry, n *revise.Note) {
 		p.add(k, false, "%s has begun, and is not tried again", en.intent.Actions[n.From].String())
 	case n.Fate == revise.Dropped, n.Fate == revise.Changed && n.Action.Never:
 		p.add(k, false, "%s is dropped", action)
-	case n.Action.Verb == formula.VerbRedistribute && en.progress.Cancelled != "":
+	case n.Action.Verb == sample.VerbRedistribute && en.progress.Cancelled != "":
 		p.add(k, false, "%s was cancelled, and waits for the next opening", action)
 	case n.Fate == revise.Changed:
 		p.add(k, true, "%s replaces the action that waits", action)
@@ -214,7 +214,7 @@ func (p *editPreview) addUnrestored(tg *target) {
 	for _, v := range decide.MergeChangedValues(p.own.copyOf(tg.Target)) {
 		sets := func(a rule.Action) bool { return a.Sets(v.Attr, v.After) }
 		undoes := func(a rule.Action) bool {
-			return a.Verb == formula.VerbRevert || a.Verb.Attr() == decide.BaseAttr(v.Attr)
+			return a.Verb == sample.VerbRevert || a.Verb.Attr() == decide.BaseAttr(v.Attr)
 		}
 		for _, name := range v.Rules {
 			old, s := p.before.Named(name), p.after.Named(name)

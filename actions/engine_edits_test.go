@@ -10,9 +10,9 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // editStories has one step on each line: an event or the rule's new keys, "=>", and the effects of the next 3.5 s.
@@ -283,7 +283,7 @@ func TestEdits_MoveFollowsItsText(t *testing.T) {
 		w.reloadWith(ruleFile(t, "actions: [{rank: 0}, {redistribute: {rate: 7}}], on_clear: revert"))
 		w.sleep(3 * time.Second)
 		w.want(attrPut, enabled)
-		if last := w.mover.orders[len(w.mover.orders)-1]; last.Rate != 7 || last.Lever.Verb != formula.VerbRank {
+		if last := w.mover.orders[len(w.mover.orders)-1]; last.Rate != 7 || last.Lever.Verb != sample.VerbRank {
 			t.Errorf("the last run has the order %+v", last)
 		}
 		w.reloadWith(ruleFile(t, "actions: [{rank: 0}], on_clear: revert"))
@@ -316,7 +316,7 @@ func TestEdits_AddedMoveRunsUntilCancelled(t *testing.T) {
 				w.startWith(ruleFile(t, lowers))
 				wantMove(lowers, false)
 				wantMove(moves, true)
-				if lever := w.mover.orders[0].Lever; lever.Verb != formula.VerbRank {
+				if lever := w.mover.orders[0].Lever; lever.Verb != sample.VerbRank {
 					t.Errorf("the move has the lever %+v", lever)
 				}
 				_, err := w.engine.CancelMove("anna", queueName)
@@ -350,7 +350,7 @@ func TestEdits_AddedLoweringsTripTheBreaker(t *testing.T) {
 		w := newEditWorld(t)
 		w.startWith(ruleFile(t, "name: S"))
 		w.engine.guards.breaker.percent = 50
-		intents := w.fourIntents(rule.EdgeRepeat, rule.Action{Verb: formula.VerbPut, Value: disabled})
+		intents := w.fourIntents(rule.EdgeRepeat, rule.Action{Verb: sample.VerbPut, Value: disabled})
 		for i := range intents {
 			intents[i].Reason = situations.ReasonGained
 		}

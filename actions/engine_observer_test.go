@@ -12,8 +12,8 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/redistribute"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestObserveChangesNothing(t *testing.T) {
@@ -124,7 +124,7 @@ func (p distantPeer) Look(ctx context.Context, _ string) (decide.PeerLook, error
 	case <-ctx.Done():
 		return decide.PeerLook{Absent: []string{"timeout"}}, nil
 	}
-	return decide.PeerLook{Instances: []decide.PeerInstance{{QMgr: "QM3", QMID: "QM3_C", Queue: queueName, Put: true, Service: formula.ServiceServed}}}, nil
+	return decide.PeerLook{Instances: []decide.PeerInstance{{QMgr: "QM3", QMID: "QM3_C", Queue: queueName, Put: true, Service: sample.ServiceServed}}}, nil
 }
 
 func TestObserver_LeavesThePeersToActingRules(t *testing.T) {

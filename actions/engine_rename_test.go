@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A blocked intent and a claim continue under the situation's new name.
@@ -59,7 +59,7 @@ func TestRename_WhileACommandRuns_FreesItsSlot(t *testing.T) {
 			<-begun
 		})
 	}, func(t *testing.T, w *world) {
-		w.tick(w.intent("Old", open, rule.Action{Verb: formula.VerbMQSC, Value: "PING QMGR"}))
+		w.tick(w.intent("Old", open, rule.Action{Verb: sample.VerbMQSC, Value: "PING QMGR"}))
 		w.runIntervals(2)
 		if taken := w.engine.executor.slots.inUse; len(renamed) == 0 || len(taken) > 0 {
 			t.Errorf("%d commands ran; slots still in use: %v", len(renamed), taken)
@@ -76,7 +76,7 @@ func TestRename_WhileACommandWaits_FreesItsSlot(t *testing.T) {
 		for range slotsPerAction {
 			slots.acquire(t.Context(), "Old.0")
 		}
-		if w.tick(w.intent("Old", open, rule.Action{Verb: formula.VerbMQSC, Value: "PING QMGR"})); ran > 0 {
+		if w.tick(w.intent("Old", open, rule.Action{Verb: sample.VerbMQSC, Value: "PING QMGR"})); ran > 0 {
 			t.Fatal("the command did not wait")
 		}
 		w.engine.Rename(from, to)

@@ -8,14 +8,14 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/statedb"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // isManualRevert reports whether an intent is a person's revert. Such an intent supersedes all others on
 // the queue.
 func isManualRevert(in *rule.Intent) bool {
-	return len(in.Actions) == 1 && in.Actions[0].Verb == formula.VerbRevert && in.Actions[0].All
+	return len(in.Actions) == 1 && in.Actions[0].Verb == sample.VerbRevert && in.Actions[0].All
 }
 
 // RevertFor restores the values that this daemon changed. queue is a name or a pattern; "" selects all
@@ -86,7 +86,7 @@ func (e *Engine) admitRevert(t decide.Target, by, reason string, now time.Time) 
 	in := rule.Intent{
 		ID:  fmt.Sprintf("%s:%s:revert:%d.1", t.QMgr, t.Queue, now.UnixNano()),
 		Key: rule.Key{QMgr: t.QMgr, Queue: t.Queue}, Edge: rule.EdgeManual, At: now.UTC(), By: by, Reason: reason,
-		Actions: []rule.Action{{Verb: formula.VerbRevert, All: true}}, Row: formula.Row{Queue: t.Queue},
+		Actions: []rule.Action{{Verb: sample.VerbRevert, All: true}}, Row: sample.Row{Queue: t.Queue},
 	}
 	en := &entry{intent: in, afterSample: e.guards.view.sampleCount, removed: make(chan struct{})}
 	e.outbox.unsavedIntents = append(e.outbox.unsavedIntents, in)

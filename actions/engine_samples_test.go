@@ -5,8 +5,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // wake passes a woken sample to the engine. Its only row has the given name.
@@ -15,7 +15,7 @@ func (w *world) wake(queue string) {
 	obs := *w.observation()
 	row := w.row()
 	row.Queue, row.Base = queue, queue
-	obs.Woken, obs.Complete, obs.Rows, obs.Others = true, false, []formula.Row{row}, nil
+	obs.Woken, obs.Complete, obs.Rows, obs.Others = true, false, []sample.Row{row}, nil
 	w.engine.Observe(&obs)
 	synctest.Wait()
 }

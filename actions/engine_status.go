@@ -11,13 +11,13 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/notify"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Count is the number of attempts with one verb and result.
 type Count struct {
-	Verb   formula.Verb
+	Verb   sample.Verb
 	Result journal.Result
 	N      uint64
 }
@@ -40,13 +40,13 @@ type counters struct {
 }
 
 type countKey struct {
-	verb   formula.Verb
+	verb   sample.Verb
 	result journal.Result
 }
 
 func newCounters() counters { return counters{counts: map[countKey]uint64{}} }
 
-func (c *counters) add(v formula.Verb, r journal.Result) { c.counts[countKey{v, r}]++ }
+func (c *counters) add(v sample.Verb, r journal.Result) { c.counts[countKey{v, r}]++ }
 
 // Stats returns a copy of the counters. Observing rules add only their `would` results and their store errors.
 func (e *Engine) Stats() Stats {

@@ -14,6 +14,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testzone"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Two instances lose their readers at the same moment, and both daemons lower. Neither may move its messages to
@@ -242,7 +243,7 @@ func TestWaitsForAnInstanceElsewhere(t *testing.T) {
 		if w.depth != 5 {
 			t.Fatal("messages moved without another instance")
 		}
-		w.others = []formula.Instance{{QMgr: "QM3", QMID: "QM3_C", Cluster: "C1", Put: true, Reachable: true}}
+		w.others = []sample.Instance{{QMgr: "QM3", QMID: "QM3_C", Cluster: "C1", Put: true, Reachable: true}}
 		w.runIntervals(2)
 		if w.depth != 0 {
 			t.Errorf("depth %d after an instance became ready", w.depth)
@@ -334,7 +335,7 @@ func TestEvent(t *testing.T) {
 		if diff := cmp.Diff([]string{"event nobody reads DCQ1 done"}, w.results()); diff != "" {
 			t.Error(diff)
 		}
-		want := []Count{{Verb: formula.VerbEvent, Result: journal.Done, N: 1}}
+		want := []Count{{Verb: sample.VerbEvent, Result: journal.Done, N: 1}}
 		if diff := cmp.Diff(want, w.engine.Stats().Counts); diff != "" {
 			t.Error(diff)
 		}
@@ -342,7 +343,7 @@ func TestEvent(t *testing.T) {
 }
 
 func TestOnlyIf(t *testing.T) {
-	ready, err := formula.New("READY_ELSEWHERE > 0", formula.Lever{Verb: formula.VerbPut})
+	ready, err := formula.New("READY_ELSEWHERE > 0", sample.Lever{Verb: sample.VerbPut})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -382,20 +383,20 @@ func TestViewCountsGraceFromTheLatestStart(t *testing.T) {
 	t.Parallel()
 	at := func(s int) time.Time { return time.Date(2026, 11, 30, 10, 0, s, 0, time.UTC) }
 	v := sampleView{graceFrom: at(0)}
-	step := func(obs *formula.Observation, restarted bool, from time.Time) {
+	step := func(obs *sample.Observation, restarted bool, from time.Time) {
 		t.Helper()
 		if got := v.addSample(obs); got != restarted || !v.graceFrom.Equal(from) {
 			t.Errorf("sample at %s: restarted %v, grace from %s; want %v, %s", obs.At, got, v.graceFrom, restarted, from)
 		}
 	}
-	step(&formula.Observation{At: at(10), Started: at(5), Connected: at(8)}, false, at(8))
-	step(&formula.Observation{At: at(11), Err: errCrashed}, false, at(8))
-	step(&formula.Observation{At: at(20), Started: at(15), Connected: at(18)}, true, at(18))
-	step(&formula.Observation{At: at(30), Started: at(15), Connected: at(29)}, false, at(29))
+	step(&sample.Observation{At: at(10), Started: at(5), Connected: at(8)}, false, at(8))
+	step(&sample.Observation{At: at(11), Err: errCrashed}, false, at(8))
+	step(&sample.Observation{At: at(20), Started: at(15), Connected: at(18)}, true, at(18))
+	step(&sample.Observation{At: at(30), Started: at(15), Connected: at(29)}, false, at(29))
 	// The reported start time is impossible, so the grace begins at the time of the sample.
-	step(&formula.Observation{At: at(40), Started: at(59), Connected: at(29)}, true, at(40))
-	step(&formula.Observation{At: at(50), Started: at(1), Connected: at(29)}, true, at(50))
-	step(&formula.Observation{At: at(60), Started: at(1), Connected: at(29)}, false, at(50))
+	step(&sample.Observation{At: at(40), Started: at(59), Connected: at(29)}, true, at(40))
+	step(&sample.Observation{At: at(50), Started: at(1), Connected: at(29)}, true, at(50))
+	step(&sample.Observation{At: at(60), Started: at(1), Connected: at(29)}, false, at(50))
 }
 
 func TestActionAlerts_ThirdFailureInARow(t *testing.T) {

@@ -15,8 +15,8 @@ import (
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const exampleRules = `
@@ -42,7 +42,7 @@ func Example() {
 	defer db.Close()
 
 	ctx, stop := context.WithCancel(context.Background())
-	qm2 := &oneQueue{put: formula.Enabled}
+	qm2 := &oneQueue{put: sample.Enabled}
 	engine, err := actions.New(actions.Options{QMgr: "QM2", Manager: qm2, Store: db, Journal: printer{done: stop}})
 	check(err)
 
@@ -79,17 +79,17 @@ func (*oneQueue) Started(context.Context, string, string) error { return nil }
 func (q *oneQueue) ReadBack(context.Context, string, string, []string) ([]decide.Value, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return []decide.Value{{Attr: formula.AttrPut, Value: q.put}}, nil
+	return []decide.Value{{Attr: sample.AttrPut, Value: q.put}}, nil
 }
 
-func (q *oneQueue) Sample(context.Context) (*formula.Observation, error) {
+func (q *oneQueue) Sample(context.Context) (*sample.Observation, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	orders := formula.Row{
-		Queue: "ORDERS", Type: "QLOCAL", Clusters: []string{"C1"}, Env: formula.Attributes{IPPROCS: 0, PUT: q.put},
-		InstancesKnown: true, Instances: []formula.Instance{{QMgr: "QM3", Cluster: "C1", Put: true, Reachable: true}},
+	orders := sample.Row{
+		Queue: "ORDERS", Type: "QLOCAL", Clusters: []string{"C1"}, Env: sample.Attributes{IPPROCS: 0, PUT: q.put},
+		InstancesKnown: true, Instances: []sample.Instance{{QMgr: "QM3", Cluster: "C1", Put: true, Reachable: true}},
 	}
-	return &formula.Observation{QMgr: "QM2", At: time.Now(), Complete: true, Repository: true, Rows: []formula.Row{orders}}, nil
+	return &sample.Observation{QMgr: "QM2", At: time.Now(), Complete: true, Repository: true, Rows: []sample.Row{orders}}, nil
 }
 
 // printer is a Recorder that prints the first finished action. journal.Open returns one that writes a file.

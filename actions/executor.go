@@ -11,6 +11,7 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // executor carries out the steps that the workers decide. It records the start of an attempt, acts
@@ -66,17 +67,17 @@ func (e *executor) perform(s *step) {
 			return
 		}
 		switch s.action().Verb {
-		case formula.VerbRedistribute:
+		case sample.VerbRedistribute:
 			e.redistribute(s)
-		case formula.VerbExec:
+		case sample.VerbExec:
 			e.runProgram(s)
-		case formula.VerbMQSC:
+		case sample.VerbMQSC:
 			e.runCommand(s)
-		case formula.VerbWebhook:
+		case sample.VerbWebhook:
 			e.callWebhook(s)
-		case formula.VerbEvent:
+		case sample.VerbEvent:
 			e.writeEvent(s)
-		case formula.VerbStopConnection:
+		case sample.VerbStopConnection:
 			e.stopConnections(s)
 		default:
 			e.setAttributes(s)
@@ -126,7 +127,7 @@ func (e *executor) writeEvent(s *step) {
 	}
 	e.log.Info("universal message", "situation", s.entry.key().Situation, "queue", s.target.Queue, "message", text)
 	e.mu.Lock()
-	e.stats.add(formula.VerbEvent, journal.Done)
+	e.stats.add(sample.VerbEvent, journal.Done)
 	e.results.add(s, &line)
 	s.entry.advance()
 	e.mu.Unlock()
@@ -269,7 +270,7 @@ func (e *executor) overruleReason(s *step) string {
 		return s.entry.endReason
 	case s.entry.outdated:
 		return reasonEdited
-	case s.entry.progress.Parting && s.action().Verb == formula.VerbStopConnection:
+	case s.entry.progress.Parting && s.action().Verb == sample.VerbStopConnection:
 		return situationCleared
 	case f.Down != "":
 		return f.Down

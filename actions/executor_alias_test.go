@@ -10,8 +10,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/statedb"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // recordingManager records the object of each attribute that is set or read back.
@@ -125,7 +125,7 @@ func TestAlias_Move_TakesMessagesFromTheBase(t *testing.T) {
 	withEngine(t, func(w *world) { w.typ, w.depth = "QALIAS", 10 }, func(t *testing.T, w *world) {
 		b := &baseFollower{fakeMover: w.mover}
 		w.engine.opt.Mover, w.mover.inTransit = b, 3
-		w.tick(w.intent("S", open, rule.Action{Verb: formula.VerbRedistribute, Address: true}))
+		w.tick(w.intent("S", open, rule.Action{Verb: sample.VerbRedistribute, Address: true}))
 		w.runIntervals(3)
 		if o := w.mover.orders; len(o) == 0 || o[0].Queue != "DCQ1" || o[0].Base != "DCQ1.BASE" || o[0].Type != "QALIAS" || b.asked != "DCQ1.BASE to DCQ1" {
 			t.Errorf("orders %+v, messages in transit from %s", o, b.asked)

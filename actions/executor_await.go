@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // IBM MQ accepts SUSPEND, RESUME, START CHANNEL and STOP CHANNEL at once, and carries them out later.
@@ -31,7 +31,7 @@ type awaitedChange struct {
 }
 
 // isPending reports whether a row, sampled at a time, may still lack the change.
-func (c *awaitedChange) isPending(row *formula.Row, at time.Time) bool {
+func (c *awaitedChange) isPending(row *sample.Row, at time.Time) bool {
 	lacks := func(v decide.Value) bool {
 		return !decide.ShowsChange(row, decide.Change{Attr: v.Attr, After: v.Value})
 	}
@@ -40,7 +40,7 @@ func (c *awaitedChange) isPending(row *formula.Row, at time.Time) bool {
 
 // takesEffectLater reports whether the change of an attribute may follow the answer to its command.
 func takesEffectLater(attr string) bool {
-	return attr == formula.AttrStatus || decide.ClusterIn(attr) != ""
+	return attr == sample.AttrStatus || decide.ClusterIn(attr) != ""
 }
 
 // awaitAfterRestart awaits an unconfirmed change, because the daemon may have ended just after its command.

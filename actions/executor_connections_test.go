@@ -11,8 +11,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // fakeConnections implements Connections for the readers of the world's queue.
@@ -82,7 +82,7 @@ func (w *world) wantDepth(n int) {
 }
 
 func stopConnection(idle time.Duration) rule.Action {
-	return rule.Action{Verb: formula.VerbStopConnection, Idle: idle}
+	return rule.Action{Verb: sample.VerbStopConnection, Idle: idle}
 }
 
 func withReader(h *fakeConnections) func(*world) {

@@ -19,8 +19,8 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // fakeCommands records each command, waits for takes, and returns err.
@@ -43,7 +43,7 @@ func (f *fakeCommands) Command(ctx context.Context, text string) error {
 func TestMQSCAction(t *testing.T) {
 	f := &fakeCommands{}
 	withEngine(t, func(w *world) { w.opt.Commands = f }, func(t *testing.T, w *world) {
-		cmd := rule.Action{Verb: formula.VerbMQSC, Value: "ALTER QLOCAL(${QUEUE}) DESCR('x')"}
+		cmd := rule.Action{Verb: sample.VerbMQSC, Value: "ALTER QLOCAL(${QUEUE}) DESCR('x')"}
 		w.tick(w.intent("S", open, cmd))
 		w.runIntervals(1)
 		f.err = errors.New("AMQ8147E")
@@ -113,7 +113,7 @@ func TestWebhookAction(t *testing.T) {
 	f := &fakeHooks{}
 	withEngine(t, func(w *world) { w.opt.Hooks = f; w.missing = []string{"OPPROCS"} }, func(t *testing.T, w *world) {
 		w.depth = 7
-		w.tick(w.intent("S", open, rule.Action{Verb: formula.VerbWebhook, Value: "http://h/${QUEUE}"}))
+		w.tick(w.intent("S", open, rule.Action{Verb: sample.VerbWebhook, Value: "http://h/${QUEUE}"}))
 		if len(f.bodies) != 1 {
 			t.Fatalf("posted %q", f.bodies)
 		}

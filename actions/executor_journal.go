@@ -7,8 +7,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // journalEntry builds the journal entry for a step.
@@ -58,7 +58,7 @@ func (s *step) journalEntry(r journal.Result, reason string) journal.Entry {
 // describeUndo describes, for the journal, the raising with which a guard undoes a lowering.
 func describeUndo(a *rule.Action, c decide.Change) string {
 	switch decide.BaseAttr(c.Attr) {
-	case formula.AttrStatus, formula.AttrSuspend:
+	case sample.AttrStatus, sample.AttrSuspend:
 		undo := rule.Action{Verb: decide.VerbOf(c.Attr, c.After), Clusters: a.Clusters}
 		return undo.String()
 	}
@@ -93,7 +93,7 @@ func subjectOf(e *journal.Entry) (kind, name string) {
 }
 
 // writeJournal appends a line to the journal without waiting for a sync, counts it, and logs it.
-func (st *state) writeJournal(line journal.Entry, verb formula.Verb) {
+func (st *state) writeJournal(line journal.Entry, verb sample.Verb) {
 	if err := st.opt.Journal.Append(line, false); err != nil {
 		st.log.Error("journal not writable", "error", err)
 	}
@@ -139,7 +139,7 @@ func (st *state) journalDropped(en *entry) {
 func (st *state) journalRequest(action, by, queue, reason string, now time.Time) {
 	line := journal.Entry{
 		Time: now, ID: fmt.Sprintf("%s:%s:%s:%d", st.opt.QMgr, queue, action, now.UnixNano()), Attempt: 1,
-		QMgr: st.opt.QMgr, Queue: formula.ParseItem(queue).Queue(), Channel: formula.ParseItem(queue).Channel(), Item: formula.ParseItem(queue).Other(), Edge: rule.EdgeManual, Action: action, By: by, Result: journal.Done, Reason: reason,
+		QMgr: st.opt.QMgr, Queue: sample.ParseItem(queue).Queue(), Channel: sample.ParseItem(queue).Channel(), Item: sample.ParseItem(queue).Other(), Edge: rule.EdgeManual, Action: action, By: by, Result: journal.Done, Reason: reason,
 	}
 	if err := st.opt.Journal.Append(line, true); err != nil {
 		st.log.Error("journal not writable", "error", err)

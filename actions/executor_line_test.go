@@ -8,8 +8,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/statedb"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func withKeeper(w *world) { w.opt.Keeper = &fakeKeeper{records: map[decide.Target][]decide.Out{}} }
@@ -37,7 +37,7 @@ func TestWaitingLowering_SurvivesItsRepeat(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			withEngine(t, withKeeper, func(t *testing.T, w *world) {
 				w.depth = 3
-				w.setPeerReport(formula.ServiceServed, 1)
+				w.setPeerReport(sample.ServiceServed, 1)
 				free := w.fillChangeSlots()
 				w.tick(w.availabilityIntent(open, claimed(put(disabled))))
 				w.tick(w.availabilityIntent(rule.EdgeRepeat, claimed(put(disabled)), moveAction))
@@ -66,7 +66,7 @@ func TestWaitingLowering_SurvivesItsRepeat(t *testing.T) {
 func TestRun_YieldsToLowerings_ForAQuarterOfMaxWait(t *testing.T) {
 	withEngine(t, withKeeper, func(t *testing.T, w *world) {
 		w.depth = 3
-		w.setPeerReport(formula.ServiceServed, 1)
+		w.setPeerReport(sample.ServiceServed, 1)
 		w.tick(w.availabilityIntent(open, put(disabled), moveAction))
 		for range longLine {
 			w.engine.workers.executor.changeLine.join(&waitingStep{place: time.Now()})
@@ -80,15 +80,15 @@ func TestRun_YieldsToLowerings_ForAQuarterOfMaxWait(t *testing.T) {
 
 func TestPlaceInLine_OldMessagesFirst_EmptyRestoresLast(t *testing.T) {
 	en, now := &entry{intent: rule.Intent{MaxWait: time.Minute}}, time.Now()
-	place := func(kind decide.Kind, queue formula.Attributes) time.Time {
-		s := step{entry: en, at: now, decision: decide.Decision{Kind: kind}, row: formula.Row{Env: queue}}
+	place := func(kind decide.Kind, queue sample.Attributes) time.Time {
+		s := step{entry: en, at: now, decision: decide.Decision{Kind: kind}, row: sample.Row{Env: queue}}
 		return s.placeInLine()
 	}
 	places := []time.Time{
-		place(decide.KindRaising, formula.Attributes{CURDEPTH: 1, MSGAGE: 9}),
-		place(decide.KindLowering, formula.Attributes{CURDEPTH: 5, MSGAGE: 1}),
-		place(decide.KindLowering, formula.Attributes{}),
-		place(decide.KindRaising, formula.Attributes{}),
+		place(decide.KindRaising, sample.Attributes{CURDEPTH: 1, MSGAGE: 9}),
+		place(decide.KindLowering, sample.Attributes{CURDEPTH: 5, MSGAGE: 1}),
+		place(decide.KindLowering, sample.Attributes{}),
+		place(decide.KindRaising, sample.Attributes{}),
 	}
 	for i := range len(places) - 1 {
 		if !places[i].Before(places[i+1]) {

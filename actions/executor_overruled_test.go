@@ -14,8 +14,8 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/redistribute"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // decideStep passes a sample to the engine, and returns the next step without performing it.
@@ -253,7 +253,7 @@ func TestSlowStart_ReaderStaysAway_IsLowered(t *testing.T) {
 
 func TestSlowStart_SituationCleared_NoActionRuns(t *testing.T) {
 	t.Parallel()
-	for _, a := range []rule.Action{script, {Verb: formula.VerbMQSC, Value: "PING QMGR"}, stopConnection(time.Second)} {
+	for _, a := range []rule.Action{script, {Verb: sample.VerbMQSC, Value: "PING QMGR"}, stopConnection(time.Second)} {
 		t.Run(string(a.Verb), func(t *testing.T) {
 			commands := 0
 			withEngine(t, func(w *world) {

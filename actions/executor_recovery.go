@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/statedb"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // flightOf returns the stored form of a step's attempt in progress, so that the step can be finished after a
@@ -18,7 +18,7 @@ func flightOf(s *step) *statedb.Flight {
 	return &statedb.Flight{
 		At: time.Now().UTC(), Kind: s.decision.Kind, Owner: s.decision.Owner, Changes: s.decision.Changes,
 		Drop: s.decision.Drop, Release: s.decision.Release, Guard: s.kind == stepPutBack,
-		Moving: s.action().Verb == formula.VerbRedistribute, Index: s.index,
+		Moving: s.action().Verb == sample.VerbRedistribute, Index: s.index,
 	}
 }
 
@@ -51,7 +51,7 @@ func (e *executor) closeInterruptedAttempts() {
 		reason := "the daemon ended while messages were moved"
 		if !flight.Moving {
 			reason = "the daemon ended while " + describeRunning(s.action().Verb)
-			if s.action().Verb == formula.VerbExec && e.opt.Programs != nil {
+			if s.action().Verb == sample.VerbExec && e.opt.Programs != nil {
 				e.opt.Programs.End(s.attempt(), flight.Program)
 			}
 			e.mu.Lock()

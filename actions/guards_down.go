@@ -4,8 +4,8 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/revise"
 	"github.com/situationd/situationd/actions/statedb"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // usesFailedSample reports whether the newest sample has failed, and the entry is decided on it all the same. The
@@ -29,11 +29,11 @@ func (st *state) addFactsWhileDown(f *decide.Facts, en *entry, a *rule.Action) {
 func (st *state) obstacleWhileDown(a *rule.Action) string {
 	qmgr := st.opt.QMgr
 	row, _ := decide.RowOf(st.guards.view.latest, st.qmgrTarget().Queue)
-	manager, _ := row.Env.(formula.QMgrAttributes)
+	manager, _ := row.Env.(sample.QMgrAttributes)
 	switch {
 	case a.Notifies():
 		return ""
-	case a.Verb != formula.VerbExec:
+	case a.Verb != sample.VerbExec:
 		return qmgr + " does not answer"
 	case manager.STATUS == "STANDBY":
 		return qmgr + " is active on another host, and no program runs on a standby"

@@ -7,15 +7,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // tickDown passes intents and a failed sample to the engine. The sample shows the status unless that is "".
 func (w *world) tickDown(status string, intents ...rule.Intent) {
-	obs := &formula.Observation{QMgr: "QM2", At: time.Now(), Err: errors.New("2059")}
-	obs.Others = []formula.Row{formula.NewRow(formula.GroupProcess, "app", map[string]any{"COUNT": 0})}
-	obs.Others = append(obs.Others, formula.Row{Queue: qmgrItem, Env: formula.QMgrAttributes{STATUS: status}})
+	obs := &sample.Observation{QMgr: "QM2", At: time.Now(), Err: errors.New("2059")}
+	obs.Others = []sample.Row{sample.NewRow(sample.GroupProcess, "app", map[string]any{"COUNT": 0})}
+	obs.Others = append(obs.Others, sample.Row{Queue: qmgrItem, Env: sample.QMgrAttributes{STATUS: status}})
 	w.engine.Dispatch(context.Background(), intents)
 	w.engine.Observe(obs)
 	w.sleep(w.interval)
@@ -56,8 +56,8 @@ func TestWhileDown_ProgramsAndWebhooks(t *testing.T) {
 				in := rule.Intent{
 					ID: "1", Key: rule.Key{Situation: "S", QMgr: "QM2", Queue: "PROCESS(app)"}, Edge: open, RunsWhileDown: !tc.needsAnswer,
 					Actions: []rule.Action{
-						{Verb: formula.VerbExec, Args: []string{"/opt/fix"}, WhileDown: !tc.noKey},
-						{Verb: formula.VerbWebhook, Value: "http://127.0.0.1/hook"},
+						{Verb: sample.VerbExec, Args: []string{"/opt/fix"}, WhileDown: !tc.noKey},
+						{Verb: sample.VerbWebhook, Value: "http://127.0.0.1/hook"},
 					},
 				}
 				w.store.add(in)
@@ -76,7 +76,7 @@ func TestWhileDown_ProgramsAndWebhooks(t *testing.T) {
 
 func TestWhileDown_WaitingProgramRunsAfterwardsWithoutSecondEvent(t *testing.T) {
 	withEngine(t, func(w *world) { w.item = qmgrItem }, func(t *testing.T, w *world) {
-		in := w.customIntent(open, rule.Action{Verb: formula.VerbExec, Args: []string{"fix"}}, rule.Action{Verb: formula.VerbEvent, Value: "x"})
+		in := w.customIntent(open, rule.Action{Verb: sample.VerbExec, Args: []string{"fix"}}, rule.Action{Verb: sample.VerbEvent, Value: "x"})
 		in.RunsWhileDown = true
 		w.tickDown("DOWN", in)
 		w.runIntervals(2)

@@ -5,17 +5,17 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // drainDelay returns why a program must wait for a drain, or "". Its rule does not open during a drain, but an
 // earlier edge may have attempts left. The lock is held.
 func (st *state) drainDelay(in *rule.Intent, a *rule.Action, f *decide.Facts) string {
-	if a.Verb != formula.VerbExec {
+	if a.Verb != sample.VerbExec {
 		return ""
 	}
-	queue, isQueue := f.Row.Env.(formula.Attributes)
+	queue, isQueue := f.Row.Env.(sample.Attributes)
 	if !isQueue || queue.CURDEPTH > 0 || slices.Contains(f.Row.Missing, "CURDEPTH") {
 		return ""
 	}

@@ -11,8 +11,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A hold blocks lowering, raising and programs. After its release, the actions that are still wanted run.
@@ -192,10 +192,10 @@ func TestFreeze_TheLastInstanceGuardStillRestores(t *testing.T) {
 
 func TestFreeze_RaisesOnlyWhatIsLowered(t *testing.T) {
 	priority := func(value string) rule.Action {
-		return rule.Action{Verb: formula.VerbPriority, Value: value}
+		return rule.Action{Verb: sample.VerbPriority, Value: value}
 	}
-	start, stop := rule.Action{Verb: formula.VerbStartChannel}, rule.Action{Verb: formula.VerbStopChannel, AllowLast: true}
-	channel := formula.ChannelItem("TO.QM2").String()
+	start, stop := rule.Action{Verb: sample.VerbStartChannel}, rule.Action{Verb: sample.VerbStopChannel, AllowLast: true}
+	channel := sample.ChannelItem("TO.QM2").String()
 	for name, c := range map[string]struct {
 		item, attr, value string
 		before            []rule.Action
@@ -205,8 +205,8 @@ func TestFreeze_RaisesOnlyWhatIsLowered(t *testing.T) {
 		"a promotion":                 {queueName, attrPriority, "5", nil, priority("9"), "5"},
 		"a queue that a rule lowered": {queueName, attrPriority, "5", []rule.Action{priority("2")}, priority("5"), "5"},
 		"a queue that was found at 0": {queueName, attrPriority, "0", nil, priority("1"), "1"},
-		"a channel stopped by hand":   {channel, attrStatus, formula.Stopped, nil, start, formula.Stopped},
-		"a channel stopped by a rule": {channel, attrStatus, formula.Started, []rule.Action{stop}, start, formula.Started},
+		"a channel stopped by hand":   {channel, attrStatus, sample.Stopped, nil, start, sample.Stopped},
+		"a channel stopped by a rule": {channel, attrStatus, sample.Started, []rule.Action{stop}, start, sample.Started},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withEngine(t, func(w *world) { w.item, w.values[c.attr] = c.item, c.value }, func(t *testing.T, w *world) {

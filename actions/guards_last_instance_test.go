@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/statedb"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // lowerBoth disables the instance on QM3 at the moment when the local one is disabled.
@@ -86,10 +86,10 @@ func TestPutBackGivesUpAClaim(t *testing.T) {
 }
 
 // setPeerReport sets the peer's report on the other instance.
-func (w *world) setPeerReport(service formula.Service, depth int) {
+func (w *world) setPeerReport(service sample.Service, depth int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.others[0].Peer = formula.PeerReport{ServiceReport: formula.ServiceReport{Service: service}, Known: true, CurDepth: depth, MaxDepth: 100}
+	w.others[0].Peer = sample.PeerReport{ServiceReport: sample.ServiceReport{Service: service}, Known: true, CurDepth: depth, MaxDepth: 100}
 }
 
 func (w *world) wantLastReason(part string) {
@@ -110,21 +110,21 @@ func TestPriority_OthersHalfFull_IsNotKeptLowered(t *testing.T) {
 	withEngine(t, func(w *world) { w.opt.Peers, w.values[attrPriority], w.maxDepth = &fakePeers{}, "5", 100 }, func(_ *testing.T, w *world) {
 		down := claimed(priority("0"))
 		down.UseQ = "any"
-		w.setPeerReport(formula.ServiceServed, 49)
+		w.setPeerReport(sample.ServiceServed, 49)
 		w.tick(w.intent("D", open, down))
 		w.want(attrPriority, "0")
-		w.setPeerReport(formula.ServiceServed, 54) // moves alone fill it to half
+		w.setPeerReport(sample.ServiceServed, 54) // moves alone fill it to half
 		w.runIntervals(1)
 		w.want(attrPriority, "0")
-		w.setPeerReport(formula.ServiceServed, 55)
+		w.setPeerReport(sample.ServiceServed, 55)
 		w.runIntervals(1)
 		w.want(attrPriority, "5")
 		w.want(attrUseQ, "QMGR")
 		w.wantLastReason("half full")
-		w.setPeerReport(formula.ServiceServed, 50)
+		w.setPeerReport(sample.ServiceServed, 50)
 		w.runIntervals(4)
 		w.wantHeld("D", decide.HoldLastInstance)
-		w.others[0].Peer = formula.PeerReport{} // a missing report does not block the lowering
+		w.others[0].Peer = sample.PeerReport{} // a missing report does not block the lowering
 		w.runIntervals(1)
 		w.want(attrPriority, "0")
 	})
@@ -133,7 +133,7 @@ func TestPriority_OthersHalfFull_IsNotKeptLowered(t *testing.T) {
 func TestLastInstance_WithPeers_ComesBack(t *testing.T) {
 	t.Parallel()
 	leaves := func(w *world) { w.others = nil }
-	unserved := func(w *world) { w.setPeerReport(formula.ServiceUnserved, 0) }
+	unserved := func(w *world) { w.setPeerReport(sample.ServiceUnserved, 0) }
 	for _, c := range []struct {
 		name   string
 		action rule.Action
@@ -198,7 +198,7 @@ func TestLastInstance_ValueOfAPersonAfterAFailure_Stays(t *testing.T) {
 func TestPruneLowered_ForgetsAFailedAttemptOnlyAfterIt(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
-	row := formula.Row{Env: formula.Attributes{PUT: disabled}}
+	row := sample.Row{Env: sample.Attributes{PUT: disabled}}
 	for name, c := range map[string]struct {
 		back, want time.Time
 	}{

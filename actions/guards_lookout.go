@@ -10,8 +10,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/util/sleep"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A lowering can begin to harm messages between two samples. The engine therefore checks the channels and the other
@@ -40,7 +40,7 @@ type instanceLooks struct {
 }
 
 // addTo returns the row with the looks.
-func (l *instanceLooks) addTo(row *formula.Row, now time.Time) formula.Row {
+func (l *instanceLooks) addTo(row *sample.Row, now time.Time) sample.Row {
 	looks := l.list
 	if now.Sub(l.at) >= lookValidity {
 		looks = slices.Clone(looks)
@@ -168,7 +168,7 @@ func (e *Engine) testPauses(en *entry, pauses []decide.Pause, at time.Time) {
 // needsLooks reports whether an entry has a guarded lowering of a queue, or waits to repeat one that was undone.
 func (en *entry) needsLooks() bool {
 	wasUndone := en.live() && en.progress.Reached > en.progress.Next
-	return en.target.Item().Group == formula.GroupQueue && (wasUndone || len(en.guardedActions()) > 0)
+	return en.target.Item().Group == sample.GroupQueue && (wasUndone || len(en.guardedActions()) > 0)
 }
 
 // checkInstances undoes the lowerings whose messages the other instances cannot take any more.
@@ -206,10 +206,10 @@ func (e *Engine) targetsToLookAt() (targets []*target) {
 }
 
 // sampledRow returns the row of a target in the last sample that has read it. The lock is held.
-func (e *Engine) sampledRow(tg *target) (formula.Row, *formula.Observation) {
+func (e *Engine) sampledRow(tg *target) (sample.Row, *sample.Observation) {
 	obs := e.guards.view.sampleOf(tg.Queue)
 	if obs == nil {
-		return formula.Row{}, nil
+		return sample.Row{}, nil
 	}
 	row, _ := decide.RowOf(obs, tg.Queue)
 	return row, obs

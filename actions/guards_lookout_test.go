@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // fakeLookout has a channel that pauses, and one other instance.
@@ -53,7 +53,7 @@ func withLookout(t *testing.T, lower rule.Action, test func(*world, *fakeLookout
 		w.maxDepth = 100
 		w.values[attrRank] = "5"
 		w.others[0].ClwlRank = 5
-		w.setPeerReport(formula.ServiceServed, 0)
+		w.setPeerReport(sample.ServiceServed, 0)
 	}
 	withEngine(t, setup, func(t *testing.T, w *world) {
 		w.runIntervals(1)

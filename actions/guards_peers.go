@@ -8,8 +8,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/statedb"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // peersTimeout limits the total time of the two requests to the peers about one lowering.
@@ -75,7 +75,7 @@ func (en *entry) keepRefusalOfPeers(kind decide.Kind) {
 }
 
 // askPeers queries the peers, and returns the strictest decision among the given instances.
-func (e *executor) askPeers(ctx context.Context, s *step, rows []*formula.Row, qmid string) (result decide.PeerResult, why string) {
+func (e *executor) askPeers(ctx context.Context, s *step, rows []*sample.Row, qmid string) (result decide.PeerResult, why string) {
 	if len(rows) == 0 {
 		return decide.PeersAllow, ""
 	}
@@ -146,7 +146,7 @@ func newPublications(stored []statedb.StoredIntent, now time.Time) publications 
 		t := decide.TargetOf(in)
 		if a, changes := possibleLowering(&stored[i]); a != nil && !decide.IsQueuePriority(decide.LeverOn(t, a, changes, false)) {
 			until := now.Add(in.Interval)
-			ps[t] = &publication{queues: map[string]bool{}, all: t.Item().Group != formula.GroupQueue, until: until, sampleAfter: until}
+			ps[t] = &publication{queues: map[string]bool{}, all: t.Item().Group != sample.GroupQueue, until: until, sampleAfter: until}
 			if !ps[t].all {
 				ps[t].queues[t.Queue] = true
 			}
@@ -172,7 +172,7 @@ func (ps publications) isPlanned(t decide.Target) bool { return ps[t] != nil && 
 
 // publish announces to the peers that lowering a target will take these instances out of the
 // balancing.
-func (ps publications) publish(t decide.Target, rows []*formula.Row) {
+func (ps publications) publish(t decide.Target, rows []*sample.Row) {
 	p := ps[t]
 	if p == nil {
 		p = &publication{queues: map[string]bool{}}
@@ -211,7 +211,7 @@ func (ps publications) withdraw(t decide.Target) {
 }
 
 // obsolete reports whether the publication is no longer needed, given the last successful sample.
-func (p *publication) obsolete(now time.Time, good *formula.Observation) bool {
+func (p *publication) obsolete(now time.Time, good *sample.Observation) bool {
 	return !p.planned && now.After(p.until) && good != nil && good.At.After(p.sampleAfter)
 }
 

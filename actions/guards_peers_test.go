@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // fakePeers returns the configured answer of the other daemons.
@@ -30,7 +30,7 @@ func (p *fakePeers) Look(context.Context, string) (decide.PeerLook, error) {
 
 // witnessOnQM3 returns a peer's report that makes it a witness for the other instance of the world's queue.
 func witnessOnQM3() []decide.PeerInstance {
-	return []decide.PeerInstance{{QMgr: "QM3", Put: true, ClwlRank: 9, ClwlPrty: 9, Service: formula.ServiceServed}}
+	return []decide.PeerInstance{{QMgr: "QM3", Put: true, ClwlRank: 9, ClwlPrty: 9, Service: sample.ServiceServed}}
 }
 
 func TestPeers(t *testing.T) {
@@ -88,7 +88,7 @@ func TestPeers(t *testing.T) {
 		})
 	})
 	t.Run("the peer has lowered, but the repository does not show it yet", func(t *testing.T) {
-		p := &fakePeers{rows: []decide.PeerInstance{{QMgr: "QM3", QMID: "QM3_C", Put: false, Service: formula.ServiceServed}}}
+		p := &fakePeers{rows: []decide.PeerInstance{{QMgr: "QM3", QMID: "QM3_C", Put: false, Service: sample.ServiceServed}}}
 		withEngine(t, func(w *world) { w.opt.Peers = p }, func(t *testing.T, w *world) {
 			w.tick(w.intent("D", open, put(disabled)))
 			w.runIntervals(2)
@@ -139,11 +139,11 @@ func TestPeers(t *testing.T) {
 }
 
 // clusterQueue returns a queue of QM2 in C1 with a second instance on QM3. otherTakesPuts is that instance's PUT.
-func clusterQueue(name string, otherTakesPuts bool) formula.Row {
-	return formula.Row{
+func clusterQueue(name string, otherTakesPuts bool) sample.Row {
+	return sample.Row{
 		Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
-		Env: formula.Attributes{QUEUE: name, CLUSTER: "C1", PUT: enabled},
-		Instances: []formula.Instance{
+		Env: sample.Attributes{QUEUE: name, CLUSTER: "C1", PUT: enabled},
+		Instances: []sample.Instance{
 			{QMgr: "QM2", Cluster: "C1", Local: true, Put: true, Reachable: true},
 			{QMgr: "QM3", Cluster: "C1", Put: otherTakesPuts, Reachable: true},
 		},
@@ -174,9 +174,9 @@ func TestAskPeers_SeveralQueuesInOneRequest(t *testing.T) {
 	} {
 		p := &recordingPeers{look: c.look}
 		e := &executor{state: &state{opt: Options{Peers: p}}}
-		in := rule.Intent{Actions: []rule.Action{{Verb: formula.VerbSuspend}}}
+		in := rule.Intent{Actions: []rule.Action{{Verb: sample.VerbSuspend}}}
 		s := &step{target: &target{Target: decide.Target{QMgr: "QM2", Queue: qmgrItem}}, entry: &entry{intent: in}}
-		got, why := e.askPeers(t.Context(), s, []*formula.Row{&a, &b}, c.qmid)
+		got, why := e.askPeers(t.Context(), s, []*sample.Row{&a, &b}, c.qmid)
 		if got != c.want || !slices.Equal(p.asked, []string{""}) {
 			t.Errorf("%s: %d (%s); asked %q", c.name, got, why, p.asked)
 		}

@@ -11,8 +11,8 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/statedb"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // The journal gets one line while the other instances are unknown, and one more when they become known.
@@ -197,7 +197,7 @@ func TestPriority_NeedsNoWitness(t *testing.T) {
 		"the other is lower":   func(w *world) { w.others[0].ClwlPrty = 0 },
 		"no other instance":    func(w *world) { w.others = nil },
 		"no full repository":   func(w *world) { w.stale, w.known = true, false },
-		"the other is emptier": func(w *world) { w.opt.Peers, w.depth = &fakePeers{}, 55; w.setPeerReport(formula.ServiceServed, 50) },
+		"the other is emptier": func(w *world) { w.opt.Peers, w.depth = &fakePeers{}, 55; w.setPeerReport(sample.ServiceServed, 50) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			withEngine(t, func(w *world) { w.values[attrPriority], w.others[0].ClwlPrty, w.maxDepth = "5", 5, 100; setup(w) }, func(t *testing.T, w *world) {
@@ -269,7 +269,7 @@ func (w *world) fourIntents(edge rule.Edge, actions ...rule.Action) (intents []r
 
 func TestBreaker_CountsOnlyLowerings(t *testing.T) {
 	withEngine(t, func(w *world) { w.opt.Breaker, w.items.count = 30, 10 }, func(t *testing.T, w *world) {
-		w.tick(w.fourIntents(open, revert, priority("1"), rule.Action{Verb: formula.VerbEvent, Value: "x"})...)
+		w.tick(w.fourIntents(open, revert, priority("1"), rule.Action{Verb: sample.VerbEvent, Value: "x"})...)
 		if trips := w.engine.Tripped(); len(trips) != 0 {
 			t.Errorf("trips %+v", trips)
 		}

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // twoDaemons is a cluster of two queue managers, each with one instance and one daemon. A change reaches the
@@ -36,7 +36,7 @@ type clusterNode struct {
 	// suspend is set if the rule suspends the queue manager instead of disabling the queue.
 	suspend bool
 	put     []putChange // history of the local instance, newest last; suspended counts as disabled
-	seen    *formula.Observation
+	seen    *sample.Observation
 	store   *memStore
 	stop    context.CancelFunc
 	ended   chan error
@@ -78,7 +78,7 @@ func (s *clusterNode) Set(_ context.Context, _, _ string, values []decide.Value)
 	now := time.Now()
 	value := values[0].Value
 	if s.suspend {
-		value = map[string]string{formula.Yes: disabled, formula.No: enabled}[value]
+		value = map[string]string{sample.Yes: disabled, sample.No: enabled}[value]
 	}
 	s.put = append(s.put, putChange{now, value})
 	down := d.nodes[0].value() == disabled && d.nodes[1].value() == disabled
@@ -107,7 +107,7 @@ func (s *clusterNode) ReadBack(context.Context, string, string, []string) ([]dec
 // item returns the item that the rule acts on.
 func (s *clusterNode) item() string {
 	if s.suspend {
-		return formula.QMgrItem(nodeNames[s.n]).String()
+		return sample.QMgrItem(nodeNames[s.n]).String()
 	}
 	return queueName
 }
@@ -115,9 +115,9 @@ func (s *clusterNode) item() string {
 // suspended returns SUSPEND of a node whose rule suspends.
 func (s *clusterNode) suspended() string {
 	if s.value() == disabled {
-		return formula.Yes
+		return sample.Yes
 	}
-	return formula.No
+	return sample.No
 }
 
 // putValue returns PUT of the local instance. Suspending does not change it.
@@ -131,7 +131,7 @@ func (s *clusterNode) putValue() string {
 // action returns the rule's action.
 func (s *clusterNode) action() rule.Action {
 	if s.suspend {
-		return rule.Action{Verb: formula.VerbSuspend}
+		return rule.Action{Verb: sample.VerbSuspend}
 	}
 	return put(disabled)
 }
@@ -148,7 +148,7 @@ func (s *clusterNode) Look(ctx context.Context, queue string) (decide.PeerLook, 
 	s.d.mu.Lock()
 	defer s.d.mu.Unlock()
 	if other.seen != nil {
-		env := other.seen.Rows[0].Env.(formula.Attributes)
+		env := other.seen.Rows[0].Env.(sample.Attributes)
 		look.Instances = []decide.PeerInstance{{QMgr: nodeNames[other.n], QMID: nodeNames[other.n], Put: env.PUT == enabled}}
 	}
 	return look, nil
@@ -158,29 +158,29 @@ func (s *clusterNode) sample() {
 	d := s.d
 	d.mu.Lock()
 	now := time.Now()
-	row := formula.Row{
+	row := sample.Row{
 		Queue: queueName, Base: queueName, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
-		Env: formula.Attributes{QUEUE: queueName, QMGR: nodeNames[s.n], CLUSTER: "C1", PUT: s.putValue(), CLWLUSEQ: "ANY", TRIGGER: "NO"},
+		Env: sample.Attributes{QUEUE: queueName, QMGR: nodeNames[s.n], CLUSTER: "C1", PUT: s.putValue(), CLWLUSEQ: "ANY", TRIGGER: "NO"},
 	}
 	for i, other := range d.nodes {
 		value := other.value()
 		if i != s.n {
 			value = other.propagatedValue(now)
 		}
-		row.Instances = append(row.Instances, formula.Instance{
+		row.Instances = append(row.Instances, sample.Instance{
 			QMgr: nodeNames[i], QMID: nodeNames[i], Cluster: "C1", Local: i == s.n, Put: value == enabled || other.suspend,
 			Suspended: other.suspend && value == disabled, Reachable: true,
 		})
 	}
-	obs := &formula.Observation{
-		QMgr: nodeNames[s.n], QMID: nodeNames[s.n], At: now, Complete: true, Repository: true, Rows: []formula.Row{row},
+	obs := &sample.Observation{
+		QMgr: nodeNames[s.n], QMID: nodeNames[s.n], At: now, Complete: true, Repository: true, Rows: []sample.Row{row},
 	}
 	if s.suspend {
-		row := formula.Row{Queue: s.item(), Clusters: []string{"C1"}, Env: formula.QMgrAttributes{QMGR: nodeNames[s.n], SUSPEND: s.suspended()}}
+		row := sample.Row{Queue: s.item(), Clusters: []string{"C1"}, Env: sample.QMgrAttributes{QMGR: nodeNames[s.n], SUSPEND: s.suspended()}}
 		if s.value() == disabled {
 			row.Suspended = row.Clusters
 		}
-		obs.Others = []formula.Row{row}
+		obs.Others = []sample.Row{row}
 	}
 	s.seen = obs
 	d.mu.Unlock()

@@ -12,8 +12,8 @@ import (
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 var (
@@ -47,10 +47,10 @@ func storedIntentNamed(id string, at time.Time) rule.Intent {
 		ID: id, Key: rule.Key{Situation: "S", QMgr: "QM2", Queue: "DCQ1"}, Edge: rule.EdgeOpen, At: at,
 		Interval: time.Second,
 		Actions: []rule.Action{
-			{Verb: formula.VerbPut, Value: disabled, Claim: true, ClaimName: "Q"},
-			{Verb: formula.VerbExec, Args: []string{"/opt/fix", "${QUEUE}"}, Timeout: time.Minute},
+			{Verb: sample.VerbPut, Value: disabled, Claim: true, ClaimName: "Q"},
+			{Verb: sample.VerbExec, Args: []string{"/opt/fix", "${QUEUE}"}, Timeout: time.Minute},
 		},
-		Row: formula.Row{Queue: "DCQ1", Clusters: []string{"C1"}, Env: formula.Attributes{QUEUE: "DCQ1", CURDEPTH: 7}},
+		Row: sample.Row{Queue: "DCQ1", Clusters: []string{"C1"}, Env: sample.Attributes{QUEUE: "DCQ1", CURDEPTH: 7}},
 	}
 }
 
@@ -60,7 +60,7 @@ const (
 )
 
 func put(value string) rule.Action {
-	return rule.Action{Verb: formula.VerbPut, Value: value}
+	return rule.Action{Verb: sample.VerbPut, Value: value}
 }
 
 func claimed(a rule.Action) rule.Action {
@@ -76,19 +76,19 @@ func allowLast(a rule.Action) rule.Action {
 // availability turns an action into that of an availability rule, whose idle and read situations share a claim.
 func availability(name string, a rule.Action) rule.Action {
 	a.Claim, a.ClaimName = true, name
-	if a.Verb == formula.VerbRevert {
+	if a.Verb == sample.VerbRevert {
 		a.Claim = false
 	}
 	return a
 }
 
 var (
-	revert     = rule.Action{Verb: formula.VerbRevert}
-	moveAction = rule.Action{Verb: formula.VerbRedistribute}
-	script     = rule.Action{Verb: formula.VerbExec, Args: []string{"/opt/fix", "${QUEUE}"}}
-	event      = rule.Action{Verb: formula.VerbEvent, Value: "nobody reads ${QUEUE}"}
-	priority   = func(v string) rule.Action { return rule.Action{Verb: formula.VerbPriority, Value: v} }
-	rank       = func(v string) rule.Action { return rule.Action{Verb: formula.VerbRank, Value: v} }
+	revert     = rule.Action{Verb: sample.VerbRevert}
+	moveAction = rule.Action{Verb: sample.VerbRedistribute}
+	script     = rule.Action{Verb: sample.VerbExec, Args: []string{"/opt/fix", "${QUEUE}"}}
+	event      = rule.Action{Verb: sample.VerbEvent, Value: "nobody reads ${QUEUE}"}
+	priority   = func(v string) rule.Action { return rule.Action{Verb: sample.VerbPriority, Value: v} }
+	rank       = func(v string) rule.Action { return rule.Action{Verb: sample.VerbRank, Value: v} }
 	disableAll = []rule.Action{put(disabled), moveAction}
 )
 
@@ -126,11 +126,11 @@ func revertNow(t *testing.T, w *world, by string) {
 }
 
 // suspendIn returns the attribute for SUSPEND in one cluster.
-func suspendIn(cluster string) string { return formula.AttrSuspend + "(" + cluster + ")" }
+func suspendIn(cluster string) string { return sample.AttrSuspend + "(" + cluster + ")" }
 
 var (
-	channelItem = formula.ChannelItem("TO.QM2").String()
-	qmgrItem    = formula.QMgrItem("QM2").String()
+	channelItem = sample.ChannelItem("TO.QM2").String()
+	qmgrItem    = sample.QMgrItem("QM2").String()
 )
 
 // Adopt takes over recorded lowerings that the engine does not know yet, and returns them. Their rules

@@ -15,8 +15,8 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // diskDaemon is a world with files on disk, whose state file can be deleted between two runs.
@@ -51,7 +51,7 @@ func (l *diskDaemon) send(in rule.Intent) {
 // The state file is deleted while a value is lowered. The daemon rebuilds the lowering from the journal, lists it,
 // and restores it as it would have with the state.
 func TestLostState_LoweringsAreRebuiltFromTheJournal(t *testing.T) {
-	priority := rule.Action{Verb: formula.VerbPriority, Value: "0", UseQ: "any", Claim: true}
+	priority := rule.Action{Verb: sample.VerbPriority, Value: "0", UseQ: "any", Claim: true}
 	byPerson := func(t *testing.T, l *diskDaemon) { revertNow(t, l.world, "anna") }
 	type lostCase struct {
 		name, attr, found, low string
@@ -259,9 +259,9 @@ func TestLostState_NothingElseComesFromTheJournal(t *testing.T) {
 // yield the engine's lowerings.
 func TestLostState_ReplayMatchesTheEngine(t *testing.T) {
 	t.Parallel()
-	lever := func(v formula.Verb, value string, claim bool) rule.Action {
+	lever := func(v sample.Verb, value string, claim bool) rule.Action {
 		a := rule.Action{Verb: v, Value: value, AllowLast: true, Claim: claim}
-		if v == formula.VerbPriority {
+		if v == sample.VerbPriority {
 			a.UseQ = "any"
 		}
 		return a
@@ -269,10 +269,10 @@ func TestLostState_ReplayMatchesTheEngine(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		testseed.Check(struct{ testing.TB }{t}, func(rt *rapid.T) {
 			w := newWorld(rapidReporter{t, rt})
-			verbs := []formula.Verb{formula.VerbRank, formula.VerbPriority}
+			verbs := []sample.Verb{sample.VerbRank, sample.VerbPriority}
 			if rapid.Bool().Draw(rt, "channel") {
 				w.item = channelItem
-				verbs = append(verbs, formula.VerbWeight)
+				verbs = append(verbs, sample.VerbWeight)
 			}
 			for _, attr := range []string{attrRank, attrPriority, attrWeight} {
 				w.values[attr] = rapid.SampledFrom([]string{"0", "5"}).Draw(rt, "found") // equal values are the hardest to distinguish

@@ -9,8 +9,8 @@ import (
 	"github.com/situationd/situationd/actions/revise"
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Reasons in the journal for the effects of an edit.
@@ -23,7 +23,7 @@ const (
 // droppedAction is the journal line of an action that an edit has deleted.
 type droppedAction struct {
 	line journal.Entry
-	verb formula.Verb
+	verb sample.Verb
 }
 
 // stored returns the entry's intent and progress. They share their lists with the entry.
@@ -46,7 +46,7 @@ func (b *outbox) rewrite(en *entry, r *revise.Result, now time.Time) {
 			line.Attempt = en.nextAttempt(n.From)
 			en.dropped = append(en.dropped, droppedAction{line, n.Action.Verb})
 		}
-		if n.Action.Verb == formula.VerbRedistribute {
+		if n.Action.Verb == sample.VerbRedistribute {
 			en.move = moveHistory{}
 		}
 	}

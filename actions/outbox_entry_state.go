@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // entryState is the stage of an entry's life cycle. An entry is live until a newer intent, a person or
@@ -113,7 +113,7 @@ func (en *entry) markEndJournaled() {
 // interruptibleWork is a step that can be interrupted: a run that moves messages, or a wait for a slot.
 type interruptibleWork struct {
 	cancel     context.CancelFunc // nil if no such step is running
-	verb       formula.Verb
+	verb       sample.Verb
 	haltReason string // why it was interrupted although the entry is live
 }
 

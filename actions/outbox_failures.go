@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/util/walltime"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // lateFailureAlert is how long a failure is reported if its situation has cleared already. No edge would end it.
@@ -43,7 +43,7 @@ func (s *step) countFailure(e *executor, err error, interrupted bool) {
 	f.At = time.Now().UTC()
 	f.Attempts++
 	isUsedUp := limit > 0 && f.Attempts >= limit
-	mayBeHalfDone := interrupted && a.Verb == formula.VerbExec
+	mayBeHalfDone := interrupted && a.Verb == sample.VerbExec
 	f.Final = isUsedUp || mayBeHalfDone || !en.live()
 	if !f.Final {
 		return

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // customIntent creates and stores an intent of the rule S, a custom rule with the severity info.
@@ -70,11 +70,11 @@ func TestAttempts_LimitHoldsAcrossRestarts(t *testing.T) {
 
 func TestAttempts_ChannelStartsOnce(t *testing.T) {
 	withEngine(t, func(w *world) { w.item, w.setErrs = channelItem, 1 }, func(_ *testing.T, w *world) {
-		w.setByPerson(attrStatus, formula.Stopped)
-		w.tick(w.customIntent(open, rule.Action{Verb: formula.VerbStartChannel}))
+		w.setByPerson(attrStatus, sample.Stopped)
+		w.tick(w.customIntent(open, rule.Action{Verb: sample.VerbStartChannel}))
 		w.restartBoth()
 		w.runIntervals(70)
-		w.want(attrStatus, formula.Stopped)
+		w.want(attrStatus, sample.Stopped)
 		w.wantRunsAndAlerts(0, 1)
 	})
 }

@@ -20,8 +20,8 @@ import (
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // ruleKind is one way to write the rule for a queue without readers.
@@ -44,9 +44,9 @@ const (
 func (k ruleKind) item() string {
 	switch k {
 	case weightRevert, stopRevert:
-		return formula.ChannelItem("TO.QM2").String()
+		return sample.ChannelItem("TO.QM2").String()
 	case suspendRevert, suspendResume:
-		return formula.QMgrItem("QM2").String()
+		return sample.QMgrItem("QM2").String()
 	default:
 		return queueName
 	}
@@ -65,9 +65,9 @@ func (k ruleKind) values() (attr, idle, read string) {
 	case weightRevert:
 		return attrWeight, "1", "50"
 	case stopRevert:
-		return attrStatus, formula.Stopped, formula.Started
+		return attrStatus, sample.Stopped, sample.Started
 	case suspendRevert, suspendResume:
-		return suspendIn("C1"), formula.Yes, formula.No
+		return suspendIn("C1"), sample.Yes, sample.No
 	default:
 		return attrPut, disabled, enabled
 	}
@@ -83,7 +83,7 @@ type driver struct {
 	// allowLast sets allow_last on the lowering.
 	allowLast bool
 	// seen is the last good sample that the engine was given.
-	seen *formula.Observation
+	seen *sample.Observation
 	// person and everPerson are set once a person has changed the value. everPerson is also set if a change of the
 	// daemon may look like a person's. edgeSince is set if an edge followed the person's last change.
 	edgeSince, person, everPerson bool
@@ -105,13 +105,13 @@ func (d *driver) lowering() rule.Action {
 	case availabilityRank:
 		a = availability("Q", rank("0"))
 	case weightRevert:
-		a = claimed(rule.Action{Verb: formula.VerbWeight, Value: "1"})
+		a = claimed(rule.Action{Verb: sample.VerbWeight, Value: "1"})
 	case stopRevert:
-		a = claimed(rule.Action{Verb: formula.VerbStopChannel})
+		a = claimed(rule.Action{Verb: sample.VerbStopChannel})
 	case suspendRevert:
-		a = claimed(rule.Action{Verb: formula.VerbSuspend, Clusters: []string{"C1"}})
+		a = claimed(rule.Action{Verb: sample.VerbSuspend, Clusters: []string{"C1"}})
 	case suspendResume:
-		a = rule.Action{Verb: formula.VerbSuspend}
+		a = rule.Action{Verb: sample.VerbSuspend}
 	}
 	a.AllowLast = d.allowLast
 	return a
@@ -203,7 +203,7 @@ func (d *driver) edge(now string) []rule.Intent {
 	case availabilityRank:
 		raise = availability("Q", rank("9"))
 	case suspendResume:
-		raise = rule.Action{Verb: formula.VerbResume}
+		raise = rule.Action{Verb: sample.VerbResume}
 	}
 	return append(out, d.intent("Q.read", open, raise))
 }
@@ -246,7 +246,7 @@ func (d *driver) checkBudget(at time.Time, span time.Duration, most int) {
 	n := 1
 	for _, s := range d.sets {
 		v := s.values[0]
-		if at.Sub(s.at) < span && slices.Contains([]string{disabled, "0", "1", formula.Stopped, formula.Yes}, v.Value) {
+		if at.Sub(s.at) < span && slices.Contains([]string{disabled, "0", "1", sample.Stopped, sample.Yes}, v.Value) {
 			n++
 		}
 	}

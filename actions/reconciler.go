@@ -9,8 +9,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Records are the daemons' records in one sample of the queue manager.
@@ -43,7 +43,7 @@ type RecordProblem struct {
 // does not know, and a waiting daemon forgets its own lowerings.
 //
 // It returns the items whose lowerings it adopted, which were open when they were lowered.
-func (e *Engine) Reconcile(obs *formula.Observation, r *Records, role Role) (opened []rule.Key) {
+func (e *Engine) Reconcile(obs *sample.Observation, r *Records, role Role) (opened []rule.Key) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	k := &e.own.cache
@@ -110,7 +110,7 @@ func (k *recordCache) refresh(at time.Time, r *Records) (recorded []decide.Targe
 }
 
 // reconcile compares one record with the engine's state and with the item's values.
-func (e *reconciler) reconcile(t decide.Target, obs *formula.Observation, takeover bool) (opened []rule.Key) {
+func (e *reconciler) reconcile(t decide.Target, obs *sample.Observation, takeover bool) (opened []rule.Key) {
 	k := &e.own.cache
 	rec := k.records[t]
 	if rec.unknown { // damaged: rewrite it from the state, or else collectProblems reports it
@@ -165,7 +165,7 @@ func (e *reconciler) reconcile(t decide.Target, obs *formula.Observation, takeov
 
 // leftAllClusters reports whether a queue manager has left every cluster for which the record lists a
 // SUSPEND.
-func (r *record) leftAllClusters(row *formula.Row) bool {
+func (r *record) leftAllClusters(row *sample.Row) bool {
 	return !slices.ContainsFunc(r.lowered, func(o decide.Out) bool {
 		return decide.ClusterIn(o.Attr) == "" || len(row.Missing) > 0 || slices.Contains(row.Clusters, decide.ClusterIn(o.Attr))
 	})

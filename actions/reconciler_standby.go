@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Role describes whether this daemon or another one acts for the queue manager, as of one sample.
@@ -78,7 +78,7 @@ func (e *reconciler) yieldToActingDaemon() {
 // repeats nor loses an action. The lock is held.
 func (e *workers) skipIfOtherActs(en *entry, f *decide.Facts) *step {
 	role, a := &e.own.cache.role, en.action()
-	if !f.Sampled || en.intent.By != "" || en.progress.Attempt > 0 || a.Verb == formula.VerbEvent {
+	if !f.Sampled || en.intent.By != "" || en.progress.Attempt > 0 || a.Verb == sample.VerbEvent {
 		return nil
 	}
 	if len(decide.OperatorHolds(f)) > 0 { // the same holds delay the acting daemon
@@ -92,7 +92,7 @@ func (e *workers) skipIfOtherActs(en *entry, f *decide.Facts) *step {
 	otherHadTime := role.OtherAlive.After(due.Add(2 * en.intent.Interval))
 	skip := false
 	switch {
-	case a.Verb == formula.VerbRevert, a.Verb == formula.VerbRedistribute:
+	case a.Verb == sample.VerbRevert, a.Verb == sample.VerbRedistribute:
 		skip = e.otherDaemonActs() // after a takeover, restoreIfCauseGone and nextRepeatRun catch up
 	case !decide.AltersAttributes(a):
 		skip = otherHadTime

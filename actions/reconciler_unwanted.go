@@ -7,8 +7,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/revise"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // unwanted has the values of one item that its rule has set, and no longer sets.
@@ -79,7 +79,7 @@ func (e *reconciler) unclaimedValues(tg *target) (list []*decide.Out) {
 		if out == nil || e.own.claims.Get(tg.Target, attr) != nil {
 			continue
 		}
-		isByRule := !out.Program && out.Action != string(formula.VerbRevert) && out.Action != actionHandedOver
+		isByRule := !out.Program && out.Action != string(sample.VerbRevert) && out.Action != actionHandedOver
 		if isByRule && out.Record != decide.RecordMissing {
 			list = append(list, out)
 		}
@@ -183,7 +183,7 @@ func (e *reconciler) claimForRestore(tg *target, en *entry) {
 
 // replacementsOf returns the indexes of the rule's actions that take the place of unwanted values, one for each at
 // most. That is the action with another value for the attribute, or else a lowering that is not in force.
-func (e *reconciler) replacementsOf(tg *target, u *unwanted, row *formula.Row) (places []int) {
+func (e *reconciler) replacementsOf(tg *target, u *unwanted, row *sample.Row) (places []int) {
 	take := func(matches func(*rule.Action) bool) bool {
 		for i := range u.rule.Actions {
 			if !slices.Contains(places, i) && matches(&u.rule.Actions[i]) {

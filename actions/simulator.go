@@ -11,8 +11,8 @@ import (
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Simulator is an engine without a queue manager, for the tests of rules. It runs its steps in the
@@ -31,7 +31,7 @@ var _ situations.Actor = (*Simulator)(nil)
 
 // MoveSimulation returns the result that a run would have. The messages that it reports as moved count
 // as gone.
-type MoveSimulation func(row *formula.Row, o Order) Moved
+type MoveSimulation func(row *sample.Row, o Order) Moved
 
 // maxSimulatedSteps limits the steps per sample, so that two intents that undo each other cannot hang
 // a test.
@@ -54,7 +54,7 @@ func NewSimulator(qmgr string, grace time.Duration, move MoveSimulation) (*Simul
 }
 
 // Simulate processes a sample and its intents. It returns every action that is done, unnecessary or held.
-func (s *Simulator) Simulate(now time.Time, obs *formula.Observation, intents []rule.Intent, items situations.ActorItems) []situations.ActionOutcome {
+func (s *Simulator) Simulate(now time.Time, obs *sample.Observation, intents []rule.Intent, items situations.ActorItems) []situations.ActionOutcome {
 	s.now = now
 	s.out = nil
 	s.items = items

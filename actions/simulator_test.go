@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestSimulatorChangesNothingForAnObservingRule(t *testing.T) {
@@ -71,7 +71,7 @@ tests:
 	report, problems := situations.RunTests(yamlfile.File{Name: "t.yaml", Data: []byte(tests)}, situations.TestOptions{
 		Read: func(string) ([]byte, error) { return []byte(rules), nil },
 		Actor: func(qmgr string, grace time.Duration) situations.Actor {
-			s, err := NewSimulator(qmgr, grace, func(*formula.Row, Order) Moved { return Moved{Outcome: redistribute.Empty} })
+			s, err := NewSimulator(qmgr, grace, func(*sample.Row, Order) Moved { return Moved{Outcome: redistribute.Empty} })
 			must(t, err)
 			return s
 		},

@@ -10,8 +10,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // workers chooses the next step on each target and passes it to the executor. Each busy target has one
@@ -223,7 +223,7 @@ func (e *workers) nextAction(tg *target, en *entry, index int, now time.Time) *s
 	} else if s := e.skipIfOtherActs(en, f); s != nil {
 		return s
 	}
-	if a.Verb == formula.VerbRedistribute && (now.Before(en.move.due) || now.Before(en.moveNotBefore)) {
+	if a.Verb == sample.VerbRedistribute && (now.Before(en.move.due) || now.Before(en.moveNotBefore)) {
 		return nil
 	}
 	d := decide.Action(&en.intent, index, f)
@@ -306,7 +306,7 @@ type step struct {
 	index       int  // of the action in the intent
 	isRepeatRun bool // a finished redistribute runs again for new messages
 	decision    decide.Decision
-	row         formula.Row
+	row         sample.Row
 	journaled   bool      // the journal already has the result
 	endReason   string    // the reason why the intent is superseded
 	reason      string    // for the "started" line

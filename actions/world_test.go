@@ -13,8 +13,8 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/statedb"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // world is the engine's environment, in memory: a queue manager QM2 with one queue in cluster C1, a second
@@ -36,7 +36,7 @@ type world struct {
 	maxDepth int
 	uncom    int
 	gets     string // GET
-	others   []formula.Instance
+	others   []sample.Instance
 	known    bool
 	stale    bool // no full repository
 	missing  []string
@@ -132,14 +132,14 @@ const queueName = "DCQ1"
 
 // Short names of attributes and values.
 const (
-	attrPut      = formula.AttrPut
-	attrRank     = formula.AttrRank
-	attrPriority = formula.AttrPriority
-	attrWeight   = formula.AttrWeight
-	attrStatus   = formula.AttrStatus
+	attrPut      = sample.AttrPut
+	attrRank     = sample.AttrRank
+	attrPriority = sample.AttrPriority
+	attrWeight   = sample.AttrWeight
+	attrStatus   = sample.AttrStatus
 	attrUseQ     = decide.AttrUseQ
-	enabled      = formula.Enabled
-	disabled     = formula.Disabled
+	enabled      = sample.Enabled
+	disabled     = sample.Disabled
 	useAny       = decide.UseQAny
 )
 
@@ -151,9 +151,9 @@ func newWorld(t testing.TB) *world {
 		item: queueName,
 		values: map[string]string{
 			attrPut: enabled, attrRank: "0", attrPriority: "0", attrUseQ: "QMGR",
-			attrWeight: "50", attrStatus: formula.Started, suspendIn("C1"): formula.No,
+			attrWeight: "50", attrStatus: sample.Started, suspendIn("C1"): sample.No,
 		},
-		others: []formula.Instance{{
+		others: []sample.Instance{{
 			QMgr: "QM3", QMID: "QM3_C", Cluster: "C1", Put: true, Reachable: true, DefBind: "NOTFIXED",
 		}},
 		journal: &memJournal{}, store: newMemStore(), programs: &fakePrograms{}, items: &fakeItems{},
@@ -219,10 +219,10 @@ func (w *world) crash() {
 }
 
 // observation returns a sample of the world's present state.
-func (w *world) observation() *formula.Observation {
+func (w *world) observation() *sample.Observation {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	obs := &formula.Observation{
+	obs := &sample.Observation{
 		QMgr: localQueue.QMgr, QMID: w.qmid, At: time.Now(), Started: w.started, Connected: w.connect,
 		Complete: true, Repository: !w.stale,
 	}
@@ -230,34 +230,34 @@ func (w *world) observation() *formula.Observation {
 		obs.Err = errors.New("2059")
 		return obs
 	}
-	obs.Rows = []formula.Row{{Queue: "ANOTHER", Type: "QLOCAL", Env: formula.Attributes{QUEUE: "ANOTHER"}}}
+	obs.Rows = []sample.Row{{Queue: "ANOTHER", Type: "QLOCAL", Env: sample.Attributes{QUEUE: "ANOTHER"}}}
 	if !w.gone {
 		obs.Rows = append(obs.Rows, w.row())
 	}
 	if w.item != queueName {
-		system := formula.Row{Queue: formula.ChannelItem("A").String(), Env: formula.ChannelAttributes{CHANNEL: "A", STATUS: "INACTIVE"}}
+		system := sample.Row{Queue: sample.ChannelItem("A").String(), Env: sample.ChannelAttributes{CHANNEL: "A", STATUS: "INACTIVE"}}
 		obs.Others = append(obs.Others, system, w.itemRow())
 	}
 	return obs
 }
 
 // itemRow returns the row of the item that the rules act on.
-func (w *world) itemRow() formula.Row {
-	item := formula.ParseItem(w.item)
-	if item.Group == formula.GroupQueue {
+func (w *world) itemRow() sample.Row {
+	item := sample.ParseItem(w.item)
+	if item.Group == sample.GroupQueue {
 		return w.row()
 	}
-	r := formula.Row{Queue: w.item, Clusters: []string{"C1"}}
-	if item.Group == formula.GroupQMgr {
-		env := formula.QMgrAttributes{QMGR: item.Name, CLUSTER: "C1", SUSPEND: w.values[suspendIn("C1")]}
-		if env.SUSPEND == formula.Yes {
+	r := sample.Row{Queue: w.item, Clusters: []string{"C1"}}
+	if item.Group == sample.GroupQMgr {
+		env := sample.QMgrAttributes{QMGR: item.Name, CLUSTER: "C1", SUSPEND: w.values[suspendIn("C1")]}
+		if env.SUSPEND == sample.Yes {
 			r.Suspended = []string{"C1"}
 		}
 		r.Env = env
 		return r
 	}
-	env := formula.ChannelAttributes{CHANNEL: item.Name, QMGR: localQueue.QMgr, CLUSTER: "C1", CHLTYPE: "CLUSRCVR", STATUS: "RUNNING"}
-	if w.values[attrStatus] == formula.Stopped {
+	env := sample.ChannelAttributes{CHANNEL: item.Name, QMGR: localQueue.QMgr, CLUSTER: "C1", CHLTYPE: "CLUSRCVR", STATUS: "RUNNING"}
+	if w.values[attrStatus] == sample.Stopped {
 		env.STATUS = "STOPPED"
 	}
 	fmt.Sscan(w.values[attrWeight], &env.CLWLWGHT)
@@ -267,8 +267,8 @@ func (w *world) itemRow() formula.Row {
 	return r
 }
 
-func (w *world) row() formula.Row {
-	env := formula.Attributes{
+func (w *world) row() sample.Row {
+	env := sample.Attributes{
 		QUEUE: queueName, QMGR: localQueue.QMgr, CLUSTER: "C1", TYPE: w.typ, IPPROCS: w.readers, CURDEPTH: w.depth, MAXDEPTH: w.maxDepth, UNCOM: w.uncom,
 		PUT: w.values[attrPut], GET: w.gets, CLWLUSEQ: w.values[attrUseQ], TRIGGER: "NO",
 	}
@@ -277,7 +277,7 @@ func (w *world) row() formula.Row {
 	}
 	fmt.Sscan(w.values[attrRank], &env.CLWLRANK)
 	fmt.Sscan(w.values[attrPriority], &env.CLWLPRTY)
-	r := formula.Row{
+	r := sample.Row{
 		Queue: queueName, Base: queueName, Type: w.typ, Clusters: []string{"C1"}, Env: env, Missing: w.missing,
 		InstancesKnown: w.known, Dynamic: w.dynamic, Created: w.created,
 	}
@@ -285,7 +285,7 @@ func (w *world) row() formula.Row {
 		r.Base = "DCQ1.BASE"
 	}
 	if w.known {
-		r.Instances = append([]formula.Instance{{
+		r.Instances = append([]sample.Instance{{
 			QMgr: localQueue.QMgr, QMID: w.qmid, Cluster: "C1", Local: true, Reachable: true,
 			Put: env.PUT == enabled, ClwlRank: env.CLWLRANK, ClwlPrty: env.CLWLPRTY,
 		}}, w.others...)

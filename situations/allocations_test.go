@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Each sample and each scrape repeats this work for every queue, so its garbage sets the daemon's peak memory.
@@ -14,7 +14,7 @@ func TestAllocations_ForEachIdleQueue(t *testing.T) {
 	rules := ruleText([]string{"CURDEPTH > 99 and LGETAGE > 600"})
 	at := time.Unix(1000, 0)
 	r := Runner{evaluator: newEvaluator("QM1", mustLoad(t, rules), at)}
-	obs := &formula.Observation{QMgr: "QM1", At: at, Complete: true, Rows: benchRows(queues)}
+	obs := &sample.Observation{QMgr: "QM1", At: at, Complete: true, Rows: benchRows(queues)}
 	for i := range obs.Rows {
 		obs.Rows[i].Missing = []string{"LGETAGE", "LPUTAGE"}
 	}

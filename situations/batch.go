@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // batch is the result of a tick or reload. It is stored first and applied afterwards.
@@ -59,7 +59,7 @@ func (b *batch) drop(k rule.Key, st *State, now time.Time, reason string) {
 	}
 	intent := rule.Intent{
 		ID: intentID(k, st.Epoch, st.Sequence+1), Key: k, Edge: rule.EdgeClear, At: now,
-		Row: formula.Row{Queue: k.Queue}, Reason: reason,
+		Row: sample.Row{Queue: k.Queue}, Reason: reason,
 	}
 	claim := rule.Key{Situation: st.Claim, QMgr: k.QMgr, Queue: k.Queue}
 	switch {
@@ -70,7 +70,7 @@ func (b *batch) drop(k rule.Key, st *State, now time.Time, reason string) {
 			b.revertedClaims = map[rule.Key]bool{}
 		}
 		b.revertedClaims[claim] = true
-		intent.Actions = []rule.Action{{Verb: formula.VerbRevert, ClaimName: st.Claim}}
+		intent.Actions = []rule.Action{{Verb: sample.VerbRevert, ClaimName: st.Claim}}
 	case !st.Acted:
 		return
 	}
@@ -84,7 +84,7 @@ func intentID(k rule.Key, epoch int64, sequence int) string {
 }
 
 // addToBatch adds an item's new state, its decision and its intent to the batch.
-func (t *tickRun) addToBatch(it *item, before, after State, result stepResult, row *formula.Row) {
+func (t *tickRun) addToBatch(it *item, before, after State, result stepResult, row *sample.Row) {
 	stored := it.state != nil
 	if before == after && stored && !result.removed {
 		return
@@ -135,7 +135,7 @@ func (t *tickRun) addToBatch(it *item, before, after State, result stepResult, r
 }
 
 // recordSuppressed records an edge that a maintenance window suppresses, once.
-func (t *tickRun) recordSuppressed(it *item, st *State, edge rule.Edge, row *formula.Row) {
+func (t *tickRun) recordSuppressed(it *item, st *State, edge rule.Edge, row *sample.Row) {
 	if edge == it.suppressedEdge() {
 		return
 	}
@@ -154,7 +154,7 @@ func (t *tickRun) recordSuppressed(it *item, st *State, edge rule.Edge, row *for
 }
 
 // buildIntent builds the intent for an edge. It returns false if there is none.
-func (t *tickRun) buildIntent(k rule.Key, s *liveSituation, st *State, edge rule.Edge, row *formula.Row) (rule.Intent, bool) {
+func (t *tickRun) buildIntent(k rule.Key, s *liveSituation, st *State, edge rule.Edge, row *sample.Row) (rule.Intent, bool) {
 	actions := s.actionsAt(st.outage.Stage)
 	switch edge {
 	case "":
@@ -182,14 +182,14 @@ func (t *tickRun) buildIntent(k rule.Key, s *liveSituation, st *State, edge rule
 }
 
 // applyNeverRedistribute disables the redistribute actions if any rule sets redistribute: never for the queue.
-func (ev *evaluator) applyNeverRedistribute(actions []rule.Action, row *formula.Row) []rule.Action {
-	moves := func(a rule.Action) bool { return a.Verb == formula.VerbRedistribute && !a.Never }
+func (ev *evaluator) applyNeverRedistribute(actions []rule.Action, row *sample.Row) []rule.Action {
+	moves := func(a rule.Action) bool { return a.Verb == sample.VerbRedistribute && !a.Never }
 	if !slices.ContainsFunc(actions, moves) || !ev.rules.NeverRedistribute(ev.qmgr, row) {
 		return actions
 	}
 	out := slices.Clone(actions)
 	for i := range out {
-		out[i].Never = out[i].Never || out[i].Verb == formula.VerbRedistribute
+		out[i].Never = out[i].Never || out[i].Verb == sample.VerbRedistribute
 	}
 	return out
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // blankAges tracks the times that MQ leaves blank from its start until the first get, put or message.
@@ -18,11 +19,11 @@ type blankAges struct {
 const longAgo = 50 * 365 * 24 * time.Hour
 
 // trackBlankAges records the blank times of a row, and reports whether the item counts any.
-func (it *item) trackBlankAges(row *formula.Row, at, qmgrStarted time.Time) bool {
+func (it *item) trackBlankAges(row *sample.Row, at, qmgrStarted time.Time) bool {
 	if !it.situation.countsBlankAges {
 		return false
 	}
-	names := formula.BlankAges(row)
+	names := sample.BlankAges(row)
 	h := it.ensureHistory()
 	if len(names) == 0 {
 		h.blank = nil
@@ -46,7 +47,7 @@ func (it *item) trackBlankAges(row *formula.Row, at, qmgrStarted time.Time) bool
 }
 
 // withBlankAges returns the row as the item's formulas see it. row may be nil.
-func (it *item) withBlankAges(row *formula.Row) *formula.Row {
+func (it *item) withBlankAges(row *sample.Row) *sample.Row {
 	if row == nil || it.history == nil || it.history.blank == nil {
 		return row
 	}
@@ -55,8 +56,8 @@ func (it *item) withBlankAges(row *formula.Row) *formula.Row {
 
 // fill returns a copy of the row in which each blank time has its age, plus extra. QTIME averages the messages
 // that were got, so it stays 0 until the first get.
-func (b *blankAges) fill(row *formula.Row, extra time.Duration) *formula.Row {
-	return formula.WithAges(row, func(name string) (time.Duration, bool) {
+func (b *blankAges) fill(row *sample.Row, extra time.Duration) *sample.Row {
+	return sample.WithAges(row, func(name string) (time.Duration, bool) {
 		since, found := b.since[name]
 		if name == "QTIME" {
 			return extra, found
@@ -67,8 +68,8 @@ func (b *blankAges) fill(row *formula.Row, extra time.Duration) *formula.Row {
 
 // evaluateWithBlankAges is evaluateItem for a row with blank times. Their ages begin again at each restart, which
 // is no sign of a get or put. So an open item clears only if it would also clear with very high ages.
-func (t *tickRun) evaluateWithBlankAges(it *item, row *formula.Row, refs []formula.Verdict) {
-	used := t.usedAttrs[formula.GroupIndex(it.slot.name.Group)]
+func (t *tickRun) evaluateWithBlankAges(it *item, row *sample.Row, refs []formula.Verdict) {
+	used := t.usedAttrs[sample.GroupIndex(it.slot.name.Group)]
 	defer t.eval.Load(row, used) // for the other items of this row
 	filled := it.withBlankAges(row)
 	t.eval.Load(filled, used)

@@ -15,12 +15,13 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // evaluatorBench is an evaluator with an in-memory store, for tests that check the stored state and the intents.
 type evaluatorBench struct {
 	t         testing.TB
-	group     formula.Group
+	group     sample.Group
 	rules     *rule.Set
 	evaluator *evaluator
 	store     map[rule.Key][]byte
@@ -32,7 +33,7 @@ type evaluatorBench struct {
 var benchStart = time.Unix(2_000_000_000, 0).UTC()
 
 func newEvaluatorBench(t testing.TB, rules string) *evaluatorBench {
-	b := &evaluatorBench{t: t, group: formula.GroupQueue, rules: mustLoad(t, rules), store: map[rule.Key][]byte{}, at: benchStart}
+	b := &evaluatorBench{t: t, group: sample.GroupQueue, rules: mustLoad(t, rules), store: map[rule.Key][]byte{}, at: benchStart}
 	if len(b.rules.Situations) > 0 {
 		b.group = rule.WatchedGroup(&b.rules.Situations[0].Watch)
 	}
@@ -52,10 +53,10 @@ func (b *evaluatorBench) restart() {
 }
 
 // queueRow returns the row of a queue with the given number of readers; -1 leaves the count unknown.
-func queueRow(name string, readers int) formula.Row {
-	r := formula.Row{
+func queueRow(name string, readers int) sample.Row {
+	r := sample.Row{
 		Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
-		Env: formula.Attributes{QUEUE: name, QMGR: "QM2", CLUSTER: "C1", IPPROCS: readers, CURDEPTH: 7, PUT: "ENABLED"},
+		Env: sample.Attributes{QUEUE: name, QMGR: "QM2", CLUSTER: "C1", IPPROCS: readers, CURDEPTH: 7, PUT: "ENABLED"},
 	}
 	if readers < 0 {
 		r.Missing = []string{"IPPROCS"}
@@ -63,20 +64,20 @@ func queueRow(name string, readers int) formula.Row {
 	return r
 }
 
-func completeSample(at time.Time, rows ...formula.Row) *formula.Observation {
-	return &formula.Observation{QMgr: "QM2", QMID: "QM2", At: at, Complete: true, Repository: true, Rows: rows}
+func completeSample(at time.Time, rows ...sample.Row) *sample.Observation {
+	return &sample.Observation{QMgr: "QM2", QMID: "QM2", At: at, Complete: true, Repository: true, Rows: rows}
 }
 
 // observation returns the sample for a letter: T (no reader, so the formula is true), F (one reader),
 // U (the sample failed) or G (the queue is gone).
-func (b *evaluatorBench) observation(letter rune) *formula.Observation {
+func (b *evaluatorBench) observation(letter rune) *sample.Observation {
 	other := queueRow("OTHER.A", 1)
 	third := queueRow("OTHER.B", 1)
 	switch letter {
 	case 'U':
-		return &formula.Observation{QMgr: "QM2", At: b.at, Err: errors.New("no answer")}
+		return &sample.Observation{QMgr: "QM2", At: b.at, Err: errors.New("no answer")}
 	}
-	if b.group != formula.GroupQueue {
+	if b.group != sample.GroupQueue {
 		obs := completeSample(b.at, other, third)
 		obs.Others = otherRows(b.group, letter)
 		return obs
@@ -92,55 +93,55 @@ func (b *evaluatorBench) observation(letter rune) *formula.Observation {
 
 // otherRows returns the channel or queue manager rows for a letter: T (the formula is true), F (it is false)
 // or G (the item is gone). A queue manager that is gone cannot be sampled, so G returns no rows for that group.
-func otherRows(g formula.Group, letter rune) []formula.Row {
-	if g == formula.GroupQMgr {
+func otherRows(g sample.Group, letter rune) []sample.Row {
+	if g == sample.GroupQMgr {
 		if letter == 'G' {
 			return nil
 		}
-		env := formula.QMgrAttributes{QMGR: "QM2", CLUSTER: "C1", CHINIT: map[rune]string{'T': "STOPPED", 'F': "RUNNING"}[letter], SUSPEND: formula.No}
-		return []formula.Row{{Queue: formula.QMgrItem("QM2").String(), Clusters: []string{"C1"}, Env: env}}
+		env := sample.QMgrAttributes{QMGR: "QM2", CLUSTER: "C1", CHINIT: map[rune]string{'T': "STOPPED", 'F': "RUNNING"}[letter], SUSPEND: sample.No}
+		return []sample.Row{{Queue: sample.QMgrItem("QM2").String(), Clusters: []string{"C1"}, Env: env}}
 	}
-	var rows []formula.Row
+	var rows []sample.Row
 	for _, name := range []string{"OTHER.A", "OTHER.B", "TO.QM1"} {
-		env := formula.ChannelAttributes{CHANNEL: name, QMGR: "QM2", CLUSTER: "C1", CHLTYPE: "CLUSRCVR", STATUS: "RUNNING", CLWLWGHT: 50}
+		env := sample.ChannelAttributes{CHANNEL: name, QMGR: "QM2", CLUSTER: "C1", CHLTYPE: "CLUSRCVR", STATUS: "RUNNING", CLWLWGHT: 50}
 		if name == "TO.QM1" && letter == 'G' {
 			continue
 		}
 		if name == "TO.QM1" && letter == 'T' {
 			env.STATUS = "RETRYING"
 		}
-		rows = append(rows, formula.Row{Queue: formula.Item{Group: g, Name: name}.String(), Clusters: []string{"C1"}, Env: env})
+		rows = append(rows, sample.Row{Queue: sample.Item{Group: g, Name: name}.String(), Clusters: []string{"C1"}, Env: env})
 	}
 	return rows
 }
 
 // inGroup calls groupRule with a random group.
 func inGroup(rt *rapid.T, rules string) (string, string) {
-	return groupRule(rapid.SampledFrom(formula.Groups()).Draw(rt, "group"), rules)
+	return groupRule(rapid.SampledFrom(sample.Groups()).Draw(rt, "group"), rules)
 }
 
 // groupRule rewrites rules about the queue DCQ1 to watch an item of group g. It returns the rules and the
 // item's name.
-func groupRule(g formula.Group, rules string) (string, string) {
+func groupRule(g sample.Group, rules string) (string, string) {
 	name, watch := "DCQ1", ""
 	var pairs []string
 	switch g {
-	case formula.GroupChannel:
+	case sample.GroupChannel:
 		name, watch = "TO.QM1", "channel: TO.QM1"
 		pairs = []string{"IPPROCS == 0", `STATUS == "RETRYING"`, "IPPROCS > 0", `STATUS != "RETRYING"`,
 			"put: DISABLED", "weight: 1", "put: ENABLED", "weight: 50"}
-	case formula.GroupQMgr:
+	case sample.GroupQMgr:
 		name, watch = "QM2", "qmgr: QM2"
 		pairs = []string{"IPPROCS == 0", `CHINIT != "RUNNING"`, "IPPROCS > 0", `CHINIT == "RUNNING"`,
 			"put: DISABLED", "suspend: C1", "put: ENABLED", "resume: C1"}
-	case formula.GroupQueue:
+	case sample.GroupQueue:
 		return rules, name
 	}
-	return strings.NewReplacer(append(pairs, "queue: DCQ1", watch)...).Replace(rules), formula.Item{Group: g, Name: name}.String()
+	return strings.NewReplacer(append(pairs, "queue: DCQ1", watch)...).Replace(rules), sample.Item{Group: g, Name: name}.String()
 }
 
 // evaluate runs a tick in which every situation is due, and returns the batch without storing or applying it.
-func (b *evaluatorBench) evaluate(obs *formula.Observation) batch {
+func (b *evaluatorBench) evaluate(obs *sample.Observation) batch {
 	for _, s := range b.evaluator.live {
 		s.due = true
 	}
@@ -261,7 +262,7 @@ func TestProperty_EditedNumbers_DoNotAct(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
 	testseed.Check(t, func(rt *rapid.T) {
-		g := rapid.SampledFrom(formula.Groups()).Draw(rt, "group")
+		g := rapid.SampledFrom(sample.Groups()).Draw(rt, "group")
 		first, _ := groupRule(g, fmt.Sprintf(idleRule, 1, 1))
 		b := newEvaluatorBench(t, first)
 		last := 'F'
@@ -298,7 +299,7 @@ func TestEvaluator_RemovedRule_RevertsOnce(t *testing.T) {
 		t.Fatalf("edges %s, want %s", got, want)
 	}
 	last := b.sent[len(b.sent)-1]
-	if len(last.Actions) != 1 || last.Actions[0].Verb != formula.VerbRevert || last.Reason == "" || last.Row.Env != nil {
+	if len(last.Actions) != 1 || last.Actions[0].Verb != sample.VerbRevert || last.Reason == "" || last.Row.Env != nil {
 		t.Errorf("the removal's intent is %+v", last)
 	}
 	if len(b.store) != 0 {
@@ -421,7 +422,7 @@ func TestEvaluator_AvailabilityRemoved_RevertsOnce(t *testing.T) {
 	b.rules = mustLoad(t, "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations: []\n")
 	b.evaluator.reload(b.rules, b.at)
 	b.tick('T')
-	if len(b.sent) != n+1 || b.sent[n].Actions[0].ClaimName != "DCQ1" || b.sent[n].Actions[0].Verb != formula.VerbRevert {
+	if len(b.sent) != n+1 || b.sent[n].Actions[0].ClaimName != "DCQ1" || b.sent[n].Actions[0].Verb != sample.VerbRevert {
 		t.Errorf("the removal gave %+v after %s", b.sent[n:], b.edges())
 	}
 }
@@ -461,11 +462,11 @@ situations:
 func TestEvaluator_ManyMissing_AreUnknownUntilConfirmed(t *testing.T) {
 	t.Parallel()
 	b := newEvaluatorBench(t, "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations:\n  - name: idle\n    watch: {queue: 'Q*'}\n    formula: IPPROCS == 0\n    actions: [{put: DISABLED}]\n    on_clear: revert\n")
-	all := func() *formula.Observation {
+	all := func() *sample.Observation {
 		return completeSample(b.at, queueRow("Q1", 0), queueRow("Q2", 0), queueRow("Q3", 0))
 	}
-	one := func() *formula.Observation { return completeSample(b.at, queueRow("Q3", 0)) }
-	feed := func(o *formula.Observation) {
+	one := func() *sample.Observation { return completeSample(b.at, queueRow("Q3", 0)) }
+	feed := func(o *sample.Observation) {
 		b.n++
 		b.at = benchStart.Add(time.Duration(b.n) * 5 * time.Minute)
 		o.At = b.at
@@ -494,13 +495,13 @@ func TestEvaluator_ManyMissing_AreUnknownUntilConfirmed(t *testing.T) {
 		t.Errorf("gone for two samples: %s, want none", got)
 	}
 	for range 3 {
-		feed(&formula.Observation{})
+		feed(&sample.Observation{})
 		if got := verdict("Q3"); got != "unknown" {
 			t.Errorf("an incomplete, empty reply: %s, want unknown", got)
 		}
 	}
 	for _, want := range []string{"unknown", "gone", "none"} {
-		feed(&formula.Observation{Complete: true})
+		feed(&sample.Observation{Complete: true})
 		if got := verdict("Q3"); got != want {
 			t.Errorf("the last queue is deleted: %s, want %s", got, want)
 		}
@@ -516,29 +517,29 @@ func TestEvaluator_Verdicts(t *testing.T) {
 	rules := "version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations:\n  - name: idle\n    watch: {queue: 'Q*'}\n    formula: IPPROCS == 0\n    severity: minor\n"
 	cases := []struct {
 		name string
-		obs  func(at time.Time) *formula.Observation
+		obs  func(at time.Time) *sample.Observation
 		want string
 	}{
-		{"true", func(at time.Time) *formula.Observation { return completeSample(at, queueRow("Q1", 0)) }, "true"},
-		{"false", func(at time.Time) *formula.Observation { return completeSample(at, queueRow("Q1", 2)) }, "false"},
-		{"a missing attribute", func(at time.Time) *formula.Observation { return completeSample(at, queueRow("Q1", -1)) }, "unknown"},
-		{"two rows", func(at time.Time) *formula.Observation {
+		{"true", func(at time.Time) *sample.Observation { return completeSample(at, queueRow("Q1", 0)) }, "true"},
+		{"false", func(at time.Time) *sample.Observation { return completeSample(at, queueRow("Q1", 2)) }, "false"},
+		{"a missing attribute", func(at time.Time) *sample.Observation { return completeSample(at, queueRow("Q1", -1)) }, "unknown"},
+		{"two rows", func(at time.Time) *sample.Observation {
 			return completeSample(at, queueRow("Q1", 0), queueRow("Q1", 0))
 		}, "unknown"},
-		{"no row in a partial reply", func(at time.Time) *formula.Observation {
+		{"no row in a partial reply", func(at time.Time) *sample.Observation {
 			o := completeSample(at, queueRow("Q2", 0))
 			o.Complete = false
 			return o
 		}, "unknown"},
-		{"no row in a complete reply", func(at time.Time) *formula.Observation { return completeSample(at, queueRow("Q2", 0)) }, "gone"},
-		{"an error", func(at time.Time) *formula.Observation { return &formula.Observation{At: at, Err: errors.New("x")} }, "unknown"},
-		{"an old sample", func(at time.Time) *formula.Observation {
+		{"no row in a complete reply", func(at time.Time) *sample.Observation { return completeSample(at, queueRow("Q2", 0)) }, "gone"},
+		{"an error", func(at time.Time) *sample.Observation { return &sample.Observation{At: at, Err: errors.New("x")} }, "unknown"},
+		{"an old sample", func(at time.Time) *sample.Observation {
 			return completeSample(at.Add(-11*time.Minute), queueRow("Q1", 0))
 		}, "unknown"},
-		{"rows out of order", func(at time.Time) *formula.Observation {
+		{"rows out of order", func(at time.Time) *sample.Observation {
 			return completeSample(at, queueRow("Q2", 0), queueRow("Q1", 0))
 		}, "true"},
-		{"an environment of another type", func(at time.Time) *formula.Observation {
+		{"an environment of another type", func(at time.Time) *sample.Observation {
 			r := queueRow("Q1", 0)
 			r.Env = map[string]any{"IPPROCS": 0}
 			return completeSample(at, r)
@@ -566,7 +567,7 @@ func TestEvaluator_FirstItem_OneEventAtATime(t *testing.T) {
 	feed := func(readers ...int) {
 		b.n++
 		b.at = benchStart.Add(time.Duration(b.n) * 5 * time.Minute)
-		var rows []formula.Row
+		var rows []sample.Row
 		for i, n := range readers {
 			rows = append(rows, queueRow(fmt.Sprintf("Q%d", i+1), n))
 		}
@@ -687,20 +688,20 @@ func TestRunner_Redo_OnlyForAvailability(t *testing.T) {
 // that was not sampled at all are unknown.
 func TestEvaluator_GoneByGroup(t *testing.T) {
 	t.Parallel()
-	for _, g := range formula.Groups() {
+	for _, g := range sample.Groups() {
 		rules, name := groupRule(g, strings.Replace(idleRule, "%d samples", "1 sample", 2))
 		b := newEvaluatorBench(t, rules)
 		for _, letter := range "TTGG" {
 			b.tick(letter)
 		}
 		it := b.evaluator.findItem(rule.Key{Situation: "idle", QMgr: "QM2", Queue: name})
-		if gone := it == nil; gone == (g == formula.GroupQMgr) {
+		if gone := it == nil; gone == (g == sample.GroupQMgr) {
 			t.Errorf("%s: gone is %v", name, gone)
 		}
-		if g == formula.GroupQMgr && it.verdict != formula.Unknown {
+		if g == sample.GroupQMgr && it.verdict != formula.Unknown {
 			t.Errorf("%s is %s", name, it.verdict)
 		}
-		if g != formula.GroupChannel {
+		if g != sample.GroupChannel {
 			continue
 		}
 		b = newEvaluatorBench(t, rules)

@@ -8,9 +8,9 @@ import (
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const exampleRules = `
@@ -48,10 +48,10 @@ func Example() {
 // twoQueues is a Source. A real one asks the queue manager.
 type twoQueues struct{}
 
-func (twoQueues) Sample(context.Context) (*formula.Observation, error) {
-	return &formula.Observation{QMgr: "QM2", At: time.Now(), Complete: true, Rows: []formula.Row{
-		{Queue: "APP.INVOICES", Type: "QLOCAL", Env: formula.Attributes{IPPROCS: 1, CURDEPTH: 3}},
-		{Queue: "APP.ORDERS", Type: "QLOCAL", Env: formula.Attributes{IPPROCS: 0, CURDEPTH: 50}},
+func (twoQueues) Sample(context.Context) (*sample.Observation, error) {
+	return &sample.Observation{QMgr: "QM2", At: time.Now(), Complete: true, Rows: []sample.Row{
+		{Queue: "APP.INVOICES", Type: "QLOCAL", Env: sample.Attributes{IPPROCS: 1, CURDEPTH: 3}},
+		{Queue: "APP.ORDERS", Type: "QLOCAL", Env: sample.Attributes{IPPROCS: 0, CURDEPTH: 50}},
 	}}, nil
 }
 
@@ -65,10 +65,10 @@ func (p printer) Dispatch(_ context.Context, intents []rule.Intent) {
 	}
 }
 
-func (printer) Rename(_, _ rule.Key)         {}
-func (printer) UseRules(*rule.Set)           {}
-func (printer) Suppress([]rule.Intent)       {}
-func (printer) Observe(*formula.Observation) {}
+func (printer) Rename(_, _ rule.Key)        {}
+func (printer) UseRules(*rule.Set)          {}
+func (printer) Suppress([]rule.Intent)      {}
+func (printer) Observe(*sample.Observation) {}
 
 // noStore is a StateStore that stores nothing. statedb.Open returns one that survives a restart.
 type noStore struct{}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // depthVerdicts evaluates a formula over a series of CURDEPTH values, and returns T, F or U (unknown) for each.
@@ -20,11 +21,11 @@ func depthVerdicts(t *testing.T, source string, interval time.Duration, series s
 	for value := range strings.FieldsSeq(series) {
 		extra := strings.TrimSuffix(value, "!") // a sample that was not due
 		ev.live[0].due, ev.live[0].extra = extra == value, extra != value
-		obs := &formula.Observation{QMgr: "QM1", At: at, Complete: true, Repository: true}
-		env := formula.Attributes{QUEUE: "Q"}
+		obs := &sample.Observation{QMgr: "QM1", At: at, Complete: true, Repository: true}
+		env := sample.Attributes{QUEUE: "Q"}
 		if _, err := fmt.Sscan(extra, &env.CURDEPTH); err == nil {
 			env.GETS = env.CURDEPTH
-			obs.Rows = []formula.Row{{Queue: "Q", Base: "Q", Env: env}}
+			obs.Rows = []sample.Row{{Queue: "Q", Base: "Q", Env: env}}
 		} else {
 			obs.Err = fmt.Errorf("no answer")
 		}
@@ -80,7 +81,7 @@ func TestHistoryFunctions_Explained(t *testing.T) {
 	at := time.Unix(1000, 0)
 	for _, depth := range []int{4, 9} {
 		ev.live[0].due = true
-		out := ev.tick(&formula.Observation{QMgr: "QM1", At: at, Complete: true, Rows: []formula.Row{{Queue: "Q", Env: formula.Attributes{QUEUE: "Q", CURDEPTH: depth}}}}, at)
+		out := ev.tick(&sample.Observation{QMgr: "QM1", At: at, Complete: true, Rows: []sample.Row{{Queue: "Q", Env: sample.Attributes{QUEUE: "Q", CURDEPTH: depth}}}}, at)
 		ev.apply(&out)
 		at = at.Add(time.Minute)
 	}
@@ -97,7 +98,7 @@ func TestHistoryFunctions_Explained(t *testing.T) {
 func TestTick_HistoryFunctions_AllocateNothing(t *testing.T) {
 	ev := newEvaluator("QM1", mustLoad(t, ruleText([]string{"CHANGE(CURDEPTH) > 10", `MAX(CURDEPTH, "1h") > 1000 or PCTCHANGE(CURDEPTH) > 90`})), time.Unix(0, 0))
 	at := time.Unix(1000, 0)
-	obs := &formula.Observation{QMgr: "QM1", Complete: true, Repository: true, Rows: benchRows(200)}
+	obs := &sample.Observation{QMgr: "QM1", Complete: true, Repository: true, Rows: benchRows(200)}
 	tick := func() {
 		at = at.Add(5 * time.Minute)
 		for _, s := range ev.live {

@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // The longest texts of a rule that views and alerts show, in characters. Rule files may have longer ones.
@@ -27,7 +28,7 @@ func plainLine(text string, most int) string {
 }
 
 // summary returns the rule's summary for an item that has a state, or "". row is nil without a sample of it.
-func (it *item) summary(row *formula.Row) string {
+func (it *item) summary(row *sample.Row) string {
 	switch {
 	case it.situation.Alert == nil:
 		return ""
@@ -38,12 +39,12 @@ func (it *item) summary(row *formula.Row) string {
 }
 
 // defaultSummary is the summary of an open item whose rule has none.
-func (it *item) defaultSummary(k rule.Key, row *formula.Row) string {
+func (it *item) defaultSummary(k rule.Key, row *sample.Row) string {
 	return plainLine(k.Situation+" is open for "+placeOf(k)+": "+it.describeCondition(row), MaxSummaryLength)
 }
 
 // chatText is the summary of an edge for a chat service.
-func (it *item) chatText(k rule.Key, edge rule.Edge, row *formula.Row) string {
+func (it *item) chatText(k rule.Key, edge rule.Edge, row *sample.Row) string {
 	own, place := "", formula.ChatValue(placeOf(k))
 	if alert := it.situation.Alert; alert != nil {
 		own = plainLine(formula.ExpandChat(alert.Summary, row), MaxSummaryLength)
@@ -55,18 +56,18 @@ func (it *item) chatText(k rule.Key, edge rule.Edge, row *formula.Row) string {
 }
 
 func placeOf(k rule.Key) string {
-	if name := k.Item(); name.Group != formula.GroupQMgr {
+	if name := k.Item(); name.Group != sample.GroupQMgr {
 		return name.Name + " on " + k.QMgr
 	}
 	return k.QMgr
 }
 
 // describeCondition stands in for a summary. It returns the formula with its values.
-func (it *item) describeCondition(row *formula.Row) string {
+func (it *item) describeCondition(row *sample.Row) string {
 	return it.describeConditionWith(row, func(value string) string { return value })
 }
 
-func (it *item) describeConditionWith(row *formula.Row, escape func(value string) string) string {
+func (it *item) describeConditionWith(row *sample.Row, escape func(value string) string) string {
 	s := it.situation
 	switch {
 	case (row == nil || row.Absent) && it.verdict != formula.Unknown:
@@ -104,7 +105,7 @@ func describeValue(value any) string {
 }
 
 // RunbookOf returns the address of a rule's runbook for an item, or "". row may be nil.
-func RunbookOf(s *rule.Situation, k rule.Key, row *formula.Row) string {
+func RunbookOf(s *rule.Situation, k rule.Key, row *sample.Row) string {
 	if s == nil || s.Alert == nil || s.Alert.Runbook == "" {
 		return ""
 	}
@@ -115,19 +116,19 @@ func RunbookOf(s *rule.Situation, k rule.Key, row *formula.Row) string {
 }
 
 // identityOf returns a row with only those values of an item that never change.
-func identityOf(k rule.Key, cluster string) formula.Row {
-	name, identity := k.Item(), formula.Row{Queue: k.Queue}
+func identityOf(k rule.Key, cluster string) sample.Row {
+	name, identity := k.Item(), sample.Row{Queue: k.Queue}
 	switch name.Group {
-	case formula.GroupChannel:
-		identity.Env = formula.ChannelAttributes{CHANNEL: name.Name, QMGR: k.QMgr, CLUSTER: cluster}
-	case formula.GroupQMgr:
-		identity.Env = formula.QMgrAttributes{QMGR: k.QMgr, CLUSTER: cluster}
-	case formula.GroupQueue:
-		identity.Env = formula.Attributes{QUEUE: name.Name, QMGR: k.QMgr, CLUSTER: cluster}
+	case sample.GroupChannel:
+		identity.Env = sample.ChannelAttributes{CHANNEL: name.Name, QMGR: k.QMgr, CLUSTER: cluster}
+	case sample.GroupQMgr:
+		identity.Env = sample.QMgrAttributes{QMGR: k.QMgr, CLUSTER: cluster}
+	case sample.GroupQueue:
+		identity.Env = sample.Attributes{QUEUE: name.Name, QMGR: k.QMgr, CLUSTER: cluster}
 	default:
-		ownerName, part := formula.SplitProbeItem(name)
-		values := map[string]any{formula.StableAttributes(name.Group)[0]: ownerName, "ITEM": part, "QMGR": k.QMgr}
-		identity = formula.TableOf(name.Group).NewRow(name, values)
+		ownerName, part := sample.SplitProbeItem(name)
+		values := map[string]any{sample.StableAttributes(name.Group)[0]: ownerName, "ITEM": part, "QMGR": k.QMgr}
+		identity = sample.TableOf(name.Group).NewRow(name, values)
 	}
 	return identity
 }

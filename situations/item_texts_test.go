@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestCustomRule_SummaryAndRunbook(t *testing.T) {
@@ -39,7 +39,7 @@ func TestSummary_ValuesAddNoChatMarkup(t *testing.T) {
 	} {
 		b := newEvaluatorBench(t, "version: 3\nsituations:\n  - {name: R, watch: {queue: DCQ1}, formula: CURDEPTH > 1 and DESCR != \"x\", "+keys+"}\n")
 		b.tick('T')
-		row := &formula.Row{Queue: "DCQ1", Env: formula.Attributes{QUEUE: "DCQ1", CURDEPTH: 7, DESCR: "<!all>"}}
+		row := &sample.Row{Queue: "DCQ1", Env: sample.Attributes{QUEUE: "DCQ1", CURDEPTH: 7, DESCR: "<!all>"}}
 		got := (&Runner{evaluator: b.evaluator}).Summary(rule.Key{Situation: "R", QMgr: "QM2", Queue: "DCQ1"}, rule.EdgeOpen, row)
 		if !strings.HasSuffix(got, want) {
 			t.Errorf("%s: got %s, want %s", keys, got, want)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // drainEffect is an expected effect of a drain. While it lasts, a true formula gets the verdict Hold: the item neither
@@ -25,13 +26,13 @@ func drainEffectOn(rules *rule.Set, s *liveSituation) drainEffect {
 		return noDrainEffect
 	}
 	group, info := rule.WatchedGroup(&s.Watch), formula.InfoOf(s.Formula)
-	uses := func(name string) bool { return info.UsedAttrs&formula.TableOf(group).Bits(name) != 0 }
-	isProgram := func(a rule.Action) bool { return a.Verb == formula.VerbExec }
-	mayReroute := func(a rule.Action) bool { return !a.Notifies() && a.Verb != formula.VerbStartChannel }
+	uses := func(name string) bool { return info.UsedAttrs&sample.TableOf(group).Bits(name) != 0 }
+	isProgram := func(a rule.Action) bool { return a.Verb == sample.VerbExec }
+	mayReroute := func(a rule.Action) bool { return !a.Notifies() && a.Verb != sample.VerbStartChannel }
 	switch {
-	case group == formula.GroupQMgr && uses(formula.AttrStatus):
+	case group == sample.GroupQMgr && uses(sample.AttrStatus):
 		return stoppedQMgr
-	case group == formula.GroupChannel && uses(formula.AttrStatus) && !uses("XQMSGSA") && !slices.ContainsFunc(s.Actions, mayReroute):
+	case group == sample.GroupChannel && uses(sample.AttrStatus) && !uses("XQMSGSA") && !slices.ContainsFunc(s.Actions, mayReroute):
 		return stoppedPeer
 	case !rules.IsAboutReaders(s.Situation):
 	case slices.ContainsFunc(s.Actions, isProgram):
@@ -43,7 +44,7 @@ func drainEffectOn(rules *rule.Set, s *liveSituation) drainEffect {
 }
 
 // drainExplains reports whether a row shows the situation's drainEffect. row may be nil.
-func (ev *evaluator) drainExplains(s *liveSituation, row *formula.Row) bool {
+func (ev *evaluator) drainExplains(s *liveSituation, row *sample.Row) bool {
 	if row == nil || row.Absent {
 		return false
 	}
@@ -52,13 +53,13 @@ func (ev *evaluator) drainExplains(s *liveSituation, row *formula.Row) bool {
 		if !ev.planned.Drained {
 			return false
 		}
-		queue, ok := envOf[formula.Attributes](row)
+		queue, ok := envOf[sample.Attributes](row)
 		isEmpty := ok && queue.CURDEPTH == 0 && !slices.Contains(row.Missing, "CURDEPTH")
 		return isEmpty && (s.drainEffect == emptiedQueue || queue.IPPROCS == 0)
 	case stoppedQMgr:
 		return ev.planned.Stopped
 	case stoppedPeer:
-		channel, _ := envOf[formula.ChannelAttributes](row)
+		channel, _ := envOf[sample.ChannelAttributes](row)
 		hasOtherCause := channel.STATUS == "STOPPED" || channel.STATUS == "RUNNING"
 		return !hasOtherCause && slices.Contains(ev.planned.Peers, channel.RQMNAME)
 	case noDrainEffect:
@@ -67,7 +68,7 @@ func (ev *evaluator) drainExplains(s *liveSituation, row *formula.Row) bool {
 }
 
 // envOf returns the attributes of a row. A replayed row has a pointer to them.
-func envOf[T any](row *formula.Row) (T, bool) {
+func envOf[T any](row *sample.Row) (T, bool) {
 	if env, ok := row.Env.(*T); ok {
 		return *env, true
 	}

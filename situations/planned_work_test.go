@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestDrain_DelaysOnlyTheRulesThatItExplains(t *testing.T) {
@@ -18,15 +18,15 @@ func TestDrain_DelaysOnlyTheRulesThatItExplains(t *testing.T) {
 		// The drain lasts from sample 2 to 6, and a rule needs three samples.
 		asUsual, afterDrain = 3, 9
 	)
-	queue := func(depth, readers int) formula.Row {
-		return formula.Row{Queue: "Q", Type: "QLOCAL", Env: formula.Attributes{QUEUE: "Q", CURDEPTH: depth, IPPROCS: readers}}
+	queue := func(depth, readers int) sample.Row {
+		return sample.Row{Queue: "Q", Type: "QLOCAL", Env: sample.Attributes{QUEUE: "Q", CURDEPTH: depth, IPPROCS: readers}}
 	}
-	channel := func(to, status string) formula.Row {
-		return formula.Row{Queue: "CHANNEL(C)", Env: formula.ChannelAttributes{CHANNEL: "C", RQMNAME: to, STATUS: status, XQMSGSA: 1}}
+	channel := func(to, status string) sample.Row {
+		return sample.Row{Queue: "CHANNEL(C)", Env: sample.ChannelAttributes{CHANNEL: "C", RQMNAME: to, STATUS: status, XQMSGSA: 1}}
 	}
 	for name, c := range map[string]struct {
 		rule    string
-		row     formula.Row
+		row     sample.Row
 		opensAt int
 	}{
 		"restart":           {idle + program, queue(0, 0), afterDrain},
@@ -47,10 +47,10 @@ func TestDrain_DelaysOnlyTheRulesThatItExplains(t *testing.T) {
 			n++
 			b.at = b.at.Add(10 * time.Second)
 			obs := completeSample(b.at, c.row)
-			if b.group != formula.GroupQueue {
+			if b.group != sample.GroupQueue {
 				obs.Rows, obs.Others = nil, obs.Rows
 			}
-			if b.group == formula.GroupQMgr {
+			if b.group == sample.GroupQMgr {
 				obs.Err = errors.New("2059")
 			}
 			if n >= 2 && n <= 6 {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // maxServiceReadingAge is the age beyond which a reading shows nothing about the readers of a queue.
@@ -19,16 +20,16 @@ type reading struct {
 
 // goesByReadings reports whether the situation counts the readings of a row instead of the samples. A cron line has
 // its own times.
-func (s *liveSituation) goesByReadings(it *item, row *formula.Row) bool {
+func (s *liveSituation) goesByReadings(it *item, row *sample.Row) bool {
 	if row.ReadAt == 0 || s.Schedule.Cron != "" {
 		return false
 	}
-	return it.slot.name.Group != formula.GroupQMgr || rule.CountsClients(rule.UsedAttrs(s.Situation))
+	return it.slot.name.Group != sample.GroupQMgr || rule.CountsClients(rule.UsedAttrs(s.Situation))
 }
 
 // evaluateReading evaluates a row that several samples may have, as of its own time. It counts as scheduled only
 // once. Otherwise one reading would satisfy `for`, and CHANGE would compare it with itself.
-func (t *tickRun) evaluateReading(it *item, row *formula.Row, refs []formula.Verdict) {
+func (t *tickRun) evaluateReading(it *item, row *sample.Row, refs []formula.Verdict) {
 	s := it.situation
 	at, interval, due := t.at, s.tickInterval, s.due
 	t.reading = reading{isLoaded: true, isRepeated: row.ReadAt <= s.countedUntil, every: row.ReadEvery}
@@ -53,6 +54,6 @@ func (t *tickRun) countReadings() {
 }
 
 // isOutdatedFor reports whether a row is too old for an availability rule. Only an observing one gets such rows.
-func (t *tickRun) isOutdatedFor(s *liveSituation, row *formula.Row) bool {
+func (t *tickRun) isOutdatedFor(s *liveSituation, row *sample.Row) bool {
 	return row.ReadAt != 0 && s.Availability != "" && t.at.Sub(time.UnixMilli(row.ReadAt)) > maxServiceReadingAge
 }

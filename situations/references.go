@@ -5,6 +5,7 @@ import (
 
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // linkRefs resolves the references of each situation and sets its level. A level is evaluated after
@@ -113,7 +114,7 @@ func refVerdict(open, unknown bool) formula.Verdict {
 type deferredItem struct {
 	slot *slot
 	item *item
-	row  *formula.Row
+	row  *sample.Row
 }
 
 // evaluateDeferred evaluates the items that refer to other situations, level by level.
@@ -125,7 +126,7 @@ func (t *tickRun) evaluateDeferred() {
 			if d.item.situation.level != level || d.item.ended {
 				continue
 			}
-			t.eval.Load(d.row, t.usedAttrs[formula.GroupIndex(d.slot.name.Group)])
+			t.eval.Load(d.row, t.usedAttrs[sample.GroupIndex(d.slot.name.Group)])
 			t.refs = d.item.appendRefs(t.refs[:0], t.openThisTick)
 			t.evaluateItem(d.item, d.row, t.refs)
 		}

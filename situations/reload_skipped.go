@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // SkippedClear names the on_clear actions that will not run, because new rules drop open items of a situation.
@@ -32,7 +32,7 @@ func (r *Runner) SkippedClears(before, after *rule.Set) ([]SkippedClear, error) 
 	var out []SkippedClear
 	for _, s := range before.Situations {
 		next := successors[currentName(renamed, s.Name)]
-		dropped := slices.DeleteFunc(open[s.Name], func(item string) bool { return keepsItem(next, r.opts.QMgr, formula.ParseItem(item)) })
+		dropped := slices.DeleteFunc(open[s.Name], func(item string) bool { return keepsItem(next, r.opts.QMgr, sample.ParseItem(item)) })
 		if actions := ownClearActions(s); len(dropped) > 0 && len(actions) > 0 {
 			slices.Sort(dropped)
 			out = append(out, SkippedClear{Situation: s.Name, Items: dropped, Actions: actions})
@@ -61,7 +61,7 @@ func storedOpenItems(store StateStore, qmgr string) (map[string][]string, error)
 }
 
 // keepsItem reports whether a situation, which may be nil, takes over the state of an item. A disabled one does.
-func keepsItem(s *rule.Situation, qmgr string, item formula.Item) bool {
+func keepsItem(s *rule.Situation, qmgr string, item sample.Item) bool {
 	switch {
 	case s == nil:
 		return false
@@ -69,9 +69,9 @@ func keepsItem(s *rule.Situation, qmgr string, item formula.Item) bool {
 		return true
 	case !s.Runs(qmgr):
 		return false
-	case item.Group == formula.GroupQueue:
+	case item.Group == sample.GroupQueue:
 		return s.Watch.Queue.Match(item.Name)
-	case item.Group == formula.GroupChannel:
+	case item.Group == sample.GroupChannel:
 		return s.Watch.Channel.Match(item.Name)
 	}
 	return true
@@ -80,7 +80,7 @@ func keepsItem(s *rule.Situation, qmgr string, item formula.Item) bool {
 // ownClearActions returns the on_clear actions except restores, which also run for a removed situation.
 func ownClearActions(s *rule.Situation) (actions []string) {
 	for i := range s.OnClear {
-		if a := &s.OnClear[i]; s.Availability == "" && a.Verb != formula.VerbRevert {
+		if a := &s.OnClear[i]; s.Availability == "" && a.Verb != sample.VerbRevert {
 			actions = append(actions, a.String())
 		}
 	}

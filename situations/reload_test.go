@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // drawRules draws a rule file with up to two situations over the queues A, B and C.
@@ -43,7 +43,7 @@ func drawRules(rt *rapid.T) string {
 func (b *evaluatorBench) tickIdle(idle string) {
 	b.n++
 	b.at = benchStart.Add(time.Duration(b.n) * 5 * time.Minute)
-	var rows []formula.Row
+	var rows []sample.Row
 	for _, name := range []string{"A", "B", "C"} {
 		readers := 1
 		if strings.Contains(idle, name) {

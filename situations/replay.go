@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // SampleKind selects the situations that a sample is evaluated for.
@@ -43,7 +44,7 @@ func (s *liveSituation) newDecision(k rule.Key, edge rule.Edge, actions []rule.A
 // Sampled is the record of one evaluated sample, with the resulting decisions. It has everything that a
 // Replay needs to reach the same decisions.
 type Sampled struct {
-	Observation *formula.Observation
+	Observation *sample.Observation
 	Kind        SampleKind
 	Now         time.Time     // when the runner evaluated it
 	Due         time.Time     // when the runner checked which situations were due
@@ -198,7 +199,7 @@ func (s *slot) isSettled() bool {
 }
 
 // replayRow evaluates a row of a replayed sample, unless it cannot change anything.
-func (t *tickRun) replayRow(sl *slot, row *formula.Row, changed bool) {
+func (t *tickRun) replayRow(sl *slot, row *sample.Row, changed bool) {
 	if sl.settled && !changed {
 		return
 	}
@@ -208,18 +209,18 @@ func (t *tickRun) replayRow(sl *slot, row *formula.Row, changed bool) {
 }
 
 // replayAlignedRows is a faster evaluateRows for a sample whose rows match the slots one to one.
-func (t *tickRun) replayAlignedRows(rows []formula.Row) {
+func (t *tickRun) replayAlignedRows(rows []sample.Row) {
 	for i := range rows {
 		t.replayRow(t.slots[i], &rows[i], t.rowChanged[i])
 	}
 }
 
 // slotsMatchRows reports whether the slots match the rows one to one.
-func (ev *evaluator) slotsMatchRows(rows []formula.Row) bool {
-	return slices.EqualFunc(ev.slots, rows, func(s *slot, r formula.Row) bool { return s.present && s.queue == r.Queue })
+func (ev *evaluator) slotsMatchRows(rows []sample.Row) bool {
+	return slices.EqualFunc(ev.slots, rows, func(s *slot, r sample.Row) bool { return s.present && s.queue == r.Queue })
 }
 
-func sameSlice(a, b []formula.Row) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }
+func sameSlice(a, b []sample.Row) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }
 
 // withMinInterval returns a copy of the rules in which no interval, as of start, is shorter than minInterval.
 // Tests and replays have only one sample in that time.

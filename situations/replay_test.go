@@ -17,8 +17,8 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // scriptedDay is a source whose readers and queue depth depend on the time since begun.
@@ -27,7 +27,7 @@ type scriptedDay struct {
 	begun time.Time
 }
 
-func (d *scriptedDay) Sample(context.Context) (*formula.Observation, error) {
+func (d *scriptedDay) Sample(context.Context) (*sample.Observation, error) {
 	since := time.Since(d.begun)
 	minute := int(since / time.Minute)
 	time.Sleep(time.Duration(minute%7) * 30 * time.Millisecond) // vary the response time
@@ -39,7 +39,7 @@ func (d *scriptedDay) Sample(context.Context) (*formula.Observation, error) {
 		readers = 0
 	}
 	row := queueRow("DCQ1", readers)
-	env := row.Env.(formula.Attributes)
+	env := row.Env.(sample.Attributes)
 	env.CURDEPTH = minute % 60
 	row.Env = env
 	return completeSample(time.Now(), row, queueRow("OTHER", 1)), nil
@@ -184,10 +184,10 @@ func TestReplay_SkipsUnchangedRows(t *testing.T) {
 	testseed.Check(t, func(t *rapid.T) {
 		all, some := NewReplay("QM2", rules), NewReplay("QM2", rules)
 		begun := time.Unix(1_700_000_000, 0)
-		var rows []formula.Row // rows of the last successful sample; updated in place until the set of queues changes
+		var rows []sample.Row // rows of the last successful sample; updated in place until the set of queues changes
 		for n := range rapid.IntRange(20, 60).Draw(t, "samples") {
 			at := begun.Add(time.Duration(n) * time.Minute)
-			s := Sampled{Now: at, Due: at, Anchor: begun, Every: time.Minute, Observation: &formula.Observation{QMgr: "QM2", At: at, Complete: true}}
+			s := Sampled{Now: at, Due: at, Anchor: begun, Every: time.Minute, Observation: &sample.Observation{QMgr: "QM2", At: at, Complete: true}}
 			event := rapid.IntRange(0, 30).Draw(t, "event")
 			if event == 0 {
 				s.Observation.Err = errors.New("no answer")
@@ -208,7 +208,7 @@ func TestReplay_SkipsUnchangedRows(t *testing.T) {
 			}
 			if event > 1 && len(rows) > 0 {
 				i := rapid.IntRange(0, len(rows)-1).Draw(t, "row")
-				env := rows[i].Env.(formula.Attributes)
+				env := rows[i].Env.(sample.Attributes)
 				env.IPPROCS, env.CURDEPTH = rapid.IntRange(0, 1).Draw(t, "readers"), rapid.IntRange(0, 4).Draw(t, "depth")
 				rows[i].Env, s.Fresh[i] = env, true
 			}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // plainActor is a minimal Actor for testing the rule-test runner. The real command uses the decision logic of
@@ -19,7 +20,7 @@ type plainActor struct {
 
 func newPlainActor(string, time.Duration) Actor { return &plainActor{base: map[rule.Key]string{}} }
 
-func (p *plainActor) Simulate(_ time.Time, obs *formula.Observation, intents []rule.Intent, _ ActorItems) []ActionOutcome {
+func (p *plainActor) Simulate(_ time.Time, obs *sample.Observation, intents []rule.Intent, _ ActorItems) []ActionOutcome {
 	var out []ActionOutcome
 	for _, in := range intents {
 		p.waiting = slices.DeleteFunc(p.waiting, func(w rule.Intent) bool { return w.Key == in.Key })
@@ -44,8 +45,8 @@ func (p *plainActor) Simulate(_ time.Time, obs *formula.Observation, intents []r
 			if o.Result == "blocked" && (a.Verb.Attr() != "") {
 				held = true
 			}
-			attrs, _ := row.Env.(formula.Attributes)
-			if a.Verb == formula.VerbPut && o.Result == "done" {
+			attrs, _ := row.Env.(sample.Attributes)
+			if a.Verb == sample.VerbPut && o.Result == "done" {
 				attrs.PUT = a.Value
 				row.Env = attrs
 			}
@@ -57,40 +58,40 @@ func (p *plainActor) Simulate(_ time.Time, obs *formula.Observation, intents []r
 	return out
 }
 
-func (p *plainActor) act(k rule.Key, edge rule.Edge, a *rule.Action, row *formula.Row) ActionOutcome {
+func (p *plainActor) act(k rule.Key, edge rule.Edge, a *rule.Action, row *sample.Row) ActionOutcome {
 	o := ActionOutcome{Key: k, Edge: edge, Verb: a.Verb, Value: a.Value, Action: fmt.Sprintf("%s %s", a.Verb, a.Value), Result: "done"}
-	attrs, _ := row.Env.(formula.Attributes)
-	now := map[formula.Verb]string{formula.VerbPut: attrs.PUT, formula.VerbRank: strconv.Itoa(attrs.CLWLRANK), formula.VerbPriority: strconv.Itoa(attrs.CLWLPRTY)}[a.Verb]
+	attrs, _ := row.Env.(sample.Attributes)
+	now := map[sample.Verb]string{sample.VerbPut: attrs.PUT, sample.VerbRank: strconv.Itoa(attrs.CLWLRANK), sample.VerbPriority: strconv.Itoa(attrs.CLWLPRTY)}[a.Verb]
 	block := func(reason string) ActionOutcome {
 		o.Result, o.Reason = "blocked", reason
 		return o
 	}
 	if a.OnlyIf != nil && a.OnlyIf.Eval(row) != formula.True {
-		if a.Verb == formula.VerbRedistribute {
+		if a.Verb == sample.VerbRedistribute {
 			o.Action = "redistribute"
 		}
 		return block("only_if: " + a.OnlyIf.Explain(row)[0].String())
 	}
 	switch a.Verb {
-	case formula.VerbRevert:
+	case sample.VerbRevert:
 		base, ok := p.base[a.ClaimKey(k)]
 		if !ok {
 			o.Result, o.Action = "no_change", "revert"
 			return o
 		}
 		delete(p.base, a.ClaimKey(k))
-		o.Verb, o.Value, o.Action = formula.VerbPut, base, "put "+base
-	case formula.VerbRedistribute:
+		o.Verb, o.Value, o.Action = sample.VerbPut, base, "put "+base
+	case sample.VerbRedistribute:
 		o.Action = "redistribute"
 		if o.Moved = attrs.CURDEPTH; o.Moved == 0 {
 			o.Result = "no_change"
 		}
-	case formula.VerbPut, formula.VerbRank, formula.VerbPriority:
+	case sample.VerbPut, sample.VerbRank, sample.VerbPriority:
 		if now == a.Value {
 			o.Result = "no_change"
 			return o
 		}
-		if a.Value < now && !a.AllowLast && a.Value != "ENABLED" && formula.ReadyElsewhere(row, formula.Lever{Verb: formula.VerbPut}) == 0 {
+		if a.Value < now && !a.AllowLast && a.Value != "ENABLED" && sample.ReadyElsewhere(row, sample.Lever{Verb: sample.VerbPut}) == 0 {
 			return block("last enabled instance")
 		}
 		if a.Claim {
@@ -98,9 +99,9 @@ func (p *plainActor) act(k rule.Key, edge rule.Edge, a *rule.Action, row *formul
 				p.base[a.ClaimKey(k)] = now
 			}
 		}
-	case formula.VerbExec:
+	case sample.VerbExec:
 		o.Action = "exec"
-	case formula.VerbEvent:
+	case sample.VerbEvent:
 	}
 	return o
 }

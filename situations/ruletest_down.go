@@ -3,17 +3,17 @@ package situations
 import (
 	"slices"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // addRowsWhileDown gives a failed sample the rows that a daemon has without its queue manager.
-func (w *testCluster) addRowsWhileDown(obs *formula.Observation) {
+func (w *testCluster) addRowsWhileDown(obs *sample.Observation) {
 	obs.Others, obs.Around = nil, w.surroundings(obs.QMgr)
 	for _, q := range w.queues {
-		isOutsideMQ := slices.Contains([]formula.Group{formula.GroupProcess, formula.GroupProbe, formula.GroupHost}, q.item.Group)
+		isOutsideMQ := slices.Contains([]sample.Group{sample.GroupProcess, sample.GroupProbe, sample.GroupHost}, q.item.Group)
 		switch {
 		case q.qmgr != obs.QMgr:
-		case q.item.Group == formula.GroupQMgr:
+		case q.item.Group == sample.GroupQMgr:
 			obs.Others = append(obs.Others, downRow(q.qmgr))
 		case isOutsideMQ && !w.isAbsent(q) && !w.hasNoAnswer(q):
 			obs.Others = append(obs.Others, w.nonMQRow(q))
@@ -21,11 +21,11 @@ func (w *testCluster) addRowsWhileDown(obs *formula.Observation) {
 	}
 }
 
-func downRow(qmgr string) formula.Row {
-	isKnown := func(name string) bool { return name == "QMGR" || name == formula.AttrStatus }
-	return formula.Row{
-		Queue: formula.QMgrItem(qmgr).String(), Env: formula.QMgrAttributes{QMGR: qmgr, STATUS: "DOWN"},
-		Missing: slices.DeleteFunc(slices.Clone(formula.QMgrTable.Names()), isKnown),
+func downRow(qmgr string) sample.Row {
+	isKnown := func(name string) bool { return name == "QMGR" || name == sample.AttrStatus }
+	return sample.Row{
+		Queue: sample.QMgrItem(qmgr).String(), Env: sample.QMgrAttributes{QMGR: qmgr, STATUS: "DOWN"},
+		Missing: slices.DeleteFunc(slices.Clone(sample.QMgrTable.Names()), isKnown),
 	}
 }
 

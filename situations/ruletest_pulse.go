@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/presence"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // testPulseInterval is the time between two pulses of a rule test.
@@ -20,10 +20,10 @@ func (t *ruleTest) addPulseInterval() {
 }
 
 // sendPulse simulates a daemon's pulse, and reports whether the daemon samples now. If so, it marks the rows.
-func (w *testCluster) sendPulse(d *testDaemon, obs *formula.Observation) (samples bool) {
+func (w *testCluster) sendPulse(d *testDaemon, obs *sample.Observation) (samples bool) {
 	isPulseTime := w.now.Sub(w.test.start)%testPulseInterval == 0
 	isWoken := false
-	var pulsed []*formula.Row
+	var pulsed []*sample.Row
 	for i := range obs.Rows {
 		row := &obs.Rows[i]
 		maxWait, isPulsed := d.pulsedMaxWait(row)
@@ -45,13 +45,13 @@ func (w *testCluster) sendPulse(d *testDaemon, obs *formula.Observation) (sample
 	}
 	for _, row := range pulsed {
 		reader := &w.findQueue(d.qmgr, row.Queue).reader
-		row.Pulse = formula.PulseMarks(reader.Sample(len(row.Readers) > 0))
+		row.Pulse = sample.PulseMarks(reader.Sample(len(row.Readers) > 0))
 	}
 	return true
 }
 
 // pulsedMaxWait returns the max_wait of the rule for which the daemon sends pulses to a queue.
-func (d *testDaemon) pulsedMaxWait(row *formula.Row) (time.Duration, bool) {
+func (d *testDaemon) pulsedMaxWait(row *sample.Row) (time.Duration, bool) {
 	if row.System || row.CanTrigger() {
 		return 0, false
 	}
@@ -65,14 +65,14 @@ func (d *testDaemon) pulsedMaxWait(row *formula.Row) (time.Duration, bool) {
 }
 
 // addPulse records a pulse, and reports whether it wakes the sampler. A reader is exclusive if its queue has NOSHARE.
-func (q *testQueue) addPulse(row *formula.Row, at time.Time, maxWait time.Duration) bool {
-	env, ok := row.Env.(formula.Attributes)
+func (q *testQueue) addPulse(row *sample.Row, at time.Time, maxWait time.Duration) bool {
+	env, ok := row.Env.(sample.Attributes)
 	if !ok || slices.Contains(row.Missing, "IPPROCS") {
 		return false
 	}
 	if q.reader.WantsInput(maxWait) {
 		input := presence.Shared
-		if env.SHARE == formula.No {
+		if env.SHARE == sample.No {
 			input = presence.NotShared
 		}
 		q.reader.SetInput(input)

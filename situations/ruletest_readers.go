@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // The series of a rule test for the facts that a daemon reads from other objects than the queue.
@@ -27,11 +27,11 @@ const (
 const maxHolders = 100
 
 // addReaderFacts sets the backout queue and the units of work of a row, if the test has series for them.
-func (w *testCluster) addReaderFacts(q *testQueue, row *formula.Row) {
+func (w *testCluster) addReaderFacts(q *testQueue, row *sample.Row) {
 	if depths := q.series[backoutDepth]; len(depths) > 0 && depths[w.column] != noValue {
 		users := q.series[backoutUsers]
 		isShared := len(users) > 0 && intOrZero(users[w.column]) != 1
-		row.Backout = formula.Backout{Queue: q.queue + ".BACKOUT", Depth: intOrZero(depths[w.column]), Shared: isShared}
+		row.Backout = sample.Backout{Queue: q.queue + ".BACKOUT", Depth: intOrZero(depths[w.column]), Shared: isShared}
 	}
 	counts := q.series[holders]
 	if len(counts) == 0 || counts[w.column] == noValue {
@@ -46,7 +46,7 @@ func (w *testCluster) addReaderFacts(q *testQueue, row *formula.Row) {
 }
 
 // unitsOf returns the units of work at the last column of the series HOLDERS. The newest unit ends first.
-func (w *testCluster) unitsOf(counts []string, maxWait time.Duration) formula.Units {
+func (w *testCluster) unitsOf(counts []string, maxWait time.Duration) sample.Units {
 	var began []int // the column of each open unit
 	committed := 0
 	for column, text := range counts {
@@ -62,7 +62,7 @@ func (w *testCluster) unitsOf(counts []string, maxWait time.Duration) formula.Un
 	since := func(column int) time.Duration {
 		return w.now.Sub(w.test.start) - time.Duration(column)*w.test.columnInterval
 	}
-	units := formula.Units{Read: true, Open: len(began), SinceCommit: since(committed)}
+	units := sample.Units{Read: true, Open: len(began), SinceCommit: since(committed)}
 	for _, column := range began {
 		units.Longest = max(units.Longest, since(column))
 		if since(column) > maxWait {

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // testRules selects the rules that can affect a test. With all rules, each sample of each test would visit every one.
@@ -55,7 +55,7 @@ func (r *testRules) forItems(items []testItem) *rule.Set {
 		r.addWithDependencies(needed, i)
 	}
 	for _, it := range items {
-		item := formula.ParseItem(it.queue)
+		item := sample.ParseItem(it.queue)
 		for i, s := range r.all.Situations {
 			if watchesName(s, item) {
 				r.addWithDependencies(needed, i)
@@ -88,6 +88,6 @@ func dependenciesOf(s *rule.Situation) []string {
 }
 
 // watchesName reports whether a rule's names match an item, whatever its type and cluster.
-func watchesName(s *rule.Situation, item formula.Item) bool {
+func watchesName(s *rule.Situation, item sample.Item) bool {
 	return rule.WatchedGroup(&s.Watch) == item.Group && rule.WatchedNames(&s.Watch).Match(item.Name)
 }

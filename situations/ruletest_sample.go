@@ -10,11 +10,12 @@ import (
 
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // observe builds the sample that a queue manager would give now.
-func (w *testCluster) observe(qmgr string) *formula.Observation {
-	obs := &formula.Observation{QMgr: qmgr, QMID: qmgr, At: w.now, Started: w.test.start, Connected: w.test.start, Complete: true, Repository: true}
+func (w *testCluster) observe(qmgr string) *sample.Observation {
+	obs := &sample.Observation{QMgr: qmgr, QMID: qmgr, At: w.now, Started: w.test.start, Connected: w.test.start, Complete: true, Repository: true}
 	for _, q := range w.queues {
 		if q.qmgr != qmgr {
 			continue
@@ -27,7 +28,7 @@ func (w *testCluster) observe(qmgr string) *formula.Observation {
 		}
 		switch {
 		case w.isAbsent(q):
-		case q.item.Group == formula.GroupQueue:
+		case q.item.Group == sample.GroupQueue:
 			obs.Rows = append(obs.Rows, w.queueRow(q))
 		default:
 			obs.Others = append(obs.Others, w.nonQueueRow(q))
@@ -49,15 +50,15 @@ func (w *testCluster) isAbsent(q *testQueue) bool {
 }
 
 // queueRow returns the row of a queue. Attributes that the test does not set have MQ's defaults.
-func (w *testCluster) queueRow(q *testQueue) formula.Row {
-	a := formula.Attributes{
+func (w *testCluster) queueRow(q *testQueue) sample.Row {
+	a := sample.Attributes{
 		QUEUE: q.queue, QMGR: q.qmgr, CLUSTER: q.cluster, TYPE: "QLOCAL",
 		MAXDEPTH: 5000, MAXMSGL: 4194304, QDEPTHHI: 80, QDEPTHLO: 20,
 		PUT: q.current["PUT"], GET: "ENABLED", TRIGGER: "NO", SHARE: "YES", CLWLUSEQ: q.current[attrUseQ], DEFBIND: "NOTFIXED",
 		DEFPSIST: "NO", USAGE: "NORMAL", DEFTYPE: "PREDEFINED", MONQ: "QMGR",
 		CLWLRANK: intOrZero(q.current["CLWLRANK"]), CLWLPRTY: intOrZero(q.current["CLWLPRTY"]),
 	}
-	row := formula.Row{Queue: q.queue, Base: q.queue, Type: "QLOCAL", InstancesKnown: true, Moved: q.movedAt}
+	row := sample.Row{Queue: q.queue, Base: q.queue, Type: "QLOCAL", InstancesKnown: true, Moved: q.movedAt}
 	if q.cluster != "" {
 		row.Clusters = []string{q.cluster}
 	}
@@ -67,7 +68,7 @@ func (w *testCluster) queueRow(q *testQueue) formula.Row {
 		tag = s[w.column]
 	}
 	for range min(a.IPPROCS, 1000) {
-		row.Readers = append(row.Readers, formula.Reader{ApplTag: tag})
+		row.Readers = append(row.Readers, sample.Reader{ApplTag: tag})
 	}
 	row.Env = a
 	w.addReaderFacts(q, &row)
@@ -81,7 +82,7 @@ func (w *testCluster) queueRow(q *testQueue) formula.Row {
 func isCustomRule(s *rule.Situation) bool { return !s.IsAvailability() }
 
 // setQueueType makes the row that of an alias, a remote queue or a transmission queue, according to TYPE and USAGE.
-func setQueueType(row *formula.Row, a *formula.Attributes) {
+func setQueueType(row *sample.Row, a *sample.Attributes) {
 	row.Type = a.TYPE
 	row.Transmission = a.TYPE == "QLOCAL" && a.USAGE == "XMITQ"
 	row.Indirect = a.TYPE == "QREMOTE" || (a.TYPE == "QALIAS" && len(row.Clusters) == 0)
@@ -90,26 +91,26 @@ func setQueueType(row *formula.Row, a *formula.Attributes) {
 		row.Instances, row.InstancesKnown = nil, false
 	}
 	if a.TYPE == "QREMOTE" {
-		row.Missing = append(row.Missing, formula.QueueTable.NamesOutside(formula.RemoteAttrs)...)
+		row.Missing = append(row.Missing, sample.QueueTable.NamesOutside(sample.RemoteAttrs)...)
 	}
 }
 
 // fillRow copies the values of the current column into the row. It skips attributes that are
 // counted from other instances.
-func (w *testCluster) fillRow(q *testQueue, row *formula.Row, v reflect.Value) {
-	table := formula.TableOf(q.item.Group)
+func (w *testCluster) fillRow(q *testQueue, row *sample.Row, v reflect.Value) {
+	table := sample.TableOf(q.item.Group)
 	for i := range table.List {
 		attr := &table.List[i]
 		s, given := q.series[attr.Name]
 		isTracked := given && slices.Contains(q.trackedAttributes(), attr.Name) && s[w.column] != noValue
-		countsInstances := q.item.Group == formula.GroupQueue && attr.Unit == "instances"
+		countsInstances := q.item.Group == sample.GroupQueue && attr.Unit == "instances"
 		switch {
 		case !given && (attr.Monitoring || attr.Name == "LSTMSGAGE"):
 			row.Missing = append(row.Missing, attr.Name)
 		case !given || isTracked || countsInstances:
 		case s[w.column] == noValue:
 			row.Missing = append(row.Missing, attr.Name)
-		case attr.Type == formula.TypeText:
+		case attr.Type == sample.TypeText:
 			v.FieldByName(attr.Name).SetString(s[w.column])
 		default:
 			v.FieldByName(attr.Name).SetInt(int64(intOrZero(s[w.column])))
@@ -128,12 +129,12 @@ func intOrZero(s string) int {
 
 // addInstances fills in the row's instances: the test's queues of the same name, and extra ones for
 // counts that the test sets directly.
-func (w *testCluster) addInstances(q *testQueue, row *formula.Row) {
+func (w *testCluster) addInstances(q *testQueue, row *sample.Row) {
 	for _, other := range w.queues {
 		if other.queue != q.queue || w.isAbsent(other) {
 			continue
 		}
-		in := formula.Instance{
+		in := sample.Instance{
 			QMgr: other.qmgr, QMID: other.qmgr, Cluster: other.cluster, Local: other == q, DefBind: "NOTFIXED",
 			Put: other.current["PUT"] == "ENABLED", ClwlRank: intOrZero(other.current["CLWLRANK"]), ClwlPrty: intOrZero(other.current["CLWLPRTY"]),
 			Reachable: true, ReadersKnown: true,
@@ -145,19 +146,19 @@ func (w *testCluster) addInstances(q *testQueue, row *formula.Row) {
 			in.Readers, in.ReadersKnown = intOrZero(s[w.column]), s[w.column] != noAnswer && s[w.column] != noValue
 		}
 		if i := slices.IndexFunc(w.daemons, func(d *testDaemon) bool { return d.qmgr == other.qmgr }); other != q && in.ReadersKnown {
-			in.Peer = formula.PeerReport{ServiceReport: w.daemons[i].evaluator.service(other.queue), Known: true}
+			in.Peer = sample.PeerReport{ServiceReport: w.daemons[i].evaluator.service(other.queue), Known: true}
 			in.Peer.CurDepth = w.reportedDepth(other)
 		}
 		row.Instances = append(row.Instances, in)
 	}
 	ready, given := q.series["READY_ELSEWHERE"]
 	if given {
-		row.Instances = slices.DeleteFunc(row.Instances, func(i formula.Instance) bool { return !i.Local })
+		row.Instances = slices.DeleteFunc(row.Instances, func(i sample.Instance) bool { return !i.Local })
 		row.InstancesKnown = ready[w.column] != noValue
 		for i := range intOrZero(ready[w.column]) {
-			row.Instances = append(row.Instances, formula.Instance{
+			row.Instances = append(row.Instances, sample.Instance{
 				QMgr: fmt.Sprintf("OTHER%d", i+1), Put: true, Reachable: true, ClwlRank: 9, ClwlPrty: 9, ReadersKnown: true,
-				Peer: formula.PeerReport{ServiceReport: formula.ServiceReport{Service: formula.ServiceServed}, Known: true},
+				Peer: sample.PeerReport{ServiceReport: sample.ServiceReport{Service: sample.ServiceServed}, Known: true},
 			})
 		}
 	}
@@ -165,57 +166,57 @@ func (w *testCluster) addInstances(q *testQueue, row *formula.Row) {
 		for i := range row.Instances {
 			row.Instances[i].Readers = 0
 		}
-		row.Instances = append(row.Instances, formula.Instance{QMgr: "OTHER", Readers: intOrZero(readers[w.column]), ReadersKnown: readers[w.column] != noValue})
+		row.Instances = append(row.Instances, sample.Instance{QMgr: "OTHER", Readers: intOrZero(readers[w.column]), ReadersKnown: readers[w.column] != noValue})
 	}
 }
 
 var (
-	defaultTestQueue  = formula.Item{Group: formula.GroupQueue, Name: "SYSTEM.DEFAULT.LOCAL.QUEUE"}
-	defaultTestSender = formula.Item{Group: formula.GroupChannel, Name: "SYSTEM.DEF.SENDER"}
+	defaultTestQueue  = sample.Item{Group: sample.GroupQueue, Name: "SYSTEM.DEFAULT.LOCAL.QUEUE"}
+	defaultTestSender = sample.Item{Group: sample.GroupChannel, Name: "SYSTEM.DEF.SENDER"}
 )
 
 // addDefaultObjects adds the default queue and channel that every queue manager has. A sample without any
 // queue or channel would count as unknown.
-func (w *testCluster) addDefaultObjects(obs *formula.Observation, qmgr string) {
+func (w *testCluster) addDefaultObjects(obs *sample.Observation, qmgr string) {
 	if len(obs.Rows) == 0 {
-		obs.Rows = append(obs.Rows, formula.Row{Queue: defaultTestQueue.Name, Type: "QLOCAL", System: true, Env: formula.Attributes{QMGR: qmgr}})
+		obs.Rows = append(obs.Rows, sample.Row{Queue: defaultTestQueue.Name, Type: "QLOCAL", System: true, Env: sample.Attributes{QMGR: qmgr}})
 	}
-	slices.SortFunc(obs.Others, func(a, b formula.Row) int { return formula.CompareItems(a.Item(), b.Item()) })
-	if i, found := slices.BinarySearchFunc(obs.Others, defaultTestSender, func(r formula.Row, item formula.Item) int { return formula.CompareItems(r.Item(), item) }); !found {
-		row := formula.Row{Queue: defaultTestSender.String(), Type: "SDR", System: true, Env: formula.ChannelAttributes{QMGR: qmgr, STATUS: "INACTIVE"}}
+	slices.SortFunc(obs.Others, func(a, b sample.Row) int { return sample.CompareItems(a.Item(), b.Item()) })
+	if i, found := slices.BinarySearchFunc(obs.Others, defaultTestSender, func(r sample.Row, item sample.Item) int { return sample.CompareItems(r.Item(), item) }); !found {
+		row := sample.Row{Queue: defaultTestSender.String(), Type: "SDR", System: true, Env: sample.ChannelAttributes{QMGR: qmgr, STATUS: "INACTIVE"}}
 		obs.Others = slices.Insert(obs.Others, i, row)
 	}
 }
 
 // nonQueueRow returns the row of an item that is not a queue. Attributes that the test does not set
 // have MQ's defaults.
-func (w *testCluster) nonQueueRow(q *testQueue) formula.Row {
+func (w *testCluster) nonQueueRow(q *testQueue) sample.Row {
 	if q.item.Other() != "" {
 		return w.nonMQRow(q)
 	}
-	row := formula.Row{Queue: q.queue}
+	row := sample.Row{Queue: q.queue}
 	if q.cluster != "" {
 		row.Clusters = []string{q.cluster}
 	}
-	if q.item.Group == formula.GroupChannel {
+	if q.item.Group == sample.GroupChannel {
 		a := w.channelDefaults(q)
 		row.Type = a.CHLTYPE
 		w.fillRow(q, &row, reflect.ValueOf(&a).Elem())
-		a.STATUS = q.current[formula.AttrStatus]
-		a.CLWLWGHT = intOrZero(q.current[formula.AttrWeight])
-		a.CLWLRANK = intOrZero(q.current[formula.AttrRank])
-		a.CLWLPRTY = intOrZero(q.current[formula.AttrPriority])
+		a.STATUS = q.current[sample.AttrStatus]
+		a.CLWLWGHT = intOrZero(q.current[sample.AttrWeight])
+		a.CLWLRANK = intOrZero(q.current[sample.AttrRank])
+		a.CLWLPRTY = intOrZero(q.current[sample.AttrPriority])
 		row.Type, row.Env = a.CHLTYPE, a
 		return row
 	}
-	a := formula.QMgrAttributes{
+	a := sample.QMgrAttributes{
 		QMGR: q.qmgr, QMID: q.qmgr, CLUSTER: q.cluster, STATUS: "RUNNING", CHINIT: "RUNNING", CMDSERV: "RUNNING", CONNS: 1,
 		QMTYPE: "NORMAL", REPOSITORY: "REACHABLE", CLWLUSEQ: "LOCAL", CLWLMRUC: 999999999, MAXMSGL: 4194304,
 		MONQ: "OFF", MONCHL: "OFF", PERFMEV: "DISABLED",
 	}
 	w.fillRow(q, &row, reflect.ValueOf(&a).Elem())
-	a.SUSPEND = q.current[formula.AttrSuspend]
-	if a.SUSPEND == formula.Yes {
+	a.SUSPEND = q.current[sample.AttrSuspend]
+	if a.SUSPEND == sample.Yes {
 		row.Suspended = row.Clusters
 	}
 	row.Env = a
@@ -224,9 +225,9 @@ func (w *testCluster) nonQueueRow(q *testQueue) formula.Row {
 
 // channelDefaults returns the default attributes of a channel: an automatically defined cluster
 // sender in a cluster, else a plain sender.
-func (w *testCluster) channelDefaults(q *testQueue) formula.ChannelAttributes {
-	a := formula.ChannelAttributes{
-		CHANNEL: q.item.Name, QMGR: q.qmgr, CLUSTER: q.cluster, CHLTYPE: "SDR", INDOUBT: formula.No, INSTANCES: 1,
+func (w *testCluster) channelDefaults(q *testQueue) sample.ChannelAttributes {
+	a := sample.ChannelAttributes{
+		CHANNEL: q.item.Name, QMGR: q.qmgr, CLUSTER: q.cluster, CHLTYPE: "SDR", INDOUBT: sample.No, INSTANCES: 1,
 		BATCHSZ: 50, SHORTRTY: 10, LONGRTY: 999999999, DISCINT: 6000, SHORTRTS: 10, LONGRTS: 999999999, MONCHL: "QMGR", MAXINST: 999999999,
 	}
 	if q.cluster == "" {
@@ -235,17 +236,17 @@ func (w *testCluster) channelDefaults(q *testQueue) formula.ChannelAttributes {
 	a.CHLTYPE = "CLUSSDR"
 	a.DEFTYPE = "CLUSSDRA"
 	a.QMTYPE = "NORMAL"
-	a.SUSPEND = formula.No
+	a.SUSPEND = sample.No
 	a.XMITQ = "SYSTEM.CLUSTER.TRANSMIT.QUEUE"
 	return a
 }
 
 // nonMQRow builds the row of a listener, process, probe or host from the test's current column.
-func (w *testCluster) nonMQRow(q *testQueue) formula.Row {
+func (w *testCluster) nonMQRow(q *testQueue) sample.Row {
 	table := (&testLoader{rules: w.rules}).tableOf(q.item)
-	name, part := formula.SplitProbeItem(q.item)
+	name, part := sample.SplitProbeItem(q.item)
 	values := map[string]any{table.List[0].Name: name, "QMGR": q.qmgr}
-	if q.item.Group == formula.GroupProbe {
+	if q.item.Group == sample.GroupProbe {
 		values["ITEM"], values["RESULT"] = part, "OK"
 	}
 	for i := range table.List {
@@ -255,7 +256,7 @@ func (w *testCluster) nonMQRow(q *testQueue) formula.Row {
 		case !given:
 		case s[w.column] == noValue:
 			delete(values, a.Name)
-		case a.Type == formula.TypeText:
+		case a.Type == sample.TypeText:
 			values[a.Name] = s[w.column]
 		default:
 			values[a.Name] = intOrZero(s[w.column])
@@ -281,8 +282,8 @@ func parseHostRef(name string) *formula.HostRef {
 }
 
 // surroundings builds the host and probe values of a queue manager from the series of its items.
-func (w *testCluster) surroundings(qmgr string) *formula.Surroundings {
-	out := &formula.Surroundings{}
+func (w *testCluster) surroundings(qmgr string) *sample.Surroundings {
+	out := &sample.Surroundings{}
 	for _, q := range w.queues {
 		if q.qmgr != qmgr {
 			continue
@@ -296,21 +297,21 @@ func (w *testCluster) surroundings(qmgr string) *formula.Surroundings {
 			switch m.Kind {
 			case "HOST":
 				if out.Host == nil {
-					out.Host = &formula.Host{}
+					out.Host = &sample.Host{}
 				}
 				*map[string]*float64{"CPU": &out.Host.CPU, "MEMORY": &out.Host.Memory, "DISK": &out.Host.Disk}[m.Arg] = value
 			case "PROCESSES":
 				if out.Processes == nil {
-					out.Processes = []formula.Process{}
+					out.Processes = []sample.Process{}
 				}
 				for range int(min(value, 1000)) { // name the processes like the pattern, so that the rule matches them
-					out.Processes = append(out.Processes, formula.Process{Name: m.Arg})
+					out.Processes = append(out.Processes, sample.Process{Name: m.Arg})
 				}
 			case "PROBE":
 				if out.Probes == nil {
-					out.Probes = map[string]formula.ProbeResult{}
+					out.Probes = map[string]sample.ProbeResult{}
 				}
-				out.Probes[m.Arg] = formula.ProbeResult{OK: value != 0}
+				out.Probes[m.Arg] = sample.ProbeResult{OK: value != 0}
 			}
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Cause describes whether the active rules still need a value that a rule once set.
@@ -37,7 +38,7 @@ func (r *Runner) Cause(ruleName, item, attr, value string) Cause {
 
 func (ev *evaluator) cause(ruleName, name, attr, value string) Cause {
 	var items []*item
-	i, sampled := ev.search(formula.ParseItem(name))
+	i, sampled := ev.search(sample.ParseItem(name))
 	sampled = sampled && ev.slots[i].present
 	if sampled {
 		items = ev.slots[i].items
@@ -113,6 +114,6 @@ func (it *item) isSettledFalse() bool {
 // restoresClaim reports whether one of the situation's actions restores the values of a claim.
 func (s *liveSituation) restoresClaim(actions []rule.Action, claim string) bool {
 	return claim != "" && slices.ContainsFunc(actions, func(a rule.Action) bool {
-		return a.Verb == formula.VerbRevert && a.ClaimKey(rule.Key{Situation: s.Name}).Situation == claim
+		return a.Verb == sample.VerbRevert && a.ClaimKey(rule.Key{Situation: s.Name}).Situation == claim
 	})
 }

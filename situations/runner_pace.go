@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Pacer shares out the time of a slow queue manager.
@@ -45,7 +45,7 @@ func (r *Runner) awaitedQueues(kind SampleKind) (names []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, s := range r.evaluator.live {
-		if s.due && !s.Observe && s.Schedule.Cron != "" && rule.WatchedGroup(&s.Watch) == formula.GroupQueue {
+		if s.due && !s.Observe && s.Schedule.Cron != "" && rule.WatchedGroup(&s.Watch) == sample.GroupQueue {
 			names = append(names, s.Watch.Queue.Included()...)
 		}
 	}
@@ -53,7 +53,7 @@ func (r *Runner) awaitedQueues(kind SampleKind) (names []string) {
 	for _, sl := range r.evaluator.slots {
 		for _, it := range sl.items {
 			isActive := it.state != nil && it.state.Phase != Inactive
-			if isActive && it.situation.due && !it.situation.Observe && sl.name.Group == formula.GroupQueue {
+			if isActive && it.situation.due && !it.situation.Observe && sl.name.Group == sample.GroupQueue {
 				active = append(active, it)
 			}
 		}

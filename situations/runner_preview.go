@@ -6,6 +6,7 @@ import (
 
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Preview is the effect that new rules would have on one sample, if its conditions lasted.
@@ -19,7 +20,7 @@ type Preview struct {
 }
 
 // Preview evaluates new rules on a sample, starting from the present states of the items. It changes nothing.
-func (r *Runner) Preview(rules *rule.Set, obs *formula.Observation) (Preview, error) {
+func (r *Runner) Preview(rules *rule.Set, obs *sample.Observation) (Preview, error) {
 	r.mu.Lock()
 	records, err := r.evaluator.records()
 	r.mu.Unlock()
@@ -55,7 +56,7 @@ func (ev *evaluator) records() ([]ItemRecord, error) {
 	return out, nil
 }
 
-func preview(qmgr string, rules *rule.Set, records []ItemRecord, obs *formula.Observation) (Preview, error) {
+func preview(qmgr string, rules *rule.Set, records []ItemRecord, obs *sample.Observation) (Preview, error) {
 	ev := newEvaluator(qmgr, withoutWaiting(rules, obs.At), obs.At)
 	if err := ev.loadRecords(records); err != nil {
 		return Preview{}, err

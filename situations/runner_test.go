@@ -12,6 +12,7 @@ import (
 
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // fakeQM is a queue manager, a store and a sink of intents in one.
@@ -35,7 +36,7 @@ func newFakeQM() *fakeQM {
 	return &fakeQM{readers: 1, changes: make(chan struct{}, 1), records: map[rule.Key][]byte{}}
 }
 
-func (f *fakeQM) Sample(ctx context.Context) (*formula.Observation, error) {
+func (f *fakeQM) Sample(ctx context.Context) (*sample.Observation, error) {
 	f.mu.Lock()
 	slow := f.slow
 	if n := len(f.late); n > 0 {
@@ -114,7 +115,7 @@ func (f *fakeQM) Suppress(intents []rule.Intent) {
 	}
 }
 
-func (f *fakeQM) Observe(*formula.Observation) {
+func (f *fakeQM) Observe(*sample.Observation) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.order = append(f.order, "observe")

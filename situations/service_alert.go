@@ -5,6 +5,7 @@ import (
 
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // isAlerting reports whether an item has an open alert.
@@ -32,7 +33,7 @@ func (it *item) annotateOutage(annotations map[string]string) {
 	if reason := it.outageReason(); reason != "" {
 		annotations["reason"] = reason
 	}
-	if reader := it.state.outage.LastReader; reader != (formula.Reader{}) {
+	if reader := it.state.outage.LastReader; reader != (sample.Reader{}) {
 		annotations["last_reader"] = reader.String()
 		if it.situation.Alert.Summary == rule.OutageSummary {
 			annotations["summary"] += "; last reader: " + reader.String()
@@ -48,11 +49,11 @@ func (it *item) correctAlertTexts(annotations map[string]string) {
 	}
 	var summary, description string
 	switch status := it.serviceStatus(); {
-	case status.State == formula.StateBehind:
+	case status.State == sample.StateBehind:
 		summary, description = "is behind", "the instance is behind: its readers do not take the messages in time"
 	case status.CatchingUp:
 		summary, description = "is catching up", "the instance is catching up: it stays lowered until its readers keep up"
-	case formula.IsServed(status.State):
+	case sample.IsServed(status.State):
 		summary, description = "is served again", "the instance is served again: the alert ends when further samples confirm that"
 	default:
 		return

@@ -8,11 +8,12 @@ import (
 	"github.com/situationd/situationd/situations/availability"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
-func reporting(state formula.ServiceState) formula.PeerReport {
+func reporting(state sample.ServiceState) sample.PeerReport {
 	a := availability.Assessment{State: state}
-	return formula.PeerReport{ServiceReport: formula.ServiceReport{Service: a.Service(new(availability.LimitsOf(0, true))), State: state}, Known: true, CurDepth: 1}
+	return sample.PeerReport{ServiceReport: sample.ServiceReport{Service: a.Service(new(availability.LimitsOf(0, true))), State: state}, Known: true, CurDepth: 1}
 }
 
 // An instance is lowered only while another one is clearly better. See servicetest for the notation of the
@@ -23,32 +24,32 @@ func TestAvailability_ComparesInstances(t *testing.T) {
 	const loops = "1/0/0g 0/3/14g 1/5/24g 0/8/34g 0/7/44m"
 	const stalls = "1/0/0g 1/2/10 1/4/20 1/6/30 1/8/40 1/9/50"
 	for _, tc := range []struct {
-		other               formula.ServiceState
+		other               sample.ServiceState
 		keys, samples, want string
 	}{
-		{formula.StateKeepsUp, "", dead, ". . L !"},
-		{formula.StateBehind, "", dead, ". . L !"},
+		{sample.StateKeepsUp, "", dead, ". . L !"},
+		{sample.StateBehind, "", dead, ". . L !"},
 		{"", "", dead, ". . L !"},
-		{formula.StateUnserved, "", dead, ". . Ls s!"},
-		{formula.StateUnserved, "allow_last: true", dead, ". . L !"},
-		{formula.StateKeepsUp, "", stalls, ". . . L! ! !"},
+		{sample.StateUnserved, "", dead, ". . Ls s!"},
+		{sample.StateUnserved, "allow_last: true", dead, ". . L !"},
+		{sample.StateKeepsUp, "", stalls, ". . . L! ! !"},
 		{"", "", stalls, ". . . L! ! !"},
-		{formula.StateBusy, "", stalls + " 1/5/55m", ". . . Ls! s! ! !"},
-		{formula.StateBusy, "", "1/0/0gx7 0/1/5x2", ".x8 L"},
-		{formula.StateKeepsUp, "", "0/0/0 0/0/0g 0/9/30g 0/5/20g 0/5/20g", ". . L! ! R"},          // a polling reader never keeps up
-		{formula.StateKeepsUp, "", "0/0x2 1/0x3 0/0x2 1/9/30g 1/0/0gx4", ". L . R . . L ! !x3 R"}, // a backlog does not reset the relapse count
-		{formula.StateKeepsUp, "", slow, ". L!"},
-		{formula.StateBusy, "", slow, ". ."},
-		{formula.StateBusy, "allow_last: true", slow, ". ."},
+		{sample.StateBusy, "", stalls + " 1/5/55m", ". . . Ls! s! ! !"},
+		{sample.StateBusy, "", "1/0/0gx7 0/1/5x2", ".x8 L"},
+		{sample.StateKeepsUp, "", "0/0/0 0/0/0g 0/9/30g 0/5/20g 0/5/20g", ". . L! ! R"},          // a polling reader never keeps up
+		{sample.StateKeepsUp, "", "0/0x2 1/0x3 0/0x2 1/9/30g 1/0/0gx4", ". L . R . . L ! !x3 R"}, // a backlog does not reset the relapse count
+		{sample.StateKeepsUp, "", slow, ". L!"},
+		{sample.StateBusy, "", slow, ". ."},
+		{sample.StateBusy, "allow_last: true", slow, ". ."},
 		{"", "", slow, ". ."},
 		{"", "", loops, ". . . L! !"},
-		{formula.StateBusy, "", loops, ".x5"},
+		{sample.StateBusy, "", loops, ".x5"},
 		{"", "", "1/0/0g 0/3/14g 1/5/24g 0/8/30g 0/9/35g", ".x5"}, // the oldest message changes
-		{formula.StateBusy, "", late, ". Lk!"},
-		{formula.StateBusy, "", late + " 1/5/50g", ". Lk! R"},
-		{formula.StateKeepsUp, "", slow + " 1/5/20g 1/5/15g 1/2/14g 1/0/0g", ". L! ! ! ! R"},
-		{formula.StateKeepsUp, "behind: ignore", late, ". ."},
-		{formula.StateKeepsUp, "", "1/9/30g 1/0/0gx2 1/9/30g 1/0/0gx2", "L! ! R L! ! R"}, // no relapse
+		{sample.StateBusy, "", late, ". Lk!"},
+		{sample.StateBusy, "", late + " 1/5/50g", ". Lk! R"},
+		{sample.StateKeepsUp, "", slow + " 1/5/20g 1/5/15g 1/2/14g 1/0/0g", ". L! ! ! ! R"},
+		{sample.StateKeepsUp, "behind: ignore", late, ". ."},
+		{sample.StateKeepsUp, "", "1/9/30g 1/0/0gx2 1/9/30g 1/0/0gx2", "L! ! R L! ! R"}, // no relapse
 	} {
 		b := newOutageBench(t, tc.keys)
 		if tc.other != "" {
@@ -60,12 +61,12 @@ func TestAvailability_ComparesInstances(t *testing.T) {
 
 func TestAvailability_BehindIsRestoredWhenNoOtherKeepsUp(t *testing.T) {
 	t.Parallel()
-	for _, sample := range []string{"1/9/40g", "1/5/20g"} {
+	for _, notation := range []string{"1/9/40g", "1/5/20g"} {
 		b := newOutageBench(t, "")
-		b.other.Peer = reporting(formula.StateKeepsUp)
+		b.other.Peer = reporting(sample.StateKeepsUp)
 		b.want("1/9/30g", "L!")
-		b.other.Peer = reporting(formula.StateBusy)
-		b.want(sample, "R")
+		b.other.Peer = reporting(sample.StateBusy)
+		b.want(notation, "R")
 	}
 }
 
@@ -74,13 +75,13 @@ func TestAvailability_BehindIsRestoredWhenNoOtherKeepsUp(t *testing.T) {
 func TestAvailability_UnservedBesideABacklog(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, "alert: never")
-	b.other.Peer = reporting(formula.StateBehind)
+	b.other.Peer = reporting(sample.StateBehind)
 	b.other.Peer.Wait = 30 * time.Second
 	b.want("1/0 0/0x6", ". . Ls sx3 .")
 	b.other.Peer.Wait = 36 * time.Second
 	b.want("0/0 0/0", "s .")
 	b.play("1/9/45g")
-	if got := b.evaluator.service("Q"); got.State != formula.StateBehind || got.Wait != 45*time.Second {
+	if got := b.evaluator.service("Q"); got.State != sample.StateBehind || got.Wait != 45*time.Second {
 		t.Errorf("report: %+v", got)
 	}
 }
@@ -88,7 +89,7 @@ func TestAvailability_UnservedBesideABacklog(t *testing.T) {
 func TestAvailability_StallIsLoweredIfTheOtherIsEmpty(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, "")
-	b.other.Peer = reporting(formula.StateBusy)
+	b.other.Peer = reporting(sample.StateBusy)
 	b.other.Peer.CurDepth = 0
 	b.want("1/0/0g 1/2/10 1/4/20 1/6/30", ". . . L!")
 	b.other.Peer.CurDepth = 6 // the moved messages
@@ -101,7 +102,7 @@ func TestAvailability_StallBesideAPollingReader(t *testing.T) {
 	t.Parallel()
 	for readers, want := range []string{". . . L!", ". . . Ls!"} { // a connected reader may hang in its poll
 		b := newOutageBench(t, "")
-		b.other.Peer = reporting(formula.StateBusy)
+		b.other.Peer = reporting(sample.StateBusy)
 		b.other.Peer.Polls = true
 		b.other.Readers = readers
 		b.want("1/0/0g 1/2/10 1/4/20 1/6/30", want)
@@ -111,7 +112,7 @@ func TestAvailability_StallBesideAPollingReader(t *testing.T) {
 func TestAvailability_LoweredInstanceIsNotBetter(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, "")
-	b.other.Peer, b.other.ClwlPrty = reporting(formula.StateKeepsUp), 0
+	b.other.Peer, b.other.ClwlPrty = reporting(sample.StateKeepsUp), 0
 	b.want("1/9/30g", ".")
 }
 
@@ -121,25 +122,25 @@ func TestAvailability_SamplesWhenABacklogIsDue(t *testing.T) {
 	const backlog = "redistribute: {backlog: true}"
 	for _, tc := range []struct {
 		keys, sample string
-		other        formula.ServiceState
+		other        sample.ServiceState
 		want         time.Duration
 	}{
-		{backlog, "1/5/23g", formula.StateKeepsUp, 7 * time.Second},
-		{backlog, "1/5/29g", formula.StateKeepsUp, 2 * time.Second},
-		{backlog, "1/5/20g", formula.StateKeepsUp, 0},
-		{backlog, "1/5/23g", formula.StateBusy, 0},
-		{backlog + ", observe: true", "1/5/23g", formula.StateKeepsUp, 0},
-		{backlog + ", sample: 40s, for: 1 sample", "1/0/0g", formula.StateKeepsUp, 0},
-		{"redistribute: true", "1/5/23g", formula.StateKeepsUp, 0},
-		{"redistribute: true", "0/3/13 1/5/23g", formula.StateKeepsUp, 7 * time.Second},
-		{"", "0/3/13 1/5/23g", formula.StateKeepsUp, 0},
-		{"redistribute: true", "0/5/30", formula.StateKeepsUp, 2 * time.Second},
-		{"redistribute: true", "0/5/30", formula.StateUnserved, 0},
-		{"redistribute: true", "0/5/60", formula.StateKeepsUp, 0},
-		{"redistribute: true", "0/5/10", formula.StateKeepsUp, 0},
-		{"redistribute: true", "1/5/30g", formula.StateKeepsUp, 0},
-		{"redistribute: true, observe: true", "0/5/30", formula.StateKeepsUp, 0},
-		{"", "0/5/30", formula.StateKeepsUp, 0},
+		{backlog, "1/5/23g", sample.StateKeepsUp, 7 * time.Second},
+		{backlog, "1/5/29g", sample.StateKeepsUp, 2 * time.Second},
+		{backlog, "1/5/20g", sample.StateKeepsUp, 0},
+		{backlog, "1/5/23g", sample.StateBusy, 0},
+		{backlog + ", observe: true", "1/5/23g", sample.StateKeepsUp, 0},
+		{backlog + ", sample: 40s, for: 1 sample", "1/0/0g", sample.StateKeepsUp, 0},
+		{"redistribute: true", "1/5/23g", sample.StateKeepsUp, 0},
+		{"redistribute: true", "0/3/13 1/5/23g", sample.StateKeepsUp, 7 * time.Second},
+		{"", "0/3/13 1/5/23g", sample.StateKeepsUp, 0},
+		{"redistribute: true", "0/5/30", sample.StateKeepsUp, 2 * time.Second},
+		{"redistribute: true", "0/5/30", sample.StateUnserved, 0},
+		{"redistribute: true", "0/5/60", sample.StateKeepsUp, 0},
+		{"redistribute: true", "0/5/10", sample.StateKeepsUp, 0},
+		{"redistribute: true", "1/5/30g", sample.StateKeepsUp, 0},
+		{"redistribute: true, observe: true", "0/5/30", sample.StateKeepsUp, 0},
+		{"", "0/5/30", sample.StateKeepsUp, 0},
 	} {
 		b := newOutageBench(t, tc.keys)
 		b.other.Peer = reporting(tc.other)
@@ -152,7 +153,7 @@ func TestAvailability_SamplesWhenABacklogIsDue(t *testing.T) {
 func TestAvailability_CatchingUp(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, "")
-	b.other.Peer = reporting(formula.StateKeepsUp)
+	b.other.Peer = reporting(sample.StateKeepsUp)
 	for _, step := range []struct {
 		samples string
 		want    formula.Verdict
@@ -161,12 +162,12 @@ func TestAvailability_CatchingUp(t *testing.T) {
 			t.Errorf("after %s the verdict is not %v", step.samples, step.want)
 		}
 	}
-	b.other.Peer = reporting(formula.StateBusy)
+	b.other.Peer = reporting(sample.StateBusy)
 	b.want("1/9/60g", "Lk!")
 	if got := b.evaluator.explain(b.evaluator.slots[0].items[0], b.at).Parts[0].Values; !strings.HasSuffix(got, availability.SparedNoneKeepsUp) {
 		t.Errorf("explanation: %s", got)
 	}
-	b.other.Peer = reporting(formula.StateKeepsUp)
+	b.other.Peer = reporting(sample.StateKeepsUp)
 	b.want("1/5/20g", "R") // it was never lowered
 }
 
@@ -175,7 +176,7 @@ func TestAvailability_ByPut_SparesOnlyASharedStall(t *testing.T) {
 	for samples, want := range map[string]string{"1/0 0/1x2": "", "1/0/0g 1/2/10 1/4/20 1/6/30": availability.SparedNoneServed} {
 		b := newOutageBench(t, "")
 		b.evaluatorBench = newEvaluatorBench(t, "version: 3\nsituations:\n  - availability: {queue: Q, by: put}\n")
-		b.other.Peer = reporting(formula.StateUnserved)
+		b.other.Peer = reporting(sample.StateUnserved)
 		b.play(samples)
 		if why := b.evaluator.spared(b.evaluator.key(b.evaluator.live[0], "Q")); why != want {
 			t.Errorf("%s: spared with %q, want %q", samples, why, want)
@@ -189,7 +190,7 @@ func TestAvailability_ByPut_SparesOnlyASharedStall(t *testing.T) {
 func TestAvailability_IgnoredAgesDoNotMakeBusy(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, "behind: ignore")
-	if b.play("1/0/0"); b.evaluator.service("Q").State != formula.StateKeepsUp {
+	if b.play("1/0/0"); b.evaluator.service("Q").State != sample.StateKeepsUp {
 		t.Errorf("report: %+v", b.evaluator.service("Q"))
 	}
 }
@@ -227,18 +228,18 @@ func TestAvailability_TheEarliestRecheckCounts(t *testing.T) {
 func TestAvailability_StatusAndAlertNameTheState(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {
-		other            formula.ServiceState
+		other            sample.ServiceState
 		samples, summary string
 		want             ServiceStatus
 	}{
-		{formula.StateKeepsUp, "1/9/30g", "is behind", ServiceStatus{State: formula.StateBehind}},
-		{formula.StateKeepsUp, "1/9/30g 1/5/20g", "is catching up", ServiceStatus{State: formula.StateBusy, CatchingUp: true}},
-		{formula.StateKeepsUp, "1/9/30g 1/0/0g", "is served again", ServiceStatus{State: formula.StateKeepsUp}},
-		{formula.StateBusy, "1/5/50g 1/9/60g", "is behind", ServiceStatus{State: formula.StateBehind, Spared: availability.SparedNoneKeepsUp}},
-		{formula.StateUnserved, "1/0 0/1x3", "is not served", ServiceStatus{State: formula.StateUnserved, Spared: availability.SparedNoneServed}},
+		{sample.StateKeepsUp, "1/9/30g", "is behind", ServiceStatus{State: sample.StateBehind}},
+		{sample.StateKeepsUp, "1/9/30g 1/5/20g", "is catching up", ServiceStatus{State: sample.StateBusy, CatchingUp: true}},
+		{sample.StateKeepsUp, "1/9/30g 1/0/0g", "is served again", ServiceStatus{State: sample.StateKeepsUp}},
+		{sample.StateBusy, "1/5/50g 1/9/60g", "is behind", ServiceStatus{State: sample.StateBehind, Spared: availability.SparedNoneKeepsUp}},
+		{sample.StateUnserved, "1/0 0/1x3", "is not served", ServiceStatus{State: sample.StateUnserved, Spared: availability.SparedNoneServed}},
 		{
-			formula.StateKeepsUp, "1/0/0g 1/1/10 1/1/20 1/1/30 1/1/40 1/1/50 1/1/60 1/1/70 1/1/80 1/1/90 1/1/100", "is not served",
-			ServiceStatus{State: formula.StateUnserved, OnTrial: true, Spared: availability.SparedOnTrial},
+			sample.StateKeepsUp, "1/0/0g 1/1/10 1/1/20 1/1/30 1/1/40 1/1/50 1/1/60 1/1/70 1/1/80 1/1/90 1/1/100", "is not served",
+			ServiceStatus{State: sample.StateUnserved, OnTrial: true, Spared: availability.SparedOnTrial},
 		},
 	} {
 		b := newOutageBench(t, "")

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // See servicetest for the notation of the samples, and outageBench.play for that of the results.
@@ -13,13 +13,13 @@ func TestAvailability_Expiry(t *testing.T) {
 	const backlog, behind = "redistribute: {backlog: true}", "1/9/8/7g~10/20 "
 	for _, tc := range []struct {
 		name, keys    string
-		other         formula.ServiceState
+		other         sample.ServiceState
 		samples, want string
 	}{
-		{"a rescue does not warn", backlog, formula.StateKeepsUp, behind + "1/0/0gx2", "LM . R"},
-		{"the third in a row warns, and each lasts longer", backlog, formula.StateKeepsUp, behind + "1/0/0gx2 " + behind + "1/0/0gx4 " + behind, "LM . R LM .x3 R LM!"},
-		{"no other instance keeps up", backlog, formula.StateBusy, behind + "1/9/7h~10/30 " + behind, ".x3"},
-		{"ages are ignored", "behind: ignore", formula.StateKeepsUp, behind + behind, ".x2"},
+		{"a rescue does not warn", backlog, sample.StateKeepsUp, behind + "1/0/0gx2", "LM . R"},
+		{"the third in a row warns, and each lasts longer", backlog, sample.StateKeepsUp, behind + "1/0/0gx2 " + behind + "1/0/0gx4 " + behind, "LM . R LM .x3 R LM!"},
+		{"no other instance keeps up", backlog, sample.StateBusy, behind + "1/9/7h~10/30 " + behind, ".x3"},
+		{"ages are ignored", "behind: ignore", sample.StateKeepsUp, behind + behind, ".x2"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
@@ -33,7 +33,7 @@ func TestAvailability_Expiry(t *testing.T) {
 func TestAvailability_Expiry_LossIsStored(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, "")
-	b.other.Peer = reporting(formula.StateBusy)
+	b.other.Peer = reporting(sample.StateBusy)
 	b.play("1/9/9/9g~10/2x2")
 	since := b.last.At
 	b.restart()

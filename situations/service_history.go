@@ -7,6 +7,7 @@ import (
 	"github.com/situationd/situationd/situations/availability"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // ServiceHistory decides for each recorded sample of one instance whether it was served. It assesses samples as
@@ -83,12 +84,12 @@ func (a *Assessor) Skip(h *ServiceHistory) bool {
 }
 
 // Assess returns the service and the depth of a row.
-func (a *Assessor) Assess(h *ServiceHistory, row *formula.Row) (result formula.Service, depth int) {
+func (a *Assessor) Assess(h *ServiceHistory, row *sample.Row) (result sample.Service, depth int) {
 	a.eval.Load(row, 0)
 	reading, ok := availability.Read(&a.eval, a.at)
 	if !ok {
 		h.Interrupt()
-		return formula.ServiceUnknown, 0
+		return sample.ServiceUnknown, 0
 	}
 	if h.aged != nil {
 		a.advance(h.aged, &reading)

@@ -8,8 +8,8 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A ServiceHistory yields the same result as the running rule at every sample, even when it skips a row in
@@ -22,9 +22,9 @@ func TestServiceHistory_AgreesWithTheRule(t *testing.T) {
 	}
 	testseed.Check(t, func(t *rapid.T) {
 		var assessor Assessor
-		var got formula.Service
+		var got sample.Service
 		replay, history, anchor := NewReplay("QM1", rules), NewServiceHistory(rules.Situations[0]), time.Unix(1_700_000_000, 0)
-		env, missing := formula.Attributes{QUEUE: "Q", GET: formula.Enabled, LGETAGE: 100, LastGet: 1}, rapid.SampledFrom([][]string{nil, {"MSGAGE", "LGETAGE"}}).Draw(t, "missing")
+		env, missing := sample.Attributes{QUEUE: "Q", GET: sample.Enabled, LGETAGE: 100, LastGet: 1}, rapid.SampledFrom([][]string{nil, {"MSGAGE", "LGETAGE"}}).Draw(t, "missing")
 		for n := range 40 {
 			if env.LGETAGE += 10; env.CURDEPTH > 0 {
 				env.MSGAGE += 10
@@ -40,7 +40,7 @@ func TestServiceHistory_AgreesWithTheRule(t *testing.T) {
 				env.MSGAGE *= min(env.CURDEPTH, 1)
 			}
 			at := anchor.Add(time.Duration(n) * 10 * time.Second)
-			obs := &formula.Observation{QMgr: "QM1", At: at, Complete: true, Rows: []formula.Row{{Queue: "Q", Type: "QLOCAL", Env: env, Missing: missing}}}
+			obs := &sample.Observation{QMgr: "QM1", At: at, Complete: true, Rows: []sample.Row{{Queue: "Q", Type: "QLOCAL", Env: env, Missing: missing}}}
 			s := &Sampled{Observation: obs, Now: at, Due: at, Anchor: anchor, Every: 10 * time.Second}
 			if _, err := replay.Step(s); err != nil {
 				t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 	"github.com/situationd/situationd/situations/availability/availabilitytest"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const sampleGap = availabilitytest.Interval
@@ -19,24 +20,24 @@ type outageBench struct {
 	*evaluatorBench
 	t     *testing.T
 	last  availabilitytest.Sample
-	other formula.Instance
-	edit  func(*formula.Row)
+	other sample.Instance
+	edit  func(*sample.Row)
 }
 
 func newOutageBench(t *testing.T, keys string) *outageBench {
 	rules := fmt.Sprintf("version: 3\nsituations:\n  - availability: {queue: Q, by: priority, %s}\n", keys)
 	return &outageBench{
 		evaluatorBench: newEvaluatorBench(t, rules), t: t,
-		other: formula.Instance{QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5},
+		other: sample.Instance{QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5},
 	}
 }
 
 // row adds the cluster to a sample.
-func (b *outageBench) row(sample *availabilitytest.Sample) formula.Row {
-	row := sample.Row
+func (b *outageBench) row(scripted *availabilitytest.Sample) sample.Row {
+	row := scripted.Row
 	row.Clusters = []string{"C1"}
 	row.InstancesKnown = true
-	row.Instances = []formula.Instance{{QMgr: "QM2", Local: true, Put: true, Reachable: true, ClwlPrty: 5}, b.other}
+	row.Instances = []sample.Instance{{QMgr: "QM2", Local: true, Put: true, Reachable: true, ClwlPrty: 5}, b.other}
 	if b.edit != nil {
 		b.edit(&row)
 	}
@@ -117,11 +118,11 @@ func TestAvailability_IntentsAndService(t *testing.T) {
 		t.Error("one rise is no backlog")
 	}
 	b.play("1/3/1g")
-	if got := b.evaluator.service("Q"); got != (formula.ServiceReport{Service: formula.ServiceServed, State: formula.StateKeepsUp, Growing: true, Unsteady: true}) {
+	if got := b.evaluator.service("Q"); got != (sample.ServiceReport{Service: sample.ServiceServed, State: sample.StateKeepsUp, Growing: true, Unsteady: true}) {
 		t.Errorf("a growing queue: %+v", got)
 	}
 	b.play("0/3/31")
-	if got := b.evaluator.service("Q"); got != (formula.ServiceReport{Service: formula.ServiceBehind, State: formula.StateUnserved, Unsteady: true, Unread: true}) {
+	if got := b.evaluator.service("Q"); got != (sample.ServiceReport{Service: sample.ServiceBehind, State: sample.StateUnserved, Unsteady: true, Unread: true}) {
 		t.Errorf("an abandoned queue: %+v", got)
 	}
 	in := b.sent[0]
@@ -141,14 +142,14 @@ func TestAvailability_UnknownValuesDecideNothing(t *testing.T) {
 	t.Parallel()
 	for _, attribute := range []string{"IPPROCS", "CURDEPTH"} {
 		b := newOutageBench(t, "alert: never")
-		hide := func(row *formula.Row) { row.Missing = append(row.Missing, attribute) }
+		hide := func(row *sample.Row) { row.Missing = append(row.Missing, attribute) }
 		b.edit = hide
 		b.want("0/0x4", ".x4")
 		b.edit = nil
 		b.want("0/0x2", ". L")
 		b.edit = hide
 		b.want("1/0x4", ".x4")
-		if got := b.evaluator.service("Q"); got.State != "" || got.Service != formula.ServiceUnknown {
+		if got := b.evaluator.service("Q"); got.State != "" || got.Service != sample.ServiceUnknown {
 			t.Errorf("without %s the report is %+v", attribute, got)
 		}
 	}
@@ -158,9 +159,9 @@ func TestAvailability_Alias(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, "")
 	baseDisabled := false
-	b.edit = func(row *formula.Row) {
-		env := row.Env.(formula.Attributes)
-		env.GET = formula.Disabled // the alias is for putters only
+	b.edit = func(row *sample.Row) {
+		env := row.Env.(sample.Attributes)
+		env.GET = sample.Disabled // the alias is for putters only
 		row.Env, row.Type, row.Base, row.BaseGetDisabled = env, "QALIAS", "BASE", baseDisabled
 	}
 	b.want("1/0x3", ".x3")
@@ -222,13 +223,13 @@ func TestAvailability_IsLoweredWhileFlapping(t *testing.T) {
 
 func TestAvailability_RelapseWaitEndsEarly(t *testing.T) {
 	t.Parallel()
-	report := func(r formula.ServiceReport) func(*outageBench) {
-		return func(b *outageBench) { b.other.Peer = formula.PeerReport{ServiceReport: r, Known: true} }
+	report := func(r sample.ServiceReport) func(*outageBench) {
+		return func(b *outageBench) { b.other.Peer = sample.PeerReport{ServiceReport: r, Known: true} }
 	}
 	for name, event := range map[string]func(*outageBench){
 		"revert":                   func(b *outageBench) { b.evaluator.markReverted("Q") },
-		"the other is unserved":    report(formula.ServiceReport{Service: formula.ServiceUnserved}),
-		"the other has a backlog":  report(formula.ServiceReport{Service: formula.ServiceServed, Growing: true}),
+		"the other is unserved":    report(sample.ServiceReport{Service: sample.ServiceUnserved}),
+		"the other has a backlog":  report(sample.ServiceReport{Service: sample.ServiceServed, Growing: true}),
 		"the other is lowered":     func(b *outageBench) { b.other.ClwlPrty = 0 },
 		"the other is unreachable": func(b *outageBench) { b.other.Reachable = false },
 	} {
@@ -294,7 +295,7 @@ func TestAvailability_NewLeverRestoresTheOldOne(t *testing.T) {
 	b.want("1/0 0/1x3", ". . L !")
 	b.evaluator.reload(newEvaluatorBench(t, "version: 3\nsituations:\n  - availability: {queue: Q, by: put}\n").evaluator.rules, b.at)
 	b.want("0/1x3", "R . !")
-	if len(b.sent) != 1 || b.sent[0].Actions[0].Verb != formula.VerbPut {
+	if len(b.sent) != 1 || b.sent[0].Actions[0].Verb != sample.VerbPut {
 		t.Errorf("intents: %+v", b.sent)
 	}
 	b.want("1/0x2", "! R") // the change of lever does not count as a relapse
@@ -302,7 +303,7 @@ func TestAvailability_NewLeverRestoresTheOldOne(t *testing.T) {
 
 func TestAvailability_QuietTickAllocatesNothingPerQueue(t *testing.T) {
 	ev := newEvaluator("QM1", mustLoad(t, "version: 3\nsituations:\n  - availability: {queue: \"*\", by: priority}\n"), benchStart)
-	obs := &formula.Observation{QMgr: "QM1", At: benchStart, Complete: true, Rows: benchRows(200)}
+	obs := &sample.Observation{QMgr: "QM1", At: benchStart, Complete: true, Rows: benchRows(200)}
 	ev.live[0].due = true
 	ev.tick(obs, obs.At)
 	if n := testing.AllocsPerRun(20, func() { obs.At = obs.At.Add(sampleGap); ev.tick(obs, obs.At) }); n > 5 {

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/presence"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // See servicetest for the notation of the samples, and outageBench.play for that of the results.
@@ -40,7 +40,7 @@ func TestAvailability_ActsOnHarm(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
 			b := newOutageBench(t, tc.keys)
-			b.other.Peer = reporting(formula.StateKeepsUp)
+			b.other.Peer = reporting(sample.StateKeepsUp)
 			b.want(tc.samples, tc.want)
 		})
 	}
@@ -49,11 +49,11 @@ func TestAvailability_ActsOnHarm(t *testing.T) {
 func TestAvailability_QuickLowering_NeedsABetterInstance(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, "")
-	b.other.Peer = reporting(formula.StateUnserved)
+	b.other.Peer = reporting(sample.StateUnserved)
 	b.want("1/0/0g 0/1/1D", ". Ls")
 
 	b = newOutageBench(t, "")
-	b.other.Peer = reporting(formula.StateKeepsUp)
+	b.other.Peer = reporting(sample.StateKeepsUp)
 	b.other.Peer.CurDepth = 13
 	b.want("1/51/1gf 1/52/1gf", ". L!")
 }
@@ -121,9 +121,9 @@ func TestAvailability_ReturningMessages(t *testing.T) {
 		"all messages, until none comes": {2, "1/2/10/0g 1/4/20/0g 1/6/30/0g 1/6/40/0g 1/6/50/0g 1/6/60/0g 1/6/70/0g", ". . L! ! ! ! R"},
 	} {
 		b := newOutageBench(t, "")
-		b.other.Peer = reporting(formula.StateKeepsUp)
-		b.edit = func(row *formula.Row) {
-			env, back := row.Env.(formula.Attributes), &row.Returning
+		b.other.Peer = reporting(sample.StateKeepsUp)
+		b.edit = func(row *sample.Row) {
+			env, back := row.Env.(sample.Attributes), &row.Returning
 			back.IsOn, back.Depth, back.Streak = true, env.CURDEPTH, c.streak
 			back.Age = time.Duration(env.MSGAGE) * time.Second
 			back.SinceJoin = back.Age
@@ -161,7 +161,7 @@ func TestAvailability_UnevenBacklog(t *testing.T) {
 		{"a fast queue", "1/50/1gx7", 0, false},
 	} {
 		b := newOutageBench(t, "")
-		b.other.Peer = reporting(formula.StateKeepsUp)
+		b.other.Peer = reporting(sample.StateKeepsUp)
 		b.other.Peer.CurDepth = tc.otherDepth
 		b.play(tc.samples)
 		if since := b.evaluator.serviceStatus("Q").UnevenSince; since.IsZero() == tc.want {
@@ -174,10 +174,10 @@ func TestAvailability_UnevenBacklog(t *testing.T) {
 func TestAvailability_BackedOutOnce_WithToIdle_CountsAHang(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, "max_wait: 2m, redistribute: {backlog: true, early: true, to_idle: true, backed_out: once}")
-	b.other.Peer = reporting(formula.StateKeepsUp)
+	b.other.Peer = reporting(sample.StateKeepsUp)
 	b.other.Peer.Capacity = presence.Idle
 	b.play("1/0/0g")
-	b.edit = func(row *formula.Row) { row.Idle.Looked, row.Idle.Due = true, true }
+	b.edit = func(row *sample.Row) { row.Idle.Looked, row.Idle.Due = true, true }
 	if b.want("1/1/10", "LM"); b.sent[0].Actions[1].BackedOutOnce {
 		t.Error("backed-out messages move beside a connected reader")
 	}

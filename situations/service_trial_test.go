@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A lowered instance gets no messages, so samples cannot always show that its reader works again. The rule then
@@ -61,7 +61,7 @@ func TestAvailability_TrialSurvivesARestart(t *testing.T) {
 	b.want("1/6/99x4", "!x3 t!")
 	b.restart()
 	b.want("1/8/99x4", "t!x3 !")
-	if got := b.evaluator.service("Q").State; got != formula.StateUnserved {
+	if got := b.evaluator.service("Q").State; got != sample.StateUnserved {
 		t.Errorf("the state for peers is %s", got)
 	}
 }
@@ -71,7 +71,7 @@ func TestAvailability_TrialSurvivesARestart(t *testing.T) {
 func TestAvailability_BesideAPollingReader(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, "redistribute: true")
-	b.other.Peer = reporting(formula.StateBusy)
+	b.other.Peer = reporting(sample.StateBusy)
 	b.other.Peer.Polls = true
 	b.want("0/1/5 0/2/15 0/3/25 0/4/35 0/5/45", ". Lt t LMt! !")
 	b.want("0/0/0m 0/0/0x11", "!x11 t!")
@@ -84,8 +84,8 @@ func TestAvailability_BesideAPollingReader(t *testing.T) {
 
 	mixed := newOutageBench(t, "redistribute: true")
 	mixed.other = b.other
-	mixed.edit = func(row *formula.Row) {
-		row.Instances = append(row.Instances, formula.Instance{Peer: reporting(formula.StateKeepsUp)})
+	mixed.edit = func(row *sample.Row) {
+		row.Instances = append(row.Instances, sample.Instance{Peer: reporting(sample.StateKeepsUp)})
 	}
 	mixed.want("0/1/5x2", ". L")
 }
@@ -106,7 +106,7 @@ func TestAvailability_SteadyReaderDiesBesideAPollingOne(t *testing.T) {
 		{"a sample has seen a reader since", "1/0/0gx7 0/0/0x3 1/0/0 0/0/0x2", true},
 	} {
 		b := newOutageBench(t, "redistribute: true")
-		b.other.Peer = reporting(formula.StateBusy)
+		b.other.Peer = reporting(sample.StateBusy)
 		b.other.Peer.Polls = true
 		got := b.play(tc.samples)
 		b.restart()
@@ -123,7 +123,7 @@ func TestAvailability_BesideAReaderThatHasJustConnected(t *testing.T) {
 	t.Parallel()
 	for growing, want := range map[bool]string{false: ". Lt t LMt!", true: ". L . LM!"} {
 		b := newOutageBench(t, "redistribute: true")
-		b.other.Peer = reporting(formula.StateBusy)
+		b.other.Peer = reporting(sample.StateBusy)
 		b.other.Peer.Unsteady, b.other.Peer.Growing = true, growing // a growing backlog alone also sets Unsteady
 		b.want("0/1/5 0/2/15 0/3/25 0/4/35", want)
 	}
@@ -133,7 +133,7 @@ func TestAvailability_BesideAReaderThatHasJustConnected(t *testing.T) {
 func TestAvailability_TrialForAPoll_OutlastsTheOthersReport(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, "redistribute: true")
-	b.other.Peer = reporting(formula.StateBusy)
+	b.other.Peer = reporting(sample.StateBusy)
 	b.other.Peer.Unsteady = true
 	b.want("0/1/5 0/2/15", ". Lt")
 	b.other.Peer.Unsteady = false
@@ -143,16 +143,16 @@ func TestAvailability_TrialForAPoll_OutlastsTheOthersReport(t *testing.T) {
 func TestAvailability_UnknownReader_IsTriedBesideAnOverloadedInstance(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {
-		other         formula.ServiceState
+		other         sample.ServiceState
 		growing       bool
 		samples, want string
 	}{
-		{formula.StateBehind, false, "0/0/0x8", ". Lt t LMt! t!x4"},
-		{formula.StateBusy, true, "0/0/0x8", ". Lt t LMt! t!x4"},
-		{formula.StateBusy, false, "0/0/0x8", ". L . LM! !x4"},
+		{sample.StateBehind, false, "0/0/0x8", ". Lt t LMt! t!x4"},
+		{sample.StateBusy, true, "0/0/0x8", ". Lt t LMt! t!x4"},
+		{sample.StateBusy, false, "0/0/0x8", ". L . LM! !x4"},
 		// The trial finds a reader, and the end of its poll is no outage.
-		{formula.StateBusy, true, "0/0/0x12 0/1/5 1/2/9gx4 0/1/1gD 0/2/11D", ". Lt t LMt! t!x9 R .x5"},
-		{formula.StateBehind, false, "1/0/0gx7 0/0/0x9", ".x8 L LM! !x6"},
+		{sample.StateBusy, true, "0/0/0x12 0/1/5 1/2/9gx4 0/1/1gD 0/2/11D", ". Lt t LMt! t!x9 R .x5"},
+		{sample.StateBehind, false, "1/0/0gx7 0/0/0x9", ".x8 L LM! !x6"},
 	} {
 		b := newOutageBench(t, "redistribute: true")
 		b.other.Peer = reporting(tc.other)
@@ -176,7 +176,7 @@ func TestAvailability_TrialsWithoutAReader(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			b := newOutageBench(t, tc.keys)
-			b.other.Peer = reporting(formula.StateBehind)
+			b.other.Peer = reporting(sample.StateBehind)
 			b.want(tc.samples, tc.want)
 		})
 	}
@@ -185,25 +185,25 @@ func TestAvailability_TrialsWithoutAReader(t *testing.T) {
 func TestAvailability_BesideASteadyReader(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, "redistribute: true")
-	report := func(state formula.ServiceState, wait time.Duration) {
+	report := func(state sample.ServiceState, wait time.Duration) {
 		b.other.Peer = reporting(state)
 		b.other.Peer.Stays = true
 		b.other.Peer.Wait = wait
 	}
-	report(formula.StateKeepsUp, 0)
+	report(sample.StateKeepsUp, 0)
 	b.want("0/0/0x40", ". L . LM! !x36")
-	report(formula.StateBusy, 0)
+	report(sample.StateBusy, 0)
 	b.other.Peer.Unsteady = true // it has restarted
 	b.want("0/0/0x3", "!x3")
-	report(formula.StateBehind, 50*time.Second)
+	report(sample.StateBehind, 50*time.Second)
 	b.want("0/0/0x3", "!x3")
-	report(formula.StateBehind, time.Minute)
+	report(sample.StateBehind, time.Minute)
 	b.want("0/0/0 0/1/5", "t!x2")
-	report(formula.StateKeepsUp, 0)
+	report(sample.StateKeepsUp, 0)
 	b.want("0/2/15", "!")
 
 	missedPoll := newOutageBench(t, "redistribute: true")
-	missedPoll.other.Peer = reporting(formula.StateKeepsUp)
+	missedPoll.other.Peer = reporting(sample.StateKeepsUp)
 	missedPoll.want("0/0/0 0/0/0g 0/0/0x9 0/3/35 0/0/0m 0/0/0x20", ".x11 LM! !x21")
 }
 

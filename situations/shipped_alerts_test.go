@@ -8,10 +8,11 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // shippedAlertsOn returns the names of the shipped alerts that are open after 12 minutes of the same sample.
-func shippedAlertsOn(t *testing.T, obs formula.Observation) string {
+func shippedAlertsOn(t *testing.T, obs sample.Observation) string {
 	t.Helper()
 	b := newEvaluatorBench(t, readDoc(t, "examples/alerts.yaml"))
 	for ; b.at.Sub(benchStart) < 12*time.Minute; b.at = b.at.Add(10 * time.Second) {
@@ -32,8 +33,8 @@ func TestShippedAlerts_SkipQueuesThatNeedNoReader(t *testing.T) {
 		"NoGet OldMessage QueueFull": "PAY PAY.BOOKING DEADLINE.IN TURBO PAY.BACKOUTS",
 	} {
 		for name := range strings.FieldsSeq(names) {
-			row := formula.Row{Queue: name, Type: "QLOCAL", Env: formula.Attributes{QUEUE: name, CURDEPTH: 9, MAXDEPTH: 10, MSGAGE: 9000}}
-			if got := shippedAlertsOn(t, formula.Observation{Rows: []formula.Row{row}}); got != want {
+			row := sample.Row{Queue: name, Type: "QLOCAL", Env: sample.Attributes{QUEUE: name, CURDEPTH: 9, MAXDEPTH: 10, MSGAGE: 9000}}
+			if got := shippedAlertsOn(t, sample.Observation{Rows: []sample.Row{row}}); got != want {
 				t.Errorf("%s raises %q, want %q", name, got, want)
 			}
 		}
@@ -43,12 +44,12 @@ func TestShippedAlerts_SkipQueuesThatNeedNoReader(t *testing.T) {
 func TestShippedAlerts_UnknownStatus_PagesOnlyWithoutAnAnswer(t *testing.T) {
 	t.Parallel()
 	row := downRow("QM2")
-	row.Missing = append(row.Missing, formula.AttrStatus)
-	if got := shippedAlertsOn(t, formula.Observation{Err: errors.New("timeout"), Others: []formula.Row{row}}); got != "QueueManagerNotRunning" {
+	row.Missing = append(row.Missing, sample.AttrStatus)
+	if got := shippedAlertsOn(t, sample.Observation{Err: errors.New("timeout"), Others: []sample.Row{row}}); got != "QueueManagerNotRunning" {
 		t.Errorf("silence raises %q", got)
 	}
-	row.Missing = []string{formula.AttrStatus} // z/OS has no DISPLAY QMSTATUS
-	if got := shippedAlertsOn(t, formula.Observation{Others: []formula.Row{row}}); got != "" {
+	row.Missing = []string{sample.AttrStatus} // z/OS has no DISPLAY QMSTATUS
+	if got := shippedAlertsOn(t, sample.Observation{Others: []sample.Row{row}}); got != "" {
 		t.Errorf("an answer without STATUS raises %q", got)
 	}
 }

@@ -8,12 +8,13 @@ import (
 
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // slot contains the items of one queue, channel or queue manager: one for each situation that watches it. The
 // list is sparse, because there may be thousands of situations and queues, and few pairs match.
 type slot struct {
-	name      formula.Item
+	name      sample.Item
 	queue     string // text form of name
 	present   bool   // the last conclusive sample contained it
 	matchedOn matchFacts
@@ -21,7 +22,7 @@ type slot struct {
 	settled   bool    // during a replay: a sample with the same row changes nothing
 }
 
-func newSlot(name formula.Item, text string) *slot { return &slot{name: name, queue: text} }
+func newSlot(name sample.Item, text string) *slot { return &slot{name: name, queue: text} }
 
 func (s *slot) search(sit *liveSituation) (int, bool) {
 	return slices.BinarySearchFunc(s.items, sit.evalOrder, func(it *item, rank int) int { return cmp.Compare(it.situation.evalOrder, rank) })
@@ -63,7 +64,7 @@ func (s *slot) isEmpty() bool { return len(s.items) == 0 }
 
 // matchSituations matches a queue against the situations that may watch it. It does so only when the queue's
 // matchFacts have changed.
-func (ev *evaluator) matchSituations(sl *slot, row *formula.Row, now time.Time) {
+func (ev *evaluator) matchSituations(sl *slot, row *sample.Row, now time.Time) {
 	if sl.matchedOn.equalsRow(row) {
 		return
 	}
@@ -97,7 +98,7 @@ func (ev *evaluator) dropUnwatched(sl *slot, it *item, now time.Time) {
 
 // judgeUnwatched decides on an expected item that exists, although its situation does not watch it. It counts as
 // missing only outside of the watched cluster.
-func (t *tickRun) judgeUnwatched(sl *slot, it *item, row *formula.Row) {
+func (t *tickRun) judgeUnwatched(sl *slot, it *item, row *sample.Row) {
 	if rule.InWatchedCluster(&it.situation.Watch, row) {
 		t.applyVerdict(sl, it, formula.False, row)
 		return
@@ -112,7 +113,7 @@ type matchFacts struct {
 	system, dynamic, indirect, clustersUnknown bool
 }
 
-func matchFactsOf(row *formula.Row) matchFacts {
+func matchFactsOf(row *sample.Row) matchFacts {
 	return matchFacts{
 		known: true, clusters: strings.Join(rule.ClustersOf(row), " "), queueType: rule.TypeOf(row),
 		system: row.System, dynamic: row.Dynamic, indirect: row.Indirect, clustersUnknown: rule.ClustersUnknown(row),
@@ -120,4 +121,4 @@ func matchFactsOf(row *formula.Row) matchFacts {
 }
 
 // equalsRow reports whether a row has these facts. For a row in one cluster it allocates nothing.
-func (f *matchFacts) equalsRow(row *formula.Row) bool { return *f == matchFactsOf(row) }
+func (f *matchFacts) equalsRow(row *sample.Row) bool { return *f == matchFactsOf(row) }

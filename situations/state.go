@@ -10,6 +10,7 @@ import (
 	"github.com/situationd/situationd/situations/availability"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // State is the data about an item that persists between samples. The zero value is an item without
@@ -111,14 +112,14 @@ type storedState struct {
 	Served       int64                    `json:"served,omitempty"`
 	Stranded     int64                    `json:"stranded,omitempty"`
 	NoneStranded bool                     `json:"none_stranded,omitempty"`
-	Reader       formula.Reader           `json:"reader,omitzero"`
+	Reader       sample.Reader            `json:"reader,omitzero"`
 	Early        bool                     `json:"early,omitempty"`
 	Outpaced     bool                     `json:"outpaced,omitempty"`
 	Backouts     bool                     `json:"backouts,omitempty"`
 	Overran      bool                     `json:"overran,omitempty"`
 	HalfFull     bool                     `json:"half_full,omitempty"`
 	Overdue      bool                     `json:"overdue,omitempty"`
-	Lever        formula.Verb             `json:"lever,omitempty"`
+	Lever        sample.Verb              `json:"lever,omitempty"`
 	Move         string                   `json:"move,omitempty"`
 	Observer     string                   `json:"observer,omitempty"`
 	Lacking      string                   `json:"lacking,omitempty"`

@@ -10,6 +10,7 @@ import (
 
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A value change or a move describes how things must be while an item is open. So it applies at once if an edit adds
@@ -20,7 +21,7 @@ const ReasonGained = "an edit has added the action"
 
 // digestOf identifies a value change or a move by its effect. It returns "" for other actions.
 func digestOf(a *rule.Action) string {
-	if a.Verb.Attr() == "" && (a.Verb != formula.VerbRedistribute || a.Never) {
+	if a.Verb.Attr() == "" && (a.Verb != sample.VerbRedistribute || a.Never) {
 		return ""
 	}
 	h := fnv.New64a()
@@ -65,7 +66,7 @@ func (r *Runner) GainedActions(k rule.Key, actions []rule.Action) []rule.Action 
 }
 
 // dispatchGained updates State.dispatched after the state machine has run, and adds the intent for an edit.
-func (t *tickRun) dispatchGained(it *item, st *State, edge rule.Edge, row *formula.Row) {
+func (t *tickRun) dispatchGained(it *item, st *State, edge rule.Edge, row *sample.Row) {
 	s := it.situation
 	isStillTrue := row != nil && st.Phase == Open && (it.verdict == formula.True || it.verdict == formula.Hold)
 	switch {

@@ -11,8 +11,8 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/situations/availability/availabilitytest"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestAvailability_StoresNoPeriodFromAClockThatWasSetBack(t *testing.T) {
@@ -43,7 +43,7 @@ func TestAvailability_StartsFromEveryStateThatItStores(t *testing.T) {
 	}
 	testseed.Check(t, func(rt *rapid.T) {
 		b := newOutageBench(t, "redistribute: true, max_wait: "+rapid.SampledFrom([]string{"6s", "1m"}).Draw(rt, "max_wait"))
-		s, env := b.last.Next("0/0/0/0"), formula.Attributes{QUEUE: "Q", GET: formula.Enabled, LastGet: 1}
+		s, env := b.last.Next("0/0/0/0"), sample.Attributes{QUEUE: "Q", GET: sample.Enabled, LastGet: 1}
 		for range 60 {
 			s.At = s.At.Add(seconds(rt, "clock", 1, 1, 10, 10, 0, -1, -600, 600, -1e8, 1e8))
 			env.IPPROCS = rapid.IntRange(0, 1).Draw(rt, "readers")

@@ -5,6 +5,7 @@ import (
 
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Status is a copy of the runner's data for the API and the command line.
@@ -37,7 +38,7 @@ type ItemStatus struct {
 	Acted    bool
 	Observe  bool // the rule only observes
 	// OpeningRow is from the sample that opened the item. It is nil if that was before the start of the runner.
-	OpeningRow *formula.Row
+	OpeningRow *sample.Row
 	// Alerting is set while the item has an open alert. That can begin later than the item opened.
 	Alerting bool
 	// LastActed is when an edge of the item was last dispatched, zero for never.

@@ -4,12 +4,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // evaluateFailed evaluates a sample to which the queue manager did not answer. others has the rows that need no
 // answer: processes, probes, the host and the queue manager's status. Only rules with runsWhileDown use them.
-func (t *tickRun) evaluateFailed(obs *formula.Observation, others []formula.Row) {
+func (t *tickRun) evaluateFailed(obs *sample.Observation, others []sample.Row) {
 	t.failed = true
 	if !slices.ContainsFunc(t.live, func(s *liveSituation) bool { return s.runsWhileDown }) {
 		t.evaluateRows()
@@ -27,7 +27,7 @@ func (t *tickRun) matchByName(sl *slot) {
 		return
 	}
 	for _, s := range t.live {
-		watchesIt := s.Watch.Group == formula.GroupQMgr && s.Watch.QMgr.Match(sl.name.Name)
+		watchesIt := s.Watch.Group == sample.GroupQMgr && s.Watch.QMgr.Match(sl.name.Name)
 		if watchesIt && sl.itemFor(s) == nil {
 			sl.put(&item{situation: s, slot: sl})
 		}
@@ -35,7 +35,7 @@ func (t *tickRun) matchByName(sl *slot) {
 }
 
 // rowOf returns the newest row of an item as its formulas see it, or nil.
-func (ev *evaluator) rowOf(it *item) *formula.Row {
+func (ev *evaluator) rowOf(it *item) *sample.Row {
 	if it.situation.runsWhileDown {
 		if i, found := slices.BinarySearchFunc(ev.samples.whileDown, it.slot.queue, compareRowName); found {
 			return &ev.samples.whileDown[i]
@@ -44,7 +44,7 @@ func (ev *evaluator) rowOf(it *item) *formula.Row {
 	return it.withBlankAges(ev.lastRow(it.slot))
 }
 
-func compareRowName(r formula.Row, name string) int { return strings.Compare(r.Queue, name) }
+func compareRowName(r sample.Row, name string) int { return strings.Compare(r.Queue, name) }
 
 // forgetFailedSamples restarts the count of unknown samples for rules with history functions. CHANGE is still unknown at
 // the first answer after an outage, and that must not raise Blind.

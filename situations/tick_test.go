@@ -15,6 +15,7 @@ import (
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // The letters T, F, U and G in this file stand for samples; see evaluatorBench.observation.
@@ -92,7 +93,7 @@ situations:
 			rt.Fatalf("left: %d records, %d alerts", len(b.store), len(b.evaluator.alerts()))
 		}
 		ends := b.sent[before:]
-		if acted != (len(ends) == 1) || acted && (ends[0].Edge != rule.EdgeClear || len(ends[0].Actions) != 1 || ends[0].Actions[0].Verb != formula.VerbRevert) {
+		if acted != (len(ends) == 1) || acted && (ends[0].Edge != rule.EdgeClear || len(ends[0].Actions) != 1 || ends[0].Actions[0].Verb != sample.VerbRevert) {
 			rt.Fatalf("acted %v, and the removal sent %+v", acted, ends)
 		}
 	})
@@ -181,7 +182,7 @@ situations:
 	} {
 		b.n++
 		b.at = benchStart.Add(time.Duration(b.n) * 5 * minute)
-		row := formula.Row{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL", Env: formula.Attributes{QUEUE: "DCQ1", CURDEPTH: tc.depth, MSGAGE: tc.age}}
+		row := sample.Row{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL", Env: sample.Attributes{QUEUE: "DCQ1", CURDEPTH: tc.depth, MSGAGE: tc.age}}
 		if tc.age < 0 {
 			row.Missing = []string{"MSGAGE"}
 		}
@@ -211,7 +212,7 @@ situations:
 	}
 	s := &liveSituation{Situation: rules.Situations[0]}
 	var e formula.Evaluation
-	row := formula.Row{Queue: "Q", Env: formula.Attributes{QUEUE: "Q"}}
+	row := sample.Row{Queue: "Q", Env: sample.Attributes{QUEUE: "Q"}}
 	e.Load(&row, ^uint64(0))
 	for served, want := range map[bool]formula.Verdict{true: formula.True, false: formula.Hold} {
 		it := &item{situation: s}
@@ -230,12 +231,12 @@ func openAfter(t *testing.T, rules string, samples ...string) string {
 	t.Helper()
 	ev := newEvaluator("QM1", mustLoad(t, "version: 3\ndefaults: {sample: 1m, for: 1 sample}\nsituations:\n"+rules), time.Unix(0, 0))
 	at := time.Unix(1000, 0)
-	for _, sample := range samples {
-		obs := &formula.Observation{QMgr: "QM1", At: at, Complete: true, Repository: true}
-		for queue := range strings.FieldsSeq(sample) {
-			env := formula.Attributes{QUEUE: queue[:1]}
+	for _, attrs := range samples {
+		obs := &sample.Observation{QMgr: "QM1", At: at, Complete: true, Repository: true}
+		for queue := range strings.FieldsSeq(attrs) {
+			env := sample.Attributes{QUEUE: queue[:1]}
 			fmt.Sscan(queue[2:], &env.CURDEPTH)
-			obs.Rows = append(obs.Rows, formula.Row{Queue: env.QUEUE, Base: env.QUEUE, Env: env})
+			obs.Rows = append(obs.Rows, sample.Row{Queue: env.QUEUE, Base: env.QUEUE, Env: env})
 		}
 		for _, s := range ev.live {
 			s.due = true
@@ -284,7 +285,7 @@ func drawNames(t *rapid.T, label string) []string {
 // selector reports whether any situation does.
 func TestWatchers_FindAllThatMatch(t *testing.T) {
 	t.Parallel()
-	deep, err := formula.New("CURDEPTH > 5", formula.Lever{})
+	deep, err := formula.New("CURDEPTH > 5", sample.Lever{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -301,7 +302,7 @@ func TestWatchers_FindAllThatMatch(t *testing.T) {
 		selects := rules.Selector("QM1")
 		for range 4 {
 			name := rapid.SampledFrom([]string{"A", "B", "AB", "SYSTEM.X"}).Draw(t, "queue")
-			row := formula.Row{Queue: name, System: name == "SYSTEM.X", Env: formula.Attributes{QUEUE: name}}
+			row := sample.Row{Queue: name, System: name == "SYSTEM.X", Env: sample.Attributes{QUEUE: name}}
 			if rapid.Bool().Draw(t, "clustered") {
 				row.Clusters = []string{"C1"}
 			}
@@ -332,7 +333,7 @@ func TestDistribution_DecidesEveryEffect(t *testing.T) {
 		probes = "probes: [{name: check, command: [/opt/check.sh]}]\n"
 		idle   = "watch: {queue: Q}, formula: IPPROCS == 0"
 	)
-	row := &formula.Row{Queue: "Q", Base: "Q", Clusters: []string{"C1"}}
+	row := &sample.Row{Queue: "Q", Base: "Q", Clusters: []string{"C1"}}
 	probed := func(rs *rule.Set) bool { return len(rs.ProbesOf("QM1")) > 0 }
 	selected := func(rs *rule.Set) bool { return rs.Selector("QM1")(row) }
 	for name, tt := range map[string]struct {
@@ -344,12 +345,12 @@ func TestDistribution_DecidesEveryEffect(t *testing.T) {
 		"a selected queue":     {idle, selected},
 		"a queue's lever":      {"watch: {qmgr: QM1}, formula: CONNS == 0, actions: [{suspend: all}]", selected},
 		"needs":                {idle, func(rs *rule.Set) bool { return !reflect.DeepEqual(rs.Needs("QM1"), rule.Needs{}) }},
-		"a watched group":      {idle, func(rs *rule.Set) bool { return rs.Watches("QM1", formula.GroupQueue) }},
+		"a watched group":      {idle, func(rs *rule.Set) bool { return rs.Watches("QM1", sample.GroupQueue) }},
 		"evaluation":           {idle, func(rs *rule.Set) bool { return len(newEvaluator("QM1", rs, time.Unix(0, 0)).live) > 0 }},
-		"a missing queue":      {idle, func(rs *rule.Set) bool { return len(rs.Unfound(&formula.Observation{QMgr: "QM1", Complete: true})) > 0 }},
+		"a missing queue":      {idle, func(rs *rule.Set) bool { return len(rs.Unfound(&sample.Observation{QMgr: "QM1", Complete: true})) > 0 }},
 		"redistribute: never":  {idle + ", actions: [{redistribute: never}]", func(rs *rule.Set) bool { return rs.NeverRedistribute("QM1", row) }},
 		"monitoring that is off": {"watch: {queue: Q}, formula: MSGAGE > 5", func(rs *rule.Set) bool {
-			return len(rs.Unmeasured("QM1", "mqi", &formula.Observation{Rows: []formula.Row{{Queue: "Q", Missing: []string{"MSGAGE"}}}})) > 0
+			return len(rs.Unmeasured("QM1", "mqi", &sample.Observation{Rows: []sample.Row{{Queue: "Q", Missing: []string{"MSGAGE"}}}})) > 0
 		}},
 	} {
 		for where, runs := range distributions {

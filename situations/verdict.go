@@ -5,10 +5,11 @@ import (
 
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // evaluateItem evaluates the formulas of an item on the loaded row, and applies the verdict.
-func (t *tickRun) evaluateItem(it *item, row *formula.Row, refs []formula.Verdict) {
+func (t *tickRun) evaluateItem(it *item, row *sample.Row, refs []formula.Verdict) {
 	if it.situation.goesByReadings(it, row) {
 		t.evaluateReading(it, row, refs)
 		return
@@ -16,7 +17,7 @@ func (t *tickRun) evaluateItem(it *item, row *formula.Row, refs []formula.Verdic
 	t.evaluateValues(it, row, refs)
 }
 
-func (t *tickRun) evaluateValues(it *item, row *formula.Row, refs []formula.Verdict) {
+func (t *tickRun) evaluateValues(it *item, row *sample.Row, refs []formula.Verdict) {
 	if it.trackBlankAges(row, t.at, t.qmgrStarted) {
 		t.evaluateWithBlankAges(it, row, refs)
 		return

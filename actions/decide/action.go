@@ -8,6 +8,7 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Result is the next thing to do with an action: wait, skip it or act.
@@ -66,15 +67,15 @@ func Action(in *rule.Intent, index int, f *Facts) Decision {
 		return unknownDecision("waiting for a sample")
 	}
 	if !f.Present {
-		if !in.Row.Absent || AltersAttributes(a) || a.Verb == formula.VerbRedistribute {
+		if !in.Row.Absent || AltersAttributes(a) || a.Verb == sample.VerbRedistribute {
 			return unknownDecision("the sample has no row of %s", f.Target.Queue)
 		}
 		f.Row = in.Row // the situation is about the missing item
 	}
-	if f.Inactive != "" && a.Verb != formula.VerbEvent {
+	if f.Inactive != "" && a.Verb != sample.VerbEvent {
 		return holdDecision(Hold{Code: HoldInactive, Text: f.Inactive})
 	}
-	if holds := OperatorHolds(f); len(holds) > 0 && in.By == "" && (a.Verb != formula.VerbEvent || f.Maintained) {
+	if holds := OperatorHolds(f); len(holds) > 0 && in.By == "" && (a.Verb != sample.VerbEvent || f.Maintained) {
 		return holdDecision(holds...)
 	}
 	if a.OnlyIf != nil {
@@ -83,16 +84,16 @@ func Action(in *rule.Intent, index int, f *Facts) Decision {
 		}
 	}
 	switch a.Verb {
-	case formula.VerbPut, formula.VerbRank, formula.VerbPriority:
+	case sample.VerbPut, sample.VerbRank, sample.VerbPriority:
 		return unlessDrained(in, f, setOnQueue(in, a, f))
-	case formula.VerbWeight, formula.VerbStartChannel, formula.VerbStopChannel, formula.VerbSuspend, formula.VerbResume:
+	case sample.VerbWeight, sample.VerbStartChannel, sample.VerbStopChannel, sample.VerbSuspend, sample.VerbResume:
 		return setOnChannelOrQMgr(in, a, f)
-	case formula.VerbRevert:
+	case sample.VerbRevert:
 		if a.All {
 			return revertAll(in, f)
 		}
 		return unlessDrained(in, f, revertClaims(in, a, f))
-	case formula.VerbRedistribute:
+	case sample.VerbRedistribute:
 		switch {
 		case a.Never || f.NeverMove:
 			return Decision{Result: NoChange, Reason: "a rule sets redistribute: never for this queue"}
@@ -102,9 +103,9 @@ func Action(in *rule.Intent, index int, f *Facts) Decision {
 			return holdDecision(OperatorHolds(f)...)
 		}
 		return byGuards(in, a, f, KindNeutral)
-	case formula.VerbEvent:
+	case sample.VerbEvent:
 		return byGuards(in, a, f, KindEvent)
-	case formula.VerbExec, formula.VerbMQSC, formula.VerbWebhook:
+	case sample.VerbExec, sample.VerbMQSC, sample.VerbWebhook:
 		// An unsafe value fails the attempt, so that it raises an alert.
 		if _, err := ExpandArguments(a, &f.Row); err != nil && !errors.Is(err, formula.ErrUnsafeValue) {
 			return unknownDecision("%v", err)
@@ -131,10 +132,10 @@ func restoreOnHold(in *rule.Intent, index int, f *Facts) (Decision, bool) {
 // endsLowering reports whether a raising ends a lowering. Other raisings are new changes, such as promoting a
 // reserve instance or starting a channel that a person has stopped.
 func endsLowering(in *rule.Intent, a *rule.Action, d *Decision, f *Facts) bool {
-	isQueue := f.Target.Item().Group == formula.GroupQueue
-	return a.Verb == formula.VerbRevert || in.Edge == rule.EdgeClear || slices.ContainsFunc(d.Changes, func(c Change) bool {
+	isQueue := f.Target.Item().Group == sample.GroupQueue
+	return a.Verb == sample.VerbRevert || in.Edge == rule.EdgeClear || slices.ContainsFunc(d.Changes, func(c Change) bool {
 		isRecorded := f.Outs.Get(f.Target, c.Attr) != nil || f.Claims.get(f.Target, c.Attr) != nil
-		wasLowest := c.Before == "0" || c.Before == formula.Disabled
+		wasLowest := c.Before == "0" || c.Before == sample.Disabled
 		return isRecorded || (isQueue && wasLowest)
 	})
 }
@@ -162,7 +163,7 @@ func byGuards(in *rule.Intent, a *rule.Action, f *Facts, k Kind) Decision {
 
 // AltersAttributes reports whether an action alters attributes, and so depends on their sampled values.
 func AltersAttributes(a *rule.Action) bool {
-	return a.Verb.Attr() != "" || a.Verb == formula.VerbRevert
+	return a.Verb.Attr() != "" || a.Verb == sample.VerbRevert
 }
 
 // ByBuiltInRule reports whether an intent comes from an availability rule that measures waits. It is false for a

@@ -8,15 +8,16 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // ExpandArguments expands the placeholders in an action's command, address or program arguments.
-func ExpandArguments(a *rule.Action, row *formula.Row) ([]string, error) {
+func ExpandArguments(a *rule.Action, row *sample.Row) ([]string, error) {
 	switch a.Verb {
-	case formula.VerbMQSC:
+	case sample.VerbMQSC:
 		text, err := formula.ExpandMQSC(a.Value, row)
 		return []string{text}, err
-	case formula.VerbWebhook:
+	case sample.VerbWebhook:
 		text, err := formula.ExpandAddress(a.Value, row)
 		return []string{text}, err
 	default:
@@ -28,22 +29,22 @@ func ExpandArguments(a *rule.Action, row *formula.Row) ([]string, error) {
 }
 
 // DescribeAction returns the journal's text for an action.
-func DescribeAction(a *rule.Action, row *formula.Row) string {
+func DescribeAction(a *rule.Action, row *sample.Row) string {
 	switch a.Verb {
-	case formula.VerbRedistribute, formula.VerbRevert:
+	case sample.VerbRedistribute, sample.VerbRevert:
 		return string(a.Verb)
-	case formula.VerbExec:
+	case sample.VerbExec:
 		return wording.Printable(redact.Text(expandedOrWritten([]string{a.String()}, row), row.Item().Name))
-	case formula.VerbMQSC, formula.VerbWebhook:
+	case sample.VerbMQSC, sample.VerbWebhook:
 		args, err := ExpandArguments(a, row)
 		if err != nil {
 			return a.String()
 		}
-		if a.Verb == formula.VerbWebhook {
+		if a.Verb == sample.VerbWebhook {
 			return "webhook " + redact.Address(args[0], row.Item().Name)
 		}
 		return "mqsc " + args[0]
-	case formula.VerbEvent:
+	case sample.VerbEvent:
 		return "event " + formula.Expand(a.Value, row)
 	default:
 		return a.String()
@@ -51,12 +52,12 @@ func DescribeAction(a *rule.Action, row *formula.Row) string {
 }
 
 // WholeCommand returns a program with all its arguments, for the expectations of rule tests, or "" for another action.
-func WholeCommand(a *rule.Action, row *formula.Row) string {
+func WholeCommand(a *rule.Action, row *sample.Row) string {
 	return expandedOrWritten(a.Args, row)
 }
 
 // expandedOrWritten joins some texts. They keep their placeholders if one of these has no value.
-func expandedOrWritten(texts []string, row *formula.Row) string {
+func expandedOrWritten(texts []string, row *sample.Row) string {
 	if expanded, err := formula.ExpandArgs(texts, row); err == nil {
 		texts = expanded
 	}

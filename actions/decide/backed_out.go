@@ -3,8 +3,8 @@ package decide
 import (
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Backouts is the plan for the backed-out messages that an action may move once: all under `backed_out: once`, and
@@ -19,7 +19,7 @@ const (
 )
 
 // PlanBackouts returns the plan for a run that starts now.
-func PlanBackouts(in *rule.Intent, a *rule.Action, row *formula.Row, now time.Time) Backouts {
+func PlanBackouts(in *rule.Intent, a *rule.Action, row *sample.Row, now time.Time) Backouts {
 	switch {
 	case a.KeepsFailed, !row.OthersAllowHop():
 		return BackoutsStay
@@ -32,8 +32,8 @@ func PlanBackouts(in *rule.Intent, a *rule.Action, row *formula.Row, now time.Ti
 }
 
 // isOverdue reports whether the outage or its oldest message has lasted half of max_wait. A formula has none.
-func isOverdue(in *rule.Intent, row *formula.Row, now time.Time) bool {
-	env, _ := row.Env.(formula.Attributes)
+func isOverdue(in *rule.Intent, row *sample.Row, now time.Time) bool {
+	env, _ := row.Env.(sample.Attributes)
 	slack := in.Interval / 10 // the deadline falls on a sample
 	outage := now.Sub(in.ServedAt).Abs() + slack
 	return max(outage, time.Duration(env.MSGAGE)*time.Second) >= in.MaxWait/2

@@ -30,7 +30,7 @@ type Claim struct {
 	// Foreign is set if a person or another program has changed the value since. The daemon then
 	// leaves it alone until the next edge.
 	Foreign bool `json:"foreign,omitempty"`
-	// Created is the queue's formula.Row.Created. A different value shows that the queue was recreated.
+	// Created is the queue's sample.Row.Created. A different value shows that the queue was recreated.
 	Created string `json:"created,omitempty"`
 	// Undone is set when a deployment has replaced the value, until the daemon sets it again.
 	Undone bool `json:"undone,omitempty"`

@@ -3,8 +3,8 @@ package decide
 import (
 	"slices"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // DrainName marks the data of a drain: it is the reason of its hold, and the owner of its changes. A rule's
@@ -13,7 +13,7 @@ const DrainName = "situationd drain"
 
 // IsDrainHold reports whether a hold is the one that marks its queue manager as drained.
 func IsDrainHold(h *PersonHold) bool {
-	return h.Reason == DrainName && formula.ParseItem(h.Queue).Group == formula.GroupQMgr
+	return h.Reason == DrainName && sample.ParseItem(h.Queue).Group == sample.GroupQMgr
 }
 
 // unlessDrained makes a rule wait with raising the priority of a drained instance, which would attract local senders.

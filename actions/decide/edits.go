@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // None is the index of an action that a list lacks.
@@ -15,7 +15,7 @@ const None = -1
 
 // Listed is one action of a rule's text, reduced to the facts that identify it after an edit.
 type Listed struct {
-	Verb formula.Verb `json:"verb"`
+	Verb sample.Verb `json:"verb"`
 	// Effect is a digest of the verb and its arguments, without options such as retry.
 	Effect string `json:"effect"`
 	// Steers is set for a lowering at an opening, and for its undoing at a clearing.
@@ -44,7 +44,7 @@ func EffectOf(a *rule.Action) string {
 }
 
 // Lowers reports whether an action sets its attribute to the lowest value, or below the value in the row.
-func Lowers(a *rule.Action, row *formula.Row) bool {
+func Lowers(a *rule.Action, row *sample.Row) bool {
 	value, known := SampledValue(row, a.Verb.Attr())
 	return a.Lowest() || (known && DirectionOf(a.Verb.Attr(), value, a.Wanted()) == Down)
 }

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Code is the kind of a hold, as the status shows it.
@@ -86,9 +86,9 @@ type Facts struct {
 	// Sampled is set if the last sample succeeded, is not stale, and began after the daemon's last
 	// change to the target ended. Present is set if that sample has a row for the queue.
 	Sampled, Present bool
-	Row              formula.Row
-	Queues           []formula.Row // all queues of the sample
-	Repository       bool          // a full repository can be reached
+	Row              sample.Row
+	Queues           []sample.Row // all queues of the sample
+	Repository       bool         // a full repository can be reached
 	// GraceFrom is the time of the last reconnect, or start of the daemon or queue manager. Grace is
 	// the length of the grace, 0 for none.
 	GraceFrom time.Time
@@ -143,7 +143,7 @@ func guardHolds(f *Facts, k Kind, a *rule.Action, lever Lever, in *rule.Intent) 
 	if k == KindRaising {
 		return nil
 	}
-	if f.Row.Dynamic && (k == KindLowering || a.Verb == formula.VerbRedistribute) {
+	if f.Row.Dynamic && (k == KindLowering || a.Verb == sample.VerbRedistribute) {
 		add(HoldDynamic, "%s is a dynamic queue, which is never lowered or drained: replies for one application wait there", f.Target.Queue)
 	}
 	if !f.JournalOK {
@@ -170,7 +170,7 @@ func guardHolds(f *Facts, k Kind, a *rule.Action, lever Lever, in *rule.Intent) 
 	if f.Broken != "" {
 		add(HoldBreaker, "%s", f.Broken)
 	}
-	if (k == KindLowering || a.Verb == formula.VerbRedistribute) && leavesTriggerAlone(in, &f.Row) {
+	if (k == KindLowering || a.Verb == sample.VerbRedistribute) && leavesTriggerAlone(in, &f.Row) {
 		add(HoldTrigger, "%s is a trigger queue", f.Target.Queue)
 	}
 	if k == KindLowering {
@@ -182,7 +182,7 @@ func guardHolds(f *Facts, k Kind, a *rule.Action, lever Lever, in *rule.Intent) 
 // leavesTriggerAlone reports whether a queue's trigger prevents an intent from lowering the queue or moving its
 // messages. A triggered queue normally has no reader, and only an availability rule can detect when
 // the missing reader is a fault.
-func leavesTriggerAlone(in *rule.Intent, row *formula.Row) bool {
+func leavesTriggerAlone(in *rule.Intent, row *sample.Row) bool {
 	switch {
 	case in.Key.Situation == DrainName:
 		return false // the queue manager is about to stop
@@ -215,7 +215,7 @@ func loweringHolds(f *Facts, a *rule.Action, lever Lever, in *rule.Intent) []Hol
 	if len(f.Row.Clusters) > 0 && !f.Repository && !unguarded {
 		add(HoldRepository, "no full repository can be reached, or none has answered since the queue manager started")
 	}
-	if f.Careful && !f.Peers && a.Verb == formula.VerbPut {
+	if f.Careful && !f.Peers && a.Verb == sample.VerbPut {
 		if qmgr := instanceWithoutPeer(f, a, lever, in); qmgr != "" {
 			add(HoldPeers, "the daemon of %s is not among the peers; put needs confirmation from the daemon of another instance, or allow_last; priority needs neither", qmgr)
 		}
@@ -261,14 +261,14 @@ func lastInstanceHolds(f *Facts, a *rule.Action, lever Lever, in *rule.Intent) [
 	if more := len(held) - 1; more > 0 {
 		first.Text += ", and the same is true of " + wording.Count(more, "more queue")
 	}
-	if g != formula.GroupQueue {
+	if g != sample.GroupQueue {
 		first.Text += "; " + string(a.Verb) + " takes all queues of " + f.Target.QMgr + " away"
 	}
 	return []Hold{*first}
 }
 
 // holdIfTooFew returns a hold if one queue has too few other instances.
-func holdIfTooFew(row *formula.Row, need int, lever Lever) *Hold {
+func holdIfTooFew(row *sample.Row, need int, lever Lever) *Hold {
 	if need == 0 {
 		return nil
 	}
@@ -295,7 +295,7 @@ func holdIfTooFew(row *formula.Row, need int, lever Lever) *Hold {
 
 // RequiredInstances returns how many other instances must remain available after a lowering. It is 0
 // if the last instance may be lowered.
-func RequiredInstances(a *rule.Action, g *rule.GuardLimits, row *formula.Row, lever Lever) int {
+func RequiredInstances(a *rule.Action, g *rule.GuardLimits, row *sample.Row, lever Lever) int {
 	if a.AllowLast || (IsQueuePriority(lever) && !g.AvailableSet) {
 		return 0
 	}

@@ -6,25 +6,25 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // With Careful, PUT(DISABLED) needs a report from the daemon of every other instance. Lowering the priority does
 // not, because it never makes a put fail.
 func TestDecide_Careful_PutNeedsEveryOtherDaemon(t *testing.T) {
 	t.Parallel()
-	row := func(known bool) formula.Row {
-		return formula.Row{
+	row := func(known bool) sample.Row {
+		return sample.Row{
 			Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
-			Env: formula.Attributes{QUEUE: "DCQ1", PUT: enabled, CLWLPRTY: 5, CLWLUSEQ: UseQAny, CLUSTER: "C1"},
-			Instances: []formula.Instance{
+			Env: sample.Attributes{QUEUE: "DCQ1", PUT: enabled, CLWLPRTY: 5, CLWLUSEQ: UseQAny, CLUSTER: "C1"},
+			Instances: []sample.Instance{
 				{QMgr: "QM2", Local: true, Put: true, ClwlPrty: 5, Reachable: true},
 				{QMgr: "QM3", Put: true, ClwlPrty: 5, Reachable: true, ReadersKnown: known},
 			},
 		}
 	}
-	put := rule.Action{Verb: formula.VerbPut, Value: disabled}
+	put := rule.Action{Verb: sample.VerbPut, Value: disabled}
 	last := put
 	last.AllowLast = true
 	for _, c := range []struct {
@@ -37,7 +37,7 @@ func TestDecide_Careful_PutNeedsEveryOtherDaemon(t *testing.T) {
 		{name: "QM3 is not a peer", a: put, want: "held peers: the daemon of QM3 is not among the peers"},
 		{name: "QM3 is a peer", a: put, known: true, want: "PUT ENABLED->DISABLED"},
 		{name: "allow_last", a: last, want: "PUT ENABLED->DISABLED"},
-		{name: "priority", a: rule.Action{Verb: formula.VerbPriority, Value: "0", UseQ: "any"}, want: "CLWLPRTY 5->0"},
+		{name: "priority", a: rule.Action{Verb: sample.VerbPriority, Value: "0", UseQ: "any"}, want: "CLWLPRTY 5->0"},
 		{name: "the embedded engine", a: put, embedded: true, want: "PUT ENABLED->DISABLED"},
 	} {
 		f := factsOf(row(c.known))
@@ -50,23 +50,23 @@ func TestDecide_Careful_PutNeedsEveryOtherDaemon(t *testing.T) {
 
 func TestDecide_Inactive_HoldsEverythingButEvents(t *testing.T) {
 	t.Parallel()
-	f := factsOf(formula.Row{Queue: "Q", Type: "QLOCAL", Env: formula.Attributes{QUEUE: "Q", PUT: disabled}})
+	f := factsOf(sample.Row{Queue: "Q", Type: "QLOCAL", Env: sample.Attributes{QUEUE: "Q", PUT: disabled}})
 	f.Inactive = "the daemon on host7 acts for QM2"
-	for _, a := range []rule.Action{{Verb: formula.VerbPut, Value: enabled}, {Verb: formula.VerbExec, Args: []string{"x"}}, {Verb: formula.VerbRevert}} {
+	for _, a := range []rule.Action{{Verb: sample.VerbPut, Value: enabled}, {Verb: sample.VerbExec, Args: []string{"x"}}, {Verb: sample.VerbRevert}} {
 		if got := summary(decideOne(f, a)); got != "held inactive: the daemon on host7 acts for QM2" {
 			t.Errorf("%s: %s", a.Verb, got)
 		}
 	}
-	if got := decideOne(f, rule.Action{Verb: formula.VerbEvent}); got.Result != Act {
+	if got := decideOne(f, rule.Action{Verb: sample.VerbEvent}); got.Result != Act {
 		t.Errorf("an event: %s", summary(got))
 	}
 }
 
 func TestGuard_TriggeredQueues(t *testing.T) {
 	t.Parallel()
-	canFire := formula.Row{OnDemand: true}
-	cannotFire := formula.Row{OnDemand: true, TriggerFault: "it has no INITQ"}
-	belowDepth := formula.Row{OnDemand: true, BelowTriggerDepth: true}
+	canFire := sample.Row{OnDemand: true}
+	cannotFire := sample.Row{OnDemand: true, TriggerFault: "it has no INITQ"}
+	belowDepth := sample.Row{OnDemand: true, BelowTriggerDepth: true}
 	for name, c := range map[string]struct {
 		intent rule.Intent
 		held   [3]bool // for canFire, cannotFire and belowDepth
@@ -75,7 +75,7 @@ func TestGuard_TriggeredQueues(t *testing.T) {
 		"an availability": {rule.Intent{Origin: rule.BuiltInRule, MaxWait: time.Minute}, [3]bool{false, false, true}},
 		"a person":        {rule.Intent{By: "anna"}, [3]bool{true, false, true}},
 	} {
-		for i, row := range []formula.Row{canFire, cannotFire, belowDepth} {
+		for i, row := range []sample.Row{canFire, cannotFire, belowDepth} {
 			for k, a := range map[Kind]rule.Action{KindLowering: put(disabled), KindNeutral: moving} {
 				codes := Codes(guardHolds(&Facts{Row: row}, k, &a, Lever{}, &c.intent))
 				if slices.Contains(codes, string(HoldTrigger)) != c.held[i] {
@@ -103,11 +103,11 @@ func TestGraceFor(t *testing.T) {
 }
 
 // overlapping returns a row with instances on QM1, QM2 and QM3, each in two clusters. QM2 is the local one.
-func overlapping() *formula.Row {
-	row := &formula.Row{Queue: queueName, Clusters: []string{"C1", "C2"}, InstancesKnown: true}
+func overlapping() *sample.Row {
+	row := &sample.Row{Queue: queueName, Clusters: []string{"C1", "C2"}, InstancesKnown: true}
 	for _, cluster := range row.Clusters {
 		for _, qmgr := range []string{"QM1", "QM2", "QM3"} {
-			row.Instances = append(row.Instances, formula.Instance{
+			row.Instances = append(row.Instances, sample.Instance{
 				QMgr: qmgr, Cluster: cluster, Local: qmgr == "QM2", Put: true, Reachable: true, Readers: 1, ReadersKnown: true,
 			})
 		}

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const queueName = "DCQ1"
@@ -17,27 +17,27 @@ const (
 	closed = rule.EdgeClear
 )
 
-var moving = rule.Action{Verb: formula.VerbRedistribute}
+var moving = rule.Action{Verb: sample.VerbRedistribute}
 
 func rank(value string) rule.Action {
-	return rule.Action{Verb: formula.VerbRank, Value: value}
+	return rule.Action{Verb: sample.VerbRank, Value: value}
 }
 
 func put(value string) rule.Action {
-	return rule.Action{Verb: formula.VerbPut, Value: value}
+	return rule.Action{Verb: sample.VerbPut, Value: value}
 }
 
 var (
-	channelItem = formula.ChannelItem("TO.QM2").String()
-	qmgrItem    = formula.QMgrItem("QM2").String()
+	channelItem = sample.ChannelItem("TO.QM2").String()
+	qmgrItem    = sample.QMgrItem("QM2").String()
 )
 
 // clusterQueue returns a queue of QM2 in C1 with a second instance on QM3. otherTakesPuts is that instance's PUT.
-func clusterQueue(name string, otherTakesPuts bool) formula.Row {
-	return formula.Row{
+func clusterQueue(name string, otherTakesPuts bool) sample.Row {
+	return sample.Row{
 		Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
-		Env: formula.Attributes{QUEUE: name, CLUSTER: "C1", PUT: enabled},
-		Instances: []formula.Instance{
+		Env: sample.Attributes{QUEUE: name, CLUSTER: "C1", PUT: enabled},
+		Instances: []sample.Instance{
 			{QMgr: "QM2", Cluster: "C1", Local: true, Put: true, Reachable: true},
 			{QMgr: "QM3", Cluster: "C1", Put: otherTakesPuts, Reachable: true},
 		},
@@ -45,22 +45,22 @@ func clusterQueue(name string, otherTakesPuts bool) formula.Row {
 }
 
 // channelFacts returns the facts for a channel with the given type and status.
-func channelFacts(chlType, status string, queues ...formula.Row) *Facts {
-	return factsOf(formula.Row{
+func channelFacts(chlType, status string, queues ...sample.Row) *Facts {
+	return factsOf(sample.Row{
 		Queue: channelItem, Type: chlType, Clusters: []string{"C1"},
-		Env: formula.ChannelAttributes{CHANNEL: "TO.QM2", CHLTYPE: chlType, STATUS: status, CLWLWGHT: 50, CLUSTER: "C1"},
+		Env: sample.ChannelAttributes{CHANNEL: "TO.QM2", CHLTYPE: chlType, STATUS: status, CLWLWGHT: 50, CLUSTER: "C1"},
 	}, queues...)
 }
 
-func managerFacts(clusters, suspended []string, queues ...formula.Row) *Facts {
-	env := formula.QMgrAttributes{QMGR: "QM2", SUSPEND: formula.No}
+func managerFacts(clusters, suspended []string, queues ...sample.Row) *Facts {
+	env := sample.QMgrAttributes{QMGR: "QM2", SUSPEND: sample.No}
 	if len(suspended) > 0 {
-		env.SUSPEND = formula.Yes
+		env.SUSPEND = sample.Yes
 	}
-	return factsOf(formula.Row{Queue: qmgrItem, Clusters: clusters, Suspended: suspended, Env: env}, queues...)
+	return factsOf(sample.Row{Queue: qmgrItem, Clusters: clusters, Suspended: suspended, Env: env}, queues...)
 }
 
-func factsOf(row formula.Row, queues ...formula.Row) *Facts {
+func factsOf(row sample.Row, queues ...sample.Row) *Facts {
 	return &Facts{
 		Now: time.Unix(1000, 0), Target: Target{QMgr: "QM2", Queue: row.Queue}, Sampled: true, Present: true, Row: row,
 		Queues: queues, Repository: true, JournalOK: true, BudgetFree: true, Claims: NewClaims(nil), Outs: NewLowerings(nil),

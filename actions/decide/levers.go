@@ -5,21 +5,21 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // The attributes that levers change.
 const (
-	attrPut      = formula.AttrPut
-	attrRank     = formula.AttrRank
-	attrPriority = formula.AttrPriority
-	attrWeight   = formula.AttrWeight
-	attrStatus   = formula.AttrStatus
-	attrSuspend  = formula.AttrSuspend // of one cluster: SUSPEND(C1)
+	attrPut      = sample.AttrPut
+	attrRank     = sample.AttrRank
+	attrPriority = sample.AttrPriority
+	attrWeight   = sample.AttrWeight
+	attrStatus   = sample.AttrStatus
+	attrSuspend  = sample.AttrSuspend // of one cluster: SUSPEND(C1)
 
-	enabled  = formula.Enabled
-	disabled = formula.Disabled
+	enabled  = sample.Enabled
+	disabled = sample.Disabled
 )
 
 // CLWLUSEQ(ANY) is set together with a lever, so that local applications stop preferring the local instance.
@@ -31,7 +31,7 @@ const (
 // Lever is the attribute that a rule lowers to take an instance out of the workload balancing,
 // together with the version of the workload algorithm.
 type Lever struct {
-	formula.Lever
+	sample.Lever
 	// V6 selects the algorithm of releases before MQ 8, which drops put-disabled instances before it
 	// compares ranks.
 	V6 bool
@@ -49,7 +49,7 @@ func LeverOf(actions []rule.Action, v6 bool) Lever {
 }
 
 func leverOf(a *rule.Action, v6 bool) Lever {
-	l := Lever{Lever: formula.Lever{Verb: a.Verb}, V6: v6}
+	l := Lever{Lever: sample.Lever{Verb: a.Verb}, V6: v6}
 	if n, err := strconv.Atoi(a.Value); err == nil {
 		l.Value = n // put has no number
 	}
@@ -61,7 +61,7 @@ func leverOf(a *rule.Action, v6 bool) Lever {
 // attribute that goes down.
 func loweringLever(a *rule.Action, changes []Change, v6 bool) Lever {
 	for _, c := range changes {
-		if a.Verb == formula.VerbRevert && DirectionOf(c.Attr, c.Before, c.After) == Down {
+		if a.Verb == sample.VerbRevert && DirectionOf(c.Attr, c.Before, c.After) == Down {
 			lever := leverOf(&rule.Action{Verb: VerbOf(c.Attr, c.After), Value: c.After}, v6)
 			// Another instance at the same value is enough. If that instance had to be higher, the
 			// last of several daemons could never restore its value.
@@ -80,19 +80,19 @@ func LeverOn(t Target, a *rule.Action, changes []Change, v6 bool) Lever {
 // IsQueuePriority reports whether the lever is the priority of a queue. IBM MQ compares it after PUT
 // and the state of channels, so lowering the priority never makes a put fail, and needs no agreement
 // of the peers.
-func IsQueuePriority(l Lever) bool { return l.Verb == formula.VerbPriority && !l.Channel }
+func IsQueuePriority(l Lever) bool { return l.Verb == sample.VerbPriority && !l.Channel }
 
 // AltersBaseQueue reports whether an attribute of an alias is altered on its base queue.
-func AltersBaseQueue(row *formula.Row, attr string) bool {
+func AltersBaseQueue(row *sample.Row, attr string) bool {
 	return attr == AttrUseQ && row.Type == "QALIAS" && row.Base != row.Queue
 }
 
 // ReadyElsewhere counts the other instances that the
 // workload algorithm could choose once the lever is down. For rank and priority these must be strictly
 // above the local instance. Readers play no part. The result is valid only if row.InstancesKnown.
-func ReadyElsewhere(row formula.Row, lever Lever) int {
+func ReadyElsewhere(row sample.Row, lever Lever) int {
 	row.V6 = row.V6 || lever.V6
-	return formula.ReadyElsewhere(&row, lever.Lever)
+	return sample.ReadyElsewhere(&row, lever.Lever)
 }
 
 // BaseAttr strips the cluster from an attribute: SUSPEND(C1) becomes SUSPEND.
@@ -116,11 +116,11 @@ func ClusterIn(attr string) string {
 // AttributesOf lists the attributes that levers can set on a target. row may be nil. A queue manager
 // has a SUSPEND attribute for each cluster, including clusters that it has left while a claim or
 // lowering remains.
-func AttributesOf(t Target, row *formula.Row, c *Claims, o *Lowerings) []string {
+func AttributesOf(t Target, row *sample.Row, c *Claims, o *Lowerings) []string {
 	switch t.Item().Group {
-	case formula.GroupChannel:
+	case sample.GroupChannel:
 		return []string{attrWeight, attrRank, attrPriority, attrStatus}
-	case formula.GroupQMgr:
+	case sample.GroupQMgr:
 		var out []string
 		if row != nil {
 			for _, cluster := range row.Clusters {
@@ -135,7 +135,7 @@ func AttributesOf(t Target, row *formula.Row, c *Claims, o *Lowerings) []string 
 		}
 		slices.Sort(out)
 		return slices.Compact(out)
-	case formula.GroupQueue:
+	case sample.GroupQueue:
 		return []string{attrPut, attrRank, attrPriority, AttrUseQ}
 	default:
 		return nil
@@ -169,7 +169,7 @@ func DirectionOf(attr, from, to string) Direction {
 	}
 	switch BaseAttr(attr) {
 	case attrPut, attrStatus, attrSuspend:
-		if to == disabled || to == formula.Stopped || to == formula.Yes {
+		if to == disabled || to == sample.Stopped || to == sample.Yes {
 			return Down
 		}
 		return Up
@@ -190,37 +190,37 @@ func DirectionOf(attr, from, to string) Direction {
 // PUT(DISABLED), whatever the ranks are.
 func (l Lever) forTarget(t Target) Lever {
 	g := t.Item().Group
-	if g == formula.GroupQueue {
+	if g == sample.GroupQueue {
 		return l
 	}
-	if l.Verb != formula.VerbRank && l.Verb != formula.VerbPriority {
-		return Lever{Lever: formula.Lever{Verb: formula.VerbPut}, V6: l.V6}
+	if l.Verb != sample.VerbRank && l.Verb != sample.VerbPriority {
+		return Lever{Lever: sample.Lever{Verb: sample.VerbPut}, V6: l.V6}
 	}
 	l.Channel = true
 	return l
 }
 
 // VerbOf returns the verb that sets an attribute to a value.
-func VerbOf(attr, value string) formula.Verb {
+func VerbOf(attr, value string) sample.Verb {
 	switch BaseAttr(attr) {
 	case attrWeight:
-		return formula.VerbWeight
+		return sample.VerbWeight
 	case attrStatus:
-		if value == formula.Stopped {
-			return formula.VerbStopChannel
+		if value == sample.Stopped {
+			return sample.VerbStopChannel
 		}
-		return formula.VerbStartChannel
+		return sample.VerbStartChannel
 	case attrSuspend:
-		if value == formula.Yes {
-			return formula.VerbSuspend
+		if value == sample.Yes {
+			return sample.VerbSuspend
 		}
-		return formula.VerbResume
+		return sample.VerbResume
 	case attrRank:
-		return formula.VerbRank
+		return sample.VerbRank
 	case attrPriority:
-		return formula.VerbPriority
+		return sample.VerbPriority
 	default:
-		return formula.VerbPut
+		return sample.VerbPut
 	}
 }
 
@@ -231,10 +231,10 @@ func NeedsRestore(c Change) bool {
 }
 
 // AssumePrepared replaces each priority of 0 with the one that situationd protect would set.
-func AssumePrepared(row *formula.Row) {
+func AssumePrepared(row *sample.Row) {
 	const usual, reserve = 5, 1
 	assumed := usual
-	if slices.ContainsFunc(row.Instances, func(in formula.Instance) bool { return in.ClwlPrty > 0 }) {
+	if slices.ContainsFunc(row.Instances, func(in sample.Instance) bool { return in.ClwlPrty > 0 }) {
 		assumed = reserve
 	}
 	row.Instances = slices.Clone(row.Instances)

@@ -3,12 +3,12 @@ package decide
 import (
 	"testing"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestReadyElsewhere(t *testing.T) {
 	t.Parallel()
-	type inst = formula.Instance
+	type inst = sample.Instance
 	local := func(f func(*inst)) inst {
 		i := inst{QMgr: "QM2", Local: true, Put: true, Reachable: true}
 		if f != nil {
@@ -23,8 +23,8 @@ func TestReadyElsewhere(t *testing.T) {
 		}
 		return i
 	}
-	lever := func(v formula.Verb, n int) Lever { return Lever{Lever: formula.Lever{Verb: v, Value: n}} }
-	put, rank, prty := lever(formula.VerbPut, 0), lever(formula.VerbRank, 0), lever(formula.VerbPriority, 0)
+	lever := func(v sample.Verb, n int) Lever { return Lever{Lever: sample.Lever{Verb: v, Value: n}} }
+	put, rank, prty := lever(sample.VerbPut, 0), lever(sample.VerbRank, 0), lever(sample.VerbPriority, 0)
 	v6 := put
 	v6.V6 = true
 	tests := []struct {
@@ -59,7 +59,7 @@ func TestReadyElsewhere(t *testing.T) {
 		{"two others", put, []inst{local(nil), remote(nil), remote(func(i *inst) { i.QMgr = "QM4" })}, 2},
 	}
 	for _, tc := range tests {
-		if got := ReadyElsewhere(formula.Row{Instances: tc.in, InstancesKnown: true}, tc.lever); got != tc.want {
+		if got := ReadyElsewhere(sample.Row{Instances: tc.in, InstancesKnown: true}, tc.lever); got != tc.want {
 			t.Errorf("%s: %d, want %d", tc.name, got, tc.want)
 		}
 	}

@@ -4,14 +4,14 @@ import (
 	"fmt"
 
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // setOnQueue decides a change of PUT, CLWLRANK or CLWLPRTY. It leaves a claimed value alone if a person or
 // another program has changed it (Claim.Foreign).
 func setOnQueue(in *rule.Intent, a *rule.Action, f *Facts) Decision {
-	if f.Target.Item().Group != formula.GroupQueue {
+	if f.Target.Item().Group != sample.GroupQueue {
 		return setOnChannelOrQMgr(in, a, f)
 	}
 	attr, owner := a.Verb.Attr(), a.ClaimKey(in.Key).Situation
@@ -130,7 +130,7 @@ func setOnChannelOrQMgr(in *rule.Intent, a *rule.Action, f *Facts) Decision {
 			continue
 		}
 		before := cur
-		if a.Verb == formula.VerbStartChannel {
+		if a.Verb == sample.VerbStartChannel {
 			before = statusBeforeStart(&f.Row, cur)
 			if before == a.Wanted() && !ChannelIsUp(&f.Row) {
 				return unknownDecision("%s is %s", f.Target.Queue, displayValue(&f.Row, attr, cur)) // the start may still fail
@@ -170,7 +170,7 @@ func attributesSetBy(a *rule.Action, f *Facts) ([]string, *Hold) {
 	case attr == attrStatus:
 		return []string{attr}, nil
 	case attr != attrSuspend:
-		if env, ok := f.Row.Env.(formula.ChannelAttributes); ok && !isClusterReceiver(&f.Row) {
+		if env, ok := f.Row.Env.(sample.ChannelAttributes); ok && !isClusterReceiver(&f.Row) {
 			return nil, &Hold{Code: HoldChannelType, Text: fmt.Sprintf("%s is a %s: the %s that counts is that of the CLUSRCVR, at the queue manager that it leads to", f.Target.Queue, env.CHLTYPE, a.Verb)}
 		}
 		return []string{attr}, nil
@@ -192,17 +192,17 @@ func attributesSetBy(a *rule.Action, f *Facts) ([]string, *Hold) {
 // statusBeforeStart returns the actual status of a channel that is not stopped, running or starting.
 // That status differs from the wanted value, so the channel gets a START. For every other channel it
 // returns cur, the result of SampledValue.
-func statusBeforeStart(row *formula.Row, cur string) string {
-	env, ok := row.Env.(formula.ChannelAttributes)
-	if !ok || cur == formula.Stopped || runningOrStarting(env.STATUS) {
+func statusBeforeStart(row *sample.Row, cur string) string {
+	env, ok := row.Env.(sample.ChannelAttributes)
+	if !ok || cur == sample.Stopped || runningOrStarting(env.STATUS) {
 		return cur
 	}
 	return env.STATUS
 }
 
 // displayValue returns a value as DISPLAY shows it.
-func displayValue(row *formula.Row, attr, cur string) string {
-	if env, ok := row.Env.(formula.ChannelAttributes); ok && attr == attrStatus {
+func displayValue(row *sample.Row, attr, cur string) string {
+	if env, ok := row.Env.(sample.ChannelAttributes); ok && attr == attrStatus {
 		return env.STATUS
 	}
 	return cur

@@ -6,16 +6,16 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestAction_ChannelOrQMgr(t *testing.T) {
 	t.Parallel()
-	weight := func(v string) rule.Action { return rule.Action{Verb: formula.VerbWeight, Value: v} }
-	start, stop := rule.Action{Verb: formula.VerbStartChannel}, rule.Action{Verb: formula.VerbStopChannel}
-	suspend, resume := rule.Action{Verb: formula.VerbSuspend}, rule.Action{Verb: formula.VerbResume}
-	inC2 := rule.Action{Verb: formula.VerbSuspend, Clusters: []string{"C2"}}
+	weight := func(v string) rule.Action { return rule.Action{Verb: sample.VerbWeight, Value: v} }
+	start, stop := rule.Action{Verb: sample.VerbStartChannel}, rule.Action{Verb: sample.VerbStopChannel}
+	suspend, resume := rule.Action{Verb: sample.VerbSuspend}, rule.Action{Verb: sample.VerbResume}
+	inC2 := rule.Action{Verb: sample.VerbSuspend, Clusters: []string{"C2"}}
 	last := suspend
 	last.AllowLast = true
 	both, alone := clusterQueue("BOTH", true), clusterQueue("ALONE", false)
@@ -67,7 +67,7 @@ func TestAction_ChannelRank(t *testing.T) {
 	q := clusterQueue("Q", true)
 	q.Instances[0].ChannelRank = 9
 	f := channelFacts("CLUSRCVR", "RUNNING", q)
-	env := f.Row.Env.(formula.ChannelAttributes)
+	env := f.Row.Env.(sample.ChannelAttributes)
 	env.CLWLRANK = 9
 	f.Row.Env = env
 	q.Instances[1].ChannelRank = 5
@@ -86,15 +86,15 @@ func TestAction_ValueSetByAPersonStays(t *testing.T) {
 	now, claims := time.Unix(900, 0), NewClaimTable(nil)
 	f.Claims = claims.Claims
 	for _, c := range []string{"C1", "C2"} {
-		claims.BeginClaimedChange(f.Target, suspendIn(c), "S", formula.No, formula.Yes, now)
-		claims.ResolveDoubt(f.Target, suspendIn(c), formula.Yes)
+		claims.BeginClaimedChange(f.Target, suspendIn(c), "S", sample.No, sample.Yes, now)
+		claims.ResolveDoubt(f.Target, suspendIn(c), sample.Yes)
 	}
-	claims.CompareWithSample(f.Target, suspendIn("C1"), formula.No, false)
-	d := decideOne(f, rule.Action{Verb: formula.VerbSuspend, Claim: true})
+	claims.CompareWithSample(f.Target, suspendIn("C1"), sample.No, false)
+	d := decideOne(f, rule.Action{Verb: sample.VerbSuspend, Claim: true})
 	if got := summary(d); got != "SUSPEND(C2) NO->YES" || !slices.Equal(d.Drop, []string{suspendIn("C1")}) {
 		t.Errorf("%s, drops %v", got, d.Drop)
 	}
-	d = decideOne(f, rule.Action{Verb: formula.VerbRevert})
+	d = decideOne(f, rule.Action{Verb: sample.VerbRevert})
 	if d.Result != NoChange || !slices.Contains(d.Drop, suspendIn("C1")) {
 		t.Errorf("revert: %s, drops %v", summary(d), d.Drop)
 	}
@@ -108,10 +108,10 @@ func TestShowsChange_StartChannel(t *testing.T) {
 		want           bool
 	}{
 		{"INACTIVE", "INACTIVE", false}, {"INACTIVE", "RUNNING", true}, {"INACTIVE", "RETRYING", true}, {"RETRYING", "RETRYING", false},
-		{"RETRYING", "STOPPED", false}, {formula.Stopped, "INACTIVE", true}, {formula.Stopped, "STOPPED", false},
+		{"RETRYING", "STOPPED", false}, {sample.Stopped, "INACTIVE", true}, {sample.Stopped, "STOPPED", false},
 	} {
-		row := formula.Row{Env: formula.ChannelAttributes{STATUS: c.status}}
-		if got := ShowsChange(&row, Change{Attr: attrStatus, Before: c.before, After: formula.Started}); got != c.want {
+		row := sample.Row{Env: sample.ChannelAttributes{STATUS: c.status}}
+		if got := ShowsChange(&row, Change{Attr: attrStatus, Before: c.before, After: sample.Started}); got != c.want {
 			t.Errorf("from %s to %s: got %v", c.before, c.status, got)
 		}
 	}
@@ -124,8 +124,8 @@ func TestAffectedInstances(t *testing.T) {
 	elsewhere.Clusters = []string{"C2"}
 	system := clusterQueue("SYSTEM.X", true)
 	system.System = true
-	queues := []formula.Row{clusterQueue("A", true), elsewhere, clusterQueue("B", false), system, {Queue: "NONE"}}
-	suspend := rule.Action{Verb: formula.VerbSuspend}
+	queues := []sample.Row{clusterQueue("A", true), elsewhere, clusterQueue("B", false), system, {Queue: "NONE"}}
+	suspend := rule.Action{Verb: sample.VerbSuspend}
 	for _, c := range []struct {
 		f        *Facts
 		clusters []string

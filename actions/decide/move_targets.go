@@ -1,8 +1,8 @@
 package decide
 
 import (
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Confirmation selects the instances that may get moved messages.
@@ -42,7 +42,7 @@ func RequiredConfirmation(in *rule.Intent, a *rule.Action, ibmAlias bool) Confir
 		return ConfirmNone
 	case in.Origin == rule.ByHand:
 		return ConfirmServed
-	case LeverOf(in.Actions, false).Verb == formula.VerbPriority:
+	case LeverOf(in.Actions, false).Verb == sample.VerbPriority:
 		return ConfirmUnlessUnserved // no report is needed: if a target were unserved, its own daemon would have lowered its priority
 	case !ByBuiltInRule(in):
 		return ConfirmUnlessUnserved // a situation without max_wait states its own conditions in only_if
@@ -51,7 +51,7 @@ func RequiredConfirmation(in *rule.Intent, a *rule.Action, ibmAlias bool) Confir
 }
 
 // MoveRefusal returns the reason why a rule never moves the messages of a queue, or "".
-func MoveRefusal(in *rule.Intent, a *rule.Action, row *formula.Row) string {
+func MoveRefusal(in *rule.Intent, a *rule.Action, row *sample.Row) string {
 	switch {
 	case !in.Named && rule.SuggestsReplies(row.Queue):
 		return PatternSkipsReplies
@@ -63,7 +63,7 @@ func MoveRefusal(in *rule.Intent, a *rule.Action, row *formula.Row) string {
 
 // NoTargetReason returns the reason why no other instance may get a rule's messages, or "" if
 // one may. The mover itself reports instances that the cluster would not choose.
-func NoTargetReason(in *rule.Intent, a *rule.Action, row *formula.Row, v6, careful bool) string {
+func NoTargetReason(in *rule.Intent, a *rule.Action, row *sample.Row, v6, careful bool) string {
 	confirm := RequiredConfirmation(in, a, false)
 	if confirm == ConfirmNone {
 		if careful && ReadersElsewhere(row) == 0 {
@@ -75,14 +75,14 @@ func NoTargetReason(in *rule.Intent, a *rule.Action, row *formula.Row, v6, caref
 	if !row.InstancesKnown || ReadyElsewhere(*row, lever) == 0 {
 		return ""
 	}
-	isTarget := func(x *formula.Instance) bool {
+	isTarget := func(x *sample.Instance) bool {
 		isConfirmed := confirm != ConfirmServed || x.HasReport()
 		return isConfirmed && x.MayGetMoved(ByBuiltInRule(in))
 	}
 	ranked := *row
 	ranked.V6 = row.V6 || lever.V6
 	switch {
-	case formula.ReadyAmong(&ranked, lever.Lever, isTarget) > 0:
+	case sample.ReadyAmong(&ranked, lever.Lever, isTarget) > 0:
 		return ""
 	case confirm == ConfirmServed:
 		return noReaders
@@ -91,7 +91,7 @@ func NoTargetReason(in *rule.Intent, a *rule.Action, row *formula.Row, v6, caref
 }
 
 // ReadersElsewhere counts the readers that serve other instances, according to the peers.
-func ReadersElsewhere(row *formula.Row) int {
+func ReadersElsewhere(row *sample.Row) int {
 	total := 0
 	for in := range row.OtherInstances() {
 		if in.IsServed() {

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // PersonHold is a person's order to leave some queues alone. The actions of all situations on these
@@ -52,7 +52,7 @@ func (h *PersonHold) SentenceFor(item string) string {
 }
 
 // Covers reports whether the hold's name or pattern matches an item under any of its names. row may be nil.
-func (h *PersonHold) Covers(item string, row *formula.Row) bool {
+func (h *PersonHold) Covers(item string, row *sample.Row) bool {
 	names := rule.NewNames(h.Queue)
 	return names.Match(item) || (row != nil && row.AnyName(names.Match))
 }
@@ -73,7 +73,7 @@ func (h *PersonHold) EndedBy(queue, reason string) bool {
 // HoldsOn returns the holds in force on an item, the strictest first. A hold protects the local queue, so it
 // applies under the name of the base queue and of every alias. row is the item's row in the newest sample. If it is
 // nil, only the item's own name is known. HoldsOn is pure, and the guards decide by its result.
-func HoldsOn(list []PersonHold, item string, row *formula.Row, now time.Time) []PersonHold {
+func HoldsOn(list []PersonHold, item string, row *sample.Row, now time.Time) []PersonHold {
 	var found []PersonHold
 	for i := range list {
 		if h := &list[i]; !HoldExpired(h, now) && h.Covers(item, row) {
@@ -85,7 +85,7 @@ func HoldsOn(list []PersonHold, item string, row *formula.Row, now time.Time) []
 }
 
 // StrictestHold returns the first result of HoldsOn, or nil.
-func StrictestHold(list []PersonHold, item string, row *formula.Row, now time.Time) *PersonHold {
+func StrictestHold(list []PersonHold, item string, row *sample.Row, now time.Time) *PersonHold {
 	if found := HoldsOn(list, item, row, now); len(found) > 0 {
 		return &found[0]
 	}

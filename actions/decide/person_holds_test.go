@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestHoldsOn_AnyNameOfTheQueue(t *testing.T) {
@@ -19,8 +19,8 @@ func TestHoldsOn_AnyNameOfTheQueue(t *testing.T) {
 		{Queue: "PAY", Reason: "endless"},
 		{Queue: "ORDERS", Reason: "other queue"},
 	}
-	alias := &formula.Row{Queue: "PAY", Base: "PAY.LOCAL", OtherNames: []formula.OtherName{{Name: "OLD.PAY"}}}
-	for row, want := range map[*formula.Row][]string{alias: {"endless", "other alias", "base", "soft"}, nil: {"endless", "soft"}} {
+	alias := &sample.Row{Queue: "PAY", Base: "PAY.LOCAL", OtherNames: []sample.OtherName{{Name: "OLD.PAY"}}}
+	for row, want := range map[*sample.Row][]string{alias: {"endless", "other alias", "base", "soft"}, nil: {"endless", "soft"}} {
 		var got []string
 		for _, h := range HoldsOn(holds, "PAY", row, now) {
 			got = append(got, h.Reason)

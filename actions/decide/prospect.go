@@ -1,8 +1,8 @@
 package decide
 
 import (
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Prospect predicts what the guards would decide if the readers of an instance failed now. Its methods are pure,
@@ -12,8 +12,8 @@ type Prospect struct {
 	Rule *rule.Situation
 	// Lower and Move are the rule's actions that lower the instance and move its messages. Either may be nil.
 	Lower, Move *rule.Action
-	Sample      *formula.Observation
-	Row         *formula.Row
+	Sample      *sample.Observation
+	Row         *sample.Row
 	V6          bool // see actions.Options
 	Careful     bool
 	Peers       bool // the daemon has peers
@@ -75,7 +75,7 @@ func (p *Prospect) PutObstacles() []PutObstacle {
 }
 
 // lookFromReports returns the answers that the peers would give, going by their reports in a sample.
-func lookFromReports(row *formula.Row) *PeerLook {
+func lookFromReports(row *sample.Row) *PeerLook {
 	look := &PeerLook{}
 	for in := range row.OtherInstances() {
 		if in.HasReport() && !in.Peer.NoWitness {

@@ -3,7 +3,7 @@ package decide
 import (
 	"slices"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Fill levels of an instance, in percent of MAXDEPTH.
@@ -25,7 +25,7 @@ type Look struct {
 }
 
 // WithLooks returns a row in which the looks replace the peers' polled reports. A look without MaxDepth has no depth.
-func WithLooks(row formula.Row, looks []Look) formula.Row { //nolint:gocritic // it returns a copy
+func WithLooks(row sample.Row, looks []Look) sample.Row { //nolint:gocritic // it returns a copy
 	if len(looks) == 0 {
 		return row
 	}
@@ -53,7 +53,7 @@ type roomCheck struct {
 
 // exceeds reports whether another instance is known to be filled to a level, and fuller than the local one. Before a
 // lowering, half full ones count as fuller from restoreMargin less, so that two equal instances do not take turns.
-func (c roomCheck) exceeds(in *formula.Instance, level int, local *formula.Attributes) bool {
+func (c roomCheck) exceeds(in *sample.Instance, level int, local *sample.Attributes) bool {
 	const whole = 100
 	peer := &in.Peer
 	if !peer.Known || peer.MaxDepth == 0 {
@@ -69,22 +69,22 @@ func (c roomCheck) exceeds(in *formula.Instance, level int, local *formula.Attri
 }
 
 // whyNoRoom returns the reason why a lowering would overfill another instance, or "".
-func (c roomCheck) whyNoRoom(view *formula.Row, queues []formula.Row, lever Lever) string {
+func (c roomCheck) whyNoRoom(view *sample.Row, queues []sample.Row, lever Lever) string {
 	base := *view
 	if view.Type == "QALIAS" {
-		if row, ok := RowOf(&formula.Observation{Rows: queues}, view.Base); ok {
+		if row, ok := RowOf(&sample.Observation{Rows: queues}, view.Base); ok {
 			base = row
 		}
 	}
-	local, ok := base.Env.(formula.Attributes)
+	local, ok := base.Env.(sample.Attributes)
 	if !ok || slices.Contains(base.Missing, "CURDEPTH") || local.MAXDEPTH == 0 {
 		return ""
 	}
 	ranked := *view
 	ranked.V6 = view.V6 || lever.V6
-	chosen := slices.DeleteFunc(ranked.Chosen(&lever.Lever), func(in formula.Instance) bool { return in.Local })
-	isHalfFull := func(in *formula.Instance) bool { return c.exceeds(in, halfFull, &local) }
-	anyHasRoom := slices.ContainsFunc(chosen, func(in formula.Instance) bool { return !isHalfFull(&in) })
+	chosen := slices.DeleteFunc(ranked.Chosen(&lever.Lever), func(in sample.Instance) bool { return in.Local })
+	isHalfFull := func(in *sample.Instance) bool { return c.exceeds(in, halfFull, &local) }
+	anyHasRoom := slices.ContainsFunc(chosen, func(in sample.Instance) bool { return !isHalfFull(&in) })
 	if allOthers(view, isHalfFull) || (len(chosen) > 0 && !anyHasRoom) {
 		return "the instances of " + view.Queue + view.InView() + " that would take over are half full or more, and this one has as much room"
 	}
@@ -98,9 +98,9 @@ func (c roomCheck) whyNoRoom(view *formula.Row, queues []formula.Row, lever Leve
 
 // whyOnlyFailing returns the reason why a lowering would send all messages to readers that set them aside, or "". A
 // peer's own verdict counts only before the lowering, because afterwards that instance gets all bad messages.
-func whyOnlyFailing(view *formula.Row, isLowered bool) string {
-	fails := func(in formula.Instance) bool { return in.Peer.SetsAside || (in.Peer.Fails && !isLowered) }
-	isUseless := func(in *formula.Instance) bool { return fails(*in) || in.ServiceState() == formula.StateUnserved }
+func whyOnlyFailing(view *sample.Row, isLowered bool) string {
+	fails := func(in sample.Instance) bool { return in.Peer.SetsAside || (in.Peer.Fails && !isLowered) }
+	isUseless := func(in *sample.Instance) bool { return fails(*in) || in.ServiceState() == sample.StateUnserved }
 	i := slices.IndexFunc(view.Instances, fails)
 	if i < 0 || !allOthers(view, isUseless) {
 		return ""

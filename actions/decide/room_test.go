@@ -3,8 +3,8 @@ package decide
 import (
 	"testing"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestRoomCheck(t *testing.T) {
@@ -31,17 +31,17 @@ func TestRoomCheck(t *testing.T) {
 		"a move by hand has filled it":        {roomCheck{restoreMargin, map[string]int{"A": 80}}, 0, []int{84}, false},
 		"new messages follow a move by hand":  {roomCheck{restoreMargin, map[string]int{"A": 80}}, 0, []int{85}, true},
 	} {
-		row := formula.Row{Env: formula.Attributes{CURDEPTH: c.local, MAXDEPTH: 100}, InstancesKnown: true}
-		row.Instances = []formula.Instance{{Local: true, Put: true, Reachable: true, ClwlPrty: 5}}
+		row := sample.Row{Env: sample.Attributes{CURDEPTH: c.local, MAXDEPTH: 100}, InstancesKnown: true}
+		row.Instances = []sample.Instance{{Local: true, Put: true, Reachable: true, ClwlPrty: 5}}
 		for i, depth := range c.others {
-			in := formula.Instance{QMgr: string(rune('A' + i)), Put: true, Reachable: true, ClwlPrty: 5}
+			in := sample.Instance{QMgr: string(rune('A' + i)), Put: true, Reachable: true, ClwlPrty: 5}
 			if depth == reserve {
 				in.ClwlPrty = 2
 			}
-			in.Peer = formula.PeerReport{Known: true, CurDepth: max(depth, 0), MaxDepth: 100}
+			in.Peer = sample.PeerReport{Known: true, CurDepth: max(depth, 0), MaxDepth: 100}
 			row.Instances = append(row.Instances, in)
 		}
-		lever := leverOf(&rule.Action{Verb: formula.VerbPriority, Value: "0"}, false)
+		lever := leverOf(&rule.Action{Verb: sample.VerbPriority, Value: "0"}, false)
 		if why := c.check.whyNoRoom(&row, nil, lever); (why != "") != c.lacksAny {
 			t.Errorf("%s: %q", name, why)
 		}

@@ -5,25 +5,25 @@ import (
 	"sort"
 	"strconv"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // RowOf returns the row of an item in a sample.
-func RowOf(obs *formula.Observation, queue string) (formula.Row, bool) {
+func RowOf(obs *sample.Observation, queue string) (sample.Row, bool) {
 	rows := obs.Rows
-	if formula.ParseItem(queue).Group != formula.GroupQueue {
+	if sample.ParseItem(queue).Group != sample.GroupQueue {
 		rows = obs.Others
 	}
 	i := sort.Search(len(rows), func(i int) bool { return rows[i].Queue >= queue }) // BinarySearchFunc would copy each row
 	if i == len(rows) || rows[i].Queue != queue {
-		return formula.Row{}, false
+		return sample.Row{}, false
 	}
 	return rows[i], true
 }
 
 // DepthOf returns the CURDEPTH of a queue, or 0 for another item.
-func DepthOf(row *formula.Row) int {
-	env, ok := row.Env.(formula.Attributes)
+func DepthOf(row *sample.Row) int {
+	env, ok := row.Env.(sample.Attributes)
 	if !ok {
 		return 0
 	}
@@ -31,8 +31,8 @@ func DepthOf(row *formula.Row) int {
 }
 
 // ReaderCount returns the IPPROCS of a queue, or 0 for another item.
-func ReaderCount(row *formula.Row) int {
-	env, ok := row.Env.(formula.Attributes)
+func ReaderCount(row *sample.Row) int {
+	env, ok := row.Env.(sample.Attributes)
 	if !ok {
 		return 0
 	}
@@ -40,22 +40,22 @@ func ReaderCount(row *formula.Row) int {
 }
 
 // SampledValue reads an attribute from a row. ok is false if the sample has no value.
-func SampledValue(row *formula.Row, attr string) (value string, ok bool) {
+func SampledValue(row *sample.Row, attr string) (value string, ok bool) {
 	if slices.Contains(row.Missing, attr) {
 		return "", false
 	}
 	switch env := row.Env.(type) {
-	case formula.Attributes:
+	case sample.Attributes:
 		value = queueValue(&env, attr)
-	case formula.ChannelAttributes:
+	case sample.ChannelAttributes:
 		value = channelValue(&env, attr)
-	case formula.QMgrAttributes:
+	case sample.QMgrAttributes:
 		value = qmgrValue(row, &env, attr)
 	}
 	return value, value != ""
 }
 
-func queueValue(env *formula.Attributes, attr string) (value string) {
+func queueValue(env *sample.Attributes, attr string) (value string) {
 	switch attr {
 	case attrPut:
 		value = env.PUT
@@ -71,7 +71,7 @@ func queueValue(env *formula.Attributes, attr string) (value string) {
 
 // channelValue reduces STATUS to stopped or started, because a channel's other states change by
 // themselves.
-func channelValue(env *formula.ChannelAttributes, attr string) string {
+func channelValue(env *sample.ChannelAttributes, attr string) string {
 	switch attr {
 	case attrWeight:
 		return strconv.Itoa(env.CLWLWGHT)
@@ -84,14 +84,14 @@ func channelValue(env *formula.ChannelAttributes, attr string) string {
 		case "":
 			return ""
 		case "STOPPED", "STOPPING":
-			return formula.Stopped
+			return sample.Stopped
 		}
-		return formula.Started
+		return sample.Started
 	}
 	return ""
 }
 
-func qmgrValue(row *formula.Row, env *formula.QMgrAttributes, attr string) string {
+func qmgrValue(row *sample.Row, env *sample.QMgrAttributes, attr string) string {
 	cluster := ClusterIn(attr)
 	switch {
 	case env.SUSPEND == "" || (cluster != "" && !slices.Contains(row.Clusters, cluster)):
@@ -99,9 +99,9 @@ func qmgrValue(row *formula.Row, env *formula.QMgrAttributes, attr string) strin
 	case cluster == "":
 		return env.SUSPEND
 	case slices.Contains(row.Suspended, cluster):
-		return formula.Yes
+		return sample.Yes
 	}
-	return formula.No
+	return sample.No
 }
 
 // runningOrStarting reports whether a channel runs or is starting, so that START would change nothing.
@@ -115,8 +115,8 @@ func runningOrStarting(status string) bool {
 
 // ChannelIsUp reports whether a started channel works. A receiving channel may also be inactive, because
 // it waits for its partner.
-func ChannelIsUp(row *formula.Row) bool {
-	env, ok := row.Env.(formula.ChannelAttributes)
+func ChannelIsUp(row *sample.Row) bool {
+	env, ok := row.Env.(sample.ChannelAttributes)
 	awaitsPartner := env.STATUS == "INACTIVE" && startedByPartner(row.Type)
 	return ok && (env.STATUS == "RUNNING" || awaitsPartner)
 }
@@ -128,9 +128,9 @@ func startedByPartner(typ string) bool {
 
 // ShowsChange reports whether the sample shows a change. START of a channel that was not stopped
 // counts as done once the status differs.
-func ShowsChange(row *formula.Row, c Change) bool {
-	if env, ok := row.Env.(formula.ChannelAttributes); ok && c.Attr == attrStatus && c.After == formula.Started && c.Before != formula.Stopped {
-		return env.STATUS != c.Before && channelValue(&env, attrStatus) == formula.Started
+func ShowsChange(row *sample.Row, c Change) bool {
+	if env, ok := row.Env.(sample.ChannelAttributes); ok && c.Attr == attrStatus && c.After == sample.Started && c.Before != sample.Stopped {
+		return env.STATUS != c.Before && channelValue(&env, attrStatus) == sample.Started
 	}
 	value, ok := SampledValue(row, c.Attr)
 	return ok && value == c.After
@@ -142,23 +142,23 @@ func ShowsChange(row *formula.Row, c Change) bool {
 type Value struct{ Attr, Value string }
 
 // OverlayValues updates a row with values that were read back after the sample was taken.
-func OverlayValues(row *formula.Row, known []Value) {
+func OverlayValues(row *sample.Row, known []Value) {
 	if len(known) == 0 {
 		return
 	}
 	switch env := row.Env.(type) {
-	case formula.Attributes:
+	case sample.Attributes:
 		overlayQueue(row, env, known)
-	case formula.ChannelAttributes:
+	case sample.ChannelAttributes:
 		overlayChannel(row, env, known)
-	case formula.QMgrAttributes:
+	case sample.QMgrAttributes:
 		overlayQMgr(row, env, known)
 	}
 }
 
-func overlayQueue(row *formula.Row, env formula.Attributes, known []Value) {
+func overlayQueue(row *sample.Row, env sample.Attributes, known []Value) {
 	row.Instances = slices.Clone(row.Instances)
-	updateLocal := func(set func(*formula.Instance)) {
+	updateLocal := func(set func(*sample.Instance)) {
 		for i := range row.Instances {
 			if row.Instances[i].Local {
 				set(&row.Instances[i])
@@ -170,29 +170,29 @@ func overlayQueue(row *formula.Row, env formula.Attributes, known []Value) {
 		switch v.Attr {
 		case attrPut:
 			env.PUT = v.Value
-			updateLocal(func(i *formula.Instance) { i.Put = v.Value == enabled })
+			updateLocal(func(i *sample.Instance) { i.Put = v.Value == enabled })
 		case AttrUseQ:
 			env.CLWLUSEQ = v.Value
 		case attrRank:
 			if err == nil {
 				env.CLWLRANK = n
-				updateLocal(func(i *formula.Instance) { i.ClwlRank = n })
+				updateLocal(func(i *sample.Instance) { i.ClwlRank = n })
 			}
 		case attrPriority:
 			if err == nil {
 				env.CLWLPRTY = n
-				updateLocal(func(i *formula.Instance) { i.ClwlPrty = n })
+				updateLocal(func(i *sample.Instance) { i.ClwlPrty = n })
 			}
 		}
 	}
 	row.Env = env
 }
 
-func overlayChannel(row *formula.Row, env formula.ChannelAttributes, known []Value) {
+func overlayChannel(row *sample.Row, env sample.ChannelAttributes, known []Value) {
 	for _, v := range known {
 		n, err := strconv.Atoi(v.Value)
 		switch {
-		case v.Attr == attrStatus && v.Value == formula.Stopped:
+		case v.Attr == attrStatus && v.Value == sample.Stopped:
 			env.STATUS = "STOPPED"
 		case v.Attr == attrStatus && !runningOrStarting(env.STATUS):
 			env.STATUS = "STARTING"
@@ -208,18 +208,18 @@ func overlayChannel(row *formula.Row, env formula.ChannelAttributes, known []Val
 	row.Env = env
 }
 
-func overlayQMgr(row *formula.Row, env formula.QMgrAttributes, known []Value) {
+func overlayQMgr(row *sample.Row, env sample.QMgrAttributes, known []Value) {
 	row.Suspended = slices.Clone(row.Suspended)
 	for _, v := range known {
 		cluster := ClusterIn(v.Attr)
 		row.Suspended = slices.DeleteFunc(row.Suspended, func(c string) bool { return c == cluster })
-		if v.Value == formula.Yes {
+		if v.Value == sample.Yes {
 			row.Suspended = append(row.Suspended, cluster)
 		}
 	}
-	env.SUSPEND = formula.No
+	env.SUSPEND = sample.No
 	if len(row.Suspended) > 0 {
-		env.SUSPEND = formula.Yes
+		env.SUSPEND = sample.Yes
 	}
 	row.Env = env
 }

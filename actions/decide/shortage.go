@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Shortage is a reason to undo a lowering. The zero value means no shortage.
@@ -23,15 +23,15 @@ type LoweringCheck struct {
 	Index   int
 	Changes []Change
 	// Row is the row of the intent's item in Sample, with the newest looks at the other instances.
-	Row    *formula.Row
-	Sample *formula.Observation
+	Row    *sample.Row
+	Sample *sample.Observation
 	V6     bool
 	// Filled has, by queue manager, the depth that moves have caused which do not stop at half of MAXDEPTH.
 	Filled map[string]int
 }
 
 // views returns the lever, and the instances that it takes out of the balancing. There are none with allow_last.
-func (c LoweringCheck) views() (Lever, []*formula.Row) {
+func (c LoweringCheck) views() (Lever, []*sample.Row) {
 	a, t := &c.Intent.Actions[c.Index], TargetOf(c.Intent)
 	if c.Intent.Guard.AllowsLast(a) {
 		return Lever{}, nil
@@ -47,7 +47,7 @@ func (c LoweringCheck) Harm() string {
 	}
 	lever, views := c.views()
 	for _, view := range views {
-		if TargetOf(c.Intent).Item().Group == formula.GroupQueue {
+		if TargetOf(c.Intent).Item().Group == sample.GroupQueue {
 			view = beforeChanges(view, c.Changes)
 		}
 		if harm := whyOthersSuffer(view, c.Sample.Rows, lever, roomCheck{restoreMargin, c.Filled}); harm != "" {
@@ -80,12 +80,12 @@ const NoOtherInstance = "no other instance of the queue could be chosen"
 
 // tooFewInstances reports whether fewer instances could be chosen than a lowering requires. Other
 // instances may have failed since, or daemons without peers may have lowered at the same moment.
-func tooFewInstances(row *formula.Row, lever Lever, need int) bool {
+func tooFewInstances(row *sample.Row, lever Lever, need int) bool {
 	return len(row.Clusters) > 0 && row.InstancesKnown && ReadyElsewhere(*row, lever) < need
 }
 
 // allOthers reports whether at least one other instance takes puts, and every such instance matches.
-func allOthers(row *formula.Row, matches func(*formula.Instance) bool) bool {
+func allOthers(row *sample.Row, matches func(*sample.Instance) bool) bool {
 	found := false
 	for i := range row.Instances {
 		if in := &row.Instances[i]; takesPuts(in) {
@@ -99,21 +99,21 @@ func allOthers(row *formula.Row, matches func(*formula.Instance) bool) bool {
 }
 
 // noneServed reports whether there is evidence against every other instance.
-func noneServed(row *formula.Row) bool {
-	return allOthers(row, func(in *formula.Instance) bool {
-		return in.Health().Basis != formula.BasisNone && !in.IsServed()
+func noneServed(row *sample.Row) bool {
+	return allOthers(row, func(in *sample.Instance) bool {
+		return in.Health().Basis != sample.BasisNone && !in.IsServed()
 	})
 }
 
 // whyOthersSuffer returns the reason why a lowering would turn new messages into dead letters or make puts fail, although
 // enough instances could be chosen, or "". view has the values from before the lowering.
-func whyOthersSuffer(view *formula.Row, queues []formula.Row, lever Lever, room roomCheck) string {
+func whyOthersSuffer(view *sample.Row, queues []sample.Row, lever Lever, room roomCheck) string {
 	return cmp.Or(room.whyNoRoom(view, queues, lever), whyOnlyFailing(view, room.margin > 0), whyFeedsFaulty(view, lever), whyNamesakeFailsPuts(view, lever))
 }
 
 // putBackTurn counts the instances on queue managers with a lower QMID. All daemons compute the same
 // order, so they undo their lowerings one after the other.
-func putBackTurn(row *formula.Row, qmid string) int {
+func putBackTurn(row *sample.Row, qmid string) int {
 	var lower []string
 	for i := range row.Instances {
 		if id := row.Instances[i].QMID; id < qmid && !slices.Contains(lower, id) {

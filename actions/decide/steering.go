@@ -6,8 +6,8 @@ import (
 
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // RefusedSenders is a kind of sender whose messages PUT(DISABLED) would refuse, instead of steering them elsewhere.
@@ -36,7 +36,7 @@ const maxNamed = 5
 
 // PutObstacles returns the obstacles to an action on a cluster queue. Only put: DISABLED has any, unless its rule
 // accepts refused messages.
-func PutObstacles(a *rule.Action, g *rule.GuardLimits, row *formula.Row) (out []PutObstacle) {
+func PutObstacles(a *rule.Action, g *rule.GuardLimits, row *sample.Row) (out []PutObstacle) {
 	if !DisablesPut(a) || a.EvenIfBound || g.AllowsLast(a) || len(row.Clusters) == 0 {
 		return nil
 	}
@@ -51,7 +51,7 @@ func PutObstacles(a *rule.Action, g *rule.GuardLimits, row *formula.Row) (out []
 	if row.Type == "QALIAS" {
 		out = append(out, PutObstacle{Senders: LocalSenders, Text: "programs on the same queue manager cannot put to a disabled alias"})
 	}
-	env, _ := row.Env.(formula.Attributes)
+	env, _ := row.Env.(sample.Attributes)
 	mayHaveLocalSender := env.OPPROCS > 0 || slices.Contains(row.Missing, "OPPROCS")
 	for _, e := range row.Entrances {
 		switch {
@@ -74,19 +74,19 @@ func PutObstacles(a *rule.Action, g *rule.GuardLimits, row *formula.Row) (out []
 }
 
 // DisablesPut reports whether an action is put: DISABLED.
-func DisablesPut(a *rule.Action) bool { return a.Verb == formula.VerbPut && a.Lowest() }
+func DisablesPut(a *rule.Action) bool { return a.Verb == sample.VerbPut && a.Lowest() }
 
 // binds reports whether a DEFBIND is known to bind senders.
 func binds(defBind string) bool { return defBind != "" && defBind != "NOTFIXED" }
 
 // bindingQMgrs returns the sorted queue managers whose instance binds senders. MQ takes the DEFBIND of any instance.
-func bindingQMgrs(row *formula.Row) (qmgrs []string) {
+func bindingQMgrs(row *sample.Row) (qmgrs []string) {
 	for i := range row.Instances {
 		if in := &row.Instances[i]; binds(in.DefBind) {
 			qmgrs = append(qmgrs, in.QMgr)
 		}
 	}
-	if env, _ := row.Env.(formula.Attributes); binds(env.DEFBIND) {
+	if env, _ := row.Env.(sample.Attributes); binds(env.DEFBIND) {
 		qmgrs = append(qmgrs, env.QMGR)
 	}
 	slices.Sort(qmgrs)

@@ -3,12 +3,12 @@ package decide
 import (
 	"slices"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Target is the object of an action: a queue, a channel or the queue manager itself. Queue is the
-// item's name (see formula.Group). A target has one worker, so its actions never overlap.
+// item's name (see sample.Group). A target has one worker, so its actions never overlap.
 type Target struct {
 	QMgr, Queue string
 	// Observer is set for the simulated copy of an item that observing rules work on. See
@@ -17,7 +17,7 @@ type Target struct {
 }
 
 // Item returns the target's group and name.
-func (t Target) Item() formula.Item { return formula.ParseItem(t.Queue) }
+func (t Target) Item() sample.Item { return sample.ParseItem(t.Queue) }
 
 // TargetOf returns the target of an intent's actions.
 func TargetOf(in *rule.Intent) Target {
@@ -25,8 +25,8 @@ func TargetOf(in *rule.Intent) Target {
 }
 
 // isClusterReceiver reports whether a row is a cluster-receiver channel.
-func isClusterReceiver(row *formula.Row) bool {
-	env, ok := row.Env.(formula.ChannelAttributes)
+func isClusterReceiver(row *sample.Row) bool {
+	env, ok := row.Env.(sample.ChannelAttributes)
 	return ok && env.CHLTYPE == "CLUSRCVR"
 }
 
@@ -35,11 +35,11 @@ func isClusterReceiver(row *formula.Row) bool {
 // queue in the given clusters, watched or not. If neither the caller nor the action names clusters,
 // all clusters of the item count. Other channels affect no local instance. A queue in several clusters
 // has a row for each one whose senders are affected.
-func AffectedInstances(t Target, a *rule.Action, lever Lever, row *formula.Row, queues []formula.Row, clusters []string) []*formula.Row {
+func AffectedInstances(t Target, a *rule.Action, lever Lever, row *sample.Row, queues []sample.Row, clusters []string) []*sample.Row {
 	switch t.Item().Group {
-	case formula.GroupQueue:
+	case sample.GroupQueue:
 		return affectedViews(row, lever, row.Clusters)
-	case formula.GroupChannel:
+	case sample.GroupChannel:
 		if !isClusterReceiver(row) {
 			return nil
 		}
@@ -51,7 +51,7 @@ func AffectedInstances(t Target, a *rule.Action, lever Lever, row *formula.Row, 
 	if len(clusters) == 0 {
 		clusters = row.Clusters
 	}
-	var out []*formula.Row
+	var out []*sample.Row
 	for i := range queues {
 		q := &queues[i]
 		if !q.System && !q.Transmission && slices.ContainsFunc(q.Clusters, func(c string) bool { return slices.Contains(clusters, c) }) {
@@ -63,18 +63,18 @@ func AffectedInstances(t Target, a *rule.Action, lever Lever, row *formula.Row, 
 
 // affectedViews returns the views of the senders whose routes a lowering in some clusters changes. A rank or a priority
 // changes none in a cluster without another instance.
-func affectedViews(row *formula.Row, lever Lever, clusters []string) []*formula.Row {
+func affectedViews(row *sample.Row, lever Lever, clusters []string) []*sample.Row {
 	all := row.SenderViews()
 	if all[0] == row {
 		return all
 	}
-	views := slices.DeleteFunc(slices.Clone(all), func(view *formula.Row) bool { return !slices.Contains(clusters, view.View) })
+	views := slices.DeleteFunc(slices.Clone(all), func(view *sample.Row) bool { return !slices.Contains(clusters, view.View) })
 	if len(views) == len(all) {
 		views = slices.Insert(views, 0, row) // for the senders in all of them, such as the local ones
 	}
-	isOnlyInstance := func(view *formula.Row) bool { return view.InstanceCount() == 1 }
+	isOnlyInstance := func(view *sample.Row) bool { return view.InstanceCount() == 1 }
 	shared := slices.DeleteFunc(slices.Clone(views), isOnlyInstance)
-	if lever.Verb == formula.VerbPut || len(shared) == 0 {
+	if lever.Verb == sample.VerbPut || len(shared) == 0 {
 		return views
 	}
 	return shared

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // PeerIntent is a planned lowering that another daemon has published.
@@ -22,8 +22,8 @@ type PeerInstance struct {
 	Put                bool
 	ClwlRank, ClwlPrty int
 	// State is blank if the report is inconclusive. Service counts only then, or if it is unserved.
-	State   formula.ServiceState
-	Service formula.Service
+	State   sample.ServiceState
+	Service sample.Service
 	// Withdrawn is set if the queue manager is suspended, or its cluster receivers are stopped.
 	Withdrawn bool
 	// WithdrawnFrom has the clusters to which that applies. Withdrawn counts for all clusters if it is empty.
@@ -36,8 +36,8 @@ type PeerInstance struct {
 
 // isServed reports whether the instance's daemon confirms that its readers take the messages in time.
 func (p *PeerInstance) isServed() bool {
-	report := formula.ServiceReport{State: p.State, Service: p.Service}
-	in := formula.Instance{Peer: formula.PeerReport{ServiceReport: report, Known: true}}
+	report := sample.ServiceReport{State: p.State, Service: p.Service}
+	in := sample.Instance{Peer: sample.PeerReport{ServiceReport: report, Known: true}}
 	return in.IsServed()
 }
 
@@ -73,7 +73,7 @@ const (
 // WitnessQuery is the input for deciding whether one instance may be lowered.
 type WitnessQuery struct {
 	QMID       string // of this queue manager
-	Row        *formula.Row
+	Row        *sample.Row
 	Lever      Lever
 	Need       int  // other instances that must have a witness
 	ServedOnly bool // only served instances count
@@ -100,7 +100,7 @@ func ByWitnesses(q *WitnessQuery, reply *PeerLook) (PeerResult, string) {
 	// countWitnesses counts the ready instances whose daemon answered, and published either no intent
 	// or a harmless intent.
 	countWitnesses := func(harmless func(*PeerIntent) bool) int {
-		return formula.ReadyAmong(&row, q.Lever.Lever, func(in *formula.Instance) bool {
+		return sample.ReadyAmong(&row, q.Lever.Lever, func(in *sample.Instance) bool {
 			intent := intentOf(reply.Intents, in)
 			return reportOf(reply.Instances, in) != nil && (intent == nil || harmless(intent))
 		})
@@ -121,7 +121,7 @@ func ByWitnesses(q *WitnessQuery, reply *PeerLook) (PeerResult, string) {
 }
 
 // describeMissingWitnesses names the instances without a witness, and the peers that cannot be witnesses.
-func describeMissingWitnesses(row *formula.Row, reply *PeerLook, found, need int) string {
+func describeMissingWitnesses(row *sample.Row, reply *PeerLook, found, need int) string {
 	var names []string
 	for in := range row.OtherInstances() {
 		if reportOf(reply.Instances, in) == nil {
@@ -140,7 +140,7 @@ func describeMissingWitnesses(row *formula.Row, reply *PeerLook, found, need int
 
 // applyPeerReports returns a copy of a row, updated with the peers' reports, which are newer than the
 // repository's. An instance can be chosen only if both sources agree.
-func applyPeerReports(row *formula.Row, reports []PeerInstance, servedOnly bool) formula.Row {
+func applyPeerReports(row *sample.Row, reports []PeerInstance, servedOnly bool) sample.Row {
 	out := *row
 	out.Instances = slices.Clone(row.Instances)
 	for i := range out.Instances {
@@ -164,16 +164,16 @@ func applyPeerReports(row *formula.Row, reports []PeerInstance, servedOnly bool)
 
 // takesPuts reports whether an instance is on another queue manager, and can receive messages from
 // this queue manager.
-func takesPuts(in *formula.Instance) bool {
+func takesPuts(in *sample.Instance) bool {
 	return !in.Local && in.TakesPuts() && !in.Suspended && in.Reachable
 }
 
 // isOnQMgr reports whether a remote instance is on the given queue manager. A blank QMID matches any.
-func isOnQMgr(in *formula.Instance, qmgr, qmid string) bool {
+func isOnQMgr(in *sample.Instance, qmgr, qmid string) bool {
 	return !in.Local && in.QMgr == qmgr && (qmid == "" || in.QMID == "" || qmid == in.QMID)
 }
 
-func reportOf(reports []PeerInstance, in *formula.Instance) *PeerInstance {
+func reportOf(reports []PeerInstance, in *sample.Instance) *PeerInstance {
 	for i := range reports {
 		if isOnQMgr(in, reports[i].QMgr, reports[i].QMID) {
 			return &reports[i]
@@ -182,7 +182,7 @@ func reportOf(reports []PeerInstance, in *formula.Instance) *PeerInstance {
 	return nil
 }
 
-func intentOf(intents []PeerIntent, in *formula.Instance) *PeerIntent {
+func intentOf(intents []PeerIntent, in *sample.Instance) *PeerIntent {
 	for i := range intents {
 		if isOnQMgr(in, intents[i].QMgr, intents[i].QMID) {
 			return &intents[i]
@@ -192,7 +192,7 @@ func intentOf(intents []PeerIntent, in *formula.Instance) *PeerIntent {
 }
 
 // SplitByQueue splits the answers by queue. A report without a queue name belongs to askedQueue.
-func SplitByQueue(l *PeerLook, rows []*formula.Row, askedQueue string) map[string]*PeerLook {
+func SplitByQueue(l *PeerLook, rows []*sample.Row, askedQueue string) map[string]*PeerLook {
 	out := make(map[string]*PeerLook, len(rows))
 	for _, row := range rows {
 		out[row.Queue] = &PeerLook{Absent: l.Absent}

@@ -4,13 +4,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestByWitnesses(t *testing.T) {
 	t.Parallel()
 	report := func(qmgr string, change func(*PeerInstance)) PeerInstance {
-		p := PeerInstance{QMgr: qmgr, QMID: qmgr, Put: true, Service: formula.ServiceServed}
+		p := PeerInstance{QMgr: qmgr, QMID: qmgr, Put: true, Service: sample.ServiceServed}
 		if change != nil {
 			change(&p)
 		}
@@ -19,7 +19,7 @@ func TestByWitnesses(t *testing.T) {
 	reports := func(list ...PeerInstance) []PeerInstance { return list }
 	wants := func(qmgr string) []PeerIntent { return []PeerIntent{{QMgr: qmgr, QMID: qmgr}} }
 	qm1, qm3 := report("QM1", nil), report("QM3", nil)
-	unserved := report("QM3", func(p *PeerInstance) { p.Service = formula.ServiceBehind })
+	unserved := report("QM3", func(p *PeerInstance) { p.Service = sample.ServiceBehind })
 	withdrawn := report("QM3", func(p *PeerInstance) { p.Withdrawn = true })
 	for _, c := range []struct {
 		name   string
@@ -42,11 +42,11 @@ func TestByWitnesses(t *testing.T) {
 		{"none served", 1, true, PeerLook{Instances: reports(unserved, report("QM1", func(p *PeerInstance) { p.Service = "" }))}, PeersTooFew, "are served"},
 		{"suspended before the repository knows", 2, false, PeerLook{Instances: reports(qm1, withdrawn)}, PeersTooFew, ""},
 	} {
-		row := formula.Row{Queue: "Q", InstancesKnown: true}
+		row := sample.Row{Queue: "Q", InstancesKnown: true}
 		for _, qmgr := range []string{"QM1", "QM2", "QM3", "QM3"} {
-			row.Instances = append(row.Instances, formula.Instance{QMgr: qmgr, QMID: qmgr, Local: qmgr == "QM2", Put: true, Reachable: true})
+			row.Instances = append(row.Instances, sample.Instance{QMgr: qmgr, QMID: qmgr, Local: qmgr == "QM2", Put: true, Reachable: true})
 		}
-		q := WitnessQuery{QMID: "QM2", Row: &row, Lever: Lever{Lever: formula.Lever{Verb: formula.VerbPut}}, Need: c.need, ServedOnly: c.served}
+		q := WitnessQuery{QMID: "QM2", Row: &row, Lever: Lever{Lever: sample.Lever{Verb: sample.VerbPut}}, Need: c.need, ServedOnly: c.served}
 		if got, why := ByWitnesses(&q, &c.look); got != c.want || !strings.Contains(why, c.why) {
 			t.Errorf("%s: %d (%s), want %d (%s)", c.name, got, why, c.want, c.why)
 		}

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
@@ -42,7 +42,7 @@ type entryHead struct {
 
 func (h *entryHead) isAbout(item string) bool {
 	if h.Incident != nil {
-		return slices.Contains(h.Incident.Items, item) || item == formula.QMgrItem(h.Incident.QMgr).String()
+		return slices.Contains(h.Incident.Items, item) || item == sample.QMgrItem(h.Incident.QMgr).String()
 	}
 	return item == h.item()
 }
@@ -57,9 +57,9 @@ func (h *entryHead) happened() time.Time {
 
 func (h *entryHead) item() string {
 	if h.Channel != "" {
-		return formula.Item{Group: formula.GroupChannel, Name: h.Channel}.String()
+		return sample.Item{Group: sample.GroupChannel, Name: h.Channel}.String()
 	}
-	return cmp.Or(h.Queue, h.Item, formula.Item{Group: formula.GroupQMgr, Name: h.QMgr}.String())
+	return cmp.Or(h.Queue, h.Item, sample.Item{Group: sample.GroupQMgr, Name: h.QMgr}.String())
 }
 
 // Match reports whether a line matches the filter.

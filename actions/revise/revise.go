@@ -9,8 +9,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/statedb"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Fate is the effect of an edit on one action.
@@ -200,7 +200,7 @@ func stageOf(p *statedb.Progress, index int) stage {
 // hasWorkLeft reports whether an action of the old intent is still to run. A move runs again for new messages.
 func (r *revision) hasWorkLeft(index int) bool {
 	a := &r.old.Intent.Actions[index]
-	return index >= r.old.Progress.Next || (a.Verb == formula.VerbRedistribute && !a.Never)
+	return index >= r.old.Progress.Next || (a.Verb == sample.VerbRedistribute && !a.Never)
 }
 
 // dropUnmatched handles the old actions without a successor. A move with messages in transit stays in the intent,

@@ -6,9 +6,9 @@ import (
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func load(t *testing.T, situation string) *Rules {
@@ -67,7 +67,7 @@ func TestRestoreOfAnObservingRule_GainsNoWebhook(t *testing.T) {
 	old := opening(r)
 	old.Intent.Edge, old.Intent.Reason, old.Intent.Observer = rule.EdgeClear, situations.ReasonObserves, ""
 	old.Intent.Actions = r.set.Situations[0].OnClear[:1]
-	if got := r.TextFor(old).Actions; len(got) != 1 || got[0].Verb != formula.VerbPut {
+	if got := r.TextFor(old).Actions; len(got) != 1 || got[0].Verb != sample.VerbPut {
 		t.Errorf("got %+v", got)
 	}
 }

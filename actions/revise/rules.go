@@ -7,8 +7,8 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Rules finds the situations of a rule set under the names that intents and claims use.
@@ -69,7 +69,7 @@ func (r *Rules) Applies(in *rule.Intent) bool {
 	return !isRequest && !onlyRestores && !isDisabled
 }
 
-func isRevert(a rule.Action) bool { return a.Verb == formula.VerbRevert }
+func isRevert(a rule.Action) bool { return a.Verb == sample.VerbRevert }
 
 // TextFor returns the intent that the rules would have made at the edge of an older one.
 func (r *Rules) TextFor(old *statedb.StoredIntent) rule.Intent {
@@ -101,7 +101,7 @@ func (r *Rules) TextFor(old *statedb.StoredIntent) rule.Intent {
 	text.Actions = slices.Clone(text.Actions)
 	if in.Reason == situations.ReasonObserves { // the runner has left out the actions that restore nothing
 		text.Actions = slices.DeleteFunc(text.Actions, func(a rule.Action) bool {
-			return !decide.AltersAttributes(&a) && a.Verb != formula.VerbMQSC
+			return !decide.AltersAttributes(&a) && a.Verb != sample.VerbMQSC
 		})
 	}
 	if in.SplitOff && old.Progress.Edited == nil {
@@ -110,7 +110,7 @@ func (r *Rules) TextFor(old *statedb.StoredIntent) rule.Intent {
 	wasForbidden := slices.ContainsFunc(in.Actions, func(a rule.Action) bool { return a.Never })
 	if wasForbidden && r.set.NeverRedistribute(r.qmgr, &in.Row) {
 		for i := range text.Actions {
-			text.Actions[i].Never = text.Actions[i].Verb == formula.VerbRedistribute
+			text.Actions[i].Never = text.Actions[i].Verb == sample.VerbRedistribute
 		}
 	}
 	return text
@@ -126,7 +126,7 @@ func stillActs(s *rule.Situation, in *rule.Intent) bool {
 	if hasOtherMode && in.Reason != situations.ReasonObserves {
 		return false
 	}
-	hasWholeRow := in.Row.Env != nil && !in.Row.Absent && in.Key.Item().Group != formula.GroupQMgr
+	hasWholeRow := in.Row.Env != nil && !in.Row.Absent && in.Key.Item().Group != sample.GroupQMgr
 	isExpected := slices.Contains(s.Expect, in.Key.Item().Name)
 	return in.Edge != rule.EdgeClear || !hasWholeRow || isExpected || s.Watch.Match(&in.Row)
 }
@@ -137,7 +137,7 @@ func restoreInPlaceOf(old *statedb.StoredIntent) []rule.Action {
 	in := &old.Intent
 	rest := in.Actions[min(old.Progress.Next, len(in.Actions)):]
 	if in.Edge == rule.EdgeClear && slices.ContainsFunc(decide.List(in, rest), func(l decide.Listed) bool { return l.Steers }) {
-		return []rule.Action{{Verb: formula.VerbRevert}}
+		return []rule.Action{{Verb: sample.VerbRevert}}
 	}
 	return nil
 }
@@ -149,7 +149,7 @@ func atSameStage(old *statedb.StoredIntent, text []rule.Action) []rule.Action {
 	isLowered := old.Progress.Next > 0 || len(old.Progress.Lowered) > 0
 	for i, before := range old.Intent.Actions {
 		switch {
-		case before.Verb != formula.VerbRedistribute:
+		case before.Verb != sample.VerbRedistribute:
 			if before.Verb == text[0].Verb || !isLowered {
 				out[i] = text[0]
 			}

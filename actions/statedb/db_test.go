@@ -15,16 +15,16 @@ import (
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
 	queueName = "DCQ1"
-	attrPut   = formula.AttrPut
-	attrRank  = formula.AttrRank
-	enabled   = formula.Enabled
-	disabled  = formula.Disabled
+	attrPut   = sample.AttrPut
+	attrRank  = sample.AttrRank
+	enabled   = sample.Enabled
+	disabled  = sample.Disabled
 )
 
 var localQueue = decide.Target{QMgr: "QM2", Queue: queueName}
@@ -51,10 +51,10 @@ func storedIntentNamed(id string, at time.Time) rule.Intent {
 		ID: id, Key: rule.Key{Situation: "S", QMgr: "QM2", Queue: "DCQ1"}, Edge: rule.EdgeOpen, At: at,
 		Interval: time.Second,
 		Actions: []rule.Action{
-			{Verb: formula.VerbPut, Value: disabled, Claim: true, ClaimName: "Q"},
-			{Verb: formula.VerbExec, Args: []string{"/opt/fix", "${QUEUE}"}, Timeout: time.Minute},
+			{Verb: sample.VerbPut, Value: disabled, Claim: true, ClaimName: "Q"},
+			{Verb: sample.VerbExec, Args: []string{"/opt/fix", "${QUEUE}"}, Timeout: time.Minute},
 		},
-		Row: formula.Row{Queue: "DCQ1", Clusters: []string{"C1"}, Env: formula.Attributes{QUEUE: "DCQ1", CURDEPTH: 7}},
+		Row: sample.Row{Queue: "DCQ1", Clusters: []string{"C1"}, Env: sample.Attributes{QUEUE: "DCQ1", CURDEPTH: 7}},
 	}
 }
 
@@ -123,7 +123,7 @@ func TestStateSurvivesReopening(t *testing.T) {
 func TestIntentOfAnOlderVersion(t *testing.T) {
 	t.Parallel()
 	want := storedIntentNamed("one", time.Date(2026, 11, 30, 10, 0, 0, 5, time.UTC))
-	env, ok := want.Row.Env.(formula.Attributes)
+	env, ok := want.Row.Env.(sample.Attributes)
 	if !ok {
 		t.Fatalf("attributes %T", want.Row.Env)
 	}

@@ -14,7 +14,7 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Restore rebuilds the lowerings from the journal after state.db was deleted or damaged, because the
@@ -138,10 +138,10 @@ func (r *Replay) applyChanges(e *journal.Entry) {
 // of a SUSPEND nor the first attribute of a revert.
 func changesIn(e *journal.Entry) (list []decide.Change) {
 	verb, _, _ := strings.Cut(e.Action, " ")
-	first := cmp.Or(e.Attribute, formula.Verb(verb).Attr())
+	first := cmp.Or(e.Attribute, sample.Verb(verb).Attr())
 	before := attributesIn(first, *e.Before)
 	for attr, value := range attributesIn(first, *e.After) {
-		if attr != "" && attr != formula.AttrSuspend && before[attr] != value {
+		if attr != "" && attr != sample.AttrSuspend && before[attr] != value {
 			list = append(list, decide.Change{Attr: attr, Before: before[attr], After: value})
 		}
 	}
@@ -171,11 +171,11 @@ func targetOf(e *journal.Entry) decide.Target {
 	item := e.Queue
 	switch {
 	case e.Channel != "":
-		item = formula.ChannelItem(e.Channel).String()
+		item = sample.ChannelItem(e.Channel).String()
 	case e.Item != "":
 		item = e.Item
 	case item == "":
-		item = formula.QMgrItem(e.QMgr).String()
+		item = sample.QMgrItem(e.QMgr).String()
 	}
 	return decide.Target{QMgr: e.QMgr, Queue: item}
 }

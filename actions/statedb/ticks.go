@@ -13,8 +13,8 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Load returns the records of all items.
@@ -79,7 +79,7 @@ type storedIntent struct {
 	Intent rule.Intent
 	// Env contains the queue's attributes in files of the first release. Later releases store them in
 	// the row.
-	Env *formula.Attributes `json:",omitempty"`
+	Env *sample.Attributes `json:",omitempty"`
 }
 
 func encodeIntent(in *rule.Intent) ([]byte, error) {

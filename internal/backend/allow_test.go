@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestAllows_ByVerbTypeAndName(t *testing.T) {
@@ -48,7 +48,7 @@ func TestParseRuleCommand_AcceptsExactlyOneCommand(t *testing.T) {
 	if err != nil || cmd.Text != "ALTER QLOCAL('A;B') NEWATTR(1)" {
 		t.Errorf("%+v %v", cmd, err)
 	}
-	if _, err := CheckCommand(formula.GroupQueue, "ALTER QLOCAL(${QUEUE}) NEWATTR(1)", false); err == nil || !strings.Contains(err.Error(), "NEWATTR") {
+	if _, err := CheckCommand(sample.GroupQueue, "ALTER QLOCAL(${QUEUE}) NEWATTR(1)", false); err == nil || !strings.Contains(err.Error(), "NEWATTR") {
 		t.Errorf("the embedded engine must reject the unknown attribute: %v", err)
 	}
 }
@@ -57,11 +57,11 @@ func TestCheckCommand_PlaceholderInAWord_SuggestsQuotes(t *testing.T) {
 	t.Parallel()
 	for _, onIBM := range []bool{false, true} {
 		for _, word := range []string{"TO.${QMGR}", "${QUEUE}.OUT", "${QMGR}.${QUEUE}"} {
-			_, err := CheckCommand(formula.GroupQueue, "START CHANNEL("+word+")", onIBM)
+			_, err := CheckCommand(sample.GroupQueue, "START CHANNEL("+word+")", onIBM)
 			if err == nil || !strings.HasSuffix(err.Error(), "write '"+word+"'") {
 				t.Errorf("%s gives %v", word, err)
 			}
-			if _, err := CheckCommand(formula.GroupQueue, "START CHANNEL('"+word+"')", onIBM); err != nil {
+			if _, err := CheckCommand(sample.GroupQueue, "START CHANNEL('"+word+"')", onIBM); err != nil {
 				t.Errorf("'%s' gives %v", word, err)
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Commander runs the MQSC commands of rules that mqsc.allow permits.
@@ -67,8 +68,8 @@ func parseRuleCommand(text string, asWritten bool) (*mqsc.Command, error) {
 
 // CheckCommand validates the command of a rule, with short sample values in place of its variables.
 // asWritten is for IBM MQ; see parseRuleCommand.
-func CheckCommand(group formula.Group, text string, asWritten bool) (*mqsc.Command, error) {
-	row := formula.Sample(group, "Q")
+func CheckCommand(group sample.Group, text string, asWritten bool) (*mqsc.Command, error) {
+	row := sample.TableOf(group).ExampleRow("Q")
 	expanded, err := formula.ExpandMQSC(text, &row)
 	if err != nil {
 		return nil, err

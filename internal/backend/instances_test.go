@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/mqengine/api"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestToInstances_SetsNamesakesApart(t *testing.T) {
 	t.Parallel()
-	names := func(list []formula.Instance) (text string) {
+	names := func(list []sample.Instance) (text string) {
 		for i := range list {
 			text += " " + list[i].QMgr + "/" + list[i].Cluster
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/util/walltime"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // NumberOrZero reads a number, and returns 0 for any other text.
@@ -52,7 +52,7 @@ func UnconfirmedIn(status map[string]string) int {
 }
 
 // toInstance converts an instance of a cluster queue to the form that rules use.
-func toInstance(in *api.Instance) formula.Instance {
+func toInstance(in *api.Instance) sample.Instance {
 	reachable := true
 	if !in.Local {
 		switch in.Status {
@@ -61,7 +61,7 @@ func toInstance(in *api.Instance) formula.Instance {
 		default:
 		}
 	}
-	return formula.Instance{
+	return sample.Instance{
 		QMgr: in.QMgr, QMID: in.QMID, Cluster: in.Cluster, Local: in.Local, Channel: in.Channel,
 		Put: in.Put, ClwlRank: in.Rank, ClwlPrty: in.Prty, ChannelRank: in.ChlRank, ChannelPrty: in.ChlPrty,
 		DefBind: in.DefBind, Suspended: in.Suspended, Reachable: reachable, Running: !in.Local && in.Status == mqi.MQCHS_RUNNING,
@@ -69,7 +69,7 @@ func toInstance(in *api.Instance) formula.Instance {
 }
 
 // ToInstances converts the instances of one queue, and sets its namesakes apart.
-func ToInstances(list []api.Instance) (instances, namesakes []formula.Instance) {
+func ToInstances(list []api.Instance) (instances, namesakes []sample.Instance) {
 	var clusters []string // those in which senders reach the local instance
 	for i := range list {
 		if in := &list[i]; in.Local && in.Channel != "" {
@@ -97,7 +97,7 @@ func ToInstances(list []api.Instance) (instances, namesakes []formula.Instance) 
 
 // asOneCluster converts a list whose local instance names no cluster receiver, as from an embedded queue manager before
 // release 0.11.0. Such a list may have an instance under only one of its clusters, so all count as being in the same one.
-func asOneCluster(list []api.Instance) (instances []formula.Instance) {
+func asOneCluster(list []api.Instance) (instances []sample.Instance) {
 	local := slices.IndexFunc(list, func(in api.Instance) bool { return in.Local })
 	for i := range list {
 		in := toInstance(&list[i])

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func newAttributesCommand(env *cmdutil.Env) *cobra.Command {
@@ -26,15 +26,15 @@ func newAttributesCommand(env *cmdutil.Env) *cobra.Command {
 			if err := checkFormat("attributes", format); err != nil {
 				return err
 			}
-			groups := formula.AllGroups()
-			if len(args) == 1 && slices.Contains(groups, formula.Group(args[0])) {
-				groups = []formula.Group{formula.Group(args[0])}
+			groups := sample.AllGroups()
+			if len(args) == 1 && slices.Contains(groups, sample.Group(args[0])) {
+				groups = []sample.Group{sample.Group(args[0])}
 			} else if len(args) > 0 {
 				return cmdutil.Usagef("attributes: the argument is queue, channel, qmgr, listener, process, probe or host; usage: %s", cmd.UseLine())
 			}
-			var table []formula.Attribute
+			var table []sample.Attribute
 			for _, g := range groups {
-				table = slices.Concat(table, formula.AttributeTable(g), formula.FunctionTable(g))
+				table = slices.Concat(table, sample.AttributeTable(g), sample.FunctionTable(g))
 			}
 			return printAttributes(env, format, table)
 		},
@@ -43,7 +43,7 @@ func newAttributesCommand(env *cmdutil.Env) *cobra.Command {
 	return cmd
 }
 
-func printAttributes(env *cmdutil.Env, format string, table []formula.Attribute) error {
+func printAttributes(env *cmdutil.Env, format string, table []sample.Attribute) error {
 	for i := range table {
 		if table[i].Values == nil {
 			table[i].Values = []string{}
@@ -65,13 +65,13 @@ func printAttributes(env *cmdutil.Env, format string, table []formula.Attribute)
 }
 
 // writeAttributes prints a table for each group, fitted to a terminal of that width.
-func writeAttributes(w io.Writer, table []formula.Attribute, width int) error {
+func writeAttributes(w io.Writer, table []sample.Attribute, width int) error {
 	var out bytes.Buffer
 	for len(table) > 0 {
 		group := table[0].Group
 		columns := []cmdutil.Column{{Head: "NAME"}, {Head: "TYPE", Spare: true}, {Head: "UNIT OR VALUES", Wrap: true}, {Head: "FROM", Spare: true},
 			{Head: "MEANING OF A " + strings.ToUpper(string(group)) + "'S", Wrap: true}}
-		for _, candidate := range formula.Ways() {
+		for _, candidate := range sample.Ways() {
 			columns = append(columns, cmdutil.Column{Head: strings.ToUpper(candidate), Spare: true})
 		}
 		t := cmdutil.NewTable(columns...)
@@ -85,7 +85,7 @@ func writeAttributes(w io.Writer, table []formula.Attribute, width int) error {
 				doc += " (needs " + monitor(group) + ")"
 			}
 			row := []string{a.Name, a.Type, orDash(unit), a.Command, doc}
-			for _, candidate := range formula.Ways() {
+			for _, candidate := range sample.Ways() {
 				row = append(row, map[bool]string{true: "yes", false: "-"}[slices.Contains(a.Connect, candidate)])
 			}
 			t.Add(row...)
@@ -101,8 +101,8 @@ func writeAttributes(w io.Writer, table []formula.Attribute, width int) error {
 }
 
 // monitor returns the attribute that turns on monitoring for a group.
-func monitor(g formula.Group) string {
-	if g == formula.GroupChannel {
+func monitor(g sample.Group) string {
+	if g == sample.GroupChannel {
 		return "MONCHL"
 	}
 	return "MONQ"

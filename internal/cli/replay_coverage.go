@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // replayCoverage finds the rules that match no item in any recorded sample. Replaying such a rule shows no events,
@@ -35,7 +35,7 @@ func (c *replayCoverage) add(s *situations.Sampled, first bool) {
 	if len(c.unseen) == 0 {
 		return
 	}
-	match := func(row *formula.Row) {
+	match := func(row *sample.Row) {
 		c.unseen = slices.DeleteFunc(c.unseen, func(rule *rule.Situation) bool { return rule.Watch.Match(row) })
 	}
 	obs := s.Observation
@@ -59,7 +59,7 @@ func (c *replayCoverage) warn(w io.Writer) {
 		if name := cmp.Or(s.Availability, s.Name); name != last {
 			last = name
 			fmt.Fprintf(w, "warning: %s: no recorded sample has a %s that it watches, so the replay shows nothing about it; "+
-				"check the names, or load the rule with observe: true to record them\n", name, cmp.Or(s.Watch.Group, formula.GroupQueue))
+				"check the names, or load the rule with observe: true to record them\n", name, cmp.Or(s.Watch.Group, sample.GroupQueue))
 		}
 	}
 }

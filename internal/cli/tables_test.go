@@ -10,7 +10,7 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // The most used tables fit an 80-column terminal.
@@ -28,8 +28,8 @@ func TestTables_Fit80Columns(t *testing.T) {
 	if err := writeStatusTable(&out, &status, 80); err != nil {
 		t.Fatal(err)
 	}
-	for _, g := range formula.Groups() {
-		if err := writeAttributes(&out, formula.AttributeTable(g), 80); err != nil {
+	for _, g := range sample.Groups() {
+		if err := writeAttributes(&out, sample.AttributeTable(g), 80); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // outcomes maps each result of the journal to its wording on the pages, and to the CSS class of its icon.
@@ -67,7 +67,7 @@ func (a *Action) Change() triage.Text {
 	}
 	attribute := a.Attribute
 	if attribute == "" {
-		attribute = formula.Verb(verb).Attr()
+		attribute = sample.Verb(verb).Attr()
 	}
 	before := map[string]string{}
 	for _, v := range splitValues(attribute, *a.Before) {
@@ -97,7 +97,7 @@ func splitValues(first, text string) (out []decide.Value) {
 
 func (a *Action) countsMessages() bool {
 	verb, _, _ := strings.Cut(a.Action, " ")
-	return verb == string(formula.VerbRedistribute) && (a.Result != journal.Blocked || a.Moved > 0)
+	return verb == string(sample.VerbRedistribute) && (a.Result != journal.Blocked || a.Moved > 0)
 }
 
 func (a *Action) hadNoEffect() bool {
@@ -111,7 +111,7 @@ func (a *Action) isIdle() bool {
 	case journal.NoChange, journal.Superseded:
 		return a.Moved == 0 && !strings.HasPrefix(a.Reason, wording.SetByOther)
 	case journal.Done:
-		return strings.HasPrefix(a.Action, string(formula.VerbRedistribute)) && a.By == "rule" && a.Moved+a.Remaining == 0 && a.Reason == ""
+		return strings.HasPrefix(a.Action, string(sample.VerbRedistribute)) && a.By == "rule" && a.Moved+a.Remaining == 0 && a.Reason == ""
 	default:
 		return false
 	}

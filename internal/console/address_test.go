@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // No URL may cause a server error.
@@ -19,7 +19,7 @@ func FuzzAddress(f *testing.F) {
 		f.Add(seed[0], seed[1])
 	}
 	w := newFakeDaemon(f, testRules)
-	w.queue("DCQ1", func(a *formula.Attributes) { a.IPPROCS = 0 }, "QM3")
+	w.queue("DCQ1", func(a *sample.Attributes) { a.IPPROCS = 0 }, "QM3")
 	w.judge()
 	f.Fuzz(func(t *testing.T, path, query string) {
 		address, err := url.Parse("http://daemon/" + strings.TrimPrefix(path, "/"))

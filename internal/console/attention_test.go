@@ -17,6 +17,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // outage returns a daemon on which PAY lost its reader ten seconds ago and is lowered. keys is YAML to append to
@@ -24,9 +25,9 @@ import (
 func outage(t *testing.T, keys string, depth int) *fakeDaemon {
 	t.Helper()
 	w := newFakeDaemon(t, "version: 3\nsituations:\n  - availability: {queue: PAY, by: priority, max_wait: 1m"+keys+"}\n")
-	w.queue("PAY", func(a *formula.Attributes) { a.IPPROCS, a.CURDEPTH, a.CLWLUSEQ = 0, depth, "ANY" }, "QM3")
+	w.queue("PAY", func(a *sample.Attributes) { a.IPPROCS, a.CURDEPTH, a.CLWLUSEQ = 0, depth, "ANY" }, "QM3")
 	other := &w.facts.Sample.Rows[0].Instances[1]
-	other.ClwlPrty, other.Peer = 5, formula.PeerReport{Known: true, ServiceReport: formula.ServiceReport{Service: formula.ServiceServed}}
+	other.ClwlPrty, other.Peer = 5, sample.PeerReport{Known: true, ServiceReport: sample.ServiceReport{Service: sample.ServiceServed}}
 	w.judge()
 	it := &w.facts.Runner.Items[0]
 	it.Verdict, it.Phase, it.Opened, it.Values = formula.True, situations.Open, w.facts.At.Add(-10*time.Second), map[string]any{"IPPROCS": 0}
@@ -47,11 +48,11 @@ func withRun(job actions.Job) func(*triage.Facts) {
 }
 
 var (
-	hangs       = situations.ServiceStatus{State: formula.StateUnserved}
-	noneServed  = situations.ServiceStatus{State: formula.StateUnserved, Spared: "no other instance is served"}
-	noneKeepsUp = situations.ServiceStatus{State: formula.StateBehind, Spared: "no other instance keeps up"}
-	onTrial     = situations.ServiceStatus{State: formula.StateUnserved, OnTrial: true, Spared: "the instance is on trial"}
-	catchingUp  = situations.ServiceStatus{State: formula.StateBusy, CatchingUp: true}
+	hangs       = situations.ServiceStatus{State: sample.StateUnserved}
+	noneServed  = situations.ServiceStatus{State: sample.StateUnserved, Spared: "no other instance is served"}
+	noneKeepsUp = situations.ServiceStatus{State: sample.StateBehind, Spared: "no other instance keeps up"}
+	onTrial     = situations.ServiceStatus{State: sample.StateUnserved, OnTrial: true, Spared: "the instance is on trial"}
+	catchingUp  = situations.ServiceStatus{State: sample.StateBusy, CatchingUp: true}
 )
 
 // withService sets the service status of the outage's item. If the instance is spared, it is not lowered.
@@ -96,7 +97,7 @@ func TestQueue_ShowsTheStatesOfItsInstances(t *testing.T) {
 	t.Parallel()
 	for want, status := range map[string]situations.ServiceStatus{
 		"The trial ends when a message is got": onTrial, "unserved, on trial": onTrial, "The reader on QM2 is recovering.": catchingUp,
-		"busy, polls every 45s, 2 leftovers": {State: formula.StateBusy, Polls: true, Period: 45 * time.Second, Leftovers: 2},
+		"busy, polls every 45s, 2 leftovers": {State: sample.StateBusy, Polls: true, Period: 45 * time.Second, Leftovers: 2},
 	} {
 		w := outage(t, ", redistribute: true", 0)
 		withReader(status)(&w.facts)
@@ -204,9 +205,9 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 			withReader(hangs)(f)
 			withRun(actions.Job{State: "reader", Reason: "exclusive input"})(f)
 		}, needsYou, "The messages stay: exclusive input."},
-		{"behind", moves, 5, withReader(situations.ServiceStatus{State: formula.StateBehind}), waiting, ""},
-		{"behind and late", moves, 5, late(withReader(situations.ServiceStatus{State: formula.StateBehind})), needsYou, "is slow"},
-		{"the reader has got the late message", moves, 0, late(withReader(situations.ServiceStatus{State: formula.StateBehind})), needsYou, "is slow"},
+		{"behind", moves, 5, withReader(situations.ServiceStatus{State: sample.StateBehind}), waiting, ""},
+		{"behind and late", moves, 5, late(withReader(situations.ServiceStatus{State: sample.StateBehind})), needsYou, "is slow"},
+		{"the reader has got the late message", moves, 0, late(withReader(situations.ServiceStatus{State: sample.StateBehind})), needsYou, "is slow"},
 		{"catching up", moves, 5, withReader(catchingUp), good, "is recovering"},
 		{"a silent peer", moves, 0, peer(triage.PeerSilent), "The daemon of QM3 does not answer", "on QM3 is unknown here"},
 		{"a peer cannot reach its queue manager", moves, 0, peer(triage.PeerBlind), "QM3 does not answer its daemon", ""},

@@ -25,7 +25,7 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // browserTime is the timeout for the browser. The test takes half a minute on an idle machine, and over two minutes
@@ -39,21 +39,21 @@ var shotsFolder = flag.String("shots", "", "an absolute path of a folder for pic
 func largeIncident(t testing.TB) *fakeDaemon {
 	t.Helper()
 	w := newFakeDaemon(t, testRules)
-	idle := func(depth int) func(*formula.Attributes) {
-		return func(a *formula.Attributes) { a.IPPROCS, a.CURDEPTH, a.DESCR = 0, depth, "<b>bold</b> =1+1" }
+	idle := func(depth int) func(*sample.Attributes) {
+		return func(a *sample.Attributes) { a.IPPROCS, a.CURDEPTH, a.DESCR = 0, depth, "<b>bold</b> =1+1" }
 	}
 	w.queue("PAYMENTS.INSTANT.CREDIT.TRANSFER.REQUEST.IN.V02", idle(1204))
 	for i := range 38 {
 		w.queue(fmt.Sprintf("SHOP.ORDERS.%02d", i), idle(17*i%301), "QM3")
 	}
-	w.queue("DCQ1", func(a *formula.Attributes) {
+	w.queue("DCQ1", func(a *sample.Attributes) {
 		a.IPPROCS, a.CURDEPTH, a.MAXDEPTH, a.MSGAGE, a.PUT = 0, 6210, 100000, 1265, "DISABLED"
 	}, "QM3", "QM4")
 	w.facts.Sample.Rows[len(w.facts.Sample.Rows)-1].Instances[2].Reachable = false // QM4 is behind the retrying channel below
 	for i := range 300 {
-		w.queue(fmt.Sprintf("QUIET.%03d", i), func(a *formula.Attributes) { a.IPPROCS, a.CURDEPTH = 1+i%5, i%7 }, "QM3")
+		w.queue(fmt.Sprintf("QUIET.%03d", i), func(a *sample.Attributes) { a.IPPROCS, a.CURDEPTH = 1+i%5, i%7 }, "QM3")
 	}
-	w.facts.Sample.Others = []formula.Row{{Queue: "CHANNEL(TO.QM4)", Env: formula.ChannelAttributes{
+	w.facts.Sample.Others = []sample.Row{{Queue: "CHANNEL(TO.QM4)", Env: sample.ChannelAttributes{
 		CHANNEL: "TO.QM4", QMGR: "QM2", STATUS: "RETRYING", CONNAME: "10.4.0.14(1414)", RQMNAME: "QM4", QMTYPE: "REPOS", XQMSGSA: 27,
 	}}}
 	w.judge()
@@ -198,7 +198,7 @@ func withShippedAlerts(t testing.TB) *fakeDaemon {
 		t.Fatal(err)
 	}
 	w := newFakeDaemon(t, string(rules))
-	w.queue("PAY", func(a *formula.Attributes) { a.IPPROCS, a.CURDEPTH = 0, 12 }, "QM3")
+	w.queue("PAY", func(a *sample.Attributes) { a.IPPROCS, a.CURDEPTH = 0, 12 }, "QM3")
 	w.judge()
 	return w
 }

@@ -13,14 +13,14 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // lowered returns a daemon that has disabled DCQ1 and is moving its messages.
 func lowered(t *testing.T) *fakeDaemon {
 	t.Helper()
 	w := newFakeDaemon(t, testRules)
-	w.queue("DCQ1", func(a *formula.Attributes) { a.IPPROCS, a.CURDEPTH, a.PUT = 0, 12, "DISABLED" }, "QM3")
+	w.queue("DCQ1", func(a *sample.Attributes) { a.IPPROCS, a.CURDEPTH, a.PUT = 0, 12, "DISABLED" }, "QM3")
 	w.judge()
 	target := decide.Target{QMgr: "QM2", Queue: "DCQ1"}
 	w.facts.Lowered = []decide.Standing{{Claimed: true, Rules: []string{"NoReader"}, Out: decide.Out{
@@ -119,7 +119,7 @@ func ibmForecast(r *httpapi.RedistributeRequest) httpapi.Forecast {
 func TestChange_ARefusedMoveLeadsToItsOptions(t *testing.T) {
 	t.Parallel()
 	w := newFakeDaemon(t, testRules)
-	w.queue("DCQ1", func(a *formula.Attributes) { a.DEFBIND, a.DEFPSIST = "OPEN", "NO" }, "QM3")
+	w.queue("DCQ1", func(a *sample.Attributes) { a.DEFBIND, a.DEFPSIST = "OPEN", "NO" }, "QM3")
 	w.judge()
 	w.facts.OnIBM = true
 	const options = "even_if_bound=true&nonpersistent=true&queue=DCQ1"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // chartParts is the number of equal parts into which a chart divides its span.
@@ -135,20 +135,20 @@ type lever struct {
 }
 
 var levers = []lever{
-	{formula.AttrPriority, "Priority", func(l levels) int { return int(l.Priority) }},
-	{formula.AttrRank, "Rank", func(l levels) int { return int(l.Rank) }},
-	{formula.AttrPut, "Put", func(l levels) int { return int(l.Put) }},
+	{sample.AttrPriority, "Priority", func(l levels) int { return int(l.Priority) }},
+	{sample.AttrRank, "Rank", func(l levels) int { return int(l.Rank) }},
+	{sample.AttrPut, "Put", func(l levels) int { return int(l.Put) }},
 }
 
 // spell returns a level in MQSC's spelling.
 func (v lever) spell(level int) string {
 	switch {
-	case v.attribute != formula.AttrPut:
+	case v.attribute != sample.AttrPut:
 		return strconv.Itoa(level)
 	case level == 0:
-		return formula.Disabled
+		return sample.Disabled
 	}
-	return formula.Enabled
+	return sample.Enabled
 }
 
 // leverLane shows the sampled values of a lever, and marks those that situationd set.
@@ -173,7 +173,7 @@ func (p *plotter) leverLane(v lever) lane {
 
 // words describes a lowering, such as "priority 5 → 0".
 func (l *Lowering) words() string {
-	if l.Attribute == formula.AttrPut {
+	if l.Attribute == sample.AttrPut {
 		return "put disabled"
 	}
 	name := l.Attribute

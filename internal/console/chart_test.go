@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // nineMinuteOutage returns a daemon on which the reader of DCQ1 died nine minutes ago. The priority was lowered two
@@ -20,15 +20,15 @@ func nineMinuteOutage(t *testing.T) *fakeDaemon {
 	w.history = newHistory()
 	now := w.facts.At
 	for ago := time.Hour; ago >= 0; ago -= 10 * time.Second {
-		w.facts.Sample, w.facts.Queues = &formula.Observation{QMgr: "QM2", At: now.Add(-ago), Repository: true}, nil
-		w.queue("DCQ1", func(a *formula.Attributes) {
+		w.facts.Sample, w.facts.Queues = &sample.Observation{QMgr: "QM2", At: now.Add(-ago), Repository: true}, nil
+		w.queue("DCQ1", func(a *sample.Attributes) {
 			a.CLWLPRTY = 5 * oneIf(ago > 7*time.Minute)
 			if ago <= 9*time.Minute {
 				a.IPPROCS, a.CURDEPTH = 0, 125
 			}
 		}, "QM3", "QM4")
 		if peer := &w.facts.Sample.Rows[0].Instances[1]; ago > 5*time.Minute {
-			peer.Readers, peer.ReadersKnown, peer.Peer = 2, true, formula.PeerReport{Known: true, CurDepth: 3}
+			peer.Readers, peer.ReadersKnown, peer.Peer = 2, true, sample.PeerReport{Known: true, CurDepth: 3}
 		}
 		w.history.recordSample(nil, w.facts.Sample)
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestOverview_QuotesCustomRulesAndLinksOnlyWebRunbooks(t *testing.T) {
@@ -18,7 +18,7 @@ situations:
   - {name: B, watch: {queue: DLQ}, formula: CURDEPTH > 0, alert: {runbook: "javascript://x/"}}
   - {name: C, watch: {queue: DLQ}, formula: CURDEPTH > 0, alert: {runbook: "https://long/`+strings.Repeat("x", 2000)+`"}}
 `)
-	w.queue("DLQ", func(a *formula.Attributes) { a.CURDEPTH = 5 })
+	w.queue("DLQ", func(a *sample.Attributes) { a.CURDEPTH = 5 })
 	w.judge()
 	items := w.facts.Runner.Items
 	w.facts.Actions.Items[items[0].Key] = actions.ItemState{Intent: "exec save", Failure: "the program's output"}

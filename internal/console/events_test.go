@@ -15,7 +15,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // tickingDaemon is a fakeDaemon that reports a change on every call of Pulse.
@@ -46,7 +46,7 @@ func serve(t *testing.T, source Source, w *fakeDaemon) (string, *Console) {
 func TestEvents_NotifyOpenPages(t *testing.T) {
 	t.Parallel()
 	w := newFakeDaemon(t, testRules)
-	w.queue("DCQ1", func(a *formula.Attributes) { a.IPPROCS = 0 })
+	w.queue("DCQ1", func(a *sample.Attributes) { a.IPPROCS = 0 })
 	w.judge()
 	address, c := serve(t, &tickingDaemon{fakeDaemon: w}, w)
 	answer, err := http.Get(address + "/api/v1/events")
@@ -84,7 +84,7 @@ func TestEvents_DoNotRepeatACachedRevision(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newFakeDaemon(t, testRules)
-		w.queue("DCQ1", func(a *formula.Attributes) { a.IPPROCS = 0 })
+		w.queue("DCQ1", func(a *sample.Attributes) { a.IPPROCS = 0 })
 		c := New(&tickingDaemon{fakeDaemon: w}, w, "", hclog.NewNullLogger())
 		w.facts.At = time.Now().Add(progressInterval) // the snapshot is still fresh at the first event
 		shown := c.snapshots.current().revision

@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/ops/report"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Source provides the daemon's data to the console.
@@ -29,7 +29,7 @@ type Source interface {
 	// Progress returns a value that changes whenever the result of Judgement changes.
 	Progress() Progress
 	// Sample returns the last successful sample, or nil.
-	Sample() *formula.Observation
+	Sample() *sample.Observation
 	// Active lists the items that are not inactive, or whose verdict changed after the given time. It leaves out
 	// benign situations. Items with an older verdict may lack Values.
 	Active(after time.Time) []situations.ItemStatus

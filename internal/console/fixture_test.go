@@ -26,6 +26,7 @@ import (
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // fakeDaemon is a daemon in a known state. Its rules are real, and its verdicts come from evaluating their formulas
@@ -74,7 +75,7 @@ func (w *fakeDaemon) Explain(situation, item string) []situations.Explained {
 		}
 		found, _ := w.facts.Rules.Known(situation)
 		x := situations.Explained{ItemStatus: *it, Formula: found[0].Formula}
-		for _, list := range [][]formula.Row{w.facts.Sample.Rows, w.facts.Sample.Others} {
+		for _, list := range [][]sample.Row{w.facts.Sample.Rows, w.facts.Sample.Others} {
 			for j := range list {
 				if list[j].Queue == item {
 					x.Parts, x.Result = found[0].Formula.Explain(&list[j]), it.Verdict
@@ -133,7 +134,7 @@ func (w *fakeDaemon) Lowered() []decide.Standing { return w.facts.Lowered }
 
 func (w *fakeDaemon) CheckDisk() error { return nil }
 
-func (w *fakeDaemon) Sample() *formula.Observation { return w.facts.Sample }
+func (w *fakeDaemon) Sample() *sample.Observation { return w.facts.Sample }
 
 func (w *fakeDaemon) Active(after time.Time) []situations.ItemStatus {
 	return slices.DeleteFunc(slices.Clone(w.facts.Runner.Items), func(i situations.ItemStatus) bool {
@@ -214,24 +215,24 @@ func newFakeDaemon(t testing.TB, rules string) *fakeDaemon {
 		Runner:  situations.Status{QMgr: "QM2", Revision: set.Revision, LoadedAt: now.Add(-time.Hour), SampledAt: now.Add(-4 * time.Second)},
 		Next:    now.Add(26 * time.Second),
 		Actions: actions.Snapshot{Items: map[rule.Key]actions.ItemState{}},
-		Sample:  &formula.Observation{QMgr: "QM2", At: now.Add(-4 * time.Second), Repository: true, Complete: true},
+		Sample:  &sample.Observation{QMgr: "QM2", At: now.Add(-4 * time.Second), Repository: true, Complete: true},
 	}}
 }
 
 // queue adds a local queue, with an instance on each queue manager in elsewhere.
-func (w *fakeDaemon) queue(name string, change func(*formula.Attributes), elsewhere ...string) {
-	env := formula.Attributes{
+func (w *fakeDaemon) queue(name string, change func(*sample.Attributes), elsewhere ...string) {
+	env := sample.Attributes{
 		QUEUE: name, QMGR: "QM2", CLUSTER: "C1", TYPE: "QLOCAL", IPPROCS: 1, MAXDEPTH: 5000, PUT: "ENABLED", GET: "ENABLED", DEFBIND: "NOTFIXED",
 	}
 	if change != nil {
 		change(&env)
 	}
-	row := formula.Row{
+	row := sample.Row{
 		Queue: name, Base: name, Type: env.TYPE, Clusters: []string{"C1"}, InstancesKnown: true,
-		Instances: []formula.Instance{{QMgr: "QM2", Cluster: "C1", Local: true, Put: env.PUT == "ENABLED", Reachable: true}},
+		Instances: []sample.Instance{{QMgr: "QM2", Cluster: "C1", Local: true, Put: env.PUT == "ENABLED", Reachable: true}},
 	}
 	for _, qmgr := range elsewhere {
-		row.Instances = append(row.Instances, formula.Instance{QMgr: qmgr, Cluster: "C1", Put: true, Reachable: true})
+		row.Instances = append(row.Instances, sample.Instance{QMgr: qmgr, Cluster: "C1", Put: true, Reachable: true})
 	}
 	row.Env = env
 	w.facts.Sample.Rows = append(w.facts.Sample.Rows, row)

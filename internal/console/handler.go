@@ -19,7 +19,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 //go:embed assets
@@ -40,7 +40,7 @@ type Console struct {
 	lastReport   atomic.Pointer[siteReport]
 	file         string // the history's file; "" if it is not stored
 	historyPtr   atomic.Pointer[History]
-	extraSamples chan *formula.Observation // the samples that Run has not recorded yet
+	extraSamples chan *sample.Observation // the samples that Run has not recorded yet
 }
 
 // New returns a Console that stores its history in file. If file is "", the history is not stored.
@@ -49,7 +49,7 @@ func New(source Source, operations Operations, file string, logger hclog.Logger)
 	c.rounds = estate.NewRounds(source.Members, memberOptions)
 	c.results.ttl = resultTTL
 	c.reportSlots = make(chan struct{}, maxReports)
-	c.extraSamples = make(chan *formula.Observation, maxExtraSamples)
+	c.extraSamples = make(chan *sample.Observation, maxExtraSamples)
 	c.historyPtr.Store(newHistory())
 	return c
 }

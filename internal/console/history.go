@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Limits of the history. Beyond them, the oldest data is dropped.
@@ -41,7 +41,7 @@ type History struct {
 
 	recordedAt  time.Time
 	seriesCount int
-	firstRow    *formula.Row // the first row of the last sample, to detect an unchanged sample
+	firstRow    *sample.Row // the first row of the last sample, to detect an unchanged sample
 }
 
 // ItemHistory is the history of one item of one situation.
@@ -83,7 +83,7 @@ func newHistory() *History {
 func historyKey(situation, item string) string { return situation + "\x00" + item }
 
 // recordSample records a sample: the active items and the queue instances.
-func (h *History) recordSample(active []situations.ItemStatus, sample *formula.Observation) {
+func (h *History) recordSample(active []situations.ItemStatus, sample *sample.Observation) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.recordItems(active, sample.At)
@@ -163,7 +163,7 @@ func openingValues(it *situations.ItemStatus) map[string]any {
 	for _, t := range attributeTitles[it.Key.Item().Group] {
 		names = append(names, t[0])
 	}
-	return formula.ValuesOf(it.OpeningRow, names...)
+	return sample.ValuesOf(it.OpeningRow, names...)
 }
 
 // compact drops expired data.

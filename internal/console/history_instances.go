@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Limits of the instances' history. All series share maxPoints, so each keeps more detail if there are few queues.
@@ -29,7 +29,7 @@ type Lowering struct {
 }
 
 // recordLevels records all queue instances of a sample.
-func (h *History) recordLevels(sample *formula.Observation) {
+func (h *History) recordLevels(sample *sample.Observation) {
 	if n := len(h.Gaps); n > 0 && h.Gaps[n-1].To.IsZero() {
 		h.Gaps[n-1].To = sample.At
 	}
@@ -67,7 +67,7 @@ func (h *History) recordLevels(sample *formula.Observation) {
 }
 
 // recordExtraSample records the active items, and the daemon's own instances in a sample that the pulse has requested.
-func (h *History) recordExtraSample(active []situations.ItemStatus, sample *formula.Observation) {
+func (h *History) recordExtraSample(active []situations.ItemStatus, sample *sample.Observation) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if !sample.At.After(h.Sampled) {

@@ -16,6 +16,7 @@ import (
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // The history records when an item was open and with which values, and survives a restart of the daemon.
@@ -25,14 +26,14 @@ func TestHistory_RecordsOpenPeriods(t *testing.T) {
 	h := newHistory()
 	sample := func(minute, readers, depth int) {
 		at := begin.Add(time.Duration(minute) * time.Minute)
-		row := formula.Row{Queue: "DCQ1", Env: formula.Attributes{QUEUE: "DCQ1", IPPROCS: readers, CURDEPTH: depth, PUT: "ENABLED"}}
+		row := sample.Row{Queue: "DCQ1", Env: sample.Attributes{QUEUE: "DCQ1", IPPROCS: readers, CURDEPTH: depth, PUT: "ENABLED"}}
 		it := situations.ItemStatus{Key: rule.Key{Situation: "NoReader", QMgr: "QM2", Queue: "DCQ1"}, Verdict: formula.False, Since: at}
 		if readers == 0 {
 			it.Phase, it.Verdict, it.Opened, it.Alerting = situations.Open, formula.True, begin.Add(10*time.Minute), minute > 10
-			it.OpeningRow = &formula.Row{Queue: "DCQ1", Env: formula.Attributes{CURDEPTH: 30, QTIME: 7}} // of a sample in between
+			it.OpeningRow = &sample.Row{Queue: "DCQ1", Env: sample.Attributes{CURDEPTH: 30, QTIME: 7}} // of a sample in between
 			it.Values = map[string]any{"QTIME": 8}
 		}
-		h.recordSample([]situations.ItemStatus{it}, &formula.Observation{At: at, Rows: []formula.Row{row}})
+		h.recordSample([]situations.ItemStatus{it}, &sample.Observation{At: at, Rows: []sample.Row{row}})
 	}
 	sample(0, 1, 0)
 	sample(10, 0, 40)
@@ -76,7 +77,7 @@ func TestHistory_ReopenedItemHasSeparatePeriods(t *testing.T) {
 		at := begin.Add(time.Duration(i) * time.Minute)
 		h.recordSample([]situations.ItemStatus{{
 			Key: rule.Key{Situation: "S", QMgr: "QM2", Queue: "Q"}, Phase: situations.Open, Verdict: formula.True, Opened: at,
-		}}, &formula.Observation{At: at.Add(time.Second)})
+		}}, &sample.Observation{At: at.Add(time.Second)})
 	}
 	if got := h.openPeriods("S", "Q", begin); len(got) != 3 || !got[0].To.Equal(got[1].From) || !got[2].To.IsZero() {
 		t.Errorf("%+v", got)
@@ -94,17 +95,17 @@ func TestHistory_UnknownValuesLeaveGaps(t *testing.T) {
 	t.Parallel()
 	begin := time.Date(2026, 12, 24, 3, 0, 0, 0, time.UTC)
 	h := newHistory()
-	sample := func(minute int, rows ...formula.Row) {
-		h.recordSample(nil, &formula.Observation{At: begin.Add(time.Duration(minute) * time.Minute), Rows: rows})
+	record := func(minute int, rows ...sample.Row) {
+		h.recordSample(nil, &sample.Observation{At: begin.Add(time.Duration(minute) * time.Minute), Rows: rows})
 	}
-	row := formula.Row{Queue: "Q", Env: formula.Attributes{CURDEPTH: 7}}
-	sample(1, row)
+	row := sample.Row{Queue: "Q", Env: sample.Attributes{CURDEPTH: 7}}
+	record(1, row)
 	h.interrupt()
-	sample(3, row)
-	sample(4, formula.Row{Queue: "Q", Env: formula.Attributes{}, Missing: []string{"CURDEPTH"}})
-	sample(5, row)
-	sample(6)
-	sample(7, row)
+	record(3, row)
+	record(4, sample.Row{Queue: "Q", Env: sample.Attributes{}, Missing: []string{"CURDEPTH"}})
+	record(5, row)
+	record(6)
+	record(7, row)
 	h.interrupt()
 	if diff := cmp.Diff([]int{-1, 7, -1, 7, -1, 7, -1, 7, -1}, depths(h, "Q", begin, 9*time.Minute, 9)); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
@@ -185,14 +186,14 @@ func BenchmarkHistory_5000Queues(b *testing.B) {
 	for i := range 5000 {
 		w.queue(wording.Number(i), nil, "QM3", "QM4")
 	}
-	h, sample := newHistory(), *w.facts.Sample
+	h, obs := newHistory(), *w.facts.Sample
 	for n := 0; b.Loop(); n++ {
-		sample.At, sample.Rows = sample.At.Add(10*time.Second), slices.Clone(sample.Rows)
-		var env any = formula.Attributes{CURDEPTH: n % 7, IPPROCS: 1}
-		for i := range sample.Rows {
-			sample.Rows[i].Env = env
+		obs.At, obs.Rows = obs.At.Add(10*time.Second), slices.Clone(obs.Rows)
+		var env any = sample.Attributes{CURDEPTH: n % 7, IPPROCS: 1}
+		for i := range obs.Rows {
+			obs.Rows[i].Env = env
 		}
-		h.recordSample(nil, &sample)
+		h.recordSample(nil, &obs)
 	}
 	text, err := h.encode()
 	if err != nil {
@@ -205,17 +206,17 @@ func BenchmarkHistory_5000Queues(b *testing.B) {
 func TestHistory_RecordsExtraSamples(t *testing.T) {
 	t.Parallel()
 	begin := time.Date(2026, 12, 24, 3, 0, 0, 0, time.UTC)
-	row := func(queue string, readers, depth int) formula.Row {
-		return formula.Row{Queue: queue, Env: formula.Attributes{QUEUE: queue, IPPROCS: readers, CURDEPTH: depth}}
+	row := func(queue string, readers, depth int) sample.Row {
+		return sample.Row{Queue: queue, Env: sample.Attributes{QUEUE: queue, IPPROCS: readers, CURDEPTH: depth}}
 	}
-	sample := func(second int, rows ...formula.Row) *formula.Observation {
-		return &formula.Observation{At: begin.Add(time.Duration(second) * time.Second), Rows: rows}
+	observed := func(second int, rows ...sample.Row) *sample.Observation {
+		return &sample.Observation{At: begin.Add(time.Duration(second) * time.Second), Rows: rows}
 	}
-	h, calm := newHistory(), []formula.Row{row("A", 1, 0), row("B", 1, 2)}
-	h.recordSample(nil, sample(0, calm...))
-	h.recordExtraSample(nil, sample(5, row("A", 0, 6)))
-	h.recordSample(nil, sample(10, calm...))
-	h.recordExtraSample(nil, sample(9, row("A", 0, 7))) // overtaken
+	h, calm := newHistory(), []sample.Row{row("A", 1, 0), row("B", 1, 2)}
+	h.recordSample(nil, observed(0, calm...))
+	h.recordExtraSample(nil, observed(5, row("A", 0, 6)))
+	h.recordSample(nil, observed(10, calm...))
+	h.recordExtraSample(nil, observed(9, row("A", 0, 7))) // overtaken
 	for queue, want := range map[string][]int{"A": {0, 6, 0}, "B": {2, 2, 2}} {
 		if got := depths(h, queue, begin, 15*time.Second, 3); !slices.Equal(got, want) {
 			t.Errorf("%s has the depths %v, want %v", queue, got, want)
@@ -233,7 +234,7 @@ func TestHistory_RunningIncidentSurvivesACrash(t *testing.T) {
 			w.facts.Runner.Items[i].Opened = time.Now()
 		}
 		old := newHistory()
-		old.recordSample(nil, &formula.Observation{At: time.Now().Add(-time.Hour), Rows: []formula.Row{{Queue: "DCQ1", Env: formula.Attributes{CURDEPTH: 777}}}})
+		old.recordSample(nil, &sample.Observation{At: time.Now().Add(-time.Hour), Rows: []sample.Row{{Queue: "DCQ1", Env: sample.Attributes{CURDEPTH: 777}}}})
 		running := New(w, w, file, hclog.NewNullLogger())
 		running.writeHistory(file, old)
 		ctx, stop := context.WithCancel(t.Context())
@@ -261,8 +262,8 @@ func TestHistory_RecentMinutesAreWrittenOnlyForAnIncident(t *testing.T) {
 		minute, remotePriority int
 		want                   bool
 	}{{0, 5, false}, {30, 5, false}, {31, 0, true}, {40, 0, true}, {50, 0, false}} {
-		row := formula.Row{Queue: "Q", Env: formula.Attributes{CURDEPTH: step.minute}, Instances: []formula.Instance{{QMgr: "QM3", ClwlPrty: step.remotePriority}}}
-		h.recordSample(nil, &formula.Observation{At: begin.Add(time.Duration(step.minute) * time.Minute), Rows: []formula.Row{row}})
+		row := sample.Row{Queue: "Q", Env: sample.Attributes{CURDEPTH: step.minute}, Instances: []sample.Instance{{QMgr: "QM3", ClwlPrty: step.remotePriority}}}
+		h.recordSample(nil, &sample.Observation{At: begin.Add(time.Duration(step.minute) * time.Minute), Rows: []sample.Row{row}})
 		if got := h.recent() != nil; got != step.want {
 			t.Errorf("minute %d: written is %v", step.minute, got)
 		}

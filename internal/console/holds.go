@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // SiteHold is a hold with the members that have it. Each member keeps its own copy, and these are the first one's values.
@@ -57,7 +57,7 @@ func (s *siteState) holds(now time.Time, match func(*decide.PersonHold) bool) []
 }
 
 // holdsOn lists the members' holds that cover a queue. row is nil if the queue has no local instance.
-func (s *siteState) holdsOn(now time.Time, queue string, row *formula.Row) []SiteHold {
+func (s *siteState) holdsOn(now time.Time, queue string, row *sample.Row) []SiteHold {
 	return s.holds(now, func(h *decide.PersonHold) bool { return h.Covers(queue, row) })
 }
 

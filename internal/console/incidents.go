@@ -13,8 +13,8 @@ import (
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // verdict is the headline of the overview.
@@ -162,7 +162,7 @@ func (p *page) Cards(v *SiteView) (cards []incidentCard) {
 
 func objectNoun(in *incident.Incident) string {
 	switch {
-	case slices.ContainsFunc(in.Objects, func(o incident.Object) bool { return formula.ParseItem(o.Item).Queue() == "" }):
+	case slices.ContainsFunc(in.Objects, func(o incident.Object) bool { return sample.ParseItem(o.Item).Queue() == "" }):
 		return "object"
 	case len(in.QMgrs) > 1:
 		return "instance"

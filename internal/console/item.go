@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // ItemView shows one queue instance, channel or queue manager: the reasons for its state, its values
@@ -104,28 +104,28 @@ type HoldRow struct {
 }
 
 // attributeTitles lists the attributes that an item's page shows first, each with its display name.
-var attributeTitles = map[formula.Group][][2]string{
-	formula.GroupQueue: {
+var attributeTitles = map[sample.Group][][2]string{
+	sample.GroupQueue: {
 		{"IPPROCS", "Readers"}, {"CURDEPTH", "Messages"}, {"MAXDEPTH", "Maximum depth"}, {"MSGAGE", "Oldest message"}, {"PUT", "Put"}, {"GET", "Get"},
 		{"OPPROCS", "Writers"}, {"CLWLRANK", "Rank"}, {"CLWLPRTY", "Priority"}, {"UNCOM", "Not committed"}, {"LGETAGE", "Last get"}, {"LPUTAGE", "Last put"},
 	},
-	formula.GroupChannel: {
+	sample.GroupChannel: {
 		{"STATUS", "Status"}, {"XQMSGSA", "Waiting messages"}, {"CONNAME", "Address"}, {"RQMNAME", "Leads to"}, {"INDOUBT", "In doubt"},
 		{"RETRIES", "Retries"}, {"LSTMSGAGE", "Last message"}, {"MSGS", "Messages sent"}, {"CLWLRANK", "Rank"}, {"CLWLPRTY", "Priority"}, {"CLWLWGHT", "Weight"},
 	},
-	formula.GroupQMgr: {
+	sample.GroupQMgr: {
 		{"STATUS", "Status"}, {"CHINIT", "Channel initiator"}, {"CMDSERV", "Command server"}, {"REPOSITORY", "Repository"}, {"SUSPEND", "Suspended"},
 		{"CONNS", "Connections"}, {"CHANNELS", "Running channels"}, {"RETRYING", "Retrying channels"}, {"DEADQDEPTH", "Dead letters"}, {"UPTIME", "Up for"},
 	},
-	formula.GroupListener: {{"STATUS", "Status"}, {"PORT", "Port"}, {"IPADDR", "Address"}, {"CONTROL", "Control"}},
-	formula.GroupProcess:  {{"COUNT", "Running"}, {"UPTIME", "Up for"}, {"MEMORY", "Memory in MB"}},
-	formula.GroupProbe:    {{"RESULT", "Result"}, {"TIME", "Took ms"}},
-	formula.GroupHost:     {{"CPU", "Processors in %"}, {"MEMORY", "Memory in %"}, {"DISK", "Disk in %"}},
+	sample.GroupListener: {{"STATUS", "Status"}, {"PORT", "Port"}, {"IPADDR", "Address"}, {"CONTROL", "Control"}},
+	sample.GroupProcess:  {{"COUNT", "Running"}, {"UPTIME", "Up for"}, {"MEMORY", "Memory in MB"}},
+	sample.GroupProbe:    {{"RESULT", "Result"}, {"TIME", "Took ms"}},
+	sample.GroupHost:     {{"CPU", "Processors in %"}, {"MEMORY", "Memory in %"}, {"DISK", "Disk in %"}},
 }
 
-var groupNouns = map[formula.Group]string{
-	formula.GroupQueue: "queue", formula.GroupChannel: "channel", formula.GroupQMgr: "queue manager",
-	formula.GroupListener: "listener", formula.GroupProcess: "process", formula.GroupProbe: "probe", formula.GroupHost: "host",
+var groupNouns = map[sample.Group]string{
+	sample.GroupQueue: "queue", sample.GroupChannel: "channel", sample.GroupQMgr: "queue manager",
+	sample.GroupListener: "listener", sample.GroupProcess: "process", sample.GroupProbe: "probe", sample.GroupHost: "host",
 }
 
 var itemView = &view{
@@ -156,7 +156,7 @@ var itemView = &view{
 const maxItemActions = 100
 
 func nameOf(item string) string {
-	name := formula.ParseItem(item).Name
+	name := sample.ParseItem(item).Name
 	return name
 }
 
@@ -167,10 +167,10 @@ func (snap *snapshot) buildItemView(q *query, source Source, qmgr, item string) 
 	if qmgr != snap.QMgr {
 		return nil, notFound("this daemon watches %s; ask the daemon of %s", snap.QMgr, qmgr)
 	}
-	group := formula.ParseItem(item).Group
+	group := sample.ParseItem(item).Group
 	v := &ItemView{
 		Head: snap.head(q.user), Item: item, On: qmgr, Kind: groupNouns[group], Why: []Reason{}, Values: []ValueRow{}, Lowered: []LoweredRow{},
-		IsQueue: group == formula.GroupQueue, IsQMgr: group == formula.GroupQMgr,
+		IsQueue: group == sample.GroupQueue, IsQMgr: group == sample.GroupQMgr,
 	}
 	var worst *triage.Item
 	for _, it := range snap.Find(func(it *triage.Item) bool { return it.Key.Queue == item }) {
@@ -241,17 +241,17 @@ func remarks(x *situations.Explained) []string {
 	return out
 }
 
-func valueOf(row *formula.Row, name string) any {
+func valueOf(row *sample.Row, name string) any {
 	if row == nil {
 		return nil
 	}
-	return formula.ValuesOf(row, name)[name]
+	return sample.ValuesOf(row, name)[name]
 }
 
 // valuesOf lists the attributes of an item. Those that its formula uses come first.
-func (snap *snapshot) valuesOf(group formula.Group, row *formula.Row, it *triage.Item) []ValueRow {
+func (snap *snapshot) valuesOf(group sample.Group, row *sample.Row, it *triage.Item) []ValueRow {
 	units, names := map[string]string{}, map[string]string{}
-	for _, a := range formula.AttributeTable(group) {
+	for _, a := range sample.AttributeTable(group) {
 		units[a.Name] = a.Unit
 	}
 	var order []string

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Action is one attempt from the journal: its last line, its start time, and the command that it sent.
@@ -25,13 +25,13 @@ type Action struct {
 func (a *Action) Item() string {
 	switch {
 	case a.Channel != "":
-		return formula.ChannelItem(a.Channel).String()
+		return sample.ChannelItem(a.Channel).String()
 	case a.Queue != "":
 		return a.Queue
 	case a.Entry.Item != "":
 		return a.Entry.Item
 	}
-	return formula.QMgrItem(a.QMgr).String()
+	return sample.QMgrItem(a.QMgr).String()
 }
 
 // Running reports whether the attempt has not ended yet.
@@ -106,17 +106,17 @@ func commandOf(e *journal.Entry, objectType func(item string) string) string {
 	}
 	attribute := e.Attribute
 	if attribute == "" {
-		attribute = formula.Verb(verb).Attr()
+		attribute = sample.Verb(verb).Attr()
 	}
-	switch v := formula.Verb(verb); v {
-	case formula.VerbMQSC:
+	switch v := sample.Verb(verb); v {
+	case sample.VerbMQSC:
 		return rest
-	case formula.VerbStartChannel, formula.VerbStopChannel:
+	case sample.VerbStartChannel, sample.VerbStopChannel:
 		return strings.ToUpper(strings.TrimSuffix(verb, "_channel")) + " CHANNEL(" + mqsc.Quote(e.Channel) + ")"
-	case formula.VerbSuspend, formula.VerbResume:
+	case sample.VerbSuspend, sample.VerbResume:
 		_, clusters, _ := strings.Cut(attribute, "(")
 		return strings.TrimSpace(strings.ToUpper(verb) + " QMGR " + textIf(clusters != "", "CLUSTER("+clusters))
-	case formula.VerbPut, formula.VerbRank, formula.VerbPriority, formula.VerbWeight, formula.VerbRevert:
+	case sample.VerbPut, sample.VerbRank, sample.VerbPriority, sample.VerbWeight, sample.VerbRevert:
 	default:
 		return ""
 	}
@@ -126,8 +126,8 @@ func commandOf(e *journal.Entry, objectType func(item string) string) string {
 	switch {
 	case e.Queue != "":
 		return "ALTER " + cmp.Or(objectType(e.Queue), "QLOCAL") + "(" + mqsc.Quote(e.Queue) + ") " + assignments(attribute, *e.After)
-	case e.Channel != "" && attribute != formula.AttrStatus:
-		item := formula.Item{Group: formula.GroupChannel, Name: e.Channel}.String()
+	case e.Channel != "" && attribute != sample.AttrStatus:
+		item := sample.Item{Group: sample.GroupChannel, Name: e.Channel}.String()
 		return "ALTER CHANNEL(" + mqsc.Quote(e.Channel) + ") " + textIf(objectType(item) != "", "CHLTYPE("+objectType(item)+") ") + assignments(attribute, *e.After)
 	}
 	return ""

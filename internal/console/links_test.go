@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // No page links to a page that the user cannot open. The journal can name deleted items and removed rules, and
@@ -18,7 +18,7 @@ import (
 func TestPages_HaveNoDeadLink(t *testing.T) {
 	t.Parallel()
 	w := nineMinuteOutage(t)
-	w.queue("A/B%", func(a *formula.Attributes) { a.IPPROCS = 0 })
+	w.queue("A/B%", func(a *sample.Attributes) { a.IPPROCS = 0 })
 	w.judge()
 	w.facts.Holds = []decide.PersonHold{{Queue: "A/*", By: "bob", Since: w.facts.At}}
 	w.blockAction("NoReader", "A/B%", "put DISABLED", decide.HoldPerson, "held by bob")
@@ -92,7 +92,7 @@ func TestQueue_UnsampledValuesAreNull(t *testing.T) {
 func TestSituation_LastResultsHaveTheCurrentValues(t *testing.T) {
 	t.Parallel()
 	w := newFakeDaemon(t, testRules)
-	w.queue("DCQ1", func(a *formula.Attributes) { a.IPPROCS = 4 })
+	w.queue("DCQ1", func(a *sample.Attributes) { a.IPPROCS = 4 })
 	w.judge()
 	w.history = newHistory()
 	for _, item := range []string{"DELETED", "DCQ1"} {

@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // document is the overview's JSON, as a client would decode it.
@@ -53,8 +54,8 @@ func (w *fakeDaemon) overview(t *testing.T, address string) (doc document) {
 func TestOverview_SuggestsNextSteps(t *testing.T) {
 	t.Parallel()
 	w := newFakeDaemon(t, testRules)
-	idle := func(depth int) func(*formula.Attributes) {
-		return func(a *formula.Attributes) { a.IPPROCS, a.CURDEPTH = 0, depth }
+	idle := func(depth int) func(*sample.Attributes) {
+		return func(a *sample.Attributes) { a.IPPROCS, a.CURDEPTH = 0, depth }
 	}
 	w.queue("ALONE", idle(1204))
 	for i := range 7 {
@@ -95,7 +96,7 @@ func TestOverview_SuggestsNextSteps(t *testing.T) {
 func TestOverview_ExplainsWhyAQueueIsUnserved(t *testing.T) {
 	t.Parallel()
 	w := newFakeDaemon(t, "version: 3\nsituations:\n  - availability: {queue: PAY, by: priority, for: 1 sample}\n")
-	w.queue("PAY", func(a *formula.Attributes) { a.GET, a.CURDEPTH = "DISABLED", 12 }, "QM3")
+	w.queue("PAY", func(a *sample.Attributes) { a.GET, a.CURDEPTH = "DISABLED", 12 }, "QM3")
 	w.judge()
 	it := &w.facts.Runner.Items[0]
 	it.Verdict, it.Phase, it.Reason = formula.True, situations.Open, "GET is disabled"

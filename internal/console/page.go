@@ -16,8 +16,8 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 //go:embed pages
@@ -97,10 +97,10 @@ func (p *page) Text(t triage.Text) template.HTML {
 
 // Item formats an item with a link to its page, such as "DCQ1 on QM2".
 func (p *page) Item(qmgr, item string) template.HTML {
-	named := formula.ParseItem(item)
+	named := sample.ParseItem(item)
 	to := triage.ItemPath(rule.Key{QMgr: qmgr, Queue: item})
 	a := p.anchor(to, p.Name(named.Name))
-	if named.Group == formula.GroupQMgr {
+	if named.Group == sample.GroupQMgr {
 		return a
 	}
 	return a + template.HTML(" on "+html.EscapeString(qmgr))
@@ -112,7 +112,7 @@ func (p *page) Situation(name string) string { return p.Link(triage.SituationPat
 
 // ItemName returns an item's name without its group.
 func (p *page) ItemName(item string) string {
-	return formula.ParseItem(item).Name
+	return sample.ParseItem(item).Name
 }
 
 // local converts a time to the zone that the footer shows.
@@ -305,8 +305,8 @@ func (p *page) Values(values map[string]any) string {
 // unitsByName returns the units of the attributes of all groups.
 var unitsByName = sync.OnceValue(func() map[string]string {
 	units := map[string]string{}
-	for _, g := range formula.AllGroups() {
-		for _, a := range formula.AttributeTable(g) {
+	for _, g := range sample.AllGroups() {
+		for _, a := range sample.AttributeTable(g) {
 			units[a.Name] = a.Unit
 		}
 	}

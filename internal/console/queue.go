@@ -13,7 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/redistribute"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // QueueView is a queue with all its instances.
@@ -196,7 +196,7 @@ func (s *site) missingQueue(snap *snapshot, q *query, name string) error {
 }
 
 // instances lists the local instance first, and then the known data of the others.
-func (snap *snapshot) instances(row *formula.Row, state triage.State) []Instance {
+func (snap *snapshot) instances(row *sample.Row, state triage.State) []Instance {
 	local := Instance{QMgr: snap.QMgr, State: state, Source: "own", AgeS: snap.At.Sub(snap.Sample.At).Seconds()}
 	if env, ok := triage.EnvOf(row); ok {
 		local.Cluster = env.CLUSTER
@@ -208,9 +208,9 @@ func (snap *snapshot) instances(row *formula.Row, state triage.State) []Instance
 		if env.CURDEPTH > 0 && !slices.Contains(row.Missing, "MSGAGE") {
 			local.OldestS = &env.MSGAGE
 		}
-		if local.Put != nil && env.PUT == formula.Disabled {
+		if local.Put != nil && env.PUT == sample.Disabled {
 			local.PutBy = "somebody else"
-			if s := snap.ownLowering(row.Queue, snap.QMgr, formula.AttrPut); s != nil {
+			if s := snap.ownLowering(row.Queue, snap.QMgr, sample.AttrPut); s != nil {
 				local.PutBy = "situationd"
 			}
 		}
@@ -287,7 +287,7 @@ func (m *Move) TimeLeft() string {
 }
 
 // applications lists the programs that have the queue open, and reports whether the query worked.
-func (s *site) applications(snap *snapshot, row *formula.Row) ([]Application, bool) {
+func (s *site) applications(snap *snapshot, row *sample.Row) ([]Application, bool) {
 	handles, err := s.display("QSTATUS", row.Base, true)
 	if err != nil {
 		s.logger.Debug("cannot ask for the open handles", "queue", row.Base, "error", err)

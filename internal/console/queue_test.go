@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/redistribute"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func (w *fakeDaemon) view(t *testing.T, path string, dst any) {
@@ -29,7 +29,7 @@ func (w *fakeDaemon) view(t *testing.T, path string, dst any) {
 func TestQueue_ShowsRemoteInstancesAsTheirDaemonsReportThem(t *testing.T) {
 	t.Parallel()
 	here := newFakeDaemon(t, testRules)
-	here.queue("DCQ1", func(a *formula.Attributes) { a.CURDEPTH = 7 }, "QM3")
+	here.queue("DCQ1", func(a *sample.Attributes) { a.CURDEPTH = 7 }, "QM3")
 	here.judge()
 	var v QueueView
 	here.view(t, "/api/v1/queues/DCQ1", &v)
@@ -45,7 +45,7 @@ func TestQueue_ShowsRemoteInstancesAsTheirDaemonsReportThem(t *testing.T) {
 
 	there := newFakeDaemon(t, testRules)
 	there.facts.QMgr = "QM3"
-	there.queue("DCQ1", func(a *formula.Attributes) { a.IPPROCS, a.CURDEPTH = 2, 31 })
+	there.queue("DCQ1", func(a *sample.Attributes) { a.IPPROCS, a.CURDEPTH = 2, 31 })
 	there.judge()
 	there.displays = map[string][]map[string]string{"QSTATUS HANDLE": {{"APPLTAG": "billing", "INPUT": "SHARED"}}}
 	here.peer = func(path string) json.RawMessage {
@@ -71,10 +71,10 @@ func TestQueue_ChartsARemoteInstanceAsItsDaemonSampledIt(t *testing.T) {
 	t.Parallel()
 	here, there := newFakeDaemon(t, testRules), newFakeDaemon(t, testRules)
 	here.queue("DCQ1", nil, "QM3")
-	here.facts.Sample.Rows[0].Instances[1].Peer = formula.PeerReport{Known: true, CurDepth: 6}
+	here.facts.Sample.Rows[0].Instances[1].Peer = sample.PeerReport{Known: true, CurDepth: 6}
 	here.judge()
 	there.facts.QMgr = "QM3"
-	there.queue("DCQ1", func(a *formula.Attributes) { a.CURDEPTH = 31 })
+	there.queue("DCQ1", func(a *sample.Attributes) { a.CURDEPTH = 31 })
 	there.judge()
 	for _, w := range []*fakeDaemon{here, there} {
 		w.history = newHistory()

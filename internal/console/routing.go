@@ -12,8 +12,8 @@ import (
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // RoutingView shows where a message would go if it were put now.
@@ -146,7 +146,7 @@ func (r *Route) exclusionReasons(snap *snapshot) []triage.Text {
 }
 
 // stepLevers maps the steps of the algorithm to the queue attributes that they compare.
-var stepLevers = map[int]string{4: "CLWLRANK", 5: formula.AttrPut, 13: "CLWLPRTY"}
+var stepLevers = map[int]string{4: "CLWLRANK", 5: sample.AttrPut, 13: "CLWLPRTY"}
 
 func (r *Route) describeExclusion(snap *snapshot, s *RouteStep, c *RouteInstance) triage.Text {
 	text := triage.Text{triage.Name(c.QMgr), triage.Plain(" is out: ")}

@@ -5,8 +5,8 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // SituationList is one page of the situations that run on the queue manager.
@@ -82,7 +82,7 @@ func (snap *snapshot) situationRows() []SituationRow {
 		}
 		index[s.Name] = len(rows)
 		rows = append(rows, SituationRow{
-			Situation: s.Name, Formula: wholeFormula(s), Group: string(cmp.Or(s.Watch.Group, formula.GroupQueue)),
+			Situation: s.Name, Formula: wholeFormula(s), Group: string(cmp.Or(s.Watch.Group, sample.GroupQueue)),
 			During: s.During.String(), Then: triage.PlanPhrases(s), Benign: snap.Benign[s], Observes: snap.onlyObserves(s),
 			actions: len(triage.ActionPhrases(s)),
 		})

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const progressInterval = 500 * time.Millisecond
@@ -60,7 +60,7 @@ const maxExtraSamples = 16
 
 // AddExtraSample adds a sample that the pulse has requested to the charts. A short outage often begins and ends between
 // two scheduled samples. It never blocks.
-func (c *Console) AddExtraSample(sample *formula.Observation) {
+func (c *Console) AddExtraSample(sample *sample.Observation) {
 	select {
 	case c.extraSamples <- sample:
 	default:

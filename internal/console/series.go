@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // unknown stands for a value that was not sampled.
@@ -24,7 +24,7 @@ type levels struct {
 var unknownLevels = levels{unknown, unknown, unknown, unknown, unknown}
 
 // localLevels returns the levels of the daemon's own instance, or false if the row gets no chart.
-func localLevels(row *formula.Row) (levels, bool) {
+func localLevels(row *sample.Row) (levels, bool) {
 	env, ok := triage.EnvOf(row)
 	if !ok || row.Absent || row.Dynamic {
 		return unknownLevels, false
@@ -37,13 +37,13 @@ func localLevels(row *formula.Row) (levels, bool) {
 	}
 	return levels{
 		Depth: int32(known("CURDEPTH", env.CURDEPTH)), Readers: int32(known("IPPROCS", env.IPPROCS)),
-		Put:  int8(known("PUT", oneIf(env.PUT == formula.Enabled))),
+		Put:  int8(known("PUT", oneIf(env.PUT == sample.Enabled))),
 		Rank: int8(known("CLWLRANK", env.CLWLRANK)), Priority: int8(known("CLWLPRTY", env.CLWLPRTY)),
 	}, true
 }
 
 // remoteLevels returns the levels of another instance. Only its own daemon reports depth and readers.
-func remoteLevels(in *formula.Instance) levels {
+func remoteLevels(in *sample.Instance) levels {
 	l := levels{Depth: unknown, Readers: unknown, Put: int8(oneIf(in.Put)), Rank: int8(in.ClwlRank), Priority: int8(in.ClwlPrty)}
 	if in.Peer.Known {
 		l.Depth = int32(in.Peer.CurDepth)

@@ -5,7 +5,7 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // ownMember returns the daemon's own report for the site. It is built once per snapshot.
@@ -48,7 +48,7 @@ func (snap *snapshot) senders() httpapi.Senders {
 		}
 	}
 	for i := range snap.Sample.Others {
-		c, isChannel := snap.Sample.Others[i].Env.(formula.ChannelAttributes)
+		c, isChannel := snap.Sample.Others[i].Env.(sample.ChannelAttributes)
 		if isChannel && slices.Contains(senderTypes, c.CHLTYPE) {
 			add(c.CHANNEL, c.STATUS == "RUNNING", slices.Contains(blockedChannelStates, c.STATUS))
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // mockMember answers as the daemon of another member. It is an http.RoundTripper, so it needs no network.
@@ -98,13 +99,13 @@ situations:
 `)
 	w.facts.QMgr = qmgr
 	for i, name := range []string{"ORDERS", "PAY", "STOCK"} {
-		w.queue(name, func(a *formula.Attributes) { a.CURDEPTH, a.CLWLPRTY, a.CLWLUSEQ = 3*i, 5, "ANY" }, others...)
+		w.queue(name, func(a *sample.Attributes) { a.CURDEPTH, a.CLWLPRTY, a.CLWLUSEQ = 3*i, 5, "ANY" }, others...)
 		row := &w.facts.Sample.Rows[i]
 		row.Instances[0].QMgr = qmgr
 		for k := range row.Instances {
 			row.Instances[k].ClwlPrty = 5
 			if k > 0 {
-				row.Instances[k].Peer = formula.PeerReport{Known: true, ServiceReport: formula.ServiceReport{Service: formula.ServiceServed}}
+				row.Instances[k].Peer = sample.PeerReport{Known: true, ServiceReport: sample.ServiceReport{Service: sample.ServiceServed}}
 			}
 		}
 		w.facts.Protection = append(w.facts.Protection, httpapi.Protection{Queue: name, State: "protected"})
@@ -113,7 +114,7 @@ situations:
 	for i := range w.facts.Runner.Items {
 		it := &w.facts.Runner.Items[i]
 		it.Verdict, it.Phase, it.Wait = formula.False, situations.Inactive, time.Duration(i)*time.Second
-		it.Service.State = formula.StateKeepsUp
+		it.Service.State = sample.StateKeepsUp
 	}
 	return w
 }
@@ -125,7 +126,7 @@ func (w *fakeDaemon) loseReader(depth int, wait time.Duration) *fakeDaemon {
 	env.IPPROCS, env.CURDEPTH, env.CLWLPRTY, env.MSGAGE = 0, depth, 0, int(wait.Seconds())
 	row.Env, row.Instances[0].ClwlPrty = env, 0
 	it.Verdict, it.Phase, it.Opened, it.Wait = formula.True, situations.Open, w.facts.At.Add(-3*time.Minute), wait
-	it.Values, it.Reason, it.Service.State = map[string]any{"IPPROCS": 0}, "no application has the queue open for input", formula.StateUnserved
+	it.Values, it.Reason, it.Service.State = map[string]any{"IPPROCS": 0}, "no application has the queue open for input", sample.StateUnserved
 	target := decide.Target{QMgr: w.facts.QMgr, Queue: "PAY"}
 	w.facts.Lowered = []decide.Standing{{Claimed: true, Out: decide.Out{Target: target, Attr: "CLWLPRTY", Before: "5", After: "0", Action: "priority 0", At: it.Opened}}}
 	return w

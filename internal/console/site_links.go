@@ -5,8 +5,8 @@ import (
 	"html/template"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // addressAt returns the address of a page on a member's console, or "". Only the path may contain a peer's text, and
@@ -44,7 +44,7 @@ func (p *page) InstanceAddress(at triage.Place, item string) string {
 // the link leads to the overview.
 func (p *page) MemberLink(at triage.Place, item string) template.HTML {
 	path := ""
-	if queue := formula.ParseItem(item).Queue(); queue != "" {
+	if queue := sample.ParseItem(item).Queue(); queue != "" {
 		path = triage.QueuePath(queue)
 	}
 	return p.linkAt(at, path, at.QMgr)

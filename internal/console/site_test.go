@@ -16,7 +16,7 @@ import (
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 var tagPattern = regexp.MustCompile(`<[^>]*>`)
@@ -157,7 +157,7 @@ func largeSite(instances int) []*mockMember {
 		for k := range instances {
 			m := members[(q+k)%len(members)]
 			m.instances = append(m.instances, httpapi.GuardedInstance{
-				Queue: fmt.Sprintf("DEPARTMENT.APPLICATION.QUEUE.%04d", q), Condition: "normal", Service: string(formula.StateKeepsUp), Protection: "protected",
+				Queue: fmt.Sprintf("DEPARTMENT.APPLICATION.QUEUE.%04d", q), Condition: "normal", Service: string(sample.StateKeepsUp), Protection: "protected",
 				Depth: new(q), WaitS: new(1.0), MaxWaitS: new(60.0), Others: names[:min(len(names), 16)],
 			})
 		}

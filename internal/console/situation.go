@@ -11,8 +11,8 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // SituationView shows one rule and the states of its items.
@@ -148,7 +148,7 @@ func (snap *snapshot) situation(q *query, name string) (*SituationView, error) {
 	}
 	v := &SituationView{
 		Head: snap.head(q.user), Situation: name, Description: triage.Sentence(s.Description), Benign: snap.Benign[s], Formula: wholeFormula(s),
-		Confirmed: formatPersistence(s.For), Cleared: formatPersistence(s.ClearFor), Group: string(cmp.Or(s.Watch.Group, formula.GroupQueue)),
+		Confirmed: formatPersistence(s.For), Cleared: formatPersistence(s.ClearFor), Group: string(cmp.Or(s.Watch.Group, sample.GroupQueue)),
 		Sample: formatSchedule(&s.Schedule), Watches: describeWatch(&s.Watch), Opens: triage.ActionPhrases(s), Clears: []string{}, Limits: snap.limits(s), File: s.File, Line: s.Line,
 		Items: []ItemRow{}, Counts: []StateRow{}, Sort: q.sort, Observes: snap.onlyObserves(s),
 	}
@@ -243,11 +243,11 @@ func describeWatch(w *rule.Watch) string {
 	names := w.Queue
 	noun := "queue"
 	switch w.Group {
-	case formula.GroupChannel:
+	case sample.GroupChannel:
 		names, noun = w.Channel, "channel"
-	case formula.GroupQMgr:
+	case sample.GroupQMgr:
 		names, noun = w.QMgr, "queue manager"
-	case formula.GroupQueue, "":
+	case sample.GroupQueue, "":
 	default:
 		names, noun = w.Other, string(w.Group)
 	}

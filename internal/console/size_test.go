@@ -14,7 +14,7 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // maxPageBytes limits the size of a page, so that it loads quickly on a mobile connection.
@@ -30,7 +30,7 @@ func largeDaemon(t testing.TB, open int) *fakeDaemon {
 	}
 	w := newFakeDaemon(t, rules.String())
 	for i := range 1000 {
-		w.queue(fmt.Sprintf("DEPARTMENT.APPLICATION.QUEUE.NUMBER.%04d", i), func(a *formula.Attributes) {
+		w.queue(fmt.Sprintf("DEPARTMENT.APPLICATION.QUEUE.NUMBER.%04d", i), func(a *sample.Attributes) {
 			a.CURDEPTH = i
 			if i < open {
 				a.IPPROCS = 0

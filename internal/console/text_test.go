@@ -15,7 +15,7 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // hostile lists strings that a queue manager may hold, and that have a special meaning in HTML, in a spreadsheet
@@ -30,7 +30,7 @@ func TestViews_TextIsEscaped(t *testing.T) {
 	t.Parallel()
 	for _, text := range hostile {
 		w := newFakeDaemon(t, testRules)
-		w.queue("DCQ1", func(a *formula.Attributes) { a.IPPROCS, a.DESCR = 0, text }, "QM3")
+		w.queue("DCQ1", func(a *sample.Attributes) { a.IPPROCS, a.DESCR = 0, text }, "QM3")
 		w.judge()
 		w.displays = map[string][]map[string]string{
 			"QSTATUS HANDLE": {{"APPLTAG": text, "USERID": text, "CONNAME": text, "CHANNEL": text, "INPUT": "SHARED"}},

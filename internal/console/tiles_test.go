@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 var markup = regexp.MustCompile(`(<[^>]*>|\s)+`)
@@ -51,9 +51,9 @@ func TestTiles_CountEachSendingChannelOnce(t *testing.T) {
 		w.facts.Way = &xmitq.Report{}
 		in := &w.facts.Sample.Rows[0].Instances[1]
 		in.Channel, in.Running, in.Reachable = "TO.QM3", status == "RUNNING", status != "STOPPED"
-		w.facts.Sample.Others = []formula.Row{
-			{Queue: "CHANNEL(TO.QM3)", Env: formula.ChannelAttributes{CHANNEL: "TO.QM3", CHLTYPE: "CLUSSDR", STATUS: status}},
-			{Queue: "CHANNEL(APP)", Env: formula.ChannelAttributes{CHANNEL: "APP", CHLTYPE: "SVRCONN", STATUS: "STOPPED"}},
+		w.facts.Sample.Others = []sample.Row{
+			{Queue: "CHANNEL(TO.QM3)", Env: sample.ChannelAttributes{CHANNEL: "TO.QM3", CHLTYPE: "CLUSSDR", STATUS: status}},
+			{Queue: "CHANNEL(APP)", Env: sample.ChannelAttributes{CHANNEL: "APP", CHLTYPE: "SVRCONN", STATUS: "STOPPED"}},
 		}
 		for _, viewer := range []*fakeDaemon{w, repository(t, memberOf(w))} {
 			if got := glance(t, viewer); !strings.HasSuffix(got, want) {

@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Past is the history of an item within a time span.
@@ -67,7 +67,7 @@ func (s *site) buildPast(snap *snapshot, item, name string, watching []string, a
 	p.Depths = plot.column(depthOf)
 	p.Readers = plot.column(readersOf)
 	p.Lowerings = append([]Lowering{}, plot.lowerings...)
-	p.Chart = chart{Lanes: p.lanes(plot, formula.ParseItem(item).Group), Ticks: p.ticks()}
+	p.Chart = chart{Lanes: p.lanes(plot, sample.ParseItem(item).Group), Ticks: p.ticks()}
 	slices.SortStableFunc(p.Events, func(x, y Event) int { return y.Time.Compare(x.Time) })
 	return p
 }
@@ -83,7 +83,7 @@ func valuesText(rule *rule.Situation, values map[string]any) string {
 	if rule == nil || rule.Formula == nil {
 		return ""
 	}
-	row := formula.Row{}
+	row := sample.Row{}
 	var names []string
 	for name := range rule.Formula.Values(&row) {
 		names = append(names, name)
@@ -166,11 +166,11 @@ func putDisabledPeriods(attempts []Action, from time.Time) []Period {
 		}
 		after, _, _ := strings.Cut(*a.After, " ")
 		switch n := len(out); {
-		case after == formula.Disabled:
+		case after == sample.Disabled:
 			out = append(out, Period{From: a.Time})
-		case after == formula.Enabled && n > 0 && out[n-1].To.IsZero():
+		case after == sample.Enabled && n > 0 && out[n-1].To.IsZero():
 			out[n-1].To = a.Time
-		case after == formula.Enabled && n == 0:
+		case after == sample.Enabled && n == 0:
 			out = append(out, Period{From: from, To: a.Time})
 		}
 	}
@@ -178,7 +178,7 @@ func putDisabledPeriods(attempts []Action, from time.Time) []Period {
 }
 
 // lanes returns the lanes of the timeline. Only queues have readers, levers and a depth.
-func (p *Past) lanes(plot *plotter, group formula.Group) []lane {
+func (p *Past) lanes(plot *plotter, group sample.Group) []lane {
 	var open, alerts []bar
 	for _, o := range p.Opened {
 		open = append(open, plot.bar(o.Period, "trouble", o.Situation+" open", o.Situation))
@@ -187,7 +187,7 @@ func (p *Past) lanes(plot *plotter, group formula.Group) []lane {
 		}
 	}
 	lanes := []lane{barLane("Situation open", open), barLane("Alert", alerts)}
-	if group != formula.GroupQueue {
+	if group != sample.GroupQueue {
 		if len(plot.lowerings) > 0 {
 			lanes = append(lanes, barLane("Lowered", plot.loweredBars()))
 		}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/peers"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // inputModesPause is the least time between two inquiries for the handles of new readers.
@@ -20,7 +20,7 @@ type inputModes struct {
 }
 
 // reset selects the queues, and makes an inquiry due for each.
-func (m *inputModes) reset(queues []*formula.Row) {
+func (m *inputModes) reset(queues []*sample.Row) {
 	m.askedAt = time.Time{}
 	m.isAsked = make(map[string]bool, len(queues))
 	for _, row := range queues {
@@ -29,10 +29,10 @@ func (m *inputModes) reset(queues []*formula.Row) {
 }
 
 // update adds a sample. A queue without a reader keeps the mode of its last one.
-func (m *inputModes) update(rows []formula.Row, read func([]*formula.Row) (map[string]bool, error)) error {
+func (m *inputModes) update(rows []sample.Row, read func([]*sample.Row) (map[string]bool, error)) error {
 	known, exclusive := m.current(), map[string]bool{}
 	defer m.exclusive.Store(&exclusive)
-	var due []*formula.Row
+	var due []*sample.Row
 	for queue, isAsked := range m.isAsked {
 		row := peers.RowNamed(rows, queue)
 		if row == nil {

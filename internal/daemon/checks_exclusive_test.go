@@ -5,21 +5,21 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestInputModes_AskOnceForEachReader(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var m inputModes
-		m.reset([]*formula.Row{{Queue: "Q"}})
+		m.reset([]*sample.Row{{Queue: "Q"}})
 		for i, step := range []struct {
 			readers         int
 			exclusive, asks bool
 		}{{0, false, false}, {1, true, true}, {1, true, false}, {0, true, false}, {1, false, true}, {2, false, false}} {
 			asked := false
-			rows := []formula.Row{{Queue: "Q", Readers: make([]formula.Reader, step.readers)}}
-			err := m.update(rows, func([]*formula.Row) (map[string]bool, error) {
+			rows := []sample.Row{{Queue: "Q", Readers: make([]sample.Reader, step.readers)}}
+			err := m.update(rows, func([]*sample.Row) (map[string]bool, error) {
 				asked = true
 				return map[string]bool{"Q": step.exclusive}, nil
 			})

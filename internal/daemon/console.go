@@ -9,8 +9,8 @@ import (
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/console"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // consoleSource implements console.Source.
@@ -48,7 +48,7 @@ func (s consoleSource) Progress() console.Progress {
 }
 
 // Sample returns the last successful sample, or nil.
-func (s consoleSource) Sample() *formula.Observation {
+func (s consoleSource) Sample() *sample.Observation {
 	if latest := s.daemon.source.Latest(); latest != nil {
 		return latest.Observation
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // sink passes the runner's results to the engine. After each sample it also wakes the checks.
@@ -31,7 +31,7 @@ func (s sink) Rename(from, to rule.Key) { s.daemon.engine.Rename(from, to) }
 func (s sink) Suppress(intents []rule.Intent) { s.daemon.engine.Suppress(intents) }
 
 // Observe passes on a sample.
-func (s sink) Observe(obs *formula.Observation) {
+func (s sink) Observe(obs *sample.Observation) {
 	s.daemon.checks.judge.samples.Add(1)
 	if obs.Woken { // the other receivers expect every queue
 		s.daemon.engine.Observe(obs)
@@ -77,7 +77,7 @@ func overruleIn(state situations.StateStore, logger hclog.Logger) func([]rule.Ke
 }
 
 // Summary returns the sentence that a webhook sends.
-func (i itemLookup) Summary(key rule.Key, edge rule.Edge, row *formula.Row) string {
+func (i itemLookup) Summary(key rule.Key, edge rule.Edge, row *sample.Row) string {
 	return i.daemon.runner.Summary(key, edge, row)
 }
 
@@ -85,7 +85,7 @@ func (i itemLookup) Summary(key rule.Key, edge rule.Edge, row *formula.Row) stri
 func (i itemLookup) Spared(key rule.Key) string { return i.daemon.runner.Spared(key) }
 
 // ServiceState returns the state of an item's instance at the last sample.
-func (i itemLookup) ServiceState(key rule.Key) formula.ServiceState {
+func (i itemLookup) ServiceState(key rule.Key) sample.ServiceState {
 	return i.daemon.runner.ServiceStatus(key.Queue).State
 }
 
@@ -101,7 +101,7 @@ func (i itemLookup) IsDisabled(situation string) bool {
 func (i itemLookup) Count(situation string) int { return i.daemon.runner.Count(situation) }
 
 // NeverRedistribute reports whether a rule forbids moving messages off the queue.
-func (i itemLookup) NeverRedistribute(qmgr string, row *formula.Row) bool {
+func (i itemLookup) NeverRedistribute(qmgr string, row *sample.Row) bool {
 	return i.daemon.rules.Load().NeverRedistribute(qmgr, row)
 }
 

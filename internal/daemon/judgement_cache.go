@@ -8,8 +8,8 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A judgement also depends on the time, on the peers' depths and on the checks of protection. So it expires even
@@ -22,7 +22,7 @@ const (
 // judgeInputs holds the facts that are cheap to read. The items change only with a sample.
 type judgeInputs struct {
 	samples             uint64 // the number of evaluated samples
-	sample              *formula.Observation
+	sample              *sample.Observation
 	rules               *rule.Set
 	isLate, drainCounts bool
 	rest                triage.Facts

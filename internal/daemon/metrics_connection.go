@@ -6,8 +6,8 @@ import (
 
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // connectionFamilies returns the metrics that distinguish a planned stop of the queue manager from a failure.
@@ -39,9 +39,9 @@ func (d *Daemon) endedEmpty() bool {
 }
 
 // hasClusterMessages reports whether a cluster queue of an acting rule has messages, or an unknown depth.
-func hasClusterMessages(obs *formula.Observation, rules *rule.Set) bool {
+func hasClusterMessages(obs *sample.Observation, rules *rule.Set) bool {
 	watched := rules.Acting().Selector(obs.QMgr)
-	return slices.ContainsFunc(obs.Rows, func(row formula.Row) bool {
-		return len(row.Clusters) > 0 && watched(&row) && formula.ValuesOf(&row, "CURDEPTH")["CURDEPTH"] != 0
+	return slices.ContainsFunc(obs.Rows, func(row sample.Row) bool {
+		return len(row.Clusters) > 0 && watched(&row) && sample.ValuesOf(&row, "CURDEPTH")["CURDEPTH"] != 0
 	})
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // loweredFamily reports for each local cluster queue whether a daemon has lowered it. It has no series without a
@@ -36,14 +36,14 @@ func (d *Daemon) loweredFamily() httpapi.Family {
 }
 
 // loweredPlaces returns the lowered queues, and the clusters in which a receiver is lowered by priority or rank.
-func loweredPlaces(values []decide.Standing, others []formula.Row) (queues, clusters map[string]bool) {
+func loweredPlaces(values []decide.Standing, others []sample.Row) (queues, clusters map[string]bool) {
 	queues, clusters = map[string]bool{}, map[string]bool{}
 	for i := range values {
 		value := &values[i]
 		if !divertsMessages(value) {
 			continue
 		}
-		if value.Target.Item().Group == formula.GroupQueue {
+		if value.Target.Item().Group == sample.GroupQueue {
 			queues[value.Target.Queue] = true
 		} else if channel := peers.RowNamed(others, value.Target.Queue); channel != nil {
 			for _, cluster := range channel.Clusters {
@@ -56,8 +56,8 @@ func loweredPlaces(values []decide.Standing, others []formula.Row) (queues, clus
 
 // divertsMessages reports whether a changed value is a disabled PUT, or a lower priority or rank. A rule may raise them too.
 func divertsMessages(value *decide.Standing) bool {
-	if value.Attr != formula.AttrPriority && value.Attr != formula.AttrRank {
-		return value.Attr == formula.AttrPut && value.After == formula.Disabled
+	if value.Attr != sample.AttrPriority && value.Attr != sample.AttrRank {
+		return value.Attr == sample.AttrPut && value.After == sample.Disabled
 	}
 	before, _ := strconv.Atoi(value.Before) // both attributes are digits
 	after, _ := strconv.Atoi(value.After)

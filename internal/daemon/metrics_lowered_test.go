@@ -7,12 +7,12 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestLoweredPlaces_CountsOnlyValuesThatDivertMessages(t *testing.T) {
 	t.Parallel()
-	receiver := formula.ChannelItem("TO.QM1").String()
+	receiver := sample.ChannelItem("TO.QM1").String()
 	for _, c := range []struct{ item, attr, before, after, want string }{
 		{"Q", "CLWLPRTY", "5", "0", "map[Q:true] map[]"},
 		{"Q", "CLWLRANK", "5", "4", "map[Q:true] map[]"},
@@ -24,7 +24,7 @@ func TestLoweredPlaces_CountsOnlyValuesThatDivertMessages(t *testing.T) {
 		{"Q", "CLWLUSEQ", "QMGR", "ANY", "map[] map[]"},
 	} {
 		value := decide.Standing{Out: decide.Out{Target: decide.Target{Queue: c.item}, Attr: c.attr, Before: c.before, After: c.after}}
-		got := fmt.Sprint(loweredPlaces([]decide.Standing{value}, []formula.Row{{Queue: receiver, Clusters: []string{"C1"}}}))
+		got := fmt.Sprint(loweredPlaces([]decide.Standing{value}, []sample.Row{{Queue: receiver, Clusters: []string{"C1"}}}))
 		if got != c.want {
 			t.Errorf("%+v: %s", c, got)
 		}

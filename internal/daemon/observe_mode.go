@@ -15,7 +15,7 @@ import (
 	"github.com/situationd/situationd/internal/daemon/lease"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // leftovers tracks the lowered values that exist while the daemon is in observe mode. An earlier run of
@@ -92,7 +92,7 @@ func (l *leftovers) inactiveReason() string {
 }
 
 // reconcile passes the records of a sample to the engine.
-func (l *leftovers) reconcile(obs *formula.Observation, r *actions.Records) {
+func (l *leftovers) reconcile(obs *sample.Observation, r *actions.Records) {
 	l.mu.Lock()
 	role, adopted := l.role, l.adopted
 	l.adopted = nil

@@ -12,8 +12,8 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Readers lists the applications that read a queue.
@@ -80,7 +80,7 @@ func (op *operator) StopReaders(ctx context.Context, by string, r httpapi.StopRe
 // refuseIfHeld returns an error if an alias of a queue is on hold. The engine knows only the queues in the samples.
 func (op *operator) refuseIfHeld(ctx context.Context, queue, base string) error {
 	holds := op.engine.Holds()
-	rows, err := op.source.WithOtherNames(ctx, []formula.Row{{Queue: queue, Base: base}}, actions.HeldNames(holds))
+	rows, err := op.source.WithOtherNames(ctx, []sample.Row{{Queue: queue, Base: base}}, actions.HeldNames(holds))
 	if err != nil {
 		return wrapQueryError(err)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 type memoryNotes map[string]string
@@ -26,12 +26,12 @@ func (n memoryNotes) Note(name, value string) error {
 // sampleFunc is a source whose samples end with the function's result.
 type sampleFunc func(context.Context) error
 
-func (f sampleFunc) Sample(ctx context.Context) (*formula.Observation, error) {
-	return &formula.Observation{}, f(ctx)
+func (f sampleFunc) Sample(ctx context.Context) (*sample.Observation, error) {
+	return &sample.Observation{}, f(ctx)
 }
 
-func measureNothing(err error, _ string) *formula.Observation {
-	return &formula.Observation{Err: err}
+func measureNothing(err error, _ string) *sample.Observation {
+	return &sample.Observation{Err: err}
 }
 
 func testDownSource(t *testing.T, notes memoryNotes, sample sampleFunc) *downSource {

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
@@ -54,7 +54,7 @@ func (s *plannedSource) load() error {
 }
 
 // Sample implements situations.Source.
-func (s *plannedSource) Sample(ctx context.Context) (*formula.Observation, error) {
+func (s *plannedSource) Sample(ctx context.Context) (*sample.Observation, error) {
 	obs, err := s.source.Sample(ctx)
 	drain, now := s.drain(), time.Now()
 	answers := err == nil && obs.Err == nil

@@ -15,7 +15,7 @@ import (
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // memberWith returns a fixture whose members file lists a fake daemon for QM1. The function argument returns
@@ -84,7 +84,7 @@ func TestAbsentQueues_FollowTheMembers(t *testing.T) {
 	var has atomic.Value
 	w := memberWith(t, "  - availability: {queue: PAY.IN, cluster: C1, by: priority}\n", func() []string { queues, _ := has.Load().([]string); return queues })
 	d := w.start(Options{})
-	unfound := d.rules.Load().Unfound(&formula.Observation{QMgr: "QM2", Complete: true})
+	unfound := d.rules.Load().Unfound(&sample.Observation{QMgr: "QM2", Complete: true})
 	absent, now := absentQueues{census: peers.Census{Client: d.peers}}, time.Now()
 	for _, step := range []struct {
 		what  string

@@ -10,8 +10,8 @@ import (
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // guardingRules returns the rules whose queues get the warning about a backout queue. They act on readers, and lack
@@ -31,7 +31,7 @@ func backoutWarnings(cfg *config.Config, rules *rule.Set, latest *sampler.Latest
 	if latest == nil {
 		return nil
 	}
-	var isGuarded func(*formula.Row) bool
+	var isGuarded func(*sample.Row) bool
 	users := map[string][]string{} // by backout queue
 	isShared := map[string]bool{}
 	for i := range latest.Observation.Rows {

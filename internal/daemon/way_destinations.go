@@ -21,7 +21,7 @@ import (
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/util/atomicfile"
 	"github.com/situationd/situationd/internal/util/filework"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
@@ -202,7 +202,7 @@ func withOwnReport(member xmitq.Suspended, queue string, answers []httpapi.PeerS
 	for i := range answers {
 		if status := &answers[i]; status.QMgr == member.QMgr && status.Role != httpapi.PeerWaits {
 			member.IsDrained = status.Drain != ""
-			member.IsUnserved = peers.StateIn(status, queue) == formula.StateUnserved
+			member.IsUnserved = peers.StateIn(status, queue) == sample.StateUnserved
 		}
 	}
 	return member

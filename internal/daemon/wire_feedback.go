@@ -11,8 +11,8 @@ import (
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/presence"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // feedback carries the calls from a part to one that is built after it. For example, the runner takes its samples from
@@ -55,7 +55,7 @@ func (f *feedback) connected() {
 }
 
 // latestRows returns the rows of the last sample, or nil.
-func (f *feedback) latestRows() []formula.Row {
+func (f *feedback) latestRows() []sample.Row {
 	if latest := f.source.Latest(); latest != nil {
 		return latest.Observation.Rows
 	}
@@ -69,7 +69,7 @@ func (f *feedback) queuesSharedWith(qmgr, qmid string) []string {
 	if latest == nil {
 		return nil
 	}
-	isThere := func(in formula.Instance) bool { return !in.Local && peers.SameQMgr(in.QMgr, in.QMID, qmgr, qmid) }
+	isThere := func(in sample.Instance) bool { return !in.Local && peers.SameQMgr(in.QMgr, in.QMID, qmgr, qmid) }
 	var out []string
 	for i := range latest.Observation.Rows {
 		row := &latest.Observation.Rows[i]

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Status is the answer of /api/v1/status and of the command status. Unknown values are null.
@@ -141,11 +141,11 @@ func itemName(qmgr, queue, channel, other string) string {
 	case other != "":
 		return other
 	case channel != "":
-		return formula.ChannelItem(channel).String()
+		return sample.ChannelItem(channel).String()
 	case queue != "":
 		return queue
 	}
-	return formula.QMgrItem(qmgr).String()
+	return sample.QMgrItem(qmgr).String()
 }
 
 // Queue is one instance of a queue. Unknown values are null.
@@ -176,7 +176,7 @@ type Pulse struct {
 }
 
 // Sampled returns a pointer to an attribute's value, or nil if the row lacks that attribute.
-func Sampled[T any](row *formula.Row, attribute string, value T) *T {
+func Sampled[T any](row *sample.Row, attribute string, value T) *T {
 	if slices.Contains(row.Missing, attribute) {
 		return nil
 	}

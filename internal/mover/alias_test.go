@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/redistribute"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A move of an alias reads the depth, the readers, GET and CLWLUSEQ from the base queue. It reads DEFBIND and
@@ -101,7 +101,7 @@ func TestMove_AliasLoweredByPriority(t *testing.T) {
 			<-p.Link.Tried()
 			order := func(address bool) func(*actions.Order) {
 				return func(o *actions.Order) {
-					o.Base, o.Type, o.Address, o.Lever.Verb = "BASE", "QALIAS", address, formula.VerbPriority
+					o.Base, o.Type, o.Address, o.Lever.Verb = "BASE", "QALIAS", address, sample.VerbPriority
 				}
 			}
 			if name == "library" {

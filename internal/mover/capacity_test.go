@@ -8,7 +8,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // The daemon of QM2 reports once, and is silent for the rest of the run.
@@ -34,7 +34,7 @@ func TestCapacity_VerdictOfASilentDaemon(t *testing.T) {
 			answer := []Room{tt.report}
 			mover := &Mover{rooms: func(context.Context, string, []string) []Room { return answer }}
 			c := mover.newCapacity(&actions.Order{Confirm: tt.confirm})
-			c.setInstances(&formula.Row{Instances: []formula.Instance{{QMgr: "QM2", Put: true, Reachable: true}}}, decide.Lever{})
+			c.setInstances(&sample.Row{Instances: []sample.Instance{{QMgr: "QM2", Put: true, Reachable: true}}}, decide.Lever{})
 			freeAfter := func(d time.Duration) int {
 				time.Sleep(d)
 				return c.targets(t.Context(), []string{"QM2"}, 1)[0].free

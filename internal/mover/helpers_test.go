@@ -9,8 +9,8 @@ import (
 	"github.com/situationd/situationd/internal/backend/backendtest"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // move runs one move as a rule with "put: DISABLED" would, and checks that the report adds up.
@@ -18,7 +18,7 @@ func move(t *testing.T, p *backendtest.Pair, change func(*actions.Order)) action
 	t.Helper()
 	o := actions.Order{
 		Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL",
-		Lever: decide.LeverOf([]rule.Action{{Verb: formula.VerbPut, Value: "DISABLED"}}, false),
+		Lever: decide.LeverOf([]rule.Action{{Verb: sample.VerbPut, Value: "DISABLED"}}, false),
 	}
 	if change != nil {
 		change(&o)

@@ -18,8 +18,8 @@ import (
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // accessSite is a queue manager, and each connection to it.
@@ -44,7 +44,7 @@ func onAccessSite(t *testing.T, queues int, test func(*accessSite)) {
 	synctest.Test(t, func(t *testing.T) {
 		const text = "version: 3\nsituations:\n  - availability: {name: all, queue: 'Q*', by: priority, redistribute: true}\n"
 		rules, _ := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(text)})
-		s := &accessSite{t: t, opened: map[string]bool{}, facts: protection.Facts{Config: &config.Config{}, Rules: rules, Sample: &formula.Observation{}}}
+		s := &accessSite{t: t, opened: map[string]bool{}, facts: protection.Facts{Config: &config.Config{}, Rules: rules, Sample: &sample.Observation{}}}
 		for i := range queues {
 			s.addQueue(fmt.Sprint("Q", i))
 		}
@@ -56,7 +56,7 @@ func onAccessSite(t *testing.T, queues int, test func(*accessSite)) {
 }
 
 func (s *accessSite) addQueue(name string) {
-	s.facts.Sample.Rows = append(s.facts.Sample.Rows, formula.Row{Queue: name, Type: "QLOCAL", Clusters: []string{"C1"}, Env: formula.Attributes{}})
+	s.facts.Sample.Rows = append(s.facts.Sample.Rows, sample.Row{Queue: name, Type: "QLOCAL", Clusters: []string{"C1"}, Env: sample.Attributes{}})
 }
 
 func (s *accessSite) dial(ctx context.Context) (ibmmq.HelperConn, error) {

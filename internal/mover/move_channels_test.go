@@ -15,8 +15,8 @@ import (
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/redistribute"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func ofLength(n int) func(*local.Message) {
@@ -192,7 +192,7 @@ func TestMove_ChannelFailsToStart_MessageIsNotMovedAndMayMoveAgain(t *testing.T)
 		backendtest.MQSC(t, p.C2, "ALTER QLOCAL(DCQ1) CLWLPRTY(0) CLWLUSEQ(ANY)")
 		p.EndChannel(t)
 		backendtest.MQSC(t, p.C3, "STOP CHANNEL(TO.QM3)")
-		m := move(t, p, func(o *actions.Order) { o.Lever.Verb = formula.VerbPriority })
+		m := move(t, p, func(o *actions.Order) { o.Lever.Verb = sample.VerbPriority })
 		if m.Moved != 0 || m.Remaining != 3 || !strings.Contains(m.Reason, "1 message could not be sent and is back") {
 			t.Errorf("result of the move: %+v", m)
 		}

@@ -15,8 +15,8 @@ import (
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/redistribute"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Applications get and put messages between the units of work of a move. The report must count their gets and
@@ -124,7 +124,7 @@ func TestMove_ConditionsThatPreventIt(t *testing.T) {
 	}
 	p.Lower(t)
 	byPriority := func(o *actions.Order) {
-		o.Lever = decide.LeverOf([]rule.Action{{Verb: formula.VerbPriority, Value: "0"}}, false)
+		o.Lever = decide.LeverOf([]rule.Action{{Verb: sample.VerbPriority, Value: "0"}}, false)
 	}
 	theirs, ours := backendtest.ConnectApp(t, p.QM2, ""), backendtest.ConnectApp(t, p.QM2, backendtest.Token)
 	var reader local.Handle

@@ -10,8 +10,8 @@ import (
 	"github.com/situationd/situationd/internal/backend/backendtest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/redistribute"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Until the repository has the lowering, the cluster routes every second moved message back, and its backout makes
@@ -27,7 +27,7 @@ func TestMove_OverLibrary_WaitsUntilTheLoweringTakesEffect(t *testing.T) {
 	putMessages(t, p, 20, nil)
 	backendtest.MQSC(t, p.C2, "ALTER QLOCAL(DCQ1) CLWLPRTY(0) CLWLUSEQ(ANY)")
 	m := move(t, p, func(o *actions.Order) {
-		o.Lever = decide.LeverOf([]rule.Action{{Verb: formula.VerbPriority, Value: "0"}}, false)
+		o.Lever = decide.LeverOf([]rule.Action{{Verb: sample.VerbPriority, Value: "0"}}, false)
 		o.Rate = 100_000
 	})
 	if m.Outcome != redistribute.Empty || m.Moved != 20 {

@@ -13,7 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // ReadyElsewhere is a fast approximation of the workload algorithm. If it counts any instances, the algorithm
@@ -25,7 +25,7 @@ func TestReadyElsewhere_AgreesWithWorkloadChoose(t *testing.T) {
 	testseed.Check(t, func(t *rapid.T) {
 		level, often := rapid.SampledFrom([]int{0, 1, 1, 1, 2}), rapid.SampledFrom([]bool{true, true, true, false})
 		lever := decide.Lever{V6: rapid.Bool().Draw(t, "v6")}
-		lever.Verb = rapid.SampledFrom([]formula.Verb{formula.VerbPut, formula.VerbRank, formula.VerbPriority}).Draw(t, "lever")
+		lever.Verb = rapid.SampledFrom([]sample.Verb{sample.VerbPut, sample.VerbRank, sample.VerbPriority}).Draw(t, "lever")
 		instances := make([]api.Instance, rapid.IntRange(2, 5).Draw(t, "instances"))
 		for i := range instances {
 			name := fmt.Sprint("QM", i)
@@ -35,15 +35,15 @@ func TestReadyElsewhere_AgreesWithWorkloadChoose(t *testing.T) {
 				Status: rapid.SampledFrom(statuses).Draw(t, "status"),
 			}
 		}
-		var row formula.Row
+		var row sample.Row
 		for i := range instances {
 			converted, _ := backend.ToInstances(instances[i : i+1])
 			row.Instances = append(row.Instances, converted...)
 		}
 		switch own := &instances[0]; lever.Verb {
-		case formula.VerbRank:
+		case sample.VerbRank:
 			own.Rank = 0
-		case formula.VerbPriority:
+		case sample.VerbPriority:
 			own.Prty = 0
 		default:
 			own.Put = false
@@ -57,7 +57,7 @@ func TestReadyElsewhere_AgreesWithWorkloadChoose(t *testing.T) {
 			t.Fatalf("%v are ready, but a put fails: %s", ready, reason)
 		}
 		for _, in := range row.Instances {
-			healthy := lever.Verb == formula.VerbPut && in.Reachable && !in.Suspended
+			healthy := lever.Verb == sample.VerbPut && in.Reachable && !in.Suspended
 			if shares[in.QMgr] > 0 && (len(ready) > 0 || healthy) && !slices.Contains(ready, in.QMgr) {
 				t.Fatalf("the algorithm chooses %s, but %v are ready", in.QMgr, ready)
 			}

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // AskForAliases returns the answers of some members' daemons, with their aliases.
@@ -19,8 +19,8 @@ func (c *Client) AskAboutQueues(ctx context.Context, qmgrs, queues []string) []h
 }
 
 // StateIn returns the state of an instance in a daemon's answer, or "".
-func StateIn(status *httpapi.PeerStatus, queue string) formula.ServiceState {
-	return formula.ServiceState(reportsOf(status)[queue].State)
+func StateIn(status *httpapi.PeerStatus, queue string) sample.ServiceState {
+	return sample.ServiceState(reportsOf(status)[queue].State)
 }
 
 func (c *Client) askMembers(ctx context.Context, qmgrs, queues []string, suffix freshness) []httpapi.PeerStatus {

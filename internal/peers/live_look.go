@@ -5,13 +5,13 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations/availability"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // DescribeLive replaces the polled reports on the other instances of a queue with a fresh reading by their daemons.
 // A rule asks for it before it lowers the local instance, because the others may have failed at the same time. An
 // instance keeps its polled report if its daemon has not answered when ctx ends.
-func (c *Client) DescribeLive(ctx context.Context, queue string, instances []formula.Instance, maxWait time.Duration) {
+func (c *Client) DescribeLive(ctx context.Context, queue string, instances []sample.Instance, maxWait time.Duration) {
 	var qmgrs []string
 	for i := range instances {
 		if !instances[i].Local {
@@ -24,7 +24,7 @@ func (c *Client) DescribeLive(ctx context.Context, queue string, instances []for
 			continue
 		}
 		if look := r.look(asked); look != nil && look.AgeKnown {
-			r.State = string(availability.StateAfterLook(formula.ServiceState(r.State), look.Oldest, maxWait))
+			r.State = string(availability.StateAfterLook(sample.ServiceState(r.State), look.Oldest, maxWait))
 		}
 		for i := range instances {
 			if in := &instances[i]; !in.Local && SameQMgr(in.QMgr, in.QMID, r.QMgr, r.QMID) {
@@ -35,7 +35,7 @@ func (c *Client) DescribeLive(ctx context.Context, queue string, instances []for
 }
 
 // describeLive is like describe. It keeps the polled facts about the other daemon, which a live report lacks.
-func (r *Report) describeLive(in *formula.Instance) {
+func (r *Report) describeLive(in *sample.Instance) {
 	if !in.Peer.Known {
 		r.describe(in, true)
 		return

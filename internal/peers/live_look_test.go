@@ -9,7 +9,7 @@ import (
 
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestDescribeLive_ReplacesThePolledState(t *testing.T) {
@@ -17,12 +17,12 @@ func TestDescribeLive_ReplacesThePolledState(t *testing.T) {
 	aged := func(seconds int) *httpapi.PeerLook { return &httpapi.PeerLook{MsgAge: &seconds} }
 	for name, tt := range map[string]struct {
 		report *httpapi.PeerQueue // nil: the request fails
-		want   formula.ServiceState
+		want   sample.ServiceState
 	}{
-		"its reader has left too": {&httpapi.PeerQueue{Service: "unserved", State: "unserved", Look: aged(0)}, formula.StateUnserved},
-		"it stalls too":           {&httpapi.PeerQueue{Service: "served", State: "keeps_up", IPProcs: 1, Look: aged(25)}, formula.StateBusy},
-		"it has leftovers":        {&httpapi.PeerQueue{Service: "served", State: "keeps_up", IPProcs: 1, Leftovers: 1, Look: aged(25)}, formula.StateKeepsUp},
-		"it does not answer":      {nil, formula.StateKeepsUp},
+		"its reader has left too": {&httpapi.PeerQueue{Service: "unserved", State: "unserved", Look: aged(0)}, sample.StateUnserved},
+		"it stalls too":           {&httpapi.PeerQueue{Service: "served", State: "keeps_up", IPProcs: 1, Look: aged(25)}, sample.StateBusy},
+		"it has leftovers":        {&httpapi.PeerQueue{Service: "served", State: "keeps_up", IPProcs: 1, Leftovers: 1, Look: aged(25)}, sample.StateKeepsUp},
+		"it does not answer":      {nil, sample.StateKeepsUp},
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			if tt.report == nil {
@@ -34,8 +34,8 @@ func TestDescribeLive_ReplacesThePolledState(t *testing.T) {
 				t.Error(err)
 			}
 		}))
-		polled := formula.PeerReport{Known: true, Lowered: true, ServiceReport: formula.ServiceReport{Service: formula.ServiceServed, State: formula.StateKeepsUp}}
-		instances := []formula.Instance{{QMgr: "QM2", Local: true}, {QMgr: "QM3", QMID: "QM3_1", Readers: 1, ReadersKnown: true, Peer: polled}}
+		polled := sample.PeerReport{Known: true, Lowered: true, ServiceReport: sample.ServiceReport{Service: sample.ServiceServed, State: sample.StateKeepsUp}}
+		instances := []sample.Instance{{QMgr: "QM2", Local: true}, {QMgr: "QM3", QMID: "QM3_1", Readers: 1, ReadersKnown: true, Peer: polled}}
 		peersAt(t, config.NewEndpoint(server.URL)).DescribeLive(t.Context(), "Q", instances, time.Minute)
 		server.Close()
 		if other := &instances[1]; other.ServiceState() != tt.want || !other.Peer.Lowered || instances[0].Peer.Known {

@@ -17,7 +17,7 @@ import (
 
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // behaviour is how a host treats a poll.
@@ -136,7 +136,7 @@ func TestDescribe_MayBeLost(t *testing.T) {
 						time.Sleep(client.opt.PollInterval())
 					}
 				}
-				in := formula.Instance{QMgr: "QM3", QMID: qm3ID}
+				in := sample.Instance{QMgr: "QM3", QMID: qm3ID}
 				client.Describe("PAY", &in, time.Now())
 				if in.Peer.MayBeLost != c.want {
 					t.Errorf("may be lost: %v, want %v; %+v", in.Peer.MayBeLost, c.want, in.Peer)

@@ -5,17 +5,17 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Neighbours finds the queue managers that have an instance of a local queue. It takes only their names from the
 // samples. Trusting an address from the cluster could send the daemon's credentials to any host.
 type Neighbours struct {
 	// Rows returns the sorted rows of the latest sample.
-	Rows func() []formula.Row
+	Rows func() []sample.Row
 
 	mu        sync.Mutex
-	instances map[string][]formula.Instance // by queue, as last known
+	instances map[string][]sample.Instance // by queue, as last known
 }
 
 // Of returns the sorted names of the other queue managers with an instance of a queue, or of any queue if
@@ -24,7 +24,7 @@ func (n *Neighbours) Of(queue string) []string {
 	rows, names := n.Rows(), map[string]bool{}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	add := func(row *formula.Row) []formula.Instance {
+	add := func(row *sample.Row) []sample.Instance {
 		instances := row.WithNamesakes().Instances
 		if !row.InstancesKnown {
 			instances = n.instances[row.Queue]
@@ -37,7 +37,7 @@ func (n *Neighbours) Of(queue string) []string {
 		return instances
 	}
 	if queue == "" {
-		known := make(map[string][]formula.Instance, len(n.instances))
+		known := make(map[string][]sample.Instance, len(n.instances))
 		for i := range rows {
 			if instances := add(&rows[i]); len(instances) > 0 {
 				known[rows[i].Queue] = instances

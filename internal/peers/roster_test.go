@@ -22,7 +22,7 @@ import (
 
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // site fakes a network in which the daemon of QMn listens at qmn:1. It also holds QM1's view of the cluster.
@@ -32,7 +32,7 @@ type site struct {
 	log  bytes.Buffer
 
 	mu             sync.Mutex
-	rows           []formula.Row
+	rows           []sample.Row
 	requests       map[string]int // by queue manager
 	hanging        map[string]bool
 	open, mostOpen int
@@ -72,7 +72,7 @@ func (s *site) asked() string {
 	return strings.Join(slices.Sorted(maps.Keys(s.requests)), " ")
 }
 
-func (s *site) setRows(rows ...formula.Row) {
+func (s *site) setRows(rows ...sample.Row) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.rows = rows
@@ -84,10 +84,10 @@ func (s *site) write(text string) {
 	}
 }
 
-func rowOn(queue string, qmgrs ...string) formula.Row {
-	row := formula.Row{Queue: queue, InstancesKnown: true, Instances: []formula.Instance{{QMgr: "QM1", Local: true}}}
+func rowOn(queue string, qmgrs ...string) sample.Row {
+	row := sample.Row{Queue: queue, InstancesKnown: true, Instances: []sample.Instance{{QMgr: "QM1", Local: true}}}
 	for _, name := range qmgrs {
-		row.Instances = append(row.Instances, formula.Instance{QMgr: name})
+		row.Instances = append(row.Instances, sample.Instance{QMgr: name})
 	}
 	return row
 }
@@ -113,7 +113,7 @@ func onSite(t *testing.T, file string, test func(*testing.T, *site, *Client)) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &site{t: t, path: filepath.Join(t.TempDir(), "members.yaml"), requests: map[string]int{}, hanging: map[string]bool{}}
 		s.write(file)
-		neighbours := &Neighbours{Rows: func() []formula.Row {
+		neighbours := &Neighbours{Rows: func() []sample.Row {
 			s.mu.Lock()
 			defer s.mu.Unlock()
 			return s.rows
@@ -154,7 +154,7 @@ func TestMembers_OnlyThoseWithASharedQueueAreAsked(t *testing.T) {
 		step("a lowering of all queues", "QM7 QM900", func() { _, _ = c.Look(t.Context(), "") })
 		step("a move to an instance that is not in a sample yet", "QM5 QM900", func() { c.Rooms(t.Context(), "PAY", []string{"QM5"}) })
 		step("pages and views", "QM7 QM900", func() { c.Pages(t.Context(), "/"); c.Views(t.Context(), "PAY", "QM1") })
-		s.setRows(rowOn("ORDERS"), formula.Row{Queue: "PAY"})
+		s.setRows(rowOn("ORDERS"), sample.Row{Queue: "PAY"})
 		wait()
 		step("one instance is deleted, and the other is unknown in the sample", "QM900", wait)
 		if got := c.States(); len(got) != 1 || got[0] != (State{Address: "http://qm900:1", QMgr: "QM900"}) {

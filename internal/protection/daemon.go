@@ -6,13 +6,13 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Inaction returns the reason why the daemon would not act for a queue at all, or "". The daemon sends it to
 // its peers.
-func Inaction(f *Facts, row *formula.Row) string {
+func Inaction(f *Facts, row *sample.Row) string {
 	c, ok := newChecker(f, row)
 	if !ok {
 		return ""
@@ -75,7 +75,7 @@ func (c *checker) checkOtherDaemons() {
 		}
 	}
 	for _, reason := range reasons {
-		qmgrs := c.otherQMgrs(func(in *formula.Instance) bool { return in.Peer.Inaction == reason })
+		qmgrs := c.otherQMgrs(func(in *sample.Instance) bool { return in.Peer.Inaction == reason })
 		c.addGap(PeerInactive, Limit, cmdline.For(qmgrs[0], "status")+" on its host shows the remedy", "on %s: %s", joinNames(qmgrs), reason)
 	}
 }

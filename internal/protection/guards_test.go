@@ -19,8 +19,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // If Judge calls a queue protected, a real runner and engine must lower the instance and move its messages after
@@ -78,7 +78,7 @@ func randomFixture(t *testing.T, random *rand.Rand) (w *fixture, rule string) {
 	}
 	w.row.Instances = w.row.Instances[:1]
 	for i := range 1 + random.IntN(3) {
-		in := formula.Instance{QMgr: fmt.Sprint("QM", 3+i), QMID: fmt.Sprint("ID", 3+i), Put: !rarely(), Reachable: !rarely(), Suspended: rarely(), ClwlPrty: 5, ClwlRank: 5}
+		in := sample.Instance{QMgr: fmt.Sprint("QM", 3+i), QMID: fmt.Sprint("ID", 3+i), Put: !rarely(), Reachable: !rarely(), Suspended: rarely(), ClwlPrty: 5, ClwlRank: 5}
 		if rarely() {
 			in.ClwlPrty, in.ClwlRank = random.IntN(10), random.IntN(10)
 		}
@@ -97,17 +97,17 @@ func randomFixture(t *testing.T, random *rand.Rand) (w *fixture, rule string) {
 	return w, rule
 }
 
-func addRandomReport(in *formula.Instance, random *rand.Rand, rarely func() bool) {
+func addRandomReport(in *sample.Instance, random *rand.Rand, rarely func() bool) {
 	p := &in.Peer
 	in.Readers, in.ReadersKnown = 1, true
-	p.Known, p.Service, p.State, p.MaxDepth, p.Withdrawn = true, formula.ServiceServed, formula.StateKeepsUp, 100, rarely()
+	p.Known, p.Service, p.State, p.MaxDepth, p.Withdrawn = true, sample.ServiceServed, sample.StateKeepsUp, 100, rarely()
 	switch random.IntN(12) {
 	case 0:
-		in.Readers, p.Service, p.State = 0, formula.ServiceUnserved, formula.StateUnserved
+		in.Readers, p.Service, p.State = 0, sample.ServiceUnserved, sample.StateUnserved
 	case 1:
-		p.Service, p.State, p.Wait = formula.ServiceBehind, formula.StateBehind, time.Duration(30+random.IntN(300))*time.Second
+		p.Service, p.State, p.Wait = sample.ServiceBehind, sample.StateBehind, time.Duration(30+random.IntN(300))*time.Second
 	case 2, 3:
-		p.State, p.CurDepth = formula.StateBusy, random.IntN(100)
+		p.State, p.CurDepth = sample.StateBusy, random.IntN(100)
 	}
 	if rarely() {
 		p.NoWitness, p.Inaction = true, "the daemon only observes"
@@ -157,7 +157,7 @@ func loseReader(t *testing.T, w *fixture) *fakeSystem {
 	return s
 }
 
-func (s *fakeSystem) Sample(context.Context) (*formula.Observation, error) {
+func (s *fakeSystem) Sample(context.Context) (*sample.Observation, error) {
 	time.Sleep(time.Millisecond) // a sample must begin after the change that it confirms
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -179,11 +179,11 @@ func (s *fakeSystem) Sample(context.Context) (*formula.Observation, error) {
 	}
 	for i := range row.Instances {
 		if in := &row.Instances[i]; in.Local {
-			in.Put, in.ClwlRank, in.ClwlPrty = env.PUT == formula.Enabled, env.CLWLRANK, env.CLWLPRTY
+			in.Put, in.ClwlRank, in.ClwlPrty = env.PUT == sample.Enabled, env.CLWLRANK, env.CLWLPRTY
 		}
 	}
 	row.Env = env
-	return &formula.Observation{QMgr: "QM2", QMID: "ID2", At: time.Now(), Complete: true, Repository: s.w.Sample.Repository, Rows: []formula.Row{row}}, nil
+	return &sample.Observation{QMgr: "QM2", QMID: "ID2", At: time.Now(), Complete: true, Repository: s.w.Sample.Repository, Rows: []sample.Row{row}}, nil
 }
 
 func (s *fakeSystem) Set(_ context.Context, _, _ string, values []decide.Value) error {

@@ -2,12 +2,12 @@ package protection
 
 import (
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // CurrentInstance returns in, or its successor if the queue manager was rebuilt since. A QMID ends with the time of
 // creation, so the later one is the greater.
-func CurrentInstance(row *formula.Row, in *formula.Instance) *formula.Instance {
+func CurrentInstance(row *sample.Row, in *sample.Instance) *sample.Instance {
 	if in.Local || in.QMID == "" || in.HasReport() {
 		return in
 	}
@@ -20,7 +20,7 @@ func CurrentInstance(row *formula.Row, in *formula.Instance) *formula.Instance {
 }
 
 // lacksDaemon reports whether an instance exists, and no daemon reports on it.
-func (c *checker) lacksDaemon(in *formula.Instance) bool {
+func (c *checker) lacksDaemon(in *sample.Instance) bool {
 	return lacksReport(in) && !in.Peer.Gateway && CurrentInstance(c.row, in) == in
 }
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // checkViews repeats checkInstances for the senders of each cluster, who know only the instances there. It reports
@@ -17,7 +17,7 @@ func (c *checker) checkViews(r *coveringRule) (canLower bool) {
 			continue
 		}
 		isOnlyInstance := view.InstanceCount() == 1
-		isHarmless := verb == formula.VerbPriority || (verb == formula.VerbRank && isOnlyInstance)
+		isHarmless := verb == sample.VerbPriority || (verb == sample.VerbRank && isOnlyInstance)
 		level := Missing
 		if isHarmless || r.Guard.AllowsLast(r.lower) {
 			level = Limit
@@ -34,7 +34,7 @@ func (c *checker) checkViews(r *coveringRule) (canLower bool) {
 	return canLower
 }
 
-func (c *checker) gapsOfView(r *coveringRule, view *formula.Row) []Gap {
+func (c *checker) gapsOfView(r *coveringRule, view *sample.Row) []Gap {
 	inView, _ := newChecker(c.Facts, view)
 	ruleInView := *r
 	ruleInView.guards.Row = view
@@ -48,7 +48,7 @@ func (c *checker) onlyInstanceGap(r *coveringRule, cluster string, level Level) 
 	case level == Missing:
 		gap.Text += "the rule does not disable this one"
 		gap.Fix += ", or " + c.ruleFix(r, "use priority", "--by", "priority")
-	case r.lever().Verb == formula.VerbPut:
+	case r.lever().Verb == sample.VerbPut:
 		gap.Text += "puts fail while this one is disabled"
 	default:
 		gap.Text += "its senders go on sending here"
@@ -59,14 +59,14 @@ func (c *checker) onlyInstanceGap(r *coveringRule, cluster string, level Level) 
 // checkFaults records the instances to which the cluster sends messages that do not reach their readers.
 func (c *checker) checkFaults() {
 	level := Limit
-	if c.countReady(formula.Lever{}, anyInstance) == 0 {
+	if c.countReady(sample.Lever{}, anyInstance) == 0 {
 		level = Missing
 	}
-	if fault := c.row.LocalFault(); fault != "" && c.env.PUT == formula.Enabled && !c.IsLowered(c.Name) {
+	if fault := c.row.LocalFault(); fault != "" && c.env.PUT == sample.Enabled && !c.IsLowered(c.Name) {
 		c.addFaultGap(c.Sample.QMgr, fault, Limit)
 	}
 	for in := range c.row.OtherInstances() {
-		isOnlyLowered := in.Peer.Fault == formula.FaultForwards && in.Peer.Lowered
+		isOnlyLowered := in.Peer.Fault == sample.FaultForwards && in.Peer.Lowered
 		if in.Peer.Fault != "" && in.Put && !isOnlyLowered {
 			c.addFaultGap(in.QMgr, in.Peer.Fault, level)
 		}
@@ -75,15 +75,15 @@ func (c *checker) checkFaults() {
 
 // checkGateways records the instances that pass their messages on to a cluster queue elsewhere.
 func (c *checker) checkGateways(r *coveringRule) {
-	gateways := c.otherQMgrs(func(in *formula.Instance) bool { return in.Peer.Gateway })
+	gateways := c.otherQMgrs(func(in *sample.Instance) bool { return in.Peer.Gateway })
 	if len(gateways) == 0 {
 		return
 	}
 	const fix = "give the queue an instance with readers on another queue manager"
 	lever := r.lever()
-	hasFault := slices.ContainsFunc(c.row.Instances, func(in formula.Instance) bool { return in.Peer.Fault != "" })
+	hasFault := slices.ContainsFunc(c.row.Instances, func(in sample.Instance) bool { return in.Peer.Fault != "" })
 	namesTarget := c.row.Type == "QALIAS" || len(c.row.Namesakes) > 0 || hasFault
-	hasOtherTarget := slices.ContainsFunc(c.row.Chosen(&lever), func(in formula.Instance) bool { return !in.Local && !in.Peer.Gateway })
+	hasOtherTarget := slices.ContainsFunc(c.row.Chosen(&lever), func(in sample.Instance) bool { return !in.Local && !in.Peer.Gateway })
 	if r.move != nil && c.Config.QueueManager.Features().Careful && namesTarget && !hasOtherTarget {
 		c.addGap(Gateway, Missing, fix, "the instance on %s is an alias of a queue elsewhere; a move from here must name its target, so no message can move there", joinNames(gateways))
 		return
@@ -96,7 +96,7 @@ func (c *checker) checkGateways(r *coveringRule) {
 func AliasesWithoutBase(f *Facts) (out []Queue) {
 	for i := range f.Sample.Rows {
 		c, _ := newChecker(f, &f.Sample.Rows[i])
-		if c.row.BaseFault == formula.FaultBaseMissing && c.env.PUT == formula.Enabled {
+		if c.row.BaseFault == sample.FaultBaseMissing && c.env.PUT == sample.Enabled {
 			c.addFaultGap(f.Sample.QMgr, c.row.BaseFault, Missing)
 			out = append(out, c.Queue)
 		}
@@ -104,16 +104,16 @@ func AliasesWithoutBase(f *Facts) (out []Queue) {
 	return out
 }
 
-func (c *checker) addFaultGap(qmgr string, fault formula.InstanceFault, level Level) {
+func (c *checker) addFaultGap(qmgr string, fault sample.InstanceFault, level Level) {
 	code, harm := AliasBase, "; messages that the cluster sends there can become dead letters"
 	fix := "on " + qmgr + ", enable put on that queue, or ALTER QALIAS(" + cmdline.MQSC(c.Name) + ") PUT(DISABLED)"
 	switch fault {
-	case formula.FaultBaseMissing:
+	case sample.FaultBaseMissing:
 		fix = "on " + qmgr + ", define that queue, or ALTER QALIAS(" + cmdline.MQSC(c.Name) + ") PUT(DISABLED)"
-	case formula.FaultGatewayBinds:
+	case sample.FaultGatewayBinds:
 		code = Gateway
 		fix = "on " + qmgr + ": ALTER QALIAS(" + cmdline.MQSC(c.Name) + ") DEFBIND(NOTFIXED)"
-	case formula.FaultForwards:
+	case sample.FaultForwards:
 		code, harm = Namesake, ", so nothing moves there"
 		fix = "give the queues of this name, and their cluster receivers, the same CLWLRANK in all clusters of " + qmgr
 	default:
@@ -147,12 +147,12 @@ func (c *checker) namesakesStopMove(r *coveringRule) bool {
 	if c.countReady(lever, anyInstance) == 0 {
 		return false
 	}
-	isOwn := func(in formula.Instance) bool { return !in.Local && slices.Contains(c.row.Instances, in) }
+	isOwn := func(in sample.Instance) bool { return !in.Local && slices.Contains(c.row.Instances, in) }
 	followsCluster := c.Config.QueueManager.Features().Careful && c.row.Type != "QALIAS"
 	if followsCluster && !slices.ContainsFunc(all.Chosen(&lever), isOwn) {
 		return true
 	}
-	return r.isAvailabilityRule() && formula.ReadyElsewhere(all, lever) == 0
+	return r.isAvailabilityRule() && sample.ReadyElsewhere(all, lever) == 0
 }
 
 func sortedSet(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }

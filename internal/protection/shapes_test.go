@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // shareInC2 shares the first instances in a second cluster too. The local one comes first.
@@ -29,12 +29,12 @@ func TestJudge_Shapes(t *testing.T) {
 	)
 	namesake := func(priority int) func(*fixture) {
 		return func(w *fixture) {
-			w.row.Namesakes = []formula.Instance{{QMgr: "QM5", Cluster: "C2", Put: true, Reachable: true, ClwlRank: 5, ClwlPrty: priority}}
+			w.row.Namesakes = []sample.Instance{{QMgr: "QM5", Cluster: "C2", Put: true, Reachable: true, ClwlRank: 5, ClwlPrty: priority}}
 		}
 	}
 	entrance := func(isClustered bool) func(*fixture) {
 		return func(w *fixture) {
-			w.row.Entrances = []formula.Entrance{{Name: "IN", Type: "QALIAS", Clustered: isClustered, DefBind: "NOTFIXED"}}
+			w.row.Entrances = []sample.Entrance{{Name: "IN", Type: "QALIAS", Clustered: isClustered, DefBind: "NOTFIXED"}}
 		}
 	}
 	for _, c := range []struct {
@@ -49,9 +49,9 @@ func TestJudge_Shapes(t *testing.T) {
 		{"put, the other member is suspended in C2", put, func(w *fixture) { w.shareInC2(2); w.row.Instances[3].Suspended = true }, Unprotected, "in the cluster C2"},
 		{"a namesake", priority, namesake(5), Partly, "QM5 has a queue of this name in another cluster, C2"},
 		{"a preferred namesake", priority, namesake(7), Unprotected, "no message can move"},
-		{"the other alias is broken", priority, func(w *fixture) { w.other.Peer.Fault = formula.FaultBaseMissing }, Unprotected, "QM3 is an alias whose queue is missing"},
-		{"a broken alias is disabled, as advised", priority, func(w *fixture) { w.row.BaseFault, w.env.PUT = formula.FaultBaseDisabled, "DISABLED" }, Protected, ""},
-		{"this alias is broken", priority, func(w *fixture) { w.row.BaseFault = formula.FaultBaseDisabled }, Partly, "QM2 is an alias whose queue is put-disabled"},
+		{"the other alias is broken", priority, func(w *fixture) { w.other.Peer.Fault = sample.FaultBaseMissing }, Unprotected, "QM3 is an alias whose queue is missing"},
+		{"a broken alias is disabled, as advised", priority, func(w *fixture) { w.row.BaseFault, w.env.PUT = sample.FaultBaseDisabled, "DISABLED" }, Protected, ""},
+		{"this alias is broken", priority, func(w *fixture) { w.row.BaseFault = sample.FaultBaseDisabled }, Partly, "QM2 is an alias whose queue is put-disabled"},
 		{"put on an alias", put, func(w *fixture) { w.row.Type = "QALIAS" }, Unprotected, "cannot put to a disabled alias"},
 		{"put behind a clustered alias", put, entrance(true), Unprotected, "the clustered alias IN"},
 		{"put behind a local alias", put, entrance(false), Protected, ""},

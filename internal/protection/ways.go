@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Way is the cluster channel over which messages would move to another member.
@@ -20,7 +20,7 @@ func Ways(f *Facts) []Way {
 	if !f.Config.QueueManager.Features().Messages {
 		return nil
 	}
-	byChannel, isReported := map[string]*formula.Instance{}, map[string]bool{}
+	byChannel, isReported := map[string]*sample.Instance{}, map[string]bool{}
 	for i := range f.Sample.Rows {
 		c, ok := newChecker(f, &f.Sample.Rows[i])
 		if !ok {
@@ -45,17 +45,17 @@ func Ways(f *Facts) []Way {
 
 // moveTargets returns the instances to which a rule may move messages, including those whose priority is lowered or
 // whose channel has failed.
-func (c *checker) moveTargets(r *coveringRule) (targets []*formula.Instance) {
+func (c *checker) moveTargets(r *coveringRule) (targets []*sample.Instance) {
 	lever := r.lever()
-	if lever.Verb == formula.VerbPriority {
-		lever = formula.Lever{}
+	if lever.Verb == sample.VerbPriority {
+		lever = sample.Lever{}
 	}
 	for i := range c.row.Instances {
 		in := &c.row.Instances[i]
 		if in.Local || in.Channel == "" {
 			continue
 		}
-		if !in.Reachable || c.countReady(lever, func(x *formula.Instance) bool { return x == in }) > 0 {
+		if !in.Reachable || c.countReady(lever, func(x *sample.Instance) bool { return x == in }) > 0 {
 			targets = append(targets, in)
 		}
 	}
@@ -71,7 +71,7 @@ func (c *checker) checkWays(r *coveringRule) {
 		if fault := c.ClosedWays[in.Channel]; fault != "" && !in.Running {
 			fix := "check the firewall, the listener, TLS and CHLAUTH; then repeat the ping with situationd doctor on the host of " + c.Sample.QMgr
 			level, effect := Missing, "cannot move"
-			isOpenWay := func(x *formula.Instance) bool {
+			isOpenWay := func(x *sample.Instance) bool {
 				return x.QMgr == in.QMgr && x.Reachable && (c.ClosedWays[x.Channel] == "" || x.Running)
 			}
 			if len(c.otherQMgrs(isOpenWay)) > 0 {
@@ -83,7 +83,7 @@ func (c *checker) checkWays(r *coveringRule) {
 }
 
 // failedChannels names the channels to the unreachable instances of a queue, in brackets that end a sentence.
-func failedChannels(row *formula.Row) string {
+func failedChannels(row *sample.Row) string {
 	var names []string
 	for in := range row.OtherInstances() {
 		if !in.Reachable && in.Channel != "" {

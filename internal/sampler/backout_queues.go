@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
@@ -40,7 +40,7 @@ type detour struct {
 }
 
 // withBackouts returns the rows with their backout queues. It copies the rows before it changes one.
-func (s *Source) withBackouts(ctx context.Context, conn backend.Conn, rows []formula.Row) []formula.Row {
+func (s *Source) withBackouts(ctx context.Context, conn backend.Conn, rows []sample.Row) []sample.Row {
 	names, b := s.ruled.backouts, &s.backouts
 	if len(names) == 0 || !s.isActing() {
 		*b = backoutQueues{}
@@ -57,7 +57,7 @@ func (s *Source) withBackouts(ctx context.Context, conn backend.Conn, rows []for
 	for i := range rows {
 		name := names[rows[i].Queue]
 		if depth, isKnown := depths[name]; isKnown {
-			rows[i].Backout = formula.Backout{Queue: name, Depth: depth, Shared: b.users[name] != 1}
+			rows[i].Backout = sample.Backout{Queue: name, Depth: depth, Shared: b.users[name] != 1}
 			readable[rows[i].Queue] = b.localName(name)
 		}
 	}

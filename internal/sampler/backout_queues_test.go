@@ -5,12 +5,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
-func (s *pulseSite) wantBackout(queue string, want formula.Backout) {
+func (s *pulseSite) wantBackout(queue string, want sample.Backout) {
 	s.t.Helper()
-	if r, _ := row(s.t, sample(s.t, s.source), queue); r.Backout != want {
+	if r, _ := row(s.t, takeSample(s.t, s.source), queue); r.Backout != want {
 		s.t.Errorf("backout queue of %s: %+v, want %+v", queue, r.Backout, want)
 	}
 }
@@ -21,13 +21,13 @@ func TestBackout_DepthAndUsers(t *testing.T) {
 		s.mqsc("DEFINE QLOCAL(FAILED) LIKE(Q)")
 		s.start(SourceOptions{}, "queue: Q")
 		s.put("FAILED", 0)
-		s.wantBackout("Q", formula.Backout{Queue: "FAILED", Depth: 1})
+		s.wantBackout("Q", sample.Backout{Queue: "FAILED", Depth: 1})
 		s.mqsc("DEFINE QLOCAL(UNWATCHED) BOQNAME(FAILED)")
 		s.during(definitionsPause + time.Second)
 		s.put("FAILED", 0)
-		s.wantBackout("Q", formula.Backout{Queue: "FAILED", Depth: 2, Shared: true})
+		s.wantBackout("Q", sample.Backout{Queue: "FAILED", Depth: 2, Shared: true})
 		s.mqsc("ALTER QLOCAL(Q) BOQNAME(Q)")
-		s.wantBackout("Q", formula.Backout{})
+		s.wantBackout("Q", sample.Backout{})
 	})
 }
 
@@ -37,9 +37,9 @@ func TestBackout_BehindAnAlias(t *testing.T) {
 		s.mqsc("DEFINE QALIAS(FAILED) TARGET(STORE)")
 		s.mqsc("DEFINE QLOCAL(STORE)")
 		s.start(SourceOptions{}, "queue: Q")
-		sample(s.t, s.source)
+		takeSample(s.t, s.source)
 		s.put("STORE", 0)
-		s.wantBackout("Q", formula.Backout{Queue: "FAILED", Depth: 1})
+		s.wantBackout("Q", sample.Backout{Queue: "FAILED", Depth: 1})
 	})
 }
 
@@ -59,9 +59,9 @@ func TestBackout_SharedUnderAnotherName(t *testing.T) {
 					s.mqsc("%s", command)
 				}
 				s.start(SourceOptions{}, "queue: Q")
-				sample(s.t, s.source)
+				takeSample(s.t, s.source)
 				s.put("STORE", 0)
-				s.wantBackout("Q", formula.Backout{Queue: "FAILED", Depth: 1, Shared: true})
+				s.wantBackout("Q", sample.Backout{Queue: "FAILED", Depth: 1, Shared: true})
 			})
 		})
 	}
@@ -79,6 +79,6 @@ func TestBackout_Cost(t *testing.T) {
 		if got := s.commandsOfSample("FAILED"); !slices.Equal(got, []string{"DISPLAY QLOCAL(FAILED.B) CURDEPTH"}) {
 			s.t.Errorf("a healthy sample sends %q", got)
 		}
-		s.wantBackout("Q.D", formula.Backout{})
+		s.wantBackout("Q.D", sample.Backout{})
 	})
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 type fields = map[string]string
@@ -15,16 +15,16 @@ func depths(m map[string]int) func(string) (int, bool) {
 }
 
 // channelOf returns the row and the attributes of one channel.
-func channelOf(t *testing.T, rows []formula.Row, name string) (formula.Row, formula.ChannelAttributes) {
+func channelOf(t *testing.T, rows []sample.Row, name string) (sample.Row, sample.ChannelAttributes) {
 	t.Helper()
-	i := slices.IndexFunc(rows, func(r formula.Row) bool { return r.Queue == formula.ChannelItem(name).String() })
+	i := slices.IndexFunc(rows, func(r sample.Row) bool { return r.Queue == sample.ChannelItem(name).String() })
 	if i < 0 {
 		t.Fatalf("no row of %s in %d", name, len(rows))
 	}
-	return rows[i], rows[i].Env.(formula.ChannelAttributes)
+	return rows[i], rows[i].Env.(sample.ChannelAttributes)
 }
 
-func missing(r formula.Row, names ...string) bool {
+func missing(r sample.Row, names ...string) bool {
 	return !slices.ContainsFunc(names, func(n string) bool { return !slices.Contains(r.Missing, n) })
 }
 
@@ -58,7 +58,7 @@ func TestChannelRows(t *testing.T) {
 		status: []fields{status("TO.QM1", "RUNNING"), received, other, status("UNKNOWN", "RUNNING")},
 	}
 	rows := d.channelRows("QM2", depths(map[string]int{"XQ": 12, "SYSTEM.CLUSTER.TRANSMIT.QUEUE": 3}), at)
-	if !slices.IsSortedFunc(rows, func(a, b formula.Row) int { return slices.Compare([]string{a.Queue}, []string{b.Queue}) }) || len(rows) != 5 {
+	if !slices.IsSortedFunc(rows, func(a, b sample.Row) int { return slices.Compare([]string{a.Queue}, []string{b.Queue}) }) || len(rows) != 5 {
 		t.Fatalf("%d rows, or not in order", len(rows))
 	}
 
@@ -144,7 +144,7 @@ func TestManagerRow(t *testing.T) {
 		status: []fields{{"STATUS": "RUNNING"}, {"STATUS": "RETRYING", "INDOUBT": "YES"}, {"STATUS": "STOPPED"}},
 	}
 	row := d.managerRow("QM2", false, depths(map[string]int{"DLQ": 5}), at)
-	env := row.Env.(formula.QMgrAttributes)
+	env := row.Env.(sample.QMgrAttributes)
 	if !slices.Equal(row.Clusters, []string{"C1", "C2"}) || !slices.Equal(row.Suspended, []string{"C2"}) || env.SUSPEND != "YES" || env.QMTYPE != "REPOS" {
 		t.Errorf("clusters %v, suspended %v, %+v", row.Clusters, row.Suspended, env)
 	}
@@ -156,7 +156,7 @@ func TestManagerRow(t *testing.T) {
 	}
 	d.cluster, d.qmgr["DEADQ"], d.qmgrStatus["CONNS"] = nil, "GONE", ""
 	row = d.managerRow("QM2", false, depths(nil), at)
-	env = row.Env.(formula.QMgrAttributes)
+	env = row.Env.(sample.QMgrAttributes)
 	if env.SUSPEND != "NO" || env.REPOSITORY != "REACHABLE" || len(row.Clusters) > 0 || !missing(row, "DEADQDEPTH", "CONNS") {
 		t.Errorf("in no cluster: %+v, missing %v", env, row.Missing)
 	}

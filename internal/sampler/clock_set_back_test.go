@@ -11,8 +11,8 @@ import (
 	"github.com/situationd/situationd/internal/backend/backendtest"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // frozenQueue is an engine with one queue that does not change.
@@ -48,7 +48,7 @@ func TestClockSetBack_AgesOfTheEngineGrow(t *testing.T) {
 		link := backendtest.NewLink(t, func(context.Context) (backend.Conn, error) { return engine, nil })
 		source := NewSource(link, SourceOptions{QMgr: "QM2", Wants: Wants{Needs: func() rule.Needs { return rule.Needs{} }}})
 		for _, want := range [][2]int{{30, 10}, {48, 28}} {
-			if _, env := row(t, sample(t, source), "Q"); [2]int{env.MSGAGE, env.LGETAGE} != want {
+			if _, env := row(t, takeSample(t, source), "Q"); [2]int{env.MSGAGE, env.LGETAGE} != want {
 				t.Errorf("MSGAGE %d and LGETAGE %d, want %v", env.MSGAGE, env.LGETAGE, want)
 			}
 			time.Sleep(20 * time.Second)
@@ -60,7 +60,7 @@ func TestClockSetBack_LastGetOnIBMAges(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		source, q := &Source{}, &ibmmq.Queue{QueueStatus: queueAnHourAhead()}
-		read := func() formula.Attributes { return source.ibmQueueRow(q, time.Now()).Env.(formula.Attributes) }
+		read := func() sample.Attributes { return source.ibmQueueRow(q, time.Now()).Env.(sample.Attributes) }
 		first := read()
 		for _, want := range []int{3000, 6000} { // the second time, the clock has passed the stamp
 			time.Sleep(3000 * time.Second)

@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/internal/backend/backendtest"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func (s *pulseSite) putExpiring(queue string, life time.Duration) {
@@ -26,11 +26,11 @@ func TestEvidence_BrowseFindsAShortLife(t *testing.T) {
 		s.start(SourceOptions{}, "queue: Q")
 		s.putExpiring("Q", 10*time.Second)
 		time.Sleep(time.Second)
-		s.wantEvidence("Q", formula.Evidence{})
+		s.wantEvidence("Q", sample.Evidence{})
 		time.Sleep(3 * time.Second)
-		s.wantEvidence("Q", formula.Evidence{HandlesRead: true, Life: 10 * time.Second, TimeLeft: 6 * time.Second})
+		s.wantEvidence("Q", sample.Evidence{HandlesRead: true, Life: 10 * time.Second, TimeLeft: 6 * time.Second})
 		time.Sleep(7 * time.Second)
-		s.wantEvidence("Q", formula.Evidence{HandlesRead: true, FoundFewer: true})
+		s.wantEvidence("Q", sample.Evidence{HandlesRead: true, FoundFewer: true})
 	})
 }
 
@@ -40,7 +40,7 @@ func TestEvidence_ARuleThatIgnoresAgesDiscardsNothing(t *testing.T) {
 		s.putExpiring("Q", 10*time.Second)
 		time.Sleep(11 * time.Second)
 		s.start(SourceOptions{}, "queue: Q, behind: ignore")
-		if _, env := row(s.t, sample(s.t, s.source), "Q"); env.CURDEPTH != 1 {
+		if _, env := row(s.t, takeSample(s.t, s.source), "Q"); env.CURDEPTH != 1 {
 			s.t.Errorf("the depth is %d", env.CURDEPTH)
 		}
 	})

@@ -6,7 +6,7 @@ import (
 
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // hold puts a message, and takes it in hand.
@@ -18,8 +18,8 @@ func (s *pulseSite) hold(queue string) local.Conn {
 func (s *pulseSite) wantUnitsAfter(d time.Duration, open, overdue int, longest, sinceCommit time.Duration) {
 	s.t.Helper()
 	s.during(d)
-	want := formula.Units{Read: true, Open: open, Overdue: overdue, Longest: longest * time.Second, SinceCommit: sinceCommit * time.Second}
-	if r, _ := row(s.t, sample(s.t, s.source), "Q"); r.Evidence.Units != want {
+	want := sample.Units{Read: true, Open: open, Overdue: overdue, Longest: longest * time.Second, SinceCommit: sinceCommit * time.Second}
+	if r, _ := row(s.t, takeSample(s.t, s.source), "Q"); r.Evidence.Units != want {
 		s.t.Errorf("units: %+v, want %+v", r.Evidence.Units, want)
 	}
 }

@@ -13,14 +13,14 @@ import (
 	"github.com/situationd/situationd/internal/backend/backendtest"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestSource_RowsHaveTheTimeOfTheLastMove(t *testing.T) {
 	t.Parallel()
 	source := &Source{lastMoveTimes: func() map[string]time.Time { return map[string]time.Time{"BASE": time.UnixMilli(7)} }}
-	rows := source.withMoveTimes([]formula.Row{{Queue: "OTHER", Base: "OTHER"}, {Queue: "PAY", Base: "BASE"}})
+	rows := source.withMoveTimes([]sample.Row{{Queue: "OTHER", Base: "OTHER"}, {Queue: "PAY", Base: "BASE"}})
 	if rows[0].Moved != 0 || rows[1].Moved != 7 {
 		t.Errorf("moved at %d and %d", rows[0].Moved, rows[1].Moved)
 	}
@@ -49,7 +49,7 @@ func TestSource_WaitingDaemon_IgnoresAHandleThatHasClosed(t *testing.T) {
 	f.Objects["DISPLAY QLOCAL(SEEN)"] = "QUEUE(SEEN) TYPE(QLOCAL) CURDEPTH(0) IPPROCS(1)"
 	needs := rule.Needs{Queues: []string{"BASE", "SEEN"}, Observed: rule.ObservedNeeds{Queues: []string{"SEEN"}}}
 	source := NewSource(link, SourceOptions{
-		QMgr: "QM2", IsForeign: isTheirs, Wants: Wants{Needs: func() rule.Needs { return needs }}, OnRecords: func(*formula.Observation, *backend.Records) {},
+		QMgr: "QM2", IsForeign: isTheirs, Wants: Wants{Needs: func() rule.Needs { return needs }}, OnRecords: func(*sample.Observation, *backend.Records) {},
 	})
 	for _, step := range []struct {
 		what, acting, handle string
@@ -62,7 +62,7 @@ func TestSource_WaitingDaemon_IgnoresAHandleThatHasClosed(t *testing.T) {
 	} {
 		f.Objects["DISPLAY NAMELIST(SITD.*)"] = "NAMELIST(SITD.DAEMON) NAMES(" + step.acting + ",BEAT.1)"
 		f.Objects["DISPLAY QSTATUS(BASE) TYPE(HANDLE)"] = strings.TrimSpace("QUEUE(BASE) " + step.handle)
-		obs := sample(t, source)
+		obs := takeSample(t, source)
 		base, _ := row(t, obs, "BASE")
 		observed, _ := row(t, obs, "SEEN")
 		if len(base.Readers) != step.readers || len(observed.Readers) != 1 {

@@ -14,7 +14,7 @@ import (
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // startQMgr starts an in-process queue manager and runs the given MQSC commands on it.
@@ -53,7 +53,7 @@ func connectedLink(t *testing.T, qm *mqengine.QueueManager) *backend.Link {
 	})
 }
 
-func sample(t *testing.T, s *Source) *formula.Observation {
+func takeSample(t *testing.T, s *Source) *sample.Observation {
 	t.Helper()
 	obs, err := s.Sample(context.Background())
 	if err != nil {
@@ -62,15 +62,15 @@ func sample(t *testing.T, s *Source) *formula.Observation {
 	return obs
 }
 
-func row(t *testing.T, obs *formula.Observation, queue string) (formula.Row, formula.Attributes) {
+func row(t *testing.T, obs *sample.Observation, queue string) (sample.Row, sample.Attributes) {
 	t.Helper()
 	for _, r := range obs.Rows {
 		if r.Queue == queue {
-			return r, r.Env.(formula.Attributes)
+			return r, r.Env.(sample.Attributes)
 		}
 	}
 	t.Fatalf("no row of %s in %d rows", queue, len(obs.Rows))
-	return formula.Row{}, formula.Attributes{}
+	return sample.Row{}, sample.Attributes{}
 }
 
 func TestSource_OwnHandles_AreNotSeenByFormulas(t *testing.T) {
@@ -80,7 +80,7 @@ func TestSource_OwnHandles_AreNotSeenByFormulas(t *testing.T) {
 	theirs, ours := backendtest.ConnectApp(t, qm, ""), backendtest.ConnectApp(t, qm, backendtest.Token)
 	backendtest.Open(t, theirs, "A", mqi.MQOO_INPUT_SHARED)
 	backendtest.Open(t, ours, "A", mqi.MQOO_INPUT_SHARED|mqi.MQOO_OUTPUT)
-	r, env := row(t, sample(t, source), "A")
+	r, env := row(t, takeSample(t, source), "A")
 	if env.IPPROCS != 1 || env.OPPROCS != 0 || len(r.Readers) != 1 || r.Readers[0].ApplTag != "reader" {
 		t.Errorf("IPPROCS %d OPPROCS %d readers %v, want 1, 0 and the application", env.IPPROCS, env.OPPROCS, r.Readers)
 	}
@@ -95,7 +95,7 @@ func TestSource_Unmonitored_AgesAreMissing(t *testing.T) {
 	t.Parallel()
 	qm := startQMgr(t, "DEFINE QLOCAL(OFF)\nDEFINE QLOCAL(ON) MONQ(LOW)\n")
 	source := NewSource(connectedLink(t, qm), SourceOptions{QMgr: "QM1", Owner: backendtest.Token})
-	off, _ := row(t, sample(t, source), "OFF")
+	off, _ := row(t, takeSample(t, source), "OFF")
 	if len(off.Missing) != 4 {
 		t.Errorf("missing without MONQ: %v", off.Missing)
 	}
@@ -104,7 +104,7 @@ func TestSource_Unmonitored_AgesAreMissing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	on, env := row(t, sample(t, source), "ON")
+	on, env := row(t, takeSample(t, source), "ON")
 	if !slices.Equal(on.Missing, []string{"LGETAGE", "QTIME"}) || env.CURDEPTH != 1 {
 		t.Errorf("missing with MONQ after a put: %v, CURDEPTH %d", on.Missing, env.CURDEPTH)
 	}
@@ -116,7 +116,7 @@ func TestSource_Changes_LeaveOldObservationsAlone(t *testing.T) {
 	qm := startQMgr(t, "DEFINE QLOCAL(A)\nDEFINE QLOCAL(B)\n")
 	link := connectedLink(t, qm)
 	source, manager := NewSource(link, SourceOptions{QMgr: "QM1", Owner: backendtest.Token}), backend.NewManager(link)
-	first := sample(t, source)
+	first := takeSample(t, source)
 	if !first.Complete || first.Started.IsZero() || first.Connected.IsZero() || first.QMID != qm.QMID() {
 		t.Errorf("first observation: %+v", first)
 	}
@@ -125,7 +125,7 @@ func TestSource_Changes_LeaveOldObservationsAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	backendtest.MQSC(t, backendtest.ConnectApp(t, qm, ""), "DELETE QLOCAL(B)")
-	second := sample(t, source)
+	second := takeSample(t, source)
 	if _, env := row(t, second, "A"); env.PUT != "DISABLED" || env.CLWLRANK != 3 {
 		t.Errorf("after ALTER: PUT %s CLWLRANK %d", env.PUT, env.CLWLRANK)
 	}
@@ -150,7 +150,7 @@ func TestLink_QueueManagerEnds_SampleFails(t *testing.T) {
 	t.Parallel()
 	qm := startQMgr(t, "DEFINE QLOCAL(A)\n")
 	source := NewSource(connectedLink(t, qm), SourceOptions{QMgr: "QM1", Owner: backendtest.Token})
-	sample(t, source)
+	takeSample(t, source)
 	if err := qm.Stop(context.Background()); err != nil {
 		t.Fatal(err)
 	}

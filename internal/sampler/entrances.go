@@ -8,7 +8,7 @@ import (
 
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // entrancePause is the least time between two readings of the entrances while a decision or the status depends on them.
@@ -22,7 +22,7 @@ type entrances struct {
 }
 
 type entranceReading struct {
-	byQueue map[string][]formula.Entrance
+	byQueue map[string][]sample.Entrance
 	queues  []string // those that the inquiry has covered
 	at      time.Time
 	// rest is the least time until the next inquiry.
@@ -53,7 +53,7 @@ func (s *Source) readEntrances(ctx context.Context, conn backend.Conn) {
 	}
 }
 
-func mayHaveEntrances(row *formula.Row) bool {
+func mayHaveEntrances(row *sample.Row) bool {
 	return row.Type == "QLOCAL" && len(row.Clusters) > 0 && !row.System
 }
 
@@ -71,23 +71,23 @@ func (r *entranceReading) read(ctx context.Context, conn backend.Conn, queues []
 	if err != nil && !backend.IsRefusal(err) {
 		return
 	}
-	*r = entranceReading{byQueue: map[string][]formula.Entrance{}, queues: queues, at: began}
+	*r = entranceReading{byQueue: map[string][]sample.Entrance{}, queues: queues, at: began}
 	r.rest = max(entrancePause, pauseFactor*time.Since(began))
 	if err != nil { // the answer has the definitions that the daemon may display
 		r.rest = forbiddenPause
 	}
 	for _, row := range rows {
-		if row["PUT"] != formula.Enabled || strings.TrimSpace(row["RQMNAME"]) != "" {
+		if row["PUT"] != sample.Enabled || strings.TrimSpace(row["RQMNAME"]) != "" {
 			continue
 		}
 		queue := strings.TrimSpace(row[target])
 		isClustered := strings.TrimSpace(row["CLUSTER"]+row["CLUSNL"]) != ""
-		r.byQueue[queue] = append(r.byQueue[queue], formula.Entrance{Name: row["QUEUE"], Type: noun, Clustered: isClustered, DefBind: row["DEFBIND"]})
+		r.byQueue[queue] = append(r.byQueue[queue], sample.Entrance{Name: row["QUEUE"], Type: noun, Clustered: isClustered, DefBind: row["DEFBIND"]})
 	}
 }
 
 // addTo returns the rows with their entrances. It copies the rows before it changes one.
-func (e *entrances) addTo(rows []formula.Row) []formula.Row {
+func (e *entrances) addTo(rows []sample.Row) []sample.Row {
 	if len(e.aliases.byQueue)+len(e.gateways.byQueue) == 0 {
 		return rows
 	}

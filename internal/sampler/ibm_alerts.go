@@ -9,8 +9,8 @@ import (
 
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/util/nameset"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
@@ -323,7 +323,7 @@ func (a *alertQueues) addTo(sample *ibmmq.Sample, readAt map[string]time.Time) {
 }
 
 // stamp marks the rows that were read before their sample, so that the rules count each reading once.
-func (a *alertQueues) stamp(rows []formula.Row, readAt map[string]time.Time) {
+func (a *alertQueues) stamp(rows []sample.Row, readAt map[string]time.Time) {
 	every := a.interval().Round(a.every) // each change of it enlarges the recorded samples
 	for i := range rows {
 		if at, isEarlier := readAt[rows[i].Queue]; isEarlier {

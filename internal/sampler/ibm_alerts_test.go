@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
@@ -29,7 +29,7 @@ func wantsOfRules(t *testing.T, list string) Wants {
 }
 
 // sampleFor takes a sample every ten seconds, reads slices between them, and returns the samples.
-func sampleFor(t *testing.T, source *Source, d time.Duration) (samples []*formula.Observation) {
+func sampleFor(t *testing.T, source *Source, d time.Duration) (samples []*sample.Observation) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), d)
 	defer cancel()
@@ -84,7 +84,7 @@ func TestAlertQueues_AreNotDeletedWithTheirActingRule(t *testing.T) {
 				}
 				samples := sampleFor(t, source, time.Minute)
 				for i, obs := range samples {
-					hasQueue := slices.ContainsFunc(obs.Rows, func(r formula.Row) bool { return r.Queue == "APP.77" })
+					hasQueue := slices.ContainsFunc(obs.Rows, func(r sample.Row) bool { return r.Queue == "APP.77" })
 					if !hasQueue && (obs.Complete || !obs.StillReading) {
 						t.Errorf("sample %d lacks APP.77; complete: %t, still reading: %t", i, obs.Complete, obs.StillReading)
 					}

@@ -9,8 +9,8 @@ import (
 
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
@@ -269,7 +269,7 @@ func (c *channelAnswers) statusTime(channel string, isClient bool) (earlier *cha
 }
 
 // stamp marks a row with the time of its channel's status, or marks some attributes as missing.
-func (c *channelAnswers) stamp(row *formula.Row, channel string, isClient bool, attributes []string) {
+func (c *channelAnswers) stamp(row *sample.Row, channel string, isClient bool, attributes []string) {
 	earlier, isKnown := c.statusTime(channel, isClient)
 	if !isKnown {
 		row.Missing = append(row.Missing, attributes...)

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // clusterListAge is the longest time until the samples notice that an existing queue has joined a cluster.
@@ -30,7 +30,7 @@ type expansion struct {
 }
 
 // expand returns the needs for the next sample. rows are those of the last one, or empty.
-func (p *patterns) expand(ctx context.Context, conn *ibmmq.Conn, n rule.Needs, rows []formula.Row) rule.Needs {
+func (p *patterns) expand(ctx context.Context, conn *ibmmq.Conn, n rule.Needs, rows []sample.Row) rule.Needs {
 	if time.Now().Before(p.retryAt) {
 		return n
 	}
@@ -71,7 +71,7 @@ func mayBeWide(pattern string, n *rule.Needs) bool {
 }
 
 // countUnwatched counts those queues among sorted rows.
-func countUnwatched(rows []formula.Row, pattern string, n *rule.Needs) (count int) {
+func countUnwatched(rows []sample.Row, pattern string, n *rule.Needs) (count int) {
 	stem, names := strings.TrimSuffix(genericOf(pattern), "*"), rule.NewNames(pattern)
 	needsCluster := slices.Contains(n.ClusterPatterns, pattern)
 	for i := searchRows(rows, stem); i < len(rows) && strings.HasPrefix(rows[i].Queue, stem); i++ {

@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/backendtest"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestIBM_SampleFails_ConnectionIsDropped(t *testing.T) {
@@ -28,7 +28,7 @@ func TestSample_RecordsRefused_TheLeaseEntryIsUnknown(t *testing.T) {
 	t.Parallel()
 	f, link := backendtest.NewFakeIBM(t)
 	var got *backend.Records
-	source := NewSource(link, SourceOptions{QMgr: "QM2", OnRecords: func(_ *formula.Observation, r *backend.Records) { got = r }})
+	source := NewSource(link, SourceOptions{QMgr: "QM2", OnRecords: func(_ *sample.Observation, r *backend.Records) { got = r }})
 	for failing, unknown := range map[string]bool{"": false, "DISPLAY NAMELIST": true} {
 		f.Failing, f.Refusal = failing, "AMQ8149S: IBM MQ object damaged."
 		if _, err := source.Sample(t.Context()); err != nil || (got.Entry() == nil) != unknown {

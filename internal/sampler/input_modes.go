@@ -8,12 +8,12 @@ import (
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // ReadExclusive reports for each queue with a reader whether that reader has it open for exclusive input. Queues
 // without a reader, and those whose handles cannot be displayed, are left out.
-func ReadExclusive(ctx context.Context, link *backend.Link, queues []*formula.Row) (map[string]bool, error) {
+func ReadExclusive(ctx context.Context, link *backend.Link, queues []*sample.Row) (map[string]bool, error) {
 	handles, err := inputHandles(ctx, link, queues)
 	if err != nil {
 		return nil, err
@@ -26,7 +26,7 @@ func ReadExclusive(ctx context.Context, link *backend.Link, queues []*formula.Ro
 }
 
 // ReadAsking reports for each queue whether it has readers that are all waiting in an MQGET.
-func ReadAsking(ctx context.Context, link *backend.Link, queues []*formula.Row) (map[string]bool, error) {
+func ReadAsking(ctx context.Context, link *backend.Link, queues []*sample.Row) (map[string]bool, error) {
 	handles, err := inputHandles(ctx, link, queues)
 	asking := map[string]bool{}
 	for queue, list := range handles {
@@ -36,7 +36,7 @@ func ReadAsking(ctx context.Context, link *backend.Link, queues []*formula.Row) 
 }
 
 // inputHandles returns the handles that are open for input, by queue. An alias has those of its base queue.
-func inputHandles(ctx context.Context, link *backend.Link, queues []*formula.Row) (map[string][]inputHandle, error) {
+func inputHandles(ctx context.Context, link *backend.Link, queues []*sample.Row) (map[string][]inputHandle, error) {
 	if len(queues) == 0 {
 		return nil, nil
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // requestedNames are the queues about which peers have asked, and that have no row of a local queue. An alias without its
@@ -71,7 +71,7 @@ func (s *Source) markAliasTargets(ctx context.Context, c driver) error {
 		}
 		row.Gateway = q.targets[row.Base] == targetElsewhere
 		if q.targets[row.Base] == targetMissing {
-			row.BaseFault = formula.FaultBaseMissing
+			row.BaseFault = sample.FaultBaseMissing
 		}
 	}
 	return nil

@@ -5,11 +5,11 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/walltime"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // withMoveTimes returns the rows with the times of recent runs.
-func (s *Source) withMoveTimes(rows []formula.Row) []formula.Row {
+func (s *Source) withMoveTimes(rows []sample.Row) []sample.Row {
 	var last map[string]time.Time
 	if s.lastMoveTimes != nil {
 		last = s.lastMoveTimes()

@@ -79,7 +79,7 @@ func (s *pulseSite) wantCost(what string, most cost, work func()) {
 
 func (s *pulseSite) wantCosts(ofSample, ofPulse cost) {
 	s.t.Helper()
-	s.wantCost("sample", ofSample, func() { sample(s.t, s.source) })
+	s.wantCost("sample", ofSample, func() { takeSample(s.t, s.source) })
 	s.wantCost("pulse", ofPulse, func() { s.source.TryPulse(s.t.Context()) })
 	s.wantObstacle("")
 }
@@ -151,10 +151,10 @@ func TestNames_FollowTheQueueManager(t *testing.T) {
 		s.mqsc("DEFINE QLOCAL(BASE)")
 		s.source.SetWants(Wants{Needs: withQueue(s.source.wants.Load().needs(), "APP.LATE")})
 		s.mqsc("DEFINE QLOCAL(APP.LATE)")
-		sample(t, s.source)
+		takeSample(t, s.source)
 		s.mqsc("DELETE QLOCAL(APP.LATE)")
 		s.mqsc("DEFINE QALIAS(APP.LATE) TARGET(BASE) CLUSTER(C1)")
-		if r, _ := row(t, sample(t, s.source), "APP.LATE"); r.Base != "BASE" || r.Indirect {
+		if r, _ := row(t, takeSample(t, s.source), "APP.LATE"); r.Base != "BASE" || r.Indirect {
 			t.Errorf("the alias that has replaced a queue: %+v", r)
 		}
 	})
@@ -169,11 +169,11 @@ func TestNames_PatternFindsLaterQueues(t *testing.T) {
 	onIBM(t, func(s *pulseSite) {
 		applications{count: 2, others: 300, rule: `queue: "APP.*", cluster: C1`}.start(s)
 		s.mqsc("DEFINE QLOCAL(APP.NEW) CLUSTER(C1)")
-		row(t, sample(t, s.source), "APP.NEW")
+		row(t, takeSample(t, s.source), "APP.NEW")
 		s.mqsc("ALTER QLOCAL(APP.000.OUT7) CLUSTER(C1)")
 		s.mqsc("SET AUTHREC PROFILE('APP.NEW') OBJTYPE(QUEUE) GROUP('sitd') AUTHADD(INQ)")
 		s.during(clusterListAge)
-		obs := sample(t, s.source)
+		obs := takeSample(t, s.source)
 		row(t, obs, "APP.000.OUT7")
 		if r, _ := row(t, obs, "APP.NEW"); !slices.Contains(r.Missing, "CURDEPTH") || len(obs.Rows) != 4 {
 			t.Errorf("%d rows; the hidden queue lacks %v", len(obs.Rows), r.Missing)

@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // slowdowns lists the values that are read less often than the rules ask.
@@ -78,8 +78,8 @@ func roughly(d time.Duration) string {
 
 // Burden is the part of the samples that costs most.
 type Burden struct {
-	Group formula.Group // of queues or channels; blank if unknown
-	Name  string        // exact or generic
+	Group sample.Group // of queues or channels; blank if unknown
+	Name  string       // exact or generic
 	// Timeout is set if the queue manager answers short commands, but the samples exceed this limit.
 	Timeout time.Duration
 }
@@ -93,14 +93,14 @@ func (s *Source) Burden() Burden {
 }
 
 // groupOfNoun has the inquiries whose answers grow with the queue manager.
-var groupOfNoun = map[string]formula.Group{
-	"QLOCAL": formula.GroupQueue, "QALIAS": formula.GroupQueue, "QSTATUS": formula.GroupQueue, "QCLUSTER": formula.GroupQueue,
-	"CHANNEL": formula.GroupChannel, "CHSTATUS": formula.GroupChannel,
+var groupOfNoun = map[string]sample.Group{
+	"QLOCAL": sample.GroupQueue, "QALIAS": sample.GroupQueue, "QSTATUS": sample.GroupQueue, "QCLUSTER": sample.GroupQueue,
+	"CHANNEL": sample.GroupChannel, "CHSTATUS": sample.GroupChannel,
 }
 
-func timeForQueues(sample *ibmmq.Sample) (sum time.Duration) {
-	for d, took := range sample.Took {
-		if groupOfNoun[d.Noun] == formula.GroupQueue {
+func timeForQueues(taken *ibmmq.Sample) (sum time.Duration) {
+	for d, took := range taken.Took {
+		if groupOfNoun[d.Noun] == sample.GroupQueue {
 			sum += took
 		}
 	}
@@ -109,9 +109,9 @@ func timeForQueues(sample *ibmmq.Sample) (sum time.Duration) {
 
 // burdenOf returns the name whose inquiries took longest. A wider name is not to blame if one of the urgent names
 // has most of its queues.
-func burdenOf(sample *ibmmq.Sample, urgent []string) *Burden {
+func burdenOf(taken *ibmmq.Sample, urgent []string) *Burden {
 	sums := map[Burden]time.Duration{}
-	for d, took := range sample.Took {
+	for d, took := range taken.Took {
 		if group, ok := groupOfNoun[d.Noun]; ok {
 			sums[Burden{Group: group, Name: d.Name}] += took
 		}
@@ -123,7 +123,7 @@ func burdenOf(sample *ibmmq.Sample, urgent []string) *Burden {
 		}
 	}
 	for _, name := range ibmmq.Generic(urgent, ibmmq.MaxNames) {
-		if most.Group == formula.GroupQueue && 2*countCovered(sample.Queues, name) > len(sample.Queues) {
+		if most.Group == sample.GroupQueue && 2*countCovered(taken.Queues, name) > len(taken.Queues) {
 			most.Name = name
 		}
 	}
@@ -147,11 +147,11 @@ func (s *Source) likelyBurden(need *ibmmq.Need) Burden {
 	}
 	var candidates []Burden
 	for _, name := range ibmmq.Generic(queues, ibmmq.MaxNames) {
-		candidates = append(candidates, Burden{Group: formula.GroupQueue, Name: name})
+		candidates = append(candidates, Burden{Group: sample.GroupQueue, Name: name})
 	}
 	for _, d := range need.Displays {
 		if d.Noun == allChannelStatus.Noun && (d.Name != "*" || !need.NoClients) {
-			candidates = append(candidates, Burden{Group: formula.GroupChannel, Name: d.Name})
+			candidates = append(candidates, Burden{Group: sample.GroupChannel, Name: d.Name})
 		}
 	}
 	narrowness := func(b Burden) int {

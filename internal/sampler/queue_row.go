@@ -7,19 +7,19 @@ import (
 	"github.com/situationd/situationd/internal/util/walltime"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // queueRow converts a queue to the form that formulas use.
-func (s *Source) queueRow(q local.QueueStatus, at time.Time) formula.Row {
-	row := formula.Row{
+func (s *Source) queueRow(q local.QueueStatus, at time.Time) sample.Row {
+	row := sample.Row{
 		Queue: q.Name, Base: q.Base, Type: q.Type, Host: s.host,
 		System: strings.HasPrefix(q.Name, "SYSTEM."),
 	}
 	if row.Base == "" {
 		row.Base = q.Name
 	}
-	env := formula.Attributes{
+	env := sample.Attributes{
 		QUEUE: q.Name, QMGR: s.qmgr, TYPE: q.Type,
 		CURDEPTH: q.CurDepth, UNCOM: q.Uncom, OPPROCS: q.OpProcs,
 	}
@@ -28,7 +28,7 @@ func (s *Source) queueRow(q local.QueueStatus, at time.Time) formula.Row {
 			continue
 		}
 		env.IPPROCS++
-		row.Readers = append(row.Readers, formula.Reader{ApplTag: r.Tag, User: r.User, Host: r.Host})
+		row.Readers = append(row.Readers, sample.Reader{ApplTag: r.Tag, User: r.User, Host: r.Host})
 	}
 	for _, w := range q.OwnOut {
 		if s.isOwnToken(w.Owner) {
@@ -56,7 +56,7 @@ func (s *Source) queueRow(q local.QueueStatus, at time.Time) formula.Row {
 func (s *Source) isOwnToken(owner string) bool { return owner != "" && owner == s.owner }
 
 // copyDefinition copies the attributes of a queue's definition.
-func copyDefinition(env *formula.Attributes, a *api.QueueAttributes) {
+func copyDefinition(env *sample.Attributes, a *api.QueueAttributes) {
 	env.CLUSTER, env.DESCR = a.Cluster, a.Descr
 	if env.CLUSTER == "" && len(a.Clusters) > 0 {
 		env.CLUSTER = a.Clusters[0]
@@ -83,7 +83,7 @@ func copyDefinition(env *formula.Attributes, a *api.QueueAttributes) {
 const queueTimeStep = 100_000
 
 // fillAges fills in the attributes that need MONQ, and returns the names of those without a value.
-func fillAges(env *formula.Attributes, q *local.QueueStatus, at time.Time) []string {
+func fillAges(env *sample.Attributes, q *local.QueueStatus, at time.Time) []string {
 	if !q.MonQ {
 		return []string{"MSGAGE", "LGETAGE", "LPUTAGE", "QTIME"}
 	}
@@ -108,7 +108,7 @@ func fillAges(env *formula.Attributes, q *local.QueueStatus, at time.Time) []str
 	return missing
 }
 
-func fillReturning(row *formula.Row, q *local.QueueStatus, at time.Time) {
+func fillReturning(row *sample.Row, q *local.QueueStatus, at time.Time) {
 	from, to := &q.Returning, &row.Returning
 	if from.Oldest == 0 {
 		return

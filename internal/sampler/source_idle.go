@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // idleSetups describes the queues with `to_idle` among the rows of a complete sample.
-func (s *Source) idleSetups(rows []formula.Row) (setups []idleSetup) {
+func (s *Source) idleSetups(rows []sample.Row) (setups []idleSetup) {
 	for i := range rows {
 		row := &rows[i]
 		rule := s.ruled.byName[row.Queue]
@@ -19,7 +19,7 @@ func (s *Source) idleSetups(rows []formula.Row) (setups []idleSetup) {
 		if move == nil {
 			continue
 		}
-		env, _ := row.Env.(formula.Attributes)
+		env, _ := row.Env.(sample.Attributes)
 		setup := idleSetup{
 			name: row.Queue, base: row.Base, maxWait: rule.MaxWait, move: move,
 			backout: s.backouts.localName(row.Backout.Queue), backoutDepth: row.Backout.Depth,
@@ -34,7 +34,7 @@ func (s *Source) idleSetups(rows []formula.Row) (setups []idleSetup) {
 }
 
 // idleObstacle returns the reason against looks that a sampled row shows, or "".
-func (s *Source) idleObstacle(row *formula.Row) string {
+func (s *Source) idleObstacle(row *sample.Row) string {
 	switch {
 	case row.Triggered():
 		return IdleIsTriggered

@@ -4,15 +4,15 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // The states of an instance, from worst to best.
 const (
-	unserved = formula.StateUnserved
-	behind   = formula.StateBehind
-	busy     = formula.StateBusy
-	keepsUp  = formula.StateKeepsUp
+	unserved = sample.StateUnserved
+	behind   = sample.StateBehind
+	busy     = sample.StateBusy
+	keepsUp  = sample.StateKeepsUp
 )
 
 // Assessment summarizes the samples of one instance so far. The zero value precedes the first sample.
@@ -22,7 +22,7 @@ type Assessment struct {
 	Pattern ReaderPattern
 	Stall   Stall
 
-	State  formula.ServiceState
+	State  sample.ServiceState
 	Reason Reason
 	// crashLoop is set while an instance is behind because its reader repeatedly gets the oldest message, and then ends
 	// without committing.
@@ -32,7 +32,7 @@ type Assessment struct {
 	ToIdle     ToIdleState
 	Failure    Failure
 	HeldGets   HeldGets
-	rejectRate formula.RejectRate
+	rejectRate sample.RejectRate
 }
 
 // Assess adds a reading to the previous assessment, and finds the state of the instance.
@@ -102,7 +102,7 @@ func (a *Assessment) isFull() bool {
 
 func (a *Assessment) isHalfFullDespiteReader() bool { return a.Backlog.IsHalfFull && a.expectsReader() }
 
-func (a *Assessment) findState(l *Limits) formula.ServiceState {
+func (a *Assessment) findState(l *Limits) sample.ServiceState {
 	best := a.Reason.bestState()
 	if best == keepsUp && a.isBusy(l) {
 		return busy
@@ -150,24 +150,24 @@ func (a *Assessment) emptiesByPolling() bool {
 }
 
 // IsServed reports whether the readers take the messages in time.
-func (a *Assessment) IsServed() bool { return formula.IsServed(a.State) }
+func (a *Assessment) IsServed() bool { return sample.IsServed(a.State) }
 
 func (a *Assessment) isUnread() bool { return a.State == unserved && !a.Latest.hasReader() }
 
 // Service converts the state to the coarser value that earlier releases use.
-func (a *Assessment) Service(l *Limits) formula.Service {
+func (a *Assessment) Service(l *Limits) sample.Service {
 	switch {
 	case a.IsServed():
-		return formula.ServiceServed
+		return sample.ServiceServed
 	case a.State == behind, a.Backlog.isOld(l):
-		return formula.ServiceBehind
+		return sample.ServiceBehind
 	}
-	return formula.ServiceUnserved
+	return sample.ServiceUnserved
 }
 
 // Report describes the instance for the peers.
-func (a *Assessment) Report(l *Limits) formula.ServiceReport {
-	report := formula.ServiceReport{
+func (a *Assessment) Report(l *Limits) sample.ServiceReport {
+	report := sample.ServiceReport{
 		Service:     a.Service(l),
 		State:       a.State,
 		Growing:     a.Backlog.IsGrowing(),

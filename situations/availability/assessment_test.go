@@ -8,6 +8,7 @@ import (
 
 	"github.com/situationd/situationd/situations/availability/availabilitytest"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 var minute = LimitsOf(time.Minute, false)
@@ -42,7 +43,7 @@ func TestAssess(t *testing.T) {
 		NoReader: "NONE", ReaderLeft: "LEFT", GetDisabled: "DISABLED", OldWithoutReader: "ABANDONED", HungReader: "HUNG",
 		MissedPoll: "MISSED", TriggerStartedNone: "IDLE",
 	}
-	served := map[formula.ServiceState]string{keepsUp: "ok", busy: "busy", behind: "behind"}
+	served := map[sample.ServiceState]string{keepsUp: "ok", busy: "busy", behind: "behind"}
 	const polled45 = "0/0/0g 0/1/9 0/2/19 0/3/29 0/0/0g " // a polling reader that was away for 40 s
 	for _, tc := range []struct{ name, samples, want string }{
 		{"a reader ends", "1/0 0/0 0/5", "ok NONE NONE"},

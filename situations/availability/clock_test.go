@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestLongestWait_WithoutMONQ_AfterARestart(t *testing.T) {
@@ -19,7 +19,7 @@ func TestLongestWait_WithoutMONQ_AfterARestart(t *testing.T) {
 		{"messages had waited long", "1/0 0/1x9", false, 90 * time.Second},
 		{"the state of 0.4.0", "1/0 0/0x9", true, 100 * time.Second},
 	} {
-		b := newTrackerBench(formula.RejectRate{})
+		b := newTrackerBench(sample.RejectRate{})
 		b.play(t, tc.name, tc.samples, ".x10", func(*trackerBench) string { return "." })
 		memory := Memory{LastServedAt: b.LastServedAt}
 		if !tc.isOldState {

@@ -4,12 +4,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // localInstance describes the local instance for a comparison with the other instances.
 type localInstance struct {
-	state formula.ServiceState
+	state sample.ServiceState
 	// wait is the age of the oldest message, or the length of the outage if that is longer.
 	wait time.Duration
 	// newStall is set if a connected reader stopped so recently that the peers' reports may not show the same stall yet.
@@ -42,7 +42,7 @@ func (t *Tracker) findBetterInstance(local localInstance, s *Sample, r *Rule) bo
 const fillRatio = 4
 
 // isWorseThan reports whether the local instance is clearly worse than another one.
-func (local localInstance) isWorseThan(x *formula.Instance) bool {
+func (local localInstance) isWorseThan(x *sample.Instance) bool {
 	other := x.ServiceState()
 	isSilent := other == busy && !x.HasReport()
 	isBetweenPolls := x.Peer.Polls && x.Readers == 0 // its last poll emptied the queue, and ended
@@ -65,12 +65,12 @@ func (local localInstance) isWorseThan(x *formula.Instance) bool {
 }
 
 // hasBetterInstance reports whether another instance that could get the messages is clearly better.
-func (local localInstance) hasBetterInstance(row *formula.Row, lever formula.Lever) bool {
+func (local localInstance) hasBetterInstance(row *sample.Row, lever sample.Lever) bool {
 	if local.onlyExpires && !halfKeepUp(row, lever) {
 		return false
 	}
 	if local.state != unserved {
-		return !anotherFails(row, lever) && formula.ReadyAmong(row, lever, local.isWorseThan) > 0
+		return !anotherFails(row, lever) && sample.ReadyAmong(row, lever, local.isWorseThan) > 0
 	}
 	for i := range row.Instances {
 		if x := &row.Instances[i]; couldTakeOver(x) && local.isWorseThan(x) {
@@ -82,19 +82,19 @@ func (local localInstance) hasBetterInstance(row *formula.Row, lever formula.Lev
 
 // halfKeepUp reports whether half of the instances in the balancing keep up. In a general overload, all would otherwise
 // be lowered in favour of one, and more messages would expire there.
-func halfKeepUp(row *formula.Row, lever formula.Lever) bool {
-	others := formula.ReadyAmong(row, lever, func(*formula.Instance) bool { return true })
-	return 2*formula.ReadyAmong(row, lever, (*formula.Instance).KeepsUp) > others
+func halfKeepUp(row *sample.Row, lever sample.Lever) bool {
+	others := sample.ReadyAmong(row, lever, func(*sample.Instance) bool { return true })
+	return 2*sample.ReadyAmong(row, lever, (*sample.Instance).KeepsUp) > others
 }
 
 // anotherFails reports whether a failing reader would get some of the messages of a lowered instance. The cluster
 // would spread them over all other instances, so one that keeps up is not enough.
-func anotherFails(row *formula.Row, lever formula.Lever) bool {
-	return formula.ReadyAmong(row, lever, (*formula.Instance).Fails) > 0
+func anotherFails(row *sample.Row, lever sample.Lever) bool {
+	return sample.ReadyAmong(row, lever, (*sample.Instance).Fails) > 0
 }
 
 // isLastInstance reports whether no other instance could take over.
-func isLastInstance(row *formula.Row) bool {
+func isLastInstance(row *sample.Row) bool {
 	for i := range row.Instances {
 		if couldTakeOver(&row.Instances[i]) {
 			return false
@@ -105,68 +105,68 @@ func isLastInstance(row *formula.Row) bool {
 
 // couldTakeOver reports whether another instance could get the messages of an unserved one. A lowered instance could:
 // its daemon restores it once it sees this outage.
-func couldTakeOver(x *formula.Instance) bool {
+func couldTakeOver(x *sample.Instance) bool {
 	isClosed := !x.TakesPuts() || x.Suspended || x.Peer.Withdrawn
 	isLost := !x.Reachable && !x.Peer.Known
 	return !x.Local && !isClosed && !isLost
 }
 
 // noOtherIsReady reports whether every other instance is out of the balancing, or fails a test.
-func noOtherIsReady(row *formula.Row, lever formula.Lever, passes func(*formula.Instance) bool) bool {
+func noOtherIsReady(row *sample.Row, lever sample.Lever, passes func(*sample.Instance) bool) bool {
 	if row == nil || !row.InstancesKnown {
 		return false
 	}
-	return formula.ReadyAmong(row, lever, passes) == 0
+	return sample.ReadyAmong(row, lever, passes) == 0
 }
 
 // lacksReplacement reports whether the senders of some cluster have no other instance that may keep up. A cluster without
 // any other instance does not count beside one that has some, because a lowering changes nothing there.
-func lacksReplacement(row *formula.Row, lever formula.Lever) bool {
+func lacksReplacement(row *sample.Row, lever sample.Lever) bool {
 	if noOtherIsReady(row, lever, mayReplace) {
 		return true
 	}
-	return row != nil && slices.ContainsFunc(row.SenderViews(), func(view *formula.Row) bool {
+	return row != nil && slices.ContainsFunc(row.SenderViews(), func(view *sample.Row) bool {
 		return !isLastInstance(view) && noOtherIsReady(view, lever, mayReplace)
 	})
 }
 
 // mayReplace reports whether another instance justifies keeping a served one lowered. Its channel is no evidence,
 // because a channel runs on for minutes after its host is lost.
-func mayReplace(x *formula.Instance) bool { return x.MayKeepUp() && !x.Peer.MayBeLost }
+func mayReplace(x *sample.Instance) bool { return x.MayKeepUp() && !x.Peer.MayBeLost }
 
 // othersNeedHelp reports whether no other instance keeps up, and one is overloaded. A steady reader counts only once
 // its messages are late: it suggests no polling reader here, and a failed trial would add to a burst that it can manage.
-func othersNeedHelp(row *formula.Row, r *Rule) bool {
-	isOverloaded := func(x *formula.Instance) bool {
+func othersNeedHelp(row *sample.Row, r *Rule) bool {
+	isOverloaded := func(x *sample.Instance) bool {
 		if x.Peer.Stays {
 			return x.Peer.Wait >= r.MaxWait
 		}
 		state := x.ServiceState()
 		return state == behind || (state == busy && x.Peer.Growing)
 	}
-	noneKeepsUp := noOtherIsReady(row, r.Lever, (*formula.Instance).MayKeepUp)
-	return noneKeepsUp && formula.ReadyAmong(row, r.Lever, isOverloaded) > 0
+	noneKeepsUp := noOtherIsReady(row, r.Lever, (*sample.Instance).MayKeepUp)
+	return noneKeepsUp && sample.ReadyAmong(row, r.Lever, isOverloaded) > 0
 }
 
 // othersPoll reports whether the reader of another instance polls. A new reader counts, because it may be in its
 // first poll.
-func othersPoll(row *formula.Row) bool {
-	return anyOther(row, func(report *formula.PeerReport) bool {
+func othersPoll(row *sample.Row) bool {
+	return anyOther(row, func(report *sample.PeerReport) bool {
 		wasRecentlyAbsent := report.Unsteady && !report.Growing // a growing backlog also sets Unsteady
 		isNew := report.State == busy && wasRecentlyAbsent && !report.Stays
 		return report.Polls || isNew
 	})
 }
 
-func reportsKeepingUp(report *formula.PeerReport) bool { return report.State == keepsUp }
+func reportsKeepingUp(report *sample.PeerReport) bool { return report.State == keepsUp }
 
 // keepsUpSteadily leaves out a reader that may be near the end of a long poll.
-func keepsUpSteadily(report *formula.PeerReport) bool {
+func keepsUpSteadily(report *sample.PeerReport) bool {
 	return report.Stays && reportsKeepingUp(report)
 }
 
 // anyOther reports whether the report on another instance matches.
-func anyOther(row *formula.Row, matches func(*formula.PeerReport) bool) bool {
+func anyOther(row *sample.Row, matches func(*sample.PeerReport) bool) bool {
 	for x := range row.OtherInstances() {
 		if matches(&x.Peer) {
 			return true

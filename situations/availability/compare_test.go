@@ -4,27 +4,27 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
-func reporting(state formula.ServiceState) formula.PeerReport {
+func reporting(state sample.ServiceState) sample.PeerReport {
 	a := Assessment{State: state}
-	return formula.PeerReport{ServiceReport: a.Report(&minute), Known: true, CurDepth: 1}
+	return sample.PeerReport{ServiceReport: a.Report(&minute), Known: true, CurDepth: 1}
 }
 
 func TestStanding_IsOutdoneBy(t *testing.T) {
 	t.Parallel()
-	waiting := func(seconds time.Duration) formula.PeerReport {
+	waiting := func(seconds time.Duration) sample.PeerReport {
 		report := reporting(behind)
 		report.Wait = seconds * time.Second
 		return report
 	}
-	holding := func(state formula.ServiceState, depth int) formula.PeerReport {
+	holding := func(state sample.ServiceState, depth int) sample.PeerReport {
 		report := reporting(state)
 		report.CurDepth = depth
 		return report
 	}
-	var silent formula.PeerReport
+	var silent sample.PeerReport
 	dead := localInstance{state: unserved, wait: time.Minute}
 	stalled := localInstance{state: unserved, wait: time.Minute, newStall: true}
 	slow := localInstance{state: behind, wait: time.Minute}
@@ -33,7 +33,7 @@ func TestStanding_IsOutdoneBy(t *testing.T) {
 	for _, tc := range []struct {
 		name  string
 		local localInstance
-		other formula.PeerReport
+		other sample.PeerReport
 		want  bool
 	}{
 		{"dead beside one that keeps up", dead, reporting(keepsUp), true},
@@ -54,7 +54,7 @@ func TestStanding_IsOutdoneBy(t *testing.T) {
 		{"a crash loop beside a silent one", looping, silent, true},
 		{"a crash loop beside a busy one", looping, reporting(busy), false},
 	} {
-		if got := tc.local.isWorseThan(&formula.Instance{Peer: tc.other}); got != tc.want {
+		if got := tc.local.isWorseThan(&sample.Instance{Peer: tc.other}); got != tc.want {
 			t.Errorf("%s: outdone is %t", tc.name, got)
 		}
 	}
@@ -62,21 +62,21 @@ func TestStanding_IsOutdoneBy(t *testing.T) {
 
 func TestHasBetterInstance_IgnoresInstancesThatGetNoMessages(t *testing.T) {
 	t.Parallel()
-	for name, edit := range map[string]func(*formula.Instance){
-		"put is disabled": func(x *formula.Instance) { x.Put = false },
-		"suspended":       func(x *formula.Instance) { x.Suspended = true },
-		"withdrawn":       func(x *formula.Instance) { x.Peer.Withdrawn = true },
-		"lost":            func(x *formula.Instance) { x.Reachable, x.Peer = false, formula.PeerReport{} },
-		"local":           func(x *formula.Instance) { x.Local = true },
+	for name, edit := range map[string]func(*sample.Instance){
+		"put is disabled": func(x *sample.Instance) { x.Put = false },
+		"suspended":       func(x *sample.Instance) { x.Suspended = true },
+		"withdrawn":       func(x *sample.Instance) { x.Peer.Withdrawn = true },
+		"lost":            func(x *sample.Instance) { x.Reachable, x.Peer = false, sample.PeerReport{} },
+		"local":           func(x *sample.Instance) { x.Local = true },
 	} {
-		row := formula.Row{Instances: []formula.Instance{{Put: true, Reachable: true, Peer: reporting(unserved)}, {Put: true, Peer: reporting(keepsUp)}}}
-		hasBetter := func(state formula.ServiceState) bool {
-			return localInstance{state: state}.hasBetterInstance(&row, formula.Lever{})
+		row := sample.Row{Instances: []sample.Instance{{Put: true, Reachable: true, Peer: reporting(unserved)}, {Put: true, Peer: reporting(keepsUp)}}}
+		hasBetter := func(state sample.ServiceState) bool {
+			return localInstance{state: state}.hasBetterInstance(&row, sample.Lever{})
 		}
 		if !hasBetter(unserved) {
 			t.Fatal("an instance whose daemon reports must count, even if the channel to it is down")
 		}
-		if row.Instances[1].Reachable, row.Instances[1].Peer = true, (formula.PeerReport{}); !hasBetter(unserved) {
+		if row.Instances[1].Reachable, row.Instances[1].Peer = true, (sample.PeerReport{}); !hasBetter(unserved) {
 			t.Fatal("a reachable instance without a report must count")
 		}
 		if edit(&row.Instances[1]); hasBetter(unserved) {

@@ -3,7 +3,7 @@ package availability
 import (
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Doubts names the closer looks that a row needs before the rule can judge it. A healthy queue needs none.
@@ -21,8 +21,8 @@ type Doubts struct {
 }
 
 // DoubtsOf returns the doubts about a row of a rule with the given max_wait.
-func DoubtsOf(row *formula.Row, maxWait time.Duration) Doubts {
-	a, ok := row.Env.(formula.Attributes)
+func DoubtsOf(row *sample.Row, maxWait time.Duration) Doubts {
+	a, ok := row.Env.(sample.Attributes)
 	if !ok || a.CURDEPTH+a.UNCOM == 0 {
 		return Doubts{}
 	}
@@ -46,7 +46,7 @@ func DoubtsOf(row *formula.Row, maxWait time.Duration) Doubts {
 
 // StateAfterLook returns the state of another instance, given its reported state and the age of its oldest message at
 // a later look. A look can only make the state worse.
-func StateAfterLook(reported formula.ServiceState, oldest, maxWait time.Duration) formula.ServiceState {
+func StateAfterLook(reported sample.ServiceState, oldest, maxWait time.Duration) sample.ServiceState {
 	if reported == keepsUp && oldest >= LimitsOf(maxWait, false).Busy {
 		return busy
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations/availability/availabilitytest"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestDoubtsOf(t *testing.T) {
@@ -39,9 +39,9 @@ func TestDoubtsOf(t *testing.T) {
 func TestStateAfterLook(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {
-		reported formula.ServiceState
+		reported sample.ServiceState
 		age      time.Duration
-		want     formula.ServiceState
+		want     sample.ServiceState
 	}{{keepsUp, 14, keepsUp}, {keepsUp, 15, busy}, {behind, 0, behind}, {unserved, 20, unserved}} {
 		if got := StateAfterLook(tc.reported, tc.age*time.Second, time.Minute); got != tc.want {
 			t.Errorf("%s with an age of %d s is %s, want %s", tc.reported, tc.age, got, tc.want)

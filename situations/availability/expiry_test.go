@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations/availability/availabilitytest"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // See servicetest for the notation. In want, an exclamation mark means that messages have expired unread.
 func TestAssess_Expiry(t *testing.T) {
 	t.Parallel()
-	words := map[formula.ServiceState]string{keepsUp: "ok", busy: "busy", behind: "behind", unserved: "unserved"}
+	words := map[sample.ServiceState]string{keepsUp: "ok", busy: "busy", behind: "behind", unserved: "unserved"}
 	for _, tc := range []struct{ name, samples, want string }{
 		{"without an expiry", "1/9/8/7g 1/9/9/8g", "ok ok"},
 		{"half the life is the limit", "1/9/4/4g~10/60 1/9/5/4g~10/50", "busy behind"},
@@ -96,21 +96,21 @@ func TestSeries_AnExtraSampleShowsALoss(t *testing.T) {
 
 func TestHasBetterInstance_Expiry_NeedsHalfOfTheInstances(t *testing.T) {
 	t.Parallel()
-	other := func(qmgr string, state formula.ServiceState) formula.Instance {
-		return formula.Instance{QMgr: qmgr, Put: true, Reachable: true, Peer: reporting(state)}
+	other := func(qmgr string, state sample.ServiceState) sample.Instance {
+		return sample.Instance{QMgr: qmgr, Put: true, Reachable: true, Peer: reporting(state)}
 	}
-	row := formula.Row{Instances: []formula.Instance{{Local: true, Put: true}, other("A", keepsUp), {}, other("C", busy)}}
-	for _, state := range []formula.ServiceState{behind, unserved} {
+	row := sample.Row{Instances: []sample.Instance{{Local: true, Put: true}, other("A", keepsUp), {}, other("C", busy)}}
+	for _, state := range []sample.ServiceState{behind, unserved} {
 		local := localInstance{state: state, onlyExpires: true}
-		if row.Instances[2] = other("B", busy); local.hasBetterInstance(&row, formula.Lever{}) {
+		if row.Instances[2] = other("B", busy); local.hasBetterInstance(&row, sample.Lever{}) {
 			t.Errorf("%s: one of four instances would get all messages", state)
 		}
-		if row.Instances[2] = other("B", keepsUp); !local.hasBetterInstance(&row, formula.Lever{}) {
+		if row.Instances[2] = other("B", keepsUp); !local.hasBetterInstance(&row, sample.Lever{}) {
 			t.Errorf("%s: two of four instances are not enough", state)
 		}
 	}
 	row.Instances[2].Put, row.Instances[3].Put = false, false
-	if !(localInstance{state: behind, onlyExpires: true}).hasBetterInstance(&row, formula.Lever{}) {
+	if !(localInstance{state: behind, onlyExpires: true}).hasBetterInstance(&row, sample.Lever{}) {
 		t.Error("instances that get no messages count")
 	}
 }

@@ -3,7 +3,7 @@ package availability
 import (
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
@@ -153,7 +153,7 @@ func (j *jobs) isUsual(length time.Duration) bool {
 }
 
 // readingOfDoubts returns the values of a row that mayHoldLong needs.
-func readingOfDoubts(row *formula.Row, a *formula.Attributes) Reading {
+func readingOfDoubts(row *sample.Row, a *sample.Attributes) Reading {
 	r := Reading{
 		Readers:     a.IPPROCS,
 		Uncommitted: a.UNCOM,

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/situations/availability/availabilitytest"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // heldWord returns P if held messages count as late, and ! if the daemon only warns.
@@ -65,9 +65,9 @@ func TestHeldGets(t *testing.T) {
 		{"a dead client beside a working one, after a restart", "8/0/0 8/0/65u#8/61/30", ". !"},
 		{"an old uncommitted put", short + "8/1/90u#0/0", ".x3"},
 	} {
-		newTrackerBench(formula.RejectRate{}).play(t, tc.name, tc.samples, tc.want, heldWord)
+		newTrackerBench(sample.RejectRate{}).play(t, tc.name, tc.samples, tc.want, heldWord)
 	}
-	b := newTrackerBench(formula.RejectRate{})
+	b := newTrackerBench(sample.RejectRate{})
 	b.rule.AgesCount = false
 	b.play(t, "behind: ignore", short+dies, ".x9", heldWord)
 }

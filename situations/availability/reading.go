@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/presence"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Reading has the values of one row that show whether an instance is served.
@@ -27,21 +28,21 @@ type Reading struct {
 	NeverGot bool
 	// MovedAt is the last time at which the daemon took messages off the queue.
 	MovedAt time.Time
-	Backout formula.Backout
+	Backout sample.Backout
 	Idle    presence.IdleMarks
 	// Returning is part of Depth and OldestAge, unless excludesReturning is set.
-	Returning         formula.Returning
+	Returning         sample.Returning
 	excludesReturning bool
-	formula.PulseMarks
-	formula.Evidence
+	sample.PulseMarks
+	sample.Evidence
 }
 
 var (
-	requiredBits = formula.QueueTable.Bits("IPPROCS", "CURDEPTH")
-	maxDepthBit  = formula.QueueTable.Bits("MAXDEPTH")
-	ageBit       = formula.QueueTable.Bits("MSGAGE")
-	getAgeBit    = formula.QueueTable.Bits("LGETAGE")
-	queueTimeBit = formula.QueueTable.Bits("QTIME")
+	requiredBits = sample.QueueTable.Bits("IPPROCS", "CURDEPTH")
+	maxDepthBit  = sample.QueueTable.Bits("MAXDEPTH")
+	ageBit       = sample.QueueTable.Bits("MSGAGE")
+	getAgeBit    = sample.QueueTable.Bits("LGETAGE")
+	queueTimeBit = sample.QueueTable.Bits("QTIME")
 )
 
 // Read takes a reading from the loaded row. It fails if the readers or the depth are unknown.
@@ -78,7 +79,7 @@ func Read(e *formula.Evaluation, at time.Time) (Reading, bool) {
 		r.SinceGet = time.Duration(a.LGETAGE) * time.Second
 		r.LastGet = a.LastGet
 	} else if r.Monitored {
-		r.NeverGot = slices.Contains(formula.BlankAges(row), "LGETAGE")
+		r.NeverGot = slices.Contains(sample.BlankAges(row), "LGETAGE")
 	}
 	if !e.Lacks(queueTimeBit) {
 		r.QueueTime = time.Duration(a.QTIME) * time.Microsecond

@@ -6,7 +6,7 @@ import (
 
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Reason explains the state of an instance. Assessment.String has the text of each.
@@ -36,7 +36,7 @@ const (
 )
 
 // bestState returns the best state that an instance can have for this reason.
-func (r Reason) bestState() formula.ServiceState {
+func (r Reason) bestState() sample.ServiceState {
 	switch r {
 	case ReaderOpen, RecentGet, PollingReader, Triggered:
 		return keepsUp

@@ -3,7 +3,7 @@ package availability
 import (
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A reject is a message that a reader has put to the queue's BOQNAME. A reader that rejects everything takes its
@@ -40,7 +40,7 @@ func (f Failure) IsCertain() bool { return f.IsOn() && !f.Shared }
 
 // rejects follows the backout queue of one instance.
 type rejects struct {
-	backout formula.Backout // at the last sample that showed it
+	backout sample.Backout // at the last sample that showed it
 	// recent has the rejects at each of the last samples with traffic, oldest first.
 	recent               []int
 	trafficAt, rejectsAt time.Time
@@ -51,7 +51,7 @@ type rejects struct {
 
 // follow adds a sample, and returns the verdict on the reader's rejects. Only scheduled samples count, so that the rates
 // of all instances have the same unit.
-func (r *rejects) follow(lastScheduled *Reading, s *Sample, l *Limits) (Failure, formula.RejectRate) {
+func (r *rejects) follow(lastScheduled *Reading, s *Sample, l *Limits) (Failure, sample.RejectRate) {
 	if s.Scheduled {
 		r.add(change{before: lastScheduled, now: &s.Reading}, l)
 		r.compare(s)
@@ -118,8 +118,8 @@ func (r *rejects) endRun() {
 	r.failure = Failure{}
 }
 
-func (r *rejects) rate() formula.RejectRate {
-	rate := formula.RejectRate{Samples: len(r.recent)}
+func (r *rejects) rate() sample.RejectRate {
+	rate := sample.RejectRate{Samples: len(r.recent)}
 	for _, n := range r.recent {
 		rate.Rejects += n
 	}
@@ -144,7 +144,7 @@ func (r *rejects) compare(s *Sample) {
 }
 
 // compareRates reports whether any other instance has a known rate, and whether any has a far lower one.
-func compareRates(local formula.RejectRate, row *formula.Row) (anyReports, anyWorks bool) {
+func compareRates(local sample.RejectRate, row *sample.Row) (anyReports, anyWorks bool) {
 	for x := range row.OtherInstances() {
 		other := x.Peer.RejectRate
 		if other.Samples == 0 {

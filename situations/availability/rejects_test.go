@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/situations/availability/availabilitytest"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // trackerBench passes samples to a Tracker, beside one other instance.
@@ -14,10 +15,10 @@ type trackerBench struct {
 	*Tracker
 	rule  Rule
 	last  availabilitytest.Sample
-	other formula.PeerReport
+	other sample.PeerReport
 }
 
-func newTrackerBench(other formula.RejectRate) *trackerBench {
+func newTrackerBench(other sample.RejectRate) *trackerBench {
 	b := &trackerBench{Tracker: NewTracker(Memory{}), rule: Rule{Limits: minute}, other: reporting(keepsUp)}
 	b.other.RejectRate = other
 	b.last.Row.Backout.Queue = "Q.FAILED"
@@ -27,7 +28,7 @@ func newTrackerBench(other formula.RejectRate) *trackerBench {
 func (b *trackerBench) observe(text string) {
 	b.last = b.last.Next(text)
 	row := &b.last.Row
-	row.Instances = []formula.Instance{{QMgr: "QM2", Local: true}, {QMgr: "QM3", Peer: b.other}}
+	row.Instances = []sample.Instance{{QMgr: "QM2", Local: true}, {QMgr: "QM3", Peer: b.other}}
 	var e formula.Evaluation
 	e.Load(row, 0)
 	reading, _ := Read(&e, b.last.At)
@@ -64,10 +65,10 @@ func failureWord(b *trackerBench) string {
 
 func TestRejects(t *testing.T) {
 	t.Parallel()
-	clean := formula.RejectRate{Samples: 60}
+	clean := sample.RejectRate{Samples: 60}
 	for _, tc := range []struct {
 		name          string
-		other         formula.RejectRate
+		other         sample.RejectRate
 		samples, want string
 	}{
 		{"a steady failure", clean, "1/0/0g 1/0/0g+3x6", ". . Fx3 F!x2"},
@@ -81,9 +82,9 @@ func TestRejects(t *testing.T) {
 		{"poison messages among good ones", clean, "1/0/0g" + strings.Repeat(" 1/0/0g+1 1/0/0gx3", 9), ".x37"},
 		{"old rejects at the start", clean, "1/0/0g+500 1/0/0gx2", ".x3"},
 		{"the backout queue is emptied", clean, "1/0/0g+500 1/0/0g+-500 1/0/0g", ".x3"},
-		{"the peer rejects as many", formula.RejectRate{Rejects: 120, Samples: 60}, "1/0/0g 1/0/0g+3x9", ".x10"},
-		{"the peer had a poison message", formula.RejectRate{Rejects: 1, Samples: 60}, "1/0/0g 1/0/0g+5", ". F"},
-		{"the peer reports no rate", formula.RejectRate{}, "1/0/0g 1/0/0g+9x9", ".x10"},
+		{"the peer rejects as many", sample.RejectRate{Rejects: 120, Samples: 60}, "1/0/0g 1/0/0g+3x9", ".x10"},
+		{"the peer had a poison message", sample.RejectRate{Rejects: 1, Samples: 60}, "1/0/0g 1/0/0g+5", ". F"},
+		{"the peer reports no rate", sample.RejectRate{}, "1/0/0g 1/0/0g+9x9", ".x10"},
 		{"a shared backout queue", clean, "1/0/0gS 1/0/0gS+9x5", ".x4 !x2"},
 		{"a shared one grows beside an idle queue", clean, "1/0/0gS 1/0/0S+9x5", ".x6"},
 	} {
@@ -93,17 +94,17 @@ func TestRejects(t *testing.T) {
 
 func TestRejects_FollowThePeer(t *testing.T) {
 	t.Parallel()
-	b := newTrackerBench(formula.RejectRate{Samples: 60})
+	b := newTrackerBench(sample.RejectRate{Samples: 60})
 	b.play(t, "the peer works", "1/0/0g 1/0/0g+9", ". F", failureWord)
-	b.other = formula.PeerReport{}
+	b.other = sample.PeerReport{}
 	b.play(t, "the peer is silent", "1/0/0g+9", "F", failureWord)
-	b.other.RejectRate = formula.RejectRate{Rejects: 60, Samples: 60}
+	b.other.RejectRate = sample.RejectRate{Rejects: 60, Samples: 60}
 	b.play(t, "the peer fails too", "1/0/0g+9x4", ".x4", failureWord)
 }
 
 func TestRejects_ARepairedFailureIsNotReportedAsATrickle(t *testing.T) {
 	t.Parallel()
-	b := newTrackerBench(formula.RejectRate{Samples: 60})
+	b := newTrackerBench(sample.RejectRate{Samples: 60})
 	b.play(t, "repaired", "1/0/0g 1/0/0g+90 1/0/0gx3", ". Fx3 .", failureWord)
 	if rate := b.Newest.Report(&minute).RejectRate; rate.Rejects != 0 || rate.Samples == 0 {
 		t.Errorf("the peers get %+v", rate)
@@ -115,7 +116,7 @@ func TestRejects_TheSameRandomTrickleIsNoFailure(t *testing.T) {
 	t.Parallel()
 	for _, chance := range []float64{0.02, 0.05, 0.1, 0.3, 0.9} {
 		random := rand.New(rand.NewPCG(1, 2))
-		pair := [2]*trackerBench{newTrackerBench(formula.RejectRate{}), newTrackerBench(formula.RejectRate{})}
+		pair := [2]*trackerBench{newTrackerBench(sample.RejectRate{}), newTrackerBench(sample.RejectRate{})}
 		for n := range 2 * 8640 {
 			b, text := pair[n%2], "1/0/0g"
 			if random.Float64() < chance {
@@ -138,19 +139,19 @@ func TestStanding_BesideAFailingReader(t *testing.T) {
 	for _, tc := range []struct {
 		name   string
 		local  localInstance
-		others []formula.PeerReport
+		others []sample.PeerReport
 		want   bool
 	}{
-		{"it takes over from a dead reader", dead, []formula.PeerReport{fails}, true},
-		{"it does not relieve a slow one", slow, []formula.PeerReport{fails}, false},
-		{"it would share the load with a working one", slow, []formula.PeerReport{fails, reporting(keepsUp)}, false},
-		{"a busy one would not", slow, []formula.PeerReport{reporting(busy), reporting(keepsUp)}, true},
+		{"it takes over from a dead reader", dead, []sample.PeerReport{fails}, true},
+		{"it does not relieve a slow one", slow, []sample.PeerReport{fails}, false},
+		{"it would share the load with a working one", slow, []sample.PeerReport{fails, reporting(keepsUp)}, false},
+		{"a busy one would not", slow, []sample.PeerReport{reporting(busy), reporting(keepsUp)}, true},
 	} {
-		row := formula.Row{Instances: []formula.Instance{{QMgr: "QM2", Local: true, Put: true}}}
+		row := sample.Row{Instances: []sample.Instance{{QMgr: "QM2", Local: true, Put: true}}}
 		for i, report := range tc.others {
-			row.Instances = append(row.Instances, formula.Instance{QMgr: string(rune('A' + i)), Put: true, Reachable: true, Peer: report})
+			row.Instances = append(row.Instances, sample.Instance{QMgr: string(rune('A' + i)), Put: true, Reachable: true, Peer: report})
 		}
-		if got := tc.local.hasBetterInstance(&row, formula.Lever{}); got != tc.want {
+		if got := tc.local.hasBetterInstance(&row, sample.Lever{}); got != tc.want {
 			t.Errorf("%s: a better instance is %t", tc.name, got)
 		}
 	}

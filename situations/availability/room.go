@@ -3,7 +3,7 @@ package availability
 import (
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A full instance makes dead letters, which is worse than a wait. So a nearly full instance yields to one with room, even
@@ -41,8 +41,8 @@ func (t *Tracker) recheckWhileFilling(s *Sample, r *Rule) time.Duration {
 func (a *Assessment) fill() float64 { return float64(a.Latest.Depth) / float64(a.Latest.MaxDepth) }
 
 // anotherHasRoom reports whether an instance that would take over is filled to less than a share of its MAXDEPTH.
-func anotherHasRoom(row *formula.Row, r *Rule, fill float64) bool {
-	return formula.ReadyAmong(row, r.Lever, func(x *formula.Instance) bool {
+func anotherHasRoom(row *sample.Row, r *Rule, fill float64) bool {
+	return sample.ReadyAmong(row, r.Lever, func(x *sample.Instance) bool {
 		return x.Peer.Known && !x.Fails() && float64(x.Peer.CurDepth) < fill*float64(x.Peer.MaxDepth)
 	}) > 0
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/presence"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Rule has the settings of an availability rule that its decisions depend on.
@@ -14,7 +15,7 @@ type Rule struct {
 	Limits
 	// Overdue is the length of an outage from which the rule alerts and moves the messages.
 	Overdue time.Duration
-	Lever   formula.Lever
+	Lever   sample.Lever
 	// ByPriority is set if the rule lowers CLWLPRTY. The other levers have guards that require a served instance.
 	ByPriority   bool
 	AllowsLast   bool
@@ -36,7 +37,7 @@ func RuleOf(s *rule.Situation) Rule {
 		Limits:       LimitsOf(s.MaxWait, s.IgnoreBehind),
 		Overdue:      rule.OverdueAfter(s),
 		Lever:        lower.Assumed(rule.LeverOf(s)),
-		ByPriority:   lower.Verb == formula.VerbPriority,
+		ByPriority:   lower.Verb == sample.VerbPriority,
 		AllowsLast:   s.Guard.AllowsLast(lower),
 		OnlyObserves: s.Observe,
 		Quick:        s.Quick,
@@ -68,12 +69,12 @@ func (r Rule) BySamplesOnly() Rule {
 	return r
 }
 
-func movesMessages(a rule.Action) bool { return a.Verb == formula.VerbRedistribute && !a.Never }
+func movesMessages(a rule.Action) bool { return a.Verb == sample.VerbRedistribute && !a.Never }
 
 // Sample is one sample of one instance, with the circumstances that the rule's decisions depend on.
 type Sample struct {
 	Reading
-	Row *formula.Row
+	Row *sample.Row
 	// Scheduled is false for an extra sample. DueAt is the time for which the sample was scheduled, or else At.
 	Scheduled bool
 	DueAt     time.Time

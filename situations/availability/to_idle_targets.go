@@ -1,8 +1,8 @@
 package availability
 
 import (
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/presence"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // targets counts, for each capacity, the other instances that would get the messages while the local one is lowered.
@@ -10,15 +10,15 @@ type targets map[presence.Capacity]int
 
 // targetsOf counts the ready instances with the highest priority. It leaves out reserves, which exist for outages and
 // not for a wait of seconds.
-func targetsOf(row *formula.Row, lever formula.Lever) targets {
-	var local formula.Instance
+func targetsOf(row *sample.Row, lever sample.Lever) targets {
+	var local sample.Instance
 	for i := range row.Instances {
 		if row.Instances[i].Local {
 			local = row.Instances[i]
 		}
 	}
-	var ready []*formula.Instance
-	formula.ReadyAmong(row, lever, func(x *formula.Instance) bool {
+	var ready []*sample.Instance
+	sample.ReadyAmong(row, lever, func(x *sample.Instance) bool {
 		isReserve := x.ClwlRank < local.ClwlRank || x.ClwlPrty < local.ClwlPrty
 		if !isReserve {
 			ready = append(ready, x)
@@ -39,7 +39,7 @@ func targetsOf(row *formula.Row, lever formula.Lever) targets {
 }
 
 // capacityOf returns the capacity that a peer has reported, unless the peer's samples show something worse.
-func capacityOf(x *formula.Instance) presence.Capacity {
+func capacityOf(x *sample.Instance) presence.Capacity {
 	switch {
 	case x.Fails():
 		return presence.Rejecting
@@ -75,7 +75,7 @@ func (t targets) noneKeepsPace() bool {
 // areOverloaded reports whether the targets cannot carry the load. That none keeps pace is tolerable while many share
 // the load: at least half of the queue's instances must be targets with only a short backlog (presence.Queueing). With
 // fewer, their backlog grows too fast to wait until it is old.
-func (t targets) areOverloaded(row *formula.Row) bool {
+func (t targets) areOverloaded(row *sample.Row) bool {
 	manyShareLoad := 2*t[presence.Queueing] >= row.InstanceCount()
 	return row.InstancesKnown && t.noneKeepsPace() && !manyShareLoad
 }

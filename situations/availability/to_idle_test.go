@@ -8,6 +8,7 @@ import (
 
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/presence"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 var (
@@ -29,7 +30,7 @@ type pacedInstance struct {
 }
 
 func newPacedInstance() *pacedInstance {
-	r := Rule{Limits: LimitsOf(time.Minute, false), Lever: formula.Lever{Verb: formula.VerbPriority}, Quick: true, MovesToIdle: true}
+	r := Rule{Limits: LimitsOf(time.Minute, false), Lever: sample.Lever{Verb: sample.VerbPriority}, Quick: true, MovesToIdle: true}
 	r.Overdue = r.Behind
 	return &pacedInstance{Tracker: NewTracker(Memory{}), rule: r, at: time.Unix(1e9, 0), priority: 5, readers: 1, inHand: 1, sinceGet: time.Hour}
 }
@@ -37,15 +38,15 @@ func newPacedInstance() *pacedInstance {
 // sample reports whether the instance is lowered by to_idle afterwards.
 func (p *pacedInstance) sample(marks presence.IdleMarks, peers ...presence.Capacity) bool {
 	p.at = p.at.Add(time.Second)
-	row := &formula.Row{InstancesKnown: true, Instances: []formula.Instance{{QMgr: "QM", Local: true, Put: true, ClwlPrty: 5}}}
+	row := &sample.Row{InstancesKnown: true, Instances: []sample.Instance{{QMgr: "QM", Local: true, Put: true, ClwlPrty: 5}}}
 	for i, c := range peers {
 		name := string(rune('A' + i))
-		report := formula.PeerReport{Capacity: c}
+		report := sample.PeerReport{Capacity: c}
 		if marks.Overran {
 			report = reporting(keepsUp)
 			report.Capacity = c
 		}
-		row.Instances = append(row.Instances, formula.Instance{QMgr: name, QMID: name, Put: true, Reachable: true, ClwlPrty: p.priority, Peer: report})
+		row.Instances = append(row.Instances, sample.Instance{QMgr: name, QMID: name, Put: true, Reachable: true, ClwlPrty: p.priority, Peer: report})
 	}
 	s := &Sample{Row: row, Scheduled: true, DueAt: p.at, Interval: time.Second, ReadersExpected: true, Suspected: true}
 	s.Reading = Reading{At: p.at, Readers: p.readers, Uncommitted: p.inHand, Monitored: true, SinceGet: p.sinceGet, Idle: marks}
@@ -255,9 +256,9 @@ func TestToIdle_ALoweringThatDoesNotHelpEndsDespiteABacklog(t *testing.T) {
 	p.sample(readerBusy, presence.Overloaded)
 	p.Newest.State = busy
 	p.Newest.Backlog.Wait = 20 * time.Second
-	polled := formula.Instance{QMgr: "A", Put: true, Reachable: true, ClwlPrty: 5}
+	polled := sample.Instance{QMgr: "A", Put: true, Reachable: true, ClwlPrty: 5}
 	polled.Peer.State = keepsUp
-	s := &Sample{Row: &formula.Row{Instances: []formula.Instance{polled}}, Confirmed: true}
+	s := &Sample{Row: &sample.Row{Instances: []sample.Instance{polled}}, Confirmed: true}
 	if got := p.Judge(s, &p.rule).Verdict; got != formula.False {
 		t.Errorf("verdict %v", got)
 	}

@@ -3,8 +3,8 @@ package availability
 import (
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/presence"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Tracker follows one instance for one availability rule. For each sample, call Observe and then Judge.
@@ -13,7 +13,7 @@ type Tracker struct {
 	// LastServedAt is the last sample that did not find the instance unserved, or else the first sample.
 	LastServedAt time.Time
 	// LastReader is the last application that had the queue open.
-	LastReader formula.Reader
+	LastReader sample.Reader
 	Trial      Trial
 	// Spared is the reason why the instance must stay in the balancing despite its problem, or "".
 	Spared string
@@ -36,8 +36,8 @@ type Tracker struct {
 type Memory struct {
 	Facts        StoredFacts
 	Trial        Trial
-	LastServedAt time.Time      // zero while the instance is served
-	LastReader   formula.Reader // zero while nothing is suspected
+	LastServedAt time.Time     // zero while the instance is served
+	LastReader   sample.Reader // zero while nothing is suspected
 	Stranding    Stranding
 }
 
@@ -121,7 +121,7 @@ func (t *Tracker) hasJustLostMonitoring(s *Sample) bool {
 	return isLost && isNeeded && s.isNextAfter(&last.Latest)
 }
 
-func (t *Tracker) rememberReader(row *formula.Row) {
+func (t *Tracker) rememberReader(row *sample.Row) {
 	for i := range row.Readers {
 		if row.Readers[i].ApplTag != "" {
 			t.LastReader = row.Readers[i]

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/presence"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Trial is the state of a temporary restore. A lowered instance gets no messages, so samples cannot always show
@@ -103,7 +103,7 @@ func (t *Tracker) mayHaveUnseenPoller(r *Rule) bool {
 
 // isReaderUnknown reports whether no sample has shown a reader that stayed.
 func (t *Tracker) isReaderUnknown() bool {
-	return t.LastReader == formula.Reader{} || t.Newest.Pattern.LeftQuickly
+	return t.LastReader == sample.Reader{} || t.Newest.Pattern.LeftQuickly
 }
 
 // likelyPolls reports whether an absent reader probably polls, and is needed. The instances of a queue usually run the

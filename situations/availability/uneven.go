@@ -3,7 +3,7 @@ package availability
 import (
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A backlog is uneven if it has unevenRatio messages for each one of another instance, and its oldest message has waited
@@ -24,15 +24,15 @@ func (t *Tracker) followUnevenBacklog(s *Sample, r *Rule) {
 	}
 }
 
-func (a *Assessment) hasUnevenBacklog(row *formula.Row, lever formula.Lever) bool {
+func (a *Assessment) hasUnevenBacklog(row *sample.Row, lever sample.Lever) bool {
 	isDeep := a.Backlog.Count >= unevenRatio && a.Backlog.Wait >= unevenWait
 	if !isDeep || !a.IsServed() || a.Pattern.PollsNow() {
 		return false
 	}
-	isNearlyEmpty := func(x *formula.Instance) bool {
+	isNearlyEmpty := func(x *sample.Instance) bool {
 		return x.KeepsUp() && x.Peer.CurDepth <= a.Backlog.Count/unevenRatio
 	}
-	return formula.ReadyAmong(row, lever, isNearlyEmpty) > 0
+	return sample.ReadyAmong(row, lever, isNearlyEmpty) > 0
 }
 
 // UnevenSince returns the time since which the queue has stayed deep beside an empty instance, once that has lasted

@@ -4,20 +4,21 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // AssessRow judges an instance by one row, without a history. The report is inconclusive if the row is nil, is no
 // instance, or lacks the readers or the depth.
-func AssessRow(row *formula.Row) formula.ServiceReport {
+func AssessRow(row *sample.Row) sample.ServiceReport {
 	reading, ok := readRow(row)
 	if !ok {
-		return formula.ServiceReport{}
+		return sample.ServiceReport{}
 	}
 	return assessAlone(&reading)
 }
 
-func readRow(row *formula.Row) (Reading, bool) {
-	if row == nil || row.Indirect || row.Item().Group != formula.GroupQueue {
+func readRow(row *sample.Row) (Reading, bool) {
+	if row == nil || row.Indirect || row.Item().Group != sample.GroupQueue {
 		return Reading{}, false
 	}
 	var e formula.Evaluation
@@ -25,10 +26,10 @@ func readRow(row *formula.Row) (Reading, bool) {
 	return Read(&e, time.Time{}) // a reading that is compared with none needs no time
 }
 
-func assessAlone(reading *Reading) formula.ServiceReport {
+func assessAlone(reading *Reading) sample.ServiceReport {
 	limits := LimitsOf(0, true)
 	a := Assess(&Assessment{}, reading, &limits)
-	return formula.ServiceReport{Service: a.Service(&limits), State: a.State, Unread: a.isUnread()}
+	return sample.ServiceReport{Service: a.Service(&limits), State: a.State, Unread: a.isUnread()}
 }
 
 // ClosedJob is how long a reader may work on a message with its queue closed, and still count as present at a look.
@@ -46,15 +47,15 @@ type Look struct {
 }
 
 // LookOf returns the look that a fresh row shows. It fails where AssessRow is inconclusive.
-func LookOf(row *formula.Row) (Look, bool) {
+func LookOf(row *sample.Row) (Look, bool) {
 	r, ok := readRow(row)
 	return Look{Readers: r.Readers, Depth: r.Depth, GetDisabled: r.GetDisabled, Triggered: r.Triggered}, ok
 }
 
 // AfterLook corrects a report by a newer look. A look can only make the state worse, because it does not show whether
 // a reader hangs. It decides alone if the report is inconclusive.
-func AfterLook(report formula.ServiceReport, look Look) formula.ServiceReport {
-	if report.Service == formula.ServiceUnknown {
+func AfterLook(report sample.ServiceReport, look Look) sample.ServiceReport {
+	if report.Service == sample.ServiceUnknown {
 		alone := assessLook(look)
 		report.Service = alone.Service
 		report.State = alone.State
@@ -64,7 +65,7 @@ func AfterLook(report formula.ServiceReport, look Look) formula.ServiceReport {
 	isGone := !hasReader && !expectsReader
 	switch {
 	case look.GetDisabled, isGone:
-		report.Service = formula.ServiceUnserved
+		report.Service = sample.ServiceUnserved
 		report.State = unserved
 	case look.Readers > 0, expectsReader:
 	case report.State == keepsUp: // the reader works with the queue closed, or has only just died
@@ -74,21 +75,21 @@ func AfterLook(report formula.ServiceReport, look Look) formula.ServiceReport {
 	return report
 }
 
-func assessLook(look Look) formula.ServiceReport {
+func assessLook(look Look) sample.ServiceReport {
 	reading := Reading{Readers: look.Readers, Depth: look.Depth, Triggered: look.Triggered}
 	if look.JustGot {
 		reading.Readers = max(look.Readers, 1)
 	}
 	awaitsTrigger := look.Triggered && look.Depth > 0
 	if awaitsTrigger && !reading.hasReader() { // only time shows whether the trigger starts a reader
-		return formula.ServiceReport{}
+		return sample.ServiceReport{}
 	}
 	return assessAlone(&reading)
 }
 
 // MayHideReader reports whether a fresh row finds an instance unread that had a reader a moment ago. That reader may
 // reopen the queue for each message, so further looks must decide.
-func MayHideReader(report formula.ServiceReport, row *formula.Row) bool {
+func MayHideReader(report sample.ServiceReport, row *sample.Row) bool {
 	look, ok := LookOf(row)
 	reading, _ := readRow(row)
 	gotRecently := reading.knowsLastGet() && reading.SinceGet < ClosedJob
@@ -97,10 +98,10 @@ func MayHideReader(report formula.ServiceReport, row *formula.Row) bool {
 }
 
 // MayMissReader is MayHideReader for a look. A first look has no earlier one with which to compare the last get.
-func MayMissReader(report formula.ServiceReport, look Look) bool {
-	return formula.IsServed(report.State) && lacksOnlyReader(report, look)
+func MayMissReader(report sample.ServiceReport, look Look) bool {
+	return sample.IsServed(report.State) && lacksOnlyReader(report, look)
 }
 
-func lacksOnlyReader(report formula.ServiceReport, look Look) bool {
+func lacksOnlyReader(report sample.ServiceReport, look Look) bool {
 	return !look.GetDisabled && AfterLook(report, look).Unread
 }

@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Assumption describes a kind of sample, such as that of an empty queue. The checks of a rule use it to find out
@@ -136,11 +138,11 @@ func (p *prover) compare(t *term) Verdict {
 func (p *prover) rangeOf(t *term) valueRange {
 	switch t.form {
 	case formLiteral:
-		return QueueTable.rangeOf(t.node)
+		return rangeOf(sample.QueueTable, t.node)
 	case formAttribute:
 		return p.rangeOfAttribute(t.attr)
 	case formReaders:
-		return valueRange{high: p.rangeOfAttribute(QueueTable.Lookup("IPPROCS")).high}
+		return valueRange{high: p.rangeOfAttribute(sample.QueueTable.Lookup("IPPROCS")).high}
 	case formHistory:
 		return p.rangeOfHistory(t.history)
 	case formVariable:
@@ -187,7 +189,7 @@ func (p *prover) rangeOfAny(choices []*term) valueRange {
 	return r
 }
 
-func (p *prover) rangeOfAttribute(a *Attribute) valueRange {
+func (p *prover) rangeOfAttribute(a *sample.Attribute) valueRange {
 	if n, isFixed := p.Values[a.Name].(int); isFixed {
 		return valueRange{low: float64(n), high: float64(n)}
 	}
@@ -199,7 +201,7 @@ func (p *prover) rangeOfAttribute(a *Attribute) valueRange {
 
 func (p *prover) rangeOfHistory(call *HistoryCall) valueRange {
 	_, isFixed := p.Values[call.attr.Name]
-	isLevel := isFixed || (call.attr.bit&p.Level != 0 && call.window <= p.LevelFor)
+	isLevel := isFixed || (call.attr.Bit&p.Level != 0 && call.window <= p.LevelFor)
 	switch {
 	case rateNames[call.Name] != "" && !p.ratesAreZero && !isFixed:
 		return notNegative

@@ -6,6 +6,8 @@ import (
 	"reflect"
 
 	"github.com/expr-lang/expr/ast"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // checker turns the parser's tree into terms, and reports wrong names and types in plainer words than expr.
@@ -128,8 +130,8 @@ func (c *checker) checkName(n *ast.IdentifierNode) *term {
 		}
 		return c.reportUnknownName(n)
 	}
-	t := &term{form: formAttribute, kind: kindInt, attr: a, attrs: a.bit}
-	if a.text != nil {
+	t := &term{form: formAttribute, kind: kindInt, attr: a, attrs: a.Bit}
+	if a.Type == sample.TypeText {
 		t.kind = kindText
 	}
 	return t

@@ -8,6 +8,7 @@ import (
 	"github.com/expr-lang/expr/builtin"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // FunctionNames lists the functions that a formula may call.
@@ -51,7 +52,7 @@ func (c *checker) checkCall(n *ast.CallNode) *term {
 // reportCalledValue reports a value that is written like a function, such as HOST.DISK("/var/mqm") or UNCOM(YES).
 func (c *checker) reportCalledValue(n *ast.CallNode) *term {
 	name := n.Callee.String()
-	isHostDisk := name == "HOST.DISK" || c.table.Lookup(name) == hostTable.Lookup("DISK")
+	isHostDisk := name == "HOST.DISK" || c.table.Lookup(name) == sample.HostTable.Lookup("DISK")
 	if isHostDisk {
 		return c.reportDiskWithPath(n)
 	}
@@ -101,8 +102,8 @@ func isMisspeltHistoryCall(n *ast.BuiltinNode) bool {
 }
 
 func (c *checker) checkReaders(n *ast.CallNode) *term {
-	if c.table.Group != GroupQueue {
-		return c.fail(n, "unknown-function", "", "READERS counts applications that read a queue; this formula is about %s", Noun(c.table.Group))
+	if c.table.Group != sample.GroupQueue {
+		return c.fail(n, "unknown-function", "", "READERS counts applications that read a queue; this formula is about %s", sample.Noun(c.table.Group))
 	}
 	if len(n.Arguments) == 1 {
 		if s, ok := n.Arguments[0].(*ast.StringNode); ok {
@@ -122,7 +123,7 @@ func (c *checker) checkKnown(n *ast.CallNode) *term {
 			if t.attr == nil {
 				return c.fail(n, "type", "for example: known(MSGAGE)", "known needs the name of one attribute; %s is calculated", id.Value)
 			}
-			return &term{form: formKnown, kind: kindBool, attrs: t.attr.bit}
+			return &term{form: formKnown, kind: kindBool, attrs: t.attr.Bit}
 		}
 	}
 	return c.fail(n, "type", "for example: known(MSGAGE)", "known needs the name of one attribute")
@@ -154,7 +155,7 @@ func (c *checker) checkSituationRef(n *ast.CallNode) *term {
 // checkHistoryCall checks CHANGE(CURDEPTH) or AVG(CURDEPTH, "5m").
 func (c *checker) checkHistoryCall(n *ast.CallNode, name string) *term {
 	example := "for example: " + name + `(CURDEPTH, "5m") > 100`
-	if c.table.Group != GroupQueue {
+	if c.table.Group != sample.GroupQueue {
 		example = ""
 	}
 	if name == "MIN" || name == "MAX" {
@@ -203,7 +204,7 @@ func (c *checker) checkHistoryCall(n *ast.CallNode, name string) *term {
 }
 
 func historyTerm(k kind, call HistoryCall) *term {
-	return &term{form: formHistory, kind: k, history: &call, attrs: call.attr.bit}
+	return &term{form: formHistory, kind: k, history: &call, attrs: call.attr.Bit}
 }
 
 func (c *checker) hostTerm(n ast.Node, k kind, name, arg string) *term {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // checkKeywords refuses a comparison of a keyword attribute with a text that it never has. It follows both sides
@@ -26,7 +27,7 @@ func (r *reporter) checkPossibleValues(name, value *term) bool {
 		}
 		// One list may serve several attributes, and a blank may stand for "none".
 		isOneOfMany := len(value.passesOn) > 1
-		if isOneOfMany && (text == "" || r.table.hasKeyword(text)) {
+		if isOneOfMany && (text == "" || hasKeyword(r.table, text)) {
 			continue
 		}
 		hint := ""
@@ -41,7 +42,7 @@ func (r *reporter) checkPossibleValues(name, value *term) bool {
 
 // possibleKeywords returns the first keyword attribute that a term may stand for, and all texts that the term can
 // have. The attribute is nil if there is none, or if any text is possible.
-func possibleKeywords(t *term) (first *Attribute, possible map[string]bool) {
+func possibleKeywords(t *term) (first *sample.Attribute, possible map[string]bool) {
 	var texts []string
 	for _, origin := range t.origins() {
 		switch text, isText := origin.literal.(string); {
@@ -64,6 +65,6 @@ func possibleKeywords(t *term) (first *Attribute, possible map[string]bool) {
 	return first, possible
 }
 
-func (t *Table) hasKeyword(text string) bool {
-	return slices.ContainsFunc(t.List, func(a Attribute) bool { return slices.Contains(a.Values, text) })
+func hasKeyword(t *sample.Table, text string) bool {
+	return slices.ContainsFunc(t.List, func(a sample.Attribute) bool { return slices.Contains(a.Values, text) })
 }

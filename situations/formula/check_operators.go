@@ -11,6 +11,7 @@ import (
 	"github.com/expr-lang/expr/vm/runtime"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func (c *checker) checkUnary(n *ast.UnaryNode) *term {
@@ -105,19 +106,19 @@ func (c *checker) checkAndOr(n *ast.BinaryNode) *term {
 // reportCountAsFlag reports UNCOM == "YES". MQSC may show such a count as YES or NO, but a formula has the number.
 func (c *checker) reportCountAsFlag(n *ast.BinaryNode) (*term, bool) {
 	a := c.attributeAt(n.Left)
-	isCount := a != nil && a.Type == TypeNumber && a.Unit != ""
+	isCount := a != nil && a.Type == sample.TypeNumber && a.Unit != ""
 	isEquality := n.Operator == "==" || n.Operator == "!="
 	if !isCount || !isEquality {
 		return nil, false
 	}
 	word := strings.ToUpper(strings.Trim(n.Right.String(), `"`))
 	_, isText := n.Right.(*ast.StringNode)
-	isFlag := (word == Yes || word == No) && (isText || c.isUnquotedWord(n.Right))
+	isFlag := (word == sample.Yes || word == sample.No) && (isText || c.isUnquotedWord(n.Right))
 	if !isFlag {
 		return nil, false
 	}
 	c.fail(n, "type", "", "%s is a number of %s, not YES or NO", a.Name, a.Unit)
-	if meansAny := (word == Yes) == (n.Operator == "=="); meansAny {
+	if meansAny := (word == sample.Yes) == (n.Operator == "=="); meansAny {
 		return c.suggest(n, a.Name+" > 0"), true
 	}
 	return c.suggest(n, a.Name+" == 0"), true
@@ -132,7 +133,7 @@ func (c *checker) reportUnquotedValue(n *ast.BinaryNode) (*term, bool) {
 			continue
 		}
 		a, value := c.table.Lookup(name.Value), c.source(p[1])
-		if a == nil || a.Type != TypeText {
+		if a == nil || a.Type != sample.TypeText {
 			continue
 		}
 		if len(a.Values) == 0 {
@@ -165,7 +166,7 @@ func (c *checker) isUnquotedWord(n ast.Node) bool {
 		if first, _, _ := strings.Cut(text, "."); first == "" || c.variables[first] != nil {
 			return false
 		}
-		return !strings.Contains(text, "Queue_Data.") && IsMQName(text) && !strings.HasPrefix(strings.ToUpper(text), "HOST.")
+		return !strings.Contains(text, "Queue_Data.") && sample.IsMQName(text) && !strings.HasPrefix(strings.ToUpper(text), "HOST.")
 	}
 	return false
 }

@@ -14,11 +14,13 @@ import (
 	"github.com/expr-lang/expr/conf"
 	"github.com/expr-lang/expr/file"
 	"github.com/expr-lang/expr/parser"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Compile compiles source, or returns all its mistakes. Package expr parses, type-checks and runs the
 // formula. This package finds its inputs, words its mistakes, and adds the guards for unknown values.
-func Compile(t *Table, source string, lever Lever) (*Formula, []Mistake) {
+func Compile(t *sample.Table, source string, lever sample.Lever) (*Formula, []Mistake) {
 	f, mistakes := compileWithoutSuggestions(t, source, lever)
 	addSuggestions(t, mistakes)
 	return f, mistakes
@@ -27,7 +29,7 @@ func Compile(t *Table, source string, lever Lever) (*Formula, []Mistake) {
 // maxStepsForTwoPrograms saves memory: a larger formula gets no faster program for complete rows.
 const maxStepsForTwoPrograms = 100
 
-func compileWithoutSuggestions(t *Table, source string, lever Lever) (*Formula, []Mistake) {
+func compileWithoutSuggestions(t *sample.Table, source string, lever sample.Lever) (*Formula, []Mistake) {
 	r := &reporter{runes: []rune(source), table: t}
 	root, info := analyze(r, source)
 	if len(r.errs) > 0 {
@@ -83,10 +85,10 @@ func termsOf(f *Formula) *term {
 }
 
 // checkText returns the mistakes that show without parsing.
-func checkText(t *Table, source string) []Mistake {
+func checkText(t *sample.Table, source string) []Mistake {
 	if strings.TrimSpace(source) == "" {
 		end := utf8.RuneCountInString(source)
-		return []Mistake{{To: end, Code: "missing", Message: "a formula is empty", Help: []string{"for example: " + ExampleFormula(t.Group)}}}
+		return []Mistake{{To: end, Code: "missing", Message: "a formula is empty", Help: []string{"for example: " + sample.ExampleFormula(t.Group)}}}
 	}
 	if len(source) > MaxLength {
 		return []Mistake{{To: 1, Code: "too-long", Message: fmt.Sprintf("a formula has at most %d bytes; this has %d", MaxLength, len(source))}}
@@ -149,7 +151,7 @@ var resultExamples = map[string]any{
 }
 
 // typeCheckWithExpr gives each node its type, and returns the first mistake that expr finds.
-func typeCheckWithExpr(t *Table, source string, root ast.Node) (mistake *Mistake) {
+func typeCheckWithExpr(t *sample.Table, source string, root ast.Node) (mistake *Mistake) {
 	defer func() {
 		if recover() != nil {
 			mistake = &Mistake{To: 1, Code: "syntax", Message: "this formula cannot be compiled"}
@@ -160,7 +162,7 @@ func typeCheckWithExpr(t *Table, source string, root ast.Node) (mistake *Mistake
 			n.SetType(reflect.TypeOf(resultExamples[call.Callee.String()]))
 		}
 	})
-	config := conf.New(t.exprEnv())
+	config := conf.New(exprEnv(t))
 	expr.Function("percent", nil, new(func(any, any) float64))(config)
 	_, err := exprchecker.Check(&parser.Tree{Node: root}, config)
 	if fe := new(*file.Error); errors.As(err, fe) {
@@ -175,45 +177,33 @@ type hostEnv struct{ CPU, MEMORY, DISK float64 }
 
 // exprEnv returns the environment for expr's type check: the group's attributes, and the names that are not
 // attributes.
-func (t *Table) exprEnv() any {
-	if t.usesValues {
+func exprEnv(t *sample.Table) any {
+	if t.UsesValues {
 		env := map[string]any{"HOST": hostEnv{}}
 		for i := range t.List {
 			env[t.List[i].Name] = 0
-			if t.List[i].Type == TypeText {
+			if t.List[i].Type == sample.TypeText {
 				env[t.List[i].Name] = ""
 			}
 		}
 		return env
 	}
 	switch t.Group {
-	case GroupChannel:
+	case sample.GroupChannel:
 		return struct {
-			ChannelAttributes
+			sample.ChannelAttributes
 			HOST hostEnv
 		}{}
-	case GroupQMgr:
+	case sample.GroupQMgr:
 		return struct {
-			QMgrAttributes
+			sample.QMgrAttributes
 			HOST hostEnv
 		}{}
 	default:
 	}
 	return struct {
-		Attributes
+		sample.Attributes
 		GETRATE, PUTRATE float64
 		HOST             hostEnv
 	}{}
-}
-
-// attributeStruct returns the struct whose fields are the attributes of the group.
-func (t *Table) attributeStruct() any {
-	switch t.Group {
-	case GroupChannel:
-		return ChannelAttributes{}
-	case GroupQMgr:
-		return QMgrAttributes{}
-	default:
-	}
-	return Attributes{}
 }

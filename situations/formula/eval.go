@@ -2,40 +2,27 @@ package formula
 
 import (
 	"errors"
-	"math/bits"
-	"slices"
 
 	"github.com/expr-lang/expr/vm"
 
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Evaluation contains the inputs of a formula's terms. It is reused from row to row.
 type Evaluation struct {
-	table   *Table
-	Attrs   *Attributes
-	channel *ChannelAttributes
-	qmgr    *QMgrAttributes
-	values  *Values
-	Row     *Row
-	lever   Lever
-	missing uint64 // bits of attributes without a value
+	sample.Loaded
+	Inputs
+
 	// undecided is set if EvalWithout met an unknown operand that it may not leave out.
 	undecided bool
 	logic     logic
 	leftOut   uint64 // see EvalWithout
-	Inputs
 
 	machine         vm.VM
 	stepsLeft       int
 	hadUnknownRound []bool // for each running loop
 	err             error  // the last error of the last run
-
-	// The pointers above point into these fields, so that loading a row allocates nothing.
-	queueStore   Attributes
-	channelStore ChannelAttributes
-	qmgrStore    QMgrAttributes
-	valuesStore  Values
 }
 
 // Inputs are the inputs of a formula that do not come from its row.
@@ -45,118 +32,12 @@ type Inputs struct {
 	HostValues []HostValue // host and probe values
 }
 
-var (
-	readyBit   = QueueTable.Lookup("READY_ELSEWHERE").bit
-	readersBit = QueueTable.Lookup("READERS_ELSEWHERE").bit
-)
-
-// Load prepares the evaluation of one row. It checks only the attributes whose bits are set in uses.
-func (e *Evaluation) Load(row *Row, uses uint64) {
-	e.Row, e.missing = row, 0
-	e.Attrs = &e.queueStore
-	e.channel = &e.channelStore
-	e.qmgr = &e.qmgrStore
-	switch a := row.Env.(type) {
-	case Attributes:
-		e.table, e.queueStore = QueueTable, a
-	case *Attributes:
-		e.table, e.Attrs = QueueTable, a
-	case ChannelAttributes:
-		e.table, e.channelStore = ChannelTable, a
-	case QMgrAttributes:
-		e.table, e.qmgrStore = QMgrTable, a
-	case Values:
-		e.table, e.valuesStore = a.table, a
-		e.values = &e.valuesStore
-	default:
-		e.table, e.missing = TableOf(row.Item().Group), ^uint64(0) // no sample, no values
-		return
-	}
-	for _, name := range row.Missing {
-		if a := e.table.Lookup(name); a != nil {
-			e.missing |= a.bit
-		}
-	}
-	if e.table == QueueTable {
-		e.markMissingInstanceCounts(row, uses)
-	}
-	e.markBlanksMissing(uses)
-}
-
-// Lacks reports whether one of the given attributes has no value in the loaded row.
-func (e *Evaluation) Lacks(attrs uint64) bool { return e.missing&attrs != 0 }
-
-// Lacking returns those of the given attributes that have no value in the loaded row.
-func (e *Evaluation) Lacking(attrs uint64) uint64 { return e.missing & attrs }
-
-// markMissingInstanceCounts determines whether READY_ELSEWHERE and READERS_ELSEWHERE have values. They are
-// counted from the row's instances, not sampled.
-func (e *Evaluation) markMissingInstanceCounts(row *Row, uses uint64) {
-	e.missing &^= readyBit | readersBit
-	if !row.InstancesKnown {
-		e.missing |= readyBit | readersBit
-	}
-	if uses&readersBit != 0 && !readersKnown(row.WithNamesakes().Instances) {
-		e.missing |= readersBit
-	}
-}
-
-// markBlanksMissing marks keyword attributes with a blank text as missing. A queue manager returns a blank for
-// data that it does not collect.
-func (e *Evaluation) markBlanksMissing(uses uint64) {
-	for rest := uses & e.table.keywordBits; rest != 0; rest &= rest - 1 {
-		if a := &e.table.List[bits.TrailingZeros64(rest)]; a.text(e) == "" {
-			e.missing |= a.bit
-		}
-	}
-}
-
-func readersKnown(list []Instance) bool {
-	for i := range list {
-		if !list[i].Local && !list[i].ReadersKnown {
-			return false
-		}
-	}
-	return true
-}
-
-// readyElsewhere counts as this queue manager's workload algorithm does, which takes namesakes and knows no faults.
-func (e *Evaluation) readyElsewhere() int {
-	row := e.Row.WithNamesakes()
-	if slices.ContainsFunc(row.Instances, func(x Instance) bool { return x.Peer.Fault != "" }) {
-		row = &Row{Instances: slices.Clone(row.Instances), V6: row.V6}
-		for i := range row.Instances {
-			row.Instances[i].Peer.Fault = ""
-		}
-	}
-	return ReadyElsewhere(row, e.lever)
-}
-
-func (e *Evaluation) readersElsewhere() int {
-	n := 0
-	for x := range e.Row.WithNamesakes().OtherInstances() {
-		n += x.Readers
-	}
-	return n
-}
-
-// countReaders counts the handles whose APPLTAG matches a pattern.
-func (e *Evaluation) countReaders(pattern string) int {
-	n := 0
-	for i := range e.Row.Readers {
-		if Glob(pattern, e.Row.Readers[i].ApplTag) {
-			n++
-		}
-	}
-	return n
-}
-
 // Eval evaluates a formula for the loaded row.
 func (e *Evaluation) Eval(f *Formula) Verdict {
-	if !f.info.Table.compatibleWith(e.table) {
+	if !f.info.Table.CompatibleWith(e.Table) {
 		return Unknown // the row is of another group, whose attribute bits differ
 	}
-	if f.logic == unknownSpreads && f.info.RequiredAttrs&e.missing != 0 {
+	if f.logic == unknownSpreads && f.info.RequiredAttrs&e.Missing != 0 {
 		return Unknown
 	}
 	if !e.Lacks(f.info.UsedAttrs) {
@@ -166,8 +47,8 @@ func (e *Evaluation) Eval(f *Formula) Verdict {
 }
 
 // evalCondition runs one condition and turns any failure into Unknown.
-func (e *Evaluation) evalCondition(program *vm.Program, lever Lever, l logic) Verdict {
-	e.lever = lever
+func (e *Evaluation) evalCondition(program *vm.Program, lever sample.Lever, l logic) Verdict {
+	e.Lever = lever
 	e.logic = l
 	e.undecided = false
 	if isTrue, ok := e.run(program, maxSteps).(bool); ok && !e.undecided {

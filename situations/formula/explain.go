@@ -9,6 +9,7 @@ import (
 	"github.com/expr-lang/expr/vm"
 
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // comparison is one part of a formula, for explaining a verdict.
@@ -26,7 +27,7 @@ var derivingForms = []form{formVariable, formFallback, formConditional, formLook
 
 // compileComparisons compiles each comparison of a valid formula on its own. That can cost far more than the formula,
 // so it waits for the first explanation.
-func compileComparisons(table *Table, source string) (out []comparison) {
+func compileComparisons(table *sample.Table, source string) (out []comparison) {
 	r := &reporter{runes: []rune(source), table: table}
 	root, _ := analyze(r, source)
 	g := newGenerator(r)
@@ -86,14 +87,14 @@ func isInfixNot(t *term) bool {
 }
 
 // ExplainWith is Formula.Explain with the inputs from outside the row.
-func ExplainWith(f *Formula, row *Row, inputs Inputs) []Part {
+func ExplainWith(f *Formula, row *sample.Row, inputs Inputs) []Part {
 	out := []Part{}
 	if f.comparisons == nil {
 		return out
 	}
 	var e Evaluation
 	e.Load(row, f.info.UsedAttrs)
-	e.Inputs, e.lever = inputs, f.info.Lever
+	e.Inputs, e.Lever = inputs, f.info.Lever
 	for _, c := range f.comparisons() {
 		out = append(out, e.explain(f, c))
 	}
@@ -111,7 +112,7 @@ func ExplainWith(f *Formula, row *Row, inputs Inputs) []Part {
 func (e *Evaluation) explain(f *Formula, c comparison) Part {
 	part := Part{Text: c.text, Values: e.insertValues(f, c.text), Result: Unknown}
 	lacksRequired := f.logic == unknownSpreads && e.Lacks(c.usedAttrs&f.info.RequiredAttrs)
-	if lacksRequired || !f.info.Table.compatibleWith(e.table) {
+	if lacksRequired || !f.info.Table.CompatibleWith(e.Table) {
 		return part
 	}
 	part.Result = e.evalCondition(c.program, f.info.Lever, f.logic)
@@ -139,12 +140,12 @@ func (e *Evaluation) insertValues(f *Formula, src string) string {
 			i += used - 1
 			continue
 		}
-		a := e.table.Lookup(t.Text)
+		a := e.Table.Lookup(t.Text)
 		if t.Kind != TokenWord || a == nil {
 			b.WriteString(t.Text)
 			continue
 		}
-		b.WriteString(showValue(e.value(a)))
+		b.WriteString(showValue(e.Value(a)))
 	}
 	return b.String()
 }

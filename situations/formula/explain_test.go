@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestExplain_NegatedOperators(t *testing.T) {
@@ -21,7 +22,7 @@ func TestExplain_NegatedOperators(t *testing.T) {
 		`not (IPPROCS not in 1..3)`:        `[IPPROCS not in 1..3 (2 not in 1..3) -> false]`,
 		`(IPPROCS > 0 ? 1 : 2) not in [1]`: `[IPPROCS > 0 (2 > 0) -> true (IPPROCS > 0 ? 1 : 2) not in [1] ((2 > 0 ? 1 : 2) not in [1]) -> false]`,
 	} {
-		f, err := New(source, Lever{})
+		f, err := New(source, sample.Lever{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -73,14 +74,14 @@ func TestProperty_ExplainedPart_HasItsResultAlone(t *testing.T) {
 	g, pick, compared := explainedGrammar(), testseed.Rand(t).IntN, 0
 	var e Evaluation
 	for salt := range formulas {
-		f, err := New(explainedVariables+g.expand("<bool>", 3, pick), Lever{})
+		f, err := New(explainedVariables+g.expand("<bool>", 3, pick), sample.Lever{})
 		if err != nil {
 			continue
 		}
 		f = WithKnownSideDeciding(f)
 		loadRandomRow(&e, f, pick)
 		evalAlone := func(text string) (Verdict, error) {
-			alone, err := New(explainedVariables+text, Lever{})
+			alone, err := New(explainedVariables+text, sample.Lever{})
 			if err != nil {
 				return Unknown, err
 			}

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/expr-lang/expr/builtin"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // foreignSyntax is a mistake in a formula that comes from the syntax of another language.
@@ -41,7 +43,7 @@ const maxForeignMistakes = 200
 
 // findForeignSyntax reports all such mistakes in a formula at once. Each error includes the whole formula
 // with all of them corrected.
-func findForeignSyntax(t *Table, src string) []Mistake {
+func findForeignSyntax(t *sample.Table, src string) []Mistake {
 	if mistake, ok := detectTivoliFormula(src); ok {
 		return []Mistake{mistake}
 	}
@@ -80,7 +82,7 @@ func findForeignSyntax(t *Table, src string) []Mistake {
 // tokens are the tokens of a formula, with the attributes of its group.
 type tokens struct {
 	list  []Token
-	table *Table
+	table *sample.Table
 }
 
 // neighbour returns the index of the next token in a direction, skipping white space. The index may
@@ -114,7 +116,7 @@ func (t *tokens) endsComparison(i, direction int) bool {
 
 // comparedAttribute returns the attribute that the tokens from first to last are compared with. It returns
 // nil if the other operand is not a plain name, or if the tokens are only a part of their operand.
-func (t *tokens) comparedAttribute(first, last int) *Attribute {
+func (t *tokens) comparedAttribute(first, last int) *sample.Attribute {
 	for _, side := range []struct{ near, far, direction int }{{first, last, -1}, {last, first, 1}} {
 		direction := side.direction
 		operator := t.neighbour(side.near, direction)
@@ -210,7 +212,7 @@ func (t *tokens) keyEnd(i int) int {
 		return i
 	}
 	end := i
-	for end < len(t.list) && IsMQName(t.text(end)) {
+	for end < len(t.list) && sample.IsMQName(t.text(end)) {
 		end++
 	}
 	if t.text(t.neighbour(end-1, 1)) != ":" {
@@ -400,7 +402,7 @@ func (t *tokens) translatePercent(number, sign int) string {
 		return ""
 	case a.Unit == "percent":
 		return t.text(number)
-	case a.Name != "CURDEPTH" || t.table.Group != GroupQueue:
+	case a.Name != "CURDEPTH" || t.table.Group != sample.GroupQueue:
 		return ""
 	case exact:
 		return factor + " * MAXDEPTH"
@@ -487,7 +489,7 @@ func detectTivoliFormula(src string) (Mistake, bool) {
 // construct instead of guessing.
 func translateTivoli(src string) (string, bool) {
 	var out []string
-	var attr *Attribute
+	var attr *sample.Attribute
 	for rest := src; strings.TrimSpace(rest) != ""; {
 		m := tivoliWord.FindStringSubmatch(rest)
 		if m == nil {
@@ -506,14 +508,14 @@ func translateTivoli(src string) (string, bool) {
 		case bracket != "":
 			out = append(out, bracket)
 		case attr == nil:
-			attr = QueueTable.Lookup(tivoliAttribute(word))
+			attr = sample.QueueTable.Lookup(tivoliAttribute(word))
 			if attr == nil {
 				return "", false
 			}
 			out = append(out, attr.Name)
 		default:
 			value := m[3] + m[4] + word
-			if attr.Type == TypeNumber {
+			if attr.Type == sample.TypeNumber {
 				if !isNumber(value) {
 					return "", false
 				}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/expr-lang/expr/vm"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Limits of a formula. For those of its cost, see maxSteps.
@@ -26,8 +28,8 @@ type Formula struct {
 
 // Info describes the inputs and the cost of a formula, as the compiler found them.
 type Info struct {
-	Table *Table // attributes of the formula's group
-	Lever Lever  // the lowering that READY_ELSEWHERE assumes
+	Table *sample.Table // attributes of the formula's group
+	Lever sample.Lever  // the lowering that READY_ELSEWHERE assumes
 
 	UsedAttrs          uint64 // bits of all attributes in the formula
 	RequiredAttrs      uint64 // bits of the attributes that are not tested with known(), ?? or == nil
@@ -53,10 +55,10 @@ func (f *Formula) String() string { return f.source }
 
 // Eval returns True, False or Unknown for a row. A formula that needs data from outside the row is
 // unknown, unless its other terms decide the result.
-func (f *Formula) Eval(row *Row) Verdict { return EvalWith(f, row, Inputs{}) }
+func (f *Formula) Eval(row *sample.Row) Verdict { return EvalWith(f, row, Inputs{}) }
 
 // EvalWith is Formula.Eval with the inputs from outside the row.
-func EvalWith(f *Formula, row *Row, inputs Inputs) Verdict {
+func EvalWith(f *Formula, row *sample.Row, inputs Inputs) Verdict {
 	var e Evaluation
 	e.Load(row, f.info.UsedAttrs)
 	e.Inputs = inputs
@@ -79,24 +81,24 @@ func (p Part) String() string {
 }
 
 // Explain evaluates each comparison of the formula on its own.
-func (f *Formula) Explain(row *Row) []Part { return ExplainWith(f, row, Inputs{}) }
+func (f *Formula) Explain(row *sample.Row) []Part { return ExplainWith(f, row, Inputs{}) }
 
 // Values returns the attributes that the formula uses, with their values. A missing value is nil.
-func (f *Formula) Values(row *Row) map[string]any { return ValuesWith(f, row, Inputs{}) }
+func (f *Formula) Values(row *sample.Row) map[string]any { return ValuesWith(f, row, Inputs{}) }
 
 // ValuesWith is Formula.Values with the inputs from outside the row.
-func ValuesWith(f *Formula, row *Row, inputs Inputs) map[string]any {
+func ValuesWith(f *Formula, row *sample.Row, inputs Inputs) map[string]any {
 	var e Evaluation
 	e.Load(row, f.info.UsedAttrs)
 	e.Inputs = inputs
-	e.lever = f.info.Lever
+	e.Lever = f.info.Lever
 	out := make(map[string]any)
-	if !f.info.Table.compatibleWith(e.table) {
+	if !f.info.Table.CompatibleWith(e.Table) {
 		return out
 	}
 	for i := range f.info.Table.List {
-		if a := &f.info.Table.List[i]; f.info.UsedAttrs&a.bit != 0 {
-			out[a.Name] = e.value(a)
+		if a := &f.info.Table.List[i]; f.info.UsedAttrs&a.Bit != 0 {
+			out[a.Name] = e.Value(a)
 		}
 	}
 	for i := range f.info.HistoryCalls {
@@ -108,37 +110,12 @@ func ValuesWith(f *Formula, row *Row, inputs Inputs) map[string]any {
 	return out
 }
 
-// ValuesOf returns the named attributes of a row. A missing value is nil.
-func ValuesOf(row *Row, names ...string) map[string]any {
-	var e Evaluation
-	e.Load(row, ^uint64(0))
-	out := make(map[string]any, len(names))
-	for _, name := range names {
-		out[name] = nil
-		if a := e.table.Lookup(name); a != nil {
-			out[name] = e.value(a)
-		}
-	}
-	return out
-}
-
-// value returns an attribute's value as an int or a string, or nil if it is missing.
-func (e *Evaluation) value(a *Attribute) any {
-	switch {
-	case e.missing&a.bit != 0:
-		return nil
-	case a.text != nil:
-		return a.text(e)
-	}
-	return a.number(e)
-}
-
 // storedFormula is the stored form of a Formula in an intent. It is compiled again when read.
 type storedFormula struct {
-	Source string `json:"source"`
-	Verb   Verb   `json:"lever,omitempty"`
-	Value  int    `json:"value,omitempty"`
-	Group  Group  `json:"group,omitempty"` // the group of its attributes; empty for queues
+	Source string       `json:"source"`
+	Verb   sample.Verb  `json:"lever,omitempty"`
+	Value  int          `json:"value,omitempty"`
+	Group  sample.Group `json:"group,omitempty"` // the group of its attributes; empty for queues
 	// Attributes are the declared attributes of a probe's items. A text attribute has the suffix :text.
 	Attributes       []string `json:"attributes,omitempty"`
 	KnownSideDecides bool     `json:"known_side_decides,omitempty"`
@@ -147,10 +124,10 @@ type storedFormula struct {
 // MarshalJSON stores the formula's text.
 func (f *Formula) MarshalJSON() ([]byte, error) {
 	s := storedFormula{Source: f.source, Verb: f.info.Lever.Verb, Value: f.info.Lever.Value, KnownSideDecides: f.logic == knownSideDecides}
-	if f.info.Table.Group != GroupQueue {
+	if f.info.Table.Group != sample.GroupQueue {
 		s.Group = f.info.Table.Group
 	}
-	if f.info.Table.Group == GroupProbe {
+	if f.info.Table.Group == sample.GroupProbe {
 		s.Attributes = f.info.Table.DeclaredAttributes()
 	}
 	return json.Marshal(s)
@@ -162,11 +139,11 @@ func (f *Formula) UnmarshalJSON(b []byte) error {
 	if err := json.Unmarshal(b, &s); err != nil {
 		return fmt.Errorf("stored formula: %w", err)
 	}
-	table := TableOf(s.Group)
+	table := sample.TableOf(s.Group)
 	if len(s.Attributes) > 0 {
-		table = NewProbeTable(s.Attributes)
+		table = sample.NewProbeTable(s.Attributes)
 	}
-	got, mistakes := Compile(table, s.Source, Lever{Verb: s.Verb, Value: s.Value})
+	got, mistakes := Compile(table, s.Source, sample.Lever{Verb: s.Verb, Value: s.Value})
 	if len(mistakes) > 0 {
 		return fmt.Errorf("stored formula %q: %s", s.Source, mistakes[0].Message)
 	}
@@ -178,13 +155,13 @@ func (f *Formula) UnmarshalJSON(b []byte) error {
 }
 
 // New compiles a formula over queues. The error names its first mistake.
-func New(source string, lever Lever) (*Formula, error) {
-	return NewOf(GroupQueue, source, lever)
+func New(source string, lever sample.Lever) (*Formula, error) {
+	return NewOf(sample.GroupQueue, source, lever)
 }
 
 // NewOf compiles a formula over rows of a group.
-func NewOf(g Group, source string, lever Lever) (*Formula, error) {
-	f, mistakes := Compile(TableOf(g), source, lever)
+func NewOf(g sample.Group, source string, lever sample.Lever) (*Formula, error) {
+	f, mistakes := Compile(sample.TableOf(g), source, lever)
 	if len(mistakes) > 0 {
 		return nil, fmt.Errorf("column %d: %s", mistakes[0].From+1, mistakes[0].Message)
 	}

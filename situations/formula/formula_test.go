@@ -11,17 +11,18 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/situations/sample"
 )
 
-func sampleRow() Row {
-	return Row{
+func sampleRow() sample.Row {
+	return sample.Row{
 		Queue: "DCQ1", Clusters: []string{"C1"}, InstancesKnown: true, Missing: []string{"MSGAGE", "LGETAGE", "LPUTAGE"},
-		Env: Attributes{
+		Env: sample.Attributes{
 			QUEUE: "DCQ1", QMGR: "QM2", CLUSTER: "C1", TYPE: "QLOCAL", IPPROCS: 2, OPPROCS: 0, CURDEPTH: 4100, MAXDEPTH: 5000,
 			PUT: "ENABLED", GET: "ENABLED", CLWLRANK: 9, CLWLUSEQ: "QMGR", DEFBIND: "NOTFIXED", TRIGGER: "", MONQ: "OFF",
 		},
-		Readers: []Reader{{ApplTag: "ORDERS"}, {ApplTag: "ORDERS.BATCH"}},
-		Instances: []Instance{
+		Readers: []sample.Reader{{ApplTag: "ORDERS"}, {ApplTag: "ORDERS.BATCH"}},
+		Instances: []sample.Instance{
 			{QMgr: "QM2", Local: true, Put: true, Reachable: true},
 			{QMgr: "QM3", Put: true, Reachable: true, Readers: 3, ReadersKnown: true},
 		},
@@ -74,7 +75,7 @@ func TestFormula_Eval(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.src, func(t *testing.T) {
 			t.Parallel()
-			f, err := New(c.src, Lever{})
+			f, err := New(c.src, sample.Lever{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -87,11 +88,11 @@ func TestFormula_Eval(t *testing.T) {
 
 func TestFormula_UnknownWithoutASample(t *testing.T) {
 	t.Parallel()
-	f, err := New("IPPROCS == 0", Lever{})
+	f, err := New("IPPROCS == 0", sample.Lever{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	row := Row{Queue: "DCQ1"}
+	row := sample.Row{Queue: "DCQ1"}
 	if got := f.Eval(&row); got != Unknown {
 		t.Errorf("no environment: %s", got)
 	}
@@ -99,7 +100,7 @@ func TestFormula_UnknownWithoutASample(t *testing.T) {
 
 func TestFormula_InstancesNotAnsweredYet_Unknown(t *testing.T) {
 	t.Parallel()
-	f, err := New("READY_ELSEWHERE > 0", Lever{})
+	f, err := New("READY_ELSEWHERE > 0", sample.Lever{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -163,7 +164,7 @@ func TestFormula_Mistakes(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			_, err := New(c.src, Lever{})
+			_, err := New(c.src, sample.Lever{})
 			got := "no mistake"
 			if err != nil {
 				got = err.Error()
@@ -182,7 +183,7 @@ func TestFormula_Mistakes(t *testing.T) {
 
 func TestFormula_Explain(t *testing.T) {
 	t.Parallel()
-	f, err := New(`IPPROCS == 2 and (CURDEPTH > 0.8 * MAXDEPTH or PUT == "DISABLED") and MSGAGE > 1`, Lever{})
+	f, err := New(`IPPROCS == 2 and (CURDEPTH > 0.8 * MAXDEPTH or PUT == "DISABLED") and MSGAGE > 1`, sample.Lever{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -240,15 +241,15 @@ func TestProperty_EvaluatesAsExprDoes(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
 		src := conditionGen(3).Draw(t, "formula")
-		f, err := New(src, Lever{})
+		f, err := New(src, sample.Lever{})
 		if err != nil {
 			t.Skip(err)
 		}
 		row := sampleRow()
-		a := row.Env.(Attributes)
+		a := row.Env.(sample.Attributes)
 		a.IPPROCS, a.CURDEPTH = rapid.IntRange(0, 5).Draw(t, "IPPROCS"), rapid.IntRange(0, 5000).Draw(t, "CURDEPTH")
 		row.Env = a
-		program, err := expr.Compile(src, expr.Env(Attributes{}), expr.AsBool())
+		program, err := expr.Compile(src, expr.Env(sample.Attributes{}), expr.AsBool())
 		if err != nil {
 			t.Fatalf("%s compiles here, but not with expr: %v", src, err)
 		}
@@ -271,18 +272,18 @@ func TestProperty_MissingValue_Unknown(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
 		src := conditionGen(3).Draw(t, "formula")
-		f, err := New(src, Lever{})
+		f, err := New(src, sample.Lever{})
 		if err != nil {
 			t.Skip(err)
 		}
-		for i := range QueueTable.List {
-			if f.info.UsedAttrs&QueueTable.List[i].bit == 0 {
+		for i := range sample.QueueTable.List {
+			if f.info.UsedAttrs&sample.QueueTable.List[i].Bit == 0 {
 				continue
 			}
 			row := sampleRow()
-			row.Missing = append(row.Missing, QueueTable.List[i].Name)
+			row.Missing = append(row.Missing, sample.QueueTable.List[i].Name)
 			if got := f.Eval(&row); got != Unknown {
-				t.Fatalf("%s without %s: %s", src, QueueTable.List[i].Name, got)
+				t.Fatalf("%s without %s: %s", src, sample.QueueTable.List[i].Name, got)
 			}
 		}
 	})
@@ -302,16 +303,16 @@ var tenRules = []string{
 	`not (UNCOM == 0) or QUEUE endsWith ".DLQ"`,
 }
 
-func benchRows(n int) []Row {
-	rows := make([]Row, n)
+func benchRows(n int) []sample.Row {
+	rows := make([]sample.Row, n)
 	for i := range rows {
 		name := fmt.Sprintf("APP.QUEUE.%06d", i)
-		rows[i] = Row{
+		rows[i] = sample.Row{
 			Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
-			Env: Attributes{QUEUE: name, QMGR: "QM1", CLUSTER: "C1", TYPE: "QLOCAL", IPPROCS: 3, OPPROCS: 2, CURDEPTH: 4 + i%3,
+			Env: sample.Attributes{QUEUE: name, QMGR: "QM1", CLUSTER: "C1", TYPE: "QLOCAL", IPPROCS: 3, OPPROCS: 2, CURDEPTH: 4 + i%3,
 				MAXDEPTH: 5000, PUT: "ENABLED", GET: "ENABLED", DEFBIND: "NOTFIXED", CLWLUSEQ: "QMGR"},
-			Readers:   []Reader{{ApplTag: "ORDERS"}, {ApplTag: "ORDERS"}, {ApplTag: "BATCH"}},
-			Instances: []Instance{{QMgr: "QM1", Local: true, Put: true, Reachable: true}, {QMgr: "QM2", Put: true, Reachable: true}},
+			Readers:   []sample.Reader{{ApplTag: "ORDERS"}, {ApplTag: "ORDERS"}, {ApplTag: "BATCH"}},
+			Instances: []sample.Instance{{QMgr: "QM1", Local: true, Put: true, Reachable: true}, {QMgr: "QM2", Put: true, Reachable: true}},
 		}
 	}
 	return rows
@@ -321,7 +322,7 @@ func BenchmarkFormula(b *testing.B) {
 	row := benchRows(1)[0]
 	for _, src := range tenRules {
 		b.Run(src, func(b *testing.B) {
-			f, err := New(src, Lever{})
+			f, err := New(src, sample.Lever{})
 			if err != nil {
 				b.Fatal(err)
 			}
@@ -348,7 +349,7 @@ func FuzzFormula(f *testing.F) {
 		f.Add(exprGrammar.expand(s, 2, func(n int) int { return len(s) % n }), 1, 2)
 	}
 	f.Fuzz(func(t *testing.T, src string, readers, depth int) {
-		got, bad := Compile(QueueTable, src, Lever{Verb: VerbRank})
+		got, bad := Compile(sample.QueueTable, src, sample.Lever{Verb: sample.VerbRank})
 		if (got == nil) != (len(bad) > 0) {
 			t.Fatalf("formula %v with mistakes %v", got != nil, bad)
 		}
@@ -362,7 +363,7 @@ func FuzzFormula(f *testing.F) {
 			return
 		}
 		row := sampleRow()
-		a := row.Env.(Attributes)
+		a := row.Env.(sample.Attributes)
 		a.IPPROCS, a.CURDEPTH = readers, depth
 		row.Env = a
 		if once, twice := got.Eval(&row), got.Eval(&row); once != twice {
@@ -370,7 +371,7 @@ func FuzzFormula(f *testing.F) {
 		}
 		got.Explain(&row)
 		Lint(got)
-		row.Missing = QueueTable.Names()
+		row.Missing = sample.QueueTable.Names()
 		row.InstancesKnown = false
 		if v := got.Eval(&row); v != Unknown && got.info.RequiredAttrs != 0 {
 			t.Errorf("nothing is known and the verdict is %s", v)
@@ -381,7 +382,7 @@ func FuzzFormula(f *testing.F) {
 // A formula is unknown for a row of another group.
 func TestFormula_OfAnotherGroup_Unknown(t *testing.T) {
 	t.Parallel()
-	f, err := NewOf(GroupChannel, `QMGR == "QM2"`, Lever{})
+	f, err := NewOf(sample.GroupChannel, `QMGR == "QM2"`, sample.Lever{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -389,9 +390,9 @@ func TestFormula_OfAnotherGroup_Unknown(t *testing.T) {
 		env  any
 		want Verdict
 	}{
-		{ChannelAttributes{QMGR: "QM2"}, True}, {QMgrAttributes{QMGR: "QM2"}, Unknown}, {Attributes{QMGR: "QM2"}, Unknown}, {nil, Unknown},
+		{sample.ChannelAttributes{QMGR: "QM2"}, True}, {sample.QMgrAttributes{QMGR: "QM2"}, Unknown}, {sample.Attributes{QMGR: "QM2"}, Unknown}, {nil, Unknown},
 	} {
-		row := Row{Queue: ChannelItem("A").String(), Env: c.env}
+		row := sample.Row{Queue: sample.ChannelItem("A").String(), Env: c.env}
 		if got := f.Eval(&row); got != c.want {
 			t.Errorf("%T: %s", c.env, got)
 		}
@@ -403,7 +404,7 @@ func TestFormula_OfAnotherGroup_Unknown(t *testing.T) {
 		t.Fatal(err)
 	}
 	var back Formula
-	if err := back.UnmarshalJSON(data); err != nil || back.info.Table != ChannelTable {
+	if err := back.UnmarshalJSON(data); err != nil || back.info.Table != sample.ChannelTable {
 		t.Errorf("JSON round trip: %v", err)
 	}
 }

@@ -55,7 +55,7 @@ func (g *generator) tryCost(root *term) {
 		return
 	}
 	const longestName = 48
-	row := exampleRow(g.table, strings.Repeat("X", longestName))
+	row := g.table.ExampleRow(strings.Repeat("X", longestName))
 	e := &g.scratch
 	e.Load(&row, 0)
 	e.run(program, maxSteps)

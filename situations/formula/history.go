@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // historyFunctions lists the history functions, and whether each needs a time window.
@@ -97,7 +99,7 @@ const maxBuckets = 60
 // HistoryCall is a history function in a formula: it uses earlier samples of its item.
 type HistoryCall struct {
 	Name   string // CHANGE, PCTCHANGE, AVG, MIN, MAX
-	attr   *Attribute
+	attr   *sample.Attribute
 	window time.Duration // 0 for a comparison with the sample before
 	text   string        // as written
 }
@@ -151,7 +153,7 @@ func (p *bucket) add(v int) {
 // Extra samples, such as those on a change, are compared with the last scheduled one.
 func (s *Series) update(r *HistoryCall, v int, at time.Time, interval time.Duration, scheduled bool) {
 	hasGap := at.Sub(s.at) > MaxGapIntervals*interval || at.Before(s.at)
-	wasReset := v < s.value && r.attr.isCounter() && !r.isAggregate()
+	wasReset := v < s.value && r.attr.IsCounter() && !r.isAggregate()
 	if hasGap || wasReset {
 		*s = Series{buckets: s.buckets[:0]}
 	}
@@ -259,11 +261,11 @@ func (s *Series) addToWindow(r *HistoryCall, v int, at time.Time, interval time.
 func (e *Evaluation) UpdateHistory(f *Formula, list []Series, at time.Time, interval time.Duration, scheduled bool) []Series {
 	for i := range f.info.HistoryCalls {
 		r := &f.info.HistoryCalls[i]
-		if e.Lacks(r.attr.bit) {
+		if e.Lacks(r.attr.Bit) {
 			list[i].unknown, list[i].filling = true, false
 			continue
 		}
-		list[i].update(r, r.attr.number(e), at, interval, scheduled)
+		list[i].update(r, e.Number(r.attr), at, interval, scheduled)
 	}
 	return list[len(f.info.HistoryCalls):]
 }

@@ -4,12 +4,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A window with more samples than maxBuckets merges them, and is accurate to a sixtieth of its length.
 func TestHistoryCall_LongWindow_IsBounded(t *testing.T) {
 	t.Parallel()
-	r := &HistoryCall{Name: "MAX", attr: QueueTable.Lookup("CURDEPTH"), window: time.Hour}
+	r := &HistoryCall{Name: "MAX", attr: sample.QueueTable.Lookup("CURDEPTH"), window: time.Hour}
 	var s Series
 	at := time.Unix(1000, 0)
 	for i := range 10_000 {
@@ -47,7 +49,7 @@ func TestHistoryCall_Errors(t *testing.T) {
 		`SUM(CURDEPTH, "5m") > 0`:            "SUM is not a function here",
 		"MAX(CURDEPTH, MAXDEPTH) > MAXDEPTH": "the time of MAX must be in quotes",
 	} {
-		if _, err := New(source, Lever{}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := New(source, sample.Lever{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", source, err, want)
 		}
 	}

@@ -3,12 +3,14 @@ package formula
 import (
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestChangeOverAPeriod_IsCloseInBoundedMemory(t *testing.T) {
 	t.Parallel()
 	const period = time.Hour
-	call := &HistoryCall{Name: "CHANGE", attr: QueueTable.Lookup("CURDEPTH"), window: period}
+	call := &HistoryCall{Name: "CHANGE", attr: sample.QueueTable.Lookup("CURDEPTH"), window: period}
 	var s Series
 	at := time.Unix(0, 0)
 	for _, interval := range []time.Duration{10 * time.Minute, 100 * time.Millisecond, 7 * time.Second} { // a reload keeps the series

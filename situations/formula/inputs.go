@@ -53,7 +53,7 @@ func readerOf(t *term) func(*Evaluation) any {
 			if e.Lacks(attrs) {
 				return nil
 			}
-			return e.countReaders(name)
+			return e.CountReaders(name)
 		}
 	case formHistory:
 		return func(e *Evaluation) any {
@@ -77,6 +77,6 @@ func readerOf(t *term) func(*Evaluation) any {
 			return e.Situations[i] == True
 		}
 	default:
-		return func(e *Evaluation) any { return e.value(attr) }
+		return func(e *Evaluation) any { return e.Value(attr) }
 	}
 }

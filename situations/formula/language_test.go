@@ -9,6 +9,7 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // In the row, MSGAGE is unknown, CURDEPTH is 4100, OPPROCS is 0 and DESCR is blank.
@@ -62,7 +63,7 @@ func TestLanguage_UnknownValues(t *testing.T) {
 		{`QUEUE?.[:2] == "DC"`, True, True},
 		{`(len(repeat("abcdefgh", CURDEPTH)) ?? 1) > 0`, Unknown, Unknown}, // out of steps
 	} {
-		f, err := New(c.src, Lever{})
+		f, err := New(c.src, sample.Lever{})
 		if err != nil {
 			t.Errorf("%s: %v", c.src, err)
 			continue
@@ -117,7 +118,7 @@ func TestLanguage_Refused(t *testing.T) {
 		`len(repeat(QUEUE, 1000000)) > 1`:                            "too large",
 		`len(reduce(1..60, #acc + #acc, QUEUE)) > 1`:                 "too large",
 	} {
-		if _, err := New(src, Lever{}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := New(src, sample.Lever{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", src, err, want)
 		}
 	}
@@ -138,7 +139,7 @@ func TestLanguage_Explain(t *testing.T) {
 		`any([1], {# > 0}) and true`:                                  "[any([1], {# > 0}) -> true]",
 		`repeat("a", CURDEPTH) != "" and repeat("a", CURDEPTH) != ""`: "the whole formula (the loops, lists or texts are too large",
 	} {
-		f, err := New(src, Lever{})
+		f, err := New(src, sample.Lever{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -151,11 +152,11 @@ func TestLanguage_Explain(t *testing.T) {
 
 func TestReaders_UnknownWithoutIPPROCS(t *testing.T) {
 	t.Parallel()
-	f, err := New(`READERS("X*") == 0`, Lever{})
+	f, err := New(`READERS("X*") == 0`, sample.Lever{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	row := Row{Env: Attributes{}, Missing: []string{"IPPROCS"}}
+	row := sample.Row{Env: sample.Attributes{}, Missing: []string{"IPPROCS"}}
 	if got := WithKnownSideDeciding(f).Eval(&row); got != Unknown {
 		t.Errorf("got %s", got)
 	}
@@ -209,11 +210,11 @@ func TestProperty_WholeLanguage_EvaluatesAsExprDoes(t *testing.T) {
 	var e Evaluation
 	for range formulas {
 		src := exprGrammar.expand("<bool>", 3, pick)
-		plain, err := expr.Compile(src, expr.Env(Attributes{}), expr.Optimize(false))
+		plain, err := expr.Compile(src, expr.Env(sample.Attributes{}), expr.Optimize(false))
 		if err != nil {
 			continue
 		}
-		f, err := New(src, Lever{})
+		f, err := New(src, sample.Lever{})
 		if err != nil {
 			t.Errorf("%s: %v", src, err)
 			continue
@@ -229,7 +230,7 @@ func TestProperty_WholeLanguage_EvaluatesAsExprDoes(t *testing.T) {
 			if got := e.Eval(f); got != want && got != Unknown && !strings.Contains(src, "??") {
 				t.Errorf("%s without %v is %s for %+v", src, e.Row.Missing, got, e.Row.Env)
 			}
-			e.missing = 0
+			e.Missing = 0
 			complete, guarded := e.Eval(f), e.EvalWithout(f, 0, Unknown)
 			if complete != want || guarded != want {
 				t.Errorf("%s is %s and %s (%v), but %s in expr, for %+v", src, complete, guarded, e.err, want, e.Row.Env)

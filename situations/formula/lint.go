@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/expr-lang/expr/ast"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // formulaLinter finds the parts of a valid formula that probably do not mean what their author meant.
@@ -35,8 +37,8 @@ func Lint(f *Formula) []Mistake {
 
 // mayHaveTermMistakes saves most formulas a second type check.
 func mayHaveTermMistakes(f *Formula) bool {
-	isInMicroseconds := func(a *Attribute) bool { return a.Unit == "microseconds" }
-	return IsPattern(f.source) || len(f.info.HistoryCalls) > 0 || slices.ContainsFunc(f.info.Table.Select(f.info.UsedAttrs), isInMicroseconds)
+	isInMicroseconds := func(a *sample.Attribute) bool { return a.Unit == "microseconds" }
+	return sample.IsPattern(f.source) || len(f.info.HistoryCalls) > 0 || slices.ContainsFunc(f.info.Table.Select(f.info.UsedAttrs), isInMicroseconds)
 }
 
 // report adds a flaw or a warning.
@@ -91,7 +93,7 @@ func (l *formulaLinter) hasWarned(n ast.Node) bool {
 }
 
 func (l *formulaLinter) lintComparison(n *ast.BinaryNode) {
-	left, right := l.table.rangeOf(n.Left), l.table.rangeOf(n.Right)
+	left, right := rangeOf(l.table, n.Left), rangeOf(l.table, n.Right)
 	switch result := left.compare(n.Operator, right); {
 	case isConstant(n.Left) && isConstant(n.Right): // a macro may switch a rule on or off
 	case n.Left.String() == n.Right.String():
@@ -121,10 +123,10 @@ func (l *formulaLinter) describeRanges(n *ast.BinaryNode) string {
 		side = n.Right
 	}
 	help := ""
-	switch r := l.table.rangeOf(side).absolute(); {
+	switch r := rangeOf(l.table, side).absolute(); {
 	case !math.IsInf(r.low, 0) && !math.IsInf(r.high, 0):
 		help = fmt.Sprintf("%s is between %g and %g", l.source(side), r.low+0, r.high+0)
-	case l.table.rangeOf(n.Left).power != 0 && l.table.rangeOf(n.Right).power != 0:
+	case rangeOf(l.table, n.Left).power != 0 && rangeOf(l.table, n.Right).power != 0:
 		help = "CURDEPTH is at most MAXDEPTH, unless somebody lowers MAXDEPTH"
 	case strings.HasPrefix(side.String(), "CHANGE("):
 		help = "the change of a counter is unknown when it falls; to find a restart, write CHANGE(CHSTAAGE) < 0, or for the queue manager CHANGE(UPTIME) < 0"
@@ -138,8 +140,8 @@ func (l *formulaLinter) describeRanges(n *ast.BinaryNode) string {
 }
 
 func (l *formulaLinter) usesBothDepths(n ast.Node) bool {
-	depths := QueueTable.Bits("CURDEPTH", "MAXDEPTH")
-	return l.table == QueueTable && l.attributesIn(n)&depths == depths
+	depths := sample.QueueTable.Bits("CURDEPTH", "MAXDEPTH")
+	return l.table == sample.QueueTable && l.attributesIn(n)&depths == depths
 }
 
 // lintPercentSign reports `80% MAXDEPTH`, which is valid and mostly equals 80.

@@ -62,5 +62,5 @@ func isGrowth(t *term) bool {
 		t = t.scaled()
 	}
 	isNetRate := t.form == formArithmetic && t.name == "-" && t.args[0].value().callsHistory("PUTRATE") && t.args[1].value().callsHistory("GETRATE")
-	return isNetRate || (t.form == formHistory && t.history.isChange() && !t.history.attr.isCounter())
+	return isNetRate || (t.form == formHistory && t.history.isChange() && !t.history.attr.IsCounter())
 }

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // nameAttributes are the texts that cannot contain * or ?, because they are names of MQ objects.
@@ -30,11 +32,11 @@ func (l *formulaLinter) lintPatterns(t *term) {
 }
 
 // mqNameIn returns the attribute of a term that is the name of an MQ object, or nil.
-func mqNameIn(t *term) *Attribute {
+func mqNameIn(t *term) *sample.Attribute {
 	if t.form == formFunction && (t.name == "upper" || t.name == "lower") {
 		t = t.args[0]
 	}
-	if t.attr == nil || t.attr.Group == GroupProbe || !slices.Contains(nameAttributes, t.attr.Name) {
+	if t.attr == nil || t.attr.Group == sample.GroupProbe || !slices.Contains(nameAttributes, t.attr.Name) {
 		return nil
 	}
 	return t.attr
@@ -52,7 +54,7 @@ func (l *formulaLinter) lintWildcards(operator string, name *term, texts ...*ter
 	}
 	for _, text := range texts {
 		for _, origin := range text.origins() {
-			if value, _ := origin.literal.(string); IsPattern(value) {
+			if value, _ := origin.literal.(string); sample.IsPattern(value) {
 				l.report(true, origin.node, "constant", wildcardHelp(operator, a.Name, value),
 					"* and ? are no wildcards here, so a comparison of %s with %q is %s true", a.Name, value, result)
 				return
@@ -64,7 +66,7 @@ func (l *formulaLinter) lintWildcards(operator string, name *term, texts ...*ter
 // wildcardHelp returns the test that matches a generic name.
 func wildcardHelp(operator, name, pattern string) string {
 	test := fmt.Sprintf("%s matches %q", name, regexpOf(pattern))
-	if prefix, isPrefix := strings.CutSuffix(pattern, "*"); isPrefix && !IsPattern(prefix) {
+	if prefix, isPrefix := strings.CutSuffix(pattern, "*"); isPrefix && !sample.IsPattern(prefix) {
 		test = fmt.Sprintf("%s startsWith %q", name, prefix)
 	}
 	if operator == "get" {

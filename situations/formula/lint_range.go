@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/expr-lang/expr/ast"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // valueRange contains every value that a numeric term can have. It may be wider than necessary.
@@ -21,18 +23,18 @@ var (
 )
 
 // attributeRange returns the values that an attribute has in practice.
-func attributeRange(a *Attribute) valueRange {
+func attributeRange(a *sample.Attribute) valueRange {
 	switch {
-	case a.Group == GroupProbe && a.Name != "TIME":
+	case a.Group == sample.GroupProbe && a.Name != "TIME":
 		return anyNumber
 	case a.Name == "CURDEPTH":
 		return valueRange{0, 1, 1}
 	case a.Name == "MAXDEPTH":
 		return valueRange{1, 1, 1}
-	case a.Name == AttrRank, a.Name == AttrPriority, a.Name == "DEFPRTY":
+	case a.Name == sample.AttrRank, a.Name == sample.AttrPriority, a.Name == "DEFPRTY":
 		return valueRange{high: 9}
-	case a.Name == AttrWeight:
-		return valueRange{low: MinWeight, high: MaxWeight}
+	case a.Name == sample.AttrWeight:
+		return valueRange{low: sample.MinWeight, high: sample.MaxWeight}
 	case a.Unit == "percent":
 		return valueRange{high: 100}
 	}
@@ -40,14 +42,14 @@ func attributeRange(a *Attribute) valueRange {
 }
 
 // rangeOf returns the range of a node. It is anyNumber for a node that is not a number.
-func (t *Table) rangeOf(n ast.Node) valueRange {
+func rangeOf(t *sample.Table, n ast.Node) valueRange {
 	switch n := n.(type) {
 	case *ast.IntegerNode:
 		return valueRange{low: float64(n.Value), high: float64(n.Value)}
 	case *ast.FloatNode:
 		return valueRange{low: n.Value, high: n.Value}
 	case *ast.IdentifierNode:
-		if a := t.Lookup(n.Value); a != nil && a.Type == TypeNumber {
+		if a := t.Lookup(n.Value); a != nil && a.Type == sample.TypeNumber {
 			return attributeRange(a)
 		} else if a == nil && rateNames[n.Value] != "" {
 			return notNegative
@@ -58,29 +60,29 @@ func (t *Table) rangeOf(n ast.Node) valueRange {
 		}
 	case *ast.UnaryNode:
 		if n.Operator == "-" {
-			return t.rangeOf(n.Node).negated()
+			return rangeOf(t, n.Node).negated()
 		}
 	case *ast.BinaryNode:
 		if len(n.Operator) == 1 && strings.Contains("+-*/%", n.Operator) {
-			return t.rangeOf(n.Left).apply(n.Operator, t.rangeOf(n.Right))
+			return rangeOf(t, n.Left).apply(n.Operator, rangeOf(t, n.Right))
 		}
 	case *ast.CallNode:
-		return t.rangeOfCall(n)
+		return rangeOfCall(t, n)
 	}
 	return anyNumber
 }
 
 // rangeOfCall returns the range of a call that has compiled.
-func (t *Table) rangeOfCall(n *ast.CallNode) valueRange {
+func rangeOfCall(t *sample.Table, n *ast.CallNode) valueRange {
 	switch n.Callee.String() {
 	case "READERS", "PROCESSES":
 		return notNegative
 	case "AVG", "MIN", "MAX":
-		return t.rangeOf(n.Arguments[0])
+		return rangeOf(t, n.Arguments[0])
 	case "percent":
-		return t.rangeOf(n.Arguments[0]).percentOf(t.rangeOf(n.Arguments[1]))
+		return rangeOf(t, n.Arguments[0]).percentOf(rangeOf(t, n.Arguments[1]))
 	case "CHANGE", "PCTCHANGE":
-		if t.Lookup(n.Arguments[0].String()).isCounter() {
+		if t.Lookup(n.Arguments[0].String()).IsCounter() {
 			return notNegative
 		}
 	}

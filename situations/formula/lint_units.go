@@ -3,6 +3,8 @@ package formula
 import (
 	"fmt"
 	"slices"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // lintMicroseconds reports a limit for a time in microseconds that looks like seconds or milliseconds.
@@ -20,7 +22,7 @@ func (l *formulaLinter) lintMicroseconds(t *term) {
 			leastPossible, leastUsual = 100_000, 100_000 // it is rounded up to this
 		}
 		for _, limit := range constantsIn(l.table, t.args) {
-			if n := l.table.rangeOf(limit.node).low; 0 < n && n < leastUsual {
+			if n := rangeOf(l.table, limit.node).low; 0 < n && n < leastUsual {
 				l.report(n < leastPossible, limit.node, "unit", microsecondsHelp(n), "%s counts microseconds", a.Name)
 				return
 			}
@@ -38,7 +40,7 @@ func microsecondsHelp(limit float64) string {
 }
 
 // measuredBy returns the attribute in whose unit a term has its value, or nil.
-func measuredBy(t *term) *Attribute {
+func measuredBy(t *term) *sample.Attribute {
 	switch {
 	case t.form == formVariable:
 		return measuredBy(t.definition)
@@ -51,7 +53,7 @@ func measuredBy(t *term) *Attribute {
 }
 
 // constantsIn returns the constant numbers that some terms may stand for. It follows variables, ternaries and tables.
-func constantsIn(table *Table, terms []*term) (constants []*term) {
+func constantsIn(table *sample.Table, terms []*term) (constants []*term) {
 	pending, seen := slices.Clone(terms), map[*term]bool{}
 	for len(pending) > 0 {
 		t := pending[0]
@@ -60,7 +62,7 @@ func constantsIn(table *Table, terms []*term) (constants []*term) {
 			continue
 		}
 		seen[t] = true
-		switch r := table.rangeOf(t.node); {
+		switch r := rangeOf(table, t.node); {
 		case t.form == formVariable:
 			pending = append(pending, t.definition)
 		case t.form == formConditional, t.form == formFallback && measuredBy(t) == nil:

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/expr-lang/expr/ast"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // maxCombinations bounds how many combinations of values a check tries.
@@ -17,8 +19,8 @@ const maxCombinations = 4096
 // and its neighbours. If a formula only compares and is false for all test values, it is always false. That
 // is not true of a formula that calculates (Info.Calculates).
 type TestValues struct {
-	table  *Table
-	attrs  []*Attribute
+	table  *sample.Table
+	attrs  []*sample.Attribute
 	values [][]string // for each attribute, as text
 }
 
@@ -53,14 +55,14 @@ func NewTestValues(formulas ...*Formula) *TestValues {
 	// example, IPPROCS > OPPROCS and OPPROCS > 5 is first true at 7 and 6.
 	neighbours := 0
 	for i := range p.table.List {
-		if a := &p.table.List[i]; uses&a.bit != 0 && a.Type == TypeNumber {
+		if a := &p.table.List[i]; uses&a.Bit != 0 && a.Type == sample.TypeNumber {
 			neighbours++
 		}
 	}
 	total := 1
 	for i := range p.table.List {
 		a := &p.table.List[i]
-		if uses&a.bit == 0 {
+		if uses&a.Bit == 0 {
 			continue
 		}
 		p.attrs = append(p.attrs, a)
@@ -73,8 +75,8 @@ func NewTestValues(formulas ...*Formula) *TestValues {
 	return p
 }
 
-func testValuesFor(a *Attribute, numbers []int, texts []string, neighbours int) []string {
-	if a.Type == TypeText {
+func testValuesFor(a *sample.Attribute, numbers []int, texts []string, neighbours int) []string {
+	if a.Type == sample.TypeText {
 		if len(a.Values) > 0 {
 			return a.Values
 		}
@@ -92,8 +94,8 @@ func testValuesFor(a *Attribute, numbers []int, texts []string, neighbours int) 
 	}
 	slices.Sort(out)
 	out = slices.DeleteFunc(slices.Compact(out), func(n int) bool {
-		countsInstances := a.Group == GroupQueue && a.bit == readyBit
-		return (n < 0 && a.Group != GroupProbe) || (countsInstances && n > 100)
+		countsInstances := a.Group == sample.GroupQueue && a.Bit == sample.ReadyBit
+		return (n < 0 && a.Group != sample.GroupProbe) || (countsInstances && n > 100)
 	})
 	list := make([]string, len(out))
 	for i, n := range out {
@@ -108,7 +110,7 @@ func dedup(list []string) []string {
 }
 
 // ForEachCombination calls fn for every combination until fn returns false.
-func (p *TestValues) ForEachCombination(fn func(row *Row, choice []int) bool) {
+func (p *TestValues) ForEachCombination(fn func(row *sample.Row, choice []int) bool) {
 	choice := make([]int, len(p.attrs))
 	for {
 		row := p.row(choice)
@@ -130,27 +132,27 @@ func (p *TestValues) ForEachCombination(fn func(row *Row, choice []int) bool) {
 }
 
 // row returns a row with the chosen values.
-func (p *TestValues) row(choice []int) Row {
-	if p.table.usesValues {
+func (p *TestValues) row(choice []int) sample.Row {
+	if p.table.UsesValues {
 		values := map[string]any{}
 		for i, attr := range p.attrs {
 			values[attr.Name] = p.values[i][choice[i]]
 		}
-		return p.table.NewRow(Item{Group: p.table.Group}, values)
+		return p.table.NewRow(sample.Item{Group: p.table.Group}, values)
 	}
-	v := reflect.New(reflect.TypeOf(p.table.attributeStruct())).Elem()
-	row := Row{InstancesKnown: true}
+	v := reflect.New(reflect.TypeOf(p.table.AttributeStruct())).Elem()
+	row := sample.Row{InstancesKnown: true}
 	for i, attr := range p.attrs {
 		text := p.values[i][choice[i]]
 		n, _ := strconv.Atoi(text) // testValuesFor produced this text from a number
 		switch {
-		case attr.Group == GroupQueue && attr.bit == readyBit:
+		case attr.Group == sample.GroupQueue && attr.Bit == sample.ReadyBit:
 			for other := range n {
-				row.Instances = append(row.Instances, Instance{QMgr: strconv.Itoa(other), Put: true, Reachable: true, ClwlRank: 9, ClwlPrty: 9, ReadersKnown: true})
+				row.Instances = append(row.Instances, sample.Instance{QMgr: strconv.Itoa(other), Put: true, Reachable: true, ClwlRank: 9, ClwlPrty: 9, ReadersKnown: true})
 			}
-		case attr.Group == GroupQueue && attr.bit == readersBit:
-			row.Instances = append(row.Instances, Instance{Readers: n, ReadersKnown: true})
-		case attr.Type == TypeText:
+		case attr.Group == sample.GroupQueue && attr.Bit == sample.ReadersBit:
+			row.Instances = append(row.Instances, sample.Instance{Readers: n, ReadersKnown: true})
+		case attr.Type == sample.TypeText:
 			v.FieldByName(attr.Name).SetString(text)
 		default:
 			v.FieldByName(attr.Name).SetInt(int64(n))
@@ -165,7 +167,7 @@ func (p *TestValues) Describe(choice []int) string {
 	var out []string
 	for i, a := range p.attrs {
 		value := p.values[i][choice[i]]
-		if a.Type == TypeText && value == "" {
+		if a.Type == sample.TypeText && value == "" {
 			value = "blank"
 		}
 		out = append(out, fmt.Sprintf("%s is %s", a.Name, value))

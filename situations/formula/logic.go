@@ -46,7 +46,7 @@ func (j junction) without(e *Evaluation, attrs uint64, other any) any {
 // EvalWithout evaluates a formula without the comparisons that are unknown because one of attrs has no value.
 // If no comparison remains, the result is ifEmpty.
 func (e *Evaluation) EvalWithout(f *Formula, attrs uint64, ifEmpty Verdict) Verdict {
-	e.leftOut = attrs & e.missing
+	e.leftOut = attrs & e.Missing
 	defer func() { e.leftOut = 0 }()
 	v := e.evalCondition(f.guarded, f.info.Lever, unknownIsLeftOut)
 	isEmpty := v == Unknown && !e.undecided && f.info.UsedAttrs&e.leftOut != 0

@@ -10,13 +10,14 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestLogic_UnknownOperands(t *testing.T) {
 	t.Parallel()
 	// A and B are unknown, and A is left out.
 	terms := strings.NewReplacer("T", "CURDEPTH == 1", "F", "CURDEPTH == 2", "A", "MSGAGE > 0", "B", "QTIME > 0")
-	row := Row{Env: Attributes{CURDEPTH: 1}, Missing: []string{"MSGAGE", "QTIME"}}
+	row := sample.Row{Env: sample.Attributes{CURDEPTH: 1}, Missing: []string{"MSGAGE", "QTIME"}}
 	const empty = Hold
 	for _, c := range []struct {
 		source        string
@@ -37,7 +38,7 @@ func TestLogic_UnknownOperands(t *testing.T) {
 		{"B", Unknown, Unknown},
 		{"A or B or F", Unknown, Unknown},
 	} {
-		old, err := New(terms.Replace(c.source), Lever{})
+		old, err := New(terms.Replace(c.source), sample.Lever{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -51,7 +52,7 @@ func TestLogic_UnknownOperands(t *testing.T) {
 		}
 		var e Evaluation
 		e.Load(&row, f.info.UsedAttrs)
-		got := [3]Verdict{e.EvalWithout(&f, QueueTable.Bits("MSGAGE"), empty), e.Eval(&f), e.Eval(old)}
+		got := [3]Verdict{e.EvalWithout(&f, sample.QueueTable.Bits("MSGAGE"), empty), e.Eval(&f), e.Eval(old)}
 		if want := [3]Verdict{c.without, c.want, Unknown}; got != want {
 			t.Errorf("%s without A, in version 3 and in version 2: %v, want %v", c.source, got, want)
 		}
@@ -64,11 +65,11 @@ func TestProperty_KnownResult_IsExprsForAnyUnknownValues(t *testing.T) {
 	values := rapid.OneOf(rapid.IntRange(0, 3), rapid.IntRange(0, 20_000), rapid.Just(4100))
 	testseed.Check(t, func(t *rapid.T) {
 		src := conditionGen(3).Draw(t, "formula")
-		f, err := New(src, Lever{})
+		f, err := New(src, sample.Lever{})
 		if err != nil {
 			t.Skip(err)
 		}
-		program, err := expr.Compile(src, expr.Env(Attributes{}), expr.AsBool())
+		program, err := expr.Compile(src, expr.Env(sample.Attributes{}), expr.AsBool())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -79,7 +80,7 @@ func TestProperty_KnownResult_IsExprsForAnyUnknownValues(t *testing.T) {
 			return
 		}
 		for range 20 {
-			a := row.Env.(Attributes)
+			a := row.Env.(sample.Attributes)
 			for _, name := range row.Missing {
 				reflect.ValueOf(&a).Elem().FieldByName(name).SetInt(int64(values.Draw(t, name)))
 			}

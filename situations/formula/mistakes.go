@@ -13,6 +13,7 @@ import (
 	"github.com/expr-lang/expr/file"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Mistake is an error or a warning about a formula or a text. From and To are offsets in characters.
@@ -31,7 +32,7 @@ type Mistake struct {
 // reporter collects the mistakes of one formula, with their places. Its methods return an invalid term.
 type reporter struct {
 	runes []rune
-	table *Table
+	table *sample.Table
 	errs  []Mistake
 }
 
@@ -149,7 +150,7 @@ func (r *reporter) balance(from, to int) (int, int) {
 }
 
 // attributeAt returns the attribute that a node names, or nil.
-func (r *reporter) attributeAt(n ast.Node) *Attribute {
+func (r *reporter) attributeAt(n ast.Node) *sample.Attribute {
 	if id, ok := n.(*ast.IdentifierNode); ok {
 		return r.table.Lookup(id.Value)
 	}
@@ -171,7 +172,7 @@ func (r *reporter) reportUnknownName(n *ast.IdentifierNode) *term {
 		r.fail(n, "unknown-attribute", "", "%s is not an attribute; MQSC names are in capitals", name)
 		return r.suggest(n, upper)
 	}
-	if list := r.table.attributesWithValue(name); len(list) > 0 {
+	if list := attributesWithValue(r.table, name); len(list) > 0 {
 		names := make([]string, len(list))
 		for i, a := range list {
 			names[i] = a.Name
@@ -182,7 +183,7 @@ func (r *reporter) reportUnknownName(n *ast.IdentifierNode) *term {
 		}
 		return &term{}
 	}
-	message, help := r.table.UnknownNameError(strings.ToUpper(name), name)
+	message, help := UnknownNameError(r.table, strings.ToUpper(name), name)
 	return r.fail(n, "unknown-attribute", help, "%s", message)
 }
 

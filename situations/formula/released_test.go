@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A grammar maps a symbol such as <int> to its alternatives. The first one must lead to an end. VAR is a new variable.
@@ -56,9 +57,9 @@ var releasedGrammar = grammar{
 func loadRandomRow(e *Evaluation, f *Formula, pick func(int) int) {
 	number := func() int { return []int{0, 1, 2, 300}[pick(4)] }
 	isRare := func() bool { return pick(6) == 0 }
-	row := Row{
-		InstancesKnown: !isRare(), Readers: []Reader{{ApplTag: "ORDERS"}, {ApplTag: "X"}}[pick(3):],
-		Env: Attributes{
+	row := sample.Row{
+		InstancesKnown: !isRare(), Readers: []sample.Reader{{ApplTag: "ORDERS"}, {ApplTag: "X"}}[pick(3):],
+		Env: sample.Attributes{
 			QUEUE: []string{"PAY.IN", "HR"}[pick(2)], DESCR: []string{"", "PAY"}[pick(2)], PUT: []string{"", "ENABLED", "DISABLED"}[pick(3)],
 			IPPROCS: number(), OPPROCS: number(), CURDEPTH: number(), MSGAGE: number(),
 		},
@@ -88,7 +89,7 @@ func releasedCase(t *testing.T, seed int) (source, results string) {
 	random := rand.NewPCG(uint64(seed), 88)
 	pick := func(n int) int { return int(random.Uint64() % uint64(n)) }
 	source = releasedGrammar.expand("<bool>", 3, pick)
-	f, err := New(source, Lever{})
+	f, err := New(source, sample.Lever{})
 	if err != nil {
 		t.Fatalf("%s: %v", source, err)
 	}
@@ -98,7 +99,7 @@ func releasedCase(t *testing.T, seed int) (source, results string) {
 	for range 10 {
 		loadRandomRow(&e, f, pick)
 		version3 := WithKnownSideDeciding(f)
-		without := e.EvalWithout(version3, QueueTable.Bits("MSGAGE", "OPPROCS"), Hold)
+		without := e.EvalWithout(version3, sample.QueueTable.Bits("MSGAGE", "OPPROCS"), Hold)
 		results += strconv.FormatInt(int64(e.Eval(f)+3*e.Eval(version3)+9*without), 36)
 	}
 	for _, part := range ExplainWith(f, e.Row, e.Inputs) {
@@ -112,7 +113,7 @@ func releasedCase(t *testing.T, seed int) (source, results string) {
 
 // reversedAsReleased returns the result that 0.6.0 printed for a part, which was the opposite for "not in" and the like.
 func reversedAsReleased(part Part) Verdict {
-	if alone, err := New(part.Text, Lever{}); err == nil && isInfixNot(termsOf(alone)) {
+	if alone, err := New(part.Text, sample.Lever{}); err == nil && isInfixNot(termsOf(alone)) {
 		return verdictOf(part.Result == False)
 	}
 	return part.Result

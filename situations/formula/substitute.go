@@ -12,44 +12,18 @@ import (
 	"unicode/utf8"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // substitution is one ${NAME} or &{Group.Name} of a text.
 type substitution struct {
 	from, to int // bytes
 	name     string
-	attr     *Attribute // nil if unknown
-}
-
-// Names that only texts have. A formula writes percent(CURDEPTH, MAXDEPTH), and needs no host name.
-var (
-	hostInText = Attribute{Name: "HOST", Type: TypeText,
-		text: func(e *Evaluation) string { return cmp.Or(e.Row.Host, "localhost") }}
-	percentFullInText = Attribute{Name: "PERCENT_FULL", Type: TypeText,
-		bit: QueueTable.Lookup("CURDEPTH").bit | QueueTable.Lookup("MAXDEPTH").bit,
-		text: func(e *Evaluation) string {
-			if e.Attrs.MAXDEPTH == 0 {
-				return "100.0" // the queue takes no message
-			}
-			return strconv.FormatFloat(100*float64(e.Attrs.CURDEPTH)/float64(e.Attrs.MAXDEPTH), 'f', 1, 64)
-		}}
-)
-
-// lookupInText returns the attribute behind ${NAME}, or nil.
-func (t *Table) lookupInText(name string) *Attribute {
-	switch a := t.Lookup(name); {
-	case a != nil:
-		return a
-	case name == hostInText.Name:
-		return &hostInText
-	case name == percentFullInText.Name && t.Group == GroupQueue:
-		return &percentFullInText
-	}
-	return nil
+	attr     *sample.Attribute // nil if unknown
 }
 
 // substitutions finds the placeholders in a text. An unclosed brace is plain text.
-func (t *Table) substitutions(text string) []substitution {
+func substitutions(t *sample.Table, text string) []substitution {
 	var out []substitution
 	for i := 0; i+2 < len(text); i++ {
 		if text[i+1] != '{' || (text[i] != '$' && text[i] != '&') {
@@ -67,7 +41,7 @@ func (t *Table) substitutions(text string) []substitution {
 		if text[i] == '&' {
 			s.attr = t.Lookup(tivoliNames[name])
 		} else {
-			s.attr = t.lookupInText(name)
+			s.attr = t.LookupInText(name)
 		}
 		out = append(out, s)
 		i += end
@@ -76,20 +50,20 @@ func (t *Table) substitutions(text string) []substitution {
 }
 
 // HasPlaceholders reports whether a text contains ${NAME} or &{Group.Name}.
-func (t *Table) HasPlaceholders(text string) bool { return len(t.substitutions(text)) > 0 }
+func HasPlaceholders(t *sample.Table, text string) bool { return len(substitutions(t, text)) > 0 }
 
 // BitsInText returns the bit mask of the attributes that are substituted into a text.
-func (t *Table) BitsInText(text string) (uses uint64) {
-	for _, s := range t.substitutions(text) {
+func BitsInText(t *sample.Table, text string) (uses uint64) {
+	for _, s := range substitutions(t, text) {
 		if s.attr != nil {
-			uses |= s.attr.bit
+			uses |= s.attr.Bit
 		}
 	}
 	return uses
 }
 
 // Expand replaces the placeholders in a human-readable text. A name without a value becomes the word unknown.
-func Expand(text string, row *Row) string {
+func Expand(text string, row *sample.Row) string {
 	s, _ := expand(text, row)
 	return s
 }
@@ -97,7 +71,7 @@ func Expand(text string, row *Row) string {
 // ExpandArgs replaces the placeholders in each argument of a program separately, so that no value
 // can become several arguments. A name without a value is an error, because a program
 // must not run with incomplete arguments. The error does not quote the argument, which may hold a secret.
-func ExpandArgs(args []string, row *Row) ([]string, error) {
+func ExpandArgs(args []string, row *sample.Row) ([]string, error) {
 	out := make([]string, len(args))
 	for i, a := range args {
 		s, missing := expand(a, row)
@@ -111,7 +85,7 @@ func ExpandArgs(args []string, row *Row) ([]string, error) {
 
 // ExpandMQSC replaces the names in a command. A value is always put in quotes, so it stays one
 // text and keeps its case.
-func ExpandMQSC(text string, row *Row) (string, error) {
+func ExpandMQSC(text string, row *sample.Row) (string, error) {
 	s, missing := expandWith(text, row, func(value string, at int) string {
 		value = strings.ReplaceAll(value, "'", "''")
 		if strings.Count(text[:at], "'")%2 == 1 {
@@ -130,7 +104,7 @@ func ExpandMQSC(text string, row *Row) (string, error) {
 
 // ExpandAddress replaces the placeholders in a URL. Values are escaped, so they cannot change the
 // URL's structure. So are the blanks of the text itself. A value that would lead to another path is an ErrUnsafeValue.
-func ExpandAddress(text string, row *Row) (string, error) {
+func ExpandAddress(text string, row *sample.Row) (string, error) {
 	query := strings.IndexByte(text, '?')
 	s, missing := expandWith(text, row, func(value string, at int) string {
 		if query >= 0 && at > query {
@@ -168,24 +142,24 @@ func escapeSentence(address string) string {
 	return b.String()
 }
 
-func expand(text string, row *Row) (string, string) {
+func expand(text string, row *sample.Row) (string, string) {
 	return expandWith(text, row, func(value string, _ int) string { return value })
 }
 
 // expandWith replaces each placeholder by the result of escape, which gets the value and its offset in the
 // text. It also returns the first name without a value.
-func expandWith(text string, row *Row, escape func(value string, at int) string) (string, string) {
+func expandWith(text string, row *sample.Row, escape func(value string, at int) string) (string, string) {
 	if !strings.Contains(text, "{") {
 		return text, ""
 	}
 	var e Evaluation
 	e.Load(row, ^uint64(0))
-	subs := e.table.substitutions(text)
+	subs := substitutions(e.Table, text)
 	if len(subs) == 0 {
 		return text, ""
 	}
 	if row.Env == nil { // without a sample, only the item's name is known
-		e.setItemName(row.Item())
+		e.SetItemName(row.Item())
 	}
 	var b strings.Builder
 	missing, at := "", 0
@@ -194,7 +168,7 @@ func expandWith(text string, row *Row, escape func(value string, at int) string)
 		at = s.to
 		var v any
 		if s.attr != nil {
-			v = e.value(s.attr)
+			v = e.Value(s.attr)
 		}
 		switch v := v.(type) {
 		case string:
@@ -212,31 +186,11 @@ func expandWith(text string, row *Row, escape func(value string, at int) string)
 	return b.String(), missing
 }
 
-// setItemName gives a row without a sample the item's own name.
-func (e *Evaluation) setItemName(item Item) {
-	switch name := item.Name; item.Group {
-	case GroupChannel:
-		e.channelStore.CHANNEL = name
-		e.missing &^= ChannelTable.Lookup("CHANNEL").bit
-	case GroupQMgr:
-		e.qmgrStore.QMGR = name
-		e.missing &^= QMgrTable.Lookup("QMGR").bit
-	case GroupQueue:
-		e.queueStore.QUEUE = name
-		e.missing &^= QueueTable.Lookup("QUEUE").bit
-	default:
-		e.valuesStore = Values{table: e.table, numbers: make([]int, len(e.table.List)), texts: make([]string, len(e.table.List))}
-		e.values = &e.valuesStore
-		e.values.texts[0], e.values.texts[2] = SplitProbeItem(item)
-		e.missing &^= e.table.List[0].bit
-	}
-}
-
 // TextErrors reports the placeholders of a text that cannot be replaced. If allowed is not empty,
 // only those names are valid.
-func (t *Table) TextErrors(text string, allowed ...string) []Mistake {
+func TextErrors(t *sample.Table, text string, allowed ...string) []Mistake {
 	var out []Mistake
-	for _, s := range t.substitutions(text) {
+	for _, s := range substitutions(t, text) {
 		e := Mistake{
 			From: utf8.RuneCountInString(text[:s.from]), To: utf8.RuneCountInString(text[:s.to]),
 			Code: "unknown-attribute",
@@ -245,11 +199,11 @@ func (t *Table) TextErrors(text string, allowed ...string) []Mistake {
 		case s.attr == nil && text[s.from] == '&':
 			e.Message = fmt.Sprintf("&{%s} is not a name that can be replaced", s.name)
 			e.Help = []string{"Tivoli's names here: Queue_Data.Queue_Name, Queue_Data.MQ_Manager_Name, Queue_Data.Input_Opens, Queue_Data.Current_Depth"}
-			if t.Group != GroupQueue {
+			if t.Group != sample.GroupQueue {
 				e.Help = []string{"Tivoli's names are supported only for queues; write ${NAME}, from: situationd attributes " + string(t.Group)}
 			}
 		case s.attr == nil:
-			e.Message = fmt.Sprintf("${%s} is not an attribute of %s", s.name, Noun(t.Group))
+			e.Message = fmt.Sprintf("${%s} is not an attribute of %s", s.name, sample.Noun(t.Group))
 			if near := yamlfile.Nearest(s.name, t.Names()); near != "" {
 				e.Message += "; did you mean ${" + near + "}?"
 			}
@@ -290,14 +244,14 @@ var otherNames = map[string]string{
 
 // LintPlaceholders reports placeholders in the syntax of other tools, which would be sent as they are.
 // An argument of a program may be a script, whose variables are its own.
-func (t *Table) LintPlaceholders(text string, isArgument bool) []Mistake {
+func LintPlaceholders(t *sample.Table, text string, isArgument bool) []Mistake {
 	var out []Mistake
 	for _, at := range placeholderPattern.FindAllStringIndex(text, maxPlaceholders) {
 		found := text[at[0]:at[1]]
 		from := utf8.RuneCountInString(text[:at[0]])
 		e := Mistake{From: from, To: from + utf8.RuneCountInString(found), Code: "template"}
 		e.IsFlaw = !isArgument || !strings.HasPrefix(found, "{{.") // a program such as docker reads those itself
-		a := t.attributeNamedIn(found)
+		a := attributeNamedIn(t, found)
 		if a != nil {
 			e.Help = []string{"write: ${" + a.Name + "}"}
 		}
@@ -308,7 +262,7 @@ func (t *Table) LintPlaceholders(text string, isArgument bool) []Mistake {
 			if a == nil {
 				e.Help = []string{"a name in a text is written ${QUEUE}; list the names: situationd attributes " + string(t.Group)}
 			}
-		case a == nil, t.HasPlaceholders(found), isArgument && strings.ContainsAny(text[:at[0]]+text[at[1]:], " \n") && found[0] == '$':
+		case a == nil, HasPlaceholders(t, found), isArgument && strings.ContainsAny(text[:at[0]]+text[at[1]:], " \n") && found[0] == '$':
 			continue
 		case found[0] == '&' && (strings.HasSuffix(found, "=") || followsWord):
 			continue // a parameter of a URL, or PUT&GET
@@ -321,7 +275,7 @@ func (t *Table) LintPlaceholders(text string, isArgument bool) []Mistake {
 }
 
 // attributeNamedIn returns the attribute that a placeholder probably stands for, or nil.
-func (t *Table) attributeNamedIn(placeholder string) *Attribute {
+func attributeNamedIn(t *sample.Table, placeholder string) *sample.Attribute {
 	for _, word := range wordPattern.FindAllString(strings.ToUpper(placeholder), -1) {
 		if a := cmp.Or(t.Lookup(word), t.Lookup(otherNames[strings.ReplaceAll(word, "_", "")])); a != nil {
 			return a

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestExpand(t *testing.T) {
@@ -34,15 +36,15 @@ func TestExpand(t *testing.T) {
 func TestExpand_NamesThatOnlyTextsHave(t *testing.T) {
 	t.Parallel()
 	const text = "${HOST} ${PERCENT_FULL}"
-	for want, row := range map[string]Row{
-		"mq1 85.5":            {Host: "mq1", Env: Attributes{CURDEPTH: 4275, MAXDEPTH: 5000}},
-		"localhost 100.0":     {Env: Attributes{}},
-		"mq1 unknown":         {Host: "mq1", Env: Attributes{MAXDEPTH: 5000}, Missing: []string{"CURDEPTH"}},
+	for want, row := range map[string]sample.Row{
+		"mq1 85.5":            {Host: "mq1", Env: sample.Attributes{CURDEPTH: 4275, MAXDEPTH: 5000}},
+		"localhost 100.0":     {Env: sample.Attributes{}},
+		"mq1 unknown":         {Host: "mq1", Env: sample.Attributes{MAXDEPTH: 5000}, Missing: []string{"CURDEPTH"}},
 		"mq2 unknown":         {Host: "mq2", Queue: "Q"},
-		"mq1 unknown channel": {Host: "mq1", Env: ChannelAttributes{}},
+		"mq1 unknown channel": {Host: "mq1", Env: sample.ChannelAttributes{}},
 	} {
 		got := Expand(text, &row)
-		if _, isChannel := row.Env.(ChannelAttributes); isChannel {
+		if _, isChannel := row.Env.(sample.ChannelAttributes); isChannel {
 			got += " channel"
 		}
 		if got != want {
@@ -54,7 +56,7 @@ func TestExpand_NamesThatOnlyTextsHave(t *testing.T) {
 // Substituted values are quoted, so that they cannot inject MQSC syntax.
 func TestExpandMQSC(t *testing.T) {
 	t.Parallel()
-	row := Row{Queue: "a.b", Env: Attributes{QUEUE: "a.b", DESCR: "x') PUT(DISABLED) DESCR('", CURDEPTH: 7}}
+	row := sample.Row{Queue: "a.b", Env: sample.Attributes{QUEUE: "a.b", DESCR: "x') PUT(DISABLED) DESCR('", CURDEPTH: 7}}
 	for _, tc := range []struct{ text, want string }{
 		{"ALTER QLOCAL(${QUEUE}) DESCR('n ${CURDEPTH}')", "ALTER QLOCAL('a.b') DESCR('n 7')"},
 		{"ALTER QLOCAL('${QUEUE}') DESCR(${DESCR})", "ALTER QLOCAL('a.b') DESCR('x'') PUT(DISABLED) DESCR(''')"},
@@ -70,7 +72,7 @@ func TestExpandMQSC(t *testing.T) {
 		t.Error("no error for a command with a missing value")
 	}
 	address := "https://h/${QUEUE}?d=${DESCR}"
-	if got, err := ExpandAddress(address, &Row{Env: Attributes{QUEUE: "a/b", DESCR: "x&y=1"}}); err != nil || got != "https://h/a%2Fb?d=x%26y%3D1" {
+	if got, err := ExpandAddress(address, &sample.Row{Env: sample.Attributes{QUEUE: "a/b", DESCR: "x&y=1"}}); err != nil || got != "https://h/a%2Fb?d=x%26y%3D1" {
 		t.Errorf("%s: got %s (%v)", address, got, err)
 	}
 }
@@ -81,7 +83,7 @@ func TestLintPlaceholders_ForeignSyntax_SuggestsOurs(t *testing.T) {
 		"$QUEUE", "$queue", "$(QUEUE)", "$[QUEUE]", "%QUEUE%", "&QUEUE", "&Queue_Data.Queue_Name", "{QUEUE}", "{$QUEUE}", "$ {QUEUE}", "${QUEUE",
 		"{{QUEUE}}", "{{ .Queue }}", "${{ queue }}", "#{queue}", "%{QUEUE}", "%(queue)s", "@QUEUE@", "<QUEUE>", "$QUEUE_NAME", "$labels.queue",
 	} {
-		got := QueueTable.LintPlaceholders("für "+found+" is full.", false)
+		got := LintPlaceholders(sample.QueueTable, "für "+found+" is full.", false)
 		if len(got) != 1 || got[0].From != 4 || got[0].To != 4+len(found) || strings.Join(got[0].Help, "") != "write: ${QUEUE}" {
 			t.Errorf("%s: %+v", found, got)
 		}
@@ -94,7 +96,7 @@ func TestLintPlaceholders_OrdinaryTexts_Pass(t *testing.T) {
 		"${QUEUE} on &{Queue_Data.MQ_Manager_Name}", "costs $5, is 80% full", "PUT&GET", "https://wiki/?a=${QMGR}&queue=${QUEUE}",
 		`{"queue": "${QUEUE}"}`, "DISPLAY QSTATUS(<queue>)", "$HOME/bin", "{{ .ID }}",
 	} {
-		if got := QueueTable.LintPlaceholders(text, false); len(got) > 0 {
+		if got := LintPlaceholders(sample.QueueTable, text, false); len(got) > 0 {
 			t.Errorf("%s: %+v", text, got)
 		}
 	}
@@ -102,7 +104,7 @@ func TestLintPlaceholders_OrdinaryTexts_Pass(t *testing.T) {
 
 func TestExpandAddress_EscapesASentence(t *testing.T) {
 	t.Parallel()
-	got, err := ExpandAddress(`https://h/a b?text=${QUEUE} is 80 % "füll"&x=a%20b+c%`, &Row{Env: Attributes{QUEUE: "A%B"}})
+	got, err := ExpandAddress(`https://h/a b?text=${QUEUE} is 80 % "füll"&x=a%20b+c%`, &sample.Row{Env: sample.Attributes{QUEUE: "A%B"}})
 	if want := "https://h/a%20b?text=A%25B%20is%2080%20%25%20%22f%C3%BCll%22&x=a%20b+c%25"; err != nil || got != want {
 		t.Errorf("got %s (%v), want %s", got, err, want)
 	}

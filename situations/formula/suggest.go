@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/expr-lang/expr/ast"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // maxSuggestionLength is the longest formula that `situationd check` suggests in full.
@@ -16,7 +18,7 @@ const maxSuggestionLength = 160
 
 // addSuggestions adds the fully corrected formula to each mistake's help. It offers the whole formula,
 // because a user might paste a fragment in place of the whole.
-func addSuggestions(t *Table, mistakes []Mistake) {
+func addSuggestions(t *sample.Table, mistakes []Mistake) {
 	var proposed, corrected string
 	for i := range mistakes {
 		e := &mistakes[i]
@@ -38,10 +40,10 @@ func addSuggestions(t *Table, mistakes []Mistake) {
 
 // correctAll applies corrections to a proposed formula until none remains. It returns "" if the result is
 // invalid, because a wrong proposal is worse than none.
-func correctAll(t *Table, source string) string {
+func correctAll(t *sample.Table, source string) string {
 	const maxRounds = 8
 	for range maxRounds + 1 {
-		_, mistakes := compileWithoutSuggestions(t, source, Lever{})
+		_, mistakes := compileWithoutSuggestions(t, source, sample.Lever{})
 		if len(mistakes) == 0 {
 			return source
 		}
@@ -95,7 +97,7 @@ func (r *reporter) suggestNonZero(t *term) *term {
 	if _, isCall := t.node.(*ast.CallNode); !t.kind.isNumeric() || (t.attr == nil && !isCall) {
 		return &term{}
 	}
-	if r.table.rangeOf(t.node).low < 0 {
+	if rangeOf(r.table, t.node).low < 0 {
 		return r.suggestCondition(t.node, r.source(t.node)+" != 0")
 	}
 	return r.suggestCondition(t.node, r.source(t.node)+" > 0")
@@ -105,8 +107,8 @@ func (r *reporter) suggestNonZero(t *term) *term {
 // of quantity. That is ambiguous: `IPPROCS or OPPROCS == 0` has one meaning in English and another in C.
 func (r *reporter) mayShareComparison(bare *term, beside ast.Node) bool {
 	uses := r.attributesIn(beside)
-	return bare.attr != nil && !isValue(beside) && slices.ContainsFunc(r.table.List, func(a Attribute) bool {
-		return uses&a.bit != 0 && a.bit != bare.attr.bit && a.Type == TypeNumber && a.Unit == bare.attr.Unit
+	return bare.attr != nil && !isValue(beside) && slices.ContainsFunc(r.table.List, func(a sample.Attribute) bool {
+		return uses&a.Bit != 0 && a.Bit != bare.attr.Bit && a.Type == sample.TypeNumber && a.Unit == bare.attr.Unit
 	})
 }
 
@@ -159,7 +161,7 @@ func (r *reporter) suggestUnquoting(left, right *term) *term {
 }
 
 // durationInUnits converts a duration to the time unit of an attribute, if the result is a whole number.
-func durationInUnits(text string, a *Attribute) (string, bool) {
+func durationInUnits(text string, a *sample.Attribute) (string, bool) {
 	d, err := time.ParseDuration(text)
 	if err != nil || a == nil {
 		return "", false

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/expr-lang/expr/ast"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // kind is the type of a term.
@@ -111,8 +113,8 @@ type term struct {
 	args []*term
 	node ast.Node
 
-	attr  *Attribute // set if the term is a plain attribute name
-	attrs uint64     // bits of all attributes that its value depends on
+	attr  *sample.Attribute // set if the term is a plain attribute name
+	attrs uint64            // bits of all attributes that its value depends on
 	// passesOn lists the terms whose value this one may pass on unchanged, such as both branches of a ternary.
 	passesOn []*term
 

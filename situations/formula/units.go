@@ -3,6 +3,8 @@ package formula
 import (
 	"cmp"
 	"slices"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // DescribeUnits describes the unit of each value in some formulas, such as "QTIME in microseconds".
@@ -21,29 +23,29 @@ func DescribeUnits(interval string, formulas ...*Formula) (units []string) {
 			case t.form == formHistory:
 				add(t.history.text, t.history.unit(interval))
 			case t.form == formHost && t.host.Kind == "HOST":
-				add(t.host.text, unitOf(hostTable.Lookup(t.host.Arg)))
+				add(t.host.text, unitOf(sample.HostTable.Lookup(t.host.Arg)))
 			}
 		})
 	}
 	return units
 }
 
-func unitOf(a *Attribute) string {
-	if a == hostTable.Lookup("DISK") {
+func unitOf(a *sample.Attribute) string {
+	if a == sample.HostTable.Lookup("DISK") {
 		return "percent of the disk of situationd's own folder"
 	}
 	return a.Unit
 }
 
 // LackedBy returns the attributes of some formulas that have no value in a row. BlankAges get one from the rule.
-func LackedBy(row *Row, formulas ...*Formula) (names []string) {
+func LackedBy(row *sample.Row, formulas ...*Formula) (names []string) {
 	for _, f := range formulas {
 		termsOf(f).each(func(t *term) {
 			attr := t.attr
 			if t.form == formHistory {
 				attr = t.history.attr
 			}
-			if attr != nil && slices.Contains(row.Missing, attr.Name) && !slices.Contains(BlankAges(row), attr.Name) {
+			if attr != nil && slices.Contains(row.Missing, attr.Name) && !slices.Contains(sample.BlankAges(row), attr.Name) {
 				names = append(names, attr.Name)
 			}
 		})

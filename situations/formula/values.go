@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // ErrUnsafeValue marks a value that would change the meaning of a command or an address.
@@ -24,7 +26,7 @@ var (
 // Placeholders returns the placeholders of some texts, as they are written.
 func Placeholders(texts ...string) (found []string) {
 	for _, text := range texts {
-		for _, s := range QueueTable.substitutions(text) { // all tables find the same ones
+		for _, s := range substitutions(sample.QueueTable, text) { // all tables find the same ones
 			found = append(found, text[s.from:s.to])
 		}
 	}
@@ -32,12 +34,12 @@ func Placeholders(texts ...string) (found []string) {
 }
 
 // FirstFreeText returns the first placeholder of a text whose value often is not plain, or "".
-func (t *Table) FirstFreeText(text string) string {
-	for _, s := range t.substitutions(text) {
-		if s.attr == nil || s.attr.Type != TypeText {
+func FirstFreeText(t *sample.Table, text string) string {
+	for _, s := range substitutions(t, text) {
+		if s.attr == nil || s.attr.Type != sample.TypeText {
 			continue
 		}
-		if t.Group == GroupProbe && s.attr.Name != "QMGR" && s.attr.Name != "PROBE" || slices.Contains([]string{"DESCR", "CONNAME", "PROCESS"}, s.attr.Name) {
+		if t.Group == sample.GroupProbe && s.attr.Name != "QMGR" && s.attr.Name != "PROBE" || slices.Contains([]string{"DESCR", "CONNAME", "PROCESS"}, s.attr.Name) {
 			return text[s.from:s.to]
 		}
 	}
@@ -46,7 +48,7 @@ func (t *Table) FirstFreeText(text string) string {
 
 // ExpandCommand is ExpandArgs for a program with its arguments. The program's name is not expanded, because a sample
 // must not decide which program runs. A value that would be read as code or as an option is an ErrUnsafeValue.
-func ExpandCommand(command []string, row *Row) ([]string, error) {
+func ExpandCommand(command []string, row *sample.Row) ([]string, error) {
 	args, err := ExpandArgs(command[1:], row)
 	if err != nil {
 		return nil, err
@@ -101,7 +103,7 @@ var chatMarkup = strings.NewReplacer("<", "‹", ">", "›", "[", "［", "]", "�
 func ChatValue(value string) string { return chatMarkup.Replace(value) }
 
 // ExpandChat is Expand for a chat message. The markup of the text itself stays.
-func ExpandChat(text string, row *Row) string {
+func ExpandChat(text string, row *sample.Row) string {
 	s, _ := expandWith(text, row, func(value string, _ int) string { return ChatValue(value) })
 	return s
 }

@@ -4,10 +4,12 @@ import (
 	"errors"
 	"strings"
 	"testing"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
-func describedRow(description string) *Row {
-	return &Row{Queue: "ORDERS", Env: Attributes{QUEUE: "ORDERS", DESCR: description}}
+func describedRow(description string) *sample.Row {
+	return &sample.Row{Queue: "ORDERS", Env: sample.Attributes{QUEUE: "ORDERS", DESCR: description}}
 }
 
 // commandOf splits a command at blanks. An underscore stands for a blank, and V for the description.
@@ -83,7 +85,7 @@ func TestExpandAddress_ValueKeepsThePath(t *testing.T) {
 
 func TestExpand_ErrorsQuoteNoSecret(t *testing.T) {
 	t.Parallel()
-	row := &Row{Queue: "ORDERS"}
+	row := &sample.Row{Queue: "ORDERS"}
 	_, ofCommand := ExpandCommand([]string{"page", "TOKEN ${DESCR}"}, row)
 	_, ofAddress := ExpandAddress("http://h/TOKEN/${DESCR}", row)
 	for _, err := range []error{ofCommand, ofAddress} {

@@ -138,7 +138,7 @@ func (r *Reader) WantsInput(maxWait time.Duration) bool {
 // SetInput records how the present reader has opened the queue.
 func (r *Reader) SetInput(input Input) { r.input = input }
 
-// Marks has the fields of formula.PulseMarks, which describes them.
+// Marks has the fields of sample.PulseMarks, which describes them.
 type Marks struct{ Deserted, Exclusive, Returned bool }
 
 // Sample returns the marks for a sampled row. The row is newer than the last pulse, so its readers count.

@@ -9,11 +9,12 @@ import (
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Action is one item of a rule's actions, checked and compiled. Immutable.
 type Action struct {
-	Verb  formula.Verb
+	Verb  sample.Verb
 	Value string
 	Args  []string // exec: program and arguments, unexpanded
 	// Claim is set if the original value must be recorded, because on_clear: revert or an availability restores it.
@@ -75,8 +76,8 @@ type Action struct {
 
 // Assumed returns the lever with which to compare the other instances. Once they are prepared, even those that are at
 // 0 today are above a lowered one.
-func (a *Action) Assumed(lever formula.Lever) formula.Lever {
-	if a.AsPrepared && lever.Verb == formula.VerbPriority {
+func (a *Action) Assumed(lever sample.Lever) sample.Lever {
+	if a.AsPrepared && lever.Verb == sample.VerbPriority {
 		lever.Value = -1
 	}
 	return lever
@@ -95,17 +96,17 @@ func (a *Action) ClaimKey(k Key) Key {
 // A program has only the placeholders of its arguments, because the rest may hold secrets.
 func (a *Action) String() string {
 	switch a.Verb {
-	case formula.VerbExec:
+	case sample.VerbExec:
 		return strings.Join(slices.Concat([]string{"exec"}, a.Args[:min(1, len(a.Args))], formula.Placeholders(a.Args...)), " ")
-	case formula.VerbWebhook:
+	case sample.VerbWebhook:
 		return "webhook " + redact.Address(a.Value)
-	case formula.VerbPut, formula.VerbRank, formula.VerbPriority, formula.VerbWeight, formula.VerbMQSC, formula.VerbEvent:
+	case sample.VerbPut, sample.VerbRank, sample.VerbPriority, sample.VerbWeight, sample.VerbMQSC, sample.VerbEvent:
 		return string(a.Verb) + " " + a.Value
-	case formula.VerbSuspend, formula.VerbResume, formula.VerbStopChannel, formula.VerbStartChannel:
+	case sample.VerbSuspend, sample.VerbResume, sample.VerbStopChannel, sample.VerbStartChannel:
 		return strings.Join(strings.Fields(string(a.Verb)+" "+strings.Join(a.Clusters, " ")+" "+a.Value), " ")
-	case formula.VerbStopConnection:
+	case sample.VerbStopConnection:
 		return string(a.Verb) + " " + yamlfile.FormatDuration(a.Idle)
-	case formula.VerbRedistribute, formula.VerbRevert:
+	case sample.VerbRedistribute, sample.VerbRevert:
 	}
 	return string(a.Verb)
 }
@@ -113,14 +114,14 @@ func (a *Action) String() string {
 // Wanted returns the value that the action gives its attribute.
 func (a *Action) Wanted() string {
 	switch a.Verb {
-	case formula.VerbStartChannel:
-		return formula.Started
-	case formula.VerbStopChannel:
-		return formula.Stopped
-	case formula.VerbSuspend:
-		return formula.Yes
-	case formula.VerbResume:
-		return formula.No
+	case sample.VerbStartChannel:
+		return sample.Started
+	case sample.VerbStopChannel:
+		return sample.Stopped
+	case sample.VerbSuspend:
+		return sample.Yes
+	case sample.VerbResume:
+		return sample.No
 	default:
 		return a.Value
 	}
@@ -147,13 +148,13 @@ func (a *Action) Opposes(b *Action) bool {
 // Lowest reports whether the action sets its attribute to the lowest possible value.
 func (a *Action) Lowest() bool {
 	switch a.Verb {
-	case formula.VerbPut:
-		return a.Value == formula.Disabled
-	case formula.VerbRank, formula.VerbPriority:
+	case sample.VerbPut:
+		return a.Value == sample.Disabled
+	case sample.VerbRank, sample.VerbPriority:
 		return a.Value == "0"
-	case formula.VerbWeight:
-		return a.Value == strconv.Itoa(formula.MinWeight)
-	case formula.VerbStopChannel, formula.VerbSuspend:
+	case sample.VerbWeight:
+		return a.Value == strconv.Itoa(sample.MinWeight)
+	case sample.VerbStopChannel, sample.VerbSuspend:
 		return true
 	default:
 		return false
@@ -162,7 +163,7 @@ func (a *Action) Lowest() bool {
 
 // OncePerEdge reports whether the action is repeated only if its rule asks for that.
 func (a *Action) OncePerEdge(by Origin) bool {
-	return by == CustomRule && (a.Verb == formula.VerbExec || a.Verb == formula.VerbStartChannel)
+	return by == CustomRule && (a.Verb == sample.VerbExec || a.Verb == sample.VerbStartChannel)
 }
 
 // AttemptLimit returns the most attempts for one edge, or 0 if there is no limit.
@@ -174,4 +175,4 @@ func (a *Action) AttemptLimit(by Origin) int {
 }
 
 // Notifies reports whether the action only reports the situation, and changes nothing.
-func (a *Action) Notifies() bool { return a.Verb == formula.VerbEvent || a.Verb == formula.VerbWebhook }
+func (a *Action) Notifies() bool { return a.Verb == sample.VerbEvent || a.Verb == sample.VerbWebhook }

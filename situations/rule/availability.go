@@ -3,7 +3,7 @@ package rule
 import (
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // The times of an availability rule. It samples SamplesPerWait times within max_wait,
@@ -31,7 +31,7 @@ const (
 const DefaultFlapMemory = 30 * time.Minute
 
 // AssessedAttrs are the attributes by which the evaluator decides whether an instance is served.
-var AssessedAttrs = formula.QueueTable.Bits("IPPROCS", "CURDEPTH", "MAXDEPTH", "GET", "UNCOM", "MSGAGE", "LGETAGE", "QTIME")
+var AssessedAttrs = sample.QueueTable.Bits("IPPROCS", "CURDEPTH", "MAXDEPTH", "GET", "UNCOM", "MSGAGE", "LGETAGE", "QTIME")
 
 // OverdueAfter returns how long an instance may be unserved before the rule sends its alert and moves the
 // messages.

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Digests maps the name of each situation and probe to a digest of its settings. A probe is called PROBE(NAME).
@@ -55,7 +55,7 @@ func (rs *Set) Settings() map[string][]string {
 	}
 	for i := range rs.Probes {
 		printProbes(&b, rs.Probes[i:i+1])
-		out[formula.Item{Group: formula.GroupProbe, Name: rs.Probes[i].Name}.String()] = take()
+		out[sample.Item{Group: sample.GroupProbe, Name: rs.Probes[i].Name}.String()] = take()
 	}
 	return out
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Limits of the names in a description.
@@ -23,7 +24,7 @@ const ownQueuePrefix = "SITD."
 // Describe returns what the text of a situation cannot show: the items of a sample that it watches, the units of its
 // values, and the items that it skips although their name matches and the formula could be true. The text has one or
 // two lines, and a further one for each obstacle that a watched item has.
-func (s *Situation) Describe(obs *formula.Observation) string {
+func (s *Situation) Describe(obs *sample.Observation) string {
 	if !s.Runs(obs.QMgr) {
 		return fmt.Sprintf("%s does not run on %s", s.Name, obs.QMgr)
 	}
@@ -51,9 +52,9 @@ func (s *Situation) Describe(obs *formula.Observation) string {
 }
 
 // describeObstacles returns lines about the watched items that lack a value, and those that the situation may not disable.
-func (s *Situation) describeObstacles(rows []*formula.Row) (text string) {
+func (s *Situation) describeObstacles(rows []*sample.Row) (text string) {
 	isGuarded := slices.ContainsFunc(s.Actions, func(a Action) bool {
-		return a.Verb == formula.VerbPut && a.Lowest() && !s.Guard.AllowsLast(&a)
+		return a.Verb == sample.VerbPut && a.Lowest() && !s.Guard.AllowsLast(&a)
 	})
 	var attrs, lacking, single []string
 	conditions := conditionsOf(s)
@@ -88,9 +89,9 @@ func listSkipped(names []string) string {
 }
 
 // sortOut returns the watched items, and by reason the names of the skipped ones that the author may miss.
-func (s *Situation) sortOut(obs *formula.Observation) (watched []*formula.Row, skipped map[string][]string) {
+func (s *Situation) sortOut(obs *sample.Observation) (watched []*sample.Row, skipped map[string][]string) {
 	w, rows := &s.Watch, obs.Rows
-	if WatchedGroup(w) != formula.GroupQueue {
+	if WatchedGroup(w) != sample.GroupQueue {
 		rows = obs.Others
 	}
 	rows, skipped = SortedRows(rows), map[string][]string{}
@@ -111,11 +112,11 @@ func (s *Situation) sortOut(obs *formula.Observation) (watched []*formula.Row, s
 
 // couldBeTrue reports whether the formula is true for a row, or is unknown for lack of history or values.
 // A remote queue, or an alias without a local base, never gets the values that it lacks.
-func (s *Situation) couldBeTrue(row *formula.Row) bool {
+func (s *Situation) couldBeTrue(row *sample.Row) bool {
 	if s.Availability != "" {
 		return true // any instance can lose its readers
 	}
-	row = formula.WithAges(row, func(name string) (time.Duration, bool) { return 0, name == "QTIME" })
+	row = sample.WithAges(row, func(name string) (time.Duration, bool) { return 0, name == "QTIME" })
 	var e formula.Evaluation
 	e.Load(row, UsedAttrs(s))
 	v := e.Eval(s.Formula)
@@ -125,7 +126,7 @@ func (s *Situation) couldBeTrue(row *formula.Row) bool {
 }
 
 // whySkipped returns, in a word or two, why the watch does not select an item whose name matches.
-func (w *Watch) whySkipped(row *formula.Row) string {
+func (w *Watch) whySkipped(row *sample.Row) string {
 	name := row.Item().Name
 	needsName := w.needsExactName(row, name) && !WatchedNames(w).Exactly(name)
 	switch {

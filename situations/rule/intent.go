@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Key names one item of one situation.
@@ -41,7 +42,7 @@ type Intent struct {
 	Interval time.Duration
 	// Row is the sample that caused the edge, for guards and substitution. Its Env is nil if there was
 	// no sample, as when a removed situation's claims are restored.
-	Row formula.Row
+	Row sample.Row
 	// Reason is a further reason for the journal, such as "situation removed"; usually empty.
 	Reason string
 	// Guard has the situation's limits for lowering.
@@ -93,11 +94,11 @@ func (s *Situation) IntentFor(k Key) Intent {
 // looksAtReaders reports whether a situation's condition may depend on the readers of a queue.
 func looksAtReaders(s *Situation) bool {
 	info := formula.InfoOf(s.Formula)
-	return info.UsesReaders || info.UsedAttrs&formula.QueueTable.Bits("IPPROCS") != 0 || len(info.Situations) > 0
+	return info.UsesReaders || info.UsedAttrs&sample.QueueTable.Bits("IPPROCS") != 0 || len(info.Situations) > 0
 }
 
 // Item returns the item of the key.
-func (k Key) Item() formula.Item { return formula.ParseItem(k.Queue) }
+func (k Key) Item() sample.Item { return sample.ParseItem(k.Queue) }
 
 // GuardLimits restrict when a situation may take an instance out of the balancing. The zero value means the
 // defaults: one other instance must stay available, and two sample intervals must pass between opposite

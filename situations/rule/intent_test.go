@@ -8,17 +8,18 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
-func sampleRow() formula.Row {
-	return formula.Row{
+func sampleRow() sample.Row {
+	return sample.Row{
 		Queue: "DCQ1", Clusters: []string{"C1"}, InstancesKnown: true, Missing: []string{"MSGAGE", "LGETAGE", "LPUTAGE"},
-		Env: formula.Attributes{
+		Env: sample.Attributes{
 			QUEUE: "DCQ1", QMGR: "QM2", CLUSTER: "C1", TYPE: "QLOCAL", IPPROCS: 2, OPPROCS: 0, CURDEPTH: 4100, MAXDEPTH: 5000,
 			PUT: "ENABLED", GET: "ENABLED", CLWLRANK: 9, CLWLUSEQ: "QMGR", DEFBIND: "NOTFIXED", TRIGGER: "", MONQ: "OFF",
 		},
-		Readers: []formula.Reader{{ApplTag: "ORDERS"}, {ApplTag: "ORDERS.BATCH"}},
-		Instances: []formula.Instance{
+		Readers: []sample.Reader{{ApplTag: "ORDERS"}, {ApplTag: "ORDERS.BATCH"}},
+		Instances: []sample.Instance{
 			{QMgr: "QM2", Local: true, Put: true, Reachable: true},
 			{QMgr: "QM3", Put: true, Reachable: true, Readers: 3, ReadersKnown: true},
 		},
@@ -27,13 +28,13 @@ func sampleRow() formula.Row {
 
 func TestIntent_SurvivesJSON(t *testing.T) {
 	t.Parallel()
-	f, err := formula.New("READY_ELSEWHERE > 0", formula.Lever{Verb: formula.VerbRank, Value: 3})
+	f, err := formula.New("READY_ELSEWHERE > 0", sample.Lever{Verb: sample.VerbRank, Value: 3})
 	if err != nil {
 		t.Fatal(err)
 	}
 	in := Intent{
 		ID: "QM2:DCQ1:idle:1.1", Key: Key{"idle", "QM2", "DCQ1"}, Edge: EdgeOpen, At: time.Unix(2_000_000_000, 0).UTC(),
-		Actions: []Action{{Verb: formula.VerbRank, Value: "3", Claim: true, ClaimName: "DCQ1"}, {Verb: formula.VerbRedistribute, OnlyIf: f}},
+		Actions: []Action{{Verb: sample.VerbRank, Value: "3", Claim: true, ClaimName: "DCQ1"}, {Verb: sample.VerbRedistribute, OnlyIf: f}},
 		Row:     sampleRow(), Interval: time.Minute,
 	}
 	b, err := json.Marshal(in)

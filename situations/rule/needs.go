@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Needs are the queues, attributes and groups that the situations of one queue manager use. A
@@ -101,7 +102,7 @@ func (rs *Set) Needs(qmgr string) Needs {
 	o.OnlyClustered = !acting.Clustered
 	o.Every = LongestSample
 	o.InClusters = !slices.ContainsFunc(observing, func(s *Situation) bool {
-		return WatchedGroup(&s.Watch) == formula.GroupQueue && s.Watch.Cluster.Empty()
+		return WatchedGroup(&s.Watch) == sample.GroupQueue && s.Watch.Cluster.Empty()
 	})
 	for _, s := range observing {
 		o.Readers = o.Readers || s.Alert != nil
@@ -134,7 +135,7 @@ func (rs *Set) collectNeeds(qmgr string) Needs {
 		}
 		used := attributesInConditions(s) | attributesInActions(s) | attributesInAlert(s)
 		switch WatchedGroup(&s.Watch) {
-		case formula.GroupQueue:
+		case sample.GroupQueue:
 			n.Queues = append(n.Queues, s.Watch.Queue.Included()...)
 			n.Queues = append(n.Queues, s.Expect...)
 			if s.forbidsMoves() {
@@ -145,28 +146,28 @@ func (rs *Set) collectNeeds(qmgr string) Needs {
 			n.Readers = n.Readers || slices.ContainsFunc(conditionsOf(s), callsReaders)
 			n.Triggers, n.Created = n.Triggers || s.IsAvailability(), n.Created || (s.IsAvailability() && !s.Observe)
 			n.Backout = n.Backout || (s.IsAvailability() && !s.Observe)
-			usesReaders := s.Formula != nil && formula.InfoOf(s.Formula).UsedAttrs&formula.QueueTable.Bits("IPPROCS") != 0
+			usesReaders := s.Formula != nil && formula.InfoOf(s.Formula).UsedAttrs&sample.QueueTable.Bits("IPPROCS") != 0
 			n.ReaderNames = n.ReaderNames || s.IsAvailability() || usesReaders
-		case formula.GroupChannel:
+		case sample.GroupChannel:
 			n.Channels = true
 			n.addChannels(s)
-			n.Times = n.Times || used&formula.ChannelTable.Bits("LSTMSGAGE", "CHSTAAGE") != 0
-			n.XmitQDepths = n.XmitQDepths || used&formula.ChannelTable.Bits("XQMSGSA") != 0
-		case formula.GroupQMgr:
+			n.Times = n.Times || used&sample.ChannelTable.Bits("LSTMSGAGE", "CHSTAAGE") != 0
+			n.XmitQDepths = n.XmitQDepths || used&sample.ChannelTable.Bits("XQMSGSA") != 0
+		case sample.GroupQMgr:
 			n.QMgr = true
 			if CountsClients(used) {
 				n.ClientNames = sortedSet(append(n.ClientNames, "*"))
 			}
-			n.Times = n.Times || used&formula.QMgrTable.Bits("UPTIME") != 0
-			n.DeadQDepth = n.DeadQDepth || used&formula.QMgrTable.Bits("DEADQDEPTH") != 0
-		case formula.GroupListener:
+			n.Times = n.Times || used&sample.QMgrTable.Bits("UPTIME") != 0
+			n.DeadQDepth = n.DeadQDepth || used&sample.QMgrTable.Bits("DEADQDEPTH") != 0
+		case sample.GroupListener:
 			n.Listeners = true
-		case formula.GroupProcess:
+		case sample.GroupProcess:
 			n.Processes = true
 			n.Watched = append(n.Watched, s.Watch.Other.exact...)
-		case formula.GroupHost:
+		case sample.GroupHost:
 			n.Host, n.HostItem = true, true
-		case formula.GroupProbe:
+		case sample.GroupProbe:
 		}
 		for _, list := range [2][]Action{s.Actions, s.OnClear} {
 			for i := range list {
@@ -177,11 +178,11 @@ func (rs *Set) collectNeeds(qmgr string) Needs {
 	n.ReaderNames = n.ReaderNames && !n.Readers // with Readers every sample has the names
 	n.Watched = sortedSet(n.Watched)
 	n.Queues = sortedSet(n.Queues)
-	if uses&formula.QueueTable.Bits("LGETAGE", "LPUTAGE") != 0 {
-		uses |= formula.QueueTable.Bits("MSGAGE") // it shows whether monitoring is on while these times are blank
+	if uses&sample.QueueTable.Bits("LGETAGE", "LPUTAGE") != 0 {
+		uses |= sample.QueueTable.Bits("MSGAGE") // it shows whether monitoring is on while these times are blank
 	}
-	for _, a := range formula.QueueTable.Select(uses) {
-		if formula.AvailableOnIBMMQ(a) {
+	for _, a := range sample.QueueTable.Select(uses) {
+		if sample.AvailableOnIBMMQ(a) {
 			n.Attributes = append(n.Attributes, a.Name)
 		}
 	}
@@ -193,7 +194,7 @@ func (rs *Set) collectNeeds(qmgr string) Needs {
 func (rs *Set) clusterPatterns(qmgr string) []string {
 	var inClusters, anywhere []string
 	for _, s := range rs.Situations {
-		if !s.Runs(qmgr) || WatchedGroup(&s.Watch) != formula.GroupQueue {
+		if !s.Runs(qmgr) || WatchedGroup(&s.Watch) != sample.GroupQueue {
 			continue
 		}
 		patterns := slices.DeleteFunc(s.Watch.Queue.Included(), func(name string) bool { return !strings.ContainsAny(name, "*?") })
@@ -218,7 +219,7 @@ func (n *Names) Included() []string {
 func (n *Needs) addIndirect(s *Situation, used uint64) {
 	names := indirectNames(s)
 	n.Indirect = append(n.Indirect, names...)
-	usesBase := used&^formula.AliasAttrs != 0 || slices.ContainsFunc(conditionsOf(s), usesReadersOrKnown)
+	usesBase := used&^sample.AliasAttrs != 0 || slices.ContainsFunc(conditionsOf(s), usesReadersOrKnown)
 	if usesBase && s.Watch.allTypes {
 		n.AliasBases = append(n.AliasBases, names...)
 	}
@@ -227,25 +228,25 @@ func (n *Needs) addIndirect(s *Situation, used uint64) {
 // addAction records the needs of one action, and returns the attributes that it uses.
 func (n *Needs) addAction(s *Situation, a *Action) (uses uint64) {
 	switch a.Verb {
-	case formula.VerbExec, formula.VerbMQSC:
-		n.Programs = n.Programs || a.Verb == formula.VerbExec
-	case formula.VerbRedistribute:
+	case sample.VerbExec, sample.VerbMQSC:
+		n.Programs = n.Programs || a.Verb == sample.VerbExec
+	case sample.VerbRedistribute:
 		n.Clustered = true
-		uses |= formula.QueueTable.Bits("GET", "CLWLUSEQ", "DEFBIND", "UNCOM")
+		uses |= sample.QueueTable.Bits("GET", "CLWLUSEQ", "DEFBIND", "UNCOM")
 	default:
 		if a.Verb.Attr() == "" {
 			break
 		}
 		n.Clustered = true
-		uses |= formula.QueueTable.Bits("MAXDEPTH")
-		if a.Verb == formula.VerbPut && a.Lowest() {
+		uses |= sample.QueueTable.Bits("MAXDEPTH")
+		if a.Verb == sample.VerbPut && a.Lowest() {
 			n.DisablesPut = true
-			uses |= formula.QueueTable.Bits("DEFBIND")
+			uses |= sample.QueueTable.Bits("DEFBIND")
 		}
-		if WatchedGroup(&s.Watch) != formula.GroupQueue { // the action takes every clustered queue out of the balancing
+		if WatchedGroup(&s.Watch) != sample.GroupQueue { // the action takes every clustered queue out of the balancing
 			n.Queues = append(n.Queues, "*")
 		} else if attributesInConditions(s)&readerAttrs != 0 { // UNCOM comes with MSGAGE, which shows a reader that hangs
-			uses |= formula.QueueTable.Bits("UNCOM", "MONQ")
+			uses |= sample.QueueTable.Bits("UNCOM", "MONQ")
 		}
 	}
 	return uses
@@ -292,9 +293,9 @@ func attributesInAlert(s *Situation) (uses uint64) {
 }
 
 func attributesInTexts(s *Situation, texts ...string) (uses uint64) {
-	table := formula.TableOf(WatchedGroup(&s.Watch))
+	table := sample.TableOf(WatchedGroup(&s.Watch))
 	for _, text := range texts {
-		uses |= table.BitsInText(text)
+		uses |= formula.BitsInText(table, text)
 	}
 	return uses
 }

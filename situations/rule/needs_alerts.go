@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // longestAlertInterval also applies between the times of cron lines.
@@ -23,7 +24,7 @@ func (rs *Set) splitByUrgency(qmgr string) (urgent, alerts *Set) {
 	urgent, alerts = &Set{}, &Set{}
 	for _, s := range rs.Situations {
 		switch {
-		case !s.Runs(qmgr), s.Observe && WatchedGroup(&s.Watch) == formula.GroupQueue:
+		case !s.Runs(qmgr), s.Observe && WatchedGroup(&s.Watch) == sample.GroupQueue:
 		case s.Observe, s.onlyAlerts() && !hasDependant[s.Name]:
 			alerts.Situations = append(alerts.Situations, s)
 		default:
@@ -36,11 +37,11 @@ func (rs *Set) splitByUrgency(qmgr string) (urgent, alerts *Set) {
 // onlyAlerts reports whether a rule needs nothing but an occasional reading of each object.
 func (s *Situation) onlyAlerts() bool {
 	acts := len(s.Actions)+len(s.OnClear) > 0 || s.Availability != ""
-	asksPeers := WatchedGroup(&s.Watch) == formula.GroupQueue && attributesInConditions(s)&elsewhereBits() != 0
+	asksPeers := WatchedGroup(&s.Watch) == sample.GroupQueue && attributesInConditions(s)&elsewhereBits() != 0
 	return !acts && !asksPeers && len(s.Expect) == 0
 }
 
-func elsewhereBits() uint64 { return formula.QueueTable.Bits("READY_ELSEWHERE", "READERS_ELSEWHERE") }
+func elsewhereBits() uint64 { return sample.QueueTable.Bits("READY_ELSEWHERE", "READERS_ELSEWHERE") }
 
 // addUrgency records which of the needs can wait on a slow queue manager.
 func (n *Needs) addUrgency(rs *Set, qmgr string) {
@@ -62,7 +63,7 @@ func (n *Needs) addUrgency(rs *Set, qmgr string) {
 	}
 	o.AlertEvery = longestAlertInterval
 	for _, s := range alerts.Situations {
-		if s.Schedule.Every > 0 && WatchedGroup(&s.Watch) == formula.GroupQueue {
+		if s.Schedule.Every > 0 && WatchedGroup(&s.Watch) == sample.GroupQueue {
 			o.AlertEvery = min(o.AlertEvery, s.Schedule.Every)
 		}
 	}
@@ -86,8 +87,8 @@ func mayHoldForClients(f *formula.Formula) bool {
 	if info.RequiredAttrs != info.UsedAttrs { // a missing value could make it false
 		return true
 	}
-	row := formula.Row{Queue: formula.ChannelItem("CLIENTS").String(), Env: formula.ChannelAttributes{CHLTYPE: "SVRCONN"}}
-	for _, a := range formula.ChannelTable.Select(info.UsedAttrs &^ formula.ChannelTable.Bits("CHLTYPE")) {
+	row := sample.Row{Queue: sample.ChannelItem("CLIENTS").String(), Env: sample.ChannelAttributes{CHLTYPE: "SVRCONN"}}
+	for _, a := range sample.ChannelTable.Select(info.UsedAttrs &^ sample.ChannelTable.Bits("CHLTYPE")) {
 		row.Missing = append(row.Missing, a.Name)
 	}
 	return f.Eval(&row) != formula.False
@@ -95,7 +96,7 @@ func mayHoldForClients(f *formula.Formula) bool {
 
 // CountsClients reports whether some attributes of the queue manager count its client connections.
 func CountsClients(attributes uint64) bool {
-	return attributes&formula.QMgrTable.Bits("CHANNELS", "STOPPED") != 0
+	return attributes&sample.QMgrTable.Bits("CHANNELS", "STOPPED") != 0
 }
 
 func sortedSet(names []string) []string {

@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Print writes the rules with all defaults.
@@ -114,7 +115,7 @@ func (p *printer) printSituation() {
 		p.printLine("observe: true")
 	}
 	watch := string(WatchedGroup(&s.Watch)) + ": " + WatchedNames(&s.Watch).toYAML("*")
-	if WatchedGroup(&s.Watch) == formula.GroupProbe {
+	if WatchedGroup(&s.Watch) == sample.GroupProbe {
 		watch = s.Watch.probeYAML()
 	}
 	if !s.Watch.Cluster.Empty() {
@@ -241,7 +242,7 @@ func (p *printer) printActions() {
 		p.printAction(&p.s.Actions[i])
 	}
 	switch {
-	case len(p.s.OnClear) == 1 && p.s.OnClear[0].Verb == formula.VerbRevert:
+	case len(p.s.OnClear) == 1 && p.s.OnClear[0].Verb == sample.VerbRevert:
 		p.printLine("on_clear: revert")
 	case len(p.s.OnClear) > 0:
 		p.printLine("on_clear:")
@@ -254,34 +255,34 @@ func (p *printer) printActions() {
 func (p *printer) printAction(a *Action) {
 	var head string
 	switch a.Verb {
-	case formula.VerbExec:
+	case sample.VerbExec:
 		quoted := make([]string, len(a.Args))
 		for i, s := range a.Args {
 			quoted[i] = strconv.Quote(s)
 		}
 		head = "exec: [" + strings.Join(quoted, ", ") + "]"
-	case formula.VerbEvent, formula.VerbMQSC, formula.VerbWebhook:
+	case sample.VerbEvent, sample.VerbMQSC, sample.VerbWebhook:
 		head = string(a.Verb) + ": " + yamlText(a.Value)
-	case formula.VerbRedistribute:
+	case sample.VerbRedistribute:
 		head = "redistribute: " + FormatRedistribute(a)
-	case formula.VerbRevert:
+	case sample.VerbRevert:
 		head = "put: ENABLED   # only where " + p.s.Availability + ".idle disabled it; what a person disabled stays"
-	case formula.VerbSuspend, formula.VerbResume:
+	case sample.VerbSuspend, sample.VerbResume:
 		head = string(a.Verb) + ": true"
 		if names := NewNames(a.Clusters...); len(a.Clusters) == 1 {
 			head = string(a.Verb) + ": [" + names.toYAML("") + "]" // a cluster may be called all
 		} else if len(a.Clusters) > 1 {
 			head = string(a.Verb) + ": " + names.toYAML("")
 		}
-	case formula.VerbStartChannel, formula.VerbStopChannel:
+	case sample.VerbStartChannel, sample.VerbStopChannel:
 		head = string(a.Verb) + ": " + cmp.Or(a.Value, "true")
-	case formula.VerbPut, formula.VerbRank, formula.VerbPriority, formula.VerbWeight:
+	case sample.VerbPut, sample.VerbRank, sample.VerbPriority, sample.VerbWeight:
 		head = string(a.Verb) + ": " + a.Value
-	case formula.VerbStopConnection:
+	case sample.VerbStopConnection:
 		head = string(a.Verb) + ": {idle: " + yamlfile.FormatDuration(a.Idle) + "}"
 	}
 	p.printLine("  - %s", head)
-	if a.Verb == formula.VerbRedistribute {
+	if a.Verb == sample.VerbRedistribute {
 		return
 	}
 	if a.AllowLast {
@@ -401,7 +402,7 @@ func (n *Names) toYAML(defaultValue string) string {
 	out := make([]string, len(list))
 	for i, s := range list {
 		out[i] = s
-		if formula.IsPattern(s) || strings.HasPrefix(s, "!") || !needsNoQuotes(s) {
+		if sample.IsPattern(s) || strings.HasPrefix(s, "!") || !needsNoQuotes(s) {
 			out[i] = strconv.Quote(s)
 		}
 	}
@@ -476,7 +477,7 @@ func redactedActions(list []Action) []Action {
 	list = slices.Clone(list)
 	for i := range list {
 		list[i].Args = redactedArgs(list[i].Args)
-		if list[i].Verb == formula.VerbWebhook {
+		if list[i].Verb == sample.VerbWebhook {
 			list[i].Value = redact.Address(list[i].Value)
 		}
 	}

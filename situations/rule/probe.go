@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Probe is a check that the daemon runs in addition to its samples. Immutable.
@@ -23,27 +24,27 @@ type Probe struct {
 	Every   time.Duration
 	Timeout time.Duration
 
-	table *formula.Table // attributes of its items
+	table *sample.Table // attributes of its items
 }
 
 // DeclareAttributes sets the attributes that the items of a probe have in addition to the common ones. A text
 // attribute has the suffix :text.
-func DeclareAttributes(p *Probe, declared []string) { p.table = formula.NewProbeTable(declared) }
+func DeclareAttributes(p *Probe, declared []string) { p.table = sample.NewProbeTable(declared) }
 
 // ItemTable returns the attributes of a probe's items.
-func ItemTable(p *Probe) *formula.Table { return p.table }
+func ItemTable(p *Probe) *sample.Table { return p.table }
 
 // Row makes the row of an item of the probe; item is blank for a probe without items.
-func (p *Probe) Row(item string, values map[string]any) formula.Row {
+func (p *Probe) Row(item string, values map[string]any) sample.Row {
 	name := p.Name
 	if item != "" {
 		name += "/" + item
 	}
 	table := p.table
 	if table == nil { // not read from a file
-		table = formula.ProbeTable
+		table = sample.ProbeTable
 	}
-	return table.NewRow(formula.Item{Group: formula.GroupProbe, Name: name}, values)
+	return table.NewRow(sample.Item{Group: sample.GroupProbe, Name: name}, values)
 }
 
 // FindProbe returns the probe with a name, or nil.
@@ -61,7 +62,7 @@ func (rs *Set) ProbesOf(qmgr string) []Probe {
 	var out []Probe
 	for i := range rs.Probes {
 		if slices.ContainsFunc(rs.Situations, func(s *Situation) bool {
-			watched := WatchedGroup(&s.Watch) == formula.GroupProbe && WatchedProbe(&s.Watch) == rs.Probes[i].Name
+			watched := WatchedGroup(&s.Watch) == sample.GroupProbe && WatchedProbe(&s.Watch) == rs.Probes[i].Name
 			namesProbe := func(m formula.HostRef) bool { return m.Kind == "PROBE" && m.Arg == rs.Probes[i].Name }
 			return s.Runs(qmgr) && (watched || slices.ContainsFunc(HostRefs(s), namesProbe))
 		}) {

@@ -4,13 +4,14 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 var (
 	// readerAttrs show whether applications read a queue. READERS uses IPPROCS, and GETRATE uses GETS.
-	readerAttrs = formula.QueueTable.Bits("IPPROCS", "LGETAGE", "GETS")
+	readerAttrs = sample.QueueTable.Bits("IPPROCS", "LGETAGE", "GETS")
 	// waitAttrs grow when readers fail, but also on a queue that needs no reader, such as one for dead letters.
-	waitAttrs = formula.QueueTable.Bits("MSGAGE", "QTIME")
+	waitAttrs = sample.QueueTable.Bits("MSGAGE", "QTIME")
 )
 
 // IsAboutReaders reports whether a situation judges the readers of a queue, itself or through SITUATION. Only such a
@@ -25,7 +26,7 @@ func (rs *Set) IsAboutReaders(s *Situation) bool {
 	}
 	reached := []*Situation{s}
 	for i := 0; i < len(reached); i++ {
-		if WatchedGroup(&reached[i].Watch) != formula.GroupQueue {
+		if WatchedGroup(&reached[i].Watch) != sample.GroupQueue {
 			continue
 		}
 		info := formula.InfoOf(reached[i].Formula)
@@ -52,7 +53,7 @@ func (rs *Set) OnlyServesOthers(s *Situation) bool {
 }
 
 func steersMessages(a Action) bool {
-	return a.Verb.Attr() != "" || (a.Verb == formula.VerbRedistribute && !a.Never)
+	return a.Verb.Attr() != "" || (a.Verb == sample.VerbRedistribute && !a.Never)
 }
 
 // HasRemedy reports whether the situation acts on the cause when it opens. Events and webhooks only notify.

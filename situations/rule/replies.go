@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // replyName matches the usual words anywhere in a name, and their abbreviations as parts of their own.
@@ -16,7 +16,7 @@ func SuggestsReplies(queue string) bool { return replyName.MatchString(queue) }
 // movesByFormula reports whether a custom rule moves messages. Its patterns skip reply queues: a requester often opens
 // one only to fetch its reply, and JMS sends replies as datagrams, which a move takes along.
 func movesByFormula(s *Situation) bool {
-	moves := func(a Action) bool { return a.Verb == formula.VerbRedistribute && !a.Never }
+	moves := func(a Action) bool { return a.Verb == sample.VerbRedistribute && !a.Never }
 	return s.Availability == "" && slices.ContainsFunc(slices.Concat(s.Actions, s.OnClear), moves)
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Set has the checked and compiled rules of all rule files of a daemon. Immutable.
@@ -70,7 +71,7 @@ type Situation struct {
 	File         string
 	Line, Column int
 
-	lever formula.Lever
+	lever sample.Lever
 }
 
 // ActAgain controls whether an open situation acts more than once.
@@ -141,7 +142,7 @@ func (s *Situation) Claims() string {
 // NeverRedistribute reports whether a rule sets `redistribute: never` for this queue, which
 // overrides every other rule. Observing rules do not count.
 // The rule may watch the queue under any of its names.
-func (rs *Set) NeverRedistribute(qmgr string, row *formula.Row) bool {
+func (rs *Set) NeverRedistribute(qmgr string, row *sample.Row) bool {
 	return slices.ContainsFunc(rs.Situations, func(s *Situation) bool { return s.forbidsMoves() && s.Runs(qmgr) && s.Watch.matchesAnyName(row) })
 }
 
@@ -155,15 +156,15 @@ func (s *Situation) forbidsMoves() bool {
 }
 
 // Watches reports whether any situation on a queue manager watches items of a group.
-func (rs *Set) Watches(qmgr string, g formula.Group) bool {
+func (rs *Set) Watches(qmgr string, g sample.Group) bool {
 	return slices.ContainsFunc(rs.Situations, func(s *Situation) bool { return s.Runs(qmgr) && WatchedGroup(&s.Watch) == g })
 }
 
 // TakesAway reports whether the situation may take a queue's instance out of the balancing without
 // watching the queue. It can do that by suspending the queue manager or changing its channel.
 // Samples must then include the other instances too.
-func (s *Situation) TakesAway(row *formula.Row) bool {
-	if WatchedGroup(&s.Watch) == formula.GroupQueue || len(row.Clusters) == 0 || row.System {
+func (s *Situation) TakesAway(row *sample.Row) bool {
+	if WatchedGroup(&s.Watch) == sample.GroupQueue || len(row.Clusters) == 0 || row.System {
 		return false
 	}
 	for _, list := range [2][]Action{s.Actions, s.OnClear} {
@@ -175,7 +176,7 @@ func (s *Situation) TakesAway(row *formula.Row) bool {
 }
 
 // Add appends a situation to rules that are being loaded. lever is the attribute that its actions lower.
-func Add(rs *Set, s *Situation, lever formula.Lever) {
+func Add(rs *Set, s *Situation, lever sample.Lever) {
 	s.lever = lever
 	rs.Situations = append(rs.Situations, s)
 }
@@ -187,7 +188,7 @@ func Zone(rs *Set) *time.Location { return rs.zone }
 func SetZone(rs *Set, zone *time.Location) { rs.zone = zone }
 
 // LeverOf returns the attribute that the situation's actions lower.
-func LeverOf(s *Situation) formula.Lever { return s.lever }
+func LeverOf(s *Situation) sample.Lever { return s.lever }
 
 // Acting returns the rules without those that only observe.
 func (rs *Set) Acting() *Set { return rs.subset(false) }
@@ -281,12 +282,12 @@ func (s *Situation) ActionInterval(sampleInterval time.Duration) time.Duration {
 // evaluated while its queue manager does not answer.
 func (s *Situation) RunsWhileDown() bool {
 	switch WatchedGroup(&s.Watch) {
-	case formula.GroupProcess, formula.GroupProbe, formula.GroupHost:
+	case sample.GroupProcess, sample.GroupProbe, sample.GroupHost:
 		return true
-	case formula.GroupQMgr:
-		used := formula.InfoOf(s.Formula).UsedAttrs &^ formula.QMgrTable.Bits("QMGR")
+	case sample.GroupQMgr:
+		used := formula.InfoOf(s.Formula).UsedAttrs &^ sample.QMgrTable.Bits("QMGR")
 		isAboutHost := used == 0 && len(HostRefs(s)) > 0
-		return isAboutHost || used&formula.QMgrTable.Bits("STATUS") != 0
+		return isAboutHost || used&sample.QMgrTable.Bits("STATUS") != 0
 	default:
 		return false
 	}

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func mustLoad(tb testing.TB, text string) *rule.Set {
@@ -90,9 +90,9 @@ func TestWatch_ByGroup(t *testing.T) {
 		rs := mustLoad(t, "version: 3\nsituations:\n  - name: A\n    watch: {"+watch+"}\n    formula: QMGR == \"QM2\"\n    severity: minor\n")
 		return &rs.Situations[0].Watch
 	}
-	rows := []formula.Row{
-		{Queue: "TO.QM1"}, {Queue: formula.ChannelItem("TO.QM1").String(), Clusters: []string{"C1"}}, {Queue: formula.ChannelItem("SYSTEM.DEF.SENDER").String()},
-		{Queue: formula.QMgrItem("QM2").String(), Clusters: []string{"C1"}},
+	rows := []sample.Row{
+		{Queue: "TO.QM1"}, {Queue: sample.ChannelItem("TO.QM1").String(), Clusters: []string{"C1"}}, {Queue: sample.ChannelItem("SYSTEM.DEF.SENDER").String()},
+		{Queue: sample.QMgrItem("QM2").String(), Clusters: []string{"C1"}},
 	}
 	for watch, want := range map[string]string{
 		`queue: "*"`: "x...", `channel: "*"`: ".x..", `qmgr: "*"`: "...x", `channel: [SYSTEM.DEF.SENDER]`: "..x.",

@@ -8,6 +8,7 @@ import (
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Unfound describes a situation that finds nothing to watch, or a name in its list that is probably misspelt.
@@ -36,7 +37,7 @@ func (u *Unfound) WatchesElsewhere(qmgr, queue, cluster string) bool {
 }
 
 // isInstance reports whether a row exists and is more than a pointer to a queue, such as a gateway has.
-func isInstance(row *formula.Row) bool { return row != nil && !row.Indirect }
+func isInstance(row *sample.Row) bool { return row != nil && !row.Indirect }
 
 // AbsentQueues returns the sorted names and patterns of watched queues that have no instance on this queue manager.
 func AbsentQueues(unfound []Unfound) []string {
@@ -58,7 +59,7 @@ const (
 
 // Unfound lists items that situations of this queue manager watch but that do not exist, in
 // the order of the rules. It returns nil for an incomplete sample.
-func (rs *Set) Unfound(obs *formula.Observation) []Unfound {
+func (rs *Set) Unfound(obs *sample.Observation) []Unfound {
 	if obs == nil || obs.Err != nil || !obs.Complete {
 		return nil
 	}
@@ -69,7 +70,7 @@ func (rs *Set) Unfound(obs *formula.Observation) []Unfound {
 			continue
 		}
 		f := itemFinder{s: s, qmgr: obs.QMgr, rows: rows, suggestSimilar: len(out) < maxExplained}
-		if WatchedGroup(&s.Watch) != formula.GroupQueue {
+		if WatchedGroup(&s.Watch) != sample.GroupQueue {
 			f.rows = others
 		}
 		if s.Availability != "" && len(out) > 0 && out[len(out)-1].Situation == s.Availability {
@@ -85,10 +86,10 @@ func (rs *Set) Unfound(obs *formula.Observation) []Unfound {
 }
 
 // WhyNot returns the reason why a situation does not watch an item, or "" if it does.
-func (s *Situation) WhyNot(item string, obs *formula.Observation) string {
+func (s *Situation) WhyNot(item string, obs *sample.Observation) string {
 	rows := SortedRows(obs.Rows)
-	name := formula.ParseItem(item)
-	if name.Group != formula.GroupQueue {
+	name := sample.ParseItem(item)
+	if name.Group != sample.GroupQueue {
 		rows = SortedRows(obs.Others)
 	}
 	f := itemFinder{s: s, qmgr: obs.QMgr, rows: rows, suggestSimilar: true}
@@ -108,8 +109,8 @@ func (s *Situation) WhyNot(item string, obs *formula.Observation) string {
 
 // whyProbeIsEmpty explains why a watched probe has no items. It returns "" if the probe works, or if the
 // situation watches no probe.
-func whyProbeIsEmpty(w *Watch, around *formula.Surroundings) string {
-	if WatchedGroup(w) != formula.GroupProbe || around == nil {
+func whyProbeIsEmpty(w *Watch, around *sample.Surroundings) string {
+	if WatchedGroup(w) != sample.GroupProbe || around == nil {
 		return ""
 	}
 	switch result, known := around.Probes[WatchedProbe(w)]; {
@@ -125,12 +126,12 @@ func whyProbeIsEmpty(w *Watch, around *formula.Surroundings) string {
 type itemFinder struct {
 	s              *Situation
 	qmgr           string
-	rows           []formula.Row // of all items, sorted by name
-	suggestSimilar bool          // search for similar names
+	rows           []sample.Row // of all items, sorted by name
+	suggestSimilar bool         // search for similar names
 }
 
-func (f *itemFinder) findRow(item string) *formula.Row {
-	i, ok := slices.BinarySearchFunc(f.rows, item, func(r formula.Row, name string) int { return strings.Compare(r.Queue, name) })
+func (f *itemFinder) findRow(item string) *sample.Row {
+	i, ok := slices.BinarySearchFunc(f.rows, item, func(r sample.Row, name string) int { return strings.Compare(r.Queue, name) })
 	if !ok {
 		return nil
 	}
@@ -141,9 +142,9 @@ func (f *itemFinder) findUnmatched() (Unfound, bool) {
 	names, group := WatchedNames(&f.s.Watch), WatchedGroup(&f.s.Watch)
 	out := Unfound{Situation: cmp.Or(f.s.Availability, f.s.Name), Names: names.toYAML("*")}
 	found, firstAbsent := false, ""
-	var ofOtherType *formula.Row
+	var ofOtherType *sample.Row
 	for _, name := range names.exact {
-		if row := f.findRow(formula.Item{Group: group, Name: name}.String()); row != nil && f.s.Watch.Match(row) {
+		if row := f.findRow(sample.Item{Group: group, Name: name}.String()); row != nil && f.s.Watch.Match(row) {
 			found = true
 		} else if row == nil && firstAbsent == "" {
 			firstAbsent = name
@@ -152,7 +153,7 @@ func (f *itemFinder) findUnmatched() (Unfound, bool) {
 		}
 	}
 	if len(names.patterns) > 0 || names.all {
-		found = found || slices.ContainsFunc(f.rows, func(r formula.Row) bool { return f.s.Watch.Match(&r) })
+		found = found || slices.ContainsFunc(f.rows, func(r sample.Row) bool { return f.s.Watch.Match(&r) })
 	}
 	switch {
 	case !found:
@@ -177,7 +178,7 @@ func (f *itemFinder) findUnmatched() (Unfound, bool) {
 // unwatched for another reason.
 func (f *itemFinder) absentQueues(u *Unfound) *Names {
 	names := WatchedNames(&f.s.Watch)
-	if WatchedGroup(&f.s.Watch) != formula.GroupQueue {
+	if WatchedGroup(&f.s.Watch) != sample.GroupQueue {
 		return nil
 	}
 	if u.Partly && !isInstance(f.findRow(u.Names)) {
@@ -185,7 +186,7 @@ func (f *itemFinder) absentQueues(u *Unfound) *Names {
 		return &one
 	}
 	// A pattern for cluster queues may well match other local queues too.
-	if slices.ContainsFunc(f.rows, func(r formula.Row) bool { return !r.Indirect && names.Exactly(r.Queue) }) {
+	if slices.ContainsFunc(f.rows, func(r sample.Row) bool { return !r.Indirect && names.Exactly(r.Queue) }) {
 		return nil
 	}
 	return names
@@ -194,7 +195,7 @@ func (f *itemFinder) absentQueues(u *Unfound) *Names {
 // whyNoMatch explains why the situation matches no item.
 func (f *itemFinder) whyNoMatch() string {
 	names, group := WatchedNames(&f.s.Watch), WatchedGroup(&f.s.Watch)
-	if group == formula.GroupQMgr {
+	if group == sample.GroupQMgr {
 		return "the daemon's queue manager is " + f.qmgr
 	}
 	if types := f.s.Watch.Types; len(types) > 0 && len(names.exact) == 0 {
@@ -211,14 +212,14 @@ func (f *itemFinder) whyNoMatch() string {
 	if len(names.exact) > 0 {
 		return f.absentMessage(names.exact[0])
 	}
-	if group == formula.GroupProbe {
+	if group == sample.GroupProbe {
 		return "the probe " + WatchedProbe(&f.s.Watch) + " prints no such item"
 	}
 	return fmt.Sprintf("%s has no such %s", f.qmgr, group)
 }
 
 // whyNotWatched explains why an item with a matching name is not watched.
-func (f *itemFinder) whyNotWatched(row *formula.Row) string {
+func (f *itemFinder) whyNotWatched(row *sample.Row) string {
 	name := row.Item().Name
 	w := &f.s.Watch
 	cluster := &w.Cluster
@@ -286,16 +287,16 @@ func (s *Situation) mayFindNothing() bool {
 	if !names.all && !slices.Contains(names.patterns, "*") {
 		return false
 	}
-	namesNothing := len(names.exact) == 0 && s.Watch.Cluster.Empty() && s.Watch.Group != formula.GroupProbe
+	namesNothing := len(names.exact) == 0 && s.Watch.Cluster.Empty() && s.Watch.Group != sample.GroupProbe
 	return s.Observe || (namesNothing && !s.IsAvailability())
 }
 
 // SortedRows returns the rows sorted by name. It copies them only if the source did not sort them.
-func SortedRows(rows []formula.Row) []formula.Row {
+func SortedRows(rows []sample.Row) []sample.Row {
 	for i := 1; i < len(rows); i++ { // slices.IsSortedFunc would copy each row twice
 		if rows[i].Queue < rows[i-1].Queue {
 			rows = slices.Clone(rows)
-			slices.SortStableFunc(rows, func(a, b formula.Row) int { return strings.Compare(a.Queue, b.Queue) })
+			slices.SortStableFunc(rows, func(a, b sample.Row) int { return strings.Compare(a.Queue, b.Queue) })
 			break
 		}
 	}
@@ -331,7 +332,7 @@ const maxMonitoringChecks = 100
 
 // Unmeasured lists the attributes that the situations of a queue manager need but that are never measured.
 // connect is the daemon's kind of connection, see Ways; obs is its last sample, nil before the first.
-func (rs *Set) Unmeasured(qmgr, connect string, obs *formula.Observation) []Unmeasured {
+func (rs *Set) Unmeasured(qmgr, connect string, obs *sample.Observation) []Unmeasured {
 	var out []Unmeasured
 	for _, s := range rs.Situations {
 		if !s.Runs(qmgr) || len(out) >= maxUnmatched {
@@ -344,7 +345,7 @@ func (rs *Set) Unmeasured(qmgr, connect string, obs *formula.Observation) []Unme
 		for _, a := range table.Select(needs) {
 			if !slices.Contains(a.Connect, connect) {
 				out = append(out, Unmeasured{s.Name, a.Name, "connect: " + connect + " does not provide it"})
-			} else if a.Monitoring && table == formula.QueueTable && obs != nil && obs.Err == nil {
+			} else if a.Monitoring && table == sample.QueueTable && obs != nil && obs.Err == nil {
 				if item := s.findUnmonitoredQueue(obs); item != "" {
 					out = append(out, Unmeasured{s.Name, a.Name, "MONQ is off for " + item + ": ALTER QMGR MONQ(MEDIUM)"})
 				}
@@ -356,7 +357,7 @@ func (rs *Set) Unmeasured(qmgr, connect string, obs *formula.Observation) []Unme
 
 // findUnmonitoredQueue returns a watched queue whose monitoring is off, or "". It tests MSGAGE, which has a
 // value whenever monitoring is on.
-func (s *Situation) findUnmonitoredQueue(obs *formula.Observation) string {
+func (s *Situation) findUnmonitoredQueue(obs *sample.Observation) string {
 	checked := 0
 	for i := range obs.Rows {
 		if !s.Watch.Match(&obs.Rows[i]) {

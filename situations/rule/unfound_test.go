@@ -6,16 +6,16 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
-func unfoundObs() *formula.Observation {
-	obs := &formula.Observation{QMgr: "SHOP", Complete: true, Rows: []formula.Row{
+func unfoundObs() *sample.Observation {
+	obs := &sample.Observation{QMgr: "SHOP", Complete: true, Rows: []sample.Row{
 		{Queue: "DCQ1", Clusters: []string{"C1"}}, {Queue: "ORDERS.IN"}, {Queue: "ORDERS.OUT"},
 		{Queue: "SYSTEM.ADMIN.QUEUE", System: true}, {Queue: "XQ", Transmission: true},
 	}}
-	for _, name := range []string{formula.ChannelItem("TO.QM1").String(), formula.QMgrItem("SHOP").String()} {
-		obs.Others = append(obs.Others, formula.Row{Queue: name})
+	for _, name := range []string{sample.ChannelItem("TO.QM1").String(), sample.QMgrItem("SHOP").String()} {
+		obs.Others = append(obs.Others, sample.Row{Queue: name})
 	}
 	return obs
 }
@@ -79,10 +79,10 @@ func TestSituation_WhyNot(t *testing.T) {
 	t.Parallel()
 	s := mustLoad(t, "version: 3\nsituations:\n  - {name: S, watch: {queue: 'DCQ*', cluster: C9}, severity: minor, formula: IPPROCS == 0}\n").Situations[0]
 	for item, want := range map[string]string{
-		"DCQ1":                                 "DCQ1 is in the cluster C1, but the rule watches cluster C9",
-		"dcq1":                                 "SHOP has no queue dcq1, but DCQ1; names are case-sensitive",
-		"ORDERS.IN":                            `the rule is about "DCQ*"`,
-		formula.ChannelItem("TO.QM1").String(): "the rule is about queues",
+		"DCQ1":                                "DCQ1 is in the cluster C1, but the rule watches cluster C9",
+		"dcq1":                                "SHOP has no queue dcq1, but DCQ1; names are case-sensitive",
+		"ORDERS.IN":                           `the rule is about "DCQ*"`,
+		sample.ChannelItem("TO.QM1").String(): "the rule is about queues",
 	} {
 		if got := s.WhyNot(item, unfoundObs()); got != want {
 			t.Errorf("%s: %q, want %q", item, got, want)
@@ -96,12 +96,12 @@ func TestUnfound_ProbeWithoutItemsNamesTheCause(t *testing.T) {
 probes: [{name: broker, command: [/bin/list], items: once}]
 situations: [{name: Down, watch: {probe: broker}, formula: RESULT == "FAILED", severity: minor}]
 `)
-	for want, results := range map[string]map[string]formula.ProbeResult{
+	for want, results := range map[string]map[string]sample.ProbeResult{
 		"the probe broker has no result":                          {},
 		"the probe broker fails: there are more than 10000 items": {"broker": {Reason: "there are more than 10000 items"}},
 		"the probe broker prints no such item":                    {"broker": {OK: true}},
 	} {
-		got := rules.Unfound(&formula.Observation{QMgr: "QM1", Complete: true, Around: &formula.Surroundings{Probes: results}})
+		got := rules.Unfound(&sample.Observation{QMgr: "QM1", Complete: true, Around: &sample.Surroundings{Probes: results}})
 		if len(got) != 1 || !strings.HasPrefix(got[0].Reason, want) {
 			t.Errorf("%+v, want %q", got, want)
 		}

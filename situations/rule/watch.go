@@ -4,12 +4,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Watch selects the items of a situation.
 type Watch struct {
-	Group   formula.Group // empty: queues
+	Group   sample.Group // empty: queues
 	Queue   Names
 	Channel Names
 	QMgr    Names
@@ -63,7 +63,7 @@ func NewNames(list ...string) Names {
 			n.all, included = true, true
 		case strings.HasPrefix(s, "!"):
 			n.excluded = append(n.excluded, s[1:])
-		case formula.IsPattern(s):
+		case sample.IsPattern(s):
 			n.patterns = append(n.patterns, s)
 			included = true
 		default:
@@ -113,7 +113,7 @@ func Excludes(n *Names, name string) bool { return matchesAny(n.excluded, name) 
 
 func matchesAny(patterns []string, name string) bool {
 	for _, p := range patterns {
-		if formula.Glob(p, name) {
+		if sample.Glob(p, name) {
 			return true
 		}
 	}
@@ -121,9 +121,9 @@ func matchesAny(patterns []string, name string) bool {
 }
 
 // WatchedGroup returns the watched group. The zero Watch watches queues.
-func WatchedGroup(w *Watch) formula.Group {
+func WatchedGroup(w *Watch) sample.Group {
 	if w.Group == "" {
-		return formula.GroupQueue
+		return sample.GroupQueue
 	}
 	return w.Group
 }
@@ -131,11 +131,11 @@ func WatchedGroup(w *Watch) formula.Group {
 // WatchedNames returns the list of names for the watched group.
 func WatchedNames(w *Watch) *Names {
 	switch WatchedGroup(w) {
-	case formula.GroupQueue:
+	case sample.GroupQueue:
 		return &w.Queue
-	case formula.GroupChannel:
+	case sample.GroupChannel:
 		return &w.Channel
-	case formula.GroupQMgr:
+	case sample.GroupQMgr:
 		return &w.QMgr
 	default:
 		return &w.Other
@@ -144,7 +144,7 @@ func WatchedNames(w *Watch) *Names {
 
 // Match reports whether the watch selects an item. Most patterns skip SYSTEM.* objects, dynamic queues and
 // transmission queues; see SelectTypes.
-func (w *Watch) Match(row *formula.Row) bool {
+func (w *Watch) Match(row *sample.Row) bool {
 	item := row.Item()
 	name := item.Name
 	if item.Group != WatchedGroup(w) {
@@ -162,7 +162,7 @@ func (w *Watch) Match(row *formula.Row) bool {
 }
 
 // InWatchedCluster reports whether an item meets the key cluster of a watch.
-func InWatchedCluster(w *Watch, row *formula.Row) bool {
+func InWatchedCluster(w *Watch, row *sample.Row) bool {
 	if w.Cluster.Empty() || ClustersUnknown(row) {
 		return true
 	}
@@ -171,13 +171,13 @@ func InWatchedCluster(w *Watch, row *formula.Row) bool {
 
 // ClustersUnknown reports whether an item could not be read and may be in any cluster.
 // Its situations stay selected, with unknown values.
-func ClustersUnknown(r *formula.Row) bool {
+func ClustersUnknown(r *sample.Row) bool {
 	return len(r.Clusters) == 0 && !r.Absent && slices.Contains(r.Missing, "CLUSTER") && slices.Contains(r.Missing, "CURDEPTH")
 }
 
 // matchesAnyName is like Match, for all names of the row's local queue. A list that excludes the row's own name does
 // not match, or `['*', '!PAY']` would cover PAY through its base queue.
-func (w *Watch) matchesAnyName(row *formula.Row) bool {
+func (w *Watch) matchesAnyName(row *sample.Row) bool {
 	if w.Match(row) {
 		return true
 	}
@@ -186,18 +186,18 @@ func (w *Watch) matchesAnyName(row *formula.Row) bool {
 	}
 	untyped := *w // the types of the other names are unknown
 	untyped.Types = nil
-	matches := func(o formula.OtherName) bool {
-		return untyped.Match(&formula.Row{Queue: o.Name, Clusters: o.Clusters})
+	matches := func(o sample.OtherName) bool {
+		return untyped.Match(&sample.Row{Queue: o.Name, Clusters: o.Clusters})
 	}
 	isAlias := row.Base != "" && row.Base != row.Queue
-	return slices.ContainsFunc(row.OtherNames, matches) || (isAlias && matches(formula.OtherName{Name: row.Base}))
+	return slices.ContainsFunc(row.OtherNames, matches) || (isAlias && matches(sample.OtherName{Name: row.Base}))
 }
 
 // Index finds the situations that may watch an item, without matching every one of them. T is a situation, or the
 // caller's data about one. The zero value is an empty index.
 type Index[T any] struct {
-	ByName       map[formula.Item][]T // situations with exact names only
-	WithPatterns []T                  // situations with patterns
+	ByName       map[sample.Item][]T // situations with exact names only
+	WithPatterns []T                 // situations with patterns
 }
 
 // Add indexes s under the names that w watches.
@@ -208,10 +208,10 @@ func (x *Index[T]) Add(w *Watch, s T) {
 		return
 	}
 	if x.ByName == nil {
-		x.ByName = map[formula.Item][]T{}
+		x.ByName = map[sample.Item][]T{}
 	}
 	for _, name := range names.exact {
-		item := formula.Item{Group: WatchedGroup(w), Name: name}
+		item := sample.Item{Group: WatchedGroup(w), Name: name}
 		x.ByName[item] = append(x.ByName[item], s)
 	}
 }
@@ -219,7 +219,7 @@ func (x *Index[T]) Add(w *Watch, s T) {
 // Selector returns a function that reports whether any situation of a queue manager watches a
 // queue, or may lower its instance. Its cost does not depend on the number of situations that
 // name their queues.
-func (rs *Set) Selector(qmgr string) func(*formula.Row) bool {
+func (rs *Set) Selector(qmgr string) func(*sample.Row) bool {
 	var index Index[*Situation]
 	var nonQueueSituations []*Situation
 	for _, s := range rs.Situations {
@@ -227,11 +227,11 @@ func (rs *Set) Selector(qmgr string) func(*formula.Row) bool {
 			continue
 		}
 		index.Add(&s.Watch, s)
-		if WatchedGroup(&s.Watch) != formula.GroupQueue {
+		if WatchedGroup(&s.Watch) != sample.GroupQueue {
 			nonQueueSituations = append(nonQueueSituations, s)
 		}
 	}
-	return func(row *formula.Row) bool {
+	return func(row *sample.Row) bool {
 		matches := func(s *Situation) bool { return s.Watch.Match(row) }
 		return slices.ContainsFunc(index.ByName[row.Item()], matches) || slices.ContainsFunc(index.WithPatterns, matches) ||
 			slices.ContainsFunc(nonQueueSituations, func(s *Situation) bool { return s.TakesAway(row) })
@@ -240,14 +240,14 @@ func (rs *Set) Selector(qmgr string) func(*formula.Row) bool {
 
 // Watchers returns a function that lists the situations of a queue manager that watch an item, in their order. Like
 // Selector, it does not look at those that name other items.
-func (rs *Set) Watchers(qmgr string) func(*formula.Row) []*Situation {
+func (rs *Set) Watchers(qmgr string) func(*sample.Row) []*Situation {
 	var index Index[int]
 	for i, s := range rs.Situations {
 		if s.Runs(qmgr) {
 			index.Add(&s.Watch, i)
 		}
 	}
-	return func(row *formula.Row) (list []*Situation) {
+	return func(row *sample.Row) (list []*Situation) {
 		candidates := slices.Concat(index.ByName[row.Item()], index.WithPatterns)
 		slices.Sort(candidates)
 		for _, i := range slices.Compact(candidates) {

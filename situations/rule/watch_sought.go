@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // This file finds the objects that a rule is meant for, although plain patterns skip them.
@@ -26,7 +27,7 @@ func SystemPatterns(w *Watch) (sought []string) {
 		}
 		for queue, words := range soughtSystemQueues {
 			hasWord := slices.ContainsFunc(words, func(word string) bool { return strings.Contains(pattern, word) })
-			if hasWord && WatchedGroup(w) == formula.GroupQueue && formula.Glob(pattern, queue) && !Excludes(names, queue) {
+			if hasWord && WatchedGroup(w) == sample.GroupQueue && sample.Glob(pattern, queue) && !Excludes(names, queue) {
 				sought = append(sought, queue)
 			}
 		}
@@ -44,8 +45,8 @@ func SoughtTypes(s *Situation) (types []string) {
 		return nil
 	}
 	uses := func(attrs uint64) bool { return formula.InfoOf(f).UsedAttrs&attrs != 0 }
-	excludesLocal := uses(formula.QueueTable.Bits("TYPE", "USAGE")) && !MayHoldFor(f, TypeLocal)
-	if uses(formula.QueueTable.Bits("USAGE")) && MayHoldFor(f, TypeTransmission) {
+	excludesLocal := uses(sample.QueueTable.Bits("TYPE", "USAGE")) && !MayHoldFor(f, TypeLocal)
+	if uses(sample.QueueTable.Bits("USAGE")) && MayHoldFor(f, TypeTransmission) {
 		types = append(types, TypeTransmission)
 	}
 	if excludesLocal && MayHoldFor(f, TypeAlias) {
@@ -61,18 +62,18 @@ func SoughtTypes(s *Situation) (types []string) {
 // setting alone can make it true.
 func testsRemoteSettings(f *formula.Formula) bool {
 	info := formula.InfoOf(f)
-	lacking := info.UsedAttrs &^ formula.RemoteAttrs
-	settings := formula.RemoteAttrs &^ formula.QueueTable.Bits("QUEUE", "QMGR", "TYPE")
+	lacking := info.UsedAttrs &^ sample.RemoteAttrs
+	settings := sample.RemoteAttrs &^ sample.QueueTable.Bits("QUEUE", "QMGR", "TYPE")
 	if lacking == 0 || info.UsedAttrs&settings == 0 || len(info.Situations)+len(info.HostRefs) > 0 {
 		return false
 	}
-	healthy := formula.Row{Env: formula.Attributes{TYPE: "QREMOTE", PUT: formula.Enabled}, Missing: formula.QueueTable.NamesOutside(formula.RemoteAttrs)}
+	healthy := sample.Row{Env: sample.Attributes{TYPE: "QREMOTE", PUT: sample.Enabled}, Missing: sample.QueueTable.NamesOutside(sample.RemoteAttrs)}
 	return !formula.Assumption{Deciding: lacking}.Forces(f, false) && f.Eval(&healthy) != formula.True
 }
 
 // LackedByRemotes returns the attributes that a formula needs, and that a remote queue does not have.
 func LackedByRemotes(f *formula.Formula) uint64 {
-	return formula.InfoOf(f).RequiredAttrs &^ formula.RemoteAttrs
+	return formula.InfoOf(f).RequiredAttrs &^ sample.RemoteAttrs
 }
 
 // MayHoldFor reports whether a formula over queues can be true for a type of queue.
@@ -94,6 +95,6 @@ func PatternsCover(w *Watch, queueType string) bool { return w.patternsCover(que
 
 // DecidesWithout reports whether a row is a remote queue for which an unknown formula counts as false. A comparison
 // with an attribute that it can never have must not make the rule blind.
-func DecidesWithout(w *Watch, row *formula.Row) bool {
+func DecidesWithout(w *Watch, row *sample.Row) bool {
 	return w.lacksOnRemotes && row.Type == "QREMOTE" && !slices.Contains(row.Missing, "PUT")
 }

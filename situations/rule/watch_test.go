@@ -3,17 +3,17 @@ package rule
 import (
 	"testing"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestWatch_Match(t *testing.T) {
 	t.Parallel()
-	app := formula.Row{Queue: "APP.ORDERS", Clusters: []string{"C1", "C2"}}
+	app := sample.Row{Queue: "APP.ORDERS", Clusters: []string{"C1", "C2"}}
 	cases := []struct {
 		name    string
 		queue   []string
 		cluster []string
-		row     formula.Row
+		row     sample.Row
 		want    bool
 	}{
 		{"named", []string{"APP.ORDERS"}, nil, app, true},
@@ -27,13 +27,13 @@ func TestWatch_Match(t *testing.T) {
 		{"excluded by name though named", []string{"APP.ORDERS", "!APP.ORDERS"}, nil, app, false},
 		{"in the cluster", []string{"*"}, []string{"C2"}, app, true},
 		{"in another cluster", []string{"*"}, []string{"C3"}, app, false},
-		{"not clustered", []string{"*"}, []string{"*"}, formula.Row{Queue: "LOCAL"}, false},
-		{"SYSTEM by pattern", []string{"*"}, nil, formula.Row{Queue: "SYSTEM.DEFAULT"}, false},
-		{"SYSTEM by SYSTEM pattern", []string{"SYSTEM.*"}, nil, formula.Row{Queue: "SYSTEM.DEFAULT"}, false},
-		{"SYSTEM by name", []string{"SYSTEM.DEFAULT"}, nil, formula.Row{Queue: "SYSTEM.DEFAULT", System: true}, true},
-		{"dynamic by pattern", []string{"*"}, nil, formula.Row{Queue: "AMQ.1", Dynamic: true}, false},
-		{"transmission by pattern", []string{"*"}, nil, formula.Row{Queue: "QM9", Transmission: true}, false},
-		{"transmission by name", []string{"QM9"}, nil, formula.Row{Queue: "QM9", Transmission: true}, true},
+		{"not clustered", []string{"*"}, []string{"*"}, sample.Row{Queue: "LOCAL"}, false},
+		{"SYSTEM by pattern", []string{"*"}, nil, sample.Row{Queue: "SYSTEM.DEFAULT"}, false},
+		{"SYSTEM by SYSTEM pattern", []string{"SYSTEM.*"}, nil, sample.Row{Queue: "SYSTEM.DEFAULT"}, false},
+		{"SYSTEM by name", []string{"SYSTEM.DEFAULT"}, nil, sample.Row{Queue: "SYSTEM.DEFAULT", System: true}, true},
+		{"dynamic by pattern", []string{"*"}, nil, sample.Row{Queue: "AMQ.1", Dynamic: true}, false},
+		{"transmission by pattern", []string{"*"}, nil, sample.Row{Queue: "QM9", Transmission: true}, false},
+		{"transmission by name", []string{"QM9"}, nil, sample.Row{Queue: "QM9", Transmission: true}, true},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
@@ -48,7 +48,7 @@ func TestWatch_Match(t *testing.T) {
 
 func TestWatch_MatchesAnyName(t *testing.T) {
 	t.Parallel()
-	row := &formula.Row{Queue: "PAY", Base: "PAY.LOCAL", Clusters: []string{"C1"}, OtherNames: []formula.OtherName{{Name: "OLD.PAY", Clusters: []string{"C2"}}}}
+	row := &sample.Row{Queue: "PAY", Base: "PAY.LOCAL", Clusters: []string{"C1"}, OtherNames: []sample.OtherName{{Name: "OLD.PAY", Clusters: []string{"C2"}}}}
 	for name, c := range map[string]struct {
 		watch Watch
 		want  bool
@@ -68,7 +68,7 @@ func TestWatch_MatchesAnyName(t *testing.T) {
 
 func TestWatch_ThePatternOfAMoveSkipsReplyQueues(t *testing.T) {
 	t.Parallel()
-	move, put := Action{Verb: formula.VerbRedistribute}, Action{Verb: formula.VerbPut}
+	move, put := Action{Verb: sample.VerbRedistribute}, Action{Verb: sample.VerbPut}
 	for _, c := range []struct {
 		watch, queue string
 		action       Action
@@ -82,7 +82,7 @@ func TestWatch_ThePatternOfAMoveSkipsReplyQueues(t *testing.T) {
 	} {
 		s := &Situation{Watch: Watch{Queue: NewNames(c.watch)}, Actions: []Action{c.action}}
 		SelectTypes(s)
-		if got := s.Watch.Match(&formula.Row{Queue: c.queue}); got != c.want {
+		if got := s.Watch.Match(&sample.Row{Queue: c.queue}); got != c.want {
 			t.Errorf("%+v: %v", c, got)
 		}
 	}

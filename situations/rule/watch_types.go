@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // The values of the key type.
@@ -19,7 +20,7 @@ const (
 func QueueTypes() []string { return []string{TypeLocal, TypeAlias, TypeRemote, TypeTransmission} }
 
 // TypeOf returns the value of the key type that selects a queue.
-func TypeOf(row *formula.Row) string {
+func TypeOf(row *sample.Row) string {
 	switch {
 	case row.Type == "QALIAS":
 		return TypeAlias
@@ -59,10 +60,10 @@ func typesWithAllAttrs(s *Situation) (types []string) {
 		return nil
 	}
 	used |= attributesInActions(s)
-	if used&^formula.AliasAttrs == 0 {
+	if used&^sample.AliasAttrs == 0 {
 		types = append(types, TypeAlias)
 	}
-	if used&^formula.RemoteAttrs == 0 {
+	if used&^sample.RemoteAttrs == 0 {
 		types = append(types, TypeRemote)
 	}
 	return types
@@ -70,7 +71,7 @@ func typesWithAllAttrs(s *Situation) (types []string) {
 
 // hasPlainPattern reports whether a watch has a pattern of queues, and lacks the key type.
 func hasPlainPattern(w *Watch) bool {
-	return WatchedGroup(w) == formula.GroupQueue && w.Queue.Patterns() && len(w.Types) == 0
+	return WatchedGroup(w) == sample.GroupQueue && w.Queue.Patterns() && len(w.Types) == 0
 }
 
 // needsLocalQueue reports whether a formula has inputs other than attributes that only a local queue may supply.
@@ -79,11 +80,11 @@ func needsLocalQueue(f *formula.Formula) bool {
 }
 
 func changesMQ(a Action) bool { //nolint:gocritic // slices.ContainsFunc passes values
-	return a.Verb != formula.VerbEvent && a.Verb != formula.VerbWebhook && a.Verb != formula.VerbExec
+	return a.Verb != sample.VerbEvent && a.Verb != sample.VerbWebhook && a.Verb != sample.VerbExec
 }
 
 // admitsType reports whether the watch selects an item of this type by its exact name.
-func (w *Watch) admitsType(row *formula.Row) bool {
+func (w *Watch) admitsType(row *sample.Row) bool {
 	if len(w.Types) == 0 {
 		return !row.Indirect || w.allTypes
 	}
@@ -95,7 +96,7 @@ func (w *Watch) admitsType(row *formula.Row) bool {
 const lockQueue = "SITD.DAEMON"
 
 // needsExactName reports whether the patterns of the watch skip an item.
-func (w *Watch) needsExactName(row *formula.Row, name string) bool {
+func (w *Watch) needsExactName(row *sample.Row, name string) bool {
 	switch {
 	case w.seeksSystemObject(name) && !row.Indirect:
 		return false
@@ -123,7 +124,7 @@ func indirectNames(s *Situation) []string {
 }
 
 // ClustersOf returns the clusters in which an item is defined.
-func ClustersOf(row *formula.Row) []string {
+func ClustersOf(row *sample.Row) []string {
 	if row.Indirect {
 		return row.IndirectClusters
 	}

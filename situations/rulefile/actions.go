@@ -10,12 +10,12 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // readActions reads a list of actions, and returns them with their YAML nodes.
-func (l *loader) readActions(n *yaml.Node, key string, lever formula.Lever) ([]rule.Action, []*yaml.Node) {
+func (l *loader) readActions(n *yaml.Node, key string, lever sample.Lever) ([]rule.Action, []*yaml.Node) {
 	list := yamlfile.Follow(n)
 	if list.Kind != yaml.SequenceNode {
 		l.Fail(l.At(n), "type", "write each as a list item: - put: DISABLED", "%s is a list; this is %s", key, l.KindOf(list))
@@ -36,7 +36,7 @@ func (l *loader) readActions(n *yaml.Node, key string, lever formula.Lever) ([]r
 }
 
 // readAction reads one action, which has exactly one verb.
-func (l *loader) readAction(n *yaml.Node, lever formula.Lever) (rule.Action, bool) {
+func (l *loader) readAction(n *yaml.Node, lever sample.Lever) (rule.Action, bool) {
 	if m := yamlfile.Follow(n); m.Kind == yaml.ScalarNode {
 		l.reportScalarAction(n, m.Value)
 		return rule.Action{}, false
@@ -62,10 +62,10 @@ func (l *loader) readAction(n *yaml.Node, lever formula.Lever) (rule.Action, boo
 		l.Fail(l.At(n), "missing", "its verb is "+yamlfile.OrList(actionVerbs), "this action does nothing")
 		return rule.Action{}, false
 	}
-	a := rule.Action{Verb: formula.Verb(verbs[0].Name)}
+	a := rule.Action{Verb: sample.Verb(verbs[0].Name)}
 	if !appliesTo(a.Verb, l.group) {
 		l.Fail(l.At(verbs[0].Key), "wrong-group", wrongGroupHint(a.Verb, l.group),
-			"%s acts on %s; this situation watches %s", a.Verb, yamlfile.OrList(itemNouns(a.Verb)), formula.Noun(l.group))
+			"%s acts on %s; this situation watches %s", a.Verb, yamlfile.OrList(itemNouns(a.Verb)), sample.Noun(l.group))
 		return rule.Action{}, false
 	}
 	l.readVerbValue(&a, verbs[0].Value, lever)
@@ -81,9 +81,9 @@ func (l *loader) reportScalarAction(n *yaml.Node, s string) {
 	case verb == "revert": // a value of on_clear, not an action
 		help = "write: on_clear: revert; beside other actions, list the opposite of each change instead"
 	case slices.Contains(actionVerbs, verb):
-		needNoValue := []formula.Verb{formula.VerbRedistribute, formula.VerbSuspend, formula.VerbResume, formula.VerbStartChannel, formula.VerbStopChannel}
+		needNoValue := []sample.Verb{sample.VerbRedistribute, sample.VerbSuspend, sample.VerbResume, sample.VerbStartChannel, sample.VerbStopChannel}
 		rest = strings.TrimSpace(rest)
-		if rest == "" && slices.Contains(needNoValue, formula.Verb(verb)) {
+		if rest == "" && slices.Contains(needNoValue, sample.Verb(verb)) {
 			rest = "true"
 		}
 		if rest != "" {
@@ -93,31 +93,31 @@ func (l *loader) reportScalarAction(n *yaml.Node, s string) {
 	l.Fail(l.At(n), "type", help, "an action is a verb, a colon and a value")
 }
 
-func (l *loader) readVerbValue(a *rule.Action, n *yaml.Node, lever formula.Lever) {
+func (l *loader) readVerbValue(a *rule.Action, n *yaml.Node, lever sample.Lever) {
 	switch a.Verb {
-	case formula.VerbPut:
+	case sample.VerbPut:
 		a.Value = l.OneOf(n, "put", []string{"ENABLED", "DISABLED"})
-	case formula.VerbRank, formula.VerbPriority:
+	case sample.VerbRank, sample.VerbPriority:
 		a.Value = l.readDigit(n, string(a.Verb))
-	case formula.VerbWeight:
+	case sample.VerbWeight:
 		a.Value = l.readWeight(n)
-	case formula.VerbStartChannel, formula.VerbStopChannel:
+	case sample.VerbStartChannel, sample.VerbStopChannel:
 		a.Value = l.readChannelMode(n, a.Verb)
-	case formula.VerbSuspend, formula.VerbResume:
+	case sample.VerbSuspend, sample.VerbResume:
 		a.Clusters = l.readClusters(n, string(a.Verb))
-	case formula.VerbRedistribute:
+	case sample.VerbRedistribute:
 		l.readRedistribute(a, n, lever, false)
-	case formula.VerbStopConnection:
+	case sample.VerbStopConnection:
 		a.Idle = l.readIdle(n)
-	case formula.VerbExec:
+	case sample.VerbExec:
 		a.Args = l.readProgram(n, "exec")
-	case formula.VerbMQSC:
+	case sample.VerbMQSC:
 		a.Value = l.readMQSC(n)
-	case formula.VerbWebhook:
+	case sample.VerbWebhook:
 		a.Value = l.readWebhookURL(n)
-	case formula.VerbEvent:
+	case sample.VerbEvent:
 		a.Value = l.readText(n, "event")
-	case formula.VerbRevert:
+	case sample.VerbRevert:
 	}
 }
 
@@ -130,7 +130,7 @@ func (l *loader) readDigit(n *yaml.Node, name string) string {
 	return s
 }
 
-func (l *loader) readRedistribute(a *rule.Action, n *yaml.Node, lever formula.Lever, inAvailability bool) {
+func (l *loader) readRedistribute(a *rule.Action, n *yaml.Node, lever sample.Lever, inAvailability bool) {
 	m := yamlfile.Follow(n)
 	if m.Kind == yaml.ScalarNode && m.Tag != "!!null" {
 		a.Never = l.OneOf(n, "redistribute", []string{"true", "never"}) == "never"
@@ -199,9 +199,9 @@ func (l *loader) readCount(n *yaml.Node, name, unit string, maxValue int, help s
 }
 
 // readModifiers reads the keys of an action other than its verb, such as retry and only_if.
-func (l *loader) readModifiers(a *rule.Action, entries yamlfile.Entries, lever formula.Lever) {
+func (l *loader) readModifiers(a *rule.Action, entries yamlfile.Entries, lever sample.Lever) {
 	for _, e := range entries {
-		if a.Verb == formula.VerbRedistribute && e.Name != "redistribute" {
+		if a.Verb == sample.VerbRedistribute && e.Name != "redistribute" {
 			help := "write: redistribute: {" + e.Name + ": ...}"
 			switch e.Name {
 			case "allow_last", "useq":
@@ -217,8 +217,8 @@ func (l *loader) readModifiers(a *rule.Action, entries yamlfile.Entries, lever f
 		switch e.Name {
 		case "allow_last":
 			a.AllowLast = l.Boolean(e.Value, "allow_last")
-			mayLower := a.Verb.Attr() != "" && a.Verb != formula.VerbStartChannel && a.Verb != formula.VerbResume
-			l.checkModifierAllowed(a, e, mayLower, yamlfile.OrList(formula.LeverVerbs(l.group)))
+			mayLower := a.Verb.Attr() != "" && a.Verb != sample.VerbStartChannel && a.Verb != sample.VerbResume
+			l.checkModifierAllowed(a, e, mayLower, yamlfile.OrList(sample.LeverVerbs(l.group)))
 		case "even_if_bound":
 			l.readEvenIfBound(a, e)
 		case "only_if":
@@ -236,7 +236,7 @@ func (l *loader) readModifiers(a *rule.Action, entries yamlfile.Entries, lever f
 			if a.UseQ == "keep" {
 				a.UseQ, a.KeepsUseQ = "", true
 			}
-			l.checkModifierAllowed(a, e, l.group == formula.GroupQueue && (a.Verb == formula.VerbRank || a.Verb == formula.VerbPriority), "rank or priority of a queue")
+			l.checkModifierAllowed(a, e, l.group == sample.GroupQueue && (a.Verb == sample.VerbRank || a.Verb == sample.VerbPriority), "rank or priority of a queue")
 		}
 	}
 }
@@ -244,17 +244,17 @@ func (l *loader) readModifiers(a *rule.Action, entries yamlfile.Entries, lever f
 // readEvenIfBound reads the key of a lowering. A move has a key of the same name.
 func (l *loader) readEvenIfBound(a *rule.Action, e yamlfile.Entry) {
 	a.EvenIfBound = l.Boolean(e.Value, e.Name)
-	l.checkModifierAllowed(a, e, a.Verb == formula.VerbPut, "put, or inside redistribute: {...}")
+	l.checkModifierAllowed(a, e, a.Verb == sample.VerbPut, "put, or inside redistribute: {...}")
 }
 
 func (l *loader) readWhileDown(a *rule.Action, e yamlfile.Entry) {
 	a.WhileDown = l.Boolean(e.Value, "while_down")
-	isProgram := a.Verb == formula.VerbExec
+	isProgram := a.Verb == sample.VerbExec
 	l.checkModifierAllowed(a, e, isProgram, "exec")
-	needsAnswer := l.group == formula.GroupQueue || l.group == formula.GroupChannel || l.group == formula.GroupListener
+	needsAnswer := l.group == sample.GroupQueue || l.group == sample.GroupChannel || l.group == sample.GroupListener
 	if a.WhileDown && isProgram && needsAnswer {
 		l.flaw(l.At(e.Key), "while-down", "leave it out, or watch a process, a probe, the host or the queue manager's STATUS",
-			"while_down has no effect: a rule that watches %s waits while the queue manager is down", formula.Noun(l.group))
+			"while_down has no effect: a rule that watches %s waits while the queue manager is down", sample.Noun(l.group))
 	}
 }
 
@@ -265,33 +265,33 @@ func (l *loader) checkModifierAllowed(a *rule.Action, e yamlfile.Entry, allowed 
 }
 
 // verbGroups lists the groups in which each verb is allowed. A verb without an entry is allowed in all.
-var verbGroups = map[formula.Verb][]formula.Group{
-	formula.VerbPut: {formula.GroupQueue}, formula.VerbRedistribute: {formula.GroupQueue}, formula.VerbStopConnection: {formula.GroupQueue},
-	formula.VerbRank: {formula.GroupQueue, formula.GroupChannel}, formula.VerbPriority: {formula.GroupQueue, formula.GroupChannel},
-	formula.VerbWeight: {formula.GroupChannel}, formula.VerbStartChannel: {formula.GroupChannel}, formula.VerbStopChannel: {formula.GroupChannel},
-	formula.VerbSuspend: {formula.GroupQMgr}, formula.VerbResume: {formula.GroupQMgr},
+var verbGroups = map[sample.Verb][]sample.Group{
+	sample.VerbPut: {sample.GroupQueue}, sample.VerbRedistribute: {sample.GroupQueue}, sample.VerbStopConnection: {sample.GroupQueue},
+	sample.VerbRank: {sample.GroupQueue, sample.GroupChannel}, sample.VerbPriority: {sample.GroupQueue, sample.GroupChannel},
+	sample.VerbWeight: {sample.GroupChannel}, sample.VerbStartChannel: {sample.GroupChannel}, sample.VerbStopChannel: {sample.GroupChannel},
+	sample.VerbSuspend: {sample.GroupQMgr}, sample.VerbResume: {sample.GroupQMgr},
 }
 
 // appliesTo reports whether a verb is allowed for a group.
-func appliesTo(v formula.Verb, g formula.Group) bool {
+func appliesTo(v sample.Verb, g sample.Group) bool {
 	list, ok := verbGroups[v]
 	return !ok || slices.Contains(list, g)
 }
 
 // itemNouns returns the kinds of item that a verb applies to.
-func itemNouns(v formula.Verb) []string {
+func itemNouns(v sample.Verb) []string {
 	var out []string
 	for _, g := range verbGroups[v] {
-		out = append(out, formula.Noun(g))
+		out = append(out, sample.Noun(g))
 	}
 	return out
 }
 
 // wrongGroupHint returns the hint for a verb that does not apply to the watched group.
-func wrongGroupHint(v formula.Verb, g formula.Group) string {
+func wrongGroupHint(v sample.Verb, g sample.Group) string {
 	var verbs []string
 	for _, name := range actionVerbs {
-		if appliesTo(formula.Verb(name), g) {
+		if appliesTo(sample.Verb(name), g) {
 			verbs = append(verbs, name)
 		}
 	}
@@ -304,8 +304,8 @@ func (l *loader) readWeight(n *yaml.Node) string {
 	if !ok {
 		return ""
 	}
-	if w, err := strconv.Atoi(s); err != nil || w < formula.MinWeight || w > formula.MaxWeight || strconv.Itoa(w) != s {
-		l.Fail(l.At(n), "value", "", "weight is a whole number from %d to %d, not %s", formula.MinWeight, formula.MaxWeight, s)
+	if w, err := strconv.Atoi(s); err != nil || w < sample.MinWeight || w > sample.MaxWeight || strconv.Itoa(w) != s {
+		l.Fail(l.At(n), "value", "", "weight is a whole number from %d to %d, not %s", sample.MinWeight, sample.MaxWeight, s)
 		return ""
 	}
 	return s
@@ -313,9 +313,9 @@ func (l *loader) readWeight(n *yaml.Node) string {
 
 // readChannelMode reads the value of start_channel or stop_channel: true, or a stop mode. Both verbs always
 // apply to the watched channel.
-func (l *loader) readChannelMode(n *yaml.Node, v formula.Verb) string {
+func (l *loader) readChannelMode(n *yaml.Node, v sample.Verb) string {
 	allowed := []string{"true"}
-	if v == formula.VerbStopChannel {
+	if v == sample.VerbStopChannel {
 		allowed = append(allowed, "QUIESCE", "FORCE", "TERMINATE")
 	}
 	if s := yamlfile.Follow(n); s.Kind == yaml.ScalarNode && s.Value == "${CHANNEL}" {
@@ -350,7 +350,7 @@ func (l *loader) readClusters(n *yaml.Node, key string) []string {
 		case !ok:
 		case isBoolean(yamlfile.Follow(item), "false"):
 			l.Fail(l.At(item), "value", "write: "+key+": true, or the name of a cluster", "%s is not %s", key, s)
-		case !formula.IsMQName(s):
+		case !sample.IsMQName(s):
 			l.Fail(l.invalidCharPosition(item, s), "name", "write: "+key+": true, or the name of a cluster", "%q is not the name of a cluster", s)
 		case len(s) > maxMQName:
 			l.Fail(l.At(item), "name", "", "%s has %d characters; an MQ name has at most %d", s, len(s), maxMQName)

@@ -10,8 +10,8 @@ import (
 
 	"github.com/situationd/situationd/internal/util/alertlabel"
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // reservedLabels are the labels that the daemon sets on every alert. A rule must not set them.
@@ -81,14 +81,14 @@ func (l *loader) readLabels(n *yaml.Node) []rule.Label {
 		case p != nil:
 			l.Fail(l.At(k), "label", p.Help, "%s", p.Message)
 			continue
-		case slices.Contains(reservedLabels, name) || (name == string(formula.GroupChannel) && l.group == formula.GroupChannel):
+		case slices.Contains(reservedLabels, name) || (name == string(sample.GroupChannel) && l.group == sample.GroupChannel):
 			l.Fail(l.At(k), "label", "", "the label %s is set for every alert", name)
 			continue
 		case slices.ContainsFunc(out, func(x rule.Label) bool { return x.Name == name }):
 			l.Fail(l.At(k), "twice", "", "%s is listed twice", name)
 			continue
 		}
-		if s := l.readText(v, fmt.Sprintf("the label %s", name), formula.StableAttributes(l.group)...); s != "" {
+		if s := l.readText(v, fmt.Sprintf("the label %s", name), sample.StableAttributes(l.group)...); s != "" {
 			out = append(out, rule.Label{Name: name, Value: s})
 		}
 	}

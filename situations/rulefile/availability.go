@@ -9,6 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // readAvailability reads an availability rule as the situation NAME.idle, which lowers an instance that is not
@@ -29,7 +30,7 @@ func (l *loader) readAvailability(n *yaml.Node, entries yamlfile.Entries) {
 	}
 	l.isBuiltIn = true
 	defer func() { l.isBuiltIn = false }()
-	l.group, l.table = formula.GroupQueue, formula.QueueTable
+	l.group, l.table = sample.GroupQueue, sample.QueueTable
 	problemsBefore := l.Count()
 	by := l.readLever(value, keys)
 	name, nameNode := l.readAvailabilityName(value, keys)
@@ -37,7 +38,7 @@ func (l *loader) readAvailability(n *yaml.Node, entries yamlfile.Entries) {
 		return
 	}
 	settings := l.readSharedSettings(keys, l.defaults)
-	lever := formula.Lever{Verb: by}
+	lever := sample.Lever{Verb: by}
 	lower := lowering(by)
 	lower.ClaimName = name
 	if x := keys.Get("allow_last"); x != nil {
@@ -72,8 +73,8 @@ func (l *loader) readAvailability(n *yaml.Node, entries yamlfile.Entries) {
 }
 
 // readAvailabilityMove reads the key redistribute.
-func (l *loader) readAvailabilityMove(n *yaml.Node, lever formula.Lever) rule.Action {
-	move := rule.Action{Verb: formula.VerbRedistribute}
+func (l *loader) readAvailabilityMove(n *yaml.Node, lever sample.Lever) rule.Action {
+	move := rule.Action{Verb: sample.VerbRedistribute}
 	l.readRedistribute(&move, n, lever, true)
 	if move.OnlyIf == nil && !move.Never {
 		move.OnlyIf = l.builtinFormula("READY_ELSEWHERE > 0", lever)
@@ -81,14 +82,14 @@ func (l *loader) readAvailabilityMove(n *yaml.Node, lever formula.Lever) rule.Ac
 	return move
 }
 
-func (l *loader) readLever(value *yaml.Node, keys yamlfile.Entries) formula.Verb {
+func (l *loader) readLever(value *yaml.Node, keys yamlfile.Entries) sample.Verb {
 	n := keys.Get("by")
 	if n == nil {
 		l.Fail(l.At(value), "missing", "write: by: priority\nit never fails a put and needs no peer; put and rank are the other levers",
 			"availability has no by")
 		return ""
 	}
-	return formula.Verb(l.OneOf(n, "by", []string{"put", "rank", "priority"}))
+	return sample.Verb(l.OneOf(n, "by", []string{"put", "rank", "priority"}))
 }
 
 // readAvailabilityName returns the rule's name, which defaults to the name of its queue.
@@ -122,14 +123,14 @@ func (l *loader) readAvailabilityWatch(keys yamlfile.Entries) rule.Watch {
 }
 
 // lowering returns the action that lowers an instance.
-func lowering(by formula.Verb) rule.Action {
+func lowering(by sample.Verb) rule.Action {
 	switch by {
-	case formula.VerbRank:
+	case sample.VerbRank:
 		return rule.Action{Verb: by, Value: "0", Claim: true}
-	case formula.VerbPriority:
+	case sample.VerbPriority:
 		return rule.Action{Verb: by, Value: "0", Claim: true, UseQ: "any"}
 	default:
-		return rule.Action{Verb: formula.VerbPut, Value: "DISABLED", Claim: true}
+		return rule.Action{Verb: sample.VerbPut, Value: "DISABLED", Claim: true}
 	}
 }
 
@@ -139,7 +140,7 @@ func (l *loader) buildServiceSituation(s *parsedSituation, keys yamlfile.Entries
 	s.Description = rule.OutageDescription
 	// The evaluator assesses the instance itself. The formula only lists the attributes, for status, checks and samples.
 	s.Formula = formula.StandIn(l.builtinFormula("IPPROCS == 0", s.lever), "not served", rule.AssessedAttrs)
-	s.OnClear = []rule.Action{{Verb: formula.VerbRevert, ClaimName: s.Actions[0].ClaimName}}
+	s.OnClear = []rule.Action{{Verb: sample.VerbRevert, ClaimName: s.Actions[0].ClaimName}}
 	l.deriveAvailabilityTimes(s, settings)
 	l.lintEarly(s, keys)
 	if n := keys.Get("behind"); n != nil {

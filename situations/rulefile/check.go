@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // checkAcrossSituations checks the situations of a rule set against each other.
@@ -56,7 +56,7 @@ type settingGroup struct {
 
 // setting is one value that an action gives an attribute.
 type setting struct {
-	verb        formula.Verb
+	verb        sample.Verb
 	attr, value string
 	onClear     bool
 }
@@ -75,8 +75,8 @@ func settingsOf(s *parsedSituation) []setting {
 func mayConflict(a, b []setting) bool {
 	for _, x := range a {
 		for _, y := range b {
-			isPutThenRank := x.verb == formula.VerbPut && y.verb == formula.VerbRank
-			isRankThenPut := x.verb == formula.VerbRank && y.verb == formula.VerbPut
+			isPutThenRank := x.verb == sample.VerbPut && y.verb == sample.VerbRank
+			isRankThenPut := x.verb == sample.VerbRank && y.verb == sample.VerbPut
 			putAndRank := isPutThenRank || isRankThenPut
 			setOtherValues := x.attr == y.attr && x.value != y.value && !x.onClear && !y.onClear
 			if putAndRank || setOtherValues {
@@ -116,7 +116,7 @@ func (w *checkBudget) joinSettingGroup(groups []*settingGroup, s *parsedSituatio
 // watchIndex finds the situations that might watch the same queues, without comparing every pair.
 // Its lists are in the order of the situations.
 type watchIndex struct {
-	exact        map[formula.Item][]int
+	exact        map[sample.Item][]int
 	withPatterns []int // situations with patterns
 	all          []int
 }
@@ -141,10 +141,10 @@ func (x *watchIndex) add(s *parsedSituation, i int) {
 		return
 	}
 	if x.exact == nil {
-		x.exact = map[formula.Item][]int{}
+		x.exact = map[sample.Item][]int{}
 	}
 	for _, name := range rule.ExactNames(names) {
-		item := formula.Item{Group: rule.WatchedGroup(&s.Watch), Name: name}
+		item := sample.Item{Group: rule.WatchedGroup(&s.Watch), Name: name}
 		x.exact[item] = append(x.exact[item], i)
 	}
 }
@@ -158,7 +158,7 @@ func (x *watchIndex) candidates(s *parsedSituation, end int, w *checkBudget) []i
 	out := slices.Clone(elementsBelow(x.withPatterns, end))
 	var previous []int // the names of one list mostly have the same watchers
 	for _, name := range rule.ExactNames(names) {
-		watchers := elementsBelow(x.exact[formula.Item{Group: rule.WatchedGroup(&s.Watch), Name: name}], end)
+		watchers := elementsBelow(x.exact[sample.Item{Group: rule.WatchedGroup(&s.Watch), Name: name}], end)
 		w.remaining -= costName + len(watchers)/8
 		if !slices.Equal(watchers, previous) {
 			out = append(out, watchers...)

@@ -9,10 +9,11 @@ import (
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // findAction returns the first action with a verb, and its YAML node, which may be nil.
-func (s *parsedSituation) findAction(verb formula.Verb) (*rule.Action, *yaml.Node) {
+func (s *parsedSituation) findAction(verb sample.Verb) (*rule.Action, *yaml.Node) {
 	lists := [2][]rule.Action{s.Actions, s.OnClear}
 	nodes := [2][]*yaml.Node{s.actionNodes, s.clearNodes}
 	for k, list := range lists {
@@ -42,7 +43,7 @@ func verbPlace(d *yamlfile.Document, n *yaml.Node) yamlfile.Place {
 // checkLevers rejects two situations that change PUT and CLWLRANK of the same queue. MQ compares ranks before
 // it checks PUT, so a disabled instance of the highest rank makes every put fail.
 func checkLevers(a, b *parsedSituation) {
-	for _, pair := range [2][2]formula.Verb{{formula.VerbPut, formula.VerbRank}, {formula.VerbRank, formula.VerbPut}} {
+	for _, pair := range [2][2]sample.Verb{{sample.VerbPut, sample.VerbRank}, {sample.VerbRank, sample.VerbPut}} {
 		x, _ := a.findAction(pair[0])
 		y, node := b.findAction(pair[1])
 		if x == nil || y == nil {
@@ -116,7 +117,7 @@ func (w *checkBudget) valuesWhereBothRun(a *parsedSituation, x *rule.Action, b *
 		return ""
 	}
 	example := ""
-	p.ForEachCombination(func(row *formula.Row, choice []int) bool {
+	p.ForEachCombination(func(row *sample.Row, choice []int) bool {
 		w.remaining -= costCombination + length/4
 		if w.remaining <= 0 {
 			return false
@@ -137,12 +138,12 @@ func (w *checkBudget) valuesWhereBothRun(a *parsedSituation, x *rule.Action, b *
 
 // undoHints lists the lowering verbs that need a second action to undo them. Each entry has that action, and
 // the warning for rules that lack it.
-var undoHints = map[formula.Verb][2]string{
-	formula.VerbPut:         {"put: ENABLED", "nothing enables the queue again when an application comes back"},
-	formula.VerbRank:        {"the usual rank", "nothing raises the rank again"},
-	formula.VerbPriority:    {"the usual priority", "nothing raises the priority again"},
-	formula.VerbSuspend:     {"resume: true", "nothing resumes the queue manager again"},
-	formula.VerbStopChannel: {"start_channel: true", "nothing starts the channel again"},
+var undoHints = map[sample.Verb][2]string{
+	sample.VerbPut:         {"put: ENABLED", "nothing enables the queue again when an application comes back"},
+	sample.VerbRank:        {"the usual rank", "nothing raises the rank again"},
+	sample.VerbPriority:    {"the usual priority", "nothing raises the priority again"},
+	sample.VerbSuspend:     {"resume: true", "nothing resumes the queue manager again"},
+	sample.VerbStopChannel: {"start_channel: true", "nothing starts the channel again"},
 }
 
 // checkLoweringIsUndone warns about a lowering that no rule ever undoes.
@@ -170,12 +171,12 @@ func (w *checkBudget) checkLoweringIsUndone(list []*parsedSituation, undoers *wa
 // checkMovesFollowLowering reports a move from an instance that its own rule has not lowered. That is a flaw unless
 // another rule or a person may have done so.
 func (w *checkBudget) checkMovesFollowLowering(list []*parsedSituation) {
-	isMove := func(a rule.Action) bool { return a.Verb == formula.VerbRedistribute && !a.Never }
-	isLowering := func(a rule.Action) bool { return a.Verb.Attr() != "" && a.Value != formula.Enabled }
+	isMove := func(a rule.Action) bool { return a.Verb == sample.VerbRedistribute && !a.Never }
+	isLowering := func(a rule.Action) bool { return a.Verb.Attr() != "" && a.Value != sample.Enabled }
 	mayLower := func(a rule.Action) bool {
-		return isLowering(a) || a.Verb == formula.VerbExec || a.Verb == formula.VerbMQSC
+		return isLowering(a) || a.Verb == sample.VerbExec || a.Verb == sample.VerbMQSC
 	}
-	levers := formula.QueueTable.Bits(formula.AttrPut, formula.AttrRank, formula.AttrPriority)
+	levers := sample.QueueTable.Bits(sample.AttrPut, sample.AttrRank, sample.AttrPriority)
 	for _, s := range list {
 		i := slices.IndexFunc(s.Actions, isMove)
 		if i < 0 || s.IsAvailability() || s.hasErrors || s.Formula == nil || slices.ContainsFunc(s.Actions[:i], isLowering) {
@@ -184,7 +185,7 @@ func (w *checkBudget) checkMovesFollowLowering(list []*parsedSituation) {
 		move := &s.Actions[i]
 		testsLever := rule.UsedAttrs(s.Situation)&levers != 0 || (move.OnlyIf != nil && formula.InfoOf(move.OnlyIf).UsedAttrs&levers != 0)
 		isLowered := testsLever || move.Address || slices.ContainsFunc(list, func(other *parsedSituation) bool {
-			mayConcern := rule.WatchedGroup(&other.Watch) != formula.GroupQueue || w.remaining <= 0 || w.situationsOverlap(other, s)
+			mayConcern := rule.WatchedGroup(&other.Watch) != sample.GroupQueue || w.remaining <= 0 || w.situationsOverlap(other, s)
 			return mayConcern && (other.hasErrors || slices.ContainsFunc(other.Actions, mayLower))
 		})
 		s.report(!isLowered, verbPlace(s.doc, s.actionNodes[i]), "redistribute-alone", "write before it: - priority: 0, and add on_clear: revert",
@@ -197,8 +198,8 @@ func (w *checkBudget) checkMovesFollowLowering(list []*parsedSituation) {
 func mayUndoLowering(list []rule.Action) bool {
 	return slices.ContainsFunc(list, func(a rule.Action) bool {
 		_, isLowering := undoHints[a.Verb]
-		undoes := (isLowering && raises(&a)) || a.Verb == formula.VerbResume || a.Verb == formula.VerbStartChannel
-		mayDoAnything := a.Verb == formula.VerbExec || a.Verb == formula.VerbMQSC
+		undoes := (isLowering && raises(&a)) || a.Verb == sample.VerbResume || a.Verb == sample.VerbStartChannel
+		mayDoAnything := a.Verb == sample.VerbExec || a.Verb == sample.VerbMQSC
 		return undoes || mayDoAnything
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // maxLoopSearches bounds the cycles that are described. It exceeds the references of one situation, so the
@@ -56,7 +57,7 @@ func (w *checkBudget) checkRefs(list []*parsedSituation) {
 			}
 			if !other.Enabled || !w.namesOverlap(&other.Distribution, &s.Distribution) {
 				s.doc.Warn(at, "situation-unknown", "", "%s does not run where %s does, so it is never open there", name, s.Name)
-			} else if watchesSeveral(s, formula.GroupQueue) && watchesSeveral(other, formula.GroupChannel) {
+			} else if watchesSeveral(s, sample.GroupQueue) && watchesSeveral(other, sample.GroupChannel) {
 				s.doc.Warn(at, "situation-any", "to pair each channel with its transmission queue, watch the channels, and test STATUS and XQMSGSA",
 					"%s counts as open for every queue of %s as soon as it is open for one channel", name, s.Name)
 			}
@@ -64,7 +65,7 @@ func (w *checkBudget) checkRefs(list []*parsedSituation) {
 	}
 }
 
-func watchesSeveral(s *parsedSituation, g formula.Group) bool {
+func watchesSeveral(s *parsedSituation, g sample.Group) bool {
 	names := rule.WatchedNames(&s.Watch)
 	return rule.WatchedGroup(&s.Watch) == g && (names.Patterns() || len(rule.ExactNames(names)) > 1)
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Check warns that a formula is never or always true only if it really is.
@@ -172,7 +172,7 @@ func TestProperty_GlobsOverlap(t *testing.T) {
 		a, b := rapid.StringMatching(`[ab*?]{0,4}`).Draw(t, "a"), rapid.StringMatching(`[ab*?]{0,4}`).Draw(t, "b")
 		want := false
 		for _, name := range names {
-			want = want || formula.Glob(a, name) && formula.Glob(b, name)
+			want = want || sample.Glob(a, name) && sample.Glob(b, name)
 		}
 		if got := globsOverlap(a, b); got != want {
 			t.Fatalf("%q and %q: %v, want %v", a, b, got, want)

@@ -14,6 +14,7 @@ import (
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const maxArgs = 64
@@ -64,7 +65,7 @@ func (l *loader) readProgram(n *yaml.Node, key string) []string {
 // lintValuesInCode warns of the free texts in a script, because the action fails only when one of them is not plain.
 func (l *loader) lintValuesInCode(list *yaml.Node, args []string) {
 	for i, role := range formula.ArgumentRoles(args) {
-		if name := l.table.FirstFreeText(args[i]); name != "" && role == formula.Code {
+		if name := formula.FirstFreeText(l.table, args[i]); name != "" && role == formula.Code {
 			l.Warn(l.At(list.Content[i]), "value-in-script", fmt.Sprintf(formula.ScriptCure, name),
 				"this argument is read as code, so the action fails whenever %s is not a plain word", name)
 		}
@@ -79,7 +80,7 @@ func (l *loader) readProgramName(n *yaml.Node, key string) string {
 	case !ok:
 	case s == "":
 		l.Fail(l.At(n), "missing", "", "%s names no program", key)
-	case l.table.HasPlaceholders(s):
+	case formula.HasPlaceholders(l.table, s):
 		l.Fail(l.At(n), "program", "", "the program must be a fixed name; names are replaced only in its arguments")
 	case strings.Contains(s, "/") && !path.IsAbs(s):
 		dir := l.Dir
@@ -107,13 +108,13 @@ func (l *loader) readMQSC(n *yaml.Node) string {
 	switch {
 	case s == "":
 		if l.Count() == 0 || yamlfile.Follow(n).Value == "" {
-			l.Fail(l.At(n), "missing", formula.ExampleCommand(l.group), "mqsc has no command")
+			l.Fail(l.At(n), "missing", sample.ExampleCommand(l.group), "mqsc has no command")
 		}
 	case strings.ContainsFunc(s, func(r rune) bool { return r == '\n' || unicode.IsControl(r) }):
 		l.Fail(l.At(n), "value", "write each command as an item of its own", "a command must be on one line")
 		return ""
 	case !mqscStart.MatchString(s):
-		l.Fail(l.At(n), "value", formula.ExampleCommand(l.group), "a command begins with a verb and an object type")
+		l.Fail(l.At(n), "value", sample.ExampleCommand(l.group), "a command begins with a verb and an object type")
 		return ""
 	case strings.ContainsAny(s[len(s)-1:], ";+-"):
 		l.Fail(l.At(n), "value", "end it without "+s[len(s)-1:], "a command must not end with a continuation character or a semicolon")
@@ -132,7 +133,7 @@ func (l *loader) readWebhookURL(n *yaml.Node) string {
 		l.Fail(l.At(n), "missing", "write: webhook: https://...", "webhook has no address")
 		return ""
 	}
-	text, _ := formula.ExpandAddress(s, &formula.Row{Queue: formula.Item{Group: l.group, Name: "Q"}.String()})
+	text, _ := formula.ExpandAddress(s, &sample.Row{Queue: sample.Item{Group: l.group, Name: "Q"}.String()})
 	u, err := url.Parse(text)
 	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
 	switch {

@@ -9,8 +9,8 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Limits of a situation's conditions.
@@ -179,8 +179,8 @@ func (l *loader) readMinAvailable(g *rule.GuardLimits, n *yaml.Node) {
 
 // readExpect reads the names that must exist. The situation must watch each of them.
 func (l *loader) readExpect(s *parsedSituation, n *yaml.Node) {
-	if l.group != formula.GroupQueue && l.group != formula.GroupChannel {
-		l.Fail(l.At(n), "value", "", "expect is about queues and channels, not about %s", formula.Noun(l.group))
+	if l.group != sample.GroupQueue && l.group != sample.GroupChannel {
+		l.Fail(l.At(n), "value", "", "expect is about queues and channels, not about %s", sample.Noun(l.group))
 		return
 	}
 	nodes := l.List(n, "expect")
@@ -192,7 +192,7 @@ func (l *loader) readExpect(s *parsedSituation, n *yaml.Node) {
 		name, ok := l.Scalar(item, "expect", "")
 		switch {
 		case !ok:
-		case !formula.IsMQName(name):
+		case !sample.IsMQName(name):
 			l.Fail(l.invalidCharPosition(item, name), "name", "name each "+string(l.group)+" that must exist", "%q is not the name of one %s", name, l.group)
 		case len(name) > maxMQName:
 			l.Fail(l.At(item), "name", "", "%s has %d characters; an MQ name has at most %d", name, len(name), maxMQName)

@@ -9,16 +9,17 @@ import (
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // readFormula compiles a formula and reports its mistakes at their positions in the file.
-func (l *loader) readFormula(n *yaml.Node, name string, lever formula.Lever) *formula.Formula {
+func (l *loader) readFormula(n *yaml.Node, name string, lever sample.Lever) *formula.Formula {
 	m := yamlfile.Follow(n)
 	isBoolOrNumber := m.Tag == "!!bool" || m.Tag == "!!int" || m.Tag == "!!float"
 	if m.Kind == yaml.ScalarNode && isBoolOrNumber && m.Value == "" {
 		return nil
 	}
-	s, ok := l.Scalar(n, name, "write: "+name+": "+formula.ExampleFormula(l.group))
+	s, ok := l.Scalar(n, name, "write: "+name+": "+sample.ExampleFormula(l.group))
 	if !ok {
 		return nil
 	}
@@ -86,7 +87,7 @@ func isCutByComment(n *yaml.Node) bool {
 }
 
 // readOnlyIf reads the condition of an action. It is evaluated on one sample, after the edge.
-func (l *loader) readOnlyIf(n *yaml.Node, lever formula.Lever) *formula.Formula {
+func (l *loader) readOnlyIf(n *yaml.Node, lever sample.Lever) *formula.Formula {
 	f := l.readFormula(n, "only_if", lever)
 	if f != nil && len(formula.InfoOf(f).Situations)+len(formula.InfoOf(f).HostRefs) > 0 {
 		l.Fail(l.At(n), "only-one-sample", "write it in the formula", "only_if looks at the attributes of its item, and at nothing else")
@@ -101,13 +102,13 @@ func (l *loader) readOnlyIf(n *yaml.Node, lever formula.Lever) *formula.Formula 
 
 // builtinKey identifies a compiled built-in formula.
 type builtinKey struct {
-	table  *formula.Table
+	table  *sample.Table
 	source string
-	lever  formula.Lever
+	lever  sample.Lever
 }
 
 // builtinFormula compiles a built-in formula, which is known to be valid. The rules of a file share it.
-func (l *loader) builtinFormula(source string, lever formula.Lever) *formula.Formula {
+func (l *loader) builtinFormula(source string, lever sample.Lever) *formula.Formula {
 	key := builtinKey{l.table, source, lever}
 	if l.builtins[key] == nil {
 		l.builtins[key], _ = formula.Compile(l.table, source, lever)
@@ -125,11 +126,11 @@ func (l *loader) readText(n *yaml.Node, name string, allowed ...string) string {
 		l.Fail(l.At(n), "too-long", "", "%s has %d bytes; the maximum is %d", name, len(s), maxTextBytes)
 		return ""
 	}
-	for _, e := range l.table.TextErrors(s, allowed...) {
+	for _, e := range formula.TextErrors(l.table, s, allowed...) {
 		l.Fail(l.Stretch(yamlfile.Follow(n), e.From, e.To), e.Code, strings.Join(e.Help, "\n"), "%s", e.Message)
 	}
 	if l.used.firstVisit(yamlfile.Follow(n)) {
-		for _, e := range l.table.LintPlaceholders(s, name == "argument") {
+		for _, e := range formula.LintPlaceholders(l.table, s, name == "argument") {
 			l.report(e.IsFlaw, l.Stretch(yamlfile.Follow(n), e.From, e.To), e.Code, strings.Join(e.Help, "\n"), "%s", e.Message)
 		}
 	}

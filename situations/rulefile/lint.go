@@ -4,6 +4,7 @@ import (
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // lintSituation reports the settings of one situation that are valid, but cannot or may not do what they say.
@@ -14,7 +15,7 @@ func (l *loader) lintSituation(s *parsedSituation, entries yamlfile.Entries) {
 	if s.Formula != nil && s.formulaNode != nil {
 		l.lintConstant(s)
 		l.lintNeverTrue(s)
-		if l.group == formula.GroupQueue {
+		if l.group == sample.GroupQueue {
 			l.lintTypes(s)
 		}
 	}
@@ -69,7 +70,7 @@ func (l *loader) lintRecovery(s *parsedSituation) {
 	}
 	canClear := !formula.BlocksRecovery(s.Formula, s.Recovery)
 	if p := formula.NewTestValues(s.Formula, s.Recovery); p != nil && !formula.InfoOf(s.Formula).Calculates && !formula.InfoOf(s.Recovery).Calculates {
-		p.ForEachCombination(func(row *formula.Row, _ []int) bool {
+		p.ForEachCombination(func(row *sample.Row, _ []int) bool {
 			canClear = !l.used.mayTry() || (s.Formula.Eval(row) == formula.False && s.Recovery.Eval(row) == formula.True)
 			return !canClear
 		})
@@ -91,7 +92,7 @@ func (l *loader) lintConstant(s *parsedSituation) {
 		return
 	}
 	seen := map[formula.Verdict]bool{}
-	p.ForEachCombination(func(row *formula.Row, _ []int) bool {
+	p.ForEachCombination(func(row *sample.Row, _ []int) bool {
 		seen[s.Formula.Eval(row)] = true
 		if !l.used.mayTry() {
 			seen[formula.True], seen[formula.False] = true, true

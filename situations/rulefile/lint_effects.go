@@ -9,6 +9,7 @@ import (
 
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 var (
@@ -20,7 +21,7 @@ var (
 
 // commandEffect is the lasting effect of an MQSC command, as far as its text shows it.
 type commandEffect struct {
-	group formula.Group
+	group sample.Group
 	name  string // of the object, without quotes
 	attrs []string
 }
@@ -42,26 +43,26 @@ func effectOf(command string) commandEffect {
 			effect.attrs = append(effect.attrs, strings.TrimPrefix(strings.ToUpper(parameter[1]), "NO")) // NOTRIGGER sets TRIGGER
 		}
 	case "START", "STA", "STOP":
-		effect.attrs = []string{formula.AttrStatus}
+		effect.attrs = []string{sample.AttrStatus}
 	case "CLEAR":
 		effect.attrs = []string{"CURDEPTH"}
 	case "SUSPEND", "RESUME":
-		effect.attrs = []string{formula.AttrSuspend}
+		effect.attrs = []string{sample.AttrSuspend}
 	}
 	return effect
 }
 
 // groupOfType returns the group of an object type of MQSC, or "".
-func groupOfType(word string) formula.Group {
+func groupOfType(word string) sample.Group {
 	switch {
 	case word == "QMGR":
-		return formula.GroupQMgr
+		return sample.GroupQMgr
 	case strings.HasPrefix(word, "Q"):
-		return formula.GroupQueue
+		return sample.GroupQueue
 	case word == "CHANNEL", word == "CHL":
-		return formula.GroupChannel
+		return sample.GroupChannel
 	case word == "LISTENER", word == "LSTR":
-		return formula.GroupListener
+		return sample.GroupListener
 	}
 	return ""
 }
@@ -73,13 +74,13 @@ func ownAttributes(s *rule.Situation, a *rule.Action) []string {
 		return []string{a.Verb.Attr(), "CLWLUSEQ"}
 	case a.Verb.Attr() != "":
 		return []string{a.Verb.Attr()}
-	case a.Verb != formula.VerbMQSC:
+	case a.Verb != sample.VerbMQSC:
 		return nil
 	}
 	effect, group := effectOf(a.Value), rule.WatchedGroup(&s.Watch)
 	isPlaceholder := effect.name == "${"+strings.ToUpper(string(group))+"}"
-	isWatched := formula.IsMQName(effect.name) && rule.WatchedNames(&s.Watch).Match(effect.name)
-	if effect.group == group && (group == formula.GroupQMgr || isPlaceholder || isWatched) {
+	isWatched := sample.IsMQName(effect.name) && rule.WatchedNames(&s.Watch).Match(effect.name)
+	if effect.group == group && (group == sample.GroupQMgr || isPlaceholder || isWatched) {
 		return effect.attrs
 	}
 	return nil
@@ -109,8 +110,8 @@ type actionResult struct {
 }
 
 // loadAttrs describe a queue and its load, but not its readers. An overload is really over once an action has ended it.
-var loadAttrs = formula.RemoteAttrs |
-	formula.QueueTable.Bits("CURDEPTH", "MAXDEPTH", "QDEPTHHI", "QDEPTHLO", "PUTS", "READY_ELSEWHERE", "READERS_ELSEWHERE", "USAGE")
+var loadAttrs = sample.RemoteAttrs |
+	sample.QueueTable.Bits("CURDEPTH", "MAXDEPTH", "QDEPTHHI", "QDEPTHLO", "PUTS", "READY_ELSEWHERE", "READERS_ELSEWHERE", "USAGE")
 
 // resultsOf returns the results of an action for its own object.
 func (l *loader) resultsOf(s *rule.Situation, a *rule.Action, undone []string) (results []actionResult) {
@@ -122,17 +123,17 @@ func (l *loader) resultsOf(s *rule.Situation, a *rule.Action, undone []string) (
 			results = append(results, actionResult{after: after, change: "changes " + attr.Name, cure: "give the rule a recovery that does not use " + attr.Name})
 		}
 	}
-	if l.group != formula.GroupQueue {
+	if l.group != sample.GroupQueue {
 		return results
 	}
 	unread := actionResult{before: formula.Assumption{}.With("IPPROCS", 0), after: set.With("IPPROCS", 0), ignored: loadAttrs, cure: waitForReader}
 	switch {
-	case (a.Verb == formula.VerbRedistribute && !a.Never) || slices.Contains(attrs, "CURDEPTH"):
+	case (a.Verb == sample.VerbRedistribute && !a.Never) || slices.Contains(attrs, "CURDEPTH"):
 		unread.after, unread.change = unread.after.With("CURDEPTH", 0).With("MSGAGE", 0), "empties the queue"
 	case a.Lowest() && slices.Contains(undone, a.Verb.Attr()):
 		unread.after, unread.change = unread.after.With("PUTS", 0).With("LPUTAGE", math.MaxInt32), "stops new messages"
 		unread.after.Level, unread.after.LevelFor = l.table.Bits("CURDEPTH"), math.MaxInt64
-	case a.Verb == formula.VerbStopConnection:
+	case a.Verb == sample.VerbStopConnection:
 		unread.before, unread.after, unread.change = formula.Assumption{}, unread.after.With("UNCOM", 0), "ends the readers"
 	default:
 		return results
@@ -144,7 +145,7 @@ func (l *loader) resultsOf(s *rule.Situation, a *rule.Action, undone []string) (
 func leverValues(s *rule.Situation) (set formula.Assumption) {
 	for i := range s.Actions {
 		a := &s.Actions[i]
-		if a.Verb.Attr() == "" || a.Verb == formula.VerbStartChannel { // a started channel may have any status
+		if a.Verb.Attr() == "" || a.Verb == sample.VerbStartChannel { // a started channel may have any status
 			continue
 		}
 		set = set.With(a.Verb.Attr(), a.Wanted())
@@ -186,7 +187,7 @@ func (l *loader) lintSelfClearing(s *parsedSituation) {
 func (l *loader) lintUnrevertedCommands(s *parsedSituation) {
 	for i, a := range s.Actions {
 		needsNoUndo := slices.ContainsFunc([]string{"STA", "CLEAR"}, func(verb string) bool { return strings.HasPrefix(strings.ToUpper(a.Value), verb) })
-		if a.Verb == formula.VerbMQSC && len(effectOf(a.Value).attrs) > 0 && !needsNoUndo {
+		if a.Verb == sample.VerbMQSC && len(effectOf(a.Value).attrs) > 0 && !needsNoUndo {
 			l.flaw(verbPlace(l.Document, s.actionNodes[i]), "no-way-back",
 				"list the opposite of each action in on_clear; or move this command to a rule of its own, with the opposite command in on_clear",
 				"revert does not undo this command, so its change stays when %s clears", s.Name)
@@ -198,7 +199,7 @@ func (l *loader) lintUnrevertedCommands(s *parsedSituation) {
 func (l *loader) lintChannelStart(s *parsedSituation) {
 	for i := range s.Actions {
 		a := &s.Actions[i]
-		startsOwnChannel := l.group == formula.GroupChannel && strings.HasPrefix(strings.ToUpper(a.Value), "STA") && ownAttributes(s.Situation, a) != nil
+		startsOwnChannel := l.group == sample.GroupChannel && strings.HasPrefix(strings.ToUpper(a.Value), "STA") && ownAttributes(s.Situation, a) != nil
 		if startsOwnChannel && (a.Retry > 0 || a.Attempts > 1) {
 			l.flaw(verbPlace(l.Document, s.actionNodes[i]), "attempts", "write start_channel: true in its place, which fails unless the channel runs",
 				"MQ accepts this command even if the channel does not run afterwards, so it is not tried again")

@@ -11,6 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // lintSystemPatterns reports a pattern of an acting rule that is meant for SYSTEM objects, and skips them.
@@ -19,12 +20,12 @@ func (l *loader) lintSystemPatterns(s *parsedSituation, n *yaml.Node) {
 		return
 	}
 	for _, name := range rule.SystemPatterns(&s.Watch) {
-		row := formula.Row{Queue: name, System: true, Transmission: strings.Contains(name, "TRANSMIT")}
+		row := sample.Row{Queue: name, System: true, Transmission: strings.Contains(name, "TRANSMIT")}
 		isOtherType := len(s.Watch.Types) > 0 && !slices.Contains(s.Watch.Types, rule.TypeOf(&row))
 		switch {
-		case formula.IsPattern(name) && !slices.Contains(s.Watch.Types, rule.TypeTransmission):
+		case sample.IsPattern(name) && !slices.Contains(s.Watch.Types, rule.TypeTransmission):
 			l.flaw(l.At(n), "system-pattern", "name each "+string(l.group)+" exactly", "the patterns of a rule with actions skip SYSTEM %ss, so %s finds none", l.group, name)
-		case !formula.IsPattern(name) && !isOtherType && s.Watch.Cluster.Empty() && !s.Watch.Match(&row):
+		case !sample.IsPattern(name) && !isOtherType && s.Watch.Cluster.Empty() && !s.Watch.Match(&row):
 			l.flaw(l.At(n), "system-pattern", fmt.Sprintf(`add %s to the list, or leave it out with "!SYSTEM.*"`, name),
 				"the patterns of a rule with actions skip SYSTEM queues, so this rule does not watch %s", name)
 		}
@@ -35,13 +36,13 @@ func (l *loader) lintSystemPatterns(s *parsedSituation, n *yaml.Node) {
 func (l *loader) lintTypes(s *parsedSituation) {
 	w, at := &s.Watch, l.At(s.formulaNode)
 	mayHold := func(queueType string) bool { return rule.MayHoldFor(s.Formula, queueType) }
-	lacking := formula.QueueTable.Select(rule.LackedByRemotes(s.Formula))
+	lacking := sample.QueueTable.Select(rule.LackedByRemotes(s.Formula))
 	if slices.Contains(w.Types, rule.TypeRemote) && len(lacking) > 0 && !mayHold(rule.TypeRemote) {
 		l.flaw(at, "never-true", "its messages wait on a transmission queue; write: type: transmission",
 			"a remote queue has no %s, so this formula is never true there", lacking[0].Name)
 		return
 	}
-	if formula.InfoOf(s.Formula).UsedAttrs&formula.QueueTable.Bits("TYPE", "USAGE") != 0 {
+	if formula.InfoOf(s.Formula).UsedAttrs&sample.QueueTable.Bits("TYPE", "USAGE") != 0 {
 		fitting := slices.DeleteFunc(rule.QueueTypes(), func(t string) bool { return !mayHold(t) })
 		if len(fitting) > 0 && !slices.ContainsFunc(fitting, func(t string) bool { return mayWatch(w, t) }) {
 			l.flaw(at, "never-true", "write in watch: type: "+fitting[0],
@@ -75,7 +76,7 @@ func (l *loader) lintNeverTrue(s *parsedSituation) {
 		return
 	}
 	reason, isFlaw := "", true
-	values.ForEachCombination(func(row *formula.Row, _ []int) bool {
+	values.ForEachCombination(func(row *sample.Row, _ []int) bool {
 		if !l.used.mayTry() {
 			reason = ""
 			return false
@@ -98,7 +99,7 @@ func whyNeverSampled(s *rule.Situation, values map[string]any) string {
 	group, names := rule.WatchedGroup(&s.Watch), rule.WatchedNames(&s.Watch)
 	for _, attr := range slices.Sorted(maps.Keys(values)) {
 		text, _ := values[attr].(string)
-		isOwnName := attr == strings.ToUpper(string(group)) && group != formula.GroupProbe
+		isOwnName := attr == strings.ToUpper(string(group)) && group != sample.GroupProbe
 		isDynamic := attr == "DEFTYPE" && strings.HasSuffix(text, "DYN")
 		switch {
 		case isOwnName && strings.Contains(s.Formula.String(), `"`+text+`"`) && !mayMatch(&s.Watch, text):

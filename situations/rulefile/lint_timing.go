@@ -12,14 +12,15 @@ import (
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // lintTimes checks the times of a situation against its formulas and actions.
 func (l *loader) lintTimes(s *parsedSituation, entries yamlfile.Entries, settings *sharedSettings) {
 	l.lintCron(settings.sampleNode, &s.Schedule)
-	if n := entries.Get("sample"); n != nil && s.Schedule.OnChange && l.group != formula.GroupQueue {
+	if n := entries.Get("sample"); n != nil && s.Schedule.OnChange && l.group != sample.GroupQueue {
 		l.flaw(l.At(n), "on-change", "leave out on_change, and write a short interval, such as sample: 10s",
-			"only a queue reports its changes, so %s is only sampled %s", formula.Noun(l.group), rule.DescribeInterval(&s.Schedule))
+			"only a queue reports its changes, so %s is only sampled %s", sample.Noun(l.group), rule.DescribeInterval(&s.Schedule))
 	}
 	if s.MaxWait > 0 {
 		l.lintMaxWait(s, l.At(settings.maxWaitNode), entries.Key("max_wait") != nil)
@@ -44,7 +45,7 @@ func (l *loader) lintTimes(s *parsedSituation, entries yamlfile.Entries, setting
 // sample goes unnoticed for the whole first interval. The default of a file may be meant for its other rules.
 func (l *loader) lintMaxWait(s *parsedSituation, at yamlfile.Place, isOwn bool) {
 	worst := rule.TimeToOpen(s.Situation)
-	seesChangeAtOnce := s.Schedule.OnChange && l.group == formula.GroupQueue && s.For.Samples <= 1 && s.For.Duration == 0
+	seesChangeAtOnce := s.Schedule.OnChange && l.group == sample.GroupQueue && s.For.Samples <= 1 && s.For.Duration == 0
 	if worst > s.MaxWait && !seesChangeAtOnce {
 		l.report(isOwn, at, "max-wait", "shorten sample or for, or raise max_wait",
 			"it can take %s to notice this, but max_wait is %s", yamlfile.FormatDuration(worst), yamlfile.FormatDuration(s.MaxWait))

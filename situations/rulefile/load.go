@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Bounds of a rule set.
@@ -83,9 +84,9 @@ type loader struct {
 	loc        *time.Location
 	defaults   sharedSettings
 	current    *parsedSituation // the situation being read, or nil
-	group      formula.Group    // group of the situation being read
+	group      sample.Group     // group of the situation being read
 	isBuiltIn  bool             // the situation being read is an availability rule
-	table      *formula.Table
+	table      *sample.Table
 	macroTable macroTable
 	situations []*parsedSituation        // those of this file
 	warned     map[*formula.Formula]bool // formulas that already have a finding
@@ -157,7 +158,7 @@ func (l *loader) readFile(data []byte) {
 		l.defaults = l.readSharedSettings(l.readKeys(n, placeDefaults, "write: defaults: {sample: 5m}"), l.defaults)
 	}
 	if n := top.Get("probes"); n != nil {
-		l.group, l.table = formula.GroupQueue, formula.QueueTable
+		l.group, l.table = sample.GroupQueue, sample.QueueTable
 		l.readProbes(n)
 	}
 	n := top.Get("situations")

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const macroRules = `version: 3
@@ -37,7 +37,7 @@ func TestMacros(t *testing.T) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	for queue, watched := range map[string][2]bool{"DCQ1": {true, false}, "ORDERS.IN": {true, false}, "ORDERS.TEST": {false, false}, "X": {false, true}} {
-		row := formula.Row{Queue: queue, Clusters: []string{"C1"}}
+		row := sample.Row{Queue: queue, Clusters: []string{"C1"}}
 		if got := [2]bool{rs.Situations[0].Watch.Match(&row), rs.Situations[1].Watch.Match(&row)}; got != watched {
 			t.Errorf("%s: %v, want %v", queue, got, watched)
 		}

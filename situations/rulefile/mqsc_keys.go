@@ -9,11 +9,11 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // leverKeys maps the MQSC names of the attributes that an action can set to the keys of that action.
-var leverKeys = map[string]string{formula.AttrRank: "rank", formula.AttrPriority: "priority", formula.AttrWeight: "weight", "CLWLUSEQ": "useq"}
+var leverKeys = map[string]string{sample.AttrRank: "rank", sample.AttrPriority: "priority", sample.AttrWeight: "weight", "CLWLUSEQ": "useq"}
 
 // keyCures has the cures for keys that authors know from other products, by place and key.
 var keyCures = map[[2]string]string{
@@ -60,11 +60,11 @@ func (l *loader) mqscKeyHelp(place, attr, value string) string {
 	switch {
 	case place == placeWatch && attr == "CHLTYPE":
 		return channelTypeHelp(value)
-	case place != placeAction || attr == formula.AttrPut:
+	case place != placeAction || attr == sample.AttrPut:
 		return ""
 	case leverKeys[attr] != "":
 		return "write: " + leverKeys[attr] + ": " + value
-	case l.group == formula.GroupQueue && slices.Contains(settableQueueAttrs, attr):
+	case l.group == sample.GroupQueue && slices.Contains(settableQueueAttrs, attr):
 		return fmt.Sprintf(`write: mqsc: "ALTER QLOCAL(${QUEUE}) %s"; undo it with the opposite command in on_clear, and add ALTER to mqsc.allow`, mqscParameter(attr, value))
 	}
 	return ""
@@ -80,7 +80,7 @@ func mqscParameter(attr, value string) string {
 	if attr != "TRIGGER" && attr != "SHARE" {
 		return attr + "(" + value + ")"
 	}
-	if slices.Contains([]string{"NO", "OFF", "FALSE", formula.Disabled}, value) {
+	if slices.Contains([]string{"NO", "OFF", "FALSE", sample.Disabled}, value) {
 		return "NO" + attr
 	}
 	return attr
@@ -89,7 +89,7 @@ func mqscParameter(attr, value string) string {
 // channelTypeHelp says how to select the channels of one type.
 func channelTypeHelp(value string) string {
 	value = strings.ToUpper(value)
-	if !slices.Contains(formula.ChannelTable.Lookup("CHLTYPE").Values, value) {
+	if !slices.Contains(sample.ChannelTable.Lookup("CHLTYPE").Values, value) {
 		value = "SVRCONN"
 	}
 	return fmt.Sprintf("to select channels by their type, write in the formula: CHLTYPE == %q and (...)", value)

@@ -14,6 +14,7 @@ import (
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Bounds and defaults of probes.
@@ -103,7 +104,7 @@ func (l *loader) readProbeItems(entries yamlfile.Entries, p *rule.Probe) {
 			case !ok:
 			case !attributeName.MatchString(name):
 				l.Fail(l.At(n), "name", "write: attributes: [DEPTH, OWNER:text]", "%s is not the name of an attribute; it has capitals, digits and _", s)
-			case formula.ProbeTable.Lookup(name) != nil || slices.Contains(declared, name) || slices.Contains(declared, name+":text") ||
+			case sample.ProbeTable.Lookup(name) != nil || slices.Contains(declared, name) || slices.Contains(declared, name+":text") ||
 				slices.Contains(formula.FunctionNames, name) || name == "HOST":
 				l.Fail(l.At(n), "twice", "", "%s has a meaning already", name)
 			default:
@@ -143,7 +144,7 @@ func (l *loader) readProbeTarget(n *yaml.Node, entries yamlfile.Entries, p *rule
 		targets++
 		p.Command = l.readProgram(v, "command")
 		for i, arg := range p.Command {
-			if formula.QueueTable.HasPlaceholders(arg) {
+			if formula.HasPlaceholders(sample.QueueTable, arg) {
 				l.Fail(l.At(yamlfile.Follow(v).Content[i]), "value", "", "names are not replaced in the command of a probe, because it belongs to no item")
 			}
 		}

@@ -8,14 +8,14 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // parsedSituation is a situation with its positions in the file, which the checks need for their findings.
 type parsedSituation struct {
 	*rule.Situation
-	lever       formula.Lever
+	lever       sample.Lever
 	hasNoEffect bool // it neither acts nor alerts
 	hasErrors   bool // it may lack a part that its author has written
 
@@ -67,7 +67,7 @@ func (l *loader) readSituation(n *yaml.Node) {
 	s.Distribution = settings.distribution
 	s.FirstItem = settings.firstItem
 	s.ActAgain = settings.actAgain
-	l.group, l.table = formula.GroupQueue, formula.QueueTable
+	l.group, l.table = sample.GroupQueue, sample.QueueTable
 	if w := entries.Get("watch"); w != nil {
 		s.Watch = l.readWatch(w)
 		l.group = rule.WatchedGroup(&s.Watch)
@@ -126,7 +126,7 @@ func (l *loader) readActionsAndAlert(s *parsedSituation, entries yamlfile.Entrie
 		if m := yamlfile.Follow(n); m.Kind == yaml.ScalarNode {
 			revert = l.OneOf(n, "on_clear", []string{"revert"}) == "revert"
 			if revert {
-				s.OnClear = []rule.Action{{Verb: formula.VerbRevert}}
+				s.OnClear = []rule.Action{{Verb: sample.VerbRevert}}
 			}
 		} else {
 			s.OnClear, s.clearNodes = l.readActions(n, "on_clear", s.lever)
@@ -163,15 +163,15 @@ func claimLevers(actions []rule.Action) (claimed bool) {
 
 // ignoresLocalSenders reports whether an action sets the priority of a queue, and its rule says nothing about CLWLUSEQ.
 func (l *loader) ignoresLocalSenders(a *rule.Action) bool {
-	return l.group == formula.GroupQueue && a.Verb == formula.VerbPriority && a.UseQ == "" && !a.KeepsUseQ
+	return l.group == sample.GroupQueue && a.Verb == sample.VerbPriority && a.UseQ == "" && !a.KeepsUseQ
 }
 
 func (l *loader) reportNothingToRevert(s *parsedSituation, onClear *yaml.Node) {
-	help := "revert restores what " + yamlfile.OrList(formula.LeverVerbs(l.group)) + " changed"
+	help := "revert restores what " + yamlfile.OrList(sample.LeverVerbs(l.group)) + " changed"
 	if len(s.Actions) == 0 {
 		help += "\nwithout actions, remove on_clear too; the values that the rule has lowered are then restored"
 	}
-	if slices.ContainsFunc(s.Actions, func(a rule.Action) bool { return a.Verb == formula.VerbMQSC }) {
+	if slices.ContainsFunc(s.Actions, func(a rule.Action) bool { return a.Verb == sample.VerbMQSC }) {
 		help += "\nto undo an mqsc action, list the opposite command in on_clear"
 	}
 	l.Fail(l.At(onClear), "nothing-to-revert", help, "the actions of this situation change nothing that can be restored")
@@ -198,10 +198,10 @@ func (l *loader) readSituationName(n *yaml.Node) string {
 }
 
 // leverOf finds the attribute that the actions lower. The formula needs it for READY_ELSEWHERE.
-func leverOf(entries yamlfile.Entries) formula.Lever {
+func leverOf(entries yamlfile.Entries) sample.Lever {
 	n := yamlfile.Follow(entries.Get("actions"))
 	if n == nil || n.Kind != yaml.SequenceNode {
-		return formula.Lever{}
+		return sample.Lever{}
 	}
 	for _, item := range n.Content {
 		m := yamlfile.Follow(item)
@@ -209,15 +209,15 @@ func leverOf(entries yamlfile.Entries) formula.Lever {
 			continue
 		}
 		for i := 0; i+1 < len(m.Content); i += 2 {
-			verb := formula.Verb(m.Content[i].Value)
-			if slices.Contains([]formula.Verb{formula.VerbPut, formula.VerbRank, formula.VerbPriority}, verb) {
+			verb := sample.Verb(m.Content[i].Value)
+			if slices.Contains([]sample.Verb{sample.VerbPut, sample.VerbRank, sample.VerbPriority}, verb) {
 				v := 0
 				if s := m.Content[i+1].Value; len(s) == 1 && s[0] >= '0' && s[0] <= '9' {
 					v = int(s[0] - '0')
 				}
-				return formula.Lever{Verb: verb, Value: v}
+				return sample.Lever{Verb: verb, Value: v}
 			}
 		}
 	}
-	return formula.Lever{}
+	return sample.Lever{}
 }

@@ -8,19 +8,19 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // readWatch reads the key watch, which selects items of one group.
 func (l *loader) readWatch(n *yaml.Node) rule.Watch {
 	entries := l.readKeys(n, placeWatch, "write: watch: {queue: DCQ1}")
-	w := rule.Watch{Group: formula.GroupQueue, Queue: rule.NewNames(), Channel: rule.NewNames(), QMgr: rule.NewNames(), Cluster: rule.NewNames()}
+	w := rule.Watch{Group: sample.GroupQueue, Queue: rule.NewNames(), Channel: rule.NewNames(), QMgr: rule.NewNames(), Cluster: rule.NewNames()}
 	if entries == nil {
 		return w
 	}
 	var groupKeys []string
-	for _, g := range formula.AllGroups() {
+	for _, g := range sample.AllGroups() {
 		v := entries.Get(string(g))
 		if v == nil {
 			continue
@@ -33,10 +33,10 @@ func (l *loader) readWatch(n *yaml.Node) rule.Watch {
 		}
 		w.Group = g
 		switch g {
-		case formula.GroupQueue, formula.GroupChannel, formula.GroupListener:
+		case sample.GroupQueue, sample.GroupChannel, sample.GroupListener:
 			*rule.WatchedNames(&w) = l.readNames(v, string(g), false)
 			w.Types = l.readTypes(g, entries)
-		case formula.GroupQMgr:
+		case sample.GroupQMgr:
 			*rule.WatchedNames(&w) = l.readNames(v, string(g), false)
 		default:
 			w.Other = l.readNonMQWatch(g, v, entries)
@@ -45,19 +45,19 @@ func (l *loader) readWatch(n *yaml.Node) rule.Watch {
 	if len(groupKeys) == 0 && len(entries) == len(yamlfile.Follow(n).Content)/2 { // an unknown key is already reported
 		l.Fail(l.At(n), "missing", `write: queue: "*"`, "watch names no queue")
 	}
-	if entries.Key("item") != nil && w.Group != formula.GroupProbe {
+	if entries.Key("item") != nil && w.Group != sample.GroupProbe {
 		l.Fail(l.At(entries.Key("item")), "unknown-key", "it belongs to probe", "item has no effect beside %s", w.Group)
 	}
-	if entries.Key("type") != nil && w.Group != formula.GroupQueue {
+	if entries.Key("type") != nil && w.Group != sample.GroupQueue {
 		help := "it belongs to queue"
-		if value := entries.Get("type"); value != nil && w.Group == formula.GroupChannel {
+		if value := entries.Get("type"); value != nil && w.Group == sample.GroupChannel {
 			help = channelTypeHelp(yamlfile.Follow(value).Value)
 		}
 		l.Fail(l.At(entries.Key("type")), "unknown-key", help, "type has no effect beside %s", w.Group)
 	}
 	if c := entries.Get("cluster"); c != nil {
-		if w.Group != formula.GroupQueue && w.Group != formula.GroupChannel && w.Group != formula.GroupQMgr {
-			l.Fail(l.At(entries.Key("cluster")), "unknown-key", "it belongs to queue, channel and qmgr", "%s is in no cluster", formula.Noun(w.Group))
+		if w.Group != sample.GroupQueue && w.Group != sample.GroupChannel && w.Group != sample.GroupQMgr {
+			l.Fail(l.At(entries.Key("cluster")), "unknown-key", "it belongs to queue, channel and qmgr", "%s is in no cluster", sample.Noun(w.Group))
 		}
 		w.Cluster = l.readNames(c, "cluster", false)
 	}
@@ -125,7 +125,7 @@ func (l *loader) checkMQName(item *yaml.Node, s string, fromList bool) bool {
 func (l *loader) invalidCharPosition(n *yaml.Node, s string) yamlfile.Place {
 	for i, r := range []rune(s) {
 		isExclusion := r == '!' && i == 0
-		if !formula.IsMQName(string(r)) && !(r == '*' || r == '?' || isExclusion) {
+		if !sample.IsMQName(string(r)) && !(r == '*' || r == '?' || isExclusion) {
 			return l.Stretch(yamlfile.Follow(n), i, i+1)
 		}
 	}
@@ -133,12 +133,12 @@ func (l *loader) invalidCharPosition(n *yaml.Node, s string) yamlfile.Place {
 }
 
 // readNonMQWatch reads the watched names for processes, the host or a probe.
-func (l *loader) readNonMQWatch(g formula.Group, v *yaml.Node, entries yamlfile.Entries) rule.Names {
-	if g == formula.GroupProbe {
+func (l *loader) readNonMQWatch(g sample.Group, v *yaml.Node, entries yamlfile.Entries) rule.Names {
+	if g == sample.GroupProbe {
 		return l.readProbeWatch(v, entries)
 	}
 	list := l.readNonMQNames(v, string(g))
-	if g == formula.GroupProcess { // each entry is one item, even if it is a pattern
+	if g == sample.GroupProcess { // each entry is one item, even if it is a pattern
 		for _, name := range list {
 			if strings.HasPrefix(name, "!") {
 				l.Fail(l.At(v), "name", "", "watch: {process: ...} excludes nothing; each entry is one item, %s too", name)
@@ -166,7 +166,7 @@ func (l *loader) readNonMQNames(v *yaml.Node, key string) []string {
 			list = []string{s}
 		}
 		for _, name := range list {
-			if !formula.IsNonMQName(name) {
+			if !sample.IsNonMQName(name) {
 				l.Fail(l.At(n), "name", "a ? in a pattern stands for any character, a blank too", "%q is not a name here: it has a blank, a quote, a colon or a bracket", name)
 				continue
 			}
@@ -223,13 +223,13 @@ func similarProbeHint(rs *rule.Set, name string) string {
 }
 
 // tableOf returns the attributes of the watched items.
-func (l *loader) tableOf(w *rule.Watch) *formula.Table {
-	if rule.WatchedGroup(w) == formula.GroupProbe {
+func (l *loader) tableOf(w *rule.Watch) *sample.Table {
+	if rule.WatchedGroup(w) == sample.GroupProbe {
 		if name := rule.WatchedProbe(w); name != "" {
 			if p := rule.FindProbe(l.rules, name); p != nil {
 				return rule.ItemTable(p)
 			}
 		}
 	}
-	return formula.TableOf(rule.WatchedGroup(w))
+	return sample.TableOf(rule.WatchedGroup(w))
 }

@@ -4,14 +4,14 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // readTypes reads the key type of a watch for queues.
-func (l *loader) readTypes(g formula.Group, entries yamlfile.Entries) (types []string) {
+func (l *loader) readTypes(g sample.Group, entries yamlfile.Entries) (types []string) {
 	n := entries.Get("type")
-	if n == nil || g != formula.GroupQueue {
+	if n == nil || g != sample.GroupQueue {
 		return nil
 	}
 	for _, item := range l.List(n, "type") {

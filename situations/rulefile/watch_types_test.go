@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func loadWatching(watch, rest string) (*rule.Set, []yamlfile.Problem) {
@@ -15,7 +15,7 @@ func loadWatching(watch, rest string) (*rule.Set, []yamlfile.Problem) {
 	return Load(yamlfile.File{Name: "r.yaml", Data: []byte(text)})
 }
 
-var queuesOfEachType = []formula.Row{
+var queuesOfEachType = []sample.Row{
 	{Queue: "ALIAS", Type: "QALIAS", Indirect: true},
 	{Queue: "CLUSTERED", Type: "QALIAS", Clusters: []string{"C1"}},
 	{Queue: "LOCAL", Type: "QLOCAL"},
@@ -71,7 +71,7 @@ func TestWatch_QueueTypes_Match(t *testing.T) {
 		if got := strings.Join(matched, " "); got != c.want {
 			t.Errorf("%+v matches %s", c, got)
 		}
-		unfound := rules.Unfound(&formula.Observation{QMgr: "QM1", Complete: true, Rows: queuesOfEachType})
+		unfound := rules.Unfound(&sample.Observation{QMgr: "QM1", Complete: true, Rows: queuesOfEachType})
 		isExplained := (len(unfound) == 0) == (c.unfound == "") && strings.Contains(fmt.Sprint(unfound), c.unfound)
 		if !isExplained {
 			t.Errorf("%+v: unfound %v", c, unfound)
@@ -83,8 +83,8 @@ func TestWatch_QueueTypes_Match(t *testing.T) {
 func TestUnfound_GatewayWithARemoteQueue_LooksForInstancesElsewhere(t *testing.T) {
 	t.Parallel()
 	rules, _ := Load(yamlfile.File{Data: []byte("version: 3\nsituations: [{availability: {queue: ORDERS, by: priority}}]")})
-	rows := []formula.Row{{Queue: "ORDERS", Type: "QREMOTE", Indirect: true}}
-	unfound := rules.Unfound(&formula.Observation{QMgr: "QM1", Complete: true, Rows: rows})
+	rows := []sample.Row{{Queue: "ORDERS", Type: "QREMOTE", Indirect: true}}
+	unfound := rules.Unfound(&sample.Observation{QMgr: "QM1", Complete: true, Rows: rows})
 	if absent := rule.AbsentQueues(unfound); len(absent) != 1 || !unfound[0].WatchesElsewhere("QM2", "ORDERS", "C1") {
 		t.Errorf("unfound %v, absent %v", unfound, absent)
 	}

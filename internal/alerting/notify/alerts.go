@@ -11,8 +11,8 @@ import (
 	"github.com/situationd/situationd/internal/util/alertlabel"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Alert is an alert that is firing. Its labels are its identity, so a value that changes between
@@ -267,7 +267,7 @@ func (t *alertTable) endsAtHandOver(labels map[string]string) bool {
 		return true
 	}
 	needsNoSample := t.alwaysKnown != nil && t.alwaysKnown(labels)
-	mayFireElsewhere := labels[string(formula.GroupProcess)] != "" || labels[string(formula.GroupProbe)] != ""
+	mayFireElsewhere := labels[string(sample.GroupProcess)] != "" || labels[string(sample.GroupProbe)] != ""
 	return needsNoSample && !mayFireElsewhere
 }
 

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // The names of alerts about the daemon itself; OwnAlertNames has all. An inhibition rule can use them to separate
@@ -61,7 +61,7 @@ func OwnAlert(name string, k rule.Key, since time.Time, summary, description str
 
 // Place formats an item for a sentence, such as "DCQ1 on QM2", "CHANNEL(TO.QM1) on QM2" or "QM2".
 func Place(k rule.Key) string {
-	if k.Item().Group == formula.GroupQMgr || k.Queue == "" {
+	if k.Item().Group == sample.GroupQMgr || k.Queue == "" {
 		return k.QMgr
 	}
 	return k.Queue + " on " + k.QMgr

@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // AlertFacts holds the additional facts that only alerts need.
@@ -43,7 +44,7 @@ func FactsOfFiring(firing []notify.Alert) *AlertFacts {
 
 // outdates reports whether the queue manager has run on another host since a sample, which may be nil. The
 // states of the items are then history.
-func (f *AlertFacts) outdates(sample *formula.Observation) bool {
+func (f *AlertFacts) outdates(sample *sample.Observation) bool {
 	return !f.StandbyAt.IsZero() && (sample == nil || sample.At.Before(f.StandbyAt))
 }
 
@@ -210,15 +211,15 @@ func (j *Judgement) itemsByKey() map[rule.Key]*Item {
 // itemOfAlert returns the item that the labels of an alert name.
 func itemOfAlert(alert *notify.Alert) rule.Key {
 	k := rule.Key{Situation: alert.Labels["situation"], QMgr: alert.Labels["qmgr"], Queue: alert.Labels["queue"]}
-	for _, group := range []formula.Group{
-		formula.GroupChannel, formula.GroupListener, formula.GroupProcess, formula.GroupProbe, formula.GroupHost,
+	for _, group := range []sample.Group{
+		sample.GroupChannel, sample.GroupListener, sample.GroupProcess, sample.GroupProbe, sample.GroupHost,
 	} {
 		if name := alert.Labels[string(group)]; name != "" && k.Queue == "" {
-			k.Queue = formula.Item{Group: group, Name: name}.String()
+			k.Queue = sample.Item{Group: group, Name: name}.String()
 		}
 	}
 	if k.Queue == "" && k.Situation != "" {
-		k.Queue = formula.QMgrItem(k.QMgr).String()
+		k.Queue = sample.QMgrItem(k.QMgr).String()
 	}
 	return k
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/util/alertlabel"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // AddIncidents annotates each alert with its incident, as far as this daemon sees it. It changes no label.
@@ -103,7 +103,7 @@ func subjectOfAlert(j *Judgement, alert *notify.Alert) incident.Subject {
 	destination, isOfChannel := alert.Annotations[annotationDestination]
 	switch {
 	case isOfChannel:
-		return incident.Subject{Kind: incident.KindChannel, QMgr: destination, Item: formula.ChannelItem(alert.Labels["channel"]).String()}
+		return incident.Subject{Kind: incident.KindChannel, QMgr: destination, Item: sample.ChannelItem(alert.Labels["channel"]).String()}
 	case alert.Labels["peer_qmgr"] != "":
 		return incident.Subject{Kind: incident.KindDaemon, QMgr: alert.Labels["peer_qmgr"]}
 	case rule == nil && alert.Name() == notify.AlertBlind && alert.Labels[labelCause] == "":

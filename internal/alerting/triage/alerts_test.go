@@ -17,6 +17,7 @@ import (
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // fixture holds the facts for PAY on QM2, which has no reader and whose oldest message has waited 70 s.
@@ -33,9 +34,9 @@ func newFixture(t *testing.T, keys string) *fixture {
 		t.Fatal(problems)
 	}
 	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
-	row := formula.Row{Queue: "PAY", Clusters: []string{"C1"}, Env: formula.Attributes{QUEUE: "PAY", CLUSTER: "C1", CURDEPTH: 5}}
+	row := sample.Row{Queue: "PAY", Clusters: []string{"C1"}, Env: sample.Attributes{QUEUE: "PAY", CLUSTER: "C1", CURDEPTH: 5}}
 	s := &fixture{Facts: Facts{
-		At: now, QMgr: "QM2", Rules: rules, Journal: true, Sample: &formula.Observation{At: now, Repository: true, Rows: []formula.Row{row}},
+		At: now, QMgr: "QM2", Rules: rules, Journal: true, Sample: &sample.Observation{At: now, Repository: true, Rows: []sample.Row{row}},
 		Runner: situations.Status{SampledAt: now, Items: []situations.ItemStatus{{
 			Key: rule.Key{Situation: "PAY.idle", QMgr: "QM2", Queue: "PAY"}, Phase: situations.Open, Verdict: formula.True,
 			Reason: "no reader", Values: map[string]any{"IPPROCS": 0}, Wait: 70 * time.Second,
@@ -59,7 +60,7 @@ func silentFor(d time.Duration) func(*fixture) {
 // looksHung adds a reader that gets no messages. askedAt becomes Facts.ReadersAskedAt.
 func looksHung(askedAt map[string]time.Time) func(*fixture) {
 	return func(s *fixture) {
-		s.Sample.Rows[0].Env, s.item.Service.State, s.ReadersAskedAt = formula.Attributes{IPPROCS: 1, CURDEPTH: 5}, formula.StateUnserved, askedAt
+		s.Sample.Rows[0].Env, s.item.Service.State, s.ReadersAskedAt = sample.Attributes{IPPROCS: 1, CURDEPTH: 5}, sample.StateUnserved, askedAt
 		s.item.Values = map[string]any{"IPPROCS": 1}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // labelCause is the label of a Blind that stands for several items.
@@ -27,7 +28,7 @@ const (
 
 // Burden is sampler.Burden.
 type Burden struct {
-	Group   formula.Group
+	Group   sample.Group
 	Name    string
 	Timeout time.Duration
 }
@@ -65,7 +66,7 @@ func describeSlowSamples(j *Judgement, rules []*rule.Situation, limit time.Durat
 
 func protects(s *rule.Situation) bool {
 	return s.Availability != "" || slices.ContainsFunc(s.Actions, func(a rule.Action) bool {
-		return a.Verb.Attr() != "" || a.Verb == formula.VerbRedistribute
+		return a.Verb.Attr() != "" || a.Verb == sample.VerbRedistribute
 	})
 }
 
@@ -85,7 +86,7 @@ func describeBurden(j *Judgement) string {
 	var askers, covered []*rule.Situation
 	for _, s := range j.Rules.Acting().Situations {
 		names := s.Watch.Queue.Included()
-		if b.Group == formula.GroupChannel {
+		if b.Group == sample.GroupChannel {
 			names = s.Watch.Channel.Included()
 		}
 		isCovered := func(name string) bool { return strings.HasPrefix(name, strings.TrimSuffix(b.Name, "*")) }

@@ -8,6 +8,7 @@ import (
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // The labels of an alert are its identity: with other labels, it would resolve. So a firing Blind keeps its labels for as
@@ -21,7 +22,7 @@ type blindScope struct {
 
 func scopeOf(alert *notify.Alert) blindScope {
 	scope := blindScope{itemOfAlert(alert), alert.Labels[labelCause]}
-	if scope.cause != "" && scope.key.Item().Group == formula.GroupQMgr { // that item has no label
+	if scope.cause != "" && scope.key.Item().Group == sample.GroupQMgr { // that item has no label
 		scope.key.Queue = ""
 	}
 	return scope

@@ -10,6 +10,7 @@ import (
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestBlind_ResolvesOnlyWithItsCause(t *testing.T) {
@@ -24,7 +25,7 @@ func TestBlind_ResolvesOnlyWithItsCause(t *testing.T) {
 		var firing []notify.Alert
 		for i, step := range steps {
 			j := &Judgement{RuleNamed: map[string]*rule.Situation{"R": {}}}
-			j.QMgr, j.Sample = "QM1", &formula.Observation{}
+			j.QMgr, j.Sample = "QM1", &sample.Observation{}
 			j.Runner.SampledAt = time.Unix(1, 0)
 			for word := range strings.FieldsSeq(step[0]) {
 				switch key := (rule.Key{Situation: "R", QMgr: "QM1", Queue: strings.ToUpper(word)}); word {

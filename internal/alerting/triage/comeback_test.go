@@ -7,6 +7,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // The rule clears at once if no other instance keeps up, although the reader has not been connected for long.
@@ -19,7 +20,7 @@ func TestComeback_FirstReaderAfterAllHadDied(t *testing.T) {
 	job.State, job.Remaining = actions.RunMoving, 45
 	back := s.fail("QM3", 0, 1, 55)
 	*back = situations.ItemStatus{Key: back.Key, Verdict: formula.False, Doubtful: true}
-	back.Service = situations.ServiceStatus{State: formula.StateBusy, WorksOff: true}
+	back.Service = situations.ServiceStatus{State: sample.StateBusy, WorksOff: true}
 
 	screen := s.screen(0)
 	for text, wanted := range map[string]bool{"recovering on QM3": true, "A move is running": true, "cannot help": false, "wait for a reader": false} {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // The rule finds a crashing reader served during each visit. The runbook's section must not change with that.
@@ -31,7 +31,7 @@ func TestCrashLoop_DuringAVisit_IsNoRecovery(t *testing.T) {
 				it := s.fail("QM2", 0, 1, c.depth)
 				s.rescue("QM2", 0, 15, 1)
 				s.advance(70 * time.Second)
-				it.Service = situations.ServiceStatus{State: formula.StateBusy, Polls: c.polls}
+				it.Service = situations.ServiceStatus{State: sample.StateBusy, Polls: c.polls}
 				visit(it)
 				wantTexts(t, s.screenOf("QM2"), c.want)
 			})

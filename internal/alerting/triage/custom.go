@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // IsCustom reports whether the item's rule has a formula of its own, unlike an availability rule.
@@ -80,12 +81,12 @@ func (it *Item) summary() string {
 }
 
 func movesMessages(s *rule.Situation) bool {
-	return slices.ContainsFunc(s.Actions, func(a rule.Action) bool { return a.Verb == formula.VerbRedistribute && !a.Never })
+	return slices.ContainsFunc(s.Actions, func(a rule.Action) bool { return a.Verb == sample.VerbRedistribute && !a.Never })
 }
 
 // actionPhrases lists the rule's actions in words, with the item's values.
 func (it *Item) actionPhrases() string {
-	row := cmp.Or(it.Row, &formula.Row{Queue: it.Key.Queue})
+	row := cmp.Or(it.Row, &sample.Row{Queue: it.Key.Queue})
 	return formula.Expand(strings.Join(ActionPhrases(it.Rule), ", "), row)
 }
 
@@ -95,7 +96,7 @@ func customRemedy(j *Judgement, it *Item) Text {
 	switch {
 	case it.Runbook() != "" && !strings.HasPrefix(it.Runbook(), alertsPage): // the manual is less specific than the advice below
 		return nil
-	case j.Runner.SampleErr != "" && it.Key.Item().Group == formula.GroupQMgr:
+	case j.Runner.SampleErr != "" && it.Key.Item().Group == sample.GroupQMgr:
 		return j.diagnosisAdvice(it)
 	case it.stoppedChannel() != nil:
 		return channelAdvice(it.stoppedChannel(), it.Key.QMgr)
@@ -108,11 +109,11 @@ func customRemedy(j *Judgement, it *Item) Text {
 }
 
 // stoppedChannel returns the item's channel if the rule looks at its status, and the channel does not run. Else it returns nil.
-func (it *Item) stoppedChannel() *formula.ChannelAttributes {
+func (it *Item) stoppedChannel() *sample.ChannelAttributes {
 	if _, inFormula := it.Values["STATUS"]; !inFormula || it.Row == nil {
 		return nil
 	}
-	env, ok := it.Row.Env.(formula.ChannelAttributes)
+	env, ok := it.Row.Env.(sample.ChannelAttributes)
 	if !ok || env.STATUS == "RUNNING" {
 		return nil
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // namedFaults has the words by which each view must name a fault, by readerCase.
@@ -255,7 +256,7 @@ func TestDiagnosis_FullQueueIsOneIncident(t *testing.T) {
   {name: MaxDepthTooLow, watch: {queue: "APP.*"}, formula: CURDEPTH >= MAXDEPTH, severity: critical}`)
 		scenes["channel-stopped"](s)
 		s.fail("QM3", 1, 0, 10)
-		s.facts["QM3"].Sample.Rows[1].Env = formula.Attributes{CURDEPTH: 10, MAXDEPTH: 10}
+		s.facts["QM3"].Sample.Rows[1].Env = sample.Attributes{CURDEPTH: 10, MAXDEPTH: 10}
 		if keys == "observe: true" {
 			s.openCustom("QM3", 1)
 		}

@@ -9,17 +9,17 @@ import (
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // IsClusterQueue reports whether a row is a cluster queue of applications.
-func IsClusterQueue(row *formula.Row) bool {
+func IsClusterQueue(row *sample.Row) bool {
 	return len(row.Clusters) > 0 && !row.System && !row.Transmission
 }
 
 // MustDrain reports whether a queue must be empty before its queue manager stops.
-func MustDrain(row *formula.Row) bool { return IsClusterQueue(row) || row.Transmission }
+func MustDrain(row *sample.Row) bool { return IsClusterQueue(row) || row.Transmission }
 
 // WhyRunLeft returns the reason why a finished run left messages on its queue.
 func WhyRunLeft(job *actions.Job) string {
@@ -33,7 +33,7 @@ func WhyRunLeft(job *actions.Job) string {
 // stranded messages, and actions that fail, still need a person.
 func (j *Judgement) drainExcuses(it *Item) bool {
 	switch {
-	case !j.Drain.InEffect(), it.Key.Item().Group != formula.GroupQueue, it.Phase == situations.Inactive:
+	case !j.Drain.InEffect(), it.Key.Item().Group != sample.GroupQueue, it.Phase == situations.Inactive:
 		return false
 	case it.Late, it.stranded != nil, it.stray > 0, it.Action.Failure != "":
 		return false
@@ -55,7 +55,7 @@ func (j *Judgement) IsDrainedAndEmpty() bool {
 	if !j.Drain.InEffect() || slices.ContainsFunc(j.LostMoves, func(m LostMove) bool { return m.HoldsMessages }) {
 		return false
 	}
-	return j.Sample == nil || !slices.ContainsFunc(j.Sample.Rows, func(row formula.Row) bool {
+	return j.Sample == nil || !slices.ContainsFunc(j.Sample.Rows, func(row sample.Row) bool {
 		n, _ := WaitingMessages(&row)
 		if j.DrainCounts != nil {
 			return n > 0 && j.DrainCounts(row.Queue)

@@ -10,13 +10,13 @@ import (
 	"github.com/situationd/situationd/internal/alerting/notify"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestDrain_ExcusesOnlyMissingReaders(t *testing.T) {
 	t.Parallel()
-	empty := func(s *fixture) { s.item.Wait, s.Sample.Rows[0].Env = 0, formula.Attributes{QUEUE: "PAY"} }
+	empty := func(s *fixture) { s.item.Wait, s.Sample.Rows[0].Env = 0, sample.Attributes{QUEUE: "PAY"} }
 	stop := func(s *fixture) {
 		s.item.Wait, s.Runner.SampleErr, s.Blind = 0, "reason 2059", []situations.BlindItem{{Key: rule.Key{QMgr: "QM2"}}}
 	}

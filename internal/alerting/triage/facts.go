@@ -9,8 +9,8 @@ import (
 	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Facts is the daemon's state at one moment. It must not be modified.
@@ -74,7 +74,7 @@ type Facts struct {
 	Protection []httpapi.Protection
 
 	// Sample is the last successful sample, or nil.
-	Sample *formula.Observation
+	Sample *sample.Observation
 	Queues []httpapi.Queue // every known instance, with its source and age
 	// NoRepositorySince is when LacksRepository became true.
 	NoRepositorySince time.Time

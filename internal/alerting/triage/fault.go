@@ -4,6 +4,7 @@ import (
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // faultOf returns the first fault that applies. It alone decides the fault, so that all screens and alerts name the same
@@ -102,7 +103,7 @@ func (it *Item) triggerFault() string {
 }
 
 // isFull reports whether the sample shows that an application's queue takes no further message.
-func isFull(row *formula.Row) bool {
+func isFull(row *sample.Row) bool {
 	env, ok := EnvOf(row)
 	return ok && !row.Transmission && env.MAXDEPTH > 0 && env.CURDEPTH >= env.MAXDEPTH
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/situationd/situationd/internal/backend/routing"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Flow describes where new messages go when they are put on a cluster member without an instance of the
@@ -32,12 +32,12 @@ type Flow struct {
 }
 
 // FlowOf applies the workload algorithm to the instances of a queue.
-func (j *Judgement) FlowOf(row *formula.Row) Flow {
+func (j *Judgement) FlowOf(row *sample.Row) Flow {
 	env, ok := EnvOf(row)
 	switch {
 	case !ok || slices.Contains(row.Missing, "PUT") || j.Standby || j.Runner.SampleErr != "" || j.SampleIsLate():
 		return Flow{To: []string{}}
-	case len(row.Clusters) == 0 && env.PUT == formula.Enabled:
+	case len(row.Clusters) == 0 && env.PUT == sample.Enabled:
 		return Flow{Determined: true, To: []string{j.QMgr}}
 	case len(row.Clusters) == 0:
 		return Flow{Determined: true, To: []string{}}
@@ -55,7 +55,7 @@ func (j *Judgement) FlowOf(row *formula.Row) Flow {
 
 // isAvoided reports whether the cluster avoids the local instance of an alias, as when a rule has lowered that too.
 func (j *Judgement) isAvoided(alias string) bool {
-	i, found := slices.BinarySearchFunc(j.Sample.Rows, alias, func(r formula.Row, name string) int { return strings.Compare(r.Queue, name) })
+	i, found := slices.BinarySearchFunc(j.Sample.Rows, alias, func(r sample.Row, name string) int { return strings.Compare(r.Queue, name) })
 	if !found || j.Sample.Rows[i].Type != "QALIAS" {
 		return false
 	}
@@ -64,7 +64,7 @@ func (j *Judgement) isAvoided(alias string) bool {
 }
 
 // chosenNamesakes returns the sorted queue managers of the namesakes that get messages.
-func chosenNamesakes(row *formula.Row) (qmgrs []string) {
+func chosenNamesakes(row *sample.Row) (qmgrs []string) {
 	if len(row.Namesakes) == 0 {
 		return nil
 	}
@@ -78,13 +78,13 @@ func chosenNamesakes(row *formula.Row) (qmgrs []string) {
 }
 
 // hasBoundSenders reports whether senders may go on using an instance that the algorithm no longer chooses.
-func hasBoundSenders(row *formula.Row, to []string) bool {
-	return slices.ContainsFunc(row.Instances, func(in formula.Instance) bool { return in.DefBind == "OPEN" }) &&
-		slices.ContainsFunc(row.Instances, func(in formula.Instance) bool { return !slices.Contains(to, in.QMgr) })
+func hasBoundSenders(row *sample.Row, to []string) bool {
+	return slices.ContainsFunc(row.Instances, func(in sample.Instance) bool { return in.DefBind == "OPEN" }) &&
+		slices.ContainsFunc(row.Instances, func(in sample.Instance) bool { return !slices.Contains(to, in.QMgr) })
 }
 
 // afterChange returns the row with the values that the daemon has set since the sample.
-func (j *Judgement) afterChange(row *formula.Row, env formula.Attributes) *formula.Row {
+func (j *Judgement) afterChange(row *sample.Row, env sample.Attributes) *sample.Row {
 	change := j.Actions.Changed[row.Queue]
 	if j.Observe || change.At.Before(j.Sample.At) {
 		return row
@@ -96,8 +96,8 @@ func (j *Judgement) afterChange(row *formula.Row, env formula.Attributes) *formu
 		for i := range out.Instances {
 			switch in := &out.Instances[i]; {
 			case !in.Local:
-			case s.Attr == formula.AttrPut:
-				in.Put = s.Value == formula.Enabled
+			case s.Attr == sample.AttrPut:
+				in.Put = s.Value == sample.Enabled
 			case s.Attr == "CLWLRANK":
 				in.ClwlRank = n
 			case s.Attr == "CLWLPRTY":
@@ -113,11 +113,11 @@ func (j *Judgement) afterChange(row *formula.Row, env formula.Attributes) *formu
 
 // receiversStopped reports whether all cluster-receiver channels that lead to a queue are stopped. A sample
 // includes channels only if a rule watches them.
-func receiversStopped(sample *formula.Observation, queue *formula.Row) bool {
+func receiversStopped(obs *sample.Observation, queue *sample.Row) bool {
 	stopped := false
-	for i := range sample.Others {
-		row := &sample.Others[i]
-		env, ok := row.Env.(formula.ChannelAttributes)
+	for i := range obs.Others {
+		row := &obs.Others[i]
+		env, ok := row.Env.(sample.ChannelAttributes)
 		if !ok || env.CHLTYPE != "CLUSRCVR" || !slices.ContainsFunc(row.Clusters, func(c string) bool { return slices.Contains(queue.Clusters, c) }) {
 			continue
 		}

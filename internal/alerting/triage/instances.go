@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Condition is the state of an instance or a queue in the table of the site: a Group, or ConditionLate.
@@ -104,7 +104,7 @@ func GuardedInstances(j *Judgement) []httpapi.GuardedInstance {
 	return out
 }
 
-func guardedInstance(j *Judgement, p *httpapi.Protection, row *formula.Row, items []*Item) httpapi.GuardedInstance {
+func guardedInstance(j *Judgement, p *httpapi.Protection, row *sample.Row, items []*Item) httpapi.GuardedInstance {
 	in := httpapi.GuardedInstance{Queue: p.Queue, Protection: p.State, ByFormula: p.ByFormula, Gap: mainGap(p), Others: otherQMgrs(row)}
 	in.Lowered = j.IsLowered(p.Queue)
 	if i := slices.IndexFunc(p.Gaps, isNoMonQ); i >= 0 && p.ByFormula {
@@ -159,7 +159,7 @@ func falseFirst(x, y bool) int {
 }
 
 // oldestAge returns MSGAGE, for a queue whose rules measure no wait.
-func oldestAge(row *formula.Row) *float64 {
+func oldestAge(row *sample.Row) *float64 {
 	env, _ := EnvOf(row)
 	if depth, known := WaitingMessages(row); known && depth == 0 {
 		return new(0.0)
@@ -171,7 +171,7 @@ func seconds(d time.Duration) *float64 { return new(d.Seconds()) }
 
 // otherQMgrs names the queue managers of the other instances. Those without a report come first, because the table may
 // have no other source for them.
-func otherQMgrs(row *formula.Row) []string {
+func otherQMgrs(row *sample.Row) []string {
 	var unreported, reported []string
 	for in := range row.OtherInstances() {
 		if in.HasReport() {

@@ -13,6 +13,7 @@ import (
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // State is the state of an item as people see it.
@@ -53,7 +54,7 @@ var Groups = []Group{GroupNeedsYou, GroupHandled, GroupPending, GroupObserved, G
 type Item struct {
 	*situations.ItemStatus
 	Rule          *rule.Situation
-	Row           *formula.Row      // from the last successful sample; nil if the item was not in it
+	Row           *sample.Row       // from the last successful sample; nil if the item was not in it
 	Action        actions.ItemState // the current action; its Intent is "" if there is none
 	State         State
 	Group         Group
@@ -94,7 +95,7 @@ type Judgement struct {
 	Counts      map[Group]int
 	Benign      map[*rule.Situation]bool
 	RuleNamed   map[string]*rule.Situation
-	Rows        map[string]*formula.Row
+	Rows        map[string]*sample.Row
 	LoweredOn   map[string][]*decide.Standing // by item
 	Jobs        map[string]*actions.Job       // by queue
 	Stalls      []*Stall                      // worst first
@@ -108,7 +109,7 @@ type Judgement struct {
 // Judge determines the state of each item. benign holds the result of IsBenign for each situation.
 func Judge(f *Facts, benign map[*rule.Situation]bool) *Judgement {
 	j := &Judgement{
-		Facts: *f, Benign: benign, Counts: map[Group]int{}, RuleNamed: map[string]*rule.Situation{}, Rows: map[string]*formula.Row{},
+		Facts: *f, Benign: benign, Counts: map[Group]int{}, RuleNamed: map[string]*rule.Situation{}, Rows: map[string]*sample.Row{},
 		blocked: map[rule.Key]*actions.Blocked{}, LoweredOn: map[string][]*decide.Standing{}, Jobs: map[string]*actions.Job{},
 	}
 	if f.Rules != nil {
@@ -117,7 +118,7 @@ func Judge(f *Facts, benign map[*rule.Situation]bool) *Judgement {
 		}
 	}
 	if f.Sample != nil {
-		for _, list := range [][]formula.Row{f.Sample.Rows, f.Sample.Others} {
+		for _, list := range [][]sample.Row{f.Sample.Rows, f.Sample.Others} {
 			for i := range list {
 				j.Rows[list[i].Queue] = &list[i]
 			}
@@ -217,7 +218,7 @@ func (j *Judgement) sortItems(all []Item) {
 }
 
 // availabilityFor returns situations.AvailabilityOf, or nil if no item needs it.
-func (j *Judgement) availabilityFor(items []Item) func(*formula.Row) *rule.Situation {
+func (j *Judgement) availabilityFor(items []Item) func(*sample.Row) *rule.Situation {
 	for i := range items {
 		if items[i].isPendingAlert() {
 			return situations.AvailabilityOf(j.Rules, j.QMgr)
@@ -266,7 +267,7 @@ func hasActingRule(j *Judgement, it *Item, active []*Item) bool {
 	return slices.ContainsFunc(active, func(o *Item) bool { return !o.observes() && o.isUnserved() }) || j.hasActingAvailability(it.Row)
 }
 
-func (j *Judgement) hasActingAvailability(row *formula.Row) bool {
+func (j *Judgement) hasActingAvailability(row *sample.Row) bool {
 	return slices.ContainsFunc(j.Rules.Situations, func(s *rule.Situation) bool {
 		return s.Availability != "" && !s.Observe && s.Runs(j.QMgr) && s.Watch.Match(row)
 	})
@@ -367,8 +368,8 @@ func noneAvailable(it *Item) bool {
 	if it.Row == nil || !it.Row.InstancesKnown || len(it.Row.Instances) == 0 {
 		return false
 	}
-	return slices.ContainsFunc(it.Row.SenderViews(), func(view *formula.Row) bool {
-		return !slices.ContainsFunc(view.Instances, func(x formula.Instance) bool { return x.TakesPuts() && x.Reachable })
+	return slices.ContainsFunc(it.Row.SenderViews(), func(view *sample.Row) bool {
+		return !slices.ContainsFunc(view.Instances, func(x sample.Instance) bool { return x.TakesPuts() && x.Reachable })
 	})
 }
 
@@ -401,22 +402,22 @@ func IsBenign(s *rule.Situation) bool {
 	}
 	raises := !slices.ContainsFunc(s.Actions, func(a rule.Action) bool {
 		switch a.Verb {
-		case formula.VerbRevert, formula.VerbResume:
+		case sample.VerbRevert, sample.VerbResume:
 			return false
-		case formula.VerbPut, formula.VerbRank, formula.VerbPriority, formula.VerbWeight:
+		case sample.VerbPut, sample.VerbRank, sample.VerbPriority, sample.VerbWeight:
 			return a.Lowest()
 		default:
 			return true
 		}
 	})
-	watchesQueues := s.Watch.Group != formula.GroupChannel && s.Watch.Group != formula.GroupQMgr
+	watchesQueues := s.Watch.Group != sample.GroupChannel && s.Watch.Group != sample.GroupQMgr
 	return raises || (watchesQueues && isTrueWithReaders(s.Formula))
 }
 
 // isTrueWithReaders reports whether a formula is false without readers and true with some.
 func isTrueWithReaders(f *formula.Formula) bool {
-	row := formula.Sample(formula.GroupQueue, "Q")
-	env, ok := row.Env.(formula.Attributes)
+	row := sample.TableOf(sample.GroupQueue).ExampleRow("Q")
+	env, ok := row.Env.(sample.Attributes)
 	if !ok || f == nil {
 		return false
 	}
@@ -429,14 +430,14 @@ func isTrueWithReaders(f *formula.Formula) bool {
 }
 
 // WaitingMessages returns the number of messages on a queue or waiting for a channel, and whether it is known.
-func WaitingMessages(row *formula.Row) (int, bool) {
+func WaitingMessages(row *sample.Row) (int, bool) {
 	if row == nil {
 		return 0, false
 	}
 	switch env := row.Env.(type) {
-	case formula.Attributes:
+	case sample.Attributes:
 		return env.CURDEPTH, !slices.Contains(row.Missing, "CURDEPTH")
-	case formula.ChannelAttributes:
+	case sample.ChannelAttributes:
 		return env.XQMSGSA, !slices.Contains(row.Missing, "XQMSGSA")
 	}
 	return 0, false

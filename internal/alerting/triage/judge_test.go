@@ -13,6 +13,7 @@ import (
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // newOutage returns the facts of an outage that opened ten seconds ago, with five messages and a healthy peer.
@@ -29,7 +30,7 @@ func newOutage(t *testing.T, keys string, changes ...func(*fixture)) *fixture {
 
 func withQueue(readers, depth int) func(*fixture) {
 	return func(s *fixture) {
-		s.Sample.Rows[0].Env = formula.Attributes{QUEUE: "PAY", CLUSTER: "C1", IPPROCS: readers, CURDEPTH: depth}
+		s.Sample.Rows[0].Env = sample.Attributes{QUEUE: "PAY", CLUSTER: "C1", IPPROCS: readers, CURDEPTH: depth}
 	}
 }
 
@@ -61,12 +62,12 @@ func TestJudge_States(t *testing.T) {
 	blind := func(s *fixture) { s.item.Blind = true }
 	drained := func(s *fixture) { s.Drain = &actions.Drain{} }
 	spared := func(s *fixture) {
-		s.item.Service.State = formula.StateUnserved
+		s.item.Service.State = sample.StateUnserved
 		s.item.Service.Spared = "no other instance is served"
 	}
 	noInstanceTakesPuts := func(s *fixture) {
 		s.Sample.Rows[0].InstancesKnown = true
-		s.Sample.Rows[0].Instances = []formula.Instance{{QMgr: "QM2", Reachable: true}, {QMgr: "QM3", Put: true}}
+		s.Sample.Rows[0].Instances = []sample.Instance{{QMgr: "QM2", Reachable: true}, {QMgr: "QM3", Put: true}}
 	}
 	empty := withQueue(0, 0)
 	for _, c := range []struct {
@@ -135,11 +136,11 @@ func TestJudge_WhyMessagesStay(t *testing.T) {
 	openFor := func(d time.Duration) func(*fixture) { return func(s *fixture) { s.item.Opened = s.At.Add(-d) } }
 	alone := func(s *fixture) {
 		s.Sample.Rows[0].InstancesKnown = true
-		s.Sample.Rows[0].Instances = []formula.Instance{{QMgr: "QM2", Put: true, Reachable: true, Local: true}}
+		s.Sample.Rows[0].Instances = []sample.Instance{{QMgr: "QM2", Put: true, Reachable: true, Local: true}}
 	}
 	besideAPeer := func(s *fixture) {
 		alone(s)
-		s.Sample.Rows[0].Instances = append(s.Sample.Rows[0].Instances, formula.Instance{QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5})
+		s.Sample.Rows[0].Instances = append(s.Sample.Rows[0].Instances, sample.Instance{QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5})
 	}
 	for _, c := range []struct {
 		name, keys string
@@ -179,9 +180,9 @@ func TestJudge_ObstacleOnTheWay_IsInResponseAndRemedy(t *testing.T) {
 		s.Sample.Rows[0].Clusters = []string{"C1"}
 		s.Lowered = []decide.Standing{{Out: decide.Out{Target: decide.Target{Queue: "PAY"}, Action: "priority 0"}}}
 		s.Sample.Rows[0].InstancesKnown = true
-		s.Sample.Rows[0].Instances = []formula.Instance{
+		s.Sample.Rows[0].Instances = []sample.Instance{
 			{QMgr: "QM2", Put: true, Reachable: true, Local: true},
-			{QMgr: "QM3", Put: true, ClwlPrty: 5, Channel: "TO.QM3", Peer: formula.PeerReport{Known: true}},
+			{QMgr: "QM3", Put: true, ClwlPrty: 5, Channel: "TO.QM3", Peer: sample.PeerReport{Known: true}},
 		}
 	}
 	tooLong := func(s *fixture) {

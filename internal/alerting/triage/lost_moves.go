@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // LostMove is a connection that a daemon lost during a move, and that still has a local queue open.
@@ -20,7 +20,7 @@ type LostMove struct {
 }
 
 // waitInLostMoves returns how long lost connections have held messages of a row, which may be nil.
-func (j *Judgement) waitInLostMoves(row *formula.Row) (wait time.Duration) {
+func (j *Judgement) waitInLostMoves(row *sample.Row) (wait time.Duration) {
 	for _, m := range j.LostMoves {
 		if m.HoldsMessages && row != nil && row.Base == m.Queue {
 			wait = max(wait, j.At.Sub(m.Since))

@@ -8,7 +8,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/alerting/notify"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func lostMove(holdsMessages bool) func(*fixture) {
@@ -28,7 +28,7 @@ func TestLostMove_MessagesWaitAndPage_AlsoWhenDrained(t *testing.T) {
 	t.Parallel()
 	s := newHealthy(t)
 	lostMove(true)(s)
-	s.Sample.Rows[0].Env = formula.Attributes{QUEUE: "PAY", IPPROCS: 1, UNCOM: 30}
+	s.Sample.Rows[0].Env = sample.Attributes{QUEUE: "PAY", IPPROCS: 1, UNCOM: 30}
 	s.Drain = &actions.Drain{}
 	j := Judge(&s.Facts, nil)
 	if it := j.Items[0]; it.Waiting != 30 || j.LongestWait(it.ItemStatus) != time.Hour || j.IsDrainedAndEmpty() {

@@ -11,12 +11,12 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/redistribute"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // ManualMove returns the request with the options that the messages of a queue need. row and lastRun may be nil.
-func ManualMove(queue string, row *formula.Row, lastRun *actions.Job, onIBM bool) httpapi.RedistributeRequest {
+func ManualMove(queue string, row *sample.Row, lastRun *actions.Job, onIBM bool) httpapi.RedistributeRequest {
 	r := httpapi.RedistributeRequest{Queue: queue}
 	if env, ok := EnvOf(row); ok && onIBM {
 		r.EvenIfBound = env.DEFBIND == "OPEN" || env.DEFBIND == "GROUP"
@@ -96,7 +96,7 @@ func (j *Judgement) manualMoveAdvice(it *Item) []remark {
 	return []remark{{Code: incident.ByHand, Name: strings.Join(costs, "; ")}}
 }
 
-func (j *Judgement) allowsManualMove(row *formula.Row) bool {
+func (j *Judgement) allowsManualMove(row *sample.Row) bool {
 	env, ok := EnvOf(row)
 	switch {
 	case !ok, !IsClusterQueue(row), row.CanTrigger():
@@ -108,7 +108,7 @@ func (j *Judgement) allowsManualMove(row *formula.Row) bool {
 }
 
 // mayReturn reports whether the cluster may choose the local instance for a moved message.
-func (j *Judgement) mayReturn(row *formula.Row) bool {
+func (j *Judgement) mayReturn(row *sample.Row) bool {
 	flow := j.FlowOf(row)
 	isChosen := flow.LocalStays || slices.Contains(flow.To, j.QMgr)
 	return isChosen || !flow.Determined

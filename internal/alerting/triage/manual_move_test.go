@@ -9,12 +9,12 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/redistribute"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestRemedy_AdvisesOnlyMovesThatCanWork(t *testing.T) {
 	t.Parallel()
-	type attributes = formula.Attributes
+	type attributes = sample.Attributes
 	ran := func(outcome redistribute.Outcome, left journal.Left) func(*fixture, *attributes) {
 		return func(s *fixture, _ *attributes) {
 			s.Actions.Jobs = []actions.Job{{Target: decide.Target{Queue: "PAY"}, State: string(outcome), Left: left}}
@@ -45,7 +45,7 @@ func TestRemedy_AdvisesOnlyMovesThatCanWork(t *testing.T) {
 		s.OnIBM = true
 		row := &s.Sample.Rows[0]
 		row.InstancesKnown = true
-		row.Instances = []formula.Instance{{QMgr: "QM2", Local: true, Put: true, Reachable: true}, {QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5}}
+		row.Instances = []sample.Instance{{QMgr: "QM2", Local: true, Put: true, Reachable: true}, {QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5}}
 		env := attributes{CURDEPTH: 5, CLWLUSEQ: "ANY", DEFBIND: "OPEN", DEFPSIST: "NO"}
 		c.change(s, &env)
 		row.Env = env
@@ -59,7 +59,7 @@ func TestRemedy_AdvisesOnlyMovesThatCanWork(t *testing.T) {
 
 func TestRemedy_QuotesNamesInMQSC(t *testing.T) {
 	t.Parallel()
-	advice := channelAdvice(&formula.ChannelAttributes{CHANNEL: "to.qm1", STATUS: "STOPPED"}, "QM2").String()
+	advice := channelAdvice(&sample.ChannelAttributes{CHANNEL: "to.qm1", STATUS: "STOPPED"}, "QM2").String()
 	if !strings.Contains(advice, "START CHANNEL('to.qm1')") {
 		t.Errorf("runmqsc would fold the name in %q", advice)
 	}

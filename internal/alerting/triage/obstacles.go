@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // addObstaclesToAction adds the reasons why the item's next action does not run, or else its progress.
@@ -35,7 +35,7 @@ func (r *remarker) addObstaclesToAction() {
 		r.add(remark{Code: code, Detail: "it would " + it.actionPhrases()})
 	default:
 		before := len(r.s.Remarks)
-		isStuck := j.DiskHangs && (it.Action.Intent != "" || it.Service.State == formula.StateUnserved)
+		isStuck := j.DiskHangs && (it.Action.Intent != "" || it.Service.State == sample.StateUnserved)
 		if isStuck || (j.Storage.Text != "" && it.Late) || j.waitsForDisk(it) {
 			r.add(j.diskRemark())
 		}
@@ -84,7 +84,7 @@ func (r *remarker) addFailure() {
 
 // intent returns the item's current action in words that do not name its object.
 func (it *Item) intent() string {
-	if verbOf(it.Action.Intent) == formula.VerbMQSC {
+	if verbOf(it.Action.Intent) == sample.VerbMQSC {
 		return "run its MQSC command"
 	}
 	return PhraseOf(it.Action.Intent).Infinitive
@@ -206,7 +206,7 @@ func (it *Item) GuardStep(h decide.Hold) string {
 // addProgress describes an item whose actions nothing hinders.
 func (r *remarker) addProgress() {
 	j, it := r.j, r.it
-	isMoving := it.Action.Running && verbOf(it.Action.Intent) == formula.VerbRedistribute
+	isMoving := it.Action.Running && verbOf(it.Action.Intent) == sample.VerbRedistribute
 	hasResult := len(r.s.Remarks) > 0 || r.s.Moved > 0
 	switch {
 	case it.Action.Intent != "" && !isMoving && !j.hasLowered(it, it.Action.Intent):

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // otherInstances counts the instances on other queue managers, by the reports of their daemons.
@@ -16,8 +16,8 @@ type otherInstances struct {
 	out      int // lowered or withdrawn
 }
 
-func surveyOthers(row *formula.Row) (o otherInstances) {
-	for in := range cmp.Or(row, &formula.Row{}).OtherInstances() {
+func surveyOthers(row *sample.Row) (o otherInstances) {
+	for in := range cmp.Or(row, &sample.Row{}).OtherInstances() {
 		o.total++
 		if in.HasReport() {
 			o.reported++
@@ -25,7 +25,7 @@ func surveyOthers(row *formula.Row) (o otherInstances) {
 		if in.Peer.Lowered || in.Peer.Withdrawn {
 			o.out++
 		}
-		if state := in.ServiceState(); state != formula.StateUnserved && state != formula.StateBehind {
+		if state := in.ServiceState(); state != sample.StateUnserved && state != sample.StateBehind {
 			continue
 		}
 		o.unserved++

@@ -11,13 +11,14 @@ import (
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // maxNormalAge is the MSGAGE above which a queue that only a formula protects is not normal.
 const maxNormalAge = time.Minute
 
 // QueuesWithOldMessages returns the MSGAGE of each queue on which it is known to exceed maxNormalAge.
-func QueuesWithOldMessages(sample *formula.Observation) map[string]time.Duration {
+func QueuesWithOldMessages(sample *sample.Observation) map[string]time.Duration {
 	if sample == nil {
 		return nil
 	}

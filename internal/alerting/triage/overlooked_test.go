@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestFormula_BesideAnOldMessage_IsNotNormal(t *testing.T) {
@@ -34,7 +35,7 @@ func TestFormula_BesideAnOldMessage_IsNotNormal(t *testing.T) {
 		inPhase(situations.Inactive, formula.False)(s)
 		s.item.Alerting = false
 		row := &s.Sample.Rows[0]
-		row.Env = formula.Attributes{QUEUE: "PAY", PUT: formula.Enabled, IPPROCS: 1, CURDEPTH: 5, MSGAGE: c.age}
+		row.Env = sample.Attributes{QUEUE: "PAY", PUT: sample.Enabled, IPPROCS: 1, CURDEPTH: 5, MSGAGE: c.age}
 		row.Missing = c.missing
 		s.Protection = []httpapi.Protection{{Queue: "PAY", State: "protected", ByFormula: true}}
 		j := Judge(&s.Facts, nil)
@@ -59,7 +60,7 @@ func hungUnderAFormula(age time.Duration) func(*fixture) {
 		s.Rules, _ = rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(text)})
 		*s.item = situations.ItemStatus{Key: rule.Key{Situation: "R", QMgr: "QM2", Queue: "PAY"}, Verdict: formula.False, Since: s.At.Add(-time.Hour)}
 		row := &s.Sample.Rows[0]
-		row.Env = formula.Attributes{QUEUE: "PAY", PUT: formula.Enabled, IPPROCS: 1, CURDEPTH: 5, MSGAGE: int(age.Seconds())}
+		row.Env = sample.Attributes{QUEUE: "PAY", PUT: sample.Enabled, IPPROCS: 1, CURDEPTH: 5, MSGAGE: int(age.Seconds())}
 		row.Missing = nil
 	}
 }
@@ -128,7 +129,7 @@ func TestFormula_BesideALateSurvey_IsNoSecondProblem(t *testing.T) {
 	t.Parallel()
 	s := newCustom(t, "formula: IPPROCS == 0, actions: [{put: DISABLED}]}\n  - availability: {name: S, queue: PAY, by: priority, observe: true")
 	inPhase(situations.Inactive, formula.False)(s)
-	s.Sample.Rows[0].Env = formula.Attributes{QUEUE: "PAY", IPPROCS: 1, CURDEPTH: 5, MSGAGE: 120}
+	s.Sample.Rows[0].Env = sample.Attributes{QUEUE: "PAY", IPPROCS: 1, CURDEPTH: 5, MSGAGE: 120}
 	s.Sample.Rows[0].Missing = nil
 	s.Runner.Items = append(s.Runner.Items, situations.ItemStatus{
 		Key: rule.Key{Situation: "S.idle", QMgr: "QM2", Queue: "PAY"}, Phase: situations.Open, Verdict: formula.True, Wait: 2 * time.Minute,

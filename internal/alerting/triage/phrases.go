@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Phrase is an action in words: as an infinitive, and in the past tense.
@@ -15,40 +15,40 @@ type Phrase struct{ Infinitive, Past string }
 // PhraseOf returns the phrase for an action in the journal's spelling, such as "put DISABLED".
 func PhraseOf(action string) Phrase {
 	verb, rest, _ := strings.Cut(action, " ")
-	switch formula.Verb(verb) {
-	case formula.VerbPut:
-		if rest == formula.Enabled {
+	switch sample.Verb(verb) {
+	case sample.VerbPut:
+		if rest == sample.Enabled {
 			return Phrase{"enable put", "Enabled put"}
 		}
 		return Phrase{"disable put", "Disabled put"}
-	case formula.VerbRank:
+	case sample.VerbRank:
 		return settingPhrase("rank", rest)
-	case formula.VerbPriority:
+	case sample.VerbPriority:
 		return settingPhrase("priority", rest)
-	case formula.VerbWeight:
+	case sample.VerbWeight:
 		return settingPhrase("weight", rest)
-	case formula.VerbRedistribute:
+	case sample.VerbRedistribute:
 		return Phrase{"move the messages", "Moved messages"}
-	case formula.VerbExec:
+	case sample.VerbExec:
 		program, _, _ := strings.Cut(rest, " ")
 		return Phrase{"run " + filepath.Base(program), "Ran " + filepath.Base(program)}
-	case formula.VerbMQSC:
+	case sample.VerbMQSC:
 		return Phrase{"run " + rest, "Ran " + rest}
-	case formula.VerbWebhook:
+	case sample.VerbWebhook:
 		return Phrase{"call " + rest, "Called " + rest}
-	case formula.VerbEvent:
+	case sample.VerbEvent:
 		return Phrase{"send an event", "Sent an event"}
-	case formula.VerbStartChannel:
+	case sample.VerbStartChannel:
 		return Phrase{"start the channel", "Started the channel"}
-	case formula.VerbStopChannel:
+	case sample.VerbStopChannel:
 		return Phrase{"stop the channel", "Stopped the channel"}
-	case formula.VerbSuspend:
+	case sample.VerbSuspend:
 		return Phrase{"suspend the queue manager", "Suspended the queue manager"}
-	case formula.VerbResume:
+	case sample.VerbResume:
 		return Phrase{"resume the queue manager", "Resumed the queue manager"}
-	case formula.VerbStopConnection:
+	case sample.VerbStopConnection:
 		return Phrase{"end the connections of readers that hang", "Ended the connections of readers that hang"}
-	case formula.VerbRevert:
+	case sample.VerbRevert:
 		return Phrase{"restore the lowered values", "Restored the lowered values"}
 	}
 	switch verb {
@@ -127,9 +127,9 @@ func MoveRemarks(s *rule.Situation) []string {
 }
 
 // verbOf returns the verb of an action in the journal's spelling.
-func verbOf(action string) formula.Verb {
+func verbOf(action string) sample.Verb {
 	verb, _, _ := strings.Cut(action, " ")
-	return formula.Verb(verb)
+	return sample.Verb(verb)
 }
 
 func whenBackoutsMove(s *rule.Situation, a *rule.Action) string {

@@ -13,8 +13,8 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Problem describes the problem of an item.
@@ -132,12 +132,12 @@ func describeNoReader(it *Item) Text {
 	return Text{Plain("No application reads this queue.")}
 }
 
-func isRemote(in formula.Instance) bool { return !in.Local }
+func isRemote(in sample.Instance) bool { return !in.Local }
 
 // describeReadersElsewhere names the other instances that their daemons report as served.
-func describeReadersElsewhere(row *formula.Row) Text {
+func describeReadersElsewhere(row *sample.Row) Text {
 	var names []string
-	for in := range cmp.Or(row, &formula.Row{}).OtherInstances() {
+	for in := range cmp.Or(row, &sample.Row{}).OtherInstances() {
 		if in.IsServed() && in.Peer.Fault == "" {
 			names = append(names, in.QMgr)
 		}
@@ -204,11 +204,11 @@ func (j *Judgement) describeBacklog(it *Item) Text {
 }
 
 // EnvOf returns the attributes of a queue, or false for any other row.
-func EnvOf(row *formula.Row) (formula.Attributes, bool) {
+func EnvOf(row *sample.Row) (sample.Attributes, bool) {
 	if row == nil {
-		return formula.Attributes{}, false
+		return sample.Attributes{}, false
 	}
-	env, ok := row.Env.(formula.Attributes)
+	env, ok := row.Env.(sample.Attributes)
 	return env, ok
 }
 

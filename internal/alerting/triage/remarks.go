@@ -11,8 +11,8 @@ import (
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // remarker adds the remarks to the symptom of one item.
@@ -116,7 +116,7 @@ func (r *remarker) addLevers() {
 	levers := slices.DeleteFunc(loweredBy(r.j, r.it), func(s *decide.Standing) bool { return !protection.IsLever(s.Attr) || r.isOnlyClaimed(s) })
 	for _, s := range levers {
 		switch value := presentValue(r.j, r.it.Row, s.Attr); {
-		case !slices.Contains(queueLevers, s.Attr) || r.it.Key.Item().Group != formula.GroupQueue:
+		case !slices.Contains(queueLevers, s.Attr) || r.it.Key.Item().Group != sample.GroupQueue:
 			r.add(remark{Code: incident.Ran, Name: s.Attr, Detail: cmp.Or(PhraseOf(s.Action).Past, "Changed "+s.Attr)})
 		case value != "" && value != s.After && s.At.Before(r.j.Sample.At):
 			r.add(remark{Code: incident.Present, Name: s.Attr + "(" + value + ")"})
@@ -147,7 +147,7 @@ func (r *remarker) addFlow() {
 		r.s.To, r.s.Bound = flow.To, flow.Bound
 		r.s.Bypasses = flow.Bypasses
 	}
-	for in := range cmp.Or(r.it.Row, &formula.Row{}).OtherInstances() {
+	for in := range cmp.Or(r.it.Row, &sample.Row{}).OtherInstances() {
 		if in.Peer.Fault != "" && slices.Contains(flow.To, in.QMgr) {
 			r.add(faultRemark(in))
 		}
@@ -161,7 +161,7 @@ func (r *remarker) addFlow() {
 	}
 }
 
-func faultRemark(in *formula.Instance) remark {
+func faultRemark(in *sample.Instance) remark {
 	return remark{Code: incident.Faulty, Member: in.QMgr, Name: in.Peer.Fault.Clause()}
 }
 
@@ -183,10 +183,10 @@ func (r *remarker) addFinished(place string, done actions.Finished) {
 	}
 }
 
-var queueLevers = []string{formula.AttrPut, "CLWLRANK", "CLWLPRTY"}
+var queueLevers = []string{sample.AttrPut, "CLWLRANK", "CLWLPRTY"}
 
 // presentValue returns the newest known value of a queue's lever, or "".
-func presentValue(j *Judgement, row *formula.Row, attr string) string {
+func presentValue(j *Judgement, row *sample.Row, attr string) string {
 	env, isQueue := EnvOf(row)
 	if !isQueue || slices.Contains(row.Missing, attr) {
 		return ""
@@ -198,7 +198,7 @@ func presentValue(j *Judgement, row *formula.Row, attr string) string {
 		return "" // an earlier change since the sample may have set it
 	}
 	switch attr {
-	case formula.AttrPut:
+	case sample.AttrPut:
 		return env.PUT
 	case "CLWLRANK":
 		return strconv.Itoa(env.CLWLRANK)

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // withHost is cmdline.WithHost for a Text.
@@ -26,7 +26,7 @@ func memberAdvice(text, qmgr string) string {
 	return text + cmdline.HostNote(text, clipName(qmgr))
 }
 
-func channelAdvice(env *formula.ChannelAttributes, qmgr string) Text {
+func channelAdvice(env *sample.ChannelAttributes, qmgr string) Text {
 	switch {
 	case env.STATUS == "STOPPED":
 		return Text{Plain("Unless it was stopped on purpose: "), Code("START CHANNEL(" + mqsc.Quote(env.CHANNEL) + ")"), Plain(" on " + qmgr + ".")}
@@ -52,25 +52,25 @@ func (j *Judgement) diagnosisAdvice(it *Item) Text {
 		return Text{Code(cmdline.For(it.Key.QMgr, "explain", "situation", it.Key.Situation)), Plain(cmdline.OnHostOf(j.QMgr) + " shows the reason.")}
 	}
 	switch item := it.Key.Item(); item.Group {
-	case formula.GroupChannel:
+	case sample.GroupChannel:
 		return Text{Code("DISPLAY CHSTATUS(" + mqsc.Quote(item.Name) + ")"), Plain(" on " + it.Key.QMgr + ".")}
-	case formula.GroupQMgr:
+	case sample.GroupQMgr:
 		return Text{Code("DISPLAY QMSTATUS ALL"), Plain(" on " + it.Key.QMgr + ".")}
-	case formula.GroupQueue:
+	case sample.GroupQueue:
 		if v, inFormula := it.Values["MSGAGE"]; inFormula && v == nil {
 			return Text{Plain(it.Key.QMgr + " does not measure ages: "), Code(monitoringCommand(it.Row)), Plain(".")}
 		}
 		return Text{Code("DISPLAY QSTATUS(" + mqsc.Quote(item.Name) + ")"), Plain(" on " + it.Key.QMgr + ".")}
-	case formula.GroupListener:
+	case sample.GroupListener:
 		return Text{Code("DISPLAY LSSTATUS(" + mqsc.Quote(item.Name) + ")"), Plain(" on " + it.Key.QMgr + ".")}
-	case formula.GroupProcess, formula.GroupProbe, formula.GroupHost:
+	case sample.GroupProcess, sample.GroupProbe, sample.GroupHost:
 		return Text{Plain("Read the log of the daemon of " + it.Key.QMgr + ".")}
 	}
 	return nil
 }
 
 // monitoringCommand returns the command that turns MONQ on. A queue with MONQ(OFF) ignores its queue manager's value.
-func monitoringCommand(row *formula.Row) string {
+func monitoringCommand(row *sample.Row) string {
 	if env, _ := EnvOf(row); env.MONQ == "OFF" {
 		return protection.MonitoringFix(row, nil)
 	}

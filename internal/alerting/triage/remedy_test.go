@@ -10,14 +10,14 @@ import (
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/redistribute"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestRemedy_LateMessages_PageAndStatusAgree(t *testing.T) {
 	t.Parallel()
 	suspended := func(readers int, drained ...string) func(*fixture) {
 		return func(s *fixture) {
-			s.Sample.Rows[0].Instances = []formula.Instance{{QMgr: "QM3", Cluster: "C1", Suspended: true, ReadersKnown: true, Readers: readers}}
+			s.Sample.Rows[0].Instances = []sample.Instance{{QMgr: "QM3", Cluster: "C1", Suspended: true, ReadersKnown: true, Readers: readers}}
 			s.DrainedPeers = map[string][]string{"PAY": drained}
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // isUnusedReserve reports whether an availability rule's item is an empty reserve that nobody has ever read. That is
@@ -27,16 +27,16 @@ func (j *Judgement) wasEverRead(it *Item) bool {
 
 // isReserve reports whether the cluster would prefer another instance that may have a reader, even if the local one
 // were not lowered.
-func (j *Judgement) isReserve(row *formula.Row) bool {
-	i := slices.IndexFunc(row.Instances, func(x formula.Instance) bool { return x.Local })
+func (j *Judgement) isReserve(row *sample.Row) bool {
+	i := slices.IndexFunc(row.Instances, func(x sample.Instance) bool { return x.Local })
 	if i < 0 {
 		return false
 	}
 	local := &row.Instances[i]
-	mayHaveReader := func(x *formula.Instance) bool { return x.ServiceState() != formula.StateUnserved }
-	byPriority := formula.Lever{Verb: formula.VerbPriority, Value: j.usualValue(row.Queue, "CLWLPRTY", local.ClwlPrty)}
-	byRank := formula.Lever{Verb: formula.VerbRank, Value: j.usualValue(row.Queue, "CLWLRANK", local.ClwlRank)}
-	return formula.ReadyAmong(row, byPriority, mayHaveReader) > 0 || formula.ReadyAmong(row, byRank, mayHaveReader) > 0
+	mayHaveReader := func(x *sample.Instance) bool { return x.ServiceState() != sample.StateUnserved }
+	byPriority := sample.Lever{Verb: sample.VerbPriority, Value: j.usualValue(row.Queue, "CLWLPRTY", local.ClwlPrty)}
+	byRank := sample.Lever{Verb: sample.VerbRank, Value: j.usualValue(row.Queue, "CLWLRANK", local.ClwlRank)}
+	return sample.ReadyAmong(row, byPriority, mayHaveReader) > 0 || sample.ReadyAmong(row, byRank, mayHaveReader) > 0
 }
 
 // usualValue returns the value that an attribute has while the daemon does not lower it.

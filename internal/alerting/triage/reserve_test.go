@@ -7,11 +7,12 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestRuleAlerts_LeaveOutAnUnusedReserve(t *testing.T) {
 	t.Parallel()
-	type row = formula.Row
+	type row = sample.Row
 	lastReader := func(string) *httpapi.LastReader { return &httpapi.LastReader{} }
 	for name, c := range map[string]struct {
 		change func(*fixture, *row)
@@ -23,19 +24,19 @@ func TestRuleAlerts_LeaveOutAnUnusedReserve(t *testing.T) {
 		"only the mover has got":    {func(_ *fixture, r *row) { r.Missing, r.Moved = nil, 1 }, 0},
 		"a sample has failed":       {func(s *fixture, _ *row) { s.item.Verdict = formula.Unknown }, 0},
 		"it is only lowered":        {func(s *fixture, _ *row) { s.Lowered[0].Before = "5" }, 1},
-		"it has a message":          {func(_ *fixture, r *row) { r.Env = formula.Attributes{CURDEPTH: 1} }, 1},
+		"it has a message":          {func(_ *fixture, r *row) { r.Env = sample.Attributes{CURDEPTH: 1} }, 1},
 		"a reader was seen":         {func(s *fixture, _ *row) { s.LastReader = lastReader }, 1},
 		"a message was got":         {func(_ *fixture, r *row) { r.Missing = nil }, 1},
-		"the other one is unserved": {func(_ *fixture, r *row) { r.Instances[1].Peer.State = formula.StateUnserved }, 1},
+		"the other one is unserved": {func(_ *fixture, r *row) { r.Instances[1].Peer.State = sample.StateUnserved }, 1},
 		"the other one is down":     {func(_ *fixture, r *row) { r.Instances[1].Reachable = false }, 1},
 	} {
 		s := newFixture(t, "")
 		s.more.Open = []situations.OpenAlert{{Key: s.item.Key, Labels: map[string]string{}, Annotations: map[string]string{}}}
 		s.Lowered = []decide.Standing{{Out: decide.Out{Target: decide.Target{Queue: "PAY"}, Attr: "CLWLPRTY", Before: "1"}}}
 		r := &s.Sample.Rows[0]
-		r.Env = formula.Attributes{}
+		r.Env = sample.Attributes{}
 		r.Missing = []string{"LGETAGE"}
-		r.Instances = []formula.Instance{{QMgr: "QM2", Local: true, Put: true}, {QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5}}
+		r.Instances = []sample.Instance{{QMgr: "QM2", Local: true, Put: true}, {QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5}}
 		c.change(s, r)
 		if got := Judge(&s.Facts, nil).RuleAlerts(&s.more, ItemPath); len(got) != c.alerts {
 			t.Errorf("%s: %d alerts, want %d", name, len(got), c.alerts)

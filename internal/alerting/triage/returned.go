@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // suspectMemory is how long a queue without ages is presumed to keep the suspect that a run has met.
@@ -23,7 +23,7 @@ func (it *Item) waitsForReturning() bool {
 }
 
 // QueuesWithLoops returns the queues on which a message may keep coming back. Their items look normal, but can be late.
-func QueuesWithLoops(sample *formula.Observation, jobs []actions.Job) map[string]bool {
+func QueuesWithLoops(sample *sample.Observation, jobs []actions.Job) map[string]bool {
 	queues := map[string]bool{}
 	for i := range sample.Rows {
 		if row := &sample.Rows[i]; row.Returning.IsOn {

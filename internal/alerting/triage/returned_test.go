@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestFormula_ThatLeavesASuspect_Pages(t *testing.T) {
@@ -85,17 +86,17 @@ func TestSuspectLoopTime_WhileTheRuleFlaps(t *testing.T) {
 	now := time.Unix(1000, 0)
 	for name, c := range map[string]struct {
 		flaps   bool
-		env     formula.Attributes
+		env     sample.Attributes
 		missing []string
 		want    time.Duration
 	}{
-		"the message is still there": {true, formula.Attributes{CURDEPTH: 1, MSGAGE: 100}, nil, 100 * time.Second},
-		"without MONQ":               {true, formula.Attributes{UNCOM: 1}, []string{"MSGAGE"}, 100 * time.Second},
-		"only younger messages wait": {true, formula.Attributes{CURDEPTH: 1, MSGAGE: 90}, nil, 0},
-		"the queue is empty":         {true, formula.Attributes{}, []string{"MSGAGE"}, 0},
-		"the reader has settled":     {false, formula.Attributes{CURDEPTH: 1, MSGAGE: 100}, nil, 0},
+		"the message is still there": {true, sample.Attributes{CURDEPTH: 1, MSGAGE: 100}, nil, 100 * time.Second},
+		"without MONQ":               {true, sample.Attributes{UNCOM: 1}, []string{"MSGAGE"}, 100 * time.Second},
+		"only younger messages wait": {true, sample.Attributes{CURDEPTH: 1, MSGAGE: 90}, nil, 0},
+		"the queue is empty":         {true, sample.Attributes{}, []string{"MSGAGE"}, 0},
+		"the reader has settled":     {false, sample.Attributes{CURDEPTH: 1, MSGAGE: 100}, nil, 0},
 	} {
-		it := &Item{ItemStatus: &situations.ItemStatus{Flapping: c.flaps}, Row: &formula.Row{Env: c.env, Missing: c.missing}}
+		it := &Item{ItemStatus: &situations.ItemStatus{Flapping: c.flaps}, Row: &sample.Row{Env: c.env, Missing: c.missing}}
 		if got := suspectLoopTime(it, now.Add(-100*time.Second), now.Add(-80*time.Second), now); got != c.want {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
 		}
@@ -104,7 +105,7 @@ func TestSuspectLoopTime_WhileTheRuleFlaps(t *testing.T) {
 
 func TestSuspectLoopTime_ForgetsAnOldSuspect(t *testing.T) {
 	t.Parallel()
-	row := &formula.Row{Env: formula.Attributes{CURDEPTH: 1}, Missing: []string{"MSGAGE"}}
+	row := &sample.Row{Env: sample.Attributes{CURDEPTH: 1}, Missing: []string{"MSGAGE"}}
 	it := &Item{ItemStatus: &situations.ItemStatus{Flapping: true}, Row: row}
 	seenAt := time.Unix(1000, 0)
 	if got := suspectLoopTime(it, seenAt.Add(-time.Minute), seenAt, seenAt.Add(24*time.Hour)); got != 0 {

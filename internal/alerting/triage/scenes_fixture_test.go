@@ -17,6 +17,7 @@ import (
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // stage is a site on which QM1 sends, and QM2 and QM3 have 30 protected queues.
@@ -65,7 +66,7 @@ func otherOf(qmgr string) string { return map[string]string{"QM2": "QM3", "QM3":
 func (s *stage) heal() {
 	s.killed = map[string]bool{}
 	for qmgr, f := range s.facts {
-		*f = Facts{QMgr: qmgr, Rules: f.Rules, Journal: true, OnIBM: true, Alertmanagers: 1, ConfigFile: "d.yaml", Sample: &formula.Observation{Repository: true}}
+		*f = Facts{QMgr: qmgr, Rules: f.Rules, Journal: true, OnIBM: true, Alertmanagers: 1, ConfigFile: "d.yaml", Sample: &sample.Observation{Repository: true}}
 		f.Actions.Items = map[rule.Key]actions.ItemState{}
 		if qmgr != "QM1" {
 			s.addQueues(f)
@@ -76,23 +77,23 @@ func (s *stage) heal() {
 
 func (s *stage) addQueues(f *Facts) {
 	for _, queue := range s.queues {
-		local := formula.Instance{QMgr: f.QMgr, Cluster: "C1", Local: true, Put: true, Reachable: true, ClwlPrty: 5, Readers: 1, ReadersKnown: true}
+		local := sample.Instance{QMgr: f.QMgr, Cluster: "C1", Local: true, Put: true, Reachable: true, ClwlPrty: 5, Readers: 1, ReadersKnown: true}
 		other := local
 		other.QMgr, other.Local = otherOf(f.QMgr), false
 		other.Peer.Known = true
-		f.Sample.Rows = append(f.Sample.Rows, formula.Row{
-			Queue: queue, Clusters: []string{"C1"}, Env: stageQueue(queue, 1, 0), InstancesKnown: true, Instances: []formula.Instance{local, other},
+		f.Sample.Rows = append(f.Sample.Rows, sample.Row{
+			Queue: queue, Clusters: []string{"C1"}, Env: stageQueue(queue, 1, 0), InstancesKnown: true, Instances: []sample.Instance{local, other},
 		})
 		item := situations.ItemStatus{Key: rule.Key{Situation: f.Rules.Situations[0].Name, QMgr: f.QMgr, Queue: queue}, Verdict: formula.False}
-		item.Service.State = formula.StateKeepsUp
+		item.Service.State = sample.StateKeepsUp
 		f.Runner.Items = append(f.Runner.Items, item)
 		f.Protection = append(f.Protection, httpapi.Protection{Queue: queue, State: "protected"})
 		f.Actions.Jobs = append(f.Actions.Jobs, actions.Job{Target: decide.Target{QMgr: f.QMgr, Queue: queue}})
 	}
 }
 
-func stageQueue(queue string, readers, depth int) formula.Attributes {
-	return formula.Attributes{QUEUE: queue, CLUSTER: "C1", PUT: formula.Enabled, CLWLUSEQ: "ANY", IPPROCS: readers, CURDEPTH: depth}
+func stageQueue(queue string, readers, depth int) sample.Attributes {
+	return sample.Attributes{QUEUE: queue, CLUSTER: "C1", PUT: sample.Enabled, CLWLUSEQ: "ANY", IPPROCS: readers, CURDEPTH: depth}
 }
 
 // advance lets time pass, in which the messages of unserved instances wait.
@@ -127,9 +128,9 @@ func (s *stage) fail(qmgr string, i, readers, depth int) *situations.ItemStatus 
 		Key: it.Key, Phase: situations.Open, Verdict: formula.True, Since: s.now, Opened: s.now, Alerting: true,
 		Reason: "no reader takes the messages", Values: map[string]any{"IPPROCS": readers},
 	}
-	it.Service.State = formula.StateUnserved
+	it.Service.State = sample.StateUnserved
 	seen := &peer.Sample.Rows[i].Instances[1]
-	seen.Readers, seen.Peer.State = readers, formula.StateUnserved
+	seen.Readers, seen.Peer.State = readers, sample.StateUnserved
 	peer.Protection[i].State = "unprotected"
 	peer.Protection[i].Gaps = []httpapi.Gap{{Reason: "none_served", Level: "missing", Text: "the instance on " + qmgr + " is not served"}}
 	return it

@@ -25,7 +25,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/availability"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 var updateScenes = flag.Bool("update", false, "rewrite the files in testdata")
@@ -53,11 +53,11 @@ var scenes = map[string]func(*stage){
 		}
 	},
 	"crash-loop": func(s *stage) {
-		s.fail("QM2", 0, 0, 1).Service = situations.ServiceStatus{State: formula.StateBehind, Polls: true, Period: 15 * time.Second}
+		s.fail("QM2", 0, 0, 1).Service = situations.ServiceStatus{State: sample.StateBehind, Polls: true, Period: 15 * time.Second}
 		s.rescue("QM2", 0, 15, 1)
 	},
 	"slow-reader": func(s *stage) {
-		s.fail("QM2", 0, 1, 0).Service.State = formula.StateBehind
+		s.fail("QM2", 0, 1, 0).Service.State = sample.StateBehind
 		s.rescue("QM2", 0, 60, 0)
 	},
 	"failed-messages": func(s *stage) {

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // siteHeadline returns the conclusion about the site. The most serious finding is its text, and the others follow.
@@ -253,4 +253,4 @@ func (s *Site) CountQueues(j *Judgement) map[Group]int {
 }
 
 // queueOf returns the name of an item if it is a queue, or else "".
-func queueOf(item string) string { return formula.ParseItem(item).Queue() }
+func queueOf(item string) string { return sample.ParseItem(item).Queue() }

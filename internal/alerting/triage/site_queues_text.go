@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const stateNoRule, stateNotAsked = "no rule", "not asked"
@@ -17,7 +17,7 @@ var gapOfObserver = httpapi.Gap{Reason: string(protection.Observe), Level: strin
 
 // describeInstance returns the state of an instance in a few words.
 func describeInstance(m *SiteMember, in *httpapi.GuardedInstance, condition Condition) string {
-	text := describeService(formula.ServiceState(in.Service), condition)
+	text := describeService(sample.ServiceState(in.Service), condition)
 	if in.Lowered {
 		text += ", lowered"
 	}
@@ -28,9 +28,9 @@ func describeInstance(m *SiteMember, in *httpapi.GuardedInstance, condition Cond
 }
 
 // describeService returns the word for the state of service, the word for the condition, or both.
-func describeService(service formula.ServiceState, condition Condition) string {
-	isTroubled := service == formula.StateUnserved || service == formula.StateBehind
-	isHealthy := formula.IsServed(service) && condition.Group() != GroupNeedsYou // a reader that fails every message keeps up too
+func describeService(service sample.ServiceState, condition Condition) string {
+	isTroubled := service == sample.StateUnserved || service == sample.StateBehind
+	isHealthy := sample.IsServed(service) && condition.Group() != GroupNeedsYou // a reader that fails every message keeps up too
 	serviceWord := strings.ReplaceAll(string(service), "_", " ")
 	switch {
 	case condition == ConditionUnknown:

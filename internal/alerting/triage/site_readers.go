@@ -3,7 +3,7 @@ package triage
 import (
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // leavesUnserved has the states of readers that decide whether an instance is served.
@@ -27,7 +27,7 @@ func (m *SiteMember) Unserved() map[string]bool {
 		in := &m.Instances[i]
 		is, isDiagnosed := diagnosed[in.Queue]
 		if !isDiagnosed {
-			is = formula.ServiceState(in.Service) == formula.StateUnserved || (in.Service == "" && lacksReader(in))
+			is = sample.ServiceState(in.Service) == sample.StateUnserved || (in.Service == "" && lacksReader(in))
 		}
 		if c := Condition(in.Condition); is && c != ConditionNormal && c != ConditionUnknown {
 			out[in.Queue] = true
@@ -38,9 +38,9 @@ func (m *SiteMember) Unserved() map[string]bool {
 
 // describeReading adds the state of the readers to an instance whose condition is known.
 func (s *SiteInstance) describeReading(in *httpapi.GuardedInstance, isUnserved bool) {
-	service := formula.ServiceState(in.Service)
+	service := sample.ServiceState(in.Service)
 	hasUnjudgedReaders := service == "" && in.Readers != nil
-	isRead := formula.IsServed(service) || hasUnjudgedReaders
+	isRead := sample.IsServed(service) || hasUnjudgedReaders
 	// A rule also calls an empty instance without readers normal.
 	seemsToWork := s.Condition == ConditionNormal && isRead && !lacksReader(in)
 	s.mayHang = seemsToWork && hasUnknownWait(in)

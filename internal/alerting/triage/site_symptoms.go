@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // siteSymptoms returns the symptoms of all members, and the standing conditions of the site.
@@ -111,8 +111,8 @@ func instanceSymptom(qmgr string, in *httpapi.GuardedInstance) incident.Symptom 
 	if Condition(in.Condition) == ConditionHandled {
 		s.Level = incident.Handled
 	}
-	states := map[formula.ServiceState]incident.Reader{formula.StateUnserved: incident.ReaderUnserved, formula.StateBehind: incident.ReaderSlow}
-	s.Reader = states[formula.ServiceState(in.Service)]
+	states := map[sample.ServiceState]incident.Reader{sample.StateUnserved: incident.ReaderUnserved, sample.StateBehind: incident.ReaderSlow}
+	s.Reader = states[sample.ServiceState(in.Service)]
 	if in.Lowered {
 		s.Did = "situationd has lowered the instance."
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // servedOn returns a member whose instance of PAY is well. others have instances too.
@@ -154,8 +155,8 @@ func TestJudgeSite_SortsWorstFirst(t *testing.T) {
 
 // servedFixture makes the instance of a fixture normal and protected.
 func servedFixture(s *fixture) {
-	*s.item = situations.ItemStatus{Key: s.item.Key, Verdict: formula.False, Service: situations.ServiceStatus{State: formula.StateKeepsUp}}
-	s.Sample.Rows[0].Env = formula.Attributes{IPPROCS: 1}
+	*s.item = situations.ItemStatus{Key: s.item.Key, Verdict: formula.False, Service: situations.ServiceStatus{State: sample.StateKeepsUp}}
+	s.Sample.Rows[0].Env = sample.Attributes{IPPROCS: 1}
 	s.Protection = []httpapi.Protection{{Queue: "PAY", State: "protected"}}
 }
 

@@ -1,9 +1,9 @@
 package triage
 
-import "github.com/situationd/situationd/situations/formula"
+import "github.com/situationd/situationd/situations/sample"
 
 // IsBehind reports whether the readers of the item's instance get messages, but too slowly.
-func (it *Item) IsBehind() bool { return it.Service.State == formula.StateBehind }
+func (it *Item) IsBehind() bool { return it.Service.State == sample.StateBehind }
 
 // isSpared reports whether the item is open, and its rule leaves the instance in the balancing.
 func (it *Item) isSpared() bool { return it.Service.Spared != "" && !it.observes() }

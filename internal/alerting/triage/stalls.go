@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Stall is a cluster channel for which messages have waited too long.
@@ -29,7 +29,7 @@ type Stall struct {
 // StalledQueue describes the messages of one protected queue that wait for a channel.
 type StalledQueue struct {
 	Rule     *rule.Situation
-	Row      *formula.Row // has only the queue's name, its clusters and this queue manager
+	Row      *sample.Row // has only the queue's name, its clusters and this queue manager
 	Messages int
 	Wait     time.Duration
 	Late     bool
@@ -87,7 +87,7 @@ func Stalls(f *Facts) (list []*Stall) {
 }
 
 // aliasesByBase returns the names of the sampled aliases of each local queue.
-func aliasesByBase(sample *formula.Observation) map[string][]string {
+func aliasesByBase(sample *sample.Observation) map[string][]string {
 	if sample == nil {
 		return nil
 	}
@@ -105,7 +105,7 @@ type stallJudge struct {
 	qmgr         string
 	at           time.Time
 	limit        time.Duration // for messages without a rule
-	ruleOf       func(*formula.Row) *rule.Situation
+	ruleOf       func(*sample.Row) *rule.Situation
 	aliases      map[string][]string
 	destinations xmitq.Destinations
 }
@@ -138,33 +138,33 @@ func (j *stallJudge) stallOf(b *xmitq.Backlog) *Stall {
 
 // namesOf returns a row for each name of a destination. A gateway has no instance, so the channel's clusters stand
 // for those of the queue.
-func (j *stallJudge) namesOf(b *xmitq.Backlog, w *xmitq.Waiting) (rows []*formula.Row) {
+func (j *stallJudge) namesOf(b *xmitq.Backlog, w *xmitq.Waiting) (rows []*sample.Row) {
 	names := []string{w.Queue}
 	if w.Target != "" {
 		names = append(names, w.Target)
 	}
 	names = append(names, j.aliases[cmp.Or(w.Target, w.Queue)]...)
 	for _, name := range names {
-		row := &formula.Row{Queue: name, Base: name, Clusters: b.Clusters}
+		row := &sample.Row{Queue: name, Base: name, Clusters: b.Clusters}
 		if len(b.Clusters) == 0 { // such a row matches the rules of all clusters
 			row.Missing = []string{"CLUSTER", "CURDEPTH"}
 		}
 		rows = append(rows, row)
 	}
 	if target, isAlias := j.destinations.Aliases[b.Member].TargetOf(w); isAlias {
-		rows = append(rows, &formula.Row{Queue: target.Queue, Base: target.Queue, Clusters: target.Clusters})
+		rows = append(rows, &sample.Row{Queue: target.Queue, Base: target.Queue, Clusters: target.Clusters})
 	}
 	return rows
 }
 
 // protection returns the rule that protects a destination under any of its names, or nil.
-func (j *stallJudge) protection(b *xmitq.Backlog, w *xmitq.Waiting) (*rule.Situation, *formula.Row) {
+func (j *stallJudge) protection(b *xmitq.Backlog, w *xmitq.Waiting) (*rule.Situation, *sample.Row) {
 	for _, row := range j.namesOf(b, w) {
 		rule := j.ruleOf(row)
 		if rule == nil {
 			continue
 		}
-		env := formula.Attributes{QUEUE: row.Queue, QMGR: j.qmgr}
+		env := sample.Attributes{QUEUE: row.Queue, QMGR: j.qmgr}
 		if i := slices.IndexFunc(row.Clusters, rule.Watch.Cluster.Match); i >= 0 {
 			env.CLUSTER = row.Clusters[i]
 		}

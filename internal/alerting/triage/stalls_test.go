@@ -9,8 +9,8 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // newGateway returns the facts of QM2 without an instance. Three messages for PAY have waited 70 s for a channel.
@@ -79,7 +79,7 @@ func TestStalls(t *testing.T) {
 		"no library":              {change: gap(xmitq.CannotBrowse, time.Hour), want: warning},
 		"the base of a protected alias": {want: page, change: func(s *fixture, b *xmitq.Backlog) {
 			b.Waiting[0].Queue = "BASE"
-			s.Sample.Rows = []formula.Row{{Queue: "PAY", Base: "BASE"}}
+			s.Sample.Rows = []sample.Row{{Queue: "PAY", Base: "BASE"}}
 		}},
 	} {
 		s, b := newGateway(t, c.keys)

@@ -13,6 +13,7 @@ import (
 	"github.com/situationd/situationd/situations/availability"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // readerCase is a state of the readers of one instance, as its rule reports it.
@@ -30,7 +31,7 @@ type readerCase struct {
 
 func readerCases() (all []readerCase) {
 	type service = situations.ServiceStatus
-	const unserved, behind, busy = formula.StateUnserved, formula.StateBehind, formula.StateBusy
+	const unserved, behind, busy = sample.StateUnserved, sample.StateBehind, sample.StateBusy
 	for _, c := range []readerCase{
 		{name: "gone", reason: "the reader has left", service: service{State: unserved}},
 		{name: "hung", reason: "the reader hangs", readers: 1, service: service{State: unserved}},
@@ -51,10 +52,10 @@ func readerCases() (all []readerCase) {
 		{name: "unknown", phase: situations.Open, verdict: formula.Unknown},
 		{name: "catch-up", phase: situations.Open, verdict: formula.True, reason: "the queue is open", readers: 1, service: service{State: busy, CatchingUp: true}},
 		{name: "works-off", phase: situations.Open, verdict: formula.True, reason: "the reader does not keep up", readers: 1, service: service{State: behind, WorksOff: true}},
-		{name: "back", phase: situations.Recovering, verdict: formula.False, readers: 1, service: service{State: formula.StateKeepsUp}},
+		{name: "back", phase: situations.Recovering, verdict: formula.False, readers: 1, service: service{State: sample.StateKeepsUp}},
 		{name: "doubt", verdict: formula.False, service: service{State: busy}, isDoubtful: true},
 		{name: "uneven", verdict: formula.False, readers: 1, service: service{State: busy, UnevenSince: time.Unix(1, 0)}},
-		{name: "well", verdict: formula.False, readers: 1, service: service{State: formula.StateKeepsUp}},
+		{name: "well", verdict: formula.False, readers: 1, service: service{State: sample.StateKeepsUp}},
 	}...)
 }
 
@@ -68,7 +69,7 @@ func (c *readerCase) apply(s *stage, i, depth int) *situations.ItemStatus {
 	row := &s.facts["QM2"].Sample.Rows[i]
 	row.TriggerFault = c.triggerFault
 	if env, _ := EnvOf(row); c.isGetDisabled {
-		env.GET = formula.Disabled
+		env.GET = sample.Disabled
 		row.Env = env
 	}
 	return it
@@ -153,7 +154,7 @@ func TestReaderState_OpenButServedAgainIsBack(t *testing.T) {
 	s := newStage(t)
 	s.resize(1)
 	s.heal()
-	justBack := readerCase{phase: situations.Open, verdict: formula.False, readers: 1, service: situations.ServiceStatus{State: formula.StateBusy}}
+	justBack := readerCase{phase: situations.Open, verdict: formula.False, readers: 1, service: situations.ServiceStatus{State: sample.StateBusy}}
 	justBack.apply(s, 0, 0)
 	s.rescue("QM2", 0, 0, 0)
 	symptoms := Judge(s.facts["QM2"], nil).Symptoms()

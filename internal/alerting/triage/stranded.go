@@ -14,6 +14,7 @@ import (
 	"github.com/situationd/situationd/situations/availability"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // stranding is the reason why the messages of an unserved instance stay until a person acts.
@@ -143,7 +144,7 @@ func (o moveOutlook) mover() (*Item, *rule.Action) {
 		if it.Rule == nil || it.observes() {
 			continue
 		}
-		i := slices.IndexFunc(it.Rule.Actions, func(a rule.Action) bool { return a.Verb == formula.VerbRedistribute && !a.Never })
+		i := slices.IndexFunc(it.Rule.Actions, func(a rule.Action) bool { return a.Verb == sample.VerbRedistribute && !a.Never })
 		if i >= 0 && !o.j.Rules.NeverRedistribute(o.j.QMgr, it.Row) {
 			return it, &it.Rule.Actions[i]
 		}

@@ -6,12 +6,12 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/backend/xmitq"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // suspendedMembers lists the drained and suspended members with an instance of a queue, as far as the sample shows
 // them. row may be nil.
-func suspendedMembers(f *Facts, queue string, row *formula.Row) (list []xmitq.Suspended) {
+func suspendedMembers(f *Facts, queue string, row *sample.Row) (list []xmitq.Suspended) {
 	for _, qmgr := range f.DrainedPeers[queue] {
 		list = append(list, xmitq.Suspended{QMgr: qmgr, IsDrained: true})
 	}
@@ -23,7 +23,7 @@ func suspendedMembers(f *Facts, queue string, row *formula.Row) (list []xmitq.Su
 	}
 	for i := range row.Instances {
 		if in := &row.Instances[i]; in.Suspended && !in.Local {
-			list = append(list, xmitq.Suspended{QMgr: in.QMgr, Cluster: in.Cluster, IsUnserved: in.ServiceState() == formula.StateUnserved})
+			list = append(list, xmitq.Suspended{QMgr: in.QMgr, Cluster: in.Cluster, IsUnserved: in.ServiceState() == sample.StateUnserved})
 		}
 	}
 	return list

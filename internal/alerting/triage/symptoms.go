@@ -11,6 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Symptoms lists all faults that the daemon sees, whether or not they need a person.
@@ -141,7 +142,7 @@ func describeCustom(j *Judgement, it *Item, s *incident.Symptom) {
 	if channel := it.stoppedChannel(); channel != nil {
 		s.Partner, s.State = channel.RQMNAME, channel.STATUS
 	}
-	if it.Key.Item().Group == formula.GroupQMgr {
+	if it.Key.Item().Group == sample.GroupQMgr {
 		s.Partner = j.QMgr
 	}
 }
@@ -245,7 +246,7 @@ func channelSymptoms(sender string, stalled []httpapi.StalledChannel) (out []inc
 			Late: c.Level == httpapi.StallLate, Problem: c.Problem, Helps: c.Helps, Commands: c.Commands,
 		}
 		if c.Channel != "" {
-			s.Item = formula.ChannelItem(c.Channel).String()
+			s.Item = sample.ChannelItem(c.Channel).String()
 		}
 		if c.Member != "" {
 			s.QMgr = c.Member
@@ -294,7 +295,7 @@ func isOver(j *Judgement, s incident.Subject, it *Item) bool {
 	return true
 }
 
-func isWatchedForReaders(j *Judgement, row *formula.Row) bool {
+func isWatchedForReaders(j *Judgement, row *sample.Row) bool {
 	ruleOf := situations.AvailabilityOf(j.Rules, j.QMgr)
 	if ruleOf == nil { // the last such rule has been removed
 		return false

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // LongestWait returns how long the oldest message of an item has waited for a reader.
@@ -40,9 +40,9 @@ func (it *Item) losesMessages() bool { return !it.Service.ExpiringSince.IsZero()
 // LooksHung reports whether messages wait while connected readers get none. On a quiet queue, a sample looks
 // the same if the readers select other messages. Only their handles show the difference; see
 // Facts.ReadersAskedAt.
-func LooksHung(it *situations.ItemStatus, row *formula.Row) bool {
+func LooksHung(it *situations.ItemStatus, row *sample.Row) bool {
 	env, _ := EnvOf(row)
-	isUnserved := it.Service.State == formula.StateUnserved && !it.Service.WorksOff
+	isUnserved := it.Service.State == sample.StateUnserved && !it.Service.WorksOff
 	return !it.Observe && it.Wait > 0 && isUnserved && env.IPPROCS > 0
 }
 

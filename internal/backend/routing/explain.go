@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/workload"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // QueueManager is the source of an explanation.
@@ -19,7 +19,7 @@ type QueueManager struct {
 	Display func(ctx context.Context, noun, name string) ([]map[string]string, error)
 	// Sampled returns the instances of a queue in the last sample, and whether they are known. A sample may have
 	// them from a full repository, while the queue manager's own cache does not.
-	Sampled func(queue string) ([]formula.Instance, bool)
+	Sampled func(queue string) ([]sample.Instance, bool)
 	V6      bool
 }
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // view is the data of one queue manager that decides the route of one name.
@@ -120,7 +120,7 @@ func (q QueueManager) resolve(ctx context.Context, v *view, name string) (string
 		default:
 			return "", mqi.Errorf("EXPLAIN", name, mqi.MQRC_Q_TYPE_ERROR, "a message cannot be put to %s(%s) this way", kind, name)
 		}
-		v.inhibited = def["PUT"] == formula.Disabled
+		v.inhibited = def["PUT"] == sample.Disabled
 		if v.inhibited || v.target != "" {
 			break
 		}

@@ -13,12 +13,12 @@ import (
 
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestFlowOf_FollowsEveryLever(t *testing.T) {
 	t.Parallel()
-	type instances = []formula.Instance // QM2 is local
+	type instances = []sample.Instance // QM2 is local
 	both, other := []string{"QM2", "QM3"}, []string{"QM3"}
 	for _, c := range []struct {
 		name   string
@@ -44,9 +44,9 @@ func TestFlowOf_FollowsEveryLever(t *testing.T) {
 		{"an idle channel and no report", func(instances) {}, Surroundings{Silent: other}, Flow{To: both, Unsure: other}},
 		{"a running channel and no report", func(in instances) { in[1].Running = true }, Surroundings{Silent: other}, Flow{To: both}},
 	} {
-		row := formula.Row{Env: formula.Attributes{CLWLUSEQ: "QMGR"}, Instances: instances{
+		row := sample.Row{Env: sample.Attributes{CLWLUSEQ: "QMGR"}, Instances: instances{
 			{QMgr: "QM2", QMID: "2", Local: true, Put: true, Reachable: true},
-			{QMgr: "QM3", QMID: "3", Put: true, Reachable: true, Peer: formula.PeerReport{Known: true}},
+			{QMgr: "QM3", QMID: "3", Put: true, Reachable: true, Peer: sample.PeerReport{Known: true}},
 		}}
 		c.change(row.Instances)
 		if diff := cmp.Diff(c.want, FlowOf(&row, c.around), cmpopts.EquateEmpty()); diff != "" {
@@ -77,7 +77,7 @@ var objects = map[string][]string{
 // queueManager returns QM2 with some attributes changed. A change is NOUN NAME/ROW/ATTRIBUTES.
 func queueManager(changes ...string) QueueManager {
 	return QueueManager{
-		Sampled: func(string) ([]formula.Instance, bool) { return nil, false },
+		Sampled: func(string) ([]sample.Instance, bool) { return nil, false },
 		Display: func(_ context.Context, noun, name string) (rows []map[string]string, _ error) {
 			for i, text := range objects[noun+" "+name] {
 				for _, change := range changes {
@@ -148,8 +148,8 @@ func TestExplain_FallsBackOnTheSample(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	q.Sampled = func(string) ([]formula.Instance, bool) {
-		return []formula.Instance{{QMgr: "QM3", QMID: "3", Cluster: "C1", Put: true}}, true
+	q.Sampled = func(string) ([]sample.Instance, bool) {
+		return []sample.Instance{{QMgr: "QM3", QMID: "3", Cluster: "C1", Put: true}}, true
 	}
 	if x, err := q.Explain(t.Context(), "QM2", api.ExplainReq{Queue: "ORDERS"}); err != nil || x.Share["QM3"] != 1 {
 		t.Errorf("%+v, %v", x, err)

@@ -6,7 +6,7 @@ import (
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/workload"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Successors returns the members that would get a sender's new messages once the member leaving is suspended and has
@@ -39,12 +39,12 @@ func Successors(instances []api.Instance, members []map[string]string, leaving s
 func RecordedInstance(row map[string]string, qmid string) api.Instance {
 	return api.Instance{
 		QMgr: row["CLUSQMGR"], QMID: row["QMID"], Cluster: row["CLUSTER"], Local: row["QMID"] == qmid,
-		Put: row["PUT"] != formula.Disabled, Rank: numberOrZero(row["CLWLRANK"]), Prty: numberOrZero(row["CLWLPRTY"]), DefBind: row["DEFBIND"],
+		Put: row["PUT"] != sample.Disabled, Rank: numberOrZero(row["CLWLRANK"]), Prty: numberOrZero(row["CLWLPRTY"]), DefBind: row["DEFBIND"],
 	}
 }
 
 // SampledInstance converts an instance of a sample.
-func SampledInstance(in *formula.Instance) api.Instance {
+func SampledInstance(in *sample.Instance) api.Instance {
 	return api.Instance{
 		QMgr: in.QMgr, QMID: in.QMID, Cluster: in.Cluster, Local: in.Local, Put: in.Put, Rank: in.ClwlRank, Prty: in.ClwlPrty,
 		ChlRank: in.ChannelRank, ChlPrty: in.ChannelPrty, DefBind: in.DefBind, Suspended: in.Suspended,

@@ -6,15 +6,15 @@ import (
 	"sync"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Seen describes a queue's readers in the last sample that showed any.
 type Seen struct {
 	// Reader is one of the readers. It is blank if no sample had their names.
-	Reader formula.Reader `json:"reader"`
-	Count  int            `json:"count"` // input handles in that sample
-	At     time.Time      `json:"at"`    // the time of that sample
+	Reader sample.Reader `json:"reader"`
+	Count  int           `json:"count"` // input handles in that sample
+	At     time.Time     `json:"at"`    // the time of that sample
 	// Open is set if the newest sample still shows a reader.
 	Open bool `json:"-"`
 }
@@ -31,7 +31,7 @@ type Tracker struct {
 func New() *Tracker { return &Tracker{changed: make(chan struct{}, 1), queues: map[string]*Seen{}} }
 
 // Observe records the readers in a successful sample.
-func (t *Tracker) Observe(sample *formula.Observation) {
+func (t *Tracker) Observe(sample *sample.Observation) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	changed, present := false, 0
@@ -59,17 +59,17 @@ func (t *Tracker) Observe(sample *formula.Observation) {
 }
 
 // update applies one row, and reports whether more than the time has changed.
-func (s *Seen) update(row *formula.Row, at time.Time) bool {
+func (s *Seen) update(row *sample.Row, at time.Time) bool {
 	before := *s
 	if len(row.Readers) == 0 {
 		s.Open = s.Open && slices.Contains(row.Missing, "IPPROCS")
 		return s.Open != before.Open
 	}
 	// Samples of IBM MQ name the readers only after a change, so keep the last name while the queue has readers.
-	if i := slices.IndexFunc(row.Readers, func(r formula.Reader) bool { return r.ApplTag != "" }); i >= 0 {
+	if i := slices.IndexFunc(row.Readers, func(r sample.Reader) bool { return r.ApplTag != "" }); i >= 0 {
 		s.Reader = row.Readers[i]
 	} else if !s.Open {
-		s.Reader = formula.Reader{}
+		s.Reader = sample.Reader{}
 	}
 	s.Open = true
 	s.Count = len(row.Readers)
@@ -78,7 +78,7 @@ func (s *Seen) update(row *formula.Row, at time.Time) bool {
 }
 
 // forgetOthers drops the queues that were deleted or are no longer sampled.
-func (t *Tracker) forgetOthers(rows []formula.Row) {
+func (t *Tracker) forgetOthers(rows []sample.Row) {
 	sampled := make(map[string]bool, len(rows))
 	for i := range rows {
 		sampled[rows[i].Queue] = true

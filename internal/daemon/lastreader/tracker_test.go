@@ -7,45 +7,45 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 var (
-	billing = formula.Reader{ApplTag: "billing", User: "pay", Host: "10.0.0.7"}
+	billing = sample.Reader{ApplTag: "billing", User: "pay", Host: "10.0.0.7"}
 	start   = time.Date(2026, 12, 1, 8, 0, 0, 0, time.UTC)
 )
 
-func sample(second int, rows ...formula.Row) *formula.Observation {
-	return &formula.Observation{At: start.Add(time.Duration(second) * time.Second), Complete: true, Rows: rows}
+func observedAt(second int, rows ...sample.Row) *sample.Observation {
+	return &sample.Observation{At: start.Add(time.Duration(second) * time.Second), Complete: true, Rows: rows}
 }
 
-func readBy(readers ...formula.Reader) formula.Row {
-	return formula.Row{Queue: "PAY", Readers: readers}
+func readBy(readers ...sample.Reader) sample.Row {
+	return sample.Row{Queue: "PAY", Readers: readers}
 }
 
 func TestTracker_FollowsSamples(t *testing.T) {
 	t.Parallel()
-	tracker, unnamed := New(), formula.Reader{}
+	tracker, unnamed := New(), sample.Reader{}
 	for second, step := range []struct {
-		row    formula.Row
-		reader formula.Reader
+		row    sample.Row
+		reader sample.Reader
 		seenAt int
 		open   bool
 	}{
 		{readBy(billing), billing, 0, true},
 		{readBy(unnamed), billing, 1, true}, // most samples of IBM MQ do not name the readers
-		{formula.Row{Queue: "PAY", Missing: []string{"IPPROCS"}}, billing, 1, true},
+		{sample.Row{Queue: "PAY", Missing: []string{"IPPROCS"}}, billing, 1, true},
 		{readBy(), billing, 1, false},
 		{readBy(), billing, 1, false},
 		{readBy(unnamed), unnamed, 5, true}, // this may be another application
 	} {
-		tracker.Observe(sample(second, step.row))
-		want := Seen{Reader: step.reader, Count: 1, At: sample(step.seenAt).At, Open: step.open}
+		tracker.Observe(observedAt(second, step.row))
+		want := Seen{Reader: step.reader, Count: 1, At: observedAt(step.seenAt).At, Open: step.open}
 		if got, _ := tracker.Last("PAY"); got != want {
 			t.Errorf("sample %d: got %+v, want %+v", second, got, want)
 		}
 	}
-	tracker.Observe(sample(9))
+	tracker.Observe(observedAt(9))
 	if got, ok := tracker.Last("PAY"); ok {
 		t.Errorf("a deleted queue has %+v", got)
 	}
@@ -54,7 +54,7 @@ func TestTracker_FollowsSamples(t *testing.T) {
 func TestTracker_SurvivesRestart(t *testing.T) {
 	t.Parallel()
 	written, tracker := filepath.Join(t.TempDir(), "readers.json"), New()
-	tracker.Observe(sample(0, readBy(billing, billing)))
+	tracker.Observe(observedAt(0, readBy(billing, billing)))
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	tracker.Run(ctx, written, func(err error) { t.Error(err) })

@@ -7,7 +7,7 @@ import (
 	"github.com/prometheus/procfs"
 
 	"github.com/situationd/situationd/internal/util/filework"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // leastGap is the shortest interval over which CPU usage is meaningful.
@@ -20,7 +20,7 @@ type host struct {
 	cpu       float64
 	known     bool // cpu has a value
 	listedAt  time.Time
-	listed    []formula.Process
+	listed    []sample.Process
 	procRoot  string // where the proc file system is mounted
 	ownPID    int
 	disk      filework.Value[*float64]
@@ -29,7 +29,7 @@ type host struct {
 
 // use returns the usage of CPU, memory and disk, or nil while one of them is unknown. CPU usage is
 // measured between two samples.
-func (h *host) use(now time.Time, folder string) *formula.Host {
+func (h *host) use(now time.Time, folder string) *sample.Host {
 	fs, err := procfs.NewFS(h.procRoot)
 	if err != nil {
 		return nil
@@ -43,7 +43,7 @@ func (h *host) use(now time.Time, folder string) *formula.Host {
 	if disk == nil {
 		return nil
 	}
-	return &formula.Host{CPU: h.cpu, Memory: 100 - 100*float64(*memory.MemAvailable)/float64(*memory.MemTotal), Disk: *disk}
+	return &sample.Host{CPU: h.cpu, Memory: 100 - 100*float64(*memory.MemAvailable)/float64(*memory.MemTotal), Disk: *disk}
 }
 
 // restart begins a new period for the CPU usage.

@@ -14,8 +14,8 @@ import (
 	"github.com/situationd/situationd/actions/program"
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Options of a Meter.
@@ -75,7 +75,7 @@ func (m *Meter) Want(needs rule.Needs, probes []rule.Probe) {
 
 // Measure returns the current measurements, and the rows of the hosts, processes and probes that
 // rules watch. It returns nil if no rule needs any.
-func (m *Meter) Measure(now time.Time) (*formula.Surroundings, []formula.Row) {
+func (m *Meter) Measure(now time.Time) (*sample.Surroundings, []sample.Row) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.measure(&m.host, &m.needs, m.probes, now)
@@ -83,7 +83,7 @@ func (m *Meter) Measure(now time.Time) (*formula.Surroundings, []formula.Row) {
 
 // MeasureDraft is Measure for rules that are not loaded. It runs no probe, so only the probes that run already, with
 // the same settings, have a result. For the host's CPU it takes a second.
-func (m *Meter) MeasureDraft(ctx context.Context, needs *rule.Needs, probes []rule.Probe) (*formula.Surroundings, []formula.Row) {
+func (m *Meter) MeasureDraft(ctx context.Context, needs *rule.Needs, probes []rule.Probe) (*sample.Surroundings, []sample.Row) {
 	if needs.Host {
 		m.mu.Lock()
 		m.draftHost.restart(time.Now())
@@ -101,12 +101,12 @@ func (m *Meter) MeasureDraft(ctx context.Context, needs *rule.Needs, probes []ru
 	return m.measure(&m.draftHost, needs, running, time.Now())
 }
 
-func (m *Meter) measure(h *host, n *rule.Needs, probes []rule.Probe, now time.Time) (*formula.Surroundings, []formula.Row) {
+func (m *Meter) measure(h *host, n *rule.Needs, probes []rule.Probe, now time.Time) (*sample.Surroundings, []sample.Row) {
 	if !n.Host && !n.Processes && len(probes) == 0 {
 		return nil, nil
 	}
-	out := &formula.Surroundings{Probes: map[string]formula.ProbeResult{}}
-	var rows []formula.Row
+	out := &sample.Surroundings{Probes: map[string]sample.ProbeResult{}}
+	var rows []sample.Row
 	if n.Host {
 		out.Host = h.use(now, m.opt.Folder)
 	}
@@ -127,7 +127,7 @@ func (m *Meter) measure(h *host, n *rule.Needs, probes []rule.Probe, now time.Ti
 	for i := range probes {
 		p := &probes[i]
 		if r := m.results[p.Name]; r != nil {
-			out.Probes[p.Name] = formula.ProbeResult{OK: r.ok, Reason: r.reason}
+			out.Probes[p.Name] = sample.ProbeResult{OK: r.ok, Reason: r.reason}
 			rows = append(rows, m.probeRows(p, r)...)
 		}
 	}

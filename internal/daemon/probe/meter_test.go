@@ -19,8 +19,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions/program"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // programs is a fake program runner. The first argument of a program determines its output or exit status.
@@ -45,7 +45,7 @@ func (programs) Run(_ context.Context, p program.Program, _ func(program.Process
 }
 
 // measured polls Measure until its result satisfies ok, and returns that result.
-func measured(t *testing.T, m *Meter, ok func(*formula.Surroundings) bool) *formula.Surroundings {
+func measured(t *testing.T, m *Meter, ok func(*sample.Surroundings) bool) *sample.Surroundings {
 	t.Helper()
 	deadline := time.After(20 * time.Second)
 	tick := time.NewTicker(5 * time.Millisecond)
@@ -96,7 +96,7 @@ func TestMeter_Probes(t *testing.T) {
 		probe("forbidden", rule.Probe{Command: []string{"forbidden", ""}}),
 	}
 	m.Want(rule.Needs{}, all)
-	s := measured(t, m, func(s *formula.Surroundings) bool { return len(s.Probes) == 5 })
+	s := measured(t, m, func(s *sample.Surroundings) bool { return len(s.Probes) == 5 })
 	for name, ok := range map[string]bool{"http": true, "open": true, "closed": false, "good": true, "bad": false} {
 		if s.Probes[name].OK != ok {
 			t.Errorf("%s: %+v", name, s.Probes[name])
@@ -106,13 +106,13 @@ func TestMeter_Probes(t *testing.T) {
 		t.Errorf("a program that fails: %q", reason)
 	}
 	code.Store(http.StatusFound) // a redirection to a login
-	s = measured(t, m, func(s *formula.Surroundings) bool { return !s.Probes["http"].OK })
+	s = measured(t, m, func(s *sample.Surroundings) bool { return !s.Probes["http"].OK })
 	if reason := s.Probes["http"].Reason; !strings.Contains(reason, "302") {
 		t.Errorf("a redirection: %q", reason)
 	}
 	// After the rules change, the results of probes that are no longer needed are dropped.
 	m.Want(rule.Needs{}, all[1:2])
-	measured(t, m, func(s *formula.Surroundings) bool { return len(s.Probes) == 1 })
+	measured(t, m, func(s *sample.Surroundings) bool { return len(s.Probes) == 1 })
 	m.Want(rule.Needs{}, nil)
 	stop()
 	<-over
@@ -141,7 +141,7 @@ func TestMeter_Host(t *testing.T) {
 	if err := app.Start(); err != nil {
 		t.Fatal(err)
 	}
-	count := func(s *formula.Surroundings) (n int) {
+	count := func(s *sample.Surroundings) (n int) {
 		for _, p := range s.Processes {
 			if p.Name == "orders-reader" && p.Command == name+" 1000" {
 				n++
@@ -149,14 +149,14 @@ func TestMeter_Host(t *testing.T) {
 		}
 		return n
 	}
-	s := measured(t, m, func(s *formula.Surroundings) bool { return s.Host != nil && count(s) == 1 })
+	s := measured(t, m, func(s *sample.Surroundings) bool { return s.Host != nil && count(s) == 1 })
 	if h := s.Host; h.CPU < 0 || h.CPU > 100 || h.Memory <= 0 || h.Memory >= 100 || h.Disk < 0 || h.Disk > 100 {
 		t.Errorf("host %+v", h)
 	}
 	if err := app.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	measured(t, m, func(s *formula.Surroundings) bool { return count(s) == 0 }) // a zombie process does not count
+	measured(t, m, func(s *sample.Surroundings) bool { return count(s) == 0 }) // a zombie process does not count
 	_ = app.Wait()
 }
 

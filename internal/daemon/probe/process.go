@@ -11,7 +11,7 @@ import (
 
 	"github.com/prometheus/procfs"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // helperName is the program through which the daemon reaches IBM MQ.
@@ -19,12 +19,12 @@ const helperName = "situationd-mqi"
 
 // process is a process with its parent.
 type process struct {
-	formula.Process
+	sample.Process
 	parent int
 }
 
 // processes lists the host's processes, at most once a second. It returns nil if the list would be incomplete.
-func (h *host) processes(now time.Time) []formula.Process {
+func (h *host) processes(now time.Time) []sample.Process {
 	if h.listed != nil && now.Sub(h.listedAt) < leastGap && !now.Before(h.listedAt) {
 		return h.listed
 	}
@@ -85,12 +85,12 @@ func describe(p procfs.Proc) (*process, error) {
 // withoutDaemon sorts the processes, and leaves out the daemon, its helpers, and wrappers such as sudo
 // that repeat its arguments. The programs of rules and probes count only by their names, because their
 // arguments often name the watched program: restart.sh payd.
-func withoutDaemon(byPID map[int]*process, own int) []formula.Process {
+func withoutDaemon(byPID map[int]*process, own int) []sample.Process {
 	var ownArgs string
 	if self := byPID[own]; self != nil {
 		_, ownArgs, _ = strings.Cut(self.Command, " ")
 	}
-	list := make([]formula.Process, 0, len(byPID))
+	list := make([]sample.Process, 0, len(byPID))
 	for pid, p := range byPID {
 		switch {
 		case pid == own, p.parent == own && p.Name == helperName:
@@ -103,7 +103,7 @@ func withoutDaemon(byPID map[int]*process, own int) []formula.Process {
 			list = append(list, p.Process)
 		}
 	}
-	slices.SortFunc(list, func(a, b formula.Process) int {
+	slices.SortFunc(list, func(a, b sample.Process) int {
 		return cmp.Or(strings.Compare(a.Name, b.Name), strings.Compare(a.Command, b.Command), strings.Compare(a.Script, b.Script))
 	})
 	return list

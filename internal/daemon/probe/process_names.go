@@ -5,15 +5,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // maxComm is how many bytes of a program's name the kernel keeps.
 const maxComm = 15
 
 // processNames returns the names of a process, from the kernel's name for it and its command line.
-func processNames(comm string, args []string) formula.Process {
-	p := formula.Process{Name: filepath.Base(args[0]), Command: strings.Join(args, " ")}
+func processNames(comm string, args []string) sample.Process {
+	p := sample.Process{Name: filepath.Base(args[0]), Command: strings.Join(args, " ")}
 	if comm == "" || strings.HasPrefix(p.Name, comm) {
 		p.Script = scriptOf(args)
 		return p

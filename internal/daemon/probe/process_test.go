@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestNamed_MatchesWhatPsShows(t *testing.T) {
@@ -57,7 +57,7 @@ func TestWithoutDaemon(t *testing.T) {
 	}
 	list := withoutDaemon(byPID, 3)
 	for pattern, want := range map[string]int{"*payd*": 1, "*situationd*": 1, "check.sh": 1, "init": 1, "circle": 2} {
-		if found := slices.DeleteFunc(slices.Clone(list), func(p formula.Process) bool { return !p.Matches(pattern) }); len(found) != want {
+		if found := slices.DeleteFunc(slices.Clone(list), func(p sample.Process) bool { return !p.Matches(pattern) }); len(found) != want {
 			t.Errorf("%s finds %+v, want %d", pattern, found, want)
 		}
 	}

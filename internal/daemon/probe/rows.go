@@ -5,12 +5,12 @@ import (
 	"os"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // hostRow returns the row for the daemon's host.
-func hostRow(qmgr string, use *formula.Host) formula.Row {
+func hostRow(qmgr string, use *sample.Host) sample.Row {
 	name, err := os.Hostname()
 	if err != nil || name == "" {
 		name = "localhost"
@@ -21,14 +21,14 @@ func hostRow(qmgr string, use *formula.Host) formula.Row {
 		values["MEMORY"] = use.Memory
 		values["DISK"] = use.Disk
 	}
-	return formula.NewRow(formula.GroupHost, name, values)
+	return sample.NewRow(sample.GroupHost, name, values)
 }
 
 // processRow returns one row for all processes that match a name or pattern.
-func processRow(qmgr, name string, all []formula.Process, now time.Time) formula.Row {
+func processRow(qmgr, name string, all []sample.Process, now time.Time) sample.Row {
 	values := map[string]any{"PROCESS": name, "QMGR": qmgr}
 	if all == nil {
-		return formula.NewRow(formula.GroupProcess, name, values)
+		return sample.NewRow(sample.GroupProcess, name, values)
 	}
 	count := 0
 	var memory int64
@@ -46,19 +46,19 @@ func processRow(qmgr, name string, all []formula.Process, now time.Time) formula
 	if count > 0 {
 		values["UPTIME"] = max(0, int(now.Sub(youngest).Seconds()))
 	}
-	return formula.NewRow(formula.GroupProcess, name, values)
+	return sample.NewRow(sample.GroupProcess, name, values)
 }
 
 // probeRows returns a row for each item of a probe, or a single row for a probe without items.
-func (m *Meter) probeRows(p *rule.Probe, r *result) []formula.Row {
+func (m *Meter) probeRows(p *rule.Probe, r *result) []sample.Row {
 	own := map[string]any{"PROBE": p.Name, "QMGR": m.opt.QMgr, "ITEM": "", "RESULT": "FAILED", "TIME": int(r.took.Milliseconds())}
 	if r.ok {
 		own["RESULT"] = "OK"
 	}
 	if p.Items == "" {
-		return []formula.Row{p.Row("", own)}
+		return []sample.Row{p.Row("", own)}
 	}
-	rows := make([]formula.Row, 0, len(r.items))
+	rows := make([]sample.Row, 0, len(r.items))
 	for _, it := range r.items {
 		if !r.ok { // the last printed values are out of date
 			row := p.Row(it.name, nil)

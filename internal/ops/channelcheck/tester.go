@@ -19,7 +19,7 @@ import (
 	"github.com/situationd/situationd/internal/util/atomicfile"
 	"github.com/situationd/situationd/internal/util/filework"
 	"github.com/situationd/situationd/internal/util/walltime"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Dialer reaches the queue manager without the connection of the samples.
@@ -77,7 +77,7 @@ func (t *Tester) Closed() map[string]string {
 }
 
 // Observe forgets the fault of each channel that runs in a sample.
-func (t *Tester) Observe(obs *formula.Observation) {
+func (t *Tester) Observe(obs *sample.Observation) {
 	if len(t.Closed()) == 0 {
 		return
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/filework/fileworktest"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const works, refused, hangs = "AMQ8020I", "AMQ9202E", ""
@@ -112,8 +112,8 @@ func TestTest_IsBounded_AndTheNextRunContinues(t *testing.T) {
 
 func TestClosed_OutlastsARestart_UntilTheWayWorks(t *testing.T) {
 	t.Parallel()
-	runsAt := func(at time.Time) *formula.Observation {
-		return &formula.Observation{At: at, Rows: []formula.Row{{Instances: []formula.Instance{{Channel: "TO.QM0", Running: true}}}}}
+	runsAt := func(at time.Time) *sample.Observation {
+		return &sample.Observation{At: at, Rows: []sample.Row{{Instances: []sample.Instance{{Channel: "TO.QM0", Running: true}}}}}
 	}
 	for name, c := range map[string]struct {
 		event func(*fakeQMgr, *Tester)

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // deadLetters checks that the queue manager has a dead-letter queue.
@@ -182,7 +182,7 @@ func (r *Report) levers(v *View) {
 		if use != "LOCAL" || q["CLUSTER"]+q["CLUSNL"] == "" {
 			continue
 		}
-		row := formula.Row{Queue: q["QUEUE"], Clusters: v.clustersOf(q)}
+		row := sample.Row{Queue: q["QUEUE"], Clusters: v.clustersOf(q)}
 		for _, s := range v.Rules.Situations {
 			if !s.Runs(v.QMgr) || !s.Watch.Match(&row) || !slices.ContainsFunc(s.Actions, lowersWithoutUseQ) {
 				continue
@@ -199,7 +199,7 @@ func (r *Report) levers(v *View) {
 }
 
 func lowersWithoutUseQ(a rule.Action) bool {
-	return a.Verb == formula.VerbPriority && a.UseQ == "" && !a.KeepsUseQ && a.Lowest()
+	return a.Verb == sample.VerbPriority && a.UseQ == "" && !a.KeepsUseQ && a.Lowest()
 }
 
 // clustersOf returns the clusters of a local queue, from CLUSTER or else from its instances.

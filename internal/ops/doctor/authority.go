@@ -12,8 +12,8 @@ import (
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Object is an object of the queue manager, as authority records name it.
@@ -112,7 +112,7 @@ func (f *Facts) watchGrants(l *grantList) {
 	for _, pattern := range f.Rules.Needs(f.Sample.QMgr).Queues {
 		stem, generic := strings.CutSuffix(pattern, ".*")
 		if generic && !strings.ContainsAny(stem, "*?") &&
-			!slices.ContainsFunc(f.Sample.Rows, func(r formula.Row) bool { return strings.HasPrefix(r.Queue, stem+".") }) {
+			!slices.ContainsFunc(f.Sample.Rows, func(r sample.Row) bool { return strings.HasPrefix(r.Queue, stem+".") }) {
 			l.exact("QUEUE", stem+".**", "DSP", "watch its queues")
 		}
 	}
@@ -156,21 +156,21 @@ func (f *Facts) actGrants(l *grantList) {
 			continue
 		}
 		acts = acts || len(s.Actions)+len(s.OnClear) > 0
-		sets := uses(s, formula.VerbPut, formula.VerbRank, formula.VerbPriority, formula.VerbWeight)
-		controls, suspends := uses(s, formula.VerbStartChannel, formula.VerbStopChannel), uses(s, formula.VerbSuspend, formula.VerbResume)
+		sets := uses(s, sample.VerbPut, sample.VerbRank, sample.VerbPriority, sample.VerbWeight)
+		controls, suspends := uses(s, sample.VerbStartChannel, sample.VerbStopChannel), uses(s, sample.VerbSuspend, sample.VerbResume)
 		for _, row := range f.rowsOf(s) {
 			switch item := row.Item(); {
-			case item.Group == formula.GroupQueue && sets:
+			case item.Group == sample.GroupQueue && sets:
 				l.exact("QUEUE", item.Name, "DSP,CHG", "lower it")
 				if library && len(row.Clusters) > 0 {
 					l.exact("QUEUE", item.Name, "PUT", "learn of its other instances")
 				}
-			case item.Group == formula.GroupChannel && sets:
+			case item.Group == sample.GroupChannel && sets:
 				l.exact("CHANNEL", item.Name, "DSP,CHG", "lower it")
-			case item.Group == formula.GroupQMgr && suspends:
+			case item.Group == sample.GroupQMgr && suspends:
 				l.exact("QMGR", "", "CHG", toSuspend)
 			}
-			if item := row.Item(); item.Group == formula.GroupChannel && controls {
+			if item := row.Item(); item.Group == sample.GroupChannel && controls {
 				l.exact("CHANNEL", item.Name, "DSP,CTRL", "start and stop it")
 			}
 		}
@@ -330,7 +330,7 @@ func (f *Facts) grantsByQueue() map[string][]grant {
 	for i := range f.Sample.Rows {
 		row := &f.Sample.Rows[i]
 		one.Rules = &rule.Set{Situations: watchers(row)}
-		one.Sample = &formula.Observation{QMgr: f.Sample.QMgr, Rows: f.Sample.Rows[i : i+1]}
+		one.Sample = &sample.Observation{QMgr: f.Sample.QMgr, Rows: f.Sample.Rows[i : i+1]}
 		l := &grantList{state: Missing}
 		one.actGrants(l)
 		if f.Config.QueueManager.Connect == config.MQI && !f.Rules.NeverRedistribute(f.Sample.QMgr, row) {

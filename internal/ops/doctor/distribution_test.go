@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A situation that runs on another queue manager changes no finding, although it would if it ran here.
@@ -14,7 +14,7 @@ func TestJudge_SituationElsewhere_ChangesNothing(t *testing.T) {
 	t.Parallel()
 	const here = "{name: Here, watch: {queue: 'OTHER.*'}, formula: CURDEPTH > 5, severity: minor}"
 	findings := func(rules string) []Finding {
-		f := facts(t, rules, func(_ *formula.Row, a *formula.Attributes) { a.DEFBIND, a.CLWLUSEQ = "OPEN", "LOCAL" })
+		f := facts(t, rules, func(_ *sample.Row, a *sample.Attributes) { a.DEFBIND, a.CLWLUSEQ = "OPEN", "LOCAL" })
 		f.Rights[Object{"QUEUE", "Q"}], f.QMgr["CMDEV"] = []string{"DSP"}, "ENABLED"
 		r := &Report{QMgr: "QM2"}
 		Judge(r, f)

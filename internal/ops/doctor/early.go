@@ -5,8 +5,8 @@ import (
 
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // earlyMoves proposes `early: true` for the rules on which it would have an effect. It is only a note, because
@@ -36,5 +36,5 @@ const lateMoveText = queuesMark + ": a dead reader's messages wait for a third t
 	"but a short restart can then change their order"
 
 func movesLate(a rule.Action) bool {
-	return a.Verb == formula.VerbRedistribute && !a.Never && !a.Early
+	return a.Verb == sample.VerbRedistribute && !a.Never && !a.Early
 }

@@ -9,8 +9,8 @@ import (
 
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // askPeers reads the members files, and queries each peer URL once. askMembers queries the members later,
@@ -48,12 +48,12 @@ func (x *examination) askPeers(ctx context.Context) {
 }
 
 // askMembers asks the members that share a queue in the sample, and adds their reports to it.
-func (x *examination) askMembers(ctx context.Context, obs *formula.Observation) {
+func (x *examination) askMembers(ctx context.Context, obs *sample.Observation) {
 	if x.peers == nil {
 		return
 	}
 	defer x.peers.CloseIdle()
-	neighbours := peers.Neighbours{Rows: func() []formula.Row { return obs.Rows }}
+	neighbours := peers.Neighbours{Rows: func() []sample.Row { return obs.Rows }}
 	x.addAnswers(x.peers.RefreshMembers(ctx, neighbours.Of("")))
 	now := time.Now()
 	for i := range obs.Rows {

@@ -25,8 +25,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // queueManager connects to the queue manager and inspects it.
@@ -153,7 +153,7 @@ func (x *examination) sample(ctx context.Context, link *backend.Link, f *Facts) 
 	needs.Attributes = slices.Concat(needs.Attributes, judged)
 	opt := sampler.SourceOptions{QMgr: qmgr, Wants: sampler.Wants{
 		Watch: watched, Observe: x.rules.Observing().Selector(qmgr), Availability: situations.AvailabilityOf(x.rules, qmgr),
-		Needs: func() rule.Needs { return needs }, Groups: func(g formula.Group) bool { return x.rules.Watches(qmgr, g) },
+		Needs: func() rule.Needs { return needs }, Groups: func(g sample.Group) bool { return x.rules.Watches(qmgr, g) },
 	}}
 	opt.Once = true
 	if x.peers != nil {
@@ -179,7 +179,7 @@ func (x *examination) sample(ctx context.Context, link *backend.Link, f *Facts) 
 		f.PartlySurveyed = latest.PartlySurveyed
 		f.SlowSamples = rulesTooQuickFor(x.rules, time.Since(obs.At))
 		x.report.addSlowdowns(latest.Slowdowns)
-		waiting := needs.Clustered && slices.ContainsFunc(obs.Rows, func(r formula.Row) bool { return len(r.Clusters) > 0 && watched(&r) && !r.InstancesKnown })
+		waiting := needs.Clustered && slices.ContainsFunc(obs.Rows, func(r sample.Row) bool { return len(r.Clusters) > 0 && watched(&r) && !r.InstancesKnown })
 		if !waiting || !features.Subscribes || !obs.Repository || len(f.Unreadable) > 0 || time.Now().After(until) {
 			break
 		}

@@ -12,8 +12,8 @@ import (
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Facts are the answers of the queue manager.
@@ -88,9 +88,9 @@ func (f *Facts) running() []*rule.Situation {
 }
 
 // rowsOf returns the items of the sample that a situation watches.
-func (f *Facts) rowsOf(s *rule.Situation) []*formula.Row {
-	var out []*formula.Row
-	for _, rows := range [][]formula.Row{f.Sample.Rows, f.Sample.Others} {
+func (f *Facts) rowsOf(s *rule.Situation) []*sample.Row {
+	var out []*sample.Row
+	for _, rows := range [][]sample.Row{f.Sample.Rows, f.Sample.Others} {
 		for i := range rows {
 			if s.Watch.Match(&rows[i]) {
 				out = append(out, &rows[i])
@@ -101,7 +101,7 @@ func (f *Facts) rowsOf(s *rule.Situation) []*formula.Row {
 }
 
 // uses reports whether a situation has an action with one of the verbs.
-func uses(s *rule.Situation, verbs ...formula.Verb) bool {
+func uses(s *rule.Situation, verbs ...sample.Verb) bool {
 	return slices.ContainsFunc(slices.Concat(s.Actions, s.OnClear), func(a rule.Action) bool { return slices.Contains(verbs, a.Verb) })
 }
 

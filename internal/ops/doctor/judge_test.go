@@ -11,23 +11,23 @@ import (
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // facts describes a healthy queue Q on QM2. The daemon's user has all rights that the rules need.
-func facts(t *testing.T, rule string, change func(*formula.Row, *formula.Attributes)) *Facts {
+func facts(t *testing.T, rule string, change func(*sample.Row, *sample.Attributes)) *Facts {
 	t.Helper()
 	rules, problems := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte("version: 3\ndefaults: {sample: 5m, for: 1 sample}\nsituations:\n  - " + rule + "\n")})
 	if rules == nil {
 		t.Fatal(problems)
 	}
-	env := formula.Attributes{QUEUE: "Q", TYPE: "QLOCAL", IPPROCS: 1, CLWLPRTY: 5, CLWLUSEQ: "ANY", DEFBIND: "NOTFIXED", MONQ: "MEDIUM", PUT: "ENABLED"}
-	row := formula.Row{
+	env := sample.Attributes{QUEUE: "Q", TYPE: "QLOCAL", IPPROCS: 1, CLWLPRTY: 5, CLWLUSEQ: "ANY", DEFBIND: "NOTFIXED", MONQ: "MEDIUM", PUT: "ENABLED"}
+	row := sample.Row{
 		Queue: "Q", Base: "Q", Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
-		Instances: []formula.Instance{{QMgr: "QM2", Local: true}, {QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5, Readers: 1, ReadersKnown: true}},
+		Instances: []sample.Instance{{QMgr: "QM2", Local: true}, {QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5, Readers: 1, ReadersKnown: true}},
 	}
-	row.Instances[1].Peer = formula.PeerReport{Known: true, ServiceReport: formula.ServiceReport{Service: formula.ServiceServed}}
+	row.Instances[1].Peer = sample.PeerReport{Known: true, ServiceReport: sample.ServiceReport{Service: sample.ServiceServed}}
 	if change != nil {
 		change(&row, &env)
 	}
@@ -35,7 +35,7 @@ func facts(t *testing.T, rule string, change func(*formula.Row, *formula.Attribu
 	f := &Facts{
 		Facts: protection.Facts{
 			Config: &config.Config{QueueManager: config.QueueManager{Name: "QM2", Connect: config.MQI}, Peers: make([]config.Endpoint, 1)}, Rules: rules,
-			Sample: &formula.Observation{QMgr: "QM2", At: time.Now(), Complete: true, Repository: true, Rows: []formula.Row{row}},
+			Sample: &sample.Observation{QMgr: "QM2", At: time.Now(), Complete: true, Repository: true, Rows: []sample.Row{row}},
 			QMgr:   map[string]string{"CLWLUSEQ": "LOCAL", "MONQ": "OFF"},
 		},
 		Status: map[string]string{"CMDSERV": "RUNNING"}, User: "sitd", Rights: map[Object][]string{self: {"CONNECT"}},
@@ -69,10 +69,10 @@ func TestJudge_Findings(t *testing.T) {
 	t.Parallel()
 	queue := Object{"QUEUE", "Q"}
 	const unnoticed = "warning: monitoring: Q: without MONQ a reader that hangs may go unnoticed: ALTER QLOCAL('Q') MONQ(MEDIUM)"
-	unmonitored := func(r *formula.Row, a *formula.Attributes) { r.Missing, a.MONQ = []string{"MSGAGE"}, "OFF" }
+	unmonitored := func(r *sample.Row, a *sample.Attributes) { r.Missing, a.MONQ = []string{"MSGAGE"}, "OFF" }
 	for _, c := range []struct {
 		name, rule string
-		row        func(*formula.Row, *formula.Attributes)
+		row        func(*sample.Row, *sample.Attributes)
 		facts      func(*Facts)
 		want       string // the beginning of the only finding that is not ok, empty for none
 	}{
@@ -82,7 +82,7 @@ func TestJudge_Findings(t *testing.T) {
 		{name: "no authority", rule: lowerByPut, facts: func(f *Facts) { f.Rights[queue] = []string{"DSP", "PUT", "CLR"} },
 			want: "missing: authority: sitd lacks CHG on QUEUE Q, to lower it: SET AUTHREC PROFILE('Q') OBJTYPE(QUEUE) GROUP('sitd') AUTHADD(CHG,CLR,DSP,PUT)"},
 		{name: "no answer about authorities", rule: hangs[5:], facts: func(f *Facts) { f.Config.HTTP = &config.HTTP{} },
-			row: func(r *formula.Row, _ *formula.Attributes) { r.Clusters = nil }, want: "unknown: authority: the authorities of sitd on 4 objects were not checked"},
+			row: func(r *sample.Row, _ *sample.Attributes) { r.Clusters = nil }, want: "unknown: authority: the authorities of sitd on 4 objects were not checked"},
 		{name: "security policies", rule: moveAway, facts: func(f *Facts) {
 			f.QMgr["SPLCAP"], f.Rights[Object{"QUEUE", "SYSTEM.PROTECTION.POLICY.QUEUE"}] = "ENABLED", []string{"NONE"}
 		}, want: "missing: authority: sitd lacks BROWSE on QUEUE SYSTEM.PROTECTION.POLICY.QUEUE"},
@@ -97,9 +97,9 @@ func TestJudge_Findings(t *testing.T) {
 			f.InMQM, f.Status["LDAPCONN"], f.Rights[self] = true, "CONNECTED", []string{"ALL"}
 		}},
 		{name: "another user", rule: moveAway, facts: func(f *Facts) { f.Rights[self] = []string{"NONE"} }, want: "unknown: authority: sitd may not connect"},
-		{name: "a new queue", rule: lowerByPut, row: func(r *formula.Row, _ *formula.Attributes) { r.InstancesKnown = false }, want: "unknown: other instances: Q: "},
-		{name: "no witness", rule: lowerByPut, row: func(r *formula.Row, _ *formula.Attributes) {
-			r.Instances[1].ReadersKnown, r.Instances[1].Peer = false, formula.PeerReport{}
+		{name: "a new queue", rule: lowerByPut, row: func(r *sample.Row, _ *sample.Attributes) { r.InstancesKnown = false }, want: "unknown: other instances: Q: "},
+		{name: "no witness", rule: lowerByPut, row: func(r *sample.Row, _ *sample.Attributes) {
+			r.Instances[1].ReadersKnown, r.Instances[1].Peer = false, sample.PeerReport{}
 		}, want: "missing: peers: Q: put needs"},
 		{name: "observing", rule: lowerByPut, facts: func(f *Facts) { f.Observe = true }, want: "warning: protection: Q: the daemon only observes"},
 		{name: "MONQ that no rule needs", rule: "{name: Deep, watch: {queue: Q}, formula: CURDEPTH > 9, actions: [{event: deep}]}", row: unmonitored},
@@ -109,7 +109,7 @@ func TestJudge_Findings(t *testing.T) {
 			want: "warning: monitoring: the text of an alert uses MSGAGE"},
 		{name: "MONQ off on the queue and the queue manager", rule: lowerByPut + hangs, row: unmonitored, facts: func(f *Facts) { f.QMgr["MONQ"] = "NONE" },
 			want: "missing: monitoring: the rules use LGETAGE, which Q lacks: its monitoring is off: ALTER QMGR MONQ(MEDIUM) and ALTER QLOCAL('Q') MONQ(MEDIUM)"},
-		{name: "a queue name in the wrong case", rule: strings.Replace(hangs[5:], "Q}", "[A, q]}", 1), row: func(r *formula.Row, _ *formula.Attributes) { r.Clusters = nil },
+		{name: "a queue name in the wrong case", rule: strings.Replace(hangs[5:], "Q}", "[A, q]}", 1), row: func(r *sample.Row, _ *sample.Attributes) { r.Clusters = nil },
 			facts: func(f *Facts) { f.Rights[self] = []string{"ALL"} }, want: "missing: queues: there is no such queue, or the user may not display it: A, q; Q exists"},
 		{name: "a queue of another member", rule: lowerByPut + strings.Replace(hangs, "Q}", "FAR}", 1),
 			facts: func(f *Facts) {
@@ -121,7 +121,7 @@ func TestJudge_Findings(t *testing.T) {
 			facts: func(f *Facts) { f.LacksAnswers = true; f.Sample.Complete = true }, want: "unknown: queues: Hangs finds no"},
 		{name: "MONQ of another queue", rule: lowerByPut + strings.Replace(hangs, "Q}", "TIMED}", 1), row: unmonitored, want: unnoticed,
 			facts: func(f *Facts) {
-				f.Sample.Rows = append(f.Sample.Rows, formula.Row{Queue: "TIMED", Env: formula.Attributes{}})
+				f.Sample.Rows = append(f.Sample.Rows, sample.Row{Queue: "TIMED", Env: sample.Attributes{}})
 			}},
 		{name: "a pattern without a queue", rule: lowerByPut + strings.Replace(hangs, "Q}", "'NONE.*'}", 1), want: "missing: queues: Hangs finds no"},
 		{name: "no command server", rule: moveAway, facts: func(f *Facts) { f.Status["CMDSERV"] = "STOPPED" },
@@ -159,7 +159,7 @@ func TestJudge_Findings(t *testing.T) {
 // Queues with the same fault share one finding, unless each needs its own command.
 func TestJudge_ManyQueues(t *testing.T) {
 	t.Parallel()
-	f := facts(t, `{name: S, watch: {queue: "Q*"}, formula: IPPROCS == 0, actions: [{priority: 0}, {redistribute: true}]}`, func(r *formula.Row, a *formula.Attributes) {
+	f := facts(t, `{name: S, watch: {queue: "Q*"}, formula: IPPROCS == 0, actions: [{priority: 0}, {redistribute: true}]}`, func(r *sample.Row, a *sample.Attributes) {
 		a.CLWLUSEQ, r.Instances[1].ClwlPrty = "LOCAL", 0
 	})
 	row := f.Sample.Rows[0]
@@ -225,7 +225,7 @@ func TestJudge_ProposesEarly(t *testing.T) {
 func TestJudge_RuleThatSuspends_DoesNotTrustCHG(t *testing.T) {
 	t.Parallel()
 	f := facts(t, "{name: S, watch: {qmgr: QM2}, formula: CONNS == 0, actions: [{suspend: C1}]}", nil)
-	f.Sample.Rows = []formula.Row{{Queue: formula.Item{Group: formula.GroupQMgr, Name: "QM2"}.String()}}
+	f.Sample.Rows = []sample.Row{{Queue: sample.Item{Group: sample.GroupQMgr, Name: "QM2"}.String()}}
 	f.Rights[self] = []string{"CONNECT", "DSP", "INQ", "CHG"}
 	if lines, _ := problemsOf(f); !strings.Contains(strings.Join(lines, "\n"), "unknown: authority: SUSPEND QMGR and RESUME QMGR may need the group mqm") {
 		t.Errorf("no finding doubts CHG: %q", lines)

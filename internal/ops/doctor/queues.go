@@ -10,8 +10,8 @@ import (
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const silentMember = "a member that does not answer may have one"
@@ -46,7 +46,7 @@ func (j *judge) watched() {
 	}
 	for _, s := range j.running() {
 		for _, row := range j.rowsOf(s) {
-			if row.Item().Group == formula.GroupQueue {
+			if row.Item().Group == sample.GroupQueue {
 				found[row.Queue] = true
 			}
 		}
@@ -91,14 +91,14 @@ func (j *judge) loggedRefusals() {
 // absent returns the queues that rules name exactly and that the sample lacks.
 func (f *Facts) absent() []string {
 	return slices.DeleteFunc(f.Rules.Needs(f.Sample.QMgr).Queues, func(name string) bool {
-		_, found := slices.BinarySearchFunc(f.Sample.Rows, name, func(r formula.Row, q string) int { return strings.Compare(r.Queue, q) })
+		_, found := slices.BinarySearchFunc(f.Sample.Rows, name, func(r sample.Row, q string) int { return strings.Compare(r.Queue, q) })
 		return found || f.Sample.StillReading || strings.ContainsAny(name, "*?")
 	})
 }
 
 // unmatched reports the rules that match no object of the queue manager, and no queue of another member.
 func (j *judge) unmatched() {
-	sampled := []formula.Group{"", formula.GroupQueue, formula.GroupChannel, formula.GroupListener}
+	sampled := []sample.Group{"", sample.GroupQueue, sample.GroupChannel, sample.GroupListener}
 	rules := rule.Set{Situations: slices.DeleteFunc(j.running(), func(s *rule.Situation) bool {
 		return !slices.Contains(sampled, s.Watch.Group) || j.RulesElsewhere[cmp.Or(s.Availability, s.Name)]
 	})}

@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/sampler"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // idleFixes has the remedies for the obstacles to `to_idle` that have one.
@@ -25,7 +25,7 @@ func (x *examination) askForIdle(ctx context.Context, f *Facts) {
 		return
 	}
 	defer x.peers.CloseIdle()
-	neighbours := peers.Neighbours{Rows: func() []formula.Row { return f.Sample.Rows }}
+	neighbours := peers.Neighbours{Rows: func() []sample.Row { return f.Sample.Rows }}
 	f.IdlePeers = x.peers.AskForIdle(ctx, slices.Sorted(maps.Keys(f.IdleObstacles)), neighbours.Of(""))
 }
 
@@ -50,7 +50,7 @@ func (j *judge) toIdle() {
 }
 
 // idleObstacle returns the reason why `to_idle` has no effect on a queue, or "".
-func (j *judge) idleObstacle(s *rule.Situation, row *formula.Row) (why, fix string) {
+func (j *judge) idleObstacle(s *rule.Situation, row *sample.Row) (why, fix string) {
 	local := j.IdleObstacles[row.Queue]
 	isPaused := func(q httpapi.Queue) bool { return q.ToIdlePaused && q.Queue == row.Queue && q.Source == "own" }
 	switch {
@@ -89,12 +89,12 @@ func (j *judge) idleObstacle(s *rule.Situation, row *formula.Row) (why, fix stri
 }
 
 // hasEqualInstance reports whether the cluster uses another instance at least as much as the local one.
-func hasEqualInstance(row *formula.Row) bool {
-	justBelow := formula.Lever{Verb: formula.VerbPriority}
+func hasEqualInstance(row *sample.Row) bool {
+	justBelow := sample.Lever{Verb: sample.VerbPriority}
 	for i := range row.Instances {
 		if in := &row.Instances[i]; in.Local {
 			justBelow.Value = in.ClwlPrty - 1
 		}
 	}
-	return formula.ReadyAmong(row, justBelow, nil) > 0
+	return sample.ReadyAmong(row, justBelow, nil) > 0
 }

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Each of these times takes at most half of the command's timeout.
@@ -96,7 +96,7 @@ func matching(patterns []string) func(name string) bool {
 }
 
 // isExcepted reports whether --except names a queue, its base queue, or an alias of it.
-func (d *decision) isExcepted(row *formula.Row) bool { return row.AnyName(d.except) }
+func (d *decision) isExcepted(row *sample.Row) bool { return row.AnyName(d.except) }
 
 // clusterQueues returns the cluster queues that --except does not name.
 func (d *decision) clusterQueues() (list []*Queue) {

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
@@ -41,11 +41,11 @@ func (d *decision) checkService() {
 // checkServiceOf checks each cluster of a queue by itself, because a sender knows only the instances of its own clusters.
 // The routes of a sender in several clusters may lead to any served instance.
 func (d *decision) checkServiceOf(q *Queue) {
-	isReturning := slices.ContainsFunc(q.Instances, func(in formula.Instance) bool { return d.peer(in.QMgr).isReturning() })
+	isReturning := slices.ContainsFunc(q.Instances, func(in sample.Instance) bool { return d.peer(in.QMgr).isReturning() })
 	depth, isKnown := triage.WaitingMessages(&q.Row)
 	isIdle := !q.IsRead && isKnown && depth == 0
 	views := q.SenderViews()
-	unserved := slices.IndexFunc(views, func(view *formula.Row) bool { return len(d.servedIn(view)) == 0 })
+	unserved := slices.IndexFunc(views, func(view *sample.Row) bool { return len(d.servedIn(view)) == 0 })
 	switch {
 	case unserved < 0:
 		d.checkRoutes(q, d.servedIn(&q.Row), isReturning)
@@ -57,7 +57,7 @@ func (d *decision) checkServiceOf(q *Queue) {
 }
 
 // servedIn returns the queue managers of the other instances that can take over.
-func (d *decision) servedIn(q *formula.Row) (served []string) {
+func (d *decision) servedIn(q *sample.Row) (served []string) {
 	for i := range q.Instances {
 		if in := &q.Instances[i]; !in.Local && !slices.Contains(served, in.QMgr) && whyUnfit(in, d.peer(in.QMgr)) == "" {
 			served = append(served, in.QMgr)
@@ -68,7 +68,7 @@ func (d *decision) servedIn(q *formula.Row) (served []string) {
 
 // whyUnfit completes the sentence "The instance on QM3 ...". It returns "" for an instance that can take over. Only its
 // own daemon knows that, because the cluster may not have published its last change yet.
-func whyUnfit(in *formula.Instance, p *Peer) string {
+func whyUnfit(in *sample.Instance, p *Peer) string {
 	switch {
 	case p == nil:
 		return "is unchecked: it " + noDaemon
@@ -82,7 +82,7 @@ func whyUnfit(in *formula.Instance, p *Peer) string {
 		return "is put-disabled"
 	case in.Fails():
 		return "has a reader that rejects its messages"
-	case in.ServiceState() == formula.StateBehind:
+	case in.ServiceState() == sample.StateBehind:
 		return "is behind"
 	case !in.IsServed():
 		return "is not served"
@@ -90,7 +90,7 @@ func whyUnfit(in *formula.Instance, p *Peer) string {
 	return ""
 }
 
-func (d *decision) whyUnserved(q *formula.Row) string {
+func (d *decision) whyUnserved(q *sample.Row) string {
 	if !q.InstancesKnown {
 		return "its other instances are not known"
 	}
@@ -148,7 +148,7 @@ func (d *decision) routeRisk(q *Queue, s *sender, served []string) (risk httpapi
 			if in.Peer.Fault != "" && slices.Contains(s.successors, in.QMgr) {
 				return note(httpapi.DrainNoRoute, q.Queue, "%s would also choose the instance on %s, which %s", s.qmgr, in.QMgr, in.Peer.Fault.Clause()), true
 			}
-			isUnread := in.HasReport() && in.ServiceState() == formula.StateUnserved && !isDraining(in.QMgr)
+			isUnread := in.HasReport() && in.ServiceState() == sample.StateUnserved && !isDraining(in.QMgr)
 			if q.IsProtected && isUnread && slices.Contains(s.successors, in.QMgr) {
 				risk = note(httpapi.DrainNoRoute, q.Queue, "%s would also choose the instance on %s, which is not served and not lowered", s.qmgr, in.QMgr)
 				risk.Passing = !in.Peer.NoWitness // its daemon acts, and should lower it

@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine/api"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -23,12 +23,12 @@ type scene struct {
 }
 
 func newScene() *scene {
-	served := formula.PeerReport{Known: true, ServiceReport: formula.ServiceReport{State: formula.StateKeepsUp}}
+	served := sample.PeerReport{Known: true, ServiceReport: sample.ServiceReport{State: sample.StateKeepsUp}}
 	s := &scene{Facts: Facts{
 		QMgr: "QM2", At: start.Add(time.Minute), SuspendedAt: start, Drain: &actions.Drain{Since: start}, Clusters: []string{"C1"},
-		Queues: []Queue{{IsProtected: true, IsRead: true, Successors: []string{"QM3"}, Row: formula.Row{
-			Queue: "PAY", Clusters: []string{"C1"}, Env: formula.Attributes{IPPROCS: 1}, InstancesKnown: true,
-			Instances: []formula.Instance{{QMgr: "QM2", Local: true}, {QMgr: "QM3", Put: true, Readers: 1, ReadersKnown: true, Peer: served}},
+		Queues: []Queue{{IsProtected: true, IsRead: true, Successors: []string{"QM3"}, Row: sample.Row{
+			Queue: "PAY", Clusters: []string{"C1"}, Env: sample.Attributes{IPPROCS: 1}, InstancesKnown: true,
+			Instances: []sample.Instance{{QMgr: "QM2", Local: true}, {QMgr: "QM3", Put: true, Readers: 1, ReadersKnown: true, Peer: served}},
 		}}},
 	}}
 	for _, name := range []string{"QM1", "QM2", "QM3", "QM4"} {
@@ -42,7 +42,7 @@ func newScene() *scene {
 
 func (s *scene) pay() *Queue { return &s.Queues[0] }
 
-func (s *scene) readerOfQM3Left() { s.pay().Instances[1].Peer.State = formula.StateUnserved }
+func (s *scene) readerOfQM3Left() { s.pay().Instances[1].Peer.State = sample.StateUnserved }
 
 func (s *scene) silence(qmgr, why string) { *s.peer(qmgr) = Peer{QMgr: qmgr, Unchecked: why} }
 
@@ -53,8 +53,8 @@ func (s *scene) cutOffQM4(state string) {
 }
 
 func (s *scene) addUnservedBackup() {
-	unserved := formula.PeerReport{Known: true, ServiceReport: formula.ServiceReport{State: formula.StateUnserved}}
-	s.pay().Instances = append(s.pay().Instances, formula.Instance{QMgr: "QM1", Put: true, ReadersKnown: true, Peer: unserved})
+	unserved := sample.PeerReport{Known: true, ServiceReport: sample.ServiceReport{State: sample.StateUnserved}}
+	s.pay().Instances = append(s.pay().Instances, sample.Instance{QMgr: "QM1", Put: true, ReadersKnown: true, Peer: unserved})
 	s.peer("QM4").View.Successors["PAY"] = []string{"QM1", "QM3"}
 }
 
@@ -70,7 +70,7 @@ func (s *scene) shareInC2(instances int) {
 
 // addReply adds a queue that is not protected and has no other instance.
 func (s *scene) addReply(readers, depth int) *Queue {
-	row := formula.Row{Queue: "REPLY.1", Clusters: []string{"C1"}, InstancesKnown: true, Env: formula.Attributes{IPPROCS: readers, CURDEPTH: depth}}
+	row := sample.Row{Queue: "REPLY.1", Clusters: []string{"C1"}, InstancesKnown: true, Env: sample.Attributes{IPPROCS: readers, CURDEPTH: depth}}
 	s.Queues = append(s.Queues, Queue{Row: row, IsRead: readers > 0})
 	return &s.Queues[1]
 }
@@ -134,9 +134,9 @@ func TestDecide(t *testing.T) {
 
 		{"the other reader has left", (*scene).readerOfQM3Left, "risk:unserved", "QM3 is not served"},
 		{"the other reader fails", func(s *scene) { s.pay().Instances[1].Peer.Fails = true }, "risk:unserved", "rejects"},
-		{"the other reader is behind", func(s *scene) { s.pay().Instances[1].Peer.State = formula.StateBehind }, "risk:unserved", "is behind"},
+		{"the other reader is behind", func(s *scene) { s.pay().Instances[1].Peer.State = sample.StateBehind }, "risk:unserved", "is behind"},
 		{"the other instance is put-disabled", func(s *scene) { s.pay().Instances[1].Put = false }, "risk:unserved", "put-disabled"},
-		{"the other instance is a broken alias", func(s *scene) { s.pay().Instances[1].Peer.Fault = formula.FaultBaseDisabled }, "risk:unserved", "alias whose queue"},
+		{"the other instance is a broken alias", func(s *scene) { s.pay().Instances[1].Peer.Fault = sample.FaultBaseDisabled }, "risk:unserved", "alias whose queue"},
 		{"a second cluster has no other instance", func(s *scene) { s.shareInC2(1) }, "risk:unserved", "no other instance in the cluster C2"},
 		{"an equal overlap", func(s *scene) { s.shareInC2(2) }, "safe", ""},
 		{"the other member is drained too", func(s *scene) { s.peer("QM3").IsDraining = true }, "risk:unserved", "suspended or drained"},
@@ -164,8 +164,8 @@ func TestDecide(t *testing.T) {
 		{"the other is down", func(s *scene) { s.Members[1].IsRepository = true; s.silence("QM1", blindDaemon) }, "risk:repository unchecked:QM1", ""},
 		{"the other cannot be reached", func(s *scene) { s.Members[1].IsRepository, s.Members[0].State = true, "RETRYING" }, "risk:repository~", ""},
 
-		{"messages wait", func(s *scene) { s.pay().Env = formula.Attributes{CURDEPTH: 2} }, "remains:PAY", ""},
-		{"a unit of work is open", func(s *scene) { s.pay().Env = formula.Attributes{UNCOM: 1} }, "remains:PAY", ""},
+		{"messages wait", func(s *scene) { s.pay().Env = sample.Attributes{CURDEPTH: 2} }, "remains:PAY", ""},
+		{"a unit of work is open", func(s *scene) { s.pay().Env = sample.Attributes{UNCOM: 1} }, "remains:PAY", ""},
 		{"the cluster's own messages", func(s *scene) { s.transmit() }, "safe", ""},
 		{"no full repository has them", func(s *scene) { s.transmit(); s.silence("QM1", silentDaemon); s.Members[0].State = "RETRYING" }, "wait:repository unchecked:QM1", ""},
 		{"replies for an absent member", func(s *scene) { s.transmit(replies) }, "remains:XMITQ", "REPLY.9 wait for the channel TO.QM9, which is RETRYING"},
@@ -195,7 +195,7 @@ func TestDecide(t *testing.T) {
 
 		{"force", func(s *scene) { s.readerOfQM3Left(); s.pay().Arrival, s.request.Force = justNow, true }, "safe risk:unserved overridden:unserved overridden:arriving", ""},
 		{"force waits for the senders to learn", func(s *scene) { s.At, s.request.Force = start.Add(time.Second), true }, "wait:watching", ""},
-		{"force waits for empty queues", func(s *scene) { s.pay().Env, s.request.Force = formula.Attributes{CURDEPTH: 2}, true }, "remains:PAY", ""},
+		{"force waits for empty queues", func(s *scene) { s.pay().Env, s.request.Force = sample.Attributes{CURDEPTH: 2}, true }, "remains:PAY", ""},
 	} {
 		s := newScene()
 		c.change(s)

@@ -20,8 +20,8 @@ import (
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
@@ -50,7 +50,7 @@ type Options struct {
 	// ClosedWays returns the fault of each channel that has failed its last ping.
 	ClosedWays func() map[string]string
 	// LookAt reads the status of a local queue. rows has the queues that may be asked for next.
-	LookAt func(ctx context.Context, queue string, rows []formula.Row) (backend.Look, bool)
+	LookAt func(ctx context.Context, queue string, rows []sample.Row) (backend.Look, bool)
 	// SampleSoon asks for one sample, and KeepSampling for one after another until ctx ends.
 	SampleSoon   func()
 	KeepSampling func(ctx context.Context)
@@ -321,9 +321,9 @@ func (d *Drainer) awaitingTakeover(err error) error {
 }
 
 // checkResumed returns an error for a suspension of the drain that is still there, unless a rule wants it too.
-func (d *Drainer) checkResumed(drain *actions.Drain, manager *formula.Row) error {
+func (d *Drainer) checkResumed(drain *actions.Drain, manager *sample.Row) error {
 	for _, cluster := range drain.Clusters {
-		isRules := func(s decide.Standing) bool { return s.Attr == formula.AttrSuspend+"("+cluster+")" }
+		isRules := func(s decide.Standing) bool { return s.Attr == sample.AttrSuspend+"("+cluster+")" }
 		if slices.Contains(manager.Suspended, cluster) && !slices.ContainsFunc(d.Engine.Lowered(), isRules) {
 			return fmt.Errorf("the drain has ended, but %s is suspended in %s again; unless a person did that, run RESUME QMGR CLUSTER(%s)", d.QMgr, cluster, cmdline.MQSC(cluster))
 		}

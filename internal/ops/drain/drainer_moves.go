@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/protection/setup"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // idleMovePause is the time between two moves of a drain if the first could move nothing.
@@ -35,7 +35,7 @@ func (d *Drainer) describeMoves(ctx context.Context, l *look, except func(string
 }
 
 // moveOff describes the move of a queue's messages, and may start it with the options of the queue's rule.
-func (d *Drainer) moveOff(ctx context.Context, l *look, row *formula.Row, jobs []actions.Job, request actions.MoveRequest) string {
+func (d *Drainer) moveOff(ctx context.Context, l *look, row *sample.Row, jobs []actions.Job, request actions.MoveRequest) string {
 	const underWay = "the messages are being moved"
 	rule, action := protection.MoveRule(d.Rules(), d.QMgr, row)
 	if rule == nil {
@@ -60,7 +60,7 @@ func (d *Drainer) moveOff(ctx context.Context, l *look, row *formula.Row, jobs [
 	request.Rule = rule
 	request.Action = action
 	err := d.StartMove(ctx, request)
-	takesLocalPuts := row.Type == "QLOCAL" && env.PUT != formula.Disabled && prefersLocal(&env, l.useQ)
+	takesLocalPuts := row.Type == "QLOCAL" && env.PUT != sample.Disabled && prefersLocal(&env, l.useQ)
 	switch {
 	case err == nil:
 		d.SampleSoon() // the run needs a fresh sample to start

@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Facts are the result of one look at a queue manager and its peers.
@@ -53,7 +53,7 @@ type Facts struct {
 // Queue is a local queue.
 type Queue struct {
 	// Row has the fresh reports of the peers on the other instances.
-	formula.Row
+	sample.Row
 	// IsProtected is set if an acting rule lowers the queue or moves its messages.
 	IsProtected bool
 	// IsRead is set if an application reads the local instance, polls it, or is started by its trigger.

@@ -21,8 +21,8 @@ import (
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // repositoryTimeout limits the wait for an answer from the full repositories.
@@ -55,7 +55,7 @@ func (lk *looker) look(ctx context.Context) (*look, error) {
 	if err != nil {
 		return nil, err
 	}
-	attributes, _ := manager.Env.(formula.QMgrAttributes)
+	attributes, _ := manager.Env.(sample.QMgrAttributes)
 	l := &look{connectedAt: obs.Connected, useQ: attributes.CLWLUSEQ, Facts: Facts{
 		QMgr: lk.QMgr, Drain: lk.drains.Current(), Clusters: manager.Clusters, Active: actions.ActiveClusters(manager), Peers: toPeers(answers),
 	}}
@@ -115,33 +115,33 @@ func (lk *looker) listClusterQueues(ctx context.Context) (names []string, err er
 }
 
 // peek samples the queue manager itself, and the queues of needs. It returns the queue manager's row too.
-func (lk *looker) peek(ctx context.Context, needs rule.Needs) (*formula.Observation, *formula.Row, error) {
+func (lk *looker) peek(ctx context.Context, needs rule.Needs) (*sample.Observation, *sample.Row, error) {
 	needs.QMgr = true
 	obs, err := lk.Source.Peek(ctx, sampler.Wants{
-		Watch: func(row *formula.Row) bool { return needs.Clustered && triage.IsClusterQueue(row) },
-		Groups: func(g formula.Group) bool {
-			return g == formula.GroupQMgr || (g == formula.GroupChannel && needs.Channels)
+		Watch: func(row *sample.Row) bool { return needs.Clustered && triage.IsClusterQueue(row) },
+		Groups: func(g sample.Group) bool {
+			return g == sample.GroupQMgr || (g == sample.GroupChannel && needs.Channels)
 		},
 		Needs: func() rule.Needs { return needs },
 	})
 	if err != nil {
 		return nil, nil, lk.unreadable(err)
 	}
-	i := slices.IndexFunc(obs.Others, func(row formula.Row) bool { return row.Item().Group == formula.GroupQMgr })
+	i := slices.IndexFunc(obs.Others, func(row sample.Row) bool { return row.Item().Group == sample.GroupQMgr })
 	if i < 0 {
 		return nil, nil, fmt.Errorf("%w: cannot read the clusters of %s; the daemon's user needs the authority DSP on it", httpapi.ErrRefused, lk.QMgr)
 	}
 	return obs, &obs.Others[i], nil
 }
 
-func (lk *looker) readMembership(ctx context.Context) (*formula.Row, error) {
+func (lk *looker) readMembership(ctx context.Context) (*sample.Row, error) {
 	_, row, err := lk.peek(ctx, rule.Needs{})
 	return row, err
 }
 
 // readQueues samples all queues, because a stop also affects those that no rule watches. A partial repository knows
 // the other instances of a queue only after it has asked for them.
-func (lk *looker) readQueues(ctx context.Context) (*formula.Observation, *formula.Row, error) {
+func (lk *looker) readQueues(ctx context.Context) (*sample.Observation, *sample.Row, error) {
 	needs := rule.Needs{Queues: []string{"*"}, Attributes: []string{"GET", "DEFBIND", "UNCOM", "MSGAGE", "LGETAGE"}, Clustered: true, Triggers: true}
 	obs, manager, err := lk.peek(ctx, needs)
 	if err != nil {
@@ -191,7 +191,7 @@ func toMembers(rows []map[string]string) []Member {
 	members := make([]Member, len(rows))
 	for i, row := range rows {
 		members[i] = Member{
-			QMgr: row["CLUSQMGR"], Cluster: row["CLUSTER"], IsRepository: row["QMTYPE"] == "REPOS", IsSuspended: row["SUSPEND"] == formula.Yes,
+			QMgr: row["CLUSQMGR"], Cluster: row["CLUSTER"], IsRepository: row["QMTYPE"] == "REPOS", IsSuspended: row["SUSPEND"] == sample.Yes,
 			Channel: row["CHANNEL"], State: stateOf(row), Fault: row[pingFault],
 		}
 	}
@@ -208,7 +208,7 @@ func toPeers(answers []peers.DrainAnswer) []Peer {
 }
 
 // addQueues adds the cluster queues and the transmission queues of a sample.
-func (lk *looker) addQueues(l *look, obs *formula.Observation, answers []peers.DrainAnswer, members []map[string]string) {
+func (lk *looker) addQueues(l *look, obs *sample.Observation, answers []peers.DrainAnswer, members []map[string]string) {
 	coverage := &protection.Facts{Config: lk.Config, Rules: lk.Rules(), Sample: obs}
 	isUnread := !obs.Complete
 	for _, row := range obs.Rows {
@@ -238,7 +238,7 @@ func (lk *looker) addQueues(l *look, obs *formula.Observation, answers []peers.D
 }
 
 // successors returns the members that would get the messages of a sender that knows the instances of a row.
-func (lk *looker) successors(row *formula.Row, members []map[string]string) []string {
+func (lk *looker) successors(row *sample.Row, members []map[string]string) []string {
 	instances := make([]api.Instance, len(row.Instances))
 	for i := range row.Instances {
 		instances[i] = routing.SampledInstance(&row.Instances[i])
@@ -279,7 +279,7 @@ func (lk *looker) readCounters(ctx context.Context, l *look) error {
 	return err
 }
 
-func (lk *looker) sampledRows() []formula.Row {
+func (lk *looker) sampledRows() []sample.Row {
 	if latest := lk.Source.Latest(); latest != nil {
 		return latest.Observation.Rows
 	}
@@ -287,9 +287,9 @@ func (lk *looker) sampledRows() []formula.Row {
 }
 
 // priorityRule returns the acting availability rule that lowers a queue by priority, or nil.
-func (lk *looker) priorityRule(row *formula.Row) *rule.Situation {
+func (lk *looker) priorityRule(row *sample.Row) *rule.Situation {
 	for _, s := range triage.TimedRules(lk.Rules(), lk.QMgr) {
-		if len(s.Actions) > 0 && s.Actions[0].Verb == formula.VerbPriority && s.Watch.Match(row) {
+		if len(s.Actions) > 0 && s.Actions[0].Verb == sample.VerbPriority && s.Watch.Match(row) {
 			return s
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // soleGateways names the clustered remote queue definitions and aliases for which this queue manager may be the only
@@ -62,7 +62,7 @@ func (lk *looker) withoutAlternative(ctx context.Context, l *look, names []strin
 		p := l.peer(qmgr)
 		isOut := slices.ContainsFunc(l.Members, func(m Member) bool { return m.QMgr == qmgr && m.Cluster == in["CLUSTER"] && m.IsSuspended })
 		isOut = isOut || (p != nil && p.IsDraining)
-		return qmgr != lk.QMgr && in["PUT"] == formula.Enabled && !isOut
+		return qmgr != lk.QMgr && in["PUT"] == sample.Enabled && !isOut
 	}
 	return slices.DeleteFunc(names, func(name string) bool {
 		all := instances[name]

@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/situations/availability"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A reader that one look has missed is looked for at this interval, for this long.
@@ -18,11 +18,11 @@ const (
 )
 
 // verdicts corrects the daemon's verdicts on the wanted cluster queues by fresh rows.
-func (lk *looker) verdicts(ctx context.Context, rows []formula.Row, wanted func(queue string) bool) map[string]formula.ServiceReport {
+func (lk *looker) verdicts(ctx context.Context, rows []sample.Row, wanted func(queue string) bool) map[string]sample.ServiceReport {
 	readAt := time.Now()
-	sampled := map[string]formula.ServiceReport{}
-	verdicts := map[string]formula.ServiceReport{}
-	var doubtful []*formula.Row
+	sampled := map[string]sample.ServiceReport{}
+	verdicts := map[string]sample.ServiceReport{}
+	var doubtful []*sample.Row
 	for i := range rows {
 		row := &rows[i]
 		look, ok := availability.LookOf(row)
@@ -40,7 +40,7 @@ func (lk *looker) verdicts(ctx context.Context, rows []formula.Row, wanted func(
 		case <-ctx.Done():
 		case <-time.After(readerInterval):
 		}
-		var stillUnread []*formula.Row
+		var stillUnread []*sample.Row
 		for _, row := range doubtful {
 			if ctx.Err() != nil || time.Since(readAt) > readerPatience {
 				return verdicts
@@ -60,7 +60,7 @@ func (lk *looker) verdicts(ctx context.Context, rows []formula.Row, wanted func(
 
 // isUnread reports whether a fresh row leaves no doubt that nobody reads the local instance. It takes no further
 // looks, because the depths of the same rows would become old meanwhile.
-func (lk *looker) isUnread(row *formula.Row) bool {
+func (lk *looker) isUnread(row *sample.Row) bool {
 	sampled := lk.Reporter.Service(row.Queue)
 	look, ok := availability.LookOf(row)
 	return ok && availability.AfterLook(sampled, look).Unread && !availability.MayHideReader(sampled, row)

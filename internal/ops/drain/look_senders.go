@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
@@ -26,7 +26,7 @@ func (lk *looker) markWritten(ctx context.Context, l *look) {
 		q := &l.Queues[i]
 		env, _ := triage.EnvOf(&q.Row)
 		_, hasPuts := l.counters.puts[q.Queue]
-		mayGetPuts := env.OPPROCS > 0 && env.PUT != formula.Disabled
+		mayGetPuts := env.OPPROCS > 0 && env.PUT != sample.Disabled
 		if !q.IsProtected || hasPuts || !mayGetPuts {
 			continue
 		}
@@ -76,7 +76,7 @@ func (lk *looker) localSenders(ctx context.Context, l *look, q *Queue) (tags []s
 	for _, h := range handles {
 		tag := strings.TrimSpace(h["APPLTAG"])
 		isApplication := !l.receivers[strings.TrimSpace(h["CHANNEL"])] && !strings.HasPrefix(tag, "situationd-")
-		if h["OUTPUT"] == formula.Yes && isApplication {
+		if h["OUTPUT"] == sample.Yes && isApplication {
 			tags = append(tags, tag)
 		}
 	}

@@ -6,17 +6,17 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // prefersLocal reports whether local puts choose the local instance, whatever its priority. qmgrUseQ is the queue
 // manager's CLWLUSEQ.
-func prefersLocal(env *formula.Attributes, qmgrUseQ string) bool {
+func prefersLocal(env *sample.Attributes, qmgrUseQ string) bool {
 	return env.CLWLUSEQ != "ANY" && (env.CLWLUSEQ != "QMGR" || qmgrUseQ != "ANY")
 }
 
 // isLowered reports whether a queue has the values that a lowering by priority sets. An alias has no CLWLUSEQ.
-func isLowered(row *formula.Row) bool {
+func isLowered(row *sample.Row) bool {
 	env, _ := triage.EnvOf(row)
 	return env.CLWLPRTY == 0 && (env.CLWLUSEQ == "ANY" || row.Type != "QLOCAL")
 }
@@ -36,9 +36,9 @@ func boundConnections(handles []map[string]string, queue, defBind string) (ids [
 
 // openSenders names the senders whose messages reach a cluster queue although its queue manager is suspended. It returns
 // "" if no sender has the queue open.
-func openSenders(row *formula.Row, qmgrUseQ string) string {
+func openSenders(row *sample.Row, qmgrUseQ string) string {
 	env, ok := triage.EnvOf(row)
-	if !ok || env.OPPROCS == 0 || env.PUT == formula.Disabled || !triage.IsClusterQueue(row) {
+	if !ok || env.OPPROCS == 0 || env.PUT == sample.Disabled || !triage.IsClusterQueue(row) {
 		return ""
 	}
 	var senders []string

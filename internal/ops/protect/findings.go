@@ -14,8 +14,8 @@ import (
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
@@ -38,7 +38,7 @@ type findings struct {
 }
 
 // warnings updates the findings. obs is nil if the last sample failed.
-func (f *findings) warnings(obs *formula.Observation, steps map[string]keptStep, now time.Time) []httpapi.Warning {
+func (f *findings) warnings(obs *sample.Observation, steps map[string]keptStep, now time.Time) []httpapi.Warning {
 	var found, lasting []finding
 	if obs != nil {
 		found = slices.Concat(f.inSample(obs), unprepared(steps), f.undone.tooOften(now))
@@ -68,7 +68,7 @@ func (f *findings) maxWaitOf(x finding) time.Duration {
 	return maxWait
 }
 
-func (f *findings) inSample(obs *formula.Observation) (found []finding) {
+func (f *findings) inSample(obs *sample.Observation) (found []finding) {
 	facts := f.host.Facts(obs)
 	for _, q := range protection.Starving(&facts) {
 		for _, gap := range q.Gaps {
@@ -99,11 +99,11 @@ func agreeOnRule() string {
 }
 
 // lackingPeers finds the daemons of other instances that lack a rule.
-func (f *findings) lackingPeers(r *setup.Rule, row *formula.Row) (found []finding) {
+func (f *findings) lackingPeers(r *setup.Rule, row *sample.Row) (found []finding) {
 	for in := range row.OtherInstances() {
 		for _, peer := range f.host.Peers.StoredRules(row.Queue, in.QMgr) {
 			hasOwnRule := peer.Instance.Queue != "" && peer.Instance.Inaction == ""
-			isStranded := peer.Instance.State == string(formula.StateUnserved) && peer.Instance.CurDepth > 0
+			isStranded := peer.Instance.State == string(sample.StateUnserved) && peer.Instance.CurDepth > 0
 			if peer.Keeping != "" || (peer.Acts && hasOwnRule) {
 				continue
 			}
@@ -116,7 +116,7 @@ func (f *findings) lackingPeers(r *setup.Rule, row *formula.Row) (found []findin
 	return found
 }
 
-func (f *findings) isStoredElsewhere(row *formula.Row) bool {
+func (f *findings) isStoredElsewhere(row *sample.Row) bool {
 	for in := range row.OtherInstances() {
 		if slices.ContainsFunc(f.host.Peers.StoredRules(row.Queue, in.QMgr), func(r peers.StoredRule) bool { return r.Acts && r.Keeping != "" }) {
 			return true

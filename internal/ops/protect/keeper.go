@@ -12,8 +12,8 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/protection/setup"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
@@ -63,7 +63,7 @@ func newKeeper(host *Host) *keeper {
 func (k *keeper) lastSteps() map[string]keptStep { return *k.steps.Load() }
 
 // run decides about every instance, and acts. It reports whether an instance waits for the report of a peer.
-func (k *keeper) run(ctx context.Context, rules *loadedRules, obs *formula.Observation) (waits bool) {
+func (k *keeper) run(ctx context.Context, rules *loadedRules, obs *sample.Observation) (waits bool) {
 	isIdle := len(rules.byQueue) == 0 && len(k.memory) == 0
 	if isIdle || obs.At.Before(k.notBefore) || obs.At.Before(rules.at) {
 		return false

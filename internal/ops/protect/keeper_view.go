@@ -11,8 +11,8 @@ import (
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // view turns a sample and the daemon's state into the input of setup.Decide.
@@ -28,7 +28,7 @@ type view struct {
 	changing map[string]bool
 }
 
-func newView(host *Host, obs *formula.Observation) *view {
+func newView(host *Host, obs *sample.Observation) *view {
 	v := &view{
 		Facts: host.Facts(obs), host: host, madeAt: time.Now(),
 		open: map[string]bool{}, lowered: map[string]bool{}, claimsUseQ: map[string]bool{}, changing: map[string]bool{}, putUndone: map[string]bool{},
@@ -45,7 +45,7 @@ func newView(host *Host, obs *formula.Observation) *view {
 		}
 	}
 	for _, claim := range host.Engine.Claims() {
-		if claim.Attr == formula.AttrPut && claim.Foreign {
+		if claim.Attr == sample.AttrPut && claim.Foreign {
 			v.putUndone[claim.Target.Queue] = true
 		}
 		if claim.Doubt {
@@ -63,14 +63,14 @@ func (v *view) isOutdated(queue string) bool {
 	return v.changing[queue] || !v.Sample.At.After(v.host.Engine.Touched(queue))
 }
 
-func (v *view) row(queue string) *formula.Row { return peers.RowNamed(v.Sample.Rows, queue) }
+func (v *view) row(queue string) *sample.Row { return peers.RowNamed(v.Sample.Rows, queue) }
 
 // attributes returns the attributes of a row, and false unless the sample has read the named ones.
-func attributes(row *formula.Row, names ...string) (formula.Attributes, bool) {
+func attributes(row *sample.Row, names ...string) (sample.Attributes, bool) {
 	if row == nil || slices.ContainsFunc(row.Missing, func(name string) bool { return slices.Contains(names, name) }) {
-		return formula.Attributes{}, false
+		return sample.Attributes{}, false
 	}
-	env, ok := row.Env.(formula.Attributes)
+	env, ok := row.Env.(sample.Attributes)
 	return env, ok
 }
 
@@ -117,7 +117,7 @@ func (v *view) place(queue string) setup.Place {
 		return setup.Outside
 	case v.isDrained(): // a raise would attract local senders
 		return setup.Undecided
-	case status.State != formula.StateUnserved, status.OnTrial:
+	case status.State != sample.StateUnserved, status.OnTrial:
 		return setup.Inside
 	}
 	return setup.Undecided

@@ -27,8 +27,8 @@ import (
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/util/atomicfile"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
@@ -66,7 +66,7 @@ type Host struct {
 	// Peek takes an extra sample for rules that are not in force.
 	Peek func(context.Context, *rule.Set) (protection.Facts, error)
 	// Facts returns the daemon's state beside one of its samples.
-	Facts func(*formula.Observation) protection.Facts
+	Facts func(*sample.Observation) protection.Facts
 	// Verdicts judges the selected queues, as the status does. With fresh, it first reads their definitions again.
 	Verdicts func(ctx context.Context, include func(queue string) bool, fresh bool) []httpapi.Protection
 	// AdoptReset is actions.AdoptReset for the daemon's engine.
@@ -94,7 +94,7 @@ type Member struct {
 	keeper   *keeper
 	findings *findings
 	// sample is the last one that the rules have evaluated.
-	sample atomic.Pointer[formula.Observation]
+	sample atomic.Pointer[sample.Observation]
 	// outcomes maps ids to outcomes. Peers read it without waiting for work.
 	outcomes   atomic.Pointer[map[string]string]
 	unfinished atomic.Pointer[httpapi.UnfinishedProtect]
@@ -128,7 +128,7 @@ func NewMember(host *Host) *Member {
 }
 
 // Observe accepts a sample that the rules have evaluated. It does not block.
-func (m *Member) Observe(obs *formula.Observation) {
+func (m *Member) Observe(obs *sample.Observation) {
 	m.sample.Store(obs)
 	m.wakeUp()
 }
@@ -141,7 +141,7 @@ func (m *Member) wakeUp() {
 }
 
 // goodSample returns the last sample, or nil if it failed.
-func (m *Member) goodSample() *formula.Observation {
+func (m *Member) goodSample() *sample.Observation {
 	if obs := m.sample.Load(); obs != nil && obs.Err == nil {
 		return obs
 	}

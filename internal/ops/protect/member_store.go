@@ -12,8 +12,8 @@ import (
 	"github.com/situationd/situationd/internal/ops/rulecheck"
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // LoadRules reads the stored rules. The daemon calls it whenever it activates its rule files.
@@ -36,7 +36,7 @@ func (m *Member) AwaitsReader(situation, queue string) bool {
 	}
 	// An observing rule, such as the survey, also recognizes a reader that hangs.
 	state := cmp.Or(m.host.Runner.ServiceStatus(queue).State, m.host.Runner.Service(queue).State)
-	return !formula.IsServed(state)
+	return !sample.IsServed(state)
 }
 
 // describe adds the stored rules of some queues, the open change, and the reason for a refusal.

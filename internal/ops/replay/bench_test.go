@@ -12,8 +12,8 @@ import (
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // BenchmarkWeek records 1,000 queues, a tenth of which change with every sample, and replays one availability rule
@@ -26,7 +26,7 @@ func BenchmarkWeek(b *testing.B) {
 	}
 	dir, random := b.TempDir(), rand.New(rand.NewPCG(1, 2))
 	l := NewLog(Options{Dir: dir, QMgr: "QM1", Keep: time.Hour, Size: 1e9, Logger: hclog.NewNullLogger()})
-	rows := make([]formula.Row, 1000)
+	rows := make([]sample.Row, 1000)
 	for i := range rows {
 		rows[i] = queueRow(fmt.Sprintf("Q%04d", i), 0, 0)
 	}
@@ -37,13 +37,13 @@ func BenchmarkWeek(b *testing.B) {
 		rows = slices.Clone(rows)
 		for range 100 {
 			row := &rows[random.IntN(len(rows))]
-			env := row.Env.(formula.Attributes)
+			env := row.Env.(sample.Attributes)
 			env.CURDEPTH, env.IPPROCS = random.IntN(200), 1
 			env.GETS, env.PUTS = env.GETS+random.IntN(100), env.PUTS+random.IntN(100)
 			row.Env = env
 		}
 		at := begun.Add(time.Duration(n) * time.Second)
-		obs := &formula.Observation{QMgr: "QM1", At: at, Complete: true, Rows: rows}
+		obs := &sample.Observation{QMgr: "QM1", At: at, Complete: true, Rows: rows}
 		if err := l.write(&situations.Sampled{Observation: obs, Now: at, Due: at, Anchor: begun, Every: time.Second}); err != nil {
 			b.Fatal(err)
 		}

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Version is the version of the format that this release writes and reads.
@@ -74,31 +74,31 @@ func parseHead(line []byte) (*head, error) {
 
 // meta holds everything in a record except its rows. Times are in nanoseconds, 0 for none.
 type meta struct {
-	At         int64                          `json:"at"`
-	Now        int64                          `json:"now"`
-	Due        int64                          `json:"due,omitempty"`
-	Anchor     int64                          `json:"anchor"`
-	Every      int64                          `json:"every"`
-	Kind       situations.SampleKind          `json:"kind,omitempty"`
-	Err        string                         `json:"err,omitempty"`
-	QMID       string                         `json:"qmid,omitempty"`
-	Started    int64                          `json:"started,omitempty"`
-	Connected  int64                          `json:"connected,omitempty"`
-	Complete   bool                           `json:"complete,omitempty"`
-	Repository bool                           `json:"repository,omitempty"`
-	Around     bool                           `json:"around,omitempty"`
-	Host       *formula.Host                  `json:"host,omitempty"`
-	Probes     map[string]formula.ProbeResult `json:"probes,omitempty"`
-	Matched    map[string]int                 `json:"matched,omitempty"`
+	At         int64                         `json:"at"`
+	Now        int64                         `json:"now"`
+	Due        int64                         `json:"due,omitempty"`
+	Anchor     int64                         `json:"anchor"`
+	Every      int64                         `json:"every"`
+	Kind       situations.SampleKind         `json:"kind,omitempty"`
+	Err        string                        `json:"err,omitempty"`
+	QMID       string                        `json:"qmid,omitempty"`
+	Started    int64                         `json:"started,omitempty"`
+	Connected  int64                         `json:"connected,omitempty"`
+	Complete   bool                          `json:"complete,omitempty"`
+	Repository bool                          `json:"repository,omitempty"`
+	Around     bool                          `json:"around,omitempty"`
+	Host       *sample.Host                  `json:"host,omitempty"`
+	Probes     map[string]sample.ProbeResult `json:"probes,omitempty"`
+	Matched    map[string]int                `json:"matched,omitempty"`
 	// Processes is only read. Releases up to 0.11.0 wrote it when the list had changed.
 	Processes *processes              `json:"processes,omitempty"`
 	Decisions []situations.Decision   `json:"decisions,omitempty"`
 	Open      []rule.Key              `json:"open,omitempty"`
 	Memory    []situations.ItemRecord `json:"memory,omitempty"`
 	// Woken has the few rows of a woken sample. They are no part of the delta encoding.
-	Woken []formula.Row `json:"woken,omitempty"`
+	Woken []sample.Row `json:"woken,omitempty"`
 	// Down has the rows of a failed sample. They are no part of the delta encoding either.
-	Down []formula.Row `json:"down,omitempty"`
+	Down []sample.Row `json:"down,omitempty"`
 	// Readings apply after the changes of the rows.
 	Readings     []reading `json:"readings,omitempty"`
 	StillReading bool      `json:"still_reading,omitempty"`
@@ -151,8 +151,8 @@ func (m *memory) age(at time.Time) int {
 // Encoder encodes the records of one file.
 type Encoder struct {
 	memory
-	lists     [2][]formula.Row // of the last good sample
-	aging     [2]bool          // a row of the list may have a growing age
+	lists     [2][]sample.Row // of the last good sample
+	aging     [2]bool         // a row of the list may have a growing age
 	was, next *editor
 	loads     loadChanges
 	readings  []reading // of the record that is being encoded
@@ -197,7 +197,7 @@ func (e *Encoder) Append(dst []byte, r *Record) ([]byte, error) {
 }
 
 // encodeRows sets the changes and the readings of a sample.
-func (e *Encoder) encodeRows(obs *formula.Observation) (err error) {
+func (e *Encoder) encodeRows(obs *sample.Observation) (err error) {
 	e.changes, e.readings = e.changes[:0], nil
 	if obs.Err != nil {
 		return nil // the next sample is compared with the last good one
@@ -207,7 +207,7 @@ func (e *Encoder) encodeRows(obs *formula.Observation) (err error) {
 		return nil
 	}
 	seconds := e.age(instant(nanos(obs.At))) // use the time as the Decoder will see it
-	for i, now := range [][]formula.Row{obs.Rows, obs.Others} {
+	for i, now := range [][]sample.Row{obs.Rows, obs.Others} {
 		if e.changes, err = e.rows(e.changes, i, now, seconds); err != nil {
 			return err
 		}
@@ -258,7 +258,7 @@ func (d *Decoder) Decode(data []byte) (*Record, error) {
 	if r.err != nil {
 		return nil, fmt.Errorf("read a sample: %w", r.err)
 	}
-	obs := &formula.Observation{
+	obs := &sample.Observation{
 		QMgr: d.qmgr, QMID: m.QMID, At: instant(m.At), Started: instant(m.Started), Connected: instant(m.Connected),
 		Complete: m.Complete, StillReading: m.StillReading, Repository: m.Repository, Around: d.around(&m),
 	}
@@ -300,9 +300,9 @@ func (d *Decoder) Decode(data []byte) (*Record, error) {
 }
 
 // wokenRows gives the rows of a woken sample the form of all other decoded rows.
-func (d *Decoder) wokenRows(rows []formula.Row) []formula.Row {
+func (d *Decoder) wokenRows(rows []sample.Row) []sample.Row {
 	for i := range rows {
-		if attributes, ok := rows[i].Env.(formula.Attributes); ok {
+		if attributes, ok := rows[i].Env.(sample.Attributes); ok {
 			rows[i].Env = &attributes
 			rows[i].Missing = append(rows[i].Missing, d.layouts[kindQueue].missing...)
 		}
@@ -310,18 +310,18 @@ func (d *Decoder) wokenRows(rows []formula.Row) []formula.Row {
 	return rows
 }
 
-func (d *Decoder) around(m *meta) *formula.Surroundings {
+func (d *Decoder) around(m *meta) *sample.Surroundings {
 	if !m.Around {
 		return nil
 	}
 	if m.Processes != nil {
 		d.processes = *m.Processes
 	}
-	out := &formula.Surroundings{Host: m.Host, Matched: m.Matched, Probes: m.Probes}
+	out := &sample.Surroundings{Host: m.Host, Matched: m.Matched, Probes: m.Probes}
 	if d.processes.Known {
-		out.Processes = make([]formula.Process, len(d.processes.List))
+		out.Processes = make([]sample.Process, len(d.processes.List))
 		for i, p := range d.processes.List {
-			out.Processes[i] = formula.Process{Name: p.Name, Command: p.Command, Script: p.Script, Title: p.Title}
+			out.Processes[i] = sample.Process{Name: p.Name, Command: p.Command, Script: p.Script, Title: p.Title}
 		}
 	}
 	return out

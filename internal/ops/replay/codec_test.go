@@ -17,27 +17,27 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
-func queueRow(name string, depth, age int) formula.Row {
-	return formula.Row{Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, Env: formula.Attributes{
+func queueRow(name string, depth, age int) sample.Row {
+	return sample.Row{Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, Env: sample.Attributes{
 		QUEUE: name, QMGR: "QM1", CLUSTER: "C1", TYPE: "QLOCAL", CURDEPTH: depth, LGETAGE: age, MAXDEPTH: 5000, PUT: "ENABLED", GET: "ENABLED",
 	}}
 }
 
 // drawRecord generates a random sample. Queues appear, disappear and change, and so do channels, hosts and processes.
 func drawRecord(t *rapid.T, at time.Time) *Record {
-	obs := &formula.Observation{QMgr: "QM1", QMID: "QM1_1", At: at, Complete: true, Started: time.Unix(5, 0)}
+	obs := &sample.Observation{QMgr: "QM1", QMID: "QM1_1", At: at, Complete: true, Started: time.Unix(5, 0)}
 	if rapid.Bool().Draw(t, "drained") {
 		obs.Planned.Drained, obs.Planned.Stopped, obs.Planned.Peers = true, true, []string{"QM3"}
 	}
 	if rapid.IntRange(0, 9).Draw(t, "fails") == 0 {
 		obs.Err = errors.New("no answer")
-		obs.Others = []formula.Row{
-			formula.NewRow(formula.GroupProcess, "app", map[string]any{"PROCESS": "app", "COUNT": 2}),
-			{Queue: "QMGR(QM1)", Env: formula.QMgrAttributes{QMGR: "QM1", STATUS: "DOWN"}, Missing: []string{"CONNS"}},
+		obs.Others = []sample.Row{
+			sample.NewRow(sample.GroupProcess, "app", map[string]any{"PROCESS": "app", "COUNT": 2}),
+			{Queue: "QMGR(QM1)", Env: sample.QMgrAttributes{QMGR: "QM1", STATUS: "DOWN"}, Missing: []string{"CONNS"}},
 		}
 	}
 	for i := range 6 {
@@ -46,7 +46,7 @@ func drawRecord(t *rapid.T, at time.Time) *Record {
 		}
 		row := queueRow(fmt.Sprint("Q", i), rapid.IntRange(0, 3).Draw(t, "depth"), rapid.IntRange(0, 3).Draw(t, "age"))
 		if rapid.Bool().Draw(t, "reader") {
-			row.Readers = []formula.Reader{{ApplTag: rapid.StringN(1, 9, 28).Draw(t, "tag"), User: "app1"}}
+			row.Readers = []sample.Reader{{ApplTag: rapid.StringN(1, 9, 28).Draw(t, "tag"), User: "app1"}}
 		}
 		switch rapid.IntRange(0, 7).Draw(t, "detail") {
 		case 0:
@@ -57,7 +57,7 @@ func drawRecord(t *rapid.T, at time.Time) *Record {
 		case 2:
 			row.Moved = at.UnixMilli()
 		case 3:
-			env := row.Env.(formula.Attributes)
+			env := row.Env.(sample.Attributes)
 			env.LastGet = int(at.UnixMilli())
 			row.Env = env
 		}
@@ -65,24 +65,24 @@ func drawRecord(t *rapid.T, at time.Time) *Record {
 			row.ReadAt, row.ReadEvery = at.Truncate(time.Minute).UnixMilli(), time.Minute
 		}
 		if i < 3 { // the last one has more instances than there are columns
-			row.Instances = make([]formula.Instance, 1+i*peerColumns/2)
+			row.Instances = make([]sample.Instance, 1+i*peerColumns/2)
 			peer := &row.Instances[len(row.Instances)-1].Peer
 			n := rapid.IntRange(0, 17).Draw(t, "report")
 			peer.CurDepth, peer.Growing, peer.Unsteady, peer.Known = n/4*300, n&1 != 0, n&2 != 0, n < 16
-			peer.State = rapid.SampledFrom([]formula.ServiceState{"", formula.StateBusy, formula.StateKeepsUp, "of a later release"}).Draw(t, "state")
+			peer.State = rapid.SampledFrom([]sample.ServiceState{"", sample.StateBusy, sample.StateKeepsUp, "of a later release"}).Draw(t, "state")
 			peer.Polls = n%3 == 0
 			peer.MayBeLost = n == 17
 		}
 		obs.Rows = append(obs.Rows, row)
 	}
 	if obs.Err == nil {
-		obs.Others = []formula.Row{
-			{Queue: "CHANNEL(TO.QM2)", Env: formula.ChannelAttributes{CHANNEL: "TO.QM2", MSGS: rapid.IntRange(0, 9).Draw(t, "msgs")}},
-			formula.NewRow(formula.GroupHost, "h", map[string]any{"HOST": "h", "QMGR": "QM1", "CPU": rapid.IntRange(0, 2).Draw(t, "cpu")}),
+		obs.Others = []sample.Row{
+			{Queue: "CHANNEL(TO.QM2)", Env: sample.ChannelAttributes{CHANNEL: "TO.QM2", MSGS: rapid.IntRange(0, 9).Draw(t, "msgs")}},
+			sample.NewRow(sample.GroupHost, "h", map[string]any{"HOST": "h", "QMGR": "QM1", "CPU": rapid.IntRange(0, 2).Draw(t, "cpu")}),
 		}
 	}
 	if n := rapid.IntRange(-2, 2).Draw(t, "processes"); n > -2 {
-		obs.Around = &formula.Surroundings{Host: &formula.Host{CPU: 1.5}, Probes: map[string]formula.ProbeResult{"p": {OK: true}}}
+		obs.Around = &sample.Surroundings{Host: &sample.Host{CPU: 1.5}, Probes: map[string]sample.ProbeResult{"p": {OK: true}}}
 		if n >= 0 {
 			obs.Around.Matched = map[string]int{"orders": n}
 		}
@@ -95,11 +95,11 @@ func drawRecord(t *rapid.T, at time.Time) *Record {
 }
 
 // plain is a Row under another type, so that cmp does not apply the transformer again.
-type plain formula.Row
+type plain sample.Row
 
 // plainRow dereferences Env, which is a pointer in a decoded row.
-func plainRow(row formula.Row) plain {
-	if a, ok := row.Env.(*formula.Attributes); ok {
+func plainRow(row sample.Row) plain {
+	if a, ok := row.Env.(*sample.Attributes); ok {
 		row.Env = *a
 	}
 	return plain(row)
@@ -111,9 +111,9 @@ var cmpOptions = cmp.Options{
 	cmp.Comparer(func(a, b error) bool { return (a == nil) == (b == nil) && (a == nil || a.Error() == b.Error()) }),
 	cmp.Transformer("Env", plainRow),
 	// cmp is slow on a row's many fields, so identical rows are skipped.
-	cmp.FilterValues(func(a, b formula.Row) bool { return reflect.DeepEqual(plainRow(a), plainRow(b)) }, cmp.Ignore()),
-	cmp.Comparer(func(a, b formula.Values) bool {
-		none := formula.Row{}
+	cmp.FilterValues(func(a, b sample.Row) bool { return reflect.DeepEqual(plainRow(a), plainRow(b)) }, cmp.Ignore()),
+	cmp.Comparer(func(a, b sample.Values) bool {
+		none := sample.Row{}
 		return cmp.Equal(a.Map(&none), b.Map(&none))
 	}),
 }
@@ -125,7 +125,7 @@ func TestCodec_RoundTrip(t *testing.T) {
 	testseed.Check(t, func(t *rapid.T) {
 		e := NewEncoder()
 		d := testDecoder(t)
-		var last, written []formula.Row
+		var last, written []sample.Row
 		at := time.Unix(1_700_000_000, 0)
 		for range rapid.IntRange(1, 12).Draw(t, "samples") {
 			at = at.Add(time.Duration(rapid.Int64Range(0, 5e9).Draw(t, "later")))
@@ -148,7 +148,7 @@ func TestCodec_RoundTrip(t *testing.T) {
 				checkFresh(t, last, got)
 				got.Fresh, got.Changed, last = nil, nil, slices.Clone(got.Observation.Rows)
 				for i := range last {
-					last[i].Env = *last[i].Env.(*formula.Attributes) // copied, because decoding the next sample modifies it
+					last[i].Env = *last[i].Env.(*sample.Attributes) // copied, because decoding the next sample modifies it
 					last[i].Instances = slices.Clone(last[i].Instances)
 				}
 			}
@@ -161,9 +161,9 @@ func TestCodec_RoundTrip(t *testing.T) {
 
 func TestCodec_StoresMatchesInsteadOfProcesses(t *testing.T) {
 	t.Parallel()
-	around := &formula.Surroundings{Processes: []formula.Process{{Name: "java", Command: "java -jar pay.jar --password TOKEN", Script: "TOKEN"}}}
+	around := &sample.Surroundings{Processes: []sample.Process{{Name: "java", Command: "java -jar pay.jar --password TOKEN", Script: "TOKEN"}}}
 	around.CountProcesses([]string{"*pay.jar*", "gone"})
-	data, err := NewEncoder().Append(nil, &Record{Sampled: situations.Sampled{Observation: &formula.Observation{Around: around}}})
+	data, err := NewEncoder().Append(nil, &Record{Sampled: situations.Sampled{Observation: &sample.Observation{Around: around}}})
 	if err != nil || strings.Contains(string(data), "TOKEN") {
 		t.Fatalf("%q, %v", data, err)
 	}
@@ -171,7 +171,7 @@ func TestCodec_StoresMatchesInsteadOfProcesses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(&formula.Surroundings{Matched: map[string]int{"*pay.jar*": 1, "gone": 0}}, got.Observation.Around); diff != "" {
+	if diff := cmp.Diff(&sample.Surroundings{Matched: map[string]int{"*pay.jar*": 1, "gone": 0}}, got.Observation.Around); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -182,7 +182,7 @@ func TestCodec_ReadsTheProcessesOfEarlierReleases(t *testing.T) {
 	d := testDecoder(t)
 	for _, text := range []string{`{"around":true,"processes":{"known":true,"list":[{"n":"payd","c":"payd -v"}]}}`, `{"around":true}`} {
 		got, err := d.Decode(append([]byte{byte(len(text))}, text+noChanges...))
-		if err != nil || !slices.Equal(got.Observation.Around.Processes, []formula.Process{{Name: "payd", Command: "payd -v"}}) {
+		if err != nil || !slices.Equal(got.Observation.Around.Processes, []sample.Process{{Name: "payd", Command: "payd -v"}}) {
 			t.Errorf("%s: %+v, %v", text, got, err)
 		}
 	}
@@ -191,7 +191,7 @@ func TestCodec_ReadsTheProcessesOfEarlierReleases(t *testing.T) {
 func TestComparison_EarlierRecordOfAProgramIsTheSame(t *testing.T) {
 	t.Parallel()
 	earlier := &Record{Sampled: situations.Sampled{
-		Observation: &formula.Observation{},
+		Observation: &sample.Observation{},
 		Decisions:   []situations.Decision{{Actions: []string{"exec /bin/page -u TOKEN http://h/***"}}, {Actions: []string{"exec /bin/gone TOKEN ${QUEUE}"}}},
 	}}
 	events := new(Comparison).Step(earlier, []situations.Decision{{Actions: []string{"exec /bin/page ${QUEUE}"}}})
@@ -201,13 +201,13 @@ func TestComparison_EarlierRecordOfAProgramIsTheSame(t *testing.T) {
 }
 
 // checkFresh fails if a row has changed but is not marked in Fresh or Changed.
-func checkFresh(t *rapid.T, last []formula.Row, r *Record) {
+func checkFresh(t *rapid.T, last []sample.Row, r *Record) {
 	for i, row := range r.Observation.Rows {
-		old := slices.IndexFunc(last, func(o formula.Row) bool { return o.Queue == row.Queue })
+		old := slices.IndexFunc(last, func(o sample.Row) bool { return o.Queue == row.Queue })
 		if !r.Fresh[i] && (old < 0 || !cmp.Equal(last[old], row, cmpOptions)) {
 			t.Fatalf("%s changed", row.Queue)
 		}
-		if !r.Changed[i] && (old < 0 || !cmp.Equal(last[old], row, cmpOptions, cmpopts.IgnoreFields(formula.Attributes{}, "LGETAGE"))) {
+		if !r.Changed[i] && (old < 0 || !cmp.Equal(last[old], row, cmpOptions, cmpopts.IgnoreFields(sample.Attributes{}, "LGETAGE"))) {
 			t.Fatalf("more than the age of %s changed", row.Queue)
 		}
 	}
@@ -232,7 +232,7 @@ func TestCodec_OnlyChangesAreWritten(t *testing.T) {
 	e := NewEncoder()
 	at := time.Unix(1_700_000_000, 0)
 	for step := range 4 {
-		obs := &formula.Observation{At: at.Add(time.Duration(step) * time.Second)}
+		obs := &sample.Observation{At: at.Add(time.Duration(step) * time.Second)}
 		for i := range 1000 {
 			depth, elsewhere := 5, 5
 			if step >= 2 && i%20 == 0 {
@@ -241,9 +241,9 @@ func TestCodec_OnlyChangesAreWritten(t *testing.T) {
 				elsewhere = 6
 			}
 			row := queueRow(fmt.Sprintf("Q%04d", i), depth, 100+step)
-			row.Instances = []formula.Instance{{Local: true}, {QMgr: "QM2", Peer: formula.PeerReport{Known: true, CurDepth: elsewhere}}}
-			if row.Instances[1].Peer.State = formula.StateKeepsUp; step == 3 && i%10 == 5 {
-				row.Instances[1].Peer.State = formula.StateBusy
+			row.Instances = []sample.Instance{{Local: true}, {QMgr: "QM2", Peer: sample.PeerReport{Known: true, CurDepth: elsewhere}}}
+			if row.Instances[1].Peer.State = sample.StateKeepsUp; step == 3 && i%10 == 5 {
+				row.Instances[1].Peer.State = sample.StateBusy
 			}
 			obs.Rows = append(obs.Rows, row)
 		}
@@ -276,7 +276,7 @@ func TestCodec_OtherColumns(t *testing.T) {
 	d := newDecoder(h)
 	e := NewEncoder()
 	for depth := range 2 {
-		obs := &formula.Observation{At: time.Unix(1, 0), Rows: []formula.Row{queueRow("Q", depth, 0)}}
+		obs := &sample.Observation{At: time.Unix(1, 0), Rows: []sample.Row{queueRow("Q", depth, 0)}}
 		data, err := e.Append(nil, &Record{Sampled: situations.Sampled{Observation: obs}})
 		if err != nil {
 			t.Fatal(err)
@@ -285,7 +285,7 @@ func TestCodec_OtherColumns(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if row := r.Observation.Rows[0]; !cmp.Equal(row.Missing, []string{"CURDEPTH"}) || row.Env.(*formula.Attributes).CURDEPTH != 0 {
+		if row := r.Observation.Rows[0]; !cmp.Equal(row.Missing, []string{"CURDEPTH"}) || row.Env.(*sample.Attributes).CURDEPTH != 0 {
 			t.Errorf("missing %v, %+v", row.Missing, row.Env)
 		}
 	}
@@ -295,7 +295,7 @@ func TestCodec_OtherColumns(t *testing.T) {
 func FuzzDecode(f *testing.F) {
 	e := NewEncoder()
 	for i := range 3 {
-		obs := &formula.Observation{At: time.Unix(int64(i), 0), Rows: []formula.Row{queueRow("A", i, 1), queueRow("B", 1, 1)}[i/2:]}
+		obs := &sample.Observation{At: time.Unix(int64(i), 0), Rows: []sample.Row{queueRow("A", i, 1), queueRow("B", 1, 1)}[i/2:]}
 		data, err := e.Append(nil, &Record{Sampled: situations.Sampled{Observation: obs}})
 		if err != nil {
 			f.Fatal(err)
@@ -323,9 +323,9 @@ func TestCodec_WokenSample(t *testing.T) {
 	deserted, doubted := queueRow("B", 6, 103), queueRow("B", 5, 110)
 	deserted.Pulse.Deserted, doubted.Evidence.HandlesRead = true, true
 	for _, want := range []situations.Sampled{
-		{Observation: &formula.Observation{At: at, Rows: []formula.Row{queueRow("A", 5, 100), queueRow("B", 5, 100)}}},
-		{Observation: &formula.Observation{At: at.Add(3 * time.Second), Woken: true, Rows: []formula.Row{deserted}}, Kind: situations.WokenSample},
-		{Observation: &formula.Observation{At: at.Add(10 * time.Second), Rows: []formula.Row{queueRow("A", 5, 110), doubted}}},
+		{Observation: &sample.Observation{At: at, Rows: []sample.Row{queueRow("A", 5, 100), queueRow("B", 5, 100)}}},
+		{Observation: &sample.Observation{At: at.Add(3 * time.Second), Woken: true, Rows: []sample.Row{deserted}}, Kind: situations.WokenSample},
+		{Observation: &sample.Observation{At: at.Add(10 * time.Second), Rows: []sample.Row{queueRow("A", 5, 110), doubted}}},
 	} {
 		data, err := e.Append(nil, &Record{Sampled: want})
 		if err != nil {

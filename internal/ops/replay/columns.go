@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // columns lists the attribute names of one kind of row. Each file stores them, since a later release may have
@@ -30,9 +30,9 @@ var kindNames = [kindCount]string{"queue", "channel", "qmgr"}
 // editor holds the attributes of one row at a time, so that its numbers can be accessed by index. It is
 // reused, because a week of samples has millions of changed rows.
 type editor struct {
-	queue   formula.Attributes
-	channel formula.ChannelAttributes
-	qmgr    formula.QMgrAttributes
+	queue   sample.Attributes
+	channel sample.ChannelAttributes
+	qmgr    sample.QMgrAttributes
 	names   [kindCount]columns
 	numbers [kindCount][]*int // in the order of names
 	fields  []int             // the struct field index of each number of a queue
@@ -61,16 +61,16 @@ func newEditor() *editor {
 // load copies the attributes of a row into the editor, and returns the row's kind.
 func (e *editor) load(env any) (kind int) {
 	switch a := env.(type) {
-	case formula.Attributes:
+	case sample.Attributes:
 		e.queue = a
 		return kindQueue
-	case *formula.Attributes: // as the decoder keeps them
+	case *sample.Attributes: // as the decoder keeps them
 		e.queue = *a
 		return kindQueue
-	case formula.ChannelAttributes:
+	case sample.ChannelAttributes:
 		e.channel = a
 		return kindChannel
-	case formula.QMgrAttributes:
+	case sample.QMgrAttributes:
 		e.qmgr = a
 		return kindQMgr
 	}
@@ -91,11 +91,11 @@ func (e *editor) value(kind int) any {
 // holds reports whether the loaded attributes equal env. It does not allocate.
 func (e *editor) holds(kind int, env any) bool {
 	switch a := env.(type) {
-	case formula.Attributes:
+	case sample.Attributes:
 		return kind == kindQueue && e.queue == a
-	case formula.ChannelAttributes:
+	case sample.ChannelAttributes:
 		return kind == kindChannel && e.channel == a
-	case formula.QMgrAttributes:
+	case sample.QMgrAttributes:
 		return kind == kindQMgr && e.qmgr == a
 	}
 	return false
@@ -116,7 +116,7 @@ func (e *editor) grow(kind, seconds int) (aging bool) {
 	return growAll(seconds, ages...)
 }
 
-func growQueue(a *formula.Attributes, seconds int) (aging bool) {
+func growQueue(a *sample.Attributes, seconds int) (aging bool) {
 	return growAll(seconds, &a.MSGAGE, &a.LGETAGE, &a.LPUTAGE)
 }
 
@@ -172,7 +172,7 @@ func (e *editor) difference(dst []byte, kind int, after *editor, loads *loadChan
 
 // apply is the inverse of difference. Almost all changes concern queues, so it applies those directly to the
 // row, without loading it into the editor.
-func (e *editor) apply(r *reader, kind int, queue *formula.Attributes, instances []formula.Instance, layouts []layout) {
+func (e *editor) apply(r *reader, kind int, queue *sample.Attributes, instances []sample.Instance, layouts []layout) {
 	set := r.uvarint()
 	if kind == kindOther || set>>len(layouts[kind].places) != 0 {
 		r.fail("a column that the file does not have")

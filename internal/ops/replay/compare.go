@@ -7,8 +7,8 @@ import (
 
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Found records whether an edge occurred live, in the replay, or in both.
@@ -83,11 +83,11 @@ func (c *Comparison) Step(r *Record, replayed []situations.Decision) []Event {
 func withoutSecrets(actions []string) []string {
 	actions = slices.Clone(actions)
 	for i, a := range actions {
-		switch words := strings.SplitN(a, " ", 3); formula.Verb(words[0]) {
-		case formula.VerbWebhook:
+		switch words := strings.SplitN(a, " ", 3); sample.Verb(words[0]) {
+		case sample.VerbWebhook:
 			actions[i] = redact.Text(a)
-		case formula.VerbExec:
-			actions[i] = (&rule.Action{Verb: formula.VerbExec, Args: words[1:]}).String()
+		case sample.VerbExec:
+			actions[i] = (&rule.Action{Verb: sample.VerbExec, Args: words[1:]}).String()
 		default:
 		}
 	}
@@ -101,7 +101,7 @@ func equal(a, b *situations.Decision) bool {
 // sameAction compares programs only by name, because no release has recorded all their arguments.
 func sameAction(a, b string) bool {
 	x, y := strings.Fields(a), strings.Fields(b)
-	return a == b || (len(x) > 1 && len(y) > 1 && x[0] == string(formula.VerbExec) && slices.Equal(x[:2], y[:2]))
+	return a == b || (len(x) > 1 && len(y) > 1 && x[0] == string(sample.VerbExec) && slices.Equal(x[:2], y[:2]))
 }
 
 func event(r *Record, change Found, d *situations.Decision) Event {

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // decide builds decisions from words such as A+ (A opens) and A- (A clears).
@@ -37,7 +37,7 @@ func TestComparison(t *testing.T) {
 		{"D-", "", "removed D clear"}, // it was open only in the live run
 		{"", "D+", "added D open"},
 	} {
-		r := &Record{Sampled: situations.Sampled{Observation: &formula.Observation{At: time.Unix(int64(i), 0)}, Decisions: decide(step.live)}}
+		r := &Record{Sampled: situations.Sampled{Observation: &sample.Observation{At: time.Unix(int64(i), 0)}, Decisions: decide(step.live)}}
 		r.Open = []rule.Key{{Situation: "A"}, {Situation: "D"}}
 		var got []string
 		for _, e := range c.Step(r, decide(step.replayed)) {

@@ -14,9 +14,9 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // fakeQMgr is a queue manager whose readers and messages depend on the time. It is also the runner's store
@@ -26,18 +26,18 @@ type fakeQMgr struct {
 	state map[rule.Key][]byte
 }
 
-func (d *fakeQMgr) Sample(context.Context) (*formula.Observation, error) {
+func (d *fakeQMgr) Sample(context.Context) (*sample.Observation, error) {
 	minute := int(time.Since(d.begun) / time.Minute)
 	if minute%211 == 60 {
 		return nil, errors.New("no answer")
 	}
-	obs := &formula.Observation{QMgr: "QM1", At: time.Now(), Complete: true}
+	obs := &sample.Observation{QMgr: "QM1", At: time.Now(), Complete: true}
 	for i, name := range []string{"A", "B", "C"} {
 		if name == "C" && minute/90%2 == 1 {
 			continue // C is deleted and recreated periodically
 		}
 		row := queueRow(name, (minute+20*i)%50, minute%9)
-		env := row.Env.(formula.Attributes)
+		env := row.Env.(sample.Attributes)
 		if (minute+50*i)%170 < 150 && minute%(23+i) != 4 {
 			env.IPPROCS = 1
 		}
@@ -70,7 +70,7 @@ func (*fakeQMgr) Dispatch(context.Context, []rule.Intent) {}
 func (*fakeQMgr) Rename(_, _ rule.Key)                    {}
 func (*fakeQMgr) UseRules(*rule.Set)                      {}
 func (*fakeQMgr) Suppress([]rule.Intent)                  {}
-func (*fakeQMgr) Observe(*formula.Observation)            {}
+func (*fakeQMgr) Observe(*sample.Observation)             {}
 
 const dayRules = `version: 3
 defaults: {sample: 1m, for: 1 sample}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A file that ends within a record is damaged, unless the daemon is still writing it. A file is not damaged if its
@@ -17,7 +17,7 @@ func TestScan_CutOff(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	l := newTestLog(dir, 1e6)
-	obs := &formula.Observation{At: time.Unix(1, 0), Rows: []formula.Row{queueRow("Q", 1, 1)}}
+	obs := &sample.Observation{At: time.Unix(1, 0), Rows: []sample.Row{queueRow("Q", 1, 1)}}
 	if err := l.write(&situations.Sampled{Observation: obs}); err != nil {
 		t.Fatal(err)
 	}

@@ -14,7 +14,7 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func newTestLog(dir string, size int64) *Log {
@@ -28,7 +28,7 @@ func record(t *testing.T, l *Log, from, to int) {
 	done := make(chan struct{})
 	go func() { defer close(done); l.Run(ended) }()
 	for i := from; i < to; i++ {
-		obs := &formula.Observation{QMgr: "QM1", At: time.Unix(1_700_000_000+int64(i), 0), Rows: []formula.Row{queueRow("Q", i, 0)}}
+		obs := &sample.Observation{QMgr: "QM1", At: time.Unix(1_700_000_000+int64(i), 0), Rows: []sample.Row{queueRow("Q", i, 0)}}
 		l.queue <- &situations.Sampled{Observation: obs, Now: obs.At, Anchor: obs.At} // blocks, unlike Add
 	}
 	close(ended)
@@ -39,7 +39,7 @@ func depths(t *testing.T, dir string) ([]int, error) {
 	t.Helper()
 	var out []int
 	err := Read(dir, "QM1", time.Time{}, time.Now(), func(r *Record) error {
-		out = append(out, r.Observation.Rows[0].Env.(*formula.Attributes).CURDEPTH)
+		out = append(out, r.Observation.Rows[0].Env.(*sample.Attributes).CURDEPTH)
 		return nil
 	})
 	return out, err
@@ -112,7 +112,7 @@ func TestLog_DropsWithoutBlocking(t *testing.T) {
 	t.Parallel()
 	l := newTestLog(t.TempDir(), 1e6)
 	for range queueSize + 5 {
-		l.Add(&situations.Sampled{Observation: &formula.Observation{}})
+		l.Add(&situations.Sampled{Observation: &sample.Observation{}})
 	}
 	if _, dropped, _ := l.Stats(); dropped != 5 {
 		t.Errorf("%d dropped, want 5", dropped)
@@ -200,7 +200,7 @@ func FuzzRead(f *testing.F) {
 	dir := f.TempDir()
 	l := newTestLog(dir, 1e6)
 	for i := range 3 {
-		obs := &formula.Observation{At: time.Unix(int64(i+1), 0), Rows: []formula.Row{queueRow("Q", i, 1)}}
+		obs := &sample.Observation{At: time.Unix(int64(i+1), 0), Rows: []sample.Row{queueRow("Q", i, 1)}}
 		if err := l.write(&situations.Sampled{Observation: obs}); err != nil {
 			f.Fatal(err)
 		}
@@ -235,7 +235,7 @@ func TestRead_StartsOneFileEarly(t *testing.T) {
 	}
 	var got []int
 	err := Read(dir, "QM1", time.Now(), time.Now(), func(r *Record) error {
-		got = append(got, r.Observation.Rows[0].Env.(*formula.Attributes).CURDEPTH)
+		got = append(got, r.Observation.Rows[0].Env.(*sample.Attributes).CURDEPTH)
 		return nil
 	})
 	if err != nil || fmt.Sprint(got) != "[2 3]" {

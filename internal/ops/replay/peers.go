@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // peerColumns is the number of instances of a queue whose load has its own column. Peers report a new depth
@@ -26,9 +26,9 @@ const (
 )
 
 // stateCodes has the states in the order of their codes.
-var stateCodes = [statePolls]formula.ServiceState{"", formula.StateUnserved, formula.StateBehind, formula.StateBusy, formula.StateKeepsUp}
+var stateCodes = [statePolls]sample.ServiceState{"", sample.StateUnserved, sample.StateBehind, sample.StateBusy, sample.StateKeepsUp}
 
-func stateCodeOf(p *formula.PeerReport) int64 {
+func stateCodeOf(p *sample.PeerReport) int64 {
 	code := int64(max(slices.Index(stateCodes[:], p.State), 0))
 	if p.Polls {
 		code |= statePolls
@@ -37,7 +37,7 @@ func stateCodeOf(p *formula.PeerReport) int64 {
 }
 
 // changeState applies one instance's part of peerStatesColumn.
-func changeState(p *formula.PeerReport, change int64) {
+func changeState(p *sample.PeerReport, change int64) {
 	if change != 0 {
 		code := stateCodeOf(p) ^ change
 		p.State, p.Polls = stateCodes[code&^statePolls], code&statePolls != 0
@@ -45,7 +45,7 @@ func changeState(p *formula.PeerReport, change int64) {
 }
 
 // changeStates applies the value of peerStatesColumn.
-func changeStates(r *reader, instances []formula.Instance, changes int64) {
+func changeStates(r *reader, instances []sample.Instance, changes int64) {
 	if changes>>(stateBits*min(len(instances), stateInstances)) != 0 {
 		r.fail("a change of an instance that was not there")
 		return
@@ -73,7 +73,7 @@ const (
 )
 
 // loadOf packs the values of a report that change with the traffic.
-func loadOf(p *formula.PeerReport) int {
+func loadOf(p *sample.PeerReport) int {
 	load := p.CurDepth << loadFlags
 	if p.Growing {
 		load |= loadGrowing
@@ -84,7 +84,7 @@ func loadOf(p *formula.PeerReport) int {
 	return load
 }
 
-func setLoad(p *formula.PeerReport, load int) {
+func setLoad(p *sample.PeerReport, load int) {
 	p.CurDepth = load >> loadFlags
 	p.Growing = load&loadGrowing != 0
 	p.Unsteady = load&loadUnsteady != 0
@@ -97,7 +97,7 @@ type loadChanges struct {
 }
 
 // compare finds the differences. It reports false if the lists differ in anything that has no column.
-func (c *loadChanges) compare(before, now []formula.Instance) bool {
+func (c *loadChanges) compare(before, now []sample.Instance) bool {
 	c.set, c.values = 0, c.values[:0]
 	if len(before) != len(now) {
 		return false
@@ -128,7 +128,7 @@ func (c *loadChanges) compare(before, now []formula.Instance) bool {
 }
 
 // addLoad applies the value of one peer column.
-func addLoad(r *reader, instances []formula.Instance, i int, difference int64) {
+func addLoad(r *reader, instances []sample.Instance, i int, difference int64) {
 	if i >= len(instances) {
 		r.fail("a change of an instance that was not there")
 		return

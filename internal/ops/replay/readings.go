@@ -3,7 +3,7 @@ package replay
 import (
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // reading gives some adjacent rows of a list another Row.ReadAt and Row.ReadEvery. A new reading changes little else,
@@ -17,7 +17,7 @@ type reading struct {
 }
 
 // addReading records the times of row i, if they have changed.
-func (e *Encoder) addReading(list, i int, before, now *formula.Row) {
+func (e *Encoder) addReading(list, i int, before, now *sample.Row) {
 	if before.ReadAt == now.ReadAt && before.ReadEvery == now.ReadEvery {
 		return
 	}

@@ -7,7 +7,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // The operations on rows. Each is encoded with the number of unchanged rows that precede it.
@@ -21,7 +21,7 @@ const (
 
 // rows appends the delta of one list against the last sample: the number of changes, a bit that is set if
 // rows were inserted or dropped, and then the changes.
-func (e *Encoder) rows(dst []byte, list int, now []formula.Row, seconds int) ([]byte, error) {
+func (e *Encoder) rows(dst []byte, list int, now []sample.Row, seconds int) ([]byte, error) {
 	before := e.lists[list]
 	if len(now) > 0 && len(now) == len(before) && &now[0] == &before[0] && !e.aging[list] {
 		return binary.AppendUvarint(dst, 0), nil // rows are never changed in place
@@ -60,7 +60,7 @@ func (e *Encoder) rows(dst []byte, list int, now []formula.Row, seconds int) ([]
 }
 
 // row encodes the difference between two versions of a row, if there is any.
-func (e *Encoder) row(w *rowWriter, before, now *formula.Row, seconds int) error {
+func (e *Encoder) row(w *rowWriter, before, now *sample.Row, seconds int) error {
 	kind := e.was.load(before.Env)
 	hasSameShape := alike(before, now) && e.loads.compare(before.Instances, now.Instances)
 	hasStrayLoads := e.loads.set != 0 && kind != kindQueue
@@ -105,7 +105,7 @@ func (w *rowWriter) begin(op uint64) {
 	}
 }
 
-func (w *rowWriter) whole(op uint64, row *formula.Row) error {
+func (w *rowWriter) whole(op uint64, row *sample.Row) error {
 	text, err := json.Marshal(row)
 	if err != nil {
 		return fmt.Errorf("record a row: %w", err)
@@ -115,7 +115,7 @@ func (w *rowWriter) whole(op uint64, row *formula.Row) error {
 	return nil
 }
 
-func placesOf(rows []formula.Row) map[string]int {
+func placesOf(rows []sample.Row) map[string]int {
 	out := make(map[string]int, len(rows))
 	for i := range rows {
 		if _, twice := out[rows[i].Queue]; !twice {
@@ -126,7 +126,7 @@ func placesOf(rows []formula.Row) map[string]int {
 }
 
 // alike reports whether two rows are equal apart from their attributes and instances.
-func alike(a, b *formula.Row) bool {
+func alike(a, b *sample.Row) bool {
 	return a.Base == b.Base && a.Type == b.Type && a.InstancesKnown == b.InstancesKnown && a.V6 == b.V6 && a.Absent == b.Absent &&
 		a.System == b.System && a.Dynamic == b.Dynamic && a.Transmission == b.Transmission &&
 		a.OnDemand == b.OnDemand && a.BaseGetDisabled == b.BaseGetDisabled && a.Moved == b.Moved &&
@@ -136,20 +136,20 @@ func alike(a, b *formula.Row) bool {
 		a.TriggerFault == b.TriggerFault && a.BelowTriggerDepth == b.BelowTriggerDepth &&
 		slices.Equal(a.Clusters, b.Clusters) && slices.Equal(a.Missing, b.Missing) &&
 		slices.Equal(a.Readers, b.Readers) && slices.Equal(a.Suspended, b.Suspended) &&
-		slices.EqualFunc(a.OtherNames, b.OtherNames, formula.OtherName.Equal)
+		slices.EqualFunc(a.OtherNames, b.OtherNames, sample.OtherName.Equal)
 }
 
 // rowList holds the rows of the last decoded sample. Most samples change only a few rows, so they are updated
 // in place.
 type rowList struct {
-	rows  []formula.Row
+	rows  []sample.Row
 	aging []bool // the row has a growing age
 	fresh []bool // the row differs from the previous sample
 	// changed is like fresh, but ignores ages that grew.
 	changed []bool
 }
 
-func (l *rowList) add(row formula.Row, aging bool) { //nolint:gocritic // it is copied anyway
+func (l *rowList) add(row sample.Row, aging bool) { //nolint:gocritic // it is copied anyway
 	l.rows = append(l.rows, row)
 	l.aging = append(l.aging, aging)
 	l.fresh = append(l.fresh, true)
@@ -159,7 +159,7 @@ func (l *rowList) add(row formula.Row, aging bool) { //nolint:gocritic // it is 
 // numbers applies an opNumbers change to row i. The attributes of a queue are changed in place.
 func (l *rowList) numbers(r *reader, d *Decoder, i int) {
 	l.fresh[i] = true
-	if queue, ok := l.rows[i].Env.(*formula.Attributes); ok {
+	if queue, ok := l.rows[i].Env.(*sample.Attributes); ok {
 		d.editor.apply(r, kindQueue, queue, l.rows[i].Instances, d.layouts[:])
 		l.aging[i] = growQueue(queue, 0)
 		return
@@ -174,7 +174,7 @@ func (l *rowList) numbers(r *reader, d *Decoder, i int) {
 // grow adds seconds to the ages of row i.
 func (l *rowList) grow(d *Decoder, i, seconds int) {
 	l.fresh[i] = true
-	if queue, ok := l.rows[i].Env.(*formula.Attributes); ok {
+	if queue, ok := l.rows[i].Env.(*sample.Attributes); ok {
 		growQueue(queue, seconds)
 		return
 	}
@@ -231,7 +231,7 @@ func (l *rowList) change(r *reader, d *Decoder, i int, op uint64) {
 // rebuild builds a new list, for a sample in which rows were inserted or dropped.
 func (l *rowList) rebuild(r *reader, d *Decoder, count uint64) {
 	before, i := *l, uint64(0)
-	*l = rowList{rows: make([]formula.Row, 0, len(before.rows)+1)}
+	*l = rowList{rows: make([]sample.Row, 0, len(before.rows)+1)}
 	keep := func(n uint64) {
 		if n > uint64(len(before.rows))-i {
 			r.fail("rows that were not there")
@@ -272,7 +272,7 @@ func (l *rowList) rebuild(r *reader, d *Decoder, count uint64) {
 }
 
 // row reads a whole row, and reports whether it has a growing age.
-func (r *reader) row(d *Decoder) (row formula.Row, aging bool) {
+func (r *reader) row(d *Decoder) (row sample.Row, aging bool) {
 	text := r.bytes()
 	if r.err != nil {
 		return row, false

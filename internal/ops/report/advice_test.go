@@ -7,22 +7,22 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Lowering the priority has no effect on an instance that the cluster prefers before it compares queue priorities.
 func TestAdvice_PreferredInstance(t *testing.T) {
 	t.Parallel()
-	for want, change := range map[string]func(here, there *formula.Instance){
-		"prepare: CLWLRANK is highest on QM2":               func(_, there *formula.Instance) { there.ClwlRank = 1 },
-		"prepare: the channel's CLWLRANK is highest on QM1": func(here, there *formula.Instance) { here.ChannelRank, there.ClwlRank = 1, 9 },
-		"prepare: the channel's CLWLPRTY is highest on QM2": func(_, there *formula.Instance) { there.ChannelPrty = 3 },
-		"protect": func(here, there *formula.Instance) { here.ChannelPrty, there.ChannelPrty = 3, 3 },
+	for want, change := range map[string]func(here, there *sample.Instance){
+		"prepare: CLWLRANK is highest on QM2":               func(_, there *sample.Instance) { there.ClwlRank = 1 },
+		"prepare: the channel's CLWLRANK is highest on QM1": func(here, there *sample.Instance) { here.ChannelRank, there.ClwlRank = 1, 9 },
+		"prepare: the channel's CLWLPRTY is highest on QM2": func(_, there *sample.Instance) { there.ChannelPrty = 3 },
+		"protect": func(here, there *sample.Instance) { here.ChannelPrty, there.ChannelPrty = 3, 3 },
 	} {
-		r := merge(collect(t, hours(1), maxSpans, func(m int) []formula.Row {
+		r := merge(collect(t, hours(1), maxSpans, func(m int) []sample.Row {
 			row := (&testQueue{qmgrs: "QM1 QM2"}).row("Q", "QM1", m, true)
 			change(&row.Instances[0], &row.Instances[1])
-			return []formula.Row{row}
+			return []sample.Row{row}
 		}))
 		if got := r.Queues[0].AdviceText(); got != want {
 			t.Errorf("got %q, want %q", got, want)
@@ -34,11 +34,11 @@ func TestAdvice_NoShare(t *testing.T) {
 	t.Parallel()
 	// If no queue has SHARE, the samples may come from a release that did not read the attribute.
 	for other, want := range map[string]string{"YES": "prepare: NOSHARE is set on QM1", "NO": "protect"} {
-		r := merge(collect(t, hours(1), maxSpans, func(m int) []formula.Row {
-			row := func(name, share string) formula.Row {
-				return (&testQueue{qmgrs: "QM1 QM2", define: func(a *formula.Attributes) { a.SHARE = share }}).row(name, "QM1", m, true)
+		r := merge(collect(t, hours(1), maxSpans, func(m int) []sample.Row {
+			row := func(name, share string) sample.Row {
+				return (&testQueue{qmgrs: "QM1 QM2", define: func(a *sample.Attributes) { a.SHARE = share }}).row(name, "QM1", m, true)
 			}
-			return []formula.Row{row("A", other), row("B", "NO")}
+			return []sample.Row{row("A", other), row("B", "NO")}
 		}))
 		if got := r.Queues[1].AdviceText(); got != want {
 			t.Errorf("got %q, want %q", got, want)
@@ -60,7 +60,7 @@ func TestWriteMQSC_LoweredBeforeThePeriod(t *testing.T) {
 		"restored": {[]journal.Entry{lowered, restored, other}, []string{"ALTER QLOCAL('FX.IN') CLWLPRTY(5)"}},
 	} {
 		h := host{qmgr: "QM1", lines: c.lines, queues: map[string]*testQueue{
-			"FX.IN": {qmgrs: "QM1 QM2", define: func(a *formula.Attributes) { a.CLWLPRTY = 0 }},
+			"FX.IN": {qmgrs: "QM1 QM2", define: func(a *sample.Attributes) { a.CLWLPRTY = 0 }},
 		}}
 		if diff := cmp.Diff(c.want, commandsOf(t, merge(partOf(t, h.record(t, p), p)))); diff != "" {
 			t.Errorf("%s: %s", name, diff)

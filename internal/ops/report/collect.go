@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/ops/replay"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // maxQueues limits the queues of a part.
@@ -41,7 +41,7 @@ type collector struct {
 
 // localQueue is the state of one queue. It has no timelines until it is in a cluster or a rule acts on it.
 type localQueue struct {
-	row       formula.Row // without values; for matching rules
+	row       sample.Row // without values; for matching rules
 	history   *situations.ServiceHistory
 	instances []*timeline // the local one first
 	present   bool        // the last sample had a row
@@ -127,7 +127,7 @@ func (c *collector) interrupt(at int64) {
 }
 
 // align finds the queue of each row. Most samples have the same rows as the last one.
-func (c *collector) align(obs *formula.Observation) {
+func (c *collector) align(obs *sample.Observation) {
 	same := len(obs.Rows) == len(c.names)
 	for i := 0; same && i < len(c.names); i++ {
 		same = obs.Rows[i].Queue == c.names[i]
@@ -153,7 +153,7 @@ func (c *collector) align(obs *formula.Observation) {
 	}
 }
 
-func (c *collector) queueOf(row *formula.Row) *localQueue {
+func (c *collector) queueOf(row *sample.Row) *localQueue {
 	if row.System || row.Dynamic || row.Transmission || row.Absent {
 		return nil
 	}
@@ -178,14 +178,14 @@ func (c *collector) markMissing(q *localQueue, deleted bool) {
 	q.history.Interrupt()
 	c.takeWait(q)
 	for _, t := range q.instances {
-		c.timelines.set(t, c.last, formula.ServiceUnknown, 0)
+		c.timelines.set(t, c.last, sample.ServiceUnknown, 0)
 	}
 	if local := q.instances[0]; deleted && !local.Deleted {
 		local.Deleted, local.Seen = true, c.last
 	}
 }
 
-func (c *collector) assess(q *localQueue, row *formula.Row) {
+func (c *collector) assess(q *localQueue, row *sample.Row) {
 	if q.history != nil {
 		state, depth := c.assessor.Assess(q.history, withKnownGet(row))
 		c.timelines.set(q.instances[0], c.last, state, depth)
@@ -195,11 +195,11 @@ func (c *collector) assess(q *localQueue, row *formula.Row) {
 
 // takeWait records the wait of the local instance at the last sample.
 func (c *collector) takeWait(q *localQueue) {
-	w, state := c.assessor.Waiting(q.history), formula.ServiceUnknown
+	w, state := c.assessor.Waiting(q.history), sample.ServiceUnknown
 	if w.Late {
-		state = formula.ServiceUnserved
+		state = sample.ServiceUnserved
 	} else if w.Measured {
-		state = formula.ServiceServed
+		state = sample.ServiceServed
 	}
 	c.timelines.set(q.waits, c.last, state, 0)
 	q.waiting = w.Age > 0
@@ -210,8 +210,8 @@ func (c *collector) takeWait(q *localQueue) {
 
 // withKnownGet corrects a row from an earlier release, which recorded GET(DISABLED) unless a rule needed GET
 // from IBM MQ. Such a row also lacks DEFBIND and MAXDEPTH.
-func withKnownGet(row *formula.Row) *formula.Row {
-	if env, ok := row.Env.(*formula.Attributes); !ok || env.GET != formula.Disabled || env.DEFBIND != "" || env.MAXDEPTH != 0 {
+func withKnownGet(row *sample.Row) *sample.Row {
+	if env, ok := row.Env.(*sample.Attributes); !ok || env.GET != sample.Disabled || env.DEFBIND != "" || env.MAXDEPTH != 0 {
 		return row
 	}
 	corrected := *row
@@ -221,11 +221,11 @@ func withKnownGet(row *formula.Row) *formula.Row {
 }
 
 // takeDefinitions reads everything in a row except the service state of the local instance.
-func (c *collector) takeDefinitions(q *localQueue, row *formula.Row) {
-	env, ok := row.Env.(*formula.Attributes)
+func (c *collector) takeDefinitions(q *localQueue, row *sample.Row) {
+	env, ok := row.Env.(*sample.Attributes)
 	readable := ok && !slices.Contains(row.Missing, "CLWLPRTY")
 	if readable && (q.row.Queue == "" || q.row.Type != row.Type || !slices.Equal(q.row.Clusters, row.Clusters)) {
-		q.row = formula.Row{Queue: row.Queue, Type: row.Type, Clusters: row.Clusters}
+		q.row = sample.Row{Queue: row.Queue, Type: row.Type, Clusters: row.Clusters}
 		rule := c.rules.of(&q.row)
 		if q.history == nil && (len(row.Clusters) > 0 || rule != nil) {
 			q.history, q.instances = situations.NewServiceHistory(rule), []*timeline{c.timelines.add(c.rules.qmgr)}
@@ -252,7 +252,7 @@ func (c *collector) takeDefinitions(q *localQueue, row *formula.Row) {
 }
 
 // takeRemote reads the other instances of a row, with the reports of their daemons.
-func (c *collector) takeRemote(q *localQueue, row *formula.Row) {
+func (c *collector) takeRemote(q *localQueue, row *sample.Row) {
 	for i := range row.Instances {
 		if in, local := &row.Instances[i], q.instances[0]; in.Local {
 			local.DefBind = cmp.Or(local.DefBind, in.DefBind) // samples have the queue's own DEFBIND only if a rule needs it
@@ -274,7 +274,7 @@ func (c *collector) takeRemote(q *localQueue, row *formula.Row) {
 		c.timelines.set(q.instances[listed], c.last, reportedService(in), in.Peer.CurDepth)
 	}
 	for _, t := range q.instances[listed+1:] {
-		c.timelines.set(t, c.last, formula.ServiceUnknown, 0)
+		c.timelines.set(t, c.last, sample.ServiceUnknown, 0)
 		if row.InstancesKnown && c.repository && !t.Deleted {
 			t.Deleted, t.Seen = true, c.last
 		}
@@ -282,14 +282,14 @@ func (c *collector) takeRemote(q *localQueue, row *formula.Row) {
 }
 
 // reportedService returns the timeline's state for another instance. A remembered verdict is no measurement.
-func reportedService(in *formula.Instance) formula.Service {
+func reportedService(in *sample.Instance) sample.Service {
 	switch {
-	case in.Health().Basis != formula.BasisReported:
-		return formula.ServiceUnknown
+	case in.Health().Basis != sample.BasisReported:
+		return sample.ServiceUnknown
 	case in.IsServed():
-		return formula.ServiceServed
+		return sample.ServiceServed
 	}
-	return formula.ServiceUnserved
+	return sample.ServiceUnserved
 }
 
 // maybeLowered returns the queues that have the priority 0 and an acting rule.
@@ -324,7 +324,7 @@ func (c *collector) part(p Period, done *tally) *Part {
 		q.instances[0].NoShare = q.instances[0].NoShare && c.hasShare
 		slices.SortFunc(q.instances[1:], func(a, b *timeline) int { return strings.Compare(a.QMgr, b.QMgr) })
 		for _, t := range q.instances {
-			if q.present && !t.Deleted && t.state != formula.ServiceUnknown {
+			if q.present && !t.Deleted && t.state != sample.ServiceUnknown {
 				t.Seen = c.last // unchanged rows were not read
 			}
 			entry.Instances = append(entry.Instances, c.timelines.finish(t, c.end(), sampled))

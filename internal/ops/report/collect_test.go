@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/internal/ops/replay"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Union, intersection and difference of spans agree with the Boolean operations at each point in time.
@@ -34,14 +34,14 @@ func TestSpans(t *testing.T) {
 }
 
 // collect passes a sample for each minute to a collector with the given limit of spans.
-func collect(t *testing.T, p Period, limit int, rows func(minute int) []formula.Row) *Part {
+func collect(t *testing.T, p Period, limit int, rows func(minute int) []sample.Row) *Part {
 	t.Helper()
 	c := newCollector(p, newRuleIndex("QM1", rulesOf(t, surveyRules), false))
 	c.timelines.limit, c.timelines.most = limit, limit
 	for minute := range int(p.To.Sub(p.From) / time.Minute) {
-		obs := &formula.Observation{At: p.From.Add(time.Duration(minute) * time.Minute), Complete: true, Repository: minute < 55, Rows: rows(minute)}
+		obs := &sample.Observation{At: p.From.Add(time.Duration(minute) * time.Minute), Complete: true, Repository: minute < 55, Rows: rows(minute)}
 		for i := range obs.Rows {
-			obs.Rows[i].Env = new(obs.Rows[i].Env.(formula.Attributes)) // as the decoder returns it
+			obs.Rows[i].Env = new(obs.Rows[i].Env.(sample.Attributes)) // as the decoder returns it
 		}
 		c.add(&replay.Record{Sampled: situations.Sampled{Observation: obs, Every: time.Minute}, Changed: slices.Repeat([]bool{true}, len(obs.Rows))})
 		if c.timelines.count > limit {
@@ -56,8 +56,8 @@ func TestCollector_Limit(t *testing.T) {
 	t.Parallel()
 	flapping := testQueue{qmgrs: "QM1 QM2", down: only("QM1", func(m int) int { return m % 2 })}
 	growing := testQueue{qmgrs: "QM1 QM2", down: only("QM1", func(m int) int { return during(m, 0, 100) + during(m, 22*hour, 5) })}
-	r := merge(collect(t, hours(23), 64, func(m int) []formula.Row {
-		return []formula.Row{flapping.row("A", "QM1", m, true), growing.row("B", "QM1", m, true)}
+	r := merge(collect(t, hours(23), 64, func(m int) []sample.Row {
+		return []sample.Row{flapping.row("A", "QM1", m, true), growing.row("B", "QM1", m, true)}
 	}))
 	if b := r.Queues[0].Cells(); b.Gaps != "2" || b.Longest != "100m" || b.Stranded != "1,050" || b.Advice != "protect" {
 		t.Errorf("B: %+v", b)
@@ -69,60 +69,60 @@ func TestCollector_Limit(t *testing.T) {
 
 func TestCollector_Rows(t *testing.T) {
 	t.Parallel()
-	define := func(change func(*formula.Attributes)) func(int, *formula.Row) bool {
-		return func(_ int, row *formula.Row) bool {
-			env := row.Env.(formula.Attributes)
+	define := func(change func(*sample.Attributes)) func(int, *sample.Row) bool {
+		return func(_ int, row *sample.Row) bool {
+			env := row.Env.(sample.Attributes)
 			change(&env)
 			row.Env = env
 			return true
 		}
 	}
 	for name, c := range map[string]struct {
-		change func(minute int, row *formula.Row) (present bool)
+		change func(minute int, row *sample.Row) (present bool)
 		want   string // the row; blank for none
 	}{
-		"deleted":    {func(m int, _ *formula.Row) bool { return m < 50 }, ""},
-		"new":        {func(m int, _ *formula.Row) bool { return m >= 30 }, "Q 2 survey 0 - 0 0s 0s 0 would 0 0 - unknown: samples for 50 % of the time"},
-		"no cluster": {func(_ int, row *formula.Row) bool { row.Clusters = nil; return true }, ""},
-		"unreadable": {func(m int, row *formula.Row) bool {
+		"deleted":    {func(m int, _ *sample.Row) bool { return m < 50 }, ""},
+		"new":        {func(m int, _ *sample.Row) bool { return m >= 30 }, "Q 2 survey 0 - 0 0s 0s 0 would 0 0 - unknown: samples for 50 % of the time"},
+		"no cluster": {func(_ int, row *sample.Row) bool { row.Clusters = nil; return true }, ""},
+		"unreadable": {func(m int, row *sample.Row) bool {
 			if m >= 57 {
-				*row = formula.Row{Queue: "Q", Env: formula.Attributes{}, Missing: []string{"CLWLPRTY", "IPPROCS", "CURDEPTH"}}
+				*row = sample.Row{Queue: "Q", Env: sample.Attributes{}, Missing: []string{"CLWLPRTY", "IPPROCS", "CURDEPTH"}}
 			}
 			return true
 		}, "Q 2 survey 0 - 0 0s 0s 0 would 0 0 - protect"},
-		"an instance is deleted": {func(m int, row *formula.Row) bool { row.Instances = row.Instances[:2-m/50]; return true }, "Q 1 survey 0 - 0 0s 0s 0 would 0 0 - leave: one instance"},
-		"no repository":          {func(m int, row *formula.Row) bool { row.Instances = row.Instances[:2-m/55]; return true }, "Q 2 survey 0 - 0 0s 0s 0 would 0 0 - protect"},
-		"instances unknown": {func(_ int, row *formula.Row) bool { row.Instances, row.InstancesKnown = nil, false; return true },
+		"an instance is deleted": {func(m int, row *sample.Row) bool { row.Instances = row.Instances[:2-m/50]; return true }, "Q 1 survey 0 - 0 0s 0s 0 would 0 0 - leave: one instance"},
+		"no repository":          {func(m int, row *sample.Row) bool { row.Instances = row.Instances[:2-m/55]; return true }, "Q 2 survey 0 - 0 0s 0s 0 would 0 0 - protect"},
+		"instances unknown": {func(_ int, row *sample.Row) bool { row.Instances, row.InstancesKnown = nil, false; return true },
 			"Q - survey - - - 0s 0s - would 0 0 - unknown: no sample shows other instances"},
-		"a reserve at 0":  {func(_ int, row *formula.Row) bool { row.Instances[1].ClwlPrty = 0; return true }, "Q 2 survey 0 - 0 0s 0s 0 would 0 0 - prepare: CLWLPRTY is 0 on QM2"},
-		"GET disabled":    {define(func(a *formula.Attributes) { a.GET = "DISABLED" }), "Q 2 survey 1 60m 0 0s 0s 0 would 0 0 - leave: read 0 % of the time"},
-		"GET not sampled": {define(func(a *formula.Attributes) { a.GET, a.DEFBIND = "DISABLED", "" }), "Q 2 survey 0 - 0 0s 0s 0 would 0 0 - protect"},
-		"a reader hangs": {func(m int, row *formula.Row) bool {
+		"a reserve at 0":  {func(_ int, row *sample.Row) bool { row.Instances[1].ClwlPrty = 0; return true }, "Q 2 survey 0 - 0 0s 0s 0 would 0 0 - prepare: CLWLPRTY is 0 on QM2"},
+		"GET disabled":    {define(func(a *sample.Attributes) { a.GET = "DISABLED" }), "Q 2 survey 1 60m 0 0s 0s 0 would 0 0 - leave: read 0 % of the time"},
+		"GET not sampled": {define(func(a *sample.Attributes) { a.GET, a.DEFBIND = "DISABLED", "" }), "Q 2 survey 0 - 0 0s 0s 0 would 0 0 - protect"},
+		"a reader hangs": {func(m int, row *sample.Row) bool {
 			row.Missing = nil
-			return define(func(a *formula.Attributes) {
+			return define(func(a *sample.Attributes) {
 				a.CURDEPTH, a.MSGAGE, a.LGETAGE, a.LastGet = during(m, 55, 5), 60*during(m, 55, 5), 60+60*m, 1
 			})(m, row)
 		}, "Q 2 survey 1 5m 5 5m 4m 0 would 0 0 - protect"},
-		"a reader polls": {func(m int, row *formula.Row) bool {
+		"a reader polls": {func(m int, row *sample.Row) bool {
 			row.Missing = nil
-			return define(func(a *formula.Attributes) { a.IPPROCS, a.LGETAGE, a.LastGet = 0, 5+60*(m%10), 1+(m+9)/10 })(m, row)
+			return define(func(a *sample.Attributes) { a.IPPROCS, a.LGETAGE, a.LastGet = 0, 5+60*(m%10), 1+(m+9)/10 })(m, row)
 		}, "Q 2 survey 1 60s 0 0s 0s 0 would 0 0 - protect"}, // the first sample cannot show a get
-		"a reader polls without MONQ": {func(m int, row *formula.Row) bool {
+		"a reader polls without MONQ": {func(m int, row *sample.Row) bool {
 			row.Missing = []string{"MSGAGE", "LGETAGE"}
-			return define(func(a *formula.Attributes) { a.IPPROCS = during(m%10, 0, 1) })(m, row)
+			return define(func(a *sample.Attributes) { a.IPPROCS = during(m%10, 0, 1) })(m, row)
 		}, "Q 2 survey 6 9m 0 - - 0 would 0 0 - prepare: MONQ is off on QM1"},
-		"MONQ is turned on late": {func(m int, row *formula.Row) bool {
+		"MONQ is turned on late": {func(m int, row *sample.Row) bool {
 			if m >= 50 {
 				return true
 			}
 			row.Missing = []string{"MSGAGE", "LGETAGE"}
-			return define(func(a *formula.Attributes) { a.IPPROCS = during(m%10, 0, 1) })(m, row)
+			return define(func(a *sample.Attributes) { a.IPPROCS = during(m%10, 0, 1) })(m, row)
 		}, "Q 2 survey 5 9m 0 0s 0s 0 would 0 0 - unknown: read 25 % of the time, but MONQ was off, so a polling reader looked like none"},
 	} {
 		q := testQueue{qmgrs: "QM1 QM2"}
-		r := merge(collect(t, hours(1), maxSpans, func(m int) []formula.Row {
+		r := merge(collect(t, hours(1), maxSpans, func(m int) []sample.Row {
 			if row := q.row("Q", "QM1", m, true); c.change(m, &row) {
-				return []formula.Row{row}
+				return []sample.Row{row}
 			}
 			return nil
 		}))
@@ -136,12 +136,12 @@ func TestCollector_Rows(t *testing.T) {
 func TestCollector_QueueThatIsSeldomRead_HasANote(t *testing.T) {
 	t.Parallel()
 	q := testQueue{qmgrs: "QM1 QM2", down: only("QM1", func(int) int { return 0 })}
-	r := merge(collect(t, hours(2), maxSpans, func(m int) []formula.Row {
+	r := merge(collect(t, hours(2), maxSpans, func(m int) []sample.Row {
 		row := q.row("A", "QM1", m, true)
 		if m%10 != 0 {
 			row.Missing = []string{"IPPROCS", "CURDEPTH", "CLWLPRTY"}
 		}
-		return []formula.Row{row}
+		return []sample.Row{row}
 	}))
 	if advice := r.Queues[0].Cells().Advice; advice != "unknown: samples for 10 % of the time" || !strings.Contains(strings.Join(r.Notes, "\n"), "no values for A; ") {
 		t.Errorf("%s, notes %q", advice, r.Notes)
@@ -153,17 +153,17 @@ func TestCollector_WokenSample(t *testing.T) {
 	t.Parallel()
 	p := hours(1)
 	served := testQueue{qmgrs: "QM1 QM2"}
-	deserted := testQueue{qmgrs: "QM1 QM2", define: func(a *formula.Attributes) { a.IPPROCS, a.CURDEPTH, a.MSGAGE = 0, 1, 1 }}
+	deserted := testQueue{qmgrs: "QM1 QM2", define: func(a *sample.Attributes) { a.IPPROCS, a.CURDEPTH, a.MSGAGE = 0, 1, 1 }}
 	c := newCollector(p, newRuleIndex("QM1", rulesOf(t, surveyRules), false))
 	for minute := range 60 {
 		at := p.From.Add(time.Duration(minute) * time.Minute)
-		obs := &formula.Observation{At: at, Complete: true, Repository: true, Rows: []formula.Row{served.row("A", "QM1", 0, true), served.row("B", "QM1", 0, true)}}
+		obs := &sample.Observation{At: at, Complete: true, Repository: true, Rows: []sample.Row{served.row("A", "QM1", 0, true), served.row("B", "QM1", 0, true)}}
 		for i := range obs.Rows {
-			obs.Rows[i].Env = new(obs.Rows[i].Env.(formula.Attributes)) // as the decoder returns it
+			obs.Rows[i].Env = new(obs.Rows[i].Env.(sample.Attributes)) // as the decoder returns it
 		}
 		c.add(&replay.Record{Sampled: situations.Sampled{Observation: obs, Every: time.Minute}, Changed: []bool{minute == 0, minute == 0}})
 		if minute == 10 {
-			obs = &formula.Observation{At: at.Add(15 * time.Second), Woken: true, Rows: []formula.Row{deserted.row("A", "QM1", 0, true)}}
+			obs = &sample.Observation{At: at.Add(15 * time.Second), Woken: true, Rows: []sample.Row{deserted.row("A", "QM1", 0, true)}}
 			c.add(&replay.Record{Sampled: situations.Sampled{Observation: obs, Kind: situations.WokenSample, Every: time.Minute}})
 		}
 	}

@@ -27,7 +27,7 @@ import (
 
 	"github.com/situationd/situationd/internal/ops/replay"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 var (
@@ -95,10 +95,10 @@ func recordLargeHour(t *testing.T, from time.Time) []byte {
 		go log.Run(ended)
 		defer close(ended)
 		for n := range int(time.Hour / largeEvery) {
-			obs := &formula.Observation{At: from.Add(time.Duration(n) * largeEvery), Complete: true}
+			obs := &sample.Observation{At: from.Add(time.Duration(n) * largeEvery), Complete: true}
 			for i := range largeQueues {
 				row := q.row(fmt.Sprintf("APP%03d.REQUEST.%04d", i/20, i), "QM1", 0, true)
-				env := row.Env.(formula.Attributes)
+				env := row.Env.(sample.Attributes)
 				env.LGETAGE, env.LPUTAGE, env.LastGet, row.Missing = 100+i+10*n, 100+i+10*n, 1, nil
 				switch outage := during(n, 100, 30); {
 				case i%50 == 0 && outage > 0:

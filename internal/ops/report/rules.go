@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // ruleIndex finds the rule that is responsible for a queue.
@@ -32,9 +32,9 @@ func newRuleIndex(qmgr string, rules *rule.Set, observe bool) ruleIndex {
 // protects reports whether an action lowers an instance or moves its messages.
 func protects(a *rule.Action) bool {
 	switch a.Verb {
-	case formula.VerbPut, formula.VerbRank, formula.VerbPriority:
+	case sample.VerbPut, sample.VerbRank, sample.VerbPriority:
 		return a.Lowest() || a.Claim
-	case formula.VerbRedistribute:
+	case sample.VerbRedistribute:
 		return !a.Never
 	default:
 		return false
@@ -42,7 +42,7 @@ func protects(a *rule.Action) bool {
 }
 
 // of returns the rule of a queue, or nil. Among equal rules, the first counts.
-func (x *ruleIndex) of(row *formula.Row) (best *rule.Situation) {
+func (x *ruleIndex) of(row *sample.Row) (best *rule.Situation) {
 	for _, s := range x.list {
 		if s.Watch.Match(row) && (best == nil || takesPrecedence(s, best, row.Queue)) {
 			best = s
@@ -67,7 +67,7 @@ func takesPrecedence(a, b *rule.Situation, queue string) bool {
 func watchesAll(s *rule.Situation) bool { return s.Watch.Queue.String() == "*" }
 
 // describe returns the name of a queue's rule, and whether it acts.
-func (x *ruleIndex) describe(row *formula.Row) (name string, acts bool) {
+func (x *ruleIndex) describe(row *sample.Row) (name string, acts bool) {
 	s := x.of(row)
 	if s == nil {
 		return "", false

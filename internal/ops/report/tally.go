@@ -9,7 +9,7 @@ import (
 
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/mover/trail"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // maxEvents limits the lowerings and runs of a part.
@@ -48,7 +48,7 @@ func (t *tally) full() bool { return t.events >= maxEvents }
 func (t *tally) add(e *journal.Entry) {
 	at := e.Time.UnixMilli()
 	if at < t.period.From && t.sought[e.Queue] && e.Result == journal.Done && e.Attribute != "CLWLUSEQ" &&
-		(lowers(e) || e.Action == string(formula.VerbRevert)) {
+		(lowers(e) || e.Action == string(sample.VerbRevert)) {
 		delete(t.sought, e.Queue)
 		t.before[e.Queue] = lowers(e)
 	}
@@ -107,14 +107,14 @@ func (t *tally) settleRuns(completeSince time.Time) {
 // lowers reports whether a line is about lowering a queue's PUT, rank or priority.
 func lowers(e *journal.Entry) bool {
 	word, wanted, _ := strings.Cut(e.Action, " ")
-	verb := formula.Verb(word)
+	verb := sample.Verb(word)
 	if e.Attribute != "" && e.Attribute != verb.Attr() { // only CLWLUSEQ changed
 		return false
 	}
 	switch verb {
-	case formula.VerbPut:
-		return wanted == formula.Disabled
-	case formula.VerbRank, formula.VerbPriority:
+	case sample.VerbPut:
+		return wanted == sample.Disabled
+	case sample.VerbRank, sample.VerbPriority:
 		if e.Before == nil {
 			return wanted == "0"
 		}

@@ -3,7 +3,7 @@ package report
 import (
 	"slices"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // maxSpans limits the spans of a part, and so its memory and the size of its JSON.
@@ -12,8 +12,8 @@ const maxSpans = 300_000
 // timeline records the states of one instance.
 type timeline struct {
 	PartInstance
-	state formula.Service // served, unserved or unknown
-	open  Span            // the span of the present state, without its end
+	state sample.Service // served, unserved or unknown
+	open  Span           // the span of the present state, without its end
 	// cutAt is the time from which the timeline is unknown because it had too many spans, or 0.
 	cutAt int64
 }
@@ -37,14 +37,14 @@ func (ts *timelines) add(qmgr string) *timeline {
 }
 
 // set records the state at a sample. It applies until the next call.
-func (ts *timelines) set(t *timeline, at int64, state formula.Service, depth int) {
+func (ts *timelines) set(t *timeline, at int64, state sample.Service, depth int) {
 	switch state {
-	case formula.ServiceUnserved, formula.ServiceBehind:
-		state = formula.ServiceUnserved
-	case formula.ServiceServed:
+	case sample.ServiceUnserved, sample.ServiceBehind:
+		state = sample.ServiceUnserved
+	case sample.ServiceServed:
 		depth = 0
 	default:
-		state, depth = formula.ServiceUnknown, 0
+		state, depth = sample.ServiceUnknown, 0
 	}
 	if state == t.state && (depth == t.open.Depth || at-t.open.From < ts.grain) {
 		t.open.Depth = max(t.open.Depth, depth)
@@ -57,11 +57,11 @@ func (ts *timelines) set(t *timeline, at int64, state formula.Service, depth int
 // close ends the open span.
 func (ts *timelines) close(t *timeline, at int64) {
 	s := Span{From: max(t.open.From, ts.period.From), To: min(at, ts.period.To), Depth: t.open.Depth}
-	if s.To <= s.From || t.cutAt != 0 || t.state == formula.ServiceServed {
+	if s.To <= s.From || t.cutAt != 0 || t.state == sample.ServiceServed {
 		return
 	}
 	list := &t.Unknown
-	if t.state == formula.ServiceUnserved {
+	if t.state == sample.ServiceUnserved {
 		list = &t.Unserved
 	}
 	if last := len(*list) - 1; list == &t.Unknown && last >= 0 && t.Unknown[last].To == s.From {
@@ -77,7 +77,7 @@ func (ts *timelines) close(t *timeline, at int64) {
 // before end if the clock was set back.
 func (ts *timelines) interrupt(end, resume int64) {
 	for _, t := range ts.all {
-		if t.state != formula.ServiceUnknown || resume < end {
+		if t.state != sample.ServiceUnknown || resume < end {
 			ts.close(t, end)
 			t.open = Span{From: resume}
 		}
@@ -136,7 +136,7 @@ func (ts *timelines) cut(t *timeline) {
 
 // finish closes a timeline. Unknown spans outside the sampled time have no meaning, and are dropped.
 func (ts *timelines) finish(t *timeline, end int64, sampled spans) PartInstance {
-	if t.state == formula.ServiceUnknown {
+	if t.state == sample.ServiceUnknown {
 		end = ts.period.To // also for samples from before the clock was set back
 	}
 	ts.close(t, end)

@@ -3,15 +3,15 @@ package report
 import (
 	"testing"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestReport_Waits(t *testing.T) {
 	t.Parallel()
 	p := hours(1)
 	// The row does not change while the message ages, so most samples are skipped.
-	waitsFor := func(readers int) func(*formula.Attributes) {
-		return func(a *formula.Attributes) {
+	waitsFor := func(readers int) func(*sample.Attributes) {
+		return func(a *sample.Attributes) {
 			if a.CURDEPTH > 0 {
 				a.CURDEPTH, a.IPPROCS = 1, readers
 			}

@@ -23,9 +23,9 @@ import (
 	"github.com/situationd/situationd/internal/ops/replay"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
@@ -53,7 +53,7 @@ type testQueue struct {
 	qmgrs string
 	// down returns how many minutes an instance has been without a reader, including the current one, or 0.
 	down   func(qmgr string, minute int) int
-	define func(*formula.Attributes)
+	define func(*sample.Attributes)
 }
 
 // during returns the value of testQueue.down for one outage.
@@ -74,27 +74,27 @@ func only(qmgr string, down func(minute int) int) func(string, int) int {
 }
 
 // row returns the sample of a queue. Ten messages arrive for each minute without a reader. MONQ is on.
-func (q *testQueue) row(name, qmgr string, minute int, peers bool) formula.Row {
+func (q *testQueue) row(name, qmgr string, minute int, peers bool) sample.Row {
 	depth := func(qmgr string) int {
 		if q.down == nil {
 			return 0
 		}
 		return 10 * q.down(qmgr, minute)
 	}
-	env := formula.Attributes{QUEUE: name, CURDEPTH: depth(qmgr), CLWLPRTY: 5, DEFBIND: "NOTFIXED", GET: "ENABLED", PUT: "ENABLED", TRIGGER: "NO"}
+	env := sample.Attributes{QUEUE: name, CURDEPTH: depth(qmgr), CLWLPRTY: 5, DEFBIND: "NOTFIXED", GET: "ENABLED", PUT: "ENABLED", TRIGGER: "NO"}
 	if env.MSGAGE = 6 * env.CURDEPTH; env.CURDEPTH == 0 {
 		env.IPPROCS = 1
 	}
 	if q.define != nil {
 		q.define(&env)
 	}
-	row := formula.Row{Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, Env: env, Missing: []string{"LGETAGE", "QTIME"}, InstancesKnown: true}
+	row := sample.Row{Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, Env: env, Missing: []string{"LGETAGE", "QTIME"}, InstancesKnown: true}
 	for other := range strings.FieldsSeq(q.qmgrs) {
-		in := formula.Instance{QMgr: other, Local: other == qmgr, ClwlPrty: env.CLWLPRTY, DefBind: env.DEFBIND}
+		in := sample.Instance{QMgr: other, Local: other == qmgr, ClwlPrty: env.CLWLPRTY, DefBind: env.DEFBIND}
 		if peers && !in.Local {
-			in.Peer = formula.PeerReport{Known: true, CurDepth: depth(other), ServiceReport: formula.ServiceReport{Service: formula.ServiceServed}}
+			in.Peer = sample.PeerReport{Known: true, CurDepth: depth(other), ServiceReport: sample.ServiceReport{Service: sample.ServiceServed}}
 			if depth(other) > 0 {
-				in.Peer.Service = formula.ServiceUnserved
+				in.Peer.Service = sample.ServiceUnserved
 			}
 		}
 		row.Instances = append(row.Instances, in)
@@ -129,7 +129,7 @@ func (h *host) record(t *testing.T, p Period) *Sources {
 			if h.clock != nil {
 				shown, runs = h.clock(minute)
 			}
-			obs := &formula.Observation{At: p.From.Add(time.Duration(shown) * time.Minute), Complete: true}
+			obs := &sample.Observation{At: p.From.Add(time.Duration(shown) * time.Minute), Complete: true}
 			if !obs.At.Before(p.To) {
 				return
 			}
@@ -222,7 +222,7 @@ func weekQueues() map[string]*testQueue {
 		}},
 		// A crash loop: nine times without a reader for one minute.
 		"ORDERS.IN": {
-			qmgrs: "QM1 QM2", define: func(a *formula.Attributes) { a.CLWLPRTY, a.DEFBIND = 0, "OPEN" },
+			qmgrs: "QM1 QM2", define: func(a *sample.Attributes) { a.CLWLPRTY, a.DEFBIND = 0, "OPEN" },
 			down: only("QM2", func(m int) int { return min(during(m, 2*day, 45), 1) * during(m%5, 0, 1) }),
 		},
 		"FX.IN": {qmgrs: "QM1 QM2", down: only("QM1", func(m int) int { return during(m, 4*day, 6) })},
@@ -234,7 +234,7 @@ func weekQueues() map[string]*testQueue {
 			return during(m%day, 2*hour+5, 22*hour)
 		}},
 		"SINGLE":    {qmgrs: "QM1", down: only("QM1", func(m int) int { return during(m, day, 30) })},
-		"TRIGGERED": {qmgrs: "QM1 QM2", define: func(a *formula.Attributes) { a.TRIGGER, a.IPPROCS = "YES", 0 }},
+		"TRIGGERED": {qmgrs: "QM1 QM2", define: func(a *sample.Attributes) { a.TRIGGER, a.IPPROCS = "YES", 0 }},
 	}
 }
 

@@ -12,8 +12,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // servedPart returns a part of QM1 whose queues were always served there and on QM2.
@@ -58,13 +58,13 @@ func TestWriteRules(t *testing.T) {
 	}
 	index := newRuleIndex("QM1", rules, false)
 	for _, name := range append(names, "OTHER") {
-		rule := index.of(&formula.Row{Queue: name, Clusters: []string{"C1"}})
+		rule := index.of(&sample.Row{Queue: name, Clusters: []string{"C1"}})
 		if (rule == nil) != (name == "OTHER") || rule != nil && (!rule.Observe || len(rule.Actions) != 1) {
 			t.Fatalf("%s has the rule %+v", name, rule)
 		}
 	}
 	for _, name := range oddNames[:4] {
-		if rule, _ := index.describe(&formula.Row{Queue: name, Clusters: []string{"C1"}}); rule != name {
+		if rule, _ := index.describe(&sample.Row{Queue: name, Clusters: []string{"C1"}}); rule != name {
 			t.Errorf("%s has the rule %s", name, rule)
 		}
 	}

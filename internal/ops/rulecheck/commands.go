@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Commands checks the MQSC commands of rules: their syntax, and their verbs against allow unless
@@ -22,7 +23,7 @@ func Commands(rules *rule.Set, allow *[]string) []yamlfile.Problem {
 
 func commandsOf(s *rule.Situation) (texts []string) {
 	for _, a := range slices.Concat(s.Actions, s.OnClear) {
-		if a.Verb == formula.VerbMQSC {
+		if a.Verb == sample.VerbMQSC {
 			texts = append(texts, a.Value)
 		}
 	}
@@ -88,10 +89,10 @@ func checkCommandObjects(cfg *config.Config, rules *rule.Set) []yamlfile.Problem
 func commandTargets(s *rule.Situation, text string) []*mqsc.Command {
 	const ownName, anyValue = "%1%", "%2%" // valid in MQ names, so they pass the parser
 	placeholder, watched := "${QUEUE}", s.Watch.Queue
-	if s.Watch.Group == formula.GroupChannel {
+	if s.Watch.Group == sample.GroupChannel {
 		placeholder, watched = "${CHANNEL}", s.Watch.Channel
 	}
-	row := formula.Sample(s.Watch.Group, anyValue)
+	row := sample.TableOf(s.Watch.Group).ExampleRow(anyValue)
 	text, err := formula.ExpandMQSC(strings.ReplaceAll(text, placeholder, ownName), &row)
 	if err != nil {
 		return nil // checkCommands reports invalid commands

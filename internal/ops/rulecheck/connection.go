@@ -7,8 +7,8 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Load reads and checks rule files for a configuration file, whose queue manager selects the defaults. An
@@ -65,17 +65,17 @@ func checkConnection(rules *rule.Set, cfg *config.Config) []yamlfile.Problem {
 		if !s.Runs(q.Name) {
 			continue
 		}
-		verbs := map[formula.Verb]bool{}
+		verbs := map[sample.Verb]bool{}
 		for _, a := range slices.Concat(s.Actions, s.OnClear) {
 			verbs[a.Verb] = verbs[a.Verb] || !a.Never
 		}
-		for verb, command := range map[formula.Verb]string{formula.VerbSuspend: "SUSPEND", formula.VerbResume: "RESUME"} {
+		for verb, command := range map[sample.Verb]string{sample.VerbSuspend: "SUSPEND", sample.VerbResume: "RESUME"} {
 			if verbs[verb] && !backend.Allows(cfg.MQSCAllow, &mqsc.Command{Verb: command, Noun: "QMGR"}, true) {
 				message := "situation " + s.Name + " uses " + string(verb) + ", which the configuration file has to allow on IBM MQ"
 				out = append(out, ruleProblem(s, yamlfile.SeverityError, "mqsc", message, allowHelp("mqsc", cfg.MQSCAllow, []string{"SUSPEND", "RESUME"})...))
 			}
 		}
-		if verbs[formula.VerbRedistribute] && q.Connect != config.MQI {
+		if verbs[sample.VerbRedistribute] && q.Connect != config.MQI {
 			out = append(out, warning(s, "connection", "use connect: mqi, or write redistribute: never",
 				"connect: "+string(q.Connect)+" cannot move messages; they wait until a reader comes back"))
 		}
@@ -108,7 +108,7 @@ func checkStops(rules *rule.Set, cfg *config.Config) []yamlfile.Problem {
 func stoppingKey(s *rule.Situation) string {
 	for _, a := range slices.Concat(s.Actions, s.OnClear) {
 		switch {
-		case a.Verb == formula.VerbStopConnection:
+		case a.Verb == sample.VerbStopConnection:
 			return "stop_connection"
 		case a.MaxJob > 0 && !config.IsStoredRules(s.File):
 			return "max_job"

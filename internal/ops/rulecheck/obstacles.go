@@ -13,8 +13,8 @@ import (
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/util/ruletext"
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Obstacles finds the programs and commands of loaded rules that the daemon would refuse to run. It uses the
@@ -56,7 +56,7 @@ func programUses(rules *rule.Set, qmgr string) []programUse {
 			continue
 		}
 		for _, a := range slices.Concat(s.Actions, s.OnClear) {
-			if a.Verb == formula.VerbExec {
+			if a.Verb == sample.VerbExec {
 				add(s, "situation "+s.Name, a.Args)
 			}
 		}

@@ -21,9 +21,9 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // semanticCodes are the codes of mistakes that a schema cannot detect: wrong names, problems with other files, and
@@ -62,7 +62,7 @@ situations:
 // noActor is an Actor that does nothing. The results of rule tests do not matter here.
 type noActor struct{}
 
-func (noActor) Simulate(time.Time, *formula.Observation, []rule.Intent, situations.ActorItems) []situations.ActionOutcome {
+func (noActor) Simulate(time.Time, *sample.Observation, []rule.Intent, situations.ActorItems) []situations.ActionOutcome {
 	return nil
 }
 

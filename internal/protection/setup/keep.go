@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 const useQAny = "ANY"
@@ -35,7 +35,7 @@ type Local struct {
 	// PutUndone is set if the daemon has set PUT(DISABLED), and puts are enabled again.
 	PutUndone bool
 	Place     Place
-	State     formula.ServiceState
+	State     sample.ServiceState
 	// Held is set during any hold or drain.
 	Held bool
 	// Paused is set during a hold that forbids restoring, and while the daemon may not act.
@@ -67,7 +67,7 @@ type Other struct {
 	Avoided bool
 	Lowered bool
 	Keeping Keeping
-	State   formula.ServiceState // "" without a report
+	State   sample.ServiceState // "" without a report
 }
 
 // Step is the decision about the local instance.

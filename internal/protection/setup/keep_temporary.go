@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // A lone 0 may be a person's, so the daemon leaves it. But then the rule of another instance has nowhere to send its
@@ -32,11 +32,11 @@ func (m *Memory) observeTemporary(in *Local) {
 // decideTemporary is Decide for an instance that needs no preparing.
 func decideTemporary(r *Rule, m *Memory, in *Local, others []Other, now time.Time) Step {
 	if m.Temporary > 0 {
-		isUseless := in.State == formula.StateUnserved
+		isUseless := in.State == sample.StateUnserved
 		isOver := others != nil && (anotherServes(others) || !slices.ContainsFunc(others, mayBeOut))
 		return Step{Report: StandsIn, EndsTemporary: !in.Lowered && (isUseless || isOver)}
 	}
-	mayServe := in.Place == Inside && formula.IsServed(in.State) && !in.Held
+	mayServe := in.Place == Inside && sample.IsServed(in.State) && !in.Held
 	isNeeded := slices.ContainsFunc(others, isOut) && !anotherServes(others)
 	switch {
 	case !m.isLoneZero(r, in), !mayServe, !isNeeded:
@@ -52,13 +52,13 @@ func decideTemporary(r *Rule, m *Memory, in *Local, others []Other, now time.Tim
 	return Step{Report: StandsIn, Set: Values{Priority: priority}, IsTemporary: true}
 }
 
-func isOut(o Other) bool { return o.State != "" && !formula.IsServed(o.State) }
+func isOut(o Other) bool { return o.State != "" && !sample.IsServed(o.State) }
 
-func mayBeOut(o Other) bool { return o.Lowered || !formula.IsServed(o.State) }
+func mayBeOut(o Other) bool { return o.Lowered || !sample.IsServed(o.State) }
 
 // anotherServes reports whether another instance gets messages by its own priority, and takes them in time.
 func anotherServes(others []Other) bool {
 	return slices.ContainsFunc(others, func(o Other) bool {
-		return formula.IsServed(o.State) && o.Priority > 0 && !o.Avoided && o.Keeping != StandsIn
+		return sample.IsServed(o.State) && o.Priority > 0 && !o.Avoided && o.Keeping != StandsIn
 	})
 }

@@ -3,12 +3,12 @@ package setup
 import (
 	"testing"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestDecide_RaisesALoneZeroOnlyForAnOutage(t *testing.T) {
-	const works, dead = formula.StateKeepsUp, formula.StateUnserved
-	other := func(state formula.ServiceState, priority int, keeping Keeping) Other {
+	const works, dead = sample.StateKeepsUp, sample.StateUnserved
+	other := func(state sample.ServiceState, priority int, keeping Keeping) Other {
 		return Other{QMgr: "QM2", State: state, Priority: priority, Keeping: keeping}
 	}
 	outage, recovery := beside(other(dead, 5, Keeps)), beside(other(works, 5, Keeps))

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Interval is the time between two samples.
@@ -16,7 +16,7 @@ const Interval = 10 * time.Second
 // Sample is one sample of the queue Q on QM2. The zero value precedes the first sample.
 type Sample struct {
 	At  time.Time
-	Row formula.Row
+	Row sample.Row
 }
 
 // Start is the time of the first sample.
@@ -78,17 +78,17 @@ func (s *Sample) Next(text string) Sample {
 		next.At = s.At.Add(Interval)
 	}
 	row := &next.Row
-	*row = formula.Row{Queue: "Q", Base: "Q", Type: "QLOCAL", Moved: s.Row.Moved, OnDemand: flags.has("t"), BelowTriggerDepth: flags.has("b")}
-	env := formula.Attributes{QUEUE: "Q", QMGR: "QM2", IPPROCS: numbers[0], CURDEPTH: numbers[1], GET: formula.Enabled, TRIGGER: formula.No}
+	*row = sample.Row{Queue: "Q", Base: "Q", Type: "QLOCAL", Moved: s.Row.Moved, OnDemand: flags.has("t"), BelowTriggerDepth: flags.has("b")}
+	env := sample.Attributes{QUEUE: "Q", QMGR: "QM2", IPPROCS: numbers[0], CURDEPTH: numbers[1], GET: sample.Enabled, TRIGGER: sample.No}
 	env.UNCOM = flags.count("u") + flags.count("U")*env.CURDEPTH
 	if flags.has("d") {
-		env.GET = formula.Disabled
+		env.GET = sample.Disabled
 	}
 	if flags.has("f") {
 		env.MAXDEPTH = 100
 	}
-	row.Pulse = formula.PulseMarks{Deserted: flags.has("D"), Exclusive: flags.has("E"), Returned: flags.has("R")}
-	row.Evidence = formula.Evidence{HandlesRead: flags.has("h") || flags.has("w"), ReaderWaited: flags.has("w"), Browsed: isBrowsed}
+	row.Pulse = sample.PulseMarks{Deserted: flags.has("D"), Exclusive: flags.has("E"), Returned: flags.has("R")}
+	row.Evidence = sample.Evidence{HandlesRead: flags.has("h") || flags.has("w"), ReaderWaited: flags.has("w"), Browsed: isBrowsed}
 	if isBrowsed {
 		row.Evidence.OldestAvailable = time.Duration(parseNumbers(browsedAge)[0]) * time.Second
 	}
@@ -105,7 +105,7 @@ func (s *Sample) Next(text string) Sample {
 		row.Moved = next.At.Add(-time.Second).UnixMilli()
 	}
 	for range env.IPPROCS {
-		row.Readers = append(row.Readers, formula.Reader{ApplTag: "pay", User: "app1", Host: "10.0.0.7"})
+		row.Readers = append(row.Readers, sample.Reader{ApplTag: "pay", User: "app1", Host: "10.0.0.7"})
 	}
 	row.Missing = s.fillAges(&env, numbers[2:], flags)
 	row.Env = env
@@ -113,11 +113,11 @@ func (s *Sample) Next(text string) Sample {
 }
 
 // fillAges sets the attributes that need MONQ, and returns the names of those without a value.
-func (s *Sample) fillAges(env *formula.Attributes, ages []int, flags flags) (missing []string) {
+func (s *Sample) fillAges(env *sample.Attributes, ages []int, flags flags) (missing []string) {
 	if len(ages) == 0 {
 		return []string{"MSGAGE", "LGETAGE", "QTIME"}
 	}
-	before, _ := s.Row.Env.(formula.Attributes)
+	before, _ := s.Row.Env.(sample.Attributes)
 	env.MSGAGE = ages[0]
 	env.LGETAGE = before.LGETAGE + int(Interval.Seconds())
 	env.LastGet = max(before.LastGet, 1)
@@ -140,12 +140,12 @@ func (s *Sample) fillAges(env *formula.Attributes, ages []int, flags flags) (mis
 }
 
 // parseUnits reads the part after #, for a max_wait of one minute.
-func parseUnits(figures string) formula.Units {
+func parseUnits(figures string) sample.Units {
 	if figures == "" {
-		return formula.Units{}
+		return sample.Units{}
 	}
 	numbers := parseNumbers(figures)
-	units := formula.Units{
+	units := sample.Units{
 		Read: true, Open: numbers[0],
 		Longest: time.Duration(numbers[1]) * time.Second, SinceCommit: time.Duration(numbers[len(numbers)-1]) * time.Second,
 	}

@@ -10,11 +10,12 @@ import (
 
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // action is one item of a rule's actions.
 type action struct {
-	verb  formula.Verb
+	verb  sample.Verb
 	value string
 	args  []string // of exec
 	useq  bool
@@ -24,11 +25,11 @@ type action struct {
 // counts only if it is 0, because the queue's current value is unknown.
 func (a *action) lowers() bool {
 	switch a.verb {
-	case formula.VerbPut:
+	case sample.VerbPut:
 		return a.value == "DISABLED"
-	case formula.VerbRank, formula.VerbPriority:
+	case sample.VerbRank, sample.VerbPriority:
 		return a.value == "0"
-	case formula.VerbSuspend, formula.VerbStopChannel:
+	case sample.VerbSuspend, sample.VerbStopChannel:
 		return true
 	default:
 		return false
@@ -73,7 +74,7 @@ func (r *rule) substitute(text string, names *regexp.Regexp) (string, error) {
 		case name == "Host_Name":
 			r.notef("%s became ${HOST}, the daemon's host; over a client connection that is not the queue manager's", found)
 			return mark("HOST")
-		case name == "Percent_Full" && r.group == formula.GroupQueue:
+		case name == "Percent_Full" && r.group == sample.GroupQueue:
 			return mark("PERCENT_FULL")
 		}
 		a := attributes[r.group][name]
@@ -104,7 +105,7 @@ func (r *rule) command(text string, opt *Options) error {
 		if qmgr == "" {
 			r.notef("runmqsc without a name means the host's default queue manager; the rule acts on the queue manager of the item")
 		}
-		if a.verb == formula.VerbMQSC {
+		if a.verb == sample.VerbMQSC {
 			verb, _, _ := strings.Cut(strings.TrimSpace(name), " ")
 			r.notef("add %s to mqsc.allow in the configuration file", verb)
 		} else {
@@ -173,7 +174,7 @@ func (r *rule) exec(args []string, opt *Options) {
 		r.notef("%s became %s", base, strings.Join(verbs, " and "))
 		return
 	}
-	r.actions = []action{{verb: formula.VerbExec, args: args}}
+	r.actions = []action{{verb: sample.VerbExec, args: args}}
 	r.notef("%s", note)
 }
 
@@ -195,7 +196,7 @@ func (r *rule) own(name, attribute string) bool {
 	if name == placeholder(attribute) || name == mark(attribute) {
 		return true
 	}
-	if attribute == "QMGR" && r.group != formula.GroupQMgr {
+	if attribute == "QMGR" && r.group != sample.GroupQMgr {
 		return len(r.distribution) == 1 && r.distribution[0] == name
 	}
 	return ownName[r.group] == attribute && len(r.watch) == 1 && r.watch[0] == name
@@ -215,25 +216,25 @@ func (r *rule) mqsc(text, qmgr string) (action, string, error) {
 	}
 	head := c.Verb + " " + c.Noun
 	switch {
-	case head == "ALTER QLOCAL" && r.group == formula.GroupQueue && r.own(c.Name, "QUEUE"):
+	case head == "ALTER QLOCAL" && r.group == sample.GroupQueue && r.own(c.Name, "QUEUE"):
 		if a, name, ok := lever(c.Params); ok {
 			return a, head + " " + name, nil
 		}
-	case head == "START CHANNEL" && len(c.Params) == 0 && r.group == formula.GroupChannel && r.own(c.Name, "CHANNEL"):
-		return action{verb: formula.VerbStartChannel, value: "true"}, head, nil
-	case head == "STOP CHANNEL" && r.group == formula.GroupChannel && r.own(c.Name, "CHANNEL"):
+	case head == "START CHANNEL" && len(c.Params) == 0 && r.group == sample.GroupChannel && r.own(c.Name, "CHANNEL"):
+		return action{verb: sample.VerbStartChannel, value: "true"}, head, nil
+	case head == "STOP CHANNEL" && r.group == sample.GroupChannel && r.own(c.Name, "CHANNEL"):
 		if len(c.Params) == 0 {
-			return action{verb: formula.VerbStopChannel, value: "true"}, head, nil
+			return action{verb: sample.VerbStopChannel, value: "true"}, head, nil
 		}
 		if p := c.Params[0]; len(c.Params) == 1 && p.Keyword == "MODE" && len(p.Values) == 1 {
-			return action{verb: formula.VerbStopChannel, value: p.Values[0]}, head, nil
+			return action{verb: sample.VerbStopChannel, value: p.Values[0]}, head, nil
 		}
-	case (head == "SUSPEND QMGR" || head == "RESUME QMGR") && r.group == formula.GroupQMgr:
+	case (head == "SUSPEND QMGR" || head == "RESUME QMGR") && r.group == sample.GroupQMgr:
 		if p, ok := c.Param("CLUSTER"); ok && len(c.Params) == 1 && len(p.Values) == 1 {
-			return action{verb: formula.Verb(strings.ToLower(c.Verb)), value: p.Values[0]}, head, nil
+			return action{verb: sample.Verb(strings.ToLower(c.Verb)), value: p.Values[0]}, head, nil
 		}
 	}
-	return action{verb: formula.VerbMQSC, value: text}, head, nil
+	return action{verb: sample.VerbMQSC, value: text}, head, nil
 }
 
 // lever translates the attributes of an ALTER if a single put, rank or priority action can set them.
@@ -244,8 +245,8 @@ func lever(params []mqsc.Param) (action, string, bool) {
 		if len(p.Values) != 1 {
 			return a, "", false
 		}
-		verb, known := map[string]formula.Verb{
-			"PUT": formula.VerbPut, "CLWLRANK": formula.VerbRank, "CLWLPRTY": formula.VerbPriority,
+		verb, known := map[string]sample.Verb{
+			"PUT": sample.VerbPut, "CLWLRANK": sample.VerbRank, "CLWLPRTY": sample.VerbPriority,
 		}[p.Keyword]
 		switch {
 		case known && a.verb == "":
@@ -258,10 +259,10 @@ func lever(params []mqsc.Param) (action, string, bool) {
 			return a, "", false
 		}
 	}
-	if a.useq && a.verb == formula.VerbPut { // put has no useq, so the command stays MQSC
+	if a.useq && a.verb == sample.VerbPut { // put has no useq, so the command stays MQSC
 		return a, "", false
 	}
-	a.useq = a.useq || (a.verb == formula.VerbPriority && a.value == "0")
+	a.useq = a.useq || (a.verb == sample.VerbPriority && a.value == "0")
 	return a, name, a.verb != ""
 }
 

@@ -13,7 +13,7 @@ import (
 	"unicode"
 
 	"github.com/situationd/situationd/internal/util/ruletext"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // File is an export, or a file of private situations.
@@ -59,7 +59,7 @@ type rule struct {
 	name         string
 	description  string
 	enabled      bool
-	group        formula.Group
+	group        sample.Group
 	watch        []string
 	sample       time.Duration
 	distribution []string // nil: everywhere
@@ -332,7 +332,7 @@ func (r *rule) act(opt *Options) {
 		}
 	}
 	r.everySample = letters[1] == 'Y'
-	if letters[2] == 'Y' && r.actions[0].verb == formula.VerbExec {
+	if letters[2] == 'Y' && r.actions[0].verb == sample.VerbExec {
 		r.notef("Tivoli runs the program at its monitoring server; here it must exist beside each queue manager")
 	}
 }
@@ -394,15 +394,15 @@ func (r *rule) patterns() {
 		}
 		system := strings.HasPrefix(p, "*")
 		switch {
-		case r.group != formula.GroupQMgr && strings.HasPrefix(p, "SYSTEM."):
+		case r.group != sample.GroupQMgr && strings.HasPrefix(p, "SYSTEM."):
 			r.losef("the %ss of %s: a pattern never covers SYSTEM.*; name them exactly in watch", r.group, p)
-		case r.group == formula.GroupQueue && asksForTransmission.MatchString(r.formula):
+		case r.group == sample.GroupQueue && asksForTransmission.MatchString(r.formula):
 			r.losef("the transmission queues of %s: a pattern never covers them; name them exactly in watch", p)
-		case r.group == formula.GroupQueue && system:
+		case r.group == sample.GroupQueue && system:
 			r.notef("the pattern %s does not cover SYSTEM.*, dynamic and transmission queues; name them exactly", p)
-		case r.group == formula.GroupQueue:
+		case r.group == sample.GroupQueue:
 			r.notef("the pattern %s does not cover dynamic and transmission queues; name them exactly", p)
-		case r.group == formula.GroupChannel && system:
+		case r.group == sample.GroupChannel && system:
 			r.notef("the pattern %s does not cover SYSTEM.* channels; name them exactly", p)
 		}
 	}

@@ -3,7 +3,7 @@ package tivoli
 import (
 	"strings"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // unsupported maps the functions that rules cannot express to the reason.
@@ -25,12 +25,12 @@ type attribute struct {
 }
 
 // groups are the attribute groups with one row for each queue, channel or queue manager.
-var groups = map[string]formula.Group{
-	"Queue_Data": formula.GroupQueue, "Queue_Statistics": formula.GroupQueue,
-	"Queue_Status": formula.GroupQueue, "Queue_Definitions": formula.GroupQueue,
-	"Channel_Status": formula.GroupChannel, "Channel_Statistics": formula.GroupChannel,
-	"Channel_Definitions": formula.GroupChannel,
-	"Managers":            formula.GroupQMgr, "Current_Queue_Manager_Status": formula.GroupQMgr,
+var groups = map[string]sample.Group{
+	"Queue_Data": sample.GroupQueue, "Queue_Statistics": sample.GroupQueue,
+	"Queue_Status": sample.GroupQueue, "Queue_Definitions": sample.GroupQueue,
+	"Channel_Status": sample.GroupChannel, "Channel_Statistics": sample.GroupChannel,
+	"Channel_Definitions": sample.GroupChannel,
+	"Managers":            sample.GroupQMgr, "Current_Queue_Manager_Status": sample.GroupQMgr,
 }
 
 // otherGroups are groups of the MQ agent without a counterpart; a name may end in *.
@@ -66,8 +66,8 @@ var (
 )
 
 // attributes maps Tivoli's attribute names to ours, by kind of item.
-var attributes = map[formula.Group]map[string]attribute{
-	formula.GroupQueue: {
+var attributes = map[sample.Group]map[string]attribute{
+	sample.GroupQueue: {
 		"Queue_Name": {ours: "QUEUE"}, "MQ_Manager_Name": {ours: "QMGR"}, "Cluster": {ours: "CLUSTER"},
 		"Queue_Type":  {ours: "TYPE", words: map[string]string{"LOCAL": "QLOCAL", "ALIAS": "QALIAS", "REMOTE": "QREMOTE"}},
 		"Input_Opens": {ours: "IPPROCS"}, "Output_Opens": {ours: "OPPROCS"}, "Total_Opens": {ours: "IPPROCS + OPPROCS"},
@@ -78,7 +78,7 @@ var attributes = map[formula.Group]map[string]attribute{
 		"Oldest_Message_Age": {ours: "MSGAGE"}, "Uncommitted_Messages": {ours: "UNCOM"},
 		"High_Depth_Threshold_Percent": {ours: "QDEPTHHI"},
 	},
-	formula.GroupChannel: {
+	sample.GroupChannel: {
 		"Channel_Name": {ours: "CHANNEL"}, "MQ_Manager_Name": {ours: "QMGR"},
 		"Channel_Type": {ours: "CHLTYPE", words: channelType}, "Channel_Status": {ours: "STATUS", words: channelStatus},
 		"Connection_Name": {ours: "CONNAME"}, "In-Doubt_Status": {ours: "INDOUBT"},
@@ -86,23 +86,23 @@ var attributes = map[formula.Group]map[string]attribute{
 		"Message_Count": {ours: "MSGS"}, "Long_Retries": {ours: "LONGRTS"}, "Cluster_Qmgr_Suspend": {ours: "SUSPEND"},
 		"Cluster_Channel_Definition_Type": {ours: "DEFTYPE"},
 	},
-	formula.GroupQMgr: {
+	sample.GroupQMgr: {
 		"MQ_Manager_Name": {ours: "QMGR"}, "DLQ_Depth": {ours: "DEADQDEPTH"}, "Indoubt_Channels": {ours: "INDOUBT"},
 		"Channel_Initiator_Status": {ours: "CHINIT"}, "Connection_Count": {ours: "CONNS"},
 	},
 }
 
 // ownName is the attribute that names the item itself.
-var ownName = map[formula.Group]string{
-	formula.GroupQueue: "QUEUE", formula.GroupChannel: "CHANNEL", formula.GroupQMgr: "QMGR",
+var ownName = map[sample.Group]string{
+	sample.GroupQueue: "QUEUE", sample.GroupChannel: "CHANNEL", sample.GroupQMgr: "QMGR",
 }
 
 // ourAttributes describes the attributes of our formulas, by kind of item.
-var ourAttributes = func() map[formula.Group]map[string]formula.Attribute {
-	out := map[formula.Group]map[string]formula.Attribute{}
-	for _, g := range formula.Groups() {
-		out[g] = map[string]formula.Attribute{}
-		for _, a := range formula.AttributeTable(g) {
+var ourAttributes = func() map[sample.Group]map[string]sample.Attribute {
+	out := map[sample.Group]map[string]sample.Attribute{}
+	for _, g := range sample.Groups() {
+		out[g] = map[string]sample.Attribute{}
+		for _, a := range sample.AttributeTable(g) {
 			out[g][a.Name] = a
 		}
 	}

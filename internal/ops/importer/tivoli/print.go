@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/util/ruletext"
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // printer writes a rule file and remembers where each rule begins.
@@ -104,10 +104,10 @@ func (p *printer) until(r *rule) {
 
 func (p *printer) action(a *action) {
 	switch a.verb {
-	case formula.VerbRedistribute:
+	case sample.VerbRedistribute:
 		p.line("      - redistribute: {only_if: READY_ELSEWHERE > 0}")
 		return
-	case formula.VerbExec:
+	case sample.VerbExec:
 		args := make([]string, len(a.args))
 		for i, arg := range a.args {
 			args[i] = printMarks.Replace(arg)
@@ -127,7 +127,7 @@ func (p *printer) action(a *action) {
 // value formats the value of an action. Numbers and true stay unquoted.
 func value(a *action) string {
 	switch a.verb {
-	case formula.VerbRank, formula.VerbPriority, formula.VerbStartChannel, formula.VerbStopChannel:
+	case sample.VerbRank, sample.VerbPriority, sample.VerbStartChannel, sample.VerbStopChannel:
 		return a.value
 	default:
 		return ruletext.Value(printMarks.Replace(a.value))

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // maxScript is the maximum number of lines in a script. A script that a rule can replace is short.
@@ -111,7 +111,7 @@ func (r *rule) scriptLine(out []action, line string) ([]action, error) {
 	case err != nil || meta != "" || len(list) == 0:
 		return nil, errNotUnderstood
 	case r.mover(list) && slices.ContainsFunc(out, func(a action) bool { return a.lowers() }):
-		return append(out, action{verb: formula.VerbRedistribute}), nil
+		return append(out, action{verb: sample.VerbRedistribute}), nil
 	}
 	return nil, errNotUnderstood
 }
@@ -126,7 +126,7 @@ func (r *rule) scriptCommand(out []action, text, qmgr string, values map[string]
 		return out, nil
 	}
 	a, _, err := r.mqsc(text, qmgr)
-	if err != nil || a.verb == formula.VerbMQSC {
+	if err != nil || a.verb == sample.VerbMQSC {
 		return nil, errNotUnderstood
 	}
 	return append(out, a), nil

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // settle prints the rules and loads the text as the daemon would. It refuses each rule with an error and
@@ -67,7 +67,7 @@ func (r *rule) settled(all []*rule) {
 		}
 	}
 	for _, a := range r.actions {
-		isLever := a.verb == formula.VerbPut || a.verb == formula.VerbRank || a.verb == formula.VerbPriority
+		isLever := a.verb == sample.VerbPut || a.verb == sample.VerbRank || a.verb == sample.VerbPriority
 		if !isLever || !a.lowers() {
 			continue
 		}
@@ -77,7 +77,7 @@ func (r *rule) settled(all []*rule) {
 	}
 }
 
-func (r *rule) raises(verb formula.Verb) bool {
+func (r *rule) raises(verb sample.Verb) bool {
 	return slices.ContainsFunc(r.actions, func(a action) bool { return a.verb == verb && !a.lowers() })
 }
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/situations/formula"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // term is a translated condition: one comparison, or several that are joined.
@@ -62,7 +62,7 @@ func appendNew(list []string, more ...string) []string {
 
 // translator turns the formula of one situation into watch, formula and expect.
 type translator struct {
-	group    formula.Group
+	group    sample.Group
 	interval time.Duration
 	notes    []string
 	uses     []string // our attributes, in the order of their appearance
@@ -84,7 +84,7 @@ func (x *translator) condition(n *node) error {
 		return x.missing(n.test)
 	}
 	if x.group == "" { // the formula only refers to other situations
-		x.group = formula.GroupQMgr
+		x.group = sample.GroupQMgr
 	}
 	t, err := x.term(n, true)
 	if err != nil {
@@ -96,7 +96,7 @@ func (x *translator) condition(n *node) error {
 	x.watch, t = split(t)
 	x.formula = t.String()
 	for _, name := range x.uses {
-		if a := ourAttributes[x.group][name]; a.Monitoring && x.group == formula.GroupChannel {
+		if a := ourAttributes[x.group][name]; a.Monitoring && x.group == sample.GroupChannel {
 			x.notef("%s has a value only if the channel's MONCHL is on", name)
 		} else if a.Monitoring {
 			x.notef("%s has a value only if the queue's MONQ is on", name)
@@ -138,7 +138,7 @@ func (x *translator) kind(n *node) error {
 			x.group = g
 		}
 		return nil
-	case x.group != "" && x.group != g && x.group != formula.GroupQMgr:
+	case x.group != "" && x.group != g && x.group != sample.GroupQMgr:
 		return fmt.Errorf("it joins %ss and %ss, and a rule watches one kind of item", x.group, g)
 	}
 	x.group = g
@@ -251,7 +251,7 @@ func (x *translator) situation(t *test) (*term, error) {
 }
 
 // text translates comparisons of names, words and other texts.
-func (x *translator) text(t *test, a attribute, ours formula.Attribute) (*term, error) {
+func (x *translator) text(t *test, a attribute, ours sample.Attribute) (*term, error) {
 	if t.operator != "EQ" && t.operator != "NE" && t.operator != "IN" {
 		return nil, fmt.Errorf("formulas do not compare texts by *%s (%s)", t.operator, t.attribute)
 	}
@@ -346,7 +346,7 @@ func (x *translator) match(t *test, name, value string) (text, pattern string, e
 
 // missing translates *MISSING, which must be the formula's only condition.
 func (x *translator) missing(t *test) error {
-	if a := attributes[x.group][t.attribute]; a.ours != ownName[x.group] || x.group == formula.GroupQMgr || t.operator != "EQ" {
+	if a := attributes[x.group][t.attribute]; a.ours != ownName[x.group] || x.group == sample.GroupQMgr || t.operator != "EQ" {
 		return fmt.Errorf("rules can only expect queues and channels by name, and *MISSING asks for %s", t.attribute)
 	}
 	for _, name := range t.values {

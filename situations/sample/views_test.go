@@ -1,4 +1,4 @@
-package formula
+package sample
 
 import "testing"
 
@@ -10,7 +10,7 @@ func TestReadyElsewhere_OfAFormulaCountsAllClusters(t *testing.T) {
 	faulty.QMgr, faulty.Peer.Fault = "QM4", FaultBaseDisabled
 	namesake.QMgr, namesake.Cluster = "QM5", "C2"
 	row := &Row{Instances: []Instance{{QMgr: "QM2", Cluster: "C1", Local: true}, sound, faulty}, Namesakes: []Instance{namesake}}
-	if ofFormula, ofDecisions := (&Evaluation{Row: row}).readyElsewhere(), ReadyElsewhere(row, Lever{}); ofFormula != 3 || ofDecisions != 1 {
+	if ofFormula, ofDecisions := (&Loaded{Row: row}).readyElsewhere(), ReadyElsewhere(row, Lever{}); ofFormula != 3 || ofDecisions != 1 {
 		t.Errorf("a formula counts %d, and the decisions %d; want 3 and 1", ofFormula, ofDecisions)
 	}
 }

@@ -1,4 +1,4 @@
-package formula
+package sample
 
 import (
 	"encoding/json"
@@ -20,14 +20,14 @@ type Values struct {
 func valueTable(g Group, list []Attribute) *Table {
 	for i := range list {
 		if list[i].Type == TypeText {
-			list[i].text = func(e *Evaluation) string { return e.values.texts[i] }
+			list[i].text = func(l *Loaded) string { return l.values.texts[i] }
 		} else {
 			list[i].Type = TypeNumber
-			list[i].number = func(e *Evaluation) int { return e.values.numbers[i] }
+			list[i].number = func(l *Loaded) int { return l.values.numbers[i] }
 		}
 	}
 	t := newTable(g, list)
-	t.usesValues = true
+	t.UsesValues = true
 	return t
 }
 
@@ -61,7 +61,8 @@ var processTable = valueTable(GroupProcess, []Attribute{
 	{Name: "MEMORY", Unit: "megabytes", Command: fromHost, Doc: "memory of all of them"},
 })
 
-var hostTable = valueTable(GroupHost, []Attribute{
+// HostTable has the attributes of the daemon's host.
+var HostTable = valueTable(GroupHost, []Attribute{
 	{Name: "HOST", Type: TypeText, Command: fromHost, Doc: "name of the daemon's host"},
 	qmgrAttribute(),
 	{Name: "CPU", Unit: "percent", Command: fromHost, Doc: "processors in use"},
@@ -83,9 +84,9 @@ func probeAttributes() []Attribute {
 // ProbeTable has the attributes that all probes share. See also NewProbeTable.
 var ProbeTable = valueTable(GroupProbe, probeAttributes())
 
-// compatibleWith reports whether formulas compiled for one table can read the rows of another. That is true
+// CompatibleWith reports whether formulas compiled for one table can read the rows of another. That is true
 // for two loads of the same probe with equal attributes.
-func (t *Table) compatibleWith(o *Table) bool {
+func (t *Table) CompatibleWith(o *Table) bool {
 	if t == o {
 		return true
 	}

@@ -1,4 +1,4 @@
-package formula
+package sample
 
 // The attributes that remote queues and aliases have in their own definitions.
 var (

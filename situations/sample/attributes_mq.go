@@ -1,8 +1,8 @@
-package formula
+package sample
 
 func queueNumber(name, unit, command, doc string, get func(*Attributes) int) Attribute {
 	return Attribute{Name: name, Type: TypeNumber, Unit: unit, Command: command, Doc: doc,
-		number: func(e *Evaluation) int { return get(e.Attrs) }}
+		number: func(l *Loaded) int { return get(l.Attrs) }}
 }
 
 // embeddedOnly marks a counter that only the embedded engine provides. IBM MQ has these counters
@@ -25,10 +25,10 @@ func needsMonitoring(a Attribute) Attribute {
 
 func queueText(name, command, doc string, get func(*Attributes) string, values ...string) Attribute {
 	return Attribute{Name: name, Type: TypeText, Command: command, Doc: doc, Values: values,
-		text: func(e *Evaluation) string { return get(e.Attrs) }}
+		text: func(l *Loaded) string { return get(l.Attrs) }}
 }
 
-func otherInstancesCount(name, command, doc string, get func(*Evaluation) int) Attribute {
+func otherInstancesCount(name, command, doc string, get func(*Loaded) int) Attribute {
 	return Attribute{Name: name, Type: TypeNumber, Unit: "instances", Command: command, Doc: doc, number: get}
 }
 
@@ -70,8 +70,8 @@ var QueueTable = newTable(GroupQueue, []Attribute{
 	queueText("DEFTYPE", fromQueue, "how the queue was created", func(a *Attributes) string { return a.DEFTYPE }, "PREDEFINED", "TEMPDYN", "PERMDYN"),
 	queueText("MONQ", fromQueue, "monitoring of the queue", func(a *Attributes) string { return a.MONQ }, "QMGR", "OFF", "LOW", "MEDIUM", "HIGH"),
 
-	otherInstancesCount("READY_ELSEWHERE", fromCluster, "other instances that could take messages from here", (*Evaluation).readyElsewhere),
-	otherInstancesCount("READERS_ELSEWHERE", fromPeers, "applications that read the other instances, as their own daemons see it", (*Evaluation).readersElsewhere),
+	otherInstancesCount("READY_ELSEWHERE", fromCluster, "other instances that could take messages from here", (*Loaded).readyElsewhere),
+	otherInstancesCount("READERS_ELSEWHERE", fromPeers, "applications that read the other instances, as their own daemons see it", (*Loaded).readersElsewhere),
 })
 
 const (
@@ -84,12 +84,12 @@ const (
 
 func channelNumber(name, unit, command, doc string, get func(*ChannelAttributes) int) Attribute {
 	return Attribute{Name: name, Type: TypeNumber, Unit: unit, Command: command, Doc: doc,
-		number: func(e *Evaluation) int { return get(e.channel) }}
+		number: func(l *Loaded) int { return get(l.channel) }}
 }
 
 func channelText(name, command, doc string, get func(*ChannelAttributes) string, values ...string) Attribute {
 	return Attribute{Name: name, Type: TypeText, Command: command, Doc: doc, Values: values,
-		text: func(e *Evaluation) string { return get(e.channel) }}
+		text: func(l *Loaded) string { return get(l.channel) }}
 }
 
 // ChannelTable has the attributes of a channel: its definition and its current status. An
@@ -141,12 +141,12 @@ var ChannelTable = newTable(GroupChannel, []Attribute{
 
 func qmgrNumber(name, unit, command, doc string, get func(*QMgrAttributes) int) Attribute {
 	return Attribute{Name: name, Type: TypeNumber, Unit: unit, Command: command, Doc: doc,
-		number: func(e *Evaluation) int { return get(e.qmgr) }}
+		number: func(l *Loaded) int { return get(l.qmgr) }}
 }
 
 func qmgrText(name, command, doc string, get func(*QMgrAttributes) string, values ...string) Attribute {
 	return Attribute{Name: name, Type: TypeText, Command: command, Doc: doc, Values: values,
-		text: func(e *Evaluation) string { return get(e.qmgr) }}
+		text: func(l *Loaded) string { return get(l.qmgr) }}
 }
 
 // QMgrTable has the attributes of the queue manager.

@@ -1,4 +1,4 @@
-package formula
+package sample
 
 import (
 	"slices"
@@ -69,7 +69,7 @@ func TestInstances_CountByQueueManager(t *testing.T) {
 	for in := range row.OtherInstances() {
 		others = append(others, in.QMgr)
 	}
-	e := Evaluation{Row: row}
+	e := Loaded{Row: row}
 	if !slices.Equal(others, []string{"QM1", "QM3", "QM4"}) || row.InstanceCount() != 4 || e.readersElsewhere() != 3 {
 		t.Errorf("others %v, %d instances, %d readers", others, row.InstanceCount(), e.readersElsewhere())
 	}

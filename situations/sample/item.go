@@ -1,4 +1,4 @@
-package formula
+package sample
 
 import (
 	"cmp"
@@ -86,33 +86,29 @@ func ExampleFormula(g Group) string { return g.info().exampleFormula }
 // ExampleCommand returns an example MQSC command for error messages.
 func ExampleCommand(g Group) string { return g.info().exampleCommand }
 
-// Sample returns an example row of a group in which every attribute has a value, for testing texts.
-func Sample(g Group, name string) Row {
-	return exampleRow(TableOf(g), name)
-}
-
-func exampleRow(table *Table, name string) Row {
+// ExampleRow returns a row in which every attribute has a value, for testing texts.
+func (t *Table) ExampleRow(name string) Row {
 	value := func(a *Attribute) string {
 		if len(a.Values) > 0 {
 			return a.Values[0]
 		}
 		return name
 	}
-	item := Item{table.Group, name}
-	if table.usesValues {
+	item := Item{t.Group, name}
+	if t.UsesValues {
 		values := map[string]any{}
-		for i := range table.List {
-			if a := &table.List[i]; a.Type == TypeText {
+		for i := range t.List {
+			if a := &t.List[i]; a.Type == TypeText {
 				values[a.Name] = value(a)
 			} else {
 				values[a.Name] = 0
 			}
 		}
-		return table.NewRow(item, values)
+		return t.NewRow(item, values)
 	}
-	v := reflect.New(reflect.TypeOf(table.attributeStruct())).Elem()
-	for i := range table.List {
-		if a := &table.List[i]; a.Type == TypeText {
+	v := reflect.New(reflect.TypeOf(t.AttributeStruct())).Elem()
+	for i := range t.List {
+		if a := &t.List[i]; a.Type == TypeText {
 			v.FieldByName(a.Name).SetString(value(a))
 		}
 	}

@@ -1,4 +1,4 @@
-package formula
+package sample
 
 // Lever is the attribute that a rule lowers when it opens. READY_ELSEWHERE counts the
 // instances above the lowered value.

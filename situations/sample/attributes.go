@@ -1,9 +1,7 @@
-package formula
+package sample
 
 import (
 	"slices"
-
-	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
 // Attribute is one name that a formula may use. The table of attributes drives
@@ -24,24 +22,26 @@ type Attribute struct {
 	Group      Group  `json:"group"`
 	// Connect lists the kinds of connection that provide the attribute; see Ways.
 	Connect []string `json:"connect"`
+	// Bit stands for the attribute in a mask of its table's attributes.
+	Bit uint64 `json:"-"`
 
-	number func(*Evaluation) int
-	text   func(*Evaluation) string
-	bit    uint64
+	number func(*Loaded) int
+	text   func(*Loaded) string
 }
 
 // counters are the attributes that only grow, until a restart sets them back.
 var counters = []string{"GETS", "PUTS", "MSGS", "BATCHES", "BYTSSENT", "BYTSRCVD"}
 
-func (a *Attribute) isCounter() bool {
+// IsCounter reports whether the attribute only grows.
+func (a *Attribute) IsCounter() bool {
 	return a.Group != GroupProbe && slices.Contains(counters, a.Name)
 }
 
 // Gauges returns the bits of the attributes that are no counters.
 func (t *Table) Gauges() (bits uint64) {
 	for i := range t.List {
-		if !t.List[i].isCounter() {
-			bits |= t.List[i].bit
+		if !t.List[i].IsCounter() {
+			bits |= t.List[i].Bit
 		}
 	}
 	return bits
@@ -53,8 +53,8 @@ type Table struct {
 	Group       Group
 	List        []Attribute
 	index       map[string]*Attribute
-	// usesValues is set if the group has no attribute struct of its own, so that Row.Env has the type Values.
-	usesValues bool
+	// UsesValues is set if the group has no attribute struct of its own, so that Row.Env has the type Values.
+	UsesValues bool
 }
 
 // TableOf returns the table of a group. The zero Group means queues.
@@ -71,7 +71,7 @@ func TableOf(g Group) *Table {
 	case GroupProbe:
 		return ProbeTable
 	case GroupHost:
-		return hostTable
+		return HostTable
 	case GroupQueue:
 	}
 	return QueueTable
@@ -81,7 +81,7 @@ func TableOf(g Group) *Table {
 func newTable(g Group, list []Attribute) *Table {
 	t := &Table{Group: g, List: list, index: make(map[string]*Attribute, len(list))}
 	for i := range list {
-		list[i].Group, list[i].bit = g, 1<<i
+		list[i].Group, list[i].Bit = g, 1<<i
 		if list[i].Values == nil {
 			list[i].Values = []string{}
 		}
@@ -89,7 +89,7 @@ func newTable(g Group, list []Attribute) *Table {
 			list[i].Connect = Ways()
 		}
 		if list[i].text != nil && len(list[i].Values) > 0 {
-			t.keywordBits |= list[i].bit
+			t.keywordBits |= list[i].Bit
 		}
 		t.index[list[i].Name] = &list[i]
 	}
@@ -119,17 +119,6 @@ func AttributeTable(g Group) []Attribute { return slices.Clone(TableOf(g).List) 
 // Lookup returns the attribute with a name, or nil.
 func (t *Table) Lookup(name string) *Attribute { return t.index[name] }
 
-// attributesWithValue returns the attributes whose list of possible values contains the given one.
-func (t *Table) attributesWithValue(value string) []*Attribute {
-	var out []*Attribute
-	for i := range t.List {
-		if slices.Contains(t.List[i].Values, value) {
-			out = append(out, &t.List[i])
-		}
-	}
-	return out
-}
-
 // Names returns the names of all attributes, in the order of the table.
 func (t *Table) Names() []string {
 	out := make([]string, len(t.List))
@@ -139,33 +128,11 @@ func (t *Table) Names() []string {
 	return out
 }
 
-// otherGroupWith returns another group that has an attribute of this name, for error messages.
-func (t *Table) otherGroupWith(name string) (Group, bool) {
-	for _, g := range AllGroups() {
-		if g != t.Group && TableOf(g).Lookup(name) != nil {
-			return g, true
-		}
-	}
-	return "", false
-}
-
-// UnknownNameError returns the error message for a name that is not in the table, with a suggestion.
-// upperName is the same name in capitals; the suggestion is based on it.
-func (t *Table) UnknownNameError(upperName, name string) (message, help string) {
-	message = name + " is not an attribute of " + Noun(t.Group)
-	if g, ok := t.otherGroupWith(upperName); ok && upperName == name {
-		message += "; it is one of " + Noun(g)
-	} else if n := yamlfile.Nearest(upperName, t.Names()); n != "" {
-		message += "; did you mean " + n + "?"
-	}
-	return message, "list them: situationd attributes " + string(t.Group)
-}
-
 // Select returns the attributes whose bits are set in a mask, in the order of the table.
 func (t *Table) Select(mask uint64) []*Attribute {
 	var out []*Attribute
 	for i := range t.List {
-		if mask&t.List[i].bit != 0 {
+		if mask&t.List[i].Bit != 0 {
 			out = append(out, &t.List[i])
 		}
 	}
@@ -175,7 +142,7 @@ func (t *Table) Select(mask uint64) []*Attribute {
 // Bits returns the bit mask of the named attributes.
 func (t *Table) Bits(names ...string) (uses uint64) {
 	for _, name := range names {
-		uses |= t.Lookup(name).bit
+		uses |= t.Lookup(name).Bit
 	}
 	return uses
 }
@@ -236,4 +203,16 @@ func FunctionTable(g Group) []Attribute {
 		out = append(out, a)
 	}
 	return out
+}
+
+// AttributeStruct returns the struct whose fields are the attributes of the group.
+func (t *Table) AttributeStruct() any {
+	switch t.Group {
+	case GroupChannel:
+		return ChannelAttributes{}
+	case GroupQMgr:
+		return QMgrAttributes{}
+	default:
+	}
+	return Attributes{}
 }
