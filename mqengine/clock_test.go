@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/internal/qmgr"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 func TestClock_SystemClockIsSet_NeverGoesBackAndAgreesAgain(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/internal/qmgr"
 )
 
 func TestErrorLog_RotatedByAnotherProgram_GoesOnUnderItsName(t *testing.T) {

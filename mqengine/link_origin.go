@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/caller"
-	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/internal/qmgr"
 	"github.com/situationd/situationd/mqengine/transport"
 )
 

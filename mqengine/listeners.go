@@ -4,15 +4,16 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/internal/qmgr"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
 // start begins to accept on the listener of Options.Listen, if there is one.
 func (l *links) start(own transport.Listener) {
-	if own != nil && l.listening(qmgr.OwnListener, own) {
-		l.wg.Go(func() { l.accept(qmgr.OwnListener, own) })
+	if own != nil && l.listening(api.OwnListener, own) {
+		l.wg.Go(func() { l.accept(api.OwnListener, own) })
 	}
 	if l.members != nil {
 		keys := l.members.Keys()

@@ -6,9 +6,9 @@ import (
 	"sync"
 
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/internal/qmgr"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // localPort is an in-process connection. It posts calls directly to the mailbox.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/internal/qmgr"
 )
 
 // The error log takes at most quotaLines messages of one ID in each quotaEvery. Otherwise a flood, such as

@@ -3,7 +3,7 @@ package mqengine
 import (
 	"sync"
 
-	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/internal/qmgr"
 	"github.com/situationd/situationd/mqengine/store"
 )
 

@@ -3,9 +3,9 @@ package mqengine
 import (
 	"sync"
 
+	"github.com/situationd/situationd/mqengine/internal/qmgr"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/transport"
 )
 

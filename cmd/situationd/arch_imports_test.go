@@ -41,8 +41,8 @@ var borders = []struct {
 	{watchdog, "mqengine/... ibmmq/...", "the same rules run on every kind of queue manager"},
 	{"situations/... redistribute", "actions/...", "a verdict or a plan does not depend on its execution"},
 	{"mqengine/...", watchdog + " ibmmq/...", "the engine works without the watchdog"},
-	{"ibmmq/... cmd/situationd-mqi", watchdog + " mqengine/qmgr mqengine/store", "a client of IBM MQ needs only the engine's types and protocols"},
-	{"mqengine/local examples/client", "mqengine/qmgr mqengine/store", "a program that only dials needs no queue manager"},
+	{"ibmmq/... cmd/situationd-mqi", watchdog + " mqengine/internal/qmgr mqengine/store", "a client of IBM MQ needs only the engine's types and protocols"},
+	{"mqengine/local examples/client", "mqengine/internal/qmgr mqengine/store", "a program that only dials needs no queue manager"},
 	{"internal/sampler", "internal/mover", "sampling moves no message"},
 	{"internal/util/...", watchdog + " mqengine/... ibmmq/...", "every package may use these helpers"},
 }

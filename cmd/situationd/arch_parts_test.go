@@ -31,7 +31,7 @@ func TestArch_QueueManagerPartsUseOnlyEarlierParts(t *testing.T) {
 	t.Parallel()
 	structs := map[string]*ast.StructType{}
 	for _, file := range sourceFiles(t) {
-		if file.pkg != "mqengine/qmgr" || file.test {
+		if file.pkg != "mqengine/internal/qmgr" || file.test {
 			continue
 		}
 		for _, decl := range file.syntax.Decls {
@@ -100,7 +100,7 @@ func TestArch_ResolverDoesNotCallItself(t *testing.T) {
 	for _, file := range sourceFiles(t) {
 		for _, decl := range file.syntax.Decls {
 			fn, ok := decl.(*ast.FuncDecl)
-			if !ok || file.pkg != "mqengine/qmgr" || fn.Recv == nil || typeName(fn.Recv.List[0].Type) != "resolver" {
+			if !ok || file.pkg != "mqengine/internal/qmgr" || fn.Recv == nil || typeName(fn.Recv.List[0].Type) != "resolver" {
 				continue
 			}
 			receiver := fn.Recv.List[0].Names[0].Name

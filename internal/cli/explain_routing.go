@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/workload"
 )
 
 // newExplainRoutingCommand returns the command that shows where a message would go, and why.
@@ -125,9 +125,9 @@ func printRouting(w io.Writer, x *api.Explanation) error {
 	case x.Chosen == nil:
 		fmt.Fprintf(&b, "=> nobody: a put gets %s\n", x.Reason)
 	case len(x.Share) > 1 && len(x.Unknown) > 0:
-		fmt.Fprintf(&b, "=> %s\n", qmgr.Shares(x.Share))
+		fmt.Fprintf(&b, "=> %s\n", workload.Shares(x.Share))
 	case len(x.Share) > 1:
-		fmt.Fprintf(&b, "=> %s; the next message goes to %s\n", qmgr.Shares(x.Share), *x.Chosen)
+		fmt.Fprintf(&b, "=> %s; the next message goes to %s\n", workload.Shares(x.Share), *x.Chosen)
 	default:
 		fmt.Fprintf(&b, "=> %s gets 100 %%\n", *x.Chosen)
 	}

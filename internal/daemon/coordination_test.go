@@ -23,12 +23,10 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/enginetest"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/object"
-	"github.com/situationd/situationd/mqengine/qmgr"
-	"github.com/situationd/situationd/mqengine/store"
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
@@ -68,12 +66,8 @@ func severalDaemons(t *testing.T, test func(s *sharedQMgr)) {
 func newSharedQMgr(t *testing.T, locks bool) *sharedQMgr {
 	t.Helper()
 	s := &sharedQMgr{t: t, dir: t.TempDir(), locks: locks, cut: map[string]bool{}, refusal: map[string]error{}}
-	var fx qmgr.Effects
-	data := store.NewMemory()
-	_, err := data.Load(nil)
-	s.must(errors.Join(err, qmgr.Create(time.Now(), "QM1", object.QMID("QM1", time.Now()), &fx)))
-	fx.Unit.Sync = true
-	s.must(data.Apply(&fx.Unit))
+	data, err := enginetest.Create("QM1")
+	s.must(err)
 	s.qm, err = mqengine.Start(t.Context(), mqengine.Options{Name: "QM1", Store: data.Reopen(), Network: transport.NewMemory(transport.Options{})})
 	s.must(err)
 	t.Cleanup(func() { s.must(s.qm.Close()) })

@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/peers/members"
 	"github.com/situationd/situationd/internal/util/caller"
-	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/object"
 )
 
 // connameInterval limits the commands that callers from unknown hosts can cause.
@@ -82,7 +82,7 @@ func (s *siteHosts) inCONNAMEs(ctx context.Context) []string {
 	for _, noun := range []string{"CLUSQMGR", "CHANNEL"} {
 		rows, _ := backend.Inquire(ctx, s.daemon.link, backend.InquiryOf(noun, "*", nil, "CONNAME")) // the daemon may lack the authority for some
 		for _, row := range rows {
-			hosts = append(hosts, qmgr.HostsOf(row["CONNAME"])...)
+			hosts = append(hosts, object.HostsOf(row["CONNAME"])...)
 		}
 	}
 	if hosts != nil {

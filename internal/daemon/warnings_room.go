@@ -7,7 +7,7 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/api"
 )
 
 // memoryNearlyFull is the NPMUSE, in percent, from which there is a warning.
@@ -36,7 +36,7 @@ func (r *engineRoom) warn(ctx context.Context, link *backend.Link, now time.Time
 		// Without an answer the warning about the disk stays, because a full disk may have ended the queue manager.
 		if rows, err := backend.Display(ctx, link, "QMSTATUS", ""); err == nil && len(rows) == 1 {
 			r.isDiskLow, r.memory = rows[0]["DISKLOW"] == "YES", backend.NumberOrZero(rows[0]["NPMUSE"])
-			r.isDiskSlow = int64(backend.NumberOrZero(rows[0]["SYNCTIME"])) >= qmgr.SlowSync.Milliseconds()
+			r.isDiskSlow = int64(backend.NumberOrZero(rows[0]["SYNCTIME"])) >= api.SlowSync.Milliseconds()
 			r.largest, r.status = rows[0]["NPMQ"], rows[0]
 			r.refusedLogin.Store(rows[0]["LSTREFUSED"])
 		} else {
@@ -49,7 +49,7 @@ func (r *engineRoom) warn(ctx context.Context, link *backend.Link, now time.Time
 		add(catalog.DiskFull, "", "the queue manager's disk has reached its reserve, so puts fail with 2056, and channels bring no persistent messages")
 	}
 	if r.isDiskSlow {
-		add(catalog.DiskSlow, "", "the queue manager's disk is slow: each sync takes %d ms or more, and readers and channels wait for it", qmgr.SlowSync.Milliseconds())
+		add(catalog.DiskSlow, "", "the queue manager's disk is slow: each sync takes %d ms or more, and readers and channels wait for it", api.SlowSync.Milliseconds())
 	}
 	if r.memory >= memoryNearlyFull {
 		where := ""

@@ -20,11 +20,10 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/enginetest"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/object"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/store"
 	"github.com/situationd/situationd/mqengine/transport"
 )
@@ -69,12 +68,8 @@ func (s *gatewaySite) must(err error) {
 }
 
 func (s *gatewaySite) create(name string, commands ...string) {
-	var fx qmgr.Effects
-	data := store.NewMemory()
-	_, err := data.Load(nil)
-	s.must(errors.Join(err, qmgr.Create(time.Now(), name, object.QMID(name, time.Now()), &fx)))
-	fx.Unit.Sync = true
-	s.must(data.Apply(&fx.Unit))
+	data, err := enginetest.Create(name)
+	s.must(err)
 	s.stores[name] = data
 	s.startQMgr(name)
 	s.t.Cleanup(func() { _ = s.running[name].Close() }) // the test may have closed it

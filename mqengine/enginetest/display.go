@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/internal/qmgr"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // peekConn is the connection that display uses.

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/internal/qmgr"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // Driven is a simulated cluster whose clock the caller advances. It is for tests that simulate more than

@@ -3,7 +3,7 @@ package enginetest
 import (
 	"time"
 
-	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/internal/qmgr"
 )
 
 // every runs do at random intervals with mean d until the faults end. A zero d disables it.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/mqengine/channel"
-	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/internal/channel"
+	"github.com/situationd/situationd/mqengine/internal/qmgr"
 )
 
 // inFlightMax limits the frames in flight in one direction. A window of four batches and its control frames

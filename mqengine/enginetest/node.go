@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/mqengine/api"
-	"github.com/situationd/situationd/mqengine/channel"
+	"github.com/situationd/situationd/mqengine/internal/channel"
+	"github.com/situationd/situationd/mqengine/internal/qmgr"
 	"github.com/situationd/situationd/mqengine/internal/samples"
 	"github.com/situationd/situationd/mqengine/object"
-	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/store"
 	"github.com/situationd/situationd/mqengine/workload"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/internal/qmgr"
 )
 
 // Result is the outcome of a run.

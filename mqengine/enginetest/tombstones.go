@@ -3,8 +3,8 @@ package enginetest
 import (
 	"strings"
 
+	"github.com/situationd/situationd/mqengine/internal/repository"
 	"github.com/situationd/situationd/mqengine/internal/wire"
-	"github.com/situationd/situationd/mqengine/repository"
 	"github.com/situationd/situationd/mqengine/store"
 )
 

@@ -14,8 +14,8 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // crtmqmRun is one run of crtmqm.
@@ -110,7 +110,7 @@ func (r *crtmqmRun) commands(cmd *cobra.Command) []string {
 		}
 	}
 	if r.port != 0 {
-		out = append(out, fmt.Sprintf("DEFINE LISTENER(%s) TRPTYPE(TCP) CONTROL(QMGR) PORT(%d)", qmgr.ListenerOfCreation, r.port))
+		out = append(out, fmt.Sprintf("DEFINE LISTENER(%s) TRPTYPE(TCP) CONTROL(QMGR) PORT(%d)", api.ListenerOfCreation, r.port))
 	}
 	return out
 }

@@ -12,10 +12,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/object"
-	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // dumpPart is one DISPLAY command of a dump. Objects that others refer to are dumped first.
@@ -210,7 +210,7 @@ func (r *dmpmqcfgRun) dump(ctx context.Context, conn local.Conn, p dumpPart, pat
 // from --listen, which is not part of its definition.
 func definition(rec mqsc.Response) mqsc.Response {
 	if slices.ContainsFunc(rec.Fields, func(f mqsc.Field) bool {
-		return f.Key == "LISTENER" && slices.Equal(f.Values, []string{qmgr.OwnListener})
+		return f.Key == "LISTENER" && slices.Equal(f.Values, []string{api.OwnListener})
 	}) {
 		rec.Fields = slices.DeleteFunc(rec.Fields, func(f mqsc.Field) bool { return f.Key == "IPADDR" || f.Key == "PORT" })
 	}

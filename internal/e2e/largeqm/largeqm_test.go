@@ -1,7 +1,6 @@
 package largeqm
 
 import (
-	"errors"
 	"net"
 	"os"
 	"path/filepath"
@@ -18,13 +17,11 @@ import (
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/enginetest"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
-	"github.com/situationd/situationd/mqengine/object"
 	"github.com/situationd/situationd/mqengine/pcf"
-	"github.com/situationd/situationd/mqengine/qmgr"
-	"github.com/situationd/situationd/mqengine/store"
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
@@ -57,12 +54,8 @@ func dataFolder(t *testing.T) string {
 
 func startQMgr(t *testing.T, network *transport.Memory, name string, shape Shape) *QMgr {
 	t.Helper()
-	var fx qmgr.Effects
-	data := store.NewMemory()
-	_, err := data.Load(nil)
-	must(t, errors.Join(err, qmgr.Create(time.Now(), name, object.QMID(name, time.Now()), &fx)))
-	fx.Unit.Sync = true
-	must(t, data.Apply(&fx.Unit))
+	data, err := enginetest.Create(name)
+	must(t, err)
 	engine, err := mqengine.Start(t.Context(), mqengine.Options{Name: name, Store: data.Reopen(), Network: network, Listen: name + ":1414"})
 	must(t, err)
 	t.Cleanup(func() { must(t, engine.Close()) })

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/internal/qmgr"
 )
 
 // tombstonesMax is how many deleted queues the table remembers. A request for an older revision gets a full
