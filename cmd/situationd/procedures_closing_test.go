@@ -13,7 +13,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 // closingCommand waits until the site is in order: closing [REGEXP...]. Each numbered message has arrived once, none
@@ -149,7 +149,7 @@ func daemonFaults(ts *testscript.TestScript, members []string) []string {
 	for _, n := range members {
 		add := func(text string) { faults = append(faults, "QM"+n+": "+text) }
 		ask := func(args ...string) []byte { return observe(ts, append([]string{"on", n, "situationd"}, args...)) }
-		var status httpapi.Status
+		var status apitype.Status
 		if json.Unmarshal(ask("status", "-o", "json"), &status) != nil || !status.Ready {
 			add("the daemon is not ready")
 			continue

@@ -10,11 +10,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/daemon"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/ops/accept"
 )
 
@@ -71,7 +71,7 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 			if exit := cmdutil.SignalExit(ctx); report == nil && exit != nil {
 				return exit
 			}
-			if errors.Is(err, httpapi.ErrRefused) {
+			if errors.Is(err, apitype.ErrRefused) {
 				return cmdutil.Refusedf("accept: %w", err)
 			}
 			if report == nil {

@@ -21,10 +21,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/config/httpconfig"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/util/safejson"
 	"github.com/situationd/situationd/internal/util/wording"
@@ -196,7 +196,7 @@ func (c *daemonClient) ask(ctx context.Context, method, path string, request io.
 		return cmdutil.Failedf("the answer of the daemon %s is %w", c.name, errTooLong)
 	}
 	if answer.StatusCode != http.StatusOK {
-		problem := httpapi.ReadFailure(body)
+		problem := apitype.ReadFailure(body)
 		if problem.Error == "" {
 			problem.Error = wording.Plain(strings.TrimSpace(answer.Status), safejson.MaxText)
 			if to, err := answer.Location(); err == nil {
@@ -241,9 +241,9 @@ func unknownFlag(response *estate.StatusError) string {
 }
 
 // refuseIfTooOld returns an error for a daemon whose answers this release would misread.
-func (c *daemonClient) refuseIfTooOld(p httpapi.Protocol) error {
+func (c *daemonClient) refuseIfTooOld(p apitype.Protocol) error {
 	if p.IsTooOld() {
-		return cmdutil.Failedf("ask the daemon %s: %w", c.name, httpapi.ErrOldDaemon)
+		return cmdutil.Failedf("ask the daemon %s: %w", c.name, apitype.ErrOldDaemon)
 	}
 	return nil
 }

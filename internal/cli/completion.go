@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config/datadir"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine"
 )
 
@@ -134,7 +134,7 @@ func watchedItems(cmd *cobra.Command, env *cmdutil.Env) []string {
 	if err != nil {
 		return nil
 	}
-	var status httpapi.Status
+	var status apitype.Status
 	if client.get(cmd.Context(), "/api/v1/status", &status) != nil {
 		return nil
 	}

@@ -12,11 +12,11 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/daemon"
-	"github.com/situationd/situationd/internal/httpapi"
 )
 
 // daemonFolder is the folder of one daemon on this host.
@@ -195,7 +195,7 @@ func (d daemonFolder) open(env *cmdutil.Env) (*daemonClient, *daemon.Offline, er
 }
 
 // lowered returns the lowered values of the folder's daemon.
-func (d daemonFolder) lowered(ctx context.Context, env *cmdutil.Env) (list []httpapi.LoweredItem, err error) {
+func (d daemonFolder) lowered(ctx context.Context, env *cmdutil.Env) (list []apitype.LoweredItem, err error) {
 	err = datadir.KeepingUser(func() error { // the next folder may have another owner
 		client, offline, err := d.open(env)
 		if err == nil {

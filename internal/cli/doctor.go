@@ -12,11 +12,11 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/spf13/cobra"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/datadir"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/ops/channelcheck"
 	"github.com/situationd/situationd/internal/ops/doctor"
 	"github.com/situationd/situationd/internal/ops/siteinit"
@@ -123,14 +123,14 @@ func examineWithDaemon(ctx context.Context, env *cmdutil.Env, cfg *config.Config
 	if report := doctor.FindHungFolder(cfg, data); report != nil {
 		return report
 	}
-	var status httpapi.Status
-	var disk httpapi.Examination
+	var status apitype.Status
+	var disk apitype.Examination
 	client, err := (&daemonFlags{qmgr: cfg.QueueManager.Name, data: data}).find(env)
 	if err == nil {
 		err = client.get(ctx, "/api/v1/status", &status)
 	}
 	if err == nil {
-		_ = client.within(2*doctor.DiskTimeout+clientTimeout).get(ctx, httpapi.DoctorDiskPath, &disk) // the other checks report a daemon that does not answer
+		_ = client.within(2*doctor.DiskTimeout+clientTimeout).get(ctx, apitype.DoctorDiskPath, &disk) // the other checks report a daemon that does not answer
 	}
 	if len(disk.Findings) > 0 { // the other checks could hang too
 		return doctor.Of(cfg, &disk)
@@ -140,8 +140,8 @@ func examineWithDaemon(ctx context.Context, env *cmdutil.Env, cfg *config.Config
 	}
 	// IBM MQ's authorities depend on the user, so let the daemon run the checks.
 	if err == nil && cfg.QueueManager.Connect.IBM() {
-		var found httpapi.Examination
-		if client.within(httpapi.DoctorTimeout+clientTimeout).get(ctx, "/api/v1/doctor?digest="+cfg.Digest(), &found) == nil {
+		var found apitype.Examination
+		if client.within(apitype.DoctorTimeout+clientTimeout).get(ctx, "/api/v1/doctor?digest="+cfg.Digest(), &found) == nil {
 			report := doctor.FromDaemon(cfg, &found, &status)
 			report.AddScrapes(status.Scrapes)
 			return report
@@ -168,15 +168,15 @@ func examineWithDaemon(ctx context.Context, env *cmdutil.Env, cfg *config.Config
 
 // testByDaemon has the daemon send the pings, so that its status follows their results.
 func testByDaemon(client *daemonClient, otherwise doctor.WayTest) doctor.WayTest {
-	return func(ctx context.Context, needed []protection.Way) []httpapi.WayTest {
-		var request httpapi.WayTestRequest
+	return func(ctx context.Context, needed []protection.Way) []apitype.WayTest {
+		var request apitype.WayTestRequest
 		for _, w := range needed {
 			if w.MayBeDown {
 				request.Down = append(request.Down, w.QMgr)
 			}
 		}
-		var answer httpapi.WayTests
-		if client.within(httpapi.WayTestTimeout+clientTimeout).post(ctx, httpapi.WaysPath, request, &answer) != nil {
+		var answer apitype.WayTests
+		if client.within(apitype.WayTestTimeout+clientTimeout).post(ctx, apitype.WaysPath, request, &answer) != nil {
 			return otherwise(ctx, needed)
 		}
 		return answer.Channels

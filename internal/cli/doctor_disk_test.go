@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/filework/fileworktest"
 	"github.com/situationd/situationd/mqengine"
 )
@@ -33,9 +33,9 @@ func TestDoctor_NamesAWriteThatHangsInTheDaemon(t *testing.T) {
 	t.Parallel()
 	data, dir, file := doctorsHost(t)
 	server := &http.Server{ReadHeaderTimeout: clientTimeout, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var answer any = httpapi.Status{Protocol: httpapi.CurrentProtocol, QMgr: "QM1", Ready: true}
-		if r.URL.Path == httpapi.DoctorDiskPath {
-			answer = httpapi.Examination{Findings: []httpapi.Check{{State: "missing", Check: "daemon", Text: "the daemon's disk hangs"}}}
+		var answer any = apitype.Status{Protocol: apitype.CurrentProtocol, QMgr: "QM1", Ready: true}
+		if r.URL.Path == apitype.DoctorDiskPath {
+			answer = apitype.Examination{Findings: []apitype.Check{{State: "missing", Check: "daemon", Text: "the daemon's disk hangs"}}}
 		}
 		w.Header().Set("Content-Type", "application/json")
 		_ = json.NewEncoder(w).Encode(answer)

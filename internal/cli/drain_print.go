@@ -7,8 +7,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -18,7 +18,7 @@ const maxDrainNotes = 20
 
 // drainReport is the output of drain.
 type drainReport struct {
-	*httpapi.DrainState
+	*apitype.DrainState
 	DryRun bool `json:"dry_run"`
 }
 
@@ -55,7 +55,7 @@ func (r *drainReport) print(w io.Writer, format string, plan bool) error {
 	return err
 }
 
-func writeDrainNotes(b *bytes.Buffer, label string, notes []httpapi.DrainNote) {
+func writeDrainNotes(b *bytes.Buffer, label string, notes []apitype.DrainNote) {
 	for _, n := range notes[:min(len(notes), maxDrainNotes)] {
 		fmt.Fprintf(b, "%s: %s\n", label, cmdutil.OneLine(n.String()))
 	}
@@ -65,7 +65,7 @@ func writeDrainNotes(b *bytes.Buffer, label string, notes []httpapi.DrainNote) {
 }
 
 // groupUnchecked returns one note for each reason.
-func groupUnchecked(members []httpapi.DrainUnchecked) (notes []httpapi.DrainNote) {
+func groupUnchecked(members []apitype.DrainUnchecked) (notes []apitype.DrainNote) {
 	byReason := map[string][]string{}
 	for _, m := range members {
 		byReason[m.Why] = append(byReason[m.Why], m.QMgr)
@@ -75,7 +75,7 @@ func groupUnchecked(members []httpapi.DrainUnchecked) (notes []httpapi.DrainNote
 		if len(byReason[why]) > 1 {
 			names = "each of " + names
 		}
-		notes = append(notes, httpapi.DrainNote{Text: names + " " + why})
+		notes = append(notes, apitype.DrainNote{Text: names + " " + why})
 	}
 	return notes
 }
@@ -84,7 +84,7 @@ func groupUnchecked(members []httpapi.DrainUnchecked) (notes []httpapi.DrainNote
 type undoPlan struct {
 	QMgr    string           `json:"qmgr"`
 	DryRun  bool             `json:"dry_run"`
-	Drained *httpapi.Drained `json:"drained"`
+	Drained *apitype.Drained `json:"drained"`
 }
 
 func (p *undoPlan) print(w io.Writer, format string) error {
@@ -101,7 +101,7 @@ func (p *undoPlan) print(w io.Writer, format string) error {
 	return err
 }
 
-func printUndone(w io.Writer, format string, u *httpapi.DrainUndone) error {
+func printUndone(w io.Writer, format string, u *apitype.DrainUndone) error {
 	if format == "json" {
 		return writeJSON(w, u)
 	}

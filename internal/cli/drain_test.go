@@ -15,9 +15,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/internal/httpapi"
 )
 
 // terminalWith returns a terminal on which a person has typed some text.
@@ -147,7 +147,7 @@ func TestDrain_IsSafeOnlyWhenTheDaemonSaysSo(t *testing.T) {
 				if r.Method == http.MethodPost {
 					state = c.readings[min(int(posts.Add(1)), len(c.readings))-1]
 				}
-				fmt.Fprintf(w, `{"qmgr":"QM2","protocol":%d,%s}`, httpapi.CurrentProtocol, state)
+				fmt.Fprintf(w, `{"qmgr":"QM2","protocol":%d,%s}`, apitype.CurrentProtocol, state)
 			}))
 			defer server.Close()
 			var out bytes.Buffer

@@ -11,8 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -48,7 +48,7 @@ func newExplainSituationCommand(env *cmdutil.Env) *cobra.Command {
 				query.Set("queue", args[1])
 			}
 			var answer struct {
-				Items []httpapi.Explanation `json:"items"`
+				Items []apitype.Explanation `json:"items"`
 			}
 			if err := client.get(cmd.Context(), "/api/v1/explain/situation?"+query.Encode(), &answer); err != nil {
 				return err
@@ -67,7 +67,7 @@ func newExplainSituationCommand(env *cmdutil.Env) *cobra.Command {
 	return cmd
 }
 
-func printExplanations(env *cmdutil.Env, list []httpapi.Explanation) error {
+func printExplanations(env *cmdutil.Env, list []apitype.Explanation) error {
 	var b bytes.Buffer
 	for i := range list {
 		if i > 0 {
@@ -92,7 +92,7 @@ func printExplanations(env *cmdutil.Env, list []httpapi.Explanation) error {
 	return err
 }
 
-func explainFormula(t *tabwriter.Writer, name string, f *httpapi.ExplainedFormula) {
+func explainFormula(t *tabwriter.Writer, name string, f *apitype.ExplainedFormula) {
 	fmt.Fprintf(t, "  %s\t%s\tis %s\n", name, cmdutil.OneLine(wording.Formula(f.Text)), f.Result)
 	for _, p := range f.Parts {
 		values := p.Values
@@ -104,7 +104,7 @@ func explainFormula(t *tabwriter.Writer, name string, f *httpapi.ExplainedFormul
 }
 
 // explainLines returns the labelled lines that follow the formulas.
-func explainLines(x *httpapi.Explanation) [][2]string {
+func explainLines(x *apitype.Explanation) [][2]string {
 	var out [][2]string
 	add := func(name, value string) {
 		if value != "" {
@@ -140,9 +140,9 @@ func explainLines(x *httpapi.Explanation) [][2]string {
 	for i := range x.Lowered {
 		l := &x.Lowered[i]
 		what := fmt.Sprintf("%s(%s), found %s, since %s, by %s", l.Attribute, l.Value, text(l.Before), moment(l.Since), strings.TrimSpace(loweredBy(l)))
-		if l.Back == httpapi.BackWould && x.Observe {
+		if l.Back == apitype.BackWould && x.Observe {
 			what += "; not done: the rule only observes"
-		} else if l.Back == httpapi.BackWould {
+		} else if l.Back == apitype.BackWould {
 			what += "; " + notDone
 		}
 		add("lowered", what)

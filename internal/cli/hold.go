@@ -7,15 +7,15 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/daemon"
-	"github.com/situationd/situationd/internal/httpapi"
 )
 
 func newHoldCommand(env *cmdutil.Env) *cobra.Command {
 	var (
 		which  daemonFlags
-		ask    httpapi.HoldRequest
+		ask    apitype.HoldRequest
 		format string
 	)
 	cmd := &cobra.Command{
@@ -45,7 +45,7 @@ func newHoldCommand(env *cmdutil.Env) *cobra.Command {
 			if held.Note != "" {
 				fmt.Fprintln(env.Stderr, "note:", cmdutil.OneLine(held.Note))
 			}
-			return printHolds(env, format, "held", []httpapi.Held{held})
+			return printHolds(env, format, "held", []apitype.Held{held})
 		},
 	}
 	which.registerHold(cmd)
@@ -83,7 +83,7 @@ func (f *daemonFlags) withOfflineHint(err error) error {
 }
 
 // holdOne sets a hold in the running daemon, or else in its stored state.
-func holdOne(ctx context.Context, env *cmdutil.Env, which *daemonFlags, ask httpapi.HoldRequest) (held httpapi.Held, err error) {
+func holdOne(ctx context.Context, env *cmdutil.Env, which *daemonFlags, ask apitype.HoldRequest) (held apitype.Held, err error) {
 	client, offline, err := which.findForHold(env)
 	switch {
 	case err != nil:
@@ -97,7 +97,7 @@ func holdOne(ctx context.Context, env *cmdutil.Env, which *daemonFlags, ask http
 }
 
 // releaseOne ends a hold in the running daemon, or else in its stored state.
-func releaseOne(ctx context.Context, env *cmdutil.Env, which *daemonFlags, ask httpapi.ReleaseRequest) (released httpapi.Released, err error) {
+func releaseOne(ctx context.Context, env *cmdutil.Env, which *daemonFlags, ask apitype.ReleaseRequest) (released apitype.Released, err error) {
 	client, offline, err := which.findForHold(env)
 	switch {
 	case err != nil:
@@ -115,7 +115,7 @@ func releaseOne(ctx context.Context, env *cmdutil.Env, which *daemonFlags, ask h
 func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
 	var (
 		which  daemonFlags
-		ask    httpapi.ReleaseRequest
+		ask    apitype.ReleaseRequest
 		format string
 		all    bool
 	)
@@ -169,7 +169,7 @@ func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
 
 // printReleased lists the holds that ended, and those that remain. JSON output has only the ended holds, so the
 // remaining ones are then printed as notes on stderr.
-func printReleased(env *cmdutil.Env, format string, r *httpapi.Released) error {
+func printReleased(env *cmdutil.Env, format string, r *apitype.Released) error {
 	if err := printHolds(env, format, "released", r.Holds); err != nil {
 		return err
 	}
@@ -184,7 +184,7 @@ func printReleased(env *cmdutil.Env, format string, r *httpapi.Released) error {
 
 const stillOnHold = "still on hold:"
 
-func printHolds(env *cmdutil.Env, format, what string, holds []httpapi.Held) error {
+func printHolds(env *cmdutil.Env, format, what string, holds []apitype.Held) error {
 	switch format {
 	case "json":
 		return writeJSON(env.Stdout, holds)

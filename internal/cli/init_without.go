@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/ops/siteinit"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/util/cmdline"
@@ -57,8 +57,8 @@ func waitingOn(ctx context.Context, env *cmdutil.Env, dir, qmgr string) (waiting
 
 // readWaiting describes the messages on a daemon's cluster queues, and those that wait for its stalled channels.
 func readWaiting(ctx context.Context, d *estate.Daemon) (waiting []string, err error) {
-	var status httpapi.PeerStatus
-	err = d.Get(ctx, "/api/v1/peer?now=true&queue="+httpapi.AllQueues, &status)
+	var status apitype.PeerStatus
+	err = d.Get(ctx, "/api/v1/peer?now=true&queue="+apitype.AllQueues, &status)
 	for i := range status.Queues {
 		if q := &status.Queues[i]; q.CurDepth > 0 {
 			waiting = append(waiting, wording.Number(q.CurDepth)+" on "+q.Queue)

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/ops/siteinit"
 )
 
@@ -20,20 +20,20 @@ func TestInitWithout_ObjectsToWaitingMessages(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		depth         int
-		stalled       []httpapi.StalledChannel
+		stalled       []apitype.StalledChannel
 		silent, force bool
 		refusal, note string
 	}{
 		"empty":           {},
 		"messages":        {depth: 5, refusal: "still wait on QM3: 5 on ORDERS"},
-		"stalled channel": {stalled: []httpapi.StalledChannel{{XmitQ: "XQ"}}, refusal: "some on XQ"},
+		"stalled channel": {stalled: []apitype.StalledChannel{{XmitQ: "XQ"}}, refusal: "some on XQ"},
 		"forced":          {depth: 5, force: true},
 		"silent":          {depth: 5, silent: true, note: "unknown whether messages still wait on QM3"},
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			var answer any = httpapi.Status{Protocol: httpapi.CurrentProtocol, QMgr: "QM3", Ready: true, StalledChannels: c.stalled}
+			var answer any = apitype.Status{Protocol: apitype.CurrentProtocol, QMgr: "QM3", Ready: true, StalledChannels: c.stalled}
 			if r.URL.Path == "/api/v1/peer" && r.URL.Query().Has("now") { // the last sample may be a minute old
-				answer = httpapi.PeerStatus{Protocol: httpapi.CurrentProtocol, QMgr: "QM3", Queues: []httpapi.PeerQueue{{Queue: "ORDERS", CurDepth: c.depth}}}
+				answer = apitype.PeerStatus{Protocol: apitype.CurrentProtocol, QMgr: "QM3", Queues: []apitype.PeerQueue{{Queue: "ORDERS", CurDepth: c.depth}}}
 			}
 			if c.silent {
 				w.WriteHeader(http.StatusServiceUnavailable)

@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/daemon"
-	"github.com/situationd/situationd/internal/httpapi"
 )
 
 func newLoweredCommand(env *cmdutil.Env) *cobra.Command {
@@ -50,7 +50,7 @@ func newLoweredCommand(env *cmdutil.Env) *cobra.Command {
 
 // lowered returns the lowered values of the daemon that the flags name, or else of all daemons on this host. After an
 // error, the list has the values of the daemons that could be read.
-func (f *daemonFlags) lowered(ctx context.Context, env *cmdutil.Env) ([]httpapi.LoweredItem, error) {
+func (f *daemonFlags) lowered(ctx context.Context, env *cmdutil.Env) ([]apitype.LoweredItem, error) {
 	if f.url != "" || f.qmgr != "" {
 		client, offline, err := f.findOrOpen(env)
 		if err != nil {
@@ -58,7 +58,7 @@ func (f *daemonFlags) lowered(ctx context.Context, env *cmdutil.Env) ([]httpapi.
 		}
 		return readLowered(ctx, client, offline)
 	}
-	var all []httpapi.LoweredItem
+	var all []apitype.LoweredItem
 	folders, err := f.allFolders(env)
 	for _, folder := range folders {
 		list, failure := folder.lowered(ctx, env)
@@ -69,21 +69,21 @@ func (f *daemonFlags) lowered(ctx context.Context, env *cmdutil.Env) ([]httpapi.
 }
 
 // readLowered asks the client, or else reads the stored state and closes it.
-func readLowered(ctx context.Context, client *daemonClient, offline *daemon.Offline) ([]httpapi.LoweredItem, error) {
+func readLowered(ctx context.Context, client *daemonClient, offline *daemon.Offline) ([]apitype.LoweredItem, error) {
 	if offline != nil {
 		answer, err := offline.Lowered()
 		return answer.Lowered, errors.Join(err, offline.Close())
 	}
-	var answer httpapi.Lowered
+	var answer apitype.Lowered
 	err := client.get(ctx, "/api/v1/lowered", &answer)
 	return answer.Lowered, err
 }
 
-func printLowered(w io.Writer, env *cmdutil.Env, format string, list []httpapi.LoweredItem) error {
+func printLowered(w io.Writer, env *cmdutil.Env, format string, list []apitype.LoweredItem) error {
 	switch format {
 	case "json":
 		if list == nil {
-			list = []httpapi.LoweredItem{}
+			list = []apitype.LoweredItem{}
 		}
 		return writeJSON(w, list)
 	case "jsonl":
@@ -103,7 +103,7 @@ func printLowered(w io.Writer, env *cmdutil.Env, format string, list []httpapi.L
 	return t.Write(w, width)
 }
 
-func loweredBy(l *httpapi.LoweredItem) string {
+func loweredBy(l *apitype.LoweredItem) string {
 	switch l.By {
 	case "other":
 		return "somebody else"
@@ -117,7 +117,7 @@ func loweredBy(l *httpapi.LoweredItem) string {
 // notDone marks a value that a daemon in observe mode would have lowered.
 const notDone = "not done: the daemon only observes"
 
-func restoredBy(l *httpapi.LoweredItem) string {
+func restoredBy(l *apitype.LoweredItem) string {
 	if l.Situation == actions.DrainName {
 		return "by drain --undo"
 	}
@@ -126,7 +126,7 @@ func restoredBy(l *httpapi.LoweredItem) string {
 		return "when the situation is over, or by revert"
 	case "edge":
 		return "by another rule, or by revert"
-	case httpapi.BackWould:
+	case apitype.BackWould:
 		return notDone
 	default:
 		return "not by the daemon"

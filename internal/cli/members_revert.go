@@ -6,15 +6,15 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/rule"
 )
 
 // revertMembers restores lowered values on all chosen queue managers.
-func revertMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, format string, ask httpapi.RevertRequest) error {
+func revertMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, format string, ask apitype.RevertRequest) error {
 	c := memberChange{verb: "revert", done: "reverted", apply: func(ctx context.Context, m *estate.Daemons, o *outcome) {
 		memberRevert{ask, which.members.yes}.apply(ctx, m, o)
 	}}
@@ -27,7 +27,7 @@ func revertMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, fo
 
 // memberRevert applies a revert to one member.
 type memberRevert struct {
-	httpapi.RevertRequest
+	apitype.RevertRequest
 	yes bool
 }
 
@@ -49,12 +49,12 @@ func (r memberRevert) applyTo(ctx context.Context, d *estate.Daemon, o *outcome)
 		o.fail(d, cmdutil.ExitUnreachable, "%v", err)
 		return
 	}
-	var answer httpapi.Reverted
+	var answer apitype.Reverted
 	var others []string
 	names := rule.NewNames(r.Queue)
 	for _, l := range lowered {
 		switch {
-		case l.Back == httpapi.BackWould:
+		case l.Back == apitype.BackWould:
 		case l.Before != nil && (r.All || names.Match(l.Name())):
 			answer.Reverted = append(answer.Reverted, l)
 		case !slices.Contains(others, l.Name()):
@@ -65,7 +65,7 @@ func (r memberRevert) applyTo(ctx context.Context, d *estate.Daemon, o *outcome)
 		o.Notes = append(o.Notes, "stays lowered: "+wording.List(others, 3))
 	}
 	if r.yes && len(answer.Reverted) > 0 {
-		answer = httpapi.Reverted{}
+		answer = apitype.Reverted{}
 		if err := d.Post(ctx, "/api/v1/revert", r.RevertRequest, &answer); err != nil {
 			o.failRequest(d, err)
 			return

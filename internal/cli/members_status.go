@@ -11,8 +11,8 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/triage"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -97,7 +97,7 @@ func loweredOfMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags,
 	if err != nil {
 		return err
 	}
-	var all []httpapi.LoweredItem
+	var all []apitype.LoweredItem
 	answering := 0
 	for i := range answers {
 		a := &answers[i]
@@ -114,12 +114,12 @@ func loweredOfMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags,
 	if err != nil {
 		return err
 	}
-	return reportSilent(env, answers, (*estate.Answer[[]httpapi.LoweredItem]).Silence)
+	return reportSilent(env, answers, (*estate.Answer[[]apitype.LoweredItem]).Silence)
 }
 
 // loweredOn returns the values that the best informed daemon of a queue manager lists, and those of a second acting
 // daemon.
-func loweredOn(a *estate.Answer[[]httpapi.LoweredItem]) []httpapi.LoweredItem {
+func loweredOn(a *estate.Answer[[]apitype.LoweredItem]) []apitype.LoweredItem {
 	best := a.BestInformed()
 	if best == nil {
 		return nil
@@ -127,7 +127,7 @@ func loweredOn(a *estate.Answer[[]httpapi.LoweredItem]) []httpapi.LoweredItem {
 	list := slices.Clone(best.Value)
 	for i := range a.Replies {
 		if r := &a.Replies[i]; r != best && r.Role() == estate.Acts {
-			list = append(list, slices.DeleteFunc(slices.Clone(r.Value), func(l httpapi.LoweredItem) bool { return stillLowered(best.Value, &l) })...)
+			list = append(list, slices.DeleteFunc(slices.Clone(r.Value), func(l apitype.LoweredItem) bool { return stillLowered(best.Value, &l) })...)
 		}
 	}
 	for i := range list {

@@ -22,15 +22,15 @@ import (
 
 	"golang.org/x/crypto/bcrypt"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/daemon"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine/transport/tlstest"
 )
 
 // stepHook sees each step of protect before the daemon does. It may change the step, or return false to drop it.
-type stepHook func(qmgr string, r *httpapi.ProtectRequest) bool
+type stepHook func(qmgr string, r *apitype.ProtectRequest) bool
 
 // realSite has real daemons with TLS and logins, each with a hosted queue manager. A relay stands before each daemon.
 type realSite struct {
@@ -121,7 +121,7 @@ func (s *realSite) relay(qmgr string, url *atomic.Value) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		root, started := url.Load().(string)
-		var step httpapi.ProtectRequest
+		var step apitype.ProtectRequest
 		if hook := s.hook.Load(); hook != nil && r.URL.Path == "/api/v1/protect" && json.Unmarshal(body, &step) == nil {
 			started = (*hook)(qmgr, &step)
 			body = must(json.Marshal(step))
@@ -146,7 +146,7 @@ func (s *realSite) onStep(hook stepHook) { s.hook.Store(&hook) }
 // dropAfter passes n steps and drops all later ones, as if the command had been killed. The daemons wait for within seconds.
 func (s *realSite) dropAfter(n, within int) {
 	var mu sync.Mutex
-	s.onStep(func(_ string, r *httpapi.ProtectRequest) bool {
+	s.onStep(func(_ string, r *apitype.ProtectRequest) bool {
 		mu.Lock()
 		defer mu.Unlock()
 		n, r.WithinS = n-1, within

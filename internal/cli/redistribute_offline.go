@@ -10,10 +10,10 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/daemon"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -129,19 +129,19 @@ func offlineExit(err error) error {
 	switch {
 	case err == nil || errors.As(err, &exit):
 		return err
-	case errors.Is(err, daemon.ErrUnreachable), errors.Is(err, httpapi.ErrUnavailable):
-		return cmdutil.Unreachablef("%s", httpapi.Text(err))
-	case errors.Is(err, datadir.ErrInUse), errors.Is(err, httpapi.ErrRefused), errors.Is(err, httpapi.ErrBusy), errors.Is(err, daemon.ErrRules):
-		return cmdutil.Refusedf("%s", httpapi.Text(err))
-	case errors.Is(err, httpapi.ErrBadRequest):
-		return cmdutil.Usagef("%s", httpapi.Text(err))
+	case errors.Is(err, daemon.ErrUnreachable), errors.Is(err, apitype.ErrUnavailable):
+		return cmdutil.Unreachablef("%s", apitype.Text(err))
+	case errors.Is(err, datadir.ErrInUse), errors.Is(err, apitype.ErrRefused), errors.Is(err, apitype.ErrBusy), errors.Is(err, daemon.ErrRules):
+		return cmdutil.Refusedf("%s", apitype.Text(err))
+	case errors.Is(err, apitype.ErrBadRequest):
+		return cmdutil.Usagef("%s", apitype.Text(err))
 	default:
-		return cmdutil.Failedf("%s", httpapi.Text(err))
+		return cmdutil.Failedf("%s", apitype.Text(err))
 	}
 }
 
 // runOffline forecasts or moves the messages in this process.
-func (f *redistributeFlags) runOffline(ctx context.Context, env *cmdutil.Env, offline *daemon.Offline, ask httpapi.RedistributeRequest) queueMove {
+func (f *redistributeFlags) runOffline(ctx context.Context, env *cmdutil.Env, offline *daemon.Offline, ask apitype.RedistributeRequest) queueMove {
 	if f.dryRun {
 		forecast, err := offline.Forecast(ctx, f.file, ask)
 		if err != nil {
@@ -154,7 +154,7 @@ func (f *redistributeFlags) runOffline(ctx context.Context, env *cmdutil.Env, of
 		return queueMove{err: offlineExit(err)}
 	}
 	progress := f.newProgress(env)
-	run, err := offline.Redistribute(ctx, f.file, request, func(r *httpapi.Redistribution) { progress.step(r, time.Now()) })
+	run, err := offline.Redistribute(ctx, f.file, request, func(r *apitype.Redistribution) { progress.step(r, time.Now()) })
 	progress.end()
 	if err != nil {
 		return queueMove{err: offlineExit(cmdutil.Signalled(ctx, err))}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 // Without a terminal, a progress line is printed every few seconds, and none at the start.
@@ -17,7 +17,7 @@ func TestMoveProgress_Lines(t *testing.T) {
 	begin := time.Date(2026, 11, 30, 9, 0, 0, 0, time.UTC)
 	p := newMoveProgress(&out, false, begin)
 	for i := range 50 {
-		r := httpapi.Redistribution{Queue: "DCQ1", State: "moving", Moved: i * 10, Remaining: 500 - i*10, Rate: 100}
+		r := apitype.Redistribution{Queue: "DCQ1", State: "moving", Moved: i * 10, Remaining: 500 - i*10, Rate: 100}
 		p.step(&r, begin.Add(time.Duration(i)*100*time.Millisecond))
 	}
 	p.end()
@@ -32,9 +32,9 @@ func TestMoveProgress_Bar(t *testing.T) {
 	t.Parallel()
 	var out bytes.Buffer
 	p := newMoveProgress(&out, true, time.Now())
-	p.step(&httpapi.Redistribution{Queue: "DCQ1", State: "waiting to begin", Reason: "a sample"}, time.Now())
+	p.step(&apitype.Redistribution{Queue: "DCQ1", State: "waiting to begin", Reason: "a sample"}, time.Now())
 	for !strings.Contains(out.String(), "50/190") { // the bar is redrawn only at intervals
-		p.step(&httpapi.Redistribution{Queue: "DCQ1", State: "moving", Moved: 50, Remaining: 150, Left: journal.Left{Addressed: 10}}, time.Now())
+		p.step(&apitype.Redistribution{Queue: "DCQ1", State: "moving", Moved: 50, Remaining: 150, Left: journal.Left{Addressed: 10}}, time.Now())
 		if out.Len() > 1<<20 {
 			t.Fatal("the bar never shows 50/190")
 		}
@@ -49,7 +49,7 @@ func TestMoveProgress_Bar(t *testing.T) {
 func TestPrintRun(t *testing.T) {
 	t.Parallel()
 	var out bytes.Buffer
-	r := httpapi.Redistribution{
+	r := apitype.Redistribution{
 		Queue: "DCQ1", QMgr: "QM2", State: "reader", Reason: "a reader is back", Over: true, Start: 100, Arrived: 5, Moved: 60,
 		Expired: 2, Taken: 3, Remaining: 40, Uncommit: 4, To: map[string]int{"QM3": 20, "QM4": 40},
 		Left: journal.Left{Addressed: 1, Bound: 2, Grouped: 3, Poison: 4, Returned: 5}, Rate: 123.4, InDoubt: true,
@@ -81,7 +81,7 @@ func TestPrintRun_OmitsTotalsIfQueueWasNotRead(t *testing.T) {
 	t.Parallel()
 	for state, sum := range map[string]bool{"cancelled": false, "failed": false, "empty": true, "refused": true} {
 		var out bytes.Buffer
-		r := httpapi.Redistribution{Queue: "DCQ1", QMgr: "QM2", State: state, Reason: "the daemon ends", Over: true}
+		r := apitype.Redistribution{Queue: "DCQ1", QMgr: "QM2", State: state, Reason: "the daemon ends", Over: true}
 		if err := printRun(&out, &r); err != nil {
 			t.Fatal(err)
 		}

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/redistribute"
 )
 
@@ -20,8 +20,8 @@ func TestSkipped_EveryReason_IsInTablesAndJSON(t *testing.T) {
 		var skipped redistribute.Skipped
 		reflect.ValueOf(&skipped).Elem().Field(i).SetInt(7)
 		name, left := reflect.TypeOf(skipped).Field(i).Name, actions.LeftOf(&skipped)
-		forecast := httpapi.NewForecast("Q", "QM1", &redistribute.Forecast{Depth: 7, Skipped: skipped})
-		run := httpapi.Redistribution{Left: left, Skipped: httpapi.SkipCountsOf(&left)}
+		forecast := apitype.NewForecast("Q", "QM1", &redistribute.Forecast{Depth: 7, Skipped: skipped})
+		run := apitype.Redistribution{Left: left, Skipped: apitype.SkipCountsOf(&left)}
 		var before, after, document strings.Builder
 		for _, err := range []error{printForecast(&before, &forecast), printRun(&after, &run), printAs(&document, "json", &forecast, printForecast)} {
 			if err != nil {

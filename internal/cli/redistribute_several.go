@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -20,9 +20,9 @@ type queueMove struct {
 	// ExitCode and Error are those of a command for this queue alone.
 	ExitCode  int                     `json:"exit_code"`
 	Error     string                  `json:"error,omitempty"`
-	Forecast  *httpapi.Forecast       `json:"forecast,omitempty"`
-	Run       *httpapi.Redistribution `json:"run,omitempty"`
-	Cancelled *httpapi.Cancelled      `json:"cancelled,omitempty"`
+	Forecast  *apitype.Forecast       `json:"forecast,omitempty"`
+	Run       *apitype.Redistribution `json:"run,omitempty"`
+	Cancelled *apitype.Cancelled      `json:"cancelled,omitempty"`
 	err       error
 }
 
@@ -32,7 +32,7 @@ type queueMoves struct {
 }
 
 // moveFunc carries out the request for one queue. The end of ctx ends a run after its unit of work.
-type moveFunc func(ctx context.Context, ask httpapi.RedistributeRequest) queueMove
+type moveFunc func(ctx context.Context, ask apitype.RedistributeRequest) queueMove
 
 // runAll carries out the request for each queue, and prints the results.
 func (f *redistributeFlags) runAll(ctx context.Context, env *cmdutil.Env, move moveFunc) error {

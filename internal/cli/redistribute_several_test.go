@@ -10,13 +10,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/httpapi"
 )
 
 // serveMovesByName answers as the queue's name suggests.
 func serveMovesByName(w http.ResponseWriter, r *http.Request) {
-	ask := httpapi.RedistributeRequest{Queue: r.URL.Query().Get("queue")}
+	ask := apitype.RedistributeRequest{Queue: r.URL.Query().Get("queue")}
 	_ = json.NewDecoder(r.Body).Decode(&ask) // a forecast has no body
 	isCancel := strings.HasSuffix(r.URL.Path, "/cancel")
 	answer := `"state":"empty","moved":2,"to":{"QM2":2}`
@@ -82,7 +82,7 @@ func TestIsCancelledByPerson_IgnoresTheWordsOfAHold(t *testing.T) {
 		"cancelled by anna, at the end of a unit of work":    true,
 		"bert has put PAY on hold: order cancelled by sales": false,
 	} {
-		if m := (queueMove{Run: &httpapi.Redistribution{State: "cancelled", Reason: reason}}); m.isCancelledByPerson() != want {
+		if m := (queueMove{Run: &apitype.Redistribution{State: "cancelled", Reason: reason}}); m.isCancelledByPerson() != want {
 			t.Errorf("%s: want %t", reason, want)
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -37,7 +37,7 @@ func (t *moveTotals) add(qmgr, queue string, moved, remain int, to map[string]in
 	}
 }
 
-func (t *moveTotals) addForecast(f *httpapi.Forecast) {
+func (t *moveTotals) addForecast(f *apitype.Forecast) {
 	if f.Prevented != nil {
 		t.add(f.QMgr, f.Queue, 0, f.Depth, nil, []countedText{{f.Depth, "stay: " + f.Prevented.Reason}})
 		return
@@ -45,7 +45,7 @@ func (t *moveTotals) addForecast(f *httpapi.Forecast) {
 	t.add(f.QMgr, f.Queue, f.Move, f.Depth-f.Move, f.To, leftByForecast(f))
 }
 
-func (t *moveTotals) addRun(r *httpapi.Redistribution, hasError bool) {
+func (t *moveTotals) addRun(r *apitype.Redistribution, hasError bool) {
 	if neverLooked(r) {
 		return
 	}
@@ -62,7 +62,7 @@ func (t *moveTotals) addRun(r *httpapi.Redistribution, hasError bool) {
 // printTotals prints the results of several queues as one. It names the queues on which messages stay.
 func printTotals(w io.Writer, results []queueMove) error {
 	var b bytes.Buffer
-	var forecasts []*httpapi.Forecast
+	var forecasts []*apitype.Forecast
 	t := moveTotals{to: map[string]int{}, counts: map[int]int{}}
 	for _, m := range results {
 		switch {
@@ -103,9 +103,9 @@ func writeRemarks(b *bytes.Buffer, remarks *wording.Alike) {
 }
 
 // writeBackedOut lists the messages with the most backouts, so that a person can search the reader's log for them.
-func writeBackedOut(b *bytes.Buffer, forecasts ...*httpapi.Forecast) {
+func writeBackedOut(b *bytes.Buffer, forecasts ...*apitype.Forecast) {
 	type row struct {
-		httpapi.BackedOutMessage
+		apitype.BackedOutMessage
 		queue string
 	}
 	var rows []row
@@ -132,7 +132,7 @@ func writeBackedOut(b *bytes.Buffer, forecasts ...*httpapi.Forecast) {
 		fmt.Fprintln(b, cmdutil.OneLine(fmt.Sprintf("  %s  MsgId %s  backout count %d", r.queue, r.MsgID, r.BackoutCount)))
 	}
 	if more := total - len(rows); more > 0 {
-		fmt.Fprintf(b, "  and %d more; -o json lists up to %d for each queue\n", more, httpapi.MaxBackedOutListed)
+		fmt.Fprintf(b, "  and %d more; -o json lists up to %d for each queue\n", more, apitype.MaxBackedOutListed)
 	}
 	writeRemarks(b, &gaps)
 }

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/ops/report"
 )
 
@@ -74,7 +74,7 @@ func (f *reportFlags) check(now time.Time) (err error) {
 	case f.config != "" && f.which.url != "":
 		return cmdutil.Usagef("report: --url and --config both name the daemon; use one of them")
 	}
-	if f.period, err = report.ParsePeriod(f.since, f.until, now, httpapi.Moment); err != nil {
+	if f.period, err = report.ParsePeriod(f.since, f.until, now, apitype.Moment); err != nil {
 		return cmdutil.Usagef("report: --%w", err)
 	}
 	return nil

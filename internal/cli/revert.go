@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/daemon"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -22,7 +22,7 @@ const revertTimeout = 30 * time.Second
 func newRevertCommand(env *cmdutil.Env) *cobra.Command {
 	var (
 		which  daemonFlags
-		ask    httpapi.RevertRequest
+		ask    apitype.RevertRequest
 		format string
 		wait   time.Duration
 	)
@@ -75,12 +75,12 @@ func newRevertCommand(env *cmdutil.Env) *cobra.Command {
 type reversion struct {
 	env   *cmdutil.Env
 	which *daemonFlags
-	ask   httpapi.RevertRequest
+	ask   apitype.RevertRequest
 	wait  time.Duration
 
 	folder daemonFolder  // unset with --url
 	client *daemonClient // nil if the daemon is not running
-	answer httpapi.Reverted
+	answer apitype.Reverted
 }
 
 func (r *reversion) run(ctx context.Context, format string) error {
@@ -134,7 +134,7 @@ func (r *reversion) open() (offline *daemon.Offline, err error) {
 	return offline, err
 }
 
-func revertOffline(ctx context.Context, offline *daemon.Offline, ask httpapi.RevertRequest) (httpapi.Reverted, error) {
+func revertOffline(ctx context.Context, offline *daemon.Offline, ask apitype.RevertRequest) (apitype.Reverted, error) {
 	ctx, cancel := context.WithTimeout(ctx, revertTimeout)
 	defer cancel()
 	answer, err := offline.Revert(ctx, person(), ask)
@@ -146,12 +146,12 @@ func closeOffline(offline *daemon.Offline, err error) error {
 	switch err = errors.Join(err, offline.Close()); {
 	case errors.Is(err, daemon.ErrUnreachable):
 		return cmdutil.Unreachablef("%w", err)
-	case errors.Is(err, httpapi.ErrRefused):
-		return cmdutil.Refusedf("%s", httpapi.Text(err))
-	case errors.Is(err, httpapi.ErrBadRequest):
-		return cmdutil.Usagef("%s", httpapi.Text(err))
+	case errors.Is(err, apitype.ErrRefused):
+		return cmdutil.Refusedf("%s", apitype.Text(err))
+	case errors.Is(err, apitype.ErrBadRequest):
+		return cmdutil.Usagef("%s", apitype.Text(err))
 	case err != nil:
-		return cmdutil.Failedf("%s", httpapi.Text(err))
+		return cmdutil.Failedf("%s", apitype.Text(err))
 	}
 	return nil
 }
@@ -169,7 +169,7 @@ func person() string {
 }
 
 // printReverted prints the restored values, or the line nothing if there are none.
-func printReverted(env *cmdutil.Env, format string, answer *httpapi.Reverted, nothing string) error {
+func printReverted(env *cmdutil.Env, format string, answer *apitype.Reverted, nothing string) error {
 	switch format {
 	case "json", "jsonl":
 		write := writeJSON
@@ -200,7 +200,7 @@ func printReverted(env *cmdutil.Env, format string, answer *httpapi.Reverted, no
 	return cmdutil.Failedf("revert: %s not restored%s", wording.Count(len(answer.Left), "change"), reason)
 }
 
-func stillLowered(left []httpapi.LoweredItem, l *httpapi.LoweredItem) bool {
+func stillLowered(left []apitype.LoweredItem, l *apitype.LoweredItem) bool {
 	for i := range left {
 		if left[i].QMgr == l.QMgr && left[i].Name() == l.Name() && left[i].Attribute == l.Attribute {
 			return true

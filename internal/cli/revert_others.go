@@ -5,15 +5,15 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/rule"
 )
 
 // leftOnOthers returns a line for each other daemon of this host on which the same revert has work to do, or may have.
-func leftOnOthers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, done daemonFolder, ask httpapi.RevertRequest) []string {
+func leftOnOthers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, done daemonFolder, ask apitype.RevertRequest) []string {
 	quiet := *env
 	quiet.Stderr = io.Discard
 	folders, _ := which.allFolders(env) // the revert itself reports a data folder that it cannot read
@@ -38,11 +38,11 @@ func leftOnOthers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, don
 }
 
 // countRestorable returns the number of values that the request would restore.
-func countRestorable(list []httpapi.LoweredItem, ask httpapi.RevertRequest) int {
+func countRestorable(list []apitype.LoweredItem, ask apitype.RevertRequest) int {
 	names, n := rule.NewNames(ask.Queue), 0
 	for i := range list {
 		l := &list[i]
-		changedByDaemon := l.Before != nil && l.Back != httpapi.BackWould
+		changedByDaemon := l.Before != nil && l.Back != apitype.BackWould
 		requested := ask.All || names.Match(l.Name())
 		if changedByDaemon && requested {
 			n++

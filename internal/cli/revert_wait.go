@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -18,7 +18,7 @@ const propagateEvery = 100 * time.Millisecond
 
 // waitPropagated waits until all other members of the cluster know the restored values of each queue,
 // and prints their names.
-func waitPropagated(ctx context.Context, env *cmdutil.Env, client *daemonClient, answer *httpapi.Reverted, timeout time.Duration) error {
+func waitPropagated(ctx context.Context, env *cmdutil.Env, client *daemonClient, answer *apitype.Reverted, timeout time.Duration) error {
 	values := map[string]url.Values{}
 	for i := range answer.Reverted {
 		l := &answer.Reverted[i]
@@ -61,11 +61,11 @@ func waitPropagated(ctx context.Context, env *cmdutil.Env, client *daemonClient,
 }
 
 // propagated polls until all members know the values or ctx ends, and returns the last answer.
-func (c *daemonClient) propagated(ctx context.Context, question url.Values) (*httpapi.Propagation, error) {
+func (c *daemonClient) propagated(ctx context.Context, question url.Values) (*apitype.Propagation, error) {
 	tick := time.NewTicker(propagateEvery)
 	defer tick.Stop()
 	for {
-		var seen httpapi.Propagation
+		var seen apitype.Propagation
 		// Do not cancel a running request, so that there is always an answer to report.
 		if err := c.get(context.WithoutCancel(ctx), "/api/v1/propagation?"+question.Encode(), &seen); err != nil {
 			return nil, err

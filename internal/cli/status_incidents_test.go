@@ -8,15 +8,15 @@ import (
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
 )
 
 func TestShortStatus_OfAHealthySiteHasTwoLines(t *testing.T) {
 	t.Parallel()
-	member := triage.SiteMember{QMgr: "QM2", Attention: &httpapi.Attention{Good: true}}
+	member := triage.SiteMember{QMgr: "QM2", Attention: &apitype.Attention{Good: true}}
 	for i := range 1000 {
-		member.Instances = append(member.Instances, httpapi.GuardedInstance{Queue: fmt.Sprint("Q", i), Condition: "normal", Protection: "protected"})
+		member.Instances = append(member.Instances, apitype.GuardedInstance{Queue: fmt.Sprint("Q", i), Condition: "normal", Protection: "protected"})
 	}
 	table := &estate.Table{Site: triage.JudgeSite([]triage.SiteMember{member}), Members: []estate.Row{{QMgr: "QM2", Answers: true, Rules: "abc"}}}
 	var b strings.Builder
@@ -28,9 +28,9 @@ func TestShortStatus_OfAHealthySiteHasTwoLines(t *testing.T) {
 
 func TestFullStatus_PrintsEachWarningOnce(t *testing.T) {
 	t.Parallel()
-	s := httpapi.Status{QMgr: "QM2", Warnings: []httpapi.Warning{{Code: catalog.NotPrepared, Text: "A lacks 1"}, {Code: catalog.NotPrepared, Text: "B lacks 2"}}}
+	s := apitype.Status{QMgr: "QM2", Warnings: []apitype.Warning{{Code: catalog.NotPrepared, Text: "A lacks 1"}, {Code: catalog.NotPrepared, Text: "B lacks 2"}}}
 	both := []string{"QM2", "QM3"}
-	s.Attention = &httpapi.Attention{Incidents: []incident.Incident{}, Standing: []incident.Line{
+	s.Attention = &apitype.Attention{Incidents: []incident.Incident{}, Standing: []incident.Line{
 		{Kind: catalog.NotPrepared, QMgrs: both, Text: "QM2 and QM3: A lacks 1.", Alike: []string{"QM2: B lacks 2.", "QM3: C lacks 3."}},
 		{Kind: incident.KindHold, QMgrs: both, Text: "freeze"},
 	}}

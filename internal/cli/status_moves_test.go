@@ -5,13 +5,13 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 func TestWriteStatusTable_NamesBackedOutMessages(t *testing.T) {
 	t.Parallel()
 	var b strings.Builder
-	s := httpapi.Status{QMgr: "QM2", Jobs: []httpapi.Job{{Queue: "PAY", Left: journal.Left{BackedOut: 1}}, {Queue: "ORDERS"}}}
+	s := apitype.Status{QMgr: "QM2", Jobs: []apitype.Job{{Queue: "PAY", Left: journal.Left{BackedOut: 1}}, {Queue: "ORDERS"}}}
 	if err := writeStatusTable(&b, &s, 200); err != nil {
 		t.Fatal(err)
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -13,8 +13,8 @@ const maxObservedRows = 20
 
 // shortenObserved returns the items for the table. If there are many items of observing rules, it leaves out
 // the inactive ones and returns a line that counts them.
-func shortenObserved(items []httpapi.Item) (shown []httpapi.Item, note string) {
-	shown = slices.DeleteFunc(slices.Clone(items), func(i httpapi.Item) bool { return i.Observe && i.State == "inactive" })
+func shortenObserved(items []apitype.Item) (shown []apitype.Item, note string) {
+	shown = slices.DeleteFunc(slices.Clone(items), func(i apitype.Item) bool { return i.Observe && i.State == "inactive" })
 	if hidden := len(items) - len(shown); hidden > maxObservedRows {
 		return shown, fmt.Sprintf("%s of observing rules are left out; --queue and -o json show them\n", wording.Count(hidden, "inactive item"))
 	}
@@ -22,7 +22,7 @@ func shortenObserved(items []httpapi.Item) (shown []httpapi.Item, note string) {
 }
 
 // observingRules returns the part of the first line that counts the observing situations.
-func observingRules(r *httpapi.Rules) string {
+func observingRules(r *apitype.Rules) string {
 	if r.Observing == 0 {
 		return ""
 	}

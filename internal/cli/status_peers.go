@@ -3,13 +3,13 @@ package cli
 import (
 	"fmt"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 // maxSilentPeers limits the lines about unreachable peers, because a network outage can affect a whole site at once.
 const maxSilentPeers = 5
 
-func silentPeerLines(peers []httpapi.SilentPeer) []string {
+func silentPeerLines(peers []apitype.SilentPeer) []string {
 	var lines []string
 	for i, p := range peers {
 		switch {

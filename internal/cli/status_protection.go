@@ -4,22 +4,22 @@ import (
 	"bytes"
 	"slices"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // protectionRow is one protection gap, with all queues that share this gap and the same protection state.
 type protectionRow struct {
 	state  string
-	gap    httpapi.Gap
+	gap    apitype.Gap
 	queues []string
 	varies bool // the fix differs between the queues, because it contains the queue's name
 }
 
 // writeProtection prints whether the watched queues are protected. Queues with the same verdict
 // share a row.
-func writeProtection(b *bytes.Buffer, list []httpapi.Protection, width int) {
+func writeProtection(b *bytes.Buffer, list []apitype.Protection, width int) {
 	if len(list) == 0 {
 		return
 	}
@@ -28,10 +28,10 @@ func writeProtection(b *bytes.Buffer, list []httpapi.Protection, width int) {
 	for _, p := range list {
 		gaps := p.Gaps
 		if p.ByFormula {
-			gaps = append(slices.Clip(gaps), httpapi.Gap{Text: "its rule is a formula, which may miss a reader that hangs"})
+			gaps = append(slices.Clip(gaps), apitype.Gap{Text: "its rule is a formula, which may miss a reader that hangs"})
 		}
 		if len(gaps) == 0 {
-			gaps = []httpapi.Gap{{}}
+			gaps = []apitype.Gap{{}}
 		}
 		for _, gap := range gaps {
 			key := [2]string{p.State, gap.Text}

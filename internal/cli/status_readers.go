@@ -5,12 +5,12 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/httpapi"
 )
 
 // writeLastReaders prints the last known reader of each queue that has an active item.
-func writeLastReaders(b *bytes.Buffer, items []httpapi.Item, width int) {
+func writeLastReaders(b *bytes.Buffer, items []apitype.Item, width int) {
 	table := cmdutil.NewTable(cmdutil.Column{Head: "QUEUE", Least: 12}, cmdutil.Column{Head: "LAST READER", Least: 12}, cmdutil.Column{Head: "USER"},
 		cmdutil.Column{Head: "HOST"}, cmdutil.Column{Head: "LAST SEEN", Times: true})
 	previous := "" // the items of a queue are adjacent
@@ -31,14 +31,14 @@ func writeLastReaders(b *bytes.Buffer, items []httpapi.Item, width int) {
 }
 
 // isWorthListing selects a reader that has gone, and a client. The sentences about a custom rule may not name it.
-func isWorthListing(r *httpapi.LastReader) bool {
+func isWorthListing(r *apitype.LastReader) bool {
 	if r == nil {
 		return false
 	}
 	return !r.Open || r.Host != ""
 }
 
-func readerName(r *httpapi.LastReader) string {
+func readerName(r *apitype.LastReader) string {
 	name := orDash(r.Application)
 	switch {
 	case !r.Open:

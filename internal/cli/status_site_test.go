@@ -9,19 +9,19 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 // siteWith returns a site in which a peer sends the given text wherever it can.
 func siteWith(text string) *triage.Site {
 	return triage.JudgeSite([]triage.SiteMember{{
 		QMgr:      "QM2",
-		Attention: &httpapi.Attention{NeedYou: 1, Problems: []httpapi.Concern{{QMgr: "QM2", Item: text, Problem: text, Helps: text}}},
-		Instances: []httpapi.GuardedInstance{{
+		Attention: &apitype.Attention{NeedYou: 1, Problems: []apitype.Concern{{QMgr: "QM2", Item: text, Problem: text, Helps: text}}},
+		Instances: []apitype.GuardedInstance{{
 			Queue: text, Condition: "late", Service: "unserved", Depth: new(337), WaitS: new(170.0), MaxWaitS: new(60.0),
-			Protection: "unprotected", Gap: &httpapi.Gap{Text: text, Fix: text}, Others: []string{text},
+			Protection: "unprotected", Gap: &apitype.Gap{Text: text, Fix: text}, Others: []string{text},
 		}},
-		Stalled: []httpapi.StalledChannel{{Channel: text, State: text, Problem: text, Helps: text}},
+		Stalled: []apitype.StalledChannel{{Channel: text, State: text, Problem: text, Helps: text}},
 	}})
 }
 

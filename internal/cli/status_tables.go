@@ -13,14 +13,14 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // writeStatusTable prints the status as tables that fit the given terminal width.
-func writeStatusTable(w io.Writer, s *httpapi.Status, width int) error {
+func writeStatusTable(w io.Writer, s *apitype.Status, width int) error {
 	var b bytes.Buffer
 	writeStatusHead(&b, s, width)
 	items := cmdutil.NewTable(cmdutil.Column{Head: "SITUATION", Least: 12}, cmdutil.Column{Head: "QUEUE", Least: 12}, cmdutil.Column{Head: "STATE"},
@@ -58,13 +58,13 @@ func writeStatusTable(w io.Writer, s *httpapi.Status, width int) error {
 }
 
 // writeQueues prints the queue instances. The column SERVICE appears only if some instance has a service state.
-func writeQueues(b *bytes.Buffer, queues []httpapi.Queue, width int) {
+func writeQueues(b *bytes.Buffer, queues []apitype.Queue, width int) {
 	columns := []cmdutil.Column{
 		{Head: "QUEUE", Least: 12}, {Head: "CLUSTER", Least: 8, Spare: true}, {Head: "QMGR", Least: 8}, {Head: "SOURCE"},
 		{Head: "IPPROCS"}, {Head: "OPPROCS", Spare: true}, {Head: "CURDEPTH"}, {Head: "PUT"},
 		{Head: "CLWLRANK", Spare: true}, {Head: "CLWLPRTY", Spare: true}, {Head: "AGE", Spare: true},
 	}
-	if slices.ContainsFunc(queues, func(q httpapi.Queue) bool { return q.ServiceState != "" }) {
+	if slices.ContainsFunc(queues, func(q apitype.Queue) bool { return q.ServiceState != "" }) {
 		columns = append(columns, cmdutil.Column{Head: "SERVICE", Wrap: true})
 	}
 	table := cmdutil.NewTable(columns...)
@@ -80,7 +80,7 @@ func writeQueues(b *bytes.Buffer, queues []httpapi.Queue, width int) {
 }
 
 // writeStatusHead prints the daemon's state, and everything that needs attention.
-func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
+func writeStatusHead(b *bytes.Buffer, s *apitype.Status, width int) {
 	b.WriteString(memberLine(s))
 	if !s.Rules.LoadedAt.IsZero() {
 		b.WriteString(" of " + moment(&s.Rules.LoadedAt))
@@ -143,14 +143,14 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 }
 
 // standingNotListed returns the standing conditions that the full status of a member lacks in its own lines and tables.
-func standingNotListed(standing []incident.Line, s *httpapi.Status) (out []incident.Line) {
+func standingNotListed(standing []incident.Line, s *apitype.Status) (out []incident.Line) {
 	for _, l := range standing {
 		hasNoOtherPlace := slices.Contains([]string{incident.KindRule, incident.KindUnknown, incident.KindSlowdown, catalog.Flapping}, l.Kind)
 		if slices.Contains(l.QMgrs, s.QMgr) && len(l.QMgrs) == 1 && !hasNoOtherPlace {
 			continue
 		}
 		texts := slices.DeleteFunc(append([]string{l.Text}, l.Alike...), func(text string) bool {
-			return slices.ContainsFunc(s.Warnings, func(w httpapi.Warning) bool { return w.Code == l.Kind && strings.Contains(text, w.Text) })
+			return slices.ContainsFunc(s.Warnings, func(w apitype.Warning) bool { return w.Code == l.Kind && strings.Contains(text, w.Text) })
 		})
 		if len(texts) > 0 {
 			l.Text, l.Alike = texts[0], texts[1:]
@@ -161,18 +161,18 @@ func standingNotListed(standing []incident.Line, s *httpapi.Status) (out []incid
 }
 
 // memberLine describes the daemon and its rules.
-func memberLine(s *httpapi.Status) string {
+func memberLine(s *apitype.Status) string {
 	rules := wording.Count(s.Rules.Situations, "situation") + observingRules(&s.Rules)
 	return fmt.Sprintf("%s: %s%s, %s, rules %s", s.QMgr, readiness(s), observing(s.Observe), rules, orDash(short(s.Rules.Revision)))
 }
 
-func describeDeadLetters(d *httpapi.DeadLetters) string {
+func describeDeadLetters(d *apitype.DeadLetters) string {
 	destination := strings.TrimSuffix(d.DestQueue+" on "+d.DestQMgr, " on ")
 	return fmt.Sprintf("dead letters on %s: %s for %s, %s%s", d.Queue, wording.Count(d.Count, "message"), destination, d.Reason, origin(d))
 }
 
 // origin describes the known source of dead letters.
-func origin(d *httpapi.DeadLetters) string {
+func origin(d *apitype.DeadLetters) string {
 	var text string
 	if d.Program != "" {
 		text = ", put by " + d.Program
@@ -184,7 +184,7 @@ func origin(d *httpapi.DeadLetters) string {
 }
 
 // findNothing lists the situations that have no items.
-func findNothing(s *httpapi.Status) []string {
+func findNothing(s *apitype.Status) []string {
 	var out []string
 	for i := range s.Warnings {
 		name := s.Warnings[i].Situation
@@ -199,8 +199,8 @@ func findNothing(s *httpapi.Status) []string {
 }
 
 // hasItem reports whether the status has an item of a situation, or of one of its parts.
-func hasItem(s *httpapi.Status, situation string) bool {
-	return slices.ContainsFunc(s.Items, func(i httpapi.Item) bool {
+func hasItem(s *apitype.Status, situation string) bool {
+	return slices.ContainsFunc(s.Items, func(i apitype.Item) bool {
 		return i.Situation == situation || strings.HasPrefix(i.Situation, situation+".")
 	})
 }
@@ -214,7 +214,7 @@ func leftText(l *journal.Left) string {
 	return orDash(strings.Join(parts, ", "))
 }
 
-func readiness(s *httpapi.Status) string {
+func readiness(s *apitype.Status) string {
 	switch {
 	case s.Standby:
 		return "standby, active on another host"
@@ -231,7 +231,7 @@ func observing(observe bool) string {
 	return ""
 }
 
-func flapping(i httpapi.Item) string {
+func flapping(i apitype.Item) string {
 	if i.Observe {
 		return i.State + " (observing)"
 	}

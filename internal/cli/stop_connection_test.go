@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 // The daemon compares exact times, so the table must too. Otherwise --yes ends a reader that it shows as not chosen.
@@ -17,7 +17,7 @@ func TestStopConnection_ChoosesAsTheDaemonDoes(t *testing.T) {
 		`{"idle_s": 2, "idle_ms": 2000, "waiting": true}`: false,
 		`{"idle_s": null, "idle_ms": null}`:               false, // IBM MQ
 	} {
-		var reader httpapi.QueueReader
+		var reader apitype.QueueReader
 		if err := json.Unmarshal([]byte(answer), &reader); err != nil {
 			t.Fatal(err)
 		}

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/ops/protect"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/util/wording"
@@ -49,10 +49,10 @@ func unprotect(ctx context.Context, env *cmdutil.Env, which *daemonFlags, queues
 	c := memberChange{verb: "unprotect", done: "unprotected", asks: ask, apply: func(ctx context.Context, m *estate.Daemons, o *outcome) {
 		o.failSilent(m) // each host has its own stored rules
 		for _, d := range m.Answering() {
-			unprotectOn(ctx, d, httpapi.UnprotectRequest{Queues: queues, DryRun: !which.members.yes}, max(which.members.timeout, changeTimeout), summarizes, o)
+			unprotectOn(ctx, d, apitype.UnprotectRequest{Queues: queues, DryRun: !which.members.yes}, max(which.members.timeout, changeTimeout), summarizes, o)
 		}
 	}}
-	c.timeout = httpapi.SlowAnswerTimeout
+	c.timeout = apitype.SlowAnswerTimeout
 	c.nothing = "no stored rule matches " + wording.List(queues, maxNamed) + " on any member that was asked; nothing changes"
 	if ask {
 		terminal := *env
@@ -69,7 +69,7 @@ func unprotect(ctx context.Context, env *cmdutil.Env, which *daemonFlags, queues
 	return err
 }
 
-func unprotectOn(ctx context.Context, d *estate.Daemon, request httpapi.UnprotectRequest, timeout time.Duration, summarizes bool, o *outcome) {
+func unprotectOn(ctx context.Context, d *estate.Daemon, request apitype.UnprotectRequest, timeout time.Duration, summarizes bool, o *outcome) {
 	before, levelErr := protect.InspectRemoval(ctx, d, request.Queues) // first, because it needs the rules
 	answer, err := protect.Unprotect(ctx, d, request, timeout)
 	if err != nil {

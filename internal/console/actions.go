@@ -13,7 +13,7 @@ import (
 
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/ops/report"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -307,7 +307,7 @@ func (*ActionsView) ChoiceWord(s string) string {
 // attempts that had nothing to do. While the journal's disk hangs, it returns none, so that the page can show the hang.
 func (s *site) latestActions(snap *snapshot, item string, limit int) ([]Action, error) {
 	found, err := s.searchLatest(snap, item, limit)
-	if errors.Is(err, httpapi.ErrUnavailable) {
+	if errors.Is(err, apitype.ErrUnavailable) {
 		return nil, nil
 	}
 	return found, err

@@ -14,7 +14,7 @@ import (
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/sample"
@@ -101,9 +101,9 @@ func TestQueue_ShowsTheStatesOfItsInstances(t *testing.T) {
 	} {
 		w := outage(t, ", redistribute: true", 0)
 		withReader(status)(&w.facts)
-		w.facts.Queues = []httpapi.Queue{
-			{Queue: "PAY", QMgr: "QM2", Source: "own", ServiceStatus: httpapi.ServiceStatusOf(&status)},
-			{Queue: "PAY", QMgr: "QM3", Source: "peer", ServiceStatus: httpapi.ServiceStatus{ServiceState: "keeps_up"}},
+		w.facts.Queues = []apitype.Queue{
+			{Queue: "PAY", QMgr: "QM2", Source: "own", ServiceStatus: apitype.ServiceStatusOf(&status)},
+			{Queue: "PAY", QMgr: "QM3", Source: "peer", ServiceStatus: apitype.ServiceStatus{ServiceState: "keeps_up"}},
 		}
 		if _, page := w.get(t, "/queue/PAY"); !strings.Contains(page, want) || !strings.Contains(page, `"Service">keeps up<`) {
 			t.Errorf("the page lacks %q, or the state of QM3:\n%s", want, page)
@@ -184,10 +184,10 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"the breaker is open", moves, 0, func(f *triage.Facts) { f.Tripped = []statedb.Trip{{Situation: "PAY.idle"}} }, needsYou, "wait for a person"},
 		{"the journal is full", moves, 0, func(f *triage.Facts) { f.Journal = false }, needsYou, "Make room"},
 		{"marooned", moves, 0, func(f *triage.Facts) {
-			f.Warnings = []httpapi.Warning{{Code: catalog.Marooned, Text: "7 are on QM4"}}
+			f.Warnings = []apitype.Warning{{Code: catalog.Marooned, Text: "7 are on QM4"}}
 		}, needsYou, "7 are on QM4."},
 		{"another instance", moves, 0, func(f *triage.Facts) {
-			f.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Problem: "Its messages are stranded."}}
+			f.Elsewhere = []apitype.Concern{{QMgr: "QM3", Item: "PAY", Problem: "Its messages are stranded."}}
 		}, needsYou, "Its messages are stranded."},
 		{"no other instance is served", moves, 0, withService(noneServed), needsYou, incident.Remark{Code: incident.Spared}.Step("QM2").Text[1:]},
 		{"no other instance is served, and messages wait", moves, 5, withService(noneServed), needsYou, "no other instance would take them sooner"},
@@ -218,7 +218,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"late without an open item", moves, 5, late(inactive), needsYou, "Messages are late. The oldest has waited 1m10s, and max_wait is 1m."},
 		{"the disk is full", moves, 0, func(f *triage.Facts) { f.Storage.Text = "no space left" }, needsYou, "No space left. Make room"},
 		{"an instance without a peer", moves, 0, func(f *triage.Facts) {
-			f.Unreported, f.Protection = []string{"QM3"}, []httpapi.Protection{{Queue: "PAY", State: "protected"}}
+			f.Unreported, f.Protection = []string{"QM3"}, []apitype.Protection{{Queue: "PAY", State: "protected"}}
 		}, good, "on QM3 is unknown here"},
 		{"a sample hangs", moves, 0, func(f *triage.Facts) { f.Next = f.At.Add(-time.Minute) }, "QM2 does not answer", "has not answered since"},
 		{"standby", "", 5, func(f *triage.Facts) { f.Standby, f.Runner.SampleErr = true, "standby" }, "QM2 is active on another host", "stands by"},
@@ -284,7 +284,7 @@ func TestQueue_IsNotNormalWhileAnotherInstanceNeedsAPerson(t *testing.T) {
 	w := newFakeDaemon(t, testRules)
 	w.queue("PAY", nil, "QM3")
 	w.judge()
-	w.facts.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Problem: "QM3 has stranded messages."}}
+	w.facts.Elsewhere = []apitype.Concern{{QMgr: "QM3", Item: "PAY", Problem: "QM3 has stranded messages."}}
 	var v QueueView
 	w.view(t, "/api/v1/queues/PAY", &v)
 	if v.State != triage.StateOpen || v.Instances[0].State != triage.StateNormal || v.Problem.String() != "QM3 has stranded messages." {

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"net/url"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 func holdCommand(_ url.Values, item string) []string { return []string{"hold", cmp.Or(item, "QUEUE")} }
@@ -26,7 +26,7 @@ func revertCommand(_ url.Values, item string) []string {
 }
 
 func moveCommand(form url.Values, _ string) []string {
-	request, _ := httpapi.MoveOfQuery(form) // confirmMove has rejected a bad form
+	request, _ := apitype.MoveOfQuery(form) // confirmMove has rejected a bad form
 	return request.Command()
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -53,17 +53,17 @@ func confirmHold(s *site, r *http.Request, snap *snapshot, item string) (*Questi
 }
 
 func doHold(ctx context.Context, s *site, r *http.Request, by, item string) ([]string, error) {
-	request := httpapi.HoldRequest{Queue: item, Reason: r.PostForm.Get("reason"), For: r.PostForm.Get("for"), AllowRestore: r.PostForm.Get("allow_restore") == "true"}
-	held, warnings, err := sumUp(s.changeHolds(ctx, r, func(d holder, _ []httpapi.Held) ([]httpapi.Held, error) {
+	request := apitype.HoldRequest{Queue: item, Reason: r.PostForm.Get("reason"), For: r.PostForm.Get("for"), AllowRestore: r.PostForm.Get("allow_restore") == "true"}
+	held, warnings, err := sumUp(s.changeHolds(ctx, r, func(d holder, _ []apitype.Held) ([]apitype.Held, error) {
 		h, err := d.Hold(by, request)
 		if err != nil {
 			return nil, err
 		}
-		return []httpapi.Held{h}, nil
+		return []apitype.Held{h}, nil
 	}), "may go on acting")
 	switch {
 	case err != nil:
-	case !slices.ContainsFunc(held, func(h httpapi.Held) bool { return !h.IsUnwatched() }):
+	case !slices.ContainsFunc(held, func(h apitype.Held) bool { return !h.IsUnwatched() }):
 		warnings = append(warnings, "No rule watches "+item+" where the hold is set; names are case-sensitive.")
 	case len(held) == 1 && !held[0].Shared && held[0].Note != "":
 		warnings = append(warnings, triage.Sentence(held[0].Note))
@@ -129,14 +129,14 @@ func confirmRelease(s *site, r *http.Request, snap *snapshot, item string) (*Que
 
 func doRelease(ctx context.Context, s *site, r *http.Request, by, item string) ([]string, error) {
 	if name := r.PostForm.Get("situation"); name != "" {
-		_, err := s.operations.Release(by, httpapi.ReleaseRequest{Situation: name})
+		_, err := s.operations.Release(by, apitype.ReleaseRequest{Situation: name})
 		return nil, err
 	}
 	snap := s.snapshots.rebuild()
 	chosen, reason := chosenHold(snap, s.judgeSite(snap, false, commandPatience), r.PostForm), r.PostForm.Get("reason")
-	released, warnings, err := sumUp(s.changeHolds(ctx, r, func(d holder, current []httpapi.Held) ([]httpapi.Held, error) {
-		request := httpapi.ReleaseRequest{Queue: item, Reason: reason}
-		ok := slices.ContainsFunc(current, func(h httpapi.Held) bool { return h.Scope().EndedBy(item, reason) })
+	released, warnings, err := sumUp(s.changeHolds(ctx, r, func(d holder, current []apitype.Held) ([]apitype.Held, error) {
+		request := apitype.ReleaseRequest{Queue: item, Reason: reason}
+		ok := slices.ContainsFunc(current, func(h apitype.Held) bool { return h.Scope().EndedBy(item, reason) })
 		if r.PostForm.Has("since") {
 			request, ok = releaseOfCopy(chosen, current)
 		}
@@ -153,15 +153,15 @@ func doRelease(ctx context.Context, s *site, r *http.Request, by, item string) (
 }
 
 // releaseOfCopy returns the request that ends only a daemon's copy of the chosen hold, if it has one.
-func releaseOfCopy(chosen *SiteHold, current []httpapi.Held) (request httpapi.ReleaseRequest, ok bool) {
-	copies := slices.DeleteFunc(slices.Clone(current), func(h httpapi.Held) bool { return chosen == nil || !areCopies(&h, &chosen.Held) })
+func releaseOfCopy(chosen *SiteHold, current []apitype.Held) (request apitype.ReleaseRequest, ok bool) {
+	copies := slices.DeleteFunc(slices.Clone(current), func(h apitype.Held) bool { return chosen == nil || !areCopies(&h, &chosen.Held) })
 	if len(copies) == 0 {
 		return request, false
 	}
-	distance := func(h httpapi.Held) time.Duration { return h.Since.Sub(chosen.Since).Abs() }
-	h := slices.MinFunc(copies, func(x, y httpapi.Held) int { return cmp.Compare(distance(x), distance(y)) })
-	request = httpapi.ReleaseRequest{Queue: h.Queue, Reason: h.Reason}
-	if slices.ContainsFunc(current, func(o httpapi.Held) bool { return !o.Since.Equal(h.Since) && o.Scope().EndedBy(h.Queue, h.Reason) }) {
+	distance := func(h apitype.Held) time.Duration { return h.Since.Sub(chosen.Since).Abs() }
+	h := slices.MinFunc(copies, func(x, y apitype.Held) int { return cmp.Compare(distance(x), distance(y)) })
+	request = apitype.ReleaseRequest{Queue: h.Queue, Reason: h.Reason}
+	if slices.ContainsFunc(current, func(o apitype.Held) bool { return !o.Since.Equal(h.Since) && o.Scope().EndedBy(h.Queue, h.Reason) }) {
 		request.Since = &h.Since // only then, because release 0.11.0 rejects it
 	}
 	return request, true

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config/webconfig"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -23,17 +23,17 @@ var siteChangeOptions = estate.Options{Work: 12 * time.Second, Parallel: memberO
 
 // holder is a daemon that keeps holds: this one, or that of a member.
 type holder interface {
-	Hold(by string, r httpapi.HoldRequest) (httpapi.Held, error)
-	Release(by string, r httpapi.ReleaseRequest) (httpapi.Released, error)
+	Hold(by string, r apitype.HoldRequest) (apitype.Held, error)
+	Release(by string, r apitype.ReleaseRequest) (apitype.Released, error)
 }
 
 // holdChange changes the holds of one daemon, and returns those that it has set or ended.
-type holdChange func(d holder, current []httpapi.Held) ([]httpapi.Held, error)
+type holdChange func(d holder, current []apitype.Held) ([]apitype.Held, error)
 
 // memberResult is the result of a holdChange on one queue manager.
 type memberResult struct {
 	qmgr    string
-	changed []httpapi.Held
+	changed []apitype.Held
 	err     error
 }
 
@@ -47,14 +47,14 @@ type memberDaemon struct {
 	request *http.Request
 }
 
-func (d memberDaemon) Hold(by string, r httpapi.HoldRequest) (held httpapi.Held, err error) {
+func (d memberDaemon) Hold(by string, r apitype.HoldRequest) (held apitype.Held, err error) {
 	if err = d.post(by, "/api/v1/hold", r, &held); err == nil && held.Queue != r.Queue {
 		err = errors.New("the answer does not confirm the hold")
 	}
 	return held, err
 }
 
-func (d memberDaemon) Release(by string, r httpapi.ReleaseRequest) (released httpapi.Released, err error) {
+func (d memberDaemon) Release(by string, r apitype.ReleaseRequest) (released apitype.Released, err error) {
 	err = d.post(by, "/api/v1/release", r, &released)
 	if refusal, ok := errors.AsType[*estate.StatusError](err); ok && refusal.UnknownKey != "" {
 		err = errors.New("its daemon would end other holds too; upgrade it")
@@ -82,7 +82,7 @@ func (s *site) changeHolds(ctx context.Context, r *http.Request, change holdChan
 	if !isListed || len(members[own].Endpoints) == 1 { // otherwise the acting daemon may be on another host
 		changed, err := change(s.operations, snap.ownMember().Holds)
 		results = append(results, memberResult{snap.QMgr, changed, err})
-		if errors.Is(err, httpapi.ErrBadRequest) {
+		if errors.Is(err, apitype.ErrBadRequest) {
 			return results
 		}
 		if isListed {
@@ -103,7 +103,7 @@ func changeMember(ctx context.Context, r *http.Request, m *estate.Daemons, chang
 		}
 		changed, err := change(memberDaemon{ctx, d, r}, d.Status.Holds)
 		result.changed, result.err = append(result.changed, changed...), errors.Join(result.err, err)
-		isShared = len(result.changed) > 0 && !slices.ContainsFunc(result.changed, func(h httpapi.Held) bool { return !h.Shared })
+		isShared = len(result.changed) > 0 && !slices.ContainsFunc(result.changed, func(h apitype.Held) bool { return !h.Shared })
 	}
 	switch {
 	case isShared, result.err != nil:
@@ -117,12 +117,12 @@ func changeMember(ctx context.Context, r *http.Request, m *estate.Daemons, chang
 
 // sumUp returns the changed holds, and a warning for each member that has failed. A failure that has changed nothing
 // anywhere is an error. consequence follows the member's name.
-func sumUp(results []memberResult, consequence string) (changed []httpapi.Held, warnings []string, err error) {
+func sumUp(results []memberResult, consequence string) (changed []apitype.Held, warnings []string, err error) {
 	var done []string
 	for _, r := range results {
 		changed = append(changed, r.changed...)
 		if r.err != nil {
-			warnings = append(warnings, r.qmgr+" "+consequence+": "+httpapi.Text(r.err)+".")
+			warnings = append(warnings, r.qmgr+" "+consequence+": "+apitype.Text(r.err)+".")
 		} else if len(r.changed) > 0 {
 			done = append(done, r.qmgr)
 		}
@@ -135,5 +135,5 @@ func sumUp(results []memberResult, consequence string) (changed []httpapi.Held, 
 	case len(results) == 1:
 		return nil, nil, results[0].err
 	}
-	return nil, nil, fmt.Errorf("%w: %s", httpapi.ErrUnavailable, strings.Join(warnings, " "))
+	return nil, nil, fmt.Errorf("%w: %s", apitype.ErrUnavailable, strings.Join(warnings, " "))
 }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations/sample"
 )
 
@@ -101,7 +101,7 @@ func TestChange_ViewerIsRefused(t *testing.T) {
 func TestChange_FailureIsShown(t *testing.T) {
 	t.Parallel()
 	w := lowered(t)
-	w.refuse = fmt.Errorf("%w: a hold lasts as long as 30m or 2h say", httpapi.ErrBadRequest)
+	w.refuse = fmt.Errorf("%w: a hold lasts as long as 30m or 2h say", apitype.ErrBadRequest)
 	code, text := w.browse(t, "alice", http.MethodPost, "/change/hold", url.Values{"queue": {"DCQ1"}, "for": {"ages"}, "reason": {"<b>update</b>"}})
 	if code != http.StatusBadRequest || !strings.Contains(text, "A hold lasts as long as 30m or 2h say.") || !strings.Contains(text, "&lt;b&gt;update&lt;/b&gt;") {
 		t.Errorf("%d\n%s", code, text)
@@ -109,11 +109,11 @@ func TestChange_FailureIsShown(t *testing.T) {
 }
 
 // ibmForecast forecasts as on IBM MQ, for a queue with DEFBIND(OPEN).
-func ibmForecast(r *httpapi.RedistributeRequest) httpapi.Forecast {
+func ibmForecast(r *apitype.RedistributeRequest) apitype.Forecast {
 	if r.EvenIfBound {
-		return httpapi.Forecast{}
+		return apitype.Forecast{}
 	}
-	return httpapi.Forecast{Prevented: &httpapi.Prevention{Reason: "DEFBIND(OPEN)"}}
+	return apitype.Forecast{Prevented: &apitype.Prevention{Reason: "DEFBIND(OPEN)"}}
 }
 
 func TestChange_ARefusedMoveLeadsToItsOptions(t *testing.T) {
@@ -168,7 +168,7 @@ func TestChange_AFormThatIsSentTwiceActsOnce(t *testing.T) {
 		if want := []int{http.StatusSeeOther, http.StatusSeeOther, http.StatusConflict}[i]; answer.Code != want {
 			t.Errorf("request %d: status %d, want %d", i, answer.Code, want)
 		}
-		w.refuse = httpapi.ErrBusy
+		w.refuse = apitype.ErrBusy
 	}
 }
 

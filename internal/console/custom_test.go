@@ -6,7 +6,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations/sample"
 )
 
@@ -38,9 +38,9 @@ situations:
 
 func TestSiteView_CountsObservedQueuesApart(t *testing.T) {
 	t.Parallel()
-	instances := []httpapi.GuardedInstance{
+	instances := []apitype.GuardedInstance{
 		{Queue: "PAY", Protection: "protected"},
-		{Queue: "SEEN", Protection: "off", Gap: &httpapi.Gap{Reason: "observe"}},
+		{Queue: "SEEN", Protection: "off", Gap: &apitype.Gap{Reason: "observe"}},
 	}
 	for _, silence := range []string{"", "no answer"} {
 		site := triage.JudgeSite([]triage.SiteMember{{QMgr: "QM2", Instances: instances}, {QMgr: "QM3", Instances: instances, Silence: silence}})

@@ -19,7 +19,7 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
@@ -154,31 +154,31 @@ func (w *fakeDaemon) note(format string, args ...any) error {
 	return w.refuse
 }
 
-func (w *fakeDaemon) Hold(by string, r httpapi.HoldRequest) (httpapi.Held, error) {
-	return httpapi.Held{}, w.note("%s holds %s for %s: %s", by, r.Queue, r.For, r.Reason)
+func (w *fakeDaemon) Hold(by string, r apitype.HoldRequest) (apitype.Held, error) {
+	return apitype.Held{}, w.note("%s holds %s for %s: %s", by, r.Queue, r.For, r.Reason)
 }
 
-func (w *fakeDaemon) Release(by string, r httpapi.ReleaseRequest) (httpapi.Released, error) {
-	return httpapi.Released{Holds: []httpapi.Held{{Queue: r.Queue}}}, w.note("%s releases %s%s%s", by, r.Queue, r.Situation, textIf(r.Reason != "", " for "+r.Reason))
+func (w *fakeDaemon) Release(by string, r apitype.ReleaseRequest) (apitype.Released, error) {
+	return apitype.Released{Holds: []apitype.Held{{Queue: r.Queue}}}, w.note("%s releases %s%s%s", by, r.Queue, r.Situation, textIf(r.Reason != "", " for "+r.Reason))
 }
 
-func (w *fakeDaemon) Revert(_ context.Context, by string, r httpapi.RevertRequest) (httpapi.Reverted, error) {
-	return httpapi.Reverted{}, w.note("%s reverts %s (all: %v): %s", by, r.Queue, r.All, r.Reason)
+func (w *fakeDaemon) Revert(_ context.Context, by string, r apitype.RevertRequest) (apitype.Reverted, error) {
+	return apitype.Reverted{}, w.note("%s reverts %s (all: %v): %s", by, r.Queue, r.All, r.Reason)
 }
 
-func (w *fakeDaemon) Foresee(_ context.Context, r httpapi.RedistributeRequest) (httpapi.Forecast, error) {
+func (w *fakeDaemon) Foresee(_ context.Context, r apitype.RedistributeRequest) (apitype.Forecast, error) {
 	if w.facts.OnIBM {
 		return ibmForecast(&r), nil
 	}
-	return httpapi.Forecast{Queue: r.Queue, Depth: 12, Move: 10, To: map[string]int{"QM3": 10}, Left: journal.Left{Bound: 2}}, nil
+	return apitype.Forecast{Queue: r.Queue, Depth: 12, Move: 10, To: map[string]int{"QM3": 10}, Left: journal.Left{Bound: 2}}, nil
 }
 
-func (w *fakeDaemon) Redistribute(_ context.Context, by string, r httpapi.RedistributeRequest) (httpapi.Redistribution, error) {
-	return httpapi.Redistribution{}, w.note("%s moves %s %v", by, r.Queue, r.Flags())
+func (w *fakeDaemon) Redistribute(_ context.Context, by string, r apitype.RedistributeRequest) (apitype.Redistribution, error) {
+	return apitype.Redistribution{}, w.note("%s moves %s %v", by, r.Queue, r.Flags())
 }
 
-func (w *fakeDaemon) CancelRedistribute(by string, r httpapi.CancelRequest) (httpapi.Cancelled, error) {
-	return httpapi.Cancelled{}, w.note("%s cancels %s", by, r.Queue)
+func (w *fakeDaemon) CancelRedistribute(by string, r apitype.CancelRequest) (apitype.Cancelled, error) {
+	return apitype.Cancelled{}, w.note("%s cancels %s", by, r.Queue)
 }
 
 const testRules = `
@@ -236,13 +236,13 @@ func (w *fakeDaemon) queue(name string, change func(*sample.Attributes), elsewhe
 	}
 	row.Env = env
 	w.facts.Sample.Rows = append(w.facts.Sample.Rows, row)
-	w.facts.Queues = append(w.facts.Queues, httpapi.Queue{
+	w.facts.Queues = append(w.facts.Queues, apitype.Queue{
 		Queue: name, Cluster: "C1", QMgr: "QM2", Source: "own", IPProcs: &env.IPPROCS, OPProcs: &env.OPPROCS, CurDepth: &env.CURDEPTH,
 		Put: &env.PUT, ClwlRank: &env.CLWLRANK, ClwlPrty: &env.CLWLPRTY, AgeS: 4,
 	})
 	for _, qmgr := range elsewhere {
 		put, zero := "ENABLED", 0
-		w.facts.Queues = append(w.facts.Queues, httpapi.Queue{
+		w.facts.Queues = append(w.facts.Queues, apitype.Queue{
 			Queue: name, Cluster: "C1", QMgr: qmgr, Source: "repository", Put: &put, ClwlRank: &zero, ClwlPrty: &zero, AgeS: 4,
 		})
 	}

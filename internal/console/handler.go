@@ -16,6 +16,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/util/wording"
@@ -278,15 +279,15 @@ func (s *site) json(w http.ResponseWriter, code int, value any) {
 func httpStatusOf(err error) int {
 	var bad *badQuery
 	switch {
-	case errors.As(err, &bad), errors.Is(err, httpapi.ErrBadRequest):
+	case errors.As(err, &bad), errors.Is(err, apitype.ErrBadRequest):
 		return http.StatusBadRequest
-	case errors.Is(err, httpapi.ErrNotFound):
+	case errors.Is(err, apitype.ErrNotFound):
 		return http.StatusNotFound
-	case errors.Is(err, httpapi.ErrRefused):
+	case errors.Is(err, apitype.ErrRefused):
 		return http.StatusForbidden
-	case errors.Is(err, httpapi.ErrBusy):
+	case errors.Is(err, apitype.ErrBusy):
 		return http.StatusConflict
-	case errors.Is(err, httpapi.ErrUnavailable):
+	case errors.Is(err, apitype.ErrUnavailable):
 		return http.StatusServiceUnavailable
 	}
 	return http.StatusInternalServerError
@@ -302,11 +303,11 @@ func (s *site) fail(w http.ResponseWriter, r *http.Request, err error) {
 }
 
 func (s *site) failJSON(w http.ResponseWriter, err error) {
-	s.json(w, httpStatusOf(err), map[string]string{"error": httpapi.Text(err)})
+	s.json(w, httpStatusOf(err), map[string]string{"error": apitype.Text(err)})
 }
 
 func notFound(format string, args ...any) error {
-	return fmt.Errorf("%w: %s", httpapi.ErrNotFound, fmt.Sprintf(format, args...))
+	return fmt.Errorf("%w: %s", apitype.ErrNotFound, fmt.Sprintf(format, args...))
 }
 
 // errorPage is the document of the error page.
@@ -319,7 +320,7 @@ type errorPage struct {
 func (s *site) failPage(w http.ResponseWriter, r *http.Request, err error) {
 	q := &query{}
 	q.user.Name, q.user.Operator = s.caller(r)
-	doc := errorPage{Head: s.snapshots.current().head(q.user), Text: httpapi.Text(err)}
+	doc := errorPage{Head: s.snapshots.current().head(q.user), Text: apitype.Text(err)}
 	doc.Elsewhere, _ = errors.AsType[*elsewhereError](err)
 	s.render(w, r, httpStatusOf(err), "trouble", &page{Head: doc.Head, Doc: doc, Title: "situationd " + doc.QMgr, Query: q, JSON: "api/v1/overview"})
 }

@@ -8,13 +8,13 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations/sample"
 )
 
 // SiteHold is a hold with the members that have it. Each member keeps its own copy, and these are the first one's values.
 type SiteHold struct {
-	httpapi.Held
+	apitype.Held
 	// On lists the queue managers that have the hold.
 	On []string `json:"qmgrs"`
 
@@ -29,8 +29,8 @@ const (
 )
 
 // areCopies reports whether the holds of two daemons stem from one request.
-func areCopies(x, y *httpapi.Held) bool {
-	endOf := func(h *httpapi.Held) time.Time { return *cmp.Or(h.Until, &time.Time{}) }
+func areCopies(x, y *apitype.Held) bool {
+	endOf := func(h *apitype.Held) time.Time { return *cmp.Or(h.Until, &time.Time{}) }
 	haveSameTimes := x.Since.Sub(y.Since).Abs() < holdSkew && endOf(x).Sub(endOf(y)).Abs() < holdSkew
 	return x.Queue == y.Queue && x.By == y.By && x.Reason == y.Reason && x.AllowRestore == y.AllowRestore && haveSameTimes
 }

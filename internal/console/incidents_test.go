@@ -11,8 +11,8 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/triage"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/internal/httpapi"
 )
 
 func eventOf(qmgr string, minute int, text string) incident.Event {
@@ -49,9 +49,9 @@ func TestOverview_StatesEachFactOnce(t *testing.T) {
 		"changes nothing":    func(f *triage.Facts) { f.Observe = true },
 		"change freeze":      func(f *triage.Facts) { f.Holds = []decide.PersonHold{{Queue: "*", Reason: "change freeze"}} },
 		"the sample's error": func(f *triage.Facts) { f.Runner.SampleErr = "the sample's error" },
-		"grant it":           func(f *triage.Facts) { f.Checks = []httpapi.Check{{State: "missing", Fix: "grant it"}} },
+		"grant it":           func(f *triage.Facts) { f.Checks = []apitype.Check{{State: "missing", Fix: "grant it"}} },
 		"install it": func(f *triage.Facts) {
-			f.Runner.SampledAt, f.Checks = time.Time{}, []httpapi.Check{{State: "missing", Fix: "install it"}}
+			f.Runner.SampledAt, f.Checks = time.Time{}, []apitype.Check{{State: "missing", Fix: "install it"}}
 		},
 	} {
 		w := outage(t, "", 0)
@@ -139,7 +139,7 @@ func fiveIncidents(t testing.TB) *fakeDaemon {
 	well := func(qmgr string) *mockMember { return memberOf(shop(t, qmgr, "")) }
 	silent, drained, deep := well("QM5"), well("QM4"), well("QM6")
 	silent.refuses = true
-	drained.status.Drained = &httpapi.Drained{By: "bruno", Since: time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)}
+	drained.status.Drained = &apitype.Drained{By: "bruno", Since: time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)}
 	for i, queue := range []string{"ORDERS", "PAY", "STOCK"} {
 		deep.symptoms.Symptoms = append(deep.symptoms.Symptoms, incident.Symptom{
 			Kind: incident.KindRule, Level: incident.NeedsYou, QMgr: "QM6", Item: queue, Rule: "Deep",

@@ -2,7 +2,7 @@ package console
 
 import (
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 // FormerReaders returns a sentence for each instance that has lost its readers, naming the last one.
@@ -19,5 +19,5 @@ func (v *QueueView) FormerReaders() []triage.Text {
 // InstanceReader is the last reader of one instance.
 type InstanceReader struct {
 	QMgr string `json:"qmgr"`
-	httpapi.LastReader
+	apitype.LastReader
 }

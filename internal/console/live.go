@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/util/safejson"
 )
@@ -34,7 +34,7 @@ type Inquirer interface {
 }
 
 // ErrElsewhere is wrapped when this daemon cannot query a queue manager.
-var ErrElsewhere = fmt.Errorf("%w: not known here", httpapi.ErrNotFound)
+var ErrElsewhere = fmt.Errorf("%w: not known here", apitype.ErrNotFound)
 
 // PeerAnswer is the response of another daemon.
 type PeerAnswer struct {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
 )
 
@@ -56,9 +56,9 @@ func clusterDocument(s *site, _ *http.Request, snap *snapshot, q *query) (hasHea
 	}
 	v, err := s.cluster(snap, q)
 	asking.Wait()
-	if daemons != nil && errors.Is(err, httpapi.ErrUnavailable) {
+	if daemons != nil && errors.Is(err, apitype.ErrUnavailable) {
 		v = &ClusterView{Head: snap.head(q.user), Clusters: []string{}, Members: []Member{}, Channels: []ChannelsOf{}, Advice: []triage.Text{}}
-		v.Unavailable, err = triage.Sentence(httpapi.Text(err)), nil
+		v.Unavailable, err = triage.Sentence(apitype.Text(err)), nil
 	}
 	if err != nil {
 		return nil, "", err

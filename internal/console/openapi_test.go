@@ -30,7 +30,7 @@ func TestOpenAPI_HasEveryRoute(t *testing.T) {
 	t.Parallel()
 	var served, described []string
 	pattern := regexp.MustCompile(`\.Handle(?:Func)?\("((?:GET|POST) /[^"]*)"`)
-	for _, dir := range []string{".", "../httpapi"} {
+	for _, dir := range []string{".", "../httpapi", "../apitype"} {
 		files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil {
 			t.Fatal(err)
@@ -97,7 +97,7 @@ func TestOpenAPI_Builds(t *testing.T) {
 func comments(t *testing.T) map[string]string {
 	t.Helper()
 	docs := map[string]string{}
-	for _, dir := range []string{"../mover/trail", "../mover/hops", "../../actions", "../../actions/journal", "../httpapi", "../alerting/incident", "../alerting/triage", "../peers/estate", "../protection/setup", "../ops/report", "."} {
+	for _, dir := range []string{"../mover/trail", "../mover/hops", "../../actions", "../../actions/journal", "../httpapi", "../apitype", "../alerting/incident", "../alerting/triage", "../peers/estate", "../protection/setup", "../ops/report", "."} {
 		files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(files) == 0 {
 			t.Fatalf("%s has no Go files; has the package moved? %v", dir, err)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/alerting/triage"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/redistribute"
@@ -81,7 +82,7 @@ type Instance struct {
 	PutBy string `json:"put_by"`
 	// Lowerings lists the periods in which the instance's own daemon had lowered it. It is null if unknown.
 	Lowerings httpapi.ListOrNull[Lowering] `json:"lowerings"`
-	httpapi.ServiceStatus
+	apitype.ServiceStatus
 
 	recorded *InstanceRecord // by the instance's own daemon; nil if that has not sent it
 }
@@ -200,11 +201,11 @@ func (snap *snapshot) instances(row *sample.Row, state triage.State) []Instance 
 	local := Instance{QMgr: snap.QMgr, State: state, Source: "own", AgeS: snap.At.Sub(snap.Sample.At).Seconds()}
 	if env, ok := triage.EnvOf(row); ok {
 		local.Cluster = env.CLUSTER
-		local.Readers = httpapi.Sampled(row, "IPPROCS", env.IPPROCS)
-		local.Writers = httpapi.Sampled(row, "OPPROCS", env.OPPROCS)
-		local.Messages, local.MaxDepth = httpapi.Sampled(row, "CURDEPTH", env.CURDEPTH), httpapi.Sampled(row, "MAXDEPTH", env.MAXDEPTH)
-		local.Put, local.Get = httpapi.Sampled(row, "PUT", env.PUT), httpapi.Sampled(row, "GET", env.GET)
-		local.Rank, local.Priority = httpapi.Sampled(row, "CLWLRANK", env.CLWLRANK), httpapi.Sampled(row, "CLWLPRTY", env.CLWLPRTY)
+		local.Readers = apitype.Sampled(row, "IPPROCS", env.IPPROCS)
+		local.Writers = apitype.Sampled(row, "OPPROCS", env.OPPROCS)
+		local.Messages, local.MaxDepth = apitype.Sampled(row, "CURDEPTH", env.CURDEPTH), apitype.Sampled(row, "MAXDEPTH", env.MAXDEPTH)
+		local.Put, local.Get = apitype.Sampled(row, "PUT", env.PUT), apitype.Sampled(row, "GET", env.GET)
+		local.Rank, local.Priority = apitype.Sampled(row, "CLWLRANK", env.CLWLRANK), apitype.Sampled(row, "CLWLPRTY", env.CLWLPRTY)
 		if env.CURDEPTH > 0 && !slices.Contains(row.Missing, "MSGAGE") {
 			local.OldestS = &env.MSGAGE
 		}
@@ -332,7 +333,7 @@ func (i *Instance) countOwnHandles(apps []Application) {
 func (s *site) destinationFrom(snap *snapshot, from, queue string, localOnly bool) Way {
 	r, err := s.route(RouteQuery{From: from, Queue: queue, Bind: "notfixed"}, localOnly)
 	if err != nil {
-		return Way{From: from, Because: triage.Text{triage.Plain("Not known: "), triage.Name(httpapi.Text(err)), triage.Plain(".")}}
+		return Way{From: from, Because: triage.Text{triage.Plain("Not known: "), triage.Name(apitype.Text(err)), triage.Plain(".")}}
 	}
 	w := Way{From: from, Known: true, Because: triage.Text{}}
 	if r.Chosen != nil {

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -132,7 +132,7 @@ func TestQueue_EveryReasonToStay_IsShown(t *testing.T) {
 func TestQueues_FilterForUnprotected(t *testing.T) {
 	t.Parallel()
 	w := shop(t, "QM2", ", observe: true", "QM3")
-	w.facts.Protection[1] = httpapi.Protection{Queue: "PAY", State: "off", Gaps: []httpapi.Gap{{Reason: "observe", Level: "off"}}}
+	w.facts.Protection[1] = apitype.Protection{Queue: "PAY", State: "off", Gaps: []apitype.Gap{{Reason: "observe", Level: "off"}}}
 	w.queue("UNWATCHED", nil)
 	_, page := w.get(t, "/queues?protected=no")
 	text := visibleText(page)

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 // QueueList is one page of the queue manager's queues.
@@ -117,7 +117,7 @@ func (snap *snapshot) queues(q *query, whole *siteState) QueueList {
 	return out
 }
 
-func (snap *snapshot) queueRow(instances []httpapi.Queue) QueueRow {
+func (snap *snapshot) queueRow(instances []apitype.Queue) QueueRow {
 	row := QueueRow{Queue: instances[0].Queue, Cluster: instances[0].Cluster, Instances: len(instances)}
 	for i := range instances {
 		in := &instances[i]

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/ops/report"
 	"github.com/situationd/situationd/internal/util/wording"
@@ -27,7 +28,7 @@ const (
 	reportRows      = 100 // on one page
 )
 
-var errUnfinished = fmt.Errorf("%w: the report is not finished; try again, or choose a shorter time", httpapi.ErrUnavailable)
+var errUnfinished = fmt.Errorf("%w: the report is not finished; try again, or choose a shorter time", apitype.ErrUnavailable)
 
 // reportQuery holds the parameters of the report.
 type reportQuery struct {
@@ -108,7 +109,7 @@ func (v *ReportView) Missing() string {
 // that shows the progress.
 func (c *Console) part(ctx context.Context, q *reportQuery, wait time.Duration) (*report.Part, error) {
 	q.since = cmp.Or(q.since, "7d")
-	period, err := report.ParsePeriod(q.since, q.until, time.Now(), httpapi.Moment)
+	period, err := report.ParsePeriod(q.since, q.until, time.Now(), apitype.Moment)
 	if err != nil {
 		return nil, badQueryf("%v", err)
 	}
@@ -117,7 +118,7 @@ func (c *Console) part(ctx context.Context, q *reportQuery, wait time.Duration) 
 	queues := strings.FieldsFunc(q.queues, func(r rune) bool { return r == ',' })
 	part, err := c.source.Report(ctx, report.Request{Key: q.key(), Period: period, Queues: queues})
 	if errors.Is(err, report.ErrBusy) || errors.Is(err, report.ErrEnded) {
-		return nil, fmt.Errorf("%w: %w", httpapi.ErrUnavailable, err)
+		return nil, fmt.Errorf("%w: %w", apitype.ErrUnavailable, err)
 	}
 	return part, err
 }

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/ops/report"
 	"github.com/situationd/situationd/internal/peers/estate"
 )
@@ -25,7 +25,7 @@ func (m *reportingMember) RoundTrip(r *http.Request) (*http.Response, error) {
 	now := time.Now()
 	begin := now.Add(-m.gapAgo).UnixMilli()
 	gap := report.Span{From: begin, To: begin + 70_000, Depth: 7}
-	var answer any = httpapi.Status{QMgr: m.qmgr, Ready: true, Protocol: httpapi.CurrentProtocol}
+	var answer any = apitype.Status{QMgr: m.qmgr, Ready: true, Protocol: apitype.CurrentProtocol}
 	if r.URL.Path == "/api/v1/report" {
 		answer = report.Part{
 			Version: report.Version, QMgr: cmp.Or(m.answersAs, m.qmgr), Progress: m.progress, Sampled: []report.Span{{To: now.UnixMilli()}},

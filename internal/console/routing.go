@@ -10,7 +10,7 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/sample"
@@ -66,7 +66,7 @@ var routingView = &view{
 			v.Answer = s.judgeSite(snap, q.localOnly, sitePatience).headline(route)
 			v.Because = route.exclusionReasons(snap)
 		case !strings.HasPrefix(r.URL.Path, "/api/"): // the page keeps its form
-			v.Answer = "The route is not known: " + httpapi.Text(err) + "."
+			v.Answer = "The route is not known: " + apitype.Text(err) + "."
 		default:
 			return nil, "", err
 		}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations/sample"
 )
 
@@ -17,7 +17,7 @@ func (snap *snapshot) ownMember() triage.SiteMember {
 			in := &snap.own.Instances[i]
 			row := snap.Rows[in.Queue]
 			if env, ok := triage.EnvOf(row); ok {
-				in.Readers = httpapi.Sampled(row, "IPPROCS", env.IPPROCS)
+				in.Readers = apitype.Sampled(row, "IPPROCS", env.IPPROCS)
 			}
 		}
 	})
@@ -27,8 +27,8 @@ func (snap *snapshot) ownMember() triage.SiteMember {
 var senderTypes = []string{"CLUSSDR", "SDR", "SVR"}
 
 // senders counts the sending channels in the last sample, so the site costs the queue manager no inquiry.
-func (snap *snapshot) senders() httpapi.Senders {
-	out := httpapi.Senders{Watched: snap.Way != nil}
+func (snap *snapshot) senders() apitype.Senders {
+	out := apitype.Senders{Watched: snap.Way != nil}
 	if snap.Sample == nil {
 		return out
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
@@ -24,11 +24,11 @@ import (
 
 // mockMember answers as the daemon of another member. It is an http.RoundTripper, so it needs no network.
 type mockMember struct {
-	status    httpapi.Status
-	instances []httpapi.GuardedInstance
-	senders   httpapi.Senders
-	lowered   []httpapi.LoweredItem
-	symptoms  *httpapi.Symptoms // nil makes the request fail, as for a list that is too long
+	status    apitype.Status
+	instances []apitype.GuardedInstance
+	senders   apitype.Senders
+	lowered   []apitype.LoweredItem
+	symptoms  *apitype.Symptoms // nil makes the request fail, as for a list that is too long
 	hangs     bool
 	refuses   bool
 	requests  atomic.Int32
@@ -46,13 +46,13 @@ func (m *mockMember) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, fmt.Errorf("connection refused")
 	case path == "/api/v1/status":
 		status := m.status
-		status.Protocol = cmp.Or(status.Protocol, httpapi.CurrentProtocol)
+		status.Protocol = cmp.Or(status.Protocol, apitype.CurrentProtocol)
 		answer = status
 	case path == "/api/v1/lowered":
-		answer = httpapi.Lowered{Lowered: append([]httpapi.LoweredItem{}, m.lowered...)}
-	case path == httpapi.InstancesPath:
-		answer = httpapi.Instances{Instances: append([]httpapi.GuardedInstance{}, m.instances...), Senders: m.senders}
-	case path == httpapi.SymptomsPath && m.symptoms != nil:
+		answer = apitype.Lowered{Lowered: append([]apitype.LoweredItem{}, m.lowered...)}
+	case path == apitype.InstancesPath:
+		answer = apitype.Instances{Instances: append([]apitype.GuardedInstance{}, m.instances...), Senders: m.senders}
+	case path == apitype.SymptomsPath && m.symptoms != nil:
 		answer = m.symptoms
 	default:
 		w.WriteHeader(http.StatusNotFound)
@@ -66,8 +66,8 @@ func memberOf(w *fakeDaemon) *mockMember {
 	snap := &snapshot{Judgement: triage.Judge(&w.facts, nil)}
 	own := snap.ownMember()
 	return &mockMember{
-		status: httpapi.Status{QMgr: own.QMgr, Ready: true, Attention: own.Attention, Drained: own.Drained}, instances: own.Instances,
-		symptoms: &httpapi.Symptoms{Symptoms: own.Symptoms, Timeline: w.Timeline()}, senders: snap.senders(),
+		status: apitype.Status{QMgr: own.QMgr, Ready: true, Attention: own.Attention, Drained: own.Drained}, instances: own.Instances,
+		symptoms: &apitype.Symptoms{Symptoms: own.Symptoms, Timeline: w.Timeline()}, senders: snap.senders(),
 	}
 }
 
@@ -108,7 +108,7 @@ situations:
 				row.Instances[k].Peer = sample.PeerReport{Known: true, ServiceReport: sample.ServiceReport{Service: sample.ServiceServed}}
 			}
 		}
-		w.facts.Protection = append(w.facts.Protection, httpapi.Protection{Queue: name, State: "protected"})
+		w.facts.Protection = append(w.facts.Protection, apitype.Protection{Queue: name, State: "protected"})
 	}
 	w.judge()
 	for i := range w.facts.Runner.Items {
@@ -135,10 +135,10 @@ func (w *fakeDaemon) loseReader(depth int, wait time.Duration) *fakeDaemon {
 // stalledGateway answers as a gateway on whose transmission queue messages of ORDERS are late.
 func stalledGateway() *mockMember {
 	const problem = "337 messages for ORDERS wait for the channel C1.QM3 to QM3, which is STOPPED."
-	attention := &httpapi.Attention{NeedYou: 1, Problems: []httpapi.Concern{{QMgr: "GW1", Code: catalog.LateOnTheWay, Problem: problem + " Start it."}}}
-	return &mockMember{status: httpapi.Status{QMgr: "GW1", Ready: true, Attention: attention, StalledChannels: []httpapi.StalledChannel{{
-		Channel: "C1.QM3", State: "STOPPED", Member: "QM3", Level: httpapi.StallLate,
-		Queues:  []httpapi.WaitingQueue{{Queue: "ORDERS", Messages: 337, WaitS: 170, MaxWaitS: 30, Late: true}},
+	attention := &apitype.Attention{NeedYou: 1, Problems: []apitype.Concern{{QMgr: "GW1", Code: catalog.LateOnTheWay, Problem: problem + " Start it."}}}
+	return &mockMember{status: apitype.Status{QMgr: "GW1", Ready: true, Attention: attention, StalledChannels: []apitype.StalledChannel{{
+		Channel: "C1.QM3", State: "STOPPED", Member: "QM3", Level: apitype.StallLate,
+		Queues:  []apitype.WaitingQueue{{Queue: "ORDERS", Messages: 337, WaitS: 170, MaxWaitS: 30, Late: true}},
 		Problem: problem, Helps: "Unless it was stopped on purpose: START CHANNEL(C1.QM3).",
 	}}}}
 }
@@ -166,15 +166,15 @@ func siteCases(t testing.TB) []pageCase {
 	silent.refuses = true
 	old := well("QM3", "QM2")
 	old.status.Protocol = 5
-	drained.status.Drained = &httpapi.Drained{By: "bruno", Since: time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)}
-	bound.facts.Protection[2] = httpapi.Protection{Queue: "STOCK", State: "unprotected", Gaps: []httpapi.Gap{
+	drained.status.Drained = &apitype.Drained{By: "bruno", Since: time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)}
+	bound.facts.Protection[2] = apitype.Protection{Queue: "STOCK", State: "unprotected", Gaps: []apitype.Gap{
 		{Reason: "defbind", Level: "missing", Text: "DEFBIND(OPEN) binds messages to one instance, so none is moved", Fix: "use DEFBIND(NOTFIXED)"},
 	}}
 	alone := shop(t, "QM2", moves, "QM3")
-	alone.facts.Protection[1] = httpapi.Protection{Queue: "PAY", State: "unprotected", Gaps: []httpapi.Gap{
+	alone.facts.Protection[1] = apitype.Protection{Queue: "PAY", State: "unprotected", Gaps: []apitype.Gap{
 		{Reason: "none_served", Level: "missing", Text: "the instance on QM3 is not served", Fix: "start a reader there"},
 	}}
-	alone.facts.Protection[2] = httpapi.Protection{Queue: "STOCK", State: "partly", Gaps: []httpapi.Gap{{Level: "limit", Text: "nonpersistent messages do not move"}}}
+	alone.facts.Protection[2] = apitype.Protection{Queue: "STOCK", State: "partly", Gaps: []apitype.Gap{{Level: "limit", Text: "nonpersistent messages do not move"}}}
 	return []pageCase{
 		{name: "healthy", daemon: repository(t, well("QM2", "QM3"), well("QM3", "QM2")), class: "good",
 			has:   []string{"Nothing needs you", "3 queues protected", "3 normal", "PAY 3 keeps up 3 keeps up", experiment},

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/incident"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -70,7 +70,7 @@ func TestSite_OnAMemberWithoutQueues(t *testing.T) {
 			if !strings.Contains(page, `<a href="https://qm2.example.com:9420/item/QM2/PAY"`) {
 				t.Errorf("%s: the instance on QM2 has no link to its console", c.name)
 			}
-			status := load(t, handler, httpapi.AttentionPath)
+			status := load(t, handler, apitype.AttentionPath)
 			isWell := c.name == "healthy" || c.name == "handled"
 			if strings.Contains(status, `"good":true,"headline":"Nothing needs you"`) != isWell || strings.Contains(status, "Nothing is watched") {
 				t.Errorf("%s: the headline of status is %s", c.name, status)
@@ -109,15 +109,15 @@ func TestSite_TextFromAPeerStaysText(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const markup = `"><script>x</script>`
 		m := stalledGateway()
-		m.status.Drained = &httpapi.Drained{By: markup}
-		m.status.StalledChannels[0] = httpapi.StalledChannel{Channel: markup, Level: markup, Problem: markup, Helps: markup, Queues: []httpapi.WaitingQueue{{Queue: markup, WaitS: 1e300}}}
-		m.status.Attention.Problems = []httpapi.Concern{{QMgr: "GW1", Item: "PAY", Problem: markup, Did: markup, Helps: markup}, {QMgr: "javascript:x", Item: markup}}
-		m.instances = []httpapi.GuardedInstance{{
+		m.status.Drained = &apitype.Drained{By: markup}
+		m.status.StalledChannels[0] = apitype.StalledChannel{Channel: markup, Level: markup, Problem: markup, Helps: markup, Queues: []apitype.WaitingQueue{{Queue: markup, WaitS: 1e300}}}
+		m.status.Attention.Problems = []apitype.Concern{{QMgr: "GW1", Item: "PAY", Problem: markup, Did: markup, Helps: markup}, {QMgr: "javascript:x", Item: markup}}
+		m.instances = []apitype.GuardedInstance{{
 			Queue: "//evil.example/" + markup, Condition: markup, Service: markup, Protection: markup, Others: []string{"javascript:x", markup},
-			Gap: &httpapi.Gap{Text: strings.Repeat(markup, 50_000)},
+			Gap: &apitype.Gap{Text: strings.Repeat(markup, 50_000)},
 		}}
 		w := shop(t, "QM2", "", "GW1")
-		current := &mockMember{status: httpapi.Status{QMgr: "GW2", Ready: true, Attention: &httpapi.Attention{}}, symptoms: &httpapi.Symptoms{
+		current := &mockMember{status: apitype.Status{QMgr: "GW2", Ready: true, Attention: &apitype.Attention{}}, symptoms: &apitype.Symptoms{
 			Timeline: []incident.Event{eventOf(markup, 1, markup)},
 		}}
 		for _, level := range []incident.Level{markup, incident.Standing} {
@@ -147,7 +147,7 @@ func TestSite_TextFromAPeerStaysText(t *testing.T) {
 func largeSite(instances int) []*mockMember {
 	members := make([]*mockMember, 200)
 	for i := range members {
-		members[i] = &mockMember{status: httpapi.Status{QMgr: fmt.Sprintf("QM%03d", i), Ready: true, Attention: &httpapi.Attention{Good: true}}, hangs: i%10 == 9}
+		members[i] = &mockMember{status: apitype.Status{QMgr: fmt.Sprintf("QM%03d", i), Ready: true, Attention: &apitype.Attention{Good: true}}, hangs: i%10 == 9}
 	}
 	for q := range 1000 {
 		var names []string
@@ -156,7 +156,7 @@ func largeSite(instances int) []*mockMember {
 		}
 		for k := range instances {
 			m := members[(q+k)%len(members)]
-			m.instances = append(m.instances, httpapi.GuardedInstance{
+			m.instances = append(m.instances, apitype.GuardedInstance{
 				Queue: fmt.Sprintf("DEPARTMENT.APPLICATION.QUEUE.%04d", q), Condition: "normal", Service: string(sample.StateKeepsUp), Protection: "protected",
 				Depth: new(q), WaitS: new(1.0), MaxWaitS: new(60.0), Others: names[:min(len(names), 16)],
 			})
@@ -192,7 +192,7 @@ func TestSite_TenBrowsersCostTheMembersNoMoreThanOne(t *testing.T) {
 				open.Go(func() {
 					time.Sleep(time.Duration(i) * refresh / 10)
 					for range loads {
-						load(t, handler, []string{"/", "/cluster", httpapi.AttentionPath}[i%3])
+						load(t, handler, []string{"/", "/cluster", apitype.AttentionPath}[i%3])
 						time.Sleep(refresh)
 					}
 				})
@@ -200,7 +200,7 @@ func TestSite_TenBrowsersCostTheMembersNoMoreThanOne(t *testing.T) {
 			open.Wait()
 			load(t, handler, "/?first_hand=yes")
 			load(t, handler, "/api/v1/cluster?first_hand=yes")
-			load(t, handler, httpapi.InstancesPath)
+			load(t, handler, apitype.InstancesPath)
 			n = m.requests.Load()
 		})
 		return n

@@ -7,7 +7,7 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -144,7 +144,7 @@ func reportedState(m *triage.SiteMember) (worst memberState) {
 	return worst
 }
 
-func tileFacts(m *triage.SiteMember, senders httpapi.Senders) []tileFact {
+func tileFacts(m *triage.SiteMember, senders apitype.Senders) []tileFact {
 	if m.Awaited || m.Silence != "" {
 		return []tileFact{{Text: "readers, messages and channels unknown"}}
 	}
@@ -175,7 +175,7 @@ func (t *total) of(noun string) string {
 	return wording.Number(t.n) + "+ " + noun + "s"
 }
 
-func readersFact(instances []httpapi.GuardedInstance, unserved int) tileFact {
+func readersFact(instances []apitype.GuardedInstance, unserved int) tileFact {
 	if len(instances) == 0 {
 		return tileFact{Text: "no protected queue"}
 	}
@@ -190,7 +190,7 @@ func readersFact(instances []httpapi.GuardedInstance, unserved int) tileFact {
 }
 
 // waitingFact counts the messages on the protected queues, and those behind stalled channels.
-func waitingFact(m *triage.SiteMember, senders httpapi.Senders) tileFact {
+func waitingFact(m *triage.SiteMember, senders apitype.Senders) tileFact {
 	var waiting total
 	isLate := false
 	for i := range m.Instances {
@@ -203,7 +203,7 @@ func waitingFact(m *triage.SiteMember, senders httpapi.Senders) tileFact {
 		for _, q := range c.Queues {
 			waiting.add(&q.Messages)
 		}
-		isLate = isLate || c.Level == httpapi.StallLate
+		isLate = isLate || c.Level == apitype.StallLate
 		waiting.isPartial = true // a look reads only the first messages
 	}
 	isUncounted := len(m.Instances) == 0 && !senders.Watched
@@ -216,7 +216,7 @@ func waitingFact(m *triage.SiteMember, senders httpapi.Senders) tileFact {
 	return tileFact{Text: "no backlog"}
 }
 
-func channelsFact(stalled []httpapi.StalledChannel, senders httpapi.Senders) tileFact {
+func channelsFact(stalled []apitype.StalledChannel, senders apitype.Senders) tileFact {
 	switch {
 	case senders.Down > 0 && senders.Down >= len(stalled):
 		return tileFact{wording.NumberOf(senders.Down, "channel") + " down", true}

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend/xmitq"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations/sample"
 )
 
@@ -96,7 +96,7 @@ func TestGrid_OnlyAWorkingInstanceHasATick(t *testing.T) {
 		{"late", "behind", new(1), "open"},
 	} {
 		m := memberOf(shop(t, "QM2", ""))
-		m.instances = []httpapi.GuardedInstance{{Queue: "PAY", Condition: c.condition, Service: c.service, Readers: c.readers, Depth: new(77), WaitS: new(1.0)}}
+		m.instances = []apitype.GuardedInstance{{Queue: "PAY", Condition: c.condition, Service: c.service, Readers: c.readers, Depth: new(77), WaitS: new(1.0)}}
 		if _, page := repository(t, m).get(t, "/"); !strings.Contains(page, `"st `+c.symbol+`">77<`) {
 			t.Errorf("%+v: the cell has another symbol", c)
 		}
@@ -119,7 +119,7 @@ func TestGrid_FollowsTheDiagnosis(t *testing.T) {
 		{incident.ReaderUnconfirmed, "unserved", "handled dead"},
 	} {
 		m := memberOf(shop(t, "QM2", ""))
-		m.instances = []httpapi.GuardedInstance{{Queue: "PAY", Condition: "handled", Service: c.service, Readers: new(1), Depth: new(77)}}
+		m.instances = []apitype.GuardedInstance{{Queue: "PAY", Condition: "handled", Service: c.service, Readers: new(1), Depth: new(77)}}
 		m.symptoms.Symptoms = []incident.Symptom{{Kind: incident.KindReaders, Level: incident.Handled, QMgr: "QM2", Item: "PAY", Reader: c.reader}}
 		_, page := repository(t, m).get(t, "/")
 		if !strings.Contains(page, `"st `+c.symbol+`">77<`) || strings.Contains(page, "1 queue unserved") != strings.HasSuffix(c.symbol, "dead") {

@@ -13,11 +13,11 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/datadir"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/ops/accept"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -56,7 +56,7 @@ func Accept(ctx context.Context, o *Acceptance) (*accept.Report, string, error) 
 		return nil, "", fmt.Errorf("%s doesn't show its attributes", q.Name)
 	}
 	if host := localSite.actingHost(ctx, o.Data); host != "" {
-		return nil, "", fmt.Errorf("%w: the daemon on %s acts for %s, and only one daemon may; stop it, repeat this command, and start it again", httpapi.ErrRefused, host, q.Name)
+		return nil, "", fmt.Errorf("%w: the daemon on %s acts for %s, and only one daemon may; stop it, repeat this command, and start it again", apitype.ErrRefused, host, q.Name)
 	}
 	stateDir, err := os.MkdirTemp("", "accept-")
 	if err != nil {

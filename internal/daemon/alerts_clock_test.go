@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/internal/httpapi"
 )
 
 func TestAlerts_SlowClock_Warns(t *testing.T) {
@@ -24,7 +24,7 @@ func TestAlerts_SlowClock_Warns(t *testing.T) {
 	w := newFixture(t, hostedFile+"alertmanagers: [{url: '"+alertmanager.URL+"'}]\n", rules)
 	d := w.start(Options{})
 	w.eventually("a warning about the clock", func() bool {
-		return slices.ContainsFunc(d.checks.warnings.current(), func(w httpapi.Warning) bool {
+		return slices.ContainsFunc(d.checks.warnings.current(), func(w apitype.Warning) bool {
 			return w.Code == catalog.ClockDiffers && strings.Contains(w.Text, "behind that of the Alertmanager "+alertmanager.URL)
 		})
 	})

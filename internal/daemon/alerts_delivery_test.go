@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 type switchedAlertmanager struct{ isUp atomic.Bool }
@@ -32,7 +32,7 @@ func TestAlerts_UndeliveredOnesNeedAPerson(t *testing.T) {
 			t.Helper()
 			time.Sleep(after)
 			problems := s.daemon.Status().Attention.Problems
-			if slices.ContainsFunc(problems, func(c httpapi.Concern) bool { return c.Code == catalog.AlertsNotSent }) != want {
+			if slices.ContainsFunc(problems, func(c apitype.Concern) bool { return c.Code == catalog.AlertsNotSent }) != want {
 				t.Errorf("want %t, got %+v", want, problems)
 			}
 		}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/internal/httpapi"
 )
 
 const (
@@ -22,11 +22,11 @@ const (
 type deadLetters struct {
 	link   *backend.Link
 	logger hclog.Logger
-	last   atomic.Pointer[[]httpapi.DeadLetters]
+	last   atomic.Pointer[[]apitype.DeadLetters]
 }
 
 // current returns the result of the last successful survey.
-func (d *deadLetters) current() []httpapi.DeadLetters {
+func (d *deadLetters) current() []apitype.DeadLetters {
 	if list := d.last.Load(); list != nil {
 		return *list
 	}
@@ -58,9 +58,9 @@ func (d *deadLetters) survey(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var list []httpapi.DeadLetters
+	var list []apitype.DeadLetters
 	for _, g := range groups[:min(len(groups), maxDeadLetterGroups)] {
-		list = append(list, httpapi.DeadLetters{
+		list = append(list, apitype.DeadLetters{
 			Queue:     queue,
 			Reason:    g.Reason.String(),
 			DestQueue: g.DestQ,

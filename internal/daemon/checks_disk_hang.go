@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/ops/doctor"
 )
 
@@ -100,13 +100,13 @@ func (d *Daemon) CheckDisk() error {
 		err = hangOf(path, requestWriteTime)
 	}
 	if err != nil {
-		return fmt.Errorf("%w: %w; nothing was changed; check that storage, and try again when it answers", httpapi.ErrUnavailable, err)
+		return fmt.Errorf("%w: %w; nothing was changed; check that storage, and try again when it answers", apitype.ErrUnavailable, err)
 	}
 	return nil
 }
 
 // ExamineDisk implements httpapi.Examiner. It writes for doctor, because a process cannot exit while its write hangs.
-func (d *Daemon) ExamineDisk() httpapi.Examination {
+func (d *Daemon) ExamineDisk() apitype.Examination {
 	w := d.checks.disk
 	err := w.hang()
 	for _, path := range []string{d.folder.state.Path(), d.journalPath()} {
@@ -115,7 +115,7 @@ func (d *Daemon) ExamineDisk() httpapi.Examination {
 			err = hangOf(path, doctor.DiskTimeout)
 		}
 	}
-	found := httpapi.Examination{User: doctor.ProcessUser(), Findings: []httpapi.Check{}}
+	found := apitype.Examination{User: doctor.ProcessUser(), Findings: []apitype.Check{}}
 	if err != nil {
 		found.Findings = toChecks([]doctor.Finding{{State: doctor.Missing, Check: catalog.CheckDaemon, Text: err.Error(), Fix: catalog.HungDiskFix}})
 	}

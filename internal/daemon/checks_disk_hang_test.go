@@ -21,6 +21,7 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/alerting/notify"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/filework/fileworktest"
@@ -122,7 +123,7 @@ func (s *sickSite) startReader() {
 func (s *sickSite) endReader() { s.must(s.reader.Disconnect(s.t.Context())) }
 
 func (s *sickSite) isLowered() bool {
-	return slices.ContainsFunc(s.daemon.Status().Queues, func(q httpapi.Queue) bool { return q.Source == "own" && q.Queue == "ORDERS" && *q.ClwlPrty == 0 })
+	return slices.ContainsFunc(s.daemon.Status().Queues, func(q apitype.Queue) bool { return q.Source == "own" && q.Queue == "ORDERS" && *q.ClwlPrty == 0 })
 }
 
 func TestHungDisk_PagesAndReportsAnOutage_AndActsOnItsReturn(t *testing.T) {
@@ -267,7 +268,7 @@ func TestHungReads_EveryRouteAnswers(t *testing.T) {
 			}
 		})
 	}
-	if _, err := d.Actions(t.Context(), httpapi.ActionsQuery{Limit: 1}); !errors.Is(err, httpapi.ErrUnavailable) {
+	if _, err := d.Actions(t.Context(), apitype.ActionsQuery{Limit: 1}); !errors.Is(err, apitype.ErrUnavailable) {
 		t.Errorf("a read of the journal: %v", err)
 	}
 }

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/ops/doctor"
 )
 
@@ -22,39 +22,39 @@ type doctorChecks struct {
 	wayTest doctor.WayTest // only for requests, never for the loop
 	examine func(context.Context, doctor.WayTest) *doctor.Report
 	watches bool // if false, the checks run only on request
-	last    atomic.Pointer[[]httpapi.Check]
+	last    atomic.Pointer[[]apitype.Check]
 }
 
 // doctorInterval is the time between two runs of the checks.
 const doctorInterval = 30 * time.Second
 
 // current returns the last results, or nil while the daemon is connected or on standby.
-func (c *doctorChecks) current() []httpapi.Check {
+func (c *doctorChecks) current() []apitype.Check {
 	if list := c.last.Load(); list != nil {
 		return *list
 	}
 	return nil
 }
 
-func toChecks(findings []doctor.Finding) []httpapi.Check {
-	list := make([]httpapi.Check, len(findings))
+func toChecks(findings []doctor.Finding) []apitype.Check {
+	list := make([]apitype.Check, len(findings))
 	for i, f := range findings {
-		list[i] = httpapi.Check{State: string(f.State), Check: f.Check, Text: f.Text, Fix: f.Fix, Queues: f.Queues}
+		list[i] = apitype.Check{State: string(f.State), Check: f.Check, Text: f.Text, Fix: f.Fix, Queues: f.Queues}
 	}
 	return list
 }
 
 // Examine implements httpapi.Examiner.
-func (c *doctorChecks) Examine(ctx context.Context, digest string) (httpapi.Examination, error) {
+func (c *doctorChecks) Examine(ctx context.Context, digest string) (apitype.Examination, error) {
 	if digest != "" && digest != c.config.Digest() {
-		return httpapi.Examination{}, errors.New("the daemon runs with another configuration file, or with an earlier version of it")
+		return apitype.Examination{}, errors.New("the daemon runs with another configuration file, or with an earlier version of it")
 	}
-	return httpapi.Examination{User: doctor.ProcessUser(), Findings: c.check(ctx, c.wayTest)}, nil
+	return apitype.Examination{User: doctor.ProcessUser(), Findings: c.check(ctx, c.wayTest)}, nil
 }
 
-func (c *doctorChecks) check(ctx context.Context, wayTest doctor.WayTest) []httpapi.Check {
+func (c *doctorChecks) check(ctx context.Context, wayTest doctor.WayTest) []apitype.Check {
 	if _, _, err := c.link.Conn(); errors.Is(err, ibmmq.ErrLoginPaused) { // the checks would send the refused password again
-		return []httpapi.Check{{State: string(doctor.Missing), Check: "connection", Text: err.Error()}}
+		return []apitype.Check{{State: string(doctor.Missing), Check: "connection", Text: err.Error()}}
 	}
 	return toChecks(c.examine(ctx, wayTest).Findings)
 }

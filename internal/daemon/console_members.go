@@ -3,7 +3,7 @@ package daemon
 import (
 	"slices"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/peers/estate"
 )
@@ -19,7 +19,7 @@ func (s consoleSource) OwnReply() *estate.Reply[estate.Facts] {
 	if slices.ContainsFunc(d.peers.Members(), func(m peers.Member) bool { return m.QMgr == d.qmgr }) {
 		return nil
 	}
-	status := d.StatusOf(httpapi.StatusFilter{Queue: " "}) // no queue has this name
+	status := d.StatusOf(apitype.StatusFilter{Queue: " "}) // no queue has this name
 	facts := estate.Facts{Attention: status.Attention, Lowered: d.server.api.Lowered().Lowered, Instances: d.server.console.Instances()}
 	return &estate.Reply[estate.Facts]{Daemon: estate.Daemon{Status: &status}, Value: facts}
 }

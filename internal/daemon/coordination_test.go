@@ -18,9 +18,9 @@ import (
 	ibmmqi "github.com/situationd/situationd/ibmmq/mqi"
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/notify"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/enginetest"
@@ -301,7 +301,7 @@ func (s *sharedQMgr) loweredBy(host string) *runningDaemon {
 func (d *runningDaemon) reportsBadRecord() bool {
 	open, _ := d.checks.alerts.OpenAlerts(time.Now())
 	alerted := slices.ContainsFunc(open, func(a notify.Alert) bool { return a.Labels["alertname"] == notify.AlertRecord })
-	return alerted && slices.ContainsFunc(d.Status().Warnings, func(w httpapi.Warning) bool { return w.Code == catalog.BadRecord })
+	return alerted && slices.ContainsFunc(d.Status().Warnings, func(w apitype.Warning) bool { return w.Code == catalog.BadRecord })
 }
 
 func TestSeveral_OneOutage_WritesOneRecordAndDeletesIt(t *testing.T) {
@@ -337,7 +337,7 @@ func TestSeveral_TakeoverInTheSecondOutage_Restores(t *testing.T) {
 				s.t.Errorf("the waiting daemon intends %q", item.Intent)
 			}
 		}
-		if _, err := b.Revert(s.t.Context(), "anna", httpapi.RevertRequest{All: true}); !errors.Is(err, httpapi.ErrRefused) {
+		if _, err := b.Revert(s.t.Context(), "anna", apitype.RevertRequest{All: true}); !errors.Is(err, apitype.ErrRefused) {
 			s.t.Errorf("revert on the waiting daemon: %v", err)
 		}
 		a.kill()
@@ -451,7 +451,7 @@ func TestSeveral_PersonRaisesInAnOutage_StatusShowsIt(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
 		a := s.loweredBy("a")
 		overridden := func() bool {
-			return slices.ContainsFunc(a.Status().Protection[0].Gaps, func(g httpapi.Gap) bool { return g.Reason == "overridden" })
+			return slices.ContainsFunc(a.Status().Protection[0].Gaps, func(g apitype.Gap) bool { return g.Reason == "overridden" })
 		}
 		if overridden() {
 			s.t.Error("overridden while it is lowered")
@@ -484,7 +484,7 @@ func TestSeveral_StaleStateReturns_PersonsValueStays(t *testing.T) {
 		if shown := a.Lowered().Lowered; shown[0].Back != "nobody" {
 			s.t.Errorf("the list of lowerings wrongly announces an automatic restore: %+v", shown)
 		}
-		_, err := a.Revert(s.t.Context(), "anna", httpapi.RevertRequest{Queue: "Q"})
+		_, err := a.Revert(s.t.Context(), "anna", apitype.RevertRequest{Queue: "Q"})
 		s.must(err)
 		s.wantAfter(2, restored, 0)
 		if a.reportsBadRecord() {
@@ -551,13 +551,13 @@ func TestSeveral_Hold_CountsForAllDaemons(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
 		stop := s.read("app")
 		a, b := s.start("a", byPriority, false), s.start("b", byPriority, false)
-		held, err := b.Hold("anna", httpapi.HoldRequest{Queue: "Q*", Reason: "patching (kernel)"})
+		held, err := b.Hold("anna", apitype.HoldRequest{Queue: "Q*", Reason: "patching (kernel)"})
 		if err != nil || held.Note != "" {
 			s.t.Fatal(held, err)
 		}
 		stop()
 		s.wantAfter(6, restored, 0)
-		_, err = a.Release("bob", httpapi.ReleaseRequest{Queue: "Q*"})
+		_, err = a.Release("bob", apitype.ReleaseRequest{Queue: "Q*"})
 		s.must(err)
 		s.wantAfter(1, lowered, 1)
 		if holds := b.Status().Holds; len(holds) > 0 {
@@ -565,7 +565,7 @@ func TestSeveral_Hold_CountsForAllDaemons(t *testing.T) {
 		}
 
 		s.with(func() { s.before = func(_, command string) bool { return !strings.Contains(command, "SITD.HOLD") } })
-		held, err = b.Hold("anna", httpapi.HoldRequest{Queue: "Q", For: "2m"})
+		held, err = b.Hold("anna", apitype.HoldRequest{Queue: "Q", For: "2m"})
 		if err != nil || !strings.Contains(held.Note, "only here") {
 			s.t.Fatal(held, err)
 		}
@@ -583,7 +583,7 @@ func TestSeveral_Hold_CountsForAllDaemons(t *testing.T) {
 func TestSeveral_Freeze_RestoresAfterATakeoverAndLowersNothing(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
 		a := s.loweredBy("a")
-		held, err := a.Hold("anna", httpapi.HoldRequest{Queue: "*", AllowRestore: true})
+		held, err := a.Hold("anna", apitype.HoldRequest{Queue: "*", AllowRestore: true})
 		if err != nil || !held.Shared {
 			s.t.Fatal(held, err)
 		}
@@ -610,20 +610,20 @@ func TestSeveral_Observer_ShowsAndRevertsOnlyIfNoDaemonActs(t *testing.T) {
 		b := s.start("b", byPriority, true)
 		host, err := os.Hostname()
 		s.must(err)
-		if _, err := b.Revert(s.t.Context(), "anna", httpapi.RevertRequest{Queue: "Q"}); !errors.Is(err, httpapi.ErrRefused) || !strings.Contains(err.Error(), host) {
+		if _, err := b.Revert(s.t.Context(), "anna", apitype.RevertRequest{Queue: "Q"}); !errors.Is(err, apitype.ErrRefused) || !strings.Contains(err.Error(), host) {
 			s.t.Errorf("revert while another daemon acts: %v", err)
 		}
 		a.stop()
 		s.read("app")
 		s.wantAfter(6, lowered, 1)
-		warned := slices.ContainsFunc(b.Status().Warnings, func(w httpapi.Warning) bool { return w.Code == catalog.LoweredWhileObserving })
+		warned := slices.ContainsFunc(b.Status().Warnings, func(w apitype.Warning) bool { return w.Code == catalog.LoweredWhileObserving })
 		if shown := b.Lowered().Lowered; len(shown) != 2 || !warned || len(s.changed("b: ")) > 0 {
 			s.t.Errorf("shown %v, warned %v, changes %q", shown, warned, s.changed("b: "))
 		}
 		if q := b.Peer(s.t.Context(), []string{"Q"}, false).Queues[0]; !*q.Lowered {
 			s.t.Error("the peers do not learn that the instance is lowered")
 		}
-		out, err := b.Revert(s.t.Context(), "anna", httpapi.RevertRequest{Queue: "Q"})
+		out, err := b.Revert(s.t.Context(), "anna", apitype.RevertRequest{Queue: "Q"})
 		if err != nil || len(out.Reverted) != 2 || len(out.Left) > 0 {
 			s.t.Errorf("%+v, %v", out, err)
 		}

@@ -17,9 +17,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/datadir"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -136,7 +136,7 @@ func (w *fixture) eventually(what string, ok func() bool) {
 
 func (w *fixture) results(d *Daemon) []string {
 	w.t.Helper()
-	page, err := d.Actions(context.Background(), httpapi.ActionsQuery{Limit: 1000})
+	page, err := d.Actions(context.Background(), apitype.ActionsQuery{Limit: 1000})
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -209,7 +209,7 @@ func TestApp_Hosted_ActsAndServesStatusAndMetrics(t *testing.T) {
 		t.Errorf("ready: %d %s", code, body)
 	}
 	code, body := get(t, base+"/api/v1/status")
-	var status httpapi.Status
+	var status apitype.Status
 	if err := json.Unmarshal([]byte(body), &status); err != nil || code != 200 {
 		t.Fatalf("status: %d %v %s", code, err, body)
 	}

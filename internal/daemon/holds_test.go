@@ -12,10 +12,10 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/statedb"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
-func (s *sharedQMgr) hold(d *runningDaemon, r httpapi.HoldRequest) httpapi.Held {
+func (s *sharedQMgr) hold(d *runningDaemon, r apitype.HoldRequest) apitype.Held {
 	s.t.Helper()
 	held, err := d.Hold("anna", r)
 	s.must(err)
@@ -26,17 +26,17 @@ func TestHolds_SameName_AddUpForAllDaemons(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
 		stop := s.read("app")
 		a, b := s.start("a", byPriority, false), s.start("b", byPriority, false)
-		s.hold(b, httpapi.HoldRequest{Queue: "Q", Reason: "audit"})
-		s.hold(a, httpapi.HoldRequest{Queue: "Q", Reason: "deployment", For: "20s"})
-		s.hold(b, httpapi.HoldRequest{Queue: "Q", Reason: "patch"})
+		s.hold(b, apitype.HoldRequest{Queue: "Q", Reason: "audit"})
+		s.hold(a, apitype.HoldRequest{Queue: "Q", Reason: "deployment", For: "20s"})
+		s.hold(b, apitype.HoldRequest{Queue: "Q", Reason: "patch"})
 		stop()
 		s.wantAfter(6, restored, 0)
-		released, err := a.Release("bert", httpapi.ReleaseRequest{Queue: "Q", Reason: "patch"})
+		released, err := a.Release("bert", apitype.ReleaseRequest{Queue: "Q", Reason: "patch"})
 		if err != nil || len(released.Holds) != 1 || len(released.Remaining) != 1 || released.Remaining[0].Reason != "audit" {
 			s.t.Fatalf("%+v: %v", released, err)
 		}
 		s.wantAfter(3, restored, 0)
-		_, err = b.Release("anna", httpapi.ReleaseRequest{Queue: "Q"})
+		_, err = b.Release("anna", apitype.ReleaseRequest{Queue: "Q"})
 		s.must(err)
 		s.wantAfter(2, lowered, 1)
 		if left := s.mqsc("DISPLAY NAMELIST(SITD.EACH*)"); len(left) > 0 {
@@ -53,7 +53,7 @@ func TestHolds_OnAnAlias_ProtectTheBaseQueue(t *testing.T) {
 		s.start("a", byPriority, false)
 		b := s.start("b", byPriority, false)
 		stop()
-		if held := s.hold(b, httpapi.HoldRequest{Queue: "PAY"}); held.Note != "" {
+		if held := s.hold(b, apitype.HoldRequest{Queue: "PAY"}); held.Note != "" {
 			s.t.Errorf("note: %s", held.Note)
 		}
 		s.wantAfter(6, restored, 0)
@@ -65,11 +65,11 @@ func TestHolds_OnAnAlias_ProtectTheBaseQueue(t *testing.T) {
 func TestHolds_SetWhileObserving_CountWhenTheDaemonActs(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
 		observer := s.start("a", byPriority, true)
-		s.hold(observer, httpapi.HoldRequest{Queue: "*", AllowRestore: true})
+		s.hold(observer, apitype.HoldRequest{Queue: "*", AllowRestore: true})
 		observer.stop()
 		a := s.start("a", byPriority, false)
 		s.wantAfter(6, restored, 0)
-		_, err := a.Release("anna", httpapi.ReleaseRequest{Queue: "*"})
+		_, err := a.Release("anna", apitype.ReleaseRequest{Queue: "*"})
 		s.must(err)
 		a.stop()
 		if holds := s.start("a", byPriority, true).Status().Holds; len(holds) > 0 {

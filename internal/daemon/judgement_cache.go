@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -46,7 +46,7 @@ func (in *judgeInputs) equal(other *judgeInputs) bool {
 // sharedJudgement is a judgement with the inputs from which it was made.
 type sharedJudgement struct {
 	*triage.Judgement
-	attention func() *httpapi.Attention // computes its result once
+	attention func() *apitype.Attention // computes its result once
 	inputs    *judgeInputs
 	expires   time.Time
 }

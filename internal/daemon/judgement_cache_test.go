@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 func TestJudgementCache_ExpiresFromTheEndOfTheBuild(t *testing.T) {
@@ -49,7 +49,7 @@ func TestJudge_SharesOneJudgementUntilASampleOrAChange(t *testing.T) {
 		if again := j.brief(); again.Serial != first || j.whole().Serial != first || j.serial.Load() != first || !again.At.Equal(time.Now()) {
 			s.t.Errorf("after judgement %d and no change, there are %d; the time is %v", first, j.serial.Load(), again.At)
 		}
-		_, err := d.Hold("anna", httpapi.HoldRequest{Queue: "Q"})
+		_, err := d.Hold("anna", apitype.HoldRequest{Queue: "Q"})
 		s.must(err)
 		if len(j.brief().Holds) != 1 {
 			s.t.Error("the judgement lacks the new hold")

@@ -11,9 +11,9 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/statedb"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/daemon/lease"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -109,7 +109,7 @@ func (l *leftovers) beginRevert(ctx context.Context) (done func(), err error) {
 	select {
 	case l.reverting <- struct{}{}:
 	case <-ctx.Done():
-		return nil, fmt.Errorf("%w: another revert is under way", httpapi.ErrUnavailable)
+		return nil, fmt.Errorf("%w: another revert is under way", apitype.ErrUnavailable)
 	}
 	done = func() {
 		l.mu.Lock()
@@ -129,9 +129,9 @@ func (l *leftovers) becomeActing(ctx context.Context) error {
 	if l.lease != nil {
 		switch host, err := l.lease.Holder(ctx); {
 		case err != nil:
-			return fmt.Errorf("%w: %w", httpapi.ErrUnavailable, err)
+			return fmt.Errorf("%w: %w", apitype.ErrUnavailable, err)
 		case host != "":
-			return fmt.Errorf("%w: this daemon only observes, and the daemon on %s acts for the queue manager; run the command there", httpapi.ErrRefused, host)
+			return fmt.Errorf("%w: this daemon only observes, and the daemon on %s acts for the queue manager; run the command there", apitype.ErrRefused, host)
 		}
 		adopted = make(chan struct{})
 	}
@@ -146,7 +146,7 @@ func (l *leftovers) becomeActing(ctx context.Context) error {
 	case <-adopted:
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("%w: no sample of the queue manager came in time; repeat the request", httpapi.ErrUnavailable)
+		return fmt.Errorf("%w: no sample of the queue manager came in time; repeat the request", apitype.ErrUnavailable)
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 const (
@@ -24,7 +24,7 @@ const (
 // journalLines returns the daemon's journal.
 func (s *sharedQMgr) journalLines(d *runningDaemon) []journal.Entry {
 	s.t.Helper()
-	page, err := d.Actions(s.t.Context(), httpapi.ActionsQuery{Limit: 1000})
+	page, err := d.Actions(s.t.Context(), apitype.ActionsQuery{Limit: 1000})
 	s.must(err)
 	lines := make([]journal.Entry, len(page.Actions))
 	for i := range lines {
@@ -83,14 +83,14 @@ func TestObserving_JournalsWouldOnlyIfAnActingRuleWouldAct(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
 		stop := s.read("app")
 		d := s.start("a", observeQRules, false)
-		_, err := d.Hold("anna", httpapi.HoldRequest{Queue: "Q"})
+		_, err := d.Hold("anna", apitype.HoldRequest{Queue: "Q"})
 		s.must(err)
 		stop()
 		s.waitSamples(4)
 		if len(d.Daemon.engine.Blocked(time.Now())) > 0 || len(d.Daemon.engine.Stats().Held) > 0 {
 			s.t.Error("the observing rule counts as blocked")
 		}
-		_, err = d.Release("anna", httpapi.ReleaseRequest{Queue: "Q"})
+		_, err = d.Release("anna", apitype.ReleaseRequest{Queue: "Q"})
 		s.must(err)
 		s.waitSamples(1)
 		stop = s.read("app")
@@ -241,7 +241,7 @@ func TestSurvey_OnlyMeasuresBesideACustomRule(t *testing.T) {
 		if d.Daemon.runner.ServiceStatus("Q").State == "" {
 			s.t.Error("no rule measures the queue")
 		}
-		isSurveyOfQ := func(i httpapi.Item) bool { return i.Observe && i.Queue == "Q" }
+		isSurveyOfQ := func(i apitype.Item) bool { return i.Observe && i.Queue == "Q" }
 		if items := d.Status().Items; slices.ContainsFunc(items, isSurveyOfQ) {
 			s.t.Errorf("the status shows the survey beside the acting rule: %+v", items)
 		}
@@ -292,7 +292,7 @@ func TestDryRun_SamplesWhatTheDraftNeedsAndChangesNothing(t *testing.T) {
 		d := s.loweredBy("a")
 		before, revision := len(s.journalLines(d)), d.Status().Rules.Revision
 		draft := observeQRules + "  - availability: {queue: NEW, by: priority}\n  - availability: {queue: NEWS, by: priority}\n"
-		text, err := d.DryRun(s.t.Context(), []httpapi.Draft{{Name: "rules.yaml", Data: []byte(draft)}})
+		text, err := d.DryRun(s.t.Context(), []apitype.Draft{{Name: "rules.yaml", Data: []byte(draft)}})
 		s.must(err)
 		for _, want := range []string{
 			"added NEW.idle NEWS.idle, removed none, changed Q.idle", "+ observe: true",

@@ -5,13 +5,13 @@ import (
 	"errors"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/internal/httpapi"
 )
 
 // Hold stores a hold for the daemon's next start. It writes no record in the queue manager, because a
 // daemon that only observes could not delete that record again.
-func (o *Offline) Hold(by string, r httpapi.HoldRequest) (held httpapi.Held, err error) {
+func (o *Offline) Hold(by string, r apitype.HoldRequest) (held apitype.Held, err error) {
 	h, err := holdFor(by, r)
 	if err != nil {
 		return held, err
@@ -20,13 +20,13 @@ func (o *Offline) Hold(by string, r httpapi.HoldRequest) (held httpapi.Held, err
 		h, err = e.SetHold(h)
 		return err
 	})
-	held = httpapi.HeldOf(&h)
+	held = apitype.HeldOf(&h)
 	held.Note = "the hold counts from the next start of this daemon; if another daemon acts, repeat the command there"
 	return held, err
 }
 
 // Release ends a hold. It connects to the queue manager only if a hold has a record there.
-func (o *Offline) Release(ctx context.Context, by string, r httpapi.ReleaseRequest) (out httpapi.Released, err error) {
+func (o *Offline) Release(ctx context.Context, by string, r apitype.ReleaseRequest) (out apitype.Released, err error) {
 	stored, err := o.state.LoadActions()
 	if err != nil {
 		return out, err

@@ -10,8 +10,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -78,7 +78,7 @@ func interruptRevert(t *testing.T, dir string) {
 			}
 			slow.Conn = conn.(local.Conn)
 			return slow, nil
-		}, journal, "anna", httpapi.RevertRequest{All: true})
+		}, journal, "anna", apitype.RevertRequest{All: true})
 		ended <- err
 	}()
 	<-slow.altering

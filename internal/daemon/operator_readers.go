@@ -10,21 +10,21 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/rulefile"
 	"github.com/situationd/situationd/situations/sample"
 )
 
 // Readers lists the applications that read a queue.
-func (op *operator) Readers(ctx context.Context, queue string) (httpapi.Readers, error) {
+func (op *operator) Readers(ctx context.Context, queue string) (apitype.Readers, error) {
 	base, err := op.resolveBaseQueue(queue)
 	if err != nil {
-		return httpapi.Readers{}, err
+		return apitype.Readers{}, err
 	}
 	list, err := op.conns.Readers(ctx, base)
 	if err != nil {
-		return httpapi.Readers{}, wrapReadersError(err)
+		return apitype.Readers{}, wrapReadersError(err)
 	}
 	return toReaders(queue, list), nil
 }
@@ -32,45 +32,45 @@ func (op *operator) Readers(ctx context.Context, queue string) (httpapi.Readers,
 var connectionID = regexp.MustCompile(`^[0-9A-Fa-f]{16}$`)
 
 // StopReaders ends connections at a person's request. The restrictions for rules do not apply.
-func (op *operator) StopReaders(ctx context.Context, by string, r httpapi.StopRequest) (httpapi.Readers, error) {
+func (op *operator) StopReaders(ctx context.Context, by string, r apitype.StopRequest) (apitype.Readers, error) {
 	order := actions.StopOrder{IDs: r.Connections}
 	switch {
 	case (len(r.Connections) > 0) == (r.Idle != ""):
-		return httpapi.Readers{}, badRequest("name the connections to end, or give the time for which their readers have made no get, but not both")
+		return apitype.Readers{}, badRequest("name the connections to end, or give the time for which their readers have made no get, but not both")
 	case len(r.Reason) > maxReasonLength:
-		return httpapi.Readers{}, badRequest("the reason has more than %d characters", maxReasonLength)
+		return apitype.Readers{}, badRequest("the reason has more than %d characters", maxReasonLength)
 	case r.Idle != "":
 		d, err := rulefile.ParseDuration(r.Idle)
 		if err != nil || d <= 0 {
-			return httpapi.Readers{}, badRequest("idle is a duration such as 60s, not %s", r.Idle)
+			return apitype.Readers{}, badRequest("idle is a duration such as 60s, not %s", r.Idle)
 		}
 		order.Idle = d
 	}
 	for _, id := range r.Connections {
 		if !connectionID.MatchString(id) {
-			return httpapi.Readers{}, badRequest("a connection has 16 hexadecimal digits, not %q; list them: situationd stop-connection %s", id, r.Queue)
+			return apitype.Readers{}, badRequest("a connection has 16 hexadecimal digits, not %q; list them: situationd stop-connection %s", id, r.Queue)
 		}
 	}
 	if op.observe {
-		return httpapi.Readers{}, fmt.Errorf("%w: this daemon only observes; STOP CONN in runmqsc ends a connection", httpapi.ErrRefused)
+		return apitype.Readers{}, fmt.Errorf("%w: this daemon only observes; STOP CONN in runmqsc ends a connection", apitype.ErrRefused)
 	}
 	if order.Idle > 0 && !op.config.QueueManager.Features().IdleTimes {
-		return httpapi.Readers{}, badRequest("IBM MQ does not show when a connection last got a message; name the connections to end")
+		return apitype.Readers{}, badRequest("IBM MQ does not show when a connection last got a message; name the connections to end")
 	}
 	base, err := op.resolveBaseQueue(r.Queue)
 	if err != nil {
-		return httpapi.Readers{}, err
+		return apitype.Readers{}, err
 	}
 	order.Queue = base
 	if err := op.refuseIfHeld(ctx, r.Queue, base); err != nil {
-		return httpapi.Readers{}, err
+		return apitype.Readers{}, err
 	}
 	list, err := op.engine.StopReaders(ctx, by, r.Reason, r.Queue, order)
 	switch {
 	case errors.Is(err, actions.ErrHeldQueue):
-		return httpapi.Readers{}, fmt.Errorf("%w: %w", httpapi.ErrRefused, err)
+		return apitype.Readers{}, fmt.Errorf("%w: %w", apitype.ErrRefused, err)
 	case err != nil:
-		return httpapi.Readers{}, wrapReadersError(err)
+		return apitype.Readers{}, wrapReadersError(err)
 	}
 	op.runner.SampleSoon()
 	out := toReaders(r.Queue, list)
@@ -85,13 +85,13 @@ func (op *operator) refuseIfHeld(ctx context.Context, queue, base string) error 
 		return wrapQueryError(err)
 	}
 	if h := decide.StrictestHold(holds, queue, &rows[0], time.Now()); h != nil {
-		return fmt.Errorf("%w: %w: %s", httpapi.ErrRefused, actions.ErrHeldQueue, h.SentenceFor(queue))
+		return fmt.Errorf("%w: %w: %s", apitype.ErrRefused, actions.ErrHeldQueue, h.SentenceFor(queue))
 	}
 	return nil
 }
 
 // checkConnectionIDs returns an error if none of the given ids belongs to a reader of the queue.
-func checkConnectionIDs(ids []string, list *httpapi.Readers) error {
+func checkConnectionIDs(ids []string, list *apitype.Readers) error {
 	for _, id := range ids {
 		for i := range list.Readers {
 			if strings.EqualFold(list.Readers[i].Connection, id) {
@@ -102,12 +102,12 @@ func checkConnectionIDs(ids []string, list *httpapi.Readers) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	return fmt.Errorf("%w: no reader of %s has the connection %s", httpapi.ErrNotFound, list.Queue, wording.List(ids, 3))
+	return fmt.Errorf("%w: no reader of %s has the connection %s", apitype.ErrNotFound, list.Queue, wording.List(ids, 3))
 }
 
 func wrapReadersError(err error) error {
 	if errors.Is(err, actions.ErrUnavailable) {
-		return fmt.Errorf("%w: %w", httpapi.ErrUnavailable, err)
+		return fmt.Errorf("%w: %w", apitype.ErrUnavailable, err)
 	}
 	return err
 }
@@ -120,7 +120,7 @@ func (op *operator) resolveBaseQueue(queue string) (string, error) {
 	latest := op.source.Latest()
 	if latest == nil || latest.Stale {
 		if err := op.ready(); err != nil {
-			return "", fmt.Errorf("%w: %w", httpapi.ErrUnavailable, err)
+			return "", fmt.Errorf("%w: %w", apitype.ErrUnavailable, err)
 		}
 		return queue, nil
 	}
@@ -132,14 +132,14 @@ func (op *operator) resolveBaseQueue(queue string) (string, error) {
 	if !op.config.QueueManager.Features().AllQueues {
 		return queue, nil // the sample holds only the queues that rules watch
 	}
-	return "", fmt.Errorf("%w: %s has no local queue %s", httpapi.ErrNotFound, op.qmgr, queue)
+	return "", fmt.Errorf("%w: %s has no local queue %s", apitype.ErrNotFound, op.qmgr, queue)
 }
 
-func toReaders(queue string, list []actions.ReaderConn) httpapi.Readers {
-	out := httpapi.Readers{Queue: queue, Readers: []httpapi.QueueReader{}}
+func toReaders(queue string, list []actions.ReaderConn) apitype.Readers {
+	out := apitype.Readers{Queue: queue, Readers: []apitype.QueueReader{}}
 	for i := range list {
 		c := &list[i]
-		r := httpapi.QueueReader{
+		r := apitype.QueueReader{
 			Connection:  c.ID,
 			Application: c.Appl,
 			PID:         c.PID,

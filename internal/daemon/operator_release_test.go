@@ -6,7 +6,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -29,7 +29,7 @@ func TestRelease_ThatFails_NamesAnotherHostOnlyIfThatHelps(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := newSharedQMgr(t, true)
 				d := s.start("a", byPriority, false)
-				s.hold(d, httpapi.HoldRequest{Queue: "Q"})
+				s.hold(d, apitype.HoldRequest{Queue: "Q"})
 				if c.observes {
 					d = s.start("b", byPriority, true)
 				}
@@ -38,9 +38,9 @@ func TestRelease_ThatFails_NamesAnotherHostOnlyIfThatHelps(t *testing.T) {
 				}
 				s.waitSamples(3)
 				s.with(func() { s.before, s.isBusy = c.before, c.isBusy })
-				_, err := d.Release("anna", httpapi.ReleaseRequest{Queue: "Q"})
+				_, err := d.Release("anna", apitype.ReleaseRequest{Queue: "Q"})
 				s.with(func() { s.before, s.isBusy = nil, false })
-				if !errors.Is(err, httpapi.ErrRefused) || !strings.HasSuffix(err.Error(), c.want) {
+				if !errors.Is(err, apitype.ErrRefused) || !strings.HasSuffix(err.Error(), c.want) {
 					t.Errorf("got %v, want %q", err, c.want)
 				}
 			})

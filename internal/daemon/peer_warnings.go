@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"github.com/situationd/situationd/internal/alerting/catalog"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 )
@@ -28,11 +29,11 @@ func memberWarnings(client *peers.Client, add addWarning) {
 }
 
 // silentPeers lists the peers whose last poll failed, except drained ones and those that a warning names.
-func silentPeers(client *peers.Client) []httpapi.SilentPeer {
-	var out []httpapi.SilentPeer
+func silentPeers(client *peers.Client) []apitype.SilentPeer {
+	var out []apitype.SilentPeer
 	for _, s := range client.States() {
 		if s.Err != "" && !s.WrongName && !s.Drained {
-			out = append(out, httpapi.SilentPeer{QMgr: s.QMgr, Address: s.Address, Error: s.Err})
+			out = append(out, apitype.SilentPeer{QMgr: s.QMgr, Address: s.Address, Error: s.Err})
 		}
 	}
 	return out

@@ -9,8 +9,8 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 )
 
@@ -54,13 +54,13 @@ func (w *witness) SeenBy(ctx context.Context, queue string, values []decide.Valu
 	return seen, pending
 }
 
-func viewedValue(v httpapi.PeerView, attr string) string {
+func viewedValue(v apitype.PeerView, attr string) string {
 	return map[string]string{"PUT": v.Put, "CLWLRANK": strconv.Itoa(v.ClwlRank), "CLWLPRTY": strconv.Itoa(v.ClwlPrty)}[attr]
 }
 
 // PeerView returns the local queue manager's view of the instance of a queue on qmgr.
-func (p *peerReporter) PeerView(ctx context.Context, queue, qmgr string) (httpapi.PeerView, error) {
-	view := httpapi.PeerView{QMgr: p.qmgr}
+func (p *peerReporter) PeerView(ctx context.Context, queue, qmgr string) (apitype.PeerView, error) {
+	view := apitype.PeerView{QMgr: p.qmgr}
 	ctx, cancel := context.WithTimeout(ctx, peerQueryTimeout)
 	defer cancel()
 	rows, err := backend.Display(ctx, p.link, "QCLUSTER", queue)
@@ -82,7 +82,7 @@ func (p *peerReporter) PeerView(ctx context.Context, queue, qmgr string) (httpap
 }
 
 // Propagation lists the queue managers that know these values of the local instance.
-func (p *peerReporter) Propagation(ctx context.Context, queue string, values map[string]string) (httpapi.Propagation, error) {
+func (p *peerReporter) Propagation(ctx context.Context, queue string, values map[string]string) (apitype.Propagation, error) {
 	ctx, cancel := context.WithTimeout(ctx, peerQueryTimeout)
 	defer cancel()
 	var list []decide.Value
@@ -90,5 +90,5 @@ func (p *peerReporter) Propagation(ctx context.Context, queue string, values map
 		list = append(list, decide.Value{Attr: attr, Value: value})
 	}
 	seen, pending := p.witness.SeenBy(ctx, queue, list)
-	return httpapi.Propagation{Queue: queue, SeenBy: seen, UnseenBy: pending}, nil
+	return apitype.Propagation{Queue: queue, SeenBy: seen, UnseenBy: pending}, nil
 }

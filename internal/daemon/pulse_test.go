@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/ops/replay"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/mqengine/local"
@@ -74,7 +74,7 @@ func TestPulse_WithCommandEvents_OneWarningAndTheSamplesAct(t *testing.T) {
 		d := s.start("a", byPriority, false)
 		s.waitSamples(6)
 		status := d.Status()
-		warnings := slices.DeleteFunc(status.Warnings, func(w httpapi.Warning) bool { return w.Code != catalog.NoPulse })
+		warnings := slices.DeleteFunc(status.Warnings, func(w apitype.Warning) bool { return w.Code != catalog.NoPulse })
 		if len(warnings) != 1 || status.Pulse.Running {
 			s.t.Errorf("warnings %+v, pulse %+v", warnings, status.Pulse)
 		}

@@ -6,8 +6,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/daemon/lastreader"
-	"github.com/situationd/situationd/internal/httpapi"
 )
 
 // lastReaders connects the tracker of readers to the daemon's folder and to the API.
@@ -31,12 +31,12 @@ func (r *lastReaders) run(ctx context.Context) error {
 }
 
 // of returns the last reader of a queue, or nil if no sample had one.
-func (r *lastReaders) of(queue string) *httpapi.LastReader {
+func (r *lastReaders) of(queue string) *apitype.LastReader {
 	seen, ok := r.Last(queue)
 	if !ok {
 		return nil
 	}
-	return &httpapi.LastReader{
+	return &apitype.LastReader{
 		Application: seen.Reader.ApplTag,
 		User:        seen.Reader.User,
 		Host:        seen.Reader.Host,
@@ -47,9 +47,9 @@ func (r *lastReaders) of(queue string) *httpapi.LastReader {
 }
 
 // addTo adds the last readers to the active items and to the local instances without a reader.
-func (r *lastReaders) addTo(s *httpapi.Status) {
+func (r *lastReaders) addTo(s *apitype.Status) {
 	for i := range s.Items {
-		if it := &s.Items[i]; it.State != httpapi.ItemStates[0] {
+		if it := &s.Items[i]; it.State != apitype.ItemStates[0] {
 			it.LastReader = r.of(it.Queue)
 		}
 	}

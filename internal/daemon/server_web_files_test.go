@@ -9,9 +9,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/webconfig"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine/transport/tlstest"
 )
 
@@ -43,7 +43,7 @@ func TestWebFiles_WarnAMonthBeforeACertificateExpires(t *testing.T) {
 		files := &fileWarnings{web: &webFiles{port: port, config: &config.Config{}}}
 		want := func(when string, texts ...string) {
 			t.Helper()
-			if got := files.check(time.Now()); !slices.EqualFunc(got, texts, func(w httpapi.Warning, text string) bool {
+			if got := files.check(time.Now()); !slices.EqualFunc(got, texts, func(w apitype.Warning, text string) bool {
 				return w.Code == "certificate-expires" && w.Text == text+"; renew it, with situationd init --renew if init made it, and --clients FILE if the site has one"
 			}) {
 				t.Errorf("%s: the warnings are %+v, want %q", when, got, texts)

@@ -13,7 +13,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -27,10 +27,10 @@ func memberWith(t *testing.T, rules string, has func() []string) *fixture {
 		if queues == nil {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
-		status := httpapi.PeerStatus{Protocol: httpapi.CurrentProtocol, QMgr: "QM1", QMID: "1", Role: httpapi.PeerActs}
+		status := apitype.PeerStatus{Protocol: apitype.CurrentProtocol, QMgr: "QM1", QMID: "1", Role: apitype.PeerActs}
 		for _, name := range queues {
-			if slices.Contains(asked, name) || slices.Contains(asked, httpapi.AllQueues) {
-				status.Queues = append(status.Queues, httpapi.PeerQueue{Queue: name, Cluster: "C1"})
+			if slices.Contains(asked, name) || slices.Contains(asked, apitype.AllQueues) {
+				status.Queues = append(status.Queues, apitype.PeerQueue{Queue: name, Cluster: "C1"})
 			}
 		}
 		_ = json.NewEncoder(w).Encode(status) // the daemon may have ended

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
@@ -26,7 +26,7 @@ func guardingRules(rules *rule.Set) *rule.Set {
 }
 
 // backoutWarnings has a warning for each backout queue with messages. The text has no depth, because a new text is a new warning.
-func backoutWarnings(cfg *config.Config, rules *rule.Set, latest *sampler.Latest) (list []httpapi.Warning) {
+func backoutWarnings(cfg *config.Config, rules *rule.Set, latest *sampler.Latest) (list []apitype.Warning) {
 	const maxNamed = 3
 	if latest == nil {
 		return nil
@@ -48,7 +48,7 @@ func backoutWarnings(cfg *config.Config, rules *rule.Set, latest *sampler.Latest
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(users)) {
-		found := httpapi.Warning{Text: "messages wait on " + name + ", the backout queue of " + wording.List(users[name], maxNamed)}
+		found := apitype.Warning{Text: "messages wait on " + name + ", the backout queue of " + wording.List(users[name], maxNamed)}
 		found.Next = "Find the cause in the reader's log. Then remove the messages, or put "
 		if isShared[name] {
 			found.Next += "each one back on its own queue; other queues may share " + name + "."

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -23,7 +23,7 @@ type unseenChanges struct {
 }
 
 // find returns the warnings. It reads the embedded engine's change log at most every channelQueryInterval.
-func (u *unseenChanges) find(ctx context.Context, link *backend.Link, now time.Time) []httpapi.Warning {
+func (u *unseenChanges) find(ctx context.Context, link *backend.Link, now time.Time) []apitype.Warning {
 	if link != nil && now.Sub(u.queriedAt) >= channelQueryInterval {
 		ctx, cancel := context.WithTimeout(ctx, channelsTimeout)
 		defer cancel()
@@ -31,13 +31,13 @@ func (u *unseenChanges) find(ctx context.Context, link *backend.Link, now time.T
 		u.rows, _ = backend.Display(ctx, link, "CLUSLOG", "*", mqsc.Param{Keyword: "UNSEEN"})
 		u.queriedAt = now
 	}
-	var list []httpapi.Warning
+	var list []apitype.Warning
 	for _, row := range u.rows {
 		since, err := time.Parse(time.RFC3339, row["CHGTIME"])
 		if err != nil || u.queriedAt.Sub(since) < maxPropagationDelay {
 			continue
 		}
-		list = append(list, httpapi.Warning{
+		list = append(list, apitype.Warning{
 			Code:  catalog.UnseenChange,
 			Since: since,
 			Text: fmt.Sprintf(

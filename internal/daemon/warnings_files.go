@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/ops/clusterfile"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/util/filework"
@@ -25,18 +25,18 @@ type fileWarnings struct {
 
 // fileFindings are the result of one check.
 type fileFindings struct {
-	list      []httpapi.Warning
+	list      []apitype.Warning
 	member    *clusterfile.Watched
 	hasErrors bool // in a members file or a web configuration
 }
 
 // check reads the files, and returns the warnings about them. While a disk hangs, it returns the last ones.
-func (f *fileWarnings) check(now time.Time) []httpapi.Warning {
+func (f *fileWarnings) check(now time.Time) []apitype.Warning {
 	return slices.Clone(f.found.Read(func() fileFindings { return f.read(now) }).list)
 }
 
 func (f *fileWarnings) read(now time.Time) fileFindings {
-	var list []httpapi.Warning
+	var list []apitype.Warning
 	add := appendingTo(&list, f.found.Last().list, now)
 	member := f.web.readMember()
 	webErrs, memberErrs := f.web.addWarnings(add, member, now), f.peers.FileErrors()
@@ -76,4 +76,4 @@ func (f *fileWarnings) warnOfTLS(status map[string]string, add addWarning) {
 }
 
 // current returns the result of the last check.
-func (f *fileWarnings) current() []httpapi.Warning { return slices.Clone(f.found.Last().list) }
+func (f *fileWarnings) current() []apitype.Warning { return slices.Clone(f.found.Last().list) }

@@ -15,9 +15,9 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/xmitq"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/util/atomicfile"
 	"github.com/situationd/situationd/internal/util/filework"
@@ -198,9 +198,9 @@ func waitingQueues(backlogs []xmitq.Backlog) (queues []string) {
 }
 
 // withOwnReport adds what the daemon of a suspended member has answered.
-func withOwnReport(member xmitq.Suspended, queue string, answers []httpapi.PeerStatus) xmitq.Suspended {
+func withOwnReport(member xmitq.Suspended, queue string, answers []apitype.PeerStatus) xmitq.Suspended {
 	for i := range answers {
-		if status := &answers[i]; status.QMgr == member.QMgr && status.Role != httpapi.PeerWaits {
+		if status := &answers[i]; status.QMgr == member.QMgr && status.Role != apitype.PeerWaits {
 			member.IsDrained = status.Drain != ""
 			member.IsUnserved = peers.StateIn(status, queue) == sample.StateUnserved
 		}

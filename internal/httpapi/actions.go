@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -10,29 +9,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations/rulefile"
+	"github.com/situationd/situationd/internal/apitype"
 )
-
-// ActionsQuery selects lines of the journal.
-type ActionsQuery struct {
-	// After is the Next cursor of an earlier page, or "" for the beginning.
-	After string
-	// Last selects the last lines. With Before, the Prev cursor of an earlier page, it selects the
-	// lines before that page.
-	Last   bool
-	Before string
-	Limit  int
-	Filter journal.Filter
-}
-
-// ActionsPage is a part of the journal. With a filter, a page can be short or empty although more
-// lines follow.
-type ActionsPage struct {
-	Actions []json.RawMessage `json:"actions"`
-	Next    string            `json:"next"` // the cursor for after; "" if there are no more lines yet
-	// Prev is the cursor for before, or "" at the beginning. Only a request with last returns it.
-	Prev *string `json:"prev,omitempty"`
-}
 
 // actions serves the unfiltered journal page by page.
 func (a *api) actions(w http.ResponseWriter, r *http.Request) {
@@ -64,8 +42,8 @@ func (a *api) lines(w http.ResponseWriter, r *http.Request, values url.Values) {
 	a.json(w, http.StatusOK, page)
 }
 
-func actionsQuery(values url.Values, now time.Time) (ActionsQuery, error) {
-	q := ActionsQuery{
+func actionsQuery(values url.Values, now time.Time) (apitype.ActionsQuery, error) {
+	q := apitype.ActionsQuery{
 		After: values.Get("after"), Before: values.Get("before"), Limit: defaultPage,
 		Filter: journal.Filter{Queue: values.Get("queue"), Situation: values.Get("situation"), Result: values.Get("result")},
 	}
@@ -88,22 +66,10 @@ func actionsQuery(values url.Values, now time.Time) (ActionsQuery, error) {
 	for name, at := range map[string]*time.Time{"since": &q.Filter.Since, "until": &q.Filter.Until} {
 		if text := values.Get(name); text != "" {
 			var err error
-			if *at, err = Moment(text, now); err != nil {
+			if *at, err = apitype.Moment(text, now); err != nil {
 				return q, fmt.Errorf("%s: %w", name, err)
 			}
 		}
 	}
 	return q, nil
-}
-
-// Moment parses an RFC 3339 time, or a duration that is subtracted from now.
-func Moment(text string, now time.Time) (time.Time, error) {
-	if at, err := time.Parse(time.RFC3339, text); err == nil {
-		return at, nil
-	}
-	d, err := rulefile.ParseDuration(text)
-	if err != nil || d <= 0 {
-		return time.Time{}, fmt.Errorf("%q is neither a duration such as 2h nor a time such as 2026-01-31T08:00:00Z", text)
-	}
-	return now.Add(-d), nil
 }

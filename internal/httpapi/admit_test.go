@@ -9,6 +9,8 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 func TestAdmit(t *testing.T) {
@@ -60,7 +62,7 @@ func TestAdmit_CommandsCanReadTheCure(t *testing.T) {
 	t.Parallel()
 	w := httptest.NewRecorder()
 	errorsAsJSON(new(Access).admit(nil)).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/api/v1/status", http.NoBody))
-	if reason := ReadFailure(w.Body.Bytes()).Error; w.Code != http.StatusForbidden || !strings.Contains(reason, "tls: off") {
+	if reason := apitype.ReadFailure(w.Body.Bytes()).Error; w.Code != http.StatusForbidden || !strings.Contains(reason, "tls: off") {
 		t.Errorf("%d: %s", w.Code, w.Body)
 	}
 }

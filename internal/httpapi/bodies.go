@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strings"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/safejson"
 )
 
@@ -15,12 +17,11 @@ import (
 const (
 	maxBody        = 64 << 10
 	maxLargeBody   = 8 << 20
-	maxEntries     = 100_000 // see safejson.CheckEntries
-	maxLargeBodies = 2       // decoded at the same time
+	maxLargeBodies = 2 // decoded at the same time
 )
 
 func allowsLargeBody(r *http.Request) bool {
-	return r.URL.Path == DryRunPath || r.URL.Path == "/api/v1/protect"
+	return r.URL.Path == apitype.DryRunPath || r.URL.Path == "/api/v1/protect"
 }
 
 // limitBodies limits the size of each request's body.
@@ -53,8 +54,14 @@ func (a *api) decode(r *http.Request, read func(*json.Decoder) error) error {
 	if err != nil {
 		return err
 	}
-	if err := safejson.CheckEntries(body, maxEntries); err != nil {
+	if err := safejson.CheckEntries(body, apitype.MaxEntries); err != nil {
 		return fmt.Errorf("%w; split the request", err)
 	}
 	return read(json.NewDecoder(bytes.NewReader(body)))
+}
+
+// unknownKeyIn returns the key that an error of package json names as unknown, or "".
+func unknownKeyIn(text string) string {
+	_, key, _ := strings.Cut(text, `json: unknown field "`)
+	return strings.TrimSuffix(key, `"`)
 }

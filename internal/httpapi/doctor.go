@@ -5,28 +5,17 @@ import (
 	"errors"
 	"net/http"
 	"time"
+
+	"github.com/situationd/situationd/internal/apitype"
 )
-
-// DoctorTimeout limits one run of the checks, which wait for the connection and then for the repositories.
-const DoctorTimeout = 2 * time.Minute
-
-// DoctorDiskPath is the route that tests whether the daemon's disk hangs.
-const DoctorDiskPath = "/api/v1/doctor/disk"
 
 // Examiner runs the checks of situationd doctor in the daemon's process, and so with its user,
 // environment and restrictions.
 type Examiner interface {
 	// Examine returns the findings. If digest is not "", it must match the digest of the daemon's settings.
-	Examine(ctx context.Context, digest string) (Examination, error)
+	Examine(ctx context.Context, digest string) (apitype.Examination, error)
 	// ExamineDisk returns a finding if a write to the daemon's disk hangs.
-	ExamineDisk() Examination
-}
-
-// Examination is the answer of /api/v1/doctor.
-type Examination struct {
-	// User is the user of the daemon's process.
-	User     string  `json:"user"`
-	Findings []Check `json:"findings"`
+	ExamineDisk() apitype.Examination
 }
 
 // examine adds the routes of doctor. Only operators may call them, because they connect to the queue manager or write.
@@ -44,9 +33,9 @@ func (a *api) examine(mux *http.ServeMux) {
 			a.fail(w, http.StatusForbidden, Refusal(by))
 			return
 		}
-		ctx, cancel := context.WithTimeout(r.Context(), DoctorTimeout)
+		ctx, cancel := context.WithTimeout(r.Context(), apitype.DoctorTimeout)
 		defer cancel()
-		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(DoctorTimeout + writeTimeout)) // on error the default deadline applies
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(apitype.DoctorTimeout + writeTimeout)) // on error the default deadline applies
 		select {
 		case examining <- struct{}{}:
 			defer func() { <-examining }()

@@ -5,28 +5,16 @@ import (
 	"errors"
 	"io"
 	"net/http"
+
+	"github.com/situationd/situationd/internal/apitype"
 )
-
-// DryRunPath is the route of a dry run.
-const DryRunPath = "/-/reload/dry-run"
-
-// Draft is a rule file that is not installed yet.
-type Draft struct {
-	Name string `json:"name"`
-	Data []byte `json:"data"` // base64 in JSON
-}
-
-// DryRunRequest is the optional body of a dry run.
-type DryRunRequest struct {
-	Files []Draft `json:"files"`
-}
 
 func (a *api) dryRun(w http.ResponseWriter, r *http.Request) {
 	if by, ok := a.who(r); !ok {
 		a.text(w, http.StatusForbidden, "reload: "+Refusal(by).Error()+"\n")
 		return
 	}
-	var request DryRunRequest
+	var request apitype.DryRunRequest
 	if err := a.decode(r, func(dec *json.Decoder) error { return dec.Decode(&request) }); err != nil && !errors.Is(err, io.EOF) {
 		a.text(w, http.StatusBadRequest, `reload: expected no body, or at most 8 MiB of {"files": [{"name": NAME, "data": BASE64}]}: `+err.Error()+"\n")
 		return

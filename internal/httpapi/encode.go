@@ -8,6 +8,8 @@ import (
 	"net/http"
 	"strings"
 	"time"
+
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 var answerOptions = jsonv2.JoinOptions(json.DefaultOptionsV1(), jsonv2.FormatNilSliceAsNull(false), jsonv2.FormatNilMapAsNull(false),
@@ -87,5 +89,5 @@ func (w *failureWriter) Write(text []byte) (int, error) {
 	default:
 		reason = strings.TrimSpace(string(text))
 	}
-	return len(text), Encode(w.ResponseWriter, Failure{Error: reason})
+	return len(text), Encode(w.ResponseWriter, apitype.Failure{Error: reason})
 }

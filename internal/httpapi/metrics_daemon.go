@@ -3,6 +3,8 @@ package httpapi
 import (
 	"slices"
 	"time"
+
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 // Counts are the daemon's own counters since its start.
@@ -20,7 +22,7 @@ type Counts struct {
 var states = []string{"inactive", "pending", "open", "recovering"}
 
 // OwnFamilies returns the metrics of the daemon itself.
-func OwnFamilies(s Status, c Counts) []Family {
+func OwnFamilies(s apitype.Status, c Counts) []Family {
 	one := func(name, help string, kind Kind, value float64) Family {
 		f := Family{Name: "situationd_" + name, Help: help, Kind: kind}
 		f.Add(value)
@@ -48,7 +50,7 @@ func OwnFamilies(s Status, c Counts) []Family {
 	}
 	warned := Family{Name: "situationd_warnings", Help: "1 for each warning: a rule, alert or file without effect.", Labels: []string{"code", "situation"}}
 	for i, w := range s.Warnings {
-		if !slices.ContainsFunc(s.Warnings[:i], func(o Warning) bool { return o.Code == w.Code && o.Situation == w.Situation }) {
+		if !slices.ContainsFunc(s.Warnings[:i], func(o apitype.Warning) bool { return o.Code == w.Code && o.Situation == w.Situation }) {
 			warned.Add(1, w.Code, w.Situation)
 		}
 	}
@@ -61,7 +63,7 @@ func OwnFamilies(s Status, c Counts) []Family {
 
 // itemFamilies counts the items by state, and reports for each item whether it is open. An item with
 // an unknown verdict has no series unless it is open.
-func itemFamilies(s Status) []Family {
+func itemFamilies(s apitype.Status) []Family {
 	count, observed := map[string]int{}, map[string]int{}
 	unknown, held := 0, 0
 	labels := []string{"situation", "qmgr", "queue"}
@@ -104,7 +106,7 @@ func itemFamilies(s Status) []Family {
 	return []Family{items, observing, unknowns, holds, open, put}
 }
 
-func jobFamilies(s Status) []Family {
+func jobFamilies(s apitype.Status) []Family {
 	remaining := Family{Name: "situationd_redistribution_remaining_messages", Help: "Messages that a run still has to move.", Labels: []string{"qmgr", "queue"}}
 	for _, job := range s.Jobs {
 		remaining.Add(float64(job.Remaining), job.QMgr, job.Queue)

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
+
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 func scrape(t *testing.T, families []Family) string {
@@ -75,14 +77,14 @@ func TestMetrics_NotConnected_OnlyTheStatusIsKnown(t *testing.T) {
 func TestMetrics_Items_UnknownHasNoSample(t *testing.T) {
 	t.Parallel()
 	put := "DISABLED"
-	page := scrape(t, OwnFamilies(Status{
-		Items: []Item{
+	page := scrape(t, OwnFamilies(apitype.Status{
+		Items: []apitype.Item{
 			{Situation: "S", QMgr: "QM2", Queue: "A", State: "open", Verdict: "unknown"},
 			{Situation: "S", QMgr: "QM2", Queue: "B", State: "inactive", Verdict: "unknown"},
 			{Situation: "S", QMgr: "QM2", Queue: "C", State: "inactive", Verdict: "false", Held: []string{"dwell"}},
 		},
-		Queues: []Queue{{Queue: "A", Cluster: "C1", QMgr: "QM2", Put: &put}},
-		Jobs:   []Job{{Queue: "A", QMgr: "QM2", Remaining: 3}},
+		Queues: []apitype.Queue{{Queue: "A", Cluster: "C1", QMgr: "QM2", Put: &put}},
+		Jobs:   []apitype.Job{{Queue: "A", QMgr: "QM2", Remaining: 3}},
 	}, Counts{SamplesOK: 4, LastSample: time.Unix(1, 0)}))
 	contains(t, page,
 		`situationd_item_open{qmgr="QM2",queue="A",situation="S"} 1`,
@@ -118,7 +120,7 @@ func TestMetrics_Hostname_IsOnAllQueueManagerMetrics(t *testing.T) {
 // The page passes the linter of "promtool check metrics".
 func TestMetrics_Page_PassesTheLinter(t *testing.T) {
 	t.Parallel()
-	families := append(sampleQMgr().Families(), OwnFamilies(Status{Jobs: []Job{{}}}, Counts{LastSample: time.Unix(1, 0)})...)
+	families := append(sampleQMgr().Families(), OwnFamilies(apitype.Status{Jobs: []apitype.Job{{}}}, Counts{LastSample: time.Unix(1, 0)})...)
 	problems, err := promlint.New(strings.NewReader(scrape(t, families))).Lint()
 	if err != nil {
 		t.Fatal(err)

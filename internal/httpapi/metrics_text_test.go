@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/common/model"
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
@@ -80,11 +81,11 @@ func TestMetrics_Compressed(t *testing.T) {
 func BenchmarkMetrics_Queues(b *testing.B) {
 	const queues = 100_000
 	m := &QMgrMetrics{Name: "QM1", Connected: true}
-	s := Status{QMgr: "QM1"}
+	s := apitype.Status{QMgr: "QM1"}
 	for i := range queues {
 		name := fmt.Sprintf("APP.QUEUE.%06d", i)
 		m.Queues = append(m.Queues, QueueMetrics{Queue: name, Description: "orders", MaxDepth: 5000, HasOldest: true})
-		s.Items = append(s.Items, Item{Situation: "Deep", QMgr: "QM1", Queue: name, State: "inactive", Verdict: "false"})
+		s.Items = append(s.Items, apitype.Item{Situation: "Deep", QMgr: "QM1", Queue: name, State: "inactive", Verdict: "false"})
 	}
 	handler := NewMetrics(func() []Family { return append(m.Families(), OwnFamilies(s, Counts{})...) })
 	for b.Loop() {

@@ -7,9 +7,8 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strings"
-	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/safejson"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -17,167 +16,17 @@ import (
 // Operator carries out the changes that people request.
 type Operator interface {
 	// Hold stops all actions on the given queues. Release allows them again.
-	Hold(by string, r HoldRequest) (Held, error)
-	Release(by string, r ReleaseRequest) (Released, error)
+	Hold(by string, r apitype.HoldRequest) (apitype.Held, error)
+	Release(by string, r apitype.ReleaseRequest) (apitype.Released, error)
 	// Lowered lists the lowered instances with their reasons.
-	Lowered() Lowered
+	Lowered() apitype.Lowered
 	// Revert restores the values that the daemon lowered: all of them if r names no queue.
-	Revert(ctx context.Context, by string, r RevertRequest) (Reverted, error)
+	Revert(ctx context.Context, by string, r apitype.RevertRequest) (apitype.Reverted, error)
 	// Readers lists the applications that read a queue. StopReaders ends their connections.
-	Readers(ctx context.Context, queue string) (Readers, error)
-	StopReaders(ctx context.Context, by string, r StopRequest) (Readers, error)
+	Readers(ctx context.Context, queue string) (apitype.Readers, error)
+	StopReaders(ctx context.Context, by string, r apitype.StopRequest) (apitype.Readers, error)
 	// Explain returns the explanations for the items of a situation.
-	Explain(situation, queue string) ([]Explanation, error)
-}
-
-// An Operator wraps these errors to select the HTTP status. Any other error is an internal failure.
-var (
-	ErrBadRequest = errors.New("bad request")
-	ErrNotFound   = errors.New("not found")
-	ErrRefused    = errors.New("refused")
-)
-
-// HoldRequest stops all actions on a queue, or on the queues that match a pattern.
-type HoldRequest struct {
-	Queue  string `json:"queue"`
-	Reason string `json:"reason"`
-	For    string `json:"for"` // a duration; "" holds until a release
-	// AllowRestore lets lowered instances come back during the hold.
-	AllowRestore bool `json:"allow_restore,omitempty"`
-}
-
-// ReleaseRequest ends the holds on a queue name or pattern, or resets the breaker of a situation.
-type ReleaseRequest struct {
-	Queue     string `json:"queue"`
-	Situation string `json:"situation"`
-	// Reason selects the holds with exactly this reason. Blank selects all.
-	Reason string `json:"reason,omitempty"`
-	// Since selects only the hold with exactly this name that began at this time.
-	Since *time.Time `json:"since,omitempty"`
-}
-
-// RevertRequest selects the queue to restore, or all queues.
-type RevertRequest struct {
-	Queue  string `json:"queue"`
-	All    bool   `json:"all"`
-	Reason string `json:"reason"` // for the journal
-}
-
-// Held is a hold that a person has set.
-type Held struct {
-	Queue  string     `json:"queue"`
-	By     string     `json:"by"`
-	Reason string     `json:"reason"`
-	Since  time.Time  `json:"since"`
-	Until  *time.Time `json:"until"` // null if the hold lasts until a release
-	// AllowRestore is set if lowered instances may come back during the hold.
-	AllowRestore bool `json:"allow_restore,omitempty"`
-	// Shared is set if the hold has a record in the queue manager, so that it counts for all its daemons.
-	Shared bool `json:"shared,omitempty"`
-	// Note is a remark for the person who set the hold, or empty.
-	Note string `json:"note,omitempty"`
-	// Unwatched is set, for the person who set the hold, if no rule of the daemon watches the name.
-	Unwatched bool `json:"unwatched,omitempty"`
-	// AddsUp is always set. Release 0.11.0 reads it.
-	AddsUp bool `json:"adds_up,omitempty"`
-}
-
-// Released lists the holds that ended.
-type Released struct {
-	Holds []Held `json:"holds"`
-	// Remaining lists all holds of the daemon that are still in force.
-	Remaining []Held `json:"remaining,omitempty"`
-}
-
-// LoweredItem is one attribute value that keeps messages away from an instance.
-type LoweredItem struct {
-	QMgr      string     `json:"qmgr"`
-	Queue     string     `json:"queue"`
-	Channel   string     `json:"channel,omitempty"` // for a channel, queue is empty; for the queue manager, both are empty
-	Attribute string     `json:"attribute"`
-	Value     string     `json:"value"`
-	Before    *string    `json:"before"` // the value that will be restored; null if the daemon did not change it
-	Situation string     `json:"situation"`
-	Action    string     `json:"action"`
-	ID        string     `json:"id"` // the id of its lines in the journal
-	Since     *time.Time `json:"since"`
-	// By is rule, program (run by a rule) or other.
-	By string `json:"by"`
-	// Back says how the value will be restored:
-	//   - "clear": by its rule, when the situation clears
-	//   - "edge": by an action of another rule, or by revert
-	//   - "nobody": not automatically
-	//   - "would": there is nothing to restore, because the daemon only observes
-	Back string `json:"back"`
-}
-
-// BackWould is the value of Back for a lowering that an observing daemon would have made, but did not.
-const BackWould = "would"
-
-// Lowered is the answer of /api/v1/lowered.
-type Lowered struct {
-	Lowered []LoweredItem `json:"lowered"`
-}
-
-// Reverted lists the restored values, and those that are not restored yet.
-type Reverted struct {
-	Reverted []LoweredItem `json:"reverted"`
-	Left     []LoweredItem `json:"left"`
-	Reason   string        `json:"reason"` // the reason why some values are not restored yet
-}
-
-// Explanation explains the state of one item.
-type Explanation struct {
-	Situation string     `json:"situation"`
-	QMgr      string     `json:"qmgr"`
-	Queue     string     `json:"queue"`
-	Channel   string     `json:"channel,omitempty"`
-	Other     string     `json:"item,omitempty"` // as in status
-	State     string     `json:"state"`
-	Verdict   string     `json:"verdict"`
-	Since     *time.Time `json:"since"`
-	Opened    *time.Time `json:"opened"`
-	Sampled   *time.Time `json:"sampled"`
-	// Next is when the situation is evaluated next. The formula's result is from the newest sample,
-	// which another rule may have requested.
-	Next     *time.Time        `json:"next_sample"`
-	Formula  ExplainedFormula  `json:"formula"`
-	Recovery *ExplainedFormula `json:"recovery"`
-	// Progress is the time or the samples still needed for the next state; "" if no change is pending.
-	Progress string        `json:"progress"`
-	Acted    *time.Time    `json:"acted"` // the time of the last edge
-	Intent   string        `json:"intent"`
-	Held     []ExplainHold `json:"held"`
-	Failure  string        `json:"failure"` // of the last attempt
-	Remarks  []string      `json:"remarks"`
-	Lowered  []LoweredItem `json:"lowered"`
-	// Observe is set if the rule only observes.
-	Observe bool `json:"observe,omitempty"`
-	// LastReader is left out if no sample showed a reader.
-	LastReader *LastReader `json:"last_reader,omitempty"`
-	ServiceStatus
-	// Others lists the other instances with which an availability rule compares this one.
-	Others []InstanceService `json:"other_instances,omitempty"`
-}
-
-// ExplainedFormula is a condition with the result of each part.
-type ExplainedFormula struct {
-	Text   string         `json:"text"`
-	Result string         `json:"result"`
-	Parts  []ExplainedTip `json:"parts"`
-}
-
-// ExplainedTip is one comparison, both as written and with values in place of the names.
-type ExplainedTip struct {
-	Text   string `json:"text"`
-	Values string `json:"values"`
-	Result string `json:"result"`
-}
-
-// ExplainHold is a guard that holds an action, with the reason.
-type ExplainHold struct {
-	Guard  string `json:"guard"`
-	Reason string `json:"reason"`
+	Explain(situation, queue string) ([]apitype.Explanation, error)
 }
 
 // operate adds the routes of an Operator.
@@ -190,20 +39,24 @@ func (a *api) operate(mux *http.ServeMux) {
 		a.answer(w, map[string]any{"items": list}, err)
 	})
 	mux.HandleFunc("POST /api/v1/hold", func(w http.ResponseWriter, r *http.Request) {
-		change(a, w, r, func(by string, q HoldRequest) (Held, error) { return a.daemon.Hold(by, q) })
+		change(a, w, r, func(by string, q apitype.HoldRequest) (apitype.Held, error) { return a.daemon.Hold(by, q) })
 	})
 	mux.HandleFunc("POST /api/v1/release", func(w http.ResponseWriter, r *http.Request) {
-		change(a, w, r, func(by string, q ReleaseRequest) (Released, error) { return a.daemon.Release(by, q) })
+		change(a, w, r, func(by string, q apitype.ReleaseRequest) (apitype.Released, error) { return a.daemon.Release(by, q) })
 	})
 	mux.HandleFunc("GET /api/v1/readers", func(w http.ResponseWriter, r *http.Request) {
 		readers, err := a.daemon.Readers(r.Context(), r.URL.Query().Get("queue"))
 		a.answer(w, readers, err)
 	})
 	mux.HandleFunc("POST /api/v1/readers/stop", func(w http.ResponseWriter, r *http.Request) {
-		change(a, w, r, func(by string, q StopRequest) (Readers, error) { return a.daemon.StopReaders(r.Context(), by, q) })
+		change(a, w, r, func(by string, q apitype.StopRequest) (apitype.Readers, error) {
+			return a.daemon.StopReaders(r.Context(), by, q)
+		})
 	})
 	mux.HandleFunc("POST /api/v1/revert", func(w http.ResponseWriter, r *http.Request) {
-		change(a, w, r, func(by string, q RevertRequest) (Reverted, error) { return a.daemon.Revert(r.Context(), by, q) })
+		change(a, w, r, func(by string, q apitype.RevertRequest) (apitype.Reverted, error) {
+			return a.daemon.Revert(r.Context(), by, q)
+		})
 	})
 }
 
@@ -217,7 +70,7 @@ func change[Q, A any](a *api, w http.ResponseWriter, r *http.Request, do func(by
 	var q Q
 	if err := a.decode(r, func(dec *json.Decoder) error { return readRequest(dec, &q) }); err != nil {
 		text := wording.Plain(err.Error(), safejson.MaxText)
-		a.json(w, http.StatusBadRequest, Failure{Error: "invalid request: " + text, UnknownKey: unknownKeyIn(text)})
+		a.json(w, http.StatusBadRequest, apitype.Failure{Error: "invalid request: " + text, UnknownKey: unknownKeyIn(text)})
 		return
 	}
 	if err := a.daemon.CheckDisk(); err != nil {
@@ -257,37 +110,14 @@ func (a *api) answer(w http.ResponseWriter, value any, err error) {
 		return
 	}
 	code := http.StatusInternalServerError
-	if kind := kindOf(err); kind != nil {
+	if kind := apitype.KindOf(err); kind != nil {
 		code = kinds[kind]
 	}
-	a.fail(w, code, errors.New(Text(err)))
+	a.fail(w, code, errors.New(apitype.Text(err)))
 }
 
 // kinds maps the errors of an Operator and a Redistributor to HTTP statuses.
 var kinds = map[error]int{
-	ErrBadRequest: http.StatusBadRequest, ErrNotFound: http.StatusNotFound, ErrRefused: http.StatusForbidden,
-	ErrBusy: http.StatusConflict, ErrUnavailable: http.StatusServiceUnavailable,
+	apitype.ErrBadRequest: http.StatusBadRequest, apitype.ErrNotFound: http.StatusNotFound, apitype.ErrRefused: http.StatusForbidden,
+	apitype.ErrBusy: http.StatusConflict, apitype.ErrUnavailable: http.StatusServiceUnavailable,
 }
-
-func kindOf(err error) error {
-	for kind := range kinds {
-		if errors.Is(err, kind) {
-			return kind
-		}
-	}
-	return nil
-}
-
-// Text returns the text of an error without its kind, which the status code shows.
-func Text(err error) string {
-	if kind := kindOf(err); kind != nil {
-		return strings.TrimPrefix(err.Error(), kind.Error()+": ")
-	}
-	return err.Error()
-}
-
-// Name returns the item's name as holds, tests and commands use it.
-func (l *LoweredItem) Name() string { return itemName(l.QMgr, l.Queue, l.Channel, "") }
-
-// Name returns the item's name as holds, tests and commands use it.
-func (x *Explanation) Name() string { return itemName(x.QMgr, x.Queue, x.Channel, x.Other) }

@@ -17,6 +17,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"golang.org/x/crypto/bcrypt"
+
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 // writePEM writes the certificate and the key of httptest's TLS server.
@@ -55,7 +57,7 @@ func TestServePort_TLSWithUsers(t *testing.T) {
 	}
 	web := openWeb(t, webConfig)
 	reloads := 0
-	daemon := &fakeDaemon{status: Status{QMgr: "QM2"}, reload: func(string) (string, error) { reloads++; return "ok\n", nil }}
+	daemon := &fakeDaemon{status: apitype.Status{QMgr: "QM2"}, reload: func(string) (string, error) { reloads++; return "ok\n", nil }}
 	address := start(t, "tcp", "127.0.0.1:0", func(ctx context.Context, l net.Listener) error {
 		return ServePort(ctx, l, Access{Web: web, Operators: []string{"anna"}}, daemon, http.NotFoundHandler(), hclog.NewNullLogger())
 	})

@@ -3,54 +3,20 @@ package httpapi
 import (
 	"context"
 	"net/http"
-	"time"
-)
 
-// WaysPath is the route that tests the channels over which messages would move.
-const WaysPath = "/api/v1/channels/test"
-
-// WayTestTimeout limits one test of all ways.
-const WayTestTimeout = 8 * time.Second
-
-// The results of a WayTest.
-const (
-	WayOpen      = "open"
-	WayClosed    = "closed"
-	WayNotTested = "not_tested"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 // WayTester pings the channels over which the daemon would move messages.
 type WayTester interface {
-	TestWays(ctx context.Context, q WayTestRequest) WayTests
-}
-
-// WayTestRequest asks for a test of the channels.
-type WayTestRequest struct {
-	// Down names the queue managers that get no ping, because they may be down.
-	Down []string `json:"down,omitempty"`
-}
-
-// WayTests has one result for each channel over which messages would move.
-type WayTests struct {
-	Channels []WayTest `json:"channels"`
-}
-
-// WayTest is the result for the cluster channel to another instance.
-type WayTest struct {
-	Channel string `json:"channel"`
-	QMgr    string `json:"qmgr"`   // at the channel's other end
-	Result  string `json:"result"` // open, closed or not_tested
-	Reason  string `json:"reason,omitempty"`
-}
-
-// DescribeUntested explains the result WayNotTested. from is the queue manager that would send.
-func (w *WayTest) DescribeUntested(from string) string {
-	return "the channel " + w.Channel + " from " + from + " to " + w.QMgr + " is not tested: " + w.Reason
+	TestWays(ctx context.Context, q apitype.WayTestRequest) apitype.WayTests
 }
 
 func (a *api) testWays(mux *http.ServeMux) {
 	mux.HandleFunc("POST /api/v1/channels/test", func(w http.ResponseWriter, r *http.Request) {
 		allowSlowAnswer(w)
-		change(a, w, r, func(_ string, q WayTestRequest) (WayTests, error) { return a.daemon.TestWays(r.Context(), q), nil })
+		change(a, w, r, func(_ string, q apitype.WayTestRequest) (apitype.WayTests, error) {
+			return a.daemon.TestWays(r.Context(), q), nil
+		})
 	})
 }

@@ -11,8 +11,8 @@ import (
 	"net/url"
 	"os"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config/httpconfig"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/safejson"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/object"
@@ -72,7 +72,7 @@ func statusCause(resp *http.Response) error {
 		return fmt.Errorf("%s: the login is refused; basic_auth under peers must be a user of that daemon's web_config", resp.Status)
 	case bytes.Contains(start, []byte("HTTP request to an HTTPS server")):
 		return errors.New("this port needs TLS; write https as the scheme")
-	case httpapi.IsWebPage(start), code/100 == 3:
+	case apitype.IsWebPage(start), code/100 == 3:
 		return fmt.Errorf("%s: the answer is a web page or a redirect, not that of a daemon; %s", resp.Status, checkPort)
 	}
 	return errors.New(resp.Status)
@@ -81,7 +81,7 @@ func statusCause(resp *http.Response) error {
 // bodyCause explains a body that is not the expected JSON. start is its beginning.
 func bodyCause(start []byte, err error) error {
 	switch {
-	case httpapi.IsWebPage(start):
+	case apitype.IsWebPage(start):
 		return errors.New("the answer is a web page, not that of a daemon; " + checkPort)
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, new(*net.OpError)):
 		return transportCause(err)

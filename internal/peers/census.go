@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations/rule"
 )
 
@@ -32,7 +32,7 @@ func (c *Census) Take(ctx context.Context, names []string) {
 	}
 	questions := [][]string{names}
 	if all := rule.NewNames(names...); all.Patterns() {
-		questions = append(questions, []string{httpapi.AllQueues})
+		questions = append(questions, []string{apitype.AllQueues})
 	}
 	own := c.Client.opt.QMgr
 	peers := slices.DeleteFunc(c.Client.all(), func(p *peer) bool { return p.qmgr == own })

@@ -17,8 +17,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	promconfig "github.com/prometheus/common/config"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 )
 
 // peerServer fakes the daemon of QM3 and records the requests.
@@ -31,9 +31,9 @@ func (s *peerServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	s.seen = append(s.seen, r.URL.RequestURI())
 	s.mu.Unlock()
-	answer := httpapi.PeerStatus{Protocol: httpapi.CurrentProtocol, QMgr: "QM3", QMID: "QM3_1", Role: httpapi.PeerActs}
+	answer := apitype.PeerStatus{Protocol: apitype.CurrentProtocol, QMgr: "QM3", QMID: "QM3_1", Role: apitype.PeerActs}
 	for _, name := range r.URL.Query()["queue"] {
-		answer.Queues = append(answer.Queues, httpapi.PeerQueue{Queue: name, IPProcs: 2, Put: "ENABLED", ClwlRank: 1, Service: "served"})
+		answer.Queues = append(answer.Queues, apitype.PeerQueue{Queue: name, IPProcs: 2, Put: "ENABLED", ClwlRank: 1, Service: "served"})
 	}
 	_ = json.NewEncoder(w).Encode(answer)
 }

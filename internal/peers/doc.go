@@ -13,7 +13,7 @@
 //
 // A Reporter builds this daemon's own answers.
 //
-// A daemon of the last release can be a peer. One with an older httpapi.Protocol is refused, and counts as silent.
+// A daemon of the last release can be a peer. One with an older apitype.Protocol is refused, and counts as silent.
 // Each answer passes safejson.Decode, so its texts are safe to print.
 //
 // Run and each query start one goroutine for each peer that they ask, and wait for them. They bound the

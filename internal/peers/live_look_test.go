@@ -7,21 +7,21 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations/sample"
 )
 
 func TestDescribeLive_ReplacesThePolledState(t *testing.T) {
 	t.Parallel()
-	aged := func(seconds int) *httpapi.PeerLook { return &httpapi.PeerLook{MsgAge: &seconds} }
+	aged := func(seconds int) *apitype.PeerLook { return &apitype.PeerLook{MsgAge: &seconds} }
 	for name, tt := range map[string]struct {
-		report *httpapi.PeerQueue // nil: the request fails
+		report *apitype.PeerQueue // nil: the request fails
 		want   sample.ServiceState
 	}{
-		"its reader has left too": {&httpapi.PeerQueue{Service: "unserved", State: "unserved", Look: aged(0)}, sample.StateUnserved},
-		"it stalls too":           {&httpapi.PeerQueue{Service: "served", State: "keeps_up", IPProcs: 1, Look: aged(25)}, sample.StateBusy},
-		"it has leftovers":        {&httpapi.PeerQueue{Service: "served", State: "keeps_up", IPProcs: 1, Leftovers: 1, Look: aged(25)}, sample.StateKeepsUp},
+		"its reader has left too": {&apitype.PeerQueue{Service: "unserved", State: "unserved", Look: aged(0)}, sample.StateUnserved},
+		"it stalls too":           {&apitype.PeerQueue{Service: "served", State: "keeps_up", IPProcs: 1, Look: aged(25)}, sample.StateBusy},
+		"it has leftovers":        {&apitype.PeerQueue{Service: "served", State: "keeps_up", IPProcs: 1, Leftovers: 1, Look: aged(25)}, sample.StateKeepsUp},
 		"it does not answer":      {nil, sample.StateKeepsUp},
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -30,7 +30,7 @@ func TestDescribeLive_ReplacesThePolledState(t *testing.T) {
 				return
 			}
 			tt.report.Queue = "Q"
-			if err := json.NewEncoder(w).Encode(httpapi.PeerStatus{Protocol: httpapi.CurrentProtocol, QMgr: "QM3", QMID: "QM3_1", Role: httpapi.PeerActs, Queues: []httpapi.PeerQueue{*tt.report}}); err != nil {
+			if err := json.NewEncoder(w).Encode(apitype.PeerStatus{Protocol: apitype.CurrentProtocol, QMgr: "QM3", QMID: "QM3_1", Role: apitype.PeerActs, Queues: []apitype.PeerQueue{*tt.report}}); err != nil {
 				t.Error(err)
 			}
 		}))

@@ -8,32 +8,32 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 )
 
 func TestLooks_ConvertsPeerReportsToRooms(t *testing.T) {
 	t.Parallel()
 	age := 7
-	look := &httpapi.PeerLook{AgeS: 0.5, MsgAge: &age}
+	look := &apitype.PeerLook{AgeS: 0.5, MsgAge: &age}
 	for name, tt := range map[string]struct {
-		report             httpapi.PeerQueue
+		report             apitype.PeerQueue
 		unserved, ageKnown bool
 	}{
-		"keeps up":            {httpapi.PeerQueue{Service: "served", State: "keeps_up", Look: look}, false, true},
-		"polls, without MONQ": {httpapi.PeerQueue{Service: "served", State: "busy", Polls: true, Look: &httpapi.PeerLook{AgeS: 0.5}}, false, false},
-		"leftovers":           {httpapi.PeerQueue{Service: "served", State: "keeps_up", Leftovers: 2, Look: look}, false, false},
-		"behind":              {httpapi.PeerQueue{Service: "behind", State: "behind", Look: look}, false, true},
-		"behind, and no look": {httpapi.PeerQueue{Service: "behind", State: "behind"}, true, false},
-		"unserved":            {httpapi.PeerQueue{Service: "unserved", State: "unserved", Look: look}, true, true},
-		"without a look":      {httpapi.PeerQueue{Service: "served"}, false, false},
+		"keeps up":            {apitype.PeerQueue{Service: "served", State: "keeps_up", Look: look}, false, true},
+		"polls, without MONQ": {apitype.PeerQueue{Service: "served", State: "busy", Polls: true, Look: &apitype.PeerLook{AgeS: 0.5}}, false, false},
+		"leftovers":           {apitype.PeerQueue{Service: "served", State: "keeps_up", Leftovers: 2, Look: look}, false, false},
+		"behind":              {apitype.PeerQueue{Service: "behind", State: "behind", Look: look}, false, true},
+		"behind, and no look": {apitype.PeerQueue{Service: "behind", State: "behind"}, true, false},
+		"unserved":            {apitype.PeerQueue{Service: "unserved", State: "unserved", Look: look}, true, true},
+		"without a look":      {apitype.PeerQueue{Service: "served"}, false, false},
 	} {
 		tt.report.Queue, tt.report.MaxDepth, tt.report.CurDepth, tt.report.IPProcs = "Q", 100, 3, 2
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.RawQuery != "queue=Q&now=true&look=true" {
 				t.Errorf("the request is %s", r.URL)
 			}
-			if err := json.NewEncoder(w).Encode(httpapi.PeerStatus{Protocol: httpapi.CurrentProtocol, QMgr: "QM3", QMID: "QM3_1", Role: httpapi.PeerActs, Queues: []httpapi.PeerQueue{tt.report}}); err != nil {
+			if err := json.NewEncoder(w).Encode(apitype.PeerStatus{Protocol: apitype.CurrentProtocol, QMgr: "QM3", QMID: "QM3_1", Role: apitype.PeerActs, Queues: []apitype.PeerQueue{tt.report}}); err != nil {
 				t.Error(err)
 			}
 		}))
@@ -53,20 +53,20 @@ func TestLooks_ConvertsPeerReportsToRooms(t *testing.T) {
 // active host's fresh reading, without which a move is not paced.
 func TestLooks_PrefersTheFreshReadingBesideAStandby(t *testing.T) {
 	t.Parallel()
-	host := func(answer func(*http.Request) httpapi.PeerStatus) config.Endpoint {
+	host := func(answer func(*http.Request) apitype.PeerStatus) config.Endpoint {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _ = json.NewEncoder(w).Encode(answer(r)) }))
 		t.Cleanup(server.Close)
 		return config.NewEndpoint(server.URL)
 	}
-	standby := host(func(*http.Request) httpapi.PeerStatus {
-		return httpapi.PeerStatus{Protocol: httpapi.CurrentProtocol, QMgr: "QM3", Role: httpapi.PeerWaits}
+	standby := host(func(*http.Request) apitype.PeerStatus {
+		return apitype.PeerStatus{Protocol: apitype.CurrentProtocol, QMgr: "QM3", Role: apitype.PeerWaits}
 	})
-	active := host(func(r *http.Request) httpapi.PeerStatus {
-		q := httpapi.PeerQueue{Queue: "Q", Service: "served", MaxDepth: 100}
+	active := host(func(r *http.Request) apitype.PeerStatus {
+		q := apitype.PeerQueue{Queue: "Q", Service: "served", MaxDepth: 100}
 		if r.URL.Query().Has("now") {
-			q.AgeS, q.CurDepth, q.Look = 50, 30, &httpapi.PeerLook{} // its sample seems older than the polled one
+			q.AgeS, q.CurDepth, q.Look = 50, 30, &apitype.PeerLook{} // its sample seems older than the polled one
 		}
-		return httpapi.PeerStatus{Protocol: httpapi.CurrentProtocol, QMgr: "QM3", QMID: "QM3_1", Role: httpapi.PeerActs, Queues: []httpapi.PeerQueue{q}}
+		return apitype.PeerStatus{Protocol: apitype.CurrentProtocol, QMgr: "QM3", QMID: "QM3_1", Role: apitype.PeerActs, Queues: []apitype.PeerQueue{q}}
 	})
 	for _, hosts := range [][]config.Endpoint{{standby, active}, {active, standby}} {
 		c := peersAtAll(t, hosts, "Q")

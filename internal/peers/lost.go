@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 // lossSigns records the polls of one daemon that suggest the loss of its queue manager.
@@ -17,7 +17,7 @@ type lossSigns struct {
 	connectedAt time.Time
 }
 
-func (s *lossSigns) record(status *httpapi.PeerStatus, err error, now time.Time) {
+func (s *lossSigns) record(status *apitype.PeerStatus, err error, now time.Time) {
 	answers := err == nil
 	isConnected := answers && status.QMID != "" && !status.Stale
 	switch {

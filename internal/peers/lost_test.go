@@ -15,8 +15,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations/sample"
 )
 
@@ -65,7 +65,7 @@ func TestGet_NamesAHangingLookUp(t *testing.T) {
 func TestDescribe_MayBeLost(t *testing.T) {
 	t.Parallel()
 	var (
-		works        = replies(http.StatusOK, current(httpapi.PeerActs, "served", 0, 5))
+		works        = replies(http.StatusOK, current(apitype.PeerActs, "served", 0, 5))
 		lacksQueue   = replies(http.StatusOK, `{"protocol":6,"qmgr":"QM3","qmid":"`+qm3ID+`","role":"acts"}`)
 		disconnected = replies(http.StatusOK, `{"protocol":6,"qmgr":"QM3","qmid":"`+qm3ID+`","role":"acts","stale":true}`)
 		standsBy     = replies(http.StatusOK, `{"protocol":6,"qmgr":"QM3","role":"waits"}`)
@@ -156,7 +156,7 @@ func TestIsHostSilent_OnRealConnections(t *testing.T) {
 	defer listener.Close()
 	for _, scheme := range []string{"http://", "https://"} {
 		p := peersAt(t, config.NewEndpoint(scheme+listener.Addr().String())).peers[0]
-		if _, err := fetchWithin[httpapi.PeerStatus](t.Context(), p, "/", 50*time.Millisecond); !isHostSilent(err) {
+		if _, err := fetchWithin[apitype.PeerStatus](t.Context(), p, "/", 50*time.Millisecond); !isHostSilent(err) {
 			t.Errorf("%s: the host does not count as silent: %v", scheme, err)
 		}
 	}

@@ -9,8 +9,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 )
 
 func TestMarooned_WarnsOfMessagesOnUnreachablePeer(t *testing.T) {
@@ -22,10 +22,10 @@ func TestMarooned_WarnsOfMessagesOnUnreachablePeer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		status := &httpapi.PeerStatus{QMgr: "QM3", QMID: "QM3_1", Queues: []httpapi.PeerQueue{{Queue: "PAY", CurDepth: 7}, {Queue: "ORDERS", CurDepth: 5}, {Queue: "EMPTY"}}}
+		status := &apitype.PeerStatus{QMgr: "QM3", QMID: "QM3_1", Queues: []apitype.PeerQueue{{Queue: "PAY", CurDepth: 7}, {Queue: "ORDERS", CurDepth: 5}, {Queue: "EMPTY"}}}
 		p.recordPoll(p.peers[0], status, nil, 0)
 		gone := errors.New("connection refused")
-		p.recordPoll(p.peers[0], &httpapi.PeerStatus{}, gone, 0)
+		p.recordPoll(p.peers[0], &apitype.PeerStatus{}, gone, 0)
 		if got := p.Marooned(time.Now()); len(got) > 0 {
 			t.Errorf("warning right after the first failed poll: %q", got)
 		}

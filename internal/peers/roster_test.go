@@ -20,8 +20,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations/sample"
 )
 
@@ -58,7 +58,7 @@ func (s *site) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 	body := fmt.Sprintf(`{"protocol":6,"qmgr":%q,"qmid":"1","role":"acts","queues":[{"queue":"PAY","PUT":"ENABLED","service":"served"}]}`, qmgr)
 	if s.drained.Load() {
-		body = fmt.Sprintf(`{"drain":%q,`, httpapi.DrainInEffect) + body[1:]
+		body = fmt.Sprintf(`{"drain":%q,`, apitype.DrainInEffect) + body[1:]
 	}
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(body))}, nil
 }

@@ -9,16 +9,16 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/sample"
 )
 
 // slowdowns lists the values that are read less often than the rules ask.
-func (s *Source) slowdowns() (list []httpapi.Slowdown) {
+func (s *Source) slowdowns() (list []apitype.Slowdown) {
 	if a := &s.alerts; a.isApart && a.interval() > a.every {
-		list = append(list, httpapi.Slowdown{
+		list = append(list, apitype.Slowdown{
 			Text: "rules that only alert read their queues about every " + roughly(a.interval()) + ", so that they delay no rescue",
 		})
 	}
@@ -28,7 +28,7 @@ func (s *Source) slowdowns() (list []httpapi.Slowdown) {
 		}
 	}
 	if text := s.unlistedText(); text != "" {
-		list = append(list, httpapi.Slowdown{Text: text, Fix: unlistedFix})
+		list = append(list, apitype.Slowdown{Text: text, Fix: unlistedFix})
 	}
 	return list
 }
@@ -58,15 +58,15 @@ func (s *Source) logUnlisted() {
 	}
 }
 
-func (a *channelAnswer) slowdown() httpapi.Slowdown {
+func (a *channelAnswer) slowdown() apitype.Slowdown {
 	times := " are read about every " + roughly(channelShare*a.took) + "; that takes " + roughly(a.took) + ", in which a rescue must wait"
 	switch {
 	case a.Noun == allChannels.Noun:
-		return httpapi.Slowdown{Text: "the definitions of channels" + times}
+		return apitype.Slowdown{Text: "the definitions of channels" + times}
 	case a.onlyClientMetrics:
-		return httpapi.Slowdown{Text: "client connections" + times, Fix: "set http.client_metrics to false in the configuration file"}
+		return apitype.Slowdown{Text: "client connections" + times, Fix: "set http.client_metrics to false in the configuration file"}
 	}
-	return httpapi.Slowdown{Text: "client connections" + times, Fix: `name the channels in their rules, or add CHLTYPE != "SVRCONN" to the formulas`}
+	return apitype.Slowdown{Text: "client connections" + times, Fix: `name the channels in their rules, or add CHLTYPE != "SVRCONN" to the formulas`}
 }
 
 func roughly(d time.Duration) string {

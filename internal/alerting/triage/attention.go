@@ -5,17 +5,17 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/alerting/incident"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 // MaxConcerns limits the problems that Attention lists.
 const MaxConcerns = 50
 
 // Attention returns the headline and the problems that need a person, as plain text.
-func (j *Judgement) Attention() *httpapi.Attention {
+func (j *Judgement) Attention() *apitype.Attention {
 	incidents := ownIncidents(j)
 	h := headlineOf(j, incidents)
-	return &httpapi.Attention{
+	return &apitype.Attention{
 		Good: h.Good, Idle: h.Idle, Headline: h.Text, More: h.More,
 		NeedYou: h.NeedYou - len(j.Elsewhere), Elsewhere: len(j.Elsewhere),
 		Problems: listProblems(j), Open: openCustomRules(j), Reminders: reminders(j),
@@ -24,11 +24,11 @@ func (j *Judgement) Attention() *httpapi.Attention {
 }
 
 // listProblems lists the problems that need a person: the findings, then the items, then the instances elsewhere.
-func listProblems(j *Judgement) []httpapi.Concern {
-	problems := []httpapi.Concern{}
+func listProblems(j *Judgement) []apitype.Concern {
+	problems := []apitype.Concern{}
 	for _, found := range j.findings {
 		if found.needsYou() {
-			problems = append(problems, httpapi.Concern{
+			problems = append(problems, apitype.Concern{
 				Code: found.kind.Code, QMgr: j.QMgr, Note: strings.ToLower(found.kind.Title), Problem: found.text.String(), Helps: found.next.String(),
 			})
 		}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/notify"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
@@ -138,15 +138,15 @@ func RunbookURL(it *Item) string {
 }
 
 // concernOf describes an item as plain text.
-func concernOf(j *Judgement, it *Item) httpapi.Concern {
-	return httpapi.Concern{
+func concernOf(j *Judgement, it *Item) apitype.Concern {
+	return apitype.Concern{
 		Code: codeOf(j, it), QMgr: it.Key.QMgr, Item: it.Key.Queue, Situation: it.Key.Situation, Custom: it.IsCustom(), Note: it.Note(),
 		Problem: j.Problem(it).String(), Did: j.Response(it).String(), Helps: j.Advice(it).String(),
 	}
 }
 
 // openCustomRules describes the open items of custom rules that need no person.
-func openCustomRules(j *Judgement) (out []httpapi.Concern) {
+func openCustomRules(j *Judgement) (out []apitype.Concern) {
 	for _, it := range j.Items[j.Counts[GroupNeedsYou]:] {
 		isOpen := it.Phase == situations.Open && !it.excused && it.State != StateUnknown
 		if it.IsCustom() && isOpen && len(out) < MaxConcerns {

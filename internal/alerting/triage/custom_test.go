@@ -9,8 +9,8 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/e2e/manualtest"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
@@ -111,7 +111,7 @@ func TestAttentionOn_ReportsOtherMembers(t *testing.T) {
 	t.Parallel()
 	s := newOutage(t, "", inPhase(situations.Inactive, formula.False))
 	other := servedOn("QM3")
-	attention := func() *httpapi.Attention {
+	attention := func() *apitype.Attention {
 		j := Judge(&s.Facts, nil)
 		return JudgeSite([]SiteMember{OwnMember(j), other}).AttentionOn(j)
 	}
@@ -119,8 +119,8 @@ func TestAttentionOn_ReportsOtherMembers(t *testing.T) {
 	if a := attention(); a.Headline != "PAY is not protected" || !strings.HasPrefix(a.Standing[0].Text, "PAY on QM3: ") {
 		t.Errorf("the status lacks the member: %+v", a)
 	}
-	s.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Note: "R is open"}}
-	other.Attention = &httpapi.Attention{NeedYou: 1, Problems: []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Custom: true, Problem: "R is open: its summary."}}}
+	s.Elsewhere = []apitype.Concern{{QMgr: "QM3", Item: "PAY", Note: "R is open"}}
+	other.Attention = &apitype.Attention{NeedYou: 1, Problems: []apitype.Concern{{QMgr: "QM3", Item: "PAY", Custom: true, Problem: "R is open: its summary."}}}
 	if a := attention(); len(a.Problems) != 1 || !strings.Contains(a.Problems[0].Problem, "its summary") {
 		t.Errorf("want only the rule's own words, got %+v", a.Problems)
 	}

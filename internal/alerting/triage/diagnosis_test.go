@@ -15,9 +15,9 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/notify"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
@@ -64,7 +64,7 @@ func stageOutage(t *testing.T, fault string, queues int, obstacles ...string) *s
 	s.resize(queues)
 	c := cases[slices.IndexFunc(cases, func(c readerCase) bool { return c.name == fault && c.phase == situations.Open })]
 	f := s.facts["QM2"]
-	f.LastReader = func(queue string) *httpapi.LastReader { return &httpapi.LastReader{Application: "app-" + queue} }
+	f.LastReader = func(queue string) *apitype.LastReader { return &apitype.LastReader{Application: "app-" + queue} }
 	for i := range s.queues {
 		it := c.apply(s, i, 5)
 		for _, name := range obstacles {

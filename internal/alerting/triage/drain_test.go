@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/notify"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/sample"
@@ -107,7 +107,7 @@ func TestDrain_AfterTheVerdict_OnlyProtectedQueuesCount(t *testing.T) {
 func TestDrain_Old_RaisesAWarning(t *testing.T) {
 	t.Parallel()
 	s := newFixture(t, "")
-	s.Warnings = []httpapi.Warning{{Code: catalog.OldDrain, Text: "QM2 runs, but is drained"}}
+	s.Warnings = []apitype.Warning{{Code: catalog.OldDrain, Text: "QM2 runs, but is drained"}}
 	isWarning := func(a notify.Alert) bool { return a.Name() == "StillDrained" && !a.Critical() }
 	if alerts := s.alerts(); !slices.ContainsFunc(alerts, isWarning) {
 		t.Errorf("the alerts are %+v", alerts)

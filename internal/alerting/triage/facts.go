@@ -6,8 +6,8 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/statedb"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend/xmitq"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/sample"
@@ -47,7 +47,7 @@ type Facts struct {
 	SampleDelay time.Duration // see sampler.Source.Delay
 	SlowSpell   SlowSpell
 	PausedAt    time.Time // when IsPaused was last true
-	Slowdowns   []httpapi.Slowdown
+	Slowdowns   []apitype.Slowdown
 	Flapping    []situations.FlappingItem
 
 	Actions actions.Snapshot
@@ -68,22 +68,22 @@ type Facts struct {
 
 	// Warnings lists the settings that have no effect. Checks holds the findings of doctor while the
 	// daemon cannot work.
-	Warnings []httpapi.Warning
-	Checks   []httpapi.Check
+	Warnings []apitype.Warning
+	Checks   []apitype.Check
 	// Protection has the verdicts on the watched queues. Only the headline and the table of the site need it.
-	Protection []httpapi.Protection
+	Protection []apitype.Protection
 
 	// Sample is the last successful sample, or nil.
 	Sample *sample.Observation
-	Queues []httpapi.Queue // every known instance, with its source and age
+	Queues []apitype.Queue // every known instance, with its source and age
 	// NoRepositorySince is when LacksRepository became true.
 	NoRepositorySince time.Time
 	// RepositoryErrors lists the channels to full repositories that have a last error, while none is reached.
 	RepositoryErrors []xmitq.Sender
 	// Elsewhere lists the instances on other queue managers whose daemons report a problem that a person must fix.
-	Elsewhere []httpapi.Concern
+	Elsewhere []apitype.Concern
 	// LastReader returns the application that last had a queue open for input, or nil. The field may be nil.
-	LastReader func(queue string) *httpapi.LastReader
+	LastReader func(queue string) *apitype.LastReader
 	// RefusedLogin describes the last client that an embedded queue manager has refused in the last minutes, or is "".
 	RefusedLogin string
 	// Unreported lists the queue managers with an instance on which no daemon reports, sorted.
@@ -138,7 +138,7 @@ const (
 )
 
 // LastReaderOf returns the application that last had a queue open for input, or nil.
-func (f *Facts) LastReaderOf(queue string) *httpapi.LastReader {
+func (f *Facts) LastReaderOf(queue string) *apitype.LastReader {
 	if f.LastReader == nil {
 		return nil
 	}

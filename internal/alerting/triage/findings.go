@@ -8,7 +8,7 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/notify"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/rule"
@@ -82,7 +82,7 @@ func (f *finder) checkWarnings() {
 		if !kind.IsWarning || kind.Level == catalog.Listed || alerted[kind.Alert] {
 			continue
 		}
-		list := slices.DeleteFunc(slices.Clone(f.Warnings), func(w httpapi.Warning) bool { return w.Code != kind.Code })
+		list := slices.DeleteFunc(slices.Clone(f.Warnings), func(w apitype.Warning) bool { return w.Code != kind.Code })
 		if len(list) == 0 {
 			continue
 		}
@@ -101,7 +101,7 @@ func (f *finder) checkWarnings() {
 }
 
 // warningStep returns the next step that a warning brings along.
-func warningStep(w *httpapi.Warning) Text {
+func warningStep(w *apitype.Warning) Text {
 	if w.Command == "" {
 		return Text{Plain(w.Next)}
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/notify"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend/xmitq"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/availability"
 	"github.com/situationd/situationd/situations/formula"
@@ -42,7 +42,7 @@ func stalledFor(queue string) func(*fixture) {
 
 func warned(code string, age time.Duration) func(*fixture) {
 	return func(s *fixture) {
-		s.Warnings = append(s.Warnings, httpapi.Warning{Code: code, Text: "the text of " + code, Since: s.At.Add(-age)})
+		s.Warnings = append(s.Warnings, apitype.Warning{Code: code, Text: "the text of " + code, Since: s.At.Add(-age)})
 	}
 }
 
@@ -76,7 +76,7 @@ var causes = map[string]func(*fixture){
 		withQueue(0, 5)(s)
 		s.item.Reason = "no reader"
 	},
-	catalog.Elsewhere:    func(s *fixture) { s.Elsewhere = []httpapi.Concern{{Code: catalog.Elsewhere, QMgr: "QM3"}} },
+	catalog.Elsewhere:    func(s *fixture) { s.Elsewhere = []apitype.Concern{{Code: catalog.Elsewhere, QMgr: "QM3"}} },
 	catalog.Flapping:     func(s *fixture) { s.Flapping = []situations.FlappingItem{{Key: s.item.Key}} },
 	catalog.LateOnTheWay: stalledFor("PAY"),
 	catalog.Stalled:      stalledFor("OTHER"),
@@ -127,7 +127,7 @@ func TestKinds_AllViewsFollowTheTable(t *testing.T) {
 func checkViews(t *testing.T, kind *catalog.Kind, j *Judgement) {
 	t.Helper()
 	needsYou := kind.Level >= catalog.NeedsYou
-	isInStatus := slices.ContainsFunc(j.Attention().Problems, func(c httpapi.Concern) bool { return c.Code == kind.Code })
+	isInStatus := slices.ContainsFunc(j.Attention().Problems, func(c apitype.Concern) bool { return c.Code == kind.Code })
 	if isInStatus != needsYou {
 		t.Errorf("the level is %q, and the status lists %+v", kind.Level, j.Attention().Problems)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -21,7 +21,7 @@ func newFollowed(t *testing.T, labels string) *fixture {
 	follower.Key.Situation = "NoReader"
 	s.Runner.Items = append(s.Runner.Items, follower)
 	s.item = &s.Runner.Items[0]
-	s.LastReader = func(string) *httpapi.LastReader { return &httpapi.LastReader{Application: "pay"} }
+	s.LastReader = func(string) *apitype.LastReader { return &apitype.LastReader{Application: "pay"} }
 	s.more.Open = []situations.OpenAlert{{
 		Key: follower.Key, Labels: map[string]string{"alertname": "NoReader", "qmgr": "QM2", "queue": "PAY"}, Annotations: map[string]string{},
 	}}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/alerting/incident"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/rule"
@@ -139,8 +139,8 @@ func describeReminders(qmgr string, titles []string) string {
 }
 
 // missingChecks returns the requirements without which the daemon cannot work.
-func missingChecks(checks []httpapi.Check) []httpapi.Check {
-	return slices.DeleteFunc(slices.Clone(checks), func(c httpapi.Check) bool { return c.State != "missing" })
+func missingChecks(checks []apitype.Check) []apitype.Check {
+	return slices.DeleteFunc(slices.Clone(checks), func(c apitype.Check) bool { return c.State != "missing" })
 }
 
 // absentQueues returns the queues that rules name and this queue manager lacks.

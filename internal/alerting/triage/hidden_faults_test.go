@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/incident"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/availability"
 	"github.com/situationd/situationd/situations/formula"
@@ -83,7 +83,7 @@ func TestMissingClient_MayStillRun(t *testing.T) {
 	} {
 		s := newOutage(t, "")
 		s.RefusedLogin = c.refused
-		s.LastReader = func(string) *httpapi.LastReader { return &httpapi.LastReader{Application: "pay", Host: c.host} }
+		s.LastReader = func(string) *apitype.LastReader { return &apitype.LastReader{Application: "pay", Host: c.host} }
 		j := Judge(&s.Facts, nil)
 		text := j.Response(j.Items[0]).String() + j.Remedy(j.Items[0]).String()
 		if !regexp.MustCompile(c.want).MatchString(text) || regexp.MustCompile(mayHaveLeft+"|"+refusedLogin).MatchString(text) != (c.want != "") {
@@ -96,7 +96,7 @@ func TestMissingClient_AfterAnOverrun_IsBlamedOnItsJob(t *testing.T) {
 	t.Parallel()
 	s := newOutage(t, "")
 	s.item.Service.Overran = true
-	s.LastReader = func(string) *httpapi.LastReader { return &httpapi.LastReader{Application: "pay", Host: "10.0.0.7"} }
+	s.LastReader = func(string) *apitype.LastReader { return &apitype.LastReader{Application: "pay", Host: "10.0.0.7"} }
 	j := Judge(&s.Facts, nil)
 	text := j.Response(j.Items[0]).String() + j.Remedy(j.Items[0]).String()
 	if !regexp.MustCompile("longer than max_job.*what that job waits for").MatchString(text) || strings.Contains(text, "failed over") {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -89,12 +89,12 @@ func conditionOf(it *Item) Condition {
 const maxOthers = 16
 
 // GuardedInstances returns the daemon's share of the table of the site. It needs the facts of all items.
-func GuardedInstances(j *Judgement) []httpapi.GuardedInstance {
+func GuardedInstances(j *Judgement) []apitype.GuardedInstance {
 	items := map[string][]*Item{}
 	for _, it := range j.Items {
 		items[it.Key.Queue] = append(items[it.Key.Queue], it)
 	}
-	out := []httpapi.GuardedInstance{}
+	out := []apitype.GuardedInstance{}
 	for i := range j.Protection {
 		p := &j.Protection[i]
 		if row := j.Rows[p.Queue]; row != nil && isGuarded(p) {
@@ -104,8 +104,8 @@ func GuardedInstances(j *Judgement) []httpapi.GuardedInstance {
 	return out
 }
 
-func guardedInstance(j *Judgement, p *httpapi.Protection, row *sample.Row, items []*Item) httpapi.GuardedInstance {
-	in := httpapi.GuardedInstance{Queue: p.Queue, Protection: p.State, ByFormula: p.ByFormula, Gap: mainGap(p), Others: otherQMgrs(row)}
+func guardedInstance(j *Judgement, p *apitype.Protection, row *sample.Row, items []*Item) apitype.GuardedInstance {
+	in := apitype.GuardedInstance{Queue: p.Queue, Protection: p.State, ByFormula: p.ByFormula, Gap: mainGap(p), Others: otherQMgrs(row)}
 	in.Lowered = j.IsLowered(p.Queue)
 	if i := slices.IndexFunc(p.Gaps, isNoMonQ); i >= 0 && p.ByFormula {
 		in.Unmonitored = &p.Gaps[i]
@@ -129,7 +129,7 @@ func guardedInstance(j *Judgement, p *httpapi.Protection, row *sample.Row, items
 	return in
 }
 
-func isNoMonQ(g httpapi.Gap) bool { return g.Reason == string(protection.NoMonQ) }
+func isNoMonQ(g apitype.Gap) bool { return g.Reason == string(protection.NoMonQ) }
 
 // IsLowered reports whether the daemon has changed a lever of an item.
 func (j *Judgement) IsLowered(item string) bool {
@@ -164,7 +164,7 @@ func oldestAge(row *sample.Row) *float64 {
 	if depth, known := WaitingMessages(row); known && depth == 0 {
 		return new(0.0)
 	}
-	return httpapi.Sampled(row, "MSGAGE", float64(env.MSGAGE))
+	return apitype.Sampled(row, "MSGAGE", float64(env.MSGAGE))
 }
 
 func seconds(d time.Duration) *float64 { return new(d.Seconds()) }
@@ -185,12 +185,12 @@ func otherQMgrs(row *sample.Row) []string {
 }
 
 // isGuarded reports whether a rule about readers lowers the instance or moves its messages, or would do so.
-func isGuarded(p *httpapi.Protection) bool {
-	return !slices.ContainsFunc(p.Gaps, func(g httpapi.Gap) bool { return g.Reason == string(protection.NoLever) })
+func isGuarded(p *apitype.Protection) bool {
+	return !slices.ContainsFunc(p.Gaps, func(g apitype.Gap) bool { return g.Reason == string(protection.NoLever) })
 }
 
 // mainGap returns the gap that determines the protection, or nil.
-func mainGap(p *httpapi.Protection) *httpapi.Gap {
+func mainGap(p *apitype.Protection) *apitype.Gap {
 	var q protection.Queue
 	for _, g := range p.Gaps {
 		q.Gaps = append(q.Gaps, protection.Gap{Code: protection.Code(g.Reason), Level: protection.Level(g.Level), Text: g.Text, Fix: g.Fix})
@@ -199,11 +199,11 @@ func mainGap(p *httpapi.Protection) *httpapi.Gap {
 	if g == nil {
 		return nil
 	}
-	return &httpapi.Gap{Reason: string(g.Code), Level: string(g.Level), Text: g.Text, Fix: g.Fix}
+	return &apitype.Gap{Reason: string(g.Code), Level: string(g.Level), Text: g.Text, Fix: g.Fix}
 }
 
 // unprotectedQueues returns the verdicts on the local queues whose acting rules cannot work.
-func unprotectedQueues(f *Facts) (out []*httpapi.Protection) {
+func unprotectedQueues(f *Facts) (out []*apitype.Protection) {
 	for i := range f.Protection {
 		if p := &f.Protection[i]; p.State == string(protection.Unprotected) && !f.Observe {
 			out = append(out, p)

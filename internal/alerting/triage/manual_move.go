@@ -7,8 +7,8 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations/rule"
@@ -16,8 +16,8 @@ import (
 )
 
 // ManualMove returns the request with the options that the messages of a queue need. row and lastRun may be nil.
-func ManualMove(queue string, row *sample.Row, lastRun *actions.Job, onIBM bool) httpapi.RedistributeRequest {
-	r := httpapi.RedistributeRequest{Queue: queue}
+func ManualMove(queue string, row *sample.Row, lastRun *actions.Job, onIBM bool) apitype.RedistributeRequest {
+	r := apitype.RedistributeRequest{Queue: queue}
 	if env, ok := EnvOf(row); ok && onIBM {
 		r.EvenIfBound = env.DEFBIND == "OPEN" || env.DEFBIND == "GROUP"
 		r.Nonpersistent = env.DEFPSIST == "NO"
@@ -31,7 +31,7 @@ func ManualMove(queue string, row *sample.Row, lastRun *actions.Job, onIBM bool)
 }
 
 // MoveRequest is ManualMove for a queue of this daemon.
-func (j *Judgement) MoveRequest(queue string) httpapi.RedistributeRequest {
+func (j *Judgement) MoveRequest(queue string) apitype.RedistributeRequest {
 	return ManualMove(queue, j.Rows[queue], j.Jobs[queue], j.OnIBM)
 }
 
@@ -42,7 +42,7 @@ func (j *Judgement) MoveCommand(queue string) string {
 }
 
 // MovePath returns the address of the console's form for a move.
-func MovePath(r *httpapi.RedistributeRequest) string {
+func MovePath(r *apitype.RedistributeRequest) string {
 	return "change/redistribute?" + r.Query().Encode()
 }
 

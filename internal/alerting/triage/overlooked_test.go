@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
@@ -37,7 +37,7 @@ func TestFormula_BesideAnOldMessage_IsNotNormal(t *testing.T) {
 		row := &s.Sample.Rows[0]
 		row.Env = sample.Attributes{QUEUE: "PAY", PUT: sample.Enabled, IPPROCS: 1, CURDEPTH: 5, MSGAGE: c.age}
 		row.Missing = c.missing
-		s.Protection = []httpapi.Protection{{Queue: "PAY", State: "protected", ByFormula: true}}
+		s.Protection = []apitype.Protection{{Queue: "PAY", State: "protected", ByFormula: true}}
 		j := Judge(&s.Facts, nil)
 		site := JudgeSite([]SiteMember{OwnMember(j)})
 		brief := site.BriefOn(j, "PAY", nil)
@@ -111,8 +111,8 @@ func TestFormula_WithoutMonitoring_DoesNotLookHealthy(t *testing.T) {
 	s := newHealthy(t)
 	hungUnderAFormula(0)(s)
 	s.Sample.Rows[0].Missing = []string{"MSGAGE"}
-	gap := httpapi.Gap{Reason: "no_monq", Level: "advice", Text: "without MONQ", Fix: fix}
-	s.Protection = []httpapi.Protection{{Queue: "PAY", State: "protected", ByFormula: true, Gaps: []httpapi.Gap{gap}}}
+	gap := apitype.Gap{Reason: "no_monq", Level: "advice", Text: "without MONQ", Fix: fix}
+	s.Protection = []apitype.Protection{{Queue: "PAY", State: "protected", ByFormula: true, Gaps: []apitype.Gap{gap}}}
 	j := Judge(&s.Facts, nil)
 	member := OwnMember(j)
 	member.Instances[0].Readers = new(1)

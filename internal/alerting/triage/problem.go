@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/situationd/situationd/internal/alerting/incident"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/rule"
@@ -213,7 +213,7 @@ func EnvOf(row *sample.Row) (sample.Attributes, bool) {
 }
 
 // DescribeLastReader returns a sentence about a reader, with a leading space. It returns nil for nil.
-func DescribeLastReader(r *httpapi.LastReader, now time.Time) Text {
+func DescribeLastReader(r *apitype.LastReader, now time.Time) Text {
 	switch {
 	case r == nil:
 		return nil

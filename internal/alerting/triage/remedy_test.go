@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/incident"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -23,7 +23,7 @@ func TestRemedy_LateMessages_PageAndStatusAgree(t *testing.T) {
 	}
 	afterRun := func(state redistribute.Outcome, left journal.Left) func(*fixture) {
 		return func(s *fixture) {
-			s.LastReader = func(string) *httpapi.LastReader { return &httpapi.LastReader{} }
+			s.LastReader = func(string) *apitype.LastReader { return &apitype.LastReader{} }
 			s.Actions.Jobs = []actions.Job{{Target: decide.Target{Queue: "PAY"}, State: string(state), Left: left}}
 		}
 	}
@@ -64,7 +64,7 @@ func adviceOf(r incident.Remark) string { return r.Step("QM2").Text[1:] }
 func TestRemedy_OfAnEarlierRelease_GetsItsHost(t *testing.T) {
 	t.Parallel()
 	var site Site
-	site.addProblem(Place{QMgr: "QM3"}, &httpapi.Concern{Helps: "Move them: situationd redistribute PAY --qmgr QM3."}, nil)
+	site.addProblem(Place{QMgr: "QM3"}, &apitype.Concern{Helps: "Move them: situationd redistribute PAY --qmgr QM3."}, nil)
 	if got := site.Problems[0].Helps; !strings.HasSuffix(got, "on the host of QM3.") {
 		t.Errorf("got %q", got)
 	}

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/sample"
@@ -13,7 +13,7 @@ import (
 func TestRuleAlerts_LeaveOutAnUnusedReserve(t *testing.T) {
 	t.Parallel()
 	type row = sample.Row
-	lastReader := func(string) *httpapi.LastReader { return &httpapi.LastReader{} }
+	lastReader := func(string) *apitype.LastReader { return &apitype.LastReader{} }
 	for name, c := range map[string]struct {
 		change func(*fixture, *row)
 		alerts int

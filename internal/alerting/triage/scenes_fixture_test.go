@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
@@ -87,7 +87,7 @@ func (s *stage) addQueues(f *Facts) {
 		item := situations.ItemStatus{Key: rule.Key{Situation: f.Rules.Situations[0].Name, QMgr: f.QMgr, Queue: queue}, Verdict: formula.False}
 		item.Service.State = sample.StateKeepsUp
 		f.Runner.Items = append(f.Runner.Items, item)
-		f.Protection = append(f.Protection, httpapi.Protection{Queue: queue, State: "protected"})
+		f.Protection = append(f.Protection, apitype.Protection{Queue: queue, State: "protected"})
 		f.Actions.Jobs = append(f.Actions.Jobs, actions.Job{Target: decide.Target{QMgr: f.QMgr, Queue: queue}})
 	}
 }
@@ -132,7 +132,7 @@ func (s *stage) fail(qmgr string, i, readers, depth int) *situations.ItemStatus 
 	seen := &peer.Sample.Rows[i].Instances[1]
 	seen.Readers, seen.Peer.State = readers, sample.StateUnserved
 	peer.Protection[i].State = "unprotected"
-	peer.Protection[i].Gaps = []httpapi.Gap{{Reason: "none_served", Level: "missing", Text: "the instance on " + qmgr + " is not served"}}
+	peer.Protection[i].Gaps = []apitype.Gap{{Reason: "none_served", Level: "missing", Text: "the instance on " + qmgr + " is not served"}}
 	return it
 }
 

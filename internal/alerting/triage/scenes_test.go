@@ -19,10 +19,10 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/e2e/manualtest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/availability"
 	"github.com/situationd/situationd/situations/sample"
@@ -73,12 +73,12 @@ var scenes = map[string]func(*stage){
 	},
 	"daemon-killed": func(s *stage) {
 		s.killed["QM3"] = true
-		s.facts["QM2"].Protection[0].Gaps = []httpapi.Gap{{Reason: "backlog", Level: "limit", Text: "no peer reports"}}
+		s.facts["QM2"].Protection[0].Gaps = []apitype.Gap{{Reason: "backlog", Level: "limit", Text: "no peer reports"}}
 		s.facts["QM2"].Peers = []Peer{{QMgr: "QM3", Fault: Fault{Text: "connection refused", Since: s.now}}}
 	},
 	"qmgr-killed": func(s *stage) {
 		s.facts["QM2"].Runner.SampleErr = "MQCONN: MQRC_Q_MGR_NOT_AVAILABLE (2059)"
-		s.facts["QM3"].Warnings = []httpapi.Warning{{Code: catalog.Marooned, Text: "3 messages of APP.PAY were on QM2", Partner: "QM2", Since: s.now}}
+		s.facts["QM3"].Warnings = []apitype.Warning{{Code: catalog.Marooned, Text: "3 messages of APP.PAY were on QM2", Partner: "QM2", Since: s.now}}
 	},
 	"channel-stopped": func(s *stage) {
 		s.facts["QM1"].Way = &xmitq.Report{Backlogs: []xmitq.Backlog{{
@@ -257,7 +257,7 @@ var randomFaults = []func(s *stage, qmgr string, i int) string{
 	},
 	func(s *stage, qmgr string, i int) string {
 		kinds := slices.DeleteFunc(slices.Clone(catalog.Kinds()), func(k catalog.Kind) bool { return !k.IsWarning })
-		w := httpapi.Warning{Code: kinds[i%len(kinds)].Code, Text: "Fault of " + s.queues[i], Since: s.now}
+		w := apitype.Warning{Code: kinds[i%len(kinds)].Code, Text: "Fault of " + s.queues[i], Since: s.now}
 		s.facts[qmgr].Warnings = append(s.facts[qmgr].Warnings, w)
 		return w.Text
 	},

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/notify"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/alertlabel"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/rule"
@@ -19,7 +19,7 @@ import (
 // standingWarnings each give QM2 a warning, by the title of its incident.
 var standingWarnings = map[string]func(*stage){
 	"Messages on a backout queue on QM2": func(s *stage) {
-		s.facts["QM2"].Warnings = []httpapi.Warning{{Code: catalog.BackoutQueue, Text: "BACKOUT has 1 message", Since: s.now}}
+		s.facts["QM2"].Warnings = []apitype.Warning{{Code: catalog.BackoutQueue, Text: "BACKOUT has 1 message", Since: s.now}}
 	},
 	"Rules not loaded on QM2": func(s *stage) {
 		s.facts["QM2"].Reload = "r.yaml:1:1"
@@ -170,7 +170,7 @@ func TestShortScreen_GivesNoWarningMoreRoomThanAnOutage(t *testing.T) {
 func TestShortScreen_KeepsTheObstacle(t *testing.T) {
 	t.Parallel()
 	s := stageOutage(t, "formula", 7, "freeze", "drained")
-	s.facts["QM2"].Warnings = []httpapi.Warning{{Code: catalog.BackoutQueue, Text: "BACKOUT has 1 message"}}
+	s.facts["QM2"].Warnings = []apitype.Warning{{Code: catalog.BackoutQueue, Text: "BACKOUT has 1 message"}}
 	for rows := 12; rows <= 22; rows++ {
 		screen := s.screen(rows)
 		hasObstacles := strings.Contains(screen, "on hold") && strings.Contains(screen, "QM3 is drained, and takes no messages")

@@ -6,7 +6,7 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -22,18 +22,18 @@ type SiteMember struct {
 	// Awaited is set while the first request to the member is running.
 	Awaited   bool
 	Observes  bool
-	Drained   *httpapi.Drained
-	Attention *httpapi.Attention // nil if unknown
-	Instances []httpapi.GuardedInstance
-	Stalled   []httpapi.StalledChannel
+	Drained   *apitype.Drained
+	Attention *apitype.Attention // nil if unknown
+	Instances []apitype.GuardedInstance
+	Stalled   []apitype.StalledChannel
 	Symptoms  []incident.Symptom // nil if unknown
 	// SampleError is set if the daemon answers, but has no current sample.
 	SampleError string
 	Standby     bool
-	Holds       []httpapi.Held
-	Warnings    []httpapi.Warning
-	Checks      []httpapi.Check
-	Slowdowns   []httpapi.Slowdown
+	Holds       []apitype.Held
+	Warnings    []apitype.Warning
+	Checks      []apitype.Check
+	Slowdowns   []apitype.Slowdown
 
 	wasDrained bool // another member knows that this silent one was drained
 	// lastDrained is Facts.DrainedPeers of the local daemon, whose next poll may not have found a stop yet.
@@ -66,7 +66,7 @@ type Site struct {
 	Stalled []SiteChannel `json:"stalled_channels"`
 
 	awaited  []string          // the silent members that may still answer
-	hearsay  []httpapi.Concern // the problems that only the notes of peers show
+	hearsay  []apitype.Concern // the problems that only the notes of peers show
 	symptoms []incident.Symptom
 }
 
@@ -94,13 +94,13 @@ type SiteProblem struct {
 	// OfChannel is set if the list of stalled channels describes the problem too.
 	OfChannel bool `json:"of_channel,omitempty"`
 
-	isCustom bool // see httpapi.Concern
+	isCustom bool // see apitype.Concern
 }
 
 // SiteChannel is a stalled channel, with the member that sends over it.
 type SiteChannel struct {
 	Place
-	httpapi.StalledChannel
+	apitype.StalledChannel
 }
 
 // Name returns the channel's name, or that of its transmission queue if the channel is unknown.
@@ -109,9 +109,9 @@ func (c *SiteChannel) Name() string { return cmp.Or(c.Channel, c.XmitQ) }
 // Condition returns late, unknown, or pending for a warning.
 func (c *SiteChannel) Condition() Condition {
 	switch c.Level {
-	case httpapi.StallLate:
+	case apitype.StallLate:
 		return ConditionLate
-	case httpapi.StallWarning:
+	case apitype.StallWarning:
 		return ConditionPending
 	}
 	return ConditionUnknown
@@ -203,7 +203,7 @@ func (s *Site) addNotes(m *SiteMember) {
 // daemons of all instances of its queue report it.
 func (s *Site) addProblems(members []SiteMember) (needYou int) {
 	named, isSettled := map[string]*SiteMember{}, map[string]bool{}
-	var hearsay []httpapi.Concern
+	var hearsay []apitype.Concern
 	for i := range members {
 		m := &members[i]
 		named[m.QMgr] = m
@@ -236,19 +236,19 @@ func (s *Site) addProblems(members []SiteMember) (needYou int) {
 	return needYou
 }
 
-func (s *Site) addProblem(at Place, c *httpapi.Concern, stalled []httpapi.StalledChannel) {
+func (s *Site) addProblem(at Place, c *apitype.Concern, stalled []apitype.StalledChannel) {
 	p := siteProblem(at, c)
 	p.OfChannel = repeatsStall(c, stalled)
 	s.Problems = append(s.Problems, p)
 }
 
 // repeatsStall reports whether a member's list of stalled channels has a problem too.
-func repeatsStall(c *httpapi.Concern, stalled []httpapi.StalledChannel) bool {
+func repeatsStall(c *apitype.Concern, stalled []apitype.StalledChannel) bool {
 	isOfChannel := c.Code == catalog.Stalled || c.Code == catalog.LateOnTheWay
 	return isOfChannel && len(stalled) > 0
 }
 
-func siteProblem(at Place, c *httpapi.Concern) SiteProblem {
+func siteProblem(at Place, c *apitype.Concern) SiteProblem {
 	problem := cmp.Or(c.Problem, Sentence(c.Note))
 	p := SiteProblem{Place: at, Item: clipName(c.Item), Problem: memberAdvice(problem, at.QMgr), Did: clipSentence(c.Did), Helps: memberAdvice(c.Helps, at.QMgr)}
 	p.isCustom = c.Custom
@@ -266,8 +266,8 @@ func (m *SiteMember) ownProblems() int {
 	if m.Attention != nil && m.Attention.NeedYou > 0 {
 		return min(m.Attention.NeedYou, maxCounted)
 	}
-	lateHere := slices.ContainsFunc(m.Instances, func(in httpapi.GuardedInstance) bool { return Condition(in.Condition) == ConditionLate })
-	lateOnTheWay := slices.ContainsFunc(m.Stalled, func(c httpapi.StalledChannel) bool { return c.Level == httpapi.StallLate })
+	lateHere := slices.ContainsFunc(m.Instances, func(in apitype.GuardedInstance) bool { return Condition(in.Condition) == ConditionLate })
+	lateOnTheWay := slices.ContainsFunc(m.Stalled, func(c apitype.StalledChannel) bool { return c.Level == apitype.StallLate })
 	if lateHere || lateOnTheWay {
 		return 1
 	}
@@ -277,12 +277,12 @@ func (m *SiteMember) ownProblems() int {
 // OwnMember returns the report of the daemon itself. It needs the facts of all items.
 func OwnMember(j *Judgement) SiteMember {
 	m := SiteMember{
-		QMgr: j.QMgr, Local: true, Observes: j.Observe, Drained: httpapi.DrainedOf(j.Drain),
+		QMgr: j.QMgr, Local: true, Observes: j.Observe, Drained: apitype.DrainedOf(j.Drain),
 		Attention: j.Attention(), Instances: GuardedInstances(j), Stalled: StalledChannels(&j.Facts),
 		Symptoms: j.Symptoms(), Standby: j.Standby, Warnings: j.Warnings, Checks: j.Checks, Slowdowns: j.Slowdowns, lastDrained: j.DrainedPeers,
 	}
 	for i := range j.Holds {
-		m.Holds = append(m.Holds, httpapi.HeldOf(&j.Holds[i]))
+		m.Holds = append(m.Holds, apitype.HeldOf(&j.Holds[i]))
 	}
 	switch {
 	case j.Standby:
@@ -309,7 +309,7 @@ const (
 func clipName(text string) string     { return wording.Clip(text, maxNameLength) }
 func clipSentence(text string) string { return wording.Clip(text, maxSentenceLength) }
 
-func clipChannel(c httpapi.StalledChannel) httpapi.StalledChannel {
+func clipChannel(c apitype.StalledChannel) apitype.StalledChannel {
 	for _, name := range []*string{&c.Channel, &c.State, &c.Member, &c.XmitQ, &c.Level} {
 		*name = clipName(*name)
 	}

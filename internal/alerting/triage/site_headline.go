@@ -6,7 +6,7 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/sample"
@@ -187,7 +187,7 @@ func (s *Site) HeadlineOn(j *Judgement) Headline {
 }
 
 // AttentionOn returns a member's summary with the site's headline, and with the problems of all other members.
-func (s *Site) AttentionOn(j *Judgement) *httpapi.Attention {
+func (s *Site) AttentionOn(j *Judgement) *apitype.Attention {
 	out, h := j.Attention(), s.HeadlineOn(j)
 	out.Incidents = s.Incidents
 	out.Standing = s.Standing
@@ -206,7 +206,7 @@ func (s *Site) AttentionOn(j *Judgement) *httpapi.Attention {
 		if p.Local || listed[[2]string{p.QMgr, p.Item}] || len(out.Problems) >= MaxConcerns {
 			continue
 		}
-		out.Problems = append(out.Problems, httpapi.Concern{
+		out.Problems = append(out.Problems, apitype.Concern{
 			Code: catalog.Elsewhere, QMgr: p.QMgr, Item: p.Item, Note: "on " + p.QMgr, Problem: "On " + p.QMgr + ": " + p.Problem, Did: p.Did, Helps: p.Helps,
 		})
 	}
@@ -214,7 +214,7 @@ func (s *Site) AttentionOn(j *Judgement) *httpapi.Attention {
 }
 
 // hasOwnWords reports whether another member describes a custom rule on the instance that a peer's short note is about.
-func (s *Site) hasOwnWords(note httpapi.Concern) bool {
+func (s *Site) hasOwnWords(note apitype.Concern) bool {
 	return slices.ContainsFunc(s.Problems, func(p SiteProblem) bool {
 		isSameInstance := p.QMgr == note.QMgr && p.Item == note.Item
 		return isSameInstance && !p.Local && p.isCustom

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection"
 )
 
@@ -18,7 +18,7 @@ type SiteQueue struct {
 	// ByFormula is set if only formulas protect the queue on some member. They may miss a reader that hangs.
 	ByFormula bool `json:"by_formula,omitempty"`
 	// Gap is the reason for Protection, on the queue manager GapOn. Both are left out for a protected queue.
-	Gap   *httpapi.Gap `json:"gap,omitempty"`
+	Gap   *apitype.Gap `json:"gap,omitempty"`
 	GapOn string       `json:"gap_on,omitempty"`
 	// MaxWaitS is the shortest max_wait of any instance, in seconds.
 	MaxWaitS *float64 `json:"max_wait_s"`
@@ -39,7 +39,7 @@ type SiteQueue struct {
 
 type instanceReport struct {
 	qmgr     string
-	instance *httpapi.GuardedInstance
+	instance *apitype.GuardedInstance
 }
 
 // SiteInstance is one instance in the table of the site.
@@ -107,7 +107,7 @@ func (t *queueTable) row(queue string) *SiteQueue {
 	return t.rows[queue]
 }
 
-func (t *queueTable) addInstance(m *SiteMember, in *httpapi.GuardedInstance, isUnserved bool) {
+func (t *queueTable) addInstance(m *SiteMember, in *apitype.GuardedInstance, isUnserved bool) {
 	row := t.row(in.Queue)
 	for _, qmgr := range in.Others[:min(len(in.Others), maxOthers)] {
 		t.named[in.Queue][qmgr] = true
@@ -141,7 +141,7 @@ func (t *queueTable) addInstance(m *SiteMember, in *httpapi.GuardedInstance, isU
 }
 
 // protectionOf returns the protection of an instance. A daemon that observes has no acting rule that could fail.
-func protectionOf(m *SiteMember, in *httpapi.GuardedInstance) protection.State {
+func protectionOf(m *SiteMember, in *apitype.GuardedInstance) protection.State {
 	switch state := protection.State(in.Protection); {
 	case m.Observes:
 		return protection.TurnedOff
@@ -223,14 +223,14 @@ func (q *SiteQueue) addWait(waitS *float64, place string) {
 	}
 }
 
-func (q *SiteQueue) addProtection(state protection.State, gap *httpapi.Gap, qmgr string) {
+func (q *SiteQueue) addProtection(state protection.State, gap *apitype.Gap, qmgr string) {
 	if slices.Index(protectionStates, state) >= slices.Index(protectionStates, q.Protection) {
 		return
 	}
 	q.Protection = state
 	q.Gap, q.GapOn = nil, ""
 	if gap != nil {
-		q.Gap = &httpapi.Gap{Reason: clipName(gap.Reason), Level: clipName(gap.Level), Text: clipSentence(gap.Text), Fix: memberAdvice(gap.Fix, qmgr)}
+		q.Gap = &apitype.Gap{Reason: clipName(gap.Reason), Level: clipName(gap.Level), Text: clipSentence(gap.Text), Fix: memberAdvice(gap.Fix, qmgr)}
 		q.GapOn = clipName(qmgr)
 	}
 }
@@ -243,7 +243,7 @@ func (q *SiteQueue) OnlyObserved() bool {
 	return q.Protection == protection.TurnedOff && isObserveGap(q.Gap)
 }
 
-func isObserveGap(g *httpapi.Gap) bool { return g != nil && g.Reason == string(protection.Observe) }
+func isObserveGap(g *apitype.Gap) bool { return g != nil && g.Reason == string(protection.Observe) }
 
 // rank orders the rows. A rule that cannot work is worse than an outage that is being handled. Healthy queues that nobody
 // has protected yet come last.

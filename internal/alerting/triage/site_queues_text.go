@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/util/yamlfile"
@@ -13,10 +13,10 @@ import (
 
 const stateNoRule, stateNotAsked = "no rule", "not asked"
 
-var gapOfObserver = httpapi.Gap{Reason: string(protection.Observe), Level: string(protection.Off), Text: "the daemon only observes"}
+var gapOfObserver = apitype.Gap{Reason: string(protection.Observe), Level: string(protection.Off), Text: "the daemon only observes"}
 
 // describeInstance returns the state of an instance in a few words.
-func describeInstance(m *SiteMember, in *httpapi.GuardedInstance, condition Condition) string {
+func describeInstance(m *SiteMember, in *apitype.GuardedInstance, condition Condition) string {
 	text := describeService(sample.ServiceState(in.Service), condition)
 	if in.Lowered {
 		text += ", lowered"

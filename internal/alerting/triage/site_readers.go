@@ -2,7 +2,7 @@ package triage
 
 import (
 	"github.com/situationd/situationd/internal/alerting/incident"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations/sample"
 )
 
@@ -37,7 +37,7 @@ func (m *SiteMember) Unserved() map[string]bool {
 }
 
 // describeReading adds the state of the readers to an instance whose condition is known.
-func (s *SiteInstance) describeReading(in *httpapi.GuardedInstance, isUnserved bool) {
+func (s *SiteInstance) describeReading(in *apitype.GuardedInstance, isUnserved bool) {
 	service := sample.ServiceState(in.Service)
 	hasUnjudgedReaders := service == "" && in.Readers != nil
 	isRead := sample.IsServed(service) || hasUnjudgedReaders
@@ -58,8 +58,8 @@ func (s *SiteInstance) describeReading(in *httpapi.GuardedInstance, isUnserved b
 }
 
 // hasUnknownWait reports whether an instance has messages of unknown age, as without MONQ.
-func hasUnknownWait(in *httpapi.GuardedInstance) bool {
+func hasUnknownWait(in *apitype.GuardedInstance) bool {
 	return in.Depth != nil && *in.Depth > 0 && in.WaitS == nil
 }
 
-func lacksReader(in *httpapi.GuardedInstance) bool { return in.Readers != nil && *in.Readers == 0 }
+func lacksReader(in *apitype.GuardedInstance) bool { return in.Readers != nil && *in.Readers == 0 }

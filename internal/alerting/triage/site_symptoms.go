@@ -8,7 +8,7 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
@@ -67,14 +67,14 @@ func (m *SiteMember) faults() []incident.Symptom {
 // for example because it is too long.
 func (m *SiteMember) quotedFaults() []incident.Symptom {
 	out := channelSymptoms(m.QMgr, m.Stalled)
-	a := cmp.Or(m.Attention, &httpapi.Attention{})
+	a := cmp.Or(m.Attention, &apitype.Attention{})
 	instances := map[string]incident.Symptom{}
 	for _, in := range m.Instances {
 		if c := Condition(in.Condition); c == ConditionLate || c == ConditionHandled || c == ConditionNeedsYou {
 			instances[in.Queue] = instanceSymptom(m.QMgr, &in)
 		}
 	}
-	own := slices.DeleteFunc(slices.Clone(a.Problems), func(c httpapi.Concern) bool { return c.QMgr != m.QMgr })
+	own := slices.DeleteFunc(slices.Clone(a.Problems), func(c apitype.Concern) bool { return c.QMgr != m.QMgr })
 	for i, c := range slices.Concat(own, a.Open) {
 		if repeatsStall(&c, m.Stalled) {
 			continue
@@ -103,7 +103,7 @@ func (m *SiteMember) quotedFaults() []incident.Symptom {
 	return out
 }
 
-func instanceSymptom(qmgr string, in *httpapi.GuardedInstance) incident.Symptom {
+func instanceSymptom(qmgr string, in *apitype.GuardedInstance) incident.Symptom {
 	s := incident.Symptom{
 		Kind: incident.KindReaders, Level: incident.NeedsYou, QMgr: qmgr, Item: in.Queue, Late: Condition(in.Condition) == ConditionLate,
 		WaitS: in.WaitS, Waiting: *cmp.Or(in.Depth, new(0)),
@@ -120,7 +120,7 @@ func instanceSymptom(qmgr string, in *httpapi.GuardedInstance) incident.Symptom 
 }
 
 // quoteConcern adds a problem to the symptom of its instance, which may be zero.
-func quoteConcern(s incident.Symptom, c *httpapi.Concern) incident.Symptom {
+func quoteConcern(s incident.Symptom, c *apitype.Concern) incident.Symptom {
 	s.Level, s.Item = incident.NeedsYou, c.Item
 	s.Problem = cmp.Or(c.Problem, Sentence(c.Note))
 	s.Did = c.Did
@@ -140,7 +140,7 @@ func quoteConcern(s incident.Symptom, c *httpapi.Concern) incident.Symptom {
 }
 
 // hearsaySymptoms returns the problems that only the notes of peers show.
-func hearsaySymptoms(concerns []httpapi.Concern) (out []incident.Symptom) {
+func hearsaySymptoms(concerns []apitype.Concern) (out []incident.Symptom) {
 	for _, c := range concerns {
 		out = append(out, incident.Symptom{
 			Kind: catalog.Elsewhere, Level: incident.NeedsYou, QMgr: c.QMgr, Partner: c.QMgr, Item: c.Item, Problem: c.Problem, Helps: c.Helps,
@@ -224,7 +224,7 @@ func (s *Site) conditions() (out []incident.Symptom) {
 }
 
 // instanceGaps returns the standing conditions of one instance.
-func (q *SiteQueue) instanceGaps(qmgr string, in *httpapi.GuardedInstance) (out []incident.Symptom) {
+func (q *SiteQueue) instanceGaps(qmgr string, in *apitype.GuardedInstance) (out []incident.Symptom) {
 	s := incident.Symptom{Level: incident.Standing, QMgr: qmgr, Item: in.Queue}
 	if isObserveGap(in.Gap) {
 		return nil
@@ -260,7 +260,7 @@ func (q *SiteQueue) instanceGaps(qmgr string, in *httpapi.GuardedInstance) (out 
 var gapsOfSilence = []protection.Code{protection.NoWitness, protection.NoDaemon, protection.Backlog}
 
 // hasOtherLine reports whether a gap only repeats an incident, a hold or the gap of another instance. Its advice would mislead.
-func (q *SiteQueue) hasOtherLine(g *httpapi.Gap) bool {
+func (q *SiteQueue) hasOtherLine(g *apitype.Gap) bool {
 	code := protection.Code(g.Reason)
 	followsSilence := q.isOneSilent && slices.Contains(gapsOfSilence, code)
 	return code == protection.Held || code == protection.PeerInactive || followsSilence || followsOutage(g, q.isOneOut)
@@ -303,7 +303,7 @@ func (s *Site) describeCoverage() string {
 
 // followsOutage reports whether a gap only follows from an outage of the other instances. isOneOut is set if one of them
 // is lowered, drained or silent.
-func followsOutage(g *httpapi.Gap, isOneOut bool) bool {
+func followsOutage(g *apitype.Gap, isOneOut bool) bool {
 	if g == nil {
 		return false
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/sample"
@@ -17,7 +17,7 @@ import (
 
 // servedOn returns a member whose instance of PAY is well. others have instances too.
 func servedOn(qmgr string, others ...string) SiteMember {
-	return SiteMember{QMgr: qmgr, Attention: &httpapi.Attention{Good: true}, Instances: []httpapi.GuardedInstance{{
+	return SiteMember{QMgr: qmgr, Attention: &apitype.Attention{Good: true}, Instances: []apitype.GuardedInstance{{
 		Queue: "PAY", Condition: "normal", Service: "keeps_up", Depth: new(2), WaitS: new(1.0), MaxWaitS: new(60.0), Protection: "protected", Others: others,
 	}}}
 }
@@ -25,17 +25,17 @@ func servedOn(qmgr string, others ...string) SiteMember {
 func lateMember(m *SiteMember) {
 	in := &m.Instances[0]
 	in.Condition, in.Service, in.WaitS, in.Depth = "late", "unserved", new(170.0), new(337)
-	m.Attention = &httpapi.Attention{NeedYou: 1, Problems: []httpapi.Concern{{QMgr: m.QMgr, Item: "PAY", Problem: "Messages are late."}}}
+	m.Attention = &apitype.Attention{NeedYou: 1, Problems: []apitype.Concern{{QMgr: m.QMgr, Item: "PAY", Problem: "Messages are late."}}}
 }
 
 func unprotectedMember(m *SiteMember) {
-	m.Instances[0].Protection, m.Instances[0].Gap = "unprotected", &httpapi.Gap{Text: "DEFBIND(OPEN)"}
+	m.Instances[0].Protection, m.Instances[0].Gap = "unprotected", &apitype.Gap{Text: "DEFBIND(OPEN)"}
 }
 
 func stalledMember(level string, waitS float64) func(*SiteMember) {
 	return func(m *SiteMember) {
-		waiting := httpapi.WaitingQueue{Queue: "PAY", WaitS: waitS, MaxWaitS: 60, Late: level == httpapi.StallLate}
-		m.Stalled = []httpapi.StalledChannel{{Channel: "TO.QM2", Level: level, Queues: []httpapi.WaitingQueue{waiting}}}
+		waiting := apitype.WaitingQueue{Queue: "PAY", WaitS: waitS, MaxWaitS: 60, Late: level == apitype.StallLate}
+		m.Stalled = []apitype.StalledChannel{{Channel: "TO.QM2", Level: level, Queues: []apitype.WaitingQueue{waiting}}}
 	}
 }
 
@@ -51,7 +51,7 @@ func describeRow(q *SiteQueue) string {
 func TestJudgeSite(t *testing.T) {
 	t.Parallel()
 	const well = "PAY normal protected 1m 1s|QM2 keeps up|QM3 keeps up"
-	drained := &httpapi.Drained{}
+	drained := &apitype.Drained{}
 	for _, c := range []struct {
 		name                 string
 		change               func(*SiteMember)
@@ -66,11 +66,11 @@ func TestJudgeSite(t *testing.T) {
 			m.Instances[0].Condition, m.Instances[0].Service, m.Instances[0].Lowered = "handled", "unserved", true
 		}, "good", "Nothing needs you. Handled: No working reader for PAY on QM3.", "PAY handled protected 1m 1s|QM3 unserved, lowered|QM2 keeps up", false},
 		{"a reader that keeps up, and fails", func(m *SiteMember) {
-			m.Instances[0].Condition, m.Attention = "need-you", &httpapi.Attention{NeedYou: 1}
+			m.Instances[0].Condition, m.Attention = "need-you", &apitype.Attention{NeedYou: 1}
 		},
 			"open", "1 problem needs you. Trouble with PAY on QM3.", "PAY need-you protected 1m 1s|QM3 needs you|QM2 keeps up", false},
 		{"messages wait", func(m *SiteMember) {
-			m.Instances[0].Condition, m.Attention = "pending", &httpapi.Attention{Headline: "5 messages wait for a reader"}
+			m.Instances[0].Condition, m.Attention = "pending", &apitype.Attention{Headline: "5 messages wait for a reader"}
 		}, "warn", "QM3: 5 messages wait for a reader.", "PAY pending protected 1m 1s|QM3 keeps up|QM2 keeps up", false},
 		{"a rule cannot work", unprotectedMember, "warn", "PAY is not protected.", "PAY normal unprotected 1m 1s|QM2 keeps up|QM3 keeps up", false},
 		{"the daemon observes", func(m *SiteMember) { unprotectedMember(m); m.Observes = true },
@@ -86,20 +86,20 @@ func TestJudgeSite(t *testing.T) {
 		{"drained", func(m *SiteMember) { m.Drained = drained }, "warn", "QM3 is drained.", well + ", drained", false},
 		{"drained and stopped", func(m *SiteMember) { m.Drained, m.Silence = drained, "2059" },
 			"warn", "QM3 is drained.", "PAY unknown unknown 1m 1s+|QM3 drained|QM2 keeps up", false},
-		{"late on the way", stalledMember(httpapi.StallLate, 170),
+		{"late on the way", stalledMember(apitype.StallLate, 170),
 			"open", "1 problem needs you. Messages are late for PAY. Messages wait on transmission queues of QM3.", "PAY late protected 1m 2m50s|QM2 keeps up|QM3 keeps up", false},
-		{"a channel of unknown state", stalledMember(httpapi.StallUnknown, 40), "warn", "Messages wait on transmission queues of QM3.", "PAY pending protected 1m 40s|QM2 keeps up|QM3 keeps up", false},
+		{"a channel of unknown state", stalledMember(apitype.StallUnknown, 40), "warn", "Messages wait on transmission queues of QM3.", "PAY pending protected 1m 40s|QM2 keeps up|QM3 keeps up", false},
 		{"a problem that only a peer reports", func(m *SiteMember) {
-			m.Attention.Problems = slices.Repeat([]httpapi.Concern{{QMgr: "QM9", Item: "PAY"}}, 2)
+			m.Attention.Problems = slices.Repeat([]apitype.Concern{{QMgr: "QM9", Item: "PAY"}}, 2)
 		}, "open", "1 problem needs you. QM9 reports a problem with PAY.", well, false},
 		{"an instance without a rule", func(m *SiteMember) { m.Instances = nil },
 			"good", "Nothing needs you. 3 queue managers, 1 queue partly protected.", "PAY unknown protected 1m 1s+|QM3 no rule|QM2 keeps up", false},
 		{"a release without a headline", func(m *SiteMember) { m.Attention = nil }, "warn", "The daemon of QM3 does not report whether all is well.", well, true},
 		{"values that no release sends", func(m *SiteMember) {
-			m.Instances[0] = httpapi.GuardedInstance{Queue: "PAY", Condition: "x", Service: "x", Protection: "x", WaitS: new(-1.0), MaxWaitS: new(-1.0)}
+			m.Instances[0] = apitype.GuardedInstance{Queue: "PAY", Condition: "x", Service: "x", Protection: "x", WaitS: new(-1.0), MaxWaitS: new(-1.0)}
 		}, "good", "Nothing needs you. 3 queue managers, 1 queue with unknown protection.", "PAY unknown unknown 1m 1s+|QM3 unknown|QM2 keeps up", false},
 	} {
-		members := []SiteMember{servedOn("QM3", "QM2"), servedOn("QM2", "QM3"), {QMgr: "FR1", Attention: &httpapi.Attention{Idle: true}}}
+		members := []SiteMember{servedOn("QM3", "QM2"), servedOn("QM2", "QM3"), {QMgr: "FR1", Attention: &apitype.Attention{Idle: true}}}
 		c.change(&members[0])
 		s := JudgeSite(members)
 		got := []any{s.Headline.Class(), strings.TrimSpace(s.Headline.Text + ". " + s.Headline.More), describeRow(&s.Queues[0]), s.IsCalm()}
@@ -122,7 +122,7 @@ func TestJudgeSite_CountsAProblemOnce(t *testing.T) {
 	t.Parallel()
 	members := []SiteMember{servedOn("QM2", "QM3"), servedOn("QM3", "QM2")}
 	lateMember(&members[1])
-	members[0].Attention = &httpapi.Attention{Elsewhere: 1, Problems: []httpapi.Concern{{QMgr: "QM3", Item: "PAY"}}}
+	members[0].Attention = &apitype.Attention{Elsewhere: 1, Problems: []apitype.Concern{{QMgr: "QM3", Item: "PAY"}}}
 	if s := JudgeSite(members); s.Headline.NeedYou != 1 || len(s.Problems) != 1 || s.Problems[0].Problem != "Messages are late." {
 		t.Errorf("%+v: %+v", s.Headline, s.Problems)
 	}
@@ -130,7 +130,7 @@ func TestJudgeSite_CountsAProblemOnce(t *testing.T) {
 
 func TestJudgeSite_SortsWorstFirst(t *testing.T) {
 	t.Parallel()
-	want := []httpapi.GuardedInstance{
+	want := []apitype.GuardedInstance{
 		{Condition: "late", Protection: "protected", WaitS: new(50.0), MaxWaitS: new(10.0)},
 		{Condition: "late", Protection: "protected", WaitS: new(90.0), MaxWaitS: new(60.0)},
 		{Condition: "need-you", Protection: "protected"},
@@ -138,10 +138,10 @@ func TestJudgeSite_SortsWorstFirst(t *testing.T) {
 		{Condition: "unknown", Protection: "protected"},
 		{Condition: "pending", Protection: "protected"},
 		{Condition: "handled", Protection: "protected"},
-		{Condition: "normal", Protection: "off", Gap: &httpapi.Gap{Reason: "held"}},
+		{Condition: "normal", Protection: "off", Gap: &apitype.Gap{Reason: "held"}},
 		{Condition: "normal", Protection: "partly"},
 		{Condition: "normal", Protection: "protected"},
-		{Condition: "normal", Protection: "off", Gap: &httpapi.Gap{Reason: "observe"}},
+		{Condition: "normal", Protection: "off", Gap: &apitype.Gap{Reason: "observe"}},
 	}
 	for i := range want {
 		want[i].Queue = fmt.Sprint("Q", 99-i) // the order of the names is the opposite
@@ -157,11 +157,11 @@ func TestJudgeSite_SortsWorstFirst(t *testing.T) {
 func servedFixture(s *fixture) {
 	*s.item = situations.ItemStatus{Key: s.item.Key, Verdict: formula.False, Service: situations.ServiceStatus{State: sample.StateKeepsUp}}
 	s.Sample.Rows[0].Env = sample.Attributes{IPPROCS: 1}
-	s.Protection = []httpapi.Protection{{Queue: "PAY", State: "protected"}}
+	s.Protection = []apitype.Protection{{Queue: "PAY", State: "protected"}}
 }
 
 func boundFixture(s *fixture) {
-	s.Protection = []httpapi.Protection{{Queue: "PAY", State: "unprotected", Gaps: []httpapi.Gap{{Level: "limit", Text: "minor"}, {Level: "missing", Text: "DEFBIND(OPEN)"}}}}
+	s.Protection = []apitype.Protection{{Queue: "PAY", State: "unprotected", Gaps: []apitype.Gap{{Level: "limit", Text: "minor"}, {Level: "missing", Text: "DEFBIND(OPEN)"}}}}
 }
 
 // QM2 shows the site, and QM3 is the other member.
@@ -181,16 +181,16 @@ func TestSite_HeadlineAndBriefOnAMember(t *testing.T) {
 	}{
 		{"both are well", here, there, "good", "Nothing needs you. 2 queue managers", "The queue is served and protected.", StepNone},
 		{"late there", here, lateMember, "open", "1 problem needs you. Messages are late for PAY.", "Messages are late on QM3.", StepElsewhere},
-		{"late on the way", here, stalledMember(httpapi.StallLate, 170), "open", "1 problem needs you.", "Messages are late on a transmission queue of QM3.", StepElsewhere},
+		{"late on the way", here, stalledMember(apitype.StallLate, 170), "open", "1 problem needs you.", "Messages are late on a transmission queue of QM3.", StepElsewhere},
 		{"late on both", lateHere, lateMember, "open", "2 problems need you. Messages are late for PAY.", "Messages are late on QM2.", StepReaders},
 		{"unprotected there", here, unprotectedMember, "warn", "PAY is not protected.", "The queue is not protected.", StepNone},
 		{"unprotected here", boundFixture, there, "warn", "PAY is not protected. The rule of PAY cannot work: DEFBIND(OPEN).", "The queue is not protected.", StepNone},
-		{"a requirement is missing", func(s *fixture) { s.Checks = []httpapi.Check{{State: "missing"}} }, there,
+		{"a requirement is missing", func(s *fixture) { s.Checks = []apitype.Check{{State: "missing"}} }, there,
 			"warn", "situationd lacks a requirement.", "The queue is served and protected.", StepNone},
 		{"silent there", here, func(m *SiteMember) { m.Silence = "refused" }, "warn", "No answer from situationd on QM3.", "The state on QM3 is unknown.", StepElsewhere},
 		{"no queue here", idle, there, "good", "Nothing needs you.", "No rule watches this queue on QM2.", StepNone},
 		{"no queue here, late there", idle, lateMember, "open", "1 problem needs you.", "Messages are late on QM3.", StepElsewhere},
-		{"no queue anywhere", idle, func(m *SiteMember) { m.Instances, m.Attention = nil, &httpapi.Attention{Idle: true} },
+		{"no queue anywhere", idle, func(m *SiteMember) { m.Instances, m.Attention = nil, &apitype.Attention{Idle: true} },
 			"warn", "Nothing is watched.", "No rule watches this queue on QM2.", StepNone},
 		{"no sample here", lost, there, "open", "QM2 does not answer.", "The state on QM2 is unknown.", StepNone},
 		{"no sample here, late there", lost, lateMember, "open",

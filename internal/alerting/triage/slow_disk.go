@@ -6,13 +6,13 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // isDiskSlow reports whether the embedded queue manager has said that its syncs are slow.
 func (j *Judgement) isDiskSlow() bool {
-	return slices.ContainsFunc(j.Warnings, func(w httpapi.Warning) bool { return w.Code == catalog.DiskSlow })
+	return slices.ContainsFunc(j.Warnings, func(w apitype.Warning) bool { return w.Code == catalog.DiskSlow })
 }
 
 // diskDelaysReader reports whether a slow disk explains the state of a reader. Each commit waits for a sync.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/rule"
@@ -32,7 +32,7 @@ func TestSlowDisk_IsNamedWhereItExplainsTheFault(t *testing.T) {
 			test.fault(s)
 			s.advance(70 * time.Second)
 			if isSlow {
-				s.facts["QM2"].Warnings = []httpapi.Warning{{Code: catalog.DiskSlow, Text: "each sync takes long", Since: s.now}}
+				s.facts["QM2"].Warnings = []apitype.Warning{{Code: catalog.DiskSlow, Text: "each sync takes long", Since: s.now}}
 			}
 			want := isSlow && test.isTheDisk
 			for view, text := range map[string]string{"status": s.screen(0), "alerts": fmt.Sprint(alertsOf(Judge(s.facts["QM2"], nil)))} {

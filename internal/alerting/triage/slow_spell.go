@@ -8,7 +8,7 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/notify"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/walltime"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -75,7 +75,7 @@ func (f *finder) checkSlowSpell() {
 }
 
 // RuleSlowdowns describes situations.Runner.RealIntervals. Rules with the same interval share a line.
-func RuleSlowdowns(intervals map[string]time.Duration) (out []httpapi.Slowdown) {
+func RuleSlowdowns(intervals map[string]time.Duration) (out []apitype.Slowdown) {
 	rules := map[time.Duration][]string{}
 	for _, name := range slices.Sorted(maps.Keys(intervals)) {
 		every := intervals[name].Round(time.Second)
@@ -83,7 +83,7 @@ func RuleSlowdowns(intervals map[string]time.Duration) (out []httpapi.Slowdown) 
 	}
 	for _, every := range slices.Sorted(maps.Keys(rules)) {
 		subject := wording.List(rules[every], maxNamedQueues) + wording.Agree(len(rules[every]), " runs", " run")
-		out = append(out, httpapi.Slowdown{Text: "samples are slow, so " + subject + " only about every " + wording.Duration(every)})
+		out = append(out, apitype.Slowdown{Text: "samples are slow, so " + subject + " only about every " + wording.Duration(every)})
 	}
 	return out
 }

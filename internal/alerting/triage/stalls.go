@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend/xmitq"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/sample"
@@ -15,7 +15,7 @@ import (
 // Stall is a cluster channel for which messages have waited too long.
 type Stall struct {
 	*xmitq.Backlog
-	Level string // httpapi.StallLate, StallUnknown or StallWarning
+	Level string // apitype.StallLate, StallUnknown or StallWarning
 	// Queues lists the protected queues that expect readers now, the longest wait first.
 	Queues []StalledQueue
 	// Others lists the unprotected queues whose messages have waited longer than the shortest max_wait.
@@ -59,7 +59,7 @@ func ShortestMaxWait(rules []*rule.Situation) (shortest time.Duration) {
 }
 
 // stallLevels lists the levels, worst first.
-var stallLevels = []string{httpapi.StallLate, httpapi.StallUnknown, httpapi.StallWarning}
+var stallLevels = []string{apitype.StallLate, apitype.StallUnknown, apitype.StallWarning}
 
 // Stalls returns the stalled channels, worst first. It reads only the facts Way, Rules, Sample, QMgr, Observe and Standby.
 func Stalls(f *Facts) (list []*Stall) {
@@ -127,11 +127,11 @@ func (j *stallJudge) stallOf(b *xmitq.Backlog) *Stall {
 	s.HasOldGap = b.Gap != xmitq.NoGap && j.at.Sub(b.GapSince) > j.limit
 	switch {
 	case len(s.lateQueues()) > 0:
-		s.Level = httpapi.StallLate
+		s.Level = apitype.StallLate
 	case s.HasOldGap && !b.Gap.IsRefusal():
-		s.Level = httpapi.StallUnknown
+		s.Level = apitype.StallUnknown
 	case s.HasOldGap, len(s.Others) > 0, s.awaitsResolve():
-		s.Level = httpapi.StallWarning
+		s.Level = apitype.StallWarning
 	}
 	return s
 }
@@ -211,15 +211,15 @@ func (s *Stall) otherMessages() (n int) {
 }
 
 // StalledChannels returns the stalls as the status lists them.
-func StalledChannels(f *Facts) (list []httpapi.StalledChannel) {
+func StalledChannels(f *Facts) (list []apitype.StalledChannel) {
 	for _, s := range Stalls(f) {
 		remedy := s.remedy(f)
-		c := httpapi.StalledChannel{
-			Channel: s.Channel, State: s.State, Member: s.Member, XmitQ: s.XmitQ, Level: s.Level, Queues: []httpapi.WaitingQueue{},
+		c := apitype.StalledChannel{
+			Channel: s.Channel, State: s.State, Member: s.Member, XmitQ: s.XmitQ, Level: s.Level, Queues: []apitype.WaitingQueue{},
 			Others: s.otherMessages(), Problem: s.problem(), Helps: remedy.String(), Commands: remedy.commands(),
 		}
 		for _, q := range s.Queues {
-			c.Queues = append(c.Queues, httpapi.WaitingQueue{
+			c.Queues = append(c.Queues, apitype.WaitingQueue{
 				Queue: q.Row.Queue, Messages: q.Messages, WaitS: q.Wait.Seconds(), MaxWaitS: q.Rule.MaxWait.Seconds(), Late: q.Late,
 			})
 		}

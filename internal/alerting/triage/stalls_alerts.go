@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/alerting/notify"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations/rule"
 )
 
@@ -59,7 +59,7 @@ func (s *Stall) warning(qmgr string) notify.Alert {
 		since = s.Others[0].Since
 	}
 	summary := "Messages on " + qmgr + " wait " + s.place() + "."
-	if s.Level == httpapi.StallUnknown {
+	if s.Level == apitype.StallUnknown {
 		summary += " It is unknown whether they are late."
 	}
 	key := rule.Key{QMgr: qmgr}

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend/xmitq"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -99,7 +99,7 @@ func TestStalls_RebuiltPartner_IsNamedBeforeMessagesAreLate(t *testing.T) {
 	s, b := newGateway(t, "")
 	b.Waiting[0].Since = s.At
 	b.LastError.ID = errorInDoubt
-	if got := StalledChannels(&s.Facts); len(got) != 1 || got[0].Level != httpapi.StallWarning || !strings.HasPrefix(got[0].Problem, "Messages wait for channel TO.QM3") {
+	if got := StalledChannels(&s.Facts); len(got) != 1 || got[0].Level != apitype.StallWarning || !strings.HasPrefix(got[0].Problem, "Messages wait for channel TO.QM3") {
 		t.Errorf("%+v", got)
 	}
 }

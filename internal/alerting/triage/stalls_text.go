@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend/xmitq"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -144,7 +144,7 @@ func (s *Stall) channelRemedy(qmgr string, onIBM bool) Text {
 func (f *finder) checkStalls() {
 	for _, s := range f.Stalls[:min(len(f.Stalls), maxStallNotices)] {
 		code := catalog.Stalled
-		if s.Level == httpapi.StallLate {
+		if s.Level == apitype.StallLate {
 			code = catalog.LateOnTheWay
 		}
 		found := f.add(code, Name(s.problem()))

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/incident"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/availability"
 	"github.com/situationd/situationd/situations/formula"
@@ -122,8 +122,8 @@ func TestSweep_States(t *testing.T) {
 				s.heal()
 				f := s.facts["QM2"]
 				seen := time.Date(2025, 1, 1, 12, 0, 0, 0, time.Local)
-				f.LastReader = func(string) *httpapi.LastReader {
-					return &httpapi.LastReader{Application: "app", Seen: seen, Open: c.readers > 0}
+				f.LastReader = func(string) *apitype.LastReader {
+					return &apitype.LastReader{Application: "app", Seen: seen, Open: c.readers > 0}
 				}
 				it := c.apply(s, 0, load.depth)
 				it.Wait = load.wait

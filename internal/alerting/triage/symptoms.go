@@ -7,7 +7,7 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
@@ -239,11 +239,11 @@ func warningSymptoms(j *Judgement, s incident.Symptom) (out []incident.Symptom) 
 	return out
 }
 
-func channelSymptoms(sender string, stalled []httpapi.StalledChannel) (out []incident.Symptom) {
+func channelSymptoms(sender string, stalled []apitype.StalledChannel) (out []incident.Symptom) {
 	for _, c := range stalled {
 		s := incident.Symptom{
 			Kind: incident.KindChannel, Level: urgencyOf(catalog.KindOf(catalog.Stalled)), QMgr: sender, Item: c.XmitQ, State: c.State,
-			Late: c.Level == httpapi.StallLate, Problem: c.Problem, Helps: c.Helps, Commands: c.Commands,
+			Late: c.Level == apitype.StallLate, Problem: c.Problem, Helps: c.Helps, Commands: c.Commands,
 		}
 		if c.Channel != "" {
 			s.Item = sample.ChannelItem(c.Channel).String()

@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 // follower prints the journal of a daemon as it grows.
 type follower struct {
 	qmgr    string
-	actions func(context.Context, httpapi.ActionsQuery) (httpapi.ActionsPage, error)
+	actions func(context.Context, apitype.ActionsQuery) (apitype.ActionsPage, error)
 	mu      sync.Mutex
 	last    json.RawMessage // the newest line that has been printed
 }
@@ -38,7 +38,7 @@ const journalPage = 1000
 
 // read returns the newest lines, oldest first.
 func (f *follower) read(ctx context.Context, limit int) ([]json.RawMessage, error) {
-	page, err := f.actions(ctx, httpapi.ActionsQuery{Last: true, Limit: limit})
+	page, err := f.actions(ctx, apitype.ActionsQuery{Last: true, Limit: limit})
 	return page.Actions, err
 }
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations/rule"
 )
 
@@ -47,7 +47,7 @@ func attributeOf(action string) string {
 	return map[string]string{"put": putAttribute, "rank": rankAttribute, "priority": priorityAttribute}[verb]
 }
 
-func (l lever) isLowered(instance *httpapi.Queue) bool {
+func (l lever) isLowered(instance *apitype.Queue) bool {
 	switch l.attribute {
 	case rankAttribute:
 		return instance.ClwlRank != nil && *instance.ClwlRank < normalLevel

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -149,14 +149,14 @@ func (s *scenario) rulesIdle(q *playedQueue) func() bool {
 }
 
 // acting reports whether a daemon has a pending verdict or action for a queue, or has lowered its instance.
-func acting(status httpapi.Status, q *playedQueue) bool {
-	return slices.ContainsFunc(status.Items, func(i httpapi.Item) bool {
+func acting(status apitype.Status, q *playedQueue) bool {
+	return slices.ContainsFunc(status.Items, func(i apitype.Item) bool {
 		busy := i.Intent != "" || i.State == "pending"
 		if i.Queue == "" { // a rule on a process, for example, may lead to an action on the queue
 			return busy
 		}
 		return i.Queue == q.name && (busy || i.Verdict == "unknown")
-	}) || slices.ContainsFunc(status.Queues, func(instance httpapi.Queue) bool {
+	}) || slices.ContainsFunc(status.Queues, func(instance apitype.Queue) bool {
 		return instance.Source == "own" && instance.Queue == q.name && q.lever.isLowered(&instance)
 	})
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/internal/httpapi"
@@ -30,28 +31,28 @@ type drainRequests struct{ host *host }
 func callDrainer[A any](r drainRequests, call func(httpapi.Drainer) (A, error)) (answer A, err error) {
 	api := r.host.api.Load()
 	if api == nil {
-		return answer, httpapi.ErrUnavailable
+		return answer, apitype.ErrUnavailable
 	}
 	return call(api)
 }
 
-func (r drainRequests) State(ctx context.Context, q httpapi.DrainRequest) (httpapi.DrainState, error) {
-	return callDrainer(r, func(d httpapi.Drainer) (httpapi.DrainState, error) { return d.DrainState(ctx, q) })
+func (r drainRequests) State(ctx context.Context, q apitype.DrainRequest) (apitype.DrainState, error) {
+	return callDrainer(r, func(d httpapi.Drainer) (apitype.DrainState, error) { return d.DrainState(ctx, q) })
 }
 
-func (r drainRequests) Begin(ctx context.Context, q httpapi.DrainRequest) (httpapi.DrainState, error) {
-	return callDrainer(r, func(d httpapi.Drainer) (httpapi.DrainState, error) { return d.BeginDrain(ctx, "anna", q) })
+func (r drainRequests) Begin(ctx context.Context, q apitype.DrainRequest) (apitype.DrainState, error) {
+	return callDrainer(r, func(d httpapi.Drainer) (apitype.DrainState, error) { return d.BeginDrain(ctx, "anna", q) })
 }
 
-func (r drainRequests) Continue(ctx context.Context, q httpapi.DrainRequest) (httpapi.DrainState, error) {
-	return callDrainer(r, func(d httpapi.Drainer) (httpapi.DrainState, error) { return d.ContinueDrain(ctx, "anna", q) })
+func (r drainRequests) Continue(ctx context.Context, q apitype.DrainRequest) (apitype.DrainState, error) {
+	return callDrainer(r, func(d httpapi.Drainer) (apitype.DrainState, error) { return d.ContinueDrain(ctx, "anna", q) })
 }
 
-func (r drainRequests) Undo(ctx context.Context, q httpapi.DrainRequest) (httpapi.DrainUndone, error) {
-	return callDrainer(r, func(d httpapi.Drainer) (httpapi.DrainUndone, error) { return d.UndoDrain(ctx, "anna", q) })
+func (r drainRequests) Undo(ctx context.Context, q apitype.DrainRequest) (apitype.DrainUndone, error) {
+	return callDrainer(r, func(d httpapi.Drainer) (apitype.DrainUndone, error) { return d.UndoDrain(ctx, "anna", q) })
 }
 
-func (drainRequests) IsUnreachable(err error) bool { return errors.Is(err, httpapi.ErrUnavailable) }
+func (drainRequests) IsUnreachable(err error) bool { return errors.Is(err, apitype.ErrUnavailable) }
 
 func (p *play) drainCommand(in *instance, timeout time.Duration) *drain.Command {
 	progress := func(text string) { p.logger.Info("drain waits", "qmgr", in.name, "for", text) }
@@ -432,12 +433,12 @@ func TestDrain_SeesLocalSendersWithoutMONQ_AndLowersAfterADeployment(t *testing.
 		defer local.stop()
 		local.start(p.ctx, func(ctx context.Context) { p.sendLocally(ctx, in, mqi.MQOO_BIND_NOT_FIXED) })
 		api := in.hosts[0].api.Load()
-		_, err := api.Hold("anna", httpapi.HoldRequest{Queue: p.site.queue(0)})
+		_, err := api.Hold("anna", apitype.HoldRequest{Queue: p.site.queue(0)})
 		p.check(err)
 		if err := p.drain(p.ctx, in, time.Minute); err == nil || !strings.Contains(err.Error(), "from the local sender local") {
 			p.t.Errorf("while a hold forbids the lowering: %v", err)
 		}
-		_, err = api.Release("anna", httpapi.ReleaseRequest{Queue: p.site.queue(0)})
+		_, err = api.Release("anna", apitype.ReleaseRequest{Queue: p.site.queue(0)})
 		p.check(err)
 		for range 2 {
 			p.check(p.drain(p.ctx, in, time.Minute))

@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/e2e/largeqm"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/ops/replay"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/mqengine/local"
@@ -43,7 +43,7 @@ func onLargeSite(t *testing.T, shape largeqm.Shape, m monitoring, script func(mo
 	}, asProtect, phases[0], 1, func(result) {})
 }
 
-func (m monitored) status() httpapi.Status { return m.host.api.Load().Status() }
+func (m monitored) status() apitype.Status { return m.host.api.Load().Status() }
 
 func (m monitored) metrics() string {
 	rec := httptest.NewRecorder()
@@ -115,8 +115,8 @@ func (m monitored) wantOnlyShortCommands() {
 	}
 }
 
-func isProtected(s *httpapi.Status) bool {
-	return slices.ContainsFunc(s.Protection, func(p httpapi.Protection) bool { return p.State == "protected" })
+func isProtected(s *apitype.Status) bool {
+	return slices.ContainsFunc(s.Protection, func(p apitype.Protection) bool { return p.State == "protected" })
 }
 
 func TestLarge_OpenAlertsOutlastARestart(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/transport"
@@ -56,7 +56,7 @@ type journey struct {
 type shapeResult struct {
 	journeys []journey
 	// verdicts has the findings of each daemon before the outage. flow is the status of the first one during it.
-	verdicts map[string]httpapi.Protection
+	verdicts map[string]apitype.Protection
 	flow     triage.Flow
 	changed  []string // attributes that were not restored
 }
@@ -312,7 +312,7 @@ func (p *shapePlay) collectUndelivered() {
 
 // readVerdicts reads the findings that doctor takes from the running daemons.
 func (p *shapePlay) readVerdicts() {
-	p.verdicts = map[string]httpapi.Protection{}
+	p.verdicts = map[string]apitype.Protection{}
 	for _, in := range p.instances {
 		if api := in.hosts[0].api.Load(); api != nil {
 			for _, verdict := range api.Status().Protection {

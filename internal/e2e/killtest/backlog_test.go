@@ -13,10 +13,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -93,7 +93,7 @@ func newBacklogCluster(t *testing.T) *watchedCluster {
 	}
 	_, qmid := conn.QMgr()
 	peer := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, _ *http.Request) {
-		_ = json.NewEncoder(rw).Encode(httpapi.PeerStatus{Protocol: httpapi.CurrentProtocol, QMgr: "QM3", QMID: qmid, Role: httpapi.PeerActs, Queues: []httpapi.PeerQueue{ // the daemon may be dead
+		_ = json.NewEncoder(rw).Encode(apitype.PeerStatus{Protocol: apitype.CurrentProtocol, QMgr: "QM3", QMID: qmid, Role: apitype.PeerActs, Queues: []apitype.PeerQueue{ // the daemon may be dead
 			{Queue: w.queue, IPProcs: 1, MaxDepth: 999_999, Put: "ENABLED", ClwlPrty: 5, Service: "served", State: "keeps_up"},
 		}})
 	}))

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 // Time limits for the final phases of a run, in virtual time.
@@ -205,7 +205,7 @@ func (w *world) whyUnsettled(impatient bool) string {
 			items++
 			if it := &s.Items[i]; it.Intent != "" || (it.State == "open") != opensWithReader(it.Situation) {
 				if impatient && it.Intent == "" && strings.HasSuffix(it.Situation, ".idle") {
-					w.revert(d, httpapi.RevertRequest{Queue: it.Queue})
+					w.revert(d, apitype.RevertRequest{Queue: it.Queue})
 				}
 				return fmt.Sprintf("%s: %s of %s is %s, wants %q, held %v", h.name, it.Situation, it.Queue, it.State, it.Intent, it.Held)
 			}

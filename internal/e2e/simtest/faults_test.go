@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 // startFaults starts all recurring faults and operator actions.
@@ -201,7 +201,7 @@ func (w *world) holdSomething() {
 		return
 	}
 	name := pick(w.rng, q, q, "*")
-	req := httpapi.HoldRequest{Queue: name, Reason: "test", For: pick(w.rng, "", "5s", "1h")}
+	req := apitype.HoldRequest{Queue: name, Reason: "test", For: pick(w.rng, "", "5s", "1h")}
 	w.asOperator(func() {
 		_, err := d.app.API().Hold("person", req)
 		w.countOrLog(&w.counts.Holds, "hold", err)
@@ -215,7 +215,7 @@ func (h *host) release(name string) {
 		return
 	}
 	h.w.asOperator(func() {
-		_, err := d.app.API().Release("person", httpapi.ReleaseRequest{Queue: name})
+		_, err := d.app.API().Release("person", apitype.ReleaseRequest{Queue: name})
 		h.w.countOrLog(&h.w.counts.Releases, "release "+name, err)
 	})
 }
@@ -253,14 +253,14 @@ func (w *world) revertSomething() {
 	if d == nil || !d.alive.Load() {
 		return
 	}
-	req := httpapi.RevertRequest{Queue: q}
+	req := apitype.RevertRequest{Queue: q}
 	if w.chance(0.3) {
-		req = httpapi.RevertRequest{All: true}
+		req = apitype.RevertRequest{All: true}
 	}
 	w.revert(d, req)
 }
 
-func (w *world) revert(d *simDaemon, req httpapi.RevertRequest) {
+func (w *world) revert(d *simDaemon, req apitype.RevertRequest) {
 	w.asOperator(func() {
 		_, err := d.app.API().Revert(context.Background(), "person", req)
 		w.countOrLog(&w.counts.Reverts, "revert", err)

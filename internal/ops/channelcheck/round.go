@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/xmitq"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -25,17 +25,17 @@ const (
 	disconnectTimeout = time.Second
 )
 
-// outcome is the result of one way, as in httpapi.WayTest.
+// outcome is the result of one way, as in apitype.WayTest.
 type outcome struct{ result, reason string }
 
 var (
-	open          = outcome{result: httpapi.WayOpen}
+	open          = outcome{result: apitype.WayOpen}
 	notAuthorized = notTested("PING CHANNEL needs the authority CTRL, so ask an administrator to run it")
 	unanswered    = closed("no answer within " + pingTimeout.String())
 )
 
-func closed(fault string) outcome     { return outcome{httpapi.WayClosed, fault} }
-func notTested(reason string) outcome { return outcome{httpapi.WayNotTested, reason} }
+func closed(fault string) outcome     { return outcome{apitype.WayClosed, fault} }
+func notTested(reason string) outcome { return outcome{apitype.WayNotTested, reason} }
 
 // round is one test of several ways. It connects only if a way needs a ping.
 type round struct {

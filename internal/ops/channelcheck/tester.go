@@ -13,8 +13,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/atomicfile"
 	"github.com/situationd/situationd/internal/util/filework"
@@ -93,8 +93,8 @@ func (t *Tester) Observe(obs *sample.Observation) {
 }
 
 // Test returns a result for each way. A closed way that cannot be tested now stays closed.
-func (t *Tester) Test(ctx context.Context, ways []protection.Way) []httpapi.WayTest {
-	ctx, cancel := context.WithTimeout(ctx, httpapi.WayTestTimeout)
+func (t *Tester) Test(ctx context.Context, ways []protection.Way) []apitype.WayTest {
+	ctx, cancel := context.WithTimeout(ctx, apitype.WayTestTimeout)
 	defer cancel()
 	r := &round{dialer: t.dialer}
 	select {
@@ -114,13 +114,13 @@ func (t *Tester) Test(ctx context.Context, ways []protection.Way) []httpapi.WayT
 	}
 	t.record(r, outcomes)
 
-	faults, results := t.Closed(), []httpapi.WayTest{}
+	faults, results := t.Closed(), []apitype.WayTest{}
 	for _, w := range ways {
 		o := outcomes[w.Channel]
 		if fault := faults[w.Channel]; fault != "" {
 			o = closed(fault)
 		}
-		results = append(results, httpapi.WayTest{Channel: w.Channel, QMgr: w.QMgr, Result: o.result, Reason: o.reason})
+		results = append(results, apitype.WayTest{Channel: w.Channel, QMgr: w.QMgr, Result: o.result, Reason: o.reason})
 	}
 	return results
 }
@@ -129,7 +129,7 @@ func (t *Tester) record(r *round, outcomes map[string]outcome) {
 	t.update(func(pings map[string]lastPing) {
 		for channel, o := range outcomes {
 			switch {
-			case o.result != httpapi.WayNotTested:
+			case o.result != apitype.WayNotTested:
 				pings[channel] = lastPing{At: time.Now(), Fault: o.reason}
 			case o == notAuthorized: // no later ping could clear an earlier fault
 				pings[channel] = lastPing{At: time.Now()}

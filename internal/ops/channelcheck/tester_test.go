@@ -10,9 +10,9 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/filework/fileworktest"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -72,16 +72,16 @@ func TestTest_Results(t *testing.T) {
 		want   string
 		pings  int
 	}{
-		"answers":          {func(q *fakeQMgr) { q.answer = works }, httpapi.WayOpen, 1},
-		"refused":          {func(q *fakeQMgr) { q.answer = refused }, httpapi.WayClosed, 1},
-		"hangs":            {func(*fakeQMgr) {}, httpapi.WayClosed, 1},
-		"hangs in runmqsc": {func(q *fakeQMgr) { q.hasRunMQSC = true }, httpapi.WayClosed, 0},
-		"no authority":     {func(q *fakeQMgr) { q.answer = "AMQ8135E" }, httpapi.WayNotTested, 1},
-		"in use":           {func(q *fakeQMgr) { q.answer = "AMQ9514E" }, httpapi.WayNotTested, 1},
-		"no such command":  {func(q *fakeQMgr) { q.answer = "AMQ8404E" }, httpapi.WayNotTested, 1},
-		"runs":             {func(q *fakeQMgr) { q.state = "RUNNING" }, httpapi.WayOpen, 0},
-		"retries":          {func(q *fakeQMgr) { q.state = "RETRYING" }, httpapi.WayNotTested, 0},
-		"member is down":   {func(q *fakeQMgr) { q.ways[0].MayBeDown = true }, httpapi.WayNotTested, 0},
+		"answers":          {func(q *fakeQMgr) { q.answer = works }, apitype.WayOpen, 1},
+		"refused":          {func(q *fakeQMgr) { q.answer = refused }, apitype.WayClosed, 1},
+		"hangs":            {func(*fakeQMgr) {}, apitype.WayClosed, 1},
+		"hangs in runmqsc": {func(q *fakeQMgr) { q.hasRunMQSC = true }, apitype.WayClosed, 0},
+		"no authority":     {func(q *fakeQMgr) { q.answer = "AMQ8135E" }, apitype.WayNotTested, 1},
+		"in use":           {func(q *fakeQMgr) { q.answer = "AMQ9514E" }, apitype.WayNotTested, 1},
+		"no such command":  {func(q *fakeQMgr) { q.answer = "AMQ8404E" }, apitype.WayNotTested, 1},
+		"runs":             {func(q *fakeQMgr) { q.state = "RUNNING" }, apitype.WayOpen, 0},
+		"retries":          {func(q *fakeQMgr) { q.state = "RETRYING" }, apitype.WayNotTested, 0},
+		"member is down":   {func(q *fakeQMgr) { q.ways[0].MayBeDown = true }, apitype.WayNotTested, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			q := newFake(1, hangs)

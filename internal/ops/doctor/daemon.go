@@ -5,13 +5,13 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
 )
 
 // FromDaemon returns the report of the checks that the running daemon has made.
-func FromDaemon(cfg *config.Config, found *httpapi.Examination, status *httpapi.Status) *Report {
+func FromDaemon(cfg *config.Config, found *apitype.Examination, status *apitype.Status) *Report {
 	r := Of(cfg, found)
 	r.Add(OK, "user", "", "the daemon made these checks as %s", found.User)
 	r.AddDaemon(status)
@@ -19,7 +19,7 @@ func FromDaemon(cfg *config.Config, found *httpapi.Examination, status *httpapi.
 }
 
 // Of returns a report with only the findings of a daemon.
-func Of(cfg *config.Config, found *httpapi.Examination) *Report {
+func Of(cfg *config.Config, found *apitype.Examination) *Report {
 	r := newReport(cfg)
 	for _, c := range found.Findings {
 		r.Findings = append(r.Findings, Finding{State: State(c.State), Check: c.Check, Text: c.Text, Fix: c.Fix, Queues: c.Queues})
@@ -28,7 +28,7 @@ func Of(cfg *config.Config, found *httpapi.Examination) *Report {
 }
 
 // AddDaemon adds findings on whether the running daemon is ready, and the problems that it reports.
-func (r *Report) AddDaemon(status *httpapi.Status) {
+func (r *Report) AddDaemon(status *apitype.Status) {
 	before := len(r.Findings)
 	fix := cmdline.For(r.QMgr, "status") + " shows what it lacks"
 	switch {
@@ -56,7 +56,7 @@ func (r *Report) AddDaemon(status *httpapi.Status) {
 }
 
 // addSlowdowns replaces the findings on values that are read less often. A daemon has measured longer than doctor.
-func (r *Report) addSlowdowns(list []httpapi.Slowdown) {
+func (r *Report) addSlowdowns(list []apitype.Slowdown) {
 	const check = "sampling"
 	r.Findings = slices.DeleteFunc(r.Findings, func(f Finding) bool { return f.Check == check })
 	for _, s := range list {
@@ -69,7 +69,7 @@ func (r *Report) addSlowdowns(list []httpapi.Slowdown) {
 }
 
 // repeatProblems adds the problems that need a person, and are not among the warnings.
-func (r *Report) repeatProblems(problems []httpapi.Concern) {
+func (r *Report) repeatProblems(problems []apitype.Concern) {
 	for _, p := range problems {
 		kind := catalog.KindOf(p.Code)
 		if kind.IsWarning {

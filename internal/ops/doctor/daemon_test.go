@@ -5,14 +5,14 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 func TestAddDaemon_ReportsEachWrongFileOnce(t *testing.T) {
 	t.Parallel()
 	var r Report
 	r.Add(Missing, "members", "", "it is empty")
-	r.AddDaemon(&httpapi.Status{Ready: true, Warnings: []httpapi.Warning{
+	r.AddDaemon(&apitype.Status{Ready: true, Warnings: []apitype.Warning{
 		{Code: catalog.BadMembers, Text: "the file is empty"}, {Code: catalog.BadWebConfig, Text: "the file drops TLS"},
 	}})
 	if got, want := fmt.Sprint(r.Findings), "[missing: members: it is empty warning: web_config: the file drops TLS]"; got != want {
@@ -24,7 +24,7 @@ func TestAddDaemon_ReportsEachExpiringCertificateOnce(t *testing.T) {
 	t.Parallel()
 	var r Report
 	r.Add(Warning, "certificate", "", "the port's expires")
-	r.AddDaemon(&httpapi.Status{Ready: true, Warnings: []httpapi.Warning{
+	r.AddDaemon(&apitype.Status{Ready: true, Warnings: []apitype.Warning{
 		{Code: catalog.CertificateExpires, Text: "the port's expires"}, {Code: catalog.CertificateExpires, Text: "the CA's expires"},
 	}})
 	if got, want := fmt.Sprint(r.Findings), "[warning: certificate: the port's expires warning: certificate: the CA's expires]"; got != want {
@@ -35,9 +35,9 @@ func TestAddDaemon_ReportsEachExpiringCertificateOnce(t *testing.T) {
 func TestAddDaemon_RepeatsEachProblemOnce(t *testing.T) {
 	t.Parallel()
 	var r Report
-	r.AddDaemon(&httpapi.Status{
-		Ready: true, Warnings: []httpapi.Warning{{Code: catalog.BadStoredRules, Text: "the file is damaged"}},
-		Attention: &httpapi.Attention{Problems: []httpapi.Concern{
+	r.AddDaemon(&apitype.Status{
+		Ready: true, Warnings: []apitype.Warning{{Code: catalog.BadStoredRules, Text: "the file is damaged"}},
+		Attention: &apitype.Attention{Problems: []apitype.Concern{
 			{Code: catalog.BadStoredRules, Problem: "The file is damaged."}, {Code: catalog.Late, Item: "Q", Problem: "Messages are late.", Helps: "Start it."},
 		}},
 	})
@@ -50,7 +50,7 @@ func TestAddDaemon_RepeatsEachProblemOnce(t *testing.T) {
 func TestAddDaemon_MentionsAHandledIncident(t *testing.T) {
 	t.Parallel()
 	r := Report{QMgr: "QM2"}
-	r.AddDaemon(&httpapi.Status{Ready: true, Attention: &httpapi.Attention{OwnIncidents: []string{"Handled: No reader for Q on QM2"}}})
+	r.AddDaemon(&apitype.Status{Ready: true, Attention: &apitype.Attention{OwnIncidents: []string{"Handled: No reader for Q on QM2"}}})
 	const want = "[ok: daemon: runs note: incident: Handled: No reader for Q on QM2: situationd status --qmgr QM2 has the next step]"
 	if got := fmt.Sprint(r.Findings); got != want || !r.Complete() {
 		t.Errorf("got %s, want %s", got, want)

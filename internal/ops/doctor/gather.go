@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/datadir"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/ops/accept"
 	"github.com/situationd/situationd/internal/ops/clusterfile"
 	"github.com/situationd/situationd/internal/ops/rulecheck"
@@ -36,7 +36,7 @@ type examination struct {
 	peers  *peers.Client // nil without peers
 	moves  bool          // a rule moves messages, and the connect mode supports moves
 	// running is the status of the running daemon; empty if none answers.
-	running *httpapi.Status
+	running *apitype.Status
 	wayTest WayTest
 	try     *Try
 	member  *clusterfile.Watched
@@ -44,13 +44,13 @@ type examination struct {
 
 // Examine checks everything that the daemon of a file needs. It changes nothing.
 func Examine(ctx context.Context, cfg *config.Config, data string) *Report {
-	return ExamineWith(ctx, cfg, data, &httpapi.Status{}, nil, nil)
+	return ExamineWith(ctx, cfg, data, &apitype.Status{}, nil, nil)
 }
 
 // ExamineWith is like Examine, but also uses the status of the running daemon. If that is empty, the
 // best finding for a queue is "would be protected". If wayTest is nil, no channel gets a ping.
 // If try is nil, doctor makes its own.
-func ExamineWith(ctx context.Context, cfg *config.Config, data string, running *httpapi.Status, wayTest WayTest, try *Try) *Report {
+func ExamineWith(ctx context.Context, cfg *config.Config, data string, running *apitype.Status, wayTest WayTest, try *Try) *Report {
 	x := &examination{running: running, wayTest: wayTest, try: try, cfg: cfg, data: data, tag: ownTag, rules: &rule.Set{}, report: newReport(cfg)}
 	x.readRules()
 	x.host()

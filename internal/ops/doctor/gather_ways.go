@@ -3,16 +3,16 @@ package doctor
 import (
 	"context"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/mover"
 	"github.com/situationd/situationd/internal/protection"
 )
 
 // WayTest pings the channels of some ways.
-type WayTest func(context.Context, []protection.Way) []httpapi.WayTest
+type WayTest func(context.Context, []protection.Way) []apitype.WayTest
 
 // Try is the result of mover.Access.Try.
 type Try struct {
@@ -54,9 +54,9 @@ func (x *examination) testWays(ctx context.Context, f *Facts) {
 	f.ClosedWays = map[string]string{}
 	for _, w := range x.wayTest(ctx, needed) {
 		switch w.Result {
-		case httpapi.WayOpen:
+		case apitype.WayOpen:
 			x.report.Add(OK, "channel", "", "%s reaches %s", w.Channel, w.QMgr)
-		case httpapi.WayClosed:
+		case apitype.WayClosed:
 			f.ClosedWays[w.Channel] = w.Reason
 		default:
 			x.report.Add(Note, "channel", "", "%s", w.DescribeUntested(x.report.QMgr))

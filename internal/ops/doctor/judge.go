@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/internal/util/cmdline"
@@ -20,9 +20,9 @@ import (
 type Facts struct {
 	protection.Facts
 	// Running is the protection that the running daemon reports; nil if none answers.
-	Running []httpapi.Protection
+	Running []apitype.Protection
 	// Instances are those in its status.
-	Instances []httpapi.Queue
+	Instances []apitype.Queue
 	// Status is the answer to DISPLAY QMSTATUS.
 	Status map[string]string
 	// ReplyDepth is MAXDEPTH of the model of the reply queue, 0 if unknown or not needed.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection"
 )
 
@@ -31,7 +31,7 @@ var states = map[protection.Level]State{protection.Missing: Missing, protection.
 func (j *judge) protection() {
 	var all grouped
 	common := map[string]bool{} // the texts of gaps that every queue of a site may have by choice
-	observed, running := j.observed(), map[string]*httpapi.Protection{}
+	observed, running := j.observed(), map[string]*apitype.Protection{}
 	for i := range j.Running {
 		running[j.Running[i].Queue] = &j.Running[i]
 	}
@@ -75,7 +75,7 @@ func (j *judge) hasFinding(check, queue string) bool {
 
 // addDaemonGaps adds the gaps that the daemon reports. A gap that doctor could have found itself, but did
 // not, may have been closed since the daemon's last sample, so it counts only as a limit.
-func addDaemonGaps(q *protection.Queue, gaps []httpapi.Gap) {
+func addDaemonGaps(q *protection.Queue, gaps []apitype.Gap) {
 	// Only the daemon knows whether a lowering explains a priority of 0.
 	q.Gaps = slices.DeleteFunc(q.Gaps, func(g protection.Gap) bool { return g.Code == protection.Starved })
 	own, complete := q.Gaps, q.State() == protection.Protected

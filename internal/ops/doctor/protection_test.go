@@ -3,14 +3,14 @@ package doctor
 import (
 	"testing"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection"
 )
 
 func TestAddDaemonGaps_TakesTheDaemonsFixForAReserve(t *testing.T) {
 	t.Parallel()
 	q := protection.Queue{Gaps: []protection.Gap{{Code: protection.ReserveTooLow, Text: "too low", Fix: "CLWLPRTY(2)"}}}
-	addDaemonGaps(&q, []httpapi.Gap{{Reason: string(protection.ReserveTooLow), Text: "too low", Fix: "CLWLPRTY(1)"}})
+	addDaemonGaps(&q, []apitype.Gap{{Reason: string(protection.ReserveTooLow), Text: "too low", Fix: "CLWLPRTY(1)"}})
 	if len(q.Gaps) != 1 || q.Gaps[0].Fix != "CLWLPRTY(1)" {
 		t.Errorf("got %v, want only the daemon's fix", q.Gaps)
 	}

@@ -3,7 +3,7 @@ package doctor
 import (
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -13,7 +13,7 @@ const maxScrapePause = 150 * time.Second
 
 // AddScrapes reports whether anything would page for the loss of this host. The daemon works without Prometheus, so
 // nothing is missing. s may be nil.
-func (r *Report) AddScrapes(s *httpapi.Scrapes) {
+func (r *Report) AddScrapes(s *apitype.Scrapes) {
 	if s == nil {
 		return
 	}

@@ -3,12 +3,12 @@ package doctor
 import (
 	"testing"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 func TestAddScrapes_WarnsAndMissesNothing(t *testing.T) {
 	t.Parallel()
-	for scrapes, want := range map[httpapi.Scrapes]State{
+	for scrapes, want := range map[apitype.Scrapes]State{
 		{PauseS: 10}: Note, {PauseS: 200}: Warning, {Seen: true, PauseS: 120}: OK, {Seen: true, PauseS: 200}: Warning,
 	} {
 		var r Report

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 func TestSummary_MergesAlikeFindingsAndShowsExceptions(t *testing.T) {
@@ -22,9 +22,9 @@ func TestSummary_MergesAlikeFindingsAndShowsExceptions(t *testing.T) {
 	r.Findings = append(r.Findings, Finding{State: OK, Check: "pattern", Text: strings.Join(names, ", "), Queues: names})
 	r.Add(OK, "daemon", "", "runs")
 	for i, queue := range names[:4] {
-		r.repeatProblems([]httpapi.Concern{{Code: catalog.Late, Item: queue, Problem: fmt.Sprintf("%d wait. No reader.", i), Helps: "start it"}})
+		r.repeatProblems([]apitype.Concern{{Code: catalog.Late, Item: queue, Problem: fmt.Sprintf("%d wait. No reader.", i), Helps: "start it"}})
 	}
-	r.repeatProblems([]httpapi.Concern{{Code: catalog.Late, Item: "Q4", Situation: "Deep", Custom: true, Problem: "Deep is open.", Helps: "start it"}})
+	r.repeatProblems([]apitype.Concern{{Code: catalog.Late, Item: "Q4", Situation: "Deep", Custom: true, Problem: "Deep is open.", Helps: "start it"}})
 	const want = "[missing: lever: Q0, Q1, Q2, Q3, Q4 and 994 more: is 0: ALTER <queue> missing: lever: Q500: is 0: another fix " +
 		"ok: pattern: Q0, Q1, Q2, Q3, Q4 and 995 more ok: daemon: runs " +
 		"warning: status: Q0, Q1, Q2, Q3: for example Q0: 0 wait. No reader: start it warning: status: Q4: Deep is open: start it]"

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/situations/rule"
@@ -52,7 +52,7 @@ func (j *judge) toIdle() {
 // idleObstacle returns the reason why `to_idle` has no effect on a queue, or "".
 func (j *judge) idleObstacle(s *rule.Situation, row *sample.Row) (why, fix string) {
 	local := j.IdleObstacles[row.Queue]
-	isPaused := func(q httpapi.Queue) bool { return q.ToIdlePaused && q.Queue == row.Queue && q.Source == "own" }
+	isPaused := func(q apitype.Queue) bool { return q.ToIdlePaused && q.Queue == row.Queue && q.Source == "own" }
 	switch {
 	case !s.Quick:
 		return "it sets sample, for or clear_for", "leave them out"

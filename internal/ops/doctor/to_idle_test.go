@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/rulefile"
@@ -14,7 +14,7 @@ import (
 func TestToIdle_NamesTheObstacle(t *testing.T) {
 	t.Parallel()
 	const rule = "version: 3\nsituations:\n  - availability: {queue: Q, by: priority, redistribute: {backlog: true, early: true, to_idle: true}}\n"
-	paused := httpapi.Queue{Queue: "Q", Source: "own", ServiceStatus: httpapi.ServiceStatus{ToIdlePaused: true}}
+	paused := apitype.Queue{Queue: "Q", Source: "own", ServiceStatus: apitype.ServiceStatus{ToIdlePaused: true}}
 	for want, change := range map[string]func(*Facts){
 		"ok: to_idle: Q: waiting messages can move":       func(*Facts) {},
 		"because MONQ is off: set MONQ":                   func(f *Facts) { f.IdleObstacles["Q"] = sampler.IdleLacksMonQ },
@@ -22,7 +22,7 @@ func TestToIdle_NamesTheObstacle(t *testing.T) {
 		"because the pulse needs connect: mqi":            func(f *Facts) { f.Config.QueueManager.Connect = config.MQWeb },
 		"because the pulse does not run: CMDEV":           func(f *Facts) { f.Pulse = &sampler.PulseStatus{Obstacle: &sampler.PulseObstacle{Reason: "CMDEV"}} },
 		"every other instance is a reserve":               func(f *Facts) { f.Sample.Rows[0].Instances[0].ClwlPrty = 9 },
-		"has lowered this instance too often":             func(f *Facts) { f.Instances = []httpapi.Queue{paused} },
+		"has lowered this instance too often":             func(f *Facts) { f.Instances = []apitype.Queue{paused} },
 		"for exclusive input":                             func(f *Facts) { f.Exclusive = map[string]bool{"Q": true} },
 		"because no acting daemon of QM3 answers":         func(f *Facts) { f.IdlePeers = nil },
 		"the daemon of QM3 does not report on this queue": func(f *Facts) { clear(f.IdlePeers["QM3"]) },

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/sleep"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/util/yamlfile"
@@ -23,10 +23,10 @@ const (
 
 // Requests are the requests of a Command to its daemon.
 type Requests interface {
-	State(ctx context.Context, r httpapi.DrainRequest) (httpapi.DrainState, error)
-	Begin(ctx context.Context, r httpapi.DrainRequest) (httpapi.DrainState, error)
-	Continue(ctx context.Context, r httpapi.DrainRequest) (httpapi.DrainState, error)
-	Undo(ctx context.Context, r httpapi.DrainRequest) (httpapi.DrainUndone, error)
+	State(ctx context.Context, r apitype.DrainRequest) (apitype.DrainState, error)
+	Begin(ctx context.Context, r apitype.DrainRequest) (apitype.DrainState, error)
+	Continue(ctx context.Context, r apitype.DrainRequest) (apitype.DrainState, error)
+	Undo(ctx context.Context, r apitype.DrainRequest) (apitype.DrainUndone, error)
 	// IsUnreachable reports whether an error only means that the daemon or its queue manager did not answer.
 	IsUnreachable(err error) bool
 }
@@ -34,12 +34,12 @@ type Requests interface {
 // Command does the waiting of situationd drain, which no single request does.
 type Command struct {
 	Daemon  Requests
-	Request httpapi.DrainRequest // without TimeoutS
+	Request apitype.DrainRequest // without TimeoutS
 	Timeout time.Duration
 	// Progress gets each new reason for waiting.
 	Progress func(text string)
 	// State is the daemon's last answer.
-	State httpapi.DrainState
+	State apitype.DrainState
 
 	waited time.Duration
 	shown  string
@@ -121,8 +121,8 @@ func (c *Command) AwaitSafe(ctx context.Context) error {
 }
 
 // awaitsOnlyNotices reports whether the queue manager could stop, apart from the alerts that this might raise.
-func awaitsOnlyNotices(s *httpapi.DrainState, force bool) bool {
-	isOther := func(n httpapi.DrainNote) bool { return n.Code != httpapi.DrainUninformed }
+func awaitsOnlyNotices(s *apitype.DrainState, force bool) bool {
+	isOther := func(n apitype.DrainNote) bool { return n.Code != apitype.DrainUninformed }
 	isBlocked := len(s.Remaining) > 0 || (len(s.Risks) > 0 && !force)
 	return !isBlocked && len(s.Waiting) > 0 && !slices.ContainsFunc(s.Waiting, isOther)
 }
@@ -147,16 +147,16 @@ func (c *Command) pending() string {
 
 // describeInflow names the source of a queue's new messages, if there is one. Without it, a steady sender would show
 // only if the last look happened to fall between two of its messages.
-func describeInflow(s *httpapi.DrainState, queue string) string {
+func describeInflow(s *apitype.DrainState, queue string) string {
 	for _, note := range s.Waiting {
-		if note.Code == httpapi.DrainArriving && note.Queue == queue {
+		if note.Code == apitype.DrainArriving && note.Queue == queue {
 			return " (" + note.Text + ")"
 		}
 	}
 	return ""
 }
 
-func describeRemainder(q *httpapi.DrainRemainder) string {
+func describeRemainder(q *apitype.DrainRemainder) string {
 	switch {
 	case q.Depth == nil:
 		return q.Queue + " cannot be read"
@@ -167,10 +167,10 @@ func describeRemainder(q *httpapi.DrainRemainder) string {
 }
 
 // Undo ends the drain. Just after the start of a queue manager, it waits until the daemon has connected.
-func (c *Command) Undo(ctx context.Context) (httpapi.DrainUndone, error) {
+func (c *Command) Undo(ctx context.Context) (apitype.DrainUndone, error) {
 	began := time.Now()
 	for {
-		undone, err := c.Daemon.Undo(ctx, httpapi.DrainRequest{Reason: c.Request.Reason})
+		undone, err := c.Daemon.Undo(ctx, apitype.DrainRequest{Reason: c.Request.Reason})
 		if err == nil || !c.Daemon.IsUnreachable(err) || time.Since(began) >= c.Timeout {
 			return undone, err
 		}

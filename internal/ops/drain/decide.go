@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -21,24 +21,24 @@ const (
 // decision collects the findings on one look.
 type decision struct {
 	*Facts
-	out           httpapi.DrainState
+	out           apitype.DrainState
 	force         bool
 	except        func(queue string) bool
 	quiet, notice time.Duration
 	// notices are the waits whose only purpose is that nobody gets paged.
-	notices []httpapi.DrainNote
+	notices []apitype.DrainNote
 }
 
 // Decide returns the verdict on a look. isClear reports whether the queue manager could stop, apart from the alerts
 // that this might raise.
-func Decide(f *Facts, r *httpapi.DrainRequest) (state httpapi.DrainState, isClear bool) {
+func Decide(f *Facts, r *apitype.DrainRequest) (state apitype.DrainState, isClear bool) {
 	d := &decision{Facts: f, force: r.Force, except: matching(r.Except), quiet: quietTime, notice: noticeTime}
 	if half := r.Timeout() / 2; half > 0 {
 		d.quiet = min(d.quiet, half)
 		d.notice = min(d.notice, half)
 	}
-	d.out = httpapi.NewDrainState(f.QMgr)
-	d.out.Drained = httpapi.DrainedOf(f.Drain)
+	d.out = apitype.NewDrainState(f.QMgr)
+	d.out.Drained = apitype.DrainedOf(f.Drain)
 	d.out.Clusters = append(d.out.Clusters, f.Clusters...)
 	d.out.Active = append(d.out.Active, f.Active...)
 	d.out.Refusal = f.Refusal
@@ -59,7 +59,7 @@ func Decide(f *Facts, r *httpapi.DrainRequest) (state httpapi.DrainState, isClea
 }
 
 // conclude applies --force, and sets the verdict.
-func (d *decision) conclude() (httpapi.DrainState, bool) {
+func (d *decision) conclude() (apitype.DrainState, bool) {
 	out := &d.out
 	isWatched := d.hasWaited(d.quiet)
 	if d.force {
@@ -67,10 +67,10 @@ func (d *decision) conclude() (httpapi.DrainState, bool) {
 	}
 	if d.force && isWatched {
 		out.Overridden = append(out.Overridden, out.Waiting...)
-		out.Waiting = []httpapi.DrainNote{}
+		out.Waiting = []apitype.DrainNote{}
 	}
 	if d.isInEffect() && !isWatched {
-		d.wait(httpapi.DrainWatching, "", "%s without a new message on a protected queue", d.quiet)
+		d.wait(apitype.DrainWatching, "", "%s without a new message on a protected queue", d.quiet)
 	}
 	isEmpty := len(out.Remaining)+len(out.Waiting) == 0
 	isCovered := d.force || len(out.Risks) == 0
@@ -108,23 +108,23 @@ func (d *decision) clusterQueues() (list []*Queue) {
 	return list
 }
 
-func note(code httpapi.DrainCode, queue, format string, args ...any) httpapi.DrainNote {
-	return httpapi.DrainNote{Queue: queue, Text: fmt.Sprintf(format, args...), Code: code}
+func note(code apitype.DrainCode, queue, format string, args ...any) apitype.DrainNote {
+	return apitype.DrainNote{Queue: queue, Text: fmt.Sprintf(format, args...), Code: code}
 }
 
 // risk adds a reason not to begin. isPassing is set if it should end by itself.
-func (d *decision) risk(n httpapi.DrainNote, isPassing bool) {
+func (d *decision) risk(n apitype.DrainNote, isPassing bool) {
 	n.Passing = isPassing
 	d.out.Risks = append(d.out.Risks, n)
 }
 
 // wait adds a reason not to stop yet.
-func (d *decision) wait(code httpapi.DrainCode, queue, format string, args ...any) {
+func (d *decision) wait(code apitype.DrainCode, queue, format string, args ...any) {
 	d.out.Waiting = append(d.out.Waiting, note(code, queue, format, args...))
 }
 
 // remark adds a finding that does not affect the verdict.
-func (d *decision) remark(code httpapi.DrainCode, queue, format string, args ...any) {
+func (d *decision) remark(code apitype.DrainCode, queue, format string, args ...any) {
 	d.out.Notes = append(d.out.Notes, note(code, queue, format, args...))
 }
 
@@ -132,13 +132,13 @@ func (d *decision) remark(code httpapi.DrainCode, queue, format string, args ...
 func (d *decision) listUnchecked() {
 	for i := range d.Peers {
 		if p := &d.Peers[i]; !p.hasView() {
-			d.out.Unchecked = append(d.out.Unchecked, httpapi.DrainUnchecked{QMgr: p.QMgr, Why: p.Unchecked})
+			d.out.Unchecked = append(d.out.Unchecked, apitype.DrainUnchecked{QMgr: p.QMgr, Why: p.Unchecked})
 		}
 	}
 	for _, m := range d.Members {
-		isListed := slices.ContainsFunc(d.out.Unchecked, func(u httpapi.DrainUnchecked) bool { return u.QMgr == m.QMgr })
+		isListed := slices.ContainsFunc(d.out.Unchecked, func(u apitype.DrainUnchecked) bool { return u.QMgr == m.QMgr })
 		if m.QMgr != d.QMgr && d.peer(m.QMgr) == nil && !isListed {
-			d.out.Unchecked = append(d.out.Unchecked, httpapi.DrainUnchecked{QMgr: m.QMgr, Why: noDaemon})
+			d.out.Unchecked = append(d.out.Unchecked, apitype.DrainUnchecked{QMgr: m.QMgr, Why: noDaemon})
 		}
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -16,12 +16,12 @@ const inboundTime = time.Minute
 // messages would wait where no daemon sees them.
 func (d *decision) checkInbound() {
 	if d.InboundGap != "" {
-		d.remark(httpapi.DrainUnreadable, "", "the daemon cannot see whether channels from outside the cluster bring messages: %s", d.InboundGap)
+		d.remark(apitype.DrainUnreadable, "", "the daemon cannot see whether channels from outside the cluster bring messages: %s", d.InboundGap)
 	}
 	onward := slices.DeleteFunc(slices.Clone(d.Onward), d.except)
 	for _, in := range d.Inbound {
 		text, isRisk := d.describeInbound(in, onward)
-		n := note(httpapi.DrainInbound, "", "the channel %s from %s %s", in.Channel, cmp.Or(in.From, "outside the cluster"), text)
+		n := note(apitype.DrainInbound, "", "the channel %s from %s %s", in.Channel, cmp.Or(in.From, "outside the cluster"), text)
 		n.Channel = in.Channel
 		if isRisk {
 			d.risk(n, false)

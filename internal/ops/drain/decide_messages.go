@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend/xmitq"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -32,19 +32,19 @@ func (d *decision) checkQueues() {
 		}
 	}
 	if len(excepted) > 0 {
-		d.remark(httpapi.DrainExcepted, "", "--except leaves out %s", wording.List(excepted, 2*namesInText))
+		d.remark(apitype.DrainExcepted, "", "--except leaves out %s", wording.List(excepted, 2*namesInText))
 	}
 }
 
 func (d *decision) checkDepth(q *Queue) {
 	env, _ := triage.EnvOf(&q.Row)
-	left := httpapi.DrainRemainder{Queue: q.Queue, Depth: httpapi.Sampled(&q.Row, "CURDEPTH", env.CURDEPTH), Uncommitted: env.UNCOM > 0}
+	left := apitype.DrainRemainder{Queue: q.Queue, Depth: apitype.Sampled(&q.Row, "CURDEPTH", env.CURDEPTH), Uncommitted: env.UNCOM > 0}
 	switch {
 	case left.Depth == nil:
 		left.Why = "its depth cannot be read"
 	case *left.Depth == 0 && !left.Uncommitted:
 		if q.OpenSenders != "" {
-			d.out.Senders = append(d.out.Senders, httpapi.DrainNote{Queue: q.Queue, Text: q.OpenSenders})
+			d.out.Senders = append(d.out.Senders, apitype.DrainNote{Queue: q.Queue, Text: q.OpenSenders})
 		}
 		return
 	case *left.Depth == 0:
@@ -78,14 +78,14 @@ func (d *decision) checkTransmission(q *xmitq.Queue) {
 		case d.peer(b.Member).hasView():
 			reasons = append(reasons, "a batch is in doubt; run START CHANNEL("+cmdline.MQSC(b.Channel)+")")
 		default:
-			d.remark(httpapi.DrainInDoubt, q.Name, "a batch stays in doubt until the channel %s runs again", b.Channel)
+			d.remark(apitype.DrainInDoubt, q.Name, "a batch stays in doubt until the channel %s runs again", b.Channel)
 		}
 	}
 	if q.Uncommitted && len(q.Batches) == 0 {
 		reasons = append(reasons, uncommitted)
 	}
 	if len(reasons) > 0 {
-		d.out.Remaining = append(d.out.Remaining, httpapi.DrainRemainder{Queue: q.Name, Depth: &q.Depth, Uncommitted: q.Uncommitted, Why: wording.List(reasons, namesInText)})
+		d.out.Remaining = append(d.out.Remaining, apitype.DrainRemainder{Queue: q.Name, Depth: &q.Depth, Uncommitted: q.Uncommitted, Why: wording.List(reasons, namesInText)})
 		return
 	}
 	if !d.isInEffect() {
@@ -93,7 +93,7 @@ func (d *decision) checkTransmission(q *xmitq.Queue) {
 	}
 	for _, cluster := range d.Clusters {
 		if !d.hasRepositoryNotice(cluster) {
-			d.wait(httpapi.DrainRepository, q.Name, "no full repository of %s has the notice of the suspension yet", cluster)
+			d.wait(apitype.DrainRepository, q.Name, "no full repository of %s has the notice of the suspension yet", cluster)
 		}
 	}
 }
@@ -139,26 +139,26 @@ func (d *decision) checkArrivals() {
 			report = d.wait
 		}
 		if a := &q.Arrival; !a.At.IsZero() && d.At.Sub(a.At) < d.quiet {
-			report(httpapi.DrainArriving, q.Queue, "%s", describeArrival(a))
+			report(apitype.DrainArriving, q.Queue, "%s", describeArrival(a))
 		}
 		for i := range d.Peers {
 			if p := &d.Peers[i]; slices.Contains(p.View.Waiting, q.Queue) {
-				report(httpapi.DrainAtSender, q.Queue, "messages for this instance wait on %s", d.describeAtSender(p))
+				report(apitype.DrainAtSender, q.Queue, "messages for this instance wait on %s", d.describeAtSender(p))
 			}
 		}
 		if why := d.Unlowered[q.Queue]; why != "" {
-			d.remark(httpapi.DrainLowering, q.Queue, "it is not lowered: %s", why)
+			d.remark(apitype.DrainLowering, q.Queue, "it is not lowered: %s", why)
 		}
 	}
 	hasProtected := slices.ContainsFunc(d.clusterQueues(), func(q *Queue) bool { return q.IsProtected })
 	for i := range d.Peers {
 		p := &d.Peers[i]
 		if unreadable := slices.DeleteFunc(slices.Clone(p.View.Unreadable), d.except); hasProtected && len(unreadable) > 0 {
-			d.wait(httpapi.DrainAtSender, "", "messages for %s may wait on %s of %s", d.QMgr, unreadable[0], d.describeAtSender(p))
+			d.wait(apitype.DrainAtSender, "", "messages for %s may wait on %s of %s", d.QMgr, unreadable[0], d.describeAtSender(p))
 		}
 	}
 	if len(d.Lowering) > 0 {
-		d.wait(httpapi.DrainLowering, "", "the lowering of %s", wording.List(d.Lowering, namesInText))
+		d.wait(apitype.DrainLowering, "", "the lowering of %s", wording.List(d.Lowering, namesInText))
 	}
 }
 

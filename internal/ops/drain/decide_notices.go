@@ -1,7 +1,7 @@
 package drain
 
 import (
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -19,7 +19,7 @@ func (d *decision) checkNotices() {
 	}
 	add := func(names []string, format string) {
 		if len(names) > 0 {
-			d.notices = append(d.notices, note(httpapi.DrainUninformed, "", format, wording.List(names, namesInText)))
+			d.notices = append(d.notices, note(apitype.DrainUninformed, "", format, wording.List(names, namesInText)))
 		}
 	}
 	add(members, "the suspension has not reached %s")

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/sample"
@@ -30,11 +30,11 @@ func (d *decision) checkService() {
 	}
 	for _, name := range d.SoleGateways {
 		if !d.except(name) {
-			d.risk(note(httpapi.DrainUnserved, name, "%s is its gateway, and knows no other instance that is put-enabled and not suspended", d.QMgr), false)
+			d.risk(note(apitype.DrainUnserved, name, "%s is its gateway, and knows no other instance that is put-enabled and not suspended", d.QMgr), false)
 		}
 	}
 	for _, gap := range d.Gaps {
-		d.risk(note(httpapi.DrainUnreadable, "", "%s", gap), false)
+		d.risk(note(apitype.DrainUnreadable, "", "%s", gap), false)
 	}
 }
 
@@ -50,9 +50,9 @@ func (d *decision) checkServiceOf(q *Queue) {
 	case unserved < 0:
 		d.checkRoutes(q, d.servedIn(&q.Row), isReturning)
 	case isIdle:
-		d.remark(httpapi.DrainIdle, q.Queue, "it is empty, and no application reads it here")
+		d.remark(apitype.DrainIdle, q.Queue, "it is empty, and no application reads it here")
 	default:
-		d.risk(note(httpapi.DrainUnserved, q.Queue, "%s", d.whyUnserved(views[unserved])), isReturning)
+		d.risk(note(apitype.DrainUnserved, q.Queue, "%s", d.whyUnserved(views[unserved])), isReturning)
 	}
 }
 
@@ -108,7 +108,7 @@ func (d *decision) whyUnserved(q *sample.Row) string {
 type sender struct {
 	qmgr       string
 	successors []string
-	down       []httpapi.PeerChannel
+	down       []apitype.PeerChannel
 }
 
 // checkRoutes finds the members from which no message would reach a served instance. Any member that knows the local
@@ -124,7 +124,7 @@ func (d *decision) checkRoutes(q *Queue, served []string, isReturning bool) {
 			senders = append(senders, sender{p.QMgr, successors, p.View.Down})
 		}
 	}
-	var risks []httpapi.DrainNote
+	var risks []apitype.DrainNote
 	for i := range senders {
 		if risk, isFound := d.routeRisk(q, &senders[i], served); isFound {
 			risk.Passing = risk.Passing || isReturning
@@ -134,23 +134,23 @@ func (d *decision) checkRoutes(q *Queue, served []string, isReturning bool) {
 		}
 	}
 	for _, isPassing := range []bool{false, true} { // a short list must keep a lasting risk
-		alike := slices.DeleteFunc(slices.Clone(risks), func(n httpapi.DrainNote) bool { return n.Passing != isPassing })
+		alike := slices.DeleteFunc(slices.Clone(risks), func(n apitype.DrainNote) bool { return n.Passing != isPassing })
 		d.out.Risks = append(d.out.Risks, alike[:min(len(alike), maxSendersNamed)]...)
 	}
 }
 
 // routeRisk returns the reason why messages of one sender would not be read.
-func (d *decision) routeRisk(q *Queue, s *sender, served []string) (risk httpapi.DrainNote, isFound bool) {
+func (d *decision) routeRisk(q *Queue, s *sender, served []string) (risk apitype.DrainNote, isFound bool) {
 	isServed := func(qmgr string) bool { return slices.Contains(served, qmgr) }
 	isDraining := func(qmgr string) bool { p := d.peer(qmgr); return p != nil && p.IsDraining }
 	if slices.ContainsFunc(s.successors, isServed) {
 		for in := range q.OtherInstances() {
 			if in.Peer.Fault != "" && slices.Contains(s.successors, in.QMgr) {
-				return note(httpapi.DrainNoRoute, q.Queue, "%s would also choose the instance on %s, which %s", s.qmgr, in.QMgr, in.Peer.Fault.Clause()), true
+				return note(apitype.DrainNoRoute, q.Queue, "%s would also choose the instance on %s, which %s", s.qmgr, in.QMgr, in.Peer.Fault.Clause()), true
 			}
 			isUnread := in.HasReport() && in.ServiceState() == sample.StateUnserved && !isDraining(in.QMgr)
 			if q.IsProtected && isUnread && slices.Contains(s.successors, in.QMgr) {
-				risk = note(httpapi.DrainNoRoute, q.Queue, "%s would also choose the instance on %s, which is not served and not lowered", s.qmgr, in.QMgr)
+				risk = note(apitype.DrainNoRoute, q.Queue, "%s would also choose the instance on %s, which is not served and not lowered", s.qmgr, in.QMgr)
 				risk.Passing = !in.Peer.NoWitness // its daemon acts, and should lower it
 				return risk, true
 			}
@@ -158,7 +158,7 @@ func (d *decision) routeRisk(q *Queue, s *sender, served []string) (risk httpapi
 		return risk, false
 	}
 	if c := bestChannel(s.down, isServed); c != nil {
-		risk = note(httpapi.DrainNoChannel, q.Queue, "%s", describeDown(s.qmgr, c))
+		risk = note(apitype.DrainNoChannel, q.Queue, "%s", describeDown(s.qmgr, c))
 		risk.Passing = isRetrying(c.State)
 		return risk, true
 	}
@@ -166,13 +166,13 @@ func (d *decision) routeRisk(q *Queue, s *sender, served []string) (risk httpapi
 	if len(s.successors) > 0 {
 		text += ", but the one on " + wording.List(s.successors, namesInText)
 	}
-	risk = note(httpapi.DrainNoRoute, q.Queue, "%s; compare CLWLRANK, CLWLPRTY and SUSPEND there", text)
+	risk = note(apitype.DrainNoRoute, q.Queue, "%s; compare CLWLRANK, CLWLPRTY and SUSPEND there", text)
 	risk.Passing = slices.ContainsFunc(s.successors, isDraining) // its suspension is on the way
 	return risk, true
 }
 
 // downChannels lists the channels of a queue manager that are not usable.
-func downChannels(members []Member, own string) (down []httpapi.PeerChannel) {
+func downChannels(members []Member, own string) (down []apitype.PeerChannel) {
 	for _, m := range members {
 		c := *m.channel()
 		if m.QMgr != own && !isUsable(m.State) && !slices.Contains(down, c) {
@@ -183,7 +183,7 @@ func downChannels(members []Member, own string) (down []httpapi.PeerChannel) {
 }
 
 // bestChannel returns a channel to one of the wanted members, if possible one that may recover by itself, or nil.
-func bestChannel(down []httpapi.PeerChannel, isWanted func(qmgr string) bool) (best *httpapi.PeerChannel) {
+func bestChannel(down []apitype.PeerChannel, isWanted func(qmgr string) bool) (best *apitype.PeerChannel) {
 	for i := range down {
 		if c := &down[i]; isWanted(c.QMgr) && (best == nil || !isRetrying(best.State)) {
 			best = c
@@ -195,7 +195,7 @@ func bestChannel(down []httpapi.PeerChannel, isWanted func(qmgr string) bool) (b
 // isRetrying reports whether a channel that is not usable may become so without a person.
 func isRetrying(state string) bool { return state != "STOPPED" && state != "STOPPING" }
 
-func describeDown(from string, c *httpapi.PeerChannel) string {
+func describeDown(from string, c *apitype.PeerChannel) string {
 	if c.Fault != "" {
 		return fmt.Sprintf("the channel from %s to %s failed its last ping (%s); once that is repaired, run START CHANNEL(%s) on %[1]s", from, c.QMgr, c.Fault, cmdline.MQSC(c.Channel))
 	}
@@ -211,7 +211,7 @@ func (d *decision) checkRepositories() {
 			continue
 		}
 		if len(others) == 0 {
-			d.remark(httpapi.DrainRepository, "", "%s is the only full repository of %s; while it is down, no sender learns of a lowered instance", d.QMgr, cluster)
+			d.remark(apitype.DrainRepository, "", "%s is the only full repository of %s; while it is down, no sender learns of a lowered instance", d.QMgr, cluster)
 			continue
 		}
 		var reasons []string
@@ -222,7 +222,7 @@ func (d *decision) checkRepositories() {
 			isPassing = isPassing || passes
 		}
 		if !slices.Contains(reasons, "") {
-			d.risk(note(httpapi.DrainRepository, "", "no other full repository of %s is known to stay up: %s", cluster, wording.List(reasons, namesInText)), isPassing)
+			d.risk(note(apitype.DrainRepository, "", "no other full repository of %s is known to stay up: %s", cluster, wording.List(reasons, namesInText)), isPassing)
 		}
 	}
 }

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend/routing"
 	"github.com/situationd/situationd/internal/backend/xmitq"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -19,7 +19,7 @@ var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 // scene is QM2, suspended for a minute. QM3 serves its protected queue PAY, QM4 sends, and QM1 is the full repository.
 type scene struct {
 	Facts
-	request httpapi.DrainRequest
+	request apitype.DrainRequest
 }
 
 func newScene() *scene {
@@ -34,7 +34,7 @@ func newScene() *scene {
 	for _, name := range []string{"QM1", "QM2", "QM3", "QM4"} {
 		s.Members = append(s.Members, Member{QMgr: name, Cluster: "C1", IsRepository: name == "QM1", Channel: "TO." + name, State: "INACTIVE"})
 		if name != "QM2" {
-			s.Peers = append(s.Peers, Peer{QMgr: name, View: httpapi.PeerDrainView{Successors: map[string][]string{"PAY": {"QM3"}}}})
+			s.Peers = append(s.Peers, Peer{QMgr: name, View: apitype.PeerDrainView{Successors: map[string][]string{"PAY": {"QM3"}}}})
 		}
 	}
 	return s
@@ -47,8 +47,8 @@ func (s *scene) readerOfQM3Left() { s.pay().Instances[1].Peer.State = sample.Sta
 func (s *scene) silence(qmgr, why string) { *s.peer(qmgr) = Peer{QMgr: qmgr, Unchecked: why} }
 
 func (s *scene) cutOffQM4(state string) {
-	s.peer("QM4").View = httpapi.PeerDrainView{
-		Successors: map[string][]string{"PAY": {}}, Down: []httpapi.PeerChannel{{QMgr: "QM3", Channel: "TO.QM3", State: state}},
+	s.peer("QM4").View = apitype.PeerDrainView{
+		Successors: map[string][]string{"PAY": {}}, Down: []apitype.PeerChannel{{QMgr: "QM3", Channel: "TO.QM3", State: state}},
 	}
 }
 
@@ -82,12 +82,12 @@ func (s *scene) transmit(backlogs ...xmitq.Backlog) *xmitq.Queue {
 }
 
 // summary lists the verdict and the findings by their codes.
-func summary(state *httpapi.DrainState) string {
+func summary(state *apitype.DrainState) string {
 	var words []string
 	if state.Safe {
 		words = append(words, "safe")
 	}
-	add := func(list string, notes []httpapi.DrainNote) {
+	add := func(list string, notes []apitype.DrainNote) {
 		for _, n := range notes {
 			word := list + ":" + string(n.Code)
 			if n.Passing {
@@ -125,7 +125,7 @@ func TestDecide(t *testing.T) {
 			markClosed(rows, map[string]string{"TO.QM3": "AMQ9558E"})
 			s.Members[2] = toMembers(rows)[0]
 			s.pay().Successors = routing.Successors([]api.Instance{{QMgr: "QM3", Cluster: "C1", Put: true}}, rows, "QM2", false)
-		}, "risk:" + string(httpapi.DrainNoChannel), "failed its last ping (AMQ9558E); once that is repaired, run START CHANNEL('TO.QM3') on QM2"},
+		}, "risk:" + string(apitype.DrainNoChannel), "failed its last ping (AMQ9558E); once that is repaired, run START CHANNEL('TO.QM3') on QM2"},
 		{"not begun", func(s *scene) { s.Drain, s.Active = nil, s.Clusters }, "", ""},
 		{"resumed by hand", func(s *scene) { s.Active = s.Clusters }, "", ""},
 		{"suspended by hand, without a drain", func(s *scene) { s.Drain = nil }, "", ""},

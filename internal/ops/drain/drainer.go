@@ -13,9 +13,9 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/internal/util/cmdline"
@@ -78,58 +78,56 @@ type clearance struct {
 	counted   map[string]bool // the protected queues that --except has not named
 }
 
-var _ httpapi.Drainer = (*Drainer)(nil)
-
 // New returns a Drainer.
 func New(o Options) *Drainer {
 	return &Drainer{looker: &looker{Options: o, drains: actions.DrainsOf(o.Engine), viewing: make(chan struct{}, maxViews)}, turn: make(chan struct{}, 1)}
 }
 
 // begin validates a request, and waits for its turn. The caller calls end.
-func (d *Drainer) begin(ctx context.Context, r *httpapi.DrainRequest) (end func(), err error) {
+func (d *Drainer) begin(ctx context.Context, r *apitype.DrainRequest) (end func(), err error) {
 	if err := errors.Join(d.CheckReason(r.Reason), r.Check()); err != nil {
 		return nil, err
 	}
 	if d.Link.Standby() {
-		return nil, fmt.Errorf("%w: %s is active on another host; run the command there", httpapi.ErrRefused, d.QMgr)
+		return nil, fmt.Errorf("%w: %s is active on another host; run the command there", apitype.ErrRefused, d.QMgr)
 	}
 	select {
 	case d.turn <- struct{}{}:
 		return func() { <-d.turn }, nil
 	case <-ctx.Done():
-		return nil, fmt.Errorf("%w: another request about the drain is under way; try again", httpapi.ErrUnavailable)
+		return nil, fmt.Errorf("%w: another request about the drain is under way; try again", apitype.ErrUnavailable)
 	}
 }
 
 // DrainState implements httpapi.Drainer.
-func (d *Drainer) DrainState(ctx context.Context, r httpapi.DrainRequest) (httpapi.DrainState, error) {
+func (d *Drainer) DrainState(ctx context.Context, r apitype.DrainRequest) (apitype.DrainState, error) {
 	end, err := d.begin(ctx, &r)
 	if err != nil {
-		return httpapi.DrainState{}, err
+		return apitype.DrainState{}, err
 	}
 	defer end()
 	return d.judge(ctx, "", &r)
 }
 
 // ContinueDrain implements httpapi.Drainer.
-func (d *Drainer) ContinueDrain(ctx context.Context, by string, r httpapi.DrainRequest) (httpapi.DrainState, error) {
+func (d *Drainer) ContinueDrain(ctx context.Context, by string, r apitype.DrainRequest) (apitype.DrainState, error) {
 	end, err := d.begin(ctx, &r)
 	if err != nil {
-		return httpapi.DrainState{}, err
+		return apitype.DrainState{}, err
 	}
 	defer end()
 	return d.judge(ctx, by, &r)
 }
 
 // judge takes a look, and decides on it. If by names a person, a drain that is in effect also lowers queues and starts moves.
-func (d *Drainer) judge(ctx context.Context, by string, r *httpapi.DrainRequest) (httpapi.DrainState, error) {
+func (d *Drainer) judge(ctx context.Context, by string, r *apitype.DrainRequest) (apitype.DrainState, error) {
 	l, err := d.look(ctx)
 	if err != nil {
-		return httpapi.DrainState{}, err
+		return apitype.DrainState{}, err
 	}
 	f := &l.Facts
 	if err := d.drains.MayBegin(); err != nil {
-		f.Refusal = httpapi.Text(d.explain(err))
+		f.Refusal = apitype.Text(d.explain(err))
 	}
 	d.history.follow(f, l.connectedAt)
 	d.history.add(f, l.counters, time.Now())
@@ -139,7 +137,7 @@ func (d *Drainer) judge(ctx context.Context, by string, r *httpapi.DrainRequest)
 	mayAct := by != "" && f.isInEffect() && f.Refusal == ""
 	if mayAct {
 		if err := d.lower(by, r.Reason, f, except); err != nil {
-			return httpapi.DrainState{}, d.explain(err)
+			return apitype.DrainState{}, d.explain(err)
 		}
 	}
 	f.Lowering = d.drains.Lowering()
@@ -206,10 +204,10 @@ func (d *Drainer) Counts(drain *actions.Drain) func(queue string) bool {
 }
 
 // BeginDrain implements httpapi.Drainer. If it fails, it takes back a drain that it has begun itself.
-func (d *Drainer) BeginDrain(ctx context.Context, by string, r httpapi.DrainRequest) (httpapi.DrainState, error) {
+func (d *Drainer) BeginDrain(ctx context.Context, by string, r apitype.DrainRequest) (apitype.DrainState, error) {
 	end, err := d.begin(ctx, &r)
 	if err != nil {
-		return httpapi.DrainState{}, err
+		return apitype.DrainState{}, err
 	}
 	defer end()
 	before, err := d.judgeAllowed(ctx, "", &r)
@@ -227,9 +225,9 @@ func (d *Drainer) BeginDrain(ctx context.Context, by string, r httpapi.DrainRequ
 
 // suspend announces the drain before it checks the peers again. Of two daemons that begin at the same time, at least
 // one then sees the other's drain.
-func (d *Drainer) suspend(ctx context.Context, by string, r *httpapi.DrainRequest) (httpapi.DrainState, error) {
+func (d *Drainer) suspend(ctx context.Context, by string, r *apitype.DrainRequest) (apitype.DrainState, error) {
 	if err := d.drains.Announce(by); err != nil {
-		return httpapi.DrainState{}, d.explain(err)
+		return apitype.DrainState{}, d.explain(err)
 	}
 	state, err := d.judgeAllowed(ctx, by, r)
 	for try := 0; err == nil && len(state.Active) > 0 && try < suspendTries; try++ {
@@ -243,17 +241,17 @@ func (d *Drainer) suspend(ctx context.Context, by string, r *httpapi.DrainReques
 }
 
 // judgeAllowed is like judge, but returns an error if the state forbids a drain.
-func (d *Drainer) judgeAllowed(ctx context.Context, by string, r *httpapi.DrainRequest) (httpapi.DrainState, error) {
+func (d *Drainer) judgeAllowed(ctx context.Context, by string, r *apitype.DrainRequest) (apitype.DrainState, error) {
 	state, err := d.judge(ctx, by, r)
 	if err == nil && state.Obstacle(r.Force) != "" {
-		err = fmt.Errorf("%w: %s", httpapi.ErrRefused, state.Obstacle(r.Force))
+		err = fmt.Errorf("%w: %s", apitype.ErrRefused, state.Obstacle(r.Force))
 	}
 	return state, err
 }
 
 // UndoDrain implements httpapi.Drainer.
-func (d *Drainer) UndoDrain(ctx context.Context, by string, r httpapi.DrainRequest) (httpapi.DrainUndone, error) {
-	out := httpapi.DrainUndone{QMgr: d.QMgr, Resumed: []string{}, Suspended: []string{}}
+func (d *Drainer) UndoDrain(ctx context.Context, by string, r apitype.DrainRequest) (apitype.DrainUndone, error) {
+	out := apitype.DrainUndone{QMgr: d.QMgr, Resumed: []string{}, Suspended: []string{}}
 	d.awaitReconnect(ctx)
 	end, err := d.begin(ctx, &r)
 	if err != nil {
@@ -266,7 +264,7 @@ func (d *Drainer) UndoDrain(ctx context.Context, by string, r httpapi.DrainReque
 	}
 	if latest := d.Source.Latest(); latest == nil || latest.Stale { // the records of a drain come with a sample
 		d.SampleSoon()
-		return out, fmt.Errorf("%w: no sample of %s yet", httpapi.ErrUnavailable, d.QMgr)
+		return out, fmt.Errorf("%w: no sample of %s yet", apitype.ErrUnavailable, d.QMgr)
 	}
 	if err := d.drains.Known(); err != nil {
 		d.SampleSoon()
@@ -378,9 +376,9 @@ func (d *Drainer) whileSampling(ctx context.Context, timeout time.Duration, chan
 func (d *Drainer) explain(err error) error {
 	switch {
 	case errors.Is(err, actions.ErrObserves):
-		return fmt.Errorf("%w: %w; restart it with observe: false, or use SUSPEND QMGR and RESUME QMGR by hand", httpapi.ErrRefused, err)
+		return fmt.Errorf("%w: %w; restart it with observe: false, or use SUSPEND QMGR and RESUME QMGR by hand", apitype.ErrRefused, err)
 	case errors.Is(err, actions.ErrUnavailable):
-		return fmt.Errorf("%w: %w", httpapi.ErrUnavailable, err)
+		return fmt.Errorf("%w: %w", apitype.ErrUnavailable, err)
 	}
 	return d.Explain(err)
 }
@@ -398,5 +396,5 @@ func (d *Drainer) explainChange(err error, verb string, clusters []string) error
 	}
 	return fmt.Errorf("%w: the daemon's user may not run %s QMGR, which needs the authority CHG on %s, or perhaps the group mqm; "+
 		"run %s as an MQ administrator, then repeat this command",
-		httpapi.ErrRefused, verb, d.QMgr, wording.Series(commands))
+		apitype.ErrRefused, verb, d.QMgr, wording.Series(commands))
 }

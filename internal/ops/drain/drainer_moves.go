@@ -7,7 +7,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/situations/sample"
@@ -68,5 +68,5 @@ func (d *Drainer) moveOff(ctx context.Context, l *look, row *sample.Row, jobs []
 	case takesLocalPuts && !action.Address: // gentler than the mover's advice, PUT(DISABLED)
 		return "they cannot move now: they would return here; " + setup.Alter("QLOCAL", row.Queue, "CLWLUSEQ", "ANY") + " prevents that"
 	}
-	return "they cannot move now: " + httpapi.Text(err)
+	return "they cannot move now: " + apitype.Text(err)
 }

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend/xmitq"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations/sample"
 )
 
@@ -97,11 +97,11 @@ type Member struct {
 	IsSuspended   bool
 	// Channel leads to it, and State is that channel's STATUS.
 	Channel, State string
-	Fault          string // see httpapi.PeerChannel
+	Fault          string // see apitype.PeerChannel
 }
 
-func (m *Member) channel() *httpapi.PeerChannel {
-	return &httpapi.PeerChannel{QMgr: m.QMgr, Channel: m.Channel, State: m.State, Fault: m.Fault}
+func (m *Member) channel() *apitype.PeerChannel {
+	return &apitype.PeerChannel{QMgr: m.QMgr, Channel: m.Channel, State: m.State, Fault: m.Fault}
 }
 
 // Peer is another member's daemon.
@@ -110,7 +110,7 @@ type Peer struct {
 	// Unchecked is the reason why there is no View, or "".
 	Unchecked  string
 	IsDraining bool
-	View       httpapi.PeerDrainView
+	View       apitype.PeerDrainView
 }
 
 func (f *Facts) isInEffect() bool { return f.Drain != nil && len(f.Active) == 0 }

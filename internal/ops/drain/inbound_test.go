@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 func TestDecide_InboundChannels(t *testing.T) {
@@ -36,7 +36,7 @@ func TestDecide_InboundChannels(t *testing.T) {
 
 func TestOnwardQueues(t *testing.T) {
 	t.Parallel()
-	guarded := map[string][]httpapi.GuardedInstance{"QM3": {{Queue: "ORDERS"}, {Queue: "WATCHED", Gap: &httpapi.Gap{Reason: "observe"}}}}
+	guarded := map[string][]apitype.GuardedInstance{"QM3": {{Queue: "ORDERS"}, {Queue: "WATCHED", Gap: &apitype.Gap{Reason: "observe"}}}}
 	for _, c := range []struct{ queue, kind, qmgr, want string }{
 		{"ORDERS", "QLOCAL", "QM3", "ORDERS PAY"},
 		{"WATCHED", "QLOCAL", "QM3", "PAY"},

@@ -13,9 +13,9 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/alerting/triage"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/routing"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/sampler"
@@ -84,7 +84,7 @@ func (lk *looker) look(ctx context.Context) (*look, error) {
 }
 
 func (lk *looker) unreadable(err error) error {
-	return fmt.Errorf("%w: cannot read %s: %w", httpapi.ErrUnavailable, lk.QMgr, err)
+	return fmt.Errorf("%w: cannot read %s: %w", apitype.ErrUnavailable, lk.QMgr, err)
 }
 
 // display runs a DISPLAY command. A refusal is no error, since the samples report a missing authority.
@@ -129,7 +129,7 @@ func (lk *looker) peek(ctx context.Context, needs rule.Needs) (*sample.Observati
 	}
 	i := slices.IndexFunc(obs.Others, func(row sample.Row) bool { return row.Item().Group == sample.GroupQMgr })
 	if i < 0 {
-		return nil, nil, fmt.Errorf("%w: cannot read the clusters of %s; the daemon's user needs the authority DSP on it", httpapi.ErrRefused, lk.QMgr)
+		return nil, nil, fmt.Errorf("%w: cannot read the clusters of %s; the daemon's user needs the authority DSP on it", apitype.ErrRefused, lk.QMgr)
 	}
 	return obs, &obs.Others[i], nil
 }

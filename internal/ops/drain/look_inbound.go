@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -26,7 +26,7 @@ func (lk *looker) addInbound(ctx context.Context, l *look) error {
 		return err
 	}
 	lk.addQuietTimes(ctx, l.Inbound)
-	known, err := lk.readInstances(ctx, []string{httpapi.AllQueues})
+	known, err := lk.readInstances(ctx, []string{apitype.AllQueues})
 	if err != nil {
 		l.Gaps = append(l.Gaps, "the daemon cannot check where the messages of the channel "+l.Inbound[0].Channel+" go: "+err.Error())
 	}
@@ -83,7 +83,7 @@ func (lk *looker) addQuietTimes(ctx context.Context, channels []Inbound) {
 
 // onwardQueues returns Facts.Onward. known has the rows of DISPLAY QCLUSTER by queue, and guarded the answers of the
 // peers by queue manager.
-func onwardQueues(f *Facts, known map[string][]map[string]string, guarded map[string][]httpapi.GuardedInstance) []string {
+func onwardQueues(f *Facts, known map[string][]map[string]string, guarded map[string][]apitype.GuardedInstance) []string {
 	var onward []string
 	for i := range f.Queues {
 		if q := &f.Queues[i]; q.IsProtected {

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/routing"
 	"github.com/situationd/situationd/internal/backend/xmitq"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -28,29 +28,29 @@ const (
 )
 
 // Stage returns the stage of a drain for the peers, or "" for nil.
-func Stage(d *actions.Drain) httpapi.PeerDrain {
+func Stage(d *actions.Drain) apitype.PeerDrain {
 	switch {
 	case d == nil:
 		return ""
 	case d.InEffect():
-		return httpapi.DrainInEffect
+		return apitype.DrainInEffect
 	}
-	return httpapi.DrainAnnounced
+	return apitype.DrainAnnounced
 }
 
 // PeerDrain implements httpapi.Drainer. It takes no turn, because two daemons may ask each other at once.
-func (d *Drainer) PeerDrain(ctx context.Context, qmgr string, queues []string) (view httpapi.PeerDrainView, err error) {
+func (d *Drainer) PeerDrain(ctx context.Context, qmgr string, queues []string) (view apitype.PeerDrainView, err error) {
 	if qmgr == "" {
-		return view, fmt.Errorf("%w: the parameter qmgr is needed", httpapi.ErrBadRequest)
+		return view, fmt.Errorf("%w: the parameter qmgr is needed", apitype.ErrBadRequest)
 	}
-	if err := (&httpapi.DrainRequest{Except: queues}).Check(); err != nil {
-		return view, fmt.Errorf("%w: queue is the name of a queue, or *", httpapi.ErrBadRequest)
+	if err := (&apitype.DrainRequest{Except: queues}).Check(); err != nil {
+		return view, fmt.Errorf("%w: queue is the name of a queue, or *", apitype.ErrBadRequest)
 	}
 	select {
 	case d.viewing <- struct{}{}:
 		defer func() { <-d.viewing }()
 	case <-ctx.Done():
-		return view, fmt.Errorf("%w: other checks are running; try again", httpapi.ErrUnavailable)
+		return view, fmt.Errorf("%w: other checks are running; try again", apitype.ErrUnavailable)
 	}
 	awaits := d.Peers.LearnDrain(ctx, qmgr)
 	if view, err = d.view(ctx, qmgr, queues); err != nil {
@@ -64,7 +64,7 @@ func (d *Drainer) PeerDrain(ctx context.Context, qmgr string, queues []string) (
 }
 
 // view describes the local instances of some queues, and the ways from here to a member and around it.
-func (lk *looker) view(ctx context.Context, qmgr string, queues []string) (view httpapi.PeerDrainView, err error) {
+func (lk *looker) view(ctx context.Context, qmgr string, queues []string) (view apitype.PeerDrainView, err error) {
 	obs, _, err := lk.peek(ctx, rule.Needs{Queues: []string{"*"}, Attributes: []string{"GET", "MSGAGE", "LGETAGE"}, Triggers: true})
 	if err != nil {
 		return view, err
@@ -112,7 +112,7 @@ func (lk *looker) view(ctx context.Context, qmgr string, queues []string) (view 
 // readInstances returns the rows of DISPLAY QCLUSTER by queue.
 func (lk *looker) readInstances(ctx context.Context, queues []string) (map[string][]map[string]string, error) {
 	wanted := matching(queues)
-	if len(queues) > maxSingleInquiries || slices.Contains(queues, httpapi.AllQueues) {
+	if len(queues) > maxSingleInquiries || slices.Contains(queues, apitype.AllQueues) {
 		queues = []string{"*"}
 	}
 	byQueue := map[string][]map[string]string{}
@@ -133,7 +133,7 @@ func (lk *looker) readInstances(ctx context.Context, queues []string) (map[strin
 }
 
 // addWaiting adds the messages that wait here for the channels to a member.
-func (lk *looker) addWaiting(ctx context.Context, view *httpapi.PeerDrainView, qmgr string) error {
+func (lk *looker) addWaiting(ctx context.Context, view *apitype.PeerDrainView, qmgr string) error {
 	look, err := sampler.LookAtChannels(ctx, lk.Link, sampler.ChannelLookOptions{})
 	if err != nil {
 		return lk.unreadable(err)

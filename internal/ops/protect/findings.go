@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/protection/setup"
@@ -38,7 +38,7 @@ type findings struct {
 }
 
 // warnings updates the findings. obs is nil if the last sample failed.
-func (f *findings) warnings(obs *sample.Observation, steps map[string]keptStep, now time.Time) []httpapi.Warning {
+func (f *findings) warnings(obs *sample.Observation, steps map[string]keptStep, now time.Time) []apitype.Warning {
 	var found, lasting []finding
 	if obs != nil {
 		found = slices.Concat(f.inSample(obs), unprepared(steps), f.undone.tooOften(now))
@@ -53,7 +53,7 @@ func (f *findings) warnings(obs *sample.Observation, steps map[string]keptStep, 
 	f.since = since
 	list := group(append(lasting, rebound(steps)...))
 	if fault := f.rules.current().fault; fault != nil {
-		list = append(list, httpapi.Warning{Code: catalog.BadStoredRules, Text: fault.Error()})
+		list = append(list, apitype.Warning{Code: catalog.BadStoredRules, Text: fault.Error()})
 	}
 	return list
 }
@@ -161,7 +161,7 @@ func rebound(steps map[string]keptStep) (found []finding) {
 }
 
 // group returns one warning for the findings that differ only in their queue.
-func group(found []finding) (list []httpapi.Warning) {
+func group(found []finding) (list []apitype.Warning) {
 	var order []finding
 	queues := map[finding][]string{}
 	for _, x := range found {
@@ -176,9 +176,9 @@ func group(found []finding) (list []httpapi.Warning) {
 		count[kind.code]++
 		switch {
 		case count[kind.code] <= maxWarnings:
-			list = append(list, httpapi.Warning{Code: kind.code, Text: wording.List(queues[kind], maxQueuesNamed) + ": " + kind.text})
+			list = append(list, apitype.Warning{Code: kind.code, Text: wording.List(queues[kind], maxQueuesNamed) + ": " + kind.text})
 		case count[kind.code] == maxWarnings+1:
-			list = append(list, httpapi.Warning{Code: kind.code, Text: "more queues are affected; to list them, run: situationd protect"})
+			list = append(list, apitype.Warning{Code: kind.code, Text: "more queues are affected; to list them, run: situationd protect"})
 		}
 	}
 	return list

@@ -18,9 +18,9 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/protection"
@@ -68,7 +68,7 @@ type Host struct {
 	// Facts returns the daemon's state beside one of its samples.
 	Facts func(*sample.Observation) protection.Facts
 	// Verdicts judges the selected queues, as the status does. With fresh, it first reads their definitions again.
-	Verdicts func(ctx context.Context, include func(queue string) bool, fresh bool) []httpapi.Protection
+	Verdicts func(ctx context.Context, include func(queue string) bool, fresh bool) []apitype.Protection
 	// AdoptReset is actions.AdoptReset for the daemon's engine.
 	AdoptReset func(actions.Reset) (string, bool)
 	// Patience returns how long a finding must last before it is a warning.
@@ -86,7 +86,7 @@ type Engine interface {
 // Member carries out one daemon's part of situationd protect, a two-phase commit. One member, the decider,
 // holds the outcome: it cancels a change that nobody confirms in time, and the other members ask it. So all
 // members keep a change or all put it back, even if the command or a daemon dies between two steps. Only a
-// decider that is silent for httpapi.DeciderWait can end up with another outcome than the rest.
+// decider that is silent for apitype.DeciderWait can end up with another outcome than the rest.
 type Member struct {
 	host     *Host
 	wake     chan struct{}
@@ -97,7 +97,7 @@ type Member struct {
 	sample atomic.Pointer[sample.Observation]
 	// outcomes maps ids to outcomes. Peers read it without waiting for work.
 	outcomes   atomic.Pointer[map[string]string]
-	unfinished atomic.Pointer[httpapi.UnfinishedProtect]
+	unfinished atomic.Pointer[apitype.UnfinishedProtect]
 	// waiting is set while the open change is overdue and its outcome is unknown.
 	waiting atomic.Bool
 	// progressAt is the end of the last piece of work for a command. Until awaitedUntil, the open change is not overdue.
@@ -190,10 +190,10 @@ func (m *Member) sampleLostQueues() bool {
 	return true
 }
 
-// Report returns httpapi.PeerStatus.Stored for some queues.
+// Report returns apitype.PeerStatus.Stored for some queues.
 func (m *Member) Report(queues []string) map[string]setup.Keeping {
 	rules, steps := m.StoredRules(), m.keeper.lastSteps()
-	if slices.Contains(queues, httpapi.AllQueues) {
+	if slices.Contains(queues, apitype.AllQueues) {
 		queues = slices.Collect(maps.Keys(rules))
 	}
 	out := map[string]setup.Keeping{}
@@ -206,7 +206,7 @@ func (m *Member) Report(queues []string) map[string]setup.Keeping {
 }
 
 // Warnings returns the lasting problems with the protection of queues. Only one goroutine may call it.
-func (m *Member) Warnings(now time.Time) []httpapi.Warning {
+func (m *Member) Warnings(now time.Time) []apitype.Warning {
 	return m.findings.warnings(m.goodSample(), m.keeper.lastSteps(), now)
 }
 
@@ -231,5 +231,5 @@ func writeJSON(path string, value any) error {
 }
 
 func badRequest(format string, args ...any) error {
-	return fmt.Errorf("%w: %s", httpapi.ErrBadRequest, fmt.Sprintf(format, args...))
+	return fmt.Errorf("%w: %s", apitype.ErrBadRequest, fmt.Sprintf(format, args...))
 }

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/mover"
 	"github.com/situationd/situationd/internal/ops/rulecheck"
 	"github.com/situationd/situationd/internal/protection"
@@ -22,7 +22,7 @@ import (
 )
 
 // Inspect judges a new sample under a trial rule for the queues.
-func (m *Member) Inspect(ctx context.Context, queues []string) (out httpapi.Inspection, err error) {
+func (m *Member) Inspect(ctx context.Context, queues []string) (out apitype.Inspection, err error) {
 	if len(queues) == 0 {
 		return out, badRequest("name a queue or a pattern")
 	}
@@ -39,13 +39,13 @@ func (m *Member) Inspect(ctx context.Context, queues []string) (out httpapi.Insp
 	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
 	defer cancel()
 	if out, err = m.inspect(ctx, rules); err != nil {
-		return out, fmt.Errorf("%w: cannot read the queues: %w", httpapi.ErrUnavailable, err)
+		return out, fmt.Errorf("%w: cannot read the queues: %w", apitype.ErrUnavailable, err)
 	}
 	m.describe(&out, queues)
 	return out, nil
 }
 
-func (m *Member) inspect(ctx context.Context, rules *rule.Set) (out httpapi.Inspection, err error) {
+func (m *Member) inspect(ctx context.Context, rules *rule.Set) (out apitype.Inspection, err error) {
 	f, err := m.host.Peek(ctx, rules)
 	if err != nil {
 		return out, err
@@ -83,8 +83,8 @@ func (m *Member) inspect(ctx context.Context, rules *rule.Set) (out httpapi.Insp
 }
 
 // InspectStored implements httpapi.Inspector.
-func (m *Member) InspectStored(ctx context.Context, fresh bool) (httpapi.Inspection, error) {
-	out := httpapi.Inspection{Instances: []setup.Instance{}}
+func (m *Member) InspectStored(ctx context.Context, fresh bool) (apitype.Inspection, error) {
+	out := apitype.Inspection{Instances: []setup.Instance{}}
 	m.describe(&out, []string{"*"})
 	if m.host.Link.Standby() {
 		return out, nil
@@ -94,7 +94,7 @@ func (m *Member) InspectStored(ctx context.Context, fresh bool) (httpapi.Inspect
 	if fresh {
 		m.host.Peers.PollNow(ctx)
 		if err := m.awaitSample(ctx); err != nil {
-			return out, fmt.Errorf("%w: wait for a sample: %w", httpapi.ErrUnavailable, err)
+			return out, fmt.Errorf("%w: wait for a sample: %w", apitype.ErrUnavailable, err)
 		}
 	}
 	obs := m.goodSample()

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
 )
 
@@ -24,10 +24,10 @@ func (m *Member) settle(ctx context.Context) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	outcome := httpapi.Abandoned // the decider confirms only after all members have altered
-	if open.Outcome == httpapi.Pending && open.Altered && open.Decider != m.host.QMgr {
+	outcome := apitype.Abandoned // the decider confirms only after all members have altered
+	if open.Outcome == apitype.Pending && open.Altered && open.Decider != m.host.QMgr {
 		outcome = m.learnOutcome(ctx, open)
-		if outcome == httpapi.Pending {
+		if outcome == apitype.Pending {
 			return true
 		}
 	}
@@ -51,19 +51,19 @@ func (m *Member) learnOutcome(ctx context.Context, open *openChange) string {
 	if outcome == "" {
 		outcome = m.askOthers(ctx, open)
 	}
-	if outcome == httpapi.Confirmed || outcome == httpapi.Abandoned {
+	if outcome == apitype.Confirmed || outcome == apitype.Abandoned {
 		return outcome
 	}
 	if !m.waiting.Swap(true) {
 		m.firstAsked = time.Now()
 	}
-	if waited := time.Since(m.firstAsked); waited < httpapi.DeciderWait {
+	if waited := time.Since(m.firstAsked); waited < apitype.DeciderWait {
 		m.deadline = time.Now().Add(min(waited/4, maxAskPause))
-		return httpapi.Pending
+		return apitype.Pending
 	}
 	m.host.Logger.Error("no member knows the outcome of an unfinished protect, so its values are put back; when the decider returns, "+
 		"compare its priorities with those of the other instances, and run protect again", "decider", open.Decider, "by", open.By)
-	return httpapi.Abandoned
+	return apitype.Abandoned
 }
 
 // askDecider returns the outcome that the decider reports, or "" if it does not answer.
@@ -75,7 +75,7 @@ func (m *Member) askDecider(ctx context.Context, qmgr, id string) string {
 			}
 		}
 		if a.Failures() == "" {
-			return httpapi.Abandoned // the decider has lost its record
+			return apitype.Abandoned // the decider has lost its record
 		}
 	}
 	return ""
@@ -87,19 +87,19 @@ func (m *Member) askOthers(ctx context.Context, open *openChange) (outcome strin
 	for _, a := range m.askOutcome(ctx, open.ID, func(other estate.Member) bool { return other.QMgr == open.Decider }) {
 		for i := range a.Replies {
 			switch a.Replies[i].Value.Outcome {
-			case httpapi.Confirmed:
-				return httpapi.Confirmed
-			case httpapi.Abandoned:
-				outcome = httpapi.Abandoned
+			case apitype.Confirmed:
+				return apitype.Confirmed
+			case apitype.Abandoned:
+				outcome = apitype.Abandoned
 			}
 		}
 	}
 	return outcome
 }
 
-func (m *Member) askOutcome(ctx context.Context, id string, skip func(estate.Member) bool) []estate.Answer[httpapi.ProtectOutcome] {
+func (m *Member) askOutcome(ctx context.Context, id string, skip func(estate.Member) bool) []estate.Answer[apitype.ProtectOutcome] {
 	members := slices.DeleteFunc(m.host.Members(), skip)
-	return estate.Ask(ctx, members, estate.Options{}, func(ctx context.Context, d *estate.Daemon) (v httpapi.ProtectOutcome, err error) {
+	return estate.Ask(ctx, members, estate.Options{}, func(ctx context.Context, d *estate.Daemon) (v apitype.ProtectOutcome, err error) {
 		err = d.Get(ctx, "/api/v1/protect/outcome?id="+url.QueryEscape(id), &v)
 		return v, err
 	})
@@ -116,7 +116,7 @@ func (m *Member) WaitWarning() string {
 // busyError refuses a change because another is open.
 func (m *Member) busyError() error {
 	if text := m.WaitWarning(); text != "" {
-		return fmt.Errorf("%w: %s", httpapi.ErrBusy, text)
+		return fmt.Errorf("%w: %s", apitype.ErrBusy, text)
 	}
-	return fmt.Errorf("%w: another protect is unfinished; try again when the daemons have settled it, usually within a minute", httpapi.ErrBusy)
+	return fmt.Errorf("%w: another protect is unfinished; try again when the daemons have settled it, usually within a minute", apitype.ErrBusy)
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/protection/setup"
 )
@@ -29,15 +29,15 @@ func TestProtect_DeciderIsLost(t *testing.T) {
 		waited         time.Duration
 		want, priority string
 	}{
-		"another member has confirmed": {httpapi.Confirmed, httpapi.DeciderWait, httpapi.Confirmed, "5"},
-		"another member has put back":  {httpapi.Abandoned, 0, httpapi.Abandoned, "0"},
-		"nobody knows yet":             {httpapi.Pending, httpapi.DeciderWait / 2, httpapi.Pending, "5"},
-		"nobody knows in time":         {httpapi.Pending, httpapi.DeciderWait, httpapi.Abandoned, "0"},
+		"another member has confirmed": {apitype.Confirmed, apitype.DeciderWait, apitype.Confirmed, "5"},
+		"another member has put back":  {apitype.Abandoned, 0, apitype.Abandoned, "0"},
+		"nobody knows yet":             {apitype.Pending, apitype.DeciderWait / 2, apitype.Pending, "5"},
+		"nobody knows in time":         {apitype.Pending, apitype.DeciderWait, apitype.Abandoned, "0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var known atomic.Value
-			known.Store(httpapi.Pending)
+			known.Store(apitype.Pending)
 			lost := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
 			t.Cleanup(lost.Close)
 			other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -49,7 +49,7 @@ func TestProtect_DeciderIsLost(t *testing.T) {
 			p, change := NewMember(host), setup.Change{Name: "Q", Type: "QLOCAL", Attr: "CLWLPRTY", From: "0", To: "5"}
 			rules := []setup.Rule{{Queue: "A", By: "priority", MaxWait: "1m"}}
 			p.work.Lock()
-			err := p.alter(t.Context(), openChange{ID: "a", By: "alice", Decider: "QM1", Outcome: httpapi.Pending, Rules: rules, Changes: []setup.Change{change}})
+			err := p.alter(t.Context(), openChange{ID: "a", By: "alice", Decider: "QM1", Outcome: apitype.Pending, Rules: rules, Changes: []setup.Change{change}})
 			p.work.Unlock()
 			if err != nil || !p.settle(t.Context()) {
 				t.Fatalf("the change is not open: %v", err)
@@ -70,7 +70,7 @@ func TestProtect_DeciderIsLost(t *testing.T) {
 			open := p.settle(t.Context())
 			values, err := host.read(t.Context(), []setup.Change{change})
 			priority := values[0].Value
-			if got := p.ProtectOutcome("a"); err != nil || got != c.want || priority != c.priority || open != (c.want == httpapi.Pending) || open != (p.WaitWarning() != "") {
+			if got := p.ProtectOutcome("a"); err != nil || got != c.want || priority != c.priority || open != (c.want == apitype.Pending) || open != (p.WaitWarning() != "") {
 				t.Errorf("%s, open %t, priority %s, warning %q, %v; want %s and %s", got, open, priority, p.WaitWarning(), err, c.want, c.priority)
 			}
 			p.work.Lock()

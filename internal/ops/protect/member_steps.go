@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection/setup"
 )
 
@@ -39,11 +39,11 @@ func (m *Member) publish() {
 	for _, e := range m.state.Ended {
 		outcomes[e[0]] = e[1]
 	}
-	var unfinished *httpapi.UnfinishedProtect
+	var unfinished *apitype.UnfinishedProtect
 	if o := m.state.Open; o != nil {
-		outcomes[o.ID], unfinished = o.Outcome, &httpapi.UnfinishedProtect{ID: o.ID, By: o.By, Decider: o.Decider}
+		outcomes[o.ID], unfinished = o.Outcome, &apitype.UnfinishedProtect{ID: o.ID, By: o.By, Decider: o.Decider}
 	}
-	if unfinished == nil || outcomes[unfinished.ID] != httpapi.Pending {
+	if unfinished == nil || outcomes[unfinished.ID] != apitype.Pending {
 		m.waiting.Store(false)
 		m.awaitedUntil.Store(nil)
 	}
@@ -65,9 +65,9 @@ func (m *Member) save(next protectState) error {
 func (m *Member) ProtectOutcome(id string) string { return (*m.outcomes.Load())[id] }
 
 // Protect carries out one step.
-func (m *Member) Protect(ctx context.Context, by string, r httpapi.ProtectRequest) (out httpapi.ProtectOutcome, err error) {
+func (m *Member) Protect(ctx context.Context, by string, r apitype.ProtectRequest) (out apitype.ProtectOutcome, err error) {
 	if reason := m.host.Refusal(); reason != "" {
-		return out, fmt.Errorf("%w: %s", httpapi.ErrRefused, reason)
+		return out, fmt.Errorf("%w: %s", apitype.ErrRefused, reason)
 	}
 	if !setup.IsName(r.ID) {
 		return out, badRequest("id has 1 to 48 letters and digits")
@@ -94,26 +94,26 @@ func (m *Member) Protect(ctx context.Context, by string, r httpapi.ProtectReques
 	case !slices.Contains([]string{"alter", "confirm", "cancel"}, r.Step):
 		err = badRequest("step is begin or store with queues, or alter, wait, confirm or cancel")
 	case open == nil || open.ID != r.ID: // the answer has the outcome
-	case r.Step == "alter" && open.Outcome == httpapi.Pending:
+	case r.Step == "alter" && open.Outcome == apitype.Pending:
 		err = m.alter(ctx, *open)
 	case r.Step == "confirm" && open.Altered:
-		err = m.finish(ctx, httpapi.Confirmed)
+		err = m.finish(ctx, apitype.Confirmed)
 	case r.Step == "cancel":
-		err = m.finish(ctx, httpapi.Abandoned)
+		err = m.finish(ctx, apitype.Abandoned)
 	}
-	return httpapi.ProtectOutcome{Outcome: m.ProtectOutcome(r.ID)}, err
+	return apitype.ProtectOutcome{Outcome: m.ProtectOutcome(r.ID)}, err
 }
 
-func deadlineOf(r *httpapi.ProtectRequest) time.Time {
+func deadlineOf(r *apitype.ProtectRequest) time.Time {
 	return time.Now().Add(time.Duration(min(max(r.WithinS, 1), maxWithinSeconds)) * time.Second)
 }
 
 func (m *Member) noteProgress() { m.progressAt.Store(new(time.Now())) }
 
 // extend carries out stepWait. It runs beside the slow step, and so without Member.work.
-func (m *Member) extend(r *httpapi.ProtectRequest) httpapi.ProtectOutcome {
-	out := httpapi.ProtectOutcome{Outcome: m.ProtectOutcome(r.ID)}
-	if out.Outcome == httpapi.Pending {
+func (m *Member) extend(r *apitype.ProtectRequest) apitype.ProtectOutcome {
+	out := apitype.ProtectOutcome{Outcome: m.ProtectOutcome(r.ID)}
+	if out.Outcome == apitype.Pending {
 		m.awaitedUntil.Store(new(deadlineOf(r)))
 	}
 	if at := m.progressAt.Load(); at != nil {
@@ -123,25 +123,25 @@ func (m *Member) extend(r *httpapi.ProtectRequest) httpapi.ProtectOutcome {
 }
 
 // begin derives the changes and records them. It changes no queue.
-func (m *Member) begin(ctx context.Context, by string, r *httpapi.ProtectRequest, rules []setup.Rule) error {
+func (m *Member) begin(ctx context.Context, by string, r *apitype.ProtectRequest, rules []setup.Rule) error {
 	if m.state.Open != nil || m.ProtectOutcome(r.ID) != "" {
 		return m.busyError()
 	}
 	if reason := m.host.ConfirmLease(ctx); reason != "" {
-		return fmt.Errorf("%w: %s", httpapi.ErrRefused, reason)
+		return fmt.Errorf("%w: %s", apitype.ErrRefused, reason)
 	}
-	if r.Decider != m.host.QMgr && m.askDecider(ctx, r.Decider, r.ID) != httpapi.Pending {
-		return fmt.Errorf("%w: the daemon cannot reach that of %.48s; name all members under peers", httpapi.ErrRefused, r.Decider)
+	if r.Decider != m.host.QMgr && m.askDecider(ctx, r.Decider, r.ID) != apitype.Pending {
+		return fmt.Errorf("%w: the daemon cannot reach that of %.48s; name all members under peers", apitype.ErrRefused, r.Decider)
 	}
 	if _, err := m.merged(rules); err != nil {
 		return err
 	}
 	for i := range rules {
 		if holds := decide.HoldsOn(m.host.Engine.Holds(), rules[i].Queue, nil, time.Now()); len(holds) > 0 {
-			return fmt.Errorf("%w: %s is %s; release it first", httpapi.ErrRefused, rules[i].Queue, holds[0].Sentence())
+			return fmt.Errorf("%w: %s is %s; release it first", apitype.ErrRefused, rules[i].Queue, holds[0].Sentence())
 		}
 	}
-	open := &openChange{ID: r.ID, By: by, Decider: r.Decider, Outcome: httpapi.Pending, Rules: rules}
+	open := &openChange{ID: r.ID, By: by, Decider: r.Decider, Outcome: apitype.Pending, Rules: rules}
 	instances, err := m.instances(ctx, rules)
 	if err != nil {
 		return err
@@ -150,7 +150,7 @@ func (m *Member) begin(ctx context.Context, by string, r *httpapi.ProtectRequest
 	for _, q := range r.Queues {
 		i := slices.IndexFunc(instances, func(in setup.Instance) bool { return in.Queue == q.Rule.Queue })
 		if q.Seen != nil && (i < 0 || instances[i].Priority != *q.Seen) {
-			return fmt.Errorf("%w: %s was changed after the plan was made", httpapi.ErrBusy, q.Rule.Queue)
+			return fmt.Errorf("%w: %s was changed after the plan was made", apitype.ErrBusy, q.Rule.Queue)
 		}
 		if i < 0 {
 			continue
@@ -181,7 +181,7 @@ func (m *Member) instances(ctx context.Context, rules []setup.Rule) ([]setup.Ins
 	m.noteProgress()
 	list := slices.DeleteFunc(found.Instances, func(in setup.Instance) bool { return len(in.Clusters) == 0 })
 	if i := slices.IndexFunc(list, func(in setup.Instance) bool { return in.Obstacle != "" }); i >= 0 {
-		return nil, fmt.Errorf("%w: %s: %s", httpapi.ErrRefused, list[i].Queue, list[i].Obstacle)
+		return nil, fmt.Errorf("%w: %s: %s", apitype.ErrRefused, list[i].Queue, list[i].Obstacle)
 	}
 	return list, err
 }
@@ -191,7 +191,7 @@ func (m *Member) instances(ctx context.Context, rules []setup.Rule) ([]setup.Ins
 func (m *Member) read(ctx context.Context, changes []setup.Change, lowered map[string]bool) ([]decide.Value, error) {
 	for _, c := range changes {
 		if c.Attr == setup.AttrPriority && lowered[c.Name] {
-			return nil, fmt.Errorf("%w: %s is lowered; try again when it is restored", httpapi.ErrBusy, c.Name)
+			return nil, fmt.Errorf("%w: %s is lowered; try again when it is restored", apitype.ErrBusy, c.Name)
 		}
 	}
 	values, err := m.host.read(ctx, changes)
@@ -227,13 +227,13 @@ func (m *Member) set(ctx context.Context, open *openChange, changes []setup.Chan
 // finish records the outcome unless there is one, and then stores the rules or puts the values back.
 func (m *Member) finish(ctx context.Context, outcome string) (err error) {
 	open := *m.state.Open
-	if open.Outcome == httpapi.Pending {
+	if open.Outcome == apitype.Pending {
 		open.Outcome = outcome
 		if err := m.save(protectState{&open, m.state.Ended}); err != nil {
 			return err
 		}
 	}
-	if open.Outcome == httpapi.Confirmed {
+	if open.Outcome == apitype.Confirmed {
 		err = m.store(ctx, open.By, open.Rules)
 	} else {
 		for _, c := range open.Changes {

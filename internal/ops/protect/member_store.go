@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/ops/rulecheck"
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/util/yamlfile"
@@ -40,7 +40,7 @@ func (m *Member) AwaitsReader(situation, queue string) bool {
 }
 
 // describe adds the stored rules of some queues, the open change, and the reason for a refusal.
-func (m *Member) describe(out *httpapi.Inspection, queues []string) {
+func (m *Member) describe(out *apitype.Inspection, queues []string) {
 	out.Refusal, out.Unfinished = m.host.Refusal(), m.unfinished.Load()
 	stored, err := m.rules.read()
 	if err != nil {
@@ -106,10 +106,10 @@ func (m *Member) replace(ctx context.Context, by string, rules []setup.Rule) (er
 }
 
 // Unprotect removes stored rules, and waits until the reload has restored the values that they lowered.
-func (m *Member) Unprotect(ctx context.Context, by string, r httpapi.UnprotectRequest) (httpapi.Unprotected, error) {
-	out := httpapi.Unprotected{Removed: []string{}, Lowered: []string{}}
+func (m *Member) Unprotect(ctx context.Context, by string, r apitype.UnprotectRequest) (apitype.Unprotected, error) {
+	out := apitype.Unprotected{Removed: []string{}, Lowered: []string{}}
 	if reason := m.host.Refusal(); reason != "" {
-		return out, fmt.Errorf("%w: %s", httpapi.ErrRefused, reason)
+		return out, fmt.Errorf("%w: %s", apitype.ErrRefused, reason)
 	}
 	if len(r.Queues) == 0 {
 		return out, badRequest("name a queue or a pattern")

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/situations/rule"
@@ -37,7 +37,7 @@ type Reporter interface {
 // Command describes one run of situationd protect.
 type Command struct {
 	// Ask sends a request to all members.
-	Ask      func(context.Context, estate.Request[httpapi.Inspection]) ([]estate.Answer[httpapi.Inspection], error)
+	Ask      func(context.Context, estate.Request[apitype.Inspection]) ([]estate.Answer[apitype.Inspection], error)
 	Reporter Reporter
 	Timeout  time.Duration // of one request without work
 	// ReadOnly includes the daemons that would refuse a change.
@@ -47,14 +47,14 @@ type Command struct {
 }
 
 // UndecidedError reports an unfinished change whose decider does not answer.
-type UndecidedError struct{ open *httpapi.UnfinishedProtect }
+type UndecidedError struct{ open *apitype.UnfinishedProtect }
 
 func (e *UndecidedError) Error() string {
 	return "protect: " + e.open.DescribeWait() + "; then try again"
 }
 
 // inspected is a daemon with its answer.
-type inspected = estate.Reply[httpapi.Inspection]
+type inspected = estate.Reply[apitype.Inspection]
 
 // Site holds the members' answers about some queues.
 type Site struct {
@@ -69,15 +69,15 @@ type Site struct {
 
 // Inspect asks all members about some queues or patterns.
 func (c *Command) Inspect(ctx context.Context, queues []string) (*Site, error) {
-	return c.askSettled(ctx, func(ctx context.Context, d *estate.Daemon) (httpapi.Inspection, error) {
+	return c.askSettled(ctx, func(ctx context.Context, d *estate.Daemon) (apitype.Inspection, error) {
 		return inspect(ctx, d, queues)
 	})
 }
 
 // inspect asks one daemon. A long list of names takes several requests, because their headers are limited.
-func inspect(ctx context.Context, d *estate.Daemon, queues []string) (all httpapi.Inspection, _ error) {
+func inspect(ctx context.Context, d *estate.Daemon, queues []string) (all apitype.Inspection, _ error) {
 	for names := range slices.Chunk(queues, maxBatch) {
-		var part httpapi.Inspection
+		var part apitype.Inspection
 		err := d.Get(ctx, "/api/v1/protect?"+url.Values{"queue": names}.Encode(), &part)
 		if err != nil {
 			return all, err
@@ -92,7 +92,7 @@ func inspect(ctx context.Context, d *estate.Daemon, queues []string) (all httpap
 	return all, nil
 }
 
-func (c *Command) newSite(answers []estate.Answer[httpapi.Inspection]) *Site {
+func (c *Command) newSite(answers []estate.Answer[apitype.Inspection]) *Site {
 	s := &Site{cmd: c, byQueue: map[string][]setup.Instance{}, stored: map[*inspected]map[string]*setup.Rule{}}
 	for i := range answers {
 		s.add(&answers[i])
@@ -101,7 +101,7 @@ func (c *Command) newSite(answers []estate.Answer[httpapi.Inspection]) *Site {
 }
 
 // askSettled asks all members. It waits for the end of an unfinished protect, whose values would falsify the plan.
-func (c *Command) askSettled(ctx context.Context, request estate.Request[httpapi.Inspection]) (*Site, error) {
+func (c *Command) askSettled(ctx context.Context, request estate.Request[apitype.Inspection]) (*Site, error) {
 	previous := ""
 	for round := 1; ; round++ {
 		answers, err := c.Ask(ctx, request)
@@ -132,7 +132,7 @@ func (c *Command) askSettled(ctx context.Context, request estate.Request[httpapi
 }
 
 // findUnfinished returns an open change, the daemons that have it, and its decider if that answers.
-func findUnfinished(answers []estate.Answer[httpapi.Inspection]) (open *httpapi.UnfinishedProtect, holders []*inspected, decider *inspected) {
+func findUnfinished(answers []estate.Answer[apitype.Inspection]) (open *apitype.UnfinishedProtect, holders []*inspected, decider *inspected) {
 	for i := range answers {
 		if r := answers[i].BestInformed(); r != nil && r.Value.Unfinished != nil {
 			open = cmp.Or(open, r.Value.Unfinished)
@@ -150,7 +150,7 @@ func findUnfinished(answers []estate.Answer[httpapi.Inspection]) (open *httpapi.
 }
 
 // add records the answer of a member.
-func (s *Site) add(a *estate.Answer[httpapi.Inspection]) {
+func (s *Site) add(a *estate.Answer[apitype.Inspection]) {
 	silence, best := a.Silence(), a.BestInformed()
 	if reason := cmp.Or(silence, a.Failures()); reason != "" {
 		s.cmd.Reporter.Silent(a.QMgr, reason)

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/protection/setup"
@@ -65,11 +65,11 @@ type ListedInstance struct {
 	State protection.State `json:"state,omitempty"`
 }
 
-func askStored(ctx context.Context, d *estate.Daemon) (httpapi.Inspection, error) {
+func askStored(ctx context.Context, d *estate.Daemon) (apitype.Inspection, error) {
 	return getStored(ctx, d, "")
 }
 
-func getStored(ctx context.Context, d *estate.Daemon, query string) (v httpapi.Inspection, err error) {
+func getStored(ctx context.Context, d *estate.Daemon, query string) (v apitype.Inspection, err error) {
 	err = d.Get(ctx, "/api/v1/protect/stored"+query, &v)
 	return v, err
 }
@@ -171,7 +171,7 @@ func (s *Site) askVerdicts(ctx context.Context, plans []*setup.Plan, newSample b
 // gapsByQueue joins the findings of several daemons.
 type gapsByQueue map[string][]protection.Gap
 
-func (found gapsByQueue) add(qmgr string, list []httpapi.Protection) {
+func (found gapsByQueue) add(qmgr string, list []apitype.Protection) {
 	for _, p := range list {
 		gaps := found[p.Queue]
 		for _, g := range p.Gaps {
@@ -182,7 +182,7 @@ func (found gapsByQueue) add(qmgr string, list []httpapi.Protection) {
 }
 
 // gapOn converts a member's finding for a reader on the first host, who must learn where to apply the fix.
-func gapOn(qmgr string, g httpapi.Gap) protection.Gap {
+func gapOn(qmgr string, g apitype.Gap) protection.Gap {
 	gap := protection.Gap{Code: protection.Code(g.Reason), Level: protection.Level(g.Level), Text: g.Text, Fix: cmdline.WithHost(g.Fix, qmgr)}
 	ofOneMember := []protection.Code{protection.CannotWrite, protection.NoSample, protection.Overridden, protection.Inactive, protection.NoAuthority, protection.LoginRefused}
 	if slices.Contains(ofOneMember, gap.Code) {

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
 )
 
@@ -26,8 +26,8 @@ type patience struct {
 }
 
 // request returns a step without queues. The daemons give up the change some time after the command's last request.
-func (p *patience) request(step string) httpapi.ProtectRequest {
-	return httpapi.ProtectRequest{ID: p.id, Step: step, WithinS: int(4 * p.limit.Seconds())}
+func (p *patience) request(step string) apitype.ProtectRequest {
+	return apitype.ProtectRequest{ID: p.id, Step: step, WithinS: int(4 * p.limit.Seconds())}
 }
 
 // watch returns a context that ends at a standstill. The caller must call stop.
@@ -61,7 +61,7 @@ func (p *patience) awaitStandstill(ctx context.Context) {
 func (p *patience) lastProgress(ctx context.Context) time.Time {
 	times := make([]time.Time, len(p.daemons))
 	estate.Again(ctx, p.daemons, estate.Options{Timeout: p.limit / looksPerLimit}, func(ctx context.Context, d *estate.Daemon) error {
-		var answer httpapi.ProtectOutcome
+		var answer apitype.ProtectOutcome
 		err := d.Post(ctx, "/api/v1/protect", p.request(stepWait), &answer)
 		if err == nil && answer.QuietS != nil {
 			times[slices.Index(p.daemons, d)] = time.Now().Add(-time.Duration(*answer.QuietS) * time.Second)

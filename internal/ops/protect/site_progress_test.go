@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
 )
 
@@ -18,8 +18,8 @@ import (
 type memberPort struct{ *Member }
 
 func (p memberPort) RoundTrip(r *http.Request) (*http.Response, error) {
-	var answer any = httpapi.Status{Protocol: httpapi.CurrentProtocol, QMgr: p.host.QMgr}
-	var step httpapi.ProtectRequest
+	var answer any = apitype.Status{Protocol: apitype.CurrentProtocol, QMgr: p.host.QMgr}
+	var step apitype.ProtectRequest
 	if json.NewDecoder(r.Body).Decode(&step) == nil {
 		answer, _ = p.Protect(r.Context(), "alice", step) // an empty answer reports no progress
 	}
@@ -34,7 +34,7 @@ func TestPatience_EndsOnlyAtAStandstill(t *testing.T) {
 		const limit = 8 * time.Second
 		m := NewMember(newHost(t))
 		m.host.Refusal = func() string { return "" }
-		m.state.Open = &openChange{ID: "a", Decider: "QM2", Outcome: httpapi.Pending}
+		m.state.Open = &openChange{ID: "a", Decider: "QM2", Outcome: apitype.Pending}
 		m.publish()
 		members := []estate.Member{{Endpoints: []estate.Endpoint{{HTTP: &http.Client{Transport: memberPort{m}}}}}}
 		d := &estate.Ask(t.Context(), members, estate.Options{}, askStored)[0].Replies[0].Daemon

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/util/wording"
@@ -44,18 +44,18 @@ func (r *rollout) send(ctx context.Context, to []*inspected, step, want string) 
 	ctx, stop := wait.watch(ctx)
 	defer stop()
 	// All at once, because a daemon that waits for its turn would fail with those that stand still.
-	options := estate.Options{Timeout: httpapi.SlowAnswerTimeout, Parallel: len(daemons)}
+	options := estate.Options{Timeout: apitype.SlowAnswerTimeout, Parallel: len(daemons)}
 	return estate.Again(ctx, daemons, options, func(ctx context.Context, d *estate.Daemon) error {
 		request := wait.request(step)
 		request.Decider = r.decider
 		for _, p := range r.plans {
-			q := httpapi.ProtectQueue{Rule: p.Rule, Priority: p.Priorities[d.Status.QMgr]}
+			q := apitype.ProtectQueue{Rule: p.Rule, Priority: p.Priorities[d.Status.QMgr]}
 			if in := instanceOn(p.Instances, d); in != nil {
 				q.Seen = &in.Priority
 			}
 			request.Queues = append(request.Queues, q)
 		}
-		var answer httpapi.ProtectOutcome
+		var answer apitype.ProtectOutcome
 		if err := d.Post(ctx, "/api/v1/protect", request, &answer); err != nil || want == "" || answer.Outcome == want {
 			return err
 		}
@@ -102,15 +102,15 @@ func (s *Site) apply(ctx context.Context, plans []*setup.Plan) error {
 	r := s.newRollout(plans)
 	r.hosts = hosts
 	r.decider = hosts[0].Status.QMgr
-	if !r.step(ctx, hosts[:1], "begin", httpapi.Pending) || !r.step(ctx, hosts[1:], "begin", httpapi.Pending) || !r.step(ctx, hosts, "alter", httpapi.Pending) {
+	if !r.step(ctx, hosts[:1], "begin", apitype.Pending) || !r.step(ctx, hosts[1:], "begin", apitype.Pending) || !r.step(ctx, hosts, "alter", apitype.Pending) {
 		err := r.failure("the members put their values back; run protect again when that is mended")
 		r.step(ctx, hosts, "cancel", "")
 		return err
 	}
-	if !r.step(ctx, hosts[:1], "confirm", httpapi.Confirmed) {
+	if !r.step(ctx, hosts[:1], "confirm", apitype.Confirmed) {
 		return r.failure("all members keep the change or all put it back, as that member decides; run protect again")
 	}
-	r.step(ctx, hosts[1:], "confirm", httpapi.Confirmed)
+	r.step(ctx, hosts[1:], "confirm", apitype.Confirmed)
 	r.step(ctx, others, "store", "")
 	return nil
 }
@@ -119,7 +119,7 @@ func (s *Site) apply(ctx context.Context, plans []*setup.Plan) error {
 // confirmed. If the decider has no record, as after a failover, the daemons must settle the change themselves.
 func (c *Command) takeOver(ctx context.Context, id string, decider *inspected, holders []*inspected) bool {
 	r := &rollout{id: id, limit: c.Timeout}
-	for _, end := range []struct{ outcome, step string }{{httpapi.Abandoned, "cancel"}, {httpapi.Confirmed, "confirm"}} {
+	for _, end := range []struct{ outcome, step string }{{apitype.Abandoned, "cancel"}, {apitype.Confirmed, "confirm"}} {
 		if r.send(ctx, []*inspected{decider}, "cancel", end.outcome)[0] == nil {
 			return errors.Join(r.send(ctx, holders, end.step, end.outcome)...) == nil
 		}

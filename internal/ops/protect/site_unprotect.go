@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/protection/setup"
 )
@@ -33,7 +33,7 @@ func InspectRemoval(ctx context.Context, d *estate.Daemon, queues []string) (Rem
 	lowered, loweredErr := estate.ReadLowered(ctx, d)
 	for _, value := range lowered {
 		isOfRule := value.Situation == value.Queue || value.Situation == setup.SituationOf(value.Queue) // the second for a lost rule
-		if isOfRule && value.Back != httpapi.BackWould {
+		if isOfRule && value.Back != apitype.BackWould {
 			out.Lowered[value.Queue] = true
 		}
 	}
@@ -62,7 +62,7 @@ func InspectRemoval(ctx context.Context, d *estate.Daemon, queues []string) (Rem
 }
 
 // Unprotect has a daemon remove stored rules, and waits while it makes progress. timeout is that of a request without work.
-func Unprotect(ctx context.Context, d *estate.Daemon, request httpapi.UnprotectRequest, timeout time.Duration) (answer httpapi.Unprotected, err error) {
+func Unprotect(ctx context.Context, d *estate.Daemon, request apitype.UnprotectRequest, timeout time.Duration) (answer apitype.Unprotected, err error) {
 	wait := patience{daemons: []*estate.Daemon{d}, id: "unprotect", limit: timeout + time.Duration(d.Status.Rules.Situations)*sampleTimePerQueue}
 	ctx, stop := wait.watch(ctx)
 	defer stop()

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/util/wording"
@@ -31,9 +31,9 @@ func (s *Site) Verdicts(ctx context.Context, plans []*setup.Plan) map[string]Ver
 func (s *Site) testWays(ctx context.Context, plans []*setup.Plan) (hasResult bool) {
 	hosts, _ := s.hostsOf(plans)
 	daemons := daemonsOf(hosts)
-	answers := make([]httpapi.WayTests, len(daemons))
-	errs := estate.Again(ctx, daemons, estate.Options{Timeout: s.cmd.Timeout + httpapi.WayTestTimeout}, func(ctx context.Context, d *estate.Daemon) error {
-		return d.Post(ctx, httpapi.WaysPath, httpapi.WayTestRequest{Down: s.silent}, &answers[slices.Index(daemons, d)])
+	answers := make([]apitype.WayTests, len(daemons))
+	errs := estate.Again(ctx, daemons, estate.Options{Timeout: s.cmd.Timeout + apitype.WayTestTimeout}, func(ctx context.Context, d *estate.Daemon) error {
+		return d.Post(ctx, apitype.WaysPath, apitype.WayTestRequest{Down: s.silent}, &answers[slices.Index(daemons, d)])
 	})
 	var notes []string
 	for i, d := range daemons {
@@ -50,13 +50,13 @@ func (s *Site) testWays(ctx context.Context, plans []*setup.Plan) (hasResult boo
 }
 
 // untested describes the channels that one member has not tested.
-func untested(qmgr string, results []httpapi.WayTest, err error) (notes []string) {
+func untested(qmgr string, results []apitype.WayTest, err error) (notes []string) {
 	all := "the channels from " + qmgr + " are not tested: "
 	if err != nil {
 		return []string{all + err.Error()}
 	}
 	for _, w := range results {
-		if w.Result == httpapi.WayNotTested {
+		if w.Result == apitype.WayNotTested {
 			notes = append(notes, w.DescribeUntested(qmgr))
 		}
 	}

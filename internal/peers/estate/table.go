@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -74,7 +74,7 @@ func NewTable(answers []Answer[Facts]) *Table {
 // noteRemote adds a note about problems on other queue managers, unless their own rows already show them.
 // Otherwise one problem would flag every queue manager that has an instance of the affected queue.
 func (r *Row) noteRemote(troubled map[string]bool) {
-	if i := slices.IndexFunc(r.remote, func(c httpapi.Concern) bool { return !troubled[c.QMgr] }); i >= 0 {
+	if i := slices.IndexFunc(r.remote, func(c apitype.Concern) bool { return !troubled[c.QMgr] }); i >= 0 {
 		r.note("%s%s", describe(&r.remote[i], r.QMgr), andMore(r.Elsewhere-1))
 	} else if r.Elsewhere > 0 && len(r.notes) > 0 {
 		r.note("%s elsewhere", wording.Count(r.Elsewhere, "problem"))

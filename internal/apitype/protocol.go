@@ -1,8 +1,7 @@
-package httpapi
+package apitype
 
 import (
 	"errors"
-	"strings"
 
 	"github.com/situationd/situationd/internal/util/safejson"
 )
@@ -23,6 +22,9 @@ var ErrOldDaemon = errors.New("the daemon's release is older than 0.10.0, and ca
 // IsTooOld reports whether a daemon must be refused with ErrOldDaemon.
 func (p Protocol) IsTooOld() bool { return p < oldestProtocol }
 
+// MaxEntries limits the entries of a request or a Failure. See safejson.CheckEntries.
+const MaxEntries = 100_000
+
 // Failure is the body of an error response.
 type Failure struct {
 	Error string `json:"error"`
@@ -33,14 +35,8 @@ type Failure struct {
 // ReadFailure decodes an error response. The result is zero for a body of another kind.
 func ReadFailure(body []byte) Failure {
 	var f Failure
-	if safejson.Decode(body, &f, maxEntries) != nil {
+	if safejson.Decode(body, &f, MaxEntries) != nil {
 		return Failure{}
 	}
 	return f
-}
-
-// unknownKeyIn returns the key that an error of package json names as unknown, or "".
-func unknownKeyIn(text string) string {
-	_, key, _ := strings.Cut(text, `json: unknown field "`)
-	return strings.TrimSuffix(key, `"`)
 }

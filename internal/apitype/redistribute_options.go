@@ -1,4 +1,4 @@
-package httpapi
+package apitype
 
 import (
 	"net/url"
@@ -19,7 +19,7 @@ func (r *RedistributeRequest) options() []moveOption {
 func MoveOfQuery(query url.Values) (RedistributeRequest, error) {
 	r := RedistributeRequest{Queue: query.Get("queue")}
 	for _, option := range r.options() {
-		isSet, err := boolean(query, option.name)
+		isSet, err := QueryFlag(query, option.name)
 		if err != nil {
 			return r, err
 		}

@@ -4,13 +4,15 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/situationd/situationd/internal/apitype"
 )
 
 func TestProtectionFamilies(t *testing.T) {
 	t.Parallel()
-	s := Status{QMgr: "QM2", Protection: []Protection{
-		{Queue: "A", State: "protected", Gaps: []Gap{{Reason: "alias", Level: "advice"}}},
-		{Queue: "B", State: "unprotected", Gaps: []Gap{{Reason: "immovable", Level: "missing", Text: "one"}, {Reason: "immovable", Level: "missing", Text: "two"}}},
+	s := apitype.Status{QMgr: "QM2", Protection: []apitype.Protection{
+		{Queue: "A", State: "protected", Gaps: []apitype.Gap{{Reason: "alias", Level: "advice"}}},
+		{Queue: "B", State: "unprotected", Gaps: []apitype.Gap{{Reason: "immovable", Level: "missing", Text: "one"}, {Reason: "immovable", Level: "missing", Text: "two"}}},
 	}}
 	var got []string
 	for _, f := range protectionFamilies(s) {

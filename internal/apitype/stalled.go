@@ -1,4 +1,4 @@
-package httpapi
+package apitype
 
 // The levels of a StalledChannel, worst first.
 const (

@@ -1,0 +1,23 @@
+package apitype
+
+// StatusFilter selects items of the status. An empty field matches all items.
+type StatusFilter struct {
+	Queue     string // a queue's name, CHANNEL(NAME) or QMGR(NAME)
+	Situation string
+	State     string // one of ItemStates, or StateActive
+}
+
+// StateActive matches every state except inactive.
+const StateActive = "active"
+
+// ItemStates are the states of an item.
+var ItemStates = []string{"inactive", "pending", "open", "recovering"}
+
+// Picks reports whether an item matches.
+func (f *StatusFilter) Picks(situation, item, state string) bool {
+	matchesQueue := f.Queue == "" || f.Queue == item
+	matchesSituation := f.Situation == "" || f.Situation == situation
+	matchesActive := f.State == StateActive && state != ItemStates[0]
+	matchesState := f.State == "" || f.State == state || matchesActive
+	return matchesQueue && matchesSituation && matchesState
+}
