@@ -4,20 +4,17 @@
 // # Where to start
 //
 //  1. Implement [QueueManager], which sets and reads attributes.
-//  2. [OpenDB] opens the state file, and [journal.Open] the journal.
+//  2. [statedb.Open] opens the state file, and [journal.Open] the journal.
 //  3. [New] returns an [Engine] with these three. The other [Options] add moves, programs, webhooks and guards.
 //  4. Make the engine the sink of a [situations.Runner], and call Run on both.
 //
 // The function Example in example_test.go takes a queue without a reader out of the balancing in this way.
 //
-// Many types here are aliases, for which go doc shows no fields or methods. The comment of each alias has the
-// full name of the real type; run go doc on that name.
-//
 // # Design
 //
-// Deciding is the job of the pure package internal/decide. From an action, the newest sample and the time,
+// Deciding is the job of the pure package decide. From an action, the newest sample and the time,
 // it returns one of three results: act, nothing to change, or held by a guard. Acting is the job of the
-// Engine, which has one worker for each busy queue. Package internal/statedb stores the state in state.db.
+// Engine, which has one worker for each busy queue. Package statedb stores the state in state.db.
 //
 // The runner of package situations passes confirmed intents to Engine.Dispatch and every sample to
 // Engine.Observe. The two packages agree on these rules:
@@ -27,7 +24,7 @@
 //   - In each tick the runner stores the intents, then calls Dispatch, then calls Observe. It also
 //     calls Observe for samples that decide no edge, such as those at the start and after the grace.
 //   - The runner calls Engine.UseRules before its first sample and before each reload. The engine then revises the
-//     unfinished intents with package internal/revise, and restores the values that their rules no longer set.
+//     unfinished intents with package revise, and restores the values that their rules no longer set.
 //     The runner sends the value changes and moves that an open item has gained, in an intent with ReasonGained.
 //   - Observation.At is the time of the request, not of the answer. A sample that was requested before
 //     one of the daemon's changes ended may not show that change.
@@ -51,10 +48,9 @@
 //
 // The last four share one lock, because most decisions read several of them and one transaction stores them all.
 //
-// The other subpackages contain the journal (journal), alerts and webhooks (notify), and the programs
-// that rules run (program).
+// The other subpackages contain the journal (journal), and the programs that rules run (program).
 //
-// Some exported names here and in package redistribute are shorter than their meaning:
+// Some exported names here, in the subpackages and in package redistribute are shorter than their meaning:
 //
 //   - Out is a lowering in force, and Update.In lists those that have ended. Out.Restored and DB.Restore
 //     refer to rebuilding the state from the journal or a record; neither sets an attribute back.

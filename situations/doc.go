@@ -5,16 +5,13 @@
 //
 // # Where to start
 //
-//  1. [Load] compiles rule files to a [RuleSet].
+//  1. [rulefile.Load] compiles rule files to a [rule.Set].
 //  2. [New] returns a [Runner] for one queue manager. Its [Options] take the rules, a [Source] of samples, a
 //     [StateStore] and a [Sink].
-//  3. [Runner.Run] takes an [Observation] at each interval, and passes each [Intent] to the sink.
+//  3. [Runner.Run] takes a [sample.Observation] at each interval, and passes each [rule.Intent] to the sink.
 //
 // The function Example in example_test.go does all three. Package [github.com/situationd/situationd/actions]
 // has the daemon's sink and store. docs/reference/rule-file.md describes the rules.
-//
-// Many types here are aliases, for which go doc shows no fields or methods. The comment of each alias has the
-// full name of the real type; run go doc on that name.
 //
 // # Design
 //
@@ -26,16 +23,17 @@
 // contacts a queue manager: it gets observations from a Source and passes intents to a Sink. A
 // Runner works in the goroutine that calls Run.
 //
-// Four internal packages lie below this one, and each imports only those after it:
+// Six packages lie below this one, and each imports only those after it:
 //
-//	internal/service   whether an instance is served, and when it is lowered, tried and restored
-//	internal/rulefile  reads and checks rule files
-//	internal/rule      the model of rules: situations, actions, intents and schedules
-//	internal/formula   rows and their attributes; compiles and evaluates formulas
+//	availability  whether an instance is served, and when it is lowered, tried and restored
+//	rulefile      reads and checks rule files
+//	rule          the model of rules: situations, actions, intents and schedules
+//	formula       compiles and evaluates formulas
+//	sample        the data of a sample: rows, their attributes, and the other instances
+//	presence      follows a reader between samples
 //
 // Files:
 //
-//	api_*.go                       the public names of those packages
 //	runner*.go status.go           the runner and its reports
 //	evaluator.go slot.go item.go   the situations and items of one queue manager
 //	tick*.go batch.go              the evaluation of one sample, and its changes and intents
@@ -44,7 +42,7 @@
 //	references.go                  situations that depend on other situations
 //	machine.go state.go            the state machine of one item, and its stored form
 //	reload.go observing.go         stored states under new rules; rules that only observe
-//	service_*.go                   availability rules: from internal/service to edges, reports and alerts
+//	availability_*.go              availability rules: from package availability to edges, reports and alerts
 //	replay.go                      rules on recorded samples
 //	ruletest*.go                   tests of rules
 //

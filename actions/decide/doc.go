@@ -19,7 +19,5 @@
 // The package knows MQ's attribute names and values (PUT, CLWLRANK, CLWLPRTY, CLWLUSEQ), and which
 // instances the workload algorithm could choose. It does not contain that algorithm.
 //
-// Package actions has aliases of some types, so their exported methods are public API. Operations that only
-// the engine needs are therefore functions, such as [HoldBlocks]. The JSON form of [Claim], [Out] (a lowered
-// value), [Change], [PersonHold] and [Target] is stored in state.db.
+// The JSON form of [Claim], [Out] (a lowered value), [Change], [PersonHold] and [Target] is stored in state.db.
 package decide

@@ -8,7 +8,4 @@
 //
 // The file is a bbolt database. file_write.go and page_checks.go detect a file that was damaged, removed or
 // replaced. After the file was lost, rebuild.go recovers the lowerings from the journal.
-//
-// Package actions has aliases of [DB] and of the stored types, so their exported methods are public API.
-// Operations that only the engine needs are therefore functions, such as [SplitObserved].
 package statedb

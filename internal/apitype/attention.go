@@ -36,7 +36,7 @@ type Attention struct {
 
 // Concern is one problem that needs a person.
 type Concern struct {
-	Code      string `json:"code,omitempty"` // of its kind in package health
+	Code      string `json:"code,omitempty"` // of its kind, as in docs/reference/findings.md
 	QMgr      string `json:"qmgr"`
 	Item      string `json:"item"`      // "" for a problem of the daemon
 	Situation string `json:"situation"` // "" for a problem of the daemon or of another instance

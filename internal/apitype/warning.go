@@ -4,7 +4,7 @@ import "time"
 
 // Warning reports a setting that looks fine but has no effect, such as a rule that matches no queue.
 type Warning struct {
-	Code      string    `json:"code"`      // of its kind in package health
+	Code      string    `json:"code"`      // of its kind, as in docs/reference/findings.md
 	Situation string    `json:"situation"` // empty if the warning is not about a situation
 	Text      string    `json:"text"`
 	Since     time.Time `json:"since"`

@@ -20,7 +20,7 @@ import (
 	"github.com/situationd/situationd/situations/rule"
 )
 
-// alerts collects the facts from which package judgement derives the alerts.
+// alerts collects the facts from which package triage derives the alerts.
 type alerts struct {
 	link     *backend.Link
 	runner   *situations.Runner

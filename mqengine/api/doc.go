@@ -3,5 +3,5 @@
 // queues, moves and explanations of a route. The queue manager (qmgr), the protocol of
 // its socket (local) and programs that reach a queue manager by other means share them.
 //
-// The package has only types. Package qmgr executes the requests.
+// The package has only types and constants. Package qmgr executes the requests.
 package api

@@ -33,7 +33,7 @@ func assessAll(samples string) (all []Assessment) {
 }
 
 // TestAssess checks the assessment after each sample. Samples are ten seconds apart and are written
-// READERS/DEPTH/MSGAGE/QTIME plus flags; see servicetest. A suffix xN repeats a word N times. In want, a
+// READERS/DEPTH/MSGAGE/QTIME plus flags; see availabilitytest. A suffix xN repeats a word N times. In want, a
 // lowercase word is the state of a served instance, and an uppercase word is the reason why it is unserved.
 //
 // Leftovers are old messages that a working reader skips, for example because it uses a selector.

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/situations/sample"
 )
 
-// See servicetest for the notation. In want, an exclamation mark means that messages have expired unread.
+// See availabilitytest for the notation. In want, an exclamation mark means that messages have expired unread.
 func TestAssess_Expiry(t *testing.T) {
 	t.Parallel()
 	words := map[sample.ServiceState]string{keepsUp: "ok", busy: "busy", behind: "behind", unserved: "unserved"}

@@ -1,11 +1,10 @@
 // Package formula compiles a condition over one row of a sample, such as `IPPROCS == 0 and CURDEPTH > 0`, and
-// evaluates it. It also defines the rows and their attributes, and substitutes attributes into texts.
+// evaluates it. It also substitutes attributes into texts. Package sample defines the rows and their attributes.
 //
 // The syntax is that of expr-lang/expr, and the names are those of MQSC. Compile turns a formula into a program
 // for expr's machine, which an Evaluation runs. A formula that needs a missing value has the verdict Unknown.
 //
-// The package is pure. Package situations has aliases for many of its types, so an exported method or field of
-// such a type is public API. Operations that only this module needs are functions, such as InfoOf and EvalWith.
+// The package is pure.
 //
 // Files:
 //
@@ -22,9 +21,5 @@
 //	lint*.go                      flaws and warnings, such as a condition that is never true
 //	assumption.go                 the result that a formula must have for a kind of sample
 //	substitute.go                 ${NAME} in texts
-//	attributes*.go                the names that a formula may use
-//	observation.go                a sample and its rows
-//	item.go names.go              groups, items, names and patterns
-//	instances.go peer_report.go   the other instances of a cluster queue, and their daemons' reports
-//	lever.go                      the verbs of actions, and the attributes that they set
+//	attribute_names.go            the corrections for an unknown name
 package formula

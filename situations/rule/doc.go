@@ -5,8 +5,7 @@
 // which attributes must be sampled, and when a sample is due. Package rulefile builds a Set, and package
 // situations evaluates it over time.
 //
-// The package is pure. Package situations has aliases for most of its types, so an exported method or field of
-// such a type is public API. Operations that only this module needs are functions, such as WatchedGroup.
+// The package is pure.
 //
 // Files:
 //

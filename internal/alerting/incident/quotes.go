@@ -145,7 +145,7 @@ func standingLines(list symptoms) []Line {
 	return lines
 }
 
-// The kinds of standing symptoms that package health lacks.
+// The kinds of standing symptoms that package catalog lacks.
 const (
 	KindHold     = "hold"
 	KindSlowdown = "slowdown"

@@ -81,7 +81,7 @@ type Symptom struct {
 	isEffect bool    // of a full queue
 }
 
-// The kinds of a Symptom, besides the codes of package health.
+// The kinds of a Symptom, besides the codes of package catalog.
 const (
 	KindReaders    = "readers"
 	KindRule       = "rule"

@@ -3,7 +3,7 @@
 // metrics only render the result, so they use the same words for the same state.
 //
 // The outcome counts most: late messages need a person, whatever the cause. An unknown state is never good.
-// judge.go has the states of the items, and findings.go all other problems, each of a kind that package health
+// judge.go has the states of the items, and findings.go all other problems, each of a kind that package catalog
 // lists. headline.go has the conclusion about the daemon, and alerts.go the alerts for the
 // Alertmanagers. stalls.go judges the messages that wait for cluster channels.
 //

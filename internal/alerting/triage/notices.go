@@ -6,7 +6,7 @@ import (
 
 // Notice is a message about the daemon itself that every view shows.
 type Notice struct {
-	Code     string `json:"code"`     // of its kind in package health
+	Code     string `json:"code"`     // of its kind, as in docs/reference/findings.md
 	Severity string `json:"severity"` // bad or warn
 	Title    string `json:"title"`
 	Text     Text   `json:"text"`

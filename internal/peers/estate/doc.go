@@ -7,7 +7,7 @@
 // queries all of them, and Answer picks the best informed one.
 //
 // NewTable and SiteMembers do no I/O. They turn the results of ReadFacts into the table of members, and into the
-// input for the table of the site, which package judgement decides. Rounds shares these results among open pages.
+// input for the table of the site, which package triage decides. Rounds shares these results among open pages.
 //
 // Text from a member is untrusted. This package truncates error messages, and callers must escape them for
 // the terminal or for HTML.

@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/situations/sample"
 )
 
-// See servicetest for the notation of the samples, and outageBench.play for that of the results.
+// See availabilitytest for the notation of the samples, and outageBench.play for that of the results.
 func TestAvailability_ActsOnHarm(t *testing.T) {
 	t.Parallel()
 	const moves, early = "redistribute: true", "redistribute: {early: true}"

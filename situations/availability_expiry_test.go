@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/situations/sample"
 )
 
-// See servicetest for the notation of the samples, and outageBench.play for that of the results.
+// See availabilitytest for the notation of the samples, and outageBench.play for that of the results.
 func TestAvailability_Expiry(t *testing.T) {
 	t.Parallel()
 	const backlog, behind = "redistribute: {backlog: true}", "1/9/8/7g~10/20 "

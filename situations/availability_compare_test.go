@@ -16,7 +16,7 @@ func reporting(state sample.ServiceState) sample.PeerReport {
 	return sample.PeerReport{ServiceReport: sample.ServiceReport{Service: a.Service(new(availability.LimitsOf(0, true))), State: state}, Known: true, CurDepth: 1}
 }
 
-// An instance is lowered only while another one is clearly better. See servicetest for the notation of the
+// An instance is lowered only while another one is clearly better. See availabilitytest for the notation of the
 // samples, and outageBench.play for that of the results.
 func TestAvailability_ComparesInstances(t *testing.T) {
 	t.Parallel()

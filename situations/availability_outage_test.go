@@ -44,7 +44,7 @@ func (b *outageBench) row(scripted *availabilitytest.Sample) sample.Row {
 	return row
 }
 
-// play evaluates a series of samples (see servicetest) and returns one word per sample, made of these letters:
+// play evaluates a series of samples (see availabilitytest) and returns one word per sample, made of these letters:
 //
 //	L  lower the instance
 //	M  move its messages

@@ -12,7 +12,7 @@ import (
 // restores the instance for a trial.
 //
 // Samples are ten seconds apart and are written READERS/DEPTH/MSGAGE/QTIME plus flags, such as g for a recent get
-// and m for a move; see servicetest. The result has one word per sample: L lower, M move, R restore, t on trial,
+// and m for a move; see availabilitytest. The result has one word per sample: L lower, M move, R restore, t on trial,
 // ! alert open, "." nothing; see outageBench.play. A suffix xN repeats a word N times.
 func TestAvailability_Trials(t *testing.T) {
 	t.Parallel()
