@@ -7,15 +7,15 @@ import (
 	"testing"
 )
 
-// layers are the folders of internal/, from the top. A folder imports only those after it.
+// layers are the folders of internal/, from the top. A folder imports only those after it. Three parts of alerting have
+// lower places of their own, because the API's types and package actions use them.
 var layers = []string{
-	"e2e", "cli", "daemon", "console", "tools", "drain", "protect", "peers", "ways", "judgement",
-	"sampler", "httpapi", "mover", "rulecheck", "backend", "protection", "amqpport",
-	"config", "datadir", "incident", "health", "presence", "xmitq", "util",
+	"e2e", "cli", "daemon", "console", "httpapi", "ops", "peers", "alerting", "sampler", "apitype", "mover", "backend", "protection",
+	"alerting/incident", "alerting/notify", "alerting/catalog", "config", "util",
 }
 
-// publicLayer is the highest layer that a public package may import.
-const publicLayer = "config"
+// publicLayer is the highest layer that a package outside internal/ may import.
+const publicLayer = "alerting/notify"
 
 // packageSet is a list of packages, separated by blanks. As for go, a name with "/..." includes the packages below it.
 type packageSet string
@@ -30,8 +30,7 @@ func (s packageSet) has(pkg string) bool {
 	return false
 }
 
-// watchdog leaves out internal/util/yamlfile, which reads the files of all packages.
-const watchdog packageSet = "situations situations/internal/... actions/... redistribute"
+const watchdog packageSet = "situations/... actions/... redistribute"
 
 // borders are the dependencies that must not exist, even through other packages.
 var borders = []struct {
@@ -44,6 +43,8 @@ var borders = []struct {
 	{"ibmmq/... cmd/situationd-mqi", watchdog + " mqengine/internal/qmgr mqengine/store", "a client of IBM MQ needs only the engine's types and protocols"},
 	{"mqengine/local examples/client", "mqengine/internal/qmgr mqengine/store", "a program that only dials needs no queue manager"},
 	{"internal/sampler", "internal/mover", "sampling moves no message"},
+	{"situations/sample", "situations/formula", "the data of a sample needs no compiler"},
+	{"internal/sampler internal/apitype", "internal/config/webconfig", "sampling and plain data need no HTTP server"},
 	{"internal/util/...", watchdog + " mqengine/... ibmmq/...", "every package may use these helpers"},
 }
 
@@ -75,6 +76,9 @@ func layerOf(pkg string) int {
 	case "cmd":
 		return 0
 	case "internal":
+		if i := slices.Index(layers, strings.TrimPrefix(pkg, "internal/")); i >= 0 {
+			return i
+		}
 		return slices.Index(layers, folders[1])
 	}
 	return slices.Index(layers, publicLayer)

@@ -135,8 +135,8 @@ func TestArch_ResolverDoesNotCallItself(t *testing.T) {
 
 // allowedAssertions lists the assertions to an interface that shipped code may make, by file name and type.
 var allowedAssertions = map[string]string{
-	"backend.go mqengine.Conn":                "chooses the backend, and refuses all other connections",
-	"driver.go mqengine.Conn":                 "chooses the driver for a connection that the backend has accepted",
+	"backend.go local.Conn":                   "chooses the backend, and refuses all other connections",
+	"driver.go local.Conn":                    "chooses the driver for a connection that the backend has accepted",
 	"commit.go syncFile":                      "finds an os.File",
 	"socket.go interface{CloseWrite() error}": "finds a net.TCPConn or a tls.Conn",
 }
