@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/actions/statedb"
 )
 
 func TestRevertRestoresTheOriginalValue(t *testing.T) {
@@ -263,5 +264,29 @@ func TestLastOfSeveralDaemonsAlsoRestores(t *testing.T) {
 		w.runIntervals(3)
 		w.tick(w.intent("Q.read", closed, availability("Q", revert)))
 		w.want(attrRank, "0")
+	})
+}
+
+// The revert of a raised value goes down, but it leaves nothing to restore.
+func TestRevertOfARaisingIsNoLowering(t *testing.T) {
+	withEngine(t, func(w *world) { w.values[attrRank], w.others[0].ClwlRank = "3", 9 }, func(t *testing.T, w *world) {
+		w.tick(w.intent("S", open, claimed(rank("4"))))
+		w.runIntervals(3)
+		w.want(attrRank, "4")
+		w.tick(w.intent("S", closed, revert))
+		w.runIntervals(3)
+		w.want(attrRank, "3")
+		if got := w.engine.Lowered(); len(got) != 0 {
+			t.Errorf("lowered %+v", got)
+		}
+		replay := statedb.NewReplay(localQueue.QMgr)
+		for _, line := range w.journal.all() {
+			replay.Add(&line)
+		}
+		if got := replay.Finish(); len(got) != 0 {
+			t.Errorf("lowered according to the journal: %+v", got)
+		}
+		revertNow(t, w, "anna")
+		w.want(attrRank, "3")
 	})
 }

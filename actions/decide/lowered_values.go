@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Out describes a lowering in force: an attribute that the daemon changed to take an instance out of
@@ -78,7 +80,10 @@ func (o *Lowerings) RecordChange(c Change, out Out) {
 	k := claimKey{out.Target, c.Attr}
 	switch old := o.byKey[k]; DirectionOf(c.Attr, c.Before, c.After) {
 	case Down:
-		o.RecordLowering(c, out)
+		undoesRaising := old == nil && out.Action == string(sample.VerbRevert)
+		if !undoesRaising {
+			o.RecordLowering(c, out)
+		}
 	case Up:
 		if old != nil && DirectionOf(c.Attr, c.After, old.Before) != Up {
 			o.Drop(out.Target, c.Attr)

@@ -9,6 +9,7 @@ import (
 	"github.com/situationd/situationd/actions/program"
 	"github.com/situationd/situationd/internal/util/walltime"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Stored is the state that the engine loads at startup.
@@ -211,10 +212,10 @@ func (s *Stored) Lowered() []decide.Standing {
 	return decide.MergeChangedValues(acting.Claims, lowerings)
 }
 
-// AddInFlight adds the lowerings of the attempt in progress to o, if there is one.
+// AddInFlight adds the lowerings of the attempt in progress to o, if there is one. A revert makes none.
 func AddInFlight(o *decide.Lowerings, t decide.Target, in *rule.Intent, p *Progress) {
 	f := p.Flight
-	if f == nil || f.Index >= len(in.Actions) {
+	if f == nil || f.Index >= len(in.Actions) || in.Actions[f.Index].Verb == sample.VerbRevert {
 		return
 	}
 	for _, c := range f.Changes {

@@ -214,9 +214,7 @@ func (w *world) whyUnsettled(impatient bool) string {
 			return h.name + " has no items"
 		}
 		for _, l := range d.app.API().Lowered().Lowered {
-			in := h.queues[l.Queue]
-			isPersons := in != nil && l.Action == "revert" && in.givenBack[l.Attribute] // it is listed under the rule that had raised it
-			if l.By != "other" && !isPersons {
+			if l.By != "other" {
 				return fmt.Sprintf("%s: %s of %s is still %s", h.name, l.Attribute, l.Queue, l.Value)
 			}
 		}
