@@ -1,19 +1,21 @@
 package apitype
 
+import "github.com/situationd/situationd/internal/protection/rating"
+
 // Protection is the verdict on whether messages of a watched queue would keep flowing if its
 // readers died now.
 type Protection struct {
-	Queue string `json:"queue"`
-	State string `json:"state"` // protected, partly, unprotected, off, unknown
-	Gaps  []Gap  `json:"gaps"`
+	Queue string       `json:"queue"`
+	State rating.State `json:"state"` // protected, partly, unprotected, off, unknown
+	Gaps  []Gap        `json:"gaps"`
 	// ByFormula is set if only formulas protect the queue. They may miss a reader that hangs.
 	ByFormula bool `json:"by_formula,omitempty"`
 }
 
 // Gap is one reason why a queue is not fully protected.
 type Gap struct {
-	Reason string `json:"reason"` // a code, such as no_witness
-	Level  string `json:"level"`  // missing, off, unknown, limit, advice
-	Text   string `json:"text"`
-	Fix    string `json:"fix"` // the command or line that closes the gap, or empty
+	Reason rating.Code  `json:"reason"` // a code, such as no_witness
+	Level  rating.Level `json:"level"`  // missing, off, unknown, limit, advice
+	Text   string       `json:"text"`
+	Fix    string       `json:"fix"` // the command or line that closes the gap, or empty
 }

@@ -1,6 +1,9 @@
 package apitype
 
-import "github.com/situationd/situationd/internal/alerting/incident"
+import (
+	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/protection/rating"
+)
 
 // The routes that the views of the site use.
 const (
@@ -47,7 +50,7 @@ type GuardedInstance struct {
 	WaitS    *float64 `json:"wait_s"`
 	MaxWaitS *float64 `json:"max_wait_s"`
 	// Protection is protected, partly, unprotected, off or unknown.
-	Protection string `json:"protection"`
+	Protection rating.State `json:"protection"`
 	// ByFormula is set if only formulas protect the instance. They may miss a reader that hangs.
 	ByFormula bool `json:"by_formula,omitempty"`
 	// Gap is the gap that determines Protection. It is left out for a protected instance.

@@ -6,12 +6,13 @@ import (
 
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // protectionRow is one protection gap, with all queues that share this gap and the same protection state.
 type protectionRow struct {
-	state  string
+	state  rating.State
 	gap    apitype.Gap
 	queues []string
 	varies bool // the fix differs between the queues, because it contains the queue's name
@@ -34,7 +35,7 @@ func writeProtection(b *bytes.Buffer, list []apitype.Protection, width int) {
 			gaps = []apitype.Gap{{}}
 		}
 		for _, gap := range gaps {
-			key := [2]string{p.State, gap.Text}
+			key := [2]string{string(p.State), gap.Text}
 			if index[key] == nil {
 				index[key] = &protectionRow{state: p.State, gap: gap}
 				rows = append(rows, index[key])
@@ -53,7 +54,7 @@ func writeProtection(b *bytes.Buffer, list []apitype.Protection, width int) {
 		if row.varies {
 			text += " (--queue shows the command for each queue)"
 		}
-		table.Add(row.state, wording.List(row.queues, 2), orDash(text))
+		table.Add(string(row.state), wording.List(row.queues, 2), orDash(text))
 	}
 	b.WriteByte('\n')
 	_ = table.Write(b, width) // writing to a buffer cannot fail

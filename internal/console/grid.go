@@ -6,6 +6,7 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -142,9 +143,9 @@ func (r *gridRow) Remark() string {
 		return textIf(r.Condition == triage.ConditionLate, "late, ") + "oldest " + r.LongestWait() + " " + r.WaitsAt
 	case r.OnlyObserved():
 		return r.ProtectionWord()
-	case r.Protection == protection.TurnedOff:
+	case r.Protection == rating.TurnedOff:
 		return "protection off"
-	case r.Protection == protection.Unprotected && !r.LacksSpare():
+	case r.Protection == rating.Unprotected && !r.LacksSpare():
 		return "not protected"
 	case r.IsProtectedByFormula():
 		return protection.ProtectedByFormula

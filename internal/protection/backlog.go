@@ -1,6 +1,10 @@
 package protection
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/situationd/situationd/internal/protection/rating"
+)
 
 // checkBacklog checks that a rule with backlog: true can meet max_wait when a reader hangs or is too slow.
 func (c *checker) checkBacklog(r *coveringRule) {
@@ -10,18 +14,18 @@ func (c *checker) checkBacklog(r *coveringRule) {
 	const broken = "max_wait does not hold behind a reader that hangs or is too slow: "
 	switch {
 	case len(c.Config.Peers) == 0:
-		c.addGap(Backlog, Limit, addPeersFix, broken+"backlog moves messages only to an instance that its daemon reports on, and the configuration file has no peers")
+		c.addGap(rating.Backlog, rating.Limit, addPeersFix, broken+"backlog moves messages only to an instance that its daemon reports on, and the configuration file has no peers")
 	case len(c.otherQMgrs(hasReport)) == 0:
-		c.addGap(Backlog, Limit, addPeersFix, broken+"backlog moves messages only to an instance that its daemon reports on, and no peer does")
+		c.addGap(rating.Backlog, rating.Limit, addPeersFix, broken+"backlog moves messages only to an instance that its daemon reports on, and no peer does")
 	}
 	if slices.Contains(c.row.Missing, "MSGAGE") && !slices.Contains(c.row.Missing, "UNCOM") { // else DISPLAY QSTATUS was refused
-		c.addGap(Backlog, Limit, MonitoringFix(c.row, c.QMgr), broken+"without MONQ the daemon cannot see how long messages wait, so backlog moves nothing")
+		c.addGap(rating.Backlog, rating.Limit, MonitoringFix(c.row, c.QMgr), broken+"without MONQ the daemon cannot see how long messages wait, so backlog moves nothing")
 	}
 	if r.IgnoreBehind {
-		c.addGap(Backlog, Limit, "leave out behind: ignore", broken+"with behind: ignore the rule does not act on a backlog")
+		c.addGap(rating.Backlog, rating.Limit, "leave out behind: ignore", broken+"with behind: ignore the rule does not act on a backlog")
 	}
 	if c.Exclusive[c.Name] {
-		c.addGap(Backlog, Limit, sharedInputFix, broken+"the reader has the queue open for exclusive input, so backlog cannot get its messages")
+		c.addGap(rating.Backlog, rating.Limit, sharedInputFix, broken+"the reader has the queue open for exclusive input, so backlog cannot get its messages")
 	}
 }
 
@@ -36,8 +40,8 @@ func (c *checker) checkExclusive() {
 	switch exclusive, known := c.Exclusive[c.Name]; {
 	case c.Exclusive == nil, c.Immovable[c.Name] != "":
 	case exclusive:
-		c.addGap(Exclusive, Advice, fix, "the reader opens the queue for exclusive input; "+harm)
+		c.addGap(rating.Exclusive, rating.Advice, fix, "the reader opens the queue for exclusive input; "+harm)
 	case !known && c.Service == nil: // a running daemon waits until it sees the reader
-		c.addGap(Exclusive, Advice, fix, "no reader shows whether it opens the queue for exclusive input; "+harm)
+		c.addGap(rating.Exclusive, rating.Advice, fix, "no reader shows whether it opens the queue for exclusive input; "+harm)
 	}
 }

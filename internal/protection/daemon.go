@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/actions/decide"
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/sample"
@@ -33,31 +34,31 @@ func Inaction(f *Facts, row *sample.Row) string {
 func (c *checker) checkDaemon(rules []coveringRule) {
 	switch {
 	case c.Observe:
-		c.addGap(Observe, Off, "write observe: false in the configuration file, and start without --observe", "the daemon only observes")
+		c.addGap(rating.Observe, rating.Off, "write observe: false in the configuration file, and start without --observe", "the daemon only observes")
 	case c.Inactive != "" && c.Unproven == "":
-		c.addGap(Inactive, Limit, "ask the daemon that acts", "%s", c.Inactive)
+		c.addGap(rating.Inactive, rating.Limit, "ask the daemon that acts", "%s", c.Inactive)
 	}
 	if c.Unproven != "" {
-		c.addGap(Platform, Missing, cmdline.Own("accept", "--config", c.Config.Path), "changes on %s were never tested, so the daemon only watches there", c.Unproven)
+		c.addGap(rating.Platform, rating.Missing, cmdline.Own("accept", "--config", c.Config.Path), "changes on %s were never tested, so the daemon only watches there", c.Unproven)
 	}
 	if c.Storage != "" {
 		fix := cmp.Or(c.StorageFix, "make room on the daemon's disk, or check the directory and its owner")
-		c.addGap(CannotWrite, Missing, fix, "%s", c.Storage)
+		c.addGap(rating.CannotWrite, rating.Missing, fix, "%s", c.Storage)
 	}
 	for _, h := range decide.HoldsOn(c.Holds, c.Name, c.row, c.Sample.At) {
-		c.addGap(Held, Off, c.releaseFix("", &h), "%s", h.SentenceFor(c.Name))
+		c.addGap(rating.Held, rating.Off, c.releaseFix("", &h), "%s", h.SentenceFor(c.Name))
 	}
 	for i := range rules {
 		name := rules[i].Name
 		if slices.Contains(c.Tripped, name) {
-			c.addGap(Breaker, Missing, cmdline.For(c.Sample.QMgr, "release", "--situation", name), "the breaker of %s is open", name)
+			c.addGap(rating.Breaker, rating.Missing, cmdline.For(c.Sample.QMgr, "release", "--situation", name), "the breaker of %s is open", name)
 		}
 		if limit, isSlow := c.SlowSamples[name]; isSlow {
-			c.addGap(SlowSamples, Unsure, "check the command server and the network to it, or raise the rule's max_wait or sample",
+			c.addGap(rating.SlowSamples, rating.Unsure, "check the command server and the network to it, or raise the rule's max_wait or sample",
 				"each sample takes longer than %s, so %s decides nothing", limit, name)
 		}
 		if c.Maintained != nil && len(rules[i].Maintenance) > 0 && c.Maintained(rule.Key{Situation: name, QMgr: c.Sample.QMgr, Queue: c.Name}) {
-			c.addGap(Maintenance, Off, "wait for its end, or take it out of the rule", "a maintenance window of %s is open", name)
+			c.addGap(rating.Maintenance, rating.Off, "wait for its end, or take it out of the rule", "a maintenance window of %s is open", name)
 		}
 	}
 }
@@ -65,8 +66,8 @@ func (c *checker) checkDaemon(rules []coveringRule) {
 // checkOtherDaemons records the other instances whose daemons would not act. In that case the local instance
 // is protected, but the queue as a whole is not.
 func (c *checker) checkOtherDaemons() {
-	if silent := c.otherQMgrs(c.lacksDaemon); len(silent) > 0 && len(c.Config.Peers) > 0 && !c.hasGap(NoWitness, NoDaemon) {
-		c.addGap(NoDaemon, Limit, addPeersFix, "no daemon reports on the instance on %s", joinNames(silent))
+	if silent := c.otherQMgrs(c.lacksDaemon); len(silent) > 0 && len(c.Config.Peers) > 0 && !c.hasGap(rating.NoWitness, rating.NoDaemon) {
+		c.addGap(rating.NoDaemon, rating.Limit, addPeersFix, "no daemon reports on the instance on %s", joinNames(silent))
 	}
 	var reasons []string
 	for in := range c.row.OtherInstances() {
@@ -76,6 +77,6 @@ func (c *checker) checkOtherDaemons() {
 	}
 	for _, reason := range reasons {
 		qmgrs := c.otherQMgrs(func(in *sample.Instance) bool { return in.Peer.Inaction == reason })
-		c.addGap(PeerInactive, Limit, cmdline.For(qmgrs[0], "status")+" on its host shows the remedy", "on %s: %s", joinNames(qmgrs), reason)
+		c.addGap(rating.PeerInactive, rating.Limit, cmdline.For(qmgrs[0], "status")+" on its host shows the remedy", "on %s: %s", joinNames(qmgrs), reason)
 	}
 }

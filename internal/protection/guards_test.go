@@ -17,6 +17,7 @@ import (
 	"github.com/situationd/situationd/actions/statedb"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/rule"
@@ -41,7 +42,7 @@ func TestProtected_TheGuardsAllowTheLoweringAndTheMove(t *testing.T) {
 				t.Fatalf("%s: %+v has no remedy", rule, gap)
 			}
 		}
-		if q.State() != Protected {
+		if q.State() != rating.Protected {
 			continue
 		}
 		protected++

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
@@ -48,7 +49,7 @@ func (c *checker) checkHeartbeat(rules []coveringRule) {
 			effect += "; change that, and then restart the channel on each sender"
 			fix = r.AlterHeartbeat(maxWait)
 		}
-		c.addGap(SlowHeartbeat, Advice, fix, "%s", effect)
+		c.addGap(rating.SlowHeartbeat, rating.Advice, fix, "%s", effect)
 	}
 }
 
@@ -67,5 +68,5 @@ func (c *checker) checkRunningHeartbeat(channel string, maxWait time.Duration) {
 	}
 	slices.Sort(senders)
 	fix := fmt.Sprintf("on %s, run STOP CHANNEL(%s), wait until it has stopped, and run START CHANNEL(%[2]s)", wording.Series(senders), cmdline.MQSC(channel))
-	c.addGap(SlowHeartbeat, Advice, fix, "%s still runs with a slow heartbeat, because a new HBINT applies only from a channel's next start", channel)
+	c.addGap(rating.SlowHeartbeat, rating.Advice, fix, "%s still runs with a slow heartbeat, because a new HBINT applies only from a channel's next start", channel)
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/protection/rating"
 )
 
 func TestJudge_SlowHeartbeat(t *testing.T) {
@@ -36,7 +37,7 @@ func TestJudge_SlowHeartbeat(t *testing.T) {
 		w.Receivers = []map[string]string{{"CHANNEL": "TO.QM2", "CLUSTER": c.cluster, "HBINT": c.heartbeat, "KAINT": c.keepAlive}}
 		var got Gap
 		for _, gap := range Judge(&w.Facts)[0].Gaps {
-			if gap.Code == SlowHeartbeat && gap.Level == Advice {
+			if gap.Code == rating.SlowHeartbeat && gap.Level == rating.Advice {
 				got = gap
 			}
 		}

@@ -1,6 +1,10 @@
 package protection
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/situationd/situationd/internal/protection/rating"
+)
 
 // Preview returns the gaps that observing rules would have if they acted. It covers the queues that only such
 // rules lower or drain.
@@ -24,7 +28,7 @@ func Preview(f *Facts) []Queue {
 
 // isClosedByProtect reports whether protect closes a gap when it makes its rule act.
 func isClosedByProtect(g Gap) bool {
-	return slices.Contains([]Code{LeverAtZero, ReserveTooLow, Starved, DefBind}, g.Code)
+	return slices.Contains([]rating.Code{rating.LeverAtZero, rating.ReserveTooLow, rating.Starved, rating.DefBind}, g.Code)
 }
 
 func acts(r coveringRule) bool { return !r.Observe }
@@ -32,7 +36,7 @@ func acts(r coveringRule) bool { return !r.Observe }
 // checkActing is checkAll for the rules that act. An observing rule protects nothing, and its limits are not gaps.
 func (c *checker) checkActing(rules []coveringRule) {
 	if len(rules) > 0 && !slices.ContainsFunc(rules, acts) {
-		c.addGap(Observe, Off, c.actFix(rules), "its rules only observe")
+		c.addGap(rating.Observe, rating.Off, c.actFix(rules), "its rules only observe")
 		return
 	}
 	c.checkAll(slices.DeleteFunc(rules, func(r coveringRule) bool { return r.Observe }))

@@ -1,6 +1,7 @@
 package protection
 
 import (
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -31,7 +32,7 @@ func (c *checker) checkOldQMIDs() {
 		if in := &c.row.Instances[i]; CurrentInstance(c.row, in) != in {
 			fix := "on a full repository other than " + in.QMgr + ", run RESET CLUSTER(" + mqsc.Quote(in.Cluster) + ") ACTION(FORCEREMOVE) QMID(" +
 				mqsc.Quote(in.QMID) + ") QUEUES(YES)"
-			c.addGap(OldQMID, Limit, fix, "%s was rebuilt, and the cluster still lists the instance of its old QMID %s", in.QMgr, in.QMID)
+			c.addGap(rating.OldQMID, rating.Limit, fix, "%s was rebuilt, and the cluster still lists the instance of its old QMID %s", in.QMgr, in.QMID)
 		}
 	}
 }

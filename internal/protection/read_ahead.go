@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/util/cmdline"
 )
@@ -18,6 +19,6 @@ func (c *checker) checkReadAhead() {
 			kind = "QLOCAL"
 		}
 		fix := fmt.Sprintf("ALTER %s(%s) DEFREADA(NO), then restart the AMQP readers", kind, cmdline.MQSC(name))
-		c.addGap(ReadAhead, Limit, fix, "%s", setup.PriceOfReadAhead(c.Name, name))
+		c.addGap(rating.ReadAhead, rating.Limit, fix, "%s", setup.PriceOfReadAhead(c.Name, name))
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/situationd/situationd/internal/protection/rating"
 )
 
 // Open is an MQOPEN that a move needs. Exactly one field is set.
@@ -68,7 +70,7 @@ func (c *checker) checkRefusals(r *coveringRule) {
 	}
 	for _, g := range c.Refusals.gaps(opens) {
 		if c.Observe {
-			g.Level = Advice // needed only once the daemon acts
+			g.Level = rating.Advice // needed only once the daemon acts
 		}
 		c.addGap(g.Code, g.Level, g.Fix, "%s", g.Text)
 	}
@@ -105,7 +107,7 @@ func (r *Refusals) loginGap() Gap {
 		fix = "correct the password in " + r.PasswordFile + ", or repair the account and run situationd doctor; " +
 			"until then the daemon does not test this password, which could lock the account"
 	}
-	return Gap{Code: LoginRefused, Level: Missing, Fix: fix, Text: fmt.Sprintf("a move needs a new connection, and the daemon's %s is refused (%s)", cause, r.Login)}
+	return Gap{Code: rating.LoginRefused, Level: rating.Missing, Fix: fix, Text: fmt.Sprintf("a move needs a new connection, and the daemon's %s is refused (%s)", cause, r.Login)}
 }
 
 func (r *Refusals) openGap(o Open) Gap {
@@ -120,5 +122,5 @@ func (r *Refusals) openGap(o Open) Gap {
 		fix = fmt.Sprintf(grant, o.QMgr, "RQMNAME", r.Grantee, "PASSALL,PUT") +
 			"; that record counts only with ClusterQueueAccessControl=RQMName in the Security stanza of qm.ini"
 	}
-	return Gap{Code: NoAuthority, Level: Missing, Fix: fix, Text: "a move must " + step + ", and the daemon lacks that authority (MQOPEN: 2035 MQRC_NOT_AUTHORIZED)"}
+	return Gap{Code: rating.NoAuthority, Level: rating.Missing, Fix: fix, Text: "a move must " + step + ", and the daemon lacks that authority (MQOPEN: 2035 MQRC_NOT_AUTHORIZED)"}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -14,19 +15,19 @@ func TestJudge_AdvisesNoEditOfAStoredRule(t *testing.T) {
 	t.Parallel()
 	const moves = "redistribute: true"
 	for _, c := range []struct {
-		code   Code
+		code   rating.Code
 		keys   string
 		change func(*fixture)
 		want   string
 	}{
-		{NoMove, "", func(*fixture) {}, "protect Q --move "},
-		{Observe, "observe: true", func(*fixture) {}, "protect Q --observe=false "},
-		{Nonpersistent, moves, func(w *fixture) { w.Nonpersistent = map[string]bool{"Q": true} }, "protect Q --move "},
-		{Alias, moves, func(w *fixture) { w.row.Type = "QALIAS" }, "protect Q --move "},
-		{Immovable, moves, func(w *fixture) { w.Immovable = map[string]string{"Q": "NOSHARE"} }, "protect Q --move=false "},
-		{CannotMove, moves, (*fixture).useRunMQSC, "protect Q --move=false "},
-		{PollsTooSeldom, moves, local(situations.ServiceStatus{PollsTooSeldom: true, Period: time.Minute}), "protect Q --max-wait 120s "},
-		{UnknownTarget, moves, (*fixture).dropPeerReport, "run a daemon"},
+		{rating.NoMove, "", func(*fixture) {}, "protect Q --move "},
+		{rating.Observe, "observe: true", func(*fixture) {}, "protect Q --observe=false "},
+		{rating.Nonpersistent, moves, func(w *fixture) { w.Nonpersistent = map[string]bool{"Q": true} }, "protect Q --move "},
+		{rating.Alias, moves, func(w *fixture) { w.row.Type = "QALIAS" }, "protect Q --move "},
+		{rating.Immovable, moves, func(w *fixture) { w.Immovable = map[string]string{"Q": "NOSHARE"} }, "protect Q --move=false "},
+		{rating.CannotMove, moves, (*fixture).useRunMQSC, "protect Q --move=false "},
+		{rating.PollsTooSeldom, moves, local(situations.ServiceStatus{PollsTooSeldom: true, Period: time.Minute}), "protect Q --max-wait 120s "},
+		{rating.UnknownTarget, moves, (*fixture).dropPeerReport, "run a daemon"},
 	} {
 		for file, isStored := range map[string]bool{"data/" + config.StoredRules: true, "rules.yaml": false} {
 			w := newFixture(t, "availability: {queue: Q, by: priority, "+c.keys+"}")

@@ -3,6 +3,7 @@ package protection
 import (
 	"slices"
 
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -18,9 +19,9 @@ func (c *checker) checkViews(r *coveringRule) (canLower bool) {
 		}
 		isOnlyInstance := view.InstanceCount() == 1
 		isHarmless := verb == sample.VerbPriority || (verb == sample.VerbRank && isOnlyInstance)
-		level := Missing
+		level := rating.Missing
 		if isHarmless || r.Guard.AllowsLast(r.lower) {
-			level = Limit
+			level = rating.Limit
 		}
 		gaps := c.gapsOfView(r, view)
 		if isOnlyInstance {
@@ -28,7 +29,7 @@ func (c *checker) checkViews(r *coveringRule) (canLower bool) {
 		}
 		for _, gap := range gaps {
 			c.addGap(gap.Code, level, gap.Fix, "in the cluster %s, %s", view.View, gap.Text)
-			canLower = canLower && level == Limit
+			canLower = canLower && level == rating.Limit
 		}
 	}
 	return canLower
@@ -42,10 +43,10 @@ func (c *checker) gapsOfView(r *coveringRule, view *sample.Row) []Gap {
 	return inView.Gaps
 }
 
-func (c *checker) onlyInstanceGap(r *coveringRule, cluster string, level Level) Gap {
-	gap := Gap{Code: NoOtherInstance, Text: "there is no other instance, so ", Fix: "share another instance in " + cluster}
+func (c *checker) onlyInstanceGap(r *coveringRule, cluster string, level rating.Level) Gap {
+	gap := Gap{Code: rating.NoOtherInstance, Text: "there is no other instance, so ", Fix: "share another instance in " + cluster}
 	switch {
-	case level == Missing:
+	case level == rating.Missing:
 		gap.Text += "the rule does not disable this one"
 		gap.Fix += ", or " + c.ruleFix(r, "use priority", "--by", "priority")
 	case r.lever().Verb == sample.VerbPut:
@@ -58,12 +59,12 @@ func (c *checker) onlyInstanceGap(r *coveringRule, cluster string, level Level) 
 
 // checkFaults records the instances to which the cluster sends messages that do not reach their readers.
 func (c *checker) checkFaults() {
-	level := Limit
+	level := rating.Limit
 	if c.countReady(sample.Lever{}, anyInstance) == 0 {
-		level = Missing
+		level = rating.Missing
 	}
 	if fault := c.row.LocalFault(); fault != "" && c.env.PUT == sample.Enabled && !c.IsLowered(c.Name) {
-		c.addFaultGap(c.Sample.QMgr, fault, Limit)
+		c.addFaultGap(c.Sample.QMgr, fault, rating.Limit)
 	}
 	for in := range c.row.OtherInstances() {
 		isOnlyLowered := in.Peer.Fault == sample.FaultForwards && in.Peer.Lowered
@@ -85,10 +86,10 @@ func (c *checker) checkGateways(r *coveringRule) {
 	namesTarget := c.row.Type == "QALIAS" || len(c.row.Namesakes) > 0 || hasFault
 	hasOtherTarget := slices.ContainsFunc(c.row.Chosen(&lever), func(in sample.Instance) bool { return !in.Local && !in.Peer.Gateway })
 	if r.move != nil && c.Config.QueueManager.Features().Careful && namesTarget && !hasOtherTarget {
-		c.addGap(Gateway, Missing, fix, "the instance on %s is an alias of a queue elsewhere; a move from here must name its target, so no message can move there", joinNames(gateways))
+		c.addGap(rating.Gateway, rating.Missing, fix, "the instance on %s is an alias of a queue elsewhere; a move from here must name its target, so no message can move there", joinNames(gateways))
 		return
 	}
-	c.addGap(Gateway, Limit, fix, "the instance on %s is an alias of a queue elsewhere, whose readers and room are unknown; it may get all new messages", joinNames(gateways))
+	c.addGap(rating.Gateway, rating.Limit, fix, "the instance on %s is an alias of a queue elsewhere, whose readers and room are unknown; it may get all new messages", joinNames(gateways))
 }
 
 // AliasesWithoutBase returns the put-enabled clustered aliases whose queue is missing. Judge leaves them out, because no
@@ -97,24 +98,24 @@ func AliasesWithoutBase(f *Facts) (out []Queue) {
 	for i := range f.Sample.Rows {
 		c, _ := newChecker(f, &f.Sample.Rows[i])
 		if c.row.BaseFault == sample.FaultBaseMissing && c.env.PUT == sample.Enabled {
-			c.addFaultGap(f.Sample.QMgr, c.row.BaseFault, Missing)
+			c.addFaultGap(f.Sample.QMgr, c.row.BaseFault, rating.Missing)
 			out = append(out, c.Queue)
 		}
 	}
 	return out
 }
 
-func (c *checker) addFaultGap(qmgr string, fault sample.InstanceFault, level Level) {
-	code, harm := AliasBase, "; messages that the cluster sends there can become dead letters"
+func (c *checker) addFaultGap(qmgr string, fault sample.InstanceFault, level rating.Level) {
+	code, harm := rating.AliasBase, "; messages that the cluster sends there can become dead letters"
 	fix := "on " + qmgr + ", enable put on that queue, or ALTER QALIAS(" + cmdline.MQSC(c.Name) + ") PUT(DISABLED)"
 	switch fault {
 	case sample.FaultBaseMissing:
 		fix = "on " + qmgr + ", define that queue, or ALTER QALIAS(" + cmdline.MQSC(c.Name) + ") PUT(DISABLED)"
 	case sample.FaultGatewayBinds:
-		code = Gateway
+		code = rating.Gateway
 		fix = "on " + qmgr + ": ALTER QALIAS(" + cmdline.MQSC(c.Name) + ") DEFBIND(NOTFIXED)"
 	case sample.FaultForwards:
-		code, harm = Namesake, ", so nothing moves there"
+		code, harm = rating.Namesake, ", so nothing moves there"
 		fix = "give the queues of this name, and their cluster receivers, the same CLWLRANK in all clusters of " + qmgr
 	default:
 	}
@@ -131,11 +132,11 @@ func (c *checker) checkNamesakes(r *coveringRule) {
 		qmgrs = append(qmgrs, c.row.Namesakes[i].QMgr)
 		clusters = append(clusters, c.row.Namesakes[i].Cluster)
 	}
-	level, effect := Limit, "no message moves there"
+	level, effect := rating.Limit, "no message moves there"
 	if r.move != nil && c.namesakesStopMove(r) {
-		level, effect = Missing, "the cluster prefers it, so no message can move"
+		level, effect = rating.Missing, "the cluster prefers it, so no message can move"
 	}
-	c.addGap(Namesake, level, "if it belongs to another application, rename one of them; otherwise share both in one cluster",
+	c.addGap(rating.Namesake, level, "if it belongs to another application, rename one of them; otherwise share both in one cluster",
 		"%s has a queue of this name in another cluster, %s; %s, but MQ may send it the new messages of a member of both clusters",
 		joinNames(sortedSet(qmgrs)), joinNames(sortedSet(clusters)), effect)
 }

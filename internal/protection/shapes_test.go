@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/situations/sample"
 )
 
@@ -40,26 +41,26 @@ func TestJudge_Shapes(t *testing.T) {
 	for _, c := range []struct {
 		name, rule string
 		change     func(*fixture)
-		state      State
+		state      rating.State
 		text       string // a part of a gap
 	}{
-		{"an equal overlap", put, func(w *fixture) { w.shareInC2(2) }, Protected, ""},
-		{"put, the only instance of C2", put, func(w *fixture) { w.shareInC2(1) }, Unprotected, "in the cluster C2, there is no other instance"},
-		{"priority, the only instance of C2", priority, func(w *fixture) { w.shareInC2(1) }, Partly, "its senders go on sending here"},
-		{"put, the other member is suspended in C2", put, func(w *fixture) { w.shareInC2(2); w.row.Instances[3].Suspended = true }, Unprotected, "in the cluster C2"},
-		{"a namesake", priority, namesake(5), Partly, "QM5 has a queue of this name in another cluster, C2"},
-		{"a preferred namesake", priority, namesake(7), Unprotected, "no message can move"},
-		{"the other alias is broken", priority, func(w *fixture) { w.other.Peer.Fault = sample.FaultBaseMissing }, Unprotected, "QM3 is an alias whose queue is missing"},
-		{"a broken alias is disabled, as advised", priority, func(w *fixture) { w.row.BaseFault, w.env.PUT = sample.FaultBaseDisabled, "DISABLED" }, Protected, ""},
-		{"this alias is broken", priority, func(w *fixture) { w.row.BaseFault = sample.FaultBaseDisabled }, Partly, "QM2 is an alias whose queue is put-disabled"},
-		{"put on an alias", put, func(w *fixture) { w.row.Type = "QALIAS" }, Unprotected, "cannot put to a disabled alias"},
-		{"put behind a clustered alias", put, entrance(true), Unprotected, "the clustered alias IN"},
-		{"put behind a local alias", put, entrance(false), Protected, ""},
-		{"priority behind a clustered alias", priority, entrance(true), Protected, ""},
-		{"the other instance is a gateway", priority, func(w *fixture) { w.other.Peer.Gateway = true }, Partly, "QM3 is an alias of a queue elsewhere"},
-		{"a formula", formulaRule, func(*fixture) {}, Protected, ""},
-		{"a formula and bound senders", formulaRule, func(w *fixture) { w.env.DEFBIND = "OPEN" }, Unprotected, "would refuse messages"},
-		{"the other instance binds", formulaRule, func(w *fixture) { w.other.DefBind = "GROUP" }, Unprotected, "DEFBIND(NOTFIXED) on QM3"},
+		{"an equal overlap", put, func(w *fixture) { w.shareInC2(2) }, rating.Protected, ""},
+		{"put, the only instance of C2", put, func(w *fixture) { w.shareInC2(1) }, rating.Unprotected, "in the cluster C2, there is no other instance"},
+		{"priority, the only instance of C2", priority, func(w *fixture) { w.shareInC2(1) }, rating.Partly, "its senders go on sending here"},
+		{"put, the other member is suspended in C2", put, func(w *fixture) { w.shareInC2(2); w.row.Instances[3].Suspended = true }, rating.Unprotected, "in the cluster C2"},
+		{"a namesake", priority, namesake(5), rating.Partly, "QM5 has a queue of this name in another cluster, C2"},
+		{"a preferred namesake", priority, namesake(7), rating.Unprotected, "no message can move"},
+		{"the other alias is broken", priority, func(w *fixture) { w.other.Peer.Fault = sample.FaultBaseMissing }, rating.Unprotected, "QM3 is an alias whose queue is missing"},
+		{"a broken alias is disabled, as advised", priority, func(w *fixture) { w.row.BaseFault, w.env.PUT = sample.FaultBaseDisabled, "DISABLED" }, rating.Protected, ""},
+		{"this alias is broken", priority, func(w *fixture) { w.row.BaseFault = sample.FaultBaseDisabled }, rating.Partly, "QM2 is an alias whose queue is put-disabled"},
+		{"put on an alias", put, func(w *fixture) { w.row.Type = "QALIAS" }, rating.Unprotected, "cannot put to a disabled alias"},
+		{"put behind a clustered alias", put, entrance(true), rating.Unprotected, "the clustered alias IN"},
+		{"put behind a local alias", put, entrance(false), rating.Protected, ""},
+		{"priority behind a clustered alias", priority, entrance(true), rating.Protected, ""},
+		{"the other instance is a gateway", priority, func(w *fixture) { w.other.Peer.Gateway = true }, rating.Partly, "QM3 is an alias of a queue elsewhere"},
+		{"a formula", formulaRule, func(*fixture) {}, rating.Protected, ""},
+		{"a formula and bound senders", formulaRule, func(w *fixture) { w.env.DEFBIND = "OPEN" }, rating.Unprotected, "would refuse messages"},
+		{"the other instance binds", formulaRule, func(w *fixture) { w.other.DefBind = "GROUP" }, rating.Unprotected, "DEFBIND(NOTFIXED) on QM3"},
 	} {
 		w := newFixture(t, c.rule)
 		w.other.ReadersKnown, w.other.Readers = true, 1

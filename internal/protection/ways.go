@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/situations/sample"
 )
 
@@ -70,14 +71,14 @@ func (c *checker) checkWays(r *coveringRule) {
 	for _, in := range c.moveTargets(r) {
 		if fault := c.ClosedWays[in.Channel]; fault != "" && !in.Running {
 			fix := "check the firewall, the listener, TLS and CHLAUTH; then repeat the ping with situationd doctor on the host of " + c.Sample.QMgr
-			level, effect := Missing, "cannot move"
+			level, effect := rating.Missing, "cannot move"
 			isOpenWay := func(x *sample.Instance) bool {
 				return x.QMgr == in.QMgr && x.Reachable && (c.ClosedWays[x.Channel] == "" || x.Running)
 			}
 			if len(c.otherQMgrs(isOpenWay)) > 0 {
-				level, effect = Limit, "may wait on their way"
+				level, effect = rating.Limit, "may wait on their way"
 			}
-			c.addGap(ClosedWay, level, fix, "messages %s from %s to %s, because the channel %s failed its last ping (%s)", effect, c.Sample.QMgr, in.QMgr, in.Channel, fault)
+			c.addGap(rating.ClosedWay, level, fix, "messages %s from %s to %s, because the channel %s failed its last ping (%s)", effect, c.Sample.QMgr, in.QMgr, in.Channel, fault)
 		}
 	}
 }

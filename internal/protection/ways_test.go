@@ -3,6 +3,8 @@ package protection
 import (
 	"fmt"
 	"testing"
+
+	"github.com/situationd/situationd/internal/protection/rating"
 )
 
 func TestWays_AndTheGapOfAClosedOne(t *testing.T) {
@@ -29,7 +31,7 @@ func TestWays_AndTheGapOfAClosedOne(t *testing.T) {
 		w.row.Env, w.other.Channel, w.other.Cluster = w.env, "TO.QM3", "C1"
 		w.ClosedWays = map[string]string{"TO.QM3": "refused"}
 		c.change(w)
-		if ways, q := fmt.Sprint(Ways(&w.Facts)), Judge(&w.Facts)[0]; ways != c.ways || q.hasGap(ClosedWay) != c.hasGap {
+		if ways, q := fmt.Sprint(Ways(&w.Facts)), Judge(&w.Facts)[0]; ways != c.ways || q.hasGap(rating.ClosedWay) != c.hasGap {
 			t.Errorf("%s: the ways are %s, and the gaps %v", name, ways, q.Gaps)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/situations/sample"
 )
 
@@ -129,7 +130,7 @@ func guardedInstance(j *Judgement, p *apitype.Protection, row *sample.Row, items
 	return in
 }
 
-func isNoMonQ(g apitype.Gap) bool { return g.Reason == string(protection.NoMonQ) }
+func isNoMonQ(g apitype.Gap) bool { return g.Reason == rating.NoMonQ }
 
 // IsLowered reports whether the daemon has changed a lever of an item.
 func (j *Judgement) IsLowered(item string) bool {
@@ -186,26 +187,26 @@ func otherQMgrs(row *sample.Row) []string {
 
 // isGuarded reports whether a rule about readers lowers the instance or moves its messages, or would do so.
 func isGuarded(p *apitype.Protection) bool {
-	return !slices.ContainsFunc(p.Gaps, func(g apitype.Gap) bool { return g.Reason == string(protection.NoLever) })
+	return !slices.ContainsFunc(p.Gaps, func(g apitype.Gap) bool { return g.Reason == rating.NoLever })
 }
 
 // mainGap returns the gap that determines the protection, or nil.
 func mainGap(p *apitype.Protection) *apitype.Gap {
 	var q protection.Queue
 	for _, g := range p.Gaps {
-		q.Gaps = append(q.Gaps, protection.Gap{Code: protection.Code(g.Reason), Level: protection.Level(g.Level), Text: g.Text, Fix: g.Fix})
+		q.Gaps = append(q.Gaps, protection.Gap{Code: g.Reason, Level: g.Level, Text: g.Text, Fix: g.Fix})
 	}
 	g := q.MainGap()
 	if g == nil {
 		return nil
 	}
-	return &apitype.Gap{Reason: string(g.Code), Level: string(g.Level), Text: g.Text, Fix: g.Fix}
+	return &apitype.Gap{Reason: g.Code, Level: g.Level, Text: g.Text, Fix: g.Fix}
 }
 
 // unprotectedQueues returns the verdicts on the local queues whose acting rules cannot work.
 func unprotectedQueues(f *Facts) (out []*apitype.Protection) {
 	for i := range f.Protection {
-		if p := &f.Protection[i]; p.State == string(protection.Unprotected) && !f.Observe {
+		if p := &f.Protection[i]; p.State == rating.Unprotected && !f.Observe {
 			out = append(out, p)
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
-	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/rule"
@@ -162,7 +162,7 @@ func briefOfNormalQueue(j *Judgement, items []*Item, row *SiteQueue, heldOn []st
 	case row.IsProtectedByFormula():
 		b.Summary = "The queue is normal; only a formula protects it."
 		b.Good = true
-	case row.Protection == protection.Protected:
+	case row.Protection == rating.Protected:
 		b.Summary = "The queue is served and protected."
 		b.Good = true
 	default:

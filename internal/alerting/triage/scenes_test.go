@@ -23,6 +23,7 @@ import (
 	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/e2e/manualtest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/availability"
 	"github.com/situationd/situationd/situations/sample"
@@ -195,7 +196,7 @@ func firstPage(s *stage) (text string) {
 
 func TestRescue_KeepsItsJSON(t *testing.T) {
 	t.Parallel()
-	for _, gap := range []string{"none_served", "none_available"} { // the second follows the levers put and rank
+	for _, gap := range []rating.Code{rating.NoneServed, rating.NoneAvailable} { // the second follows the levers put and rank
 		s := newStage(t)
 		scenes["reader-dead"](s)
 		s.facts["QM3"].Protection[0].Gaps[0].Reason = gap

@@ -306,7 +306,7 @@ const (
 	maxSentenceLength = 800
 )
 
-func clipName(text string) string     { return wording.Clip(text, maxNameLength) }
+func clipName[T ~string](text T) T    { return T(wording.Clip(string(text), maxNameLength)) }
 func clipSentence(text string) string { return wording.Clip(text, maxSentenceLength) }
 
 func clipChannel(c apitype.StalledChannel) apitype.StalledChannel {

@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/apitype"
-	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -80,7 +80,7 @@ func describeNoSpare(queues []string) string {
 }
 
 func hasBrokenRule(q *SiteQueue) bool { return isUnprotected(q) && !q.lacksFallback() }
-func isUnprotected(q *SiteQueue) bool { return q.Protection == protection.Unprotected }
+func isUnprotected(q *SiteQueue) bool { return q.Protection == rating.Unprotected }
 
 func (s *Site) queuesWith(match func(*SiteQueue) bool) (names []string) {
 	for i := range s.Queues {

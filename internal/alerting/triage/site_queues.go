@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/apitype"
-	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/protection/rating"
 )
 
 // SiteQueue is one row of the table of the site. Unknown values are null.
@@ -14,7 +14,7 @@ type SiteQueue struct {
 	// Condition is the worst one among the instances, and among the channels for which messages of the queue wait.
 	Condition Condition `json:"condition"`
 	// Protection is the worst one among the instances: unprotected, unknown, off, partly or protected.
-	Protection protection.State `json:"protection"`
+	Protection rating.State `json:"protection"`
 	// ByFormula is set if only formulas protect the queue on some member. They may miss a reader that hangs.
 	ByFormula bool `json:"by_formula,omitempty"`
 	// Gap is the reason for Protection, on the queue manager GapOn. Both are left out for a protected queue.
@@ -61,7 +61,7 @@ type SiteInstance struct {
 }
 
 // protectionStates lists the states of protection, worst first.
-var protectionStates = []protection.State{protection.Unprotected, protection.Unknown, protection.TurnedOff, protection.Partly, protection.Protected}
+var protectionStates = []rating.State{rating.Unprotected, rating.Unknown, rating.TurnedOff, rating.Partly, rating.Protected}
 
 // queueTable builds the rows of the site.
 type queueTable struct {
@@ -101,7 +101,7 @@ func siteQueues(members []SiteMember, stalled []SiteChannel) []SiteQueue {
 
 func (t *queueTable) row(queue string) *SiteQueue {
 	if t.rows[queue] == nil {
-		t.rows[queue] = &SiteQueue{Queue: clipName(queue), Condition: ConditionNormal, Protection: protection.Protected, Instances: []SiteInstance{}}
+		t.rows[queue] = &SiteQueue{Queue: clipName(queue), Condition: ConditionNormal, Protection: rating.Protected, Instances: []SiteInstance{}}
 		t.named[queue] = map[string]bool{}
 	}
 	return t.rows[queue]
@@ -133,7 +133,7 @@ func (t *queueTable) addInstance(m *SiteMember, in *apitype.GuardedInstance, isU
 	row.ByFormula = row.ByFormula || in.ByFormula
 	row.addWait(in.WaitS, "on "+clipName(m.QMgr))
 	if m.Observes {
-		row.addProtection(protection.TurnedOff, &gapOfObserver, m.QMgr)
+		row.addProtection(rating.TurnedOff, &gapOfObserver, m.QMgr)
 		return
 	}
 	row.addProtection(protectionOf(m, in), in.Gap, m.QMgr)
@@ -141,14 +141,14 @@ func (t *queueTable) addInstance(m *SiteMember, in *apitype.GuardedInstance, isU
 }
 
 // protectionOf returns the protection of an instance. A daemon that observes has no acting rule that could fail.
-func protectionOf(m *SiteMember, in *apitype.GuardedInstance) protection.State {
-	switch state := protection.State(in.Protection); {
+func protectionOf(m *SiteMember, in *apitype.GuardedInstance) rating.State {
+	switch state := in.Protection; {
 	case m.Observes:
-		return protection.TurnedOff
+		return rating.TurnedOff
 	case slices.Contains(protectionStates, state):
 		return state
 	}
-	return protection.Unknown
+	return rating.Unknown
 }
 
 // addChannel counts the waits on a transmission queue.
@@ -169,7 +169,7 @@ func (t *queueTable) addChannel(c *SiteChannel) {
 // addUnreported adds the instances that only other members know.
 func (t *queueTable) addUnreported(row *SiteQueue, named map[string]bool) {
 	if len(row.Instances) == 0 {
-		row.addProtection(protection.Unknown, nil, "")
+		row.addProtection(rating.Unknown, nil, "")
 	}
 	for i := range row.Instances {
 		delete(named, row.Instances[i].QMgr)
@@ -187,7 +187,7 @@ func (t *queueTable) addUnreported(row *SiteQueue, named map[string]bool) {
 			continue
 		}
 		row.isOneOut, row.isOneSilent = true, true
-		row.addProtection(protection.Unknown, nil, "")
+		row.addProtection(rating.Unknown, nil, "")
 	}
 }
 
@@ -223,7 +223,7 @@ func (q *SiteQueue) addWait(waitS *float64, place string) {
 	}
 }
 
-func (q *SiteQueue) addProtection(state protection.State, gap *apitype.Gap, qmgr string) {
+func (q *SiteQueue) addProtection(state rating.State, gap *apitype.Gap, qmgr string) {
 	if slices.Index(protectionStates, state) >= slices.Index(protectionStates, q.Protection) {
 		return
 	}
@@ -237,13 +237,13 @@ func (q *SiteQueue) addProtection(state protection.State, gap *apitype.Gap, qmgr
 
 // OnlyObserved reports whether the queue's protection is off because a rule or a daemon only observes.
 func (q *SiteQueue) OnlyObserved() bool {
-	if q.Protection == protection.Unknown {
+	if q.Protection == rating.Unknown {
 		return !q.hasActingRule
 	}
-	return q.Protection == protection.TurnedOff && isObserveGap(q.Gap)
+	return q.Protection == rating.TurnedOff && isObserveGap(q.Gap)
 }
 
-func isObserveGap(g *apitype.Gap) bool { return g != nil && g.Reason == string(protection.Observe) }
+func isObserveGap(g *apitype.Gap) bool { return g != nil && g.Reason == rating.Observe }
 
 // rank orders the rows. A rule that cannot work is worse than an outage that is being handled. Healthy queues that nobody
 // has protected yet come last.
@@ -253,7 +253,7 @@ func (q *SiteQueue) rank() int {
 		protectionRank = len(protectionStates)
 	}
 	conditionRank := q.Condition.rank()
-	if q.Protection == protection.Unprotected {
+	if q.Protection == rating.Unprotected {
 		conditionRank = min(conditionRank, ConditionUnknown.rank())
 	}
 	return conditionRank*(len(protectionStates)+1) + protectionRank
@@ -270,7 +270,7 @@ func (q *SiteQueue) overrun() float64 {
 
 // IsProtectedByFormula reports whether the queue's rules can work, but are only formulas on some member.
 func (q *SiteQueue) IsProtectedByFormula() bool {
-	return q.ByFormula && q.Protection == protection.Protected
+	return q.ByFormula && q.Protection == rating.Protected
 }
 
 // LacksSpare reports whether the queue is unprotected only because its other instances have an outage.
@@ -281,7 +281,7 @@ func (q *SiteQueue) lacksFallback() bool { return followsOutage(q.Gap, q.isOneOu
 // UnprotectedOn lists the queues of a member whose acting rules cannot work.
 func UnprotectedOn(m *SiteMember) (queues []string) {
 	for i := range m.Instances {
-		if protectionOf(m, &m.Instances[i]) == protection.Unprotected {
+		if protectionOf(m, &m.Instances[i]) == rating.Unprotected {
 			queues = append(queues, m.Instances[i].Queue)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/apitype"
-	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/sample"
@@ -13,7 +13,7 @@ import (
 
 const stateNoRule, stateNotAsked = "no rule", "not asked"
 
-var gapOfObserver = apitype.Gap{Reason: string(protection.Observe), Level: string(protection.Off), Text: "the daemon only observes"}
+var gapOfObserver = apitype.Gap{Reason: rating.Observe, Level: rating.Off, Text: "the daemon only observes"}
 
 // describeInstance returns the state of an instance in a few words.
 func describeInstance(m *SiteMember, in *apitype.GuardedInstance, condition Condition) string {

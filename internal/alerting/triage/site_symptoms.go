@@ -10,6 +10,7 @@ import (
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/sample"
@@ -245,10 +246,10 @@ func (q *SiteQueue) instanceGaps(qmgr string, in *apitype.GuardedInstance) (out 
 	}
 	lead := "Not protected: "
 	s.Kind = incident.KindGap
-	switch protection.State(in.Protection) {
-	case protection.Partly:
+	switch in.Protection {
+	case rating.Partly:
 		s.Kind, lead = incident.KindLimit, "Partly protected: "
-	case protection.Unknown:
+	case rating.Unknown:
 		lead = "Protection unknown: "
 	default:
 	}
@@ -257,28 +258,27 @@ func (q *SiteQueue) instanceGaps(qmgr string, in *apitype.GuardedInstance) (out 
 }
 
 // gapsOfSilence lists the gaps that a silent daemon causes on the other instances.
-var gapsOfSilence = []protection.Code{protection.NoWitness, protection.NoDaemon, protection.Backlog}
+var gapsOfSilence = []rating.Code{rating.NoWitness, rating.NoDaemon, rating.Backlog}
 
 // hasOtherLine reports whether a gap only repeats an incident, a hold or the gap of another instance. Its advice would mislead.
 func (q *SiteQueue) hasOtherLine(g *apitype.Gap) bool {
-	code := protection.Code(g.Reason)
-	followsSilence := q.isOneSilent && slices.Contains(gapsOfSilence, code)
-	return code == protection.Held || code == protection.PeerInactive || followsSilence || followsOutage(g, q.isOneOut)
+	followsSilence := q.isOneSilent && slices.Contains(gapsOfSilence, g.Reason)
+	return g.Reason == rating.Held || g.Reason == rating.PeerInactive || followsSilence || followsOutage(g, q.isOneOut)
 }
 
 // describeCoverage counts the queues by what would happen if another reader failed.
 func (s *Site) describeCoverage() string {
-	words := map[protection.State]string{
-		protection.Protected: "protected", protection.Partly: "partly protected", protection.TurnedOff: "with protection off",
-		protection.Unknown: "with unknown protection", protection.Unprotected: "not protected",
+	words := map[rating.State]string{
+		rating.Protected: "protected", rating.Partly: "partly protected", rating.TurnedOff: "with protection off",
+		rating.Unknown: "with unknown protection", rating.Unprotected: "not protected",
 	}
 	counts := map[string]int{}
 	for i := range s.Queues {
 		switch q := &s.Queues[i]; {
 		case q.OnlyObserved():
 			counts["only observed"]++
-		case q.lacksRule && q.Protection == protection.Protected:
-			counts[words[protection.Partly]]++
+		case q.lacksRule && q.Protection == rating.Protected:
+			counts[words[rating.Partly]]++
 		case q.lacksFallback():
 			counts["without a spare reader"]++
 		case q.IsProtectedByFormula():
@@ -307,7 +307,6 @@ func followsOutage(g *apitype.Gap, isOneOut bool) bool {
 	if g == nil {
 		return false
 	}
-	code := protection.Code(g.Reason)
-	lostItsReserve := code == protection.NoneAvailable && isOneOut
-	return code == protection.NoneServed || code == protection.Lowered || lostItsReserve
+	lostItsReserve := g.Reason == rating.NoneAvailable && isOneOut
+	return g.Reason == rating.NoneServed || g.Reason == rating.Lowered || lostItsReserve
 }

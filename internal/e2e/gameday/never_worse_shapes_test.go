@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
-	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/protection/rating"
 )
 
 // fixedShapes are the seeds that are played without -days. They have a cluster's only instance, a namesake on the embedded
@@ -121,8 +121,8 @@ func (s *shape) strayMoves(r *shapeResult) (harms []string) {
 
 // lateMessages describes the waiting messages that were late, although the rule was said to work as written.
 func (s *shape) lateMessages(r *shapeResult) (harms []string) {
-	state := protection.State(r.verdicts[s.hosts[0].name].State)
-	if state != protection.Protected && state != protection.Partly {
+	state := rating.State(r.verdicts[s.hosts[0].name].State)
+	if state != rating.Protected && state != rating.Partly {
 		return nil
 	}
 	endsPut := s.lever == "put" && (s.route == binds || s.route == addresses)

@@ -10,6 +10,7 @@ import (
 	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/rule"
@@ -353,7 +354,7 @@ func (f *Facts) authorityGaps(needed map[string][]grant) map[string][]protection
 		j := &judge{Report: &Report{}, Facts: f}
 		j.lacking(grants)
 		for _, found := range j.Findings {
-			gaps[queue] = append(gaps[queue], protection.Gap{Code: protection.NoAuthority, Level: protection.Missing, Text: found.Text, Fix: found.Fix})
+			gaps[queue] = append(gaps[queue], protection.Gap{Code: rating.NoAuthority, Level: rating.Missing, Text: found.Text, Fix: found.Fix})
 		}
 	}
 	return gaps

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/protection/rating"
 )
 
 // observed reports the queues that only observing rules cover, with the obstacles that these rules would meet
@@ -20,7 +21,7 @@ func (j *judge) observed() map[string]bool {
 		names[q.Name] = true
 		all.add(q.Name, Finding{State: Note, Check: "protection", Text: queuesMark + ": not protected, only observed"})
 		for _, gap := range q.Gaps {
-			if gap.Level == protection.Missing && checks[gap.Code] != "" {
+			if gap.Level == rating.Missing && checks[gap.Code] != "" {
 				all.add(q.Name, Finding{State: Note, Check: checks[gap.Code], Text: queuesMark + ": before the rule acts: " + gap.Text, Fix: gap.Fix})
 			}
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations/rule"
@@ -106,7 +106,7 @@ func onwardQueues(f *Facts, known map[string][]map[string]string, guarded map[st
 		for i := range instances {
 			in := &instances[i]
 			isReachable := knowsAlias || known[in.Queue] != nil
-			isObserved := in.Gap != nil && in.Gap.Reason == string(protection.Observe)
+			isObserved := in.Gap != nil && in.Gap.Reason == rating.Observe
 			if isReachable && !isObserved {
 				onward = append(onward, in.Queue)
 			}

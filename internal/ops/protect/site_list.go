@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/util/cmdline"
 )
@@ -26,21 +27,21 @@ const (
 )
 
 // effectGaps are those that last until the ALTERs of protect have taken effect on all members.
-var effectGaps = []protection.Code{protection.LeverAtZero, protection.ReserveTooLow, protection.Lowered, protection.Starved, protection.NoMonQ}
+var effectGaps = []rating.Code{rating.LeverAtZero, rating.ReserveTooLow, rating.Lowered, rating.Starved, rating.NoMonQ}
 
 // passingGaps are those that a change itself can cause for a moment.
-var passingGaps = []protection.Code{
-	protection.InstancesUnknown, protection.NoOtherInstance, protection.NoDaemon, protection.NoWitness, protection.PeerInactive,
-	protection.LeverAtZero, protection.ReserveTooLow, protection.Lowered, protection.Starved, protection.NoSample,
+var passingGaps = []rating.Code{
+	rating.InstancesUnknown, rating.NoOtherInstance, rating.NoDaemon, rating.NoWitness, rating.PeerInactive,
+	rating.LeverAtZero, rating.ReserveTooLow, rating.Lowered, rating.Starved, rating.NoSample,
 }
 
 // Verdict is the state of a queue on the whole site: the worst that any of its daemons reports.
 type Verdict struct {
-	State protection.State `json:"state"`
+	State rating.State `json:"state"`
 	// Reason, Text and Fix describe the finding that determines the state, as in the status.
-	Reason protection.Code `json:"reason,omitempty"`
-	Text   string          `json:"text,omitempty"`
-	Fix    string          `json:"fix,omitempty"`
+	Reason rating.Code `json:"reason,omitempty"`
+	Text   string      `json:"text,omitempty"`
+	Fix    string      `json:"fix,omitempty"`
 	// Unmeasured describes the instances without MSGAGE, each with its fix, unless Text does.
 	Unmeasured []string `json:"unmeasured,omitempty"`
 }
@@ -62,7 +63,7 @@ type ListedInstance struct {
 	Priority int    `json:"priority"` // before any lowering
 	Lowered  bool   `json:"lowered"`
 	// State is the verdict of its own daemon, as status and doctor show it there. It is left out without a rule.
-	State protection.State `json:"state,omitempty"`
+	State rating.State `json:"state,omitempty"`
 }
 
 func askStored(ctx context.Context, d *estate.Daemon) (apitype.Inspection, error) {
@@ -81,14 +82,14 @@ func (c *Command) List(ctx context.Context) ([]Listed, error) {
 		return nil, err
 	}
 	s, found := c.newSite(answers), gapsByQueue{}
-	states := map[string]map[string]protection.State{} // by queue and queue manager
+	states := map[string]map[string]rating.State{} // by queue and queue manager
 	for _, d := range s.active {
 		found.add(d.Status.QMgr, d.Value.Protection)
 		for _, p := range d.Value.Protection {
 			if states[p.Queue] == nil {
-				states[p.Queue] = map[string]protection.State{}
+				states[p.Queue] = map[string]rating.State{}
 			}
-			states[p.Queue][d.Status.QMgr] = protection.State(p.State)
+			states[p.Queue][d.Status.QMgr] = p.State
 		}
 	}
 	queues := slices.AppendSeq(s.storedQueues(), maps.Keys(found))
@@ -100,7 +101,7 @@ func (c *Command) List(ctx context.Context) ([]Listed, error) {
 	return list, nil
 }
 
-func (s *Site) listed(queue string, verdict Verdict, states map[string]protection.State) Listed {
+func (s *Site) listed(queue string, verdict Verdict, states map[string]rating.State) Listed {
 	q := Listed{Queue: queue, Rule: s.storedRule(queue), Verdict: verdict, Instances: []ListedInstance{}}
 	for _, in := range s.byQueue[queue] {
 		if len(in.Clusters) > 0 {
@@ -183,8 +184,8 @@ func (found gapsByQueue) add(qmgr string, list []apitype.Protection) {
 
 // gapOn converts a member's finding for a reader on the first host, who must learn where to apply the fix.
 func gapOn(qmgr string, g apitype.Gap) protection.Gap {
-	gap := protection.Gap{Code: protection.Code(g.Reason), Level: protection.Level(g.Level), Text: g.Text, Fix: cmdline.WithHost(g.Fix, qmgr)}
-	ofOneMember := []protection.Code{protection.CannotWrite, protection.NoSample, protection.Overridden, protection.Inactive, protection.NoAuthority, protection.LoginRefused}
+	gap := protection.Gap{Code: g.Reason, Level: g.Level, Text: g.Text, Fix: cmdline.WithHost(g.Fix, qmgr)}
+	ofOneMember := []rating.Code{rating.CannotWrite, rating.NoSample, rating.Overridden, rating.Inactive, rating.NoAuthority, rating.LoginRefused}
 	if slices.Contains(ofOneMember, gap.Code) {
 		gap.Text = "on " + qmgr + ": " + gap.Text
 	}
@@ -195,7 +196,7 @@ func gapOn(qmgr string, g apitype.Gap) protection.Gap {
 // A queue without any verdict stays unknown.
 func (found gapsByQueue) addSilent(d *estate.Daemon, plans []*setup.Plan) {
 	gap := protection.Gap{
-		Code: protection.NoDaemon, Level: protection.Limit,
+		Code: rating.NoDaemon, Level: rating.Limit,
 		Text: "the daemon of " + d.Status.QMgr + " has stopped answering", Fix: "run situationd status on its host",
 	}
 	for _, p := range plans {
@@ -208,16 +209,16 @@ func (found gapsByQueue) addSilent(d *estate.Daemon, plans []*setup.Plan) {
 func (found gapsByQueue) verdict(queue string) Verdict {
 	gaps, reported := found[queue]
 	if !reported {
-		return Verdict{State: protection.Unknown, Reason: protection.NoSample, Text: "no daemon with the rule reports on an instance"}
+		return Verdict{State: rating.Unknown, Reason: rating.NoSample, Text: "no daemon with the rule reports on an instance"}
 	}
 	q := protection.Queue{Gaps: gaps}
 	gap := cmp.Or(q.MainGap(), &protection.Gap{})
-	if i := slices.IndexFunc(gaps, func(g protection.Gap) bool { return g.Code == protection.NoMove && g.Level == gap.Level }); i >= 0 {
+	if i := slices.IndexFunc(gaps, func(g protection.Gap) bool { return g.Code == rating.NoMove && g.Level == gap.Level }); i >= 0 {
 		gap = &gaps[i] // its remedy, --move, also mends DEFBIND
 	}
 	v := Verdict{State: q.State(), Reason: gap.Code, Text: gap.Text, Fix: gap.Fix}
 	for _, g := range gaps {
-		if g.Code == protection.NoMonQ && g.Text != v.Text {
+		if g.Code == rating.NoMonQ && g.Text != v.Text {
 			v.Unmeasured = append(v.Unmeasured, g.Text+"; "+g.Fix)
 		}
 	}
@@ -231,6 +232,6 @@ func (found gapsByQueue) mayPass(queue string) bool {
 	return !reported || found.has(queue, passingGaps)
 }
 
-func (found gapsByQueue) has(queue string, codes []protection.Code) bool {
+func (found gapsByQueue) has(queue string, codes []rating.Code) bool {
 	return slices.ContainsFunc(found[queue], func(g protection.Gap) bool { return slices.Contains(codes, g.Code) })
 }
