@@ -86,10 +86,10 @@ type DeadLetters struct {
 
 // Check is one requirement of the daemon. Its State is ok, missing, warning or unknown.
 type Check struct {
-	State string `json:"state"`
-	Check string `json:"check"`
-	Text  string `json:"text"`
-	Fix   string `json:"fix"` // the command or setting that fixes it, or empty
+	State CheckState `json:"state"`
+	Check string     `json:"check"`
+	Text  string     `json:"text"`
+	Fix   string     `json:"fix"` // the command or setting that fixes it, or empty
 	// Queues are all queues that the check is about. Text names only the first few.
 	Queues []string `json:"queues,omitempty"`
 }

@@ -112,7 +112,7 @@ func printFindings(w io.Writer, report *doctor.Report, summarizes bool) error {
 		fmt.Fprintln(&b, f)
 	}
 	if isShorter {
-		fmt.Fprintln(&b, doctor.Finding{State: doctor.Note, Check: "queues", Text: eachHint})
+		fmt.Fprintln(&b, doctor.Finding{State: apitype.CheckNote, Check: "queues", Text: eachHint})
 	}
 	_, err := b.WriteTo(w)
 	return err
@@ -159,9 +159,9 @@ func examineWithDaemon(ctx context.Context, env *cmdutil.Env, cfg *config.Config
 		report.AddDaemon(&status)
 		report.AddScrapes(status.Scrapes)
 	case shouldRun(cfg, data, err):
-		report.Add(doctor.Missing, "daemon", "start it; its log has the reason for its end", "it has acted on this host before, and nothing is protected now; %v", err)
+		report.Add(apitype.CheckMissing, "daemon", "start it; its log has the reason for its end", "it has acted on this host before, and nothing is protected now; %v", err)
 	default:
-		report.Add(doctor.Note, "daemon", "", "these findings apply only while the daemon runs; %v", err)
+		report.Add(apitype.CheckNote, "daemon", "", "these findings apply only while the daemon runs; %v", err)
 	}
 	return report
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/situationd/situationd/examples"
 	"github.com/situationd/situationd/internal/alerting/notify"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/ops/doctor"
@@ -181,7 +182,7 @@ func (o *initOutput) examine(ctx context.Context, d *siteinit.Daemon) error {
 	}
 	report := examineWithDaemon(ctx, o.env, cfg, data)
 	startsLater := !o.host.Systemd && slices.ContainsFunc(o.host.QMgrs, func(q siteinit.QMgr) bool { return q.Name == d.QMgr && q.ClusterFile != "" })
-	counts := map[doctor.State]int{}
+	counts := map[apitype.CheckState]int{}
 	for _, f := range report.Findings {
 		isTrialPeer := o.host.IsTrial() && f.Check == "peer"
 		isNotStarted := startsLater && f.Check == "connection"
@@ -189,7 +190,7 @@ func (o *initOutput) examine(ctx context.Context, d *siteinit.Daemon) error {
 			continue
 		}
 		counts[f.State]++
-		if f.State == doctor.Missing || f.State == doctor.Warning {
+		if f.State == apitype.CheckMissing || f.State == apitype.CheckWarning {
 			o.printf("%s", f)
 		}
 	}
@@ -204,12 +205,12 @@ func (o *initOutput) examine(ctx context.Context, d *siteinit.Daemon) error {
 }
 
 // doctorVerdict sums up the findings. Notes and checks that were not possible are no faults, so they are only counted.
-func doctorVerdict(qmgr, file string, counts map[doctor.State]int) string {
+func doctorVerdict(qmgr, file string, counts map[apitype.CheckState]int) string {
 	text := "doctor: nothing is missing for " + qmgr + "."
-	if n := counts[doctor.Missing]; n > 0 {
+	if n := counts[apitype.CheckMissing]; n > 0 {
 		text = fmt.Sprintf("doctor: %s missing for %s.", wording.CountAs(n, "thing is", "things are"), qmgr)
 	}
-	if n := counts[doctor.Note] + counts[doctor.Unknown]; n > 0 {
+	if n := counts[apitype.CheckNote] + counts[apitype.CheckUnknown]; n > 0 {
 		text += fmt.Sprintf(" For %s, run: %s", wording.Count(n, "hint"), cmdline.Own("doctor", "--config", file))
 	}
 	return text

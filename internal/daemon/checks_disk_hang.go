@@ -117,7 +117,7 @@ func (d *Daemon) ExamineDisk() apitype.Examination {
 	}
 	found := apitype.Examination{User: doctor.ProcessUser(), Findings: []apitype.Check{}}
 	if err != nil {
-		found.Findings = toChecks([]doctor.Finding{{State: doctor.Missing, Check: catalog.CheckDaemon, Text: err.Error(), Fix: catalog.HungDiskFix}})
+		found.Findings = toChecks([]doctor.Finding{{State: apitype.CheckMissing, Check: catalog.CheckDaemon, Text: err.Error(), Fix: catalog.HungDiskFix}})
 	}
 	return found
 }

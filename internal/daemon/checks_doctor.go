@@ -39,7 +39,7 @@ func (c *doctorChecks) current() []apitype.Check {
 func toChecks(findings []doctor.Finding) []apitype.Check {
 	list := make([]apitype.Check, len(findings))
 	for i, f := range findings {
-		list[i] = apitype.Check{State: string(f.State), Check: f.Check, Text: f.Text, Fix: f.Fix, Queues: f.Queues}
+		list[i] = apitype.Check{State: f.State, Check: f.Check, Text: f.Text, Fix: f.Fix, Queues: f.Queues}
 	}
 	return list
 }
@@ -54,7 +54,7 @@ func (c *doctorChecks) Examine(ctx context.Context, digest string) (apitype.Exam
 
 func (c *doctorChecks) check(ctx context.Context, wayTest doctor.WayTest) []apitype.Check {
 	if _, _, err := c.link.Conn(); errors.Is(err, ibmmq.ErrLoginPaused) { // the checks would send the refused password again
-		return []apitype.Check{{State: string(doctor.Missing), Check: "connection", Text: err.Error()}}
+		return []apitype.Check{{State: apitype.CheckMissing, Check: "connection", Text: err.Error()}}
 	}
 	return toChecks(c.examine(ctx, wayTest).Findings)
 }

@@ -140,7 +140,7 @@ func describeReminders(qmgr string, titles []string) string {
 
 // missingChecks returns the requirements without which the daemon cannot work.
 func missingChecks(checks []apitype.Check) []apitype.Check {
-	return slices.DeleteFunc(slices.Clone(checks), func(c apitype.Check) bool { return c.State != "missing" })
+	return slices.DeleteFunc(slices.Clone(checks), func(c apitype.Check) bool { return c.State != apitype.CheckMissing })
 }
 
 // absentQueues returns the queues that rules name and this queue manager lacks.

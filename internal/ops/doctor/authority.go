@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/config"
@@ -38,7 +39,7 @@ type grant struct {
 	rights  []string
 	purpose string
 	// state is the result if a right is lacking.
-	state State
+	state apitype.CheckState
 }
 
 func (g *grant) missingFrom(held []string) []string {
@@ -61,7 +62,7 @@ var grantedGroup = regexp.MustCompile(`SET AUTHREC .*?GROUP\('([^']*)'\)`)
 func (r *Report) explainGroup() {
 	for _, f := range r.Findings {
 		if m := grantedGroup.FindStringSubmatch(f.Fix + " " + f.Text); m != nil {
-			r.Add(Note, "group", "", "the commands name the group %s, because a grant to a principal goes to its whole primary group. "+
+			r.Add(apitype.CheckNote, "group", "", "the commands name the group %s, because a grant to a principal goes to its whole primary group. "+
 				"The daemon's user must be its only member on the queue manager's host. "+
 				"Write PRINCIPAL instead where qm.ini has SecurityPolicy=user or UserExternal, as in IBM's container image", m[1])
 			return
@@ -72,7 +73,7 @@ func (r *Report) explainGroup() {
 // grantList collects grants with one state.
 type grantList struct {
 	list  []grant
-	state State
+	state apitype.CheckState
 }
 
 func (l *grantList) exact(objType, name, rights, purpose string) {
@@ -91,9 +92,9 @@ func (l *grantList) transmissionQueues(rights, purpose string) {
 func (f *Facts) grants() []grant {
 	l := &grantList{}
 	f.watchGrants(l)
-	l.state = Missing
+	l.state = apitype.CheckMissing
 	if f.Observe {
-		l.state = Warning // needed only once the daemon acts
+		l.state = apitype.CheckWarning // needed only once the daemon acts
 	}
 	f.actGrants(l)
 	if f.Config.QueueManager.Connect == config.MQI {
@@ -105,7 +106,7 @@ func (f *Facts) grants() []grant {
 
 func (f *Facts) watchGrants(l *grantList) {
 	q := &f.Config.QueueManager
-	l.state = Missing
+	l.state = apitype.CheckMissing
 	for _, name := range f.absent() {
 		l.exact("QUEUE", name, "DSP", "watch it")
 	}
@@ -131,7 +132,7 @@ func (f *Facts) watchGrants(l *grantList) {
 	}
 	// These are only warnings: a rule that needs one of them has already made the sample fail. Metrics need
 	// them all.
-	l.state = Warning
+	l.state = apitype.CheckWarning
 	if f.Config.HTTP != nil || len(f.Unreadable) > 0 {
 		l.generic("CHANNEL", "**", "SYSTEM.DEF.SENDER", "DSP", "show all channels")
 		l.generic("CLNTCONN", "**", "SYSTEM.DEF.CLNTCONN", "DSP", "show all channels")
@@ -231,27 +232,27 @@ func (j *judge) authorities() {
 	switch {
 	case !j.Config.QueueManager.Features().Careful: // the embedded engine does not check the daemon
 	case j.User == "":
-		j.Add(Unknown, "authority", example, "the user of the connection is unknown")
+		j.Add(apitype.CheckUnknown, "authority", example, "the user of the connection is unknown")
 	case !answered:
-		j.Add(Unknown, "authority", example, "the queue manager does not show the authorities of %s", j.User)
+		j.Add(apitype.CheckUnknown, "authority", example, "the queue manager does not show the authorities of %s", j.User)
 	case administrator(own):
 		j.qmgrRights = own
-		j.Add(OK, "authority", "", "%s is an administrator", j.User)
+		j.Add(apitype.CheckOK, "authority", "", "%s is an administrator", j.User)
 	case !slices.Contains(own, "CONNECT"):
-		j.Add(Unknown, "authority", example, "%s may not connect, so the commands run as another user, through MCAUSER or the role MQWebAdmin", j.User)
+		j.Add(apitype.CheckUnknown, "authority", example, "%s may not connect, so the commands run as another user, through MCAUSER or the role MQWebAdmin", j.User)
 	default:
 		j.qmgrRights = own
 		before := len(j.Findings)
 		j.lockQueue()
 		if unasked := j.lacking(j.grants()); unasked > 0 {
-			j.Add(Unknown, "authority", example, "the authorities of %s on %s were not checked", j.User, wording.Count(unasked, "object"))
+			j.Add(apitype.CheckUnknown, "authority", example, "the authorities of %s on %s were not checked", j.User, wording.Count(unasked, "object"))
 		}
 		if slices.ContainsFunc(j.grants(), func(g grant) bool { return g.purpose == toSuspend }) {
-			j.Add(Unknown, "authority", "run accept with --suspend on a test system",
+			j.Add(apitype.CheckUnknown, "authority", "run accept with --suspend on a test system",
 				"SUSPEND QMGR and RESUME QMGR may need the group mqm rather than CHG, and with either %s can get every other authority", j.User)
 		}
 		if len(j.Findings) == before && len(j.Refusals.Opens) == 0 {
-			j.Add(OK, "authority", "", "%s has all that the rules need", j.User)
+			j.Add(apitype.CheckOK, "authority", "", "%s has all that the rules need", j.User)
 		}
 	}
 }
@@ -260,9 +261,9 @@ func (j *judge) lockQueue() {
 	if !j.NoLockQueue || !slices.ContainsFunc(j.running(), func(s *rule.Situation) bool { return len(s.Actions) > 0 && !s.Observe }) {
 		return
 	}
-	state := Missing
+	state := apitype.CheckMissing
 	if j.Observe {
-		state = Warning
+		state = apitype.CheckWarning
 	}
 	j.Add(state, "authority", "DEFINE QLOCAL('"+lockQueue+"')", "the acting daemon keeps the queue %s open, which does not exist", lockQueue)
 	j.Add(state, "authority", command("QUEUE", lockQueue, j.grantee(), "GET"), "%s needs GET on the new queue", j.User)
@@ -294,13 +295,13 @@ func (j *judge) lacking(grants []grant) (unasked int) {
 // so the command for an exact name must repeat the rights that a generic record currently grants.
 func (j *judge) compare(grants []grant, held []string) {
 	var wanted, lacking, purposes []string
-	state, first := Warning, &grants[0]
+	state, first := apitype.CheckWarning, &grants[0]
 	for _, g := range grants {
 		wanted = append(wanted, g.rights...)
 		if lack := g.missingFrom(held); len(lack) > 0 {
 			lacking, purposes = append(lacking, lack...), append(purposes, g.purpose)
-			if g.state == Missing {
-				state = Missing
+			if g.state == apitype.CheckMissing {
+				state = apitype.CheckMissing
 			}
 		}
 	}
@@ -332,7 +333,7 @@ func (f *Facts) grantsByQueue() map[string][]grant {
 		row := &f.Sample.Rows[i]
 		one.Rules = &rule.Set{Situations: watchers(row)}
 		one.Sample = &sample.Observation{QMgr: f.Sample.QMgr, Rows: f.Sample.Rows[i : i+1]}
-		l := &grantList{state: Missing}
+		l := &grantList{state: apitype.CheckMissing}
 		one.actGrants(l)
 		if f.Config.QueueManager.Connect == config.MQI && !f.Rules.NeverRedistribute(f.Sample.QMgr, row) {
 			one.moveGrants(l)

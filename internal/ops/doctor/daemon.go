@@ -13,7 +13,7 @@ import (
 // FromDaemon returns the report of the checks that the running daemon has made.
 func FromDaemon(cfg *config.Config, found *apitype.Examination, status *apitype.Status) *Report {
 	r := Of(cfg, found)
-	r.Add(OK, "user", "", "the daemon made these checks as %s", found.User)
+	r.Add(apitype.CheckOK, "user", "", "the daemon made these checks as %s", found.User)
 	r.AddDaemon(status)
 	return r
 }
@@ -22,7 +22,7 @@ func FromDaemon(cfg *config.Config, found *apitype.Examination, status *apitype.
 func Of(cfg *config.Config, found *apitype.Examination) *Report {
 	r := newReport(cfg)
 	for _, c := range found.Findings {
-		r.Findings = append(r.Findings, Finding{State: State(c.State), Check: c.Check, Text: c.Text, Fix: c.Fix, Queues: c.Queues})
+		r.Findings = append(r.Findings, Finding{State: c.State, Check: c.Check, Text: c.Text, Fix: c.Fix, Queues: c.Queues})
 	}
 	return r
 }
@@ -34,9 +34,9 @@ func (r *Report) AddDaemon(status *apitype.Status) {
 	switch {
 	case status.Standby:
 	case !status.Ready:
-		r.Add(Missing, "daemon", fix, "runs, but is not ready: %s", status.NotReady)
+		r.Add(apitype.CheckMissing, "daemon", fix, "runs, but is not ready: %s", status.NotReady)
 	case status.SampleError != "":
-		r.Add(Missing, "daemon", fix, "runs, but its last sample failed: %s", status.SampleError)
+		r.Add(apitype.CheckMissing, "daemon", fix, "runs, but its last sample failed: %s", status.SampleError)
 	}
 	for _, w := range status.Warnings {
 		if kind := catalog.KindOf(w.Code); kind.IsWarning {
@@ -47,11 +47,11 @@ func (r *Report) AddDaemon(status *apitype.Status) {
 		r.repeatProblems(status.Attention.Problems)
 	}
 	if !slices.ContainsFunc(r.Findings[before:], func(f Finding) bool { return f.Check != catalog.CheckStatus }) {
-		r.Add(OK, "daemon", "", "runs")
+		r.Add(apitype.CheckOK, "daemon", "", "runs")
 	}
 	r.addSlowdowns(status.Slowdowns)
 	if a := status.Attention; a != nil && len(a.OwnIncidents) > 0 {
-		r.Add(Note, "incident", cmdline.For(r.QMgr, "status")+" has the next step", "%s", strings.Join(a.OwnIncidents, "; "))
+		r.Add(apitype.CheckNote, "incident", cmdline.For(r.QMgr, "status")+" has the next step", "%s", strings.Join(a.OwnIncidents, "; "))
 	}
 }
 
@@ -60,9 +60,9 @@ func (r *Report) addSlowdowns(list []apitype.Slowdown) {
 	const check = "sampling"
 	r.Findings = slices.DeleteFunc(r.Findings, func(f Finding) bool { return f.Check == check })
 	for _, s := range list {
-		state := Note
+		state := apitype.CheckNote
 		if s.Fix != "" {
-			state = Warning
+			state = apitype.CheckWarning
 		}
 		r.Add(state, check, s.Fix, "%s", s.Text)
 	}
@@ -93,11 +93,11 @@ func (r *Report) repeat(kind *catalog.Kind, problem Finding) {
 	isAboutFile := kind.Check != catalog.CheckDaemon && kind.Check != catalog.CheckStatus
 	isFound := slices.ContainsFunc(r.Findings, func(f Finding) bool {
 		isSame := f.Text == problem.Text || f.Text+"; "+f.Fix == problem.Text // the daemon and doctor get their text from one function
-		return f.Check == kind.Check && (f.State == Missing || isSame)
+		return f.Check == kind.Check && (f.State == apitype.CheckMissing || isSame)
 	})
 	if kind.Check == "" || (isAboutFile && isFound) {
 		return
 	}
-	problem.State, problem.Check = Warning, kind.Check
+	problem.State, problem.Check = apitype.CheckWarning, kind.Check
 	r.Findings = append(r.Findings, problem)
 }

@@ -11,7 +11,7 @@ import (
 func TestAddDaemon_ReportsEachWrongFileOnce(t *testing.T) {
 	t.Parallel()
 	var r Report
-	r.Add(Missing, "members", "", "it is empty")
+	r.Add(apitype.CheckMissing, "members", "", "it is empty")
 	r.AddDaemon(&apitype.Status{Ready: true, Warnings: []apitype.Warning{
 		{Code: catalog.BadMembers, Text: "the file is empty"}, {Code: catalog.BadWebConfig, Text: "the file drops TLS"},
 	}})
@@ -23,7 +23,7 @@ func TestAddDaemon_ReportsEachWrongFileOnce(t *testing.T) {
 func TestAddDaemon_ReportsEachExpiringCertificateOnce(t *testing.T) {
 	t.Parallel()
 	var r Report
-	r.Add(Warning, "certificate", "", "the port's expires")
+	r.Add(apitype.CheckWarning, "certificate", "", "the port's expires")
 	r.AddDaemon(&apitype.Status{Ready: true, Warnings: []apitype.Warning{
 		{Code: catalog.CertificateExpires, Text: "the port's expires"}, {Code: catalog.CertificateExpires, Text: "the CA's expires"},
 	}})

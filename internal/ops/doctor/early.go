@@ -3,6 +3,7 @@ package doctor
 import (
 	"slices"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations/rule"
@@ -25,7 +26,7 @@ func (j *judge) earlyMoves() {
 			if config.IsStoredRules(s.File) {
 				fix = cmdline.RunProtect(row.Queue, "--move", "--early")
 			}
-			waiting.add(row.Queue, Finding{State: Note, Check: "moving", Text: lateMoveText, Fix: fix})
+			waiting.add(row.Queue, Finding{State: apitype.CheckNote, Check: "moving", Text: lateMoveText, Fix: fix})
 		}
 	}
 	waiting.findings = mergeBeyond(waiting.findings, maxNamed, func(Finding) bool { return true })

@@ -6,26 +6,15 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/wording"
-)
-
-// State is the result of one check.
-type State string
-
-// The states of a Finding. Only Missing makes a report incomplete.
-const (
-	OK      State = "ok"
-	Missing State = "missing" // the daemon cannot do all that its files ask for
-	Warning State = "warning" // it can, but a person should know of a limit or a risk
-	Unknown State = "unknown" // the check was not possible
-	Note    State = "note"    // irrelevant for now, or on this queue manager
 )
 
 // Finding is the result of one check.
 type Finding struct {
-	State State  `json:"state"`
-	Check string `json:"check"`
-	Text  string `json:"text"`
+	State apitype.CheckState `json:"state"`
+	Check string             `json:"check"`
+	Text  string             `json:"text"`
 	// Fix is the command or line that corrects the fault, blank if a person has to decide.
 	Fix string `json:"fix"`
 	// Queues are all queues that the finding is about. Text names only the first few.
@@ -57,11 +46,11 @@ type Report struct {
 
 // Complete reports whether nothing is missing.
 func (r *Report) Complete() bool {
-	return !slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.State == Missing })
+	return !slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.State == apitype.CheckMissing })
 }
 
 // Add appends a finding.
-func (r *Report) Add(state State, check, fix, format string, args ...any) {
+func (r *Report) Add(state apitype.CheckState, check, fix, format string, args ...any) {
 	r.Findings = append(r.Findings, Finding{State: state, Check: check, Text: fmt.Sprintf(format, args...), Fix: fix})
 }
 

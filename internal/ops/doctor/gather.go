@@ -78,12 +78,12 @@ func (x *examination) readRules() {
 	current, err := rulecheck.Current(x.cfg, dir)
 	switch {
 	case err != nil:
-		x.report.Add(Missing, "rules", "", "%v", err)
+		x.report.Add(apitype.CheckMissing, "rules", "", "%v", err)
 	case current.Rules == nil:
-		x.report.Add(Missing, "rules", cmdline.Own("check", x.cfg.Path), "%s", rulecheck.FirstError(current.Refusals))
+		x.report.Add(apitype.CheckMissing, "rules", cmdline.Own("check", x.cfg.Path), "%s", rulecheck.FirstError(current.Refusals))
 	default:
 		x.rules = current.Rules
-		x.report.Add(OK, "rules", "", "%s in %s", wording.Count(len(x.rules.Situations), "situation"), wording.Count(len(x.rules.Files), "file"))
+		x.report.Add(apitype.CheckOK, "rules", "", "%s in %s", wording.Count(len(x.rules.Situations), "situation"), wording.Count(len(x.rules.Files), "file"))
 		x.ruleEffects()
 		return
 	}
@@ -92,9 +92,9 @@ func (x *examination) readRules() {
 	case fallback.Rules == nil:
 		return
 	case len(fallback.LeftOut) > 0:
-		x.report.Add(Missing, "rules", "", "a daemon that starts now runs without the rules of %s, and so do these checks", wording.List(fallback.LeftOut, maxNamed))
+		x.report.Add(apitype.CheckMissing, "rules", "", "a daemon that starts now runs without the rules of %s, and so do these checks", wording.List(fallback.LeftOut, maxNamed))
 	default:
-		x.report.Add(Warning, "rules", "", "the daemon and these checks use the last good version, revision %s", fallback.Rules.Revision)
+		x.report.Add(apitype.CheckWarning, "rules", "", "the daemon and these checks use the last good version, revision %s", fallback.Rules.Revision)
 	}
 	x.rules = fallback.Rules
 	x.ruleEffects()
@@ -103,17 +103,17 @@ func (x *examination) readRules() {
 // ruleEffects reports rules that cannot work with this configuration file, regardless of the queue manager's state.
 func (x *examination) ruleEffects() {
 	for _, text := range rulecheck.DescribeFlaws(x.rules, x.cfg.QueueManager.Name) {
-		x.report.Add(Warning, "rules", cmdline.Own("check", x.cfg.Path), "%s", text)
+		x.report.Add(apitype.CheckWarning, "rules", cmdline.Own("check", x.cfg.Path), "%s", text)
 	}
 	for _, p := range rulecheck.Daemon(x.cfg, x.rules) {
-		state, check := Warning, "rules"
+		state, check := apitype.CheckWarning, "rules"
 		if p.Code == "program" {
-			state, check = Missing, p.Code
+			state, check = apitype.CheckMissing, p.Code
 		}
 		x.report.Add(state, check, strings.Join(p.Help, "; "), "%s", p.Message)
 	}
 	for _, u := range x.rules.Unmeasured(x.report.QMgr, x.report.Connect, nil) {
-		x.report.Add(Missing, "rules", "", "the formula of %s needs %s: %s", u.Situation, u.Attribute, u.Reason)
+		x.report.Add(apitype.CheckMissing, "rules", "", "the formula of %s needs %s: %s", u.Situation, u.Attribute, u.Reason)
 	}
 }
 
@@ -128,15 +128,15 @@ func (x *examination) accepted() {
 	test := fmt.Sprintf(steps, command)
 	switch report, path := accept.Last(x.data, q); {
 	case report == nil:
-		x.report.Add(Unknown, "acceptance", test, "the daemon was not tested on this system with connect: %s yet", q.Connect)
+		x.report.Add(apitype.CheckUnknown, "acceptance", test, "the daemon was not tested on this system with connect: %s yet", q.Connect)
 	case !report.Passed():
-		x.report.Add(Missing, "acceptance", "fix the faults in that report; then, "+test, "%s, %s", report.Summary(), path)
+		x.report.Add(apitype.CheckMissing, "acceptance", "fix the faults in that report; then, "+test, "%s, %s", report.Summary(), path)
 	case len(report.Details) > 0 && !slices.Equal(report.Details, accept.Details(q)):
-		x.report.Add(Unknown, "acceptance", test, "this connection (%s) differs from the tested one: %s, %s", strings.Join(accept.Details(q), ", "), report.Summary(), path)
+		x.report.Add(apitype.CheckUnknown, "acceptance", test, "this connection (%s) differs from the tested one: %s, %s", strings.Join(accept.Details(q), ", "), report.Summary(), path)
 	case x.moves && !report.Moved():
 		test = "write other.yaml for another member, as in the manual's ibm-mq.md; then, " + fmt.Sprintf(steps, command+" --other other.yaml")
-		x.report.Add(Unknown, "acceptance", test, "moving was not tested: %s, %s", report.Summary(), path)
+		x.report.Add(apitype.CheckUnknown, "acceptance", test, "moving was not tested: %s, %s", report.Summary(), path)
 	default:
-		x.report.Add(OK, "acceptance", "", "%s, %s", report.Summary(), path)
+		x.report.Add(apitype.CheckOK, "acceptance", "", "%s, %s", report.Summary(), path)
 	}
 }

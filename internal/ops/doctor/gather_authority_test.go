@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -48,7 +49,7 @@ func TestAuthorityWatch_UnprotectedUntilTheGrant(t *testing.T) {
 			}
 			r := &Report{}
 			Judge(r, f)
-			if slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Check == "protection" && f.State == OK }) {
+			if slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Check == "protection" && f.State == apitype.CheckOK }) {
 				t.Errorf("doctor calls the queue protected without %s", right)
 			}
 			if gap := mainGap(); gap == nil || !strings.Contains(gap.Text, "lacks "+right) || !strings.Contains(gap.Fix, right) {

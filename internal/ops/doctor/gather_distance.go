@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/ibmmq"
 	library "github.com/situationd/situationd/ibmmq/mqi"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/local"
@@ -53,13 +54,13 @@ func (x *examination) measureDistance(call func() error) {
 	}
 	slices.Sort(trips)
 	if isSteady := len(trips) >= steadyTrips && trips[steadyTrips-1] <= trips[0]*6/5; !isSteady {
-		x.report.Add(Note, "distance", "run doctor again", "not measured, because a host or the network is too busy")
+		x.report.Add(apitype.CheckNote, "distance", "run doctor again", "not measured, because a host or the network is too busy")
 		return
 	}
 	quickest := trips[0]
-	state := Note
+	state := apitype.CheckNote
 	if x.moves {
-		state = Warning
+		state = apitype.CheckWarning
 	}
 	perMinute := int(time.Minute / (tripsPerMessage * quickest))
 	x.report.Add(state, "distance", "run the daemon on the host of "+x.report.QMgr+", or in the same data centre",

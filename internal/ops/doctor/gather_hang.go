@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/util/filework"
@@ -36,7 +37,7 @@ func FindHungQMgr(ctx context.Context, cfg *config.Config, data string) *Report 
 	}
 	folder, _ := mqengine.Folder(data, q.Name) // package config has checked the name
 	r := newReport(cfg)
-	r.Add(Missing, "connection", "check the storage of that folder, and then whether the process is stopped; "+q.Name+" continues by itself when the disk answers",
+	r.Add(apitype.CheckMissing, "connection", "check the storage of that folder, and then whether the process is stopped; "+q.Name+" continues by itself when the disk answers",
 		"%s runs, but has not answered for %s; the disk of %s may hang", q.Name, answerTimeout, folder)
 	return r
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/notify"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/config/httpconfig"
@@ -42,7 +43,7 @@ func FindHungFolder(cfg *config.Config, data string) *Report {
 		return nil
 	}
 	r := newReport(cfg)
-	r.Add(Missing, "data folder", catalog.HungDiskFix, "its disk hangs: a read in %s has not ended after %s", dir, DiskTimeout)
+	r.Add(apitype.CheckMissing, "data folder", catalog.HungDiskFix, "its disk hangs: a read in %s has not ended after %s", dir, DiskTimeout)
 	return r
 }
 
@@ -59,22 +60,22 @@ func (x *examination) host() {
 	isRunning := x.running.QMgr != ""
 	switch {
 	case rootFile != "" && !isRunning:
-		x.report.Add(Missing, "data folder", chown, "%s belongs to root, so the daemon may not start as the folder's owner", rootFile)
+		x.report.Add(apitype.CheckMissing, "data folder", chown, "%s belongs to root, so the daemon may not start as the folder's owner", rootFile)
 	case rootFile != "" && os.Geteuid() != 0: // a daemon that runs as root is about to hand the file over
-		x.report.Add(Warning, "data folder", chown, "%s belongs to root, so the daemon may be unable to use it", rootFile)
+		x.report.Add(apitype.CheckWarning, "data folder", chown, "%s belongs to root, so the daemon may be unable to use it", rootFile)
 	case err != nil && isServiceFolder(x.data):
-		x.report.Add(Note, "data folder", "", "%s belongs to the service's user; run doctor as that user to check it", dir)
+		x.report.Add(apitype.CheckNote, "data folder", "", "%s belongs to the service's user; run doctor as that user to check it", dir)
 	case err != nil:
-		x.report.Add(Missing, "data folder", "", "%s can't be written: %v", dir, err)
+		x.report.Add(apitype.CheckMissing, "data folder", "", "%s can't be written: %v", dir, err)
 	case room < minFree:
-		x.report.Add(Missing, "data folder", "", "%s has %d MB left; the journal needs up to 600 MB", dir, room>>20)
+		x.report.Add(apitype.CheckMissing, "data folder", "", "%s has %d MB left; the journal needs up to 600 MB", dir, room>>20)
 	default:
-		x.report.Add(OK, "data folder", "", "%s, %d MB free", x.data, room>>20)
+		x.report.Add(apitype.CheckOK, "data folder", "", "%s, %d MB free", x.data, room>>20)
 	}
 	if !platform.ClockIsSynchronized() {
-		x.report.Add(Unknown, "clock", "", "the kernel doesn't know whether the clock is synchronized; logs of several hosts can only be compared if it is")
+		x.report.Add(apitype.CheckUnknown, "clock", "", "the kernel doesn't know whether the clock is synchronized; logs of several hosts can only be compared if it is")
 	} else {
-		x.report.Add(OK, "clock", "", "synchronized")
+		x.report.Add(apitype.CheckOK, "clock", "", "synchronized")
 	}
 }
 
@@ -100,19 +101,19 @@ func (x *examination) others(ctx context.Context) {
 	}
 	x.askPeers(ctx)
 	wait.Wait()
-	down := Warning
+	down := apitype.CheckWarning
 	if len(rulecheck.Alerting(x.rules, x.report.QMgr)) > 0 {
-		down = Missing
+		down = apitype.CheckMissing
 	}
 	for i := range x.cfg.Alertmanagers {
 		address := redact.Address(x.cfg.Alertmanagers[i].URL)
 		if errs[i] != nil {
 			x.report.Add(down, "Alertmanager", "", "%s: %v", address, redact.Error(errs[i], x.cfg.Alertmanagers[i].URL))
 		} else {
-			x.report.Add(OK, "Alertmanager", "", "%s is ready", address)
+			x.report.Add(apitype.CheckOK, "Alertmanager", "", "%s is ready", address)
 		}
 		if offsets[i] != 0 {
-			x.report.Add(Warning, "clock", notify.ClockFix, "%s", offsets[i].Finding(address))
+			x.report.Add(apitype.CheckWarning, "clock", notify.ClockFix, "%s", offsets[i].Finding(address))
 		}
 	}
 }

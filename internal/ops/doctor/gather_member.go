@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/ops/clusterfile"
 )
@@ -11,39 +12,39 @@ import (
 // memberFiles checks the cluster file from which the queue manager runs, the logins and certificates that it names, and its unit.
 func (x *examination) memberFiles() {
 	if x.member.Err != nil {
-		x.report.Add(Missing, "cluster_file", "", "%v", x.member.Err)
+		x.report.Add(apitype.CheckMissing, "cluster_file", "", "%v", x.member.Err)
 	}
 	for _, err := range x.member.LoginErrs {
-		x.report.Add(Missing, "web_config", "", "%v", err)
+		x.report.Add(apitype.CheckMissing, "web_config", "", "%v", err)
 	}
 	if len(x.member.LoginErrs) == 0 {
 		for _, p := range x.member.AMQP.Problems() {
-			x.report.Add(Warning, "web_config", "", "%s", p.Brief())
+			x.report.Add(apitype.CheckWarning, "web_config", "", "%s", p.Brief())
 		}
 	}
 	if r := x.member.BootRisk(os.DirFS("/")); r != nil {
-		x.report.Add(Warning, "unit", r.Fix, "%s", r.Text)
+		x.report.Add(apitype.CheckWarning, "unit", r.Fix, "%s", r.Text)
 	}
 }
 
 // channelTLS checks the TLS of an embedded queue manager's channels. status is its QMSTATUS.
 func (x *examination) channelTLS(ctx context.Context, link *backend.Link, status map[string]string) {
 	if text := status["TLSERR"]; text != "" {
-		x.report.Add(Warning, "tls", "", "%s", text)
+		x.report.Add(apitype.CheckWarning, "tls", "", "%s", text)
 	}
 	if !x.member.IsMember() {
 		return
 	}
 	if text := x.member.AwaitedRestart(status); text != "" {
-		x.report.Add(Missing, "tls", "", "%s", text)
+		x.report.Add(apitype.CheckMissing, "tls", "", "%s", text)
 	} else if status["CHLTLS"] == "REQUIRED" {
-		x.report.Add(OK, "tls", "", "channels without SSLCIPH need a member's certificate")
+		x.report.Add(apitype.CheckOK, "tls", "", "channels without SSLCIPH need a member's certificate")
 	}
 	var d clusterfile.Definitions // the next inquiry reports a lost connection
 	d.Channels, _ = backend.Display(ctx, link, "CHANNEL", "*")
 	d.Listeners, _ = backend.Display(ctx, link, "LSSTATUS", "*")
 	d.Partners, _ = backend.Display(ctx, link, "CLUSQMGR", "*")
 	for _, r := range x.member.Risks(&d) {
-		x.report.Add(Warning, "tls", r.Fix, "%s", r.Text)
+		x.report.Add(apitype.CheckWarning, "tls", r.Fix, "%s", r.Text)
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/rule"
@@ -23,7 +24,7 @@ func (x *examination) askPeers(ctx context.Context) {
 	var err error
 	x.peers, err = peers.New(peers.Options{QMgr: x.report.QMgr, Peers: x.cfg.Peers, Dir: x.daemonDir(), MaxSampleAge: long, Logger: hclog.NewNullLogger()})
 	if err != nil {
-		x.report.Add(Missing, "peer", "", "%v", err)
+		x.report.Add(apitype.CheckMissing, "peer", "", "%v", err)
 		return
 	}
 	defer x.peers.CloseIdle()
@@ -33,16 +34,16 @@ func (x *examination) askPeers(ctx context.Context) {
 	}
 	errs := x.peers.FileErrors()
 	for _, err := range errs {
-		x.report.Add(Missing, "members", "", "the previous members stay in force: %v", err)
+		x.report.Add(apitype.CheckMissing, "members", "", "the previous members stay in force: %v", err)
 	}
 	if len(errs) > 0 {
 		return
 	}
 	all := x.peers.Members()
 	if slices.ContainsFunc(all, func(m peers.Member) bool { return m.QMgr == x.report.QMgr }) {
-		x.report.Add(OK, "members", "", "%s; the daemon asks those that share a queue with %s", wording.Count(len(all), "member"), x.report.QMgr)
+		x.report.Add(apitype.CheckOK, "members", "", "%s; the daemon asks those that share a queue with %s", wording.Count(len(all), "member"), x.report.QMgr)
 	} else {
-		x.report.Add(Warning, "members", "add it to the members file on every host",
+		x.report.Add(apitype.CheckWarning, "members", "add it to the members file on every host",
 			"%s is not among the %s, so other daemons do not ask this one", x.report.QMgr, wording.Count(len(all), "member"))
 	}
 }
@@ -93,9 +94,9 @@ func (x *examination) findElsewhere(ctx context.Context, f *Facts) {
 func (x *examination) addAnswers(answers []peers.Answer) {
 	for _, answer := range answers {
 		if answer.Err != nil {
-			x.report.Add(Warning, "peer", "", "%v", answer.Err)
+			x.report.Add(apitype.CheckWarning, "peer", "", "%v", answer.Err)
 		} else {
-			x.report.Add(OK, "peer", "", "%s is the daemon of %s", answer.Address, answer.QMgr)
+			x.report.Add(apitype.CheckOK, "peer", "", "%s is the daemon of %s", answer.Address, answer.QMgr)
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/backend/xmitq"
@@ -42,20 +43,20 @@ func (x *examination) queueManager(ctx context.Context) {
 	conn, err := x.dial(dialing, dialer)
 	if err != nil {
 		if q.Connect == config.Hosted {
-			x.report.Add(Unknown, "connection", cmdline.Own("run", "--config", x.cfg.Path), "%s runs in its daemon's process, and that doesn't run", q.Name)
+			x.report.Add(apitype.CheckUnknown, "connection", cmdline.Own("run", "--config", x.cfg.Path), "%s runs in its daemon's process, and that doesn't run", q.Name)
 			return
 		}
 		if mqi.ReasonOf(err) == mqi.MQRC_STANDBY_Q_MGR {
-			x.report.Add(Unknown, "connection", "run doctor there", "%s is active on another host; the daemon here is on standby", q.Name)
+			x.report.Add(apitype.CheckUnknown, "connection", "run doctor there", "%s is active on another host; the daemon here is on standby", q.Name)
 			return
 		}
 		isDown := slices.Contains([]mqi.Reason{mqi.MQRC_Q_MGR_NAME_ERROR, mqi.MQRC_Q_MGR_NOT_AVAILABLE}, mqi.ReasonOf(err))
 		if isDown && x.member.IsMember() { // strmqm would open no port for applications
-			x.report.Add(Missing, "connection", "start it: "+x.member.StartCommand(), "%v", err)
+			x.report.Add(apitype.CheckMissing, "connection", "start it: "+x.member.StartCommand(), "%v", err)
 			return
 		}
 		user := connect.User(q)
-		x.report.Add(Missing, "connection", remedy(q, user, err), "%v", err)
+		x.report.Add(apitype.CheckMissing, "connection", remedy(q, user, err), "%v", err)
 		if mqi.ReasonOf(err) == mqi.MQRC_NOT_AUTHORIZED && reliesOnMQM(ctx, q, user) {
 			x.report.addUselessMQM(user)
 		}
@@ -80,7 +81,7 @@ func (x *examination) queueManager(ctx context.Context) {
 	defer disconnect()
 	<-link.Tried()
 	if err := x.inspect(ctx, link, dialer); err != nil {
-		x.report.Add(Missing, "sample", "", "%v", err)
+		x.report.Add(apitype.CheckMissing, "sample", "", "%v", err)
 	}
 }
 
@@ -240,7 +241,7 @@ func (x *examination) connection(f *Facts) {
 		f.Unproven = accept.Unproven(x.data, &x.cfg.QueueManager, platform)
 		text += ", platform " + platform
 	}
-	x.report.Add(OK, "connection", "", "%s", text)
+	x.report.Add(apitype.CheckOK, "connection", "", "%s", text)
 }
 
 // Inquirer runs a DISPLAY command, and returns its rows.

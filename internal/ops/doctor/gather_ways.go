@@ -41,7 +41,7 @@ func (x *examination) tryMoves(ctx context.Context, dialer *connect.Dialer, f *F
 	}
 	f.Refusals = x.try.Refusals
 	if x.try.Err != nil && x.try.Login == "" {
-		x.report.Add(Unknown, "moving", "run doctor again", "the connection and the targets of a move could not be tested: %v", x.try.Err)
+		x.report.Add(apitype.CheckUnknown, "moving", "run doctor again", "the connection and the targets of a move could not be tested: %v", x.try.Err)
 	}
 }
 
@@ -55,11 +55,11 @@ func (x *examination) testWays(ctx context.Context, f *Facts) {
 	for _, w := range x.wayTest(ctx, needed) {
 		switch w.Result {
 		case apitype.WayOpen:
-			x.report.Add(OK, "channel", "", "%s reaches %s", w.Channel, w.QMgr)
+			x.report.Add(apitype.CheckOK, "channel", "", "%s reaches %s", w.Channel, w.QMgr)
 		case apitype.WayClosed:
 			f.ClosedWays[w.Channel] = w.Reason
 		default:
-			x.report.Add(Note, "channel", "", "%s", w.DescribeUntested(x.report.QMgr))
+			x.report.Add(apitype.CheckNote, "channel", "", "%s", w.DescribeUntested(x.report.QMgr))
 		}
 	}
 }

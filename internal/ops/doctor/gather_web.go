@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/config/webconfig"
 	"github.com/situationd/situationd/internal/util/lastgood"
@@ -21,14 +22,14 @@ func (x *examination) web() {
 	port := x.readWeb(x.cfg.PortWeb(x.daemonDir()))
 	amqp := x.readWeb(x.cfg.AMQPWeb(x.daemonDir()))
 	for _, text := range append(x.member.Expiring(port, time.Now()), amqp.Expiring(time.Now())...) {
-		x.report.Add(Warning, "certificate", "", "%s", text)
+		x.report.Add(apitype.CheckWarning, "certificate", "", "%s", text)
 	}
 	var rest *webconfig.File
 	if o := x.cfg.RESTWeb(x.daemonDir()); o.Path != x.cfg.PortWeb("").Path {
 		rest = x.readWeb(o)
 	}
 	for _, s := range append(x.cfg.Shortfalls(port, rest, amqp), x.member.Shortfalls...) {
-		x.report.Add(Warning, "port", s.Fix, "%s", s.Text)
+		x.report.Add(apitype.CheckWarning, "port", s.Fix, "%s", s.Text)
 	}
 }
 
@@ -40,12 +41,12 @@ func (x *examination) readWeb(o webconfig.Options) *webconfig.File {
 	f, _ := webconfig.Open(o) // Err returns the error too
 	switch _, err := lastgood.Read(o.Path); {
 	case errors.Is(err, fs.ErrPermission):
-		x.report.Add(Unknown, "web_config", "run doctor as the daemon's user", "%v", err)
+		x.report.Add(apitype.CheckUnknown, "web_config", "run doctor as the daemon's user", "%v", err)
 	case f.Err() != nil:
-		x.report.Add(Missing, "web_config", "", "%v", f.Err())
+		x.report.Add(apitype.CheckMissing, "web_config", "", "%v", f.Err())
 	default:
 		for _, p := range f.Problems() {
-			x.report.Add(Warning, "web_config", "", "%s", p.Brief())
+			x.report.Add(apitype.CheckWarning, "web_config", "", "%s", p.Brief())
 		}
 	}
 	return f

@@ -107,7 +107,7 @@ func uses(s *rule.Situation, verbs ...sample.Verb) bool {
 
 func (j *judge) platform() {
 	if j.Unproven != "" {
-		j.Add(Missing, "platform", cmdline.Own("accept", "--config", j.Config.Path), "changes on %s were never tested, so the daemon only watches there", j.Unproven)
+		j.Add(apitype.CheckMissing, "platform", cmdline.Own("accept", "--config", j.Config.Path), "changes on %s were never tested, so the daemon only watches there", j.Unproven)
 	}
 }
 
@@ -118,11 +118,11 @@ func (j *judge) commandServer() {
 	switch {
 	case connect != config.MQI && connect != config.MQWeb:
 	case state == "RUNNING":
-		j.Add(OK, "command server", "", "runs")
+		j.Add(apitype.CheckOK, "command server", "", "runs")
 	case state == "":
-		j.Add(Unknown, "command server", "", "the queue manager does not report whether it runs")
+		j.Add(apitype.CheckUnknown, "command server", "", "the queue manager does not report whether it runs")
 	default:
-		j.Add(Missing, "command server", "strmqcsv "+j.Sample.QMgr, "is %s, so no command of the daemon gets an answer", state)
+		j.Add(apitype.CheckMissing, "command server", "strmqcsv "+j.Sample.QMgr, "is %s, so no command of the daemon gets an answer", state)
 	}
 }
 
@@ -132,10 +132,10 @@ func (j *judge) replies() {
 	switch queues := len(j.Sample.Rows); {
 	case j.ReplyDepth == 0:
 	case j.ReplyDepth <= queues:
-		j.Add(Missing, "reply queue", fmt.Sprintf("ALTER QMODEL(%s) MAXDEPTH(%d)", mqsc.Quote(replyModel(&j.Config.QueueManager)), 2*queues),
+		j.Add(apitype.CheckMissing, "reply queue", fmt.Sprintf("ALTER QMODEL(%s) MAXDEPTH(%d)", mqsc.Quote(replyModel(&j.Config.QueueManager)), 2*queues),
 			"it has room for %s, and the answers about %s need more", wording.Count(j.ReplyDepth, "message"), wording.Count(queues, "queue"))
 	default:
-		j.Add(OK, "reply queue", "", "has room for %s", wording.Count(j.ReplyDepth, "message"))
+		j.Add(apitype.CheckOK, "reply queue", "", "has room for %s", wording.Count(j.ReplyDepth, "message"))
 	}
 }
 
@@ -145,12 +145,12 @@ func (j *judge) pulse() {
 	q := &j.Config.QueueManager
 	switch {
 	case !q.Features().Pulse && slices.ContainsFunc(j.running(), isQuick):
-		j.Add(Note, "pulse", "", "only the samples find a dead reader: the pulse needs connect: mqi")
+		j.Add(apitype.CheckNote, "pulse", "", "only the samples find a dead reader: the pulse needs connect: mqi")
 	case j.Pulse == nil:
 	case j.Pulse.Obstacle != nil:
-		j.Add(Warning, "pulse", j.Pulse.Obstacle.Fix, "%s", j.Pulse.Obstacle.Finding())
+		j.Add(apitype.CheckWarning, "pulse", j.Pulse.Obstacle.Fix, "%s", j.Pulse.Obstacle.Finding())
 	default:
-		j.Add(OK, "pulse", "", "looks for the readers of %s with %s a second", wording.Count(j.Pulse.Queues, "queue"), wording.Count(len(j.Pulse.Names), "command"))
+		j.Add(apitype.CheckOK, "pulse", "", "looks for the readers of %s with %s a second", wording.Count(j.Pulse.Queues, "queue"), wording.Count(len(j.Pulse.Names), "command"))
 	}
 }
 
@@ -165,7 +165,7 @@ func (j *judge) commandEvents() {
 			perDay = max(perDay, int(24*60*60/max(1, every.Seconds())))
 		}
 	}
-	j.Add(Warning, "command events", "ALTER QMGR CMDEV(NODISPLAY)",
+	j.Add(apitype.CheckWarning, "command events", "ALTER QMGR CMDEV(NODISPLAY)",
 		"CMDEV(ENABLED) makes an event message of every successful inquiry, and the rules sample %s a day", wording.Count(perDay, "time"))
 }
 
@@ -173,7 +173,7 @@ func (j *judge) commandEvents() {
 func (j *judge) configEvents() {
 	features := j.Config.QueueManager.Features()
 	if features.Lease && !features.Lock && j.Facts.QMgr["CONFIGEV"] == "ENABLED" {
-		j.Add(Warning, "configuration events", "use connect: mqi, or let a program read SYSTEM.ADMIN.CONFIG.EVENT",
+		j.Add(apitype.CheckWarning, "configuration events", "use connect: mqi, or let a program read SYSTEM.ADMIN.CONFIG.EVENT",
 			"with connect: %s the acting daemon rewrites NAMELIST(SITD.DAEMON) at every third sample, and CONFIGEV(ENABLED) makes two event messages each time",
 			j.Config.QueueManager.Connect)
 	}
@@ -185,10 +185,10 @@ func (j *judge) automation() {
 	switch q := &j.Config.QueueManager; {
 	case len(j.Config.Automation) == 0:
 	case q.Connect != config.MQI:
-		j.Add(Missing, "automation", "use connect: mqi", "connect: %s "+effect, q.Connect)
+		j.Add(apitype.CheckMissing, "automation", "use connect: mqi", "connect: %s "+effect, q.Connect)
 	case j.Facts.QMgr["CONFIGEV"] != "ENABLED":
-		j.Add(Missing, "automation", "ALTER QMGR CONFIGEV(ENABLED)", "the queue manager "+effect)
+		j.Add(apitype.CheckMissing, "automation", "ALTER QMGR CONFIGEV(ENABLED)", "the queue manager "+effect)
 	default:
-		j.Add(OK, "automation", "", "configuration events name the user who changes a queue")
+		j.Add(apitype.CheckOK, "automation", "", "configuration events name the user who changes a queue")
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/yamlfile"
@@ -51,7 +52,7 @@ func problemsOf(f *Facts) (lines []string, complete bool) {
 	r := &Report{QMgr: "QM2"}
 	Judge(r, f)
 	for _, finding := range r.Findings {
-		if finding.State != OK {
+		if finding.State != apitype.CheckOK {
 			lines = append(lines, finding.String())
 		}
 	}
@@ -215,7 +216,7 @@ func TestJudge_ProposesEarly(t *testing.T) {
 		f, r := facts(t, moveAway, nil), &Report{QMgr: "QM2"}
 		f.Rules, _ = rulefile.Load(yamlfile.File{Name: tt.file, Data: []byte("version: 3\nsituations: [{availability: {queue: Q, by: priority, " + tt.keys + "}}]")})
 		(&judge{Report: r, Facts: f}).earlyMoves()
-		isProposed := len(r.Findings) == 1 && r.Findings[0].State == Note && strings.Contains(r.Findings[0].Fix, tt.fix)
+		isProposed := len(r.Findings) == 1 && r.Findings[0].State == apitype.CheckNote && strings.Contains(r.Findings[0].Fix, tt.fix)
 		if tt.fix == "" && len(r.Findings) > 0 || tt.fix != "" && !isProposed {
 			t.Errorf("%+v: %v", tt, r.Findings)
 		}

@@ -1,6 +1,9 @@
 package doctor
 
-import "github.com/situationd/situationd/internal/alerting/triage"
+import (
+	"github.com/situationd/situationd/internal/alerting/triage"
+	"github.com/situationd/situationd/internal/apitype"
+)
 
 // watchesTheWay reports whether the rules make the daemon watch the cluster transmission queues.
 func (f *Facts) watchesTheWay() bool { return len(triage.TimedRules(f.Rules, f.Sample.QMgr)) > 0 }
@@ -10,7 +13,7 @@ func (f *Facts) wayGrants(l *grantList) {
 	if !f.watchesTheWay() {
 		return
 	}
-	l.state = Warning
+	l.state = apitype.CheckWarning
 	rights, purpose := "DSP,INQ", "see messages that wait for a channel"
 	if f.Config.QueueManager.Features().Messages {
 		rights, purpose = "DSP,INQ,BROWSE", "page for late messages that wait for a channel"
@@ -24,6 +27,6 @@ func (f *Facts) wayGrants(l *grantList) {
 // way reports a connection that cannot read the headers on transmission queues.
 func (j *judge) way() {
 	if j.watchesTheWay() && !j.Config.QueueManager.Features().Messages {
-		j.Add(Note, "transmission queues", "", "late messages that wait for a channel cause only a warning: reading their headers needs connect: mqi")
+		j.Add(apitype.CheckNote, "transmission queues", "", "late messages that wait for a channel cause only a warning: reading their headers needs connect: mqi")
 	}
 }

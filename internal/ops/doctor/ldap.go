@@ -1,12 +1,14 @@
 package doctor
 
+import "github.com/situationd/situationd/internal/apitype"
+
 // ldapFix applies under LDAP authorization, where IBM MQ ignores the groups of the operating system.
 const ldapFix = "if the AUTHINFO object that CONNAUTH names has an AUTHORMD other than OS, give the daemon a user of the directory, " +
 	"and grant examples/ibm-mq-authorities.mqsc to its LDAP group"
 
 // addUselessMQM explains why a member of the group mqm is no administrator.
 func (r *Report) addUselessMQM(user string) {
-	r.Add(Note, "group mqm", ldapFix+"; otherwise run REFRESH SECURITY TYPE(AUTHSERV)",
+	r.Add(apitype.CheckNote, "group mqm", ldapFix+"; otherwise run REFRESH SECURITY TYPE(AUTHSERV)",
 		"%s is in the group mqm, yet is no administrator. Under LDAP authorization that group grants nothing", user)
 }
 
@@ -19,6 +21,6 @@ func (j *judge) ldap() {
 	case j.InMQM && answered:
 		j.addUselessMQM(j.User)
 	case usesLDAP:
-		j.Add(Note, "group mqm", ldapFix, "%s uses an LDAP server. Under LDAP authorization the group mqm grants nothing", j.Sample.QMgr)
+		j.Add(apitype.CheckNote, "group mqm", ldapFix, "%s uses an LDAP server. Under LDAP authorization the group mqm grants nothing", j.Sample.QMgr)
 	}
 }

@@ -3,6 +3,7 @@ package doctor
 import (
 	"slices"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/protection/rating"
 )
@@ -12,17 +13,17 @@ import (
 // queues.
 func (j *judge) observed() map[string]bool {
 	if j.PartlySurveyed {
-		j.Add(Warning, "queues", "grant DSP on all queues, as in examples/ibm-mq-authorities.mqsc",
+		j.Add(apitype.CheckWarning, "queues", "grant DSP on all queues, as in examples/ibm-mq-authorities.mqsc",
 			"the user may not display some queues, and observing rules leave these out; IBM MQ writes AMQ8245W to its error log for each")
 	}
 	var all grouped
 	names := map[string]bool{}
 	for _, q := range protection.Preview(&j.Facts.Facts) {
 		names[q.Name] = true
-		all.add(q.Name, Finding{State: Note, Check: "protection", Text: queuesMark + ": not protected, only observed"})
+		all.add(q.Name, Finding{State: apitype.CheckNote, Check: "protection", Text: queuesMark + ": not protected, only observed"})
 		for _, gap := range q.Gaps {
 			if gap.Level == rating.Missing && checks[gap.Code] != "" {
-				all.add(q.Name, Finding{State: Note, Check: checks[gap.Code], Text: queuesMark + ": before the rule acts: " + gap.Text, Fix: gap.Fix})
+				all.add(q.Name, Finding{State: apitype.CheckNote, Check: checks[gap.Code], Text: queuesMark + ": before the rule acts: " + gap.Text, Fix: gap.Fix})
 			}
 		}
 	}

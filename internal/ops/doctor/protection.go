@@ -25,7 +25,7 @@ var checks = map[rating.Code]string{
 	rating.LocalPuts: "lever", rating.AliasPuts: "lever", rating.Gateway: "other instances",
 }
 
-var states = map[rating.Level]State{rating.Missing: Missing, rating.Unsure: Unknown}
+var states = map[rating.Level]apitype.CheckState{rating.Missing: apitype.CheckMissing, rating.Unsure: apitype.CheckUnknown}
 
 // protection reports each queue as protected, or lists its gaps. Without a running daemon, a queue is only
 // reported as "would be protected".
@@ -47,14 +47,14 @@ func (j *judge) protection() {
 		}
 		switch {
 		case q.State() != rating.Protected && now != nil:
-			all.add(q.Name, Finding{State: Warning, Check: "protection", Text: queuesMark + ": " + q.State().Phrase()})
+			all.add(q.Name, Finding{State: apitype.CheckWarning, Check: "protection", Text: queuesMark + ": " + q.State().Phrase()})
 		case q.State() != rating.Protected:
 		case now == nil:
-			all.add(q.Name, Finding{State: OK, Check: "protection", Text: queuesMark + ": would be protected by a daemon that runs these rules"})
+			all.add(q.Name, Finding{State: apitype.CheckOK, Check: "protection", Text: queuesMark + ": would be protected by a daemon that runs these rules"})
 		case q.ByFormula:
-			all.add(q.Name, Finding{State: OK, Check: "protection", Text: queuesMark + ": " + protection.ProtectedByFormula})
+			all.add(q.Name, Finding{State: apitype.CheckOK, Check: "protection", Text: queuesMark + ": " + protection.ProtectedByFormula})
 		default:
-			all.add(q.Name, Finding{State: OK, Check: "protection", Text: queuesMark + ": protected"})
+			all.add(q.Name, Finding{State: apitype.CheckOK, Check: "protection", Text: queuesMark + ": protected"})
 		}
 		for _, gap := range q.Gaps {
 			text := queuesMark + ": " + gap.Text
@@ -62,7 +62,7 @@ func (j *judge) protection() {
 			hasOwnFinding := gap.Code == rating.Platform || slices.Contains(j.Unauthorized[q.Name], gap)
 			repeatsRule := gap.Code == rating.NoMonQ && q.ByFormula && j.hasFinding("monitoring", q.Name)
 			if !hasOwnFinding && !repeatsRule {
-				all.add(q.Name, Finding{State: cmp.Or(states[gap.Level], Warning), Check: cmp.Or(checks[gap.Code], "protection"), Text: text, Fix: gap.Fix})
+				all.add(q.Name, Finding{State: cmp.Or(states[gap.Level], apitype.CheckWarning), Check: cmp.Or(checks[gap.Code], "protection"), Text: text, Fix: gap.Fix})
 			}
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/sampler"
 	"github.com/situationd/situationd/internal/util/wording"
@@ -30,13 +31,13 @@ func (j *judge) watched() {
 		}
 	}
 	if len(absent) > 0 {
-		state := Missing
+		state := apitype.CheckMissing
 		why := "there is no such queue"
 		if j.Config.QueueManager.Features().Careful { // a queue that may not be displayed can look absent
 			why += ", or the user may not display it"
 		}
 		if j.LacksAnswers {
-			state = Unknown
+			state = apitype.CheckUnknown
 			why = j.Sample.QMgr + " shows no instance, and " + silentMember
 		}
 		text := why + ": " + wording.List(absent, maxNamed) + j.otherCase(absent)
@@ -53,20 +54,20 @@ func (j *judge) watched() {
 	}
 	switch {
 	case len(names) == 0:
-		j.Add(OK, "queues", "", "no rule watches queues")
+		j.Add(apitype.CheckOK, "queues", "", "no rule watches queues")
 	case len(j.Findings) == before && j.Sample.StillReading:
-		j.Add(OK, "queues", "", "more than %d watched; the others take too long to check, and their rules only alert", len(found))
+		j.Add(apitype.CheckOK, "queues", "", "more than %d watched; the others take too long to check, and their rules only alert", len(found))
 	case len(j.Findings) == before:
-		j.Add(OK, "queues", "", "%d watched", len(found))
+		j.Add(apitype.CheckOK, "queues", "", "%d watched", len(found))
 	}
 	if len(elsewhere) > 0 {
 		text := "other members have " + wording.List(elsewhere, maxNamed) + ", and " + j.Sample.QMgr + " shows no instance"
-		j.Findings = append(j.Findings, Finding{State: Note, Check: "queues", Text: text, Queues: elsewhere})
+		j.Findings = append(j.Findings, Finding{State: apitype.CheckNote, Check: "queues", Text: text, Queues: elsewhere})
 	}
 	for _, problem := range j.Unreadable {
-		state := Missing
+		state := apitype.CheckMissing
 		if problem == ibmmq.UnknownZone(j.Sample.QMgr) || problem == sampler.StretchedProblem { // later samples of a daemon add the rest
-			state = Warning
+			state = apitype.CheckWarning
 		}
 		j.Add(state, "queues", "", "%s", problem)
 	}
@@ -82,7 +83,7 @@ func (j *judge) loggedRefusals() {
 		}
 	}
 	if len(commands) > 0 {
-		j.Add(Warning, "authority", "grant DSP on all objects that these names cover, or narrow the rules",
+		j.Add(apitype.CheckWarning, "authority", "grant DSP on all objects that these names cover, or narrow the rules",
 			"every sample repeats %s, and IBM MQ writes AMQ8245W to its error log for each object that the user may not display",
 			wording.List(distinct(commands), maxNamed))
 	}
@@ -104,10 +105,10 @@ func (j *judge) unmatched() {
 	})}
 	for _, u := range rules.Unfound(j.Sample) {
 		if j.LacksAnswers && len(rule.AbsentQueues([]rule.Unfound{u})) > 0 {
-			j.Add(Unknown, "queues", "", "%s finds no %s here, and %s", u.Situation, u.Names, silentMember)
+			j.Add(apitype.CheckUnknown, "queues", "", "%s finds no %s here, and %s", u.Situation, u.Names, silentMember)
 			continue
 		}
-		j.Add(Missing, "queues", "", "%s finds no %s: %s", u.Situation, u.Names, u.Reason)
+		j.Add(apitype.CheckMissing, "queues", "", "%s finds no %s: %s", u.Situation, u.Names, u.Reason)
 	}
 }
 
@@ -143,7 +144,7 @@ func (j *judge) patterns() {
 		}
 		if len(names) > 0 {
 			text := cmp.Or(s.Availability, s.Name) + " asks to move the messages of " + wording.Count(len(names), "queue") + ": " + strings.Join(names, ", ")
-			j.Findings = append(j.Findings, Finding{State: OK, Check: "pattern", Text: text, Queues: names})
+			j.Findings = append(j.Findings, Finding{State: apitype.CheckOK, Check: "pattern", Text: text, Queues: names})
 		}
 	}
 }
@@ -162,12 +163,12 @@ func (j *judge) monitoring() {
 			continue
 		}
 		needed = true
-		state := Missing
+		state := apitype.CheckMissing
 		user := "the rules use "
 		withoutTexts := *s
 		withoutTexts.Alert, withoutTexts.Description = nil, ""
 		if len(j.monitoredAttributes(&withoutTexts)) == 0 {
-			state, user = Warning, "the text of an alert uses " // the alert then shows "unknown", but the rule works
+			state, user = apitype.CheckWarning, "the text of an alert uses " // the alert then shows "unknown", but the rule works
 		}
 		for _, row := range j.rowsOf(s) {
 			if slices.Contains(row.Missing, "MSGAGE") && !slices.Contains(row.Missing, "UNCOM") { // else its status was refused
@@ -179,7 +180,7 @@ func (j *judge) monitoring() {
 		}
 	}
 	if needed && len(off.findings) == 0 {
-		j.Add(OK, "monitoring", "", "is on for the queues whose rules need it")
+		j.Add(apitype.CheckOK, "monitoring", "", "is on for the queues whose rules need it")
 	}
 	off.addTo(j.Report)
 }

@@ -23,10 +23,10 @@ func (r *Report) AddScrapes(s *apitype.Scrapes) {
 	pause := time.Duration(s.PauseS) * time.Second
 	switch {
 	case pause > maxScrapePause:
-		r.Add(Warning, check, fix, "no scrape for %s, so "+risk, wording.Duration(pause))
+		r.Add(apitype.CheckWarning, check, fix, "no scrape for %s, so "+risk, wording.Duration(pause))
 	case !s.Seen:
-		r.Add(Note, check, fix, "no scrape since the daemon's start %s ago; without one, "+risk, wording.Duration(pause))
+		r.Add(apitype.CheckNote, check, fix, "no scrape since the daemon's start %s ago; without one, "+risk, wording.Duration(pause))
 	default:
-		r.Add(OK, check, "", "scrapes the daemon; a lost host pages if it also has prometheus.rules.yml and an Alertmanager")
+		r.Add(apitype.CheckOK, check, "", "scrapes the daemon; a lost host pages if it also has prometheus.rules.yml and an Alertmanager")
 	}
 }

@@ -8,8 +8,8 @@ import (
 
 func TestAddScrapes_WarnsAndMissesNothing(t *testing.T) {
 	t.Parallel()
-	for scrapes, want := range map[apitype.Scrapes]State{
-		{PauseS: 10}: Note, {PauseS: 200}: Warning, {Seen: true, PauseS: 120}: OK, {Seen: true, PauseS: 200}: Warning,
+	for scrapes, want := range map[apitype.Scrapes]apitype.CheckState{
+		{PauseS: 10}: apitype.CheckNote, {PauseS: 200}: apitype.CheckWarning, {Seen: true, PauseS: 120}: apitype.CheckOK, {Seen: true, PauseS: 200}: apitype.CheckWarning,
 	} {
 		var r Report
 		r.AddScrapes(nil)

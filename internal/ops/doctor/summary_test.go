@@ -16,11 +16,11 @@ func TestSummary_MergesAlikeFindingsAndShowsExceptions(t *testing.T) {
 	for i := range 1000 {
 		queue := fmt.Sprint("Q", i)
 		names = append(names, queue)
-		r.Findings = append(r.Findings, Finding{State: Missing, Check: "lever", Text: queue + ": is 0", Fix: "ALTER " + queue, Queues: []string{queue}})
+		r.Findings = append(r.Findings, Finding{State: apitype.CheckMissing, Check: "lever", Text: queue + ": is 0", Fix: "ALTER " + queue, Queues: []string{queue}})
 	}
 	r.Findings[500].Fix = "another fix"
-	r.Findings = append(r.Findings, Finding{State: OK, Check: "pattern", Text: strings.Join(names, ", "), Queues: names})
-	r.Add(OK, "daemon", "", "runs")
+	r.Findings = append(r.Findings, Finding{State: apitype.CheckOK, Check: "pattern", Text: strings.Join(names, ", "), Queues: names})
+	r.Add(apitype.CheckOK, "daemon", "", "runs")
 	for i, queue := range names[:4] {
 		r.repeatProblems([]apitype.Concern{{Code: catalog.Late, Item: queue, Problem: fmt.Sprintf("%d wait. No reader.", i), Helps: "start it"}})
 	}

@@ -37,9 +37,9 @@ func (j *judge) toIdle() {
 			continue
 		}
 		for _, row := range j.rowsOf(s) {
-			finding := Finding{State: OK, Check: "to_idle", Text: queuesMark + ": waiting messages can move to idle readers"}
+			finding := Finding{State: apitype.CheckOK, Check: "to_idle", Text: queuesMark + ": waiting messages can move to idle readers"}
 			if why, fix := j.idleObstacle(s, row); why != "" {
-				finding.State = Warning
+				finding.State = apitype.CheckWarning
 				finding.Text = queuesMark + ": the rule works as without to_idle, because " + why
 				finding.Fix = fix
 			}
