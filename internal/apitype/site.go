@@ -40,7 +40,7 @@ type Senders struct {
 type GuardedInstance struct {
 	Queue string `json:"queue"`
 	// Condition is late, need-you, unknown, pending, handled, observed or normal.
-	Condition string `json:"condition"`
+	Condition Condition `json:"condition"`
 	// Service is unserved, behind, busy or keeps_up. It is left out if it is unknown.
 	Service string `json:"service_state,omitempty"`
 	Lowered bool   `json:"lowered,omitempty"`

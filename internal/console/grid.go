@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/util/wording"
@@ -39,7 +40,7 @@ type gridCell struct {
 // Symbol returns the CSS classes of the cell's symbol.
 func (c gridCell) Symbol() string {
 	switch {
-	case c.Drained && (c.Condition == triage.ConditionNormal || c.Condition == triage.ConditionUnknown):
+	case c.Drained && (c.Condition == apitype.ConditionNormal || c.Condition == apitype.ConditionUnknown):
 		return memberDrained.Class // a phone hides the words
 	case c.Works:
 		return "good"
@@ -53,7 +54,7 @@ func (v *SiteView) Grid() *grid {
 	if total := len(g.Members); total > maxGridColumns {
 		g.Members = membersWith(v.Queues, func(in *triage.SiteInstance) bool { return v.query.search != "" && v.query.matchesSearch(in.QMgr) })
 		if len(g.Members) == 0 {
-			g.Members = membersWith(v.Queues, func(in *triage.SiteInstance) bool { return in.Condition != triage.ConditionNormal })
+			g.Members = membersWith(v.Queues, func(in *triage.SiteInstance) bool { return in.Condition != apitype.ConditionNormal })
 		}
 		g.Members = g.Members[:min(len(g.Members), maxGridColumns-1)]
 		g.Others = wording.NumberOf(total-len(g.Members), "other")
@@ -137,10 +138,10 @@ func (c gridCell) Messages() string {
 
 // Remark returns the fact about a queue that its cells lack, or "".
 func (r *gridRow) Remark() string {
-	isTroubled := r.Condition.Group() == triage.GroupNeedsYou || r.Condition == triage.ConditionPending
+	isTroubled := triage.GroupOf(r.Condition) == triage.GroupNeedsYou || r.Condition == apitype.ConditionPending
 	switch {
 	case isTroubled && r.WaitsAt != "":
-		return textIf(r.Condition == triage.ConditionLate, "late, ") + "oldest " + r.LongestWait() + " " + r.WaitsAt
+		return textIf(r.Condition == apitype.ConditionLate, "late, ") + "oldest " + r.LongestWait() + " " + r.WaitsAt
 	case r.OnlyObserved():
 		return r.ProtectionWord()
 	case r.Protection == rating.TurnedOff:
@@ -155,7 +156,7 @@ func (r *gridRow) Remark() string {
 
 // tally counts the queues of one group. It is a filter of the grid.
 type tally struct {
-	Condition triage.Condition
+	Condition apitype.Condition
 	Text      string
 }
 
@@ -163,10 +164,10 @@ type tally struct {
 func (v *SiteView) Tallies() (out []tally) {
 	counts := map[triage.Group]int{}
 	for i := range v.whole.Queues {
-		counts[v.whole.Queues[i].Condition.Group()]++
+		counts[triage.GroupOf(v.whole.Queues[i].Condition)]++
 	}
 	for _, g := range triage.Groups {
-		if n, c := counts[g], triage.Condition(g); n > 0 {
+		if n, c := counts[g], apitype.Condition(g); n > 0 {
 			out = append(out, tally{c, wording.Number(n) + " " + wording.Agree(n, c.Word(), groupLabels[g])})
 		}
 	}

@@ -52,9 +52,9 @@ var (
 	stateOfLevel = map[incident.Level]memberState{
 		incident.NeedsYou: memberNeedsYou, incident.Warning: memberWarning, incident.Pending: memberPending, incident.Handled: memberHandled,
 	}
-	stateOfCondition = map[triage.Condition]memberState{
-		triage.ConditionLate: memberNeedsYou, triage.ConditionNeedsYou: memberNeedsYou, triage.ConditionUnknown: memberUnknown,
-		triage.ConditionPending: memberPending, triage.ConditionHandled: memberHandled, triage.ConditionObserved: memberObserved,
+	stateOfCondition = map[apitype.Condition]memberState{
+		apitype.ConditionLate: memberNeedsYou, apitype.ConditionNeedsYou: memberNeedsYou, apitype.ConditionUnknown: memberUnknown,
+		apitype.ConditionPending: memberPending, apitype.ConditionHandled: memberHandled, apitype.ConditionObserved: memberObserved,
 	}
 )
 
@@ -137,7 +137,7 @@ func reportedState(m *triage.SiteMember) (worst memberState) {
 		worst = memberObserves
 	}
 	for i := range m.Instances {
-		if state := stateOfCondition[triage.Condition(m.Instances[i].Condition)]; state.rank > worst.rank {
+		if state := stateOfCondition[m.Instances[i].Condition]; state.rank > worst.rank {
 			worst = state
 		}
 	}
@@ -195,7 +195,7 @@ func waitingFact(m *triage.SiteMember, senders apitype.Senders) tileFact {
 	isLate := false
 	for i := range m.Instances {
 		waiting.add(m.Instances[i].Depth)
-		isLate = isLate || triage.Condition(m.Instances[i].Condition) == triage.ConditionLate
+		isLate = isLate || m.Instances[i].Condition == apitype.ConditionLate
 	}
 	for i := range m.Stalled {
 		c := &m.Stalled[i]

@@ -78,9 +78,10 @@ func TestTiles_FoldOnlyTheBestMembers(t *testing.T) {
 func TestGrid_OnlyAWorkingInstanceHasATick(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		condition, service string
-		readers            *int
-		symbol             string
+		condition apitype.Condition
+		service   string
+		readers   *int
+		symbol    string
 	}{
 		{"normal", "keeps_up", new(1), "good"},
 		{"normal", "busy", nil, "good"},

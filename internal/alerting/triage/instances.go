@@ -12,78 +12,32 @@ import (
 	"github.com/situationd/situationd/situations/sample"
 )
 
-// Condition is the state of an instance or a queue in the table of the site: a Group, or ConditionLate.
-type Condition string
-
-// The conditions, worst first.
-const (
-	ConditionLate     Condition = "late"
-	ConditionNeedsYou           = Condition(GroupNeedsYou)
-	ConditionUnknown            = Condition(GroupUnknown)
-	ConditionPending            = Condition(GroupPending)
-	ConditionHandled            = Condition(GroupHandled)
-	ConditionObserved           = Condition(GroupObserved)
-	ConditionNormal             = Condition(GroupNormal)
-)
-
-var conditions = []Condition{ConditionLate, ConditionNeedsYou, ConditionUnknown, ConditionPending, ConditionHandled, ConditionObserved, ConditionNormal}
-
-func (c Condition) rank() int { return slices.Index(conditions, c) }
-
-// worse returns the worse of two conditions.
-func (c Condition) worse(other Condition) Condition {
-	if other.rank() < c.rank() {
-		return other
-	}
-	return c
-}
-
-// Group returns the counter of the overview that includes the condition.
-func (c Condition) Group() Group {
-	if c == ConditionLate {
+// GroupOf returns the counter of the overview that includes a condition.
+func GroupOf(c apitype.Condition) Group {
+	if c == apitype.ConditionLate {
 		return GroupNeedsYou
 	}
 	return Group(c)
 }
 
-// Word returns the condition as tables show it.
-func (c Condition) Word() string {
-	if c == ConditionNeedsYou {
-		return "needs you"
-	}
-	return string(c)
-}
-
-// Class returns the CSS class of the condition.
-func (c Condition) Class() string {
-	switch c.Group() {
-	case GroupNeedsYou:
-		return "open"
-	case GroupObserved:
-		return "warn"
-	default:
-		return string(c)
-	}
-}
-
 // worstByQueue holds the worst condition of each queue.
-type worstByQueue map[string]Condition
+type worstByQueue map[string]apitype.Condition
 
-func (w worstByQueue) add(queue string, c Condition) {
+func (w worstByQueue) add(queue string, c apitype.Condition) {
 	if old, ok := w[queue]; ok {
-		c = c.worse(old)
+		c = c.Worse(old)
 	}
 	w[queue] = c
 }
 
-func conditionOf(it *Item) Condition {
+func conditionOf(it *Item) apitype.Condition {
 	if it.Late {
-		return ConditionLate
+		return apitype.ConditionLate
 	}
 	if it.Group == GroupNoted {
-		return ConditionNormal
+		return apitype.ConditionNormal
 	}
-	return Condition(it.Group)
+	return apitype.Condition(it.Group)
 }
 
 // maxOthers limits the other queue managers that the report of one instance names.
@@ -114,13 +68,13 @@ func guardedInstance(j *Judgement, p *apitype.Protection, row *sample.Row, items
 	if depth, known := WaitingMessages(row); known {
 		in.Depth = &depth
 	}
-	condition := ConditionNormal
+	condition := apitype.ConditionNormal
 	for _, it := range items {
 		if it.aboutReaders || it.Group == GroupNeedsYou { // the other conditions would read as an outage
-			condition = condition.worse(conditionOf(it))
+			condition = condition.Worse(conditionOf(it))
 		}
 	}
-	in.Condition = string(condition)
+	in.Condition = condition
 	in.WaitS = oldestAge(row)
 	if it := measuringItem(items); it != nil {
 		in.Service = string(it.Service.State)

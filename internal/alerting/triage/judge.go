@@ -9,6 +9,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
@@ -38,13 +39,13 @@ type Group string
 
 // The groups, in the order of the overview's counts.
 const (
-	GroupNeedsYou Group = "need-you"
-	GroupHandled  Group = "handled"
-	GroupPending  Group = "pending"
-	GroupObserved Group = "observed" // open under a rule that only observes, and no message is stranded
-	GroupNoted    Group = "noted"    // open, but only a planned window or an informational rule
-	GroupUnknown  Group = "unknown"
-	GroupNormal   Group = "normal"
+	GroupNeedsYou       = Group(apitype.ConditionNeedsYou)
+	GroupHandled        = Group(apitype.ConditionHandled)
+	GroupPending        = Group(apitype.ConditionPending)
+	GroupObserved       = Group(apitype.ConditionObserved) // open under a rule that only observes, and no message is stranded
+	GroupNoted    Group = "noted"                          // open, but only a planned window or an informational rule
+	GroupUnknown        = Group(apitype.ConditionUnknown)
+	GroupNormal         = Group(apitype.ConditionNormal)
 )
 
 // Groups lists the groups in order.

@@ -22,14 +22,14 @@ func TestFormula_BesideAnOldMessage_IsNotNormal(t *testing.T) {
 		keys    string
 		age     int
 		missing []string
-		want    Condition
+		want    apitype.Condition
 	}{
-		"old":           {toggle, 61, nil, ConditionNeedsYou},
-		"young":         {toggle, 60, nil, ConditionNormal},
-		"not measured":  {toggle, 61, []string{"MSGAGE"}, ConditionNormal},
-		"only an alert": {"formula: IPPROCS == 0, severity: minor", 61, nil, ConditionNormal},
-		"observing":     {toggle + ", observe: true", 61, nil, ConditionNormal},
-		"built-in rule": {toggle + "}\n  - availability: {queue: PAY, by: priority, max_wait: 1h", 61, nil, ConditionNormal},
+		"old":           {toggle, 61, nil, apitype.ConditionNeedsYou},
+		"young":         {toggle, 60, nil, apitype.ConditionNormal},
+		"not measured":  {toggle, 61, []string{"MSGAGE"}, apitype.ConditionNormal},
+		"only an alert": {"formula: IPPROCS == 0, severity: minor", 61, nil, apitype.ConditionNormal},
+		"observing":     {toggle + ", observe: true", 61, nil, apitype.ConditionNormal},
+		"built-in rule": {toggle + "}\n  - availability: {queue: PAY, by: priority, max_wait: 1h", 61, nil, apitype.ConditionNormal},
 	} {
 		s := newCustom(t, c.keys)
 		inPhase(situations.Inactive, formula.False)(s)
@@ -44,7 +44,7 @@ func TestFormula_BesideAnOldMessage_IsNotNormal(t *testing.T) {
 		if site.Queues[0].Condition != c.want || brief.Condition != c.want {
 			t.Errorf("%s: the table has %q, and the page %q, want %q", name, site.Queues[0].Condition, brief.Condition, c.want)
 		}
-		if c.want == ConditionNeedsYou && !strings.Contains(brief.Problem.String(), "waited 1m1s") {
+		if c.want == apitype.ConditionNeedsYou && !strings.Contains(brief.Problem.String(), "waited 1m1s") {
 			t.Errorf("%s: the problem is %q", name, brief.Problem)
 		}
 		if !strings.Contains(site.Coverage, "1 queue protected by a formula") {

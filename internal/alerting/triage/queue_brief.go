@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/internal/util/yamlfile"
@@ -16,7 +17,7 @@ import (
 // QueueBrief is the top of a queue's page.
 type QueueBrief struct {
 	// Condition is "" if no rule watches the queue.
-	Condition Condition
+	Condition apitype.Condition
 	// Good is set if the queue is normal, and no rule of it is known to be unable to work.
 	Good bool
 	// Summary is one short sentence.
@@ -50,7 +51,7 @@ const (
 // then whatever else is not normal. heldOn lists the members that have a hold on the queue.
 func (s *Site) BriefOn(j *Judgement, queue string, heldOn []string) QueueBrief {
 	items := j.Find(func(it *Item) bool { return it.Key.Queue == queue })
-	row := &SiteQueue{Queue: queue, Condition: ConditionNormal}
+	row := &SiteQueue{Queue: queue, Condition: apitype.ConditionNormal}
 	if i := slices.IndexFunc(s.Queues, func(q SiteQueue) bool { return q.Queue == queue }); i >= 0 {
 		row = &s.Queues[i]
 	}
@@ -127,11 +128,11 @@ func summarizeCondition(it *Item) string {
 
 // briefOfNormalQueue describes a queue whose local items are all normal.
 func briefOfNormalQueue(j *Judgement, items []*Item, row *SiteQueue, heldOn []string) QueueBrief {
-	b := QueueBrief{Condition: ConditionNormal}
+	b := QueueBrief{Condition: apitype.ConditionNormal}
 	hold := decide.StrictestHold(j.Holds, row.Queue, j.Rows[row.Queue], j.At)
 	switch {
 	case !seesQueueManager(j):
-		b.Condition = ConditionUnknown
+		b.Condition = apitype.ConditionUnknown
 		b.Summary = "The state on " + j.QMgr + " is unknown."
 	case hold != nil:
 		b.Summary = summarizeHold(row, append([]string{j.QMgr}, heldOn...))
@@ -143,7 +144,7 @@ func briefOfNormalQueue(j *Judgement, items []*Item, row *SiteQueue, heldOn []st
 		b.Condition = in.Condition
 		b.Summary = summarizeElsewhere(in)
 		b.Step = Step{Kind: StepElsewhere, At: in.Place, To: QueuePath(row.Queue)}
-	case row.Condition != ConditionNormal:
+	case row.Condition != apitype.ConditionNormal:
 		b.Condition = row.Condition
 		b.Summary = "Messages wait for a channel."
 	case isUnprotected(row) && row.lacksFallback():
@@ -186,15 +187,15 @@ func summarizeHold(row *SiteQueue, qmgrs []string) string {
 // summarizeElsewhere states the condition of another member's instance in one short sentence.
 func summarizeElsewhere(in *SiteInstance) string {
 	switch in.Condition {
-	case ConditionLate:
+	case apitype.ConditionLate:
 		return "Messages are late on " + in.QMgr + "."
-	case ConditionNeedsYou:
+	case apitype.ConditionNeedsYou:
 		return "The instance on " + in.QMgr + " needs you."
-	case ConditionHandled:
+	case apitype.ConditionHandled:
 		return "situationd has handled an outage on " + in.QMgr + "."
-	case ConditionPending:
+	case apitype.ConditionPending:
 		return "A change is pending on " + in.QMgr + "."
-	case ConditionObserved:
+	case apitype.ConditionObserved:
 		return "The instance on " + in.QMgr + " has a problem; its rule only observes."
 	default:
 		return "The state on " + in.QMgr + " is unknown."
@@ -203,7 +204,7 @@ func summarizeElsewhere(in *SiteInstance) string {
 
 // worstElsewhere returns the worst instance on another queue manager, or nil if all are normal.
 func (q *SiteQueue) worstElsewhere() *SiteInstance {
-	i := slices.IndexFunc(q.Instances, func(in SiteInstance) bool { return !in.Local && in.Condition != ConditionNormal && in.isAsked })
+	i := slices.IndexFunc(q.Instances, func(in SiteInstance) bool { return !in.Local && in.Condition != apitype.ConditionNormal && in.isAsked })
 	if i < 0 {
 		return nil
 	}
@@ -213,7 +214,7 @@ func (q *SiteQueue) worstElsewhere() *SiteInstance {
 // queueProblem is a problem of a queue that does not lie with the local instance.
 type queueProblem struct {
 	SiteProblem
-	condition Condition
+	condition apitype.Condition
 	summary   string
 }
 
@@ -224,7 +225,7 @@ func (s *Site) problemsOf(row *SiteQueue) (out []queueProblem) {
 		for _, q := range c.Queues {
 			if q.Queue == row.Queue && q.Late {
 				problem := SiteProblem{Place: c.Place, Problem: c.Problem, Helps: c.Helps}
-				out = append(out, queueProblem{problem, ConditionLate, "Messages are late on a transmission queue of " + c.QMgr + "."})
+				out = append(out, queueProblem{problem, apitype.ConditionLate, "Messages are late on a transmission queue of " + c.QMgr + "."})
 			}
 		}
 	}
@@ -232,13 +233,13 @@ func (s *Site) problemsOf(row *SiteQueue) (out []queueProblem) {
 		if p.Item != row.Queue || p.Local {
 			continue
 		}
-		there := SiteInstance{Place: p.Place, Condition: ConditionNeedsYou}
-		if slices.ContainsFunc(row.Instances, func(in SiteInstance) bool { return in.QMgr == p.QMgr && in.Condition == ConditionLate }) {
-			there.Condition = ConditionLate
+		there := SiteInstance{Place: p.Place, Condition: apitype.ConditionNeedsYou}
+		if slices.ContainsFunc(row.Instances, func(in SiteInstance) bool { return in.QMgr == p.QMgr && in.Condition == apitype.ConditionLate }) {
+			there.Condition = apitype.ConditionLate
 		}
 		out = append(out, queueProblem{p, there.Condition, summarizeElsewhere(&there)})
 	}
-	slices.SortStableFunc(out, func(x, y queueProblem) int { return cmp.Compare(x.condition.rank(), y.condition.rank()) })
+	slices.SortStableFunc(out, func(x, y queueProblem) int { return cmp.Compare(x.condition.Rank(), y.condition.Rank()) })
 	return out
 }
 
@@ -277,9 +278,9 @@ func (b *QueueBrief) Class() string {
 	switch {
 	case b.Good:
 		return "good"
-	case b.Condition == "", b.Condition == ConditionNormal && len(b.Problem) == 0:
+	case b.Condition == "", b.Condition == apitype.ConditionNormal && len(b.Problem) == 0:
 		return "normal"
-	case b.Condition == ConditionNormal:
+	case b.Condition == apitype.ConditionNormal:
 		return "warn"
 	}
 	return b.Condition.Class()

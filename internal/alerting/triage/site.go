@@ -107,14 +107,14 @@ type SiteChannel struct {
 func (c *SiteChannel) Name() string { return cmp.Or(c.Channel, c.XmitQ) }
 
 // Condition returns late, unknown, or pending for a warning.
-func (c *SiteChannel) Condition() Condition {
+func (c *SiteChannel) Condition() apitype.Condition {
 	switch c.Level {
 	case apitype.StallLate:
-		return ConditionLate
+		return apitype.ConditionLate
 	case apitype.StallWarning:
-		return ConditionPending
+		return apitype.ConditionPending
 	}
-	return ConditionUnknown
+	return apitype.ConditionUnknown
 }
 
 // JudgeSite combines the reports of all members.
@@ -128,7 +128,7 @@ func JudgeSite(members []SiteMember) *Site {
 	for i := range members {
 		s.addNotes(&members[i])
 	}
-	slices.SortStableFunc(s.Stalled, func(x, y SiteChannel) int { return cmp.Compare(x.Condition().rank(), y.Condition().rank()) })
+	slices.SortStableFunc(s.Stalled, func(x, y SiteChannel) int { return cmp.Compare(x.Condition().Rank(), y.Condition().Rank()) })
 	s.Queues = siteQueues(members, s.Stalled)
 	needYou := s.addProblems(members)
 	s.symptoms = siteSymptoms(s, members)
@@ -266,7 +266,7 @@ func (m *SiteMember) ownProblems() int {
 	if m.Attention != nil && m.Attention.NeedYou > 0 {
 		return min(m.Attention.NeedYou, maxCounted)
 	}
-	lateHere := slices.ContainsFunc(m.Instances, func(in apitype.GuardedInstance) bool { return Condition(in.Condition) == ConditionLate })
+	lateHere := slices.ContainsFunc(m.Instances, func(in apitype.GuardedInstance) bool { return in.Condition == apitype.ConditionLate })
 	lateOnTheWay := slices.ContainsFunc(m.Stalled, func(c apitype.StalledChannel) bool { return c.Level == apitype.StallLate })
 	if lateHere || lateOnTheWay {
 		return 1

@@ -92,7 +92,7 @@ func (s *Site) queuesWith(match func(*SiteQueue) bool) (names []string) {
 }
 
 func (s *Site) describeLate() string {
-	late := s.queuesWith(func(q *SiteQueue) bool { return q.Condition == ConditionLate })
+	late := s.queuesWith(func(q *SiteQueue) bool { return q.Condition == apitype.ConditionLate })
 	if len(late) == 0 {
 		return ""
 	}
@@ -224,7 +224,7 @@ func (s *Site) hasOwnWords(note apitype.Concern) bool {
 // IsCalm reports whether every member answers, nothing needs a person, and every queue is normal and has working rules.
 // Only then may a page suggest an experiment.
 func (s *Site) IsCalm() bool {
-	troubled := s.queuesWith(func(q *SiteQueue) bool { return q.Condition != ConditionNormal || isUnprotected(q) })
+	troubled := s.queuesWith(func(q *SiteQueue) bool { return q.Condition != apitype.ConditionNormal || isUnprotected(q) })
 	return s.Headline.NeedYou+len(troubled)+len(s.Silent)+len(s.Drained)+len(s.Stalled) == 0
 }
 
@@ -242,12 +242,12 @@ func (s *Site) CountQueues(j *Judgement) map[Group]int {
 	}
 	for i := range s.Problems {
 		if queue := queueOf(s.Problems[i].Item); queue != "" {
-			worst.add(queue, ConditionNeedsYou)
+			worst.add(queue, apitype.ConditionNeedsYou)
 		}
 	}
 	counts := map[Group]int{}
 	for _, c := range worst {
-		counts[c.Group()]++
+		counts[GroupOf(c)]++
 	}
 	return counts
 }

@@ -12,7 +12,7 @@ import (
 type SiteQueue struct {
 	Queue string `json:"queue"`
 	// Condition is the worst one among the instances, and among the channels for which messages of the queue wait.
-	Condition Condition `json:"condition"`
+	Condition apitype.Condition `json:"condition"`
 	// Protection is the worst one among the instances: unprotected, unknown, off, partly or protected.
 	Protection rating.State `json:"protection"`
 	// ByFormula is set if only formulas protect the queue on some member. They may miss a reader that hangs.
@@ -45,7 +45,7 @@ type instanceReport struct {
 // SiteInstance is one instance in the table of the site.
 type SiteInstance struct {
 	Place
-	Condition Condition `json:"condition"`
+	Condition apitype.Condition `json:"condition"`
 	// State describes the instance in a few words, such as "unserved, lowered".
 	State string `json:"state"`
 	Depth *int   `json:"CURDEPTH"`
@@ -89,7 +89,7 @@ func siteQueues(members []SiteMember, stalled []SiteChannel) []SiteQueue {
 	for name, row := range t.rows {
 		t.addUnreported(row, t.named[name])
 		slices.SortFunc(row.Instances, func(x, y SiteInstance) int {
-			return cmp.Or(cmp.Compare(x.Condition.rank(), y.Condition.rank()), cmp.Compare(x.QMgr, y.QMgr))
+			return cmp.Or(cmp.Compare(x.Condition.Rank(), y.Condition.Rank()), cmp.Compare(x.QMgr, y.QMgr))
 		})
 		out = append(out, *row)
 	}
@@ -101,7 +101,7 @@ func siteQueues(members []SiteMember, stalled []SiteChannel) []SiteQueue {
 
 func (t *queueTable) row(queue string) *SiteQueue {
 	if t.rows[queue] == nil {
-		t.rows[queue] = &SiteQueue{Queue: clipName(queue), Condition: ConditionNormal, Protection: rating.Protected, Instances: []SiteInstance{}}
+		t.rows[queue] = &SiteQueue{Queue: clipName(queue), Condition: apitype.ConditionNormal, Protection: rating.Protected, Instances: []SiteInstance{}}
 		t.named[queue] = map[string]bool{}
 	}
 	return t.rows[queue]
@@ -120,12 +120,12 @@ func (t *queueTable) addInstance(m *SiteMember, in *apitype.GuardedInstance, isU
 		t.named[in.Queue][m.QMgr] = true
 		return
 	}
-	condition := Condition(in.Condition)
-	if !slices.Contains(conditions, condition) {
-		condition = ConditionUnknown
+	condition := in.Condition
+	if condition.Rank() < 0 {
+		condition = apitype.ConditionUnknown
 	}
 	instance := SiteInstance{Place: m.place(), Condition: condition, State: describeInstance(m, in, condition), Depth: in.Depth, Drained: m.isDrained()}
-	if condition != ConditionUnknown {
+	if condition != apitype.ConditionUnknown {
 		instance.describeReading(in, isUnserved)
 	}
 	row.add(instance)
@@ -159,9 +159,9 @@ func (t *queueTable) addChannel(c *SiteChannel) {
 		row.addLimit(&q.MaxWaitS)
 		row.addWait(&q.WaitS, "on "+c.QMgr+", for "+c.Name())
 		if q.Late {
-			row.Condition = ConditionLate
+			row.Condition = apitype.ConditionLate
 		} else {
-			row.Condition = row.Condition.worse(ConditionPending)
+			row.Condition = row.Condition.Worse(apitype.ConditionPending)
 		}
 	}
 }
@@ -178,10 +178,10 @@ func (t *queueTable) addUnreported(row *SiteQueue, named map[string]bool) {
 		row.WaitIsPartial = true
 		m := t.members[qmgr]
 		if m == nil { // its daemon is not among the chosen members, or there is none
-			row.Instances = append(row.Instances, SiteInstance{Place: Place{QMgr: clipName(qmgr)}, Condition: ConditionUnknown, State: stateNotAsked})
+			row.Instances = append(row.Instances, SiteInstance{Place: Place{QMgr: clipName(qmgr)}, Condition: apitype.ConditionUnknown, State: stateNotAsked})
 			continue
 		}
-		row.add(SiteInstance{Place: m.place(), Condition: ConditionUnknown, State: describeUnreported(m), Drained: m.isDrained()})
+		row.add(SiteInstance{Place: m.place(), Condition: apitype.ConditionUnknown, State: describeUnreported(m), Drained: m.isDrained()})
 		if m.answers() {
 			row.lacksRule = true
 			continue
@@ -194,7 +194,7 @@ func (t *queueTable) addUnreported(row *SiteQueue, named map[string]bool) {
 func (q *SiteQueue) add(in SiteInstance) {
 	in.isAsked = true
 	q.Instances = append(q.Instances, in)
-	q.Condition = q.Condition.worse(in.Condition)
+	q.Condition = q.Condition.Worse(in.Condition)
 }
 
 // maxSeconds limits the times that a member may claim, so that they fit a Duration.
@@ -252,9 +252,9 @@ func (q *SiteQueue) rank() int {
 	if q.OnlyObserved() {
 		protectionRank = len(protectionStates)
 	}
-	conditionRank := q.Condition.rank()
+	conditionRank := q.Condition.Rank()
 	if q.Protection == rating.Unprotected {
-		conditionRank = min(conditionRank, ConditionUnknown.rank())
+		conditionRank = min(conditionRank, apitype.ConditionUnknown.Rank())
 	}
 	return conditionRank*(len(protectionStates)+1) + protectionRank
 }
@@ -262,7 +262,7 @@ func (q *SiteQueue) rank() int {
 // overrun returns the longest wait as a multiple of max_wait, for a row that needs a person. The other rows keep
 // their places, although their waits change.
 func (q *SiteQueue) overrun() float64 {
-	if q.Condition.Group() != GroupNeedsYou || q.WaitS == nil || q.MaxWaitS == nil {
+	if GroupOf(q.Condition) != GroupNeedsYou || q.WaitS == nil || q.MaxWaitS == nil {
 		return 0
 	}
 	return *q.WaitS / *q.MaxWaitS

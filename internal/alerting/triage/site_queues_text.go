@@ -16,7 +16,7 @@ const stateNoRule, stateNotAsked = "no rule", "not asked"
 var gapOfObserver = apitype.Gap{Reason: rating.Observe, Level: rating.Off, Text: "the daemon only observes"}
 
 // describeInstance returns the state of an instance in a few words.
-func describeInstance(m *SiteMember, in *apitype.GuardedInstance, condition Condition) string {
+func describeInstance(m *SiteMember, in *apitype.GuardedInstance, condition apitype.Condition) string {
 	text := describeService(sample.ServiceState(in.Service), condition)
 	if in.Lowered {
 		text += ", lowered"
@@ -28,14 +28,14 @@ func describeInstance(m *SiteMember, in *apitype.GuardedInstance, condition Cond
 }
 
 // describeService returns the word for the state of service, the word for the condition, or both.
-func describeService(service sample.ServiceState, condition Condition) string {
+func describeService(service sample.ServiceState, condition apitype.Condition) string {
 	isTroubled := service == sample.StateUnserved || service == sample.StateBehind
-	isHealthy := sample.IsServed(service) && condition.Group() != GroupNeedsYou // a reader that fails every message keeps up too
+	isHealthy := sample.IsServed(service) && GroupOf(condition) != GroupNeedsYou // a reader that fails every message keeps up too
 	serviceWord := strings.ReplaceAll(string(service), "_", " ")
 	switch {
-	case condition == ConditionUnknown:
+	case condition == apitype.ConditionUnknown:
 		return condition.Word()
-	case condition == ConditionLate && isTroubled:
+	case condition == apitype.ConditionLate && isTroubled:
 		return condition.Word() + ", " + serviceWord
 	case isTroubled, isHealthy:
 		return serviceWord

@@ -29,7 +29,7 @@ func (m *SiteMember) Unserved() map[string]bool {
 		if !isDiagnosed {
 			is = sample.ServiceState(in.Service) == sample.StateUnserved || (in.Service == "" && lacksReader(in))
 		}
-		if c := Condition(in.Condition); is && c != ConditionNormal && c != ConditionUnknown {
+		if c := in.Condition; is && c != apitype.ConditionNormal && c != apitype.ConditionUnknown {
 			out[in.Queue] = true
 		}
 	}
@@ -42,7 +42,7 @@ func (s *SiteInstance) describeReading(in *apitype.GuardedInstance, isUnserved b
 	hasUnjudgedReaders := service == "" && in.Readers != nil
 	isRead := sample.IsServed(service) || hasUnjudgedReaders
 	// A rule also calls an empty instance without readers normal.
-	seemsToWork := s.Condition == ConditionNormal && isRead && !lacksReader(in)
+	seemsToWork := s.Condition == apitype.ConditionNormal && isRead && !lacksReader(in)
 	s.mayHang = seemsToWork && hasUnknownWait(in)
 	s.Works = seemsToWork && !s.mayHang
 	s.Unserved = isUnserved

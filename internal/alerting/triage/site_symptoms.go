@@ -71,7 +71,7 @@ func (m *SiteMember) quotedFaults() []incident.Symptom {
 	a := cmp.Or(m.Attention, &apitype.Attention{})
 	instances := map[string]incident.Symptom{}
 	for _, in := range m.Instances {
-		if c := Condition(in.Condition); c == ConditionLate || c == ConditionHandled || c == ConditionNeedsYou {
+		if c := in.Condition; c == apitype.ConditionLate || c == apitype.ConditionHandled || c == apitype.ConditionNeedsYou {
 			instances[in.Queue] = instanceSymptom(m.QMgr, &in)
 		}
 	}
@@ -106,10 +106,10 @@ func (m *SiteMember) quotedFaults() []incident.Symptom {
 
 func instanceSymptom(qmgr string, in *apitype.GuardedInstance) incident.Symptom {
 	s := incident.Symptom{
-		Kind: incident.KindReaders, Level: incident.NeedsYou, QMgr: qmgr, Item: in.Queue, Late: Condition(in.Condition) == ConditionLate,
+		Kind: incident.KindReaders, Level: incident.NeedsYou, QMgr: qmgr, Item: in.Queue, Late: in.Condition == apitype.ConditionLate,
 		WaitS: in.WaitS, Waiting: *cmp.Or(in.Depth, new(0)),
 	}
-	if Condition(in.Condition) == ConditionHandled {
+	if in.Condition == apitype.ConditionHandled {
 		s.Level = incident.Handled
 	}
 	states := map[sample.ServiceState]incident.Reader{sample.StateUnserved: incident.ReaderUnserved, sample.StateBehind: incident.ReaderSlow}
