@@ -2,6 +2,8 @@ package apitype
 
 import (
 	"time"
+
+	"github.com/situationd/situationd/actions/decide"
 )
 
 // HoldRequest stops all actions on a queue, or on the queues that match a pattern.
@@ -69,17 +71,35 @@ type LoweredItem struct {
 	ID        string     `json:"id"` // the id of its lines in the journal
 	Since     *time.Time `json:"since"`
 	// By is rule, program (run by a rule) or other.
-	By string `json:"by"`
+	By Lowerer `json:"by"`
 	// Back says how the value will be restored:
 	//   - "clear": by its rule, when the situation clears
 	//   - "edge": by an action of another rule, or by revert
 	//   - "nobody": not automatically
 	//   - "would": there is nothing to restore, because the daemon only observes
-	Back string `json:"back"`
+	Back Restoration `json:"back"`
 }
 
-// BackWould is the value of Back for a lowering that an observing daemon would have made, but did not.
-const BackWould = "would"
+// Lowerer is the origin of a lowered value.
+type Lowerer string
+
+// The values of LoweredItem.By.
+const (
+	ByRule    Lowerer = "rule"
+	ByProgram Lowerer = "program"
+	ByOther   Lowerer = "other"
+)
+
+// Restoration is the way in which a lowered value will be restored.
+type Restoration string
+
+// The values of LoweredItem.Back, which explains them.
+const (
+	BackClear  Restoration = "clear"
+	BackEdge   Restoration = "edge"
+	BackNobody Restoration = "nobody"
+	BackWould  Restoration = "would"
+)
 
 // Lowered is the answer of /api/v1/lowered.
 type Lowered struct {
@@ -100,8 +120,8 @@ type Explanation struct {
 	Queue     string     `json:"queue"`
 	Channel   string     `json:"channel,omitempty"`
 	Other     string     `json:"item,omitempty"` // as in status
-	State     string     `json:"state"`
-	Verdict   string     `json:"verdict"`
+	State     ItemState  `json:"state"`
+	Verdict   Verdict    `json:"verdict"`
 	Since     *time.Time `json:"since"`
 	Opened    *time.Time `json:"opened"`
 	Sampled   *time.Time `json:"sampled"`
@@ -130,21 +150,21 @@ type Explanation struct {
 // ExplainedFormula is a condition with the result of each part.
 type ExplainedFormula struct {
 	Text   string         `json:"text"`
-	Result string         `json:"result"`
+	Result Verdict        `json:"result"`
 	Parts  []ExplainedTip `json:"parts"`
 }
 
 // ExplainedTip is one comparison, both as written and with values in place of the names.
 type ExplainedTip struct {
-	Text   string `json:"text"`
-	Values string `json:"values"`
-	Result string `json:"result"`
+	Text   string  `json:"text"`
+	Values string  `json:"values"`
+	Result Verdict `json:"result"`
 }
 
 // ExplainHold is a guard that holds an action, with the reason.
 type ExplainHold struct {
-	Guard  string `json:"guard"`
-	Reason string `json:"reason"`
+	Guard  decide.Code `json:"guard"`
+	Reason string      `json:"reason"`
 }
 
 // Name returns the item's name as holds, tests and commands use it.

@@ -118,8 +118,8 @@ type Item struct {
 	Queue     string         `json:"queue"`
 	Channel   string         `json:"channel,omitempty"` // for a channel, queue is empty; for the queue manager, both are empty
 	Other     string         `json:"item,omitempty"`    // PROCESS(NAME) or PROBE(NAME/ITEM); queue and channel are empty then
-	State     string         `json:"state"`             // inactive, pending, open, recovering
-	Verdict   string         `json:"verdict"`           // true, false, hold, unknown, gone
+	State     ItemState      `json:"state"`             // inactive, pending, open, recovering
+	Verdict   Verdict        `json:"verdict"`           // true, false, hold, unknown, gone
 	Since     *time.Time     `json:"since"`
 	Values    map[string]any `json:"values"`
 	Held      []string       `json:"held"`
@@ -150,21 +150,31 @@ func itemName(qmgr, queue, channel, other string) string {
 
 // Queue is one instance of a queue. Unknown values are null.
 type Queue struct {
-	Queue    string  `json:"queue"`
-	Cluster  string  `json:"cluster"`
-	QMgr     string  `json:"qmgr"`
-	Source   string  `json:"source"` // own, peer, repository
-	IPProcs  *int    `json:"IPPROCS"`
-	OPProcs  *int    `json:"OPPROCS"`
-	CurDepth *int    `json:"CURDEPTH"`
-	Put      *string `json:"PUT"`
-	ClwlRank *int    `json:"CLWLRANK"`
-	ClwlPrty *int    `json:"CLWLPRTY"`
-	AgeS     float64 `json:"age_s"`
+	Queue    string      `json:"queue"`
+	Cluster  string      `json:"cluster"`
+	QMgr     string      `json:"qmgr"`
+	Source   QueueSource `json:"source"` // own, peer, repository
+	IPProcs  *int        `json:"IPPROCS"`
+	OPProcs  *int        `json:"OPPROCS"`
+	CurDepth *int        `json:"CURDEPTH"`
+	Put      *string     `json:"PUT"`
+	ClwlRank *int        `json:"CLWLRANK"`
+	ClwlPrty *int        `json:"CLWLPRTY"`
+	AgeS     float64     `json:"age_s"`
 	// LastReader is set for a local instance without a reader, if a sample showed one.
 	LastReader *LastReader `json:"last_reader,omitempty"`
 	ServiceStatus
 }
+
+// QueueSource is the origin of an instance's values.
+type QueueSource string
+
+// The sources.
+const (
+	SourceOwn        QueueSource = "own"        // this daemon's sample of its queue manager
+	SourcePeer       QueueSource = "peer"       // the report of the instance's daemon
+	SourceRepository QueueSource = "repository" // the cluster's repository
+)
 
 // Pulse describes the inquiry for queues without a reader that the daemon sends between its samples.
 type Pulse struct {

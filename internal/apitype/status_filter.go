@@ -4,20 +4,17 @@ package apitype
 type StatusFilter struct {
 	Queue     string // a queue's name, CHANNEL(NAME) or QMGR(NAME)
 	Situation string
-	State     string // one of ItemStates, or StateActive
+	State     ItemState // one of ItemStates, or StateActive
 }
 
 // StateActive matches every state except inactive.
-const StateActive = "active"
-
-// ItemStates are the states of an item.
-var ItemStates = []string{"inactive", "pending", "open", "recovering"}
+const StateActive ItemState = "active"
 
 // Picks reports whether an item matches.
-func (f *StatusFilter) Picks(situation, item, state string) bool {
+func (f *StatusFilter) Picks(situation, item string, state ItemState) bool {
 	matchesQueue := f.Queue == "" || f.Queue == item
 	matchesSituation := f.Situation == "" || f.Situation == situation
-	matchesActive := f.State == StateActive && state != ItemStates[0]
+	matchesActive := f.State == StateActive && state != StateInactive
 	matchesState := f.State == "" || f.State == state || matchesActive
 	return matchesQueue && matchesSituation && matchesState
 }

@@ -74,7 +74,7 @@ func printExplanations(env *cmdutil.Env, list []apitype.Explanation) error {
 			b.WriteByte('\n')
 		}
 		x := &list[i]
-		fmt.Fprintf(&b, "%s of %s on %s: %s, %s since %s\n", x.Situation, x.Name(), x.QMgr, x.State, wording.Verdict(x.Verdict), moment(x.Since))
+		fmt.Fprintf(&b, "%s of %s on %s: %s, %s since %s\n", x.Situation, x.Name(), x.QMgr, x.State, x.Verdict.Word(), moment(x.Since))
 		t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 		explainFormula(t, "formula", &x.Formula)
 		if x.Recovery != nil {
@@ -128,7 +128,7 @@ func explainLines(x *apitype.Explanation) [][2]string {
 	}
 	add("intent", x.Intent)
 	for _, h := range x.Held {
-		add("blocked", h.Guard+": "+h.Reason)
+		add("blocked", string(h.Guard)+": "+h.Reason)
 	}
 	add("failure", x.Failure)
 	if r := x.LastReader; r != nil {

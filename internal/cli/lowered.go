@@ -105,9 +105,9 @@ func printLowered(w io.Writer, env *cmdutil.Env, format string, list []apitype.L
 
 func loweredBy(l *apitype.LoweredItem) string {
 	switch l.By {
-	case "other":
+	case apitype.ByOther:
 		return "somebody else"
-	case "program":
+	case apitype.ByProgram:
 		return "a program of " + l.Situation
 	default:
 		return l.Situation
@@ -122,9 +122,9 @@ func restoredBy(l *apitype.LoweredItem) string {
 		return "by drain --undo"
 	}
 	switch l.Back {
-	case "clear":
+	case apitype.BackClear:
 		return "when the situation is over, or by revert"
-	case "edge":
+	case apitype.BackEdge:
 		return "by another rule, or by revert"
 	case apitype.BackWould:
 		return notDone

@@ -14,7 +14,7 @@ const maxObservedRows = 20
 // shortenObserved returns the items for the table. If there are many items of observing rules, it leaves out
 // the inactive ones and returns a line that counts them.
 func shortenObserved(items []apitype.Item) (shown []apitype.Item, note string) {
-	shown = slices.DeleteFunc(slices.Clone(items), func(i apitype.Item) bool { return i.Observe && i.State == "inactive" })
+	shown = slices.DeleteFunc(slices.Clone(items), func(i apitype.Item) bool { return i.Observe && i.State == apitype.StateInactive })
 	if hidden := len(items) - len(shown); hidden > maxObservedRows {
 		return shown, fmt.Sprintf("%s of observing rules are left out; --queue and -o json show them\n", wording.Count(hidden, "inactive item"))
 	}

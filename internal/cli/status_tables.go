@@ -27,7 +27,7 @@ func writeStatusTable(w io.Writer, s *apitype.Status, width int) error {
 		cmdutil.Column{Head: "VERDICT", Spare: true}, cmdutil.Column{Head: "SINCE", Times: true, Spare: true}, cmdutil.Column{Head: "INTENT", Least: 10}, cmdutil.Column{Head: "BLOCKED", Wrap: true})
 	shown, leftOut := shortenObserved(s.Items)
 	for _, i := range shown {
-		items.Add(i.Situation, i.Name(), flapping(i), wording.Verdict(i.Verdict), moment(i.Since), orDash(i.Intent), orDash(strings.Join(i.Held, ", ")))
+		items.Add(i.Situation, i.Name(), flapping(i), i.Verdict.Word(), moment(i.Since), orDash(i.Intent), orDash(strings.Join(i.Held, ", ")))
 	}
 	for _, name := range findNothing(s) {
 		items.Add(name, "-", "finds nothing", "-", "-", "-", "-")
@@ -71,7 +71,7 @@ func writeQueues(b *bytes.Buffer, queues []apitype.Queue, width int) {
 	for i := range queues {
 		q := &queues[i]
 		cells := []string{
-			q.Queue, orDash(q.Cluster), q.QMgr, q.Source, count(q.IPProcs), count(q.OPProcs), count(q.CurDepth), text(q.Put),
+			q.Queue, orDash(q.Cluster), q.QMgr, string(q.Source), count(q.IPProcs), count(q.OPProcs), count(q.CurDepth), text(q.Put),
 			count(q.ClwlRank), count(q.ClwlPrty), fmt.Sprintf("%.1fs", q.AgeS), orDash(q.DescribeService()),
 		}
 		table.Add(cells[:len(columns)]...)
@@ -233,12 +233,12 @@ func observing(observe bool) string {
 
 func flapping(i apitype.Item) string {
 	if i.Observe {
-		return i.State + " (observing)"
+		return string(i.State) + " (observing)"
 	}
 	if i.Flapping {
-		return i.State + " (flapping)"
+		return string(i.State) + " (flapping)"
 	}
-	return i.State
+	return string(i.State)
 }
 
 func moment(t *time.Time) string {

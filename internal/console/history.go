@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -66,11 +67,11 @@ func (p Period) endedBefore(t time.Time) bool { return !p.To.IsZero() && p.To.Be
 
 // Run is a series of equal results of one item.
 type Run struct {
-	Item   string         `json:"item"`
-	Result string         `json:"result"`
-	From   time.Time      `json:"from"`
-	To     time.Time      `json:"to,omitzero"`
-	Values map[string]any `json:"values"`
+	Item   string          `json:"item"`
+	Result apitype.Verdict `json:"result"`
+	From   time.Time       `json:"from"`
+	To     time.Time       `json:"to,omitzero"`
+	Values map[string]any  `json:"values"`
 }
 
 func newHistory() *History {
@@ -142,7 +143,7 @@ func (h *History) recordVerdict(it *situations.ItemStatus, now time.Time) {
 		if runs[i].Item != it.Key.Queue {
 			continue
 		}
-		if runs[i].Result == it.Verdict.String() {
+		if runs[i].Result == apitype.VerdictOf(it.Verdict) {
 			return
 		}
 		if runs[i].To.IsZero() {
@@ -150,7 +151,7 @@ func (h *History) recordVerdict(it *situations.ItemStatus, now time.Time) {
 		}
 		break
 	}
-	runs = append(runs, Run{Item: it.Key.Queue, Result: it.Verdict.String(), From: it.Since, Values: it.Values})
+	runs = append(runs, Run{Item: it.Key.Queue, Result: apitype.VerdictOf(it.Verdict), From: it.Since, Values: it.Values})
 	h.Runs[it.Key.Situation] = slices.Delete(runs, 0, max(0, len(runs)-maxResultsPerSituation))
 }
 

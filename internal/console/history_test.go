@@ -61,7 +61,7 @@ func TestHistory_RecordsOpenPeriods(t *testing.T) {
 	}
 	var results []string
 	for _, r := range h.recentResults("NoReader") {
-		results = append(results, r.Result)
+		results = append(results, string(r.Result))
 	}
 	if want := []string{"false", "true", "false"}; !slices.Equal(results, want) {
 		t.Errorf("results %q, want %q", results, want)

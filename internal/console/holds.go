@@ -86,7 +86,7 @@ func (v *QueueView) Unheld() (qmgrs []string) {
 	for i := range v.Instances {
 		in := &v.Instances[i]
 		isHeld := slices.ContainsFunc(v.Holds, func(h SiteHold) bool { return slices.Contains(h.On, in.QMgr) })
-		if !isHeld && in.Source != "repository" && !slices.Contains(v.Silent, in.QMgr) {
+		if !isHeld && in.Source != apitype.SourceRepository && !slices.Contains(v.Silent, in.QMgr) {
 			qmgrs = append(qmgrs, in.QMgr)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/triage"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -46,15 +47,15 @@ type ItemView struct {
 
 // Reason explains the state of one situation for the item.
 type Reason struct {
-	Situation string       `json:"situation"`
-	State     triage.State `json:"state"`
-	Benign    bool         `json:"good_case"`
-	Since     *time.Time   `json:"since"`
-	Opened    *time.Time   `json:"opened"`
-	Result    string       `json:"result"` // true, false, hold, unknown, gone
-	Parts     []PartRow    `json:"conditions"`
-	Progress  string       `json:"progress"` // the time or the samples still needed for the state to change
-	WaitsFor  triage.Text  `json:"waits_for"`
+	Situation string          `json:"situation"`
+	State     triage.State    `json:"state"`
+	Benign    bool            `json:"good_case"`
+	Since     *time.Time      `json:"since"`
+	Opened    *time.Time      `json:"opened"`
+	Result    apitype.Verdict `json:"result"` // true, false, hold, unknown, gone
+	Parts     []PartRow       `json:"conditions"`
+	Progress  string          `json:"progress"` // the time or the samples still needed for the state to change
+	WaitsFor  triage.Text     `json:"waits_for"`
 	// Remarks list other influences, such as flapping or a maintenance window.
 	Remarks []string `json:"remarks"`
 }
@@ -67,9 +68,9 @@ func (r *Reason) OpenedEarlier() bool {
 
 // PartRow is one comparison of a formula: its text, its values and its result.
 type PartRow struct {
-	Text   string `json:"condition"`
-	Values string `json:"values"`
-	Result string `json:"result"`
+	Text   string          `json:"condition"`
+	Values string          `json:"values"`
+	Result apitype.Verdict `json:"result"`
 }
 
 // ValueRow compares an attribute's value when the situation opened with its current value.
@@ -212,7 +213,7 @@ func (snap *snapshot) buildItemView(q *query, source Source, qmgr, item string) 
 func (snap *snapshot) explainSituation(source Source, it *triage.Item) Reason {
 	r := Reason{
 		Situation: it.Key.Situation, State: it.State, Benign: it.Benign, Since: optionalTime(it.Since), Opened: optionalTime(it.Opened),
-		Result: it.Verdict.String(), Parts: []PartRow{}, WaitsFor: snap.describeWait(it), Remarks: []string{},
+		Result: apitype.VerdictOf(it.Verdict), Parts: []PartRow{}, WaitsFor: snap.describeWait(it), Remarks: []string{},
 	}
 	for _, x := range source.Explain(it.Key.Situation, it.Key.Queue) {
 		if x.Key != it.Key {
@@ -220,7 +221,7 @@ func (snap *snapshot) explainSituation(source Source, it *triage.Item) Reason {
 		}
 		r.Progress, r.Remarks = x.Progress, remarks(&x)
 		for _, p := range x.Parts {
-			r.Parts = append(r.Parts, PartRow{p.Text, p.Values, p.Result.String()})
+			r.Parts = append(r.Parts, PartRow{p.Text, p.Values, apitype.VerdictOf(p.Result)})
 		}
 	}
 	return r
@@ -308,9 +309,9 @@ func (v *ItemView) StateWord() string {
 // situation that is true in normal operation.
 func (p PartRow) IconClass(benign bool) string {
 	switch {
-	case p.Result == "unknown":
+	case p.Result == apitype.VerdictUnknown:
 		return "unknown"
-	case p.Result == "false":
+	case p.Result == apitype.VerdictFalse:
 		return "normal"
 	case benign:
 		return "good"

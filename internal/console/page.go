@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/sample"
@@ -377,10 +378,9 @@ func (p *page) List(names []string) string { return wording.Series(names) }
 func (p *page) FewOf(names []string) string { return wording.List(names, 10) }
 
 // ResultShape returns the CSS class of a result.
-func (p *page) ResultShape(result string) string { return PartRow{Result: result}.IconClass(false) }
-
-// ResultWord returns a verdict in words.
-func (p *page) ResultWord(result string) string { return wording.Verdict(result) }
+func (p *page) ResultShape(result apitype.Verdict) string {
+	return PartRow{Result: result}.IconClass(false)
+}
 
 // Plural formats a number with its noun.
 func (p *page) Plural(n int, noun string) string { return wording.NumberOf(n, noun) }

@@ -75,9 +75,9 @@ type Instance struct {
 	Priority  *int         `json:"CLWLPRTY"`
 	Suspended *bool        `json:"SUSPEND"`
 	// Channel is the state of the channel from the local queue manager; "" for the local instance.
-	Channel string  `json:"channel_status"`
-	Source  string  `json:"source"`
-	AgeS    float64 `json:"age_s"`
+	Channel string              `json:"channel_status"`
+	Source  apitype.QueueSource `json:"source"`
+	AgeS    float64             `json:"age_s"`
 	// PutBy is the party that disabled put, or "" if unknown.
 	PutBy string `json:"put_by"`
 	// Lowerings lists the periods in which the instance's own daemon had lowered it. It is null if unknown.
@@ -198,7 +198,7 @@ func (s *site) missingQueue(snap *snapshot, q *query, name string) error {
 
 // instances lists the local instance first, and then the known data of the others.
 func (snap *snapshot) instances(row *sample.Row, state triage.State) []Instance {
-	local := Instance{QMgr: snap.QMgr, State: state, Source: "own", AgeS: snap.At.Sub(snap.Sample.At).Seconds()}
+	local := Instance{QMgr: snap.QMgr, State: state, Source: apitype.SourceOwn, AgeS: snap.At.Sub(snap.Sample.At).Seconds()}
 	if env, ok := triage.EnvOf(row); ok {
 		local.Cluster = env.CLUSTER
 		local.Readers = apitype.Sampled(row, "IPPROCS", env.IPPROCS)
@@ -222,7 +222,7 @@ func (snap *snapshot) instances(row *sample.Row, state triage.State) []Instance 
 		if q.Queue != row.Queue {
 			continue
 		}
-		if q.Source == "own" {
+		if q.Source == apitype.SourceOwn {
 			out[0].ServiceStatus = q.ServiceStatus
 			continue
 		}
@@ -373,7 +373,7 @@ func (s *site) addPeerData(snap *snapshot, v *QueueView) {
 			if in := &v.Instances[i]; in.QMgr == p.QMgr {
 				local.Channel = in.Channel
 				local.Suspended = in.Suspended
-				local.Source = "peer"
+				local.Source = apitype.SourcePeer
 				local.recorded = p.Recorded
 				local.AgeS += max(0, snap.At.Sub(p.Now).Seconds())
 				*in = local

@@ -8,6 +8,7 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/triage"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
@@ -63,7 +64,7 @@ func resultRows(runs []Run, items []*triage.Item) []ResultRow {
 	rows := make([]ResultRow, len(runs))
 	for i, run := range runs {
 		rows[i].Run = run
-		if it := byName[run.Item]; it != nil && run.To.IsZero() && it.Verdict.String() == run.Result {
+		if it := byName[run.Item]; it != nil && run.To.IsZero() && apitype.VerdictOf(it.Verdict) == run.Result {
 			rows[i].Now = it.Values
 		}
 	}

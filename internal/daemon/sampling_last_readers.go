@@ -49,12 +49,12 @@ func (r *lastReaders) of(queue string) *apitype.LastReader {
 // addTo adds the last readers to the active items and to the local instances without a reader.
 func (r *lastReaders) addTo(s *apitype.Status) {
 	for i := range s.Items {
-		if it := &s.Items[i]; it.State != apitype.ItemStates[0] {
+		if it := &s.Items[i]; it.State != apitype.StateInactive {
 			it.LastReader = r.of(it.Queue)
 		}
 	}
 	for i := range s.Queues {
-		if q := &s.Queues[i]; q.Source == "own" && q.IPProcs != nil && *q.IPProcs == 0 {
+		if q := &s.Queues[i]; q.Source == apitype.SourceOwn && q.IPProcs != nil && *q.IPProcs == 0 {
 			q.LastReader = r.of(q.Queue)
 		}
 	}

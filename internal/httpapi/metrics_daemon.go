@@ -18,9 +18,6 @@ type Counts struct {
 	More                       []Family // families that other parts of the daemon provide
 }
 
-// states lists the states of an item in display order.
-var states = []string{"inactive", "pending", "open", "recovering"}
-
 // OwnFamilies returns the metrics of the daemon itself.
 func OwnFamilies(s apitype.Status, c Counts) []Family {
 	one := func(name, help string, kind Kind, value float64) Family {
@@ -64,7 +61,7 @@ func OwnFamilies(s apitype.Status, c Counts) []Family {
 // itemFamilies counts the items by state, and reports for each item whether it is open. An item with
 // an unknown verdict has no series unless it is open.
 func itemFamilies(s apitype.Status) []Family {
-	count, observed := map[string]int{}, map[string]int{}
+	count, observed := map[apitype.ItemState]int{}, map[apitype.ItemState]int{}
 	unknown, held := 0, 0
 	labels := []string{"situation", "qmgr", "queue"}
 	open := Family{Name: "situationd_item_open", Help: "1 while the situation is open for the item.", Labels: labels}
@@ -78,8 +75,8 @@ func itemFamilies(s apitype.Status) []Family {
 		if len(item.Held) > 0 {
 			held++
 		}
-		isOpen := item.State == "open" || item.State == "recovering"
-		if item.Verdict == "unknown" {
+		isOpen := item.State == apitype.StateOpen || item.State == apitype.StateRecovering
+		if item.Verdict == apitype.VerdictUnknown {
 			unknown++
 			if !isOpen {
 				continue
@@ -89,9 +86,9 @@ func itemFamilies(s apitype.Status) []Family {
 	}
 	items := Family{Name: "situationd_items", Help: "Items of all situations by state.", Labels: []string{"state"}}
 	observing := Family{Name: "situationd_observed_items", Help: "Items of observing rules by state; no other metric counts them.", Labels: items.Labels}
-	for _, state := range states {
-		items.Add(float64(count[state]), state)
-		observing.Add(float64(observed[state]), state)
+	for _, state := range apitype.ItemStates {
+		items.Add(float64(count[state]), string(state))
+		observing.Add(float64(observed[state]), string(state))
 	}
 	unknowns := Family{Name: "situationd_items_unknown", Help: "Items that the last sample could not judge."}
 	unknowns.Add(float64(unknown))

@@ -15,9 +15,13 @@ import (
 // status serves the whole status, or the items that match a filter.
 func (a *api) status(w http.ResponseWriter, r *http.Request) {
 	values := r.URL.Query()
-	filter := apitype.StatusFilter{Queue: values.Get("queue"), Situation: values.Get("situation"), State: values.Get("state")}
+	filter := apitype.StatusFilter{Queue: values.Get("queue"), Situation: values.Get("situation"), State: apitype.ItemState(values.Get("state"))}
 	if filter.State != "" && filter.State != apitype.StateActive && !slices.Contains(apitype.ItemStates, filter.State) {
-		a.fail(w, http.StatusBadRequest, fmt.Errorf("state is %s or %s, not %q", strings.Join(apitype.ItemStates, ", "), apitype.StateActive, filter.State))
+		var names []string
+		for _, state := range apitype.ItemStates {
+			names = append(names, string(state))
+		}
+		a.fail(w, http.StatusBadRequest, fmt.Errorf("state is %s or %s, not %q", strings.Join(names, ", "), apitype.StateActive, filter.State))
 		return
 	}
 	if filter != (apitype.StatusFilter{}) {

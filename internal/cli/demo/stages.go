@@ -151,13 +151,13 @@ func (s *scenario) rulesIdle(q *playedQueue) func() bool {
 // acting reports whether a daemon has a pending verdict or action for a queue, or has lowered its instance.
 func acting(status apitype.Status, q *playedQueue) bool {
 	return slices.ContainsFunc(status.Items, func(i apitype.Item) bool {
-		busy := i.Intent != "" || i.State == "pending"
+		busy := i.Intent != "" || i.State == apitype.StatePending
 		if i.Queue == "" { // a rule on a process, for example, may lead to an action on the queue
 			return busy
 		}
-		return i.Queue == q.name && (busy || i.Verdict == "unknown")
+		return i.Queue == q.name && (busy || i.Verdict == apitype.VerdictUnknown)
 	}) || slices.ContainsFunc(status.Queues, func(instance apitype.Queue) bool {
-		return instance.Source == "own" && instance.Queue == q.name && q.lever.isLowered(&instance)
+		return instance.Source == apitype.SourceOwn && instance.Queue == q.name && q.lever.isLowered(&instance)
 	})
 }
 

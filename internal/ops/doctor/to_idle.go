@@ -52,7 +52,9 @@ func (j *judge) toIdle() {
 // idleObstacle returns the reason why `to_idle` has no effect on a queue, or "".
 func (j *judge) idleObstacle(s *rule.Situation, row *sample.Row) (why, fix string) {
 	local := j.IdleObstacles[row.Queue]
-	isPaused := func(q apitype.Queue) bool { return q.ToIdlePaused && q.Queue == row.Queue && q.Source == "own" }
+	isPaused := func(q apitype.Queue) bool {
+		return q.ToIdlePaused && q.Queue == row.Queue && q.Source == apitype.SourceOwn
+	}
 	switch {
 	case !s.Quick:
 		return "it sets sample, for or clear_for", "leave them out"
