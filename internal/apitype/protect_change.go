@@ -4,17 +4,33 @@ import (
 	"github.com/situationd/situationd/internal/protection/setup"
 )
 
+// ChangeOutcome is the result of a change, as far as a daemon knows it.
+type ChangeOutcome string
+
 // The outcomes of a change.
 const (
-	Pending   = "pending"
-	Confirmed = "confirmed"
-	Abandoned = "abandoned"
+	Pending   ChangeOutcome = "pending"
+	Confirmed ChangeOutcome = "confirmed"
+	Abandoned ChangeOutcome = "abandoned"
+)
+
+// ProtectStep is the step of a change that a ProtectRequest asks for.
+type ProtectStep string
+
+// The steps of a change.
+const (
+	StepBegin   ProtectStep = "begin"
+	StepAlter   ProtectStep = "alter"
+	StepConfirm ProtectStep = "confirm"
+	StepCancel  ProtectStep = "cancel"
+	StepStore   ProtectStep = "store"
+	StepWait    ProtectStep = "wait" // extends the time of an open change, and asks for the daemon's progress
 )
 
 // ProtectRequest is one step of a change on all members.
 type ProtectRequest struct {
-	ID   string `json:"id"`
-	Step string `json:"step"` // begin, alter, and then confirm or cancel; store for a daemon that alters nothing; wait during a slow step
+	ID   string      `json:"id"`
+	Step ProtectStep `json:"step"` // begin, alter, and then confirm or cancel; store for a daemon that alters nothing; wait during a slow step
 	// Decider is the queue manager whose daemon holds the outcome. It cancels the change after WithinS seconds.
 	Decider string         `json:"decider,omitempty"`
 	WithinS int            `json:"within_s,omitempty"`
@@ -31,7 +47,7 @@ type ProtectQueue struct {
 
 // ProtectOutcome is the state of a change.
 type ProtectOutcome struct {
-	Outcome string `json:"outcome"` // pending, confirmed or abandoned; "" if unknown
+	Outcome ChangeOutcome `json:"outcome"` // pending, confirmed or abandoned; "" if unknown
 	// QuietS is the time since the daemon last made progress with a protect or an unprotect. Only the step wait reports it.
 	QuietS *int `json:"quiet_s,omitempty"`
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/ops/protect"
 	"github.com/situationd/situationd/internal/peers/estate"
@@ -56,7 +57,7 @@ func (r *protectReporter) Refused(qmgr, reason string, byLogin bool) {
 }
 
 // StepFailed records a request that has failed.
-func (r *protectReporter) StepFailed(d *estate.Daemon, step string, err error) {
+func (r *protectReporter) StepFailed(d *estate.Daemon, step apitype.ProtectStep, err error) {
 	var o outcome
 	o.failRequest(d, err)
 	r.fail(d.Status.QMgr, o.code, fmt.Sprintf("%s: %s: %v", d.Status.QMgr, step, err))

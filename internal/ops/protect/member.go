@@ -96,7 +96,7 @@ type Member struct {
 	// sample is the last one that the rules have evaluated.
 	sample atomic.Pointer[sample.Observation]
 	// outcomes maps ids to outcomes. Peers read it without waiting for work.
-	outcomes   atomic.Pointer[map[string]string]
+	outcomes   atomic.Pointer[map[string]apitype.ChangeOutcome]
 	unfinished atomic.Pointer[apitype.UnfinishedProtect]
 	// waiting is set while the open change is overdue and its outcome is unknown.
 	waiting atomic.Bool

@@ -46,7 +46,7 @@ func (m *Member) isAwaited() bool {
 // learnOutcome asks the decider, and if that is silent, the other members. While nobody knows the outcome, it
 // postpones the deadline and returns Pending. In the end it abandons the change, as the decider does with every
 // change that it has not confirmed.
-func (m *Member) learnOutcome(ctx context.Context, open *openChange) string {
+func (m *Member) learnOutcome(ctx context.Context, open *openChange) apitype.ChangeOutcome {
 	outcome := m.askDecider(ctx, open.Decider, open.ID)
 	if outcome == "" {
 		outcome = m.askOthers(ctx, open)
@@ -67,7 +67,7 @@ func (m *Member) learnOutcome(ctx context.Context, open *openChange) string {
 }
 
 // askDecider returns the outcome that the decider reports, or "" if it does not answer.
-func (m *Member) askDecider(ctx context.Context, qmgr, id string) string {
+func (m *Member) askDecider(ctx context.Context, qmgr, id string) apitype.ChangeOutcome {
 	for _, a := range m.askOutcome(ctx, id, func(other estate.Member) bool { return other.QMgr != qmgr }) {
 		for i := range a.Replies {
 			if outcome := a.Replies[i].Value.Outcome; outcome != "" {
@@ -83,7 +83,7 @@ func (m *Member) askDecider(ctx context.Context, qmgr, id string) string {
 
 // askOthers returns the outcome that another member has learnt, or "". Confirmed takes precedence, because only the
 // decider can be its source.
-func (m *Member) askOthers(ctx context.Context, open *openChange) (outcome string) {
+func (m *Member) askOthers(ctx context.Context, open *openChange) (outcome apitype.ChangeOutcome) {
 	for _, a := range m.askOutcome(ctx, open.ID, func(other estate.Member) bool { return other.QMgr == open.Decider }) {
 		for i := range a.Replies {
 			switch a.Replies[i].Value.Outcome {

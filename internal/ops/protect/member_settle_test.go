@@ -25,9 +25,10 @@ import (
 func TestProtect_DeciderIsLost(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		known          string
-		waited         time.Duration
-		want, priority string
+		known    apitype.ChangeOutcome
+		waited   time.Duration
+		want     apitype.ChangeOutcome
+		priority string
 	}{
 		"another member has confirmed": {apitype.Confirmed, apitype.DeciderWait, apitype.Confirmed, "5"},
 		"another member has put back":  {apitype.Abandoned, 0, apitype.Abandoned, "0"},

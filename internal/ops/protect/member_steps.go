@@ -28,16 +28,17 @@ type protectState struct {
 }
 
 type openChange struct {
-	ID, By, Decider, Outcome string
-	Rules                    []setup.Rule
-	Changes                  []setup.Change
-	Altered                  bool // all changes were made
+	ID, By, Decider string
+	Outcome         apitype.ChangeOutcome
+	Rules           []setup.Rule
+	Changes         []setup.Change
+	Altered         bool // all changes were made
 }
 
 func (m *Member) publish() {
-	outcomes := map[string]string{}
+	outcomes := map[string]apitype.ChangeOutcome{}
 	for _, e := range m.state.Ended {
-		outcomes[e[0]] = e[1]
+		outcomes[e[0]] = apitype.ChangeOutcome(e[1])
 	}
 	var unfinished *apitype.UnfinishedProtect
 	if o := m.state.Open; o != nil {
@@ -62,7 +63,7 @@ func (m *Member) save(next protectState) error {
 }
 
 // ProtectOutcome returns the outcome of a change, or "" for an unknown one.
-func (m *Member) ProtectOutcome(id string) string { return (*m.outcomes.Load())[id] }
+func (m *Member) ProtectOutcome(id string) apitype.ChangeOutcome { return (*m.outcomes.Load())[id] }
 
 // Protect carries out one step.
 func (m *Member) Protect(ctx context.Context, by string, r apitype.ProtectRequest) (out apitype.ProtectOutcome, err error) {
@@ -72,7 +73,7 @@ func (m *Member) Protect(ctx context.Context, by string, r apitype.ProtectReques
 	if !setup.IsName(r.ID) {
 		return out, badRequest("id has 1 to 48 letters and digits")
 	}
-	if r.Step == stepWait {
+	if r.Step == apitype.StepWait {
 		return m.extend(&r), nil
 	}
 	var rules []setup.Rule
@@ -85,20 +86,20 @@ func (m *Member) Protect(ctx context.Context, by string, r apitype.ProtectReques
 	m.work.Lock()
 	defer m.work.Unlock()
 	switch open := m.state.Open; {
-	case r.Step == "begin" && len(rules) > 0:
+	case r.Step == apitype.StepBegin && len(rules) > 0:
 		err = m.begin(ctx, by, &r, rules)
-	case r.Step == "store" && len(rules) > 0: // also during a hold, because this step alters no queue
+	case r.Step == apitype.StepStore && len(rules) > 0: // also during a hold, because this step alters no queue
 		if _, err = m.instances(ctx, rules); err == nil {
 			err = m.store(ctx, by, rules)
 		}
-	case !slices.Contains([]string{"alter", "confirm", "cancel"}, r.Step):
+	case !slices.Contains([]apitype.ProtectStep{apitype.StepAlter, apitype.StepConfirm, apitype.StepCancel}, r.Step):
 		err = badRequest("step is begin or store with queues, or alter, wait, confirm or cancel")
 	case open == nil || open.ID != r.ID: // the answer has the outcome
-	case r.Step == "alter" && open.Outcome == apitype.Pending:
+	case r.Step == apitype.StepAlter && open.Outcome == apitype.Pending:
 		err = m.alter(ctx, *open)
-	case r.Step == "confirm" && open.Altered:
+	case r.Step == apitype.StepConfirm && open.Altered:
 		err = m.finish(ctx, apitype.Confirmed)
-	case r.Step == "cancel":
+	case r.Step == apitype.StepCancel:
 		err = m.finish(ctx, apitype.Abandoned)
 	}
 	return apitype.ProtectOutcome{Outcome: m.ProtectOutcome(r.ID)}, err
@@ -110,7 +111,7 @@ func deadlineOf(r *apitype.ProtectRequest) time.Time {
 
 func (m *Member) noteProgress() { m.progressAt.Store(new(time.Now())) }
 
-// extend carries out stepWait. It runs beside the slow step, and so without Member.work.
+// extend carries out apitype.StepWait. It runs beside the slow step, and so without Member.work.
 func (m *Member) extend(r *apitype.ProtectRequest) apitype.ProtectOutcome {
 	out := apitype.ProtectOutcome{Outcome: m.ProtectOutcome(r.ID)}
 	if out.Outcome == apitype.Pending {
@@ -225,7 +226,7 @@ func (m *Member) set(ctx context.Context, open *openChange, changes []setup.Chan
 }
 
 // finish records the outcome unless there is one, and then stores the rules or puts the values back.
-func (m *Member) finish(ctx context.Context, outcome string) (err error) {
+func (m *Member) finish(ctx context.Context, outcome apitype.ChangeOutcome) (err error) {
 	open := *m.state.Open
 	if open.Outcome == apitype.Pending {
 		open.Outcome = outcome
@@ -252,7 +253,7 @@ func (m *Member) finish(ctx context.Context, outcome string) (err error) {
 		return err
 	}
 	ended := m.state.Ended[max(len(m.state.Ended)-maxEndedChanges+1, 0):]
-	return m.save(protectState{Ended: slices.Concat(ended, [][2]string{{open.ID, open.Outcome}})})
+	return m.save(protectState{Ended: slices.Concat(ended, [][2]string{{open.ID, string(open.Outcome)}})})
 }
 
 // isDeleted reports whether the object of a change is gone, so that nothing remains to put back.

@@ -31,7 +31,7 @@ type Reporter interface {
 	Silent(qmgr, reason string)
 	// Refused reports a daemon that accepts no change. byLogin is set if the caller's login is a cause.
 	Refused(qmgr, reason string, byLogin bool)
-	StepFailed(d *estate.Daemon, step string, err error)
+	StepFailed(d *estate.Daemon, step apitype.ProtectStep, err error)
 }
 
 // Command describes one run of situationd protect.

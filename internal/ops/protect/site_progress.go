@@ -11,12 +11,8 @@ import (
 	"github.com/situationd/situationd/internal/peers/estate"
 )
 
-const (
-	// stepWait extends the time of an open change, and asks for the daemon's progress.
-	stepWait = "wait"
-	// looksPerLimit is the number of questions about the progress within one limit.
-	looksPerLimit = 4
-)
+// looksPerLimit is the number of questions about the progress within one limit.
+const looksPerLimit = 4
 
 // patience limits the time in which none of some daemons makes progress.
 type patience struct {
@@ -26,7 +22,7 @@ type patience struct {
 }
 
 // request returns a step without queues. The daemons give up the change some time after the command's last request.
-func (p *patience) request(step string) apitype.ProtectRequest {
+func (p *patience) request(step apitype.ProtectStep) apitype.ProtectRequest {
 	return apitype.ProtectRequest{ID: p.id, Step: step, WithinS: int(4 * p.limit.Seconds())}
 }
 
@@ -62,7 +58,7 @@ func (p *patience) lastProgress(ctx context.Context) time.Time {
 	times := make([]time.Time, len(p.daemons))
 	estate.Again(ctx, p.daemons, estate.Options{Timeout: p.limit / looksPerLimit}, func(ctx context.Context, d *estate.Daemon) error {
 		var answer apitype.ProtectOutcome
-		err := d.Post(ctx, "/api/v1/protect", p.request(stepWait), &answer)
+		err := d.Post(ctx, "/api/v1/protect", p.request(apitype.StepWait), &answer)
 		if err == nil && answer.QuietS != nil {
 			times[slices.Index(p.daemons, d)] = time.Now().Add(-time.Duration(*answer.QuietS) * time.Second)
 		}

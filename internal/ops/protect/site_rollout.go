@@ -37,7 +37,7 @@ func (s *Site) newRollout(plans []*setup.Plan) *rollout {
 
 // send sends a step to some daemons at the same time, and returns their errors. It is an error if a daemon answers
 // with another outcome than want, unless that is "".
-func (r *rollout) send(ctx context.Context, to []*inspected, step, want string) []error {
+func (r *rollout) send(ctx context.Context, to []*inspected, step apitype.ProtectStep, want apitype.ChangeOutcome) []error {
 	daemons := daemonsOf(to)
 	waiting := slices.DeleteFunc(daemonsOf(r.hosts), func(d *estate.Daemon) bool { return slices.Contains(daemons, d) })
 	wait := patience{daemons: append(waiting, daemons...), id: r.id, limit: r.limit}
@@ -64,7 +64,7 @@ func (r *rollout) send(ctx context.Context, to []*inspected, step, want string) 
 }
 
 // step is like send, but passes on the failures, and reports whether there was none.
-func (r *rollout) step(ctx context.Context, to []*inspected, step, want string) (ok bool) {
+func (r *rollout) step(ctx context.Context, to []*inspected, step apitype.ProtectStep, want apitype.ChangeOutcome) (ok bool) {
 	ok = true
 	for i, err := range r.send(ctx, to, step, want) {
 		if qmgr := to[i].Status.QMgr; err != nil {
@@ -102,16 +102,16 @@ func (s *Site) apply(ctx context.Context, plans []*setup.Plan) error {
 	r := s.newRollout(plans)
 	r.hosts = hosts
 	r.decider = hosts[0].Status.QMgr
-	if !r.step(ctx, hosts[:1], "begin", apitype.Pending) || !r.step(ctx, hosts[1:], "begin", apitype.Pending) || !r.step(ctx, hosts, "alter", apitype.Pending) {
+	if !r.step(ctx, hosts[:1], apitype.StepBegin, apitype.Pending) || !r.step(ctx, hosts[1:], apitype.StepBegin, apitype.Pending) || !r.step(ctx, hosts, apitype.StepAlter, apitype.Pending) {
 		err := r.failure("the members put their values back; run protect again when that is mended")
-		r.step(ctx, hosts, "cancel", "")
+		r.step(ctx, hosts, apitype.StepCancel, "")
 		return err
 	}
-	if !r.step(ctx, hosts[:1], "confirm", apitype.Confirmed) {
+	if !r.step(ctx, hosts[:1], apitype.StepConfirm, apitype.Confirmed) {
 		return r.failure("all members keep the change or all put it back, as that member decides; run protect again")
 	}
-	r.step(ctx, hosts[1:], "confirm", apitype.Confirmed)
-	r.step(ctx, others, "store", "")
+	r.step(ctx, hosts[1:], apitype.StepConfirm, apitype.Confirmed)
+	r.step(ctx, others, apitype.StepStore, "")
 	return nil
 }
 
@@ -119,8 +119,11 @@ func (s *Site) apply(ctx context.Context, plans []*setup.Plan) error {
 // confirmed. If the decider has no record, as after a failover, the daemons must settle the change themselves.
 func (c *Command) takeOver(ctx context.Context, id string, decider *inspected, holders []*inspected) bool {
 	r := &rollout{id: id, limit: c.Timeout}
-	for _, end := range []struct{ outcome, step string }{{apitype.Abandoned, "cancel"}, {apitype.Confirmed, "confirm"}} {
-		if r.send(ctx, []*inspected{decider}, "cancel", end.outcome)[0] == nil {
+	for _, end := range []struct {
+		outcome apitype.ChangeOutcome
+		step    apitype.ProtectStep
+	}{{apitype.Abandoned, apitype.StepCancel}, {apitype.Confirmed, apitype.StepConfirm}} {
+		if r.send(ctx, []*inspected{decider}, apitype.StepCancel, end.outcome)[0] == nil {
 			return errors.Join(r.send(ctx, holders, end.step, end.outcome)...) == nil
 		}
 	}
