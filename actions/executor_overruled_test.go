@@ -13,7 +13,6 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -136,7 +135,7 @@ func TestManualRun_EndedWhileWaitingForASlot(t *testing.T) {
 				synctest.Wait()
 				w.runIntervals(2)
 				got := w.runOf(run.ID)
-				if !got.Over || got.State != string(redistribute.Cancelled) || !strings.Contains(got.Report.Reason, c.reason) {
+				if !got.Over || got.State != RunCancelled || !strings.Contains(got.Report.Reason, c.reason) {
 					t.Errorf("run %+v", got)
 				}
 				var lines []journal.Entry

@@ -12,7 +12,6 @@ import (
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations/rule"
 )
 
@@ -60,7 +59,7 @@ func TestManualRun_MovesOnce(t *testing.T) {
 		}
 		w.tick()
 		got := w.runOf(run.ID)
-		if !got.Over || got.State != string(redistribute.Empty) || got.Report.Moved != 40 {
+		if !got.Over || got.State != RunEmpty || got.Report.Moved != 40 {
 			t.Errorf("%+v", got)
 		}
 		want := []Order{{
@@ -157,7 +156,7 @@ func TestManualRun_Cancel(t *testing.T) {
 		}
 		w.runIntervals(2)
 		got := w.runOf(run.ID)
-		if !got.Over || got.State != string(redistribute.Cancelled) || got.Report.Reason != "cancelled by bert, at the end of a unit of work" {
+		if !got.Over || got.State != RunCancelled || got.Report.Reason != "cancelled by bert, at the end of a unit of work" {
 			t.Errorf("%+v", got)
 		}
 		if got.Report.Moved == 0 || got.Report.Moved+w.depth != 40 {
@@ -186,7 +185,7 @@ func TestManualRun_CancelBeforeStart(t *testing.T) {
 		}
 		w.runIntervals(3)
 		got := w.runOf(run.ID)
-		if !got.Over || got.State != string(redistribute.Cancelled) || got.Report.Reason != "cancelled by bert" {
+		if !got.Over || got.State != RunCancelled || got.Report.Reason != "cancelled by bert" {
 			t.Errorf("%+v", got)
 		}
 		if w.mover.runs != 0 || w.depth != 40 || w.store.pending() != 0 {
@@ -205,7 +204,7 @@ func TestManualRun_CancelWhileAProgramRuns(t *testing.T) {
 		if _, err := w.engine.CancelMove("bert", queueName); err != nil {
 			t.Fatal(err)
 		}
-		if got := w.runOf(run.ID); !got.Over || got.State != string(redistribute.Cancelled) || got.Report.Reason != "cancelled by bert" {
+		if got := w.runOf(run.ID); !got.Over || got.State != RunCancelled || got.Report.Reason != "cancelled by bert" {
 			t.Errorf("%+v", got)
 		}
 		if _, err := w.engine.CancelMove("bert", queueName); !errors.Is(err, ErrNothingMoves) {
@@ -351,7 +350,7 @@ func TestManualRun_EndedByAHold(t *testing.T) {
 		must(w.t, w.engine.Hold("bert", queueName, "patching", time.Time{}))
 		w.runIntervals(3)
 		got := w.runOf(run.ID)
-		if !got.Over || got.State != string(redistribute.Cancelled) || !strings.HasPrefix(got.Report.Reason, "held by bert") || got.Report.Moved == 0 {
+		if !got.Over || got.State != RunCancelled || !strings.HasPrefix(got.Report.Reason, "held by bert") || got.Report.Moved == 0 {
 			t.Errorf("%+v", got)
 		}
 		if n := w.store.pending(); n != 0 {
@@ -449,7 +448,7 @@ func TestJob_RemembersBackedOutMessagesDuringARulesNextRun(t *testing.T) {
 		{Job{State: RunMoving, Remaining: 5}, 2},
 		{Job{State: RunMoving, Remaining: 1}, 1},
 		{Job{State: RunMoving, Remaining: 5, By: "anna"}, 0},
-		{Job{State: string(redistribute.Left), Remaining: 5}, 0},
+		{Job{State: RunLeft, Remaining: 5}, 0},
 	} {
 		c.next.inherit(&Job{Left: journal.Left{BackedOut: 2}})
 		if c.next.Left.BackedOut != c.want {

@@ -5,6 +5,7 @@ import (
 	"github.com/situationd/situationd/internal/mover/hops"
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/situations/presence"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // AllQueues selects all queues that a daemon's queue manager shares with the cluster.
@@ -78,9 +79,9 @@ type PeerQueue struct {
 	ClwlPrty int     `json:"CLWLPRTY"`
 	AgeS     float64 `json:"age_s"`
 	// Service is served, unserved or behind. It is left out if the samples do not show it.
-	Service string `json:"service,omitempty"`
+	Service sample.Service `json:"service,omitempty"`
 	// State is unserved, behind, busy or keeps_up. It is left out if the samples do not show it.
-	State string `json:"state,omitempty"`
+	State sample.ServiceState `json:"state,omitempty"`
 	// WaitS is the age of the oldest message of an instance that is behind, in seconds.
 	WaitS float64 `json:"wait_s,omitempty"`
 	// Polls is set if the reader opens the queue only from time to time.
@@ -111,7 +112,7 @@ type PeerQueue struct {
 	WithdrawnFrom []string `json:"withdrawn_from,omitempty"`
 	// Fault is the reason why arriving messages do not reach the readers: base_disabled or base_missing for an alias, or
 	// forwards if a queue in another cluster has a higher rank. Releases up to 0.10.0 leave it out.
-	Fault string `json:"fault,omitempty"`
+	Fault sample.InstanceFault `json:"fault,omitempty"`
 	// NeedsPerson is the reason why the instance needs a person, or "".
 	NeedsPerson *string `json:"needs_person,omitempty"`
 	// Waiting counts the messages that wait while the instance is not served.

@@ -42,23 +42,23 @@ type Cancelled struct {
 // Redistribution is the progress of a manual run. At its end, start + arrived = moved +
 // left.in_transit + left.dead_letter + expired + taken + remaining.
 type Redistribution struct {
-	Queue     string         `json:"queue"`
-	QMgr      string         `json:"qmgr"`
-	ID        string         `json:"id"` // the id of its lines in the journal
-	By        string         `json:"by"`
-	State     string         `json:"state"`  // waiting to begin, moving, or the outcome
-	Reason    string         `json:"reason"` // why the run waits, or why it ended
-	Over      bool           `json:"over"`
-	Start     int            `json:"start"`     // depth at the start
-	Arrived   int            `json:"arrived"`   // messages that arrived during the run
-	Moved     int            `json:"moved"`     // messages that have reached another instance
-	Expired   int            `json:"expired"`   // messages that expired during the run
-	Taken     int            `json:"taken"`     // messages that other readers got; 0 until the run is over
-	Remaining int            `json:"remaining"` // depth at the last check
-	Uncommit  int            `json:"uncommitted"`
-	To        map[string]int `json:"to"` // moved messages by queue manager
-	Skipped   SkipCounts     `json:"skipped"`
-	Rate      float64        `json:"rate"` // messages per second
+	Queue     string           `json:"queue"`
+	QMgr      string           `json:"qmgr"`
+	ID        string           `json:"id"` // the id of its lines in the journal
+	By        string           `json:"by"`
+	State     actions.RunState `json:"state"`  // waiting to begin, moving, or the outcome
+	Reason    string           `json:"reason"` // why the run waits, or why it ended
+	Over      bool             `json:"over"`
+	Start     int              `json:"start"`     // depth at the start
+	Arrived   int              `json:"arrived"`   // messages that arrived during the run
+	Moved     int              `json:"moved"`     // messages that have reached another instance
+	Expired   int              `json:"expired"`   // messages that expired during the run
+	Taken     int              `json:"taken"`     // messages that other readers got; 0 until the run is over
+	Remaining int              `json:"remaining"` // depth at the last check
+	Uncommit  int              `json:"uncommitted"`
+	To        map[string]int   `json:"to"` // moved messages by queue manager
+	Skipped   SkipCounts       `json:"skipped"`
+	Rate      float64          `json:"rate"` // messages per second
 	// Early is set if the run ended before it had examined all messages.
 	Early     bool `json:"early"`
 	InDoubt   bool `json:"in_doubt"`
@@ -136,7 +136,7 @@ func NewForecast(queue, qmgr string, f *redistribute.Forecast) Forecast {
 	out.Left.Deferred = 0
 	out.Skipped = SkipCountsOf(&out.Left)
 	if f.Prevents != nil {
-		out.Prevented = &Prevention{Outcome: string(f.Prevents.Outcome), Reason: f.Prevents.Reason}
+		out.Prevented = &Prevention{Outcome: f.Prevents.Outcome, Reason: f.Prevents.Reason}
 	}
 	return out
 }
@@ -154,8 +154,8 @@ func (f *Forecast) Staying() []journal.LeftReason {
 
 // Prevention is the reason why a run cannot start.
 type Prevention struct {
-	Outcome string `json:"outcome"` // refused, waiting, reader
-	Reason  string `json:"reason"`
+	Outcome redistribute.Outcome `json:"outcome"` // refused, waiting, reader
+	Reason  string               `json:"reason"`
 }
 
 // QueryFlag reads a parameter that is true or false. A missing one is false.

@@ -6,13 +6,14 @@ import (
 
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // ServiceStatus describes how well the readers of an instance take its messages. Its keys are left out unless an
 // availability rule watches the queue.
 type ServiceStatus struct {
 	// ServiceState is unserved, behind, busy or keeps_up. It is left out if it is unknown.
-	ServiceState string `json:"service_state,omitempty"`
+	ServiceState sample.ServiceState `json:"service_state,omitempty"`
 	// Polls is set if the reader opens the queue only from time to time.
 	Polls bool `json:"polls,omitempty"`
 	// PollPeriodS is how many seconds a polling reader leaves the queue closed. It is left out if it is unknown.
@@ -40,7 +41,7 @@ type ServiceStatus struct {
 // ServiceStatusOf converts the status of a local instance.
 func ServiceStatusOf(s *situations.ServiceStatus) ServiceStatus {
 	return ServiceStatus{
-		ServiceState: string(s.State), Polls: s.Polls, PollPeriodS: s.Period.Seconds(), PollsTooSeldom: s.PollsTooSeldom,
+		ServiceState: s.State, Polls: s.Polls, PollPeriodS: s.Period.Seconds(), PollsTooSeldom: s.PollsTooSeldom,
 		Leftovers: s.Leftovers, CatchingUp: s.CatchingUp, OnTrial: s.OnTrial, Spared: s.Spared, Uneven: s.IsUneven(),
 		Fails: s.Failure.IsCertain(), Holders: s.Held.Connections, ToIdlePaused: s.ToIdlePaused,
 	}
@@ -51,7 +52,7 @@ func (s *ServiceStatus) DescribeService() string {
 	if s.ServiceState == "" {
 		return ""
 	}
-	words := []string{strings.ReplaceAll(s.ServiceState, "_", " ")}
+	words := []string{strings.ReplaceAll(string(s.ServiceState), "_", " ")}
 	switch {
 	case s.OnTrial:
 		words = append(words, "on trial")

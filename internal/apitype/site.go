@@ -3,6 +3,7 @@ package apitype
 import (
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/protection/rating"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // The routes that the views of the site use.
@@ -42,10 +43,10 @@ type GuardedInstance struct {
 	// Condition is late, need-you, unknown, pending, handled, observed or normal.
 	Condition Condition `json:"condition"`
 	// Service is unserved, behind, busy or keeps_up. It is left out if it is unknown.
-	Service string `json:"service_state,omitempty"`
-	Lowered bool   `json:"lowered,omitempty"`
-	Depth   *int   `json:"CURDEPTH"`
-	Readers *int   `json:"IPPROCS"`
+	Service sample.ServiceState `json:"service_state,omitempty"`
+	Lowered bool                `json:"lowered,omitempty"`
+	Depth   *int                `json:"CURDEPTH"`
+	Readers *int                `json:"IPPROCS"`
 	// WaitS is how long the oldest message has waited for a reader, in seconds.
 	WaitS    *float64 `json:"wait_s"`
 	MaxWaitS *float64 `json:"max_wait_s"`

@@ -1,13 +1,16 @@
 package apitype
 
+// StallLevel is the urgency of a StalledChannel.
+type StallLevel string
+
 // The levels of a StalledChannel, worst first.
 const (
 	// StallLate means that a protected queue's message has waited for its rule's max_wait.
-	StallLate = "late"
+	StallLate StallLevel = "late"
 	// StallUnknown means that old messages may wait, and the look has reached a limit before it knew their queues.
-	StallUnknown = "unknown"
+	StallUnknown StallLevel = "unknown"
 	// StallWarning means that old messages wait for unprotected queues, or that the daemon cannot browse.
-	StallWarning = "warning"
+	StallWarning StallLevel = "warning"
 )
 
 // StalledChannel is a cluster sender channel of this queue manager for which messages have waited too long.
@@ -20,7 +23,7 @@ type StalledChannel struct {
 	Member string `json:"member"`
 	XmitQ  string `json:"xmitq"`
 	// Level is late, unknown or warning.
-	Level string `json:"level"`
+	Level StallLevel `json:"level"`
 	// Queues lists the protected queues whose messages wait, the longest wait first.
 	Queues []WaitingQueue `json:"queues"`
 	// Others counts the messages of the unprotected queues that have waited too long. The cluster's own messages never count.

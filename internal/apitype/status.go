@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -195,14 +196,14 @@ func Sampled[T any](row *sample.Row, attribute string, value T) *T {
 
 // Job is a run that is moving messages.
 type Job struct {
-	Queue     string     `json:"queue"`
-	QMgr      string     `json:"qmgr"`
-	Moved     int        `json:"moved"`
-	Remaining int        `json:"remaining"`
-	Rate      float64    `json:"rate"`
-	State     string     `json:"state"`
-	Skipped   SkipCounts `json:"skipped"`
-	By        string     `json:"by"` // rule, or the person who requested the run
+	Queue     string           `json:"queue"`
+	QMgr      string           `json:"qmgr"`
+	Moved     int              `json:"moved"`
+	Remaining int              `json:"remaining"`
+	Rate      float64          `json:"rate"`
+	State     actions.RunState `json:"state"`
+	Skipped   SkipCounts       `json:"skipped"`
+	By        string           `json:"by"` // rule, or the person who requested the run
 	// Left counts all messages that did not reach another instance, by reason.
 	Left journal.Left `json:"left"`
 	// ByHand is the command that moves the backed-out messages, if the run left any.

@@ -10,11 +10,14 @@ const WaysPath = "/api/v1/channels/test"
 // WayTestTimeout limits one test of all ways.
 const WayTestTimeout = 8 * time.Second
 
+// WayResult is the result of the test of one channel.
+type WayResult string
+
 // The results of a WayTest.
 const (
-	WayOpen      = "open"
-	WayClosed    = "closed"
-	WayNotTested = "not_tested"
+	WayOpen      WayResult = "open"
+	WayClosed    WayResult = "closed"
+	WayNotTested WayResult = "not_tested"
 )
 
 // WayTestRequest asks for a test of the channels.
@@ -30,10 +33,10 @@ type WayTests struct {
 
 // WayTest is the result for the cluster channel to another instance.
 type WayTest struct {
-	Channel string `json:"channel"`
-	QMgr    string `json:"qmgr"`   // at the channel's other end
-	Result  string `json:"result"` // open, closed or not_tested
-	Reason  string `json:"reason,omitempty"`
+	Channel string    `json:"channel"`
+	QMgr    string    `json:"qmgr"`   // at the channel's other end
+	Result  WayResult `json:"result"` // open, closed or not_tested
+	Reason  string    `json:"reason,omitempty"`
 }
 
 // DescribeUntested explains the result WayNotTested. from is the queue manager that would send.

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/apitype"
 )
@@ -79,7 +80,7 @@ ended: a reader is back
 // found the queue empty.
 func TestPrintRun_OmitsTotalsIfQueueWasNotRead(t *testing.T) {
 	t.Parallel()
-	for state, sum := range map[string]bool{"cancelled": false, "failed": false, "empty": true, "refused": true} {
+	for state, sum := range map[actions.RunState]bool{"cancelled": false, "failed": false, "empty": true, "refused": true} {
 		var out bytes.Buffer
 		r := apitype.Redistribution{Queue: "DCQ1", QMgr: "QM2", State: state, Reason: "the daemon ends", Over: true}
 		if err := printRun(&out, &r); err != nil {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/util/wording"
@@ -100,7 +101,7 @@ func (f *redistributeFlags) moveInTurn(ctx context.Context, env *cmdutil.Env, mo
 
 // isCancelledByPerson distinguishes --cancel from a hold or a rule that has ended the run of this queue only.
 func (m *queueMove) isCancelledByPerson() bool {
-	return m.Run != nil && m.Run.State == "cancelled" && strings.HasPrefix(m.Run.Reason, wording.CancelledBy)
+	return m.Run != nil && m.Run.State == actions.RunCancelled && strings.HasPrefix(m.Run.Reason, wording.CancelledBy)
 }
 
 func withoutRepeats(names []string) (out []string) {

@@ -43,7 +43,7 @@ func writeStatusTable(w io.Writer, s *apitype.Status, width int) error {
 		moving := cmdutil.NewTable(cmdutil.Column{Head: "MOVING", Least: 12}, cmdutil.Column{Head: "QMGR", Least: 8, Spare: true}, cmdutil.Column{Head: "STATE"}, cmdutil.Column{Head: "MOVED"},
 			cmdutil.Column{Head: "REMAINING"}, cmdutil.Column{Head: "RATE"}, cmdutil.Column{Head: "LEFT", Least: 20})
 		for _, j := range s.Jobs {
-			moving.Add(j.Queue, j.QMgr, j.State, strconv.Itoa(j.Moved), strconv.Itoa(j.Remaining), fmt.Sprintf("%.0f/s", j.Rate), leftText(&j.Left))
+			moving.Add(j.Queue, j.QMgr, string(j.State), strconv.Itoa(j.Moved), strconv.Itoa(j.Remaining), fmt.Sprintf("%.0f/s", j.Rate), leftText(&j.Left))
 		}
 		b.WriteByte('\n')
 		_ = moving.Write(&b, width)

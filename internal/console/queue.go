@@ -13,7 +13,6 @@ import (
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations/sample"
 )
 
@@ -89,12 +88,12 @@ type Instance struct {
 
 // Move is a run that moves messages off the local instance.
 type Move struct {
-	State     string  `json:"state"`
-	Running   bool    `json:"running"`
-	Moved     int     `json:"moved"`
-	Remaining int     `json:"remaining"`
-	Rate      float64 `json:"rate"` // messages per second
-	By        string  `json:"by"`   // rule, or the person who requested the run
+	State     actions.RunState `json:"state"`
+	Running   bool             `json:"running"`
+	Moved     int              `json:"moved"`
+	Remaining int              `json:"remaining"`
+	Rate      float64          `json:"rate"` // messages per second
+	By        string           `json:"by"`   // rule, or the person who requested the run
 	// Stay counts the messages that are not moved, by reason.
 	Stay map[string]int `json:"stay"`
 }
@@ -259,16 +258,16 @@ func moveOf(j *actions.Job) *Move {
 
 // Ending describes the state of a run that is not moving.
 func (m *Move) Ending() string {
-	return map[redistribute.Outcome]string{
-		actions.RunWaiting:     "The move has not begun.",
-		redistribute.Empty:     "The move emptied the queue.",
-		redistribute.Left:      "The other messages cannot move, or arrived later.",
-		redistribute.Reader:    "The move stopped, because an application reads the queue.",
-		redistribute.Waiting:   "No other instance is ready for the messages.",
-		redistribute.Refused:   "The move was refused.",
-		redistribute.Cancelled: "The move was stopped.",
-		redistribute.Failed:    "The move failed.",
-	}[redistribute.Outcome(m.State)]
+	return map[actions.RunState]string{
+		actions.RunWaiting:   "The move has not begun.",
+		actions.RunEmpty:     "The move emptied the queue.",
+		actions.RunLeft:      "The other messages cannot move, or arrived later.",
+		actions.RunReader:    "The move stopped, because an application reads the queue.",
+		actions.RunNoTarget:  "No other instance is ready for the messages.",
+		actions.RunRefused:   "The move was refused.",
+		actions.RunCancelled: "The move was stopped.",
+		actions.RunFailed:    "The move failed.",
+	}[m.State]
 }
 
 // Percent returns the progress of a run.

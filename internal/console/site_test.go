@@ -157,7 +157,7 @@ func largeSite(instances int) []*mockMember {
 		for k := range instances {
 			m := members[(q+k)%len(members)]
 			m.instances = append(m.instances, apitype.GuardedInstance{
-				Queue: fmt.Sprintf("DEPARTMENT.APPLICATION.QUEUE.%04d", q), Condition: "normal", Service: string(sample.StateKeepsUp), Protection: "protected",
+				Queue: fmt.Sprintf("DEPARTMENT.APPLICATION.QUEUE.%04d", q), Condition: "normal", Service: sample.StateKeepsUp, Protection: "protected",
 				Depth: new(q), WaitS: new(1.0), MaxWaitS: new(60.0), Others: names[:min(len(names), 16)],
 			})
 		}

@@ -79,7 +79,7 @@ func TestGrid_OnlyAWorkingInstanceHasATick(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		condition apitype.Condition
-		service   string
+		service   sample.ServiceState
 		readers   *int
 		symbol    string
 	}{
@@ -111,8 +111,9 @@ func TestGrid_OnlyAWorkingInstanceHasATick(t *testing.T) {
 func TestGrid_FollowsTheDiagnosis(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		reader          incident.Reader
-		service, symbol string
+		reader  incident.Reader
+		service sample.ServiceState
+		symbol  string
 	}{
 		{incident.ReaderGetDisabled, "", "handled dead"}, // a formula, and the reader is still connected
 		{incident.ReaderStalled, "busy", "handled dead"},

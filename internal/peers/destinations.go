@@ -20,7 +20,7 @@ func (c *Client) AskAboutQueues(ctx context.Context, qmgrs, queues []string) []a
 
 // StateIn returns the state of an instance in a daemon's answer, or "".
 func StateIn(status *apitype.PeerStatus, queue string) sample.ServiceState {
-	return sample.ServiceState(reportsOf(status)[queue].State)
+	return reportsOf(status)[queue].State
 }
 
 func (c *Client) askMembers(ctx context.Context, qmgrs, queues []string, suffix freshness) []apitype.PeerStatus {

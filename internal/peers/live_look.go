@@ -24,7 +24,7 @@ func (c *Client) DescribeLive(ctx context.Context, queue string, instances []sam
 			continue
 		}
 		if look := r.look(asked); look != nil && look.AgeKnown {
-			r.State = string(availability.StateAfterLook(sample.ServiceState(r.State), look.Oldest, maxWait))
+			r.State = availability.StateAfterLook(r.State, look.Oldest, maxWait)
 		}
 		for i := range instances {
 			if in := &instances[i]; !in.Local && SameQMgr(in.QMgr, in.QMID, r.QMgr, r.QMID) {

@@ -77,7 +77,7 @@ func guardedInstance(j *Judgement, p *apitype.Protection, row *sample.Row, items
 	in.Condition = condition
 	in.WaitS = oldestAge(row)
 	if it := measuringItem(items); it != nil {
-		in.Service = string(it.Service.State)
+		in.Service = it.Service.State
 		in.MaxWaitS = seconds(it.Rule.MaxWait)
 		in.WaitS = knownWait(j, it)
 	}

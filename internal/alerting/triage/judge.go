@@ -10,7 +10,6 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/apitype"
-	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
@@ -245,7 +244,7 @@ func (j *Judgement) judgeMessages(it *Item, active []*Item) {
 	it.Waiting = it.Messages
 	if it.Late && !it.losesMessages() {
 		it.Waiting = max(it.Waiting, 1) // CURDEPTH omits a message that a reader keeps getting and backing out
-	} else if job := j.lastRun(it); job != nil && job.At.After(j.Sample.At) && redistribute.Outcome(job.State) == redistribute.Empty {
+	} else if job := j.lastRun(it); job != nil && job.At.After(j.Sample.At) && job.State == actions.RunEmpty {
 		it.Waiting, it.Messages = 0, 0 // the run is newer than the sample
 	}
 	areAllInHand := it.hasHeldGets() && it.Messages == 0

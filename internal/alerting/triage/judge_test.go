@@ -48,7 +48,7 @@ func withAction(state actions.ItemState) func(*fixture) {
 // afterRun adds a move that ended just before the sample.
 func afterRun(outcome redistribute.Outcome, left journal.Left) func(*fixture) {
 	return func(s *fixture) {
-		s.Actions.Jobs = []actions.Job{{Target: decide.Target{QMgr: "QM2", Queue: "PAY"}, At: s.At.Add(-time.Second), State: string(outcome), Left: left}}
+		s.Actions.Jobs = []actions.Job{{Target: decide.Target{QMgr: "QM2", Queue: "PAY"}, At: s.At.Add(-time.Second), State: actions.RunState(outcome), Left: left}}
 	}
 }
 

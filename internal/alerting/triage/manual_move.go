@@ -10,7 +10,6 @@ import (
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/util/cmdline"
-	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -67,7 +66,7 @@ func leftForGood(job *actions.Job) int {
 // manualMoveGetsFurther reports whether a flag moves messages that the rule's last run left. Backed-out messages have
 // a note of their own, which names their risk.
 func (j *Judgement) manualMoveGetsFurther(it *Item, move *rule.Action, job *actions.Job) bool {
-	if redistribute.Outcome(job.State) != redistribute.Refused {
+	if job.State != actions.RunRefused {
 		return job.Left.Bound+job.Left.Nonpersistent > 0
 	}
 	needed := j.MoveRequest(it.Key.Queue)

@@ -17,7 +17,7 @@ func TestRemedy_AdvisesOnlyMovesThatCanWork(t *testing.T) {
 	type attributes = sample.Attributes
 	ran := func(outcome redistribute.Outcome, left journal.Left) func(*fixture, *attributes) {
 		return func(s *fixture, _ *attributes) {
-			s.Actions.Jobs = []actions.Job{{Target: decide.Target{Queue: "PAY"}, State: string(outcome), Left: left}}
+			s.Actions.Jobs = []actions.Job{{Target: decide.Target{Queue: "PAY"}, State: actions.RunState(outcome), Left: left}}
 		}
 	}
 	const both = "redistribute PAY --even-if-bound --nonpersistent --qmgr QM2"

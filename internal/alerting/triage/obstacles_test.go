@@ -10,7 +10,6 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/rule"
 )
@@ -29,7 +28,7 @@ func blockedBy(code decide.Code) hindrance {
 func leftBy(set func(*actions.Job)) hindrance {
 	return func(s *stage, f *Facts, _ *situations.ItemStatus, i int) {
 		s.rescue("QM2", i, 2, 0)
-		f.Actions.Jobs[i].State, f.Actions.Jobs[i].Remaining = string(redistribute.Left), 5
+		f.Actions.Jobs[i].State, f.Actions.Jobs[i].Remaining = actions.RunLeft, 5
 		set(&f.Actions.Jobs[i])
 	}
 }
@@ -86,8 +85,8 @@ func hindrances() map[string]hindrance {
 		"too-long": leftBy(func(job *actions.Job) {
 			job.TooLong = actions.TooLong{Count: 5, Why: "<limit>", Remedy: "raise <limit>"}
 		}),
-		"cancelled": leftBy(func(job *actions.Job) { job.State = string(redistribute.Cancelled) }),
-		"refused":   leftBy(func(job *actions.Job) { job.State, job.Reason = string(redistribute.Refused), "<refusal>" }),
+		"cancelled": leftBy(func(job *actions.Job) { job.State = actions.RunCancelled }),
+		"refused":   leftBy(func(job *actions.Job) { job.State, job.Reason = actions.RunRefused, "<refusal>" }),
 		"moving":    leftBy(func(job *actions.Job) { job.State, job.Rate = actions.RunMoving, 1 }),
 	}
 	for _, code := range []decide.Code{

@@ -24,7 +24,7 @@ func TestRemedy_LateMessages_PageAndStatusAgree(t *testing.T) {
 	afterRun := func(state redistribute.Outcome, left journal.Left) func(*fixture) {
 		return func(s *fixture) {
 			s.LastReader = func(string) *apitype.LastReader { return &apitype.LastReader{} }
-			s.Actions.Jobs = []actions.Job{{Target: decide.Target{Queue: "PAY"}, State: string(state), Left: left}}
+			s.Actions.Jobs = []actions.Job{{Target: decide.Target{Queue: "PAY"}, State: actions.RunState(state), Left: left}}
 		}
 	}
 	mayBePoison := adviceOf(incident.Remark{Code: incident.MayBePoison})

@@ -12,7 +12,6 @@ import (
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/util/yamlfile"
-	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
@@ -141,9 +140,9 @@ func (s *stage) rescue(qmgr string, i, moved, backedOut int) {
 	f := s.facts[qmgr]
 	f.Sample.Rows[i].Instances[0].ClwlPrty = 0
 	job := &f.Actions.Jobs[i]
-	job.At, job.Moved, job.Left.BackedOut, job.State = s.now, moved, backedOut, string(redistribute.Empty)
+	job.At, job.Moved, job.Left.BackedOut, job.State = s.now, moved, backedOut, actions.RunEmpty
 	if backedOut > 0 {
-		job.State = string(redistribute.Left)
+		job.State = actions.RunLeft
 	}
 	var value decide.Standing
 	value.Target, value.Attr, value.Before, value.After, value.Action = job.Target, "CLWLPRTY", "5", "0", "priority 0"

@@ -310,9 +310,10 @@ func clipName[T ~string](text T) T    { return T(wording.Clip(string(text), maxN
 func clipSentence(text string) string { return wording.Clip(text, maxSentenceLength) }
 
 func clipChannel(c apitype.StalledChannel) apitype.StalledChannel {
-	for _, name := range []*string{&c.Channel, &c.State, &c.Member, &c.XmitQ, &c.Level} {
+	for _, name := range []*string{&c.Channel, &c.State, &c.Member, &c.XmitQ} {
 		*name = clipName(*name)
 	}
+	c.Level = clipName(c.Level)
 	c.Problem = clipSentence(c.Problem)
 	c.Helps = clipSentence(c.Helps)
 	return c

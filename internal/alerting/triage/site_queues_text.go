@@ -17,7 +17,7 @@ var gapOfObserver = apitype.Gap{Reason: rating.Observe, Level: rating.Off, Text:
 
 // describeInstance returns the state of an instance in a few words.
 func describeInstance(m *SiteMember, in *apitype.GuardedInstance, condition apitype.Condition) string {
-	text := describeService(sample.ServiceState(in.Service), condition)
+	text := describeService(in.Service, condition)
 	if in.Lowered {
 		text += ", lowered"
 	}

@@ -27,7 +27,7 @@ func (m *SiteMember) Unserved() map[string]bool {
 		in := &m.Instances[i]
 		is, isDiagnosed := diagnosed[in.Queue]
 		if !isDiagnosed {
-			is = sample.ServiceState(in.Service) == sample.StateUnserved || (in.Service == "" && lacksReader(in))
+			is = in.Service == sample.StateUnserved || (in.Service == "" && lacksReader(in))
 		}
 		if c := in.Condition; is && c != apitype.ConditionNormal && c != apitype.ConditionUnknown {
 			out[in.Queue] = true
@@ -38,7 +38,7 @@ func (m *SiteMember) Unserved() map[string]bool {
 
 // describeReading adds the state of the readers to an instance whose condition is known.
 func (s *SiteInstance) describeReading(in *apitype.GuardedInstance, isUnserved bool) {
-	service := sample.ServiceState(in.Service)
+	service := in.Service
 	hasUnjudgedReaders := service == "" && in.Readers != nil
 	isRead := sample.IsServed(service) || hasUnjudgedReaders
 	// A rule also calls an empty instance without readers normal.

@@ -113,7 +113,7 @@ func instanceSymptom(qmgr string, in *apitype.GuardedInstance) incident.Symptom 
 		s.Level = incident.Handled
 	}
 	states := map[sample.ServiceState]incident.Reader{sample.StateUnserved: incident.ReaderUnserved, sample.StateBehind: incident.ReaderSlow}
-	s.Reader = states[sample.ServiceState(in.Service)]
+	s.Reader = states[in.Service]
 	if in.Lowered {
 		s.Did = "situationd has lowered the instance."
 	}

@@ -32,7 +32,7 @@ func unprotectedMember(m *SiteMember) {
 	m.Instances[0].Protection, m.Instances[0].Gap = "unprotected", &apitype.Gap{Text: "DEFBIND(OPEN)"}
 }
 
-func stalledMember(level string, waitS float64) func(*SiteMember) {
+func stalledMember(level apitype.StallLevel, waitS float64) func(*SiteMember) {
 	return func(m *SiteMember) {
 		waiting := apitype.WaitingQueue{Queue: "PAY", WaitS: waitS, MaxWaitS: 60, Late: level == apitype.StallLate}
 		m.Stalled = []apitype.StalledChannel{{Channel: "TO.QM2", Level: level, Queues: []apitype.WaitingQueue{waiting}}}

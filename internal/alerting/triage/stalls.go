@@ -15,7 +15,7 @@ import (
 // Stall is a cluster channel for which messages have waited too long.
 type Stall struct {
 	*xmitq.Backlog
-	Level string // apitype.StallLate, StallUnknown or StallWarning
+	Level apitype.StallLevel
 	// Queues lists the protected queues that expect readers now, the longest wait first.
 	Queues []StalledQueue
 	// Others lists the unprotected queues whose messages have waited longer than the shortest max_wait.
@@ -59,7 +59,7 @@ func ShortestMaxWait(rules []*rule.Situation) (shortest time.Duration) {
 }
 
 // stallLevels lists the levels, worst first.
-var stallLevels = []string{apitype.StallLate, apitype.StallUnknown, apitype.StallWarning}
+var stallLevels = []apitype.StallLevel{apitype.StallLate, apitype.StallUnknown, apitype.StallWarning}
 
 // Stalls returns the stalled channels, worst first. It reads only the facts Way, Rules, Sample, QMgr, Observe and Standby.
 func Stalls(f *Facts) (list []*Stall) {

@@ -89,7 +89,7 @@ func TestStalls(t *testing.T) {
 		}
 		var got []string
 		for _, stalled := range StalledChannels(&s.Facts) {
-			got = append(got, stalled.Level)
+			got = append(got, string(stalled.Level))
 		}
 		for _, a := range s.alerts() {
 			got = append(got, a.Name()+"/"+a.Labels["severity"]+"/"+a.Labels["queue"])

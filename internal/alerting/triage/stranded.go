@@ -9,7 +9,6 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/availability"
 	"github.com/situationd/situationd/situations/formula"
@@ -110,7 +109,7 @@ func (o moveOutlook) obstacleToMove() *stranding {
 		return readerObstacle(mover.Rule)
 	case it.Service.OnTrial && !it.Late:
 		return nil
-	case env.IPPROCS > 0 && job != nil && redistribute.Outcome(job.State) == redistribute.Reader:
+	case env.IPPROCS > 0 && job != nil && job.State == actions.RunReader:
 		return strandedFor(cmp.Or(job.Reason, "the last run could not get them from behind the reader"))
 	case it.Row.InstancesKnown && decide.ReadyElsewhere(*it.Row, decide.LeverOf(mover.Rule.Actions, j.V6)) == 0:
 		return strandedBy(incident.NoTarget)
@@ -165,10 +164,10 @@ func (o moveOutlook) overdue(mover *Item) bool {
 // runObstacle returns the reason why a finished run left messages behind. It returns nil if the next run is
 // expected to move them.
 func runObstacle(job *actions.Job) *stranding {
-	switch redistribute.Outcome(job.State) {
-	case redistribute.Empty, redistribute.Reader:
+	switch job.State {
+	case actions.RunEmpty, actions.RunReader:
 		return nil
-	case redistribute.Left:
+	case actions.RunLeft:
 		if long := job.TooLong; long.Count > 0 {
 			why := remark{Code: incident.TooLong, Count: long.Count, Detail: long.Why}
 			return &stranding{why: why, ways: []remark{{Code: incident.RaiseLength, Detail: long.Remedy}}}
@@ -183,9 +182,9 @@ func runObstacle(job *actions.Job) *stranding {
 		if job.Progressed || job.Left.Deferred > 0 {
 			return nil
 		}
-	case redistribute.Cancelled:
+	case actions.RunCancelled:
 		return strandedBy(incident.MoveStopped)
-	case redistribute.Refused, redistribute.Waiting, redistribute.Failed:
+	case actions.RunRefused, actions.RunNoTarget, actions.RunFailed, actions.RunWaiting, actions.RunMoving:
 	}
 	if job.Reason == "" {
 		return strandedFor("the last run moved none of them")

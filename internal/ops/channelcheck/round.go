@@ -26,7 +26,10 @@ const (
 )
 
 // outcome is the result of one way, as in apitype.WayTest.
-type outcome struct{ result, reason string }
+type outcome struct {
+	result apitype.WayResult
+	reason string
+}
 
 var (
 	open          = outcome{result: apitype.WayOpen}

@@ -69,7 +69,7 @@ func TestTest_Results(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		change func(*fakeQMgr)
-		want   string
+		want   apitype.WayResult
 		pings  int
 	}{
 		"answers":          {func(q *fakeQMgr) { q.answer = works }, apitype.WayOpen, 1},

@@ -103,7 +103,7 @@ func (f *findings) lackingPeers(r *setup.Rule, row *sample.Row) (found []finding
 	for in := range row.OtherInstances() {
 		for _, peer := range f.host.Peers.StoredRules(row.Queue, in.QMgr) {
 			hasOwnRule := peer.Instance.Queue != "" && peer.Instance.Inaction == ""
-			isStranded := peer.Instance.State == string(sample.StateUnserved) && peer.Instance.CurDepth > 0
+			isStranded := peer.Instance.State == sample.StateUnserved && peer.Instance.CurDepth > 0
 			if peer.Keeping != "" || (peer.Acts && hasOwnRule) {
 				continue
 			}
