@@ -113,6 +113,7 @@ func (c *SiteChannel) Condition() apitype.Condition {
 		return apitype.ConditionLate
 	case apitype.StallWarning:
 		return apitype.ConditionPending
+	case apitype.StallUnknown:
 	}
 	return apitype.ConditionUnknown
 }

@@ -121,7 +121,7 @@ func (s *shape) strayMoves(r *shapeResult) (harms []string) {
 
 // lateMessages describes the waiting messages that were late, although the rule was said to work as written.
 func (s *shape) lateMessages(r *shapeResult) (harms []string) {
-	state := rating.State(r.verdicts[s.hosts[0].name].State)
+	state := r.verdicts[s.hosts[0].name].State
 	if state != rating.Protected && state != rating.Partly {
 		return nil
 	}

@@ -91,6 +91,7 @@ func (m *Member) askOthers(ctx context.Context, open *openChange) (outcome apity
 				return apitype.Confirmed
 			case apitype.Abandoned:
 				outcome = apitype.Abandoned
+			case apitype.Pending:
 			}
 		}
 	}
