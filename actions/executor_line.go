@@ -8,13 +8,12 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/situations/sample"
 )
 
 // placeInLine returns the time by which a slotLine orders the step: when the oldest message was put. An empty queue
 // comes later, and its restore last.
 func (s *step) placeInLine() time.Time {
-	env, _ := s.row.Env.(sample.Attributes)
+	env, _ := s.row.QueueAttrs()
 	switch {
 	case env.CURDEPTH > 0:
 		return s.at.Add(-time.Duration(env.MSGAGE) * time.Second)

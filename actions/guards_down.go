@@ -29,7 +29,7 @@ func (st *state) addFactsWhileDown(f *decide.Facts, en *entry, a *rule.Action) {
 func (st *state) obstacleWhileDown(a *rule.Action) string {
 	qmgr := st.opt.QMgr
 	row, _ := decide.RowOf(st.guards.view.latest, st.qmgrTarget().Queue)
-	manager, _ := row.Env.(sample.QMgrAttributes)
+	manager, _ := row.QMgrAttrs()
 	switch {
 	case a.Notifies():
 		return ""

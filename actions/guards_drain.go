@@ -15,7 +15,7 @@ func (st *state) drainDelay(in *rule.Intent, a *rule.Action, f *decide.Facts) st
 	if a.Verb != sample.VerbExec {
 		return ""
 	}
-	queue, isQueue := f.Row.Env.(sample.Attributes)
+	queue, isQueue := f.Row.QueueAttrs()
 	if !isQueue || queue.CURDEPTH > 0 || slices.Contains(f.Row.Missing, "CURDEPTH") {
 		return ""
 	}

@@ -155,7 +155,7 @@ func (it *item) hasUnjudgedReader(row *sample.Row) bool {
 	if tracker == nil || !it.isOpen() || !tracker.AwaitsReader() {
 		return false
 	}
-	env, _ := row.Env.(sample.Attributes)
+	env, _ := row.QueueAttrs()
 	return env.IPPROCS > 0
 }
 

@@ -53,25 +53,16 @@ func (ev *evaluator) drainExplains(s *liveSituation, row *sample.Row) bool {
 		if !ev.planned.Drained {
 			return false
 		}
-		queue, ok := envOf[sample.Attributes](row)
+		queue, ok := row.QueueAttrs()
 		isEmpty := ok && queue.CURDEPTH == 0 && !slices.Contains(row.Missing, "CURDEPTH")
 		return isEmpty && (s.drainEffect == emptiedQueue || queue.IPPROCS == 0)
 	case stoppedQMgr:
 		return ev.planned.Stopped
 	case stoppedPeer:
-		channel, _ := envOf[sample.ChannelAttributes](row)
+		channel, _ := row.ChannelAttrs()
 		hasOtherCause := channel.STATUS == "STOPPED" || channel.STATUS == "RUNNING"
 		return !hasOtherCause && slices.Contains(ev.planned.Peers, channel.RQMNAME)
 	case noDrainEffect:
 	}
 	return false
-}
-
-// envOf returns the attributes of a row. A replayed row has a pointer to them.
-func envOf[T any](row *sample.Row) (T, bool) {
-	if env, ok := row.Env.(*T); ok {
-		return *env, true
-	}
-	env, ok := row.Env.(T)
-	return env, ok
 }

@@ -66,7 +66,7 @@ func (d *testDaemon) pulsedMaxWait(row *sample.Row) (time.Duration, bool) {
 
 // addPulse records a pulse, and reports whether it wakes the sampler. A reader is exclusive if its queue has NOSHARE.
 func (q *testQueue) addPulse(row *sample.Row, at time.Time, maxWait time.Duration) bool {
-	env, ok := row.Env.(sample.Attributes)
+	env, ok := row.QueueAttrs()
 	if !ok || slices.Contains(row.Missing, "IPPROCS") {
 		return false
 	}

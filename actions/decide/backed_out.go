@@ -33,7 +33,7 @@ func PlanBackouts(in *rule.Intent, a *rule.Action, row *sample.Row, now time.Tim
 
 // isOverdue reports whether the outage or its oldest message has lasted half of max_wait. A formula has none.
 func isOverdue(in *rule.Intent, row *sample.Row, now time.Time) bool {
-	env, _ := row.Env.(sample.Attributes)
+	env, _ := row.QueueAttrs()
 	slack := in.Interval / 10 // the deadline falls on a sample
 	outage := now.Sub(in.ServedAt).Abs() + slack
 	return max(outage, time.Duration(env.MSGAGE)*time.Second) >= in.MaxWait/2

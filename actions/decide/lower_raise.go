@@ -170,7 +170,7 @@ func attributesSetBy(a *rule.Action, f *Facts) ([]string, *Hold) {
 	case attr == attrStatus:
 		return []string{attr}, nil
 	case attr != attrSuspend:
-		if env, ok := f.Row.Env.(sample.ChannelAttributes); ok && !isClusterReceiver(&f.Row) {
+		if env, ok := f.Row.ChannelAttrs(); ok && !isClusterReceiver(&f.Row) {
 			return nil, &Hold{Code: HoldChannelType, Text: fmt.Sprintf("%s is a %s: the %s that counts is that of the CLUSRCVR, at the queue manager that it leads to", f.Target.Queue, env.CHLTYPE, a.Verb)}
 		}
 		return []string{attr}, nil
@@ -193,7 +193,7 @@ func attributesSetBy(a *rule.Action, f *Facts) ([]string, *Hold) {
 // That status differs from the wanted value, so the channel gets a START. For every other channel it
 // returns cur, the result of SampledValue.
 func statusBeforeStart(row *sample.Row, cur string) string {
-	env, ok := row.Env.(sample.ChannelAttributes)
+	env, ok := row.ChannelAttrs()
 	if !ok || cur == sample.Stopped || runningOrStarting(env.STATUS) {
 		return cur
 	}
@@ -202,7 +202,7 @@ func statusBeforeStart(row *sample.Row, cur string) string {
 
 // displayValue returns a value as DISPLAY shows it.
 func displayValue(row *sample.Row, attr, cur string) string {
-	if env, ok := row.Env.(sample.ChannelAttributes); ok && attr == attrStatus {
+	if env, ok := row.ChannelAttrs(); ok && attr == attrStatus {
 		return env.STATUS
 	}
 	return cur

@@ -76,7 +76,7 @@ func (c roomCheck) whyNoRoom(view *sample.Row, queues []sample.Row, lever Lever)
 			base = row
 		}
 	}
-	local, ok := base.Env.(sample.Attributes)
+	local, ok := base.QueueAttrs()
 	if !ok || slices.Contains(base.Missing, "CURDEPTH") || local.MAXDEPTH == 0 {
 		return ""
 	}

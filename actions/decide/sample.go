@@ -23,19 +23,13 @@ func RowOf(obs *sample.Observation, queue string) (sample.Row, bool) {
 
 // DepthOf returns the CURDEPTH of a queue, or 0 for another item.
 func DepthOf(row *sample.Row) int {
-	env, ok := row.Env.(sample.Attributes)
-	if !ok {
-		return 0
-	}
+	env, _ := row.QueueAttrs()
 	return env.CURDEPTH
 }
 
 // ReaderCount returns the IPPROCS of a queue, or 0 for another item.
 func ReaderCount(row *sample.Row) int {
-	env, ok := row.Env.(sample.Attributes)
-	if !ok {
-		return 0
-	}
+	env, _ := row.QueueAttrs()
 	return env.IPPROCS
 }
 
@@ -116,7 +110,7 @@ func runningOrStarting(status string) bool {
 // ChannelIsUp reports whether a started channel works. A receiving channel may also be inactive, because
 // it waits for its partner.
 func ChannelIsUp(row *sample.Row) bool {
-	env, ok := row.Env.(sample.ChannelAttributes)
+	env, ok := row.ChannelAttrs()
 	awaitsPartner := env.STATUS == "INACTIVE" && startedByPartner(row.Type)
 	return ok && (env.STATUS == "RUNNING" || awaitsPartner)
 }
@@ -129,7 +123,7 @@ func startedByPartner(typ string) bool {
 // ShowsChange reports whether the sample shows a change. START of a channel that was not stopped
 // counts as done once the status differs.
 func ShowsChange(row *sample.Row, c Change) bool {
-	if env, ok := row.Env.(sample.ChannelAttributes); ok && c.Attr == attrStatus && c.After == sample.Started && c.Before != sample.Stopped {
+	if env, ok := row.ChannelAttrs(); ok && c.Attr == attrStatus && c.After == sample.Started && c.Before != sample.Stopped {
 		return env.STATUS != c.Before && channelValue(&env, attrStatus) == sample.Started
 	}
 	value, ok := SampledValue(row, c.Attr)

@@ -51,7 +51,7 @@ func PutObstacles(a *rule.Action, g *rule.GuardLimits, row *sample.Row) (out []P
 	if row.Type == "QALIAS" {
 		out = append(out, PutObstacle{Senders: LocalSenders, Text: "programs on the same queue manager cannot put to a disabled alias"})
 	}
-	env, _ := row.Env.(sample.Attributes)
+	env, _ := row.QueueAttrs()
 	mayHaveLocalSender := env.OPPROCS > 0 || slices.Contains(row.Missing, "OPPROCS")
 	for _, e := range row.Entrances {
 		switch {
@@ -86,7 +86,7 @@ func bindingQMgrs(row *sample.Row) (qmgrs []string) {
 			qmgrs = append(qmgrs, in.QMgr)
 		}
 	}
-	if env, _ := row.Env.(sample.Attributes); binds(env.DEFBIND) {
+	if env, _ := row.QueueAttrs(); binds(env.DEFBIND) {
 		qmgrs = append(qmgrs, env.QMGR)
 	}
 	slices.Sort(qmgrs)

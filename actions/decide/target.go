@@ -26,7 +26,7 @@ func TargetOf(in *rule.Intent) Target {
 
 // isClusterReceiver reports whether a row is a cluster-receiver channel.
 func isClusterReceiver(row *sample.Row) bool {
-	env, ok := row.Env.(sample.ChannelAttributes)
+	env, ok := row.ChannelAttrs()
 	return ok && env.CHLTYPE == "CLUSRCVR"
 }
 

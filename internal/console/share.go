@@ -5,7 +5,6 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/apitype"
-	"github.com/situationd/situationd/situations/sample"
 )
 
 // ownMember returns the daemon's own report for the site. It is built once per snapshot.
@@ -48,7 +47,7 @@ func (snap *snapshot) senders() apitype.Senders {
 		}
 	}
 	for i := range snap.Sample.Others {
-		c, isChannel := snap.Sample.Others[i].Env.(sample.ChannelAttributes)
+		c, isChannel := snap.Sample.Others[i].ChannelAttrs()
 		if isChannel && slices.Contains(senderTypes, c.CHLTYPE) {
 			add(c.CHANNEL, c.STATUS == "RUNNING", slices.Contains(blockedChannelStates, c.STATUS))
 		}

@@ -8,7 +8,6 @@ import (
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations/sample"
 )
 
 // Step is a recommended first step that helps many items at once.
@@ -67,7 +66,7 @@ func (snap *snapshot) describeLostRepositories() triage.Text {
 		return nil
 	}
 	for i := range snap.Sample.Others {
-		env, ok := snap.Sample.Others[i].Env.(sample.ChannelAttributes)
+		env, ok := snap.Sample.Others[i].ChannelAttrs()
 		if ok && env.QMTYPE == "REPOS" && slices.Contains(blockedChannelStates, env.STATUS) && env.RQMNAME != "" {
 			out = append(out, triage.Plain(" "), triage.Name(env.RQMNAME), triage.Plain(" at "), triage.Name(env.CONNAME), triage.Plain(" does not answer: check that it and its listener run."))
 		}

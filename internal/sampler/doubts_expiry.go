@@ -6,7 +6,6 @@ import (
 
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/situations/sample"
 )
 
 const (
@@ -30,13 +29,13 @@ func (in *inspector) readExpiries(ctx context.Context, c connection, doubts []*d
 // isIgnoredByReaders reports whether a reader has waited in MQGET, and none has got a message since the oldest came. The
 // rule then has no use for their expiry, and a browse would only disturb their ages.
 func (d *doubt) isIgnoredByReaders() bool {
-	attributes, _ := d.row.Env.(sample.Attributes)
+	attributes, _ := d.row.QueueAttrs()
 	return d.evidence.ReaderWaited && (attributes.LastGet == 0 || attributes.LGETAGE >= attributes.MSGAGE)
 }
 
 // readExpiry browses the first descriptors. If messages expire early, the other looks cannot wait for their usual age.
 func (d *doubt) readExpiry(ctx context.Context, conn local.Conn, deadline time.Time) error {
-	attributes, _ := d.row.Env.(sample.Attributes)
+	attributes, _ := d.row.QueueAttrs()
 	var head []expiring
 	sawAll, err := browseDescriptors(ctx, conn, d.queue, deadline, func(md *mqi.MD) bool {
 		head = append(head, expiring{age: time.Since(time.UnixMilli(md.PutDateTime)), left: time.Duration(md.Expiry) * expiryUnit})

@@ -8,7 +8,6 @@ import (
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/util/sleep"
-	"github.com/situationd/situationd/situations/sample"
 )
 
 // IBM MQ's command server answers one command at a time, and each step of a rescue needs it. This file decides who may
@@ -236,7 +235,7 @@ func (s *Source) hasTroubledQueue() bool {
 		if i < 0 {
 			continue
 		}
-		q, _ := s.table.rows[i].Env.(sample.Attributes)
+		q, _ := s.table.rows[i].QueueAttrs()
 		isOld := time.Duration(q.MSGAGE)*time.Second >= troubleAge
 		if q.CURDEPTH > 0 && (q.IPPROCS == 0 || isOld) {
 			return true

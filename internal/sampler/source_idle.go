@@ -19,7 +19,7 @@ func (s *Source) idleSetups(rows []sample.Row) (setups []idleSetup) {
 		if move == nil {
 			continue
 		}
-		env, _ := row.Env.(sample.Attributes)
+		env, _ := row.QueueAttrs()
 		setup := idleSetup{
 			name: row.Queue, base: row.Base, maxWait: rule.MaxWait, move: move,
 			backout: s.backouts.localName(row.Backout.Queue), backoutDepth: row.Backout.Depth,

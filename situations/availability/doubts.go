@@ -22,7 +22,7 @@ type Doubts struct {
 
 // DoubtsOf returns the doubts about a row of a rule with the given max_wait.
 func DoubtsOf(row *sample.Row, maxWait time.Duration) Doubts {
-	a, ok := row.Env.(sample.Attributes)
+	a, ok := row.QueueAttrs()
 	if !ok || a.CURDEPTH+a.UNCOM == 0 {
 		return Doubts{}
 	}

@@ -61,7 +61,8 @@ type Row struct {
 	// Entrances lead to a watched cluster queue under another name. Recorded samples have none.
 	Entrances []Entrance `json:"-"`
 	// Env has the attributes for formulas. It is converted to an interface value only once, to save
-	// allocations. Its type is Attributes, ChannelAttributes or QMgrAttributes, by value.
+	// allocations. Its type is Attributes, ChannelAttributes, QMgrAttributes or Values. A replayed queue has
+	// *Attributes instead, because the decoder updates them in place.
 	Env any
 	// Missing lists the attributes that have no value in this row: MONQ is off, the value is blank, or
 	// the inquiry failed. It also has LGETTIME and LPUTTIME if MQ shows one of these times in an unknown zone.
@@ -128,19 +129,34 @@ type Row struct {
 	Host string `json:",omitempty"`
 }
 
+// QueueAttrs returns a copy of a queue's attributes. It returns false if the row has none.
+func (r *Row) QueueAttrs() (Attributes, bool) {
+	if replayed, ok := r.Env.(*Attributes); ok {
+		return *replayed, true
+	}
+	attrs, ok := r.Env.(Attributes)
+	return attrs, ok
+}
+
+// ChannelAttrs returns a copy of a channel's attributes. It returns false if the row has none.
+func (r *Row) ChannelAttrs() (ChannelAttributes, bool) {
+	attrs, ok := r.Env.(ChannelAttributes)
+	return attrs, ok
+}
+
+// QMgrAttrs returns a copy of the queue manager's attributes. It returns false if the row has none.
+func (r *Row) QMgrAttrs() (QMgrAttributes, bool) {
+	attrs, ok := r.Env.(QMgrAttributes)
+	return attrs, ok
+}
+
 // CanTrigger reports whether the queue is Triggered, and the sample shows nothing that keeps the trigger from firing.
 func (r *Row) CanTrigger() bool { return r.TriggerFault == "" && r.Triggered() }
 
 // Triggered reports whether the queue is defined so that messages start its readers. See also CanTrigger.
 func (r *Row) Triggered() bool {
-	var trigger string
-	switch a := r.Env.(type) {
-	case Attributes:
-		trigger = a.TRIGGER
-	case *Attributes:
-		trigger = a.TRIGGER
-	}
-	return r.OnDemand || (trigger == Yes && !slices.Contains(r.Missing, "TRIGGER"))
+	queue, _ := r.QueueAttrs()
+	return r.OnDemand || (queue.TRIGGER == Yes && !slices.Contains(r.Missing, "TRIGGER"))
 }
 
 // GetDisabled reports whether the queue that holds the messages is known to have GET(DISABLED). An alias's own value
@@ -149,14 +165,8 @@ func (r *Row) GetDisabled() bool {
 	if r.Type == "QALIAS" {
 		return r.BaseGetDisabled
 	}
-	var get string
-	switch a := r.Env.(type) {
-	case Attributes:
-		get = a.GET
-	case *Attributes:
-		get = a.GET
-	}
-	return get == Disabled && !slices.Contains(r.Missing, "GET")
+	queue, _ := r.QueueAttrs()
+	return queue.GET == Disabled && !slices.Contains(r.Missing, "GET")
 }
 
 // Reader is one handle open for input, not the daemon's own.

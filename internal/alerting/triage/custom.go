@@ -113,7 +113,7 @@ func (it *Item) stoppedChannel() *sample.ChannelAttributes {
 	if _, inFormula := it.Values["STATUS"]; !inFormula || it.Row == nil {
 		return nil
 	}
-	env, ok := it.Row.Env.(sample.ChannelAttributes)
+	env, ok := it.Row.ChannelAttrs()
 	if !ok || env.STATUS == "RUNNING" {
 		return nil
 	}

@@ -117,7 +117,7 @@ func receiversStopped(obs *sample.Observation, queue *sample.Row) bool {
 	stopped := false
 	for i := range obs.Others {
 		row := &obs.Others[i]
-		env, ok := row.Env.(sample.ChannelAttributes)
+		env, ok := row.ChannelAttrs()
 		if !ok || env.CHLTYPE != "CLUSRCVR" || !slices.ContainsFunc(row.Clusters, func(c string) bool { return slices.Contains(queue.Clusters, c) }) {
 			continue
 		}

@@ -417,7 +417,7 @@ func IsBenign(s *rule.Situation) bool {
 // isTrueWithReaders reports whether a formula is false without readers and true with some.
 func isTrueWithReaders(f *formula.Formula) bool {
 	row := sample.TableOf(sample.GroupQueue).ExampleRow("Q")
-	env, ok := row.Env.(sample.Attributes)
+	env, ok := row.QueueAttrs()
 	if !ok || f == nil {
 		return false
 	}

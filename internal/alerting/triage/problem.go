@@ -208,7 +208,7 @@ func EnvOf(row *sample.Row) (sample.Attributes, bool) {
 	if row == nil {
 		return sample.Attributes{}, false
 	}
-	env, ok := row.Env.(sample.Attributes)
+	env, ok := row.QueueAttrs()
 	return env, ok
 }
 

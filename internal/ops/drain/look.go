@@ -55,7 +55,7 @@ func (lk *looker) look(ctx context.Context) (*look, error) {
 	if err != nil {
 		return nil, err
 	}
-	attributes, _ := manager.Env.(sample.QMgrAttributes)
+	attributes, _ := manager.QMgrAttrs()
 	l := &look{connectedAt: obs.Connected, useQ: attributes.CLWLUSEQ, Facts: Facts{
 		QMgr: lk.QMgr, Drain: lk.drains.Current(), Clusters: manager.Clusters, Active: actions.ActiveClusters(manager), Peers: toPeers(answers),
 	}}

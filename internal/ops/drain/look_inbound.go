@@ -14,7 +14,6 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations/rule"
-	"github.com/situationd/situationd/situations/sample"
 )
 
 // addInbound adds the channels that bring messages from outside the cluster, and the queues that those may reach.
@@ -72,7 +71,7 @@ func (lk *looker) addQuietTimes(ctx context.Context, channels []Inbound) {
 	quiet := map[string]time.Duration{}
 	for i := range obs.Others {
 		row := &obs.Others[i]
-		if env, ok := row.Env.(sample.ChannelAttributes); ok && !slices.Contains(row.Missing, "LSTMSGAGE") {
+		if env, ok := row.ChannelAttrs(); ok && !slices.Contains(row.Missing, "LSTMSGAGE") {
 			quiet[env.CHANNEL] = time.Duration(env.LSTMSGAGE) * time.Second
 		}
 	}

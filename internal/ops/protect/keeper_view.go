@@ -70,7 +70,7 @@ func attributes(row *sample.Row, names ...string) (sample.Attributes, bool) {
 	if row == nil || slices.ContainsFunc(row.Missing, func(name string) bool { return slices.Contains(names, name) }) {
 		return sample.Attributes{}, false
 	}
-	env, ok := row.Env.(sample.Attributes)
+	env, ok := row.QueueAttrs()
 	return env, ok
 }
 

@@ -211,7 +211,7 @@ func (c *collector) takeWait(q *localQueue) {
 // withKnownGet corrects a row from an earlier release, which recorded GET(DISABLED) unless a rule needed GET
 // from IBM MQ. Such a row also lacks DEFBIND and MAXDEPTH.
 func withKnownGet(row *sample.Row) *sample.Row {
-	if env, ok := row.Env.(*sample.Attributes); !ok || env.GET != sample.Disabled || env.DEFBIND != "" || env.MAXDEPTH != 0 {
+	if env, ok := row.QueueAttrs(); !ok || env.GET != sample.Disabled || env.DEFBIND != "" || env.MAXDEPTH != 0 {
 		return row
 	}
 	corrected := *row
@@ -222,7 +222,7 @@ func withKnownGet(row *sample.Row) *sample.Row {
 
 // takeDefinitions reads everything in a row except the service state of the local instance.
 func (c *collector) takeDefinitions(q *localQueue, row *sample.Row) {
-	env, ok := row.Env.(*sample.Attributes)
+	env, ok := row.QueueAttrs()
 	readable := ok && !slices.Contains(row.Missing, "CLWLPRTY")
 	if readable && (q.row.Queue == "" || q.row.Type != row.Type || !slices.Equal(q.row.Clusters, row.Clusters)) {
 		q.row = sample.Row{Queue: row.Queue, Type: row.Type, Clusters: row.Clusters}

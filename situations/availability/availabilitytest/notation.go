@@ -117,7 +117,7 @@ func (s *Sample) fillAges(env *sample.Attributes, ages []int, flags flags) (miss
 	if len(ages) == 0 {
 		return []string{"MSGAGE", "LGETAGE", "QTIME"}
 	}
-	before, _ := s.Row.Env.(sample.Attributes)
+	before, _ := s.Row.QueueAttrs()
 	env.MSGAGE = ages[0]
 	env.LGETAGE = before.LGETAGE + int(Interval.Seconds())
 	env.LastGet = max(before.LastGet, 1)
