@@ -343,9 +343,9 @@ func TestEvent(t *testing.T) {
 }
 
 func TestOnlyIf(t *testing.T) {
-	ready, err := formula.New("READY_ELSEWHERE > 0", sample.Lever{Verb: sample.VerbPut})
-	if err != nil {
-		t.Fatal(err)
+	ready, mistakes := formula.Compile(sample.QueueTable, "READY_ELSEWHERE > 0", sample.Lever{Verb: sample.VerbPut})
+	if len(mistakes) > 0 {
+		t.Fatal(mistakes)
 	}
 	move := moveAction
 	move.OnlyIf = ready

@@ -285,9 +285,9 @@ func drawNames(t *rapid.T, label string) []string {
 // selector reports whether any situation does.
 func TestWatchers_FindAllThatMatch(t *testing.T) {
 	t.Parallel()
-	deep, err := formula.New("CURDEPTH > 5", sample.Lever{})
-	if err != nil {
-		t.Fatal(err)
+	deep, mistakes := formula.Compile(sample.QueueTable, "CURDEPTH > 5", sample.Lever{})
+	if len(mistakes) > 0 {
+		t.Fatal(mistakes)
 	}
 	testseed.Check(t, func(t *rapid.T) {
 		rules := &rule.Set{}

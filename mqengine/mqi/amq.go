@@ -18,13 +18,6 @@ func AMQ(id string, inserts ...string) string {
 	return expand(text, inserts)
 }
 
-// KnownAMQ reports whether the table has the id, severity letter included.
-func KnownAMQ(id string) bool {
-	_, ok := amqTexts[id]
-	_, own := ownTexts[id]
-	return ok || own
-}
-
 func expand(text string, inserts []string) string {
 	if !strings.Contains(text, "%") {
 		return text

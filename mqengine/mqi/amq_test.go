@@ -55,8 +55,8 @@ func TestAMQTexts(t *testing.T) {
 		if got := AMQ(tt.id, tt.inserts...); got != tt.want {
 			t.Errorf("AMQ(%s, %q) = %q, want %q", tt.id, tt.inserts, got, tt.want)
 		}
-		if known := KnownAMQ(tt.id); known != (tt.id != "AMQ0000X") {
-			t.Errorf("KnownAMQ(%s) = %v", tt.id, known)
+		if known := AMQ(tt.id) != ""; known != (tt.id != "AMQ0000X") {
+			t.Errorf("%s has a text: %v", tt.id, known)
 		}
 	}
 }

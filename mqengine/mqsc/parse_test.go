@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/object"
 )
@@ -133,7 +134,7 @@ func TestErrorResponses(t *testing.T) {
 			continue
 		}
 		rs := err.Responses()
-		if len(rs) != 2 || rs[0].ID != "AMQ8405I" || !mqi.KnownAMQ(rs[1].ID) || !strings.Contains(rs[0].Text, err.Segment) || len(rs[0].Text) > 3000 {
+		if len(rs) != 2 || rs[0].ID != "AMQ8405I" || mqi.AMQ(rs[1].ID) == "" || !strings.Contains(rs[0].Text, err.Segment) || len(rs[0].Text) > 3000 {
 			t.Errorf("%.40q: responses %v", text, rs)
 		}
 	}
@@ -152,7 +153,7 @@ func TestNearest(t *testing.T) {
 // The message ids that this package uses are in the table.
 func TestIDsAreKnown(t *testing.T) {
 	for _, id := range []string{idParser, idDuplicate, idRange, idLength, idMissing, idName, idValue, idVerb, idKeyword} {
-		if !mqi.KnownAMQ(id) {
+		if mqi.AMQ(id) == "" {
 			t.Errorf("%s is not in the message table", id)
 		}
 	}

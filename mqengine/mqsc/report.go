@@ -133,8 +133,5 @@ func (p *Printer) ExitCode() int {
 	return ExitOK
 }
 
-// Counts returns how many commands were read, had a syntax error, and failed.
-func (p *Printer) Counts() (read, syntax, failed int) { return p.read, p.syntax, p.failed }
-
 // Err returns the first write error.
 func (p *Printer) Err() error { return p.err }

@@ -40,7 +40,7 @@ func TestSummaryWords(t *testing.T) {
 		if p.ExitCode() != tt.exit {
 			t.Errorf("exit %d, want %d", p.ExitCode(), tt.exit)
 		}
-		if r, s, f := p.Counts(); r != tt.read || s != tt.syntax || f != tt.failed {
+		if r, s, f := p.read, p.syntax, p.failed; r != tt.read || s != tt.syntax || f != tt.failed {
 			t.Errorf("counts %d %d %d", r, s, f)
 		}
 	}

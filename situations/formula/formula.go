@@ -154,20 +154,6 @@ func (f *Formula) UnmarshalJSON(b []byte) error {
 	return nil
 }
 
-// New compiles a formula over queues. The error names its first mistake.
-func New(source string, lever sample.Lever) (*Formula, error) {
-	return NewOf(sample.GroupQueue, source, lever)
-}
-
-// NewOf compiles a formula over rows of a group.
-func NewOf(g sample.Group, source string, lever sample.Lever) (*Formula, error) {
-	f, mistakes := Compile(sample.TableOf(g), source, lever)
-	if len(mistakes) > 0 {
-		return nil, fmt.Errorf("column %d: %s", mistakes[0].From+1, mistakes[0].Message)
-	}
-	return f, nil
-}
-
 // StandIn returns a copy of f for a condition that is decided in Go. The copy prints as text, has no comparisons
 // to explain, and also uses the given attributes.
 func StandIn(f *Formula, text string, attrs uint64) *Formula {

@@ -14,6 +14,20 @@ import (
 	"github.com/situationd/situationd/situations/sample"
 )
 
+// New compiles a formula over queues. The error names its first mistake.
+func New(source string, lever sample.Lever) (*Formula, error) {
+	return NewOf(sample.GroupQueue, source, lever)
+}
+
+// NewOf compiles a formula over rows of a group.
+func NewOf(g sample.Group, source string, lever sample.Lever) (*Formula, error) {
+	f, mistakes := Compile(sample.TableOf(g), source, lever)
+	if len(mistakes) > 0 {
+		return nil, fmt.Errorf("column %d: %s", mistakes[0].From+1, mistakes[0].Message)
+	}
+	return f, nil
+}
+
 func sampleRow() sample.Row {
 	return sample.Row{
 		Queue: "DCQ1", Clusters: []string{"C1"}, InstancesKnown: true, Missing: []string{"MSGAGE", "LGETAGE", "LPUTAGE"},

@@ -28,9 +28,9 @@ func sampleRow() sample.Row {
 
 func TestIntent_SurvivesJSON(t *testing.T) {
 	t.Parallel()
-	f, err := formula.New("READY_ELSEWHERE > 0", sample.Lever{Verb: sample.VerbRank, Value: 3})
-	if err != nil {
-		t.Fatal(err)
+	f, mistakes := formula.Compile(sample.QueueTable, "READY_ELSEWHERE > 0", sample.Lever{Verb: sample.VerbRank, Value: 3})
+	if len(mistakes) > 0 {
+		t.Fatal(mistakes)
 	}
 	in := Intent{
 		ID: "QM2:DCQ1:idle:1.1", Key: Key{"idle", "QM2", "DCQ1"}, Edge: EdgeOpen, At: time.Unix(2_000_000_000, 0).UTC(),

@@ -32,10 +32,6 @@ type test struct {
 	position  int // of STR
 }
 
-func (t *test) String() string {
-	return t.group + "." + t.attribute + " *" + t.operator + " " + strings.Join(t.values, ",")
-}
-
 const (
 	maxCriteria = 64 << 10 // Tivoli's own limit is near 1 KB
 	maxNesting  = 50
