@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -117,7 +118,7 @@ func reportFolder(env *cmdutil.Env, cfg *config.Config, data, asked string) (str
 		return "", cmdutil.Usagef("%w", err)
 	}
 	denied := datadir.CheckWritable(folder)
-	own, _ := env.DataDir(firstOf(asked, cfg.Data)) // "" for a user without a home folder
+	own, _ := env.DataDir(cmp.Or(asked, cfg.Data)) // "" for a user without a home folder
 	hasOwn := own != "" && own != data
 	if denied == nil || !hasOwn {
 		return folder, nil

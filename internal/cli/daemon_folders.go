@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,9 +30,9 @@ type daemonFolder struct {
 // asked is the value of --data. The command run does not use this rule: it starts a daemon of the calling user.
 func dataOfFile(env *cmdutil.Env, cfg *config.Config, asked string) (string, error) {
 	if isSameFolder(filepath.Dir(cfg.Path), env.ConfigDir()) {
-		return env.DaemonData(firstOf(asked, cfg.Data))
+		return env.DaemonData(cmp.Or(asked, cfg.Data))
 	}
-	return env.DataDir(firstOf(asked, cfg.Data))
+	return env.DataDir(cmp.Or(asked, cfg.Data))
 }
 
 // findOrOpen returns a client for the running daemon, or else the daemon's stored state.

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -38,8 +39,8 @@ func newExplainRoutingCommand(env *cmdutil.Env) *cobra.Command {
 	flags.StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		q.Queue, q.bind = args[0], strings.ToLower(q.bind)
-		q.from = firstOf(q.from, q.daemon.qmgr) // --config sets the latter
-		q.daemon.data = firstOf(*data, q.daemon.data)
+		q.from = cmp.Or(q.from, q.daemon.qmgr) // --config sets the latter
+		q.daemon.data = cmp.Or(*data, q.daemon.data)
 		var err error
 		if q.Bind, err = bindOptionOf(q.bind); err != nil {
 			return err

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,7 +29,7 @@ func (f *redistributeFlags) readConfig(env *cmdutil.Env) error {
 		return err
 	}
 	f.which.qmgr = f.file.QueueManager.Name
-	f.which.data = firstOf(f.which.data, f.file.Data)
+	f.which.data = cmp.Or(f.which.data, f.file.Data)
 	return nil
 }
 

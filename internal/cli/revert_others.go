@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -23,7 +24,7 @@ func leftOnOthers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, don
 		if folder.data == done.data && folder.qmgr == done.qmgr {
 			continue
 		}
-		command := cmdline.For(folder.qmgr, "revert", firstOf(ask.Queue, "--all"))
+		command := cmdline.For(folder.qmgr, "revert", cmp.Or(ask.Queue, "--all"))
 		if folder.data != usual {
 			command += " " + cmdline.Shell("--data", folder.data)
 		}
