@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/object"
 )
 
@@ -21,7 +22,7 @@ func (p *parser) display(f *form, c *Command, items []item) *Error {
 			err = p.option(optAll, c, it, seen)
 		case group != nil && !it.paren:
 			if err = p.once(it.key.text, it, seen); err == nil {
-				c.Show = appendNew(c.Show, group...)
+				c.Show = wording.AppendNew(c.Show, group...)
 			}
 		default:
 			err = p.selectOrShow(f, c, it, seen)
@@ -62,7 +63,7 @@ func (p *parser) selectOrShow(f *form, c *Command, it item, seen map[string]stri
 	if attr == nil {
 		return p.fail(idMissing, it.key, "%s needs a value in brackets: %s", keyword, sel.Want())
 	}
-	c.Show = appendNew(c.Show, keyword)
+	c.Show = wording.AppendNew(c.Show, keyword)
 	return nil
 }
 
@@ -84,19 +85,10 @@ func (p *parser) selector(a *object.Attr, it item) (Param, *Error) {
 func (f *form) displayWords() []string {
 	out := f.keywords()
 	for i := range f.params {
-		out = appendNew(out, f.params[i].Keyword)
+		out = wording.AppendNew(out, f.params[i].Keyword)
 	}
 	out = append(out, slices.Sorted(maps.Keys(f.groups))...)
 	return append(out, optAll.word, "WHERE")
-}
-
-func appendNew(list []string, words ...string) []string {
-	for _, w := range words {
-		if !slices.Contains(list, w) {
-			list = append(list, w)
-		}
-	}
-	return list
 }
 
 // Wanted returns the attributes from attrs, a list in DISPLAY order, that this DISPLAY shows. Key and Always

@@ -2,6 +2,7 @@ package wording
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -38,4 +39,14 @@ func Clip(text string, most int) string {
 		n++
 	}
 	return text
+}
+
+// AppendNew appends the texts that are not in the list yet.
+func AppendNew(list []string, texts ...string) []string {
+	for _, text := range texts {
+		if !slices.Contains(list, text) {
+			list = append(list, text)
+		}
+	}
+	return list
 }

@@ -13,6 +13,7 @@ import (
 	"unicode"
 
 	"github.com/situationd/situationd/internal/util/ruletext"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/sample"
 )
 
@@ -82,11 +83,11 @@ type rule struct {
 // losef records a part of the situation that could not be imported, and marks the rule as incomplete.
 func (r *rule) losef(format string, args ...any) {
 	r.incomplete = true
-	r.notes = appendNew(r.notes, "not imported: "+fmt.Sprintf(format, args...))
+	r.notes = wording.AppendNew(r.notes, "not imported: "+fmt.Sprintf(format, args...))
 }
 
 func (r *rule) notef(format string, args ...any) {
-	r.notes = appendNew(r.notes, "note: "+fmt.Sprintf(format, args...))
+	r.notes = wording.AppendNew(r.notes, "note: "+fmt.Sprintf(format, args...))
 }
 
 // Import translates the situations of files into one rule file. An error is a
@@ -274,7 +275,7 @@ func (r *rule) runs(opt *Options) {
 		switch {
 		case system == "":
 		case managed:
-			r.distribution = appendNew(r.distribution, name)
+			r.distribution = wording.AppendNew(r.distribution, name)
 		default:
 			lists = append(lists, system)
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/util/ruletext"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/sample"
 )
 
@@ -34,7 +35,7 @@ func (p *printer) at(line int) *rule {
 func (p *printer) file() []byte {
 	var files []string
 	for _, r := range p.rules {
-		files = appendNew(files, path.Base(r.source.file))
+		files = wording.AppendNew(files, path.Base(r.source.file))
 	}
 	p.line("%s", ruletext.Comment("Imported from Tivoli Monitoring: "+strings.Join(files, ", ")))
 	p.line("version: 3")

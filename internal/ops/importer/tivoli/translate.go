@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/sample"
 )
 
@@ -46,18 +47,9 @@ func (t *term) only() []string {
 		if names == nil {
 			return nil
 		}
-		out = appendNew(out, names...)
+		out = wording.AppendNew(out, names...)
 	}
 	return out
-}
-
-func appendNew(list []string, more ...string) []string {
-	for _, s := range more {
-		if !slices.Contains(list, s) {
-			list = append(list, s)
-		}
-	}
-	return list
 }
 
 // translator turns the formula of one situation into watch, formula and expect.
@@ -72,7 +64,7 @@ type translator struct {
 }
 
 func (x *translator) notef(format string, args ...any) {
-	x.notes = appendNew(x.notes, fmt.Sprintf(format, args...))
+	x.notes = wording.AppendNew(x.notes, fmt.Sprintf(format, args...))
 }
 
 // condition translates a whole condition. The error names the first part that rules cannot express.
@@ -191,7 +183,7 @@ func (x *translator) comparison(t *test, all bool) (*term, error) {
 	}
 	ours, known := ourAttributes[x.group][a.ours]
 	if known {
-		x.uses = appendNew(x.uses, a.ours)
+		x.uses = wording.AppendNew(x.uses, a.ours)
 	}
 	if known && ours.Type == "text" {
 		return x.text(t, a, ours)
@@ -235,7 +227,7 @@ func (x *translator) messagesRead(t *test) (*term, error) {
 	if t.function != "VALUE" || !zero || !isAtMost {
 		return nil, errors.New("rules do not count the messages read in an interval (Messages_Read); only Messages_Read *EQ 0 has a counterpart")
 	}
-	x.uses = appendNew(x.uses, "LGETAGE")
+	x.uses = wording.AppendNew(x.uses, "LGETAGE")
 	seconds := int(x.interval / time.Second)
 	x.notef("Messages_Read *EQ 0 became LGETAGE >= %d, the interval in seconds; it is unknown for a queue that was never read", seconds)
 	return &term{text: fmt.Sprintf("LGETAGE >= %d", seconds)}, nil
@@ -379,7 +371,7 @@ func split(t *term) (watch []string, rest *term) {
 		}
 		names := terms[at].only()
 		same = same && len(terms) > 1 && (i == 0 || slices.Equal(names, watch))
-		watch = appendNew(watch, names...)
+		watch = wording.AppendNew(watch, names...)
 		left[i] = joined("and", slices.Delete(slices.Clone(terms), at, at+1))
 	}
 	if !same {
