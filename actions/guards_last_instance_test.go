@@ -206,9 +206,9 @@ func TestPruneLowered_ForgetsAFailedAttemptOnlyAfterIt(t *testing.T) {
 		"an earlier sample": {back: now.Add(time.Second), want: now.Add(time.Second)},
 		"a later sample":    {back: now.Add(-time.Second)},
 	} {
-		en := &entry{progress: statedb.Progress{Lowered: []statedb.Lowered{{Changes: []decide.Change{{Attr: attrPut, Before: enabled, After: disabled}}, Back: c.back}}}}
+		en := &entry{progress: statedb.Progress{Lowered: []statedb.Lowered{{Changes: []decide.Change{{Attr: attrPut, Before: enabled, After: disabled}}, FailedUndoAt: c.back}}}}
 		changed := en.pruneLowered(&row, now)
-		if got := en.progress.Lowered[0].Back; !got.Equal(c.want) || changed == c.back.Equal(c.want) {
+		if got := en.progress.Lowered[0].FailedUndoAt; !got.Equal(c.want) || changed == c.back.Equal(c.want) {
 			t.Errorf("%s: Back is %s; must be stored: %v", name, got, changed)
 		}
 	}

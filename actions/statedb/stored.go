@@ -149,10 +149,10 @@ type Lowered struct {
 	Action  int             `json:"action"`  // index in the intent
 	Changes []decide.Change `json:"changes"` // the lever first
 	At      time.Time       `json:"at"`
-	// Back is the time of a failed attempt to undo the lowering. That attempt may still have worked.
+	// FailedUndoAt is the time of a failed attempt to undo the lowering. That attempt may still have worked.
 	// So a raised value counts as its result, even after a restart, until a sample shows that the
 	// attempt had no effect.
-	Back time.Time `json:"back,omitzero"`
+	FailedUndoAt time.Time `json:"back,omitzero"`
 }
 
 // Landing describes a run that ended with messages in transit. A later journal line reports whether

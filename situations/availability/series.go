@@ -11,8 +11,9 @@ type Series struct {
 	scheduled Assessment
 }
 
-// keep makes the newest assessment the base of the next one, as far as the kind of its sample allows.
-func (s *Series) keep(isScheduled bool) {
+// updateScheduled makes the newest assessment the base of the next one. An extra sample passes on only its stored facts,
+// such as ToIdle, and the expiry.
+func (s *Series) updateScheduled(isScheduled bool) {
 	if isScheduled || s.ScheduledAt().IsZero() {
 		s.scheduled = s.Newest
 	} else {
@@ -26,7 +27,7 @@ func (s *Series) keep(isScheduled bool) {
 func (s *Series) Add(reading *Reading, isScheduled bool, l *Limits) (isStable bool) {
 	before := s.scheduled.Latest
 	s.Newest = Assess(&s.scheduled, reading, l)
-	s.keep(isScheduled)
+	s.updateScheduled(isScheduled)
 	return isScheduled && s.Newest.isStable(change{before: &before, now: reading})
 }
 

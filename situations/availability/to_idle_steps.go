@@ -93,7 +93,7 @@ func continueToIdle(st ToIdleState, past toIdlePast, s *Sample, r *Rule) toIdleS
 		checkedAt = s.At
 	}
 	if past.hasFailedTrial {
-		st.UncommittedAtStart = 0
+		st.UncommittedAtStart = 0 // UNCOM may have counted puts, so its fall does not show a finished job
 	}
 	if s.Idle.ReaderIdle {
 		st.SawIdleReader = true
@@ -114,7 +114,9 @@ func continueToIdle(st ToIdleState, past toIdlePast, s *Sample, r *Rule) toIdleS
 	case hasRecovered, past.hasPassedTrial:
 		ends = true
 	case st.TargetsCannotCope, !r.MovesToIdle, checksHaveStopped:
-		ends, hangs = st.judgeReader(past, s, r)
+		// The move has emptied the queue, so a hanging reader would look healthy. The lowering stays until that is known.
+		hangs = st.showsHangingReader(past, s, r)
+		ends = hangs || st.showsWorkingReader(past, s) || past.showsFault
 	}
 	if ends {
 		st = st.end(s.At, &r.Limits)
@@ -122,16 +124,17 @@ func continueToIdle(st ToIdleState, past toIdlePast, s *Sample, r *Rule) toIdleS
 	return toIdleStep{state: st, checkedAt: checkedAt, readerHangs: hangs}
 }
 
-// judgeReader reports whether the reader's condition is known, and whether only the lowering shows that it hangs. A
-// lowering is not given up before that is known: the move has emptied the queue, so a hanging reader would look healthy.
-func (st ToIdleState) judgeReader(past toIdlePast, s *Sample, r *Rule) (isKnown, hangs bool) {
-	works := st.hasFinishedJob(&s.Reading) || past.readerGot
-	if works || past.showsFault {
-		return true, false
+func (st ToIdleState) showsWorkingReader(past toIdlePast, s *Sample) bool {
+	return st.hasFinishedJob(&s.Reading) || past.readerGot
+}
+
+// showsHangingReader reports whether the reader hangs, although the earlier samples showed no fault.
+func (st ToIdleState) showsHangingReader(past toIdlePast, s *Sample, r *Rule) bool {
+	if st.showsWorkingReader(past, s) || past.showsFault {
+		return false
 	}
 	gotRecently := s.knowsLastGet() && s.SinceGet < r.Busy // the mover's gets may hide those of a reader
-	hangs = st.isAlertDue(&s.Reading, &r.Limits) && !gotRecently
-	return hangs, hangs
+	return st.isAlertDue(&s.Reading, &r.Limits) && !gotRecently
 }
 
 // toIdleTrialDelay reports whether the wait for a trial runs at this sample, and how long that wait is.

@@ -9,6 +9,8 @@ import (
 
 // Tracker follows one instance for one availability rule. For each sample, call Observe and then Judge.
 type Tracker struct {
+	// Series has two assessments. Newest is the result of the last sample. scheduled is the base of the next one: it has
+	// the reading of the last scheduled sample, and the stored facts of the last sample of any kind.
 	Series
 	// LastServedAt is the last sample that did not find the instance unserved, or else the first sample.
 	LastServedAt time.Time
@@ -64,7 +66,7 @@ func (t *Tracker) Observe(s *Sample, r *Rule) bool {
 	t.idleCheckedAt = step.checkedAt
 	t.Newest = t.assess(t.scheduled, step, s, r)
 	t.advanceTrial(s, r) // may correct t.Newest
-	t.keep(s.Scheduled)
+	t.updateScheduled(s.Scheduled)
 
 	// The assessment is final. The remaining steps only read it, and do not depend on each other.
 	t.recovery.follow(&t.Newest, &r.Limits)
