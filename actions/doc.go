@@ -25,7 +25,7 @@
 //     calls Observe for samples that decide no edge, such as those at the start and after the grace.
 //   - The runner calls Engine.UseRules before its first sample and before each reload. The engine then revises the
 //     unfinished intents with package revise, and restores the values that their rules no longer set.
-//     The runner sends the value changes and moves that an open item has gained, in an intent with ReasonGained.
+//     The runner sends the value changes and moves that an open item has gained, in an intent with situations.ReasonGained.
 //   - Observation.At is the time of the request, not of the answer. A sample that was requested before
 //     one of the daemon's changes ended may not show that change.
 //
@@ -34,7 +34,7 @@
 // The intents of rules with `observe: true` go to a second engine inside the first one; see
 // engine_observer.go.
 //
-// A file's name begins with its part. A part never calls one above it:
+// Most file names begin with their part. A part never calls one above it:
 //
 //	engine      accepts intents, samples and requests
 //	workers     choose the next step of each target
@@ -60,7 +60,7 @@
 //   - Keeper writes the records to the queue manager. Careful turns on the extra guards for IBM MQ.
 //   - Trip is a tripped breaker.
 //   - Left counts the messages that a run did not deliver; as an outcome, messages remain on the queue.
-//   - Landing is a run that ended with messages in transit, and Fate counts moved messages by outcome.
+//   - Landing is a run that ended with messages in transit, and redistribute.Fate counts moved messages by outcome.
 //   - Look is one reading of a queue or of the peers. Horizon is the last position that a run may move.
 //
 // Engine.Run owns all goroutines of the package and waits for them.

@@ -38,6 +38,9 @@
 //	evaluator.go slot.go item.go   the situations and items of one queue manager
 //	tick*.go batch.go              the evaluation of one sample, and its changes and intents
 //	verdict.go blank_ages.go       the verdict of one item; ages that MQ leaves blank
+//	readings.go cadence.go         the age of a row's values; how often samples really come
+//	planned_work.go flapping.go    the expected effects of a drain; items that change too often
+//	item_texts.go                  the texts of a rule for one item
 //	cron_rules.go                  rules with a cron line, between their times
 //	references.go                  situations that depend on other situations
 //	machine.go state.go            the state machine of one item, and its stored form

@@ -16,10 +16,12 @@
 //	budget.go                     the limit on cost
 //	explain.go                    a verdict, comparison by comparison
 //	eval.go history.go host.go    evaluation: the row, earlier samples, the host and probes
+//	logic.go units.go             "and" and "or" with unknown operands; the units of values
 //	mistakes.go suggest.go        mistakes, their places and their corrections
-//	foreign_syntax.go             mistakes that come from other languages
+//	foreign_*.go sums.go          mistakes that come from other languages
 //	lint*.go                      flaws and warnings, such as a condition that is never true
 //	assumption.go                 the result that a formula must have for a kind of sample
 //	substitute.go                 ${NAME} in texts
+//	values.go scripts.go          values that would change the meaning of a command or an address
 //	attribute_names.go            the corrections for an unknown name
 package formula
