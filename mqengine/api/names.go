@@ -4,7 +4,7 @@ import (
 	"time"
 )
 
-// OwnListener is the name of the listener on Config.Listen.
+// OwnListener is the name of the listener on the address of mqengine.Options.Listen.
 const OwnListener = "SYSTEM.DEFAULT.LISTENER.TCP"
 
 // ListenerOfCreation is MQ's name for the listener that crtmqm -p creates. Scripts use it to refer to the
