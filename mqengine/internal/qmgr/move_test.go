@@ -204,9 +204,11 @@ func TestMoveStopsIfTheLocalInstanceIsChosen(t *testing.T) {
 		qm2.mustPut(h, fmt.Sprint("both ", i), nil)
 	}
 	before := len(qm2.texts("DCQ1"))
-	res = qm2.move(api.MoveReq{})
-	check(t, "equally good instances", res.Stopped, stoppedLanded)
-	check(t, "the whole unit is backed out", len(res.Moved)+before-res.Depth, 0)
+	for range 2 { // the instances take turns, so one of these units plans a message before it stops
+		res = qm2.move(api.MoveReq{})
+		check(t, "equally good instances", res.Stopped, stoppedLanded)
+		check(t, "the whole unit is backed out", len(res.Moved)+before-res.Depth, 0)
+	}
 	qm2.ok("ALTER QLOCAL(DCQ1) GET(DISABLED) PUT(DISABLED)")
 	check(t, "get inhibited", qm2.move(api.MoveReq{}).Reason, mqi.MQRC_GET_INHIBITED)
 }
