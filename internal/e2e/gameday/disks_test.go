@@ -2,6 +2,7 @@ package gameday
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -97,4 +98,47 @@ func TestDisks_AgainstNoAvoidance(t *testing.T) {
 	if with, without := playBoth(slowDiskOutage, noWatchdog); with.Late*4 >= without.Late {
 		t.Errorf("a slow disk makes %d requests late, and %d without avoidance", with.Late, without.Late)
 	}
+}
+
+// A slow member gets one batch at a time, so the gateway's next choice changes every few seconds. The audit's routes
+// must agree with the puts, whatever the instant.
+func TestAudit_CountsASlowMemberAsADestination(t *testing.T) {
+	t.Parallel()
+	o := *slowDiskOutage
+	o.site.lead = sampleInterval
+	o.script = func(p *play) {
+		slow, queue := p.instances[0], p.site.queue(0)
+		slow.disk.syncTime.Store(int64(slowSync))
+		defer slow.disk.syncTime.Store(0)
+		p.wait(sampleInterval)
+		from := time.Now()
+		for time.Since(from) < maxSamplesWrong*sampleInterval {
+			if to := p.realRoute(p.ctx, queue); !slices.Equal(to, []string{"QM2", "QM3"}) {
+				p.t.Fatalf("after %v, the audit expects messages on %v", time.Since(p.begin), to)
+			}
+			p.wait(time.Second / 4)
+		}
+		if slowPuts, promptPuts := p.ledger.putsTo("QM2", from), p.ledger.putsTo("QM3", from); slowPuts == 0 || slowPuts*2 > promptPuts {
+			p.t.Errorf("%d puts went to the slow member and %d to the other; want a few and the rest", slowPuts, promptPuts)
+		}
+		p.check(slow.run(p.ctx, "ALTER QLOCAL("+queue+") CLWLPRTY(0)"))
+		p.wait(maxSamplesWrong * sampleInterval)
+		if to := p.realRoute(p.ctx, queue); !slices.Equal(to, []string{"QM3"}) {
+			p.t.Errorf("the slow member is lowered, but the audit expects messages on %v", to)
+		}
+		p.check(slow.run(p.ctx, "ALTER QLOCAL("+queue+") CLWLPRTY(5)"))
+	}
+	playAlone(t, &o, noWatchdog, phases[0], publishedSeed)
+}
+
+// putsTo counts the requests that the sender has put to a queue manager since from.
+func (l *ledger) putsTo(qmgr string, from time.Time) (n int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for i := range l.requests {
+		if r := &l.requests[i]; r.to == qmgr && !r.put.Before(from) {
+			n++
+		}
+	}
+	return n
 }
