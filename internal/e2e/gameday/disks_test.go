@@ -38,6 +38,9 @@ type disk struct {
 	stalledUntil atomic.Int64 // in Unix nanoseconds
 }
 
+// isSlow reports whether each sync is delayed. Every reply then waits for up to two syncs, so samples can be overdue.
+func (d *disk) isSlow() bool { return d.syncTime.Load() > 0 }
+
 type storeOnDisk struct {
 	*store.Memory
 	disk *disk
