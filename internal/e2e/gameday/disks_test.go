@@ -106,6 +106,7 @@ func TestDisks_AgainstNoAvoidance(t *testing.T) {
 // A slow member gets one batch at a time, so the gateway's next choice changes every few seconds. The audit's routes
 // must agree with the puts, whatever the instant.
 func TestAudit_CountsASlowMemberAsADestination(t *testing.T) {
+	slowtest.Mark(t)
 	t.Parallel()
 	o := *slowDiskOutage
 	o.site.lead = sampleInterval
@@ -144,4 +145,35 @@ func (l *ledger) putsTo(qmgr string, from time.Time) (n int) {
 		}
 	}
 	return n
+}
+
+// On a quick disk, a restore has the virtual time of the sample that caused it. That sample still shows the lowered
+// priority, which the console must not blame on a person.
+func TestDisks_StaysProtectedAfterARestore(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	o := *slowDiskOutage
+	o.site.lead = sampleInterval
+	o.script = func(p *play) {
+		in := p.instances[0]
+		isLowered := func() bool { return !slices.Contains(p.realRoute(p.ctx, p.site.queue(0)), in.name) }
+		p.ledger.readerFailed(in.readers[0], true)
+		p.hasSlowDisk.Store(true)
+		in.disk.syncTime.Store(int64(slowSync))
+		for !isLowered() && time.Since(p.begin) < outageTime {
+			p.wait(time.Second)
+		}
+		wasLowered := isLowered()
+		in.disk.syncTime.Store(0)
+		for range maxWait / time.Second {
+			p.wait(time.Second)
+			if h := in.hosts[0].overview().Headline; h.Unprotected {
+				p.t.Fatalf("%s. %s", h.Text, h.More)
+			}
+		}
+		if !wasLowered || isLowered() {
+			p.t.Errorf("lowered on the slow disk: %v, and afterwards: %v", wasLowered, isLowered())
+		}
+	}
+	playAlone(t, &o, asProtect, phases[0], publishedSeed)
 }
