@@ -84,7 +84,8 @@ func (c *checker) checkGateways(r *coveringRule) {
 	lever := r.lever()
 	hasFault := slices.ContainsFunc(c.row.Instances, func(in sample.Instance) bool { return in.Peer.Fault != "" })
 	namesTarget := c.row.Type == "QALIAS" || len(c.row.Namesakes) > 0 || hasFault
-	hasOtherTarget := slices.ContainsFunc(c.row.Chosen(&lever), func(in sample.Instance) bool { return !in.Local && !in.Peer.Gateway })
+	isTarget := func(in sample.Instance) bool { return !in.Local && !in.Peer.Gateway && in.TakesPuts() }
+	hasOtherTarget := slices.ContainsFunc(c.row.Chosen(&lever), isTarget)
 	if r.move != nil && c.Config.QueueManager.Features().Careful && namesTarget && !hasOtherTarget {
 		c.addGap(rating.Gateway, rating.Missing, fix, "the instance on %s is an alias of a queue elsewhere; a move from here must name its target, so no message can move there", joinNames(gateways))
 		return
