@@ -21,8 +21,9 @@ var daySeeds = flag.Int("days", 0, "play so many random days and shapes with and
 
 // fixedDays are the seeds that are played without -days. They have holds, a backup with a bound sender, --observe, late
 // start scripts, a primary that is set back to the priority of its reserve, a reserve that is deployed while the rule
-// observes, a primary that is far behind when the rule begins to act, and a restart right after a late start script.
-var fixedDays = []uint64{9, 13, 37, 312, 421, 213372960, 280365926, 322794741}
+// observes, a primary that is far behind when the rule begins to act, a restart right after a late start script, and a
+// reserve that helps the last primary.
+var fixedDays = []uint64{9, 13, 37, 312, 421, 213372960, 280365926, 322794741, 412654563}
 
 const (
 	// starvedLooks is the number of looks for which a working reader may lack its traffic: 90 s.
@@ -156,7 +157,7 @@ func (d *day) look(p *play) look {
 	reserve := p.instances[len(p.instances)-1]
 	mayStayBound := d.site.bound || d.openSender && !d.notFixed // to the reserve, after a restart of its primary
 	hasIdleReserve := d.primary > 0 && !mayStayBound
-	l.feedsReserve = hasIdleReserve && l.reads[reserve.name] > 0 && len(l.reads) > 1
+	l.feedsReserve = hasIdleReserve && l.reads[reserve.name] > 0 && len(l.reads) > 1 && !p.overloadsLastPrimaries(l.reads)
 	for _, h := range p.lan.hosts {
 		l.warned = l.warned || h.pager.firesAs(notify.AlertStarved)
 	}
@@ -166,6 +167,25 @@ func (d *day) look(p *play) look {
 		begins = begins.Add(e.takes)
 	}
 	return l
+}
+
+// overloadsLastPrimaries reports whether a primary's reader has failed, and the others could not have made all the reads
+// of a sample interval. The reserve is there for that case.
+func (p *play) overloadsLastPrimaries(reads map[string]int) bool {
+	primaries := p.instances[:len(p.instances)-1]
+	var work, capacity time.Duration
+	hasFailed := false
+	for _, in := range primaries {
+		if in.readers[0].healthy() {
+			capacity += sampleInterval
+		} else {
+			hasFailed = true
+		}
+	}
+	for _, n := range reads {
+		work += time.Duration(n) * p.site.workTime()
+	}
+	return hasFailed && work > capacity
 }
 
 func (p *play) hasStoppedChannel(m *member) (found bool) {
