@@ -10,7 +10,7 @@ cd "$(dirname "$0")/../.."
 . packaging/test/lib.sh
 deb=$(newest 'situationd_*_amd64.deb')
 rpm=$(newest 'situationd-*.x86_64.rpm')
-releases=(c6d1481 179eb48c 9e351816) # the first with packages, the first with init, and the last
+releases=(c6d1481 179eb48c 7e98f8a3) # the first with packages, the first with init, and the last
 
 step "lintian"
 lintian --allow-root --fail-on error "$deb"
@@ -189,7 +189,7 @@ for release in "${releases[@]}"; do
 done
 for format in deb rpm; do
 	upgrade $format 179eb48c initialized
-	upgrade $format 9e351816 initialized
+	upgrade $format 7e98f8a3 initialized
 done
 rm -rf "$root/var/lib/rpm"
 step "ok"

@@ -8,7 +8,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . packaging/test/lib.sh
-previous=9e351816
+previous=7e98f8a3
 root=$scratch/root
 packages=systemd,systemd-sysv,udev,dbus,libpam-systemd,polkitd,linux-image-cloud-amd64,procps,curl,sudo,iproute2,openssl,apache2-utils,python3-qpid-proton,libsasl2-modules
 guest=$cache/guest-$(cksum <<<$packages | cut -d' ' -f1)

@@ -13,12 +13,16 @@ const senderQMID = "QM2_2026-11-30_04.57.10"
 
 // admits reports whether the sender of FROM.QM2 gets a running channel.
 func (r *rig) admits(host string, origin Origin) bool {
+	return r.admitsHello(host, origin, &channel.Frame{
+		Kind: channel.FrameHello, Version: channel.ProtocolVersion, Type: "SDR", Channel: "FROM.QM2", QMgr: "QM2", QMID: senderQMID,
+	})
+}
+
+func (r *rig) admitsHello(host string, origin Origin, hello *channel.Frame) bool {
 	link := ^LinkID(0) - LinkID(r.now.Unix())
 	r.after(time.Second)
 	r.step(LinkAccepted{Link: link, Remote: host + ":50000", Origin: origin})
-	r.step(LinkFrame{Link: link, Frame: &channel.Frame{
-		Kind: channel.FrameHello, Version: channel.ProtocolVersion, Type: "SDR", Channel: "FROM.QM2", QMgr: "QM2", QMID: senderQMID,
-	}})
+	r.step(LinkFrame{Link: link, Frame: hello})
 	return r.m.channels.links[link] != nil
 }
 

@@ -8,7 +8,8 @@
 # `situationd demo` plays this file. The tests are in rules_test.yaml.
 version: 3
 situations:
-  # A formula that toggles PUT. Senders that are bound to this instance get an error while it is disabled.
+  # A formula that toggles PUT. It would refuse the messages of bound senders, so it waits until all instances have:
+  # ALTER QLOCAL(EXAMPLE.PUT) DEFBIND(NOTFIXED)
   - name: TogglePut
     watch: {queue: EXAMPLE.PUT, cluster: C1}
     formula: IPPROCS == 0 and CURDEPTH > 0   # no reader, and messages wait
@@ -19,7 +20,7 @@ situations:
     alert: {summary: "${QUEUE} on ${QMGR} has no reader"}
 
   # A formula that toggles CLWLRANK, so no put fails. All instances need the same rank above 0:
-  # ALTER QLOCAL(EXAMPLE.RANK) CLWLRANK(5)
+  # ALTER QLOCAL(EXAMPLE.RANK) CLWLRANK(5) DEFBIND(NOTFIXED)
   - name: ToggleRank
     watch: {queue: EXAMPLE.RANK, cluster: C1}
     formula: IPPROCS == 0 and CURDEPTH > 0
