@@ -12,8 +12,8 @@ import (
 // The port has no link, so the test also fails if anything is sent.
 func TestSend_RefusesAnOlderQueueManager(t *testing.T) {
 	t.Parallel()
-	const release9 = 1<<14 - 1
-	p := &SocketPort{features: release9, calls: NewCalls()}
+	const release11 = 1<<15 - 1
+	p := &SocketPort{features: release11, calls: NewCalls()}
 	p.bufs.New = func() any { return new([]byte) }
 	_, err := p.SampleSince(t.Context(), 0)
 	errs := []error{err}
@@ -29,9 +29,9 @@ func TestSend_RefusesAnOlderQueueManager(t *testing.T) {
 
 func TestAllows_EveryCallOfTheLastRelease(t *testing.T) {
 	t.Parallel()
-	const release11 Feature = 1<<15 - 1
+	const release12 Feature = 1<<16 - 1
 	for k := KindHello; k <= KindReaders; k++ {
-		if !release11.Allows(k) {
+		if !release12.Allows(k) {
 			t.Errorf("the kind %d is refused", k)
 		}
 	}

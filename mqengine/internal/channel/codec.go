@@ -12,14 +12,14 @@ const (
 	// ProtocolVersion is the version of the frames that this package writes. A hello has the same layout in all
 	// versions, because its sender does not know the other end's version yet.
 	ProtocolVersion = 4
-	// oldestVersion is that of the last release. Only release 0.1.0 has an older one.
-	oldestVersion = 3
+	// oldestVersion is that of the last release.
+	oldestVersion = 4
 )
 
 // CheckVersion refuses a partner whose frames this package cannot read.
 func CheckVersion(version int) error {
 	if version < oldestVersion {
-		return fmt.Errorf("version %d of the channel protocol is too old; restart the queue manager that runs release 0.1.0 with a current one", version)
+		return fmt.Errorf("version %d of the channel protocol is too old; restart the queue manager that runs a release before 0.12.0 with a current one", version)
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ import (
 func frames() []*Frame {
 	return []*Frame{
 		{Kind: FrameHello, Version: 1, Channel: "TO.QM2", Type: "CLUSSDR", QMgr: "QM1", QMID: "QM1_ID", Seq: 7, HBInt: 300, MaxMsgL: 4 << 20, Reset: true, Ping: true},
-		{Kind: FrameAccept, Version: 3, Channel: "TO.QM2", QMgr: "QM2", QMID: "QM2_ID", Seq: 1 << 40},
+		{Kind: FrameAccept, Version: 4, Channel: "TO.QM2", QMgr: "QM2", QMID: "QM2_ID", Seq: 1 << 40},
 		{Kind: FrameRefuse, Code: -3, Reason: "no such channel"},
 		{Kind: FrameClose, Reason: "disconnect interval"},
 		{Kind: FrameConfirm, Batch: 3, Seq: 99},

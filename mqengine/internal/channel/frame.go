@@ -37,9 +37,6 @@ const (
 	FrameAnswer
 )
 
-// queryVersion is the first version that has FrameQuery and FrameAnswer.
-const queryVersion = 4
-
 // codeLasting is the Frame.Code of a fault that an immediate retry does not cure. A higher code is such a fault too,
 // and is the reason code for which a message could not be put.
 const codeLasting = 1

@@ -191,26 +191,3 @@ func TestUnitIDsOfBothEnds(t *testing.T) {
 		t.Error("units of two senders have the same ID")
 	}
 }
-
-// A hello of the last release has the current layout, and gets an Accept of its version that the sender can read.
-func TestVersion3IsCompatible(t *testing.T) {
-	w := newDefaultPair(t, nil)
-	w.putOne()
-	w.connect()
-	hello := decode(w.t, w.toR[0])
-	old := encode(hello)
-	if old[1] != ProtocolVersion {
-		t.Fatalf("version %d", old[1])
-	}
-	old[1] = 3 // only the version byte differs
-	if f := decode(w.t, old); f.Version != 3 || f.Channel != hello.Channel || f.Seq != hello.Seq {
-		t.Fatalf("read as %+v", f)
-	}
-	w.toR[0] = old
-	w.deliverToReceiver()
-	if f := decode(w.t, w.toS[0]); f.Version != 3 {
-		t.Fatalf("answered %+v", f)
-	}
-	w.settle()
-	w.exactlyOnce()
-}

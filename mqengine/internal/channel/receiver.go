@@ -75,7 +75,6 @@ type Receiver struct {
 	retryAt  time.Time
 	lastIn   time.Time
 	hb       time.Duration
-	version  int       // protocol version of this link
 	endBy    time.Time // while quiescing: the deadline for the sender to finish
 }
 
@@ -86,7 +85,6 @@ const quiesceTimeout = 10 * time.Second
 // number of that partner.
 func NewReceiver(now time.Time, p ReceiverParams, sink Sink, hello *Frame, last uint64, fx *Effects) *Receiver {
 	r := &Receiver{p: p, sink: sink, last: last, renumber: p.Renumber, status: mqi.MQCHS_RUNNING, lastIn: now}
-	r.version = min(hello.Version, ProtocolVersion)
 	r.fates = p.Fates
 	r.stats = Stats{Partner: hello.QMgr, PartnerQMID: hello.QMID, Started: now}
 	if hello.Reset && hello.Seq > 0 {
@@ -102,7 +100,7 @@ func NewReceiver(now time.Time, p ReceiverParams, sink Sink, hello *Frame, last 
 	}
 	r.hb = time.Duration(hb) * time.Second
 	fx.Frames = append(fx.Frames, &Frame{
-		Kind: FrameAccept, Version: r.version, BatchSz: p.BatchSz, Channel: p.Name, QMgr: p.QMgr, QMID: p.QMID,
+		Kind: FrameAccept, Version: min(hello.Version, ProtocolVersion), BatchSz: p.BatchSz, Channel: p.Name, QMgr: p.QMgr, QMID: p.QMID,
 		Seq: r.last, HBInt: hb, MaxMsgL: p.MaxMsgL, Reset: r.renumber, Fates: r.fates,
 	})
 	return r
@@ -115,9 +113,6 @@ func (r *Receiver) Status() mqi.ChannelStatus {
 	}
 	return r.status
 }
-
-// MayQuery reports whether the sender understands FrameQuery.
-func (r *Receiver) MayQuery() bool { return r.version >= queryVersion }
 
 // Last returns the last committed sequence number.
 func (r *Receiver) Last() uint64 { return r.last }

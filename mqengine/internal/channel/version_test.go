@@ -7,7 +7,7 @@ import (
 )
 
 func TestSender_RefusesAReceiverBeforeTheLastRelease(t *testing.T) {
-	for version, want := range map[int]mqi.ChannelStatus{1: mqi.MQCHS_RETRYING, 2: mqi.MQCHS_RETRYING, 3: mqi.MQCHS_RUNNING} {
+	for version, want := range map[int]mqi.ChannelStatus{1: mqi.MQCHS_RETRYING, 3: mqi.MQCHS_RETRYING, 4: mqi.MQCHS_RUNNING} {
 		w := newDefaultPair(t, nil)
 		w.putOne()
 		w.connect()

@@ -61,7 +61,7 @@ func (r *receiver) sendQuery(name string) {
 }
 
 func (r *receiver) mayQuery() bool {
-	return r.link != 0 && r.def.Kind() == object.ClusRcvr && r.machine.MayQuery()
+	return r.link != 0 && r.def.Kind() == object.ClusRcvr
 }
 
 // mayAnswer reports whether the link leads to a cluster receiver that has named its queue manager.

@@ -24,10 +24,9 @@ type firstUseNet struct {
 	full, host, gateway *netNode
 }
 
-func newFirstUseNet(t *testing.T, version int, atGateway ...string) firstUseNet {
+func newFirstUseNet(t *testing.T, atGateway ...string) firstUseNet {
 	t.Helper()
 	w := firstUseNet{clusterNet: newClusterNet(t)}
-	w.version = version
 	w.full, w.host, w.gateway = w.add("FULL"), w.add("HOST"), w.add("GATE")
 	w.full.ok("ALTER QMGR REPOS(C1)", "DEFINE CHANNEL(TO.FULL) CHLTYPE(CLUSRCVR) CONNAME('"+conname(w.full.addr)+"') CLUSTER(C1)")
 	w.host.joinCluster(w.full, false)
@@ -82,7 +81,7 @@ func TestGateway_FirstMessagesFromTheOnlyFullRepositoryArrive(t *testing.T) {
 	} {
 		for _, setting := range []string{"ALTER QMGR DEADQ(" + deadLetters + ")", "ALTER QMGR DEADQ(' ')", noRetries, "ALTER QMGR DEFXMITQ(OUT)"} {
 			t.Run(route.name+"/"+setting, func(t *testing.T) {
-				w := newFirstUseNet(t, 0, "DEFINE QLOCAL(OUT) USAGE(XMITQ)", route.definition, setting)
+				w := newFirstUseNet(t, "DEFINE QLOCAL(OUT) USAGE(XMITQ)", route.definition, setting)
 				want := w.send(route.queue, route.qmgr, beyondWindow)
 				w.pass(time.Second / 2)
 				w.expect(want)
@@ -93,7 +92,7 @@ func TestGateway_FirstMessagesFromTheOnlyFullRepositoryArrive(t *testing.T) {
 
 // An alias whose base queue is not known yet is not broken, so its messages do not go to another instance.
 func TestGateway_FirstMessagesAreNotPassedToAnotherInstance(t *testing.T) {
-	w := newFirstUseNet(t, 0)
+	w := newFirstUseNet(t)
 	w.host.ok("DEFINE QLOCAL(ORDERS) CLUSTER(C1)")
 	w.gateway.openNotFixed("ORDERS") // the gateway learns of the other instance
 	w.gateway.ok(gatewayAlias + " CLWLPRTY(5)")
@@ -104,7 +103,7 @@ func TestGateway_FirstMessagesAreNotPassedToAnotherInstance(t *testing.T) {
 }
 
 func TestGateway_FirstMessagesFromBothFullRepositoriesArrive(t *testing.T) {
-	w := newFirstUseNet(t, 0, gatewayAlias, noRetries)
+	w := newFirstUseNet(t, gatewayAlias, noRetries)
 	second := w.add("SECOND")
 	second.joinCluster(w.full, true)
 	w.full.ok("DEFINE CHANNEL(TO.SECOND) CHLTYPE(CLUSSDR) CONNAME('" + conname(second.addr) + "') CLUSTER(C1)")
@@ -122,7 +121,7 @@ func TestGateway_FirstMessagesFromBothFullRepositoriesArrive(t *testing.T) {
 
 // The full repository's channel is paused for a full queue, and another member sends the first messages.
 func TestGateway_AnswerPassesAnotherPausedChannel(t *testing.T) {
-	w := newFirstUseNet(t, 0, gatewayAlias, "DEFINE QLOCAL(SMALL) MAXDEPTH(0) CLUSTER(C1)")
+	w := newFirstUseNet(t, gatewayAlias, "DEFINE QLOCAL(SMALL) MAXDEPTH(0) CLUSTER(C1)")
 	w.send("SMALL", "", beyondWindow)
 	w.host.putMany(w.host.openNotFixed("ORDERS"), "m", 2)
 	w.pass(time.Second / 2)
@@ -130,7 +129,7 @@ func TestGateway_AnswerPassesAnotherPausedChannel(t *testing.T) {
 }
 
 func TestGateway_FirstMessagesSurviveACrashDuringTheWait(t *testing.T) {
-	w := newFirstUseNet(t, 0, gatewayAlias, noRetries)
+	w := newFirstUseNet(t, gatewayAlias, noRetries)
 	want := w.send("ORDERS", "", beyondWindow)
 	w.gateway.crash()
 	w.pass(time.Minute)
@@ -140,7 +139,7 @@ func TestGateway_FirstMessagesSurviveACrashDuringTheWait(t *testing.T) {
 }
 
 func TestGateway_FirstMessageGetsItsArrivalReport(t *testing.T) {
-	w := newFirstUseNet(t, 0, "DEFINE QLOCAL(ORDERS) CLUSTER(C1)")
+	w := newFirstUseNet(t, "DEFINE QLOCAL(ORDERS) CLUSTER(C1)")
 	md := mqi.NewMD()
 	md.Report, md.ReplyToQ, md.ReplyToQMgr = mqi.MQRO_COA, "BACK", "HOST"
 	w.full.call(api.PutReq{Handle: w.full.openNotFixed("ORDERS"), MD: md})
@@ -150,7 +149,7 @@ func TestGateway_FirstMessageGetsItsArrivalReport(t *testing.T) {
 
 // The way back of a refused move is the first use of its source queue manager.
 func TestMove_FirstRefusedMessagesReturnWithoutRetries(t *testing.T) {
-	w := newFirstUseNet(t, 0, noRetries, "DEFINE QLOCAL(WORK) MAXDEPTH(0) DEFBIND(NOTFIXED)")
+	w := newFirstUseNet(t, noRetries, "DEFINE QLOCAL(WORK) MAXDEPTH(0) DEFBIND(NOTFIXED)")
 	w.host.ok("DEFINE QLOCAL(WORK) DEFBIND(NOTFIXED)")
 	w.host.putMany(w.host.openNotFixed("WORK"), "m", 2)
 	w.gateway.ok("DEFINE QALIAS(ORDERS) TARGET(WORK) CLUSTER(C1) DEFBIND(NOTFIXED)")
@@ -163,7 +162,7 @@ func TestMove_FirstRefusedMessagesReturnWithoutRetries(t *testing.T) {
 }
 
 func TestGateway_MissingTargetMakesDeadLettersAtOnce(t *testing.T) {
-	w := newFirstUseNet(t, 0, "DEFINE QALIAS(ORDERS) TARGET(NONE) CLUSTER(C1)", "DEFINE QREMOTE(ANY) RNAME(' ') RQMNAME(' ') CLUSTER(C1)",
+	w := newFirstUseNet(t, "DEFINE QALIAS(ORDERS) TARGET(NONE) CLUSTER(C1)", "DEFINE QREMOTE(ANY) RNAME(' ') RQMNAME(' ') CLUSTER(C1)",
 		"DEFINE QREMOTE(FAR) RNAME(' ') RQMNAME(NOBODY) CLUSTER(C1)")
 	w.send("MISSING", "ANY", 1)
 	w.send("ORDERS", "", 1)
@@ -177,7 +176,7 @@ func TestGateway_MissingTargetMakesDeadLettersAtOnce(t *testing.T) {
 
 // Only the first message for a name waits for a full repository that is down.
 func TestGateway_WaitForTheRepositoryEnds(t *testing.T) {
-	w := newFirstUseNet(t, 0, gatewayAlias, noRetries)
+	w := newFirstUseNet(t, gatewayAlias, noRetries)
 	h := w.host.openNotFixed("ORDERS")
 	w.full.crash()
 	w.host.putMany(h, "m", 3)
@@ -189,12 +188,4 @@ func TestGateway_WaitForTheRepositoryEnds(t *testing.T) {
 	if got := w.gateway.deadReasons(); !slices.Equal(got, slices.Repeat([]mqi.Reason{mqi.MQRC_CLUSTER_RESOLUTION_ERROR}, 3)) {
 		t.Errorf("dead letters with %v", got)
 	}
-}
-
-// A sender of version 3 would end the link at a query.
-func TestGateway_OlderSenderGetsNoQuery(t *testing.T) {
-	w := newFirstUseNet(t, 3, gatewayAlias, noRetries)
-	w.send("ORDERS", "", beyondWindow)
-	w.pass(time.Second)
-	w.expect(nil)
 }

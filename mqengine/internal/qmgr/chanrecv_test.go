@@ -28,7 +28,7 @@ func TestHello_Invalid_IsRefused(t *testing.T) {
 		"not a hello frame":              func(f *channel.Frame) { f.Kind = channel.FrameBatch },
 		"a type that does not send":      func(f *channel.Frame) { f.Type = "RCVR" },
 		"no version":                     func(f *channel.Frame) { f.Version = 0 },
-		"the version of release 0.1.0":   func(f *channel.Frame) { f.Version = 2 },
+		"the version of release 0.11.0":  func(f *channel.Frame) { f.Version = 3 },
 		"no QMID":                        func(f *channel.Frame) { f.QMID = "" },
 		"invalid QMID":                   func(f *channel.Frame) { f.QMID = "q|C1|X" },
 		"no name":                        func(f *channel.Frame) { f.QMgr = "" },

@@ -27,8 +27,6 @@ type clusterNet struct {
 	queues map[netEnd][]netItem // frames in transit to each end
 	cut    map[string]bool      // "QM1>QM2" refuses new links in that direction
 	order  workload.Order
-	// version, if not 0, replaces the protocol version in each hello, as if the senders were of an earlier release.
-	version int
 }
 
 type netEnd struct {
@@ -281,9 +279,6 @@ func (w *clusterNet) deliver(end netEnd) {
 	})
 	if err != nil {
 		w.t.Fatal(err)
-	}
-	if f.Kind == channel.FrameHello && w.version != 0 {
-		f.Version = w.version
 	}
 	n.step(LinkFrame{Link: end.link, Frame: f})
 }
