@@ -2,11 +2,9 @@ package apitype
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/situationd/situationd/actions/decide"
-	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // Describe returns the hold on one line.
@@ -26,7 +24,7 @@ func (h *Held) Describe() string {
 
 // HeldOf converts a hold for the API.
 func HeldOf(h *decide.PersonHold) Held {
-	out := Held{Queue: h.Queue, By: h.By, Reason: h.Reason, Since: h.Since, AllowRestore: h.AllowRestore, Shared: h.Shared, AddsUp: true}
+	out := Held{Queue: h.Queue, By: h.By, Reason: h.Reason, Since: h.Since, AllowRestore: h.AllowRestore, Shared: h.Shared}
 	if !h.Until.IsZero() {
 		out.Until = &h.Until
 	}
@@ -37,6 +35,3 @@ func HeldOf(h *decide.PersonHold) Held {
 func (h *Held) Scope() *decide.PersonHold {
 	return &decide.PersonHold{Queue: h.Queue, Reason: h.Reason}
 }
-
-// IsUnwatched reports whether no rule watches the name of a new hold. Release 0.11.0 has only the note.
-func (h *Held) IsUnwatched() bool { return h.Unwatched || strings.HasPrefix(h.Note, wording.NoRuleOf) }

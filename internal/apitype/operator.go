@@ -47,8 +47,6 @@ type Held struct {
 	Note string `json:"note,omitempty"`
 	// Unwatched is set, for the person who set the hold, if no rule of the daemon watches the name.
 	Unwatched bool `json:"unwatched,omitempty"`
-	// AddsUp is always set. Release 0.11.0 reads it.
-	AddsUp bool `json:"adds_up,omitempty"`
 }
 
 // Released lists the holds that ended.

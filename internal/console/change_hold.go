@@ -63,7 +63,7 @@ func doHold(ctx context.Context, s *site, r *http.Request, by, item string) ([]s
 	}), "may go on acting")
 	switch {
 	case err != nil:
-	case !slices.ContainsFunc(held, func(h apitype.Held) bool { return !h.IsUnwatched() }):
+	case !slices.ContainsFunc(held, func(h apitype.Held) bool { return !h.Unwatched }):
 		warnings = append(warnings, "No rule watches "+item+" where the hold is set; names are case-sensitive.")
 	case len(held) == 1 && !held[0].Shared && held[0].Note != "":
 		warnings = append(warnings, triage.Sentence(held[0].Note))
@@ -160,11 +160,7 @@ func releaseOfCopy(chosen *SiteHold, current []apitype.Held) (request apitype.Re
 	}
 	distance := func(h apitype.Held) time.Duration { return h.Since.Sub(chosen.Since).Abs() }
 	h := slices.MinFunc(copies, func(x, y apitype.Held) int { return cmp.Compare(distance(x), distance(y)) })
-	request = apitype.ReleaseRequest{Queue: h.Queue, Reason: h.Reason}
-	if slices.ContainsFunc(current, func(o apitype.Held) bool { return !o.Since.Equal(h.Since) && o.Scope().EndedBy(h.Queue, h.Reason) }) {
-		request.Since = &h.Since // only then, because release 0.11.0 rejects it
-	}
-	return request, true
+	return apitype.ReleaseRequest{Queue: h.Queue, Reason: h.Reason, Since: &h.Since}, true
 }
 
 // Durations returns the values and labels of the field for.

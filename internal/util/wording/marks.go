@@ -9,8 +9,6 @@ const (
 	CancelledBy = "cancelled by "
 	// OnTrial is part of the reason of an action during a trial.
 	OnTrial = "on trial"
-	// NoRuleOf begins the note on a hold whose name no rule watches.
-	NoRuleOf = "no rule of "
 	// CannotLookUp begins the error for a host whose name has no address.
 	CannotLookUp = "cannot look up the host "
 	// DaemonIs begins the answers of /-/healthy and /-/ready.
