@@ -108,10 +108,10 @@ type PeerQueue struct {
 	// Withdrawn is set if the queue manager is suspended from a cluster of the queue, or its
 	// cluster receivers are stopped.
 	Withdrawn bool `json:"withdrawn,omitempty"`
-	// WithdrawnFrom lists the clusters to which that applies, for a queue in several. Releases up to 0.10.0 leave it out.
+	// WithdrawnFrom lists the clusters to which that applies, for a queue in several.
 	WithdrawnFrom []string `json:"withdrawn_from,omitempty"`
 	// Fault is the reason why arriving messages do not reach the readers: base_disabled or base_missing for an alias, or
-	// forwards if a queue in another cluster has a higher rank. Releases up to 0.10.0 leave it out.
+	// forwards if a queue in another cluster has a higher rank.
 	Fault sample.InstanceFault `json:"fault,omitempty"`
 	// NeedsPerson is the reason why the instance needs a person, or "".
 	NeedsPerson *string `json:"needs_person,omitempty"`

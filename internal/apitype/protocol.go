@@ -12,7 +12,7 @@ type Protocol int
 const (
 	// CurrentProtocol is that of this release.
 	CurrentProtocol Protocol = 6
-	// oldestProtocol is that of the last release. Release 0.10.0 has it too.
+	// oldestProtocol is that of the last release. Releases 0.10.0 and 0.11.0 have it too.
 	oldestProtocol Protocol = 6
 )
 

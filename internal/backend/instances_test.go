@@ -18,7 +18,7 @@ func TestToInstances_SetsNamesakesApart(t *testing.T) {
 	}
 	for receiver, want := range map[string][2]string{
 		"TO.QM2": {"QM2/C1 QM3/C1 QM3/C2", "QM5/C2"},
-		"":       {"QM2/C1 QM3/C1 QM3/C1 QM5/C1", ""}, // the list of an earlier embedded queue manager
+		"":       {"QM2/C1 QM3/C1 QM3/C1 QM5/C1", ""}, // the queue manager has no cluster receiver
 	} {
 		instances, namesakes := ToInstances([]api.Instance{
 			{QMgr: "QM2", QMID: "2", Cluster: "C1", Local: true, Channel: receiver},

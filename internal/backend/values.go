@@ -95,8 +95,8 @@ func ToInstances(list []api.Instance) (instances, namesakes []sample.Instance) {
 	return instances, namesakes
 }
 
-// asOneCluster converts a list whose local instance names no cluster receiver, as from an embedded queue manager before
-// release 0.11.0. Such a list may have an instance under only one of its clusters, so all count as being in the same one.
+// asOneCluster converts a list whose local instance names no cluster receiver. The shared clusters are then unknown,
+// so all instances count as being in the same one.
 func asOneCluster(list []api.Instance) (instances []sample.Instance) {
 	local := slices.IndexFunc(list, func(in api.Instance) bool { return in.Local })
 	for i := range list {

@@ -53,7 +53,7 @@ type Site struct {
 	AlertLabels   map[string]string `json:"alert_labels,omitempty"`
 	// Keys has the certificate and key that init has made for each member, in PEM. A host that has joined keeps only its own.
 	Keys map[string]string `json:"keys"`
-	// ReadsEmptyRules is only written. Without it, release 0.11.0 adds placeholderRule to the rule file of a new host.
+	// ReadsEmptyRules has no effect. Stored sites have the key, and a repeated init must leave their files unchanged.
 	ReadsEmptyRules bool `json:"reads_empty_rules,omitempty"`
 }
 
