@@ -39,7 +39,8 @@ situations:
     alert: {severity: critical, summary: "Messages wait on ${QUEUE} of ${QMGR}, which has no reader"}
 
   # The built-in rule also finds readers that hang or are slow. For that it needs ALTER QLOCAL(DCQ1) MONQ(MEDIUM).
-  # `situationd protect --move` writes the same rule. Leave out backlog if readers use selectors or get by id.
+  # `situationd protect DCQ1 --move --max-wait 6s` writes this rule, and sets both attributes and DEFBIND(NOTFIXED).
+  # Leave out backlog if readers use selectors or get by id.
   - availability:
       queue: DCQ1
       cluster: C1

@@ -119,7 +119,7 @@ func productionSetup(t *testing.T, steps pageSteps) string {
 		onEach("ports=(0 @mq1 @mq2 @mq3)\nsed -i \"s|:9420|127.0.0.1:${ports[n]}|\" situationd.yaml\n"+start) +
 		onEach(check) +
 		"for n in 2 3; do $STANDINS/runmqsc QM$n <<'END'\n" + prepare + "END\ndone\n" +
-		onEach("cat >rules.yaml <<'END'\n"+rule+"END\nsed -i 's/early: true/nonpersistent: true/' rules.yaml\n"+install+act) +
+		onEach("cat >rules.yaml <<'END'\n"+rule+"END\n"+install+act) +
 		"await 'ORDERS: protected' situationd doctor --config situationd.yaml\n"
 }
 

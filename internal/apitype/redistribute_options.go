@@ -2,6 +2,7 @@ package apitype
 
 import (
 	"net/url"
+	"strconv"
 	"strings"
 )
 
@@ -12,7 +13,15 @@ type moveOption struct {
 }
 
 func (r *RedistributeRequest) options() []moveOption {
-	return []moveOption{{"even_if_bound", &r.EvenIfBound}, {"nonpersistent", &r.Nonpersistent}, {"address", &r.Address}, {"backed_out", &r.BackedOut}}
+	return []moveOption{{"even_if_bound", &r.EvenIfBound}, {"address", &r.Address}, {"backed_out", &r.BackedOut}}
+}
+
+// nonpersistentOption is the one option that is true by default.
+const nonpersistentOption = "nonpersistent"
+
+// KeepsNonpersistent reports whether the run must leave the messages that are not persistent.
+func (r *RedistributeRequest) KeepsNonpersistent() bool {
+	return r.Nonpersistent != nil && !*r.Nonpersistent
 }
 
 // MoveOfQuery reads the queue and the options of a run from a query or a form.
@@ -25,7 +34,11 @@ func MoveOfQuery(query url.Values) (RedistributeRequest, error) {
 		}
 		*option.isSet = isSet
 	}
-	return r, nil
+	moves, err := QueryFlag(query, nonpersistentOption)
+	if query.Get(nonpersistentOption) != "" {
+		r.Nonpersistent = &moves
+	}
+	return r, err
 }
 
 // Query is the inverse of MoveOfQuery.
@@ -36,16 +49,22 @@ func (r *RedistributeRequest) Query() url.Values {
 			query.Set(option.name, "true")
 		}
 	}
+	if r.Nonpersistent != nil {
+		query.Set(nonpersistentOption, strconv.FormatBool(*r.Nonpersistent))
+	}
 	return query
 }
 
-// Flags returns the options that are set, as flags of situationd redistribute.
+// Flags returns the options that differ from their defaults, as flags of situationd redistribute.
 func (r *RedistributeRequest) Flags() []string {
 	var flags []string
 	for _, option := range r.options() {
 		if *option.isSet {
 			flags = append(flags, "--"+strings.ReplaceAll(option.name, "_", "-"))
 		}
+	}
+	if r.KeepsNonpersistent() {
+		flags = append(flags, "--"+nonpersistentOption+"=false")
 	}
 	return flags
 }

@@ -119,20 +119,20 @@ func ibmForecast(r *apitype.RedistributeRequest) apitype.Forecast {
 func TestChange_ARefusedMoveLeadsToItsOptions(t *testing.T) {
 	t.Parallel()
 	w := newFakeDaemon(t, testRules)
-	w.queue("DCQ1", func(a *sample.Attributes) { a.DEFBIND, a.DEFPSIST = "OPEN", "NO" }, "QM3")
+	w.queue("DCQ1", func(a *sample.Attributes) { a.DEFBIND = "OPEN" }, "QM3")
 	w.judge()
 	w.facts.OnIBM = true
-	const options = "even_if_bound=true&nonpersistent=true&queue=DCQ1"
+	const options = "even_if_bound=true&nonpersistent=false&queue=DCQ1"
 	for query, want := range map[string]string{
-		"queue=DCQ1": strings.ReplaceAll(options, "&", "&amp;"),
-		options:      `name="nonpersistent" value="true" checked`,
+		"queue=DCQ1": "even_if_bound=true&amp;queue=DCQ1",
+		options:      `name="nonpersistent" value="false" checked`,
 	} {
 		if _, text := w.browse(t, "alice", http.MethodGet, "/change/redistribute?"+query, nil); !strings.Contains(text, want) {
 			t.Errorf("%s lacks %q in\n%s", query, want, text)
 		}
 	}
-	w.browse(t, "alice", http.MethodPost, "/change/redistribute?"+options, url.Values{"queue": {"DCQ1"}, "nonpersistent": {"true"}})
-	if want := []string{"alice moves DCQ1 [--nonpersistent]"}; !slices.Equal(w.done, want) {
+	w.browse(t, "alice", http.MethodPost, "/change/redistribute?"+options, url.Values{"queue": {"DCQ1"}, "nonpersistent": {"false"}})
+	if want := []string{"alice moves DCQ1 [--nonpersistent=false]"}; !slices.Equal(w.done, want) {
 		t.Errorf("did %q, want %q", w.done, want)
 	}
 }

@@ -22,7 +22,6 @@ func TestJudge_AdvisesNoEditOfAStoredRule(t *testing.T) {
 	}{
 		{rating.NoMove, "", func(*fixture) {}, "protect Q --move "},
 		{rating.Observe, "observe: true", func(*fixture) {}, "protect Q --observe=false "},
-		{rating.Nonpersistent, moves, func(w *fixture) { w.Nonpersistent = map[string]bool{"Q": true} }, "protect Q --move "},
 		{rating.Alias, moves, func(w *fixture) { w.row.Type = "QALIAS" }, "protect Q --move "},
 		{rating.Immovable, moves, func(w *fixture) { w.Immovable = map[string]string{"Q": "NOSHARE"} }, "protect Q --move=false "},
 		{rating.CannotMove, moves, (*fixture).useRunMQSC, "protect Q --move=false "},

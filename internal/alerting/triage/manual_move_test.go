@@ -20,18 +20,18 @@ func TestRemedy_AdvisesOnlyMovesThatCanWork(t *testing.T) {
 			s.Actions.Jobs = []actions.Job{{Target: decide.Target{Queue: "PAY"}, State: actions.RunState(outcome), Left: left}}
 		}
 	}
-	const both = "redistribute PAY --even-if-bound --nonpersistent --qmgr QM2"
+	const bound = "redistribute PAY --even-if-bound --qmgr QM2"
 	for _, c := range []struct {
 		name, keys string
 		change     func(*fixture, *attributes)
 		want       string // the advised command, or "" for none
 	}{
-		{"IBM's defaults", "", func(*fixture, *attributes) {}, both + " on"},
-		{"persistent", "", func(_ *fixture, a *attributes) { a.DEFPSIST = "YES" }, "redistribute PAY --even-if-bound --qmgr"},
-		{"not bound", "", func(_ *fixture, a *attributes) { a.DEFBIND = "NOTFIXED" }, "redistribute PAY --nonpersistent --qmgr"},
+		{"IBM's defaults", "", func(*fixture, *attributes) {}, bound + " on"},
+		{"not bound", "", func(_ *fixture, a *attributes) { a.DEFBIND = "NOTFIXED" }, "redistribute PAY --qmgr"},
+		{"the rule leaves nonpersistent ones", "redistribute: {nonpersistent: false}", ran(redistribute.Left, journal.Left{Nonpersistent: 5}), bound},
 		{"embedded", "", func(s *fixture, _ *attributes) { s.OnIBM = false }, "redistribute PAY --qmgr"},
-		{"they would return", "", func(_ *fixture, a *attributes) { a.CLWLUSEQ = "LOCAL" }, both + " --dry-run"},
-		{"the rule lacks even_if_bound", "redistribute: true", ran(redistribute.Refused, journal.Left{}), both},
+		{"they would return", "", func(_ *fixture, a *attributes) { a.CLWLUSEQ = "LOCAL" }, bound + " --dry-run"},
+		{"the rule lacks even_if_bound", "redistribute: true", ran(redistribute.Refused, journal.Left{}), bound},
 		{"another refusal", "redistribute: {even_if_bound: true}", ran(redistribute.Refused, journal.Left{}), ""},
 		{"no flag moves them", "", ran(redistribute.Left, journal.Left{Poison: 5}), ""},
 		{"no target", "", func(s *fixture, _ *attributes) { s.Sample.Rows[0].Instances[1].Put = false }, ""},
@@ -46,7 +46,7 @@ func TestRemedy_AdvisesOnlyMovesThatCanWork(t *testing.T) {
 		row := &s.Sample.Rows[0]
 		row.InstancesKnown = true
 		row.Instances = []sample.Instance{{QMgr: "QM2", Local: true, Put: true, Reachable: true}, {QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5}}
-		env := attributes{CURDEPTH: 5, CLWLUSEQ: "ANY", DEFBIND: "OPEN", DEFPSIST: "NO"}
+		env := attributes{CURDEPTH: 5, CLWLUSEQ: "ANY", DEFBIND: "OPEN"}
 		c.change(s, &env)
 		row.Env = env
 		j := Judge(&s.Facts, nil)

@@ -167,7 +167,7 @@ func (s *shape) String() string {
 // rules returns the rule file of all daemons. The pattern finds no alias whose queue is missing.
 func (s *shape) rules() string {
 	const watch = `queue: "PAY.*", cluster: [C1, C2]`
-	move := fmt.Sprintf("address: true, nonpersistent: %t", s.isNonpersistent)
+	const move = "address: true"
 	if !s.isFormula {
 		return "version: 3\nsituations:\n  - availability: {" + watch + ", by: " + s.lever + ", max_wait: 30s, redistribute: {" + move + ", backlog: true, early: true}}\n"
 	}

@@ -20,7 +20,7 @@ func TestRules_MatchTheCommandLine(t *testing.T) {
 	t.Parallel()
 	for args, want := range map[string][]string{
 		"-m QM2 -c C1 -q PAY.IN -r R -l /tmp -t": {"# Imported from amqsclm -m QM2 -c C1 -q PAY.IN -t\n", "      queue: PAY.IN\n      cluster: C1\n      by: priority\n      sample: 5m\n",
-			"      for: 1 sample\n      clear_for: 1 sample\n      max_wait: 10m\n      distribution: [QM2]\n      redistribute: {nonpersistent: true, even_if_bound: true, backed_out: true}\n"},
+			"      for: 1 sample\n      clear_for: 1 sample\n      max_wait: 10m\n      distribution: [QM2]\n      redistribute: {even_if_bound: true, backed_out: true}\n"},
 		"/opt/mqm/samp/bin/amqsclm -m QM2 -c C1 -q PAY.IN -r R -l /tmp -i 86400":                             {"      sample: 1d\n", "      max_wait: 2d\n"},
 		"-m QM2 -c C1 -f lists/pay.txt -r R -l /tmp -t -u LOCAL":                                             {"      name: pay\n      queue: [PAY.IN, \"PAY.A.*\"]\n"},
 		`amqsclm -m AMQSCLM -c C1 -q amqsclm -r AMQSCLM -l C:\amqsclm -t amqsclm -m QM3 -c C1 -q amqsclm -t`: {"      distribution: [AMQSCLM, QM3]\n"},
