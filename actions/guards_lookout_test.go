@@ -25,14 +25,14 @@ func (l *fakeLookout) change(do func()) {
 	do()
 }
 
-func (l *fakeLookout) PausedChannels(context.Context) (pauses []decide.Pause, _ error) {
+func (l *fakeLookout) PausedChannel(context.Context) (paused string, _ error) {
 	l.change(func() {
 		l.calls++
 		if l.isPaused != nil && l.isPaused() {
-			pauses = []decide.Pause{{Channel: "TO.QM2", Retry: time.Second}}
+			paused = "TO.QM2"
 		}
 	})
-	return pauses, nil
+	return paused, nil
 }
 
 func (l *fakeLookout) LookAtInstances(context.Context, string, []string) (looks []decide.Look) {
@@ -68,30 +68,43 @@ func withLookout(t *testing.T, lower rule.Action, test func(*world, *fakeLookout
 	})
 }
 
-func TestLookout_APutThatHoldsUpAChannelEnds(t *testing.T) {
+func TestLookout_APauseEnablesPutForAWhile(t *testing.T) {
 	withLookout(t, put(disabled), func(w *world, l *fakeLookout) {
 		w.want(attrPut, disabled)
-		l.change(func() { l.isPaused = func() bool { return w.get(attrPut) == disabled } })
+		l.change(func() { l.isPaused = func() bool { return true } })
 		w.sleep(2 * time.Second)
 		w.want(attrPut, enabled)
-		w.wantLastReason("TO.QM2 paused")
-		w.runIntervals(3)
-		w.crash()
-		w.run()
 		w.runIntervals(3)
 		w.want(attrPut, enabled)
 		w.wantHeld("D", decide.HoldBound)
+		w.wantLastReason("TO.QM2 paused")
+		l.change(func() { l.isPaused = nil })
+		w.sleep(3 * time.Second)
+		w.want(attrPut, enabled)
+		w.sleep(3 * time.Second)
+		w.want(attrPut, disabled)
 	})
 }
 
-func TestLookout_ThePauseOfAnotherQueueIsIgnored(t *testing.T) {
+func TestLookout_ASenderThatKeepsAddressingGetsFewAttempts(t *testing.T) {
 	withLookout(t, put(disabled), func(w *world, l *fakeLookout) {
+		l.change(func() { l.isPaused = func() bool { return w.get(attrPut) == disabled } })
+		w.runIntervals(30)
+		const attempts = 9 // the quiet times are 5, 10, ..., 320 and 600 s
+		if len(w.sets) != 2*attempts {
+			w.t.Errorf("the changes are %v, want %d disablings, each of them undone", w.sets, attempts)
+		}
+	})
+}
+
+func TestLookout_AFullQueueStaysDisabled(t *testing.T) {
+	withLookout(t, put(disabled), func(w *world, l *fakeLookout) {
+		w.depth = w.maxDepth
+		w.runIntervals(1)
 		l.change(func() { l.isPaused = func() bool { return true } })
-		w.sleep(10 * time.Second)
-		w.runIntervals(3)
-		w.want(attrPut, disabled)
-		if len(w.sets) != 3 {
-			w.t.Errorf("the changes are %v, want one enabling between two disablings", w.sets)
+		w.runIntervals(2)
+		if len(w.sets) != 1 {
+			w.t.Errorf("the changes are %v, want only the disabling", w.sets)
 		}
 	})
 }

@@ -8,7 +8,8 @@
 # `situationd demo` plays this file. The tests are in rules_test.yaml.
 version: 3
 situations:
-  # A formula that toggles PUT. It would refuse the messages of bound senders, so it waits until all instances have:
+  # A formula that toggles PUT. It would refuse the messages of bound senders, so it waits until all instances have
+  # DEFBIND(NOTFIXED). Stop the senders while you set that:
   # ALTER QLOCAL(EXAMPLE.PUT) DEFBIND(NOTFIXED)
   - name: TogglePut
     watch: {queue: EXAMPLE.PUT, cluster: C1}

@@ -14,11 +14,13 @@ import (
 // entrancePause is the least time between two readings of the entrances while a decision or the status depends on them.
 const entrancePause = 5 * time.Second
 
-// entrances reads the aliases and gateway definitions that lead to the watched cluster queues. A healthy queue manager
-// without a rule for PUT reads them once in each definitionsPause. Source.turn guards it.
+// entrances reads the aliases and gateway definitions that lead to the watched cluster queues, and the retries of the
+// cluster receivers. A healthy queue manager without a rule for PUT reads them once in each definitionsPause. Source.turn
+// guards it.
 type entrances struct {
 	// aliases and gateways are by the name of the queue. The gateways under "" lead to every queue.
 	aliases, gateways entranceReading
+	shortRetries      []string // see sample.Row; they are read with the aliases
 }
 
 type entranceReading struct {
@@ -47,6 +49,7 @@ func (s *Source) readEntrances(ctx context.Context, conn backend.Conn) {
 	}
 	if r := &s.entrances.aliases; r.isDue(queues, needs.DisablesPut || needs.Lowered) {
 		r.read(ctx, conn, queues, "QALIAS", "TARGET", whereCovers("TARGET", queues))
+		s.entrances.readRetries(ctx, conn)
 	}
 	if r := &s.entrances.gateways; r.isDue(queues, needs.Lowered) {
 		r.read(ctx, conn, queues, "QREMOTE", "RNAME", &mqsc.Where{Keyword: "RQMNAME", Op: "EQ", Value: " "})
@@ -86,15 +89,33 @@ func (r *entranceReading) read(ctx context.Context, conn backend.Conn, queues []
 	}
 }
 
+// readRetries finds the cluster receivers that give a put up quickly. It keeps the last reading after a failure.
+func (e *entrances) readRetries(ctx context.Context, conn backend.Conn) {
+	qmgr, qmid := conn.QMgr()
+	rows, err := backend.Query(ctx, conn, "CLUSQMGR", qmgr, "QMID", "MRRTY", "MRTMR")
+	if err != nil {
+		return
+	}
+	e.shortRetries = nil
+	for _, row := range rows {
+		retry := backend.NumberOrZero(row["MRRTY"]) * backend.NumberOrZero(row["MRTMR"])
+		isShort := row["MRRTY"] != "" && retry < int(sample.LeastRetry.Milliseconds())
+		if isShort && row["QMID"] == qmid && !slices.Contains(e.shortRetries, row["CHANNEL"]) {
+			e.shortRetries = append(e.shortRetries, row["CHANNEL"])
+		}
+	}
+}
+
 // addTo returns the rows with their entrances. It copies the rows before it changes one.
 func (e *entrances) addTo(rows []sample.Row) []sample.Row {
-	if len(e.aliases.byQueue)+len(e.gateways.byQueue) == 0 {
+	if len(e.aliases.byQueue)+len(e.gateways.byQueue)+len(e.shortRetries) == 0 {
 		return rows
 	}
 	rows = slices.Clone(rows)
 	for i := range rows {
 		if row := &rows[i]; mayHaveEntrances(row) {
 			row.Entrances = slices.Concat(e.aliases.byQueue[row.Queue], e.gateways.byQueue[row.Queue], e.gateways.byQueue[""])
+			row.ShortRetries = e.shortRetries
 		}
 	}
 	return rows

@@ -1,6 +1,12 @@
 package sample
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
+
+// LeastRetry is how long a cluster receiver must retry a put, so that the daemon can see the pause and enable PUT.
+const LeastRetry = 3 * time.Second
 
 // Entrance is a put-enabled definition on the same queue manager that leads to a cluster queue.
 type Entrance struct {

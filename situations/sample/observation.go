@@ -60,6 +60,8 @@ type Row struct {
 	OtherNames []OtherName `json:",omitempty"`
 	// Entrances lead to a watched cluster queue under another name. Recorded samples have none.
 	Entrances []Entrance `json:"-"`
+	// ShortRetries are the local cluster receivers whose MRRTY times MRTMR is under LeastRetry. Recorded samples have none.
+	ShortRetries []string `json:"-"`
 	// Env has the attributes for formulas. It is converted to an interface value only once, to save
 	// allocations. Its type is Attributes, ChannelAttributes, QMgrAttributes or Values. A replayed queue has
 	// *Attributes instead, because the decoder updates them in place.

@@ -6,7 +6,7 @@ import (
 )
 
 // PriceOfPut is the harm that the lever put can do.
-const PriceOfPut = "with put, a local sender that asks for a binding fails, and the daemon enables PUT again if a sender names the queue manager"
+const PriceOfPut = "with put, a local sender that asks for a binding fails, and the daemon enables PUT again while a channel pauses"
 
 // checkPriorityCanSteer fails if the cluster receiver of one instance has a higher priority than all others. The cluster
 // compares that first, so the instance would get all messages even while it is lowered.
@@ -35,7 +35,7 @@ func (p *Plan) putObstacles() (list []string) {
 		in := &p.Instances[i]
 		if in.Bound && p.Rule.Move == nil {
 			cure := Alter(in.Type, in.Queue, AttrDefBind, preparedDefBind)
-			list = append(list, "senders stay bound to a put-disabled instance; if their order does not matter, on each instance: "+cure)
+			list = append(list, "senders stay bound to a put-disabled instance; if their order does not matter, stop them, then on each instance: "+cure)
 		}
 		list = append(list, in.PutObstacles...)
 	}
