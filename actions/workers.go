@@ -230,6 +230,7 @@ func (e *workers) nextAction(tg *target, en *entry, index int, now time.Time) *s
 	if reason := en.reasonToSkip(index, &d); reason != "" {
 		d = decide.Decision{Result: decide.NoChange, Reason: reason}
 	}
+	en.rejectWait = en.rejectWait.Next(d.Holds, f)
 	s := &step{index: index, isRepeatRun: isRepeatRun, decision: d, row: f.Row}
 	if d.Result == decide.Act {
 		en.keepRefusalOfPeers(d.Kind)

@@ -186,7 +186,7 @@ func (it *item) isDoubtful() bool {
 func (it *item) hasBacklogProblem() bool {
 	status := it.serviceStatus()
 	isLate := it.longestWait() > it.situation.MaxWait || !status.ExpiringSince.IsZero()
-	hasReaderFault := status.Failure.IsOn() || status.Held.IsOn()
+	hasReaderFault := status.Failure.Proven || status.Held.IsOn()
 	return isLate || it.isDoubtful() || status.IsUneven() || hasReaderFault
 }
 

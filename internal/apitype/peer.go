@@ -90,8 +90,10 @@ type PeerQueue struct {
 	Stays bool `json:"stays,omitempty"`
 	// Leftovers counts the old messages that no reader asks for.
 	Leftovers int `json:"leftovers,omitempty"`
-	// Fails is set while the reader passes its messages to the backout queue, and that of another instance does not.
+	// Fails is set while the backout queue grows ten times as fast as that of another instance.
 	Fails bool `json:"fails,omitempty"`
+	// FailingReaders lists the other queue managers whose reader this daemon has found to fail its messages.
+	FailingReaders []string `json:"failing_readers,omitempty"`
 	// Rejects is the number of messages that the backout queue has gained in the last RejectSamples samples with
 	// traffic.
 	Rejects int `json:"rejects,omitempty"`

@@ -30,7 +30,7 @@ type ServiceStatus struct {
 	Spared string `json:"spared,omitempty"`
 	// Uneven is set if the queue has stayed deep beside an empty instance for max_wait.
 	Uneven bool `json:"uneven,omitempty"`
-	// Fails is set while the reader passes its messages to the backout queue, and that of another instance does not.
+	// Fails is set while the backout queue grows ten times as fast as that of another instance.
 	Fails bool `json:"fails,omitempty"`
 	// Holders counts the connections that have held messages for max_wait without a commit, if that is unusual here.
 	Holders int `json:"holders,omitempty"`
@@ -72,7 +72,7 @@ func (s *ServiceStatus) DescribeService() string {
 		words = append(words, "polls")
 	}
 	if s.Fails {
-		words = append(words, "fails its messages")
+		words = append(words, "its backout queue grows")
 	}
 	if s.Holders > 0 {
 		words = append(words, wording.Count(s.Holders, "connection")+" without a commit")

@@ -47,14 +47,3 @@ func TestCapacity_VerdictOfASilentDaemon(t *testing.T) {
 		})
 	}
 }
-
-func TestCapacity_AFailingReaderTakesOverOnlyFromADeadOne(t *testing.T) {
-	t.Parallel()
-	for readerWorks, want := range map[bool]int{false: 7, true: 0} {
-		mover := &Mover{rooms: func(context.Context, string, []string) []Room { return []Room{{QMgr: "QM2", Free: 7, Fails: true}} }}
-		c := mover.newCapacity(&actions.Order{Confirm: decide.ConfirmUnlessUnserved, ReaderWorks: readerWorks})
-		if got := c.targets(t.Context(), []string{"QM2"}, 1)[0].free; got != want {
-			t.Errorf("the reader here works is %t: room for %d messages, want %d", readerWorks, got, want)
-		}
-	}
-}

@@ -13,44 +13,97 @@ import (
 	"github.com/situationd/situationd/mqengine/api"
 )
 
-// A verdict outlasts its run, and ends once the reader has worked for a while.
-func TestRejects_AFailingReaderGetsOnlyTheProbe(t *testing.T) {
+// probeBench has a mover whose one target has a backout queue.
+type probeBench struct {
+	t     *testing.T
+	room  Room
+	mover *Mover
+	run   *capacity
+}
+
+func withProbes(t *testing.T, test func(*testing.T, *probeBench)) {
+	t.Helper()
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		room := Room{QMgr: "QM2", Free: 900, MaxDepth: 900, BackoutDepth: new(20)}
-		mover := &Mover{rooms: func(context.Context, string, []string) []Room { return []Room{room} }}
-		var run *capacity
-		freeInNewRun := func(o *actions.Order) int {
-			time.Sleep(time.Second)
-			run = mover.newCapacity(o)
-			return run.targets(t.Context(), []string{"QM2"}, 1)[0].free
+		b := &probeBench{t: t, room: Room{QMgr: "QM2", Free: 9000, MaxDepth: 9000, BackoutDepth: new(20)}}
+		b.mover = &Mover{rooms: func(context.Context, string, []string) []Room { return []Room{b.room} }}
+		test(t, b)
+	})
+}
+
+// free waits a second, and returns how many messages a new run may send.
+func (b *probeBench) free(o *actions.Order) int {
+	time.Sleep(time.Second)
+	b.run = b.mover.newCapacity(o)
+	return b.run.targets(b.t.Context(), []string{"QM2"}, 1)[0].free
+}
+
+// probe waits until a rule may send messages, and sends them. The reader takes all, and rejects some.
+func (b *probeBench) probe(rejects int) (size int, waited time.Duration) {
+	for began := time.Now(); size == 0 && waited < time.Hour; waited = time.Since(began) {
+		size = b.free(&actions.Order{Confirm: decide.ConfirmServed})
+	}
+	b.run.recordSent(slices.Repeat([]api.Moved{{QMgr: "QM2"}}, size))
+	b.room.BackoutDepth = new(*b.room.BackoutDepth + rejects)
+	return size, waited
+}
+
+func TestRejects_ProbesGrowUnlessNearlyAllAreSetAside(t *testing.T) {
+	withProbes(t, func(t *testing.T, b *probeBench) {
+		var sizes []int
+		for _, rejects := range []int{9, 31, 128, 0} {
+			size, _ := b.probe(rejects)
+			sizes = append(sizes, size)
+		}
+		if want := []int{10, 40, 160, 10}; !slices.Equal(sizes, want) {
+			t.Errorf("the probes have %v messages, want %v", sizes, want)
+		}
+	})
+}
+
+func TestRejects_AVerdictDoublesUntilAProbePasses(t *testing.T) {
+	withProbes(t, func(t *testing.T, b *probeBench) {
+		b.probe(10)
+		var got []int
+		for _, rejects := range []int{10, 10, 10, 10, 10, 10, 0, 40, 0} {
+			_, waited := b.probe(rejects)
+			got = append(got, int(waited.Truncate(10*time.Second).Seconds()))
+		}
+		if want := []int{30, 60, 120, 240, 480, 600, 600, 0, 30}; !slices.Equal(got, want) {
+			t.Errorf("the verdicts last %v seconds, want %v", got, want)
+		}
+	})
+}
+
+func TestRejects_AVerdictEndsWithARepair_AndBindsNoPerson(t *testing.T) {
+	withProbes(t, func(t *testing.T, b *probeBench) {
+		for range 3 { // the last verdict lasts two minutes
+			b.probe(10)
 		}
 		byRule := &actions.Order{Confirm: decide.ConfirmServed}
-		if got := freeInNewRun(byRule); got != probeSize {
-			t.Errorf("the first run may send %d messages", got)
+		for range cleanTime/time.Second + 1 {
+			b.free(byRule)
 		}
-		run.recordSent(slices.Repeat([]api.Moved{{QMgr: "QM2"}}, probeSize))
-		room.BackoutDepth = new(20 + probeSize)
-		for range quietTime / time.Second {
-			if got := freeInNewRun(byRule); got != 0 {
-				t.Errorf("during the pause, a run may send %d messages", got)
-			}
+		if got := b.free(byRule); got != 0 || !b.mover.LookAtInstances(t.Context(), "", nil)[0].SetsAside {
+			t.Errorf("without a get since the rejects, a run may send %d messages", got)
 		}
-		if got := freeInNewRun(byRule); got != 0 || !mover.LookAtInstances(t.Context(), "", nil)[0].SetsAside {
-			t.Errorf("after the rejects, a run may send %d messages", got)
-		}
-		if got := freeInNewRun(&actions.Order{ByHand: true}); got != 810 {
+		if got := b.free(&actions.Order{ByHand: true}); got != 8100 {
 			t.Errorf("a move by hand may send %d messages, want nine tenths of MAXDEPTH", got)
 		}
-		time.Sleep(cleanTime)
-		if got := freeInNewRun(byRule); got != 0 {
-			t.Errorf("without a get since, a run may send %d messages", got)
+		b.room.LastGet = time.Now()
+		if got := b.free(byRule); got != firstProbe {
+			t.Errorf("after the repair, a run may send %d messages", got)
 		}
-		room.LastGet = time.Now()
-		freeInNewRun(byRule)
-		run.recordSent(slices.Repeat([]api.Moved{{QMgr: "QM2"}}, probeSize))
-		if got := freeInNewRun(byRule); got != 810 {
-			t.Errorf("after the repair and a new probe, a run may send %d messages", got)
+	})
+}
+
+// A busy reader never empties its queue, and its usual rejects never pause. Neither may hold up the next probe.
+func TestRejects_AProbeEndsOnceItCannotFail(t *testing.T) {
+	withProbes(t, func(t *testing.T, b *probeBench) {
+		b.probe(1)
+		b.room.Free -= 8
+		if size, waited := b.probe(0); size != 40 || waited > time.Second {
+			t.Errorf("the second probe has %d messages, after %v", size, waited)
 		}
 	})
 }
@@ -63,7 +116,7 @@ func TestRejects_TellsAFailingReaderFromAChoosyOne(t *testing.T) {
 		share     float64
 		perSecond int
 		limit     int // of the moved messages
-	}{{0, 100, backlog}, {0.1, 0, backlog}, {0.1, 4, backlog}, {0.1, 20, backlog}, {0.1, 400, backlog}, {1, 0, 6}, {1, 4, 45}, {1, 100, 400}} {
+	}{{0, 100, backlog}, {0.1, 0, backlog}, {0.1, 4, backlog}, {0.1, 20, backlog}, {0.1, 400, backlog}, {1, 0, 10}, {1, 4, 50}, {1, 100, 210}} {
 		for seed := range uint64(20) {
 			random := rand.New(rand.NewPCG(seed, 1))
 			var count rejectCount
@@ -71,7 +124,7 @@ func TestRejects_TellsAFailingReaderFromAChoosyOne(t *testing.T) {
 			for now := time.Unix(1, 0); now.Unix() < 60 && moved < backlog && !count.fails(); now = now.Add(step) {
 				count.addReport(&Room{BackoutDepth: new(rejects)}, now)
 				sent := 0
-				for ; !count.isPaused() && !count.fails() && count.probeRoom() > 0 && moved < backlog; moved++ {
+				for ; !count.fails() && count.probeRoom() > 0 && moved < backlog; moved++ {
 					count.addSent(now)
 					sent++
 				}

@@ -48,14 +48,17 @@ func (b *trackerBench) play(t *testing.T, name, samples, want string, result fun
 	}
 }
 
-// failureWord returns F if the peers are told that the reader fails, and ! if the daemon warns.
+// failureWord returns F if the peers are told that the reader fails, and ! once that has lasted. P stands for a proof.
 func failureWord(b *trackerBench) string {
 	word := ""
-	if report := b.Newest.Report(&minute); report.Fails && report.State != keepsUp {
+	if b.Newest.Report(&minute).Fails {
 		word = "F"
 	}
 	if b.LastingFailure(&minute).IsOn() {
 		word += "!"
+	}
+	if b.Newest.Failure.Proven {
+		word += "P"
 	}
 	if word == "" {
 		return "."
@@ -102,6 +105,23 @@ func TestRejects_FollowThePeer(t *testing.T) {
 	b.play(t, "the peer fails too", "1/0/0g+9x4", ".x4", failureWord)
 }
 
+func TestRejects_OnlyAPeerHasProof(t *testing.T) {
+	t.Parallel()
+	b := newTrackerBench(sample.RejectRate{Samples: 60})
+	b.play(t, "a suspicion", "1/0/0g 1/0/0g+9x4", ". Fx3 F!", failureWord)
+	if b.Newest.State != keepsUp {
+		t.Errorf("a suspicion has made the instance %s", b.Newest.State)
+	}
+	b.other.FindsLocalFailing = true
+	b.play(t, "a proof", "1/0/0g+9", "F!P", failureWord)
+	b.other.FindsLocalFailing = false
+	b.play(t, "the proof grows old", "1/0/0g+9x60", "F!Px59 F!", failureWord)
+	b.other.FindsLocalFailing = true
+	b.play(t, "a repair", "1/0/0g+9 1/0/0gx3", "F!Px3 .", failureWord)
+	b.other.FindsLocalFailing = false
+	b.play(t, "a new suspicion", "1/0/0g+9", "F", failureWord)
+}
+
 func TestRejects_ARepairedFailureIsNotReportedAsATrickle(t *testing.T) {
 	t.Parallel()
 	b := newTrackerBench(sample.RejectRate{Samples: 60})
@@ -127,32 +147,6 @@ func TestRejects_TheSameRandomTrickleIsNoFailure(t *testing.T) {
 			if b.Newest.Failure.IsOn() {
 				t.Fatalf("a reject at %.0f %% of the samples is a failure after %d samples", 100*chance, n/2)
 			}
-		}
-	}
-}
-
-func TestStanding_BesideAFailingReader(t *testing.T) {
-	t.Parallel()
-	fails := reporting(busy)
-	fails.Fails = true
-	dead, slow := localInstance{state: unserved}, localInstance{state: behind}
-	for _, tc := range []struct {
-		name   string
-		local  localInstance
-		others []sample.PeerReport
-		want   bool
-	}{
-		{"it takes over from a dead reader", dead, []sample.PeerReport{fails}, true},
-		{"it does not relieve a slow one", slow, []sample.PeerReport{fails}, false},
-		{"it would share the load with a working one", slow, []sample.PeerReport{fails, reporting(keepsUp)}, false},
-		{"a busy one would not", slow, []sample.PeerReport{reporting(busy), reporting(keepsUp)}, true},
-	} {
-		row := sample.Row{Instances: []sample.Instance{{QMgr: "QM2", Local: true, Put: true}}}
-		for i, report := range tc.others {
-			row.Instances = append(row.Instances, sample.Instance{QMgr: string(rune('A' + i)), Put: true, Reachable: true, Peer: report})
-		}
-		if got := tc.local.hasBetterInstance(&row, sample.Lever{}); got != tc.want {
-			t.Errorf("%s: a better instance is %t", tc.name, got)
 		}
 	}
 }

@@ -176,7 +176,7 @@ var remarkTable = []remarkWords{
 	{code: Observes, now: "situationd only observes"},
 	{code: RuleObserves, now: "situationd does not act", why: "the rule only observes"},
 	{code: InHand, now: "situationd cannot move a message that a reader holds"},
-	{code: Avoided, now: "situationd sends this reader nothing from a working one. The cluster still sends it its share"},
+	{code: Avoided, now: "situationd moves only a few messages to this reader, to test it. The cluster still sends it its share"},
 	{code: SharedBackout, now: "situationd does not act. Other queues may share the backout queue, so the cause is not known"},
 	{code: StaysInUse, now: "situationd keeps the instance in use, because another reader would probably return them too"},
 	{code: InTime, now: "situationd does not act", why: "no message has waited half of max_wait"},

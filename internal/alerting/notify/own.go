@@ -23,7 +23,7 @@ const (
 	AlertCannotAct = "CannotAct"      // the state or the journal cannot be written
 	AlertStarved   = "Starved"        // a served instance gets no messages because of its priority
 	AlertUneven    = "UnevenBacklog"  // a queue stays deep beside an empty instance
-	AlertFailing   = "ReaderFailing"  // a backout queue keeps growing, and that of another instance does not
+	AlertFailing   = "ReaderFailing"  // a reader passes much of what it gets to the backout queue
 	AlertHeld      = "MessagesHeld"   // readers have held messages for max_wait, perhaps for long jobs
 	AlertStalled   = "ChannelStalled" // messages wait for a cluster channel, and none is known to be late
 	AlertBadRules  = "RulesNotLoaded" // the rule files have errors

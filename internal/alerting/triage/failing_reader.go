@@ -6,8 +6,8 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
-// hasFailingReader reports whether the backout queue of an item keeps growing, while that of another instance does not.
-func (it *Item) hasFailingReader() bool { return it.Service.Failure.IsOn() && !it.observes() }
+// hasFailingReader reports whether the reader of an item is proven to pass much of what it gets to the backout queue.
+func (it *Item) hasFailingReader() bool { return it.Service.Failure.Proven && !it.observes() }
 
 func describeFailingReader(it *Item) hiddenFault {
 	failure := it.Service.Failure

@@ -67,7 +67,7 @@ var causes = map[string]func(*fixture){
 	catalog.NotEvaluated:  func(s *fixture) { s.item.Blind, s.Blind = true, []situations.BlindItem{{Key: s.item.Key}} },
 	catalog.MessagesHeld:  func(s *fixture) { s.item.Service.Held = availability.HeldGets{Connections: 8, For: time.Hour} },
 	catalog.ReaderFailing: func(s *fixture) {
-		s.item.Service.Failure = availability.Failure{Since: s.At, Queue: "B", Rejects: 30}
+		s.item.Service.Failure = availability.Failure{Since: s.At, Queue: "B", Rejects: 30, Proven: true}
 	},
 	catalog.Uneven:   uneven,
 	catalog.LongWait: hungUnderAFormula(2 * time.Minute),

@@ -18,7 +18,7 @@ func TestReaderFaults(t *testing.T) {
 	t.Parallel()
 	fails := func(shared bool) func(*fixture) {
 		return func(s *fixture) {
-			s.item.Service.Failure = availability.Failure{Since: s.At.Add(-time.Minute), Queue: "PAY.FAILED", Rejects: 30, Shared: shared}
+			s.item.Service.Failure = availability.Failure{Since: s.At.Add(-time.Minute), Queue: "PAY.FAILED", Rejects: 30, Shared: shared, Proven: true}
 		}
 	}
 	holds := func(shortJobs bool) func(*fixture) {
@@ -57,6 +57,16 @@ func TestReaderFaults(t *testing.T) {
 		if j := Judge(&s.Facts, nil); j.Headline().Good || j.Items[0].Group != GroupNeedsYou {
 			t.Errorf("%s: the item is in %s under %q", c.name, j.Items[0].Group, j.Headline().Text)
 		}
+	}
+}
+
+func TestReaderFailing_NeedsProof(t *testing.T) {
+	t.Parallel()
+	s := newOutage(t, "", inPhase(situations.Inactive, formula.False), withQueue(1, 0), waited(0))
+	s.item.Reason = ""
+	s.item.Service.Failure = availability.Failure{Since: s.At.Add(-time.Minute), Queue: "PAY.FAILED", Rejects: 28}
+	if j := Judge(&s.Facts, nil); len(s.alerts()) > 0 || j.Items[0].Group != GroupNormal {
+		t.Errorf("the item is in %s, with the alerts %v", j.Items[0].Group, s.alerts())
 	}
 }
 

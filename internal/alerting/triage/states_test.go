@@ -82,7 +82,7 @@ func (c *readerCase) complicate(it *situations.ItemStatus, finding string) bool 
 		it.Service.Held = availability.HeldGets{Connections: 1, For: time.Minute}
 		return c.readers > 0
 	case "failing":
-		it.Service.Failure = availability.Failure{Queue: "BOQ", Rejects: 9, Since: it.Since}
+		it.Service.Failure = availability.Failure{Queue: "BOQ", Rejects: 9, Since: it.Since, Proven: true}
 	case "spared", "trial":
 		it.Service.Spared = "no other instance is served"
 		it.Service.OnTrial = finding == "trial"

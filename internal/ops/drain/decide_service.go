@@ -81,7 +81,7 @@ func whyUnfit(in *sample.Instance, p *Peer) string {
 	case !in.Put:
 		return "is put-disabled"
 	case in.Fails():
-		return "has a reader that rejects its messages"
+		return "has a reader that rejects far more messages than another"
 	case in.ServiceState() == sample.StateBehind:
 		return "is behind"
 	case !in.IsServed():
