@@ -75,7 +75,7 @@ func (st *state) drainKeeps(t decide.Target) bool {
 	return st.own.isDrains(t) && st.currentDrain().InEffect()
 }
 
-// lowerAgainForDrain repeats a lowering of the drain that a deployment has undone. The claims store that fact, so the
+// lowerAgainForDrain repeats a lowering of the drain that was undone. The claims store that fact, so the
 // work outlasts a hold on the queue and a restart of the daemon. The lock is held.
 func (e *reconciler) lowerAgainForDrain(tg *target, obs *sample.Observation) {
 	mayAct := e.ownsRecords() && !e.opt.Manual && e.undoing == 0
@@ -92,7 +92,7 @@ func (e *reconciler) lowerAgainForDrain(tg *target, obs *sample.Observation) {
 	if !isDue || isPending || e.guards.holdOn(tg.Queue, time.Now()) != nil {
 		return
 	}
-	en := e.admitForDrain(tg.Target, e.drainHold().By, "a deployment has reset the queue", lower)
+	en := e.admitForDrain(tg.Target, e.drainHold().By, "the lowering was undone", lower)
 	// This sample will do, however long it took.
 	en.afterSample--
 	en.intent.Interval = time.Since(obs.At)

@@ -26,9 +26,12 @@ func (s *step) journalEntry(r journal.Result, reason string) journal.Entry {
 	if en.intent.By != "" {
 		line.By = en.intent.By
 	}
-	if reason == "" {
+	switch {
+	case reason == "" && s.decision.IsRepeated:
+		line.Reason = "the lowering was undone; only revert or a hold keeps the instance in the balancing"
+	case reason == "":
 		line.Reason = en.intent.Reason
-	} else if en.intent.By != "" && en.intent.Reason != "" {
+	case en.intent.By != "" && en.intent.Reason != "":
 		line.Reason += "; requested for: " + en.intent.Reason
 	}
 	switch {

@@ -48,6 +48,10 @@ type ItemStatus struct {
 	Disarmed bool
 	// Overruled is set if an operator has restored the item's values or cancelled its move in this outage.
 	Overruled bool
+	// Reapplies is set if the item acts again at the next sample, because a value was undone.
+	Reapplies bool
+	// UnreadSince is the first of the samples in a row at which an open formula had messages and no reader, or zero.
+	UnreadSince time.Time
 	// Suppressed are the actions that a maintenance window suppresses.
 	Suppressed []rule.Action
 	// Reason explains why the instance is not served. Only availability rules set it.

@@ -37,6 +37,8 @@ type Decision struct {
 	Reason  string
 	Kind    Kind
 	Changes []Change
+	// IsRepeated is set if the built-in rule repeats a lowering that was undone.
+	IsRepeated bool
 	// The changes to claims. Claim is applied before the action. Join, Drop and Release are applied
 	// after the action, or at once if there is nothing to change.
 	Claim   []string // attributes to claim for Owner; for other changes see ClaimTable.BeginUnclaimedChange

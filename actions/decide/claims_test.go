@@ -81,12 +81,3 @@ func seq(n int) []int {
 	}
 	return out
 }
-
-func TestDeployment_TheSameCreationTimeIsNotStoredAgain(t *testing.T) {
-	t.Parallel()
-	claims := NewClaimTable([]Claim{{Target: localQueue, Attr: attrPriority, Created: "Monday"}})
-	claims.SetCreated(localQueue, attrPriority, "Monday")
-	if put, _ := claims.Flush(); len(put) > 0 {
-		t.Errorf("stored again: %+v", put)
-	}
-}

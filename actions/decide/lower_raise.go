@@ -8,8 +8,7 @@ import (
 	"github.com/situationd/situationd/situations/sample"
 )
 
-// setOnQueue decides a change of PUT, CLWLRANK or CLWLPRTY. It leaves a claimed value alone if a person or
-// another program has changed it (Claim.Foreign).
+// setOnQueue decides a change of PUT, CLWLRANK or CLWLPRTY. See Claim.isLeftAlone for a value that others have changed.
 func setOnQueue(in *rule.Intent, a *rule.Action, f *Facts) Decision {
 	if f.Target.Item().Group != sample.GroupQueue {
 		return setOnChannelOrQMgr(in, a, f)
@@ -25,7 +24,7 @@ func setOnQueue(in *rule.Intent, a *rule.Action, f *Facts) Decision {
 			return holdDecision(Hold{Code: HoldConflict, Text: fmt.Sprintf("%s has set %s(%s), and this rule wants %s", other.Owner, attr, other.Value, a.Value)})
 		}
 	}
-	if a.Claim && cl != nil && cl.Foreign {
+	if a.Claim && cl.isLeftAlone(in) {
 		d := Decision{Result: NoChange, Reason: fmt.Sprintf(wording.SetByOther+"%s(%s), which stays", attr, cur)}
 		if in.Edge != rule.EdgeRepeat {
 			d.Drop = []string{attr}
@@ -37,7 +36,7 @@ func setOnQueue(in *rule.Intent, a *rule.Action, f *Facts) Decision {
 	if cur != a.Value {
 		d.Changes = append(d.Changes, Change{Attr: attr, Before: cur, After: a.Value})
 	}
-	useq, err := useQChange(in, a, f, dir)
+	useq, err := useQChange(a, f, dir)
 	if err != "" {
 		return unknownDecision("%s", err)
 	}
@@ -61,6 +60,7 @@ func setOnQueue(in *rule.Intent, a *rule.Action, f *Facts) Decision {
 		return holdDecision(holds...)
 	}
 	d.Result = Act
+	d.IsRepeated = ByBuiltInRule(in) && cl != nil && cl.Undone
 	if a.Claim && cur != a.Value {
 		d.Claim = append(d.Claim, attr)
 	}
@@ -73,7 +73,7 @@ func setOnQueue(in *rule.Intent, a *rule.Action, f *Facts) Decision {
 //
 // Only local queues have CLWLUSEQ, and a base queue's value has no effect on its alias. Earlier
 // releases set the attribute on the base queue anyway, so such a claim is still restored.
-func useQChange(in *rule.Intent, a *rule.Action, f *Facts, dir Direction) (d Decision, problem string) {
+func useQChange(a *rule.Action, f *Facts, dir Direction) (d Decision, problem string) {
 	cl := f.Claims.get(f.Target, AttrUseQ)
 	goesDown := dir == Down || (dir == Unchanged && a.Lowest())
 	if f.Replaces && !goesDown { // 1 in place of 0 is still a lowering
@@ -89,7 +89,6 @@ func useQChange(in *rule.Intent, a *rule.Action, f *Facts, dir Direction) (d Dec
 		return d, AttrUseQ + " has no value in this sample"
 	}
 	switch {
-	case cl != nil && cl.Foreign && ByBuiltInRule(in): // a person's value stays until the outage ends
 	case sets && cur != UseQAny:
 		d.Changes = []Change{{Attr: AttrUseQ, Before: cur, After: UseQAny}}
 		d.Claim = []string{AttrUseQ}
@@ -122,7 +121,7 @@ func setOnChannelOrQMgr(in *rule.Intent, a *rule.Action, f *Facts) Decision {
 				return holdDecision(Hold{Code: HoldConflict, Text: fmt.Sprintf("%s has set %s(%s), and this rule wants %s", other.Owner, attr, other.Value, a.Wanted())})
 			}
 		}
-		if a.Claim && cl != nil && cl.Foreign {
+		if a.Claim && cl.isLeftAlone(in) {
 			noChangeReason = fmt.Sprintf(wording.SetByOther+"%s(%s), which stays", attr, cur)
 			if in.Edge != rule.EdgeRepeat {
 				d.Drop = append(d.Drop, attr)

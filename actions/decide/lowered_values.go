@@ -23,6 +23,8 @@ type Out struct {
 	At        time.Time `json:"at"`
 	// AtOpening is set if the value comes from `actions`, not from `on_clear`. Records and earlier releases lack it.
 	AtOpening bool `json:"at_opening,omitempty"`
+	// Repeated is Decision.IsRepeated.
+	Repeated bool `json:"repeated,omitempty"`
 	// Program is set if the value changed while a rule's program ran.
 	Program bool `json:"program,omitempty"`
 	// Restored is set if this entry was rebuilt from the journal or adopted from a record in the queue

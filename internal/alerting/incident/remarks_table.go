@@ -50,6 +50,9 @@ const (
 const (
 	Set          Code = "set"
 	Present      Code = "present" // a value that a rule has changed, and that situationd will not restore
+	Repeated     Code = "repeated"
+	Undone       Code = "undone"
+	ActAgain     Code = "act_again"
 	CutOff       Code = "cut_off"
 	NotConfirmed Code = "not_confirmed"
 	Namesake     Code = "namesake"
@@ -157,6 +160,9 @@ var remarkTable = []remarkWords{
 
 	{code: Set, now: "situationd has set ${name}"},
 	{code: Present, now: "The present value is ${name}"},
+	{code: Repeated, now: "The lowering was undone, so situationd has repeated it. Only revert or a hold keeps the instance in the balancing"},
+	{code: Undone, now: "The lowering was undone, and a formula repeats it only with act_again"},
+	{code: ActAgain, or: orIf, next: "to lower the instance again, write act_again: {after: 10s} in the rule, and reload it"},
 	{code: CutOff, now: "New messages go to ${other_qmgr} if their sender has a working channel"},
 	{code: NotConfirmed, now: "Readers on ${other_qmgr} are not confirmed, because no daemon reports on them"},
 	{code: Namesake, now: "A member of several clusters also sends to the queue of this name on ${other_qmgr}"},

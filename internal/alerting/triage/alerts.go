@@ -113,12 +113,13 @@ func linkManual(alert *notify.Alert, heading string) {
 // lateAlerts returns MessagesLate for each instance with late messages.
 func (j *Judgement) lateAlerts() (out []notify.Alert) {
 	for _, it := range j.Items {
-		if !it.Late || !it.mayAlert(j.Observe) {
+		mayAlert := it.mayAlert(j.Observe) || it.isUndone // the daemon cannot act, so the rule needs no alert of its own
+		if !it.Late || !mayAlert {
 			continue
 		}
 		since := j.Sample.At.Add(it.Rule.MaxWait - j.LongestWait(it.ItemStatus))
 		if it.IsCustom() {
-			since = j.At.Add(maxNormalAge - it.suspectsWait)
+			since = j.At.Add(maxNormalAge - max(it.suspectsWait, j.undoneWait(it)))
 		}
 		if it.losesMessages() {
 			since = it.Service.ExpiringSince

@@ -64,7 +64,7 @@ type Item struct {
 	// Waiting is the number of messages on the queue if it is unserved or doubtful, else 0.
 	Waiting int
 	// Late is set if a message has waited longer than the rule's max_wait or expired unread, or a formula has left a
-	// suspect for a minute.
+	// suspect for a minute, or messages have waited as long beside its undone lowering.
 	Late bool
 
 	rank      int // sort key, by group and state
@@ -80,6 +80,7 @@ type Item struct {
 	onIBM        bool  // see Facts.OnIBM
 	followsPause bool  // see hasJustPaused
 	isCovered    bool  // the item only observes, and that of an acting rule reports its problem
+	isUndone     bool  // see showsUndone
 	leader       *Item // see findLeader
 
 	overlookedWait time.Duration // see markOverlookedWaits
@@ -235,7 +236,8 @@ func (it *Item) isPendingAlert() bool {
 // there.
 func (j *Judgement) judgeMessages(it *Item, active []*Item) {
 	it.stray = j.strayMessages(it)
-	it.Late = it.suspectsWait > 0 || it.losesMessages() || (it.Rule != nil && j.waitOnQueue(it.ItemStatus) > it.Rule.MaxWait)
+	it.isUndone = j.showsUndone(it)
+	it.Late = it.suspectsWait > 0 || j.undoneWait(it) > 0 || it.losesMessages() || (it.Rule != nil && j.waitOnQueue(it.ItemStatus) > it.Rule.MaxWait)
 	isInDoubt := it.Doubtful && !it.observes()
 	isAtRisk := it.Late || it.isUnserved() || isInDoubt
 	if !isAtRisk || !it.MessagesKnown {
@@ -334,7 +336,7 @@ func (j *Judgement) classify(it *Item) (State, Group) {
 		return StateOpen, GroupNeedsYou
 	case it.Phase == situations.Inactive:
 		return StateNormal, GroupNormal
-	case it.stranded != nil, it.stray > 0:
+	case it.stranded != nil, it.stray > 0, it.needsActAgain():
 		return StateOpen, GroupNeedsYou
 	case it.observes() && it.Rule.Alert == nil:
 		return StateOpen, GroupObserved
@@ -342,7 +344,7 @@ func (j *Judgement) classify(it *Item) (State, Group) {
 		return StatePending, GroupPending
 	case len(it.Action.Held) > 0, len(it.Suppressed) > 0:
 		return StateHeld, GroupPending
-	case it.Action.Intent != "" && !it.Action.Running, j.awaitsMove(it):
+	case it.Action.Intent != "" && !it.Action.Running, j.awaitsMove(it), it.isUndone:
 		return StatePending, GroupPending
 	case it.onlyInforms():
 		return StateHandled, GroupNoted

@@ -79,6 +79,9 @@ func (j *Judgement) describeWait(it *Item) string {
 	if it.suspectLoops {
 		return "A message has kept coming back for over " + yamlfile.FormatDuration(maxNormalAge)
 	}
+	if it.isUndone {
+		return "Messages have waited for over " + yamlfile.FormatDuration(maxNormalAge) + ", and the lowering was undone"
+	}
 	if it.IsCustom() {
 		return "Backed-out messages have stayed for over " + yamlfile.FormatDuration(maxNormalAge)
 	}

@@ -90,6 +90,8 @@ func (r *remarker) addWork() {
 		return
 	}
 	r.addLevers()
+	r.addIf(r.it.isUndone, incident.Undone)
+	r.addIf(r.it.needsActAgain(), incident.ActAgain)
 	for i, done := range r.j.Actions.Finished[r.it.Key] {
 		r.addFinished(strconv.Itoa(i), done)
 	}
@@ -127,6 +129,7 @@ func (r *remarker) addLevers() {
 	if len(levers) == 0 {
 		return
 	}
+	r.addIf(levers[0].Repeated, incident.Repeated)
 	r.addFlow()
 	awaitsReader := r.it.State == StateHandled && r.it.isUnserved() && !r.it.isRecovering()
 	r.addIf(awaitsReader && levers[0].Claimed, incident.Restores)
