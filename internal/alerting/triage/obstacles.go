@@ -3,12 +3,14 @@ package triage
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/sample"
@@ -283,7 +285,7 @@ func (r *remarker) addOtherMembers() {
 		return
 	}
 	members := resumableMembers(suspendedMembers(&r.j.Facts, row.Queue, row))
-	if qmgr, command := protection.StarvedElsewhere(row); qmgr != "" {
+	if qmgr, command := protection.StarvedElsewhere(row, r.usualPriority()); qmgr != "" {
 		members = append(members, remark{Code: incident.Starved, Member: qmgr, Detail: command})
 	}
 	for in := range row.OtherInstances() {
@@ -297,6 +299,19 @@ func (r *remarker) addOtherMembers() {
 		}
 	}
 	r.add(members[:min(len(members), maxNamedMembers)]...)
+}
+
+// usualPriority returns the priority that a rule by priority restores, or that protect would choose. It is 0 for other rules.
+func (r *remarker) usualPriority() int {
+	if r.it.Rule == nil || decide.LeverOf(r.it.Rule.Actions, r.j.V6).Verb != sample.VerbPriority {
+		return 0
+	}
+	for _, s := range r.j.LoweredOn[r.it.Key.Queue] {
+		if before, err := strconv.Atoi(s.Before); s.Attr == sample.AttrPriority && err == nil {
+			return before
+		}
+	}
+	return setup.Priority
 }
 
 func (r *remarker) lacksTarget() bool {
