@@ -213,6 +213,7 @@ func (d *Daemon) wireAPI() {
 		lastReaders:       d.sampling.lastReaders,
 		runner:            d.runner,
 		engine:            d.engine,
+		member:            d.checks.member,
 		rules:             d.rules.Load,
 		ready:             d.Ready,
 		leftovers:         d.acting.leftovers,

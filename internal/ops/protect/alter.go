@@ -48,6 +48,15 @@ func stillNeeded(changes []setup.Change, present []decide.Value) (needed []setup
 	return needed
 }
 
+// alterIfUnchanged makes those changes of one object that are still needed.
+func (h *Host) alterIfUnchanged(ctx context.Context, changes []setup.Change, o origin) error {
+	values, err := h.read(ctx, changes)
+	if err != nil {
+		return err
+	}
+	return h.alter(ctx, stillNeeded(changes, values), o)
+}
+
 // alter makes the changes of one object with one command, and writes each to the journal.
 func (h *Host) alter(ctx context.Context, changes []setup.Change, o origin) error {
 	if len(changes) == 0 {

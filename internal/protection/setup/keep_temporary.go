@@ -1,7 +1,9 @@
 package setup
 
 import (
+	"cmp"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/situationd/situationd/situations/sample"
@@ -16,10 +18,12 @@ func (m *Memory) NeedsOthers(r *Rule, in *Local) bool {
 }
 
 // Intend records a temporary priority before the attempt to set it, so that it is put back even after a crash.
-func (m *Memory) Intend(s *Step) {
+func (m *Memory) Intend(s *Step, in *Local) {
 	if s.IsTemporary {
+		m.Type = in.Type
 		m.Temporary = s.Set.Priority
 	}
+	m.Reverted = m.Reverted && !s.EndsRevert
 }
 
 // observeTemporary forgets a temporary priority that is no longer in force, or that a reset has made permanent.
@@ -27,13 +31,22 @@ func (m *Memory) observeTemporary(in *Local) {
 	if m.Due.Priority || (in.Priority != m.Temporary && !in.Lowered) {
 		m.Temporary = 0
 	}
+	m.Reverted = m.Reverted && in.Priority == 0
+}
+
+// EndOfTemporary returns the change that sets the 0 again.
+func (m *Memory) EndOfTemporary(queue string) Change {
+	return Change{Type: cmp.Or(m.Type, "QLOCAL"), Name: queue, Attr: AttrPriority, From: strconv.Itoa(m.Temporary), To: "0"}
 }
 
 // decideTemporary is Decide for an instance that needs no preparing.
 func decideTemporary(r *Rule, m *Memory, in *Local, others []Other, now time.Time) Step {
+	isOver := others != nil && (anotherServes(others) || !slices.ContainsFunc(others, mayBeOut))
+	if m.Reverted {
+		return Step{Report: Keeps, EndsRevert: isOver}
+	}
 	if m.Temporary > 0 {
 		isUseless := in.State == sample.StateUnserved
-		isOver := others != nil && (anotherServes(others) || !slices.ContainsFunc(others, mayBeOut))
 		return Step{Report: StandsIn, EndsTemporary: !in.Lowered && (isUseless || isOver)}
 	}
 	mayServe := in.Place == Inside && sample.IsServed(in.State) && !in.Held

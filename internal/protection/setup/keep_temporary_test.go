@@ -14,6 +14,7 @@ func TestDecide_RaisesALoneZeroOnlyForAnOutage(t *testing.T) {
 	outage, recovery := beside(other(dead, 5, Keeps)), beside(other(works, 5, Keeps))
 	stillLowered := beside(Other{QMgr: "QM2", State: works, Lowered: true, Avoided: true})
 	ownReaderDies := func(k *kept) { k.in.State = dead }
+	revert := func(k *kept) { k.in.Priority, k.memory.Temporary, k.memory.Reverted = 0, 0, true }
 	for name, c := range map[string]struct {
 		events []event
 		want   int
@@ -33,6 +34,8 @@ func TestDecide_RaisesALoneZeroOnlyForAnOutage(t *testing.T) {
 		"the own reader dies too":     {[]event{outage, ownReaderDies}, 0},
 		"a person sets a value":       {[]event{outage, set(Values{7, "MEDIUM", "NOTFIXED"}), recovery}, 7},
 		"a full deployment meanwhile": {[]event{outage, set(defaults), recovery}, 5},
+		"a revert":                    {[]event{outage, revert, outage}, 0},
+		"an outage after a revert":    {[]event{outage, revert, recovery, outage}, 5},
 		"a second outage":             {[]event{outage, recovery, outage}, 5},
 	} {
 		k := newKept(t)
