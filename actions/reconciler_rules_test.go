@@ -1,10 +1,12 @@
 package actions
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations/rule"
 )
 
@@ -25,7 +27,7 @@ func withLoweredQueue(t *testing.T, test func(*testing.T, *deployment)) {
 	t.Helper()
 	d := &deployment{}
 	withEngine(t, func(w *world) {
-		d.world, w.created, w.values[attrPriority], w.others[0].ClwlPrty = w, "Monday", "5", 5
+		d.world, w.values[attrPriority], w.others[0].ClwlPrty = w, "5", 5
 		w.opt.Redo = func(claim, item string) bool {
 			accepted := claim == "D" && item == queueName && !d.refuses
 			d.asked = d.asked || accepted
@@ -38,8 +40,7 @@ func withLoweredQueue(t *testing.T, test func(*testing.T, *deployment)) {
 	})
 }
 
-func (d *deployment) define(created, priority, useQ string) {
-	d.created = created
+func (d *deployment) define(priority, useQ string) {
 	d.setByPerson(attrPriority, priority)
 	d.setByPerson(attrUseQ, useQ)
 }
@@ -81,29 +82,26 @@ func (d *deployment) wantRestored(priority, useQ string) {
 func TestDeployment_LowersAgainAndRestoresItsValues(t *testing.T) {
 	t.Parallel()
 	type values struct{ priority, useQ string }
-	lowered := values{"0", useAny}
-	for name, c := range map[string]struct {
-		created              string
-		set, meanwhile, last values
-	}{
-		"REPLACE":                        {"Monday", values{"5", "QMGR"}, lowered, values{"5", "QMGR"}},
-		"REPLACE with a higher priority": {"Monday", values{"7", "QMGR"}, lowered, values{"7", "QMGR"}},
-		"DELETE and DEFINE":              {"Tuesday", values{"3", "LOCAL"}, lowered, values{"3", "LOCAL"}},
-		"DEFINE with CLWLUSEQ(ANY)":      {"Tuesday", values{"3", useAny}, lowered, values{"3", useAny}},
-		"DEFINE without a priority":      {"Tuesday", values{"0", "QMGR"}, lowered, values{"0", "QMGR"}},
-		"DEFINE from a dump":             {"Tuesday", lowered, lowered, values{"5", "QMGR"}},
-		"a person sets the priority":     {"Monday", values{"5", useAny}, values{"5", useAny}, values{"5", "QMGR"}},
-		"a person, and CRDATE unknown":   {"", values{"5", useAny}, values{"5", useAny}, values{"5", "QMGR"}},
-		"a person sets CLWLUSEQ":         {"Monday", values{"0", "QMGR"}, values{"0", "QMGR"}, values{"5", "QMGR"}},
-		"a person sets a low priority":   {"Monday", values{"3", "QMGR"}, values{"3", "QMGR"}, values{"3", "QMGR"}},
-		"a person sets another CLWLUSEQ": {"Monday", values{"5", "LOCAL"}, values{"5", "LOCAL"}, values{"5", "LOCAL"}},
+	namesRevert := func(line journal.Entry) bool { return strings.Contains(line.Reason, "only revert or a hold") }
+	for name, c := range map[string]struct{ set, last values }{
+		"REPLACE":                        {values{"5", "QMGR"}, values{"5", "QMGR"}},
+		"REPLACE with a higher priority": {values{"7", "QMGR"}, values{"7", "QMGR"}},
+		"REPLACE with other values":      {values{"3", "LOCAL"}, values{"3", "LOCAL"}},
+		"REPLACE without a priority":     {values{"0", "QMGR"}, values{"5", "QMGR"}},
+		"DEFINE from a dump":             {values{"0", useAny}, values{"5", "QMGR"}},
+		"ALTER of the priority":          {values{"5", useAny}, values{"5", "QMGR"}},
+		"ALTER to a low priority":        {values{"3", useAny}, values{"3", "QMGR"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			withLoweredQueue(t, func(_ *testing.T, d *deployment) {
-				d.define(c.created, c.set.priority, c.set.useQ)
+			withLoweredQueue(t, func(t *testing.T, d *deployment) {
+				d.define(c.set.priority, c.set.useQ)
 				d.settle()
-				d.repeat()
-				d.wantValues(c.meanwhile.priority, c.meanwhile.useQ)
+				d.wantValues("0", useAny)
+				if isRepeated := c.set.priority != "0"; d.engine.Lowered()[0].Repeated != isRepeated {
+					t.Errorf("the lowerings are %+v", d.engine.Lowered())
+				} else if isRepeated && !slices.ContainsFunc(d.journal.all(), namesRevert) {
+					t.Errorf("the journal does not name revert: %+v", d.journal.all())
+				}
 				d.wantRestored(c.last.priority, c.last.useQ)
 			})
 		})
@@ -113,45 +111,17 @@ func TestDeployment_LowersAgainAndRestoresItsValues(t *testing.T) {
 func TestDeployment_InSeveralSteps(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]func(*testing.T, *deployment){
-		"a rule that does not lower again": func(_ *testing.T, d *deployment) {
-			d.refuses = true
-			d.define("Tuesday", "7", "QMGR")
+		"two changes": func(_ *testing.T, d *deployment) {
+			d.define("2", useAny)
 			d.settle()
-			d.repeat()
-			d.wantValues("7", "QMGR")
-		},
-		"another kind of rule sets CLWLUSEQ again": func(_ *testing.T, d *deployment) {
-			d.define("Monday", "0", "LOCAL")
-			d.settle()
-			d.tick(d.intent("D", rule.EdgeRepeat, lowerPriority()))
-			d.settle()
-			d.wantValues("0", useAny)
-		},
-		"a deployment after a person": func(_ *testing.T, d *deployment) {
-			d.define("Monday", "2", useAny)
-			d.settle()
-			d.define("Tuesday", "4", "QMGR")
+			d.define("4", "QMGR")
 			d.settle()
 			d.wantValues("0", useAny)
 			d.wantRestored("4", "QMGR")
 		},
-		"a person after a dump": func(_ *testing.T, d *deployment) {
-			d.define("Tuesday", "0", useAny)
-			d.settle()
-			d.define("Tuesday", "2", useAny)
-			d.settle()
-			d.wantValues("2", useAny)
-		},
-		"a sample without CRDATE in between": func(_ *testing.T, d *deployment) {
-			d.created = ""
-			d.settle()
-			d.define("Tuesday", "2", useAny)
-			d.settle()
-			d.wantValues("0", useAny)
-		},
 		"a sample without the priority": func(_ *testing.T, d *deployment) {
 			d.missing = []string{attrPriority}
-			d.define("Tuesday", "2", "LOCAL")
+			d.define("2", "LOCAL")
 			d.settle()
 			d.missing = nil
 			d.settle()
@@ -161,63 +131,43 @@ func TestDeployment_InSeveralSteps(t *testing.T) {
 		"a program of a rule sets both values": func(_ *testing.T, d *deployment) {
 			d.runIntervals(1)
 			d.tick(d.intent("S", open, script))
-			d.define("Monday", "5", "QMGR")
+			d.define("5", "QMGR")
 			d.settle()
-			d.wantValues("5", "QMGR")
-		},
-		"a person raises a queue that had CLWLUSEQ(ANY)": func(_ *testing.T, d *deployment) {
-			d.wantRestored("5", "QMGR")
-			d.define("Monday", "5", useAny)
-			d.tick(d.intent("D", open, lowerPriority()))
-			d.runIntervals(3)
 			d.wantValues("0", useAny)
-			d.define("Monday", "5", useAny)
-			d.settle()
-			d.wantValues("5", useAny)
 		},
-		"a person sets CLWLUSEQ of a queue that had priority 0": func(_ *testing.T, d *deployment) {
-			d.wantRestored("5", "QMGR")
-			d.define("Monday", "0", "QMGR")
-			d.tick(d.intent("D", open, lowerPriority()))
-			d.runIntervals(3)
+		"a formula leaves the values": func(_ *testing.T, d *deployment) {
+			d.refuses = true
+			d.define("7", "QMGR")
+			d.settle()
+			d.wantValues("7", "QMGR")
+			d.wantRestored("7", "QMGR")
+		},
+		"a formula with act_again sets them again": func(_ *testing.T, d *deployment) {
+			d.refuses = true
+			d.define("7", "LOCAL")
+			d.settle()
+			d.tick(d.intent("D", rule.EdgeRepeat, lowerPriority()))
+			d.settle()
 			d.wantValues("0", useAny)
-			d.define("Monday", "0", "QMGR")
-			d.settle()
-			d.wantValues("0", "QMGR")
+			d.wantRestored("7", "LOCAL")
 		},
-		"CRDATE was unknown when the rule lowered": func(_ *testing.T, d *deployment) {
-			d.wantRestored("5", "QMGR")
-			d.created = ""
-			d.tick(d.intent("D", open, lowerPriority()))
-			d.runIntervals(3)
-			d.define("Monday", "2", useAny)
+		"after revert": func(t *testing.T, d *deployment) {
+			go func() { _, _ = d.engine.RevertFor(t.Context(), "anna", "", "") }()
 			d.settle()
-			d.wantValues("2", useAny)
+			d.define("7", "QMGR")
+			d.settle()
+			d.wantValues("7", "QMGR")
 		},
-		"automation alters the priority": func(_ *testing.T, d *deployment) {
-			d.engine.Automated(map[string]bool{queueName: true})
-			d.define("Monday", "2", useAny)
+		"while the daemon is down": func(_ *testing.T, d *deployment) {
+			d.end()
+			d.define("2", useAny)
+			d.run()
 			d.settle()
 			d.wantValues("0", useAny)
 			d.wantRestored("2", "QMGR")
 		},
-		"automation alters something else after a person": func(_ *testing.T, d *deployment) {
-			d.define("Monday", "2", useAny)
-			d.settle()
-			d.engine.Automated(map[string]bool{queueName: true})
-			d.settle()
-			d.wantValues("2", useAny)
-		},
-		"while the daemon is down": func(_ *testing.T, d *deployment) {
-			d.end()
-			d.define("Tuesday", "2", useAny)
-			d.run()
-			d.settle()
-			d.wantValues("0", useAny)
-			d.wantRestored("2", useAny)
-		},
 		"the daemon restarts before it lowers again": func(t *testing.T, d *deployment) {
-			d.define("Monday", "7", "QMGR")
+			d.define("7", "QMGR")
 			d.runIntervals(1)
 			d.asked = false
 			if d.runIntervals(1); d.asked {
@@ -234,28 +184,19 @@ func TestDeployment_InSeveralSteps(t *testing.T) {
 			}
 			d.wantRestored("7", "QMGR")
 		},
-		"a person overrules the deployment while the daemon is down": func(_ *testing.T, d *deployment) {
-			d.define("Monday", "7", "QMGR")
-			d.runIntervals(1)
-			d.end()
-			d.define("Monday", "3", "QMGR")
-			d.run()
-			d.settle()
-			d.wantValues("3", "QMGR")
-		},
 		"another rule holds the priority too": func(_ *testing.T, d *deployment) {
 			d.wantRestored("5", "QMGR")
-			d.define("Monday", "5", useAny)
+			d.define("5", useAny)
 			d.tick(d.intent("D", open, lowerPriority()))
 			d.runIntervals(3)
 			d.tick(d.intent("E", open, lowerPriority()))
 			d.runIntervals(1)
-			d.define("Tuesday", "5", useAny)
+			d.define("5", useAny)
 			d.settle()
 			d.wantValues("0", useAny)
 		},
 		"the reader returns first": func(_ *testing.T, d *deployment) {
-			d.define("Monday", "7", "QMGR")
+			d.define("7", "QMGR")
 			d.runIntervals(1)
 			d.wantRestored("7", "QMGR")
 		},
@@ -349,42 +290,24 @@ func TestReapply_SurvivesARestartOfTheDaemon(t *testing.T) {
 }
 
 func TestReapply_LeavesALaterChangeByAPerson(t *testing.T) {
-	for name, undo := range map[string]func(*testing.T, *world){
-		"automation": func(_ *testing.T, w *world) {
-			w.engine.Automated(map[string]bool{queueName: true})
-			w.setByPerson(attrPut, enabled)
-			w.runIntervals(1)
-		},
-		"deployment": func(t *testing.T, w *world) {
-			w.setByPerson(attrPut, enabled)
-			w.runIntervals(1)
-			if _, ok := AdoptReset(w.engine, Reset{Key: w.intent("D", open).Key, Claim: "D", SampledAt: time.Now()}); !ok {
-				t.Fatal("the reset was not adopted")
-			}
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			withEngine(t, func(w *world) {
-				w.opt.Reapply = func(string, string) {}
-				w.opt.Redo = func(string, string) bool { return name == "deployment" }
-			}, func(t *testing.T, w *world) {
-				lower := allowLast(claimed(put(disabled)))
-				w.tick(w.intent("D", open, lower))
-				w.runIntervals(3)
-				undo(t, w)
-				if claims := w.engine.Claims(); len(claims) != 1 || !claims[0].Undone {
-					t.Fatalf("claims %+v, want one that is undone", claims)
-				}
-				w.end()
-				w.setByPerson(attrPut, disabled)
-				w.run()
-				w.runIntervals(3)
-				w.tick(w.intent("D", rule.EdgeRepeat, lower))
-				w.runIntervals(3)
-				w.tick(w.intent("D", closed, revert))
-				w.runIntervals(2)
-				w.want(attrPut, disabled)
-			})
-		})
-	}
+	withEngine(t, func(w *world) { w.opt.Reapply = func(string, string) {} }, func(t *testing.T, w *world) {
+		lower := allowLast(claimed(put(disabled)))
+		w.tick(w.intent("D", open, lower))
+		w.runIntervals(3)
+		w.engine.Automated(map[string]bool{queueName: true})
+		w.setByPerson(attrPut, enabled)
+		w.runIntervals(1)
+		if claims := w.engine.Claims(); len(claims) != 1 || !claims[0].Undone {
+			t.Fatalf("claims %+v, want one that is undone", claims)
+		}
+		w.end()
+		w.setByPerson(attrPut, disabled)
+		w.run()
+		w.runIntervals(3)
+		w.tick(w.intent("D", rule.EdgeRepeat, lower))
+		w.runIntervals(3)
+		w.tick(w.intent("D", closed, revert))
+		w.runIntervals(2)
+		w.want(attrPut, disabled)
+	})
 }

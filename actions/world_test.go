@@ -28,7 +28,6 @@ type world struct {
 	item     string            // the item that the rules act on
 	values   map[string]string // the item's attributes
 	typ      string
-	created  string // CRDATE and CRTIME
 	trigger  bool
 	dynamic  bool
 	readers  int
@@ -279,7 +278,7 @@ func (w *world) row() sample.Row {
 	fmt.Sscan(w.values[attrPriority], &env.CLWLPRTY)
 	r := sample.Row{
 		Queue: queueName, Base: queueName, Type: w.typ, Clusters: []string{"C1"}, Env: env, Missing: w.missing,
-		InstancesKnown: w.known, Dynamic: w.dynamic, Created: w.created,
+		InstancesKnown: w.known, Dynamic: w.dynamic,
 	}
 	if w.typ == "QALIAS" {
 		r.Base = "DCQ1.BASE"

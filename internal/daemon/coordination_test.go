@@ -447,7 +447,7 @@ func TestSeveral_PersonChangesTheValue_RecordIsDropped(t *testing.T) {
 	})
 }
 
-func TestSeveral_PersonRaisesInAnOutage_StatusShowsIt(t *testing.T) {
+func TestSeveral_PersonRaisesInAnOutage_OnlyRevertLasts(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
 		a := s.loweredBy("a")
 		overridden := func() bool {
@@ -457,7 +457,12 @@ func TestSeveral_PersonRaisesInAnOutage_StatusShowsIt(t *testing.T) {
 			s.t.Error("overridden while it is lowered")
 		}
 		s.mqsc("ALTER QLOCAL(Q) CLWLPRTY(2)")
-		if s.waitSamples(3); !overridden() {
+		s.wantAfter(4, "CLWLPRTY(0) CLWLUSEQ(ANY)", 1)
+		if _, err := a.API.Revert(s.t.Context(), "anna", apitype.RevertRequest{Queue: "Q"}); err != nil {
+			s.t.Error(err)
+		}
+		s.wantAfter(4, "CLWLPRTY(2) CLWLUSEQ(QMGR)", 0)
+		if !overridden() {
 			s.t.Errorf("protection: %+v", a.Status().Protection)
 		}
 		s.read("app")

@@ -173,7 +173,7 @@ func (w *fakeSystem) Move(_ context.Context, queue string) (Moved, error) {
 	var stay []*local.Message
 	for i, m := range here[queue] {
 		switch {
-		case m.MD.Persistence == mqi.MQPER_NOT_PERSISTENT && w.broken != "kinds" || m.MD.MsgType == mqi.MQMT_REPLY:
+		case m.MD.MsgType == mqi.MQMT_REPLY && w.broken != "kinds":
 			stay = append(stay, m)
 			continue
 		case w.broken == "lost" && w.runs == 1 && i == 1:
@@ -261,7 +261,7 @@ func TestRun_PlantedFault_FailsItsStep(t *testing.T) {
 		{"restart", "a restarted queue manager", "--restart: exit status 1"},
 		{"lost", "moving", "with properties is lost"},
 		{"changed", "moving", "with properties arrived with another number of properties"},
-		{"kinds", "moving", "not persistent moved and should not"},
+		{"kinds", "moving", "a reply moved and should not"},
 		{"reply", "a JMS message", `ReplyToQMgr is "QM3" instead of "QM2"`},
 		{"zone", "the time of a get", "1h0m0s old"},
 		{"commands", "failing commands", "counts as a success"},

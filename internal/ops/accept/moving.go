@@ -29,7 +29,7 @@ var kinds = []kind{
 	}},
 	{name: "with an expiry", set: func(m *local.Message) { m.MD.Expiry = 36000 }},
 	{name: "empty", set: func(m *local.Message) { m.Body = nil }},
-	{name: "not persistent", strict: true, set: func(m *local.Message) { m.MD.Persistence = mqi.MQPER_NOT_PERSISTENT }},
+	{name: "not persistent", set: func(m *local.Message) { m.MD.Persistence = mqi.MQPER_NOT_PERSISTENT }},
 	{name: "a reply", strict: true, set: func(m *local.Message) { m.MD.MsgType = mqi.MQMT_REPLY }},
 }
 

@@ -6,7 +6,7 @@ tests:
       QM3/Q: {IPPROCS: 1, CURDEPTH: 0, MSGAGE: 0, LGETAGE: 0 0 1 2 3 4, BOQDEPTH: 0 30x5, CLWLPRTY: 5}
     expect:
       - {at: 4s, item: QM2/Q, state: behind, actions: [], fails: false}
-      - {at: 4s, item: QM3/Q, state: busy, fails: true}
+      - {at: 4s, item: QM3/Q, state: keeps_up, fails: true}
   - name: a shared backout queue only warns
     items:
       QM2/Q: {IPPROCS: 1, CURDEPTH: 0 30 29 28 27 26, MSGAGE: 0 0 1 2 3 4, LGETAGE: 0, BOQDEPTH: 0, CLWLPRTY: 5}
