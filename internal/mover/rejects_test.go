@@ -84,7 +84,7 @@ func TestRejects_AVerdictEndsWithARepair_AndBindsNoPerson(t *testing.T) {
 		for range cleanTime/time.Second + 1 {
 			b.free(byRule)
 		}
-		if got := b.free(byRule); got != 0 || !b.mover.LookAtInstances(t.Context(), "", nil)[0].SetsAside {
+		if got := b.free(byRule); got != 0 {
 			t.Errorf("without a get since the rejects, a run may send %d messages", got)
 		}
 		if got := b.free(&actions.Order{ByHand: true}); got != 8100 {
@@ -93,6 +93,38 @@ func TestRejects_AVerdictEndsWithARepair_AndBindsNoPerson(t *testing.T) {
 		b.room.LastGet = time.Now()
 		if got := b.free(byRule); got != firstProbe {
 			t.Errorf("after the repair, a run may send %d messages", got)
+		}
+	})
+}
+
+// Only the moved messages may be bad, as when a local program puts nothing else.
+func TestRejects_OnlyRejectsOfNewMessagesEndALowering(t *testing.T) {
+	withProbes(t, func(t *testing.T, b *probeBench) {
+		b.probe(10)
+		byRule := &actions.Order{Confirm: decide.ConfirmServed}
+		setsAside := func() bool {
+			for range longestWait / time.Second {
+				b.free(byRule)
+			}
+			return b.mover.LookAtInstances(t.Context(), "", nil)[0].SetsAside
+		}
+		if setsAside() || b.free(byRule) != 0 {
+			t.Error("a verdict on moved messages must stop the moves, and nothing else")
+		}
+		b.room.BackoutDepth = new(*b.room.BackoutDepth + 1)
+		if !setsAside() {
+			t.Error("the reader rejects new messages too, and the lowering stays")
+		}
+	})
+}
+
+func TestRejects_AReaderThatHandlesNewMessagesGetsNoVerdict(t *testing.T) {
+	withProbes(t, func(t *testing.T, b *probeBench) {
+		b.probe(10)
+		b.free(&actions.Order{Confirm: decide.ConfirmServed})
+		b.room.LastGet = time.Now().Add(time.Second)
+		if size, waited := b.probe(0); size != 40 || waited > longestWait {
+			t.Errorf("the second probe has %d messages, after %v", size, waited)
 		}
 	})
 }
