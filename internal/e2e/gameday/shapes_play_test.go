@@ -47,6 +47,7 @@ type journey struct {
 	waited     bool   // it was seen on the queue of the dead reader
 	endsAt     string // the queue manager, or "" while it is on its way
 	isOnItsWay bool   // it waits for a channel at the end
+	isBad      bool   // every reader passes it to its backout queue
 	isDead     bool
 	isSetAside bool          // a reader has put it to its backout queue
 	readTime   time.Duration // from its put to its get
@@ -78,24 +79,28 @@ func (s *shape) play(t *testing.T, c *contender) *shapeResult {
 	dir := scratch(t)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
-		p := &shapePlay{play: newPlay(ctx, t, site{}, c, dir), shape: s, byName: map[string]*member{}, readers: map[string]*process{}}
+		p := s.newPlay(ctx, t, c, dir)
 		defer p.close()
 		defer p.stopPrograms()
 		defer cancel()
 		p.join()
+		p.startDaemonsWith(s.rules())
 		p.run()
 		res = &p.shapeResult
 	})
 	return res
 }
 
-// join starts the members, their readers and their daemons.
+func (s *shape) newPlay(ctx context.Context, t *testing.T, c *contender, dir string) *shapePlay {
+	return &shapePlay{play: newPlay(ctx, t, site{embedded: s.isEmbedded}, c, dir), shape: s, byName: map[string]*member{}, readers: map[string]*process{}}
+}
+
+// join starts the members and their readers.
 func (p *shapePlay) join() {
 	network := transport.NewMemory(transport.Options{Protocol: transport.ProtocolChannel})
 	grants, err := site{alias: true}.authorities()
 	p.check(err)
 	p.lan = &lan{hosts: map[string]*host{}, cut: map[*instance]bool{}}
-	var hosts []*host
 	for _, m := range append(p.senders[:len(p.senders):len(p.senders)], p.hosts...) {
 		started, err := site{}.createMember(p.ctx, network, m.name)
 		if err != nil {
@@ -110,7 +115,7 @@ func (p *shapePlay) join() {
 		in := &instance{member: started, index: len(p.instances)}
 		h := &host{at: in, ledger: &p.ledger, lan: p.lan, embedded: p.isEmbedded}
 		in.hosts, p.lan.hosts[h.name()+".example"] = []*host{h}, h
-		p.instances, hosts = append(p.instances, in), append(hosts, h)
+		p.instances = append(p.instances, in)
 	}
 	p.wait(p.site.formingTime())
 	for i := range p.hosts {
@@ -123,8 +128,15 @@ func (p *shapePlay) join() {
 	}
 	p.readers["FR1"] = &process{}
 	p.read("FR1", shapeFarQueue)
+}
+
+func (p *shapePlay) startDaemonsWith(rules string) {
+	var hosts []*host
+	for _, in := range p.instances {
+		hosts = append(hosts, in.hosts...)
+	}
 	for _, h := range hosts {
-		p.check(h.install(p.dir, p.rules(), hosts))
+		p.check(h.install(p.dir, rules, hosts))
 		p.startDaemons(h.at)
 		p.wait(time.Second / 3)
 	}
@@ -237,13 +249,14 @@ func (p *shapePlay) put(ph phase, from string) {
 func (p *shapePlay) putThrough(conn local.Conn, h local.Handle, j journey) { //nolint:gocritic // it stores a copy
 	j.put = time.Now()
 	p.mu.Lock()
-	msg := newMessage(requestID, fmt.Sprint("#", len(p.journeys)))
+	number := len(p.journeys)
+	msg := newMessage(requestID, fmt.Sprint("#", number))
 	p.journeys = append(p.journeys, j)
 	p.mu.Unlock()
 	p.ledger.mu.Lock()
 	p.ledger.requests = append(p.ledger.requests, request{}) // the library counts the moves of each request
 	p.ledger.mu.Unlock()
-	if p.isNonpersistent {
+	if p.isNonpersistent || number%4 < p.nonpersistentInFour {
 		msg.MD.Persistence = mqi.MQPER_NOT_PERSISTENT
 	}
 	if j.failure == nil {

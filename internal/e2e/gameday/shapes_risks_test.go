@@ -56,6 +56,9 @@ const (
 type risks struct {
 	// These are MQ's defaults: DEFBIND(OPEN), no DEADQ, DEFPSIST(NO), and MRRTY(10).
 	isBound, lacksDeadQ, isNonpersistent, retriesPuts bool
+	// nonpersistentInFour of every four messages are nonpersistent, whatever the queue says.
+	nonpersistentInFour int
+	hasBackout          bool
 	// route is that of one more sender. With isLocalRoute it runs beside the first instance.
 	route        route
 	isLocalRoute bool
@@ -74,6 +77,7 @@ func (s *shape) drawRisks(seed uint64) {
 	s.route = pick(r, reopens, keepsOpen, binds, addresses, usesAlias)
 	s.isLocalRoute = (s.route == keepsOpen || s.route == binds) && chance(30)
 	s.trouble = pick(r, noTrouble, noTrouble, allBlock, allBlock, secondFails, secondIsQuiet)
+	s.hasBackout = s.trouble == secondFails
 	second := &s.hosts[1]
 	if s.trouble == noTrouble && slices.Contains(second.memberOf, "C1") && chance(35) {
 		second.base = baseElsewhere

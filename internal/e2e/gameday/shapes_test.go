@@ -267,7 +267,7 @@ func (m *shapeMember) queueDefinitions(h *risks) (out []string) {
 		shared += " PUT(DISABLED)"
 	}
 	backout, target := "", shapeBase
-	if h.trouble == secondFails {
+	if h.hasBackout {
 		backout = " BOTHRESH(3) BOQNAME(" + shapeBackout + ")"
 	}
 	switch m.base {

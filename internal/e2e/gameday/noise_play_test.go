@@ -1,0 +1,247 @@
+package gameday
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/situationd/situationd/internal/alerting/notify"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/protection/setup"
+	"github.com/situationd/situationd/mqengine/local"
+	"github.com/situationd/situationd/mqengine/mqi"
+)
+
+// neighborQueue has room for one message, and shares the channels of the watched queue.
+const neighborQueue = "OTHER.Q0"
+
+// fixedNoise are the seeds that are played without -days.
+var fixedNoise = []uint64{1, 2, 3}
+
+// A reader dies amid ordinary disturbances. The others are healthy and have room, so no guard may stop the rescue.
+func TestRescue_SurvivesNoise(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	for _, seed := range seedsOrFixed(t, fixedNoise) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			n := drawNoisyShape(seed)
+			t.Logf("%v\nSITUATIOND_SEED=%d go test ./internal/e2e/gameday -run TestRescue_SurvivesNoise -days=1 -log", n, seed)
+			for _, fault := range n.judge(n.play(t)) {
+				t.Error(fault)
+			}
+		})
+	}
+}
+
+// judge describes the late messages and the wrong pages of a play.
+func (n *noisyShape) judge(journeys []journey, hasPaged bool) (faults []string) {
+	isLate := func(j journey) bool { return j.endsAt == "" || j.isDead || j.readTime > shapeMaxWait }
+	mayMove := func(j journey) bool { return !j.isBad && j.route != addresses }
+	late := slices.DeleteFunc(slices.Clone(journeys), func(j journey) bool { return !isLate(j) || !mayMove(j) })
+	isExcused := n.rule != asProtect && slices.ContainsFunc(n.events, noiseEvent.undoesLowering)
+	switch {
+	case len(late) > 0 && !isExcused:
+		faults = append(faults, fmt.Sprintf("%d of %d messages were late; the first: %+v", len(late), len(journeys), late[0]))
+	case len(late) > 0 && !hasPaged:
+		faults = append(faults, fmt.Sprintf("%d messages were late after a deployment, and no page came; the first: %+v", len(late), late[0]))
+	}
+	if hasPaged && !slices.ContainsFunc(journeys, isLate) {
+		faults = append(faults, "a page came, and no message was late")
+	}
+	return faults
+}
+
+// noisyPlay is a play on a noisyShape.
+type noisyPlay struct {
+	*shapePlay
+	noise *noisyShape
+}
+
+func (n *noisyShape) play(t *testing.T) (journeys []journey, hasPaged bool) {
+	dir := scratch(t)
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancel(t.Context())
+		p := noisyPlay{n.newPlay(ctx, t, n.rule, dir), n}
+		defer p.close()
+		defer p.stopPrograms()
+		defer cancel()
+		p.join()
+		p.startRule()
+		p.run()
+		journeys = p.journeys
+		for _, h := range p.lan.hosts {
+			hasPaged = hasPaged || h.pager.hasFired(notify.AlertLate)
+		}
+	})
+	return journeys, hasPaged
+}
+
+// startRule starts the daemons. They get a formula of examples/rules.yaml, or run situationd protect --move.
+func (p noisyPlay) startRule() {
+	for i := range p.hosts {
+		p.check(p.byName[p.hosts[i].name].run(p.ctx, "ALTER QMGR MONQ(OFF)", "DEFINE QLOCAL("+neighborQueue+") MAXDEPTH(1)"))
+		p.work(&p.hosts[i])
+	}
+	if p.noise.rule == asProtect {
+		p.startBareDaemons()
+		p.wait(twoSamples)
+		p.check(p.runProtect(setup.Options{Move: new(true), MaxWait: shapeMaxWait.String()}))
+		return
+	}
+	rules, err := p.noise.rule.rules(site{})
+	p.check(err)
+	p.startDaemonsWith(strings.ReplaceAll(rules, "cluster: C1", "cluster: [C1, C2]"))
+}
+
+func (p noisyPlay) run() {
+	p.wait(settlingTime)
+	var programs sync.WaitGroup
+	programs.Go(func() { p.send(noisyLead + noisyOutage) })
+	for _, e := range p.noise.events {
+		programs.Go(func() {
+			p.wait(noisyLead + e.at)
+			p.disturb(e)
+		})
+	}
+	p.wait(noisyLead + time.Millisecond)
+	first := &p.hosts[0]
+	p.logger.Info("the reader dies", "qmgr", first.name)
+	p.readers[first.name].stop()
+	for number := range p.noise.backlog {
+		p.putOne(first.name, p.openOn(first), mqi.MQOO_BROWSE, journey{phase: piledUp, isBad: p.noise.bad.host != 1 && p.noise.bad.isBad(number)})
+	}
+	programs.Wait()
+	p.wait(shapeMaxWait)
+	p.collectUndelivered()
+}
+
+// send puts messages on each sender in turn.
+func (p noisyPlay) send(d time.Duration) {
+	var from []string
+	for i := range p.senders {
+		from = append(from, p.senders[i].name)
+	}
+	if p.hasLocalSender {
+		from = append(from, p.hosts[0].name)
+	}
+	bad := p.noise.bad
+	// The first run of bad messages comes late enough that it cannot join that of the backlog.
+	for number := range int(d.Seconds()) * p.noise.perSecond {
+		j := journey{isBad: bad.isBad(number)}
+		if j.isBad && bad.host != noSingleTarget {
+			p.putOne(p.hosts[bad.host].name, p.openOn(&p.hosts[bad.host]), mqi.MQOO_BROWSE, j)
+		} else {
+			p.putOne(from[number%len(from)], mqi.OD{ObjectName: shapeQueue}, 0, j)
+		}
+		p.wait(time.Second / time.Duration(p.noise.perSecond))
+	}
+}
+
+func (noisyPlay) openOn(m *shapeMember) mqi.OD { return mqi.OD{ObjectName: m.localQueue()} }
+
+// putOne opens a queue, and puts one message. MQOO_BROWSE keeps it on the local instance.
+func (p noisyPlay) putOne(from string, od mqi.OD, options int32, j journey) { //nolint:gocritic // it stores a copy
+	p.check(p.byName[from].session(p.ctx, "sender", func(conn local.Conn) error {
+		var h local.Handle
+		j.from = from
+		h, _, j.failure = conn.Open(p.ctx, od, mqi.MQOO_OUTPUT|options)
+		p.putThrough(conn, h, j)
+		return nil
+	}))
+}
+
+// work starts the threads of a reader. They pass each bad message to the backout queue at once.
+func (p noisyPlay) work(m *shapeMember) {
+	thread := func(ctx context.Context, conn local.Conn) error {
+		h, _, err := conn.Open(ctx, p.openOn(m), mqi.MQOO_INPUT_SHARED)
+		for err == nil {
+			var msg *local.Message
+			if msg, err = conn.Get(ctx, h, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_WAIT, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}); err != nil {
+				break
+			}
+			isBad := false
+			p.note(msg, func(j *journey) { j.endsAt, j.readTime, isBad = m.name, time.Since(j.put), j.isBad })
+			if isBad {
+				_, err = conn.Put1(ctx, mqi.OD{ObjectName: shapeBackout}, msg, mqi.PMO{})
+			} else {
+				pause(ctx, p.noise.workTime())
+			}
+		}
+		if ctx.Err() != nil {
+			return nil
+		}
+		return err
+	}
+	p.readers[m.name].start(p.ctx, func(ctx context.Context) {
+		var threads sync.WaitGroup
+		for range p.noise.threads {
+			threads.Go(func() {
+				p.check(p.byName[m.name].session(p.ctx, "payments", func(conn local.Conn) error { return thread(ctx, conn) }))
+			})
+		}
+		threads.Wait()
+	})
+}
+
+func (p noisyPlay) disturb(e noiseEvent) {
+	m := &p.hosts[e.host]
+	p.logger.Info(string(e.kind), "qmgr", m.name)
+	switch e.kind {
+	case fillsNeighbor:
+		p.fillNeighbor(m)
+	case addressesQMgr:
+		for range 3 {
+			p.putOne("FR1", mqi.OD{ObjectName: shapeQueue, ObjectQMgrName: m.name}, 0, journey{route: addresses})
+			p.wait(4 * time.Second)
+		}
+	case replacesQueue:
+		p.replace(m)
+	case replacesAll:
+		for i := range p.hosts {
+			p.replace(&p.hosts[i])
+		}
+	case altersQueue:
+		p.alter(m)
+	case restartsWatch:
+		p.upgrade(p.instances[e.host])
+	}
+}
+
+// fillNeighbor sends two messages to neighborQueue. The second pauses the channel until the queue is read.
+func (p noisyPlay) fillNeighbor(m *shapeMember) {
+	p.check(p.byName["FR1"].session(p.ctx, "sender", func(conn local.Conn) (err error) {
+		for i := 0; i < 2 && err == nil; i++ {
+			_, err = conn.Put1(p.ctx, mqi.OD{ObjectName: neighborQueue, ObjectQMgrName: m.name}, newMessage(mqi.MsgId{}, "other"), mqi.PMO{})
+		}
+		return err
+	}))
+	p.wait(3 * time.Second)
+	ctx, cancel := context.WithTimeout(p.ctx, 5*time.Second)
+	defer cancel()
+	p.each(ctx, m.name, neighborQueue, mqi.MQOO_INPUT_SHARED, mqi.MQGMO_WAIT, func(*journey) {})
+}
+
+// replace runs the site's own definitions again.
+func (p noisyPlay) replace(m *shapeMember) {
+	for _, definition := range m.queueDefinitions(&p.risks) {
+		p.check(p.byName[m.name].run(p.ctx, definition+" REPLACE"))
+	}
+}
+
+// alter sets the attributes that an instance has while all is well.
+func (p noisyPlay) alter(m *shapeMember) {
+	kind, priority := "QLOCAL", m.priority
+	if m.base != noAlias {
+		kind = "QALIAS"
+	}
+	if p.noise.rule == asProtect && p.hosts[0].priority == 0 {
+		priority = setup.Priority
+	}
+	p.check(p.byName[m.name].run(p.ctx, fmt.Sprintf("ALTER %s(%s) PUT(ENABLED) CLWLRANK(%d) CLWLPRTY(%d) DEFBIND(NOTFIXED)", kind, shapeQueue, m.rank, priority)))
+}
