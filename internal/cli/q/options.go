@@ -96,7 +96,7 @@ Input and output
   -o Q        put to this queue, or to QM/Q at that queue manager; may be repeated
   -O Q        the same, bound on open      -$ C  character between QM and Q
   -M TEXT     put one message              -f F  put each line of a file as a message
-  -F F        put a file as one message, or write the messages that are got to it
+  -F F        put a file as one message, or write the messages of -I or -i to a new or empty file
   -X F        put a file of hexadecimal digits as one message
   -N          keep the line ends           -1    use MQPUT1
 Amount and pace

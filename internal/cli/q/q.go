@@ -236,10 +236,18 @@ func (r *qRun) openInput(ctx context.Context) error {
 
 // consumeTo calls consume, and writes to the file of -F if there is one.
 func (r *qRun) consumeTo(ctx context.Context) error {
-	if r.whole == "" {
+	switch r.whole {
+	case "":
+		return r.consume(ctx)
+	case "/dev/stdout": // the shell may have opened a file with content for appending
+		r.sink = cmdutil.Raw(r.env.Stdout)
 		return r.consume(ctx)
 	}
-	f, err := os.Create(r.whole)
+	if info, err := os.Stat(r.whole); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
+		return cmdutil.Usagef("q: cannot write messages to %s: the file is not empty; name a new file, or move this one away", r.whole)
+	}
+	// Two runs can find the same file empty. Both append, so neither overwrites the messages of the other.
+	f, err := os.OpenFile(r.whole, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o666) //nolint:gosec // the umask decides, as for a redirection
 	if err != nil {
 		return cmdutil.Usagef("q: %w", err)
 	}
