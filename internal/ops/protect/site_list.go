@@ -29,9 +29,9 @@ const (
 // effectGaps are those that last until the ALTERs of protect have taken effect on all members.
 var effectGaps = []rating.Code{rating.LeverAtZero, rating.ReserveTooLow, rating.Lowered, rating.Starved, rating.NoMonQ}
 
-// passingGaps are those that a change itself can cause for a moment.
+// passingGaps are those that a recent change can cause for a moment.
 var passingGaps = []rating.Code{
-	rating.InstancesUnknown, rating.NoOtherInstance, rating.NoDaemon, rating.NoWitness, rating.PeerInactive,
+	rating.InstancesUnknown, rating.NoOtherInstance, rating.NoneAvailable, rating.NoDaemon, rating.NoWitness, rating.PeerInactive,
 	rating.LeverAtZero, rating.ReserveTooLow, rating.Lowered, rating.Starved, rating.NoSample,
 }
 
@@ -42,6 +42,8 @@ type Verdict struct {
 	Reason rating.Code `json:"reason,omitempty"`
 	Text   string      `json:"text,omitempty"`
 	Fix    string      `json:"fix,omitempty"`
+	// ByDefinition is set if MQ definitions leave the queue unprotected, so that waiting does not help.
+	ByDefinition bool `json:"by_definition,omitempty"`
 	// Unmeasured describes the instances without MSGAGE, each with its fix, unless Text does.
 	Unmeasured []string `json:"unmeasured,omitempty"`
 }
@@ -84,7 +86,7 @@ func (c *Command) List(ctx context.Context) ([]Listed, error) {
 	s, found := c.newSite(answers), gapsByQueue{}
 	states := map[string]map[string]rating.State{} // by queue and queue manager
 	for _, d := range s.active {
-		found.add(d.Status.QMgr, d.Value.Protection)
+		found.add(d.Status.QMgr, &d.Value)
 		for _, p := range d.Value.Protection {
 			if states[p.Queue] == nil {
 				states[p.Queue] = map[string]rating.State{}
@@ -158,7 +160,7 @@ func (s *Site) askVerdicts(ctx context.Context, plans []*setup.Plan, newSample b
 		v, err := getStored(ctx, d, "?fresh="+strconv.FormatBool(newSample))
 		mu.Lock()
 		defer mu.Unlock()
-		gaps.add(d.Status.QMgr, v.Protection)
+		gaps.add(d.Status.QMgr, &v)
 		return err
 	})
 	for i, err := range errs {
@@ -172,11 +174,17 @@ func (s *Site) askVerdicts(ctx context.Context, plans []*setup.Plan, newSample b
 // gapsByQueue joins the findings of several daemons.
 type gapsByQueue map[string][]protection.Gap
 
-func (found gapsByQueue) add(qmgr string, list []apitype.Protection) {
-	for _, p := range list {
+func (found gapsByQueue) add(qmgr string, report *apitype.Inspection) {
+	othersUp := map[string]bool{}
+	for i := range report.Instances {
+		othersUp[report.Instances[i].Queue] = report.Instances[i].OthersUp
+	}
+	for _, p := range report.Protection {
 		gaps := found[p.Queue]
 		for _, g := range p.Gaps {
-			gaps = append(gaps, gapOn(qmgr, g))
+			gap := gapOn(qmgr, g)
+			gap.ByDefinition = g.Level == rating.Missing && g.Reason.IsAboutDefinitions(othersUp[p.Queue])
+			gaps = append(gaps, gap)
 		}
 		found[p.Queue] = gaps
 	}
@@ -216,7 +224,10 @@ func (found gapsByQueue) verdict(queue string) Verdict {
 	if i := slices.IndexFunc(gaps, func(g protection.Gap) bool { return g.Code == rating.NoMove && g.Level == gap.Level }); i >= 0 {
 		gap = &gaps[i] // its remedy, --move, also mends DEFBIND
 	}
-	v := Verdict{State: q.State(), Reason: gap.Code, Text: gap.Text, Fix: gap.Fix}
+	if i := slices.IndexFunc(gaps, func(g protection.Gap) bool { return g.ByDefinition }); i >= 0 {
+		gap = &gaps[i] // a missing reader must not hide a gap that outlasts it
+	}
+	v := Verdict{State: q.State(), Reason: gap.Code, Text: gap.Text, Fix: gap.Fix, ByDefinition: gap.ByDefinition}
 	for _, g := range gaps {
 		if g.Code == rating.NoMonQ && g.Text != v.Text {
 			v.Unmeasured = append(v.Unmeasured, g.Text+"; "+g.Fix)
