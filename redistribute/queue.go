@@ -49,8 +49,7 @@ type Skipped struct {
 	Poison    int // backed out at least BOTHRESH times
 	Returned  int // moved before and came back
 	TooLong   int // longer than any other instance accepts
-	// Nonpersistent counts messages that a channel failure could lose. Only some Queue implementations
-	// skip them.
+	// Nonpersistent counts the messages that stay because a channel failure could lose them.
 	Nonpersistent int
 	Receipt       int // a get would trigger a confirm-on-delivery report
 	Rejected      int // the queue manager refuses to get or put them

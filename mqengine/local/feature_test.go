@@ -27,6 +27,14 @@ func TestSend_RefusesAnOlderQueueManager(t *testing.T) {
 	}
 }
 
+func TestSend_RefusesAMoveThatWouldTakeTooMuch(t *testing.T) {
+	t.Parallel()
+	p := &SocketPort{features: baseFeatures}
+	if err := p.send(1, api.MoveReq{KeepNonpersistent: true}, nil); !errors.Is(err, mqi.MQRC_FUNCTION_NOT_SUPPORTED) {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestAllows_EveryCallOfTheLastRelease(t *testing.T) {
 	t.Parallel()
 	const release12 Feature = 1<<16 - 1

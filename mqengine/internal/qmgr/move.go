@@ -54,7 +54,7 @@ type planned struct {
 }
 
 // stayed counts the messages that must not move, by reason.
-type stayed struct{ addressed, bound, grouped, poison, returned, tooLong, backedOut, failed int }
+type stayed struct{ addressed, bound, grouped, poison, returned, tooLong, backedOut, failed, nonpersistent int }
 
 func (ss *sessions) moveCall(fx *Effects, c *conn, tag uint64, req *api.MoveReq) {
 	if req.Max < 1 || req.Max > maxMoveUnit || req.Group < 0 || req.Group > maxMoveUnit {
@@ -130,6 +130,7 @@ func (ss *sessions) runMove(fx *Effects, v *move) {
 	r.Poison = n.poison
 	r.Returned = n.returned
 	r.TooLong = n.tooLong
+	r.Nonpersistent = n.nonpersistent
 	r.KeptBackedOut, r.KeptFailed = n.backedOut, n.failed
 }
 
@@ -192,6 +193,8 @@ func (v *move) eligible(msg *message, ms int64) []*message {
 		v.stayed.poison++
 	case v.inSkipList(msg):
 		v.stayed.returned++
+	case v.keptNonpersistent(msg):
+		v.stayed.nonpersistent++
 	case v.keptBackedOut(msg):
 		v.keep(msg)
 	case msg.grouped() || msg.segment():
@@ -208,6 +211,10 @@ func (v *move) eligible(msg *message, ms int64) []*message {
 // to be complete, and cannot move whole.
 func (msg *message) hasAMQPGroup() bool {
 	return slices.ContainsFunc(msg.props(), func(p mqi.Property) bool { return p.Name == "JMSXGroupID" && len(p.Value) > 0 })
+}
+
+func (v *move) keptNonpersistent(msg *message) bool {
+	return v.req.KeepNonpersistent && !msg.persistent()
 }
 
 // keptBackedOut reports whether the message stays because it may have crashed the application that backed it out.

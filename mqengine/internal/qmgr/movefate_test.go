@@ -70,6 +70,16 @@ func numbered(n int) []string {
 	return out
 }
 
+func TestMove_KeepsNonpersistentMessagesOnRequest(t *testing.T) {
+	t.Parallel()
+	w, _, qm2, qm3 := strandedTexts(t, false, "a", "b")
+	res := qm2.move(api.MoveReq{KeepNonpersistent: true})
+	check(t, "moved and kept", [2]int{len(res.Moved), res.Nonpersistent}, [2]int{0, 2})
+	qm2.move(api.MoveReq{})
+	w.pass(time.Second)
+	check(t, "depths after a plain move", depths("DCQ1", qm2, qm3), "0 2")
+}
+
 // A moved message that the target refuses returns to its source queue, although that is PUT(DISABLED).
 // It does not become a dead letter or block the channel. The run's counters account for every message.
 func TestMove_RefusedMessagesReturn(t *testing.T) {

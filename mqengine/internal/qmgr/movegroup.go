@@ -58,7 +58,7 @@ func (v *move) allMovable(list []*message, ms int64) bool {
 	for _, msg := range list {
 		isBound := msg.bind == bindOnOpen && !v.req.EvenIfBound
 		if !msg.available() || msg.expired(ms) || msg.seq > v.res.Horizon || msg.addressed || isBound ||
-			msg.isPoison() || v.inSkipList(msg) || v.keptBackedOut(msg) {
+			msg.isPoison() || v.inSkipList(msg) || v.keptNonpersistent(msg) || v.keptBackedOut(msg) {
 			return false
 		}
 	}
