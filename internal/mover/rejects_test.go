@@ -129,6 +129,15 @@ func TestRejects_AReaderThatHandlesNewMessagesGetsNoVerdict(t *testing.T) {
 	})
 }
 
+func TestRejects_ABurstOfOtherBadMessagesGivesNoVerdict(t *testing.T) {
+	withProbes(t, func(t *testing.T, b *probeBench) {
+		b.probe(9 + 9)
+		if size, waited := b.probe(0); size != 40 || waited > longestWait {
+			t.Errorf("the second probe has %d messages, after %v", size, waited)
+		}
+	})
+}
+
 // A busy reader never empties its queue, and its usual rejects never pause. Neither may hold up the next probe.
 func TestRejects_AProbeEndsOnceItCannotFail(t *testing.T) {
 	withProbes(t, func(t *testing.T, b *probeBench) {

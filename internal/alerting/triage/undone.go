@@ -34,6 +34,9 @@ func (j *Judgement) undoneWait(it *Item) time.Duration {
 		return 0
 	}
 	wait := j.Sample.At.Sub(cmp.Or(it.UnreadSince, j.Sample.At))
+	if job := j.lastRun(it); job != nil && !job.EmptiedAt.IsZero() { // the samples may show other messages each time
+		wait = min(wait, j.Sample.At.Sub(job.EmptiedAt))
+	}
 	if age := oldestAge(it.Row); age != nil {
 		wait = time.Duration(*age) * time.Second
 	}

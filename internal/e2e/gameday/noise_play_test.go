@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -41,33 +42,50 @@ func TestRescue_SurvivesNoise(t *testing.T) {
 
 // judge describes the late messages and the wrong pages of a play.
 func (n *noisyShape) judge(journeys []journey, hasPaged bool) (faults []string) {
-	isLate := func(j journey) bool { return j.endsAt == "" || j.isDead || j.readTime > shapeMaxWait }
-	mayMove := func(j journey) bool { return !j.isBad && j.route != addresses }
-	late := slices.DeleteFunc(slices.Clone(journeys), func(j journey) bool { return !isLate(j) || !mayMove(j) })
+	// A formula has no max_wait, and pages after a minute.
+	const pagedWait = time.Minute + twoSamples
 	isExcused := n.rule != asProtect && slices.ContainsFunc(n.events, noiseEvent.undoesLowering)
-	switch {
-	case len(late) > 0 && !isExcused:
-		faults = append(faults, fmt.Sprintf("%d of %d messages were late; the first: %+v", len(late), len(journeys), late[0]))
-	case len(late) > 0 && !hasPaged:
-		faults = append(faults, fmt.Sprintf("%d messages were late after a deployment, and no page came; the first: %+v", len(late), late[0]))
+	var late, unpaged []journey
+	for i := range journeys {
+		switch j := &journeys[i]; {
+		case j.isBad, j.route == addresses, !j.waitedFor(shapeMaxWait):
+		case !isExcused && j.route != binds:
+			late = append(late, *j)
+		case !hasPaged && j.waitedFor(pagedWait):
+			unpaged = append(unpaged, *j)
+		}
 	}
-	if hasPaged && !slices.ContainsFunc(journeys, isLate) {
+	if len(late) > 0 {
+		faults = append(faults, fmt.Sprintf("%d of %d messages were late; the first: %+v", len(late), len(journeys), late[0]))
+	}
+	if len(unpaged) > 0 {
+		faults = append(faults, fmt.Sprintf("%d messages were late after a deployment, and no page came; the first: %+v", len(unpaged), unpaged[0]))
+	}
+	cannotAct := isExcused // the formula does not lower twice, which deserves a page too
+	if hasPaged && !cannotAct && !slices.ContainsFunc(journeys, func(j journey) bool { return j.waitedFor(shapeMaxWait) }) {
 		faults = append(faults, "a page came, and no message was late")
 	}
 	return faults
+}
+
+// waitedFor reports whether no reader has got the message within a time.
+func (j *journey) waitedFor(d time.Duration) bool {
+	return j.endsAt == "" || j.isDead || j.readTime > d
 }
 
 // noisyPlay is a play on a noisyShape.
 type noisyPlay struct {
 	*shapePlay
 	noise *noisyShape
+	// boundUntil is the Unix time until which a deployed DEFBIND(OPEN) may bind messages. Only the engine shows that.
+	boundUntil *atomic.Int64
 }
 
 func (n *noisyShape) play(t *testing.T) (journeys []journey, hasPaged bool) {
 	dir := scratch(t)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
-		p := noisyPlay{n.newPlay(ctx, t, n.rule, dir), n}
+		p := noisyPlay{n.newPlay(ctx, t, n.rule, dir), n, &atomic.Int64{}}
 		defer p.close()
 		defer p.stopPrograms()
 		defer cancel()
@@ -131,9 +149,11 @@ func (p noisyPlay) send(d time.Duration) {
 		from = append(from, p.hosts[0].name)
 	}
 	bad := p.noise.bad
-	// The first run of bad messages comes late enough that it cannot join that of the backlog.
 	for number := range int(d.Seconds()) * p.noise.perSecond {
 		j := journey{isBad: bad.isBad(number)}
+		if time.Now().Unix() <= p.boundUntil.Load() {
+			j.route = binds
+		}
 		if j.isBad && bad.host != noSingleTarget {
 			p.putOne(p.hosts[bad.host].name, p.openOn(&p.hosts[bad.host]), mqi.MQOO_BROWSE, j)
 		} else {
@@ -229,6 +249,9 @@ func (p noisyPlay) fillNeighbor(m *shapeMember) {
 
 // replace runs the site's own definitions again.
 func (p noisyPlay) replace(m *shapeMember) {
+	if p.isBound && p.isEmbedded {
+		p.boundUntil.Store(time.Now().Add(2 * shapeMaxWait / samplesPerMaxWait).Unix())
+	}
 	for _, definition := range m.queueDefinitions(&p.risks) {
 		p.check(p.byName[m.name].run(p.ctx, definition+" REPLACE"))
 	}
