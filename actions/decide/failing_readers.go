@@ -81,7 +81,12 @@ func arrivalsPerSample(f *Facts, interval time.Duration) (arrivals float64, isSe
 		isSettled = f.Now.Sub(w.Since) >= interval
 	}
 	if queue.CURDEPTH > 0 && !slices.Contains(base.Missing, "MSGAGE") {
-		arrivals = max(arrivals, perSample(queue.CURDEPTH, time.Duration(queue.MSGAGE+1)*time.Second))
+		const byChance = 3 // so many may arrive together; the count of less than an interval is too low already
+		count, age := queue.CURDEPTH, time.Duration(queue.MSGAGE+1)*time.Second
+		if age > interval {
+			count -= byChance
+		}
+		arrivals = max(arrivals, perSample(count, age))
 	}
 	return arrivals, isSettled
 }

@@ -21,6 +21,7 @@ func TestHoldIfOnlyRejecting(t *testing.T) {
 		"it rejects as many as arrive":                {75, 150, 59, 6, true},
 		"it rejects half as many":                     {39, 150, 59, 6, true},
 		"it rejects a fifth as many":                  {15, 150, 59, 6, false},
+		"a small batch adds to the arrivals":          {8, 19, 31, 0, true},
 		"a trickle, soon after the death":             {8, 6, 2, 0, false},
 		"a trickle on a quiet queue":                  {1, 1, 0, 0, false},
 		"a leftover hides the arrivals at first":      {8, 26, 3600, 0, true},

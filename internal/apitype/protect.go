@@ -16,8 +16,6 @@ type Inspection struct {
 	Stored []setup.Rule `json:"stored,omitempty"`
 	// Unfinished is set while a change is open. The instances may then show values that will be put back.
 	Unfinished *UnfinishedProtect `json:"unfinished,omitempty"`
-	// Keeps is always set. Without it, release 0.11.0 strips keys from the rules that it sends.
-	Keeps bool `json:"keeps,omitempty"`
 	// Damaged is set if the stored rules come from the last good copy of their file.
 	Damaged bool `json:"damaged,omitempty"`
 	// Protection has the verdicts on the protected queues. Only /api/v1/protect/stored reports them.

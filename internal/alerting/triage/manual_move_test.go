@@ -32,6 +32,9 @@ func TestRemedy_AdvisesOnlyMovesThatCanWork(t *testing.T) {
 		{"embedded", "", func(s *fixture, _ *attributes) { s.OnIBM = false }, "redistribute PAY --qmgr"},
 		{"they would return", "", func(_ *fixture, a *attributes) { a.CLWLUSEQ = "LOCAL" }, bound + " --dry-run"},
 		{"the rule lacks even_if_bound", "redistribute: true", ran(redistribute.Refused, journal.Left{}), bound},
+		{"the rule holds back from a silent daemon", "redistribute: {even_if_bound: true}", func(s *fixture, _ *attributes) {
+			s.Actions.Jobs = []actions.Job{{Target: decide.Target{Queue: "PAY"}, State: actions.RunState(redistribute.Left), Remaining: 5}}
+		}, bound},
 		{"another refusal", "redistribute: {even_if_bound: true}", ran(redistribute.Refused, journal.Left{}), ""},
 		{"no flag moves them", "", ran(redistribute.Left, journal.Left{Poison: 5}), ""},
 		{"no target", "", func(s *fixture, _ *attributes) { s.Sample.Rows[0].Instances[1].Put = false }, ""},

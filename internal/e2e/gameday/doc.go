@@ -11,6 +11,7 @@
 //
 // never_worse_test.go runs situationd protect on a random site, and compares its day with the same day without daemons.
 // never_worse_shapes_test.go does the like for a dead reader in a random shape of clusters, which shapes_test.go draws.
+// noise_play_test.go checks the converse: the rescue survives the ordinary disturbances that noise_test.go draws.
 //
 // max_job_test.go plays readers that keep a message under `protect --max-job`.
 //

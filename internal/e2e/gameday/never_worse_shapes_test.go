@@ -52,9 +52,7 @@ func (s *shape) host(name string) *shapeMember {
 
 // isUnforeseeable reports whether the harm to a message is one that no daemon can see in time under the lever put.
 func (s *shape) isUnforeseeable(j *journey) bool {
-	asksLocally := j.route == binds && s.isLocalRoute
-	isRefusedAtOnce := (j.route == binds || j.route == addresses) && !s.retriesPuts
-	return s.lever == "put" && (asksLocally || isRefusedAtOnce)
+	return s.lever == "put" && j.route == binds && s.isLocalRoute
 }
 
 // harm describes the fate of a message that no reader has got, or returns "".

@@ -3,6 +3,7 @@ package gameday
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"sync"
@@ -21,8 +22,9 @@ import (
 // neighborQueue has room for one message, and shares the channels of the watched queue.
 const neighborQueue = "OTHER.Q0"
 
-// fixedNoise are the seeds that are played without -days.
-var fixedNoise = []uint64{1, 2, 3}
+// fixedNoise are the seeds that are played without -days. They have a script that names a priority, a local program that
+// puts only bad messages, two bursts of bad messages, and a deployment that binds messages.
+var fixedNoise = []uint64{17, 21, 284, 118}
 
 // A reader dies amid ordinary disturbances. The others are healthy and have room, so no guard may stop the rescue.
 func TestRescue_SurvivesNoise(t *testing.T) {
@@ -37,6 +39,25 @@ func TestRescue_SurvivesNoise(t *testing.T) {
 				t.Error(fault)
 			}
 		})
+	}
+}
+
+// The page about an undone lowering advises this key. The rule is still moving messages when it repeats.
+func TestRescue_ActAgainLowersAFormulaAgain(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	for _, formula := range formulaRules {
+		n := &noisyShape{rule: new(*formula), perSecond: 4, threads: 1, events: []noiseEvent{{kind: replacesQueue, at: 20 * time.Second}}}
+		n.drawClusters(rand.New(rand.NewPCG(1, 1)))
+		n.rule.rules = func(s site) (string, error) {
+			rules, err := formula.rules(s)
+			return strings.Replace(rules, "    on_clear:", "    act_again: {after: 10s}\n    on_clear:", 1), err
+		}
+		journeys, hasPaged := n.play(t)
+		n.events = nil // so the deployment is no excuse
+		for _, fault := range n.judge(journeys, hasPaged) {
+			t.Errorf("%s: %s", formula.name, fault)
+		}
 	}
 }
 

@@ -168,8 +168,12 @@ func (s *shape) String() string {
 func (s *shape) rules() string {
 	const watch = `queue: "PAY.*", cluster: [C1, C2]`
 	const move = "address: true"
+	waiver := ""
+	if s.waivesShortRetry() {
+		waiver = ", even_if_bound: true"
+	}
 	if !s.isFormula {
-		return "version: 3\nsituations:\n  - availability: {" + watch + ", by: " + s.lever + ", max_wait: 30s, redistribute: {" + move + ", backlog: true, early: true}}\n"
+		return "version: 3\nsituations:\n  - availability: {" + watch + ", by: " + s.lever + waiver + ", max_wait: 30s, redistribute: {" + move + ", backlog: true, early: true}}\n"
 	}
 	lower := map[string]string{"put": "put: DISABLED", "rank": "rank: 0, useq: any", "priority": "priority: 0, useq: any"}[s.lever]
 	return `version: 3
@@ -179,9 +183,16 @@ situations:
     formula: IPPROCS == 0 and CURDEPTH > 0
     recovery: IPPROCS > 0
     sample: 2s
-    actions: [{` + lower + `}, {redistribute: {` + move + `}}]
+    actions: [{` + lower + waiver + `}, {redistribute: {` + move + `}}]
     on_clear: revert
 `
+}
+
+// waivesShortRetry reports whether the site knows that put refuses none of its senders. The rule would wait under MRRTY(0).
+func (s *shape) waivesShortRetry() bool {
+	hasAlias := slices.ContainsFunc(s.hosts, func(m shapeMember) bool { return m.base != noAlias })
+	isSteered := s.route == reopens || s.route == keepsOpen
+	return s.lever == "put" && !s.retriesPuts && isSteered && !s.isBound && !hasAlias
 }
 
 func clusterClause(clusters []string) string {

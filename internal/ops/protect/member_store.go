@@ -46,7 +46,6 @@ func (m *Member) describe(out *apitype.Inspection, queues []string) {
 	if err != nil {
 		out.Refusal = err.Error()
 	}
-	out.Keeps = true
 	out.Damaged = stored.Fault != nil
 	names := rule.NewNames(queues...)
 	out.Stored = slices.DeleteFunc(stored.Rules, func(r setup.Rule) bool { return !names.Match(r.Queue) })
