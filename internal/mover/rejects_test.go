@@ -122,7 +122,7 @@ func TestRejects_AReaderThatHandlesNewMessagesGetsNoVerdict(t *testing.T) {
 	withProbes(t, func(t *testing.T, b *probeBench) {
 		b.probe(10)
 		b.free(&actions.Order{Confirm: decide.ConfirmServed})
-		b.room.LastGet = time.Now().Add(time.Second)
+		b.room.LastGet = time.Now().Add(stillTime)
 		if size, waited := b.probe(0); size != 40 || waited > longestWait {
 			t.Errorf("the second probe has %d messages, after %v", size, waited)
 		}

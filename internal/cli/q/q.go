@@ -247,7 +247,7 @@ func (r *qRun) consumeTo(ctx context.Context) error {
 		return cmdutil.Usagef("q: cannot write messages to %s: the file is not empty; name a new file, or move this one away", r.whole)
 	}
 	// Two runs can find the same file empty. Both append, so neither overwrites the messages of the other.
-	f, err := os.OpenFile(r.whole, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o666) //nolint:gosec // the umask decides, as for a redirection
+	f, err := os.OpenFile(r.whole, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o666) //nolint:gosec // the umask decides, as for a redirection
 	if err != nil {
 		return cmdutil.Usagef("q: %w", err)
 	}

@@ -91,8 +91,8 @@ func (s *shape) newHarms(with *shapeResult, without func() *shapeResult) (harms 
 	return harms
 }
 
-// maxSetAside limits the moved messages that a failing reader gets before they stand out from the new ones that it fails.
-const maxSetAside = 60
+// maxSetAside limits the moved messages that a failing reader gets: probes of 10 and 40 for each of three verdicts.
+const maxSetAside = 150
 
 // strayMoves describes the messages that waited for the dead reader, and ended in the wrong place.
 func (s *shape) strayMoves(r *shapeResult) (harms []string) {
@@ -148,7 +148,8 @@ func (s *shape) wrongStatus(r *shapeResult) (harms []string) {
 	if s.isBound && r.flow.Bound { // the status has that caveat
 		named = append(named, first.name)
 	}
-	if slices.ContainsFunc(named, s.mayForward) {
+	mayEndLowering := s.trouble == secondFails // the probing messages can complete a verdict
+	if mayEndLowering || slices.ContainsFunc(named, s.mayForward) {
 		return nil
 	}
 	isByAlias := func(j *journey) bool { return j.phase == probing && j.route == usesAlias && j.waited }
