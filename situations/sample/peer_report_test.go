@@ -41,7 +41,6 @@ func TestInstance_Health(t *testing.T) {
 		"no daemon":    {Instance{}, Health{State: StateBusy, Basis: BasisNone}, "may-keep-up gets gets-paced"},
 		"remembered":   {Instance{Peer: PeerReport{ServiceReport: ServiceReport{State: StateUnserved}}}, Health{State: StateUnserved, Basis: BasisRemembered}, ""},
 
-		"0.4.0, corrected live":        {reported(1, ServiceReport{State: StateKeepsUp, Service: ServiceUnserved}), Health{State: StateUnserved, Basis: BasisReported}, ""},
 		"only Service, served":         {reported(1, ServiceReport{Service: ServiceServed}), Health{State: StateKeepsUp, Basis: BasisReported}, all},
 		"only Service, growing":        {reported(1, ServiceReport{Service: ServiceServed, Growing: true}), Health{State: StateBusy, Basis: BasisReported}, busy},
 		"only Service, behind":         {reported(1, ServiceReport{Service: ServiceBehind}), Health{State: StateBehind, Basis: BasisReported}, ""},

@@ -22,9 +22,10 @@ import (
 // neighborQueue has room for one message, and shares the channels of the watched queue.
 const neighborQueue = "OTHER.Q0"
 
-// fixedNoise are the seeds that are played without -days. They have a script that names a priority, a local program that
-// puts only bad messages, two bursts of bad messages, and a deployment that binds messages.
-var fixedNoise = []uint64{17, 21, 284, 118}
+// fixedNoise are the seeds that are played without -days. They have nonpersistent messages, a full neighbor under put, a script
+// that names a priority, a local program that puts only bad messages, a deployment during the outage, bad messages only on the
+// healthy instance, a deployment that binds messages, and two bursts of bad messages.
+var fixedNoise = []uint64{6, 10, 17, 21, 58, 77, 118, 284}
 
 // A reader dies amid ordinary disturbances. The others are healthy and have room, so no guard may stop the rescue.
 func TestRescue_SurvivesNoise(t *testing.T) {
