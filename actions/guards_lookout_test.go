@@ -15,6 +15,7 @@ import (
 type fakeLookout struct {
 	mu       sync.Mutex
 	isPaused func() bool
+	failure  error // of each reading of the channels
 	look     decide.Look
 	calls    int
 }
@@ -25,14 +26,15 @@ func (l *fakeLookout) change(do func()) {
 	do()
 }
 
-func (l *fakeLookout) PausedChannel(context.Context) (paused string, _ error) {
+func (l *fakeLookout) PausedChannel(context.Context) (paused string, err error) {
 	l.change(func() {
 		l.calls++
+		err = l.failure
 		if l.isPaused != nil && l.isPaused() {
 			paused = "TO.QM2"
 		}
 	})
-	return paused, nil
+	return paused, err
 }
 
 func (l *fakeLookout) LookAtInstances(context.Context, string, []string) (looks []decide.Look) {
@@ -81,6 +83,10 @@ func TestLookout_APauseEnablesPutForAWhile(t *testing.T) {
 		l.change(func() { l.isPaused = nil })
 		w.sleep(3 * time.Second)
 		w.want(attrPut, enabled)
+		l.change(func() { l.failure = context.DeadlineExceeded })
+		w.sleep(time.Minute)
+		w.want(attrPut, enabled)
+		l.change(func() { l.failure = nil })
 		w.sleep(3 * time.Second)
 		w.want(attrPut, disabled)
 	})
