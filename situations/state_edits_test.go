@@ -3,6 +3,8 @@ package situations
 import (
 	"regexp"
 	"testing"
+
+	"github.com/situationd/situationd/situations/rule"
 )
 
 const (
@@ -66,5 +68,24 @@ func TestGainedActions_OutlastAFailedCommit(t *testing.T) {
 	b.evaluator.applyWithoutEdges(new(b.evaluate(b.observation('T'))))
 	if got := b.gainedAt("T"); got != gainedRank0 {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestActAgain_WaitsForTheNextOutageAfterARevert(t *testing.T) {
+	t.Parallel()
+	for actions, want := range map[string]string{
+		"[{put: DISABLED}], on_clear: revert": "R open, R clear, R open, R repeat",
+		"[{exec: [/bin/true]}]":               "R open, R repeat, R repeat, R clear, R open, R repeat",
+	} {
+		b := newEvaluatorBench(t, "version: 3\nsituations:\n  - {name: R, watch: {queue: DCQ1}, formula: IPPROCS == 0, sample: 5m, for: 1 sample, "+
+			"clear_for: 1 sample, act_again: every_sample, actions: "+actions+"}\n")
+		b.tick('T')
+		(&Runner{evaluator: b.evaluator}).Overrule([]rule.Key{{QMgr: "QM2", Queue: "DCQ1"}})
+		for _, letter := range "TTFTT" {
+			b.tick(letter)
+		}
+		if got := b.edges(); got != want {
+			t.Errorf("%s: the edges are %s, want %s", actions, got, want)
+		}
 	}
 }
