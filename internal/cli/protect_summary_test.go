@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -32,6 +33,15 @@ func TestProtect_SummarizesAlikeQueues(t *testing.T) {
 	onOneScreen("protect", `^APP.Q00, APP.Q01 and 17 more `, `^APP.Q07 `)
 	s.as("unprotect APP.* --dry-run -o json", 0, `"remove the rule of APP.Q19"`)
 	onOneScreen("unprotect APP.* --yes", `^QM1 +remove the rules of 20 queues`, `for 19 queues \(all except APP.Q07\): on .*CLWLPRTY\(0\)`)
+}
+
+func TestUnprotect_SaysThatARaisedPriorityReturnsToZero(t *testing.T) {
+	t.Parallel()
+	w := removalWriter{o: &outcome{}, queues: []string{"Q"}}
+	w.describe(&protect.Removal{Raised: map[string]bool{"Q": true}})
+	if text := fmt.Sprint(*w.o); !strings.Contains(text, "set CLWLPRTY(0) on Q again") || strings.Contains(text, "CLWLPRTY, MONQ") {
+		t.Errorf("the outcome is %s", text)
+	}
 }
 
 func TestUnprotect_SummaryNamesEveryQueueThatNeedsACommand(t *testing.T) {

@@ -24,7 +24,8 @@ func newUnprotectCommand(env *cmdutil.Env) *cobra.Command {
 		Short: "Remove the rule that protect installed",
 		Long: "unprotect removes the stored rule from all members, and restores the instances that it lowered. They\n" +
 			"get messages again, even without a reader; --dry-run names them.\n" +
-			"CLWLPRTY, MONQ and DEFBIND stay as protect set them. QUEUE can be a pattern in quotes.",
+			"CLWLPRTY, MONQ and DEFBIND stay as protect set them. A priority that was raised for an outage returns to 0.\n" +
+			"QUEUE can be a pattern in quotes.",
 		Example: "  situationd unprotect ORDERS --yes",
 		Args:    cmdutil.AtLeast(1),
 		RunE: func(cmd *cobra.Command, queues []string) error {
@@ -147,6 +148,11 @@ func (w *removalWriter) describe(before *protect.Removal) {
 		note := func(text string) { notes = append(notes, protect.QueueText{Queue: queue, Text: text}) }
 		if !w.summarizes {
 			change("remove the rule of " + queue)
+		}
+		if before.Raised[queue] {
+			change("set CLWLPRTY(0) on " + queue + " again: it was raised for an outage, and its reader will lose the messages")
+			note("MONQ and DEFBIND stay as protect set them")
+			continue
 		}
 		switch {
 		case before.Lowered[queue] && before.Unread[queue]:

@@ -174,3 +174,16 @@ func TestGroup_AdvisesNoMoveThatCannotHelp(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// A mail shows the brief instead of the alert's own advice, and a brief cannot name the queue.
+func TestNotes_HaveNoBriefIfTheNextStepIsAnAlter(t *testing.T) {
+	t.Parallel()
+	for code, hasBrief := range map[Code]bool{Undone: true, Starved: false} {
+		s := Symptom{Kind: KindReaders, QMgr: "QM2", Item: "PAY", Diagnosed: true, Remarks: []Remark{{Code: code}}}
+		for _, note := range Notes([]Symptom{s}, time.Time{}) {
+			if (note.Brief != "") != hasBrief {
+				t.Errorf("%s: the brief is %q", code, note.Brief)
+			}
+		}
+	}
+}

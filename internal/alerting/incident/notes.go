@@ -42,7 +42,7 @@ var number = regexp.MustCompile(`\b\d`)
 // fitsBrief reports whether a symptom has no sentence of its own that could name its queue or a number.
 func fitsBrief(s *Symptom) bool {
 	hasOwnProblem := s.Problem != "" && !isOfFormula(s)
-	return s.Kind == KindReaders && !hasOwnProblem && s.Also == "" && !mentions(s.Helps, s.Item)
+	return s.Kind == KindReaders && !hasOwnProblem && !s.hasRemark(Starved) && s.Also == "" && !mentions(s.Helps, s.Item)
 }
 
 func briefOf(s *Symptom) (brief, command string) {

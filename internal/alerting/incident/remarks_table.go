@@ -225,7 +225,7 @@ var remarkTable = []remarkWords{
 		code: ChannelDown, now: "Channel ${name} to ${other_qmgr} is down", command: mqscCommand("START CHANNEL"),
 		or: orElse, next: "check ${other_qmgr}, its listener, the firewall, TLS and CHLAUTH, and then run ${command} on ${qmgr}",
 	},
-	{code: Starved, or: orIf, next: "since the reader on ${other_qmgr} gets no messages, run ${command} on ${other_qmgr}", command: quotedCommands, isOwn: true},
+	{code: Starved, or: orIf, next: "to send the messages to the reader on ${other_qmgr}, run ${command} there", command: quotedCommands, isOwn: true},
 	{code: Faulty, now: "The instance on ${other_qmgr} ${name}"},
 	{code: NoTarget, now: theyStay, why: "no other instance can take them"},
 	{code: NoneSooner, now: theyStay, why: "no other instance would take them sooner"},

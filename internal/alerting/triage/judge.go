@@ -237,7 +237,9 @@ func (it *Item) isPendingAlert() bool {
 func (j *Judgement) judgeMessages(it *Item, active []*Item) {
 	it.stray = j.strayMessages(it)
 	it.isUndone = j.showsUndone(it)
-	it.Late = it.suspectsWait > 0 || j.undoneWait(it) > 0 || it.losesMessages() || (it.Rule != nil && j.waitOnQueue(it.ItemStatus) > it.Rule.MaxWait)
+	isLateUnderFormula := it.suspectsWait > 0 || j.undoneWait(it) > 0
+	exceedsMaxWait := it.Rule != nil && j.waitOnQueue(it.ItemStatus) > it.Rule.MaxWait
+	it.Late = isLateUnderFormula || exceedsMaxWait || it.losesMessages()
 	isInDoubt := it.Doubtful && !it.observes()
 	isAtRisk := it.Late || it.isUnserved() || isInDoubt
 	if !isAtRisk || !it.MessagesKnown {

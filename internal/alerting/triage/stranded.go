@@ -3,6 +3,7 @@ package triage
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/situationd/situationd/actions"
@@ -174,10 +175,15 @@ func runObstacle(job *actions.Job) *stranding {
 		}
 		staying := job.Left
 		staying.Deferred = 0
+		left, reasons := 0, []string{}
 		for _, r := range staying.Reasons(job.Target.QMgr) {
 			if !r.Gone {
-				return &stranding{why: remark{Code: incident.Left, Name: r.Text, Count: r.Count}}
+				left += r.Count
+				reasons = append(reasons, r.Text)
 			}
+		}
+		if left > 0 {
+			return &stranding{why: remark{Code: incident.Left, Name: strings.Join(reasons, "; "), Count: left}}
 		}
 		if job.Progressed || job.Left.Deferred > 0 {
 			return nil

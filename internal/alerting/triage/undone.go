@@ -15,7 +15,8 @@ import (
 // showsUndone reports whether a formula has lowered the instance, and something other than revert has raised it again. The
 // formula does not act twice, so nothing is handled. Under a hold, an operator may do that.
 func (j *Judgement) showsUndone(it *Item) bool {
-	isActive := it.isProtectingFormula() && it.Phase == situations.Open && it.Acted && !it.Overruled && !j.Observe
+	hasActed := it.Phase == situations.Open && it.Acted && !j.Observe
+	isActive := it.isProtectingFormula() && hasActed && !it.Overruled
 	isSettled := !it.Reapplies && (it.Action.Intent == "" || verbOf(it.Action.Intent) == sample.VerbRedistribute)
 	if !isActive || !isSettled || decide.StrictestHold(j.Holds, it.Key.Queue, it.Row, j.At) != nil {
 		return false

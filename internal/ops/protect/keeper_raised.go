@@ -11,6 +11,9 @@ import (
 	"github.com/situationd/situationd/situations/rule"
 )
 
+// raisedAction marks the values of Member.Raised in the list of lowered values.
+const raisedAction = "raised for an outage"
+
 // Raised lists the priorities of 0 that the daemon has raised only for an outage.
 func (m *Member) Raised() []decide.Standing { return *m.keeper.raised.Load() }
 
@@ -34,7 +37,7 @@ func (k *keeper) listRaised() (list []decide.Standing) {
 	for queue, memory := range k.memory {
 		if end := memory.EndOfTemporary(queue); memory.Temporary > 0 {
 			target := decide.Target{QMgr: k.host.QMgr, Queue: queue}
-			value := decide.Out{Target: target, Attr: end.Attr, Before: end.To, After: end.From, Action: "raised for an outage"}
+			value := decide.Out{Target: target, Attr: end.Attr, Before: end.To, After: end.From, Action: raisedAction}
 			list = append(list, decide.Standing{Out: value, Claimed: true, Rules: []string{queue}})
 		}
 	}

@@ -17,6 +17,8 @@ import (
 type Removal struct {
 	// These sets have the queues that their stored rule has lowered, that have no reader, and that only got MONQ.
 	Lowered, Unread, OnlyMonitored map[string]bool
+	// Raised has the queues whose priority of 0 is raised for an outage.
+	Raised map[string]bool
 	// Levelling has the commands that give equal instances IBM's default priority. A deployment cannot starve one of
 	// them after that. Each names its queue managers, because some may lack the rule or a daemon.
 	Levelling []QueueText
@@ -29,11 +31,14 @@ func InspectRemoval(ctx context.Context, d *estate.Daemon, queues []string) (Rem
 	limit := 3*time.Second + time.Duration(d.Status.Rules.Situations)*sampleTimePerQueue // unprotect must work while the queue manager hangs
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	out := Removal{Lowered: map[string]bool{}, Unread: map[string]bool{}, OnlyMonitored: map[string]bool{}}
+	out := Removal{Lowered: map[string]bool{}, Unread: map[string]bool{}, OnlyMonitored: map[string]bool{}, Raised: map[string]bool{}}
 	lowered, loweredErr := estate.ReadLowered(ctx, d)
 	for _, value := range lowered {
 		isOfRule := value.Situation == value.Queue || value.Situation == setup.SituationOf(value.Queue) // the second for a lost rule
-		if isOfRule && value.Back != apitype.BackWould {
+		switch {
+		case value.Action == raisedAction:
+			out.Raised[value.Queue] = true
+		case isOfRule && value.Back != apitype.BackWould:
 			out.Lowered[value.Queue] = true
 		}
 	}
@@ -53,7 +58,7 @@ func InspectRemoval(ctx context.Context, d *estate.Daemon, queues []string) (Rem
 			if commands := unshifting(&in, r.Prepared.BeforeShift()); len(commands) > 0 {
 				out.Unshifting = append(out.Unshifting, QueueText{in.Queue, strings.Join(commands, "\n")})
 			}
-		case in.Priority > 0:
+		case in.Priority > 0 && !out.Raised[in.Queue]:
 			qmgrs := slices.Sorted(slices.Values(append(in.Others, in.QMgr)))
 			out.Levelling = append(out.Levelling, QueueText{in.Queue, "on " + strings.Join(qmgrs, ", ") + ": " + setup.Alter(in.Type, in.Queue, setup.AttrPriority, 0)})
 		}
