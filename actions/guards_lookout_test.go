@@ -92,6 +92,24 @@ func TestLookout_APauseEnablesPutForAWhile(t *testing.T) {
 	})
 }
 
+func TestLookout_TheQuietTimeBeginsOncePutIsEnabled(t *testing.T) {
+	withLookout(t, put(disabled), func(w *world, l *fakeLookout) {
+		must(t, w.engine.Hold("anna", queueName, "", time.Time{}))
+		l.change(func() { l.isPaused = func() bool { return true } })
+		w.sleep(2 * time.Second)
+		l.change(func() { l.isPaused = nil })
+		w.sleep(27 * time.Second)
+		w.want(attrPut, disabled)
+		_, err := w.engine.ReleaseOnly("anna", queueName, "")
+		must(t, err)
+		w.tick()
+		w.sleep(3 * time.Second)
+		w.want(attrPut, enabled)
+		w.sleep(5 * time.Second)
+		w.want(attrPut, disabled)
+	})
+}
+
 func TestLookout_ASenderThatKeepsAddressingGetsFewAttempts(t *testing.T) {
 	withLookout(t, put(disabled), func(w *world, l *fakeLookout) {
 		l.change(func() { l.isPaused = func() bool { return w.get(attrPut) == disabled } })
