@@ -14,7 +14,8 @@ import (
 // fixedShapes are the seeds that are played without -days. They have a cluster's only instance, a namesake on the embedded
 // engine and on IBM MQ, a broken alias, and a second receiver of a higher rank. The others have a bound sender, an addressing
 // one, a gateway, a failing reader, a silent daemon, a flood under each kind of rule, and a gateway beside a broken alias.
-var fixedShapes = []uint64{43, 31, 47, 57, 259, 80, 137, 34, 62, 221, 191, 234, 412654441}
+// The last has a failing reader under a formula, which only the probes find.
+var fixedShapes = []uint64{43, 31, 47, 57, 259, 80, 137, 34, 62, 221, 191, 234, 412654441, 111}
 
 // shapeMaxWait is the max_wait of the built-in rule of a shape. A formula must meet it too.
 const shapeMaxWait = 30 * time.Second
