@@ -283,6 +283,20 @@ func TestRedistributeNeverWins(t *testing.T) {
 	})
 }
 
+func TestRepeat_LowersAgainWhileALaterActionRuns(t *testing.T) {
+	withEngine(t, nil, func(_ *testing.T, w *world) {
+		lower := claimed(put(disabled))
+		w.programs.takes = 5500 * time.Millisecond
+		w.tick(w.customIntent(open, lower, script))
+		w.want(attrPut, disabled)
+		w.setByPerson(attrPut, enabled)
+		w.runIntervals(2)
+		w.tick(w.customIntent(rule.EdgeRepeat, lower, script))
+		w.runIntervals(6)
+		w.want(attrPut, disabled)
+	})
+}
+
 func TestRepeatDoesNotPileUp(t *testing.T) {
 	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.programs.takes = 5500 * time.Millisecond
