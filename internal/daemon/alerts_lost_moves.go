@@ -63,7 +63,7 @@ func newLostMoves(d *Daemon) *lostMoves {
 		changed: d.feedback.kickNotifier,
 		acts:    d.acts,
 	}
-	if d.config.QueueManager.Connect == config.MQI && !d.observe && d.outside == nil { // simulations count their calls
+	if d.config.QueueManager.Connect == config.MQI && !d.observe {
 		l.mover = d.acting.mover
 	}
 	return l

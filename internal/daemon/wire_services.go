@@ -127,7 +127,6 @@ func (d *Daemon) alertmanagers() (managers []notify.Alertmanager) {
 // wireChecks builds the parts that look for problems. protectionCheck finds out whether each watched queue is protected.
 // The others find warnings and dead letters, and run the checks of doctor.
 func (d *Daemon) wireChecks(owner string) {
-	isSimulated := d.outside != nil
 	d.checks.protectionCheck = &protectionCheck{
 		config:     d.config,
 		observe:    d.observe,
@@ -146,7 +145,7 @@ func (d *Daemon) wireChecks(owner string) {
 		rights:     &doctor.AuthorityWatch{Inquire: doctor.InquirerOf(d.link), Tag: connect.OwnTag(owner)},
 		access:     d.checks.access,
 		ways:       d.checks.pings,
-		triesMoves: d.config.QueueManager.Connect == config.MQI && !d.observe && !isSimulated,
+		triesMoves: d.config.QueueManager.Connect == config.MQI && !d.observe,
 		tryDue:     make(chan struct{}, 1),
 		sampled:    make(chan struct{}, 1),
 		logger:     d.logger.Named("protection"),
@@ -166,10 +165,10 @@ func (d *Daemon) wireChecks(owner string) {
 		notifier:  d.checks.notifier,
 		refusals:  d.checks.protectionCheck.refusals,
 	}
-	if d.features.CheapDisplays && !isSimulated {
+	if d.features.CheapDisplays {
 		sources.channels = d.link
 	}
-	if d.features.ChangeLog && !isSimulated {
+	if d.features.ChangeLog {
 		sources.changeLog = d.link
 	}
 	d.checks.warnings = newWarnings(sources, d.logger.Named("warnings"))
@@ -178,7 +177,7 @@ func (d *Daemon) wireChecks(owner string) {
 	d.checks.doctor = &doctorChecks{
 		link:    d.link,
 		config:  d.config,
-		watches: mayBeUnreachable && !isSimulated,
+		watches: mayBeUnreachable && d.outside == nil, // doctor opens sockets of its own
 		wayTest: d.checks.pings.Test,
 		examine: d.examine,
 	}

@@ -2,7 +2,7 @@ package simtest
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -17,6 +17,7 @@ import (
 // simConn is a daemon's connection to its queue manager. Requests and replies are delayed but stay in order.
 // If the daemon or the queue manager dies in between, the outcome of the call is unknown.
 type simConn struct {
+	local.Conn     // a client of simPort
 	d              *simDaemon
 	sess           *enginetest.Session // owned by the driver
 	qmid           string
@@ -32,10 +33,6 @@ type simConn struct {
 	sampling atomic.Pointer[time.Time]
 }
 
-var _ local.Conn = (*simConn)(nil)
-
-var errUnused = errors.New("a daemon does not do this")
-
 func broken(what string) error {
 	return mqi.Errorf(what, "", mqi.MQRC_CONNECTION_BROKEN, "the connection is gone")
 }
@@ -43,6 +40,7 @@ func broken(what string) error {
 // dial connects to the queue manager, or returns an error if it is down.
 func (d *simDaemon) dial(ctx context.Context, appl api.Appl) (local.Conn, error) {
 	l := &simConn{d: d, broken: make(chan struct{}), ending: make(chan struct{}), change: make(chan local.Change, 1)}
+	l.Conn = local.NewClient(simPort{conn: l})
 	done := make(chan error, 1)
 	d.onDriver("connect", func() {
 		l.sess = d.h.m.Connect(appl, func() {
@@ -175,7 +173,7 @@ func (l *simConn) Instances(ctx context.Context, req api.InstancesReq) (*api.Ins
 	}
 	result, ok := res.(*api.InstancesResult)
 	if !ok {
-		return nil, errUnused
+		return nil, fmt.Errorf("INSTANCES has returned %T", res)
 	}
 	return result, nil
 }
@@ -241,24 +239,26 @@ func (l *simConn) Disconnect(context.Context) error {
 	return nil
 }
 
-func (l *simConn) Open(context.Context, mqi.OD, int32) (local.Handle, api.OpenResult, error) {
-	return 0, api.OpenResult{}, errUnused
+// simPort carries the calls that the simulation does not follow, such as those that browse dead letters.
+type simPort struct {
+	local.Port // nil: simConn has the other methods
+	conn       *simConn
 }
-func (l *simConn) Close(context.Context, local.Handle, int32) error { return errUnused }
-func (l *simConn) Put(context.Context, local.Handle, *local.Message, mqi.PMO) (api.PutResult, error) {
-	return api.PutResult{}, errUnused
-}
-func (l *simConn) Put1(context.Context, mqi.OD, *local.Message, mqi.PMO) (api.PutResult, error) {
-	return api.PutResult{}, errUnused
-}
-func (l *simConn) Get(context.Context, local.Handle, mqi.MD, mqi.GMO) (*local.Message, error) {
-	return nil, errUnused
-}
-func (l *simConn) Commit(context.Context) error { return errUnused }
-func (l *simConn) Back(context.Context) error   { return errUnused }
-func (l *simConn) Readers(context.Context, api.ReadersReq) (*api.ReadersResult, error) {
-	return nil, errUnused
-}
-func (l *simConn) Explain(context.Context, api.ExplainReq) (*api.Explanation, error) {
-	return nil, errUnused
+
+func (p simPort) RoundTrip(ctx context.Context, req api.Request, body []byte) (local.Reply, error) {
+	l := p.conn
+	if _, isPut := req.(*api.PutReq); isPut {
+		l.d.h.w.fail("the daemon of %s puts a message of %d bytes, which is not simulated", l.d.h.name, len(body))
+	}
+	res, err := l.call(ctx, fmt.Sprintf("%T", req), func(then func(any, error)) {
+		l.sess.Call(req, func(ans enginetest.Answer) {
+			if ans.Lost {
+				then(nil, broken("MQI"))
+				return
+			}
+			then(local.Reply{CompCode: ans.CompCode, Reason: ans.Reason, Detail: ans.Detail, Result: ans.Result, Body: ans.Body}, nil)
+		})
+	})
+	reply, _ := res.(local.Reply)
+	return reply, err
 }
