@@ -7,7 +7,9 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
+	"github.com/situationd/situationd/mqengine/mqi"
 )
 
 // request is one message that the sender put, or tried to.
@@ -37,10 +39,10 @@ type ledger struct {
 	site    site
 
 	mu        sync.Mutex
-	requests  []request // by number
-	preloaded []request // other messages that the readers ask for, oldest first; they count only for alerts
-	alters    int
-	moves     int
+	requests  []request         // by number
+	preloaded []request         // other messages that the readers ask for, oldest first; they count only for alerts
+	byMsgID   map[mqi.MsgId]int // the numbers of the requests
+	ofModels  work
 	failed    map[*reader]bool
 	faults    faults
 	alerts    alertCounts
@@ -65,6 +67,7 @@ func (l *ledger) init(s site, logger hclog.Logger) {
 	l.logger = logger
 	l.site = s
 	l.maxWait = s.maxWait
+	l.byMsgID = map[mqi.MsgId]int{}
 	l.failed = map[*reader]bool{}
 	l.isDead = map[string]bool{}
 	l.killed = map[*reader]bool{}
@@ -94,6 +97,14 @@ func (l *ledger) add(effort float64) int {
 	defer l.mu.Unlock()
 	l.requests = append(l.requests, request{put: time.Now(), expiry: l.site.expiryOf(len(l.requests)), effort: effort})
 	return len(l.requests) - 1
+}
+
+// accept records the successful put of a request.
+func (l *ledger) accept(n int, put api.PutResult) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.requests[n].to = put.ResolvedQMgrName
+	l.byMsgID[put.MsgId] = n
 }
 
 // preload records a message that is not a request, unless no reader asks for it.
@@ -209,34 +220,30 @@ func (l *ledger) setDead(qmgr string, isDead bool) {
 	l.isDead[qmgr] = isDead
 }
 
-// movedTo records the destination of each message in a daemon's unit of work.
-func (l *ledger) movedTo(qmgrs []string) {
+// movedTo records the messages of a daemon's unit of work.
+func (l *ledger) movedTo(messages []api.Moved) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, qmgr := range qmgrs {
-		if l.isDead[qmgr] {
+	for _, m := range messages {
+		if l.isDead[m.QMgr] {
 			l.movedToDead++
+		}
+		if n, isRequest := l.byMsgID[m.Key.MsgId]; isRequest {
+			l.requests[n].moves++
 		}
 	}
 }
 
-func (l *ledger) moved(n int) {
+func (l *ledger) modelMoved() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.moves += n
+	l.ofModels.moved++
 }
 
-func (l *ledger) altered() {
+func (l *ledger) modelAltered() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.alters++
-}
-
-// changes is the number of ALTERs and moved messages so far.
-func (l *ledger) changes() int {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.alters + l.moves
+	l.ofModels.alters++
 }
 
 // oldestWait returns the age of the oldest request that a reader has yet to commit, and whether there is one.

@@ -114,9 +114,13 @@ func (p *play) processorTimeUntil(changes int) time.Duration {
 	}
 	runtime.GC()
 	before, begin := used(), time.Now()
-	for p.ledger.changes() < changes {
+	done := func() int {
+		w := p.watchdogsWork()
+		return w.alters + w.moved
+	}
+	for done() < changes {
 		if p.wait(time.Second); time.Since(begin) > quietTime {
-			p.t.Fatalf("%d of %d changes after %v", p.ledger.changes(), changes, quietTime)
+			p.t.Fatalf("%d of %d changes after %v", done(), changes, quietTime)
 		}
 	}
 	p.wait(time.Second) // the last changes are read back and recorded

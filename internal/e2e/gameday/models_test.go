@@ -167,7 +167,7 @@ func (p *play) setPriority(ctx context.Context, conn local.Conn, queue, priority
 	}
 	_, err := command(ctx, conn, "ALTER %s(%s) CLWLPRTY(%d) %s", p.site.kind(), p.site.queue(queue), priority, useQ)
 	if err == nil {
-		p.ledger.altered()
+		p.ledger.modelAltered()
 	}
 	return err
 }
@@ -195,7 +195,7 @@ func (p *play) requeue(ctx context.Context, conn local.Conn, from string, to mqi
 		if err := conn.Commit(ctx); err != nil {
 			return err
 		}
-		p.ledger.moved(1)
+		p.ledger.modelMoved()
 		spent := cost.message
 		if n%redistribute.UnitSize == 0 {
 			spent += cost.commit

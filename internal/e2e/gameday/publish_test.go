@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+
+	"github.com/situationd/situationd/internal/e2e/schedule"
 )
 
 // This file publishes some outages in docs/performance.md and the README. `make results` plays them, records their
@@ -20,13 +22,13 @@ var publishing = flag.Bool("publish", false, "play the published outages, and re
 
 const (
 	publishedSeed = 1
-	// publishedRuns is the number of plays of which the worst counts. Go's scheduler decides some figures.
-	publishedRuns = 3
-	recordFile    = "testdata/published.json"
-	resultsFile   = "../../../docs/performance.md"
-	readmeFile    = "../../../README.md"
-	chartFile     = "../../../docs/images/longest-waits.svg"
-	pictureFile   = "../../../docs/images/gameday.svg"
+	// publishedSchedules is the number of plays of which the worst counts. The schedule decides some figures.
+	publishedSchedules = 3
+	recordFile         = "testdata/published.json"
+	resultsFile        = "../../../docs/performance.md"
+	readmeFile         = "../../../README.md"
+	chartFile          = "../../../docs/images/longest-waits.svg"
+	pictureFile        = "../../../docs/images/gameday.svg"
 )
 
 // publishedOutage names an outage for a reader who does not know the game day.
@@ -160,14 +162,17 @@ func (rec record) files(t *testing.T) map[string][]byte {
 
 // TestPublish is `make results`.
 func TestPublish(t *testing.T) {
-	if !*publishing {
+	if !*publishing || !schedule.IsAvailable() {
 		t.Skip("it rewrites documents; run make results")
 	}
 	var games []*game
 	for _, published := range publishedOutages {
 		o := outages[slices.IndexFunc(outages, func(o *outage) bool { return o.id == published.id })]
-		for range publishedRuns {
-			games = append(games, gamesOf(o, publishedSeed, clmFastest, asProtect)...)
+		for number := range uint64(publishedSchedules) {
+			for _, g := range gamesOf(o, publishedSeed, clmFastest, asProtect) {
+				g.schedule = number
+				games = append(games, g)
+			}
 		}
 	}
 	playAll(t, games...)
@@ -203,7 +208,7 @@ func TestPublished_PagesShowTheRecord(t *testing.T) {
 	}
 }
 
-// Go's scheduler changes the order of simultaneous events, so a figure may differ a little from run to run.
+// Almost any change of the code gives a play another schedule, so a figure may differ a little from commit to commit.
 const (
 	driftShare = 0.15
 	driftFloor = 3 // requests or seconds

@@ -117,6 +117,6 @@ func (p *play) request(ctx context.Context, conn local.Conn, queue local.Handle)
 		msg.MD.Expiry = int32(expiry / (time.Second / 10))
 	}
 	if res, err := conn.Put(ctx, queue, msg, mqi.PMO{}); err == nil {
-		p.ledger.update(n, func(r *request) { r.to = res.ResolvedQMgrName })
+		p.ledger.accept(n, res)
 	}
 }
