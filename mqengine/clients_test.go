@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
@@ -25,7 +26,7 @@ import (
 // seconds. The returned connection is in this process, so that limit does not apply to it.
 func startWithShortSendWait(t *testing.T) (c local.Conn, folder string) {
 	t.Helper()
-	_, folder = startFolder(t, dataFolder(t))
+	_, folder = startFolder(t, testdir.Short(t))
 	if err := End(testContext(t), folder, "QM1", local.EndMode{}); err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +85,7 @@ func logged(t *testing.T, folder, text string) func() bool {
 // work is backed out and its handles are closed.
 func TestClient_EndsInAFrame_BackedOut(t *testing.T) {
 	t.Parallel()
-	_, folder := startFolder(t, dataFolder(t))
+	_, folder := startFolder(t, testdir.Short(t))
 	c := dialTo(t, folder)
 	run(t, c, "DEFINE QLOCAL(Q)")
 	nc := rawSocket(t, folder)
@@ -153,7 +154,7 @@ func TestClient_StopsReading_EndedInTime(t *testing.T) {
 // The reason is also logged if sending a reply detects the slow link before the session's reader does.
 func TestSession_AnswerFindsSlowLink_ReasonIsLogged(t *testing.T) {
 	t.Parallel()
-	q, folder := startFolder(t, dataFolder(t))
+	q, folder := startFolder(t, testdir.Short(t))
 	s := &session{qm: q, link: rawLink(t, folder)}
 	s.abort(transport.ErrSlow)
 	eventually(t, "the reason is logged", logged(t, folder, "does not read its answers"))
@@ -162,7 +163,7 @@ func TestSession_AnswerFindsSlowLink_ReasonIsLogged(t *testing.T) {
 // A client that sends calls as fast as it can does not starve other clients.
 func TestClient_Floods_OthersAreServed(t *testing.T) {
 	t.Parallel()
-	_, folder := startFolder(t, dataFolder(t))
+	_, folder := startFolder(t, testdir.Short(t))
 	c := dialTo(t, folder)
 	run(t, c, "DEFINE QLOCAL(Q)")
 	link := rawLink(t, folder)
@@ -207,7 +208,7 @@ func TestClient_Floods_OthersAreServed(t *testing.T) {
 // Randomly corrupted frames get a reason code or end their own connection. Other connections are not affected.
 func TestSession_CorruptFrames_OthersUnaffected(t *testing.T) {
 	t.Parallel()
-	q, folder := startFolder(t, dataFolder(t))
+	q, folder := startFolder(t, testdir.Short(t))
 	c := dialTo(t, folder)
 	run(t, c, "DEFINE QLOCAL(Q)")
 	h := open(t, c, "Q", outputAndInput)

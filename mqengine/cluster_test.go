@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -125,7 +126,7 @@ func TestCluster_Watch_ReportsNewInstance(t *testing.T) {
 // Invalid data at the listener is refused and logged, and the queue manager keeps working.
 func TestLinks_InvalidData_Refused(t *testing.T) {
 	t.Parallel()
-	_, folder := startFolder(t, dataFolder(t))
+	_, folder := startFolder(t, testdir.Short(t))
 	if err := End(testContext(t), folder, "QM1", local.EndMode{}); err != nil {
 		t.Fatal(err)
 	}

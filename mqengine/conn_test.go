@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/local/conntest"
@@ -34,7 +35,7 @@ func TestConn(t *testing.T) {
 		})
 		t.Run("socket/"+tt.Name, func(t *testing.T) {
 			t.Parallel()
-			_, folder := startFolder(t, dataFolder(t))
+			_, folder := startFolder(t, testdir.Short(t))
 			tt.Run(t, func() local.Conn { return dialTo(t, folder) })
 		})
 	}

@@ -7,13 +7,15 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/situationd/situationd/internal/e2e/testdir"
 )
 
 // A killed creation or deletion leaves a folder of many megabytes. The next creation removes it, but spares
 // folders that are locked or recent.
 func TestCreate_RemovesAbandonedWorkFolders(t *testing.T) {
 	t.Parallel()
-	data := dataFolder(t)
+	data := testdir.Short(t)
 	make := func(name string, age time.Duration) string {
 		dir := filepath.Join(qmgrsDir(data), workPrefix+name)
 		if err := os.MkdirAll(filepath.Join(dir, "qm", "store"), 0o750); err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/mqengine/internal/channel"
 	"github.com/situationd/situationd/mqengine/internal/qmgr"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -22,7 +23,7 @@ import (
 // startListening starts a queue manager with a listener.
 func startListening(t *testing.T) (q *QueueManager, folder string) {
 	t.Helper()
-	data := dataFolder(t)
+	data := testdir.Short(t)
 	if err := Create(testContext(t), CreateOptions{Data: data, Name: "QM1"}); err != nil {
 		t.Fatal(err)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/internal/qmgr"
 	"github.com/situationd/situationd/mqengine/local"
@@ -26,7 +27,7 @@ import (
 // A folder that was copied or renamed does not start under another name.
 func TestStart_FolderOfAnother_Refused(t *testing.T) {
 	t.Parallel()
-	data := dataFolder(t)
+	data := testdir.Short(t)
 	q, folder := startFolder(t, data)
 	if err := q.Stop(testContext(t)); err != nil {
 		t.Fatal(err)
@@ -51,7 +52,7 @@ func TestStart_FolderOfAnother_Refused(t *testing.T) {
 // turn also deletes the body.
 func TestQueueManager_BodiesBeyondBudget_ReadBack(t *testing.T) {
 	t.Parallel()
-	data := dataFolder(t)
+	data := testdir.Short(t)
 	_, folder := startFolder(t, data)
 	stopAll := func(q *QueueManager) {
 		t.Helper()
@@ -182,7 +183,7 @@ func TestQueueManager_LowSpace_RefusesPuts(t *testing.T) {
 // Stop ends waiting calls and releases all resources, so the queue manager can be restarted at once.
 func TestQueueManager_Stop_Restart(t *testing.T) {
 	t.Parallel()
-	q, folder := startFolder(t, dataFolder(t))
+	q, folder := startFolder(t, testdir.Short(t))
 	c := dialTo(t, folder)
 	run(t, c, "DEFINE QLOCAL(Q)")
 	h := open(t, c, "Q", outputAndInput)
@@ -255,7 +256,7 @@ func TestActor_Panic_EndsOnlyTheQueueManager(t *testing.T) {
 // with InUseError.
 func TestStart_PortInUse_OneLine(t *testing.T) {
 	t.Parallel()
-	data := dataFolder(t)
+	data := testdir.Short(t)
 	_, folder := startFolder(t, data)
 	if err := End(testContext(t), folder, "QM1", local.EndMode{}); err != nil {
 		t.Fatal(err)
@@ -318,7 +319,7 @@ func (c *countingVisitor) Message(uint32, uint64, []byte) (store.BodyID, error) 
 // A queue manager works in a folder whose path exceeds the length limit of a socket address.
 func TestQueueManager_LongPath(t *testing.T) {
 	t.Parallel()
-	data := filepath.Join(dataFolder(t), strings.Repeat("long", 40), strings.Repeat("path", 10))
+	data := filepath.Join(testdir.Short(t), strings.Repeat("long", 40), strings.Repeat("path", 10))
 	_, folder := startFolder(t, data)
 	c := dialTo(t, folder)
 	run(t, c, "DEFINE QLOCAL(Q)")
@@ -342,7 +343,7 @@ func TestQueueManager_LongPath(t *testing.T) {
 // read, nothing is created.
 func TestCreate_RefusedCommand_RunsTheOthers(t *testing.T) {
 	t.Parallel()
-	data := dataFolder(t)
+	data := testdir.Short(t)
 	file := filepath.Join(data, "x.mqsc")
 	if err := os.WriteFile(file, []byte("DEFINE QLOCAL(A)\n\nDEFINE QLOCAL(A)\nDEFINE QLOCAL(+WHERE+)\nDEFINE TOPIC(T)\nDEFINE QLOCAL(C\n"), 0o600); err != nil {
 		t.Fatal(err)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/mqengine/internal/qmgr"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/store"
@@ -17,7 +18,7 @@ import (
 // newFilledQMgr creates a stopped queue manager whose messages are in Pebble's table and blob files.
 func newFilledQMgr(t *testing.T, messages int) (data, folder string) {
 	t.Helper()
-	data = dataFolder(t)
+	data = testdir.Short(t)
 	q, folder := startFolder(t, data)
 	c := connectTo(t, q)
 	run(t, c, "DEFINE QLOCAL(Q)")

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -26,7 +27,7 @@ type tlsPair struct {
 
 func newTLSPair(t *testing.T) *tlsPair {
 	t.Helper()
-	p, data := &tlsPair{}, dataFolder(t)
+	p, data := &tlsPair{}, testdir.Short(t)
 	for i, name := range []string{"A", "B"} {
 		if err := Create(testContext(t), CreateOptions{Data: data, Name: name}); err != nil {
 			t.Fatal(err)

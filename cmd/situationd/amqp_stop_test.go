@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"encoding/binary"
 	"errors"
 	"io"
 	"net"
@@ -79,7 +80,7 @@ func TestAMQPExample_PythonSendsHeartbeats(t *testing.T) {
 		t.Skip("python3 cannot import proton")
 	}
 	const client = "../../examples/amqp/client.py"
-	options := mqengine.AMQPOptions{IdleTimeout: 4 * time.Second}
+	options := mqengine.AMQPOptions{IdleTimeout: longIdleTimeout}
 	awaitHeartbeat := func(r *exampleReader) {
 		if _, err := r.output.Peek(1); err != nil {
 			r.t.Fatal(err)
@@ -216,7 +217,14 @@ func (r *exampleReader) stop(signal os.Signal) (done, left int) {
 const (
 	delayedBody = "on its way"
 	emptyFrame  = "\x00\x00\x00\x08\x02\x00\x00\x00"
+	// longIdleTimeout outlasts a stalled machine. delayingConn announces a short one instead, so heartbeats come soon.
+	longIdleTimeout = time.Hour
 )
+
+// announcedTimeout returns the field of an open frame for an idle timeout: half of it, as an AMQP uint.
+func announcedTimeout(d time.Duration) []byte {
+	return binary.BigEndian.AppendUint32([]byte{0x70}, uint32(d.Milliseconds()/2))
+}
 
 // delayingListener serves one client. It delays the message delayedBody until the client's next frame, or its end.
 type delayingListener struct {
@@ -260,5 +268,5 @@ func (c *delayingConn) Write(b []byte) (int, error) {
 		close(c.isDelaying)
 		<-c.hasRead
 	}
-	return c.Conn.Write(b)
+	return c.Conn.Write(bytes.Replace(b, announcedTimeout(longIdleTimeout), announcedTimeout(2*time.Second), 1))
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
@@ -34,11 +35,7 @@ type authoritySite struct {
 }
 
 func newAuthoritySite(t *testing.T, way string, all []exampleGrant) *authoritySite {
-	data, err := os.MkdirTemp("", "sit") // a socket path is limited to 107 bytes
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = os.RemoveAll(data) })
+	data := testdir.Short(t)
 	s := &authoritySite{t: t, data: data, file: filepath.Join(data, "d.yaml")}
 	const queues = "DEFINE QLOCAL(APP.Q) CLUSTER(C1) DEFBIND(NOTFIXED) CLWLPRTY(5)\n" +
 		"DEFINE PROCESS(APP) APPLICID(app)\nDEFINE QLOCAL(APP.BASE) TRIGGER INITQ(SYSTEM.DEFAULT.INITIATION.QUEUE) PROCESS(APP)\n" +

@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/crypto/bcrypt"
 
+	"github.com/situationd/situationd/ibmmq/mqi/mqitest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
@@ -64,10 +65,9 @@ cd examples/ibm-mq
 func TestExample_IBMMQ(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
-	for _, program := range []string{"cc", "openssl"} {
-		if _, err := exec.LookPath(program); err != nil {
-			t.Skip(err)
-		}
+	mqitest.NeedCompiler(t)
+	if _, err := exec.LookPath("openssl"); err != nil {
+		t.Skip(err)
 	}
 	library, helper, err := standIn.Make()
 	if err != nil {

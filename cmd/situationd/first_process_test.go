@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/internal/e2e/testdir"
 )
 
 // inNamespace is the prefix that runs a command as PID 1 of a new PID namespace, as in a container.
@@ -23,11 +25,7 @@ func TestRun_AsFirstProcess(t *testing.T) {
 	if err := exec.Command(inNamespace[0], append(inNamespace[1:], "true")...).Run(); err != nil {
 		t.Skip("cannot create a PID namespace:", err)
 	}
-	dir, err := os.MkdirTemp("", "sit") // short, for the sockets in it
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	dir := testdir.Short(t)
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/ibmmq/mqi/mqitest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
@@ -135,9 +136,7 @@ func patchingScript(t *testing.T) string {
 // cluster is up.
 func patchCluster(t *testing.T, m *manual, before, monitor string) {
 	t.Helper()
-	if _, err := exec.LookPath("cc"); err != nil {
-		t.Skip(err)
-	}
+	mqitest.NeedCompiler(t)
 	library, helper, err := standIn.Make()
 	if err != nil {
 		t.Fatal(err)

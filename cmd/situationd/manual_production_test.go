@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/ibmmq/mqi/mqitest"
 	"github.com/situationd/situationd/internal/e2e/manualtest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
@@ -96,10 +97,9 @@ func onEach(commands string) string { return "for n in 1 2 3; do\non $n\n" + com
 // blocks, and commands for the steps that they describe in words.
 func productionSetup(t *testing.T, steps pageSteps) string {
 	t.Helper()
-	for _, program := range []string{"cc", "openssl"} {
-		if _, err := exec.LookPath(program); err != nil {
-			t.Skip(err)
-		}
+	mqitest.NeedCompiler(t)
+	if _, err := exec.LookPath("openssl"); err != nil {
+		t.Skip(err)
 	}
 	library, helper, err := standIn.Make()
 	if err != nil {

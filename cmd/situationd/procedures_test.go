@@ -2,7 +2,6 @@ package main
 
 import (
 	"maps"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/rogpeppe/go-internal/txtar"
 
+	"github.com/situationd/situationd/ibmmq/mqi/mqitest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
@@ -21,9 +21,7 @@ const proceduresDir = "testdata/procedures"
 func TestProcedures(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
-	if _, err := exec.LookPath("cc"); err != nil {
-		t.Skip("no C compiler for the stand-in of the library")
-	}
+	mqitest.NeedCompiler(t)
 	params := scriptParams(proceduresDir)
 	setUpScript := params.Setup
 	params.Setup = func(e *testscript.Env) error {

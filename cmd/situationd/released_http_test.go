@@ -22,6 +22,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/e2e/snapshot"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 )
 
 // A running daemon responds to the requests in requests.txt as the last release did. Its OpenAPI document,
@@ -48,11 +49,7 @@ type releasedDaemon struct {
 
 func startReleasedDaemon(t *testing.T) *releasedDaemon {
 	t.Helper()
-	dir, err := os.MkdirTemp("", "sit") // short, for the sockets in it
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	dir := testdir.Short(t)
 	port, err := freePort()
 	if err != nil {
 		t.Fatal(err)

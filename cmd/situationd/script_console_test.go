@@ -9,6 +9,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/situationd/situationd/ibmmq/mqi/mqitest"
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
@@ -35,7 +36,12 @@ func playIncident(t *testing.T, way string, rules incidentRules, visit func(ts *
 		e.Setenv("MOVE", rules.move)
 		return errors.Join(setup(e), enforceAuthorities(e))
 	}
-	params.Condition = func(name string) (bool, error) { return name == way || name == "shots" && rules != quickRules, nil }
+	params.Condition = func(name string) (bool, error) {
+		if name == "c23" {
+			return mqitest.HasCompiler(), nil
+		}
+		return name == way || name == "shots" && rules != quickRules, nil
+	}
 	params.Cmds["visit"] = func(ts *testscript.TestScript, _ bool, args []string) { visit(ts, args) }
 	testscript.Run(t, params)
 }

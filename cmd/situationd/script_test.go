@@ -20,6 +20,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/situationd/situationd/ibmmq/mqi/mqitest"
 	"github.com/situationd/situationd/internal/cli"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/e2e/proctest"
@@ -117,6 +118,8 @@ func scriptParams(dir string) testscript.Params {
 		},
 		Condition: func(name string) (bool, error) {
 			switch name {
+			case "c23":
+				return mqitest.HasCompiler(), nil
 			case "long":
 				return *longScripts, nil
 			case "previous":

@@ -2,11 +2,11 @@ package main
 
 import (
 	"errors"
-	"os/exec"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/situationd/situationd/ibmmq/mqi/mqitest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
@@ -28,8 +28,8 @@ func TestShippedRules(t *testing.T) {
 		for _, connect := range []string{"local", "mqi"} {
 			t.Run(rule.name+"/"+connect, func(t *testing.T) {
 				t.Parallel()
-				if _, err := exec.LookPath("cc"); err != nil && connect == "mqi" {
-					t.Skip("no C compiler for the stand-in of the library")
+				if connect == "mqi" {
+					mqitest.NeedCompiler(t)
 				}
 				p := scriptParams("testdata/shipped")
 				setup := p.Setup

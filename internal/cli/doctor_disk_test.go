@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/internal/util/filework/fileworktest"
 	"github.com/situationd/situationd/mqengine"
 )
@@ -19,8 +20,7 @@ import (
 // doctorsHost returns a data folder, the folder of the daemon of QM1 in it, and its configuration file.
 func doctorsHost(t *testing.T) (data, dir, file string) {
 	t.Helper()
-	data = must(os.MkdirTemp("", "doctor")) // the path of t.TempDir is too long for a socket
-	t.Cleanup(func() { os.RemoveAll(data) })
+	data = testdir.Short(t)
 	dir, file = must(datadir.DaemonDir(data, "QM1")), filepath.Join(data, "situationd.yaml")
 	rulesErr := os.WriteFile(filepath.Join(data, "rules.yaml"), []byte("version: 3\nsituations: []\n"), 0o600)
 	if err := errors.Join(rulesErr, os.MkdirAll(dir, 0o700), os.WriteFile(file, []byte("queue_manager: {name: QM1}\nrules: [rules.yaml]\n"), 0o600)); err != nil {

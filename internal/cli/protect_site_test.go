@@ -26,6 +26,7 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/daemon"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/mqengine/transport/tlstest"
 )
 
@@ -56,8 +57,7 @@ func must[T any](value T, err error) T {
 // newRealSite starts QM1, QM2 and so on, one for each MQSC script.
 func newRealSite(t *testing.T, scripts ...string) *realSite {
 	t.Helper()
-	dir := must(os.MkdirTemp("", "site")) // the path of t.TempDir is too long for a socket
-	t.Cleanup(func() { os.RemoveAll(dir) })
+	dir := testdir.Short(t)
 	s := &realSite{mockSite: &mockSite{t: t, file: filepath.Join(dir, "members.yaml")}, dir: dir}
 	if err := must(tlstest.NewAuthority("test")).Issue(dir, pkix.Name{CommonName: "localhost"}, time.Now().Add(time.Hour)); err != nil {
 		t.Fatal(err)

@@ -20,6 +20,7 @@ import (
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/datadir"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -54,11 +55,7 @@ type fixture struct {
 
 func newFixture(t *testing.T, configFile, rules string) *fixture {
 	t.Helper()
-	dir, err := os.MkdirTemp("", "app") // a short path, because socket addresses are limited in length
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { os.RemoveAll(dir) })
+	dir := testdir.Short(t)
 	w := &fixture{t: t, dir: dir}
 	w.write("situationd.yaml", configFile)
 	w.write("rules.yaml", rules)

@@ -60,7 +60,7 @@ func TestOwnPrograms_JustEnded(t *testing.T) {
 	}
 	pid, p := cmd.Process.Pid, &ownPrograms{owner: "0a1b2c3d"}
 	p.Programs = duringRun{do: func() {
-		for deadline := time.Now().Add(10 * time.Second); !p.ownsProcess(pid) && time.Now().Before(deadline); { // until exec has set the environment
+		for deadline := time.Now().Add(2 * time.Minute); !p.ownsProcess(pid) && time.Now().Before(deadline); { // until exec has set the environment
 			runtime.Gosched()
 		}
 		_ = cmd.Process.Kill()

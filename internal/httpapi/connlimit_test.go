@@ -9,9 +9,10 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/internal/e2e/testdir"
 )
 
 // Many idle or slow connections do not block a real request, on the port or on the socket.
@@ -30,7 +31,7 @@ func TestServe_Flood_DoesNotBlockRequests(t *testing.T) {
 			t.Parallel()
 			address := "127.0.0.1:0"
 			if network == "unix" {
-				address = filepath.Join(t.TempDir(), "s")
+				address = filepath.Join(testdir.Short(t), "s")
 			}
 			address = start(t, network, address, fn)
 			for i := range 2 * maxConns {
@@ -44,7 +45,7 @@ func TestServe_Flood_DoesNotBlockRequests(t *testing.T) {
 					_, _ = io.WriteString(c, "GET /-/healthy HTTP/1.1\r\nHost:")
 				}
 			}
-			client := &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{
+			client := &http.Client{Timeout: hangLimit, Transport: &http.Transport{
 				DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 					return new(net.Dialer).DialContext(ctx, network, address)
 				},
@@ -171,7 +172,7 @@ func TestServe_NoDescriptors_KeepsServing(t *testing.T) {
 	address := start(t, "tcp", "127.0.0.1:0", func(ctx context.Context, l net.Listener) error {
 		return ServePort(ctx, &noDescriptors{Listener: l}, Access{}, &fakeDaemon{}, http.NotFoundHandler(), hclog.NewNullLogger())
 	})
-	client := &http.Client{Timeout: 10 * time.Second}
+	client := &http.Client{Timeout: hangLimit}
 	defer client.CloseIdleConnections()
 	answer, err := client.Get("http://" + address + "/-/healthy")
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 )
 
 // Limits of a server. A client that exceeds one is disconnected.
-const (
+var (
 	headerTimeout   = 5 * time.Second
 	readTimeout     = 10 * time.Second
 	writeTimeout    = 30 * time.Second

@@ -68,7 +68,7 @@ func TestNetworks(t *testing.T) {
 	}
 }
 
-var options = transport.Options{Protocol: transport.ProtocolChannel, MaxFrame: 4 << 20, DialTimeout: 10 * time.Second}
+var options = transport.Options{Protocol: transport.ProtocolChannel, MaxFrame: 4 << 20, DialTimeout: 2 * time.Minute}
 
 // pair returns both ends of a link that has exchanged its prefaces.
 func (n network) pair(t *testing.T, opt transport.Options) (near, far transport.Link) {

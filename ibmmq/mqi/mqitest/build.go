@@ -13,6 +13,8 @@ import (
 	"testing"
 )
 
+const standard = "-std=gnu23"
+
 //go:embed standin
 var sources embed.FS
 
@@ -23,8 +25,20 @@ type Build struct {
 	err  error
 }
 
-// errNoCompiler causes tests to be skipped on a machine without a C compiler.
-var errNoCompiler = errors.New("there is no C compiler for the stand-in of IBM's library")
+// HasCompiler reports whether cc compiles C23, in which the stand-in is written. Its tests are skipped otherwise.
+var HasCompiler = sync.OnceValue(func() bool {
+	cc := exec.Command("cc", standard, "-fsyntax-only", "-x", "c", "-")
+	cc.Stdin = strings.NewReader("#include <pthread.h>\nstatic_assert(true);\n")
+	return cc.Run() == nil
+})
+
+// NeedCompiler skips a test unless HasCompiler.
+func NeedCompiler(tb testing.TB) {
+	tb.Helper()
+	if !HasCompiler() {
+		tb.Skip("no compiler for C23, which builds the stand-in of IBM's library")
+	}
+}
 
 // Make builds the library and the helper and returns their paths. It is for callers without a testing.TB.
 func (b *Build) Make() (library, helper string, err error) {
@@ -63,12 +77,9 @@ func (b *Build) Remove() {
 
 func (b *Build) folder(tb testing.TB) string {
 	tb.Helper()
-	_, _, _ = b.Make() // the error is also in b.err
-	switch {
-	case errors.Is(b.err, errNoCompiler):
-		tb.Skip(b.err)
-	case b.err != nil:
-		tb.Fatal(b.err)
+	NeedCompiler(tb)
+	if _, _, err := b.Make(); err != nil {
+		tb.Fatal(err)
 	}
 	return b.dir
 }
@@ -101,17 +112,13 @@ func (b *Build) make() (err error) {
 }
 
 func compile(dir, out string, more ...string) error {
-	cc, err := exec.LookPath("cc")
-	if err != nil {
-		return errNoCompiler
-	}
 	files, err := filepath.Glob(filepath.Join(dir, "*.c"))
 	if err != nil {
 		return err
 	}
 	// Optimization would double the compile time, which every test package pays.
-	args := append([]string{"-std=gnu23", "-pipe", "-shared", "-fPIC", "-o", out}, more...)
-	return run(cc, append(append(args, files...), "-lpthread")...)
+	args := append([]string{standard, "-pipe", "-shared", "-fPIC", "-o", out}, more...)
+	return run("cc", append(append(args, files...), "-lpthread")...)
 }
 
 func run(name string, args ...string) error {

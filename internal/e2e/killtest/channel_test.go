@@ -13,6 +13,7 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -50,7 +51,7 @@ func newCluster(t *testing.T, queue string) *cluster {
 
 func newClusterOf(t *testing.T, queue string, l layout) *cluster {
 	t.Helper()
-	c, data := &cluster{}, dataFolder(t)
+	c, data := &cluster{}, testdir.Short(t)
 	for i := range c.front {
 		c.front[i] = proctest.NewProxy(t)
 	}

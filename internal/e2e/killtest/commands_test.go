@@ -10,6 +10,7 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 )
 
 // checkRefused checks that a command exited with the code and printed one error line that contains all words.
@@ -33,7 +34,7 @@ func TestCommands_PortInUse_OneLineAndTheNextStartWorks(t *testing.T) {
 		t.Fatal(err)
 	}
 	addr := l.Addr().String()
-	data := dataFolder(t)
+	data := testdir.Short(t)
 	out := proctest.Do(t, program.Command(t, data, "situationd", "strmqm", "QM1", "--create", "--listen", addr), "")
 	checkRefused(t, out, 1, "QM1", addr, "address already in use")
 	if err := l.Close(); err != nil {
@@ -48,7 +49,7 @@ func TestCommands_PortInUse_OneLineAndTheNextStartWorks(t *testing.T) {
 func TestCommands_SuspendedProcessKeepsItsQueueManager(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
-	data := dataFolder(t)
+	data := testdir.Short(t)
 	qm := proctest.NewQMgr(t, &program, data, "QM1", "DEFINE QLOCAL(Q) DEFPSIST(YES)\n", nil)
 	qm.Start(t)
 	if out := proctest.Do(t, program.Command(t, data, "q", "-oQ", "-mQM1"), "one\ntwo\n"); out.Exit != 0 {
@@ -70,7 +71,7 @@ func TestCommands_SuspendedProcessKeepsItsQueueManager(t *testing.T) {
 func TestCommands_FolderThatCannotBeWritten_OneLine(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
-	data := filepath.Join(dataFolder(t), "d")
+	data := filepath.Join(testdir.Short(t), "d")
 	if err := os.Mkdir(data, 0o500); err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -18,7 +19,7 @@ import (
 // smallDisk mounts a tmpfs of the given size. It skips the test if mounting is not allowed.
 func smallDisk(t *testing.T, size string) string {
 	t.Helper()
-	dir := dataFolder(t)
+	dir := testdir.Short(t)
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size="+size); err != nil {
 		t.Skipf("no small disk can be mounted: %v", err)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -161,7 +162,7 @@ func TestKill_AnsweredWorkSurvivesLocally(t *testing.T) {
 	t.Parallel()
 	r := testseed.Rand(t)
 	s := &singleQMgr{ledger: newLedger(), got: newLedger()}
-	s.qm = proctest.NewQMgr(t, &program, dataFolder(t), "LOC1", localQueues, nil)
+	s.qm = proctest.NewQMgr(t, &program, testdir.Short(t), "LOC1", localQueues, nil)
 	s.qm.Start(t)
 	kills, met, before := 0, 0, 0
 	var v *audit

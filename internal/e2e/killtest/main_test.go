@@ -35,17 +35,6 @@ func roundsOr(short int) int {
 	return short
 }
 
-// dataFolder returns a temporary folder with a short path, because a socket path is limited to 107 bytes.
-func dataFolder(t *testing.T) string {
-	t.Helper()
-	dir, err := os.MkdirTemp("", "sit")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	return dir
-}
-
 // pause sleeps while the processes run. It does not stand in for waiting on a condition: the moment of a kill is
 // an input of these tests.
 func pause(d time.Duration) { <-time.After(d) }

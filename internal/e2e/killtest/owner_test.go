@@ -14,6 +14,7 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 )
 
 // daemonUID is the user id of the daemon. The user need not exist.
@@ -49,7 +50,7 @@ func TestOwner_RootRevertsForADeadDaemon_FilesStayTheDaemons(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root can run a daemon as another user")
 	}
-	data := dataFolder(t)
+	data := testdir.Short(t)
 	write := func(name, text string) string {
 		path := filepath.Join(data, name)
 		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
@@ -125,7 +126,7 @@ func TestOwner_RootRunsTheDaemon_TheServiceStillStarts(t *testing.T) {
 		t.Skip("only root can run a daemon as another user")
 	}
 	const mqm = 54399
-	etc := dataFolder(t)
+	etc := testdir.Short(t)
 	data, file, rules := filepath.Join(etc, "data"), filepath.Join(etc, "d.yaml"), filepath.Join(etc, "rules.yaml")
 	must := func(errs ...error) {
 		t.Helper()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/mqengine/enginetest"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -34,7 +35,7 @@ func TestScenarios_OnProcesses(t *testing.T) {
 	for _, file := range enginetest.Scenarios(t, filepath.Join("..", "..", "..", "mqengine", "enginetest", "testdata", "scenario")) {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txtar"), func(t *testing.T) {
 			t.Parallel()
-			enginetest.Play(t, file, &processDriver{t: t, data: dataFolder(t), members: map[string]*proctest.QMgr{}, fronts: map[string]*proctest.Proxy{}})
+			enginetest.Play(t, file, &processDriver{t: t, data: testdir.Short(t), members: map[string]*proctest.QMgr{}, fronts: map[string]*proctest.Proxy{}})
 		})
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 )
 
 // Typical lines from operators' scripts: MQSC through a pipe, with the stray blanks that shell quoting leaves,
@@ -116,7 +117,7 @@ func (c *cluster) runExamples(t *testing.T, one, both map[string]string, same fu
 func TestShell_EnDashIsRejectedWithAHint(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
-	out := proctest.Do(t, program.Command(t, dataFolder(t), "q", "-IQ", "-mQM2", "-oQ", "\u2013p1"), "")
+	out := proctest.Do(t, program.Command(t, testdir.Short(t), "q", "-IQ", "-mQM2", "-oQ", "\u2013p1"), "")
 	if out.Exit != 2 || !strings.Contains(out.Stderr, "plain minus sign") || strings.Count(out.Stderr, "\n") != 1 {
 		t.Errorf("exit %d: %q", out.Exit, out.Stderr)
 	}

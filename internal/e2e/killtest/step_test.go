@@ -14,6 +14,7 @@ import (
 
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -101,7 +102,7 @@ func newStepEnv(t *testing.T, w ruleVariant) *stepEnv {
 	s := &stepEnv{ruleVariant: w, dir: t.TempDir(), hooks: map[string]int{}}
 	s.server = httptest.NewServer(http.HandlerFunc(s.serve))
 	t.Cleanup(s.server.Close)
-	data, front := dataFolder(t), [2]*proctest.Proxy{proctest.NewProxy(t), proctest.NewProxy(t)}
+	data, front := testdir.Short(t), [2]*proctest.Proxy{proctest.NewProxy(t), proctest.NewProxy(t)}
 	channel := func(to int, kind string) string {
 		return fmt.Sprintf("DEFINE CHANNEL(TO.QM%d) CHLTYPE(%s) CONNAME('%s') CLUSTER(C1) SHORTTMR(1)\n", to+2, kind, front[to].ConnName())
 	}

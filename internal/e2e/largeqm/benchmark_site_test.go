@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -65,7 +66,7 @@ func newSite(t *testing.T, r row, b build, seed uint64) *site {
 	t.Helper()
 	settingUp.Lock()
 	defer settingUp.Unlock()
-	s := &site{t: t, row: r, build: b, seed: seed, data: dataFolder(t)}
+	s := &site{t: t, row: r, build: b, seed: seed, data: testdir.Short(t)}
 	s.pager = httptest.NewServer(http.HandlerFunc(s.receiveAlerts))
 	t.Cleanup(s.pager.Close)
 	network := transport.NewMemory(transport.Options{Protocol: transport.ProtocolChannel})

@@ -15,6 +15,7 @@ import (
 	"github.com/situationd/situationd/ibmmq/mqi/mqitest"
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/e2e/testdir"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/enginetest"
@@ -41,15 +42,6 @@ func must(t *testing.T, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-}
-
-// dataFolder returns a temporary folder whose path is short enough for sockets.
-func dataFolder(t *testing.T) string {
-	t.Helper()
-	dir, err := os.MkdirTemp("", "sit")
-	must(t, err)
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	return dir
 }
 
 func startQMgr(t *testing.T, network *transport.Memory, name string, shape Shape) *QMgr {
@@ -167,7 +159,7 @@ func TestServe_ThroughTheStandIn(t *testing.T) {
 		refuses bool
 		environ []string
 	}{{}, {refuses: true}, {environ: []string{"MQSTANDIN_NO_FILTERS=1"}}} {
-		data := dataFolder(t)
+		data := testdir.Short(t)
 		serve(t, startAlone(t, Shape{Queues: queues, RefusesFilters: c.refuses}), filepath.Join(data, "qmgrs", "QM1"))
 		r, err := ibmmqi.Open(t.Context(), ibmmqi.Options{QMgr: "QM1", Library: standIn.Library(t), Helper: standIn.Helper(t), Environ: mqitest.Environ(data, c.environ...)})
 		must(t, err)
