@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/situationd/situationd/internal/e2e/largeqm"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
-	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
 // driver is the code with which the daemons reach their queue managers.
@@ -32,17 +32,19 @@ func (o *outage) on(d driver) (_ *outage, obstacle string) {
 	if isEmbedded {
 		changed.chosenDriver = embeddedDriver
 	}
-	if obstacle := changed.site.obstacle(); obstacle != "" {
+	if obstacle := changed.obstacle(); obstacle != "" {
 		return nil, obstacle
 	}
 	return &changed, ""
 }
 
-// obstacle returns the part of a site that its driver lacks, or "".
-func (s site) obstacle() string {
-	switch {
+// obstacle returns the part of an outage that its driver lacks, or "".
+func (o *outage) obstacle() string {
+	switch s := o.site; {
 	case !s.embedded:
 		return ""
+	case o.needsOfIBM != "":
+		return o.needsOfIBM
 	case s.standby:
 		return "a standby"
 	case s.hstate != nil:
@@ -57,10 +59,11 @@ func (s site) obstacle() string {
 
 // onChosenDriver returns the games as the driver of -driver plays them. It prints those that it leaves out.
 func onChosenDriver(games []*game) (playable []*game, err error) {
+	var leftOut []string
 	for _, g := range games {
 		o, obstacle := g.on(driver(*driverName))
 		if o == nil {
-			printLine("Outage %s is left out, because it needs %s.", g.id, obstacle)
+			leftOut = append(leftOut, fmt.Sprintf("%s, which needs %s", g.id, obstacle))
 			continue
 		}
 		g.outage = o
@@ -70,13 +73,16 @@ func onChosenDriver(games []*game) (playable []*game, err error) {
 		playable = append(playable, g)
 	}
 	if len(playable) == 0 {
-		return nil, fmt.Errorf("-driver %s can play none of these outages", *driverName)
+		return nil, fmt.Errorf("-driver %s cannot play %s", *driverName, strings.Join(leftOut, "; "))
+	}
+	if len(leftOut) > 0 && !isChild() {
+		printLine("Left out: %s.", strings.Join(leftOut, "; "))
 	}
 	return playable, nil
 }
 
-// engineConn is the connection of a daemon to an embedded queue manager. Like library, it records the commands, and the
-// destinations of moved messages.
+// engineConn is the connection of a daemon to an embedded queue manager. Like library, it records the destinations
+// of moved messages.
 type engineConn struct {
 	local.Conn
 	host *host
@@ -88,13 +94,6 @@ func (h *host) connectEngine(ctx context.Context, appl api.Appl) (local.Conn, er
 		return nil, err
 	}
 	return engineConn{conn, h}, nil
-}
-
-func (c engineConn) Command(ctx context.Context, cmd *mqsc.Command) (mqsc.Result, error) {
-	if c.host.at.index == 0 {
-		c.host.ledger.commanded()
-	}
-	return c.Conn.Command(ctx, cmd)
 }
 
 func (c engineConn) Move(ctx context.Context, req api.MoveReq) (*api.MoveResult, error) {

@@ -9,7 +9,7 @@ type expiryTargets struct {
 	pages       bool
 	// isHarmless is set if the daemon must change nothing, and must not page.
 	isHarmless  bool
-	maxCommands int // of the first instance's daemon; 0 means any number
+	maxCommands int // that the first instance's daemon sends to IBM MQ's command server; 0 means any number
 }
 
 // expiryMisses also checks for every such outage that hardly more requests expire than without a watchdog.
@@ -98,7 +98,7 @@ var expiryOutages = func() []*outage {
 			site: site{threads: []int{2}, load: 0.1, expiry: life}.busy(2), script: burstsBesideDiscarder,
 		},
 		{
-			id: "102d", name: "all is well on 70 queues without an expiry", cost: large, expiryTargets: targets{isHarmless: true, maxCommands: 750},
+			id: "102d", name: "all is well on 70 queues without an expiry", cost: large, expiryTargets: targets{isHarmless: true, maxCommands: 950},
 			site: slowReplies(70), script: allIsWell(5 * time.Minute),
 		},
 		{

@@ -26,7 +26,10 @@ var silentOutages = playedBy([]*contender{asProtect}, []*outage{
 	{id: "95a", name: "a host falls silent; IBM's heartbeat", noneLate: true, cost: large, site: ibmHeartbeat, script: hostFallsSilent},
 	{id: "95b", name: "the same with the advised heartbeat", noneLate: true, cost: large, site: advisedHeartbeat, script: hostFallsSilent},
 	{id: "95c", name: "the same on the embedded cluster", noneLate: true, within: turnTime, cost: large, site: embeddedCluster, script: hostFallsSilent},
-	{id: "95d", name: "the same with IBM's heartbeat; a person takes the page's step", warns: true, cost: large, site: ibmHeartbeat, script: takeStepOfPage},
+	{
+		id: "95d", name: "the same with IBM's heartbeat; a person takes the page's step", warns: true, cost: large,
+		needsOfIBM: "the page's step for IBM MQ", site: ibmHeartbeat, script: takeStepOfPage,
+	},
 	{id: "96a", name: "a host's answers are lost; IBM's heartbeat", noneLate: true, cost: large, site: ibmHeartbeat, script: answersAreLost},
 	{id: "96b", name: "the same with the advised heartbeat", noneLate: true, cost: large, site: advisedHeartbeat, script: answersAreLost},
 	{id: "96c", name: "the same on the embedded cluster", noneLate: true, within: turnTime, cost: large, site: embeddedCluster, script: answersAreLost},
@@ -84,9 +87,10 @@ func (p *play) silenceHost(bothWays bool, whenLate func()) {
 
 // expectGatewayAlert expects a page, except for a batch in doubt on IBM MQ. Nothing shows its queues there.
 func (p *play) expectGatewayAlert() {
-	onlyBatchIsLate := p.site.channels == advisedHeartbeat.channels
-	p.expectGatewayPage(!onlyBatchIsLate)
-	if onlyBatchIsLate && p.contender.rules != nil {
+	onlyBatchIsLate := p.site.channels != ibmHeartbeat.channels
+	onlyWarns := onlyBatchIsLate && !p.site.embedded
+	p.expectGatewayPage(!onlyWarns)
+	if onlyWarns && p.contender.rules != nil {
 		p.wait(p.site.maxWait / 2) // the daemon counts from its first sight of the batch
 		if !p.gatewayHost.hosts[0].pager.firesAs(notify.AlertStalled) {
 			p.t.Error("the batch in doubt raises no warning")
