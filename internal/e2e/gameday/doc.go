@@ -4,8 +4,9 @@
 //
 // A play is one run of one outage with one of these contenders; a game is all plays of one outage.
 // Each play runs in a testing/synctest bubble, so time is virtual and all code is in test files. The
-// daemons are the real ones with `connect: mqi`, real files and the defaults that users get. Only
+// daemons are the real ones, with real files and the defaults that users get. Only
 // IBM's library and the processes are replaced: embedded queue managers answer the MQI calls.
+// driver_test.go chooses between that library and `connect: local`. child_test.go gives a play its seeded schedule.
 //
 // At every sample, console_test.go compares the headline and the destinations of each console with the cluster.
 //
