@@ -56,6 +56,7 @@ func (m *fakeAlertmanager) RoundTrip(req *http.Request) (*http.Response, error) 
 		}
 	}
 	rec := httptest.NewRecorder()
+	rec.Header().Set("Content-Type", "application/json")
 	rec.WriteHeader(status)
 	return rec.Result(), nil
 }

@@ -6,6 +6,7 @@ import (
 	"mime"
 	"net/http"
 	"net/url"
+	"strings"
 
 	"github.com/prometheus/common/config"
 
@@ -16,8 +17,8 @@ import (
 // maxRedirects limits the redirects of one POST.
 const maxRedirects = 10
 
-// newClient returns the HTTP client for an Alertmanager or a webhook.
-func newClient(cfg *config.HTTPClientConfig, name string) (*http.Client, error) {
+// NewClient returns the HTTP client for an Alertmanager or a webhook.
+func NewClient(cfg *config.HTTPClientConfig, name string) (*http.Client, error) {
 	client, err := httpconfig.NewClient(*cfg, name, config.WithUserAgent("situationd"))
 	if err != nil {
 		return nil, err
@@ -37,6 +38,8 @@ func repost(req *http.Request, via []*http.Request) error {
 		return fmt.Errorf("the request was redirected %d times", maxRedirects)
 	case req.URL.Scheme == "http" && via[len(via)-1].URL.Scheme == "https":
 		return fmt.Errorf("the request is redirected from https to %s", redactedURL(req.URL))
+	case !strings.EqualFold(req.URL.Hostname(), first.URL.Hostname()): // such as that of a login page
+		return fmt.Errorf("the request is redirected to another host, %s; name that host in url if it should get the request", req.URL.Hostname())
 	case req.Method == first.Method: // after 307 and 308, net/http repeats the POST itself
 		return nil
 	case first.GetBody == nil:

@@ -93,7 +93,7 @@ func newSender(m Alertmanager, log hclog.Logger) (*sender, error) {
 	s := &sender{
 		name: redact.Address(m.URL), client: m.Client, timeout: m.Timeout, log: log,
 		url:   strings.TrimSuffix(u.String(), "/") + "/api/v2/alerts",
-		ready: make(chan struct{}, 1), waiting: map[string]apiAlert{},
+		ready: make(chan struct{}, 1), waiting: map[string]apiAlert{}, refused: map[string]bool{},
 	}
 	if s.timeout <= 0 {
 		s.timeout = 10 * time.Second
@@ -105,7 +105,7 @@ func newSender(m Alertmanager, log hclog.Logger) (*sender, error) {
 	if m.HTTP != nil {
 		cfg = *m.HTTP
 	}
-	if s.client, err = newClient(&cfg, "alertmanager"); err != nil {
+	if s.client, err = NewClient(&cfg, "alertmanager"); err != nil {
 		return nil, err
 	}
 	return s, nil
@@ -216,7 +216,7 @@ type ManagerStats struct {
 	Err      string        // the error of the last POST, or ""
 	// ClockOffset is not 0 while the times of alerts are corrected.
 	ClockOffset ClockOffset
-	// FailingSince is when the POSTs began to fail. It is zero if the last one was delivered.
+	// FailingSince is when the POSTs began to fail. It is zero if the last one was delivered, and no open alert is rejected.
 	FailingSince time.Time
 }
 

@@ -1,21 +1,14 @@
 package notify
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
-	"fmt"
-	"io"
 	"net/http"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
-
-	"github.com/situationd/situationd/internal/util/redact"
 )
 
 const (
@@ -38,6 +31,8 @@ type sender struct {
 	order   []string            // ids, oldest first
 	waiting map[string]apiAlert // by id
 	posting map[string]bool     // the ids of the batch that was taken last
+	// refused has the ids of the alerts whose last post alone was answered with an error.
+	refused map[string]bool
 	stats   ManagerStats
 
 	lead clockLead // only the goroutine that posts uses it
@@ -64,6 +59,7 @@ func (s *sender) add(alerts []apiAlert) {
 func (s *sender) trim() {
 	for len(s.order) > maxQueuedAlerts {
 		delete(s.waiting, s.order[0])
+		delete(s.refused, s.order[0])
 		s.order = s.order[1:]
 		s.stats.Dropped++
 	}
@@ -76,10 +72,14 @@ func (s *sender) wake() {
 	}
 }
 
-// takeBatch removes up to one batch from the head of the queue.
+// takeBatch removes up to one batch from the queue. Refused alerts come last, so that they delay no others.
 func (s *sender) takeBatch() []apiAlert {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if len(s.refused) > 0 {
+		refused := slices.DeleteFunc(slices.Clone(s.order), func(id string) bool { return !s.refused[id] })
+		s.order = append(slices.DeleteFunc(s.order, func(id string) bool { return s.refused[id] }), refused...)
+	}
 	n := min(len(s.order), maxBatchSize)
 	batch := make([]apiAlert, n)
 	s.posting = make(map[string]bool, n)
@@ -117,8 +117,6 @@ func (s *sender) requeue(batch []apiAlert) {
 
 func (s *sender) run(ctx context.Context) {
 	wait := minRetryWait
-	timer := time.NewTimer(time.Hour)
-	defer timer.Stop()
 	for {
 		batch := s.takeBatch()
 		if len(batch) == 0 {
@@ -128,19 +126,47 @@ func (s *sender) run(ctx context.Context) {
 			continue
 		}
 		unsent := s.send(ctx, batch)
+		s.requeue(unsent)
+		hasRefused := s.recordRound(len(unsent) > 0)
 		if len(unsent) == 0 {
-			s.updateStats(func(st *ManagerStats) { st.FailingSince = time.Time{} })
 			wait = minRetryWait
 			continue
 		}
-		s.updateStats(func(st *ManagerStats) { st.FailingSince = cmp.Or(st.FailingSince, time.Now()) })
-		s.requeue(unsent)
-		timer.Reset(wait)
+		if !s.awaitRetry(ctx, wait, hasRefused) {
+			return
+		}
 		wait = min(2*wait, maxRetryWait)
+	}
+}
+
+// recordRound updates FailingSince after a batch, and reports whether any alert is refused.
+func (s *sender) recordRound(hasUnsent bool) (hasRefused bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if hasUnsent || len(s.refused) > 0 {
+		s.stats.FailingSince = cmp.Or(s.stats.FailingSince, time.Now())
+	} else {
+		s.stats.FailingSince = time.Time{}
+	}
+	return len(s.refused) > 0
+}
+
+// awaitRetry waits after a failure, and returns false if ctx has ended. If the server has only refused some alerts,
+// it may take a new one, which therefore shortens the wait.
+func (s *sender) awaitRetry(ctx context.Context, wait time.Duration, hasRefused bool) bool {
+	var added <-chan struct{}
+	for due, least := time.After(wait), time.After(minRetryWait); ; {
 		select {
 		case <-ctx.Done():
-			return
-		case <-timer.C:
+			return false
+		case <-least:
+			if hasRefused {
+				added = s.ready
+			}
+		case <-added:
+			return true
+		case <-due:
+			return true
 		}
 	}
 }
@@ -159,99 +185,6 @@ func (s *sender) awaitAlerts(ctx context.Context) bool {
 		_, _ = s.postOnce(ctx, nil) // only the header of the answer matters
 	}
 	return true
-}
-
-// send posts a batch, and returns the alerts that must be posted again. It splits a batch that is too
-// large. After a 400, Alertmanager has stored the valid alerts, so send posts each alert alone to find
-// the rejected ones.
-func (s *sender) send(ctx context.Context, batch []apiAlert) (unsent []apiAlert) {
-	status, err := s.post(ctx, batch)
-	switch {
-	case err == nil:
-		s.updateStats(func(st *ManagerStats) { st.Sent += uint64(len(batch)); st.Err = "" })
-		return nil
-	case status == http.StatusRequestEntityTooLarge && len(batch) > 1:
-		half := len(batch) / 2
-		unsent = s.send(ctx, batch[:half])
-		if len(unsent) > 0 {
-			return append(slices.Clip(unsent), batch[half:]...)
-		}
-		return s.send(ctx, batch[half:])
-	case !isRejection(status):
-		s.updateStats(func(st *ManagerStats) { st.Errors++; st.Err = err.Error() })
-		s.log.Warn("alerts not delivered", "alertmanager", s.name, "alerts", len(batch), "error", err)
-		return batch
-	}
-	for i := range batch {
-		if len(batch) > 1 {
-			status, err = s.post(ctx, batch[i:i+1])
-		}
-		switch {
-		case err == nil:
-			s.updateStats(func(st *ManagerStats) { st.Sent++ })
-		case isRejection(status):
-			s.updateStats(func(st *ManagerStats) { st.Rejected++; st.Err = err.Error() })
-			s.log.Error("alert refused", "alertmanager", s.name, "alertname", batch[i].Labels[nameLabel], "error", err)
-		default: // the Alertmanager became unreachable; retry the rest later
-			s.updateStats(func(st *ManagerStats) { st.Errors++; st.Err = err.Error() })
-			return batch[i:]
-		}
-	}
-	return nil
-}
-
-func isRejection(status int) bool {
-	return status == http.StatusBadRequest || status == http.StatusUnprocessableEntity || status == http.StatusRequestEntityTooLarge
-}
-
-// post posts a batch. If the answer shows that its times were wrong, the Alertmanager may have taken the
-// alerts for expired, or ignored their resolutions, so post repeats it.
-func (s *sender) post(ctx context.Context, batch []apiAlert) (status int, err error) {
-	offset, lead := s.clockOffset(), s.lead
-	status, err = s.postOnce(ctx, batch)
-	endsTooLate := s.lead.exceeds(lead) && slices.ContainsFunc(batch, func(a apiAlert) bool { return a.resolved })
-	if err == nil && (s.clockOffset() != offset || endsTooLate) {
-		return s.postOnce(ctx, batch)
-	}
-	return status, err
-}
-
-func (s *sender) postOnce(ctx context.Context, batch []apiAlert) (status int, err error) {
-	defer func() { err = redact.Error(err, s.url) }()
-	ctx, cancel := context.WithTimeout(ctx, s.timeout)
-	defer cancel()
-	body, err := json.Marshal(s.clockOffset().correct(batch, s.lead))
-	if err != nil {
-		return 0, err
-	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.url, bytes.NewReader(body))
-	if err != nil {
-		return 0, err
-	}
-	req.Header.Set("Content-Type", "application/json")
-	start := time.Now()
-	resp, err := s.client.Do(req)
-	if err != nil {
-		return 0, err
-	}
-	defer resp.Body.Close()
-	answer, err := io.ReadAll(io.LimitReader(resp.Body, 1024))
-	s.updateStats(func(st *ManagerStats) {
-		st.Latency = time.Since(start)
-		st.ClockOffset = st.ClockOffset.After(resp.Header, time.Now())
-	})
-	s.lead = s.lead.after(resp.Header, time.Now(), s.clockOffset())
-	problem := checkAlertsAccepted(resp)
-	switch detail := strings.TrimSpace(strings.ToValidUTF8(string(answer), "?")); {
-	case problem == nil:
-		return resp.StatusCode, nil
-	case err != nil:
-		return resp.StatusCode, fmt.Errorf("%w: %w", problem, err)
-	case detail == "" || resp.StatusCode/100 < 4: // the body of a page adds nothing to the error
-		return resp.StatusCode, problem
-	default:
-		return resp.StatusCode, fmt.Errorf("%w: %s", problem, detail)
-	}
 }
 
 func (s *sender) updateStats(f func(*ManagerStats)) {

@@ -56,7 +56,7 @@ func NewWebhooks() *Webhooks {
 func NewWebhooksFor(servers []WebhookServer) (*Webhooks, error) {
 	plain := config.DefaultHTTPClientConfig
 	plain.FollowRedirects = false
-	client, err := newClient(&plain, "webhook")
+	client, err := NewClient(&plain, "webhook")
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +67,7 @@ func NewWebhooksFor(servers []WebhookServer) (*Webhooks, error) {
 		if server.url, err = url.Parse(servers[i].URL); err != nil {
 			return nil, fmt.Errorf("webhooks[%d]: %w", i, redact.Error(err, servers[i].URL))
 		}
-		if server.client, err = newClient(&servers[i].HTTP, "webhook"); err != nil {
+		if server.client, err = NewClient(&servers[i].HTTP, "webhook"); err != nil {
 			return nil, fmt.Errorf("webhooks[%d]: %w", i, err)
 		}
 		server.client.Timeout = webhookTimeout

@@ -120,7 +120,7 @@ func (x *examination) others(ctx context.Context) {
 
 // askReady returns the offset of an Alertmanager's clock, or an error if it is not ready.
 func askReady(ctx context.Context, e *config.Endpoint) (notify.ClockOffset, error) {
-	client, err := httpconfig.NewClient(e.HTTP, "alertmanager")
+	client, err := notify.NewClient(&e.HTTP, "alertmanager")
 	if err != nil {
 		return 0, err
 	}
