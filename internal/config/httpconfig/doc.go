@@ -3,5 +3,5 @@
 // become part of a password, or hide a certificate.
 // The package also has the proxy fallback for requests, and names the look-ups that fail.
 //
-// The package has no goroutines.
+// Its only goroutines read a file or look up a name, and end with that call.
 package httpconfig
