@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"time"
 )
 
@@ -38,7 +37,7 @@ func ReadBack(path string, until time.Time, yield func(line []byte) bool) error 
 }
 
 func readFileBackward(path string, until time.Time, yield func([]byte) bool) (more bool, err error) {
-	f, err := os.Open(path)
+	f, err := openFile(path)
 	if err != nil {
 		return false, err
 	}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"slices"
 	"time"
 
@@ -138,7 +137,7 @@ func FindLast(path, before string, limit int, filter Filter) (Page, error) {
 
 // linesBefore yields the lines of a file backwards from an offset. -1 means the end of the file.
 func linesBefore(path string, end int64, yield func(line []byte, at int64) bool) error {
-	f, err := os.Open(path)
+	f, err := openFile(path)
 	if err != nil {
 		return err
 	}
@@ -212,7 +211,7 @@ func cursorAt(path string, until time.Time) (string, error) {
 
 // searchFileForTime returns the offset just past a file's last line written at or before the given time.
 func searchFileForTime(path string, until time.Time) (int64, error) {
-	f, err := os.Open(path)
+	f, err := openFile(path)
 	if err != nil {
 		return 0, err
 	}

@@ -57,30 +57,6 @@ func Read(path, after string, limit int) (Page, error) {
 	return page, nil
 }
 
-// lineFile is one file of the journal. Its id is a hash of its first line, which identifies the file
-// across renames.
-type lineFile struct{ path, id string }
-
-// filesOf lists the non-empty files of the journal, oldest first.
-func filesOf(path string) ([]lineFile, error) {
-	var out []lineFile
-	for i := filesKept; i >= 0; i-- {
-		name := path
-		if i > 0 {
-			name = rotatedPath(path, i)
-		}
-		id, err := fileID(name)
-		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, io.EOF) {
-			continue
-		}
-		if err != nil {
-			return nil, fmt.Errorf("journal: %w", err)
-		}
-		out = append(out, lineFile{path: name, id: id})
-	}
-	return out, nil
-}
-
 func fileID(path string) (string, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -91,13 +67,26 @@ func fileID(path string) (string, error) {
 }
 
 func hashFirstLine(r io.Reader) (string, error) {
-	line, err := bufio.NewReader(io.LimitReader(r, maxLine)).ReadSlice('\n')
-	if err != nil && !errors.Is(err, bufio.ErrBufferFull) {
+	line, err := firstLine(r)
+	if err != nil {
 		return "", err
 	}
+	return hashOf(line), nil
+}
+
+// firstLine returns the first line, or as much of it as fits a buffer.
+func firstLine(r io.Reader) ([]byte, error) {
+	line, err := bufio.NewReader(r).ReadSlice('\n')
+	if errors.Is(err, bufio.ErrBufferFull) {
+		return line, nil
+	}
+	return line, err
+}
+
+func hashOf(line []byte) string {
 	h := fnv.New64a()
 	h.Write(line)
-	return strconv.FormatUint(h.Sum64(), 16), nil
+	return strconv.FormatUint(h.Sum64(), 16)
 }
 
 // resolveCursor returns the index of the file and the offset that a cursor points to.
@@ -118,7 +107,7 @@ func resolveCursor(files []lineFile, cursor string) (index int, offset int64, er
 // readLines appends complete lines from offset to out, until out has limit lines. hasMore reports that
 // more lines follow, and end is their offset.
 func readLines(path string, offset int64, limit int, out *[]json.RawMessage) (hasMore bool, end int64, err error) {
-	f, err := os.Open(path)
+	f, err := openFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, 0, nil // the file was just rotated away
 	}
