@@ -23,6 +23,8 @@ type DrainRequest struct {
 	Reason string `json:"reason"` // for the journal
 	// Except has the names and patterns of the queues and inbound channels that do not count.
 	Except []string `json:"except,omitempty"`
+	// Empty also waits until the queues outside the clusters are empty, for a queue manager that will not come back.
+	Empty bool `json:"empty,omitempty"`
 	// TimeoutS is how long the caller waits in all. The verdict's own waits take at most half of it. 0 sets no limit.
 	TimeoutS float64 `json:"timeout_s,omitempty"`
 }
@@ -164,6 +166,8 @@ const (
 	DrainInDoubt    DrainCode = "in_doubt"
 	DrainInbound    DrainCode = "inbound" // a channel from outside the cluster brings messages
 	DrainExcepted   DrainCode = "excepted"
+	DrainStays      DrainCode = "stays"       // a queue outside the clusters has messages
+	DrainOnlyReader DrainCode = "only_reader" // or a reader, which no other member can replace
 )
 
 // DrainUnchecked is a member that has given no fresh answer.

@@ -21,10 +21,10 @@ const (
 // decision collects the findings on one look.
 type decision struct {
 	*Facts
-	out           apitype.DrainState
-	force         bool
-	except        func(queue string) bool
-	quiet, notice time.Duration
+	out               apitype.DrainState
+	force, wantsEmpty bool
+	except            func(queue string) bool
+	quiet, notice     time.Duration
 	// notices are the waits whose only purpose is that nobody gets paged.
 	notices []apitype.DrainNote
 }
@@ -32,7 +32,7 @@ type decision struct {
 // Decide returns the verdict on a look. isClear reports whether the queue manager could stop, apart from the alerts
 // that this might raise.
 func Decide(f *Facts, r *apitype.DrainRequest) (state apitype.DrainState, isClear bool) {
-	d := &decision{Facts: f, force: r.Force, except: matching(r.Except), quiet: quietTime, notice: noticeTime}
+	d := &decision{Facts: f, force: r.Force, wantsEmpty: r.Empty, except: matching(r.Except), quiet: quietTime, notice: noticeTime}
 	if half := r.Timeout() / 2; half > 0 {
 		d.quiet = min(d.quiet, half)
 		d.notice = min(d.notice, half)
@@ -46,6 +46,7 @@ func Decide(f *Facts, r *apitype.DrainRequest) (state apitype.DrainState, isClea
 		d.out.Refusal = f.QMgr + " is in no cluster, so no other queue manager can take its work"
 	}
 
+	d.checkUnclustered() // first, because the output cuts a long list of notes
 	d.checkService()
 	d.checkInbound()
 	d.checkRepositories()

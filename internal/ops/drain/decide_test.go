@@ -76,6 +76,10 @@ func (s *scene) addReply(readers, depth int) *Queue {
 }
 
 // transmit leaves one message on the transmission queue. Without a backlog it is the cluster's own.
+func (s *scene) addUnclustered(readers, depth int) {
+	s.Unclustered = append(s.Unclustered, sample.Row{Queue: "INVOICES", Env: sample.Attributes{IPPROCS: readers, CURDEPTH: depth}})
+}
+
 func (s *scene) transmit(backlogs ...xmitq.Backlog) *xmitq.Queue {
 	s.Transmission.Queues = []xmitq.Queue{{Name: "XMITQ", Depth: 1, Backlogs: backlogs}}
 	return &s.Transmission.Queues[0]
@@ -126,6 +130,14 @@ func TestDecide(t *testing.T) {
 			s.Members[2] = toMembers(rows)[0]
 			s.pay().Successors = routing.Successors([]api.Instance{{QMgr: "QM3", Cluster: "C1", Put: true}}, rows, "QM2", false)
 		}, "risk:" + string(apitype.DrainNoChannel), "failed its last ping (AMQ9558E); once that is repaired, run START CHANNEL('TO.QM3') on QM2"},
+		{"messages outside the clusters", func(s *scene) { s.addUnclustered(0, 200) }, "safe note:stays", "200 messages stay here"},
+		{"a reader there", func(s *scene) { s.addUnclustered(1, 0) }, "safe note:only_reader", "takes over from its reader"},
+		{"--empty", func(s *scene) { s.addUnclustered(0, 200); s.request.Empty, s.request.Force = true, true }, "remains:INVOICES", ""},
+		{"--empty beside a reader", func(s *scene) { s.addUnclustered(1, 0); s.request.Empty = true }, "safe note:only_reader", ""},
+		{"--empty with --except", func(s *scene) {
+			s.addUnclustered(0, 200)
+			s.request.Empty, s.request.Except = true, []string{"INV*"}
+		}, "safe", ""},
 		{"not begun", func(s *scene) { s.Drain, s.Active = nil, s.Clusters }, "", ""},
 		{"resumed by hand", func(s *scene) { s.Active = s.Clusters }, "", ""},
 		{"suspended by hand, without a drain", func(s *scene) { s.Drain = nil }, "", ""},
@@ -281,5 +293,24 @@ func TestScrapers_AreAwaitedWhileRecent(t *testing.T) {
 	}
 	if len(s.byHost) > maxScrapers {
 		t.Errorf("%d scrapers are stored", len(s.byHost))
+	}
+}
+
+func TestUnclusteredQueues_AreThoseOfApplications(t *testing.T) {
+	t.Parallel()
+	full, read := sample.Attributes{CURDEPTH: 3}, sample.Attributes{IPPROCS: 1}
+	var got []string
+	for _, row := range unclusteredQueues([]sample.Row{
+		{Queue: "ALIAS", Base: "BELOW", Clusters: []string{"C1"}, Env: full}, {Queue: "BELOW", Env: full},
+		{Queue: "BACKOUT", Env: full}, {Queue: "EMPTY", Env: sample.Attributes{}}, {Queue: "READ", Env: read},
+		{Queue: "GOT", Env: sample.Attributes{UNCOM: 1}},
+		{Queue: "AMQ.1", Dynamic: true, Env: read}, {Queue: "AMQ.2", Dynamic: true, Env: full}, {Queue: "SITD.DAEMON", Env: read},
+		{Queue: "SYSTEM.AUTH.DATA.QUEUE", System: true, Env: full}, {Queue: "SYSTEM.DEAD.LETTER.QUEUE", System: true, Env: full},
+		{Queue: "TO.QM9", Transmission: true, Env: full},
+	}, "SYSTEM.DEAD.LETTER.QUEUE") {
+		got = append(got, row.Queue)
+	}
+	if want := "BACKOUT READ GOT AMQ.2 SYSTEM.DEAD.LETTER.QUEUE"; strings.Join(got, " ") != want {
+		t.Errorf("got %q, want %s", got, want)
 	}
 }

@@ -23,6 +23,8 @@ type Facts struct {
 
 	// Queues has the cluster queues and the transmission queues, sorted.
 	Queues []Queue
+	// Unclustered has the applications' other local queues and the dead-letter queue, if they have messages or readers.
+	Unclustered []sample.Row
 	// Gaps names the parts of the queue manager that could not be read.
 	Gaps []string
 	// SoleGateways lists the clustered aliases and remote definitions that no other member is known to accept messages for.

@@ -65,6 +65,7 @@ func (lk *looker) look(ctx context.Context) (*look, error) {
 	}
 	l.Members = toMembers(members)
 	lk.addQueues(l, obs, answers, members)
+	l.Unclustered = unclusteredQueues(obs.Rows, attributes.DEADQ)
 	if l.SoleGateways, err = lk.soleGateways(ctx, l); err != nil {
 		l.Gaps = append(l.Gaps, "the daemon cannot check the remote queue definitions and aliases: "+err.Error())
 	}
