@@ -30,8 +30,8 @@ func statusOfMembers(cmd *cobra.Command, env *cmdutil.Env, which *daemonFlags, f
 	table.Site = triage.JudgeSite(estate.SiteMembers(answers))
 	switch {
 	case form.isShort():
-		width, rows := cmdutil.TerminalSize(env.Stdout)
-		err = shortSiteStatus(table).write(env.Stdout, width, rows)
+		width, _ := cmdutil.TerminalSize(env.Stdout)
+		err = shortSiteStatus(table).write(env.Stdout, width)
 	case form.format == "json":
 		err = writeJSON(env.Stdout, table)
 	case form.format == "jsonl":

@@ -21,7 +21,7 @@ func TestShortStatus_OfAHealthySiteHasTwoLines(t *testing.T) {
 	table := &estate.Table{Site: triage.JudgeSite([]triage.SiteMember{member}), Members: []estate.Row{{QMgr: "QM2", Answers: true, Rules: "abc"}}}
 	var b strings.Builder
 	const want = "Nothing needs you. 1 queue manager, 1,000 queues protected.\nRules abc: QM2\n"
-	if err := shortSiteStatus(table).write(&b, 80, 24); err != nil || b.String() != want {
+	if err := shortSiteStatus(table).write(&b, 80); err != nil || b.String() != want {
 		t.Errorf("got %q, %v", b.String(), err)
 	}
 }

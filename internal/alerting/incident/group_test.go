@@ -16,8 +16,8 @@ import (
 
 var noon = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 
-func screenOf(list []Symptom, rows int) []string {
-	return Screen{Now: noon, Width: 80, Rows: rows}.Lines(Group(list))
+func screenOf(list []Symptom) []string {
+	return Screen{Now: noon, Width: 80, IsShort: true}.Lines(Group(list))
 }
 
 func deadReader(qmgr, queue string) Symptom {
@@ -51,7 +51,7 @@ func TestGroup_MergesCausesOnly(t *testing.T) {
 		{[]Symptom{deadReader("QM1", "A"), later}, 1, "Began 1h later: B."},
 	} {
 		incidents, _ := Group(c.list)
-		if text := strings.Join(screenOf(c.list, 22), "\n"); len(incidents) != c.incidents || !strings.Contains(text, c.text) {
+		if text := strings.Join(screenOf(c.list), "\n"); len(incidents) != c.incidents || !strings.Contains(text, c.text) {
 			t.Errorf("want %d incidents with %q, got\n%s", c.incidents, c.text, text)
 		}
 	}
@@ -71,7 +71,7 @@ func TestGroup_AFailedLookUpIsNotBlamedOnTheHost(t *testing.T) {
 	t.Parallel()
 	for reason, blamesHost := range map[string]bool{"the name server does not answer": false, "connection refused": false, "no such host": true} {
 		problem := "cannot look up the host mq1: " + reason
-		text := strings.Join(screenOf([]Symptom{{Kind: KindDaemon, QMgr: "QM1", Problem: problem}}, 22), "\n")
+		text := strings.Join(screenOf([]Symptom{{Kind: KindDaemon, QMgr: "QM1", Problem: problem}}), "\n")
 		namesLookUp := strings.Contains(text, problem) && strings.Contains(text, "Check the name server")
 		if !namesLookUp || strings.Contains(text, "Check that the host") != blamesHost {
 			t.Errorf("%s: got\n%s", reason, text)
@@ -93,6 +93,8 @@ func manyFaults(n, members int) []Symptom {
 	return list
 }
 
+var titlePattern = regexp.MustCompile(`^(NEEDS YOU|WARNING|PENDING|HANDLED)  `)
+
 // It measures allocations, so it must not run in parallel.
 func TestGroup_TenThousandFaults(t *testing.T) { //nolint:paralleltest // see above
 	for _, members := range []int{1, 7, 10_000} {
@@ -101,11 +103,13 @@ func TestGroup_TenThousandFaults(t *testing.T) { //nolint:paralleltest // see ab
 			list := manyFaults(n, members)
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
-			lines := screenOf(list, 20)
+			lines := screenOf(list)
 			runtime.ReadMemStats(&after)
 			allocated = append(allocated, after.TotalAlloc-before.TotalAlloc)
-			if text := strings.Join(lines, "\n"); len(lines) > 20 || !strings.Contains(text, "On hold") || !strings.Contains(text, "more: status --all") {
-				t.Errorf("%d faults on %d members give %d lines:\n%s", n, members, len(lines), text)
+			incidents, _ := Group(list)
+			titles := len(slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return !titlePattern.MatchString(line) }))
+			if titles != len(incidents) || !strings.Contains(strings.Join(lines, "\n"), "On hold") {
+				t.Errorf("%d faults on %d members give %d titles for %d incidents", n, members, titles, len(incidents))
 			}
 		}
 		if allocated[1] > 20*allocated[0] {
@@ -119,7 +123,7 @@ func BenchmarkGroup(b *testing.B) {
 		b.Run(strconv.Itoa(n), func(b *testing.B) {
 			list := manyFaults(n, 7)
 			for b.Loop() {
-				screenOf(list, 20)
+				screenOf(list)
 			}
 		})
 	}
@@ -158,7 +162,7 @@ func TestScreen_FoldsNoCommandApart(t *testing.T) {
 		s.BackedOut, s.Movable = 1, true
 		list, want = append(list, s), want+" "+s.Item
 	}
-	text := strings.Join(screenOf(list, 22), "\n")
+	text := strings.Join(screenOf(list), "\n")
 	if joined := regexp.MustCompile(`\\\n +`).ReplaceAllString(text, ""); !strings.Contains(text, inline) || !strings.Contains(joined, want+" --qmgr QM1\n") {
 		t.Error(text)
 	}
@@ -185,5 +189,35 @@ func TestNotes_HaveNoBriefIfTheNextStepIsAnAlter(t *testing.T) {
 				t.Errorf("%s: the brief is %q", code, note.Brief)
 			}
 		}
+	}
+}
+
+func TestShortScreen_HasEachFaultAndLineOfALateIncident(t *testing.T) {
+	t.Parallel()
+	in := Incident{Level: NeedsYou, Late: true, Title: "Several faults"}
+	for part := range 6 {
+		p := Part{Heading: fmt.Sprint("QM", part), Next: []Line{{Text: fmt.Sprintf("Start the reader on QM%d.", part)}}}
+		for range 10 {
+			p.Now = append(p.Now, Line{Text: "2 messages are in doubt."})
+		}
+		p.Now = append(p.Now, Line{Text: "234 messages are late."})
+		in.Parts = append(in.Parts, p)
+	}
+	text := strings.Join(Screen{Width: 80, IsShort: true}.Lines([]Incident{in, in}, nil), "\n")
+	if strings.Count(text, "234 messages are late") != 12 || strings.Count(text, "Next: Start the reader") != 12 {
+		t.Error(text)
+	}
+}
+
+func TestShortScreen_HasTheCountOfEachLateChannel(t *testing.T) {
+	t.Parallel()
+	var list []Symptom
+	for qmgr, count := range map[string]int{"QM1": 2, "QM2": 234} {
+		problem := fmt.Sprintf("%d messages are late on TO.QM3.", count)
+		list = append(list, Symptom{Kind: KindChannel, Level: NeedsYou, QMgr: qmgr, Item: "CHANNEL(TO.QM3)", Partner: "QM3", Late: true, Problem: problem})
+	}
+	list = append(list, Symptom{Kind: KindDaemon, Level: NeedsYou, QMgr: "QM3", Problem: "It does not answer."})
+	if text := strings.Join(screenOf(list), "\n"); !strings.Contains(text, " 2 messages") || !strings.Contains(text, "234 messages") {
+		t.Error(text)
 	}
 }

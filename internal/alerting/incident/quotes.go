@@ -89,6 +89,9 @@ func IsLink(text string) bool {
 var varying = regexp.MustCompile(`\b\d[\d,.:a-z]*( (message|connection)s?)?( (waits?|stays?|holds?|is|are)\b)?|The messages? stays?`)
 
 func shapeOf(s *Symptom, text string) string {
+	if s.Late && strings.Contains(text, " late") { // its count must not vanish behind a similar one
+		return text
+	}
 	for _, name := range []string{s.Item, s.SeenFrom, s.QMgr} {
 		if name != "" {
 			text = strings.ReplaceAll(text, name, "*")

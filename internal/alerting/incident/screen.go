@@ -16,8 +16,10 @@ import (
 type Screen struct {
 	// Now has the reader's time zone.
 	Now time.Time
-	// Width is 0 if lines are not folded. Rows is 0 if nothing may be left out.
-	Width, Rows int
+	// Width is 0 if lines are not folded.
+	Width int
+	// IsShort cuts long lists within an incident. It leaves out no incident, no fault and no line of a late incident.
+	IsShort bool
 
 	maxObstacles int // see Shorten
 }
@@ -25,59 +27,38 @@ type Screen struct {
 // detail limits the lines of one incident.
 type detail struct{ parts, lines, steps, commands int }
 
+const unlimited = math.MaxInt
+
 var (
-	everything = detail{math.MaxInt, math.MaxInt, math.MaxInt, math.MaxInt}
-	// shorter lists the forms that a screen tries in turn.
-	shorter = []detail{{4, 8, 6, 3}, {4, 6, 6, 3}, {3, 3, 3, 1}, {3, 3, 1, 1}, {1, 3, 3, 1}, {1, 1, 1, 1}}
+	everything = detail{unlimited, unlimited, unlimited, unlimited}
+	short      = detail{unlimited, 8, 6, 3}
+	shortLate  = detail{unlimited, unlimited, 6, 3}
 )
 
-const (
-	// minStandingRows stay free for standing conditions, so that no incident hides them.
-	minStandingRows = 4
-	// maxReservedTitles limits the rows that an incident leaves to the titles of those after it.
-	maxReservedTitles = 6
-)
-
-// Lines returns a block for each incident, and then the standing conditions. If they do not fit, later incidents
-// shrink to their titles, and then to a count.
+// Lines returns a block for each incident, and then the standing conditions.
 func (sc Screen) Lines(incidents []Incident, standing []Line) (out []string) {
-	if sc.Rows == 0 {
-		for i := range incidents {
-			out = append(out, sc.block(&incidents[i], everything)...)
-		}
-		return append(out, sc.list("", "", standing, everything)...)
-	}
-	room := sc.Rows - len(sc.standing(standing, minStandingRows))
-	hasRoom := true // for more than titles
+	sc.maxObstacles = unlimited
 	for i := range incidents {
-		reserved := min(len(incidents)-i-1, maxReservedTitles)
-		block := sc.title(&incidents[i])
-		if hasRoom {
-			block, hasRoom = sc.fitBefore(&incidents[i], incidents[i+1:], room-len(out)-reserved)
-		}
-		if i > 0 && len(out)+len(block)+min(reserved, 1) > room {
-			out = append(out, more(len(incidents)-i))
-			break
-		}
-		out = append(out, block...)
+		out = append(out, sc.block(&incidents[i], sc.detailOf(&incidents[i]))...)
 	}
-	return append(out, sc.standing(standing, sc.Rows-len(out))...)
+	d := everything
+	if sc.IsShort {
+		d = detail{lines: maxStanding, commands: 1}
+	}
+	return append(out, sc.list("", "", standing, d)...)
 }
 
-// fitBefore returns the longest form of an incident that fits some rows, and whether that is more than its title.
-// If possible, it leaves room for the step of the next outage.
-func (sc Screen) fitBefore(in *Incident, later []Incident, rows int) (block []string, hasText bool) {
-	forNext := 0
-	if len(later) > 0 && !later[0].CanWait {
-		forNext = len(sc.block(&later[0], shorter[len(shorter)-1]))
+// maxStanding limits the standing conditions of a short screen.
+const maxStanding = 20
+
+func (sc Screen) detailOf(in *Incident) detail {
+	switch {
+	case !sc.IsShort:
+		return everything
+	case in.Late:
+		return shortLate
 	}
-	for _, limit := range []int{rows - forNext, rows} {
-		block = sc.longest(in, shorter, func(block []string) bool { return len(block) <= limit })
-		if len(block) > len(sc.title(in)) {
-			return block, true
-		}
-	}
-	return block, false
+	return short
 }
 
 func (sc Screen) title(in *Incident) []string { return sc.block(in, detail{}) }
@@ -85,7 +66,7 @@ func (sc Screen) title(in *Incident) []string { return sc.block(in, detail{}) }
 // longest returns the first form of an incident that fits, or else its title. It drops an obstacle only if even the
 // shortest form has no room for it.
 func (sc Screen) longest(in *Incident, forms []detail, fits func(block []string) bool) []string {
-	for _, limit := range []int{math.MaxInt, 0} {
+	for _, limit := range []int{unlimited, 0} {
 		sc.maxObstacles = limit
 		for _, d := range forms {
 			if block := sc.block(in, d); fits(block) {
@@ -94,17 +75,6 @@ func (sc Screen) longest(in *Incident, forms []detail, fits func(block []string)
 		}
 	}
 	return sc.title(in)
-}
-
-// standing returns the first condition, and as many others as fit.
-func (sc Screen) standing(lines []Line, rows int) (out []string) {
-	for n := max(min(len(lines), rows), 1); n > 0; n-- {
-		out = sc.list("", "", lines, detail{lines: n, commands: 1})
-		if len(out) <= rows {
-			break
-		}
-	}
-	return out
 }
 
 func (sc Screen) block(in *Incident, d detail) []string {

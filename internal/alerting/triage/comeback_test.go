@@ -22,7 +22,7 @@ func TestComeback_FirstReaderAfterAllHadDied(t *testing.T) {
 	*back = situations.ItemStatus{Key: back.Key, Verdict: formula.False, Doubtful: true}
 	back.Service = situations.ServiceStatus{State: sample.StateBusy, WorksOff: true}
 
-	screen := s.screen(0)
+	screen := s.screen()
 	for text, wanted := range map[string]bool{"recovering on QM3": true, "A move is running": true, "cannot help": false, "wait for a reader": false} {
 		if strings.Contains(screen, text) != wanted {
 			t.Errorf("%q should appear: %v\n%s", text, wanted, screen)

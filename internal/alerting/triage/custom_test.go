@@ -103,7 +103,7 @@ func TestCustomRule_AppearsAsInTheManual(t *testing.T) {
 	s.Rules.Situations[0].Name, s.item.Key.Situation, s.item.Summary = "Deep", "Deep", "Payments are piling up"
 	s.Actions.Finished = map[rule.Key][]actions.Finished{s.item.Key: {{Action: "exec scale.sh"}}}
 	site := JudgeSite([]SiteMember{OwnMember(Judge(&s.Facts, nil))})
-	lines := incident.Screen{Now: s.At, Width: 80, Rows: 22}.Lines(site.Incidents, nil)
+	lines := incident.Screen{Now: s.At, Width: 80, IsShort: true}.Lines(site.Incidents, nil)
 	manualtest.Shows(t, "../../../docs/rules.md", "status", strings.TrimSpace(strings.Join(lines, "\n"))+"\n")
 }
 

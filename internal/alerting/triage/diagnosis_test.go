@@ -262,17 +262,17 @@ func TestDiagnosis_FullQueueIsOneIncident(t *testing.T) {
 		}
 		s.advance(70 * time.Second)
 		if len(s.site().Incidents) != 2 {
-			t.Errorf("a full queue explains no stopped channel:\n%s", s.screen(0))
+			t.Errorf("a full queue explains no stopped channel:\n%s", s.screen())
 		}
 		s.facts["QM1"].Way.Backlogs[0].State = "RUNNING"
 		if list := s.site().Incidents; len(list) != 1 || list[0].Title != title {
-			t.Errorf("want only %q:\n%s", title, s.screen(0))
+			t.Errorf("want only %q:\n%s", title, s.screen())
 		}
 		advice := adviceOf(incident.Remark{Code: incident.RaiseDepth})
 		if keys == "observe: true" {
 			advice = incident.FaultFull.Step("QM3")
 		}
-		wantTexts(t, s.screen(0), "The queue is full", "TO.QM3 is RUNNING on QM1", "No reader for APP.Q01", advice)
+		wantTexts(t, s.screen(), "The queue is full", "TO.QM3 is RUNNING on QM1", "No reader for APP.Q01", advice)
 	}
 }
 

@@ -121,14 +121,14 @@ func TestDrain_OfTheLastOtherMember_IsAStepBeforeMessagesWait(t *testing.T) {
 	f := s.facts["QM2"]
 	f.Sample.Rows[0].Instances[1].Suspended = true
 	f.DrainedPeers = map[string][]string{"APP.PAY": {"QM3"}}
-	if screen := s.screen(0); !strings.Contains(screen, "drain --undo --qmgr QM3") {
+	if screen := s.screen(); !strings.Contains(screen, "drain --undo --qmgr QM3") {
 		t.Error(screen)
 	}
 	s.heal()
 	s.fail("QM2", 0, 0, 0)
 	s.fail("QM3", 0, 0, 0)
 	f.DrainedPeers = map[string][]string{"APP.PAY": {"QM3"}}
-	if screen := s.screen(0); !strings.Contains(screen, "drain --undo --qmgr QM3") {
+	if screen := s.screen(); !strings.Contains(screen, "drain --undo --qmgr QM3") {
 		t.Errorf("without any reader:\n%s", screen)
 	}
 }

@@ -114,7 +114,7 @@ func TestSweep_Obstacles(t *testing.T) {
 		s.advance(70 * time.Second)
 		j := Judge(f, nil)
 		it := j.Items[0]
-		screen := strings.Split(s.screen(40), "\n\n")[1]
+		screen := strings.Split(s.shortScreen(), "\n\n")[1]
 		fmt.Fprintf(&out, "### %s\ndid: %s\nnext: %s\nnote: %s\n%s\n", name, j.Response(it), j.Remedy(it), it.Note(), screen)
 	}
 	checkGolden(t, "testdata/sweeps/obstacles.txt", out.String())

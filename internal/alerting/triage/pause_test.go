@@ -28,7 +28,7 @@ func TestPause_IsNamedInsteadOfTheApplication(t *testing.T) {
 			s.advance(70 * time.Second)
 			s.facts["QM2"].PausedAt = s.now.Add(-ago)
 			want := test.isThePause && ago < catchUpTime
-			for view, text := range map[string]string{"status": s.screen(0), "alerts": fmt.Sprint(alertsOf(Judge(s.facts["QM2"], nil)))} {
+			for view, text := range map[string]string{"status": s.screen(), "alerts": fmt.Sprint(alertsOf(Judge(s.facts["QM2"], nil)))} {
 				namesPause := strings.Contains(text, "Check the disk and the host of QM2")
 				blamesApplication := strings.Contains(text, "the application on") || strings.Contains(text, "The application hangs")
 				if namesPause != want || (want && blamesApplication) {

@@ -172,9 +172,14 @@ func (s *stage) site() *Site {
 	return JudgeSite(members)
 }
 
-// screen returns the site's headline and its incidents. With 0 rows nothing is left out.
-func (s *stage) screen(rows int) string {
+// screen returns the site's headline and its incidents in full.
+func (s *stage) screen() string { return s.layOut(false) }
+
+// shortScreen returns them as a plain status does.
+func (s *stage) shortScreen() string { return s.layOut(true) }
+
+func (s *stage) layOut(isShort bool) string {
 	site := s.site()
-	lines := incident.Screen{Now: s.now, Width: 80, Rows: rows}.Lines(site.Incidents, site.Standing)
+	lines := incident.Screen{Now: s.now, Width: 80, IsShort: isShort}.Lines(site.Incidents, site.Standing)
 	return strings.TrimSpace(site.Headline.Text+". "+site.Headline.More) + "\n\n" + strings.Join(append(lines, site.Coverage), "\n") + "\n"
 }

@@ -149,7 +149,7 @@ func TestScenes(t *testing.T) {
 		}
 		begin(s)
 		play(7)
-		got := s.screen(22) + "-- page --\n" + firstPage(s)
+		got := s.shortScreen() + "-- page --\n" + firstPage(s)
 		s.heal()
 		play(2)
 		got += "-- timeline --\n" + timeline
@@ -271,17 +271,17 @@ func TestIncidents_HaveEachProblemOnce(t *testing.T) {
 		r, s := rand.New(rand.NewPCG(seed, 0)), newStage(t)
 		var wanted []string
 		for _, i := range r.Perm(len(s.queues))[:6] {
-			before := s.screen(0)
+			before := s.screen()
 			wanted = append(wanted, randomFaults[r.IntN(len(randomFaults))](s, stageMembers[1+r.IntN(2)], i))
-			if s.screen(0) == before {
+			if s.screen() == before {
 				t.Fatalf("seed %d: a fault of %s changes nothing in\n%s", seed, s.queues[i], before)
 			}
 			s.advance(time.Duration(r.IntN(50)) * time.Second)
 		}
-		all := strings.Join(strings.Fields(s.screen(0)), " ")
+		all := strings.Join(strings.Fields(s.screen()), " ")
 		for _, text := range wanted {
 			if n := strings.Count(all, text); n == 0 || n > 1 && strings.HasPrefix(text, "Fault") {
-				t.Fatalf("seed %d: %q is %d times in\n%s", seed, text, n, s.screen(0))
+				t.Fatalf("seed %d: %q is %d times in\n%s", seed, text, n, s.screen())
 			}
 		}
 		site := s.site()
@@ -364,6 +364,6 @@ func TestIncidents_NoneForADrainedMemberThatHasJustStopped(t *testing.T) {
 	s.facts["QM2"].DrainedPeers = map[string][]string{"APP.PAY": {"QM3"}}
 	s.killed["QM3"] = true
 	if site := s.site(); len(site.Incidents) > 0 || len(site.Drained) != 1 {
-		t.Error(s.screen(0))
+		t.Error(s.screen())
 	}
 }

@@ -44,9 +44,9 @@ func TestOutage_ComesBeforeAWarningOfAnyAge(t *testing.T) {
 		warn(s)
 		list := s.site().Incidents
 		if len(list) != 2 || list[0].Level != incident.Handled || list[1].Title != title {
-			t.Errorf("%s:\n%s", title, s.screen(0))
+			t.Errorf("%s:\n%s", title, s.screen())
 		}
-		if screen := s.screen(6); !strings.Contains(screen, "NEEDS YOU  "+title) {
+		if screen := s.shortScreen(); !strings.Contains(screen, "NEEDS YOU  "+title) {
 			t.Errorf("a small screen hides the warning:\n%s", screen)
 		}
 		if first := leadingAlert(s.facts["QM2"]); first.Annotations["incident"] != list[0].Title {
@@ -62,7 +62,7 @@ func TestNewWarning_ComesBeforeAnOldOne(t *testing.T) {
 	s.advance(time.Hour)
 	standingWarnings["Rules not loaded on QM2"](s)
 	if first := s.site().Incidents[0]; first.Title != "Rules not loaded on QM2" {
-		t.Error(s.screen(0))
+		t.Error(s.screen())
 	}
 	if first := leadingAlert(s.facts["QM2"]); first.Name() != notify.AlertBadRules {
 		t.Errorf("the notification begins with %v", first)
@@ -76,7 +76,7 @@ func TestFaultThatPages_ComesBeforeAHandledOutage(t *testing.T) {
 	s.fail("QM3", 0, 0, 0)
 	s.rescue("QM3", 0, 1, 0)
 	if first := s.site().Incidents[0]; first.Title != "Cannot act on QM2" {
-		t.Error(s.screen(0))
+		t.Error(s.screen())
 	}
 }
 
@@ -151,31 +151,19 @@ func TestStoppedQueueManager_GivesItsTextToItsRule(t *testing.T) {
 	}
 }
 
-func TestShortScreen_GivesNoWarningMoreRoomThanAnOutage(t *testing.T) {
+func TestShortScreen_HasTheStepOfEachIncident(t *testing.T) {
 	t.Parallel()
 	s := newStage(t)
 	scenes["two-faults"](s)
 	s.advance(70 * time.Second)
 	stopQueueManager(s.facts["QM1"])
 	standingWarnings["Rules not loaded on QM2"](s)
-	for rows := 4; rows <= 40; rows++ {
-		screen := s.screen(rows)
-		hasStep := strings.Contains(screen, "dspmq")
-		if !hasStep && (rows >= 20 || strings.Contains(screen, "The last reload failed")) {
-			t.Errorf("%d rows:\n%s", rows, screen)
-		}
-	}
+	wantTexts(t, s.shortScreen(), "dspmq", "The last reload failed")
 }
 
 func TestShortScreen_KeepsTheObstacle(t *testing.T) {
 	t.Parallel()
 	s := stageOutage(t, "formula", 7, "freeze", "drained")
 	s.facts["QM2"].Warnings = []apitype.Warning{{Code: catalog.BackoutQueue, Text: "BACKOUT has 1 message"}}
-	for rows := 12; rows <= 22; rows++ {
-		screen := s.screen(rows)
-		hasObstacles := strings.Contains(screen, "on hold") && strings.Contains(screen, "QM3 is drained, and takes no messages")
-		if !hasObstacles || strings.Contains(screen, "is open") {
-			t.Errorf("%d rows:\n%s", rows, screen)
-		}
-	}
+	wantTexts(t, s.shortScreen(), "on hold", "QM3 is drained, and takes no messages")
 }

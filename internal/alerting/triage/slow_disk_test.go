@@ -35,7 +35,7 @@ func TestSlowDisk_IsNamedWhereItExplainsTheFault(t *testing.T) {
 				s.facts["QM2"].Warnings = []apitype.Warning{{Code: catalog.DiskSlow, Text: "each sync takes long", Since: s.now}}
 			}
 			want := isSlow && test.isTheDisk
-			for view, text := range map[string]string{"status": s.screen(0), "alerts": fmt.Sprint(alertsOf(Judge(s.facts["QM2"], nil)))} {
+			for view, text := range map[string]string{"status": s.screen(), "alerts": fmt.Sprint(alertsOf(Judge(s.facts["QM2"], nil)))} {
 				namesDisk, blamesApplication := strings.Contains(text, "Check the disk of QM2"), strings.Contains(text, "the application on")
 				if namesDisk != want || (want && blamesApplication) {
 					t.Errorf("%s, slow disk %v, %s:\n%s", name, isSlow, view, text)
@@ -51,7 +51,7 @@ func TestHungDiskOfAMember_IsNamedWithItsStep(t *testing.T) {
 	s.facts["QM2"].Runner.SampleErr = "INSTANCES: MQRC_RESOURCE_PROBLEM (2102): QM2" + wording.DiskHangs
 	s.facts["QM2"].Blind = []situations.BlindItem{{Key: rule.Key{QMgr: "QM2"}, Since: s.now}}
 	s.advance(70 * time.Second)
-	for view, text := range map[string]string{"status": s.screen(0), "alerts": fmt.Sprint(alertsOf(Judge(s.facts["QM2"], nil)))} {
+	for view, text := range map[string]string{"status": s.screen(), "alerts": fmt.Sprint(alertsOf(Judge(s.facts["QM2"], nil)))} {
 		if !strings.Contains(text, wording.DiskHangs) || !hasWords(text, adviceOnHungDisk("QM2")) {
 			t.Errorf("%s:\n%s", view, text)
 		}
