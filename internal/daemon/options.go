@@ -46,8 +46,9 @@ type Options struct {
 type Outside struct {
 	// Dial connects to an embedded queue manager.
 	Dial func(context.Context, api.Appl) (local.Conn, error)
-	// OpenLibrary replaces mqi.Open for connect: mqi.
-	OpenLibrary func(context.Context, mqi.Options) (ibmmq.Runner, error)
+	// ConnectLibrary replaces the helper program of connect: mqi. OpenLibrary replaces mqi.Open, and may be nil.
+	ConnectLibrary func(context.Context, api.Appl) (local.Port, error)
+	OpenLibrary    func(context.Context, mqi.Options) (ibmmq.Runner, error)
 	// HTTP carries the requests to peers and Alertmanagers.
 	HTTP http.RoundTripper
 	// Programs runs the programs of rules.

@@ -44,8 +44,9 @@ type Options struct {
 	// OpenEngine connects to an embedded queue manager in this process. If it is nil, the
 	// Dialer uses the queue manager's socket.
 	OpenEngine func(context.Context, api.Appl) (local.Conn, error)
-	// OpenLibrary replaces mqi.Open, so that a test can run connect: mqi without a helper process.
-	OpenLibrary func(context.Context, mqi.Options) (ibmmq.Runner, error)
+	// ConnectLibrary replaces the helper process, and OpenLibrary mqi.Open. Only tests set them.
+	ConnectLibrary func(context.Context, api.Appl) (local.Port, error)
+	OpenLibrary    func(context.Context, mqi.Options) (ibmmq.Runner, error)
 }
 
 // Dialer opens connections to the queue manager of one configuration file.

@@ -133,6 +133,7 @@ func (d *Dialer) libraryOptions() mqi.Options {
 		User: o.User, PasswordFile: o.PasswordFile, KeyRepository: o.KeyRepository, CertificateLabel: o.CertificateLabel,
 		KeyRepositoryPasswordFile: o.KeyPasswordFile,
 		ModelQueue:                o.ModelQueue, Appl: api.Appl{Tag: d.ibmTag(), Owner: d.opt.Owner}, Environ: append(os.Environ(), OwnerVariable+d.opt.Owner),
+		Connect: d.opt.ConnectLibrary,
 	}
 }
 

@@ -9,6 +9,9 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"testing"
+
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 
 	"github.com/situationd/situationd/actions/journal"
 )
@@ -101,4 +104,16 @@ func workOf(e *journal.Entry) (command string, w work) {
 		w.alters = 1
 	}
 	return command, w
+}
+
+// The targets that limit moves and ALTERs could not fail if these counts were 0.
+func TestJournals_CountTheWorkOfBothDrivers(t *testing.T) {
+	slowtest.Mark(t)
+	t.Parallel()
+	for _, d := range []driver{mqiDriver, embeddedDriver} {
+		o, _ := outageOf(t, "1a").on(d)
+		if r := playAlone(t, o, byPriority, phases[0], publishedSeed); r.Alters != 2 || r.Moved == 0 {
+			t.Errorf("%s: %d ALTERs, and %d messages moved", d, r.Alters, r.Moved)
+		}
+	}
 }

@@ -14,20 +14,21 @@ import (
 
 // request is one message that the sender put, or tried to.
 type request struct {
-	put       time.Time
-	expiry    time.Duration // 0 means none
-	effort    float64       // its work time, as a multiple of the mean
-	taken     time.Time     // time of the get by a healthy reader that has not backed it out
-	read      time.Time     // time of the get that was committed
-	committed time.Time
-	readAt    string // the queue manager of that get
-	to        string // the queue manager that the sender's put chose; empty if the put failed
-	reads     int
-	moves     int // by a daemon
-	backedOut bool
-	held      bool // a reader hung while processing it
-	gone      bool // it was on a host that was lost
-	dead      bool // it is on a dead-letter queue
+	put         time.Time
+	expiry      time.Duration // 0 means none
+	effort      float64       // its work time, as a multiple of the mean
+	taken       time.Time     // time of the get by a healthy reader that has not backed it out
+	read        time.Time     // time of the get that was committed
+	committed   time.Time
+	backedOutAt time.Time // the last time
+	readAt      string    // the queue manager of that get
+	to          string    // the queue manager that the sender's put chose; empty if the put failed
+	reads       int
+	moves       int // by a daemon
+	backedOut   bool
+	held        bool // a reader hung while processing it
+	gone        bool // it was on a host that was lost
+	dead        bool // it is on a dead-letter queue
 	// inDoubtUntil is set if a silent host has not confirmed it. The gateway cannot know whether it was read.
 	inDoubtUntil time.Time
 }
@@ -161,6 +162,7 @@ func (l *ledger) hold(msg *local.Message) {
 func (l *ledger) backOut(msg *local.Message) {
 	l.mark(msg, func(r *request) {
 		r.backedOut = true
+		r.backedOutAt = time.Now()
 		r.taken = time.Time{}
 	})
 }
