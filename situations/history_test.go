@@ -53,6 +53,13 @@ func TestHistoryFunctions(t *testing.T) {
 		{"CHANGE(CURDEPTH) > 10", "5 9! 17! 17 17! 28!", "U F T T F T"},
 		// The comparison spans a short gap of failed samples. After a long gap the history starts again.
 		{"CHANGE(CURDEPTH) > 10", "5 _ 16 _ _ 30 _ _ _ 50 70", "U U T U U T U U U U T"},
+		// A comparison with 0 is no rate, so it spans any gap.
+		{"CHANGE(CURDEPTH) > 0", "5 _ _ _ _ 6 _ _ _ _ 6", "U U U U U T U U U U F"},
+		{"0.0 != (CHANGE(CURDEPTH) ?? 0)", "5 _ _ _ _ 4", "F U U U U T"},
+		{"CHANGE(CURDEPTH) > 0 and CHANGE(CURDEPTH) > 1", "5 _ _ _ _ 9", "U U U U U U"},
+		{"CHANGE(CURDEPTH) - 1 > 0", "5 _ _ _ _ 9", "U U U U U U"},
+		{"PCTCHANGE(CURDEPTH) > 0", "5 _ _ _ _ 9", "U U U U U U"},
+		{"CHANGE(GETS) != 0", "5 _ _ _ _ 9 _ _ _ _ 3", "U U U U U T U U U U U"},
 		{"PCTCHANGE(CURDEPTH) >= 50", "10 15 22 0 0 5 8", "U T F F F T T"},
 		{"(PCTCHANGE(CURDEPTH) ?? 0) >= 50", "0 5 8", "F F T"},
 		{`CHANGE(CURDEPTH, "3m") > 0`, "0 0 5 5 5 5 9 9", "U U U T T F T T"},

@@ -153,7 +153,11 @@ func (r *Replay) initEvaluator(s *Sampled) error {
 		}
 	}
 	r.anchor, r.every = s.Anchor, s.Every
+	previous := r.evaluator
 	r.evaluator = newEvaluator(r.qmgr, withMinInterval(r.rules, s.Every, s.Anchor), s.Anchor)
+	if previous != nil {
+		r.evaluator.earlierValues = previous.lastValues()
+	}
 	records := make([]ItemRecord, 0, len(r.states))
 	for k, data := range r.states {
 		records = append(records, ItemRecord{Key: k, Data: data})

@@ -54,10 +54,9 @@ func TestShippedAlerts_UnknownStatus_PagesOnlyWithoutAnAnswer(t *testing.T) {
 	}
 }
 
-// DeadLettersArrive is such a rule.
 func TestChange_FirstAnswerAfterAnOutage_IsNotBlind(t *testing.T) {
 	t.Parallel()
-	b := newEvaluatorBench(t, "version: 3\nsituations:\n  - {name: R, watch: {queue: DCQ1}, sample: 5m, formula: CHANGE(CURDEPTH) > 0, severity: minor}\n")
+	b := newEvaluatorBench(t, "version: 3\nsituations:\n  - {name: R, watch: {queue: DCQ1}, sample: 5m, formula: CHANGE(CURDEPTH) > 10, severity: minor}\n")
 	for _, letter := range "FFUUUUF" {
 		b.tick(letter)
 	}

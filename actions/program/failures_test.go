@@ -3,11 +3,13 @@
 package program
 
 import (
+	"context"
 	"errors"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 )
@@ -36,7 +38,7 @@ func TestAllowed_MissingEntry_OthersStillCount(t *testing.T) {
 	t.Parallel()
 	x, path := scriptRunner(t, "")
 	x.opt.Allow = []string{path + ".none", filepath.Dir(path)}
-	if _, err := x.Allowed(path); err != nil {
+	if _, err := x.Allowed(t.Context(), path, time.Minute); err != nil {
 		t.Error(err)
 	}
 }
@@ -49,5 +51,59 @@ func TestRun_OutputCannotBeWritten_IsAnError(t *testing.T) {
 	must(t, r.Close())
 	if ended := x.Run(t.Context(), Program{Args: []string{path}, Timeout: time.Minute, Stdout: w}, nil); !errors.Is(ended.Err, io.ErrClosedPipe) {
 		t.Errorf("%+v", ended)
+	}
+}
+
+// hang makes the check with a key hang, as a file system would.
+func hang(t *testing.T, key string) {
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	resolving.Read(ended, key, 0, func() resolution { <-t.Context().Done(); return resolution{} })
+}
+
+func TestRun_FileHangs_EndsWithItsTimeoutOrTheDaemon(t *testing.T) {
+	t.Parallel()
+	x, path := scriptRunner(t, "")
+	hang(t, x.path()+"\n"+path)
+	stopped, stop := context.WithCancel(t.Context())
+	stop()
+	for ctx, timeout := range map[context.Context]time.Duration{t.Context(): time.Millisecond, stopped: time.Hour} {
+		if ended := x.Run(ctx, Program{Args: []string{path}, Timeout: timeout}, nil); !errors.Is(ended.Err, ErrNoAnswer) {
+			t.Errorf("%+v", ended)
+		}
+	}
+}
+
+func TestAllowed_EntryHangs_OthersStillCount(t *testing.T) {
+	t.Parallel()
+	x, path := scriptRunner(t, "")
+	hung, link := path+".hung", filepath.Join(t.TempDir(), "link")
+	hang(t, hung)
+	must(t, os.Symlink(filepath.Dir(path), link))
+	for other, want := range map[string]error{filepath.Dir(path): nil, link: nil, path + ".none": ErrNoAnswer} {
+		x.opt.Allow = []string{hung, other}
+		limit := time.Minute
+		if want != nil {
+			limit = time.Second // it must expire
+		}
+		if _, err := x.Allowed(t.Context(), path, limit); !errors.Is(err, want) {
+			t.Errorf("beside %s: %v, want %v", other, err, want)
+		}
+	}
+}
+
+func TestRun_EarlierProcessCannotBeKilled_StartsNoOther(t *testing.T) {
+	t.Parallel()
+	x, path := scriptRunner(t, "")
+	file, err := filepath.EvalSymlinks(path)
+	must(t, err)
+	done := make(chan struct{})
+	x.unkillable.Store(file, leftProcess{pid: 4711, done: done})
+	if ended := runProgram(t, x, time.Minute, path); ended.Err == nil || !strings.Contains(ended.Err.Error(), "4711") {
+		t.Errorf("%+v", ended)
+	}
+	close(done)
+	if ended := runProgram(t, x, time.Minute, path); ended.Err != nil || ended.Exit != 0 {
+		t.Errorf("after its end: %+v", ended)
 	}
 }

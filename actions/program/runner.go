@@ -1,18 +1,11 @@
 package program
 
 import (
-	"errors"
-	"fmt"
-	"io/fs"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/situationd/situationd/internal/util/capture"
-	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -41,26 +34,12 @@ const (
 	maxDrains = 256
 )
 
-// ErrNotAllowed is wrapped when a program may not be run.
-var ErrNotAllowed = errors.New("not allowed")
-
-// ErrNotExecutable is wrapped when an allowed program lacks the permission to execute.
-var ErrNotExecutable = fmt.Errorf("%w: the file is not executable", fs.ErrPermission)
-
-// UnlistedError reports a program that the allow list lacks. File is the entry that would allow it.
-type UnlistedError struct{ File string }
-
-func (e *UnlistedError) Error() string {
-	return fmt.Sprintf("%v: add %s to exec.allow in the configuration file, and restart the daemon", ErrNotAllowed, e.File)
-}
-
-// Unwrap returns ErrNotAllowed.
-func (e *UnlistedError) Unwrap() error { return ErrNotAllowed }
-
 // Runner runs programs from an allow list. It implements actions.Programs.
 type Runner struct {
 	opt    Options
 	drains capture.Drains
+	// unkillable has a leftProcess for each file whose process hangs on a disk. Such a file starts no further one.
+	unkillable sync.Map
 }
 
 // New returns a Runner.
@@ -96,90 +75,6 @@ func (x *Runner) environment(attempt string) []string {
 		env = append(env, "MQAPPLNAME="+x.opt.ApplName)
 	}
 	return env
-}
-
-// Allowed resolves a program's name and checks that it may run. With all symbolic links resolved, the
-// file must be on the allow list or below an entry of it, and neither the file nor its folder may be
-// world-writable. Allowed returns the resolved file, which is the one to run.
-func (x *Runner) Allowed(program string) (file string, err error) {
-	name, err := x.lookUp(program)
-	if err != nil {
-		return "", err
-	}
-	resolved, err := filepath.EvalSymlinks(name)
-	if err != nil {
-		return "", fmt.Errorf("exec %s: %w", program, err)
-	}
-	err = checkFile(resolved)
-	switch {
-	case x.isAllowListed(resolved), errors.Is(err, errNoFile):
-	case err != nil: // report both, so that one correction is enough
-		err = fmt.Errorf("%w; also %s", &UnlistedError{File: resolved}, err.Error())
-	default:
-		err = &UnlistedError{File: resolved}
-	}
-	if err != nil {
-		return "", fmt.Errorf("exec %s: %w", program, err)
-	}
-	return resolved, nil
-}
-
-var errNoFile = fmt.Errorf("%w: it is not a file", ErrNotAllowed)
-
-// checkFile checks that a file is safe to run, and executable.
-func checkFile(file string) error {
-	info, err := os.Stat(file)
-	if err != nil {
-		return err
-	}
-	if !info.Mode().IsRegular() {
-		return errNoFile
-	}
-	folder, err := os.Stat(filepath.Dir(file))
-	if err != nil {
-		return err
-	}
-	const worldWritable = 0o002
-	if info.Mode().Perm()&worldWritable != 0 {
-		return fmt.Errorf("%w: everybody may write the file; chmod o-w %s", ErrNotAllowed, cmdline.Shell(file))
-	}
-	if folder.Mode().Perm()&worldWritable != 0 {
-		return fmt.Errorf("%w: everybody may write its folder; move the program, or chmod o-w %s", ErrNotAllowed, cmdline.Shell(filepath.Dir(file)))
-	}
-	if _, err := exec.LookPath(file); err != nil {
-		return fmt.Errorf("%w; chmod +x %s", ErrNotExecutable, cmdline.Shell(file))
-	}
-	return nil
-}
-
-// lookUp finds a bare program name in the PATH that the program would get.
-func (x *Runner) lookUp(program string) (string, error) {
-	if filepath.IsAbs(program) {
-		return filepath.Clean(program), nil
-	}
-	if strings.ContainsRune(program, filepath.Separator) {
-		return "", fmt.Errorf("exec %s: %w: write the whole path", program, ErrNotAllowed)
-	}
-	for dir := range strings.SplitSeq(x.path(), ":") {
-		name := filepath.Join(dir, program)
-		if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && info.Mode().Perm()&0o111 != 0 {
-			return name, nil
-		}
-	}
-	return "", fmt.Errorf("exec %s: %w", program, fs.ErrNotExist)
-}
-
-func (x *Runner) isAllowListed(resolved string) bool {
-	for _, allow := range x.opt.Allow {
-		entry, err := filepath.EvalSymlinks(allow)
-		if err != nil {
-			continue // an entry that does not exist allows nothing
-		}
-		if resolved == entry || strings.HasPrefix(resolved, strings.TrimSuffix(entry, "/")+"/") {
-			return true
-		}
-	}
-	return false
 }
 
 // tailWriter is a writer that keeps only the end of its input.

@@ -285,7 +285,7 @@ func TestExecAllowed(t *testing.T) {
 		{"by name, not there", "no-such-program-anywhere", "not exist"},
 	}
 	for _, tc := range tests {
-		_, err := x.Allowed(tc.program)
+		_, err := x.Allowed(t.Context(), tc.program, time.Minute)
 		if (tc.want == "") != (err == nil) || err != nil && !strings.Contains(err.Error(), tc.want) {
 			t.Errorf("%s: %v, want %q", tc.name, err, tc.want)
 		}
@@ -294,10 +294,10 @@ func TestExecAllowed(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 	file := New(Options{Allow: []string{path}})
-	if _, err := file.Allowed(path); err != nil {
+	if _, err := file.Allowed(t.Context(), path, time.Minute); err != nil {
 		t.Errorf("listed itself: %v", err)
 	}
-	if _, err := New(Options{}).Allowed(path); !errors.Is(err, ErrNotAllowed) {
+	if _, err := New(Options{}).Allowed(t.Context(), path, time.Minute); !errors.Is(err, ErrNotAllowed) {
 		t.Errorf("with an empty list: %v", err)
 	}
 }

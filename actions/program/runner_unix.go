@@ -14,11 +14,16 @@ import (
 	"github.com/situationd/situationd/internal/util/capture"
 )
 
-// Run runs one program in its own process group.
+// Run runs one program in its own process group. Its timeout includes the checks of its file.
 func (x *Runner) Run(ctx context.Context, p Program, started func(Process)) Ended {
-	file, err := x.Allowed(p.Args[0])
+	timer := time.NewTimer(p.Timeout)
+	defer timer.Stop()
+	file, err := x.Allowed(ctx, p.Args[0], p.Timeout)
 	if err != nil {
 		return Ended{Exit: -1, Err: err}
+	}
+	if pid := x.unkillableOf(file); pid != 0 {
+		return Ended{Exit: -1, Err: fmt.Errorf("exec %s: its earlier process %d cannot be killed; check the storage that it uses", p.Args[0], pid)}
 	}
 	var out tailWriter
 	cmd := exec.Command(file, p.Args[1:]...)
@@ -36,19 +41,23 @@ func (x *Runner) Run(ctx context.Context, p Program, started func(Process)) Ende
 	if started != nil {
 		started(processOf(cmd.Process.Pid))
 	}
-	done := make(chan error, 1)
-	go func() { done <- wait() }()
-	timer := time.NewTimer(p.Timeout)
-	defer timer.Stop()
-	var res Ended
+	pid, done := cmd.Process.Pid, make(chan struct{})
+	go func() {
+		err = wait()
+		close(done)
+	}()
+	res := Ended{Exit: -1}
 	select {
-	case err = <-done:
+	case <-done:
 	case <-timer.C:
 		res.Timeout = true
-		err = x.terminateGroup(cmd.Process.Pid, done)
 	case <-ctx.Done():
 		res.Killed = true
-		err = x.terminateGroup(cmd.Process.Pid, done)
+	}
+	if (res.Timeout || res.Killed) && !x.terminateGroup(pid, done) {
+		x.unkillable.Store(file, leftProcess{pid, done})
+		res.Output = out.String()
+		return res
 	}
 	res.Exit, res.Output = cmd.ProcessState.ExitCode(), out.String()
 	var exit *exec.ExitError
@@ -59,20 +68,42 @@ func (x *Runner) Run(ctx context.Context, p Program, started func(Process)) Ende
 }
 
 // terminateGroup sends SIGTERM to a process group, and SIGKILL after the grace. Processes that outlive
-// the group's leader are killed too.
-func (x *Runner) terminateGroup(pid int, done <-chan error) error {
+// the group's leader are killed too. It reports whether the leader has ended.
+func (x *Runner) terminateGroup(pid int, done <-chan struct{}) bool {
 	signalGroup(pid, syscall.SIGTERM)
-	timer := time.NewTimer(x.opt.Grace)
-	defer timer.Stop()
-	var err error
 	select {
-	case err = <-done:
-	case <-timer.C:
-		signalGroup(pid, syscall.SIGKILL)
-		return <-done
+	case <-done:
+	case <-time.After(x.opt.Grace):
 	}
 	signalGroup(pid, syscall.SIGKILL)
-	return err
+	select {
+	case <-done:
+		return true
+	case <-time.After(killTime):
+		return false
+	}
+}
+
+// killTime is how long a process may take to end after SIGKILL.
+const killTime = 5 * time.Second
+
+// leftProcess has outlived SIGKILL.
+type leftProcess struct {
+	pid  int
+	done <-chan struct{}
+}
+
+// unkillableOf returns the process of a file that has outlived SIGKILL and still exists, or 0.
+func (x *Runner) unkillableOf(file string) (pid int) {
+	value, _ := x.unkillable.Load(file)
+	left, _ := value.(leftProcess)
+	select {
+	case <-left.done:
+		x.unkillable.Delete(file)
+		return 0
+	default:
+		return left.pid
+	}
 }
 
 // signalGroup signals all processes of a group, and reports whether it succeeded.

@@ -14,7 +14,7 @@ import (
 // samplingStore is the state as the runner's loop writes it. Its writes fail once the disk hangs, so that samples, alerts
 // and the reports for the peers go on as they do on a full disk.
 type samplingStore struct {
-	noteStore
+	situations.NoteStore
 	state State
 	disk  *diskWatch
 
@@ -65,7 +65,7 @@ func (s *samplingStore) Commit(ctx context.Context, changes []situations.ItemCha
 
 // Note stores a text. After an error it may be stored nevertheless.
 func (s *samplingStore) Note(name, value string) error {
-	return s.write(func() error { return s.noteStore.Note(name, value) }, func() {})
+	return s.write(func() error { return s.NoteStore.Note(name, value) }, func() {})
 }
 
 // write waits for do until the disk hangs. If do succeeds after that, undo follows it.

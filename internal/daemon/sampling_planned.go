@@ -26,7 +26,7 @@ type plannedSource struct {
 	drain        func() *actions.Drain
 	leftMessages func() bool // the last successful sample has messages that contradict a planned stop
 	drainedPeers func() []string
-	notes        noteStore
+	notes        situations.NoteStore
 	logger       hclog.Logger
 
 	// quietUntil is the time until which a stop counts as planned. It is stored, because the host may reboot.

@@ -102,6 +102,30 @@ type HistoryCall struct {
 	attr   *sample.Attribute
 	window time.Duration // 0 for a comparison with the sample before
 	text   string        // as written
+	// onlySign is set for a plain CHANGE that is compared with 0. The time between its two values does not matter then.
+	onlySign bool
+}
+
+// LastValueName returns the attribute whose last known value the call can use however old it is, or "".
+func (r *HistoryCall) LastValueName() string {
+	if r.onlySign {
+		return r.attr.Name
+	}
+	return ""
+}
+
+// markSigns sets onlySign for the operands of a comparison. It looks through a default, as in (CHANGE(A) ?? 0) > 0.
+func (info *Info) markSigns(comparison *term) {
+	for i, t := range comparison.args {
+		if t.form == formFallback {
+			t = t.args[0]
+		}
+		other := comparison.args[1-i]
+		isZero := other.form == formLiteral && (other.literal == 0 || other.literal == 0.0)
+		if isZero && t.form == formHistory && t.history.Name == "CHANGE" && t.history.window == 0 {
+			info.HistoryCalls[t.input].onlySign = true
+		}
+	}
 }
 
 func (r *HistoryCall) isChange() bool { return r.Name == "CHANGE" || r.Name == "PCTCHANGE" }
@@ -131,6 +155,12 @@ func (s *Series) IsFilling() bool { return s.filling }
 // EndsAt reports whether the last stored sample has a given time.
 func (s *Series) EndsAt(at time.Time) bool { return s.at.Equal(at) }
 
+// Last returns the value of the last scheduled sample, and whether there is one.
+func (s *Series) Last() (value int, isKnown bool) { return s.value, !s.at.IsZero() }
+
+// SeriesAfter returns a series whose last sample had a value, long ago.
+func SeriesAfter(value int) Series { return Series{value: value, at: time.Unix(0, 0)} }
+
 // bucket summarizes one or more consecutive samples.
 type bucket struct {
 	at       time.Time // time of the first sample
@@ -151,8 +181,9 @@ func (p *bucket) add(v int) {
 
 // update computes the result for a sample's value, and stores the value if the sample was scheduled.
 // Extra samples, such as those on a change, are compared with the last scheduled one.
-func (s *Series) update(r *HistoryCall, v int, at time.Time, interval time.Duration, scheduled bool) {
-	hasGap := at.Sub(s.at) > MaxGapIntervals*interval || at.Before(s.at)
+func (s *Series) update(r *HistoryCall, v int, at time.Time, step Step) {
+	interval, spansGaps := step.Interval, step.SpansGaps && r.onlySign
+	hasGap := !spansGaps && (at.Sub(s.at) > MaxGapIntervals*interval || at.Before(s.at))
 	wasReset := v < s.value && r.attr.IsCounter() && !r.isAggregate()
 	if hasGap || wasReset {
 		*s = Series{buckets: s.buckets[:0]}
@@ -169,7 +200,7 @@ func (s *Series) update(r *HistoryCall, v int, at time.Time, interval time.Durat
 		s.result = float64(v-s.value) / max(at.Sub(s.at).Seconds(), 1e-3)
 		s.unknown = s.at.IsZero() || !at.After(s.at)
 	}
-	if !scheduled && !s.at.IsZero() {
+	if !step.IsScheduled && !s.at.IsZero() {
 		return
 	}
 	if s.since.IsZero() {
@@ -256,16 +287,24 @@ func (s *Series) addToWindow(r *HistoryCall, v int, at time.Time, interval time.
 	s.buckets[n].add(v)
 }
 
+// Step describes a sample for the history functions.
+type Step struct {
+	Interval    time.Duration
+	IsScheduled bool // false for an extra sample
+	// SpansGaps makes each call with a LastValueName use its last known value, however old.
+	SpansGaps bool
+}
+
 // UpdateHistory adds the loaded row to the series of a formula, which are the first ones of list. It returns the
-// rest of list. scheduled is false for an extra sample.
-func (e *Evaluation) UpdateHistory(f *Formula, list []Series, at time.Time, interval time.Duration, scheduled bool) []Series {
+// rest of list.
+func (e *Evaluation) UpdateHistory(f *Formula, list []Series, at time.Time, step Step) []Series {
 	for i := range f.info.HistoryCalls {
 		r := &f.info.HistoryCalls[i]
 		if e.Lacks(r.attr.Bit) {
 			list[i].unknown, list[i].filling = true, false
 			continue
 		}
-		list[i].update(r, e.Number(r.attr), at, interval, scheduled)
+		list[i].update(r, e.Number(r.attr), at, step)
 	}
 	return list[len(f.info.HistoryCalls):]
 }

@@ -15,7 +15,7 @@ func TestHistoryCall_LongWindow_IsBounded(t *testing.T) {
 	var s Series
 	at := time.Unix(1000, 0)
 	for i := range 10_000 {
-		s.update(r, i%7200, at, time.Second, true) // grows for two hours
+		s.update(r, i%7200, at, Step{Interval: time.Second, IsScheduled: true}) // grows for two hours
 		if i == 7000 && (s.result != 7000 || s.unknown) {
 			t.Errorf("MAX while the depth grows is %v, want 7000", s.result)
 		}
@@ -25,7 +25,7 @@ func TestHistoryCall_LongWindow_IsBounded(t *testing.T) {
 		t.Errorf("MAX is %v in %d buckets, want the peak of 7199 from 47 minutes ago", s.result, len(s.buckets))
 	}
 	for range 3700 {
-		s.update(r, 5, at, time.Second, true)
+		s.update(r, 5, at, Step{Interval: time.Second, IsScheduled: true})
 		at = at.Add(time.Second)
 	}
 	if s.result != 5 {

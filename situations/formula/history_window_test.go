@@ -15,7 +15,7 @@ func TestChangeOverAPeriod_IsCloseInBoundedMemory(t *testing.T) {
 	at := time.Unix(0, 0)
 	for _, interval := range []time.Duration{10 * time.Minute, 100 * time.Millisecond, 7 * time.Second} { // a reload keeps the series
 		for end := at.Add(3 * period); at.Before(end); at = at.Add(interval) {
-			s.update(call, int(at.Unix()), at, max(interval, at.Sub(s.at)), true) // the value counts the seconds
+			s.update(call, int(at.Unix()), at, Step{Interval: max(interval, at.Sub(s.at)), IsScheduled: true}) // the value counts the seconds
 			if len(s.buckets) > maxBuckets+2 {
 				t.Fatalf("%d buckets at an interval of %v", len(s.buckets), interval)
 			}

@@ -33,7 +33,7 @@ func (m *HostRef) Lookup(s *sample.Surroundings) (out HostValue) {
 		return HostValue{float64(n), known}
 	case "PROBE":
 		result, known := s.Probes[m.Arg]
-		out.known = known
+		out.known = known && !result.Unknown
 		if result.OK {
 			out.value = 1
 		}

@@ -17,6 +17,8 @@ func collectInputs(root *term) Info {
 		case formHistory:
 			t.input = len(info.HistoryCalls)
 			info.HistoryCalls = append(info.HistoryCalls, *t.history)
+		case formComparison:
+			info.markSigns(t)
 		case formHost:
 			t.input = len(info.HostRefs)
 			info.HostRefs = append(info.HostRefs, *t.host)

@@ -115,7 +115,9 @@ func whyProbeIsEmpty(w *Watch, around *sample.Surroundings) string {
 	}
 	switch result, known := around.Probes[WatchedProbe(w)]; {
 	case !known:
-		return "the probe " + WatchedProbe(w) + " has no result: its first run has not ended, or exec.allow lacks its program"
+		return "the probe " + WatchedProbe(w) + " has no result: its first run has not ended"
+	case result.Unknown:
+		return "the probe " + WatchedProbe(w) + " has no result: " + result.Reason
 	case !result.OK:
 		return "the probe " + WatchedProbe(w) + " fails: " + result.Reason
 	}

@@ -59,6 +59,8 @@ func (p *Process) Matches(pattern string) bool {
 
 // ProbeResult is the latest outcome of a probe.
 type ProbeResult struct {
-	OK     bool
-	Reason string // why it is not OK
+	OK bool
+	// Unknown is set if the probe could not run, or its result is overdue.
+	Unknown bool   `json:",omitempty"`
+	Reason  string // why it is not OK
 }

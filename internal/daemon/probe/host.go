@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"context"
 	"syscall"
 	"time"
 
@@ -23,7 +24,7 @@ type host struct {
 	listed    []sample.Process
 	procRoot  string // where the proc file system is mounted
 	ownPID    int
-	disk      filework.Value[*float64]
+	disk      filework.Group[*float64]
 	hidden    bool // the last listing lacked the processes of other users
 }
 
@@ -39,7 +40,7 @@ func (h *host) use(now time.Time, folder string) *sample.Host {
 	if err != nil || memory.MemTotal == nil || memory.MemAvailable == nil || *memory.MemTotal == 0 || !h.known {
 		return nil
 	}
-	disk := h.disk.Read(func() *float64 { return diskUse(folder) })
+	disk, _ := h.disk.Read(context.Background(), folder, time.Second, func() *float64 { return diskUse(folder) })
 	if disk == nil {
 		return nil
 	}

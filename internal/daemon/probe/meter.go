@@ -31,7 +31,7 @@ type Options struct {
 // Programs runs programs from an allow list.
 type Programs interface {
 	Run(ctx context.Context, p program.Program, started func(program.Process)) program.Ended
-	Allowed(name string) (file string, err error)
+	Allowed(ctx context.Context, name string, limit time.Duration) (file string, err error)
 }
 
 // Meter takes the measurements that the active rules need. It is safe for concurrent use.
@@ -46,8 +46,6 @@ type Meter struct {
 	host    host
 	// draftHost serves MeasureDraft, so that a dry run does not change the period over which host measures the CPU.
 	draftHost host
-	// refusals holds the last logged reason why each probe's program may not run.
-	refusals map[string]string
 }
 
 // New returns a Meter. Call Run to start the probes.
@@ -56,7 +54,6 @@ func New(opt Options) *Meter {
 		opt:       opt,
 		changed:   make(chan struct{}, 1),
 		results:   map[string]*result{},
-		refusals:  map[string]string{},
 		host:      host{procRoot: procfs.DefaultMountPoint, ownPID: os.Getpid()},
 		draftHost: host{procRoot: procfs.DefaultMountPoint, ownPID: os.Getpid()},
 	}
@@ -127,7 +124,8 @@ func (m *Meter) measure(h *host, n *rule.Needs, probes []rule.Probe, now time.Ti
 	for i := range probes {
 		p := &probes[i]
 		if r := m.results[p.Name]; r != nil {
-			out.Probes[p.Name] = sample.ProbeResult{OK: r.ok, Reason: r.reason}
+			r = r.asOf(now, p)
+			out.Probes[p.Name] = r.ProbeResult
 			rows = append(rows, m.probeRows(p, r)...)
 		}
 	}
@@ -196,9 +194,7 @@ func (m *Meter) repeat(ctx context.Context, p *rule.Probe) {
 		if ctx.Err() != nil {
 			return // the result of a cancelled probe is meaningless
 		}
-		if result != nil {
-			m.note(p, result)
-		}
+		m.note(p, result)
 		select {
 		case <-ctx.Done():
 			return
@@ -212,19 +208,23 @@ func (m *Meter) note(p *rule.Probe, now *result) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	before := m.results[p.Name]
-	now.reason = redact.Echo(now.reason, strings.Join(p.Command, " ")) // a program may repeat an address in its arguments
+	now.Reason = redact.Echo(now.Reason, strings.Join(p.Command, " ")) // a program may repeat an address in its arguments
 	if len(p.Command) > 0 {
-		now.reason = wording.Printable(redact.Arguments(now.reason, p.Command[1:]))
+		now.Reason = wording.Printable(redact.Arguments(now.Reason, p.Command[1:]))
 	}
+	now.at = time.Now()
 	m.results[p.Name] = now
 	switch {
-	case !now.ok && before != nil && now.items == nil:
+	case !now.OK && before != nil && now.items == nil:
 		now.items = before.items // the items become unknown instead of disappearing
-	case now.ok && before != nil && !before.ok:
+	case now.OK && before != nil && !before.OK:
 		m.opt.Logger.Info("a probe succeeds again", "probe", p.Name)
 	}
-	if !now.ok && (before == nil || before.ok) {
-		m.opt.Logger.Warn("a probe fails", "probe", p.Name, "reason", now.reason)
+	switch {
+	case now.Unknown && (before == nil || before.ProbeResult != now.ProbeResult):
+		m.opt.Logger.Warn("a probe cannot run", "probe", p.Name, "reason", now.Reason)
+	case !now.OK && !now.Unknown && (before == nil || before.OK || before.Unknown):
+		m.opt.Logger.Warn("a probe fails", "probe", p.Name, "reason", now.Reason)
 	}
 }
 

@@ -26,7 +26,7 @@ import (
 // programs is a fake program runner. The first argument of a program determines its output or exit status.
 type programs struct{}
 
-func (programs) Allowed(name string) (string, error) {
+func (programs) Allowed(_ context.Context, name string, _ time.Duration) (string, error) {
 	if name == "forbidden" {
 		return "", errors.New("not allowed")
 	}
@@ -96,11 +96,14 @@ func TestMeter_Probes(t *testing.T) {
 		probe("forbidden", rule.Probe{Command: []string{"forbidden", ""}}),
 	}
 	m.Want(rule.Needs{}, all)
-	s := measured(t, m, func(s *sample.Surroundings) bool { return len(s.Probes) == 5 })
+	s := measured(t, m, func(s *sample.Surroundings) bool { return len(s.Probes) == len(all) })
 	for name, ok := range map[string]bool{"http": true, "open": true, "closed": false, "good": true, "bad": false} {
 		if s.Probes[name].OK != ok {
 			t.Errorf("%s: %+v", name, s.Probes[name])
 		}
+	}
+	if !s.Probes["forbidden"].Unknown {
+		t.Errorf("a program that may not run: %+v", s.Probes["forbidden"])
 	}
 	if reason := s.Probes["bad"].Reason; reason != "too many" {
 		t.Errorf("a program that fails: %q", reason)

@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/config/httpconfig"
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // maxBody limits how much of a response body is read. The body is read only to detect a truncated response.
@@ -19,32 +20,42 @@ const maxBody = 64 << 10
 
 // result is the latest outcome of a probe.
 type result struct {
-	ok     bool
-	reason string // why the probe failed
-	items  []item // items that the program printed; after a failure, the previous items
-	took   time.Duration
+	sample.ProbeResult
+	items []item // items that the program printed; unless it is OK, the previous items
+	took  time.Duration
+	at    time.Time // when it was stored
 }
 
 func newResult(err error, items []item, took time.Duration) *result {
 	if err != nil {
-		return &result{reason: err.Error(), took: took}
+		return &result{Reason: err.Error(), took: took}
 	}
-	return &result{ok: true, items: items, took: took}
+	return &result{OK: true, items: items, took: took}
 }
 
-// make runs a probe once. It returns nil if the probe could not run, or if its result is already stored.
+// endTime covers the end of a program that is killed.
+const endTime = 10 * time.Second
+
+// asOf returns the result, or an unknown one if the next is overdue. The check of a program and its run each have the timeout.
+func (r *result) asOf(now time.Time, p *rule.Probe) *result {
+	if r.Unknown || now.Sub(r.at) <= p.Every+2*p.Timeout+endTime {
+		return r
+	}
+	return &result{Unknown: true, Reason: "its next result is overdue", items: r.items}
+}
+
+// make runs a probe once. The result is unknown if its program may not run, because that says nothing about the application.
 func (m *Meter) make(ctx context.Context, p *rule.Probe) *result {
+	if len(p.Command) > 0 {
+		if _, err := m.opt.Programs.Allowed(ctx, p.Command[0], p.Timeout); err != nil {
+			return &result{Unknown: true, Reason: err.Error()}
+		}
+	}
 	began := time.Now()
 	var (
 		items []item
 		err   error
 	)
-	if len(p.Command) > 0 {
-		if _, err := m.opt.Programs.Allowed(p.Command[0]); err != nil {
-			m.refused(p, err)
-			return nil
-		}
-	}
 	if p.Items == "stream" {
 		err := m.stream(ctx, p)
 		return newResult(err, nil, time.Since(began))
@@ -104,14 +115,4 @@ func connect(ctx context.Context, address string) error {
 		return err
 	}
 	return conn.Close()
-}
-
-// refused logs once why a program may not be run.
-func (m *Meter) refused(p *rule.Probe, err error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if text := err.Error(); m.refusals[p.Name] != text {
-		m.refusals[p.Name] = text
-		m.opt.Logger.Warn("a probe cannot run", "probe", p.Name, "reason", text)
-	}
 }

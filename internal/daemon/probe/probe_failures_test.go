@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -25,7 +26,9 @@ type fakeProgram struct {
 	hangs bool
 }
 
-func (fakeProgram) Allowed(name string) (string, error) { return name, nil }
+func (fakeProgram) Allowed(_ context.Context, name string, _ time.Duration) (string, error) {
+	return name, nil
+}
 
 func (e fakeProgram) Run(ctx context.Context, p program.Program, _ func(program.Process)) program.Ended {
 	if p.Stdout != nil {
@@ -52,7 +55,7 @@ func TestProbe_ProgramFails_IsFailed(t *testing.T) {
 		for _, items := range []string{"", "once", "stream"} {
 			m := New(Options{Programs: fakeProgram{Ended: ended}, Logger: hclog.NewNullLogger()})
 			r := m.make(t.Context(), &rule.Probe{Name: "p", Command: []string{"check"}, Items: items, Timeout: time.Hour})
-			if r == nil || r.ok || len(r.items) > 0 || !strings.Contains(r.reason, want) {
+			if r.OK || len(r.items) > 0 || !strings.Contains(r.Reason, want) {
 				t.Errorf("items %q: %+v, want %q", items, r, want)
 			}
 		}
@@ -108,7 +111,7 @@ func TestProbe_HTTPFails_IsFailed(t *testing.T) {
 		if path == "/silent" {
 			p.Timeout = time.Millisecond
 		}
-		if r := m.make(t.Context(), p); r.ok || !strings.Contains(r.reason, want) {
+		if r := m.make(t.Context(), p); r.OK || !strings.Contains(r.Reason, want) {
 			t.Errorf("%s: %+v, want %q", path, r, want)
 		}
 	}
@@ -120,13 +123,60 @@ func TestProbe_ServerAcceptsNoMoreClients_IsFailed(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer server.Close()
 	m, p := New(Options{Logger: hclog.NewNullLogger()}), &rule.Probe{Name: "p", HTTP: server.URL + "/health?key=SECRET", Timeout: time.Minute}
-	if r := m.make(t.Context(), p); !r.ok {
-		t.Fatal(r.reason)
+	if r := m.make(t.Context(), p); !r.OK {
+		t.Fatal(r.Reason)
 	}
 	if err := server.Listener.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if r := m.make(t.Context(), p); r.ok || !strings.Contains(r.reason, "refused") || strings.Contains(r.reason, "SECRET") {
+	if r := m.make(t.Context(), p); r.OK || !strings.Contains(r.Reason, "refused") || strings.Contains(r.Reason, "SECRET") {
 		t.Errorf("%+v", r)
+	}
+}
+
+// troubledProgram works until the test sets a refusal, or makes it hang beyond all limits.
+type troubledProgram struct {
+	fakeProgram
+	isRefused, isStuck atomic.Bool
+}
+
+func (p *troubledProgram) Allowed(ctx context.Context, name string, _ time.Duration) (string, error) {
+	for p.isStuck.Load() && ctx.Err() == nil {
+		time.Sleep(time.Second)
+	}
+	if p.isRefused.Load() {
+		return "", program.ErrNotExecutable
+	}
+	return name, nil
+}
+
+func TestProbe_CannotRun_IsUnknown(t *testing.T) {
+	t.Parallel()
+	for _, items := range []string{"", "once"} {
+		synctest.Test(t, func(t *testing.T) {
+			check := &troubledProgram{}
+			m := New(Options{Programs: check, Logger: hclog.NewNullLogger()})
+			m.Want(rule.Needs{}, []rule.Probe{{Name: "p", Command: []string{"check"}, Items: items, Every: 30 * time.Second, Timeout: 10 * time.Second}})
+			go m.Run(t.Context())
+			want := func(after time.Duration, reason string) {
+				t.Helper()
+				time.Sleep(after)
+				around, rows := m.Measure(time.Now())
+				got, isGood := around.Probes["p"], reason == ""
+				if got.OK != isGood || got.Unknown == isGood || !strings.Contains(got.Reason, reason) || len(rows) != 1 || (rows[0].Env != nil) != isGood {
+					t.Errorf("items %q: %+v and %+v, want the reason %q", items, got, rows, reason)
+				}
+			}
+			want(59*time.Second, "")
+			check.isRefused.Store(true)
+			want(2*time.Second, "not executable")
+			check.isRefused.Store(false)
+			want(30*time.Second, "")
+			check.isStuck.Store(true)
+			want(50*time.Second, "")
+			want(10*time.Second, "overdue")
+			check.isStuck.Store(false)
+			want(2*time.Second, "")
+		})
 	}
 }

@@ -52,18 +52,19 @@ func processRow(qmgr, name string, all []sample.Process, now time.Time) sample.R
 // probeRows returns a row for each item of a probe, or a single row for a probe without items.
 func (m *Meter) probeRows(p *rule.Probe, r *result) []sample.Row {
 	own := map[string]any{"PROBE": p.Name, "QMGR": m.opt.QMgr, "ITEM": "", "RESULT": "FAILED", "TIME": int(r.took.Milliseconds())}
-	if r.ok {
+	if r.OK {
 		own["RESULT"] = "OK"
+	}
+	if p.Items == "" && r.Unknown {
+		return []sample.Row{unknownRow(p, "")}
 	}
 	if p.Items == "" {
 		return []sample.Row{p.Row("", own)}
 	}
 	rows := make([]sample.Row, 0, len(r.items))
 	for _, it := range r.items {
-		if !r.ok { // the last printed values are out of date
-			row := p.Row(it.name, nil)
-			row.Env = nil
-			rows = append(rows, row)
+		if !r.OK { // the last printed values are out of date
+			rows = append(rows, unknownRow(p, it.name))
 			continue
 		}
 		values := maps.Clone(it.values)
@@ -72,4 +73,10 @@ func (m *Meter) probeRows(p *rule.Probe, r *result) []sample.Row {
 		rows = append(rows, p.Row(it.name, values))
 	}
 	return rows
+}
+
+func unknownRow(p *rule.Probe, item string) sample.Row {
+	row := p.Row(item, nil)
+	row.Env = nil
+	return row
 }

@@ -1,11 +1,13 @@
 package rulecheck
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/situationd/situationd/actions/program"
 	"github.com/situationd/situationd/internal/backend/connect"
@@ -22,6 +24,9 @@ import (
 func Obstacles(cfg *config.Config, rules *rule.Set) []yamlfile.Problem {
 	return slices.Concat(checkPrograms(cfg, rules), checkCommandObjects(cfg, rules))
 }
+
+// programCheckLimit is how long a program on a hung file system delays the check.
+const programCheckLimit = 5 * time.Second
 
 const restartHelp = "then restart the daemon; a reload does not read that file"
 
@@ -81,6 +86,7 @@ func checkPrograms(cfg *config.Config, rules *rule.Set) []yamlfile.Problem {
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
 			p.Message = fmt.Sprintf("%s runs %s, which is not on this host; install it, or correct its path", use.user, use.name)
+		case errors.Is(err, program.ErrNoAnswer): // the rule is right
 		case !errors.Is(err, program.ErrNotExecutable): // the daemon's user may have other rights than that of check
 			p.Severity = yamlfile.SeverityError
 		}
@@ -112,6 +118,6 @@ func checkProgram(cfg *config.Config, name string) (err error) {
 			return err
 		}
 	}
-	_, err = program.New(options).Allowed(name)
+	_, err = program.New(options).Allowed(context.Background(), name, programCheckLimit)
 	return err
 }

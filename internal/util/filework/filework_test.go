@@ -70,3 +70,24 @@ func TestAwait_OnlyAnAbandonedWriteThatSucceedsIsLate(t *testing.T) {
 		})
 	}
 }
+
+func TestGroup_AHangKeepsOneGoroutine_AndDelaysNoOtherKey(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		var g Group[int]
+		disk, began := make(chan int), time.Now()
+		for range 5 {
+			if _, hasEnded := g.Read(t.Context(), "hung", time.Minute, func() int { return <-disk }); hasEnded {
+				t.Error("a hanging read counts as ended")
+			}
+		}
+		if got, _ := g.Read(t.Context(), "sound", time.Minute, func() int { return 1 }); got != 1 || time.Since(began) != time.Minute {
+			t.Errorf("another key has %d after %s", got, time.Since(began))
+		}
+		disk <- 2 // a second goroutine would stay in the bubble
+		synctest.Wait()
+		if got, _ := g.Read(t.Context(), "hung", time.Minute, func() int { return 3 }); got != 3 {
+			t.Errorf("after the hang, the result is %d", got)
+		}
+	})
+}
