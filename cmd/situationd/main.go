@@ -1,11 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"os/signal"
 	"syscall"
 	_ "time/tzdata" // a host or container may have no time zone files
+
+	"github.com/situationd/situationd/mqengine/api"
 
 	"github.com/situationd/situationd/internal/cli"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
@@ -15,6 +18,7 @@ import (
 var buildVersion string
 
 func main() {
+	api.Release = cmp.Or(buildVersion, api.Release)
 	env := processEnv()
 	if len(os.Args) > 1 && os.Args[1] == "run" {
 		if os.Getpid() == 1 {

@@ -5,6 +5,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/situationd/situationd/internal/ops/doctor"
+
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/mqengine/api"
@@ -16,7 +18,7 @@ const memoryNearlyFull = 90
 // roomTimeout is long, because the answer waits for the syncs before it.
 const roomTimeout = 20 * time.Second
 
-// engineRoom watches the disk, the memory and the logins of an embedded queue manager.
+// engineRoom watches the disk, the memory, the logins and the release of an embedded queue manager.
 type engineRoom struct {
 	queriedAt  time.Time
 	status     map[string]string // the last answer, or nil
@@ -44,6 +46,9 @@ func (r *engineRoom) warn(ctx context.Context, link *backend.Link, now time.Time
 			r.isDiskSlow = r.isDiskSlow && ctx.Err() != nil // a slow disk explains a timeout, but no other failure
 		}
 		r.queriedAt = now
+	}
+	if text := doctor.OlderRelease(r.status); text != "" {
+		add(catalog.OlderRelease, "", "%s", text)
 	}
 	if r.isDiskLow {
 		add(catalog.DiskFull, "", "the queue manager's disk has reached its reserve, so puts fail with 2056, and channels bring no persistent messages")

@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/situationd/situationd/mqengine/api"
 
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/backend/backendtest"
@@ -56,9 +59,9 @@ func TestEngineRoom(t *testing.T) {
 // syncTimeConn answers DISPLAY QMSTATUS after a delay. Its SYNCTIME is absent if blank, as in release 0.9.0.
 type syncTimeConn struct {
 	backendtest.StubConn
-	syncTime string
-	delay    time.Duration
-	err      error
+	syncTime, release string
+	delay             time.Duration
+	err               error
 }
 
 func (*syncTimeConn) QMgr() (name, qmid string) { return "QM1", "" }
@@ -72,23 +75,23 @@ func (c *syncTimeConn) Command(ctx context.Context, cmd *mqsc.Command) (mqsc.Res
 		return mqsc.Result{}, ctx.Err()
 	case <-time.After(c.delay):
 	}
-	fields := []mqsc.Field{{Key: "QMNAME", Values: []string{"QM1"}}}
+	fields := []mqsc.Field{{Key: "QMNAME", Values: []string{"QM1"}}, {Key: "INSTDESC", Values: []string{api.ReleasePrefix + cmp.Or(c.release, api.Release)}}}
 	if c.syncTime != "" {
 		fields = append(fields, mqsc.Field{Key: "SYNCTIME", Values: []string{c.syncTime}})
 	}
 	return mqsc.Result{Responses: []mqsc.Response{{Fields: fields}}}, c.err
 }
 
-func TestEngineRoom_SlowDisk(t *testing.T) {
+func TestEngineRoom_SlowDiskAndOlderRelease(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		conn, room := &syncTimeConn{}, &engineRoom{}
 		link := backendtest.ConnectOnce(t, func(context.Context) (backend.Conn, error) { return conn, nil })
 		for _, step := range []struct {
-			syncTime string
-			delay    time.Duration
-			err      error
-			want     string
+			syncTime, release string
+			delay             time.Duration
+			err               error
+			want              string
 		}{
 			{syncTime: ""},
 			{syncTime: "199"},
@@ -98,8 +101,10 @@ func TestEngineRoom_SlowDisk(t *testing.T) {
 			{delay: time.Hour},
 			{syncTime: "7000", delay: 14 * time.Second, want: "disk-slow"},
 			{syncTime: "3"},
+			{release: "0.1.0", want: "older-release"},
 		} {
 			conn.syncTime = step.syncTime
+			conn.release = step.release
 			conn.delay = step.delay
 			conn.err = step.err
 			got := ""

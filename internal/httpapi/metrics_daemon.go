@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/internal/alerting/catalog"
+
 	"github.com/situationd/situationd/internal/apitype"
 )
 
@@ -47,7 +49,8 @@ func OwnFamilies(s apitype.Status, c Counts) []Family {
 	}
 	warned := Family{Name: "situationd_warnings", Help: "1 for each warning: a rule, alert or file without effect.", Labels: []string{"code", "situation"}}
 	for i, w := range s.Warnings {
-		if !slices.ContainsFunc(s.Warnings[:i], func(o apitype.Warning) bool { return o.Code == w.Code && o.Situation == w.Situation }) {
+		isRepeated := slices.ContainsFunc(s.Warnings[:i], func(o apitype.Warning) bool { return o.Code == w.Code && o.Situation == w.Situation })
+		if !isRepeated && !catalog.KindOf(w.Code).IsNote {
 			warned.Add(1, w.Code, w.Situation)
 		}
 	}

@@ -13,3 +13,10 @@ const ListenerOfCreation = "SYSTEM.LISTENER.TCP.1"
 
 // SlowSync is the SYNCTIME from which a disk counts as slow.
 const SlowSync = 200 * time.Millisecond
+
+// Release is the release of situationd that this engine belongs to: the changelog's first number, unless the program
+// sets another at its start. DISPLAY QMSTATUS shows it in INSTDESC, after ReleasePrefix.
+var Release = "0.13.0"
+
+// ReleasePrefix begins the INSTDESC of an embedded queue manager.
+const ReleasePrefix = "situationd "

@@ -39,6 +39,8 @@ type Kind struct {
 	Check string
 	// IsWarning is set if the problem comes from the daemon's list of warnings.
 	IsWarning bool
+	// IsNote is set for a warning that is no fault. It has no metric, so Prometheus does not alert, however long it lasts.
+	IsNote bool
 	// HidesMember is set if the problem hides the state of a whole member. The headline cannot count what is unknown.
 	HidesMember bool
 }

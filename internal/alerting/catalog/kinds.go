@@ -192,6 +192,7 @@ var (
 	ChannelTLS         = warning(Kind{Code: "channel-tls", Title: "TLS of the channels", Check: "tls"})
 	ProtectWaits       = warning(Kind{Code: "protect-waits", Title: "Unfinished protect", Check: CheckStatus})
 	BindingReplaced    = warning(Kind{Code: "binding-replaced", Level: Shown, Title: "DEFBIND replaced", Check: CheckStatus})
+	OlderRelease       = warning(Kind{Code: "older-release", Level: Shown, Title: "Older release", Check: "release", IsNote: true})
 	MoveRefused        = warning(Kind{Code: "move-refused", Title: "Move refused"})
 	MaxJobPaused       = warning(Kind{Code: "max-job-paused", Title: "max_job pauses", Check: CheckStatus})
 	NotPrepared        = warning(Kind{Code: "not-prepared", Title: "Instance not prepared", Check: CheckStatus})

@@ -179,7 +179,7 @@ func reminders(j *Judgement) (titles []string) {
 		}
 	}
 	for _, w := range j.Warnings {
-		if kind := catalog.KindOf(w.Code); kind.Level < catalog.NeedsYou && j.At.Sub(w.Since) >= catalog.LastingWarning {
+		if kind := catalog.KindOf(w.Code); kind.Level < catalog.NeedsYou && !kind.IsNote && j.At.Sub(w.Since) >= catalog.LastingWarning {
 			titles = append(titles, kind.Title)
 		}
 	}

@@ -135,7 +135,7 @@ func checkViews(t *testing.T, kind *catalog.Kind, j *Judgement) {
 	if !needsYou && isNotice != (kind.Level == catalog.Shown) {
 		t.Errorf("the level is %q, and the notices are %+v", kind.Level, j.Notices())
 	}
-	isAlerted := kind.Alert != "" || kind.IsWarning // Prometheus alerts on a lasting warning
+	isAlerted := kind.Alert != "" || kind.IsWarning && !kind.IsNote // Prometheus alerts on a lasting warning
 	for view, h := range map[string]Headline{"daemon": j.Headline(), "site": JudgeSite([]SiteMember{OwnMember(j)}).Headline} {
 		if isAlerted && h.Text == allWell {
 			t.Errorf("the headline of the %s is %q beside an alert", view, h.Text)

@@ -250,6 +250,8 @@ func (cs *commands) displayQMStatus(now time.Time, cmd *mqsc.Command) mqsc.Resul
 			if refused := cs.catalog.cfg.RefusedLogin; refused != nil {
 				return []string{refused()}
 			}
+		case "INSTDESC":
+			return []string{cs.catalog.cfg.Installation}
 		case "HOSTNAME":
 			return []string{cs.catalog.cfg.Host}
 		case "STANDBY":

@@ -29,6 +29,8 @@ type Config struct {
 	// PID and Host are the process id and host name that DISPLAY commands show.
 	PID  int
 	Host string
+	// Installation is INSTDESC.
+	Installation string
 	// Creating is set while the creation scripts run. There is no network at that time.
 	Creating bool
 	// NoListeners suppresses the listeners that would start with the queue manager.
