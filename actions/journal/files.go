@@ -83,7 +83,7 @@ func listFiles(path string, keep func(name string, f *os.File)) (files []lineFil
 		case err != nil && !file.isArchive:
 			return nil, fmt.Errorf("journal: %w", err)
 		case err != nil: // it sorts first, and fails only the reads that go back so far
-			file.id, file.err = hashOf([]byte(name)), err
+			file.id, file.err = hashOf([]byte(name)), unreadableArchive(name, err)
 		}
 		if !slices.ContainsFunc(files, file.isCopyOf) {
 			files = append(files, file)

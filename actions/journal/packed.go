@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/bzip2"
 	"compress/gzip"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -25,15 +26,11 @@ func linesOf(f *os.File) (io.Reader, error) {
 	content := io.NewSectionReader(f, 0, math.MaxInt64)
 	switch extension := filepath.Ext(f.Name()); {
 	case extension == ".gz":
-		lines, err := gzip.NewReader(content)
-		if err != nil {
-			return nil, fmt.Errorf("cannot unpack %s: %w; move it away", f.Name(), err)
-		}
-		return lines, nil
+		return gzip.NewReader(content)
 	case extension == ".bz2":
 		return bzip2.NewReader(content), nil
 	case packedName.MatchString(extension):
-		return nil, fmt.Errorf("cannot read %s: only gzip and bzip2 are supported; unpack the file, or move it away", f.Name())
+		return nil, errors.New("only gzip and bzip2 are supported")
 	}
 	return content, nil
 }
@@ -94,16 +91,20 @@ func unpack(f *os.File) (*unpacked, error) {
 	}
 	r, err := linesOf(f)
 	if err != nil {
-		return nil, err
+		return nil, unreadableArchive(f.Name(), err)
 	}
 	lines, err := io.ReadAll(io.LimitReader(r, maxUnpacked+1))
 	if len(lines) > maxUnpacked {
 		err = fmt.Errorf("it has more than %d MB", maxUnpacked>>20)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("cannot unpack %s: %w; move it away", f.Name(), err)
+		return nil, unreadableArchive(f.Name(), err)
 	}
 	content := &unpacked{info, lines}
 	lastUnpacked.content = weak.Make(content)
 	return content, nil
+}
+
+func unreadableArchive(path string, err error) error {
+	return fmt.Errorf("cannot read %s: %w; unpack it, or move it away", path, err)
 }

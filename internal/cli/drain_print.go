@@ -20,6 +20,8 @@ const maxDrainNotes = 20
 type drainReport struct {
 	*apitype.DrainState
 	DryRun bool `json:"dry_run"`
+
+	wantsEmpty bool
 }
 
 // print prints the state. With plan, it adds what a drain would do.
@@ -43,13 +45,17 @@ func (r *drainReport) print(w io.Writer, format string, plan bool) error {
 	writeDrainNotes(&b, "waiting", r.Waiting)
 	writeDrainNotes(&b, "note", slices.Concat(r.Notes, r.Senders))
 	writeDrainNotes(&b, "unchecked", groupUnchecked(r.Unchecked))
+	awaited := "its cluster queues and transmission queues"
+	if r.wantsEmpty {
+		awaited = "all its queues"
+	}
 	switch {
 	case r.Safe:
 		fmt.Fprintf(&b, "%s is drained, and safe to stop. Afterwards: %s\n", r.QMgr, cmdline.For(r.QMgr, "drain", "--undo"))
 	case plan && len(r.Active) > 0:
-		fmt.Fprintf(&b, "drain will suspend %s in %s, and wait until its cluster queues and transmission queues are empty.\n", r.QMgr, wording.Series(r.Active))
+		fmt.Fprintf(&b, "drain will suspend %s in %s, and wait until %s are empty.\n", r.QMgr, wording.Series(r.Active), awaited)
 	case plan:
-		fmt.Fprintf(&b, "%s is suspended already. drain will wait until its cluster queues and transmission queues are empty.\n", r.QMgr)
+		fmt.Fprintf(&b, "%s is suspended already. drain will wait until %s are empty.\n", r.QMgr, awaited)
 	}
 	_, err := b.WriteTo(w)
 	return err

@@ -1,12 +1,15 @@
 package config
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/situationd/situationd/internal/util/filework"
 
 	"gopkg.in/yaml.v3"
 )
@@ -101,6 +104,9 @@ func formatSize(size int64) string {
 	return "off"
 }
 
+// allowedPaths checks the entries of exec.allow. One that hangs must not keep the daemon from starting.
+var allowedPaths filework.Group[error]
+
 func (l *loader) exec(n *yaml.Node) {
 	l.mapping(n, placeExec, key{"allow", func(v *yaml.Node) {
 		l.list(v, "allow", func(item *yaml.Node) {
@@ -109,7 +115,10 @@ func (l *loader) exec(n *yaml.Node) {
 				return
 			}
 			path := l.abs(text)
-			if _, err := os.Stat(path); err != nil {
+			err, hasEnded := allowedPaths.Read(context.Background(), path, time.Second, func() error { _, err := os.Stat(path); return err })
+			if !hasEnded {
+				l.warnf(item, "file", "", "the file system of %s does not answer, so its programs cannot run; check that storage", path)
+			} else if err != nil {
 				l.warnf(item, "file", "", "there is no file or folder %s", path)
 			}
 			l.cfg.ExecAllow = append(l.cfg.ExecAllow, path)

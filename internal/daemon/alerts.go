@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -15,7 +16,6 @@ import (
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/console"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/rule"
 )
@@ -167,7 +167,11 @@ func alertmanagerWarnings(notifier *notify.Notifier, now time.Time, add addWarni
 			add(catalog.ClockDiffers, "", "%s; fix: %s", m.ClockOffset.Finding(m.URL), notify.ClockFix)
 		}
 		if !m.FailingSince.IsZero() && now.Sub(m.FailingSince) >= deliveryPatience {
-			failing = append(failing, m.URL)
+			text := "alerts do not reach " + m.URL
+			if m.Refused != "" {
+				text = "Alertmanager at " + m.URL + " refuses alerts, such as " + m.Refused
+			}
+			failing = append(failing, text)
 		}
 	}
 	code := catalog.AlertmanagerDown
@@ -175,6 +179,6 @@ func alertmanagerWarnings(notifier *notify.Notifier, now time.Time, add addWarni
 		code = catalog.AlertsNotSent
 	}
 	if len(failing) > 0 {
-		add(code, "", "alerts do not reach %s; the daemon's log has the reason", wording.Series(failing))
+		add(code, "", "%s; the daemon's log has the reason", strings.Join(failing, "; "))
 	}
 }

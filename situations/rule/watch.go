@@ -150,6 +150,9 @@ func (w *Watch) Match(row *sample.Row) bool {
 	if item.Group != WatchedGroup(w) {
 		return false
 	}
+	if item.Group == sample.GroupProbe && name == WatchedProbe(w) {
+		return true // a probe with items has such a row only while it fails without having printed any
+	}
 	names := WatchedNames(w)
 	if w.needsExactName(row, name) {
 		if !names.Exactly(name) {
@@ -203,7 +206,7 @@ type Index[T any] struct {
 // Add indexes s under the names that w watches.
 func (x *Index[T]) Add(w *Watch, s T) {
 	names := WatchedNames(w)
-	if names.Patterns() {
+	if names.Patterns() || WatchedGroup(w) == sample.GroupProbe { // a probe's own row has none of its items' names
 		x.WithPatterns = append(x.WithPatterns, s)
 		return
 	}

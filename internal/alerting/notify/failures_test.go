@@ -116,7 +116,7 @@ func TestFailingAlerts_BlockNoOthers_AndShowInTheStats(t *testing.T) {
 			n.Kick()
 			time.Sleep(minRetryWait)
 			synctest.Wait()
-			if st := n.Stats()[0]; manager.last("Good") == nil || time.Since(st.FailingSince) < 30*time.Minute || st.Err == "" {
+			if st := n.Stats()[0]; manager.last("Good") == nil || time.Since(st.FailingSince) < 30*time.Minute || st.Refused != "Bad0" {
 				t.Errorf("%s: the good alert is %v, and the stats are %+v", mediaType, manager.last("Good"), st)
 			}
 			source.set()

@@ -93,7 +93,7 @@ func newSender(m Alertmanager, log hclog.Logger) (*sender, error) {
 	s := &sender{
 		name: redact.Address(m.URL), client: m.Client, timeout: m.Timeout, log: log,
 		url:   strings.TrimSuffix(u.String(), "/") + "/api/v2/alerts",
-		ready: make(chan struct{}, 1), waiting: map[string]apiAlert{}, refused: map[string]bool{},
+		ready: make(chan struct{}, 1), waiting: map[string]apiAlert{}, refused: map[string]string{},
 	}
 	if s.timeout <= 0 {
 		s.timeout = 10 * time.Second
@@ -214,6 +214,8 @@ type ManagerStats struct {
 	Queued   int
 	Latency  time.Duration // the duration of the last POST that got a response
 	Err      string        // the error of the last POST, or ""
+	// Refused is the name of an alert to which it answers with an error, or "". It may take the others.
+	Refused string
 	// ClockOffset is not 0 while the times of alerts are corrected.
 	ClockOffset ClockOffset
 	// FailingSince is when the POSTs began to fail. It is zero if the last one was delivered, and no open alert is rejected.

@@ -64,7 +64,7 @@ func (s *sender) send(ctx context.Context, batch []apiAlert) (unsent []apiAlert)
 func (s *sender) isUnreachable(unsent []apiAlert) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.ContainsFunc(unsent, func(a apiAlert) bool { return !s.refused[a.id] })
+	return slices.ContainsFunc(unsent, func(a apiAlert) bool { return s.refused[a.id] == "" })
 }
 
 // sendEach posts each alert alone, to find those that have made their batch fail. It returns the untried ones first.
@@ -112,12 +112,12 @@ func (s *sender) record(batch []apiAlert, v verdict, err error) (unsent []apiAle
 		return batch
 	case v == refused && !hasExpired:
 		s.stats.Errors++
-		s.refused[first.id] = true
+		s.refused[first.id] = first.Labels[nameLabel]
 		return batch
 	case first.resolved:
 		delete(s.refused, first.id)
 	default:
-		s.refused[first.id] = true
+		s.refused[first.id] = first.Labels[nameLabel]
 	}
 	s.stats.Rejected++
 	return nil

@@ -3,6 +3,7 @@ package notify
 import (
 	"cmp"
 	"context"
+	"maps"
 	"net/http"
 	"slices"
 	"sync"
@@ -31,8 +32,8 @@ type sender struct {
 	order   []string            // ids, oldest first
 	waiting map[string]apiAlert // by id
 	posting map[string]bool     // the ids of the batch that was taken last
-	// refused has the ids of the alerts whose last post alone was answered with an error.
-	refused map[string]bool
+	// refused has the names, by id, of the alerts whose last post alone was answered with an error.
+	refused map[string]string
 	stats   ManagerStats
 
 	lead clockLead // only the goroutine that posts uses it
@@ -77,8 +78,8 @@ func (s *sender) takeBatch() []apiAlert {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.refused) > 0 {
-		refused := slices.DeleteFunc(slices.Clone(s.order), func(id string) bool { return !s.refused[id] })
-		s.order = append(slices.DeleteFunc(s.order, func(id string) bool { return s.refused[id] }), refused...)
+		refused := slices.DeleteFunc(slices.Clone(s.order), func(id string) bool { return s.refused[id] == "" })
+		s.order = append(slices.DeleteFunc(s.order, func(id string) bool { return s.refused[id] != "" }), refused...)
 	}
 	n := min(len(s.order), maxBatchSize)
 	batch := make([]apiAlert, n)
@@ -193,12 +194,19 @@ func (s *sender) updateStats(f func(*ManagerStats)) {
 	f(&s.stats)
 }
 
-func (s *sender) clockOffset() ClockOffset { return s.snapshot().ClockOffset }
+func (s *sender) clockOffset() ClockOffset {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.stats.ClockOffset
+}
 
 func (s *sender) snapshot() ManagerStats {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	st := s.stats
 	st.URL, st.Queued = s.name, len(s.order)
+	if len(s.refused) > 0 {
+		st.Refused = slices.Min(slices.Collect(maps.Values(s.refused)))
+	}
 	return st
 }

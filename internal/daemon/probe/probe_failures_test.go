@@ -180,3 +180,14 @@ func TestProbe_CannotRun_IsUnknown(t *testing.T) {
 		})
 	}
 }
+
+func TestProbe_FailsBeforeItsFirstItem_HasAnUnknownRow(t *testing.T) {
+	t.Parallel()
+	m, p := New(Options{Logger: hclog.NewNullLogger()}), &rule.Probe{Name: "p", Items: "once"}
+	if rows := m.probeRows(p, newResult(errors.New("exit 1"), nil, 0)); len(rows) != 1 || rows[0].Env != nil {
+		t.Errorf("a failure has the rows %+v", rows)
+	}
+	if rows := m.probeRows(p, newResult(nil, nil, 0)); len(rows) != 0 {
+		t.Errorf("an empty sample has the rows %+v", rows)
+	}
+}

@@ -306,11 +306,11 @@ func TestUnclusteredQueues_AreThoseOfApplications(t *testing.T) {
 		{Queue: "GOT", Env: sample.Attributes{UNCOM: 1}},
 		{Queue: "AMQ.1", Dynamic: true, Env: read}, {Queue: "AMQ.2", Dynamic: true, Env: full}, {Queue: "SITD.DAEMON", Env: read},
 		{Queue: "SYSTEM.AUTH.DATA.QUEUE", System: true, Env: full}, {Queue: "SYSTEM.DEAD.LETTER.QUEUE", System: true, Env: full},
-		{Queue: "TO.QM9", Transmission: true, Env: full},
-	}, "SYSTEM.DEAD.LETTER.QUEUE") {
+		{Queue: "TO.QM9", Transmission: true, Env: full}, {Queue: "SYSTEM.DLQ", System: true, Env: full}, {Queue: "SITD.APP", Env: full},
+	}, "SYSTEM.DLQ") {
 		got = append(got, row.Queue)
 	}
-	if want := "BACKOUT READ GOT AMQ.2 SYSTEM.DEAD.LETTER.QUEUE"; strings.Join(got, " ") != want {
+	if want := "BACKOUT READ GOT AMQ.2 SYSTEM.DEAD.LETTER.QUEUE SYSTEM.DLQ SITD.APP"; strings.Join(got, " ") != want {
 		t.Errorf("got %q, want %s", got, want)
 	}
 }

@@ -19,7 +19,7 @@ func unclusteredQueues(rows []sample.Row, deadLetterQueue string) (list []sample
 		}
 	}
 	for _, row := range rows {
-		isInternal := row.System && !slices.Contains([]string{deadLetterQueue, "SYSTEM.DEFAULT.LOCAL.QUEUE"}, row.Queue)
+		isInternal := row.System && !slices.Contains([]string{deadLetterQueue, "SYSTEM.DEAD.LETTER.QUEUE", "SYSTEM.DEFAULT.LOCAL.QUEUE"}, row.Queue)
 		if row.Indirect || isInternal || isDrained[row.Queue] || isOfDaemon(&row) {
 			continue
 		}
@@ -31,7 +31,9 @@ func unclusteredQueues(rows []sample.Row, deadLetterQueue string) (list []sample
 }
 
 // isOfDaemon reports whether a queue is the lock or a reply queue of a daemon.
-func isOfDaemon(row *sample.Row) bool { return strings.HasPrefix(row.Queue, "SITD.") }
+func isOfDaemon(row *sample.Row) bool {
+	return row.Queue == "SITD.DAEMON" || strings.HasPrefix(row.Queue, "SITD.REPLY.")
+}
 
 func hasMessages(env sample.Attributes) bool { return env.CURDEPTH > 0 || env.UNCOM > 0 }
 
