@@ -15,7 +15,7 @@ func TestExecAllow_EntryHangs_IsOnlyAWarning(t *testing.T) {
 	hung, file := filepath.Join(dir, "hung"), filepath.Join(dir, "situationd.yaml")
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	allowedPaths.Read(ended, hung, 0, func() error { <-t.Context().Done(); return nil }) //nolint:errcheck // it only occupies the key
+	_, _ = allowedPaths.Read(ended, hung, 0, func() error { <-t.Context().Done(); return nil }) // it occupies the key, as a hang would
 	if err := os.WriteFile(file, []byte("queue_manager: {name: QM1}\nrules: ['*.rules']\nexec: {allow: [hung]}\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}

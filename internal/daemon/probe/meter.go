@@ -220,10 +220,11 @@ func (m *Meter) note(p *rule.Probe, now *result) {
 	case now.OK && before != nil && !before.OK:
 		m.opt.Logger.Info("a probe succeeds again", "probe", p.Name)
 	}
+	hasFailedBefore := before != nil && !before.OK && !before.Unknown
 	switch {
 	case now.Unknown && (before == nil || before.ProbeResult != now.ProbeResult):
 		m.opt.Logger.Warn("a probe cannot run", "probe", p.Name, "reason", now.Reason)
-	case !now.OK && !now.Unknown && (before == nil || before.OK || before.Unknown):
+	case !now.OK && !now.Unknown && !hasFailedBefore:
 		m.opt.Logger.Warn("a probe fails", "probe", p.Name, "reason", now.Reason)
 	}
 }

@@ -55,8 +55,8 @@ func (m *Meter) probeRows(p *rule.Probe, r *result) []sample.Row {
 	if r.OK {
 		own["RESULT"] = "OK"
 	}
-	isBlind := p.Items == "" && r.Unknown || p.Items != "" && !r.OK && len(r.items) == 0
-	if isBlind { // without a row, no rule would miss a value
+	isUnknown := r.Unknown || p.Items != "" && !r.OK
+	if isUnknown && len(r.items) == 0 { // without a row, no rule would miss a value
 		return []sample.Row{unknownRow(p, "")}
 	}
 	if p.Items == "" {

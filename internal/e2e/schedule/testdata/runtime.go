@@ -61,7 +61,9 @@ func beginTurns(bubble *synctestBubble) {
 
 func endTurns(bubble *synctestBubble) {
 	if bubble == turns.bubble {
-		turns.bubble, turns.holder, turns.maps = nil, 0, 0
+		turns.bubble = nil
+		turns.holder = 0
+		turns.maps = 0
 	}
 }
 
@@ -72,7 +74,8 @@ func takesTurns(gp *g) bool { return gp.bubble != nil && gp.bubble == turns.bubb
 
 func giveTurn(gp *g, rank uint64) {
 	turns.holder.set(gp)
-	if turns.rank = rank; nextOf(&turns.order)%turnsPerRank == 0 {
+	turns.rank = rank
+	if nextOf(&turns.order)%turnsPerRank == 0 {
 		turns.rank = nextOf(&turns.order)
 	}
 	turns.numbers = nextOf(&turns.order)
