@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/protection"
@@ -63,10 +64,24 @@ func (j *Judgement) diagnosisAdvice(it *Item) Text {
 		return Text{Code("DISPLAY QSTATUS(" + mqsc.Quote(item.Name) + ")"), Plain(" on " + it.Key.QMgr + ".")}
 	case sample.GroupListener:
 		return Text{Code("DISPLAY LSSTATUS(" + mqsc.Quote(item.Name) + ")"), Plain(" on " + it.Key.QMgr + ".")}
-	case sample.GroupProcess, sample.GroupProbe, sample.GroupHost:
+	case sample.GroupProbe:
+		name, _ := sample.SplitProbeItem(item)
+		if reason := j.probeFault(name); reason != "" {
+			return Text{Plain("Find out why the probe " + name + " fails: "), Name(strings.TrimSuffix(reason, ".")), Plain(".")}
+		}
+		fallthrough
+	case sample.GroupProcess, sample.GroupHost:
 		return Text{Plain("Read the log of the daemon of " + it.Key.QMgr + ".")}
 	}
 	return nil
+}
+
+// probeFault returns the reason why a probe has failed or could not run, or "".
+func (j *Judgement) probeFault(name string) string {
+	if j.Sample == nil || j.Sample.Around == nil {
+		return ""
+	}
+	return j.Sample.Around.Probes[name].Reason
 }
 
 // monitoringCommand returns the command that turns MONQ on. A queue with MONQ(OFF) ignores its queue manager's value.
