@@ -1,6 +1,8 @@
 /* MQCONNX and MQDISC, connection handles, signal handlers and fault injection. */
 #include "mqi.h"
 #include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -269,25 +271,31 @@ static MQLONG check(const MQCNO *o) {
 	return bind & CLIENT_BINDING ? client(o) : 0;
 }
 
-/* MQSTANDIN_QMGRS is the folder that contains one folder per queue manager. */
-static int dial(const char *name, MQLONG *reason) {
-	const char *dir = getenv("MQSTANDIN_QMGRS"), *data = getenv("SITUATIOND_DATA");
-	char below[512];
-	if (!dir && data && snprintf(below, sizeof below, "%s/qmgrs", data) < (int)sizeof below) dir = below;
-	struct sockaddr_un a = {.sun_family = AF_UNIX};
-	int n = dir ? snprintf(a.sun_path, sizeof a.sun_path, "%s/%.*s", dir, (int)trimmed(name, 48), name) : 0;
-	*reason = 2058;
-	if (!dir || n >= (int)sizeof a.sun_path - 8 || access(a.sun_path, F_OK)) return -1;
-	char standby[sizeof a.sun_path + 8]; /* a file of this name makes the instance a standby */
-	snprintf(standby, sizeof standby, "%s/standby", a.sun_path);
+/* dialin connects to qm.sock in an open folder. It goes through /proc, because a socket's path has only 107 bytes. */
+static int dialin(int folder, MQLONG *reason) {
 	*reason = 2543;
-	if (!access(standby, F_OK)) return -1;
-	strcat(a.sun_path, "/qm.sock");
+	if (!faccessat(folder, "standby", F_OK, 0)) return -1; /* a file of this name makes the instance a standby */
+	struct sockaddr_un a = {.sun_family = AF_UNIX};
+	snprintf(a.sun_path, sizeof a.sun_path, "/proc/self/fd/%d/qm.sock", folder);
 	int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	if (fd >= 0 && !connect(fd, (struct sockaddr *)&a, sizeof a)) return fd;
 	*reason = errno == EACCES ? 2035 : 2059;
 	if (fd >= 0) close(fd);
 	return -1;
+}
+
+/* MQSTANDIN_QMGRS is the folder that contains one folder per queue manager. */
+static int dial(const char *name, MQLONG *reason) {
+	const char *dir = getenv("MQSTANDIN_QMGRS"), *data = getenv("SITUATIOND_DATA");
+	*reason = 2058;
+	if (!dir && !data) return -1;
+	char path[PATH_MAX];
+	int n = snprintf(path, sizeof path, dir ? "%s/%.*s" : "%s/qmgrs/%.*s", dir ? dir : data, (int)trimmed(name, 48), name);
+	int folder = n < (int)sizeof path ? open(path, O_PATH | O_CLOEXEC) : -1;
+	if (folder < 0) return -1;
+	int fd = dialin(folder, reason);
+	close(folder);
+	return fd;
 }
 
 /* greet performs the handshake on a new socket and reads the queue manager's name. */
