@@ -17,7 +17,7 @@ import (
 const (
 	// nameInterval is the least time between two look-ups of a name, and between two renewals of the connections.
 	nameInterval = 15 * time.Second
-	// lookUpPatience is how long a request waits for a look-up. A later answer counts for the next request.
+	// lookUpPatience is how long a request waits for a look-up at most. A later answer counts for the next request.
 	lookUpPatience = 500 * time.Millisecond
 	lookUpTimeout  = 30 * time.Second
 )
@@ -53,13 +53,21 @@ func (f *nameFollower) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 	name, isDue := f.use(host)
 	if isDue {
-		name.lookUps.RunWithin(lookUpPatience, func() { f.check(host, name) })
+		name.lookUps.RunWithin(patienceOf(req), func() { f.check(host, name) })
 	}
 	if f.beginsRenewal() {
 		f.CloseIdleConnections() // a connection that is busy now shows up at the next look-up
 	}
 	trace := &httptrace.ClientTrace{GotConn: func(info httptrace.GotConnInfo) { f.recordAddress(name, info.Conn.RemoteAddr()) }}
 	return f.next.RoundTrip(req.WithContext(httptrace.WithClientTrace(req.Context(), trace)))
+}
+
+// patienceOf leaves a request most of its time, so that a slow name server makes no peer look silent.
+func patienceOf(req *http.Request) time.Duration {
+	if deadline, hasDeadline := req.Context().Deadline(); hasDeadline {
+		return min(lookUpPatience, time.Until(deadline)/10)
+	}
+	return lookUpPatience
 }
 
 // use returns the record of a name, and whether the caller must look it up.

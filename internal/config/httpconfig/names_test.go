@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/common/config"
@@ -103,4 +104,30 @@ func TestNewClient_ConnectsAgainOnlyIfTheNameHasMoved(t *testing.T) {
 		m.failure.Store(&net.DNSError{IsNotFound: true})
 		m.wantDials(3, "after the name is deleted")
 	}
+}
+
+// answerAtOnce is a kept connection. It fails only if the request's time is over.
+type answerAtOnce struct{}
+
+func (answerAtOnce) RoundTrip(req *http.Request) (*http.Response, error) {
+	return &http.Response{Body: http.NoBody}, req.Context().Err()
+}
+
+func TestNameFollower_SlowNameServer_FailsNoShortRequest(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f := followNames(answerAtOnce{})
+		f.names["peer.example"] = &usedName{addresses: []netip.Addr{netip.MustParseAddr("192.0.2.1")}}
+		f.lookUp = func(context.Context, string, string) ([]netip.Addr, error) {
+			<-t.Context().Done()
+			return nil, &net.DNSError{IsTimeout: true}
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), lookUpPatience/2)
+		defer cancel()
+		resp, err := f.RoundTrip(httptest.NewRequestWithContext(ctx, http.MethodGet, "https://peer.example", http.NoBody))
+		if err != nil {
+			t.Fatal(err)
+		}
+		resp.Body.Close()
+	})
 }
