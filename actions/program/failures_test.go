@@ -68,7 +68,8 @@ func TestRun_FileHangs_EndsWithItsTimeoutOrTheDaemon(t *testing.T) {
 	stopped, stop := context.WithCancel(t.Context())
 	stop()
 	for ctx, timeout := range map[context.Context]time.Duration{t.Context(): time.Millisecond, stopped: time.Hour} {
-		if ended := x.Run(ctx, Program{Args: []string{path}, Timeout: timeout}, nil); !errors.Is(ended.Err, ErrNoAnswer) {
+		ended := x.Run(ctx, Program{Args: []string{path}, Timeout: timeout}, nil)
+		if !errors.Is(ended.Err, ErrNoAnswer) || ended.Killed != (ctx == stopped) {
 			t.Errorf("%+v", ended)
 		}
 	}

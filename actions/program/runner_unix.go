@@ -20,7 +20,7 @@ func (x *Runner) Run(ctx context.Context, p Program, started func(Process)) Ende
 	defer timer.Stop()
 	file, err := x.Allowed(ctx, p.Args[0], p.Timeout)
 	if err != nil {
-		return Ended{Exit: -1, Err: err}
+		return Ended{Exit: -1, Err: err, Killed: errors.Is(err, ErrNoAnswer) && ctx.Err() != nil}
 	}
 	if pid := x.unkillableOf(file); pid != 0 {
 		return Ended{Exit: -1, Err: fmt.Errorf("exec %s: its earlier process %d cannot be killed; check the storage that it uses", p.Args[0], pid)}
