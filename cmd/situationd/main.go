@@ -8,10 +8,9 @@ import (
 	"syscall"
 	_ "time/tzdata" // a host or container may have no time zone files
 
-	"github.com/situationd/situationd/mqengine/api"
-
 	"github.com/situationd/situationd/internal/cli"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/mqengine/api"
 )
 
 // buildVersion is set by the linker in a release.

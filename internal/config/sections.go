@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/internal/util/filework"
-
 	"gopkg.in/yaml.v3"
+
+	"github.com/situationd/situationd/internal/util/filework"
 )
 
 func (l *loader) alertmanagers(n *yaml.Node) {

@@ -5,10 +5,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/situationd/situationd/internal/ops/doctor"
-
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/ops/doctor"
 	"github.com/situationd/situationd/mqengine/api"
 )
 

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
-
 	"github.com/situationd/situationd/internal/apitype"
 )
 

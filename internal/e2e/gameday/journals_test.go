@@ -11,9 +11,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/situationd/situationd/internal/e2e/slowtest"
-
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/e2e/slowtest"
 )
 
 // work is what the watchdogs of a play have done.
