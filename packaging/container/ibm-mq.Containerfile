@@ -10,6 +10,10 @@ LABEL org.opencontainers.image.title="situationd for IBM MQ" \
       org.opencontainers.image.source="https://github.com/situationd/situationd" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.version="${VERSION}"
+# IBM's GSKit 9, which does TLS since MQ 9.4.4, needs libicu. The base may be Debian's or Red Hat's.
+RUN ldconfig -p | grep -q libicuuc || if command -v apt-get; then \
+        apt-get update && apt-get install -y --no-install-recommends '^libicu[0-9]+$' && rm -rf /var/lib/apt/lists/*; \
+    else microdnf install -y libicu && microdnf clean all; fi
 # Debian's image has no root certificates, which alerts and webhooks over HTTPS need. A base with its own keeps them.
 COPY image-${ARCH}/etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/situationd-roots.crt
 COPY image-${ARCH}/usr/ /usr/

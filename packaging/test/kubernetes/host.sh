@@ -78,7 +78,7 @@ clean_up() {
 make_base_root() {
 	[ ! -d "$BASE_ROOT" ] || return 0
 	rm -rf "$BASE_ROOT.part"
-	if ! debootstrap --variant=minbase bookworm "$BASE_ROOT.part" "$mirror" >"$scratch/debootstrap" 2>&1; then
+	if ! debootstrap --variant=minbase --include=libicu72 bookworm "$BASE_ROOT.part" "$mirror" >"$scratch/debootstrap" 2>&1; then
 		fail "cannot build the base image: $(tail -n 1 "$scratch/debootstrap")"
 	fi
 	rm -rf "$BASE_ROOT.part"/{var/cache/apt,var/lib/apt/lists,usr/share/{doc,man,locale}}
@@ -107,7 +107,7 @@ run_isolated() {
 	obstacle=$("${isolated[@]}" true 2>&1) || skip "all steps, because they need their own namespaces: $obstacle"
 
 	NO_KUBELET=$(kubelet_obstacle)
-	export NO_KUBELET BASE_ROOT=$cache/container-base
+	export NO_KUBELET BASE_ROOT=$cache/container-base-icu
 	trap clean_up EXIT
 	umask 022
 	echo "working in $scratch"
