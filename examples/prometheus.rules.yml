@@ -151,6 +151,8 @@ groups:
             unless (situationd_warnings{code="rule-cannot-work"} and on (job, instance) instance:situationd_sent{alertname="RuleCannotWork"})
             unless (situationd_warnings{code="backout-queue"} and on (job, instance) instance:situationd_sent{alertname="BackoutQueue"})
             unless (situationd_warnings{code="disk-full"} and on (job, instance) instance:situationd_sent{alertname="DiskFull"})
+            unless (situationd_warnings{code="channels-refused"} and on (job, instance) instance:situationd_sent{alertname="ChannelsRefused"})
+            unless (situationd_warnings{code="peers-refused"} and on (job, instance) instance:situationd_sent{alertname="PeersRefused"})
             unless (situationd_warnings{code="memory-full"} and on (job, instance) instance:situationd_sent{alertname="MemoryFull"})
             unless (situationd_warnings{code="old-drain"} and on (job, instance) instance:situationd_sent{alertname="StillDrained"})
         for: 15m

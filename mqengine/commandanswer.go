@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/caller"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -134,10 +135,12 @@ func (s *commandServer) command(ctx context.Context, msg *local.Message, cmd *mq
 // commandAs runs a command for a user. An administrator may run any; for other users the
 // authority records decide.
 func (s *commandServer) commandAs(ctx context.Context, user string, cmd *mqsc.Command) (mqsc.Result, error) {
-	if s.isAdmin(user) {
+	switch err := s.checkAdmin(user); {
+	case err == nil:
 		return s.conn.Command(ctx, cmd)
-	}
-	if user == "" {
+	case errors.Is(err, caller.ErrUnchecked):
+		return mqsc.Result{}, mqi.MQRC_RESOURCE_PROBLEM
+	case user == "":
 		return mqsc.Result{}, mqi.MQRC_NOT_AUTHORIZED
 	}
 	conn, err := s.qm.Connect(ctx, api.Appl{Tag: commandServerTag, PID: os.Getpid(), Principal: user})

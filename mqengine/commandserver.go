@@ -4,10 +4,11 @@ import (
 	"context"
 	"errors"
 	"os"
-	"os/user"
+	"strings"
 	"sync"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/account"
 	"github.com/situationd/situationd/internal/util/caller"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
@@ -33,7 +34,7 @@ const (
 type commandServer struct {
 	qm         *QueueManager
 	conn       local.Conn
-	isAdmin    func(user string) bool
+	checkAdmin func(user string) error
 	lastReason mqi.Reason // the last failure to read the queue, so that it is logged only once
 	wg         sync.WaitGroup
 
@@ -50,7 +51,7 @@ func (s *commandServer) start() {
 	if s == nil {
 		return
 	}
-	s.isAdmin = adminCheck(s.qm.socket)
+	s.checkAdmin = adminCheck(s.qm.socket)
 	s.wg.Go(func() { s.run(context.Background()) }) // every call ends with the connection
 }
 
@@ -128,16 +129,18 @@ func (s *commandServer) serve(ctx context.Context) error {
 	}
 }
 
-// adminCheck returns a function that reports whether a user may administer this queue manager by message.
+// adminCheck returns a function that fails unless a user may administer this queue manager by message.
 // That is true of the users who could open its socket. As in MQ, the user name comes from the message and is
 // not authenticated.
-func adminCheck(socket string) func(name string) bool {
+func adminCheck(socket string) func(name string) error {
 	own := userName(os.Geteuid())
-	return func(name string) bool {
+	return func(name string) error {
 		if name == own || name == "root" {
-			return true
+			return nil
 		}
-		u, err := user.Lookup(name)
-		return err == nil && caller.MayOpen(u, socket)
+		if strings.Trim(name, "0123456789") == "" { // a number is no name
+			return account.ErrUnknown
+		}
+		return caller.CheckAccount(name, socket)
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"os/user"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -26,6 +25,7 @@ import (
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/config/httpconfig"
 	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/util/account"
 	"github.com/situationd/situationd/internal/util/safejson"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -308,14 +308,11 @@ func groupHint(dir string) string {
 			continue
 		}
 		owner, ok := info.Sys().(*syscall.Stat_t)
-		if !ok {
+		if !ok || owner.Gid == 0 {
 			return ""
 		}
-		group, err := user.LookupGroupId(strconv.Itoa(int(owner.Gid)))
-		if err != nil || owner.Gid == 0 {
-			return ""
-		}
-		return "; members of the group " + group.Name + " may: usermod -aG " + group.Name + " " + person()
+		group := account.GroupName(strconv.Itoa(int(owner.Gid)))
+		return "; members of the group " + group + " may: usermod -aG " + group + " " + person()
 	}
 	return ""
 }

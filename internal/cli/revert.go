@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os/user"
+	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,6 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/daemon"
+	"github.com/situationd/situationd/internal/util/account"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -157,16 +158,7 @@ func closeOffline(offline *daemon.Offline, err error) error {
 }
 
 // person returns the name of the calling user, for the journal.
-func person() string {
-	u, err := user.Current()
-	if err != nil {
-		return "unknown"
-	}
-	if u.Username == "" {
-		return "uid " + u.Uid
-	}
-	return u.Username
-}
+func person() string { return account.Describe(os.Getuid()) }
 
 // printReverted prints the restored values, or the line nothing if there are none.
 func printReverted(env *cmdutil.Env, format string, answer *apitype.Reverted, nothing string) error {

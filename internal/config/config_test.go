@@ -205,7 +205,7 @@ func TestShortfalls_NameTheSetting(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	if got := cfg.Shortfalls(nil, nil, nil); len(got) != 1 || !strings.HasSuffix(got[0].Fix, "write tls: off under http") {
+	if got := cfg.Shortfalls(nil, nil, nil, nil); len(got) != 1 || !strings.HasSuffix(got[0].Fix, "write tls: off under http") {
 		t.Errorf("%v", got)
 	}
 }

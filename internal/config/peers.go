@@ -2,6 +2,7 @@ package config
 
 import (
 	"cmp"
+	"net/url"
 	"slices"
 
 	promconfig "github.com/prometheus/common/config"
@@ -61,6 +62,25 @@ func (l *loader) peer(n *yaml.Node) Endpoint {
 // MemberFiles returns the items of peers that name a members file.
 func (c *Config) MemberFiles() []Endpoint {
 	return slices.DeleteFunc(slices.Clone(c.Peers), func(e Endpoint) bool { return e.File == "" })
+}
+
+// PeerURLHosts returns the hosts of the peers that have a url.
+func (c *Config) PeerURLHosts() (hosts []string) {
+	for _, e := range c.Peers {
+		if u, err := url.Parse(e.URL); err == nil && e.URL != "" {
+			hosts = append(hosts, u.Hostname())
+		}
+	}
+	return hosts
+}
+
+// PeerHosts returns the hosts of all peers. hostsIn returns those of a members file.
+func (c *Config) PeerHosts(hostsIn func(file string) []string) []string {
+	hosts := c.PeerURLHosts()
+	for _, e := range c.MemberFiles() {
+		hosts = append(hosts, hostsIn(e.File)...)
+	}
+	return hosts
 }
 
 // checkPeers warns if the peers cannot reach this daemon, or if their login could make changes.

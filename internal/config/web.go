@@ -1,8 +1,6 @@
 package config
 
 import (
-	"bytes"
-	"net"
 	"slices"
 
 	"github.com/situationd/situationd/internal/config/webconfig"
@@ -40,25 +38,22 @@ func (c *Config) HostedREST() REST {
 // AMQPWeb is like PortWeb, for the AMQP port of a hosted queue manager.
 func (c *Config) AMQPWeb(dir string) webconfig.Options { return c.QueueManager.Hosted.AMQP.Users(dir) }
 
-// Shortfalls returns a warning for each port that refuses callers. The arguments are the opened files, or nil.
-func (c *Config) Shortfalls(port, rest, amqp *webconfig.File) []*webconfig.Shortfall {
-	all := []*webconfig.Shortfall{c.PortWeb("").Shortfall(port), c.HostedREST().SharedFile(c), rest.Shortfall(), amqp.Shortfall()}
+// Shortfalls returns a finding for each port that refuses callers. The files are the opened ones, or nil.
+// hostsIn returns the hosts of a members file.
+func (c *Config) Shortfalls(port, rest, amqp *webconfig.File, hostsIn func(file string) []string) []*webconfig.Shortfall {
+	all := []*webconfig.Shortfall{c.portShortfall(port, hostsIn), c.HostedREST().SharedFile(c), rest.Shortfall(), amqp.Shortfall()}
 	return slices.DeleteFunc(all, func(s *webconfig.Shortfall) bool { return s == nil })
 }
 
-// ListenerShortfall returns the warning for a hosted listener that other hosts reach, unless its MQSC files set up TLS.
-// It is for check; a running queue manager reports that itself.
-func (c *Config) ListenerShortfall() *webconfig.Shortfall {
-	h := &c.QueueManager.Hosted
-	hasKeys := func(file string) bool {
-		text, _ := lastgood.Read(file) // the queue manager reports a file that it cannot read
-		return bytes.Contains(bytes.ToUpper(text), []byte("SSLKEYR"))
-	}
-	if host, _, err := net.SplitHostPort(h.Listen); err != nil || caller.IsLoopback(host) || h.TLSOff || slices.ContainsFunc(h.MQSC, hasKeys) {
+func (c *Config) portShortfall(port *webconfig.File, hostsIn func(string) []string) *webconfig.Shortfall {
+	s := c.PortWeb("").Shortfall(port)
+	if s == nil {
 		return nil
 	}
-	return &webconfig.Shortfall{
-		Text: "the listener " + h.Listen + " refuses a channel without TLS from a host that the site does not name",
-		Fix:  "give the channels SSLCIPH; on a closed network, " + hostedTLSOff,
+	if host := caller.OtherHost("localhost", c.PeerHosts(hostsIn)); host != "" {
+		s.Text += "; that shuts out the peer at " + host
+		s.Fix = "give http.web_config and peers TLS and a login, as situationd init does; on a closed network, write tls: off under http; then restart the daemon"
+		s.CutsSite = true
 	}
+	return s
 }

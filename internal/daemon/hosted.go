@@ -54,13 +54,12 @@ func (d *Daemon) openQueueManager(ctx context.Context, data string) error {
 		return err
 	}
 	return d.startHosted(ctx, mqengine.Options{
-		Name:      d.qmgr,
-		Folder:    folder,
-		Listen:    h.Listen,
-		Workload:  algorithm,
-		Logger:    d.logger,
-		TLSOff:    h.TLSOff,
-		SiteHosts: d.peerHosts,
+		Name:     d.qmgr,
+		Folder:   folder,
+		Listen:   h.Listen,
+		Workload: algorithm,
+		Logger:   d.logger,
+		TLSOff:   h.TLSOff,
 	})
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/ops/drain"
 	"github.com/situationd/situationd/internal/ops/report"
+	"github.com/situationd/situationd/internal/peers/members"
 )
 
 // server holds the socket and the port, and the parts that serve their requests.
@@ -87,20 +88,30 @@ func (d *Daemon) Addr() string {
 
 // access returns the authentication settings of the port.
 func (d *Daemon) access() httpapi.Access {
-	h, site := d.config.HTTP, &siteHosts{daemon: d}
+	h := d.config.HTTP
 	out := httpapi.Access{
-		Web:        d.server.web.port,
-		Operators:  h.Operators,
-		External:   h.ExternalURL,
-		TLSOff:     h.TLSOff,
-		IsSiteHost: site.include,
-		OwnNames:   site.ownNames,
+		Web:       d.server.web.port,
+		Operators: h.Operators,
+		External:  h.ExternalURL,
+		TLSOff:    h.TLSOff,
+		OwnNames:  d.ownNames,
 	}
 	if h.Proxy != nil {
 		proxy := httpapi.Proxy(*h.Proxy)
 		out.Proxy = &proxy
 	}
 	return out
+}
+
+// ownNames returns the names by which peers and operators on this host may call the port.
+func (d *Daemon) ownNames() []string {
+	name, _ := os.Hostname()                              // without it, the other names remain
+	host, _, _ := net.SplitHostPort(d.config.HTTP.Listen) // package config has checked it
+	names := append(d.config.PeerURLHosts(), name, host)
+	for _, m := range d.peers.Members() {
+		names = append(names, members.Hosts(m.Member)...)
+	}
+	return append(names, d.checks.warnings.files.found.Last().member.Hosts()...)
 }
 
 // ConsoleURL returns the URL of the console, or "" without a port.

@@ -61,19 +61,5 @@ func (f *fileWarnings) areValid(now time.Time) bool {
 	return !f.found.Last().hasErrors
 }
 
-// warnOfTLS adds the warnings about the TLS of an embedded queue manager's channels. status is its QMSTATUS, or nil.
-func (f *fileWarnings) warnOfTLS(status map[string]string, add addWarning) {
-	if text := status["TLSERR"]; text != "" {
-		add(catalog.ChannelTLS, "", "%s", text)
-	}
-	member := f.found.Last().member
-	if member == nil {
-		return
-	}
-	if text := member.AwaitedRestart(status); text != "" {
-		add(catalog.ChannelTLS, "", "%s", text)
-	}
-}
-
 // current returns the result of the last check.
 func (f *fileWarnings) current() []apitype.Warning { return slices.Clone(f.found.Last().list) }

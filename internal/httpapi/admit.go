@@ -32,18 +32,18 @@ func (a *Access) refusal(r *http.Request) string {
 	from := caller.Of(fmt.Sprint(local), r.RemoteAddr)
 	hasLogin := func() bool { return a.Web.HasUsers() || a.Web.CertificateUser(r.TLS) != "" }
 	switch {
+	case r.TLS != nil && hasLogin():
+		return ""
 	case !from.IsOtherHost():
 		if a.isOwnName(r.Host) || hasLogin() {
 			return ""
 		}
 		return "Without a login, this port answers to localhost and addresses only, not to the name " + r.Host + ". " +
 			"Behind a proxy, http.external_url names the console's address."
-	case a.TLSOff, a.fromProxy(r), r.TLS != nil && hasLogin():
-		return ""
-	case a.IsSiteHost != nil && a.IsSiteHost(r.Context(), from.Remote.Addr()):
+	case a.TLSOff, a.fromProxy(r):
 		return ""
 	}
-	return "Another host needs TLS and a login, unless the daemon's members file or peers name it; " + from.Remote.Addr().String() + " is not among them. " +
+	return "Another host needs TLS and a login. " +
 		"Give http.web_config tls_server_config and users. On a closed network or behind a proxy, write tls: off under http."
 }
 

@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"context"
 	"crypto/tls"
 	"net/http"
 	"net/http/httptest"
@@ -19,12 +18,11 @@ func TestAdmit(t *testing.T) {
 	optional, carol := webWithCertificate(t, "VerifyClientCertIfGiven")
 	anonymous := &tls.ConnectionState{}
 	site := Access{
-		IsSiteHost: func(_ context.Context, from netip.Addr) bool { return from.String() == "10.0.0.2" },
-		OwnNames:   func() []string { return []string{"mq1"} },
-		External:   &url.URL{Scheme: "https", Host: "mq.example.com:8443"},
-		Proxy:      &Proxy{From: []netip.Prefix{netip.MustParsePrefix("10.0.0.5/32"), netip.MustParsePrefix("127.0.0.1/32")}},
+		OwnNames: func() []string { return []string{"mq1"} },
+		External: &url.URL{Scheme: "https", Host: "mq.example.com:8443"},
+		Proxy:    &Proxy{From: []netip.Prefix{netip.MustParsePrefix("10.0.0.5/32"), netip.MustParsePrefix("127.0.0.1/32")}},
 	}
-	const here, other, status = "127.0.0.1:1", "10.0.0.9:1", "http://10.0.0.1/api/v1/status"
+	const here, other, status = "127.0.0.1:1", "198.51.100.9:1", "http://10.0.0.1/api/v1/status"
 	for _, c := range []struct {
 		name, from, url string
 		access          Access
@@ -44,7 +42,6 @@ func TestAdmit(t *testing.T) {
 		{name: "TLS alone", from: other, url: status, access: Access{Web: optional}, tls: anonymous},
 		{name: "its certificate", from: other, url: status, access: Access{Web: optional}, tls: carol, want: true},
 		{name: "tls: off", from: other, url: status, access: Access{TLSOff: true}, want: true},
-		{name: "a peer", from: "10.0.0.2:1", url: status, access: site, want: true},
 		{name: "the proxy", from: "10.0.0.5:1", url: status, access: site, want: true},
 		{name: "metrics", from: other, url: "http://mq1/metrics", want: true},
 		{name: "health", from: other, url: "http://mq1/-/ready", want: true},

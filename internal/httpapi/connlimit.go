@@ -6,6 +6,8 @@ import (
 	"net"
 	"net/http"
 	"sync"
+
+	"github.com/situationd/situationd/internal/util/descriptors"
 )
 
 // maxConns limits the connections of a server. Each open page of the console uses one for its events,
@@ -50,7 +52,7 @@ func (c *connLimiter) enter(tc *trackedConn) (old *trackedConn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.waiting = append(c.waiting, tc)
-	if len(c.waiting)+c.serving <= maxConns {
+	if len(c.waiting)+c.serving <= descriptors.IdleLimit(maxConns) {
 		return nil
 	}
 	old = c.waiting[0]

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"net"
 	"net/http"
-	"os/user"
-	"strconv"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/util/account"
+	"github.com/situationd/situationd/internal/util/descriptors"
 	"github.com/situationd/situationd/internal/util/platform"
 )
 
@@ -47,7 +47,7 @@ func ServeSocket(ctx context.Context, l net.Listener, daemon Daemon, metrics htt
 	server.ConnContext = func(ctx context.Context, c net.Conn) context.Context {
 		return context.WithValue(withConn(ctx, c), peerKey{}, peerOf(c))
 	}
-	return serve(ctx, server, func() error { return server.Serve(newConnLimiter(l)) })
+	return serve(ctx, server, func() error { return server.Serve(limited(l, descriptors.Local, logger)) })
 }
 
 // ServePort serves the daemon's port until ctx ends.
@@ -56,10 +56,15 @@ func ServePort(ctx context.Context, l net.Listener, access Access, daemon Daemon
 	server := newServer(access.admit(access.Web.Guard(routes)), logger)
 	logger.Info("the port is open", "address", l.Addr().String(), "tls", access.Web.UsesTLS())
 	if !access.Web.UsesTLS() {
-		return serve(ctx, server, func() error { return server.Serve(newConnLimiter(l)) })
+		return serve(ctx, server, func() error { return server.Serve(limited(l, descriptors.Client, logger)) })
 	}
 	server.TLSConfig = access.Web.TLSConfig()
-	return serve(ctx, server, func() error { return server.ServeTLS(newConnLimiter(l), "", "") })
+	return serve(ctx, server, func() error { return server.ServeTLS(limited(l, descriptors.Client, logger), "", "") })
+}
+
+// limited keeps the connections of a listener within their own limit, and within that of the process.
+func limited(l net.Listener, class descriptors.Class, logger hclog.Logger) net.Listener {
+	return newConnLimiter(class.Guard(l, func(err error) { logger.Warn(err.Error()) }))
 }
 
 // serve calls run until ctx ends or run fails, and then waits for running requests.
@@ -101,9 +106,5 @@ func peerOf(c net.Conn) string {
 	if !ok {
 		return ""
 	}
-	id := strconv.Itoa(peer.UID)
-	if u, err := user.LookupId(id); err == nil {
-		return u.Username
-	}
-	return "uid " + id
+	return account.Describe(peer.UID)
 }

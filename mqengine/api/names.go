@@ -20,3 +20,6 @@ var Release = "0.13.0"
 
 // ReleasePrefix begins the INSTDESC of an embedded queue manager.
 const ReleasePrefix = "situationd "
+
+// NeedsCertificate begins the reason for which a channel from another host is refused without TLS.
+const NeedsCertificate = "another host needs a TLS certificate"

@@ -2,6 +2,7 @@ package rest
 
 import (
 	"context"
+	"errors"
 	"net"
 	"net/http"
 	"sync"
@@ -9,10 +10,10 @@ import (
 	"github.com/situationd/situationd/internal/util/caller"
 )
 
-// origin is the caller of one connection.
+// origin is the caller of one connection. The kernel is asked once for all its requests.
 type origin struct {
-	caller    caller.Caller
-	checkUser func() error // reads the kernel's table once for all requests
+	isOtherHost bool
+	checkUser   func() error
 }
 
 type originKey struct{}
@@ -20,16 +21,16 @@ type originKey struct{}
 // withOrigin is the ConnContext of Serve.
 func (s *Server) withOrigin(ctx context.Context, c net.Conn) context.Context {
 	from := caller.OfConn(c)
-	return context.WithValue(ctx, originKey{}, &origin{from, sync.OnceValue(func() error { return from.CheckUser(s.opt.Socket) })})
+	return context.WithValue(ctx, originKey{}, &origin{from.IsOtherHost(), sync.OnceValue(func() error { return from.CheckUser(s.opt.Socket) })})
 }
 
 // admit refuses a request for where it comes from, before any password is read.
-func (s *Server) admit(r *http.Request) *fault {
+func (s *Server) admit(w http.ResponseWriter, r *http.Request) *fault {
 	forbidden := func(text, action string) *fault {
 		return &fault{status: http.StatusForbidden, id: "MQWB0104E", text: text, action: action}
 	}
 	o, isServed := r.Context().Value(originKey{}).(*origin) // false if another server calls ServeHTTP
-	isOtherHost := isServed && o.caller.IsOtherHost()
+	isOtherHost := isServed && o.isOtherHost
 	switch {
 	case isOtherHost && s.opt.Web == nil:
 		return forbidden("Another host needs TLS and a login.", "Start the queue manager with a web configuration.")
@@ -42,6 +43,9 @@ func (s *Server) admit(r *http.Request) *fault {
 	case !caller.IsOwnName(r.Host):
 		return forbidden("Without a web configuration the API answers to localhost and addresses only, not to the name "+r.Host+".",
 			"Use 127.0.0.1, or start the queue manager with --web-config.")
+	case isServed && errors.Is(o.checkUser(), caller.ErrUnchecked):
+		w.Header().Set("Connection", "close") // the next connection is checked anew
+		return &fault{status: http.StatusServiceUnavailable, id: "MQWB0009E", text: "Unavailable: " + o.checkUser().Error() + ".", action: "Try again."}
 	case isServed && o.checkUser() != nil:
 		return forbidden("Forbidden: "+o.checkUser().Error()+".", "For logins, start the queue manager with a web configuration.")
 	}

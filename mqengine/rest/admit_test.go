@@ -110,6 +110,13 @@ func TestAdmit_OtherUserNeedsALogin(t *testing.T) {
 	}
 }
 
+func TestAdmit_UncheckedUserMayTryAgain(t *testing.T) {
+	transport := &http.Transport{DialContext: callertest.UncheckableDialer(t).DialContext}
+	if got := whoAmI(t, transport, "http://"+serve(t, Options{QueueManager: startManager(t)}, false)); !strings.HasPrefix(got, "503") {
+		t.Error(got)
+	}
+}
+
 func TestLogin_EndsWithItsPassword(t *testing.T) {
 	t.Parallel()
 	kept := usersText("cy:c")

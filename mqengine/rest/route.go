@@ -58,7 +58,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *Server) answer(c *call) *fault {
-	if f := s.admit(c.r); f != nil {
+	if f := s.admit(c.w, c.r); f != nil {
 		return f
 	}
 	if f := c.parse(); f != nil {

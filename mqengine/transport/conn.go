@@ -11,6 +11,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/situationd/situationd/internal/util/descriptors"
 )
 
 // closeGrace is how long Close waits for queued frames to be sent.
@@ -348,3 +350,10 @@ func (c *conn) LocalAddr() string {
 }
 
 func (c *conn) Peer() (Peer, bool) { return c.peer, c.hasPeer }
+
+func (c *conn) CheckRoom(class descriptors.Class) error {
+	if c.raw == nil {
+		return nil
+	}
+	return class.Check(c.raw)
+}

@@ -5,6 +5,8 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+
+	"github.com/situationd/situationd/internal/util/descriptors"
 )
 
 // Link is a connection that carries frames in both directions. Send and Offer are safe for concurrent use.
@@ -40,6 +42,8 @@ type Link interface {
 	TLS() *tls.ConnectionState
 	// Peer is the process at the other end, if the system reports it (Unix sockets).
 	Peer() (Peer, bool)
+	// CheckRoom returns an error if the link has a file descriptor that the class must leave free.
+	CheckRoom(descriptors.Class) error
 }
 
 // Peer is the process at the other end of a Unix socket, as reported by the kernel.

@@ -29,6 +29,8 @@ type Options struct {
 	TLS func() (*tls.Config, error)
 	// KeepAlive is TCP's probe interval. Default 30 s.
 	KeepAlive time.Duration
+	// Refused receives the reason why a listener closes new connections, for lack of file descriptors. Optional.
+	Refused func(error)
 }
 
 // Protocol identifies the protocol inside a link's frames.
@@ -52,6 +54,9 @@ func (o Options) withDefaults() Options {
 	}
 	if o.SendTimeout <= 0 {
 		o.SendTimeout = 60 * time.Second
+	}
+	if o.Refused == nil {
+		o.Refused = func(error) {}
 	}
 	if o.KeepAlive <= 0 {
 		o.KeepAlive = 30 * time.Second

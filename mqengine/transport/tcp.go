@@ -10,6 +10,8 @@ import (
 	"os"
 	"syscall"
 	"time"
+
+	"github.com/situationd/situationd/internal/util/descriptors"
 )
 
 // tcp is the network of message channels.
@@ -28,6 +30,7 @@ func (t *tcp) DialTLS(ctx context.Context, addr string, conf *tls.Config) (Link,
 
 func (t *tcp) connect(addr string) func(context.Context) (net.Conn, error) {
 	d := net.Dialer{Timeout: t.opt.DialTimeout, KeepAlive: t.opt.KeepAlive}
+	d.Control = func(_, _ string, socket syscall.RawConn) error { return descriptors.Channel.Check(socket) }
 	return func(ctx context.Context) (net.Conn, error) { return d.DialContext(ctx, "tcp", addr) }
 }
 
@@ -37,7 +40,7 @@ func (t *tcp) Listen(addr string) (Listener, error) {
 	if err != nil {
 		return nil, fmt.Errorf("listen on %s: %w", addr, cause(err))
 	}
-	return newListener(l, t.opt, l.Addr().String()), nil
+	return newListener(descriptors.Channel.Guard(l, t.opt.Refused), t.opt, l.Addr().String()), nil
 }
 
 // dial connects and waits for the other side's preface; both together take at

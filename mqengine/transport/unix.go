@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"syscall"
 
+	"github.com/situationd/situationd/internal/util/descriptors"
 	"github.com/situationd/situationd/internal/util/platform"
 )
 
@@ -84,7 +85,7 @@ func (u *unixNet) listen(path string) (_ *listener, err error) {
 	if err != nil {
 		return nil, errors.Join(err, ul.Close())
 	}
-	l := newListener(ul, u.opt, path)
+	l := newListener(descriptors.Local.Guard(ul, u.opt.Refused), u.opt, path)
 	l.after = func(err error) error { return errors.Join(err, removeOwn(path, bound)) }
 	return l, nil
 }

@@ -118,6 +118,16 @@ var (
 		Done:    "Readers still get their messages.",
 		Next:    "Free space on the disk of $QMGR, but delete nothing in the queue manager's folder.",
 	})
+	ChannelsRefused = warning(Kind{
+		Code: "channels-refused", Level: Pages, Title: "Channels refused", Alert: "ChannelsRefused", Check: "tls",
+		Summary: "Channels between $QMGR and another host need TLS or tls: off",
+		Done:    "The messages of a refused channel wait on its transmission queue.",
+	})
+	PeersRefused = warning(Kind{
+		Code: "peers-refused", Level: Pages, Title: "Peers refused", Alert: "PeersRefused", Check: "port",
+		Summary: "The daemon of $QMGR refuses its peers: its port needs TLS and a login, or tls: off",
+		Done:    "situationd still watches its own queue manager.",
+	})
 	MemoryFull = warning(Kind{
 		Code: "memory-full", Level: NeedsYou, Title: "Memory nearly full", Alert: "MemoryFull", Check: CheckStatus,
 		Summary: "Messages fill their memory on $QMGR",
@@ -190,6 +200,7 @@ var (
 	BadMembers         = warning(Kind{Code: "bad-members", Title: "Wrong members file", Check: "members"})
 	BadClusterFile     = warning(Kind{Code: "bad-cluster-file", Title: "Wrong cluster file or certificate", Check: "cluster_file"})
 	ChannelTLS         = warning(Kind{Code: "channel-tls", Title: "TLS of the channels", Check: "tls"})
+	CallerRefused      = warning(Kind{Code: "caller-refused", Title: "Channel refused", Check: "tls", IsNote: true})
 	ProtectWaits       = warning(Kind{Code: "protect-waits", Title: "Unfinished protect", Check: CheckStatus})
 	BindingReplaced    = warning(Kind{Code: "binding-replaced", Level: Shown, Title: "DEFBIND replaced", Check: CheckStatus})
 	OlderRelease       = warning(Kind{Code: "older-release", Level: Shown, Title: "Older release", Check: "release", IsNote: true})

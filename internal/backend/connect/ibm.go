@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/user"
 	"path/filepath"
 	"time"
 
@@ -18,6 +17,7 @@ import (
 	"github.com/situationd/situationd/ibmmq/runmqsc"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/util/account"
 	"github.com/situationd/situationd/mqengine/api"
 	mq "github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -154,9 +154,7 @@ func User(q *config.QueueManager) string {
 	case q.Connect == config.MQI && q.MQI.User != "":
 		return q.MQI.User
 	case OnThisHost(q):
-		if u, err := user.Current(); err == nil {
-			return u.Username
-		}
+		return account.OwnName()
 	}
 	return ""
 }

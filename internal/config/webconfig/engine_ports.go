@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"strings"
 )
@@ -95,7 +96,10 @@ func adaptToAMQP(https *tls.Config) *tls.Config {
 			if len(certs) == 0 { // the toolkit's check would panic; this client needs a password
 				return nil
 			}
-			return checkNames(certs, chains)
+			if checkNames(certs, chains) != nil { // the toolkit's error calls the allowed names "found"
+				return errors.New("client_allowed_sans has no name of its certificate")
+			}
+			return nil
 		}
 	}
 	return c

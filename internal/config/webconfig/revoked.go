@@ -6,9 +6,11 @@ import (
 	"crypto/x509"
 	"slices"
 	"time"
+
+	"github.com/situationd/situationd/internal/util/caller"
 )
 
-// CertificateUser returns the common name of a connection's certificate if the current file accepts it as a login.
+// CertificateUser returns the user of a connection's certificate if the current file accepts it as a login.
 // Otherwise it returns "". state may be nil.
 func (f *File) CertificateUser(state *tls.ConnectionState) string {
 	if f == nil || state == nil || len(state.VerifiedChains) == 0 {
@@ -17,7 +19,7 @@ func (f *File) CertificateUser(state *tls.ConnectionState) string {
 	if s := f.admitting(); s == nil || !s.acceptsCertificate(state) {
 		return ""
 	}
-	return state.VerifiedChains[0][0].Subject.CommonName
+	return caller.CertificateUser(state.VerifiedChains[0][0])
 }
 
 // acceptsCertificate repeats the checks of a handshake, because a connection may be older than the settings.

@@ -16,14 +16,22 @@ type Port struct {
 	Setting string // how to set TLSOff, for example "write tls: off under http"
 }
 
-// Shortfall is a warning that a port refuses other hosts, with its fix.
-type Shortfall struct{ Text, Fix string }
+// Shortfall is a finding that a port refuses other hosts, with its fix.
+type Shortfall struct {
+	Text, Fix string
+	// CutsSite is set if the site names a host that needs the port. Otherwise the finding is only a warning.
+	CutsSite bool
+}
 
 func (s *Shortfall) String() string { return s.Text + "; " + s.Fix }
 
-// Problem returns the warning for check, at the top of the file that names the port.
+// Problem returns the finding for check, at the top of the file that names the port.
 func (s *Shortfall) Problem(file string) yamlfile.Problem {
-	return yamlfile.Problem{File: file, Line: 1, Column: 1, Length: 1, Code: "open", Severity: yamlfile.SeverityWarning, Message: s.Text, Help: []string{s.Fix}}
+	p := yamlfile.Problem{File: file, Line: 1, Column: 1, Length: 1, Code: "open", Severity: yamlfile.SeverityWarning, Message: s.Text, Help: []string{s.Fix}}
+	if s.CutsSite {
+		p.Severity = yamlfile.SeverityError
+	}
+	return p
 }
 
 // Shortfall is Options.Shortfall for the options of Open.
@@ -49,6 +57,8 @@ func (o Options) Shortfall(f *File) *Shortfall {
 	switch {
 	case s == nil: // the file's error is the better message
 		return nil
+	case f.AwaitsRestart():
+		lacks, add = "no TLS yet", "restart its process, which applies that of "+o.Path
 	case s.tls.IsEnabled() && s.hasLogin():
 		return nil
 	case s.verifiesClients():
@@ -62,7 +72,7 @@ func (o Options) Shortfall(f *File) *Shortfall {
 	}
 	except := ""
 	if !o.ForAMQP && !o.ForREST {
-		except = ", apart from the site's own hosts, /metrics and the health routes"
+		except = ", apart from /metrics and the health routes"
 	}
 	return &Shortfall{
 		Text: fmt.Sprintf("%s %s has %s, so it refuses other hosts%s", p.Name, p.Address, lacks, except),

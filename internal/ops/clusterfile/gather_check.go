@@ -4,10 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"io/fs"
-	"net"
 	"os"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/situationd/situationd/internal/config/webconfig"
@@ -25,14 +22,21 @@ func (f *File) Check(now time.Time) (problems []yamlfile.Problem) {
 		p.Help = append([]string{}, help...)
 		problems = append(problems, p)
 	}
+	if s := f.Shortfall(); s != nil {
+		warn("open", s.Text, s.Fix)
+		problems[0].Severity = s.Problem(f.path).Severity
+	}
+	if f.tls == tlsOptional {
+		warn("open", optionalRisk.Text, optionalRisk.Fix)
+	}
 	planned, defined := f.plannedChannels()
 	checked := map[string]bool{} // members share files
 	for i := range f.Members {
 		m := &f.Members[i]
-		for _, r := range f.risks(m, cmp.Or(planned[m.Name], &Definitions{}), defined) {
+		if r := f.outsideRisk(m, cmp.Or(planned[m.Name], &Definitions{}), defined); r != nil {
 			warn("open", r.Text, r.Fix)
 		}
-		belongsHere := func(path string) bool { return path != "" && (exists(path) || isThisHost(m.Host())) }
+		belongsHere := func(path string) bool { return path != "" && (exists(path) || caller.IsThisHost(m.Host())) }
 		for _, o := range []webconfig.Options{m.amqp.Users(""), m.rest.Users("")} {
 			if belongsHere(o.Path) {
 				problems = append(problems, checkLogins(o, now)...)
@@ -62,14 +66,6 @@ func exists(path string) bool {
 }
 
 func isUnreadable(p yamlfile.Problem) bool { return p.Code == "file" }
-
-// isThisHost asks no name server, so that check stays quick.
-func isThisHost(host string) bool {
-	own, _ := os.Hostname() // without it, only the addresses count
-	addresses, _ := net.InterfaceAddrs()
-	hasAddress := slices.ContainsFunc(addresses, func(a net.Addr) bool { return strings.HasPrefix(a.String(), host+"/") })
-	return hasAddress || caller.IsLoopback(host) || strings.EqualFold(host, own)
-}
 
 func checkLogins(o webconfig.Options, now time.Time) (problems []yamlfile.Problem) {
 	users, _ := webconfig.Open(o) // Problems has the error
@@ -106,13 +102,4 @@ func (f *File) plannedChannels() (planned map[string]*Definitions, defined map[c
 		}
 	}
 	return planned, defined
-}
-
-func (f *File) risks(m *Member, d *Definitions, defined map[channelEnd]bool) (risks []Risk) {
-	for _, r := range []*Risk{f.openRisk(m, d), f.outsideRisk(m, d, defined)} {
-		if r != nil {
-			risks = append(risks, *r)
-		}
-	}
-	return risks
 }

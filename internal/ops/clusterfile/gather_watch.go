@@ -135,6 +135,8 @@ func (w *Watched) AwaitedRestart(status Row) string {
 		return ""
 	case w.file.tls == "":
 		return fmt.Sprintf("%s runs with tls: %s, and would lose it at its next start; restore that key in %s", w.member.Name, running, w.file.path)
+	case running == tlsOff:
+		return fmt.Sprintf("%s runs without TLS, but %s has tls: %s; restart it from that file", w.member.Name, w.file.path, wanted)
 	}
 	return fmt.Sprintf("%s runs with tls: %s, but %s has tls: %s; restart it from that file", w.member.Name, running, w.file.path, wanted)
 }
@@ -153,8 +155,14 @@ func (w *Watched) StartCommand() string {
 // systemDir has the cluster file of the unit situationd-cluster@.
 const systemDir = "/etc/situationd"
 
-// Risks returns the warnings about a running member's channels.
-func (w *Watched) Risks(d *Definitions) []Risk {
+// Risks returns the warnings about a running member's change to TLS.
+func (w *Watched) Risks(d *Definitions) (risks []Risk) {
+	if w.file.tls == tlsOptional {
+		risks = append(risks, optionalRisk)
+	}
 	_, defined := w.file.plannedChannels()
-	return w.file.risks(w.member, d, defined)
+	if r := w.file.outsideRisk(w.member, d, defined); r != nil {
+		risks = append(risks, *r)
+	}
+	return risks
 }

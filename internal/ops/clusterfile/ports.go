@@ -60,3 +60,10 @@ func (m *Member) HasREST() bool { return m.rest.Address != "" }
 
 // HasAMQP reports whether the member has an AMQP port.
 func (m *Member) HasAMQP() bool { return m.amqp.Address != "" }
+
+func (f *File) hosts() (hosts []string) {
+	for i := range f.Members {
+		hosts = append(hosts, f.Members[i].Host())
+	}
+	return hosts
+}

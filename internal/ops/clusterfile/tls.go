@@ -9,6 +9,7 @@ import (
 
 	"github.com/situationd/situationd/internal/util/caller"
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/mqengine/object"
 )
 
 // The values of the key tls.
@@ -66,44 +67,63 @@ type Risk struct{ Text, Fix string }
 type Row = map[string]string
 
 // Definitions are the objects that decide who can reach a member: the rows of DISPLAY CHANNEL, LISTENER and CLUSQMGR.
-type Definitions struct{ Channels, Listeners, Partners []Row }
+type Definitions struct {
+	Channels, Listeners, Partners []Row
+	lacksKeys                     bool // SSLKEYR is known to be blank, so no channel can have TLS
+}
 
 // maxNamed limits the channels in one warning.
 const maxNamed = 5
 
-// openRisk returns the warning for channels that other hosts can use without TLS, or nil.
-func (f *File) openRisk(m *Member, d *Definitions) *Risk {
-	switch {
-	case f.tls == tlsOptional:
-		return &Risk{"with tls: optional, the hosts of the site can still start channels without TLS",
-			"when all members run with it, write tls: required, and restart one after another"}
-	case f.tls != "" || !m.isOnNetwork(d.Listeners):
-		return nil
+// optionalRisk is the warning for the time in which a cluster changes to TLS.
+var optionalRisk = Risk{"with tls: optional, every host can start channels without TLS",
+	"when all members run with it, write tls: required, and restart one after another"}
+
+// OptionalWarning returns the warning for a queue manager that runs with tls: optional, or "". status is the row of
+// DISPLAY QMSTATUS.
+func OptionalWarning(status Row) string {
+	if status["CHLTLS"] != "OPTIONAL" {
+		return ""
 	}
-	var plain []string
+	return optionalRisk.Text + "; " + optionalRisk.Fix
+}
+
+// isOnNetwork reports whether other hosts can reach a listener.
+func (d *Definitions) isOnNetwork() bool {
+	return slices.ContainsFunc(d.Listeners, func(l Row) bool { return !caller.IsLoopback(l["IPADDR"]) })
+}
+
+// plainReceivers returns the receiving channels without TLS, and whether there is one with it.
+func (d *Definitions) plainReceivers() (plain []Row, usesTLS bool) {
 	for _, c := range d.Channels {
-		if isReceiver(c) && c["SSLCIPH"] == "" {
-			plain = append(plain, c["CHANNEL"])
+		switch {
+		case c["CHLTYPE"] != "RCVR" && c["CHLTYPE"] != "CLUSRCVR", strings.HasPrefix(c["CHANNEL"], "SYSTEM."):
+		case c["SSLCIPH"] == "" || d.lacksKeys:
+			plain = append(plain, c)
+		default:
+			usesTLS = true
 		}
 	}
-	text := "the channels have no TLS, so they are unencrypted, and only the hosts that the site names may start one"
-	switch {
-	case len(plain) == 0:
+	return plain, usesTLS
+}
+
+// plainCallers returns the hosts that may need a receiving channel without TLS. named are the hosts in the site's files.
+func (d *Definitions) plainCallers(named []string) (hosts []string) {
+	plain, usesTLS := d.plainReceivers()
+	if len(plain) == 0 {
 		return nil
-	case !slices.Contains(plain, m.Channel()):
-		text += "; SSLCIPH is blank in " + wording.List(plain, maxNamed)
 	}
-	return &Risk{text, "write tls: required, in a running cluster after a restart of each member with tls: optional; on a closed network, write tls: off"}
-}
-
-func (m *Member) isOnNetwork(listeners []Row) bool {
-	return !caller.IsLoopback(m.Host()) || slices.ContainsFunc(listeners, func(l Row) bool {
-		return !strings.HasPrefix(l["LISTENER"], "SYSTEM.") && !caller.IsLoopback(l["IPADDR"])
-	})
-}
-
-func isReceiver(channel Row) bool {
-	return channel["CHLTYPE"] == "RCVR" || channel["CHLTYPE"] == "CLUSRCVR"
+	// A plain RCVR beside channels with TLS may be meant for this host, so only a plain partner counts then.
+	allCount := !usesTLS || slices.ContainsFunc(plain, func(c Row) bool { return c["CHLTYPE"] == "CLUSRCVR" })
+	for _, c := range slices.Concat(d.Channels, d.Partners) {
+		if c["CHLTYPE"] != "CLUSRCVR" && (allCount || c["SSLCIPH"] == "") {
+			hosts = append(hosts, object.HostsOf(c["CONNAME"])...)
+		}
+	}
+	if allCount {
+		hosts = append(hosts, named...)
+	}
+	return hosts
 }
 
 // channelEnd is a channel's name and CHLTYPE.
@@ -146,18 +166,20 @@ func (f *File) outsideRisk(m *Member, d *Definitions, defined map[channelEnd]boo
 // definitions returns the channels and listeners that a member gets from the files alone.
 func (p *Plan) definitions() *Definitions {
 	d := &Definitions{}
-	defaults := []channelEnd{{"SYSTEM.AUTO.RECEIVER", "RCVR"}, {"SYSTEM.DEF.CLUSRCVR", "CLUSRCVR"}, {"SYSTEM.DEF.RECEIVER", "RCVR"}}
-	for _, w := range p.want {
-		switch name := w.cmd.Name; w.cmd.Noun {
-		case "CHANNEL":
-			d.Channels = append(d.Channels, Row{"CHANNEL": name, "CHLTYPE": w.cmd.Kind.String(), "SSLCIPH": w.object.Str("SSLCIPH")})
-			defaults = slices.DeleteFunc(defaults, func(e channelEnd) bool { return e.name == name })
-		case "LISTENER":
-			d.Listeners = append(d.Listeners, Row{"LISTENER": name, "IPADDR": w.object.Str("IPADDR")})
-		}
+	if p.member.Listen != "" {
+		d.Listeners = []Row{{"IPADDR": p.member.Host()}}
 	}
-	for _, e := range defaults { // a caller can name them like any other
-		d.Channels = append(d.Channels, Row{"CHANNEL": e.name, "CHLTYPE": e.kind})
+	for _, w := range p.want {
+		switch name, o := w.cmd.Name, w.object; {
+		case w.cmd.Noun == "CHANNEL":
+			row := Row{"CHANNEL": name, "CHLTYPE": w.cmd.Kind.String(), "SSLCIPH": o.Str("SSLCIPH")}
+			if w.cmd.Kind == object.Sender || w.cmd.Kind == object.ClusSdr {
+				row["CONNAME"] = o.Str("CONNAME")
+			}
+			d.Channels = append(d.Channels, row)
+		case w.cmd.Noun == "LISTENER" && !strings.HasPrefix(name, "SYSTEM."):
+			d.Listeners = append(d.Listeners, Row{"IPADDR": o.Str("IPADDR")})
+		}
 	}
 	return d
 }

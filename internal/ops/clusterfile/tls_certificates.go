@@ -14,7 +14,6 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/situationd/situationd/internal/peers/members"
 	"github.com/situationd/situationd/internal/util/lastgood"
 	"github.com/situationd/situationd/internal/util/textfile"
 	"github.com/situationd/situationd/mqengine"
@@ -101,26 +100,8 @@ func (f *File) memberTLS(qmgr string, logger hclog.Logger) (*mqengine.MemberTLS,
 // protectChannels sets the options that decide who may start a channel.
 func (f *File) protectChannels(o *mqengine.Options) (err error) {
 	o.TLSOff = o.TLSOff || f.tls == tlsOff
-	o.SiteHosts = f.currentHosts
 	o.MemberTLS, err = f.memberTLS(o.Name, o.Logger)
 	return err
-}
-
-// currentHosts returns the hosts of the cluster file and of the members file beside it. It reads both again, so that
-// a new member needs no restart of the others.
-func (f *File) currentHosts() []string {
-	hosts := members.HostsIn(filepath.Join(filepath.Dir(f.path), "members.yaml"))
-	if current, err := Read(f.path); err == nil {
-		return append(hosts, current.hosts()...)
-	}
-	return append(hosts, f.hosts()...)
-}
-
-func (f *File) hosts() (hosts []string) {
-	for i := range f.Members {
-		hosts = append(hosts, f.Members[i].Host())
-	}
-	return hosts
 }
 
 // ProtectAsBefore sets the options for a start without the cluster file, so that a member admits the same channels as

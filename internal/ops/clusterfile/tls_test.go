@@ -16,22 +16,19 @@ import (
 func TestCheck_WarnsOfChannels(t *testing.T) {
 	t.Parallel()
 	const (
-		open    = "the channels have no TLS"
+		open    = "neither TLS nor tls: off, so it refuses other hosts"
 		ciphers = "ALTER CHANNEL(TO.+QMNAME+) CHLTYPE(CLUSRCVR) SSLCIPH(ANY)\n"
 		sender  = "DEFINE CHANNEL(A.B) CHLTYPE(SDR) CONNAME(X) XMITQ(X)"
 		noKeys  = "this folder has no member's certificate"
 	)
-	closed := ciphers + "ALTER CHANNEL(SYSTEM.DEF.RECEIVER) CHLTYPE(RCVR) SSLCIPH(ANY)\n" +
-		"ALTER CHANNEL(SYSTEM.AUTO.RECEIVER) CHLTYPE(RCVR) SSLCIPH(ANY)\nALTER CHANNEL(SYSTEM.DEF.CLUSRCVR) CHLTYPE(CLUSRCVR) SSLCIPH(ANY)\n"
 	for _, tc := range []struct{ name, key, host, qm1, qm2, want string }{
 		{"on the network", "", "mq", "", "", open},
 		{"on loopback", "", "localhost", "", "", ""},
 		{"a further listener", "", "localhost", "DEFINE LISTENER(L) TRPTYPE(TCP) PORT(1500)", "", open},
 		{"a further listener on loopback", "", "localhost", "DEFINE LISTENER(L) TRPTYPE(TCP) PORT(1500) IPADDR('::1')", "", ""},
 		{"off", "tls: off", "mq", sender, "", ""},
-		{"optional", "tls: optional", "mq", "", "", "the hosts of the site can still"},
-		{"SSLCIPH, but not in the defaults", "", "mq", ciphers, closed, "SSLCIPH is blank in SYSTEM.AUTO.RECEIVER"},
-		{"SSLCIPH everywhere", "", "mq", closed, closed, ""},
+		{"optional", "tls: optional", "mq", "", "", "every host can start"},
+		{"SSLCIPH", "", "mq", ciphers, ciphers, ""},
 		{"required", "tls: required", "mq", "", "", noKeys},
 		{"a sender to the outside", "tls: required", "mq", sender, "", "between QM1 and queue managers outside the file: A.B"},
 		{"a receiver from the outside", "tls: required", "mq", "", "DEFINE CHANNEL(A.B) CHLTYPE(RCVR)", "between QM2 and queue managers outside the file: A.B"},

@@ -3,6 +3,7 @@ package doctor
 import (
 	"context"
 	"os"
+	"strings"
 
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
@@ -30,7 +31,18 @@ func (x *examination) memberFiles() {
 // channelTLS checks the TLS of an embedded queue manager's channels. status is its QMSTATUS.
 func (x *examination) channelTLS(ctx context.Context, link *backend.Link, status map[string]string) {
 	if text := status["TLSERR"]; text != "" {
-		x.report.Add(apitype.CheckWarning, "tls", "", "%s", text)
+		if status["CHLTLS"] == "OPTIONAL" && strings.Contains(text, " has refused the certificate of ") {
+			x.report.Add(apitype.CheckMissing, "tls", "give all hosts the certificates of one site, with situationd init --from", "%s, so tls: required would stop that channel", text)
+		} else {
+			x.report.Add(apitype.CheckWarning, "tls", "", "%s", text)
+		}
+	}
+	display := func(noun string) []clusterfile.Row {
+		rows, _ := backend.DisplayAll(ctx, link, noun) // the next inquiry reports a lost connection
+		return rows
+	}
+	if s := x.member.Shortfall(x.cfg, status, display); s != nil {
+		x.addShortfall("tls", s)
 	}
 	if !x.member.IsMember() {
 		return
@@ -40,11 +52,7 @@ func (x *examination) channelTLS(ctx context.Context, link *backend.Link, status
 	} else if status["CHLTLS"] == "REQUIRED" {
 		x.report.Add(apitype.CheckOK, "tls", "", "channels without SSLCIPH need a member's certificate")
 	}
-	var d clusterfile.Definitions // the next inquiry reports a lost connection
-	d.Channels, _ = backend.Display(ctx, link, "CHANNEL", "*")
-	d.Listeners, _ = backend.Display(ctx, link, "LSSTATUS", "*")
-	d.Partners, _ = backend.Display(ctx, link, "CLUSQMGR", "*")
-	for _, r := range x.member.Risks(&d) {
+	for _, r := range x.member.Risks(&clusterfile.Definitions{Channels: display("CHANNEL"), Partners: display("CLUSQMGR")}) {
 		x.report.Add(apitype.CheckWarning, "tls", r.Fix, "%s", r.Text)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/config/webconfig"
+	"github.com/situationd/situationd/internal/peers/members"
 	"github.com/situationd/situationd/internal/util/lastgood"
 )
 
@@ -28,9 +29,17 @@ func (x *examination) web() {
 	if o := x.cfg.RESTWeb(x.daemonDir()); o.Path != x.cfg.PortWeb("").Path {
 		rest = x.readWeb(o)
 	}
-	for _, s := range append(x.cfg.Shortfalls(port, rest, amqp), x.member.Shortfalls...) {
-		x.report.Add(apitype.CheckWarning, "port", s.Fix, "%s", s.Text)
+	for _, s := range append(x.cfg.Shortfalls(port, rest, amqp, members.HostsIn), x.member.Shortfalls...) {
+		x.addShortfall("port", s)
 	}
+}
+
+func (x *examination) addShortfall(check string, s *webconfig.Shortfall) {
+	state := apitype.CheckWarning
+	if s.CutsSite {
+		state = apitype.CheckMissing
+	}
+	x.report.Add(state, check, s.Fix, "%s", s.Text)
 }
 
 // readWeb reports the problems of a web configuration. It returns nil if the configuration file names none.

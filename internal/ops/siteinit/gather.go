@@ -10,7 +10,6 @@ import (
 	"io/fs"
 	"net"
 	"os"
-	"os/user"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -22,6 +21,7 @@ import (
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/ops/clusterlint"
+	"github.com/situationd/situationd/internal/util/account"
 	"github.com/situationd/situationd/internal/util/textfile"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/mqengine"
@@ -358,19 +358,18 @@ func (q *QMgr) ask(ctx context.Context, run runner) {
 
 // readSystem reads the service's user and the state of its units.
 func (h *Host) readSystem(ctx context.Context) error {
-	u, err := user.Lookup(serviceUser)
+	u, err := account.Lookup(serviceUser)
 	if err != nil {
 		return fmt.Errorf("%w; install the deb or rpm package, which adds that user, or write the files elsewhere with --root DIR", err)
 	}
-	uid, uidErr := strconv.Atoi(u.Uid)
-	gid, gidErr := strconv.Atoi(u.Gid)
+	uid, uidErr := strconv.Atoi(u.UID)
+	gid, gidErr := strconv.Atoi(u.GID)
 	if err := errors.Join(uidErr, gidErr); err != nil {
 		return fmt.Errorf("read the user %s: %w", serviceUser, err)
 	}
 	h.UID, h.GID = uid, gid
-	groups, _ := command(ctx, "id", "-nG", serviceUser) // unlike os/user, id also knows the groups of a directory server
 	h.Group = NotInGroup
-	if slices.Contains(strings.Fields(groups), "mqm") {
+	if u.IsInGroup("mqm") {
 		h.Group = InGroup
 	}
 	h.Unreadable = func(path string) bool {

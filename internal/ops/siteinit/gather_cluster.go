@@ -28,6 +28,9 @@ func (h *Host) readClusterFile() error {
 		h.Warnings = append(h.Warnings, fmt.Sprintf("init goes on without a file: %v.", err))
 		return nil
 	}
+	if s := file.Shortfall(); s != nil && s.CutsSite {
+		return fmt.Errorf("%s: %s", path, s)
+	}
 	h.cluster = file
 	h.Searched.ClusterFile = path
 	records := h.recordsOfUnknownMembers()

@@ -3,16 +3,17 @@ package siteinit
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
-	"os/user"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/situationd/situationd/ibmmq/mqi"
 	"github.com/situationd/situationd/ibmmq/runmqsc"
+	"github.com/situationd/situationd/internal/util/account"
 )
 
 // installationList is the file in which IBM MQ lists the host's installations.
@@ -137,7 +138,7 @@ func askIBM(ctx context.Context, program string, args ...string) (string, error)
 
 // administer returns the command line with which this process runs one of IBM's programs.
 func administer(program string) []string {
-	if _, err := user.Lookup("mqm"); err == nil && os.Getuid() == 0 {
+	if _, err := account.Lookup("mqm"); !errors.Is(err, account.ErrUnknown) && os.Getuid() == 0 { // a silent directory is no reason to run as root
 		return asMQM(program)
 	}
 	return []string{program}

@@ -25,10 +25,11 @@ func parse(address string) netip.AddrPort {
 	return netip.AddrPortFrom(a.Addr().Unmap().WithZone(""), a.Port())
 }
 
-// IsOtherHost reports whether the connection has crossed a network.
+// IsOtherHost reports whether the connection has crossed a network. A local call to a host's second address comes
+// from its first.
 func (c Caller) IsOtherHost() bool {
 	from := c.Remote.Addr()
-	return from.IsValid() && !from.IsLoopback() && from != c.Local.Addr()
+	return from.IsValid() && from != c.Local.Addr() && !isOwnAddress(from)
 }
 
 // IsLoopback reports whether only this host can reach a listener on the host, which is a name or an address.

@@ -2,11 +2,12 @@ package caller
 
 import (
 	"context"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/asn1"
 	"errors"
 	"net"
-	"net/netip"
 	"os"
-	"os/user"
 	"path/filepath"
 	"runtime"
 	"strconv"
@@ -16,6 +17,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/account"
 	"github.com/situationd/situationd/internal/util/caller/callertest"
 )
 
@@ -34,7 +36,7 @@ func TestIsOtherHost(t *testing.T) {
 	t.Parallel()
 	for remote, want := range map[string]bool{
 		"127.0.0.1:1": false, "127.0.1.1:1": false, "[::1]:1": false, "[::ffff:127.0.0.1]:1": false, "10.0.0.1:1": false, "pipe": false,
-		"10.0.0.2:1": true, "[fe80::1%eth0]:1": true, "[::ffff:10.0.0.2]:1": true,
+		"198.51.100.9:1": true, "[fe80::9%eth0]:1": true, "[::ffff:198.51.100.9]:1": true,
 	} {
 		if got := Of("10.0.0.1:1414", remote).IsOtherHost(); got != want {
 			t.Errorf("%s: %v", remote, got)
@@ -104,7 +106,7 @@ func TestCheckUser_ListenerIsNoCaller(t *testing.T) {
 
 func TestCheckUser_OtherUsers(t *testing.T) {
 	t.Parallel()
-	for uid, want := range map[int]string{callertest.Nobody: "may not open qm.sock; run the queue manager with a group", 54321: "54321 has no account"} {
+	for uid, want := range map[int]string{callertest.Nobody: "the user nobody may not open qm.sock", 54321: "54321 has no account"} {
 		_, from := call(t, callertest.DialerOf(t, uid), "127.0.0.1:0", "127.0.0.1")
 		if err := from.CheckUser(""); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("user %d: %v", uid, err)
@@ -112,65 +114,96 @@ func TestCheckUser_OtherUsers(t *testing.T) {
 	}
 }
 
-func TestMayOpen_NeedsTheSocketAndItsFolders(t *testing.T) {
+func TestFindObstacle_NamesTheCure(t *testing.T) {
 	t.Parallel()
 	dir := must(os.MkdirTemp("/tmp", "caller")) // the test's own folder is private
 	defer os.RemoveAll(dir)
 	socket := filepath.Join(dir, "qm.sock")
 	check(os.WriteFile(socket, nil, 0o600))
-	_, gid := ownerOf(must(os.Stat(socket)))
-	member, stranger := &user.User{Uid: "54321", Username: "member", Gid: gid}, &user.User{Uid: "54322", Username: "stranger", Gid: "54322"}
+	gid := max(os.Getegid(), 1) // the group of root has another cure
+	check(errors.Join(os.Chown(dir, -1, gid), os.Chown(socket, -1, gid)))
+	member := account.Account{UID: "54321", Groups: map[string]string{strconv.Itoa(gid): ""}}
+	stranger := account.Account{UID: "54322"}
+	join := "add that user to the group " + account.GroupName(strconv.Itoa(gid))
 	for _, c := range []struct {
 		folder, socket   os.FileMode
-		member, stranger bool
+		member, stranger string
 	}{
-		{0o755, 0o660, true, false}, {0o700, 0o660, false, false}, {0o755, 0o640, false, false}, {0o755, 0o666, true, true}, {0o750, 0o666, true, false},
+		{0o755, 0o660, "", join}, {0o755, 0o666, "", ""}, {0o750, 0o666, "", join},
+		{0o700, 0o660, dir + " has the mode 700", dir + " has the mode 700"},
+		{0o755, 0o640, socket + " has the mode 640", socket + " has the mode 640"},
 	} {
 		check(errors.Join(os.Chmod(dir, c.folder), os.Chmod(socket, c.socket)))
-		if m, s := MayOpen(member, socket), MayOpen(stranger, socket); m != c.member || s != c.stranger {
-			t.Errorf("folder %o, socket %o: member %v, stranger %v", c.folder, c.socket, m, s)
+		cure := func(a account.Account) string {
+			text, _, _ := strings.Cut(findObstacle(a, socket), ",")
+			return text
+		}
+		if m, s := cure(member), cure(stranger); m != c.member || s != c.stranger {
+			t.Errorf("folder %o, socket %o: member %q, stranger %q", c.folder, c.socket, m, s)
 		}
 	}
 }
 
-func TestHosts_FollowTheNameServer(t *testing.T) {
+func TestCheckAccount_WhileTheSystemCannotBeAsked(t *testing.T) {
+	dir := must(os.MkdirTemp("/tmp", "caller"))
+	defer os.RemoveAll(dir)
+	socket := filepath.Join(dir, "qm.sock")
+	check(errors.Join(os.WriteFile(filepath.Join(dir, "id"), []byte("#!/bin/sh\nexit 127\n"), 0o755), os.WriteFile(socket, nil, 0o600), os.Chmod(dir, 0o755)))
+	t.Setenv("PATH", dir)
+	for _, name := range []string{"daemon", "of-a-directory"} {
+		if err := CheckAccount(name, socket); !errors.Is(err, ErrUnchecked) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+	check(os.Chmod(socket, 0o666))
+	if err := CheckAccount("daemon", socket); err != nil {
+		t.Errorf("the files in /etc admit the user: %v", err)
+	}
+}
+
+func TestOtherHost(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		first, second := netip.MustParseAddr("10.0.0.2"), netip.MustParseAddr("10.0.0.3")
-		var lookups atomic.Int32
-		address := first
-		h := Hosts{lookup: func(ctx context.Context, _, host string) ([]netip.Addr, error) {
-			lookups.Add(1)
-			if host == "slow" || !address.IsValid() {
-				<-ctx.Done()
-				return nil, ctx.Err()
-			}
-			return []netip.Addr{netip.AddrFrom16(address.As16())}, nil
-		}}
-		includes := func(what string, from netip.Addr, want bool, within time.Duration) {
-			t.Helper()
-			began := time.Now()
-			if got := h.Include(t.Context(), from, []string{"slow", "mq2", "10.0.0.7"}); got != want || time.Since(began) > within {
-				t.Errorf("%s: %v after %v", what, got, time.Since(began))
-			}
+	name := must(os.Hostname())
+	for _, c := range []struct{ own, hosts, want string }{
+		{"localhost", "127.0.1.1 ::1 localhost " + name, ""},
+		{"localhost", "127.0.0.1 198.51.100.2", "198.51.100.2"},
+		{"198.51.100.1", "198.51.100.1 localhost", ""},
+		{"mq1", "MQ1", ""},
+		{"198.51.100.1", "198.51.100.1 198.51.100.2", "198.51.100.2"},
+		{"198.51.100.1", name, name},
+	} {
+		if got := OtherHost(c.own, strings.Fields(c.hosts)); got != c.want {
+			t.Errorf("%+v: %q", c, got)
 		}
-		includes("an address", netip.MustParseAddr("10.0.0.7"), true, 0)
-		includes("a name beside a slow one", first, true, 0)
-		includes("a stranger", second, false, lookupTimeout)
-		includes("the stranger again", second, false, 0)
-		before := lookups.Load()
-		includes("the stranger once more", second, false, 0)
-		if n := lookups.Load() - before; n > 0 {
-			t.Errorf("a stranger has caused %d further lookups", n)
+	}
+}
+
+func TestIsOtherHost_AnyOwnAddressIsLocal(t *testing.T) {
+	t.Parallel()
+	for _, a := range must(net.InterfaceAddrs()) {
+		if remote := net.JoinHostPort(a.(*net.IPNet).IP.String(), "1"); Of("198.51.100.1:1414", remote).IsOtherHost() {
+			t.Errorf("%s is another host", remote)
 		}
-		address = netip.Addr{}
-		time.Sleep(2 * answerLasts)
-		includes("a known name without a name server", first, true, lookupTimeout)
-		address = second
-		time.Sleep(2 * answerLasts)
-		includes("the old address", first, false, lookupTimeout)
-		includes("the new address", second, true, 0)
-	})
+	}
+}
+
+func TestCertificateUser(t *testing.T) {
+	t.Parallel()
+	with := func(commonName string, names ...asn1.RawValue) *x509.Certificate {
+		for i := range names {
+			names[i].Class = asn1.ClassContextSpecific
+		}
+		return &x509.Certificate{Subject: pkix.Name{CommonName: commonName}, Extensions: []pkix.Extension{{Id: alternativeNames, Value: must(asn1.Marshal(names))}}}
+	}
+	dns, uri := asn1.RawValue{Tag: tagDNS, Bytes: []byte("app.example.com")}, asn1.RawValue{Tag: tagURI, Bytes: []byte("spiffe://shop/app")}
+	for want, cert := range map[string]*x509.Certificate{
+		"app": with("app", dns), "app.example.com": with("", asn1.RawValue{Tag: 0}, dns, uri), "spiffe://shop/app": with("", uri, dns),
+		"10.0.0.2": with("", asn1.RawValue{Tag: tagIP, Bytes: []byte{10, 0, 0, 2}}), "": {},
+	} {
+		if got := CertificateUser(cert); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
 }
 
 func TestUntilRevoked(t *testing.T) {

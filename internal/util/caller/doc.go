@@ -1,3 +1,3 @@
-// Package caller identifies the other end of a TCP connection that has no login: its host, and on this host its user.
-// All ports share it, so that they refuse alike.
+// Package caller identifies the other end of a TCP connection: its host, on this host its user, and the name in its
+// certificate. All ports share it, so that they refuse alike.
 package caller

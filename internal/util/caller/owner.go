@@ -3,7 +3,9 @@ package caller
 import (
 	"bufio"
 	"encoding/binary"
+	"errors"
 	"fmt"
+	"io/fs"
 	"net/netip"
 	"os"
 	"slices"
@@ -16,42 +18,47 @@ import (
 // tableReads limits the searches for one socket. The kernel may skip a line while other sockets open and close.
 const tableReads = 3
 
-// owner finds the user of the caller's socket. uid is blank if the socket is closed already.
-func (c Caller) owner() (uid string, isListed bool) {
+// owner finds the user of the caller's socket. uid is blank if the socket is closed already, or is not on this host.
+func (c Caller) owner() (uid string, err error) {
 	if id, ok := platform.TCPOwner(c.Remote, c.Local); ok {
-		return strconv.Itoa(id), true
+		return strconv.Itoa(id), nil
 	}
 	return c.ownerInTables()
 }
 
 // ownerInTables takes milliseconds, but also works in a container or a unit without netlink.
-func (c Caller) ownerInTables() (uid string, isListed bool) {
+func (c Caller) ownerInTables() (uid string, err error) {
 	for range tableReads {
 		for _, table := range []string{"tcp", "tcp6"} {
-			if line := findLine("/proc/self/net/"+table, ": "+tableAddress(c.Remote, table)+" "+tableAddress(c.Local, table)+" "); line != "" {
+			line, err := findLine("/proc/self/net/"+table, ": "+tableAddress(c.Remote, table)+" "+tableAddress(c.Local, table)+" ")
+			if err != nil && !errors.Is(err, fs.ErrNotExist) { // a host without IPv6 has one table
+				return "", err
+			}
+			if line != "" {
 				const uidColumn, inodeColumn = 7, 9
 				if f := strings.Fields(line); len(f) > inodeColumn && f[inodeColumn] != "0" { // a closed socket shows the user 0
 					uid = f[uidColumn]
 				}
-				return uid, true
+				return uid, nil
 			}
 		}
 	}
-	return "", false
+	return "", nil
 }
 
-func findLine(path, part string) string {
+func findLine(path, part string) (string, error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return ""
+		return "", err
 	}
 	defer f.Close()
-	for lines := bufio.NewScanner(f); lines.Scan(); {
+	lines := bufio.NewScanner(f)
+	for lines.Scan() {
 		if line := lines.Text(); strings.Contains(line, part) {
-			return line
+			return line, nil
 		}
 	}
-	return ""
+	return "", lines.Err()
 }
 
 // tableAddress writes an address as the table does: in words of 32 bits, in the machine's byte order.

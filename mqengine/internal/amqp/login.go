@@ -41,7 +41,7 @@ func (s *Server) serveConnection(ctx context.Context, n *newcomer, raw net.Conn)
 	from := caller.OfConn(raw)
 	l := login{socket: newSocket(raw), checkPassword: s.CheckPassword}
 	var refusal error // it reaches the client after its open, because SASL carries no text
-	if from.IsOtherHost() && s.TLS == nil && !s.TLSOff {
+	if s.TLS == nil && !s.TLSOff && from.IsOtherHost() {
 		refusal = errors.New("another host needs TLS and a login; add tls_server_config to the port's file of users; " + caller.TLSOffHint)
 		l.checkPassword = nil
 		l.hidesPassword = true
@@ -49,6 +49,10 @@ func (s *Server) serveConnection(ctx context.Context, n *newcomer, raw net.Conn)
 	err := l.run(n.ctx, s.TLS)
 	if err == nil && refusal == nil && s.CheckPassword == nil && l.user == "" {
 		refusal = s.checkAnonymous(from)
+	}
+	if errors.Is(refusal, caller.ErrUnchecked) { // a refusal would end the client's retries
+		s.refuse(l.socket, refusal)
+		return
 	}
 	hasLoggedIn := err == nil && refusal == nil && l.isSufficient()
 	isCounted := hasLoggedIn && s.Quota.Connections.Take(1)
@@ -194,7 +198,7 @@ func (l *login) startTLS(config *tls.Config) error {
 	}
 	l.socket.conn = conn
 	if state := conn.ConnectionState(); len(state.VerifiedChains) > 0 {
-		l.user = state.VerifiedChains[0][0].Subject.CommonName
+		l.user = caller.CertificateUser(state.VerifiedChains[0][0])
 		l.certified = &state
 	}
 	return nil

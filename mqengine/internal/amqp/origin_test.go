@@ -108,3 +108,17 @@ func TestRevokedLogin_EndsTheConnectionAndFreesItsMessage(t *testing.T) {
 		check(other.send("OUT", durable("text")))
 	})
 }
+
+// Qpid JMS gives up after amqp:unauthorized-access, but reconnects after a closed connection.
+func TestUncheckedUser_IsNotRefused(t *testing.T) {
+	dialer := callertest.UncheckableDialer(t)
+	qm := must(mqengine.NewMemory(t.Context(), "QM1"))
+	l := must(net.Listen("tcp", "127.0.0.1:0"))
+	served := make(chan error)
+	go func() { served <- qm.ServeAMQP(t.Context(), l, mqengine.AMQPOptions{}) }()
+	if got := sessionError(t, must(dialer.Dial("tcp", l.Addr().String())), nil); got == "" || strings.Contains(got, "amqp:") {
+		t.Errorf("the client gets %q", got)
+	}
+	qm.Close()
+	check(<-served)
+}

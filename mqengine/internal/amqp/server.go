@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/descriptors"
 	"github.com/situationd/situationd/internal/util/sleep"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/internal/amqp/protocol"
@@ -61,11 +62,15 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	defer clients.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	l = descriptors.Client.Guard(l, func(err error) {
+		s.Logf(logListener, "The AMQP listener %v.", err)
+		s.Refused("the listener " + err.Error())
+	})
 	clients.Go(func() {
 		<-ctx.Done()
 		l.Close()
 	})
-	var waiting newcomers
+	waiting := newcomers{limit: descriptors.IdleLimit(maxNewcomers)}
 	for ctx.Err() == nil {
 		raw, err := l.Accept()
 		switch {
@@ -89,8 +94,9 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 
 // newcomers are the connections that have not logged in, oldest first.
 type newcomers struct {
-	mu   sync.Mutex
-	list []*newcomer
+	limit int
+	mu    sync.Mutex
+	list  []*newcomer
 }
 
 // newcomer has the time that a connection may take for its login.
@@ -105,7 +111,7 @@ func (w *newcomers) enter(ctx context.Context) *newcomer {
 	n.ctx, n.cancel = context.WithTimeout(ctx, loginTimeout)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if len(w.list) == maxNewcomers {
+	if len(w.list) == w.limit {
 		w.list[0].cancel()
 		w.list = slices.Delete(w.list, 0, 1)
 	}

@@ -33,19 +33,19 @@ func releasedReceiver(t *testing.T) *rig {
 	return r
 }
 
-// QM25 has sent messages from 192.0.2.2. PINNED is tied to that address, and NAMED was admitted because a CONNAME had it.
-// Without their records, both channels would admit the first stranger.
-func TestReleased_PartnersKeepTheirHosts(t *testing.T) {
+// QM25 has sent messages from 192.0.2.2. Release 0.12.0 has tied PINNED to that address, and admitted NAMED because a
+// CONNAME had it. Both channels go on once the link needs no check, as with a certificate or tls: off.
+func TestReleased_StoredPartnersAreIgnored(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		channel, host string
 		origin        Origin
 		isAdmitted    bool
 	}{
-		{"PINNED", "192.0.2.2", stranger, true},
-		{"PINNED", "192.0.2.9", stranger, false},
-		{"NAMED", "192.0.2.2", namedHost, true},
-		{"NAMED", "192.0.2.2", stranger, false},
+		{"PINNED", "192.0.2.2", otherHost, false},
+		{"PINNED", "192.0.2.9", Origin{}, true},
+		{"NAMED", "192.0.2.2", otherHost, false},
+		{"NAMED", "192.0.2.2", Origin{}, true},
 	} {
 		r := releasedReceiver(t)
 		hello := &channel.Frame{

@@ -1,7 +1,6 @@
 package qmgr
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -26,94 +25,31 @@ func (r *rig) admitsHello(host string, origin Origin, hello *channel.Frame) bool
 	return r.m.channels.links[link] != nil
 }
 
-// storeBatchRecord adds the record that a receiver keeps of its partner's last batch, and restarts the machine.
-func (r *rig) storeBatchRecord() {
-	r.m.channels.setRecord(&r.fx, "r/FROM.QM2|"+senderQMID, channel.ResetLast(nil, 5))
-	r.fx.Unit.Sync = true
-	r.settle()
-	r.crash()
-}
-
-var (
-	stranger  = Origin{IsOtherHost: true}
-	namedHost = Origin{IsOtherHost: true, IsNamed: true}
-)
+var otherHost = Origin{IsOtherHost: true}
 
 func TestOrigin_DecidesOnALinkWithoutACertificate(t *testing.T) {
 	t.Parallel()
+	nobody := Origin{UserRefusal: "the user nobody may not"}
 	for _, c := range []struct {
-		origin     Origin
-		isAdmitted bool
-		warning    string
+		origin            Origin
+		memberTLS, status string
+		isAdmitted        bool
 	}{
-		{Origin{}, true, "TLSERR()"},
-		{namedHost, true, "admits the channel FROM.QM2 from 10.0.0.2 by its address"},
-		{stranger, false, "add 10.0.0.2 to the receiver's cluster file or /etc/situationd/members.yaml; on a closed network, set tls: off"},
-		{Origin{UserRefusal: "the user nobody may not"}, false, "refused 'QM2' at 10.0.0.2: the user nobody may not"},
+		{Origin{}, "", "CHLTLS() TLSERR()", true},
+		{otherHost, "", "on a closed network, give the receiver tls: off", false},
+		{otherHost, "OPTIONAL", "CHLTLS(OPTIONAL) TLSERR()", true},
+		{otherHost, "REQUIRED", "which uses no TLS", false},
+		{nobody, "", "refused 'QM2' at 10.0.0.2: the user nobody may not", false},
+		{nobody, "OPTIONAL", "the user nobody may not", false},
 	} {
 		r := newRig(t)
-		r.define("DEFINE CHANNEL(FROM.QM2) CHLTYPE(RCVR)")
-		isAdmitted := r.admits("10.0.0.2", c.origin)
-		if status := r.mqsc("DISPLAY QMSTATUS TLSERR"); isAdmitted != c.isAdmitted || !strings.Contains(status, c.warning) {
-			t.Errorf("%+v: admitted %v, %s", c.origin, isAdmitted, status)
-		}
-	}
-}
-
-func TestOrigin_PartnerFromBeforeTheCheckKeepsOneHost(t *testing.T) {
-	t.Parallel()
-	r := newRig(t)
-	r.define("DEFINE CHANNEL(FROM.QM2) CHLTYPE(RCVR)")
-	r.storeBatchRecord()
-	if r.admits("127.0.0.1", Origin{UserRefusal: "no"}) {
-		t.Error("a refused user is admitted")
-	}
-	if !r.admits("10.0.0.2", stranger) {
-		t.Fatal("the upgrade has stopped the channel")
-	}
-	r.storeBatchRecord()
-	if r.admits("10.0.0.9", stranger) || !r.admits("10.0.0.2", stranger) {
-		t.Error("after a restart, the channel is not tied to its host")
-	}
-}
-
-func TestOrigin_HostThatIsNoLongerNamedIsRefused(t *testing.T) {
-	t.Parallel()
-	r := newRig(t)
-	r.define("DEFINE CHANNEL(FROM.QM2) CHLTYPE(RCVR)")
-	r.admits("10.0.0.2", namedHost)
-	r.storeBatchRecord()
-	if r.admits("10.0.0.2", stranger) {
-		t.Error("it is admitted")
-	}
-}
-
-func TestOrigin_ListenerWithoutTLSIsReported(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		listen, memberTLS, keys string
-		tlsOff, want            bool
-	}{
-		{listen: "10.0.0.1:1414", want: true}, {listen: "[::]:1414", want: true}, {listen: "127.0.0.1:1414"},
-		{listen: "10.0.0.1:1414", tlsOff: true}, {listen: "10.0.0.1:1414", memberTLS: "REQUIRED"}, {listen: "10.0.0.1:1414", keys: "ssl"},
-	} {
-		r := newRig(t)
-		r.cfg.Listen, r.cfg.TLSOff, r.cfg.MemberTLS = c.listen, c.tlsOff, c.memberTLS
+		r.cfg.MemberTLS = c.memberTLS
 		r.crash()
-		r.define("ALTER QMGR SSLKEYR('" + c.keys + "')")
-		if status := r.mqsc("DISPLAY QMSTATUS TLSERR"); strings.Contains(status, "tls: off") != c.want {
-			t.Errorf("%+v: %s", c, status)
+		// A CONNAME gives its host no right.
+		r.define("DEFINE CHANNEL(FROM.QM2) CHLTYPE(RCVR)", "DEFINE CHANNEL(TO.QM2) CHLTYPE(SDR) CONNAME('10.0.0.2') XMITQ(X)")
+		isAdmitted := r.admits("10.0.0.2", c.origin)
+		if status := r.mqsc("DISPLAY QMSTATUS CHLTLS TLSERR"); isAdmitted != c.isAdmitted || !strings.Contains(status, c.status) {
+			t.Errorf("%+v: admitted %v, %s", c, isAdmitted, status)
 		}
-	}
-}
-
-func TestPartnerHosts(t *testing.T) {
-	t.Parallel()
-	r := newRig(t)
-	r.define("DEFINE QLOCAL(X) USAGE(XMITQ)", "DEFINE CHANNEL(A) CHLTYPE(SDR) CONNAME('mq2(1414), ::2(1415)') XMITQ(X)",
-		"DEFINE CHANNEL(B) CHLTYPE(CLUSSDR) CONNAME('10.0.0.3') CLUSTER(C1)", "DEFINE CHANNEL(C) CHLTYPE(CLUSRCVR) CONNAME('mq1(1414)') CLUSTER(C1)")
-	got := slices.Compact(slices.Sorted(slices.Values(r.m.PartnerHosts(r.now))))
-	if want := []string{"10.0.0.3", "::2", "mq1", "mq2"}; !slices.Equal(got, want) {
-		t.Errorf("%v, want %v", got, want)
 	}
 }

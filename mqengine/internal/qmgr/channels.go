@@ -14,8 +14,8 @@ import (
 )
 
 // channelPrefix is the key prefix of channel records. It is followed by "s/NAME" for a sender,
-// "r/NAME|QMID" for a receiver's state with one partner, "from/NAME|QMID" for that partner's admission (see judgeOrigin),
-// or "stop/NAME" for a receiver stopped by command.
+// "r/NAME|QMID" for a receiver's state with one partner, or "stop/NAME" for a receiver stopped by command.
+// A store of 0.12.0 may have records with "from/", which nothing reads.
 const channelPrefix = "channel/"
 
 // channels holds the state of every channel that is running, waiting or in doubt.

@@ -74,7 +74,7 @@ func (ch *channels) handleHello(fx *Effects, r *receiver, f *channel.Frame) {
 		fault.Text = "channel '" + f.Channel + "' of queue manager '" + ch.catalog.name + "': " + fault.Text
 	}
 	if fault.ID == "" {
-		fault = ch.judgeOrigin(fx, r, def.Name, f)
+		fault = ch.judgeOrigin(fx.now, r, f.QMgr)
 	}
 	if fault.ID != "" {
 		logf(fx, fault.ID, "Channel negotiation failed with '%s' at %s: %s.", f.QMgr, r.remote, fault.Text)

@@ -1,7 +1,6 @@
 package qmgr
 
 import (
-	"cmp"
 	"fmt"
 	"strconv"
 	"time"
@@ -242,10 +241,9 @@ func (cs *commands) displayQMStatus(now time.Time, cmd *mqsc.Command) mqsc.Resul
 		case "LATEMSGS":
 			return number(cs.queues.lateReplies)
 		case "CHLTLS":
-			return []string{cmp.Or(cs.catalog.cfg.MemberTLS, "OFF")}
+			return []string{cs.clusterCommands.channels.tlsSetting()}
 		case "TLSERR":
-			ch := cs.clusterCommands.channels
-			return []string{cmp.Or(ch.refusals.current(now), ch.uncertifiedPartner(), cs.listeners.withoutTLS())}
+			return []string{cs.clusterCommands.channels.refusals.current(now)}
 		case "LSTREFUSED":
 			if refused := cs.catalog.cfg.RefusedLogin; refused != nil {
 				return []string{refused()}

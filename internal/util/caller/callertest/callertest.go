@@ -4,6 +4,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"path/filepath"
 	"runtime"
 	"syscall"
 	"testing"
@@ -46,4 +47,14 @@ func DialerOf(t testing.TB, uid int) *net.Dialer {
 		}
 		return err
 	}}
+}
+
+// UncheckableDialer is DialerOf for a user whom the system fails to look up. It changes PATH for the test.
+func UncheckableDialer(t testing.TB) *net.Dialer {
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "id"), []byte("#!/bin/sh\nexit 127\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", dir)
+	return DialerOf(t, 54399)
 }
