@@ -1,7 +1,7 @@
 #!/bin/bash
 # Plays "Three hosts" of the installed docs/without-ibm-mq.md with the deb in dist/. Each host has its own network,
 # name and root folder. The hosts then live through a working day, or through the jobs of a year, and every message is
-# counted. The last play is a site without TLS, beside a host that it does not name. As root:
+# counted. The last plays have sites without TLS: one meets strangers, and two are upgraded. As root:
 #
 #   make packages ARCHS=amd64
 #   packaging/test/hosts.sh                  all
@@ -14,8 +14,11 @@ cd "$(dirname "$0")/../.."
 # The test has its own network, mounts and processes, which end with it.
 if [ "${1:-}" != --inside ]; then
 	. packaging/test/lib.sh
-	plays=(day year 'year gone' strangers)
+	plays=(day year 'year gone' strangers upgrade 'upgrade prepared')
 	[ $# = 0 ] || plays=("$*")
+	build_release 7e98f8a3
+	PREVIOUS=$(echo "$cache"/7e98f8a3/*.deb)
+	export PREVIOUS
 	for play in "${plays[@]}"; do
 		unshare --net --pid --mount-proc --kill-child packaging/test/hosts.sh --inside "$scratch" "$(newest 'situationd_*_amd64.deb')" $play </dev/null
 	done
@@ -37,6 +40,7 @@ add_host() {
 	printf '127.0.0.1 localhost\n10.0.0.1 mq1\n10.0.0.2 mq2\n10.0.0.3 mq3\n' >"$root/etc/hosts"
 	install packaging/test/hosts/* "$root/usr/local/bin"
 	cp "$deb" "$root/new.deb"
+	cp "$PREVIOUS" "$root/previous.deb"
 	ip link add "$host" type veth peer name "cable-$host"
 	ip link set "$host" master switch up
 	unshare --net --uts --root "$root" sleep infinity &

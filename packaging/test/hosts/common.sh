@@ -4,6 +4,8 @@ trap '[ $? = 0 ] || { cat /tmp/out; for host in mq1 mq2 mq3; do ssh $host "tail 
 
 step() { printf '\n== %s\n' "$*"; }
 mqsc() { echo "$2" | ssh "mq$1" situationd mqsc "QM$1"; }
+write() { ssh "$1" "cat >$2"; }
+fails() { ! "$@"; }
 
 # prints PATTERN COMMAND... checks the output, whatever the exit code is.
 prints() {

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs on mq1 of hosts.sh. mq1 and mq2 are a site without TLS, and mq3 is a host that the site does not name.
+# Runs on mq1 of hosts.sh. It plays hosts and users without a login, also beside a dead name server.
 set -Eeuo pipefail
 . /usr/local/bin/common.sh
 
@@ -14,9 +14,9 @@ end() {
 	ssh "$1" "kill \$(cat /tmp/$2.pid)"
 	wait "${jobs[$2]}"
 }
-write() { ssh "$1" "cat >/tmp/$2"; }
 declare -A jobs
 
+# cluster_file [KEY]: QM2 listens on the second address of its host, and QM3 on the second one of mq1.
 cluster_file() {
 	cat <<END
 version: 1
@@ -24,51 +24,39 @@ cluster: C1
 ${1:-}
 members:
   - {name: QM1, listen: "mq1:1414", repository: full}
-  - {name: QM2, listen: "mq2:1414"}
+  - {name: QM2, listen: "second.test:1414"}
+  - {name: QM3, listen: "10.0.0.11:1414"}
 END
 }
+start_members() {
+	for host in mq1 mq2; do cluster_file "${1:-}" | write $host /tmp/cluster.yaml; done
+	run mq1 QM1 cluster start --file cluster.yaml QM1
+	run mq2 QM2 cluster start --file cluster.yaml QM2
+	run mq1 QM3 cluster start --file cluster.yaml QM3
+}
 
-step "members that the cluster file names need no TLS"
-for n in 1 2; do
-	cluster_file | write mq$n cluster.yaml
-	run mq$n QM$n cluster start --file cluster.yaml QM$n
+ip address add 10.0.0.11/24 dev eth0
+ssh mq2 ip address add 10.0.0.12/24 dev eth0
+ssh mq3 ip address add 10.0.0.53/24 dev eth0
+ssh mq3 names.py 10.0.0.53 10.0.0.3 10.0.0.12 &
+for host in mq1 mq2; do
+	ssh $host rm -f /etc/resolv.conf
+	printf 'nameserver 10.0.0.53\nnameserver 10.0.0.3\n' | write $host /etc/resolv.conf
+	echo 'hosts: files dns' | write $host /etc/nsswitch.conf
 done
-eventually prints 'CHANNEL\(TO.QM2\)' mqsc 1 'DISPLAY CLUSQMGR(QM2)'
-prints 'by its address.*tls: off' eval "mqsc 1 'DISPLAY QMSTATUS TLSERR' | tr -d '\n'"
 
-step "a stranger cannot join, and both ends name the cure"
-write mq3 qm3.mqsc <<END
-DEFINE CHANNEL(TO.QM3) CHLTYPE(CLUSRCVR) CONNAME('mq3(1414)') CLUSTER(C1)
-DEFINE CHANNEL(TO.QM1) CHLTYPE(CLUSSDR) CONNAME('mq1(1414)') CLUSTER(C1)
-END
-run mq3 QM3 strmqm QM3 --create --listen :1414 --mqsc qm3.mqsc
-eventually prints 'add 10.0.0.3 to the receiver' mqsc 3 'DISPLAY CHSTATUS(TO.QM1) ALL'
-prints "refused 'QM3' at 10.0.0.3" mqsc 1 'DISPLAY QMSTATUS TLSERR'
-prints 'not found' mqsc 1 'DISPLAY CLUSQMGR(QM3)'
-
-step "the daemon's port admits the site's hosts, and monitoring"
-echo '{version: 3, situations: []}' | write mq1 rules.yaml
-daemon_file() { printf 'queue_manager: {name: QM1}\nrules: [rules.yaml]\nhttp: {listen: ":9420"%s}\n' "${1:-}" | write mq1 daemon.yaml; }
-daemon_file
-run mq1 daemon run --config daemon.yaml
-eventually prints '"qmgr"' ssh mq2 curl -s http://mq1:9420/api/v1/status
-prints 'write tls: off under http' ssh mq3 curl -s http://mq1:9420/api/v1/status
-prints '^situationd_build_info' ssh mq3 curl -s http://mq1:9420/metrics
-for verb in 'status --config' 'doctor --config' check; do
-	prints 'tls: off under http' eval "situationd $verb /tmp/daemon.yaml | tr -s '\n ' ' '" >/dev/null
-done
-end mq1 daemon
-daemon_file ', tls: off'
-run mq1 daemon run --config daemon.yaml
-prints '"qmgr"' ssh mq3 curl -s http://mq1:9420/api/v1/status >/dev/null
-
-step "a new line in the cluster file admits the stranger without a restart"
-echo '  - {name: QM3, listen: "mq3:1414"}' >>/tmp/cluster.yaml
-mqsc 3 'START CHANNEL(TO.QM1)'
+step "without tls, check and init refuse the file, and a member serves only its own host"
+start_members
+prints 'error.*neither TLS nor tls: off' fails situationd check /tmp/cluster.yaml
+cp /tmp/cluster.yaml /etc/situationd
+prints 'tls: required.*write tls: off' fails situationd init --yes
+rm /etc/situationd/cluster.yaml
 eventually prints 'CHANNEL\(TO.QM3\)' mqsc 1 'DISPLAY CLUSQMGR(QM3)'
-eventually prints 'CHANNEL\(TO.QM1\)' mqsc 3 'DISPLAY CLUSQMGR(QM1)'
+eventually prints 'another host needs a TLS certificate' mqsc 2 'DISPLAY CHSTATUS(TO.QM1) ALL'
+prints "refused 'QM2' at 10.0.0.2" mqsc 1 'DISPLAY QMSTATUS TLSERR'
+prints 'not found' mqsc 1 'DISPLAY CLUSQMGR(QM2)'
 
-step "another user of a member's host is refused at the member's own address, unless the file has tls: off"
+step "another user of a member's host is refused"
 install -d -o nobody /tmp/nobody
 printf '%s\n' 'DEFINE QLOCAL(X) USAGE(XMITQ)' "DEFINE CHANNEL(ONE.WAY) CHLTYPE(SDR) CONNAME('mq1(1414)') XMITQ(X)" >/tmp/qm9.mqsc
 mqsc 1 'DEFINE CHANNEL(ONE.WAY) CHLTYPE(RCVR)'
@@ -76,7 +64,39 @@ as_nobody() { runuser -u nobody -- env SITUATIOND_DATA=/tmp/nobody situationd "$
 pings() { echo 'PING CHANNEL(ONE.WAY)' | as_nobody mqsc QM9; }
 as_nobody strmqm QM9 --create --mqsc /tmp/qm9.mqsc &
 eventually prints 'the user nobody may not open qm.sock' pings
+
+step "the sender of a refused one-way channel needs a person"
+printf '%s\n' 'DEFINE QLOCAL(X) USAGE(XMITQ)' "DEFINE CHANNEL(ONE.WAY) CHLTYPE(SDR) CONNAME('mq1(1414)') XMITQ(X)" | write mq3 /tmp/qm8.mqsc
+echo '{version: 3, situations: []}' | write mq3 /tmp/rules.yaml
+echo '{queue_manager: {name: QM8, connect: hosted, hosted: {listen: none, mqsc: [qm8.mqsc]}}, rules: [rules.yaml]}' | write mq3 /tmp/sender.yaml
+run mq3 sender run --config sender.yaml
+echo 'START CHANNEL(ONE.WAY)' | ssh mq3 situationd mqsc QM8
+eventually prints 'NEEDS YOU.*ONE.WAY.*does not run.*tls: off' eval "ssh mq3 situationd status --config /tmp/sender.yaml | tr -s '\n ' ' '"
+end mq3 sender
+
+step "with tls: off, the cluster forms while its first name server is dead, and every user is admitted"
 end mq1 QM1
-cluster_file 'tls: off' | write mq1 cluster.yaml
-run mq1 QM1 cluster start --file cluster.yaml QM1
+end mq2 QM2
+end mq1 QM3
+start_members 'tls: off'
+situationd check /tmp/cluster.yaml
+eventually prints 'CHANNEL\(TO.QM2\)' mqsc 1 'DISPLAY CLUSQMGR(QM2)'
+eventually prints 'QMTYPE\(REPOS\)' mqsc 2 'DISPLAY CLUSQMGR(QM1) QMTYPE'
 pings
+
+step "the daemon's port admits only monitoring, and a stranger's call raises nothing"
+echo '{version: 3, situations: []}' >/tmp/rules.yaml
+daemon_file() { printf 'queue_manager: {name: QM1}\nrules: [rules.yaml]\nhttp: {listen: ":9420"%s}\n' "${1:-}" >/tmp/daemon.yaml; }
+daemon_file
+run mq1 daemon run --config daemon.yaml
+for host in mq2 mq3; do prints 'write tls: off under http' ssh $host curl -s http://mq1:9420/api/v1/status; done
+eventually prints '"qmgr"' curl -s http://10.0.0.11:9420/api/v1/status >/dev/null
+eventually prints '^situationd_needs_person.* 0$' ssh mq3 curl -s http://mq1:9420/metrics
+situationd check /tmp/daemon.yaml
+for verb in 'status --config' 'doctor --config' check; do
+	prints 'tls: off under http' eval "situationd $verb /tmp/daemon.yaml | tr -s '\n ' ' '" >/dev/null
+done
+end mq1 daemon
+daemon_file ', tls: off'
+run mq1 daemon run --config daemon.yaml
+prints '"qmgr"' ssh mq3 curl -s http://mq1:9420/api/v1/status >/dev/null
