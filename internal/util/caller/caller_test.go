@@ -7,6 +7,7 @@ import (
 	"encoding/asn1"
 	"errors"
 	"net"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -174,6 +175,23 @@ func TestOtherHost(t *testing.T) {
 	} {
 		if got := OtherHost(c.own, strings.Fields(c.hosts)); got != c.want {
 			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}
+
+func TestOtherHost_SilentNameServerChangesNothing(t *testing.T) {
+	system := lookup
+	defer func() { lookup = system }()
+	localNames.Clear()
+	for i, step := range []struct{ answer, want string }{{"", "alias"}, {"127.0.1.1", ""}, {"", ""}, {"198.51.100.2", "alias"}, {"", "alias"}} {
+		lookup = func(context.Context, string, string) ([]netip.Addr, error) {
+			if step.answer == "" {
+				return nil, context.DeadlineExceeded
+			}
+			return []netip.Addr{netip.MustParseAddr(step.answer)}, nil
+		}
+		if got := OtherHost("localhost", []string{"alias"}); got != step.want {
+			t.Errorf("step %d: %q", i, got)
 		}
 	}
 }

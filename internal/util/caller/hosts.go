@@ -7,31 +7,45 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
 // lookupTimeout limits all look-ups of one call of OtherHost, so that check stays quick without a name server.
 const lookupTimeout = time.Second
 
+var lookup = net.DefaultResolver.LookupNetIP
+
+// localNames has the names of the site's files whose last answer was an address of this machine. A slow name server
+// must not turn them into other hosts, for which the daemon would page.
+var localNames sync.Map
+
 // OtherHost returns the first of the hosts that differs from own, or "". All are names or addresses. Those of this
-// machine count as one host, and a name without an answer counts as another.
+// machine count as one host, and a name that has never had an answer counts as another.
 func OtherHost(own string, hosts []string) string {
 	ctx, cancel := context.WithTimeout(context.Background(), lookupTimeout)
 	defer cancel()
-	isHere := func(host string) bool {
-		if IsThisHost(host) {
-			return true
-		}
-		addresses, _ := net.DefaultResolver.LookupNetIP(ctx, "ip", host)
-		return slices.ContainsFunc(addresses, isOwnAddress)
-	}
 	for _, host := range slices.Compact(slices.Sorted(slices.Values(hosts))) {
 		isSame := strings.EqualFold(host, own) || IsLoopback(host)
-		if !isSame && !(isHere(host) && isHere(own)) {
+		if !isSame && !(leadsHere(ctx, host) && leadsHere(ctx, own)) {
 			return host
 		}
 	}
 	return ""
+}
+
+func leadsHere(ctx context.Context, host string) bool {
+	if IsThisHost(host) {
+		return true
+	}
+	switch addresses, err := lookup(ctx, "ip", host); {
+	case slices.ContainsFunc(addresses, isOwnAddress):
+		localNames.Store(host, true)
+	case err == nil:
+		localNames.Delete(host)
+	}
+	_, isLocal := localNames.Load(host)
+	return isLocal
 }
 
 // IsThisHost reports whether a host is this machine's name or one of its addresses. It asks no name server.
