@@ -99,7 +99,9 @@ working() {
 	[ "$(inside stat -c '%a %U' /var/lib/situationd)" = "750 situationd" ] || fail "the data folder"
 	[ "$(inside stat -c '%a %G' /etc/situationd/web.yaml)" = "640 situationd" ] || fail "web.yaml"
 	[ "$(inside stat -c '%a %G' /etc/situationd/peer.password)" = "640 situationd" ] || fail "peer.password"
-	as_user situationd check /usr/share/doc/situationd/examples/ibm-mq/situationd.yaml
+	# The example names other hosts, and its first step makes the certificate.
+	findings=$(as_user situationd check /usr/share/doc/situationd/examples/ibm-mq/situationd.yaml 2>&1 || true)
+	[[ $findings = *"has no TLS"*"1 error, 0 warnings" ]] || fail "the example for IBM MQ: $findings"
 	[ -e "$root/usr/share/man/man8/situationd.8.gz" ] && [ -e "$root/usr/share/situationd/schema/rules.schema.json" ] ||
 		fail "manual or schema"
 	for page in "$root"/usr/share/man/man?/situationd*; do
