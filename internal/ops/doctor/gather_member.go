@@ -8,6 +8,7 @@ import (
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/ops/clusterfile"
+	"github.com/situationd/situationd/internal/util/cmdline"
 )
 
 // memberFiles checks the cluster file from which the queue manager runs, the logins and certificates that it names, and its unit.
@@ -32,7 +33,8 @@ func (x *examination) memberFiles() {
 func (x *examination) channelTLS(ctx context.Context, link *backend.Link, status map[string]string) {
 	if text := status["TLSERR"]; text != "" {
 		if status["CHLTLS"] == "OPTIONAL" && strings.Contains(text, " has refused the certificate of ") {
-			x.report.Add(apitype.CheckMissing, "tls", "give all hosts the certificates of one site, with situationd init --from", "%s, so tls: required would stop that channel", text)
+			fix := "all hosts need the certificates of one site; copy the first host's bundle to the others, and run there: " + cmdline.Own("init", "--from", "site.tar")
+			x.report.Add(apitype.CheckMissing, "tls", fix, "%s, so tls: required would stop that channel", text)
 		} else {
 			x.report.Add(apitype.CheckWarning, "tls", "", "%s", text)
 		}
