@@ -138,7 +138,7 @@ func (n *node) start() {
 	if n.s.sampled {
 		n.sampleData = samples.NewTable(n.now())
 	}
-	n.m = qmgr.New(qmgr.Config{Name: n.name, Order: order, StartTime: n.now(), IDSeed: uint64(n.life) << 32, Listen: n.addr, NewBody: func() store.BodyID {
+	n.m = qmgr.New(qmgr.Config{TLSOff: true, Name: n.name, Order: order, StartTime: n.now(), IDSeed: uint64(n.life) << 32, Listen: n.addr, NewBody: func() store.BodyID {
 		n.lastBody++
 		return n.lastBody
 	}})

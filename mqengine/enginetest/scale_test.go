@@ -186,7 +186,7 @@ func (c *largeCluster) memory(n *node) (heap uint64, start time.Duration) {
 	}
 	disk := n.disk.Crash(0)
 	before, began := used(), time.Now()
-	m := qmgr.New(qmgr.Config{Name: n.name, Order: workload.Modern, StartTime: n.now(), Listen: n.addr})
+	m := qmgr.New(qmgr.Config{TLSOff: true, Name: n.name, Order: workload.Modern, StartTime: n.now(), Listen: n.addr})
 	if _, err := disk.Load(m.Visitor()); err != nil {
 		c.t.Fatal(err)
 	}
