@@ -26,10 +26,10 @@ func parse(address string) netip.AddrPort {
 }
 
 // IsOtherHost reports whether the connection has crossed a network. A local call to a host's second address comes
-// from its first.
+// from its first. A link-local address proves nothing, because a neighbour may have the same one on another link.
 func (c Caller) IsOtherHost() bool {
 	from := c.Remote.Addr()
-	return from.IsValid() && from != c.Local.Addr() && !isOwnAddress(from)
+	return from.IsValid() && from != c.Local.Addr() && (from.IsLinkLocalUnicast() || !isOwnAddress(from))
 }
 
 // IsLoopback reports whether only this host can reach a listener on the host, which is a name or an address.

@@ -196,11 +196,12 @@ func TestOtherHost_SilentNameServerChangesNothing(t *testing.T) {
 	}
 }
 
-func TestIsOtherHost_AnyOwnAddressIsLocal(t *testing.T) {
+func TestIsOtherHost_OwnAddressIsLocalUnlessLinkLocal(t *testing.T) {
 	t.Parallel()
 	for _, a := range must(net.InterfaceAddrs()) {
-		if remote := net.JoinHostPort(a.(*net.IPNet).IP.String(), "1"); Of("198.51.100.1:1414", remote).IsOtherHost() {
-			t.Errorf("%s is another host", remote)
+		ip := a.(*net.IPNet).IP
+		if got := Of("198.51.100.1:1414", net.JoinHostPort(ip.String(), "1")).IsOtherHost(); got != ip.IsLinkLocalUnicast() {
+			t.Errorf("%s is another host: %v", ip, got)
 		}
 	}
 }
