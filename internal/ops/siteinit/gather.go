@@ -359,8 +359,11 @@ func (q *QMgr) ask(ctx context.Context, run runner) {
 // readSystem reads the service's user and the state of its units.
 func (h *Host) readSystem(ctx context.Context) error {
 	u, err := account.Lookup(serviceUser)
-	if err != nil {
+	if errors.Is(err, account.ErrUnknown) {
 		return fmt.Errorf("%w; install the deb or rpm package, which adds that user, or write the files elsewhere with --root DIR", err)
+	}
+	if u.UID == "" { // the files in /etc count while a directory is silent
+		return fmt.Errorf("%w; check the directory server, and run init again", err)
 	}
 	uid, uidErr := strconv.Atoi(u.UID)
 	gid, gidErr := strconv.Atoi(u.GID)
