@@ -65,7 +65,7 @@ func (s *Server) serveConnection(ctx context.Context, n *newcomer, raw net.Conn)
 	if err == nil {
 		err = l.exchangeHeaders()
 	}
-	machine := protocol.New(protocol.Config{QMgr: s.QMgr, IdleTimeout: s.IdleTimeout, Quota: s.Quota})
+	machine := protocol.New(protocol.Config{QMgr: s.QMgr, IdleTimeout: s.IdleTimeout, RoundTrip: l.roundTrip, Quota: s.Quota})
 	if err == nil {
 		err = s.open(l.socket, machine, isCounted, refusal)
 	}
@@ -150,7 +150,8 @@ type login struct {
 	certified *tls.ConnectionState // the handshake that has proved user, or nil
 	// hidesPassword is set for a client that will be refused, and must not send its password in clear text.
 	hidesPassword bool
-	hasSpoken     bool // the client has sent a header, unlike a load balancer's probe
+	hasSpoken     bool          // the client has sent a header, unlike a load balancer's probe
+	roundTrip     time.Duration // of the last exchange
 }
 
 func (l *login) isSufficient() bool { return l.user != "" || l.checkPassword == nil }
@@ -276,7 +277,9 @@ func (l *login) exchange(body codec.Value, want codec.Descriptor) (*codec.Fields
 	if err := l.send(body); err != nil {
 		return nil, err
 	}
+	sentAt := time.Now()
 	f, err := l.socket.readFrame(codec.LayerSASL)
+	l.roundTrip = time.Since(sentAt)
 	if err != nil {
 		return nil, err
 	}

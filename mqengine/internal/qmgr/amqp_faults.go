@@ -45,7 +45,7 @@ func (ss *sessions) currentHandle(fx *Effects, c *conn, number uint32, last bool
 	if reason != mqi.MQRC_NONE {
 		return h, reason
 	}
-	h.reopens = old.reopens
+	h.reopens, h.workers = old.reopens, old.workers
 	h.number, old.number = old.number, h.number
 	c.handles[h.number-1], c.handles[old.number-1] = h, old
 	ss.closeHandle(fx, c, old.number)

@@ -28,7 +28,8 @@ type handle struct {
 	busy      bool       // a get is waiting on the handle
 	enlisted  int        // gets that an AMQP reader has added to an open transaction
 	held      int        // gets that an AMQP reader has not ended, enlisted or not
-	heldSince int64      // Unix milliseconds of that reader's last answer, or of a later delivery into its empty hand; see endJob
+	heldSince int64      // Unix milliseconds at which that reader's oldest job began; see amqp_jobs.go
+	workers   int        // of that reader, once it has shown them
 	lastCall  int64      // Unix milliseconds of the open, or of the last start or end of an MQGET
 	// The handle's group position for each kind of call.
 	putting, getting, browsing groupPosition

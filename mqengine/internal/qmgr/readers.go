@@ -39,7 +39,7 @@ func (ss *sessions) readers(fx *Effects, c *conn, tag uint64, req *api.ReadersRe
 
 // reads describes the connection as a reader of q. It returns false if it does not have q open for input.
 func (c *conn) reads(q *queue) (r api.ConnectedReader, ok bool) {
-	for _, h := range c.handles {
+	for _, h := range c.handlesWithJobs() {
 		if h == nil || h.queue != q || h.input == 0 {
 			continue
 		}
@@ -62,6 +62,17 @@ func (c *conn) reads(q *queue) (r api.ConnectedReader, ok bool) {
 	return r, ok
 }
 
+// handlesWithJobs also returns the closed handles of AMQP readers that still finish their jobs.
+func (c *conn) handlesWithJobs() []*handle {
+	handles := slices.Clip(c.handles)
+	for _, l := range c.labels {
+		if l.reader != nil && !l.isEnlisted && !slices.Contains(handles, l.reader) {
+			handles = append(handles, l.reader)
+		}
+	}
+	return handles
+}
+
 // jobSince returns JobSince and JobIsBound of ConnectedReader for one handle. An AMQP session may have just one thread.
 // Unless a transaction shows its job, that can be any of its messages.
 func (c *conn) jobSince(h *handle) (since int64, isBound bool) {
@@ -71,8 +82,10 @@ func (c *conn) jobSince(h *handle) (since int64, isBound bool) {
 		isOwn := msg.queue == h.queue
 		isBegun := msg.state == msgGot
 		if c.isAMQP {
-			isOwn = c.labels[i].reader == h
-			isBegun = isBegun && (c.labels[i].isEnlisted || !showsJob)
+			l := &c.labels[i]
+			isOwn = l.reader == h
+			onlyWaits := showsJob || (isOwn && hasJob && l.isOneByOne)
+			isBegun = isBegun && (l.isEnlisted || !onlyWaits)
 		}
 		isOfOtherQueue := msg.queue != h.queue
 		if isBegun && (isOfOtherQueue || (isOwn && !msg.mayMoveFromJob())) {
