@@ -17,21 +17,27 @@ import (
 	"time"
 )
 
+// releaseName is the contender that runs the binary of -release.
+const releaseName = "release"
+
 // amqpRun holds the settings that the two AMQP benchmarks share.
 type amqpRun struct {
 	situationd, jms, dir string
+	release              string // the binary of the last release, or empty
+	hasChosenContenders  bool
 	rounds               int
 	keep                 bool
 	out, progress        io.Writer
 }
 
-func newAMQPRun(name string, rounds int) (*amqpRun, *flag.FlagSet) {
+func newAMQPRun(name string) (*amqpRun, *flag.FlagSet) {
 	r := &amqpRun{out: os.Stdout, progress: os.Stderr}
 	flags := flag.NewFlagSet("bench "+name, flag.ExitOnError)
 	flags.StringVar(&r.situationd, "situationd", "situationd", "the binary to measure")
+	flags.StringVar(&r.release, "release", "", "the binary of the last release, which adds the contender "+releaseName)
 	flags.StringVar(&r.jms, "jms", "jms", "folder of the compiled Maven project")
 	flags.StringVar(&r.dir, "dir", os.TempDir(), "folder on the disk to measure")
-	flags.IntVar(&r.rounds, "rounds", rounds, "measurements of each cell")
+	flags.IntVar(&r.rounds, "rounds", 3, "measurements of each cell")
 	flags.BoolVar(&r.keep, "keep", false, "keep the data and the logs; a failed run always keeps them")
 	return r, flags
 }
@@ -53,6 +59,19 @@ func selectFlag[T fmt.Stringer](flags *flag.FlagSet, name string, list *[]T) {
 	})
 }
 
+// dropAbsentRelease removes the last release from the contenders if -release is not given. It fails if -contenders names it.
+func dropAbsentRelease[T fmt.Stringer](r *amqpRun, contenders *[]T) error {
+	i := slices.Index(namesOf(*contenders), releaseName)
+	if i < 0 || r.release != "" {
+		return nil
+	}
+	if r.hasChosenContenders {
+		return errors.New("the contender " + releaseName + " needs -release with the path of its binary")
+	}
+	*contenders = slices.Delete(*contenders, i, i+1)
+	return nil
+}
+
 func namesOf[T fmt.Stringer](list []T) (names []string) {
 	for _, item := range list {
 		names = append(names, item.String())
@@ -71,6 +90,7 @@ func (r *amqpRun) execute(flags *flag.FlagSet, args []string, measure func(conte
 	if r.rounds < 1 {
 		return errors.New("-rounds must be positive")
 	}
+	flags.Visit(func(f *flag.Flag) { r.hasChosenContenders = r.hasChosenContenders || f.Name == "contenders" })
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	if err := r.printHeading(ctx); err != nil {
@@ -88,13 +108,14 @@ func (r *amqpRun) execute(flags *flag.FlagSet, args []string, measure func(conte
 }
 
 // preparePaths creates the run's folder. The paths become absolute, because commands run in a site's folder.
-func (r *amqpRun) preparePaths() error {
-	binary, err := exec.LookPath(r.situationd)
-	if err != nil {
+func (r *amqpRun) preparePaths() (err error) {
+	if r.situationd, err = findBinary(r.situationd); err != nil {
 		return err
 	}
-	if r.situationd, err = filepath.Abs(binary); err != nil {
-		return err
+	if r.release != "" {
+		if r.release, err = findBinary(r.release); err != nil {
+			return err
+		}
 	}
 	parent, err := filepath.Abs(r.dir)
 	if err != nil {
@@ -104,12 +125,35 @@ func (r *amqpRun) preparePaths() error {
 	return err
 }
 
-func (r *amqpRun) printHeading(ctx context.Context) error {
-	text, err := exec.CommandContext(ctx, r.situationd, "version").Output()
+func findBinary(name string) (string, error) {
+	path, err := exec.LookPath(name)
 	if err != nil {
-		return fmt.Errorf("%s version: %w", r.situationd, err)
+		return "", err
+	}
+	return filepath.Abs(path)
+}
+
+func readVersion(ctx context.Context, binary string) (string, error) {
+	text, err := exec.CommandContext(ctx, binary, "version").Output()
+	if err != nil {
+		return "", fmt.Errorf("%s version: %w", binary, err)
 	}
 	version, _, _ := strings.Cut(string(text), "\n")
+	return version, nil
+}
+
+func (r *amqpRun) printHeading(ctx context.Context) error {
+	version, err := readVersion(ctx, r.situationd)
+	if err != nil {
+		return err
+	}
+	if r.release != "" {
+		released, err := readVersion(ctx, r.release)
+		if err != nil {
+			return err
+		}
+		version += "; the release is " + released
+	}
 	fmt.Fprintf(r.out, "%s, %d cores; %s\n", time.Now().UTC().Format("2006-01-02 15:04 UTC"), runtime.NumCPU(), version)
 	busy, err := machineBusy(ctx)
 	if busy {

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Java applications over AMQP 1.0, beside ActiveMQ Artemis. README.md has the method.
+# Applications over AMQP 1.0, beside ActiveMQ Artemis. README.md has the method.
 #
-#   bench/amqp.sh outages [-rows killed,slow] [-contenders max-job,artemis-1s] [-rounds 3] [-keep]
-#   bench/amqp.sh throughput [-rows send,memory] [-contenders read-ahead,artemis] [-rounds 5] [-scale 1]
+#   bench/amqp.sh outages [-rows killed,slow] [-contenders max-job,artemis-1s] [-rounds 3] [-release PATH] [-keep]
+#   bench/amqp.sh throughput [-rows send,memory] [-contenders read-ahead,artemis] [-rounds 3] [-release PATH] [-scale 1]
 #
+# -release names the binary of the last release, which then runs as one more contender.
 # Needs a JDK 25 and Maven 3.10. SITUATIOND is a binary to measure instead of a new build,
 # and BENCH_DIR a folder on the disk to measure. Tables go to stdout, progress to stderr.
 set -euo pipefail

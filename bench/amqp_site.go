@@ -13,14 +13,21 @@ import (
 
 // site owns the folder and the processes of one contender. The caller must call stop.
 type site struct {
-	situationd, jms, dir string
-	processes            map[string]*process
-	pipes                []*os.File
+	situationd, release, jms, dir string
+	processes                     map[string]*process
+	pipes                         []*os.File
 }
 
 func (r *amqpRun) newSite(name string) (*site, error) {
-	s := &site{situationd: r.situationd, jms: r.jms, dir: filepath.Join(r.dir, name), processes: make(map[string]*process)}
+	s := &site{situationd: r.situationd, release: r.release, jms: r.jms, dir: filepath.Join(r.dir, name), processes: make(map[string]*process)}
 	return s, os.Mkdir(s.dir, 0o700)
+}
+
+// withRelease returns a view of the site whose commands run the last release. Both have the same folder and processes.
+func (s *site) withRelease() *site {
+	view := *s
+	view.situationd = s.release
+	return &view
 }
 
 func (s *site) path(name string) string { return filepath.Join(s.dir, name) }

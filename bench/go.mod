@@ -3,6 +3,7 @@ module github.com/situationd/situationd/bench
 go 1.27.0
 
 require (
+	github.com/Azure/go-amqp v1.8.0
 	github.com/nats-io/nats.go v1.56.0
 	github.com/rabbitmq/amqp091-go v1.17.0
 	github.com/redis/go-redis/v9 v9.24.1

@@ -9,21 +9,6 @@ import (
 
 func formatWait(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
 
-// summary is a cell of the README's table. A wait would mislead beside stuck messages, whose own wait has not ended.
-func (o outcome) summary() string {
-	if !o.isValid {
-		return "void"
-	}
-	text := formatWait(o.longest())
-	if o.stuck > 0 {
-		text = fmt.Sprintf("%d stuck", o.stuck)
-	}
-	if o.repeats > 0 {
-		text += fmt.Sprintf(", %d repeated", o.repeats)
-	}
-	return text
-}
-
 // verdict returns a cell's text in the column of targets, and whether the cell passes.
 func (c outageContender) verdict(f fault, o outcome) (string, bool) {
 	if !o.isValid {
@@ -32,7 +17,7 @@ func (c outageContender) verdict(f fault, o outcome) (string, bool) {
 	if misses := c.misses(f, o); len(misses) > 0 {
 		return "MISSED: " + strings.Join(misses, "; "), false
 	}
-	if c.isArtemis {
+	if c.isPeer() {
 		return "-", true
 	}
 	return "met", true
@@ -58,7 +43,7 @@ func (o *outages) printSummary() {
 			usual = append(usual, c)
 		}
 	}
-	title := fmt.Sprintf("The longest wait of any message, or the messages still stuck after %.0f s, and the repeated jobs; worst of %d",
+	title := fmt.Sprintf("The longest wait of any message, or the messages still stuck after %.0f s, and the repeated jobs; median (range) of %d",
 		outageFor.Seconds(), o.rounds)
 	o.printColumns(title, usual)
 	o.printColumns("The same for other settings", extra)
@@ -79,7 +64,7 @@ func (o *outages) printColumns(title string, contenders []outageContender) {
 		}
 		var cells []string
 		for _, c := range contenders {
-			cells = append(cells, o.worst[cellKey{f.name, c.name}].summary())
+			cells = append(cells, o.cells[cellKey{f.name, c.name}].summary())
 		}
 		printTableRow(o.out, f.title, cells...)
 	}
@@ -103,11 +88,11 @@ func (c outageContender) details(f fault, o outcome) []string {
 // printDetails writes one line for each cell. It returns an error if a cell does not pass.
 func (o *outages) printDetails() error {
 	titles := detailTitles()
-	printTableHead(o.out, "Each cell", titles[0], titles[1:]...)
+	printTableHead(o.out, fmt.Sprintf("Each cell, worst of %d", o.rounds), titles[0], titles[1:]...)
 	missed := 0
 	for _, f := range o.faults {
 		for _, c := range o.contenders {
-			cell := o.worst[cellKey{f.name, c.name}]
+			cell := o.cells[cellKey{f.name, c.name}].worst()
 			if _, passes := c.verdict(f, cell); !passes {
 				missed++
 			}
@@ -116,7 +101,32 @@ func (o *outages) printDetails() error {
 		}
 	}
 	if missed > 0 {
-		return fmt.Errorf("outages: %d of %d cells are void or missed a target", missed, len(o.worst))
+		return fmt.Errorf("outages: %d of %d cells are void or missed a target", missed, len(o.cells))
+	}
+	return nil
+}
+
+// printShares writes one line for each cell whose target is a share of tuned Artemis' wait. It returns an error if one does not pass.
+func (o *outages) printShares() error {
+	lines, missed := 0, 0
+	for _, f := range o.faults {
+		for _, c := range o.contenders {
+			t := c.targets[f.name]
+			if t.share == 0 {
+				continue
+			}
+			if lines++; lines == 1 {
+				printTableHead(o.out, "The median wait beside tuned Artemis'", "row", "contender", "target")
+			}
+			verdict, passes := t.shareVerdict(o.cells[cellKey{f.name, c.name}], o.cells[cellKey{f.name, tunedArtemis}])
+			if !passes {
+				missed++
+			}
+			printTableRow(o.out, f.name, c.name, verdict)
+		}
+	}
+	if missed > 0 {
+		return fmt.Errorf("outages: %d of %d comparisons with tuned Artemis are void or missed their target", missed, lines)
 	}
 	return nil
 }

@@ -17,6 +17,8 @@ type target struct {
 	// freesHeld is set if the limits also cover the messages in the failed reader's hand.
 	freesHeld bool
 	repeats   int
+	// share limits the median of the longest waits, as a part of tuned Artemis' median in the same run. 0 is no limit.
+	share float64
 }
 
 func moveTargets(hung, slow time.Duration) map[string]target {
@@ -49,9 +51,40 @@ func maxJobTargets() map[string]target {
 	}
 }
 
-// misses returns the targets that a cell has missed. Artemis has none.
+// shortJobTargets adds half of tuned Artemis' wait to the limits of maxJobTargets. The rows bursts and long only show
+// the cost of so short a limit.
+func shortJobTargets() map[string]target {
+	targets := maxJobTargets()
+	delete(targets, "bursts")
+	delete(targets, "long")
+	for _, row := range []string{"frozen", "blocked", "slow"} {
+		t := targets[row]
+		t.share = 0.5
+		targets[row] = t
+	}
+	return targets
+}
+
+// shareVerdict compares a cell with tuned Artemis' cell of the same row. It returns the text, and whether the cell passes.
+func (t target) shareVerdict(ours, theirs cellRounds) (string, bool) {
+	if len(theirs) == 0 {
+		return "not compared, because " + tunedArtemis + " did not run", true
+	}
+	ourWait, isOursValid := ours.medianWait()
+	theirWait, isTheirsValid := theirs.medianWait()
+	if !isOursValid || !isTheirsValid {
+		return "VOID", false
+	}
+	share := ourWait.Seconds() / theirWait.Seconds()
+	if share > t.share {
+		return fmt.Sprintf("%.2f times; MISSED: at most %g", share, t.share), false
+	}
+	return fmt.Sprintf("%.2f times; met", share), true
+}
+
+// misses returns the targets that a cell has missed, except its share.
 func (c outageContender) misses(f fault, o outcome) (list []string) {
-	if c.isArtemis {
+	if c.isPeer() {
 		return nil
 	}
 	check := func(isMet bool, target string) {

@@ -113,6 +113,10 @@ func TestOutageTargets(t *testing.T) {
 		want             string
 	}{
 		{"artemis-1s", "slow", outcome{repeats: 9}, ""},
+		{"release", "frozen", heldFor(time.Minute), ""},
+		{"max-job-300ms", "frozen", heldFor(2600 * time.Millisecond), "at most 2.5 s"},
+		{"max-job-300ms", "long", outcome{repeats: 99, stuck: 1, others: waits{stuck: 1}}, ""},
+		{"max-job-300ms", "bursts", outcome{repeats: 9, lost: 1}, "none lost"},
 		{"no-watchdog", "killed", outcome{lost: 1}, "none lost"},
 		{"protect", "frozen", outcome{others: waits{longest: 32 * time.Second}}, ""},
 		{"to-idle", "frozen", outcome{others: waits{longest: 8 * time.Second}}, "at most 7.0 s"},
@@ -155,8 +159,48 @@ func TestOutageSummaryHasOneMeaning(t *testing.T) {
 		"0.2 s, 3 repeated": {isValid: true, others: quick, repeats: 3},
 		"0.2 s":             {isValid: true, others: quick},
 	} {
-		if got := cell.summary(); got != want {
+		if got := (cellRounds{cell}).summary(); got != want {
 			t.Errorf("%+v: %q, want %q", cell, got, want)
+		}
+	}
+}
+
+func waited(millis time.Duration, repeats int) outcome {
+	return outcome{isValid: true, others: waits{longest: millis * time.Millisecond}, repeats: repeats}
+}
+
+func TestOutageSummaryHasMedianAndRange(t *testing.T) {
+	stuck := outcome{isValid: true, stuck: 3}
+	for want, rounds := range map[string]cellRounds{
+		"0.7 s (0.6 s to 2.0 s), 1 repeated (0 to 4)": {waited(2000, 1), waited(600, 4), waited(700, 0)},
+		"2.0 s (0.6 s to 3 stuck)":                    {stuck, waited(600, 0), waited(2000, 0)},
+		"0.6 s, 1 repeated":                           {waited(600, 1), waited(610, 1), waited(620, 1)},
+		"0.9 s (0.6 s to 0.9 s); 1 of 3 rounds void":  {waited(900, 0), {}, waited(600, 0)},
+		"void": {{}},
+	} {
+		if got := rounds.summary(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestShareOfArtemisWait(t *testing.T) {
+	ours := cellRounds{waited(2400, 0), waited(1000, 0), waited(600, 0)}
+	for _, test := range []struct {
+		theirs cellRounds
+		want   string
+		passes bool
+	}{
+		{cellRounds{waited(2000, 0)}, "0.50 times; met", true},
+		{cellRounds{waited(9000, 0), waited(1600, 0), waited(1000, 0)}, "0.62 times; MISSED: at most 0.5", false},
+		{cellRounds{{isValid: true, stuck: 1}}, "0.01 times; met", true},
+		{cellRounds{{}}, "VOID", false},
+		{nil, "not compared, because artemis-1s did not run", true},
+	} {
+		for _, row := range []string{"frozen", "blocked", "slow"} {
+			if got, passes := shortJobTargets()[row].shareVerdict(ours, test.theirs); got != test.want || passes != test.passes {
+				t.Errorf("%s: got %q, %t; want %q, %t", row, got, passes, test.want, test.passes)
+			}
 		}
 	}
 }

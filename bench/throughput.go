@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"syscall"
+	"time"
 )
 
 const (
@@ -24,6 +25,7 @@ type jmsContender string
 const (
 	defaultWindow jmsContender = "situationd"
 	readAhead     jmsContender = "read-ahead"
+	lastRelease   jmsContender = releaseName
 	artemis       jmsContender = "artemis"
 )
 
@@ -32,7 +34,7 @@ func (c jmsContender) String() string { return string(c) }
 // jmsRow is a row of the table.
 type jmsRow struct {
 	name, title string
-	measured    string // "send" or "receive"
+	measured    string // "send", "receive" or "pool"
 	batch       int    // messages in a transaction, or 0 for none
 	count       int
 	judged      jmsContender // its ratio to Artemis must reach goal
@@ -40,19 +42,21 @@ type jmsRow struct {
 }
 
 func (r jmsRow) String() string { return r.name }
+func (r jmsRow) isPool() bool   { return r.measured == "pool" }
 func (r jmsRow) isMemory() bool { return r.name == "memory" }
 
 func jmsRows() []jmsRow {
 	return []jmsRow{
-		{"send", "send, one at a time", "send", 0, 2000, defaultWindow, 1.5},
+		{"send", "send, one at a time", "send", 0, 2000, defaultWindow, level},
 		{"commit", "receive, commit each", "receive", 1, 2000, defaultWindow, 1.5},
-		{"batch", "receive, commit every 100", "receive", 100, 8000, readAhead, 1},
+		{"batch", "receive, commit every 100", "receive", 100, 8000, defaultWindow, 0.8},
 		{"auto", "receive, auto-acknowledge", "receive", 0, 8000, readAhead, 1},
+		{"pool", "go-amqp, 20 workers, jobs of 50 ms", "pool", 0, poolMessages, defaultWindow, level},
 		{name: "memory"},
 	}
 }
 
-// throughput measures one Qpid JMS client against single brokers.
+// throughput measures one client at a time against single brokers.
 type throughput struct {
 	*amqpRun
 	rows       []jmsRow
@@ -61,24 +65,22 @@ type throughput struct {
 	scale      float64
 }
 
-type rateKey struct {
-	row       string
-	contender jmsContender
-}
-
 func throughputMain(args []string) error {
-	r, flags := newAMQPRun("throughput", 5)
-	t := &throughput{amqpRun: r, rows: jmsRows(), contenders: []jmsContender{defaultWindow, readAhead, artemis}}
+	r, flags := newAMQPRun("throughput")
+	t := &throughput{amqpRun: r, rows: jmsRows(), contenders: []jmsContender{defaultWindow, readAhead, lastRelease, artemis}}
 	selectFlag(flags, "rows", &t.rows)
 	selectFlag(flags, "contenders", &t.contenders)
 	flags.IntVar(&t.warmUps, "warm-ups", 3, "rounds before the measured ones")
-	flags.Float64Var(&t.scale, "scale", 1, "factor for the number of messages in a round")
+	flags.Float64Var(&t.scale, "scale", 1, "factor for the number of messages in a round, and for the pool's time")
 	return r.execute(flags, args, t.measure)
 }
 
 func (t *throughput) measure(ctx context.Context) error {
 	if t.scale <= 0 || t.warmUps < 0 {
 		return errors.New("throughput: -scale must be positive, and -warm-ups not negative")
+	}
+	if err := dropAbsentRelease(t.amqpRun, &t.contenders); err != nil {
+		return err
 	}
 	wantsMemory := slices.ContainsFunc(t.rows, jmsRow.isMemory)
 	t.rows = slices.DeleteFunc(t.rows, jmsRow.isMemory)
@@ -112,6 +114,8 @@ func (c jmsContender) start(ctx context.Context, s *site) (jmsBroker, error) {
 		b.process, err = s.startQueueManager(ctx, "BENCH", addresses[0], define)
 	case readAhead:
 		b.process, err = s.startQueueManager(ctx, "READAHEAD", addresses[0], define+" DEFREADA(YES)")
+	case lastRelease:
+		b.process, err = s.withRelease().startQueueManager(ctx, "RELEASE", addresses[0], define)
 	case artemis:
 		broker, err := s.startArtemis(ctx, 0, []string{jmsQueue}, addresses, []string{artemisBuffer})
 		if err != nil {
@@ -148,16 +152,20 @@ func (t *throughput) compareRates(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	rates := make(map[rateKey][]float64)
+	rates := make(rateTable)
 	for n := range t.warmUps + t.rounds {
 		if n == t.warmUps {
 			t.logf("the warm-up is over")
 			clear(rates)
 		}
 		for _, row := range t.rows {
+			scale := t.scale
+			if row.isPool() && n < t.warmUps {
+				scale *= poolWarmUpShare
+			}
 			for i := range running {
 				b := running[(n+i)%len(running)]
-				perSecond, err := row.measure(ctx, client, b.url, t.scale)
+				perSecond, err := row.measure(ctx, client, b.url, scale)
 				if err != nil {
 					return fmt.Errorf("%s, %s: %w", row, b.contender, err)
 				}
@@ -174,6 +182,12 @@ func (t *throughput) compareRates(ctx context.Context) (err error) {
 // measure fills the queue and empties it, and returns the rate of the step that the row measures.
 func (r jmsRow) measure(ctx context.Context, client *jvm, url string, scale float64) (_ float64, err error) {
 	count := int(math.Ceil(float64(r.count) * scale))
+	if r.isPool() {
+		if err := client.do(ctx, "send", url, jmsQueue, count, fillBatch); err != nil {
+			return 0, err
+		}
+		return measurePool(ctx, url, count, time.Duration(float64(poolFor)*scale))
+	}
 	var answer string
 	for _, step := range []string{"send", "receive"} {
 		if step == r.measured {
@@ -186,26 +200,4 @@ func (r jmsRow) measure(ctx context.Context, client *jvm, url string, scale floa
 		}
 	}
 	return strconv.ParseFloat(answer, 64)
-}
-
-func (t *throughput) printRates(rates map[rateKey][]float64) {
-	for _, list := range rates {
-		slices.Sort(list)
-	}
-	title := fmt.Sprintf("Qpid JMS, persistent messages of 1 KiB a second: min / median / max of %d", t.rounds)
-	printTableHead(t.out, title, "", append(namesOf(t.contenders), "beside Artemis")...)
-	for _, row := range t.rows {
-		var cells []string
-		for _, c := range t.contenders {
-			cells = append(cells, spread(rates[rateKey{row.name, c}]))
-		}
-		ours := median(rates[rateKey{row.name, row.judged}])
-		theirs := median(rates[rateKey{row.name, artemis}])
-		verdict := "-"
-		if ours > 0 && theirs > 0 {
-			ratio := ours / theirs
-			verdict = fmt.Sprintf("%s %.2f times; goal %g %s", row.judged, ratio, row.goal, goal{must: row.goal}.verdict(ratio))
-		}
-		printTableRow(t.out, row.title, append(cells, verdict)...)
-	}
 }
