@@ -20,6 +20,9 @@ const (
 	errorNeedsTLS    = "AMQ9639E"
 )
 
+// errorNotPut has a reason code. With 2056, the channel is paused until the partner's disk has room.
+const errorNotPut = "AMQ9544E"
+
 const inDoubtSection = manual + "engine/cluster.md#messages-in-doubt"
 
 // cause returns the sentences on the messages in doubt and on the last error, each with a leading blank.

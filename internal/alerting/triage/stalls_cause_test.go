@@ -12,15 +12,16 @@ import (
 func TestStalls_StepFollowsTheCodeOfTheLastError(t *testing.T) {
 	t.Parallel()
 	for want, e := range map[string]xmitq.ChannelError{
-		"cluster.md#messages-in-doubt": {ID: "AMQ9507E"},
-		"REFRESH CLUSTER":              {ID: "AMQ9526E"},
-		"CHLTYPE(CLUSRCVR) MAXMSGL":    {ID: "AMQ9544E", Reason: mqi.MQRC_MSG_TOO_BIG_FOR_CHANNEL},
-		"Raise MAXMSGL":                {ID: "AMQ9999E", Reason: mqi.MQRC_MSG_TOO_BIG_FOR_Q},
-		"MAXFSIZE":                     {ID: "AMQ9999E", Reason: mqi.MQRC_Q_SPACE_NOT_AVAILABLE},
-		"MAXDEPTH":                     {ID: "AMQ9999E", Reason: mqi.MQRC_Q_FULL},
-		"dead-letter queue":            {ID: "AMQ9999E", Reason: mqi.MQRC_UNKNOWN_OBJECT_NAME},
-		"goes on by itself":            {ID: "AMQ9259E"},
-		"its listener":                 {ID: "AMQ9999E"},
+		"cluster.md#messages-in-doubt":  {ID: "AMQ9507E"},
+		"REFRESH CLUSTER":               {ID: "AMQ9526E"},
+		"CHLTYPE(CLUSRCVR) MAXMSGL":     {ID: "AMQ9544E", Reason: mqi.MQRC_MSG_TOO_BIG_FOR_CHANNEL},
+		"Raise MAXMSGL":                 {ID: "AMQ9999E", Reason: mqi.MQRC_MSG_TOO_BIG_FOR_Q},
+		"MAXFSIZE":                      {ID: "AMQ9999E", Reason: mqi.MQRC_Q_SPACE_NOT_AVAILABLE},
+		"MAXDEPTH":                      {ID: "AMQ9999E", Reason: mqi.MQRC_Q_FULL},
+		"dead-letter queue":             {ID: "AMQ9999E", Reason: mqi.MQRC_UNKNOWN_OBJECT_NAME},
+		"goes on by itself":             {ID: "AMQ9259E"},
+		"QM3. The channel then goes on": {ID: "AMQ9544E", Reason: mqi.MQRC_Q_SPACE_NOT_AVAILABLE},
+		"its listener":                  {ID: "AMQ9999E"},
 	} {
 		s, b := newGateway(t, "")
 		e.Text = "any words"

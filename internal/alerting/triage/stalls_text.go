@@ -9,6 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/backend/xmitq"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/mqengine/mqi"
 )
 
 const (
@@ -121,6 +122,8 @@ func (s *Stall) channelRemedy(qmgr string, onIBM bool) Text {
 		return Text{Plain("Find the channel with "), Code("DISPLAY CHSTATUS(*) XQMSGSA"), on}
 	case s.LastError.ID == errorSilent:
 		return Text{Plain("Check the disk of " + member + ", its host and the network. The channel goes on by itself when " + member + " answers.")}
+	case s.LastError.ID == errorNotPut && s.LastError.Reason == mqi.MQRC_Q_SPACE_NOT_AVAILABLE:
+		return Text{Plain("Free space on the disk of " + member + ". The channel then goes on by itself.")}
 	case s.awaitsResolve(): // RESOLVE makes the channel try again
 		return cause
 	case cause != nil:

@@ -11,7 +11,9 @@ import (
 const (
 	// ProtocolVersion is the version of the frames that this package writes. A hello has the same layout in all
 	// versions, because its sender does not know the other end's version yet.
-	ProtocolVersion = 4
+	ProtocolVersion = 5
+	// diskFullVersion is the first that has FrameDiskFull.
+	diskFullVersion = 5
 	// oldestVersion is that of the last release.
 	oldestVersion = 4
 )
@@ -86,7 +88,7 @@ func AppendFrame(dst []byte, f *Frame, body func(BodyRef) []byte) []byte {
 			dst = wire.AppendBytes(dst, m.Header)
 			dst = wire.AppendBytes(dst, body(m.Body))
 		}
-	default: // heartbeats have no payload
+	default: // the other frames have no payload
 	}
 	return dst
 }
@@ -131,7 +133,7 @@ func DecodeFrame(b []byte, lim Limits, newBody func([]byte) BodyRef) (*Frame, er
 		f.Command = slices.Clone(r.Bytes())
 	case FrameBatch:
 		bodies, err = decodeBatch(r, f, lim)
-	case FrameHeartbeat, FrameHeartbeatAck:
+	case FrameHeartbeat, FrameHeartbeatAck, FrameDiskFull:
 	default:
 		err = fmt.Errorf("kind %d", f.Kind)
 	}

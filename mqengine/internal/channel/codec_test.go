@@ -25,6 +25,7 @@ func frames() []*Frame {
 			{Seq: 8, Persistent: true, Header: []byte("head"), Body: BodyRef{ID: 1, Len: 5}},
 			{Header: []byte{0}, Body: BodyRef{ID: 2, Len: 0}},
 		}},
+		{Kind: FrameDiskFull},
 	}
 }
 

@@ -17,7 +17,7 @@ type Effects struct {
 	Dropped           []BodyRef // receiver: bodies of duplicate or undelivered messages
 	// Fates lists the messages in Removed that did not reach their destination queue.
 	Fates []Settled
-	// Failed is set if the link broke, is silent or could not be made; waiting messages may then be
+	// Failed is set if the link broke, is stalled or could not be made; waiting messages may then be
 	// routed again.
 	Failed bool
 	// Ping asks the caller to try a second connection to a silent partner, and to report an answer with Kick.

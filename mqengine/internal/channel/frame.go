@@ -35,6 +35,8 @@ const (
 	// pass the batches that wait at a paused receiver. The owners of the two state machines handle them.
 	FrameQuery
 	FrameAnswer
+	// FrameDiskFull reports a long pause for disk space. The receiver repeats it in place of each HeartbeatAck.
+	FrameDiskFull
 )
 
 // codeLasting is the Frame.Code of a fault that an immediate retry does not cure. A higher code is such a fault too,

@@ -43,10 +43,15 @@ const (
 	PassedOn // forwarded to another queue manager
 	SentBack // being returned to the queue from which it was moved
 	Wait     // like Retry, but for as long as it takes: it uses up no attempt
+	DiskFull // like Wait, and reported to the sender after diskPatience
 )
 
-// waitInterval is the pause after the outcome Wait.
-const waitInterval = 50 * time.Millisecond
+const (
+	// waitInterval is the pause after the outcomes Wait and DiskFull.
+	waitInterval = 50 * time.Millisecond
+	// diskPatience is how long a full disk only pauses the channel. The sender then uses other instances, even one without a reader.
+	diskPatience = 10 * time.Second
+)
 
 func (o Outcome) taken() bool { return o != Retry && o != Refused }
 
@@ -76,6 +81,10 @@ type Receiver struct {
 	lastIn   time.Time
 	hb       time.Duration
 	endBy    time.Time // while quiescing: the deadline for the sender to finish
+
+	version      int       // of the sender's protocol
+	diskReportAt time.Time // while the disk is full: the end of diskPatience
+	reportsDisk  bool      // the sender has got FrameDiskFull for this pause
 }
 
 // quiesceTimeout is how long a stopping receiver waits for the sender to finish.
@@ -84,7 +93,7 @@ const quiesceTimeout = 10 * time.Second
 // NewReceiver accepts a Hello that the caller has matched to a channel. last is the last committed sequence
 // number of that partner.
 func NewReceiver(now time.Time, p ReceiverParams, sink Sink, hello *Frame, last uint64, fx *Effects) *Receiver {
-	r := &Receiver{p: p, sink: sink, last: last, renumber: p.Renumber, status: mqi.MQCHS_RUNNING, lastIn: now}
+	r := &Receiver{p: p, sink: sink, last: last, renumber: p.Renumber, status: mqi.MQCHS_RUNNING, lastIn: now, version: hello.Version}
 	r.fates = p.Fates
 	r.stats = Stats{Partner: hello.QMgr, PartnerQMID: hello.QMID, Started: now}
 	if hello.Reset && hello.Seq > 0 {
@@ -137,7 +146,7 @@ func (r *Receiver) Step(now time.Time, ev Event, fx *Effects) {
 		r.frame(now, fx, ev.Frame)
 	case Receiving: // the sender's heartbeats wait behind the long frame, so answer unasked
 		r.lastIn = now
-		fx.Frames = append(fx.Frames, &Frame{Kind: FrameHeartbeatAck})
+		r.acknowledge(fx)
 	case LinkDown:
 		r.end(fx)
 	case Stop:
@@ -239,7 +248,7 @@ func (r *Receiver) frame(now time.Time, fx *Effects, f *Frame) {
 			r.deliverPending(now, fx)
 		}
 	case FrameHeartbeat:
-		fx.Frames = append(fx.Frames, &Frame{Kind: FrameHeartbeatAck})
+		r.acknowledge(fx)
 	case FrameHeartbeatAck:
 	case FrameClose:
 		fx.Close = true
@@ -248,6 +257,34 @@ func (r *Receiver) frame(now time.Time, fx *Effects, f *Frame) {
 	default:
 		r.refuse(fx, codeLasting, fmt.Sprintf("frame of kind %d", f.Kind))
 	}
+}
+
+// acknowledge sends a sign of life.
+func (r *Receiver) acknowledge(fx *Effects) {
+	kind := FrameHeartbeatAck
+	if r.reportsDisk {
+		kind = FrameDiskFull
+	}
+	fx.Frames = append(fx.Frames, &Frame{Kind: kind})
+}
+
+// followDisk reports a pause for disk space once it has lasted diskPatience, and returns the outcome to apply. A sender
+// of 0.12.0 uses other instances only after its channel has ended, so it gets a refusal.
+func (r *Receiver) followDisk(now time.Time, fx *Effects, outcome Outcome) Outcome {
+	switch {
+	case outcome != DiskFull:
+		r.diskReportAt, r.reportsDisk = time.Time{}, false
+		return outcome
+	case r.diskReportAt.IsZero():
+		r.diskReportAt = now.Add(diskPatience)
+	case now.Before(r.diskReportAt), r.reportsDisk:
+	case r.version < diskFullVersion:
+		return Refused
+	default:
+		r.reportsDisk = true
+		r.acknowledge(fx)
+	}
+	return Wait
 }
 
 func dropAll(fx *Effects, f *Frame) {
@@ -296,6 +333,7 @@ func (r *Receiver) deliver(now time.Time, fx *Effects, m *Message) bool {
 	}
 	final := r.attempts >= r.p.MRRty
 	outcome, reason := r.sink.Deliver(m, final)
+	outcome = r.followDisk(now, fx, outcome)
 	switch {
 	case outcome == Wait:
 		r.status = mqi.MQCHS_PAUSED

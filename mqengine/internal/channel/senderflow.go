@@ -27,6 +27,8 @@ func (s *Sender) handleFrame(now time.Time, fx *Effects, f *Frame) {
 		s.send(now, fx, &Frame{Kind: FrameHeartbeatAck})
 	case FrameHeartbeatAck:
 		s.probed = time.Time{}
+	case FrameDiskFull:
+		s.noteFullDisk(fx)
 	case FrameQuiesce:
 		if s.accepted && s.quiesce == nil {
 			s.quiesce = f
@@ -158,7 +160,7 @@ func (s *Sender) sendBatches(now time.Time, fx *Effects) {
 // maySend reports whether new batches may begin on this link.
 func (s *Sender) maySend() bool {
 	isEnding := s.renew || s.quiesce != nil
-	return s.accepted && s.status == mqi.MQCHS_RUNNING && !isEnding && !s.Silent()
+	return s.accepted && s.status == mqi.MQCHS_RUNNING && !isEnding && !s.Stalled()
 }
 
 // batchIntervalOver starts the BATCHINT timer if necessary, and reports whether it has expired. It stays

@@ -22,11 +22,27 @@ type silence struct {
 	isLinkStale bool
 	// outlastsLink is set from the end of a silent link until the partner answers.
 	outlastsLink bool
+	// isDiskFull is set if the partner's last frame was FrameDiskFull.
+	isDiskFull bool
 }
 
 // Silent reports whether the partner has not answered for twice KAINT. The channel then takes no further batch. It
 // keeps its link and its status, because only the partner can settle the messages in doubt.
 func (s *Sender) Silent() bool { return s.linked && s.silence.isOverdue }
+
+// Stalled reports whether the partner is silent, or has waited long for disk space. Messages should then go elsewhere.
+func (s *Sender) Stalled() bool { return s.Silent() || (s.accepted && s.silence.isDiskFull) }
+
+// noteFullDisk handles FrameDiskFull. Like checkSilence, it reports a failure each time.
+func (s *Sender) noteFullDisk(fx *Effects) {
+	fault := Fault{ID: "AMQ9544E", Text: "the disk at the other end has reached its reserve"}
+	if s.stats.LastError != fault {
+		fx.log(fault.ID, fmt.Sprintf("Channel '%s' waits: %s; free space there. Messages go to other instances, if there are any.", s.p.Name, fault.Text))
+	}
+	s.stats.LastError, s.stats.Refusal = fault, mqi.MQRC_Q_SPACE_NOT_AVAILABLE
+	s.silence.isDiskFull = true
+	fx.Failed = true
+}
 
 // asked starts the wait for an answer.
 func (s *Sender) asked(now time.Time) {

@@ -261,6 +261,9 @@ func (r *receiver) tryDelivery(cm *channel.Message, final bool) (channel.Outcome
 	if source == nil && ch.queues.lacksMemoryForArrival(msg) {
 		return channel.Wait, mqi.MQRC_Q_SPACE_NOT_AVAILABLE
 	}
+	if ch.queues.spaceLow && !msg.passesLowDisk() && !ch.catalog.discardsOnArrival(msg) {
+		return channel.DiskFull, mqi.MQRC_Q_SPACE_NOT_AVAILABLE // neither a dead letter nor a way back would have room
+	}
 	name := msg.targetQ()
 	reason := r.putArrived(msg)
 	switch {

@@ -59,9 +59,9 @@ type sender struct {
 
 func (s *sender) linked() bool { return s.link != 0 }
 
-// routingStatus returns the status for the workload algorithm, which avoids a silent partner like a lost one.
+// routingStatus returns the status for the workload algorithm, which avoids a stalled partner like a lost one.
 func (s *sender) routingStatus() mqi.ChannelStatus {
-	if s.machine.Silent() {
+	if s.machine.Stalled() {
 		return mqi.MQCHS_RETRYING
 	}
 	return s.machine.Status()

@@ -22,7 +22,7 @@ func TestLastError_TooLongForTheChannel(t *testing.T) {
 	check(t, "error after a stop by hand", qm1.lastError("TO.QM2"), "")
 }
 
-func TestLastError_FullDiskLastsThroughTheRetries(t *testing.T) {
+func TestLastError_FullDiskLastsThroughThePause(t *testing.T) {
 	t.Parallel()
 	w, qm1, qm2, qm3 := threeMembers(t)
 	qm3.step(Space{Low: true, Used: 97})
@@ -30,11 +30,11 @@ func TestLastError_FullDiskLastsThroughTheRetries(t *testing.T) {
 	qm1.putMany(qm1.openNotFixed("DCQ1"), "m", 6)
 	w.pass(15 * time.Second)
 	for range 30 {
-		check(t, "error", qm1.lastError("TO.QM3"), "AMQ9999E 2056")
+		check(t, "error", qm1.lastError("TO.QM3"), "AMQ9544E 2056")
 		w.pass(5 * time.Second)
 	}
 	qm3.step(Space{})
-	w.pass(2 * time.Minute)
+	w.pass(time.Second)
 	check(t, "depths", depths("DCQ1", qm2, qm3), "3 3")
 	check(t, "error afterwards", qm1.lastError("TO.QM3"), "")
 }

@@ -58,6 +58,10 @@ func (qs *queues) lacksMemoryForArrival(msg *message) bool {
 	if qs.memory <= qs.catalog.limits.memory {
 		return false
 	}
-	willBeDiscarded := msg.targetQMgr() != "" && qs.catalog.isGoneTemporary(msg.targetQ(), msg.targetQMgr())
-	return !willBeDiscarded && msg.footprint(qs.catalog.localBase(msg.targetQ())) > 0
+	return !qs.catalog.discardsOnArrival(msg) && msg.footprint(qs.catalog.localBase(msg.targetQ())) > 0
+}
+
+// discardsOnArrival reports whether a message is a late reply, which needs neither memory nor disk.
+func (k *catalog) discardsOnArrival(msg *message) bool {
+	return msg.targetQMgr() != "" && k.isGoneTemporary(msg.targetQ(), msg.targetQMgr())
 }
