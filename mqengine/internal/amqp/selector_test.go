@@ -2,6 +2,7 @@ package amqp_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -47,6 +48,22 @@ func TestSelector_FindsTheFieldsOfJMS(t *testing.T) {
 			link := p.attach(codec.Composite(codec.TypeSource, codec.String("IN"), nil, nil, nil, nil, nil, codec.Symbol("copy"), filter), nil)
 			p.grant(link, 0, 10, yes)
 			p.gets(c.want)
+		}
+	})
+}
+
+func TestSelector_ErrorNamesTheLimitOrThePlace(t *testing.T) {
+	onMember(t, func(t *testing.T, m *member) {
+		a := m.app(nil)
+		for want, selector := range map[string]string{
+			"has 10241 bytes, and the limit is 10240": strings.Repeat("x", 10241),
+			"deeper than 200":                         strings.Repeat("(", 201),
+			"at character 4":                          "n =",
+		} {
+			_, err := a.NewReceiver(t.Context(), "IN", &goamqp.ReceiverOptions{Filters: []goamqp.LinkFilter{goamqp.NewSelectorFilter(selector)}})
+			if err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("got %v, want %q", err, want)
+			}
 		}
 	})
 }

@@ -28,11 +28,18 @@ func (ss *sessions) open(fx *Effects, c *conn, tag uint64, req *api.OpenReq, las
 		ss.park(fx.now, c, tag, *req, ss.resolver.awaitedName(&h.dest))
 	case mqi.MQRC_NONE:
 		c.ok(fx, tag, h.opened(ss.catalog.name))
-	case mqi.MQRC_SELECTION_STRING_ERROR, mqi.MQRC_SELECTOR_SYNTAX_ERROR:
-		c.replyWithDetail(fx, tag, reason, nil, selectorFault(req.Selection))
 	default:
-		c.fail(fx, tag, reason)
+		c.refuseOpen(fx, tag, req, reason)
 	}
+}
+
+// refuseOpen fails an open, and explains a fault of its selector.
+func (c *conn) refuseOpen(fx *Effects, tag uint64, req *api.OpenReq, reason mqi.Reason) {
+	detail := ""
+	if reason == mqi.MQRC_SELECTION_STRING_ERROR || reason == mqi.MQRC_SELECTOR_SYNTAX_ERROR {
+		detail = selectorFault(req.Selection)
+	}
+	c.replyWithDetail(fx, tag, reason, nil, detail)
 }
 
 // openHandle opens an object. created is a dynamic queue that the caller has made for this handle, or nil.
