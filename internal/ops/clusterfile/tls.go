@@ -159,7 +159,8 @@ func (f *File) outsideRisk(m *Member, d *Definitions, defined map[channelEnd]boo
 	slices.Sort(names)
 	return &Risk{
 		fmt.Sprintf("tls: required cuts off the channels between %s and queue managers outside the file: %s", m.Name, wording.List(slices.Compact(names), maxNamed)),
-		"give both ends SSLCIPH, or add the partner to the file; remove a former member with RESET CLUSTER ACTION(FORCEREMOVE)",
+		"give both ends SSLCIPH, or add the partner to the file; to remove a former member, run on a full repository: " +
+			"RESET CLUSTER('" + f.Cluster + "') ACTION(FORCEREMOVE) QMNAME(its name) QUEUES(YES)",
 	}
 }
 

@@ -161,7 +161,7 @@ func TestClusLog_ListsMembersThatSawAChange(t *testing.T) {
 	check(t, "unseen", qm1.show("DISPLAY CLUSLOG(C1) UNSEEN", "CHGNO"), "")
 	qm4.crash()
 	qm1.ok("ALTER QLOCAL(SYSTEM.CLUSTER.TRANSMIT.QUEUE) PUT(DISABLED)", "RESET CLUSTER(C1) ACTION(FORCEREMOVE) QMNAME(QM4)")
-	check(t, "a removal that cannot be sent", last(), "9 QM4 REMOVED  [QM1] [QM2]")
+	check(t, "a removal that cannot be sent", last(), "9 QM4 REMOVED  [QM1] [QM2 QM3]")
 }
 
 func TestCommand_NoRepository_ReportsThatNobodyIsInformed(t *testing.T) {

@@ -133,11 +133,14 @@ func (cc *clusterCommands) refreshCluster(fx *Effects, cmd *mqsc.Command) mqsc.R
 // queue managers have the given name; the command must then use QMID.
 func (cc *clusterCommands) resetCluster(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	if !cc.member.repo.IsFull(cmd.Name) {
-		return failedText("AMQ8434E", "RESET CLUSTER is for a full repository: this queue manager is not one for cluster '"+cmd.Name+"'.")
+		return failedText("AMQ8434E", "RESET CLUSTER is for a full repository: this queue manager is not one for cluster '"+cmd.Name+"'. Run it on one.")
 	}
 	qmid := param(cmd, "QMID")
 	if name := param(cmd, "QMNAME"); name != "" {
 		ids := cc.member.repo.QMIDs(cmd.Name, name)
+		if len(ids) == 0 {
+			ids = cc.member.repo.FormerQMIDs(cmd.Name, name)
+		}
 		switch len(ids) {
 		case 0:
 		case 1:
@@ -153,7 +156,8 @@ func (cc *clusterCommands) resetCluster(fx *Effects, cmd *mqsc.Command) mqsc.Res
 		})
 	}
 	if removed == 0 {
-		return failed("AMQ8430E")
+		return failedText("AMQ8430E", "RESET CLUSTER finds no such other queue manager in cluster '"+cmd.Name+"'. Check the name. "+
+			"If a member still lists it, run REFRESH CLUSTER("+mqsc.Quote(cmd.Name)+") on that member.")
 	}
 	fx.Unit.Sync = true
 	return done("AMQ8559I")

@@ -112,8 +112,11 @@ func TestResetClusterKeepsOrRemovesQueues(t *testing.T) {
 	if ids := qm1.m.member.repo.QMIDs("C1", "QM3"); len(ids) != 0 {
 		t.Errorf("RESET CLUSTER did not remove a member that was down for 40 days: %v", ids)
 	}
-	if res := qm1.mqsc("RESET CLUSTER(C1) ACTION(FORCEREMOVE) QMNAME(QM3)"); !res.Failed || !strings.HasPrefix(res.Responses[0].ID, "AMQ") {
-		t.Errorf("second RESET CLUSTER: %v", res)
+	qm1.ok("RESET CLUSTER(C1) ACTION(FORCEREMOVE) QMNAME(QM3)") // for members that have missed the removal
+	w.pass(31 * 24 * time.Hour)
+	res := qm1.mqsc("RESET CLUSTER(C1) ACTION(FORCEREMOVE) QMNAME(QM3)")
+	if !res.Failed || !strings.Contains(res.Responses[0].Text, "run REFRESH CLUSTER(C1)") {
+		t.Errorf("RESET CLUSTER after the tombstones have expired: %v", res)
 	}
 }
 

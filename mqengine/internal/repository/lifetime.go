@@ -170,13 +170,17 @@ func (r *Repository) TellAgain(now time.Time, cluster string, fx *Effects) {
 
 // ForceRemove implements RESET CLUSTER ACTION(FORCEREMOVE) at a full repository. It removes the queue manager
 // with that QMID. If queues is set, it also removes its queues, which would otherwise stay until they expire.
-// It returns the number of records removed.
+// It sends earlier tombstones again, because a partial repository may have missed them. It returns the number of tombstones.
 func (r *Repository) ForceRemove(now time.Time, cluster, qmid string, queues bool, fx *Effects) int {
-	var news []*Record
+	var news, earlier []*Record
 	for _, k := range sortedKeys(r.records, compareKeys) {
 		rec := r.records[k]
 		isKeptQueue := k.kind == QueueRecord && !queues
-		if k.cluster != cluster || k.qmid != qmid || rec.Deleted || isKeptQueue {
+		if k.cluster != cluster || k.qmid != qmid || isKeptQueue {
+			continue
+		}
+		if rec.Deleted {
+			earlier = append(earlier, rec)
 			continue
 		}
 		gone := *rec
@@ -188,9 +192,9 @@ func (r *Repository) ForceRemove(now time.Time, cluster, qmid string, queues boo
 		r.logs.add(now, rec, &gone, fx)
 	}
 	// Send the tombstones before storing them, which drops the channels to the queue manager.
-	r.server.spread(now, cluster, news, qmid, fx)
+	r.server.spread(now, cluster, slices.Concat(news, earlier), qmid, fx)
 	for _, rec := range news {
 		r.store(now, rec, fx)
 	}
-	return len(news)
+	return len(news) + len(earlier)
 }

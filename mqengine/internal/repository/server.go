@@ -137,8 +137,9 @@ func (sv *server) interested(rec *Record) []string {
 		for name := range sv.hosted[hostKey{rec.Cluster, rec.QMID}] {
 			add(name)
 		}
-		if rec.Full || rec.wasFull {
-			// Every member must know the full repositories, and learn when one gives up the role.
+		if rec.Full || rec.wasFull || rec.Deleted {
+			// Every member must know the full repositories, and learn when one gives up the role. Any member may also
+			// know a deleted channel, through a queue that has left before it or a subscription that has ended.
 			for _, m := range sv.qmgrs[rec.Cluster] {
 				found[m.QMID] = struct{}{}
 			}

@@ -112,3 +112,72 @@ func TestTombstones_OfAHostGoWithItsQueues(t *testing.T) {
 	}
 	w.want(qm4, "DCQ1", "QM2:ENABLED")
 }
+
+// withSender adds QM4, a partial repository that has asked for DCQ1.
+func withSender(w *network) *node {
+	qm4 := w.add("QM4")
+	qm4.join("QM1", false)
+	qm4.ask("DCQ1")
+	w.settle()
+	return qm4
+}
+
+func (n *node) leave() {
+	n.member.Channels = nil
+	n.update()
+}
+
+func TestTombstones_OfAMemberReachPartialRepositories(t *testing.T) {
+	t.Parallel()
+	for _, isForced := range []bool{false, true} {
+		for _, dropsQueueFirst := range []bool{false, true} {
+			w, qm1, _, qm3 := basicCluster(t)
+			qm4 := withSender(w)
+			if dropsQueueFirst {
+				qm3.drop("DCQ1")
+				w.settle()
+			}
+			if isForced {
+				qm1.do(func(fx *Effects) { qm1.repo.ForceRemove(w.now, "C1", "QM3_ID", true, fx) })
+			} else {
+				qm3.leave()
+			}
+			w.settle()
+			if got := qm4.qmgrs(); got != "QM1* QM2* QM4" {
+				t.Errorf("forced %v, queue first %v: QM4 knows %s", isForced, dropsQueueFirst, got)
+			}
+			w.want(qm4, "DCQ1", "QM2:ENABLED")
+		}
+	}
+}
+
+// Full repositories of 0.12.0 do not send a member's tombstone to every partial one.
+func TestTombstones_ThatAMemberMissed_AreRepaired(t *testing.T) {
+	t.Parallel()
+	for name, repair := range map[string]func(w *network, qm1, qm4 *node){
+		"RESET CLUSTER": func(w *network, qm1, _ *node) {
+			for _, qmid := range qm1.repo.FormerQMIDs("C1", "QM3") {
+				qm1.do(func(fx *Effects) { qm1.repo.ForceRemove(w.now, "C1", qmid, true, fx) })
+			}
+		},
+		"REFRESH CLUSTER": func(_ *network, _, qm4 *node) { qm4.refresh("C1", false) },
+	} {
+		w, qm1, _, qm3 := basicCluster(t)
+		qm4 := withSender(w)
+		before := qm4.backup()
+		qm3.leave()
+		w.settle()
+		qm4.restore(before, 0)
+		w.settle()
+		if got := qm4.qmgrs(); got != "QM1* QM2* QM3 QM4" {
+			t.Fatalf("before %s, QM4 knows %s", name, got)
+		}
+		repair(w, qm1, qm4)
+		qm4.ask("DCQ1")
+		w.settle()
+		if got := qm4.qmgrs(); got != "QM1* QM2* QM4" {
+			t.Errorf("after %s, QM4 knows %s", name, got)
+		}
+		w.want(qm4, "DCQ1", "QM2:ENABLED")
+	}
+}

@@ -88,12 +88,21 @@ func (r *Repository) AllClusters() []string {
 
 // QMIDs returns the identifiers of the known queue managers with this name in a cluster.
 func (r *Repository) QMIDs(cluster, name string) []string {
+	return qmidsOf(r.named(cluster, name))
+}
+
+func qmidsOf(records []*Record) []string {
 	var out []string
-	for _, rec := range r.named(cluster, name) {
+	for _, rec := range records {
 		out = append(out, rec.QMID)
 	}
 	slices.Sort(out)
 	return slices.Compact(out)
+}
+
+// FormerQMIDs returns the identifiers of the queue managers with this name that have a withdrawn channel in a cluster.
+func (r *Repository) FormerQMIDs(cluster, name string) []string {
+	return qmidsOf(r.gone[goneKey{QMgrRecord, askKey{cluster, name}}])
 }
 
 // FullRepositories returns the names of the channels to a cluster's other full repositories, followed by
