@@ -122,6 +122,7 @@ func TestAMQPClients_Readers(t *testing.T) {
 	for _, fault := range []string{"none", "long", "blocked", "frozen"} {
 		t.Run(fault, func(t *testing.T) { playAMQP(t, clients, "readers", "fault="+fault) })
 	}
+	t.Run("pools", func(t *testing.T) { playAMQP(t, clients, "pools") })
 }
 
 // No confirmed message is lost, and the Spring example forwards each message once.
