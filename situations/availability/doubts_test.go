@@ -18,6 +18,8 @@ func TestDoubtsOf(t *testing.T) {
 		"0/5/60":     {Peers: true},
 		"2/0/90u":    {Units: true},
 		"1/0/14gu":   {},
+		"1/0/15gu":   {Units: true},
+		"1/5/15guu":  {Expiry: true, Handles: true, Browse: true, Units: true},
 		"1/0/0mu":    {Units: true},
 		"0/0/90u":    {},
 		"0/0/0D":     {},

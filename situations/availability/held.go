@@ -73,7 +73,8 @@ func (r *Reading) mayHoldLong(l *Limits) bool {
 		return false
 	}
 	moverHidesGets := !r.MovedAt.IsZero()
-	othersMayHideIt := r.Readers > 1 && r.OldestAge >= l.ShortJob // a lone reader got its message at the last get
+	// A lone reader may have several workers. With one message in hand beside a backlog, it got that at the last get.
+	othersMayHideIt := r.OldestAge >= l.ShortJob && (r.Readers > 1 || r.Uncommitted > 1 || r.Depth == 0)
 	return r.SinceGet >= l.ShortJob || moverHidesGets || othersMayHideIt
 }
 
@@ -156,6 +157,7 @@ func (j *jobs) isUsual(length time.Duration) bool {
 func readingOfDoubts(row *sample.Row, a *sample.Attributes) Reading {
 	r := Reading{
 		Readers:     a.IPPROCS,
+		Depth:       a.CURDEPTH,
 		Uncommitted: a.UNCOM,
 		OldestAge:   time.Duration(a.MSGAGE) * time.Second,
 		SinceGet:    time.Duration(a.LGETAGE) * time.Second,

@@ -50,6 +50,16 @@ func TestMaxJob_CountsOnlyIfTheReaderComesBack(t *testing.T) {
 	}
 }
 
+func TestMaxJob_EndsAJobThatOutlastsItsReceiver(t *testing.T) {
+	t.Parallel()
+	p := newPacedInstance()
+	p.rule.MaxJob = time.Second
+	p.readers = 0
+	if !p.sample(overrun, presence.Idle) || !p.stage.Overran {
+		t.Errorf("the stage is %+v", p.stage)
+	}
+}
+
 func TestMaxJob_ResumesAtTheStatedTime(t *testing.T) {
 	t.Parallel()
 	for _, isReleasedState := range []bool{false, true} {

@@ -63,9 +63,9 @@ func nextToIdle(st ToIdleState, past toIdlePast, s *Sample, r *Rule) toIdleStep 
 	st = st.updateMaxJobBudget(&s.Reading, &r.Limits)
 	seesWaits := s.Monitored && r.AgesCount
 	mayReconnect := st.Overran && st.age(s.At) < r.UnseenConnection // max_job has just disconnected the reader
-	applies := seesWaits && s.ReadersExpected && (s.hasReader() || mayReconnect)
+	isJobTooLong := st.actsOnOverrun(s, r)                          // its reader may have closed the queue
+	applies := seesWaits && s.ReadersExpected && (s.hasReader() || mayReconnect || isJobTooLong)
 	isMessageDue := past.mayLower && s.Idle.Due && s.Depth > 0
-	isJobTooLong := st.actsOnOverrun(s, r)
 	readerWorks := s.knowsLastGet() && s.SinceGet < presence.IdleWait(r.MaxWait)
 	switch {
 	case st.IsOn() && applies:

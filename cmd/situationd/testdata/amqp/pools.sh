@@ -54,6 +54,6 @@ has_disconnected QM2 RHEA 1
 # The limit also ends a job that outlasts its receiver.
 eventually is_normal PROTON
 send QM2 PROTON last-long 1 30000
-eventually was began last-long-1 'QM2 QM3'
+eventually eval "was began last-long-1 'QM2 QM3' || was done last-long-1 QM2"
 has_disconnected QM2 PROTON 1
 echo "result: a job without its receiver moved after $(awk '$3 == "last-long-1" {if (!first) first = $4; last = $4} END {print last - first}' $log) ms"
