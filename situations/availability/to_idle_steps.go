@@ -64,7 +64,8 @@ func nextToIdle(st ToIdleState, past toIdlePast, s *Sample, r *Rule) toIdleStep 
 	seesWaits := s.Monitored && r.AgesCount
 	mayReconnect := st.Overran && st.age(s.At) < r.UnseenConnection // max_job has just disconnected the reader
 	isJobTooLong := st.actsOnOverrun(s, r)                          // its reader may have closed the queue
-	applies := seesWaits && s.ReadersExpected && (s.hasReader() || mayReconnect || isJobTooLong)
+	hasReader := s.hasReader() || mayReconnect || isJobTooLong
+	applies := seesWaits && s.ReadersExpected && hasReader
 	isMessageDue := past.mayLower && s.Idle.Due && s.Depth > 0
 	readerWorks := s.knowsLastGet() && s.SinceGet < presence.IdleWait(r.MaxWait)
 	switch {
