@@ -191,3 +191,25 @@ func TestFinish_ChannelFailsDuringTheRun_IsNamed(t *testing.T) {
 		t.Errorf("the run ends with %+v", end)
 	}
 }
+
+func TestPlan_PassingStop_IsRetriedSoonAndNotForEver(t *testing.T) {
+	t.Parallel()
+	began, s := time.Now(), State{Depth: 3, Ready: 1, ReadyKnown: true, BindShown: true}
+	p, _ := Begin(began, Rules{}, s)
+	now, tries := began, 0
+	for ; !p.Over(now) && tries < 100; tries++ {
+		u, number, ok := p.Next(now)
+		if !ok {
+			t.Fatalf("no unit after %v", now.Sub(began))
+		}
+		p.Answer(now, number, u, Result{Stopped: "landed here", RetryFor: 2 * time.Second, More: true}, nil, s, nil)
+		if wait := p.Wait(now); wait > max(now.Sub(began), minPause) {
+			t.Errorf("a pause of %v after %v", wait, now.Sub(began))
+		}
+		now = now.Add(p.Wait(now))
+	}
+	took := now.Sub(began)
+	if end := p.Finish(s, nil); end.Reason != "stopped: landed here" || took < 2*time.Second || took > 2*time.Second+roomPause || tries > 20 {
+		t.Errorf("%d tries in %v end with %+v", tries, took, end)
+	}
+}

@@ -84,6 +84,8 @@ type Result struct {
 	// routed back here, no instance was available, or an MQ reason code. A dry run continues and lists
 	// the messages that could move otherwise.
 	Stopped string
+	// RetryFor is set if the cause of Stopped passes by itself. The run repeats the unit for at most that long.
+	RetryFor time.Duration
 	// Reader is set if the unit ended because another application has the queue open for
 	// input.
 	Reader bool

@@ -34,3 +34,21 @@ func TestMove_OverLibrary_WaitsUntilTheLoweringTakesEffect(t *testing.T) {
 		t.Errorf("result of the move: %+v", m)
 	}
 }
+
+func TestMove_OnEngine_RetriesUntilTheLoweringTakesEffect(t *testing.T) {
+	t.Parallel()
+	p := backendtest.NewDelayedPair(t, "CLWLPRTY(5) CLWLUSEQ(LOCAL)", 200*time.Millisecond)
+	<-p.Link.Tried()
+	backendtest.Eventually(t, "both instances are published", func() bool {
+		rows, err := backend.Display(t.Context(), p.Link, "QCLUSTER", "DCQ1")
+		return err == nil && len(rows) == 2
+	})
+	putMessages(t, p, 20, nil)
+	backendtest.MQSC(t, p.C2, "ALTER QLOCAL(DCQ1) CLWLPRTY(0) CLWLUSEQ(ANY)")
+	m := move(t, p, func(o *actions.Order) {
+		o.Lever = decide.LeverOf([]rule.Action{{Verb: sample.VerbPriority, Value: "0"}}, false)
+	})
+	if m.Outcome != redistribute.Empty || m.Moved != 20 {
+		t.Errorf("result of the move: %+v", m)
+	}
+}

@@ -110,11 +110,13 @@ func sumShares(cands []workload.Candidate, trace *workload.Trace) map[string]flo
 	return shares
 }
 
-// startingStates are the states of a channel that is about to run.
-var startingStates = []mqi.ChannelStatus{mqi.MQCHS_BINDING, mqi.MQCHS_STARTING, mqi.MQCHS_INITIALIZING}
+// IsStarting reports whether a channel is about to run.
+func IsStarting(s mqi.ChannelStatus) bool {
+	return s == mqi.MQCHS_BINDING || s == mqi.MQCHS_STARTING || s == mqi.MQCHS_INITIALIZING
+}
 
 // ChannelStarting reports whether the channel to another instance is about to run. Until it
 // does, the workload algorithm prefers the local instance, whatever its priority.
 func ChannelStarting(cands []workload.Candidate) bool {
-	return slices.ContainsFunc(cands, func(c workload.Candidate) bool { return !c.Local && slices.Contains(startingStates, c.Status) })
+	return slices.ContainsFunc(cands, func(c workload.Candidate) bool { return !c.Local && IsStarting(c.Status) })
 }

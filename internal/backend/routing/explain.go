@@ -56,7 +56,7 @@ func (v *view) choose(x *api.Explanation, v6 bool) {
 	for i := range cands {
 		c := &cands[i]
 		c.Local = c.QMgr == x.From
-		if x.From != v.name() && slices.Contains(startingStates, c.Status) {
+		if x.From != v.name() && IsStarting(c.Status) {
 			c.Status = mqi.MQCHS_INACTIVE // a channel that is starting here may be idle on the other member
 		}
 	}
@@ -89,7 +89,7 @@ func (v *view) choose(x *api.Explanation, v6 bool) {
 }
 
 func carries(s mqi.ChannelStatus) bool {
-	return s == mqi.MQCHS_RUNNING || s == mqi.MQCHS_INACTIVE || slices.Contains(startingStates, s)
+	return s == mqi.MQCHS_RUNNING || s == mqi.MQCHS_INACTIVE || IsStarting(s)
 }
 
 // useQ returns the CLWLUSEQ in force. Another member's value is not visible, so the default is assumed.
