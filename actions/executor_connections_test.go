@@ -221,3 +221,11 @@ func TestStopReaders(t *testing.T) {
 		}
 	})
 }
+
+func TestReaderConn_String_ShowsAJobBelowASecond(t *testing.T) {
+	t.Parallel()
+	c := ReaderConn{IdleKnown: true, Job: 318500 * time.Microsecond}
+	if text := c.String(); !strings.Contains(text, "no get for 318ms,") {
+		t.Error(text)
+	}
+}

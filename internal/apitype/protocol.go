@@ -11,7 +11,7 @@ type Protocol int
 
 const (
 	// CurrentProtocol is that of this release.
-	CurrentProtocol Protocol = 6
+	CurrentProtocol Protocol = 7
 	// oldestProtocol is that of the last release. Releases 0.10.0 and 0.11.0 have it too.
 	oldestProtocol Protocol = 6
 )
@@ -21,6 +21,9 @@ var ErrOldDaemon = errors.New("the daemon's release is older than 0.10.0, and ca
 
 // IsTooOld reports whether a daemon must be refused with ErrOldDaemon.
 func (p Protocol) IsTooOld() bool { return p < oldestProtocol }
+
+// AcceptsShortJobs reports whether a daemon accepts a max_job below a second. One of release 0.12.0 does not.
+func (p Protocol) AcceptsShortJobs() bool { return p >= 7 }
 
 // MaxEntries limits the entries of a request or a Failure. See safejson.CheckEntries.
 const MaxEntries = 100_000

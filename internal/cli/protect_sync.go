@@ -22,7 +22,10 @@ func (f *protectFlags) syncRules(ctx context.Context, env *cmdutil.Env, c *prote
 		return err
 	}
 	out := &protectPrinter{env: env, json: f.format == "json", asks: !f.which.members.yes && !f.dryRun}
-	deliveries := site.Deliveries()
+	deliveries, err := site.Deliveries()
+	if err != nil {
+		return err
+	}
 	for _, d := range deliveries {
 		out.line(fmt.Sprintf("On %s (%s): store the %s of %s", d.QMgr, d.Address, wording.Agree(len(d.Queues), "rule", "rules"), wording.List(d.Queues, maxNamed)))
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/protection/setup"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/rule"
 )
 
@@ -205,7 +206,11 @@ func (s *Site) Plans(queues []string, o *setup.Options, leftOut func([]QueueText
 	var reasons []QueueText
 	defer func() { leftOut(reasons) }()
 	for _, name := range found {
-		switch plan, err := setup.Make(s.byQueue[name], s.storedRule(name), o); {
+		plan, err := setup.Make(s.byQueue[name], s.storedRule(name), o)
+		if err == nil {
+			err = checkReleases(&plan.Rule, s.daemons()...)
+		}
+		switch {
 		case err == nil:
 			plans = append(plans, plan)
 		case slices.Contains(queues, name):
@@ -218,6 +223,21 @@ func (s *Site) Plans(queues []string, o *setup.Options, leftOut func([]QueueText
 		return nil, fmt.Errorf("protect: none of these queues can be protected; nothing was changed")
 	}
 	return plans, nil
+}
+
+// checkReleases rejects a rule that some daemons cannot store. A member without an instance stores the rule too.
+func checkReleases(r *setup.Rule, daemons ...*inspected) error {
+	var old []string
+	for _, d := range daemons {
+		if r.HasShortMaxJob() && !d.Status.Protocol.AcceptsShortJobs() {
+			old = append(old, d.Status.QMgr)
+		}
+	}
+	if len(old) == 0 {
+		return nil
+	}
+	return fmt.Errorf("the rule of %s cannot go to %s: a daemon of release 0.12.0 or earlier accepts no max_job below 1s; upgrade situationd there, or protect the queue with --max-job 1s",
+		r.Queue, wording.List(slices.Compact(slices.Sorted(slices.Values(old))), maxNamed))
 }
 
 func (s *Site) daemons() []*inspected { return slices.Concat(s.active, s.spare) }

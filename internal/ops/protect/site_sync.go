@@ -32,7 +32,7 @@ func (s *Site) storedQueues() (queues []string) {
 }
 
 // Deliveries returns the rules that each daemon needs to agree with the site.
-func (s *Site) Deliveries() []Delivery {
+func (s *Site) Deliveries() ([]Delivery, error) {
 	var rules []*setup.Rule
 	var leftOut []QueueText
 	for _, queue := range s.storedQueues() {
@@ -51,15 +51,19 @@ func (s *Site) Deliveries() []Delivery {
 	for _, d := range s.daemons() {
 		delivery := Delivery{QMgr: d.Status.QMgr, Address: d.Address(), daemon: d}
 		for _, r := range rules {
-			if !s.has(d, *r) {
-				delivery.Queues = append(delivery.Queues, r.Queue)
+			if s.has(d, *r) {
+				continue
 			}
+			if err := checkReleases(r, d); err != nil {
+				return nil, fmt.Errorf("protect: %w; nothing was changed", err)
+			}
+			delivery.Queues = append(delivery.Queues, r.Queue)
 		}
 		if len(delivery.Queues) > 0 {
 			list = append(list, delivery)
 		}
 	}
-	return list
+	return list, nil
 }
 
 // Deliver has the daemons store their missing rules, and returns the deliveries that succeeded. The daemons then
