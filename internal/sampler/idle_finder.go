@@ -37,7 +37,7 @@ type sentPulse struct {
 	names              []string
 	pause              time.Duration // before the next pulse
 	awaitsConfirmation bool
-	skipped            map[string]bool // the local queues for which it came too soon
+	skips              func(*idleQueue) bool // selects the queues for which it came too soon
 }
 
 // queueBrowser runs a browse, unless the queue is known to forbid it.
@@ -49,7 +49,7 @@ type queueBrowser interface {
 // need a sample, and the rest of the pause.
 func (f *idleFinder) lookAfter(ctx context.Context, c connection, browser queueBrowser, p sentPulse) (due []string, pause time.Duration) {
 	l := idleLook{c: c, browser: browser, names: p.names, queues: f.withoutObstacle(), at: time.Now()}
-	l.queues = slices.DeleteFunc(l.queues, func(q *idleQueue) bool { return p.skipped[q.base] })
+	l.queues = slices.DeleteFunc(l.queues, p.skips)
 	if len(l.queues) == 0 || f.askForIdle == nil {
 		return nil, p.pause
 	}

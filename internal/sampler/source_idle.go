@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/util/sleep"
 	"github.com/situationd/situationd/situations/sample"
 )
 
@@ -49,17 +50,38 @@ func (s *Source) idleObstacle(row *sample.Row) string {
 }
 
 // lookForIdle follows a pulse with a look, which may wake the sampler. It returns the rest of the pause.
-func (s *Source) lookForIdle(ctx context.Context, c connection, pulseBegan time.Time, pause time.Duration) time.Duration {
+func (s *Source) lookForIdle(ctx context.Context, c connection, pulseBegan time.Time, pause time.Duration, skips func(*idleQueue) bool) time.Duration {
 	p := &s.pulse
 	if p.obstacle != nil {
 		return pause
 	}
-	sent := sentPulse{began: pulseBegan, names: p.names, pause: pause, awaitsConfirmation: p.awaitsConfirmation(), skipped: p.skipped}
+	sent := sentPulse{began: pulseBegan, names: p.names, pause: pause, awaitsConfirmation: p.awaitsConfirmation(), skips: skips}
 	due, pause := s.idle.lookAfter(ctx, c, &s.inspector, sent)
 	for _, queue := range due {
 		s.wake(queue)
 	}
 	return pause
+}
+
+// lookAtLimits looks at each long job at the moment when it exceeds max_job, if that is between two pulses. It returns
+// the rest of the pause. An early pulse would do too, but would shorten the grace for a reader's restart.
+func (s *Source) lookAtLimits(ctx context.Context, lookedAt, nextPulse time.Time) time.Duration {
+	for {
+		at := s.idle.nextOverrun(lookedAt, nextPulse)
+		if at.Equal(nextPulse) || !sleep.For(ctx, time.Until(at)) || s.takeTurn(ctx) != nil {
+			return time.Until(nextPulse)
+		}
+		lookedAt = time.Now()
+		if c, isSampled := s.sampledConnection(); isSampled && s.isActing() {
+			ctx, cancel := context.WithTimeout(ctx, pulseTimeout)
+			s.lookForIdle(ctx, c, lookedAt, 0, func(q *idleQueue) bool {
+				overrun := q.load.OverrunsAt()
+				return overrun.IsZero() || overrun.After(lookedAt)
+			})
+			cancel()
+		}
+		s.endTurn()
+	}
 }
 
 // ReportIdle answers a peer with the last looks, and makes the next pulses look at these queues. It sends no command,

@@ -19,6 +19,9 @@ import (
 // oddBody is the body of the message whose jobs a jobPlay controls.
 const oddBody = "odd"
 
+// ownShare limits the time from max_job until another reader has the message.
+const ownShare = 200 * time.Millisecond
+
 // jobPlay is a site of embedded members under `protect --max-job`.
 type jobPlay struct {
 	*play
@@ -103,23 +106,26 @@ func TestMaxJob_FreesTheMessageAtTheLimit(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
 	for _, c := range []struct {
-		limit, slack time.Duration
-		threads      int
-		alias        bool
+		limit   time.Duration
+		threads int
+		alias   bool
 	}{
-		{time.Second, time.Second, 1, false},
-		{time.Second, time.Second, 4, true},
-		{5 * time.Second, 2 * time.Second, 4, false},
-		{30 * time.Second, 2 * time.Second, 1, false},
-		{5 * time.Minute, 2 * time.Second, 1, false},
-		{5 * time.Minute, 2 * time.Second, 4, false},
+		{250 * time.Millisecond, 1, false},
+		{300 * time.Millisecond, 1, true},
+		{time.Second, 1, false},
+		{time.Second, 4, true},
+		{2 * time.Second, 1, false},
+		{5 * time.Second, 4, false},
+		{30 * time.Second, 1, false},
+		{5 * time.Minute, 1, false},
+		{5 * time.Minute, 4, false},
 	} {
 		t.Run(fmt.Sprint(c.limit, " with ", c.threads), func(t *testing.T) {
 			playJobs(t, site{threads: []int{c.threads}, load: 0.02, alias: c.alias}, c.limit, func(j *jobPlay) {
 				j.putOdd(1)
 				j.wait(c.limit - time.Millisecond)
 				j.want("before the limit", 0, 0)
-				j.wait(c.slack)
+				j.wait(ownShare)
 				j.want("after the limit", 1, 1)
 				inOrder := `(?s)"priority 0"[^\n]*"done".*"stop_connection"[^\n]*"started"[^\n]*pay-server[^\n]*max_job.*"stop_connection"[^\n]*"done"`
 				if text := j.journalOf(j.first); !regexp.MustCompile(inOrder).Match(text) {
@@ -133,6 +139,23 @@ func TestMaxJob_FreesTheMessageAtTheLimit(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The move of another queue can start an idle channel. Until that channel runs, the cluster prefers the lowered instance.
+func TestMaxJob_MovesAsSoonAsTheChannelRuns(t *testing.T) {
+	slowtest.Mark(t)
+	const limit, channelStart = time.Second, 50 * time.Millisecond
+	playJobs(t, site{load: 0.02, canFallSilent: true}, limit, func(j *jobPlay) {
+		other := j.instances[1]
+		endSilence := j.cables.silence([]direction{{j.first.name, other.name}})
+		j.putOdd(1)
+		j.wait(limit)
+		j.check(j.first.run(j.ctx, "START CHANNEL(TO."+other.name+")"))
+		j.wait(channelStart)
+		endSilence()
+		j.wait(ownShare - channelStart)
+		j.want("after the channel's start", 1, 1)
+	})
 }
 
 func TestMaxJob_SecondTryHasNoLimit(t *testing.T) {
