@@ -58,7 +58,7 @@ func withReceiver(ctx context.Context, url string, use func(poolReceiver) error)
 	if err != nil {
 		return err
 	}
-	defer conn.Close()
+	defer func() { _ = conn.Close() }() // the link's close confirms the answers
 	session, err := conn.NewSession(ctx, nil)
 	if err != nil {
 		return err
@@ -89,7 +89,9 @@ func runPool(ctx context.Context, r poolReceiver, count int, end time.Time) (int
 		job := shortestJob + time.Duration(dice.Int64N(int64(longestJob-shortestJob)))
 		workers.Go(func() error {
 			if time.Now().Before(end) {
-				time.Sleep(job)
+				if err := pause(ctx, job); err != nil {
+					return err
+				}
 			}
 			err := r.AcceptMessage(ctx, m)
 			if time.Now().Before(end) {

@@ -52,7 +52,7 @@ func (m *member) crew(workers int, credit int32) *crew {
 				if c.toFreeze.Add(-1) >= 0 {
 					<-ctx.Done()
 				}
-				time.Sleep(jobTime)
+				workFor(jobTime)
 				if err != nil || r.AcceptMessage(ctx, msg) != nil {
 					return
 				}

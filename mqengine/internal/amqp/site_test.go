@@ -91,6 +91,9 @@ func onCluster(t *testing.T, test func(t *testing.T, qm1, qm2 *member)) {
 // settle lets all work end, including the store's short wait for further commits.
 func settle() { pass(20 * time.Millisecond) }
 
+// workFor is like pass, for a goroutine beside the test's own.
+func workFor(d time.Duration) { time.Sleep(d) }
+
 // pass advances the virtual clock.
 func pass(d time.Duration) {
 	time.Sleep(d)
