@@ -62,3 +62,21 @@ func TestLeaving_PoolFinishesItsJobsAndLeavesNoSuspect(t *testing.T) {
 		m.holds("IN", numbers(6, 11))
 	})
 }
+
+func TestLeaving_PoolThatStopsBehindABacklogLeavesNoSuspect(t *testing.T) {
+	for skipsAJob, want := range map[bool]string{false: "5:failed " + numbers(6, 11), true: "3:suspect " + numbers(5, 11)} {
+		onMember(t, func(t *testing.T, m *member) {
+			p, link := m.tested()
+			p.answer(4, accepted)
+			if !skipsAJob {
+				p.answer(3, accepted)
+			}
+			settle()
+			p.detach(link)
+			p.send(codec.TypeClose)
+			if got := m.classes(); got != want {
+				t.Errorf("got %q, want %q", got, want)
+			}
+		})
+	}
+}

@@ -89,7 +89,12 @@ func (s *session) abandon(r *reader, isOrderly bool) {
 			s.endPart(d, fate)
 		}
 	}
-	for _, d := range s.unansweredOf(r) {
+	left := s.unansweredOf(r)
+	if isOrderly && r.hasFinishedJobs(left) {
+		s.returnAfterLastJobs(left)
+		return
+	}
+	for _, d := range left {
 		isAnswered := d.rolledBack != 0 // by the rollback
 		if isOrderly && (isAnswered || d.isSpare) {
 			s.finish(d, call.Release)
@@ -97,4 +102,20 @@ func (s *session) abandon(r *reader, isOrderly bool) {
 			s.finish(d, fate)
 		}
 	}
+}
+
+// hasFinishedJobs reports whether a pool leaves only messages that are newer than all it has accepted. Each of its last
+// answers has brought it another message, which it has probably not begun.
+func (r *reader) hasFinishedJobs(left []*delivery) bool {
+	return r.window.workers() > 1 && len(left) > 0 && !left[0].isSpare && left[0].part > r.window.pool.newestAccepted
+}
+
+// returnAfterLastJobs counts the oldest message as failed, and not as a suspect. It can then move, but only once,
+// because it may yet be the cause of the stop.
+func (s *session) returnAfterLastJobs(left []*delivery) {
+	s.finish(left[0], call.BackOut)
+	for _, d := range left[1:] {
+		s.finish(d, call.Release)
+	}
+	s.engine.goOn()
 }

@@ -32,23 +32,24 @@ const (
 const (
 	slightDoubt  = 1
 	clearDoubt   = 2
-	certainDoubt = 11
+	certainDoubt = 14
 	// provenDoubt is where a pool starts that has had several workers.
 	provenDoubt = -6
 )
 
-// pauseAfter returns the number of jobs until the next test. The first five points of doubt are free.
+// pauseAfter returns the number of jobs until the next test.
 func pauseAfter(doubt int) int {
-	pauses := [...]int{1, 3, 9, 27, 81, 243, 512}
-	return pauses[min(max(doubt-5, 0), len(pauses)-1)]
+	pauses := [...]int{1, 1, 1, 1, 3, 27, 81, 512}
+	return pauses[min(max(doubt/clearDoubt, 0), len(pauses)-1)]
 }
 
 // pool has what a reader's answers have shown of its workers. Only jobs that it accepts outside a transaction count.
 type pool struct {
-	workers int
-	jobs    []job // in the order of their deliveries
-	open    int   // jobs without an answer
-	times   jobTimes
+	workers        int
+	jobs           []job // in the order of their deliveries
+	open           int   // jobs without an answer
+	times          jobTimes
+	newestAccepted call.Part
 
 	// left counts down the jobs until the next test, or until a pool must show its size again.
 	left            int
@@ -114,6 +115,7 @@ func (p *pool) accepted(part call.Part, now time.Time) {
 	if i < 0 {
 		return
 	}
+	p.newestAccepted = max(p.newestAccepted, part)
 	j := p.jobs[i]
 	took := now.Sub(j.sentAt)
 	if !j.isTest {

@@ -159,3 +159,15 @@ func TestPool_FollowsAChangeOfItsWorkers(t *testing.T) {
 		}
 	}
 }
+
+func TestPool_IsSeldomOverlooked(t *testing.T) {
+	overlooked := 0
+	for seed := range uint64(200) {
+		if o := (program{workers: always(4), length: jobLengths["exponential"]}).run(seed, 100); o.mostHeld <= 2 {
+			overlooked++
+		}
+	}
+	if overlooked > 8 {
+		t.Errorf("%d of 200 pools had one worker for 100 jobs", overlooked)
+	}
+}
