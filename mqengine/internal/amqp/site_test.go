@@ -205,7 +205,8 @@ func (a *app) next(r *goamqp.Receiver) *goamqp.Message {
 
 // take receives and accepts one message on a link of its own.
 func (a *app) take(address string) *goamqp.Message {
-	r := a.reader(address, nil)
+	r := a.reader(address, &goamqp.ReceiverOptions{Credit: -1}) // a prefetched message would stay with the session
+	check(r.IssueCredit(1))
 	msg := a.next(r)
 	check(r.AcceptMessage(a.t.Context(), msg))
 	check(r.Close(a.t.Context()))
