@@ -80,3 +80,22 @@ func TestLeaving_PoolThatStopsBehindABacklogLeavesNoSuspect(t *testing.T) {
 		})
 	}
 }
+
+func TestLeaving_PoolKeepsItsJobsWhileItShowsItsSizeAgain(t *testing.T) {
+	onMember(t, func(t *testing.T, m *member) {
+		p, link := m.tested()
+		m.fill("IN", 300)
+		p.answer(4, accepted)
+		p.answer(3, accepted)
+		next := uint32(5)
+		for pass(time.Millisecond / 2); m.onlyReader().Unit == 4; next++ { // it ends at the drop to one worker
+			p.answer(next, accepted)
+			pass(time.Millisecond / 2) // too quick to seem like more workers
+		}
+		p.detach(link)
+		m.shows("QSTATUS(IN)", "IPPROCS(0) UNCOM(3)")
+		if next < 200 {
+			t.Errorf("the pool has dropped after %d jobs", next)
+		}
+	})
+}

@@ -185,3 +185,18 @@ func TestPool_QpidJMSIsNeverTested(t *testing.T) {
 		}
 	})
 }
+
+func TestPool_OversizeTestMessageSparesTheJob(t *testing.T) {
+	onMember(t, func(t *testing.T, m *member) {
+		m.fill("IN", 4)
+		check(m.qm.Put(t.Context(), "IN", make([]byte, 5000)))
+		a := m.app(nil)
+		r := a.reader("IN", &goamqp.ReceiverOptions{Credit: 100, MaxMessageSize: 1000})
+		for range 4 {
+			msg := a.next(r)
+			pass(jobTime)
+			r.AcceptMessage(t.Context(), msg) // the link may end before the last one returns
+		}
+		m.shows("QSTATUS(IN)", "CURDEPTH(1) UNCOM(NO)")
+	})
+}

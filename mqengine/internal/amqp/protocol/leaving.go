@@ -42,7 +42,7 @@ func (s *session) jobsOf(r *reader) []*delivery {
 		return nil
 	}
 	jobs := slices.DeleteFunc(s.unansweredOf(r), func(d *delivery) bool { return d == s.sending || d.rolledBack != 0 })
-	if r.window.workers() > 1 {
+	if r.window.isPool() {
 		return jobs
 	}
 	return jobs[:min(len(jobs), 1)]
@@ -107,7 +107,7 @@ func (s *session) abandon(r *reader, isOrderly bool) {
 // hasFinishedJobs reports whether a pool leaves only messages that are newer than all it has accepted. Each of its last
 // answers has brought it another message, which it has probably not begun.
 func (r *reader) hasFinishedJobs(left []*delivery) bool {
-	return r.window.workers() > 1 && len(left) > 0 && !left[0].isSpare && left[0].part > r.window.pool.newestAccepted
+	return r.window.isPool() && len(left) > 0 && !left[0].isSpare && left[0].part > r.window.pool.newestAccepted
 }
 
 // returnAfterLastJobs counts the oldest message as failed, and not as a suspect. It can then move, but only once,
