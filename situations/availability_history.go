@@ -21,7 +21,7 @@ type ServiceHistory struct {
 
 	// aged is a second history that measures the waits if the rule ignores ages.
 	aged   *ServiceHistory
-	served rule.Served
+	served rule.Calendar
 	// monitored is set if the last assessed sample had ages, and no gap has followed it.
 	monitored bool
 }
@@ -124,7 +124,7 @@ func (a *Assessor) Waiting(h *ServiceHistory) Waiting {
 	}
 	w.Age = last.Backlog.Wait + a.at.Sub(last.Latest.At)
 	isIgnored := !h.limits.AgesCount && last.Latest.Readers > 0
-	isExcused := isIgnored || !h.served.Expects(a.at)
+	isExcused := isIgnored || !h.served.Includes(a.at)
 	w.Late = w.Age > h.limits.MaxWait && !isExcused
 	return w
 }

@@ -54,6 +54,29 @@ func TestWishes_DoWhatTheySay(t *testing.T) {
 			map[string]string{"2h": paged, "10h": paged, "15h": paged},
 		},
 		{
+			"maintenance means no action and no page", noReader + "sample: 1h, actions: [event: x], maintenance: [{cron: '0 2 * * *', for: 3h}]",
+			"start: 2027-01-05T02:00:00, items: {M/A: {IPPROCS: 0x5}}",
+			map[string]string{"1h": "active: [R], actions: [], alerts: []", "2h": "alerts: []", "3h": "actions: [event x], " + paged},
+		},
+		{
+			"suppress: act still pages", noReader + "sample: 1h, actions: [event: x], maintenance: [{cron: '0 2 * * *', for: 3h, suppress: act}, '!Sun']",
+			"start: 2027-01-05T02:00:00, items: {M/A: {IPPROCS: 0x5}}",
+			map[string]string{"1h": "actions: [], " + paged, "3h": "actions: [event x]"},
+		},
+		{
+			"a release weekend, and a window that follows it", noReader + "sample: 1h, actions: [event: x], maintenance: [2027-01-09..2027-01-10, {cron: '0 23 * * SUN', for: 3h}]",
+			"start: 2027-01-09T00:00:00, items: {M/A: {IPPROCS: 0x52}}",
+			map[string]string{"1h": "actions: [], alerts: []", "47h": "alerts: []", "49h": "actions: [], alerts: []", "50h": "actions: [event x], " + paged},
+		},
+		{
+			"no maintenance on one night", noReader + "sample: 1h, maintenance: [{cron: '0 2 * * *', for: 3h}, '!2027-01-05']",
+			"start: 2027-01-05T02:00:00, items: {M/A: {IPPROCS: 0x5}}", map[string]string{"1h": paged},
+		},
+		{
+			"outside office hours includes Monday morning", noReader + "sample: 1h, during: '!Mon-Fri 08:00-18:00'",
+			"start: 2027-01-11T05:00:00, items: {M/A: {IPPROCS: 0x5}}", map[string]string{"2h": paged, "3h": "active: []"},
+		},
+		{
 			"a warning returns after the critical level", "watch: {queue: A}, formula: CURDEPTH > 80, until: {situation: C}, severity: minor" + deeper,
 			"items: {M/A: {CURDEPTH: 85 85 95 95 85x4}}", map[string]string{"30s": "active: [C]", "70s": "active: [R]"},
 		},

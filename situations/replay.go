@@ -182,7 +182,7 @@ func (s *liveSituation) dependsOnlyOnRow() bool {
 		return false
 	}
 	return !s.IsAvailability() && s.historyCallCount == 0 && len(s.usedHostRefs) == 0 && len(s.refs) == 0 && !s.isReferenced && !s.endsAnother && s.endedBy == nil && s.Until.After == 0 &&
-		s.ActAgain == (rule.ActAgain{}) && len(s.Maintenance) == 0 && rule.AlwaysServed(&s.Served) && !s.FirstItem && len(s.Expect) == 0
+		s.ActAgain == (rule.ActAgain{}) && s.Maintenance.IsEmpty() && s.Served.IsEmpty() && !s.FirstItem && len(s.Expect) == 0
 }
 
 // dependsOnlyOnRow reports whether the item's verdict and state currently depend only on its row. After a recent

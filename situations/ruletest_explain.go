@@ -168,8 +168,8 @@ func (e testExplainer) explainState(it *item, x *Explained) []string {
 }
 
 // describeHours explains that the test's time is outside the hours of a key.
-func (e testExplainer) describeHours(key string, hours *rule.Served) string {
-	now := rule.InZoneOf(hours, e.now).Format("Mon 15:04 MST")
+func (e testExplainer) describeHours(key string, hours *rule.Calendar) string {
+	now := hours.In(e.now).Format("Mon 2006-01-02 15:04 MST")
 	return fmt.Sprintf("it is %s, outside the hours of %s (%s); the test's key start sets the time", now, key, hours)
 }
 

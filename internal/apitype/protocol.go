@@ -22,8 +22,9 @@ var ErrOldDaemon = errors.New("the daemon's release is older than 0.10.0, and ca
 // IsTooOld reports whether a daemon must be refused with ErrOldDaemon.
 func (p Protocol) IsTooOld() bool { return p < oldestProtocol }
 
-// AcceptsShortJobs reports whether a daemon accepts a max_job below a second. One of release 0.12.0 does not.
-func (p Protocol) AcceptsShortJobs() bool { return p >= 7 }
+// StoresAllRules reports whether a daemon stores rules with hours, or with a max_job below a second. One of release
+// 0.12.0 does not.
+func (p Protocol) StoresAllRules() bool { return p >= 7 }
 
 // MaxEntries limits the entries of a request or a Failure. See safejson.CheckEntries.
 const MaxEntries = 100_000

@@ -57,10 +57,28 @@ func (c *checker) checkDaemon(rules []coveringRule) {
 			c.addGap(rating.SlowSamples, rating.Unsure, "check the command server and the network to it, or raise the rule's max_wait or sample",
 				"each sample takes longer than %s, so %s decides nothing", limit, name)
 		}
-		if c.Maintained != nil && len(rules[i].Maintenance) > 0 && c.Maintained(rule.Key{Situation: name, QMgr: c.Sample.QMgr, Queue: c.Name}) {
+		if c.Maintained != nil && !rules[i].Maintenance.IsEmpty() && c.Maintained(rule.Key{Situation: name, QMgr: c.Sample.QMgr, Queue: c.Name}) {
 			c.addGap(rating.Maintenance, rating.Off, "wait for its end, or take it out of the rule", "a maintenance window of %s is open", name)
 		}
 	}
+	c.checkHours(rules)
+}
+
+// checkHours records that the time is outside the hours of all rules.
+func (c *checker) checkHours(rules []coveringRule) {
+	now := c.Sample.At
+	if len(rules) == 0 || slices.ContainsFunc(rules, func(r coveringRule) bool { return r.Served.Includes(now) && r.During.Includes(now) }) {
+		return
+	}
+	hours := &rules[0].Served
+	if hours.Includes(now) {
+		hours = &rules[0].During
+	}
+	until := ""
+	if next := hours.NextChange(now); !next.IsZero() {
+		until = " until " + hours.In(next).Format("Mon 2 Jan 15:04 MST")
+	}
+	c.addGap(rating.Hours, rating.Off, "wait for these hours, or change them", "the rule is outside its hours (%s)%s", hours, until)
 }
 
 // checkOtherDaemons records the other instances whose daemons would not act. In that case the local instance

@@ -46,10 +46,8 @@ func (rs *Set) Settings() map[string][]string {
 		if !s.IsAvailability() { // as in stored digests
 			p.printLine("version: 3")
 		}
-		if zone := cmp.Or(s.Served.zone(), s.During.zone()); zone != "" {
+		if zone := cmp.Or(s.Served.fileZone(), s.During.fileZone(), s.Maintenance.fileZone()); zone != "" {
 			p.printLine("timezone: %s", zone)
-		} else if len(s.Maintenance) > 0 {
-			p.printLine("timezone: %s", s.Maintenance[0].Start.zone())
 		}
 		out[s.Name] = take()
 	}

@@ -90,7 +90,7 @@ func (c *cronTimes) nextAfter(t time.Time) time.Time {
 	if wall.IsZero() {
 		return wall
 	}
-	return c.firstMomentAt(wall)
+	return firstMomentAt(wall, c.loc)
 }
 
 // nextAfterHourly is nextAfter for a line that matches every hour. It searches each period of constant UTC offset
@@ -129,17 +129,17 @@ func latestWallTime(t time.Time, loc *time.Location) time.Time {
 }
 
 // firstMomentAt returns the first moment at which the wall clock shows the given time or a later one.
-func (c *cronTimes) firstMomentAt(wall time.Time) time.Time {
+func firstMomentAt(wall time.Time, loc *time.Location) time.Time {
 	const maxOffset = 15 * time.Hour // no zone is farther from UTC
 	at := wall.Add(-maxOffset)
 	for {
-		end := offsetEnd(at, c.loc)
-		moment := wall.Add(-offsetAt(at, c.loc))
+		end := offsetEnd(at, loc)
+		moment := wall.Add(-offsetAt(at, loc))
 		if end.IsZero() || moment.Before(end) {
 			if moment.Before(at) {
 				moment = at // the time was skipped: use the moment of the change
 			}
-			return moment.In(c.loc)
+			return moment.In(loc)
 		}
 		at = end
 	}

@@ -2,17 +2,33 @@ package rule
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
 )
 
-// Window is a time in which a situation does not act, or does not alert.
+// Suppress names what a maintenance window suppresses.
+type Suppress string
+
+// The values of the key suppress.
+const (
+	SuppressBoth   Suppress = ""
+	SuppressAct    Suppress = "act"
+	SuppressNotify Suppress = "notify"
+)
+
+// Window is a time of maintenance that begins at the times of a cron line.
 type Window struct {
-	Start  Schedule // a cron line
-	For    time.Duration
-	Notify bool // the window suppresses alerts instead of actions
+	Start    Schedule
+	For      time.Duration
+	Suppress Suppress
 }
+
+// HoursOfWindow returns a window as an entry of a calendar.
+func HoursOfWindow(w Window) Hours { return Hours{window: &w} }
+
+func isWindow(h Hours) bool { return h.window != nil }
 
 // startIfOpen returns the start of the window that is open at t, or zero if none is open.
 func (w *Window) startIfOpen(t time.Time) time.Time {
@@ -24,43 +40,42 @@ func (w *Window) startIfOpen(t time.Time) time.Time {
 }
 
 func (w *Window) toYAML() string {
-	suppress := "act"
-	if w.Notify {
-		suppress = "notify"
+	text := fmt.Sprintf("{cron: %s, for: %s", yamlText(w.Start.Cron), yamlfile.FormatDuration(w.For))
+	if w.Suppress != SuppressBoth {
+		text += ", suppress: " + string(w.Suppress)
 	}
-	return fmt.Sprintf("{cron: %s, for: %s, suppress: %s}", yamlText(w.Start.Cron), yamlfile.FormatDuration(w.For), suppress)
+	return text + "}"
+}
+
+// OnlySuppresses reports whether a situation has maintenance, and all of it suppresses only one kind.
+func OnlySuppresses(s *Situation, kind Suppress) bool {
+	isOther := func(h Hours) bool { return !h.excludes && (h.window == nil || h.window.Suppress != kind) }
+	entries := s.Maintenance.entries
+	return len(entries) > 0 && !entries[0].excludes && !slices.ContainsFunc(entries, isOther)
 }
 
 // MaintenanceAt reports whether a maintenance window suppresses the situation's actions at t. alertsMutedSince
 // is the time since which it has had no moment to send a new alert, or zero. That spans windows that follow each
 // other, and the hours outside of Served after a window.
 func MaintenanceAt(s *Situation, t time.Time) (actionsSuppressed bool, alertsMutedSince time.Time) {
-	if len(s.Maintenance) == 0 {
+	if s.Maintenance.IsEmpty() {
 		return false, time.Time{}
 	}
-	actionsSuppressed = !s.windowStart(t, false).IsZero()
+	pauses, mutes := s.Maintenance, s.Maintenance
+	pauses.ignored, mutes.ignored = SuppressNotify, SuppressAct
+	actionsSuppressed = pauses.Includes(t)
 	const maxChainedWindows = 32
 	for range maxChainedWindows {
-		start := s.windowStart(s.Served.lastExpected(t), true)
-		if start.IsZero() {
+		if !s.Served.Includes(t) {
+			t = s.Served.since(t).Add(-time.Nanosecond)
+		}
+		if !mutes.Includes(t) {
 			break
 		}
-		alertsMutedSince, t = start, start.Add(-time.Nanosecond)
+		alertsMutedSince = mutes.since(t)
+		t = alertsMutedSince.Add(-time.Nanosecond)
 	}
 	return actionsSuppressed, alertsMutedSince
-}
-
-// windowStart returns the earliest start of the windows that are open at t, or zero. notify selects those that
-// suppress alerts, or else those that suppress actions.
-func (s *Situation) windowStart(t time.Time, notify bool) (earliest time.Time) {
-	for i := range s.Maintenance {
-		if w := &s.Maintenance[i]; w.Notify == notify {
-			if start := w.startIfOpen(t); !start.IsZero() && (earliest.IsZero() || start.Before(earliest)) {
-				earliest = start
-			}
-		}
-	}
-	return earliest
 }
 
 // NeverCloses reports whether each window starts before the previous one ends, so that the maintenance never ends.

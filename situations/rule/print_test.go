@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -17,8 +18,25 @@ func TestPrint_KeepsTheTimeZone(t *testing.T) {
 	t.Parallel()
 	text := "version: 3\ntimezone: Asia/Tokyo\nsituations:\n  - {name: A, watch: {queue: A}, formula: IPPROCS == 0, severity: minor, maintenance: [{cron: 0 3 * * 7, for: 2h}]}\n"
 	again := mustLoad(t, string(rule.Print(mustLoad(t, text))))
-	if got := again.Situations[0].Maintenance[0].Start; rule.CronZone(&got) != "Asia/Tokyo" || got.Cron != "0 3 * * 7" {
-		t.Errorf("the window begins at %s in %s", got.Cron, rule.CronZone(&got))
+	if _, since := rule.MaintenanceAt(again.Situations[0], time.Date(2027, 1, 9, 18, 30, 0, 0, time.UTC)); since.IsZero() {
+		t.Error("the window is not open on Sunday at 03:30 in Tokyo")
+	}
+}
+
+func TestPrint_ShowsTheWeek(t *testing.T) {
+	t.Parallel()
+	rules := mustLoad(t, `{version: 3, timezone: UTC, situations: [{name: A, watch: {queue: A}, severity: minor,
+  during: ["!Mon-Fri 08:00-18:00", "!Sun", "2027-03-26"]}]}`)
+	const want = `    # the week in UTC, except on the dates:
+    #   Mon-Fri 00:00-08:00, 18:00-24:00
+    #   Sat     00:00-24:00
+    #   Sun     never
+`
+	if got := string(rule.Print(rules)); !strings.Contains(got, want) {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+	if got := strings.Join(rules.Settings()["A"], "\n"); strings.Contains(got, "week") {
+		t.Errorf("the week would change the stored digest:\n%s", got)
 	}
 }
 

@@ -63,7 +63,7 @@ func (s *Situation) HasRemedy() bool {
 
 // IsPlanned reports whether the clock alone opens the situation.
 func (s *Situation) IsPlanned() bool {
-	hasTimes := !AlwaysServed(&s.During) || s.Schedule.Cron != ""
+	hasTimes := !s.During.IsEmpty() || s.Schedule.Cron != ""
 	return hasTimes && s.Formula.String() == "true"
 }
 

@@ -43,13 +43,13 @@ type Situation struct {
 	ClearFor     Persistence
 	// NeedsChange is set if the formula is false while the values stay as at the last scheduled sample.
 	NeedsChange bool
-	Served      Served // when readers are expected
-	During      Served // outside these hours the situation is false
+	Served      Calendar // when readers are expected
+	During      Calendar // outside these hours the situation is false
 	Actions     []Action
 	OnClear     []Action
 	Alert       *Alert
 	Until       Until
-	Maintenance []Window
+	Maintenance Calendar // an empty one means none
 	Guard       GuardLimits
 	// Expect are the queues that must exist.
 	Expect []string
@@ -248,7 +248,7 @@ func UsedAttrs(s *Situation) uint64 {
 
 // DependsOnClock reports whether the situation is meant for certain times.
 func DependsOnClock(s *Situation) bool {
-	return !AlwaysServed(&s.During) || s.IsCronRule()
+	return !s.During.IsEmpty() || s.IsCronRule()
 }
 
 // LongestSampleGap is the longest time without a sample while a rule has a cron line. Its delayed actions need

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"gopkg.in/yaml.v3"
 
@@ -13,12 +12,8 @@ import (
 	"github.com/situationd/situationd/situations/sample"
 )
 
-// Limits of a situation's conditions.
-const (
-	maxWindows      = 50
-	maxWindowLength = 7 * 24 * time.Hour
-	MaxAvailable    = 1000
-)
+// MaxAvailable is the largest number that min_available accepts.
+const MaxAvailable = 1000
 
 // readConditions reads the keys other than formula that decide when a situation opens, clears and acts.
 func (l *loader) readConditions(s *parsedSituation, entries yamlfile.Entries) {
@@ -65,65 +60,6 @@ func (l *loader) readUntil(s *parsedSituation, n *yaml.Node) {
 	if len(entries) == 0 && len(yamlfile.Follow(n).Content) == 0 {
 		l.Fail(l.At(n), "missing", "write: until: {after: 1h}, or until: {situation: Other}", "until has no condition")
 	}
-}
-
-func (l *loader) readMaintenance(s *parsedSituation, n *yaml.Node) {
-	list := yamlfile.Follow(n)
-	if list.Kind != yaml.SequenceNode {
-		l.Fail(l.At(n), "type", `write: - {cron: "0 3 * * 0", for: 2h, suppress: act} for each`, "maintenance is a list of windows; this is %s", l.KindOf(list))
-		return
-	}
-	if len(list.Content) > maxWindows {
-		l.Fail(l.At(n), "too-long", "", "there are more than %d windows", maxWindows)
-		return
-	}
-	for _, item := range list.Content {
-		if w, ok := l.readWindow(item, s.Acts()); ok {
-			s.Maintenance = append(s.Maintenance, w)
-		}
-	}
-}
-
-// readWindow reads a window. By default it suppresses the actions, or the alert of a rule that has none.
-func (l *loader) readWindow(n *yaml.Node, ruleActs bool) (w rule.Window, ok bool) {
-	entries := l.Mapping(n, placeMaintenance, `write: - {cron: "0 3 * * 0", for: 2h}`)
-	if entries == nil {
-		return w, false
-	}
-	problemsBefore := l.Count()
-	if v := entries.Get("cron"); v == nil {
-		l.Fail(l.At(n), "missing", `write: cron: "0 3 * * 0"`, "a window has no cron, the time when it begins")
-	} else if text, isScalar := l.Scalar(v, "cron", `write: cron: "0 3 * * 0"`); isScalar {
-		start, err := rule.ParseCron(text, l.loc)
-		switch {
-		case err != nil:
-			l.Fail(l.At(v), "cron", cronHelp(err, `write: cron: "0 3 * * 0"`), "%s: %s", text, err)
-		case start.Cron == "":
-			l.Fail(l.At(v), "cron", `write: cron: "0 3 * * 0"`, "a window begins at a time of day, not at intervals")
-		}
-		l.lintCron(v, &start)
-		w.Start = start
-	}
-	if v := entries.Get("for"); v == nil {
-		l.Fail(l.At(n), "missing", "write: for: 2h", "a window has no for, its length")
-	} else {
-		w.For = l.Duration(v, "for")
-		if w.For > maxWindowLength {
-			l.Fail(l.At(v), "duration", "", "a window lasts at most %s", yamlfile.FormatDuration(maxWindowLength))
-		} else if w.For <= 0 && l.Count() == problemsBefore {
-			l.Fail(l.At(v), "duration", "write: for: 2h", "a window must be longer than that")
-		}
-	}
-	w.Notify = !ruleActs
-	if v := entries.Get("suppress"); v != nil {
-		w.Notify = l.OneOf(v, "suppress", []string{"act", "notify"}) == "notify"
-	}
-	ok = l.Count() == problemsBefore
-	if ok && rule.NeverCloses(&w) {
-		l.flaw(l.At(n), "constant", "make for shorter than the time between two starts; to stop the rule, write enabled: false",
-			"this window never closes: it begins again before it ends")
-	}
-	return w, ok
 }
 
 func (l *loader) readGuard(s *parsedSituation, n *yaml.Node) {
@@ -204,30 +140,4 @@ func (l *loader) readExpect(s *parsedSituation, n *yaml.Node) {
 			s.Expect = append(s.Expect, name)
 		}
 	}
-}
-
-// maxTimeRanges limits the time ranges of one situation.
-const maxTimeRanges = 32
-
-// readHours reads the key served or during: one time range, or a list of them.
-func (l *loader) readHours(n *yaml.Node, key string) rule.Served {
-	var ranges []rule.TimeRange
-	nodes := l.List(n, key)
-	if len(nodes) > maxTimeRanges {
-		l.Fail(l.At(n), "too-long", "", "%s has more than %d times", key, maxTimeRanges)
-		return rule.Served{}
-	}
-	for _, item := range nodes {
-		text, ok := l.Scalar(item, key, "write: "+key+`: "Mon-Fri 06:00-20:00"`)
-		if !ok {
-			continue
-		}
-		s, mistake := rule.ParseTimeRange(text)
-		if mistake != nil {
-			l.Fail(l.At(item), key, mistake.Help, "%s", mistake.Message)
-			continue
-		}
-		ranges = append(ranges, s)
-	}
-	return rule.NewServed(ranges, l.loc)
 }

@@ -3,6 +3,7 @@ package rulefile
 import (
 	"fmt"
 	"slices"
+	"sort"
 	"strconv"
 	"strings"
 	"time"
@@ -29,10 +30,11 @@ func (l *loader) lintTimes(s *parsedSituation, entries yamlfile.Entries, setting
 		l.flaw(l.At(n), "period", "leave out for; or write an interval in sample, and the hours in during",
 			"a cron rule counts only its own times, so %s would open at the next one, a day or more later", s.Name)
 	}
-	for key, hours := range map[string]*rule.Served{"during": &s.During, "served": &s.Served} {
-		if !s.hasErrors && !hours.Fits(&s.Schedule, s.For.Duration) {
+	for key, hours := range map[string]*rule.Calendar{"during": &s.During, "served": &s.Served} {
+		if !s.hasErrors && !hours.IsNever() && !hours.Fits(&s.Schedule, s.For.Duration) {
 			l.flaw(l.At(entries.Get(key)), "never-true", "widen the hours, or change sample and for", "with its sample and for, %s can never open within these hours", s.Name)
 		}
+		l.lintAgeAtOpening(s, hours, settings.forNode != nil)
 	}
 	if settings.actAgainNode != nil {
 		l.lintAttempts(s)
@@ -95,15 +97,46 @@ func (l *loader) lintHistory(s *parsedSituation, condition *formula.Formula, n *
 	}
 }
 
+// idleAges are the ages that grow while nothing happens.
+var idleAges = []string{"LPUTAGE", "LGETAGE", "LSTMSGAGE"}
+
+// lintAgeAtOpening reports a limit for an age that a quiet night exceeds, so that the rule opens as soon as its hours
+// begin. With the key for, its author may have meant that.
+func (l *loader) lintAgeAtOpening(s *parsedSituation, hours *rule.Calendar, hasFor bool) {
+	if s.hasErrors || s.Formula == nil || rule.IsDailyOrRarer(&s.Schedule) {
+		return
+	}
+	for _, attr := range l.table.Select(formula.InfoOf(s.Formula).UsedAttrs) {
+		name := attr.Name
+		if !slices.Contains(idleAges, name) {
+			continue
+		}
+		opensAfter, pause := int(rule.TimeToOpen(s.Situation).Seconds()), int(hours.LongestPause().Seconds())
+		idleFor := func(seconds int) formula.Assumption {
+			return formula.Assumption{Values: map[string]any{name: seconds, "CURDEPTH": 0, "MSGAGE": 0, "XQMSGSA": 0}}
+		}
+		isExceededAt := func(age int) bool {
+			return age > opensAfter && formula.EndsBranch(s.Formula, idleFor(age), idleFor(opensAfter), 0)
+		}
+		if !isExceededAt(pause) {
+			continue
+		}
+		limit := time.Duration(sort.Search(pause, isExceededAt)) * time.Second
+		limit = limit.Truncate(2 * time.Second) // > and >= differ by one
+		step := min(max(time.Minute, 2*rule.UsualInterval(&s.Schedule)), limit/2).Truncate(time.Second)
+		help := fmt.Sprintf("write %s > %.0f, and for: %s, which counts only within the hours", name, step.Seconds(), yamlfile.FormatDuration(limit-step))
+		l.report(!hasFor, l.At(s.formulaNode), "age-at-opening", help,
+			"%s also grows outside the hours, so after a quiet night %s opens as soon as they begin", name, s.Name)
+	}
+}
+
 // lintWindows reports the maintenance windows that suppress only something that the rule does not have.
 func (l *loader) lintWindows(s *parsedSituation, windows *yaml.Node) {
-	mutes := slices.ContainsFunc(s.Maintenance, func(w rule.Window) bool { return w.Notify })
-	pauses := slices.ContainsFunc(s.Maintenance, func(w rule.Window) bool { return !w.Notify })
 	switch {
-	case pauses && !mutes && !s.Acts() && s.Alert != nil:
+	case rule.OnlySuppresses(s.Situation, rule.SuppressAct) && !s.Acts() && s.Alert != nil:
 		l.flaw(l.At(windows), "idle-window", "to suppress the alert, write: suppress: notify",
 			"this window suppresses only actions, and %s has none; it alerts as usual", s.Name)
-	case mutes && !pauses && s.Acts() && s.Alert == nil:
+	case rule.OnlySuppresses(s.Situation, rule.SuppressNotify) && s.Acts() && s.Alert == nil:
 		l.flaw(l.At(windows), "idle-window", "to suppress the actions, write: suppress: act",
 			"this window suppresses only the alert, and %s has none; it acts as usual", s.Name)
 	}

@@ -62,7 +62,7 @@ func (j *Judgement) coverSurveys(all []Item) map[string]time.Duration {
 }
 
 func (j *Judgement) isOnDuty(it *Item) bool {
-	return it.Rule.Served.Expects(j.At) && it.Rule.During.Expects(j.At)
+	return it.Rule.Served.Includes(j.At) && it.Rule.During.Includes(j.At)
 }
 
 // markOverlookedWaits finds the formulas that stay false beside old messages, as behind a frozen reader. It marks one

@@ -118,7 +118,7 @@ func (j *stallJudge) stallOf(b *xmitq.Backlog) *Stall {
 		switch rule, row := j.protection(b, &w); {
 		case rule == nil && wait > j.limit:
 			s.Others = append(s.Others, w)
-		case rule != nil && rule.Served.Expects(j.at):
+		case rule != nil && rule.Served.Includes(j.at):
 			isLate := wait > rule.MaxWait && wasServedForMaxWait(rule, j.at)
 			s.addQueue(StalledQueue{Rule: rule, Row: row, Messages: w.Messages, Wait: wait, Late: isLate, suspended: j.destinations.Suspended[w.Queue]})
 		}
@@ -178,7 +178,7 @@ func (j *stallJudge) protection(b *xmitq.Backlog, w *xmitq.Waiting) (*rule.Situa
 // whole minutes.
 func wasServedForMaxWait(rule *rule.Situation, now time.Time) bool {
 	for at := now.Add(-rule.MaxWait); at.Before(now); at = at.Add(time.Minute) {
-		if !rule.Served.Expects(at) {
+		if !rule.Served.Includes(at) {
 			return false
 		}
 	}

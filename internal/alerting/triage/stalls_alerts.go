@@ -20,7 +20,7 @@ func stallAlerts(j *Judgement, link func(rule.Key) string) (out []notify.Alert) 
 	if len(j.Stalls) == 0 {
 		return nil
 	}
-	alertsNow := func(s *rule.Situation) bool { return s.Alert != nil && s.Served.Expects(j.Way.At) }
+	alertsNow := func(s *rule.Situation) bool { return s.Alert != nil && s.Served.Includes(j.Way.At) }
 	mayWarn := slices.ContainsFunc(TimedRules(j.Rules, j.QMgr), alertsNow)
 	for _, s := range j.Stalls {
 		alerts := s.lateAlerts(j.QMgr)

@@ -301,5 +301,5 @@ func isWatchedForReaders(j *Judgement, row *sample.Row) bool {
 		return false
 	}
 	rule := ruleOf(row)
-	return rule != nil && rule.Served.Expects(j.At)
+	return rule != nil && rule.Served.Includes(j.At)
 }

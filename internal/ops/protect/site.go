@@ -227,17 +227,26 @@ func (s *Site) Plans(queues []string, o *setup.Options, leftOut func([]QueueText
 
 // checkReleases rejects a rule that some daemons cannot store. A member without an instance stores the rule too.
 func checkReleases(r *setup.Rule, daemons ...*inspected) error {
+	var refused, cure string
+	switch {
+	case r.HasHours():
+		refused, cure = "hours from protect", "--served "+setup.Always
+	case r.HasShortMaxJob():
+		refused, cure = "max_job below 1s", "--max-job 1s"
+	default:
+		return nil
+	}
 	var old []string
 	for _, d := range daemons {
-		if r.HasShortMaxJob() && !d.Status.Protocol.AcceptsShortJobs() {
+		if !d.Status.Protocol.StoresAllRules() {
 			old = append(old, d.Status.QMgr)
 		}
 	}
 	if len(old) == 0 {
 		return nil
 	}
-	return fmt.Errorf("the rule of %s cannot go to %s: a daemon of release 0.12.0 or earlier accepts no max_job below 1s; upgrade situationd there, or protect the queue with --max-job 1s",
-		r.Queue, wording.List(slices.Compact(slices.Sorted(slices.Values(old))), maxNamed))
+	return fmt.Errorf("the rule of %s cannot go to %s: a daemon of release 0.12.0 or earlier accepts no %s; upgrade situationd there, or protect the queue with %s",
+		r.Queue, wording.List(slices.Compact(slices.Sorted(slices.Values(old))), maxNamed), refused, cure)
 }
 
 func (s *Site) daemons() []*inspected { return slices.Concat(s.active, s.spare) }

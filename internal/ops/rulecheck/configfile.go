@@ -3,6 +3,7 @@ package rulecheck
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/config"
@@ -30,7 +31,21 @@ func Daemon(cfg *config.Config, rules *rule.Set) []yamlfile.Problem {
 		p.Help = []string{`write: alertmanagers: [{url: "http://127.0.0.1:9093"}]`}
 		out = append(out, p)
 	}
-	return append(out, Obstacles(cfg, rules)...)
+	return slices.Concat(out, Obstacles(cfg, rules), PassedDates(rules, time.Now()))
+}
+
+// PassedDates warns of the hours whose dates have all passed, such as the holidays of last year.
+func PassedDates(rules *rule.Set, now time.Time) (out []yamlfile.Problem) {
+	keys := [...]string{"served", "during", "maintenance"}
+	for _, s := range rules.Situations {
+		for i, hours := range [...]*rule.Calendar{&s.Served, &s.During, &s.Maintenance} {
+			if hours.DatesHavePassed(now) {
+				message := "all dates in " + keys[i] + " of situation " + s.Name + " have passed"
+				out = append(out, ruleProblem(s, yamlfile.SeverityWarning, "dates-passed", message, "add the coming dates, or remove the old ones"))
+			}
+		}
+	}
+	return out
 }
 
 func ruleProblem(s *rule.Situation, severity yamlfile.Severity, code, message string, help ...string) yamlfile.Problem {

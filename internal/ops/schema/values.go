@@ -120,7 +120,8 @@ var values = map[string]node{
 	"formula":                            refTo("formula"),
 	"severity":                           refTo("severity"),
 	"name, pattern or list":              refTo("names"),
-	"times of the week":                  oneOrMore(matching(`^\s*([A-Za-z,\- ]+ )?[0-2]?[0-9]:[0-5][0-9] ?- ?[0-2]?[0-9]:[0-5][0-9]\s*$`)),
+	"hours":                              oneOrMore(hoursText),
+	"hours or windows":                   anyOf(hoursText, refTo("maintenance"), listOf(anyOf(hoursText, refTo("maintenance")))),
 	"number or percent":                  anyOf(node{"type": "integer", "minimum": 0, "maximum": 1000}, matching(`^\s*(0|[1-9][0-9]{0,2}|1000|([1-9]?[0-9]|100)%)\s*$`)),
 	"0 to 9":                             integer(0, 9),
 	"1 to 99":                            integer(1, 99),
@@ -188,7 +189,6 @@ var ownValues = map[string]node{
 	"a situation.renamed_from": refTo("situation-name"),
 	"a situation.actions":      listOf(refTo("an action")),
 	"a situation.on_clear":     anyOf(words("revert"), listOf(refTo("an action"))),
-	"a situation.maintenance":  listOf(refTo("maintenance")),
 	"a situation.expect":       oneOrMore(refTo("mq-name")),
 	"guard.dwell":              anyOf(node{"const": 0}, matching(`^\s*0( samples)?\s*$`), refTo("samples-or-duration")),
 	"until.situation":          refTo("situation-name"),
@@ -255,3 +255,6 @@ var siteLabels = node{
 	"type": "object", "maxProperties": alertlabel.MaxLabels, "additionalProperties": refTo("some-text"),
 	"propertyNames": node{"pattern": alertlabel.NamePattern, "not": anyOf(node{"enum": alertlabel.Reserved()}, node{"pattern": "^__"})},
 }
+
+// hoursText is an entry of served, during or maintenance. It has a weekday, a date or a range of times.
+var hoursText = matching(`([Mm][Oo][Nn]|[Tt][Uu][Ee]|[Ww][Ee][Dd]|[Tt][Hh][Uu]|[Ff][Rr][Ii]|[Ss][Aa][Tt]|[Ss][Uu][Nn]|2[0-9]{3}-[0-9]{2}-[0-9]{2}|[0-9]:[0-5][0-9] ?- ?[0-2]?[0-9]:[0-5][0-9])`)

@@ -1,4 +1,0 @@
-package rule
-
-// CronZone makes Schedule.zone available to the tests that load rule files.
-var CronZone = (*Schedule).zone
