@@ -74,7 +74,7 @@ func TestFormula_Meanings(t *testing.T) {
 func TestRuleTests_Failure_NamesTheHours(t *testing.T) {
 	t.Parallel()
 	for key, want := range map[string]string{
-		`served: "Mon-Fri 06:00-20:00"`: "it is Sat 00:00 UTC, outside the hours of served",
+		`served: "Mon-Fri 06:00-20:00"`: "it is Sat 2000-01-01 00:00 UTC, outside the hours of served",
 		`during: "02:00-03:00"`:         "outside the hours of during (02:00-03:00)",
 		`sample: "0 6 * * *"`:           "it samples at 0 6 * * *, next at 6h",
 	} {

@@ -120,7 +120,7 @@ func (x *translator) kind(n *node) error {
 		}
 		return errors.New(reason)
 	case t.group == "Local_Time", t.group == "Universal_Time":
-		return fmt.Errorf("formulas have no time of day (%s); write the rule without it and add a maintenance window for the other days", t.group)
+		return fmt.Errorf("formulas have no time of day (%s); write the rule without it, and state its hours in during", t.group)
 	case !ok && inOtherGroup(t.group):
 		return fmt.Errorf("rules have nothing like the attribute group %s", t.group)
 	case !ok:
