@@ -52,8 +52,8 @@ func ParseHours(text string) (Hours, *yamlfile.Mistake) {
 	text = strings.Join(strings.Fields(text), " ")
 	m := hoursPattern.FindStringSubmatch(text)
 	switch {
-	case m == nil && strings.Count(text, ":") > 2:
-		return Hours{}, hoursMistake("give each range of times an entry of its own", "%.80s has several ranges of times", text)
+	case m == nil && (strings.Count(text, ":") > 2 || strings.LastIndex(text, "!") > 0):
+		return Hours{}, hoursMistake("give each range of times and each exclusion an entry of its own", "%.80s has several entries in one text", text)
 	case m == nil && strings.Count(text, ":") == 2 && spansDays.MatchString(text):
 		return Hours{}, hoursMistake(spanHelp, "%.80s has a day for each of its times", text)
 	case m == nil, strings.Trim(m[2], ", ")+m[3] == "":

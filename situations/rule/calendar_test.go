@@ -66,7 +66,7 @@ func TestParseHours_NamesTheMistake(t *testing.T) {
 		"Mon-Fri 8-18": "neither a date", "26.03.2027": "neither a date", "12-25": "neither a date", "2027-26-03": "calendar has no",
 		"2027-02-29": "calendar has no", "2027-03-29..2027-03-26": "ends before", "2027-03-26 Fri": "both dates and weekdays",
 		"Fri 18:00-Mon 06:00": "a day for each", "2027-03-26 18:00..2027-03-29 06:00": "a day for each",
-		"08:00-12:00, 13:00-17:00": "several ranges", "Sun Europe/Zurch": "not a time zone", "Mon-Fri,!Wed": "names no hours",
+		"08:00-12:00, 13:00-17:00": "several entries", "Sun Europe/Zurch": "not a time zone", "Mon-Fri,!Wed": "several entries",
 	} {
 		if _, bad := ParseHours(text); bad == nil || !strings.Contains(bad.Message, want) || bad.Help == "" {
 			t.Errorf("%q: got %+v, want %q", text, bad, want)
