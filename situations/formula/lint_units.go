@@ -3,6 +3,7 @@ package formula
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -17,26 +18,37 @@ func (l *formulaLinter) lintMicroseconds(t *term) {
 		if a == nil || a.Unit != "microseconds" {
 			continue
 		}
-		leastPossible, leastUsual := 100.0, 1000.0
+		leastPossible, leastUsual, step := 100.0, 1000.0, 0.0
 		if a.Name == "QTIME" {
-			leastPossible, leastUsual = 100_000, 100_000 // it is rounded up to this
+			step = 100_000 // it is rounded up to this
+			leastPossible, leastUsual = step, step
 		}
 		for _, limit := range constantsIn(l.table, t.args) {
 			if n := rangeOf(l.table, limit.node).low; 0 < n && n < leastUsual {
-				l.report(n < leastPossible, limit.node, "unit", microsecondsHelp(n), "%s counts microseconds", a.Name)
+				l.report(n < leastPossible, limit.node, "unit", microsecondsHelp(n, step), "%s counts microseconds", a.Name)
 				return
 			}
 		}
 	}
 }
 
-func microsecondsHelp(limit float64) string {
-	const leastMilliseconds = 100 // a smaller limit probably means seconds
-	help := fmt.Sprintf("for %g s, write %.0f", limit, limit*1e6)
-	if limit >= leastMilliseconds {
-		help += fmt.Sprintf("; for %g ms, write %.0f", limit, limit*1e3)
+// microsecondsHelp returns the cures for a limit. step is the attribute's precision, or 0.
+func microsecondsHelp(limit, step float64) string {
+	const (
+		leastMilliseconds = 100 // a smaller limit probably means seconds
+		mostSeconds       = 3600
+	)
+	var cures []string
+	if step > 0 {
+		cures = append(cures, fmt.Sprintf("the value is rounded up to %g s, so the least limit is %.0f", step/1e6, step))
 	}
-	return help
+	if limit <= mostSeconds && limit*1e6 >= step {
+		cures = append(cures, fmt.Sprintf("for %g s, write %.0f", limit, limit*1e6))
+	}
+	if limit >= leastMilliseconds {
+		cures = append(cures, fmt.Sprintf("for %g ms, write %.0f", limit, limit*1e3))
+	}
+	return strings.Join(cures, "; ")
 }
 
 // measuredBy returns the attribute in whose unit a term has its value, or nil.

@@ -20,16 +20,35 @@ func (l *loader) lintSystemPatterns(s *parsedSituation, n *yaml.Node) {
 		return
 	}
 	for _, name := range rule.SystemPatterns(&s.Watch) {
-		row := sample.Row{Queue: name, System: true, Transmission: strings.Contains(name, "TRANSMIT")}
+		row := sample.Row{Queue: name, System: true, Transmission: isMeantForTransmission(name)}
 		isOtherType := len(s.Watch.Types) > 0 && !slices.Contains(s.Watch.Types, rule.TypeOf(&row))
+		isSkipped := !sample.IsPattern(name) && !isOtherType && s.Watch.Cluster.Empty() && !s.Watch.Match(&row)
+		coversTransmission := slices.Contains(s.Watch.Types, rule.TypeTransmission)
 		switch {
-		case sample.IsPattern(name) && !slices.Contains(s.Watch.Types, rule.TypeTransmission):
+		case row.Transmission && l.group == sample.GroupQueue && !coversTransmission && (sample.IsPattern(name) || isSkipped):
+			l.flaw(l.At(n), "system-pattern", transmissionCure(&s.Watch),
+				"the patterns of a rule with actions skip transmission queues, so this rule does not watch %s", name)
+		case sample.IsPattern(name) && !coversTransmission:
 			l.flaw(l.At(n), "system-pattern", "name each "+string(l.group)+" exactly", "the patterns of a rule with actions skip SYSTEM %ss, so %s finds none", l.group, name)
-		case !sample.IsPattern(name) && !isOtherType && s.Watch.Cluster.Empty() && !s.Watch.Match(&row):
+		case isSkipped:
 			l.flaw(l.At(n), "system-pattern", fmt.Sprintf(`add %s to the list, or leave it out with "!SYSTEM.*"`, name),
 				"the patterns of a rule with actions skip SYSTEM queues, so this rule does not watch %s", name)
 		}
 	}
+}
+
+// isMeantForTransmission reports whether a name or pattern stands for the cluster's transmission queues, and for no
+// other queue of MQ. Those come and go with the members, so nobody can name each.
+func isMeantForTransmission(name string) bool {
+	return strings.HasPrefix(name, "SYSTEM.CLUSTER.T") || strings.Contains(name, "TRANSMIT") || strings.Contains(name, "XMIT")
+}
+
+// transmissionCure keeps the other queues of a watch, which the type transmission alone would leave out.
+func transmissionCure(w *rule.Watch) string {
+	if len(w.Queue.Included()) > 1 {
+		return "move the pattern to a rule of its own, and write in its watch: type: transmission"
+	}
+	return "write in watch: type: transmission"
 }
 
 // lintTypes reports a formula that does not fit the types of the watched queues.

@@ -93,6 +93,29 @@ func TestTraps_PatternForASystemQueue(t *testing.T) {
 	}
 }
 
+func TestTraps_CureFitsTheMistake(t *testing.T) {
+	t.Parallel()
+	const (
+		acts    = "formula: CURDEPTH > 100, actions: [event: x], watch: "
+		rounded = "the value is rounded up to 0.1 s, so the least limit is 100000"
+	)
+	for keys, want := range map[string]string{
+		acts + "{queue: 'SYSTEM.CLUSTER.TRANSMIT.*'}":  "write in watch: type: transmission",
+		acts + "{queue: '*.TRANSMIT.*'}":               "write in watch: type: transmission",
+		acts + "{queue: [A, 'SYSTEM.CLUSTER.TRANS*']}": "move the pattern to a rule of its own, and write in its watch: type: transmission",
+		acts + "{queue: 'SYSTEM.DEAD.*'}":              "name each queue exactly",
+		"watch: {queue: A}, formula: QTIME > 0.05":     rounded,
+		"watch: {queue: A}, formula: QTIME > 2":        rounded + "; for 2 s, write 2000000",
+		"watch: {queue: A}, formula: QTIME > 50000":    rounded + "; for 50000 ms, write 50000000",
+		"watch: {channel: A}, formula: NETTIME > 2":    "for 2 s, write 2000000",
+	} {
+		_, problems := loadOne(keys)
+		if text := string(yamlfile.FormatText(problems)); !strings.Contains(text, "= "+want+"\n") {
+			t.Errorf("%s: want the cure %q, got\n%s", keys, want, text)
+		}
+	}
+}
+
 func TestTraps_TrendOverManySamples(t *testing.T) {
 	t.Parallel()
 	const long = "watch: {queue: A}, for: 10m, formula: "
