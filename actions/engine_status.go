@@ -11,6 +11,7 @@ import (
 	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/alerting/notify"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -89,6 +90,10 @@ type ItemState struct {
 	Running bool
 	Attempt int
 	GaveUp  bool // Intent has failed, and has no attempt left
+	// Runs of MaxRuns are the used attempts of a program that has one limit for all repeats. Both are 0 until it has run.
+	Runs, MaxRuns int
+	// RanInVain is set with GaveUp if that program has used all its attempts, and the formula is still true.
+	RanInVain bool
 }
 
 // Snapshot is the engine's part of the status.
@@ -130,7 +135,7 @@ func (st *state) snapshot() Snapshot {
 			snap.Changed[tg.Queue] = Change{At: tg.changedAt, Values: slices.Clone(tg.readBack)}
 		}
 		for _, en := range tg.entries { // the last intent of an item wins
-			if item, ok := en.itemState(now); ok {
+			if item, ok := st.itemState(en, now); ok {
 				snap.Items[en.intent.Key] = item
 			}
 		}
@@ -149,8 +154,27 @@ func (st *state) snapshot() Snapshot {
 	return snap
 }
 
-// itemState describes the entry's failed or current action. It returns false if there is none.
-func (en *entry) itemState(now time.Time) (ItemState, bool) {
+// itemState is actionState with the entry's count of runs. It returns false if there is neither. The lock is held.
+func (st *state) itemState(en *entry, now time.Time) (ItemState, bool) {
+	item, ok := en.actionState(now)
+	index := en.countedProgram()
+	if index == decide.None {
+		return item, ok
+	}
+	a, runs := &en.intent.Actions[index], en.progress.BegunAttempts(index)
+	if st.ranInVain(en, now) {
+		reason := "the formula is still true"
+		if f := en.failureOf(index); f != nil {
+			reason += ", and the last run has failed with " + f.Reason
+		}
+		item = ItemState{Intent: decide.DescribeAction(a, &en.intent.Row), Failure: reason, Reason: reason, Attempt: runs, GaveUp: true, RanInVain: true}
+	}
+	item.Runs, item.MaxRuns = runs, a.Attempts
+	return item, true
+}
+
+// actionState describes the entry's failed or current action. It returns false if there is none.
+func (en *entry) actionState(now time.Time) (ItemState, bool) {
 	a, stored := en.action(), en.reportedFailure(now)
 	if stored != nil && stored.Final {
 		return ItemState{Intent: stored.Action, Failure: stored.Reason, Reason: stored.Reason, Attempt: stored.Attempts, GaveUp: true}, true
@@ -186,6 +210,7 @@ type Failure struct {
 	Severity string
 	// AlertsAtOnce is set for a program or a channel start of a custom rule, and for an action with limited attempts.
 	AlertsAtOnce bool
+	RanInVain    bool // see ItemState
 }
 
 // Failing lists the actions whose last attempt failed, for alerts.
@@ -197,6 +222,12 @@ func (e *Engine) Failing() []Failure {
 	for _, en := range e.outbox.entries {
 		f := Failure{Key: en.intent.Key, Since: en.intent.At, Severity: en.intent.Severity}
 		switch stored := en.reportedFailure(now); {
+		case e.ranInVain(en, now):
+			item, _ := e.itemState(en, now)
+			f = Failure{
+				Key: f.Key, Action: item.Intent, Reason: item.Reason, Tries: item.Runs, Since: en.progress.RanAt,
+				Severity: "critical", AlertsAtOnce: true, RanInVain: true,
+			}
 		case stored != nil:
 			f.Action = stored.Action
 			f.Reason = stored.Reason
@@ -250,7 +281,9 @@ func ActionAlerts(failing []Failure) []notify.Alert {
 			continue
 		}
 		summary := fmt.Sprintf("%s of %s failed", f.Action, notify.Place(f.Key))
-		if f.Tries > 1 {
+		if f.RanInVain {
+			summary = fmt.Sprintf("%s is still true for %s after %s of %s", f.Key.Situation, notify.Place(f.Key), wording.Count(f.Tries, "run"), f.Action)
+		} else if f.Tries > 1 {
 			summary += fmt.Sprintf(" %d times in a row", f.Tries)
 		}
 		alert := notify.OwnAlert(notify.AlertFailed, f.Key, f.Since, summary, f.Reason)

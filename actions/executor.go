@@ -143,7 +143,7 @@ func (e *executor) beginAttempt(s *step, flight *statedb.Flight, updateClaims fu
 		flight.Journal = e.opt.Journal.FileID()
 	}
 	e.mu.Lock()
-	s.entry.countAttempt(s.index)
+	s.entry.countAttempt(s.index, s.at)
 	s.entry.progress.Flight = flight
 	e.outbox.unsavedProgress[s.entry] = true // no transaction may store the claims without their attempt
 	if updateClaims != nil {

@@ -42,7 +42,7 @@ func (s *step) countFailure(e *executor, err error, interrupted bool) {
 	f.Reason = err.Error()
 	f.At = time.Now().UTC()
 	f.Attempts++
-	isUsedUp := limit > 0 && f.Attempts >= limit
+	isUsedUp := (limit > 0 && f.Attempts >= limit) || en.hasUsedAllRuns(s.index)
 	mayBeHalfDone := interrupted && a.Verb == sample.VerbExec
 	f.Final = isUsedUp || mayBeHalfDone || !en.live()
 	if !f.Final {
@@ -73,14 +73,15 @@ func (en *entry) forgetMendedFailures() {
 }
 
 // inheritFailures continues the alert of a repeated intent until the action succeeds. A repeat by act_again has
-// new attempts.
+// new attempts, unless the program has used all runs of the opening.
 func (b *outbox) inheritFailures(en, old *entry) {
 	if !en.notStarted() || len(en.progress.Failures) > 0 {
 		return // the stored progress is newer
 	}
 	for _, f := range old.progress.Failures {
+		isUsedUp := en.sharesAction(old, f.Index) && en.hasUsedAllRuns(old.placeInRule(f.Index))
 		f.Index = old.placeInRule(f.Index)
-		if !en.intent.Reapplies {
+		if !en.intent.Reapplies && !isUsedUp {
 			f.Final, f.Attempts = false, 0
 		}
 		en.progress.Failures = append(en.progress.Failures, f)
@@ -101,8 +102,11 @@ func (en *entry) reportedFailure(now time.Time) *statedb.Failure {
 }
 
 // endFailuresIfClosed ends the report of an item that has closed without a clear edge, for example because its probe
-// has stopped listing it. The lock is held.
+// has stopped listing it. It also ends the item's count of runs. The lock is held.
 func (st *state) endFailuresIfClosed(en *entry, now time.Time) {
+	if k := en.intent.Key; !en.progress.RanAt.IsZero() && !st.opt.Items.IsOpen(k) && !st.opt.Items.IsDisabled(k.Situation) {
+		en.progress.RanAt = time.Time{}
+	}
 	for i := range en.progress.Failures {
 		f := &en.progress.Failures[i]
 		awaitsClearEdge := f.Until.IsZero() && en.intent.Edge != rule.EdgeClear
@@ -117,15 +121,21 @@ func (en *entry) gaveUpBefore(index int) bool {
 	return slices.ContainsFunc(en.progress.Failures, func(f statedb.Failure) bool { return f.Final && f.Index < index })
 }
 
+const reasonNoRunLeft = "the program has used all its attempts in this opening"
+
 // reasonToSkip returns why the intent's own history rules an action out, or "". d is the decision without that history.
 //
 // The actions after a failed one may rely on its work, as clearing a queue relies on saving its messages. So only
-// notifications and raisings follow a failure.
+// notifications and raisings follow a failure. No program or command follows a program that has used all its runs.
 func (en *entry) reasonToSkip(index int, d *decide.Decision) string {
 	a, failure := &en.intent.Actions[index], en.failureOf(index)
 	isSecondPass := en.intent.Reapplies || index < en.progress.Reached
 	mayRaise := decide.AltersAttributes(a) && !a.Lowest() && d.Kind != decide.KindLowering
 	switch {
+	case en.hasUsedAllRuns(index) && !isSecondPass:
+		return reasonNoRunLeft
+	case en.progress.LacksRun && (a.Verb == sample.VerbExec || a.Verb == sample.VerbMQSC) && !isSecondPass:
+		return "skipped, because an earlier program has used all its attempts"
 	case isSecondPass && a.OncePerEdge(en.intent.Origin), failure != nil && failure.Final:
 		return "this action is not repeated for the same edge"
 	case en.progress.Notified && a.Notifies():

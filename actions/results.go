@@ -28,6 +28,9 @@ func (r results) add(s *step, line *journal.Entry) {
 	if !isOfCustomRule || in.Edge == rule.EdgeClear || s.kind == stepPutBack {
 		return
 	}
+	if line.Reason == reasonNoRunLeft { // the program did run in this opening
+		return
+	}
 	done := Finished{Action: line.Action}
 	if line.Result == journal.NoChange {
 		done.Skipped = line.Reason

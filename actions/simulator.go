@@ -68,6 +68,12 @@ func (s *Simulator) Simulate(now time.Time, obs *sample.Observation, intents []r
 	return s.out
 }
 
+// RanInVain reports whether an item's program has used all its runs, and the daemon would page.
+func (s *Simulator) RanInVain(k rule.Key) bool {
+	tg := s.engine.outbox.targets[decide.Target{QMgr: k.QMgr, Queue: k.Queue}]
+	return tg != nil && slices.ContainsFunc(tg.entries, func(en *entry) bool { return en.intent.Key == k && s.engine.ranInVain(en, s.now) })
+}
+
 // runSteps runs all steps of one engine that are due.
 func (s *Simulator) runSteps(e *Engine) {
 	now, steps := s.now, 0
@@ -173,6 +179,11 @@ func (i simulatedItems) Spared(k rule.Key) string { return i.items.Spared(k) }
 
 // Maintained checks the maintenance windows of the rules.
 func (i simulatedItems) Maintained(k rule.Key) bool { return i.items.Maintained(k) }
+
+// Outlasts asks the state machine of the test.
+func (i simulatedItems) Outlasts(k rule.Key, ranAt, now time.Time) bool {
+	return i.items.Outlasts(k, ranAt, now)
+}
 
 // noEffects implements programs, commands, webhooks and the store by doing nothing.
 type noEffects struct{}

@@ -185,7 +185,7 @@ func (e *workers) nextStepOf(tg *target, en *entry, now time.Time) *step {
 		}
 		return e.nextFlightCheck(tg, en, now)
 	case !en.live() || en.finished() || e.doneAfterClear(tg, en):
-		if en.reportedFailure(now) != nil {
+		if en.reportedFailure(now) != nil || en.countedProgram() != decide.None {
 			return nil
 		}
 		return &step{kind: stepRemove, index: en.progress.Next, endReason: en.unjournaledEndReason()}
@@ -229,6 +229,7 @@ func (e *workers) nextAction(tg *target, en *entry, index int, now time.Time) *s
 	d := decide.Action(&en.intent, index, f)
 	if reason := en.reasonToSkip(index, &d); reason != "" {
 		d = decide.Decision{Result: decide.NoChange, Reason: reason}
+		en.progress.LacksRun = en.progress.LacksRun || reason == reasonNoRunLeft
 	}
 	en.rejectWait = en.rejectWait.Next(d.Holds, f)
 	s := &step{index: index, isRepeatRun: isRepeatRun, decision: d, row: f.Row}

@@ -52,8 +52,20 @@ func linkRefs(live []*liveSituation) (levels int) {
 	return levels
 }
 
-// itemCounts counts the open and unknown items of a situation that others refer to.
-type itemCounts struct{ open, unknown int }
+// itemCounts counts the open and unknown items of a situation that others refer to. warmingUp is a part of unknown.
+type itemCounts struct{ open, unknown, warmingUp int }
+
+func (c *itemCounts) add(it *item, isOpen bool) {
+	switch {
+	case isOpen:
+		c.open++
+	case it.warmsUp():
+		c.unknown++
+		c.warmingUp++
+	case it.verdict == formula.Unknown || it.verdictSince.IsZero():
+		c.unknown++
+	}
+}
 
 // countReferencedItems recounts the open and unknown items of each situation that others refer to.
 func (ev *evaluator) countReferencedItems(openThisTick map[*item]bool) {
@@ -62,13 +74,8 @@ func (ev *evaluator) countReferencedItems(openThisTick map[*item]bool) {
 	}
 	for _, sl := range ev.slots {
 		for _, it := range sl.items {
-			if !it.situation.isReferenced {
-				continue
-			}
-			if it.isOpenNow(openThisTick) {
-				it.situation.counts.open++
-			} else if it.verdict == formula.Unknown || it.verdictSince.IsZero() {
-				it.situation.counts.unknown++
+			if it.situation.isReferenced {
+				it.situation.counts.add(it, it.isOpenNow(openThisTick))
 			}
 		}
 	}
@@ -82,29 +89,46 @@ func (it *item) isOpenNow(openThisTick map[*item]bool) bool {
 	return it.state != nil && it.state.isOpen()
 }
 
-// appendRefs appends the verdict of each situation that the item's formulas refer to. If the referenced
-// situation watches the same queue, only its state for that queue counts. Otherwise the verdict is true if it
-// is open for any item.
+// countsOf returns the items of another situation that decide for this one. If that situation watches the same queue,
+// only its item for that queue counts. other is nil if it does not run here.
+func (it *item) countsOf(other *liveSituation, openThisTick map[*item]bool) (counts itemCounts) {
+	if other == nil {
+		return counts
+	}
+	sameItem := it.slot.itemFor(other)
+	if sameItem == nil {
+		return other.counts
+	}
+	counts.add(sameItem, sameItem.isOpenNow(openThisTick))
+	return counts
+}
+
+// appendRefs appends the verdict of each situation that the item's formulas refer to.
 func (it *item) appendRefs(into []formula.Verdict, openThisTick map[*item]bool) []formula.Verdict {
 	for _, other := range it.situation.refs {
-		v := formula.False // a situation that does not run here is not open
-		if other != nil {
-			if sameItem := it.slot.itemFor(other); sameItem != nil {
-				v = refVerdict(sameItem.isOpenNow(openThisTick), sameItem.verdict == formula.Unknown || sameItem.verdictSince.IsZero())
-			} else {
-				v = refVerdict(other.counts.open > 0, other.counts.unknown > 0)
-			}
-		}
-		into = append(into, v)
+		counts := it.countsOf(other, openThisTick)
+		into = append(into, counts.verdict())
 	}
 	return into
 }
 
-func refVerdict(open, unknown bool) formula.Verdict {
+// countUnknownRefs counts the items that leave the item's references unknown.
+func (it *item) countUnknownRefs() (sum itemCounts) {
+	for _, other := range it.situation.refs {
+		if counts := it.countsOf(other, nil); counts.open == 0 {
+			sum.unknown += counts.unknown
+			sum.warmingUp += counts.warmingUp
+		}
+	}
+	return sum
+}
+
+// verdict is true if any item is open.
+func (c *itemCounts) verdict() formula.Verdict {
 	switch {
-	case open:
+	case c.open > 0:
 		return formula.True
-	case unknown:
+	case c.unknown > 0:
 		return formula.Unknown
 	}
 	return formula.False

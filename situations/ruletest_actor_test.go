@@ -105,3 +105,5 @@ func (p *plainActor) act(k rule.Key, edge rule.Edge, a *rule.Action, row *sample
 	}
 	return o
 }
+
+func (*plainActor) RanInVain(rule.Key) bool { return false }

@@ -140,6 +140,13 @@ func (w *testCluster) alerts(name string) []map[string]string {
 			}
 		}
 	}
+	w.forEachItem(name, func(d *testDaemon, it *item) {
+		if k := d.evaluator.key(it.situation, it.slot.queue); d.actor.RanInVain(k) {
+			labels := d.evaluator.labelsOf(it)
+			labels["alertname"], labels["severity"], labels["situation"] = "ActionFailed", "critical", k.Situation
+			out = append(out, labels)
+		}
+	})
 	return out
 }
 

@@ -91,8 +91,8 @@ func (ev *evaluator) explain(it *item, now time.Time) Explained {
 
 // describeProgress describes the progress toward the next phase.
 func (s *liveSituation) describeProgress(it *item) string {
-	if it.verdict == formula.Unknown && it.isCollectingSamples() {
-		return "AVG, MIN and MAX have a value once the samples span their period"
+	if it.warmsUp() {
+		return "the rule warms up; it has a result once it has enough earlier samples"
 	}
 	st := it.state
 	if st == nil {

@@ -37,6 +37,8 @@ type ItemStatus struct {
 	Flapping bool
 	Acted    bool
 	Observe  bool // the rule only observes
+	// WarmsUp is set if the verdict is unknown only because a function such as CHANGE still lacks earlier samples.
+	WarmsUp bool
 	// OpeningRow is from the sample that opened the item. It is nil if that was before the start of the runner.
 	OpeningRow *sample.Row
 	// Alerting is set while the item has an open alert. That can begin later than the item opened.

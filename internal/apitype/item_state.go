@@ -37,6 +37,14 @@ const (
 // VerdictOf converts the result of a formula.
 func VerdictOf(v formula.Verdict) Verdict { return Verdict(v.String()) }
 
+// Describe is Word for an item that may warm up.
+func (v Verdict) Describe(warmsUp bool) string {
+	if warmsUp {
+		return "warming up"
+	}
+	return v.Word()
+}
+
 // Word returns the display name of a verdict. VerdictHold keeps its name only in JSON, to avoid confusion with the
 // holds that operators set.
 func (v Verdict) Word() string {

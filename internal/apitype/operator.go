@@ -138,6 +138,8 @@ type Explanation struct {
 	Lowered  []LoweredItem `json:"lowered"`
 	// Observe is set if the rule only observes.
 	Observe bool `json:"observe,omitempty"`
+	// WarmsUp is set if the verdict is unknown only because a function such as CHANGE still lacks earlier samples.
+	WarmsUp bool `json:"warms_up,omitempty"`
 	// LastReader is left out if no sample showed a reader.
 	LastReader *LastReader `json:"last_reader,omitempty"`
 	ServiceStatus

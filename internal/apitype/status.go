@@ -130,6 +130,8 @@ type Item struct {
 	LastReader *LastReader `json:"last_reader,omitempty"`
 	// Observe is set if the rule only observes. Intent and Held then describe what it would do.
 	Observe bool `json:"observe,omitempty"`
+	// WarmsUp is set if the verdict is unknown only because a function such as CHANGE still lacks earlier samples.
+	WarmsUp bool `json:"warms_up,omitempty"`
 	ServiceStatus
 }
 

@@ -27,7 +27,7 @@ func writeStatusTable(w io.Writer, s *apitype.Status, width int) error {
 		cmdutil.Column{Head: "VERDICT", Spare: true}, cmdutil.Column{Head: "SINCE", Times: true, Spare: true}, cmdutil.Column{Head: "INTENT", Least: 10}, cmdutil.Column{Head: "BLOCKED", Wrap: true})
 	shown, leftOut := shortenObserved(s.Items)
 	for _, i := range shown {
-		items.Add(i.Situation, i.Name(), flapping(i), i.Verdict.Word(), moment(i.Since), orDash(i.Intent), orDash(strings.Join(i.Held, ", ")))
+		items.Add(i.Situation, i.Name(), flapping(i), i.Verdict.Describe(i.WarmsUp), moment(i.Since), orDash(i.Intent), orDash(strings.Join(i.Held, ", ")))
 	}
 	for _, name := range findNothing(s) {
 		items.Add(name, "-", "finds nothing", "-", "-", "-", "-")

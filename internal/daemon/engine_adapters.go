@@ -3,6 +3,7 @@ package daemon
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 
@@ -91,6 +92,11 @@ func (i itemLookup) ServiceState(key rule.Key) sample.ServiceState {
 
 // Maintained reports whether a maintenance window of the item's situation is open.
 func (i itemLookup) Maintained(key rule.Key) bool { return i.daemon.runner.Maintained(key) }
+
+// Outlasts reports whether an item's formula is still true one period after a program ran.
+func (i itemLookup) Outlasts(key rule.Key, ranAt, now time.Time) bool {
+	return i.daemon.runner.Outlasts(key, ranAt, now)
+}
 
 // IsDisabled reports whether a situation has enabled: false.
 func (i itemLookup) IsDisabled(situation string) bool {

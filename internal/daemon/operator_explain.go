@@ -132,10 +132,14 @@ func toExplanation(x *situations.Explained, engine actions.ItemState, lowered []
 		Failure:       engine.Failure,
 		Remarks:       itemRemarks(x),
 		Observe:       x.Observe,
+		WarmsUp:       x.WarmsUp,
 		Lowered:       toLoweredItems(lowered),
 		ServiceStatus: apitype.ServiceStatusOf(&x.Service),
 	}
-	if engine.GaveUp {
+	if engine.MaxRuns > 0 {
+		out.Remarks = append(out.Remarks, fmt.Sprintf("the program has used %d of %d attempts; the count ends when the rule clears", engine.Runs, engine.MaxRuns))
+	}
+	if engine.GaveUp && engine.Runs < max(engine.MaxRuns, 1) {
 		out.Remarks = append(out.Remarks, "the action has no attempt left; it runs again only when the rule acts again")
 	}
 	if x.Recovery != nil {
@@ -182,7 +186,7 @@ func itemRemarks(x *situations.Explained) []string {
 	add(x.Flapping, "it changes too often; a custom rule lowers it only once the state lasts")
 	add(x.Disarmed, "the key until ended it; it can open again once its formula was false")
 	add(x.Maintained, "a maintenance window is open; the rule does not act")
-	add(x.Verdict == formula.Unknown && !x.Blind, "the last sample gave no verdict")
+	add(x.Verdict == formula.Unknown && !x.Blind && !x.WarmsUp, "the last sample gave no verdict")
 	add(x.Expected && x.Sampled.IsZero(), "it should exist, but does not")
 	return out
 }

@@ -79,7 +79,9 @@ func itemFamilies(s apitype.Status) []Family {
 		}
 		isOpen := item.State == apitype.StateOpen || item.State == apitype.StateRecovering
 		if item.Verdict == apitype.VerdictUnknown {
-			unknown++
+			if !item.WarmsUp {
+				unknown++
+			}
 			if !isOpen {
 				continue
 			}

@@ -152,6 +152,9 @@ type Series struct {
 // IsFilling reports whether the series will have a result once its window has passed.
 func (s *Series) IsFilling() bool { return s.filling }
 
+// IsUnknown reports whether the series has no result.
+func (s *Series) IsUnknown() bool { return s.unknown }
+
 // EndsAt reports whether the last stored sample has a given time.
 func (s *Series) EndsAt(at time.Time) bool { return s.at.Equal(at) }
 

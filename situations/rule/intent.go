@@ -1,6 +1,7 @@
 package rule
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -73,6 +74,8 @@ type Intent struct {
 	SplitOff bool `json:",omitempty"`
 	// Reapplies is set if the intent repeats only because a restart or a deployment has undone a value.
 	Reapplies bool `json:",omitempty"`
+	// CountsRuns is Situation.CountsRuns.
+	CountsRuns bool `json:",omitempty"`
 }
 
 // IntentFor returns the part of an item's intent that the rule alone determines, with all its opening actions.
@@ -88,7 +91,14 @@ func (s *Situation) IntentFor(k Key) Intent {
 	}
 	intent.IgnoresTrigger = !looksAtReaders(s)
 	intent.RunsWhileDown = s.RunsWhileDown()
+	intent.CountsRuns = s.CountsRuns()
 	return intent
+}
+
+// CountsRuns reports whether the attempts of a program count all its runs in one opening, also the successful ones.
+// A cron rule is exempt, because a nightly job would end after some nights.
+func (s *Situation) CountsRuns() bool {
+	return s.ActAgain.After > 0 && !s.IsCronRule() && slices.ContainsFunc(s.Actions, func(a Action) bool { return a.LimitsRuns() })
 }
 
 // looksAtReaders reports whether a situation's condition may depend on the readers of a queue.

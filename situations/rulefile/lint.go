@@ -30,6 +30,7 @@ func (l *loader) lintSituation(s *parsedSituation, entries yamlfile.Entries) {
 		}
 	}
 	l.lintChannelStart(s)
+	l.lintSingleRun(s)
 	hasActions := s.Acts() || entries.Key("actions") != nil
 	hasAlert := s.Alert != nil || entries.Key("alert") != nil
 	s.hasNoEffect = !hasActions && !hasAlert

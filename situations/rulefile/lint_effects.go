@@ -206,3 +206,12 @@ func (l *loader) lintChannelStart(s *parsedSituation) {
 		}
 	}
 }
+
+// lintSingleRun explains the attempts of a program that look like "restart it three times", in a rule that acts once.
+func (l *loader) lintSingleRun(s *parsedSituation) {
+	i := slices.IndexFunc(s.Actions, func(a rule.Action) bool { return a.LimitsRuns() && a.Attempts > 1 })
+	if i >= 0 && s.ActAgain == (rule.ActAgain{}) && !s.IsCronRule() {
+		l.Warn(verbPlace(l.Document, s.actionNodes[i]), "attempts-once", "to run it again while the formula stays true, and then page, add act_again: {after: 5m}",
+			"without act_again, attempts repeats this program only after a failure; once it exits with 0, it does not run again, even if the formula stays true")
+	}
+}

@@ -61,8 +61,10 @@ func TestLint_TrapsBesideTheRecipes(t *testing.T) {
 		until   = queue + "CURDEPTH > 80, until: {situation: C}}\n  - {name: C, severity: critical, " + queue
 	)
 	for _, c := range []struct{ keys, want string }{
-		{restart, ""},
-		{restart + ", act_again: {after: 5m}", "attempts-again"},
+		{restart, "attempts-once"},
+		{queue + "IPPROCS == 0, actions: [{exec: [/bin/x], attempts: 1}, {event: x, attempts: 3}]", ""},
+		{restart + ", act_again: {after: 5m}", ""},
+		{queue + "IPPROCS == 0, actions: [{event: x, attempts: 3}], act_again: {after: 5m}", "attempts-again"},
 		{restart + ", act_again: every_sample", "attempts-again"},
 		{restart + ", act_again: {after: 5m}, until: {after: 14m}", ""},
 		{restart + ", sample: '@daily'", ""},

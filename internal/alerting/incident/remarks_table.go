@@ -85,6 +85,7 @@ const (
 	Journal       Code = "journal"
 	Failed        Code = "failed"
 	GaveUp        Code = "gave_up"
+	RanInVain     Code = "ran_in_vain"
 	Hold          Code = "hold"
 	HoldAmong     Code = "hold_among_others"
 	Maintenance   Code = "maintenance"
@@ -193,6 +194,10 @@ var remarkTable = []remarkWords{
 	{
 		code: GaveUp, now: "situationd has failed to ${action}, and has no attempt left", link: Anchor{"the attempts", PageItem},
 		next: "check the attempts in the journal, and finish the work by hand. situationd tries again only when the rule acts again",
+	},
+	{
+		code: RanInVain, now: "situationd has used all its attempts to ${action}", link: Anchor{"the journal", PageItem},
+		next: "find out why the program has not helped; the journal has its output. It runs again only after the rule has cleared",
 	},
 	{code: Hold, now: onHold, or: orIf, next: "if ${holder} agrees, run ${command} on ${qmgr}'s host", command: releaseHold, link: Anchor{"run", PageRelease}},
 	{code: HoldAmong, now: onHold, or: orElse, next: "ask ${holder} to end that hold. A release of ${name} would end other holds too"},

@@ -76,7 +76,7 @@ func (j *Judgement) OwnAlerts(f *AlertFacts, link func(rule.Key) string) []notif
 	}
 	out := slices.Concat(
 		j.lateAlerts(), longWaitAlerts(j, f.FiringLongWaits), unevenAlerts(j), readerAlerts(j), findingAlerts(j),
-		actions.ActionAlerts(f.Failing), j.blockedAlerts(), blindAlerts(j, f.FiringBlinds),
+		j.failedAlerts(f.Failing), j.blockedAlerts(), blindAlerts(j, f.FiringBlinds),
 	)
 	stalls := stallAlerts(j, link)
 	isExpected := j.EndedEmpty || f.outdates(j.Sample)
@@ -130,6 +130,20 @@ func (j *Judgement) lateAlerts() (out []notify.Alert) {
 			addBackedOut(j, &alert, job)
 		}
 		out = append(out, withRuleLabels(alert, it))
+	}
+	return out
+}
+
+// failedAlerts returns the alerts about failed actions. The page after a program's last run goes to the rule's team.
+func (j *Judgement) failedAlerts(failing []actions.Failure) (out []notify.Alert) {
+	for _, f := range failing {
+		for _, alert := range actions.ActionAlerts([]actions.Failure{f}) {
+			if s := j.RuleNamed[f.Key.Situation]; s != nil && f.RanInVain {
+				row := cmp.Or(j.Rows[f.Key.Queue], &sample.Row{Queue: f.Key.Queue})
+				alert = withRuleLabels(alert, &Item{ItemStatus: &situations.ItemStatus{Key: f.Key}, Rule: s, Row: row})
+			}
+			out = append(out, alert)
+		}
 	}
 	return out
 }

@@ -80,7 +80,7 @@ func nearlyBlindItems(j *Judgement) (list []situations.BlindItem) {
 		it := &j.Runner.Items[i]
 		rule := j.RuleNamed[it.Key.Situation]
 		isSilent := rule == nil || (rule.Observe && rule.Alert == nil)
-		if it.Verdict == formula.Unknown && !it.Blind && !isSilent {
+		if it.Verdict == formula.Unknown && !it.Blind && !it.WarmsUp && !isSilent {
 			list = append(list, situations.BlindItem{Key: it.Key, Since: it.Since})
 		}
 	}

@@ -18,6 +18,11 @@ import (
 // IsCustom reports whether the item's rule has a formula of its own, unlike an availability rule.
 func (it *Item) IsCustom() bool { return it.Rule != nil && it.Rule.Availability == "" }
 
+// isUnknown reports whether the item has no verdict. A closed item that only waits for earlier samples does not count.
+func (it *Item) isUnknown() bool {
+	return it.Verdict == formula.Unknown && (!it.WarmsUp || it.Phase != situations.Inactive)
+}
+
 // onlyInforms reports whether a custom rule needs nobody while it is open: its severity is below warning, it is a planned window,
 // or it only serves another rule.
 func (it *Item) onlyInforms() bool {
@@ -52,7 +57,7 @@ func (it *Item) callsForPerson() bool {
 func customProblem(j *Judgement, it *Item) Text {
 	name := Name(it.Key.Situation)
 	switch {
-	case it.Phase == situations.Inactive && it.Verdict == formula.Unknown:
+	case it.Phase == situations.Inactive && it.isUnknown():
 		return slices.Concat(Text{name, Plain(" has no result: ")}, j.describeUnknown(it))
 	case it.fault == incident.FaultOverlooked:
 		return describeOverlookedWait(it)

@@ -13,7 +13,7 @@ func faultOf(j *Judgement, it *Item) incident.Fault {
 	isQuiet := it.Phase == situations.Inactive && !it.Late
 	lacksService := it.Late || it.isUnserved() || it.showsNoReader()
 	switch {
-	case it.Blind, it.Verdict == formula.Unknown:
+	case it.Blind, it.isUnknown():
 		return incident.FaultUnknown
 	case lacksService && it.Row != nil && it.Row.GetDisabled():
 		return incident.FaultGetDisabled

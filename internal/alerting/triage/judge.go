@@ -332,7 +332,7 @@ func (j *Judgement) classify(it *Item) (State, Group) {
 		return StateOpen, GroupNeedsYou
 	case it.Phase == situations.Pending, it.Phase == situations.Recovering, it.Doubtful && it.Waiting > 0:
 		return StatePending, GroupPending
-	case it.Phase == situations.Inactive && it.Verdict == formula.Unknown:
+	case it.Phase == situations.Inactive && it.isUnknown():
 		return StateUnknown, GroupUnknown
 	case it.overlookedWait > 0:
 		return StateOpen, GroupNeedsYou

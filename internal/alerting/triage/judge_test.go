@@ -79,6 +79,7 @@ func TestJudge_States(t *testing.T) {
 	}{
 		{"served", moves, changes{inPhase(situations.Inactive, formula.False), withQueue(1, 5)}, StateNormal, GroupNormal, ""},
 		{"no verdict", moves, changes{inPhase(situations.Inactive, formula.Unknown)}, StateUnknown, GroupUnknown, ""},
+		{"warms up", moves, changes{inPhase(situations.Inactive, formula.Unknown), withQueue(1, 0), func(s *fixture) { s.item.WarmsUp = true }}, StateNormal, GroupNormal, ""},
 		{"not confirmed", moves, changes{inPhase(situations.Pending, formula.True)}, StatePending, GroupPending, ""},
 		{"recovering", moves, changes{inPhase(situations.Recovering, formula.False)}, StatePending, GroupPending, ""},
 		{"lowered and empty", "", changes{empty}, StateHandled, GroupHandled, ""},

@@ -75,7 +75,9 @@ func (r *remarker) addFailure() {
 		return
 	}
 	failure := remark{Code: incident.Failed, Name: r.it.intent(), Detail: strings.TrimSuffix(action.Failure, ".")}
-	if action.GaveUp {
+	if action.RanInVain {
+		failure.Code = incident.RanInVain
+	} else if action.GaveUp {
 		failure.Code = incident.GaveUp
 	}
 	if action.Attempt > 1 {
@@ -125,7 +127,7 @@ func (r *remarker) addGuards() {
 		r.addSparing()
 		return
 	}
-	isExplained := r.has(incident.Hold, incident.HoldAmong, incident.Drained, incident.Failed, incident.GaveUp, incident.CannotWrite, incident.DiskHangs)
+	isExplained := r.has(incident.Hold, incident.HoldAmong, incident.Drained, incident.Failed, incident.GaveUp, incident.RanInVain, incident.CannotWrite, incident.DiskHangs)
 	for _, h := range it.Action.Holds {
 		guard := guardRemark(it, h)
 		isRepeated := r.has(guard.Code) || (guard.Code == incident.Journal && r.has(incident.CannotWrite, incident.DiskHangs))

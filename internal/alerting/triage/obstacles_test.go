@@ -53,6 +53,9 @@ func hindrances() map[string]hindrance {
 		"gave-up": func(_ *stage, f *Facts, it *item, _ int) {
 			f.Actions.Items[it.Key] = actions.ItemState{Intent: "priority 0", Failure: "2035", Attempt: 3, GaveUp: true}
 		},
+		"ran-in-vain": func(_ *stage, f *Facts, it *item, _ int) {
+			f.Actions.Items[it.Key] = actions.ItemState{Intent: "exec /opt/restart", Failure: "the formula is still true", Attempt: 3, GaveUp: true, RanInVain: true}
+		},
 		"freeze": func(s *stage, f *Facts, it *item, i int) {
 			blockedBy(decide.HoldPerson)(s, f, it, i)
 			f.Holds = []decide.PersonHold{{Queue: "*", By: "ops", Reason: "CHG12", Until: s.now.Add(4 * time.Hour)}, {Queue: "OTHER", By: "dba"}}

@@ -9,7 +9,6 @@ import (
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations"
-	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -44,7 +43,7 @@ func (it *Item) isSurvey() bool {
 func (j *Judgement) coverSurveys(all []Item) map[string]time.Duration {
 	hasFormula, lateWaits := map[string]bool{}, map[string]time.Duration{}
 	for i := range all {
-		if it := &all[i]; it.isProtectingFormula() && it.Verdict != formula.Unknown && j.isOnDuty(it) {
+		if it := &all[i]; it.isProtectingFormula() && !it.isUnknown() && j.isOnDuty(it) {
 			hasFormula[it.Key.Queue] = true
 		}
 	}
@@ -80,7 +79,7 @@ func (j *Judgement) markOverlookedWaits(all []Item, active map[string][]*Item, a
 	for i := range all {
 		it := &all[i]
 		queue := it.Key.Queue
-		isQuiet := it.Phase == situations.Inactive && it.Verdict != formula.Unknown && it.Action.Intent == ""
+		isQuiet := it.Phase == situations.Inactive && !it.isUnknown() && it.Action.Intent == ""
 		if ages[queue] == 0 || !isQuiet || !it.isProtectingFormula() {
 			continue
 		}

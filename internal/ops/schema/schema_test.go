@@ -62,6 +62,8 @@ situations:
 // noActor is an Actor that does nothing. The results of rule tests do not matter here.
 type noActor struct{}
 
+func (noActor) RanInVain(rule.Key) bool { return false }
+
 func (noActor) Simulate(time.Time, *sample.Observation, []rule.Intent, situations.ActorItems) []situations.ActionOutcome {
 	return nil
 }
