@@ -58,7 +58,7 @@ func (l *loader) lintMaxWait(s *parsedSituation, at yamlfile.Place, isOwn bool) 
 func (l *loader) lintAttempts(s *parsedSituation) {
 	repeats := s.ActAgain.EverySample || s.ActAgain.After > 0
 	ends := s.Until.After > 0 || s.Until.Situation != ""
-	i := slices.IndexFunc(s.Actions, func(a rule.Action) bool { return a.Attempts > 0 })
+	i := slices.IndexFunc(s.Actions, func(a rule.Action) bool { return a.Attempts > 0 && (!a.LimitsRuns() || !s.CountsRuns()) })
 	if repeats && !ends && i >= 0 {
 		l.Warn(verbPlace(l.Document, s.actionNodes[i]), "attempts-again", "to end the repeats, add a time limit such as until: {after: 14m}",
 			"attempts limits only the retries after a failure; act_again starts a new count each time, so this action repeats without limit")
@@ -136,7 +136,7 @@ func (l *loader) lintWindows(s *parsedSituation, windows *yaml.Node) {
 	case rule.OnlySuppresses(s.Situation, rule.SuppressAct) && !s.Acts() && s.Alert != nil:
 		l.flaw(l.At(windows), "idle-window", "to suppress the alert, write: suppress: notify",
 			"this window suppresses only actions, and %s has none; it alerts as usual", s.Name)
-	case rule.OnlySuppresses(s.Situation, rule.SuppressNotify) && s.Acts() && s.Alert == nil:
+	case rule.OnlySuppresses(s.Situation, rule.SuppressNotify) && s.Acts() && s.Alert == nil && !s.CountsRuns():
 		l.flaw(l.At(windows), "idle-window", "to suppress the actions, write: suppress: act",
 			"this window suppresses only the alert, and %s has none; it acts as usual", s.Name)
 	}
