@@ -90,32 +90,35 @@ func (it *item) isOpenNow(openThisTick map[*item]bool) bool {
 }
 
 // countsOf returns the items of another situation that decide for this one. If that situation watches the same queue,
-// only its item for that queue counts. other is nil if it does not run here.
-func (it *item) countsOf(other *liveSituation, openThisTick map[*item]bool) (counts itemCounts) {
+// only its item for that queue counts. None counts if it skips this channel only for its type. other is nil if it does not
+// run here.
+func (it *item) countsOf(other *liveSituation, row *sample.Row, openThisTick map[*item]bool) (counts itemCounts) {
 	if other == nil {
 		return counts
 	}
 	sameItem := it.slot.itemFor(other)
-	if sameItem == nil {
-		return other.counts
+	switch {
+	case sameItem != nil:
+		counts.add(sameItem, sameItem.isOpenNow(openThisTick))
+	case !rule.SkipsChannel(&other.Watch, row) || !other.Watch.Channel.Match(it.slot.name.Name):
+		counts = other.counts
 	}
-	counts.add(sameItem, sameItem.isOpenNow(openThisTick))
 	return counts
 }
 
 // appendRefs appends the verdict of each situation that the item's formulas refer to.
-func (it *item) appendRefs(into []formula.Verdict, openThisTick map[*item]bool) []formula.Verdict {
+func (it *item) appendRefs(into []formula.Verdict, row *sample.Row, openThisTick map[*item]bool) []formula.Verdict {
 	for _, other := range it.situation.refs {
-		counts := it.countsOf(other, openThisTick)
+		counts := it.countsOf(other, row, openThisTick)
 		into = append(into, counts.verdict())
 	}
 	return into
 }
 
 // countUnknownRefs counts the items that leave the item's references unknown.
-func (it *item) countUnknownRefs() (sum itemCounts) {
+func (it *item) countUnknownRefs(row *sample.Row) (sum itemCounts) {
 	for _, other := range it.situation.refs {
-		if counts := it.countsOf(other, nil); counts.open == 0 {
+		if counts := it.countsOf(other, row, nil); counts.open == 0 {
 			sum.unknown += counts.unknown
 			sum.warmingUp += counts.warmingUp
 		}
@@ -151,7 +154,7 @@ func (t *tickRun) evaluateDeferred() {
 				continue
 			}
 			t.eval.Load(d.row, t.usedAttrs[sample.GroupIndex(d.slot.name.Group)])
-			t.refs = d.item.appendRefs(t.refs[:0], t.openThisTick)
+			t.refs = d.item.appendRefs(t.refs[:0], d.row, t.openThisTick)
 			t.evaluateItem(d.item, d.row, t.refs)
 		}
 	}

@@ -207,6 +207,11 @@ func (w *testCluster) nonQueueRow(q *testQueue) sample.Row {
 		a.CLWLRANK = intOrZero(q.current[sample.AttrRank])
 		a.CLWLPRTY = intOrZero(q.current[sample.AttrPriority])
 		row.Type, row.Env = a.CHLTYPE, a
+		for _, attr := range sample.ChannelTable.Select(sample.LackedByChannelType[a.CHLTYPE]) {
+			if q.series["CHLTYPE"] != nil && q.series[attr.Name] == nil {
+				row.Missing = append(row.Missing, attr.Name)
+			}
+		}
 		return row
 	}
 	a := sample.QMgrAttributes{

@@ -9,6 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/rule"
+	"github.com/situationd/situationd/situations/sample"
 )
 
 // Explained describes why one item is in its current state.
@@ -78,7 +79,11 @@ func (ev *evaluator) explain(it *item, now time.Time) Explained {
 	}
 	formulaSeries, recoverySeries := it.historySeries()
 	ev.countReferencedItems(nil)
-	refs := it.appendRefs(nil, nil)
+	refs := it.appendRefs(nil, row, nil)
+	if withheld := rule.Withheld(&s.Watch, row); withheld != 0 {
+		row = new(*row)
+		row.Missing = append(sample.ChannelTable.NamesOutside(^withheld), row.Missing...)
+	}
 	inputs := formula.Inputs{History: formulaSeries, Situations: refs, HostValues: s.hostValues}
 	out.Parts, out.Result = formula.ExplainWith(s.Formula, row, inputs), formula.EvalWith(s.Formula, row, inputs)
 	if s.Recovery != nil {

@@ -109,13 +109,13 @@ func (t *tickRun) judgeUnwatched(sl *slot, it *item, row *sample.Row) {
 // matchFacts are the properties of a row that decide which situations watch it.
 type matchFacts struct {
 	known                                      bool
-	clusters, queueType                        string
+	clusters, queueType, rowType               string
 	system, dynamic, indirect, clustersUnknown bool
 }
 
 func matchFactsOf(row *sample.Row) matchFacts {
 	return matchFacts{
-		known: true, clusters: strings.Join(rule.ClustersOf(row), " "), queueType: rule.TypeOf(row),
+		known: true, clusters: strings.Join(rule.ClustersOf(row), " "), queueType: rule.TypeOf(row), rowType: row.Type,
 		system: row.System, dynamic: row.Dynamic, indirect: row.Indirect, clustersUnknown: rule.ClustersUnknown(row),
 	}
 }

@@ -49,13 +49,16 @@ func (it *item) evaluateFormulas(e *formula.Evaluation, refs []formula.Verdict) 
 	lacking := s.lackingAttrs(it.state)
 	formulaSeries, recoverySeries := it.historySeries()
 	e.Inputs = formula.Inputs{History: formulaSeries, Situations: refs, HostValues: s.hostValues}
+	missing := e.Missing
+	e.Missing |= rule.Withheld(&s.Watch, e.Row)
 	v := e.Eval(s.Formula)
 	if v == formula.Unknown && lacking != 0 && e.EvalWithout(s.Formula, lacking, formula.Unknown) == formula.False {
 		v = formula.False
 	}
-	if v == formula.Unknown && rule.DecidesWithout(&s.Watch, e.Row) {
+	if v == formula.Unknown && rule.DecidesWithout(s.Situation, &e.Loaded) {
 		v = formula.False
 	}
+	e.Missing = missing
 	if v != formula.False || s.Recovery == nil {
 		return v
 	}

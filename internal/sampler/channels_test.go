@@ -74,20 +74,23 @@ func TestChannelRows(t *testing.T) {
 	if env.STATUS != "INACTIVE" || env.INDOUBT != "NO" || env.INSTANCES != 0 || env.XQMSGSA != 12 || env.DISCINT != 6000 {
 		t.Errorf("inactive: %+v", env)
 	}
-	if !missing(row, "LSTMSGAGE", "CHSTAAGE", "SHORTRTS", "LONGRTS", "RETRIES", "CLWLWGHT") || missing(row, "XQMSGSA") || env.DEFTYPE != "" {
+	if !missing(row, "LSTMSGAGE", "CHSTAAGE", "SHORTRTS", "LONGRTS", "CLWLWGHT") || missing(row, "XQMSGSA") || missing(row, "RETRIES") || env.DEFTYPE != "" {
 		t.Errorf("missing attributes of an inactive sender: %v", row.Missing)
 	}
-	// The shared transmission queue holds messages, but without a status their channel is unknown.
+	// The running channel claims all messages on the shared transmission queue.
 	row, env = channelOf(t, rows, "TO.QM3")
-	if env.CHLTYPE != "CLUSSDR" || env.SUSPEND != "YES" || env.STATUS != "INACTIVE" || !missing(row, "XQMSGSA") || row.Type != "CLUSSDR" {
+	if env.CHLTYPE != "CLUSSDR" || env.SUSPEND != "YES" || env.STATUS != "INACTIVE" || missing(row, "XQMSGSA") || env.XQMSGSA != 0 || row.Type != "CLUSSDR" {
 		t.Errorf("auto-defined: %+v, missing %v", env, row.Missing)
+	}
+	if row, _ := channelOf(t, d.channelRows("QM2", depths(map[string]int{"SYSTEM.CLUSTER.TRANSMIT.QUEUE": 4}), at), "TO.QM3"); !missing(row, "XQMSGSA") {
+		t.Error("a message that no channel claims leaves XQMSGSA known")
 	}
 	// With two instances, counters are summed, and an attribute is missing if its values differ.
 	row, env = channelOf(t, rows, "TO.QM2")
 	if env.STATUS != "" || env.INSTANCES != 2 || env.MSGS != 8 || env.CHLTYPE != "CLUSRCVR" || env.SUSPEND != "" || env.CLWLWGHT != 50 {
 		t.Errorf("two instances: %+v", env)
 	}
-	if !slices.Equal(row.Clusters, []string{"C1", "C2"}) || !missing(row, "XQMSGSA", "SHORTRTS", "RETRIES", "STATUS", "RQMNAME") || missing(row, "SUBSTATE") {
+	if !slices.Equal(row.Clusters, []string{"C1", "C2"}) || !missing(row, "SHORTRTS", "STATUS", "RQMNAME") || missing(row, "XQMSGSA") || missing(row, "RETRIES") || missing(row, "SUBSTATE") {
 		t.Errorf("clusters %v, missing %v", row.Clusters, row.Missing)
 	}
 	if row, _ := channelOf(t, rows, "SYSTEM.DEF.RECEIVER"); !row.System {

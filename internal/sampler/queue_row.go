@@ -23,6 +23,9 @@ func (s *Source) queueRow(q local.QueueStatus, at time.Time) sample.Row {
 		QUEUE: q.Name, QMGR: s.qmgr, TYPE: q.Type,
 		CURDEPTH: q.CurDepth, UNCOM: q.Uncom, OPPROCS: q.OpProcs,
 	}
+	if q.Uncom > 0 {
+		env.UOWAGE = sample.Unmeasured // see withUnitAges
+	}
 	for _, r := range q.Readers {
 		if s.isOwnToken(r.Owner) {
 			continue

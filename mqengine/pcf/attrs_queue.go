@@ -51,5 +51,6 @@ var queueStatusAttrs = []attr{
 var connectionAttrs = []attr{
 	enum("TYPE", 1110, connectionInfo), bits("CONNOPTS", 1108, connectOptions),
 	enum("UOWSTATE", 1128, unitStates), text("UOWSTDA", 3060, dateWidth), text("UOWSTTI", 3061, timeWidth),
+	text("UOWLOGDA", 3062, dateWidth), text("UOWLOGTI", 3063, timeWidth),
 	name("OBJNAME", 3046), enum("OBJTYPE", 1016, objectTypes), bits("OPENOPTS", 1022, openOptions), enum("READA", 189, readAhead),
 }

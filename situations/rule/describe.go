@@ -130,6 +130,8 @@ func (w *Watch) whySkipped(row *sample.Row) string {
 	name := row.Item().Name
 	needsName := w.needsExactName(row, name) && !WatchedNames(w).Exactly(name)
 	switch {
+	case !needsName && SkipsChannel(w, row):
+		return w.describeLack(row)
 	case !needsName && w.admitsType(row) && len(ClustersOf(row)) == 0:
 		return "in no cluster"
 	case !needsName && w.admitsType(row):

@@ -25,6 +25,8 @@ type Needs struct {
 	// Attributes are the queue attributes that formulas, texts, programs and levers
 	// use, by their names in formulas, in the order of the documentation.
 	Attributes []string
+	// UnitAges select the queues whose UOWAGE a rule uses.
+	UnitAges []*Watch
 	// Readers is set if a formula needs the names of the reading applications.
 	Readers bool
 	// ReaderNames is set if a rule looks at the readers. Some samples then need their names, to report the last one.
@@ -45,7 +47,7 @@ type Needs struct {
 	ChannelNames, ClientNames, UrgentChannels []string
 	// DeadQDepth and XmitQDepths are set if rules use DEADQDEPTH or XQMSGSA, which need queues that no rule may name.
 	DeadQDepth, XmitQDepths bool
-	// Times is set if a rule over these groups uses an age, which needs the queue manager's time zone.
+	// Times is set if a rule uses UOWAGE or an age of these groups, which needs the queue manager's time zone.
 	Times bool
 	// Programs is set if a rule runs programs, which may open queues themselves.
 	Programs bool
@@ -140,6 +142,10 @@ func (rs *Set) collectNeeds(qmgr string) Needs {
 			n.Queues = append(n.Queues, s.Expect...)
 			if s.forbidsMoves() {
 				n.Aliases = append(n.Aliases, s.Watch.Queue.Included()...)
+			}
+			if used&sample.UnitAgeBit != 0 {
+				n.UnitAges, n.Times = append(n.UnitAges, &s.Watch), true
+				used |= sample.QueueTable.Bits("UNCOM")
 			}
 			n.addIndirect(s, used)
 			uses |= used

@@ -239,6 +239,8 @@ func (f *itemFinder) whyNotWatched(row *sample.Row) string {
 		return hasType + "; name it exactly, or write in watch: type: " + TypeOf(row)
 	case isSkipped:
 		return "patterns do not cover SYSTEM, dynamic and transmission queues; name " + name + " exactly"
+	case SkipsChannel(w, row):
+		return name + " is not watched, because a channel of the type " + w.describeLack(row)
 	case cluster.Empty():
 		return ""
 	case len(ClustersOf(row)) == 0:

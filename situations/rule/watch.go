@@ -25,6 +25,9 @@ type Watch struct {
 	systemNames []string
 	// lacksOnRemotes is set if the formula decides a remote queue without the attributes that such a queue lacks.
 	lacksOnRemotes bool
+	// skippedChannels has the types of channel for which the formula cannot hold, with the attributes that they lack.
+	skippedChannels map[string]uint64
+	acts            bool // see Withheld
 }
 
 // Names is a list of names and patterns. An entry with a leading ! excludes. In a pattern, *
@@ -161,7 +164,7 @@ func (w *Watch) Match(row *sample.Row) bool {
 	} else if !names.Match(name) {
 		return false
 	}
-	return w.admitsType(row) && InWatchedCluster(w, row)
+	return w.admitsType(row) && InWatchedCluster(w, row) && !SkipsChannel(w, row)
 }
 
 // InWatchedCluster reports whether an item meets the key cluster of a watch.

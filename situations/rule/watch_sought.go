@@ -93,8 +93,11 @@ func MayHoldFor(f *formula.Formula, queueType string) bool {
 // PatternsCover reports whether the patterns of a watch without the key type match all queues of a type other than local.
 func PatternsCover(w *Watch, queueType string) bool { return w.patternsCover(queueType) }
 
-// DecidesWithout reports whether a row is a remote queue for which an unknown formula counts as false. A comparison
-// with an attribute that it can never have must not make the rule blind.
-func DecidesWithout(w *Watch, row *sample.Row) bool {
-	return w.lacksOnRemotes && row.Type == "QREMOTE" && !slices.Contains(row.Missing, "PUT")
+// DecidesWithout reports whether the loaded row is a remote queue or a channel for which an unknown formula counts as
+// false. A comparison with an attribute that it cannot have must not make the rule blind.
+func DecidesWithout(s *Situation, l *sample.Loaded) bool {
+	if l.Row.Type == "QREMOTE" {
+		return s.Watch.lacksOnRemotes && !slices.Contains(l.Row.Missing, "PUT")
+	}
+	return lacksByNature(&s.Watch, l, formula.InfoOf(s.Formula).RequiredAttrs)
 }

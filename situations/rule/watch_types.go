@@ -41,6 +41,7 @@ func SelectTypes(s *Situation) {
 	if s.IsAvailability() {
 		return
 	}
+	selectChannelTypes(s)
 	w.allTypes = true
 	w.impliedTypes = typesWithAllAttrs(s)
 	if !s.Acts() {

@@ -107,6 +107,7 @@ const (
 	fromQueue   = "DISPLAY QUEUE"
 	fromStatus  = "DISPLAY QSTATUS TYPE(QUEUE)"
 	fromHandles = "DISPLAY QSTATUS TYPE(HANDLE)"
+	fromConns   = "DISPLAY CONN"
 	fromCluster = "DISPLAY QCLUSTER"
 	fromPeers   = "the other daemons"
 	fromEngine  = "the embedded engine"

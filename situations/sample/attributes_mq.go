@@ -46,6 +46,7 @@ var QueueTable = newTable(GroupQueue, []Attribute{
 	queueNumber("MAXDEPTH", "messages", fromQueue, "messages the queue can hold", func(a *Attributes) int { return a.MAXDEPTH }),
 	queueNumber("MAXMSGL", "bytes", fromQueue, "length of the longest message", func(a *Attributes) int { return a.MAXMSGL }),
 	queueNumber("UNCOM", "messages", fromStatus, "messages put or got and not yet committed", func(a *Attributes) int { return a.UNCOM }),
+	queueNumber("UOWAGE", "seconds", fromConns, "age of the oldest open unit of work, without the daemon's own; 0 if there is none", func(a *Attributes) int { return a.UOWAGE }),
 	needsMonitoring(queueNumber("MSGAGE", "seconds", fromStatus, "age of the oldest message", func(a *Attributes) int { return a.MSGAGE })),
 	needsMonitoring(queueNumber("LGETAGE", "seconds", fromStatus, "time since the last get", func(a *Attributes) int { return a.LGETAGE })),
 	needsMonitoring(queueNumber("LPUTAGE", "seconds", fromStatus, "time since the last put", func(a *Attributes) int { return a.LPUTAGE })),
@@ -123,8 +124,8 @@ var ChannelTable = newTable(GroupChannel, []Attribute{
 	channelNumber("CHSTAAGE", "seconds", fromChStatus, "time since it started (CHSTADA, CHSTATI); no value while it is not active", func(a *ChannelAttributes) int { return a.CHSTAAGE }),
 	channelNumber("SHORTRTS", "attempts", fromChStatus, "remaining short retries; no value for a receiver or without a status", func(a *ChannelAttributes) int { return a.SHORTRTS }),
 	channelNumber("LONGRTS", "attempts", fromChStatus, "remaining long retries; no value for a receiver or without a status", func(a *ChannelAttributes) int { return a.LONGRTS }),
-	channelNumber("RETRIES", "attempts", fromChStatus, "retries since it was last bound (SHORTRTY and LONGRTY minus the remaining ones)", func(a *ChannelAttributes) int { return a.RETRIES }),
-	channelNumber("XQMSGSA", "messages", fromChStatus, "messages that wait for it on its transmission queue, even if it has no status", func(a *ChannelAttributes) int { return a.XQMSGSA }),
+	channelNumber("RETRIES", "attempts", fromChStatus, "retries since it was last bound (SHORTRTY and LONGRTY minus the remaining ones); 0 for a receiving or inactive channel", func(a *ChannelAttributes) int { return a.RETRIES }),
+	channelNumber("XQMSGSA", "messages", fromChStatus, "messages that wait for it on its transmission queue, even if it has no status; 0 for a receiving channel", func(a *ChannelAttributes) int { return a.XQMSGSA }),
 	needsMonitoring(channelNumber("XQTIME", "microseconds", fromChStatus, "recent time of messages on the transmission queue", func(a *ChannelAttributes) int { return a.XQTIME })),
 	needsMonitoring(channelNumber("NETTIME", "microseconds", fromChStatus, "recent round-trip time to the other end", func(a *ChannelAttributes) int { return a.NETTIME })),
 

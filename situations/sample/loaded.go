@@ -32,6 +32,9 @@ var (
 	ReadersBit = QueueTable.Lookup("READERS_ELSEWHERE").Bit
 )
 
+// UnitAgeBit is the bit of UOWAGE, which has no value without UNCOM.
+var UnitAgeBit, uncommittedBit = QueueTable.Bits("UOWAGE"), QueueTable.Bits("UNCOM")
+
 // Load prepares the access to one row. It checks only the attributes whose bits are set in uses.
 func (l *Loaded) Load(row *Row, uses uint64) {
 	l.Row, l.Missing = row, 0
@@ -61,6 +64,9 @@ func (l *Loaded) Load(row *Row, uses uint64) {
 	}
 	if l.Table == QueueTable {
 		l.markMissingInstanceCounts(row, uses)
+		if l.Attrs.UOWAGE == Unmeasured || l.Lacks(uncommittedBit) {
+			l.Missing |= UnitAgeBit
+		}
 	}
 	l.markBlanksMissing(uses)
 }

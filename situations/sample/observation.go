@@ -235,11 +235,17 @@ type Attributes struct {
 	READY_ELSEWHERE, READERS_ELSEWHERE int
 
 	QTIME int `json:",omitempty"` // microseconds
+	// UOWAGE is Unmeasured instead of being listed in Row.Missing, or the sample log would need a whole row whenever
+	// UNCOM leaves 0.
+	UOWAGE int `json:",omitempty"`
 
 	// LastGet is not available in formulas. It changes whenever LGETDATE or LGETTIME does, which shows
 	// a get more exactly than LGETAGE. It is 0 if unknown.
 	LastGet int `json:",omitempty"`
 }
+
+// Unmeasured is the UOWAGE of a queue whose open units of work were not read.
+const Unmeasured = -1
 
 // ChannelAttributes are the names a formula over channels may use.
 type ChannelAttributes struct {

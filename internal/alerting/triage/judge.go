@@ -442,7 +442,7 @@ func WaitingMessages(row *sample.Row) (int, bool) {
 	case sample.Attributes:
 		return env.CURDEPTH, !slices.Contains(row.Missing, "CURDEPTH")
 	case sample.ChannelAttributes:
-		return env.XQMSGSA, !slices.Contains(row.Missing, "XQMSGSA")
+		return env.XQMSGSA, !slices.Contains(row.Missing, "XQMSGSA") && !sample.IsReceiving(env.CHLTYPE) // they wait at the other end
 	}
 	return 0, false
 }

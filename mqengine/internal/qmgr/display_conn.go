@@ -53,16 +53,24 @@ func (cs *commands) connValue(now time.Time, c *conn, keyword string) []string {
 			return []string{"ACTIVE"}
 		}
 		return []string{"NONE"}
-	case "UOWSTDA", "UOWSTTI":
-		if len(c.unit.entries) == 0 {
-			return nil
-		}
-		if keyword == "UOWSTDA" {
-			return clock(now, c.unit.started, dateLayout)
-		}
-		return clock(now, c.unit.started, timeLayout)
+	case "UOWSTDA":
+		return c.unit.show(now, c.unit.started, dateLayout)
+	case "UOWSTTI":
+		return c.unit.show(now, c.unit.started, timeLayout)
+	case "UOWLOGDA":
+		return c.unit.show(now, c.unit.logged, dateLayout)
+	case "UOWLOGTI":
+		return c.unit.show(now, c.unit.logged, timeLayout)
 	}
 	return cs.applValue(c, keyword)
+}
+
+// show formats one of the unit's times, which are blank while it is empty.
+func (u *unitOfWork) show(now time.Time, ms int64, layout string) []string {
+	if len(u.entries) == 0 {
+		return nil
+	}
+	return clock(now, ms, layout)
 }
 
 func (cs *commands) connHandleValue(now time.Time, c *conn, h *handle, keyword string) []string {

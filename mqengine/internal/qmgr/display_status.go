@@ -3,6 +3,7 @@ package qmgr
 import (
 	"fmt"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -49,12 +50,13 @@ func number(n int) []string { return []string{strconv.Itoa(n)} }
 func (cs *commands) displayQStatus(now time.Time, cmd *mqsc.Command) mqsc.Result {
 	r := newReport(cmd, "AMQ8450I")
 	handles, open := param(cmd, "TYPE") == "HANDLE", param(cmd, "OPENTYPE")
+	unitAges := sync.OnceValue(func() map[*queue]int64 { return cs.unitAges(now) })
 	for _, q := range cs.namedQueues(cmd.Name) {
 		if q.def.Kind() != object.QLocal {
 			continue
 		}
 		if !handles {
-			r.status(object.ViewQueueStatus, func(k string) []string { return cs.queueStatusValue(now, q, k) })
+			r.status(object.ViewQueueStatus, func(k string) []string { return cs.queueStatusValue(now, q, k, unitAges) })
 			continue
 		}
 		for _, h := range q.handles {
@@ -69,7 +71,7 @@ func (cs *commands) displayQStatus(now time.Time, cmd *mqsc.Command) mqsc.Result
 	return r.result()
 }
 
-func (cs *commands) queueStatusValue(now time.Time, q *queue, keyword string) []string {
+func (cs *commands) queueStatusValue(now time.Time, q *queue, keyword string, unitAges func() map[*queue]int64) []string {
 	switch keyword {
 	case "QUEUE":
 		return []string{q.name}
@@ -90,6 +92,11 @@ func (cs *commands) queueStatusValue(now time.Time, q *queue, keyword string) []
 			return []string{"NO"}
 		}
 		return number(q.uncommitted)
+	case "UOWAGE":
+		if age, isKnown := unitAges()[q]; isKnown || q.uncommitted == 0 {
+			return number(int(min(age/1000, maxShown)))
+		}
+		return nil // a batch in doubt has no time
 	case "MONQ":
 		return []string{cs.monitoringWord(q)}
 	}
@@ -97,6 +104,32 @@ func (cs *commands) queueStatusValue(now time.Time, q *queue, keyword string) []
 		return q.monitoredValue(now, keyword)
 	}
 	return nil
+}
+
+// unitAges returns the age of each queue's oldest unit of work, in milliseconds. A channel's open batch is such a unit.
+func (cs *commands) unitAges(now time.Time) map[*queue]int64 {
+	ages := map[*queue]int64{}
+	add := func(q *queue, started int64) { ages[q] = max(ages[q], now.UnixMilli()-started) }
+	for _, c := range cs.sessions.conns {
+		for i, msg := range c.unit.entries {
+			switch {
+			case c.appl.Owner != "": // a daemon's own work
+				add(msg.queue, now.UnixMilli())
+			case !c.isAMQP:
+				add(msg.queue, c.unit.started)
+			case c.labels[i].reader == nil:
+				add(msg.queue, c.labels[i].added)
+			default: // a prefetched message is old even while its reader works well
+				add(msg.queue, c.labels[i].reader.heldSince)
+			}
+		}
+	}
+	for _, s := range cs.channels.senders {
+		if sent := s.machine.Stats().OldestBatch; !sent.IsZero() {
+			add(s.queue, sent.UnixMilli())
+		}
+	}
+	return ages
 }
 
 func (q *queue) monitoredValue(now time.Time, keyword string) []string {

@@ -14,6 +14,7 @@ type unitOfWork struct {
 	entries []*message // puts and gets in order; a message's state shows which it is
 	spare   []*message // the previous unit's slice, kept for reuse
 	started int64      // Unix milliseconds of the first entry
+	logged  int64      // likewise of the first persistent entry, or 0
 	pending pending
 	places  []savedPosition
 }
@@ -23,7 +24,10 @@ func (qs *queues) full(u *unitOfWork) bool { return len(u.entries) >= qs.catalog
 
 func (u *unitOfWork) add(now time.Time, msg *message) {
 	if len(u.entries) == 0 {
-		u.started = now.UnixMilli()
+		u.started, u.logged = now.UnixMilli(), 0
+	}
+	if u.logged == 0 && msg.persistent() {
+		u.logged = now.UnixMilli()
 	}
 	u.entries = append(u.entries, msg)
 	msg.unit = u
