@@ -2,13 +2,14 @@ package sampler
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/sample"
@@ -68,7 +69,7 @@ func (s *Source) readUnitAges(ctx context.Context, c driver, uncommitted map[str
 		if took := time.Since(began); took > lookTime {
 			f.pausedUntil = began.Add(slowLookPause * took)
 		}
-		if backend.IsRefusal(err) {
+		if backend.IsRefusal(err) || errors.Is(err, mqi.MQRC_FUNCTION_NOT_SUPPORTED) {
 			f.pausedUntil = began.Add(refusedUnitsPause)
 			f.problem = "UOWAGE is unknown: " + err.Error()
 		}
@@ -88,10 +89,7 @@ func (e *embedded) unitAges(ctx context.Context, _ *Source, uncommitted map[stri
 	for _, name := range ibmmq.Generic(slices.Collect(maps.Keys(uncommitted)), ibmmq.MaxNames) {
 		cmds = append(cmds, backend.InquiryOf("QSTATUS", name, nil, "UOWAGE"))
 	}
-	rows, refused, err := e.inquire(ctx, cmds)
-	if len(refused) > 0 {
-		return nil, fmt.Errorf("restart the queue manager with this release: %w", &refused[0])
-	}
+	rows, _, err := e.inquire(ctx, cmds) // a refusal leaves its queues unknown
 	ages := map[string]int{}
 	for _, row := range rows {
 		if age, isKnown := parseCount(row["UOWAGE"]); isKnown {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
+	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
 // The port has no link, so the test also fails if anything is sent.
@@ -32,6 +33,19 @@ func TestSend_RefusesAMoveThatWouldTakeTooMuch(t *testing.T) {
 	p := &SocketPort{features: baseFeatures}
 	if err := p.send(1, api.MoveReq{KeepNonpersistent: true}, nil); !errors.Is(err, mqi.MQRC_FUNCTION_NOT_SUPPORTED) {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestSend_RefusesACommandThatTheLastReleaseCannotParse(t *testing.T) {
+	t.Parallel()
+	for _, text := range []string{"DISPLAY QSTATUS(Q) UOWAGE", "DISPLAY CONN(*) WHERE(UOWLOGDA NE ' ')"} {
+		cmd, err := mqsc.ParseCommand(text)
+		if err == nil {
+			err = (&SocketPort{features: baseFeatures}).send(1, api.CommandReq{Command: cmd}, nil)
+		}
+		if !errors.Is(err, mqi.MQRC_FUNCTION_NOT_SUPPORTED) {
+			t.Errorf("%s: %v", text, err)
+		}
 	}
 }
 

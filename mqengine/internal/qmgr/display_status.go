@@ -119,6 +119,8 @@ func (cs *commands) unitAges(now time.Time) map[*queue]int64 {
 				add(msg.queue, c.unit.started)
 			case c.labels[i].reader == nil:
 				add(msg.queue, c.labels[i].added)
+			case c.labels[i].isEnlisted:
+				add(msg.queue, c.labels[i].enlistedAt)
 			default: // a prefetched message is old even while its reader works well
 				add(msg.queue, c.labels[i].reader.heldSince)
 			}
