@@ -47,22 +47,39 @@ situations:
   - {name: LastTry, watch: {channel: "*"}, formula: SHORTRTS == 0, alert: {summary: x}}
   - {name: Either, watch: {channel: "*"}, formula: 'SHORTRTS == 0 or STATUS == "STOPPED"', alert: {summary: x}}
   - {name: Follows, watch: {channel: "*"}, formula: 'SITUATION("LastTry")', alert: {summary: x}}
-  - {name: Stops, watch: {channel: ["*", NAMED]}, formula: 'XQMSGSA == 0 and RETRIES < 3', actions: [{event: true}]}
 `, `tests:
   - name: channels
     items:
       QM1/CHANNEL(IN): {CHLTYPE: RCVR, STATUS: RUNNINGx2 STOPPEDx2}
-      QM1/CHANNEL(NAMED): {CHLTYPE: RCVR}
       QM1/CHANNEL(IDLE): {STATUS: INACTIVE, SHORTRTS: "?"}
-      QM1/CHANNEL(UNREAD): {STATUS: RETRYING, SHORTRTS: "?", XQMSGSA: 1}
-      QM1/CHANNEL(DOWN): {STATUS: RETRYING, SHORTRTS: 0, XQMSGSA: 1}
+      QM1/CHANNEL(UNREAD): {STATUS: RETRYING, SHORTRTS: "?"}
+      QM1/CHANNEL(DOWN): {STATUS: RETRYING, SHORTRTS: 0}
     expect:
       - {at: 10s, item: QM1/CHANNEL(IN), active: [], stale: false}
       - {at: 30s, item: QM1/CHANNEL(IN), active: [Either]}
-      - {at: 30s, item: QM1/CHANNEL(NAMED), active: [Stops], stale: false}
       - {at: 30s, item: QM1/CHANNEL(IDLE), active: [], stale: false}
       - {at: 30s, item: QM1/CHANNEL(UNREAD), active: [], stale: true}
       - {at: 30s, item: QM1/CHANNEL(DOWN), active: [Either, Follows, LastTry]}
+`)
+}
+
+func TestChannelRules_ActionsGainNoChannels(t *testing.T) {
+	t.Parallel()
+	runRuleTests(t, `version: 3
+situations:
+  - {name: Acts, watch: {channel: ["*", NAMED]}, formula: 'XQMSGSA == 0 and RETRIES < 3', actions: [{event: true}]}
+`, `tests:
+  - name: channels
+    items:
+      QM1/CHANNEL(IN): {CHLTYPE: RCVR, STATUS: RUNNINGx4}
+      QM1/CHANNEL(IDLE): {STATUS: INACTIVE}
+      QM1/CHANNEL(NAMED): {CHLTYPE: RCVR}
+      QM1/CHANNEL(OUT): {CHLTYPE: SDR}
+    expect:
+      - {at: 30s, item: QM1/CHANNEL(IN), active: [], stale: false}
+      - {at: 30s, item: QM1/CHANNEL(IDLE), active: [], stale: false}
+      - {at: 30s, item: QM1/CHANNEL(NAMED), active: [Acts]}
+      - {at: 30s, item: QM1/CHANNEL(OUT), active: [Acts]}
 `)
 }
 

@@ -77,12 +77,12 @@ func TestChannelRows(t *testing.T) {
 	if !missing(row, "LSTMSGAGE", "CHSTAAGE", "SHORTRTS", "LONGRTS", "CLWLWGHT") || missing(row, "XQMSGSA") || missing(row, "RETRIES") || env.DEFTYPE != "" {
 		t.Errorf("missing attributes of an inactive sender: %v", row.Missing)
 	}
-	// The running channel claims all messages on the shared transmission queue.
+	// The running channels claim all messages on the shared transmission queue.
 	row, env = channelOf(t, rows, "TO.QM3")
 	if env.CHLTYPE != "CLUSSDR" || env.SUSPEND != "YES" || env.STATUS != "INACTIVE" || missing(row, "XQMSGSA") || env.XQMSGSA != 0 || row.Type != "CLUSSDR" {
 		t.Errorf("auto-defined: %+v, missing %v", env, row.Missing)
 	}
-	if row, _ := channelOf(t, d.channelRows("QM2", depths(map[string]int{"SYSTEM.CLUSTER.TRANSMIT.QUEUE": 4}), at), "TO.QM3"); !missing(row, "XQMSGSA") {
+	if row, _ := channelOf(t, d.channelRows("QM2", depths(map[string]int{"SYSTEM.CLUSTER.TRANSMIT.QUEUE": 7}), at), "TO.QM3"); !missing(row, "XQMSGSA") {
 		t.Error("a message that no channel claims leaves XQMSGSA known")
 	}
 	// With two instances, counters are summed, and an attribute is missing if its values differ.

@@ -88,10 +88,10 @@ func (b *ibm) readHandlesOfUnits(ctx context.Context, units map[string]*connUnit
 	}
 	var cmds []*mqsc.Command
 	for _, id := range ids {
-		cmds = append(cmds, &mqsc.Command{
-			Verb: "DISPLAY", Noun: "CONN", Name: id, Show: []string{"OBJNAME", "OPENOPTS", "HSTATE"},
-			Params: []mqsc.Param{{Keyword: "TYPE", Values: []string{"HANDLE"}}},
-		})
+		cmd := backend.InquiryOf("CONN", id, nil, "OBJNAME", "OPENOPTS", "HSTATE")
+		cmd.Params = []mqsc.Param{{Keyword: "TYPE", Values: []string{"HANDLE"}}}
+		cmd.Text = cmd.String()
+		cmds = append(cmds, cmd)
 	}
 	handles, refused, err := b.conn.Inquire(ctx, cmds)
 	if err != nil {
