@@ -13,6 +13,8 @@ type Calendar struct {
 	loc     *time.Location
 	// edges are the sorted minutes of the day at which an entry may begin or end.
 	edges []int
+	// week has the times within the hours in a week without dates. It is nil for a calendar with windows.
+	week []span
 	// ignored selects the windows that do not count.
 	ignored Suppress
 }
@@ -29,6 +31,9 @@ func NewCalendar(entries []Hours, loc *time.Location) Calendar {
 	}
 	slices.Sort(c.edges)
 	c.edges = slices.Compact(c.edges)
+	if !slices.ContainsFunc(entries, isWindow) {
+		c.week = c.ordinaryWeek()
+	}
 	return c
 }
 
@@ -40,10 +45,10 @@ func (c *Calendar) Includes(t time.Time) bool {
 	if c.IsEmpty() {
 		return true
 	}
-	wall := latestWallTime(t, c.loc) // so the hours neither begin nor end twice when the clocks go back
+	day, minute := splitDay(latestWallTime(t, c.loc)) // so the hours neither begin nor end twice when the clocks go back
 	for i := len(c.entries) - 1; i >= 0; i-- {
 		h := &c.entries[i]
-		if h.covers(wall) || !c.windowStart(h, t).IsZero() {
+		if h.covers(day, minute) || !c.windowStart(h, t).IsZero() {
 			return !h.excludes
 		}
 	}
@@ -128,7 +133,7 @@ func (c *Calendar) DatesHavePassed(now time.Time) bool {
 	var end time.Time
 	for i := range c.entries {
 		for _, dates := range c.entries[i].dates {
-			if last := dates.last.Add(time.Duration(c.entries[i].endMinute()) * time.Minute); last.After(end) {
+			if last := dates.last.Add(time.Duration(c.entries[i].to) * time.Minute); last.After(end) {
 				end = last
 			}
 		}

@@ -17,7 +17,7 @@ type Hours struct {
 	excludes bool
 	weekdays [7]bool
 	dates    []dateRange
-	// from and to are minutes since midnight. A range that ends before it begins continues into the next day.
+	// from and to are minutes since the midnight of such a day. The end may lie on a later day.
 	from, to int
 	zone     *time.Location // nil unless the text names one
 	window   *Window        // if it is set, the other fields are zero
@@ -30,18 +30,19 @@ const (
 	minutesPerDay = 24 * 60
 	// MaxHours limits the entries of a calendar.
 	MaxHours = 100
+	// maxHoursText limits the bytes of an entry, and maxSpanDays the days from its start to its end.
+	maxHoursText, maxSpanDays = 1000, 31
 )
 
 var (
-	// hoursPattern has the groups: exclusion, days, two times, and zone.
-	hoursPattern = regexp.MustCompile(`^(! ?)?([A-Za-z0-9,.\- ]*?)(?:(?:^| |\b)([0-2]?\d:[0-5]\d) ?- ?([0-2]?\d:[0-5]\d))?(?: ([A-Z][A-Za-z]*/[\w/+\-]+|UTC|GMT|[CEW]ET))?$`)
-	datePattern  = regexp.MustCompile(`^2\d{3}-\d\d-\d\d$`)
+	// hoursPattern has the groups: exclusion, days, start time, day of the end, end time and zone.
+	hoursPattern = regexp.MustCompile(`^(! ?)?([A-Za-z0-9,.\- ]*?)` +
+		`(?:(?:^| |\b)([0-2]?\d:[0-5]\d) ?(?:-|\.\.) ?(?:([A-Za-z]+|[\d-]+) )?([0-2]?\d:[0-5]\d))?` +
+		`(?: ([A-Z][A-Za-z]*/[\w/+\-]+|UTC))?$`)
+	datePattern = regexp.MustCompile(`^2\d{3}-\d\d-\d\d$`)
 )
 
-const (
-	hoursHelp = `write "Mon-Fri 06:00-20:00", "Sat-Sun", "2027-03-26" or "2027-12-24..2027-12-26 08:00-12:00"; a leading ! excludes, and a list has several`
-	spanHelp  = `list the days one by one: ["Fri 18:00-24:00", "Sat-Sun", "Mon 00:00-06:00"]`
-)
+const hoursHelp = `write "Mon-Fri 06:00-20:00", "Sat-Sun", "2027-03-26" or "Fri 18:00..Mon 06:00 Europe/Zurich"; a leading ! excludes`
 
 func hoursMistake(help, format string, args ...any) *yamlfile.Mistake {
 	return &yamlfile.Mistake{Message: fmt.Sprintf(format, args...), Help: help}
@@ -52,36 +53,74 @@ func ParseHours(text string) (Hours, *yamlfile.Mistake) {
 	text = strings.Join(strings.Fields(text), " ")
 	m := hoursPattern.FindStringSubmatch(text)
 	switch {
-	case m == nil && (strings.Count(text, ":") > 2 || strings.LastIndex(text, "!") > 0):
+	case len(text) > maxHoursText:
+		return Hours{}, hoursMistake("split it into several entries", "%.40s... has more than %d characters", text, maxHoursText)
+	case m == nil && (strings.Count(text, ":") > 3 || strings.LastIndex(text, "!") > 0):
 		return Hours{}, hoursMistake("give each range of times and each exclusion an entry of its own", "%.80s has several entries in one text", text)
-	case m == nil && strings.Count(text, ":") == 2 && spansDays.MatchString(text):
-		return Hours{}, hoursMistake(spanHelp, "%.80s has a day for each of its times", text)
 	case m == nil, strings.Trim(m[2], ", ")+m[3] == "":
-		return Hours{}, hoursMistake(hoursHelp, "%.80q names no hours", text)
+		return Hours{}, hoursMistake(hoursHelp, "%.80q cannot be read as hours", text)
 	}
 	h := Hours{text: text, excludes: m[1] != "", to: minutesPerDay}
-	if mistake := h.readDays(m[2]); mistake != nil {
-		return Hours{}, mistake
+	days, from, endDay, to, zone := strings.TrimSpace(m[2]), m[3], m[4], m[5], m[6]
+	mistake := h.readDays(days)
+	if mistake == nil && from != "" {
+		mistake = h.readTimes(days, from, endDay, to)
 	}
-	if m[3] != "" {
-		h.from, h.to = minuteOf(m[3]), minuteOf(m[4])
-	}
-	switch {
-	case max(h.from, h.to) > minutesPerDay:
-		return Hours{}, hoursMistake(hoursHelp, "%s-%s has a time after 24:00", m[3], m[4])
-	case h.from == h.to, h.from == minutesPerDay:
-		return Hours{}, hoursMistake("for whole days, leave out the times", "%s-%s has no length", m[3], m[4])
-	case m[5] == "":
-		return h, nil
+	if mistake != nil || zone == "" {
+		return h, mistake
 	}
 	var err error
-	if h.zone, err = time.LoadLocation(m[5]); err != nil {
-		return Hours{}, hoursMistake("write a name like Europe/Zurich or UTC", "%s is not a time zone", m[5])
+	if h.zone, err = time.LoadLocation(zone); err != nil {
+		return h, hoursMistake("write a name like Europe/Zurich or UTC", "%s is not a time zone", zone)
 	}
 	return h, nil
 }
 
-var spansDays = regexp.MustCompile(`:\d\d ?(-|\.\.) ?[\w-]+ \d?\d:\d\d`)
+// readTimes reads a range of times. Without endDay, one that ends before it begins continues into the next day.
+func (h *Hours) readTimes(days, from, endDay, to string) *yamlfile.Mistake {
+	h.from, h.to = minuteOf(from), minuteOf(to)
+	if h.from >= minutesPerDay || h.to > minutesPerDay {
+		return hoursMistake("write 00:00 to 23:59, or 24:00 for the end", "%s-%s has a time that no day has", from, to)
+	}
+	first, firstErr := time.Parse(time.DateOnly, days)
+	last, lastErr := time.Parse(time.DateOnly, endDay)
+	switch {
+	case endDay == "" && h.to < h.from:
+		h.to += minutesPerDay
+	case endDay == "":
+	case firstErr == nil && lastErr == nil:
+		h.to += int(last.Sub(first).Minutes())
+	case dayOf(days) >= 0 && dayOf(endDay) >= 0:
+		h.to += (dayOf(endDay) - dayOf(days) + 7) % 7 * minutesPerDay
+	default:
+		return hoursMistake(`write "Fri 18:00..Mon 06:00", or a date in place of each weekday`, "%.80s needs one weekday or one date at each of its ends", h.text)
+	}
+	switch {
+	case h.to <= h.from:
+		return hoursMistake("for whole days, leave out the times", "%.80s does not end after its start", h.text)
+	case h.to > maxSpanDays*minutesPerDay:
+		return hoursMistake(`write whole days, such as "2027-12-20..2028-01-31"`, "%.80s lasts more than %d days", h.text, maxSpanDays)
+	}
+	return nil
+}
+
+// CheckZones returns the time zone that some entries name, or "". A list has only one. An entry for whole days may
+// leave it out, but any other could be meant for the zone of its file.
+func CheckZones(entries []Hours) (string, *yamlfile.Mistake) {
+	i := slices.IndexFunc(entries, func(h Hours) bool { return h.zone != nil })
+	if i < 0 {
+		return "", nil
+	}
+	zone := entries[i].zone.String()
+	for _, h := range entries {
+		if (h.zone != nil && h.zone.String() != zone) || (h.zone == nil && h.window == nil && !h.isWholeDay()) {
+			return "", hoursMistake("a list has one time zone, so name the same in each entry with times", "%.80s is not in the time zone %s", h.text, zone)
+		}
+	}
+	return zone, nil
+}
+
+func (h *Hours) isWholeDay() bool { return h.from == 0 && h.to == minutesPerDay }
 
 // minuteOf returns the minutes since midnight of a time that matches hoursPattern.
 func minuteOf(timeOfDay string) int {
@@ -147,7 +186,8 @@ func (h *Hours) readDates(text string) *yamlfile.Mistake {
 	last, lastErr := time.Parse(time.DateOnly, to)
 	switch {
 	case !datePattern.MatchString(from), !datePattern.MatchString(to):
-		return hoursMistake(hoursHelp, "%.80s is neither a date with year, month and day, nor a time with hour and minute", text)
+		return hoursMistake(`write 08:00-18:00, 2027-03-26 or 2027-12-24..2027-12-26; for a day of every year, write maintenance: [{cron: "0 0 25 12 *", for: 1d}]`,
+			"%.80s is neither a date with year, month and day, nor a time with hour and minute", text)
 	case firstErr != nil, lastErr != nil:
 		return hoursMistake("write the year, the month and the day, in this order", "the calendar has no %s", text)
 	case last.Before(first):
@@ -157,31 +197,19 @@ func (h *Hours) readDates(text string) *yamlfile.Mistake {
 	return nil
 }
 
-// covers reports whether the days and times include a wall clock time, expressed as UTC.
-func (h *Hours) covers(wall time.Time) bool {
-	today, minute := splitDay(wall)
-	beganToday := minute >= h.from && minute < h.endMinute() && h.hasDay(today)
-	return beganToday || (minute+minutesPerDay < h.endMinute() && h.hasDay(today.AddDate(0, 0, -1)))
-}
-
-// endMinute returns the end of the range, in minutes since the midnight before its start.
-func (h *Hours) endMinute() int {
-	if h.to < h.from {
-		return h.to + minutesPerDay
+// covers reports whether the days and times include a minute of a day, whose midnight is expressed as UTC.
+func (h *Hours) covers(day time.Time, minute int) bool {
+	for ; minute < h.to; minute += minutesPerDay {
+		if minute >= h.from && h.hasDay(day) {
+			return true
+		}
+		day = day.Add(-minutesPerDay * time.Minute)
 	}
-	return h.to
+	return false
 }
 
 func (h *Hours) hasDay(midnight time.Time) bool {
 	return h.weekdays[midnight.Weekday()] || slices.ContainsFunc(h.dates, func(d dateRange) bool { return !midnight.Before(d.first) && !midnight.After(d.last) })
-}
-
-// Zone returns the name of the time zone that the text names, or "".
-func (h *Hours) Zone() string {
-	if h.zone == nil {
-		return ""
-	}
-	return h.zone.String()
 }
 
 // String returns the text with single blanks.

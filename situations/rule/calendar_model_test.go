@@ -16,7 +16,7 @@ const modelDays = 6
 // wallModel has a value for each minute of the wall clock, counted from the midnight of its first day.
 type wallModel [(modelDays + 2) * minutesPerDay]bool
 
-// randomHours returns the texts of a calendar. It paints each entry over the model, from the day before its first.
+// randomHours returns the texts of a calendar. It paints each entry over the model, from some days before its first.
 func randomHours(r *rand.Rand, firstDay time.Time) (texts []string, model *wallModel) {
 	model = new(wallModel)
 	for n := range 1 + r.IntN(4) {
@@ -38,10 +38,17 @@ func randomHours(r *rand.Rand, firstDay time.Time) (texts []string, model *wallM
 			to := (from + length) % minutesPerDay
 			text += fmt.Sprintf(" %02d:%02d-%02d:%02d", from/60, from%60, to/60, to%60)
 		}
+		if r.IntN(5) == 0 {
+			layout := []string{"Mon 15:04", "2006-01-02 15:04"}[r.IntN(2)]
+			length += days * minutesPerDay
+			begin := day.Add(time.Duration(from) * time.Minute)
+			text = begin.Format(layout) + ".." + begin.Add(time.Duration(length)*time.Minute).Format(layout)
+			isListed = func(d time.Time) bool { return d.Format(layout) == day.Format(layout) }
+		}
 		for i := range model {
 			model[i] = model[i] || (n == 0 && excludes)
 		}
-		for d := -1; d <= modelDays; d++ {
+		for d := -4; d <= modelDays; d++ {
 			for i := d*minutesPerDay + from; i < d*minutesPerDay+from+length && isListed(firstDay.AddDate(0, 0, d)); i++ {
 				if i >= 0 && i < len(model) {
 					model[i] = !excludes

@@ -42,7 +42,9 @@ func TestCalendar_IncludesItsHours(t *testing.T) {
 		{"Mon-Fri 08:00-18:00|!2026-03-16", "2026-03-16 12:00", false},
 		{"Mon-Fri 08:00-18:00|!2026-03-16", "2027-03-16 12:00", true},
 		{"2026-03-10, 2026-03-16 22:00-06:00", "2026-03-17 05:59", true},
-		{"Mon 08:00-09:00|Tue Asia/Tokyo", "2026-03-15 23:30", true},
+		{"Fri 18:00-Mon 06:00", "2026-03-15 12:00", true},
+		{"Fri 18:00-Mon 06:00", "2026-03-16 06:00", false},
+		{"Mon 08:00-09:00 Asia/Tokyo|Tue", "2026-03-15 23:30", true},
 	} {
 		var list []string
 		if c.texts != "" {
@@ -61,11 +63,12 @@ func TestCalendar_IncludesItsHours(t *testing.T) {
 func TestParseHours_NamesTheMistake(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"": "names no hours", "!": "names no hours", "Europe/Zurich": "names no hours", "always": "not a day", "Moon 06:00-20:00": "not a day",
-		"Mon- 06:00-07:00": "not a day", "Mon-Fri 25:00-26:00": "after 24:00", "06:00-06:00": "no length", "24:00-06:00": "no length",
+		"": "cannot be read", "!": "cannot be read", "Europe/Zurich": "cannot be read", "always": "not a day", "Moon 06:00-20:00": "not a day",
+		"Mon- 06:00-07:00": "not a day", "Mon-Fri 25:00-26:00": "no day has", "06:00-06:00": "does not end after", "24:00-06:00": "no day has",
 		"Mon-Fri 8-18": "neither a date", "26.03.2027": "neither a date", "12-25": "neither a date", "2027-26-03": "calendar has no",
 		"2027-02-29": "calendar has no", "2027-03-29..2027-03-26": "ends before", "2027-03-26 Fri": "both dates and weekdays",
-		"Fri 18:00-Mon 06:00": "a day for each", "2027-03-26 18:00..2027-03-29 06:00": "a day for each",
+		"Thu-Fri 18:00-Mon 06:00": "each of its ends", "2027-03-26 18:00..Mon 06:00": "each of its ends", "09:30-16:00 EST": "cannot be read",
+		"2027-03-26 18:00..2027-03-25 06:00": "does not end after", "2027-03-26 18:00..9999-03-25 06:00": "more than 31 days",
 		"08:00-12:00, 13:00-17:00": "several entries", "Sun Europe/Zurch": "not a time zone", "Mon-Fri,!Wed": "several entries",
 	} {
 		if _, bad := ParseHours(text); bad == nil || !strings.Contains(bad.Message, want) || bad.Help == "" {

@@ -81,7 +81,7 @@ func MaintenanceAt(s *Situation, t time.Time) (actionsSuppressed bool, alertsMut
 // NeverCloses reports whether each window starts before the previous one ends, so that the maintenance never ends.
 // All days of a cron line have the same times. So it checks those of one day, and then the first of each for a year.
 func NeverCloses(w *Window) bool {
-	const day, days = 24 * time.Hour, 366
+	const days = 366
 	spec := w.Start.cronTimes.spec // it has no changes of the clock, whose one short gap would not help
 	first := spec.Next(referenceTime)
 	for at := first; at.Sub(first) < days*day; {

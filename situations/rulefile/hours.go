@@ -1,7 +1,6 @@
 package rulefile
 
 import (
-	"slices"
 	"time"
 
 	"gopkg.in/yaml.v3"
@@ -43,26 +42,26 @@ func (l *loader) readCalendar(n *yaml.Node, key string, nodes []*yaml.Node, read
 		return rule.Calendar{}
 	}
 	var entries []rule.Hours
-	var zones []string
 	for _, item := range nodes {
 		h, ok := read(item)
 		if !ok {
 			return rule.Calendar{}
 		}
 		entries = append(entries, h)
-		if zone := h.Zone(); zone != "" && !slices.Contains(zones, zone) {
-			zones = append(zones, zone)
-		}
 	}
 	c := rule.NewCalendar(entries, l.loc)
-	switch {
-	case len(zones) > 1:
-		l.Fail(l.At(n), "timezone", "write a rule for each zone", "%s names both %s and %s, but a list has one time zone", key, zones[0], zones[1])
+	_, mistake := rule.CheckZones(entries)
+	switch morning := c.MissedMorning(); {
+	case mistake != nil:
+		l.Fail(l.At(n), "timezone", mistake.Help, "%s", mistake.Message)
 	case c.IsNever():
 		l.flaw(l.At(n), "never-true", "the last matching entry wins, so write the wider one first", "the exclusions leave no time in %s", key)
 	case c.ExcludesTooEarly():
 		l.Warn(l.At(n), "hours-order", `write the hours first, and their exclusions last: ["08:00-18:00", "!Sat-Sun"]`,
 			"a list that begins with an exclusion starts from always, so its later hours do not limit it")
+	case morning != "":
+		l.Warn(l.At(n), "missed-morning", `for all times outside the office hours, exclude those: "!Mon-Fri 08:00-18:00"`,
+			"%s leaves out %s, because a night belongs to the day on which it begins", key, morning)
 	}
 	return c
 }
@@ -104,7 +103,8 @@ func (l *loader) readWindow(n *yaml.Node, ruleActs bool) (w rule.Window, ok bool
 	} else {
 		w.For = l.Duration(v, "for")
 		if w.For > maxWindowLength {
-			l.Fail(l.At(v), "duration", "", "a window lasts at most %s", yamlfile.FormatDuration(maxWindowLength))
+			l.Fail(l.At(v), "duration", `write dates instead, such as "2027-12-20..2028-01-05"; or a cron line for all its days, with for: 1d`,
+				"a window lasts at most %s", yamlfile.FormatDuration(maxWindowLength))
 		} else if w.For <= 0 && l.Count() == problemsBefore {
 			l.Fail(l.At(v), "duration", "write: for: 2h", "a window must be longer than that")
 		}

@@ -22,7 +22,10 @@ func TestHours_Findings(t *testing.T) {
 		`maintenance: "!Mon-Fri 08:00-18:00"`:                     "",
 		`maintenance: [Mon-Fri, Sat-Sun]`:                         "constant!",
 		`maintenance: [{cron: "@daily", for: 1h}, "!2027-03-26"]`: "",
-		`maintenance: []`: "",
+		`during: ["Mon-Fri 18:00-08:00", "Sat-Sun"]`:              "missed-morning",
+		`during: ["Sun-Fri 18:00-08:00", "Sat-Sun"]`:              "",
+		`during: "Mon-Fri 22:00-06:00"`:                           "",
+		`maintenance: []`:                                         "",
 	} {
 		wantWarnings(t, alertOn+"CURDEPTH > 1\n    "+keys, want)
 	}

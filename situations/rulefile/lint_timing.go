@@ -60,7 +60,7 @@ func (l *loader) lintAttempts(s *parsedSituation) {
 	ends := s.Until.After > 0 || s.Until.Situation != ""
 	i := slices.IndexFunc(s.Actions, func(a rule.Action) bool { return a.Attempts > 0 && (!a.LimitsRuns() || !s.CountsRuns()) })
 	if repeats && !ends && i >= 0 {
-		l.Warn(verbPlace(l.Document, s.actionNodes[i]), "attempts-again", "to end the repeats, add a time limit such as until: {after: 14m}",
+		l.Warn(verbPlace(l.Document, s.actionNodes[i]), "attempts-again", "until: {after: 1h} ends the repeats, but also the alert; so page from a second rule with the same formula, and for: 1h",
 			"attempts limits only the retries after a failure; act_again starts a new count each time, so this action repeats without limit")
 	}
 }
@@ -164,8 +164,10 @@ func (l *loader) lintCron(n *yaml.Node, s *rule.Schedule) {
 			from, digits, _ := strings.Cut(part, "/")
 			step, err := strconv.Atoi(digits)
 			isUneven := !strings.Contains(from, "-") && 2*step > field.values && step != field.values
-			if err == nil && (step > field.values || isUneven) {
-				l.flaw(l.At(n), "cron-step", "list the times with commas; sample also takes an interval, such as sample: 90m",
+			isFlaw := step > field.values || isUneven
+			countsWeeks := field.unit == "days" && !strings.Contains(from, "-") && (step >= 7 || (field.within == "week" && from != "*"))
+			if err == nil && (isFlaw || countsWeeks) {
+				l.report(isFlaw, l.At(n), "cron-step", "list the times with commas, or the dates in during or maintenance; sample also takes an interval, such as sample: 90m",
 					"%s does not mean every %d %s; a cron step starts again each %s", part, step, field.unit, field.within)
 			}
 		}

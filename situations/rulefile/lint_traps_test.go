@@ -67,6 +67,7 @@ func TestTraps_CronSteps(t *testing.T) {
 	t.Parallel()
 	for want, lines := range map[string][]string{
 		"cron-step!": {"*/90 * * * *", "*/45 * * * *", "0-59/90 * * * *", "0 */36 * * *", "0 0 */45 * *", "0 0 * * */14"},
+		"cron-step":  {"0 0 */14 * *", "0 0 * * MON/2"},
 		"":           {"*/15 * * * *", "*/60 * * * *", "0 */12 * * *", "0 0 */2 * *", "0 6-22/16 * * *", "@daily"},
 	} {
 		for _, line := range lines {

@@ -52,7 +52,7 @@ func TestLoad_Mistakes(t *testing.T) {
 		{"until after zero", one("until: {after: 0s}"), "5:20: error: 0s is no time at all [duration]"},
 		{"recovery with an unknown attribute", one("recovery: IPPROC > 0"), "5:15: error: IPPROC is not an attribute of a queue; did you mean IPPROCS? [unknown-attribute]"},
 		{"recovery that is never true", one("recovery: IPPROCS == 0"), "5:15: error: this is never true while the formula is false, so the situation would never end [constant]"},
-		{"hours in two zones", one("maintenance: [Sat UTC, Sun Asia/Tokyo]"), "5:18: error: maintenance names both UTC and Asia/Tokyo, but a list has one time zone [timezone]"},
+		{"hours in two zones", one("maintenance: [Sat UTC, Sun Asia/Tokyo]"), "5:18: error: Sun Asia/Tokyo is not in the time zone UTC [timezone]"},
 		{"window without start", one("maintenance: [{for: 1h}]"), "5:19: error: a window has no cron, the time when it begins [missing]"},
 		{"window without end", one("maintenance: [{cron: \"0 3 * * *\"}]"), "5:19: error: a window has no for, its length [missing]"},
 		{"window with a bad cron line", one("maintenance: [{cron: \"61 3 * * *\", for: 1h}]"), "5:26: error: 61 3 * * *: end of range (61) above maximum (59): 61 [cron]"},

@@ -195,7 +195,7 @@ func parseSample(s string, loc *time.Location) (rule.Schedule, *yamlfile.Mistake
 func cronHelp(err error, example string) string {
 	switch {
 	case errors.Is(err, rule.ErrMonthEnd):
-		return `use the start of the next month, "0 0 1 * *", or each day from the 28th, "0 22 28-31 * *"`
+		return `use the start of the next month, "0 0 1 * *"; or list the dates, such as "2027-01-31, 2027-02-28", in maintenance, or in during beside a daily cron line`
 	case errors.Is(err, rule.ErrNthWeekday):
 		return `name seven days and one weekday: "0 22 8-14 * FRI" is the second Friday; a line cannot name the last one`
 	}

@@ -24,10 +24,11 @@ func parseHours(texts []string) (entries []rule.Hours, zone string, _ error) {
 		if mistake != nil {
 			return nil, "", fmt.Errorf("%s; %s. Repeat --served for each entry", mistake.Message, mistake.Help)
 		}
-		if zone != "" && h.Zone() != "" && h.Zone() != zone {
-			return nil, "", fmt.Errorf("the hours have one time zone, not both %s and %s", zone, h.Zone())
-		}
-		entries, zone = append(entries, h), cmp.Or(zone, h.Zone())
+		entries = append(entries, h)
+	}
+	zone, mistake := rule.CheckZones(entries)
+	if mistake != nil {
+		return nil, "", fmt.Errorf("%s; %s", mistake.Message, mistake.Help)
 	}
 	return entries, zone, nil
 }
@@ -74,12 +75,12 @@ func chooseHours(old *Rule, o *Options) (texts []string) {
 		return nil
 	}
 	entries, zone, _ := parseHours(o.Served) // Options.Check has accepted them
-	for i := range entries {
-		texts = append(texts, entries[i].String())
+	suffix := ""
+	if _, oldZone := old.hours(); zone == "" {
+		suffix = " " + cmp.Or(oldZone, o.HostZone)
 	}
-	if _, oldZone := old.hours(); zone == "" && len(texts) > 0 {
-		last := &texts[len(texts)-1]
-		*last = strings.TrimSpace(*last + " " + cmp.Or(oldZone, o.HostZone))
+	for i := range entries {
+		texts = append(texts, strings.TrimSpace(entries[i].String()+suffix))
 	}
 	return texts
 }
@@ -89,5 +90,6 @@ func (p *Plan) noteHours(o *Options) {
 	hours, zone := p.Rule.hours()
 	p.noteIf(p.Rule.HasHours(), "The hours are in the time zone "+zone+" on all members. Outside them, a missing reader is neither handled nor reported.")
 	p.noteIf(hours.ExcludesTooEarly(), "Warning: hours that begin with an exclusion start from always, so the later ones do not limit them. State the exclusions last.")
+	p.noteIf(hours.MissedMorning() != "", "Warning: the hours leave out "+hours.MissedMorning()+", because a night belongs to the day on which it begins.")
 	p.noteIf(hours.DatesHavePassed(o.Now), "Warning: all dates of --served have passed.")
 }

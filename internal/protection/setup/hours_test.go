@@ -12,8 +12,8 @@ func TestMake_HoursHaveOneZoneAndStay(t *testing.T) {
 		served         []string
 		hostZone, want string
 	}{
-		{[]string{"Mon-Fri  08:00-18:00", "!2999-03-26"}, "Europe/Zurich", "Mon-Fri 08:00-18:00|!2999-03-26 Europe/Zurich"},
-		{nil, "UTC", "Mon-Fri 08:00-18:00|!2999-03-26 Europe/Zurich"},
+		{[]string{"Mon-Fri  08:00-18:00", "!2999-03-26"}, "Europe/Zurich", "Mon-Fri 08:00-18:00 Europe/Zurich|!2999-03-26 Europe/Zurich"},
+		{nil, "UTC", "Mon-Fri 08:00-18:00 Europe/Zurich|!2999-03-26 Europe/Zurich"},
 		{[]string{"!Sun 03:00-05:00"}, "UTC", "!Sun 03:00-05:00 Europe/Zurich"},
 		{[]string{"Sat,Sun Asia/Tokyo", "Mon"}, "", "Sat,Sun Asia/Tokyo|Mon"},
 		{[]string{Always}, "UTC", ""},
@@ -40,7 +40,7 @@ func TestMake_RefusesHoursWithoutAZone(t *testing.T) {
 }
 
 func TestOptions_RefuseWrongHours(t *testing.T) {
-	for _, served := range [][]string{{""}, {"Sun", Always}, {"Sun", "!Sat-Sun"}, {"Sun UTC", "Mon Asia/Tokyo"}, {`Sun"], observe: true`}} {
+	for _, served := range [][]string{{""}, {"Sun", Always}, {"Sun", "!Sat-Sun"}, {"Sun UTC", "Mon Asia/Tokyo"}, {"Sun UTC", "08:00-09:00"}, {`Sun"], observe: true`}} {
 		if err := (&Options{Served: served}).Check(); err == nil {
 			t.Errorf("%q was accepted", served)
 		}
