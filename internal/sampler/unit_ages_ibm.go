@@ -68,7 +68,8 @@ func (b *ibm) readUnits(ctx context.Context, times *walltime.Memory) (map[string
 	for _, c := range rows {
 		u := &connUnit{unit: unit{c["CONN"], c["UOWSTDA"] + " " + c["UOWSTTI"]}, isOwn: b.conn.IsDaemon(c["APPLTAG"]), inCall: map[string]bool{}}
 		date, clock := "UOWSTDA", "UOWSTTI"
-		if u.hasMessages = strings.TrimSpace(c["UOWLOGDA"]) != ""; u.hasMessages {
+		u.hasMessages = strings.TrimSpace(c["UOWLOGDA"]) != ""
+		if u.hasMessages {
 			date, clock = "UOWLOGDA", "UOWLOGTI"
 		}
 		key := walltime.Key{Attribute: clock, Object: u.conn}

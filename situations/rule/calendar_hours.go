@@ -113,7 +113,9 @@ func CheckZones(entries []Hours) (string, *yamlfile.Mistake) {
 	}
 	zone := entries[i].zone.String()
 	for _, h := range entries {
-		if (h.zone != nil && h.zone.String() != zone) || (h.zone == nil && h.window == nil && !h.isWholeDay()) {
+		namesOther := h.zone != nil && h.zone.String() != zone
+		needsOne := h.zone == nil && h.window == nil && !h.isWholeDay()
+		if namesOther || needsOne {
 			return "", hoursMistake("a list has one time zone, so name the same in each entry with times", "%.80s is not in the time zone %s", h.text, zone)
 		}
 	}

@@ -165,7 +165,8 @@ func (l *loader) lintCron(n *yaml.Node, s *rule.Schedule) {
 			step, err := strconv.Atoi(digits)
 			isUneven := !strings.Contains(from, "-") && 2*step > field.values && step != field.values
 			isFlaw := step > field.values || isUneven
-			countsWeeks := field.unit == "days" && !strings.Contains(from, "-") && (step >= 7 || (field.within == "week" && from != "*"))
+			followsWeekday := field.within == "week" && from != "*"
+			countsWeeks := field.unit == "days" && !strings.Contains(from, "-") && (step >= 7 || followsWeekday)
 			if err == nil && (isFlaw || countsWeeks) {
 				l.report(isFlaw, l.At(n), "cron-step", "list the times with commas, or the dates in during or maintenance; sample also takes an interval, such as sample: 90m",
 					"%s does not mean every %d %s; a cron step starts again each %s", part, step, field.unit, field.within)
