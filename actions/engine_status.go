@@ -101,6 +101,8 @@ type Snapshot struct {
 	Items   map[rule.Key]ItemState
 	Jobs    []Job // sorted by queue manager and queue
 	Publish []decide.PeerIntent
+	// EarlierMoves has the counts of each queue that its job does not include.
+	EarlierMoves map[string][]MoveCount
 	// Changed has the last change of each item, at least until a sample shows it.
 	Changed map[string]Change
 	// Finished has the actions of each open item of a custom rule that have ended since the daemon started, in the rule's
@@ -149,6 +151,7 @@ func (st *state) snapshot() Snapshot {
 	slices.SortFunc(snap.Jobs, func(a, b Job) int {
 		return strings.Compare(a.Target.QMgr+"\x00"+a.Target.Queue, b.Target.QMgr+"\x00"+b.Target.Queue)
 	})
+	snap.EarlierMoves = maps.Clone(st.runs.earlier)
 	snap.Finished = maps.Clone(st.results)
 	snap.Publish = st.publishedIntents()
 	return snap

@@ -90,7 +90,7 @@ func (l *loader) proxy(n *yaml.Node, h *HTTP) {
 	}
 	if slices.ContainsFunc(p.From, func(f netip.Prefix) bool { return f.Addr().IsLoopback() }) {
 		l.warnf(n, "loopback", "run the proxy on another host, or limit who may log in to this host",
-			"the proxy is on this host, so every user of this host can send its headers and pose as anybody")
+			"the proxy is on this host, so every user of this host can send its headers and pose as anybody; if web_config has users, that takes one of their passwords")
 	}
 	h.Proxy = p
 }

@@ -36,5 +36,5 @@ func cancelCommand(_ url.Values, item string) []string {
 
 // commandNote names the flags that the fields of the form add to the command.
 func (q *Question) commandNote() string {
-	return textIf(q.For, ", with --for and --reason as you choose below")
+	return textIf(q.For, ", with --for, --allow-restore and --reason as you choose below")
 }

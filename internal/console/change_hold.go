@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 	"net/url"
@@ -32,7 +31,7 @@ func (s *site) offerSite(q *Question, r *http.Request, whole *siteState, consequ
 	default:
 		q.Warn = append(q.Warn, triage.Text{
 			triage.Name("situationd on " + wording.List(others, maxSiteNotes) + " " + consequence),
-			triage.Plain(", because your login has no password that the console could use there. For the whole site, run "),
+			triage.Plain(". This form changes other members only if you have logged in with your own password. For the whole site, run "),
 			triage.Code(cmdline.Own(append(command, "--site")...)), triage.Plain("."),
 		})
 	}
@@ -41,20 +40,20 @@ func (s *site) offerSite(q *Question, r *http.Request, whole *siteState, consequ
 func confirmHold(s *site, r *http.Request, snap *snapshot, item string) (*Question, error) {
 	q := &Question{Title: "Hold", Button: "Hold", For: true, Reason: true, Pattern: true}
 	q.Facts = []Fact{
-		{"Changes", triage.Text{triage.Plain("no queue. Where the hold is set, situationd takes no action until it ends.")}},
-		{"Moving messages", triage.Text{triage.Plain("stops after the unit of work that is under way")}},
-		{"Afterwards", triage.Text{triage.Plain("situationd decides again with a fresh sample")}},
+		{"During the hold", triage.Text{triage.Plain("situationd lowers nothing, restores nothing and moves no messages. Applications are not affected.")}},
+		{"A running move", triage.Text{triage.Plain("stops after its current batch of messages")}},
+		{"Afterwards", triage.Text{triage.Plain("the rules act again")}},
 	}
 	if h := snap.activeHold(item); item != "" && h != nil {
-		q.Warn = []triage.Text{{triage.Plain("It is on hold already, set by " + h.By + ". That hold stays: holds add up.")}}
+		q.Warn = []triage.Text{{triage.Plain("There is a hold by " + h.By + " already. A new hold does not replace it.")}}
 	}
 	s.offerSite(q, r, s.judgeSite(snap, false, sitePatience), "goes on acting", holdCommand(r.Form, item))
 	return q, nil
 }
 
-func doHold(ctx context.Context, s *site, r *http.Request, by, item string) ([]string, error) {
+func doHold(ctx context.Context, s *site, r *http.Request, by, item string) (outcome, error) {
 	request := apitype.HoldRequest{Queue: item, Reason: r.PostForm.Get("reason"), For: r.PostForm.Get("for"), AllowRestore: r.PostForm.Get("allow_restore") == "true"}
-	held, warnings, err := sumUp(s.changeHolds(ctx, r, func(d holder, _ []apitype.Held) ([]apitype.Held, error) {
+	held, warnings, err := sumUp(s.changeHolds(ctx, r, func(d holder, _ string, _ []apitype.Held) ([]apitype.Held, error) {
 		h, err := d.Hold(by, request)
 		if err != nil {
 			return nil, err
@@ -64,11 +63,11 @@ func doHold(ctx context.Context, s *site, r *http.Request, by, item string) ([]s
 	switch {
 	case err != nil:
 	case !slices.ContainsFunc(held, func(h apitype.Held) bool { return !h.Unwatched }):
-		warnings = append(warnings, "No rule watches "+item+" where the hold is set; names are case-sensitive.")
+		warnings = append(warnings, "The hold is set, but no rule watches "+item+". Check the name, which is case-sensitive.")
 	case len(held) == 1 && !held[0].Shared && held[0].Note != "":
 		warnings = append(warnings, triage.Sentence(held[0].Note))
 	}
-	return warnings, err
+	return outcome{warnings: warnings}, err
 }
 
 // chosenHold returns the one hold that a form names: by its start, or else by its name and reason, preferably a local one.
@@ -91,7 +90,7 @@ func chosenHold(snap *snapshot, whole *siteState, form url.Values) *SiteHold {
 func confirmRelease(s *site, r *http.Request, snap *snapshot, item string) (*Question, error) {
 	if name := r.Form.Get("situation"); name != "" {
 		q := &Question{Title: "Continue the actions of " + name, Button: "Continue", Hidden: url.Values{"situation": {name}}}
-		q.Facts = []Fact{{"Starts", triage.Text{triage.Plain("the actions that wait because too many objects opened at once")}}}
+		q.Facts = []Fact{{"Starts", triage.Text{triage.Plain("the actions that the circuit breaker stopped, because the situation opened for too many objects at once")}}}
 		if !slices.ContainsFunc(snap.Tripped, func(t statedb.Trip) bool { return t.Situation == name }) {
 			q.Refused = triage.Text{triage.Plain("The breaker does not block the actions of this situation.")}
 		}
@@ -100,45 +99,67 @@ func confirmRelease(s *site, r *http.Request, snap *snapshot, item string) (*Que
 	s.rounds.Expire() // the hold may have just been set on another member
 	whole := s.judgeSite(snap, false, commandPatience)
 	reason := r.Form.Get("reason")
-	q := &Question{Title: "Release", Button: "Release", Hidden: url.Values{"reason": {reason}}}
+	q := &Question{Title: "Release the hold of", Button: "Release", Hidden: url.Values{"reason": {reason}}}
 	ends := func(h *SiteHold) bool { return !r.Form.Has("since") && h.Scope().EndedBy(item, reason) }
-	if one := chosenHold(snap, whole, r.Form); one != nil && !r.Form.Has("all") {
+	if r.Form.Has("all") {
+		q.Title, q.All = "Release all holds", true
+		q.Hidden.Set("all", "true")
+	} else if one := chosenHold(snap, whole, r.Form); one != nil {
 		q.Hidden.Set("since", one.Since.UTC().Format(time.RFC3339Nano))
-		ends = func(h *SiteHold) bool { return h.Since.Equal(one.Since) && areCopies(&h.Held, &one.Held) }
+		for i, qmgr := range one.On {
+			q.Hidden.Add("copy", copyName(qmgr, one.starts[i]))
+		}
+		ends = func(h *SiteHold) bool { return h.Held == one.Held && slices.Equal(h.On, one.On) }
 	}
+	s.offerSite(q, r, whole, "keeps its holds", releaseCommand(r.Form, item))
 	var staying []Fact
 	for _, h := range whole.holds(snap.At, func(h *decide.PersonHold) bool {
 		return item == "*" || h.Queue == item || h.Covers(item, snap.Rows[item])
 	}) {
-		text := triage.Text{triage.Name("the hold of " + h.Queue + " by " + h.By + " on " + wording.List(h.On, maxSiteNotes) + " since " + formatClock(h.Since, snap.At) + textIf(h.Reason != "", ": ") + h.Reason)}
-		if ends(&h) {
-			q.Facts = append(q.Facts, Fact{"Ends", text})
-		} else {
-			staying, q.NoCommand = append(staying, Fact{"Stays", text}), q.NoCommand || h.Scope().EndedBy(item, reason)
+		on := map[bool][]string{} // by whether the form ends the member's copy
+		for _, qmgr := range h.On {
+			isEnded := ends(&h) && (q.Others != "" || qmgr == snap.QMgr)
+			on[isEnded] = append(on[isEnded], qmgr)
 		}
+		if len(on[true]) > 0 {
+			q.Facts = append(q.Facts, Fact{"Ends", describeHold(&h.Held, on[true], snap.At)})
+		}
+		if len(on[false]) > 0 {
+			staying = append(staying, Fact{"Stays", describeHold(&h.Held, on[false], snap.At)})
+		}
+		q.NoCommand = q.NoCommand || (!ends(&h) && h.Scope().EndedBy(item, reason))
 	}
 	if len(q.Facts) == 0 {
-		q.Refused = triage.Text{triage.Plain("There is no such hold of "), triage.Name(item), triage.Plain(". It may have ended.")}
-		return q, nil
+		q.Refused = triage.Text{triage.Plain(snap.QMgr + " has no such hold. It may have ended.")}
 	}
 	q.Facts = append(q.Facts, staying...)
-	q.Facts = append(q.Facts, Fact{"Afterwards", triage.Text{triage.Plain("situationd decides again with a fresh sample, and may act at once")}})
-	s.offerSite(q, r, whole, "keeps any hold that it has", releaseCommand(r.Form, item))
+	if q.Refused == nil {
+		q.Facts = append(q.Facts, Fact{"Afterwards", triage.Text{triage.Plain("the rules may act at once, wherever no hold stays")}})
+	}
 	return q, nil
 }
 
-func doRelease(ctx context.Context, s *site, r *http.Request, by, item string) ([]string, error) {
+func describeHold(h *apitype.Held, on []string, now time.Time) triage.Text {
+	text := "the hold of " + subjectOf(h.Queue) + " by " + h.By + " on " + wording.List(on, maxSiteNotes) + " since " + formatClock(h.Since, now)
+	return triage.Text{triage.Name(text + textIf(h.Reason != "", ": "+h.Reason))}
+}
+
+// copyName identifies one member's copy of a hold in a form.
+func copyName(qmgr string, since time.Time) string {
+	return qmgr + " " + since.UTC().Format(time.RFC3339Nano)
+}
+
+func doRelease(ctx context.Context, s *site, r *http.Request, by, item string) (outcome, error) {
 	if name := r.PostForm.Get("situation"); name != "" {
 		_, err := s.operations.Release(by, apitype.ReleaseRequest{Situation: name})
-		return nil, err
+		return outcome{}, err
 	}
-	snap := s.snapshots.rebuild()
-	chosen, reason := chosenHold(snap, s.judgeSite(snap, false, commandPatience), r.PostForm), r.PostForm.Get("reason")
-	released, warnings, err := sumUp(s.changeHolds(ctx, r, func(d holder, current []apitype.Held) ([]apitype.Held, error) {
+	whole, reason := s.judgeSite(s.snapshots.rebuild(), false, commandPatience), r.PostForm.Get("reason")
+	released, warnings, err := sumUp(s.changeHolds(ctx, r, func(d holder, qmgr string, current []apitype.Held) ([]apitype.Held, error) {
 		request := apitype.ReleaseRequest{Queue: item, Reason: reason}
 		ok := slices.ContainsFunc(current, func(h apitype.Held) bool { return h.Scope().EndedBy(item, reason) })
 		if r.PostForm.Has("since") {
-			request, ok = releaseOfCopy(chosen, current)
+			request, ok = releaseOfCopy(r.PostForm, whole, qmgr, current)
 		}
 		if !ok {
 			return nil, nil
@@ -147,20 +168,26 @@ func doRelease(ctx context.Context, s *site, r *http.Request, by, item string) (
 		return answer.Holds, err
 	}), "may keep the hold")
 	if err == nil && len(released) == 0 {
-		err = notFound("there is no such hold of %s where you have asked to release it", item)
+		err = notFound("the chosen members have no such hold of %s", subjectOf(item))
 	}
-	return warnings, err
+	return outcome{warnings: warnings}, err
 }
 
-// releaseOfCopy returns the request that ends only a daemon's copy of the chosen hold, if it has one.
-func releaseOfCopy(chosen *SiteHold, current []apitype.Held) (request apitype.ReleaseRequest, ok bool) {
-	copies := slices.DeleteFunc(slices.Clone(current), func(h apitype.Held) bool { return chosen == nil || !areCopies(&h, &chosen.Held) })
-	if len(copies) == 0 {
+// releaseOfCopy returns the request that ends only the hold that a form has listed for a member, if the daemon has it.
+func releaseOfCopy(form url.Values, whole *siteState, qmgr string, current []apitype.Held) (request apitype.ReleaseRequest, ok bool) {
+	isListed := func(h apitype.Held) bool {
+		return h.Queue == form.Get("queue") && slices.Contains(form["copy"], copyName(qmgr, h.Since))
+	}
+	at := slices.IndexFunc(current, isListed)
+	for i := range whole.members { // the form shows one daemon of each member, and a standby may have its own copy
+		if m := &whole.members[i]; at < 0 && m.QMgr == qmgr && slices.ContainsFunc(m.Holds, isListed) {
+			at = copyIn(current, m.Holds, slices.IndexFunc(m.Holds, isListed))
+		}
+	}
+	if at < 0 {
 		return request, false
 	}
-	distance := func(h apitype.Held) time.Duration { return h.Since.Sub(chosen.Since).Abs() }
-	h := slices.MinFunc(copies, func(x, y apitype.Held) int { return cmp.Compare(distance(x), distance(y)) })
-	return apitype.ReleaseRequest{Queue: h.Queue, Reason: h.Reason, Since: &h.Since}, true
+	return apitype.ReleaseRequest{Queue: current[at].Queue, Reason: current[at].Reason, Since: &current[at].Since}, true
 }
 
 // Durations returns the values and labels of the field for.

@@ -28,7 +28,7 @@ type holder interface {
 }
 
 // holdChange changes the holds of one daemon, and returns those that it has set or ended.
-type holdChange func(d holder, current []apitype.Held) ([]apitype.Held, error)
+type holdChange func(d holder, qmgr string, current []apitype.Held) ([]apitype.Held, error)
 
 // memberResult is the result of a holdChange on one queue manager.
 type memberResult struct {
@@ -80,7 +80,7 @@ func (s *site) changeHolds(ctx context.Context, r *http.Request, change holdChan
 	own := slices.IndexFunc(members, func(m estate.Member) bool { return m.QMgr == snap.QMgr })
 	isListed := own >= 0 && s.source.OwnReply() == nil
 	if !isListed || len(members[own].Endpoints) == 1 { // otherwise the acting daemon may be on another host
-		changed, err := change(s.operations, snap.ownMember().Holds)
+		changed, err := change(s.operations, snap.QMgr, snap.ownMember().Holds)
 		results = append(results, memberResult{snap.QMgr, changed, err})
 		if errors.Is(err, apitype.ErrBadRequest) {
 			return results
@@ -101,7 +101,7 @@ func changeMember(ctx context.Context, r *http.Request, m *estate.Daemons, chang
 		if isShared && d.Role() != estate.Acts {
 			continue
 		}
-		changed, err := change(memberDaemon{ctx, d, r}, d.Status.Holds)
+		changed, err := change(memberDaemon{ctx, d, r}, m.Name(), d.Status.Holds)
 		result.changed, result.err = append(result.changed, changed...), errors.Join(result.err, err)
 		isShared = len(result.changed) > 0 && !slices.ContainsFunc(result.changed, func(h apitype.Held) bool { return !h.Shared })
 	}
@@ -131,7 +131,7 @@ func sumUp(results []memberResult, consequence string) (changed []apitype.Held, 
 	case len(warnings) == 0:
 		return changed, nil, nil
 	case len(changed) > 0:
-		return changed, append(warnings, textIf(len(done) > 0, "It is done on "+wording.List(done, maxSiteNotes)+". ")+"For the others, use their consoles, or the command on their hosts."), nil
+		return changed, append(warnings, textIf(len(done) > 0, "The change was made on "+wording.List(done, maxSiteNotes)+". ")+"Repeat it when the other members answer, or use their consoles."), nil
 	case len(results) == 1:
 		return nil, nil, results[0].err
 	}

@@ -28,27 +28,48 @@ const (
 	maxListedHolds = 100
 )
 
-// areCopies reports whether the holds of two daemons stem from one request.
-func areCopies(x, y *apitype.Held) bool {
+// areAlike reports whether the holds of two daemons may stem from one request.
+func areAlike(x, y *apitype.Held) bool {
 	endOf := func(h *apitype.Held) time.Time { return *cmp.Or(h.Until, &time.Time{}) }
 	haveSameTimes := x.Since.Sub(y.Since).Abs() < holdSkew && endOf(x).Sub(endOf(y)).Abs() < holdSkew
 	return x.Queue == y.Queue && x.By == y.By && x.Reason == y.Reason && x.AllowRestore == y.AllowRestore && haveSameTimes
 }
 
+// nearest returns the index of the hold that is like h and began closest to it, or -1.
+func nearest(list []apitype.Held, h *apitype.Held) int {
+	best := -1
+	for i := range list {
+		if areAlike(&list[i], h) && (best < 0 || list[i].Since.Sub(h.Since).Abs() < list[best].Since.Sub(h.Since).Abs()) {
+			best = i
+		}
+	}
+	return best
+}
+
+// copyIn returns the index of the copy of own[i] in another daemon's holds, or -1. Each must be the nearest of the other,
+// because a daemon may have missed one of two requests.
+func copyIn(other, own []apitype.Held, i int) int {
+	if at := nearest(other, &own[i]); at >= 0 && nearest(own, &other[at]) == i {
+		return at
+	}
+	return -1
+}
+
 // holds lists the members' holds that are in force and match, oldest first.
 func (s *siteState) holds(now time.Time, match func(*decide.PersonHold) bool) []SiteHold {
 	out := []SiteHold{}
+	var listed []apitype.Held // the values of out
 	for i := range s.members {
 		m := &s.members[i]
-		for _, h := range m.Holds {
+		ofOthers := listed
+		for k, h := range m.Holds {
 			if (h.Until != nil && !h.Until.After(now)) || !match(h.Scope()) {
 				continue
 			}
-			at := slices.IndexFunc(out, func(o SiteHold) bool { return areCopies(&o.Held, &h) && !slices.Contains(o.On, m.QMgr) })
-			if at >= 0 {
+			if at := copyIn(ofOthers, m.Holds, k); at >= 0 {
 				out[at].On, out[at].starts = append(out[at].On, m.QMgr), append(out[at].starts, h.Since)
 			} else if len(out) < maxListedHolds {
-				out = append(out, SiteHold{h, []string{m.QMgr}, []time.Time{h.Since}})
+				out, listed = append(out, SiteHold{h, []string{m.QMgr}, []time.Time{h.Since}}), append(listed, h)
 			}
 		}
 	}
@@ -79,6 +100,17 @@ func (h *SiteHold) ReleasePath() string {
 
 func releasePathOf(name, reason string, since time.Time) string {
 	return triage.ReleasePath(name, reason) + textIf(!since.IsZero(), "&since="+url.QueryEscape(since.UTC().Format(time.RFC3339Nano)))
+}
+
+// Subject names the objects of the hold.
+func (h *SiteHold) Subject() string { return subjectOf(h.Queue) }
+
+// subjectOf returns the name or pattern of a hold, with a word for *.
+func subjectOf(pattern string) string {
+	if pattern == "*" {
+		return "everything"
+	}
+	return pattern
 }
 
 // Unheld lists the members that report an instance of the queue, and have none of its holds.

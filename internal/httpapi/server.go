@@ -53,7 +53,7 @@ func ServeSocket(ctx context.Context, l net.Listener, daemon Daemon, metrics htt
 // ServePort serves the daemon's port until ctx ends.
 func ServePort(ctx context.Context, l net.Listener, access Access, daemon Daemon, metrics http.Handler, logger hclog.Logger, front ...Layer) error {
 	routes := newHandler(daemon, metrics, access.caller, access.External, logger, front...)
-	server := newServer(access.admit(access.Web.Guard(routes)), logger)
+	server := newServer(access.admit(access.Web.Guard(routes, access.explainLogin)), logger)
 	logger.Info("the port is open", "address", l.Addr().String(), "tls", access.Web.UsesTLS())
 	if !access.Web.UsesTLS() {
 		return serve(ctx, server, func() error { return server.Serve(limited(l, descriptors.Client, logger)) })

@@ -62,6 +62,7 @@ const (
 	MovedNone    Code = "moved_none"
 	OnTrial      Code = "on_trial"
 	Restores     Code = "restores"
+	StaysLowered Code = "stays_lowered"
 	Confirming   Code = "confirming"
 	Acting       Code = "acting"
 	MoveDue      Code = "move_due"
@@ -160,6 +161,7 @@ var remarkTable = []remarkWords{
 	{code: Restores, next: "situationd then restores what it changed", shown: inAccounts},
 
 	{code: Set, now: "situationd has set ${name}"},
+	{code: StaysLowered, now: "The instance stays lowered while it is on hold, even with a reader"},
 	{code: Present, now: "The present value is ${name}"},
 	{code: Repeated, now: "The lowering was undone, so situationd has repeated it. Only revert or a hold keeps the instance in the balancing"},
 	{code: Undone, now: "The lowering was undone, and a formula repeats it only with act_again"},
@@ -199,8 +201,11 @@ var remarkTable = []remarkWords{
 		code: RanInVain, now: "situationd has used all its attempts to ${action}", link: Anchor{"the journal", PageItem},
 		next: "find out why the program has not helped; the journal has its output. It runs again only after the rule has cleared",
 	},
-	{code: Hold, now: onHold, or: orIf, next: "if ${holder} agrees, run ${command} on ${qmgr}'s host", command: releaseHold, link: Anchor{"run", PageRelease}},
-	{code: HoldAmong, now: onHold, or: orElse, next: "ask ${holder} to end that hold. A release of ${name} would end other holds too"},
+	{code: Hold, now: onHold, or: orIf, next: "if that hold is no longer needed, run ${command} on ${qmgr}'s host", command: releaseHold, link: Anchor{"run", PageRelease}},
+	{
+		code: HoldAmong, now: onHold, or: orIf, link: Anchor{"release it in the console", PageRelease},
+		next: "if that hold is no longer needed, release it in the console. The command release would end other holds too",
+	},
 	{code: Maintenance, now: "situationd does not act in a maintenance window"},
 	{code: Disabled, now: "situationd does not act", why: "the rule has enabled: false", next: "enable the rule again, or delete it"},
 	{

@@ -37,8 +37,10 @@ func diagnose(j *Judgement, it *Item) *diagnosis {
 	if it.isOfReaders() {
 		describeReaders(j, it, &s)
 	}
+	if concernsMoves(it) {
+		s.Moved = j.Actions.MovedSince(it.Key.Queue, j.Jobs[it.Key.Queue], it.Opened)
+	}
 	if job := ownRun(j, it); job != nil {
-		s.Moved = job.Moved
 		s.BackedOut = min(job.Left.BackedOut, it.Waiting)
 	}
 	r := remarker{j: j, it: it, s: &s, holds: decide.HoldsOn(j.Holds, it.Key.Queue, it.Row, j.At)}

@@ -112,9 +112,9 @@ func (f *finder) checkRestraints() {
 		if h.Queue != "*" || hasEnded {
 			continue
 		}
-		effect := "nothing is done until the hold is released. "
+		effect := "situationd changes nothing until the hold ends. "
 		if h.AllowRestore {
-			effect = "lowered instances are restored, and nothing else is done until the hold ends. "
+			effect = "this hold blocks all changes except restores, until it ends. "
 		}
 		f.add(catalog.AllOnHold, Plain("By "+h.By+": "+effect), Name(h.Reason))
 	}

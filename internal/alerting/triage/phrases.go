@@ -3,6 +3,7 @@ package triage
 import (
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/situationd/situationd/internal/util/yamlfile"
 	"github.com/situationd/situationd/situations/rule"
@@ -110,17 +111,17 @@ func MoveRemarks(s *rule.Situation) []string {
 	var out []string
 	for i := range s.Actions {
 		if s.Actions[i].Early && s.Quick {
-			out = append(out, "with early, messages move as soon as a steady reader has left, not after a third to a half of max_wait")
+			out = append(out, "if a reader that has been connected for a while disconnects, its messages move at once (key early)")
 		}
 		if s.Actions[i].ToIdle && s.Quick {
-			out = append(out, "with to_idle, messages move after a twelfth of max_wait if another instance has idle readers")
+			out = append(out, "if another instance has idle readers, waiting messages move there after "+partOfMaxWait(s, 12)+" (key to_idle)")
 		}
 		if job := s.Actions[i].MaxJob; job > 0 && s.Quick {
-			out = append(out, "with max_job, a reader that keeps a message for "+yamlfile.FormatDuration(job)+" while another instance is idle is disconnected, and its messages move at once")
+			out = append(out, "if a reader keeps a message for "+yamlfile.FormatDuration(job)+" while another instance is idle, situationd disconnects it and moves its messages (key max_job)")
 		}
 		if s.Actions[i].BackedOutOnce {
-			out = append(out, "with backed_out: once, a backed-out message moves to another instance "+whenBackoutsMove(s, &s.Actions[i])+", but not a second time; "+
-				"it stays while another instance is unserved, or its daemon is silent")
+			out = append(out, "a message that a reader has backed out moves once, "+whenBackoutsMove(s, &s.Actions[i])+"; "+
+				"it stays while another instance is unserved or its daemon is silent (key backed_out)")
 		}
 	}
 	return out
@@ -135,11 +136,16 @@ func verbOf(action string) sample.Verb {
 func whenBackoutsMove(s *rule.Situation, a *rule.Action) string {
 	switch {
 	case s.MaxWait == 0:
-		return "at once"
+		return "without a delay"
 	case a.MaxJob > 0 && s.Quick:
-		return "after a twelfth of max_wait at the latest"
+		return "after " + partOfMaxWait(s, 12) + " at the latest"
 	case a.ToIdle && s.Quick:
-		return "after a twelfth of max_wait"
+		return "after " + partOfMaxWait(s, 12)
 	}
-	return "after half of max_wait"
+	return "after " + partOfMaxWait(s, 2)
+}
+
+// partOfMaxWait formats max_wait divided by n.
+func partOfMaxWait(s *rule.Situation, n time.Duration) string {
+	return (s.MaxWait / n).Round(time.Second / 100).String()
 }

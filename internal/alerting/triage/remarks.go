@@ -100,7 +100,7 @@ func (r *remarker) addWork() {
 	case job.State == actions.RunMoving && r.j.DiskHangs: // the run stands still
 	case job.State == actions.RunMoving && job.Remaining > 0:
 		r.add(remark{Code: incident.Moving, Count: job.Remaining, Detail: describeTimeLeft(job)})
-	case job.Moved == 0 && !r.it.isOfReaders():
+	case r.s.Moved == 0 && !r.it.isOfReaders():
 		r.add(remark{Code: incident.MovedNone, Detail: job.Reason})
 	}
 }
@@ -132,7 +132,9 @@ func (r *remarker) addLevers() {
 	r.addIf(levers[0].Repeated, incident.Repeated)
 	r.addFlow()
 	awaitsReader := r.it.State == StateHandled && r.it.isUnserved() && !r.it.isRecovering()
-	r.addIf(awaitsReader && levers[0].Claimed, incident.Restores)
+	isHeld := len(r.holds) > 0 && !r.holds[0].AllowRestore // the strictest is the first
+	r.addIf(awaitsReader && levers[0].Claimed && !isHeld, incident.Restores)
+	r.addIf(awaitsReader && levers[0].Claimed && isHeld, incident.StaysLowered)
 }
 
 // isOnlyClaimed reports whether a value is listed although its change has not succeeded yet. The claim is stored first.
@@ -211,9 +213,14 @@ func presentValue(j *Judgement, row *sample.Row, attr string) string {
 	return ""
 }
 
+// concernsMoves reports whether the moves off an item's queue belong to its incident.
+func concernsMoves(it *Item) bool {
+	return it.hasOpened() && (it.isOfReaders() || movesMessages(it.Rule))
+}
+
 // ownRun returns the last run on an item's queue, unless the item's rule has nothing to do with it.
 func ownRun(j *Judgement, it *Item) *actions.Job {
-	if isUnrelated := !it.isOfReaders() && !movesMessages(it.Rule); isUnrelated || !it.hasOpened() {
+	if !concernsMoves(it) {
 		return nil
 	}
 	return j.lastRun(it)

@@ -4,7 +4,9 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
+	"maps"
 	"net/http"
+	"slices"
 
 	"github.com/situationd/situationd/internal/util/caller"
 )
@@ -23,6 +25,14 @@ func (f *File) TLSConfig() *tls.Config {
 // HasUsers reports whether Guard asks for a password.
 func (f *File) HasUsers() bool { return f != nil && len(f.inForce().users) > 0 }
 
+// Users returns the names that can log in with a password.
+func (f *File) Users() []string {
+	if f == nil || f.inForce() == nil {
+		return nil
+	}
+	return slices.Sorted(maps.Keys(f.inForce().users))
+}
+
 type userKey struct{}
 
 // User returns the user whose password Guard has checked, or "".
@@ -31,8 +41,8 @@ func User(r *http.Request) string {
 	return name
 }
 
-// Guard applies the rate limit, the headers and the login to each request.
-func (f *File) Guard(next http.Handler) http.Handler {
+// Guard applies the rate limit, the headers and the login to each request. explain returns the text for a refused login.
+func (f *File) Guard(next http.Handler, explain func(*http.Request) string) http.Handler {
 	if f == nil {
 		return next
 	}
@@ -60,7 +70,7 @@ func (f *File) Guard(next http.Handler) http.Handler {
 			if r.Header.Get("X-Requested-With") != "fetch" { // a page that updates itself reports the refusal, instead of a dialog
 				w.Header().Set("WWW-Authenticate", "Basic")
 			}
-			http.Error(w, http.StatusText(http.StatusUnauthorized), http.StatusUnauthorized)
+			http.Error(w, explain(r), http.StatusUnauthorized)
 		}
 	})
 }

@@ -3,9 +3,11 @@ package doctor
 import (
 	"errors"
 	"io/fs"
+	"slices"
 	"time"
 
 	"github.com/situationd/situationd/internal/apitype"
+	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/datadir"
 	"github.com/situationd/situationd/internal/config/webconfig"
 	"github.com/situationd/situationd/internal/peers/members"
@@ -25,6 +27,7 @@ func (x *examination) web() {
 	for _, text := range append(x.member.Expiring(port, time.Now()), amqp.Expiring(time.Now())...) {
 		x.report.Add(apitype.CheckWarning, "certificate", "", "%s", text)
 	}
+	checkProxyLogin(x.report, x.cfg.HTTP, port.Users())
 	var rest *webconfig.File
 	if o := x.cfg.RESTWeb(x.daemonDir()); o.Path != x.cfg.PortWeb("").Path {
 		rest = x.readWeb(o)
@@ -32,6 +35,23 @@ func (x *examination) web() {
 	for _, s := range append(x.cfg.Shortfalls(port, rest, amqp, members.HostsIn), x.member.Shortfalls...) {
 		x.addShortfall("port", s)
 	}
+}
+
+// checkProxyLogin states that the proxy needs a login. The files do not show which one it sends, so the finding is a
+// warning only if all users have another job.
+func checkProxyLogin(report *Report, h *config.HTTP, users []string) {
+	if h == nil || h.Proxy == nil || len(users) == 0 {
+		return
+	}
+	const text = "%s has users, so the proxy of http.proxy needs a login of its own; without one, its users get the status 401"
+	isFree := func(user string) bool {
+		return user != "peer" && user != "prometheus" && !slices.Contains(h.Operators, user)
+	}
+	if slices.ContainsFunc(users, isFree) {
+		report.Add(apitype.CheckNote, "proxy", "", text, h.WebConfig)
+		return
+	}
+	report.Add(apitype.CheckWarning, "proxy", "add a user who is no operator, and make the proxy send that password; or remove http.proxy, and pass the users' own logins through", text, h.WebConfig)
 }
 
 func (x *examination) addShortfall(check string, s *webconfig.Shortfall) {
