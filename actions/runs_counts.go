@@ -54,15 +54,22 @@ func (r *runs) setEarlier(t decide.Target, c MoveCount) {
 	r.earlier[t.Queue] = list[max(0, len(list)-maxEarlierMoves):]
 }
 
-// addMoved counts the messages of a step. A manual run is not stored, so the newest intent of a rule stores its count
-// for a restart. The lock is held.
+// addMoved counts the messages of a step, also for an intent that has meanwhile inherited the count. A manual run is not
+// stored, so the newest intent of a rule stores its count for a restart. The lock is held.
 func (st *state) addMoved(s *step, moved int) {
 	s.entry.progress.Moved += moved
 	for _, en := range slices.Backward(s.target.entries) {
-		if s.entry.isManualRun() && en.live() && en.intent.By == "" {
+		switch {
+		case moved == 0, en == s.entry, !en.live():
+			continue
+		case en.countID() == s.entry.countID():
+			en.progress.Moved += moved
+		case s.entry.isManualRun() && en.intent.By == "":
 			en.progress.MovedByHand += moved
-			st.outbox.unsavedProgress[en] = true
-			return
+		default:
+			continue
 		}
+		st.outbox.unsavedProgress[en] = true
+		return
 	}
 }

@@ -174,7 +174,16 @@ func (w *fakeDaemon) Foresee(_ context.Context, r apitype.RedistributeRequest) (
 }
 
 func (w *fakeDaemon) Redistribute(_ context.Context, by string, r apitype.RedistributeRequest) (apitype.Redistribution, error) {
-	return apitype.Redistribution{}, w.note("%s moves %s %v", by, r.Queue, r.Flags())
+	return apitype.Redistribution{ID: "run 1"}, w.note("%s moves %s %v", by, r.Queue, r.Flags())
+}
+
+func (*fakeDaemon) Redistribution(_ context.Context, id string, _ time.Duration) (apitype.Redistribution, error) {
+	if id != "run 1" {
+		return apitype.Redistribution{}, apitype.ErrNotFound
+	}
+	return apitype.Redistribution{
+		QMgr: "QM2", By: "alice", State: "left", Over: true, Start: 12, Moved: 10, Remaining: 2, To: map[string]int{"QM3": 10}, Left: journal.Left{Bound: 2},
+	}, nil
 }
 
 func (w *fakeDaemon) CancelRedistribute(by string, r apitype.CancelRequest) (apitype.Cancelled, error) {

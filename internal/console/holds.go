@@ -2,7 +2,6 @@ package console
 
 import (
 	"cmp"
-	"net/url"
 	"slices"
 	"time"
 
@@ -95,11 +94,7 @@ func (h *SiteHold) ReleasePath() string {
 	if !h.Scope().EndedBy("*", "") {
 		return ""
 	}
-	return releasePathOf(h.Queue, h.Reason, h.Since)
-}
-
-func releasePathOf(name, reason string, since time.Time) string {
-	return triage.ReleasePath(name, reason) + textIf(!since.IsZero(), "&since="+url.QueryEscape(since.UTC().Format(time.RFC3339Nano)))
+	return triage.ReleaseOnePath(h.Queue, h.Reason, h.Since)
 }
 
 // Subject names the objects of the hold.

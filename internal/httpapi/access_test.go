@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -94,7 +95,12 @@ func TestAccess_ReadingAndChangingAreSeparateRights(t *testing.T) {
 		{name: "a user whose name looks like a group", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"group:mqops"}}, by: "group:mqops"},
 		{name: "headers from elsewhere are not trusted", access: proxy, from: "10.0.0.6:1", headers: headers{"X-User": {"alice"}}},
 		{name: "the client adds a second user header", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"alice", "mallory"}}},
-		{name: "the proxy's own login does not count for its clients", access: loggedIn, from: "10.0.0.5:1", user: "alice"},
+		{name: "the proxy's own login does not count for its clients", access: loggedIn, from: "10.0.0.5:1", user: "alice", headers: headers{"X-Forwarded-For": {"192.0.2.7"}}},
+		{name: "nor with an empty name", access: loggedIn, from: "10.0.0.5:1", user: "alice", headers: headers{"X-User": {""}}},
+		{name: "nor for a browser at its address", access: loggedIn, from: "10.0.0.5:1", user: "alice", headers: headers{"Origin": {"https://mq.example.com"}}},
+		{name: "a direct login from the proxy's host", access: loggedIn, from: "10.0.0.5:1", user: "alice", by: "alice", ok: true},
+		{name: "a proxy with its login", access: loggedIn, from: "10.0.0.5:1", user: "bob", headers: headers{"X-User": {"alice"}}, by: "alice", ok: true},
+		{name: "a proxy without its login", access: loggedIn, from: "10.0.0.5:1", headers: headers{"X-User": {"alice"}}, by: "refused"},
 		{name: "a browser at the console's address", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"alice"}, "Origin": {"https://mq.example.com"}}, by: "alice", ok: true},
 		{name: "a page that reached the port by another name", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"alice"}, "Origin": {"http://evil.example:9420"}}},
 	} {
@@ -108,7 +114,11 @@ func TestAccess_ReadingAndChangingAreSeparateRights(t *testing.T) {
 		r.TLS = c.cert
 		maps.Copy(r.Header, c.headers)
 		by, ok := "refused", false
-		c.access.Web.Guard(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { by, ok = c.access.caller(r) })).ServeHTTP(httptest.NewRecorder(), r)
+		w := httptest.NewRecorder()
+		c.access.Web.Guard(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { by, ok = c.access.caller(r) }), c.access.explainLogin).ServeHTTP(w, r)
+		if by == "refused" && !strings.Contains(w.Body.String(), "The proxy of http.proxy needs") {
+			t.Errorf("%s: the refusal is %q", c.name, w.Body)
+		}
 		if by != c.by || ok != c.ok {
 			t.Errorf("%s: %q, %v; want %q, %v", c.name, by, ok, c.by, c.ok)
 		}

@@ -3,6 +3,7 @@ package triage
 import (
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/situations/rule"
@@ -43,6 +44,14 @@ func ReleasePath(pattern, reason string) string {
 	return path
 }
 
+// ReleaseOnePath is like ReleasePath for the one hold that began at a time.
+func ReleaseOnePath(pattern, reason string, since time.Time) string {
+	if since.IsZero() {
+		return ReleasePath(pattern, reason)
+	}
+	return ReleasePath(pattern, reason) + "&since=" + url.QueryEscape(since.UTC().Format(time.RFC3339Nano))
+}
+
 // pathOf returns the address to which a remark on an item links.
 func pathOf(j *Judgement, item string, page incident.Page, r *remark) string {
 	switch page {
@@ -53,6 +62,11 @@ func pathOf(j *Judgement, item string, page incident.Page, r *remark) string {
 	case incident.PageCluster:
 		return "cluster"
 	case incident.PageRelease:
+		for i := range j.Holds { // the name and the reason may fit several holds
+			if h := &j.Holds[i]; r.Code == incident.HoldAmong && h.Queue == r.Name && h.By == r.By && h.Reason == r.Reason && h.Until.Equal(r.Until) {
+				return ReleaseOnePath(h.Queue, h.Reason, h.Since)
+			}
+		}
 		return ReleasePath(r.Name, r.Reason)
 	case incident.PageBreaker:
 		return "change/release?situation=" + url.QueryEscape(r.Name)

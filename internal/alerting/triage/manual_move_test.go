@@ -3,6 +3,7 @@ package triage
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/decide"
@@ -66,4 +67,15 @@ func TestRemedy_QuotesNamesInMQSC(t *testing.T) {
 	if !strings.Contains(advice, "START CHANNEL('to.qm1')") {
 		t.Errorf("runmqsc would fold the name in %q", advice)
 	}
+}
+
+func TestDiagnosis_MovedCountsTheWholeIncident(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	opened := s.fail("QM2", 0, 0, 0).Opened
+	s.rescue("QM2", 0, 3, 0)
+	s.facts["QM2"].Actions.EarlierMoves = map[string][]actions.MoveCount{
+		s.queues[0]: {{Moved: 100, At: opened.Add(-time.Hour)}, {Moved: 17, At: opened}},
+	}
+	wantTexts(t, s.screenOf("QM2"), "Moved 20 messages")
 }

@@ -70,7 +70,7 @@ func get(f *File, user, password string) *httptest.ResponseRecorder {
 	if user != "" {
 		r.SetBasicAuth(user, password)
 	}
-	f.Guard(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})).ServeHTTP(w, r)
+	f.Guard(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}), (*http.Request).UserAgent).ServeHTTP(w, r)
 	return w
 }
 
@@ -283,7 +283,7 @@ func TestGuard_EndsTheRequestOfARemovedUser(t *testing.T) {
 					t.Errorf("after %q, the request has ended: %v", step.text, isEnded)
 				}
 			}
-		})).ServeHTTP(httptest.NewRecorder(), r)
+		}), nil).ServeHTTP(httptest.NewRecorder(), r)
 	})
 }
 
