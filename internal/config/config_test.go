@@ -223,7 +223,7 @@ func TestParse_Access_IsChecked(t *testing.T) {
 		`external_url: "https://mq.example", proxy: {user_header: X-User}`:                  "http.proxy has no from, the addresses of the proxy [missing]",
 		`external_url: "https://mq.example", proxy: {from: [everywhere]}`:                   "the proxy comes from an address or a network, not everywhere [address]",
 		`external_url: "https://mq.example", proxy: {from: ["0.0.0.0/0"]}`:                  "the proxy comes from an address or a network, not 0.0.0.0/0 [address]",
-		`external_url: "https://mq.example", proxy: {from: [127.0.0.1]}`:                    "the proxy is on this host, so every user of this host can send its headers and pose as anybody [loopback]",
+		`external_url: "https://mq.example", proxy: {from: [127.0.0.1]}`:                    "the proxy is on this host, so every user of this host can send its headers and pose as anybody; if web_config has users, that takes one of their passwords [loopback]",
 		`external_url: "https://mq.example", proxy: {from: [10.0.0.5], user_header: "X Y"}`: "user_header is the name of a header, not X Y [value]",
 		`external_url: "ftp://mq.example"`:                                                  "external_url is an http or https address, not ftp://mq.example [url]",
 		`web_config: web.yml, operators: alice`:                                             "",

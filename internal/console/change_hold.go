@@ -40,7 +40,7 @@ func (s *site) offerSite(q *Question, r *http.Request, whole *siteState, consequ
 func confirmHold(s *site, r *http.Request, snap *snapshot, item string) (*Question, error) {
 	q := &Question{Title: "Hold", Button: "Hold", For: true, Reason: true, Pattern: true}
 	q.Facts = []Fact{
-		{"During the hold", triage.Text{triage.Plain("situationd lowers nothing, restores nothing and moves no messages. Applications are not affected.")}},
+		{"During the hold", triage.Text{triage.Plain("The rules lower nothing and restore nothing, and no messages are moved. Applications go on as usual.")}},
 		{"A running move", triage.Text{triage.Plain("stops after its current batch of messages")}},
 		{"Afterwards", triage.Text{triage.Plain("the rules act again")}},
 	}
@@ -130,12 +130,12 @@ func confirmRelease(s *site, r *http.Request, snap *snapshot, item string) (*Que
 		q.NoCommand = q.NoCommand || (!ends(&h) && h.Scope().EndedBy(item, reason))
 	}
 	if len(q.Facts) == 0 {
-		q.Refused = triage.Text{triage.Plain(snap.QMgr + " has no such hold. It may have ended.")}
+		q.Refused = triage.Text{triage.Plain("There is no such hold" + textIf(q.Others == "", " on "+snap.QMgr) + ". It may have ended.")}
+		q.Facts, q.Others = staying, ""
+		return q, nil
 	}
 	q.Facts = append(q.Facts, staying...)
-	if q.Refused == nil {
-		q.Facts = append(q.Facts, Fact{"Afterwards", triage.Text{triage.Plain("the rules may act at once, wherever no hold stays")}})
-	}
+	q.Facts = append(q.Facts, Fact{"Afterwards", triage.Text{triage.Plain("the rules may act at once, unless another hold stays")}})
 	return q, nil
 }
 

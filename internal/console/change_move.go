@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -62,7 +63,7 @@ func describeTargets(total int, to map[string]int) triage.Text {
 	for _, qmgr := range slices.Sorted(maps.Keys(to)) {
 		parts = append(parts, wording.Number(to[qmgr])+" to "+qmgr)
 	}
-	return triage.Text{triage.Plain(wording.NumberOf(total, "message") + textIf(len(parts) > 0, ": "+wording.Series(parts)))}
+	return triage.Text{triage.Plain(wording.NumberOf(total, "message") + textIf(len(parts) > 0, " ("+wording.Series(parts)+")"))}
 }
 
 // runPatience is how long a form waits for the end of its move. The page of a longer run updates itself.
@@ -90,10 +91,10 @@ func describeRun(run *apitype.Redistribution) *Question {
 	if hasReadDepth := run.Start+run.Arrived > 0 || run.State == actions.RunEmpty; hasReadDepth {
 		add("Before", wording.NumberOf(run.Start, "message")+" on "+run.QMgr)
 		q.Facts = append(q.Facts, Fact{"Moved", describeTargets(run.Moved, run.To)})
-		add(map[bool]string{true: "After", false: "Now"}[run.Over], wording.NumberOf(run.Remaining, "message")+" on "+run.QMgr)
+		add(cmp.Or(textIf(run.Over, "After"), "Now"), wording.NumberOf(run.Remaining, "message")+" on "+run.QMgr)
 	}
 	for _, r := range run.Left.Reasons(run.QMgr) {
-		add(map[bool]string{true: "Not arrived", false: "Not moved"}[r.Gone], wording.Number(r.Count)+", "+r.Text)
+		add(cmp.Or(textIf(r.Gone, "Not arrived"), "Not moved"), wording.Number(r.Count)+", "+r.Text)
 	}
 	if run.InDoubt {
 		add("In doubt", "One batch may or may not have moved. No message is lost.")

@@ -52,7 +52,7 @@ func TestChange_ConfirmsThenActs(t *testing.T) {
 		done string
 	}{
 		{"/change/revert?queue=DCQ1", []string{"ALTER QLOCAL(DCQ1) PUT(ENABLED)", "No application reads it", "12 stay on QM2", "situationd revert DCQ1 --qmgr QM2"}, url.Values{"queue": {"DCQ1"}, "reason": {"reader is back"}}, "alice reverts DCQ1 (all: false): reader is back"},
-		{"/change/hold?queue=DCQ1", []string{"lowers nothing", "situationd hold DCQ1 --qmgr QM2"}, url.Values{"queue": {"DCQ1"}, "for": {"2h"}, "reason": {"update"}}, "alice holds DCQ1 for 2h: update"},
+		{"/change/hold?queue=DCQ1", []string{"lower nothing", "situationd hold DCQ1 --qmgr QM2"}, url.Values{"queue": {"DCQ1"}, "for": {"2h"}, "reason": {"update"}}, "alice holds DCQ1 for 2h: update"},
 		{"/change/release?queue=ORDERS.*", []string{"bob", "situationd release &#39;ORDERS.*&#39; --qmgr QM2"}, url.Values{"queue": {"ORDERS.*"}}, "alice releases ORDERS.*"},
 		{"/change/redistribute?queue=DCQ1", []string{"10 to QM3", "2, bound to this instance", "situationd redistribute DCQ1 --qmgr QM2"}, url.Values{"queue": {"DCQ1"}}, "alice moves DCQ1 []"},
 		{"/change/cancel?queue=DCQ1", []string{"30 messages", "situationd redistribute DCQ1 --cancel --qmgr QM2"}, url.Values{"queue": {"DCQ1"}}, "alice cancels DCQ1"},
@@ -196,7 +196,7 @@ func TestChange_ThePageAfterAMoveShowsThatRun(t *testing.T) {
 	answer := httptest.NewRecorder()
 	w.handler("alice").ServeHTTP(answer, r)
 	_, page := w.browse(t, "alice", http.MethodGet, strings.TrimPrefix(answer.Header().Get("Location"), ".."), nil)
-	const want = "Before 12 messages on QM2 Moved 10 messages: 10 to QM3 After 2 messages on QM2 Not moved 2, bound"
+	const want = "Before 12 messages on QM2 Moved 10 messages (10 to QM3) After 2 messages on QM2 Not moved 2, bound"
 	if text := visibleText(page); !strings.Contains(text, want) || strings.Contains(page, "<form") {
 		t.Error(text)
 	}

@@ -217,7 +217,7 @@ func queueCases(t testing.TB) []pageCase {
 	beside.join(memberOf(shop(t, "QM3", "", "QM2").loseReader(337, 170*time.Second)))
 	return []pageCase{
 		{name: "normal", daemon: shop(t, "QM2", ", redistribute: {early: true, backed_out: once}", "QM3"), class: "good", button: "Explain routing",
-			has: []string{"The queue is served and protected.", "as soon as a steady reader has left", "With backed_out: once"}, lacks: []string{"What helps"}},
+			has: []string{"The queue is served and protected.", "its messages move at once (key early)", "backed out moves once, after 30s"}, lacks: []string{"What helps"}},
 		{name: "handled", daemon: shop(t, "QM2", moves, "QM3").loseReader(0, 0), class: "handled", button: "Show the readers",
 			has: []string{"The instance on QM2 has no reader; situationd has lowered the instance. Problem No application", "What situationd did situationd has set CLWLPRTY(0)", "What helps " + incident.ReaderNone.Step("QM2")}},
 		{name: "late", daemon: shop(t, "QM2", "", "QM3").loseReader(337, 170*time.Second), class: "open", button: "Move messages…",
