@@ -31,7 +31,7 @@ func (s *site) offerSite(q *Question, r *http.Request, whole *siteState, consequ
 	default:
 		q.Warn = append(q.Warn, triage.Text{
 			triage.Name("situationd on " + wording.List(others, maxSiteNotes) + " " + consequence),
-			triage.Plain(". This form changes other members only if you have logged in with your own password. For the whole site, run "),
+			triage.Plain(". The console does not have your password, so it cannot log in there for you. For the whole site, run "),
 			triage.Code(cmdline.Own(append(command, "--site")...)), triage.Plain("."),
 		})
 	}
