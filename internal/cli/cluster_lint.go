@@ -15,28 +15,33 @@ import (
 
 func newClusterLintCommand(env *cmdutil.Env) *cobra.Command {
 	var (
-		files  []string
-		format string
+		files        []string
+		qmgr, format string
 	)
 	cmd := &cobra.Command{
-		Use:   "lint [--config FILE]... [-o text|json] [QM]...",
+		Use:   "lint [--qmgr NAME | --config FILE...] [-o text|json] [QM]...",
 		Short: "Find definitions of a cluster that lose, delay or misroute messages",
 		Long: "cluster lint finds definitions that lose, delay or misroute messages. Each finding has its cause,\n" +
 			"its consequence, and the MQSC that fixes it if that is safe to run. The command changes nothing.\n\n" +
 			"--config checks the queue manager of a configuration file, IBM MQ or embedded, and its rules. QM is\n" +
 			"an embedded queue manager. Without either, all embedded queue managers that run on this host are\n" +
-			"checked. Include a full repository, because it knows the whole cluster. The exit code is 1 if a\n" +
-			"finding is an error.",
+			"checked, or else that of the file that init has written. Include a full repository, because it knows\n" +
+			"the whole cluster. The exit code is 1 if a finding is an error.",
 		Example: "  situationd cluster lint --config /etc/situationd/situationd.yaml",
 	}
 	data := cmdutil.DataFlag(cmd)
+	cmd.Flags().StringVar(&qmgr, "qmgr", "", qmgrOfFileUsage)
 	cmd.Flags().StringArrayVar(&files, "config", nil, "configuration file; may be repeated")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or json")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if format != "text" && format != "json" {
 			return cmdutil.Usagef("cluster lint: -o is text or json, not %q", format)
 		}
-		views, err := lintViews(cmd.Context(), env, *data, files, args)
+		chosen := selection{files: files, embedded: args}
+		if err := chosen.complete(env, "cluster lint", *data, qmgr); err != nil {
+			return err
+		}
+		views, err := lintViews(cmd.Context(), env, *data, chosen)
 		if err != nil {
 			return err
 		}
@@ -57,10 +62,10 @@ func newClusterLintCommand(env *cmdutil.Env) *cobra.Command {
 	return cmd
 }
 
-// lintViews queries the queue managers that the arguments name, or else all that run on this host.
-func lintViews(ctx context.Context, env *cmdutil.Env, data string, files, names []string) ([]*clusterlint.View, error) {
+// lintViews queries the selected queue managers.
+func lintViews(ctx context.Context, env *cmdutil.Env, data string, chosen selection) ([]*clusterlint.View, error) {
 	var views []*clusterlint.View
-	for _, file := range files {
+	for _, file := range chosen.files {
 		cfg, err := readConfigFile(env, file, config.Load)
 		if err != nil {
 			return nil, err
@@ -75,19 +80,14 @@ func lintViews(ctx context.Context, env *cmdutil.Env, data string, files, names 
 		}
 		views = append(views, found...)
 	}
-	if len(files) > 0 && len(names) == 0 {
+	if len(chosen.embedded) == 0 {
 		return views, nil
 	}
 	dir, err := env.DataDir(data)
 	if err != nil {
 		return nil, err
 	}
-	if len(names) == 0 {
-		if names, err = runningQMgrs(dir); err != nil {
-			return nil, err
-		}
-	}
-	for _, name := range names {
+	for _, name := range chosen.embedded {
 		view, err := clusterlint.GatherEmbedded(ctx, dir, name)
 		if err != nil {
 			return nil, cmdutil.EngineExit(fmt.Errorf("cluster lint: %w", err))

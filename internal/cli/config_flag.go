@@ -3,11 +3,14 @@ package cli
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/ops/siteinit"
 )
 
 // configFlag is the shared --config. It selects the daemon of that file, or with --site the site in the file's folder.
@@ -85,4 +88,53 @@ func (f *daemonFlags) siteDir(env *cmdutil.Env) string {
 		return filepath.Dir(f.config)
 	}
 	return env.ConfigDir()
+}
+
+// qmgrOfFileUsage describes --qmgr in a command that connects to the queue manager itself.
+const qmgrOfFileUsage = "queue manager of the daemon; selects its installed configuration file"
+
+// installedFileOf returns the configuration file in dir that names a queue manager.
+func installedFileOf(verb, dir, qmgr string) (string, error) {
+	switch files := siteinit.ConfigFilesOf(dir, qmgr); len(files) {
+	case 0:
+		return "", cmdutil.Usagef("%s: no file that you can read in %s names the queue manager %q; run %[1]s on its host, or use --config FILE", verb, dir, qmgr)
+	case 1:
+		return files[0], nil
+	default:
+		return "", cmdutil.Usagef("%s: several files name %s (%s); choose one with --config", verb, qmgr, strings.Join(files, ", "))
+	}
+}
+
+// selection names the queue managers to which a command connects: by configuration files, and embedded ones by name.
+type selection struct{ files, embedded []string }
+
+// complete applies --qmgr, or the default if nothing is selected: the embedded queue managers that run here, or else
+// the file that init has written.
+func (s *selection) complete(env *cmdutil.Env, verb, data, qmgr string) error {
+	if len(s.files)+len(s.embedded) > 0 {
+		if qmgr != "" {
+			return cmdutil.Usagef("%s: another argument names the queue manager; leave it out, or leave out --qmgr", verb)
+		}
+		return nil
+	}
+	var running []string
+	dir, err := env.DataDir(data)
+	if err == nil {
+		running, err = runningQMgrs(dir)
+	}
+	file := siteinit.ConfigFile(env.ConfigDir())
+	if qmgr != "" {
+		file, err = installedFileOf(verb, env.ConfigDir(), qmgr)
+	}
+	switch {
+	case qmgr == "" && err == nil:
+		s.embedded = running
+	case file != "":
+		s.files = []string{file}
+	case slices.Contains(running, qmgr): // its daemon has a file elsewhere, or it has none
+		s.embedded = []string{qmgr}
+	default:
+		return err
+	}
+	return nil
 }

@@ -16,7 +16,6 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/ops/consumers"
-	"github.com/situationd/situationd/internal/ops/siteinit"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -24,16 +23,16 @@ import (
 
 func newConsumersCommand(env *cmdutil.Env) *cobra.Command {
 	var (
-		from, format string
-		files        []string
-		wait         time.Duration
+		from, qmgr, format string
+		chosen             selection
+		wait               time.Duration
 	)
 	cmd := &cobra.Command{
-		Use:   "consumers QUEUE [--from QM | --config FILE...] [--wait DURATION] [-o table|json|jsonl]",
+		Use:   "consumers QUEUE [--qmgr NAME | --from QM | --config FILE...] [--wait DURATION] [-o table|json|jsonl]",
 		Short: "Show the readers of a queue on each queue manager of the cluster",
 		Long: "consumers shows the readers, their last MQGET and the depth of every instance of a queue. It needs\n" +
-			"no daemon: queue managers on other hosts answer through their command servers. On IBM MQ, use\n" +
-			"--config; the command then connects as that file describes. After init, its file is the default.\n" +
+			"no daemon: queue managers on other hosts answer through their command servers. On IBM MQ, it\n" +
+			"connects as the daemon's configuration file describes. After init, that file is the default.\n" +
 			"connect: mqi reaches no other queue manager; the table then names the host on which to ask.",
 		Example: "  situationd consumers ORDERS\n" +
 			"  situationd consumers ORDERS --config /etc/situationd/situationd.yaml -o json",
@@ -41,12 +40,13 @@ func newConsumersCommand(env *cmdutil.Env) *cobra.Command {
 	}
 	data := cmdutil.DataFlag(cmd)
 	cmd.Flags().StringVar(&from, "from", "", "embedded queue manager that knows the cluster (default: the one here that knows most)")
-	cmd.Flags().StringArrayVar(&files, "config", nil, "configuration file whose queue manager knows the cluster; repeat it for queue managers that it cannot reach")
+	cmd.Flags().StringVar(&qmgr, "qmgr", "", qmgrOfFileUsage)
+	cmd.Flags().StringArrayVar(&chosen.files, "config", nil, "configuration file whose queue manager knows the cluster; repeat it for queue managers that it cannot reach")
 	cmd.Flags().DurationVar(&wait, "wait", 5*time.Second, "how long a queue manager may take to answer")
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		switch {
-		case from != "" && len(files) > 0:
+		case from != "" && len(chosen.files) > 0:
 			return cmdutil.Usagef("consumers: --from and --config name the same thing; give one of them")
 		case args[0] == "":
 			return cmdutil.Usagef("consumers: the queue's name is empty")
@@ -56,11 +56,13 @@ func newConsumersCommand(env *cmdutil.Env) *cobra.Command {
 		if err := checkFormat("consumers", format); err != nil {
 			return err
 		}
-		ask, names, err := askMembers(env, *data, from, files, wait)
-		if file := siteinit.ConfigFile(env.ConfigDir()); err != nil && from == "" && len(files) == 0 && file != "" {
-			files = []string{file}
-			ask, names, err = askByFiles(env, *data, files, wait)
+		if from != "" {
+			chosen.embedded = []string{from}
 		}
+		if err := chosen.complete(env, "consumers", *data, qmgr); err != nil {
+			return err
+		}
+		ask, names, err := askMembers(env, *data, chosen, wait)
 		if err != nil {
 			return err
 		}
@@ -74,7 +76,7 @@ func newConsumersCommand(env *cmdutil.Env) *cobra.Command {
 		switch {
 		case errors.Is(err, consumers.ErrUnknown):
 			return cmdutil.Failedf("consumers: %w", err)
-		case err != nil && len(files) > 0:
+		case err != nil && len(chosen.files) > 0:
 			return cmdutil.Unreachablef("consumers: %w", err)
 		case err != nil:
 			return cmdutil.EngineExit(fmt.Errorf("consumers: %w", err))
@@ -85,21 +87,15 @@ func newConsumersCommand(env *cmdutil.Env) *cobra.Command {
 }
 
 // askMembers returns a function that queries the members of a cluster, and the queue managers to start from.
-func askMembers(env *cmdutil.Env, data, from string, files []string, wait time.Duration) (connect.AskMember, []string, error) {
-	if len(files) > 0 {
-		return askByFiles(env, data, files, wait)
+func askMembers(env *cmdutil.Env, data string, chosen selection, wait time.Duration) (connect.AskMember, []string, error) {
+	if len(chosen.files) > 0 {
+		return askByFiles(env, data, chosen.files, wait)
 	}
 	dir, err := env.DataDir(data)
 	if err != nil {
 		return nil, nil, err
 	}
-	names := []string{from}
-	if from == "" {
-		if names, err = runningQMgrs(dir); err != nil {
-			return nil, nil, err
-		}
-	}
-	return connect.EmbeddedMembers(dir, names[0], env.Appl("situationd"), wait), names, nil
+	return connect.EmbeddedMembers(dir, chosen.embedded[0], env.Appl("situationd"), wait), chosen.embedded, nil
 }
 
 // askByFiles connects to each queue manager as its own configuration file describes. It reaches all others

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/spf13/cobra"
@@ -69,7 +68,7 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&file, "config", "", "configuration file (default: the situationd.yaml that init has written)")
-	cmd.Flags().StringVar(&qmgr, "qmgr", "", "use the installed configuration file of this queue manager")
+	cmd.Flags().StringVar(&qmgr, "qmgr", "", qmgrOfFileUsage)
 	cmd.Flags().StringVar(&data, "data", "", "data directory (default: data in the file, SITUATIOND_DATA, the system's directory)")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or json")
 	registerEach(cmd)
@@ -82,24 +81,13 @@ func chooseDoctorFile(dir, file, qmgr string) (string, error) {
 	case file != "" && qmgr != "":
 		return "", cmdutil.Usagef("doctor: --config names the daemon; leave out --qmgr")
 	case qmgr != "":
-		return installedFileOf(dir, qmgr)
+		return installedFileOf("doctor", dir, qmgr)
 	}
 	file = cmp.Or(file, siteinit.ConfigFile(dir))
 	if file == "" {
 		return "", cmdutil.Usagef("doctor needs --config FILE or --qmgr NAME")
 	}
 	return file, nil
-}
-
-func installedFileOf(dir, qmgr string) (string, error) {
-	switch files := siteinit.ConfigFilesOf(dir, qmgr); len(files) {
-	case 0:
-		return "", cmdutil.Usagef("doctor: no file that you can read in %s names the queue manager %q; run doctor on its host, or use --config FILE", dir, qmgr)
-	case 1:
-		return files[0], nil
-	default:
-		return "", cmdutil.Usagef("doctor: several files name %s (%s); choose one with --config", qmgr, strings.Join(files, ", "))
-	}
 }
 
 func printFindings(w io.Writer, report *doctor.Report, summarizes bool) error {

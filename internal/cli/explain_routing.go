@@ -19,28 +19,25 @@ func newExplainRoutingCommand(env *cmdutil.Env) *cobra.Command {
 	var q routingQuestion
 	var format string
 	cmd := &cobra.Command{
-		Use:   "routing QUEUE --from QM [--bind notfixed|open|group] [--qmgr QM2] [--arriving] [--url URL] [-o table|json|jsonl]",
+		Use:   "routing QUEUE [--from QM] [--to QM] [--bind notfixed|open|group] [--arriving] [--qmgr NAME | --url URL] [-o table|json|jsonl]",
 		Short: "Show where a message would go, and why",
 		Long: "explain routing shows how each step of the workload algorithm treats each instance. It puts nothing,\n" +
 			"and does not change the next choice. On IBM MQ a running daemon applies the algorithm to the instances\n" +
 			"that its queue manager knows, and lists what it cannot know. An embedded queue manager answers itself.\n" +
 			"The exit code is 0 if there is an explanation, even if a put would fail, and 1 if the name cannot be resolved.",
-		Example: "  situationd explain routing DCQ1 --from QM1\n  situationd explain routing REPLIES --from QM2 --qmgr QM1 -o json",
+		Example: "  situationd explain routing DCQ1 --from QM1\n  situationd explain routing REPLIES --from QM2 --to QM1 -o json",
 		Args:    cmdutil.Exactly(1),
 	}
-	data := cmdutil.DataFlag(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&q.from, "from", "", "queue manager where the message is put (optional if only one runs)")
+	flags.StringVar(&q.from, "from", "", "queue manager where the message is put (default: that of the daemon)")
 	flags.StringVar(&q.bind, "bind", "asqdef", "how the queue is opened: open, notfixed or group; asqdef uses DEFBIND of the instance")
-	flags.StringVar(&q.QMgr, "qmgr", "", "queue manager that the application names, as for a reply")
+	flags.StringVar(&q.QMgr, "to", "", "target queue manager that the application names, as for a reply")
 	flags.BoolVar(&q.Arriving, "arriving", false, "the message arrives at that queue manager over a cluster channel")
-	q.daemon.registerPort(cmd)
-	q.daemon.registerConfig(cmd)
+	q.daemon.register(cmd)
 	flags.StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		q.Queue, q.bind = args[0], strings.ToLower(q.bind)
-		q.from = cmp.Or(q.from, q.daemon.qmgr) // --config sets the latter
-		q.daemon.data = cmp.Or(*data, q.daemon.data)
+		q.from = cmp.Or(q.from, q.daemon.qmgr)
 		var err error
 		if q.Bind, err = bindOptionOf(q.bind); err != nil {
 			return err

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/url"
@@ -21,8 +22,10 @@ type routingQuestion struct {
 }
 
 // ask gets the explanation from the embedded queue manager if it runs on this host, and otherwise from a daemon.
+// If --qmgr names the daemon of another queue manager, only that daemon is asked.
 func (q *routingQuestion) ask(ctx context.Context, env *cmdutil.Env) (*api.Explanation, error) {
-	if q.daemon.url != "" {
+	asksOtherDaemon := len(q.daemon.members.qmgrs) > 0 && q.daemon.qmgr != q.from
+	if q.daemon.url != "" || asksOtherDaemon {
 		return q.askDaemon(ctx, env)
 	}
 	dir, err := env.DaemonData(q.daemon.data)
@@ -31,8 +34,7 @@ func (q *routingQuestion) ask(ctx context.Context, env *cmdutil.Env) (*api.Expla
 	}
 	conn, err := env.Connect(ctx, dir, q.from, "explain")
 	if errors.Is(err, mqi.MQRC_Q_MGR_NAME_ERROR) || errors.Is(err, mqi.MQRC_Q_MGR_NOT_AVAILABLE) {
-		if name := daemonForRouting(dir, q.from); name != "" {
-			q.daemon.qmgr = name
+		if q.daemon.qmgr = cmp.Or(q.daemon.qmgr, daemonForRouting(dir, q.from)); q.daemon.qmgr != "" {
 			return q.askDaemon(ctx, env)
 		}
 	}
