@@ -9,9 +9,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/ops/report"
+	"github.com/situationd/situationd/internal/peers/estate"
 )
 
 // reportFlags are the flags of the command report.
@@ -37,13 +39,15 @@ func newReportCommand(env *cmdutil.Env) *cobra.Command {
 			"  WAIT      the longest wait of a message; needs MONQ\n" +
 			"  LATE      the time during which a message had waited longer than max_wait; needs MONQ\n" +
 			"  OUTAGES   the number of periods in which no instance was served\n" +
+			"  LOWERED   the number of lowerings; a rule that observes only proposes them\n" +
 			"  SHORT     the number of lowerings whose reader was back within a minute\n\n" +
 			"ADVICE is the first of these that applies:\n" +
-			"  unknown   samples cover less than 90 % of the time\n" +
-			"  acts      a rule already acts on the queue\n" +
-			"  leave     the queue has one instance, is triggered, or pauses regularly for over 10 % of the time\n" +
-			"  prepare   its definition prevents lowering or moving, or MONQ is off; situationd protect or -o mqsc fixes that\n" +
-			"  protect   the queue is ready for a rule; run situationd protect, or use -o rules for one that observes",
+			"  unknown     samples cover less than 90 % of the time\n" +
+			"  has a rule  a rule acts on the queue; --members adds its present protection. JSON and CSV have acts\n" +
+			"  prepare     messages lie unread, and no rule could bring them to a reader\n" +
+			"  leave       the queue has one instance, is triggered, or pauses regularly for over 10 % of the time\n" +
+			"  prepare     its definition prevents lowering or moving, or MONQ is off; situationd protect or -o mqsc fixes that\n" +
+			"  protect     the queue is ready for a rule; run situationd protect, or use -o rules for one that observes",
 		Example: "  situationd report\n  situationd report --members members.yaml --since 7d -o csv > report.csv\n" +
 			"  situationd report --members members.yaml -o rules > protect.yaml",
 		Args: cmdutil.Exactly(0),
@@ -95,6 +99,14 @@ func (f *reportFlags) run(ctx context.Context, env *cmdutil.Env) error {
 		merger.Add(part)
 	}
 	r := merger.Report(scope)
+	hasRule := slices.ContainsFunc(r.Queues, func(q report.Queue) bool { return q.Advice == report.Acts })
+	if hasRule && f.which.many() && f.format == "table" {
+		answers, err := askEstate(ctx, env, &f.which, estate.Options{}, estate.ReadFacts)
+		if err != nil {
+			return err
+		}
+		report.AddProtection(r.Queues, triage.JudgeSite(estate.SiteMembers(answers)))
+	}
 	if err := printReport(env, f.format, r); err != nil {
 		return cmdutil.Failedf("report: %w", err)
 	}

@@ -86,8 +86,13 @@ type ReportView struct {
 
 // AdviceCount is the number of queues with one advice.
 type AdviceCount struct {
-	Advice string
-	Queues int
+	Advice, Label string
+	Queues        int
+}
+
+// adviceLabels follow the number of queues with an advice.
+var adviceLabels = map[report.Advice]string{
+	report.Protect: "to protect", report.Prepare: "to prepare", report.Acts: "with a rule", report.Leave: "to leave", report.Unknown: "unknown",
 }
 
 // HasPage reports whether a queue still exists, so that a link to its page works.
@@ -180,6 +185,7 @@ func reportDocument(s *site, r *http.Request, snap *snapshot, q *query) (hasHead
 		v.Progress = whole.progress
 		return v, title, nil
 	}
+	now := s.judgeSite(snap, false, sitePatience)
 	defer s.acquireRenderSlot()()
 	v.Report, v.sampled = whole.Report, map[string]bool{}
 	counts := map[report.Advice]int{}
@@ -191,9 +197,10 @@ func reportDocument(s *site, r *http.Request, snap *snapshot, q *query) (hasHead
 		}
 	}
 	for _, advice := range report.Advices() {
-		v.Counts = append(v.Counts, AdviceCount{string(advice), counts[advice]})
+		v.Counts = append(v.Counts, AdviceCount{string(advice), adviceLabels[advice], counts[advice]})
 	}
 	v.Rows, v.Page, v.Pages = paginate(v.Rows, q.page, reportRows, true)
+	report.AddProtection(v.Rows, now.Site)
 	if snap.Sample != nil {
 		for i := range snap.Sample.Rows {
 			v.sampled[snap.Sample.Rows[i].Queue] = true

@@ -65,3 +65,16 @@ func TestReport_AddsUpTheSite(t *testing.T) {
 		}
 	}
 }
+
+// A rule alone does not make a queue protected, so the report takes that word from the site.
+func TestReport_QueueWithARule_ShowsItsProtection(t *testing.T) {
+	t.Parallel()
+	w := shop(t, "QM2", "", "QM3")
+	w.facts.Protection[1].State = "unprotected"
+	text := visibleText(load(t, w.handler(""), "/report"))
+	for _, want := range []string{"3 with a rule", "has a rule protected PAY", "has a rule unprotected STOCK"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the page lacks %q: %s", want, text)
+		}
+	}
+}

@@ -36,6 +36,9 @@ func (w *fakeDaemon) Report(_ context.Context, r report.Request) (*report.Part, 
 			Instances: []report.PartInstance{local, {QMgr: "QM3", Definition: local.Definition}},
 		})
 	}
+	for _, p := range w.facts.Protection {
+		part.Queues = append(part.Queues, report.PartQueue{Name: p.Queue, Rule: p.Queue, Acts: true, Instances: []report.PartInstance{{QMgr: part.QMgr}}})
+	}
 	return part, nil
 }
 

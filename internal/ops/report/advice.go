@@ -18,7 +18,7 @@ const (
 	Unknown Advice = "unknown" // the samples do not suffice
 	Acts    Advice = "acts"    // the queue has an acting rule
 	Leave   Advice = "leave"   // a rule would not help
-	Prepare Advice = "prepare" // the definition must change first
+	Prepare Advice = "prepare" // the definition must change first, or a reader must start
 	Protect Advice = "protect"
 )
 
@@ -27,39 +27,44 @@ func Advices() []Advice { return []Advice{Protect, Prepare, Acts, Leave, Unknown
 
 func (a Advice) order() int { return slices.Index(Advices(), a) }
 
+// Word returns the advice for people.
+func (a Advice) Word() string {
+	if a == Acts {
+		return "has a rule"
+	}
+	return string(a)
+}
+
 // advise returns the first advice that fits. An instance without a daemon of its own does not need enough
 // samples, because some queue managers never get a daemon.
 func (q *Queue) advise() (Advice, string) {
-	sampled, read := 100.0, 100.0
-	for _, in := range q.Details {
-		if in.FirstHand {
-			sampled = min(sampled, in.Sampled)
-		}
-		if in.Sampled >= enoughPercent {
-			read = min(read, *in.Read)
-		}
-	}
-	readText := fmt.Sprintf("read %d %% of the time", int(read))
-	pauses := func(in *Instance) bool { return in.Sampled >= enoughPercent && in.routine }
+	sparse := q.least(func(in *Instance) (float64, bool) { return in.Sampled, in.FirstHand && in.Sampled < enoughPercent })
+	unread := q.where(func(in *Instance) bool { return in.unread })
+	isSingle := q.complete && len(q.Details) == 1
+	isRead := q.has(func(in *Instance) bool { return in.Read == nil || *in.Read > 0 })
 	switch {
-	case sampled < enoughPercent:
-		return Unknown, fmt.Sprintf("samples for %d %% of the time", int(sampled))
+	case sparse != nil && sparse.isNew:
+		return Unknown, describeShare("new, so samples for", sparse.Sampled, sparse)
+	case sparse != nil:
+		return Unknown, describeShare("samples for", sparse.Sampled, sparse)
 	case q.acts:
 		if idle := q.where(func(in *Instance) bool { return in.FirstHand && !in.Acts }); len(idle) > 0 {
-			return Acts, "not on " + wording.List(idle, 3)
+			return Acts, "no rule acts on " + wording.List(idle, 3)
 		}
 		return Acts, ""
-	case q.complete && len(q.Details) == 1:
+	case len(unread) > 0 && (isSingle || q.triggered() || !isRead): // no rule could bring them to a reader
+		reason := "messages lie unread on " + wording.List(unread, 3) + "; start a reader"
+		if q.lacksMonQ() {
+			reason += ", or turn MONQ on to see one that polls"
+		}
+		return Prepare, reason
+	case isSingle:
 		return Leave, "one instance"
 	case q.triggered():
 		return Leave, "triggered"
-	case q.has(func(in *Instance) bool { return in.accident }), q.lacksMonQ(): // the reader's pauses do not affect the advice
-	case q.has(func(in *Instance) bool { return pauses(in) && in.FirstHand && !in.unmeasured }):
-		return Leave, readText
-	case q.has(func(in *Instance) bool { return pauses(in) && in.FirstHand }):
-		return Unknown, readText + ", but MONQ was off, so a polling reader looked like none"
-	case q.has(pauses):
-		return Unknown, readText + ", but a peer may take a polling reader for none; use --members"
+	}
+	if advice, reason := q.adviseOnPauses(); advice != "" {
+		return advice, reason
 	}
 	if q.Instances == nil {
 		return Unknown, "no sample shows other instances"
@@ -67,10 +72,52 @@ func (q *Queue) advise() (Advice, string) {
 	if findings := q.findings(); len(findings) > 0 {
 		return Prepare, strings.Join(findings, ", ")
 	}
-	if read < enoughPercent {
-		return Protect, readText + "; set served if that is planned"
+	if reason := q.leastRead(func(in *Instance) bool { return *in.Read < enoughPercent }); reason != "" {
+		return Protect, reason + "; if the pauses are planned, set served in the rule"
 	}
 	return Protect, ""
+}
+
+// adviseOnPauses returns the advice for a queue whose readers pause regularly, or "" if their pauses do not decide it.
+func (q *Queue) adviseOnPauses() (Advice, string) {
+	if q.has(func(in *Instance) bool { return in.accident || in.unread }) || q.lacksMonQ() {
+		return "", ""
+	}
+	if reason := q.leastRead(func(in *Instance) bool { return in.routine && in.FirstHand && !in.unmeasured }); reason != "" {
+		return Leave, reason
+	}
+	if reason := q.leastRead(func(in *Instance) bool { return in.routine && in.FirstHand }); reason != "" {
+		return Unknown, reason + ", but MONQ was off, so a polling reader looked like none"
+	}
+	if reason := q.leastRead(func(in *Instance) bool { return in.routine }); reason != "" {
+		return Unknown, reason + ", but a peer may take a polling reader for none; use --members"
+	}
+	return "", ""
+}
+
+// leastRead describes the matching instance that was read for the shortest time. It returns "" if no instance with
+// enough samples matches.
+func (q *Queue) leastRead(match func(*Instance) bool) string {
+	in := q.least(func(in *Instance) (float64, bool) { return valueOf(in.Read), in.Sampled >= enoughPercent && match(in) })
+	if in == nil {
+		return ""
+	}
+	return describeShare("read", *in.Read, in)
+}
+
+// least returns the instance with the lowest value among those that count, or nil.
+func (q *Queue) least(measure func(*Instance) (value float64, counts bool)) (found *Instance) {
+	var lowest float64
+	for i := range q.Details {
+		if value, counts := measure(&q.Details[i]); counts && (found == nil || value < lowest) {
+			found, lowest = &q.Details[i], value
+		}
+	}
+	return found
+}
+
+func describeShare(what string, percent float64, in *Instance) string {
+	return fmt.Sprintf("%s %d %% of the time on %s", what, int(percent), in.QMgr)
 }
 
 // where returns the queue managers of the instances that match.

@@ -82,42 +82,42 @@ func TestCollector_Rows(t *testing.T) {
 		want   string // the row; blank for none
 	}{
 		"deleted":    {func(m int, _ *sample.Row) bool { return m < 50 }, ""},
-		"new":        {func(m int, _ *sample.Row) bool { return m >= 30 }, "Q 2 survey 0 - 0 0s 0s 0 would 0 0 - unknown: samples for 50 % of the time"},
+		"new":        {func(m int, _ *sample.Row) bool { return m >= 30 }, "Q 2 survey 0 - 0 0s 0s 0 0 0 - unknown: new, so samples for 50 % of the time on QM1"},
 		"no cluster": {func(_ int, row *sample.Row) bool { row.Clusters = nil; return true }, ""},
 		"unreadable": {func(m int, row *sample.Row) bool {
 			if m >= 57 {
 				*row = sample.Row{Queue: "Q", Env: sample.Attributes{}, Missing: []string{"CLWLPRTY", "IPPROCS", "CURDEPTH"}}
 			}
 			return true
-		}, "Q 2 survey 0 - 0 0s 0s 0 would 0 0 - protect"},
-		"an instance is deleted": {func(m int, row *sample.Row) bool { row.Instances = row.Instances[:2-m/50]; return true }, "Q 1 survey 0 - 0 0s 0s 0 would 0 0 - leave: one instance"},
-		"no repository":          {func(m int, row *sample.Row) bool { row.Instances = row.Instances[:2-m/55]; return true }, "Q 2 survey 0 - 0 0s 0s 0 would 0 0 - protect"},
+		}, "Q 2 survey 0 - 0 0s 0s 0 0 0 - protect"},
+		"an instance is deleted": {func(m int, row *sample.Row) bool { row.Instances = row.Instances[:2-m/50]; return true }, "Q 1 survey 0 - 0 0s 0s 0 0 0 - leave: one instance"},
+		"no repository":          {func(m int, row *sample.Row) bool { row.Instances = row.Instances[:2-m/55]; return true }, "Q 2 survey 0 - 0 0s 0s 0 0 0 - protect"},
 		"instances unknown": {func(_ int, row *sample.Row) bool { row.Instances, row.InstancesKnown = nil, false; return true },
-			"Q - survey - - - 0s 0s - would 0 0 - unknown: no sample shows other instances"},
-		"a reserve at 0":  {func(_ int, row *sample.Row) bool { row.Instances[1].ClwlPrty = 0; return true }, "Q 2 survey 0 - 0 0s 0s 0 would 0 0 - prepare: CLWLPRTY is 0 on QM2"},
-		"GET disabled":    {define(func(a *sample.Attributes) { a.GET = "DISABLED" }), "Q 2 survey 1 60m 0 0s 0s 0 would 0 0 - leave: read 0 % of the time"},
-		"GET not sampled": {define(func(a *sample.Attributes) { a.GET, a.DEFBIND = "DISABLED", "" }), "Q 2 survey 0 - 0 0s 0s 0 would 0 0 - protect"},
+			"Q - survey - - - 0s 0s - 0 0 - unknown: no sample shows other instances"},
+		"a reserve at 0":  {func(_ int, row *sample.Row) bool { row.Instances[1].ClwlPrty = 0; return true }, "Q 2 survey 0 - 0 0s 0s 0 0 0 - prepare: CLWLPRTY is 0 on QM2"},
+		"GET disabled":    {define(func(a *sample.Attributes) { a.GET = "DISABLED" }), "Q 2 survey 1 60m 0 0s 0s 0 0 0 - leave: read 0 % of the time on QM1"},
+		"GET not sampled": {define(func(a *sample.Attributes) { a.GET, a.DEFBIND = "DISABLED", "" }), "Q 2 survey 0 - 0 0s 0s 0 0 0 - protect"},
 		"a reader hangs": {func(m int, row *sample.Row) bool {
 			row.Missing = nil
 			return define(func(a *sample.Attributes) {
 				a.CURDEPTH, a.MSGAGE, a.LGETAGE, a.LastGet = during(m, 55, 5), 60*during(m, 55, 5), 60+60*m, 1
 			})(m, row)
-		}, "Q 2 survey 1 5m 5 5m 4m 0 would 0 0 - protect"},
+		}, "Q 2 survey 1 5m 5 5m 4m 0 0 0 - protect"},
 		"a reader polls": {func(m int, row *sample.Row) bool {
 			row.Missing = nil
 			return define(func(a *sample.Attributes) { a.IPPROCS, a.LGETAGE, a.LastGet = 0, 5+60*(m%10), 1+(m+9)/10 })(m, row)
-		}, "Q 2 survey 1 60s 0 0s 0s 0 would 0 0 - protect"}, // the first sample cannot show a get
+		}, "Q 2 survey 1 60s 0 0s 0s 0 0 0 - protect"}, // the first sample cannot show a get
 		"a reader polls without MONQ": {func(m int, row *sample.Row) bool {
 			row.Missing = []string{"MSGAGE", "LGETAGE"}
 			return define(func(a *sample.Attributes) { a.IPPROCS = during(m%10, 0, 1) })(m, row)
-		}, "Q 2 survey 6 9m 0 - - 0 would 0 0 - prepare: MONQ is off on QM1"},
+		}, "Q 2 survey 6 9m 0 - - 0 0 0 - prepare: MONQ is off on QM1"},
 		"MONQ is turned on late": {func(m int, row *sample.Row) bool {
 			if m >= 50 {
 				return true
 			}
 			row.Missing = []string{"MSGAGE", "LGETAGE"}
 			return define(func(a *sample.Attributes) { a.IPPROCS = during(m%10, 0, 1) })(m, row)
-		}, "Q 2 survey 5 9m 0 0s 0s 0 would 0 0 - unknown: read 25 % of the time, but MONQ was off, so a polling reader looked like none"},
+		}, "Q 2 survey 5 9m 0 0s 0s 0 0 0 - unknown: read 25 % of the time on QM1, but MONQ was off, so a polling reader looked like none"},
 	} {
 		q := testQueue{qmgrs: "QM1 QM2"}
 		r := merge(collect(t, hours(1), maxSpans, func(m int) []sample.Row {
@@ -143,8 +143,21 @@ func TestCollector_QueueThatIsSeldomRead_HasANote(t *testing.T) {
 		}
 		return []sample.Row{row}
 	}))
-	if advice := r.Queues[0].Cells().Advice; advice != "unknown: samples for 10 % of the time" || !strings.Contains(strings.Join(r.Notes, "\n"), "no values for A; ") {
+	if advice := r.Queues[0].Cells().Advice; advice != "unknown: samples for 10 % of the time on QM1" || !strings.Contains(strings.Join(r.Notes, "\n"), "no values for A; ") {
 		t.Errorf("%s, notes %q", advice, r.Notes)
+	}
+}
+
+func TestCollector_NewQueue_LeavesTheReportComplete(t *testing.T) {
+	t.Parallel()
+	r := merge(collect(t, hours(1), maxSpans, func(m int) []sample.Row {
+		if m < 30 {
+			return nil
+		}
+		return []sample.Row{(&testQueue{qmgrs: "QM1 QM2"}).row("Q", "QM1", m, true)}
+	}))
+	if len(r.Queues) != 1 || len(r.Notes) > 0 {
+		t.Errorf("%d queues, notes %q", len(r.Queues), r.Notes)
 	}
 }
 

@@ -62,6 +62,8 @@ func describe(in *instance, s states, gaps spans, period Span) Instance {
 	out.pattern = patternOf(in, s, gaps, period)
 	if known > 0 {
 		out.Read = new(percent(s.served.length(), known))
+		sinceFirst := in.sampled.and(spans{{From: union(s.served, s.unserved)[0].From, To: period.To}})
+		out.isNew = percent(known, in.sampled.length()) < enoughPercent && percent(known, sinceFirst.length()) >= enoughPercent
 	}
 	return out
 }

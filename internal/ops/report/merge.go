@@ -22,6 +22,7 @@ type hostNote struct{ qmgr, text string }
 type instance struct {
 	qmgr string
 	Definition
+	sampled  spans // of the daemons that describe it
 	known    spans
 	unserved []Span // with depths; they overlap if several daemons saw them
 	// own is set if a daemon of the instance's queue manager described it. Peers' reports are then ignored.
@@ -111,6 +112,7 @@ func (in *instance) addTimeline(from *PartInstance, sampled spans) {
 	if from.Seen >= in.Seen {
 		in.Definition = from.Definition
 	}
+	in.sampled = join(in.sampled, sampled)
 	in.known = join(in.known, sampled.without(union(from.Unknown)))
 	in.unserved = append(in.unserved, from.Unserved...)
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -66,10 +67,11 @@ type Queue struct {
 	// Details describe the instances that exist at the end of the period.
 	Details []Instance `json:"details"`
 
-	acts          bool // an instance has an acting rule
-	complete      bool // Details has all instances
-	confirmed     bool // a repository, not just the members file, confirms that Details is complete
-	loweredBefore bool // an instance was lowered when the period began
+	protection    string // see AddProtection
+	acts          bool   // an instance has an acting rule
+	complete      bool   // Details has all instances
+	confirmed     bool   // a repository, not just the members file, confirms that Details is complete
+	loweredBefore bool   // an instance was lowered when the period began
 }
 
 // Instance describes one instance of a queue.
@@ -86,6 +88,7 @@ type Instance struct {
 	Read    *float64 `json:"read_percent"`
 
 	pattern
+	isNew bool // the daemon's samples lack it at first, and show it from then on
 }
 
 // Scope describes the members that were asked for parts.
@@ -218,7 +221,7 @@ func (r *Report) queueNotes(explained []string) (out []string) {
 	for i := range r.Queues {
 		q := &r.Queues[i]
 		if q.has(func(in *Instance) bool {
-			return in.FirstHand && in.Sampled < enoughPercent && !slices.Contains(explained, in.QMgr)
+			return in.FirstHand && in.Sampled < enoughPercent && !in.isNew && !slices.Contains(explained, in.QMgr)
 		}) {
 			seldom = append(seldom, q.Name)
 		}
@@ -246,7 +249,26 @@ func (r *Report) Headline() string {
 		r.From.UTC().Format(time.DateOnly), r.To.UTC().Format(time.DateOnly), r.Answered, wording.Count(r.Asked, "queue manager"), r.Sampled)
 }
 
-// AdviceText returns the advice with its reason.
+// AdviceText returns the advice with its explanation.
 func (q *Queue) AdviceText() string {
-	return strings.TrimSuffix(string(q.Advice)+": "+q.Reason, ": ")
+	return strings.TrimSuffix(q.Advice.Word()+": "+q.Explanation(), ": ")
+}
+
+// Explanation returns the reason for the advice, after the protection if AddProtection has found it.
+func (q *Queue) Explanation() string {
+	return strings.Trim(q.protection+", "+q.Reason, ", ")
+}
+
+// AddProtection copies the present protection from the site to the queues that have an acting rule. The samples show
+// only that the rule exists.
+func AddProtection(queues []Queue, site *triage.Site) {
+	protection := make(map[string]string, len(site.Queues))
+	for i := range site.Queues {
+		protection[site.Queues[i].Queue] = string(site.Queues[i].Protection)
+	}
+	for i := range queues {
+		if q := &queues[i]; q.Advice == Acts {
+			q.protection = protection[q.Name]
+		}
+	}
 }

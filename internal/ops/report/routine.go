@@ -21,6 +21,8 @@ type pattern struct {
 	routine bool
 	// accident is set if the longest gap that stranded messages does not recur.
 	accident bool
+	// unread is set if messages still wait for a reader at the end, and have waited much longer than in any other pause.
+	unread bool
 	// unmeasured is set if MONQ was off for so long that the pauses may be those of a polling reader.
 	unmeasured bool
 }
@@ -35,9 +37,18 @@ func patternOf(in *instance, s states, gaps spans, period Span) (p pattern) {
 	p.routine = percent(known-usual.length(), known) < enoughPercent || (len(s.served) == 0 && len(in.withMessages()) == 0)
 	p.unmeasured = percent(in.measured.length(), known) < enoughPercent
 
+	longEnough := min(shortestAccident, period.length()/10)
+	waiting := in.withMessages().and(spans{period})
+	calm := in.known.without(waiting)
+	if waits := waiting.bridged(calm); len(waits) > 0 {
+		last := waits[len(waits)-1]
+		hasEnded := len(calm.overlapping(Span{From: last.To, To: period.To})) > 0
+		p.unread = !hasEnded && last.length() > longEnough && len(similar(last, waits)) == 0
+	}
+
 	gaps = gaps.bridged(s.served).withDepths(gaps)
 	stranding := slices.DeleteFunc(slices.Clone(gaps), func(gap Span) bool { return gap.Depth == 0 })
-	if worst := stranding.longest(); worst.length() > min(shortestAccident, period.length()/10) {
+	if worst := stranding.longest(); worst.length() > longEnough {
 		if others := similar(worst, gaps); period.length() >= 2*dayLength {
 			p.accident = !isDaily(worst, others)
 		} else {

@@ -58,6 +58,41 @@ func TestAdvice_IsLeaveOnlyForRecurringPauses(t *testing.T) {
 	}
 }
 
+func TestAdvice_UnreadMessages_AreNeverLeft(t *testing.T) {
+	t.Parallel()
+	const startReader = "prepare: messages lie unread on QM1; start a reader"
+	var nights []Span
+	for day := range 7 {
+		nights = append(nights, pause(float64(24*day+14), float64(24*day+24), 50))
+	}
+	p := hours(168)
+	unread, unused := []Span{pause(0, 168, 10)}, []Span{pause(0, 168, 0)}
+	diesAfterNights := append(nights[:4:4], pause(110, 168, 90))
+	triggered := pausedPart("QM1", p, unread)
+	triggered.Queues[0].Instances[0].Triggered = true
+	one := func(qm1 []Span) []*Part { return []*Part{pausedPart("QM1", p, qm1)} }
+	two := func(qm1, qm2 []Span) []*Part { return append(one(qm1), pausedPart("QM2", p, qm2)) }
+	for name, c := range map[string]struct {
+		parts []*Part
+		want  string
+	}{
+		"the other instance is unused": {two(unread, unused), startReader},
+		"both have messages":           {two(unread, unread), "prepare: messages lie unread on QM1, QM2; start a reader"},
+		"one instance":                 {one(unread), startReader},
+		"its only reader has died":     {one([]Span{pause(100, 168, 3)}), startReader},
+		"triggered":                    {[]*Part{triggered, pausedPart("QM2", p, nil)}, startReader},
+		"nightly readers have died":    {two(diesAfterNights, diesAfterNights), "protect: read 41 % of the time on QM1; if the pauses are planned, set served in the rule"},
+		"the messages were read":       {one([]Span{pause(0, 160, 10)}), "leave: one instance"},
+		"the messages have expired":    {one([]Span{pause(0, 160, 10), pause(160, 168, 0)}), "leave: one instance"},
+		"the report ends at night":     {two(nil, nights), "leave: read 58 % of the time on QM2"},
+		"an outage is longer":          {two([]Span{pause(0, 100, 0)}, nights), "leave: read 58 % of the time on QM2"},
+	} {
+		if got := merge(c.parts...).Queues[0].AdviceText(); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
 // Restarts of the daemons do not split one outage into several recurring ones.
 func TestReport_OutageWithHolesInTheSamples(t *testing.T) {
 	t.Parallel()

@@ -271,12 +271,12 @@ func TestReport_Week(t *testing.T) {
 	one, two := partOf(t, qm1.record(t, p), p), partOf(t, qm2.record(t, p), p)
 	want := []string{
 		"2026-10-20 to 2026-10-27, 2 of 2 queue managers, samples for 98.1 % of the time",
-		"PAY.IN 2 survey 2 41m 440 41m 42m 0 would 2 1 - protect",
-		"ORDERS.IN 2 survey 9 60s 90 60s 0s 0 would 0 0 - prepare: CLWLPRTY is 0, DEFBIND is OPEN",
-		"FX.IN 2 FX.IN 1 6m 60 6m 5m 0 1 0 310 acts",
-		"EOD.BATCH 2 survey 6 5m 300 22h 6d 7 would 0 0 - leave: read 8 % of the time",
-		"SINGLE 1 survey 0 - 0 30m 29m 1 would 0 0 - leave: one instance",
-		"TRIGGERED 2 survey 0 - 0 0s 0s 0 would 0 0 - leave: triggered",
+		"PAY.IN 2 survey 2 41m 440 41m 42m 0 2 proposed 1 - protect",
+		"ORDERS.IN 2 survey 9 60s 90 60s 0s 0 0 0 - prepare: CLWLPRTY is 0, DEFBIND is OPEN",
+		"FX.IN 2 FX.IN 1 6m 60 6m 5m 0 1 0 310 has a rule",
+		"EOD.BATCH 2 survey 6 5m 300 22h 6d 7 0 0 - leave: read 8 % of the time on QM2",
+		"SINGLE 1 survey 0 - 0 30m 29m 1 0 0 - leave: one instance",
+		"TRIGGERED 2 survey 0 - 0 0s 0s 0 0 0 - leave: triggered",
 	}
 	expect(t, merge(one, two), want...)
 	expect(t, merge(two, one), want...)
@@ -309,10 +309,10 @@ func TestReport_OneDaemon(t *testing.T) {
 	t.Parallel()
 	p := hours(2)
 	with := host{qmgr: "QM1", queues: oneOutage("QM2", 30, 4), peers: true}
-	expect(t, merge(partOf(t, with.record(t, p), p)), wholeHeadline, "Q 2 survey 1 4m 40 - - 0 would 0 0 - protect")
+	expect(t, merge(partOf(t, with.record(t, p), p)), wholeHeadline, "Q 2 survey 1 4m 40 - - 0 0 0 - protect")
 
 	without := host{qmgr: "QM1", queues: oneOutage("QM1", 30, 4)}
-	expect(t, merge(partOf(t, without.record(t, p), p)), wholeHeadline, "Q 2 survey - - - 4m 3m - would 0 0 - protect",
+	expect(t, merge(partOf(t, without.record(t, p), p)), wholeHeadline, "Q 2 survey - - - 4m 3m - 0 0 - protect",
 		"it is unknown whether the instances on QM2 were served, so gaps may be missing; run a daemon there, and ask all daemons with --members")
 }
 
@@ -323,9 +323,9 @@ func TestReport_BothHosts(t *testing.T) {
 	a := host{qmgr: "QM1", queues: queues, peers: true, clock: func(m int) (int, bool) { return m, m < hour }}
 	b := host{qmgr: "QM1", queues: queues, peers: true, clock: func(m int) (int, bool) { return m, m >= hour }}
 	first, second := partOf(t, a.record(t, p), p), partOf(t, b.record(t, p), p)
-	expect(t, merge(first, second), wholeHeadline, "Q 2 survey 1 10m 100 10m 9m 0 would 0 0 - protect")
+	expect(t, merge(first, second), wholeHeadline, "Q 2 survey 1 10m 100 10m 9m 0 0 0 - protect")
 	expect(t, merge(second), "2026-12-01 to 2026-12-01, 1 of 1 queue manager, samples for 50.0 % of the time",
-		"Q 2 survey 1 5m 100 10m 5m 0 would 0 0 - unknown: samples for 50 % of the time",
+		"Q 2 survey 1 5m 100 10m 5m 0 0 0 - unknown: samples for 50 % of the time on QM1",
 		"QM1: the samples begin later than the report; wait until the daemon has recorded more, or use --since 2026-12-01T01:00:00Z")
 }
 
@@ -335,7 +335,7 @@ func TestReport_ClockSetBack(t *testing.T) {
 	p := hours(3)
 	for _, from := range []int{70, 130} {
 		h := host{qmgr: "QM1", queues: oneOutage("QM1", from, 4), peers: true, clock: func(m int) (int, bool) { return m - hour*min(m/(2*hour), 1), true }}
-		expect(t, merge(partOf(t, h.record(t, p), p)), wholeHeadline, "Q 2 survey 1 4m 40 4m 3m 0 would 0 0 - protect")
+		expect(t, merge(partOf(t, h.record(t, p), p)), wholeHeadline, "Q 2 survey 1 4m 40 4m 3m 0 0 0 - protect")
 	}
 }
 
@@ -349,7 +349,7 @@ func TestReport_DamagedLog(t *testing.T) {
 		t.Fatal(err)
 	}
 	expect(t, merge(partOf(t, s, p)), "2026-12-01 to 2026-12-01, 1 of 1 queue manager, samples for 75.0 % of the time",
-		"Q 2 survey 1 4m 640 64m 3m 0 would 0 0 - unknown: samples for 75 % of the time",
+		"Q 2 survey 1 4m 640 64m 3m 0 0 0 - unknown: samples for 75 % of the time on QM1",
 		"QM1: cannot read the sample log "+path+": not a sample log of situationd; its time counts as unknown")
 }
 

@@ -32,8 +32,8 @@ func (q *Queue) Cells() Cells {
 	case !q.observed():
 	case q.Rule == "" && q.Would == 0: // no rule could have lowered it
 		c.Lowered, c.Short = noValue, noValue
-	default:
-		c.Lowered = "would " + grouped(&q.Would)
+	case q.Would > 0:
+		c.Lowered = grouped(&q.Would) + " proposed"
 	}
 	return c
 }
