@@ -60,7 +60,7 @@ func (p *plotter) bar(period Period, class, tip string, labels ...string) bar {
 	)
 	x := min(p.span.position(period.From), 100-minWidth)
 	width := max(minWidth, p.span.position(period.endOr(p.span.To))-x)
-	b := bar{X: percent(x), Width: percent(width), Class: class, Tip: tip + " " + describePeriod(period, p.now)}
+	b := bar{X: percent(x), Width: percent(width), Class: class, Tip: tip + " " + describePeriod(period, clockAt(p.now))}
 	for _, label := range slices.Backward(labels) {
 		size := float64(len(label) + 1)
 		if width >= size*wideCharacter {

@@ -10,7 +10,7 @@ func (v *QueueView) FormerReaders() []triage.Text {
 	var out []triage.Text
 	for i := range v.LastReaders {
 		if r := &v.LastReaders[i]; !r.Open {
-			out = append(out, append(triage.Text{triage.Plain("No application reads the instance on "), triage.Name(r.QMgr), triage.Plain(".")}, triage.DescribeLastReader(&r.LastReader, v.Now)...))
+			out = append(out, append(triage.Text{triage.Plain("No application reads the instance on "), triage.Name(r.QMgr), triage.Plain(".")}, triage.DescribeLastReader(&r.LastReader)...))
 		}
 	}
 	return out

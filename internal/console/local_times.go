@@ -9,7 +9,7 @@ import (
 
 // withLocalTimes respells the UTC times in a rendered page as formatClock does. It leaves attributes and commands as they are.
 func withLocalTimes(page []byte, now time.Time) []byte {
-	clock := func(at time.Time) string { return formatClock(at, now) }
+	clock := clockAt(now)
 	out := make([]byte, 0, len(page))
 	for element := range bytes.SplitAfterSeq(page, []byte("<")) {
 		tag, text, hasText := bytes.Cut(element, []byte(">"))

@@ -153,11 +153,11 @@ func (p *plotter) summary() string {
 		previous = s.value
 	}
 	if outages > 0 {
-		sentences = append(sentences, "No reader "+describePeriod(unread, p.now)+timesInAll(outages)+".")
+		sentences = append(sentences, "No reader "+describePeriod(unread, wording.Time)+timesInAll(outages)+".")
 	}
 	if n := len(p.lowerings); n > 0 {
 		l := &p.lowerings[n-1]
-		sentences = append(sentences, "Lowered "+describePeriod(l.Period, p.now)+timesInAll(n)+": "+l.words()+".")
+		sentences = append(sentences, "Lowered "+describePeriod(l.Period, wording.Time)+timesInAll(n)+": "+l.words()+".")
 	}
 	if p.peak() < 0 && previous < 0 {
 		return strings.Join(append(sentences, "Its messages and readers are unknown here."), " ")

@@ -168,7 +168,7 @@ func (r *Route) describeExclusion(snap *snapshot, s *RouteStep, c *RouteInstance
 		text = append(text, triage.Plain(name+" is "+c.Value+", and another has a higher one."))
 	}
 	if lowering := snap.ownLowering(r.Queue, c.QMgr, stepLevers[s.Number]); lowering != nil {
-		text = append(text, triage.Plain(" "), triage.Link("situationd lowered it at "+formatClock(lowering.At, snap.At), triage.ItemPath(rule.Key{QMgr: c.QMgr, Queue: r.Queue})), triage.Plain("."))
+		text = append(text, triage.Plain(" "), triage.Link("situationd lowered it at "+wording.Time(lowering.At), triage.ItemPath(rule.Key{QMgr: c.QMgr, Queue: r.Queue})), triage.Plain("."))
 	}
 	return text
 }

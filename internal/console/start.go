@@ -87,12 +87,11 @@ func describeLostReaders(list []*triage.Item) triage.Text {
 		}
 	}
 	subject := "All " + wording.NumberOf(len(list), "queue")
-	clock := func(t time.Time) string { return formatClock(t, time.Now()) }
 	switch {
 	case last.Sub(first) < time.Second:
-		return triage.Text{triage.Plain(subject + " lost them at " + clock(first) + ": look for one cause.")}
+		return triage.Text{triage.Plain(subject + " lost them at " + wording.Time(first) + ": look for one cause.")}
 	case last.Sub(first) < time.Minute:
-		return triage.Text{triage.Plain(subject + " lost them between " + clock(first) + " and " + clock(last) + ": look for one cause.")}
+		return triage.Text{triage.Plain(subject + " lost them between " + wording.Time(first) + " and " + wording.Time(last) + ": look for one cause.")}
 	}
 	return triage.Text{triage.Plain(subject + " have none.")}
 }

@@ -136,15 +136,19 @@ func (s *TimeSpan) Words(now time.Time) string {
 	if s.endsNow {
 		return "From " + formatClock(s.From, now) + " until now."
 	}
-	return triage.Sentence(describePeriod(Period{From: s.From, To: s.To}, now))
+	return triage.Sentence(describePeriod(Period{From: s.From, To: s.To}, clockAt(now)))
 }
 
-// describePeriod describes a period, such as "since 10:02:11".
-func describePeriod(p Period, now time.Time) string {
+// describePeriod describes a period, such as "since 10:02:11". spell is wording.Time for a sentence of the API.
+func describePeriod(p Period, spell func(time.Time) string) string {
 	if p.To.IsZero() {
-		return "since " + formatClock(p.From, now)
+		return "since " + spell(p.From)
 	}
-	return "from " + formatClock(p.From, now) + " to " + formatClock(p.To, p.From)
+	return "from " + spell(p.From) + " to " + spell(p.To)
+}
+
+func clockAt(now time.Time) func(time.Time) string {
+	return func(t time.Time) string { return formatClock(t, now) }
 }
 
 // formatClock formats the local time of day. It adds the date if that differs from the date of ref.

@@ -7,9 +7,6 @@ import (
 	"time"
 )
 
-// utcLayout spells a time in a sentence whose reader has an unknown zone.
-const utcLayout = time.DateTime + " MST"
-
 // utcStamp matches a time in the sentences of journals, alerts and other members, with the option before it, if any.
 var utcStamp = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(` (--[a-z-]+ )?2\d{3}-\d\d-\d\d(T\d\d:\d\d:\d\d(\.\d+)?Z| \d\d:\d\d(:\d\d)? UTC)`)
@@ -22,7 +19,7 @@ func WithLocalTimes(text string, clock func(time.Time) string) string {
 		return text
 	}
 	return utcStamp().ReplaceAllStringFunc(text, func(stamp string) string {
-		for _, layout := range []string{time.RFC3339, utcLayout} {
+		for _, layout := range []string{time.RFC3339, time.DateTime + " MST"} {
 			if at, err := time.Parse(" "+layout, stamp); err == nil {
 				return " " + clock(at)
 			}

@@ -156,7 +156,7 @@ func (m *remarked) termsOfHold() (text string) {
 		text = " (" + m.Reason + ")"
 	}
 	if !m.Until.IsZero() {
-		text += " until " + m.Until.UTC().Format(utcLayout)
+		text += " until " + wording.Time(m.Until)
 	}
 	return text
 }

@@ -19,7 +19,7 @@ func (f *finder) checkSampling() {
 		found := f.add(catalog.SampleOverdue, Plain("The daemon waits for a write to its disk, so nothing is decided."))
 		found.next = Text{Plain("Check the disk of " + f.QMgr + "'s daemon.")}
 	case f.SampleIsLate():
-		f.add(catalog.SampleOverdue, Plain(f.QMgr+" has not answered since "+f.Runner.SampledAt.Local().Format("15:04:05")+", so nothing is decided."))
+		f.add(catalog.SampleOverdue, Plain(f.QMgr+" has not answered since "+wording.Time(f.Runner.SampledAt)+", so nothing is decided."))
 	case f.Runner.SampleErr != "" && !f.stoppedAfterDrain():
 		effect := effectOfNoAnswer(f.Judgement)
 		found := f.add(catalog.NoAnswer, Plain(f.QMgr+" cannot be sampled, so "+effect+": "), Name(f.Runner.SampleErr), Plain("."))

@@ -96,7 +96,7 @@ func describeWait(wait, maxWait time.Duration) string {
 }
 
 func (j *Judgement) describeCondition(it *Item) Text {
-	reader := DescribeLastReader(j.LastReaderOf(it.Key.Queue), j.At)
+	reader := DescribeLastReader(j.LastReaderOf(it.Key.Queue))
 	if reader == nil && it.HasNoReader() && it.Messages == 0 {
 		reader = Text{Plain(" No sample has shown a reader; one that polls would show only when messages arrive.")}
 	}
@@ -216,17 +216,12 @@ func EnvOf(row *sample.Row) (sample.Attributes, bool) {
 }
 
 // DescribeLastReader returns a sentence about a reader, with a leading space. It returns nil for nil.
-func DescribeLastReader(r *apitype.LastReader, now time.Time) Text {
+func DescribeLastReader(r *apitype.LastReader) Text {
 	switch {
 	case r == nil:
 		return nil
 	case r.Open:
 		return Text{Plain(" It is open for input by "), Name(r.Who()), Plain(".")}
 	}
-	seen := r.Seen.Local()
-	when := "at " + seen.Format(time.TimeOnly)
-	if seen.Format(time.DateOnly) != now.Local().Format(time.DateOnly) {
-		when = "on " + seen.Format(time.DateOnly) + " " + when
-	}
-	return Text{Plain(" The last reader was "), Name(r.Who()), Plain(", last seen " + when + ".")}
+	return Text{Plain(" The last reader was "), Name(r.Who()), Plain(", last seen at " + wording.Time(r.Seen) + ".")}
 }

@@ -68,7 +68,7 @@ func (f *finder) checkSlowSpell() {
 		o.detail = describeSlowSamples(f.Judgement, rules, limit)
 	} else {
 		o.summary = "The samples of " + f.QMgr + " were too slow a short while ago"
-		o.detail = "Samples were too slow until " + spell.lastSlowAt.Local().Format(time.TimeOnly) +
+		o.detail = "Samples were too slow until " + wording.Time(spell.lastSlowAt) +
 			". This problem ends after " + wording.Duration(calmAfterSlowSpell) + " without a slow sample."
 	}
 	f.alert(f.add(code, Plain(o.detail)), o).Labels[labelCause] = causeSlow

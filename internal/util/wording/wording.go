@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // List joins the first few names and counts the others: "A, B and 3 more".
@@ -50,3 +51,7 @@ func AppendNew(list []string, texts ...string) []string {
 	}
 	return list
 }
+
+// Time spells a time in a sentence. It is in UTC, because members in other zones read the sentence too. The console and
+// status respell it in their own zone.
+func Time(t time.Time) string { return t.UTC().Format(time.DateTime) + " UTC" }
