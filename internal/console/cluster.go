@@ -1,32 +1,34 @@
 package console
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
-	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
 // ClusterView is the cluster as the daemon's queue manager sees it. Peers add the state of their own channels.
 type ClusterView struct {
 	Head
 	Clusters   []string `json:"clusters"`
-	Repository string   `json:"repository"` // reachable or stale; "" if unknown
+	Repository string   `json:"repository"` // stale if some cluster has no full repository in reach, else reachable; "" if unknown
 	Members    []Member `json:"members"`
 	// Channels lists the sending channels of each queue manager, as that queue manager reports them.
-	Channels []ChannelsOf  `json:"channels"`
-	Advice   []triage.Text `json:"helps"`
-	Omitted  int           `json:"left_out"` // the number of members that do not fit on the page
+	Channels []ChannelsOf `json:"channels"`
+	// Sections judges each cluster of this queue manager and of its peers, the worst first.
+	Sections []ClusterSection `json:"sections"`
+	Advice   []triage.Text    `json:"helps"`
+	Omitted  int              `json:"left_out"` // the number of members that do not fit on the page
 	// Daemons is the state of the daemons of all members and peers. It is left out if there are none.
 	Daemons *Daemons `json:"daemons,omitempty"`
 	// Unavailable is the reason why the queue manager could not be queried. The lists above are then empty.
 	Unavailable string `json:"unavailable,omitempty"`
 }
 
-// Member is a queue manager of a cluster.
+// Member is a queue manager's record in one cluster. It has one for each of its receiving channels there.
 type Member struct {
 	QMgr      string `json:"qmgr"`
 	Cluster   string `json:"cluster"`
@@ -55,7 +57,9 @@ type ChannelsOf struct {
 
 // ChannelState is the state of one channel.
 type ChannelState struct {
-	QMgr    string `json:"qmgr"`
+	QMgr    string `json:"qmgr"` // the receiver
+	Channel string `json:"channel"`
+	Address string `json:"address"`
 	Status  string `json:"status"`
 	Waiting *int   `json:"waiting"`
 }
@@ -74,14 +78,12 @@ var clusterView = &view{
 	document: clusterDocument,
 }
 
-func (s *site) cluster(snap *snapshot, q *query) (*ClusterView, error) {
-	v := &ClusterView{Head: snap.head(q.user), Clusters: []string{}, Members: []Member{}, Channels: []ChannelsOf{}, Advice: []triage.Text{}}
-	if snap.Sample != nil {
-		v.Repository = "stale"
-		if snap.Sample.Repository {
-			v.Repository = "reachable"
-		}
-	}
+func newClusterView(head Head) *ClusterView {
+	return &ClusterView{Head: head, Clusters: []string{}, Members: []Member{}, Channels: []ChannelsOf{}, Sections: []ClusterSection{}, Advice: []triage.Text{}}
+}
+
+// ownMembers asks the local queue manager for its records of all clusters.
+func (s *site) ownMembers(qmgr string) ([]Member, error) {
 	records, err := s.display("CLUSQMGR", "*", false)
 	if err != nil {
 		return nil, err
@@ -90,32 +92,53 @@ func (s *site) cluster(snap *snapshot, q *query) (*ClusterView, error) {
 	if err != nil {
 		return nil, err
 	}
-	waiting := waitingByChannel(status)
+	waiting, members := waitingByChannel(status), []Member{}
 	for _, r := range records {
-		if !slices.Contains(v.Clusters, r["CLUSTER"]) && r["CLUSTER"] != "" {
-			v.Clusters = append(v.Clusters, r["CLUSTER"])
-		}
-		if q.cluster != "" && r["CLUSTER"] != q.cluster {
-			continue
-		}
-		v.Members = append(v.Members, newMember(r, waiting, snap.QMgr))
+		members = append(members, newMember(r, waiting, qmgr))
 	}
-	slices.Sort(v.Clusters)
-	if q.cluster != "" && !slices.Contains(v.Clusters, q.cluster) {
-		return nil, notFound("%s is in no cluster %s", snap.QMgr, q.cluster)
+	slices.SortStableFunc(members, func(x, y Member) int { return strings.Compare(x.QMgr+"\x00"+x.Cluster, y.QMgr+"\x00"+y.Cluster) })
+	return members, nil
+}
+
+func (s *site) cluster(snap *snapshot, q *query) (*ClusterView, error) {
+	own, err := s.ownMembers(snap.QMgr)
+	if err != nil {
+		return nil, err
 	}
-	slices.SortStableFunc(v.Members, func(x, y Member) int { return strings.Compare(x.QMgr+"\x00"+x.Cluster, y.QMgr+"\x00"+y.Cluster) })
-	v.Channels = append(v.Channels, ChannelsOf{From: snap.QMgr, Source: "own", To: channelsOf(v.Members)})
+	v, whole := newClusterView(snap.head(q.user)), &siteState{}
+	all := []clusterRecords{{qmgr: snap.QMgr, members: own}}
+	v.Clusters = append(v.Clusters, clustersOf(all)...)
 	if !q.localOnly {
-		s.addPeerChannels(v, snap)
-		v.addReports(s.judgeSite(snap, false, commandPatience))
+		whole = s.judgeSite(snap, false, commandPatience)
+		addReports(own, whole)
+		all = append(all, slices.DeleteFunc(s.peerRecords(own, whole), func(r clusterRecords) bool { return r.qmgr == snap.QMgr })...)
 	}
-	v.Advice = v.advice()
-	if len(v.Members) > maxMembers {
-		v.Omitted = len(v.Members) - maxMembers
-		v.Members = v.Members[:maxMembers]
+	if snap.Sample != nil {
+		v.Repository = "reachable"
+		if !snap.Sample.Repository || slices.ContainsFunc(v.Clusters, all[0].lacksRepository) {
+			v.Repository = "stale"
+		}
 	}
+	names := clustersOf(all)
+	if q.cluster != "" {
+		if !slices.Contains(names, q.cluster) {
+			return nil, notFound("%s is in no cluster %s", snap.QMgr, q.cluster)
+		}
+		names = []string{q.cluster}
+		for i := range all {
+			all[i].members = all[i].in(q.cluster)
+		}
+	}
+	v.addSections(names, all, whole)
+	v.addChannels(all, snap.At)
+	v.Members, v.Omitted = firstMembers(append(v.Members, all[0].members...))
 	return v, nil
+}
+
+// firstMembers returns the rows that fit on the page, and the number of the others.
+func firstMembers[T any](rows []T) (shown []T, omitted int) {
+	n := min(len(rows), maxMembers)
+	return rows[:n], len(rows) - n
 }
 
 func newMember(r map[string]string, waiting map[string]*int, localQMgr string) Member {
@@ -148,20 +171,34 @@ func waitingByChannel(status []map[string]string) map[string]*int {
 	return out
 }
 
-func channelsOf(members []Member) []ChannelState {
-	out := []ChannelState{}
-	for i := range members {
-		if m := &members[i]; !m.Local {
-			out = append(out, ChannelState{m.QMgr, m.Status, m.Waiting})
+// addChannels lists the sending channels of each queue manager. The local one's records come first in all.
+func (v *ClusterView) addChannels(all []clusterRecords, now time.Time) {
+	for i, r := range all {
+		list := ChannelsOf{From: r.qmgr, Source: "own", To: []ChannelState{}}
+		if i > 0 {
+			list.Source, list.AgeS = "peer", max(0, now.Sub(r.at).Seconds())
 		}
+		for j := range r.members {
+			if m := &r.members[j]; !m.Local {
+				list.To = append(list.To, m.channel())
+			}
+		}
+		v.Channels = append(v.Channels, list)
 	}
-	return out
+	slices.SortStableFunc(v.Channels, func(x, y ChannelsOf) int { return strings.Compare(x.From, y.From) })
 }
 
+func (m *Member) channel() ChannelState {
+	return ChannelState{QMgr: m.QMgr, Channel: m.Channel, Address: m.Address, Status: m.Status, Waiting: m.Waiting}
+}
+
+// isBlocked reports whether the channel to the member cannot carry messages.
+func (m *Member) isBlocked() bool { return slices.Contains(blockedChannelStates, m.Status) }
+
 // addReports marks the members that answer in the table of the site, and those that do not.
-func (v *ClusterView) addReports(whole *siteState) {
-	for i := range v.Members {
-		m := &v.Members[i]
+func addReports(members []Member, whole *siteState) {
+	for i := range members {
+		m := &members[i]
 		switch reason, isAsked := whole.silenceOf(m.QMgr); {
 		case m.Local, !isAsked:
 		case reason != "":
@@ -172,130 +209,29 @@ func (v *ClusterView) addReports(whole *siteState) {
 	}
 }
 
-// maxMatrixSize limits the table of channels. A larger cluster shows its channels only in the table of members.
-const maxMatrixSize = 12
+// maxAskedMembers limits the members that are asked for their channels, beyond those that share a queue.
+const maxAskedMembers = 12
 
-// addPeerChannels adds the channels that the other daemons report.
-func (s *site) addPeerChannels(v *ClusterView, snap *snapshot) {
-	names := v.names()
-	if len(names) > maxMatrixSize {
-		names = nil
+// peerRecords returns the other members' records of their clusters. In a large site, it prefers the members that have
+// reported trouble with a channel.
+func (s *site) peerRecords(own []Member, whole *siteState) []clusterRecords {
+	var names []string
+	for i := range own {
+		names = append(names, own[i].QMgr)
 	}
-	for _, p := range peerDocuments[ClusterView](s.Console, "/api/v1/cluster?first_hand=yes", names...) {
-		for _, c := range p.Channels {
-			c.Source, c.AgeS = "peer", max(0, snap.At.Sub(p.Now).Seconds())
-			v.Channels = append(v.Channels, c)
+	names = append(names, slices.Collect(maps.Keys(whole.senders))...)
+	if names = slices.Compact(slices.Sorted(slices.Values(names))); len(names) > maxAskedMembers {
+		names = slices.DeleteFunc(names, func(qmgr string) bool {
+			isStalled := slices.ContainsFunc(whole.Stalled, func(c triage.SiteChannel) bool { return c.QMgr == qmgr })
+			return !isStalled && whole.senders[qmgr].Down == 0
+		})
+	}
+	var out []clusterRecords
+	for _, p := range peerDocuments[ClusterView](s.Console, "/api/v1/cluster?first_hand=yes", names[:min(len(names), maxAskedMembers)]...) {
+		if p.QMgr != "" {
+			out = append(out, clusterRecords{qmgr: p.QMgr, at: p.Now, members: p.Members})
 		}
 	}
-	slices.SortStableFunc(v.Channels, func(x, y ChannelsOf) int { return strings.Compare(x.From, y.From) })
-}
-
-// IsBlocked reports whether the channel to the member cannot carry messages.
-func (m *Member) IsBlocked() bool { return slices.Contains(blockedChannelStates, m.Status) }
-
-// IsSeen reports whether the member's daemon or a running channel shows that it runs.
-func (m *Member) IsSeen() bool {
-	return m.Local || m.Daemon == "answers" || (m.Silence == "" && m.Status == "RUNNING")
-}
-
-// Troubled lists the members that the local queue manager cannot reach.
-func (v *ClusterView) Troubled() []string { return v.namesOf((*Member).IsBlocked) }
-
-// Silent lists the members from which status --site has no answer.
-func (v *ClusterView) Silent() []string {
-	return v.namesOf(func(m *Member) bool { return m.Silence != "" })
-}
-
-// Unseen lists the members without a known daemon whose channel is idle.
-func (v *ClusterView) Unseen() []string {
-	return v.namesOf(func(m *Member) bool { return !m.IsSeen() && !m.IsBlocked() && m.Silence == "" })
-}
-
-func (v *ClusterView) advice() []triage.Text {
-	out := []triage.Text{}
-	for i := range v.Members {
-		m := &v.Members[i]
-		if !m.IsBlocked() || len(out) >= 9 {
-			continue
-		}
-		if m.Status == "STOPPED" {
-			out = append(out, triage.Text{triage.Plain("Unless the channel to "), triage.Name(m.QMgr), triage.Plain(" was stopped on purpose, start it: "), triage.Code("START CHANNEL(" + mqsc.Quote(m.Channel) + ")"), triage.Plain(" on " + v.QMgr + ".")})
-			continue
-		}
-		out = append(out,
-			triage.Text{triage.Plain("Check that "), triage.Name(m.QMgr), triage.Plain(" and its listener run at "), triage.Name(m.Address), triage.Plain(".")},
-			triage.Text{triage.Plain("If it runs, read why the channel fails: "), triage.Code("DISPLAY CHSTATUS(" + mqsc.Quote(m.Channel) + ") ALL"), triage.Plain(" on " + v.QMgr + ", and the error log there.")})
-	}
-	if len(out) > 0 {
-		out = append(out, triage.Text{triage.Plain("A retrying channel resumes by itself, and then delivers the waiting messages.")})
-	}
-	return out
-}
-
-// Matrix returns the table of channels. The rows are the senders, and the columns the receivers.
-func (v *ClusterView) Matrix() (out []MatrixRow) {
-	names := v.names()
-	if len(names) > maxMatrixSize {
-		return nil
-	}
-	for _, from := range names {
-		row := MatrixRow{From: from, Cells: make([]ChannelState, len(names))}
-		for _, c := range v.Channels {
-			if c.From != from {
-				continue
-			}
-			row.Source, row.AgeS = c.Source, int(c.AgeS)
-			for _, to := range c.To {
-				if at := slices.Index(names, to.QMgr); at >= 0 {
-					row.Cells[at] = to
-				}
-			}
-		}
-		out = append(out, row)
-	}
-	return out
-}
-
-// MatrixRow holds the channels from one queue manager.
-type MatrixRow struct {
-	From, Source string
-	AgeS         int
-	Cells        []ChannelState
-}
-
-func (v *ClusterView) names() []string { return v.namesOf(func(*Member) bool { return true }) }
-
-func (v *ClusterView) namesOf(match func(*Member) bool) (names []string) {
-	for i := range v.Members {
-		if match(&v.Members[i]) {
-			names = append(names, v.Members[i].QMgr)
-		}
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
-}
-
-// Columns returns the headings of the matrix.
-func (v *ClusterView) Columns() []string { return v.names() }
-
-// IconClass returns the CSS class of a channel's state, or "" for a healthy channel.
-func (c ChannelState) IconClass() string {
-	switch {
-	case slices.Contains(blockedChannelStates, c.Status):
-		return "st open"
-	case c.Status == "INACTIVE":
-		return "soft"
-	}
-	return ""
-}
-
-// IconClass returns the CSS class of the state of the channel to a member.
-func (m *Member) IconClass() string { return ChannelState{Status: m.Status}.IconClass() }
-
-// Queued returns the number of waiting messages, or "" if it is 0 or unknown.
-func (c ChannelState) Queued() string {
-	if c.Waiting == nil || *c.Waiting == 0 {
-		return ""
-	}
-	return wording.Number(*c.Waiting)
+	slices.SortStableFunc(out, func(x, y clusterRecords) int { return strings.Compare(x.qmgr, y.qmgr) })
+	return slices.CompactFunc(out, func(x, y clusterRecords) bool { return x.qmgr == y.qmgr })
 }

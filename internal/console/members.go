@@ -57,7 +57,7 @@ func clusterDocument(s *site, _ *http.Request, snap *snapshot, q *query) (hasHea
 	v, err := s.cluster(snap, q)
 	asking.Wait()
 	if daemons != nil && errors.Is(err, apitype.ErrUnavailable) {
-		v = &ClusterView{Head: snap.head(q.user), Clusters: []string{}, Members: []Member{}, Channels: []ChannelsOf{}, Advice: []triage.Text{}}
+		v = newClusterView(snap.head(q.user))
 		v.Unavailable, err = triage.Sentence(apitype.Text(err)), nil
 	}
 	if err != nil {
@@ -67,33 +67,12 @@ func clusterDocument(s *site, _ *http.Request, snap *snapshot, q *query) (hasHea
 	return v, strings.TrimSpace("Cluster "+strings.Join(v.Clusters, ", ")) + ", situationd " + snap.QMgr, nil
 }
 
-// Notable returns the rows that a person should look at.
-func (d *Daemons) Notable() []estate.Row { return d.Members[:d.firstNormal()] }
-
-// Normal returns the other rows.
-func (d *Daemons) Normal() []estate.Row { return d.Members[d.firstNormal():] }
-
-func (d *Daemons) firstNormal() int {
-	for i := range d.Members {
-		if d.Members[i].Normal {
-			return i
-		}
-	}
-	return len(d.Members)
-}
-
-// maxOpenRows is the largest number of normal rows that the page shows without collapsing them.
-const maxOpenRows = 12
-
-// Folded reports whether the normal rows are too many to show at once.
-func (d *Daemons) Folded() bool { return len(d.Normal()) > maxOpenRows }
-
 // Class returns the CSS class of the summary.
 func (d *Daemons) Class() string {
 	switch {
 	case d.NeedYou > 0 || d.Answering < d.Total:
 		return "open"
-	case len(d.Notable()) > 0:
+	case slices.ContainsFunc(d.Members, func(r estate.Row) bool { return !r.Normal }):
 		return "warn"
 	}
 	return "good"

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/situationd/situationd/actions/decide"
@@ -133,8 +134,12 @@ func (r *Route) exclusionReasons(snap *snapshot) []triage.Text {
 	out := []triage.Text{}
 	for _, s := range r.Steps {
 		for _, c := range s.Candidates {
-			if !c.Kept && s.Number != lastStep {
-				out = append(out, r.describeExclusion(snap, &s, &c))
+			if c.Kept || s.Number == lastStep {
+				continue
+			}
+			text := r.describeExclusion(snap, &s, &c)
+			if !slices.ContainsFunc(out, func(t triage.Text) bool { return slices.Equal(t, text) }) {
+				out = append(out, text)
 			}
 		}
 	}
@@ -148,8 +153,19 @@ func (r *Route) exclusionReasons(snap *snapshot) []triage.Text {
 // stepLevers maps the steps of the algorithm to the queue attributes that they compare.
 var stepLevers = map[int]string{4: "CLWLRANK", 5: sample.AttrPut, 13: "CLWLPRTY"}
 
+// subjectOf names an excluded candidate. It adds the channel unless the step excludes all channels to the instance alike.
+func (r *Route) subjectOf(s *RouteStep, c *RouteInstance) string {
+	for _, first := range r.Steps[0].Candidates {
+		isAlike := func(o RouteInstance) bool { return o.label() == first.label() && !o.Kept && o.Value == c.Value }
+		if first.QMgr == c.QMgr && !slices.ContainsFunc(s.Candidates, isAlike) {
+			return c.label()
+		}
+	}
+	return c.QMgr
+}
+
 func (r *Route) describeExclusion(snap *snapshot, s *RouteStep, c *RouteInstance) triage.Text {
-	text := triage.Text{triage.Name(c.QMgr), triage.Plain(" is out: ")}
+	text := triage.Text{triage.Name(r.subjectOf(s, c)), triage.Plain(" is out: ")}
 	switch s.Number {
 	case 5:
 		text = append(text, triage.Plain("put is disabled."))
@@ -246,7 +262,7 @@ func (v *RoutingView) Rows() []TableRow {
 			}
 			cell := TableCell{Value: c.Value, Why: c.Why}
 			if s.Number == lastStep {
-				cell.Share = fmt.Sprintf("%.0f %%", 100*v.Route.Share[c.QMgr])
+				cell.Share = fmt.Sprintf("%.0f %%", 100*v.Route.shareOf(&s, c))
 			} else {
 				cell.Out = !c.Kept
 			}
@@ -256,6 +272,21 @@ func (v *RoutingView) Rows() []TableRow {
 		out = append(out, row)
 	}
 	return out
+}
+
+// shareOf divides a queue manager's share among its channels in the last step, whose values are their weights.
+func (r *Route) shareOf(last *RouteStep, c *RouteInstance) float64 {
+	weightOf := func(c *RouteInstance) float64 {
+		weight, _ := strconv.Atoi(c.Value) // the algorithm counts at least 1
+		return float64(max(weight, 1))
+	}
+	var all float64
+	for i := range last.Candidates {
+		if other := &last.Candidates[i]; other.QMgr == c.QMgr {
+			all += weightOf(other)
+		}
+	}
+	return r.Share[c.QMgr] * weightOf(c) / all
 }
 
 // Binds returns the bind options for the form.

@@ -52,11 +52,12 @@ func (q QueueManager) Explain(ctx context.Context, from string, req api.ExplainR
 
 // choose runs the workload algorithm on the instances.
 func (v *view) choose(x *api.Explanation, v6 bool) {
+	for i := range v.instances {
+		v.instances[i].Local = v.instances[i].QMgr == x.From
+	}
 	cands := Candidates(v.instances, v.members)
 	for i := range cands {
-		c := &cands[i]
-		c.Local = c.QMgr == x.From
-		if x.From != v.name() && IsStarting(c.Status) {
+		if c := &cands[i]; x.From != v.name() && IsStarting(c.Status) {
 			c.Status = mqi.MQCHS_INACTIVE // a channel that is starting here may be idle on the other member
 		}
 	}
@@ -82,6 +83,9 @@ func (v *view) choose(x *api.Explanation, v6 bool) {
 		if !slices.ContainsFunc(cands, func(c workload.Candidate) bool { return c.QMgr == name && (c.Local || carries(c.Status)) }) {
 			x.Notes = append(x.Notes, "warning: the channel to "+name+" does not run; messages wait on the transmission queue until it does")
 		}
+	}
+	if lost := v.describeLostRepositories(); lost != "" {
+		x.Notes = append(x.Notes, "warning: "+lost+", so the data of "+v.name()+" may be old")
 	}
 	if len(x.Share) > 1 {
 		x.Notes = append(x.Notes, "IBM MQ counts messages by channel, so traffic to other queues can shift these shares")

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/situations/sample"
@@ -81,10 +82,49 @@ func (q QueueManager) gather(ctx context.Context, from string, req api.ExplainRe
 		v.instances = slices.DeleteFunc(v.instances, func(in api.Instance) bool { return in.QMgr != from })
 	}
 	if len(v.instances) == 0 {
-		return nil, mqi.Errorf("EXPLAIN", req.Queue, mqi.MQRC_UNKNOWN_OBJECT_NAME,
-			"%s knows no instance of %s; check the spelling, or open the queue there once, so that %[1]s asks the full repositories", v.name(), queue)
+		step := "check the spelling, or open the queue there once, so that " + v.name() + " asks the full repositories"
+		if lost := v.describeLostRepositories(); lost != "" {
+			step = "it cannot ask, because " + lost + "; check that repository and its channel"
+		}
+		return nil, mqi.Errorf("EXPLAIN", req.Queue, mqi.MQRC_UNKNOWN_OBJECT_NAME, "%s knows no instance of %s; %s", v.name(), queue, step)
+	}
+	if v.keepSendersClusters(); len(v.instances) == 0 {
+		return nil, mqi.Errorf("EXPLAIN", req.Queue, mqi.MQRC_UNKNOWN_OBJECT_NAME, "%s knows no instance of %s in a cluster of %s", v.name(), queue, from)
 	}
 	return v, nil
+}
+
+// keepSendersClusters drops the instances in clusters that another sender has not joined, as far as the records show.
+func (v *view) keepSendersClusters() {
+	if v.from == v.name() || !v.isMember(v.from) {
+		return
+	}
+	v.instances = slices.DeleteFunc(v.instances, func(in api.Instance) bool {
+		isJoined := slices.ContainsFunc(v.members, func(m map[string]string) bool { return m["CLUSQMGR"] == v.from && m["CLUSTER"] == in.Cluster })
+		return in.Cluster != "" && !isJoined
+	})
+}
+
+// describeLostRepositories names the clusters in which the queue manager reaches no full repository, or returns "".
+func (v *view) describeLostRepositories() string {
+	var lost, channels []string
+	reaches := map[string]bool{}
+	for _, m := range v.members {
+		if m["QMTYPE"] == "REPOS" && (m["QMID"] == v.manager["QMID"] || carries(parseChannelStatus(m["STATUS"]))) {
+			reaches[m["CLUSTER"]] = true
+		}
+	}
+	for _, m := range v.members {
+		if m["QMTYPE"] == "REPOS" && !reaches[m["CLUSTER"]] {
+			lost = append(lost, m["CLUSTER"])
+			channels = append(channels, m["CHANNEL"]+" is "+m["STATUS"])
+		}
+	}
+	if len(lost) == 0 {
+		return ""
+	}
+	slices.Sort(lost)
+	return "no full repository of " + wording.Series(slices.Compact(lost)) + " can be reached (" + wording.List(channels, 4) + ")"
 }
 
 // resolve follows the local definitions of a name, and returns the name of the cluster queue at their end.
@@ -138,10 +178,15 @@ func (q QueueManager) readInstances(ctx context.Context, v *view, queue string) 
 	qmid := v.manager["QMID"]
 	if def := v.definition; def != nil {
 		def["CLUSQMGR"], def["QMID"] = v.name(), qmid
-		if i := slices.IndexFunc(rows, func(r map[string]string) bool { return r["QMID"] == qmid }); i >= 0 {
-			def["CLUSTER"] = rows[i]["CLUSTER"] // the definition may have a namelist instead
+		for _, row := range rows { // a definition with a namelist has one record for each cluster
+			if row["QMID"] == qmid {
+				def["CLUSTER"] = row["CLUSTER"]
+				v.addInstance(def)
+			}
 		}
-		v.addInstance(def)
+		if len(v.instances) == 0 {
+			v.addInstance(def)
+		}
 	}
 	others := 0
 	for _, row := range rows {

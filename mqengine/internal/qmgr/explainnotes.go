@@ -38,8 +38,11 @@ func (ss *sessions) notes(now time.Time, req *api.ExplainReq, d *destination, x 
 	if n := ss.boundHandles(d.name); n > 0 {
 		out = append(out, fmt.Sprintf("warning: %d open handles on %s are bound to their instance; they keep it until they are opened again", n, ss.catalog.name))
 	}
-	if !ss.resolver.repositoriesReachable(now, []string{req.Queue}) {
-		out = append(out, "warning: no full repository can be reached; this is what was known before")
+	for _, cluster := range ss.member.repo.Clusters() {
+		isUsed := slices.ContainsFunc(x.cands, func(c workload.Candidate) bool { return c.Cluster == cluster })
+		if isUsed && !ss.resolver.upToDate(now, cluster) {
+			out = append(out, "warning: no full repository of "+cluster+" can be reached, so the data of "+ss.catalog.name+" may be old")
+		}
 	}
 	return out
 }
@@ -85,7 +88,10 @@ func whatIf(x *choice) []string {
 			}
 			var t workload.Trace
 			_, _ = workload.Choose(&x.req, cands, &t) // only the trace is needed
-			out = append(out, fmt.Sprintf("If %s were %s: %s.", v.QMgr, word, workload.Shares(shares(&t, cands))))
+			note := fmt.Sprintf("If %s were %s: %s.", v.QMgr, word, workload.Shares(shares(&t, cands)))
+			if !slices.Contains(out, note) { // several channels may lead to one instance
+				out = append(out, note)
+			}
 		}
 	}
 	return out
