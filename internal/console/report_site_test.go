@@ -72,7 +72,7 @@ func TestReport_QueueWithARule_ShowsItsProtection(t *testing.T) {
 	w := shop(t, "QM2", "", "QM3")
 	w.facts.Protection[1].State = "unprotected"
 	text := visibleText(load(t, w.handler(""), "/report"))
-	for _, want := range []string{"3 with a rule", "has a rule protected PAY", "has a rule unprotected STOCK"} {
+	for _, want := range []string{"3 with a rule", "has a rule protection: protected PAY", "has a rule protection: unprotected STOCK"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the page lacks %q: %s", want, text)
 		}

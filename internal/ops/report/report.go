@@ -251,12 +251,16 @@ func (r *Report) Headline() string {
 
 // AdviceText returns the advice with its explanation.
 func (q *Queue) AdviceText() string {
-	return strings.TrimSuffix(q.Advice.Word()+": "+q.Explanation(), ": ")
+	separator := ": "
+	if q.Advice == Acts { // its explanation may have a colon
+		separator = "; "
+	}
+	return strings.TrimSuffix(q.Advice.Word()+separator+q.Explanation(), separator)
 }
 
 // Explanation returns the reason for the advice, after the protection if AddProtection has found it.
 func (q *Queue) Explanation() string {
-	return strings.Trim(q.protection+", "+q.Reason, ", ")
+	return strings.Trim(q.protection+"; "+q.Reason, "; ")
 }
 
 // AddProtection copies the present protection from the site to the queues that have an acting rule. The samples show
@@ -264,7 +268,7 @@ func (q *Queue) Explanation() string {
 func AddProtection(queues []Queue, site *triage.Site) {
 	protection := make(map[string]string, len(site.Queues))
 	for i := range site.Queues {
-		protection[site.Queues[i].Queue] = string(site.Queues[i].Protection)
+		protection[site.Queues[i].Queue] = "protection: " + string(site.Queues[i].Protection)
 	}
 	for i := range queues {
 		if q := &queues[i]; q.Advice == Acts {
