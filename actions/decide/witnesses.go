@@ -90,12 +90,7 @@ func ByWitnesses(q *WitnessQuery, reply *PeerLook) (PeerResult, string) {
 	row := applyPeerReports(q.Row, reply.Instances, q.ServedOnly)
 	row.V6 = row.V6 || q.Lever.V6
 	if ready := ReadyElsewhere(row, q.Lever); ready < q.Need {
-		state := "could be chosen" + row.InView()
-		if q.ServedOnly {
-			state += " and " + wording.Agree(ready, "is", "are") + " served,"
-		}
-		return PeersTooFew, fmt.Sprintf("%s of %s %s as %s it, and %d must be left",
-			wording.Count(ready, "other instance"), row.Queue, state, wording.Agree(ready, "its own daemon sees", "their own daemons see"), q.Need)
+		return PeersTooFew, describeTooFew(q, &row, ready)
 	}
 	// countWitnesses counts the ready instances whose daemon answered, and published either no intent
 	// or a harmless intent.
@@ -118,6 +113,18 @@ func ByWitnesses(q *WitnessQuery, reply *PeerLook) (PeerResult, string) {
 		return PeersWithdraw, fmt.Sprintf("the daemon of %s lowers %s first", reply.Intents[rival].QMgr, row.Queue)
 	}
 	return PeersWithdraw, describeMissingWitnesses(&row, reply, witnesses, q.Need)
+}
+
+// describeTooFew states that the peers report fewer ready instances than a lowering needs.
+func describeTooFew(q *WitnessQuery, row *sample.Row, ready int) string {
+	state := " can take new messages" + row.InView()
+	if q.ServedOnly {
+		state = wording.Agree(max(ready, 1), " has", " have") + " a working reader and" + state
+	}
+	if ready == 0 {
+		return "the peers report that no other instance of " + row.Queue + state
+	}
+	return fmt.Sprintf("the peers report that only %s of %s%s, but the rule needs %d", wording.Count(ready, "other instance"), row.Queue, state, q.Need)
 }
 
 // describeMissingWitnesses names the instances without a witness, and the peers that cannot be witnesses.

@@ -101,6 +101,17 @@ func TestArch_ImportsPointDownwards(t *testing.T) {
 	}
 }
 
+// Without the words of package rating, a surface cannot judge the protection of a queue by itself.
+func TestArch_SurfacesOnlyPrintTheRecords(t *testing.T) {
+	t.Parallel()
+	const surfaces packageSet = "internal/console/... internal/cli/... internal/ops/protect"
+	for pkg, imports := range importGraph(t) {
+		if surfaces.has(pkg) && slices.Contains(imports, "internal/protection/rating") {
+			t.Errorf("%s imports internal/protection/rating: decide in triage.JudgeSite, and print apitype.QueueRecord", pkg)
+		}
+	}
+}
+
 func TestArch_PageStatesTheLayers(t *testing.T) {
 	t.Parallel()
 	const page = "docs/contributing/architecture.md"

@@ -19,3 +19,11 @@ type Gap struct {
 	Text   string       `json:"text"`
 	Fix    string       `json:"fix"` // the command or line that closes the gap, or empty
 }
+
+// IsByDefinition reports whether MQ definitions leave the queue unprotected, so that waiting does not help.
+func (g *Gap) IsByDefinition(othersUp bool) bool {
+	return g.Level == rating.Missing && g.Reason.IsAboutDefinitions(othersUp)
+}
+
+// IsAboutMonitoring reports whether the gap is the lack of MSGAGE.
+func (g *Gap) IsAboutMonitoring() bool { return g.Reason == rating.NoMonQ }

@@ -53,6 +53,9 @@ func (s *ServiceStatus) DescribeService() string {
 		return ""
 	}
 	words := []string{strings.ReplaceAll(string(s.ServiceState), "_", " ")}
+	if s.Holders > 0 && sample.IsServed(s.ServiceState) { // the other readers of its pool still take messages
+		words[0] = "a reader has stalled"
+	}
 	switch {
 	case s.OnTrial:
 		words = append(words, "on trial")

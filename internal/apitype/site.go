@@ -24,7 +24,13 @@ type Symptoms struct {
 // Instances is the answer of /api/v1/instances: one daemon's share of the table of the site.
 type Instances struct {
 	Instances []GuardedInstance `json:"instances"`
-	Senders   Senders           `json:"sending_channels"`
+	// Queues has the other local queues. If the two lists would exceed 8,000 entries, the healthy and shallow ones are left out.
+	Queues  []GuardedInstance `json:"queues"`
+	Senders Senders           `json:"sending_channels"`
+	// AgeS is the age of the sample in seconds. It is left out before the first one.
+	AgeS *float64 `json:"age_s,omitempty"`
+	// ExternalURL is the address of the console for browsers. It is left out without http.external_url.
+	ExternalURL string `json:"external_url,omitempty"`
 }
 
 // Senders counts the sending channels that a daemon's samples show. An inactive channel is neither running nor down.
@@ -36,11 +42,14 @@ type Senders struct {
 	Watched bool `json:"watched"`
 }
 
-// GuardedInstance is a local instance of a queue whose rule lowers it or moves its messages, or would if it did not
-// only observe. Unknown values are null.
+// GuardedInstance is a local instance of a queue. It is guarded if its rule lowers it or moves its messages, or would if
+// it did not only observe. Unknown values are null.
 type GuardedInstance struct {
-	Queue string `json:"queue"`
-	// Condition is late, need-you, unknown, pending, handled, observed or normal.
+	Queue    string   `json:"queue"`
+	Clusters []string `json:"clusters,omitempty"`
+	// Rules names the situations that watch the instance.
+	Rules []string `json:"rules,omitempty"`
+	// Condition is late, need-you, unknown, pending, handled, observed or normal. It is "" without a rule.
 	Condition Condition `json:"condition"`
 	// Service is unserved, behind, busy or keeps_up. It is left out if it is unknown.
 	Service sample.ServiceState `json:"service_state,omitempty"`
@@ -50,7 +59,7 @@ type GuardedInstance struct {
 	// WaitS is how long the oldest message has waited for a reader, in seconds.
 	WaitS    *float64 `json:"wait_s"`
 	MaxWaitS *float64 `json:"max_wait_s"`
-	// Protection is protected, partly, unprotected, off or unknown.
+	// Protection is protected, partly, unprotected, off or unknown. It can be "" for an instance that is not guarded.
 	Protection rating.State `json:"protection"`
 	// ByFormula is set if only formulas protect the instance. They may miss a reader that hangs.
 	ByFormula bool `json:"by_formula,omitempty"`

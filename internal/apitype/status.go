@@ -55,9 +55,12 @@ type Status struct {
 	// first.
 	DeadLetters []DeadLetters `json:"dead_letters"`
 
-	// Protection has the verdict on each watched queue that a rule lowers or drains, or that is
-	// in a cluster.
+	// Protection has the verdict on the local instance of each watched queue that a rule lowers or drains, or that is
+	// in a cluster. /api/v1/queues has the verdict on the whole queue.
 	Protection []Protection `json:"protection"`
+
+	// Records are no part of the answer. The commands add them for their tables.
+	Records []*QueueRecord `json:"-"`
 
 	Items  []Item  `json:"items"`
 	Queues []Queue `json:"queues"`

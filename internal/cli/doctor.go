@@ -131,6 +131,7 @@ func examineWithDaemon(ctx context.Context, env *cmdutil.Env, cfg *config.Config
 		var found apitype.Examination
 		if client.within(apitype.DoctorTimeout+clientTimeout).get(ctx, "/api/v1/doctor?digest="+cfg.Digest(), &found) == nil {
 			report := doctor.FromDaemon(cfg, &found, &status)
+			addRecords(ctx, report, client, &status)
 			report.AddScrapes(status.Scrapes)
 			return report
 		}
@@ -144,6 +145,7 @@ func examineWithDaemon(ctx context.Context, env *cmdutil.Env, cfg *config.Config
 	report.AddOwnUser(&cfg.QueueManager)
 	switch {
 	case err == nil:
+		addRecords(ctx, report, client, &status)
 		report.AddDaemon(&status)
 		report.AddScrapes(status.Scrapes)
 	case shouldRun(cfg, data, err):
@@ -152,6 +154,15 @@ func examineWithDaemon(ctx context.Context, env *cmdutil.Env, cfg *config.Config
 		report.Add(apitype.CheckNote, "daemon", "", "these findings apply only while the daemon runs; %v", err)
 	}
 	return report
+}
+
+// addRecords adds the site's verdict on each local queue. It asks after the checks, whose pings can change a verdict.
+func addRecords(ctx context.Context, report *doctor.Report, client *daemonClient, status *apitype.Status) {
+	records, err := client.records(ctx, "")
+	if err != nil {
+		report.Add(apitype.CheckUnknown, "protection", "", "the daemon does not report the protection of the queues: %v", err)
+	}
+	report.AddRecords(localRecords(records, status))
 }
 
 // testByDaemon has the daemon send the pings, so that its status follows their results.

@@ -2,60 +2,103 @@ package cli
 
 import (
 	"bytes"
-	"slices"
+	"context"
+	"net/url"
+	"strings"
 
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
-// protectionRow is one protection gap, with all queues that share this gap and the same protection state.
-type protectionRow struct {
-	state  rating.State
-	gap    apitype.Gap
-	queues []string
-	varies bool // the fix differs between the queues, because it contains the queue's name
+// records asks the daemon for the records of the site's queues, or for that of one queue.
+func (c *daemonClient) records(ctx context.Context, queue string) ([]*apitype.QueueRecord, error) {
+	var answer struct {
+		Queues []*apitype.QueueRecord `json:"queues"`
+	}
+	err := c.get(ctx, apitype.QueuesPath+"?queue="+url.QueryEscape(queue), &answer)
+	return answer.Queues, err
 }
 
-// writeProtection prints whether the watched queues are protected. Queues with the same verdict
-// share a row.
-func writeProtection(b *bytes.Buffer, list []apitype.Protection, width int) {
-	if len(list) == 0 {
+// writeRecords prints a row for each queue, and the reasons for their protection. Of the healthy queues it prints only
+// the guarded ones. findings are those of one daemon, and may be nil.
+func writeRecords(b *bytes.Buffer, records []*apitype.QueueRecord, findings []apitype.Protection, width int) {
+	t := cmdutil.NewTable(cmdutil.Column{Head: "QUEUE", Least: 12}, cmdutil.Column{Head: "STATUS"}, cmdutil.Column{Head: "PROTECTION"},
+		cmdutil.Column{Head: "MAX_WAIT"}, cmdutil.Column{Head: "WAIT"}, cmdutil.Column{Head: "INSTANCES (DEPTH)", Wrap: true})
+	rows := 0
+	for _, q := range records {
+		if !q.Guarded && (q.Status == apitype.QueueOK || q.Status == "") {
+			continue
+		}
+		var instances []string
+		for _, in := range q.Shown() {
+			instances = append(instances, in.QMgr+" "+in.State+" ("+count(in.Depth)+")")
+		}
+		list := strings.TrimSpace(strings.Join(instances, "; ") + " " + q.Rest())
+		t.Add(q.Queue, string(q.Status), orDash(string(q.Protection)), orDash(q.MaxWait()), orDash(q.LongestWait()), orDash(list))
+		rows++
+	}
+	if rows > 0 {
+		b.WriteByte('\n')
+		_ = t.Write(b, width) // writing to a buffer cannot fail
+	}
+	writeReasons(b, records, findings, width)
+}
+
+// reasonRow is one reason, with all queues that share it and their protection.
+type reasonRow struct {
+	protection apitype.QueueProtection
+	text, fix  string
+	queues     []string
+	varies     bool // the fix differs between the queues, because it contains the queue's name
+}
+
+// writeReasons prints why queues are not fully protected. A daemon's further findings follow the reason of the record.
+func writeReasons(b *bytes.Buffer, records []*apitype.QueueRecord, findings []apitype.Protection, width int) {
+	gapsOf := map[string][]apitype.Gap{}
+	for _, p := range findings {
+		gapsOf[p.Queue] = p.Gaps
+	}
+	var rows []*reasonRow
+	index := map[[2]string]*reasonRow{}
+	add := func(q *apitype.QueueRecord, text, fix string) {
+		key := [2]string{string(q.Protection), text}
+		if index[key] == nil {
+			index[key] = &reasonRow{protection: q.Protection, text: text, fix: fix}
+			rows = append(rows, index[key])
+		}
+		row := index[key]
+		row.queues, row.varies = append(row.queues, q.Queue), row.varies || row.fix != fix
+	}
+	for _, q := range records {
+		if text := joinReason(string(q.Reason), q.Detail); text != "" {
+			add(q, text, q.Fix)
+		}
+		for _, gap := range gapsOf[q.Queue] {
+			if q.Gap == nil || gap.Text != q.Gap.Text {
+				add(q, gap.Text, gap.Fix)
+			}
+		}
+	}
+	if len(rows) == 0 {
 		return
 	}
-	var rows []*protectionRow
-	index := map[[2]string]*protectionRow{}
-	for _, p := range list {
-		gaps := p.Gaps
-		if p.ByFormula {
-			gaps = append(slices.Clip(gaps), apitype.Gap{Text: "its rule is a formula, which may miss a reader that hangs"})
-		}
-		if len(gaps) == 0 {
-			gaps = []apitype.Gap{{}}
-		}
-		for _, gap := range gaps {
-			key := [2]string{string(p.State), gap.Text}
-			if index[key] == nil {
-				index[key] = &protectionRow{state: p.State, gap: gap}
-				rows = append(rows, index[key])
-			}
-			row := index[key]
-			row.queues = append(row.queues, p.Queue)
-			row.varies = row.varies || row.gap.Fix != gap.Fix
-		}
-	}
-	table := cmdutil.NewTable(cmdutil.Column{Head: "PROTECTION"}, cmdutil.Column{Head: "QUEUE", Least: 12}, cmdutil.Column{Head: "WHY, AND WHAT HELPS", Wrap: true})
+	t := cmdutil.NewTable(cmdutil.Column{Head: "PROTECTION"}, cmdutil.Column{Head: "QUEUE", Least: 12}, cmdutil.Column{Head: "WHY, AND WHAT HELPS", Wrap: true})
 	for _, row := range rows {
-		text := row.gap.Text
-		if row.gap.Fix != "" {
-			text += ": " + row.gap.Fix
-		}
+		text := joinReason(row.text, row.fix)
 		if row.varies {
-			text += " (--queue shows the command for each queue)"
+			text += " (status --queue shows the command for each queue)"
 		}
-		table.Add(string(row.state), wording.List(row.queues, 2), orDash(text))
+		t.Add(string(row.protection), wording.List(row.queues, 2), text)
 	}
 	b.WriteByte('\n')
-	_ = table.Write(b, width) // writing to a buffer cannot fail
+	_ = t.Write(b, width) // writing to a buffer cannot fail
+}
+
+// joinReason joins two texts with a colon. Either may be empty.
+func joinReason(first, second string) string {
+	if first == "" || second == "" {
+		return first + second
+	}
+	return first + ": " + second
 }

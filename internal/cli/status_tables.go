@@ -38,7 +38,7 @@ func writeStatusTable(w io.Writer, s *apitype.Status, width int) error {
 	b.WriteByte('\n')
 	writeQueues(&b, s.Queues, width)
 	writeLastReaders(&b, s.Items, width)
-	writeProtection(&b, s.Protection, width)
+	writeRecords(&b, s.Records, s.Protection, width)
 	if len(s.Jobs) > 0 {
 		moving := cmdutil.NewTable(cmdutil.Column{Head: "MOVING", Least: 12}, cmdutil.Column{Head: "QMGR", Least: 8, Spare: true}, cmdutil.Column{Head: "STATE"}, cmdutil.Column{Head: "MOVED"},
 			cmdutil.Column{Head: "REMAINING"}, cmdutil.Column{Head: "RATE"}, cmdutil.Column{Head: "LEFT", Least: 20})

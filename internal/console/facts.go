@@ -55,9 +55,6 @@ type snapshot struct {
 	// first is the earliest snapshot of the same judgement, or nil. It holds the values below for all of them.
 	first *snapshot
 
-	once      sync.Once
-	queueRows []searchableQueue // see allQueues
-
 	ownOnce sync.Once
 	own     triage.SiteMember // see ownMember
 

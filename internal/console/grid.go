@@ -6,35 +6,46 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/apitype"
-	"github.com/situationd/situationd/internal/protection"
-	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
 const (
+	maxGridRows = 12
 	// maxGridColumns fit a phone.
 	maxGridColumns = 6
 	// maxWordyColumns leave room for the state in words.
 	maxWordyColumns = 3
 )
 
-// grid shows one page of the site's queues by members.
+// grid shows the worst watched queues of the site by members.
 type grid struct {
 	Members []triage.Place
 	// Others is the heading of the column that sums up the remaining members, or "".
 	Others string
 	Rows   []gridRow
+	// Omitted counts the queues that match the search, and have no row.
+	Omitted int
 }
 
 type gridRow struct {
-	triage.SiteQueue
+	*apitype.QueueRecord
 	Cells []gridCell
 }
 
 // gridCell is an instance, or the sum of several. It is zero if the member has none.
 type gridCell struct {
-	triage.SiteInstance
+	apitype.InstanceRecord
 	isPartial bool
+}
+
+func (c gridCell) works() bool { return c.Status == apitype.QueueOK && c.Reader == apitype.ReaderOK }
+
+// Class returns the CSS class of the cell. Only a fault that counts for the status has a colour.
+func (c gridCell) Class() string {
+	if c.Status == apitype.QueueOK {
+		return apitype.ConditionNormal.Class()
+	}
+	return c.Condition.Class()
 }
 
 // Symbol returns the CSS classes of the cell's symbol.
@@ -42,19 +53,21 @@ func (c gridCell) Symbol() string {
 	switch {
 	case c.Drained && (c.Condition == apitype.ConditionNormal || c.Condition == apitype.ConditionUnknown):
 		return memberDrained.Class // a phone hides the words
-	case c.Works:
+	case c.works():
 		return "good"
 	}
-	return c.Condition.Class() + textIf(c.Unserved, " dead")
+	return c.Class() + textIf(isUnserved(&c.InstanceRecord), " dead")
 }
 
 // Grid lays out the queues. Of many members, only those with trouble or a searched name have their own columns.
 func (v *SiteView) Grid() *grid {
-	g := &grid{Members: membersWith(v.Queues, func(*triage.SiteInstance) bool { return true })}
+	watched := slices.DeleteFunc(v.query.pick(v.Records), func(r *record) bool { return r.Status == "" })
+	rows := watched[:min(len(watched), maxGridRows)]
+	g := &grid{Members: membersWith(rows, func(*apitype.InstanceRecord) bool { return true }), Omitted: len(watched) - len(rows)}
 	if total := len(g.Members); total > maxGridColumns {
-		g.Members = membersWith(v.Queues, func(in *triage.SiteInstance) bool { return v.query.search != "" && v.query.matchesSearch(in.QMgr) })
+		g.Members = membersWith(rows, func(in *apitype.InstanceRecord) bool { return v.query.search != "" && v.query.matchesSearch(in.QMgr) })
 		if len(g.Members) == 0 {
-			g.Members = membersWith(v.Queues, func(in *triage.SiteInstance) bool { return in.Condition != apitype.ConditionNormal })
+			g.Members = membersWith(rows, func(in *apitype.InstanceRecord) bool { return in.Condition != apitype.ConditionNormal })
 		}
 		g.Members = g.Members[:min(len(g.Members), maxGridColumns-1)]
 		g.Others = wording.NumberOf(total-len(g.Members), "other")
@@ -63,14 +76,14 @@ func (v *SiteView) Grid() *grid {
 		}
 	}
 	slices.SortFunc(g.Members, func(x, y triage.Place) int { return cmp.Compare(x.QMgr, y.QMgr) })
-	for i := range v.Queues {
-		g.Rows = append(g.Rows, gridRow{v.Queues[i], g.cells(&v.Queues[i])})
+	for _, r := range rows {
+		g.Rows = append(g.Rows, gridRow{r, g.cells(r)})
 	}
 	return g
 }
 
 // membersWith lists the members with a matching instance, in the order of the rows.
-func membersWith(rows []triage.SiteQueue, match func(*triage.SiteInstance) bool) (members []triage.Place) {
+func membersWith(rows []*apitype.QueueRecord, match func(*apitype.InstanceRecord) bool) (members []triage.Place) {
 	seen := map[string]bool{}
 	for i := range rows {
 		for _, in := range rows[i].Instances {
@@ -83,12 +96,11 @@ func membersWith(rows []triage.SiteQueue, match func(*triage.SiteInstance) bool)
 	return members
 }
 
-func (g *grid) cells(q *triage.SiteQueue) []gridCell {
+func (g *grid) cells(q *apitype.QueueRecord) []gridCell {
 	cells := make([]gridCell, len(g.Members))
 	var others []gridCell
 	for _, in := range q.Instances {
-		cell := gridCell{SiteInstance: in}
-		cell.State += textIf(in.Note != "", ", "+in.Note)
+		cell := gridCell{InstanceRecord: in}
 		if i := slices.IndexFunc(g.Members, func(at triage.Place) bool { return at.QMgr == in.QMgr }); i >= 0 {
 			cells[i] = cell
 		} else {
@@ -112,7 +124,9 @@ func sumOf(instances []gridCell) (sum gridCell) {
 	for _, in := range instances {
 		sum.Depth = addOptional(sum.Depth, in.Depth)
 		sum.isPartial = sum.isPartial || in.Depth == nil
-		sum.Works = sum.Works && in.Works && !in.Drained
+		if sum.works() && (!in.works() || in.Drained) {
+			sum.Reader = apitype.ReaderUnknown
+		}
 		sum.Drained = sum.Drained && in.Drained
 	}
 	return sum
@@ -136,40 +150,13 @@ func (c gridCell) Messages() string {
 	return wording.Number(*c.Depth) + plus
 }
 
-// Remark returns the fact about a queue that its cells lack, or "".
-func (r *gridRow) Remark() string {
-	isTroubled := triage.GroupOf(r.Condition) == triage.GroupNeedsYou || r.Condition == apitype.ConditionPending
-	switch {
-	case isTroubled && r.WaitsAt != "":
-		return textIf(r.Condition == apitype.ConditionLate, "late, ") + "oldest " + r.LongestWait() + " " + r.WaitsAt
-	case r.OnlyObserved():
-		return r.ProtectionWord()
-	case r.Protection == rating.TurnedOff:
-		return "protection off"
-	case r.Protection == rating.Unprotected && !r.LacksSpare():
-		return "not protected"
-	case r.IsProtectedByFormula():
-		return protection.ProtectedByFormula
+func addOptional(sum, n *int) *int {
+	if n == nil {
+		return sum
 	}
-	return ""
-}
-
-// tally counts the queues of one group. It is a filter of the grid.
-type tally struct {
-	Condition apitype.Condition
-	Text      string
-}
-
-// Tallies counts all queues of the site, whatever the filter.
-func (v *SiteView) Tallies() (out []tally) {
-	counts := map[triage.Group]int{}
-	for i := range v.whole.Queues {
-		counts[triage.GroupOf(v.whole.Queues[i].Condition)]++
+	if sum == nil {
+		sum = new(int)
 	}
-	for _, g := range triage.Groups {
-		if n, c := counts[g], apitype.Condition(g); n > 0 {
-			out = append(out, tally{c, wording.Number(n) + " " + wording.Agree(n, c.Word(), groupLabels[g])})
-		}
-	}
-	return out
+	total := *sum + *n
+	return &total
 }

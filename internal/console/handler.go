@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"mime"
 	"net/http"
+	"net/url"
 	"path"
 	"strings"
 	"sync/atomic"
@@ -28,6 +29,9 @@ var assetFiles embed.FS
 
 // Console serves the views, and passes all other requests on.
 type Console struct {
+	// ExternalURL is the address of the console for browsers, or nil. It must be set before the first request.
+	ExternalURL *url.URL
+
 	snapshots    snapshotCache
 	answers      answerCache
 	results      answerCache // of the forms
@@ -75,6 +79,7 @@ func (c *Console) Layer(next *http.ServeMux, caller httpapi.Caller) http.Handler
 	mux.HandleFunc("GET /api/v1/instances", s.instances)
 	mux.HandleFunc("GET /api/v1/symptoms", s.symptoms)
 	mux.HandleFunc("GET /queues", s.page(queuesView))
+	mux.HandleFunc("GET "+apitype.QueuesPath, s.asJSON(queuesView))
 	mux.HandleFunc("GET /situations", s.page(situationsView))
 	mux.HandleFunc("GET /queue/{queue}", s.page(queueView))
 	mux.HandleFunc("GET /api/v1/queues/{queue}", s.asJSON(queueView))
@@ -111,10 +116,9 @@ type view struct {
 	document     func(s *site, r *http.Request, snap *snapshot, q *query) (doc hasHead, title string, err error)
 }
 
-// The overview and its two tabs show parts of one document.
+// The overview and the tab Situations show parts of one document.
 var (
 	overviewView   = overviewPart("overview", "", nil)
-	queuesView     = overviewPart("queues", "Queues, ", map[string]string{"all": "queues"})
 	situationsView = overviewPart("situations", "Situations, ", map[string]string{"all": "situations"})
 )
 
@@ -221,7 +225,7 @@ func (h Head) header() Head { return h }
 func jsonPath(r *http.Request) string {
 	to := "api/v1" + r.URL.EscapedPath()
 	switch view, rest, _ := strings.Cut(r.URL.EscapedPath()[1:], "/"); view {
-	case "", "queues", "situations":
+	case "", "situations":
 		to = "api/v1/overview"
 	case "report":
 		return "report?format=json&" + r.URL.RawQuery

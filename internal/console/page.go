@@ -240,7 +240,7 @@ func (p *page) Value(name string) string { return p.Query.values.Get(name) }
 
 // IsFiltered reports whether the request filters the table of the site.
 func (p *page) IsFiltered() bool {
-	return p.Value("state")+p.Value("q")+p.Value("protected")+p.Value("watched") != ""
+	return p.Value("state")+p.Value("q")+p.Value("protected")+p.Value("watched")+p.Value("status")+p.Value("protection")+p.Value("queue") != ""
 }
 
 // Permissions describes the user's permissions, for the footer.

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
@@ -23,6 +24,8 @@ type QueueView struct {
 	Descr    string       `json:"description"`
 	Clusters []string     `json:"clusters"`
 	State    triage.State `json:"state"`
+	// Record is the verdict on the queue, as every page and command prints it. It is null before the first sample.
+	Record *apitype.QueueRecord `json:"record"`
 	// Summary is one short sentence. Problem, did and helps give the details.
 	Summary     string      `json:"summary"`
 	Problem     triage.Text `json:"problem"`
@@ -54,7 +57,6 @@ type QueueView struct {
 	SummaryClass string   `json:"-"`
 	Buttons      []Button `json:"-"`
 	FirstHelps   bool     `json:"-"` // the first button is the one that helps
-	OnlyObserved bool     `json:"-"` // the local problem is under a rule that only observes
 }
 
 // Instance is one instance of a queue.
@@ -142,9 +144,9 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 	v.Descr, _ = valueOf(row, "DESCR").(string)
 	if items := snap.Find(func(it *triage.Item) bool { return it.Key.Queue == name }); len(items) > 0 {
 		v.State = items[0].State
-		v.OnlyObserved = items[0].Group == triage.GroupObserved
 	}
 	whole := s.judgeSite(snap, q.localOnly || len(row.Clusters) == 0, sitePatience)
+	v.Record = whole.Record(name)
 	v.Holds = whole.holdsOn(snap.At, name, row)
 	v.addBrief(snap, whole.BriefOn(snap.Judgement, name, membersOf(v.Holds)))
 	v.Instances = snap.instances(row, v.State)
@@ -154,7 +156,7 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 	}
 	v.Applications, v.AppsKnown = s.applications(snap, row)
 	v.Instances[0].countOwnHandles(v.Applications)
-	v.State = snap.QueueState(v.Queue, v.State)
+	v.State = whole.StateOf(name, v.State)
 	v.Flow, v.LastReaders = snap.FlowOf(row), []InstanceReader{}
 	if r := snap.LastReaderOf(name); r != nil {
 		v.LastReaders = append(v.LastReaders, InstanceReader{snap.QMgr, *r})
@@ -177,7 +179,8 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 type elsewhereError struct {
 	error
 	Queue     string
-	Instances []triage.SiteInstance
+	Record    *apitype.QueueRecord
+	Instances []apitype.InstanceRecord
 	Holds     []SiteHold
 }
 
@@ -186,10 +189,10 @@ func (e *elsewhereError) Unwrap() error { return e.error }
 // missingQueue returns the error for a queue without a local instance.
 func (s *site) missingQueue(snap *snapshot, q *query, name string) error {
 	whole := s.judgeSite(snap, q.localOnly, sitePatience)
-	if i := slices.IndexFunc(whole.Queues, func(row triage.SiteQueue) bool { return row.Queue == name }); i >= 0 {
-		others := slices.DeleteFunc(slices.Clone(whole.Queues[i].Instances), func(in triage.SiteInstance) bool { return in.Local })
+	if r := whole.Record(name); r != nil {
+		others := slices.DeleteFunc(slices.Clone(r.Instances), func(in apitype.InstanceRecord) bool { return in.Local })
 		if len(others) > 0 {
-			return &elsewhereError{notFound("%s has no queue %s", snap.QMgr, name), name, others, whole.holdsOn(snap.At, name, nil)}
+			return &elsewhereError{notFound("%s has no queue %s", snap.QMgr, name), name, r, others, whole.holdsOn(snap.At, name, nil)}
 		}
 	}
 	return notFound("%s has no queue %s; names are case-sensitive", snap.QMgr, name)
@@ -450,6 +453,23 @@ const channelNotRunning = "not running"
 // Trouble reports whether the channel to the instance cannot carry messages.
 func (i *Instance) Trouble() bool {
 	return slices.Contains(blockedChannelStates, i.Channel) || i.Channel == channelNotRunning
+}
+
+// RecordOf returns the record of one instance, or nil.
+func (v *QueueView) RecordOf(qmgr string) *apitype.InstanceRecord {
+	instances := cmp.Or(v.Record, &apitype.QueueRecord{}).Instances
+	if i := slices.IndexFunc(instances, func(in apitype.InstanceRecord) bool { return in.QMgr == qmgr }); i >= 0 {
+		return &instances[i]
+	}
+	return nil
+}
+
+// Reporter names the source of the instance's values.
+func (i *Instance) Reporter() string {
+	if i.Source == apitype.SourceRepository {
+		return "the cluster"
+	}
+	return "its daemon"
 }
 
 // HasServiceStates reports whether the state of some instance's readers is known.

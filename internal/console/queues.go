@@ -2,175 +2,173 @@ package console
 
 import (
 	"cmp"
+	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
 	"github.com/situationd/situationd/internal/apitype"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
-// QueueList is one page of the queue manager's queues.
-type QueueList struct {
-	Total int        `json:"total"` // the number of queues that match the filter
-	Sort  string     `json:"sort"`
-	Page  int        `json:"page"`
-	Pages int        `json:"pages"`
-	Rows  []QueueRow `json:"rows"`
+// queuesPerPage keeps a page small, although each row may have eight instances and a chart.
+const queuesPerPage = 50
+
+// QueueTable has the records of the site's queues that match a filter.
+type QueueTable struct {
+	Head
+	// Counts covers the whole site, whatever the filter.
+	Counts apitype.QueueCounts `json:"counts"`
+	Total  int                 `json:"total"` // the number of queues that match the filter
+	Sort   string              `json:"sort"`
+	Page   int                 `json:"page"`
+	Pages  int                 `json:"pages"`
+	// Queues has 50 records if the request names a page, and otherwise all.
+	Queues []*apitype.QueueRecord `json:"queues"`
+	// Silent lists up to 20 members whose state is unknown. Their queues are missing unless they have answered before.
+	Silent []triage.MemberNote `json:"silent"`
+	// AskedAt is when the members were asked. It is null if there are no others.
+	AskedAt *time.Time `json:"asked_at"`
+
+	history *History
 }
 
-// QueueRow sums up the instances of a queue. A value is null if it is unknown for all instances.
-type QueueRow struct {
-	Queue     string       `json:"queue"`
-	Cluster   string       `json:"cluster"`
-	State     triage.State `json:"state"` // the worst state among its items, or open if another instance needs a person; "" if no rule watches it
-	Instances int          `json:"instances"`
-	// Known is the number of instances that the sums cover.
-	Known    int  `json:"known"`
-	Readers  *int `json:"readers"`
-	Messages *int `json:"messages"`
-	OldestS  *int `json:"oldest_s"` // the age of the oldest message on the local instance
-	triage.Flow
-}
+type record = apitype.QueueRecord
 
 // queueSorts maps the values of the parameter sort to comparison functions.
-var queueSorts = map[string]func(x, y *QueueRow) int{
-	"name": func(x, y *QueueRow) int { return 0 },
-	"state": func(x, y *QueueRow) int {
-		return cmp.Compare(triage.StateRank(x.State), triage.StateRank(y.State))
-	},
-	"instances": func(x, y *QueueRow) int { return cmp.Compare(x.Instances, y.Instances) },
-	"readers":   func(x, y *QueueRow) int { return compareOptional(x.Readers, y.Readers) },
-	"messages":  func(x, y *QueueRow) int { return compareOptional(x.Messages, y.Messages) },
-	"oldest":    func(x, y *QueueRow) int { return compareOptional(x.OldestS, y.OldestS) },
+var queueSorts = map[string]func(x, y *record) int{
+	"name":       func(x, y *record) int { return strings.Compare(x.Queue, y.Queue) },
+	"cluster":    func(x, y *record) int { return slices.Compare(x.Clusters, y.Clusters) },
+	"status":     byStatus,
+	"state":      byStatus,
+	"messages":   func(x, y *record) int { return compareOptional(x.Messages, y.Messages) },
+	"oldest":     func(x, y *record) int { return compareOptional(x.WaitS, y.WaitS) },
+	"readers":    func(x, y *record) int { return compareOptional(x.Readers, y.Readers) },
+	"protection": byProtection,
+	"instances":  func(x, y *record) int { return cmp.Compare(len(x.Instances), len(y.Instances)) },
+}
+
+func byStatus(x, y *record) int {
+	return cmp.Compare(triage.StatusRank(x.Status), triage.StatusRank(y.Status))
+}
+
+func byProtection(x, y *record) int {
+	return cmp.Or(cmp.Compare(triage.ProtectionRank(x.Protection), triage.ProtectionRank(y.Protection)), cmp.Compare(x.Reason, y.Reason))
 }
 
 // compareOptional compares two optional numbers. An unknown number sorts first.
-func compareOptional(x, y *int) int {
-	switch {
-	case x == nil && y == nil:
-		return 0
-	case x == nil:
-		return -1
-	case y == nil:
-		return 1
+func compareOptional[T cmp.Ordered](x, y *T) int {
+	if x == nil || y == nil {
+		return cmp.Compare(oneIf(x != nil), oneIf(y != nil))
 	}
 	return cmp.Compare(*x, *y)
 }
 
-// searchableQueue is a queue together with the texts that a search matches.
-type searchableQueue struct {
-	QueueRow
-	search []string
+var queuesView = &view{
+	name: "queues", nav: "queues", queriesLive: true, params: queuesParams, defaults: query{sort: "status"}, pageDefaults: map[string]string{"page": "1"},
+	document: func(s *site, _ *http.Request, snap *snapshot, q *query) (hasHead, string, error) {
+		patience := sitePatience
+		if q.page == 0 { // a command shows the records beside a status that is not cached
+			snap, patience = s.snapshots.rebuild(), commandPatience
+		}
+		whole := s.judgeSite(snap, q.localOnly, patience)
+		defer s.acquireRenderSlot()()
+		t := newQueueTable(whole, q)
+		t.Head, t.history = snap.head(q.user), s.history()
+		title := "Queues, situationd " + snap.QMgr
+		if n := t.Counts.Status[apitype.QueueCritical]; n > 0 {
+			title = "(" + wording.Number(n) + ") " + title
+		}
+		return t, title, nil
+	},
 }
 
-// allQueues sums up every queue. It runs once per snapshot.
-func (snap *snapshot) allQueues() []searchableQueue {
-	snap = snap.shared()
-	snap.once.Do(func() {
-		states, watching := map[string]triage.State{}, map[string][]string{}
-		for _, it := range snap.Items {
-			if old, ok := states[it.Key.Queue]; !ok || triage.StateRank(it.State) < triage.StateRank(old) {
-				states[it.Key.Queue] = it.State
-			}
-			watching[it.Key.Queue] = append(watching[it.Key.Queue], it.Key.Situation)
+// newQueueTable sorts all records that match before it takes a page. Ties stay in the order of the site, worst first.
+func newQueueTable(whole *siteState, q *query) *QueueTable {
+	rows := q.pick(whole.Records)
+	column, descending := strings.CutPrefix(q.sort, "-")
+	compare := queueSorts[column]
+	slices.SortStableFunc(rows, func(x, y *record) int {
+		if descending {
+			return compare(y, x)
 		}
-		for first := 0; first < len(snap.Queues); {
-			last := first + 1 // the instances of a queue are adjacent
-			for last < len(snap.Queues) && snap.Queues[last].Queue == snap.Queues[first].Queue {
-				last++
-			}
-			row := searchableQueue{QueueRow: snap.queueRow(snap.Queues[first:last])}
-			row.State = snap.QueueState(row.Queue, states[row.Queue])
-			row.search = append([]string{row.Queue, row.Cluster}, watching[row.Queue]...)
-			for i := first; i < last; i++ {
-				row.search = append(row.search, snap.Queues[i].QMgr)
-			}
-			snap.queueRows = append(snap.queueRows, row)
-			first = last
-		}
+		return compare(x, y)
 	})
-	return snap.queueRows
+	t := &QueueTable{Counts: whole.Counts, Total: len(rows), Sort: q.sort, Page: 1, Pages: 1, Queues: rows, AskedAt: whole.askedAt}
+	t.Silent, _ = firstOf(whole.Silent)
+	if q.page > 0 {
+		t.Queues, t.Page, t.Pages = paginate(rows, q.page, queuesPerPage, true)
+	}
+	return t
 }
 
-func (snap *snapshot) queues(q *query, whole *siteState) QueueList {
-	var hidden map[string]bool
-	if q.protected == "no" {
-		hidden = whole.protectedQueues()
-	}
-	all := snap.allQueues()
-	rows := make([]QueueRow, 0, len(all))
-	for i := range all {
-		if (q.watched != "no" || all[i].State == "") && !hidden[all[i].Queue] && q.matchesSearch(all[i].search...) {
-			rows = append(rows, all[i].QueueRow)
-		}
-	}
-	sortRows(rows, q.sort, queueSorts, func(r *QueueRow) string { return r.Queue })
-	out := QueueList{Total: len(rows), Sort: q.sort, Page: 1, Pages: 1}
-	size := defaultQueueRows
-	if q.all == "queues" || q.search != "" || q.watched == "no" {
-		size = maxRows
-	}
-	out.Rows, out.Page, out.Pages = paginate(rows, q.page, size, size == maxRows)
-	for i := range out.Rows { // only for this page, because FlowOf runs the workload algorithm for each queue
-		out.Rows[i].Flow = snap.FlowOf(snap.Rows[out.Rows[i].Queue])
-	}
-	return out
+// pick returns the records that match the filters of the request.
+func (q *query) pick(records []*record) []*record {
+	return slices.DeleteFunc(append([]*record{}, records...), func(r *record) bool { return !q.picks(r) })
 }
 
-func (snap *snapshot) queueRow(instances []apitype.Queue) QueueRow {
-	row := QueueRow{Queue: instances[0].Queue, Cluster: instances[0].Cluster, Instances: len(instances)}
-	for i := range instances {
-		in := &instances[i]
-		row.Readers, row.Messages = addOptional(row.Readers, in.IPProcs), addOptional(row.Messages, in.CurDepth)
-		if in.IPProcs != nil {
-			row.Known++
-		}
+func (q *query) picks(r *record) bool {
+	switch {
+	case q.status != "" && r.Status != q.status,
+		q.protection != "" && r.Protection != q.protection,
+		q.protected == "no" && r.Protection != apitype.NotProtected && r.Protection != "",
+		q.watched == "no" && r.Status != "",
+		q.state != "" && (r.Status == "" || triage.GroupOf(r.Condition) != q.state),
+		q.queue != "" && r.Queue != q.queue:
+		return false
 	}
-	local := snap.Rows[row.Queue]
-	if env, ok := triage.EnvOf(local); ok {
-		if env.CURDEPTH > 0 && !slices.Contains(local.Missing, "MSGAGE") {
-			row.OldestS = &env.MSGAGE
-		}
-	}
-	return row
+	isOn := func(in apitype.InstanceRecord) bool { return q.matchesSearch(in.QMgr) }
+	return q.matchesSearch(r.Queue) || q.matchesSearch(r.Clusters...) || q.matchesSearch(r.Rules...) || slices.ContainsFunc(r.Instances, isOn)
 }
 
-func addOptional(sum, n *int) *int {
-	if n == nil {
-		return sum
-	}
-	if sum == nil {
-		sum = new(int)
-	}
-	total := *sum + *n
-	return &total
+// column is the header of a sortable column.
+type column struct {
+	Name, Title string
+	Numbers     bool
 }
 
-// sortRows sorts rows by a column, in descending order if by starts with "-". Ties are sorted by name.
-func sortRows[T any](rows []T, by string, columns map[string]func(x, y *T) int, name func(*T) string) {
-	column, descending := strings.CutPrefix(by, "-")
-	compare := columns[column]
-	slices.SortFunc(rows, func(x, y T) int {
-		if compare != nil {
-			if c := compare(&x, &y); c != 0 && descending {
-				return -c
-			} else if c != 0 {
-				return c
-			}
-		}
-		if column == "name" && descending {
-			return strings.Compare(name(&y), name(&x))
-		}
-		return strings.Compare(name(&x), name(&y))
-	})
+// Columns returns the headers of the table.
+func (*QueueTable) Columns() []column {
+	return []column{
+		{"name", "Queue", false}, {"cluster", "Cluster", false}, {"status", "Status", false}, {"messages", "Messages", true},
+		{"oldest", "Oldest", true}, {"readers", "Readers", true}, {"protection", "Protection", false}, {"instances", "Instances", false},
+	}
 }
 
-// paginate returns one page of rows.
-func paginate[T any](rows []T, page, size int, paged bool) (part []T, current, pages int) {
-	if !paged {
-		return append([]T{}, rows[:min(size, len(rows))]...), 1, 1
+// Trend returns the path of a queue's small chart, or "" if it has no messages, or no stored samples.
+func (t *QueueTable) Trend(r *record) string {
+	if r.Messages == nil || *r.Messages == 0 {
+		return ""
 	}
-	pages = max(1, (len(rows)+size-1)/size)
-	current = min(max(page, 1), pages)
-	return append([]T{}, rows[(current-1)*size:min(current*size, len(rows))]...), current, pages
+	return t.history.trendOf(r.Queue, t.Now)
+}
+
+// countLink is a count of queues, and the filter that lists them.
+type countLink struct {
+	Text, Class  string
+	Param, Value string
+}
+
+// statusClasses has the CSS class of each status.
+var statusClasses = map[apitype.QueueStatus]string{
+	apitype.QueueCritical: "open", apitype.QueueWarning: "warn", apitype.QueueUnknown: "unknown", apitype.QueueOK: "normal",
+}
+
+// StatusClass returns the CSS class of a status.
+func (*page) StatusClass(s apitype.QueueStatus) string { return statusClasses[s] }
+
+// CountLinks returns the counts that are not 0.
+func (*page) CountLinks(counts apitype.QueueCounts) (links []countLink) {
+	for _, s := range apitype.QueueStatuses {
+		if n := counts.Status[s]; n > 0 {
+			links = append(links, countLink{wording.Number(n) + " " + string(s), "st " + statusClasses[s], "status", string(s)})
+		}
+	}
+	for _, p := range apitype.QueueProtections {
+		if n := counts.Protection[p]; n > 0 {
+			links = append(links, countLink{wording.Number(n) + " " + p.Phrase(), textIf(p == apitype.NotProtected, "warn"), "protection", string(p)})
+		}
+	}
+	return links
 }

@@ -10,16 +10,7 @@ import (
 // ownMember returns the daemon's own report for the site. It is built once per snapshot.
 func (snap *snapshot) ownMember() triage.SiteMember {
 	snap = snap.shared()
-	snap.ownOnce.Do(func() {
-		snap.own = triage.OwnMember(snap.Judgement)
-		for i := range snap.own.Instances {
-			in := &snap.own.Instances[i]
-			row := snap.Rows[in.Queue]
-			if env, ok := triage.EnvOf(row); ok {
-				in.Readers = apitype.Sampled(row, "IPPROCS", env.IPPROCS)
-			}
-		}
-	})
+	snap.ownOnce.Do(func() { snap.own = triage.OwnMember(snap.Judgement) })
 	return snap.own
 }
 

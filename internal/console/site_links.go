@@ -5,6 +5,7 @@ import (
 	"html/template"
 
 	"github.com/situationd/situationd/internal/alerting/triage"
+	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations/rule"
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -51,7 +52,7 @@ func (p *page) MemberLink(at triage.Place, item string) template.HTML {
 }
 
 // SiteQueueLink formats a queue's name, with a link to its page here, or else beside its worst instance.
-func (p *page) SiteQueueLink(row triage.SiteQueue) template.HTML {
+func (p *page) SiteQueueLink(row *apitype.QueueRecord) template.HTML {
 	if p.snap.Rows[row.Queue] != nil {
 		return p.QueueLink(row.Queue)
 	}

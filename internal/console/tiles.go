@@ -40,7 +40,6 @@ type memberState struct {
 var (
 	memberNormal   = memberState{0, "normal", "good"}
 	memberObserves = memberState{1, "only observes", "normal"}
-	memberObserved = memberState{1, "observed problem", "normal"} // under a rule that only observes
 	memberUnknown  = memberState{2, "unknown", "unknown"}
 	memberHandled  = memberState{3, "handled", "handled"}
 	memberDrained  = memberState{4, "drained", "held"}
@@ -52,9 +51,9 @@ var (
 	stateOfLevel = map[incident.Level]memberState{
 		incident.NeedsYou: memberNeedsYou, incident.Warning: memberWarning, incident.Pending: memberPending, incident.Handled: memberHandled,
 	}
-	stateOfCondition = map[apitype.Condition]memberState{
-		apitype.ConditionLate: memberNeedsYou, apitype.ConditionNeedsYou: memberNeedsYou, apitype.ConditionUnknown: memberUnknown,
-		apitype.ConditionPending: memberPending, apitype.ConditionHandled: memberHandled, apitype.ConditionObserved: memberObserved,
+	// stateOfStatus serves for the faults that are no incident, so a level outranks a warning.
+	stateOfStatus = map[apitype.QueueStatus]memberState{
+		apitype.QueueCritical: memberNeedsYou, apitype.QueueWarning: {2, "warning", "warn"}, apitype.QueueUnknown: memberUnknown,
 	}
 )
 
@@ -66,11 +65,11 @@ type tileRows struct {
 
 // Tiles returns a tile for each member, also for those without queues.
 func (v *SiteView) Tiles() (rows tileRows) {
-	states := v.whole.memberStates()
+	states, unserved := v.whole.memberStates(), v.whole.countUnserved()
 	var all []tile
 	for i := range v.whole.members {
 		m := &v.whole.members[i]
-		all = append(all, tile{v.whole.places[m.QMgr], cmp.Or(states[m.QMgr], memberNormal), tileFacts(m, v.whole.senders[m.QMgr])})
+		all = append(all, tile{v.whole.places[m.QMgr], cmp.Or(states[m.QMgr], memberNormal), tileFacts(m, v.whole.senders[m.QMgr], unserved[m.QMgr])})
 	}
 	byName := func(x, y tile) int { return cmp.Compare(x.QMgr, y.QMgr) }
 	slices.SortFunc(all, func(x, y tile) int { return cmp.Or(cmp.Compare(y.State.rank, x.State.rank), byName(x, y)) })
@@ -101,8 +100,12 @@ func (s *siteState) memberStates() map[string]memberState {
 			add(qmgr, stateOfLevel[in.Level])
 		}
 	}
-	for i := range s.Stalled {
-		add(s.Stalled[i].QMgr, stateOfCondition[s.Stalled[i].Condition()])
+	for _, q := range s.Records {
+		for i := range q.Instances {
+			if in := &q.Instances[i]; in.Depth != nil { // the others have no current report
+				add(in.QMgr, stateOfStatus[in.Status])
+			}
+		}
 	}
 	for _, note := range s.Drained {
 		add(note.QMgr, memberDrained)
@@ -127,28 +130,39 @@ func troubledBy(in *incident.Incident) (qmgrs []string) {
 }
 
 // reportedState returns the state that a member's own report shows, or its lack.
-func reportedState(m *triage.SiteMember) (worst memberState) {
+func reportedState(m *triage.SiteMember) memberState {
 	switch {
 	case m.Awaited, m.Standby:
 		return memberUnknown
 	case m.Silence != "":
 		return memberSilent
 	case m.Observes:
-		worst = memberObserves
+		return memberObserves
 	}
-	for i := range m.Instances {
-		if state := stateOfCondition[m.Instances[i].Condition]; state.rank > worst.rank {
-			worst = state
-		}
-	}
-	return worst
+	return memberNormal
 }
 
-func tileFacts(m *triage.SiteMember, senders apitype.Senders) []tileFact {
+// countUnserved counts, for each member, the instances whose fault is the lack of a working reader.
+func (s *siteState) countUnserved() map[string]int {
+	counts := map[string]int{}
+	for _, q := range s.Records {
+		for i := range q.Instances {
+			in := &q.Instances[i]
+			counts[in.QMgr] += oneIf(q.Guarded && isUnserved(in))
+		}
+	}
+	return counts
+}
+
+func isUnserved(in *apitype.InstanceRecord) bool {
+	return in.Reader.Lacks() && (in.Status == apitype.QueueCritical || in.Status == apitype.QueueWarning)
+}
+
+func tileFacts(m *triage.SiteMember, senders apitype.Senders, unserved int) []tileFact {
 	if m.Awaited || m.Silence != "" {
 		return []tileFact{{Text: "readers, messages and channels unknown"}}
 	}
-	return []tileFact{readersFact(m.Instances, len(m.Unserved())), waitingFact(m, senders), channelsFact(m.Stalled, senders)}
+	return []tileFact{readersFact(m.Instances, unserved), waitingFact(m, senders), channelsFact(m.Stalled, senders)}
 }
 
 // total is a sum of which some parts may be unknown.

@@ -20,7 +20,7 @@ func (s consoleSource) OwnReply() *estate.Reply[estate.Facts] {
 		return nil
 	}
 	status := d.StatusOf(apitype.StatusFilter{Queue: " "}) // no queue has this name
-	facts := estate.Facts{Attention: status.Attention, Lowered: d.server.api.Lowered().Lowered, Instances: d.server.console.Instances()}
+	facts := estate.Facts{Attention: status.Attention, Lowered: d.server.api.Lowered().Lowered}
 	return &estate.Reply[estate.Facts]{Daemon: estate.Daemon{Status: &status}, Value: facts}
 }
 

@@ -30,11 +30,14 @@ func Inaction(f *Facts, row *sample.Row) string {
 	return ""
 }
 
+// StopObservingFix is the step that makes an observing daemon act.
+const StopObservingFix = "write observe: false in the configuration file, and start without --observe"
+
 // checkDaemon records the reasons why the daemon would not act at all.
 func (c *checker) checkDaemon(rules []coveringRule) {
 	switch {
 	case c.Observe:
-		c.addGap(rating.Observe, rating.Off, "write observe: false in the configuration file, and start without --observe", "the daemon only observes")
+		c.addGap(rating.Observe, rating.Off, StopObservingFix, "the daemon only observes")
 	case c.Inactive != "" && c.Unproven == "":
 		c.addGap(rating.Inactive, rating.Limit, "ask the daemon that acts", "%s", c.Inactive)
 	}

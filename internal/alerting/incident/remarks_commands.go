@@ -14,6 +14,8 @@ func releaseHold(m *remarked) []string {
 	return []string{cmdline.Release(m.on[0].QMgr, m.Name, m.Reason)}
 }
 
+func releaseOnSite(m *remarked) []string { return []string{cmdline.ReleaseOnSite(m.Name, m.Reason)} }
+
 func releaseBreaker(m *remarked) []string {
 	return []string{cmdline.For(m.on[0].QMgr, "release", "--situation", m.Name)}
 }

@@ -88,6 +88,7 @@ const (
 	GaveUp        Code = "gave_up"
 	RanInVain     Code = "ran_in_vain"
 	Hold          Code = "hold"
+	HoldOnSite    Code = "hold_on_site" // only the site has it, so no daemon sends it
 	HoldAmong     Code = "hold_among_others"
 	Maintenance   Code = "maintenance"
 	Disabled      Code = "disabled"
@@ -202,6 +203,7 @@ var remarkTable = []remarkWords{
 		next: "find out why the program has not helped; the journal has its output. It runs again only after the rule has cleared",
 	},
 	{code: Hold, now: onHold, or: orIf, next: "if that hold is no longer needed, run ${command} on ${qmgr}'s host", command: releaseHold, link: Anchor{"run", PageRelease}},
+	{code: HoldOnSite, now: onHold, or: orIf, next: "if that hold is no longer needed, run ${command} on the site's first host", command: releaseOnSite, link: Anchor{"run", PageRelease}},
 	{
 		code: HoldAmong, now: onHold, or: orIf, link: Anchor{"release it in the console", PageRelease},
 		next: "if that hold is no longer needed, release it in the console. The command release would end other holds too",

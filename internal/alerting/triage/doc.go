@@ -10,9 +10,9 @@
 // fault.go decides the fault of an item. diagnosis.go adds its state now (remarks.go) and its obstacles (obstacles.go), as
 // codes. Package incident has their sentences, and groups the results of symptoms.go for people.
 //
-// JudgeSite combines the reports of all members into the table of the site: instances.go has one daemon's report,
-// site_queues.go the rows, site_queues_text.go their words, and site_headline.go the conclusion. queue_brief.go has
-// the top of a queue's page.
+// JudgeSite combines the reports of all members into one record for each queue, which every page and command prints.
+// instances.go has one daemon's report, site_queues.go the records, site_readers.go their instances,
+// site_protection.go their protection, and site_headline.go the conclusion. queue_brief.go has the top of a queue's page.
 //
 // Package protection answers a different question: what would happen if a reader failed now?
 //

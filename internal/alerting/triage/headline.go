@@ -114,8 +114,8 @@ func headlineOf(j *Judgement, incidents []incident.Incident) Headline {
 	case len(unprotectedQueues(&j.Facts)) > 0:
 		text, reason := describeBrokenRules(j)
 		return Headline{Text: text, More: more(reason), Unprotected: true}
-	case len(missingChecks(j.Checks)) > 0:
-		h.Text = "situationd lacks a requirement"
+	case len(missingChecks(j.Checks)) > 0: // the checks run only without a connection, and no sample has failed yet
+		return Headline{Text: "situationd is not connected to " + j.QMgr, More: more(Sentence(missingChecks(j.Checks)[0].Text))}
 	case len(reminders(j)) > 0:
 		return Headline{Good: true, Text: nothingUrgent, More: more(describeReminders(j.QMgr, reminders(j)) + ".")}
 	default:

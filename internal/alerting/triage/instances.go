@@ -20,16 +20,6 @@ func GroupOf(c apitype.Condition) Group {
 	return Group(c)
 }
 
-// worstByQueue holds the worst condition of each queue.
-type worstByQueue map[string]apitype.Condition
-
-func (w worstByQueue) add(queue string, c apitype.Condition) {
-	if old, ok := w[queue]; ok {
-		c = c.Worse(old)
-	}
-	w[queue] = c
-}
-
 func conditionOf(it *Item) apitype.Condition {
 	if it.Late {
 		return apitype.ConditionLate
@@ -43,48 +33,84 @@ func conditionOf(it *Item) apitype.Condition {
 // maxOthers limits the other queue managers that the report of one instance names.
 const maxOthers = 16
 
-// GuardedInstances returns the daemon's share of the table of the site. It needs the facts of all items.
-func GuardedInstances(j *Judgement) []apitype.GuardedInstance {
-	items := map[string][]*Item{}
+// localInstances returns the daemon's share of the records: its guarded instances, and its other queues. It needs the
+// facts of all items.
+func localInstances(j *Judgement) (guarded, others []apitype.GuardedInstance) {
+	guarded = []apitype.GuardedInstance{}
+	if j.Sample == nil {
+		return guarded, nil
+	}
+	items, rules := map[string][]*Item{}, map[string][]string{}
 	for _, it := range j.Items {
 		items[it.Key.Queue] = append(items[it.Key.Queue], it)
 	}
-	out := []apitype.GuardedInstance{}
-	for i := range j.Protection {
-		p := &j.Protection[i]
-		if row := j.Rows[p.Queue]; row != nil && isGuarded(p) {
-			out = append(out, guardedInstance(j, p, row, items[p.Queue]))
-		}
+	for i := range j.Runner.Items {
+		key := &j.Runner.Items[i].Key
+		rules[key.Queue] = append(rules[key.Queue], key.Situation)
 	}
-	return out
+	verdicts := map[string]*apitype.Protection{}
+	for i := range j.Protection {
+		verdicts[j.Protection[i].Queue] = &j.Protection[i]
+	}
+	for i := range j.Sample.Rows {
+		row := &j.Sample.Rows[i]
+		p := verdicts[row.Queue]
+		if p == nil && (row.Indirect || row.Absent) {
+			continue
+		}
+		in := sampledValues(row, p, rules[row.Queue])
+		if p != nil && isGuarded(p) {
+			addGuarding(j, &in, row, items[row.Queue])
+			guarded = append(guarded, in)
+			continue
+		}
+		for _, it := range items[row.Queue] {
+			in.Condition = in.Condition.Worse(conditionOf(it))
+		}
+		others = append(others, in)
+	}
+	return guarded, others
 }
 
-func guardedInstance(j *Judgement, p *apitype.Protection, row *sample.Row, items []*Item) apitype.GuardedInstance {
-	in := apitype.GuardedInstance{Queue: p.Queue, Protection: p.State, ByFormula: p.ByFormula, Gap: mainGap(p), Others: otherQMgrs(row)}
-	in.Lowered = j.IsLowered(p.Queue)
-	if i := slices.IndexFunc(p.Gaps, isNoMonQ); i >= 0 && p.ByFormula {
+// InstanceOf returns the report of an instance of which only the protection is known.
+func InstanceOf(p *apitype.Protection) apitype.GuardedInstance {
+	in := apitype.GuardedInstance{Queue: p.Queue, Protection: p.State, ByFormula: p.ByFormula, Gap: mainGap(p)}
+	if i := slices.IndexFunc(p.Gaps, func(g apitype.Gap) bool { return g.IsAboutMonitoring() }); i >= 0 && p.ByFormula {
 		in.Unmonitored = &p.Gaps[i]
 	}
-	if depth, known := WaitingMessages(row); known {
-		in.Depth = &depth
+	return in
+}
+
+// sampledValues returns the report of an instance before its items count. p may be nil.
+func sampledValues(row *sample.Row, p *apitype.Protection, rules []string) apitype.GuardedInstance {
+	in := apitype.GuardedInstance{Queue: row.Queue}
+	if p != nil {
+		in = InstanceOf(p)
 	}
-	condition := apitype.ConditionNormal
+	if p != nil || len(rules) > 0 {
+		in.Condition = apitype.ConditionNormal
+	}
+	in.Clusters, in.Rules, in.WaitS = row.Clusters, rules, oldestAge(row)
+	if env, ok := EnvOf(row); ok {
+		in.Depth, in.Readers = apitype.Sampled(row, "CURDEPTH", env.CURDEPTH), apitype.Sampled(row, "IPPROCS", env.IPPROCS)
+	}
+	return in
+}
+
+// addGuarding adds the values that only the rules about an instance's readers know.
+func addGuarding(j *Judgement, in *apitype.GuardedInstance, row *sample.Row, items []*Item) {
+	in.Others, in.Lowered = otherQMgrs(row), j.IsLowered(row.Queue)
 	for _, it := range items {
 		if it.aboutReaders || it.Group == GroupNeedsYou { // the other conditions would read as an outage
-			condition = condition.Worse(conditionOf(it))
+			in.Condition = in.Condition.Worse(conditionOf(it))
 		}
 	}
-	in.Condition = condition
-	in.WaitS = oldestAge(row)
 	if it := measuringItem(items); it != nil {
 		in.Service = it.Service.State
 		in.MaxWaitS = seconds(it.Rule.MaxWait)
 		in.WaitS = knownWait(j, it)
 	}
-	return in
 }
-
-func isNoMonQ(g apitype.Gap) bool { return g.Reason == rating.NoMonQ }
 
 // IsLowered reports whether the daemon has changed a lever of an item.
 func (j *Judgement) IsLowered(item string) bool {
@@ -146,15 +172,17 @@ func isGuarded(p *apitype.Protection) bool {
 
 // mainGap returns the gap that determines the protection, or nil.
 func mainGap(p *apitype.Protection) *apitype.Gap {
-	var q protection.Queue
-	for _, g := range p.Gaps {
-		q.Gaps = append(q.Gaps, protection.Gap{Code: g.Reason, Level: g.Level, Text: g.Text, Fix: g.Fix})
+	for _, level := range rating.Levels {
+		hasLevel := func(g apitype.Gap) bool { return g.Level == level }
+		i := slices.IndexFunc(p.Gaps, func(g apitype.Gap) bool { return hasLevel(g) && isFirstToMend(&g) })
+		if i < 0 {
+			i = slices.IndexFunc(p.Gaps, hasLevel)
+		}
+		if i >= 0 {
+			return &p.Gaps[i]
+		}
 	}
-	g := q.MainGap()
-	if g == nil {
-		return nil
-	}
-	return &apitype.Gap{Reason: g.Code, Level: g.Level, Text: g.Text, Fix: g.Fix}
+	return nil
 }
 
 // unprotectedQueues returns the verdicts on the local queues whose acting rules cannot work.

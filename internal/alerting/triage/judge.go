@@ -101,10 +101,9 @@ type Judgement struct {
 	Jobs        map[string]*actions.Job       // by queue
 	Stalls      []*Stall                      // worst first
 
-	followers            []*Item // see findLeader; they are among BenignItems
-	findings             []*finding
-	blocked              map[rule.Key]*actions.Blocked
-	needsPersonElsewhere map[string]bool // by queue
+	followers []*Item // see findLeader; they are among BenignItems
+	findings  []*finding
+	blocked   map[rule.Key]*actions.Blocked
 }
 
 // Judge determines the state of each item. benign holds the result of IsBenign for each situation.
@@ -134,10 +133,6 @@ func Judge(f *Facts, benign map[*rule.Situation]bool) *Judgement {
 	}
 	for i := range f.Actions.Jobs {
 		j.Jobs[f.Actions.Jobs[i].Target.Queue] = &f.Actions.Jobs[i]
-	}
-	j.needsPersonElsewhere = map[string]bool{}
-	for i := range f.Elsewhere {
-		j.needsPersonElsewhere[f.Elsewhere[i].Item] = true
 	}
 	j.judgeItems()
 	for _, it := range j.Items {
@@ -448,12 +443,7 @@ func WaitingMessages(row *sample.Row) (int, bool) {
 }
 
 // StateRank orders states, worst first. An item without a state comes last.
-func StateRank(s State) int {
-	if i := slices.Index(States, s); i >= 0 {
-		return i
-	}
-	return len(States)
-}
+func StateRank(s State) int { return rankIn(States, s) }
 
 // Cause returns the guard that blocks the item, or the reason why its messages stay, or "".
 func (it *Item) Cause() string {

@@ -2,7 +2,6 @@ package triage
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/situationd/situationd/situations/sample"
 )
@@ -40,22 +39,3 @@ func (o otherInstances) areAllUnserved() bool { return o.total > 0 && o.unserved
 
 // areAllStalled ignores the instances without a reader, such as a cold reserve.
 func (o otherInstances) areAllStalled() bool { return o.areAllUnserved() && o.stalled > 0 }
-
-// QueueState returns the state of a whole queue, given the state of its local instance. The queue is not
-// normal while another instance needs a person, or while the state of another instance is unknown.
-func (j *Judgement) QueueState(queue string, local State) State {
-	switch {
-	case local == "" || StateRank(local) <= StateRank(StateOpen):
-		return local
-	case j.needsPersonElsewhere[queue]:
-		return StateOpen
-	case local != StateNormal || len(j.Peers) == 0 || j.Rows[queue] == nil:
-		return local
-	}
-	for in := range j.Rows[queue].OtherInstances() {
-		if slices.ContainsFunc(j.Peers, func(p Peer) bool { return p.QMgr == in.QMgr && p.State != PeerObserves }) {
-			return StateUnknown
-		}
-	}
-	return local
-}

@@ -24,6 +24,8 @@ type QueueBrief struct {
 	Summary             string
 	Problem, Did, Helps Text
 	Step                Step
+
+	status apitype.QueueStatus
 }
 
 // Step is the one thing in the console that helps most. The page offers it as its first button.
@@ -51,21 +53,20 @@ const (
 // then whatever else is not normal. heldOn lists the members that have a hold on the queue.
 func (s *Site) BriefOn(j *Judgement, queue string, heldOn []string) QueueBrief {
 	items := j.Find(func(it *Item) bool { return it.Key.Queue == queue })
-	row := &SiteQueue{Queue: queue, Condition: apitype.ConditionNormal}
-	if i := slices.IndexFunc(s.Queues, func(q SiteQueue) bool { return q.Queue == queue }); i >= 0 {
-		row = &s.Queues[i]
-	}
+	row := cmp.Or(s.rowNamed[queue], &siteRow{QueueRecord: apitype.QueueRecord{Queue: queue, Condition: apitype.ConditionNormal}})
 	var b QueueBrief
 	switch {
 	case len(items) > 0 && items[0].State != StateNormal && !items[0].Benign:
 		b = briefOfItem(j, items[0])
 	case len(items) > 0:
-		b = briefOfNormalQueue(j, items, row, heldOn)
+		b = briefOfNormalQueue(j, row, heldOn)
 	default:
 		b.Summary = "No rule watches this queue on " + j.QMgr + "."
 	}
 	isUrgentHere := len(items) > 0 && items[0].Group == GroupNeedsYou
 	b.addOthers(s.problemsOf(row), isUrgentHere)
+	b.Helps = s.holds.widenAdvice(b.Helps, cmp.Or(b.Step.At.QMgr, j.QMgr))
+	b.status = row.Status
 	return b
 }
 
@@ -127,7 +128,7 @@ func summarizeCondition(it *Item) string {
 }
 
 // briefOfNormalQueue describes a queue whose local items are all normal.
-func briefOfNormalQueue(j *Judgement, items []*Item, row *SiteQueue, heldOn []string) QueueBrief {
+func briefOfNormalQueue(j *Judgement, row *siteRow, heldOn []string) QueueBrief {
 	b := QueueBrief{Condition: apitype.ConditionNormal}
 	hold := decide.StrictestHold(j.Holds, row.Queue, j.Rows[row.Queue], j.At)
 	switch {
@@ -139,6 +140,9 @@ func briefOfNormalQueue(j *Judgement, items []*Item, row *SiteQueue, heldOn []st
 		b.Problem = Text{Plain("situationd would not act if the reader failed. "), Name(Sentence(hold.SentenceFor(row.Queue)))}
 		b.Helps = stepsFor(j, row.Queue, holdRemark(j, hold))
 		b.Step = changeIn(b.Helps)
+	case len(heldOn) > 0 && row.Reason == apitype.ReasonOnHold:
+		b.Summary = summarizeHold(row, heldOn)
+		b.Problem, b.Helps = peerText(Sentence(row.Detail)), peerText(row.Fix)
 	case row.worstElsewhere() != nil:
 		in := row.worstElsewhere()
 		b.Condition = in.Condition
@@ -147,34 +151,25 @@ func briefOfNormalQueue(j *Judgement, items []*Item, row *SiteQueue, heldOn []st
 	case row.Condition != apitype.ConditionNormal:
 		b.Condition = row.Condition
 		b.Summary = "Messages wait for a channel."
-	case isUnprotected(row) && row.lacksFallback():
-		b.Summary = "The queue has no spare reader."
-		b.Problem = Text{Name(Sentence(row.Gap.Text))}
-	case isUnprotected(row) && row.Gap != nil:
-		b.Summary = "The queue is not protected."
-		b.Problem = Text{Plain("On "), Name(row.GapOn), Plain(", a rule cannot work: "), Name(row.Gap.Text), Plain(".")}
-		b.Helps = Text{Name(Sentence(row.Gap.Fix))}
-	case j.Observe:
-		b.Summary = "The queue is normal; situationd only observes."
-	case !slices.ContainsFunc(items, func(it *Item) bool { return !it.observes() }):
-		b.Summary = "The queue is normal; its rule only observes."
-	case slices.ContainsFunc(row.Instances, func(in SiteInstance) bool { return in.mayHang }):
+	case row.state == rating.Unprotected, row.Reason == apitype.ReasonOnHold:
+		b.Summary = "The queue is " + row.ProtectionText() + "."
+		b.Problem, b.Helps = peerText(Sentence(row.Detail)), peerText(Sentence(row.Fix))
+	case row.isOnlyObserved(), j.Observe:
+		b.Summary = "The queue is ok, and only observed."
+	case slices.ContainsFunc(row.reports, func(r instanceReport) bool { return hasUnknownWait(r.instance) && !lacksReader(r.instance) }):
 		b.Summary = "The queue has readers; it is unknown how long its messages have waited."
-	case row.IsProtectedByFormula():
-		b.Summary = "The queue is normal; only a formula protects it."
-		b.Good = true
-	case row.Protection == rating.Protected:
-		b.Summary = "The queue is served and protected."
-		b.Good = true
+	case row.Guarded:
+		b.Summary = "The queue is ok, and " + row.Protection.Phrase() + row.Reason.Note() + "."
+		b.Good = row.Protection != apitype.NotProtected
 	default:
-		b.Summary = "The queue is normal."
+		b.Summary = "The queue is ok."
 		b.Good = true
 	}
 	return b
 }
 
 // summarizeHold names the members that have a hold. It adds a problem elsewhere, which the hold must not hide.
-func summarizeHold(row *SiteQueue, qmgrs []string) string {
+func summarizeHold(row *siteRow, qmgrs []string) string {
 	const maxNamed = 4
 	slices.Sort(qmgrs)
 	text := "The queue is on hold on " + wording.List(slices.Compact(qmgrs), maxNamed) + "."
@@ -185,7 +180,7 @@ func summarizeHold(row *SiteQueue, qmgrs []string) string {
 }
 
 // summarizeElsewhere states the condition of another member's instance in one short sentence.
-func summarizeElsewhere(in *SiteInstance) string {
+func summarizeElsewhere(in *apitype.InstanceRecord) string {
 	switch in.Condition {
 	case apitype.ConditionLate:
 		return "Messages are late on " + in.QMgr + "."
@@ -203,8 +198,10 @@ func summarizeElsewhere(in *SiteInstance) string {
 }
 
 // worstElsewhere returns the worst instance on another queue manager, or nil if all are normal.
-func (q *SiteQueue) worstElsewhere() *SiteInstance {
-	i := slices.IndexFunc(q.Instances, func(in SiteInstance) bool { return !in.Local && in.Condition != apitype.ConditionNormal && in.isAsked })
+func (q *siteRow) worstElsewhere() *apitype.InstanceRecord {
+	i := slices.IndexFunc(q.Instances, func(in apitype.InstanceRecord) bool {
+		return !in.Local && in.Condition != apitype.ConditionNormal && !slices.Contains(q.unasked, in.QMgr)
+	})
 	if i < 0 {
 		return nil
 	}
@@ -219,7 +216,7 @@ type queueProblem struct {
 }
 
 // problemsOf lists the stalled channels and the other instances of a queue that need a person, worst first.
-func (s *Site) problemsOf(row *SiteQueue) (out []queueProblem) {
+func (s *Site) problemsOf(row *siteRow) (out []queueProblem) {
 	for i := range s.Stalled {
 		c := &s.Stalled[i]
 		for _, q := range c.Queues {
@@ -233,8 +230,10 @@ func (s *Site) problemsOf(row *SiteQueue) (out []queueProblem) {
 		if p.Item != row.Queue || p.Local {
 			continue
 		}
-		there := SiteInstance{Place: p.Place, Condition: apitype.ConditionNeedsYou}
-		if slices.ContainsFunc(row.Instances, func(in SiteInstance) bool { return in.QMgr == p.QMgr && in.Condition == apitype.ConditionLate }) {
+		there := apitype.InstanceRecord{Place: p.Place, Condition: apitype.ConditionNeedsYou}
+		if slices.ContainsFunc(row.Instances, func(in apitype.InstanceRecord) bool {
+			return in.QMgr == p.QMgr && in.Condition == apitype.ConditionLate
+		}) {
 			there.Condition = apitype.ConditionLate
 		}
 		out = append(out, queueProblem{p, there.Condition, summarizeElsewhere(&there)})
@@ -278,7 +277,8 @@ func (b *QueueBrief) Class() string {
 	switch {
 	case b.Good:
 		return "good"
-	case b.Condition == "", b.Condition == apitype.ConditionNormal && len(b.Problem) == 0:
+	case b.Condition == "", b.Condition == apitype.ConditionNormal && len(b.Problem) == 0,
+		b.Condition == apitype.ConditionObserved && b.status == apitype.QueueOK:
 		return "normal"
 	case b.Condition == apitype.ConditionNormal:
 		return "warn"

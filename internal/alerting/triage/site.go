@@ -3,6 +3,7 @@ package triage
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
@@ -10,7 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
-// SiteMember is the report of one queue manager's daemon. Only QMgr and Console are trusted.
+// SiteMember is the report of one queue manager's daemon. Only QMgr is trusted, and Console is checked.
 type SiteMember struct {
 	QMgr string
 	// Console is the URL of the member's console, without a trailing slash. It is "" if there is none to link to.
@@ -24,9 +25,11 @@ type SiteMember struct {
 	Observes  bool
 	Drained   *apitype.Drained
 	Attention *apitype.Attention // nil if unknown
-	Instances []apitype.GuardedInstance
-	Stalled   []apitype.StalledChannel
-	Symptoms  []incident.Symptom // nil if unknown
+	// Instances and Queues are the member's guarded and other queues. For a silent member they date from SampledAt.
+	Instances, Queues []apitype.GuardedInstance
+	SampledAt         time.Time // zero if unknown
+	Stalled           []apitype.StalledChannel
+	Symptoms          []incident.Symptom // nil if unknown
 	// SampleError is set if the daemon answers, but has no current sample.
 	SampleError string
 	Standby     bool
@@ -44,7 +47,7 @@ func (m *SiteMember) isDrained() bool { return m.Drained != nil || m.wasDrained 
 
 func (m *SiteMember) answers() bool { return m.Silence == "" && !m.Awaited }
 
-// Site is the state of the protected queues on all members.
+// Site is the state of the queues on all members.
 type Site struct {
 	Headline Headline `json:"headline"`
 	Members  int      `json:"members"`
@@ -54,7 +57,10 @@ type Site struct {
 	Standing []incident.Line `json:"standing"`
 	// Coverage counts the members, and the queues by their protection.
 	Coverage string `json:"coverage"`
-	// Queues is sorted worst first.
+	// Records has the verdict on each queue, worst first.
+	Records []*apitype.QueueRecord `json:"-"`
+	Counts  apitype.QueueCounts    `json:"queue_counts"`
+	// Queues has the records of the guarded queues.
 	Queues []SiteQueue `json:"queues"`
 	// Problems lists the problems that need a person, each as the daemon that sees its cause describes it.
 	Problems []SiteProblem `json:"problems"`
@@ -68,15 +74,13 @@ type Site struct {
 	awaited  []string          // the silent members that may still answer
 	hearsay  []apitype.Concern // the problems that only the notes of peers show
 	symptoms []incident.Symptom
+	rows     []*siteRow // in the order of Records
+	rowNamed map[string]*siteRow
+	holds    sharedHolds
 }
 
 // Place is a queue manager with the address of its console.
-type Place struct {
-	QMgr string `json:"qmgr"`
-	// Console is "" for the daemon that shows the site, and if no console answers.
-	Console string `json:"console"`
-	Local   bool   `json:"-"`
-}
+type Place = apitype.Place
 
 // MemberNote is a remark on one member.
 type MemberNote struct {
@@ -130,8 +134,10 @@ func JudgeSite(members []SiteMember) *Site {
 		s.addNotes(&members[i])
 	}
 	slices.SortStableFunc(s.Stalled, func(x, y SiteChannel) int { return cmp.Compare(x.Condition().Rank(), y.Condition().Rank()) })
-	s.Queues = siteQueues(members, s.Stalled)
 	needYou := s.addProblems(members)
+	s.holds = findSharedHolds(members)
+	s.addQueues(members)
+	s.Queues = s.guardedQueues()
 	s.symptoms = siteSymptoms(s, members)
 	s.Incidents, s.Standing = incident.Group(s.symptoms)
 	s.Coverage = s.describeCoverage()
@@ -279,9 +285,10 @@ func (m *SiteMember) ownProblems() int {
 func OwnMember(j *Judgement) SiteMember {
 	m := SiteMember{
 		QMgr: j.QMgr, Local: true, Observes: j.Observe, Drained: apitype.DrainedOf(j.Drain),
-		Attention: j.Attention(), Instances: GuardedInstances(j), Stalled: StalledChannels(&j.Facts),
+		Attention: j.Attention(), SampledAt: j.Runner.SampledAt, Stalled: StalledChannels(&j.Facts),
 		Symptoms: j.Symptoms(), Standby: j.Standby, Warnings: j.Warnings, Checks: j.Checks, Slowdowns: j.Slowdowns, lastDrained: j.DrainedPeers,
 	}
+	m.Instances, m.Queues = localInstances(j)
 	for i := range j.Holds {
 		m.Holds = append(m.Holds, apitype.HeldOf(&j.Holds[i]))
 	}

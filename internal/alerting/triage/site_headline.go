@@ -17,10 +17,10 @@ func siteHeadline(s *Site, members []SiteMember, needYou int) Headline {
 	h := Headline{NeedYou: needYou}
 	titles := incident.Summary(s.Incidents)
 	conditions := withoutEmpty(
-		s.describeAwaited(), s.describeDrained(), describeObserving(members), describeUnprotected(s.queuesWith(hasBrokenRule)),
+		s.describeAwaited(), s.describeDrained(), describeObserving(members), describeUnprotected(s.queuesWith((*siteRow).hasBrokenRule)),
 	)
 	if needYou == 0 {
-		conditions = append(conditions, withoutEmpty(describeNoSpare(s.queuesWith((*SiteQueue).LacksSpare)))...)
+		conditions = append(conditions, withoutEmpty(describeNoSpare(s.queuesWith((*siteRow).lacksFallback)))...)
 	}
 	isTroubled := needYou+len(s.Silent)+len(s.Stalled)+len(conditions) > 0
 	if !isTroubled {
@@ -69,7 +69,7 @@ func describeUnprotected(queues []string) string {
 	if len(queues) == 0 {
 		return ""
 	}
-	return wording.Series(queues) + wording.Agree(len(queues), " is", " are") + " not protected"
+	return wording.Series(queues) + wording.Agree(len(queues), " is", " are") + " unprotected"
 }
 
 func describeNoSpare(queues []string) string {
@@ -79,20 +79,17 @@ func describeNoSpare(queues []string) string {
 	return "No spare reader is left for " + wording.Series(queues)
 }
 
-func hasBrokenRule(q *SiteQueue) bool { return isUnprotected(q) && !q.lacksFallback() }
-func isUnprotected(q *SiteQueue) bool { return q.Protection == rating.Unprotected }
-
-func (s *Site) queuesWith(match func(*SiteQueue) bool) (names []string) {
-	for i := range s.Queues {
-		if match(&s.Queues[i]) {
-			names = append(names, s.Queues[i].Queue)
+func (s *Site) queuesWith(match func(*siteRow) bool) (names []string) {
+	for _, row := range s.rows {
+		if row.Guarded && match(row) {
+			names = append(names, row.Queue)
 		}
 	}
 	return names
 }
 
 func (s *Site) describeLate() string {
-	late := s.queuesWith(func(q *SiteQueue) bool { return q.Condition == apitype.ConditionLate })
+	late := s.queuesWith(func(q *siteRow) bool { return q.Condition == apitype.ConditionLate })
 	if len(late) == 0 {
 		return ""
 	}
@@ -224,32 +221,8 @@ func (s *Site) hasOwnWords(note apitype.Concern) bool {
 // IsCalm reports whether every member answers, nothing needs a person, and every queue is normal and has working rules.
 // Only then may a page suggest an experiment.
 func (s *Site) IsCalm() bool {
-	troubled := s.queuesWith(func(q *SiteQueue) bool { return q.Condition != apitype.ConditionNormal || isUnprotected(q) })
+	troubled := s.queuesWith(func(q *siteRow) bool { return q.Condition != apitype.ConditionNormal || q.state == rating.Unprotected })
 	return s.Headline.NeedYou+len(troubled)+len(s.Silent)+len(s.Drained)+len(s.Stalled) == 0
-}
-
-// CountQueues counts the queues of each group. A queue counts once, in its worst group, however many rules watch it and
-// however many instances it has. The count covers the table of the site, and all other queues that j watches.
-func (s *Site) CountQueues(j *Judgement) map[Group]int {
-	worst := worstByQueue{}
-	for i := range s.Queues {
-		worst.add(s.Queues[i].Queue, s.Queues[i].Condition)
-	}
-	for _, it := range j.Items {
-		if it.Key.Item().Queue() != "" {
-			worst.add(it.Key.Queue, conditionOf(it))
-		}
-	}
-	for i := range s.Problems {
-		if queue := queueOf(s.Problems[i].Item); queue != "" {
-			worst.add(queue, apitype.ConditionNeedsYou)
-		}
-	}
-	counts := map[Group]int{}
-	for _, c := range worst {
-		counts[GroupOf(c)]++
-	}
-	return counts
 }
 
 // queueOf returns the name of an item if it is a queue, or else "".

@@ -2,39 +2,24 @@ package triage
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection/rating"
 )
 
-// SiteQueue is one row of the table of the site. Unknown values are null.
-type SiteQueue struct {
-	Queue string `json:"queue"`
-	// Condition is the worst one among the instances, and among the channels for which messages of the queue wait.
-	Condition apitype.Condition `json:"condition"`
-	// Protection is the worst one among the instances: unprotected, unknown, off, partly or protected.
-	Protection rating.State `json:"protection"`
-	// ByFormula is set if only formulas protect the queue on some member. They may miss a reader that hangs.
-	ByFormula bool `json:"by_formula,omitempty"`
-	// Gap is the reason for Protection, on the queue manager GapOn. Both are left out for a protected queue.
-	Gap   *apitype.Gap `json:"gap,omitempty"`
-	GapOn string       `json:"gap_on,omitempty"`
-	// MaxWaitS is the shortest max_wait of any instance, in seconds.
-	MaxWaitS *float64 `json:"max_wait_s"`
-	// WaitS is the longest known wait in seconds, on an instance or for a channel. WaitsAt names that place.
-	WaitS   *float64 `json:"wait_s"`
-	WaitsAt string   `json:"waits_at"`
-	// WaitIsPartial is set if the wait on some instance is unknown.
-	WaitIsPartial bool `json:"wait_is_partial"`
-	// Instances is sorted worst first.
-	Instances []SiteInstance `json:"instances"`
+// siteRow is the record of a queue, with the facts from which JudgeSite derives it.
+type siteRow struct {
+	apitype.QueueRecord
 
-	hasActingRule bool // on some member, even a silent one
-	lacksRule     bool // on a member that answers
-	isOneOut      bool // see followsOutage
-	isOneSilent   bool
-	reports       []instanceReport // of the acting daemons that answer
+	state       rating.State    // the worst one among the instances
+	named       map[string]bool // the queue managers that some member names as having an instance
+	isOneOut    bool            // see followsOutage
+	isOneSilent bool
+	reports     []instanceReport // of the guarded instances whose daemons act and answer
+	unruled     []string         // the members that answer, and have an instance that no rule guards
+	unasked     []string         // the queue managers with an instance that are not among the members
 }
 
 type instanceReport struct {
@@ -42,165 +27,208 @@ type instanceReport struct {
 	instance *apitype.GuardedInstance
 }
 
-// SiteInstance is one instance in the table of the site.
-type SiteInstance struct {
-	Place
-	Condition apitype.Condition `json:"condition"`
-	// State describes the instance in a few words, such as "unserved, lowered".
-	State string `json:"state"`
-	Depth *int   `json:"CURDEPTH"`
-	// Works is set if the instance is normal, and known to be read. For Unserved, see SiteMember.Unserved.
-	Works    bool `json:"-"`
-	Unserved bool `json:"-"`
-	Drained  bool `json:"-"`
-	// Note completes State under a formula, which reports no state of service.
-	Note string `json:"-"`
-
-	isAsked bool // its queue manager is among the members
-	mayHang bool // it has a reader, and messages of unknown age
-}
-
-// protectionStates lists the states of protection, worst first.
-var protectionStates = []rating.State{rating.Unprotected, rating.Unknown, rating.TurnedOff, rating.Partly, rating.Protected}
-
 // queueTable builds the rows of the site.
 type queueTable struct {
 	members map[string]*SiteMember
-	rows    map[string]*SiteQueue
-	// named holds, for each queue, the queue managers that some member names as having an instance.
-	named map[string]map[string]bool
+	rows    map[string]*siteRow
 }
 
-// siteQueues returns the rows of the table, worst first.
-func siteQueues(members []SiteMember, stalled []SiteChannel) []SiteQueue {
-	t := queueTable{members: map[string]*SiteMember{}, rows: map[string]*SiteQueue{}, named: map[string]map[string]bool{}}
+// addQueues makes the record of each queue, sorts the records worst first, and counts them.
+func (s *Site) addQueues(members []SiteMember) {
+	t := queueTable{members: map[string]*SiteMember{}, rows: map[string]*siteRow{}}
 	for i := range members {
-		m := &members[i]
-		t.members[m.QMgr] = m
-		unserved := m.Unserved()
-		for k := range m.Instances {
-			t.addInstance(m, &m.Instances[k], unserved[m.Instances[k].Queue])
+		t.members[members[i].QMgr] = &members[i]
+		t.addGuarded(&members[i])
+	}
+	for i := range members {
+		t.addUnguarded(&members[i])
+	}
+	for i := range s.Stalled {
+		t.addChannel(&s.Stalled[i])
+	}
+	for i := range s.Problems {
+		if queue := queueOf(s.Problems[i].Item); queue != "" {
+			t.row(queue).worsen(apitype.ConditionNeedsYou, apitype.QueueCritical)
 		}
 	}
-	for i := range stalled {
-		t.addChannel(&stalled[i])
-	}
-	out := make([]SiteQueue, 0, len(t.rows))
-	for name, row := range t.rows {
-		t.addUnreported(row, t.named[name])
-		slices.SortFunc(row.Instances, func(x, y SiteInstance) int {
-			return cmp.Or(cmp.Compare(x.Condition.Rank(), y.Condition.Rank()), cmp.Compare(x.QMgr, y.QMgr))
+	for _, row := range t.rows {
+		t.addUnreported(row)
+		row.concludeProtection(s.holds)
+		slices.Sort(row.Clusters)
+		slices.Sort(row.Rules)
+		slices.SortFunc(row.Instances, func(x, y apitype.InstanceRecord) int {
+			return cmp.Or(cmp.Compare(StatusRank(x.Status), StatusRank(y.Status)), cmp.Compare(x.Condition.Rank(), y.Condition.Rank()), cmp.Compare(x.QMgr, y.QMgr))
 		})
-		out = append(out, *row)
+		s.rows = append(s.rows, row)
 	}
-	slices.SortFunc(out, func(x, y SiteQueue) int {
-		return cmp.Or(cmp.Compare(x.rank(), y.rank()), cmp.Compare(y.overrun(), x.overrun()), cmp.Compare(x.Queue, y.Queue))
-	})
-	return out
+	slices.SortFunc(s.rows, worstRowFirst)
+	s.rowNamed = t.rows
+	s.Counts = apitype.QueueCounts{Status: map[apitype.QueueStatus]int{}, Protection: map[apitype.QueueProtection]int{}}
+	for _, row := range s.rows {
+		s.Records = append(s.Records, &row.QueueRecord)
+		s.Counts.Status[row.Status]++
+		s.Counts.Protection[row.Protection]++
+	}
+	delete(s.Counts.Status, "")
+	delete(s.Counts.Protection, "")
 }
 
-func (t *queueTable) row(queue string) *SiteQueue {
+// Record returns the record of a queue, or nil if no member reports the queue.
+func (s *Site) Record(queue string) *apitype.QueueRecord {
+	if row := s.rowNamed[queue]; row != nil {
+		return &row.QueueRecord
+	}
+	return nil
+}
+
+func (t *queueTable) row(queue string) *siteRow {
 	if t.rows[queue] == nil {
-		t.rows[queue] = &SiteQueue{Queue: clipName(queue), Condition: apitype.ConditionNormal, Protection: rating.Protected, Instances: []SiteInstance{}}
-		t.named[queue] = map[string]bool{}
+		record := apitype.QueueRecord{Queue: clipName(queue), Condition: apitype.ConditionNormal, Instances: []apitype.InstanceRecord{}}
+		t.rows[queue] = &siteRow{QueueRecord: record, state: rating.Protected}
 	}
 	return t.rows[queue]
 }
 
-func (t *queueTable) addInstance(m *SiteMember, in *apitype.GuardedInstance, isUnserved bool) {
-	row := t.row(in.Queue)
-	for _, qmgr := range in.Others[:min(len(in.Others), maxOthers)] {
-		t.named[in.Queue][qmgr] = true
+// addGuarded adds the instances of a member whose rules protect them, or would.
+func (t *queueTable) addGuarded(m *SiteMember) {
+	diagnosed := m.diagnosedReaders()
+	for i := range m.Instances {
+		in := &m.Instances[i]
+		row := t.row(in.Queue)
+		row.Guarded = true
+		if row.named == nil {
+			row.named = map[string]bool{}
+		}
+		for _, qmgr := range in.Others[:min(len(in.Others), maxOthers)] {
+			row.named[qmgr] = true
+		}
+		row.addLimit(in.MaxWaitS)
+		row.addInstance(m, in, reportedInstance(m, in, diagnosed[in.Queue]))
+		if !m.answers() {
+			row.addSilence(m)
+			continue
+		}
+		row.isOneOut = row.isOneOut || in.Lowered || m.isDrained()
+		row.ByFormula = row.ByFormula || in.ByFormula
+		if m.Observes { // it has no acting rule that could fail
+			row.addProtection(rating.TurnedOff, &gapOfObserver, m.QMgr)
+			continue
+		}
+		row.addProtection(in.Protection, in.Gap, m.QMgr)
+		row.reports = append(row.reports, instanceReport{m.QMgr, in})
 	}
-	row.addLimit(in.MaxWaitS)
-	if !m.Observes && !isObserveGap(in.Gap) {
-		row.hasActingRule = true
-	}
-	if !m.answers() { // the values are old
-		t.named[in.Queue][m.QMgr] = true
-		return
-	}
-	condition := in.Condition
-	if condition.Rank() < 0 {
-		condition = apitype.ConditionUnknown
-	}
-	instance := SiteInstance{Place: m.place(), Condition: condition, State: describeInstance(m, in, condition), Depth: in.Depth, Drained: m.isDrained()}
-	if condition != apitype.ConditionUnknown {
-		instance.describeReading(in, isUnserved)
-	}
-	row.add(instance)
-	row.isOneOut = row.isOneOut || in.Lowered || m.isDrained()
-	row.ByFormula = row.ByFormula || in.ByFormula
-	row.addWait(in.WaitS, "on "+clipName(m.QMgr))
-	if m.Observes {
-		row.addProtection(rating.TurnedOff, &gapOfObserver, m.QMgr)
-		return
-	}
-	row.addProtection(protectionOf(m, in), in.Gap, m.QMgr)
-	row.reports = append(row.reports, instanceReport{m.QMgr, in})
 }
 
-// protectionOf returns the protection of an instance. A daemon that observes has no acting rule that could fail.
-func protectionOf(m *SiteMember, in *apitype.GuardedInstance) rating.State {
-	switch state := in.Protection; {
-	case m.Observes:
-		return rating.TurnedOff
-	case slices.Contains(protectionStates, state):
-		return state
+// addUnguarded adds the other queues of a member.
+func (t *queueTable) addUnguarded(m *SiteMember) {
+	for i := range m.Queues {
+		in := &m.Queues[i]
+		row := t.row(in.Queue)
+		record := unguardedInstance(m, in)
+		switch {
+		case row.named[m.QMgr]: // another member guards the queue, and nobody judges this reader
+			record.Condition = record.Condition.Worse(apitype.ConditionUnknown)
+			record.Status = statusOf(record.Condition, in.Depth)
+			record.State = describeUnreported(m)
+			row.addMissingRule(m)
+		case !row.Guarded && (in.Gap != nil || len(in.Clusters) > 0):
+			row.addProtection(rating.TurnedOff, in.Gap, m.QMgr)
+		}
+		row.addInstance(m, in, record)
 	}
-	return rating.Unknown
+}
+
+// addInstance adds an instance with its numbers.
+func (q *siteRow) addInstance(m *SiteMember, in *apitype.GuardedInstance, record apitype.InstanceRecord) {
+	q.Instances = append(q.Instances, record)
+	q.worsen(record.Condition, record.Status)
+	q.Clusters = addNames(q.Clusters, in.Clusters)
+	q.Rules = addNames(q.Rules, in.Rules)
+	q.Messages = addCount(q.Messages, in.Depth)
+	q.Readers = addCount(q.Readers, record.Readers)
+	q.SumsArePartial = q.SumsArePartial || record.Depth == nil || record.Readers == nil
+	if !m.answers() || in.WaitS == nil || *in.WaitS < 0 {
+		q.WaitIsPartial = true
+	} else if q.isLongerWait(*in.WaitS) {
+		q.setWait(*in.WaitS, "on "+record.QMgr)
+	}
 }
 
 // addChannel counts the waits on a transmission queue.
 func (t *queueTable) addChannel(c *SiteChannel) {
 	for _, q := range c.Queues {
 		row := t.row(q.Queue)
-		row.hasActingRule = true
+		row.Guarded = true
 		row.addLimit(&q.MaxWaitS)
-		row.addWait(&q.WaitS, "on "+c.QMgr+", for "+c.Name())
+		if row.isLongerWait(q.WaitS) {
+			row.setWait(q.WaitS, "on "+c.QMgr+", for "+c.Name())
+		}
 		if q.Late {
-			row.Condition = apitype.ConditionLate
+			row.worsen(apitype.ConditionLate, apitype.QueueCritical)
 		} else {
-			row.Condition = row.Condition.Worse(apitype.ConditionPending)
+			row.worsen(apitype.ConditionPending, apitype.QueueWarning)
+		}
+		if row.named == nil { // no member reports a guarded instance
+			row.addProtection(rating.Unknown, nil, "")
 		}
 	}
 }
 
 // addUnreported adds the instances that only other members know.
-func (t *queueTable) addUnreported(row *SiteQueue, named map[string]bool) {
-	if len(row.Instances) == 0 {
-		row.addProtection(rating.Unknown, nil, "")
-	}
+func (t *queueTable) addUnreported(row *siteRow) {
 	for i := range row.Instances {
-		delete(named, row.Instances[i].QMgr)
+		delete(row.named, row.Instances[i].QMgr)
 	}
-	for qmgr := range named {
-		row.WaitIsPartial = true
-		m := t.members[qmgr]
-		if m == nil { // its daemon is not among the chosen members, or there is none
-			row.Instances = append(row.Instances, SiteInstance{Place: Place{QMgr: clipName(qmgr)}, Condition: apitype.ConditionUnknown, State: stateNotAsked})
-			continue
+	for _, qmgr := range slices.Sorted(maps.Keys(row.named)) {
+		row.WaitIsPartial, row.SumsArePartial = true, true
+		in := apitype.InstanceRecord{Status: apitype.QueueUnknown, Condition: apitype.ConditionUnknown, Reader: apitype.ReaderUnknown}
+		if m := t.members[qmgr]; m != nil {
+			in.Place, in.State, in.Drained = m.place(), describeUnreported(m), m.isDrained()
+			row.worsen(in.Condition, in.Status)
+			row.addMissingRule(m)
+		} else { // its daemon is not among the chosen members, or there is none
+			in.QMgr, in.State = clipName(qmgr), "not asked"
+			row.unasked = append(row.unasked, in.QMgr)
 		}
-		row.add(SiteInstance{Place: m.place(), Condition: apitype.ConditionUnknown, State: describeUnreported(m), Drained: m.isDrained()})
-		if m.answers() {
-			row.lacksRule = true
-			continue
-		}
-		row.isOneOut, row.isOneSilent = true, true
-		row.addProtection(rating.Unknown, nil, "")
+		row.Instances = append(row.Instances, in)
 	}
 }
 
-func (q *SiteQueue) add(in SiteInstance) {
-	in.isAsked = true
-	q.Instances = append(q.Instances, in)
-	q.Condition = q.Condition.Worse(in.Condition)
+func (q *siteRow) worsen(c apitype.Condition, status apitype.QueueStatus) {
+	q.Condition = q.Condition.Worse(c)
+	if StatusRank(status) < StatusRank(q.Status) {
+		q.Status = status
+	}
 }
 
-// maxSeconds limits the times that a member may claim, so that they fit a Duration.
-const maxSeconds = 1e9
+// Limits of the values that a member may claim. They keep sums and durations in range, and pages small.
+const (
+	maxSeconds = 1e9
+	maxCount   = 999_999_999
+	maxNames   = 32
+)
 
-func (q *SiteQueue) addLimit(maxWaitS *float64) {
+func addCount(sum, n *int) *int {
+	if n == nil {
+		return sum
+	}
+	total := min(max(*n, 0), maxCount)
+	if sum != nil {
+		total += *sum
+	}
+	return &total
+}
+
+func addNames(list, names []string) []string {
+	for _, name := range names {
+		if name = clipName(name); len(list) < maxNames && !slices.Contains(list, name) {
+			list = append(list, name)
+		}
+	}
+	return list
+}
+
+func (q *siteRow) addLimit(maxWaitS *float64) {
 	if maxWaitS == nil || *maxWaitS <= 0 {
 		return
 	}
@@ -209,81 +237,56 @@ func (q *SiteQueue) addLimit(maxWaitS *float64) {
 	}
 }
 
-func (q *SiteQueue) addWait(waitS *float64, place string) {
-	if waitS == nil || *waitS < 0 {
-		q.WaitIsPartial = true
-		return
-	}
-	if q.WaitS != nil && *waitS <= *q.WaitS {
-		return
-	}
-	q.WaitS = new(min(*waitS, maxSeconds))
-	if *waitS >= 1 {
+func (q *siteRow) isLongerWait(waitS float64) bool {
+	return waitS >= 0 && (q.WaitS == nil || waitS > *q.WaitS)
+}
+
+func (q *siteRow) setWait(waitS float64, place string) {
+	q.WaitS = new(min(waitS, maxSeconds))
+	if waitS >= 1 {
 		q.WaitsAt = place
 	}
 }
 
-func (q *SiteQueue) addProtection(state rating.State, gap *apitype.Gap, qmgr string) {
-	if slices.Index(protectionStates, state) >= slices.Index(protectionStates, q.Protection) {
-		return
+// StatusRank orders statuses, worst first. A queue without a rule comes last.
+func StatusRank(s apitype.QueueStatus) int { return rankIn(apitype.QueueStatuses, s) }
+
+// ProtectionRank orders the words for protection, worst first. A queue without a cluster comes last.
+func ProtectionRank(p apitype.QueueProtection) int { return rankIn(apitype.QueueProtections, p) }
+
+// rankIn returns the index of a value, or the length of the list if it lacks the value.
+func rankIn[T comparable](list []T, value T) int {
+	if i := slices.Index(list, value); i >= 0 {
+		return i
 	}
-	q.Protection = state
-	q.Gap, q.GapOn = nil, ""
-	if gap != nil {
-		q.Gap = &apitype.Gap{Reason: clipName(gap.Reason), Level: clipName(gap.Level), Text: clipSentence(gap.Text), Fix: memberAdvice(gap.Fix, qmgr)}
-		q.GapOn = clipName(qmgr)
-	}
+	return len(list)
 }
 
-// OnlyObserved reports whether the queue's protection is off because a rule or a daemon only observes.
-func (q *SiteQueue) OnlyObserved() bool {
-	if q.Protection == rating.Unknown {
-		return !q.hasActingRule
+// worstRowFirst orders the rows. Among the healthy queues, those that nobody has protected yet come last.
+func worstRowFirst(x, y *siteRow) int {
+	if c := cmp.Or(cmp.Compare(StatusRank(x.Status), StatusRank(y.Status)), cmp.Compare(x.faultRank(), y.faultRank())); c != 0 {
+		return c
 	}
-	return q.Protection == rating.TurnedOff && isObserveGap(q.Gap)
+	return cmp.Or(
+		falseFirst(!x.Guarded, !y.Guarded), falseFirst(x.isOnlyObserved(), y.isOnlyObserved()),
+		cmp.Compare(rankIn(protectionStates, x.state), rankIn(protectionStates, y.state)),
+		cmp.Compare(y.overrun(), x.overrun()), cmp.Compare(x.Queue, y.Queue),
+	)
 }
 
-func isObserveGap(g *apitype.Gap) bool { return g != nil && g.Reason == rating.Observe }
-
-// rank orders the rows. A rule that cannot work is worse than an outage that is being handled. Healthy queues that nobody
-// has protected yet come last.
-func (q *SiteQueue) rank() int {
-	protectionRank := slices.Index(protectionStates, q.Protection)
-	if q.OnlyObserved() {
-		protectionRank = len(protectionStates)
+// faultRank orders the rows of one status. It is equal for all that are ok.
+func (q *siteRow) faultRank() int {
+	if q.Status == apitype.QueueOK {
+		return 0
 	}
-	conditionRank := q.Condition.Rank()
-	if q.Protection == rating.Unprotected {
-		conditionRank = min(conditionRank, apitype.ConditionUnknown.Rank())
-	}
-	return conditionRank*(len(protectionStates)+1) + protectionRank
+	return q.Condition.Rank()
 }
 
-// overrun returns the longest wait as a multiple of max_wait, for a row that needs a person. The other rows keep
+// overrun returns the longest wait as a multiple of max_wait, for a critical row. The other rows keep
 // their places, although their waits change.
-func (q *SiteQueue) overrun() float64 {
-	if GroupOf(q.Condition) != GroupNeedsYou || q.WaitS == nil || q.MaxWaitS == nil {
+func (q *siteRow) overrun() float64 {
+	if q.Status != apitype.QueueCritical || q.WaitS == nil || q.MaxWaitS == nil {
 		return 0
 	}
 	return *q.WaitS / *q.MaxWaitS
-}
-
-// IsProtectedByFormula reports whether the queue's rules can work, but are only formulas on some member.
-func (q *SiteQueue) IsProtectedByFormula() bool {
-	return q.ByFormula && q.Protection == rating.Protected
-}
-
-// LacksSpare reports whether the queue is unprotected only because its other instances have an outage.
-func (q *SiteQueue) LacksSpare() bool { return isUnprotected(q) && q.lacksFallback() }
-
-func (q *SiteQueue) lacksFallback() bool { return followsOutage(q.Gap, q.isOneOut) }
-
-// UnprotectedOn lists the queues of a member whose acting rules cannot work.
-func UnprotectedOn(m *SiteMember) (queues []string) {
-	for i := range m.Instances {
-		if protectionOf(m, &m.Instances[i]) == rating.Unprotected {
-			queues = append(queues, m.Instances[i].Queue)
-		}
-	}
-	return queues
 }

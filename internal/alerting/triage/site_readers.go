@@ -1,60 +1,149 @@
 package triage
 
 import (
+	"cmp"
+
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations/sample"
 )
 
-// leavesUnserved has the states of readers that decide whether an instance is served.
-var leavesUnserved = map[incident.Reader]bool{
-	incident.ReaderNone: true, incident.ReaderCrashing: true, incident.ReaderStalled: true, incident.ReaderGetDisabled: true, incident.ReaderReturning: true,
-	incident.ReaderFailing: false, incident.ReaderSlow: false, incident.ReaderBack: false, incident.ReaderOver: false,
+// readerStates has the diagnoses that decide the state of an instance's readers.
+var readerStates = map[incident.Reader]apitype.ReaderState{
+	incident.ReaderNone: apitype.ReaderNone, incident.ReaderStalled: apitype.ReaderStalled, incident.ReaderSlow: apitype.ReaderSlow,
+	incident.ReaderCrashing: apitype.ReaderFailing, incident.ReaderGetDisabled: apitype.ReaderFailing,
+	incident.ReaderReturning: apitype.ReaderFailing, incident.ReaderFailing: apitype.ReaderFailing,
+	incident.ReaderBack: apitype.ReaderOK, incident.ReaderOver: apitype.ReaderOK,
 }
 
-// Unserved returns the member's queues that lack a working reader which a rule expects. The member's diagnosis decides.
-// The values decide for a rule that observes, and for a fault that is not confirmed yet.
-func (m *SiteMember) Unserved() map[string]bool {
-	diagnosed := map[string]bool{}
+// diagnosedReaders returns the state of the readers for each queue of the member that is part of an incident.
+func (m *SiteMember) diagnosedReaders() map[string]apitype.ReaderState {
+	states := map[string]apitype.ReaderState{}
 	for i := range m.Symptoms {
 		s := &m.Symptoms[i]
-		if is, decides := leavesUnserved[s.Reader]; decides {
-			diagnosed[s.Item] = diagnosed[s.Item] || is
+		if state, decides := readerStates[s.Reader]; decides && !states[s.Item].Lacks() {
+			states[s.Item] = state
 		}
 	}
-	out := map[string]bool{}
-	for i := range m.Instances {
-		in := &m.Instances[i]
-		is, isDiagnosed := diagnosed[in.Queue]
-		if !isDiagnosed {
-			is = in.Service == sample.StateUnserved || (in.Service == "" && lacksReader(in))
-		}
-		if c := in.Condition; is && c != apitype.ConditionNormal && c != apitype.ConditionUnknown {
-			out[in.Queue] = true
-		}
-	}
-	return out
+	return states
 }
 
-// describeReading adds the state of the readers to an instance whose condition is known.
-func (s *SiteInstance) describeReading(in *apitype.GuardedInstance, isUnserved bool) {
-	service := in.Service
-	hasUnjudgedReaders := service == "" && in.Readers != nil
-	isRead := sample.IsServed(service) || hasUnjudgedReaders
-	// A rule also calls an empty instance without readers normal.
-	seemsToWork := s.Condition == apitype.ConditionNormal && isRead && !lacksReader(in)
-	s.mayHang = seemsToWork && hasUnknownWait(in)
-	s.Works = seemsToWork && !s.mayHang
-	s.Unserved = isUnserved
-	switch {
-	case s.mayHang:
-		s.Note = "wait unknown"
-	case service != "": // State has it
-	case lacksReader(in):
-		s.Note = "no reader"
-	case isUnserved:
-		s.Note = "unserved"
+// reportedInstance returns the record of a guarded instance. The member's diagnosis decides the state of its readers, so
+// that the record agrees with the incident. The values decide for a rule that observes, and for an unconfirmed fault.
+func reportedInstance(m *SiteMember, in *apitype.GuardedInstance, diagnosed apitype.ReaderState) apitype.InstanceRecord {
+	record := sampledInstance(m, in)
+	if !m.answers() {
+		return record
 	}
+	switch record.Condition {
+	case apitype.ConditionUnknown:
+	case apitype.ConditionNormal:
+		record.Reader = measuredReader(in)
+	default:
+		record.Reader = cmp.Or(diagnosed, measuredReader(in))
+	}
+	record.State = describeReader(&record)
+	if in.Lowered {
+		record.State += ", lowered"
+	}
+	if m.Drained != nil {
+		record.State += ", drained"
+	}
+	return record
+}
+
+// unguardedInstance returns the record of an instance whose readers no rule judges.
+func unguardedInstance(m *SiteMember, in *apitype.GuardedInstance) apitype.InstanceRecord {
+	record := sampledInstance(m, in)
+	if in.Condition == "" {
+		record.Condition, record.Status = apitype.ConditionNormal, ""
+	}
+	if m.answers() {
+		record.State = cmp.Or(string(record.Status), stateNoRule)
+		if lacksReader(in) {
+			record.Reader = apitype.ReaderNone
+		}
+	}
+	return record
+}
+
+// sampledInstance returns the status and the numbers of an instance. Those of a silent member are old.
+func sampledInstance(m *SiteMember, in *apitype.GuardedInstance) apitype.InstanceRecord {
+	record := apitype.InstanceRecord{
+		Place: m.place(), Status: apitype.QueueUnknown, Condition: apitype.ConditionUnknown, Reader: apitype.ReaderUnknown, Drained: m.isDrained(),
+	}
+	if !m.answers() {
+		record.State, record.LastDepth, record.LastSampled = describeUnreported(m), in.Depth, m.SampledAt
+		return record
+	}
+	if in.Condition.Rank() >= 0 {
+		record.Condition, record.Status = in.Condition, statusOf(in.Condition, in.Depth)
+	}
+	record.Depth, record.Readers, record.Lowered = in.Depth, in.Readers, in.Lowered
+	return record
+}
+
+// statusOf returns the status of an instance. A fault that is only observed counts while messages may wait.
+func statusOf(c apitype.Condition, depth *int) apitype.QueueStatus {
+	isEmpty := depth != nil && *depth == 0
+	switch {
+	case GroupOf(c) == GroupNeedsYou:
+		return apitype.QueueCritical
+	case c == apitype.ConditionUnknown:
+		return apitype.QueueUnknown
+	case c == apitype.ConditionNormal, c == apitype.ConditionObserved && isEmpty:
+		return apitype.QueueOK
+	}
+	return apitype.QueueWarning
+}
+
+// measuredReader returns the state of the readers as the values of an instance show it.
+func measuredReader(in *apitype.GuardedInstance) apitype.ReaderState {
+	hasUnjudgedReaders := in.Service == "" && in.Readers != nil
+	switch {
+	case lacksReader(in):
+		return apitype.ReaderNone
+	case in.Service == sample.StateUnserved:
+		return apitype.ReaderStalled
+	case in.Service == sample.StateBehind:
+		return apitype.ReaderSlow
+	case (sample.IsServed(in.Service) || hasUnjudgedReaders) && !hasUnknownWait(in):
+		return apitype.ReaderOK
+	}
+	return apitype.ReaderUnknown
+}
+
+// describeReader returns the word for the readers of an instance, and that for its condition if they do not explain it.
+func describeReader(in *apitype.InstanceRecord) string {
+	word := string(in.Reader)
+	isExplained := in.Reader.Lacks() || in.Reader == apitype.ReaderSlow
+	if in.Reader == apitype.ReaderNone {
+		word = "no reader"
+	}
+	switch {
+	case in.Condition == apitype.ConditionLate && isExplained:
+		return "late, " + word
+	case in.Status == apitype.QueueCritical && !isExplained:
+		return in.Condition.Word()
+	case in.Reader == apitype.ReaderUnknown && in.Condition != apitype.ConditionUnknown:
+		return "reader unknown"
+	}
+	return word
+}
+
+const stateNoRule = "no rule"
+
+// describeUnreported returns the state of an instance that its own member does not judge.
+func describeUnreported(m *SiteMember) string {
+	switch {
+	case m.answers():
+		return stateNoRule
+	case m.isDrained():
+		return "drained"
+	case m.Awaited:
+		return "no answer yet"
+	}
+	return "silent"
 }
 
 // hasUnknownWait reports whether an instance has messages of unknown age, as without MONQ.

@@ -9,7 +9,6 @@ import (
 	"github.com/situationd/situationd/internal/alerting/catalog"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/apitype"
-	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
@@ -26,6 +25,7 @@ func siteSymptoms(s *Site, members []SiteMember) (out []incident.Symptom) {
 		out = append(append(out, m.faults()...), m.conditions()...)
 	}
 	for i := range out {
+		out[i].Remarks = s.holds.widenRemarks(out[i].Remarks)
 		out[i].Disputed = out[i].Kind == incident.KindDaemon && answers[out[i].QMgr]
 	}
 	for _, note := range hearsaySymptoms(s.hearsay) {
@@ -200,34 +200,27 @@ func fixOf(fix string) Text {
 
 // conditions returns the gaps in the protection of queues, and in the knowledge about them.
 func (s *Site) conditions() (out []incident.Symptom) {
-	for i := range s.Queues {
-		q := &s.Queues[i]
+	for _, q := range s.rows {
 		for _, r := range q.reports {
 			out = append(out, q.instanceGaps(r.qmgr, r.instance)...)
 		}
-		for _, in := range q.Instances {
-			gap := incident.Symptom{Level: incident.Standing, QMgr: in.QMgr}
-			switch {
-			case q.OnlyObserved():
-			case !in.isAsked:
-				gap.Kind, gap.Problem = incident.KindUnknown, "The instances are unknown here: no daemon was asked."
-			case in.State == stateNoRule:
-				gap.Kind = incident.KindGap
-				gap.Item = q.Queue
-				gap.Problem = "Not protected: no rule covers this instance."
-			}
-			if gap.Kind != "" {
-				out = append(out, gap)
-			}
+		if q.isOnlyObserved() {
+			continue
+		}
+		for _, qmgr := range q.unasked {
+			out = append(out, incident.Symptom{Kind: incident.KindUnknown, Level: incident.Standing, QMgr: qmgr, Problem: "The instances are unknown here: no daemon was asked."})
+		}
+		for _, qmgr := range q.unruled {
+			out = append(out, incident.Symptom{Kind: incident.KindGap, Level: incident.Standing, QMgr: qmgr, Item: q.Queue, Problem: Sentence(gapOfNoRule.Text)})
 		}
 	}
 	return out
 }
 
 // instanceGaps returns the standing conditions of one instance.
-func (q *SiteQueue) instanceGaps(qmgr string, in *apitype.GuardedInstance) (out []incident.Symptom) {
+func (q *siteRow) instanceGaps(qmgr string, in *apitype.GuardedInstance) (out []incident.Symptom) {
 	s := incident.Symptom{Level: incident.Standing, QMgr: qmgr, Item: in.Queue}
-	if isObserveGap(in.Gap) {
+	if in.Gap != nil && in.Gap.Reason == rating.Observe {
 		return nil
 	}
 	switch gap := in.Unmonitored; {
@@ -244,7 +237,7 @@ func (q *SiteQueue) instanceGaps(qmgr string, in *apitype.GuardedInstance) (out 
 	if in.Gap == nil || q.hasOtherLine(in.Gap) {
 		return out
 	}
-	lead := "Not protected: "
+	lead := "Unprotected: "
 	s.Kind = incident.KindGap
 	switch in.Protection {
 	case rating.Partly:
@@ -261,52 +254,7 @@ func (q *SiteQueue) instanceGaps(qmgr string, in *apitype.GuardedInstance) (out 
 var gapsOfSilence = []rating.Code{rating.NoWitness, rating.NoDaemon, rating.Backlog}
 
 // hasOtherLine reports whether a gap only repeats an incident, a hold or the gap of another instance. Its advice would mislead.
-func (q *SiteQueue) hasOtherLine(g *apitype.Gap) bool {
+func (q *siteRow) hasOtherLine(g *apitype.Gap) bool {
 	followsSilence := q.isOneSilent && slices.Contains(gapsOfSilence, g.Reason)
 	return g.Reason == rating.Held || g.Reason == rating.PeerInactive || followsSilence || followsOutage(g, q.isOneOut)
-}
-
-// describeCoverage counts the queues by what would happen if another reader failed.
-func (s *Site) describeCoverage() string {
-	words := map[rating.State]string{
-		rating.Protected: "protected", rating.Partly: "partly protected", rating.TurnedOff: "with protection off",
-		rating.Unknown: "with unknown protection", rating.Unprotected: "not protected",
-	}
-	counts := map[string]int{}
-	for i := range s.Queues {
-		switch q := &s.Queues[i]; {
-		case q.OnlyObserved():
-			counts["only observed"]++
-		case q.lacksRule && q.Protection == rating.Protected:
-			counts[words[rating.Partly]]++
-		case q.lacksFallback():
-			counts["without a spare reader"]++
-		case q.IsProtectedByFormula():
-			counts[protection.ProtectedByFormula]++
-		default:
-			counts[words[q.Protection]]++
-		}
-	}
-	parts := []string{wording.NumberOf(s.Members, "queue manager")}
-	protectedFirst := func(x, y string) int {
-		return cmp.Or(falseFirst(x != "protected", y != "protected"), cmp.Compare(x, y))
-	}
-	for i, word := range slices.SortedFunc(maps.Keys(counts), protectedFirst) {
-		number := wording.Number(counts[word])
-		if i == 0 {
-			number = wording.NumberOf(counts[word], "queue")
-		}
-		parts = append(parts, number+" "+word)
-	}
-	return strings.Join(parts, ", ") + "."
-}
-
-// followsOutage reports whether a gap only follows from an outage of the other instances. isOneOut is set if one of them
-// is lowered, drained or silent.
-func followsOutage(g *apitype.Gap, isOneOut bool) bool {
-	if g == nil {
-		return false
-	}
-	lostItsReserve := g.Reason == rating.NoneAvailable && isOneOut
-	return g.Reason == rating.NoneServed || g.Reason == rating.Lowered || lostItsReserve
 }

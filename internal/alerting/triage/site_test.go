@@ -39,8 +39,8 @@ func stalledMember(level apitype.StallLevel, waitS float64) func(*SiteMember) {
 	}
 }
 
-func describeRow(q *SiteQueue) string {
-	text := strings.Join([]string{q.Queue, string(q.Condition), q.ProtectionWord(), q.MaxWait(), q.LongestWait()}, " ")
+func describeRow(q *apitype.QueueRecord) string {
+	text := strings.Join([]string{q.Queue, string(q.Status), q.ProtectionText(), q.MaxWait(), q.LongestWait()}, " ")
 	for _, in := range q.Instances {
 		text += "|" + in.QMgr + " " + in.State
 	}
@@ -102,7 +102,7 @@ func TestJudgeSite(t *testing.T) {
 		members := []SiteMember{servedOn("QM3", "QM2"), servedOn("QM2", "QM3"), {QMgr: "FR1", Attention: &apitype.Attention{Idle: true}}}
 		c.change(&members[0])
 		s := JudgeSite(members)
-		got := []any{s.Headline.Class(), strings.TrimSpace(s.Headline.Text + ". " + s.Headline.More), describeRow(&s.Queues[0]), s.IsCalm()}
+		got := []any{s.Headline.Class(), strings.TrimSpace(s.Headline.Text + ". " + s.Headline.More), describeRow(s.Records[0]), s.IsCalm()}
 		if diff := cmp.Diff([]any{c.class, c.headline, c.row, c.isCalm}, got); diff != "" {
 			t.Errorf("%s: -want +got\n%s", c.name, diff)
 		}
@@ -146,9 +146,9 @@ func TestJudgeSite_SortsWorstFirst(t *testing.T) {
 	for i := range want {
 		want[i].Queue = fmt.Sprint("Q", 99-i) // the order of the names is the opposite
 	}
-	for i, q := range JudgeSite([]SiteMember{{QMgr: "QM2", Instances: want}}).Queues {
+	for i, q := range JudgeSite([]SiteMember{{QMgr: "QM2", Instances: want}}).Records {
 		if q.Queue != want[i].Queue {
-			t.Errorf("row %d is %s, want %s", i, describeRow(&q), want[i].Queue)
+			t.Errorf("row %d is %s, want %s", i, describeRow(q), want[i].Queue)
 		}
 	}
 }

@@ -133,7 +133,7 @@ func (s *shape) lateMessages(r *shapeResult) (harms []string) {
 	if r.has(func(j *journey) bool {
 		return j.phase == readerless && mayMove(j) && j.waited && j.readTime > shapeMaxWait
 	}) {
-		harms = append(harms, "a waiting message was late, although the queue was "+state.Phrase())
+		harms = append(harms, "a waiting message was late, although the queue was "+string(state))
 	}
 	return harms
 }

@@ -20,7 +20,7 @@ func (j *judge) observed() map[string]bool {
 	names := map[string]bool{}
 	for _, q := range protection.Preview(&j.Facts.Facts) {
 		names[q.Name] = true
-		all.add(q.Name, Finding{State: apitype.CheckNote, Check: "protection", Text: queuesMark + ": not protected, only observed"})
+		all.add(q.Name, Finding{State: apitype.CheckNote, Check: "protection", Text: queuesMark + ": " + apitype.NotProtected.Phrase() + apitype.ReasonOnlyObserved.Note()})
 		for _, gap := range q.Gaps {
 			if gap.Level == rating.Missing && checks[gap.Code] != "" {
 				all.add(q.Name, Finding{State: apitype.CheckNote, Check: checks[gap.Code], Text: queuesMark + ": before the rule acts: " + gap.Text, Fix: gap.Fix})

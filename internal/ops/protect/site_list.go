@@ -11,10 +11,7 @@ import (
 
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
-	"github.com/situationd/situationd/internal/protection"
-	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/internal/protection/setup"
-	"github.com/situationd/situationd/internal/util/cmdline"
 )
 
 // A change takes a moment to reach the repositories and the peers. settledVerdicts asks again for settleTime, with growing pauses.
@@ -26,24 +23,21 @@ const (
 	lastPause  = time.Second
 )
 
-// effectGaps are those that last until the ALTERs of protect have taken effect on all members.
-var effectGaps = []rating.Code{rating.LeverAtZero, rating.ReserveTooLow, rating.Lowered, rating.Starved, rating.NoMonQ}
-
-// passingGaps are those that a recent change can cause for a moment.
-var passingGaps = []rating.Code{
-	rating.InstancesUnknown, rating.NoOtherInstance, rating.NoneAvailable, rating.NoDaemon, rating.NoWitness, rating.PeerInactive,
-	rating.LeverAtZero, rating.ReserveTooLow, rating.Lowered, rating.Starved, rating.NoSample,
-}
-
-// Verdict is the state of a queue on the whole site: the worst that any of its daemons reports.
+// Verdict is the protection of a queue on the whole site, from its record.
 type Verdict struct {
-	State rating.State `json:"state"`
+	// Protection is unprotected, unknown, partly or protected. State is the same, but off if a person has chosen the lack.
+	Protection apitype.QueueProtection `json:"protection"`
+	State      string                  `json:"state"`
+	// Why is a common reason in a few words, such as no spare reader.
+	Why apitype.ProtectionReason `json:"why,omitempty"`
 	// Reason, Text and Fix describe the finding that determines the state, as in the status.
-	Reason rating.Code `json:"reason,omitempty"`
-	Text   string      `json:"text,omitempty"`
-	Fix    string      `json:"fix,omitempty"`
+	Reason string `json:"reason,omitempty"`
+	Text   string `json:"text,omitempty"`
+	Fix    string `json:"fix,omitempty"`
 	// ByDefinition is set if MQ definitions leave the queue unprotected, so that waiting does not help.
 	ByDefinition bool `json:"by_definition,omitempty"`
+	// Definitions describes such a finding with its fix, unless Text does.
+	Definitions []string `json:"definitions,omitempty"`
 	// Unmeasured describes the instances without MSGAGE, each with its fix, unless Text does.
 	Unmeasured []string `json:"unmeasured,omitempty"`
 }
@@ -64,8 +58,8 @@ type ListedInstance struct {
 	Readers  int    `json:"readers"`
 	Priority int    `json:"priority"` // before any lowering
 	Lowered  bool   `json:"lowered"`
-	// State is the verdict of its own daemon, as status and doctor show it there. It is left out without a rule.
-	State rating.State `json:"state,omitempty"`
+	// State is the verdict of its own daemon on this instance alone. It is left out without a rule.
+	State string `json:"state,omitempty"`
 }
 
 func askStored(ctx context.Context, d *estate.Daemon) (apitype.Inspection, error) {
@@ -79,22 +73,36 @@ func getStored(ctx context.Context, d *estate.Daemon, query string) (v apitype.I
 
 // List returns the queues that have a stored rule, or an acting one that is written by hand.
 func (c *Command) List(ctx context.Context) ([]Listed, error) {
-	answers, err := c.Ask(ctx, askStored)
+	var shares sync.Map // of *estate.Facts, by shareKey
+	answers, err := c.Ask(ctx, func(ctx context.Context, d *estate.Daemon) (apitype.Inspection, error) {
+		v, err := askStored(ctx, d)
+		share := &estate.Facts{}
+		if err == nil && d.Role() != estate.StandsBy { // the inspection lacks the instances that are only observed
+			err = estate.ReadInstances(ctx, d, share)
+		}
+		shares.Store(shareKey(d), share)
+		return v, err
+	})
 	if err != nil {
 		return nil, err
 	}
-	s, found := c.newSite(answers), gapsByQueue{}
-	states := map[string]map[string]rating.State{} // by queue and queue manager
+	s := c.newSite(answers)
+	found := s.newReports()
+	states := map[string]map[string]string{} // by queue and queue manager
 	for _, d := range s.active {
-		found.add(d.Status.QMgr, &d.Value)
+		member := found.add(&d.Daemon, &d.Value)
+		if share, ok := shares.Load(shareKey(&d.Daemon)); ok {
+			facts, _ := share.(*estate.Facts)
+			member.Instances, member.Queues = facts.Instances, facts.Queues
+		}
 		for _, p := range d.Value.Protection {
 			if states[p.Queue] == nil {
-				states[p.Queue] = map[string]rating.State{}
+				states[p.Queue] = map[string]string{}
 			}
-			states[p.Queue][d.Status.QMgr] = p.State
+			states[p.Queue][d.Status.QMgr] = string(p.State)
 		}
 	}
-	queues := slices.AppendSeq(s.storedQueues(), maps.Keys(found))
+	queues := slices.AppendSeq(s.storedQueues(), maps.Keys(found.gaps))
 	slices.Sort(queues)
 	list := []Listed{}
 	for _, queue := range slices.Compact(queues) {
@@ -103,7 +111,9 @@ func (c *Command) List(ctx context.Context) ([]Listed, error) {
 	return list, nil
 }
 
-func (s *Site) listed(queue string, verdict Verdict, states map[string]rating.State) Listed {
+func shareKey(d *estate.Daemon) string { return d.Status.QMgr + " " + d.URL }
+
+func (s *Site) listed(queue string, verdict Verdict, states map[string]string) Listed {
 	q := Listed{Queue: queue, Rule: s.storedRule(queue), Verdict: verdict, Instances: []ListedInstance{}}
 	for _, in := range s.byQueue[queue] {
 		if len(in.Clusters) > 0 {
@@ -135,7 +145,7 @@ func (s *Site) settledVerdicts(ctx context.Context, plans []*setup.Plan) map[str
 		for _, p := range plans {
 			verdicts[p.Rule.Queue] = found.verdict(p.Rule.Queue)
 			isSettled = isSettled && !found.mayPass(p.Rule.Queue)
-			lacksEffect = lacksEffect || found.has(p.Rule.Queue, effectGaps)
+			lacksEffect = lacksEffect || found.awaitsAlter(p.Rule.Queue)
 		}
 		isLate := time.Now().Add(pause).After(end)
 		awaitsEffect := lacksEffect && asked.Sub(s.appliedAt) < effectTime
@@ -151,98 +161,24 @@ func (s *Site) settledVerdicts(ctx context.Context, plans []*setup.Plan) map[str
 }
 
 // askVerdicts asks the members with an instance.
-func (s *Site) askVerdicts(ctx context.Context, plans []*setup.Plan, newSample bool) gapsByQueue {
+func (s *Site) askVerdicts(ctx context.Context, plans []*setup.Plan, newSample bool) *reports {
 	hosts, _ := s.hostsOf(plans)
 	var mu sync.Mutex
-	gaps := gapsByQueue{}
+	found := s.newReports()
 	limit := estate.Options{Timeout: s.cmd.Timeout + inspectTimeout}
 	errs := estate.Again(ctx, daemonsOf(hosts), limit, func(ctx context.Context, d *estate.Daemon) error {
 		v, err := getStored(ctx, d, "?fresh="+strconv.FormatBool(newSample))
 		mu.Lock()
 		defer mu.Unlock()
-		gaps.add(d.Status.QMgr, &v)
+		if err == nil {
+			found.add(d, &v)
+		}
 		return err
 	})
 	for i, err := range errs {
 		if err != nil {
-			gaps.addSilent(&hosts[i].Daemon, plans)
+			found.addSilent(&hosts[i].Daemon, plans)
 		}
 	}
-	return gaps
-}
-
-// gapsByQueue joins the findings of several daemons.
-type gapsByQueue map[string][]protection.Gap
-
-func (found gapsByQueue) add(qmgr string, report *apitype.Inspection) {
-	othersUp := map[string]bool{}
-	for i := range report.Instances {
-		othersUp[report.Instances[i].Queue] = report.Instances[i].OthersUp
-	}
-	for _, p := range report.Protection {
-		gaps := found[p.Queue]
-		for _, g := range p.Gaps {
-			gap := gapOn(qmgr, g)
-			gap.ByDefinition = g.Level == rating.Missing && g.Reason.IsAboutDefinitions(othersUp[p.Queue])
-			gaps = append(gaps, gap)
-		}
-		found[p.Queue] = gaps
-	}
-}
-
-// gapOn converts a member's finding for a reader on the first host, who must learn where to apply the fix.
-func gapOn(qmgr string, g apitype.Gap) protection.Gap {
-	gap := protection.Gap{Code: g.Reason, Level: g.Level, Text: g.Text, Fix: cmdline.WithHost(g.Fix, qmgr)}
-	ofOneMember := []rating.Code{rating.CannotWrite, rating.NoSample, rating.Overridden, rating.Inactive, rating.NoAuthority, rating.LoginRefused}
-	if slices.Contains(ofOneMember, gap.Code) {
-		gap.Text = "on " + qmgr + ": " + gap.Text
-	}
-	return gap
-}
-
-// addSilent adds a gap for a daemon that gave no verdict, because its peers may still trust its last report.
-// A queue without any verdict stays unknown.
-func (found gapsByQueue) addSilent(d *estate.Daemon, plans []*setup.Plan) {
-	gap := protection.Gap{
-		Code: rating.NoDaemon, Level: rating.Limit,
-		Text: "the daemon of " + d.Status.QMgr + " has stopped answering", Fix: "run situationd status on its host",
-	}
-	for _, p := range plans {
-		if gaps, reported := found[p.Rule.Queue]; reported && instanceOn(p.Instances, d) != nil {
-			found[p.Rule.Queue] = append(gaps, gap)
-		}
-	}
-}
-
-func (found gapsByQueue) verdict(queue string) Verdict {
-	gaps, reported := found[queue]
-	if !reported {
-		return Verdict{State: rating.Unknown, Reason: rating.NoSample, Text: "no daemon with the rule reports on an instance"}
-	}
-	q := protection.Queue{Gaps: gaps}
-	gap := cmp.Or(q.MainGap(), &protection.Gap{})
-	if i := slices.IndexFunc(gaps, func(g protection.Gap) bool { return g.Code == rating.NoMove && g.Level == gap.Level }); i >= 0 {
-		gap = &gaps[i] // its remedy, --move, also mends DEFBIND
-	}
-	if i := slices.IndexFunc(gaps, func(g protection.Gap) bool { return g.ByDefinition }); i >= 0 {
-		gap = &gaps[i] // a missing reader must not hide a gap that outlasts it
-	}
-	v := Verdict{State: q.State(), Reason: gap.Code, Text: gap.Text, Fix: gap.Fix, ByDefinition: gap.ByDefinition}
-	for _, g := range gaps {
-		if g.Code == rating.NoMonQ && g.Text != v.Text {
-			v.Unmeasured = append(v.Unmeasured, g.Text+"; "+g.Fix)
-		}
-	}
-	slices.Sort(v.Unmeasured)
-	v.Unmeasured = slices.Compact(v.Unmeasured)
-	return v
-}
-
-func (found gapsByQueue) mayPass(queue string) bool {
-	_, reported := found[queue]
-	return !reported || found.has(queue, passingGaps)
-}
-
-func (found gapsByQueue) has(queue string, codes []rating.Code) bool {
-	return slices.ContainsFunc(found[queue], func(g protection.Gap) bool { return slices.Contains(codes, g.Code) })
+	return found
 }

@@ -17,6 +17,8 @@ type Answer[T any] struct {
 	QMgr    string
 	Labels  map[string]string
 	Replies []Reply[T]
+
+	earlier *T // the last useful value of an earlier round, or nil
 }
 
 // Daemons holds a member's daemons after they have identified themselves, before any other request.

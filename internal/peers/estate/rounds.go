@@ -130,6 +130,7 @@ func (r *Rounds) start(now time.Time) *round {
 			answer.adoptName()
 			r.mu.Lock()
 			defer r.mu.Unlock()
+			answer.earlier = lastSampled(&next.answers[*i]) // a silent member keeps its queues
 			next.answers[*i] = answer
 			return struct{}{}
 		})
@@ -139,17 +140,18 @@ func (r *Rounds) start(now time.Time) *round {
 
 // standIns returns the answers that count until the members have answered.
 func (r *Rounds) standIns(members []Member, now time.Time) []Answer[Facts] {
-	recent := map[string]Answer[Facts]{} // by the URL of the first daemon
-	if r.latest != nil && now.Sub(r.latest.began) <= maxAnswerAge {
+	previous := map[string]Answer[Facts]{} // by the URL of the first daemon
+	if r.latest != nil {
 		for _, a := range r.latest.answers {
-			recent[a.Replies[0].URL] = a
+			previous[a.Replies[0].URL] = a
 		}
 	}
 	answers := make([]Answer[Facts], len(members))
 	for i, m := range members {
-		a, ok := recent[m.Endpoints[0].URL]
-		if !ok {
-			a = Answer[Facts]{QMgr: m.QMgr, Labels: m.Labels, Replies: []Reply[Facts]{{Daemon: Daemon{Endpoint: m.Endpoints[0]}, Err: ErrAwaited}}}
+		a, ok := previous[m.Endpoints[0].URL]
+		if !ok || now.Sub(r.latest.began) > maxAnswerAge {
+			awaited := Reply[Facts]{Daemon: Daemon{Endpoint: m.Endpoints[0]}, Err: ErrAwaited}
+			a = Answer[Facts]{QMgr: m.QMgr, Labels: m.Labels, Replies: []Reply[Facts]{awaited}, earlier: lastSampled(&a)}
 			a.adoptName()
 		}
 		answers[i] = a

@@ -114,17 +114,20 @@ func (t *Table) summary(partial int) string {
 	if t.Answering == 0 {
 		return text
 	}
-	if t.Answering < t.Total { // a silent member may need a person too
-		text += " Among those,"
+	add := func(n int, noun, one, many string) {
+		if n > 0 {
+			text += " " + wording.Count(n, noun) + " " + wording.Agree(n, one, many) + "."
+		}
 	}
-	text += fmt.Sprintf(" %d %s you, %d %s lowered, %d only %s", t.NeedYou, wording.Agree(t.NeedYou, "needs", "need"),
-		t.Lowered, wording.Agree(t.Lowered, "instance is", "instances are"), t.Observing, wording.Agree(t.Observing, "observes", "observe"))
-	text += ", rules in " + wording.Count(t.Revisions, "revision") + "."
-	if t.OnHold > 0 {
-		text += fmt.Sprintf(" %d %s a hold.", t.OnHold, wording.Agree(t.OnHold, "has", "have"))
+	add(t.NeedYou, "problem", "needs you", "need you")
+	add(t.Lowered, "instance", "is lowered", "are lowered")
+	add(t.Observing, "daemon", "only observes", "only observe")
+	add(t.OnHold, "queue manager", "has a hold", "have a hold")
+	if t.Revisions > 1 {
+		text += " Their rules differ."
 	}
 	if partial > 0 {
-		text += fmt.Sprintf(" The numbers of %d are incomplete.", partial)
+		text += fmt.Sprintf(" The numbers of %s are incomplete.", wording.Count(partial, "queue manager"))
 	}
 	return text
 }
