@@ -27,3 +27,6 @@ func (g *Gap) IsByDefinition(othersUp bool) bool {
 
 // IsAboutMonitoring reports whether the gap is the lack of MSGAGE.
 func (g *Gap) IsAboutMonitoring() bool { return g.Reason == rating.NoMonQ }
+
+// IsHold reports whether a hold causes the gap.
+func (g *Gap) IsHold() bool { return g.Reason == rating.Held }

@@ -131,6 +131,7 @@ func (s *realSite) relay(qmgr string, url *atomic.Value) http.HandlerFunc {
 		}
 		request := must(http.NewRequestWithContext(r.Context(), r.Method, root+r.RequestURI, bytes.NewReader(body)))
 		request.Header.Set("Authorization", r.Header.Get("Authorization"))
+		request.Header.Set("Accept", r.Header.Get("Accept"))
 		response, err := transport.RoundTrip(request)
 		if err != nil {
 			panic(http.ErrAbortHandler)

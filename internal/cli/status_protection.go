@@ -75,6 +75,9 @@ func writeReasons(b *bytes.Buffer, records []*apitype.QueueRecord, findings []ap
 			add(q, text, q.Fix)
 		}
 		for _, gap := range gapsOf[q.Queue] {
+			if gap.IsHold() { // the daemon's command would release only its own copy
+				gap.Fix = ""
+			}
 			if q.Gap == nil || gap.Text != q.Gap.Text {
 				add(q, gap.Text, gap.Fix)
 			}

@@ -29,10 +29,10 @@ func TestWriteSite(t *testing.T) {
 	t.Parallel()
 	var b bytes.Buffer
 	writeSite(&b, siteWith("X"), 0)
-	const want = `1 problem needs you. Messages are late for X. No working reader for X on QM2. Messages wait on transmission queues of QM2. X is not protected.
+	const want = `1 problem needs you. Messages are late for X. No working reader for X on QM2. Messages wait on transmission queues of QM2. X is unprotected.
 
-QUEUE  STATE  PROTECTION   MAX_WAIT  WAIT    INSTANCES (DEPTH)
-X      late   unprotected  1m        2m50s+  QM2 late, unserved (337); X not asked (-)
+QUEUE  STATUS    PROTECTION   MAX_WAIT  WAIT    INSTANCES (DEPTH)
+X      critical  unprotected  1m        2m50s?  QM2 late, stalled (337); X not asked (-)
 
 PROTECTION   QUEUE  WHY, AND WHAT HELPS
 unprotected  X      on QM2: X: X
@@ -47,7 +47,7 @@ NEEDS YOU  No working reader for X on QM2
 WARNING  Messages wait on transmission queues of QM2
   X
   Next: X
-QM2: Not protected: X. Fix: X
+QM2: Unprotected: X. Fix: X
 X: The instances are unknown here: no daemon was asked.
 
 `

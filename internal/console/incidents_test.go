@@ -107,8 +107,8 @@ func TestGrid_FoldsManyMembersToThoseWithTrouble(t *testing.T) {
 			w.join(memberOf(shop(t, fmt.Sprint("QM", i), "")))
 		}
 		for path, want := range map[string]string{
-			"/":              "Queue QM9 6 others PAY late, oldest 1h on QM9 12k late, unserved, lowered 18 QM0: keeps up; 5 more",
-			"/?q=qm2":        "Queue QM2 6 others PAY late, oldest 1h on QM9 3 keeps up 12k QM9: late",
+			"/":              "Queue QM9 6 others PAY late, oldest 1h on QM9 12k late, no reader, lowered 18 QM0: ok; 5 more",
+			"/?q=qm2":        "Queue QM2 6 others PAY late, oldest 1h on QM9 3 ok 12k QM9: late",
 			"/?state=normal": "Queue 7 members ORDERS 0",
 		} {
 			(&pageCase{name: path, has: []string{want}}).checkText(t, load(t, w.handler(""), path))

@@ -62,7 +62,7 @@ func (snap *snapshot) localQueues(q *query, whole *siteState) QueueList {
 	for i := range snap.Queues { // the instances of a queue are adjacent
 		in := &snap.Queues[i]
 		if n := len(rows); n == 0 || rows[n-1].Queue != in.Queue {
-			rows = append(rows, QueueRow{Queue: in.Queue, Cluster: in.Cluster, State: whole.StateOf(in.Queue, states[in.Queue]), OldestS: snap.oldestOn(in.Queue)})
+			rows = append(rows, QueueRow{Queue: in.Queue, Cluster: in.Cluster, State: whole.StateOf(snap.Judgement, in.Queue, states[in.Queue]), OldestS: snap.oldestOn(in.Queue)})
 		}
 		row := &rows[len(rows)-1]
 		row.Readers, row.Messages = addOptional(row.Readers, in.IPProcs), addOptional(row.Messages, in.CurDepth)

@@ -156,7 +156,7 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 	}
 	v.Applications, v.AppsKnown = s.applications(snap, row)
 	v.Instances[0].countOwnHandles(v.Applications)
-	v.State = whole.StateOf(name, v.State)
+	v.State = whole.StateOf(snap.Judgement, name, v.State)
 	v.Flow, v.LastReaders = snap.FlowOf(row), []InstanceReader{}
 	if r := snap.LastReaderOf(name); r != nil {
 		v.LastReaders = append(v.LastReaders, InstanceReader{snap.QMgr, *r})

@@ -26,6 +26,8 @@ import (
 type mockMember struct {
 	status    apitype.Status
 	instances []apitype.GuardedInstance
+	queues    []apitype.GuardedInstance
+	external  string
 	senders   apitype.Senders
 	lowered   []apitype.LoweredItem
 	symptoms  *apitype.Symptoms // nil makes the request fail, as for a list that is too long
@@ -51,7 +53,7 @@ func (m *mockMember) RoundTrip(r *http.Request) (*http.Response, error) {
 	case path == "/api/v1/lowered":
 		answer = apitype.Lowered{Lowered: append([]apitype.LoweredItem{}, m.lowered...)}
 	case path == apitype.InstancesPath:
-		answer = apitype.Instances{Instances: append([]apitype.GuardedInstance{}, m.instances...), Senders: m.senders}
+		answer = apitype.Instances{Instances: append([]apitype.GuardedInstance{}, m.instances...), Queues: m.queues, Senders: m.senders, ExternalURL: m.external}
 	case path == apitype.SymptomsPath && m.symptoms != nil:
 		answer = m.symptoms
 	default:
@@ -66,7 +68,7 @@ func memberOf(w *fakeDaemon) *mockMember {
 	snap := &snapshot{Judgement: triage.Judge(&w.facts, nil)}
 	own := snap.ownMember()
 	return &mockMember{
-		status: apitype.Status{QMgr: own.QMgr, Ready: true, Attention: own.Attention, Drained: own.Drained}, instances: own.Instances,
+		status: apitype.Status{QMgr: own.QMgr, Ready: true, Attention: own.Attention, Drained: own.Drained}, instances: own.Instances, queues: own.Queues,
 		symptoms: &apitype.Symptoms{Symptoms: own.Symptoms, Timeline: w.Timeline()}, senders: snap.senders(),
 	}
 }
@@ -177,28 +179,28 @@ func siteCases(t testing.TB) []pageCase {
 	alone.facts.Protection[2] = apitype.Protection{Queue: "STOCK", State: "partly", Gaps: []apitype.Gap{{Level: "limit", Text: "nonpersistent messages do not move"}}}
 	return []pageCase{
 		{name: "healthy", daemon: repository(t, well("QM2", "QM3"), well("QM3", "QM2")), class: "good",
-			has:   []string{"Nothing needs you", "3 queues protected", "3 normal", "PAY 3 keeps up 3 keeps up", experiment},
-			table: []string{"PAY normal protected 1m 1s QM2 keeps up 3 QM3 keeps up 3"}},
+			has:   []string{"Nothing needs you", "3 queues protected", "3 ok 3 protected", "PAY 3 ok 3 ok", experiment},
+			table: []string{"PAY C1 ok 6 1s 2 protected QM2 ok 3 QM3 ok 3"}},
 		{name: "handled", daemon: repository(t, well("QM2", "QM3", "QM4"), memberOf(shop(t, "QM3", moves, "QM2", "QM4").loseReader(0, 0)), well("QM4", "QM2", "QM3")), class: "handled",
-			has:   []string{"No reader for PAY on QM3", "New messages go to QM2 and QM4.", "1 handled", "2 normal", "PAY 3 keeps up 0 unserved, lowered 3 keeps up"},
-			lacks: []string{experiment}, table: []string{"QM3 unserved, lowered 0"}},
+			has:   []string{"No reader for PAY on QM3", "New messages go to QM2 and QM4.", "1 warning 2 ok", "PAY 3 ok 0 no reader, lowered 3 ok"},
+			lacks: []string{experiment}, table: []string{"QM3 no reader, lowered 0"}},
 		{name: "handled-of-two", daemon: repository(t, memberOf(alone), memberOf(shop(t, "QM3", moves, "QM2").loseReader(0, 0))), class: "handled",
 			has:   []string{"1 incident is handled", "No reader for PAY on QM3", "the only instance left", "nonpersistent messages do not move"},
-			lacks: []string{experiment, "start a reader there", "not protected", "unprotected"}, table: []string{"PAY handled no spare reader", "STOCK normal partly"}},
+			lacks: []string{experiment, "start a reader there", "is unprotected"}, table: []string{"PAY C1 warning 3 1s on QM2 max_wait 1m 1 unprotected (no spare reader)", "STOCK C1 ok 12 2s 2 partly"}},
 		{name: "late", daemon: repository(t, well("QM2", "QM3"), memberOf(shop(t, "QM3", "", "QM2").loseReader(337, 170*time.Second))), class: "open",
-			has:   []string{"1 incident needs you", "Messages are late", "PAY late, oldest 2m50s on QM3 3 keeps up 337 late", incident.ReaderNone.Step("QM3"), "Console of QM3"},
-			table: []string{"PAY late protected 1m 2m50s on QM3 QM3 late, unserved, lowered 337"},
+			has:   []string{"1 incident needs you", "Messages are late", "PAY late, oldest 2m50s on QM3 3 ok 337 late", incident.ReaderNone.Step("QM3"), "Console of QM3"},
+			table: []string{"PAY C1 critical 340 2m50s on QM3 max_wait 1m 1 protected QM3 late, no reader, lowered 337"},
 			lacks: []string{experiment}},
 		{name: "silent", daemon: repository(t, well("QM2", "QM3", "QM4"), silent, drained), class: "open",
 			has:   []string{"No answer from situationd on QM3", "– silent", "connection refused", "QM4: drained by bruno"},
-			table: []string{"QM3 silent –", "1s+", "ORDERS unknown unknown 30s –"}, lacks: []string{experiment}},
+			table: []string{"QM3 silent –", "1s?", "ORDERS C1 unknown 0? – 2? unknown (no answer)", "No answer from QM3 ."}, lacks: []string{experiment}},
 		{name: "too-old", daemon: repository(t, well("QM2", "QM3"), old), class: "open",
 			has: []string{"No answer from situationd on QM3", "older than 0.10.0", "upgrade that daemon"}, lacks: []string{experiment}},
 		{name: "stalled", daemon: repository(t, well("QM2", "QM3"), well("QM3", "QM2"), stalledGateway()), class: "open",
 			has:   []string{"Messages for QM3 wait on GW1", "ORDERS late, oldest 2m50s on GW1, for C1.QM3", "START CHANNEL", "Console of GW1"},
-			table: []string{"ORDERS late protected 30s 2m50s on GW1, for C1.QM3"}, lacks: []string{experiment}},
+			table: []string{"ORDERS C1 critical 0 2m50s on GW1, for C1.QM3 max_wait 30s 2 protected"}, lacks: []string{experiment}},
 		{name: "unprotected", daemon: repository(t, well("QM2", "QM3"), memberOf(bound)), class: "warn",
-			has:   []string{"STOCK is not protected", "DEFBIND(OPEN)", "use DEFBIND(NOTFIXED)", "STOCK not protected"},
+			has:   []string{"STOCK is unprotected", "DEFBIND(OPEN)", "use DEFBIND(NOTFIXED)", "STOCK unprotected"},
 			table: []string{"unprotected on QM3: DEFBIND(OPEN)", "What helps: use DEFBIND(NOTFIXED)"}, lacks: []string{experiment}},
 	}
 }
@@ -213,19 +215,21 @@ func queueCases(t testing.TB) []pageCase {
 	uneven.facts.Runner.Items[1].Service.UnevenSince = uneven.facts.At.Add(-2 * time.Minute)
 	observed := shop(t, "QM2", moves+", observe: true", "QM3").loseReader(0, 0)
 	observed.facts.Lowered = nil
+	observing := shop(t, "QM2", moves+", observe: true", "QM3")
+	observing.facts.Protection[1] = apitype.Protection{Queue: "PAY", State: "off", Gaps: []apitype.Gap{{Reason: "observe", Level: "off"}}}
 	beside := shop(t, "QM2", moves, "QM3")
 	beside.join(memberOf(shop(t, "QM3", "", "QM2").loseReader(337, 170*time.Second)))
 	return []pageCase{
 		{name: "normal", daemon: shop(t, "QM2", ", redistribute: {early: true, backed_out: once}", "QM3"), class: "good", button: "Explain routing",
-			has: []string{"The queue is served and protected.", "its messages move at once (key early)", "backed out moves once, after 30s"}, lacks: []string{"What helps"}},
+			has: []string{"The queue is protected. Status ok", "its messages move at once (key early)", "backed out moves once, after 30s"}, lacks: []string{"What helps"}},
 		{name: "handled", daemon: shop(t, "QM2", moves, "QM3").loseReader(0, 0), class: "handled", button: "Show the readers",
-			has: []string{"The instance on QM2 has no reader; situationd has lowered the instance. Problem No application", "What situationd did situationd has set CLWLPRTY(0)", "What helps " + incident.ReaderNone.Step("QM2")}},
+			has: []string{"The instance on QM2 has no reader; situationd has lowered the instance. Status warning", "Problem No application", "What situationd did situationd has set CLWLPRTY(0)", "What helps " + incident.ReaderNone.Step("QM2")}},
 		{name: "late", daemon: shop(t, "QM2", "", "QM3").loseReader(337, 170*time.Second), class: "open", button: "Move messages…",
-			has: []string{"Messages are late on QM2. Problem", "no rule moves them"}},
+			has: []string{"Messages are late on QM2. Status critical", "no rule moves them"}},
 		{name: "held", daemon: held, class: "open", button: "Release the hold…", has: []string{"has put PAY on hold"}},
 		{name: "uneven", daemon: uneven, class: "open", button: "Show the readers", has: []string{"keeps a backlog.", "keep max_wait below"}},
-		{name: "observed", daemon: observed, class: "warn", button: "Show the readers", has: []string{"has no reader; its rule only observes.", "Only observes. It changes nothing."}},
-		{name: "observing", daemon: shop(t, "QM2", moves+", observe: true", "QM3"), class: "normal", button: "Explain routing", has: []string{"its rule only observes."}},
-		{name: "elsewhere", daemon: beside, class: "open", button: "Open the console of QM3", has: []string{"Messages are late on QM3. Problem", "What helps " + incident.ReaderNone.Step("QM3")}},
+		{name: "observed", daemon: observed, class: "normal", button: "Show the readers", has: []string{"has no reader; its rule only observes.", "Only observes. It changes nothing."}},
+		{name: "observing", daemon: observing, class: "normal", button: "Explain routing", has: []string{"The queue is only observed.", "unprotected (only observed)"}},
+		{name: "elsewhere", daemon: beside, class: "open", button: "Open the console of QM3", has: []string{"Messages are late on QM3. Status critical Messages 340", "What helps " + incident.ReaderNone.Step("QM3")}},
 	}
 }

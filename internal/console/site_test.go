@@ -170,7 +170,7 @@ func TestSite_MembersThatHangDelayNoPage(t *testing.T) {
 		handler := repository(t, largeSite(3)...).handler("")
 		begin := time.Now()
 		first := visibleText(load(t, handler, "/"))
-		if waited := time.Since(begin); waited != sitePatience || !strings.Contains(first, "and 17 more have not answered yet") || !strings.Contains(first, "All 1,000 queues") {
+		if waited := time.Since(begin); waited != sitePatience || !strings.Contains(first, "and 17 more have not answered yet") || !strings.Contains(first, "988 more") {
 			t.Errorf("after %v: %.600s", waited, first)
 		}
 		time.Sleep(estate.RoundInterval) // during the next round, the previous answers count
@@ -243,7 +243,7 @@ func BenchmarkSite_200Members(b *testing.B) {
 				e.URL, e.HTTP = server.URL, server.Client()
 			}
 			for b.Loop() {
-				if page := load(b, w.handler(""), "/"); !strings.Contains(page, "All 1,000 queues") {
+				if page := load(b, w.handler(""), "/"); !strings.Contains(page, "988 more") {
 					b.Error("the table is incomplete")
 				}
 			}

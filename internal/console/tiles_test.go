@@ -35,7 +35,7 @@ func TestOverview_NamesTheWorstFaultAndEachMember(t *testing.T) {
 		"silent":         `^No answer from situationd on QM3 .*Next Check that the host of QM3 is up.* QM3 no answer readers, messages and channels unknown QM4 drained`,
 		"earlier":        `QM3 needs you readers unknown, 1 queue unserved 14 messages waiting channels unknown`,
 		"stalled":        `^Messages for QM3 wait on GW1 .* GW1 needs you no protected queue 337\+ messages waiting 1 channel stalled .* QM3 normal`,
-		"unprotected":    `^STOCK is not protected`,
+		"unprotected":    `^STOCK is unprotected`,
 	}
 	for _, c := range siteCases(t) {
 		if got := glance(t, c.daemon); !regexp.MustCompile(want[c.name]).MatchString(got) {
@@ -142,7 +142,7 @@ func TestOverview_NamesAStandingWarningAfterTheOutage(t *testing.T) {
 
 func TestTiles_OnlyAnObservingDaemonOnlyObserves(t *testing.T) {
 	t.Parallel()
-	for observes, want := range map[bool]string{false: "QM2 observed problem", true: "QM2 only observes"} {
+	for observes, want := range map[bool]string{false: "QM2 normal", true: "QM2 only observes"} {
 		w := shop(t, "QM2", ", observe: true", "QM3").loseReader(0, time.Minute)
 		w.facts.Observe = observes
 		if got := glance(t, w); !strings.Contains(got, want) {

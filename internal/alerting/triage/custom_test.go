@@ -116,7 +116,7 @@ func TestAttentionOn_ReportsOtherMembers(t *testing.T) {
 		return JudgeSite([]SiteMember{OwnMember(j), other}).AttentionOn(j)
 	}
 	unprotectedMember(&other)
-	if a := attention(); a.Headline != "PAY is not protected" || !strings.HasPrefix(a.Standing[0].Text, "PAY on QM3: ") {
+	if a := attention(); a.Headline != "PAY is unprotected" || !strings.HasPrefix(a.Standing[0].Text, "PAY on QM3: ") {
 		t.Errorf("the status lacks the member: %+v", a)
 	}
 	s.Elsewhere = []apitype.Concern{{QMgr: "QM3", Item: "PAY", Note: "R is open"}}

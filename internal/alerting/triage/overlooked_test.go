@@ -47,7 +47,7 @@ func TestFormula_BesideAnOldMessage_IsNotNormal(t *testing.T) {
 		if c.want == apitype.ConditionNeedsYou && !strings.Contains(brief.Problem.String(), "waited 1m1s") {
 			t.Errorf("%s: the problem is %q", name, brief.Problem)
 		}
-		if !strings.Contains(site.Coverage, "1 queue protected by a formula") {
+		if !strings.Contains(site.Coverage, "1 queue protected (by a formula)") {
 			t.Errorf("%s: the coverage is %q", name, site.Coverage)
 		}
 	}
@@ -120,7 +120,7 @@ func TestFormula_WithoutMonitoring_DoesNotLookHealthy(t *testing.T) {
 	if len(site.Standing) != 1 || !strings.HasSuffix(site.Standing[0].Text, fix) {
 		t.Errorf("the standing conditions are %+v", site.Standing)
 	}
-	if brief := site.BriefOn(j, "PAY", nil); site.Queues[0].Instances[0].Works || brief.Good {
+	if brief := site.BriefOn(j, "PAY", nil); (site.Queues[0].Instances[0].Reader == apitype.ReaderOK) || brief.Good {
 		t.Errorf("the instance is %+v, and its page has %q", site.Queues[0].Instances[0], brief.Summary)
 	}
 }

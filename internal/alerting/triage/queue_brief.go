@@ -155,11 +155,11 @@ func briefOfNormalQueue(j *Judgement, row *siteRow, heldOn []string) QueueBrief 
 		b.Summary = "The queue is " + row.ProtectionText() + "."
 		b.Problem, b.Helps = peerText(Sentence(row.Detail)), peerText(Sentence(row.Fix))
 	case row.isOnlyObserved(), j.Observe:
-		b.Summary = "The queue is ok, and only observed."
+		b.Summary = "The queue is only observed."
 	case slices.ContainsFunc(row.reports, func(r instanceReport) bool { return hasUnknownWait(r.instance) && !lacksReader(r.instance) }):
 		b.Summary = "The queue has readers; it is unknown how long its messages have waited."
 	case row.Guarded:
-		b.Summary = "The queue is ok, and " + row.Protection.Phrase() + row.Reason.Note() + "."
+		b.Summary = "The queue is " + row.Protection.Phrase() + row.Reason.Note() + "."
 		b.Good = row.Protection != apitype.NotProtected
 	default:
 		b.Summary = "The queue is ok."

@@ -212,7 +212,7 @@ func checkRescue(t *testing.T, s *stage) {
 	}
 	for _, qmgr := range stageMembers {
 		a := site.AttentionOn(Judge(s.facts[qmgr], nil))
-		if text := a.Headline + a.More; !strings.Contains(text, "Handled: No reader") || strings.Contains(text, "not protected") {
+		if text := a.Headline + a.More; !strings.Contains(text, "Handled: No reader") || strings.Contains(text, "is unprotected") {
 			t.Errorf("%s shows %q", qmgr, text)
 		}
 	}

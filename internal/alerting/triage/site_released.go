@@ -1,6 +1,8 @@
 package triage
 
 import (
+	"slices"
+
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection/rating"
 )
@@ -34,14 +36,19 @@ func (s *Site) ProtectionState(queue string) string {
 
 // StateOf returns the state of a whole queue, given that of its local instance. The queue is not normal while another
 // instance needs a person, or is unknown.
-func (s *Site) StateOf(queue string, local State) State {
+func (s *Site) StateOf(j *Judgement, queue string, local State) State {
 	switch row := s.rowNamed[queue]; {
 	case row == nil, local == "", StateRank(local) <= StateRank(StateOpen):
 		return local
 	case row.Status == apitype.QueueCritical:
 		return StateOpen
-	case local == StateNormal && row.isOneSilent:
-		return StateUnknown
+	case local != StateNormal || len(j.Peers) == 0 || j.Rows[queue] == nil:
+		return local
+	}
+	for in := range j.Rows[queue].OtherInstances() {
+		if slices.ContainsFunc(j.Peers, func(p Peer) bool { return p.QMgr == in.QMgr && p.State != PeerObserves }) {
+			return StateUnknown
+		}
 	}
 	return local
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
@@ -50,7 +51,7 @@ func describeRow(q *apitype.QueueRecord) string {
 // The site has a full repository without queues, and PAY on QM2 and QM3. Each case changes the report of QM3.
 func TestJudgeSite(t *testing.T) {
 	t.Parallel()
-	const well = "PAY normal protected 1m 1s|QM2 keeps up|QM3 keeps up"
+	const well = "PAY ok protected 1m 1s|QM2 ok|QM3 ok"
 	drained := &apitype.Drained{}
 	for _, c := range []struct {
 		name                 string
@@ -59,45 +60,45 @@ func TestJudgeSite(t *testing.T) {
 		isCalm               bool
 	}{
 		{"all is well", func(*SiteMember) {}, "good", "Nothing needs you. 3 queue managers, 1 queue protected.", well, true},
-		{"late", lateMember, "open", "1 problem needs you. Messages are late for PAY. No working reader for PAY on QM3.", "PAY late protected 1m 2m50s|QM3 late, unserved|QM2 keeps up", false},
+		{"late", lateMember, "open", "1 problem needs you. Messages are late for PAY. No working reader for PAY on QM3.", "PAY critical protected 1m 2m50s|QM3 late, stalled|QM2 ok", false},
 		{"late, and the member's headline is green", func(m *SiteMember) { m.Instances[0].Condition = "late" },
-			"open", "1 problem needs you. Messages are late for PAY. Trouble with PAY on QM3.", "PAY late protected 1m 1s|QM3 late|QM2 keeps up", false},
+			"open", "1 problem needs you. Messages are late for PAY. Trouble with PAY on QM3.", "PAY critical protected 1m 1s|QM3 late|QM2 ok", false},
 		{"handled", func(m *SiteMember) {
 			m.Instances[0].Condition, m.Instances[0].Service, m.Instances[0].Lowered = "handled", "unserved", true
-		}, "good", "Nothing needs you. Handled: No working reader for PAY on QM3.", "PAY handled protected 1m 1s|QM3 unserved, lowered|QM2 keeps up", false},
+		}, "good", "Nothing needs you. Handled: No working reader for PAY on QM3.", "PAY warning protected 1m 1s|QM3 stalled, lowered|QM2 ok", false},
 		{"a reader that keeps up, and fails", func(m *SiteMember) {
 			m.Instances[0].Condition, m.Attention = "need-you", &apitype.Attention{NeedYou: 1}
 		},
-			"open", "1 problem needs you. Trouble with PAY on QM3.", "PAY need-you protected 1m 1s|QM3 needs you|QM2 keeps up", false},
+			"open", "1 problem needs you. Trouble with PAY on QM3.", "PAY critical protected 1m 1s|QM3 needs you|QM2 ok", false},
 		{"messages wait", func(m *SiteMember) {
 			m.Instances[0].Condition, m.Attention = "pending", &apitype.Attention{Headline: "5 messages wait for a reader"}
-		}, "warn", "QM3: 5 messages wait for a reader.", "PAY pending protected 1m 1s|QM3 keeps up|QM2 keeps up", false},
-		{"a rule cannot work", unprotectedMember, "warn", "PAY is not protected.", "PAY normal unprotected 1m 1s|QM2 keeps up|QM3 keeps up", false},
+		}, "warn", "QM3: 5 messages wait for a reader.", "PAY warning protected 1m 1s|QM3 ok|QM2 ok", false},
+		{"a rule cannot work", unprotectedMember, "warn", "PAY is unprotected.", "PAY ok unprotected 1m 1s|QM2 ok|QM3 ok", false},
 		{"the daemon observes", func(m *SiteMember) { unprotectedMember(m); m.Observes = true },
-			"warn", "The daemon of QM3 only observes.", "PAY normal only observed 1m 1s|QM2 keeps up|QM3 keeps up", true},
+			"warn", "The daemon of QM3 only observes.", "PAY ok unprotected (only observed) 1m 1s|QM2 ok|QM3 ok", true},
 		{"the strictest max_wait", func(m *SiteMember) { m.Instances[0].MaxWaitS = new(12.0) },
-			"good", "Nothing needs you. 3 queue managers, 1 queue protected.", "PAY normal protected 12s 1s|QM2 keeps up|QM3 keeps up", true},
+			"good", "Nothing needs you. 3 queue managers, 1 queue protected.", "PAY ok protected 12s 1s|QM2 ok|QM3 ok", true},
 		{"silent", func(m *SiteMember) { *m = SiteMember{QMgr: "QM3", Silence: "refused"} },
-			"warn", "No answer from situationd on QM3.", "PAY unknown unknown 1m 1s+|QM3 silent|QM2 keeps up", false},
+			"warn", "No answer from situationd on QM3.", "PAY unknown unknown (no answer) 1m 1s?|QM3 silent|QM2 ok", false},
 		{"old values of a lost queue manager", func(m *SiteMember) { lateMember(m); m.SampleError = "timeout"; m.Silence = "2059" },
-			"warn", "Cannot sample queue manager QM3.", "PAY unknown unknown 1m 1s+|QM3 silent|QM2 keeps up", false},
+			"warn", "Cannot sample queue manager QM3.", "PAY unknown unknown (no answer) 1m 1s?|QM3 silent|QM2 ok", false},
 		{"still being asked", func(m *SiteMember) { *m = SiteMember{QMgr: "QM3", Awaited: true} },
-			"warn", "QM3 has not answered yet.", "PAY unknown unknown 1m 1s+|QM3 no answer yet|QM2 keeps up", false},
+			"warn", "QM3 has not answered yet.", "PAY unknown unknown (no answer) 1m 1s?|QM3 no answer yet|QM2 ok", false},
 		{"drained", func(m *SiteMember) { m.Drained = drained }, "warn", "QM3 is drained.", well + ", drained", false},
 		{"drained and stopped", func(m *SiteMember) { m.Drained, m.Silence = drained, "2059" },
-			"warn", "QM3 is drained.", "PAY unknown unknown 1m 1s+|QM3 drained|QM2 keeps up", false},
+			"warn", "QM3 is drained.", "PAY unknown unknown (no answer) 1m 1s?|QM3 drained|QM2 ok", false},
 		{"late on the way", stalledMember(apitype.StallLate, 170),
-			"open", "1 problem needs you. Messages are late for PAY. Messages wait on transmission queues of QM3.", "PAY late protected 1m 2m50s|QM2 keeps up|QM3 keeps up", false},
-		{"a channel of unknown state", stalledMember(apitype.StallUnknown, 40), "warn", "Messages wait on transmission queues of QM3.", "PAY pending protected 1m 40s|QM2 keeps up|QM3 keeps up", false},
+			"open", "1 problem needs you. Messages are late for PAY. Messages wait on transmission queues of QM3.", "PAY critical protected 1m 2m50s|QM2 ok|QM3 ok", false},
+		{"a channel of unknown state", stalledMember(apitype.StallUnknown, 40), "warn", "Messages wait on transmission queues of QM3.", "PAY warning protected 1m 40s|QM2 ok|QM3 ok", false},
 		{"a problem that only a peer reports", func(m *SiteMember) {
 			m.Attention.Problems = slices.Repeat([]apitype.Concern{{QMgr: "QM9", Item: "PAY"}}, 2)
-		}, "open", "1 problem needs you. QM9 reports a problem with PAY.", well, false},
+		}, "open", "1 problem needs you. QM9 reports a problem with PAY.", "PAY critical protected 1m 1s|QM2 ok|QM3 ok", false},
 		{"an instance without a rule", func(m *SiteMember) { m.Instances = nil },
-			"good", "Nothing needs you. 3 queue managers, 1 queue partly protected.", "PAY unknown protected 1m 1s+|QM3 no rule|QM2 keeps up", false},
+			"good", "Nothing needs you. 3 queue managers, 1 queue partly protected (no rule).", "PAY unknown partly (no rule) 1m 1s?|QM3 no rule|QM2 ok", false},
 		{"a release without a headline", func(m *SiteMember) { m.Attention = nil }, "warn", "The daemon of QM3 does not report whether all is well.", well, true},
 		{"values that no release sends", func(m *SiteMember) {
 			m.Instances[0] = apitype.GuardedInstance{Queue: "PAY", Condition: "x", Service: "x", Protection: "x", WaitS: new(-1.0), MaxWaitS: new(-1.0)}
-		}, "good", "Nothing needs you. 3 queue managers, 1 queue with unknown protection.", "PAY unknown unknown 1m 1s+|QM3 unknown|QM2 keeps up", false},
+		}, "good", "Nothing needs you. 3 queue managers, 1 queue of unknown protection.", "PAY unknown unknown 1m 1s?|QM3 unknown|QM2 ok", false},
 	} {
 		members := []SiteMember{servedOn("QM3", "QM2"), servedOn("QM2", "QM3"), {QMgr: "FR1", Attention: &apitype.Attention{Idle: true}}}
 		c.change(&members[0])
@@ -134,10 +135,10 @@ func TestJudgeSite_SortsWorstFirst(t *testing.T) {
 		{Condition: "late", Protection: "protected", WaitS: new(50.0), MaxWaitS: new(10.0)},
 		{Condition: "late", Protection: "protected", WaitS: new(90.0), MaxWaitS: new(60.0)},
 		{Condition: "need-you", Protection: "protected"},
-		{Condition: "normal", Protection: "unprotected"},
-		{Condition: "unknown", Protection: "protected"},
 		{Condition: "pending", Protection: "protected"},
 		{Condition: "handled", Protection: "protected"},
+		{Condition: "unknown", Protection: "protected"},
+		{Condition: "normal", Protection: "unprotected"},
 		{Condition: "normal", Protection: "off", Gap: &apitype.Gap{Reason: "held"}},
 		{Condition: "normal", Protection: "partly"},
 		{Condition: "normal", Protection: "protected"},
@@ -179,14 +180,14 @@ func TestSite_HeadlineAndBriefOnAMember(t *testing.T) {
 		class, headline, brief string
 		step                   StepKind
 	}{
-		{"both are well", here, there, "good", "Nothing needs you. 2 queue managers", "The queue is served and protected.", StepNone},
+		{"both are well", here, there, "good", "Nothing needs you. 2 queue managers", "The queue is protected.", StepNone},
 		{"late there", here, lateMember, "open", "1 problem needs you. Messages are late for PAY.", "Messages are late on QM3.", StepElsewhere},
 		{"late on the way", here, stalledMember(apitype.StallLate, 170), "open", "1 problem needs you.", "Messages are late on a transmission queue of QM3.", StepElsewhere},
 		{"late on both", lateHere, lateMember, "open", "2 problems need you. Messages are late for PAY.", "Messages are late on QM2.", StepReaders},
-		{"unprotected there", here, unprotectedMember, "warn", "PAY is not protected.", "The queue is not protected.", StepNone},
-		{"unprotected here", boundFixture, there, "warn", "PAY is not protected. The rule of PAY cannot work: DEFBIND(OPEN).", "The queue is not protected.", StepNone},
+		{"unprotected there", here, unprotectedMember, "warn", "PAY is unprotected.", "The queue is unprotected.", StepNone},
+		{"unprotected here", boundFixture, there, "warn", "PAY is unprotected. The rule of PAY cannot work: DEFBIND(OPEN).", "The queue is unprotected.", StepNone},
 		{"a requirement is missing", func(s *fixture) { s.Checks = []apitype.Check{{State: "missing"}} }, there,
-			"warn", "situationd lacks a requirement.", "The queue is served and protected.", StepNone},
+			"warn", "situationd is not connected to QM2.", "The queue is protected.", StepNone},
 		{"silent there", here, func(m *SiteMember) { m.Silence = "refused" }, "warn", "No answer from situationd on QM3.", "The state on QM3 is unknown.", StepElsewhere},
 		{"no queue here", idle, there, "good", "Nothing needs you.", "No rule watches this queue on QM2.", StepNone},
 		{"no queue here, late there", idle, lateMember, "open", "1 problem needs you.", "Messages are late on QM3.", StepElsewhere},
@@ -211,6 +212,58 @@ func TestSite_HeadlineAndBriefOnAMember(t *testing.T) {
 		}
 		if b := s.BriefOn(j, "PAY", nil); b.Summary != c.brief || b.Step.Kind != c.step {
 			t.Errorf("%s: the brief is %+v", c.name, b)
+		}
+	}
+}
+
+func TestJudgeSite_AnObservedFaultCountsOnlyWithMessages(t *testing.T) {
+	t.Parallel()
+	for depth, want := range []apitype.QueueStatus{"ok", "warning"} {
+		m := servedOn("QM2")
+		m.Instances[0].Condition, m.Instances[0].Depth = "observed", &depth
+		if got := JudgeSite([]SiteMember{m}).Record("PAY").Status; got != want {
+			t.Errorf("with %d messages the status is %s, want %s", depth, got, want)
+		}
+	}
+}
+
+// One worker of a pool hangs, and the others keep up.
+func TestJudgeSite_TheReaderHasTheWordOfItsIncident(t *testing.T) {
+	t.Parallel()
+	m := servedOn("QM2")
+	m.Instances[0].Condition = "need-you"
+	m.Symptoms = []incident.Symptom{{Kind: incident.KindReaders, Level: incident.NeedsYou, QMgr: "QM2", Item: "PAY", Reader: incident.ReaderStalled}}
+	service := apitype.ServiceStatus{ServiceState: sample.StateKeepsUp, Holders: 1}
+	got := JudgeSite([]SiteMember{m}).Record("PAY").Instances[0].State + "; " + service.DescribeService()
+	if want := "stalled; a reader has stalled, 1 connection without a commit"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestJudgeSite_OffersTheReleaseThatEndsOnlyThisHoldEverywhere(t *testing.T) {
+	t.Parallel()
+	const local = "situationd release PAY --qmgr QM2"
+	hold := apitype.Held{Queue: "PAY", By: "anna"}
+	for _, c := range []struct {
+		elsewhere []apitype.Held
+		want      string
+	}{
+		{nil, local},
+		{[]apitype.Held{hold}, "situationd release PAY --site"},
+		{[]apitype.Held{hold, {Queue: "PAY", By: "bruno", Reason: "update"}}, local},
+	} {
+		members := []SiteMember{servedOn("QM2"), {QMgr: "QM3", Holds: c.elsewhere}}
+		m := &members[0]
+		m.Holds, m.Instances[0].Protection, m.Instances[0].Gap = []apitype.Held{hold}, "off", &apitype.Gap{Reason: "held", Level: "off", Fix: local}
+		m.Symptoms = []incident.Symptom{{
+			Kind: incident.KindReaders, Level: incident.NeedsYou, QMgr: "QM2", Item: "PAY", Reader: incident.ReaderNone,
+			Remarks: []incident.Remark{{Code: incident.Hold, Name: "PAY", By: "anna"}},
+		}}
+		s := JudgeSite(members)
+		for _, text := range []string{s.Record("PAY").Fix, fmt.Sprint(s.Incidents), s.holds.widenAdvice(peerText("Run "+local+" on QM2's host."), "QM2").String()} {
+			if !strings.Contains(text, c.want) {
+				t.Errorf("with %v on QM3, %q lacks %q", c.elsewhere, text, c.want)
+			}
 		}
 	}
 }
