@@ -133,7 +133,7 @@ await 'ORDERS: protected' save doctor situationd doctor --config $PWD/situationd
 sed -i '/^ok: protection/!{/^ok: /d}' $top/doctor
 `
 	runbookStatus = `await 'Moved 1 message' situationd status
-await '1 queue without a spare reader' situationd status
+await '1 queue unprotected .no spare reader' situationd status
 await ^HANDLED save status situationd status
 `
 )

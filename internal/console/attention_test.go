@@ -302,7 +302,7 @@ func TestOverview_WarnsOfBoundSenders(t *testing.T) {
 	w := outage(t, "", 0)
 	w.facts.Sample.Rows[0].Instances[1].DefBind = "OPEN"
 	_, page := w.get(t, "/")
-	_, tab := w.get(t, "/queues")
+	_, tab := w.get(t, "/queue/"+w.facts.Sample.Rows[0].Queue)
 	for want, page := range map[string]string{"unless their sender is bound to QM2": page, "keep their instance": tab} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)

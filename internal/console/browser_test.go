@@ -180,9 +180,14 @@ func TestBrowser_SiteAndQueue(t *testing.T) {
 	add("site", "/", []pageCase{{name: "large", daemon: repository(t, largeSite(10)...), has: []string{"others"}}})
 	add("site", "/", []pageCase{{name: "long", daemon: longNames(t), has: []string{"situationd redistribute"}, lacks: []string{experiment}}})
 	add("site", "/", []pageCase{{name: "five", daemon: fiveIncidents(t), has: []string{"More like this", "drained"}}})
-	for _, c := range siteCases(t)[2:4] {
+	for _, c := range siteCases(t)[2:5] {
 		add("queues", "/queues", []pageCase{{name: c.name, daemon: c.daemon, has: c.table}})
 	}
+	add("queues", "/queues", []pageCase{{name: "long", daemon: longNames(t), has: []string{"999,999,999"}}})
+	many := shop(t, "QM2", "", "QM3").loseReader(337, 170*time.Second)
+	many.join(manyQueues(t))
+	add("queues", "/queues", []pageCase{{name: "many", daemon: many, has: []string{"63 queues on all members", "1 critical"}}})
+	pages[len(pages)-1]["find"] = map[string]any{"deepest": "APP.Q59", "pattern": "APP.Q0*", "matches": 10}
 	add("queue", "/queue/PAY", queueCases(t))
 	for name, path := range map[string]string{"item": "/item/QM2/PAY", "rule": "/situation/NoGet", "rules": "/situations", "queue": "/queue/PAY"} {
 		add("alerts", path, []pageCase{{name: name, daemon: withShippedAlerts(t), has: []string{"NoGet"}}})

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -134,13 +135,13 @@ func TestQueues_FilterForUnprotected(t *testing.T) {
 	w := shop(t, "QM2", ", observe: true", "QM3")
 	w.facts.Protection[1] = apitype.Protection{Queue: "PAY", State: "off", Gaps: []apitype.Gap{{Reason: "observe", Level: "off"}}}
 	w.queue("UNWATCHED", nil)
-	_, page := w.get(t, "/queues?protected=no")
-	text := visibleText(page)
-	if !strings.Contains(page, `name="protected" value="no" checked`) || strings.Count(text, "PAY") != 2 || !strings.Contains(text, "UNWATCHED") || strings.Contains(text, "STOCK") {
-		t.Error(text)
+	for _, query := range []string{"protected=no", "protection=unprotected"} {
+		if _, page := w.get(t, "/queues?"+query); !slices.Equal(rowsOf(page), []string{"PAY", "UNWATCHED"}) {
+			t.Errorf("%s: %s", query, visibleText(page))
+		}
 	}
-	if _, page = w.get(t, "/?protected=no"); !strings.Contains(page, `aria-current="true"><span class="st warn">1 unprotected`) || strings.Contains(page, "queue/STOCK") {
-		t.Error(page)
+	if _, page := w.get(t, "/?protected=no"); !strings.Contains(page, `href="queues?protection=unprotected"><span class="warn">2 unprotected`) || strings.Contains(page, "queue/STOCK") {
+		t.Error(visibleText(page))
 	}
 }
 

@@ -53,7 +53,7 @@ restore_on_a_new_disk() {
 embedded_site_returns() {
 	step "its units, rule and messages outlast the reboot"
 	eventually '^3 of 3 ' situationd status --all --site
-	eventually '^protected +ORDERS ' situationd status --all --config /etc/situationd/QM2.yaml
+	eventually '^ORDERS +\w+ +protected ' situationd status --all --config /etc/situationd/QM2.yaml
 	expect '^before the reboot' situationd q -mQM2 -iCARTS
 	eventually 'IPPROCS\(1\)' sh -c "echo 'DISPLAY QSTATUS(ORDERS) IPPROCS' | situationd mqsc QM3"
 	systemctl stop orders@5673

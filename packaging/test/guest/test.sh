@@ -110,7 +110,7 @@ undo() {
 	eventually 'SUSPEND\(YES\)' suspension
 	situationd drain --undo --yes
 	eventually 'SUSPEND\(NO\)' suspension
-	eventually '^protected +ORDERS ' situationd status --all
+	eventually '^ORDERS +\w+ +protected ' situationd status --all
 }
 
 second_queue_manager() {

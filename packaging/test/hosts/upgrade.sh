@@ -34,7 +34,7 @@ delivers() {
 has_refused() { ssh "$1" grep -rq AMQ9777E /var/lib/situationd/qmgrs --include='*.LOG'; }
 alerts() { curl -s http://mq1:9093; }
 has_no_refusal_alert() { ! alerts | grep Refused >/tmp/out; }
-is_calm() { eventually prints '^3 of 3 queue managers answer. 0 need you' situationd status --all --members $etc/members.yaml; }
+is_calm() { eventually prints '^3 of 3 queue managers answer.( 0 need you|$)' situationd status --all --members $etc/members.yaml; }
 
 step "a site of the last release"
 alertmanager.py 2>/tmp/alertmanager.log &

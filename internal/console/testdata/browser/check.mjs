@@ -84,7 +84,7 @@ async function sorts() {
         seen.push(order);
         const at = await header.evaluate((th) => th.cellIndex);
         const cells = await header.evaluate((th, i) => [...th.closest("table").tBodies[0].rows].map((r) => r.cells[i].textContent.trim()), at);
-        const numbers = cells.map((c) => Number(c.replace(/[,+]/g, ""))).filter((n) => !Number.isNaN(n));
+        const numbers = cells.map((c) => Number(c.replace(/[,+?]/g, ""))).filter((n) => !Number.isNaN(n));
         const up = order === "ascending" ? 1 : -1;
         if (numbers.length === cells.length && numbers.some((n, j) => j > 0 && (n - numbers[j - 1]) * up < 0)) fault(path, `${name} ${order} is not in order: ${cells.slice(0, 8)}`);
       }
