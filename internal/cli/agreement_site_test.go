@@ -11,6 +11,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -35,10 +36,8 @@ var queueKinds = []string{"PLAIN", "HELD", "SEEN", "FORMULA", "BOTH"}
 
 const clusterRules = `version: 3
 situations:
-  - availability: {queue: [PLAIN.*, HELD.*, BOTH.*], by: priority, max_wait: 6s, redistribute: true}
-    name: Acting
-  - availability: {queue: SEEN.*, by: priority, max_wait: 6s, redistribute: true, observe: true}
-    name: Observing
+  - availability: {name: Acting, queue: [PLAIN.*, HELD.*, BOTH.*], by: priority, max_wait: 6s, redistribute: true}
+  - availability: {name: Observing, queue: SEEN.*, by: priority, max_wait: 6s, redistribute: true, observe: true}
   - name: Formula
     watch: {queue: FORMULA.*}
     formula: IPPROCS == 0 and CURDEPTH > 0
@@ -129,7 +128,11 @@ func (s *clusterSite) startApplications() {
 		s.hold(fmt.Sprint("HELD.", dead))
 	}
 	for _, at := range unread {
-		if code, output := s.execute(s.t.Context(), "m\n", "q", "-o"+at[0]+"/"+at[1], "-m"+at[0], "-ap"); code != 0 {
+		target, messages := at[0]+"/"+at[1], "m\n" // an addressed message stays on its instance
+		if slices.Contains([]string{"PLAIN.1", "BOTH.1", "FORMULA.1"}, at[1]) {
+			target, messages = at[1], strings.Repeat(messages, 4) // the cluster leaves some of these here
+		}
+		if code, output := s.execute(s.t.Context(), messages, "q", "-o"+target, "-m"+at[0], "-ap"); code != 0 {
 			s.t.Fatal(output)
 		}
 	}

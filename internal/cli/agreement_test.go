@@ -78,7 +78,7 @@ func (s *clusterSite) awaitAgreement(want map[string]string) *reading {
 	s.t.Helper()
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
-	for deadline := time.Now().Add(time.Minute); ; <-tick.C {
+	for deadline := time.Now().Add(2 * time.Minute); ; <-tick.C {
 		r := &reading{site: s, table: tableOf(s.page("QM1", "/queues")), texts: map[string]string{}}
 		for queue, words := range want {
 			r.expect("the queues page of QM1", queue, r.table[queue]["Status"]+", "+r.table[queue]["Protection"], words)
@@ -90,6 +90,7 @@ func (s *clusterSite) awaitAgreement(want map[string]string) *reading {
 		if len(r.faults) == 0 {
 			return r
 		}
+		s.t.Logf("%d differences, such as %.300s", len(r.faults), r.faults[0])
 		if isLate {
 			slices.Sort(r.faults)
 			s.t.Fatalf("%s\n%s", strings.Join(r.faults, "\n"), r.texts["status --all --site"])

@@ -79,7 +79,7 @@ func (c *Console) Layer(next *http.ServeMux, caller httpapi.Caller) http.Handler
 	mux.HandleFunc("GET /api/v1/instances", s.instances)
 	mux.HandleFunc("GET /api/v1/symptoms", s.symptoms)
 	mux.HandleFunc("GET /queues", s.page(queuesView))
-	mux.HandleFunc("GET "+apitype.QueuesPath, s.asJSON(queuesView))
+	mux.HandleFunc("GET /api/v1/queues", s.asJSON(queuesView))
 	mux.HandleFunc("GET /situations", s.page(situationsView))
 	mux.HandleFunc("GET /queue/{queue}", s.page(queueView))
 	mux.HandleFunc("GET /api/v1/queues/{queue}", s.asJSON(queueView))

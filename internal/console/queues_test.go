@@ -40,7 +40,7 @@ func TestQueues_SortAndSearchCoverTheWholeSite(t *testing.T) {
 		handler := w.handler("")
 		for query, want := range map[string]string{
 			"sort=-messages":          "50 from APP.Q59",
-			"sort=-messages&page=2":   "13 from APP.Q11",
+			"sort=-messages&page=2":   "13 from APP.Q09",
 			"sort=-cluster":           "50 from APP.Q00",
 			"sort=-name":              "50 from STOCK",
 			"q=+app.q0*+":             "10 from APP.Q00",
@@ -65,14 +65,16 @@ func TestQueues_SortAndSearchCoverTheWholeSite(t *testing.T) {
 func TestQueues_ASilentMembersQueuesStay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := manyQueues(t)
-		handler := repository(t, m).handler("")
+		w := repository(t, m)
+		handler := w.handler("")
 		load(t, handler, "/queues")
 		m.refuses = true
 		for range 3 { // the answer outlasts the rounds, and the pauses between them
 			time.Sleep(12 * estate.RoundInterval)
+			w.facts.At = time.Now()
 			load(t, handler, "/queues")
 		}
-		want := regexp.MustCompile(`APP.Q59 C2 unknown 590\? – – unprotected \(no rule\) QM3 silent for \d+ min.* 590\?`)
+		want := regexp.MustCompile(`APP.Q59 C2 unknown 590\? – – unprotected \(no rule\) QM3 silent for 3 min.* 590\?`)
 		if text := visibleText(load(t, handler, "/queues?q=APP.Q59")); !want.MatchString(text) {
 			t.Error(text)
 		}

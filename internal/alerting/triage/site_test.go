@@ -256,7 +256,7 @@ func TestJudgeSite_OffersTheReleaseThatEndsOnlyThisHoldEverywhere(t *testing.T) 
 		m := &members[0]
 		m.Holds, m.Instances[0].Protection, m.Instances[0].Gap = []apitype.Held{hold}, "off", &apitype.Gap{Reason: "held", Level: "off", Fix: local}
 		m.Symptoms = []incident.Symptom{{
-			Kind: incident.KindReaders, Level: incident.NeedsYou, QMgr: "QM2", Item: "PAY", Reader: incident.ReaderNone,
+			Kind: incident.KindReaders, Level: incident.NeedsYou, QMgr: "QM2", Item: "PAY", Reader: incident.ReaderNone, Diagnosed: true,
 			Remarks: []incident.Remark{{Code: incident.Hold, Name: "PAY", By: "anna"}},
 		}}
 		s := JudgeSite(members)

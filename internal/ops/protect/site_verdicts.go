@@ -45,7 +45,9 @@ func (r *reports) add(d *estate.Daemon, answer *apitype.Inspection) *triage.Site
 	for i := range answer.Protection {
 		p := &answer.Protection[i]
 		in, outline := triage.InstanceOf(p), outlines[p.Queue]
-		in.Others, in.Lowered, in.Readers = outline.Others, outline.Lowered, new(outline.Readers)
+		if outline.Queue != "" { // a queue without a cluster has none
+			in.Others, in.Lowered, in.Readers = outline.Others, outline.Lowered, new(outline.Readers)
+		}
 		m.Instances = append(m.Instances, in)
 		gaps := r.gaps[p.Queue]
 		for _, g := range p.Gaps {
