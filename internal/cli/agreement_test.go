@@ -286,7 +286,7 @@ func (r *reading) readMetrics() {
 
 // commands lists the different commands with a verb that the surfaces print, without the program's name.
 func (r *reading) commands(verb string) []string {
-	pattern, found := regexp.MustCompile(`situationd (`+verb+`(?: (?:--[a-z]+|[A-Z]+\.?\d\b))+)`), map[string]bool{}
+	pattern, found := regexp.MustCompile(`situationd (`+verb+`(?: (?:--reason \w+|--qmgr \w+|--[a-z]+|[A-Z]+\.\d))+)`), map[string]bool{}
 	for _, text := range r.texts {
 		for _, m := range pattern.FindAllStringSubmatch(strings.Join(strings.Fields(text), " "), -1) {
 			found[m[1]] = true

@@ -84,11 +84,7 @@ func (q *siteRow) concludeProtection(holds sharedHolds) {
 	q.Gap = &apitype.Gap{Reason: clipName(gap.Reason), Level: clipName(gap.Level), Text: clipSentence(gap.Text), Fix: memberAdvice(gap.Fix, qmgr)}
 	q.GapOn = clipName(qmgr)
 	q.Detail = q.Gap.Text
-	switch {
-	case q.isOnAllInstances(gap):
-	case q.lacksFallback():
-		q.Detail = q.GapOn + " has no fallback: " + q.Detail
-	default:
+	if !q.lacksFallback() && !q.isOnAllInstances(gap) { // the text of an outage names its member
 		q.Detail = "on " + q.GapOn + ": " + q.Detail
 	}
 	switch command := holds.widen(gap.Fix, qmgr); {
