@@ -75,7 +75,7 @@ try {
         (cells) => cells.filter((c) => c.getBoundingClientRect().right > innerWidth || c.scrollWidth > c.clientWidth + 1).map((c) => c.textContent));
       if (cut.length) fault(`these values do not fit: ${cut}`);
       // One step finds and measures the element, because a refresh may replace it between two.
-      const bottom = await page.evaluate(() => document.querySelector(".members > li, #queues tbody th, .ops a")?.getBoundingClientRect().bottom);
+      const bottom = await page.evaluate(() => document.querySelector(".members > li, #queues tbody th > *, .ops a")?.getBoundingClientRect().bottom);
       if (bottom > height) fault("the first member, queue or button is below the first screen");
       const row = await page.evaluate(() => document.querySelector(".grid tbody tr")?.getBoundingClientRect().bottom);
       if (width === 1440 && row > height) fault("the grid is below the first screen");
