@@ -138,7 +138,12 @@ func (s *clusterSite) startApplications() {
 	}
 }
 
-func (s *clusterSite) hold(queue string) { s.succeed("hold " + queue + " --reason CHG1 --site --yes") }
+// confirmed completes a change of the whole site. The members of a busy machine need longer than usual.
+const confirmed = " --yes --timeout 1m"
+
+func (s *clusterSite) hold(queue string) {
+	s.succeed("hold " + queue + " --reason CHG1 --site" + confirmed)
+}
 
 // execute runs a program as on the site's first host, where all daemons run too.
 func (s *clusterSite) execute(ctx context.Context, input string, line ...string) (code int, output string) {

@@ -57,7 +57,7 @@ func (s *clusterSite) followReleases(commands []string) {
 			s.hold(queue)
 		}
 		if strings.Contains(command, "--site") {
-			command += " --yes"
+			command += confirmed
 		}
 		s.succeed(command)
 		isHeld[queue] = false

@@ -253,7 +253,9 @@ func (d *Daemon) wireAPI() {
 	d.server.reports = newReportService(d)
 	d.server.consoleURL = consoleAddress(d.config, d.Addr(), d.server.web.port.UsesTLS())
 	d.server.console = console.New(consoleSource{daemon: d, v6: d.v6}, d.server.api, filepath.Join(d.dir, "console.json"), d.logger.Named("console"))
-	d.server.console.ExternalURL = d.config.HTTP.ExternalURL
+	if port := d.config.HTTP; port != nil {
+		d.server.console.ExternalURL = port.ExternalURL
+	}
 }
 
 // newPeerReporter returns the part that answers the requests of peers.
