@@ -59,6 +59,7 @@ const (
 	ReasonNoReader     ProtectionReason = "no reader"
 	ReasonNoSpare      ProtectionReason = "no spare reader"
 	ReasonOnHold       ProtectionReason = "on hold"
+	ReasonOutsideHours ProtectionReason = "outside its hours"
 	ReasonOnlyObserved ProtectionReason = "only observed"
 	ReasonNoRule       ProtectionReason = "no rule"
 	ReasonNoAnswer     ProtectionReason = "no answer"
@@ -101,8 +102,8 @@ type QueueRecord struct {
 	Status QueueStatus `json:"status"`
 	// Protection is unprotected, unknown, partly or protected. It is "" for a queue without a cluster.
 	Protection QueueProtection `json:"protection"`
-	// Reason is no reader, no spare reader, on hold, only observed, no rule, no answer or by a formula. It is left out
-	// for any other finding.
+	// Reason is no reader, no spare reader, on hold, outside its hours, only observed, no rule, no answer or by a formula.
+	// It is left out for any other finding.
 	Reason ProtectionReason `json:"reason,omitempty"`
 	// Detail explains the protection, and Fix is the step that improves it.
 	Detail string `json:"detail,omitempty"`
@@ -118,6 +119,8 @@ type QueueRecord struct {
 	SumsArePartial bool `json:"sums_are_partial"`
 	// MaxWaitS is the shortest max_wait of any instance, in seconds.
 	MaxWaitS *float64 `json:"max_wait_s"`
+	// Hours has the served hours of its rule, as written. It is left out if readers are always expected.
+	Hours string `json:"hours,omitempty"`
 	// WaitS is the longest known wait in seconds, on an instance or for a channel. WaitsAt names that place.
 	WaitS   *float64 `json:"wait_s"`
 	WaitsAt string   `json:"waits_at"`

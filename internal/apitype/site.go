@@ -59,6 +59,8 @@ type GuardedInstance struct {
 	// WaitS is how long the oldest message has waited for a reader, in seconds.
 	WaitS    *float64 `json:"wait_s"`
 	MaxWaitS *float64 `json:"max_wait_s"`
+	// Hours is the key served of the rule that has MaxWaitS.
+	Hours string `json:"hours,omitempty"`
 	// Protection is protected, partly, unprotected, off or unknown. It can be "" for an instance that is not guarded.
 	Protection rating.State `json:"protection"`
 	// ByFormula is set if only formulas protect the instance. They may miss a reader that hangs.

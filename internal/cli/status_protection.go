@@ -74,6 +74,9 @@ func writeReasons(b *bytes.Buffer, records []*apitype.QueueRecord, findings []ap
 		if text := joinReason(string(q.Reason), q.Detail); text != "" {
 			add(q, text, q.Fix)
 		}
+		if q.Hours != "" && q.Reason != apitype.ReasonOutsideHours {
+			add(q, "only within these hours: "+q.Hours, "")
+		}
 		for _, gap := range gapsOf[q.Queue] {
 			if gap.IsHold() { // the daemon's command would release only its own copy
 				gap.Fix = ""

@@ -52,7 +52,8 @@ type Reason struct {
 	Benign    bool            `json:"good_case"`
 	Since     *time.Time      `json:"since"`
 	Opened    *time.Time      `json:"opened"`
-	Result    apitype.Verdict `json:"result"` // true, false, hold, unknown, gone
+	Result    apitype.Verdict `json:"result"`             // true, false, hold, unknown, gone
+	WarmsUp   bool            `json:"warms_up,omitempty"` // the result is unknown only until the rule has enough samples
 	Parts     []PartRow       `json:"conditions"`
 	Progress  string          `json:"progress"` // the time or the samples still needed for the state to change
 	WaitsFor  triage.Text     `json:"waits_for"`
@@ -213,7 +214,7 @@ func (snap *snapshot) buildItemView(q *query, source Source, qmgr, item string) 
 func (snap *snapshot) explainSituation(source Source, it *triage.Item) Reason {
 	r := Reason{
 		Situation: it.Key.Situation, State: it.State, Benign: it.Benign, Since: optionalTime(it.Since), Opened: optionalTime(it.Opened),
-		Result: apitype.VerdictOf(it.Verdict), Parts: []PartRow{}, WaitsFor: snap.describeWait(it), Remarks: []string{},
+		Result: apitype.VerdictOf(it.Verdict), WarmsUp: it.WarmsUp, Parts: []PartRow{}, WaitsFor: snap.describeWait(it), Remarks: []string{},
 	}
 	for _, x := range source.Explain(it.Key.Situation, it.Key.Queue) {
 		if x.Key != it.Key {

@@ -53,6 +53,8 @@ type ResultRow struct {
 	Run
 	// Now holds the values of the last sample. It is null if the item's result has since changed or the item is gone.
 	Now httpapi.MapOrNull `json:"values_now"`
+	// WarmsUp is set if the result is unknown only until the rule has enough samples.
+	WarmsUp bool `json:"warms_up,omitempty"`
 }
 
 // resultRows adds the current values to the results that still apply.
@@ -65,7 +67,7 @@ func resultRows(runs []Run, items []*triage.Item) []ResultRow {
 	for i, run := range runs {
 		rows[i].Run = run
 		if it := byName[run.Item]; it != nil && run.To.IsZero() && apitype.VerdictOf(it.Verdict) == run.Result {
-			rows[i].Now = it.Values
+			rows[i].Now, rows[i].WarmsUp = it.Values, it.WarmsUp
 		}
 	}
 	return rows

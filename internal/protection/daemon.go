@@ -81,7 +81,7 @@ func (c *checker) checkHours(rules []coveringRule) {
 	if next := hours.NextChange(now); !next.IsZero() {
 		until = " until " + hours.In(next).Format("Mon 2 Jan 15:04 MST")
 	}
-	c.addGap(rating.Hours, rating.Off, "wait for these hours, or change them", "the rule is outside its hours (%s)%s", hours, until)
+	c.addGap(rating.Hours, rating.Off, "", "the rule does not act%s; its hours are %s", cmp.Or(until, " now"), hours)
 }
 
 // checkOtherDaemons records the other instances whose daemons would not act. In that case the local instance

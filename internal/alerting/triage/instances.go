@@ -108,6 +108,7 @@ func addGuarding(j *Judgement, in *apitype.GuardedInstance, row *sample.Row, ite
 	if it := measuringItem(items); it != nil {
 		in.Service = it.Service.State
 		in.MaxWaitS = seconds(it.Rule.MaxWait)
+		in.Hours = it.Rule.Served.String()
 		in.WaitS = knownWait(j, it)
 	}
 }

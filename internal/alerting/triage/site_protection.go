@@ -106,6 +106,8 @@ func (q *siteRow) protectionReason() apitype.ProtectionReason {
 		return apitype.ReasonOnlyObserved
 	case code == rating.Held:
 		return apitype.ReasonOnHold
+	case code == rating.Hours:
+		return apitype.ReasonOutsideHours
 	case q.lacksFallback() && isUnread:
 		return apitype.ReasonNoReader
 	case q.lacksFallback():

@@ -103,6 +103,7 @@ func (t *queueTable) addGuarded(m *SiteMember) {
 			row.named[qmgr] = true
 		}
 		row.addLimit(in.MaxWaitS)
+		row.Hours = cmp.Or(row.Hours, clipSentence(in.Hours))
 		row.addInstance(m, in, reportedInstance(m, in, diagnosed[in.Queue]))
 		if !m.answers() {
 			row.addSilence(m)

@@ -266,9 +266,11 @@ func (q *Queue) Explanation() string {
 // AddProtection copies the present protection from the site to the queues that have an acting rule. The samples show
 // only that the rule exists.
 func AddProtection(queues []Queue, site *triage.Site) {
-	protection := make(map[string]string, len(site.Queues))
-	for i := range site.Queues {
-		protection[site.Queues[i].Queue] = "protection: " + string(site.Queues[i].Protection)
+	protection := make(map[string]string, len(site.Records))
+	for _, q := range site.Records {
+		if q.Protection != "" {
+			protection[q.Queue] = "protection: " + string(q.Protection)
+		}
 	}
 	for i := range queues {
 		if q := &queues[i]; q.Advice == Acts {
