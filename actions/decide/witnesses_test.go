@@ -39,7 +39,7 @@ func TestByWitnesses(t *testing.T) {
 		{"one queue manager in two clusters", 2, false, PeerLook{Instances: reports(qm3)}, PeersWithdraw, "1 of 2"},
 		{"unserved, and any witness counts", 1, false, PeerLook{Instances: reports(unserved)}, PeersAllow, ""},
 		{"unserved", 1, true, PeerLook{Instances: reports(unserved)}, PeersWithdraw, "reports on QM1"},
-		{"none served", 1, true, PeerLook{Instances: reports(unserved, report("QM1", func(p *PeerInstance) { p.Service = "" }))}, PeersTooFew, "are served"},
+		{"none served", 1, true, PeerLook{Instances: reports(unserved, report("QM1", func(p *PeerInstance) { p.Service = "" }))}, PeersTooFew, "has a working reader"},
 		{"suspended before the repository knows", 2, false, PeerLook{Instances: reports(qm1, withdrawn)}, PeersTooFew, ""},
 	} {
 		row := sample.Row{Queue: "Q", InstancesKnown: true}

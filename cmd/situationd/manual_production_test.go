@@ -183,7 +183,7 @@ func TestManual_Production(t *testing.T) {
 	}
 	for _, want := range []string{
 		`3 of 3 queue managers, samples for`, `ok: protection: ORDERS: protected`, `note: queues: other members have ORDERS`,
-		`QM2/ORDERS .* redistribute +done +1 `, `held on 3 of 3 queue managers`, `rules in 1 revision\b`,
+		`QM2/ORDERS .* redistribute +done +1 `, `held on 3 of 3 queue managers`, `Rules \w+: QM1, QM2, QM3\b`,
 	} {
 		if !regexp.MustCompile(want).Match(out) {
 			t.Errorf("the commands do not print %s:\n%s", want, out)

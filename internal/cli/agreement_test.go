@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"html"
 	"maps"
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/slowtest"
+	"github.com/situationd/situationd/internal/ops/doctor"
 )
 
 // Every page and command prints the same words and numbers for each queue, on every member. The site has a queue for
@@ -260,14 +262,19 @@ func (r *reading) readProtect() {
 	}
 }
 
+// readDoctor reads JSON, because a line names only the first of its queues.
 func (r *reading) readDoctor(qmgr string) {
-	text := r.site.print("doctor --each --config " + filepath.Join(r.site.dir, qmgr+".yaml"))
-	verdict := regexp.MustCompile(`(?m)^\w+: protection: (.*): ((?:partly |un)?protected|of unknown protection)( \(.*\))?$`)
+	var report doctor.Report
+	text := r.site.print("doctor -o json --config " + filepath.Join(r.site.dir, qmgr+".yaml"))
+	r.expect("doctor on "+qmgr, "the error", fmt.Sprint(json.NewDecoder(strings.NewReader(text)).Decode(&report)), "<nil>")
+	verdict := regexp.MustCompile(`^[^:]*: ((?:partly |un)?protected|of unknown protection)( \(.*\))?$`)
 	words := strings.NewReplacer("partly protected", "partly", "of unknown protection", "unknown")
 	printed := map[string]string{}
-	for _, m := range verdict.FindAllStringSubmatch(text, -1) {
-		for _, queue := range regexp.MustCompile(`[A-Z]+\.\d`).FindAllString(m[1], -1) {
-			printed[queue] += words.Replace(m[2]) + m[3]
+	for _, f := range report.Findings {
+		if m := verdict.FindStringSubmatch(f.Text); m != nil {
+			for _, queue := range f.Queues {
+				printed[queue] += words.Replace(m[1]) + m[2]
+			}
 		}
 	}
 	for _, queue := range guardedQueues() {

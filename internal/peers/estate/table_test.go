@@ -78,7 +78,7 @@ func TestTable_CountsEachProblemAndInstanceOnce(t *testing.T) {
 	}
 	const differ = "the rules differ from those of 1 other" // the majority may have the old rules
 	want := []string{
-		"6 of 8 queue managers answer. 2 problems need you. 2 instances are lowered. 1 daemon only observes. 1 queue manager has a hold. Their rules differ. The numbers of 1 are incomplete.",
+		"6 of 8 queue managers answer. 2 problems need you. 2 instances are lowered. 1 daemon only observes. 1 queue manager has a hold. Their rules differ. The numbers of 1 queue manager are incomplete.",
 		"QM5|no answer|-|-|QM5:9420: the daemon's release is older than 0.10.0, and cannot work beside this one; upgrade that daemon, and restart it",
 		"QM8|no answer|-|-|QM8:9420: the server is not a daemon: 404 Not Found",
 		"QM2|acts|2|2|PAY.IN: no witness (and 1 more); " + differ,
