@@ -72,7 +72,7 @@ func writeReasons(b *bytes.Buffer, records []*apitype.QueueRecord, findings []ap
 	}
 	for _, q := range records {
 		if text := joinReason(string(q.Reason), q.Detail); text != "" {
-			add(q, text, q.Fix)
+			add(q, text, newestFix(q, gapsOf[q.Queue]))
 		}
 		if q.Hours != "" && q.Reason != apitype.ReasonOutsideHours {
 			add(q, "only within these hours: "+q.Hours, "")
@@ -99,6 +99,16 @@ func writeReasons(b *bytes.Buffer, records []*apitype.QueueRecord, findings []ap
 	}
 	b.WriteByte('\n')
 	_ = t.Write(b, width) // writing to a buffer cannot fail
+}
+
+// newestFix prefers the daemon's own fix for the finding of a record, because a peer's answer may be some seconds old.
+func newestFix(q *apitype.QueueRecord, own []apitype.Gap) string {
+	for _, gap := range own {
+		if q.Fix != "" && q.Gap != nil && gap.Text == q.Gap.Text && !gap.IsHold() {
+			return gap.Fix
+		}
+	}
+	return q.Fix
 }
 
 // joinReason joins two texts with a colon. Either may be empty.
