@@ -292,7 +292,7 @@ func TestDiagnosis_HeldRestoreBlamesNoReader(t *testing.T) {
 	s := stageOutage(t, "hung", 1, "freeze")
 	it := &s.facts["QM2"].Runner.Items[0]
 	*it = situations.ItemStatus{Key: it.Key, Verdict: formula.False}
-	wantTexts(t, s.screenOf("QM2"), "An action for APP.PAY has not finished", "Next: If that hold is no longer needed", "!application")
+	wantTexts(t, s.screenOf("QM2"), "An action for APP.PAY has not finished", "Next: ", "situationd release", "!application")
 }
 
 func TestDiagnosis_AClaimIsNoChangeYet(t *testing.T) {
