@@ -206,7 +206,7 @@ func TestExplainAsksTheRepository(t *testing.T) {
 	if waited := w.now.Sub(before); waited < repositoryWait {
 		t.Errorf("gave up after %v", waited)
 	}
-	if e, _ := qm4.explain(api.ExplainReq{Queue: "DCQ1"}); !strings.Contains(strings.Join(e.Notes, " "), "no full repository can be reached") {
+	if e, _ := qm4.explain(api.ExplainReq{Queue: "DCQ1"}); !strings.Contains(strings.Join(e.Notes, " "), "no full repository of C1 can be reached") {
 		t.Errorf("notes %q", e.Notes)
 	}
 }
