@@ -14,7 +14,8 @@
 //	availability.go           the situations that an availability rule becomes
 //	watch*.go probe.go        watched items, and probes
 //	schedule.go cron.go       the times of samples
-//	served.go maintenance.go  the hours in which readers are expected, and maintenance windows
+//	calendar*.go              the hours of served, during and maintenance
+//	maintenance.go            maintenance windows
 //	needs.go                  the data that a sample must have
 //	unfound.go                items and attributes that the rules need and a sample lacks
 //	print.go changes.go       rules as text, and the differences between two sets
