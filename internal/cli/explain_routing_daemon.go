@@ -34,7 +34,8 @@ func (q *routingQuestion) ask(ctx context.Context, env *cmdutil.Env) (*api.Expla
 	}
 	conn, err := env.Connect(ctx, dir, q.from, "explain")
 	if errors.Is(err, mqi.MQRC_Q_MGR_NAME_ERROR) || errors.Is(err, mqi.MQRC_Q_MGR_NOT_AVAILABLE) {
-		if q.daemon.qmgr = cmp.Or(q.daemon.qmgr, daemonForRouting(dir, q.from)); q.daemon.qmgr != "" {
+		q.daemon.qmgr = cmp.Or(q.daemon.qmgr, daemonForRouting(dir, q.from))
+		if q.daemon.qmgr != "" {
 			return q.askDaemon(ctx, env)
 		}
 	}

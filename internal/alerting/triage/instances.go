@@ -90,7 +90,8 @@ func sampledValues(row *sample.Row, p *apitype.Protection, rules []string) apity
 	if p != nil || len(rules) > 0 {
 		in.Condition = apitype.ConditionNormal
 	}
-	in.Clusters, in.Rules, in.WaitS = row.Clusters, rules, oldestAge(row)
+	in.Clusters, in.Rules = row.Clusters, rules
+	in.WaitS = oldestAge(row)
 	if env, ok := EnvOf(row); ok {
 		in.Depth, in.Readers = apitype.Sampled(row, "CURDEPTH", env.CURDEPTH), apitype.Sampled(row, "IPPROCS", env.IPPROCS)
 	}
@@ -109,7 +110,9 @@ func addGuarding(j *Judgement, in *apitype.GuardedInstance, row *sample.Row, ite
 		in.Service = it.Service.State
 		in.MaxWaitS = seconds(it.Rule.MaxWait)
 		in.Hours = it.Rule.Served.String()
-		in.WaitS = knownWait(j, it)
+		if it.Rule.Served.Includes(j.At) { // the rule counts no wait outside its hours, but the messages do wait
+			in.WaitS = knownWait(j, it)
+		}
 	}
 }
 
