@@ -108,7 +108,7 @@ func TestExample_IBMMQ(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{`APP.TRIAL: protected`, `ok: peer: .*is the daemon of QM2`, `ok: peer: .*is the daemon of QM3`, `3 of 3 queue managers answer.* 2 instances are lowered`} {
+	for _, want := range []string{`APP.TRIAL: unprotected \(no spare reader\)`, `ok: peer: .*is the daemon of QM2`, `ok: peer: .*is the daemon of QM3`, `3 of 3 queue managers answer.* 2 instances are lowered`} {
 		if !regexp.MustCompile(want).Match(out) {
 			t.Errorf("the commands do not print %s:\n%s", want, out)
 		}

@@ -59,7 +59,7 @@ func (s *clusterSite) followReleases(commands []string) {
 			s.hold(queue)
 		}
 		if strings.Contains(command, "--site") {
-			command += confirmed
+			command += " --timeout 1m" // as in confirmed, but the printed command must have its own --yes
 		}
 		s.succeed(command)
 		isHeld[queue] = false

@@ -249,7 +249,7 @@ func TestJudgeSite_OffersTheReleaseThatEndsOnlyThisHoldEverywhere(t *testing.T) 
 		want      string
 	}{
 		{nil, local},
-		{[]apitype.Held{hold}, "situationd release PAY --site"},
+		{[]apitype.Held{hold}, "situationd release PAY --site --yes"},
 		{[]apitype.Held{hold, {Queue: "PAY", By: "bruno", Reason: "update"}}, local},
 	} {
 		members := []SiteMember{servedOn("QM2"), {QMgr: "QM3", Holds: c.elsewhere}}
