@@ -32,7 +32,7 @@ func (s *site) offerSite(q *Question, r *http.Request, whole *siteState, consequ
 		q.Warn = append(q.Warn, triage.Text{
 			triage.Name("situationd on " + wording.List(others, maxSiteNotes) + " " + consequence),
 			triage.Plain(". The console does not have your password, so it cannot log in there for you. For the whole site, run "),
-			triage.Code(cmdline.Own(append(command, "--site")...)), triage.Plain("."),
+			triage.Code(cmdline.Own(append(command, "--site", "--yes")...)), triage.Plain("."),
 		})
 	}
 }
