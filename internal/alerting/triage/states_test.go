@@ -121,7 +121,7 @@ func TestSweep_States(t *testing.T) {
 			for _, finding := range []string{"", "held", "failing", "spared", "trial"} {
 				s.heal()
 				f := s.facts["QM2"]
-				seen := time.Date(2025, 1, 1, 12, 0, 0, 0, time.Local)
+				seen := time.Date(2025, 1, 1, 12, 0, 0, 0, time.UTC)
 				f.LastReader = func(string) *apitype.LastReader {
 					return &apitype.LastReader{Application: "app", Seen: seen, Open: c.readers > 0}
 				}
