@@ -66,6 +66,9 @@ func (c *Calendar) windowStart(h *Hours, t time.Time) time.Time {
 // maxEdges bounds a search for the next or the last change. It covers a year of a calendar with four times of day.
 const maxEdges = 2000
 
+// maxChainedWindows bounds a search through windows that follow each other, each of which costs more than an edge.
+const maxChainedWindows = 32
+
 // NextChange returns the first moment after t at which the hours begin or end. It returns zero if it finds none.
 // It does not apply to windows.
 func (c *Calendar) NextChange(t time.Time) time.Time {
@@ -85,11 +88,15 @@ func (c *Calendar) NextChange(t time.Time) time.Time {
 // since returns the moment from which t has been within the hours, or outside them, without a break. At the end of its
 // search, it returns the moment that it has reached. It finds the start of a window, but not its end.
 func (c *Calendar) since(t time.Time) (start time.Time) {
-	isIncluded := c.Includes(t)
+	isIncluded, windows := c.Includes(t), 0
 	for range maxEdges {
 		start = c.edgeUpTo(t)
+		if window := c.lastWindowStart(t); !window.Before(start) {
+			start = window
+			windows++
+		}
 		t = start.Add(-time.Nanosecond)
-		if c.Includes(t) != isIncluded {
+		if windows == maxChainedWindows || c.Includes(t) != isIncluded {
 			break
 		}
 	}
@@ -106,11 +113,15 @@ func (c *Calendar) edgeAfter(t time.Time) time.Time {
 	return firstMomentAt(midnight.Add(time.Duration(next)*time.Minute), c.loc)
 }
 
-// edgeUpTo returns the last moment up to t at which an entry may have begun or ended, or an open window began.
+// edgeUpTo returns the last moment up to t at which an entry may have begun or ended.
 func (c *Calendar) edgeUpTo(t time.Time) time.Time {
 	midnight, minute := splitDay(latestWallTime(t, c.loc))
 	i, _ := slices.BinarySearch(c.edges, minute+1)
-	last := firstMomentAt(midnight.Add(time.Duration(c.edges[i-1])*time.Minute), c.loc)
+	return firstMomentAt(midnight.Add(time.Duration(c.edges[i-1])*time.Minute), c.loc)
+}
+
+// lastWindowStart returns the latest start of the windows that are open at t, or zero.
+func (c *Calendar) lastWindowStart(t time.Time) (last time.Time) {
 	for i := range c.entries {
 		if start := c.windowStart(&c.entries[i], t); start.After(last) {
 			last = start

@@ -64,7 +64,6 @@ func MaintenanceAt(s *Situation, t time.Time) (actionsSuppressed bool, alertsMut
 	pauses, mutes := s.Maintenance, s.Maintenance
 	pauses.ignored, mutes.ignored = SuppressNotify, SuppressAct
 	actionsSuppressed = pauses.Includes(t)
-	const maxChainedWindows = 32
 	for range maxChainedWindows {
 		if !s.Served.Includes(t) {
 			t = s.Served.since(t).Add(-time.Nanosecond)
@@ -74,6 +73,9 @@ func MaintenanceAt(s *Situation, t time.Time) (actionsSuppressed bool, alertsMut
 		}
 		alertsMutedSince = mutes.since(t)
 		t = alertsMutedSince.Add(-time.Nanosecond)
+		if s.Served.Includes(t) { // the rule could alert then, or the search has reached its bound
+			break
+		}
 	}
 	return actionsSuppressed, alertsMutedSince
 }

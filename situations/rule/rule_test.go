@@ -126,3 +126,14 @@ situations:
 		}
 	}
 }
+
+// Each sample runs this search, so a window that never closes must not make it long.
+func TestMaintenance_SearchesFewWindowsBack(t *testing.T) {
+	t.Parallel()
+	rules, _ := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(`{version: 3, timezone: UTC, situations: [
+  {name: A, watch: {queue: A}, formula: IPPROCS == 0, severity: minor, maintenance: [{cron: "* * * * *", for: 1h}]}]}`)})
+	now := time.Date(2027, 1, 10, 12, 0, 0, 0, time.UTC)
+	if _, since := rule.MaintenanceAt(rules.Situations[0], now); now.Sub(since) < 24*time.Hour || now.Sub(since) > 32*time.Hour {
+		t.Errorf("the search went back to %s", since)
+	}
+}
