@@ -7,12 +7,14 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/situationd/situationd/actions/decide"
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/peers/estate"
@@ -178,6 +180,26 @@ func TestSite_MembersThatHangDelayNoPage(t *testing.T) {
 			t.Errorf("%d bytes: %.600s", len(page), visibleText(page))
 		}
 		time.Sleep(estate.RoundInterval) // the round ends
+	})
+}
+
+func TestSite_ANewHoldOutdatesTheAnswersOfTheMembers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := memberOf(shop(t, "QM2", ""))
+		w := repository(t, m)
+		handler := w.handler("")
+		isAskedAfter := func(pause time.Duration) bool {
+			before := m.requests.Load()
+			time.Sleep(pause)
+			load(t, handler, "/queues")
+			return m.requests.Load() > before
+		}
+		got := []bool{isAskedAfter(0), isAskedAfter(time.Second)}
+		w.facts.Holds = []decide.PersonHold{{Queue: "*", By: "anna", Since: time.Now()}}
+		got = append(got, isAskedAfter(time.Second), isAskedAfter(time.Second), isAskedAfter(time.Second))
+		if want := []bool{true, false, true, true, false}; !slices.Equal(got, want) {
+			t.Errorf("the member was asked: %v, want %v", got, want)
+		}
 	})
 }
 

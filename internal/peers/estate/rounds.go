@@ -17,6 +17,8 @@ const (
 	roundLimit = 4 * time.Second
 	// maxAnswerAge is how long a member's answer stands in for the next one.
 	maxAnswerAge = 4 * RoundInterval
+	// spreadTime is how long a change of the whole site may take to reach all members.
+	spreadTime = time.Second
 )
 
 var (
@@ -33,9 +35,11 @@ type Rounds struct {
 	options Options
 	running sync.WaitGroup
 
-	mu     sync.Mutex
-	latest *round
-	closed bool
+	mu       sync.Mutex
+	latest   *round
+	closed   bool
+	state    string    // see Follow
+	spreadAt time.Time // when the last change of state has reached all members
 }
 
 // round is one request to all members.
@@ -77,6 +81,18 @@ func (r *Rounds) Expire() {
 	}
 }
 
+// Follow takes the part of the caller's own state that usually changes on all members at once, such as its holds. A
+// change makes one round due at once, and another when the change has spread.
+func (r *Rounds) Follow(state string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if state != r.state && r.latest != nil {
+		r.latest.expired = true
+		r.spreadAt = time.Now().Add(spreadTime)
+	}
+	r.state = state
+}
+
 // Close ends a running round and waits for it. Later rounds send nothing.
 func (r *Rounds) Close() {
 	r.mu.Lock()
@@ -91,17 +107,18 @@ func (r *Rounds) Close() {
 func (r *Rounds) current() *round {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if now := time.Now(); r.latest == nil || r.latest.isOver(now) {
+	if now := time.Now(); r.latest == nil || r.latest.isOver(now, r.spreadAt) {
 		r.latest = r.start(now)
 	}
 	return r.latest
 }
 
-// isOver reports whether the round has ended, and has expired or began in an earlier interval.
-func (r *round) isOver(now time.Time) bool {
+// isOver reports whether the round has ended, and has expired, may have missed a change, or began in an earlier interval.
+func (r *round) isOver(now, spreadAt time.Time) bool {
 	select {
 	case <-r.done:
-		return r.expired || !now.Truncate(RoundInterval).Equal(r.began.Truncate(RoundInterval))
+		wasEarly := r.began.Before(spreadAt) && !now.Before(spreadAt)
+		return r.expired || wasEarly || !now.Truncate(RoundInterval).Equal(r.began.Truncate(RoundInterval))
 	default:
 		return false
 	}
