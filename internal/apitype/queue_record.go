@@ -136,6 +136,8 @@ type QueueRecord struct {
 	// Gap is the finding behind Protection, on the queue manager GapOn. Both are left out for a protected queue.
 	Gap   *Gap   `json:"gap,omitempty"`
 	GapOn string `json:"gap_on,omitempty"`
+	// Hold describes a hold on some instance, with the command that ends it. It is left out without one.
+	Hold *Gap `json:"hold,omitempty"`
 }
 
 // InstanceRecord is one instance of a QueueRecord.

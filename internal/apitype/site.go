@@ -69,6 +69,8 @@ type GuardedInstance struct {
 	Gap *Gap `json:"gap,omitempty"`
 	// Unmonitored is the gap no_monq of an instance with ByFormula. It is only advice, so it is never Gap.
 	Unmonitored *Gap `json:"unmonitored,omitempty"`
+	// Hold is the gap of a hold that covers the instance. An outage can take its place as Gap.
+	Hold *Gap `json:"hold,omitempty"`
 	// Others names up to 16 other queue managers that have an instance.
 	Others []string `json:"others,omitempty"`
 }

@@ -29,7 +29,8 @@ import (
 // KIND.N, where N instances have a message and no reader. Only QM3 has LONE, and no rule watches BARE.
 type clusterSite struct {
 	*realSite
-	relays map[string]*httptest.Server // of the members that answer
+	relays  map[string]*httptest.Server // of the members that answer
+	readyAt time.Time                   // when all daemons had a sample
 }
 
 var queueKinds = []string{"PLAIN", "HELD", "SEEN", "FORMULA", "BOTH"}
@@ -81,6 +82,7 @@ func newClusterSite(t *testing.T) *clusterSite {
 		urls[i].Store(s.startDaemon(s.write(qmgr+".yaml", config+"observe: false\nstartup_grace: 1s\n"), dir))
 	}
 	s.startApplications()
+	s.readyAt = time.Now()
 	return s
 }
 

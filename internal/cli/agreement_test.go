@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -27,7 +28,7 @@ func TestSurfaces_AgreeOnEveryMember(t *testing.T) {
 	outages := map[string]string{
 		"PLAIN.0": "ok, protected", "PLAIN.1": "warning, unprotected (no spare reader)", "PLAIN.2": "critical, unprotected (no reader)",
 		"BOTH.0": "ok, protected", "BOTH.1": "warning, unprotected (no spare reader)", "BOTH.2": "critical, unprotected (no reader)",
-		"HELD.0": "ok, unprotected (on hold)", "HELD.1": "critical, unprotected (no spare reader)", "HELD.2": "critical, unprotected (no reader)",
+		"HELD.0": "ok, unprotected (on hold)", "HELD.1": "critical, unprotected (on hold)", "HELD.2": "critical, unprotected (on hold)",
 		"SEEN.0": "ok, unprotected (only observed)", "SEEN.1": "critical, unprotected (only observed)",
 		"FORMULA.0": "ok, protected (by a formula)", "FORMULA.1": "warning, unprotected (no spare reader)",
 		"LONE": "ok, unprotected (no rule)", "BARE": "not watched, unprotected (no rule)",
@@ -170,6 +171,7 @@ func (r *reading) readAll() {
 	for qmgr := range r.site.relays {
 		r.readTable(qmgr)
 		r.readQueuePages(qmgr)
+		r.readClusterPage(qmgr)
 		r.readStatus("status --all --qmgr " + qmgr)
 		r.readCoverage("status --qmgr "+qmgr, r.print("status --qmgr "+qmgr))
 		r.readCoverage("the overview of "+qmgr, wordsOf(r.page(qmgr, "/")))
@@ -182,6 +184,7 @@ func (r *reading) readAll() {
 	if len(r.site.relays) == 3 { // only a console remembers the queues of a silent member, and its metrics are unknown
 		r.readCoverage("status --site", r.print("status --site"))
 		r.readMetrics()
+		r.readReports()
 	}
 }
 
@@ -218,6 +221,34 @@ func (r *reading) readQueuePages(qmgr string) {
 		got := oldest.ReplaceAllString(wordsOf(record.FindString(r.page(qmgr, "/queue/"+queue))), "")
 		r.expect("the page of "+queue+" on "+qmgr, "the record", got,
 			fmt.Sprintf("Status %s Messages %s Readers %s Protection %s", row["Status"], row["Messages"], row["Readers"], row["Protection"]))
+		if qmgr != "QM1" && strings.HasPrefix(queue, "HELD.") {
+			r.page(qmgr, "/item/"+qmgr+"/"+queue) // for its commands
+		}
+	}
+}
+
+// readClusterPage checks that each cluster has every member once, and that the page counts the lowered instances of the table.
+func (r *reading) readClusterPage(qmgr string) {
+	surface, text := "the cluster page of "+qmgr, wordsOf(r.page(qmgr, "/cluster"))
+	r.expect(surface, "the number of clusters with 3 members", fmt.Sprint(strings.Count(text, "3 members.")), "2")
+	r.expect(surface, "the silence of QM3", fmt.Sprint(strings.Contains(text, "No answer from QM3.")), fmt.Sprint(r.site.relays["QM3"] == nil))
+	lowered := 0
+	for _, row := range r.table {
+		lowered += strings.Count(row["Instances"], "lowered")
+	}
+	counted := regexp.MustCompile(`(\d+) instances? (?:is|are) lowered|\z`).FindStringSubmatch(text)[1]
+	r.expect(surface, "the number of lowered instances", cmp.Or(counted, "0"), fmt.Sprint(lowered))
+}
+
+// readReports checks the protection of the queues that have an acting rule, since the site was ready.
+func (r *reading) readReports() {
+	period := "--since " + r.site.readyAt.Format(time.RFC3339) + " --until " + time.Now().Add(-3*time.Second).Format(time.RFC3339)
+	text := r.print("report --site " + period)
+	for _, queue := range guardedQueues() {
+		if !strings.HasPrefix(queue, "SEEN.") {
+			got := regexp.MustCompile(`(?m)^` + queue + ` .*protection: (\w+)|\z`).FindStringSubmatch(text)[1]
+			r.expect("the report", queue, got, r.protection(queue))
+		}
 	}
 }
 

@@ -186,7 +186,7 @@ func TestBrowser_SiteAndQueue(t *testing.T) {
 	add("queues", "/queues", []pageCase{{name: "long", daemon: longNames(t), has: []string{"999,999,999"}}})
 	many := shop(t, "QM2", "", "QM3").loseReader(337, 170*time.Second)
 	many.join(manyQueues(t))
-	add("queues", "/queues", []pageCase{{name: "many", daemon: many, has: []string{"63 queues on all members", "1 critical"}}})
+	add("queues", "/queues", []pageCase{{name: "many", daemon: many, has: []string{"63 queues in the site", "1 critical"}}})
 	pages[len(pages)-1]["find"] = map[string]any{"deepest": "APP.Q59", "pattern": "APP.Q0*", "matches": 10}
 	add("queue", "/queue/PAY", queueCases(t))
 	for name, path := range map[string]string{"item": "/item/QM2/PAY", "rule": "/situation/NoGet", "rules": "/situations", "queue": "/queue/PAY"} {

@@ -139,6 +139,9 @@ var itemView = &view{
 		if err != nil {
 			return nil, "", err
 		}
+		if v.Hold != nil && len(v.Advice) > 0 {
+			v.Advice = s.judgeSite(snap, false, sitePatience).WidenAdvice(v.Advice, qmgr)
+		}
 		attempts, err := s.latestActions(snap, item, maxItemActions)
 		if err != nil {
 			return nil, "", err

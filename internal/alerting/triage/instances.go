@@ -78,6 +78,9 @@ func InstanceOf(p *apitype.Protection) apitype.GuardedInstance {
 	if i := slices.IndexFunc(p.Gaps, func(g apitype.Gap) bool { return g.IsAboutMonitoring() }); i >= 0 && p.ByFormula {
 		in.Unmonitored = &p.Gaps[i]
 	}
+	if i := slices.IndexFunc(p.Gaps, func(g apitype.Gap) bool { return g.IsHold() }); i >= 0 {
+		in.Hold = &p.Gaps[i]
+	}
 	return in
 }
 

@@ -63,7 +63,9 @@ func pathOf(j *Judgement, item string, page incident.Page, r *remark) string {
 		return "cluster"
 	case incident.PageRelease:
 		for i := range j.Holds { // the name and the reason may fit several holds
-			if h := &j.Holds[i]; r.Code == incident.HoldAmong && h.Queue == r.Name && h.By == r.By && h.Reason == r.Reason && h.Until.Equal(r.Until) {
+			h := &j.Holds[i]
+			isMeant := h.Queue == r.Name && h.By == r.By && h.Reason == r.Reason && h.Until.Equal(r.Until)
+			if r.Code == incident.HoldAmong && isMeant {
 				return ReleaseOnePath(h.Queue, h.Reason, h.Since)
 			}
 		}

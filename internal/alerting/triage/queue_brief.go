@@ -65,7 +65,7 @@ func (s *Site) BriefOn(j *Judgement, queue string, heldOn []string) QueueBrief {
 	}
 	isUrgentHere := len(items) > 0 && items[0].Group == GroupNeedsYou
 	b.addOthers(s.problemsOf(row), isUrgentHere)
-	b.Helps = s.holds.widenAdvice(b.Helps, cmp.Or(b.Step.At.QMgr, j.QMgr))
+	b.Helps = s.WidenAdvice(b.Helps, cmp.Or(b.Step.At.QMgr, j.QMgr))
 	b.status = row.Status
 	return b
 }

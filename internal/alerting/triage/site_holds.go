@@ -52,6 +52,14 @@ func (holds sharedHolds) widen(command, qmgr string) string {
 	return ""
 }
 
+// fixOnSite returns the fix of a member's gap, with the host on which to run it.
+func (holds sharedHolds) fixOnSite(gap *apitype.Gap, qmgr string) string {
+	if command := holds.widen(gap.Fix, qmgr); command != "" {
+		return "run " + command + cmdline.OnFirstHost
+	}
+	return cmdline.WithHost(clipSentence(gap.Fix), qmgr)
+}
+
 // widenRemarks returns the remarks of a symptom with the step for the site.
 func (holds sharedHolds) widenRemarks(remarks []incident.Remark) []incident.Remark {
 	for i, r := range remarks {
@@ -63,17 +71,17 @@ func (holds sharedHolds) widenRemarks(remarks []incident.Remark) []incident.Rema
 	return remarks
 }
 
-// widenAdvice returns a member's advice with the commands for the site. The advice of a peer is one span.
-func (holds sharedHolds) widenAdvice(advice Text, qmgr string) Text {
+// WidenAdvice returns a member's advice with the commands for the site. The advice of a peer is one span.
+func (s *Site) WidenAdvice(advice Text, qmgr string) Text {
 	advice = slices.Clone(advice)
 	place := " on " + qmgr + "'s host"
 	for i := range advice {
 		span := &advice[i]
-		if command := holds.widen(span.Text, qmgr); command != "" && i+1 < len(advice) {
+		if command := s.holds.widen(span.Text, qmgr); command != "" && i+1 < len(advice) {
 			span.Text = command
 			advice[i+1].Text = strings.Replace(advice[i+1].Text, place, cmdline.OnFirstHost, 1)
 		}
-		for _, h := range holds {
+		for _, h := range s.holds {
 			span.Text = strings.ReplaceAll(span.Text, cmdline.Release(qmgr, h.Queue, h.Reason)+place, cmdline.ReleaseOnSite(h.Queue, h.Reason)+cmdline.OnFirstHost)
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/situationd/situationd/internal/apitype"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/protection/rating"
-	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -33,7 +32,8 @@ func (q *siteRow) addProtection(state rating.State, gap *apitype.Gap, qmgr strin
 		state = rating.Unknown
 	}
 	if cmp.Or(cmp.Compare(rankIn(protectionStates, state), rankIn(protectionStates, q.state)), cmp.Compare(gapRank(gap), gapRank(q.Gap))) < 0 {
-		q.state, q.Gap, q.GapOn = state, gap, qmgr
+		q.state = state
+		q.Gap, q.GapOn = gap, qmgr
 	}
 }
 
@@ -75,6 +75,7 @@ func (q *siteRow) concludeProtection(holds sharedHolds) {
 	if !q.Guarded && q.state == rating.Protected {
 		return
 	}
+	q.addHold(holds)
 	q.Protection, q.Reason = protectionWords[q.state], q.protectionReason()
 	gap, qmgr := q.Gap, q.GapOn
 	if gap == nil {
@@ -87,12 +88,22 @@ func (q *siteRow) concludeProtection(holds sharedHolds) {
 	if !q.lacksFallback() && !q.isOnAllInstances(gap) { // the text of an outage names its member
 		q.Detail = "on " + q.GapOn + ": " + q.Detail
 	}
-	switch command := holds.widen(gap.Fix, qmgr); {
+	switch {
+	case q.lacksFallback() && q.Hold != nil: // the hold is the reason why the outage is not handled
+		q.Detail, q.Fix = q.Hold.Text+"; "+q.Detail, q.Hold.Fix
 	case q.lacksFallback() && q.isOneOut: // the outage has its own advice
-	case command != "":
-		q.Fix = "run " + command + cmdline.OnFirstHost
 	default:
-		q.Fix = cmdline.WithHost(clipSentence(gap.Fix), q.GapOn)
+		q.Fix = holds.fixOnSite(gap, q.GapOn)
+	}
+}
+
+// addHold records the first hold that an instance reports.
+func (q *siteRow) addHold(holds sharedHolds) {
+	for _, r := range q.reports {
+		if hold := r.instance.Hold; hold != nil {
+			q.Hold = &apitype.Gap{Reason: rating.Held, Level: rating.Off, Text: clipSentence(hold.Text), Fix: holds.fixOnSite(hold, clipName(r.qmgr))}
+			return
+		}
 	}
 }
 
@@ -104,7 +115,7 @@ func (q *siteRow) protectionReason() apitype.ProtectionReason {
 		return apitype.ReasonNoRule
 	case code == rating.Observe:
 		return apitype.ReasonOnlyObserved
-	case code == rating.Held:
+	case code == rating.Held, q.lacksFallback() && q.Hold != nil:
 		return apitype.ReasonOnHold
 	case code == rating.Hours:
 		return apitype.ReasonOutsideHours

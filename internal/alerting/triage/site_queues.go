@@ -127,7 +127,7 @@ func (t *queueTable) addUnguarded(m *SiteMember) {
 		row := t.row(in.Queue)
 		record := unguardedInstance(m, in)
 		switch {
-		case row.named[m.QMgr]: // another member guards the queue, and nobody judges this reader
+		case row.named[m.QMgr]: // another member guards the queue, but no rule judges this reader
 			record.Condition = record.Condition.Worse(apitype.ConditionUnknown)
 			record.Status = statusOf(record.Condition, in.Depth)
 			record.State = describeUnreported(m)
@@ -263,7 +263,7 @@ func rankIn[T comparable](list []T, value T) int {
 	return len(list)
 }
 
-// worstRowFirst orders the rows. Among the healthy queues, those that nobody has protected yet come last.
+// worstRowFirst orders the rows. Among the healthy queues, those without an acting rule come last.
 func worstRowFirst(x, y *siteRow) int {
 	if c := cmp.Or(cmp.Compare(StatusRank(x.Status), StatusRank(y.Status)), cmp.Compare(x.faultRank(), y.faultRank())); c != 0 {
 		return c

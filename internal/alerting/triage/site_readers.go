@@ -73,13 +73,15 @@ func sampledInstance(m *SiteMember, in *apitype.GuardedInstance) apitype.Instanc
 		Place: m.place(), Status: apitype.QueueUnknown, Condition: apitype.ConditionUnknown, Reader: apitype.ReaderUnknown, Drained: m.isDrained(),
 	}
 	if !m.answers() {
-		record.State, record.LastDepth, record.LastSampled = describeUnreported(m), in.Depth, m.SampledAt
+		record.State = describeUnreported(m)
+		record.LastDepth, record.LastSampled = in.Depth, m.SampledAt
 		return record
 	}
 	if in.Condition.Rank() >= 0 {
 		record.Condition, record.Status = in.Condition, statusOf(in.Condition, in.Depth)
 	}
-	record.Depth, record.Readers, record.Lowered = in.Depth, in.Readers, in.Lowered
+	record.Depth, record.Readers = in.Depth, in.Readers
+	record.Lowered = in.Lowered
 	return record
 }
 

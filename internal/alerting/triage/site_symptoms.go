@@ -246,6 +246,9 @@ func (q *siteRow) instanceGaps(qmgr string, in *apitype.GuardedInstance) (out []
 		lead = "Protection unknown: "
 	default:
 	}
+	if protectionWords[in.Protection] != q.Protection { // a worse gap decides the queue's protection
+		lead = "Limit of protection: "
+	}
 	s.Problem, s.Helps = Sentence(lead+in.Gap.Text), fixOf(in.Gap.Fix).String()
 	return append(out, s)
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/situationd/situationd/internal/alerting/incident"
 	"github.com/situationd/situationd/internal/apitype"
+	"github.com/situationd/situationd/internal/protection/rating"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/formula"
 	"github.com/situationd/situationd/situations/sample"
@@ -260,10 +261,39 @@ func TestJudgeSite_OffersTheReleaseThatEndsOnlyThisHoldEverywhere(t *testing.T) 
 			Remarks: []incident.Remark{{Code: incident.Hold, Name: "PAY", By: "anna"}},
 		}}
 		s := JudgeSite(members)
-		for _, text := range []string{s.Record("PAY").Fix, fmt.Sprint(s.Incidents), s.holds.widenAdvice(peerText("Run "+local+" on QM2's host."), "QM2").String()} {
+		for _, text := range []string{s.Record("PAY").Fix, fmt.Sprint(s.Incidents), s.WidenAdvice(peerText("Run "+local+" on QM2's host."), "QM2").String()} {
 			if !strings.Contains(text, c.want) {
 				t.Errorf("with %v on QM3, %q lacks %q", c.elsewhere, text, c.want)
 			}
+		}
+	}
+}
+
+func TestJudgeSite_AnOutageHidesNoHold(t *testing.T) {
+	t.Parallel()
+	members := []SiteMember{servedOn("QM2", "QM3"), servedOn("QM3", "QM2")}
+	for i := range members {
+		m := &members[i]
+		gaps := []apitype.Gap{{Reason: "held", Level: "off", Text: "held by anna", Fix: "situationd release PAY --qmgr " + m.QMgr}}
+		m.Holds = []apitype.Held{{Queue: "PAY", By: "anna"}}
+		m.Instances[0] = InstanceOf(&apitype.Protection{Queue: "PAY", State: "off", Gaps: gaps})
+	}
+	survivor := &members[1].Instances[0]
+	survivor.Protection, survivor.Gap = "unprotected", &apitype.Gap{Reason: rating.NoneServed, Level: rating.Missing, Text: "QM2 is not served"}
+	q := JudgeSite(members).Record("PAY")
+	if q.ProtectionText() != "unprotected (on hold)" || q.Detail != "held by anna; QM2 is not served" || !strings.Contains(q.Fix, "release PAY --site") {
+		t.Errorf("%s: %s: %s", q.ProtectionText(), q.Detail, q.Fix)
+	}
+}
+
+func TestJudgeSite_NoStandingConditionHasAnotherVerdict(t *testing.T) {
+	t.Parallel()
+	for want, change := range map[string]func(*SiteMember){"Partly protected: ": func(*SiteMember) {}, "Limit of protection: ": unprotectedMember} {
+		members := []SiteMember{servedOn("QM2", "QM3"), servedOn("QM3", "QM2")}
+		members[0].Instances[0].Protection, members[0].Instances[0].Gap = "partly", &apitype.Gap{Text: "messages stay"}
+		change(&members[1])
+		if got := fmt.Sprint(JudgeSite(members).Standing); !strings.Contains(got, want+"messages stay") {
+			t.Errorf("%s lacks %q", got, want)
 		}
 	}
 }

@@ -13,7 +13,7 @@ func TestAddRecords_OffersTheReleaseOfASharedHold(t *testing.T) {
 	local, onSite := cmdline.Release("QM2", "Q", ""), "run "+cmdline.ReleaseOnSite("Q", "")+cmdline.OnFirstHost
 	for ofRecord, want := range map[string]string{onSite: onSite, cmdline.Release("QM3", "Q", ""): local} {
 		r := Report{Findings: []Finding{{Check: "protection", Text: "Q: " + text, Fix: local}}}
-		r.AddRecords([]*apitype.QueueRecord{{Queue: "Q", Protection: apitype.NotProtected, Reason: apitype.ReasonOnHold, Gap: &apitype.Gap{Text: text}, Fix: ofRecord}})
+		r.AddRecords([]*apitype.QueueRecord{{Queue: "Q", Protection: apitype.NotProtected, Hold: &apitype.Gap{Text: text, Fix: ofRecord}}})
 		if got := r.Findings[0].Fix; got != want {
 			t.Errorf("the record offers %q: got %q, want %q", ofRecord, got, want)
 		}

@@ -46,7 +46,8 @@ func (r *reports) add(d *estate.Daemon, answer *apitype.Inspection) *triage.Site
 		p := &answer.Protection[i]
 		in, outline := triage.InstanceOf(p), outlines[p.Queue]
 		if outline.Queue != "" { // a queue without a cluster has none
-			in.Others, in.Lowered, in.Readers = outline.Others, outline.Lowered, new(outline.Readers)
+			in.Others, in.Lowered = outline.Others, outline.Lowered
+			in.Readers = new(outline.Readers)
 		}
 		m.Instances = append(m.Instances, in)
 		gaps := r.gaps[p.Queue]
