@@ -28,5 +28,10 @@ func (g *Gap) IsByDefinition(othersUp bool) bool {
 // IsAboutMonitoring reports whether the gap is the lack of MSGAGE.
 func (g *Gap) IsAboutMonitoring() bool { return g.Reason == rating.NoMonQ }
 
+// MayFollowSilence reports whether the silent daemon of another instance causes such a gap.
+func (g *Gap) MayFollowSilence() bool {
+	return g.Reason == rating.NoWitness || g.Reason == rating.NoDaemon || g.Reason == rating.Backlog
+}
+
 // IsHold reports whether a hold causes the gap.
 func (g *Gap) IsHold() bool { return g.Reason == rating.Held }

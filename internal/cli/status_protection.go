@@ -81,7 +81,9 @@ func writeReasons(b *bytes.Buffer, records []*apitype.QueueRecord, findings []ap
 			if gap.IsHold() { // the daemon's command would release only its own copy
 				gap.Fix = ""
 			}
-			if q.Gap == nil || gap.Text != q.Gap.Text {
+			isRepeat := (q.Gap != nil && gap.Text == q.Gap.Text) || (gap.IsHold() && strings.Contains(q.Detail, gap.Text))
+			followsSilence := q.Reason == apitype.ReasonNoAnswer && gap.MayFollowSilence() // its advice would mislead
+			if !isRepeat && !followsSilence {
 				add(q, gap.Text, gap.Fix)
 			}
 		}

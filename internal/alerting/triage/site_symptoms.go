@@ -253,11 +253,8 @@ func (q *siteRow) instanceGaps(qmgr string, in *apitype.GuardedInstance) (out []
 	return append(out, s)
 }
 
-// gapsOfSilence lists the gaps that a silent daemon causes on the other instances.
-var gapsOfSilence = []rating.Code{rating.NoWitness, rating.NoDaemon, rating.Backlog}
-
 // hasOtherLine reports whether a gap only repeats an incident, a hold or the gap of another instance. Its advice would mislead.
 func (q *siteRow) hasOtherLine(g *apitype.Gap) bool {
-	followsSilence := q.isOneSilent && slices.Contains(gapsOfSilence, g.Reason)
+	followsSilence := q.isOneSilent && g.MayFollowSilence()
 	return g.Reason == rating.Held || g.Reason == rating.PeerInactive || followsSilence || followsOutage(g, q.isOneOut)
 }

@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/situationd/situationd/internal/apitype"
@@ -12,10 +13,11 @@ func TestAddRecords_OffersTheReleaseOfASharedHold(t *testing.T) {
 	const text = "held by admin"
 	local, onSite := cmdline.Release("QM2", "Q", ""), "run "+cmdline.ReleaseOnSite("Q", "")+cmdline.OnFirstHost
 	for ofRecord, want := range map[string]string{onSite: onSite, cmdline.Release("QM3", "Q", ""): local} {
-		r := Report{Findings: []Finding{{Check: "protection", Text: "Q: " + text, Fix: local}}}
+		problem := Finding{Check: "status", Text: "Q: late", Fix: "Or run " + local + cmdline.OnHostOf("QM2") + "."}
+		r := Report{QMgr: "QM2", Findings: []Finding{{Check: "protection", Text: "Q: " + text, Fix: local}, problem}}
 		r.AddRecords([]*apitype.QueueRecord{{Queue: "Q", Protection: apitype.NotProtected, Hold: &apitype.Gap{Text: text, Fix: ofRecord}}})
-		if got := r.Findings[0].Fix; got != want {
-			t.Errorf("the record offers %q: got %q, want %q", ofRecord, got, want)
+		if got := r.Findings[:2]; got[0].Fix != want || !strings.Contains(got[1].Fix, want) {
+			t.Errorf("the record offers %q: got %v, want %q", ofRecord, got, want)
 		}
 	}
 }
