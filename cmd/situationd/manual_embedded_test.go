@@ -150,11 +150,23 @@ func TestManual_EmbeddedWithoutAMQP(t *testing.T) {
 }
 
 // The hosts are folders here. packaging/test/hosts.sh plays the page's own commands in network namespaces.
+// The examples of the HTTP API then run on this site.
 func TestManual_EmbeddedThreeHosts(t *testing.T) {
 	slowtest.Mark(t)
 	t.Parallel()
 	s := newEmbeddedSite(t)
-	s.play(s.commands("Build", "Describe the cluster"), s.ports.Replace(readText(t, "testdata/embedded/hosts.sh")))
+	onFirstHost := strings.NewReplacer(s.root+"/host/", s.root+"/mq1/host/", "https://mq1:", "https://127.0.0.1:")
+	s.play(
+		s.commands("Build", "Describe the cluster"),
+		s.ports.Replace(readText(t, "testdata/embedded/hosts.sh")),
+		"(\n"+onFirstHost.Replace(s.script("../../docs/reference/http-api.md"))+") >answers",
+	)
+	answers := readText(t, filepath.Join(s.root, "answers"))
+	for _, want := range []string{`"openapi": "3.1`, `{"qmgr":"QM1","ready":true`, `{"holds":[{"queue":"ORDERS","by":"admin"`} {
+		if !strings.Contains(answers, want) {
+			t.Errorf("the examples of http-api.md do not print %s; their output ends with:\n%s", want, answers[max(len(answers)-1000, 0):])
+		}
+	}
 	manualtest.Shows(t, "../../docs/install.md", "status", asOnAHost(readText(t, filepath.Join(s.root, "status"))))
 }
 

@@ -110,7 +110,7 @@ func (m *manual) link(self, name string) {
 }
 
 var (
-	shellWords = regexp.MustCompile(`^(\./)?(situationd|go|export|printf|echo|sleep|until|kill|cat|useradd|install|sed|systemctl|curl|openssl|promtool|tar|mv|cp|sudo|runmqsc|dmpmqcfg|cd|rm)([^:\w]|$)`)
+	shellWords = regexp.MustCompile(`^(\./)?(situationd|go|export|printf|echo|sleep|until|kill|cat|useradd|install|sed|systemctl|curl|openssl|promtool|tar|mv|cp|sudo|runmqsc|dmpmqcfg|cd|rm|api)([^:\w]|$)`)
 	mqscWords  = regexp.MustCompile(`^(ALTER|DEFINE|DELETE|DISPLAY|REFRESH|RESET|RESUME|START|STOP|SUSPEND) `)
 	unitName   = regexp.MustCompile("`(/etc/systemd/system/[^`]+)`")
 	hostPath   = regexp.MustCompile(`(^|[ ='"])/(etc/situationd|var/lib/situationd|usr/local/bin|backup|etc/systemd)`)
