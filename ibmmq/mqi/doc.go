@@ -8,7 +8,9 @@
 //
 // One helper process serves one connection, so a call that hangs in the library affects only that
 // connection. The process is killed, and the queue manager backs out its unit of work. The caller
-// then connects again.
+// then connects again. A helper that is frozen for 30 s is killed too.
+//
+// A command fails if its replies exceed 128 MiB, and so does the sample that sent it.
 //
 // A connection owns its process, the goroutine that waits for it, and those of
 // local.SocketPort; Disconnect ends all of them. A Runner has one more goroutine, which

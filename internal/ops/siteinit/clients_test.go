@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +13,7 @@ import (
 
 	"golang.org/x/crypto/bcrypt"
 
+	"github.com/situationd/situationd/examples"
 	"github.com/situationd/situationd/internal/e2e/slowtest"
 	"github.com/situationd/situationd/internal/util/yamlfile"
 )
@@ -339,6 +341,48 @@ func TestClients_ManualHasAValidExampleAndAllKeys(t *testing.T) {
 		belongsHere := key.Place == placeMember && !slices.Contains(kubernetesKeys(), key)
 		if belongsHere && !strings.Contains(string(page), "| `"+key.Name+"` |") {
 			t.Errorf("the page lacks %s", key.Name)
+		}
+	}
+}
+
+// grantsIn returns each authority of some SET AUTHREC commands, as "TYPE PROFILE AUTHORITY".
+func grantsIn(commands string) (grants []string) {
+	record := regexp.MustCompile(`AUTHREC (?:PROFILE\('(.*?)'\) )?OBJTYPE\((\w+)\).* AUTHADD\((.*)\)`)
+	for _, m := range record.FindAllStringSubmatch(commands, -1) {
+		for right := range strings.SplitSeq(m[3], ",") {
+			grants = append(grants, m[2]+" "+m[1]+" "+right)
+		}
+	}
+	return grants
+}
+
+func TestClients_ManualListsTheGrantedAuthorities(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile("../../../docs/ibm-mq.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var listed []string
+	row := regexp.MustCompile(`(?m)\| ([A-Z, ]+) \|(.*)\| ([A-Z, ]+) \|$`)
+	for _, m := range row.FindAllStringSubmatch(string(page), -1) {
+		for kind := range strings.SplitSeq(m[1], ", ") {
+			for right := range strings.SplitSeq(m[3], ", ") {
+				listed = append(listed, kind+" "+strings.Trim(m[2], " `")+" "+right)
+			}
+		}
+	}
+	optional := withheld[grantDrain] + withheld[grantPing]
+	for _, grant := range grantsIn(strings.Join(shippedCommands(false), "\n") + "\n" + optional) {
+		kind, _, _ := strings.Cut(grant, " ")
+		repeatsDSP := strings.HasSuffix(grant, " DSP") && slices.Contains(listed, kind+" ** DSP")
+		if !repeatsDSP && !slices.Contains(listed, grant) {
+			t.Errorf("the page lacks %s", grant)
+		}
+	}
+	known := grantsIn(examples.Authorities + optional)
+	for _, grant := range listed {
+		if !slices.Contains(known, grant) {
+			t.Errorf("the page lists %s, which no command grants", grant)
 		}
 	}
 }
