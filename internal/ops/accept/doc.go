@@ -8,5 +8,12 @@
 // queue managers through Sites, and the daemon under test through the interface Daemon. A step
 // checks its result in the queue manager, not in the daemon's report.
 //
+// These steps have a time limit:
+//
+//   - A new CLWLPRTY must be visible on both queue managers within 10 s. SUSPEND and RESUME each have the same time.
+//   - The handle of a killed reader must be gone within 15 s.
+//   - One pulse over the test queues may take 0.24 s.
+//   - A command may take 250 ms, and each reply 100 ms. runmqsc and mqweb have no such limit.
+//
 // Run starts no goroutine that outlives it.
 package accept
