@@ -20,7 +20,7 @@ type fault struct {
 	holds      int
 	isFatal    bool // a new reader replaces the failed one
 	isOfHost   bool // it affects every queue, so it needs a cluster of its own
-	isControl  bool // the README leaves it out
+	isControl  bool // docs/performance.md leaves it out
 	isThreaded bool // both readers have manyThreads; only README.md of this folder has the row
 	traffic    traffic
 	begin, end faultStep

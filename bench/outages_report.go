@@ -33,7 +33,7 @@ func (o outcome) heldText() string {
 	return fmt.Sprintf("%d, %s", o.held.count, formatWait(o.held.longest))
 }
 
-// printSummary writes the table of the README, and one in the same form for the contenders that the README leaves out.
+// printSummary writes the table of docs/performance.md, and one in the same form for the contenders that it leaves out.
 func (o *outages) printSummary() {
 	var usual, extra []outageContender
 	for _, c := range o.contenders {

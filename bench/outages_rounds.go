@@ -44,7 +44,7 @@ func (rounds cellRounds) medianWait() (time.Duration, bool) {
 	return middle(ranked).longest(), true
 }
 
-// summary is a cell of the README's table: the median and the range of the waits, and of the repeated jobs.
+// summary is a cell of the published table: the median and the range of the waits, and of the repeated jobs.
 func (rounds cellRounds) summary() string {
 	ranked := rounds.ranked()
 	if len(ranked) == 0 {
