@@ -313,6 +313,8 @@ func TestManual_Operations(t *testing.T) {
 		m.script("../../docs/operations.md", "../../docs/engine/cluster.md", "../../docs/reference/metrics.md", "../../docs/site.md")
 	_, uninstall, _ := strings.Cut(m.script("../../docs/install.md"), "# ## Uninstalling\n")
 	uninstall, _, _ = strings.Cut(uninstall, "# ## ")
+	// This site has never run protect, so the page skips the steps before the daemon's stop. TestProcedures plays those.
+	uninstall = uninstall[max(0, strings.Index(uninstall, "systemctl disable")):]
 	if !strings.Contains(uninstall, "situationd revert --all") {
 		t.Fatal("the manual does not say how to uninstall")
 	}
