@@ -5,7 +5,7 @@ import (
 )
 
 // Attribute is one name that a formula may use. The table of attributes drives
-// check, evaluation, `situationd attributes` and docs/reference/rule-file.md.
+// check, evaluation, `situationd attributes` and docs/reference/attributes.md.
 type Attribute struct {
 	Name string `json:"name"`
 	// Type is "number" or "text".
@@ -168,21 +168,21 @@ var functions = []struct {
 	Attribute
 	groups []Group // nil for all
 }{
-	{Attribute{Name: `READERS("PATTERN")`, Unit: "handles", Command: fromHandles, Doc: "applications that have it open for input and whose APPLTAG matches"}, []Group{GroupQueue}},
-	{Attribute{Name: "percent(PART, WHOLE)", Unit: "percent", Command: "the formula", Doc: "the first in percent of the second"}, nil},
-	{Attribute{Name: "known(NAME)", Type: "condition", Command: "the formula", Doc: "whether an attribute has a value"}, nil},
-	{Attribute{Name: `SITUATION("NAME")`, Type: "condition", Command: "the daemon", Doc: "whether that situation is open, for the same item if it watches it"}, nil},
-	{Attribute{Name: "HOST.CPU, HOST.MEMORY, HOST.DISK", Unit: "percent", Command: "the daemon's host", Doc: "in use: processors, memory, and the disk of situationd's own folder"}, AllGroups()[:6]}, // a host item has these as attributes
+	{Attribute{Name: `READERS("PATTERN")`, Unit: "handles", Command: fromHandles, Doc: "readers of the queue whose APPLTAG matches; unknown if IPPROCS is unknown"}, []Group{GroupQueue}},
+	{Attribute{Name: "percent(PART, WHOLE)", Unit: "percent", Command: "the formula", Doc: "PART as a percentage of WHOLE"}, nil},
+	{Attribute{Name: "known(NAME)", Type: "condition", Command: "the formula", Doc: "whether the attribute has a value"}, nil},
+	{Attribute{Name: `SITUATION("NAME")`, Type: "condition", Command: "the daemon", Doc: "whether the named situation is open for this object, or for any object if it does not watch this one; false if it is disabled or runs elsewhere"}, nil},
+	{Attribute{Name: "HOST.CPU, HOST.MEMORY, HOST.DISK", Unit: "percent", Command: "the daemon's host", Doc: "use of the host's processors, its memory, and the disk of situationd's own folder; for MQ's disks, use QMFSUSE"}, AllGroups()[:6]}, // a host item has these as attributes
 	{Attribute{Name: `PROCESSES("PATTERN")`, Unit: "processes", Command: "the daemon's host", Doc: "processes whose program or command line matches"}, nil},
-	{Attribute{Name: `PROBE("NAME")`, Type: "condition", Command: "the daemon", Doc: "whether a probe of the rule file succeeded last"}, nil},
-	{Attribute{Name: "CHANGE(NAME)", Command: fromSamples, Doc: "difference from the sample before"}, nil},
-	{Attribute{Name: `CHANGE(NAME, "10m")`, Command: fromSamples, Doc: "difference from the value of that long ago"}, nil},
-	{Attribute{Name: "PCTCHANGE(NAME)", Unit: "percent", Command: fromSamples, Doc: "CHANGE in percent of the earlier value; it takes a time too"}, nil},
-	{Attribute{Name: "GETRATE", Unit: "messages a second", Command: fromSamples, Connect: embeddedConnections, Doc: "messages got since the sample before"}, []Group{GroupQueue}},
-	{Attribute{Name: "PUTRATE", Unit: "messages a second", Command: fromSamples, Connect: embeddedConnections, Doc: "messages put since the sample before"}, []Group{GroupQueue}},
-	{Attribute{Name: `AVG(NAME, "5m")`, Command: fromSamples, Doc: "mean of the samples of that time"}, nil},
-	{Attribute{Name: `MIN(NAME, "5m")`, Command: fromSamples, Doc: "least of the samples of that time"}, nil},
-	{Attribute{Name: `MAX(NAME, "5m")`, Command: fromSamples, Doc: "greatest of the samples of that time"}, nil},
+	{Attribute{Name: `PROBE("NAME")`, Type: "condition", Command: "the daemon", Doc: "whether the last run of the named probe succeeded"}, nil},
+	{Attribute{Name: "CHANGE(NAME)", Command: fromSamples, Doc: "change since the last scheduled sample; unknown if a counter such as MSGS has fallen"}, nil},
+	{Attribute{Name: `CHANGE(NAME, "10m")`, Command: fromSamples, Doc: "change within that period"}, nil},
+	{Attribute{Name: "PCTCHANGE(NAME)", Unit: "percent", Command: fromSamples, Doc: "like CHANGE, but as a percentage of the earlier value; it also takes a period"}, nil},
+	{Attribute{Name: "GETRATE", Unit: "messages a second", Command: fromSamples, Connect: embeddedConnections, Doc: "rate of gets since the last sample"}, []Group{GroupQueue}},
+	{Attribute{Name: "PUTRATE", Unit: "messages a second", Command: fromSamples, Connect: embeddedConnections, Doc: "rate of puts since the last sample"}, []Group{GroupQueue}},
+	{Attribute{Name: `AVG(NAME, "5m")`, Command: fromSamples, Doc: "average of the samples in that period"}, nil},
+	{Attribute{Name: `MIN(NAME, "5m")`, Command: fromSamples, Doc: "least value among the samples in that period"}, nil},
+	{Attribute{Name: `MAX(NAME, "5m")`, Command: fromSamples, Doc: "greatest value among the samples in that period"}, nil},
 }
 
 // FunctionTable lists the functions of formulas over a group, described like attributes:

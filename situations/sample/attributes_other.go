@@ -45,29 +45,29 @@ func qmgrAttribute() Attribute {
 var listenerTable = valueTable(GroupListener, []Attribute{
 	{Name: "LISTENER", Type: TypeText, Command: fromListener, Doc: "name of the listener"},
 	qmgrAttribute(),
-	{Name: "STATUS", Type: TypeText, Command: fromLsStatus, Doc: "what it is doing", Values: []string{"STOPPED", "STARTING", "RUNNING", "STOPPING"}},
-	{Name: "CONTROL", Type: TypeText, Command: fromListener, Doc: "whether it starts and stops with the queue manager", Values: []string{"MANUAL", "QMGR", "STARTONLY"}},
-	{Name: "TRPTYPE", Type: TypeText, Command: fromListener, Doc: "its protocol"},
-	{Name: "IPADDR", Type: TypeText, Command: fromListener, Doc: "address that it listens at, empty for all"},
-	{Name: "PORT", Command: fromListener, Doc: "its port"},
-	{Name: "DESCR", Type: TypeText, Command: fromListener, Doc: "its description"},
+	{Name: "STATUS", Type: TypeText, Command: fromLsStatus, Doc: "status of the listener", Values: []string{"STOPPED", "STARTING", "RUNNING", "STOPPING"}},
+	{Name: "CONTROL", Type: TypeText, Command: fromListener, Doc: "whether the listener starts and stops with the queue manager", Values: []string{"MANUAL", "QMGR", "STARTONLY"}},
+	{Name: "TRPTYPE", Type: TypeText, Command: fromListener, Doc: "transport protocol"},
+	{Name: "IPADDR", Type: TypeText, Command: fromListener, Doc: "address on which the listener accepts connections; empty for all"},
+	{Name: "PORT", Command: fromListener, Doc: "port on which the listener accepts connections"},
+	{Name: "DESCR", Type: TypeText, Command: fromListener, Doc: "the description in the definition"},
 })
 
 var processTable = valueTable(GroupProcess, []Attribute{
-	{Name: "PROCESS", Type: TypeText, Command: fromHost, Doc: "name or pattern, as watch has it"},
+	{Name: "PROCESS", Type: TypeText, Command: fromHost, Doc: "the name or pattern that the rule watches"},
 	qmgrAttribute(),
 	{Name: "COUNT", Unit: "processes", Command: fromHost, Doc: "processes whose program or command line matches; 0 if none runs"},
-	{Name: "UPTIME", Unit: "seconds", Command: fromHost, Doc: "time since the youngest of them started; no value if none runs"},
-	{Name: "MEMORY", Unit: "megabytes", Command: fromHost, Doc: "memory of all of them"},
+	{Name: "UPTIME", Unit: "seconds", Command: fromHost, Doc: "time since the newest matching process started; no value if none runs"},
+	{Name: "MEMORY", Unit: "megabytes", Command: fromHost, Doc: "memory of all matching processes"},
 })
 
 // HostTable has the attributes of the daemon's host.
 var HostTable = valueTable(GroupHost, []Attribute{
 	{Name: "HOST", Type: TypeText, Command: fromHost, Doc: "name of the daemon's host"},
 	qmgrAttribute(),
-	{Name: "CPU", Unit: "percent", Command: fromHost, Doc: "processors in use"},
+	{Name: "CPU", Unit: "percent", Command: fromHost, Doc: "processor time in use"},
 	{Name: "MEMORY", Unit: "percent", Command: fromHost, Doc: "memory in use"},
-	{Name: "DISK", Unit: "percent", Command: fromHost, Doc: "use of the disk of situationd's own folder"},
+	{Name: "DISK", Unit: "percent", Command: fromHost, Doc: "space in use on the disk of situationd's own folder"},
 })
 
 // probeAttributes returns the attributes that every probe has.
@@ -76,8 +76,8 @@ func probeAttributes() []Attribute {
 		{Name: "PROBE", Type: TypeText, Command: fromProbe, Doc: "name of the probe"},
 		qmgrAttribute(),
 		{Name: "ITEM", Type: TypeText, Command: fromProbe, Doc: "name of the item, as the probe's program prints it; empty for a probe without items"},
-		{Name: "RESULT", Type: TypeText, Command: fromProbe, Doc: "how the probe ended last", Values: []string{"OK", "FAILED"}},
-		{Name: "TIME", Unit: "milliseconds", Command: fromProbe, Doc: "how long it took"},
+		{Name: "RESULT", Type: TypeText, Command: fromProbe, Doc: "result of the probe's last run", Values: []string{"OK", "FAILED"}},
+		{Name: "TIME", Unit: "milliseconds", Command: fromProbe, Doc: "duration of the probe's last run"},
 	}
 }
 

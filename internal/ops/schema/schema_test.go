@@ -276,7 +276,7 @@ func put(in, what any) any {
 	return in
 }
 
-var update = flag.Bool("update", false, "write the files of packaging/schema")
+var update = flag.Bool("update", false, "write the files of packaging/schema, and the pages of keys and attributes")
 
 // The files in packaging/schema must be up to date: the examples refer to them for editors, and packages install them.
 func TestSchema_FilesAreUpToDate(t *testing.T) {
