@@ -23,5 +23,14 @@
 // Pace (window.go) is pure too: it decides how many messages a target may hold, from looks at the target's queue.
 // pace.go limits the rate of a run; report.go adds up the numbers of its report.
 //
+// With a max_wait of T, a target may hold the messages that it takes in T/12. It gets none once it has taken no message
+// for T/6. A move must also shorten the wait, so the age of the target's oldest message decides which messages go there:
+//
+//	under T/12   messages of any age
+//	up to T/2    messages that are at least twice as old
+//	above T/2    messages that are at least ten times as old
+//
+// Messages that wait behind a reader, and are still in time, do not move to a target whose depth is rising.
+//
 // Job.Run starts one goroutine for each unit of work in progress, and waits for all of them.
 package redistribute

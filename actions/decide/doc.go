@@ -16,6 +16,13 @@
 // claims.go and lowered_values.go track the values that the daemon has changed. move_targets.go decides whether
 // another instance may get a queue's messages.
 //
+// room.go compares how full the instances are, as a share of MAXDEPTH:
+//
+//   - A lowering waits if all instances that would take over are fuller than the local one, and filled to 50 %. They count
+//     as fuller unless they are emptier by 5 %, so that equal instances do not take turns.
+//   - It also waits if one of them is fuller, and filled to 75 %.
+//   - A lowering in force ends at 55 % and 80 %. A rule's move stops at 50 %, so moved messages alone end none.
+//
 // The package knows MQ's attribute names and values (PUT, CLWLRANK, CLWLPRTY, CLWLUSEQ), and which
 // instances the workload algorithm could choose. It does not contain that algorithm.
 //

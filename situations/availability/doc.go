@@ -29,6 +29,17 @@
 // Between samples, the pulse asks each second for the queues without a reader. It requests a sample when a steady reader
 // has left or returned, and marks the row. The keys `to_idle` and `max_job` add marks of their own (to_idle.go, max_job.go).
 //
+// Each lowering by `to_idle` is published to the cluster, so the key backs off (to_idle.go). With a max_wait of T:
+//
+//   - A lowering within T of the last one lasts at least T/4. That length doubles with each repeat, up to 2T.
+//   - A reader that never looks idle gets its first trial after T/4 at the earliest. While every reader has an
+//     uncommitted message, the trial begins only 10T after the alert.
+//   - Six lowerings pause the key until 30T after the last one. A lowering counts three times if the other instances
+//     could not take the load. It does not count if it has lasted 2T and raised the alert.
+//
+// With `by: priority`, an instance that is 75 % full, and unserved or still growing, is lowered for one that is emptier by
+// a tenth of MAXDEPTH. It is restored once the other one is as full (room.go).
+//
 // No other package derives a verdict on the local instance. Callers without a Tracker use AssessRow, and callers with
 // newer values than the sample's use AfterLook (verdict.go).
 package availability
