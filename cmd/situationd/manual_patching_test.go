@@ -126,13 +126,20 @@ if mqsc QM1 'DISPLAY QLOCAL(SYSTEM.CLUSTER.TRANSMIT.QUEUE) CURDEPTH' | grep -F '
 fi
 `
 
+const patchingExample = "../../examples/patch-cluster.sh"
+
+// patchingScript returns the example with the arguments that docs/patching.md gives it. It runs in the test's own
+// shell, whose functions replace ssh.
 func patchingScript(t *testing.T) string {
 	t.Helper()
-	_, section, _ := strings.Cut(readText(t, "../../docs/patching.md"), "\n## The whole cluster\n")
-	return regexp.MustCompile(`(?m)(^    .*\n)+`).FindString(section)
+	call := regexp.MustCompile(`(?m)^    bash patch-cluster\.sh (.*\n)`).FindStringSubmatch(readText(t, "../../docs/patching.md"))
+	if call == nil {
+		t.Fatal("docs/patching.md does not run patch-cluster.sh")
+	}
+	return "set -- " + call[1] + readText(t, patchingExample)
 }
 
-// patchCluster runs the script of docs/patching.md. before runs first and sets ALERTMANAGER, and monitor runs once the
+// patchCluster runs examples/patch-cluster.sh. before runs first and sets ALERTMANAGER, and monitor runs once the
 // cluster is up.
 func patchCluster(t *testing.T, m *manual, before, monitor string) {
 	t.Helper()
@@ -251,5 +258,15 @@ func TestManual_PatchingWaitsForTheHost(t *testing.T) {
 		if string(out) != c.want || cmd.ProcessState.ExitCode() != c.exit {
 			t.Errorf("a host that %s: got %q (%v), want %q and exit code %d", name, out, err, c.want, c.exit)
 		}
+	}
+}
+
+func TestManual_PatchingNeedsMembers(t *testing.T) {
+	t.Parallel()
+	cmd := exec.CommandContext(t.Context(), "bash", patchingExample)
+	cmd.Env = []string{"PATH=" + t.TempDir()} // no real program may run
+	out, err := cmd.CombinedOutput()
+	if !strings.HasPrefix(string(out), "usage: ") || cmd.ProcessState.ExitCode() != 2 {
+		t.Errorf("got %q (%v), want the usage and exit code 2", out, err)
 	}
 }

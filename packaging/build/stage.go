@@ -169,6 +169,7 @@ var copies = []struct{ from, pattern, to string }{
 	{"examples", "*.yaml", examples},
 	{"examples", "*.yml", examples},
 	{"examples", "*.mqsc", examples},
+	{"examples", "*.sh", examples},
 	{"examples", "amqp/*.*", examples},
 	{"examples", "amqp/spring/pom.xml", examples},
 	{"examples", "amqp/spring/src/main/java/shop/*", examples},
