@@ -309,8 +309,14 @@ func TestManual_Operations(t *testing.T) {
 	m := newManual(t)
 	m.limit = 15 * time.Minute // if promtool is installed, it plays a day of metrics
 	m.install()
+	// The cluster calls the runbook's queue DCQ1. The commands in numbered steps are indented further than the others.
+	runbook := filepath.Join(t.TempDir(), "operations.md")
+	text := strings.NewReplacer("ORDERS", "DCQ1", "\n       ", "\n    ").Replace(readText(t, "../../docs/operations.md"))
+	if err := os.WriteFile(runbook, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	script := m.ports.Replace(operationsCluster) + operationsActs +
-		m.script("../../docs/operations.md", "../../docs/engine/cluster.md", "../../docs/reference/metrics.md", "../../docs/site.md")
+		m.script(runbook, "../../docs/engine/cluster.md", "../../docs/reference/metrics.md", "../../docs/site.md")
 	_, uninstall, _ := strings.Cut(m.script("../../docs/install.md"), "# ## Uninstalling\n")
 	uninstall, _, _ = strings.Cut(uninstall, "# ## ")
 	// This site has never run protect, so the page skips the steps before the daemon's stop. TestProcedures plays those.

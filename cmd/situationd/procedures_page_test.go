@@ -107,6 +107,7 @@ func followCommand(ts *testscript.TestScript, neg bool, args []string) {
 		command = strings.ReplaceAll(command, old, replacement)
 	}
 	command = strings.ReplaceAll(command, "http://alerts:9093", ts.Getenv("ALERTS"))
+	command = strings.ReplaceAll(command, "ORDERS", "DCQ1") // the manual's queue, and that of the scripts
 	command = hostPath.ReplaceAllString(command, "${1}"+p.root(n)+"/$2")
 	if mqscWords.MatchString(command) {
 		command = "runmqsc QM" + n + " <<'MQSC'\n" + command + "\nMQSC"

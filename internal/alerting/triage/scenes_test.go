@@ -324,6 +324,9 @@ func checkManual(t *testing.T, name, scene string) {
 		return
 	}
 	firstIncident := strings.Split(scene, "\n\n")[1] + "\n"
+	if pages[name] == runbook {
+		firstIncident = strings.ReplaceAll(firstIncident, "APP.PAY", "ORDERS") // the queue of all its examples
+	}
 	manualtest.Shows(t, pages[name], name, firstIncident)
 	if name == "server-dead" {
 		_, timeline, _ := strings.Cut(scene, "-- timeline --\n")
