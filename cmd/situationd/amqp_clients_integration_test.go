@@ -67,7 +67,7 @@ func pageFunctions(s embeddedSite) string {
 	addLogin, useLogin, _ := strings.Cut(s.commands("Logins and TLS"), "login=")
 	var script strings.Builder
 	for name, commands := range map[string]string{
-		"trial":           s.trial(),
+		"trial":           s.tutorial(),
 		"services":        s.commands("Build", "Describe the cluster", "Start the services"),
 		"protect":         s.commands("Protect the queue"),
 		"add_queue":       s.commands("Add a queue"),

@@ -24,7 +24,7 @@ for store in $(grep -o '[^ ]*\.kdb' clients.yaml); do
 done
 %s --yes >printed`, clients, command))
 	printed := strings.ReplaceAll(readText(t, filepath.Join(m.root, "printed")), m.root+"/", "")
-	plan := regexp.MustCompile(`(?s:.*)init will:\n(  .*\n)+\n*`)
+	plan := regexp.MustCompile(`(?s:.*)It took these steps:\n(  .*\n)+\n*`)
 	manualtest.Shows(t, page, "init", plan.ReplaceAllString(printed, ""))
 }
 

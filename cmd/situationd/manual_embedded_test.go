@@ -28,7 +28,7 @@ type embeddedSite struct{ *manual }
 func newEmbeddedSite(t *testing.T) embeddedSite {
 	t.Helper()
 	m := newManual(t)
-	m.choosePorts("1414", "1415", "1416", "9420", "9421", "9422", "9443", "5672", "5673", "5674")
+	m.choosePorts("1414", "1415", "1416", "1417", "9420", "9421", "9422", "9423", "9443", "8025", "9193", "5672", "5673", "5674")
 	if err := os.CopyFS(filepath.Join(m.root, "units"), os.DirFS("../../packaging/systemd")); err != nil {
 		t.Fatal(err)
 	}
@@ -60,9 +60,9 @@ sed -i 's/name: QM1,/& rest: "127.0.0.1:9443",/' cluster.yaml
 `) + readers.Replace(s.commands("Start the services"))
 }
 
-// trial returns the commands that start the page's trial.
-func (s embeddedSite) trial() string {
-	return "systemctl() { :; }\n" + s.commands("Build", "Describe the cluster", "Start the trial")
+// tutorial returns the commands that start the tutorial's cluster.
+func (s embeddedSite) tutorial() string {
+	return "systemctl() { :; }\n" + s.commands("Build", "Describe the cluster", "Start the cluster")
 }
 
 // commands returns the commands under the headings, with the folders and ports of the test.
@@ -134,7 +134,7 @@ func TestManual_EmbeddedBackup(t *testing.T) {
 		"seq 5 | situationd q -oCARTS -mQM2; [ $(depth QM2 CARTS) = 25 ]",
 		section[restoreAt:],
 		"[ $(depth QM2 CARTS) = 20 ]",
-		"for qm in QM1 QM2 QM3; do echo 'REFRESH CLUSTER(C1)' | situationd mqsc $qm; done",
+		"for qm in QM1 QM2 QM3 QM4; do echo 'REFRESH CLUSTER(C1)' | situationd mqsc $qm; done",
 		"eventually situationd q -oCARTS -mQM1 -Mlater",
 		"has_arrived() { [ $(($(depth QM2 CARTS) + $(depth QM3 CARTS))) = 21 ]; }; eventually has_arrived",
 		"situationd protect | grep ORDERS",
@@ -188,11 +188,14 @@ func TestManual_EmbeddedWithoutSystemd(t *testing.T) {
 	t.Parallel()
 	s := newEmbeddedSite(t)
 	s.play(
-		s.trial(),
+		s.tutorial(),
 		s.commands("Protect the queue"),
 		"eventually grep -qx 'got: first order' out",
 		"if grep -E 'ERROR|as root|systemctl|chown|refused' out >complaints; then false; fi",
-		strings.ReplaceAll(s.commands("Get alerts"), "http://127.0.0.1:9093", s.alertmanager()),
+		`eventually eval "situationd cluster lint | tee lint | grep '^4 queue managers, 0 errors, 1 warning$'"`,
+		"grep repositories-one-host lint",
+		"situationd init --yes --alertmanager "+s.alertmanager(),
+		"kill $daemons; wait $daemons; start_daemons",
 		s.commands("Try an outage", "Add a queue"),
 		"eventually grep -q ORDERS alerts",
 		"eventually grep -qx 'got: stranded' out",

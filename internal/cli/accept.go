@@ -25,18 +25,20 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "accept --config FILE [--other FILE] [--restart COMMAND] [--suspend] [--queues N]",
 		Short: "Run an acceptance test of the daemon on your own queue managers",
-		Long: "accept creates queues SITD.TEST.* on the queue manager of the configuration file, and runs a daemon\n" +
-			"with its own rules and state. It checks that this daemon samples, lowers and restores, also after a\n" +
-			"failover to another host. With --other it also checks that senders avoid a lowered instance, moves\n" +
-			"messages of every kind, and checks that none is lost when the helper program is killed. No other\n" +
-			"daemon may act for the queue manager during the test, so stop yours first.\n\n" +
-			"With --suspend it also suspends the queue manager in one cluster for a moment, twice, which steers the\n" +
-			"messages of other applications too. It resumes the queue manager even after Ctrl-C or a failed step,\n" +
-			"and skips these steps if it was suspended before. It reports whether the user's authorities sufficed.\n\n" +
-			"Afterwards it deletes the queues. A queue that a channel keeps open leaves the cluster instead, and\n" +
-			"the next run reuses it. The report goes to the data directory, and doctor and status refer to it. It\n" +
-			"names the type of connection, and contains no host names or secrets.\n\n" +
-			"A failed step lists the features that it affects, and sets the exit code to 1.",
+		Long: "accept tests situationd on your own queue managers. Stop your daemon first, because no other daemon may\n" +
+			"act for the queue manager during the test. The command creates the queues SITD.TEST.*, and runs a test\n" +
+			"daemon with its own rules. It checks that this daemon samples, lowers and restores the queues, even after\n" +
+			"a failover to another host.\n\n" +
+			"With --other, accept also checks that senders avoid a lowered instance. It moves messages of every kind,\n" +
+			"and checks that none is lost when the helper program situationd-mqi is killed.\n\n" +
+			"With --suspend, accept briefly suspends the queue manager in one cluster, twice, and reports whether the\n" +
+			"user's authorities suffice. Other applications' messages go elsewhere during that time. It resumes the\n" +
+			"queue manager even after Ctrl-C or a failed step. It skips this test if the queue manager is already\n" +
+			"suspended.\n\n" +
+			"Afterwards accept deletes its queues. If a channel keeps one open, accept only takes that queue out of\n" +
+			"the cluster, and the next run reuses it. The report is stored in the data directory, where doctor and\n" +
+			"status find it. It names the type of connection, and contains no host names or secrets. If a step fails,\n" +
+			"the report lists the affected features, and the exit code is 1.",
 		Example: "  situationd accept --config /etc/situationd/situationd.yaml\n" +
 			"  situationd accept --config qm2.yaml --other qm3.yaml --restart 'endmqm -i QM2; strmqm QM2'",
 		Args: cmdutil.Exactly(0),
@@ -85,7 +87,7 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 	cmd.Flags().StringVar(&other, "other", "", "configuration file of another queue manager in the cluster, to test moving")
 	cmd.Flags().StringVar(&restart, "restart", "", "shell command that ends the queue manager and starts it again")
 	cmd.Flags().BoolVar(&o.Suspend, "suspend", false, "also test SUSPEND and RESUME QMGR, which affect other traffic")
-	cmd.Flags().IntVar(&o.Queues, "queues", 0, "also measure a sample of this many queues, such as 5000")
+	cmd.Flags().IntVar(&o.Queues, "queues", 0, "also measure how long it takes to sample this many queues, such as 5000")
 	cmd.Flags().DurationVar(&o.Sample, "sample", 2*time.Second, "sampling interval of the tested daemon")
 	cmd.Flags().StringVar(&data, "data", "", "data directory (default: data in the file, SITUATIOND_DATA, the system's directory)")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or json")

@@ -17,9 +17,9 @@ func newAttributesCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "attributes [queue|channel|qmgr|listener|process|probe|host] [-o table|json|jsonl]",
 		Short: "List the attributes and functions that formulas can use",
-		Long: "attributes lists the attributes and functions that formulas can use. The last columns show which\n" +
-			"types of connection (connect in the configuration file) provide each one. With another type, the\n" +
-			"value is unknown.",
+		Long: "attributes lists the attributes and functions that formulas can use. The last columns show which types of\n" +
+			"connection provide each one; the key connect in the configuration file sets that type. If the daemon's\n" +
+			"connection does not provide an attribute, its value is unknown.",
 		Example: "  situationd attributes queue\n" +
 			"  situationd attributes -o json",
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -56,11 +56,11 @@ func (f *daemonFlags) register(cmd *cobra.Command) {
 
 // registerWithoutConfig is register for a command whose own --config does more than select the daemon.
 func (f *daemonFlags) registerWithoutConfig(cmd *cobra.Command) {
-	cmd.Flags().Var(qmgrFlag{f}, "qmgr", "queue manager of the daemon (optional if only one daemon runs)")
+	cmd.Flags().Var(qmgrFlag{f}, "qmgr", "select the daemon by its queue manager (optional if only one daemon runs)")
 	cmd.Flags().StringVar(&f.data, "data", "", "data directory (default SITUATIOND_DATA, else the system's directory)")
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error { return f.check(cmd) }
 	cmd.Flags().StringVar(&f.url, "url", "", "address of the daemon, such as http://127.0.0.1:9420")
-	cmd.Flags().StringVar(&f.httpConfig, "http-config", "", "`file` with the login and certificates for a daemon's port: basic_auth, tls_config ...")
+	cmd.Flags().StringVar(&f.httpConfig, "http-config", "", "`file` with the login and certificates for a daemon's port, in keys such as basic_auth and tls_config")
 }
 
 // daemonClient calls the API of one daemon.

@@ -21,17 +21,18 @@ func newClusterLintCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "lint [--qmgr NAME | --config FILE...] [-o text|json] [QM]...",
 		Short: "Find definitions of a cluster that lose, delay or misroute messages",
-		Long: "cluster lint finds definitions that lose, delay or misroute messages. Each finding has its cause,\n" +
-			"its consequence, and the MQSC that fixes it if that is safe to run. The command changes nothing.\n\n" +
-			"--config checks the queue manager of a configuration file, IBM MQ or embedded, and its rules. QM is\n" +
-			"an embedded queue manager. Without either, all embedded queue managers that run on this host are\n" +
-			"checked, or else that of the file that init has written. Include a full repository, because it knows\n" +
-			"the whole cluster. The exit code is 1 if a finding is an error.",
+		Long: "cluster lint finds definitions that lose, delay or misroute messages, and changes nothing. Each finding\n" +
+			"has its cause and its consequence, and the MQSC that fixes it if that is safe to run. The exit code is 1\n" +
+			"if a finding is an error.\n\n" +
+			"Include a full repository, because it knows the whole cluster. --config checks the queue manager and the\n" +
+			"rules of a daemon's configuration file, on IBM MQ or embedded. QM names an embedded queue manager. By\n" +
+			"default, the command checks all embedded queue managers that run on this host. If none runs, it uses the\n" +
+			"configuration file that init wrote.",
 		Example: "  situationd cluster lint --config /etc/situationd/situationd.yaml",
 	}
 	data := cmdutil.DataFlag(cmd)
 	cmd.Flags().StringVar(&qmgr, "qmgr", "", qmgrOfFileUsage)
-	cmd.Flags().StringArrayVar(&files, "config", nil, "configuration file; may be repeated")
+	cmd.Flags().StringArrayVar(&files, "config", nil, "a daemon's configuration `file`; can be repeated")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or json")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if format != "text" && format != "json" {

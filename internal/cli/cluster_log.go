@@ -33,9 +33,9 @@ func newClusterLogCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "log --file FILE [--since NUMBER]",
 		Short: "List the numbered changes of a cluster, and the members that have them",
-		Long: "cluster log lists the numbered changes of a cluster's queues and members, and the members that have\n" +
-			"received them. It reads the first full repository in the file that answers. Each repository has its\n" +
-			"own numbers, so use --since together with --qmgr.",
+		Long: "cluster log lists the changes to a cluster's queues and members, and shows which members have received\n" +
+			"each change. It asks the full repositories in the order of the file, until one answers. Each repository\n" +
+			"numbers the changes itself, so use --since together with --qmgr.",
 		Example: "  situationd cluster log --file cluster.yaml\n" +
 			"  situationd cluster log --file cluster.yaml --qmgr QM1 --since 40",
 		Args: cmdutil.Exactly(0),
@@ -44,7 +44,7 @@ func newClusterLogCommand(env *cmdutil.Env) *cobra.Command {
 	cmd.Flags().StringVar(&file, "file", "", "cluster file")
 	cmd.Flags().Uint64Var(&l.since, "since", 0, "only changes with a higher number")
 	cmd.Flags().StringVar(&l.qmgr, "qmgr", "", "member whose log is read (default: a full repository)")
-	cmd.Flags().BoolVar(&commands, "commands", false, "list instead the commands that cluster start and reload ran from this host")
+	cmd.Flags().BoolVar(&commands, "commands", false, "list the MQSC that cluster start and cluster reload have run from this host, instead of the changes")
 	cmd.Flags().DurationVar(&l.wait, "wait", 5*time.Second, "how long a member may take to answer")
 	cmd.Flags().StringVarP(&l.format, "output", "o", "table", "table, json or jsonl")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {

@@ -91,7 +91,7 @@ func (f *daemonFlags) siteDir(env *cmdutil.Env) string {
 }
 
 // qmgrOfFileUsage describes --qmgr in a command that connects to the queue manager itself.
-const qmgrOfFileUsage = "queue manager of the daemon; selects its installed configuration file"
+const qmgrOfFileUsage = "use the installed configuration file of this queue manager's daemon"
 
 // installedFileOf returns the configuration file in dir that names a queue manager.
 func installedFileOf(verb, dir, qmgr string) (string, error) {

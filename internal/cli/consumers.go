@@ -30,18 +30,18 @@ func newConsumersCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "consumers QUEUE [--qmgr NAME | --from QM | --config FILE...] [--wait DURATION] [-o table|json|jsonl]",
 		Short: "Show the readers of a queue on each queue manager of the cluster",
-		Long: "consumers shows the readers, their last MQGET and the depth of every instance of a queue. It needs\n" +
-			"no daemon: queue managers on other hosts answer through their command servers. On IBM MQ, it\n" +
-			"connects as the daemon's configuration file describes. After init, that file is the default.\n" +
-			"connect: mqi reaches no other queue manager; the table then names the host on which to ask.",
+		Long: "consumers shows the depth, the readers and their last MQGET for every instance of a queue. It needs no\n" +
+			"daemon, because it asks the command servers of the other queue managers. On IBM MQ it connects as the\n" +
+			"daemon's configuration file describes; the default is the file that init wrote. With connect: mqi in that\n" +
+			"file, it reaches only one queue manager, and names the hosts on which to ask about the others.",
 		Example: "  situationd consumers ORDERS\n" +
 			"  situationd consumers ORDERS --config /etc/situationd/situationd.yaml -o json",
 		Args: cmdutil.Exactly(1),
 	}
 	data := cmdutil.DataFlag(cmd)
-	cmd.Flags().StringVar(&from, "from", "", "embedded queue manager that knows the cluster (default: the one here that knows most)")
+	cmd.Flags().StringVar(&from, "from", "", "embedded queue manager to ask for the instances (default: the one on this host that knows most)")
 	cmd.Flags().StringVar(&qmgr, "qmgr", "", qmgrOfFileUsage)
-	cmd.Flags().StringArrayVar(&chosen.files, "config", nil, "configuration file whose queue manager knows the cluster; repeat it for queue managers that it cannot reach")
+	cmd.Flags().StringArrayVar(&chosen.files, "config", nil, "connect as this configuration `file` describes; repeat it for queue managers that the first one cannot reach")
 	cmd.Flags().DurationVar(&wait, "wait", 5*time.Second, "how long a queue manager may take to answer")
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

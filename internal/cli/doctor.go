@@ -27,13 +27,14 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "doctor [--config FILE | --qmgr NAME] [-o text|json]",
 		Short: "Check the set-up, and whether each queue is protected",
-		Long: "doctor checks everything that the daemon needs from its queue manager and host, and changes nothing.\n" +
-			"For each watched queue it reports whether the queue is protected, and if not, why. Each line begins\n" +
-			"with ok, missing, warning, note or unknown, and ends with the fix, if there is one.\n" +
-			"It pings the inactive channels over which messages would move, and on IBM MQ opens the targets of moves.\n\n" +
+		Long: "doctor checks everything that the daemon needs from its queue manager and host, and changes nothing. For\n" +
+			"each watched queue it reports whether the queue is protected, and if not, why. Each line begins with ok,\n" +
+			"missing, warning, note or unknown, and ends with the fix, if there is one.\n\n" +
+			"doctor pings the inactive channels over which messages would move. On IBM MQ it also opens the queues to\n" +
+			"which they would move. If the daemon runs beside IBM MQ, it makes the checks itself, so the results show\n" +
+			"its connection and authorities, not yours.\n\n" +
 			"The exit code is 1 if something is missing: a rule cannot perform all its actions, or a daemon that\n" +
-			"should run is not ready. Warnings and unknown results leave the exit code at 0.\n\n" +
-			"On IBM MQ a running daemon makes the checks, so they show its connection and authorities, not yours.",
+			"should run is not ready. Warnings and unknown results leave the exit code at 0.",
 		Example: "  situationd doctor --config /etc/situationd/situationd.yaml",
 		Args:    cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -13,9 +13,9 @@ func newExplainCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "explain",
 		Short: "Explain why a rule acted, or where a message would go",
-		Long: "explain shows the reasons for a decision: a rule's, or that of the cluster workload algorithm. It\n" +
-			"changes nothing.",
-		Example: "  situationd explain situation orders ORDERS\n" +
+		Long: "explain shows why a rule did or did not act, or where the cluster workload algorithm would send a\n" +
+			"message. It changes nothing.",
+		Example: "  situationd explain situation ORDERS\n" +
 			"  situationd explain routing ORDERS --from QM1",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var topics []string

@@ -21,10 +21,11 @@ func newExplainRoutingCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "routing QUEUE [--from QM] [--to QM] [--bind notfixed|open|group] [--arriving] [--qmgr NAME | --url URL] [-o table|json|jsonl]",
 		Short: "Show where a message would go, and why",
-		Long: "explain routing shows how each step of the workload algorithm treats each instance. It puts nothing,\n" +
-			"and does not change the next choice. On IBM MQ a running daemon applies the algorithm to the instances\n" +
-			"that its queue manager knows, and lists what it cannot know. An embedded queue manager answers itself.\n" +
-			"The exit code is 0 if there is an explanation, even if a put would fail, and 1 if the name cannot be resolved.",
+		Long: "explain routing shows how each step of the cluster workload algorithm treats each instance of a queue. It\n" +
+			"puts no message, and does not affect where the next one goes. An embedded queue manager answers itself.\n" +
+			"On IBM MQ, the daemon must be running: it applies the algorithm to the instances that its queue manager\n" +
+			"knows, and lists the inputs that it cannot see.\n\n" +
+			"The exit code is 1 if the queue's name cannot be resolved. Otherwise it is 0, even if a put would fail.",
 		Example: "  situationd explain routing DCQ1 --from QM1\n  situationd explain routing REPLIES --from QM2 --to QM1 -o json",
 		Args:    cmdutil.Exactly(1),
 	}
@@ -32,7 +33,7 @@ func newExplainRoutingCommand(env *cmdutil.Env) *cobra.Command {
 	flags.StringVar(&q.from, "from", "", "queue manager where the message is put (default: that of the daemon)")
 	flags.StringVar(&q.bind, "bind", "asqdef", "how the queue is opened: open, notfixed or group; asqdef uses DEFBIND of the instance")
 	flags.StringVar(&q.QMgr, "to", "", "target queue manager that the application names, as for a reply")
-	flags.BoolVar(&q.Arriving, "arriving", false, "the message arrives at that queue manager over a cluster channel")
+	flags.BoolVar(&q.Arriving, "arriving", false, "treat the message as one that arrives over a cluster channel at the queue manager of --from")
 	q.daemon.register(cmd)
 	flags.StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -24,11 +24,12 @@ func newExplainSituationCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "situation NAME [QUEUE]",
 		Short: "Show why a rule acted or not: formula, values and safety checks",
-		Long: "explain situation prints a rule's formula with its current values, and the safety checks that block\n" +
-			"its actions. NAME is a situation, or an availability rule for both of its situations. Without QUEUE,\n" +
-			"every object that the rule watches is explained.",
-		Example: "  situationd explain situation orders\n" +
-			"  situationd explain situation orders ORDERS -o json",
+		Long: "explain situation prints a rule's formula with its current values, and the safety checks that block its\n" +
+			"actions. NAME is the name of a rule, as status --all shows it. An availability rule appears as NAME.idle,\n" +
+			"and you can leave out .idle. A rule from protect has the name of its queue. Without QUEUE, the command\n" +
+			"explains every object that the rule watches.",
+		Example: "  situationd explain situation ORDERS\n" +
+			"  situationd explain situation AlmostFull PAY.IN -o json",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) != 1 && len(args) != 2 {
 				return cmdutil.Usagef("explain situation takes a name and perhaps a queue; usage: %s", cmd.UseLine())

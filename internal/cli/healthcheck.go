@@ -27,9 +27,9 @@ func newHealthcheckCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "healthcheck [--ready] [--qmgr QM | --url URL]",
 		Short: "Check that the daemon is alive, for container probes",
-		Long: "healthcheck requests /-/healthy and exits with 0 if the daemon answers. The daemon beside a standby\n" +
-			"queue manager answers too. With --ready the daemon must also have loaded its rules, and either\n" +
-			"sampled its queue manager once or found that it is a standby.",
+		Long: "healthcheck requests /-/healthy, and exits with 0 if the daemon answers. With --ready, the daemon must\n" +
+			"also have loaded its rules and sampled its queue manager once. A daemon beside a standby queue manager\n" +
+			"passes both checks without a sample.",
 		Example: "  situationd healthcheck\n" +
 			"  situationd healthcheck --ready --url http://127.0.0.1:9420",
 		Args: cmdutil.Exactly(0),

@@ -80,10 +80,32 @@ func parseExample(line string) error {
 	return cmd.ValidateArgs(cmd.Flags().Args())
 }
 
+func TestHelp_FlagsHaveNoNotationOfGo(t *testing.T) {
+	t.Parallel()
+	notation := regexp.MustCompile(`\[=true\|false\]|stringArray`)
+	for _, cmd := range allCommands(rootWithHelp()) {
+		cmd.InitDefaultHelpFlag()
+		if found := notation.FindString(cmd.UsageString()); found != "" {
+			t.Errorf("the help of %s has %s", cmd.CommandPath(), found)
+		}
+	}
+}
+
+func TestHelp_UsageNamesOnlyFlagsThatExist(t *testing.T) {
+	t.Parallel()
+	for _, cmd := range allCommands(rootWithHelp()) {
+		for _, m := range regexp.MustCompile(`--([a-z-]+)`).FindAllStringSubmatch(cmd.Use, -1) {
+			if cmd.Flags().Lookup(m[1]) == nil {
+				t.Errorf("the usage of %s names %s, which it does not have", cmd.CommandPath(), m[0])
+			}
+		}
+	}
+}
+
 // The code has terms of its own. Help uses those that an MQ administrator knows.
 func TestHelp_UsesNoInternalTerms(t *testing.T) {
 	t.Parallel()
-	internal := regexp.MustCompile(`(?i)\b(witness(es)?|(edge|intent|claim|guard|item|verb|daemon file|folder|ledger)s?|dwell|marooned|stand-in)\b`)
+	internal := regexp.MustCompile(`(?i)\b(witness(es)?|(edge|intent|claim|guard|item|verb|daemon file|folder|ledger|lever|pulse|reserve|leftover|steer)s?|dwell|marooned|stand-in)\b`)
 	for _, cmd := range allCommands(rootWithHelp()) {
 		if term := internal.FindString(cmd.Short + "\n" + cmd.Long + "\n" + cmd.UsageString()); term != "" {
 			t.Errorf("the help of %s has the internal term %q", cmd.CommandPath(), term)

@@ -21,12 +21,13 @@ func newHoldCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hold QUEUE [--allow-restore] [--for DURATION] [--reason TEXT]",
 		Short: "Stop all actions on a queue until it is released",
-		Long: "hold stops all actions on a queue: lowering, restoring, programs and moving of messages. Rules are\n" +
-			"still evaluated, and status shows their actions as blocked by hold. With --allow-restore, lowered\n" +
-			"instances are still restored, and reset ones prepared again; use this for a deployment or a freeze.\n\n" +
-			"QUEUE can be a pattern in quotes, 'CHANNEL(NAME)' or 'QMGR(NAME)'; '*' puts everything on hold. A\n" +
-			"hold covers the queue under every alias, and survives restarts of the daemon. A new hold never\n" +
-			"shortens an existing one. release ends a hold.",
+		Long: "hold stops all actions on a queue: the daemon neither lowers nor restores it, moves none of its messages,\n" +
+			"and runs no command for it. Rules are still evaluated, and status shows their actions as blocked. For a\n" +
+			"deployment or a change freeze, add --allow-restore: the daemon then still restores a lowered instance,\n" +
+			"and sets the attributes of protect again if a deployment resets them.\n\n" +
+			"QUEUE can be a pattern in quotes, 'CHANNEL(NAME)' or 'QMGR(NAME)'; '*' puts everything on hold. A hold\n" +
+			"covers the queue under every alias, and survives restarts of the daemon. A new hold never shortens an\n" +
+			"existing one. To end a hold, run release.",
 		Example: "  situationd hold ORDERS --for 2h --reason 'patching the servers'\n" +
 			"  situationd hold '*' --members members.yaml --only site=zurich --allow-restore --for 4h --reason CHG0012345 --yes",
 		Args: cmdutil.Exactly(1),
@@ -49,7 +50,7 @@ func newHoldCommand(env *cmdutil.Env) *cobra.Command {
 		},
 	}
 	which.registerHold(cmd)
-	cmd.Flags().BoolVar(&ask.AllowRestore, "allow-restore", false, "block lowering, moving, programs and commands, but restore lowered and reset instances")
+	cmd.Flags().BoolVar(&ask.AllowRestore, "allow-restore", false, "still restore lowered instances, and still set attributes that a deployment resets")
 	cmd.Flags().StringVar(&ask.For, "for", "", "duration such as 30m or 2h (default: until it is released)")
 	cmd.Flags().StringVar(&ask.Reason, "reason", "", "reason, shown by status")
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")
@@ -60,7 +61,7 @@ func newHoldCommand(env *cmdutil.Env) *cobra.Command {
 func (f *daemonFlags) registerHold(cmd *cobra.Command) {
 	f.register(cmd)
 	f.registerChange(cmd)
-	cmd.Flags().BoolVar(&f.offline, "offline", false, "if the daemon is not running, change its stored state for its next start")
+	cmd.Flags().BoolVar(&f.offline, "offline", false, "if the daemon is not running, store the change for its next start")
 }
 
 // findForHold opens the stored state only with --offline. Scripts rely on exit code 4 for a stopped daemon.
@@ -122,11 +123,11 @@ func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "release QUEUE [--reason TEXT] | --all | --situation NAME",
 		Short: "End a hold, so that the rules act again",
-		Long: "release ends all holds on QUEUE, or with --reason only those with that reason. Write QUEUE as you\n" +
-			"wrote it for hold. The command lists the ended and the remaining holds. The daemon reconsiders\n" +
-			"blocked actions at its next sample.\n\n" +
-			"--situation resumes the actions of a rule that the circuit breaker stopped, because the rule fired\n" +
-			"for too many objects at once.",
+		Long: "release ends all holds on QUEUE, or with --reason only those with that reason. Write QUEUE as you wrote\n" +
+			"it for hold. The command lists the holds that ended and those that remain. The daemon checks the blocked\n" +
+			"actions again at its next sample.\n\n" +
+			"If a rule fires for too many objects at once, the daemon's circuit breaker stops the rule's actions.\n" +
+			"--situation resumes them.",
 		Example: "  situationd release ORDERS\n" +
 			"  situationd release '*' --members members.yaml --reason CHG0012345 --yes",
 		RunE: func(cmd *cobra.Command, args []string) error {

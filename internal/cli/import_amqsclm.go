@@ -18,9 +18,9 @@ func newImportAmqsclmCommand(env *cmdutil.Env) *cobra.Command {
 	return &cobra.Command{
 		Use:   "amqsclm -m QM -c CLUSTER (-q MASK | -f FILE) [-i SEC] [-t] [-u LOCAL|QMGR] ...",
 		Short: "Convert an AMQSCLM command line to a rule file",
-		Long: "import amqsclm prints the rules that replace a running AMQSCLM, and notes on the differences. Pass\n" +
-			"its arguments unchanged, with or without the program's name. Several command lines, each with the\n" +
-			"program's name in front, give one file.",
+		Long: "import amqsclm prints the rules that replace a running AMQSCLM, with notes on the differences. Pass\n" +
+			"AMQSCLM's arguments unchanged. To convert several command lines into one file, begin each with the\n" +
+			"program's name.",
 		Example:            "  situationd import amqsclm -m QM2 -c C1 -q 'ORDERS*' -i 60 -t > rules.yaml",
 		DisableFlagParsing: true, // the flags belong to AMQSCLM
 		RunE: func(cmd *cobra.Command, args []string) error {

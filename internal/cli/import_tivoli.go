@@ -55,8 +55,8 @@ func newImportTivoliCommand(env *cmdutil.Env) *cobra.Command {
 			return importTivoli(env, files, opt)
 		},
 	}
-	cmd.Flags().StringSliceVar(&distribution, "distribution", nil, "queue managers on which all situations run, or all; without it the files decide")
-	cmd.Flags().StringVar(&scripts, "scripts", "", "directory with copies of the scripts that situations run; those that a rule can replace become actions")
+	cmd.Flags().StringSliceVar(&distribution, "distribution", nil, "`names` of the queue managers on which the situations run, or all (default: as in the exported files)")
+	cmd.Flags().StringVar(&scripts, "scripts", "", "directory with copies of the scripts that the situations run; a script becomes a rule's action where possible")
 	return cmd
 }
 

@@ -13,7 +13,7 @@ import (
 
 const clientsHelp = "For containers, appliances, Windows and AIX, list the members in a file, and run init --clients anywhere.\n" +
 	"It needs no root and connects to nothing. It writes a directory for each daemon, and MQSC for each queue\n" +
-	"manager. The manual's clients.md has all keys. address is the daemon's host:\n\n" +
+	"manager. The manual's clients.md has all keys. In this example, the key address names the daemon's host:\n\n" +
 	"  defaults: {user: sitd, password_file: mq.password, queues: [\"APP.**\"]}\n" +
 	"  members:\n" +
 	"    - {qmgr: QM1, conname: \"mq1(1414)\", address: sitd1}\n" +
@@ -66,9 +66,6 @@ func (f *initFlags) gatherClients() (*siteinit.Host, error) {
 
 // finishClients prints the next steps. It sends no test alert, since only the daemons need to reach the Alertmanagers.
 func (o *initOutput) finishClients() {
-	if o.plan.Empty() {
-		return
-	}
 	if steps := o.plan.ClientSteps(); len(steps) > 0 {
 		o.printf("\n%s", strings.Join(steps, "\n"))
 	}

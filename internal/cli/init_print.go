@@ -33,18 +33,31 @@ type initOutput struct {
 	host *siteinit.Host
 	plan *siteinit.Plan
 	// hasClients marks a run with --clients, whose files are in many folders.
-	hasClients bool
+	hasClients   bool
+	hasShownPlan bool
 }
 
 func (o *initOutput) printf(format string, args ...any) { fmt.Fprintf(o.text, format+"\n", args...) }
 
-func (o *initOutput) printPlan() {
+func daemonsOf(p *siteinit.Plan) string {
+	var names []string
+	for i := range p.Daemons {
+		names = append(names, p.Daemons[i].QMgr)
+	}
+	return wording.Count(len(names), "daemon") + " (" + wording.List(names, maxNamed) + ")"
+}
+
+// printPlan prints the plan once: before the question, or else after the result.
+func (o *initOutput) printPlan(title string) {
+	if o.hasShownPlan {
+		return
+	}
+	o.hasShownPlan = true
 	p := o.plan
 	for _, line := range slices.Concat(p.Changes, p.Notes) {
 		o.printf("%s", line)
 	}
 	if p.Empty() {
-		o.printf("%s is up to date; nothing to change.", o.host.Dir)
 		o.printManualSteps("These steps are left to you, as root:\n")
 		return
 	}
@@ -69,7 +82,7 @@ func (o *initOutput) printPlan() {
 			others = append(others, "write "+w.Path)
 		}
 	}
-	o.printf("init will:\n  write in %s: %s", o.host.Dir, strings.Join(append(names, siteinit.StateFiles()...), " "))
+	o.printf("%s\n  write in %s: %s", title, o.host.Dir, strings.Join(append(names, siteinit.StateFiles()...), " "))
 	for _, action := range slices.Sorted(maps.Keys(byFolder)) {
 		o.printf("  %s: %s", action, strings.Join(byFolder[action], " "))
 	}
@@ -96,15 +109,11 @@ func (o *initOutput) printSteps(manual bool, title, prefix string) {
 	}
 }
 
-// finish runs doctor, sends the test alerts and prints the next steps. It returns the first failure.
-func (o *initOutput) finish(ctx context.Context, alertmanagers []string) (err error) {
+// check sends the test alerts, runs doctor and prints each console's address. It returns the first failure.
+func (o *initOutput) check(ctx context.Context, alertmanagers []string) (err error) {
 	p, dir := o.plan, o.host.Dir
 	for _, address := range alertmanagers {
 		err = cmp.Or(err, o.sendTestAlert(ctx, address))
-	}
-	isOtherChange := len(p.Changes) > 0 && !p.First() && len(alertmanagers) == 0
-	if p.Bundle != "" && !isOtherChange {
-		o.printMonitoring()
 	}
 	for i := range p.Daemons {
 		d := &p.Daemons[i]
@@ -114,6 +123,12 @@ func (o *initOutput) finish(ctx context.Context, alertmanagers []string) (err er
 	if p.Bundle != "" && p.First() {
 		o.printf("Log in as %s, with the password in %s.", siteinit.Admin, filepath.Join(dir, siteinit.Admin+".password"))
 	}
+	return err
+}
+
+// printNextSteps prints the advice that follows from the changes of this run.
+func (o *initOutput) printNextSteps(r *siteinit.Request) {
+	p := o.plan
 	if backup := p.Backup(); backup != "" {
 		o.printf("Back up %s. With it, init --restore makes any member the first host.", backup)
 	}
@@ -124,7 +139,13 @@ func (o *initOutput) finish(ctx context.Context, alertmanagers []string) (err er
 		}
 		o.printf("The bundle holds secrets; delete it afterwards.")
 	}
-	return err
+	if r.From != nil || (r.Restore != nil && p.First()) {
+		o.printf("If the site has protected queues, this host needs their rules. Once its daemon runs, %s.", cmdline.RunSync())
+	}
+	setsAlertmanager := len(r.Alertmanagers) > 0 && len(p.Changes) > 0
+	if p.Bundle != "" && (p.First() || setsAlertmanager) {
+		o.printMonitoring()
+	}
 }
 
 // printMonitoring prints the steps for Alertmanager and Prometheus.
@@ -132,7 +153,8 @@ func (o *initOutput) printMonitoring() {
 	save := func(name string) { o.printf("  %s >%s", cmdline.Own("init", "--print", name), name) }
 	alertmanagers := o.plan.Alertmanagers()
 	if len(alertmanagers) == 0 {
-		o.printf("\nThe daemons need an Alertmanager to send alerts. Name it with: %s", cmdline.Own("init", "--alertmanager", "URL"))
+		o.printf("To get alerts, and the steps for Alertmanager and Prometheus, run: %s", cmdline.Own("init", "--alertmanager", "URL"))
+		return
 	}
 	o.printf("\nAlertmanager decides who is paged. Give it these routes, with your own receivers:")
 	save(siteinit.AlertmanagerRoutes)
@@ -194,12 +216,12 @@ func (o *initOutput) examine(ctx context.Context, d *siteinit.Daemon) error {
 			o.printf("%s", f)
 		}
 	}
-	if slices.ContainsFunc(report.Findings, func(f doctor.Finding) bool { return strings.Contains(f.String(), "ALTER QLOCAL") }) {
+	if !o.plan.Empty() && slices.ContainsFunc(report.Findings, func(f doctor.Finding) bool { return strings.Contains(f.String(), "ALTER QLOCAL") }) {
 		o.printf("situationd protect QUEUE sets CLWLPRTY, MONQ and DEFBIND on all members for you.")
 	}
 	o.printf("%s", doctorVerdict(d.QMgr, file, counts))
 	if o.host.Systemd && !report.Complete() {
-		return cmdutil.Failedf("init: the host is set up, but doctor misses something; mend it, and run %s", cmdline.Own("doctor", "--config", file))
+		return cmdutil.Failedf("init: the host is set up, but doctor reports something as missing; fix it, and run %s", cmdline.Own("doctor", "--config", file))
 	}
 	return nil
 }

@@ -22,9 +22,9 @@ func newLoweredCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "lowered [--members FILE] [-o table|json|jsonl]",
 		Short: "List lowered queues: since when, by whom, and how to restore them",
-		Long: "lowered lists every attribute that the daemon lowered and has not restored, with its saved value,\n" +
-			"and the watched queues that others have disabled. It covers all daemons of this host, unless --qmgr\n" +
-			"or --url names one. For a daemon that is not running, it reads the stored state.",
+		Long: "lowered lists every attribute that the daemon has lowered and not yet restored, with its original value.\n" +
+			"It also lists the watched queues that an operator or another program has disabled. It covers all daemons\n" +
+			"of this host, unless --qmgr or --url names one. If a daemon is not running, it reads that daemon's files.",
 		Example: "  situationd lowered\n" +
 			"  situationd lowered --members members.yaml",
 		Args: cmdutil.Exactly(0),

@@ -48,12 +48,12 @@ func (q qmgrFlag) Set(value string) error {
 // registerMembers adds the flags of a command that can ask many daemons. Call it after register.
 func (f *daemonFlags) registerMembers(cmd *cobra.Command) {
 	m, flags := &f.members, cmd.Flags()
-	flags.StringVar(&m.file, "members", "", "members `file`: ask the daemons of all its queue managers")
-	flags.Bool("site", false, "like --members, with the members file and the login that init has installed")
-	flags.StringArrayVar(&m.only, "only", nil, "with --members, only those with this `LABEL=VALUE`; can be repeated")
-	flags.StringVar(&m.scheme, "scheme", "", "with --members, http or https for targets without __scheme__ (default: https if --http-config has a tls_config)")
+	flags.StringVar(&m.file, "members", "", "ask the daemons of all queue managers in this members `file`")
+	flags.Bool("site", false, "ask the daemons of all members, with the members file and the login that init has installed")
+	flags.StringArrayVar(&m.only, "only", nil, "with --members, ask only the members with this `LABEL=VALUE`; can be repeated")
+	flags.StringVar(&m.scheme, "scheme", "", "with --members, http or https, for members without the label __scheme__ (default: https if --http-config has a tls_config)")
 	flags.DurationVar(&m.timeout, "timeout", estate.DefaultTimeout, "with --members, how long to wait for each answer of a daemon")
-	flags.Lookup("qmgr").Usage += "; with --members, only these: QM1,QM2"
+	flags.Lookup("qmgr").Usage += "; with --members, ask only these, as in QM1,QM2"
 }
 
 // many reports whether the command asks the daemons of a members file.

@@ -22,7 +22,7 @@ const changeTimeout = 12 * time.Second
 // registerChange adds the flags of a command that can change many queue managers. Call it after register.
 func (f *daemonFlags) registerChange(cmd *cobra.Command) {
 	f.registerMembers(cmd)
-	cmd.Flags().BoolVar(&f.members.yes, "yes", false, "with --members, make the change; without it, the command lists what it would do, and asks on a terminal")
+	cmd.Flags().BoolVar(&f.members.yes, "yes", false, "with --members, make the change without asking")
 }
 
 // outcome is the result of a change on one queue manager, or its forecast.

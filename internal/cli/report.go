@@ -30,21 +30,22 @@ func newReportCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "report [--since 7d] [--members FILE] [-o table|csv|json|rules|mqsc]",
 		Short: "Summarize each queue's gaps and waits, and advise which to protect",
-		Long: "report reads the recorded samples and the journal, and changes nothing. It needs no running daemon.\n" +
-			"Without --members, it knows the other instances only from the peers, which report no waits.\n\n" +
-			"A gap is a period in which one instance was unserved or behind while another was served. A period\n" +
-			"without samples counts as unknown, never as a gap. Two gaps count as one unless the instance was\n" +
-			"served in between.\n" +
-			"  STRANDED  the sum of the greatest depth in each gap\n" +
+		Long: "report shows how often and how long each queue lacked a working reader, and advises which queues to\n" +
+			"protect. It reads the recorded samples and the journal, so it needs no running daemon. Use --site or\n" +
+			"--members to include how long messages waited on the other queue managers.\n\n" +
+			"An instance is served while a reader gets its messages. A gap is a period in which one instance was not\n" +
+			"served, or its reader was behind, while another instance was served. It lasts until the instance is\n" +
+			"served again. A period without samples counts as unknown, never as a gap.\n\n" +
+			"  STRANDED  the greatest depth of the queue in each gap, added up\n" +
 			"  WAIT      the longest wait of a message; needs MONQ\n" +
 			"  LATE      the time during which a message had waited longer than max_wait; needs MONQ\n" +
 			"  OUTAGES   the number of periods in which no instance was served\n" +
-			"  LOWERED   the number of lowerings; a rule that observes only proposes them\n" +
-			"  SHORT     the number of lowerings whose reader was back within a minute\n\n" +
-			"ADVICE is the first of these that applies:\n" +
+			"  LOWERED   how often a rule lowered an instance, or an observing rule would have\n" +
+			"  SHORT     how many of those times the reader was back within a minute\n\n" +
+			"ADVICE is the first of these that applies:\n\n" +
 			"  unknown     samples cover less than 90 % of the time\n" +
-			"  has a rule  a rule acts on the queue; --members adds its present protection. JSON and CSV have acts\n" +
-			"  prepare     messages lie unread, and no rule could bring them to a reader\n" +
+			"  has a rule  a rule acts on the queue (\"acts\" in JSON and CSV); --members adds how well it is protected\n" +
+			"  prepare     messages wait unread, and no rule could bring them to a reader\n" +
 			"  leave       the queue has one instance, is triggered, or pauses regularly for over 10 % of the time\n" +
 			"  prepare     its definition prevents lowering or moving, or MONQ is off; situationd protect or -o mqsc fixes that\n" +
 			"  protect     the queue is ready for a rule; run situationd protect, or use -o rules for one that observes",

@@ -30,12 +30,13 @@ func newRevertCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "revert QUEUE | --all [--reason TEXT] [--wait-propagated DURATION]",
 		Short: "Restore the attributes that the daemon lowered",
-		Long: "revert restores the saved values, and cancels the rules' pending actions. It skips an attribute that\n" +
-			"someone else has changed since. The rules act again at their next state change. QUEUE can be a\n" +
-			"pattern in quotes.\n\n" +
-			"Without a running daemon, revert uses the daemon's stored state, and briefly starts a hosted queue\n" +
-			"manager. On a host with several daemons it acts on one, and prints the command for each other daemon\n" +
-			"that has such values.",
+		Long: "revert sets the attributes that the daemon has lowered back to their original values, and cancels the\n" +
+			"rules' pending actions. It skips an attribute that was changed by hand since. A rule acts again when its\n" +
+			"state next changes. QUEUE can be a pattern in quotes.\n\n" +
+			"If the daemon is not running, revert reads the original values from its files. If that daemon runs an\n" +
+			"embedded queue manager itself (connect: hosted), revert starts the queue manager briefly. On a host with\n" +
+			"several daemons, revert acts on one, and prints the command for each other daemon that has lowered\n" +
+			"something.",
 		Example: "  situationd revert ORDERS\n" +
 			"  situationd revert 'ORDERS.*'\n" +
 			"  situationd revert --all --members members.yaml --yes",

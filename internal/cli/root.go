@@ -4,9 +4,12 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"strings"
+	"text/tabwriter"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/cli/mqadmin"
@@ -62,9 +65,9 @@ func NewRoot(env *cmdutil.Env) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "situationd COMMAND",
 		Short: "Keeps messages of an IBM MQ cluster away from queues without a reader",
-		Long: "situationd is a daemon beside each queue manager of an IBM MQ cluster. When an instance of a queue\n" +
-			"has no reader, it sends new messages to the other instances, moves the waiting messages and alerts\n" +
-			"you.",
+		Long: "situationd is a daemon that runs beside each queue manager of an IBM MQ cluster. When an instance of a\n" +
+			"queue has no reader, the daemon lowers it: it changes an attribute such as CLWLPRTY, so that new messages\n" +
+			"go to the other instances. It can also move the waiting messages, and alert you.",
 		Example: "  situationd demo\n" +
 			"  situationd status",
 		SilenceErrors:     true,
@@ -87,6 +90,7 @@ func NewRoot(env *cmdutil.Env) *cobra.Command {
 	// cobra's template would print two usage lines for a command with subcommands.
 	root.SetUsageTemplate(strings.NewReplacer(
 		"{{if .HasAvailableSubCommands}}\n  {{.CommandPath}} [command]{{end}}", "{{if and .HasAvailableSubCommands (not .Runnable)}}\n  {{.CommandPath}} COMMAND [flags]{{end}}",
+		".LocalFlags.FlagUsages", ".LocalFlags | flagTable",
 		"Available Commands:", "Commands:", "[command] --help\" for more information about a command", "COMMAND --help\" for its description and examples",
 	).Replace(root.UsageTemplate()))
 	version := root.Flags().BoolP("version", "v", false, "print the version")
@@ -108,6 +112,18 @@ func NewRoot(env *cmdutil.Env) *cobra.Command {
 	addVerbs(root, env)
 	completeWords(root, env)
 	return root
+}
+
+// columnGap matches the padding between a flag and its description.
+var columnGap = regexp.MustCompile(`(\S)   +`)
+
+// flagTable lists flags for the help. It drops the [=true|false] that pflag prints after each switch.
+func flagTable(flags *pflag.FlagSet) string {
+	var b strings.Builder
+	table := tabwriter.NewWriter(&b, 0, 0, 3, ' ', 0)
+	fmt.Fprint(table, columnGap.ReplaceAllString(strings.ReplaceAll(flags.FlagUsages(), "[=true|false]", ""), "$1\t"))
+	_ = table.Flush() // a Builder cannot fail
+	return b.String()
 }
 
 // newHelpCommand returns the command that prints the help of a command or subcommand.

@@ -19,7 +19,7 @@ const (
 )
 
 func registerEach(cmd *cobra.Command) {
-	cmd.Flags().Bool("each", false, "print the lines of each queue, even if many are alike")
+	cmd.Flags().Bool("each", false, "list each queue separately, instead of summarizing similar queues")
 }
 
 // wantsSummary reports whether lines that are alike may be merged.

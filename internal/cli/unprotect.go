@@ -22,10 +22,11 @@ func newUnprotectCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unprotect QUEUE... [--yes | --dry-run]",
 		Short: "Remove the rule that protect installed",
-		Long: "unprotect removes the stored rule from all members, and restores the instances that it lowered. They\n" +
-			"get messages again, even without a reader; --dry-run names them.\n" +
-			"CLWLPRTY, MONQ and DEFBIND stay as protect set them. A priority that was raised for an outage returns to 0.\n" +
-			"QUEUE can be a pattern in quotes.",
+		Long: "unprotect removes a queue's rule from all members, and restores the instances that the rule has lowered.\n" +
+			"Those instances get messages again, even without a reader; --dry-run names them. QUEUE can be a pattern\n" +
+			"in quotes.\n\n" +
+			"CLWLPRTY, MONQ and DEFBIND stay as protect set them. The exception is a CLWLPRTY of 0 that the daemon has\n" +
+			"raised during an outage: it returns to 0.",
 		Example: "  situationd unprotect ORDERS --yes",
 		Args:    cmdutil.AtLeast(1),
 		RunE: func(cmd *cobra.Command, queues []string) error {

@@ -8,8 +8,11 @@ import (
 	"github.com/situationd/situationd/internal/cli/q"
 )
 
-// Help lists commands in the order in which they are added. cobra has only this global switch for it.
-func init() { cobra.EnableCommandSorting = false }
+// cobra has only global settings for these. Help lists commands in the order in which they are added.
+func init() {
+	cobra.EnableCommandSorting = false
+	cobra.AddTemplateFunc("flagTable", flagTable)
+}
 
 // addVerbs adds all commands to root, in the groups and the order that --help prints: the order of use.
 func addVerbs(root *cobra.Command, env *cmdutil.Env) {

@@ -51,14 +51,14 @@ func NewCrtmqmCommand(env *cmdutil.Env) *cobra.Command {
 	}
 	data := cmdutil.DataFlag(cmd)
 	flags := cmd.Flags()
-	flags.StringArrayVar(&r.files, "mqsc", nil, "file of MQSC commands to run once; may be repeated")
+	flags.StringArrayVar(&r.files, "mqsc", nil, "`file` of MQSC commands to run once; can be repeated")
 	order := cmdutil.WorkloadFlag(cmd)
 	for _, flag := range slices.Sorted(maps.Keys(qmgrOptions)) {
 		r.set[flag] = flags.String(flag, "", qmgrOptions[flag]+" of the queue manager")
 	}
 	flags.IntVar(&r.port, "port", 0, "define and start a listener on this port, on all addresses")
-	flags.StringArrayVar(&r.inserts, "insert", nil, "NAME=VALUE replaces +NAME+ in the files; separate several with semicolons")
-	flags.StringArrayVar(&r.ini, "ini", nil, "configuration file of IBM MQ; the cluster in its AutoCluster stanza replaces +AUTOCL+")
+	flags.StringArrayVar(&r.inserts, "insert", nil, "`NAME=VALUE` replaces +NAME+ in the files; separate several with semicolons")
+	flags.StringArrayVar(&r.ini, "ini", nil, "ini `file` of IBM MQ; the cluster in its AutoCluster stanza replaces +AUTOCL+")
 	quiet := quietFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if *quiet {

@@ -64,8 +64,8 @@ func NewDspmqCommand(env *cmdutil.Env) *cobra.Command {
 	r.show = showWords{"table"}
 	flags.VarP(&r.show, "output", "o", "table, json or jsonl; or status, default, standby, all as in MQ")
 	flags.BoolVarP(&r.active, "active", "a", false, "only running queue managers")
-	flags.BoolVarP(&r.instances, "instances", "x", false, "also the host of each")
-	flags.BoolVarP(&r.processes, "processes", "c", false, "also the process of each")
+	flags.BoolVarP(&r.instances, "instances", "x", false, "also show each queue manager's host")
+	flags.BoolVarP(&r.processes, "processes", "c", false, "also show each queue manager's process")
 	flags.BoolVarP(&r.untranslated, "untranslated", "n", false, "the status in capitals, for scripts")
 	flags.BoolVarP(&r.status, "status", "s", false, "show the status (always on)")
 	cmd.RunE = func(*cobra.Command, []string) error {

@@ -40,13 +40,13 @@ func NewEndmqmCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "endmqm [-c | -w | -i | -p] [-t SECONDS] QM [--data DIR]",
 		Short: "End an embedded queue manager",
-		Long: "endmqm ends a queue manager, and returns once it has stopped. A daemon that hosts the queue\n" +
-			"manager ends too. The default, -c, is a controlled end: new connections are refused, calls with\n" +
-			"FAIL_IF_QUIESCING get MQRC_Q_MGR_QUIESCING, and the queue manager waits until no application has\n" +
-			"a queue open or an unfinished unit of work, for at most 10 seconds. -w waits without a limit, -t\n" +
-			"sets the limit. After that, and with -i and -p, the end is immediate: applications get\n" +
-			"MQRC_CONNECTION_BROKEN, and their uncommitted work is backed out. A second endmqm -i shortens a\n" +
-			"controlled end.",
+		Long: "endmqm ends a queue manager, and returns once it has stopped. If the queue manager runs inside a daemon\n" +
+			"(connect: hosted), that daemon ends too.\n\n" +
+			"The default is a controlled end. New connections are refused, and calls with FAIL_IF_QUIESCING get\n" +
+			"MQRC_Q_MGR_QUIESCING. The queue manager waits up to 10 seconds until no application has an open queue or\n" +
+			"an unfinished unit of work. After that time, or with -i or -p, the end is immediate: applications get\n" +
+			"MQRC_CONNECTION_BROKEN, and their uncommitted work is backed out. To cut a controlled end short, run\n" +
+			"endmqm -i.",
 		Example: "  situationd endmqm QM1\n" +
 			"  situationd endmqm -i QM1",
 		Args: cmdutil.Exactly(1),

@@ -24,7 +24,7 @@ type restAPI struct {
 
 func (a *restAPI) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&a.Address, "rest", "", "host:port of a REST API like that of IBM MQ; port 0 selects a free one")
-	flags.StringVar(&a.UsersFile, "web-config", "", "with --rest: web configuration of Prometheus with users and certificates")
+	flags.StringVar(&a.UsersFile, "web-config", "", "with --rest: file with its users and certificates, in the format of Prometheus' web configuration")
 }
 
 func (a *restAPI) check() error {

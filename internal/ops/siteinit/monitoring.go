@@ -30,9 +30,6 @@ func (p *Plan) Alertmanagers() []string { return p.next.Site.Alertmanagers }
 func PrometheusConfig(alertmanagers []string) string {
 	var b strings.Builder
 	b.WriteString("rule_files: [" + PrometheusRules + "]\nalerting:\n  alertmanagers:\n")
-	if len(alertmanagers) == 0 {
-		b.WriteString("    - static_configs: [{targets: [\"ALERTMANAGER:9093\"]}] # write its host\n")
-	}
 	for _, address := range alertmanagers {
 		b.WriteString(alertmanagerItem(address))
 	}

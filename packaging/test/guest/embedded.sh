@@ -33,7 +33,7 @@ block() {
 }
 
 # each_unit VERB: systemctl succeeds for every unit. For several units at once, one success would be enough.
-each_unit() { for unit in situationd{,-cluster}@QM{1,2,3}; do systemctl "$1" --quiet "$unit"; done; }
+each_unit() { for unit in situationd{,-cluster}@QM{1..4}; do systemctl "$1" --quiet "$unit"; done; }
 
 restore_on_a_new_disk() {
 	step "a restore on a new disk enables the units, and the next backup starts them again"
@@ -43,16 +43,16 @@ restore_on_a_new_disk() {
 	dpkg -P situationd >/dev/null
 	rm -rf /etc/situationd /var/lib/situationd
 	dpkg -i /test/new.deb >/dev/null
-	refused systemctl is-enabled --quiet situationd-cluster@QM{1,2,3}
-	block hosts.md 'Restore a host' 's/situationd-cluster@QM3 situationd$/situationd{,-cluster}@QM{1,2,3}/' # this host has all three
-	for qmgr in QM1 QM2; do echo 'REFRESH CLUSTER(C1)' | situationd mqsc $qmgr; done
+	refused systemctl is-enabled --quiet situationd-cluster@QM{1..4}
+	block hosts.md 'Restore a host' 's/situationd-cluster@QM3 situationd$/situationd{,-cluster}@QM{1..4}/' # this host has all members
+	for qmgr in QM1 QM2 QM4; do echo 'REFRESH CLUSTER(C1)' | situationd mqsc $qmgr; done
 	block site.md 'Backup and restore'
 	each_unit is-active
 }
 
 embedded_site_returns() {
 	step "its units, rule and messages outlast the reboot"
-	eventually '^3 of 3 ' situationd status --all --site
+	eventually '^4 of 4 ' situationd status --all --site
 	eventually '^ORDERS +\w+ +protected ' situationd status --all --config /etc/situationd/QM2.yaml
 	expect '^before the reboot' situationd q -mQM2 -iCARTS
 	eventually 'IPPROCS\(1\)' sh -c "echo 'DISPLAY QSTATUS(ORDERS) IPPROCS' | situationd mqsc QM3"
@@ -68,17 +68,17 @@ embedded_site_returns() {
 	eventually '^got: again' read_by 5674
 
 	step "the manual's backup stops the members, and its restore brings back their messages"
-	tar() { refused systemctl is-active --quiet situationd{,-cluster}@QM{1,2,3}; command tar "$@"; }
+	tar() { refused systemctl is-active --quiet situationd{,-cluster}@QM{1..4}; command tar "$@"; }
 	sed -n '/^## Backup and restore$/,/^## /s/^    //p' /usr/share/doc/situationd/site.md >/tmp/commands
 	. /tmp/commands
 	unset -f tar
-	eventually '^3 of 3 ' situationd status --all --site
+	eventually '^4 of 4 ' situationd status --all --site
 	expect '^before the reboot' situationd q -mQM2 -iCARTS
 
 	restart_recipe
 
 	step "a purge stops the members, and keeps their messages"
 	expect 'still holds queue managers' dpkg -P situationd
-	refused systemctl is-active --quiet situationd-cluster@QM{1,2,3}
+	refused systemctl is-active --quiet situationd-cluster@QM{1..4}
 	find /etc/systemd -name 'situationd*' | diff /dev/null -
 }

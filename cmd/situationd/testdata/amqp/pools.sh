@@ -1,6 +1,6 @@
 # Readers with much credit under protect --max-job 1s: rhea works on many messages at once, and proton on one.
 start_trial
-for qm in QM1 QM2 QM3; do echo 'startup_grace: 0s' >>"$etc/$qm.yaml"; done
+for qm in QM1 QM2 QM3 QM4; do echo 'startup_grace: 0s' >>"$etc/$qm.yaml"; done
 page_restart_daemons
 eventually site_answers
 queues=(RHEA PROTON)

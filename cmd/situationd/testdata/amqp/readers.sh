@@ -29,7 +29,7 @@ program() (
 )
 
 start_trial
-for qm in QM1 QM2 QM3; do echo 'startup_grace: 0s' >>"$etc/$qm.yaml"; done
+for qm in QM1 QM2 QM3 QM4; do echo 'startup_grace: 0s' >>"$etc/$qm.yaml"; done
 page_restart_daemons
 eventually site_answers
 define_queues "${rows[@]}" "${others[@]}" PRICES AUDIT

@@ -54,7 +54,7 @@ systemctl() {
 situationd() {
 	case "$*" in
 	'init --yes')
-		set -- init --yes --member QM1=127.0.0.1:9420 --member QM2=127.0.0.1:9421 --member QM3=127.0.0.1:9422 ;;
+		set -- init --yes --member QM1=127.0.0.1:9420 --member QM2=127.0.0.1:9421 --member QM3=127.0.0.1:9422 --member QM4=127.0.0.1:9423 ;;
 	'init --yes '*) ;;
 	'run '* | 'cluster start '*) exec "$program" "$@" ;; # a background job must get the test's signal
 	*) "$program" "$@"; return ;;

@@ -1,5 +1,5 @@
 # Three hosts with tls: required. All listen on loopback, so --qmgr chooses each host's member.
-sed -i '2a tls: required' cluster.yaml
+sed -i '/name: QM4,/d; s/name: QM2,/& repository: full,/; 2a tls: required' cluster.yaml
 for n in 1 2 3; do
 	on mq$n
 	cp cluster.yaml *.mqsc "$SITUATIOND_CONFIG_DIR"
