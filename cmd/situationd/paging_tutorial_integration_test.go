@@ -21,11 +21,11 @@ func TestPaging_Tutorial(t *testing.T) {
 		s.commands("Get paged"),
 		"eventually grep -qx 'got: late' out",
 	)
-	_, mail, _ := strings.Cut(readText(t, filepath.Join(s.root, "out")), "MESSAGE FOLLOWS")
-	times := regexp.MustCompile(`\d\d:\d\d:\d\d|\b(\d+m)?\d+s\b|\b\d+m\b|:\d+/`)
+	mail := regexp.MustCompile(`(?ms)^Subject: .*`).FindString(readText(t, filepath.Join(s.root, "out")))
+	times := regexp.MustCompile(`\d\d:\d\d:\d\d|\b(\d+m)?\d+s\b|\b\d+m\b|go-\d+`)
 	for line := range strings.Lines(fenced(t, withoutIBM, "text")[0]) {
 		if !strings.Contains(times.ReplaceAllString(mail, "#"), times.ReplaceAllString(strings.TrimSpace(line), "#")) {
-			t.Fatalf("the tutorial shows %q, but the mails are:%s", line, mail)
+			t.Fatalf("the tutorial shows %q, but the mail is:\n%s", line, mail)
 		}
 	}
 }

@@ -39,12 +39,12 @@ type initOutput struct {
 
 func (o *initOutput) printf(format string, args ...any) { fmt.Fprintf(o.text, format+"\n", args...) }
 
-func daemonsOf(p *siteinit.Plan) string {
-	var names []string
-	for i := range p.Daemons {
-		names = append(names, p.Daemons[i].QMgr)
+func (o *initOutput) printResult() {
+	verb := "updated"
+	if o.plan.First() {
+		verb = "set up"
 	}
-	return wording.Count(len(names), "daemon") + " (" + wording.List(names, maxNamed) + ")"
+	o.printf("init has %s %s in %s.", verb, wording.Count(len(o.plan.Daemons), "daemon"), o.host.Dir)
 }
 
 // printPlan prints the plan once: before the question, or else after the result.
