@@ -192,7 +192,7 @@ func TestManual_EmbeddedWithoutSystemd(t *testing.T) {
 		s.commands("Protect the queue"),
 		"eventually grep -qx 'got: first order' out",
 		"if grep -E 'ERROR|as root|systemctl|chown|refused' out >complaints; then false; fi",
-		`eventually eval "situationd cluster lint | tee lint | grep '^4 queue managers, 0 errors, 1 warning$'"`,
+		`eventually eval "situationd cluster lint 2>&1 | tee lint | grep '^4 queue managers, 0 errors, 1 warning$'"`,
 		"grep repositories-one-host lint",
 		"situationd init --yes --alertmanager "+s.alertmanager(),
 		"kill $daemons; wait $daemons; start_daemons",
