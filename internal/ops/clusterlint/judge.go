@@ -80,7 +80,10 @@ func (r *Report) repositories(c *cluster) {
 	if f.Reason != "" {
 		r.add(f)
 	}
-	if host := hostOf(first(full)); len(full) > 1 && host != "" && !slices.ContainsFunc(full, func(m member) bool { return hostOf(&m) != host }) {
+	host := hostOf(first(full))
+	isElsewhere := func(m member) bool { return hostOf(&m) != host }
+	mayOutliveHost := !c.seenWhole || slices.ContainsFunc(c.members, isElsewhere) // otherwise the whole cluster fails with it
+	if len(full) > 1 && host != "" && mayOutliveHost && !slices.ContainsFunc(full, isElsewhere) {
 		r.add(Finding{
 			Severity: Warning, Check: "repositories-one-host", Cluster: c.name, Object: f.Object,
 			Reason:      fmt.Sprintf("all full repositories, %s, are on the host %s", f.Object, host),
